@@ -302,6 +302,7 @@ export interface PhoneCall {
   /** Only of an ended one. */
   why: Bilingual | null;
   emergency: boolean;
+  recorded?: boolean;
   since_ms: number;
 }
 
@@ -338,6 +339,91 @@ export interface VoiceMessage {
   seconds: number;
   heard: boolean;
 }
+
+/** A person who did something; `null` where no person did, or the name is not known. */
+export interface Actor {
+  who: string | null;
+  name: string | null;
+}
+
+export type RecordingState = 'recording' | 'saved' | 'removed';
+
+export interface RecordingGap {
+  /** From the start of the recording. */
+  from_ms: number;
+  ms: number;
+  why: 'held' | 'no_sound' | 'not_recorded';
+}
+
+export interface RecordingParty {
+  number: string;
+  name: string | null;
+  site: string;
+  /** The stereo channel. */
+  side: 'left' | 'right';
+  gaps: RecordingGap[];
+}
+
+export interface RecordingPart {
+  site: string;
+  began_ms: number;
+  ms: number;
+  bytes: number;
+  sha256: string | null;
+  state: RecordingState;
+  /** Whether this node has the file. */
+  here: boolean;
+  copied_to: string | null;
+}
+
+export interface Recording {
+  id: string;
+  began_ms: number;
+  ms: number;
+  from: string;
+  dialled: string;
+  state: RecordingState;
+  locked: boolean;
+  may_unlock: boolean;
+  parties: RecordingParty[];
+  parts: RecordingPart[];
+  notes: (Actor & { at_ms: number; text: string })[];
+  listened: (Actor & { at_ms: number; exported: boolean })[];
+  /** Parts are on their way from other sites. */
+  fetching: boolean;
+}
+
+export interface RecordingPage {
+  /** Newest first; it may be empty although there are older ones. */
+  recordings: Recording[];
+  more_before_ms: number | null;
+}
+
+/** Peaks from 0 to 255, evenly spread over `ms`. */
+export interface Waveform {
+  ms: number;
+  left: number[];
+  right: number[];
+}
+
+export interface Alarm {
+  id: string;
+  site: string;
+  kind: string;
+  raised_ms: number;
+  text_zh: string;
+  text_en: string;
+  acknowledged: (Actor & { at_ms: number }) | null;
+  cleared_ms: number | null;
+}
+
+/** A site where emergency mode is on, and who turned it on. */
+export interface EmergencySite extends Actor {
+  site: string;
+  since_ms: number;
+}
+
+export type SupervisionVerb = 'listen' | 'whisper' | 'barge_in' | 'take_over' | 'release';
 
 export interface Telephone extends TelephoneSettings {
   number: string;

@@ -2,16 +2,20 @@
      words and its own place; none can be closed while it is true. -->
 <script lang="ts">
   import Icon from '../parts/Icon.svelte';
+  import { actorName, siteName } from '../state/acts';
   import { clock } from '../state/clock.svelte';
   import { live } from '../state/live.svelte';
+  import { link } from '../state/route.svelte';
   import { session } from '../state/session.svelte';
   import { retryNow } from '../state/stream';
   import { said, span, t } from '../words/i18n.svelte';
-  import { hms } from '../words/time';
+  import { hms, moment } from '../words/time';
 
   /** A reconnect within a moment is not worth a banner. */
   const PATIENCE_MS = 2_500;
   const SESSION_SOON_MS = 10 * 60_000;
+  /** With more sites in emergency mode, the banner has room for their names only. */
+  const DETAILED_SITES_MAX = 2;
 
   const overview = $derived(live.overview);
   const local = $derived(overview?.local_mode);
@@ -24,6 +28,7 @@
   const noWayOut = $derived(
     (overview?.lines ?? []).length > 0 && overview?.lines?.every((one) => one.state === 'down'),
   );
+  const emergencySites = $derived(live.emergencySites ?? []);
   const endsSoon = $derived(
     session.who !== null && session.who.expires_ms - clock.node < SESSION_SOON_MS,
   );
@@ -70,6 +75,23 @@
       <Icon name="alert" size={18} />
       <h2>{t('banner.suspect')}</h2>
       <p>{t('banner.suspectWhat')}</p>
+    </section>
+  {/if}
+
+  {#if emergencySites.length > 0}
+    <section class="banner emergency" role="status" data-testid="banner-emergency-mode">
+      <Icon name="shield" size={18} />
+      <h2>{t('emergencyMode.title')}</h2>
+      <p>
+        {#each emergencySites as one (one.site)}
+          <span>
+            <a href={link.site(one.site)}>{siteName(one.site)}</a>
+            {#if emergencySites.length <= DETAILED_SITES_MAX}
+              {t('emergencyMode.since', { who: actorName(one), at: moment(one.since_ms, clock.node) })}
+            {/if}
+          </span>
+        {/each}
+      </p>
     </section>
   {/if}
 
@@ -175,6 +197,25 @@
 
   .lost span {
     opacity: 0.85;
+  }
+
+  .emergency {
+    background: var(--unknown);
+    color: var(--panel);
+  }
+
+  .emergency p {
+    display: flex;
+    flex-basis: 12rem;
+    flex-wrap: wrap;
+    gap: 0.2rem 1.2rem;
+    color: inherit;
+  }
+
+  .emergency a {
+    color: inherit;
+    font-weight: 650;
+    outline-color: currentcolor;
   }
 
   .unrecorded {

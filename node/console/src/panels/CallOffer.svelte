@@ -5,15 +5,17 @@
   import Icon from '../parts/Icon.svelte';
   import { whose } from '../state/acts';
   import { phone } from '../state/phone.svelte';
+  import { parseSupervisionCode } from '../state/supervision-code';
   import { t } from '../words/i18n.svelte';
 
   let { number, name }: { number: string; name: string } = $props();
   const who = $derived(whose(number, name === number ? null : name || null));
+  const title = $derived(parseSupervisionCode(number) === null ? t('phone.offer', { who }) : who);
   const close = () => (phone.asking = null);
 </script>
 
 <Dialog
-  title={t('phone.offer', { who })} testid="call-offer" onclose={close}
+  {title} testid="call-offer" onclose={close}
   onsubmit={() => phone.numberless || phone.turnOnAndCall()}
 >
   {#if phone.numberless}

@@ -8,23 +8,31 @@
   import { clicks } from '../state/clicks.svelte';
   import { clock } from '../state/clock.svelte';
   import { link } from '../state/route.svelte';
+  import { parseSupervisionCode } from '../state/supervision-code';
   import { said, span, t, word } from '../words/i18n.svelte';
   import { hms } from '../words/time';
 
-  let { call, onend }: { call: CallLine; onend?: (() => void) | undefined } = $props();
+  interface Props {
+    call: CallLine;
+    onend?: (() => void) | undefined;
+    onsupervise?: (() => void) | undefined;
+  }
+  let { call, onend, onsupervise }: Props = $props();
 
   const MARKS: Record<string, IconName> = { ringing: 'wave', talked: 'phone', held: 'clock' };
   const last = $derived(clicks.latest(place.call(call.id)));
   const busy = $derived(last !== undefined && last.end === null);
   const from = $derived(whose(call.from, call.from_name));
   const to = $derived(whose(call.dialled, call.dialled_name));
+  /** A call button would repeat it, a release too, without asking. */
+  const supervises = $derived(parseSupervisionCode(call.dialled) !== null);
   /** The other side: who answered, or who was dialled. Nobody calls an emergency number
    * back, nor a room that one joins on its own board. */
   const reached = $derived(
     call.by !== null ? { number: call.by, name: call.by_name }
       : call.emergency ? null : { number: call.dialled, name: call.dialled_name },
   );
-  const answered = $derived(call.by !== null && call.by !== call.dialled);
+  const answered = $derived(!supervises && call.by !== null && call.by !== call.dialled);
 </script>
 
 <li
@@ -46,7 +54,7 @@
       <span aria-hidden="true">→</span><span class="sr">{t('calls.to')}</span>
       <b>{to}</b>
       {#if answered}<span>{t('calls.by', { who: whose(call.by ?? '', call.by_name) })}</span>{/if}
-      {#if reached !== null}
+      {#if reached !== null && !supervises}
         <CallButton bare {...reached} testid="call-at-{call.id}" />
       {/if}
     </p>
@@ -75,6 +83,14 @@
       <p class="small bad"><b>{last.words}</b>{#if last.why}: {said(last.why)}{/if}</p>
     {/if}
   </div>
+  {#if onsupervise}
+    <button
+      type="button" onclick={onsupervise} aria-haspopup="dialog"
+      aria-label={t('supervise.openOf', { from, to })} data-testid="supervise-{call.id}"
+    >
+      <Icon name="headset" size={14} />{t('supervise.open')}
+    </button>
+  {/if}
   {#if onend}
     <button
       type="button"
@@ -98,6 +114,18 @@
     padding: 0.4rem 0.9rem;
     border-top: 1px solid var(--line);
     border-left: 4px solid transparent;
+  }
+
+  @media (width < 640px) {
+    li {
+      flex-wrap: wrap;
+      justify-content: flex-end;
+      row-gap: 0.2rem;
+    }
+
+    .grow {
+      flex-basis: 13rem;
+    }
   }
 
   .emergency {

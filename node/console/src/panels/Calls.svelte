@@ -8,10 +8,13 @@
   import { arrows } from '../parts/arrows';
   import { endCall, siteName, whose } from '../state/acts';
   import { live } from '../state/live.svelte';
+  import { supervisedParties, supervision } from '../state/supervision.svelte';
   import { span, t } from '../words/i18n.svelte';
   import CallRow from './CallRow.svelte';
+  import SupervisionDialog from './SupervisionDialog.svelte';
 
   let ending = $state.raw<CallLine | null>(null);
+  let supervisedId = $state<string | null>(null);
 
   const calls = $derived(live.calls);
   /** Somebody called this person's number and nobody took it. */
@@ -23,6 +26,18 @@
   const old = $derived.by(() => {
     const named = new Set([...(calls?.live ?? []), ...(calls?.missed ?? [])].map((c) => c.site));
     return live.sites.filter((site) => named.has(site.id) && !site.here && site.health !== 'ok');
+  });
+
+  const supervisable = $derived(
+    (calls?.live ?? []).filter((call) => supervisedParties(call).length > 0),
+  );
+  const supervised = $derived(supervisable.find((call) => call.id === supervisedId));
+  const anySupervisable = $derived(supervisable.length > 0);
+
+  $effect(() => (anySupervisable ? supervision.watchRights() : undefined));
+  // The dialog of a call that was put on hold must not come back by itself.
+  $effect(() => {
+    if (supervised === undefined) supervisedId = null;
   });
 
   function go() {
@@ -64,7 +79,11 @@
         <h3>{t('calls.live')} <span class="count">{calls.live.length + calls.live_more}</span></h3>
         <ul data-testid="calls-live">
           {#each calls.live as call (call.id)}
-            <CallRow {call} onend={call.here ? () => (ending = call) : undefined} />
+            {@const offered = supervision.verbs.length > 0 && supervisable.includes(call)}
+            <CallRow
+              {call} onend={call.here ? () => (ending = call) : undefined}
+              onsupervise={offered ? () => (supervisedId = call.id) : undefined}
+            />
           {/each}
         </ul>
         {#if calls.live_more > 0}
@@ -82,6 +101,10 @@
     {/if}
   </div>
 </section>
+
+{#if supervised}
+  <SupervisionDialog call={supervised} onclose={() => (supervisedId = null)} />
+{/if}
 
 {#if ending}
   <Dialog

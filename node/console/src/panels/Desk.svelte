@@ -27,6 +27,7 @@
   import Pictures from './Pictures.svelte';
   import Pinned from './Pinned.svelte';
   import Plans from './Plans.svelte';
+  import Recordings from './Recordings.svelte';
   import RunDetail from './RunDetail.svelte';
   import Runs from './Runs.svelte';
   import Shortcuts from './Shortcuts.svelte';
@@ -212,6 +213,7 @@
           {:else if route.at === 'conferences'}<Conferences />
           {:else if route.at === 'people'}<People />
           {:else if route.at === 'pictures'}<Pictures />
+          {:else if route.at === 'recordings'}<Recordings />
           {:else}<Runs />{/if}
         </Guard>
       {/key}

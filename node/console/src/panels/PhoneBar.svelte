@@ -11,12 +11,14 @@
   import { devices } from '../state/devices.svelte';
   import { live } from '../state/live.svelte';
   import { phone } from '../state/phone.svelte';
+  import { supervision } from '../state/supervision.svelte';
   import { said, t } from '../words/i18n.svelte';
   import CallOffer from './CallOffer.svelte';
   import Forwarding from './Forwarding.svelte';
   import NumberPad from './NumberPad.svelte';
   import PhoneCall from './PhoneCall.svelte';
   import PhoneSettings from './PhoneSettings.svelte';
+  import SupervisionConfirm from './SupervisionConfirm.svelte';
   import Voicemail from './Voicemail.svelte';
 
   let number = $state('');
@@ -248,6 +250,7 @@
   <Forwarding number={phone.number} onclose={() => (forwards = false)} />
 {/if}
 {#if voicemail}<Voicemail onclose={() => (voicemail = false)} />{/if}
+{#if supervision.confirming}<SupervisionConfirm {...supervision.confirming} />{/if}
 {#if phone.asking}<CallOffer {...phone.asking} />{/if}
 
 <style>

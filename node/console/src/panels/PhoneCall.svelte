@@ -6,7 +6,10 @@
   import { whose } from '../state/acts';
   import { clock } from '../state/clock.svelte';
   import { phone } from '../state/phone.svelte';
+  import { parseSupervisionCode } from '../state/supervision-code';
+  import { requestedVerb } from '../state/supervision.svelte';
   import { named, span, t, word } from '../words/i18n.svelte';
+  import SupervisionKeys from './SupervisionKeys.svelte';
 
   let { call }: { call: PhoneCall } = $props();
 
@@ -27,6 +30,11 @@
   }
 
   const who = $derived(whose(call.with, call.name || null));
+  const code = $derived(parseSupervisionCode(call.with));
+  /** A call that is only supervised is not this person's to hold or transfer. */
+  const own = $derived(
+    code === null || code.verb === 'take_over' || requestedVerb(call) === 'take_over',
+  );
   const comes = $derived(call.direction === 'in' && call.state === 'ringing');
   const standing = $derived(
     call.state === 'ringing' ? t(comes ? 'phone.state.comes' : 'phone.state.rings')
@@ -51,6 +59,11 @@
       {#if why !== null}· {why}{/if}
     </span>
   </span>
+  {#if call.recorded && call.state !== 'ended'}
+    <b class="plate recorded" data-testid="recorded-{call.call}">
+      <Icon name="record" size={13} />{t('record.mark')}
+    </b>
+  {/if}
   {#if comes}
     <button
       type="button" class="primary" onclick={() => phone.answer(call)}
@@ -65,7 +78,18 @@
       <Icon name="hangup" size={15} />{t('phone.refuse')}<span class="sr">{who}</span> <kbd>F9</kbd>
     </button>
   {:else if call.state !== 'ended'}
-    {#if call.state === 'talking' || call.state === 'held'}
+    {#if call.state === 'talking'}
+      {#if code !== null}<SupervisionKeys {call} {...code} />{/if}
+      <button
+        type="button" onclick={() => phone.record(call, !call.recorded)}
+        aria-label={t(call.recorded ? 'record.stopOf' : 'record.startOf', { who })}
+        data-testid="record-{call.call}"
+      >
+        <Icon name={call.recorded ? 'stop' : 'record'} size={14} />
+        {t(call.recorded ? 'record.stop' : 'record.start')}
+      </button>
+    {/if}
+    {#if (call.state === 'talking' && own) || call.state === 'held'}
       <button
         type="button" onclick={() => phone.hold(call, call.state === 'talking')}
         aria-label={t(call.state === 'held' ? 'phone.resumeOf' : 'phone.holdOf', { who })}
@@ -169,6 +193,12 @@
     background: var(--bad-fill);
     color: #fff;
     font-size: var(--t-s);
+  }
+
+  .recorded {
+    display: inline-flex;
+    gap: 0.3em;
+    align-items: center;
   }
 
   kbd {

@@ -1,6 +1,6 @@
 <!-- What waits for a person and must not scroll away, whatever else is shown: missed
-     emergency calls that nobody has seen, questions, runs that did not reach all, plans that
-     wait for a second person. -->
+     emergency calls that nobody has seen, questions, alarms, runs that did not reach all, plans
+     that wait for a second person. -->
 <script lang="ts">
   import { MediaQuery } from 'svelte/reactivity';
   import type { Mode, Plan } from '../contract';
@@ -8,6 +8,7 @@
   import { live } from '../state/live.svelte';
   import { link, where } from '../state/route.svelte';
   import { t } from '../words/i18n.svelte';
+  import Alarms from './Alarms.svelte';
   import Asking from './Asking.svelte';
   import HalfLaunch from './HalfLaunch.svelte';
   import ConfirmLaunch from './ConfirmLaunch.svelte';
@@ -67,6 +68,7 @@
     </section>
   {/if}
   {#each questions as one (`${one.run.id}/${one.step.id}`)}<Asking {...one} />{/each}
+  <Alarms narrow={narrow.current} />
   {#each live.short.slice(0, SHORT_MAX) as one (one.run.id)}<ShortRun {...one} />{/each}
   {#if live.short.length > SHORT_MAX}
     <p class="more small">

@@ -7,6 +7,7 @@
   import { live } from '../state/live.svelte';
   import { link } from '../state/route.svelte';
   import { ago, named, t, word } from '../words/i18n.svelte';
+  import EmergencyMode from './EmergencyMode.svelte';
   import RunCard from './RunCard.svelte';
 
   let { id }: { id: string } = $props();
@@ -55,6 +56,10 @@
         <div><dt>{t('site.class')}</dt><dd>{word('class', site.class)}</dd></div>
         <div><dt>{t('site.prefix')}</dt><dd class="num">{site.prefix}</dd></div>
       </dl>
+
+      {#if live.emergencySites !== null}
+        {#key id}<EmergencyMode site={id} />{/key}
+      {/if}
 
       <h3>{t('site.nodes')}</h3>
       {#if site.nodes.length === 0}

@@ -1,17 +1,18 @@
-<!-- What the middle shows: what runs, calls, conferences, pictures, people. -->
+<!-- What the middle shows: what runs, calls, conferences, pictures, people, recordings. -->
 <script lang="ts">
   import Icon, { type IconName } from '../parts/Icon.svelte';
   import { live } from '../state/live.svelte';
   import { link, where, type Route } from '../state/route.svelte';
   import { t, type Key } from '../words/i18n.svelte';
 
-  type At = Extract<Route['at'], 'board' | 'calls' | 'conferences' | 'pictures' | 'people'>;
+  type At = Exclude<Route['at'], 'journal' | 'site' | 'zone' | 'run'>;
   const VIEWS: [At, IconName, Key][] = [
     ['board', 'list', 'runs.title'],
     ['calls', 'phone', 'calls.title'],
     ['conferences', 'people', 'conf.title'],
     ['pictures', 'camera', 'pictures.title'],
     ['people', 'search', 'people.title'],
+    ['recordings', 'record', 'recordings.title'],
   ];
 
   const counts: Record<At, number | null> = $derived({
@@ -20,6 +21,7 @@
     conferences: live.conferences?.length ?? 0,
     pictures: null,
     people: null,
+    recordings: null,
   });
   const loud = $derived(live.calls?.live.some((call) => call.emergency) ?? false);
 </script>

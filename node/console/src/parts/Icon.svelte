@@ -45,6 +45,12 @@
     plus: 'M8 3v10M3 8h10',
     mail: 'M1.8 3.5h12.4v9H1.8zM1.8 4l6.2 5 6.2-5',
     again: 'M13 8a5 5 0 1 1-1.5-3.6M13 2v3h-3',
+    record: 'M8 2a6 6 0 1 0 0 12A6 6 0 0 0 8 2zM8 6.2a1.8 1.8 0 1 0 0 3.6 1.8 1.8 0 0 0 0-3.6zM8 7.6v.8',
+    play: 'M4.5 3l8 5-8 5z',
+    down: 'M8 2.5V10M4.5 6.8L8 10.3l3.5-3.5M3 13.5h10',
+    bell: 'M2.8 11.5L4 9.5V6.5a4 4 0 0 1 8 0v3l1.2 2zM6.8 14h2.4',
+    shield: 'M8 1.8l5.2 1.9v4c0 3-2 5.3-5.2 6.5-3.2-1.2-5.2-3.5-5.2-6.5v-4zM8 5v3.5M8 10.7v.01',
+    headset: 'M2.5 10V8a5.5 5.5 0 0 1 11 0v2M2.5 9.5H5v4H2.5zM11 9.5h2.5v4H11z',
   } as const;
   export type IconName = keyof typeof PATHS;
 </script>

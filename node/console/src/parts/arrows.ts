@@ -1,6 +1,6 @@
 // Arrow keys within a list: up and down (or left and right) go from row to row,
 // Home and End to its ends. Rows are what carries `data-row`. It leaves keys alone
-// that a text field, a select or a radio group needs.
+// that a text field, a select, a radio group or a slider needs.
 
 const STEPS: Record<string, number> = {
   ArrowDown: 1, ArrowRight: 1, ArrowUp: -1, ArrowLeft: -1,
@@ -9,6 +9,7 @@ const STEPS: Record<string, number> = {
 export function arrows(list: HTMLElement, along: 'up-down' | 'left-right' = 'up-down') {
   function move(event: KeyboardEvent) {
     if (event.altKey || event.ctrlKey || event.metaKey || typing(event.target)) return;
+    if (event.target instanceof Element && event.target.matches('[role="slider"]')) return;
     const across = event.key === 'ArrowLeft' || event.key === 'ArrowRight';
     const step = STEPS[event.key];
     const edge = event.key === 'Home' || event.key === 'End';

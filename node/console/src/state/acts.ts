@@ -2,11 +2,12 @@
 // always an argument, named by the button that was pressed; there is no default.
 
 import type {
-  Activation, CallLine, Conference, ConferenceMember, Mode, Plan, Step, Target, Zone,
+  Activation, Actor, CallLine, Conference, ConferenceMember, Mode, Plan, Step, Target, Zone,
 } from '../contract';
 import { named, namedInBoth, t, wordInBoth, type Both } from '../words/i18n.svelte';
 import { clicks, type Click } from './clicks.svelte';
 import { live } from './live.svelte';
+import { parseSupervisionCode } from './supervision-code';
 
 const enc = encodeURIComponent;
 
@@ -136,11 +137,17 @@ export function stop(zone: Zone, page: NonNullable<Zone['page']>): Click {
   );
 }
 
-/** A number with its owner's name, where that is known. */
+export function actorName({ who, name }: Actor): string {
+  return name ?? who ?? t('actor.unnamed');
+}
+
 /** A caller who has shown no password is written down as `?5101@10.3.0.17`. */
 const UNPROVEN = /^\?(.*)@(.+)$/;
 
+/** A number with its owner's name, where that is known; a supervision code by what it does. */
 export function whose(number: string, name: string | null): string {
+  const code = parseSupervisionCode(number);
+  if (code !== null) return t(`supervise.${code.verb}.of`, { who: code.extension });
   const [, claimed, address] = UNPROVEN.exec(number) ?? [];
   if (claimed !== undefined && address !== undefined) {
     return t('calls.unproven', { number: claimed === '' ? '—' : claimed, address });

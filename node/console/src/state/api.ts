@@ -38,7 +38,7 @@ export interface Still {
   ageMs: number;
 }
 
-interface Ask {
+export interface Ask {
   method?: 'GET' | 'POST' | 'PUT' | 'DELETE';
   body?: unknown;
   key?: string;

@@ -2,8 +2,8 @@
 // never does. Everything here replaces; nothing is guessed or carried forward.
 
 import type {
-  Activation, Awaiting, Calls, Camera, Conference, FactLine, Overview, Person, PhoneSeen, Question,
-  SiteBoard, SitePeople, SiteSeen, Step, Zone,
+  Activation, Alarm, Awaiting, Calls, Camera, Conference, EmergencySite, FactLine, Overview, Person,
+  PhoneSeen, Question, SiteBoard, SitePeople, SiteSeen, Step, Zone,
 } from '../contract';
 import { changes } from './changes';
 import { clock } from './clock.svelte';
@@ -69,6 +69,8 @@ class Live {
   peopleOf = $state.raw<Record<string, SitePeople>>({});
   cameras = $state.raw<Camera[] | null>(null);
   phone = $state.raw<PhoneSeen | null>(null);
+  alarms = $state.raw<Alarm[] | null>(null);
+  emergencySites = $state.raw<EmergencySite[] | null>(null);
   /** Newest first. */
   facts = $state.raw<Line[] | null>(null);
   moreFacts = $state(false);
@@ -190,6 +192,12 @@ class Live {
       case 'phone':
         this.phone = data as PhoneSeen;
         break;
+      case 'alarms':
+        this.alarms = (data as { alarms: Alarm[] }).alarms;
+        break;
+      case 'emergency_mode':
+        this.emergencySites = (data as { sites: EmergencySite[] }).sites;
+        break;
       case 'people': {
         const people = data as SitePeople;
         this.peopleOf = { ...this.peopleOf, [people.site]: people };
@@ -232,6 +240,8 @@ class Live {
     this.peopleOf = {};
     this.cameras = null;
     this.phone = null;
+    this.alarms = null;
+    this.emergencySites = null;
     this.facts = null;
     this.moreFacts = false;
   }

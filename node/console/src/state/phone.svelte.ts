@@ -44,6 +44,8 @@ class Phone {
   /** Whom to call once somebody has agreed to turn it on. */
   asking = $state.raw<{ number: string; name: string } | null>(null);
   muted = $state(false);
+  /** The digits that the node accepted last, and the call that they were for. */
+  lastDigits = $state.raw<{ call: string; digits: string } | null>(null);
   mic = $state.raw<MediaStream | null>(null);
   far = $state.raw<MediaStream | null>(null);
   #line = $state<string | null>(null);
@@ -383,7 +385,7 @@ class Phone {
   /** The second click of a finger that shakes lands on what has just come into the same
    * place: it would hold or cut off whom the first one answered. Hanging up and answering
    * the next caller are two acts, however quick. Whoever goes on pressing is heard. */
-  #shakes(what: 'answer' | 'hangup' | 'hold'): boolean {
+  #shakes(what: 'answer' | 'hangup' | 'hold' | 'record'): boolean {
     const [last, at] = [this.#done, performance.now()];
     if (at - last.at < SHAKES_MS && (what !== 'answer' || last.what === 'answer')) return true;
     this.#done = { what, at };
@@ -412,7 +414,8 @@ class Phone {
   }
 
   digits(call: PhoneCall, digits: string) {
-    void this.#order('digits', { call: call.call, digits });
+    const sent = { call: call.call, digits };
+    void this.#order('digits', sent).then((accepted) => accepted && (this.lastDigits = sent));
   }
 
   mute(muted: boolean) {
@@ -421,17 +424,31 @@ class Phone {
     announcer.say(t(muted ? 'phone.muted' : 'phone.unmuted'));
   }
 
-  async #order(what: string, body: Record<string, unknown>) {
+  record(call: PhoneCall, on: boolean) {
+    if (this.#shakes('record')) return;
+    void this.#request(`/api/v1/calls/${encodeURIComponent(call.call)}/recording`, 'PUT', { on });
+  }
+
+  async #order(what: string, body: Record<string, unknown>): Promise<boolean> {
     const line = this.#line;
-    if (line === null) return;
+    return line !== null && this.#request(`/api/v1/phone/${line}/${what}`, 'POST', body);
+  }
+
+  /** Whether the node accepted it. */
+  async #request(path: string, method: 'POST' | 'PUT', body: unknown): Promise<boolean> {
     if (this.trouble === 'order') this.trouble = null;
     try {
-      await ask(`/api/v1/phone/${line}/${what}`, { method: 'POST', body });
+      await ask(path, { method, body });
+      return true;
     } catch (error) {
-      if (error instanceof Refused && error.status === 401) return session.lost();
+      if (error instanceof Refused && error.status === 401) {
+        session.lost();
+        return false;
+      }
       this.trouble = 'order';
       this.why = error instanceof Refused ? error.problem.detail : t('phone.noAnswer');
       announcer.alert(this.why);
+      return false;
     }
   }
 

@@ -1,10 +1,12 @@
 // Every word of the console in English.
 
+import { enDuty } from './en-duty';
 import { enMedia } from './en-media';
 import type { Key } from './zh';
 
 export const en: Record<Key, string> = {
   ...enMedia,
+  ...enDuty,
   'app.title': 'Weir dispatch',
   'app.skips': 'Skip links',
   'app.skip': 'Skip to what is running',

@@ -15,6 +15,19 @@ export function dateAndTime(ms: number): string {
   return `${day} ${hms(ms)}`;
 }
 
+/** The time alone if it is of the same day as `nowMs`, otherwise with its date. */
+export function moment(ms: number, nowMs: number): string {
+  const today = new Date(ms).toDateString() === new Date(nowMs).toDateString();
+  return today ? hms(ms) : dateAndTime(ms);
+}
+
+/** A position in a recording: "1:05", "1:02:05". */
+export function position(ms: number): string {
+  const s = Math.max(0, Math.floor(ms / 1000));
+  const [hours, minutes] = [Math.floor(s / 3600), Math.floor(s / 60) % 60];
+  return `${hours > 0 ? `${hours}:${two(minutes)}` : minutes}:${two(s % 60)}`;
+}
+
 /** "8 秒", "3 分 05 秒", "2 小时 10 分". Never rounded to look younger. */
 export function span(ms: number, lang: Lang): string {
   const s = Math.max(0, Math.floor(ms / 1000));

@@ -1,9 +1,11 @@
 // Every word of the console in Chinese. English has the same keys, checked by type.
 
+import { zhDuty } from './zh-duty';
 import { zhMedia } from './zh-media';
 
 export const zh = {
   ...zhMedia,
+  ...zhDuty,
   // The shell
   'app.title': '堰 Weir 指挥调度',
   'app.skips': '快速跳转',

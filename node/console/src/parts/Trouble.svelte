@@ -1,0 +1,12 @@
+<!-- Why a request failed, beside the control that made it; nothing if none did. -->
+<script lang="ts">
+  import Icon from './Icon.svelte';
+
+  let { text }: { text: string | null } = $props();
+</script>
+
+{#if text !== null}
+  <p class="note tone-warn" role="alert" data-testid="trouble">
+    <Icon name="alert" size={14} />{text}
+  </p>
+{/if}

@@ -1,0 +1,33 @@
+// The requests of one control, one at a time: whether one is under way, and why the last
+// one failed.
+
+import { said, t } from '../words/i18n.svelte';
+import { ask, Refused, type Ask } from './api';
+import { session } from './session.svelte';
+
+export class Requester {
+  busy = $state(false);
+  #error = $state.raw<unknown>(null);
+
+  get trouble(): string | null {
+    const error = this.#error;
+    if (error instanceof Refused) return said(error.problem.detail || error.problem.title);
+    return error === null ? null : t('request.unanswered');
+  }
+
+  /** The answer; `null` if the request failed, or was dropped because one is under way. */
+  async send<T>(path: string, options: Ask = {}): Promise<T | null> {
+    if (this.busy) return null;
+    this.busy = true;
+    this.#error = null;
+    try {
+      return await ask<T>(path, options);
+    } catch (error) {
+      if (error instanceof Refused && error.status === 401) session.lost();
+      this.#error = error;
+      return null;
+    } finally {
+      this.busy = false;
+    }
+  }
+}
