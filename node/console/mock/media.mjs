@@ -224,7 +224,15 @@ export class Media {
 
   /** Somebody calls whoever has a line here. */
   ring(number, emergency) {
-    for (const person of this.#lines.keys()) this.#call(person, 'in', number, { emergency });
+    for (const person of this.#lines.keys()) this.#call(person, 'in', number, { emergency, recorded: emergency });
+  }
+
+  /** The record key; an emergency call is recorded by rule. */
+  record(person, id, on) {
+    const call = this.#lines.get(person)?.calls.find((one) => one.call === id);
+    if (call && !call.emergency) call.recorded = on;
+    this.tell(person);
+    return call;
   }
 
   /** The other side does something to the newest call. */

@@ -11,6 +11,7 @@
 //                                      of pictures and telephone
 //   /mock/set?camera=R3-gates&state=still|frozen|moving|lost&every=4000
 //   /mock/set?ring=5103&emergency=on&far=ends|holds|back&drop=on&forget=on
+//   /mock/set?alarms=3&clear=a1        raises so many alarms; clears one
 //   /mock/reset[?empty=on]             a new world, or one with nothing in it
 //   /mock/reset?quiet=on&many=on       nothing runs; more sites and people than fit a list
 
@@ -18,6 +19,7 @@ import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { extname, join, normalize } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { Duty } from './duty.mjs';
 import { camera, Media, newCameras } from './media.mjs';
 import {
   AUDIO, PLANS, again, answer, cut, end, fact, hangUp, launch, newWorld, order, pageZone, pass, reachAgain, seen, take,
@@ -33,7 +35,7 @@ const PEOPLE = {
 };
 const HEADERS = {
   'content-security-policy': "default-src 'none'; script-src 'self'; style-src 'self'; "
-    + "img-src 'self' data:; connect-src 'self'; font-src 'self'; base-uri 'none'; "
+    + "img-src 'self' data:; media-src 'self'; connect-src 'self'; font-src 'self'; base-uri 'none'; "
     + "form-action 'none'; frame-ancestors 'none'",
   'x-content-type-options': 'nosniff',
   'referrer-policy': 'no-referrer',
@@ -46,6 +48,7 @@ const TYPES = {
 const anew = () => newWorld(newCameras());
 let world = anew();
 const media = new Media(world, (person) => phone(person));
+const duty = new Duty(emit);
 let [rev, wrong, silent, deny] = [0, 0, false, false];
 const sessions = new Map();
 const ring = [];
@@ -100,6 +103,7 @@ function events(request, response) {
     say('overview', overview());
     for (const board of Object.values(world.boards)) say('site', board);
     for (const what of ['zones', 'calls', 'conferences', 'cameras']) say(what, world[what]);
+    for (const [event, data] of duty.events()) say(event, data);
     for (const people of world.people) say('people', people);
     say('journal', { facts: world.facts.slice(-200), more: world.facts.length > 200 });
   }
@@ -370,6 +374,27 @@ async function act(request, response, parts, person) {
   return problem(response, 404, 'not-found', '没有这个地址 / there is nothing here');
 }
 
+const DUTY_PATHS = ['alarms', 'call-recordings', 'emergency-mode', 'sites', 'supervision'];
+
+async function onDuty(request, response, url, path, person) {
+  const [name, role] = PEOPLE[person];
+  const reply = duty.answer({
+    path, query: url.searchParams, range: request.headers.range, body: await body(request),
+    actor: { who: person, name }, role,
+  });
+  if (!reply) return problem(response, 404, 'not-found', '没有这个地址 / there is nothing here');
+  if (!reply.bytes) return json(response, reply.status, reply.value);
+  response.writeHead(reply.status, { ...HEADERS, ...reply.headers, 'content-length': reply.bytes.length });
+  return response.end(reply.bytes);
+}
+
+async function record(request, response, id, person) {
+  const call = media.record(person, id, (await body(request)).on);
+  if (!call) return problem(response, 404, 'call-unknown', '没有这个通话 / there is no such call');
+  if (!call.emergency) return json(response, 200, { id, recorded: call.recorded });
+  return problem(response, 409, 'recorded-by-rule', '此通话按规定录音，不能停止 / this call is recorded by rule; it cannot be stopped');
+}
+
 function mock(request, url, response) {
   if (url.pathname === '/mock/far.html' || url.pathname === '/mock/far.js') {
     return page(response, url.pathname.slice(6));
@@ -404,6 +429,8 @@ function mock(request, url, response) {
     }
     ring.length = 0;
     emit('reset', {});
+    duty.reset(on('empty'));
+    duty.publish();
     world.changed.add('overview').add('zones').add('journal').add('calls').add('conferences').add('cameras');
     published = 0;
     for (const id of Object.keys(world.boards)) world.changed.add(`site:${id}`);
@@ -426,6 +453,8 @@ function mock(request, url, response) {
   if (said('camera')) media.turn(said('camera'), said('state'), Number(said('every') ?? 4_000));
   if (said('ring')) media.ring(said('ring'), on('emergency') ?? false);
   if (said('far')) media.farSide(said('far'));
+  if (said('alarms')) duty.raise(Number(said('alarms')));
+  if (said('clear')) duty.clear(said('clear'));
   if (on('drop')) media.drop();
   if (on('forget')) media.forget();
   if (on('deny') !== null) deny = on('deny');
@@ -460,6 +489,8 @@ async function answerTo(request, response) {
   if (parts[2] === 'session') return session(request, response);
   const person = who(request);
   if (!person) return problem(response, 401, 'not-signed-in', '未登录 / not signed in');
+  if (DUTY_PATHS.includes(parts[2])) return onDuty(request, response, url, parts.slice(2), person);
+  if (parts[2] === 'calls' && parts[4] === 'recording') return record(request, response, parts[3], person);
   if (request.method === 'POST' || request.method === 'DELETE') return act(request, response, parts, person);
   switch (parts[2]) {
     case 'events': return events(request, response);

@@ -408,6 +408,7 @@ function talk(world) {
       callLine(hex(), 'R3', '5102', '112', { emergency: true, by: '5001', by_name: '李青松' }),
       callLine(hex(), 'HQ', '1010', '2011', { from_name: '林国栋', dialled_name: '赵文慧', by: '2011' }),
       callLine(hex(), 'HQ', '1102', '1001', { state: 'ringing', rings: ['1001'], dialled_name: '梁坤' }),
+      callLine(hex(), 'RC', '2012', '*315102'),
     ],
     missed: [
       callLine(hex(), 'R1', '3105', '112', { ...over, why: 'no_answer', at_ms: at(190) }),
