@@ -2,6 +2,7 @@
 //! concrete types: propose a decision, read what was agreed, keep a journal.
 //! It refuses to know what a decision means; `weir_model` does.
 
+pub mod blob;
 mod clocks;
 mod cluster;
 mod consistency;

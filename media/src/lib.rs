@@ -13,6 +13,7 @@ pub mod intersite;
 pub mod ivr;
 pub mod leg;
 pub mod paging;
+pub mod recording;
 pub mod rtp;
 #[cfg(test)]
 mod samples;

@@ -6,7 +6,9 @@ pub(crate) mod command;
 mod conference;
 mod journal;
 pub(crate) mod journal_file;
+mod local_time;
 mod plan;
+mod recording;
 mod target;
 mod telephone;
 #[cfg(test)]
@@ -26,6 +28,7 @@ use command::upgrade::UpgradeCommand;
 pub(crate) use conference::{ConferenceCommand, OnOff};
 pub(crate) use journal::JournalCommand;
 pub(crate) use plan::{PlanCommand, RunArgs, YesNo};
+use recording::{AlarmCommand, EmergencyCommand, RecordingCommand};
 pub(crate) use target::{ConfigArg, OptionalTarget, Printing, Target};
 pub(crate) use telephone::{TelephoneCommand, TelephoneSettingArgs};
 pub(crate) use values::{ConsistencyArg, ModeArg, Output, ProfileArg, RoleArg};
@@ -160,6 +163,15 @@ pub(crate) enum Command {
     /// Messages that callers have left at this site / 语音信箱中的留言
     #[command(subcommand)]
     Voicemail(VoicemailCommand),
+    /// Recordings of calls and conferences / 通话与会商录音
+    #[command(subcommand)]
+    Recording(RecordingCommand),
+    /// What is wrong, until somebody has seen it / 告警
+    #[command(subcommand)]
+    Alarm(AlarmCommand),
+    /// Emergency mode of a site / 战时模式
+    #[command(subcommand)]
+    Emergency(EmergencyCommand),
     /// Lines to carriers and other exchanges / 外线
     #[command(subcommand)]
     Trunk(TrunkCommand),

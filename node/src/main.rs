@@ -13,6 +13,8 @@ mod host;
 mod membership;
 mod node;
 mod password;
+mod recordings;
+mod records;
 mod rehearsal;
 mod routes;
 mod run_owner;

@@ -7,6 +7,7 @@ use weir_consensus::disk::RocksDisk;
 use weir_consensus::net::QuicTransport;
 use weir_consensus::site::{ActiveNodes, IntentGate, Outbox, Site};
 use weir_model::cluster::decision::Member;
+use weir_model::directory::Directory;
 use weir_transport::{Ca, Identity, Link, ShaperControl};
 
 use crate::config::Config;
@@ -16,6 +17,8 @@ use crate::effects::sms::Gateway;
 use crate::failover::Pairing;
 use crate::folder::SavedMembership;
 use crate::password::Passwords;
+use crate::recordings::Recordings;
+use crate::records::Records;
 use crate::runtime_state::{ProposalCounters, RuntimeState};
 use crate::sounds::Sounds;
 use crate::telephony::Telephony;
@@ -49,10 +52,17 @@ pub(crate) struct Node {
     pub(crate) shaper: Option<ShaperControl>,
     pub(crate) counters: ProposalCounters,
     pub(crate) passwords: Passwords,
+    pub(crate) records: Records,
+    pub(crate) recordings: Arc<Recordings>,
     pub(crate) extras: RuntimeState,
 }
 
 impl Node {
+    /// As it is agreed on at this moment.
+    pub(crate) fn directory(&self) -> Arc<Directory> {
+        self.consensus.view().borrow().state.directory.clone()
+    }
+
     /// The site's other node.
     pub(crate) fn partner(&self) -> Option<Member> {
         match self.pair.get() {

@@ -15,9 +15,9 @@ use weir_media::audio::RECORDING_MAX_BYTES;
 
 use crate::api::plans::PageOrder;
 use crate::api::{
-    self, Problem, backup, board, calls, cameras, changes, cluster, conferences, directory, doctor,
-    drain, journal, members, orders, people, plans, rehearsal, secrets, sounds, telephones, trunks,
-    upgrade, voicemail,
+    self, Problem, alarms, backup, board, calls, cameras, changes, cluster, conferences, directory,
+    doctor, drain, emergency_mode, journal, members, orders, people, plans, recording_sound,
+    recordings, rehearsal, secrets, sounds, telephones, trunks, upgrade, voicemail,
 };
 use crate::node::Node;
 use crate::web::rights::{self, Access, needs};
@@ -86,6 +86,7 @@ fn table() -> impl Iterator<Item = Route> {
         directory_routes(),
         plan_routes(),
         call_routes(),
+        record_routes(),
         media_routes(),
         journal_routes(),
         console_routes(),
@@ -194,6 +195,41 @@ fn call_routes() -> Vec<Route> {
             needs(rights::order_conference),
             conferences::order,
         ),
+    ]
+}
+
+fn record_routes() -> Vec<Route> {
+    vec![
+        both(PUT, "/api/v1/calls/{call}/recording", needs(rights::record_call), calls::record),
+        // The handlers tell people only of those that they may hear.
+        both(GET, "/api/v1/call-recordings", Access::SignedIn, recordings::search),
+        both(GET, "/api/v1/call-recordings/{id}", Access::SignedIn, recordings::show),
+        both(POST, "/api/v1/call-recordings/{id}/fetch", Access::SignedIn, recordings::fetch),
+        both(PUT, "/api/v1/call-recordings/{id}/lock", Access::SignedIn, recordings::lock),
+        both(POST, "/api/v1/call-recordings/{id}/notes", Access::SignedIn, recordings::note),
+        both(
+            GET,
+            "/api/v1/call-recordings/{id}/waveform",
+            Access::SignedIn,
+            recording_sound::waveform,
+        ),
+        both(GET, "/api/v1/call-recordings/{id}/sound", Access::SignedIn, recording_sound::sound),
+        both(GET, "/api/v1/call-recordings/{id}/export", Access::SignedIn, recording_sound::export),
+        both(GET, "/api/v1/alarms", Access::SignedIn, alarms::list),
+        both(
+            POST,
+            "/api/v1/alarms/{id}/acknowledge",
+            needs(rights::see_alarm),
+            alarms::acknowledge,
+        ),
+        both(GET, "/api/v1/emergency-mode", Access::SignedIn, emergency_mode::show),
+        both(
+            PUT,
+            "/api/v1/sites/{site}/emergency-mode",
+            needs(rights::switch_mode),
+            emergency_mode::set,
+        ),
+        https(GET, "/api/v1/supervision", Access::SignedIn, emergency_mode::supervision),
     ]
 }
 

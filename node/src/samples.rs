@@ -7,6 +7,8 @@ use weir_model::codec::{decode, encode};
 use crate::api::backup::BackupScope;
 use crate::folder::SavedMembership;
 use crate::membership::admission::{JoinAsk, JoinGrant};
+use crate::recordings::transfer::{BlobPiece, BlobRequest};
+use crate::records::delivery::RecordDelivery;
 use crate::sounds::staging::{SoundPiece, SoundRequest};
 
 #[test]
@@ -21,4 +23,7 @@ fn messages_read_as_they_were_written() {
     check("join-answer", encode::<JoinGrant>, decode);
     check("sound-request", encode::<SoundRequest>, decode);
     check("sound-piece", encode::<SoundPiece>, decode);
+    check("record-delivery", encode::<RecordDelivery>, decode);
+    check("blob-request", encode::<BlobRequest>, decode);
+    check("blob-piece", encode::<BlobPiece>, decode);
 }

@@ -174,6 +174,7 @@ fn receivers(node: &Node) -> Receivers {
         sounds: node.sounds.clone(),
         telephony: node.telephony.clone(),
         pictures: node.pictures.clone(),
+        recordings: node.recordings.clone(),
         pair: node.pair.clone(),
     }
 }
@@ -276,7 +277,7 @@ async fn start(
     let duty = ActiveNodes::default();
     let holds = readied.as_ref().map(failover::PreparedPair::holds);
     let media = media(&config, (me, &link, disk, &duty, holds), &consensus, tasks, stop).await?;
-    let SiteMedia { sounds, sites, telephony, rooms, pictures, sms, site, passwords } = media;
+    let SiteMedia { sounds, sites, telephony, rooms, pictures, sms, site, passwords, .. } = media;
     let gate = IntentGate::new(me, site.clone(), transport.clone(), consensus.view(), duty.clone());
     let outbox = Outbox::new(gate.clone(), Arc::new(clock_and_random::wall), stop.clone());
     if !planted::loses_facts() {
@@ -306,15 +307,28 @@ async fn start(
         shaper,
         counters: ProposalCounters::default(),
         passwords,
+        records: media.records,
+        recordings: media.recordings,
     });
-    inbound.serve(receivers(&node));
+    take_up(&node, (&inbound, readied), tasks, stop).await?;
+    Ok(node)
+}
+
+/// The node is whole: it answers others, and takes its place in the cluster and in its pair.
+async fn take_up(
+    node: &Node,
+    (inbound, readied): (&Inbound, Option<failover::PreparedPair>),
+    tasks: &TaskTracker,
+    stop: &CancellationToken,
+) -> anyhow::Result<()> {
+    inbound.serve(receivers(node));
     if node.belonging.founder {
-        found(&node).await?;
+        found(node).await?;
     }
     if let Some(readied) = readied {
-        let _ = node.pair.set(readied.run(pair_parts(&node), tasks, stop).await?);
+        let _ = node.pair.set(readied.run(pair_parts(node), tasks, stop).await?);
     }
-    Ok(node)
+    Ok(())
 }
 
 /// Who stands behind a satellite.

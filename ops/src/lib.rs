@@ -5,6 +5,7 @@ mod condition;
 pub mod doctor;
 mod media;
 mod metrics;
+mod records;
 
 pub use condition::ConditionReading;
 pub use media::{
@@ -12,3 +13,4 @@ pub use media::{
     VideoReading,
 };
 pub use metrics::{CONTENT_TYPE, PeerReading, Reading, render};
+pub use records::RecordsReading;

@@ -229,7 +229,12 @@ pub(crate) fn pictures(
     count(registry, "weir_picture_keys_asked_total", help, pictures.keys_asked)
 }
 
-fn gauge(registry: &Registry, name: &str, help: &str, value: u64) -> Result<(), prometheus::Error> {
+pub(crate) fn gauge(
+    registry: &Registry,
+    name: &str,
+    help: &str,
+    value: u64,
+) -> Result<(), prometheus::Error> {
     let gauge = IntGauge::new(name, help)?;
     gauge.set(i64::try_from(value).unwrap_or(i64::MAX));
     registry.register(Box::new(gauge))
@@ -241,7 +246,7 @@ fn count(registry: &Registry, name: &str, help: &str, value: u64) -> Result<(), 
     registry.register(Box::new(counter))
 }
 
-fn by_word(
+pub(crate) fn by_word(
     registry: &Registry,
     name: &str,
     help: &str,

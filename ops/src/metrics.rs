@@ -3,6 +3,7 @@
 
 use crate::condition::{self, ConditionReading};
 use crate::media::{self, Counted, MediaReading, SoundsReading, VideoReading};
+use crate::records::{self, RecordsReading};
 use prometheus::{Encoder, Gauge, GaugeVec, IntCounterVec, IntGauge, Opts, Registry, TextEncoder};
 
 /// Of the answer to a scrape.
@@ -59,6 +60,7 @@ pub struct Reading {
     /// Threads of sound and pictures that failed, by what they did.
     pub deaths: Vec<Counted>,
     pub condition: ConditionReading,
+    pub records: RecordsReading,
 }
 
 fn whole(value: u64) -> i64 {
@@ -78,6 +80,7 @@ pub fn render(reading: &Reading) -> Result<String, prometheus::Error> {
     media::pictures(&registry, &reading.pictures)?;
     media::deaths(&registry, &reading.deaths)?;
     condition::condition(&registry, &reading.condition)?;
+    records::records(&registry, &reading.records)?;
     if let Some(reading) = &reading.media {
         media::media(&registry, reading)?;
     }

@@ -10,6 +10,7 @@ pub mod capability;
 pub mod census;
 pub mod cluster;
 pub mod disk;
+pub mod exported;
 pub mod flood;
 pub mod follow;
 pub mod hearing;

@@ -6,7 +6,9 @@ mod conference;
 mod cut;
 mod orange;
 mod outlived;
+mod recording;
 mod sites;
+mod supervision;
 mod talk;
 mod transfer;
 

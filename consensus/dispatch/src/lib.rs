@@ -1,4 +1,6 @@
 //! What a site does with orders and plans, pure: one input in, a list of outputs out. Nothing
 //! here reads a clock, rolls dice or opens a socket.
 
+pub mod alarm;
+pub mod emergency_mode;
 pub mod plan;

@@ -17,5 +17,6 @@ pub mod intent;
 pub mod journal;
 #[cfg(feature = "planted")]
 pub mod planted;
+pub mod record;
 #[cfg(test)]
 mod samples;

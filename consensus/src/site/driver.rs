@@ -342,6 +342,12 @@ impl<D: Disk, E: Effects> Driver<D, E> {
                 self.serves = false;
                 self.end_calls(&ResumedCalls::default(), &CallEnd::HandedOver).await;
             }
+            SiteInput::Record { event, about, answer } => {
+                let before = self.journal.head().id;
+                self.record_about(vec![FactBody::Record(event)], about).await;
+                let written = Some(self.journal.head().id).filter(|id| *id != before);
+                let _ = answer.send(written);
+            }
             SiteInput::Note { who, text, answer } => {
                 self.record(vec![FactBody::DutyNote { who, text }]).await;
                 let head = (!self.unrecorded).then(|| self.journal.head().clone());

@@ -93,7 +93,10 @@ impl<D: Disk> Reader<D> {
         Ok(self.fact_bytes(id).await?.map(|(fact, _)| fact))
     }
 
-    async fn fact_bytes(&self, id: FactId) -> Result<Option<(Fact, Vec<u8>)>, JournalError> {
+    pub(super) async fn fact_bytes(
+        &self,
+        id: FactId,
+    ) -> Result<Option<(Fact, Vec<u8>)>, JournalError> {
         let Some(bytes) = self.disk.get(Family::Journal, key(FACT, id)).await? else {
             return Ok(None);
         };

@@ -5,7 +5,9 @@ use std::time::Duration;
 use tokio::sync::oneshot;
 use weir_model::id::{ConversationId, Hash, NodeId, PersonId, SiteId};
 use weir_model::intent::{IntentStatus, Signature, SignedIntent};
-use weir_model::journal::{EffectKey, EffectResult, ErasedTexts, Fact, FactBody, Head, Proof};
+use weir_model::journal::{
+    About, EffectKey, EffectResult, ErasedTexts, Fact, FactBody, FactId, Head, Proof, RecordEvent,
+};
 
 use super::resumed_calls::ResumedCalls;
 
@@ -81,6 +83,12 @@ pub(super) enum SiteInput {
         who: Option<PersonId>,
         facts: Vec<ErasedTexts>,
         answer: oneshot::Sender<bool>,
+    },
+    /// Something that happened to a record; the answer names its fact, if that is on the disk.
+    Record {
+        event: RecordEvent,
+        about: Option<About>,
+        answer: oneshot::Sender<Option<FactId>>,
     },
     /// A line that a person writes.
     Note {

@@ -45,7 +45,7 @@ impl<D: Disk, E: Effects> Driver<D, E> {
     }
 
     /// `about`: what all of it belongs to.
-    async fn record_about(&mut self, bodies: Vec<FactBody>, about: Option<About>) {
+    pub(super) async fn record_about(&mut self, bodies: Vec<FactBody>, about: Option<About>) {
         let (seen, level) = {
             let agreed = self.agreed.borrow();
             (agreed.applied, agreed.state.level())

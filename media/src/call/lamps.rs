@@ -68,6 +68,9 @@ mod tests {
             emergency: false,
             at: None,
             keys: 0,
+            conversation: weir_model::id::ConversationId::default(),
+            line: None,
+            recorded: false,
         };
         let talks = call("5101", Some("5102"), &[], CallState::Talked);
         let rings = call("5103", None, &["5102", "*75101"], CallState::Ringing);

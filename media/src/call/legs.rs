@@ -16,6 +16,7 @@ pub(super) enum CallReport {
     Input(CallInput),
     Refer(Referral),
     ReferStatus(u16),
+    Record(bool),
     Redirect(String),
 }
 
@@ -184,6 +185,7 @@ impl CallLegs {
                 let news = match (news, line) {
                     (LegReport::Refer(referral), _) => CallReport::Refer(referral),
                     (LegReport::ReferStatus(code), _) => CallReport::ReferStatus(code),
+                    (LegReport::Record(on), _) => CallReport::Record(on),
                     (LegReport::Redirect(to), _) => CallReport::Redirect(to),
                     (LegReport::Event(event), Leg::Sip(_)) => {
                         CallReport::Input(CallInput::Leg { leg, event })

@@ -6,6 +6,7 @@
 
 mod announcement;
 mod arrival;
+mod control;
 mod lamps;
 mod legs;
 mod parts;
@@ -40,6 +41,7 @@ pub use task::transfer::TransferTarget;
 use super::intersite;
 use super::leg::Dialler;
 use super::softphone;
+use crate::recording::CallRecorder;
 use crate::rtp::relay::Relay;
 use crate::rtp::relay::peer::RelayEvent;
 use crate::sip::IncomingCall;
@@ -94,6 +96,8 @@ pub struct ExchangeParts {
     /// Says to callers why their call is refused.
     pub refusal_prompts: RefusalPrompts,
     pub announcer: Announcer,
+    /// `None`: nothing is recorded.
+    pub recorder: Option<CallRecorder>,
     /// For the journal; what finds no room here is counted and lost.
     pub records: mpsc::Sender<CallEventRecord>,
     /// Told of telephones of this site that were refused; what finds no room is in the log.
@@ -138,6 +142,7 @@ impl Exchange {
             music,
             refusal_prompts,
             announcer,
+            recorder: parts.recorder,
             relay_ids: Arc::default(),
             records,
             refused,

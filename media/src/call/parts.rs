@@ -16,6 +16,7 @@ use super::routing::{NameOf, RoomCall, Router};
 use super::settings::{RefusalPrompts, SettingsOf, WaitingMusic};
 use crate::call::saved::CallSave;
 use crate::leg::{Dialler, Leg};
+use crate::recording::CallRecorder;
 use crate::rtp::relay::peer::RelayEvent;
 use crate::rtp::relay::{Relay, RelayError, RelaySession};
 use crate::softphone::ConsoleTexts;
@@ -39,6 +40,7 @@ pub(crate) struct CallParts {
     pub(crate) music: WaitingMusic,
     pub(crate) refusal_prompts: RefusalPrompts,
     pub(crate) announcer: Announcer,
+    pub(crate) recorder: Option<CallRecorder>,
     /// The last lane of the relay that was given out.
     pub(crate) relay_ids: Arc<AtomicU64>,
     pub(crate) records: mpsc::Sender<CallEventRecord>,

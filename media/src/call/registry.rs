@@ -5,11 +5,14 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
-use tokio::sync::{mpsc, watch};
-use weir_model::id::{CallId, PersonId, SiteId};
+use tokio::sync::{mpsc, oneshot, watch};
+use weir_model::id::{CallId, ConversationId, PersonId, SiteId};
 
-use super::routing::RoomCall;
+use super::routing::{Declined, RoomCall};
+use super::task::recording::RecordingOrder;
 use super::task::transfer::PartingRequest;
+use crate::audio::Clip;
+use crate::rtp::relay::{Side, SupervisorLine};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CallState {
@@ -47,6 +50,10 @@ pub struct CallView {
     pub at: Option<SiteId>,
     /// Keys pressed on both sides, each counted once.
     pub keys: u32,
+    pub conversation: ConversationId,
+    /// The outside line of this site that it takes.
+    pub line: Option<String>,
+    pub recorded: bool,
 }
 
 #[derive(Debug)]
@@ -69,6 +76,10 @@ pub(super) enum CallOrder {
     Part(PartingRequest),
     /// Somebody takes it who was not rung.
     PickUp(Box<RoomCall>),
+    Record(RecordingOrder),
+    /// These sides hear it once; in A-law.
+    Notify(Vec<Side>, Clip),
+    Supervise(oneshot::Sender<Result<SupervisorLine, Declined>>),
 }
 
 /// A call that has a certain leg.
@@ -115,6 +126,8 @@ pub(super) struct CallRegistry {
     in_conferences: Arc<Mutex<BTreeSet<String>>>,
     /// Counts every change.
     changes: Arc<watch::Sender<u64>>,
+    /// Wakes when a call begins or ceases to be recorded.
+    recordings: Arc<watch::Sender<()>>,
     unrecorded: Arc<AtomicU64>,
 }
 
@@ -254,6 +267,22 @@ impl CallRegistry {
         }
     }
 
+    pub(super) fn set_recorded(&self, call: CallId, recorded: bool) {
+        self.update(call, |view| view.recorded = recorded);
+        self.recordings.send_replace(());
+    }
+
+    pub(super) fn recording_changes(&self) -> watch::Receiver<()> {
+        self.recordings.subscribe()
+    }
+
+    /// By its own id, or as a person at a console knows it.
+    pub(super) fn known_view(&self, call: CallId) -> Option<CallView> {
+        let entries = self.entries();
+        let taken = || entries.values().find(|entry| entry.known_as == Some(call));
+        entries.get(&call).or_else(taken).map(|entry| entry.view.clone())
+    }
+
     /// Who is rung now.
     pub(super) fn set_rings(&self, call: CallId, rings: Vec<String>) {
         let mut entries = self.entries();
@@ -345,6 +374,9 @@ mod tests {
                 emergency: false,
                 at: None,
                 keys: 0,
+                conversation: ConversationId::default(),
+                line: None,
+                recorded: false,
             };
             let outside = max.map(|max| Outside { from: from.into(), max });
             registry.open(view, (mpsc::channel(1).0, u64::from(id.0[0])), outside)

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 use weir_media_rules::call::{Bridge, LegId};
-use weir_model::id::{CallId, SiteId};
+use weir_model::id::{CallId, ConversationId, SiteId};
 
 use crate::leg::SavedLeg;
 
@@ -37,6 +37,12 @@ pub struct SavedCall {
     /// What is dialled behind lines.
     #[serde(default)]
     pub(super) outside_numbers: Vec<(LegId, String)>,
+    /// That it belongs to, unless it began with this call.
+    #[serde(default)]
+    pub(super) conversation: Option<ConversationId>,
+    /// Somebody has asked for that.
+    #[serde(default)]
+    pub(super) recorded: bool,
 }
 
 impl SavedCall {

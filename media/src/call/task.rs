@@ -2,16 +2,19 @@
 //! the bridge, and what the bridge says is carried out, in order. Decides
 //! nothing.
 
+mod begin;
 pub(super) mod callback;
 mod connecting;
 mod keys;
 mod pickup;
 mod placing;
+pub(super) mod recording;
 mod redirect;
 mod refusal;
 pub(super) mod rejoin;
 mod remote_transfer;
 mod ringback;
+mod supervision;
 mod takeover;
 pub(super) mod transfer;
 mod waiting;
@@ -20,7 +23,7 @@ mod watch;
 use std::collections::{BTreeMap, VecDeque};
 use std::net::IpAddr;
 use std::pin::Pin;
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::Duration;
 
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep_until};
@@ -28,8 +31,7 @@ use tokio_util::sync::CancellationToken;
 
 use weir_media_rules::call::silence::SilenceMonitor;
 use weir_media_rules::call::{
-    self, Addresses, Bridge, CallInput, CallLimits, CallOutput, CallRecord, CallSide, CallStatus,
-    GroupKind, Ids, LegEvent, Route, Side,
+    self, Bridge, CallInput, CallOutput, CallRecord, CallSide, CallStatus, LegEvent, Side,
 };
 use weir_media_rules::dtmf;
 use weir_media_rules::dtmf::{Collector, DtmfMethod};
@@ -37,38 +39,31 @@ use weir_media_rules::sip::sdp::SdpError;
 use weir_model::directory::StarCode;
 use weir_model::id::{CallId, ConversationId, PersonId};
 
-use super::arrival::{Caller, DeclinedCaller};
 use super::legs::{CallLegs, CallReport};
 use super::parts::stop_listening;
 use super::record::CallEventRecord;
-use super::registry::{CallOrder, CallState, CallView};
-
-use super::registry::has_room;
+use super::registry::{CallOrder, CallState};
 
 use crate::rtp::is_own_address;
 use crate::rtp::relay;
-use crate::rtp::relay::RelaySession;
 use crate::rtp::relay::peer::RelayEvent;
+use crate::rtp::relay::{RelaySession, SupervisorHearers};
 
 use super::parts::CallParts;
 use super::parts::ms;
-use crate::leg::random_call_id;
+use crate::recording::rules_changed;
+use recording::CallRecording;
 use redirect::Redirects;
 use rejoin::Rejoin;
 use remote_transfer::RemoteTransfer;
 use transfer::PartingRequest;
 use waiting::Waiting;
 
-/// A leg waits twenty seconds for its owner to answer a change.
-const CHANGE_TIMEOUT_MS: u64 = 15_000;
 /// How long the task sleeps when nothing is due.
 const IDLE_INTERVAL: Duration = Duration::from_secs(60);
 
 /// Orders of others that it has not taken.
 const ORDERS_MAX: usize = 4;
-
-const NO_LINE_FREE: &str =
-    "本站通话已满，请稍后再拨 / all lines of this site are taken; try again later";
 
 /// See the module.
 pub(super) struct CallTask {
@@ -122,81 +117,12 @@ pub(super) struct CallTask {
     first_audio_by: Option<Instant>,
     /// When both are asked how they stand.
     refresh_at: Option<Instant>,
+    recording: CallRecording,
+    /// Of whoever has supervised it last.
+    supervisor: Option<SupervisorHearers>,
 }
 
 impl CallTask {
-    /// Makes room for the call.
-    pub(super) fn begin(
-        parts: CallParts,
-        caller: Caller,
-        relay_id: u64,
-    ) -> Result<Self, Box<DeclinedCaller>> {
-        let (own, heard) = (caller.own_call_outside(), caller.heard());
-        let refusal_offer = caller.refusal_offer();
-        let Caller {
-            leg, from, from_name, dialled, offer, max_forwards, address, route, at, ..
-        } = caller;
-        let (trunk_number, emergency) = (caller.trunk_number, caller.emergency);
-        if !has_room(parts.registry.count(emergency), emergency) {
-            return Err(DeclinedCaller::full(leg, NO_LINE_FREE));
-        }
-        let (relay, relay_events) = match parts.open_relay(relay_id, heard) {
-            Ok(lane) => lane,
-            Err(error) => return Err(DeclinedCaller::full(leg, &error.to_string())),
-        };
-        let id = caller.id.unwrap_or_else(random_call_id);
-        let (rejoin, conversation) = caller.rejoin.unzip();
-        let parked_at = parked_at(&route);
-        let waiting = Waiting::new(!parked_at.is_empty());
-        let view = CallView { at, rings: parked_at, ..view(id, &from, &dialled, emergency) };
-        let bridge = bridge(route, offer, (&relay, ids(&id.0)), rejoin.as_deref());
-        let (orders_in, orders) = mpsc::channel(ORDERS_MAX);
-        if !parts.registry.open(view, (orders_in, relay_id), own) {
-            stop_listening(&parts.subscribers, relay_id);
-            return Err(DeclinedCaller::at_limit(leg, caller.outside_max));
-        }
-        parts.registry.set_legs(id, leg.sip_id().into_iter().collect());
-        Ok(Self {
-            silence: SilenceMonitor::new(0, ms(parts.silence_max(false))),
-            parts,
-            id,
-            conversation: conversation.or_else(|| leg.conversation()),
-            relay_id,
-            relay,
-            legs: CallLegs::new(leg, address),
-            bridge,
-            from,
-            trunk_number,
-            from_name,
-            dialled,
-            refusal_offer,
-            emergency,
-            max_forwards,
-            looks_at: Instant::now(),
-            began: Instant::now(),
-            before_ms: 0,
-            relay_events,
-            orders,
-            requests: VecDeque::new(),
-            remote_transfer: None,
-            redirects: Redirects::default(),
-            waiting,
-            callee_line: rejoin.as_deref().and_then(Rejoin::callee_line),
-            rejoin,
-            ended_by: None,
-            unacceptable: None,
-            keys: BTreeMap::new(),
-            shown: CallStatus::Ringing,
-            hands: 0,
-            needs_save: false,
-            is_saved: false,
-            save_at: None,
-            first: Vec::new(),
-            first_audio_by: None,
-            refresh_at: None,
-        })
-    }
-
     fn now_ms(&self) -> u64 {
         let passed_ms = u64::try_from(self.began.elapsed().as_millis()).unwrap_or(u64::MAX);
         self.before_ms.saturating_add(passed_ms)
@@ -226,6 +152,7 @@ impl CallTask {
             if !inputs.is_empty() {
                 continue;
             }
+            self.update_recording().await;
             if (!self.requests.is_empty() || self.is_transfer_late())
                 && let Some(parting) = self.next_parting().await
             {
@@ -251,30 +178,8 @@ impl CallTask {
                 self.end_rejoin();
                 Some(CallInput::Stop)
             }
-            Some(order) = self.orders.recv() => match order {
-                CallOrder::End(who) => {
-                    self.ended_by = who;
-                    self.end_rejoin();
-                    Some(CallInput::HangUp)
-                }
-                CallOrder::Part(request) => {
-                    self.requests.push_back(request);
-                    None
-                }
-                CallOrder::PickUp(call) => self.pick_up(*call).await,
-            },
-            (leg, news) = self.legs.next() => match news {
-                CallReport::Input(input) => self.handle_leg_input(leg, input).await,
-                CallReport::Redirect(to) => Some(self.redirect(leg, &to)),
-                CallReport::ReferStatus(code) => {
-                    self.note_refer_status(code).await;
-                    None
-                }
-                CallReport::Refer(referral) => {
-                    self.requests.push_back(PartingRequest::Refer { leg, referral });
-                    None
-                }
-            },
+            Some(order) = self.orders.recv() => self.obey(order).await,
+            (leg, report) = self.legs.next() => self.handle_report(leg, report).await,
             Some(event) = self.relay_events.recv() => self.listen(&event).await,
             () = sleep_until(asks_at), if self.refresh_at.is_some() => {
                 self.refresh_at = None;
@@ -290,8 +195,63 @@ impl CallTask {
                 self.play_music(music);
                 None
             }
+            step = self.recording.next_notice() => {
+                self.play_notice(step);
+                None
+            }
+            () = rules_changed(&mut self.parts.recorder) => {
+                self.recording.ask_rules_again();
+                None
+            }
             () = sleep_until(self.looks_at) => self.look().await,
             () = sleep_until(wake) => Some(CallInput::Tick),
+        }
+    }
+
+    async fn obey(&mut self, order: CallOrder) -> Option<CallInput> {
+        match order {
+            CallOrder::End(who) => {
+                self.ended_by = who;
+                self.end_rejoin();
+                Some(CallInput::HangUp)
+            }
+            CallOrder::Part(request) => {
+                self.requests.push_back(request);
+                None
+            }
+            CallOrder::PickUp(call) => self.pick_up(*call).await,
+            CallOrder::Record(order) => {
+                self.obey_recording(order);
+                None
+            }
+            CallOrder::Notify(sides, clip) => {
+                sides.into_iter().for_each(|side| self.relay.notify(side, clip.clone()));
+                None
+            }
+            CallOrder::Supervise(reply) => {
+                self.let_supervise(reply);
+                None
+            }
+        }
+    }
+
+    async fn handle_report(&mut self, leg: CallSide, report: CallReport) -> Option<CallInput> {
+        match report {
+            CallReport::Input(input) => self.handle_leg_input(leg, input).await,
+            CallReport::Redirect(to) => Some(self.redirect(leg, &to)),
+            CallReport::ReferStatus(code) => {
+                self.note_refer_status(code).await;
+                None
+            }
+            CallReport::Record(on) => {
+                self.recording.asked_there(on);
+                self.needs_save = true;
+                None
+            }
+            CallReport::Refer(referral) => {
+                self.requests.push_back(PartingRequest::Refer { leg, referral });
+                None
+            }
         }
     }
 
@@ -375,6 +335,7 @@ impl CallTask {
         let new = keys.record(now_ms, digit, way, held_ms).is_some();
         if new {
             self.parts.registry.update(self.id, |view| view.keys = view.keys.saturating_add(1));
+            self.note_recording_key(side, digit);
         }
         new
     }
@@ -518,27 +479,6 @@ impl CallTask {
     }
 }
 
-/// Where the caller waits for somebody to take the call.
-fn parked_at(route: &Route) -> Vec<String> {
-    let parked = route.groups.first().filter(|group| group.kind == GroupKind::Parked);
-    parked.into_iter().flat_map(|group| &group.numbers).map(|dial| dial.number.clone()).collect()
-}
-
-fn bridge(
-    route: Route,
-    offer: String,
-    (relay, ids): (&RelaySession, Ids),
-    rejoin: Option<&Rejoin>,
-) -> Bridge {
-    let ours = Addresses { a: relay.address(relay::Side::A), b: relay.address(relay::Side::B) };
-    let limits = CallLimits { change_ms: CHANGE_TIMEOUT_MS, ..CallLimits::default() };
-    let bridge = Bridge::new(route, offer, ours, ids, limits, 0);
-    match rejoin.map(Rejoin::parties) {
-        Some((caller, callee)) => bridge.with_parties(caller, callee),
-        None => bridge,
-    }
-}
-
 /// A call as its task runs it. One call may begin another.
 pub(super) type RunningCall = Pin<Box<dyn Future<Output = ()> + Send>>;
 
@@ -560,27 +500,4 @@ fn of(side: relay::Side) -> Side {
         relay::Side::A => Side::A,
         relay::Side::B => Side::B,
     }
-}
-
-fn view(id: CallId, from: &str, dialled: &str, emergency: bool) -> CallView {
-    let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-    CallView {
-        id,
-        from: from.into(),
-        dialled: dialled.into(),
-        by: None,
-        rings: Vec::new(),
-        state: CallState::Ringing,
-        since_unix_ms: u64::try_from(since.as_millis()).unwrap_or(u64::MAX),
-        emergency,
-        at: None,
-        keys: 0,
-    }
-}
-
-/// Session ids for SDP: a positive number that fits what old phones read it into.
-fn ids(random: &[u8; 16]) -> Ids {
-    let [a, b, c, d, e, f, g, h, ..] = *random;
-    let number = |bytes: [u8; 4]| u64::from(u32::from_be_bytes(bytes) >> 1);
-    Ids { a: number([a, b, c, d]), b: number([e, f, g, h]) }
 }

@@ -88,6 +88,7 @@ fn outgoing(order: &CalloutOrder, pair: &MediaPort, offered: &[Codec]) -> DialOr
         reinvites: ReinvitePolicy::Refuse,
         emergency: false,
         is_intercom: false,
+        is_ordered: true,
     }
 }
 

@@ -16,6 +16,7 @@ pub mod resample;
 mod stretch;
 #[cfg(test)]
 mod tests;
+mod voice;
 
 pub use decoder::{Decoder, DecoderCounters};
 pub use effort::EncodingEffort;
@@ -23,3 +24,4 @@ pub use encoder::{EncodedItem, Encoder, EncoderCounters, PACKING_INTERVAL_MS};
 pub(crate) use keys::KeyPlayer;
 pub use libopus::{CodecError, Frames, OpusDecoder, OpusEncoder};
 pub use path::{SitePath, TelephoneAudio};
+pub(crate) use voice::{VoiceDecoder, VoiceEncoder};

@@ -81,6 +81,7 @@ impl ConferenceTask {
             reinvites: ReinvitePolicy::Ask,
             emergency: false,
             is_intercom: false,
+            is_ordered: true,
         };
         self.dials.insert(id, Placing { input, who, number: dial.number.clone() });
         let (conferences, own) = (self.conferences.clone(), self.own.clone());

@@ -11,6 +11,7 @@ mod intersite;
 mod legs;
 mod outbox;
 mod parts;
+mod recording;
 mod registry;
 mod saved;
 mod site_conferences;
@@ -86,6 +87,8 @@ pub struct ConferenceParts {
     pub limits: ConferenceLimits,
     /// Who keeps conferences for the next life. `None`: they end with this one.
     pub saves: Option<mpsc::Sender<ConferenceSave>>,
+    /// `None`: nothing is recorded.
+    pub recorder: Option<crate::recording::CallRecorder>,
 }
 
 /// A conference to be held, with this site as its root.
@@ -138,9 +141,10 @@ impl Conferences {
             ..
         } = parts;
         let ConferenceParts { room_at, reach, guest, rooms, records, refused, .. } = parts;
-        let ConferenceParts { limits, saves, .. } = parts;
+        let ConferenceParts { limits, saves, recorder, .. } = parts;
         let (links, _) = watch::channel(BTreeSet::new());
         let house = Arc::new(SiteConferences {
+            recorder,
             site,
             dialler,
             mixer,

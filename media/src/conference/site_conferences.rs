@@ -49,6 +49,7 @@ pub(super) struct SiteConferences {
     pub(super) records: mpsc::Sender<ConferenceEventRecord>,
     pub(super) refused: mpsc::Sender<RefusedCall>,
     pub(super) limits: ConferenceLimits,
+    pub(super) recorder: Option<crate::recording::CallRecorder>,
     /// `None`: conferences end with this life.
     pub(super) saves: Option<mpsc::Sender<ConferenceSave>>,
     /// Sites that can be reached.

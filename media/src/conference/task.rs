@@ -19,6 +19,7 @@ use super::audio_link::IntersiteAudio;
 use super::legs::{ConferenceLeg, ConferenceLegs, Placing};
 use super::outbox::SiteOutbox;
 use super::parts::ConferenceEventRecord;
+use super::recording::ConferenceRecording;
 use super::registry::{AudioLinkView, ConferencePage, ConferenceView, MemberView};
 use super::saved::ConferenceDetails;
 use super::site_conferences::{
@@ -26,6 +27,7 @@ use super::site_conferences::{
 };
 use super::sound;
 use crate::audio::Clip;
+use crate::recording::{CallRecorder, rules_changed};
 use crate::rtp::mixer;
 use crate::rtp::mixer::{Prompt, Room};
 
@@ -75,6 +77,8 @@ pub(super) struct ConferenceTask {
     pub(super) finished: bool,
     /// Whoever has not heard of the end by then is not told any more.
     pub(super) tells_until: Instant,
+    pub(super) recorder: Option<CallRecorder>,
+    pub(super) recording: ConferenceRecording,
 }
 
 impl ConferenceTask {
@@ -121,6 +125,8 @@ impl ConferenceTask {
             (conferences.links.subscribe(), announcement(&conferences, &about, clips));
         let ConferenceTaskParts { room, own, inbox, mixer_events } = parts;
         Self {
+            recorder: conferences.recorder.clone(),
+            recording: ConferenceRecording::default(),
             conferences,
             about,
             outboxes: focus.sites().map(outbox).collect(),
@@ -190,6 +196,7 @@ impl ConferenceTask {
                     return;
                 }
             } else {
+                self.update_recording();
                 self.publish();
                 self.ask_next().await;
                 self.save().await;
@@ -208,6 +215,7 @@ impl ConferenceTask {
                 }
                 Some(heard) = self.mixer_events.recv() => self.listen(heard).await,
                 Ok(()) = self.links.changed() => self.relink(),
+                () = rules_changed(&mut self.recorder) => Vec::new(),
                 () = sleep_until(wake) => vec![ConferenceInput::Tick],
             };
         }
@@ -332,6 +340,7 @@ impl ConferenceTask {
         self.finished = true;
         self.tells_until = Instant::now() + Duration::from_millis(conferences.limits.lasts_ms);
         self.drop_saved();
+        self.end_recording();
         self.audio_links.clear();
         self.dials.clear();
         self.leg_members.clear();

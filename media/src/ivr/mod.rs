@@ -18,10 +18,12 @@ use weir_media_rules::intersite::{
 use weir_media_rules::leg::NotPlaced;
 use weir_media_rules::sip::sdp::{Direction, PayloadKind, Session};
 use weir_model::directory::Codec;
+use weir_model::id::CallId;
 
 use crate::intersite::RemoteCall;
 use crate::leg::{DialOrder, random_call_id};
 use crate::rtp::Ports;
+use crate::rtp::mixer::LocalParticipant;
 use crate::rtp::relay::Music;
 use port::IvrPort;
 pub use port::beep;
@@ -46,10 +48,11 @@ impl IvrDialler {
         let (status, _) = mpsc::channel(1);
         let id = id();
         let address: IpAddr = self.ports.address();
-        let DialOrder { dial, from, from_name, offer, fallback_offer, .. } = order;
+        let DialOrder { id: call, dial, from, from_name, offer, fallback_offer, .. } = order;
         let ports = self.ports.clone();
         let offers = [Some(offer), fallback_offer].into_iter().flatten().collect();
-        let call = IvrCall { to: dial.number, from, from_name, offers, ports, events, commands };
+        let to = dial.number;
+        let call = IvrCall { call, to, from, from_name, offers, ports, events, commands };
         self.calls.try_send(call).map_err(|_| NotPlaced::Full)?;
         Ok(RemoteCall::new(id, address, told, orders, status))
     }
@@ -63,6 +66,8 @@ fn id() -> u64 {
 /// A call that rings. Dropped, it is refused.
 #[derive(Debug)]
 pub struct IvrCall {
+    /// Of which this is the side that is called.
+    pub call: CallId,
     pub to: String,
     pub from: String,
     pub from_name: String,
@@ -201,6 +206,24 @@ impl IvrSession {
             }
         }
         IvrEvent::Silence
+    }
+
+    /// From now on the caller hears this wherever nothing is played, and speaks into it.
+    pub fn join(&mut self, sound: Option<LocalParticipant>) {
+        self.port.join(sound);
+    }
+
+    /// Waits for a key, or until what was joined is over.
+    pub async fn converse(&mut self) -> IvrEvent {
+        if let Some(key) = self.pressed.take() {
+            return IvrEvent::Key(key);
+        }
+        while self.port.is_joined() {
+            if let Some(event) = self.step(None).await {
+                return event;
+            }
+        }
+        IvrEvent::Finished
     }
 
     /// Records what the caller says, in A-law, second by second into `blocks`, until `#` is

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use tokio::sync::mpsc::error::TryRecvError;
 use tokio::time::{Instant, sleep_until};
 use weir_media_rules::dtmf::DtmfMethod;
 use weir_media_rules::intersite::NegotiatedAudio;
@@ -16,6 +17,7 @@ use crate::audio::{Clip, FRAME_BYTES, FRAME_MS, tone_450_hz};
 use crate::intersite::audio;
 use crate::rtp::dtmf::{DtmfDetector, kind_of};
 use crate::rtp::media_port::PortKind;
+use crate::rtp::mixer::{LocalParticipant, MixerFrame};
 use crate::rtp::packet::{self, RtpPacket};
 use crate::rtp::relay::Music;
 use crate::rtp::{Format, MediaPort, RandomStart, g711};
@@ -51,6 +53,8 @@ pub(super) struct IvrPort {
     lead_in: u32,
     next: RandomStart,
     due: Instant,
+    /// With what the caller has said that is no whole frame yet.
+    joined: Option<(LocalParticipant, Vec<u8>)>,
 }
 
 fn formats(audio: &NegotiatedAudio) -> Vec<(u8, PayloadKind)> {
@@ -70,7 +74,8 @@ impl IvrPort {
         let formats = formats(&audio);
         let keys = DtmfDetector::new(&formats, true);
         let (next, due) = (audio::first().ok()?, Instant::now());
-        Some(Self { port, audio, formats, keys, playing: None, lead_in: LEAD_IN_FRAMES, next, due })
+        let (playing, joined, lead_in) = (None, None, LEAD_IN_FRAMES);
+        Some(Self { port, audio, formats, keys, playing, lead_in, next, due, joined })
     }
 
     /// After a re-INVITE: another codec or address.
@@ -90,6 +95,30 @@ impl IvrPort {
 
     pub(super) fn is_playing(&self) -> bool {
         self.playing.is_some()
+    }
+
+    pub(super) fn join(&mut self, sound: Option<LocalParticipant>) {
+        self.joined = sound.map(|sound| (sound, Vec::new()));
+    }
+
+    pub(super) fn is_joined(&self) -> bool {
+        self.joined.is_some()
+    }
+
+    /// The next frame of what was joined, in the caller's codec.
+    fn joined_frame(&mut self) -> Option<Bytes> {
+        let encode = match self.audio.telephone.codec {
+            Codec::Pcmu => g711::mu_encode,
+            _ => g711::a_encode,
+        };
+        match self.joined.as_mut()?.0.from_room.try_recv() {
+            Ok(MixerFrame::Linear(samples)) => Some(samples.into_iter().map(encode).collect()),
+            Ok(MixerFrame::Coded(..)) | Err(TryRecvError::Empty) => None,
+            Err(TryRecvError::Disconnected) => {
+                self.joined = None;
+                None
+            }
+        }
     }
 
     /// Waits until one is due.
@@ -125,7 +154,8 @@ impl IvrPort {
         };
         let silence =
             || Bytes::from(vec![Format::of(codec).silence.unwrap_or_default(); FRAME_BYTES]);
-        let payload = frame.unwrap_or_else(silence);
+        let joined = self.joined_frame();
+        let payload = frame.or(joined).unwrap_or_else(silence);
         let RandomStart { ssrc, seq, timestamp } = self.next;
         let payload_type = self.audio.telephone.payload_type;
         let mut datagram = Vec::with_capacity(FRAME_BYTES + 12);
@@ -149,6 +179,15 @@ impl IvrPort {
             let Some(kind) = kind_of(&self.formats, packet.payload_type) else { continue };
             let on_key = |key, method| pressed = pressed.or(Some((key, method)));
             self.keys.handle_packet(&packet, kind, on_key);
+            if let Some((sound, said)) = self.joined.as_mut().filter(|_| kind.is_voice()) {
+                said.extend(packet.payload);
+                let (frames, rest) = said.as_chunks::<FRAME_BYTES>();
+                // Whoever is behind loses frames.
+                frames
+                    .iter()
+                    .for_each(|one| _ = sound.to_room.try_send(MixerFrame::Coded(kind, *one)));
+                *said = rest.to_vec();
+            }
             if let Some(recorder) = recorder.as_deref_mut() {
                 recorder.push(&packet, kind);
             }

@@ -4,6 +4,7 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures_util::future::BoxFuture;
 use tokio::time::timeout;
 use weir_media_rules::leg::{Dial, NotPlaced};
 use weir_model::directory::AutoAnswer;
@@ -37,6 +38,21 @@ impl Default for HotDeskOf {
     }
 }
 
+/// A call that is about to take an outside line.
+#[derive(Debug, Clone)]
+pub struct LineRequest {
+    pub line: String,
+    pub from: String,
+    /// It is for help, or a plan or a conference makes it.
+    pub is_urgent: bool,
+}
+
+/// Says whether a call gets its line, and may make room for it first.
+pub trait LineAdmission: fmt::Debug + Send + Sync {
+    /// What it gives is held until the call has its channel.
+    fn admit(&self, request: LineRequest) -> BoxFuture<'_, Option<Box<dyn Send>>>;
+}
+
 /// See the module. Clones are the same.
 #[derive(Debug, Clone)]
 pub struct Dialler {
@@ -49,6 +65,8 @@ pub struct Dialler {
     pub ivr: Option<IvrDialler>,
     /// Telephones that ring beside a number's own.
     pub hot_desks: HotDeskOf,
+    /// `None`: whoever comes first gets a line.
+    pub lines: Option<Arc<dyn LineAdmission>>,
 }
 
 /// A call to one number.
@@ -73,12 +91,15 @@ pub(crate) struct DialOrder {
     pub(crate) emergency: bool,
     /// Telephones are asked to answer by themselves.
     pub(crate) is_intercom: bool,
+    /// A plan or a conference makes it.
+    pub(crate) is_ordered: bool,
 }
 
 impl From<Sip> for Dialler {
     /// Telephones alone.
     fn from(sip: Sip) -> Self {
-        Self { sip, phones: None, intersite: None, ivr: None, hot_desks: HotDeskOf::default() }
+        let hot_desks = HotDeskOf::default();
+        Self { sip, phones: None, intersite: None, ivr: None, hot_desks, lines: None }
     }
 }
 
@@ -88,6 +109,19 @@ impl Dialler {
         if let Some(site) = call.dial.at.clone() {
             return self.dial_remote(site, call);
         }
+        let _admitted = match self.lines.as_ref().filter(|_| call.dial.dial.is_some()) {
+            Some(lines) => {
+                let (line, from) = (call.dial.number.clone(), call.from.clone());
+                let is_urgent = call.emergency || call.is_ordered;
+                Some(
+                    lines
+                        .admit(LineRequest { line, from, is_urgent })
+                        .await
+                        .ok_or(NotPlaced::Full)?,
+                )
+            }
+            None => None,
+        };
         let mut others = self.dial_consoles(&call);
         if let Some(desk) =
             (self.hot_desks.0)(&call.dial.number).filter(|_| call.dial.dial.is_none())

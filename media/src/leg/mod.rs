@@ -13,7 +13,7 @@ use weir_media_rules::sip::sdp::SdpError;
 use weir_model::id::{CallId, ConversationId};
 
 pub(crate) use dial::DialOrder;
-pub use dial::{Dialler, HotDeskOf};
+pub use dial::{Dialler, HotDeskOf, LineAdmission, LineRequest};
 pub(crate) use saved::{PORT_POLL_INTERVAL, SavedLeg};
 
 use crate::intersite::{self, RemoteCall};
@@ -41,6 +41,10 @@ pub(crate) struct Referral {
 /// hands it to a telephone, which does not either.
 const REFER_TYPE: &str = "application/vnd.weir.refer";
 const REFER_STATUS_TYPE: &str = "application/vnd.weir.refer-status";
+/// How one site asks the other to record its party: `1`, or `0` for no longer.
+const RECORD_TYPE: &str = "application/vnd.weir.record";
+/// What all these begin with.
+const OWN_TYPES: &str = "application/vnd.weir.";
 
 /// What is heard of a leg by whoever can let its other side go.
 #[derive(Debug)]
@@ -51,6 +55,8 @@ pub(crate) enum LegReport {
     ReferStatus(u16),
     /// It is forwarded to this number, and rings no more.
     Redirect(String),
+    /// The other site records the call, or no longer.
+    Record(bool),
 }
 
 /// The same order to any.
@@ -70,7 +76,7 @@ impl Leg {
             match self.hear().await {
                 LegReport::Event(event) => return event,
                 LegReport::Refer(_) => self.tell_referrer(603).await,
-                LegReport::ReferStatus(_) => {}
+                LegReport::ReferStatus(_) | LegReport::Record(_) => {}
                 LegReport::Redirect(_) => return LegEvent::Refused { code: 302 },
             }
         }
@@ -83,7 +89,7 @@ impl Leg {
             let report = self.hear_any().await;
             // What sites tell each other is not for telephones to say.
             if !matches!(&report, LegReport::Event(LegEvent::Info { content_type, .. })
-                if content_type.starts_with(REFER_TYPE))
+                if content_type.starts_with(OWN_TYPES))
             {
                 return report;
             }
@@ -109,6 +115,11 @@ impl Leg {
                     let code = String::from_utf8_lossy(&body).parse();
                     LegReport::ReferStatus(code.unwrap_or(500))
                 }
+                Some(intersite::CallEvent::Info { content_type, body })
+                    if content_type == RECORD_TYPE =>
+                {
+                    LegReport::Record(body == b"1")
+                }
                 event => of_intersite(event),
             },
             Self::Console(call) | Self::Ivr(call) => of_intersite(call.next().await),
@@ -120,6 +131,13 @@ impl Leg {
         let Self::Remote(call) = self else { return false };
         call.info(REFER_TYPE.into(), to.into()).await;
         true
+    }
+
+    /// Only another site is asked.
+    pub(crate) async fn ask_to_record(&self, on: bool) {
+        if let Self::Remote(call) = self {
+            call.info(RECORD_TYPE.into(), if on { b"1" } else { b"0" }.to_vec()).await;
+        }
     }
 
     /// How it goes with a [`Referral`]; a final code is the last word.

@@ -243,6 +243,10 @@ pub(crate) enum HubCommand {
     Mailboxes {
         mailboxes: BTreeMap<String, MessageCount>,
     },
+    CallsOn {
+        line: String,
+        reply: oneshot::Sender<usize>,
+    },
     Adopt {
         saved: Box<SavedSipCall>,
         epoch: u64,

@@ -255,6 +255,14 @@ impl Sip {
         let _ = self.commands.send(HubCommand::Lamps { lamps }).await;
     }
 
+    /// Calls on a line at this moment, both ways.
+    pub async fn calls_on(&self, line: &str) -> usize {
+        let (reply, calls) = oneshot::channel();
+        // A node that stops has none.
+        let _ = self.commands.send(HubCommand::CallsOn { line: line.to_owned(), reply }).await;
+        calls.await.unwrap_or_default()
+    }
+
     /// Message counts of the mailboxes, for message waiting indication (RFC 3842).
     pub async fn set_message_counts(&self, mailboxes: BTreeMap<String, MessageCount>) {
         // A node that stops has no lamps.

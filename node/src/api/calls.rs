@@ -11,6 +11,7 @@ use weir_model::intent::{IntentBody, Mode, Priority, SEEN_WINDOW_MS};
 
 use super::Problem;
 use super::decision::{Shared, author};
+use super::emergency_mode::SwitchChange;
 use super::plans::{self, SentIntent};
 use crate::node::Node;
 
@@ -35,6 +36,8 @@ pub(crate) struct CallAnswer {
     pub(crate) at: Option<String>,
     /// Keys pressed by both sides together, counted once however they came.
     pub(crate) keys: u32,
+    #[serde(default)]
+    pub(crate) recorded: bool,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -65,6 +68,7 @@ pub(crate) fn shown(node: &Node) -> Vec<CallAnswer> {
             emergency: call.emergency,
             at: call.at.map(|site| site.to_string()),
             keys: call.keys,
+            recorded: call.recorded,
         })
         .collect()
 }
@@ -97,4 +101,23 @@ pub(crate) async fn end(
     let call = id.parse().map_err(|_| Problem::call_unknown(&id))?;
     let ended = node.telephony.as_ref().is_some_and(|telephony| telephony.exchange.end(call, who));
     if ended { Ok(Json(CallOver { id })) } else { Err(Problem::call_unknown(&id)) }
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct CallRecorded {
+    pub(crate) id: String,
+    pub(crate) recorded: bool,
+}
+
+/// Starts or stops a recording that no rule asks for.
+pub(crate) async fn record(
+    State(node): Shared,
+    Path(id): Path<String>,
+    Json(SwitchChange { on }): Json<SwitchChange>,
+) -> Result<Json<CallRecorded>, Problem> {
+    let exchange = &node.telephony.as_ref().ok_or_else(|| Problem::call_unknown(&id))?.exchange;
+    let call = id.parse().ok().filter(|call| exchange.call(*call).is_some());
+    let asked = exchange.record(call.ok_or_else(|| Problem::call_unknown(&id))?, on).await;
+    asked.map_err(|declined| Problem::phone(declined.reason))?;
+    Ok(Json(CallRecorded { id, recorded: on }))
 }

@@ -10,12 +10,13 @@ use axum::response::IntoResponse;
 use axum::routing::get;
 use serde::Deserialize;
 use weir_consensus::{Part, Status};
+use weir_dispatch::alarm::Alarm;
 use weir_media::paging::PagerCounters;
 use weir_media::sip::{CarrierStatus, LineState, SipCounters};
 use weir_media::softphone::PhoneStats;
 use weir_ops::{
     CarrierReading, ConditionReading, ConsolesReading, Counted, IntersiteReading, MediaReading,
-    PeerReading, Reading, SoundsReading, VideoReading,
+    PeerReading, Reading, RecordsReading, SoundsReading, VideoReading,
 };
 use weir_transport::PeerStatus;
 
@@ -117,6 +118,7 @@ fn reading(node: &Node) -> Reading {
         pictures: pictures(node),
         deaths: deaths(node),
         condition: ConditionReading::default(),
+        records: records(node),
     }
 }
 
@@ -134,6 +136,27 @@ fn peer(node: &Node, name: String, status: &PeerStatus) -> PeerReading {
         loss_ratio: loss_ppm.map(|ppm| f64::from(ppm) / 1_000_000.0),
         rate_bytes_per_second: rate_bps.map(bytes),
         silence_seconds: status.last_heard.map(|at| at.elapsed().as_secs_f64()),
+    }
+}
+
+fn records(node: &Node) -> RecordsReading {
+    let (counters, open) = (&node.recordings.counters, node.records.alarms());
+    let load = |counter: &AtomicU64| counter.load(Ordering::Relaxed);
+    let is_ours =
+        |alarm: &&Alarm| alarm.raised.as_ref().is_some_and(|one| one.site == node.config.site);
+    let ours = || open.iter().map(|(_, alarm)| alarm).filter(is_ours);
+    RecordsReading {
+        recording: load(&counters.active),
+        recording_bytes: load(&counters.bytes),
+        parts: vec![
+            ("saved", load(&counters.saved)),
+            ("incomplete", load(&counters.incomplete)),
+            ("copied", load(&counters.copied)),
+            ("removed", load(&counters.removed)),
+        ],
+        alarms_active: ours().filter(|alarm| alarm.cleared().is_none()).count() as u64,
+        alarms_unacknowledged: ours().filter(|alarm| alarm.acknowledged.is_none()).count() as u64,
+        emergency_mode: node.records.is_emergency_mode(),
     }
 }
 

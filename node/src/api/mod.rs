@@ -2,6 +2,7 @@
 //! administrator; on the metrics address only counters and health are served.
 //! It refuses with RFC 9457 problems that say what to do next.
 
+pub(crate) mod alarms;
 pub(crate) mod backup;
 pub(crate) mod board;
 pub(crate) mod calls;
@@ -15,6 +16,7 @@ pub(crate) mod decision;
 pub(crate) mod directory;
 pub(crate) mod doctor;
 pub(crate) mod drain;
+pub(crate) mod emergency_mode;
 pub(crate) mod fact_text;
 mod health;
 pub(crate) mod journal;
@@ -24,6 +26,8 @@ pub(crate) mod people;
 mod plan_changes;
 pub(crate) mod plans;
 mod problem;
+pub(crate) mod recording_sound;
+pub(crate) mod recordings;
 pub(crate) mod rehearsal;
 pub(crate) mod secrets;
 pub(crate) mod sounds;

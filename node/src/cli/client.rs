@@ -1,15 +1,19 @@
 //! The command line's side of the local API.
 
-use std::io::ErrorKind;
+use std::io::{ErrorKind, Write};
+use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use anyhow::Context;
 use bytes::Bytes;
 use http_body_util::{BodyExt, Full};
-use hyper::{Method, Request, StatusCode};
+use hyper::body::Incoming;
+use hyper::{Method, Request, Response, StatusCode};
 use hyper_util::rt::TokioIo;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use tokio::time::timeout;
 
 use super::target::Asking;
 use crate::api::Problem;
@@ -46,6 +50,15 @@ fn refused(body: &[u8]) -> ClientError {
         // axum's own rejections are plain text.
         Err(_) => ClientError::Answer(String::from_utf8_lossy(body).into_owned()),
     }
+}
+
+/// As it may stand in a path or a query (RFC 3986 §2.3).
+pub(crate) fn escaped(text: &str) -> String {
+    let one = |byte: u8| match byte.is_ascii_alphanumeric() || b"-._~".contains(&byte) {
+        true => char::from(byte).to_string(),
+        false => format!("%{byte:02X}"),
+    };
+    text.bytes().map(one).collect()
 }
 
 pub(crate) struct Client<'a> {
@@ -103,9 +116,36 @@ impl<'a> Client<'a> {
     pub(crate) async fn bytes(&self, path: &str) -> Result<Bytes, ClientError> {
         let exchange = self.exchange(Method::GET, path, Bytes::new());
         let silent = |_| ClientError::Silent(self.patience);
-        let (status, bytes) =
-            tokio::time::timeout(self.patience, exchange).await.map_err(silent)??;
+        let (status, bytes) = timeout(self.patience, exchange).await.map_err(silent)??;
         if status.is_success() { Ok(bytes) } else { Err(refused(&bytes)) }
+    }
+
+    /// A body of any length, into a file that is there only when all of it has come.
+    pub(crate) async fn download(&self, path: &str, to: &Path) -> anyhow::Result<()> {
+        let cannot = || format!("无法写入 / cannot write {}", to.display());
+        let partial = to.with_added_extension("part");
+        let mut options = std::fs::OpenOptions::new();
+        let options = options.write(true).create(true).truncate(true).mode(0o600);
+        let mut file = options.open(&partial).with_context(cannot)?;
+        let write = async |response: Response<Incoming>| {
+            let (status, mut body) = (response.status(), response.into_body());
+            let answer = |error: hyper::Error| ClientError::Answer(error.to_string());
+            if !status.is_success() {
+                return Err(refused(&body.collect().await.map_err(answer)?.to_bytes()));
+            }
+            let silent = |_| ClientError::Silent(self.patience);
+            while let Some(frame) = timeout(self.patience, body.frame()).await.map_err(silent)? {
+                let piece = frame.map_err(answer)?.into_data().unwrap_or_default();
+                if let Err(error) = file.write_all(&piece) {
+                    return Ok(Err(error));
+                }
+            }
+            Ok(file.sync_all().and_then(|()| std::fs::rename(&partial, to)))
+        };
+        let written = self.request(Method::GET, path, Bytes::new(), write).await;
+        // It is there only if something failed.
+        let _ = std::fs::remove_file(&partial);
+        written?.with_context(cannot)
     }
 
     async fn ask<T: DeserializeOwned>(
@@ -116,8 +156,7 @@ impl<'a> Client<'a> {
     ) -> Result<T, ClientError> {
         let exchange = self.exchange(method, path, body);
         let silent = |_| ClientError::Silent(self.patience);
-        let (status, bytes) =
-            tokio::time::timeout(self.patience, exchange).await.map_err(silent)??;
+        let (status, bytes) = timeout(self.patience, exchange).await.map_err(silent)??;
         if status.is_success() {
             return serde_json::from_slice(&bytes).map_err(|e| ClientError::Answer(e.to_string()));
         }
@@ -130,6 +169,21 @@ impl<'a> Client<'a> {
         path: &str,
         body: Bytes,
     ) -> Result<(StatusCode, Bytes), ClientError> {
+        let whole = async |response: Response<Incoming>| {
+            let status = response.status();
+            let body = response.into_body().collect().await;
+            Ok((status, body.map_err(|error| ClientError::Answer(error.to_string()))?.to_bytes()))
+        };
+        self.request(method, path, body, whole).await
+    }
+
+    async fn request<T>(
+        &self,
+        method: Method,
+        path: &str,
+        body: Bytes,
+        read: impl AsyncFnOnce(Response<Incoming>) -> Result<T, ClientError>,
+    ) -> Result<T, ClientError> {
         let answer = |error: hyper::Error| ClientError::Answer(error.to_string());
         let stream =
             local_socket::connect(self.socket).await.map_err(|source| match source.kind() {
@@ -152,10 +206,8 @@ impl<'a> Client<'a> {
             .body(Full::new(body))
             .map_err(|error| ClientError::Answer(error.to_string()))?;
         let exchange = async {
-            let response = sender.send_request(request).await.map_err(answer)?;
-            let status = response.status();
-            let bytes = response.into_body().collect().await.map_err(answer)?.to_bytes();
-            Ok((status, bytes))
+            let response = timeout(self.patience, sender.send_request(request)).await;
+            read(response.map_err(|_| ClientError::Silent(self.patience))?.map_err(answer)?).await
         };
         tokio::select! {
             done = exchange => done,

@@ -19,6 +19,9 @@ use super::renewal::{Certificates, RenewalRequest};
 use super::{admission, indirect_liveness, renewal};
 use crate::consensus::Consensus;
 use crate::failover::Pairing;
+use crate::recordings::Recordings;
+use crate::recordings::transfer::BlobRequest;
+use crate::records::delivery::{self, RecordDelivery};
 use crate::sounds::staging::SoundRequest;
 use crate::sounds::{Sounds, staging};
 use crate::telephony::Telephony;
@@ -39,6 +42,7 @@ pub(crate) struct Receivers {
     pub(crate) sounds: Arc<Sounds>,
     pub(crate) telephony: Option<Arc<Telephony>>,
     pub(crate) pictures: NodeVideo,
+    pub(crate) recordings: Arc<Recordings>,
     /// Where the node's file has `[pair]`, soon after the start.
     pub(crate) pair: Arc<OnceLock<Pairing>>,
 }
@@ -134,6 +138,12 @@ impl Handler for Inbound {
                         Some(own) => own.voicemail.answer(&node.sites, from, &body).await,
                         None => Bytes::new(),
                     }
+                }
+                Some(node) if body.first() == Some(&RecordDelivery::KIND) => {
+                    delivery::answer(&node.recordings.records, from, &body).await
+                }
+                Some(node) if body.first() == Some(&BlobRequest::KIND) => {
+                    node.recordings.answer(from, &body).await
                 }
                 Some(node) if body.first() == Some(&RenewalRequest::KIND) => {
                     renewal::answer(&node.certificates, Some(from), &body)

@@ -18,7 +18,9 @@ use weir_media::call::{
 };
 use weir_media::conference::Conferences;
 use weir_model::cluster::State;
-use weir_model::directory::{Dialled, Directory, EMERGENCY, ExtensionKind, Numbering, Trunk};
+use weir_model::directory::{
+    Dialled, Directory, EMERGENCY, ExtensionKind, Numbering, StarCode, Trunk,
+};
 use weir_model::id::{Extension, NodeId, SiteId, WallMs};
 
 use super::TelephonyParts;
@@ -42,9 +44,11 @@ const EMERGENCY_PHONES_AT_ONCE_MAX: usize = 16;
 pub(crate) fn router(
     given: &TelephonyParts<'_>,
     numbering: Numbering,
-    conferences: Conferences,
-    (refusals, activity): (Refusals, TelephoneActivity),
+    conferences: &Conferences,
+    (refusals, activity): (&Refusals, &TelephoneActivity),
 ) -> Router {
+    let (conferences, refusals, activity) =
+        (conferences.clone(), refusals.clone(), activity.clone());
     let (sites, rights) = (given.sites, given.config.calls.clone());
     let (agreed, site, drain) = (sites.agreed.clone(), sites.own.clone(), sites.drain.clone());
     Arc::new(move |origin, dialled| {
@@ -268,6 +272,11 @@ impl Plan<'_> {
 
     /// Where another site's caller is led: to telephones of this site.
     fn lead_in(&self, from: &str, dialled: &str) -> Result<Route, Declined> {
+        if let Some(StarCode::Supervise(_, number)) = StarCode::read(dialled)
+            && self.is_telephone(from)
+        {
+            return self.supervise(dialled, &number);
+        }
         match self.route(dialled) {
             Dialled::Local(number) if comes_in(self.directory, number.as_str()) => Err(declined(
                 403,

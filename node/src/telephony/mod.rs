@@ -3,19 +3,23 @@
 
 pub(crate) mod accounts;
 mod activity;
+mod answering;
 pub(crate) mod bindings;
 mod caller_audio;
 pub(crate) mod calls;
 pub(crate) mod dial_in;
 pub(crate) mod drain;
 mod hot_desking;
+mod line_admission;
 pub(crate) mod number_settings;
 pub(crate) mod refused;
 pub(crate) mod saved;
 pub(crate) mod services;
+mod sip_server;
 mod site_table;
 pub(crate) mod sites;
 pub(crate) mod softphone;
+mod supervision;
 pub(crate) mod trunk_passwords;
 pub(crate) mod video;
 pub(crate) mod voicemail;
@@ -45,22 +49,24 @@ use weir_media::intersite::{IncomingRemoteCall as Arriving, IntersiteCalls, Inte
 use weir_media::ivr::{IvrCall, IvrDialler};
 use weir_media::leg::Dialler;
 use weir_media::paging::{Pager, PagerConfig, RandomFill};
+use weir_media::recording::CallRecorder;
 use weir_media::rtp::mixer::{Mixer, MixerConfig};
 use weir_media::rtp::relay::{Relay, RelayConfig, RelayEvent};
 use weir_media::rtp::{Ports, ReservedPorts};
-use weir_media::secret::REALM;
-use weir_media::sip::{IncomingCall, Sip, SipConfig, SipLimits};
+use weir_media::sip::{IncomingCall, Sip};
 use weir_media::softphone::{ConsoleIncoming as FromConsole, Softphones};
-use weir_model::directory::{Directory, EMERGENCY, ExtensionKind, ExtensionRecord};
+use weir_model::directory::{Directory, ExtensionKind, ExtensionRecord};
 use weir_model::id::{CallId, ConferenceId, Extension, SiteId};
 
 use crate::config::Config;
 use crate::effects::conferences;
 use crate::effects::sms::Gateway;
 use crate::password::Passwords;
+use crate::records::Records;
 use crate::sounds::Sounds;
 use activity::TelephoneActivity;
 use dial_in::{DialIns, guest};
+use line_admission::EmergencyLines;
 use number_settings::NumberSettingsTable;
 use refused::Refusals;
 use saved::{SaveMessage, SavedStates};
@@ -68,8 +74,6 @@ use sites::Sites;
 use trunk_passwords::TrunkPasswords;
 use voicemail::Voicemail;
 
-/// How long SIP stays open for hanging up when the node stops, if anybody is on the line.
-const HANG_UP_TIMEOUT: Duration = Duration::from_millis(1_500);
 /// Calls that came in and nobody took yet: beyond it a telephone is told to try
 /// again.
 const INCOMING_CALLS_MAX: usize = 128;
@@ -141,6 +145,8 @@ pub(crate) struct TelephonyParts<'a> {
     pub(crate) passwords: &'a Passwords,
     /// `None`: no text messages leave here.
     pub(crate) gateway: &'a Option<Gateway>,
+    pub(crate) records: &'a Records,
+    pub(crate) recorder: &'a CallRecorder,
     pub(crate) tasks: &'a TaskTracker,
     pub(crate) stop: &'a CancellationToken,
 }
@@ -156,6 +162,7 @@ struct Groundwork {
     audio_links: IntersiteAudioThread,
     numbers: NumberSettingsTable,
     ivr_calls: mpsc::Receiver<IvrCall>,
+    activity: TelephoneActivity,
     trunk_passwords: TrunkPasswords,
     saved: (Vec<SavedCall>, Vec<SavedConference>),
     spared: ReservedPorts,
@@ -168,7 +175,7 @@ async fn groundwork(
     let TelephonyParts { config, tasks, stop, .. } = given;
     let trunk_passwords = TrunkPasswords::start(given);
     let (arrived, arrivals) = mpsc::channel(INCOMING_CALLS_MAX);
-    let sip = registrar(given, ours, trunk_passwords.clone(), arrived).await?;
+    let sip = sip_server::start(given, ours, trunk_passwords.clone(), arrived).await?;
     // Before anybody opens a port: calls of the life before go on at theirs.
     let saved = left(config).await;
     let spared = ReservedPorts::default();
@@ -185,7 +192,16 @@ async fn groundwork(
     let (calls, ivr_calls) = mpsc::channel(INCOMING_CALLS_MAX);
     let ivr = Some(IvrDialler { ports: ports()?, calls });
     let hot_desks = numbers.hot_desks();
-    let dialler = Dialler { sip, phones, intersite: Some(between.clone()), ivr, hot_desks };
+    let activity = TelephoneActivity::new(numbers.clone());
+    let lines = EmergencyLines {
+        records: given.records.clone(),
+        sites: given.sites.clone(),
+        sip: sip.clone(),
+        activity: activity.clone(),
+        turn: Arc::default(),
+    };
+    let (intersite, lines) = (Some(between.clone()), Some(Arc::new(lines) as Arc<_>));
+    let dialler = Dialler { sip, phones, intersite, ivr, hot_desks, lines };
     Ok(Groundwork {
         dialler,
         between,
@@ -196,6 +212,7 @@ async fn groundwork(
         audio_links,
         numbers,
         ivr_calls,
+        activity,
         trunk_passwords,
         saved,
         spared,
@@ -212,22 +229,21 @@ pub(crate) async fn start(
     let Groundwork { dialler, audio_links, numbers, trunk_passwords, spared, .. } = groundwork;
     let ports = || anyhow::Ok(ours.ports().context(PORTS)?.with_reserved(&spared));
     let callouts = Callouts::start(dialler.clone(), ports()?, tasks, stop.child_token());
-    let (let_in, rooms) = mpsc::channel(INCOMING_CALLS_MAX);
-    let (refuses, refused) = mpsc::channel(INCOMING_CALLS_MAX);
+    let ((let_in, rooms), (refuses, refused)) = (arrivals(), arrivals());
     let (conferences, gathered, mixer, held) =
         conferences(&given, &dialler, &audio_links, ports()?, (rooms, refuses.clone()))?;
     let (relay, relay_events) = relay(ports()?, tasks, stop)?;
     let (records, told) = mpsc::channel(RECORDS_MAX);
     let (keeper, talks) = keeper(config.calls(), tasks);
     let (saved, resumed) = resumed(groundwork.saved, &conferences);
-    let (refusals, activity, router) = routing(&given, ours, &numbers, &conferences)?;
+    let (refusals, activity) = (Refusals::default(), groundwork.activity);
+    let router = calls::router(&given, ours.numbering()?, &conferences, (&refusals, &activity));
     let announcer = Announcer { ports: ports()?, tasks: tasks.clone(), stop: stop.child_token() };
     let own = (&announcer, groundwork.ivr_calls, &dialler.sip);
     let (voicemail, services, notes) =
         services::start(&given, (&numbers, &activity), &router, own).await;
-    let Dialler { sip, phones, .. } = dialler.clone();
     let parts = ExchangeParts {
-        dialler,
+        dialler: dialler.clone(),
         relay: relay.clone(),
         relay_events,
         arrivals: groundwork.arrivals,
@@ -241,6 +257,7 @@ pub(crate) async fn start(
         music: caller_audio::waiting_music(&given),
         refusal_prompts: caller_audio::refusal_prompts(&given),
         announcer,
+        recorder: Some(given.recorder.clone()),
         records,
         refused: refuses,
         saves: Some(keeper),
@@ -252,14 +269,14 @@ pub(crate) async fn start(
     let refused = (refusals.clone(), refused);
     let leavings = CallRecords { calls: told, conferences: gathered, refused, notes };
     let telephony = Telephony {
-        sip,
+        sip: dialler.sip,
         pager: groundwork.pager,
         exchange,
         callouts,
         audio_links,
         between: groundwork.between,
         conferences,
-        phones,
+        phones: dialler.phones,
         voices: VoiceThreads { relay, mixer },
         resumed,
         talks,
@@ -274,17 +291,9 @@ pub(crate) async fn start(
     Ok(Some((telephony, leavings)))
 }
 
-/// Where numbers lead, who was refused, and what telephones do.
-fn routing(
-    given: &TelephonyParts<'_>,
-    ours: &crate::config::SipConfig,
-    numbers: &NumberSettingsTable,
-    conferences: &Conferences,
-) -> anyhow::Result<(Refusals, TelephoneActivity, Router)> {
-    let (refusals, activity) = (Refusals::default(), TelephoneActivity::new(numbers.clone()));
-    let seen = (refusals.clone(), activity.clone());
-    let router = calls::router(given, ours.numbering()?, conferences.clone(), seen);
-    Ok((refusals, activity, router))
+/// For callers, or what is told of them.
+fn arrivals<T>() -> (mpsc::Sender<T>, mpsc::Receiver<T>) {
+    mpsc::channel(INCOMING_CALLS_MAX)
 }
 
 /// What goes on of the life before.
@@ -429,47 +438,6 @@ fn relay(
     Ok((relay.context(PORTS)?, heard))
 }
 
-/// SIP, who may register with it, and who is registered over a restart.
-async fn registrar(
-    given: &TelephonyParts<'_>,
-    ours: &crate::config::SipConfig,
-    passwords: TrunkPasswords,
-    arrived: mpsc::Sender<IncomingCall>,
-) -> anyhow::Result<Sip> {
-    let TelephonyParts { config, agreed, tasks, stop, .. } = given;
-    let accounts = accounts::AccountSource {
-        site: config.site.clone(),
-        numbering: ours.numbering()?,
-        passwords,
-        sites: given.sites.clone(),
-    };
-    let first = accounts.read(&agreed.borrow().state);
-    let (admit, admitted) = watch::channel(Arc::new(first));
-    let sip_config = SipConfig {
-        listen: ours.listen,
-        advertise: ours.advertised()?,
-        realm: REALM.to_owned(),
-        algorithms: ours.algorithms()?,
-        emergency: EMERGENCY.map(str::to_owned).to_vec(),
-        limits: SipLimits::default(),
-    };
-    let kept =
-        if config.pair.is_some() { Vec::new() } else { bindings::read(&config.bindings()).await };
-    // The pager hangs its calls up first, which takes SIP.
-    let closing = CancellationToken::new();
-    let sip = Sip::start(sip_config, admitted, kept, arrived, tasks, closing.clone()).await?;
-    let talking = sip.clone();
-    tasks.spawn(close_after((*stop).clone(), move || is_in_use(&talking), closing));
-    tasks.spawn(accounts.follow(agreed.clone(), admit, (*stop).clone()));
-    let mut registered = sip.bindings();
-    if config.pair.is_some() {
-        // That nobody is registered yet says nothing: the file is for when this node serves.
-        registered.mark_unchanged();
-    }
-    tasks.spawn(bindings::keep(registered, config.bindings(), (*stop).clone()));
-    Ok(sip)
-}
-
 /// Conferences of the site, with a mixer of their own.
 fn conferences(
     given: &TelephonyParts<'_>,
@@ -511,6 +479,7 @@ fn conferences(
         records,
         refused,
         limits: ConferenceLimits::default(),
+        recorder: Some(given.recorder.clone()),
         saves: Some(keeper),
     };
     Ok((Conferences::start(parts, tasks, stop.child_token()), told, mixer, held))
@@ -519,22 +488,6 @@ fn conferences(
 /// Whether anybody is on the line, or has yet to hear that the call is over.
 pub(crate) fn is_in_use(sip: &Sip) -> bool {
     sip.counters().calls_now > 0
-}
-
-/// Once the node stops: when nobody `talks` any more, and soon in any case.
-async fn close_after(
-    stop: CancellationToken,
-    talks: impl Fn() -> bool,
-    closing: CancellationToken,
-) {
-    stop.cancelled().await;
-    let over = async {
-        while talks() {
-            sleep(GOODBYE_POLL_INTERVAL).await;
-        }
-    };
-    let _late = tokio::time::timeout(HANG_UP_TIMEOUT, over).await;
-    closing.cancel();
 }
 
 /// Every device of a site: telephones and loudspeakers.
@@ -547,47 +500,4 @@ pub(crate) fn devices(directory: &Directory, site: &SiteId) -> Vec<Extension> {
     let phones = phones.filter(registers).map(|phone| phone.number.clone());
     let speakers = directory.zones_of(site).flat_map(|zone| &zone.speakers);
     phones.chain(speakers.map(|speaker| speaker.extension.clone())).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use std::sync::atomic::{AtomicBool, Ordering};
-
-    use tokio::time::{Instant, interval_at};
-
-    use super::*;
-
-    /// How long SIP stays open after the stop, where people talk for so long.
-    async fn open_for(talk: Duration) -> Duration {
-        let (stop, closing) = (CancellationToken::new(), CancellationToken::new());
-        let talks = Arc::new(AtomicBool::new(!talk.is_zero()));
-        let (asked, closed) = (talks.clone(), closing.clone());
-        let closes = close_after(stop.clone(), move || asked.load(Ordering::Relaxed), closing);
-        stop.cancel();
-        let began = Instant::now();
-        let mut over = interval_at(began + talk, HANG_UP_TIMEOUT);
-        let hangs_up = async {
-            over.tick().await;
-            talks.store(false, Ordering::Relaxed);
-        };
-        let ends = async {
-            closed.cancelled().await;
-            began.elapsed()
-        };
-        tokio::join!(closes, hangs_up, ends).2
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn a_node_that_stops_waits_for_those_on_the_line_and_for_nobody_else() {
-        let talk = Duration::from_millis(300);
-        for (talk, open) in
-            [(Duration::ZERO, Duration::ZERO), (talk, talk), (2 * HANG_UP_TIMEOUT, HANG_UP_TIMEOUT)]
-        {
-            let was = open_for(talk).await;
-            assert!(
-                was >= open && was <= open + 2 * GOODBYE_POLL_INTERVAL,
-                "{was:?} instead of {open:?}"
-            );
-        }
-    }
 }

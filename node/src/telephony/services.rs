@@ -18,6 +18,7 @@ use weir_model::directory::{ForwardWhen, StarCode};
 use weir_model::id::Extension;
 
 use super::activity::TelephoneActivity;
+use super::answering::Answering;
 use super::hot_desking::HotDesking;
 use super::number_settings::{NumberSettingsTable, VoicemailMode};
 use super::sites::Sites;
@@ -238,7 +239,18 @@ pub(super) async fn start(
 ) -> (Voicemail, mpsc::Sender<RoomCall>, mpsc::Receiver<String>) {
     let (notes, told) = mpsc::channel(INCOMING_CALLS_MAX);
     let voicemail = Voicemail::start(given, numbers, sip).await;
-    voicemail.serve(given, ivr_calls, notes.clone());
+    let (mailboxes, for_mailboxes) = mpsc::channel(INCOMING_CALLS_MAX);
+    voicemail.serve(given, for_mailboxes, notes.clone());
+    let answering = Answering {
+        mailboxes,
+        activity: activity.clone(),
+        records: given.records.clone(),
+        sites: given.sites.clone(),
+        sounds: given.sounds.clone(),
+        tasks: given.tasks.clone(),
+        stop: given.stop.child_token(),
+    };
+    given.tasks.spawn(answering.run(ivr_calls));
     let own = (announcer.clone(), notes);
     (voicemail, Services::start(given, (numbers, activity), router, own), told)
 }

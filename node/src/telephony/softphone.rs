@@ -13,7 +13,7 @@ use weir_media::softphone::{
     Softphones,
 };
 use weir_model::directory::{Directory, ExtensionKind, ExtensionRecord};
-use weir_model::id::{PersonId, SiteId};
+use weir_model::id::{CallId, PersonId, SiteId};
 
 use super::calls::name_of;
 use crate::config::WebrtcConfig;
@@ -89,6 +89,7 @@ struct ConsoleCallLine {
     why: Option<EndReason>,
     emergency: bool,
     since_ms: u64,
+    recorded: bool,
 }
 
 #[derive(Debug, Serialize)]
@@ -102,7 +103,7 @@ pub(crate) fn line<'a>(
     site: &SiteId,
     person: &PersonId,
     view: &ConsoleView,
-    new_messages: impl Fn(&str) -> usize,
+    (new_messages, is_recorded): (impl Fn(&str) -> usize, impl Fn(CallId) -> bool),
 ) -> PhoneLine<'a> {
     let number = number_of(directory, site, person);
     PhoneLine {
@@ -110,11 +111,15 @@ pub(crate) fn line<'a>(
         number,
         connected: view.connected,
         new_messages: number.map(new_messages).unwrap_or_default(),
-        calls: view.calls.iter().map(|call| call_line(directory, call)).collect(),
+        calls: view
+            .calls
+            .iter()
+            .map(|call| call_line(directory, call, is_recorded(call.id)))
+            .collect(),
     }
 }
 
-fn call_line(directory: &Directory, call: &ConsoleCallView) -> ConsoleCallLine {
+fn call_line(directory: &Directory, call: &ConsoleCallView, recorded: bool) -> ConsoleCallLine {
     let known = name_of(directory, &call.with);
     ConsoleCallLine {
         call: call.id.to_string(),
@@ -128,6 +133,7 @@ fn call_line(directory: &Directory, call: &ConsoleCallView) -> ConsoleCallLine {
         why: call.why.as_ref().map(|why| EndReason { zh: why.zh.clone(), en: why.en.clone() }),
         emergency: call.emergency,
         since_ms: call.since_unix_ms,
+        recorded,
     }
 }
 

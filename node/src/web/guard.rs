@@ -30,6 +30,7 @@ const DIRECTORY_BYTES: usize = 4 << 20;
 
 const CSP: &str = "default-src 'none'; script-src 'self'; style-src 'self'; \
                    img-src 'self' data: blob:; connect-src 'self'; font-src 'self'; \
+                   media-src 'self'; \
                    base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
 /// Another site's page must not act in the name of who is signed in here. The

@@ -95,7 +95,12 @@ impl Web {
             let telephony = self.node.telephony.as_deref();
             telephony.map_or(0, |telephony| telephony.voicemail.new_messages(number))
         };
-        let line = softphone::line(&directory, site, &session.person, &view, new_messages);
+        let is_recorded = |call| {
+            let telephony = self.node.telephony.as_deref();
+            telephony.and_then(|one| one.exchange.call(call)).is_some_and(|call| call.recorded)
+        };
+        let known = (new_messages, is_recorded);
+        let line = softphone::line(&directory, site, &session.person, &view, known);
         serde_json::to_string(&line).ok()
     }
 }

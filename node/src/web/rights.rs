@@ -189,6 +189,35 @@ pub(crate) fn set_telephone(
     if is_own { Ok(()) } else { asker.may(Action::Page, site) }
 }
 
+/// To record a call: one's own, or any for those who hear the site's recordings.
+pub(crate) fn record_call(asker: &Asker<'_>, Path(id): Path<String>) -> RightResult {
+    let node = &asker.web.node;
+    let call = id.parse().ok().and_then(|call| node.telephony.as_ref()?.exchange.call(call));
+    let call = call.ok_or_else(|| Problem::call_unknown(&id))?;
+    let is_own = |number: &String| {
+        asker.directory.person_at(number).is_some_and(|person| person.id == asker.person)
+    };
+    let may = [&call.from].into_iter().chain(&call.by).any(is_own)
+        || asker.directory.hears_recordings(&asker.person, &node.config.site);
+    may.then_some(()).ok_or_else(|| {
+        Problem::denied("您只能给自己的通话录音 / you may record your own calls only")
+    })
+}
+
+/// To say for everybody that an alarm was seen.
+pub(crate) fn see_alarm(asker: &Asker<'_>, Path(id): Path<String>) -> RightResult {
+    let alarms = asker.web.node.records.alarms();
+    let alarm = alarms.iter().find(|(one, _)| id.parse() == Ok(*one));
+    // One that is not shown is done with, or unknown: the handler says which.
+    let raised = alarm.and_then(|(_, alarm)| alarm.raised.as_ref());
+    raised.map_or(Ok(()), |raised| asker.may(Action::ReadJournal, &raised.site))
+}
+
+/// To turn a site's emergency mode on and off: its duty officer too, who may be alone.
+pub(crate) fn switch_mode(asker: &Asker<'_>, Path(site): Path<String>) -> RightResult {
+    asker.may(Action::Page, &parse("site", &site)?)
+}
+
 /// To say for everybody that a missed emergency call was seen.
 pub(crate) fn see_call(asker: &Asker<'_>, Path(call): Path<String>) -> RightResult {
     let site = call.parse().ok().and_then(|id| asker.web.missed_at(id));

@@ -27,6 +27,8 @@ use crate::effects::speakers::Speakers;
 use crate::effects::{SiteEffects, ZoneDevices, conferences};
 use crate::membership::indirect_liveness::IndirectLiveness;
 use crate::password::Passwords;
+use crate::recordings::{Recordings, rules};
+use crate::records::Records;
 use crate::sounds::Sounds;
 use crate::sounds::versions::Versions;
 use crate::telephony::drain::Drain;
@@ -49,6 +51,8 @@ pub(super) struct SiteMedia {
     pub(super) sms: Option<Gateway>,
     pub(super) site: Site<RocksDisk>,
     pub(super) passwords: Passwords,
+    pub(super) records: Records,
+    pub(super) recordings: Arc<Recordings>,
 }
 
 fn sites(
@@ -74,6 +78,19 @@ fn sites(
     }
 }
 
+async fn sounds(
+    config: &Config,
+    me: NodeId,
+    consensus: &Consensus,
+    tasks: &TaskTracker,
+    stop: &CancellationToken,
+) -> anyhow::Result<Arc<Sounds>> {
+    let directory = consensus.view().borrow().state.directory.clone();
+    let versions = Arc::new(Versions::open(&config.data, directory));
+    tasks.spawn(versions.clone().follow(consensus.view(), stop.clone()));
+    Sounds::open(me, &config.sounds(), versions, tasks, stop).await
+}
+
 pub(super) async fn media(
     config: &Config,
     (me, link, disk, duty, holds): (
@@ -87,15 +104,14 @@ pub(super) async fn media(
     tasks: &TaskTracker,
     stop: &CancellationToken,
 ) -> anyhow::Result<SiteMedia> {
-    let directory = consensus.view().borrow().state.directory.clone();
-    let versions = Arc::new(Versions::open(&config.data, directory));
-    tasks.spawn(versions.clone().follow(consensus.view(), stop.clone()));
-    let sounds = Sounds::open(me, &config.sounds(), versions, tasks, stop).await?;
+    let sounds = sounds(config, me, consensus, tasks, stop).await?;
     let sites = sites(config, (me, link, duty, holds.clone()), consensus, tasks, stop);
     let pictures = NodeVideo::start(config, &sites, tasks, stop).await?;
     let agreed = consensus.view();
     let passwords = Passwords::new()?;
     let gateway = Gateway::start(config.sms.as_ref());
+    let records = Records::new(config.site.clone());
+    let (recordings, begun) = Recordings::new(config.data.clone(), records.clone(), sites.clone());
     let given = telephony::TelephonyParts {
         config,
         agreed,
@@ -103,10 +119,12 @@ pub(super) async fn media(
         sounds: &sounds,
         passwords: &passwords,
         gateway: &gateway,
+        records: &records,
+        recorder: &rules::recorder(&recordings, &sounds, tasks, stop),
         tasks,
         stop,
     };
-    let (telephony, records) = telephony::start(given).await?.unzip();
+    let (telephony, of_calls) = telephony::start(given).await?.unzip();
     let telephony = telephony.map(Arc::new);
     let rooms = gather(&config.site, telephony.as_deref(), &sounds, consensus, tasks);
     let drivers =
@@ -114,32 +132,58 @@ pub(super) async fn media(
             .await?;
     let (devices, people, rooms_too) = drivers;
     let sms = people.gateway.clone();
-    let pulls = CameraPulls {
+    let drivers = (devices, people, rooms_too, camera_pulls(&pictures, tasks, stop));
+    let resumed = telephony.as_ref().map(|one| one.resumed.clone()).unwrap_or_default();
+    let settings = site_settings(config, me, resumed, holds);
+    let site = start_site(config, settings, disk, consensus, (drivers, tasks, stop)).await?;
+    records.start((&site, &sites), tasks, stop).await;
+    recordings.start(begun, tasks, stop);
+    if let Some((telephony, of_calls)) = telephony.as_ref().zip(of_calls) {
+        write_down(of_calls, &site, config, &rooms, tasks);
+        let voice = (telephony.audio_links.clone(), telephony.between.clone());
+        tasks.spawn(sites.clone().watch(voice, telephony.conferences.clone(), stop.clone()));
+    }
+    Ok(SiteMedia {
+        sounds,
+        sites,
+        telephony,
+        rooms,
+        pictures,
+        sms,
+        site,
+        passwords,
+        records,
+        recordings,
+    })
+}
+
+fn camera_pulls(
+    pictures: &NodeVideo,
+    tasks: &TaskTracker,
+    stop: &CancellationToken,
+) -> CameraPulls {
+    CameraPulls {
         pictures: pictures.clone(),
         tasks: tasks.clone(),
         stop: stop.clone(),
         live: Arc::default(),
-    };
-    let drivers = (devices, people, rooms_too, pulls);
-    let resumed = telephony.as_ref().map(|one| one.resumed.clone()).unwrap_or_default();
-    let settings = site::SiteSettings {
-        node: me,
+    }
+}
+
+fn site_settings(
+    config: &Config,
+    node: NodeId,
+    calls: site::ResumedCalls,
+    holds: Option<site::IsActiveNode>,
+) -> site::SiteSettings {
+    site::SiteSettings {
+        node,
         site: config.site.clone(),
         wall: Arc::new(clock_and_random::wall),
         salt: Arc::new(|| clock_and_random::mint().ok()),
-        calls: resumed,
+        calls,
         holds,
-    };
-    let site = start_site(config, settings, disk, consensus, (drivers, tasks, stop)).await?;
-    if let Some(records) = records {
-        write_down(records, &site, config, &rooms, tasks);
     }
-    if let Some(telephony) = &telephony {
-        let voice = (telephony.audio_links.clone(), telephony.between.clone());
-        let conferences = telephony.conferences.clone();
-        tasks.spawn(sites.clone().watch(voice, conferences, stop.clone()));
-    }
-    Ok(SiteMedia { sounds, sites, telephony, rooms, pictures, sms, site, passwords })
 }
 
 /// What calls and conferences leave goes into the journal.

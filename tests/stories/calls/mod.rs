@@ -7,6 +7,7 @@ mod lines;
 mod many;
 mod office;
 mod outlived;
+mod recording;
 mod refused;
 mod rights;
 mod stopped;

@@ -170,6 +170,27 @@ impl Directory {
         Some(if numbers.is_empty() { Dialled::Unknown } else { Dialled::DutyRoom { numbers } })
     }
 
+    /// Whose telephone it is: its owner, or who is reached by it.
+    pub fn person_at(&self, number: &str) -> Option<&Person> {
+        let telephone = self.extensions.get(number)?;
+        let owner = telephone.owner.as_ref().and_then(|owner| self.people.get(owner));
+        let is_reached = |one: &&Person| one.contacts.extension.as_ref() == Some(&telephone.number);
+        owner.or_else(|| self.people.values().find(is_reached))
+    }
+
+    /// The site of a telephone, a line, a group, a duty room or a conference room.
+    pub fn site_of_number(&self, number: &str) -> Option<SiteId> {
+        let of_duty_room = || {
+            let prefix = number.strip_suffix(DUTY_ROOM)?;
+            self.sites.values().find(|site| site.prefix == prefix).map(|site| site.id.clone())
+        };
+        let telephone = self.extensions.get(number).map(|one| one.site.clone());
+        telephone
+            .or_else(|| self.ring_group(number)?.site)
+            .or_else(|| self.room_at(number))
+            .or_else(of_duty_room)
+    }
+
     /// The site whose conference room has this number.
     pub fn room_at(&self, number: &str) -> Option<SiteId> {
         let number = Extension::new(number).ok()?;

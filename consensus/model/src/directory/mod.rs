@@ -29,10 +29,12 @@ mod plan_sounds;
 mod proposed;
 mod read;
 mod record;
+mod recording_policy;
 mod reference;
 mod render;
 mod replaced;
 mod resource;
+mod resource_body;
 mod rights;
 mod ring_group;
 mod roster;
@@ -41,6 +43,7 @@ mod sound;
 mod source;
 mod spoken;
 mod star_code;
+mod supervision;
 #[cfg(test)]
 mod tests;
 mod trunk;
@@ -76,6 +79,7 @@ pub use plan::{
 pub use plan_sounds::{NotPaged, PlansBySound};
 pub use read::{Mistake, mistyped, read};
 pub use record::{Directory, Record};
+pub use recording_policy::{RecordingNotice, RecordingPolicy};
 pub use reference::{RecordKind, RecordRef};
 pub use render::ChangeLine;
 pub use resource::{JOURNAL_SITES_MAX, Resource, SiteSettings};
@@ -86,6 +90,7 @@ pub use site::{LinkKind, Site, SiteClass, SiteLink};
 pub use sound::Sound;
 pub use source::{Source, Voice, ack_prompt, call_back, join_prompt};
 pub use star_code::{ForwardWhen, StarCode};
+pub use supervision::{SupervisionGrant, SupervisionRule, SupervisionTarget, SupervisionVerb};
 pub use trunk::{
     AddressRange, DirectNumbers, Trunk, TrunkFormat, TrunkIdentity, TrunkTransport, host_and_port,
 };

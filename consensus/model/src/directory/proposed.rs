@@ -2,17 +2,18 @@
 //! edit alike, whatever its version, so what was valid once stays valid there; new rules are held
 //! here, against the records that somebody is about to change, before the edit is proposed.
 
-use serde::de::DeserializeOwned;
-
 use super::Change;
 use super::calendar::Calendar;
-use super::fault::{Fault, Findings, Problem, fault};
+use super::fault::{Findings, Problem, fault};
 use super::plan::StepKind;
 use super::record::{Directory, Record};
+use super::recording_policy::RecordingPolicy;
 use super::resource::{Resource, SiteSettings};
+use super::resource_body::{BODY_VERSION, ResourceBody};
 use super::ring_group::RingGroup;
 use super::sound::Sound;
 use super::spoken::check_braces;
+use super::supervision::SupervisionRule;
 use super::trunk::Trunk;
 use super::{ExtensionKind, ExtensionRecord};
 use crate::id::{AudioId, SiteId};
@@ -68,14 +69,15 @@ impl Resource {
         if self.name.kind() == Trunk::KIND && self.version == Trunk::VERSION {
             return self.check_trunk(known, changes, found);
         }
-        if self.name.kind() == Calendar::KIND && self.version == Calendar::VERSION {
-            return match self.read_as::<Calendar>("calendar") {
-                Ok(calendar) => calendar.check(found),
-                Err(fault) => found.add("body", fault),
-            };
-        }
-        if self.name.kind() == RingGroup::KIND && self.version == RingGroup::VERSION {
-            return self.check_ring_group(known, changes, found);
+        if let Some(check) = self.body_check() {
+            let mut next = known.clone();
+            for change in changes {
+                match change {
+                    Change::Put(record) => next.put_record(record.clone()),
+                    Change::Remove(at) => _ = next.remove_record(at),
+                }
+            }
+            return check(self, &next, found);
         }
         if self.name.kind() != SiteSettings::KIND || self.version != SiteSettings::VERSION {
             return;
@@ -120,32 +122,33 @@ impl Resource {
         settings.check(self.name.id(), (comes, has_sound), found);
     }
 
-    /// The settings of a kind that stands in a directory file as `[[word]]`.
-    fn read_as<T: DeserializeOwned>(&self, word: &str) -> Result<T, Fault> {
-        serde_json::from_str(&self.body).map_err(|error| {
-            fault!(
-                BadValue,
-                "内容无法解读：{error}",
-                "the body cannot be read: {error}",
-                "在目录文件中写成 [[{word}]]",
-                "write it as [[{word}]] in a directory file",
-            )
-        })
+    /// How it is checked against a directory that holds it, if it is of a kind with a section.
+    pub(super) fn body_check(&self) -> Option<fn(&Self, &Directory, &mut Findings<'_>)> {
+        match self.name.kind() {
+            _ if self.version != BODY_VERSION => None,
+            Calendar::KIND => Some(Self::check_as::<Calendar>),
+            RingGroup::KIND => Some(Self::check_as::<RingGroup>),
+            RecordingPolicy::KIND => Some(Self::check_as::<RecordingPolicy>),
+            SupervisionRule::KIND => Some(Self::check_as::<SupervisionRule>),
+            _ => None,
+        }
     }
 
-    fn check_ring_group(&self, known: &Directory, changes: &[Change], found: &mut Findings<'_>) {
-        let group = match self.read_as::<RingGroup>("group") {
-            Ok(group) => group,
-            Err(fault) => return found.add("body", fault),
-        };
-        let mut next = known.clone();
-        for change in changes {
-            match change {
-                Change::Put(record) => next.put_record(record.clone()),
-                Change::Remove(at) => _ = next.remove_record(at),
+    fn check_as<T: ResourceBody>(&self, known: &Directory, found: &mut Findings<'_>) {
+        let word = T::KIND;
+        match serde_json::from_str::<T>(&self.body) {
+            Ok(body) => body.check(self.name.id(), known, found),
+            Err(error) => {
+                let fault = fault!(
+                    BadValue,
+                    "内容无法解读：{error}",
+                    "the body cannot be read: {error}",
+                    "在目录文件中写成 [[{word}]]",
+                    "write it as [[{word}]] in a directory file",
+                );
+                found.add("body", fault);
             }
         }
-        group.check(self.name.id(), &next, found);
     }
 
     fn check_trunk(&self, known: &Directory, changes: &[Change], found: &mut Findings<'_>) {

@@ -10,9 +10,9 @@ use super::number::plain;
 use super::numbering::is_number;
 use super::record::Directory;
 use super::reference::RecordRef;
-use super::resource::Resource;
+use super::resource_body::ResourceBody;
 use super::{ExtensionKind, ExtensionRecord};
-use crate::id::{Extension, ResourceName, SiteId};
+use crate::id::{Extension, SiteId};
 
 const MEMBERS_MAX: usize = 32;
 /// How long one telephone rings, or all together, where nothing is said.
@@ -62,22 +62,10 @@ impl Default for RingGroup {
     }
 }
 
-impl RingGroup {
-    pub(super) const KIND: &'static str = "group";
-    pub(super) const VERSION: u16 = 1;
+impl ResourceBody for RingGroup {
+    const KIND: &'static str = "group";
 
-    pub(super) fn resource_name(number: &str) -> Option<ResourceName> {
-        ResourceName::new(format!("{}/{number}", Self::KIND)).ok()
-    }
-
-    pub fn resource(&self, number: &Extension) -> Option<Resource> {
-        let body = serde_json::to_string(self).ok()?;
-        let name = Self::resource_name(number.as_str())?;
-        Some(Resource { name, version: Self::VERSION, body })
-    }
-
-    /// `known`: the directory with this group in it.
-    pub(super) fn check(&self, number: &str, known: &Directory, found: &mut Findings<'_>) {
+    fn check(&self, number: &str, known: &Directory, found: &mut Findings<'_>) {
         check_number("number", number, found);
         if !self.name.is_empty() {
             found.label("name", &self.name);
@@ -106,7 +94,9 @@ impl RingGroup {
         self.check_time(found);
         self.check_followers(number, known, found);
     }
+}
 
+impl RingGroup {
     /// Callers are given three minutes in all.
     fn check_time(&self, found: &mut Findings<'_>) {
         let ring_s = self.ring_s;
@@ -201,17 +191,14 @@ impl Directory {
     }
 
     pub fn ring_group(&self, number: &str) -> Option<RingGroup> {
-        let one = self.resources.get(&RingGroup::resource_name(number)?)?;
-        serde_json::from_str(&one.body).ok()
+        self.resource(number)
     }
 
     /// The groups of a site, by number.
     pub fn ring_groups(&self, site: &SiteId) -> Vec<(String, RingGroup)> {
-        let groups = self.resources.values().filter(|one| one.name.kind() == RingGroup::KIND);
-        let groups = groups.filter_map(|one| {
-            let group = serde_json::from_str::<RingGroup>(&one.body).ok()?;
-            (group.site.as_ref() == Some(site)).then(|| (one.name.id().to_owned(), group))
-        });
+        let groups = self.resources_of::<RingGroup>();
+        let groups = groups.filter(|(_, group)| group.site.as_ref() == Some(site));
+        let groups = groups.map(|(number, group)| (number.to_owned(), group));
         groups.collect()
     }
 }

@@ -4,6 +4,7 @@
 
 use super::number::narrow;
 use super::numbering;
+use super::supervision::SupervisionVerb;
 
 /// When calls to a number go elsewhere.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -40,6 +41,8 @@ pub enum StarCode {
     TakeMessages(Option<bool>),
     /// What whoever signs in has to know. `None`: nobody signs in by this number.
     SignInCode(Option<String>),
+    /// To the call in which this number talks.
+    Supervise(SupervisionVerb, String),
 }
 
 /// Land line, mobile.
@@ -57,6 +60,8 @@ const VOICEMAIL: &str = "*12";
 const TAKE_MESSAGES: &str = "13";
 const SIGN_IN: &str = "*11";
 const SIGN_IN_CODE: &str = "*10";
+/// Before the key of a verb.
+const SUPERVISE: &str = "*3";
 
 impl StarCode {
     /// `None`: it is a number, or nothing known here.
@@ -76,6 +81,11 @@ impl StarCode {
             Some(Self::Voicemail(None)) => Self::mailbox_of(by),
             _ => dialled.to_owned(),
         }
+    }
+
+    /// Whether it acts by the rights of whoever calls, so that nobody may be sent there.
+    pub fn needs_rights(dialled: &str) -> bool {
+        matches!(read(dialled), Some(Self::Supervise(..)))
     }
 
     /// Whether the telephone itself is meant, whoever uses it.
@@ -117,6 +127,14 @@ fn sign_in(text: &str) -> Option<StarCode> {
             Some(StarCode::SignInCode(Some(code.to_owned())))
         }
     }
+}
+
+/// `*315101`, or `*31*5101`.
+fn supervise(text: &str) -> Option<StarCode> {
+    let mut rest = text.strip_prefix(SUPERVISE)?.chars();
+    let verb = SupervisionVerb::of_key(rest.next()?)?;
+    let number = rest.as_str().strip_prefix('*').unwrap_or(rest.as_str());
+    is_number(number).then(|| StarCode::Supervise(verb, number.to_owned()))
 }
 
 fn is_number(text: &str) -> bool {
@@ -168,7 +186,7 @@ fn read(dialled: &str) -> Option<StarCode> {
         ("#", TAKE_MESSAGES) => return Some(StarCode::TakeMessages(Some(false))),
         _ => {}
     }
-    if let Some(code) = sign_in(text) {
+    if let Some(code) = sign_in(text).or_else(|| supervise(text)) {
         return Some(code);
     }
     // As busy lamps dial it on many telephones: of a place where calls are parked, too.

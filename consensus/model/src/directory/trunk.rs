@@ -93,6 +93,9 @@ pub struct Trunk {
     pub other_numbers: Option<String>,
     /// Calls at once, both ways together.
     pub calls_max: u32,
+    /// Of these, so many are kept from office calls in emergency mode; `None`: a quarter.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reserved: Option<u32>,
     /// Cheaper lines are taken first.
     pub cost: u32,
     /// Numbers that begin so are not called through it.
@@ -123,6 +126,7 @@ impl Default for Trunk {
             numbers: Vec::new(),
             other_numbers: None,
             calls_max: CALLS_DEFAULT,
+            reserved: None,
             cost: 0,
             blocked: Vec::new(),
             shared: false,

@@ -153,6 +153,7 @@ async fn ring(parts: &CallParts, from: &str, to: &str) -> Option<PartedLeg> {
         reinvites: ReinvitePolicy::Ask,
         emergency: false,
         is_intercom: false,
+        is_ordered: false,
     };
     let mut telephones = Telephones::ring(&parts.dialler, order, &parts.tasks).await.ok()?;
     let by = Instant::now() + RING_TIMEOUT;

@@ -65,6 +65,7 @@ impl CallTask {
             reinvites: ReinvitePolicy::Ask,
             emergency: self.emergency,
             is_intercom: kind == GroupKind::Intercom,
+            is_ordered: false,
         };
         let placed = match kind {
             GroupKind::Ivr => self.parts.dialler.dial_ivr(call),
@@ -79,6 +80,9 @@ impl CallTask {
                 }
                 self.parts.registry.update(self.id, |view| {
                     view.at = view.at.take().or_else(|| dial.at.clone());
+                    if dial.dial.is_some() && dial.at.is_none() {
+                        view.line = Some(dial.number.clone());
+                    }
                 });
                 CallInput::Placed { dial: place, legs }
             }

@@ -150,7 +150,7 @@ impl CallTask {
     fn forwarded_to(&mut self, number: &str, to: &str) -> Option<Route> {
         let is_new = self.redirects.forwarded.len() < FORWARDED_MAX
             && self.redirects.forwarded.insert(number.to_owned());
-        if self.emergency || !is_new {
+        if self.emergency || !is_new || StarCode::needs_rights(to) {
             return None;
         }
         let proof = CallerAuthentication::Password;

@@ -15,6 +15,7 @@ use weir_media_rules::call::{
 };
 
 use super::super::legs::CallLegs;
+use super::recording::CallRecording;
 use super::redirect::Redirects;
 use super::waiting::Waiting;
 use super::{CallTask, ORDERS_MAX, state};
@@ -90,6 +91,8 @@ impl CallTask {
             at: view.at,
             callees,
             people: self.redirects.people.clone(),
+            conversation: self.conversation,
+            recorded: self.recording.is_on_request(),
             outside_numbers: self.legs.all_outside().clone().into_iter().collect(),
         })
     }
@@ -152,17 +155,12 @@ impl CallTask {
         let talks = saved.bridge.by().is_some();
         let moves = saved.bridge.move_to(relay.address(Side::A).ip());
         let refresh_at = talks.then(|| Instant::now() + REINVITE_INTERVAL * nth);
-        let gone = saved.callees.iter().map(|(leg, ..)| *leg);
-        let gone = gone.filter(|leg| !legs.callees().contains_key(leg));
-        let died = |leg| CallInput::Leg { leg: CallSide::Callee(leg), event: LegEvent::Ended };
-        // The answer to a call that rings would go to where nobody is.
-        let unheard = (moves && !talks).then_some(CallInput::Stop);
-        let first = unheard.into_iter().chain(gone.map(died)).collect();
+        let first = first_inputs(&saved, &legs, moves && !talks);
         let silence_max = parts.silence_max(saved.outside);
         let mut task = Self {
             parts,
             id: saved.id,
-            conversation: legs.caller().and_then(Leg::conversation),
+            conversation: saved.conversation.or_else(|| legs.caller().and_then(Leg::conversation)),
             relay_id,
             relay,
             legs,
@@ -195,6 +193,8 @@ impl CallTask {
             is_saved: true,
             save_at: None,
             first,
+            recording: CallRecording::resumed(saved.recorded),
+            supervisor: None,
             // At another address nobody speaks before that was asked.
             first_audio_by: refresh_at.map(|at| at + FIRST_SOUND_TIMEOUT),
             refresh_at,
@@ -225,6 +225,15 @@ impl CallTask {
     }
 }
 
+/// What has happened between two nodes. `is_unheard`: the answer to a call that rings would go to
+/// where nobody is.
+fn first_inputs(saved: &SavedCall, legs: &CallLegs, is_unheard: bool) -> Vec<CallInput> {
+    let gone = saved.callees.iter().map(|(leg, ..)| *leg);
+    let gone = gone.filter(|leg| !legs.callees().contains_key(leg));
+    let died = |leg| CallInput::Leg { leg: CallSide::Callee(leg), event: LegEvent::Ended };
+    is_unheard.then_some(CallInput::Stop).into_iter().chain(gone.map(died)).collect()
+}
+
 async fn open_again(
     relay: &Relay,
     relay_id: u64,
@@ -247,7 +256,7 @@ fn lost(parts: &CallParts, saved: SavedCall) {
     let talked_ms = saved.at_ms.saturating_sub(saved.bridge.since_ms());
     let (talked_ms, missed) = (by.is_some().then_some(talked_ms), by.is_none() && saved.emergency);
     let record = CallRecord::Ended { why: CallEndReason::NodeStopped, by, talked_ms, missed };
-    let conversation = saved.caller.conversation();
+    let conversation = saved.conversation.or(saved.caller.conversation());
     let SavedCall { id: call, from, dialled, emergency, .. } = saved;
     let records = CallEventRecord {
         call,
@@ -273,6 +282,7 @@ fn view(saved: &SavedCall) -> CallView {
     let by = saved.bridge.by().map(str::to_owned);
     let rings = saved.callees.iter().filter(|_| by.is_none()).map(|(_, number, _)| number.clone());
     let rings: BTreeSet<String> = rings.collect();
+    let by_line = by.clone().filter(|_| saved.outside);
     CallView {
         id: saved.id,
         from: saved.from.clone(),
@@ -284,5 +294,11 @@ fn view(saved: &SavedCall) -> CallView {
         emergency: saved.emergency,
         at: saved.at.clone(),
         keys: 0,
+        conversation: saved
+            .conversation
+            .or(saved.caller.conversation())
+            .unwrap_or_else(|| saved.id.into()),
+        line: by_line,
+        recorded: false,
     }
 }

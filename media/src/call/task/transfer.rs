@@ -50,6 +50,9 @@ pub enum TransferTarget {
     Number(String),
     /// To whom the same person talks to in this one.
     Call(CallId),
+    /// Nobody is sent on: the person leaves whom he talks to, and takes the place of this number
+    /// in that call.
+    InPlaceOf(CallId, String),
 }
 
 /// Who leaves this call, and where the other one goes.
@@ -181,17 +184,7 @@ impl CallTask {
                 return Some(Parting { leaves, target: PartingTarget::Call(reply) });
             }
             PartingRequest::Transfer { by, to, reply } => {
-                let judged = match (self.side_of(&by), to) {
-                    (None, _) => Err(unconnected()),
-                    (Some(side), TransferTarget::Number(to)) => {
-                        self.lead_on(side, to).map(|target| (side, target))
-                    }
-                    (Some(side), TransferTarget::Call(call)) => {
-                        let orders = self.parts.registry.orders(call).filter(|_| call != self.id);
-                        let party = take_over(orders, Talker::Number(by)).await;
-                        party.map(|target| (side, target))
-                    }
-                };
+                let judged = self.judge_order(by, to).await;
                 let (parting, answer) = match judged {
                     Ok((leaves, target)) => (Some(Parting { leaves, target }), Ok(())),
                     Err(declined) => (None, Err(declined)),
@@ -205,6 +198,33 @@ impl CallTask {
             }
         }
         None
+    }
+
+    /// Who leaves, and where the other one goes.
+    async fn judge_order(
+        &mut self,
+        by: String,
+        to: TransferTarget,
+    ) -> Result<(Side, PartingTarget), Declined> {
+        match (self.side_of(&by), to) {
+            (None, _) => Err(unconnected()),
+            (Some(side), TransferTarget::Number(to)) => {
+                self.lead_on(side, to).map(|target| (side, target))
+            }
+            (Some(side), TransferTarget::InPlaceOf(call, number)) => {
+                let orders = self.parts.registry.orders(call).filter(|_| call != self.id);
+                let party = take_over(orders, Talker::Number(number)).await;
+                if let Ok(PartingTarget::Party(party)) = &party {
+                    self.conversation = Some(party.who.conversation);
+                }
+                party.map(|target| (other(side), target))
+            }
+            (Some(side), TransferTarget::Call(call)) => {
+                let orders = self.parts.registry.orders(call).filter(|_| call != self.id);
+                let party = take_over(orders, Talker::Number(by)).await;
+                party.map(|target| (side, target))
+            }
+        }
     }
 
     async fn tell_referrer(&self, leg: CallSide, code: u16) {
@@ -265,7 +285,9 @@ impl CallTask {
         let origin = Origin::Here { number: &charged_to, proof, caller_id };
         let to = StarCode::sent_on(&to, &self.person(leaves).0);
         match (self.parts.router)(origin, &to)? {
-            RoutingDecision::Call { mut route, outside_max, .. } => {
+            RoutingDecision::Call { mut route, outside_max, .. }
+                if !StarCode::needs_rights(&to) =>
+            {
                 // Whoever waits on the line hears nothing meanwhile.
                 for group in &mut route.groups {
                     group.ring_ms = group.ring_ms.min(RECALL_TIMEOUT_MS);
@@ -281,7 +303,9 @@ impl CallTask {
                 "不能转入会商，请在会商中邀请对方 / nobody is transferred into a conference; invite them \
                  from there",
             )),
-            RoutingDecision::PickUp { .. } | RoutingDecision::Service { .. } => Err(declined(
+            RoutingDecision::Call { .. }
+            | RoutingDecision::PickUp { .. }
+            | RoutingDecision::Service { .. } => Err(declined(
                 488,
                 "不能转接到功能码，请转接到号码 / nobody is transferred to a service code; transfer to a \
                  number",

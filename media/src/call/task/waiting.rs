@@ -22,7 +22,7 @@ impl Waiting {
     }
 }
 
-fn relay_side(side: Side) -> relay::Side {
+pub(super) fn relay_side(side: Side) -> relay::Side {
     match side {
         Side::A => relay::Side::A,
         Side::B => relay::Side::B,

@@ -275,9 +275,9 @@ impl Site {
         let name = site(name);
         let (tasks, stop) = (TaskTracker::new(), CancellationToken::new());
         let (told, accounts) = watch::channel(accounts(numbers));
-        let config = sip_config(listen);
         let (arriving, mut arrivals) = mpsc::channel(64);
         let quiet = CancellationToken::new();
+        let config = sip_config(listen);
         let sip = Sip::start(config, accounts, bindings, arriving, &tasks, quiet.clone());
         let sip = sip.await.unwrap();
         let ports = Ports::new(host(), &(20_000..=50_000)).unwrap();
@@ -294,10 +294,10 @@ impl Site {
                 let _ = calls.send(dials_a_room(incoming)).await;
             }
         });
-        let (records, newspaper) = mpsc::channel(256);
-        let (keeper, kept) = mpsc::channel(256);
+        let ((records, newspaper), (keeper, kept)) = (mpsc::channel(256), mpsc::channel(256));
         let (refused, turned_away) = mpsc::channel(256);
         let parts = ConferenceParts {
+            recorder: None,
             site: name.clone(),
             dialler: sip.clone().into(),
             mixer: mixer.clone(),

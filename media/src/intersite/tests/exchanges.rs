@@ -92,7 +92,9 @@ async fn house(
     let (news_in, news) = mpsc::channel(64);
     let (enter, rooms) = mpsc::channel(4);
     let parts = ExchangeParts {
+        recorder: None,
         dialler: Dialler {
+            lines: None,
             sip: sip.clone(),
             phones: None,
             intersite: far.then(|| town.between.clone()),

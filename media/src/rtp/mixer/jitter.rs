@@ -4,7 +4,7 @@
 //! a quarter of a second. What is missing is silence: it conceals nothing.
 
 /// Samples of one tick: 20 ms at 8 kHz.
-pub(super) const FRAME_SAMPLES: usize = 160;
+pub(in crate::rtp) const FRAME_SAMPLES: usize = 160;
 const FRAME_STEPS: u32 = 160;
 /// How long a sample waits that came as expected.
 const TARGET_STEPS: u32 = 320;
@@ -19,7 +19,7 @@ const WINDOW_TICKS: u8 = 100;
 
 /// What became of a packet.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum PutOutcome {
+pub(in crate::rtp) enum PutOutcome {
     Buffered,
     /// Its time, or a part of it, was over.
     Late,
@@ -27,7 +27,7 @@ pub(super) enum PutOutcome {
 
 /// See the module.
 #[derive(Debug)]
-pub(super) struct MixerJitterBuffer {
+pub(in crate::rtp) struct MixerJitterBuffer {
     /// Nothing but silence outside of what is to be played.
     ring: Box<[i16; RING_SAMPLES]>,
     ssrc: u32,
@@ -66,7 +66,7 @@ fn ring_index(timestamp: u32) -> usize {
 
 impl MixerJitterBuffer {
     /// Sound that begins at `timestamp`.
-    pub(super) fn put(
+    pub(in crate::rtp) fn put(
         &mut self,
         ssrc: u32,
         timestamp: u32,
@@ -120,7 +120,7 @@ impl MixerJitterBuffer {
 
     /// Sound that has no time of its own goes on where the last ended. `false`:
     /// there was no room for it.
-    pub(super) fn append(&mut self, samples: &[i16; FRAME_SAMPLES]) -> bool {
+    pub(in crate::rtp) fn append(&mut self, samples: &[i16; FRAME_SAMPLES]) -> bool {
         let cursor = self.cursor.unwrap_or(0);
         let waiting = ahead(self.end, cursor);
         let at = if self.cursor.is_none() || waiting <= 0 {
@@ -136,7 +136,7 @@ impl MixerJitterBuffer {
     }
 
     /// What is due now; `false`: nothing is kept, and `frame` is silence.
-    pub(super) fn take(&mut self, frame: &mut [i16; FRAME_SAMPLES]) -> bool {
+    pub(in crate::rtp) fn take(&mut self, frame: &mut [i16; FRAME_SAMPLES]) -> bool {
         let Some(cursor) = self.cursor else {
             frame.fill(0);
             return false;
@@ -173,7 +173,7 @@ impl MixerJitterBuffer {
     }
 
     /// What should have been played meanwhile is too late.
-    pub(super) fn skip(&mut self, frames: u32) {
+    pub(in crate::rtp) fn skip(&mut self, frames: u32) {
         if let Some(cursor) = self.cursor {
             self.cursor = Some(self.leave_out(cursor, frames));
         }

@@ -6,9 +6,9 @@
 mod commands;
 pub(crate) mod config;
 pub(crate) mod event;
-mod jitter;
+pub(super) mod jitter;
 mod law;
-mod local_participant;
+pub(super) mod local_participant;
 mod mix;
 mod network_participant;
 mod participant;

@@ -172,7 +172,7 @@ impl NetworkParticipant {
             } else if let Some(packet) = packet::parse(datagram) {
                 self.rtp.latch(from, now_ms);
                 self.last = Some(PacketHead::of(&packet));
-                self.sound(&packet, part, jitter, keys, shared);
+                self.sound((&packet, datagram), part, jitter, keys, shared);
             } else {
                 count(&shared.malformed, &counters.malformed);
                 continue;
@@ -187,7 +187,7 @@ impl NetworkParticipant {
 
     fn sound(
         &mut self,
-        packet: &packet::RtpPacket<'_>,
+        (packet, datagram): (&packet::RtpPacket<'_>, &[u8]),
         part: ParticipantKind,
         jitter: &mut MixerJitterBuffer,
         keys: &mut Vec<(char, DtmfMethod)>,
@@ -195,6 +195,9 @@ impl NetworkParticipant {
     ) {
         let formats = self.target.as_ref().map_or(&[][..], |target| &target.formats);
         let kind = kind_of(formats, packet.payload_type);
+        if kind.is_some() || packet.payload_type == COMFORT_NOISE {
+            shared.tap.copy(kind, datagram);
+        }
         let Some(kind) = kind else {
             if packet.payload_type != COMFORT_NOISE {
                 add(&shared.unknown_payloads, 1);

@@ -16,6 +16,7 @@ use super::network_participant::NetworkParticipant;
 use super::participant::{Participant, ParticipantPort};
 use super::prompt::Prompt;
 use super::stats::{InputShared, InputStats};
+use crate::recording::Tap;
 use crate::rtp::RandomStart;
 use crate::rtp::media_port::MediaPort;
 use crate::rtp::ports::{Ports, PortsError};
@@ -189,6 +190,15 @@ impl MixerInput {
     /// The others do not hear it.
     pub fn mute(&self, mute: bool) {
         self.shared.mute.store(mute, Ordering::Relaxed);
+    }
+
+    pub fn is_muted(&self) -> bool {
+        self.shared.mute.load(Ordering::Relaxed)
+    }
+
+    /// Where copies of its packets go.
+    pub fn tap(&self, tap: Option<Tap>) {
+        self.shared.tap.set(tap);
     }
 
     /// It hears nobody.

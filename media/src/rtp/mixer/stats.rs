@@ -4,6 +4,8 @@
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering};
 use std::time::Duration;
 
+use crate::recording::TapSlot;
+
 /// Of one participant.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct InputStats {
@@ -59,6 +61,7 @@ pub(super) struct InputShared {
     /// Orders.
     pub(super) mute: AtomicBool,
     pub(super) deaf: AtomicBool,
+    pub(super) tap: TapSlot,
     /// What was seen.
     pub(super) mean_square: AtomicU32,
     pub(super) is_speaking: AtomicBool,

@@ -10,6 +10,7 @@ use weir_media_rules::sip::sdp::PayloadKind;
 use super::direction::{PacketHead, RelayDirection};
 use super::dtmf_sender::{DtmfSender, PressedKey};
 use super::music::{Music, MusicPlayer};
+use super::overlay::{Overlay, OverlayCommand};
 use super::peer::{RelayEvent, RelayPeer, Side};
 use super::reports;
 use super::source::PeerSource;
@@ -75,6 +76,7 @@ pub(super) struct RelayBridge {
     call: u64,
     halves: [RelayHalf; 2],
     transcoder: Option<Box<Transcoder>>,
+    overlay: Option<Box<Overlay>>,
     counters: Arc<[SideCounters; 2]>,
     /// Our own four addresses: what comes from there runs in a circle.
     own: [SocketAddr; 4],
@@ -162,6 +164,25 @@ impl RelayHalf {
         Some(to)
     }
 
+    /// The same of what is mixed for this side.
+    fn play_overlay(
+        &self,
+        now_ms: u64,
+        (side, overlay): (Side, &mut Overlay),
+        direction: &mut RelayDirection,
+        into: &mut Vec<u8>,
+    ) -> Option<SocketAddr> {
+        let formats = &self.target.as_ref().filter(|target| target.is_receiving)?.formats;
+        let own = formats.iter().filter(|(_, kind)| Some(*kind) == self.spoken);
+        let (to, format) = (self.rtp.to()?, *own.chain(formats).find(|(_, kind)| kind.is_voice())?);
+        if !overlay.write(side, format, into) {
+            return None;
+        }
+        let head = PacketHead::of(&packet::parse(into)?);
+        direction.forward(now_ms, MUSIC_SOURCE, clock_khz(format.1)?, head, into);
+        Some(to)
+    }
+
     fn received_rtp(&mut self, now_ms: u64) {
         (self.last_rtp_ms, self.is_silent) = (Some(now_ms), false);
     }
@@ -175,7 +196,8 @@ impl RelayBridge {
         counters: Arc<[SideCounters; 2]>,
         own: [SocketAddr; 4],
     ) -> Self {
-        Self { call, halves: firsts.map(RelayHalf::new), transcoder: None, counters, own }
+        let halves = firsts.map(RelayHalf::new);
+        Self { call, halves, transcoder: None, overlay: None, counters, own }
     }
 
     pub(super) fn call(&self) -> u64 {
@@ -206,13 +228,19 @@ impl RelayBridge {
 
     /// Whether somebody is to hear a packet every 20 ms that nobody has sent.
     pub(super) fn needs_ticks(&self) -> bool {
-        self.transcoder.is_some() || self.halves.iter().any(|half| half.music.is_some())
+        self.transcoder.is_some()
+            || self.overlay.is_some()
+            || self.halves.iter().any(|half| half.music.is_some())
     }
 
     pub(super) fn play(&mut self, side: Side, music: Option<Music>) {
         let [a, b] = &mut self.halves;
         let half = if side == Side::A { a } else { b };
         half.music = music.map(MusicPlayer::new);
+    }
+
+    pub(super) fn overlay(&mut self, command: OverlayCommand) {
+        self.overlay.get_or_insert_default().obey(command);
     }
 
     /// Of `ticks` before this one nothing was heard.
@@ -236,6 +264,20 @@ impl RelayBridge {
             Side::A => (a, b),
             Side::B => (b, a),
         };
+        if side == Side::A {
+            self.overlay.iter_mut().for_each(|overlay| overlay.advance());
+            self.overlay.take_if(|overlay| overlay.is_idle());
+        }
+        if let Some(overlay) = self.overlay.as_deref_mut()
+            && overlay.is_heard_by(side.other())
+        {
+            return hears.play_overlay(
+                now_ms,
+                (side.other(), overlay),
+                &mut speaks.direction,
+                into,
+            );
+        }
         if hears.music.is_some() {
             return hears.play_music(now_ms, &mut speaks.direction, into);
         }
@@ -287,8 +329,8 @@ impl RelayBridge {
             let tell = |digit, method| {
                 events.push(RelayEvent::Digit { call: self.call, side, digit, method })
             };
-            let conversion = self.transcoder.as_deref_mut().map(|one| (side, one));
-            handle_rtp((now_ms, from), datagram, (speaks, hears), conversion, counters, tell)
+            let stages = (side, self.transcoder.as_deref_mut(), self.overlay.as_deref_mut());
+            handle_rtp((now_ms, from), datagram, (speaks, hears), stages, counters, tell)
         } else {
             handle_rtcp(now_ms, (port, from), datagram, (speaks, hears), counters, report)
         };
@@ -321,7 +363,7 @@ fn handle_rtp(
     (now_ms, from): (u64, SocketAddr),
     datagram: &mut [u8],
     (speaks, hears): (&mut RelayHalf, &mut RelayHalf),
-    conversion: Option<(Side, &mut Transcoder)>,
+    (side, conversion, overlay): (Side, Option<&mut Transcoder>, Option<&mut Overlay>),
     counters: &SideCounters,
     tell: impl FnMut(char, weir_media_rules::dtmf::DtmfMethod),
 ) -> DatagramAction {
@@ -350,14 +392,22 @@ fn handle_rtp(
     let head = PacketHead::of(&packet);
     add(&counters.packets, 1);
     add(&counters.bytes, u64::try_from(datagram.len()).unwrap_or(0));
-    if let Some((side, conversion)) = conversion {
+    counters.tap.copy(kind, datagram);
+    let is_mixed = overlay.is_some_and(|overlay| {
+        // What nobody hears, the supervisor does not either.
+        if let Some(kind) = kind.filter(|_| hears.is_receiving() && hears.music.is_none()) {
+            overlay.handle_packet(side, kind, &packet);
+        }
+        overlay.is_heard_by(side.other())
+    });
+    if let Some(conversion) = conversion {
         let Some(kind) = kind.filter(|_| hears.is_receiving()) else {
             return DatagramAction::Discarded;
         };
         conversion.handle_packet(now_ms, side, kind, &packet);
         return DatagramAction::Transcoded;
     }
-    if hears.music.is_some() {
+    if hears.music.is_some() || is_mixed {
         return DatagramAction::Discarded;
     }
     let Some(to) = hears.rtp.to().filter(|_| hears.is_receiving()) else {

@@ -15,6 +15,7 @@ use super::bridge::RelayBridge;
 use super::config::RelayError;
 use super::dtmf_sender::PressedKey;
 use super::music::Music;
+use super::overlay::OverlayCommand;
 use super::peer::{RelayPeer, Side};
 use super::stats::RelayCounters;
 use crate::rtp::media_port::{LocalArrivals, MediaPort, PortKind};
@@ -27,6 +28,8 @@ pub(super) const LOCAL_TOKEN: u64 = u64::MAX - 1;
 /// Keys of one lane that its worker has not taken yet.
 const KEYS_WAITING_MAX: usize = 32;
 
+const OVERLAY_COMMANDS_MAX: usize = 8;
+
 /// What one lane wants.
 #[derive(Debug, Default)]
 pub(super) struct SessionCommand {
@@ -37,6 +40,7 @@ pub(super) struct SessionCommand {
     pub(super) keys: Vec<(Side, PressedKey)>,
     /// What side A and side B hear instead of each other.
     pub(super) music: [Option<Option<Music>>; 2],
+    pub(super) overlay: Vec<OverlayCommand>,
     pub(super) close: bool,
 }
 
@@ -184,6 +188,19 @@ impl RelayCommandQueue {
         match side {
             Side::A => *a = Some(music),
             Side::B => *b = Some(music),
+        }
+        drop(commands);
+        self.wake();
+    }
+
+    pub(super) fn overlay(&self, slot: u32, command: OverlayCommand) {
+        let mut commands = self.pending();
+        if commands.stopped {
+            return;
+        }
+        let waiting = &mut commands.by_slot.entry(slot).or_default().overlay;
+        if waiting.len() < OVERLAY_COMMANDS_MAX {
+            waiting.push(command);
         }
         drop(commands);
         self.wake();

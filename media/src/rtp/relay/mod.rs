@@ -9,6 +9,7 @@ pub(crate) mod config;
 pub(super) mod direction;
 mod dtmf_sender;
 mod music;
+mod overlay;
 pub(crate) mod peer;
 mod reports;
 mod session;
@@ -28,6 +29,7 @@ use tokio_util::task::TaskTracker;
 
 pub use dtmf_sender::PressedKey;
 pub use music::Music;
+pub use overlay::{SupervisorHearers, SupervisorLine};
 pub use session::RelaySession;
 pub use stats::{RelayStats, SessionStats, SideStats};
 

@@ -10,8 +10,11 @@ use super::commands::RelayCommandQueue;
 use super::config::RelayError;
 use super::dtmf_sender::PressedKey;
 use super::music::Music;
+use super::overlay::{OverlayCommand, SupervisorEnd, SupervisorLine};
 use super::peer::{RelayPeer, Side};
 use super::stats::{SessionStats, SideCounters};
+use crate::audio::Clip;
+use crate::recording::Tap;
 use crate::rtp::RandomStart;
 use crate::rtp::media_port::MediaPort;
 
@@ -87,6 +90,24 @@ impl RelaySession {
     /// This side hears it again and again instead of the other one, until `None`.
     pub fn play(&self, side: Side, music: Option<Music>) {
         self.queue.play(self.slot, side, music);
+    }
+
+    /// This side hears it once, together with the other one. The clip is in A-law.
+    pub fn notify(&self, side: Side, clip: Clip) {
+        self.queue.overlay(self.slot, OverlayCommand::Notice(side, clip));
+    }
+
+    /// Lets somebody hear both sides, in the place of whoever did before.
+    pub fn supervise(&self) -> SupervisorLine {
+        let (supervisor, line) = SupervisorEnd::new();
+        self.queue.overlay(self.slot, OverlayCommand::Supervise(supervisor));
+        line
+    }
+
+    /// Where copies of this side's packets go.
+    pub fn tap(&self, side: Side, tap: Option<Tap>) {
+        let [a, b] = &*self.counters;
+        (if side == Side::A { a } else { b }).tap.set(tap);
     }
 
     /// A number that no packet has gone beyond which this side has heard, and is not far from the

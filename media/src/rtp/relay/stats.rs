@@ -4,6 +4,8 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
+use crate::recording::TapSlot;
+
 /// Of what one side sent to us.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct SideStats {
@@ -54,6 +56,7 @@ pub(super) fn add(counter: &AtomicU64, more: u64) {
 
 #[derive(Debug, Default)]
 pub(super) struct SideCounters {
+    pub(super) tap: TapSlot,
     pub(super) packets: AtomicU64,
     pub(super) bytes: AtomicU64,
     pub(super) lost: AtomicU64,

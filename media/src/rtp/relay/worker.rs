@@ -278,6 +278,7 @@ impl RelayWorker {
                 if targets {
                     slot.bridge.update_transcoder(&self.transcoders);
                 }
+                command.overlay.into_iter().for_each(|command| slot.bridge.overlay(command));
                 command.keys.into_iter().for_each(|(side, key)| slot.bridge.send_key(side, key));
                 for (side, music) in [Side::A, Side::B].into_iter().zip(command.music) {
                     if let Some(music) = music {

@@ -79,6 +79,7 @@ impl Hub {
             HubCommand::Lamps { lamps } => self.set_lamps(lamps),
             HubCommand::Mailboxes { mailboxes } => self.set_message_counts(mailboxes),
             HubCommand::Resolved { addresses } => self.carriers_resolved(addresses),
+            HubCommand::CallsOn { line, reply } => _ = reply.send(self.legs.active_on(&line)),
             HubCommand::Adopt { saved, epoch, reply } => {
                 let _unwanted = reply.send(self.adopt(*saved, epoch));
             }

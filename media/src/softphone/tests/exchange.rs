@@ -91,7 +91,9 @@ impl House {
             };
             let relay = Relay::start(ports, RelayConfig::default(), hears, &tasks, stop.clone());
             let parts = ExchangeParts {
+                recorder: None,
                 dialler: Dialler {
+                    lines: None,
                     sip: sip.clone(),
                     phones,
                     intersite: None,

@@ -4,6 +4,7 @@
 mod calls;
 mod context;
 mod plans;
+mod records;
 #[cfg(test)]
 mod tests;
 
@@ -101,10 +102,7 @@ fn sentence(fact: &Fact, about: &Context<'_>) -> BilingualText {
         | FactBody::ConferenceLeft { .. }
         | FactBody::ConferenceEnded { .. } => calls::conference(&fact.body, about),
         FactBody::TextsErased { who, facts } => erased(who.as_ref(), facts, about),
-        FactBody::Record(_) | FactBody::Unread { .. } => message(
-            "由较新版本写入，请升级本节点以查看",
-            "written by a newer version; upgrade this node to read it",
-        ),
+        FactBody::Record(_) | FactBody::Unread { .. } => records::record(fact, about),
         FactBody::Inherited { .. } => match fact.body.inherited() {
             Some(theirs) => {
                 let (BilingualText { zh, en }, from) = (line(&theirs, about), theirs.id.node);

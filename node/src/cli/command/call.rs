@@ -29,9 +29,10 @@ pub(super) async fn run(command: CallCommand) -> Result<()> {
 fn line(call: &CallAnswer) -> String {
     let at = call.at.as_ref().map(|site| format!(" @{site}")).unwrap_or_default();
     let urgent = if call.emergency { " 紧急 EMERGENCY" } else { "" };
+    let recorded = if call.recorded { " 录音中 recorded" } else { "" };
     let doubt = if claimed(&call.from).is_some() { " 未验证 unverified" } else { "" };
     format!(
-        "{}  {:<8} → {:<8} {:<16} {}{at}{urgent}{doubt}\n",
+        "{}  {:<8} → {:<8} {:<16} {}{at}{urgent}{doubt}{recorded}\n",
         call.id,
         call.from,
         call.dialled,

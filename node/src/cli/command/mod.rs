@@ -2,6 +2,7 @@
 //! for and nothing else; everything about the way there goes to standard error.
 
 mod age;
+mod alarm;
 mod apply;
 mod backup;
 mod call;
@@ -17,6 +18,7 @@ pub(crate) mod member;
 pub(crate) mod node;
 mod person;
 mod plan;
+mod recording;
 pub(crate) mod rehearse;
 mod secret;
 mod sound;
@@ -190,6 +192,9 @@ async fn ask(command: Command) -> anyhow::Result<()> {
         Command::Secret(command) => secret::run(command).await,
         Command::Telephone(command) => telephone::run(command).await,
         Command::Voicemail(command) => voicemail::run(command).await,
+        Command::Recording(command) => recording::run(command).await,
+        Command::Alarm(command) => alarm::alarm(command).await,
+        Command::Emergency(command) => alarm::emergency(command).await,
         Command::Trunk(command) => trunk::run(command).await,
         Command::Sound(command) => sound::run(command).await,
         Command::Backup(command) => backup::run(command).await,

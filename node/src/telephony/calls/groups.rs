@@ -1,7 +1,7 @@
 //! Ring groups, and what a star code takes or parks: which telephones of the site are meant.
 
 use weir_media::call::{Declined, Dial, Group, GroupKind, Route, RoutingDecision};
-use weir_model::directory::{Dialled, ExtensionKind, RingGroup, RingOrder, StarCode};
+use weir_model::directory::{Dialled, ExtensionKind, RingGroup, RingOrder, StarCode, narrow};
 use weir_model::id::Extension;
 
 use super::{Plan, RING_TIMEOUT_MS, comes_in, declined, direct, plain};
@@ -131,11 +131,36 @@ impl Plan<'_> {
             }
             StarCode::Intercom(number) => self.intercom(from, &number)?,
             StarCode::Voicemail(number) => self.voicemail(from, number)?,
+            StarCode::Supervise(_, number) => {
+                let (route, from_name) = (self.supervise(dialled, &number)?, self.name_of(from));
+                let (at, caller_id, outside_max) = (None, None, None);
+                RoutingDecision::Call { route, from_name, at, caller_id, outside_max }
+            }
         };
         Ok(Some(decision))
     }
 
-    fn is_telephone(&self, number: &str) -> bool {
+    /// The site of the number that is meant answers, and judges.
+    pub(super) fn supervise(&self, code: &str, number: &str) -> Result<Route, Declined> {
+        let (at, kind) = match self.route(number) {
+            Dialled::Local(_) => (None, GroupKind::Ivr),
+            Dialled::Elsewhere { site, .. } => (Some(site), GroupKind::Telephones),
+            _ => {
+                return Err(declined(
+                    404,
+                    "功能码之后应为正在通话的分机号，请核对 / behind the code belongs the extension that \
+                     talks; check it",
+                ));
+            }
+        };
+        let number =
+            narrow(code).chars().filter(|key| key.is_ascii_digit() || *key == '*').collect();
+        let dial = Dial { number, dial: None, at };
+        let group = Group { kind, ..Group::new(vec![dial], RING_TIMEOUT_MS) };
+        Ok(Route { groups: vec![group], emergency: false })
+    }
+
+    pub(super) fn is_telephone(&self, number: &str) -> bool {
         let kind = self.directory.extensions.get(number).map(|one| one.kind);
         kind.is_some_and(|kind| match kind {
             ExtensionKind::DeskPhone

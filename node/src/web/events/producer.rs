@@ -12,7 +12,7 @@ use weir_model::journal::FactId;
 
 use super::hub::FIRST_JOURNAL_LINES_MAX;
 use crate::api::fact_text::Context;
-use crate::api::{cameras, journal};
+use crate::api::{alarms, cameras, emergency_mode, journal};
 use crate::web::mirrored::Seen;
 use crate::web::reachability::Reachability;
 use crate::web::state::Web;
@@ -35,6 +35,8 @@ const CALLS: u8 = 3;
 const CONFERENCES: u8 = 4;
 const PEOPLE: u8 = 5;
 const CAMERAS: u8 = 6;
+const ALARMS: u8 = 7;
+const EMERGENCY_MODE: u8 = 8;
 /// Who is registered, and who acknowledged last, is worth a look this often.
 const PEOPLE_INTERVAL: Duration = Duration::from_secs(1);
 
@@ -116,6 +118,8 @@ impl Producer {
         let reach = overview::reach(&self.web.node, &self.web.listening);
         self.overview(&overview::overview(&self.web.node, &reach));
         self.replace(CAMERAS, "cameras", &cameras::essence(&self.web.node));
+        self.replace(ALARMS, "alarms", &alarms::shown(&self.web.node));
+        self.replace(EMERGENCY_MODE, "emergency_mode", &emergency_mode::shown(&self.web.node));
         // Before that an empty board would say that nothing runs.
         if self.web.seen.borrow().is_some() {
             self.boards(&reach);

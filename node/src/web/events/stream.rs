@@ -167,6 +167,7 @@ async fn run(
 struct PhoneUpdates {
     view: Option<watch::Receiver<ConsoleView>>,
     messages: Option<VoicemailChanges>,
+    recordings: Option<watch::Receiver<()>>,
     said: Option<String>,
 }
 
@@ -175,13 +176,15 @@ impl PhoneUpdates {
         let view = web.phones().map(|phones| phones.watch(session.person.as_str()));
         let telephony = web.node.telephony.as_ref();
         let messages = telephony.map(|telephony| telephony.voicemail.changes());
-        Self { view, messages, said: None }
+        let recordings = telephony.map(|telephony| telephony.exchange.recording_changes());
+        Self { view, messages, recordings, said: None }
     }
 
     async fn changed(&mut self) {
         tokio::select! {
             () = next_of(&mut self.view) => {}
             () = next_of(&mut self.messages) => {}
+            () = next_of(&mut self.recordings) => {}
         }
     }
 

@@ -296,6 +296,7 @@ mod tests {
             emergency: false,
             at: None,
             keys: 0,
+            recorded: false,
         };
         let here = Viewer {
             node: NodeId(2),

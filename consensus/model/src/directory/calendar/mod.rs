@@ -9,8 +9,8 @@ use time::{Date, OffsetDateTime, Weekday};
 
 use super::fault::{Findings, fault};
 use super::record::Directory;
-use super::resource::Resource;
-use crate::id::{ResourceName, WallMs};
+use super::resource_body::ResourceBody;
+use crate::id::WallMs;
 use text::{day_of_year, days, hours, utc_offset};
 
 const ENTRIES_MAX: usize = 64;
@@ -66,18 +66,6 @@ impl Season {
 }
 
 impl Calendar {
-    pub(super) const KIND: &'static str = "calendar";
-    pub(super) const VERSION: u16 = 1;
-
-    pub(super) fn resource_name(id: &str) -> Option<ResourceName> {
-        ResourceName::new(format!("{}/{id}", Self::KIND)).ok()
-    }
-
-    pub(super) fn resource(&self, name: ResourceName) -> Option<Resource> {
-        let body = serde_json::to_string(self).ok()?;
-        Some(Resource { name, version: Self::VERSION, body })
-    }
-
     pub fn is_open(&self, at: WallMs) -> bool {
         let at = i64::try_from(at.0 / 1_000).ok();
         let at = at.and_then(|at| OffsetDateTime::from_unix_timestamp(at).ok());
@@ -103,8 +91,12 @@ impl Calendar {
         let mut times = times.iter().filter_map(|text| hours(text));
         times.any(|times| times.is_open(day, minute, is_next_day))
     }
+}
 
-    pub(super) fn check(&self, found: &mut Findings<'_>) {
+impl ResourceBody for Calendar {
+    const KIND: &'static str = "calendar";
+
+    fn check(&self, _id: &str, _known: &Directory, found: &mut Findings<'_>) {
         if utc_offset(&self.utc_offset).is_none() {
             let offset = &self.utc_offset;
             let fault = fault!(
@@ -166,8 +158,7 @@ fn check_hours(path: &str, list: &[String], found: &mut Findings<'_>) {
 
 impl Directory {
     pub fn calendar(&self, id: &str) -> Option<Calendar> {
-        let one = self.resources.get(&Calendar::resource_name(id)?)?;
-        serde_json::from_str(&one.body).ok()
+        self.resource(id)
     }
 }
 

@@ -8,6 +8,7 @@ mod nearest;
 mod plans;
 mod records;
 mod syntax;
+mod telephony;
 mod typed;
 
 use std::collections::BTreeMap;
@@ -22,8 +23,12 @@ use super::fault::{Fault, FaultCode, Findings, Problem, fault};
 use super::keyword::Keyword;
 use super::limits::{FILE_MAX_BYTES, MISTAKES_MAX};
 use super::record::{Directory, Record};
+use super::recording_policy::RecordingPolicy;
 use super::reference::{RecordKind, RecordRef};
+use super::resource::Resource;
+use super::resource_body::ResourceBody;
 use super::ring_group::RingGroup;
+use super::supervision::SupervisionRule;
 use super::trunk::Trunk;
 use crate::id::{AudioId, SiteId};
 use fields::{Fields, Reader};
@@ -106,25 +111,37 @@ enum Section {
     Records(RecordKind),
     /// Each is an extension, and how it is reached.
     Trunks,
-    RingGroups,
-    Calendars,
+    Resources(&'static ResourceSection),
 }
+
+/// One whose records are kept as resources.
+#[derive(Debug)]
+struct ResourceSection {
+    word: &'static str,
+    zh: &'static str,
+    read: fn(&mut Reader, &Fields<'_>, &str) -> Option<Resource>,
+}
+
+const RESOURCE_SECTIONS: &[ResourceSection] = &[
+    ResourceSection { word: RingGroup::KIND, zh: "振铃组", read: records::ring_group },
+    ResourceSection { word: Calendar::KIND, zh: "日历", read: records::calendar },
+    ResourceSection { word: RecordingPolicy::KIND, zh: "录音策略", read: telephony::recording },
+    ResourceSection {
+        word: SupervisionRule::KIND, zh: "调度权限", read: telephony::supervision
+    },
+];
 
 impl Section {
     fn all() -> impl Iterator<Item = Self> {
-        RecordKind::ALL.iter().copied().map(Self::Records).chain([
-            Self::Trunks,
-            Self::RingGroups,
-            Self::Calendars,
-        ])
+        let records = RecordKind::ALL.iter().copied().map(Self::Records);
+        records.chain([Self::Trunks]).chain(RESOURCE_SECTIONS.iter().map(Self::Resources))
     }
 
     fn word(self) -> &'static str {
         match self {
             Self::Records(kind) => kind.word(),
             Self::Trunks => Trunk::KIND,
-            Self::RingGroups => RingGroup::KIND,
-            Self::Calendars => Calendar::KIND,
+            Self::Resources(section) => section.word,
         }
     }
 
@@ -132,8 +149,7 @@ impl Section {
         match self {
             Self::Records(kind) => kind.zh(),
             Self::Trunks => "外线",
-            Self::RingGroups => "振铃组",
-            Self::Calendars => "日历",
+            Self::Resources(section) => section.zh,
         }
     }
 }
@@ -212,15 +228,10 @@ impl<'f, 't> Gathering<'f, 't> {
                 }
                 return;
             }
-            Section::RingGroups => {
-                let group = records::ring_group(read, at, &stand_in).map(Record::Resource);
+            Section::Resources(section) => {
+                let resource = (section.read)(read, at, &stand_in).map(Record::Resource);
                 let settled = self.read.settled();
-                return self.keep(FileRecord { fields, settled }, group);
-            }
-            Section::Calendars => {
-                let calendar = records::calendar(read, at, &stand_in).map(Record::Resource);
-                let settled = self.read.settled();
-                return self.keep(FileRecord { fields, settled }, calendar);
+                return self.keep(FileRecord { fields, settled }, resource);
             }
         };
         let record = match kind {
@@ -306,17 +317,9 @@ impl<'f, 't> Gathering<'f, 't> {
                 let trunk = self.directory.trunk(&line.number);
                 trunk.check(&mut Findings::new(at, &mut problems));
             }
-            if resource.name.kind() == RingGroup::KIND {
+            if let Some(check) = resource.body_check() {
                 let at = RecordRef::Resource(resource.name.clone());
-                let found = &mut Findings::new(at, &mut problems);
-                let number = resource.name.id();
-                let group = self.directory.ring_group(number).unwrap_or_default();
-                group.check(number, &self.directory, found);
-            }
-            if resource.name.kind() == Calendar::KIND {
-                let at = RecordRef::Resource(resource.name.clone());
-                let calendar = self.directory.calendar(resource.name.id()).unwrap_or_default();
-                calendar.check(&mut Findings::new(at, &mut problems));
+                check(resource, &self.directory, &mut Findings::new(at, &mut problems));
             }
         }
         for mut problem in problems {

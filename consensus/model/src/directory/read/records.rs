@@ -6,6 +6,7 @@ use super::fields::{Fields, Reader, is_word};
 use crate::directory::fault::fault;
 use crate::directory::limits::SPEAKERS_PER_ZONE_MAX;
 use crate::directory::number::{narrow, plain};
+use crate::directory::resource_body::ResourceBody;
 use crate::directory::{
     AudioFile, AutoAnswer, Calendar, Camera, Codec, Contacts, DirectNumbers, ExtensionKind,
     ExtensionRecord, Lang, LinkKind, Person, Recording, Resource, RingGroup, Role, RoleKind,
@@ -147,6 +148,7 @@ pub(super) fn trunk(
         "numbers",
         "other_numbers",
         "calls_max",
+        "reserved",
         "cost",
         "blocked",
         "shared",
@@ -180,6 +182,7 @@ pub(super) fn trunk(
         numbers,
         other_numbers: read.maybe_text(fields, "other_numbers").map(|text| plain(&text)),
         calls_max: read.number_or(fields, "calls_max", usual.calls_max),
+        reserved: read.maybe(fields, "reserved").map(|_| read.number(fields, "reserved", 0)),
         cost: read.number_or(fields, "cost", usual.cost),
         blocked: read.texts(fields, "blocked"),
         shared: read.flag(fields, "shared"),
@@ -213,7 +216,7 @@ pub(super) fn calendar(read: &mut Reader, fields: &Fields<'_>, stand_in: &str) -
         seasons,
         utc_offset: read.maybe_text(fields, "utc_offset").unwrap_or(usual.utc_offset),
     };
-    calendar.resource(Calendar::resource_name(id?.as_str())?)
+    calendar.resource(id?.as_str())
 }
 
 pub(super) fn ring_group(
@@ -238,7 +241,7 @@ pub(super) fn ring_group(
         calendar: read.maybe_text(fields, "calendar"),
         closed: read.maybe_text(fields, "closed").map(|text| plain(&text)),
     };
-    group.resource(&number?)
+    group.resource(number?.as_str())
 }
 
 pub(super) fn zone(read: &mut Reader, fields: &Fields<'_>, stand_in: &str) -> Option<Zone> {

@@ -26,6 +26,7 @@ impl Trunk {
         found.at_most("blocked", self.blocked.len(), BLOCKED_MAX);
         found.at_most("extensions", self.extensions.len(), RANGES_MAX);
         found.range("calls_max", self.calls_max, 1, CALLS_MAX);
+        found.range("reserved", self.reserved.unwrap_or_default(), 0, self.calls_max);
         for (at, server) in self.servers.iter().enumerate() {
             if host_and_port(server).is_none() {
                 found.add(format!("servers.{at}"), not_a_server(server));

@@ -1,0 +1,40 @@
+//! Records of the directory that stand in its file as a section of their own, and are kept as a
+//! [`Resource`] with a JSON body.
+
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+use super::fault::Findings;
+use super::record::Directory;
+use super::resource::Resource;
+use crate::id::ResourceName;
+
+/// Of every body. Keys may be added without raising it.
+pub(super) const BODY_VERSION: u16 = 1;
+
+/// See the module.
+pub(super) trait ResourceBody: Serialize + DeserializeOwned {
+    /// Of the resource, and the name of the section.
+    const KIND: &'static str;
+
+    /// `known`: the directory with this record in it.
+    fn check(&self, id: &str, known: &Directory, found: &mut Findings<'_>);
+
+    fn resource(&self, id: &str) -> Option<Resource> {
+        let name = ResourceName::new(format!("{}/{id}", Self::KIND)).ok()?;
+        Some(Resource { name, version: BODY_VERSION, body: serde_json::to_string(self).ok()? })
+    }
+}
+
+impl Directory {
+    pub(super) fn resource<T: ResourceBody>(&self, id: &str) -> Option<T> {
+        let name = ResourceName::new(format!("{}/{id}", T::KIND)).ok()?;
+        serde_json::from_str(&self.resources.get(&name)?.body).ok()
+    }
+
+    /// All of a kind, with their ids.
+    pub(super) fn resources_of<T: ResourceBody>(&self) -> impl Iterator<Item = (&str, T)> {
+        let of_kind = self.resources.values().filter(|one| one.name.kind() == T::KIND);
+        of_kind.filter_map(|one| Some((one.name.id(), serde_json::from_str(&one.body).ok()?)))
+    }
+}

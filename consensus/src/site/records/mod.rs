@@ -1,0 +1,261 @@
+//! Records as a table: the facts of each, a list by time, and those that are open. It is made from
+//! the journals on this disk and from facts that other nodes deliver, and knows no kind itself.
+
+mod follow;
+mod keys;
+
+use std::collections::BTreeMap;
+use std::io;
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::sync::{Mutex, oneshot, watch};
+use tokio::time::timeout;
+use weir_model::codec;
+use weir_model::format::SEALED_LEVEL;
+use weir_model::id::{NodeId, RecordId, WallMs};
+use weir_model::journal::{About, Fact, FactBody, RecordEvent};
+use weir_model::record::RecordState;
+
+use super::driver::Site;
+use super::inbox::{InboxFull, SiteInput};
+use super::journal::JournalError;
+use crate::disk::{Batch, Disk, Family, Limit, Pair};
+use crate::store::AppliedView;
+
+const DISK_TIMEOUT: Duration = Duration::from_secs(5);
+/// Of one record. Facts beyond stay in their journals.
+const FACTS: Limit = Limit { count: 65_536, bytes: 32 << 20 };
+
+/// A kind of record, and whether these facts leave one open.
+pub type OpenTest = (&'static str, fn(&[Fact]) -> bool);
+
+pub fn open_test<R: RecordState>() -> OpenTest {
+    (R::KIND, |facts| R::of(facts).is_open())
+}
+
+/// Why a record was not read or changed.
+#[derive(Debug, thiserror::Error)]
+pub enum RecordError {
+    #[error(
+        "集群尚未完成升级，请先执行 weir upgrade finish / the cluster's upgrade is not finished; run \
+         weir upgrade finish first"
+    )]
+    NotUpgraded,
+    #[error(transparent)]
+    Busy(#[from] InboxFull),
+    #[error("日志无法写入，请检查磁盘 / the journal cannot be written; check the disk")]
+    Unrecorded,
+    #[error("磁盘读写失败（{0}），请检查磁盘 / the disk has failed ({0}); check it")]
+    Disk(#[from] io::Error),
+    #[error(transparent)]
+    Journal(#[from] JournalError),
+}
+
+/// A fact that another node has yet to be given.
+#[derive(Debug)]
+pub struct UndeliveredFact {
+    key: Vec<u8>,
+    pub bytes: Vec<u8>,
+}
+
+/// See the module; clones share it.
+#[derive(Clone)]
+pub struct RecordTable<D> {
+    me: NodeId,
+    site: Site<D>,
+    agreed: watch::Receiver<Arc<AppliedView>>,
+    kinds: Arc<[OpenTest]>,
+    /// Held while rows are made of a fact.
+    writes: Arc<Mutex<()>>,
+    /// How often each kind has changed.
+    changes: Arc<watch::Sender<BTreeMap<String, u64>>>,
+}
+
+async fn in_time<T>(work: impl Future<Output = io::Result<T>>) -> io::Result<T> {
+    timeout(DISK_TIMEOUT, work).await.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()))
+}
+
+impl<D: Disk> RecordTable<D> {
+    /// Somebody has to run [`Self::follow`].
+    pub fn new(
+        me: NodeId,
+        site: Site<D>,
+        agreed: watch::Receiver<Arc<AppliedView>>,
+        kinds: &[OpenTest],
+    ) -> Self {
+        let (writes, changes) = Default::default();
+        Self { me, site, agreed, kinds: kinds.into(), writes, changes }
+    }
+
+    fn disk(&self) -> &D {
+        &self.site.reader().disk
+    }
+
+    pub fn changes(&self) -> watch::Receiver<BTreeMap<String, u64>> {
+        self.changes.subscribe()
+    }
+
+    /// Writes a fact into this node's journal. On return it is synced, and the table shows it.
+    ///
+    /// # Errors
+    /// Before the upgrade is finished, and when the journal takes no facts.
+    pub async fn write(&self, event: RecordEvent, about: Option<About>) -> Result<(), RecordError> {
+        if self.agreed.borrow().state.level() < SEALED_LEVEL {
+            return Err(RecordError::NotUpgraded);
+        }
+        let (answer, written) = oneshot::channel();
+        let input = SiteInput::Record { event, about, answer };
+        self.site.mail.try_send(input).map_err(|_| InboxFull)?;
+        let id = written.await.map_err(|_| InboxFull)?.ok_or(RecordError::Unrecorded)?;
+        let (fact, bytes) =
+            self.site.reader().fact_bytes(id).await?.ok_or(RecordError::Unrecorded)?;
+        self.take(&fact, bytes).await
+    }
+
+    /// A fact that its writer delivers; durable here on return. A node speaks only for itself.
+    ///
+    /// # Errors
+    /// When the disk fails.
+    pub async fn receive(&self, from: NodeId, bytes: Vec<u8>) -> Result<(), RecordError> {
+        let site = self.agreed.borrow().state.members.get(&from).map(|one| one.site.clone());
+        let is_theirs = |fact: &Fact| fact.id.node == from && Some(&fact.site) == site.as_ref();
+        if let Some(fact) = codec::decode::<Fact>(&bytes).ok().filter(is_theirs) {
+            self.take(&fact, bytes).await?;
+        }
+        Ok(in_time(self.disk().write_synced(Batch::default())).await?)
+    }
+
+    /// The same fact again changes nothing, unless its texts were erased since.
+    async fn take(&self, fact: &Fact, bytes: Vec<u8>) -> Result<(), RecordError> {
+        let FactBody::Record(event) = &fact.body else { return Ok(()) };
+        let (kind, header) = (event.record_kind(), event.header());
+        let key = keys::fact(kind, event.record, fact.id);
+        let _alone = self.writes.lock().await;
+        let known = in_time(self.disk().get(Family::Journal, key.clone())).await?;
+        if known.as_ref().is_some_and(|known| known.len() <= bytes.len()) {
+            return Ok(());
+        }
+        let mut batch = Batch::default();
+        batch.put(Family::Journal, key.clone(), bytes);
+        if let Some(at) = header.listed {
+            batch.put(Family::Journal, keys::listed(kind, at, event.record), []);
+        }
+        let test = self.kinds.iter().find(|(name, _)| *name == kind);
+        if let Some((_, is_open)) = test.filter(|_| known.is_none()) {
+            let mut facts = self.facts(kind, event.record).await?;
+            facts.push(fact.clone());
+            match is_open(&facts) {
+                true => batch.put(Family::Journal, keys::open(kind, event.record), []),
+                false => batch.delete(Family::Journal, keys::open(kind, event.record)),
+            }
+        }
+        let members = self.agreed.borrow().state.members.clone();
+        let others = members.values().filter(|one| fact.id.node == self.me && one.id != self.me);
+        for member in others.filter(|one| header.to.contains(&one.site)) {
+            batch.put(Family::Journal, keys::undelivered(member.id, fact.id), key.clone());
+        }
+        in_time(self.disk().write(batch)).await?;
+        if known.is_some() {
+            self.disk().forget(Family::Journal, key.clone(), [key, vec![0]].concat());
+        }
+        self.changes.send_modify(|changes| *changes.entry(kind.to_owned()).or_default() += 1);
+        Ok(())
+    }
+
+    async fn scan(&self, from: Vec<u8>, to: Vec<u8>, count: usize) -> io::Result<Vec<Pair>> {
+        in_time(self.disk().scan(Family::Journal, from, to, Limit { count, ..FACTS })).await
+    }
+
+    async fn facts(&self, kind: &str, record: RecordId) -> io::Result<Vec<Fact>> {
+        let prefix = keys::facts_of(kind, record);
+        let rows = self.scan(prefix.clone(), keys::behind(&prefix), FACTS.count).await?;
+        Ok(rows.iter().filter_map(|(_, bytes)| codec::decode(bytes).ok()).collect())
+    }
+
+    /// One that nobody has heard of is as it would be without facts.
+    ///
+    /// # Errors
+    /// When the disk fails.
+    pub async fn get<R: RecordState>(&self, record: RecordId) -> Result<R, RecordError> {
+        Ok(R::of(&self.facts(R::KIND, record).await?))
+    }
+
+    /// Up to `count` that are listed at `until` or before, the newest first. One may be listed at
+    /// several times.
+    ///
+    /// # Errors
+    /// When the disk fails.
+    pub async fn listed<R: RecordState>(
+        &self,
+        until: WallMs,
+        count: usize,
+    ) -> Result<Vec<(WallMs, RecordId)>, RecordError> {
+        let to = keys::behind(&keys::all_listed(R::KIND));
+        let rows = self.scan(keys::listed_at(R::KIND, until), to, count).await?;
+        Ok(rows.iter().filter_map(|(key, _)| keys::read_listed(key)).collect())
+    }
+
+    /// Up to `count` that are open, by their ids, from behind `after`.
+    ///
+    /// # Errors
+    /// When the disk fails.
+    pub async fn open<R: RecordState>(
+        &self,
+        after: Option<RecordId>,
+        count: usize,
+    ) -> Result<Vec<(RecordId, R)>, RecordError> {
+        let prefix = keys::all_open(R::KIND);
+        let from = after.map_or(prefix.clone(), |id| keys::behind(&keys::open(R::KIND, id)));
+        let mut open = Vec::new();
+        for (key, _) in self.scan(from, keys::behind(&prefix), count).await? {
+            if let Some(id) = key.last_chunk().copied().map(RecordId) {
+                open.push((id, self.get(id).await?));
+            }
+        }
+        Ok(open)
+    }
+
+    /// Nodes for which facts wait.
+    ///
+    /// # Errors
+    /// When the disk fails.
+    pub async fn awaited(&self) -> Result<Vec<NodeId>, RecordError> {
+        let (mut nodes, mut from) = (Vec::new(), keys::undelivered_to(NodeId(0)));
+        loop {
+            let first = self.scan(from, keys::behind_undelivered(), 1).await?;
+            let Some(node) = first.first().and_then(|(key, _)| keys::read_undelivered(key)) else {
+                return Ok(nodes);
+            };
+            from = keys::behind(&keys::undelivered_to(node));
+            nodes.push(node);
+        }
+    }
+
+    /// The oldest facts that wait for a node.
+    ///
+    /// # Errors
+    /// When the disk fails.
+    pub async fn undelivered(
+        &self,
+        to: NodeId,
+        count: usize,
+    ) -> Result<Vec<UndeliveredFact>, RecordError> {
+        let (prefix, mut facts) = (keys::undelivered_to(to), Vec::new());
+        for (key, row) in self.scan(prefix.clone(), keys::behind(&prefix), count).await? {
+            let bytes = in_time(self.disk().get(Family::Journal, row)).await?;
+            facts.push(UndeliveredFact { key, bytes: bytes.unwrap_or_default() });
+        }
+        Ok(facts)
+    }
+
+    /// Their node has them, or is no member any more.
+    ///
+    /// # Errors
+    /// When the disk fails.
+    pub async fn delivered(&self, facts: Vec<UndeliveredFact>) -> Result<(), RecordError> {
+        let mut batch = Batch::default();
+        facts.into_iter().for_each(|fact| batch.delete(Family::Journal, fact.key));
+        Ok(in_time(self.disk().write(batch)).await?)
+    }
+}

@@ -1,0 +1,236 @@
+//! A call that is recorded: by a rule, because somebody asks, or because the other site does. Only
+//! the parties of this site are tapped; the other site is asked to record its own. It refuses to
+//! stop what a rule wants, and to record what somebody says to the node itself.
+
+use std::time::Duration;
+
+use tokio::sync::oneshot;
+use tokio::time::{Instant, sleep_until};
+use weir_media_rules::call::{CallStatus, Side};
+use weir_model::directory::{Codec, RecordingNotice};
+use weir_model::id::ConversationId;
+
+use super::CallTask;
+use super::waiting::relay_side;
+use crate::audio::Clip;
+use crate::call::routing::Declined;
+use crate::recording::{
+    ActivePart, CallRecorder, NOTICE_TONE_INTERVAL, NewPart, PartyText, RecordingSubject,
+};
+
+/// Between `*` and `1`.
+const KEY_TIMEOUT: Duration = Duration::from_secs(2);
+const BY_RULE: &str = "此通话按规定录音，不能停止 / this call is recorded by a rule, or at the \
+     other site's wish; that cannot be stopped";
+const NOBODY_TALKS: &str =
+    "通话尚未接通，请接通后再录音 / nobody talks in this call; record it once it is answered";
+const CANNOT: &str = "本节点现在不能录音，请查看告警，或执行 weir upgrade finish / this node \
+     cannot record now; look at the alarms, or run weir upgrade finish";
+
+#[derive(Debug)]
+pub(in crate::call) enum RecordingOrder {
+    Ask {
+        on: bool,
+        reply: oneshot::Sender<Result<(), Declined>>,
+    },
+    /// The caller speaks into another conversation, and is recorded as part of it; or no longer.
+    Join(Option<ConversationId>),
+}
+
+/// What is due of the notice.
+#[derive(Debug)]
+pub(super) enum NoticeStep {
+    Play(Option<Clip>),
+    Again,
+}
+
+/// See the module.
+#[derive(Debug, Default)]
+pub(super) struct CallRecording {
+    /// With the sides that it taps.
+    active: Option<(ActivePart, Vec<Side>)>,
+    /// `None`: the rules have yet to be asked.
+    by_rule: Option<bool>,
+    is_asked: bool,
+    is_asked_there: bool,
+    /// What the other site was told last.
+    is_told: bool,
+    joined: Option<ConversationId>,
+    star: Option<(Side, Instant)>,
+    notice: Option<oneshot::Receiver<Option<Clip>>>,
+    tone_at: Option<Instant>,
+}
+
+impl CallRecording {
+    /// One that goes on in other hands.
+    pub(super) fn resumed(is_asked: bool) -> Self {
+        Self { is_asked, ..Self::default() }
+    }
+
+    pub(super) fn ask_rules_again(&mut self) {
+        self.by_rule = self.by_rule.filter(|by_rule| *by_rule);
+    }
+
+    pub(super) fn asked_there(&mut self, on: bool) {
+        self.is_asked_there = on;
+    }
+
+    /// Whether whoever goes on with the call could not tell by the rules that it is recorded.
+    pub(super) fn is_on_request(&self) -> bool {
+        self.is_asked || self.is_asked_there
+    }
+
+    /// Never comes back when nothing is due.
+    pub(super) async fn next_notice(&mut self) -> NoticeStep {
+        if let Some(notice) = &mut self.notice {
+            let clip = notice.await.ok().flatten();
+            self.notice = None;
+            return NoticeStep::Play(clip);
+        }
+        match self.tone_at {
+            Some(at) => sleep_until(at).await,
+            None => std::future::pending().await,
+        }
+        self.tone_at = None;
+        NoticeStep::Again
+    }
+}
+
+impl CallTask {
+    fn recording_subject(&self) -> RecordingSubject {
+        let parties = [Side::A, Side::B].map(|side| self.person(side));
+        let parties = parties.into_iter().flat_map(|(number, line)| [Some(number), line]).flatten();
+        RecordingSubject {
+            named: parties.chain([self.dialled.clone()]).collect(),
+            sites: self.parts.registry.view(self.id).and_then(|view| view.at).into_iter().collect(),
+            emergency: self.emergency,
+        }
+    }
+
+    /// Begins, goes on or ends, as the call stands now.
+    pub(super) async fn update_recording(&mut self) {
+        let Some(recorder) = self.parts.recorder.as_ref() else { return };
+        let talks = self.bridge.by().is_some();
+        let is_between_people = talks && !self.legs.is_ivr();
+        if is_between_people && self.recording.by_rule.is_none() {
+            self.recording.by_rule = Some(recorder.rules.wants(&self.recording_subject()));
+        }
+        let here =
+            is_between_people && (self.recording.by_rule == Some(true) || self.recording.is_asked);
+        let is_wanted = here
+            || (is_between_people && self.recording.is_asked_there)
+            || (talks && self.recording.joined.is_some());
+        if is_wanted != self.recording.active.is_some() {
+            let recorder = recorder.clone();
+            self.switch_recording(&recorder, is_wanted);
+        }
+        if let Some((part, sides)) = &self.recording.active {
+            (0..sides.len()).for_each(|nth| part.set_held(nth, self.shown == CallStatus::Held));
+        }
+        if talks && std::mem::replace(&mut self.recording.is_told, here) != here {
+            let callees = self.legs.callees().values().map(|(leg, _)| leg);
+            for leg in self.legs.caller().into_iter().chain(callees) {
+                leg.ask_to_record(here).await;
+            }
+        }
+    }
+
+    fn switch_recording(&mut self, recorder: &CallRecorder, on: bool) {
+        self.recording.active = on.then(|| self.begin_part(recorder)).flatten();
+        let (part, sides) = self.recording.active.as_ref().map(|(a, b)| (a, b)).unzip();
+        for side in [Side::A, Side::B] {
+            let nth = sides.and_then(|sides| sides.iter().position(|one| *one == side));
+            self.relay.tap(relay_side(side), part.zip(nth).map(|(part, nth)| part.tap(nth)));
+        }
+        self.parts.registry.set_recorded(self.id, part.is_some());
+        (self.recording.notice, self.recording.tone_at) = (None, None);
+        // Who goes on in other hands has heard it.
+        let is_known = self.hands > 0 && recorder.rules.notice() == RecordingNotice::Sentence;
+        if self.recording.active.is_some() && self.recording.joined.is_none() && !is_known {
+            self.ask_for_notice(recorder);
+        }
+    }
+
+    fn begin_part(&self, recorder: &CallRecorder) -> Option<(ActivePart, Vec<Side>)> {
+        let is_here = |side: &Side| match self.recording.joined {
+            Some(_) => *side == Side::A,
+            None => !self.legs.is_remote(*side),
+        };
+        let sides: Vec<Side> = [Side::A, Side::B].into_iter().filter(is_here).collect();
+        let party = |side: &Side| {
+            let name = if *side == Side::A { self.from_name.clone() } else { String::new() };
+            PartyText { number: self.person(*side).0, name }
+        };
+        let own = self.conversation.unwrap_or_else(|| self.id.into());
+        let part = NewPart {
+            conversation: self.recording.joined.unwrap_or(own),
+            from: self.from.clone(),
+            dialled: self.dialled.clone(),
+            parties: sides.iter().map(party).collect(),
+            sites: self.recording_subject().sites,
+            is_of_conference: self.recording.joined.is_some(),
+        };
+        Some((recorder.begin(part)?, sides))
+    }
+
+    fn ask_for_notice(&mut self, recorder: &CallRecorder) {
+        let Some(notice) = recorder.notice(self.emergency) else { return };
+        let (reply, asked) = oneshot::channel();
+        self.recording.notice = Some(asked);
+        // The call may be over by then.
+        self.parts.tasks.spawn(async move { _ = reply.send(notice.await) });
+        let repeats = recorder.rules.notice() == RecordingNotice::Tone;
+        self.recording.tone_at = repeats.then(|| Instant::now() + NOTICE_TONE_INTERVAL);
+    }
+
+    pub(super) fn play_notice(&mut self, step: NoticeStep) {
+        match (step, self.parts.recorder.clone()) {
+            (NoticeStep::Play(Some(clip)), _) => {
+                for side in self.recording.active.iter().flat_map(|(_, sides)| sides) {
+                    self.relay.notify(relay_side(*side), clip.clone());
+                }
+            }
+            (NoticeStep::Again, Some(recorder)) => self.ask_for_notice(&recorder),
+            (NoticeStep::Play(None), _) | (NoticeStep::Again, None) => {}
+        }
+    }
+
+    pub(super) fn obey_recording(&mut self, order: RecordingOrder) {
+        match order {
+            // Whoever asked and is gone wants it all the same.
+            RecordingOrder::Ask { on, reply } => _ = reply.send(self.ask_recording(on)),
+            RecordingOrder::Join(conversation) => self.recording.joined = conversation,
+        }
+    }
+
+    fn ask_recording(&mut self, on: bool) -> Result<(), Declined> {
+        let declined = |reason: &str| Err(Declined { code: 403, reason: reason.into() });
+        if self.bridge.by().is_none() || self.legs.is_ivr() {
+            return declined(NOBODY_TALKS);
+        }
+        if on && !self.parts.recorder.as_ref().is_some_and(|one| one.rules.can_record()) {
+            return declined(CANNOT);
+        }
+        if !on && (self.recording.by_rule == Some(true) || self.recording.is_asked_there) {
+            return declined(BY_RULE);
+        }
+        (self.recording.is_asked, self.needs_save) = (on, true);
+        Ok(())
+    }
+
+    /// `*1` at a telephone of the site turns it on and off; a tone says that it did.
+    pub(super) fn note_recording_key(&mut self, side: Side, digit: char) {
+        let star =
+            self.recording.star.take().filter(|(by, at)| *by == side && at.elapsed() < KEY_TIMEOUT);
+        self.recording.star = (digit == '*').then(|| (side, Instant::now()));
+        let is_own = self.legs.is_telephone(side) && self.person(side).1.is_none();
+        let by_key = || self.parts.recorder.as_ref().is_some_and(|one| one.rules.by_key());
+        if digit == '1' && star.is_some() && is_own && by_key() {
+            let on = !self.recording.is_asked;
+            let tone = crate::ivr::beep().get(&Codec::Pcma).cloned();
+            if let (Ok(()), Some(tone)) = (self.ask_recording(on), tone) {
+                self.relay.notify(relay_side(side), tone);
+            }
+        }
+    }
+}

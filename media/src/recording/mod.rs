@@ -1,0 +1,110 @@
+//! Recording, as calls and conferences do it: they ask whether it is wanted, and tap their parties.
+//! What is tapped waits in memory for whoever writes it; nothing here touches a disk.
+
+mod mixdown;
+mod tap;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures_util::future::BoxFuture;
+use tokio::sync::{mpsc, watch};
+pub use weir_media_rules::recording::*;
+use weir_model::directory::{Codec, RecordingNotice};
+use weir_model::id::{ConversationId, SiteId};
+
+pub use mixdown::Mixdown;
+pub(crate) use tap::{ActivePart, TapSlot};
+pub use tap::{PartBuffer, Tap};
+
+use crate::audio::Clip;
+use crate::rtp::relay::Music;
+
+/// Between two tones that say that it is still recorded.
+pub(crate) const NOTICE_TONE_INTERVAL: Duration = Duration::from_secs(15);
+
+/// A call or a conference, as rules see it.
+#[derive(Debug, Clone, Default)]
+pub struct RecordingSubject {
+    /// Numbers, lines and rooms; in a conference also people's ids.
+    pub named: Vec<String>,
+    /// The other sites that take part.
+    pub sites: Vec<SiteId>,
+    pub emergency: bool,
+}
+
+/// What the site wants at this moment.
+pub trait RecordingRules: Send + Sync {
+    fn wants(&self, subject: &RecordingSubject) -> bool;
+    /// Whether telephones start and stop a recording by `*1`.
+    fn by_key(&self) -> bool;
+    /// Whether a part can be kept at all.
+    fn can_record(&self) -> bool;
+    fn notice(&self) -> RecordingNotice;
+    /// `None`: it cannot be spoken.
+    fn sentence(&self) -> BoxFuture<'static, Option<Music>>;
+}
+
+/// A part that has just begun.
+#[derive(Debug)]
+pub struct NewPart {
+    pub conversation: ConversationId,
+    pub from: String,
+    pub dialled: String,
+    /// A name that is empty is looked up.
+    pub parties: Vec<PartyText>,
+    /// The other sites that take part.
+    pub sites: Vec<SiteId>,
+    /// Its party may send nothing for a long time.
+    pub is_of_conference: bool,
+}
+
+/// See the module; clones are the same.
+#[derive(Clone)]
+pub struct CallRecorder {
+    pub rules: Arc<dyn RecordingRules>,
+    pub parts: mpsc::Sender<(NewPart, Arc<PartBuffer>)>,
+    /// Wakes when more may be wanted than before.
+    pub changes: watch::Receiver<()>,
+}
+
+impl CallRecorder {
+    /// `None`: whoever writes is behind, or gone.
+    pub(crate) fn begin(&self, part: NewPart) -> Option<ActivePart> {
+        let active = ActivePart::new(part.parties.len());
+        let sent = self.parts.try_send((part, active.buffer()));
+        if sent.is_err() {
+            tracing::warn!(
+                "磁盘过慢，一段录音未能开始 / the disk is behind; a recording did not begin"
+            );
+        }
+        sent.is_ok().then_some(active)
+    }
+
+    /// What people hear when it begins, in A-law. The tone stands in for a sentence that cannot be
+    /// spoken, and keeps nobody waiting who calls for help.
+    pub(crate) fn notice(&self, emergency: bool) -> Option<BoxFuture<'static, Option<Clip>>> {
+        let sentence = match self.rules.notice() {
+            RecordingNotice::None => return None,
+            RecordingNotice::Sentence if !emergency => Some(self.rules.sentence()),
+            RecordingNotice::Sentence | RecordingNotice::Tone => None,
+        };
+        Some(Box::pin(async move {
+            let spoken = match sentence {
+                Some(sentence) => sentence.await,
+                None => None,
+            };
+            spoken.unwrap_or_else(crate::ivr::beep).get(&Codec::Pcma).cloned()
+        }))
+    }
+}
+
+/// Never comes back where nothing is recorded.
+pub(crate) async fn rules_changed(recorder: &mut Option<CallRecorder>) {
+    if let Some(recorder) = recorder
+        && recorder.changes.changed().await.is_ok()
+    {
+        return;
+    }
+    std::future::pending().await
+}

@@ -1,0 +1,139 @@
+//! What happened to alarms, recordings and emergency mode, and to calls of others, as sentences.
+
+use weir_dispatch::alarm::{Alarm, AlarmEvent};
+use weir_dispatch::emergency_mode::{EmergencyMode, EmergencyModeEvent};
+use weir_media::recording::{Recording, RecordingEvent, RemovalCause};
+use weir_model::cluster::refusal::BilingualText;
+use weir_model::directory::Keyword;
+use weir_model::journal::{Fact, FactBody};
+use weir_model::record::RecordEntry;
+
+use super::context::{Context, message};
+use crate::records::supervision::{SupervisionEvent, SupervisionRecord};
+
+/// Of a record's id: enough to find it.
+const ID_CHARS: usize = 8;
+
+pub(super) fn record(fact: &Fact, about: &Context<'_>) -> BilingualText {
+    known(fact, about).unwrap_or_else(|| {
+        message(
+            "由较新版本写入，请升级本节点以查看",
+            "written by a newer version; upgrade this node to read it",
+        )
+    })
+}
+
+fn known(fact: &Fact, about: &Context<'_>) -> Option<BilingualText> {
+    let FactBody::Record(event) = &fact.body else { return None };
+    let id: String = event.record.to_string().chars().take(ID_CHARS).collect();
+    let who = match event.header().who {
+        Some(who) => message(format!("{} ", about.person(&who)), about.person(&who)),
+        None => message("管理员", "an administrator"),
+    };
+    (RecordEntry::read::<Recording>(fact).map(|entry| recording(&entry, &id, &who)))
+        .or_else(|| RecordEntry::read::<Alarm>(fact).map(|entry| alarm(&entry, &who)))
+        .or_else(|| RecordEntry::read::<EmergencyMode>(fact).map(|entry| mode(&entry, about, &who)))
+        .or_else(|| {
+            RecordEntry::read::<SupervisionRecord>(fact).map(|entry| supervision(&entry, about))
+        })
+}
+
+fn texts<E>(entry: &RecordEntry<E>) -> [&str; 2] {
+    [0, 1].map(|nth| entry.texts.get(nth).map_or("", String::as_str))
+}
+
+fn recording(entry: &RecordEntry<RecordingEvent>, id: &str, who: &BilingualText) -> BilingualText {
+    let (BilingualText { zh, en }, [first, second]) = (who, texts(entry));
+    let (zh, en) = match &entry.event {
+        RecordingEvent::Begun { .. } => (
+            format!("开始录音 {id}：{first} → {second}"),
+            format!("recording {id} begins: {first} → {second}"),
+        ),
+        RecordingEvent::Saved { saved, .. } => {
+            let (seconds, hash) = (saved.ms.div_ceil(1_000), saved.sha256);
+            (
+                format!("录音 {id} 已保存 {seconds} 秒，SHA-256 {hash}"),
+                format!("{seconds} s of recording {id} are saved, SHA-256 {hash}"),
+            )
+        }
+        RecordingEvent::Copied { .. } => (
+            format!("录音 {id} 的副本已存入本站"),
+            format!("a copy of recording {id} is kept here"),
+        ),
+        RecordingEvent::Removed { why: RemovalCause::Age, .. } => {
+            (format!("录音 {id} 到期删除"), format!("recording {id} is removed: its time is up"))
+        }
+        RecordingEvent::Removed { why: RemovalCause::Room, .. } => (
+            format!("录音超出磁盘份额，删除最早的 {id}"),
+            format!("recordings exceed their share of the disk; the oldest, {id}, is removed"),
+        ),
+        RecordingEvent::Locked { lock } if lock.on => {
+            (format!("{zh}锁定录音 {id}"), format!("{en} locks recording {id}"))
+        }
+        RecordingEvent::Locked { .. } => {
+            (format!("{zh}解锁录音 {id}"), format!("{en} unlocks recording {id}"))
+        }
+        RecordingEvent::Noted => (
+            format!("{zh}备注录音 {id}：{first}"),
+            format!("{en} notes on recording {id}: {first}"),
+        ),
+        RecordingEvent::Listened { exported: true } => {
+            (format!("{zh}导出录音 {id}"), format!("{en} exports recording {id}"))
+        }
+        RecordingEvent::Listened { exported: false } => {
+            (format!("{zh}收听录音 {id}"), format!("{en} listens to recording {id}"))
+        }
+    };
+    message(zh, en)
+}
+
+fn alarm(entry: &RecordEntry<AlarmEvent>, who: &BilingualText) -> BilingualText {
+    let [zh, en] = texts(entry);
+    match entry.event {
+        AlarmEvent::Raised { .. } => message(format!("告警：{zh}"), format!("alarm: {en}")),
+        AlarmEvent::Acknowledged => {
+            message(format!("{}确认告警", who.zh), format!("{} acknowledges an alarm", who.en))
+        }
+        AlarmEvent::Cleared => message("告警解除", "an alarm is cleared"),
+    }
+}
+
+fn mode(
+    entry: &RecordEntry<EmergencyModeEvent>,
+    about: &Context<'_>,
+    who: &BilingualText,
+) -> BilingualText {
+    let EmergencyModeEvent::Switched { site, mode } = &entry.event;
+    let known = about.directory.sites.get(site);
+    let name_zh = known.map_or(site.as_str(), |site| &site.name_zh);
+    let name_en = known.and_then(|site| site.name_en.as_deref()).unwrap_or(site.as_str());
+    let (zh, en) = if mode.on { ("开启", "on") } else { ("关闭", "off") };
+    message(
+        format!("{}{zh}{name_zh}的战时模式", who.zh),
+        format!("{} turns emergency mode {en} at {name_en}", who.en),
+    )
+}
+
+fn supervision(entry: &RecordEntry<SupervisionEvent>, about: &Context<'_>) -> BilingualText {
+    let [by, of] = texts(entry);
+    let by =
+        entry.who.as_ref().map_or(by.to_owned(), |who| format!("{} ({by})", about.person(who)));
+    match entry.event {
+        SupervisionEvent::Used { verb, announced } => {
+            let (zh, en) =
+                if announced { ("已告知", "announced") } else { ("未告知", "unannounced") };
+            message(
+                format!("{by} {} {of} 的通话，{zh}通话人", verb.zh()),
+                format!("{by} is allowed to {} the call of {of}, {en}", verb.en()),
+            )
+        }
+        SupervisionEvent::Refused { verb } => message(
+            format!("{by} 无权{} {of} 的通话，已拒绝", verb.zh()),
+            format!("{by} may not {} the call of {of}, and is refused", verb.en()),
+        ),
+        SupervisionEvent::Preempted => message(
+            format!("战时模式：{by} 的呼叫占用了 {of} 的外线"),
+            format!("emergency mode: the call of {by} takes the outside line of {of}"),
+        ),
+    }
+}

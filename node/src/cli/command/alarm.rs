@@ -1,0 +1,65 @@
+//! `weir alarm` and `weir emergency`.
+
+use anyhow::Result;
+
+use super::cluster::show;
+use crate::api::alarms::{AlarmAnswer, AlarmsAnswer};
+use crate::api::emergency_mode::{EmergencyModeAnswer, EmergencySite, SwitchChange};
+use crate::cli::client::{Client, escaped};
+use crate::cli::local_time;
+use crate::cli::recording::{AlarmCommand, EmergencyCommand, OneSite};
+
+pub(super) async fn alarm(command: AlarmCommand) -> Result<()> {
+    match command {
+        AlarmCommand::List { target } => {
+            let client = Client::new(&target.socket, &target.asking);
+            let all: AlarmsAnswer = client.get("/api/v1/alarms").await?;
+            show(target.asking.output, &all, |all| match all.alarms.is_empty() {
+                true => "没有告警 / no alarms".into(),
+                false => all.alarms.iter().map(line).collect(),
+            })
+        }
+        AlarmCommand::Acknowledge { target, id } => {
+            let path = format!("/api/v1/alarms/{}/acknowledge", escaped(&id));
+            let seen: AlarmAnswer =
+                Client::new(&target.socket, &target.asking).post(&path, &()).await?;
+            show(target.asking.output, &seen, line)
+        }
+    }
+}
+
+fn line(alarm: &AlarmAnswer) -> String {
+    let AlarmAnswer { id, site, text_zh, text_en, .. } = alarm;
+    let state = if alarm.cleared_ms.is_some() { "已解除 cleared" } else { "未解除 active" };
+    let seen = match &alarm.acknowledged {
+        Some(seen) => format!("已确认 acknowledged: {}", seen.by()),
+        None => "未确认 not acknowledged".into(),
+    };
+    let at = local_time::shown(alarm.raised_ms);
+    format!("{id}  {at}  {site}  {state}  {seen}\n  {text_zh} / {text_en}\n")
+}
+
+pub(super) async fn emergency(command: EmergencyCommand) -> Result<()> {
+    let (target, change) = match command {
+        EmergencyCommand::List { target } => (target, None),
+        EmergencyCommand::On(OneSite { target, site }) => (target, Some((site, true))),
+        EmergencyCommand::Off(OneSite { target, site }) => (target, Some((site, false))),
+    };
+    let client = Client::new(&target.socket, &target.asking);
+    let now: EmergencyModeAnswer = match change {
+        Some((site, on)) => {
+            let path = format!("/api/v1/sites/{}/emergency-mode", escaped(&site));
+            client.put_json(&path, &SwitchChange { on }).await?
+        }
+        None => client.get("/api/v1/emergency-mode").await?,
+    };
+    let line = |one: &EmergencySite| {
+        let (since, by) =
+            (local_time::shown(one.since_ms), one.name.as_deref().unwrap_or_default());
+        format!("{}  战时模式 emergency mode  {since}  {by}\n", one.site)
+    };
+    show(target.asking.output, &now, |now| match now.sites.is_empty() {
+        true => "没有站点处于战时模式 / no site is in emergency mode".into(),
+        false => now.sites.iter().map(line).collect(),
+    })
+}

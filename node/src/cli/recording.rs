@@ -1,0 +1,120 @@
+//! `weir recording`, `weir alarm` and `weir emergency` as they are written.
+
+use std::path::PathBuf;
+
+use clap::{Args, Subcommand};
+
+use super::local_time::{from_ms, until_ms};
+use super::{Printing, Target};
+
+#[derive(Debug, Args)]
+pub(crate) struct OneRecording {
+    #[command(flatten)]
+    pub(crate) target: Target,
+    /// As `weir recording list` shows it / 录音编号
+    pub(crate) id: String,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct OneCall {
+    #[command(flatten)]
+    pub(crate) target: Target,
+    /// From `weir call list` / 通话编号
+    pub(crate) call: String,
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum RecordingCommand {
+    /// Find recordings, the newest first / 查找录音，新的在前
+    List {
+        #[command(flatten)]
+        target: Target,
+        /// Numbers, names or words of a note; all must match / 号码、姓名或备注中的词，须全部匹配
+        words: Vec<String>,
+        /// Such as 2026-07-31 or "2026-07-31 08:00", in this machine's time / 起始时间，本机时区
+        #[arg(long, value_parser = from_ms)]
+        from: Option<u64>,
+        /// A day alone counts to its end / 截止时间，只写日期则含当天
+        #[arg(long, value_parser = until_ms)]
+        until: Option<u64>,
+        /// Only locked ones / 只列已锁定的
+        #[arg(long)]
+        locked: bool,
+        /// At most so many / 最多列出几段
+        #[arg(long, default_value = "50")]
+        limit: usize,
+    },
+    /// Its parties, gaps, hashes and notes, and who has listened / 详情
+    Show(OneRecording),
+    /// Bring its parts from other sites to this node / 从其他站点取回
+    Fetch(OneRecording),
+    /// Keep it, whatever its age / 锁定，不再自动删除
+    Lock(OneRecording),
+    /// Let it be removed when its time is up / 解锁
+    Unlock(OneRecording),
+    /// Add a note / 添加备注
+    Note {
+        #[command(flatten)]
+        recording: OneRecording,
+        /// What it says / 内容
+        text: String,
+    },
+    /// Write it to a tar file, with a WAV file in it / 导出为 tar 文件，内含 WAV
+    Export {
+        #[command(flatten)]
+        recording: OneRecording,
+        /// The file to write / 写入的文件
+        file: PathBuf,
+    },
+    /// Check an exported file; needs no node / 离线校验导出的文件
+    Verify {
+        /// From `weir recording export` / 导出的文件
+        file: PathBuf,
+        /// From `weir journal export`, one for each node that recorded / 各录音节点导出的日志
+        #[arg(long = "journal", id = "journal")]
+        journals: Vec<PathBuf>,
+        #[command(flatten)]
+        printing: Printing,
+    },
+    /// Record a call that is under way / 开始给通话录音
+    Start(OneCall),
+    /// Stop that; what a rule records goes on / 停止录音，按规定的录音不停
+    Stop(OneCall),
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum AlarmCommand {
+    /// Those that are not both acknowledged and cleared / 尚未确认或尚未解除的告警
+    List {
+        #[command(flatten)]
+        target: Target,
+    },
+    /// Say that you have seen one; needs --as / 确认告警，须用 --as 具名
+    Acknowledge {
+        #[command(flatten)]
+        target: Target,
+        /// As `weir alarm list` shows it / 告警编号
+        id: String,
+    },
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct OneSite {
+    #[command(flatten)]
+    pub(crate) target: Target,
+    /// Its id in the directory / 站点编号
+    pub(crate) site: String,
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum EmergencyCommand {
+    /// The sites at which it is on / 处于战时模式的站点
+    List {
+        #[command(flatten)]
+        target: Target,
+    },
+    /// Reserve lines, record all calls, let urgent calls go first / 预留外线、全部录音、紧急呼叫优先
+    On(OneSite),
+    /// Back to office hours / 恢复平时模式
+    Off(OneSite),
+}

@@ -1,0 +1,200 @@
+//! Parts go from node to node in bulk, behind everything else on a link, and go on where they
+//! stopped: as a second copy, or because somebody wants to hear them. None crosses a satellite
+//! whose budget for the day is spent.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::Ordering;
+use std::sync::{Arc, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures_util::{StreamExt, stream};
+use serde::{Deserialize, Serialize};
+use tokio::time::{sleep, timeout};
+use weir_consensus::blob::BlobId;
+use weir_media::recording::{Recording, RecordingEvent, RecordingPart};
+use weir_model::codec;
+use weir_model::id::{NodeId, RecordId};
+use weir_transport::{Class, Urgency};
+
+use super::{Recordings, blob_id, change};
+use crate::membership::budget;
+
+/// A second of a slow satellite.
+const SATELLITE_PIECE_BYTES: usize = 16 << 10;
+const PIECE_BYTES: usize = 96 << 10;
+const REQUESTS_AHEAD_MAX: usize = 3;
+/// For three pieces that share what others leave of 64 kbit/s.
+const PIECE_TIMEOUT: Duration = Duration::from_secs(180);
+/// Parts on their way here at once.
+const FETCHES_MAX: usize = 64;
+const NODES_AT_ONCE_MAX: usize = 8;
+/// Recordings that one round of copying looks at.
+const ROUND_RECORDINGS_MAX: usize = 128;
+const ROUND_INTERVAL_MIN: Duration = Duration::from_secs(1);
+const ROUND_INTERVAL_MAX: Duration = Duration::from_secs(10);
+
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+pub(crate) struct BlobRequest {
+    blob: BlobId,
+    offset: u64,
+}
+
+/// Empty: it is not here, or not to be had today.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct BlobPiece {
+    bytes: Vec<u8>,
+}
+
+weir_model::stored! {
+    BlobRequest, 82, 128, "request for a blob";
+    BlobPiece, 83, 128 << 10, "piece of a blob";
+}
+
+/// Nobody else fetches this part meanwhile.
+struct FetchClaim {
+    recordings: Arc<Recordings>,
+    blob: BlobId,
+}
+
+impl Drop for FetchClaim {
+    fn drop(&mut self) {
+        self.recordings.fetching().remove(&self.blob);
+    }
+}
+
+impl Recordings {
+    fn fetching(&self) -> MutexGuard<'_, BTreeSet<BlobId>> {
+        self.fetching.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(crate) fn is_fetching(&self, id: RecordId) -> bool {
+        self.fetching().iter().any(|blob| blob.record == id)
+    }
+
+    fn claim(self: &Arc<Self>, blob: BlobId) -> Option<FetchClaim> {
+        let mut fetching = self.fetching();
+        let is_free = fetching.len() < FETCHES_MAX && fetching.insert(blob);
+        is_free.then(|| FetchClaim { recordings: self.clone(), blob })
+    }
+
+    /// `None`: nothing is to go that way today.
+    fn piece_bytes(&self, peer: NodeId) -> Option<usize> {
+        match self.sites.dish(peer) {
+            Some(_) => (!budget::is_spent()).then_some(SATELLITE_PIECE_BYTES),
+            None => Some(PIECE_BYTES),
+        }
+    }
+
+    /// Answers another node.
+    pub(crate) async fn answer(&self, from: NodeId, body: &[u8]) -> Bytes {
+        let asked = codec::decode::<BlobRequest>(body).ok().zip(self.piece_bytes(from));
+        let bytes = match asked {
+            Some((BlobRequest { blob, offset }, most)) => {
+                self.on_disk(move |store| store.piece(blob, offset, most)).await.unwrap_or_default()
+            }
+            None => Vec::new(),
+        };
+        codec::encode(&BlobPiece { bytes }).map(Bytes::from).unwrap_or_default()
+    }
+
+    async fn piece(&self, from: NodeId, request: BlobRequest) -> Option<(u64, Vec<u8>)> {
+        self.piece_bytes(from)?;
+        let body = codec::encode(&request).ok()?.into();
+        let answer = self.sites.link.call(from, Class::Bulk, Urgency::Bulk, body, PIECE_TIMEOUT);
+        let BlobPiece { bytes } = codec::decode(&answer.await.ok()?).ok()?;
+        (!bytes.is_empty()).then_some((request.offset, bytes))
+    }
+
+    /// `None`: not all of it has come.
+    async fn fetch_from(&self, from: NodeId, blob: BlobId, part: &RecordingPart) -> Option<()> {
+        let (saved, step) = (part.saved.as_ref()?, self.piece_bytes(from)?);
+        let mut have = self.on_disk(move |store| Ok(store.received(blob))).await.ok()?;
+        while have < saved.bytes {
+            let offsets = stream::iter((have..saved.bytes).step_by(step));
+            let asked = offsets.map(|offset| self.piece(from, BlobRequest { blob, offset }));
+            let mut pieces = asked.buffered(REQUESTS_AHEAD_MAX);
+            while let Some(piece) = pieces.next().await {
+                let (offset, bytes) = piece?;
+                if offset != have {
+                    // The one before had another length: on from its end.
+                    break;
+                }
+                have += bytes.len() as u64;
+                self.on_disk(move |store| store.receive(blob, offset, &bytes)).await.ok()?;
+            }
+        }
+        let hash = saved.sha256;
+        let taken = self.on_disk(move |store| store.finish_receiving(blob, hash)).await;
+        taken.inspect_err(|error| tracing::warn!(%from, %error, "录音未能取回 / not fetched")).ok()
+    }
+
+    /// From whoever has it, not over a satellite if that can be helped. Whether it is here now.
+    async fn fetch(&self, claim: FetchClaim, recording: &Recording, part: &RecordingPart) -> bool {
+        let blob = claim.blob;
+        if self.on_disk(move |store| Ok(store.has(blob))).await.unwrap_or_default() {
+            return true;
+        }
+        let mut nodes: Vec<NodeId> = recording.holders(part).iter().map(|one| one.1).collect();
+        nodes.retain(|node| *node != self.sites.me && self.sites.is_reachable(*node));
+        nodes.sort_by_key(|node| self.sites.dish(*node).is_some());
+        for node in nodes {
+            if self.fetch_from(node, blob, part).await.is_some() {
+                return true;
+            }
+        }
+        false
+    }
+
+    /// Begins to fetch what is not here of a recording; [`Self::is_fetching`] says for how long.
+    pub(crate) fn fetch_all(self: &Arc<Self>, id: RecordId, recording: Recording) {
+        let wanted =
+            recording.parts().filter(|part| part.saved.as_ref().is_some_and(|one| one.bytes > 0));
+        let claims: Vec<_> = wanted
+            .filter_map(|part| Some((self.claim(blob_id(id, part))?, part.clone())))
+            .collect();
+        let recordings = self.clone();
+        self.sites.pumps.spawn(self.sites.stop.clone().run_until_cancelled_owned(async move {
+            for (claim, part) in claims {
+                recordings.fetch(claim, &recording, &part).await;
+            }
+        }));
+    }
+
+    /// Fetches the second copies that this site keeps, for ever.
+    pub(super) async fn keep_copies(self: &Arc<Self>) {
+        let Ok(table) = self.records.table() else { return };
+        let (mut changes, mut after) = (table.changes(), None);
+        loop {
+            changes.mark_unchanged();
+            let open =
+                table.open::<Recording>(after, ROUND_RECORDINGS_MAX).await.unwrap_or_default();
+            after = open.last().filter(|_| open.len() == ROUND_RECORDINGS_MAX).map(|(id, _)| *id);
+            let mut by_node: BTreeMap<NodeId, Vec<_>> = BTreeMap::new();
+            for (id, recording) in open.iter().filter(|_| self.sites.has_devices()) {
+                let is_ours = |part: &&_| recording.awaits_copy(part) == Some(&self.sites.own);
+                for part in recording.parts().filter(is_ours) {
+                    by_node.entry(part.node).or_default().push((*id, recording, part));
+                }
+            }
+            let each: Vec<_> = by_node.into_values().map(|parts| self.copy(parts)).collect();
+            stream::iter(each).buffer_unordered(NODES_AT_ONCE_MAX).count().await;
+            sleep(ROUND_INTERVAL_MIN).await;
+            if after.is_none() {
+                let _nothing_new = timeout(ROUND_INTERVAL_MAX, changes.changed()).await;
+            }
+        }
+    }
+
+    async fn copy(self: &Arc<Self>, parts: Vec<(RecordId, &Recording, &RecordingPart)>) {
+        for (id, recording, part) in parts {
+            let has_room = self.has_room.load(Ordering::Relaxed);
+            let Some(claim) = self.claim(blob_id(id, part)).filter(|_| has_room) else { continue };
+            if self.fetch(claim, recording, part).await {
+                let copied = change(id, RecordingEvent::Copied { part: part.number });
+                self.records.write_or_log(copied.to(recording.sites())).await;
+                self.counters.copied.fetch_add(1, Ordering::Relaxed);
+            }
+        }
+    }
+}

@@ -1,0 +1,221 @@
+//! Records at this node: the table, what of it screens show all the time, and the one way to write
+//! an event.
+
+pub(crate) mod delivery;
+pub(crate) mod supervision;
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, OnceLock};
+
+use tokio::sync::watch;
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+use weir_consensus::disk::RocksDisk;
+use weir_consensus::site::{InboxFull, RecordError, RecordTable, Site, open_test};
+use weir_dispatch::alarm::{Alarm, AlarmEvent};
+use weir_dispatch::emergency_mode::{EmergencyMode, EmergencyModeEvent};
+use weir_media::recording::Recording;
+use weir_model::cluster::refusal::BilingualText;
+use weir_model::id::{PersonId, RecordId, SiteId};
+use weir_model::journal::{About, RecordEvent};
+use weir_model::record::{RecordHeader, RecordState};
+
+use crate::clock_and_random;
+use crate::telephony::sites::Sites;
+
+/// Open alarms that screens show.
+const ALARMS_MAX: usize = 500;
+/// More than there are sites.
+const MODES_MAX: usize = 4_096;
+
+pub(crate) type OpenAlarms = Arc<Vec<(RecordId, Alarm)>>;
+/// The sites at which it is on.
+pub(crate) type EmergencyModes = Arc<BTreeMap<SiteId, EmergencyMode>>;
+
+/// An event with all that goes into its fact.
+pub(crate) struct RecordChange<R: RecordState> {
+    pub(crate) record: RecordId,
+    pub(crate) event: R::Event,
+    pub(crate) header: RecordHeader,
+    pub(crate) texts: Vec<String>,
+    pub(crate) about: Option<About>,
+}
+
+impl<R: RecordState> RecordChange<R> {
+    pub(crate) fn new(record: RecordId, event: R::Event) -> Self {
+        Self { record, event, header: RecordHeader::default(), texts: Vec::new(), about: None }
+    }
+
+    pub(crate) fn by(mut self, who: Option<PersonId>) -> Self {
+        self.header.who = who;
+        self
+    }
+
+    pub(crate) fn to(mut self, sites: impl IntoIterator<Item = SiteId>) -> Self {
+        self.header.to.extend(sites);
+        self
+    }
+}
+
+/// See the module; clones share it. Telephones come up before the journal, so it has no table at
+/// first.
+#[derive(Clone)]
+pub(crate) struct Records {
+    own: SiteId,
+    table: Arc<OnceLock<RecordTable<RocksDisk>>>,
+    alarms: Arc<watch::Sender<OpenAlarms>>,
+    modes: Arc<watch::Sender<EmergencyModes>>,
+}
+
+impl Records {
+    pub(crate) fn new(own: SiteId) -> Self {
+        Self { own, table: Arc::default(), alarms: Arc::default(), modes: Arc::default() }
+    }
+
+    pub(crate) async fn start(
+        &self,
+        (site, sites): (&Site<RocksDisk>, &Sites),
+        tasks: &TaskTracker,
+        stop: &CancellationToken,
+    ) {
+        let kinds = [open_test::<Alarm>(), open_test::<EmergencyMode>(), open_test::<Recording>()];
+        let table = RecordTable::new(sites.me, site.clone(), sites.agreed.clone(), &kinds);
+        // There is one for the node's life.
+        let _ = self.table.set(table.clone());
+        self.show_modes().await;
+        tasks.spawn(table.clone().follow(stop.clone()));
+        tasks.spawn(delivery::deliver(table.clone(), sites.clone(), stop.clone()));
+        tasks.spawn(self.clone().show(table, stop.clone()));
+    }
+
+    pub(crate) fn table(&self) -> Result<&RecordTable<RocksDisk>, RecordError> {
+        self.table.get().ok_or(RecordError::Busy(InboxFull))
+    }
+
+    pub(crate) async fn get<R: RecordState>(&self, record: RecordId) -> Result<R, RecordError> {
+        self.table()?.get(record).await
+    }
+
+    /// Synced on return. The site's own nodes get it with the journal.
+    pub(crate) async fn write<R: RecordState>(
+        &self,
+        change: RecordChange<R>,
+    ) -> Result<(), RecordError> {
+        let RecordChange { record, event, mut header, texts, about } = change;
+        header.to.retain(|site| *site != self.own);
+        header.to.sort();
+        header.to.dedup();
+        self.table()?.write(RecordEvent::new::<R>(record, header, &event, texts), about).await
+    }
+
+    /// For what goes on whether or not it is written down.
+    pub(crate) async fn write_or_log<R: RecordState>(&self, change: RecordChange<R>) -> bool {
+        let written = self.write(change).await;
+        if let Err(error) = &written {
+            tracing::warn!(kind = R::KIND, %error, "一条记录未能写入 / a record was not written");
+        }
+        written.is_ok()
+    }
+
+    async fn show(self, table: RecordTable<RocksDisk>, stop: CancellationToken) {
+        let (mut changes, mut shown) = (table.changes(), [None; 2]);
+        loop {
+            let count = |kind| Some(changes.borrow().get(kind).copied());
+            let [alarms, modes] = [Alarm::KIND, EmergencyMode::KIND].map(count);
+            let [alarms_shown, modes_shown] = std::mem::replace(&mut shown, [alarms, modes]);
+            if alarms != alarms_shown {
+                self.show_alarms().await;
+            }
+            if modes != modes_shown {
+                self.show_modes().await;
+            }
+            if !matches!(stop.run_until_cancelled(changes.changed()).await, Some(Ok(()))) {
+                return;
+            }
+        }
+    }
+
+    /// What cannot be read stays as it was shown.
+    async fn show_alarms(&self) {
+        let Ok(table) = self.table() else { return };
+        if let Ok(open) = table.open(None, ALARMS_MAX).await {
+            self.alarms.send_replace(Arc::new(open));
+        }
+    }
+
+    async fn show_modes(&self) {
+        let Ok(table) = self.table() else { return };
+        if let Ok(open) = table.open::<EmergencyMode>(None, MODES_MAX).await {
+            let by_site = open.into_iter().filter_map(|(_, one)| Some((one.site.clone()?, one)));
+            self.modes.send_replace(Arc::new(by_site.collect()));
+        }
+    }
+
+    /// The newest first.
+    pub(crate) fn alarms(&self) -> OpenAlarms {
+        self.alarms.borrow().clone()
+    }
+
+    pub(crate) fn emergency_modes(&self) -> watch::Receiver<EmergencyModes> {
+        self.modes.subscribe()
+    }
+
+    /// Of this node's own site.
+    pub(crate) fn is_emergency_mode(&self) -> bool {
+        self.modes.borrow().contains_key(&self.own)
+    }
+
+    /// Ids of newer alarms sort first.
+    pub(crate) fn new_alarm_id() -> RecordId {
+        let mut id = clock_and_random::mint().unwrap_or_default();
+        id[..8].copy_from_slice(&(!clock_and_random::wall().0).to_be_bytes());
+        RecordId(id)
+    }
+
+    pub(crate) async fn raise(&self, id: RecordId, kind: &str, text: BilingualText) {
+        tracing::warn!(kind, "{text}");
+        let raised = RecordChange::<Alarm>::new(id, AlarmEvent::Raised { kind: kind.to_owned() });
+        let header = RecordHeader { listed: Some(clock_and_random::wall()), ..raised.header };
+        self.write_or_log(RecordChange { header, texts: vec![text.zh, text.en], ..raised }).await;
+    }
+
+    pub(crate) async fn clear(&self, id: RecordId) {
+        self.write_or_log(RecordChange::<Alarm>::new(id, AlarmEvent::Cleared)).await;
+    }
+
+    /// `None`: there is no such alarm. Who comes second changes nothing.
+    pub(crate) async fn acknowledge(
+        &self,
+        id: RecordId,
+        who: PersonId,
+    ) -> Result<Option<Alarm>, RecordError> {
+        let alarm: Alarm = self.get(id).await?;
+        let Some(raised) = &alarm.raised else { return Ok(None) };
+        if alarm.acknowledged.is_none() {
+            let seen = RecordChange::<Alarm>::new(id, AlarmEvent::Acknowledged);
+            self.write(seen.by(Some(who)).to([raised.site.clone()])).await?;
+            self.show_alarms().await;
+        }
+        self.get(id).await.map(Some)
+    }
+
+    /// Another site does so as soon as it hears of it.
+    pub(crate) async fn set_emergency_mode(
+        &self,
+        site: &SiteId,
+        on: bool,
+        who: Option<PersonId>,
+    ) -> Result<(), RecordError> {
+        let id = EmergencyMode::id(site);
+        let known: EmergencyMode = self.get(id).await?;
+        // What is known of another site may be old.
+        if known.mode.on != on || *site != self.own {
+            let event =
+                EmergencyModeEvent::Switched { site: site.clone(), mode: known.mode.set(on) };
+            let change = RecordChange::<EmergencyMode>::new(id, event).by(who);
+            self.write(change.to([site.clone()])).await?;
+            self.show_modes().await;
+        }
+        Ok(())
+    }
+}

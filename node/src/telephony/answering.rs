@@ -1,0 +1,61 @@
+//! Calls that the node itself answers go to whoever knows what was dialled.
+
+use std::sync::Arc;
+
+use tokio::sync::{Semaphore, mpsc};
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+use weir_media::ivr::IvrCall;
+use weir_model::directory::StarCode;
+
+use super::activity::TelephoneActivity;
+use super::sites::Sites;
+use super::supervision::SupervisorCall;
+use crate::records::Records;
+use crate::sounds::Sounds;
+
+const SUPERVISORS_MAX: usize = 32;
+const BUSY: &str = "本站繁忙，请稍后再拨 / this site is busy; dial again in a moment";
+
+/// See the module.
+pub(super) struct Answering {
+    pub(super) mailboxes: mpsc::Sender<IvrCall>,
+    pub(super) activity: TelephoneActivity,
+    pub(super) records: Records,
+    pub(super) sites: Sites,
+    pub(super) sounds: Arc<Sounds>,
+    pub(super) tasks: TaskTracker,
+    pub(super) stop: CancellationToken,
+}
+
+impl Answering {
+    pub(super) async fn run(self, mut calls: mpsc::Receiver<IvrCall>) {
+        let supervisors = Arc::new(Semaphore::new(SUPERVISORS_MAX));
+        while let Some(Some(call)) = self.stop.run_until_cancelled(calls.recv()).await {
+            let Some(StarCode::Supervise(verb, target)) = StarCode::read(&call.to) else {
+                if let Err(full) = self.mailboxes.try_send(call) {
+                    full.into_inner().refuse(503, BUSY);
+                }
+                continue;
+            };
+            let permit = supervisors.clone().try_acquire_owned().ok();
+            let Some((exchange, permit)) = self.activity.exchange().zip(permit) else {
+                call.refuse(503, BUSY);
+                continue;
+            };
+            let supervisor = SupervisorCall {
+                exchange: exchange.clone(),
+                records: self.records.clone(),
+                sites: self.sites.clone(),
+                sounds: self.sounds.clone(),
+                own_call: call.call,
+                from: call.from.clone(),
+                target,
+            };
+            self.tasks.spawn(self.stop.clone().run_until_cancelled_owned(async move {
+                supervisor.answer(verb, call).await;
+                drop(permit);
+            }));
+        }
+    }
+}

@@ -1,0 +1,36 @@
+//! Recordings, alarms and emergency mode as Prometheus sees them.
+
+use prometheus::Registry;
+
+use crate::media::{Counted, by_word, gauge};
+
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct RecordsReading {
+    /// Parts that are being recorded now.
+    pub recording: u64,
+    pub recording_bytes: u64,
+    /// By what became of them.
+    pub parts: Vec<Counted>,
+    /// Of this node's site.
+    pub alarms_active: u64,
+    pub alarms_unacknowledged: u64,
+    pub emergency_mode: bool,
+}
+
+pub(crate) fn records(registry: &Registry, reading: &RecordsReading) -> prometheus::Result<()> {
+    gauge(registry, "weir_recording_active_parts", "Parts being recorded.", reading.recording)?;
+    let help = "What recordings take of this node's disk.";
+    gauge(registry, "weir_recording_bytes", help, reading.recording_bytes)?;
+    let help = "Parts of recordings, by what became of them.";
+    by_word(registry, "weir_recording_parts_total", help, "fate", &reading.parts)?;
+    gauge(
+        registry,
+        "weir_alarms_active",
+        "Alarms of the site that are not cleared.",
+        reading.alarms_active,
+    )?;
+    let help = "Alarms of the site that nobody has acknowledged.";
+    gauge(registry, "weir_alarms_unacknowledged", help, reading.alarms_unacknowledged)?;
+    let help = "1 while the site is in emergency mode.";
+    gauge(registry, "weir_emergency_mode", help, reading.emergency_mode.into())
+}

@@ -1,0 +1,207 @@
+//! A dispatcher listens to a call, speaks into it, takes it over and releases it, as far as the
+//! table lets him; in emergency mode urgent calls go first. Who hears which tone is the judge.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use anyhow::{Context, Result, ensure};
+use weir_tests::people::{Dials, People, Trunk};
+use weir_tests::phones::{Answers, Baresip, Codec};
+use weir_tests::wait::eventually_every;
+
+use super::Speaker;
+use super::basin::{all_hear, people as directory};
+use super::recording::{ANSWERS, export, found, is_saved, talk};
+use super::sites::{COMMANDER, HQ, LOOK, PATIENCE, R3, Site, Sites};
+use crate::calls::hears;
+
+const CALLER: Speaker = ("r3.a", "5101", 1_000);
+const CALLED: Speaker = ("r3.c", "5103", 1_550);
+/// What every baresip plays.
+const DESK_HZ: u32 = 440;
+const RIGHTS: &str = r#"
+[[person]]
+id = "chen.jing"
+name = "陈静"
+roles = [{ role = "dispatcher", sites = "all" }]
+
+[[person]]
+id = "li.qingsong"
+name = "李青松"
+roles = [{ role = "site_duty", sites = ["R3"] }]
+
+[[extension]]
+number = "1001"
+site = "HQ"
+kind = "desk_phone"
+owner = "chen.jing"
+
+[[extension]]
+number = "5001"
+site = "R3"
+kind = "desk_phone"
+owner = "li.qingsong"
+
+[[supervision]]
+id = "dispatchers"
+role = "dispatcher"
+verbs = ["listen", "whisper", "barge_in", "take_over"]
+targets = ["others"]
+
+[[supervision]]
+id = "duty"
+role = "site_duty"
+verbs = ["release"]
+targets = ["others"]
+announce = ["release"]
+
+[[trunk]]
+number = "5290"
+site = "R3"
+calls_max = 2
+reserved = 1
+"#;
+
+async fn desk(sites: &mut Sites, number: &str) -> Result<Baresip> {
+    let (account, folder) = (sites.account(number)?, sites.folder(number));
+    let mut phone = Baresip::start(&folder, &account, Answers::ByHand, Codec::Pcma).await?;
+    phone.registered(PATIENCE).await?;
+    Ok(phone)
+}
+
+async fn is_refused(phone: &mut Baresip, dialled: &str, code: &str) -> Result<()> {
+    phone.dial(dialled)?;
+    let why = phone.over(PATIENCE).await?;
+    ensure!(why.contains(code), "dialling {dialled}, {} was told {why}", phone.number);
+    Ok(())
+}
+
+async fn they_hear(people: &People, what: &str, [caller, called]: [&[u32]; 2]) -> Result<()> {
+    let set = |tones: &[u32]| tones.iter().copied().collect::<BTreeSet<u32>>();
+    let expected = BTreeMap::from([(CALLER.1.into(), set(caller)), (CALLED.1.into(), set(called))]);
+    all_hear(people, what, PATIENCE, &expected).await
+}
+
+async fn journal_says(sites: &mut Sites, site: &Site, sentences: &[&str]) -> Result<()> {
+    eventually_every(LOOK, "the journal says it", PATIENCE, async || {
+        let facts =
+            sites.json(site.node, &["journal", "tail", "--limit", "200"]).await?.to_string();
+        let missing = sentences.iter().find(|one| !facts.contains(**one));
+        ensure!(missing.is_none(), "{missing:?} is not in {facts}");
+        Ok(())
+    })
+    .await
+}
+
+/// For how long a telephone has heard a tone beside others, by tenths of a second.
+fn heard_s(phone: &Baresip, hz: u32) -> Result<f64> {
+    let waves = phone.heard()?;
+    let wave = waves.last().context("no sound yet")?;
+    let tenths = wave.samples.chunks_exact(wave.rate as usize / 10);
+    let shares = tenths.map(|tenth| weir_tests::hearing::tone(tenth, wave.rate, hz.into()).ratio);
+    Ok(shares.filter(|share| *share > 0.3).count() as f64 / 10.0)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_dispatcher_listens_speaks_and_takes_over_as_far_as_he_may() -> Result<()> {
+    let policy = "[[recording]]\nsite = \"R3\"\nnumbers = [\"5103\"]\n";
+    let mut sites = Sites::open(&[HQ, R3], &(directory()? + RIGHTS + policy)).await?;
+    let (mut dispatcher, mut duty) =
+        (desk(&mut sites, "1001").await?, desk(&mut sites, "5001").await?);
+    let mut clerk = desk(&mut sites, "5102").await?;
+    is_refused(&mut dispatcher, "*315101", "404").await?;
+    let cast = [
+        sites.person(CALLER.1, &[])?.speaking(CALLER.2).dialling(Dials::to(CALLED.1)),
+        sites.person(CALLED.1, ANSWERS)?.speaking(CALLED.2),
+    ];
+    let people = sites.gather("people", &cast, &[DESK_HZ]).await?;
+    talk(&people, &[CALLER, CALLED], 0).await?;
+    is_refused(&mut clerk, "*315101", "403").await?;
+    is_refused(&mut duty, "*335101", "403").await?;
+
+    dispatcher.dial("*315103")?;
+    dispatcher.talks(PATIENCE).await?;
+    hears("the dispatcher hears the caller", 1.5, || heard_s(&dispatcher, CALLER.2)).await?;
+    hears("the dispatcher hears the other", 1.5, || heard_s(&dispatcher, CALLED.2)).await?;
+    they_hear(&people, "nobody hears who listens", [&[CALLED.2], &[CALLER.2]]).await?;
+    dispatcher.press('2')?;
+    they_hear(&people, "one hears who whispers", [&[CALLED.2], &[CALLER.2, DESK_HZ]]).await?;
+    dispatcher.press('3')?;
+    they_hear(&people, "both hear who barges in", [&[CALLED.2, DESK_HZ], &[CALLER.2, DESK_HZ]])
+        .await?;
+    dispatcher.press('5')?;
+    journal_says(&mut sites, &R3, &["陈静 (1001) may not release the call of 5103"]).await?;
+    dispatcher.press('4')?;
+    people.over(CALLED.1, PATIENCE).await?;
+    let only_him = BTreeMap::from([(CALLER.1.to_owned(), BTreeSet::from([DESK_HZ]))]);
+    all_hear(&people, "the caller talks to the dispatcher", PATIENCE, &only_him).await?;
+    hears("the dispatcher", heard_s(&dispatcher, CALLER.2)? + 1.0, || {
+        heard_s(&dispatcher, CALLER.2)
+    })
+    .await?;
+    // Now a dispatcher is in the call, who stands above the duty officer.
+    is_refused(&mut duty, "*355101", "403").await?;
+    dispatcher.hang_up()?;
+
+    let said = ["5102 may not listen to", "allowed to whisper in the call of 5103, unannounced"];
+    journal_says(&mut sites, &R3, &[said[0], said[1], "allowed to take over"]).await?;
+    let recording = found(&mut sites, (&R3, "陈静"), "his words are recorded", is_saved(2)).await?;
+    let exported = export(&mut sites, &R3, &recording).await?;
+    ensure!(exported.seconds_of(CALLER.2)[0] >= 2.0, "the caller is not alone on the left");
+    sites.end()
+}
+
+/// A line of two channels, of which one is reserved.
+#[tokio::test(flavor = "multi_thread")]
+async fn in_emergency_mode_urgent_calls_go_first_and_all_are_recorded() -> Result<()> {
+    const MOBILES: [&str; 3] = ["13900000001", "13900000002", "13900000003"];
+    let mut sites = Sites::open(&[HQ, R3], &(directory()? + RIGHTS)).await?;
+    let account = sites.account("5290")?;
+    let line = Trunk::new("5290", &account.password, account.registrar, 8);
+    let line = MOBILES.iter().fold(line, |line, mobile| line.with(mobile, ANSWERS));
+    let mut outside = People::start(&sites.folder("outside"), &[], &[line], 11)?;
+    outside.all_registered(PATIENCE).await?;
+    let (mut first, mut second) =
+        (desk(&mut sites, "5101").await?, desk(&mut sites, "5102").await?);
+    let mut duty = desk(&mut sites, "5001").await?;
+    for (phone, mobile) in [(&mut first, MOBILES[0]), (&mut second, MOBILES[1])] {
+        phone.dial(mobile)?;
+        phone.talks(PATIENCE).await?;
+    }
+
+    // The site is cut off, and has no majority.
+    sites.cluster.node(HQ.node)?.kill()?;
+    sites.json(R3.node, &["emergency", "on", R3.id, "--as", "li.qingsong"]).await?;
+    duty.dial(MOBILES[2])?;
+    duty.talks(PATIENCE).await?;
+    second.over(PATIENCE).await?;
+    outside.over(MOBILES[1], PATIENCE).await?;
+    ensure!(first.in_call(), "the older office call was given up too");
+    let calls = sites.json(R3.node, &["call", "list"]).await?;
+    ensure!(calls[0]["recorded"] == true && calls[1]["recorded"] == true, "{calls}");
+    duty.hang_up()?;
+    outside.over(MOBILES[2], PATIENCE).await?;
+    is_refused(&mut second, MOBILES[1], "503").await?;
+    journal_says(&mut sites, &R3, &["李青松 (5001) takes the outside line of 5102"]).await?;
+
+    duty.dial("*355101")?;
+    first.over(PATIENCE).await?;
+    journal_says(&mut sites, &R3, &["allowed to release the call of 5101, announced"]).await?;
+
+    // It outlives the node, and headquarters turns it off when it is back.
+    sites.cluster.node(R3.node)?.kill()?;
+    for site in [R3, HQ] {
+        sites.cluster.node(site.node)?.start().await?;
+    }
+    for (site, count) in [(R3, 1), (HQ, 1), (R3, 0)] {
+        if count == 0 {
+            sites.json(HQ.node, &["emergency", "off", R3.id, "--as", COMMANDER]).await?;
+        }
+        eventually_every(LOOK, &format!("{} knows of {count}", site.id), PATIENCE, async || {
+            let on = sites.json(site.node, &["emergency", "list"]).await?;
+            ensure!(on["sites"].as_array().map(Vec::len) == Some(count), "{on}");
+            Ok(())
+        })
+        .await?;
+    }
+    sites.end()
+}
