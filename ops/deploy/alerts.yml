@@ -68,6 +68,16 @@ groups:
             People may not have heard the warning. See why in weir plan status and weir journal tail;
             page again or send somebody.
 
+      - alert: WeirAlarmUnacknowledged
+        expr: weir_alarms_unacknowledged > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} 有 {{ $value }} 条告警无人确认 / {{ $value }} alarms are not acknowledged at {{ $labels.instance }}"
+          description: >-
+            请在控制台或用 weir alarm list 查看原因和处理办法，然后确认告警。/
+            The console and weir alarm list say what is wrong and what to do. Then acknowledge them.
+
       - alert: WeirCallsBarred
         expr: sum by (instance) (increase(weir_sip_calls_total{outcome=~"in_barred|in_outside_full"}[10m])) >= 5
         labels: { severity: warning }
