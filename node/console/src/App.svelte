@@ -10,6 +10,7 @@
   import { live } from './state/live.svelte';
   import { phone } from './state/phone.svelte';
   import { prefs } from './state/prefs.svelte';
+  import { queues } from './state/queues.svelte';
   import { where } from './state/route.svelte';
   import { session } from './state/session.svelte';
   import { t } from './words/i18n.svelte';
@@ -44,7 +45,8 @@
     const short = session.standing === 'in' ? live.short.length : 0;
     const asks = asked > 0 ? `? ${t('app.titleAsks', { n: asked })}` : '';
     const misses = short > 0 ? `! ${t('app.titleShort', { n: short })}` : '';
-    const parts = [calls, asks, misses, runs, local ? 'LOCAL MODE' : ''];
+    const paused = queues.missedCalls ? `! ${t('agent.titleMissed')}` : '';
+    const parts = [calls, asks, misses, paused, runs, local ? 'LOCAL MODE' : ''];
     document.title = [...parts.filter(Boolean), t('app.title')].join(' · ');
   });
 

@@ -10,6 +10,7 @@
   import { clicks } from '../state/clicks.svelte';
   import { live } from '../state/live.svelte';
   import { prefs } from '../state/prefs.svelte';
+  import { queues } from '../state/queues.svelte';
   import { link, where } from '../state/route.svelte';
   import { session } from '../state/session.svelte';
   import { follow } from '../state/stream';
@@ -17,6 +18,7 @@
   import { siteName } from '../state/acts';
   import { called } from '../words/ended';
   import { t, type Key } from '../words/i18n.svelte';
+  import AgentBar from './AgentBar.svelte';
   import Banners from './Banners.svelte';
   import Calls from './Calls.svelte';
   import ClickTray from './ClickTray.svelte';
@@ -27,6 +29,7 @@
   import Pictures from './Pictures.svelte';
   import Pinned from './Pinned.svelte';
   import Plans from './Plans.svelte';
+  import Queues from './Queues.svelte';
   import Recordings from './Recordings.svelte';
   import RunDetail from './RunDetail.svelte';
   import Runs from './Runs.svelte';
@@ -80,6 +83,7 @@
       clearTimeout(later);
       rest();
       watched();
+      queues.forget();
     };
   }));
 
@@ -102,10 +106,20 @@
   // Nobody starts a plan by words that were changed a minute ago.
   const directory = $derived(live.overview?.directory_version);
   let known: number | undefined;
+  let directoryChanges = $state(0);
   $effect(() => {
     if (directory === undefined) return;
-    if (known !== undefined && known !== directory) void catalogue.read();
+    if (known !== undefined && known !== directory) {
+      void catalogue.read();
+      untrack(() => (directoryChanges += 1));
+    }
     known = directory;
+  });
+
+  // The directory says which queues there are and who their agents are.
+  $effect(() => {
+    void directoryChanges;
+    return untrack(() => queues.start());
   });
 
   // A detail that was opened takes the focus; the way back gives it to the board.
@@ -214,6 +228,7 @@
           {:else if route.at === 'people'}<People />
           {:else if route.at === 'pictures'}<Pictures />
           {:else if route.at === 'recordings'}<Recordings />
+          {:else if route.at === 'queues'}<Queues />
           {:else}<Runs />{/if}
         </Guard>
       {/key}
@@ -226,6 +241,7 @@
     </div>
   </main>
   <div class="foot">
+    <Guard>{#if queues.own.value}<AgentBar agent={queues.own.value} />{/if}</Guard>
     <Guard><PhoneBar /></Guard>
     <nav class="jumps" aria-label={t('top.sections')}>
       {#each PANELS as [id, name] (id)}

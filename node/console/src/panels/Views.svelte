@@ -1,7 +1,9 @@
-<!-- What the middle shows: what runs, calls, conferences, pictures, people, recordings. -->
+<!-- What the middle shows: what runs, calls, conferences, pictures, people, recordings,
+     queues. -->
 <script lang="ts">
   import Icon, { type IconName } from '../parts/Icon.svelte';
   import { live } from '../state/live.svelte';
+  import { queues } from '../state/queues.svelte';
   import { link, where, type Route } from '../state/route.svelte';
   import { t, type Key } from '../words/i18n.svelte';
 
@@ -13,7 +15,9 @@
     ['pictures', 'camera', 'pictures.title'],
     ['people', 'search', 'people.title'],
     ['recordings', 'record', 'recordings.title'],
+    ['queues', 'headset', 'queues.title'],
   ];
+  const views = $derived(VIEWS.filter(([at]) => at !== 'queues' || queues.exist));
 
   const counts: Record<At, number | null> = $derived({
     board: live.running.length,
@@ -22,12 +26,13 @@
     pictures: null,
     people: null,
     recordings: null,
+    queues: null,
   });
   const loud = $derived(live.calls?.live.some((call) => call.emergency) ?? false);
 </script>
 
 <nav aria-label={t('views.title')} data-testid="views">
-  {#each VIEWS as [at, icon, name] (at)}
+  {#each views as [at, icon, name] (at)}
     {@const n = counts[at]}
     <a
       class="button small"

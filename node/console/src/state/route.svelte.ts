@@ -1,6 +1,6 @@
 // Where the page is, in its hash: `#/`, `#/journal`, `#/site/R5`, `#/zone/5403`,
-// `#/run/R3/ID`, `#/calls`, `#/conferences`, `#/people`, `#/pictures`, `#/recordings`.
-// An unknown hash is the board.
+// `#/run/R3/ID`, `#/calls`, `#/conferences`, `#/people`, `#/pictures`, `#/recordings`,
+// `#/queues`. An unknown hash is the board.
 
 export type Route =
   | { at: 'board' }
@@ -10,11 +10,14 @@ export type Route =
   | { at: 'people' }
   | { at: 'pictures' }
   | { at: 'recordings' }
+  | { at: 'queues' }
   | { at: 'site'; site: string }
   | { at: 'zone'; zone: string }
   | { at: 'run'; site: string; run: string };
 
-const PLAIN = ['journal', 'calls', 'conferences', 'people', 'pictures', 'recordings'] as const;
+const PLAIN = [
+  'journal', 'calls', 'conferences', 'people', 'pictures', 'recordings', 'queues',
+] as const;
 
 export function parse(hash: string): Route {
   const [at, one, two] = hash.replace(/^#\/?/, '').split('/').map(decoded);
@@ -42,6 +45,7 @@ export const link = {
   people: '#/people',
   pictures: '#/pictures',
   recordings: '#/recordings',
+  queues: '#/queues',
   site: (site: string) => `#/site/${encodeURIComponent(site)}`,
   zone: (zone: string) => `#/zone/${encodeURIComponent(zone)}`,
   run: (site: string, run: string) =>

@@ -2,11 +2,13 @@
 
 import { enDuty } from './en-duty';
 import { enMedia } from './en-media';
+import { enQueues } from './en-queues';
 import type { Key } from './zh';
 
 export const en: Record<Key, string> = {
   ...enMedia,
   ...enDuty,
+  ...enQueues,
   'app.title': 'Weir dispatch',
   'app.skips': 'Skip links',
   'app.skip': 'Skip to what is running',

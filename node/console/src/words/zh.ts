@@ -2,10 +2,12 @@
 
 import { zhDuty } from './zh-duty';
 import { zhMedia } from './zh-media';
+import { zhQueues } from './zh-queues';
 
 export const zh = {
   ...zhMedia,
   ...zhDuty,
+  ...zhQueues,
   // The shell
   'app.title': '堰 Weir 指挥调度',
   'app.skips': '快速跳转',
