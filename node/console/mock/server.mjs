@@ -12,6 +12,8 @@
 //   /mock/set?camera=R3-gates&state=still|frozen|moving|lost&every=4000
 //   /mock/set?ring=5103&emergency=on&far=ends|holds|back&drop=on&forget=on
 //   /mock/set?alarms=3&clear=a1        raises so many alarms; clears one
+//   /mock/set?agent=1101&status=paused&reason=no_answer
+//   /mock/set?queues=off&whole=off&staffed=off&occupancy=0.93
 //   /mock/reset[?empty=on]             a new world, or one with nothing in it
 //   /mock/reset?quiet=on&many=on       nothing runs; more sites and people than fit a list
 
@@ -21,6 +23,7 @@ import { extname, join, normalize } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Duty } from './duty.mjs';
 import { camera, Media, newCameras } from './media.mjs';
+import { Queues } from './queues.mjs';
 import {
   AUDIO, PLANS, again, answer, cut, end, fact, hangUp, launch, newWorld, order, pageZone, pass, reachAgain, seen, take,
 } from './world.mjs';
@@ -49,6 +52,7 @@ const anew = () => newWorld(newCameras());
 let world = anew();
 const media = new Media(world, (person) => phone(person));
 const duty = new Duty(emit);
+const queues = new Queues();
 let [rev, wrong, silent, deny] = [0, 0, false, false];
 const sessions = new Map();
 const ring = [];
@@ -388,6 +392,17 @@ async function onDuty(request, response, url, path, person) {
   return response.end(reply.bytes);
 }
 
+async function onQueues(request, response, [about, number], person) {
+  if (about === 'queues') return json(response, 200, queues.list(person));
+  if (about === 'agent') {
+    // `json` sends no body for null; this answer is the JSON text `null`.
+    response.writeHead(200, { ...HEADERS, 'content-type': 'application/json' });
+    return response.end(JSON.stringify(queues.own(person)));
+  }
+  const { state, refusal } = queues.choose(person, number, await body(request), deny);
+  return refusal ? problem(response, ...refusal) : json(response, 200, state);
+}
+
 async function record(request, response, id, person) {
   const call = media.record(person, id, (await body(request)).on);
   if (!call) return problem(response, 404, 'call-unknown', '没有这个通话 / there is no such call');
@@ -431,6 +446,7 @@ function mock(request, url, response) {
     emit('reset', {});
     duty.reset(on('empty'));
     duty.publish();
+    queues.reset(on('empty'));
     world.changed.add('overview').add('zones').add('journal').add('calls').add('conferences').add('cameras');
     published = 0;
     for (const id of Object.keys(world.boards)) world.changed.add(`site:${id}`);
@@ -455,6 +471,8 @@ function mock(request, url, response) {
   if (said('far')) media.farSide(said('far'));
   if (said('alarms')) duty.raise(Number(said('alarms')));
   if (said('clear')) duty.clear(said('clear'));
+  queues.set(said);
+  if (on('queues') !== null) o.directory_version += 1;
   if (on('drop')) media.drop();
   if (on('forget')) media.forget();
   if (on('deny') !== null) deny = on('deny');
@@ -490,6 +508,7 @@ async function answerTo(request, response) {
   const person = who(request);
   if (!person) return problem(response, 401, 'not-signed-in', '未登录 / not signed in');
   if (DUTY_PATHS.includes(parts[2])) return onDuty(request, response, url, parts.slice(2), person);
+  if (['queues', 'agent', 'agents'].includes(parts[2])) return onQueues(request, response, parts.slice(2), person);
   if (parts[2] === 'calls' && parts[4] === 'recording') return record(request, response, parts[3], person);
   if (request.method === 'POST' || request.method === 'DELETE') return act(request, response, parts, person);
   switch (parts[2]) {
