@@ -28,3 +28,4 @@ mod worker_env;
 
 pub use weir_media_rules::failover;
 pub use weir_media_rules::paging::SpeakerState;
+pub use weir_media_rules::queue;

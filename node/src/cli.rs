@@ -8,6 +8,7 @@ mod journal;
 pub(crate) mod journal_file;
 mod local_time;
 mod plan;
+mod queue;
 mod recording;
 mod target;
 mod telephone;
@@ -163,6 +164,9 @@ pub(crate) enum Command {
     /// Messages that callers have left at this site / 语音信箱中的留言
     #[command(subcommand)]
     Voicemail(VoicemailCommand),
+    /// Queues of the hotline, and their agents / 热线队列与坐席
+    #[command(subcommand)]
+    Queue(queue::QueueCommand),
     /// Recordings of calls and conferences / 通话与会商录音
     #[command(subcommand)]
     Recording(RecordingCommand),

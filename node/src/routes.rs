@@ -16,8 +16,9 @@ use weir_media::audio::RECORDING_MAX_BYTES;
 use crate::api::plans::PageOrder;
 use crate::api::{
     self, Problem, alarms, backup, board, calls, cameras, changes, cluster, conferences, directory,
-    doctor, drain, emergency_mode, journal, members, orders, people, plans, recording_sound,
-    recordings, rehearsal, secrets, sounds, telephones, trunks, upgrade, voicemail,
+    doctor, drain, emergency_mode, journal, members, orders, people, plans, queues,
+    recording_sound, recordings, rehearsal, secrets, sounds, telephones, trunks, upgrade,
+    voicemail,
 };
 use crate::node::Node;
 use crate::web::rights::{self, Access, needs};
@@ -87,6 +88,7 @@ fn table() -> impl Iterator<Item = Route> {
         plan_routes(),
         call_routes(),
         record_routes(),
+        queue_routes(),
         media_routes(),
         journal_routes(),
         console_routes(),
@@ -175,7 +177,12 @@ fn call_routes() -> Vec<Route> {
         both(DELETE, "/api/v1/calls/{call}", needs(rights::call::<Path<String>>), calls::end),
         https(POST, "/api/v1/calls/{call}/seen", needs(rights::see_call), acts::seen_call),
         both(GET, "/api/v1/telephones", Access::SignedIn, telephones::list),
-        both(PUT, "/api/v1/telephones/{number}", needs(rights::set_telephone), telephones::set),
+        both(
+            PUT,
+            "/api/v1/telephones/{number}",
+            needs(rights::set_telephone::<telephones::TelephoneSettings>),
+            telephones::set,
+        ),
         // The handlers tell people of their own messages only.
         both(GET, "/api/v1/voicemail", Access::SignedIn, voicemail::list),
         both(GET, "/api/v1/voicemail/{id}/sound", Access::SignedIn, voicemail::sound),
@@ -230,6 +237,19 @@ fn record_routes() -> Vec<Route> {
             emergency_mode::set,
         ),
         https(GET, "/api/v1/supervision", Access::SignedIn, emergency_mode::supervision),
+    ]
+}
+
+fn queue_routes() -> Vec<Route> {
+    vec![
+        both(GET, "/api/v1/queues", Access::SignedIn, queues::list),
+        https(GET, "/api/v1/agent", Access::SignedIn, queues::own),
+        both(
+            PUT,
+            "/api/v1/agents/{number}",
+            needs(rights::set_telephone::<queues::AgentChange>),
+            queues::set,
+        ),
     ]
 }
 

@@ -10,6 +10,7 @@ use crate::membership::admission::{JoinAsk, JoinGrant};
 use crate::recordings::transfer::{BlobPiece, BlobRequest};
 use crate::records::delivery::RecordDelivery;
 use crate::sounds::staging::{SoundPiece, SoundRequest};
+use crate::telephony::hotline::message::{QueueReply, QueueRequest};
 
 #[test]
 fn files_read_as_they_were_written() {
@@ -26,4 +27,6 @@ fn messages_read_as_they_were_written() {
     check("record-delivery", encode::<RecordDelivery>, decode);
     check("blob-request", encode::<BlobRequest>, decode);
     check("blob-piece", encode::<BlobPiece>, decode);
+    check("queue-request", encode::<QueueRequest>, decode);
+    check("queue-reply", encode::<QueueReply>, decode);
 }

@@ -7,6 +7,7 @@
 # accept.sh island: a satellite site cut off, acting alone, coming back.
 # accept.sh calls: telephones; 20 calls a second for a minute, 300 of them at once.
 # accept.sh office: every test that tests/office.md names, for each function of office telephones.
+# accept.sh hotline: a hundred callers and eight agents at three sites, for ten minutes.
 # accept.sh pair: a site with two nodes, 200 calls, a page and conferences with another site;
 #   the node that serves is frozen, then killed.
 #   DEMO_BREAK=NAME     no-partner, slow-partner or another-page; must end in a failure
@@ -63,9 +64,9 @@ calls) filter='test(/^calls::/)' kills=5 long_calls=1 ;;
 office) filter='' kills=0 ;;
 upgrade) filter='test(/^upgrade::/)' kills=0 ;;
 pair) filter='test(=pair::wan::a_busy_site_outlives_its_node)' kills=0 ;;
-faults | floods | soak | speech | main-job) filter='' kills=0 ;;
-*) not_started "没有名为 ${1:-} 的验收，可用：short、timing、cluster、island、calls、office、pair、upgrade、faults、floods、soak、speech、main-job" \
-    "there is no acceptance ${1:-}; there are: short, timing, cluster, island, calls, office, pair, upgrade, faults, floods, soak, speech, main-job" ;;
+hotline | faults | floods | soak | speech | main-job) filter='' kills=0 ;;
+*) not_started "没有名为 ${1:-} 的验收，可用：short、timing、cluster、island、calls、office、hotline、pair、upgrade、faults、floods、soak、speech、main-job" \
+    "there is no acceptance ${1:-}; there are: short, timing, cluster, island, calls, office, hotline, pair, upgrade, faults, floods, soak, speech, main-job" ;;
 esac
 
 bash ops/scripts/setup.sh test
@@ -110,6 +111,10 @@ if [[ $1 == floods ]]; then
     # One story, longer than the runner lets any be.
     WEIR_LONG_FLOODS=${FLOOD_SECONDS:-60} exec cargo test --workspace --test stories --locked \
         --profile weir -- --nocapture floods::
+fi
+if [[ $1 == hotline ]]; then
+    WEIR_LONG_HOTLINE=1 exec cargo test --workspace --test stories --locked --profile weir -- \
+        --nocapture between::hotline::callers_of_three_sites
 fi
 if [[ $1 == office ]]; then
     readarray -t names < <(grep -o '`[a-z0-9_]*::[a-z0-9_:]*`' tests/office.md | tr -d '`' | sort -u)

@@ -5,6 +5,7 @@ mod condition;
 pub mod doctor;
 mod media;
 mod metrics;
+mod queues;
 mod records;
 
 pub use condition::ConditionReading;
@@ -13,4 +14,5 @@ pub use media::{
     VideoReading,
 };
 pub use metrics::{CONTENT_TYPE, PeerReading, Reading, render};
+pub use queues::{QueueReading, QueuesReading};
 pub use records::RecordsReading;

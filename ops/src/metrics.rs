@@ -3,6 +3,7 @@
 
 use crate::condition::{self, ConditionReading};
 use crate::media::{self, Counted, MediaReading, SoundsReading, VideoReading};
+use crate::queues::{self, QueuesReading};
 use crate::records::{self, RecordsReading};
 use prometheus::{Encoder, Gauge, GaugeVec, IntCounterVec, IntGauge, Opts, Registry, TextEncoder};
 
@@ -61,6 +62,7 @@ pub struct Reading {
     pub deaths: Vec<Counted>,
     pub condition: ConditionReading,
     pub records: RecordsReading,
+    pub queues: QueuesReading,
 }
 
 fn whole(value: u64) -> i64 {
@@ -81,6 +83,7 @@ pub fn render(reading: &Reading) -> Result<String, prometheus::Error> {
     media::deaths(&registry, &reading.deaths)?;
     condition::condition(&registry, &reading.condition)?;
     records::records(&registry, &reading.records)?;
+    queues::queues(&registry, &reading.queues)?;
     if let Some(reading) = &reading.media {
         media::media(&registry, reading)?;
     }

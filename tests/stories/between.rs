@@ -4,6 +4,7 @@
 mod basin;
 mod conference;
 mod cut;
+mod hotline;
 mod orange;
 mod outlived;
 mod recording;

@@ -1,5 +1,5 @@
-//! What a dispatcher is asked and told at the console: `tests/browser/desk.mjs` looks at the page,
-//! this says whether it was content.
+//! What a dispatcher is asked and told at the console: a script of `tests/browser` looks at the
+//! page, this says whether it was content.
 
 use std::path::Path;
 use std::time::Duration;
@@ -13,11 +13,20 @@ const PATIENCE: Duration = Duration::from_secs(200);
 
 #[tokio::test]
 async fn nothing_at_the_desk_misleads_whoever_is_in_a_hurry() -> Result<()> {
+    browse("browser/desk.mjs", "DESK_CHROMIUM").await
+}
+
+#[tokio::test]
+async fn queues_and_agents_are_shown_as_they_stand() -> Result<()> {
+    browse("browser/queues.mjs", "QUEUES_CHROMIUM").await
+}
+
+async fn browse(script: &str, variable: &str) -> Result<()> {
     let chromium = capability::tool("chromium", "chromium")?;
     let here = std::env::var("CARGO_MANIFEST_DIR")
         .context("请用 make test 运行 / run this with make test")?;
     let mut command = Command::new("node");
-    command.arg(Path::new(&here).join("browser/desk.mjs")).env("DESK_CHROMIUM", chromium);
+    command.arg(Path::new(&here).join(script)).env(variable, chromium);
     let ended = timeout(PATIENCE, command.kill_on_drop(true).output()).await;
     let ended = ended.context("the browser does not end")??;
     let said = String::from_utf8_lossy(&ended.stderr);

@@ -13,6 +13,7 @@ pub mod intersite;
 pub mod leg;
 pub mod normalize;
 pub mod paging;
+pub mod queue;
 pub mod recording;
 pub mod rtsp;
 #[cfg(test)]

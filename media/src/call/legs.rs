@@ -127,7 +127,7 @@ impl CallLegs {
 
     /// Whether the node itself has answered.
     pub(super) fn is_ivr(&self) -> bool {
-        matches!(self.at(Side::B), Some(Leg::Ivr(_)))
+        matches!(self.at(Side::B), Some(Leg::Ivr(..)))
     }
 
     /// Whether that is a telephone that speaks SIP.
@@ -190,7 +190,7 @@ impl CallLegs {
                     (LegReport::Event(event), Leg::Sip(_)) => {
                         CallReport::Input(CallInput::Leg { leg, event })
                     }
-                    (LegReport::Event(event), Leg::Remote(_) | Leg::Console(_) | Leg::Ivr(_)) => {
+                    (LegReport::Event(event), Leg::Remote(_) | Leg::Console(_) | Leg::Ivr(..)) => {
                         CallReport::Input(CallInput::of_remote(leg, event))
                     }
                 };

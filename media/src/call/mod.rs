@@ -7,6 +7,7 @@
 mod announcement;
 mod arrival;
 mod control;
+mod hotline;
 mod lamps;
 mod legs;
 mod parts;
@@ -36,6 +37,8 @@ pub use record::{CallEventRecord, RefusedCall};
 pub use registry::{CallState, CallView};
 pub use saved::{CallSave, SavedCall};
 pub use settings::{NumberSettings, RefusalPrompts, SettingsOf, WaitingMusic};
+pub use task::callback::DialPermit;
+pub use task::summons::SummonsOrder;
 pub use task::transfer::TransferTarget;
 
 use super::intersite;
@@ -183,7 +186,7 @@ impl Exchange {
 
     /// When somebody has talked there last; `None`: not since this has started.
     pub fn last_talked(&self, number: &str) -> Option<std::time::Instant> {
-        self.registry.last_talked(number)
+        self.registry.last_talked(number).map(|(at, _)| at)
     }
 
     /// Ends a call on somebody's behalf; whether there was one.

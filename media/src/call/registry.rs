@@ -6,9 +6,12 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
 use tokio::sync::{mpsc, oneshot, watch};
+use weir_media_rules::call;
+use weir_media_rules::queue::CallEnding;
 use weir_model::id::{CallId, ConversationId, PersonId, SiteId};
 
 use super::routing::{Declined, RoomCall};
+use super::task::offer::OfferOrder;
 use super::task::recording::RecordingOrder;
 use super::task::transfer::PartingRequest;
 use crate::audio::Clip;
@@ -67,6 +70,8 @@ struct CallEntry {
     legs: Vec<u64>,
     /// As the person at a console knows it who took it over.
     known_as: Option<CallId>,
+    /// Who has left it, and how.
+    ending: Option<(call::Side, CallEnding)>,
 }
 
 /// What somebody else wants of a call.
@@ -80,6 +85,9 @@ pub(super) enum CallOrder {
     /// These sides hear it once; in A-law.
     Notify(Vec<Side>, Clip),
     Supervise(oneshot::Sender<Result<SupervisorLine, Declined>>),
+    Offer(Box<OfferOrder>),
+    /// A leg stands otherwise than it was saved.
+    Save,
 }
 
 /// A call that has a certain leg.
@@ -118,8 +126,8 @@ impl<T> Recent<T> {
 #[derive(Debug, Clone, Default)]
 pub(super) struct CallRegistry {
     entries: Arc<Mutex<BTreeMap<CallId, CallEntry>>>,
-    /// When numbers have talked last.
-    talked: Arc<Mutex<Recent<()>>>,
+    /// When numbers have talked last, and how they left.
+    talked: Arc<Mutex<Recent<CallEnding>>>,
     /// What numbers have dialled last, and did not reach.
     unreached: Arc<Mutex<Recent<String>>>,
     /// Numbers that talk in conferences.
@@ -150,8 +158,9 @@ impl CallRegistry {
                 return false;
             }
         }
-        let (legs, known_as) = (Vec::new(), None);
-        entries.insert(view.id, CallEntry { view, orders, relay_id, outside, legs, known_as });
+        let (legs, known_as, ending) = (Vec::new(), None, None);
+        let entry = CallEntry { view, orders, relay_id, outside, legs, known_as, ending };
+        entries.insert(entry.view.id, entry);
         self.note_change();
         true
     }
@@ -194,8 +203,19 @@ impl CallRegistry {
         }
         let over = entries.remove(&call);
         self.note_change();
-        if let Some(CallEntry { view: CallView { from, by: Some(by), .. }, .. }) = over {
-            self.note_talked([from, by]);
+        if let Some(CallEntry { view: CallView { from, by: Some(by), .. }, ending, .. }) = over {
+            let mut talked = self.talked.lock().unwrap_or_else(PoisonError::into_inner);
+            for (number, side) in [(from, call::Side::A), (by, call::Side::B)] {
+                let own = ending.filter(|(who, _)| *who == side).map(|(_, ending)| ending);
+                talked.note(number, own.unwrap_or_default());
+            }
+        }
+    }
+
+    /// The first one counts: who has transferred a call hangs up, too.
+    pub(super) fn set_ending(&self, call: CallId, side: call::Side, ending: CallEnding) {
+        if let Some(entry) = self.entries().get_mut(&call) {
+            entry.ending.get_or_insert((side, ending));
         }
     }
 
@@ -207,14 +227,8 @@ impl CallRegistry {
         self.changes.subscribe()
     }
 
-    fn note_talked(&self, numbers: [String; 2]) {
-        let mut talked = self.talked.lock().unwrap_or_else(PoisonError::into_inner);
-        numbers.into_iter().for_each(|number| talked.note(number, ()));
-    }
-
-    pub(super) fn last_talked(&self, number: &str) -> Option<Instant> {
-        let talked = self.talked.lock().unwrap_or_else(PoisonError::into_inner);
-        talked.0.get(number).map(|(at, ())| *at)
+    pub(super) fn last_talked(&self, number: &str) -> Option<(Instant, CallEnding)> {
+        self.talked.lock().unwrap_or_else(PoisonError::into_inner).0.get(number).copied()
     }
 
     pub(super) fn note_unreached(&self, from: &str, dialled: &str) {
@@ -304,6 +318,12 @@ impl CallRegistry {
 
     pub(super) fn views(&self) -> Vec<CallView> {
         self.entries().values().map(|entry| entry.view.clone()).collect()
+    }
+
+    pub(super) fn views_in(&self, conversation: ConversationId) -> Vec<CallView> {
+        let entries = self.entries();
+        let views = entries.values().map(|entry| &entry.view);
+        views.filter(|view| view.conversation == conversation).cloned().collect()
     }
 
     pub(super) fn orders(&self, call: CallId) -> Option<mpsc::Sender<CallOrder>> {

@@ -43,6 +43,12 @@ pub struct SavedCall {
     /// Somebody has asked for that.
     #[serde(default)]
     pub(super) recorded: bool,
+    /// An agent's telephones, which ring for its caller.
+    #[serde(default)]
+    pub(super) summoned: Vec<SavedLeg>,
+    /// That its caller has come in by.
+    #[serde(default)]
+    pub(super) line: Option<String>,
 }
 
 impl SavedCall {
@@ -60,7 +66,7 @@ impl SavedCall {
     /// Of every pair that it goes on at.
     pub fn ports(&self) -> impl Iterator<Item = u16> {
         let callees = self.callees.iter().filter_map(|(_, _, line)| line.as_ref());
-        let trunks = callees.chain([&self.caller]).filter_map(SavedLeg::port);
+        let trunks = callees.chain([&self.caller]).chain(&self.summoned).filter_map(SavedLeg::port);
         self.ports.into_iter().chain(trunks)
     }
 }

@@ -6,6 +6,7 @@ mod begin;
 pub(super) mod callback;
 mod connecting;
 mod keys;
+pub(super) mod offer;
 mod pickup;
 mod placing;
 pub(super) mod recording;
@@ -14,6 +15,7 @@ mod refusal;
 pub(super) mod rejoin;
 mod remote_transfer;
 mod ringback;
+pub(super) mod summons;
 mod supervision;
 mod takeover;
 pub(super) mod transfer;
@@ -31,10 +33,12 @@ use tokio_util::sync::CancellationToken;
 
 use weir_media_rules::call::silence::SilenceMonitor;
 use weir_media_rules::call::{
-    self, Bridge, CallInput, CallOutput, CallRecord, CallSide, CallStatus, LegEvent, Side,
+    self, Bridge, CallEndReason, CallInput, CallOutput, CallRecord, CallSide, CallStatus, LegEvent,
+    Side,
 };
 use weir_media_rules::dtmf;
 use weir_media_rules::dtmf::{Collector, DtmfMethod};
+use weir_media_rules::queue::CallEnding;
 use weir_media_rules::sip::sdp::SdpError;
 use weir_model::directory::StarCode;
 use weir_model::id::{CallId, ConversationId, PersonId};
@@ -120,6 +124,8 @@ pub(super) struct CallTask {
     recording: CallRecording,
     /// Of whoever has supervised it last.
     supervisor: Option<SupervisorHearers>,
+    /// An agent is being rung for its caller.
+    offer: Option<Box<offer::RunningOffer>>,
 }
 
 impl CallTask {
@@ -181,6 +187,10 @@ impl CallTask {
             Some(order) = self.orders.recv() => self.obey(order).await,
             (leg, report) = self.legs.next() => self.handle_report(leg, report).await,
             Some(event) = self.relay_events.recv() => self.listen(&event).await,
+            event = offer::next_event(&mut self.offer) => {
+                self.follow_offer(event);
+                None
+            }
             () = sleep_until(asks_at), if self.refresh_at.is_some() => {
                 self.refresh_at = None;
                 Some(CallInput::Resumed)
@@ -228,6 +238,14 @@ impl CallTask {
                 sides.into_iter().for_each(|side| self.relay.notify(side, clip.clone()));
                 None
             }
+            CallOrder::Offer(order) => {
+                self.offer(*order).await;
+                None
+            }
+            CallOrder::Save => {
+                self.needs_save = true;
+                None
+            }
             CallOrder::Supervise(reply) => {
                 self.let_supervise(reply);
                 None
@@ -262,6 +280,7 @@ impl CallTask {
     }
 
     fn close(&mut self) {
+        self.withdraw_offer();
         stop_listening(&self.parts.subscribers, self.relay_id);
         self.parts.registry.close(self.id, self.relay_id);
         self.drop_saved();
@@ -456,6 +475,12 @@ impl CallTask {
             }
             CallRecord::Ended { talked_ms: None, .. } if !self.emergency => {
                 self.parts.registry.note_unreached(&self.from, &self.dialled);
+            }
+            CallRecord::Ended { why: CallEndReason::CallerHungUp, .. } => {
+                self.parts.registry.set_ending(self.id, Side::A, CallEnding::HungUp);
+            }
+            CallRecord::Ended { why: CallEndReason::CalleeHungUp, .. } => {
+                self.parts.registry.set_ending(self.id, Side::B, CallEnding::HungUp);
             }
             CallRecord::Changed { .. } | CallRecord::Ended { .. } => {}
         }

@@ -78,6 +78,10 @@ impl Telephones {
         }
     }
 
+    pub(crate) fn legs(&self) -> &[Leg] {
+        &self.rung
+    }
+
     /// Whoever has answered.
     pub(crate) fn into_answered(mut self) -> Option<Leg> {
         self.rung.pop()

@@ -193,6 +193,8 @@ impl ConferenceTask {
             match call {
                 SavedLeg::Sip(call) => legs.push(member.with(|()| *call)),
                 SavedLeg::Remote(call) => remote_legs.push(member.with(|()| *call)),
+                // No member is.
+                SavedLeg::Ivr(_) => {}
             }
         }
         let opened = self.outboxes.iter().filter(|(_, post)| post.opened || post.took_part);

@@ -4,13 +4,13 @@
 
 mod port;
 mod recording;
+mod saved;
 
-use std::net::IpAddr;
 use std::pin::pin;
 
 use bytes::Bytes;
 use tokio::sync::mpsc;
-use tokio::time::{Duration, Instant};
+use tokio::time::{Duration, Instant, sleep, timeout_at};
 use weir_media_rules::dtmf::{self, Collector, DtmfMethod};
 use weir_media_rules::intersite::{
     AudioCapabilities, AudioEndpoint, Path, RemoteLegCommand, RemoteLegEvent,
@@ -21,15 +21,18 @@ use weir_model::directory::Codec;
 use weir_model::id::CallId;
 
 use crate::intersite::RemoteCall;
-use crate::leg::{DialOrder, random_call_id};
-use crate::rtp::Ports;
+use crate::leg::{DialOrder, Leg, PORT_POLL_INTERVAL, random_call_id};
 use crate::rtp::mixer::LocalParticipant;
 use crate::rtp::relay::Music;
+use crate::rtp::{MediaPort, Ports};
 use port::IvrPort;
 pub use port::beep;
+pub use saved::IvrSlot;
+pub(crate) use saved::SavedIvrCall;
 
 /// Commands and events of one call that were not looked at yet.
 const QUEUE_MAX: usize = 16;
+const ADOPT_TIMEOUT: Duration = Duration::from_secs(1);
 /// The voice is recorded in the telephone's own codec, or nearly.
 const PATH: Path = Path { same: false, wide: false };
 
@@ -41,20 +44,44 @@ pub struct IvrDialler {
 }
 
 impl IvrDialler {
-    pub(crate) fn dial(&self, order: DialOrder) -> Result<RemoteCall, NotPlaced> {
+    pub(crate) fn dial(&self, order: DialOrder) -> Result<Leg, NotPlaced> {
+        let DialOrder { id, dial, from, from_name, offer, fallback_offer, .. } = order;
+        let offers = [Some(offer), fallback_offer].into_iter().flatten().collect();
+        let (leg, call) = self.ends(id, (dial.number, from));
+        self.calls.try_send(IvrCall { from_name, offers, ..call }).map_err(|_| NotPlaced::Full)?;
+        Ok(leg)
+    }
+
+    /// The host may take until `deadline` to close the port of a process that was killed.
+    pub(crate) async fn adopt(
+        &self,
+        saved: SavedIvrCall,
+        deadline: Instant,
+    ) -> Result<Leg, String> {
+        let port = loop {
+            match self.ports.reopen(saved.port) {
+                Err(_) if Instant::now() < deadline => sleep(PORT_POLL_INTERVAL).await,
+                opened => break opened.map_err(|error| error.to_string())?,
+            }
+        };
+        let (leg, call) = self.ends(saved.call, (saved.to.clone(), saved.from.clone()));
+        // Its call may be saved again before anybody holds it.
+        call.slot.change(|slot| *slot = Some(saved.clone()));
+        let sent = self.calls.send(IvrCall { resumed: Some(Box::new((saved, port))), ..call });
+        match timeout_at(Instant::now() + ADOPT_TIMEOUT, sent).await {
+            Ok(Ok(())) => Ok(leg),
+            _ => Err("nobody takes calls that the node has answered".into()),
+        }
+    }
+
+    fn ends(&self, call: CallId, (to, from): (String, String)) -> (Leg, IvrCall) {
         let ((events, told), (orders, commands)) =
             (mpsc::channel(QUEUE_MAX), mpsc::channel(QUEUE_MAX));
-        // It ends with its node: nobody is told how it stands.
-        let (status, _) = mpsc::channel(1);
-        let id = id();
-        let address: IpAddr = self.ports.address();
-        let DialOrder { id: call, dial, from, from_name, offer, fallback_offer, .. } = order;
-        let ports = self.ports.clone();
-        let offers = [Some(offer), fallback_offer].into_iter().flatten().collect();
-        let to = dial.number;
-        let call = IvrCall { call, to, from, from_name, offers, ports, events, commands };
-        self.calls.try_send(call).map_err(|_| NotPlaced::Full)?;
-        Ok(RemoteCall::new(id, address, told, orders, status))
+        let ((status, _), slot) = (mpsc::channel(1), IvrSlot::default());
+        let leg = RemoteCall::new(id(), self.ports.address(), told, orders, status);
+        let (from_name, offers, resumed) = Default::default();
+        let (leg, ports) = (Leg::Ivr(leg, slot.clone()), self.ports.clone());
+        (leg, IvrCall { call, to, from, from_name, offers, ports, events, commands, slot, resumed })
     }
 }
 
@@ -76,6 +103,9 @@ pub struct IvrCall {
     ports: Ports,
     events: mpsc::Sender<RemoteLegEvent>,
     commands: mpsc::Receiver<RemoteLegCommand>,
+    slot: IvrSlot,
+    /// It was answered in other hands.
+    resumed: Option<Box<(SavedIvrCall, MediaPort)>>,
 }
 
 /// What ends a sound, or a recording.
@@ -109,8 +139,24 @@ impl IvrCall {
         let _ = self.events.try_send(refused);
     }
 
+    /// What its session said last, in the life before. `None`: the call is new.
+    pub fn memo(&self) -> Option<&str> {
+        self.resumed.as_ref()?.0.memo.as_deref()
+    }
+
     /// `None`: there is no codec or no port for it, and it was refused.
     pub fn answer(self) -> Option<IvrSession> {
+        self.answer_with_memo(None)
+    }
+
+    /// With a memo the call outlives this node.
+    pub fn answer_with_memo(mut self, memo: Option<String>) -> Option<IvrSession> {
+        if let Some((mut saved, port)) = self.resumed.take().map(|resumed| *resumed) {
+            // The relay has moved with it.
+            saved.endpoint.move_to(port.address().ip());
+            saved.audio.towards.set_ip(port.address().ip());
+            return self.into_session(saved, port);
+        }
         let Ok(port) = self.ports.pair() else {
             self.refuse(503, "线路已满，请稍后再拨 / all lines are taken; try again later");
             return None;
@@ -127,12 +173,21 @@ impl IvrCall {
             );
             return None;
         };
-        self.events.try_send(RemoteLegEvent::Answered { sdp }).ok()?;
-        let port = IvrPort::new(port, audio)?;
-        let Self { events, commands, .. } = self;
+        let (call, to, from) = (self.call, self.to.clone(), self.from.clone());
+        let saved =
+            SavedIvrCall { port: port.address().port(), call, to, from, endpoint, audio, memo };
+        let session = self.into_session(saved, port)?;
+        session.events.try_send(RemoteLegEvent::Answered { sdp }).ok()?;
+        Some(session)
+    }
+
+    fn into_session(self, saved: SavedIvrCall, port: MediaPort) -> Option<IvrSession> {
+        let (endpoint, port) = (saved.endpoint.clone(), IvrPort::new(port, saved.audio.clone())?);
+        let Self { events, commands, slot, .. } = self;
+        slot.change(|slot| *slot = Some(saved));
         let (keys, pressed) = (Collector::default(), None);
         let (began, is_over) = (Instant::now(), false);
-        Some(IvrSession { endpoint, port, events, commands, keys, pressed, began, is_over })
+        Some(IvrSession { endpoint, port, events, commands, slot, keys, pressed, began, is_over })
     }
 }
 
@@ -143,6 +198,7 @@ pub struct IvrSession {
     port: IvrPort,
     events: mpsc::Sender<RemoteLegEvent>,
     commands: mpsc::Receiver<RemoteLegCommand>,
+    slot: IvrSlot,
     /// Some telephones tell a key in two ways.
     keys: Collector,
     /// While nothing was played.
@@ -175,6 +231,26 @@ impl IvrSession {
                 return IvrEvent::Finished;
             }
         }
+    }
+
+    /// The same, but the key is left for whatever listens next. `false`: the caller has hung up.
+    pub async fn play_until_key(&mut self, sound: &Music) -> bool {
+        let end = self.play(sound).await;
+        if let IvrEvent::Key(key) = end {
+            self.pressed = Some(key);
+        }
+        end != IvrEvent::HungUp
+    }
+
+    /// From now on this goes round wherever nothing else is played.
+    pub fn set_music(&mut self, music: Option<Music>) {
+        self.port.stop();
+        self.port.set_music(music);
+    }
+
+    /// It is saved with the call's next change.
+    pub fn set_memo(&self, memo: String) {
+        self.slot.change(|slot| slot.iter_mut().for_each(|saved| saved.memo = Some(memo.clone())));
     }
 
     /// Waits for something else. A key that is pressed meanwhile ends the next sound. `None`: the
@@ -295,6 +371,12 @@ impl IvrSession {
                     session.and_then(|session| self.endpoint.answer(&session, &capabilities()));
                 let answer = match agreed {
                     Some((sdp, audio)) => {
+                        self.slot.change(|slot| {
+                            if let Some(saved) = slot {
+                                (saved.endpoint, saved.audio) =
+                                    (self.endpoint.clone(), audio.clone());
+                            }
+                        });
                         self.port.connect(audio);
                         RemoteLegEvent::ReinviteAccepted { sdp }
                     }

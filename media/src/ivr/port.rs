@@ -49,6 +49,7 @@ pub(super) struct IvrPort {
     formats: Vec<(u8, PayloadKind)>,
     keys: DtmfDetector,
     playing: Option<(Clip, usize)>,
+    music: Option<(Music, usize)>,
     /// Frames of silence before the first sound: some telephones swallow the beginning.
     lead_in: u32,
     next: RandomStart,
@@ -75,7 +76,7 @@ impl IvrPort {
         let keys = DtmfDetector::new(&formats, true);
         let (next, due) = (audio::first().ok()?, Instant::now());
         let (playing, joined, lead_in) = (None, None, LEAD_IN_FRAMES);
-        Some(Self { port, audio, formats, keys, playing, lead_in, next, due, joined })
+        Some(Self { port, audio, formats, keys, playing, music: None, lead_in, next, due, joined })
     }
 
     /// After a re-INVITE: another codec or address.
@@ -91,6 +92,17 @@ impl IvrPort {
 
     pub(super) fn stop(&mut self) {
         self.playing = None;
+    }
+
+    pub(super) fn set_music(&mut self, music: Option<Music>) {
+        self.music = music.map(|music| (music, 0));
+    }
+
+    fn music_frame(&mut self) -> Option<Bytes> {
+        let (music, at) = self.music.as_mut()?;
+        let clip = music.get(&self.audio.telephone.codec)?;
+        *at = (*at + 1).checked_rem(clip.frames())?;
+        clip.frame(*at)
     }
 
     pub(super) fn is_playing(&self) -> bool {
@@ -155,7 +167,7 @@ impl IvrPort {
         let silence =
             || Bytes::from(vec![Format::of(codec).silence.unwrap_or_default(); FRAME_BYTES]);
         let joined = self.joined_frame();
-        let payload = frame.or(joined).unwrap_or_else(silence);
+        let payload = frame.or(joined).or_else(|| self.music_frame()).unwrap_or_else(silence);
         let RandomStart { ssrc, seq, timestamp } = self.next;
         let payload_type = self.audio.telephone.payload_type;
         let mut datagram = Vec::with_capacity(FRAME_BYTES + 12);

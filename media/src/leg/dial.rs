@@ -137,10 +137,10 @@ impl Dialler {
         }
     }
 
-    /// The node itself is called, by a service code.
+    /// The node itself is called.
     pub(crate) fn dial_ivr(&self, call: DialOrder) -> Result<Vec<Leg>, NotPlaced> {
         let ivr = self.ivr.as_ref().ok_or(NotPlaced::Unreachable)?;
-        Ok(vec![Leg::Ivr(ivr.dial(call)?)])
+        Ok(vec![ivr.dial(call)?])
     }
 
     /// Consoles ring beside the telephones of their number.

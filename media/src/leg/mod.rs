@@ -26,7 +26,7 @@ pub enum Leg {
     Remote(RemoteCall),
     Console(RemoteCall),
     /// The node itself, as a mailbox.
-    Ivr(RemoteCall),
+    Ivr(RemoteCall, crate::ivr::IvrSlot),
 }
 
 /// A telephone sends whom it talks to on: to a number, or to whom it talks to in another call.
@@ -64,7 +64,7 @@ macro_rules! any {
     ($leg:expr, $call:ident => $order:expr) => {
         match $leg {
             Leg::Sip($call) => $order,
-            Leg::Remote($call) | Leg::Console($call) | Leg::Ivr($call) => $order,
+            Leg::Remote($call) | Leg::Console($call) | Leg::Ivr($call, _) => $order,
         }
     };
 }
@@ -122,7 +122,7 @@ impl Leg {
                 }
                 event => of_intersite(event),
             },
-            Self::Console(call) | Self::Ivr(call) => of_intersite(call.next().await),
+            Self::Console(call) | Self::Ivr(call, _) => of_intersite(call.next().await),
         }
     }
 
@@ -147,7 +147,7 @@ impl Leg {
             Self::Remote(call) => {
                 call.info(REFER_STATUS_TYPE.into(), code.to_string().into_bytes()).await;
             }
-            Self::Console(_) | Self::Ivr(_) => {}
+            Self::Console(_) | Self::Ivr(..) => {}
         }
     }
 
@@ -155,7 +155,7 @@ impl Leg {
     pub(crate) fn sip_id(&self) -> Option<u64> {
         match self {
             Self::Sip(call) => Some(call.id()),
-            Self::Remote(_) | Self::Console(_) | Self::Ivr(_) => None,
+            Self::Remote(_) | Self::Console(_) | Self::Ivr(..) => None,
         }
     }
 
@@ -163,7 +163,7 @@ impl Leg {
     pub(crate) fn conversation(&self) -> Option<ConversationId> {
         match self {
             Self::Remote(call) => call.conversation(),
-            Self::Sip(_) | Self::Console(_) | Self::Ivr(_) => None,
+            Self::Sip(_) | Self::Console(_) | Self::Ivr(..) => None,
         }
     }
 
@@ -185,7 +185,7 @@ impl Leg {
     pub(crate) async fn refuse_media(&self, error: SdpError) {
         match self {
             Self::Sip(call) => call.refuse_media(error).await,
-            Self::Remote(call) | Self::Console(call) | Self::Ivr(call) => {
+            Self::Remote(call) | Self::Console(call) | Self::Ivr(call, _) => {
                 call.refuse(error.code(), &error.to_string()).await;
             }
         }

@@ -9,6 +9,7 @@ use weir_model::id::ConversationId;
 use super::{Dialler, Leg};
 use crate::intersite::audio::commands::AudioChannelError;
 use crate::intersite::{RemoteCallError, SavedRemoteCall};
+use crate::ivr::SavedIvrCall;
 use crate::sip::SavedSipCall;
 
 /// While the host closes the ports of a process that was killed.
@@ -20,6 +21,7 @@ pub(crate) enum SavedLeg {
     Sip(Box<SavedSipCall>),
     #[serde(rename = "Far")]
     Remote(Box<SavedRemoteCall>),
+    Ivr(Box<SavedIvrCall>),
 }
 
 impl SavedLeg {
@@ -27,6 +29,7 @@ impl SavedLeg {
     pub(crate) fn port(&self) -> Option<u16> {
         match self {
             Self::Remote(saved) => Some(saved.port),
+            Self::Ivr(saved) => Some(saved.port),
             Self::Sip(_) => None,
         }
     }
@@ -34,7 +37,7 @@ impl SavedLeg {
     pub(crate) fn conversation(&self) -> Option<ConversationId> {
         match self {
             Self::Remote(saved) => saved.conversation(),
-            Self::Sip(_) => None,
+            Self::Sip(_) | Self::Ivr(_) => None,
         }
     }
 
@@ -50,6 +53,10 @@ impl SavedLeg {
             Self::Sip(saved) => {
                 let call = dialler.sip.adopt(*saved, hands).await;
                 return call.map(Leg::Sip).map_err(|error| error.to_string());
+            }
+            Self::Ivr(saved) => {
+                let ivr = dialler.ivr.as_ref().ok_or("this node answers no calls")?;
+                return ivr.adopt(*saved, deadline).await;
             }
             Self::Remote(saved) => *saved,
         };
@@ -76,7 +83,8 @@ impl Leg {
                 saved.map(Box::new).map(SavedLeg::Sip)
             }
             Self::Remote(call) => call.saved().await.map(Box::new).map(SavedLeg::Remote),
-            Self::Console(_) | Self::Ivr(_) => None,
+            Self::Ivr(_, slot) => slot.saved().map(Box::new).map(SavedLeg::Ivr),
+            Self::Console(_) => None,
         }
     }
 }

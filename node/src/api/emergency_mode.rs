@@ -61,7 +61,8 @@ pub(crate) async fn set(
             "目录中没有站点 {site:?}，请核对 / the directory has no site {site:?}; check the name"
         )));
     };
-    node.records.set_emergency_mode(&site, on, author(&node, &headers)?.person).await?;
+    let who = author(&node, &headers)?.person;
+    node.records.set_emergency_mode((&site, &node.directory()), on, who).await?;
     Ok(Json(shown(&node)))
 }
 

@@ -119,6 +119,7 @@ fn reading(node: &Node) -> Reading {
         deaths: deaths(node),
         condition: ConditionReading::default(),
         records: records(node),
+        queues: node.telephony.as_ref().map(|own| own.hotline.reading()).unwrap_or_default(),
     }
 }
 

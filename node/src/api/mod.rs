@@ -26,6 +26,7 @@ pub(crate) mod people;
 mod plan_changes;
 pub(crate) mod plans;
 mod problem;
+pub(crate) mod queues;
 pub(crate) mod recording_sound;
 pub(crate) mod recordings;
 pub(crate) mod rehearsal;

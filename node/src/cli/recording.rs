@@ -46,7 +46,7 @@ pub(crate) enum RecordingCommand {
     },
     /// Its parties, gaps, hashes and notes, and who has listened / 详情
     Show(OneRecording),
-    /// Bring its parts from other sites to this node / 从其他站点取回
+    /// Bring its parts from other sites to this node / 从其他站点调取
     Fetch(OneRecording),
     /// Keep it, whatever its age / 锁定，不再自动删除
     Lock(OneRecording),
@@ -84,7 +84,7 @@ pub(crate) enum RecordingCommand {
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum AlarmCommand {
-    /// Those that are not both acknowledged and cleared / 尚未确认或尚未解除的告警
+    /// Those that are not both acknowledged and cleared / 尚未确认或尚未恢复的告警
     List {
         #[command(flatten)]
         target: Target,

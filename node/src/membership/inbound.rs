@@ -25,6 +25,7 @@ use crate::records::delivery::{self, RecordDelivery};
 use crate::sounds::staging::SoundRequest;
 use crate::sounds::{Sounds, staging};
 use crate::telephony::Telephony;
+use crate::telephony::hotline::message::QueueRequest;
 use crate::telephony::number_settings::NumberSettingsMessage;
 use crate::telephony::sites::Sites;
 use crate::telephony::trunk_passwords::TrunkPasswordsMessage;
@@ -138,6 +139,10 @@ impl Handler for Inbound {
                         Some(own) => own.voicemail.answer(&node.sites, from, &body).await,
                         None => Bytes::new(),
                     }
+                }
+                Some(node) if body.first() == Some(&QueueRequest::KIND) => {
+                    let telephony = node.telephony.as_ref();
+                    telephony.map(|own| own.hotline.answer(from, &body)).unwrap_or_default()
                 }
                 Some(node) if body.first() == Some(&RecordDelivery::KIND) => {
                     delivery::answer(&node.recordings.records, from, &body).await

@@ -133,12 +133,14 @@ impl Recordings {
         let saved = RecordingEvent::Saved { part: id.number, began: id.began, saved };
         let mut saved = change(id.record, saved).to(sites).to(copy_to);
         saved.header.listed = Some(id.began);
-        if self.records.write_or_log(saved).await && has_file {
+        let is_written = self.records.write_or_log(saved).await;
+        if is_written && has_file {
             self.shelve(id).await;
         }
-        self.counters.saved.fetch_add(1, Ordering::Relaxed);
+        let is_whole = is_written && !has_lost;
+        let fate = if is_whole { &self.counters.saved } else { &self.counters.incomplete };
+        fate.fetch_add(1, Ordering::Relaxed);
         self.counters.bytes.fetch_add(bytes, Ordering::Relaxed);
-        self.counters.incomplete.fetch_add(has_lost.into(), Ordering::Relaxed);
     }
 
     async fn shelve(&self, id: BlobId) {

@@ -16,11 +16,13 @@ use weir_dispatch::alarm::{Alarm, AlarmEvent};
 use weir_dispatch::emergency_mode::{EmergencyMode, EmergencyModeEvent};
 use weir_media::recording::Recording;
 use weir_model::cluster::refusal::BilingualText;
+use weir_model::directory::Directory;
 use weir_model::id::{PersonId, RecordId, SiteId};
 use weir_model::journal::{About, RecordEvent};
 use weir_model::record::{RecordHeader, RecordState};
 
 use crate::clock_and_random;
+use crate::telephony::hotline::record::QueueRecord;
 use crate::telephony::sites::Sites;
 
 /// Open alarms that screens show.
@@ -78,7 +80,12 @@ impl Records {
         tasks: &TaskTracker,
         stop: &CancellationToken,
     ) {
-        let kinds = [open_test::<Alarm>(), open_test::<EmergencyMode>(), open_test::<Recording>()];
+        let kinds = [
+            open_test::<Alarm>(),
+            open_test::<EmergencyMode>(),
+            open_test::<Recording>(),
+            open_test::<QueueRecord>(),
+        ];
         let table = RecordTable::new(sites.me, site.clone(), sites.agreed.clone(), &kinds);
         // There is one for the node's life.
         let _ = self.table.set(table.clone());
@@ -199,10 +206,10 @@ impl Records {
         self.get(id).await.map(Some)
     }
 
-    /// Another site does so as soon as it hears of it.
+    /// Another site does so as soon as it hears of it. All are told: any may switch it next.
     pub(crate) async fn set_emergency_mode(
         &self,
-        site: &SiteId,
+        (site, directory): (&SiteId, &Directory),
         on: bool,
         who: Option<PersonId>,
     ) -> Result<(), RecordError> {
@@ -213,7 +220,7 @@ impl Records {
             let event =
                 EmergencyModeEvent::Switched { site: site.clone(), mode: known.mode.set(on) };
             let change = RecordChange::<EmergencyMode>::new(id, event).by(who);
-            self.write(change.to([site.clone()])).await?;
+            self.write(change.to(directory.sites.keys().cloned())).await?;
             self.show_modes().await;
         }
         Ok(())

@@ -30,7 +30,7 @@ use weir_media::rtp::relay::Music;
 use weir_media::transcode::mu_law_of;
 use weir_model::cluster::State;
 use weir_model::directory::{self, Codec, Lang, Sound};
-use weir_model::id::{Hash, NodeId, SiteId};
+use weir_model::id::{AudioId, Hash, NodeId, SiteId};
 
 use earlier::EarlierSounds;
 use renderings::staged_codecs;
@@ -174,18 +174,24 @@ impl Sounds {
         None
     }
 
+    /// An audio file of the directory, as it is played to a telephone.
+    pub(crate) async fn audio(&self, agreed: &State, id: &AudioId) -> Option<Music> {
+        let source = agreed.directory.source(&Sound::Audio(id.clone()));
+        let why = match timeout(SOUND_READ_TIMEOUT, self.staged(agreed, source)).await {
+            Ok(Ok(staged)) => return Some(Arc::new(staged.clips)),
+            Ok(Err(why)) => why,
+            Err(late) => late.to_string(),
+        };
+        tracing::warn!(%id, why, "音频未能播放给来电者 / an audio file is not played to a caller");
+        None
+    }
+
     /// What is heard by who waits at a site: its own sound, or the built-in melody.
     pub(crate) async fn waiting_music(&self, agreed: &State, site: &SiteId) -> Option<Music> {
-        if let Some(own) = agreed.directory.site_settings(site).music {
-            let source = agreed.directory.source(&Sound::Audio(own.clone()));
-            match timeout(SOUND_READ_TIMEOUT, self.staged(agreed, source)).await {
-                Ok(Ok(staged)) => return Some(Arc::new(staged.clips)),
-                missing => {
-                    let why = missing
-                        .map_or_else(|late| late.to_string(), |one| one.err().unwrap_or_default());
-                    tracing::warn!(%own, why, "等待音乐未能播放，改放内置旋律 / the site's music is missing");
-                }
-            }
+        if let Some(own) = agreed.directory.site_settings(site).music
+            && let Some(music) = self.audio(agreed, &own).await
+        {
+            return Some(music);
         }
         let render = async {
             let source = RenderSource::Speech(melody());

@@ -5,13 +5,16 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
+use tokio::sync::mpsc;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 use weir_media::call::Exchange;
 use weir_media::conference::Conferences;
+use weir_media::ivr::IvrCall;
 use weir_model::id::SiteId;
 
 use super::TelephonyParts;
+use super::hotline::Hotline;
 use super::number_settings::{NumberSettingsTable, VoicemailMode};
 
 /// How often it is looked who talks in a conference.
@@ -21,6 +24,7 @@ const CONFERENCE_LOOK_INTERVAL: Duration = Duration::from_secs(1);
 #[derive(Clone, Default)]
 pub(crate) struct TelephoneActivity {
     exchange: Arc<OnceLock<Exchange>>,
+    hotline: Arc<OnceLock<Arc<Hotline>>>,
     /// `None`: everybody wants calls.
     settings: Option<NumberSettingsTable>,
 }
@@ -34,14 +38,22 @@ impl TelephoneActivity {
     pub(super) fn start(
         &self,
         given: &TelephonyParts<'_>,
-        exchange: &Exchange,
+        (exchange, settings): (&Exchange, &NumberSettingsTable),
         conferences: &Conferences,
-    ) {
+        hotline_calls: mpsc::Receiver<IvrCall>,
+    ) -> Arc<Hotline> {
+        let hotline = Hotline::start(given, (exchange, settings), hotline_calls);
         // There is one for the node's life.
         let _ = self.exchange.set(exchange.clone());
         let (exchange, conferences) = (exchange.clone(), conferences.clone());
         let (site, stop) = (given.config.site.clone(), given.stop.child_token());
         given.tasks.spawn(follow_conferences(conferences, exchange, site, stop));
+        self.hotline.get_or_init(|| hotline).clone()
+    }
+
+    /// `None`: not yet.
+    pub(super) fn hotline(&self) -> Option<&Arc<Hotline>> {
+        self.hotline.get()
     }
 
     /// `None`: not yet.

@@ -1,6 +1,7 @@
 //! Calls that the node itself answers go to whoever knows what was dialled.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use tokio::sync::{Semaphore, mpsc};
 use tokio_util::sync::CancellationToken;
@@ -15,11 +16,13 @@ use crate::records::Records;
 use crate::sounds::Sounds;
 
 const SUPERVISORS_MAX: usize = 32;
+const TAKER_TIMEOUT: Duration = Duration::from_millis(500);
 const BUSY: &str = "本站繁忙，请稍后再拨 / this site is busy; dial again in a moment";
 
 /// See the module.
 pub(super) struct Answering {
     pub(super) mailboxes: mpsc::Sender<IvrCall>,
+    pub(super) hotline: mpsc::Sender<IvrCall>,
     pub(super) activity: TelephoneActivity,
     pub(super) records: Records,
     pub(super) sites: Sites,
@@ -32,8 +35,10 @@ impl Answering {
     pub(super) async fn run(self, mut calls: mpsc::Receiver<IvrCall>) {
         let supervisors = Arc::new(Semaphore::new(SUPERVISORS_MAX));
         while let Some(Some(call)) = self.stop.run_until_cancelled(calls.recv()).await {
-            let Some(StarCode::Supervise(verb, target)) = StarCode::read(&call.to) else {
-                if let Err(full) = self.mailboxes.try_send(call) {
+            let code = StarCode::read(&call.to);
+            let Some(StarCode::Supervise(verb, target)) = code else {
+                let taker = if code.is_some() { &self.mailboxes } else { &self.hotline };
+                if let Err(full) = taker.send_timeout(call, TAKER_TIMEOUT).await {
                     full.into_inner().refuse(503, BUSY);
                 }
                 continue;

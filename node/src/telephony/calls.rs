@@ -61,6 +61,9 @@ pub(crate) fn router(
             Origin::Here { proof: CallerAuthentication::Nothing, .. } => {
                 ("", plan.for_help(dialled)?, None)
             }
+            Origin::Here { number, .. } if directory.is_queue_or_menu(number) => {
+                (number, plan.lead_from_hotline(dialled)?, None)
+            }
             Origin::Here { number, proof, caller_id } => {
                 if let Some(decision) = plan.star_code(number, dialled)? {
                     return drain.allow(decision);
@@ -277,14 +280,25 @@ impl Plan<'_> {
         {
             return self.supervise(dialled, &number);
         }
+        if let Some(StarCode::Voicemail(number @ Some(_))) = StarCode::read(dialled) {
+            return self.mailbox(number);
+        }
+        let is_claimed =
+            |number: &str| self.activity.hotline().is_some_and(|one| one.is_claimed(number));
         match self.route(dialled) {
             Dialled::Local(number) if comes_in(self.directory, number.as_str()) => Err(declined(
                 403,
                 "跨站来话只能拨本站话机 / another site's caller reaches telephones of this site only",
             )),
-            Dialled::Local(_) | Dialled::DutyRoom { .. } | Dialled::Unknown => {
-                self.lead(from, dialled)
-            }
+            // A queue's caller is not forwarded with its agent's own calls.
+            Dialled::Local(number) if is_claimed(number.as_str()) => Ok(Route {
+                groups: vec![plain(&[number], from, RING_TIMEOUT_MS)],
+                emergency: false,
+            }),
+            Dialled::Local(_)
+            | Dialled::DutyRoom { .. }
+            | Dialled::Hotline(_)
+            | Dialled::Unknown => self.lead(from, dialled),
             Dialled::RingGroup(number) => self.lead_into_group(from, &number),
             Dialled::Elsewhere { .. } => Err(declined(
                 482,
@@ -334,6 +348,9 @@ impl Plan<'_> {
             Dialled::Local(number) => {
                 let group = Group::new(vec![direct(&number)], RING_TIMEOUT_MS);
                 vec![Group { kind: GroupKind::Person, ..group }]
+            }
+            Dialled::Hotline(number) => {
+                vec![Group { kind: GroupKind::Hotline, ..plain(&[number], "", RING_TIMEOUT_MS) }]
             }
             Dialled::RingGroup(number) => {
                 let steps = self.steps_of_group(from, &number);

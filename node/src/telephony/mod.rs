@@ -10,6 +10,7 @@ pub(crate) mod calls;
 pub(crate) mod dial_in;
 pub(crate) mod drain;
 mod hot_desking;
+pub(crate) mod hotline;
 mod line_admission;
 pub(crate) mod number_settings;
 pub(crate) mod refused;
@@ -66,6 +67,7 @@ use crate::records::Records;
 use crate::sounds::Sounds;
 use activity::TelephoneActivity;
 use dial_in::{DialIns, guest};
+use hotline::Hotline;
 use line_admission::EmergencyLines;
 use number_settings::NumberSettingsTable;
 use refused::Refusals;
@@ -116,6 +118,7 @@ pub(crate) struct Telephony {
     pub(crate) numbers: NumberSettingsTable,
     pub(crate) voicemail: Voicemail,
     pub(crate) router: Router,
+    pub(crate) hotline: Arc<Hotline>,
 }
 
 /// Conferences as they are kept.
@@ -240,7 +243,7 @@ pub(crate) async fn start(
     let router = calls::router(&given, ours.numbering()?, &conferences, (&refusals, &activity));
     let announcer = Announcer { ports: ports()?, tasks: tasks.clone(), stop: stop.child_token() };
     let own = (&announcer, groundwork.ivr_calls, &dialler.sip);
-    let (voicemail, services, notes) =
+    let (voicemail, services, notes, hotline_calls) =
         services::start(&given, (&numbers, &activity), &router, own).await;
     let parts = ExchangeParts {
         dialler: dialler.clone(),
@@ -265,9 +268,8 @@ pub(crate) async fn start(
         silence_max: SILENCE_MAX,
     };
     let exchange = Exchange::start(parts, tasks, stop.child_token());
-    activity.start(&given, &exchange, &conferences);
+    let hotline = activity.start(&given, (&exchange, &numbers), &conferences, hotline_calls);
     let refused = (refusals.clone(), refused);
-    let leavings = CallRecords { calls: told, conferences: gathered, refused, notes };
     let telephony = Telephony {
         sip: dialler.sip,
         pager: groundwork.pager,
@@ -287,8 +289,9 @@ pub(crate) async fn start(
         numbers,
         voicemail,
         router,
+        hotline,
     };
-    Ok(Some((telephony, leavings)))
+    Ok(Some((telephony, CallRecords { calls: told, conferences: gathered, refused, notes })))
 }
 
 /// For callers, or what is told of them.

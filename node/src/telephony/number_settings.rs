@@ -15,7 +15,7 @@ use tokio_util::sync::CancellationToken;
 use weir_media::call;
 use weir_media::leg::HotDeskOf;
 use weir_model::cluster::Phc;
-use weir_model::directory::{ForwardWhen, StarCode};
+use weir_model::directory::{AgentChoice, ForwardWhen, StarCode};
 use weir_model::id::{Extension, NodeId, WallMs};
 
 use super::TelephonyParts;
@@ -65,6 +65,8 @@ pub(crate) struct NumberSettings {
     pub(crate) signed_in_at: Option<Extension>,
     /// The code that he signs in with.
     pub(crate) sign_in: Option<Phc>,
+    /// Whether it takes callers of queues.
+    pub(crate) agent: AgentChoice,
     set_ms: WallMs,
 }
 
@@ -81,6 +83,7 @@ impl Default for NumberSettings {
             greeting: None,
             signed_in_at: None,
             sign_in: None,
+            agent: AgentChoice::SignedOut,
             set_ms: WallMs(0),
         }
     }

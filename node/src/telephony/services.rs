@@ -14,12 +14,13 @@ use weir_media::call::{
 };
 use weir_media::ivr::IvrCall;
 use weir_media::sip::Sip;
-use weir_model::directory::{ForwardWhen, StarCode};
+use weir_model::directory::{AgentChoice, ForwardWhen, StarCode};
 use weir_model::id::Extension;
 
 use super::activity::TelephoneActivity;
 use super::answering::Answering;
 use super::hot_desking::HotDesking;
+use super::hotline::{CONFIRMATION_DELAY, choice_words};
 use super::number_settings::{NumberSettingsTable, VoicemailMode};
 use super::sites::Sites;
 use super::voicemail::Voicemail;
@@ -85,6 +86,10 @@ pub(crate) fn voicemail_words(mode: VoicemailMode) -> (String, String) {
 
 fn declined(code: u16, reason: &str) -> Declined {
     Declined { code, reason: reason.into() }
+}
+
+fn starting() -> Declined {
+    declined(503, "本节点正在启动，请稍后再试 / this node is starting; try again shortly")
 }
 
 impl Services {
@@ -169,6 +174,7 @@ impl Services {
             }
             StarCode::SignOut => self.hot_desking.sign_out(&number).await?,
             StarCode::SignInCode(code) => self.hot_desking.set_code(&number, code).await?,
+            StarCode::Agent(choice) => self.choose(from, choice).await?,
             code => self.set(&number, code).await?,
         };
         // A full queue is in the log.
@@ -181,10 +187,14 @@ impl Services {
         Ok(words)
     }
 
+    async fn choose(&self, from: &str, choice: AgentChoice) -> Result<(String, String), Declined> {
+        let hotline = self.activity.hotline().ok_or_else(starting)?;
+        let chosen = hotline.choose(from, choice, CONFIRMATION_DELAY).await;
+        chosen.map_err(|error| declined(403, &error.to_string()))?;
+        Ok(choice_words(choice))
+    }
+
     async fn call_back(&self, from: &str, wanted: bool) -> Result<(String, String), Declined> {
-        let starting = || {
-            declined(503, "本节点正在启动，请稍后再试 / this node is starting; try again shortly")
-        };
         let exchange = self.activity.exchange().ok_or_else(starting)?;
         if !wanted {
             exchange.forget_call_back(from).await;
@@ -230,19 +240,22 @@ impl Services {
     }
 }
 
-/// Service codes and mailboxes, which the node itself answers, and what they leave for the journal.
+/// Service codes and mailboxes, which the node itself answers, what they leave for the journal,
+/// and callers of queues and menus.
 pub(super) async fn start(
     given: &TelephonyParts<'_>,
     (numbers, activity): (&NumberSettingsTable, &TelephoneActivity),
     router: &Router,
     (announcer, ivr_calls, sip): (&Announcer, mpsc::Receiver<IvrCall>, &Sip),
-) -> (Voicemail, mpsc::Sender<RoomCall>, mpsc::Receiver<String>) {
+) -> (Voicemail, mpsc::Sender<RoomCall>, mpsc::Receiver<String>, mpsc::Receiver<IvrCall>) {
+    let (hotline, for_hotline) = mpsc::channel(INCOMING_CALLS_MAX);
     let (notes, told) = mpsc::channel(INCOMING_CALLS_MAX);
     let voicemail = Voicemail::start(given, numbers, sip).await;
     let (mailboxes, for_mailboxes) = mpsc::channel(INCOMING_CALLS_MAX);
     voicemail.serve(given, for_mailboxes, notes.clone());
     let answering = Answering {
         mailboxes,
+        hotline,
         activity: activity.clone(),
         records: given.records.clone(),
         sites: given.sites.clone(),
@@ -252,7 +265,7 @@ pub(super) async fn start(
     };
     given.tasks.spawn(answering.run(ivr_calls));
     let own = (announcer.clone(), notes);
-    (voicemail, Services::start(given, (numbers, activity), router, own), told)
+    (voicemail, Services::start(given, (numbers, activity), router, own), told, for_hotline)
 }
 
 /// Whoever may not call a number does not have others called there.

@@ -218,7 +218,7 @@ impl SupervisorCall {
     async fn say(&self, session: &mut IvrSession, words: &str) {
         if let Some(spoken) = session.wait_for(self.sentence(&words.replacen(" / ", "。", 1))).await
         {
-            session.play(&spoken).await;
+            session.play_until_key(&spoken).await;
         }
     }
 }

@@ -26,7 +26,6 @@ use crate::api::decision::author;
 use crate::api::directory::Edit;
 use crate::api::journal::{Erase, Export};
 use crate::api::plans::{LaunchBody, RunDetails};
-use crate::api::telephones::TelephoneSettings;
 use crate::api::{Problem, conferences};
 use crate::config::access::Allowed;
 use crate::node::Node;
@@ -180,9 +179,9 @@ pub(crate) fn call<A>(asker: &Asker<'_>, _: A) -> RightResult {
 
 /// To say where calls to a telephone go: everybody for the own one, and for others who may call in
 /// the site's name.
-pub(crate) fn set_telephone(
+pub(crate) fn set_telephone<B>(
     asker: &Asker<'_>,
-    (Path(number), _): (Path<String>, Json<TelephoneSettings>),
+    (Path(number), _): (Path<String>, Json<B>),
 ) -> RightResult {
     let (directory, site) = (&asker.directory, &asker.web.node.config.site);
     let is_own = softphone::has_number(directory, site, (&asker.person, &number));

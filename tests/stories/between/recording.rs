@@ -79,7 +79,11 @@ async fn verifies_offline(sites: &mut Sites) -> Result<()> {
         ensure!((lacks_one.code == Some(0)) == (site.id == HQ.id), "{}", lacks_one.out);
         words.extend(["--journal".into(), journal]);
     }
-    weir_tests::program::weir(&words).await?.ended_with(0)?.said(&["as the journal says"])?;
+    let verified = weir_tests::program::weir(&words).await?;
+    ensure!(
+        verified.code == Some(0) && verified.out.contains("as the journal says"),
+        "{verified:?}"
+    );
     let whole = std::fs::read(&file)?;
     for (at, name) in [(whole.len() - 9_000, ".part"), (40_000, "recording.wav")] {
         let mut changed = whole.clone();

@@ -142,7 +142,7 @@ async fn a_dispatcher_listens_speaks_and_takes_over_as_far_as_he_may() -> Result
     is_refused(&mut duty, "*355101", "403").await?;
     dispatcher.hang_up()?;
 
-    let said = ["5102 may not listen to", "allowed to whisper in the call of 5103, unannounced"];
+    let said = ["(5102) may not listen to", "allowed to whisper in the call of 5103, unannounced"];
     journal_says(&mut sites, &R3, &[said[0], said[1], "allowed to take over"]).await?;
     let recording = found(&mut sites, (&R3, "陈静"), "his words are recorded", is_saved(2)).await?;
     let exported = export(&mut sites, &R3, &recording).await?;

@@ -3,6 +3,7 @@
 
 mod defaults;
 mod emergency;
+pub(crate) mod hotline;
 mod lines;
 mod many;
 mod office;
@@ -156,7 +157,7 @@ impl Site {
         Ok(())
     }
 
-    async fn apply(&mut self, directory: &str) -> Result<()> {
+    pub(crate) async fn apply(&mut self, directory: &str) -> Result<()> {
         let file = self.cluster.folder().join("directory.toml");
         std::fs::write(&file, directory)?;
         let file = file.to_string_lossy().into_owned();

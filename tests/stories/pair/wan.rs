@@ -6,7 +6,7 @@ use anyhow::{Result, ensure};
 use super::many::{self, Death};
 use super::phones::Phones;
 use super::site::{Pair, Parts};
-use super::{apart, site};
+use super::{apart, hotline, site};
 
 /// The node that serves stands still and its cable is out: nobody hears that it is gone.
 /// Its partner goes on with every call and pages the site. Then the old one wakes with all
@@ -93,4 +93,9 @@ async fn a_busy_site_outlives_its_node() -> Result<()> {
     let (calls, whole) = many::calls()?;
     many::outlive(Death::Frozen, calls).await?;
     if whole { many::outlive(Death::Killed, calls).await } else { Ok(()) }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn callers_keep_their_order_in_a_queue_whose_node_is_killed() -> Result<()> {
+    hotline::outlives_its_node(Pair::open().await?).await
 }

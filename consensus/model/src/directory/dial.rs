@@ -53,6 +53,8 @@ pub enum Dialled {
     },
     /// A ring group of this site.
     RingGroup(Extension),
+    /// A queue or a menu, which the site answers at which it is dialled.
+    Hotline(Extension),
     /// The number pages this zone.
     Zone(ZoneId),
     Unknown,
@@ -102,6 +104,7 @@ impl Directory {
             Some(Endpoint::Zone(zone)) => Some(Dialled::Zone(zone.id.clone())),
             // A loudspeaker is paged by those who may, never called.
             Some(Endpoint::Speaker(..)) => Some(Dialled::Unknown),
+            None if self.is_queue_or_menu(digits) => Some(Dialled::Hotline(number)),
             None => self
                 .group(site, &number)
                 .or_else(|| self.duty_room(site, &number))
@@ -178,7 +181,7 @@ impl Directory {
         owner.or_else(|| self.people.values().find(is_reached))
     }
 
-    /// The site of a telephone, a line, a group, a duty room or a conference room.
+    /// The site of a telephone, a line, a group, a queue, a duty room or a conference room.
     pub fn site_of_number(&self, number: &str) -> Option<SiteId> {
         let of_duty_room = || {
             let prefix = number.strip_suffix(DUTY_ROOM)?;
@@ -187,6 +190,7 @@ impl Directory {
         let telephone = self.extensions.get(number).map(|one| one.site.clone());
         telephone
             .or_else(|| self.ring_group(number)?.site)
+            .or_else(|| self.queue(number)?.site)
             .or_else(|| self.room_at(number))
             .or_else(of_duty_room)
     }

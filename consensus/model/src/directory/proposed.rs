@@ -5,7 +5,9 @@
 use super::Change;
 use super::calendar::Calendar;
 use super::fault::{Findings, Problem, fault};
+use super::menu::Menu;
 use super::plan::StepKind;
+use super::queue::CallQueue;
 use super::record::{Directory, Record};
 use super::recording_policy::RecordingPolicy;
 use super::resource::{Resource, SiteSettings};
@@ -128,6 +130,8 @@ impl Resource {
             _ if self.version != BODY_VERSION => None,
             Calendar::KIND => Some(Self::check_as::<Calendar>),
             RingGroup::KIND => Some(Self::check_as::<RingGroup>),
+            CallQueue::KIND => Some(Self::check_as::<CallQueue>),
+            Menu::KIND => Some(Self::check_as::<Menu>),
             RecordingPolicy::KIND => Some(Self::check_as::<RecordingPolicy>),
             SupervisionRule::KIND => Some(Self::check_as::<SupervisionRule>),
             _ => None,

@@ -3,14 +3,13 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::extension::check_number;
 use super::fault::{Findings, fault};
 use super::keyword::words;
-use super::number::plain;
-use super::numbering::is_number;
+
 use super::record::Directory;
 use super::reference::RecordRef;
 use super::resource_body::ResourceBody;
+use super::shared_number::check_follower;
 use super::{ExtensionKind, ExtensionRecord};
 use crate::id::{Extension, SiteId};
 
@@ -66,29 +65,8 @@ impl ResourceBody for RingGroup {
     const KIND: &'static str = "group";
 
     fn check(&self, number: &str, known: &Directory, found: &mut Findings<'_>) {
-        check_number("number", number, found);
-        if !self.name.is_empty() {
-            found.label("name", &self.name);
-        }
         let Some(site) = &self.site else { return found.some("site", 0) };
-        match known.sites.get(site) {
-            None => found.unknown("site", RecordRef::Site(site.clone())),
-            Some(at) if !number.starts_with(&at.prefix) => {
-                let prefix = &at.prefix;
-                let fault = fault!(
-                    WrongPrefix,
-                    "号码 {number} 不以站点 {site} 的前缀 {prefix} 开头",
-                    "the number {number} does not begin with {prefix}, the prefix of site {site}",
-                    "改号码，或改所属站点",
-                    "change the number, or the site that it belongs to",
-                );
-                found.add("number", fault);
-            }
-            Some(_) => {}
-        }
-        if let Some(owner) = Extension::new(number).ok().and_then(|own| known.owner_of(&own)) {
-            found.taken("number", number, &owner);
-        }
+        known.check_shared_number::<Self>((number, &self.name), site, found);
         self.check_members(site, known, found);
         found.range("ring_s", self.ring_s, 5, 120);
         self.check_time(found);
@@ -144,52 +122,13 @@ impl RingGroup {
     /// Who is called in its place, and when.
     fn check_followers(&self, number: &str, known: &Directory, found: &mut Findings<'_>) {
         for (key, next) in [("then", &self.then), ("closed", &self.closed)] {
-            let Some(next) = next else { continue };
-            let digits = plain(next);
-            if !is_number(digits.strip_prefix('+').unwrap_or(&digits)) || digits == number {
-                let fault = fault!(
-                    BadValue,
-                    "{next:?} 不能接在该组之后",
-                    "{next:?} cannot follow the group",
-                    "写另一个号码，例如 \"5001\"",
-                    "write another number, such as \"5001\"",
-                );
-                found.add(key, fault);
-            }
+            check_follower(key, next.as_deref(), number, found);
         }
-        match &self.calendar {
-            Some(calendar) if known.calendar(calendar).is_none() => {
-                let fault = fault!(
-                    UnknownReference,
-                    "日历 {calendar} 不存在",
-                    "there is no calendar {calendar}",
-                    "改正名称，或添加该 [[calendar]]",
-                    "correct the name, or add that [[calendar]]",
-                );
-                found.add("calendar", fault);
-            }
-            None if self.closed.is_some() => {
-                let fault = fault!(
-                    MissingKey,
-                    "只有 closed，没有 calendar",
-                    "`closed` stands without `calendar`",
-                    "写明日历，或删去 closed",
-                    "name the calendar, or remove `closed`",
-                );
-                found.add("closed", fault);
-            }
-            _ => {}
-        }
+        known.check_hours(("", self.calendar.as_deref()), self.closed.is_some(), found);
     }
 }
 
 impl Directory {
-    /// What the directory gives this number to, beside a group.
-    fn owner_of(&self, number: &Extension) -> Option<RecordRef> {
-        let endpoint = self.endpoint(number).map(|one| one.reference());
-        endpoint.or_else(|| self.room_at(number.as_str()).map(RecordRef::Site))
-    }
-
     pub fn ring_group(&self, number: &str) -> Option<RingGroup> {
         self.resource(number)
     }

@@ -4,6 +4,7 @@
 
 use super::number::narrow;
 use super::numbering;
+use super::queue::{AgentChoice, PauseReason};
 use super::supervision::SupervisionVerb;
 
 /// When calls to a number go elsewhere.
@@ -43,6 +44,8 @@ pub enum StarCode {
     SignInCode(Option<String>),
     /// To the call in which this number talks.
     Supervise(SupervisionVerb, String),
+    /// Whether the dialler takes callers of queues.
+    Agent(AgentChoice),
 }
 
 /// Land line, mobile.
@@ -62,6 +65,14 @@ const SIGN_IN: &str = "*11";
 const SIGN_IN_CODE: &str = "*10";
 /// Before the key of a verb.
 const SUPERVISE: &str = "*3";
+/// After `*46`, from 1 on.
+const PAUSE_KEYS: [PauseReason; 5] = [
+    PauseReason::Rest,
+    PauseReason::Meal,
+    PauseReason::Training,
+    PauseReason::Paperwork,
+    PauseReason::Other,
+];
 
 impl StarCode {
     /// `None`: it is a number, or nothing known here.
@@ -137,6 +148,20 @@ fn supervise(text: &str) -> Option<StarCode> {
     is_number(number).then(|| StarCode::Supervise(verb, number.to_owned()))
 }
 
+/// `*45`; `*46`, or with the key of a reason; `*47` or `#45`.
+fn agent(text: &str) -> Option<StarCode> {
+    let choice = match text.as_bytes() {
+        b"*45" => AgentChoice::Ready,
+        b"*46" => AgentChoice::Paused { reason: PauseReason::Rest },
+        [b'*', b'4', b'6', key] => {
+            AgentChoice::Paused { reason: *PAUSE_KEYS.get(usize::from(key.checked_sub(b'1')?))? }
+        }
+        b"*47" | b"#45" => AgentChoice::SignedOut,
+        _ => return None,
+    };
+    Some(StarCode::Agent(choice))
+}
+
 fn is_number(text: &str) -> bool {
     numbering::is_number(text.strip_prefix('+').unwrap_or(text))
 }
@@ -186,7 +211,7 @@ fn read(dialled: &str) -> Option<StarCode> {
         ("#", TAKE_MESSAGES) => return Some(StarCode::TakeMessages(Some(false))),
         _ => {}
     }
-    if let Some(code) = sign_in(text).or_else(|| supervise(text)) {
+    if let Some(code) = sign_in(text).or_else(|| supervise(text)).or_else(|| agent(text)) {
         return Some(code);
     }
     // As busy lamps dial it on many telephones: of a place where calls are parked, too.
@@ -228,6 +253,16 @@ mod tests {
             ("**21*13900000000#", to(Always, "13900000000")),
             ("*21*+8613900000000#", to(Always, "+8613900000000")),
             ("*40*5102#", to(Busy, "5102")),
+            ("*45", Some(StarCode::Agent(AgentChoice::Ready))),
+            (
+                "＊４６２＃",
+                Some(StarCode::Agent(AgentChoice::Paused { reason: PauseReason::Meal })),
+            ),
+            ("*460", None),
+            ("*466", None),
+            ("#45#", Some(StarCode::Agent(AgentChoice::SignedOut))),
+            ("*33*5101", Some(StarCode::Supervise(SupervisionVerb::BargeIn, "5101".into()))),
+            ("*365101", None),
             ("**67*5102#", to(Busy, "5102")),
             ("*41*5102#", to(NoAnswer, "5102")),
             ("**61*5102**20#", to(NoAnswer, "5102")),

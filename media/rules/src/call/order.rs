@@ -53,6 +53,8 @@ pub enum GroupKind {
     Parked,
     /// The node itself answers: a mailbox, for instance.
     Ivr,
+    /// The same, for a queue or a menu: the caller's own site would answer it as well.
+    Hotline,
 }
 
 impl Group {

@@ -88,7 +88,7 @@ impl AudioEndpoint {
     }
 
     /// Our side of the call takes the bridge's sound there now; where it did before.
-    pub(super) fn move_to(&mut self, ip: IpAddr) -> IpAddr {
+    pub fn move_to(&mut self, ip: IpAddr) -> IpAddr {
         let before = self.at.ip();
         self.at.set_ip(ip);
         self.writer.move_to(ip);

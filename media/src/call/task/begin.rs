@@ -94,6 +94,7 @@ impl CallTask {
             refresh_at: None,
             recording: CallRecording::default(),
             supervisor: None,
+            offer: None,
         })
     }
 }

@@ -4,27 +4,39 @@
 use std::time::Duration;
 
 use tokio::sync::{mpsc, oneshot};
-use tokio::time::{Instant, sleep_until, timeout_at};
+use tokio::time::{Instant, sleep_until, timeout};
 use tokio_util::sync::CancellationToken;
-use weir_media_rules::call::{Dial, GroupKind, StayingParty};
+use weir_media_rules::call::GroupKind;
 use weir_media_rules::callback::Callbacks;
-use weir_media_rules::leg::LegEvent;
-use weir_media_rules::sip::sdp::{SdpWriter, read_answer};
+use weir_media_rules::queue::RingOutcome;
 
 use super::connecting::{Transfer, TransferAttempt};
-use super::transfer::{Parted, PartedLeg};
+use super::summons::{MAX_FORWARDS, Summons, SummonsOrder};
+use super::transfer::PartedLeg;
 use crate::call::parts::{CallParts, ms};
 use crate::call::routing::{CallerAuthentication, Declined, Origin, RoutingDecision};
-use crate::callout::telephones::Telephones;
-use crate::leg::{DialOrder, random_call_id};
-use crate::sip::ReinvitePolicy;
+use crate::leg::random_call_id;
 
 /// How long whoever wanted it is rung.
 const RING_TIMEOUT: Duration = Duration::from_secs(30);
 const ONLY_TELEPHONES: &str = "只能等待本站话机空闲，请稍后重拨该号码 / only telephones of this site can be waited \
                                for; dial that number again later";
-const MAX_FORWARDS: u8 = 70;
+/// For a call back to be written down as made.
+const PERMIT_TIMEOUT: Duration = Duration::from_secs(10);
 const IDLE_INTERVAL: Duration = Duration::from_secs(3_600);
+
+/// An agent has answered for a call back. Dropped, he is hung up and nobody is dialled.
+#[derive(Debug)]
+pub struct DialPermit(oneshot::Sender<()>);
+
+impl DialPermit {
+    pub fn dial(self) {
+        // The node stops.
+        let _ = self.0.send(());
+    }
+}
+
+type AgentReply = oneshot::Sender<Result<Result<DialPermit, RingOutcome>, Declined>>;
 
 /// What a telephone wants of this.
 #[derive(Debug)]
@@ -37,6 +49,8 @@ pub(in crate::call) enum CallbackOrder {
     Forget {
         from: String,
     },
+    /// An agent is rung, and then the caller whom he is shown.
+    Serve(Box<SummonsOrder>, AgentReply),
 }
 
 /// Waits and calls until `stop`.
@@ -65,6 +79,9 @@ pub(in crate::call) async fn follow(
                     let _ = reply.send(wait_for(&parts, &mut callbacks, (now_ms, &from)));
                 }
                 Some(CallbackOrder::Forget { from }) => _ = callbacks.remove(&from),
+                Some(CallbackOrder::Serve(agent, reply)) => {
+                    parts.tasks.spawn(serve(parts.clone(), *agent, reply, stop.clone()));
+                }
                 None => return,
             },
             Ok(()) = changes.changed() => {}
@@ -92,7 +109,7 @@ fn wait_for(
     if kind != GroupKind::Person {
         return Err(declined(403, ONLY_TELEPHONES));
     }
-    let has_talked = parts.registry.last_talked(&to).is_some_and(|at| at > failed);
+    let has_talked = parts.registry.last_talked(&to).is_some_and(|(at, _)| at > failed);
     match callbacks.add(now_ms, (from, &to), has_talked) {
         true => Ok(attempt.to),
         false => Err(declined(
@@ -122,7 +139,16 @@ async fn connect(parts: CallParts, (from, to): (String, String), stop: Cancellat
             return tracing::info!(from, to, reason, "a call back is not made");
         }
     };
-    let rung = stop.run_until_cancelled(ring(&parts, &from, &to)).await;
+    let order = SummonsOrder {
+        number: from.clone(),
+        at: None,
+        from: to.clone(),
+        from_name: format!("回叫 {}", (parts.names)(&to)).trim_end().to_owned(),
+        line: None,
+        conversation: random_call_id().into(),
+        ring_timeout: RING_TIMEOUT,
+    };
+    let rung = stop.run_until_cancelled(ring(&parts, order)).await.map(Result::ok);
     match rung.flatten() {
         Some(party) => {
             let transfer = Transfer { parts, stop, max_forwards: MAX_FORWARDS, emergency: false };
@@ -132,53 +158,24 @@ async fn connect(parts: CallParts, (from, to): (String, String), stop: Cancellat
     }
 }
 
-/// Whoever answers at `from`. He sees who is called for him.
-async fn ring(parts: &CallParts, from: &str, to: &str) -> Option<PartedLeg> {
-    let port = parts.relay.port().ok()?;
-    let id = random_call_id();
-    let [a, b, c, d, ..] = id.0;
-    let mut writer = SdpWriter::new((u32::from_be_bytes([a, b, c, d]) >> 1).into(), port.address());
-    let own = writer.own_audio();
-    let order = DialOrder {
-        id,
-        conversation: id.into(),
-        dial: Dial { number: from.to_owned(), dial: None, at: None },
-        from: to.to_owned(),
-        from_name: format!("回叫 {}", (parts.names)(to)).trim_end().to_owned(),
-        came_through: String::new(),
-        offer: writer.own_offer(),
-        fallback_offer: None,
-        answer_within: RING_TIMEOUT,
-        max_forwards: MAX_FORWARDS,
-        reinvites: ReinvitePolicy::Ask,
-        emergency: false,
-        is_intercom: false,
-        is_ordered: false,
+async fn ring(parts: &CallParts, order: SummonsOrder) -> Result<PartedLeg, RingOutcome> {
+    Summons::start(parts, order).await?.wait(parts).await
+}
+
+/// The caller is dialled by the agent's rights.
+async fn serve(parts: CallParts, agent: SummonsOrder, reply: AgentReply, stop: CancellationToken) {
+    let attempt = match lead(&parts, &agent.number, &agent.from) {
+        Ok((attempt, _)) => attempt,
+        Err(declined) => return drop(reply.send(Err(declined))),
     };
-    let mut telephones = Telephones::ring(&parts.dialler, order, &parts.tasks).await.ok()?;
-    let by = Instant::now() + RING_TIMEOUT;
-    loop {
-        match timeout_at(by, telephones.next()).await {
-            Ok(LegEvent::Answered { sdp }) => {
-                let Ok(session) = read_answer(&sdp, &own) else { break };
-                let leg = telephones.into_answered()?;
-                let who = Parted {
-                    staying: StayingParty::answered(writer, session.audio),
-                    seq: 0,
-                    number: from.to_owned(),
-                    name: (parts.names)(from),
-                    line: None,
-                    at: None,
-                    known_as: matches!(leg, crate::leg::Leg::Console(_)).then_some(id),
-                    conversation: id.into(),
-                };
-                return Some(PartedLeg { leg, who });
-            }
-            Ok(event) if event.is_last() => return None,
-            Ok(_) => {}
-            Err(_) => break,
-        }
+    let Some(rung) = stop.run_until_cancelled(ring(&parts, agent)).await else { return };
+    let (go, may_go) = oneshot::channel();
+    // Whoever asked and is gone lets nobody be dialled.
+    let _ = reply.send(Ok(rung.as_ref().map(|_| DialPermit(go)).map_err(|outcome| *outcome)));
+    if let Ok(party) = rung
+        && timeout(PERMIT_TIMEOUT, may_go).await == Ok(Ok(()))
+    {
+        let transfer = Transfer { parts, stop, max_forwards: MAX_FORWARDS, emergency: false };
+        transfer.carry_out(party, None, attempt).await;
     }
-    telephones.hang_up().await;
-    None
 }

@@ -68,7 +68,7 @@ impl CallTask {
             is_ordered: false,
         };
         let placed = match kind {
-            GroupKind::Ivr => self.parts.dialler.dial_ivr(call),
+            GroupKind::Ivr | GroupKind::Hotline => self.parts.dialler.dial_ivr(call),
             _ => self.parts.dialler.dial(call).await,
         };
         match placed {

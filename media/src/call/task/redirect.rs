@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 
 use weir_media_rules::call::{
-    CallInput, CallSide, DialId, LegEvent, LegId, NotPlaced, RedirectedFrom, Route,
+    CallInput, CallSide, DialId, GroupKind, LegEvent, LegId, NotPlaced, RedirectedFrom, Route,
 };
 
 use tokio::time::Instant;
@@ -131,8 +131,9 @@ impl CallTask {
     fn forward(&mut self, number: &str, to: &str, from: RedirectedFrom) -> Option<CallInput> {
         let route = self.forwarded_to(number, to)?;
         let first = route.groups.first();
-        let is_elsewhere =
-            first.is_some_and(|group| group.numbers.iter().all(|dial| dial.at.is_some()));
+        let is_elsewhere = first.is_some_and(|group| {
+            group.kind == GroupKind::Hotline || group.numbers.iter().all(|dial| dial.at.is_some())
+        });
         // Whoever calls from another site is told where to call, so that no call is led through
         // this one. One who talks already has nobody there who would.
         if matches!(self.legs.caller(), Some(Leg::Remote(_)))

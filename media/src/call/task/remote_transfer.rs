@@ -5,7 +5,8 @@
 use std::time::Duration;
 
 use tokio::time::Instant;
-use weir_media_rules::call::{CallSide, Side};
+use weir_media_rules::call::{CallSide, GroupKind, Side};
+use weir_media_rules::queue::CallEnding;
 
 use super::CallTask;
 use super::transfer::{Parting, PartingTarget, other};
@@ -26,7 +27,8 @@ impl CallTask {
     pub(super) async fn ask_other_site(&mut self, parting: Parting) -> Option<Parting> {
         let stays = other(parting.leaves);
         let PartingTarget::Number { to, route, .. } = &parting.target else { return Some(parting) };
-        let mut dials = route.groups.iter().flat_map(|group| &group.numbers);
+        let of_people = route.groups.iter().filter(|group| group.kind != GroupKind::Hotline);
+        let mut dials = of_people.flat_map(|group| &group.numbers);
         let rings_here = dials.any(|dial| dial.at.is_none() && dial.dial.is_none());
         let leg = self.side_of_call(stays).and_then(|side| self.legs.get(side));
         match leg {
@@ -74,6 +76,9 @@ impl CallTask {
         }
         *until = None;
         let leaves = parting.leaves;
+        if (200..300).contains(&code) {
+            self.parts.registry.set_ending(self.id, leaves, CallEnding::Transferred);
+        }
         if code >= 200 {
             self.remote_transfer = None;
         }

@@ -74,6 +74,10 @@ impl CallTask {
             callees.push((*leg, number.clone(), callee));
         }
         let view = self.parts.registry.view(self.id)?;
+        let summoned = match &self.offer {
+            Some(offer) => offer.summons.saved().await,
+            None => Vec::new(),
+        };
         Some(SavedCall {
             id: self.id,
             hands: self.hands,
@@ -93,6 +97,8 @@ impl CallTask {
             people: self.redirects.people.clone(),
             conversation: self.conversation,
             recorded: self.recording.is_on_request(),
+            summoned,
+            line: self.trunk_number.clone(),
             outside_numbers: self.legs.all_outside().clone().into_iter().collect(),
         })
     }
@@ -109,6 +115,12 @@ impl CallTask {
         let hands = saved.hands + 1;
         // All first: one that is dropped is hung up.
         let caller = saved.caller.clone().adopt(&parts.dialler, hands, deadline).await;
+        // Before the caller is offered to anybody else.
+        for agent in saved.summoned.clone() {
+            if let Ok(agent) = agent.adopt(&parts.dialler, hands, deadline).await {
+                parts.tasks.spawn(agent.release(None));
+            }
+        }
         let (mut callees, mut why) = (BTreeMap::new(), Vec::new());
         for (leg, number, callee) in saved.callees.clone() {
             let Some(callee) = callee else { continue };
@@ -167,7 +179,7 @@ impl CallTask {
             shown: saved.bridge.shown(),
             bridge: saved.bridge,
             from: saved.from,
-            trunk_number: None,
+            trunk_number: saved.line,
             from_name: saved.from_name,
             dialled: saved.dialled,
             refusal_offer: String::new(),
@@ -195,6 +207,7 @@ impl CallTask {
             first,
             recording: CallRecording::resumed(saved.recorded),
             supervisor: None,
+            offer: None,
             // At another address nobody speaks before that was asked.
             first_audio_by: refresh_at.map(|at| at + FIRST_SOUND_TIMEOUT),
             refresh_at,
@@ -298,7 +311,7 @@ fn view(saved: &SavedCall) -> CallView {
             .conversation
             .or(saved.caller.conversation())
             .unwrap_or_else(|| saved.id.into()),
-        line: by_line,
+        line: saved.line.clone().or(by_line),
         recorded: false,
     }
 }

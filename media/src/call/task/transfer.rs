@@ -8,6 +8,7 @@ use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, timeout_at};
 use tokio_util::sync::CancellationToken;
 use weir_media_rules::call::{CallEndReason, CallRecord, CallSide, Route, Side, StayingParty};
+use weir_media_rules::queue::CallEnding;
 use weir_model::directory::StarCode;
 use weir_model::id::{CallId, ConversationId, SiteId};
 
@@ -33,6 +34,8 @@ pub(in crate::call) enum PartingRequest {
     GiveUp { talker: Talker, reply: oneshot::Sender<PartedLeg> },
     /// Whoever has this number sends the other side on, from a console.
     Transfer { by: String, to: TransferTarget, reply: oneshot::Sender<Result<(), Declined>> },
+    /// An agent has answered, and takes the node's place.
+    Serve { agent: Box<PartedLeg>, queue: String },
 }
 
 /// Somebody who has two calls.
@@ -72,6 +75,10 @@ pub(super) enum PartingTarget {
         charged_to: String,
     },
     Party(Box<PartedLeg>),
+    Agent {
+        agent: Box<PartedLeg>,
+        queue: String,
+    },
     /// To another call, which asked.
     Call(oneshot::Sender<PartedLeg>),
 }
@@ -172,6 +179,12 @@ impl CallTask {
                         self.tell_referrer(leg, code).await;
                     }
                 }
+            }
+            PartingRequest::Serve { agent, queue } => {
+                return Some(Parting {
+                    leaves: Side::B,
+                    target: PartingTarget::Agent { agent, queue },
+                });
             }
             // Who asked has been told that it did not go.
             PartingRequest::GiveUp { reply, .. } if reply.is_closed() => {}
@@ -369,6 +382,7 @@ impl CallTask {
             Side::A => CallEndReason::CallerHungUp,
             Side::B => CallEndReason::CalleeHungUp,
         };
+        self.parts.registry.set_ending(self.id, leaves, CallEnding::Transferred);
         self.record(CallRecord::Ended { why, by, talked_ms, missed: false });
         self.close();
         let Self { parts, relay, max_forwards, emergency, .. } = self;
@@ -389,6 +403,10 @@ impl CallTask {
             }
             PartingTarget::Number { to, route, outside_max, charged_to } => {
                 let target = TransferAttempt { to, route, outside_max, charged_to, party: None };
+                transfer.carry_out(stays, Some(goes), target).await;
+            }
+            PartingTarget::Agent { agent, queue } => {
+                let target = TransferAttempt { to: queue, ..TransferAttempt::party(*agent) };
                 transfer.carry_out(stays, Some(goes), target).await;
             }
             PartingTarget::Party(party) => {

@@ -1,7 +1,8 @@
-//! What happened to alarms, recordings and emergency mode, and to calls of others, as sentences.
+//! What happened to alarms, recordings, emergency mode, queues and calls of others, as sentences.
 
 use weir_dispatch::alarm::{Alarm, AlarmEvent};
 use weir_dispatch::emergency_mode::{EmergencyMode, EmergencyModeEvent};
+use weir_media::queue::CallerFate;
 use weir_media::recording::{Recording, RecordingEvent, RemovalCause};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::Keyword;
@@ -10,6 +11,7 @@ use weir_model::record::RecordEntry;
 
 use super::context::{Context, message};
 use crate::records::supervision::{SupervisionEvent, SupervisionRecord};
+use crate::telephony::hotline::record::{QueueEvent, QueueRecord};
 
 /// Of a record's id: enough to find it.
 const ID_CHARS: usize = 8;
@@ -31,6 +33,7 @@ fn known(fact: &Fact, about: &Context<'_>) -> Option<BilingualText> {
         None => message("管理员", "an administrator"),
     };
     (RecordEntry::read::<Recording>(fact).map(|entry| recording(&entry, &id, &who)))
+        .or_else(|| RecordEntry::read::<QueueRecord>(fact).map(|entry| queue(&entry)))
         .or_else(|| RecordEntry::read::<Alarm>(fact).map(|entry| alarm(&entry, &who)))
         .or_else(|| RecordEntry::read::<EmergencyMode>(fact).map(|entry| mode(&entry, about, &who)))
         .or_else(|| {
@@ -94,7 +97,7 @@ fn alarm(entry: &RecordEntry<AlarmEvent>, who: &BilingualText) -> BilingualText 
         AlarmEvent::Acknowledged => {
             message(format!("{}确认告警", who.zh), format!("{} acknowledges an alarm", who.en))
         }
-        AlarmEvent::Cleared => message("告警解除", "an alarm is cleared"),
+        AlarmEvent::Cleared => message("告警恢复", "an alarm is cleared"),
     }
 }
 
@@ -134,6 +137,37 @@ fn supervision(entry: &RecordEntry<SupervisionEvent>, about: &Context<'_>) -> Bi
         SupervisionEvent::Preempted => message(
             format!("战时模式：{by} 的呼叫占用了 {of} 的外线"),
             format!("emergency mode: the call of {by} takes the outside line of {of}"),
+        ),
+    }
+}
+
+fn queue(entry: &RecordEntry<QueueEvent>) -> BilingualText {
+    let [from, _] = texts(entry);
+    match &entry.event {
+        QueueEvent::Left { queue, fate, waited_ms, agent, .. } => {
+            let (seconds, agent) = (waited_ms / 1_000, agent.as_deref().unwrap_or_default());
+            let (zh, en) = match fate {
+                CallerFate::Answered => {
+                    (&*format!("由 {agent} 接听"), &*format!("is answered by {agent}"))
+                }
+                CallerFate::Abandoned => ("挂机", "hangs up"),
+                CallerFate::Overflowed => ("转往别处", "is sent elsewhere"),
+                CallerFate::CallBack => ("登记回呼", "asks to be called back"),
+                CallerFate::TurnedAway => ("未能受理", "is turned away"),
+            };
+            message(
+                format!("队列 {queue}：{from} 等待 {seconds} 秒后{zh}"),
+                format!("queue {queue}: {from} {en} after {seconds} s"),
+            )
+        }
+        QueueEvent::CalledBack { agent } => message(
+            format!("坐席 {agent} 回呼来电者"),
+            format!("agent {agent} calls a caller back"),
+        ),
+        QueueEvent::CallBackDropped => message("一次回呼未能进行", "a call back is not made"),
+        QueueEvent::AgentPaused { queue, agent } => message(
+            format!("队列 {queue}：坐席 {agent} 连续未应答，已置为小休"),
+            format!("queue {queue}: agent {agent} does not answer, and is paused"),
         ),
     }
 }

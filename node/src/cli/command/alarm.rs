@@ -30,7 +30,7 @@ pub(super) async fn alarm(command: AlarmCommand) -> Result<()> {
 
 fn line(alarm: &AlarmAnswer) -> String {
     let AlarmAnswer { id, site, text_zh, text_en, .. } = alarm;
-    let state = if alarm.cleared_ms.is_some() { "已解除 cleared" } else { "未解除 active" };
+    let state = if alarm.cleared_ms.is_some() { "已恢复 cleared" } else { "未恢复 active" };
     let seen = match &alarm.acknowledged {
         Some(seen) => format!("已确认 acknowledged: {}", seen.by()),
         None => "未确认 not acknowledged".into(),

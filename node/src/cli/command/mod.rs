@@ -18,6 +18,7 @@ pub(crate) mod member;
 pub(crate) mod node;
 mod person;
 mod plan;
+mod queue;
 mod recording;
 pub(crate) mod rehearse;
 mod secret;
@@ -194,6 +195,7 @@ async fn ask(command: Command) -> anyhow::Result<()> {
         Command::Voicemail(command) => voicemail::run(command).await,
         Command::Recording(command) => recording::run(command).await,
         Command::Alarm(command) => alarm::alarm(command).await,
+        Command::Queue(command) => queue::run(command).await,
         Command::Emergency(command) => alarm::emergency(command).await,
         Command::Trunk(command) => trunk::run(command).await,
         Command::Sound(command) => sound::run(command).await,

@@ -74,8 +74,7 @@ impl Plan<'_> {
 
     /// Whether its calendar has it ring now.
     fn is_open(&self, group: &RingGroup) -> bool {
-        let calendar = group.calendar.as_ref().and_then(|id| self.directory.calendar(id));
-        calendar.is_none_or(|calendar| calendar.is_open(self.now))
+        self.directory.is_open(group.calendar.as_deref(), self.now)
     }
 
     fn members(&self, from: &str, group: &RingGroup) -> Vec<Group> {
@@ -120,6 +119,7 @@ impl Plan<'_> {
             | StarCode::TakeMessages(_)
             | StarCode::SignIn { .. }
             | StarCode::SignOut
+            | StarCode::Agent(_)
             | StarCode::SignInCode(_) => RoutingDecision::Service { code: dialled.to_owned() },
             StarCode::PickUp(Some(number)) => {
                 RoutingDecision::PickUp { numbers: self.telephones_of(&number)? }
@@ -130,12 +130,8 @@ impl Plan<'_> {
                 RoutingDecision::Park { place: format!("*7{by}") }
             }
             StarCode::Intercom(number) => self.intercom(from, &number)?,
-            StarCode::Voicemail(number) => self.voicemail(from, number)?,
-            StarCode::Supervise(_, number) => {
-                let (route, from_name) = (self.supervise(dialled, &number)?, self.name_of(from));
-                let (at, caller_id, outside_max) = (None, None, None);
-                RoutingDecision::Call { route, from_name, at, caller_id, outside_max }
-            }
+            StarCode::Voicemail(number) => self.call(from, self.mailbox(number)?),
+            StarCode::Supervise(_, number) => self.call(from, self.supervise(dialled, &number)?),
         };
         Ok(Some(decision))
     }
@@ -214,7 +210,7 @@ impl Plan<'_> {
     }
 
     /// To the dialler's own mailbox, or to another number's to leave a message.
-    fn voicemail(&self, from: &str, number: Option<String>) -> Result<RoutingDecision, Declined> {
+    pub(super) fn mailbox(&self, number: Option<String>) -> Result<Route, Declined> {
         let mailbox = match number {
             None => String::new(),
             Some(number) => match self.route(&number) {
@@ -239,10 +235,28 @@ impl Plan<'_> {
         };
         let dial = Dial { number: StarCode::mailbox_of(&mailbox), dial: None, at: None };
         let group = Group { kind: GroupKind::Ivr, ..Group::new(vec![dial], RING_TIMEOUT_MS) };
-        let route = Route { groups: vec![group], emergency: false };
-        let from_name = self.name_of(from);
-        let (at, caller_id, outside_max) = (None, None, None);
-        Ok(RoutingDecision::Call { route, from_name, at, caller_id, outside_max })
+        Ok(Route { groups: vec![group], emergency: false })
+    }
+
+    fn call(&self, from: &str, route: Route) -> RoutingDecision {
+        let (from_name, (at, caller_id, outside_max)) = (self.name_of(from), Default::default());
+        RoutingDecision::Call { route, from_name, at, caller_id, outside_max }
+    }
+
+    /// Where a queue or a menu sends a caller: to a mailbox at any site,
+    /// or by the rights of whoever wrote the directory.
+    pub(super) fn lead_from_hotline(&self, dialled: &str) -> Result<Route, Declined> {
+        let Some(StarCode::Voicemail(Some(number))) = StarCode::read(dialled) else {
+            return self.lead("", dialled);
+        };
+        if let Dialled::Elsewhere { site, .. } = self.route(&number) {
+            let dial = Dial { number: dialled.to_owned(), dial: None, at: Some(site) };
+            return Ok(Route {
+                groups: vec![Group::new(vec![dial], RING_TIMEOUT_MS)],
+                emergency: false,
+            });
+        }
+        self.mailbox(Some(number))
     }
 
     fn intercom(&self, from: &str, number: &str) -> Result<RoutingDecision, Declined> {
@@ -255,9 +269,7 @@ impl Plan<'_> {
         };
         let mut route = self.lead(from, number)?;
         route.groups.iter_mut().for_each(|group| group.kind = GroupKind::Intercom);
-        let from_name = self.name_of(from);
-        let (at, caller_id, outside_max) = (None, None, None);
-        Ok(RoutingDecision::Call { route, from_name, at, caller_id, outside_max })
+        Ok(self.call(from, route))
     }
 }
 

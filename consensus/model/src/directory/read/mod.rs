@@ -22,6 +22,8 @@ use super::check::check_record;
 use super::fault::{Fault, FaultCode, Findings, Problem, fault};
 use super::keyword::Keyword;
 use super::limits::{FILE_MAX_BYTES, MISTAKES_MAX};
+use super::menu::Menu;
+use super::queue::CallQueue;
 use super::record::{Directory, Record};
 use super::recording_policy::RecordingPolicy;
 use super::reference::{RecordKind, RecordRef};
@@ -125,6 +127,8 @@ struct ResourceSection {
 const RESOURCE_SECTIONS: &[ResourceSection] = &[
     ResourceSection { word: RingGroup::KIND, zh: "振铃组", read: records::ring_group },
     ResourceSection { word: Calendar::KIND, zh: "日历", read: records::calendar },
+    ResourceSection { word: CallQueue::KIND, zh: "队列", read: telephony::queue },
+    ResourceSection { word: Menu::KIND, zh: "语音菜单", read: telephony::menu },
     ResourceSection { word: RecordingPolicy::KIND, zh: "录音策略", read: telephony::recording },
     ResourceSection {
         word: SupervisionRule::KIND, zh: "调度权限", read: telephony::supervision

@@ -1,10 +1,15 @@
 //! How the rules of a site's telephone exchange are written in a directory file.
 
+use std::collections::BTreeMap;
+
 use super::fields::{Fields, Reader};
 use super::records::NOBODY;
-use crate::directory::number::plain;
+use crate::directory::number::{narrow, plain};
 use crate::directory::resource_body::ResourceBody;
-use crate::directory::{Keyword, RecordingPolicy, Resource, RoleKind, SupervisionRule};
+use crate::directory::shared_number::is_dialable;
+use crate::directory::{
+    CallQueue, Keyword, Menu, MenuStep, RecordingPolicy, Resource, RoleKind, SupervisionRule,
+};
 use crate::id::{Extension, RosterId, SiteId};
 
 /// However they are written; one that is no number stands in as one that nobody has.
@@ -61,4 +66,83 @@ pub(super) fn supervision(
         announce: words(read, fields, "announce").unwrap_or_default(),
     };
     rule.resource(id?.as_str())
+}
+
+/// A table whose keys the file chooses.
+fn entries<T>(
+    read: &mut Reader,
+    (fields, key): (&Fields<'_>, &str),
+    value: impl Fn(&mut Reader, &Fields<'_>, &str) -> T,
+) -> BTreeMap<String, T> {
+    let Some(table) = read.maybe_table(fields, key) else { return BTreeMap::new() };
+    let keys = table.table.keys().map(|key| key.get_ref());
+    keys.map(|key| (narrow(key).trim().to_owned(), value(read, &table, key))).collect()
+}
+
+/// A name, or a number however it is written.
+fn target(read: &mut Reader, fields: &Fields<'_>, key: &str) -> Option<String> {
+    let text = read.maybe_text(fields, key)?;
+    Some(if is_dialable(&text) { plain(&text) } else { narrow(&text).trim().to_owned() })
+}
+
+pub(super) fn queue(read: &mut Reader, fields: &Fields<'_>, stand_in: &str) -> Option<Resource> {
+    let who = ["number", "site", "name", "agents", "order", "skills", "skill_wait_s", "ring_s"];
+    let waiting = ["wrap_up_s", "say", "announce_s", "target_s", "wait_s", "callers_max"];
+    let instead = ["then", "voicemail", "call_back", "menu", "menu_from", "calendar", "closed"];
+    read.only(fields, &[who.as_slice(), &waiting, &instead].concat());
+    let (number, usual) = (read.extension(fields, "number", stand_in), CallQueue::default());
+    let queue = CallQueue {
+        site: read.name(fields, "site", NOBODY),
+        name: read.maybe_text(fields, "name").unwrap_or_default(),
+        agents: numbers(read, fields, "agents"),
+        order: read.word_or(fields, "order", usual.order),
+        skills: entries(read, (fields, "skills"), numbers),
+        skill_wait_s: read.number_or(fields, "skill_wait_s", usual.skill_wait_s),
+        ring_s: read.number_or(fields, "ring_s", usual.ring_s),
+        wrap_up_s: read.number_or(fields, "wrap_up_s", usual.wrap_up_s),
+        say: read.maybe_text(fields, "say"),
+        announce_s: read.number_or(fields, "announce_s", usual.announce_s),
+        target_s: read.number_or(fields, "target_s", usual.target_s),
+        wait_s: read.number_or(fields, "wait_s", usual.wait_s),
+        callers_max: read.number_or(fields, "callers_max", usual.callers_max),
+        then: target(read, fields, "then"),
+        voicemail: read.maybe_extension(fields, "voicemail"),
+        call_back: read.flag(fields, "call_back"),
+        menu: target(read, fields, "menu"),
+        menu_from: read.number_or(fields, "menu_from", usual.menu_from),
+        calendar: read.maybe_text(fields, "calendar"),
+        closed: target(read, fields, "closed"),
+    };
+    queue.resource(number?.as_str())
+}
+
+fn step(read: &mut Reader, fields: &Fields<'_>) -> MenuStep {
+    let known = ["id", "calendar", "closed", "play", "say", "keys", "collect", "skill", "then"];
+    read.only(fields, &known);
+    let to = |read: &mut Reader, keys: &Fields<'_>, key: &str| target(read, keys, key);
+    let keys = entries(read, (fields, "keys"), to).into_iter();
+    MenuStep {
+        id: target(read, fields, "id"),
+        calendar: read.maybe_text(fields, "calendar"),
+        closed: target(read, fields, "closed"),
+        play: read.maybe_name(fields, "play"),
+        say: read.maybe_text(fields, "say"),
+        keys: keys.filter_map(|(key, to)| Some((key, to?))).collect(),
+        collect: read.number_or(fields, "collect", 0),
+        skill: target(read, fields, "skill"),
+        then: target(read, fields, "then"),
+    }
+}
+
+pub(super) fn menu(read: &mut Reader, fields: &Fields<'_>, stand_in: &str) -> Option<Resource> {
+    read.only(fields, &["number", "site", "name", "step"]);
+    let number = read.extension(fields, "number", stand_in);
+    let steps = read.list(fields, "step");
+    let steps = read.tables(fields, "step", steps);
+    let menu = Menu {
+        site: read.name(fields, "site", NOBODY),
+        name: read.maybe_text(fields, "name").unwrap_or_default(),
+        steps: steps.iter().map(|fields| step(read, fields)).collect(),
+    };
+    menu.resource(number?.as_str())
 }

@@ -8,6 +8,7 @@ mod numbers;
 mod reading;
 mod rights;
 mod spelling;
+mod telephony;
 
 use super::record::Directory;
 use super::{Mistake, Problem, read};

@@ -1,0 +1,80 @@
+//! A caller whom the node has answered is offered to an agent, and hears his music until that one
+//! answers. It refuses a second offer while one rings.
+
+use tokio::sync::oneshot;
+use weir_media_rules::queue::RingOutcome;
+
+use super::CallTask;
+use super::summons::{Summons, SummonsEvent, SummonsOrder};
+use super::transfer::PartingRequest;
+
+#[derive(Debug)]
+pub(in crate::call) struct OfferOrder {
+    pub(in crate::call) agent: SummonsOrder,
+    /// What their call counts as dialled.
+    pub(in crate::call) queue: String,
+    /// Dropped, it is withdrawn.
+    pub(in crate::call) reply: oneshot::Sender<RingOutcome>,
+}
+
+pub(super) struct RunningOffer {
+    pub(super) summons: Summons,
+    queue: String,
+    reply: oneshot::Sender<RingOutcome>,
+}
+
+/// Never comes back when there is none.
+pub(super) async fn next_event(offer: &mut Option<Box<RunningOffer>>) -> SummonsEvent {
+    match offer {
+        Some(offer) => offer.summons.next().await,
+        None => std::future::pending().await,
+    }
+}
+
+impl CallTask {
+    pub(super) async fn offer(&mut self, order: OfferOrder) {
+        let OfferOrder { agent, queue, reply } = order;
+        if self.offer.is_some() || !self.legs.is_ivr() || !self.requests.is_empty() {
+            return;
+        }
+        match Summons::start(&self.parts, agent).await {
+            Ok(summons) => self.offer = Some(Box::new(RunningOffer { summons, queue, reply })),
+            // Whoever asked and is gone needs no answer.
+            Err(outcome) => _ = reply.send(outcome),
+        }
+        self.needs_save = true;
+    }
+
+    pub(super) fn follow_offer(&mut self, event: SummonsEvent) {
+        self.needs_save = true;
+        let audio = match event {
+            SummonsEvent::Rings => return,
+            SummonsEvent::Answered(audio) => Ok(audio),
+            SummonsEvent::Failed(outcome) => Err(outcome),
+        };
+        let Some(offer) = self.offer.take() else { return };
+        let RunningOffer { summons, queue, reply } = *offer;
+        let party = match audio {
+            Ok(audio) => summons.into_party(&self.parts, audio),
+            Err(outcome) => {
+                summons.withdraw(&self.parts);
+                Err(outcome)
+            }
+        };
+        let outcome = party.map_or_else(
+            |outcome| outcome,
+            |agent| {
+                self.requests.push_back(PartingRequest::Serve { agent: Box::new(agent), queue });
+                RingOutcome::Answered
+            },
+        );
+        // As above.
+        let _ = reply.send(outcome);
+    }
+
+    pub(super) fn withdraw_offer(&mut self) {
+        if let Some(offer) = self.offer.take() {
+            offer.summons.withdraw(&self.parts);
+        }
+    }
+}

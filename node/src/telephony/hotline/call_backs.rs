@@ -1,0 +1,144 @@
+//! Callers who have hung up and kept their place. What is owed stands in the journal, so it
+//! outlives the node; in his turn the agent is rung first, and the caller is dialled once.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures_util::StreamExt;
+use futures_util::stream::FuturesUnordered;
+use tokio::time::{interval, sleep, timeout};
+use weir_media::queue::{RingOutcome, Ticket};
+use weir_model::cluster::refusal::BilingualText;
+use weir_model::id::{ConversationId, RecordId};
+use weir_model::journal::About;
+use weir_model::record::RecordState;
+
+use super::offering::CallerDisplay;
+use super::record::{OwedCallBack, QueueEvent, QueueRecord};
+use super::{Hotline, OwnTicket, now_ms};
+use crate::records::{RecordChange, Records};
+
+/// Of all sites whose journals this node keeps.
+const OWED_MAX: usize = 2_000;
+/// Of this site, in queues at once.
+const WAITING_MAX: usize = 500;
+const LOOK_INTERVAL: Duration = Duration::from_millis(500);
+/// After a day nobody expects it any more.
+const OWED_TIMEOUT_MS: u64 = 24 * 3_600_000;
+/// Before a journal that has failed is tried again.
+const RETRY_DELAY: Duration = Duration::from_secs(30);
+
+impl Hotline {
+    pub(super) async fn owed(&self) -> Vec<(RecordId, OwedCallBack)> {
+        let Ok(table) = self.records.table() else { return Vec::new() };
+        let open = table.open::<QueueRecord>(None, OWED_MAX).await.unwrap_or_default();
+        let owed = open.into_iter().filter_map(|(id, record)| Some((id, record.owed()?)));
+        owed.filter(|(_, owed)| owed.site == self.sites.own).collect()
+    }
+}
+
+pub(super) async fn follow(hotline: Arc<Hotline>) {
+    let (mut running, mut ids) = (FuturesUnordered::new(), BTreeSet::new());
+    let (mut turns, mut seen) = (interval(LOOK_INTERVAL), None);
+    loop {
+        tokio::select! {
+            Some(id) = running.next() => {
+                ids.remove(&id);
+                seen = None;
+            }
+            _ = turns.tick() => {
+                let table = hotline.records.table().ok().filter(|_| hotline.sites.has_devices());
+                let changes = table.map(|table| table.changes());
+                let now = changes.map(|all| all.borrow().get(QueueRecord::KIND).copied());
+                if std::mem::replace(&mut seen, now) == now || now.is_none() {
+                    continue;
+                }
+                for (id, owed) in hotline.owed().await {
+                    if ids.len() < WAITING_MAX && ids.insert(id) {
+                        let hotline = &hotline;
+                        running.push(async move {
+                            make(hotline, id, owed).await;
+                            id
+                        });
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// Returns when it is made or dropped, or is no longer this node's.
+async fn make(hotline: &Arc<Hotline>, id: RecordId, owed: OwedCallBack) {
+    let OwedCallBack { queue, arrived_ms, skill, .. } = owed.clone();
+    let ticket = Ticket { queue, arrived_ms, skill, is_local_only: false, is_call_back: true };
+    let mut ticket = hotline.enter(ticket, true);
+    let why = loop {
+        if !hotline.sites.has_devices() {
+            return;
+        }
+        let is_late = now_ms().saturating_sub(arrived_ms) > OWED_TIMEOUT_MS;
+        let Some(ticket) = ticket.as_mut().filter(|_| !is_late) else {
+            break "一直没有坐席 / no agent was there for it".to_owned();
+        };
+        // He may still be hearing that he will be called.
+        let is_on_the_line = hotline.exchange.is_busy(&owed.number);
+        ticket.set_away(is_on_the_line);
+        if is_on_the_line {
+            sleep(LOOK_INTERVAL).await;
+            continue;
+        }
+        let advice = timeout(LOOK_INTERVAL * 10, ticket.next_advice()).await;
+        let Some(agent) = advice.ok().and_then(|advice| advice.agent) else { continue };
+        match offer(ticket, (id, &owed), agent).await {
+            Ok(true) => return,
+            Ok(false) => ticket.fail_offer(),
+            Err(why) => break why,
+        }
+    };
+    drop(ticket);
+    let dropped = RecordChange::<QueueRecord>::new(id, QueueEvent::CallBackDropped);
+    if !hotline.records.write_or_log(dropped).await {
+        return sleep(RETRY_DELAY).await;
+    }
+    let (OwedCallBack { number, queue, .. }, alarm) = (owed, Records::new_alarm_id());
+    let (zh, en) = why.split_once(" / ").unwrap_or((&why, &why));
+    let text = BilingualText {
+        zh: format!("队列 {queue} 未能回呼 {number}，请人工回电：{zh}"),
+        en: format!("queue {queue} has not called {number} back; call by hand: {en}"),
+    };
+    hotline.records.raise(alarm, "call_back_dropped", text).await;
+    hotline.records.clear(alarm).await;
+}
+
+/// Whether the caller was dialled. The error says why he cannot be.
+async fn offer(
+    ticket: &OwnTicket,
+    (id, owed): (RecordId, &OwedCallBack),
+    agent: String,
+) -> Result<bool, String> {
+    let (hotline, conversation) = (&ticket.hotline, ConversationId(id.0));
+    let name = format!("回呼 {}", owed.typed).trim_end().to_owned();
+    let caller =
+        CallerDisplay { from: owed.number.clone(), name, line: owed.line.clone(), conversation };
+    let Some((mut claimed, order)) = ticket.claim(&agent, &caller).await else { return Ok(false) };
+    let rung = hotline.exchange.offer_call_back(order).await.map_err(|declined| declined.reason)?;
+    let permit = match rung {
+        Ok(permit) => permit,
+        Err(outcome) => {
+            claimed.outcome = outcome;
+            return Ok(false);
+        }
+    };
+    let made = RecordChange::<QueueRecord>::new(id, QueueEvent::CalledBack { agent });
+    let made = RecordChange { about: Some(About::Conversation(conversation)), ..made };
+    if !hotline.records.write_or_log(made).await {
+        drop((permit, claimed));
+        ticket.set_away(true);
+        sleep(RETRY_DELAY).await;
+        return Ok(false);
+    }
+    claimed.outcome = RingOutcome::Answered;
+    permit.dial();
+    Ok(true)
+}

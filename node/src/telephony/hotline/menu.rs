@@ -1,0 +1,116 @@
+//! A caller goes through a menu. Whoever presses nothing, or only wrong keys, is asked twice and
+//! then led on as the step says, so that a rotary telephone reaches a person too.
+
+use std::time::Duration;
+
+use weir_media::ivr::IvrEvent;
+use weir_model::directory::{Menu, MenuStep, MenuTarget};
+
+use super::caller::{HotlineCaller, NOBODY, say};
+use crate::clock_and_random;
+
+/// Of one call in one menu, which may go round.
+const STEPS_MAX: usize = 100;
+const ASKED_MAX: usize = 2;
+const KEY_TIMEOUT: Duration = Duration::from_secs(5);
+const TYPED_BYTES_MAX: usize = 48;
+const WRONG_KEY: &str = "没有这个选项。There is no such choice.";
+
+struct HungUp;
+
+/// `None`: no key was pressed.
+fn key_of(event: IvrEvent) -> Result<Option<char>, HungUp> {
+    match event {
+        IvrEvent::Key(key) => Ok(Some(key)),
+        IvrEvent::Finished | IvrEvent::Silence => Ok(None),
+        IvrEvent::HungUp => Err(HungUp),
+    }
+}
+
+impl HotlineCaller {
+    /// Returns the number that he goes to.
+    pub(super) async fn go_through(&mut self, menu: &Menu) -> Option<String> {
+        self.session.set_music(None);
+        let (mut at, mut ahead) = (0, None);
+        for _ in 0..STEPS_MAX {
+            let step = menu.steps.get(at)?;
+            let (directory, now) = (self.call.hotline.directory(), clock_and_random::wall());
+            let target = match directory.is_open(step.calendar.as_deref(), now) {
+                true => self.take_step(step, &mut ahead).await.ok()?,
+                false => step.closed.as_deref(),
+            };
+            match menu.follow(at, target) {
+                MenuTarget::Step(next) => at = next,
+                MenuTarget::Number(number) => return Some(number.to_owned()),
+                MenuTarget::HangUp => return None,
+            }
+        }
+        self.say_last(NOBODY).await;
+        None
+    }
+
+    /// Returns its target. `ahead`: a key that was pressed during an earlier step, by somebody who
+    /// knows the menu.
+    async fn take_step<'s>(
+        &mut self,
+        step: &'s MenuStep,
+        ahead: &mut Option<char>,
+    ) -> Result<Option<&'s str>, HungUp> {
+        self.memo.skill = step.skill.clone().or(self.memo.skill.take());
+        if step.keys.is_empty() && step.collect == 0 {
+            *ahead = self.prompt(step).await?;
+            return Ok(step.then.as_deref());
+        }
+        for _ in 0..ASKED_MAX {
+            let mut key = ahead.take();
+            if key.is_none() {
+                key = self.prompt(step).await?;
+            }
+            if key.is_none() {
+                key = key_of(self.session.key(KEY_TIMEOUT).await)?;
+            }
+            let Some(key) = key else { continue };
+            if step.collect > 0 {
+                self.collect(key, step.collect as usize).await?;
+                break;
+            }
+            if let Some(target) = step.keys.get(&key.to_string()) {
+                return Ok(Some(target));
+            }
+            *ahead = key_of(say(&self.call.hotline, &mut self.session, WRONG_KEY).await)?;
+        }
+        Ok(step.then.as_deref())
+    }
+
+    async fn prompt(&mut self, step: &MenuStep) -> Result<Option<char>, HungUp> {
+        let hotline = &self.call.hotline;
+        if let Some(audio) = &step.play {
+            let agreed = hotline.sites.agreed.borrow().state.clone();
+            let sound = self.session.wait_for(hotline.sounds.audio(&agreed, audio)).await;
+            if let Some(sound) = sound.ok_or(HungUp)?
+                && let Some(key) = key_of(self.session.play(&sound).await)?
+            {
+                return Ok(Some(key));
+            }
+        }
+        match &step.say {
+            Some(text) => key_of(say(hotline, &mut self.session, text).await),
+            None => Ok(None),
+        }
+    }
+
+    /// Until `#`, a pause, or the last digit.
+    async fn collect(&mut self, first: char, digits_max: usize) -> Result<(), HungUp> {
+        let (mut digits, mut key) = (String::new(), Some(first));
+        while let Some(pressed) = key.filter(|key| *key != '#') {
+            digits.extend(Some(pressed).filter(char::is_ascii_digit));
+            if digits.len() >= digits_max {
+                break;
+            }
+            key = key_of(self.session.key(KEY_TIMEOUT).await)?;
+        }
+        self.memo.typed = format!("{} {digits}", self.memo.typed).trim().to_owned();
+        self.memo.typed.truncate(TYPED_BYTES_MAX);
+        Ok(())
+    }
+}

@@ -1,0 +1,252 @@
+//! The hotline at this node: callers in its queues and menus, and its agents. The rules are those
+//! of [`weir_media::queue`]; this gives them the time, the telephones and the other sites.
+
+mod call_backs;
+mod caller;
+mod menu;
+pub(crate) mod message;
+mod metrics;
+mod offering;
+pub(crate) mod record;
+mod reporting;
+mod waiting;
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use tokio::sync::{Semaphore, mpsc, watch};
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+use weir_media::call::Exchange;
+use weir_media::ivr::IvrCall;
+use weir_media::queue::{
+    AgentActivity, AgentReport, AgentStatus, QueueSite, Ticket, TicketAdvice, TicketId,
+};
+use weir_model::directory::{AgentChoice, Directory, Keyword};
+use weir_model::id::Extension;
+
+use super::TelephonyParts;
+use super::number_settings::{NumberSettingsError, NumberSettingsTable};
+use super::sites::Sites;
+use crate::clock_and_random;
+use crate::records::Records;
+use crate::sounds::Sounds;
+
+/// In all queues and menus of this node.
+const CALLERS_MAX: usize = 500;
+/// An agent who has dialled a code hears its confirmation for about so long.
+pub(super) const CONFIRMATION_DELAY: Duration = Duration::from_secs(4);
+const FULL: &str = "热线繁忙，请稍后再拨 / the hotline is busy; call again later";
+
+/// See the module.
+pub(crate) struct Hotline {
+    state: Mutex<HotlineState>,
+    exchange: Exchange,
+    settings: NumberSettingsTable,
+    sites: Sites,
+    records: Records,
+    sounds: Arc<Sounds>,
+    tasks: TaskTracker,
+    stop: CancellationToken,
+}
+
+struct HotlineState {
+    site: QueueSite,
+    /// That the queues were read from.
+    directory: Option<Arc<Directory>>,
+    advice: BTreeMap<TicketId, watch::Sender<Option<TicketAdvice>>>,
+    /// Since when this node serves its site.
+    serves_since_ms: Option<u64>,
+}
+
+fn now_ms() -> u64 {
+    clock_and_random::wall().0
+}
+
+/// What was chosen, for the ear and for the journal.
+pub(crate) fn choice_words(choice: AgentChoice) -> (String, String) {
+    match choice {
+        AgentChoice::Ready => ("坐席已就绪。".into(), "The agent is ready.".into()),
+        AgentChoice::Paused { reason } => (
+            format!("坐席小休：{}。", reason.zh()),
+            format!("The agent is paused: {}.", reason.word().replace('_', " ")),
+        ),
+        AgentChoice::SignedOut => ("坐席已签出。".into(), "The agent is signed out.".into()),
+    }
+}
+
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum AgentError {
+    #[error(
+        "{0} 不是本站的坐席，请在 [[queue]] 的 agents 中添加，或到其所在站点设置 / {0} is no agent at this \
+         site; add it to `agents` of a [[queue]], or set it at its own site"
+    )]
+    NoAgent(String),
+    #[error(transparent)]
+    NotKept(#[from] NumberSettingsError),
+}
+
+impl Hotline {
+    pub(super) fn start(
+        given: &TelephonyParts<'_>,
+        (exchange, settings): (&Exchange, &NumberSettingsTable),
+        calls: mpsc::Receiver<IvrCall>,
+    ) -> Arc<Self> {
+        let site = QueueSite::new(given.sites.own.clone(), now_ms());
+        let (directory, advice, serves_since_ms) = Default::default();
+        let hotline = Arc::new(Self {
+            state: Mutex::new(HotlineState { site, directory, advice, serves_since_ms }),
+            exchange: exchange.clone(),
+            settings: settings.clone(),
+            sites: given.sites.clone(),
+            records: given.records.clone(),
+            sounds: given.sounds.clone(),
+            tasks: given.tasks.clone(),
+            stop: given.stop.child_token(),
+        });
+        hotline.spawn(hotline.clone().answer_calls(calls));
+        hotline.spawn(reporting::follow(hotline.clone()));
+        hotline.spawn(call_backs::follow(hotline.clone()));
+        hotline
+    }
+
+    fn spawn(&self, work: impl Future<Output = ()> + Send + 'static) {
+        self.tasks.spawn(self.stop.clone().run_until_cancelled_owned(work));
+    }
+
+    async fn answer_calls(self: Arc<Self>, mut calls: mpsc::Receiver<IvrCall>) {
+        let permits = Arc::new(Semaphore::new(CALLERS_MAX));
+        while let Some(call) = calls.recv().await {
+            let Ok(permit) = permits.clone().try_acquire_owned() else {
+                call.refuse(503, FULL);
+                continue;
+            };
+            let hotline = self.clone();
+            self.spawn(async move {
+                caller::answer(hotline, call).await;
+                drop(permit);
+            });
+        }
+    }
+
+    fn directory(&self) -> Arc<Directory> {
+        self.sites.agreed.borrow().state.directory.clone()
+    }
+
+    /// With the queues of the directory as it is now.
+    fn state(&self) -> MutexGuard<'_, HotlineState> {
+        let directory = self.directory();
+        let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
+        if !state.directory.as_ref().is_some_and(|known| Arc::ptr_eq(known, &directory)) {
+            state.site.set_queues(directory.queues());
+            state.directory = Some(directory);
+        }
+        state
+    }
+
+    /// Brings the agents up to date. A node that stands by has none.
+    fn look(&self) -> MutexGuard<'_, HotlineState> {
+        let (directory, serves) = (self.directory(), self.sites.has_devices());
+        let (mut state, now_ms) = (self.state(), now_ms());
+        state.serves_since_ms = serves.then(|| state.serves_since_ms.unwrap_or(now_ms));
+        let is_here = |number: &&Extension| {
+            serves
+                && directory.extensions.get(*number).is_some_and(|one| one.site == self.sites.own)
+        };
+        let activity = |number: &Extension| {
+            let set = self.settings.of(number.as_str());
+            let (choice, is_busy) = (set.agent, set.do_not_disturb);
+            (number.to_string(), AgentActivity { choice, is_busy, ..AgentActivity::default() })
+        };
+        let agents = state.site.queues().values().flat_map(|queue| &queue.agents);
+        let mut agents: BTreeMap<_, _> = agents.filter(is_here).map(activity).collect();
+        if !agents.is_empty() {
+            self.exchange.fill_in(&mut agents);
+        }
+        state.site.look(now_ms, agents);
+        state
+    }
+
+    /// Whether a queue is about to ring this number, or rings it.
+    pub(super) fn is_claimed(&self, number: &str) -> bool {
+        let agent = self.state().site.agent(now_ms(), number);
+        agent.is_some_and(|agent| agent.status == AgentStatus::Ringing)
+    }
+
+    /// `None`: it is no agent of this site.
+    pub(crate) fn agent(&self, number: &str) -> Option<AgentReport> {
+        let is_here = self.directory().extensions.get(number)?.site == self.sites.own;
+        let state = self.look();
+        let mut agents = state.site.queues().values().flat_map(|queue| &queue.agents);
+        agents.find(|one| is_here && one.as_str() == number)?;
+        // Who stands by knows only what was chosen.
+        let status = match self.settings.of(number).agent {
+            AgentChoice::Ready => AgentStatus::Free,
+            AgentChoice::Paused { reason } => AgentStatus::Paused(reason),
+            AgentChoice::SignedOut => AgentStatus::SignedOut,
+        };
+        let chosen = || AgentReport { number: number.into(), status, ..AgentReport::default() };
+        Some(state.site.agent(now_ms(), number).unwrap_or_else(chosen))
+    }
+
+    /// `delay`: until his telephone can be rung.
+    pub(crate) async fn choose(
+        &self,
+        number: &str,
+        choice: AgentChoice,
+        delay: Duration,
+    ) -> Result<(), AgentError> {
+        let known = self.agent(number).and_then(|_| number.parse::<Extension>().ok());
+        let extension = known.ok_or_else(|| AgentError::NoAgent(number.to_owned()))?;
+        if choice == AgentChoice::Ready {
+            let delay_ms = u64::try_from(delay.as_millis()).unwrap_or_default();
+            self.state().site.end_wrap_up(now_ms(), number, delay_ms);
+        }
+        let mut settings = self.settings.of(number);
+        if std::mem::replace(&mut settings.agent, choice) != choice {
+            self.settings.set(&self.sites, &extension, settings).await?;
+        }
+        Ok(())
+    }
+
+    /// `None`: there is no room. `is_back`: it had its place before.
+    fn enter(self: &Arc<Self>, ticket: Ticket, is_back: bool) -> Option<OwnTicket> {
+        let (mut state, queue) = (self.state(), ticket.queue.clone());
+        let id = state.site.enter(ticket, is_back)?;
+        let (advise, advice) = watch::channel(None);
+        state.advice.insert(id, advise);
+        Some(OwnTicket { hotline: self.clone(), id, queue, advice })
+    }
+}
+
+/// A place in a queue, until it is dropped.
+struct OwnTicket {
+    hotline: Arc<Hotline>,
+    id: TicketId,
+    queue: String,
+    /// `None`: none has come yet.
+    advice: watch::Receiver<Option<TicketAdvice>>,
+}
+
+impl OwnTicket {
+    fn set_away(&self, is_away: bool) {
+        self.hotline.state().site.set_away(self.id, is_away);
+    }
+
+    /// One that is given from now on.
+    async fn next_advice(&mut self) -> TicketAdvice {
+        self.advice.mark_unchanged();
+        // Its sender lives as long as this.
+        let _ = self.advice.changed().await;
+        self.advice.borrow_and_update().clone().unwrap_or_default()
+    }
+}
+
+impl Drop for OwnTicket {
+    fn drop(&mut self) {
+        let mut state = self.hotline.state();
+        state.site.leave(self.id);
+        state.advice.remove(&self.id);
+    }
+}

@@ -1,0 +1,81 @@
+//! One attempt to get an agent for a ticket: he is claimed at his own site first, and released
+//! there however the attempt ends.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use weir_media::call::SummonsOrder;
+use weir_media::queue::{Claim, RingOutcome};
+use weir_model::id::{ConversationId, SiteId};
+
+use super::message::{QueueReply, QueueRequest};
+use super::{Hotline, OwnTicket, now_ms};
+
+/// Who waits, as an agent is shown him.
+#[derive(Debug, Clone)]
+pub(super) struct CallerDisplay {
+    pub(super) from: String,
+    pub(super) name: String,
+    /// That he has come in by.
+    pub(super) line: Option<String>,
+    pub(super) conversation: ConversationId,
+}
+
+/// Dropped, the agent is released with its outcome.
+pub(super) struct ClaimedAgent {
+    hotline: Arc<Hotline>,
+    site: SiteId,
+    /// `None`: his site has said no.
+    claim: Option<Claim>,
+    pub(super) outcome: RingOutcome,
+}
+
+impl Drop for ClaimedAgent {
+    fn drop(&mut self) {
+        let Some(claim) = self.claim.take() else { return };
+        let (hotline, site) = (self.hotline.clone(), self.site.clone());
+        let release = QueueRequest::Release(claim, self.outcome);
+        // If that is lost, his site frees him a little later by itself.
+        self.hotline.spawn(async move { drop(hotline.ask(&site, release).await) });
+    }
+}
+
+impl OwnTicket {
+    /// With how to ring him. `None`: he is not to be had.
+    pub(super) async fn claim(
+        &self,
+        agent: &str,
+        caller: &CallerDisplay,
+    ) -> Option<(ClaimedAgent, SummonsOrder)> {
+        let (hotline, directory) = (&self.hotline, self.hotline.directory());
+        hotline.state().site.begin_offer(self.id, agent);
+        let site = directory.extensions.get(agent)?.site.clone();
+        let ring_s = directory.queue(&self.queue)?.ring_s;
+        let CallerDisplay { from, name: from_name, line, conversation } = caller.clone();
+        let claim = Claim { agent: agent.to_owned(), queue: self.queue.clone(), conversation };
+        let mut claimed = ClaimedAgent {
+            hotline: hotline.clone(),
+            site: site.clone(),
+            claim: Some(claim.clone()),
+            outcome: RingOutcome::Withdrawn,
+        };
+        if !matches!(
+            hotline.ask(&site, QueueRequest::Claim(claim)).await?,
+            QueueReply::Claimed(true)
+        ) {
+            claimed.claim = None;
+            return None;
+        }
+        let at = Some(site).filter(|site| *site != hotline.sites.own);
+        let (number, ring_timeout) = (agent.to_owned(), Duration::from_secs(ring_s.into()));
+        Some((
+            claimed,
+            SummonsOrder { number, at, from, from_name, line, conversation, ring_timeout },
+        ))
+    }
+
+    /// The ticket is free for another agent.
+    pub(super) fn fail_offer(&self) {
+        self.hotline.state().site.fail_offer(now_ms(), self.id);
+    }
+}
