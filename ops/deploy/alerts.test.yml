@@ -13,6 +13,7 @@ tests:
       - { series: 'weir_link_connected{instance="hq1", peer="r3"}', values: "0x60" }
       - { series: 'weir_pages_total{instance="r5", result="failed"}', values: "0x55 1x5" }
       - { series: 'weir_alarms_unacknowledged{instance="r5"}', values: "0x50 1x10" }
+      - { series: 'weir_queue_longest_wait_seconds{instance="r5", queue="5800"}', values: "0x53 60+60x5 0" }
       - { series: 'weir_sip_calls_total{instance="r5", outcome="in_barred"}', values: "0x50 0+1x10" }
       - { series: 'weir_sip_calls_total{instance="r5", outcome="abroad"}', values: "0x50 0+2x10" }
       - { series: 'weir_carrier_up{instance="r5", line="5290"}', values: "1x50 0x10" }
@@ -39,6 +40,7 @@ tests:
           - { labels: '{alertname="WeirPeerSilent"}', value: 1 }
           - { labels: '{alertname="WeirPageFailed"}', value: 1 }
           - { labels: '{alertname="WeirAlarmUnacknowledged"}', value: 1 }
+          - { labels: '{alertname="WeirQueueWaitLong"}', value: 1 }
           - { labels: '{alertname="WeirCallsBarred"}', value: 1 }
           - { labels: '{alertname="WeirLineDown"}', value: 1 }
           - { labels: '{alertname="WeirCallsAbroad"}', value: 1 }
@@ -64,6 +66,7 @@ tests:
       - { series: 'weir_pages_total{instance="r3a", result="done"}', values: "0+1x60" }
       - { series: 'weir_pages_total{instance="r3a", result="failed"}', values: "2x60" }
       - { series: 'weir_alarms_unacknowledged{instance="r3a"}', values: "0x50 1x3 0x6" }
+      - { series: 'weir_queue_longest_wait_seconds{instance="r3a", queue="5800"}', values: "0x40 400 0x13 60+60x4" }
       - { series: 'weir_sip_calls_total{instance="r3a", outcome="in_barred"}', values: "0x50 2x10" }
       - { series: 'weir_sip_calls_total{instance="r3a", outcome="abroad"}', values: "0x50 2x10" }
       - { series: 'weir_carrier_up{instance="r3a", line="5290"}', values: "0x2 1x58" }

@@ -78,6 +78,16 @@ groups:
             请在控制台或用 weir alarm list 查看原因和处理办法，然后确认告警。/
             The console and weir alarm list say what is wrong and what to do. Then acknowledge them.
 
+      # A caller is not in the metric while the queue's `then` is rung, so look back a little.
+      - alert: WeirQueueWaitLong
+        expr: max_over_time(weir_queue_longest_wait_seconds[2m]) > 300
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} 的队列 {{ $labels.queue }} 有来电等待超过五分钟 / a caller of queue {{ $labels.queue }} has waited more than five minutes at {{ $labels.instance }}"
+          description: >-
+            请在控制台或用 weir queue list 查看坐席状态，并让更多坐席签入（*45）。/
+            The console and weir queue list show what the agents do. Have more of them sign in (*45).
+
       - alert: WeirCallsBarred
         expr: sum by (instance) (increase(weir_sip_calls_total{outcome=~"in_barred|in_outside_full"}[10m])) >= 5
         labels: { severity: warning }
