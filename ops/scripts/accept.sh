@@ -56,11 +56,12 @@ fi
 case ${1:-} in
 timing)
     filter='test(/^(between|calls|face|floods|links|page|pair|people|pictures|reads)::/)
+        and not test(/^calls::changeover::/)
         or package(weir-transport) or package(weir-media)' kills=5
     ;;
 cluster) filter='test(/^failover::/)' kills=20 ;;
 island) filter='test(/^island::/)' kills=5 ;;
-calls) filter='test(/^calls::/)' kills=5 long_calls=1 ;;
+calls) filter='test(/^calls::/) and not test(/^calls::changeover::/)' kills=5 long_calls=1 ;;
 office) filter='' kills=0 ;;
 upgrade) filter='test(/^upgrade::/)' kills=0 ;;
 pair) filter='test(=pair::wan::a_busy_site_outlives_its_node)' kills=0 ;;
@@ -117,9 +118,14 @@ if [[ $1 == hotline ]]; then
         --nocapture between::hotline::callers_of_three_sites
 fi
 if [[ $1 == office ]]; then
+    # Debian starts what it installs. One that somebody else installed is left alone.
+    if [[ ${WEIR_PACKAGES:-} != there ]] && ! installed kamailio; then
+        bash ops/scripts/packages.sh office
+        [[ ! -d /run/systemd/system ]] || systemctl disable --now kamailio || true
+    fi
     readarray -t names < <(grep -o '`[a-z0-9_]*::[a-z0-9_:]*`' tests/office.md | tr -d '`' | sort -u)
     filter=$(printf 'test(=%s) or ' "${names[@]}")
-    run=(--workspace --locked --cargo-profile weir -E "${filter% or }")
+    run=(--workspace --locked --cargo-profile weir --ignore-default-filter -E "${filter% or }")
     # A name that is no test any more proves nothing.
     listed=$(cargo nextest list "${run[@]}" --message-format oneline --color never)
     for name in "${names[@]}"; do

@@ -34,6 +34,8 @@ test=(
     baresip-core chromium e2fsprogs fonts-wqy-microhei gstreamer1.0-tools iproute2 mount procps
     prometheus python3-venv sip-tester util-linux xz-utils
 )
+# The carrier and the old exchange of `make accept-office`.
+office=(kamailio)
 # The peers that benchmarks are held against: a store; a registrar with its relay; SRT
 # (bad), with what makes the picture.
 bench=(etcd-server iproute2 util-linux)
@@ -59,6 +61,7 @@ for group in "$@"; do
     demo) wanted+=("${demo[@]}") ;;
     test) wanted+=("${test[@]}") ;;
     package) wanted+=("${package[@]}") ;;
+    office) wanted+=("${office[@]}") ;;
     bench) wanted+=("${bench[@]}") ;;
     bench-voice) wanted+=("${bench_voice[@]}") ;;
     bench-video) wanted+=("${bench_video[@]}") ;;

@@ -24,6 +24,7 @@ mod video_picture;
 mod video_viewers;
 mod voice;
 mod voice_dish;
+mod voice_extras;
 mod voice_relay;
 mod voice_rooms;
 mod write;

@@ -41,7 +41,7 @@ pub(crate) struct Site {
     pub(crate) telephones: u32,
     /// Of the node's file.
     pub(crate) tables: &'static str,
-    /// Of the directory.
+    /// Of the directory, behind the keys of the site.
     pub(crate) links: &'static str,
 }
 
@@ -138,7 +138,7 @@ impl Weir {
         .with_context(|| self.tails())
     }
 
-    async fn ask(&self, server: u8, words: &[&str]) -> Result<String> {
+    pub(crate) async fn ask(&self, server: u8, words: &[&str]) -> Result<String> {
         let socket = self.path(server, "")?.join("weir.sock").to_string_lossy().into_owned();
         let said = weir(words.iter().copied().chain(["-s", &socket])).await?;
         Ok(said.ended_with(0)?.out)

@@ -11,7 +11,7 @@ use tokio::time::{Instant, interval_at};
 use crate::plans::float;
 use crate::report::Report;
 use crate::settings::number;
-use crate::{voice_dish, voice_relay, voice_rooms};
+use crate::{voice_dish, voice_extras, voice_relay, voice_rooms};
 
 /// Where telephones' sound begins on each address.
 const FIRST_PORT: u16 = 20_000;
@@ -62,6 +62,8 @@ pub(crate) async fn run(report: &Report) -> Result<()> {
     let more = ["voice.mouth_to_ear.lan.p95", "voice.register.rate"];
     let outcome = voice_relay::run(much, report).await;
     report.missing_if(&[&names[..], &more].concat(), outcome);
+    report.missing_if(&[voice_extras::RECORDING], voice_extras::recording(much, report).await);
+    report.missing_if(&[voice_extras::CONVERTED], voice_extras::converted(much, report).await);
     let outcome = voice_rooms::run(much, report).await;
     report.missing_if(&["voice.conference.g711"], outcome);
     let outcome = voice_dish::run(report).await;

@@ -38,7 +38,7 @@ register: REGISTER, challenge, REGISTER, 200, from 64 addresses, 64 at once, for
 const EVERY: Duration = Duration::from_millis(50);
 const LOOK: Duration = Duration::from_secs(1);
 const PATIENCE: Duration = Duration::from_secs(30);
-const SETTLES: Duration = Duration::from_secs(2);
+pub(crate) const SETTLES: Duration = Duration::from_secs(2);
 /// Of these many calls both sides click.
 const CLICKING: usize = 10;
 const AT_ONCE: usize = 64;
@@ -47,7 +47,7 @@ const AT_ONCE: usize = 64;
 const REGISTERS_MOST: u32 = 6_000;
 const REGISTERS: Duration = Duration::from_secs(8);
 /// Less than that of the sound heard: overload.
-const LEAST: f64 = 0.999;
+pub(crate) const LEAST: f64 = 0.999;
 /// More clicks late than that: the buffer named is too short here.
 const LATE: f64 = 0.01;
 
@@ -78,26 +78,36 @@ pub(crate) fn percentile(mut values: Vec<f64>, percent: usize) -> Result<f64> {
 }
 
 /// Everybody's telephones and their sound.
-struct Load {
+pub(crate) struct Load {
     phones: Phones,
-    sound: Sound,
+    pub(crate) sound: Sound,
 }
 
 impl Load {
-    async fn new(users: &[User]) -> Result<Self> {
+    /// `callers_speak_opus`: and nothing else, so that their calls are converted.
+    pub(crate) async fn new(users: &[User], callers_speak_opus: bool) -> Result<Self> {
         let (mut posts, mut numbers) = (Vec::new(), HashMap::new());
         for (nth, user) in users.iter().enumerate() {
-            let post = Arc::new(Post::new(source(0, user.place), port(nth)?)?);
+            let post = Post::new(source(0, user.place), port(nth)?)?;
+            let is_opus = callers_speak_opus && nth % 2 == 0;
+            let post = Arc::new(if is_opus { post.with_opus_only()? } else { post });
             posts.push(post.clone());
             numbers.insert(user.number.clone(), post);
         }
         let addresses: Vec<_> = (0..usize::from(SOURCES)).map(|nth| source(0, nth)).collect();
         let phones = Phones::new(&addresses, sip(0), Arc::new(numbers)).await?;
-        Ok(Self { phones, sound: Sound::start(posts, CLICKING * 2)? })
+        let clicking = if callers_speak_opus { 0 } else { CLICKING * 2 };
+        let load = Self { phones, sound: Sound::start(posts, clicking)? };
+        // A password that was just agreed on is known to the registrar a moment later.
+        eventually_every(LOOK, "everybody is registered", PATIENCE, async || {
+            load.phones.register(users, 16).await
+        })
+        .await?;
+        Ok(load)
     }
 
     /// Each number calls the next one.
-    async fn call(&self, users: &[User]) -> Result<Vec<Call>> {
+    pub(crate) async fn call(&self, users: &[User]) -> Result<Vec<Call>> {
         let mut ticks = interval(EVERY);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut calls = Vec::new();
@@ -110,13 +120,8 @@ impl Load {
 }
 
 async fn measure(name: &str, much: Much, yard: &Yard, users: &[User]) -> Result<Measured> {
-    let load = Load::new(users).await?;
     let repeats = repeated();
-    // A password that was just agreed on is known to the registrar a moment later.
-    eventually_every(LOOK, "everybody is registered", PATIENCE, async || {
-        load.phones.register(users, 16).await
-    })
-    .await?;
+    let load = Load::new(users, false).await?;
     pass(SETTLES).await;
     let memory = yard.servers.memory_kb()?;
     let meter = Meter::begin(&yard.servers)?;

@@ -8,7 +8,7 @@ use tokio::net::TcpStream;
 use tokio::time::timeout;
 use weir_ops::{
     CarrierReading, ConditionReading, ConsolesReading, IntersiteReading, MediaReading, PeerReading,
-    Reading, VideoReading, render,
+    QueueReading, QueuesReading, Reading, VideoReading, render,
 };
 use weir_tests::capability;
 use weir_tests::cluster::Cluster;
@@ -115,6 +115,7 @@ async fn every_alert_fires() -> Result<()> {
             ..MediaReading::default()
         }),
         deaths: vec![("video", 0)],
+        queues: QueuesReading { queues: vec![QueueReading::default()], ..QueuesReading::default() },
         condition: ConditionReading {
             disk: Some((1, 2)),
             certificates: vec![("https", 1)],

@@ -242,6 +242,10 @@ impl IvrSession {
         end != IvrEvent::HungUp
     }
 
+    pub fn has_hung_up(&self) -> bool {
+        self.is_over
+    }
+
     /// From now on this goes round wherever nothing else is played.
     pub fn set_music(&mut self, music: Option<Music>) {
         self.port.stop();

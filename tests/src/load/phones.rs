@@ -15,7 +15,7 @@ use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 
 use super::sip::{Challenge, Message, User};
-use super::sound::Post;
+use super::sound::{OPUS, Post};
 
 const PORT: u16 = 5_070;
 /// Until a request is sent again, and given up at last: Timers E and F (RFC 3261, 17.1.2.2).
@@ -23,6 +23,7 @@ const AGAIN: [u64; 10] = [500, 1_000, 2_000, 4_000, 4_000, 4_000, 4_000, 4_000, 
 /// The first, and those that only say that a nonce was forgotten.
 const CHALLENGES: u32 = 4;
 const ANSWERS: usize = 16;
+const EXPIRES_S: u32 = 600;
 
 static NEXT: AtomicU64 = AtomicU64::new(1);
 /// Requests that were sent again, of all telephones.
@@ -124,13 +125,19 @@ impl Phones {
             let mut tasks = JoinSet::new();
             for user in some {
                 let (line, user) = (self.line(user.place)?.clone(), user.clone());
-                tasks.spawn(async move { line.register(&user).await });
+                tasks.spawn(async move { line.register(&user, EXPIRES_S).await });
             }
             while let Some(done) = tasks.join_next().await {
                 done??;
             }
         }
         Ok(())
+    }
+
+    /// # Errors
+    /// When it is refused or gets no answer.
+    pub async fn unregister(&self, user: &User) -> Result<()> {
+        self.line(user.place)?.register(user, 0).await
     }
 
     /// Registers users over and over, so many at once, until the time is over or it
@@ -158,7 +165,7 @@ impl Phones {
                     if began.elapsed() >= lasting || done >= each {
                         break;
                     }
-                    line.register(user).await?;
+                    line.register(user, EXPIRES_S).await?;
                     done += 1;
                 }
                 anyhow::Ok(done)
@@ -221,6 +228,10 @@ impl Line {
             "INVITE" => {
                 let number = message.called();
                 let post = self.posts.get(number)?;
+                if !post.speaks_opus() && !message.body.contains("PCMA") {
+                    let refused = said.replacen("200 OK", "488 Not Acceptable Here", 1);
+                    return Some(refused + "Content-Length: 0\r\n\r\n");
+                }
                 post.aim(message.sound());
                 said += &format!("Contact: <sip:{number}@{}>\r\n", self.here);
                 said += "Content-Type: application/sdp\r\n";
@@ -317,7 +328,7 @@ impl Line {
         Ok((at, answer))
     }
 
-    async fn register(&self, user: &User) -> Result<()> {
+    async fn register(&self, user: &User, expires_s: u32) -> Result<()> {
         let id = format!("r{}@bench", fresh());
         let server = format!("sip:{}", self.server);
         let own = format!("<sip:{}@{}>", user.number, self.server);
@@ -328,7 +339,10 @@ impl Line {
             to: &own,
             id: &id,
             number: 1,
-            more: format!("Contact: <sip:{}@{}>\r\nExpires: 600\r\n", user.number, self.here),
+            more: format!(
+                "Contact: <sip:{}@{}>\r\nExpires: {expires_s}\r\n",
+                user.number, self.here
+            ),
             body: "",
         };
         let mut answers = self.await_answers(&id);
@@ -409,8 +423,9 @@ impl Call {
 /// What a telephone says of its sound.
 fn sdp(post: &Post) -> String {
     let (ip, port) = (post.at.ip(), post.at.port());
+    let (kind, name) = if post.speaks_opus() { (OPUS, "opus/48000/2") } else { (8, "PCMA/8000") };
     format!(
         "v=0\r\no=- 1 1 IN IP4 {ip}\r\ns=-\r\nc=IN IP4 {ip}\r\nt=0 0\r\n\
-         m=audio {port} RTP/AVP 8\r\na=rtpmap:8 PCMA/8000\r\na=ptime:20\r\n"
+         m=audio {port} RTP/AVP {kind}\r\na=rtpmap:{kind} {name}\r\na=ptime:20\r\n"
     )
 }

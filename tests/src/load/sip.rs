@@ -24,7 +24,7 @@ pub struct Message {
     pub status: Option<u16>,
     pub method: String,
     headers: Vec<(String, String)>,
-    body: String,
+    pub(super) body: String,
 }
 
 impl Message {

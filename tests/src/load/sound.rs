@@ -11,6 +11,7 @@ use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result};
+use weir_media::codec::libopus::{Frames, OpusEncoder, OpusPacket};
 
 pub const FRAME: usize = 160;
 /// Frames go out spread over as many milliseconds as one lasts.
@@ -35,6 +36,7 @@ const CLICK_BYTES: usize = 6;
 /// A click a second, in this frame of fifty.
 const CLICK_FRAME: u64 = 7;
 const PCMA: u8 = 8;
+pub(super) const OPUS: u8 = 111;
 const HEAD: usize = 12;
 
 /// One telephone's sound.
@@ -50,6 +52,8 @@ pub struct Post {
     /// A stream begins.
     fresh: AtomicBool,
     longest_gap_ms: AtomicU64,
+    /// What it says over and over, if it speaks Opus and nothing else.
+    opus: Vec<Vec<u8>>,
 }
 
 impl Post {
@@ -63,7 +67,26 @@ impl Post {
         let (sent, heard) = (AtomicU64::new(0), AtomicU64::new(0));
         let (fresh, longest_gap_ms) = (AtomicBool::new(true), AtomicU64::new(0));
         let aim = Mutex::new(None);
-        Ok(Self { at, rtp, _rtcp: rtcp, aim, sent, heard, fresh, longest_gap_ms })
+        Ok(Self { at, rtp, _rtcp: rtcp, aim, sent, heard, fresh, longest_gap_ms, opus: Vec::new() })
+    }
+
+    /// # Errors
+    /// When libopus fails.
+    pub fn with_opus_only(self) -> Result<Self> {
+        let mut encoder = OpusEncoder::new(Frames::Ms20, 24_000, false)?;
+        let encode = |frame: u32| {
+            // At 16 kHz.
+            let samples = (frame * 320..).take(2 * FRAME).map(|at| sample(at / 2) as i16);
+            match encoder.encode(&samples.collect::<Vec<_>>())? {
+                OpusPacket::Silence => anyhow::bail!("it is taken for silence"),
+                OpusPacket::Sound(packet) => Ok(packet),
+            }
+        };
+        Ok(Self { opus: (0..50).map(encode).collect::<Result<_>>()?, ..self })
+    }
+
+    pub(super) fn speaks_opus(&self) -> bool {
+        !self.opus.is_empty()
     }
 
     /// It speaks to there from now on.
@@ -270,7 +293,14 @@ impl Voices {
         }
         let voice = &mut self.all[nth];
         voice.frames += 1;
-        if voice.post.rtp.send_to(&packet, to).is_ok() {
+        let mut length = packet.len();
+        if voice.post.speaks_opus() {
+            let sound = &voice.post.opus[number as usize % voice.post.opus.len()];
+            (packet[1], length) = (OPUS, HEAD + sound.len());
+            packet[4..8].copy_from_slice(&number.wrapping_mul(960).to_be_bytes());
+            packet[HEAD..length].copy_from_slice(sound);
+        }
+        if voice.post.rtp.send_to(&packet[..length], to).is_ok() {
             voice.post.sent.fetch_add(1, Ordering::Relaxed);
         }
     }
@@ -294,7 +324,7 @@ impl Voices {
             let arrived = self.began.elapsed();
             let Some(sound) = packet.get(HEAD..length) else { continue };
             // A generator of comfort noise is no voice.
-            if packet[1] & 0x7f != PCMA {
+            if packet[1] & 0x7f != if self.all[nth].post.speaks_opus() { OPUS } else { PCMA } {
                 continue;
             }
             self.all[nth].post.heard.fetch_add(1, Ordering::Relaxed);
@@ -360,17 +390,6 @@ impl Voice {
 
 /// A second of something like speech, without a pause, in A-law.
 fn speech() -> Vec<[u8; FRAME]> {
-    let sample = |at: u32| {
-        let t = f64::from(at) / 8_000.0;
-        let pitch = 130.0 + 30.0 * (t * std::f64::consts::TAU).sin();
-        let loud = 0.15 + 0.85 * (t * 3.0 * std::f64::consts::TAU).sin().abs();
-        let voice = (1..12_u32).map(|k| {
-            let hz = pitch * f64::from(k);
-            let formant = 1.0 / (1.0 + ((hz - 600.0) / 400.0).powi(2));
-            formant * (std::f64::consts::TAU * hz * t).sin()
-        });
-        voice.sum::<f64>() * loud * 3_000.0
-    };
     let mut frames = Vec::new();
     for frame in 0..50_u32 {
         let mut bytes = [0; FRAME];
@@ -390,4 +409,17 @@ fn a_law(sample: f64) -> u8 {
     let code = u8::try_from(segment << 4).unwrap_or(0) | u8::try_from(low & 15).unwrap_or(0);
     let sign = if sample < 0.0 { 0 } else { 0x80 };
     (code | sign) ^ 0x55
+}
+
+/// Of something like a voice, at 8 kHz.
+fn sample(at: u32) -> f64 {
+    let t = f64::from(at) / 8_000.0;
+    let pitch = 130.0 + 30.0 * (t * std::f64::consts::TAU).sin();
+    let loud = 0.15 + 0.85 * (t * 3.0 * std::f64::consts::TAU).sin().abs();
+    let voice = (1..12_u32).map(|k| {
+        let hz = pitch * f64::from(k);
+        let formant = 1.0 / (1.0 + ((hz - 600.0) / 400.0).powi(2));
+        formant * (std::f64::consts::TAU * hz * t).sin()
+    });
+    voice.sum::<f64>() * loud * 3_000.0
 }

@@ -127,7 +127,14 @@ async fn who_keeps_his_place_is_called_back_once_though_the_node_dies() -> Resul
     later.dial("5800")?;
     hears("the other hears the menu", 1.0, || heard_s(&later)).await?;
     queue_shows(&mut site, "one is in the menu", |queue| queue["figures"]["waiting"] == 1).await?;
-    caller.press('1')?;
+    // The key counts once it has been offered.
+    eventually_every(LOOK * 10, "he has left his number", PATIENCE, async || {
+        caller.press('1')?;
+        let queues = site.json(&["queue", "list"]).await?;
+        ensure!(queues["queues"][0]["figures"]["call_backs"] == 1, "{queues}");
+        Ok(())
+    })
+    .await?;
     caller.over(PATIENCE).await?;
     caller.forget();
     let is_in_order = |queue: &Value| {

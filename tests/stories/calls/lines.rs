@@ -11,7 +11,7 @@ use super::{LOOK, PATIENCE, PCMA, Site, decoded_s, directory, hears, recorded_s}
 const MOBILE: &str = "13912340000";
 
 /// Waits until the line is in this state.
-async fn line_is(site: &mut Site, state: &str) -> Result<()> {
+pub(super) async fn line_is(site: &mut Site, state: &str) -> Result<()> {
     eventually_every(LOOK, &format!("the line is {state}"), PATIENCE, async || {
         let lines = site.json(&["trunk", "list"]).await?;
         ensure!(lines["trunks"][0]["state"] == state, "the node shows {lines}");

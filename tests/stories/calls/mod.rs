@@ -1,9 +1,11 @@
 //! Telephones call each other through a node: baresip, PJSIP and sipp, none of
 //! which knows Weir. What they say and what they heard is the judge.
 
+mod changeover;
 mod defaults;
 mod emergency;
 pub(crate) mod hotline;
+mod kamailio;
 mod lines;
 mod many;
 mod office;

@@ -113,6 +113,8 @@ pub(super) struct Agent {
     rests_until_ms: u64,
     status: AgentStatus,
     since_ms: u64,
+    /// Of the time before he was claimed last.
+    free_since_ms: u64,
     claimed_ms: Option<u64>,
     looked_ms: u64,
     /// Of today.
@@ -215,6 +217,9 @@ impl Agent {
         if self.status != AgentStatus::Free && !self.is_rung_for(&claim) {
             return false;
         }
+        if self.status == AgentStatus::Free {
+            self.free_since_ms = self.since_ms;
+        }
         let stage = Stage::Rung { until_ms: now_ms + ring_ms + CLAIM_TIMEOUT_MS };
         (self.work, self.claimed_ms) = (Some(Work { claim, wrap_up_ms, stage }), Some(now_ms));
         self.show(now_ms);
@@ -245,6 +250,9 @@ impl Agent {
             _ => self.work = None,
         }
         self.show(now_ms);
+        if self.status == AgentStatus::Free {
+            self.since_ms = self.free_since_ms;
+        }
         outcome == RingOutcome::Missed && self.missed >= MISSED_MAX
     }
 

@@ -79,7 +79,7 @@ fn best<'a>(
     let free = working.iter().filter(|agent| {
         agent.status == AgentStatus::Free
             && !taken.contains(agent.number.as_str())
-            && !ticket.passed.contains(&agent.number)
+            && !ticket.skipped.contains(&agent.number)
             && (!insists || rank(agent).is_some())
     });
     let best = free.min_by_key(|agent| {

@@ -29,6 +29,8 @@ pub struct QueueFigures {
     pub overflowed: u64,
     pub call_backs: u64,
     pub turned_away: u64,
+    /// Of those sent elsewhere or turned away: the queue was full.
+    pub never_queued: u64,
     /// Of all these callers.
     pub waited_ms: u64,
     /// Calls that agents have finished, wrap-up and all.
@@ -44,17 +46,19 @@ fn ratio(part: u64, whole: u64) -> Option<f64> {
 }
 
 impl QueueFigures {
-    pub(super) fn of_caller(fate: CallerFate, waited_ms: u64, target_ms: u64) -> Self {
+    pub(super) fn of_caller(fate: CallerFate, waited_ms: Option<u64>, target_ms: u64) -> Self {
         let is = |one| u64::from(fate == one);
         Self {
             answered: is(CallerFate::Answered),
-            answered_in_time: is(CallerFate::Answered) & u64::from(waited_ms <= target_ms),
+            answered_in_time: is(CallerFate::Answered) & u64::from(waited_ms <= Some(target_ms)),
             abandoned: is(CallerFate::Abandoned),
-            abandoned_short: is(CallerFate::Abandoned) & u64::from(waited_ms < SHORT_WAIT_MAX_MS),
+            abandoned_short: is(CallerFate::Abandoned)
+                & u64::from(waited_ms < Some(SHORT_WAIT_MAX_MS)),
             overflowed: is(CallerFate::Overflowed),
             call_backs: is(CallerFate::CallBack),
             turned_away: is(CallerFate::TurnedAway),
-            waited_ms,
+            never_queued: waited_ms.is_none().into(),
+            waited_ms: waited_ms.unwrap_or(0),
             ..Self::default()
         }
     }
@@ -68,6 +72,7 @@ impl QueueFigures {
             (&mut self.overflowed, other.overflowed),
             (&mut self.call_backs, other.call_backs),
             (&mut self.turned_away, other.turned_away),
+            (&mut self.never_queued, other.never_queued),
             (&mut self.waited_ms, other.waited_ms),
             (&mut self.handled, other.handled),
             (&mut self.handle_ms, other.handle_ms),
@@ -94,7 +99,7 @@ impl QueueFigures {
     }
 
     pub fn average_wait_ms(&self) -> Option<u64> {
-        self.waited_ms.checked_div(self.callers())
+        self.waited_ms.checked_div(self.callers().saturating_sub(self.never_queued))
     }
 
     pub fn average_handle_ms(&self) -> Option<u64> {

@@ -19,7 +19,7 @@ pub struct TicketReport {
     /// Who is being rung for it.
     pub agent: Option<String>,
     /// Who could not be had for it a moment ago.
-    pub passed: Vec<String>,
+    pub skipped: Vec<String>,
     /// The call has come from another site already, and is led to no third.
     pub is_local_only: bool,
     pub is_call_back: bool,

@@ -19,7 +19,7 @@ const TICKETS_TIMEOUT_MS: u64 = 4_000;
 /// One with agents only, every ten seconds.
 const AGENTS_TIMEOUT_MS: u64 = 25_000;
 /// So long an agent who could not be had for a caller is not asked for him again.
-const PASSED_TIMEOUT_MS: u64 = 2_000;
+const SKIPPED_TIMEOUT_MS: u64 = 2_000;
 const MS_PER_HOUR: u64 = 3_600_000;
 /// Days begin at midnight in China.
 const HOURS_EAST: u64 = 8;
@@ -38,13 +38,13 @@ pub struct Ticket {
 }
 
 #[derive(Debug)]
-struct HeldTicket {
+struct TicketEntry {
     ticket: Ticket,
     agent: Option<String>,
     /// Each until when.
-    passed: BTreeMap<String, u64>,
+    skipped: BTreeMap<String, u64>,
     /// The caller is being sent elsewhere, and may come back.
-    is_away: bool,
+    is_suspended: bool,
 }
 
 /// See the module. Times are milliseconds of Unix time.
@@ -52,7 +52,7 @@ struct HeldTicket {
 pub struct QueueSite {
     own: SiteId,
     queues: Queues,
-    tickets: BTreeMap<TicketId, HeldTicket>,
+    tickets: BTreeMap<TicketId, TicketEntry>,
     last_ticket: TicketId,
     agents: BTreeMap<String, Agent>,
     /// Each with when it came.
@@ -118,18 +118,25 @@ impl QueueSite {
         }
     }
 
-    /// `None`: the queue is full at this site. `is_back`: he was in it before this node served.
-    pub fn enter(&mut self, ticket: Ticket, is_back: bool) -> Option<TicketId> {
-        let callers_max = self.queues.get(&ticket.queue)?.callers_max as usize;
-        let on_the_line =
-            |held: &&HeldTicket| held.ticket.queue == ticket.queue && !held.ticket.is_call_back;
-        let has_room = is_back || self.tickets.values().filter(on_the_line).count() < callers_max;
-        if !has_room || self.tickets.len() >= TICKETS_MAX {
+    pub fn has_room(&self, queue: &str) -> bool {
+        let tickets = self.tickets.values().map(|entry| &entry.ticket);
+        let on_the_line = tickets.filter(|ticket| ticket.queue == queue && !ticket.is_call_back);
+        self.queues.get(queue).is_some_and(|queue| on_the_line.count() < queue.callers_max as usize)
+    }
+
+    /// `None`: the queue is full at this site. `is_resumed`: he had his place before.
+    pub fn enter(&mut self, ticket: Ticket, is_resumed: bool) -> Option<TicketId> {
+        let has_room = self.has_room(&ticket.queue) || is_resumed;
+        if !has_room
+            || !self.queues.contains_key(&ticket.queue)
+            || self.tickets.len() >= TICKETS_MAX
+        {
             return None;
         }
         self.last_ticket = self.last_ticket.wrapping_add(1);
-        let held = HeldTicket { ticket, agent: None, passed: BTreeMap::new(), is_away: false };
-        self.tickets.insert(self.last_ticket, held);
+        let entry =
+            TicketEntry { ticket, agent: None, skipped: BTreeMap::new(), is_suspended: false };
+        self.tickets.insert(self.last_ticket, entry);
         Some(self.last_ticket)
     }
 
@@ -137,31 +144,31 @@ impl QueueSite {
         self.tickets.remove(&id);
     }
 
-    /// A caller's wait is over, or was refused.
-    pub fn count_caller(&mut self, queue: &str, fate: CallerFate, waited_ms: u64) {
+    /// A caller's wait is over. `None`: it never began.
+    pub fn count_caller(&mut self, queue: &str, fate: CallerFate, waited_ms: Option<u64>) {
         let target_s = self.queues.get(queue).map_or(0, |queue| queue.target_s);
         self.count(queue, &QueueFigures::of_caller(fate, waited_ms, u64::from(target_s) * 1_000));
     }
 
-    /// While he is away he keeps nobody waiting.
-    pub fn set_away(&mut self, id: TicketId, is_away: bool) {
-        if let Some(held) = self.tickets.get_mut(&id) {
-            (held.is_away, held.agent) = (is_away, None);
+    /// While it is suspended it keeps nobody waiting.
+    pub fn set_suspended(&mut self, id: TicketId, is_suspended: bool) {
+        if let Some(entry) = self.tickets.get_mut(&id) {
+            (entry.is_suspended, entry.agent) = (is_suspended, None);
         }
     }
 
     /// From now on this agent is tried for it, and no other.
     pub fn begin_offer(&mut self, id: TicketId, agent: &str) {
-        if let Some(held) = self.tickets.get_mut(&id) {
-            held.agent = Some(agent.to_owned());
+        if let Some(entry) = self.tickets.get_mut(&id) {
+            entry.agent = Some(agent.to_owned());
         }
     }
 
     /// That came to nothing.
     pub fn fail_offer(&mut self, now_ms: u64, id: TicketId) {
-        let Some(held) = self.tickets.get_mut(&id) else { return };
-        held.passed.retain(|_, until_ms| *until_ms > now_ms);
-        held.passed.extend(held.agent.take().map(|agent| (agent, now_ms + PASSED_TIMEOUT_MS)));
+        let Some(entry) = self.tickets.get_mut(&id) else { return };
+        entry.skipped.retain(|_, until_ms| *until_ms > now_ms);
+        entry.skipped.extend(entry.agent.take().map(|agent| (agent, now_ms + SKIPPED_TIMEOUT_MS)));
     }
 
     /// Whether an agent of this site is that caller's now.
@@ -205,17 +212,17 @@ impl QueueSite {
         let queues = || self.queues.iter().filter(|(_, queue)| queue.site.as_ref() == Some(home));
         let is_wanted = |number: &String| queues().any(|(one, _)| one == number);
         let mut report = QueueReport::default();
-        for (id, HeldTicket { ticket, agent, passed, is_away }) in &self.tickets {
-            if *is_away || !is_wanted(&ticket.queue) {
+        for (id, TicketEntry { ticket, agent, skipped, is_suspended }) in &self.tickets {
+            if *is_suspended || !is_wanted(&ticket.queue) {
                 continue;
             }
-            let passed = passed.iter().filter(|(_, until_ms)| **until_ms > now_ms);
+            let skipped = skipped.iter().filter(|(_, until_ms)| **until_ms > now_ms);
             report.tickets.entry(ticket.queue.clone()).or_default().push(TicketReport {
                 id: *id,
                 waited_ms: now_ms.saturating_sub(ticket.arrived_ms),
                 skill: ticket.skill.clone(),
                 agent: agent.clone(),
-                passed: passed.map(|(agent, _)| agent.clone()).collect(),
+                skipped: skipped.map(|(agent, _)| agent.clone()).collect(),
                 is_local_only: ticket.is_local_only,
                 is_call_back: ticket.is_call_back,
             });
@@ -230,12 +237,12 @@ impl QueueSite {
     }
 
     /// Another site tells of the queues of this one.
-    pub fn hear(&mut self, now_ms: u64, site: SiteId, report: QueueReport) {
+    pub fn receive(&mut self, now_ms: u64, site: SiteId, report: QueueReport) {
         self.reports.insert(site, (now_ms, report));
     }
 
     /// Its callers and agents count no more; what it has done today does.
-    pub fn lose(&mut self, site: &SiteId) {
+    pub fn forget_live(&mut self, site: &SiteId) {
         if let Some((_, report)) = self.reports.get_mut(site) {
             (report.tickets, report.agents) = Default::default();
         }

@@ -89,7 +89,7 @@ impl Desk {
     }
 
     fn report_to(&self, home: &mut Self) -> Advice {
-        home.rules.hear(home.now_ms, self.id.clone(), self.rules.report(self.now_ms, &home.id));
+        home.rules.receive(home.now_ms, self.id.clone(), self.rules.report(self.now_ms, &home.id));
         home.rules.advise(home.now_ms, &home.id, &self.id)
     }
 }
@@ -99,7 +99,7 @@ fn figures_of_callers_are_as_worked_out_by_hand() {
     use CallerFate::{Abandoned, Answered, CallBack, Overflowed, TurnedAway};
     let mut desk = Desk::new("HQ", queue());
     assert_eq!(desk.overview().figures.service_level(), None);
-    // 2 820 s in all. Three are answered within 15 s, one hangs up at once.
+    // 2 820 s in all. Four are answered within 15 s, one hangs up at once.
     let callers = [
         (Answered, 3_000),
         (Answered, 14_999),
@@ -110,24 +110,25 @@ fn figures_of_callers_are_as_worked_out_by_hand() {
         (Abandoned, 5_001),
         (Overflowed, 1_200_000),
         (CallBack, 662_000),
-        (TurnedAway, 0),
+        (Answered, 0),
     ];
     callers
         .into_iter()
-        .for_each(|(fate, waited_ms)| desk.rules.count_caller(QUEUE, fate, waited_ms));
+        .for_each(|(fate, waited_ms)| desk.rules.count_caller(QUEUE, fate, Some(waited_ms)));
+    desk.rules.count_caller(QUEUE, TurnedAway, None);
     let figures = desk.overview().figures;
     assert_eq!(figures.average_wait_ms(), Some(282_000));
-    assert_eq!((figures.answered, figures.answered_in_time, figures.turned_away), (5, 3, 1));
+    assert_eq!((figures.answered, figures.answered_in_time, figures.turned_away), (6, 4, 1));
     assert_eq!((figures.abandoned, figures.abandoned_short), (2, 1));
-    assert_eq!(figures.abandon_rate(), Some(0.2));
-    assert_eq!(figures.service_level(), Some(1.0 / 3.0));
+    assert_eq!(figures.abandon_rate(), Some(2.0 / 11.0));
+    assert_eq!(figures.service_level(), Some(0.4));
     // At midnight today's begin anew; the totals go on.
     desk.pass(14 * 3_600 - 1);
-    assert_eq!(desk.overview().figures.callers(), 10);
+    assert_eq!(desk.overview().figures.callers(), 11);
     desk.pass(1);
     assert_eq!(
         (desk.overview().figures.callers(), desk.rules.totals().0[QUEUE].callers()),
-        (0, 10)
+        (0, 11)
     );
 }
 
@@ -180,6 +181,12 @@ fn each_order_picks_its_own_agent() {
         desk.change("5101", |one| one.is_busy = false);
         let ticket = desk.enter(None);
         assert_eq!(desk.agent_for(ticket).as_deref(), Some(expected), "{order}");
+        // A caller who hangs up while it rings costs the agent nothing of his idle time.
+        let idle_ms = desk.rules.agent(desk.now_ms, expected).unwrap().for_ms;
+        assert!(desk.rules.claim(desk.now_ms, claim(expected, 2)));
+        desk.pass(3);
+        desk.rules.release(desk.now_ms, &claim(expected, 2), RingOutcome::Withdrawn);
+        assert_eq!(desk.rules.agent(desk.now_ms, expected).unwrap().for_ms, idle_ms + 3_000);
     }
 }
 

@@ -153,7 +153,7 @@ fn queue(entry: &RecordEntry<QueueEvent>) -> BilingualText {
                 CallerFate::Abandoned => ("挂机", "hangs up"),
                 CallerFate::Overflowed => ("转往别处", "is sent elsewhere"),
                 CallerFate::CallBack => ("登记回呼", "asks to be called back"),
-                CallerFate::TurnedAway => ("未能受理", "is turned away"),
+                CallerFate::TurnedAway => ("未能排队", "is turned away"),
             };
             message(
                 format!("队列 {queue}：{from} 等待 {seconds} 秒后{zh}"),

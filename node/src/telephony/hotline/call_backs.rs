@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
-use tokio::time::{interval, sleep, timeout};
+use tokio::time::{Instant, interval, sleep, timeout};
 use weir_media::queue::{RingOutcome, Ticket};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::{ConversationId, RecordId};
@@ -21,20 +21,52 @@ use crate::records::{RecordChange, Records};
 
 /// Of all sites whose journals this node keeps.
 const OWED_MAX: usize = 2_000;
-/// Of this site, in queues at once.
-const WAITING_MAX: usize = 500;
+/// Of this site.
+pub(super) const CALL_BACKS_MAX: usize = 500;
 const LOOK_INTERVAL: Duration = Duration::from_millis(500);
 /// After a day nobody expects it any more.
 const OWED_TIMEOUT_MS: u64 = 24 * 3_600_000;
+/// So long other agents are tried when one may not dial the number, or nobody may just now.
+const REFUSED_TIMEOUT: Duration = Duration::from_secs(600);
+/// For a call that is dialled to show.
+const DIAL_TIMEOUT: Duration = Duration::from_secs(2);
+const ANSWER_POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// Before a journal that has failed is tried again.
 const RETRY_DELAY: Duration = Duration::from_secs(30);
 
 impl Hotline {
-    pub(super) async fn owed(&self) -> Vec<(RecordId, OwedCallBack)> {
-        let Ok(table) = self.records.table() else { return Vec::new() };
-        let open = table.open::<QueueRecord>(None, OWED_MAX).await.unwrap_or_default();
+    /// `None`: that cannot be read now.
+    pub(super) async fn owed(&self) -> Option<Vec<(RecordId, OwedCallBack)>> {
+        let open = self.records.table().ok()?.open::<QueueRecord>(None, OWED_MAX).await.ok()?;
         let owed = open.into_iter().filter_map(|(id, record)| Some((id, record.owed()?)));
-        owed.filter(|(_, owed)| owed.site == self.sites.own).collect()
+        Some(owed.filter(|(_, owed)| owed.site == self.sites.own).collect())
+    }
+
+    /// Whether the call of a call back is answered.
+    async fn is_reached(&self, conversation: ConversationId) -> bool {
+        let began = Instant::now();
+        loop {
+            let calls = self.exchange.calls_in(conversation);
+            if calls.iter().any(|call| call.by.is_some()) {
+                return true;
+            }
+            // The exchange ends whatever rings too long.
+            if calls.is_empty() && began.elapsed() > DIAL_TIMEOUT {
+                return false;
+            }
+            sleep(ANSWER_POLL_INTERVAL).await;
+        }
+    }
+
+    async fn ask_for_call_by_hand(&self, owed: &OwedCallBack, why: &str) {
+        let (OwedCallBack { number, queue, .. }, alarm) = (owed, Records::new_alarm_id());
+        let (zh, en) = why.split_once(" / ").unwrap_or((why, why));
+        let text = BilingualText {
+            zh: format!("队列 {queue} 未能回呼 {number}，请人工回电：{zh}"),
+            en: format!("queue {queue} has not reached {number}; call back by hand: {en}"),
+        };
+        self.records.raise(alarm, "call_back_failed", text).await;
+        self.records.clear(alarm).await;
     }
 }
 
@@ -54,8 +86,12 @@ pub(super) async fn follow(hotline: Arc<Hotline>) {
                 if std::mem::replace(&mut seen, now) == now || now.is_none() {
                     continue;
                 }
-                for (id, owed) in hotline.owed().await {
-                    if ids.len() < WAITING_MAX && ids.insert(id) {
+                let Some(owed) = hotline.owed().await else {
+                    seen = None;
+                    continue;
+                };
+                for (id, owed) in owed {
+                    if ids.len() < CALL_BACKS_MAX && ids.insert(id) {
                         let hotline = &hotline;
                         running.push(async move {
                             make(hotline, id, owed).await;
@@ -73,17 +109,18 @@ async fn make(hotline: &Arc<Hotline>, id: RecordId, owed: OwedCallBack) {
     let OwedCallBack { queue, arrived_ms, skill, .. } = owed.clone();
     let ticket = Ticket { queue, arrived_ms, skill, is_local_only: false, is_call_back: true };
     let mut ticket = hotline.enter(ticket, true);
+    let mut first_refused = None;
     let why = loop {
         if !hotline.sites.has_devices() {
             return;
         }
         let is_late = now_ms().saturating_sub(arrived_ms) > OWED_TIMEOUT_MS;
         let Some(ticket) = ticket.as_mut().filter(|_| !is_late) else {
-            break "一直没有坐席 / no agent was there for it".to_owned();
+            break Some("一直没有坐席 / no agent was there for it".to_owned());
         };
         // He may still be hearing that he will be called.
         let is_on_the_line = hotline.exchange.is_busy(&owed.number);
-        ticket.set_away(is_on_the_line);
+        ticket.set_suspended(is_on_the_line);
         if is_on_the_line {
             sleep(LOOK_INTERVAL).await;
             continue;
@@ -91,24 +128,27 @@ async fn make(hotline: &Arc<Hotline>, id: RecordId, owed: OwedCallBack) {
         let advice = timeout(LOOK_INTERVAL * 10, ticket.next_advice()).await;
         let Some(agent) = advice.ok().and_then(|advice| advice.agent) else { continue };
         match offer(ticket, (id, &owed), agent).await {
-            Ok(true) => return,
-            Ok(false) => ticket.fail_offer(),
-            Err(why) => break why,
+            Ok(true) => break None,
+            Err(why)
+                if first_refused.get_or_insert_with(Instant::now).elapsed() > REFUSED_TIMEOUT =>
+            {
+                break Some(why);
+            }
+            Ok(false) | Err(_) => ticket.fail_offer(),
         }
     };
     drop(ticket);
+    let Some(why) = why else {
+        if !hotline.is_reached(ConversationId(id.0)).await {
+            hotline.ask_for_call_by_hand(&owed, "对方忙或未接 / busy, or no answer").await;
+        }
+        return;
+    };
     let dropped = RecordChange::<QueueRecord>::new(id, QueueEvent::CallBackDropped);
     if !hotline.records.write_or_log(dropped).await {
         return sleep(RETRY_DELAY).await;
     }
-    let (OwedCallBack { number, queue, .. }, alarm) = (owed, Records::new_alarm_id());
-    let (zh, en) = why.split_once(" / ").unwrap_or((&why, &why));
-    let text = BilingualText {
-        zh: format!("队列 {queue} 未能回呼 {number}，请人工回电：{zh}"),
-        en: format!("queue {queue} has not called {number} back; call by hand: {en}"),
-    };
-    hotline.records.raise(alarm, "call_back_dropped", text).await;
-    hotline.records.clear(alarm).await;
+    hotline.ask_for_call_by_hand(&owed, &why).await;
 }
 
 /// Whether the caller was dialled. The error says why he cannot be.
@@ -134,7 +174,7 @@ async fn offer(
     let made = RecordChange { about: Some(About::Conversation(conversation)), ..made };
     if !hotline.records.write_or_log(made).await {
         drop((permit, claimed));
-        ticket.set_away(true);
+        ticket.set_suspended(true);
         sleep(RETRY_DELAY).await;
         return Ok(false);
     }

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, sleep};
 use weir_media::call::{CallView, TransferTarget};
 use weir_media::ivr::{IvrCall, IvrEvent, IvrSession};
+use weir_media::queue::CallerFate;
 use weir_media::rtp::relay::Music;
 use weir_model::id::{CallId, ConversationId};
 
@@ -87,6 +88,8 @@ pub(super) struct HotlineCaller {
     pub(super) memo: CallerMemo,
     pub(super) from: String,
     pub(super) from_name: String,
+    /// That he has come in by.
+    pub(super) line: Option<String>,
     pub(super) music: Option<Music>,
     /// He was answered by another node, or another life of this one.
     pub(super) is_resumed: bool,
@@ -116,9 +119,18 @@ pub(super) async fn answer(hotline: Arc<Hotline>, call: IvrCall) {
     let (from, from_name) = (call.from.clone(), call.from_name.clone());
     let finder = CallFinder { hotline, conversation: memo.conversation, own: call.to.clone() };
     let Some(session) = call.answer_with_memo(serde_json::to_string(&memo).ok()) else { return };
-    HotlineCaller { call: finder, session, memo, from, from_name, music: None, is_resumed }
-        .run()
-        .await;
+    HotlineCaller {
+        call: finder,
+        session,
+        memo,
+        from,
+        from_name,
+        line: None,
+        music: None,
+        is_resumed,
+    }
+    .run()
+    .await;
 }
 
 impl HotlineCaller {
@@ -134,6 +146,17 @@ impl HotlineCaller {
                     Handover::Connected | Handover::HungUp => None,
                 },
             };
+            // He has gone from the queue's menu, or has chosen something else there.
+            let place = self.memo.place.as_ref().map(|(queue, _)| queue);
+            if place != next.as_ref()
+                && next.as_ref().is_none_or(|next| directory.menu(next).is_none())
+            {
+                let fate = match self.session.has_hung_up() {
+                    true => CallerFate::Abandoned,
+                    false => CallerFate::Overflowed,
+                };
+                self.leave(fate, Some(now_ms()), None);
+            }
             let Some(next) = next else { return };
             (self.memo.at, self.is_resumed) = (next, false);
             self.save();

@@ -31,12 +31,12 @@ impl HotlineCaller {
     /// Returns the number that he goes to.
     pub(super) async fn go_through(&mut self, menu: &Menu) -> Option<String> {
         self.session.set_music(None);
-        let (mut at, mut ahead) = (0, None);
+        let (mut at, mut typed_ahead) = (0, None);
         for _ in 0..STEPS_MAX {
             let step = menu.steps.get(at)?;
             let (directory, now) = (self.call.hotline.directory(), clock_and_random::wall());
             let target = match directory.is_open(step.calendar.as_deref(), now) {
-                true => self.take_step(step, &mut ahead).await.ok()?,
+                true => self.take_step(step, &mut typed_ahead).await.ok()?,
                 false => step.closed.as_deref(),
             };
             match menu.follow(at, target) {
@@ -49,20 +49,20 @@ impl HotlineCaller {
         None
     }
 
-    /// Returns its target. `ahead`: a key that was pressed during an earlier step, by somebody who
-    /// knows the menu.
+    /// Returns its target. `typed_ahead`: a key that was pressed during an earlier step, by
+    /// somebody who knows the menu.
     async fn take_step<'s>(
         &mut self,
         step: &'s MenuStep,
-        ahead: &mut Option<char>,
+        typed_ahead: &mut Option<char>,
     ) -> Result<Option<&'s str>, HungUp> {
         self.memo.skill = step.skill.clone().or(self.memo.skill.take());
         if step.keys.is_empty() && step.collect == 0 {
-            *ahead = self.prompt(step).await?;
+            *typed_ahead = self.prompt(step).await?;
             return Ok(step.then.as_deref());
         }
         for _ in 0..ASKED_MAX {
-            let mut key = ahead.take();
+            let mut key = typed_ahead.take();
             if key.is_none() {
                 key = self.prompt(step).await?;
             }
@@ -77,7 +77,7 @@ impl HotlineCaller {
             if let Some(target) = step.keys.get(&key.to_string()) {
                 return Ok(Some(target));
             }
-            *ahead = key_of(say(&self.call.hotline, &mut self.session, WRONG_KEY).await)?;
+            *typed_ahead = key_of(say(&self.call.hotline, &mut self.session, WRONG_KEY).await)?;
         }
         Ok(step.then.as_deref())
     }

@@ -95,7 +95,7 @@ impl Hotline {
                 let site_of = |number: &str| directory.extensions.get(number).map(|one| &one.site);
                 report.agents.retain(|agent| site_of(&agent.number) == Some(from));
                 if from != own {
-                    state.site.hear(now_ms(), from.clone(), report);
+                    state.site.receive(now_ms(), from.clone(), report);
                 }
                 QueueReply::Advice(state.advise(own, from))
             }

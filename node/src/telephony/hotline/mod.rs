@@ -210,10 +210,10 @@ impl Hotline {
         Ok(())
     }
 
-    /// `None`: there is no room. `is_back`: it had its place before.
-    fn enter(self: &Arc<Self>, ticket: Ticket, is_back: bool) -> Option<OwnTicket> {
+    /// `None`: there is no room. `is_resumed`: it had its place before.
+    fn enter(self: &Arc<Self>, ticket: Ticket, is_resumed: bool) -> Option<OwnTicket> {
         let (mut state, queue) = (self.state(), ticket.queue.clone());
-        let id = state.site.enter(ticket, is_back)?;
+        let id = state.site.enter(ticket, is_resumed)?;
         let (advise, advice) = watch::channel(None);
         state.advice.insert(id, advise);
         Some(OwnTicket { hotline: self.clone(), id, queue, advice })
@@ -230,8 +230,8 @@ struct OwnTicket {
 }
 
 impl OwnTicket {
-    fn set_away(&self, is_away: bool) {
-        self.hotline.state().site.set_away(self.id, is_away);
+    fn set_suspended(&self, is_suspended: bool) {
+        self.hotline.state().site.set_suspended(self.id, is_suspended);
     }
 
     /// One that is given from now on.

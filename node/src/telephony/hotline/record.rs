@@ -20,6 +20,9 @@ pub(crate) enum QueueEvent {
         /// That he has come in by.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         line: Option<String>,
+        /// His number is owed a call back already.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        is_repeat: bool,
     },
     /// Written before the caller is dialled, so that he never is twice.
     CalledBack {
@@ -64,7 +67,13 @@ impl RecordState for QueueRecord {
     fn fold(&mut self, entry: RecordEntry<QueueEvent>) {
         match entry.event {
             QueueEvent::Left {
-                queue, fate: CallerFate::CallBack, waited_ms, skill, line, ..
+                queue,
+                fate: CallerFate::CallBack,
+                is_repeat: false,
+                waited_ms,
+                skill,
+                line,
+                ..
             } => {
                 let [number, typed] =
                     [0, 1].map(|nth| entry.texts.get(nth).cloned().unwrap_or_default());

@@ -65,13 +65,13 @@ impl Hotline {
     }
 
     /// Returns the reports that are to be sent.
-    fn turn(&self, reported: &mut BTreeMap<SiteId, Reported>) -> Vec<(SiteId, QueueReport)> {
+    fn advance(&self, reported: &mut BTreeMap<SiteId, Reported>) -> Vec<(SiteId, QueueReport)> {
         let (homes, own) = (self.homes(), &self.sites.own);
         reported.retain(|home, _| homes.contains(home));
         let mut state = self.look();
         for site in state.site.reporting_sites() {
             if !self.is_reachable(&site) {
-                state.site.lose(&site);
+                state.site.forget_live(&site);
             }
         }
         let mut due = Vec::new();
@@ -109,7 +109,7 @@ pub(super) async fn follow(hotline: Arc<Hotline>) {
         }
         tokio::select! {
             _ = turns.tick() => {
-                for (home, report) in hotline.turn(&mut reported) {
+                for (home, report) in hotline.advance(&mut reported) {
                     let hotline = &hotline;
                     asked.push(async move {
                         let reply = hotline.ask(&home, QueueRequest::Report(report)).await;

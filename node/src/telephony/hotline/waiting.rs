@@ -12,6 +12,7 @@ use weir_model::directory::{CallQueue, StarCode};
 use weir_model::id::{CallId, RecordId};
 use weir_model::journal::About;
 
+use super::call_backs::CALL_BACKS_MAX;
 use super::caller::{CallFinder, Handover, HotlineCaller, NOBODY, say};
 use super::offering::CallerDisplay;
 use super::record::{QueueEvent, QueueRecord};
@@ -70,6 +71,7 @@ struct Wait<'a> {
     queue: &'a CallQueue,
     arrived_ms: u64,
     display: CallerDisplay,
+    is_from_other_site: bool,
     /// Where he goes who waits too long, and from when on.
     overflow: Option<String>,
     overflow_ms: u64,
@@ -78,6 +80,8 @@ struct Wait<'a> {
     /// From when on a call back is offered; `None`: he cannot have one.
     call_back_ms: Option<u64>,
     is_offered: AtomicBool,
+    /// Until then its key is one that was meant for a menu.
+    knows_call_back: AtomicBool,
 }
 
 impl Wait<'_> {
@@ -94,11 +98,12 @@ impl Wait<'_> {
                     None => ticket.fail_offer(),
                 }
             }
-            let is_deserted = !advice.is_staffed && !self.has_overflowed;
+            let is_removed = !finder.hotline.state().site.queues().contains_key(&ticket.queue);
+            let is_deserted = (is_removed || !advice.is_staffed) && !self.has_overflowed;
             if self.overflow.is_some() && (is_deserted || now_ms() >= self.overflow_ms) {
                 return WaitEvent::Overflow;
             }
-            if now_ms().saturating_sub(self.arrived_ms) > WAIT_TIMEOUT_MS {
+            if is_removed || now_ms().saturating_sub(self.arrived_ms) > WAIT_TIMEOUT_MS {
                 return WaitEvent::TooLong;
             }
         }
@@ -143,12 +148,15 @@ impl Wait<'_> {
             }
             if self.call_back_ms.is_some_and(|from_ms| from_ms <= now_ms() || !advice.is_staffed) {
                 sentences.push(CALL_BACK.into());
+                self.knows_call_back.store(true, Ordering::Relaxed);
             }
         }
     }
 
     fn event_of(&self, event: IvrEvent) -> Option<WaitEvent> {
-        let may_leave = self.call_back_ms.is_some() && !self.is_offered.load(Ordering::Relaxed);
+        let may_leave = self.call_back_ms.is_some()
+            && self.knows_call_back.load(Ordering::Relaxed)
+            && !self.is_offered.load(Ordering::Relaxed);
         match event {
             IvrEvent::HungUp => Some(WaitEvent::HungUp),
             IvrEvent::Key(CALL_BACK_KEY) if may_leave => Some(WaitEvent::WantsCallBack),
@@ -162,21 +170,25 @@ impl HotlineCaller {
     pub(super) async fn wait_in(&mut self, number: &str, queue: &CallQueue) -> Option<String> {
         let hotline = self.call.hotline.clone();
         let held = self.memo.place.take().filter(|(of, _)| of == number);
+        // He has heard its menu meanwhile.
+        let has_place = self.is_resumed || (held.is_some() && self.memo.visited.len() > 1);
         let arrived_ms = held.map_or_else(now_ms, |(_, since_ms)| since_ms);
         self.memo.place = Some((number.to_owned(), arrived_ms));
         self.save();
-        let (mut wait, is_local_only) = self.begin_wait(queue, arrived_ms).await?;
+        let mut wait = self.begin_wait(queue, arrived_ms).await?;
         let is_open =
             hotline.directory().is_open(queue.calendar.as_deref(), clock_and_random::wall());
-        if !is_open && !self.is_resumed {
+        if !is_open && !has_place {
+            self.memo.place = None;
             return self.turn_to(queue.closed.clone().or(wait.overflow), CLOSED).await;
         }
         let (queue, skill) = (number.to_owned(), self.memo.skill.clone());
+        let is_local_only = wait.is_from_other_site;
         let ticket = Ticket { queue, arrived_ms, skill, is_local_only, is_call_back: false };
-        let Some(mut ticket) = hotline.enter(ticket, self.is_resumed) else {
+        let Some(mut ticket) = hotline.enter(ticket, has_place) else {
             let fate =
                 wait.overflow.as_ref().map_or(CallerFate::TurnedAway, |_| CallerFate::Overflowed);
-            self.leave(&wait, fate, None);
+            self.leave(fate, None, None);
             return self.turn_to(wait.overflow, FULL).await;
         };
         if let Some(menu) =
@@ -191,12 +203,7 @@ impl HotlineCaller {
         self.wait(&mut wait, &mut ticket).await
     }
 
-    /// With whether he has come from another site.
-    async fn begin_wait<'q>(
-        &mut self,
-        queue: &'q CallQueue,
-        arrived_ms: u64,
-    ) -> Option<(Wait<'q>, bool)> {
+    async fn begin_wait<'q>(&mut self, queue: &'q CallQueue, arrived_ms: u64) -> Option<Wait<'q>> {
         let call = self.session.wait_for(self.call.find()).await??;
         let mailbox = queue.voicemail.as_ref().map(|number| StarCode::mailbox_of(number.as_str()));
         let overflow = queue.then.clone().or(mailbox).filter(|to| !self.memo.visited.contains(to));
@@ -212,14 +219,17 @@ impl HotlineCaller {
         let wait = Wait {
             queue,
             arrived_ms,
-            display: CallerDisplay { from, name, line: call.line, conversation },
+            display: CallerDisplay { from, name, line: call.line.clone(), conversation },
             overflow,
+            is_from_other_site: call.at.is_some(),
             overflow_ms: arrived_ms + wait_ms,
             has_overflowed: false,
             call_back_ms: (queue.call_back && is_callable).then_some(call_back_ms),
             is_offered: AtomicBool::new(false),
+            knows_call_back: AtomicBool::new(false),
         };
-        Some((wait, call.at.is_some()))
+        self.line = call.line;
+        Some(wait)
     }
 
     async fn turn_to(&mut self, next: Option<String>, otherwise: &str) -> Option<String> {
@@ -233,7 +243,7 @@ impl HotlineCaller {
         let (finder, hotline) = (self.call.clone(), self.call.hotline.clone());
         let mut greeting = wait.queue.say.clone().filter(|_| !self.is_resumed);
         loop {
-            ticket.set_away(false);
+            ticket.set_suspended(false);
             let (advice, session, music) =
                 (ticket.advice.clone(), &mut self.session, &mut self.music);
             let heard = async {
@@ -266,7 +276,7 @@ impl HotlineCaller {
     ) -> Option<Option<String>> {
         let left_ms = now_ms();
         if !matches!(event, WaitEvent::Answered(..)) {
-            ticket.set_away(true);
+            ticket.set_suspended(true);
         }
         let (handover, fate, agent) = match event {
             WaitEvent::Answered(agent, call) => {
@@ -274,16 +284,23 @@ impl HotlineCaller {
             }
             WaitEvent::Overflow => {
                 let to = wait.overflow.clone()?;
-                if self.call.hotline.directory().is_queue_or_menu(&to) {
-                    self.leave(wait, CallerFate::Overflowed, None);
-                    return Some(Some(to));
-                }
-                let handover = self.send_on(&to).await;
+                let handover = match self.call.hotline.takes_callers(&to) {
+                    Some(true) => {
+                        self.leave(CallerFate::Overflowed, Some(left_ms), None);
+                        return Some(Some(to));
+                    }
+                    Some(false) => Handover::Failed,
+                    None => self.send_on(&to).await,
+                };
                 (wait.overflow_ms, wait.has_overflowed) = (now_ms() + OVERFLOW_INTERVAL_MS, true);
-                (handover, CallerFate::Overflowed, None)
+                // A caller from another site is sent on by that one, which then hangs up here.
+                match handover == Handover::HungUp && !wait.is_from_other_site {
+                    true => (handover, CallerFate::Abandoned, None),
+                    false => (handover, CallerFate::Overflowed, None),
+                }
             }
             WaitEvent::TooLong => {
-                self.leave(wait, CallerFate::TurnedAway, None);
+                self.leave(CallerFate::TurnedAway, Some(left_ms), None);
                 return Some(self.turn_to(None, NOBODY).await);
             }
             WaitEvent::WantsCallBack => return self.promise(wait).await.then_some(None),
@@ -292,53 +309,73 @@ impl HotlineCaller {
         if handover == Handover::Failed {
             return None;
         }
-        self.leave_at(left_ms, wait, fate, agent);
+        self.leave(fate, Some(left_ms), agent);
         Some(None)
     }
 
     /// Whether he will be called back. One who is owed that already keeps his earlier place.
     async fn promise(&mut self, wait: &mut Wait<'_>) -> bool {
-        let hotline = self.call.hotline.clone();
-        let owed = hotline.owed().await;
-        let is_owed =
-            owed.iter().any(|(_, one)| one.number == self.from && one.queue == self.memo.at);
+        let (hotline, queue) = (self.call.hotline.clone(), self.memo.at.clone());
+        let owed = hotline.owed().await.filter(|owed| owed.len() < CALL_BACKS_MAX);
+        let is_repeat = owed
+            .map(|owed| owed.iter().any(|(_, one)| one.number == self.from && one.queue == queue));
         let waited_ms = now_ms().saturating_sub(wait.arrived_ms);
-        let change = self.change(wait, (CallerFate::CallBack, waited_ms), None);
-        if !is_owed && !hotline.records.write_or_log(change).await {
+        let change = is_repeat.map(|is_repeat| {
+            self.change((&queue, CallerFate::CallBack, waited_ms), None, is_repeat)
+        });
+        let is_written = match change {
+            Some(change) => hotline.records.write_or_log(change).await,
+            None => false,
+        };
+        if !is_written {
             wait.call_back_ms = None;
             say(&hotline, &mut self.session, NOT_PROMISED).await;
             return false;
         }
-        hotline.state().site.count_caller(&self.memo.at, CallerFate::CallBack, waited_ms);
+        self.memo.place = None;
+        hotline.state().site.count_caller(&queue, CallerFate::CallBack, Some(waited_ms));
         self.say_last(PROMISED).await;
         true
     }
 
-    fn leave(&self, wait: &Wait<'_>, fate: CallerFate, agent: Option<String>) {
-        self.leave_at(now_ms(), wait, fate, agent);
-    }
-
-    fn leave_at(&self, at_ms: u64, wait: &Wait<'_>, fate: CallerFate, agent: Option<String>) {
-        let (hotline, waited_ms) = (&self.call.hotline, at_ms.saturating_sub(wait.arrived_ms));
-        hotline.state().site.count_caller(&self.memo.at, fate, waited_ms);
-        let (records, change) =
-            (hotline.records.clone(), self.change(wait, (fate, waited_ms), agent));
+    /// He gives up his place, if he holds one. `at_ms`: when; `None`: he never waited.
+    pub(super) fn leave(&mut self, fate: CallerFate, at_ms: Option<u64>, agent: Option<String>) {
+        let Some((queue, arrived_ms)) = self.memo.place.take() else { return };
+        let (hotline, waited_ms) =
+            (&self.call.hotline, at_ms.map(|at_ms| at_ms.saturating_sub(arrived_ms)));
+        hotline.state().site.count_caller(&queue, fate, waited_ms);
+        let change = self.change((&queue, fate, waited_ms.unwrap_or(0)), agent, false);
+        let records = hotline.records.clone();
         hotline.spawn(async move { _ = records.write_or_log(change).await });
     }
 
     fn change(
         &self,
-        wait: &Wait<'_>,
-        (fate, waited_ms): (CallerFate, u64),
+        (queue, fate, waited_ms): (&str, CallerFate, u64),
         agent: Option<String>,
+        is_repeat: bool,
     ) -> RecordChange<QueueRecord> {
-        let (queue, skill, line) =
-            (self.memo.at.clone(), self.memo.skill.clone(), wait.display.line.clone());
+        let (queue, skill, line) = (queue.to_owned(), self.memo.skill.clone(), self.line.clone());
         let id = RecordId(clock_and_random::mint().unwrap_or_default());
         RecordChange {
             texts: vec![self.from.clone(), self.memo.typed.clone()],
-            about: Some(About::Conversation(wait.display.conversation)),
-            ..RecordChange::new(id, QueueEvent::Left { queue, fate, waited_ms, agent, skill, line })
+            about: Some(About::Conversation(self.memo.conversation)),
+            ..RecordChange::new(
+                id,
+                QueueEvent::Left { queue, fate, waited_ms, agent, skill, line, is_repeat },
+            )
         }
+    }
+}
+
+impl Hotline {
+    /// `None`: it is no queue or menu.
+    fn takes_callers(&self, number: &str) -> Option<bool> {
+        let directory = self.directory();
+        let Some(queue) = directory.queue(number) else {
+            return directory.menu(number).map(|_| true);
+        };
+        let is_open = directory.is_open(queue.calendar.as_deref(), clock_and_random::wall());
+        Some(is_open && self.state().site.has_room(number))
     }
 }
