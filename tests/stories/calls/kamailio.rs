@@ -48,7 +48,7 @@ request_route {
     if (is_method("CANCEL")) { if (t_check_trans()) { t_relay(); } exit; }
     t_check_trans();
     $var(from_node) = 0;
-    if ("$si:$sp" == "NODE") { $var(from_node) = 1; }
+    if ($sp == NODE_PORT) { $var(from_node) = 1; }
     if ($var(from_node) == 0 || ASKS_NODE) {
         if (!pv_www_authenticate("old", "PASSWORD", "0")) { www_challenge("old", "1"); exit; }
         consume_credentials();
@@ -82,6 +82,7 @@ impl Kamailio {
         let (sip, config, log) =
             (SocketAddr::from((ip, 5_060)), folder.join("cfg"), folder.join("log"));
         let text = CONFIG.replace("ASKS_NODE", if asks_node { "1 == 1" } else { "1 == 0" });
+        let text = text.replace("NODE_PORT", &node.port().to_string());
         let text = text.replace("LISTEN", &sip.to_string()).replace("NODE", &node.to_string());
         std::fs::write(&config, text.replace("PASSWORD", PASSWORD))?;
         let mut command = Command::new(tool("kamailio", "kamailio")?);
