@@ -7,7 +7,7 @@
   import { clock } from '../state/clock.svelte';
   import { phone } from '../state/phone.svelte';
   import { parseSupervisionCode } from '../state/supervision-code';
-  import { requestedVerb } from '../state/supervision.svelte';
+  import { requestedVerb, takenOver, type Party } from '../state/supervision.svelte';
   import { named, span, t, word } from '../words/i18n.svelte';
   import SupervisionKeys from './SupervisionKeys.svelte';
 
@@ -29,9 +29,23 @@
     sends = false;
   }
 
-  const who = $derived(whose(call.with, call.name || null));
-  const code = $derived(parseSupervisionCode(call.with));
-  /** A call that is only supervised is not this person's to hold or transfer. */
+  /** The other party after a take-over. Kept, since an ended call leaves the node's list. */
+  let taken = $state.raw<Party | null>(null);
+  $effect(() => {
+    const party = takenOver(call);
+    if (party !== null) taken = party;
+  });
+
+  const code = $derived(taken === null ? parseSupervisionCode(call.with) : null);
+  const who = $derived.by(() => {
+    if (taken !== null) return whose(taken.number, taken.name);
+    // The node does not say which verb holds after a change, so the title names none.
+    if (code !== null && code.verb !== 'take_over' && requestedVerb(call) !== undefined) {
+      return t('supervise.of', { who: code.extension });
+    }
+    return whose(call.with, call.name || null);
+  });
+  /** A call that is only supervised is not this person's to record, hold or transfer. */
   const own = $derived(
     code === null || code.verb === 'take_over' || requestedVerb(call) === 'take_over',
   );
@@ -78,8 +92,8 @@
       <Icon name="hangup" size={15} />{t('phone.refuse')}<span class="sr">{who}</span> <kbd>F9</kbd>
     </button>
   {:else if call.state !== 'ended'}
-    {#if call.state === 'talking'}
-      {#if code !== null}<SupervisionKeys {call} {...code} />{/if}
+    {#if call.state === 'talking' && code !== null}<SupervisionKeys {call} {...code} />{/if}
+    {#if call.state === 'talking' && own}
       <button
         type="button" onclick={() => phone.record(call, !call.recorded)}
         aria-label={t(call.recorded ? 'record.stopOf' : 'record.startOf', { who })}

@@ -27,7 +27,7 @@
   }
 </script>
 
-{#if requested !== undefined && requested !== verb}
+{#if requested !== undefined && verb !== 'take_over'}
   <b class="note tone-warn" role="status" data-testid="supervision-requested">
     {t('supervise.requested', { verb: t(`supervise.${requested}`) })}
   </b>

@@ -64,6 +64,16 @@ export function requestedVerb({ call }: PhoneCall): SupervisionVerb | undefined 
   return phone.lastDigits?.call === call ? verbOf(phone.lastDigits.digits) : undefined;
 }
 
+/** The other party, once the node lists a supervising call as an ordinary one. */
+export function takenOver(call: PhoneCall): Party | null {
+  if (parseSupervisionCode(call.with) === null) return null;
+  const line = live.calls?.live.find(({ id }) => id === call.call);
+  if (line === undefined || parseSupervisionCode(line.dialled) !== null) return null;
+  return line.from === live.phone?.number
+    ? { number: line.dialled, name: line.dialled_name }
+    : { number: line.from, name: line.from_name };
+}
+
 function isExtension(number: string): boolean {
   const fits = live.sites.some(({ prefix }) => {
     const rest = number.slice(prefix.length);

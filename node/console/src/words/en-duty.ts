@@ -34,6 +34,7 @@ export const enDuty: Record<keyof typeof zhDuty, string> = {
   // Supervision
   'supervise.open': 'Supervise',
   'supervise.openOf': 'Supervise: {from} → {to}',
+  'supervise.of': 'Supervise {who}',
   'supervise.title': 'Supervise a call',
   'supervise.party': 'Which party',
   'supervise.keys': 'Change supervision',

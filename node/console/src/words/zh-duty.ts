@@ -31,6 +31,7 @@ export const zhDuty = {
   // Supervision
   'supervise.open': '介入',
   'supervise.openOf': '介入：{from} → {to}',
+  'supervise.of': '介入 {who}',
   'supervise.title': '介入通话',
   'supervise.party': '对哪一方',
   'supervise.keys': '切换介入方式',
