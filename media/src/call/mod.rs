@@ -260,7 +260,7 @@ async fn resume(
     let deadline = Instant::now() + PORT_RELEASE_TIMEOUT;
     for (nth, saved) in (1..).zip(saved) {
         let place = (parts.next_relay_id(), nth);
-        if let Some(task) = CallTask::resume(parts.clone(), saved, place, deadline).await {
+        if let Some(task) = CallTask::resume(parts.clone(), saved, place, (deadline, stop)).await {
             tasks.spawn(task::start(task, stop.clone()));
         }
     }

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 use weir_media_rules::call::{Bridge, LegId};
 use weir_model::id::{CallId, ConversationId, SiteId};
 
+use super::task::connecting::SavedTransfer;
 use crate::leg::SavedLeg;
 
 /// A call as it stands.
@@ -49,6 +50,12 @@ pub struct SavedCall {
     /// That its caller has come in by.
     #[serde(default)]
     pub(super) line: Option<String>,
+    /// The numbers of the last packets that each side has heard.
+    #[serde(default)]
+    pub(super) heard: [Option<u16>; 2],
+    /// Its caller was sent on, and waits for an answer.
+    #[serde(default)]
+    pub(super) transfer: Option<SavedTransfer>,
 }
 
 impl SavedCall {

@@ -4,7 +4,7 @@
 
 mod begin;
 pub(super) mod callback;
-mod connecting;
+pub(super) mod connecting;
 mod keys;
 pub(super) mod offer;
 mod pickup;
@@ -115,6 +115,8 @@ pub(super) struct CallTask {
     is_saved: bool,
     /// When that is told of a call that still rings.
     save_at: Option<Instant>,
+    /// When it is told again, though nothing has changed.
+    resave_at: Option<Instant>,
     /// What it hears first, of what happened between two nodes.
     first: Vec<CallInput>,
     /// After a change of hands: when somebody must have been heard.
@@ -172,7 +174,8 @@ impl CallTask {
     /// Waits for whatever comes next.
     async fn hear(&mut self, stop: &CancellationToken, stopping: &mut bool) -> Option<CallInput> {
         let wake = self.bridge.next_ms().map(|ms| self.at(ms));
-        let wake = wake.into_iter().chain(self.save_at).chain(self.remote_transfer_timeout()).min();
+        let others = [self.save_at, self.resave_at, self.remote_transfer_timeout()];
+        let wake = wake.into_iter().chain(others.into_iter().flatten()).min();
         let wake = wake.unwrap_or_else(|| Instant::now() + IDLE_INTERVAL);
         let (speaks_by, asks_at) =
             (self.first_audio_by.unwrap_or(wake), self.refresh_at.unwrap_or(wake));

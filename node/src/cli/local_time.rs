@@ -69,6 +69,17 @@ mod tests {
         assert_eq!(shown(until_ms("2026-07-31").unwrap()), "2026-07-31 23:59:59");
     }
 
+    proptest::proptest! {
+        #[test]
+        fn what_is_read_is_shown_as_the_same_time(
+            typed in "[0-9]{4}([-/. :年月][0-9０-９]{1,2}){0,6}|\\PC*",
+        ) {
+            if let Ok(at_ms) = from_ms(&typed) {
+                proptest::prop_assert_eq!(from_ms(&shown(at_ms)), Ok(at_ms));
+            }
+        }
+    }
+
     #[test]
     fn what_would_have_to_be_guessed_is_refused() {
         for typed in ["31.07.2026", "7/31/26", "2026-02-30", "2026-07-31 8:05 PM", "2026", ""] {

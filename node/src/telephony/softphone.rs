@@ -125,8 +125,8 @@ fn call_line(directory: &Directory, call: &ConsoleCallView, recorded: bool) -> C
         call: call.id.to_string(),
         direction: if call.out { "out" } else { "in" },
         with: call.with.clone(),
-        // What our own directory calls it says more.
-        name: if known.is_empty() { call.name.clone() } else { known },
+        // What our own directory calls it says more, unless a queue has added to that.
+        name: if call.name.contains(&known) { call.name.clone() } else { known },
         state: ConsoleCallState::word(call.state),
         early: call.early,
         held_there: call.held_there,

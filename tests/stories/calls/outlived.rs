@@ -2,9 +2,9 @@
 
 use anyhow::{Result, ensure};
 use tokio::time::Instant;
-use weir_tests::phones::Conduct;
+use weir_tests::phones::{Answers, Baresip, Conduct};
 
-use super::{PATIENCE, PCMA, Site, hear_on, hears, recorded_s, talked_on};
+use super::{PATIENCE, PCMA, Site, hear_on, hears, loud_s, recorded_s, talked_on, tone_s};
 
 const TALK_S: f64 = 1.5;
 
@@ -52,5 +52,56 @@ async fn a_talk_and_a_call_on_hold_outlive_their_process() -> Result<()> {
     let facts = site.ended_facts(2).await?;
     let count = |kind: &str| facts.iter().filter(|one| *one == kind).count();
     ensure!(count("CallAnswered") == 2 && count("CallEnded") == 2, "the journal has {facts:?}");
+    site.cluster.end()
+}
+
+/// `kill -9` while a transfer rings, while another one does that nobody will answer, and while a
+/// call is parked; then once more while they talk. baresip is who is sent on: it drops packets
+/// whose numbers go back.
+#[tokio::test(flavor = "multi_thread")]
+async fn transfers_and_a_parked_call_outlive_their_process() -> Result<()> {
+    let mut site = Site::open().await?;
+    let (prompt, slow) = (Conduct::answers(&[PCMA], Some(0)), Conduct::answers(&[PCMA], None));
+    let (mut third, mut absent) =
+        (site.pjsua("5111", &slow).await?, site.pjsua("5112", &slow).await?);
+    let mut taker = site.pjsua("5113", &slow).await?;
+    let mut callers = Vec::new();
+    for (from, to) in [("5101", "5111"), ("5102", "5112"), ("5103", "*7")] {
+        let mut caller = site.baresip(from, Answers::ByHand).await?;
+        let mut own = site.pjsua(&from.replace("510", "512"), &prompt).await?;
+        caller.dial(&own.number)?;
+        own.talks(PATIENCE).await?;
+        own.transfer(to)?;
+        callers.push((caller, own));
+    }
+    third.called(PATIENCE).await?;
+    absent.called(PATIENCE).await?;
+    callers[2].1.over(PATIENCE).await?;
+    let (saved, parked) = (site.cluster.node("r3")?.data().join("calls"), &callers[2].0);
+    let music_s = || Ok(parked.heard()?.iter().map(loud_s).sum::<f64>());
+    hears("who is parked", music_s()? + 1.0, music_s).await?;
+    ensure!(std::fs::read_dir(saved)?.count() == 3, "not all three are saved");
+    site.cluster.node("r3")?.kill()?;
+    site.cluster.node("r3")?.start().await?;
+
+    callers[1].1.hang_up()?;
+    callers[1].1.over(PATIENCE).await?;
+    callers[1].1.forget();
+    third.answer()?;
+    absent.hang_up()?;
+    let shown = callers[1].1.called(PATIENCE).await?;
+    ensure!(shown.contains("5102"), "who has sent him on is rung by {shown}");
+    taker.dial("*75123")?;
+    for _life in 0..2 {
+        for ((caller, _), other) in callers.iter().zip([&third, &callers[1].1, &taker]) {
+            let tone = |phone: &Baresip| Ok(phone.heard()?.iter().map(tone_s).sum::<f64>());
+            hears(&other.number, recorded_s(other)? + 1.0, || recorded_s(other)).await?;
+            hears(&caller.number, tone(caller)? + 1.0, || tone(caller)).await?;
+        }
+        site.cluster.node("r3")?.kill()?;
+        site.cluster.node("r3")?.start().await?;
+    }
+    callers.iter_mut().try_for_each(|(caller, _)| caller.hang_up())?;
+    site.is_quiet().await?;
     site.cluster.end()
 }

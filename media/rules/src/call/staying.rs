@@ -3,11 +3,13 @@
 
 use core::net::SocketAddr;
 
+use serde::{Deserialize, Serialize};
+
 use super::{Bridge, CallState, Side};
 use crate::sip::sdp::{Audio, Direction, SdpWriter, read};
 
 /// See the module.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct StayingParty {
     /// As if it called.
     pub offer: String,

@@ -89,6 +89,7 @@ impl CallTask {
             needs_save: false,
             is_saved: false,
             save_at: None,
+            resave_at: None,
             first: Vec::new(),
             first_audio_by: None,
             refresh_at: None,

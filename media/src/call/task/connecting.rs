@@ -1,8 +1,10 @@
 //! Somebody who is on the line is connected with somebody else, who may be on the line already. It
 //! refuses to leave anybody alone: whoever is not reached, or who sent the other one on, is rung.
 
+use std::net::IpAddr;
 use std::time::Duration;
 
+use serde::{Deserialize, Serialize};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout_at};
 use tokio_util::sync::CancellationToken;
@@ -12,7 +14,7 @@ use weir_model::id::SiteId;
 use super::CallTask;
 use super::rejoin::{Rejoin, TransferReport};
 use super::ringback::{RINGBACK_PACKETS_MAX, Ringback, tone};
-use super::transfer::PartedLeg;
+use super::transfer::{Parted, PartedLeg};
 use crate::call::arrival::Caller;
 use crate::call::parts::CallParts;
 use crate::leg::Leg;
@@ -83,6 +85,46 @@ fn is_parked(route: &Route) -> bool {
     route.groups.first().is_some_and(|group| group.kind == GroupKind::Parked)
 }
 
+/// What follows when an attempt fails.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+struct Fallback {
+    /// Who has sent the other one on, and his site, when that is another one.
+    sender: Option<(String, Option<SiteId>)>,
+    /// Where the other one is parked.
+    place: Option<String>,
+    recalls_left: usize,
+    /// This attempt is to the sender.
+    is_recall: bool,
+}
+
+impl Fallback {
+    /// `back`: the sender, who is still on the line.
+    fn next(&mut self, back: Option<TransferAttempt>) -> Option<TransferAttempt> {
+        let next = match (self.is_recall, &self.place) {
+            _ if self.recalls_left == 0 => None,
+            (false, _) => back.or_else(|| self.sender.clone().map(TransferAttempt::recall)),
+            (true, Some(place)) => Some(TransferAttempt::of_route(place.clone(), parked(place))),
+            (true, None) => None,
+        }?;
+        self.is_recall = !self.is_recall;
+        self.recalls_left -= usize::from(self.is_recall);
+        Some(next)
+    }
+}
+
+/// Somebody who waits while another one is rung for him, or is parked.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(in crate::call) struct SavedTransfer {
+    who: Parted,
+    fallback: Fallback,
+}
+
+impl SavedTransfer {
+    pub(super) fn is_parked(&self) -> bool {
+        self.fallback.place.is_some() && !self.fallback.is_recall
+    }
+}
+
 /// Connects somebody who is on the line with somebody else.
 pub(super) struct Transfer {
     pub(super) parts: CallParts,
@@ -100,35 +142,69 @@ impl Transfer {
         goes: Option<PartedLeg>,
         first: TransferAttempt,
     ) {
-        let (mut stays, mut goes, mut target) = (stays, goes, first);
         let sender = goes.as_ref().map(|goes| (goes.who.number.clone(), goes.who.at.clone()));
-        let place = target.place();
-        let mut recalls_left = if place.is_some() { PARKED_RECALLS_MAX } else { 1 };
-        let mut is_recall = false;
+        let place = first.place();
+        let recalls_left = if place.is_some() { PARKED_RECALLS_MAX } else { 1 };
+        self.try_in_turn(
+            (stays, goes),
+            first,
+            Fallback { sender, place, recalls_left, is_recall: false },
+        )
+        .await;
+    }
+
+    async fn try_in_turn(
+        self,
+        (mut stays, mut goes): (PartedLeg, Option<PartedLeg>),
+        mut target: TransferAttempt,
+        mut fallback: Fallback,
+    ) {
         loop {
-            let (leg, code) = match self.attempt(stays, &mut goes, target).await {
+            let (leg, code) = match self.attempt(stays, &mut goes, (target, &fallback)).await {
                 Ok(()) => return,
                 Err(failed) => failed,
             };
             if let Some(goes) = &goes {
                 goes.leg.tell_referrer(code).await;
             }
-            let back = goes.take().map(TransferAttempt::party);
-            let next = match (is_recall, &place) {
-                _ if recalls_left == 0 => None,
-                (false, _) => back.or_else(|| sender.clone().map(TransferAttempt::recall)),
-                (true, Some(place)) => {
-                    Some(TransferAttempt::of_route(place.clone(), parked(place)))
-                }
-                (true, None) => None,
-            };
-            let Some(next) = next else {
+            let Some(next) = fallback.next(goes.take().map(TransferAttempt::party)) else {
                 return leg.leg.release(None).await;
             };
-            is_recall = !is_recall;
-            recalls_left -= usize::from(is_recall);
             (stays, target) = (leg, next);
         }
+    }
+
+    /// Goes on with one that began in other hands. The sender's own leg has ended with those; if
+    /// it fails, he is rung. Returns what its call needs.
+    pub(super) fn resume(self, saved: SavedTransfer, peer: IpAddr) -> Rejoin {
+        let (news, told) = mpsc::channel(NEWS_MAX);
+        let mut rejoin = Rejoin::new(saved.who.staying.clone(), None, Default::default(), news);
+        rejoin.transfer = Some(saved.clone());
+        self.parts.tasks.clone().spawn(async move {
+            let is_parked = saved.is_parked();
+            let SavedTransfer { mut who, mut fallback } = saved;
+            // He has heard the tone of the life before.
+            who.seq = who.seq.wrapping_add(RINGBACK_PACKETS_MAX);
+            let sound = self.waiting_sound(&who, peer, is_parked).await;
+            let Err((leg, _)) = follow(told, &mut None, (sound, || None)).await else { return };
+            match fallback.next(None) {
+                Some(next) => {
+                    self.try_in_turn((PartedLeg { leg, who }, None), next, fallback).await
+                }
+                None => leg.release(None).await,
+            }
+        });
+        rejoin
+    }
+
+    async fn waiting_sound(&self, who: &Parted, peer: IpAddr, is_parked: bool) -> Option<Ringback> {
+        if !is_parked {
+            return Ringback::start(&self.parts, &who.staying, (peer, who.seq), tone);
+        }
+        let music = (self.parts.music)().await?;
+        Ringback::start(&self.parts, &who.staying, (peer, who.seq), |codec| {
+            music.get(&codec).cloned()
+        })
     }
 
     /// Returns who was to be connected, and why it was not.
@@ -136,7 +212,7 @@ impl Transfer {
         &self,
         stays: PartedLeg,
         goes: &mut Option<PartedLeg>,
-        target: TransferAttempt,
+        (target, fallback): (TransferAttempt, &Fallback),
     ) -> Result<(), (PartedLeg, u16)> {
         let (news, told) = mpsc::channel(NEWS_MAX);
         let PartedLeg { leg, who } = stays;
@@ -147,7 +223,10 @@ impl Transfer {
         let heard = [Some(seq), callee.as_ref().map(|one| one.seq)];
         let peer = leg.peer();
         let callee_line = callee.as_ref().and_then(|one| one.line.clone());
-        let rejoin = Rejoin::new(who.staying.clone(), party, (callee_line, heard), news);
+        let saved = || SavedTransfer { who: who.clone(), fallback: fallback.clone() };
+        let transfer = party.is_none().then(saved);
+        let mut rejoin = Rejoin::new(who.staying.clone(), party, (callee_line, heard), news);
+        rejoin.transfer = transfer;
         let is_parked = is_parked(&target.route);
         let callee_at = callee.as_ref().and_then(|one| one.at.clone());
         let caller = Caller {
@@ -174,11 +253,7 @@ impl Transfer {
                 let music = match is_parked {
                     true => {
                         self.release_sender(goes).await;
-                        let music = (self.parts.music)().await;
-                        music.and_then(|music| {
-                            let clip = |codec| music.get(&codec).cloned();
-                            Ringback::start(&self.parts, &who.staying, (peer, who.seq), clip)
-                        })
+                        self.waiting_sound(&who, peer, true).await
                     }
                     false => None,
                 };

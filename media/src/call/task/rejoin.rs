@@ -5,6 +5,7 @@ use tokio::sync::mpsc;
 use weir_media_rules::call::{CallInput, CallOutput, CallSide, LegEvent, LegId, StayingParty};
 
 use super::CallTask;
+use super::connecting::SavedTransfer;
 use crate::leg::Leg;
 
 /// What becomes of it, as whoever wanted it is told.
@@ -46,6 +47,8 @@ pub(in crate::call) struct Rejoin {
     is_answered: bool,
     /// Somebody ended the call: nobody is to be connected any more.
     pub(super) is_ended: bool,
+    /// Where somebody is rung for the caller: how another node goes on with that.
+    pub(super) transfer: Option<SavedTransfer>,
 }
 
 impl Rejoin {
@@ -66,6 +69,7 @@ impl Rejoin {
             stage,
             is_answered: false,
             is_ended: false,
+            transfer: None,
         }
     }
 
@@ -78,6 +82,11 @@ impl Rejoin {
     pub(super) fn parties(&self) -> (StayingParty, Option<StayingParty>) {
         let callee = self.callee.as_ref().map(|(_, staying)| staying.clone());
         (self.caller.clone(), callee)
+    }
+
+    /// `None`: it cannot be gone on with as it stands.
+    pub(super) fn saved(&self) -> Option<SavedTransfer> {
+        self.transfer.clone().filter(|_| self.stage == RejoinStage::Waits)
     }
 
     fn tell(&self, news: TransferReport) {
@@ -111,6 +120,8 @@ impl CallTask {
             CallOutput::Answer { sdp } => {
                 rejoin.stage = RejoinStage::Asked;
                 rejoin.tell(TransferReport::Answered);
+                // It is saved anew once both are connected.
+                self.save_at = None;
                 if let Some(caller) = self.legs.caller() {
                     caller.reinvite(sdp).await;
                 }

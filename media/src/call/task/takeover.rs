@@ -9,12 +9,14 @@ use std::time::Duration;
 
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep};
+use tokio_util::sync::CancellationToken;
 use weir_media_rules::call::silence::SilenceMonitor;
 use weir_media_rules::call::{
     CallEndReason, CallInput, CallRecord, CallSide, CallStatus, LegEvent,
 };
 
 use super::super::legs::CallLegs;
+use super::connecting::{SavedTransfer, Transfer};
 use super::recording::CallRecording;
 use super::redirect::Redirects;
 use super::waiting::Waiting;
@@ -37,11 +39,19 @@ const FIRST_SOUND_TIMEOUT: Duration = Duration::from_secs(10);
 /// Who answers sooner is told of once, as a talk.
 const SAVE_DELAY: Duration = Duration::from_millis(100);
 
+/// Some telephones drop packets whose number is behind the last one, whoever sends them. So the
+/// numbers are saved this often, and the next life goes on beyond all that fit into that time at
+/// 100 a second, yet by less than half of their range.
+const RESAVE_INTERVAL: Duration = Duration::from_secs(240);
+const UNSAVED_PACKETS_MAX: u16 = 25_000;
+
 impl CallTask {
     /// Tells how it stands, if that is new and nothing is being changed.
     pub(super) async fn save(&mut self) {
-        // Until both are connected it cannot be gone on with.
-        let is_due = self.needs_save && self.rejoin.is_none();
+        self.needs_save |= self.resave_at.take_if(|at| *at <= Instant::now()).is_some();
+        // While people who were on the line are being connected it cannot be gone on with.
+        let is_due =
+            self.needs_save && self.rejoin.as_ref().is_none_or(|one| one.saved().is_some());
         let Some(saves) = self.parts.saves.clone().filter(|_| is_due) else { return };
         if self.bridge.rings() {
             let soon = || Instant::now() + SAVE_DELAY;
@@ -61,6 +71,7 @@ impl CallTask {
         // Once more at the next occasion.
         self.needs_save = saves.try_send(CallSave::Talks(Box::new(saved))).is_err();
         self.is_saved |= !self.needs_save;
+        self.resave_at = Some(Instant::now() + RESAVE_INTERVAL);
     }
 
     async fn state_to_save(&self) -> Option<SavedCall> {
@@ -98,6 +109,8 @@ impl CallTask {
             conversation: self.conversation,
             recorded: self.recording.is_on_request(),
             summoned,
+            heard: [Side::A, Side::B].map(|side| Some(self.relay.last_seq(side))),
+            transfer: self.rejoin.as_ref().and_then(|rejoin| rejoin.saved()),
             line: self.trunk_number.clone(),
             outside_numbers: self.legs.all_outside().clone().into_iter().collect(),
         })
@@ -110,7 +123,7 @@ impl CallTask {
         parts: CallParts,
         saved: SavedCall,
         (lane_id, nth): (u64, u32),
-        deadline: Instant,
+        (deadline, stop): (Instant, &CancellationToken),
     ) -> Option<Self> {
         let hands = saved.hands + 1;
         // All first: one that is dropped is hung up.
@@ -131,10 +144,13 @@ impl CallTask {
         }
         let heard = listen_to(&parts.subscribers, lane_id);
         let whole = why.is_empty() || saved.bridge.by().is_none();
-        match (caller, whole, open_again(&parts.relay, lane_id, saved.ports, deadline).await) {
+        match (caller, whole, open_again(&parts.relay, lane_id, &saved, deadline).await) {
             (Ok(caller), true, Ok(relay_id)) => {
                 let legs = CallLegs::resume(caller, callees, saved.outside());
-                Some(Self::go_on(parts, saved, legs, (lane_id, relay_id, heard), nth))
+                let transfer = saved.transfer.clone();
+                let mut task = Self::go_on(parts, saved, legs, (lane_id, relay_id, heard), nth);
+                task.resume_transfer(transfer, stop.clone());
+                Some(task)
             }
             (caller, _, relay_id) => {
                 why.extend(caller.err());
@@ -149,6 +165,18 @@ impl CallTask {
                 None
             }
         }
+    }
+
+    fn resume_transfer(&mut self, saved: Option<SavedTransfer>, stop: CancellationToken) {
+        let Some((saved, peer)) = saved.zip(self.legs.caller().map(Leg::peer)) else { return };
+        self.waiting = Waiting::new(saved.is_parked());
+        if saved.is_parked() {
+            self.parts.registry.set_rings(self.id, vec![self.dialled.clone()]);
+        }
+        let (parts, max_forwards, emergency) =
+            (self.parts.clone(), self.max_forwards, self.emergency);
+        let transfer = Transfer { parts, stop, max_forwards, emergency };
+        self.rejoin = Some(Box::new(transfer.resume(saved, peer)));
     }
 
     fn go_on(
@@ -204,6 +232,7 @@ impl CallTask {
             needs_save: true,
             is_saved: true,
             save_at: None,
+            resave_at: None,
             first,
             recording: CallRecording::resumed(saved.recorded),
             supervisor: None,
@@ -250,11 +279,12 @@ fn first_inputs(saved: &SavedCall, legs: &CallLegs, is_unheard: bool) -> Vec<Cal
 async fn open_again(
     relay: &Relay,
     relay_id: u64,
-    ports: [u16; 2],
+    saved: &SavedCall,
     deadline: Instant,
 ) -> Result<RelaySession, RelayError> {
+    let heard = saved.heard.map(|seq| seq.map(|seq| seq.wrapping_add(UNSAVED_PACKETS_MAX)));
     loop {
-        match relay.open_at_ports(relay_id, ports) {
+        match relay.open_at_ports(relay_id, saved.ports, heard) {
             Err(RelayError::Ports(_)) if Instant::now() < deadline => {
                 sleep(PORT_POLL_INTERVAL).await
             }

@@ -4,6 +4,7 @@
 
 use std::time::Duration;
 
+use serde::{Deserialize, Serialize};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, timeout_at};
 use tokio_util::sync::CancellationToken;
@@ -90,7 +91,7 @@ pub(in crate::call) struct PartedLeg {
     pub(super) who: Parted,
 }
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct Parted {
     pub(super) staying: StayingParty,
     /// The last number of the packets that it heard.
@@ -301,10 +302,14 @@ impl CallTask {
             RoutingDecision::Call { mut route, outside_max, .. }
                 if !StarCode::needs_rights(&to) =>
             {
-                // Whoever waits on the line hears nothing meanwhile.
+                let (stays, _) = self.person(other(leaves));
                 for group in &mut route.groups {
+                    // Whoever waits on the line hears nothing meanwhile.
                     group.ring_ms = group.ring_ms.min(RECALL_TIMEOUT_MS);
+                    // He may be in the group that a queue overflows to.
+                    group.numbers.retain(|dial| dial.number != stays || !self.legs.is_ivr());
                 }
+                route.groups.retain(|group| !group.numbers.is_empty());
                 Ok(PartingTarget::Number { to, route, outside_max, charged_to })
             }
             RoutingDecision::Park { place } => {

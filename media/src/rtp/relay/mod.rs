@@ -138,9 +138,14 @@ impl Relay {
     ///
     /// # Errors
     /// As above, and when a port is taken.
-    pub fn open_at_ports(&self, call: u64, [a, b]: [u16; 2]) -> Result<RelaySession, RelayError> {
+    pub fn open_at_ports(
+        &self,
+        call: u64,
+        [a, b]: [u16; 2],
+        heard: [Option<u16>; 2],
+    ) -> Result<RelaySession, RelayError> {
         let ports = &self.shared.ports;
-        self.open_with_ports(call, [None; 2], || Ok([ports.reopen(a)?, ports.reopen(b)?]))
+        self.open_with_ports(call, heard, || Ok([ports.reopen(a)?, ports.reopen(b)?]))
     }
 
     fn open_with_ports(

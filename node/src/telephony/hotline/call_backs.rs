@@ -18,6 +18,7 @@ use super::offering::CallerDisplay;
 use super::record::{OwedCallBack, QueueEvent, QueueRecord};
 use super::{Hotline, OwnTicket, now_ms};
 use crate::records::{RecordChange, Records};
+use crate::telephony::calls::name_of;
 
 /// Of all sites whose journals this node keeps.
 const OWED_MAX: usize = 2_000;
@@ -158,7 +159,9 @@ async fn offer(
     agent: String,
 ) -> Result<bool, String> {
     let (hotline, conversation) = (&ticket.hotline, ConversationId(id.0));
-    let name = format!("回呼 {}", owed.typed).trim_end().to_owned();
+    let known = name_of(&hotline.directory(), &owed.number);
+    let name =
+        format!("回呼 {known} {}", owed.typed).split_whitespace().collect::<Vec<_>>().join(" ");
     let caller =
         CallerDisplay { from: owed.number.clone(), name, line: owed.line.clone(), conversation };
     let Some((mut claimed, order)) = ticket.claim(&agent, &caller).await else { return Ok(false) };
