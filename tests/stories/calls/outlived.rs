@@ -2,9 +2,9 @@
 
 use anyhow::{Result, ensure};
 use tokio::time::Instant;
-use weir_tests::phones::{Answers, Baresip, Conduct};
+use weir_tests::phones::{Answers, Conduct};
 
-use super::{PATIENCE, PCMA, Site, hear_on, hears, loud_s, recorded_s, talked_on, tone_s};
+use super::{PATIENCE, PCMA, Site, decoded_s, hear_on, hears, loud_s, recorded_s, talked_on};
 
 const TALK_S: f64 = 1.5;
 
@@ -94,9 +94,8 @@ async fn transfers_and_a_parked_call_outlive_their_process() -> Result<()> {
     taker.dial("*75123")?;
     for _life in 0..2 {
         for ((caller, _), other) in callers.iter().zip([&third, &callers[1].1, &taker]) {
-            let tone = |phone: &Baresip| Ok(phone.heard()?.iter().map(tone_s).sum::<f64>());
             hears(&other.number, recorded_s(other)? + 1.0, || recorded_s(other)).await?;
-            hears(&caller.number, tone(caller)? + 1.0, || tone(caller)).await?;
+            hears(&caller.number, decoded_s(caller)? + 1.0, || decoded_s(caller)).await?;
         }
         site.cluster.node("r3")?.kill()?;
         site.cluster.node("r3")?.start().await?;
