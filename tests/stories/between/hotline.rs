@@ -90,7 +90,8 @@ async fn callers_of_three_sites_are_served_once_and_in_order() -> Result<()> {
         "[[queue]]\nnumber = {QUEUE:?}\nsite = \"HQ\"\nagents = {agents:?}\nwrap_up_s = 1\n"
     );
     let directory = directory()? + &telephones(&callers) + &telephones(&agents) + &queue;
-    let mut sites = Sites::open(&SITES, &directory).await?;
+    let places = if is_long { SITES.map(Site::crowded) } else { SITES };
+    let mut sites = Sites::open(&places, &directory).await?;
     let mut cast = Vec::new();
     for (nth, agent) in (0..).zip(&agents) {
         let serves = Does::Answers { after_ms: 300, stays_ms: Some(talk_ms + nth * 700) };

@@ -31,10 +31,18 @@ pub(super) struct Site {
     pub(super) prefix: char,
     role: &'static str,
     satellite: bool,
+    /// It needs more ports than a node has to itself.
+    is_crowded: bool,
+}
+
+impl Site {
+    pub(super) fn crowded(self) -> Self {
+        Self { is_crowded: true, ..self }
+    }
 }
 
 const fn ground(node: &'static str, id: &'static str, prefix: char) -> Site {
-    Site { node, id, prefix, role: "voter", satellite: false }
+    Site { node, id, prefix, role: "voter", satellite: false, is_crowded: false }
 }
 
 pub(super) const HQ: Site = ground("hq1", "HQ", '1');
@@ -42,7 +50,7 @@ pub(super) const RC: Site = ground("rc1", "RC", '2');
 pub(super) const R3: Site = ground("r3", "R3", '5');
 /// It listens, behind the satellite.
 pub(super) const R5: Site =
-    Site { node: "r5", id: "R5", prefix: '7', role: "learner", satellite: true };
+    Site { node: "r5", id: "R5", prefix: '7', role: "learner", satellite: true, is_crowded: false };
 
 /// See the module.
 pub(super) struct Sites {
@@ -53,7 +61,10 @@ pub(super) struct Sites {
 
 fn prepared(cluster: &Cluster, site: Site, more: &str) -> Result<Node> {
     let node = Node::new(cluster.folder(), Place { name: site.node, site: site.id })?;
-    node.speaks_sip_apart()?;
+    match site.is_crowded {
+        true => node.speaks_sip()?,
+        false => node.speaks_sip_apart()?,
+    }
     // baresip 1.0 gives up at a challenge that it cannot answer.
     node.configure("digest = [\"MD5\"]")?;
     if site.satellite {
