@@ -47,8 +47,19 @@ impl OwnTicket {
         agent: &str,
         caller: &CallerDisplay,
     ) -> Option<(ClaimedAgent, SummonsOrder)> {
+        let claimed = self.ask_for(agent, caller).await;
+        // Only now: until his site has answered, another agent is kept for this ticket, so that a
+        // refusal does not cost it its turn.
+        self.hotline.state().site.begin_offer(self.id, agent);
+        claimed
+    }
+
+    async fn ask_for(
+        &self,
+        agent: &str,
+        caller: &CallerDisplay,
+    ) -> Option<(ClaimedAgent, SummonsOrder)> {
         let (hotline, directory) = (&self.hotline, self.hotline.directory());
-        hotline.state().site.begin_offer(self.id, agent);
         let site = directory.extensions.get(agent)?.site.clone();
         let ring_s = directory.queue(&self.queue)?.ring_s;
         let CallerDisplay { from, name: from_name, line, conversation } = caller.clone();
