@@ -194,7 +194,9 @@ impl Sounds {
             return Some(music);
         }
         let render = async {
-            let source = RenderSource::Speech(melody());
+            // Computing it would hold up the tasks that tell a pair's partner that this node lives.
+            let melody = tokio::task::spawn_blocking(melody).await;
+            let source = RenderSource::Speech(melody.map_err(|error| error.to_string())?);
             let made = self.renderer.render(source, &[Codec::Pcma, Codec::G722]).await;
             let made = made.map_err(|error| error.to_string())?;
             let staged = parse(&made.file).map_err(|error| error.to_string())?;

@@ -19,8 +19,7 @@ wrap_up_s = 1
 "#;
 
 pub(super) async fn outlives_its_node(mut pair: Pair) -> Result<()> {
-    let Parts { serving, standby } = pair.settled().await?;
-    pair.site.node = serving;
+    pair.site.node = pair.settled().await?.serving;
     pair.site.apply(&(crate::calls::directory(&NODES) + QUEUE)).await?;
     pair.site.cluster.directory_everywhere().await?;
     let (site, conduct) = (&mut pair.site, Conduct::answers(&[PCMA], None));
@@ -31,14 +30,17 @@ pub(super) async fn outlives_its_node(mut pair: Pair) -> Result<()> {
         }
         Ok((site.pjsua("5120", &conduct).await?, callers))
     })?;
-    pair.site.json(&["queue", "ready", "5120"]).await?;
     for (count, caller) in (1..).zip(&mut callers) {
         caller.dial("5800")?;
         let waits = |queue: &Value| queue["figures"]["waiting"] == count;
         queue_shows(&mut pair.site, "one more waits", waits).await?;
         super::phones::listen(&[caller]).await?;
     }
+    let Parts { serving, standby } = pair.settled().await?;
+    pair.site.node = serving;
+    pair.site.json(&["queue", "ready", "5120"]).await?;
     agent.called(PATIENCE).await?;
+    super::phones::listen(&[&callers[0]]).await?;
     agent.forget();
     pair.kill(serving)?;
     pair.takes_over(standby).await?;
