@@ -4,7 +4,7 @@
 //! arguments, and the same inputs give the same outputs.
 
 pub mod call;
-pub mod callback;
+pub mod call_back;
 pub mod callout;
 pub mod conference;
 pub mod dtmf;

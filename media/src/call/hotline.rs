@@ -9,9 +9,9 @@ use weir_model::id::{CallId, ConversationId};
 use super::Exchange;
 use super::registry::{CallOrder, CallView};
 use super::routing::Declined;
-use super::task::callback::{CallbackOrder, DialPermit};
+use super::task::call_back::{CallBackOrder, DialPermit};
 use super::task::offer::OfferOrder;
-use super::task::summons::SummonsOrder;
+use super::task::origination::OriginationOrder;
 
 impl Exchange {
     pub fn calls_in(&self, conversation: ConversationId) -> Vec<CallView> {
@@ -40,7 +40,7 @@ impl Exchange {
         }
     }
 
-    /// Its session has left another memo.
+    /// Its session has left another resume state.
     pub fn save(&self, call: CallId) {
         if let Some(orders) = self.registry.orders(call) {
             // Whatever fills the queue has it saved.
@@ -50,7 +50,7 @@ impl Exchange {
 
     /// Rings an agent for the caller of a call that the node has answered. If he answers, he takes
     /// the node's place. It returns when the order's time is up at the latest.
-    pub async fn offer(&self, call: CallId, agent: SummonsOrder, queue: String) -> RingOutcome {
+    pub async fn offer(&self, call: CallId, agent: OriginationOrder, queue: String) -> RingOutcome {
         let (reply, outcome) = oneshot::channel();
         let order = CallOrder::Offer(Box::new(OfferOrder { agent, queue, reply }));
         match self.registry.orders(call).map(|orders| orders.try_send(order)) {
@@ -65,11 +65,11 @@ impl Exchange {
     /// When the agent may not dial that number; he was not rung.
     pub async fn offer_call_back(
         &self,
-        agent: SummonsOrder,
+        agent: OriginationOrder,
     ) -> Result<Result<DialPermit, RingOutcome>, Declined> {
         let (reply, outcome) = oneshot::channel();
         // Without room, or a taker, the reply is dropped with it.
-        let _ = self.callbacks.try_send(CallbackOrder::Serve(Box::new(agent), reply));
+        let _ = self.call_backs.try_send(CallBackOrder::Serve(Box::new(agent), reply));
         outcome.await.unwrap_or(Ok(Err(RingOutcome::Withdrawn)))
     }
 }

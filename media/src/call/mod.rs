@@ -37,8 +37,8 @@ pub use record::{CallEventRecord, RefusedCall};
 pub use registry::{CallState, CallView};
 pub use saved::{CallSave, SavedCall};
 pub use settings::{NumberSettings, RefusalPrompts, SettingsOf, WaitingMusic};
-pub use task::callback::DialPermit;
-pub use task::summons::SummonsOrder;
+pub use task::call_back::DialPermit;
+pub use task::origination::OriginationOrder;
 pub use task::transfer::TransferTarget;
 
 use super::intersite;
@@ -52,7 +52,7 @@ use arrival::{CallArrival, DeclinedCaller};
 use parts::CallParts;
 use registry::{CallOrder, CallRegistry};
 use task::CallTask;
-use task::callback::CallbackOrder;
+use task::call_back::CallBackOrder;
 use task::transfer::PartingRequest;
 
 use parts::RelaySubscribers;
@@ -68,7 +68,7 @@ const PORT_RELEASE_TIMEOUT: Duration = Duration::from_millis(500);
 /// How long a call may take to say where a transfer leads.
 const TRANSFER_TIMEOUT: Duration = Duration::from_secs(20);
 /// Wishes to be called back that nobody has looked at.
-const CALLBACK_ORDERS_MAX: usize = 32;
+const CALL_BACK_ORDERS_MAX: usize = 32;
 /// How long a busy call may take to hear that its sound is gone.
 const MEDIA_LOST_TIMEOUT: Duration = Duration::from_millis(500);
 
@@ -118,7 +118,7 @@ pub struct ExchangeParts {
 pub struct Exchange {
     registry: CallRegistry,
     inherits: mpsc::Sender<Vec<SavedCall>>,
-    callbacks: mpsc::Sender<CallbackOrder>,
+    call_backs: mpsc::Sender<CallBackOrder>,
 }
 
 impl Exchange {
@@ -157,10 +157,10 @@ impl Exchange {
         };
         let (inherits, inherited) = mpsc::channel(1);
         let coming = CallSources { arrivals, remote_calls, consoles, inherited };
-        let (callbacks, orders) = mpsc::channel(CALLBACK_ORDERS_MAX);
-        tasks.spawn(task::callback::follow(parts.clone(), orders, stop.child_token()));
+        let (call_backs, orders) = mpsc::channel(CALL_BACK_ORDERS_MAX);
+        tasks.spawn(task::call_back::follow(parts.clone(), orders, stop.child_token()));
         tasks.spawn(take(coming, saved, parts, tasks.clone(), stop));
-        Self { registry: book_too, inherits, callbacks }
+        Self { registry: book_too, inherits, call_backs }
     }
 
     /// Goes on with the calls of the node that had this address before.
@@ -226,15 +226,15 @@ impl Exchange {
     pub async fn call_back(&self, from: &str) -> Result<String, Declined> {
         let (reply, judged) = oneshot::channel();
         let stopping = || Declined { code: 503, reason: NODE_STOPPING.into() };
-        let order = CallbackOrder::Wait { from: from.to_owned(), reply };
-        self.callbacks.send(order).await.map_err(|_| stopping())?;
+        let order = CallBackOrder::Wait { from: from.to_owned(), reply };
+        self.call_backs.send(order).await.map_err(|_| stopping())?;
         judged.await.unwrap_or_else(|_| Err(stopping()))
     }
 
     /// He waits for nobody any more.
     pub async fn forget_call_back(&self, from: &str) {
         // A node that stops calls nobody.
-        let _ = self.callbacks.send(CallbackOrder::Forget { from: from.to_owned() }).await;
+        let _ = self.call_backs.send(CallBackOrder::Forget { from: from.to_owned() }).await;
     }
 
     /// Calls whose records found no room on their way to the journal.

@@ -3,7 +3,7 @@
 //! nothing.
 
 mod begin;
-pub(super) mod callback;
+pub(super) mod call_back;
 pub(super) mod connecting;
 mod keys;
 pub(super) mod offer;
@@ -15,7 +15,7 @@ mod refusal;
 pub(super) mod rejoin;
 mod remote_transfer;
 mod ringback;
-pub(super) mod summons;
+pub(super) mod origination;
 mod supervision;
 mod takeover;
 pub(super) mod transfer;

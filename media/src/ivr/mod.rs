@@ -140,17 +140,17 @@ impl IvrCall {
     }
 
     /// What its session said last, in the life before. `None`: the call is new.
-    pub fn memo(&self) -> Option<&str> {
-        self.resumed.as_ref()?.0.memo.as_deref()
+    pub fn resume_state(&self) -> Option<&str> {
+        self.resumed.as_ref()?.0.resume_state.as_deref()
     }
 
     /// `None`: there is no codec or no port for it, and it was refused.
     pub fn answer(self) -> Option<IvrSession> {
-        self.answer_with_memo(None)
+        self.answer_resumably(None)
     }
 
-    /// With a memo the call outlives this node.
-    pub fn answer_with_memo(mut self, memo: Option<String>) -> Option<IvrSession> {
+    /// With a resume state the call outlives this node.
+    pub fn answer_resumably(mut self, resume_state: Option<String>) -> Option<IvrSession> {
         if let Some((mut saved, port)) = self.resumed.take().map(|resumed| *resumed) {
             // The relay has moved with it.
             saved.endpoint.move_to(port.address().ip());
@@ -175,7 +175,7 @@ impl IvrCall {
         };
         let (call, to, from) = (self.call, self.to.clone(), self.from.clone());
         let saved =
-            SavedIvrCall { port: port.address().port(), call, to, from, endpoint, audio, memo };
+            SavedIvrCall { port: port.address().port(), call, to, from, endpoint, audio, resume_state };
         let session = self.into_session(saved, port)?;
         session.events.try_send(RemoteLegEvent::Answered { sdp }).ok()?;
         Some(session)
@@ -253,8 +253,8 @@ impl IvrSession {
     }
 
     /// It is saved with the call's next change.
-    pub fn set_memo(&self, memo: String) {
-        self.slot.change(|slot| slot.iter_mut().for_each(|saved| saved.memo = Some(memo.clone())));
+    pub fn set_resume_state(&self, resume_state: String) {
+        self.slot.change(|slot| slot.iter_mut().for_each(|saved| saved.resume_state = Some(resume_state.clone())));
     }
 
     /// Waits for something else. A key that is pressed meanwhile ends the next sound. `None`: the

@@ -1,5 +1,5 @@
 //! A call that the node has answered, as the next life or the site's other node goes on with it.
-//! Only a session that has left a memo is saved: what that says is its holder's business.
+//! Only a session that has left a resume state is saved: what that says is its holder's business.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -15,7 +15,8 @@ pub(crate) struct SavedIvrCall {
     pub(super) from: String,
     pub(super) endpoint: AudioEndpoint,
     pub(super) audio: NegotiatedAudio,
-    pub(super) memo: Option<String>,
+    #[serde(rename = "memo")]
+    pub(super) resume_state: Option<String>,
 }
 
 /// Where a session shows its leg how it stands.
@@ -29,6 +30,6 @@ impl IvrSlot {
 
     pub(crate) fn saved(&self) -> Option<SavedIvrCall> {
         let saved = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        saved.clone().filter(|saved| saved.memo.is_some())
+        saved.clone().filter(|saved| saved.resume_state.is_some())
     }
 }

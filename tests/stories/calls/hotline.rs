@@ -19,7 +19,7 @@ ring_s = 5
 wrap_up_s = 600
 call_back = true
 menu = "5801"
-menu_from = 1
+menu_threshold = 1
 
 [[menu]]
 number = "5801"

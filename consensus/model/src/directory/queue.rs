@@ -88,9 +88,10 @@ pub struct CallQueue {
     /// Whose mailbox.
     pub voicemail: Option<Extension>,
     pub call_back: bool,
-    /// Callers hear this menu first while `menu_from` or more wait.
+    /// Callers hear this menu first while `menu_threshold` or more wait.
     pub menu: Option<String>,
-    pub menu_from: u32,
+    #[serde(alias = "menu_from")]
+    pub menu_threshold: u32,
     pub calendar: Option<String>,
     /// Who is called at other times; `None`: `then` or `voicemail`.
     pub closed: Option<String>,
@@ -117,7 +118,7 @@ impl Default for CallQueue {
             voicemail: None,
             call_back: false,
             menu: None,
-            menu_from: 10,
+            menu_threshold: 10,
             calendar: None,
             closed: None,
         }
@@ -141,7 +142,7 @@ impl ResourceBody for CallQueue {
         found.range("target_s", self.target_s, 1, 600);
         found.range("wait_s", self.wait_s, 1, 3_600);
         found.range("callers_max", self.callers_max, 1, CALLERS_MAX);
-        found.range("menu_from", self.menu_from, 1, CALLERS_MAX);
+        found.range("menu_threshold", self.menu_threshold, 1, CALLERS_MAX);
         if let Some(text) = &self.say {
             found.text("say", text);
         }

@@ -5,12 +5,12 @@ use tokio::sync::oneshot;
 use weir_media_rules::queue::RingOutcome;
 
 use super::CallTask;
-use super::summons::{Summons, SummonsEvent, SummonsOrder};
+use super::origination::{Origination, OriginationEvent, OriginationOrder};
 use super::transfer::PartingRequest;
 
 #[derive(Debug)]
 pub(in crate::call) struct OfferOrder {
-    pub(in crate::call) agent: SummonsOrder,
+    pub(in crate::call) agent: OriginationOrder,
     /// What their call counts as dialled.
     pub(in crate::call) queue: String,
     /// Dropped, it is withdrawn.
@@ -18,15 +18,15 @@ pub(in crate::call) struct OfferOrder {
 }
 
 pub(super) struct RunningOffer {
-    pub(super) summons: Summons,
+    pub(super) origination: Origination,
     queue: String,
     reply: oneshot::Sender<RingOutcome>,
 }
 
 /// Never comes back when there is none.
-pub(super) async fn next_event(offer: &mut Option<Box<RunningOffer>>) -> SummonsEvent {
+pub(super) async fn next_event(offer: &mut Option<Box<RunningOffer>>) -> OriginationEvent {
     match offer {
-        Some(offer) => offer.summons.next().await,
+        Some(offer) => offer.origination.next().await,
         None => std::future::pending().await,
     }
 }
@@ -37,27 +37,27 @@ impl CallTask {
         if self.offer.is_some() || !self.legs.is_ivr() || !self.requests.is_empty() {
             return;
         }
-        match Summons::start(&self.parts, agent).await {
-            Ok(summons) => self.offer = Some(Box::new(RunningOffer { summons, queue, reply })),
+        match Origination::start(&self.parts, agent).await {
+            Ok(origination) => self.offer = Some(Box::new(RunningOffer { origination, queue, reply })),
             // Whoever asked and is gone needs no answer.
             Err(outcome) => _ = reply.send(outcome),
         }
         self.needs_save = true;
     }
 
-    pub(super) fn follow_offer(&mut self, event: SummonsEvent) {
+    pub(super) fn follow_offer(&mut self, event: OriginationEvent) {
         self.needs_save = true;
         let audio = match event {
-            SummonsEvent::Rings => return,
-            SummonsEvent::Answered(audio) => Ok(audio),
-            SummonsEvent::Failed(outcome) => Err(outcome),
+            OriginationEvent::Rings => return,
+            OriginationEvent::Answered(audio) => Ok(audio),
+            OriginationEvent::Failed(outcome) => Err(outcome),
         };
         let Some(offer) = self.offer.take() else { return };
-        let RunningOffer { summons, queue, reply } = *offer;
+        let RunningOffer { origination, queue, reply } = *offer;
         let party = match audio {
-            Ok(audio) => summons.into_party(&self.parts, audio),
+            Ok(audio) => origination.into_party(&self.parts, audio),
             Err(outcome) => {
-                summons.withdraw(&self.parts);
+                origination.withdraw(&self.parts);
                 Err(outcome)
             }
         };
@@ -74,7 +74,7 @@ impl CallTask {
 
     pub(super) fn withdraw_offer(&mut self) {
         if let Some(offer) = self.offer.take() {
-            offer.summons.withdraw(&self.parts);
+            offer.origination.withdraw(&self.parts);
         }
     }
 }

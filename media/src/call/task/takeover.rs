@@ -86,7 +86,7 @@ impl CallTask {
         }
         let view = self.parts.registry.view(self.id)?;
         let summoned = match &self.offer {
-            Some(offer) => offer.summons.saved().await,
+            Some(offer) => offer.origination.saved().await,
             None => Vec::new(),
         };
         Some(SavedCall {

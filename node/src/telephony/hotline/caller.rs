@@ -28,7 +28,7 @@ pub(super) const NOBODY: &str =
 /// Where a caller stands: with this another node goes on.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub(super) struct CallerMemo {
+pub(super) struct CallerProgress {
     pub(super) conversation: ConversationId,
     /// The queue or menu that he is in.
     pub(super) at: String,
@@ -85,7 +85,7 @@ impl CallFinder {
 pub(super) struct HotlineCaller {
     pub(super) call: CallFinder,
     pub(super) session: IvrSession,
-    pub(super) memo: CallerMemo,
+    pub(super) progress: CallerProgress,
     pub(super) from: String,
     pub(super) from_name: String,
     /// That he has come in by.
@@ -105,24 +105,24 @@ pub(super) enum Handover {
 }
 
 pub(super) async fn answer(hotline: Arc<Hotline>, call: IvrCall) {
-    let resumed: Option<CallerMemo> = call.memo().and_then(|memo| serde_json::from_str(memo).ok());
+    let resumed: Option<CallerProgress> = call.resume_state().and_then(|progress| serde_json::from_str(progress).ok());
     let is_resumed = resumed.is_some();
-    let memo = resumed.unwrap_or_else(|| CallerMemo {
+    let progress = resumed.unwrap_or_else(|| CallerProgress {
         conversation: hotline
             .exchange
             .call(call.call)
             .map_or(call.call.into(), |view| view.conversation),
         at: call.to.clone(),
         place: hotline.directory().queue(&call.to).map(|_| (call.to.clone(), now_ms())),
-        ..CallerMemo::default()
+        ..CallerProgress::default()
     });
     let (from, from_name) = (call.from.clone(), call.from_name.clone());
-    let finder = CallFinder { hotline, conversation: memo.conversation, own: call.to.clone() };
-    let Some(session) = call.answer_with_memo(serde_json::to_string(&memo).ok()) else { return };
+    let finder = CallFinder { hotline, conversation: progress.conversation, own: call.to.clone() };
+    let Some(session) = call.answer_resumably(serde_json::to_string(&progress).ok()) else { return };
     HotlineCaller {
         call: finder,
         session,
-        memo,
+        progress,
         from,
         from_name,
         line: None,
@@ -136,8 +136,8 @@ pub(super) async fn answer(hotline: Arc<Hotline>, call: IvrCall) {
 impl HotlineCaller {
     async fn run(mut self) {
         for _ in 0..STOPS_MAX {
-            let (directory, at) = (self.call.hotline.directory(), self.memo.at.clone());
-            self.memo.visited.insert(at.clone());
+            let (directory, at) = (self.call.hotline.directory(), self.progress.at.clone());
+            self.progress.visited.insert(at.clone());
             let next = match (directory.queue(&at), directory.menu(&at)) {
                 (Some(queue), _) => self.wait_in(&at, &queue).await,
                 (None, Some(menu)) => self.go_through(&menu).await,
@@ -147,7 +147,7 @@ impl HotlineCaller {
                 },
             };
             // He has gone from the queue's menu, or has chosen something else there.
-            let place = self.memo.place.as_ref().map(|(queue, _)| queue);
+            let place = self.progress.place.as_ref().map(|(queue, _)| queue);
             if place != next.as_ref()
                 && next.as_ref().is_none_or(|next| directory.menu(next).is_none())
             {
@@ -158,14 +158,14 @@ impl HotlineCaller {
                 self.leave(fate, Some(now_ms()), None);
             }
             let Some(next) = next else { return };
-            (self.memo.at, self.is_resumed) = (next, false);
+            (self.progress.at, self.is_resumed) = (next, false);
             self.save();
         }
         self.say_last(NOBODY).await;
     }
 
     pub(super) fn save(&self) {
-        self.session.set_memo(serde_json::to_string(&self.memo).unwrap_or_default());
+        self.session.set_resume_state(serde_json::to_string(&self.progress).unwrap_or_default());
         if let Some(call) = self.call.now() {
             self.call.hotline.exchange.save(call.id);
         }

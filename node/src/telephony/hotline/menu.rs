@@ -56,7 +56,7 @@ impl HotlineCaller {
         step: &'s MenuStep,
         typed_ahead: &mut Option<char>,
     ) -> Result<Option<&'s str>, HungUp> {
-        self.memo.skill = step.skill.clone().or(self.memo.skill.take());
+        self.progress.skill = step.skill.clone().or(self.progress.skill.take());
         if step.keys.is_empty() && step.collect == 0 {
             *typed_ahead = self.prompt(step).await?;
             return Ok(step.then.as_deref());
@@ -109,8 +109,8 @@ impl HotlineCaller {
             }
             key = key_of(self.session.key(KEY_TIMEOUT).await)?;
         }
-        self.memo.typed = format!("{} {digits}", self.memo.typed).trim().to_owned();
-        self.memo.typed.truncate(TYPED_BYTES_MAX);
+        self.progress.typed = format!("{} {digits}", self.progress.typed).trim().to_owned();
+        self.progress.typed.truncate(TYPED_BYTES_MAX);
         Ok(())
     }
 }

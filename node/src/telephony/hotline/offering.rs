@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use weir_media::call::SummonsOrder;
+use weir_media::call::OriginationOrder;
 use weir_media::queue::{Claim, RingOutcome};
 use weir_model::id::{ConversationId, SiteId};
 
@@ -46,7 +46,7 @@ impl OwnTicket {
         &self,
         agent: &str,
         caller: &CallerDisplay,
-    ) -> Option<(ClaimedAgent, SummonsOrder)> {
+    ) -> Option<(ClaimedAgent, OriginationOrder)> {
         let claimed = self.ask_for(agent, caller).await;
         // Only now: until his site has answered, another agent is kept for this ticket, so that a
         // refusal does not cost it its turn.
@@ -58,7 +58,7 @@ impl OwnTicket {
         &self,
         agent: &str,
         caller: &CallerDisplay,
-    ) -> Option<(ClaimedAgent, SummonsOrder)> {
+    ) -> Option<(ClaimedAgent, OriginationOrder)> {
         let (hotline, directory) = (&self.hotline, self.hotline.directory());
         let site = directory.extensions.get(agent)?.site.clone();
         let ring_s = directory.queue(&self.queue)?.ring_s;
@@ -81,7 +81,7 @@ impl OwnTicket {
         let (number, ring_timeout) = (agent.to_owned(), Duration::from_secs(ring_s.into()));
         Some((
             claimed,
-            SummonsOrder { number, at, from, from_name, line, conversation, ring_timeout },
+            OriginationOrder { number, at, from, from_name, line, conversation, ring_timeout },
         ))
     }
 

@@ -169,20 +169,20 @@ impl HotlineCaller {
     /// Returns the number that he goes to.
     pub(super) async fn wait_in(&mut self, number: &str, queue: &CallQueue) -> Option<String> {
         let hotline = self.call.hotline.clone();
-        let held = self.memo.place.take().filter(|(of, _)| of == number);
+        let held = self.progress.place.take().filter(|(of, _)| of == number);
         // He has heard its menu meanwhile.
-        let has_place = self.is_resumed || (held.is_some() && self.memo.visited.len() > 1);
+        let has_place = self.is_resumed || (held.is_some() && self.progress.visited.len() > 1);
         let arrived_ms = held.map_or_else(now_ms, |(_, since_ms)| since_ms);
-        self.memo.place = Some((number.to_owned(), arrived_ms));
+        self.progress.place = Some((number.to_owned(), arrived_ms));
         self.save();
         let mut wait = self.begin_wait(queue, arrived_ms).await?;
         let is_open =
             hotline.directory().is_open(queue.calendar.as_deref(), clock_and_random::wall());
         if !is_open && !has_place {
-            self.memo.place = None;
+            self.progress.place = None;
             return self.turn_to(queue.closed.clone().or(wait.overflow), CLOSED).await;
         }
-        let (queue, skill) = (number.to_owned(), self.memo.skill.clone());
+        let (queue, skill) = (number.to_owned(), self.progress.skill.clone());
         let is_local_only = wait.is_from_other_site;
         let ticket = Ticket { queue, arrived_ms, skill, is_local_only, is_call_back: false };
         let Some(mut ticket) = hotline.enter(ticket, has_place) else {
@@ -192,10 +192,10 @@ impl HotlineCaller {
             return self.turn_to(wait.overflow, FULL).await;
         };
         if let Some(menu) =
-            wait.queue.menu.as_ref().filter(|menu| !self.memo.visited.contains(*menu))
+            wait.queue.menu.as_ref().filter(|menu| !self.progress.visited.contains(*menu))
         {
             let advice = self.session.wait_for(timeout(ADVICE_TIMEOUT, ticket.next_advice())).await;
-            let is_surge = |advice: TicketAdvice| advice.ahead >= wait.queue.menu_from;
+            let is_surge = |advice: TicketAdvice| advice.ahead >= wait.queue.menu_threshold;
             if advice.and_then(Result::ok).is_some_and(is_surge) && !self.is_resumed {
                 return Some(menu.clone());
             }
@@ -206,14 +206,14 @@ impl HotlineCaller {
     async fn begin_wait<'q>(&mut self, queue: &'q CallQueue, arrived_ms: u64) -> Option<Wait<'q>> {
         let call = self.session.wait_for(self.call.find()).await??;
         let mailbox = queue.voicemail.as_ref().map(|number| StarCode::mailbox_of(number.as_str()));
-        let overflow = queue.then.clone().or(mailbox).filter(|to| !self.memo.visited.contains(to));
+        let overflow = queue.then.clone().or(mailbox).filter(|to| !self.progress.visited.contains(to));
         let wait_ms = u64::from(queue.wait_s) * 1_000;
         let is_callable = self.from.bytes().any(|byte| byte.is_ascii_digit())
             && call.line.as_ref() != Some(&self.from)
             && call.at.is_none();
         // Before he is sent elsewhere.
         let call_back_ms = arrived_ms + if overflow.is_some() { wait_ms / 2 } else { wait_ms };
-        let words = [&queue.name, &self.from_name, &self.memo.typed].into_iter();
+        let words = [&queue.name, &self.from_name, &self.progress.typed].into_iter();
         let name = words.filter(|word| !word.is_empty()).cloned().collect::<Vec<_>>().join(" ");
         let (from, conversation) = (self.from.clone(), call.conversation);
         let wait = Wait {
@@ -315,7 +315,7 @@ impl HotlineCaller {
 
     /// Whether he will be called back. One who is owed that already keeps his earlier place.
     async fn promise(&mut self, wait: &mut Wait<'_>) -> bool {
-        let (hotline, queue) = (self.call.hotline.clone(), self.memo.at.clone());
+        let (hotline, queue) = (self.call.hotline.clone(), self.progress.at.clone());
         let owed = hotline.owed().await.filter(|owed| owed.len() < CALL_BACKS_MAX);
         let is_repeat = owed
             .map(|owed| owed.iter().any(|(_, one)| one.number == self.from && one.queue == queue));
@@ -332,7 +332,7 @@ impl HotlineCaller {
             say(&hotline, &mut self.session, NOT_PROMISED).await;
             return false;
         }
-        self.memo.place = None;
+        self.progress.place = None;
         hotline.state().site.count_caller(&queue, CallerFate::CallBack, Some(waited_ms));
         self.say_last(PROMISED).await;
         true
@@ -340,7 +340,7 @@ impl HotlineCaller {
 
     /// He gives up his place, if he holds one. `at_ms`: when; `None`: he never waited.
     pub(super) fn leave(&mut self, fate: CallerFate, at_ms: Option<u64>, agent: Option<String>) {
-        let Some((queue, arrived_ms)) = self.memo.place.take() else { return };
+        let Some((queue, arrived_ms)) = self.progress.place.take() else { return };
         let (hotline, waited_ms) =
             (&self.call.hotline, at_ms.map(|at_ms| at_ms.saturating_sub(arrived_ms)));
         hotline.state().site.count_caller(&queue, fate, waited_ms);
@@ -355,11 +355,11 @@ impl HotlineCaller {
         agent: Option<String>,
         is_repeat: bool,
     ) -> RecordChange<QueueRecord> {
-        let (queue, skill, line) = (queue.to_owned(), self.memo.skill.clone(), self.line.clone());
+        let (queue, skill, line) = (queue.to_owned(), self.progress.skill.clone(), self.line.clone());
         let id = RecordId(clock_and_random::mint().unwrap_or_default());
         RecordChange {
-            texts: vec![self.from.clone(), self.memo.typed.clone()],
-            about: Some(About::Conversation(self.memo.conversation)),
+            texts: vec![self.from.clone(), self.progress.typed.clone()],
+            about: Some(About::Conversation(self.progress.conversation)),
             ..RecordChange::new(
                 id,
                 QueueEvent::Left { queue, fate, waited_ms, agent, skill, line, is_repeat },

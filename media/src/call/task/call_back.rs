@@ -7,11 +7,11 @@ use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, sleep_until, timeout};
 use tokio_util::sync::CancellationToken;
 use weir_media_rules::call::GroupKind;
-use weir_media_rules::callback::Callbacks;
+use weir_media_rules::call_back::CallBacks;
 use weir_media_rules::queue::RingOutcome;
 
 use super::connecting::{Transfer, TransferAttempt};
-use super::summons::{MAX_FORWARDS, Summons, SummonsOrder};
+use super::origination::{MAX_FORWARDS, Origination, OriginationOrder};
 use super::transfer::PartedLeg;
 use crate::call::parts::{CallParts, ms};
 use crate::call::routing::{CallerAuthentication, Declined, Origin, RoutingDecision};
@@ -40,7 +40,7 @@ type AgentReply = oneshot::Sender<Result<Result<DialPermit, RingOutcome>, Declin
 
 /// What a telephone wants of this.
 #[derive(Debug)]
-pub(in crate::call) enum CallbackOrder {
+pub(in crate::call) enum CallBackOrder {
     /// Whom it has called last and did not reach; the answer is that number.
     Wait {
         from: String,
@@ -50,36 +50,36 @@ pub(in crate::call) enum CallbackOrder {
         from: String,
     },
     /// An agent is rung, and then the caller whom he is shown.
-    Serve(Box<SummonsOrder>, AgentReply),
+    Serve(Box<OriginationOrder>, AgentReply),
 }
 
 /// Waits and calls until `stop`.
 pub(in crate::call) async fn follow(
     parts: CallParts,
-    mut orders: mpsc::Receiver<CallbackOrder>,
+    mut orders: mpsc::Receiver<CallBackOrder>,
     stop: CancellationToken,
 ) {
-    let (began, mut callbacks) = (Instant::now(), Callbacks::default());
+    let (began, mut call_backs) = (Instant::now(), CallBacks::default());
     let mut changes = parts.registry.changes();
     loop {
         let now_ms = ms(began.elapsed());
-        callbacks.forget_connected(|a, b| parts.registry.is_connected(a, b));
-        for (from, to) in callbacks.take_due(now_ms, |number| parts.registry.is_busy(number)) {
+        call_backs.forget_connected(|a, b| parts.registry.is_connected(a, b));
+        for (from, to) in call_backs.take_due(now_ms, |number| parts.registry.is_busy(number)) {
             let (parts, stop) = (parts.clone(), stop.clone());
             let tasks = parts.tasks.clone();
             tasks.spawn(async move { connect(parts, (from, to), stop).await });
         }
-        let next = callbacks.next_ms().map(|next_ms| began + Duration::from_millis(next_ms));
+        let next = call_backs.next_ms().map(|next_ms| began + Duration::from_millis(next_ms));
         tokio::select! {
             biased;
             () = stop.cancelled() => return,
             order = orders.recv() => match order {
-                Some(CallbackOrder::Wait { from, reply }) => {
+                Some(CallBackOrder::Wait { from, reply }) => {
                     // Whoever asked and is gone hears nothing.
-                    let _ = reply.send(wait_for(&parts, &mut callbacks, (now_ms, &from)));
+                    let _ = reply.send(wait_for(&parts, &mut call_backs, (now_ms, &from)));
                 }
-                Some(CallbackOrder::Forget { from }) => _ = callbacks.remove(&from),
-                Some(CallbackOrder::Serve(agent, reply)) => {
+                Some(CallBackOrder::Forget { from }) => _ = call_backs.remove(&from),
+                Some(CallBackOrder::Serve(agent, reply)) => {
                     parts.tasks.spawn(serve(parts.clone(), *agent, reply, stop.clone()));
                 }
                 None => return,
@@ -96,7 +96,7 @@ fn declined(code: u16, reason: &str) -> Declined {
 
 fn wait_for(
     parts: &CallParts,
-    callbacks: &mut Callbacks,
+    call_backs: &mut CallBacks,
     (now_ms, from): (u64, &str),
 ) -> Result<String, Declined> {
     let (failed, to) = parts.registry.last_unreached(from).ok_or_else(|| {
@@ -110,7 +110,7 @@ fn wait_for(
         return Err(declined(403, ONLY_TELEPHONES));
     }
     let has_talked = parts.registry.last_talked(&to).is_some_and(|(at, _)| at > failed);
-    match callbacks.add(now_ms, (from, &to), has_talked) {
+    match call_backs.add(now_ms, (from, &to), has_talked) {
         true => Ok(attempt.to),
         false => Err(declined(
             503,
@@ -139,7 +139,7 @@ async fn connect(parts: CallParts, (from, to): (String, String), stop: Cancellat
             return tracing::info!(from, to, reason, "a call back is not made");
         }
     };
-    let order = SummonsOrder {
+    let order = OriginationOrder {
         number: from.clone(),
         at: None,
         from: to.clone(),
@@ -158,12 +158,12 @@ async fn connect(parts: CallParts, (from, to): (String, String), stop: Cancellat
     }
 }
 
-async fn ring(parts: &CallParts, order: SummonsOrder) -> Result<PartedLeg, RingOutcome> {
-    Summons::start(parts, order).await?.wait(parts).await
+async fn ring(parts: &CallParts, order: OriginationOrder) -> Result<PartedLeg, RingOutcome> {
+    Origination::start(parts, order).await?.wait(parts).await
 }
 
 /// The caller is dialled by the agent's rights.
-async fn serve(parts: CallParts, agent: SummonsOrder, reply: AgentReply, stop: CancellationToken) {
+async fn serve(parts: CallParts, agent: OriginationOrder, reply: AgentReply, stop: CancellationToken) {
     let attempt = match lead(&parts, &agent.number, &agent.from) {
         Ok((attempt, _)) => attempt,
         Err(declined) => return drop(reply.send(Err(declined))),

@@ -23,7 +23,7 @@ const ANSWER_MARGIN_DELAY: Duration = Duration::from_secs(5);
 
 /// Who is rung, and what he is shown.
 #[derive(Debug, Clone)]
-pub struct SummonsOrder {
+pub struct OriginationOrder {
     pub number: String,
     /// His site, when that is another one.
     pub at: Option<SiteId>,
@@ -36,8 +36,8 @@ pub struct SummonsOrder {
 }
 
 /// Dropped, it rings no more.
-pub(super) struct Summons {
-    order: SummonsOrder,
+pub(super) struct Origination {
+    order: OriginationOrder,
     id: CallId,
     telephones: Telephones,
     writer: SdpWriter,
@@ -46,14 +46,14 @@ pub(super) struct Summons {
     _port: MediaPort,
 }
 
-pub(super) enum SummonsEvent {
+pub(super) enum OriginationEvent {
     Rings,
     Answered(Audio),
     Failed(RingOutcome),
 }
 
-impl Summons {
-    pub(super) async fn start(parts: &CallParts, order: SummonsOrder) -> Result<Self, RingOutcome> {
+impl Origination {
+    pub(super) async fn start(parts: &CallParts, order: OriginationOrder) -> Result<Self, RingOutcome> {
         let port = parts.relay.port().map_err(|_| RingOutcome::Withdrawn)?;
         let id = random_call_id();
         let [a, b, c, d, ..] = id.0;
@@ -92,18 +92,18 @@ impl Summons {
     }
 
     /// Dropping an unfinished wait loses nothing.
-    pub(super) async fn next(&mut self) -> SummonsEvent {
+    pub(super) async fn next(&mut self) -> OriginationEvent {
         let is_remote = self.order.at.is_some();
         match timeout_at(self.until, self.telephones.next()).await {
             Ok(LegEvent::Answered { sdp }) => match read_answer(&sdp, &self.writer.own_audio()) {
-                Ok(session) => SummonsEvent::Answered(session.audio),
-                Err(_) => SummonsEvent::Failed(RingOutcome::Missed),
+                Ok(session) => OriginationEvent::Answered(session.audio),
+                Err(_) => OriginationEvent::Failed(RingOutcome::Missed),
             },
             Ok(LegEvent::Refused { code: 403 | 500..=599 } | LegEvent::Lost) if is_remote => {
-                SummonsEvent::Failed(RingOutcome::Withdrawn)
+                OriginationEvent::Failed(RingOutcome::Withdrawn)
             }
-            Ok(event) if !event.is_last() => SummonsEvent::Rings,
-            _ => SummonsEvent::Failed(RingOutcome::Missed),
+            Ok(event) if !event.is_last() => OriginationEvent::Rings,
+            _ => OriginationEvent::Failed(RingOutcome::Missed),
         }
     }
 
@@ -111,9 +111,9 @@ impl Summons {
     pub(super) async fn wait(mut self, parts: &CallParts) -> Result<PartedLeg, RingOutcome> {
         loop {
             match self.next().await {
-                SummonsEvent::Rings => {}
-                SummonsEvent::Answered(audio) => return self.into_party(parts, audio),
-                SummonsEvent::Failed(outcome) => {
+                OriginationEvent::Rings => {}
+                OriginationEvent::Answered(audio) => return self.into_party(parts, audio),
+                OriginationEvent::Failed(outcome) => {
                     self.withdraw(parts);
                     return Err(outcome);
                 }
@@ -127,7 +127,7 @@ impl Summons {
         audio: Audio,
     ) -> Result<PartedLeg, RingOutcome> {
         let leg = self.telephones.into_answered().ok_or(RingOutcome::Missed)?;
-        let SummonsOrder { number, at, conversation, .. } = self.order;
+        let OriginationOrder { number, at, conversation, .. } = self.order;
         let who = Parted {
             staying: StayingParty::answered(self.writer, audio),
             seq: 0,

@@ -22,11 +22,11 @@ struct Wanted {
 
 /// By who wants to be called back; one call each.
 #[derive(Debug, Clone, Default)]
-pub struct Callbacks {
+pub struct CallBacks {
     waiting: BTreeMap<String, Wanted>,
 }
 
-impl Callbacks {
+impl CallBacks {
     /// In the place of any other. `has_talked`: `to` has used its telephone since. Whether there is
     /// room for it.
     pub fn add(&mut self, now_ms: u64, (from, to): (&str, &str), has_talked: bool) -> bool {
@@ -105,55 +105,55 @@ mod tests {
 
     #[test]
     fn who_wanted_it_is_called_once_both_have_been_free_for_a_moment() {
-        let mut callbacks = Callbacks::default();
-        assert!(callbacks.add(0, ("5101", "5102"), false));
-        assert!(callbacks.take_due(0, |one| one == "5102").is_empty());
-        assert_eq!(callbacks.next_ms(), Some(WAIT_MAX_MS));
-        assert!(callbacks.take_due(1_000, |_| false).is_empty());
-        assert_eq!(callbacks.next_ms(), Some(1_000 + FREE_MIN_MS));
+        let mut call_backs = CallBacks::default();
+        assert!(call_backs.add(0, ("5101", "5102"), false));
+        assert!(call_backs.take_due(0, |one| one == "5102").is_empty());
+        assert_eq!(call_backs.next_ms(), Some(WAIT_MAX_MS));
+        assert!(call_backs.take_due(1_000, |_| false).is_empty());
+        assert_eq!(call_backs.next_ms(), Some(1_000 + FREE_MIN_MS));
         // He has dialled again.
-        assert!(callbacks.take_due(2_000, |one| one == "5102").is_empty());
-        assert!(callbacks.take_due(9_000, |one| one == "5101").is_empty());
-        assert!(callbacks.take_due(10_000, |_| false).is_empty());
-        assert_eq!(callbacks.take_due(10_000 + FREE_MIN_MS, |_| false), [pair("5101", "5102")]);
-        assert!(callbacks.take_due(20_000, |_| false).is_empty() && callbacks.next_ms().is_none());
+        assert!(call_backs.take_due(2_000, |one| one == "5102").is_empty());
+        assert!(call_backs.take_due(9_000, |one| one == "5101").is_empty());
+        assert!(call_backs.take_due(10_000, |_| false).is_empty());
+        assert_eq!(call_backs.take_due(10_000 + FREE_MIN_MS, |_| false), [pair("5101", "5102")]);
+        assert!(call_backs.take_due(20_000, |_| false).is_empty() && call_backs.next_ms().is_none());
     }
 
     #[test]
     fn who_did_not_answer_is_called_when_he_has_used_his_telephone() {
-        let mut callbacks = Callbacks::default();
-        callbacks.add(0, ("5101", "5102"), false);
-        assert!(callbacks.take_due(60_000, |_| false).is_empty());
-        assert!(callbacks.take_due(70_000, |one| one == "5102").is_empty());
-        assert!(callbacks.take_due(80_000, |_| false).is_empty());
-        assert_eq!(callbacks.take_due(90_000, |_| false).len(), 1);
+        let mut call_backs = CallBacks::default();
+        call_backs.add(0, ("5101", "5102"), false);
+        assert!(call_backs.take_due(60_000, |_| false).is_empty());
+        assert!(call_backs.take_due(70_000, |one| one == "5102").is_empty());
+        assert!(call_backs.take_due(80_000, |_| false).is_empty());
+        assert_eq!(call_backs.take_due(90_000, |_| false).len(), 1);
     }
 
     #[test]
     fn who_has_used_his_telephone_meanwhile_is_called_at_once_unless_both_have_talked() {
-        let mut callbacks = Callbacks::default();
-        callbacks.add(0, ("5101", "5102"), true);
-        callbacks.take_due(0, |_| false);
-        assert_eq!(callbacks.take_due(FREE_MIN_MS, |_| false), [pair("5101", "5102")]);
-        callbacks.add(0, ("5101", "5102"), true);
-        callbacks.forget_connected(|a, b| (a, b) == ("5101", "5102"));
-        assert_eq!(callbacks.next_ms(), None);
+        let mut call_backs = CallBacks::default();
+        call_backs.add(0, ("5101", "5102"), true);
+        call_backs.take_due(0, |_| false);
+        assert_eq!(call_backs.take_due(FREE_MIN_MS, |_| false), [pair("5101", "5102")]);
+        call_backs.add(0, ("5101", "5102"), true);
+        call_backs.forget_connected(|a, b| (a, b) == ("5101", "5102"));
+        assert_eq!(call_backs.next_ms(), None);
     }
 
     #[test]
     fn two_who_wait_for_one_are_called_one_after_the_other_and_nobody_waits_for_ever() {
-        let mut callbacks = Callbacks::default();
-        callbacks.add(0, ("5101", "5109"), false);
-        callbacks.add(0, ("5102", "5109"), false);
-        callbacks.take_due(0, |one| one == "5109");
-        callbacks.take_due(1, |_| false);
-        assert_eq!(callbacks.take_due(FREE_MIN_MS + 1, |_| false), [pair("5101", "5109")]);
-        assert!(callbacks.take_due(FREE_MIN_MS + 2, |_| false).is_empty(), "5101 is rung still");
+        let mut call_backs = CallBacks::default();
+        call_backs.add(0, ("5101", "5109"), false);
+        call_backs.add(0, ("5102", "5109"), false);
+        call_backs.take_due(0, |one| one == "5109");
+        call_backs.take_due(1, |_| false);
+        assert_eq!(call_backs.take_due(FREE_MIN_MS + 1, |_| false), [pair("5101", "5109")]);
+        assert!(call_backs.take_due(FREE_MIN_MS + 2, |_| false).is_empty(), "5101 is rung still");
         let later_ms = 2 * FREE_MIN_MS + 1 + NEXT_DELAY_MS;
-        assert_eq!(callbacks.take_due(later_ms, |_| false), [pair("5102", "5109")]);
-        callbacks.add(0, ("5103", "5109"), false);
-        assert!(callbacks.take_due(WAIT_MAX_MS, |_| false).is_empty());
-        assert_eq!(callbacks.next_ms(), None);
+        assert_eq!(call_backs.take_due(later_ms, |_| false), [pair("5102", "5109")]);
+        call_backs.add(0, ("5103", "5109"), false);
+        assert!(call_backs.take_due(WAIT_MAX_MS, |_| false).is_empty());
+        assert_eq!(call_backs.next_ms(), None);
     }
 
     proptest! {
@@ -161,20 +161,20 @@ mod tests {
         fn nobody_is_called_who_talks_and_nobody_twice(
             steps in proptest::collection::vec((0_u8..3, 0_u8..4, 0_u8..4, 0_u64..4_000), 0..80)
         ) {
-            let (mut callbacks, mut busy) = (Callbacks::default(), BTreeSet::new());
+            let (mut call_backs, mut busy) = (CallBacks::default(), BTreeSet::new());
             let (mut now_ms, mut wanted) = (0, BTreeMap::new());
             for (step, a, b, later_ms) in steps {
                 let (a, b) = (a.to_string(), b.to_string());
                 now_ms += later_ms;
                 match step {
                     0 if a != b => {
-                        callbacks.add(now_ms, (&a, &b), false);
+                        call_backs.add(now_ms, (&a, &b), false);
                         wanted.insert(a, b);
                     }
                     1 => _ = busy.insert(a),
                     _ => _ = busy.remove(&a),
                 }
-                for (from, to) in callbacks.take_due(now_ms, |one| busy.contains(one)) {
+                for (from, to) in call_backs.take_due(now_ms, |one| busy.contains(one)) {
                     prop_assert!(!busy.contains(&from) && !busy.contains(&to));
                     prop_assert_eq!(wanted.remove(&from), Some(to));
                 }
