@@ -5,11 +5,13 @@
 // outside the browser it says, and waits for a line in answer.
 //
 // From the environment: PHONE_NODE, the console's URL; PHONE_PERSON and PHONE_PASSWORD;
-// PHONE_SAYS, a sound file that is the microphone; PHONE_CHROMIUM.
+// PHONE_SAYS, a sound file that is the microphone; PHONE_CHROMIUM; PHONE_STEPS, `calls` or `duty`.
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 
 import { chromium } from 'playwright-core';
+
+import { dutySteps } from './phone-duty.mjs';
 
 const env = (name) => {
   const value = process.env[name];
@@ -322,7 +324,7 @@ async function sendsOn(page) {
   await page.keyboard.press('Enter');
   await page.keyboard.type(DESK.number);
   await page.keyboard.press('Enter');
-  await callIs(page, COLLEAGUE.number, 'ended');
+  await page.getByTestId(`phone-call-${call}`).filter({ hasText: '通话已转接' }).waitFor();
   await outside('the colleague talks to the desk');
 }
 
@@ -364,6 +366,11 @@ async function night(browser) {
   };
   await step('the dispatcher signs in', () => signIn(page));
   await step('the telephone is turned on', () => turnOn(page));
+  if (env('PHONE_STEPS') === 'duty') {
+    const tools = { COLLEAGUE, becomes, callIs, dials, hears, outside, until };
+    for (const [name, act] of dutySteps(page, tools)) await step(name, act);
+    return step('nothing went wrong unseen', () => must(faults.length === 0, 'faults'));
+  }
   const call = await step('a colleague is called, both hear', () => callsAColleague(page));
   await step('held in silence, and on again', () => holdsThem(page, call));
   await step('the page is loaded again in mid-call', () => reloads(page, call));

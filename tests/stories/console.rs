@@ -38,6 +38,9 @@ const ROOM: &str = "1500";
 /// Calls the dispatcher.
 const CALLER: &str = "1104";
 const CALLER_HZ: u32 = 730;
+/// Two who talk to each other, with their tones; the first one also calls the queue.
+const OTHERS: [(&str, u32); 2] = [("1105", 1_300), ("1106", 1_100)];
+const QUEUE: &str = "1800";
 /// The dispatcher's microphone.
 const MICROPHONE_HZ: u32 = 660;
 const RATE: u32 = 48_000;
@@ -84,6 +87,43 @@ kind = "desk_phone"
 number = "1104"
 site = "HQ"
 kind = "desk_phone"
+
+[[extension]]
+number = "1105"
+site = "HQ"
+kind = "desk_phone"
+
+[[extension]]
+number = "1106"
+site = "HQ"
+kind = "desk_phone"
+
+[[recording]]
+site = "HQ"
+numbers = ["1105"]
+
+[[supervision]]
+id = "chiefs"
+role = "chief_dispatcher"
+verbs = ["listen", "whisper", "barge_in", "take_over", "release"]
+targets = ["others"]
+
+[[queue]]
+number = "1800"
+site = "HQ"
+name = "防汛热线"
+agents = ["1101", "1102"]
+wrap_up_s = 600
+call_back = true
+
+[[menu]]
+number = "1801"
+site = "HQ"
+
+[[menu.step]]
+say = "请输入水库编号。"
+collect = 3
+then = "1800"
 "#;
 
 /// Headquarters with its telephones and one console.
@@ -146,6 +186,22 @@ impl Site {
         Ok(people)
     }
 
+    /// The first of the others calls the second.
+    async fn others_talk(&mut self, name: &str) -> Result<People> {
+        let registrar = self.cluster.node("hq1")?.ports.sip;
+        let answers = [Does::Answers { after_ms: 0, stays_ms: None }];
+        let person = |(number, hz): (&str, u32)| {
+            anyhow::Ok(
+                Person::new(number, self.password(number)?, registrar, &answers).speaking(hz),
+            )
+        };
+        let cast = [person(OTHERS[0])?.dialling(Dials::to(OTHERS[1].0)), person(OTHERS[1])?];
+        let folder = self.cluster.folder().join(name);
+        let people = People::start_listening(&folder, &cast, &[], 7, &[MICROPHONE_HZ])?;
+        hears(&people, OTHERS[0].0, &[OTHERS[1].1]).await?;
+        Ok(people)
+    }
+
     async fn desk_telephone(&mut self) -> Result<Pjsua> {
         let sip = self.cluster.node("hq1")?.ports.sip;
         let account = Account::new(DESK, self.password(DESK)?, sip);
@@ -197,7 +253,8 @@ struct Page {
 }
 
 impl Page {
-    fn begin(site: &mut Site) -> Result<Self> {
+    /// `steps`: which list of `phone.mjs` is played.
+    fn begin(site: &mut Site, steps: &str) -> Result<Self> {
         let chromium = capability::tool("chromium", "chromium")?;
         let here = std::env::var("CARGO_MANIFEST_DIR")
             .context("请用 make test 运行 / run this with make test")?;
@@ -214,7 +271,10 @@ impl Page {
         let url = format!("https://{}/", site.cluster.node("hq1")?.ports.https);
         let mut command = Command::new("node");
         command.arg(here.join("phone.mjs")).env("PHONE_CHROMIUM", chromium);
-        command.env("PHONE_PERSON", PERSON).env("PHONE_PASSWORD", PASSWORD);
+        command
+            .env("PHONE_PERSON", PERSON)
+            .env("PHONE_PASSWORD", PASSWORD)
+            .env("PHONE_STEPS", steps);
         command.env("PHONE_NODE", url).env("PHONE_SAYS", says).kill_on_drop(true);
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(File::create(&complaints)?);
         let process = command.spawn();
@@ -359,6 +419,51 @@ async fn the_line_ends(page: &mut Page, site: &mut Site, caller: &People) -> Res
     page.go_on().await
 }
 
+/// Who hears the dispatcher as they listen, whisper, barge in and take the call over.
+async fn others_are_supervised(page: &mut Page, site: &mut Site) -> Result<()> {
+    let [(first, first_hz), (second, second_hz)] = OTHERS;
+    page.waits_for("two others talk").await?;
+    let people = site.others_talk("supervised").await?;
+    page.go_on().await?;
+    for (wish, by_first, by_second) in [
+        ("neither hears the microphone", vec![second_hz], vec![first_hz]),
+        ("the first hears the microphone", vec![second_hz, MICROPHONE_HZ], vec![first_hz]),
+        ("both hear the microphone", vec![second_hz, MICROPHONE_HZ], vec![first_hz, MICROPHONE_HZ]),
+    ] {
+        page.waits_for(wish).await?;
+        hears(&people, first, &by_first).await.context(wish)?;
+        hears(&people, second, &by_second).await.context(wish)?;
+        page.go_on().await?;
+    }
+    page.waits_for("the second hears only the microphone").await?;
+    hears(&people, second, &[MICROPHONE_HZ]).await?;
+    page.go_on().await?;
+    page.waits_for("two others talk and lose power").await?;
+    site.is_quiet().await?;
+    drop(people);
+    site.others_talk("silent").await?.terminate().await?;
+    page.go_on().await?;
+    page.waits_for("their call is over").await?;
+    site.is_quiet().await?;
+    page.go_on().await
+}
+
+/// The dispatcher is an agent, and then a caller whom the colleague calls back.
+async fn the_queue_is_used(page: &mut Page, site: &mut Site, colleague: &People) -> Result<()> {
+    let (number, hz) = OTHERS[0];
+    page.waits_for("somebody calls the queue").await?;
+    let caller = site.somebody(number, hz, |person| person.dialling(Dials::to(QUEUE))).await?;
+    page.go_on().await?;
+    page.waits_for("the queue’s caller hears the microphone").await?;
+    hears(&caller, number, &[MICROPHONE_HZ]).await?;
+    page.go_on().await?;
+    page.waits_for("the colleague calls back").await?;
+    hears(colleague, COLLEAGUE, &[MICROPHONE_HZ]).await?;
+    let shown = colleague.calls_to(COLLEAGUE)?.pop().context("no call")?.invite;
+    ensure!(shown.from == CONSOLE && shown.from_name == "回呼 赵文慧 318", "{shown:?}");
+    page.go_on().await
+}
+
 /// The chief dispatcher's hands are on the keyboard: they turn the console's telephone
 /// on, call a colleague, put them on hold, load the page again in mid-call, hang up, dial
 /// a number and press keys, dial a conference room, forward calls, transfer one, answer one, and
@@ -367,7 +472,7 @@ async fn the_line_ends(page: &mut Page, site: &mut Site, caller: &People) -> Res
 async fn a_dispatcher_calls_and_is_called_at_the_console() -> Result<()> {
     let began = Instant::now();
     let mut site = Site::open().await?;
-    let mut page = Page::begin(&mut site)?;
+    let mut page = Page::begin(&mut site, "calls")?;
     let colleague = site.somebody(COLLEAGUE, COLLEAGUE_HZ, |person| person).await?;
     let mut desk = site.desk_telephone().await?;
     eprintln!("console: everything runs after {:?}", began.elapsed());
@@ -380,5 +485,20 @@ async fn a_dispatcher_calls_and_is_called_at_the_console() -> Result<()> {
     the_line_ends(&mut page, &mut site, &caller).await?;
     page.through().await?;
     eprintln!("console: all of it after {:?}", began.elapsed());
+    site.cluster.end()
+}
+
+/// The same dispatcher records a call and plays it, switches emergency mode, supervises others,
+/// acknowledges an alarm, serves a queue as an agent, and goes through a menu as a caller.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_dispatcher_records_supervises_and_serves_a_queue() -> Result<()> {
+    let mut site = Site::open().await?;
+    let mut page = Page::begin(&mut site, "duty")?;
+    let colleague = site.somebody(COLLEAGUE, COLLEAGUE_HZ, |person| person).await?;
+    page.waits_for("the colleague is there").await?;
+    page.go_on().await?;
+    others_are_supervised(&mut page, &mut site).await?;
+    the_queue_is_used(&mut page, &mut site, &colleague).await?;
+    page.through().await?;
     site.cluster.end()
 }

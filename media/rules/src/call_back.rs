@@ -116,7 +116,9 @@ mod tests {
         assert!(call_backs.take_due(9_000, |one| one == "5101").is_empty());
         assert!(call_backs.take_due(10_000, |_| false).is_empty());
         assert_eq!(call_backs.take_due(10_000 + FREE_MIN_MS, |_| false), [pair("5101", "5102")]);
-        assert!(call_backs.take_due(20_000, |_| false).is_empty() && call_backs.next_ms().is_none());
+        assert!(
+            call_backs.take_due(20_000, |_| false).is_empty() && call_backs.next_ms().is_none()
+        );
     }
 
     #[test]

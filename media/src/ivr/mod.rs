@@ -6,6 +6,7 @@ mod port;
 mod recording;
 mod saved;
 
+use std::collections::VecDeque;
 use std::pin::pin;
 
 use bytes::Bytes;
@@ -32,6 +33,8 @@ pub(crate) use saved::SavedIvrCall;
 
 /// Commands and events of one call that were not looked at yet.
 const QUEUE_MAX: usize = 16;
+/// Keys that are kept while the session waits for something else.
+const PRESSED_MAX: usize = 32;
 const ADOPT_TIMEOUT: Duration = Duration::from_secs(1);
 /// The voice is recorded in the telephone's own codec, or nearly.
 const PATH: Path = Path { same: false, wide: false };
@@ -174,8 +177,15 @@ impl IvrCall {
             return None;
         };
         let (call, to, from) = (self.call, self.to.clone(), self.from.clone());
-        let saved =
-            SavedIvrCall { port: port.address().port(), call, to, from, endpoint, audio, resume_state };
+        let saved = SavedIvrCall {
+            port: port.address().port(),
+            call,
+            to,
+            from,
+            endpoint,
+            audio,
+            resume_state,
+        };
         let session = self.into_session(saved, port)?;
         session.events.try_send(RemoteLegEvent::Answered { sdp }).ok()?;
         Some(session)
@@ -202,7 +212,7 @@ pub struct IvrSession {
     /// Some telephones tell a key in two ways.
     keys: Collector,
     /// While nothing was played.
-    pressed: Option<char>,
+    pressed: VecDeque<char>,
     began: Instant,
     is_over: bool,
 }
@@ -218,7 +228,7 @@ pub struct RecordingLimits {
 impl IvrSession {
     /// Plays a sound. A key ends it.
     pub async fn play(&mut self, sound: &Music) -> IvrEvent {
-        if let Some(key) = self.pressed.take() {
+        if let Some(key) = self.pressed.pop_front() {
             return IvrEvent::Key(key);
         }
         self.port.play(sound);
@@ -254,7 +264,9 @@ impl IvrSession {
 
     /// It is saved with the call's next change.
     pub fn set_resume_state(&self, resume_state: String) {
-        self.slot.change(|slot| slot.iter_mut().for_each(|saved| saved.resume_state = Some(resume_state.clone())));
+        self.slot.change(|slot| {
+            slot.iter_mut().for_each(|saved| saved.resume_state = Some(resume_state.clone()))
+        });
     }
 
     /// Waits for something else. A key that is pressed meanwhile ends the next sound. `None`: the
@@ -267,7 +279,7 @@ impl IvrSession {
                 done = &mut work => return Some(done),
                 event = self.step(None) => match event {
                     Some(IvrEvent::HungUp) => return None,
-                    Some(IvrEvent::Key(key)) => self.pressed = Some(key),
+                    Some(IvrEvent::Key(key)) if self.pressed.len() < PRESSED_MAX => self.pressed.push_back(key),
                     _ => {}
                 }
             }
@@ -276,7 +288,7 @@ impl IvrSession {
 
     /// Waits for a key.
     pub async fn key(&mut self, within: Duration) -> IvrEvent {
-        if let Some(key) = self.pressed.take() {
+        if let Some(key) = self.pressed.pop_front() {
             return IvrEvent::Key(key);
         }
         let until = Instant::now() + within;
@@ -295,7 +307,7 @@ impl IvrSession {
 
     /// Waits for a key, or until what was joined is over.
     pub async fn converse(&mut self) -> IvrEvent {
-        if let Some(key) = self.pressed.take() {
+        if let Some(key) = self.pressed.pop_front() {
             return IvrEvent::Key(key);
         }
         while self.port.is_joined() {

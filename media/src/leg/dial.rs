@@ -1,5 +1,6 @@
 //! Whom this node can call: telephones and consoles of its site, and other sites.
 
+use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
@@ -135,6 +136,17 @@ impl Dialler {
             Ok(telephones) => Ok(telephones.into_iter().chain(others).collect()),
             Err(why) => Err(why),
         }
+    }
+
+    /// Those of these numbers for which nothing would ring.
+    pub fn unregistered<'a>(&self, mut numbers: BTreeSet<&'a str>) -> BTreeSet<&'a str> {
+        let has_console = |number| self.phones.as_ref().is_some_and(|all| all.is_ready(number));
+        let has_desk =
+            |number| (self.hot_desks.0)(number).is_some_and(|desk| self.sip.is_registered(&desk));
+        numbers.retain(|number| {
+            !(has_console(number) || has_desk(number) || self.sip.is_registered(number))
+        });
+        numbers
     }
 
     /// The node itself is called.

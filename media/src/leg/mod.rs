@@ -40,7 +40,7 @@ pub(crate) struct Referral {
 /// passes through the first any more: the number, and how it goes. A node that does not know it
 /// hands it to a telephone, which does not either.
 const REFER_TYPE: &str = "application/vnd.weir.refer";
-const REFER_STATUS_TYPE: &str = "application/vnd.weir.refer-status";
+pub(crate) const REFER_STATUS_TYPE: &str = "application/vnd.weir.refer-status";
 /// How one site asks the other to record its party: `1`, or `0` for no longer.
 const RECORD_TYPE: &str = "application/vnd.weir.record";
 /// What all these begin with.
@@ -144,10 +144,10 @@ impl Leg {
     pub(crate) async fn tell_referrer(&self, code: u16) {
         match self {
             Self::Sip(call) => call.tell_referrer(code).await,
-            Self::Remote(call) => {
+            Self::Remote(call) | Self::Console(call) => {
                 call.info(REFER_STATUS_TYPE.into(), code.to_string().into_bytes()).await;
             }
-            Self::Console(_) | Self::Ivr(..) => {}
+            Self::Ivr(..) => {}
         }
     }
 

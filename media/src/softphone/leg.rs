@@ -14,6 +14,7 @@ use weir_media_rules::sip::sdp::{Audio, Direction, PayloadKind, SdpError, Sessio
 use weir_model::directory::Codec;
 
 use super::texts::ConsoleTexts;
+use crate::leg::REFER_STATUS_TYPE;
 
 /// For the far side to agree to a hold.
 const HOLD_TIMEOUT_MS: u64 = 20_000;
@@ -198,6 +199,13 @@ impl ConsoleLeg {
             },
             RemoteLegCommand::Reinvite { sdp } => self.remote_changes(&sdp),
             RemoteLegCommand::AcceptReinvite { sdp } => self.agreed(now_ms, &sdp),
+            // It hangs up after a transfer, as a telephone does.
+            RemoteLegCommand::Info { content_type, body }
+                if content_type == REFER_STATUS_TYPE && body == b"200" =>
+            {
+                self.notify(RemoteLegEvent::Ended { why: CloseReason::HungUp });
+                self.end(ConsoleTexts::transferred());
+            }
             // A browser has no use for it.
             RemoteLegCommand::Info { .. } => {}
             RemoteLegCommand::HangUp { reason } => {

@@ -20,6 +20,10 @@ impl ConsoleTexts {
         Self::new("对方已挂断", "the other side hung up")
     }
 
+    pub(super) fn transferred() -> Self {
+        Self::new("通话已转接", "the call was transferred")
+    }
+
     pub(super) fn refused_here() -> Self {
         Self::new("您已拒接", "you refused it")
     }

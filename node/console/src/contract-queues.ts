@@ -2,8 +2,10 @@
 
 export type AgentStatus =
   | 'signed_out' | 'free' | 'ringing' | 'talking' | 'wrap_up' | 'paused'
-  /** In a call that is not the queue's, or set to do not disturb. */
+  /** In a call that is not the queue's, or has just missed one. */
   | 'busy'
+  /** Signed in, but on do not disturb or without a telephone that would ring. */
+  | 'unavailable'
   /** The agent's site cannot be reached. */
   | 'unknown';
 

@@ -12,9 +12,10 @@ use weir_consensus::disk::RocksDisk;
 use weir_consensus::site::{RecordError, RecordTable};
 use weir_model::codec;
 use weir_model::id::NodeId;
+use weir_model::record::RecordState;
 use weir_transport::{Class, Urgency};
 
-use super::Records;
+use super::{RecordChange, Records};
 use crate::telephony::sites::Sites;
 
 /// In one message: each may have 13 KiB.
@@ -25,6 +26,8 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(8);
 const RETRY_DELAY: Duration = Duration::from_secs(2);
 /// Facts that are written together travel together.
 const GATHER_DELAY: Duration = Duration::from_millis(50);
+/// For the other nodes of this site to have a fact.
+const PARTNER_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Facts as their journal holds them. The answer has none, and says that they are durable.
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -34,6 +37,30 @@ pub(crate) struct RecordDelivery {
 
 weir_model::stored! {
     RecordDelivery, 79, 256 << 10, "facts of records";
+}
+
+impl Records {
+    /// For what a node that takes the site over has to know. It returns when the site's other nodes
+    /// have the fact too, as far as they answer. Whether it was written here.
+    pub(crate) async fn write_for_site<R: RecordState>(
+        &self,
+        change: RecordChange<R>,
+        sites: &Sites,
+    ) -> bool {
+        if let Err(error) = self.write_as_addressed(change.to([sites.own.clone()])).await {
+            tracing::warn!(kind = R::KIND, %error, "一条记录未能写入 / a record was not written");
+            return false;
+        }
+        let delivered = async {
+            for partner in sites.others_here() {
+                while deliver_some(self.table()?, sites, partner.id).await? {}
+            }
+            Ok::<_, RecordError>(())
+        };
+        // What has not arrived by then is sent again, like every other fact.
+        let _ = timeout(PARTNER_TIMEOUT, delivered).await;
+        true
+    }
 }
 
 /// Empty: they were not taken.

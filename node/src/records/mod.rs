@@ -106,10 +106,17 @@ impl Records {
     /// Synced on return. The site's own nodes get it with the journal.
     pub(crate) async fn write<R: RecordState>(
         &self,
+        mut change: RecordChange<R>,
+    ) -> Result<(), RecordError> {
+        change.header.to.retain(|site| *site != self.own);
+        self.write_as_addressed(change).await
+    }
+
+    async fn write_as_addressed<R: RecordState>(
+        &self,
         change: RecordChange<R>,
     ) -> Result<(), RecordError> {
         let RecordChange { record, event, mut header, texts, about } = change;
-        header.to.retain(|site| *site != self.own);
         header.to.sort();
         header.to.dedup();
         self.table()?.write(RecordEvent::new::<R>(record, header, &event, texts), about).await

@@ -11,6 +11,7 @@ use tokio_util::sync::CancellationToken;
 use weir_media::call::Exchange;
 use weir_media::conference::Conferences;
 use weir_media::ivr::IvrCall;
+use weir_media::leg::Dialler;
 use weir_model::id::SiteId;
 
 use super::TelephonyParts;
@@ -38,11 +39,11 @@ impl TelephoneActivity {
     pub(super) fn start(
         &self,
         given: &TelephonyParts<'_>,
-        (exchange, settings): (&Exchange, &NumberSettingsTable),
+        (exchange, dialler, settings): (&Exchange, &Dialler, &NumberSettingsTable),
         conferences: &Conferences,
         hotline_calls: mpsc::Receiver<IvrCall>,
     ) -> Arc<Hotline> {
-        let hotline = Hotline::start(given, (exchange, settings), hotline_calls);
+        let hotline = Hotline::start(given, (exchange, dialler, settings), hotline_calls);
         // There is one for the node's life.
         let _ = self.exchange.set(exchange.clone());
         let (exchange, conferences) = (exchange.clone(), conferences.clone());

@@ -56,7 +56,7 @@ pub(crate) fn router(
         let (directory, site, numbering) = (&state.directory, &site, &numbering);
         let now = clock_and_random::wall();
         let plan = Plan { directory, site, numbering, activity: &activity, now };
-        let (mut outside_max, mut behind) = (None, None);
+        let (mut outside_max, mut behind, mut label) = (None, None, None);
         let (caller, route, at) = match origin {
             Origin::Here { proof: CallerAuthentication::Nothing, .. } => {
                 ("", plan.for_help(dialled)?, None)
@@ -94,12 +94,13 @@ pub(crate) fn router(
                     return drain.allow(RoutingDecision::Room { number: room });
                 }
                 behind = plan.behind(number, caller_id);
+                label = activity.hotline().and_then(|hotline| hotline.note_call(dialled, number));
                 (behind.unwrap_or(number), plan.lead_in(number, dialled)?, Some(at))
             }
         };
         let from_name = match plan.claims_inside(origin) {
             true => format!("外线自称 {caller} / from outside, claims to be {caller}"),
-            false => plan.name_of(caller),
+            false => label.unwrap_or_else(|| plan.name_of(caller)),
         };
         let caller_id = behind.map(str::to_owned);
         drain.allow(RoutingDecision::Call { route, from_name, at, caller_id, outside_max })

@@ -268,7 +268,8 @@ pub(crate) async fn start(
         silence_max: SILENCE_MAX,
     };
     let exchange = Exchange::start(parts, tasks, stop.child_token());
-    let hotline = activity.start(&given, (&exchange, &numbers), &conferences, hotline_calls);
+    let hotline =
+        activity.start(&given, (&exchange, &dialler, &numbers), &conferences, hotline_calls);
     let refused = (refusals.clone(), refused);
     let telephony = Telephony {
         sip: dialler.sip,

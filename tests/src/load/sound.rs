@@ -38,6 +38,8 @@ const CLICK_FRAME: u64 = 7;
 const PCMA: u8 = 8;
 pub(super) const OPUS: u8 = 111;
 const HEAD: usize = 12;
+/// Ten seconds.
+const RECEIVED_MAX: usize = 80_000;
 
 /// One telephone's sound.
 #[derive(Debug)]
@@ -54,6 +56,10 @@ pub struct Post {
     longest_gap_ms: AtomicU64,
     /// What it says over and over, if it speaks Opus and nothing else.
     opus: Vec<Vec<u8>>,
+    /// What it plays instead of speech, in Hz.
+    tone_hz: Option<u32>,
+    /// With a tone: the A-law that came last.
+    received: Mutex<Vec<u8>>,
 }
 
 impl Post {
@@ -67,7 +73,32 @@ impl Post {
         let (sent, heard) = (AtomicU64::new(0), AtomicU64::new(0));
         let (fresh, longest_gap_ms) = (AtomicBool::new(true), AtomicU64::new(0));
         let aim = Mutex::new(None);
-        Ok(Self { at, rtp, _rtcp: rtcp, aim, sent, heard, fresh, longest_gap_ms, opus: Vec::new() })
+        let (opus, tone_hz, received) = Default::default();
+        Ok(Self {
+            at,
+            rtp,
+            _rtcp: rtcp,
+            aim,
+            sent,
+            heard,
+            fresh,
+            longest_gap_ms,
+            opus,
+            tone_hz,
+            received,
+        })
+    }
+
+    /// It plays a tone, and keeps what it hears.
+    #[must_use]
+    pub fn with_tone(self, hz: u32) -> Self {
+        Self { tone_hz: Some(hz), ..self }
+    }
+
+    /// The samples that came since this was asked last, at 8 kHz.
+    pub fn take_received(&self) -> Vec<i16> {
+        let mut received = self.received.lock().unwrap_or_else(PoisonError::into_inner);
+        received.drain(..).map(from_a_law).collect()
     }
 
     /// # Errors
@@ -285,7 +316,12 @@ impl Voices {
         packet[2..4].copy_from_slice(&number.to_be_bytes()[2..]);
         packet[4..8].copy_from_slice(&number.wrapping_mul(160).to_be_bytes());
         packet[8..12].copy_from_slice(&u32::try_from(nth).unwrap_or(0).to_be_bytes());
-        if nth >= self.clicking {
+        if let Some(hz) = self.all[nth].post.tone_hz {
+            for (byte, at) in packet[HEAD..].iter_mut().zip(number % 50 * FRAME_SAMPLES..) {
+                let angle = std::f64::consts::TAU * f64::from(hz) * f64::from(at) / 8_000.0;
+                *byte = a_law(8_000.0 * angle.sin());
+            }
+        } else if nth >= self.clicking {
             let which = usize::try_from(frame).unwrap_or(0) + nth;
             packet[HEAD..].copy_from_slice(&self.speech[which % self.speech.len()]);
         } else if frame % 50 == CLICK_FRAME {
@@ -328,6 +364,12 @@ impl Voices {
                 continue;
             }
             self.all[nth].post.heard.fetch_add(1, Ordering::Relaxed);
+            if self.all[nth].post.tone_hz.is_some() {
+                let received = &self.all[nth].post.received;
+                let mut received = received.lock().unwrap_or_else(PoisonError::into_inner);
+                let room = RECEIVED_MAX.saturating_sub(received.len());
+                received.extend(sound.iter().take(room));
+            }
             let timestamp = u32::from_be_bytes([packet[4], packet[5], packet[6], packet[7]]);
             let begun = Playing { arrived, timestamp };
             if self.closely {
@@ -409,6 +451,13 @@ fn a_law(sample: f64) -> u8 {
     let code = u8::try_from(segment << 4).unwrap_or(0) | u8::try_from(low & 15).unwrap_or(0);
     let sign = if sample < 0.0 { 0 } else { 0x80 };
     (code | sign) ^ 0x55
+}
+
+fn from_a_law(code: u8) -> i16 {
+    let word = i16::from(code ^ 0x55);
+    let (segment, step) = ((word >> 4) & 7, word & 15);
+    let size = if segment == 0 { step * 16 + 8 } else { (step * 16 + 0x108) << (segment - 1) };
+    if word & 0x80 == 0 { -size } else { size }
 }
 
 /// Of something like a voice, at 8 kHz.

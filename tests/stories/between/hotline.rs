@@ -7,14 +7,16 @@ use std::time::Duration;
 use anyhow::{Context, Result, ensure};
 use serde_json::Value;
 use weir_tests::people::{Call, Dials, Does, People};
+use weir_tests::phones::{Answers, Baresip, Codec};
 use weir_tests::wait::eventually_every;
 
-use super::basin::{all_hear, each_other, people as directory};
+use super::basin::{all_hear, people as directory};
 use super::recording::ANSWERS;
 use super::sites::{HQ, LOOK, PATIENCE, R3, R5, Site, Sites};
 
 const SITES: [Site; 3] = [HQ, R3, R5];
 const QUEUE: &str = "1800";
+const NAME: &str = "Flood line";
 
 fn site_of(number: &str) -> Site {
     SITES.into_iter().find(|site| number.starts_with(site.prefix)).unwrap_or(HQ)
@@ -64,6 +66,7 @@ fn judge(people: &People, callers: &[String], agents: usize) -> Result<()> {
         let mut earlier = offers[..nth].iter().filter(|other| other.number == one.number);
         ensure!(!earlier.any(|other| other.overlaps(one)), "{} had two callers", one.number);
         ensure!(one.acked_ms.is_some(), "{one:?} did not come about");
+        ensure!(one.invite.from_name.contains(NAME), "{:?} lacks the queue's name", one.invite);
     }
     let (mut overtaken_max, mut late_ms) = (0, 0);
     for (nth, (_, caller)) in dialled.iter().enumerate() {
@@ -87,7 +90,8 @@ async fn callers_of_three_sites_are_served_once_and_in_order() -> Result<()> {
     let (count, staff, talk_ms) = if is_long { (100, 8, 42_000) } else { (12, 3, 3_000) };
     let (callers, agents) = (numbers(count, 300), numbers(staff, 200));
     let queue = format!(
-        "[[queue]]\nnumber = {QUEUE:?}\nsite = \"HQ\"\nagents = {agents:?}\nwrap_up_s = 1\n"
+        "[[queue]]\nnumber = {QUEUE:?}\nsite = \"HQ\"\nname = {NAME:?}\nagents = {agents:?}\n\
+         wrap_up_s = 1\n"
     );
     let directory = directory()? + &telephones(&callers) + &telephones(&agents) + &queue;
     let places = if is_long { SITES.map(Site::crowded) } else { SITES };
@@ -131,14 +135,17 @@ async fn a_cut_site_serves_its_own_callers_and_others_reach_the_mailbox() -> Res
     sites.json(HQ.node, &["telephone", "set", "1102", "--voicemail", "on"]).await?;
     sites.json(R5.node, &["queue", "ready", agent.1]).await?;
     let shows = |status: &'static str| move |queue: &Value| queue["agents"][0]["status"] == status;
+    queue_shows(&mut sites, (&HQ, "his telephone is off"), PATIENCE, shows("unavailable")).await?;
+    let cast = [sites.person(agent.1, ANSWERS)?.speaking(agent.2)];
+    let staff = sites.gather("agent", &cast, &[caller.2]).await?;
     queue_shows(&mut sites, (&HQ, "the agent is free"), PATIENCE, shows("free")).await?;
     sites.cluster.ask(R5.node, &["link", "cut"]).await?.ended_with(0)?;
-    let cast = [
-        sites.person(agent.1, ANSWERS)?.speaking(agent.2),
-        sites.person(caller.1, &[])?.speaking(caller.2).dialling(Dials::to(QUEUE)),
-    ];
-    let people = sites.gather("cut", &cast, &[]).await?;
-    all_hear(&people, "caller and agent talk", PATIENCE, &each_other(&[caller, agent])).await?;
+    let cast = [sites.person(caller.1, &[])?.speaking(caller.2).dialling(Dials::to(QUEUE))];
+    let people = sites.gather("cut", &cast, &[agent.2]).await?;
+    for (listeners, own, other) in [(&people, caller, agent), (&staff, agent, caller)] {
+        let tones = [(own.1.to_owned(), [other.2].into())].into();
+        all_hear(listeners, "caller and agent talk", PATIENCE, &tones).await?;
+    }
     let there = queue_shows(&mut sites, (&R5, "he talks"), PATIENCE, shows("talking")).await?;
     ensure!(there["is_whole"] == false && there["figures"]["answered"] == 1, "{there}");
 
@@ -155,5 +162,65 @@ async fn a_cut_site_serves_its_own_callers_and_others_reach_the_mailbox() -> Res
     let is_summed =
         |queue: &Value| queue["figures"]["answered"] == 1 && queue["figures"]["overflowed"] == 1;
     queue_shows(&mut sites, (&HQ, "both are counted"), PATIENCE * 2, is_summed).await?;
+    sites.end()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn agents_of_another_site_are_shown_the_caller_are_paused_and_call_back() -> Result<()> {
+    const HOTLINE: &str = r#"
+        [[queue]]
+        number = "1800"
+        site = "HQ"
+        name = "Flood line"
+        agents = ["1101", "1102"]
+        call_back = true
+        announce_s = 10
+
+        [[menu]]
+        number = "1801"
+        site = "HQ"
+
+        [[menu.step]]
+        say = "请输入水库编号。"
+        collect = 3
+        then = "1800"
+    "#;
+    let mut sites = Sites::open(&[HQ, R3], &(directory()? + HOTLINE)).await?;
+    let refuses = [403, 500].map(|code| Does::Refuses { code });
+    let cast = [sites.person("1101", &refuses)?, sites.person("1102", ANSWERS)?.speaking(900)];
+    let agents = sites.gather("agents", &cast, &[440]).await?;
+    let (account, folder) = (sites.account("5101")?, sites.folder("5101"));
+    let mut caller = Baresip::start(&folder, &account, Answers::ByHand, Codec::Pcma).await?;
+    caller.registered(PATIENCE).await?;
+    sites.json(HQ.node, &["queue", "ready", "1101"]).await?;
+    caller.dial("1801")?;
+    caller.talks(PATIENCE).await?;
+    for key in "318".chars() {
+        caller.press(key)?;
+    }
+    let is_paused = |queue: &Value| queue["agents"][0]["reason"] == "no_answer";
+    queue_shows(&mut sites, (&HQ, "who refuses is paused"), PATIENCE, is_paused).await?;
+    let offers = agents.calls_to("1101")?;
+    let is_shown = |call: &Call| call.invite.from_name == format!("{NAME} 318");
+    ensure!(offers.len() == 2 && offers.iter().all(is_shown), "{offers:?}");
+
+    // The key counts once it has been offered.
+    eventually_every(LOOK * 5, "he has left his number", PATIENCE * 2, async || {
+        caller.press('1')?;
+        let queues = sites.json(R3.node, &["queue", "list"]).await?;
+        ensure!(queues["queues"][0]["figures"]["call_backs"] == 1, "{queues}");
+        Ok(())
+    })
+    .await?;
+    caller.hang_up()?;
+    caller.over(PATIENCE).await?;
+    caller.forget();
+    sites.json(HQ.node, &["queue", "ready", "1102"]).await?;
+    caller.called(PATIENCE).await?;
+    caller.answer()?;
+    let tones = [("1102".to_owned(), [440].into())].into();
+    all_hear(&agents, "the agent hears who was called", PATIENCE, &tones).await?;
+    let shown = agents.answered("1102", PATIENCE).await?.invite;
+    ensure!(shown.from == "5101" && shown.from_name == "回呼 318", "{shown:?}");
     sites.end()
 }

@@ -154,6 +154,26 @@ async fn a_call_is_recorded_at_both_sites_and_outlives_a_node() -> Result<()> {
     sites.end()
 }
 
+async fn silence_is_acknowledged_at_another_site(sites: &mut Sites) -> Result<()> {
+    for (site, is_acknowledged) in [(HQ, false), (R3, true)] {
+        let alarm = eventually_every(LOOK, "R3's alarm is shown", PATIENCE, async || {
+            let list = sites.json(site.node, &["alarm", "list"]).await?;
+            let fits = |one: &&Value| {
+                one["site"] == R3.id
+                    && one["kind"] == "recording_no_sound"
+                    && one["cleared_ms"].is_null()
+                    && one["acknowledged"].is_object() == is_acknowledged
+            };
+            let mut alarms = list["alarms"].as_array().into_iter().flatten();
+            alarms.find(fits).cloned().with_context(|| format!("{list}"))
+        })
+        .await?;
+        let id = alarm["id"].as_str().context("no id")?;
+        sites.json(site.node, &["alarm", "acknowledge", id, "--as", COMMANDER]).await?;
+    }
+    Ok(())
+}
+
 /// No rule wants it. The other site records its own party when it is asked.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_call_is_recorded_on_request_and_a_conference_by_its_room() -> Result<()> {
@@ -165,7 +185,7 @@ async fn a_call_is_recorded_on_request_and_a_conference_by_its_room() -> Result<
     for (_, number, hz) in [CALLED, room[0], room[1]] {
         cast.push(sites.person(number, ANSWERS)?.speaking(hz));
     }
-    let people = sites.gather("people", &cast, &[]).await?;
+    let mut people = sites.gather("people", &cast, &[]).await?;
     talk(&people, &two, 0).await?;
     let calls = sites.json(HQ.node, &["call", "list"]).await?;
     ensure!(calls[0]["recorded"] == false, "{calls}");
@@ -184,5 +204,8 @@ async fn a_call_is_recorded_on_request_and_a_conference_by_its_room() -> Result<
         ensure!(heard.values().all(is_once), "{heard:?}");
     }
     ensure!(sites.json(HQ.node, &["call", "list"]).await?[0]["recorded"] == false);
+    sites.json(HQ.node, &["recording", "start", call]).await?;
+    people.terminate().await?;
+    silence_is_acknowledged_at_another_site(&mut sites).await?;
     sites.end()
 }

@@ -145,6 +145,8 @@ async fn who_keeps_his_place_is_called_back_once_though_the_node_dies() -> Resul
     site.cluster.node("r3")?.kill()?;
     site.cluster.node("r3")?.start().await?;
     queue_shows(&mut site, "both have them again", is_in_order).await?;
+    queue_shows(&mut site, "he is still counted", |queue| queue["figures"]["call_backs"] == 1)
+        .await?;
     site.json(&["queue", "ready", "5110"]).await?;
     caller.called(PATIENCE).await?;
     caller.answer()?;

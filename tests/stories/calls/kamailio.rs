@@ -10,6 +10,7 @@ use std::sync::Arc;
 use anyhow::{Context, Result, ensure};
 use rustix::process::{Pid, Signal, kill_process};
 use weir_tests::capability::tool;
+use weir_tests::hearing::tone;
 use weir_tests::load::phones::Phones;
 use weir_tests::load::sip::User;
 use weir_tests::load::sound::{Post, Sound};
@@ -117,6 +118,11 @@ impl Drop for Kamailio {
     }
 }
 
+/// Each number plays its own, by its last two digits.
+fn tone_hz(number: &str) -> Result<u32> {
+    Ok(500 + 100 * number[number.len() - 2..].parse::<u32>()?)
+}
+
 /// Telephones at one address, which know one server.
 pub(super) struct Floor {
     pub(super) phones: Phones,
@@ -128,32 +134,36 @@ impl Floor {
     pub(super) async fn new(ip: Ipv4Addr, server: SocketAddr, numbers: &[String]) -> Result<Self> {
         let mut posts = HashMap::new();
         for (number, port) in numbers.iter().zip((7_000..).step_by(2)) {
-            posts.insert(number.clone(), Arc::new(Post::new(ip, port)?));
+            posts
+                .insert(number.clone(), Arc::new(Post::new(ip, port)?.with_tone(tone_hz(number)?)));
         }
         let (sound, posts) = (Sound::start(posts.values().cloned().collect(), 0)?, Arc::new(posts));
         Ok(Self { phones: Phones::new(&[ip], server, posts.clone()).await?, posts, _sound: sound })
     }
 
-    fn heard(&self, number: &str) -> Result<u64> {
-        Ok(self.posts.get(number).context("no such telephone")?.count().heard)
-    }
-
-    /// The call comes about at `there`, and both hear a fifth of a second of each other.
+    /// The call comes about at `there`, and each hears a fifth of a second of the other's tone.
     pub(super) async fn call(
         &self,
         (user, dialled): (&User, &str),
         (there, number): (&Self, &str),
     ) -> Result<()> {
-        let heard = || anyhow::Ok([self.heard(&user.number)?, there.heard(number)?]);
-        let before = heard()?;
+        let post = |floor: &Self, number: &str| {
+            floor.posts.get(number).cloned().context("no such telephone")
+        };
+        let mut ears = [
+            (post(self, &user.number)?, tone_hz(number)?, Vec::new()),
+            (post(there, number)?, tone_hz(&user.number)?, Vec::new()),
+        ];
+        // What is left of their last calls.
+        ears.iter().for_each(|(post, ..)| drop(post.take_received()));
         let call = self.phones.call(user, dialled).await?;
         let what = format!("{} and {number} hear each other", user.number);
         eventually_every(LOOK, &what, PATIENCE, async || {
-            let now = heard()?;
-            ensure!(
-                now[0] >= before[0] + 10 && now[1] >= before[1] + 10,
-                "{before:?}, then {now:?}"
-            );
+            for (post, hz, samples) in &mut ears {
+                samples.extend(post.take_received());
+                let heard = tone(samples, 8_000, f64::from(*hz));
+                ensure!(heard.seconds >= 0.2, "of {hz} Hz, {} has heard {heard:?}", post.at);
+            }
             Ok(())
         })
         .await?;

@@ -15,6 +15,8 @@ const CONNECT_TIMEOUT_MS: u64 = 3_000;
 const MISSED_DELAY_MS: u64 = 5_000;
 /// In a row; then the agent is paused.
 const MISSED_MAX: u8 = 2;
+/// A console that is loaded again is gone for a moment, and its agent still counts as staff.
+const UNREGISTERED_TIMEOUT_MS: u64 = 5_000;
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AgentStatus {
@@ -25,8 +27,10 @@ pub enum AgentStatus {
     Talking,
     WrapUp,
     Paused(PauseReason),
-    /// With a call that is no queue's, or wants none.
+    /// With a call that is no queue's, or has just missed one.
     Busy,
+    /// Signed in, but on do not disturb or without a telephone or console that would ring.
+    Unavailable,
 }
 
 impl AgentStatus {
@@ -39,12 +43,13 @@ impl AgentStatus {
             Self::WrapUp => "wrap_up",
             Self::Paused(_) => "paused",
             Self::Busy => "busy",
+            Self::Unavailable => "unavailable",
         }
     }
 
     /// Whether callers can count on this agent.
     pub fn is_working(self) -> bool {
-        !matches!(self, Self::SignedOut | Self::Paused(_))
+        !matches!(self, Self::SignedOut | Self::Paused(_) | Self::Unavailable)
     }
 }
 
@@ -56,6 +61,14 @@ pub struct Claim {
     pub conversation: ConversationId,
 }
 
+/// What an agent at another site is shown. The call itself carries only a number.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CallerLabel {
+    /// The number that the call comes from.
+    pub from: String,
+    pub name: String,
+}
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum RingOutcome {
     Answered,
@@ -63,6 +76,8 @@ pub enum RingOutcome {
     Missed,
     /// Through no fault of his: the caller is gone, or the way to him is.
     Withdrawn,
+    /// By another site or by his telephone there: only that site knows which.
+    Refused,
 }
 
 /// How somebody who was called has left a call.
@@ -86,8 +101,11 @@ pub struct AgentCall {
 pub struct AgentActivity {
     pub choice: AgentChoice,
     pub calls: Vec<AgentCall>,
-    /// In a conference, or not to be disturbed.
+    /// In a conference.
     pub is_busy: bool,
+    pub do_not_disturb: bool,
+    /// No telephone or console would ring.
+    pub is_unregistered: bool,
     pub last_ending: CallEnding,
 }
 
@@ -103,6 +121,9 @@ struct Work {
     claim: Claim,
     wrap_up_ms: u64,
     stage: Stage,
+    label: Option<CallerLabel>,
+    /// The call of another site has got as far as his telephone.
+    has_arrived: bool,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -117,6 +138,8 @@ pub(super) struct Agent {
     free_since_ms: u64,
     claimed_ms: Option<u64>,
     looked_ms: u64,
+    /// Until then he counts as staff though nothing would ring.
+    registered_until_ms: u64,
     /// Of today.
     pub(super) calls: u32,
     pub(super) time: AgentTime,
@@ -149,6 +172,9 @@ impl Agent {
         self.time.add(time);
         if activity.choice != self.activity.choice {
             self.missed = 0;
+        }
+        if !activity.is_unregistered {
+            self.registered_until_ms = now_ms + UNREGISTERED_TIMEOUT_MS;
         }
         self.activity = activity;
         let handled = self.advance(now_ms);
@@ -191,13 +217,16 @@ impl Agent {
     }
 
     fn show(&mut self, now_ms: u64) {
-        let is_busy = self.activity.is_busy || !self.activity.calls.is_empty();
+        let AgentActivity { is_busy, do_not_disturb, is_unregistered, .. } = self.activity;
+        let is_busy = is_busy || is_unregistered || !self.activity.calls.is_empty();
+        let is_gone = is_unregistered && now_ms >= self.registered_until_ms;
         let status = match (self.work.as_ref().map(|work| work.stage), self.activity.choice) {
             (Some(Stage::Rung { .. }), _) => AgentStatus::Ringing,
             (Some(Stage::Talks { .. }), _) => AgentStatus::Talking,
             (_, AgentChoice::SignedOut) => AgentStatus::SignedOut,
             (_, AgentChoice::Paused { reason }) => AgentStatus::Paused(reason),
             (Some(Stage::WrapsUp { .. }), _) => AgentStatus::WrapUp,
+            (None, _) if do_not_disturb || is_gone => AgentStatus::Unavailable,
             (None, _) if is_busy || now_ms < self.rests_until_ms => AgentStatus::Busy,
             (None, AgentChoice::Ready) => AgentStatus::Free,
         };
@@ -221,9 +250,24 @@ impl Agent {
             self.free_since_ms = self.since_ms;
         }
         let stage = Stage::Rung { until_ms: now_ms + ring_ms + CLAIM_TIMEOUT_MS };
-        (self.work, self.claimed_ms) = (Some(Work { claim, wrap_up_ms, stage }), Some(now_ms));
+        self.work = Some(Work { claim, wrap_up_ms, stage, label: None, has_arrived: false });
+        self.claimed_ms = Some(now_ms);
         self.show(now_ms);
         true
+    }
+
+    pub(super) fn set_label(&mut self, label: CallerLabel) {
+        if let Some(work) = &mut self.work {
+            work.label = Some(label);
+        }
+    }
+
+    /// Another site's call is about to ring him. Returns the name to show, if he is claimed for it.
+    pub(super) fn note_call(&mut self, from: &str) -> Option<String> {
+        let work = self.work.as_mut().filter(|work| matches!(work.stage, Stage::Rung { .. }))?;
+        let name = work.label.as_ref().filter(|label| label.from == from)?.name.clone();
+        work.has_arrived = true;
+        Some(name)
     }
 
     fn is_rung_for(&self, claim: &Claim) -> bool {
@@ -239,6 +283,11 @@ impl Agent {
         if !self.is_rung_for(claim) {
             return false;
         }
+        let has_arrived = self.work.as_ref().is_some_and(|work| work.has_arrived);
+        let outcome = match outcome {
+            RingOutcome::Refused if has_arrived => RingOutcome::Missed,
+            other => other,
+        };
         match (outcome, &mut self.work) {
             (RingOutcome::Answered, Some(work)) => {
                 work.stage = Stage::Rung { until_ms: now_ms + CONNECT_TIMEOUT_MS };

@@ -1,4 +1,5 @@
-//! Which agent gets which caller. It remembers nothing: the same reports give the same advice.
+//! Which agent gets which caller. Tickets take turns: one is told its agent only when those
+//! before it have theirs, so neither a slow link nor a refused claim lets a later caller pass.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -8,14 +9,25 @@ use weir_model::id::SiteId;
 
 use super::agent::AgentStatus;
 use super::figures::QueueFigures;
-use super::report::{Advice, AgentReport, QueueReport, TicketAdvice, TicketReport};
+use super::report::{Advice, AgentReport, QueueReport, TicketAdvice, TicketId, TicketReport};
 use super::site::Queues;
+
+/// So long a ticket that does not get the agent it was told keeps later ones waiting.
+const TURN_TIMEOUT_MS: u64 = 12_000;
+
+/// Since when it has been the turn of each ticket that was told an agent.
+pub(super) type Turns = BTreeMap<(SiteId, TicketId), u64>;
 
 type AgentsByNumber<'a> = BTreeMap<&'a str, (&'a SiteId, &'a AgentReport)>;
 
 /// The advice for the tickets of one site. Whoever has waited longest, in whichever queue and at
 /// whichever site, chooses first.
-pub(super) fn advise(queues: &Queues, reports: &[(SiteId, QueueReport)], asker: &SiteId) -> Advice {
+pub(super) fn advise(
+    queues: &Queues,
+    reports: &[(SiteId, QueueReport)],
+    asker: &SiteId,
+    (now_ms, turns): (u64, &mut Turns),
+) -> Advice {
     let (mut agents, mut tickets) = (AgentsByNumber::new(), Vec::new());
     let mut figures: BTreeMap<&str, QueueFigures> = BTreeMap::new();
     for (site, report) in reports {
@@ -29,9 +41,15 @@ pub(super) fn advise(queues: &Queues, reports: &[(SiteId, QueueReport)], asker: 
     let mut taken: BTreeSet<&str> =
         tickets.iter().filter_map(|(_, _, ticket)| ticket.agent.as_deref()).collect();
     let (mut advice, mut waiting) = (Advice::new(), BTreeMap::<&str, u32>::new());
+    let earlier_turns = std::mem::take(turns);
+    // Agents who could take a caller that has yet to claim his own.
+    let (mut held, mut holding) = (BTreeSet::<&str>::new(), BTreeSet::new());
     for (site, number, ticket) in tickets {
         let Some(queue) = queues.get(number) else { continue };
         let mut one = TicketAdvice { is_staffed: true, ..TicketAdvice::default() };
+        let key = (site.clone(), ticket.id);
+        let mut since_ms = earlier_turns.get(&key).copied();
+        let mut keeps_turn = !ticket.skipped.is_empty();
         if ticket.agent.is_none() {
             let known = queue.agents.iter().filter_map(|agent| agents.get(agent.as_str()));
             let near = known.filter(|(at, _)| *at == site || !ticket.is_local_only);
@@ -39,10 +57,17 @@ pub(super) fn advise(queues: &Queues, reports: &[(SiteId, QueueReport)], asker: 
                 near.map(|(_, agent)| *agent).filter(|agent| agent.status.is_working()).collect();
             let agent = best(queue, ticket, &working, &taken);
             taken.extend(agent);
+            let told = agent.filter(|agent| !held.contains(agent));
+            since_ms = since_ms.or(told.map(|_| now_ms));
+            keeps_turn |= agent.is_some();
+            let is_overdue = since_ms.is_some_and(|at_ms| now_ms.abs_diff(at_ms) > TURN_TIMEOUT_MS);
+            if agent.is_some() && !is_overdue && holding.insert(number) {
+                held.extend(queue.agents.iter().map(|one| one.as_str()));
+            }
             let ahead = waiting.entry(number).or_default();
             let handle_ms = figures.get(number).and_then(QueueFigures::average_handle_ms);
             one = TicketAdvice {
-                agent: agent.map(str::to_owned),
+                agent: told.map(str::to_owned),
                 ahead: *ahead,
                 expected_s: handle_ms
                     .and_then(|each_ms| expected_s(*ahead, each_ms, working.len())),
@@ -50,6 +75,7 @@ pub(super) fn advise(queues: &Queues, reports: &[(SiteId, QueueReport)], asker: 
             };
             *ahead += u32::from(agent.is_none());
         }
+        turns.extend(since_ms.filter(|_| keeps_turn).map(|since_ms| (key, since_ms)));
         if site == asker {
             advice.insert(ticket.id, one);
         }

@@ -58,6 +58,16 @@ impl QueueReport {
         self
     }
 
+    /// A report that was late on its way makes its callers look younger than an earlier one did.
+    pub(super) fn keep_longer_waits(&mut self, earlier: &Self, passed_ms: u64) {
+        let known = earlier.tickets.values().flatten();
+        let known: BTreeMap<_, _> = known.map(|one| (one.id, one.waited_ms)).collect();
+        for ticket in self.tickets.values_mut().flatten() {
+            let waited_ms = known.get(&ticket.id).map_or(0, |ms| ms.saturating_add(passed_ms));
+            ticket.waited_ms = ticket.waited_ms.max(waited_ms);
+        }
+    }
+
     /// Whether it says what the other does not, beside that time has passed.
     pub fn differs_from(&self, other: &Self) -> bool {
         fn agents(report: &QueueReport) -> impl Iterator<Item = (&str, AgentStatus, u32)> {

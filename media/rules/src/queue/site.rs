@@ -7,19 +7,21 @@ use std::collections::BTreeMap;
 use weir_model::directory::CallQueue;
 use weir_model::id::SiteId;
 
-use super::agent::{Agent, AgentActivity, Claim, RingOutcome};
-use super::assign::advise;
+use super::agent::{Agent, AgentActivity, CallerLabel, Claim, RingOutcome};
+use super::assign::{Turns, advise};
 use super::figures::{AgentTime, CallerFate, QueueFigures};
 use super::report::{Advice, AgentReport, QueueOverview, QueueReport, TicketId, TicketReport};
 
 /// Of all queues, call backs too.
 const TICKETS_MAX: usize = 1_000;
-/// A site with callers reports twice a second; an agent is kept for them no longer than this.
-const TICKETS_TIMEOUT_MS: u64 = 4_000;
+/// A site with callers reports twice a second. After so long without a report its callers lose
+/// their turn, and without an answer it advises itself.
+pub(super) const SILENCE_TIMEOUT_MS: u64 = 8_000;
 /// One with agents only, every ten seconds.
 const AGENTS_TIMEOUT_MS: u64 = 25_000;
-/// So long an agent who could not be had for a caller is not asked for him again.
-const SKIPPED_TIMEOUT_MS: u64 = 2_000;
+/// After so many offers in a row that came to nothing, a caller does without that agent for a while.
+const FAILURES_MAX: u8 = 2;
+const SKIPPED_TIMEOUT_MS: u64 = 10_000;
 const MS_PER_HOUR: u64 = 3_600_000;
 /// Days begin at midnight in China.
 const HOURS_EAST: u64 = 8;
@@ -41,10 +43,18 @@ pub struct Ticket {
 struct TicketEntry {
     ticket: Ticket,
     agent: Option<String>,
-    /// Each until when.
-    skipped: BTreeMap<String, u64>,
+    /// How often each agent was tried in vain, and until when he is skipped.
+    failures: BTreeMap<String, (u8, u64)>,
     /// The caller is being sent elsewhere, and may come back.
     is_suspended: bool,
+}
+
+#[derive(Debug, Default)]
+struct ReceivedReport {
+    report: QueueReport,
+    at_ms: u64,
+    /// The shortest time that the way from that site was seen to take.
+    delay_ms: Option<u64>,
 }
 
 /// See the module. Times are milliseconds of Unix time.
@@ -55,10 +65,13 @@ pub struct QueueSite {
     tickets: BTreeMap<TicketId, TicketEntry>,
     last_ticket: TicketId,
     agents: BTreeMap<String, Agent>,
-    /// Each with when it came.
-    reports: BTreeMap<SiteId, (u64, QueueReport)>,
+    reports: BTreeMap<SiteId, ReceivedReport>,
+    /// By the site of the queues.
+    turns: BTreeMap<SiteId, Turns>,
     day: u64,
     today: BTreeMap<String, QueueFigures>,
+    /// Of today's callers before this node began to serve.
+    restored: BTreeMap<String, QueueFigures>,
     total: BTreeMap<String, QueueFigures>,
     total_time: AgentTime,
 }
@@ -67,13 +80,21 @@ fn day_of(now_ms: u64) -> u64 {
     (now_ms / MS_PER_HOUR + HOURS_EAST) / 24
 }
 
+/// When the day of today's figures began.
+pub fn day_began_ms(now_ms: u64) -> u64 {
+    (day_of(now_ms) * 24).saturating_sub(HOURS_EAST) * MS_PER_HOUR
+}
+
 impl QueueSite {
     pub fn new(own: SiteId, now_ms: u64) -> Self {
         Self {
             own,
             queues: Queues::new(),
             tickets: BTreeMap::new(),
-            last_ticket: 0,
+            // Other sites must not take these tickets for those of the node before.
+            last_ticket: now_ms as TicketId,
+            turns: BTreeMap::new(),
+            restored: BTreeMap::new(),
             agents: BTreeMap::new(),
             reports: BTreeMap::new(),
             day: day_of(now_ms),
@@ -105,7 +126,8 @@ impl QueueSite {
         }
         if std::mem::replace(&mut self.day, day_of(now_ms)) != self.day {
             self.today.clear();
-            self.reports.values_mut().for_each(|(_, report)| report.figures.clear());
+            self.restored.clear();
+            self.reports.values_mut().for_each(|one| one.report.figures.clear());
             for agent in self.agents.values_mut() {
                 (agent.calls, agent.time) = Default::default();
             }
@@ -116,6 +138,30 @@ impl QueueSite {
         for sums in [&mut self.today, &mut self.total] {
             sums.entry(queue.to_owned()).or_default().add(figures);
         }
+    }
+
+    /// The node begins to serve its site: what was before comes by [`Self::restore_callers`].
+    pub fn forget_today(&mut self) {
+        (self.today, self.restored) = Default::default();
+    }
+
+    /// Today's callers before that, as for [`Self::count_caller`]. They replace those given before.
+    pub fn restore_callers(&mut self, callers: Vec<(String, CallerFate, Option<u64>)>) {
+        self.restored.clear();
+        for (queue, fate, waited_ms) in callers {
+            let figures = self.figures_of_caller(&queue, fate, waited_ms);
+            self.restored.entry(queue).or_default().add(&figures);
+        }
+    }
+
+    fn figures_of_caller(
+        &self,
+        queue: &str,
+        fate: CallerFate,
+        waited_ms: Option<u64>,
+    ) -> QueueFigures {
+        let target_s = self.queues.get(queue).map_or(0, |queue| queue.target_s);
+        QueueFigures::of_caller(fate, waited_ms, u64::from(target_s) * 1_000)
     }
 
     pub fn has_room(&self, queue: &str) -> bool {
@@ -135,7 +181,7 @@ impl QueueSite {
         }
         self.last_ticket = self.last_ticket.wrapping_add(1);
         let entry =
-            TicketEntry { ticket, agent: None, skipped: BTreeMap::new(), is_suspended: false };
+            TicketEntry { ticket, agent: None, failures: BTreeMap::new(), is_suspended: false };
         self.tickets.insert(self.last_ticket, entry);
         Some(self.last_ticket)
     }
@@ -146,8 +192,7 @@ impl QueueSite {
 
     /// A caller's wait is over. `None`: it never began.
     pub fn count_caller(&mut self, queue: &str, fate: CallerFate, waited_ms: Option<u64>) {
-        let target_s = self.queues.get(queue).map_or(0, |queue| queue.target_s);
-        self.count(queue, &QueueFigures::of_caller(fate, waited_ms, u64::from(target_s) * 1_000));
+        self.count(queue, &self.figures_of_caller(queue, fate, waited_ms));
     }
 
     /// While it is suspended it keeps nobody waiting.
@@ -157,7 +202,7 @@ impl QueueSite {
         }
     }
 
-    /// From now on this agent is tried for it, and no other.
+    /// This agent is claimed for it, and it is the next ticket's turn.
     pub fn begin_offer(&mut self, id: TicketId, agent: &str) {
         if let Some(entry) = self.tickets.get_mut(&id) {
             entry.agent = Some(agent.to_owned());
@@ -167,8 +212,12 @@ impl QueueSite {
     /// That came to nothing.
     pub fn fail_offer(&mut self, now_ms: u64, id: TicketId) {
         let Some(entry) = self.tickets.get_mut(&id) else { return };
-        entry.skipped.retain(|_, until_ms| *until_ms > now_ms);
-        entry.skipped.extend(entry.agent.take().map(|agent| (agent, now_ms + SKIPPED_TIMEOUT_MS)));
+        let Some(agent) = entry.agent.take() else { return };
+        let (count, skipped_until_ms) = entry.failures.entry(agent).or_default();
+        *count = count.saturating_add(1);
+        if *count >= FAILURES_MAX {
+            *skipped_until_ms = now_ms + SKIPPED_TIMEOUT_MS;
+        }
     }
 
     /// Whether an agent of this site is that caller's now.
@@ -179,6 +228,19 @@ impl QueueSite {
         let [ring_ms, wrap_up_ms] = [queue.ring_s, queue.wrap_up_s].map(|s| u64::from(s) * 1_000);
         let agent = self.agents.get_mut(&claim.agent);
         agent.is_some_and(|agent| agent.claim(now_ms, claim, ring_ms, wrap_up_ms))
+    }
+
+    /// Of an agent whom another site has just claimed.
+    pub fn set_label(&mut self, agent: &str, label: CallerLabel) {
+        if let Some(agent) = self.agents.get_mut(agent) {
+            agent.set_label(label);
+        }
+    }
+
+    /// Another site's call is about to ring a number. Returns the name to show, if that is an agent
+    /// who is claimed for it.
+    pub fn note_call(&mut self, number: &str, from: &str) -> Option<String> {
+        self.agents.get_mut(number)?.note_call(from)
     }
 
     /// Whether the agent is to be paused.
@@ -212,11 +274,11 @@ impl QueueSite {
         let queues = || self.queues.iter().filter(|(_, queue)| queue.site.as_ref() == Some(home));
         let is_wanted = |number: &String| queues().any(|(one, _)| one == number);
         let mut report = QueueReport::default();
-        for (id, TicketEntry { ticket, agent, skipped, is_suspended }) in &self.tickets {
+        for (id, TicketEntry { ticket, agent, failures, is_suspended }) in &self.tickets {
             if *is_suspended || !is_wanted(&ticket.queue) {
                 continue;
             }
-            let skipped = skipped.iter().filter(|(_, until_ms)| **until_ms > now_ms);
+            let skipped = failures.iter().filter(|(_, (_, until_ms))| *until_ms > now_ms);
             report.tickets.entry(ticket.queue.clone()).or_default().push(TicketReport {
                 id: *id,
                 waited_ms: now_ms.saturating_sub(ticket.arrived_ms),
@@ -231,36 +293,50 @@ impl QueueSite {
             queues().flat_map(|(_, queue)| &queue.agents).any(|one| one.as_str() == agent.number)
         };
         report.agents = self.agents(now_ms).filter(serves).collect();
-        let figures = self.today.iter().filter(|(queue, _)| is_wanted(queue));
-        report.figures = figures.map(|(queue, figures)| (queue.clone(), *figures)).collect();
+        let figures = self.today.iter().chain(&self.restored);
+        for (queue, figures) in figures.filter(|(queue, _)| is_wanted(queue)) {
+            report.figures.entry(queue.clone()).or_default().add(figures);
+        }
         report
     }
 
-    /// Another site tells of the queues of this one.
-    pub fn receive(&mut self, now_ms: u64, site: SiteId, report: QueueReport) {
-        self.reports.insert(site, (now_ms, report));
+    /// Another site tells of the queues of this one. `delay_ms`: half the round trip to it.
+    pub fn receive(
+        &mut self,
+        now_ms: u64,
+        site: SiteId,
+        mut report: QueueReport,
+        delay_ms: Option<u64>,
+    ) {
+        let last = self.reports.entry(site).or_default();
+        report.keep_longer_waits(&last.report, now_ms.saturating_sub(last.at_ms));
+        let delay_ms = last.delay_ms.into_iter().chain(delay_ms).min();
+        *last = ReceivedReport { report, at_ms: now_ms, delay_ms };
     }
 
-    /// Its callers and agents count no more; what it has done today does.
-    pub fn forget_live(&mut self, site: &SiteId) {
-        if let Some((_, report)) = self.reports.get_mut(site) {
-            (report.tickets, report.agents) = Default::default();
+    /// It is not heard. Its callers keep their turn a little longer, since it may only be stalled.
+    pub fn forget_agents(&mut self, site: &SiteId) {
+        if let Some(last) = self.reports.get_mut(site) {
+            last.report.agents.clear();
         }
     }
 
-    /// Those whose callers or agents count.
+    /// Those whose agents count.
     pub fn reporting_sites(&self) -> Vec<SiteId> {
-        let active = self.reports.iter().filter(|(_, (_, report))| report.is_active());
-        active.map(|(site, _)| site.clone()).collect()
+        let staffed = self
+            .reports
+            .iter()
+            .filter(|(_, last)| !last.report.agents.is_empty() && last.report.is_active());
+        staffed.map(|(site, _)| site.clone()).collect()
     }
 
     /// Of the queues of `home`, as they stand now.
     fn known(&self, now_ms: u64, home: &SiteId) -> Vec<(SiteId, QueueReport)> {
         let others = self.reports.iter().filter(|_| *home == self.own);
-        let others = others.map(|(site, (at_ms, report))| {
+        let others = others.map(|(site, ReceivedReport { report, at_ms, delay_ms })| {
             let age_ms = now_ms.saturating_sub(*at_ms);
-            let mut report = report.clone().aged(age_ms);
-            if age_ms > TICKETS_TIMEOUT_MS {
+            let mut report = report.clone().aged(age_ms + delay_ms.unwrap_or(0));
+            if age_ms > SILENCE_TIMEOUT_MS {
                 report.tickets.clear();
             }
             if age_ms > AGENTS_TIMEOUT_MS && report.is_active() {
@@ -273,8 +349,9 @@ impl QueueSite {
 
     /// For the tickets that `asker` holds in the queues of `home`. If that is another site, it is
     /// cut off, and the agents of this one serve its callers.
-    pub fn advise(&self, now_ms: u64, home: &SiteId, asker: &SiteId) -> Advice {
-        advise(&self.queues, &self.known(now_ms, home), asker)
+    pub fn advise(&mut self, now_ms: u64, home: &SiteId, asker: &SiteId) -> Advice {
+        let known = self.known(now_ms, home);
+        advise(&self.queues, &known, asker, (now_ms, self.turns.entry(home.clone()).or_default()))
     }
 
     /// The queues of `home`, as far as they are known here.

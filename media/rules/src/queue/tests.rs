@@ -61,11 +61,11 @@ impl Desk {
         self.rules.enter(ticket, false).unwrap()
     }
 
-    fn advice(&self) -> Advice {
+    fn advice(&mut self) -> Advice {
         self.rules.advise(self.now_ms, &site("HQ"), &self.id)
     }
 
-    fn agent_for(&self, ticket: TicketId) -> Option<String> {
+    fn agent_for(&mut self, ticket: TicketId) -> Option<String> {
         self.advice()[&ticket].agent.clone()
     }
 
@@ -89,7 +89,12 @@ impl Desk {
     }
 
     fn report_to(&self, home: &mut Self) -> Advice {
-        home.rules.receive(home.now_ms, self.id.clone(), self.rules.report(self.now_ms, &home.id));
+        home.rules.receive(
+            home.now_ms,
+            self.id.clone(),
+            self.rules.report(self.now_ms, &home.id),
+            None,
+        );
         home.rules.advise(home.now_ms, &home.id, &self.id)
     }
 }
@@ -122,6 +127,18 @@ fn figures_of_callers_are_as_worked_out_by_hand() {
     assert_eq!((figures.abandoned, figures.abandoned_short), (2, 1));
     assert_eq!(figures.abandon_rate(), Some(2.0 / 11.0));
     assert_eq!(figures.service_level(), Some(0.4));
+    // The next node counts those of the journal once, and its metrics only its own.
+    let mut next = Desk::new("HQ", queue());
+    let journal = callers.map(|(fate, waited_ms)| (QUEUE.to_owned(), fate, Some(waited_ms)));
+    next.rules.restore_callers(journal[..4].to_vec());
+    next.rules.count_caller(QUEUE, TurnedAway, None);
+    next.rules.restore_callers(journal.to_vec());
+    assert_eq!((next.overview().figures, next.rules.totals().0[QUEUE].callers()), (figures, 1));
+    next.pass(14 * 3_600);
+    assert_eq!(
+        (next.overview().figures.callers(), day_began_ms(next.now_ms + 1)),
+        (0, next.now_ms)
+    );
     // At midnight today's begin anew; the totals go on.
     desk.pass(14 * 3_600 - 1);
     assert_eq!(desk.overview().figures.callers(), 11);
@@ -240,11 +257,64 @@ fn the_longest_wait_goes_first_whatever_the_clocks_say_and_a_cut_site_serves_its
     assert_eq!(far.report_to(&mut home)[&first].agent.as_deref(), Some("1101"));
     assert_eq!((home.agent_for(second), home.advice()[&second].is_staffed), (None, true));
     // The cut.
-    home.pass(5);
+    home.pass(8);
+    assert_eq!(home.agent_for(second), None);
+    home.pass(1);
     assert_eq!(home.agent_for(second).as_deref(), Some("1101"));
     assert!(!far.advice()[&first].is_staffed);
     far.sign_in("5101");
     assert_eq!(far.agent_for(first).as_deref(), Some("5101"));
+}
+
+#[test]
+fn a_caller_whose_agent_cannot_be_had_keeps_others_waiting_only_for_a_while() {
+    let mut desk = Desk::new("HQ", queue());
+    desk.sign_in("1101");
+    let (first, second) = (desk.enter(None), desk.enter(None));
+    for _ in 0..2 {
+        assert_eq!((desk.agent_for(first), desk.agent_for(second)), (Some("1101".into()), None));
+        desk.rules.begin_offer(first, "1101");
+        desk.rules.fail_offer(desk.now_ms, first);
+    }
+    assert_eq!((desk.agent_for(first), desk.agent_for(second)), (None, Some("1101".into())));
+    // Now the first is told another agent, and never claims him.
+    desk.sign_in("1102");
+    assert_eq!((desk.agent_for(first), desk.agent_for(second)), (Some("1102".into()), None));
+    desk.pass(12);
+    assert_eq!(desk.agent_for(second), None);
+    desk.pass(1);
+    assert!(desk.agent_for(second).is_some());
+}
+
+#[test]
+fn who_cannot_be_rung_is_no_staff() {
+    let mut desk = Desk::new("HQ", queue());
+    desk.sign_in("1101");
+    let ticket = desk.enter(None);
+    let told =
+        |desk: &mut Desk| (desk.agent_for(ticket).is_some(), desk.advice()[&ticket].is_staffed);
+    desk.change("1101", |one| one.do_not_disturb = true);
+    assert_eq!(told(&mut desk), (false, false));
+    desk.change("1101", |one| (one.do_not_disturb, one.is_unregistered) = (false, true));
+    assert_eq!(told(&mut desk), (false, true), "a console may be loaded again");
+    desk.pass(5);
+    assert_eq!((told(&mut desk), desk.status("1101")), ((false, false), AgentStatus::Unavailable));
+    desk.change("1101", |one| one.is_unregistered = false);
+    assert_eq!(told(&mut desk), (true, true));
+}
+
+#[test]
+fn refusals_count_against_an_agent_only_if_the_call_has_reached_him() {
+    let mut desk = Desk::new("R3", queue());
+    desk.sign_in("5101");
+    for (from, is_paused) in [("1109", false), ("1109", false), ("1103", false), ("1103", true)] {
+        assert!(desk.rules.claim(desk.now_ms, claim("5101", 1)));
+        desk.rules.set_label("5101", CallerLabel { from: "1103".into(), name: "热线".into() });
+        assert_eq!(desk.rules.note_call("5101", from).is_some(), from == "1103");
+        let outcome = RingOutcome::Refused;
+        assert_eq!(desk.rules.release(desk.now_ms, &claim("5101", 1), outcome), is_paused);
+        desk.pass(5);
+    }
 }
 
 proptest! {

@@ -163,7 +163,12 @@ async fn ring(parts: &CallParts, order: OriginationOrder) -> Result<PartedLeg, R
 }
 
 /// The caller is dialled by the agent's rights.
-async fn serve(parts: CallParts, agent: OriginationOrder, reply: AgentReply, stop: CancellationToken) {
+async fn serve(
+    parts: CallParts,
+    agent: OriginationOrder,
+    reply: AgentReply,
+    stop: CancellationToken,
+) {
     let attempt = match lead(&parts, &agent.number, &agent.from) {
         Ok((attempt, _)) => attempt,
         Err(declined) => return drop(reply.send(Err(declined))),

@@ -38,7 +38,9 @@ impl CallTask {
             return;
         }
         match Origination::start(&self.parts, agent).await {
-            Ok(origination) => self.offer = Some(Box::new(RunningOffer { origination, queue, reply })),
+            Ok(origination) => {
+                self.offer = Some(Box::new(RunningOffer { origination, queue, reply }))
+            }
             // Whoever asked and is gone needs no answer.
             Err(outcome) => _ = reply.send(outcome),
         }

@@ -53,7 +53,10 @@ pub(super) enum OriginationEvent {
 }
 
 impl Origination {
-    pub(super) async fn start(parts: &CallParts, order: OriginationOrder) -> Result<Self, RingOutcome> {
+    pub(super) async fn start(
+        parts: &CallParts,
+        order: OriginationOrder,
+    ) -> Result<Self, RingOutcome> {
         let port = parts.relay.port().map_err(|_| RingOutcome::Withdrawn)?;
         let id = random_call_id();
         let [a, b, c, d, ..] = id.0;
@@ -99,9 +102,10 @@ impl Origination {
                 Ok(session) => OriginationEvent::Answered(session.audio),
                 Err(_) => OriginationEvent::Failed(RingOutcome::Missed),
             },
-            Ok(LegEvent::Refused { code: 403 | 500..=599 } | LegEvent::Lost) if is_remote => {
-                OriginationEvent::Failed(RingOutcome::Withdrawn)
+            Ok(LegEvent::Refused { code: 403 | 500..=599 }) if is_remote => {
+                OriginationEvent::Failed(RingOutcome::Refused)
             }
+            Ok(LegEvent::Lost) if is_remote => OriginationEvent::Failed(RingOutcome::Withdrawn),
             Ok(event) if !event.is_last() => OriginationEvent::Rings,
             _ => OriginationEvent::Failed(RingOutcome::Missed),
         }

@@ -399,7 +399,13 @@ impl CallTask {
         match target {
             PartingTarget::Call(reply) => {
                 match reply.send(stays) {
-                    Ok(()) => say_goodbye(goes.leg).await,
+                    Ok(()) => {
+                        // A telephone is told in its other call.
+                        if matches!(goes.leg, Leg::Console(_)) {
+                            goes.leg.tell_referrer(200).await;
+                        }
+                        say_goodbye(goes.leg).await;
+                    }
                     // Nobody waits any more: they talk on.
                     Err(stays) => {
                         transfer.carry_out(stays, None, TransferAttempt::party(goes)).await;

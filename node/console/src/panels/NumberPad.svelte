@@ -45,6 +45,12 @@
     event.stopPropagation();
   }
 
+  /** The call key goes away. Without the focus, digits for a menu would be the console's shortcuts. */
+  function call() {
+    pad.focus();
+    oncall();
+  }
+
   function move(key: string) {
     const all = [...pad.querySelectorAll<HTMLElement>('.keys button')];
     const at = all.indexOf(document.activeElement as HTMLElement);
@@ -56,7 +62,7 @@
 <!-- svelte-ignore a11y_no_noninteractive_element_interactions : the keys of its buttons -->
 <div
   class="pad" bind:this={pad} role="group" aria-label={t('phone.pad')} onkeydown={pressed}
-  data-testid="phone-pad"
+  tabindex="-1" data-testid="phone-pad"
 >
   <p class="shown mono" role="status" data-testid="phone-pad-shown">
     {#if talks}<span class="quiet small">{t('phone.sent')}</span> {sent}{:else}{number || '—'}{/if}
@@ -68,7 +74,7 @@
   </div>
   <p class="foot">
     {#if !talks}
-      <button type="button" class="primary grow" disabled={number === ''} onclick={oncall}>
+      <button type="button" class="primary grow" disabled={number === ''} onclick={call}>
         {t('phone.call')}
       </button>
     {/if}

@@ -12,7 +12,7 @@
 
   const id = $derived(`queue-${queue.number}`);
   const staffed = $derived(
-    queue.agents.some(({ status }) => status !== 'signed_out' && status !== 'unknown'),
+    queue.agents.some(({ status }) => !['signed_out', 'unavailable', 'unknown'].includes(status)),
   );
   const allKnown = $derived(
     queue.is_whole && queue.agents.every(({ status }) => status !== 'unknown'),

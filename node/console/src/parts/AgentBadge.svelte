@@ -13,6 +13,7 @@
     wrap_up: ['pen', 'info'],
     paused: ['pause', 'warn'],
     busy: ['stop', 'warn'],
+    unavailable: ['stop', 'mute'],
     unknown: ['question', 'unknown'],
   };
 

@@ -10,8 +10,8 @@ export const enQueues: Record<keyof typeof zhQueues, string> = {
   'queues.stale': 'Not updating: this is how it was {age} ago',
   'queues.partial':
     '{site} cannot be reached: only this site’s callers and agents are shown, and the figures are incomplete',
-  'queues.unstaffed': 'No agent is signed in: nobody answers this queue',
-  'queues.unstaffedKnown': 'None of the agents that can be seen from here is signed in',
+  'queues.unstaffed': 'No agent is signed in and can be rung: nobody answers this queue',
+  'queues.unstaffedKnown': 'None of the agents that can be seen from here is signed in and can be rung',
   'queues.today': 'Today',
   'queues.callers': 'Callers',
   'queues.noCallers': 'Nobody is waiting',
@@ -57,6 +57,7 @@ export const enQueues: Record<keyof typeof zhQueues, string> = {
   'agentStatus.wrap_up': 'Wrap-up',
   'agentStatus.paused': 'Paused',
   'agentStatus.busy': 'Busy',
+  'agentStatus.unavailable': 'Telephone off or on do not disturb',
   'agentStatus.unknown': 'Unknown',
   'pauseReason.rest': 'Rest',
   'pauseReason.meal': 'Meal',

@@ -46,6 +46,7 @@ fn status(agent: &AgentState) -> String {
         "wrap_up" => "话后处理",
         "paused" => "小休",
         "busy" => "忙",
+        "unavailable" => "无法接听",
         _ => "未知",
     };
     let reason = agent.reason.map(|reason| format!(": {} {}", reason.zh(), reason.word()));

@@ -100,6 +100,7 @@ pub(super) async fn follow(hotline: Arc<Hotline>) {
                         });
                     }
                 }
+                hotline.look().has_call_backs = true;
             }
         }
     }
@@ -128,6 +129,10 @@ async fn make(hotline: &Arc<Hotline>, id: RecordId, owed: OwedCallBack) {
         }
         let advice = timeout(LOOK_INTERVAL * 10, ticket.next_advice()).await;
         let Some(agent) = advice.ok().and_then(|advice| advice.agent) else { continue };
+        // The node that served before may have made it, and said so only now.
+        if hotline.records.get::<QueueRecord>(id).await.is_ok_and(|one| !one.is_open()) {
+            return;
+        }
         match offer(ticket, (id, &owed), agent).await {
             Ok(true) => break None,
             Err(why)
@@ -175,7 +180,7 @@ async fn offer(
     };
     let made = RecordChange::<QueueRecord>::new(id, QueueEvent::CalledBack { agent });
     let made = RecordChange { about: Some(About::Conversation(conversation)), ..made };
-    if !hotline.records.write_or_log(made).await {
+    if !hotline.records.write_for_site(made, &hotline.sites).await {
         drop((permit, claimed));
         ticket.set_suspended(true);
         sleep(RETRY_DELAY).await;

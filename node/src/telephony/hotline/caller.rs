@@ -105,7 +105,8 @@ pub(super) enum Handover {
 }
 
 pub(super) async fn answer(hotline: Arc<Hotline>, call: IvrCall) {
-    let resumed: Option<CallerProgress> = call.resume_state().and_then(|progress| serde_json::from_str(progress).ok());
+    let resumed: Option<CallerProgress> =
+        call.resume_state().and_then(|progress| serde_json::from_str(progress).ok());
     let is_resumed = resumed.is_some();
     let progress = resumed.unwrap_or_else(|| CallerProgress {
         conversation: hotline
@@ -118,7 +119,9 @@ pub(super) async fn answer(hotline: Arc<Hotline>, call: IvrCall) {
     });
     let (from, from_name) = (call.from.clone(), call.from_name.clone());
     let finder = CallFinder { hotline, conversation: progress.conversation, own: call.to.clone() };
-    let Some(session) = call.answer_resumably(serde_json::to_string(&progress).ok()) else { return };
+    let Some(session) = call.answer_resumably(serde_json::to_string(&progress).ok()) else {
+        return;
+    };
     HotlineCaller {
         call: finder,
         session,

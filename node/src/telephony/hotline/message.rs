@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
-use weir_media::queue::{Advice, Claim, QueueOverview, QueueReport, RingOutcome};
+use weir_media::queue::{Advice, CallerLabel, Claim, QueueOverview, QueueReport, RingOutcome};
 use weir_model::codec;
 use weir_model::directory::{AgentChoice, PauseReason};
 use weir_model::id::{NodeId, RecordId, SiteId};
@@ -22,6 +22,7 @@ use crate::records::RecordChange;
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(4);
 /// A node that has just begun to serve has not heard of other sites' agents yet.
 const FIRST_REPORTS_TIMEOUT_MS: u64 = 12_000;
+const LABEL_CHARS_MAX: usize = 100;
 
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) enum QueueRequest {
@@ -29,6 +30,8 @@ pub(crate) enum QueueRequest {
     Claim(Claim),
     Release(Claim, RingOutcome),
     Overview,
+    /// The claim of another site, with what the agent is to be shown.
+    ClaimWithLabel(Claim, CallerLabel),
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -47,9 +50,12 @@ weir_model::stored! {
 
 impl HotlineState {
     /// For the tickets of `asker` in the queues of `home`.
-    pub(super) fn advise(&self, home: &SiteId, asker: &SiteId) -> Advice {
+    pub(super) fn advise(&mut self, home: &SiteId, asker: &SiteId) -> Advice {
         let now_ms = now_ms();
         let mut advice = self.site.advise(now_ms, home, asker);
+        if self.is_restoring(now_ms) {
+            advice.values_mut().for_each(|one| (one.agent, one.is_staffed) = (None, true));
+        }
         if self.serves_since_ms.is_none_or(|since_ms| now_ms < since_ms + FIRST_REPORTS_TIMEOUT_MS)
         {
             let is_alone = |queue: &weir_model::directory::CallQueue| {
@@ -95,11 +101,23 @@ impl Hotline {
                 let site_of = |number: &str| directory.extensions.get(number).map(|one| &one.site);
                 report.agents.retain(|agent| site_of(&agent.number) == Some(from));
                 if from != own {
-                    state.site.receive(now_ms(), from.clone(), report);
+                    let peer = self.sites.peer_of(from).and_then(|peer| self.sites.link.peer(peer));
+                    let delay_ms =
+                        peer.and_then(|peer| u64::try_from(peer.rtt?.as_millis() / 2).ok());
+                    state.site.receive(now_ms(), from.clone(), report, delay_ms);
                 }
                 QueueReply::Advice(state.advise(own, from))
             }
             QueueRequest::Claim(claim) => QueueReply::Claimed(state.site.claim(now_ms(), claim)),
+            QueueRequest::ClaimWithLabel(claim, CallerLabel { from, name }) => {
+                let agent = claim.agent.clone();
+                let is_claimed = state.site.claim(now_ms(), claim);
+                if is_claimed {
+                    let name = name.chars().filter(|one| !one.is_control()).take(LABEL_CHARS_MAX);
+                    state.site.set_label(&agent, CallerLabel { from, name: name.collect() });
+                }
+                QueueReply::Claimed(is_claimed)
+            }
             QueueRequest::Release(claim, outcome) => {
                 if state.site.release(now_ms(), &claim, outcome) {
                     self.spawn(self.clone().pause(claim));

@@ -6,7 +6,7 @@ use weir_ops::{QueueReading, QueuesReading};
 
 use super::{Hotline, now_ms};
 
-const STATUSES: [AgentStatus; 7] = [
+const STATUSES: [AgentStatus; 8] = [
     AgentStatus::SignedOut,
     AgentStatus::Free,
     AgentStatus::Ringing,
@@ -14,6 +14,7 @@ const STATUSES: [AgentStatus; 7] = [
     AgentStatus::WrapUp,
     AgentStatus::Paused(PauseReason::Other),
     AgentStatus::Busy,
+    AgentStatus::Unavailable,
 ];
 
 fn queue(number: &str, tickets: &[TicketReport], sums: &QueueFigures) -> QueueReading {

@@ -9,9 +9,10 @@ mod metrics;
 mod offering;
 pub(crate) mod record;
 mod reporting;
+mod restoring;
 mod waiting;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -20,6 +21,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_media::call::Exchange;
 use weir_media::ivr::IvrCall;
+use weir_media::leg::Dialler;
 use weir_media::queue::{
     AgentActivity, AgentReport, AgentStatus, QueueSite, Ticket, TicketAdvice, TicketId,
 };
@@ -37,12 +39,15 @@ use crate::sounds::Sounds;
 const CALLERS_MAX: usize = 500;
 /// An agent who has dialled a code hears its confirmation for about so long.
 pub(super) const CONFIRMATION_DELAY: Duration = Duration::from_secs(4);
+/// Between two looks at whose telephones are registered, which go through all registrations.
+const REGISTRATIONS_INTERVAL_MS: u64 = 500;
 const FULL: &str = "热线繁忙，请稍后再拨 / the hotline is busy; call again later";
 
 /// See the module.
 pub(crate) struct Hotline {
     state: Mutex<HotlineState>,
     exchange: Exchange,
+    dialler: Dialler,
     settings: NumberSettingsTable,
     sites: Sites,
     records: Records,
@@ -58,6 +63,10 @@ struct HotlineState {
     advice: BTreeMap<TicketId, watch::Sender<Option<TicketAdvice>>>,
     /// Since when this node serves its site.
     serves_since_ms: Option<u64>,
+    /// Since then the call backs that the site owes have been given their tickets.
+    has_call_backs: bool,
+    /// Agents for whom nothing would ring, and when that was so.
+    unregistered: (BTreeSet<String>, u64),
 }
 
 fn now_ms() -> u64 {
@@ -90,14 +99,22 @@ pub(crate) enum AgentError {
 impl Hotline {
     pub(super) fn start(
         given: &TelephonyParts<'_>,
-        (exchange, settings): (&Exchange, &NumberSettingsTable),
+        (exchange, dialler, settings): (&Exchange, &Dialler, &NumberSettingsTable),
         calls: mpsc::Receiver<IvrCall>,
     ) -> Arc<Self> {
         let site = QueueSite::new(given.sites.own.clone(), now_ms());
-        let (directory, advice, serves_since_ms) = Default::default();
+        let state = HotlineState {
+            site,
+            directory: None,
+            advice: BTreeMap::new(),
+            serves_since_ms: given.sites.has_devices().then(now_ms),
+            has_call_backs: false,
+            unregistered: Default::default(),
+        };
         let hotline = Arc::new(Self {
-            state: Mutex::new(HotlineState { site, directory, advice, serves_since_ms }),
+            state: Mutex::new(state),
             exchange: exchange.clone(),
+            dialler: dialler.clone(),
             settings: settings.clone(),
             sites: given.sites.clone(),
             records: given.records.clone(),
@@ -108,6 +125,7 @@ impl Hotline {
         hotline.spawn(hotline.clone().answer_calls(calls));
         hotline.spawn(reporting::follow(hotline.clone()));
         hotline.spawn(call_backs::follow(hotline.clone()));
+        hotline.spawn(restoring::follow(hotline.clone()));
         hotline
     }
 
@@ -149,20 +167,33 @@ impl Hotline {
     fn look(&self) -> MutexGuard<'_, HotlineState> {
         let (directory, serves) = (self.directory(), self.sites.has_devices());
         let (mut state, now_ms) = (self.state(), now_ms());
-        state.serves_since_ms = serves.then(|| state.serves_since_ms.unwrap_or(now_ms));
+        if serves != state.serves_since_ms.is_some() {
+            (state.serves_since_ms, state.has_call_backs) = (serves.then_some(now_ms), false);
+            state.site.forget_today();
+        }
         let is_here = |number: &&Extension| {
             serves
                 && directory.extensions.get(*number).is_some_and(|one| one.site == self.sites.own)
         };
         let activity = |number: &Extension| {
             let set = self.settings.of(number.as_str());
-            let (choice, is_busy) = (set.agent, set.do_not_disturb);
-            (number.to_string(), AgentActivity { choice, is_busy, ..AgentActivity::default() })
+            let (choice, do_not_disturb) = (set.agent, set.do_not_disturb);
+            (
+                number.to_string(),
+                AgentActivity { choice, do_not_disturb, ..AgentActivity::default() },
+            )
         };
         let agents = state.site.queues().values().flat_map(|queue| &queue.agents);
         let mut agents: BTreeMap<_, _> = agents.filter(is_here).map(activity).collect();
         if !agents.is_empty() {
             self.exchange.fill_in(&mut agents);
+        }
+        if now_ms.abs_diff(state.unregistered.1) >= REGISTRATIONS_INTERVAL_MS {
+            let numbers = self.dialler.unregistered(agents.keys().map(String::as_str).collect());
+            state.unregistered = (numbers.into_iter().map(str::to_owned).collect(), now_ms);
+        }
+        for (number, agent) in &mut agents {
+            agent.is_unregistered = state.unregistered.0.contains(number);
         }
         state.site.look(now_ms, agents);
         state
@@ -172,6 +203,11 @@ impl Hotline {
     pub(super) fn is_claimed(&self, number: &str) -> bool {
         let agent = self.state().site.agent(now_ms(), number);
         agent.is_some_and(|agent| agent.status == AgentStatus::Ringing)
+    }
+
+    /// Another site's call is about to ring a number. Returns the name to show, if it is a queue's.
+    pub(super) fn note_call(&self, number: &str, from: &str) -> Option<String> {
+        self.state().site.note_call(number, from)
     }
 
     /// `None`: it is no agent of this site.

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use weir_media::call::OriginationOrder;
-use weir_media::queue::{Claim, RingOutcome};
+use weir_media::queue::{CallerLabel, Claim, RingOutcome};
 use weir_model::id::{ConversationId, SiteId};
 
 use super::message::{QueueReply, QueueRequest};
@@ -47,18 +47,6 @@ impl OwnTicket {
         agent: &str,
         caller: &CallerDisplay,
     ) -> Option<(ClaimedAgent, OriginationOrder)> {
-        let claimed = self.ask_for(agent, caller).await;
-        // Only now: until his site has answered, another agent is kept for this ticket, so that a
-        // refusal does not cost it its turn.
-        self.hotline.state().site.begin_offer(self.id, agent);
-        claimed
-    }
-
-    async fn ask_for(
-        &self,
-        agent: &str,
-        caller: &CallerDisplay,
-    ) -> Option<(ClaimedAgent, OriginationOrder)> {
         let (hotline, directory) = (&self.hotline, self.hotline.directory());
         let site = directory.extensions.get(agent)?.site.clone();
         let ring_s = directory.queue(&self.queue)?.ring_s;
@@ -70,14 +58,28 @@ impl OwnTicket {
             claim: Some(claim.clone()),
             outcome: RingOutcome::Withdrawn,
         };
-        if !matches!(
-            hotline.ask(&site, QueueRequest::Claim(claim)).await?,
-            QueueReply::Claimed(true)
-        ) {
+        let at = Some(site.clone()).filter(|site| *site != hotline.sites.own);
+        let label =
+            CallerLabel { from: line.as_ref().unwrap_or(&from).clone(), name: from_name.clone() };
+        let request = match at {
+            Some(_) => QueueRequest::ClaimWithLabel(claim.clone(), label),
+            None => QueueRequest::Claim(claim.clone()),
+        };
+        // Until his site has said yes, it stays this ticket's turn.
+        let Some(QueueReply::Claimed(is_claimed)) = hotline.ask(&site, request).await else {
+            // Waited for, or it might arrive after the next claim and undo that.
+            hotline.ask(&site, QueueRequest::Release(claim, RingOutcome::Withdrawn)).await;
+            claimed.claim = None;
+            let mut state = hotline.state();
+            state.site.begin_offer(self.id, agent);
+            state.site.fail_offer(now_ms(), self.id);
+            return None;
+        };
+        if !is_claimed {
             claimed.claim = None;
             return None;
         }
-        let at = Some(site).filter(|site| *site != hotline.sites.own);
+        hotline.state().site.begin_offer(self.id, agent);
         let (number, ring_timeout) = (agent.to_owned(), Duration::from_secs(ring_s.into()));
         Some((
             claimed,

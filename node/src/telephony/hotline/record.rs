@@ -23,6 +23,9 @@ pub(crate) enum QueueEvent {
         /// His number is owed a call back already.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         is_repeat: bool,
+        /// The queue was full, so he never waited.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        was_full: bool,
     },
     /// Written before the caller is dialled, so that he never is twice.
     CalledBack {
@@ -48,8 +51,19 @@ pub(crate) struct OwedCallBack {
     pub(super) line: Option<String>,
 }
 
+/// What the figures count of a caller.
+#[derive(Debug)]
+pub(super) struct LeftCaller {
+    pub(super) site: SiteId,
+    pub(super) queue: String,
+    pub(super) fate: CallerFate,
+    /// `None`: the queue was full.
+    pub(super) waited_ms: Option<u64>,
+}
+
 #[derive(Debug, Default)]
 pub(crate) struct QueueRecord {
+    pub(super) left: Option<LeftCaller>,
     call_back: Option<OwedCallBack>,
     is_done: bool,
 }
@@ -65,6 +79,10 @@ impl RecordState for QueueRecord {
     type Event = QueueEvent;
 
     fn fold(&mut self, entry: RecordEntry<QueueEvent>) {
+        if let QueueEvent::Left { queue, fate, waited_ms, was_full, .. } = &entry.event {
+            let (site, waited_ms) = (entry.site.clone(), Some(*waited_ms).filter(|_| !was_full));
+            self.left = Some(LeftCaller { site, queue: queue.clone(), fate: *fate, waited_ms });
+        }
         match entry.event {
             QueueEvent::Left {
                 queue,

@@ -1,5 +1,5 @@
 //! Keeps tickets supplied with advice: from this site for its own queues and for those of sites
-//! that are cut off, otherwise from the queue's site. A site with nobody signed in sends nothing.
+//! that are cut off, otherwise from the queue's site.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -7,43 +7,21 @@ use std::time::Duration;
 
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
-use tokio::time::{Instant, MissedTickBehavior, interval};
-use weir_media::queue::{Advice, QueueReport};
+use tokio::time::{MissedTickBehavior, interval};
+use weir_media::queue::{Advice, QueueReport, QueueReporter};
 use weir_model::id::{NodeId, SiteId};
 
 use super::message::{QueueReply, QueueRequest};
 use super::{Hotline, HotlineState, now_ms};
 
 const LOOK_INTERVAL: Duration = Duration::from_millis(100);
-/// While callers wait; while they are rung for, or nobody answers; while agents are signed in.
-const ADVICE_INTERVAL: Duration = Duration::from_millis(500);
-const RETRY_INTERVAL: Duration = Duration::from_secs(2);
-const REPEAT_INTERVAL: Duration = Duration::from_secs(10);
 
-/// What a queue's site was told last.
+/// For one site that has queues.
 #[derive(Default)]
 struct Reported {
-    report: QueueReport,
-    at: Option<Instant>,
+    reporter: QueueReporter,
+    /// That served it at the last look.
     node: Option<NodeId>,
-    is_under_way: bool,
-    has_failed: bool,
-}
-
-impl Reported {
-    fn is_due(&self, report: &QueueReport, node: Option<NodeId>) -> bool {
-        let after = match self.has_failed {
-            true if report.is_active() => RETRY_INTERVAL,
-            true => REPEAT_INTERVAL,
-            false if report.differs_from(&self.report) => Duration::ZERO,
-            false if node != self.node && self.at.is_some() => Duration::ZERO,
-            false if report.wants_advice() => ADVICE_INTERVAL,
-            false if !report.tickets.is_empty() => RETRY_INTERVAL,
-            false if report.is_active() => REPEAT_INTERVAL,
-            false => return false,
-        };
-        !self.is_under_way && self.at.is_none_or(|at| at.elapsed() >= after)
-    }
 }
 
 impl HotlineState {
@@ -71,26 +49,29 @@ impl Hotline {
         let mut state = self.look();
         for site in state.site.reporting_sites() {
             if !self.is_reachable(&site) {
-                state.site.forget_live(&site);
+                state.site.forget_agents(&site);
             }
         }
-        let mut due = Vec::new();
-        for home in homes.into_iter().filter(|_| state.serves_since_ms.is_some()) {
-            let last = reported.entry(home.clone()).or_default();
-            let is_cut = home != *own && !self.is_reachable(&home);
-            // It has forgotten this site meanwhile.
-            last.has_failed |= is_cut;
-            if !state.advice.is_empty() && (home == *own || last.has_failed) {
-                state.hand_out(state.advise(&home, own));
+        let (mut due, now_ms) = (Vec::new(), now_ms());
+        if state.serves_since_ms.is_none() {
+            return due;
+        }
+        for home in homes {
+            let Reported { reporter, node } = reported.entry(home.clone()).or_default();
+            reporter.note_link(now_ms, home == *own || self.is_reachable(&home));
+            if !state.advice.is_empty() && (home == *own || reporter.is_alone(now_ms)) {
+                let advice = state.advise(&home, own);
+                state.hand_out(advice);
             }
-            if home == *own {
+            // Meanwhile the queue's site keeps the turns of the tickets that it knew.
+            if home == *own || state.is_restoring(now_ms) {
                 continue;
             }
-            let (report, node) = (state.site.report(now_ms(), &home), self.sites.peer_of(&home));
-            let has_news = report != QueueReport::default() || last.at.is_some();
-            if has_news && last.is_due(&report, node) {
-                (last.at, last.node, last.is_under_way) = (Some(Instant::now()), node, true);
-                last.report = report.clone();
+            if std::mem::replace(node, self.sites.peer_of(&home)) != *node {
+                reporter.repeat();
+            }
+            let report = state.site.report(now_ms, &home);
+            if reporter.send(now_ms, &report) {
                 due.push((home, report));
             }
         }
@@ -119,9 +100,8 @@ pub(super) async fn follow(hotline: Arc<Hotline>) {
             }
             Some((home, reply)) = asked.next() => {
                 let last: &mut Reported = reported.entry(home).or_default();
-                (last.is_under_way, last.has_failed) = (false, true);
+                last.reporter.note_reply(matches!(reply, Some(QueueReply::Advice(_))));
                 if let Some(QueueReply::Advice(advice)) = reply {
-                    last.has_failed = false;
                     hotline.state().hand_out(advice);
                 }
             }

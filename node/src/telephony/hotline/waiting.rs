@@ -11,6 +11,7 @@ use weir_media::queue::{CallerFate, RingOutcome, Ticket, TicketAdvice};
 use weir_model::directory::{CallQueue, StarCode};
 use weir_model::id::{CallId, RecordId};
 use weir_model::journal::About;
+use weir_model::record::RecordHeader;
 
 use super::call_backs::CALL_BACKS_MAX;
 use super::caller::{CallFinder, Handover, HotlineCaller, NOBODY, say};
@@ -206,7 +207,8 @@ impl HotlineCaller {
     async fn begin_wait<'q>(&mut self, queue: &'q CallQueue, arrived_ms: u64) -> Option<Wait<'q>> {
         let call = self.session.wait_for(self.call.find()).await??;
         let mailbox = queue.voicemail.as_ref().map(|number| StarCode::mailbox_of(number.as_str()));
-        let overflow = queue.then.clone().or(mailbox).filter(|to| !self.progress.visited.contains(to));
+        let overflow =
+            queue.then.clone().or(mailbox).filter(|to| !self.progress.visited.contains(to));
         let wait_ms = u64::from(queue.wait_s) * 1_000;
         let is_callable = self.from.bytes().any(|byte| byte.is_ascii_digit())
             && call.line.as_ref() != Some(&self.from)
@@ -321,10 +323,10 @@ impl HotlineCaller {
             .map(|owed| owed.iter().any(|(_, one)| one.number == self.from && one.queue == queue));
         let waited_ms = now_ms().saturating_sub(wait.arrived_ms);
         let change = is_repeat.map(|is_repeat| {
-            self.change((&queue, CallerFate::CallBack, waited_ms), None, is_repeat)
+            self.change((&queue, CallerFate::CallBack, Some(waited_ms)), None, is_repeat)
         });
         let is_written = match change {
-            Some(change) => hotline.records.write_or_log(change).await,
+            Some(change) => hotline.records.write_for_site(change, &hotline.sites).await,
             None => false,
         };
         if !is_written {
@@ -344,25 +346,40 @@ impl HotlineCaller {
         let (hotline, waited_ms) =
             (&self.call.hotline, at_ms.map(|at_ms| at_ms.saturating_sub(arrived_ms)));
         hotline.state().site.count_caller(&queue, fate, waited_ms);
-        let change = self.change((&queue, fate, waited_ms.unwrap_or(0)), agent, false);
+        let change = self.change((&queue, fate, waited_ms), agent, false);
         let records = hotline.records.clone();
         hotline.spawn(async move { _ = records.write_or_log(change).await });
     }
 
     fn change(
         &self,
-        (queue, fate, waited_ms): (&str, CallerFate, u64),
+        (queue, fate, waited_ms): (&str, CallerFate, Option<u64>),
         agent: Option<String>,
         is_repeat: bool,
     ) -> RecordChange<QueueRecord> {
-        let (queue, skill, line) = (queue.to_owned(), self.progress.skill.clone(), self.line.clone());
+        let (queue, skill, line) =
+            (queue.to_owned(), self.progress.skill.clone(), self.line.clone());
         let id = RecordId(clock_and_random::mint().unwrap_or_default());
+        let (was_full, waited_ms) = (waited_ms.is_none(), waited_ms.unwrap_or(0));
         RecordChange {
+            header: RecordHeader {
+                listed: Some(clock_and_random::wall()),
+                ..RecordHeader::default()
+            },
             texts: vec![self.from.clone(), self.progress.typed.clone()],
             about: Some(About::Conversation(self.progress.conversation)),
             ..RecordChange::new(
                 id,
-                QueueEvent::Left { queue, fate, waited_ms, agent, skill, line, is_repeat },
+                QueueEvent::Left {
+                    queue,
+                    fate,
+                    waited_ms,
+                    agent,
+                    skill,
+                    line,
+                    is_repeat,
+                    was_full,
+                },
             )
         }
     }

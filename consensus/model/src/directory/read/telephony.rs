@@ -88,7 +88,8 @@ fn target(read: &mut Reader, fields: &Fields<'_>, key: &str) -> Option<String> {
 pub(super) fn queue(read: &mut Reader, fields: &Fields<'_>, stand_in: &str) -> Option<Resource> {
     let who = ["number", "site", "name", "agents", "order", "skills", "skill_wait_s", "ring_s"];
     let waiting = ["wrap_up_s", "say", "announce_s", "target_s", "wait_s", "callers_max"];
-    let instead = ["then", "voicemail", "call_back", "menu", "menu_threshold", "calendar", "closed"];
+    let instead =
+        ["then", "voicemail", "call_back", "menu", "menu_threshold", "calendar", "closed"];
     read.only(fields, &[who.as_slice(), &waiting, &instead].concat());
     let (number, usual) = (read.extension(fields, "number", stand_in), CallQueue::default());
     let queue = CallQueue {
