@@ -195,7 +195,7 @@ impl IvrCall {
         let (endpoint, port) = (saved.endpoint.clone(), IvrPort::new(port, saved.audio.clone())?);
         let Self { events, commands, slot, .. } = self;
         slot.change(|slot| *slot = Some(saved));
-        let (keys, pressed) = (Collector::default(), None);
+        let (keys, pressed) = (Collector::default(), VecDeque::new());
         let (began, is_over) = (Instant::now(), false);
         Some(IvrSession { endpoint, port, events, commands, slot, keys, pressed, began, is_over })
     }
@@ -247,7 +247,7 @@ impl IvrSession {
     pub async fn play_until_key(&mut self, sound: &Music) -> bool {
         let end = self.play(sound).await;
         if let IvrEvent::Key(key) = end {
-            self.pressed = Some(key);
+            self.pressed.push_front(key);
         }
         end != IvrEvent::HungUp
     }
@@ -279,7 +279,9 @@ impl IvrSession {
                 done = &mut work => return Some(done),
                 event = self.step(None) => match event {
                     Some(IvrEvent::HungUp) => return None,
-                    Some(IvrEvent::Key(key)) if self.pressed.len() < PRESSED_MAX => self.pressed.push_back(key),
+                    Some(IvrEvent::Key(key)) if self.pressed.len() < PRESSED_MAX => {
+                        self.pressed.push_back(key);
+                    }
                     _ => {}
                 }
             }

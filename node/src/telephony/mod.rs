@@ -243,7 +243,7 @@ pub(crate) async fn start(
     let router = calls::router(&given, ours.numbering()?, &conferences, (&refusals, &activity));
     let announcer = Announcer { ports: ports()?, tasks: tasks.clone(), stop: stop.child_token() };
     let own = (&announcer, groundwork.ivr_calls, &dialler.sip);
-    let (voicemail, services, notes, hotline_calls) =
+    let (voicemail, services, notes, queued) =
         services::start(&given, (&numbers, &activity), &router, own).await;
     let parts = ExchangeParts {
         dialler: dialler.clone(),
@@ -268,8 +268,7 @@ pub(crate) async fn start(
         silence_max: SILENCE_MAX,
     };
     let exchange = Exchange::start(parts, tasks, stop.child_token());
-    let hotline =
-        activity.start(&given, (&exchange, &dialler, &numbers), &conferences, hotline_calls);
+    let hotline = activity.start(&given, (&exchange, &dialler, &numbers), &conferences, queued);
     let refused = (refusals.clone(), refused);
     let telephony = Telephony {
         sip: dialler.sip,

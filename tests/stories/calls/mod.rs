@@ -47,7 +47,7 @@ const GAP_MS: u64 = 60;
 /// noticed it and has read what it knew.
 const DEAD_MS: u64 = 1_000;
 /// Between two looks at a node, where looking costs it a question.
-const LOOK: Duration = Duration::from_millis(50);
+pub(crate) const LOOK: Duration = Duration::from_millis(50);
 const G722: &str = "G722/16000/1";
 pub(crate) const PCMA: &str = "PCMA/8000/1";
 

@@ -21,7 +21,7 @@ const RETRANSMISSION_DELAY_MS: u64 = 900;
 const SILENT_TIMEOUT_MS: u64 = 3_000;
 
 #[derive(Debug, Clone)]
-enum Request {
+enum SimulatedRequest {
     Report(QueueReport),
     /// Each for this caller.
     Claim(usize, Claim),
@@ -36,7 +36,7 @@ enum Event {
     Request {
         id: usize,
         from: usize,
-        request: Request,
+        request: SimulatedRequest,
     },
     /// With the advice, or whether the agent is claimed. `None`: the time is up.
     Reply(usize, Option<(Advice, bool)>),
@@ -63,7 +63,7 @@ struct Simulation {
     /// By time and a serial number; each with its site.
     events: BTreeMap<(u64, usize), (usize, Event)>,
     serial: usize,
-    requests: BTreeMap<usize, Request>,
+    requests: BTreeMap<usize, SimulatedRequest>,
     /// By caller, who is at the site `caller % 3`; with whether he waits for advice.
     tickets: BTreeMap<usize, (TicketId, bool)>,
     arrived: Vec<usize>,
@@ -125,7 +125,7 @@ impl Simulation {
         self.after(delay_ms, to, event);
     }
 
-    fn ask(&mut self, from: usize, to: usize, request: Request) {
+    fn ask(&mut self, from: usize, to: usize, request: SimulatedRequest) {
         let id = self.serial;
         self.requests.insert(id, request.clone());
         self.send(from, to, Event::Request { id, from, request });
@@ -157,7 +157,7 @@ impl Simulation {
             self.hand_out(at, &advice);
         }
         if is_due {
-            self.ask(at, 0, Request::Report(report));
+            self.ask(at, 0, SimulatedRequest::Report(report));
         }
         self.after(LOOK_INTERVAL_MS, at, Event::Look);
     }
@@ -171,44 +171,49 @@ impl Simulation {
             *waits = false;
             let (to, conversation) = (site_of(&agent), ConversationId([caller as u8; 16]));
             let claim = Claim { agent, queue: QUEUE.into(), conversation };
-            self.ask(at, to, Request::Claim(caller, claim));
+            self.ask(at, to, SimulatedRequest::Claim(caller, claim));
         }
     }
 
-    fn answer(&mut self, at: usize, from: usize, request: Request) -> (Advice, bool) {
+    fn answer(&mut self, at: usize, from: usize, request: SimulatedRequest) -> (Advice, bool) {
         let (now_ms, asker) = (self.now_ms, self.nodes[from].id.clone());
         let node = &mut self.nodes[at];
         node.rules.look(now_ms, node.agents.clone());
         match request {
-            Request::Report(report) => {
+            SimulatedRequest::Report(report) => {
                 node.rules.receive(now_ms, asker.clone(), report, Some(Self::delay_ms(from, at)));
                 (node.rules.advise(now_ms, &node.id, &asker), false)
             }
-            Request::Claim(_, claim) => (Advice::new(), node.rules.claim(now_ms, claim)),
-            Request::Withdraw(_, claim) => {
+            SimulatedRequest::Claim(_, claim) => (Advice::new(), node.rules.claim(now_ms, claim)),
+            SimulatedRequest::Withdraw(_, claim) => {
                 (Advice::new(), node.rules.release(now_ms, &claim, RingOutcome::Withdrawn))
             }
         }
     }
 
-    fn follow_reply(&mut self, at: usize, request: Request, reply: Option<(Advice, bool)>) {
+    fn follow_reply(
+        &mut self,
+        at: usize,
+        request: SimulatedRequest,
+        reply: Option<(Advice, bool)>,
+    ) {
         match (request, reply) {
-            (Request::Report(_), reply) => {
+            (SimulatedRequest::Report(_), reply) => {
                 self.nodes[at].reporter.note_reply(reply.is_some());
                 self.hand_out(at, &reply.unwrap_or_default().0);
             }
-            (Request::Claim(caller, claim), Some((_, true))) => {
+            (SimulatedRequest::Claim(caller, claim), Some((_, true))) => {
                 self.nodes[at].rules.begin_offer(self.tickets[&caller].0, &claim.agent);
                 if !self.offered.contains(&caller) {
                     self.offered.push(caller);
                 }
                 self.send(at, site_of(&claim.agent), Event::Ring(caller, claim));
             }
-            (Request::Claim(caller, _), Some((_, false))) => self.wait_again(caller),
-            (Request::Claim(caller, claim), None) => {
-                self.ask(at, site_of(&claim.agent), Request::Withdraw(caller, claim));
+            (SimulatedRequest::Claim(caller, _), Some((_, false))) => self.wait_again(caller),
+            (SimulatedRequest::Claim(caller, claim), None) => {
+                self.ask(at, site_of(&claim.agent), SimulatedRequest::Withdraw(caller, claim));
             }
-            (Request::Withdraw(caller, claim), _) => {
+            (SimulatedRequest::Withdraw(caller, claim), _) => {
                 self.nodes[at].rules.begin_offer(self.tickets[&caller].0, &claim.agent);
                 self.wait_again(caller);
             }

@@ -19,7 +19,7 @@ const TICKETS_MAX: usize = 1_000;
 pub(super) const SILENCE_TIMEOUT_MS: u64 = 8_000;
 /// One with agents only, every ten seconds.
 const AGENTS_TIMEOUT_MS: u64 = 25_000;
-/// After so many offers in a row that came to nothing, a caller does without that agent for a while.
+/// After so many offers that came to nothing, a caller does without that agent for a while.
 const FAILURES_MAX: u8 = 2;
 const SKIPPED_TIMEOUT_MS: u64 = 10_000;
 const MS_PER_HOUR: u64 = 3_600_000;
