@@ -9,6 +9,7 @@ mod consistency;
 pub mod crash;
 pub mod disk;
 mod heads;
+pub mod live;
 pub mod net;
 mod profile;
 mod read_index;

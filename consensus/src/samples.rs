@@ -4,6 +4,7 @@
 use record_samples::check;
 use weir_model::codec::{decode, encode};
 
+use crate::live::{LiveReply, LiveRequest};
 use crate::net::message::{Append, Opening, Request, Response, SnapshotFrame, StreamAnswer};
 use crate::site::{ShipFrame, ShipOpening, SiteRequest, SiteResponse};
 use crate::store::parts::PartHead;
@@ -31,4 +32,6 @@ fn messages_read_as_they_were_written() {
     check("site-response", encode::<SiteResponse>, decode);
     check("shipping-opening", encode::<ShipOpening>, decode);
     check("shipping-frame", encode::<ShipFrame>, decode);
+    check("live-request", encode::<LiveRequest>, decode);
+    check("live-reply", encode::<LiveReply>, decode);
 }

@@ -10,6 +10,7 @@ mod effects;
 mod failover;
 mod folder;
 mod host;
+mod live;
 mod membership;
 mod node;
 mod password;

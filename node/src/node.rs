@@ -4,6 +4,7 @@
 use std::sync::{Arc, OnceLock};
 
 use weir_consensus::disk::RocksDisk;
+use weir_consensus::live::LiveValues;
 use weir_consensus::net::QuicTransport;
 use weir_consensus::site::{ActiveNodes, IntentGate, Outbox, Site};
 use weir_model::cluster::decision::Member;
@@ -53,6 +54,7 @@ pub(crate) struct Node {
     pub(crate) counters: ProposalCounters,
     pub(crate) passwords: Passwords,
     pub(crate) records: Records,
+    pub(crate) live: LiveValues,
     pub(crate) recordings: Arc<Recordings>,
     pub(crate) extras: RuntimeState,
 }

@@ -175,6 +175,7 @@ fn receivers(node: &Node) -> Receivers {
         telephony: node.telephony.clone(),
         pictures: node.pictures.clone(),
         recordings: node.recordings.clone(),
+        live: node.live.clone(),
         pair: node.pair.clone(),
     }
 }
@@ -308,6 +309,7 @@ async fn start(
         counters: ProposalCounters::default(),
         passwords,
         records: media.records,
+        live: media.live,
         recordings: media.recordings,
     });
     take_up(&node, (&inbound, readied), tasks, stop).await?;

@@ -5,6 +5,7 @@ mod basin;
 mod conference;
 mod cut;
 mod hotline;
+mod lamps;
 mod orange;
 mod outlived;
 mod recording;

@@ -3,10 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use tokio::sync::watch;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 use weir_media_rules::sip::lamp::LampState;
 
+use super::Exchange;
 use super::registry::{CallRegistry, CallState, CallView};
 use crate::sip::Sip;
 
@@ -26,6 +28,18 @@ fn states(calls: &[CallView], in_conferences: BTreeSet<String>) -> BTreeMap<Stri
         }
     }
     states
+}
+
+impl Exchange {
+    /// The numbers that ring or are busy, of whichever site.
+    pub fn lamps(&self) -> BTreeMap<String, LampState> {
+        states(&self.registry.views(), self.registry.in_conferences())
+    }
+
+    /// Wakes when that may have changed.
+    pub fn changes(&self) -> watch::Receiver<u64> {
+        self.registry.changes()
+    }
 }
 
 /// Tells SIP whenever that changes, until `stop`.

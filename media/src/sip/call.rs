@@ -240,6 +240,7 @@ pub(crate) enum HubCommand {
     Lamps {
         lamps: BTreeMap<String, LampState>,
     },
+    RefreshLamps,
     Mailboxes {
         mailboxes: BTreeMap<String, MessageCount>,
     },

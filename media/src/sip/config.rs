@@ -10,6 +10,7 @@ use sha2::{Digest, Sha256};
 use weir_media_rules::sip::digest::{Algorithm, RealmError};
 
 use super::carrier::CarrierConfig;
+use super::remote_lamp::RemoteLamps;
 
 /// What a site's SIP node is told.
 #[derive(Debug, Clone)]
@@ -125,6 +126,7 @@ pub struct Accounts {
     /// The site's other node has them now, and this one says nothing on them.
     pub carriers_rest: bool,
     pub emergency: Emergency,
+    pub remote_lamps: RemoteLamps,
 }
 
 /// Tells whether a number, as it was dialled, calls for help; by default none does.

@@ -18,6 +18,7 @@ mod hub;
 mod message;
 mod outgoing;
 mod registrar;
+mod remote_lamp;
 mod rng;
 mod transaction;
 mod transport;
@@ -42,8 +43,7 @@ pub use event::{CallEvent, DialogNote, Ending, ReplacedDialog, StaleDialogOutcom
 pub use outgoing::{CallError, MessageError, OutgoingCall, ReinvitePolicy};
 pub use weir_media_rules::sip::carrier::{LineFault, LineState};
 pub use weir_media_rules::sip::digest::Algorithm;
-use weir_media_rules::sip::lamp::LampState;
-pub use weir_media_rules::sip::lamp::MessageCount;
+pub use weir_media_rules::sip::lamp::{LampState, MessageCount};
 
 pub use config::{
     Account, Accounts, Emergency, SipConfig, SipLimits, SipStartError, UnansweredChallenge,
@@ -51,6 +51,7 @@ pub use config::{
 pub use counters::SipCounters;
 pub use dialog::takeover::SavedSipCall;
 pub use registrar::saved::{SavedBinding, Transport};
+pub use remote_lamp::{RemoteLamp, RemoteLamps};
 
 use crate::bind;
 use call::HubCommand;
@@ -253,6 +254,12 @@ impl Sip {
     pub(crate) async fn set_lamps(&self, lamps: BTreeMap<String, LampState>) {
         // A node that stops has no lamps.
         let _ = self.commands.send(HubCommand::Lamps { lamps }).await;
+    }
+
+    /// A [`RemoteLamp`] may have changed.
+    pub async fn refresh_lamps(&self) {
+        // A node that stops has no lamps.
+        let _ = self.commands.send(HubCommand::RefreshLamps).await;
     }
 
     /// Calls on a line at this moment, both ways.

@@ -5,6 +5,7 @@ use std::sync::{Arc, OnceLock};
 use bytes::Bytes;
 use tokio_util::task::TaskTracker;
 use weir_consensus::disk::RocksDisk;
+use weir_consensus::live::{LiveRequest, LiveValues};
 use weir_consensus::net::{Pipe, QuicTransport};
 use weir_consensus::site::{IntentGate, ShipOpening, SiteRequest};
 use weir_media::failover::HandoverMessage;
@@ -44,6 +45,7 @@ pub(crate) struct Receivers {
     pub(crate) telephony: Option<Arc<Telephony>>,
     pub(crate) pictures: NodeVideo,
     pub(crate) recordings: Arc<Recordings>,
+    pub(crate) live: LiveValues,
     /// Where the node's file has `[pair]`, soon after the start.
     pub(crate) pair: Arc<OnceLock<Pairing>>,
 }
@@ -146,6 +148,9 @@ impl Handler for Inbound {
                 }
                 Some(node) if body.first() == Some(&RecordDelivery::KIND) => {
                     delivery::answer(&node.recordings.records, from, &body).await
+                }
+                Some(node) if body.first() == Some(&LiveRequest::KIND) => {
+                    crate::live::answer(&node.live, &node.sites, from, &body).await
                 }
                 Some(node) if body.first() == Some(&BlobRequest::KIND) => {
                     node.recordings.answer(from, &body).await

@@ -8,6 +8,7 @@ use std::time::Duration;
 use tokio::sync::watch;
 use tokio::time::{MissedTickBehavior, interval};
 use tokio_util::sync::CancellationToken;
+use weir_consensus::live::LiveValues;
 use weir_consensus::store::AppliedView;
 use weir_media::sip::{Account, Accounts, CarrierConfig, Emergency};
 use weir_model::cluster::{SipSecret, State};
@@ -16,7 +17,7 @@ use weir_model::id::{Extension, SiteId};
 
 use super::sites::Sites;
 use super::trunk_passwords::TrunkPasswords;
-use super::{calls, devices};
+use super::{calls, devices, lamps};
 
 /// How often it is looked which node has the site's lines.
 const ROLE_POLL_INTERVAL: Duration = Duration::from_millis(500);
@@ -27,6 +28,7 @@ pub(super) struct AccountSource {
     pub(super) numbering: Numbering,
     pub(super) passwords: TrunkPasswords,
     pub(super) sites: Sites,
+    pub(super) live: LiveValues,
 }
 
 impl AccountSource {
@@ -47,6 +49,7 @@ impl AccountSource {
             trunks: lines.map(|one| one.number.to_string()).collect(),
             carriers: carriers.collect(),
             carriers_rest: !self.sites.has_devices(),
+            remote_lamps: lamps::remote(&self.live, directory, &self.site),
             emergency: Emergency::new({
                 let (directory, site) = (directory.clone(), self.site.clone());
                 let numbering = self.numbering.clone();

@@ -11,6 +11,7 @@ pub(crate) mod dial_in;
 pub(crate) mod drain;
 mod hot_desking;
 pub(crate) mod hotline;
+mod lamps;
 mod line_admission;
 pub(crate) mod number_settings;
 pub(crate) mod refused;
@@ -35,6 +36,7 @@ use tokio::sync::{mpsc, watch};
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
+use weir_consensus::live::LiveValues;
 use weir_consensus::site::ResumedCalls;
 use weir_consensus::store::AppliedView;
 use weir_media::call::{
@@ -144,6 +146,7 @@ pub(crate) struct TelephonyParts<'a> {
     pub(crate) config: &'a Config,
     pub(crate) agreed: watch::Receiver<Arc<AppliedView>>,
     pub(crate) sites: &'a Sites,
+    pub(crate) live: &'a LiveValues,
     pub(crate) sounds: &'a Arc<Sounds>,
     pub(crate) passwords: &'a Passwords,
     /// `None`: no text messages leave here.
@@ -269,6 +272,7 @@ pub(crate) async fn start(
     };
     let exchange = Exchange::start(parts, tasks, stop.child_token());
     let hotline = activity.start(&given, (&exchange, &dialler, &numbers), &conferences, queued);
+    lamps::start(&given, &exchange, &dialler.sip);
     let refused = (refusals.clone(), refused);
     let telephony = Telephony {
         sip: dialler.sip,

@@ -29,6 +29,7 @@ pub(super) async fn start(
         numbering: ours.numbering()?,
         passwords,
         sites: given.sites.clone(),
+        live: given.live.clone(),
     };
     let first = accounts.read(&agreed.borrow().state);
     let (admit, admitted) = watch::channel(Arc::new(first));

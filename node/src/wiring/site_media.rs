@@ -8,6 +8,7 @@ use tokio::sync::{Semaphore, watch};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_consensus::disk::RocksDisk;
+use weir_consensus::live::LiveValues;
 use weir_consensus::site::{self, ActiveNodes, Site};
 use weir_consensus::store::AppliedView;
 use weir_dispatch::plan::EffectAction;
@@ -45,6 +46,7 @@ fn leader(consensus: &Consensus) -> Arc<dyn Fn() -> Option<NodeId> + Send + Sync
 pub(super) struct SiteMedia {
     pub(super) sounds: Arc<Sounds>,
     pub(super) sites: Sites,
+    pub(super) live: LiveValues,
     pub(super) telephony: Option<Arc<Telephony>>,
     pub(super) rooms: NodeConferences,
     pub(super) pictures: NodeVideo,
@@ -106,6 +108,7 @@ pub(super) async fn media(
 ) -> anyhow::Result<SiteMedia> {
     let sounds = sounds(config, me, consensus, tasks, stop).await?;
     let sites = sites(config, (me, link, duty, holds.clone()), consensus, tasks, stop);
+    let live = crate::live::start(&sites);
     let pictures = NodeVideo::start(config, &sites, tasks, stop).await?;
     let agreed = consensus.view();
     let passwords = Passwords::new()?;
@@ -116,6 +119,7 @@ pub(super) async fn media(
         config,
         agreed,
         sites: &sites,
+        live: &live,
         sounds: &sounds,
         passwords: &passwords,
         gateway: &gateway,
@@ -146,6 +150,7 @@ pub(super) async fn media(
     Ok(SiteMedia {
         sounds,
         sites,
+        live,
         telephony,
         rooms,
         pictures,

@@ -6,6 +6,7 @@ use weir_media_rules::sip::lamp::{LampPackage, LampState};
 use super::DialogPeer;
 use super::request_writer::{RequestParts, RequestWriter};
 use crate::sip::message::{Response, SipRequest};
+use crate::sip::remote_lamp::RemoteLamp;
 use crate::sip::transaction::client::{ClientTransactions, Purpose};
 use crate::sip::transaction::output::SipOutput;
 use crate::sip::transport::hop::Hop;
@@ -16,6 +17,8 @@ pub(crate) struct LampWatch {
     /// Who watches whom.
     pub(crate) watcher: String,
     pub(crate) number: String,
+    /// `None`: the number is of this site.
+    pub(crate) remote: Option<RemoteLamp>,
     pub(crate) hop: Hop,
     writer: RequestWriter,
     peer: DialogPeer,
@@ -39,6 +42,7 @@ pub(crate) struct LampRequest {
     pub(crate) number: String,
     pub(crate) package: LampPackage,
     pub(crate) id: Option<String>,
+    pub(crate) remote: Option<RemoteLamp>,
     pub(crate) expires_ms: u64,
 }
 
@@ -49,10 +53,11 @@ impl LampWatch {
         writer: RequestWriter,
         hop: Hop,
     ) -> Self {
-        let LampRequest { watcher, number, package, id, expires_ms } = asked;
+        let LampRequest { watcher, number, package, id, remote, expires_ms } = asked;
         Self {
             watcher,
             number,
+            remote,
             hop,
             peer: DialogPeer::from_request(&writer, request),
             writer,

@@ -77,6 +77,7 @@ impl Hub {
             }
             HubCommand::Restore { saved } => self.restore(saved),
             HubCommand::Lamps { lamps } => self.set_lamps(lamps),
+            HubCommand::RefreshLamps => self.lamps_ms = 0,
             HubCommand::Mailboxes { mailboxes } => self.set_message_counts(mailboxes),
             HubCommand::Resolved { addresses } => self.carriers_resolved(addresses),
             HubCommand::CallsOn { line, reply } => _ = reply.send(self.legs.active_on(&line)),

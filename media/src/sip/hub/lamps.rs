@@ -1,6 +1,5 @@
-//! Telephones that watch others of the site, or their own mailbox: busy lamps, lists of friends,
-//! message lamps. Part of the hub;
-//! refuses to tell anything to who has shown no password, and of numbers that are not here.
+//! Telephones that watch others, or their own mailbox: busy lamps, lists of friends, message lamps.
+//! Part of the hub; refuses to tell anything to who has shown no password.
 
 use std::collections::BTreeMap;
 
@@ -15,6 +14,7 @@ use crate::sip::message::head::Name;
 use crate::sip::message::response::SipResponse;
 use crate::sip::message::{Response, SipRequest, contact_uri};
 use crate::sip::registrar::request_server::RegistrarContext;
+use crate::sip::remote_lamp::RemoteLamp;
 use crate::sip::transport::hop::Hop;
 use crate::sip::transport::outbound::{request_address, saved_transport};
 
@@ -79,8 +79,8 @@ impl Hub {
             let known = "dialog, message-summary, presence";
             return SipResponse::new(489, "Bad Event").with("Allow-Events", known);
         };
-        let Some(number) = self.watched(&watcher, package, request) else {
-            let words = "只能显示本站话机的状态 / only telephones of this site can be watched";
+        let Some((number, remote)) = self.watched(&watcher, package, request) else {
+            let words = "没有这个分机，请核对 / there is no such extension; check the number";
             return SipResponse::new(404, "Not Found").with_warning(words);
         };
         let own = self.lamp_watches.values().filter(|watch| watch.watcher == watcher).count();
@@ -101,7 +101,7 @@ impl Hub {
         let writer = RequestWriter::for_callee(request, &target, &number, prefix, &own_tag);
         let id =
             event.split(';').find_map(|part| part.trim().strip_prefix("id=").map(str::to_owned));
-        let asked = LampRequest { watcher, number, package, id, expires_ms };
+        let asked = LampRequest { watcher, number, package, id, remote, expires_ms };
         let watch = LampWatch::new(asked, request, writer, hop);
         *tag = Some(own_tag);
         let answer = granted(expires_s, &watch);
@@ -110,12 +110,19 @@ impl Hub {
         answer
     }
 
-    fn watched(&self, watcher: &str, package: LampPackage, request: &SipRequest) -> Option<String> {
+    fn watched(
+        &self,
+        watcher: &str,
+        package: LampPackage,
+        request: &SipRequest,
+    ) -> Option<(String, Option<RemoteLamp>)> {
         match package {
             // Whatever a telephone calls its mailbox.
-            LampPackage::MessageSummary => Some(watcher.to_owned()),
+            LampPackage::MessageSummary => Some((watcher.to_owned(), None)),
             LampPackage::Dialog | LampPackage::Presence => {
-                dialled_number(&request.uri).filter(|number| self.has_lamp(number))
+                let number = dialled_number(&request.uri)?;
+                let remote = self.accounts.remote_lamps.watch(&number);
+                (remote.is_some() || self.has_lamp(&number)).then_some((number, remote))
             }
         }
     }
@@ -144,7 +151,8 @@ impl Hub {
     pub(crate) fn tick_lamps(&mut self, now_ms: u64) {
         let mut due = Vec::new();
         for (id, watch) in &self.lamp_watches {
-            due.push((*id, self.lamp_state(now_ms, (watch.package, &watch.number))));
+            let here = || self.lamp_state(now_ms, (watch.package, &watch.number));
+            due.push((*id, watch.remote.as_ref().map_or_else(here, RemoteLamp::state)));
         }
         for (id, state) in due {
             let Some(watch) = self.lamp_watches.get_mut(&id) else { continue };
