@@ -66,6 +66,7 @@ pub type IsActiveNode = Arc<dyn Fn() -> bool + Send + Sync>;
 pub struct Site<D> {
     pub(super) mail: mpsc::Sender<SiteInput>,
     view: watch::Receiver<Arc<SiteView>>,
+    pub(super) call_writers: watch::Sender<()>,
     reader: Reader<D>,
 }
 
@@ -92,6 +93,7 @@ pub(super) struct Driver<D, E> {
     mail: mpsc::Sender<SiteInput>,
     pub(super) agreed: watch::Receiver<Arc<AppliedView>>,
     view: watch::Sender<Arc<SiteView>>,
+    pub(super) call_writers: watch::Sender<()>,
 }
 
 impl<D: Disk> Site<D> {
@@ -109,10 +111,10 @@ impl<D: Disk> Site<D> {
         let (mail, inbox) = mpsc::channel(MAIL);
         let reader = Reader::new(disk.clone());
         let driver = Driver::open(settings, disk, agreed, effects, mail.clone()).await?;
-        let view = driver.view.subscribe();
+        let (view, call_writers) = (driver.view.subscribe(), driver.call_writers.clone());
         // Owned by the token: it ends when the node stops.
         drop(R::spawn(driver.run(inbox, stop)));
-        Ok(Self { mail, view, reader })
+        Ok(Self { mail, view, call_writers, reader })
     }
 
     pub fn view(&self) -> watch::Receiver<Arc<SiteView>> {
@@ -254,6 +256,7 @@ impl<D: Disk, E: Effects> Driver<D, E> {
             mail,
             agreed,
             view,
+            call_writers: watch::Sender::default(),
         };
         // A node that fell in between has not done them all, and a backup brings texts back.
         for fact in erasures {
@@ -275,7 +278,7 @@ impl<D: Disk, E: Effects> Driver<D, E> {
             let unsaved = self.journal.unwritten.due();
             tokio::select! {
                 biased;
-                () = stop.cancelled() => return self.journal.save(true).await,
+                () = stop.cancelled() => return self.close(inbox).await,
                 mail = inbox.recv() => match mail {
                     Some(mail) => self.open_mail(mail).await,
                     None => return,

@@ -4,6 +4,7 @@
 //! for another site before it acts.
 
 mod active_nodes;
+mod closing;
 mod driver;
 mod effects;
 mod erasure;
@@ -29,6 +30,7 @@ pub(crate) mod wire;
 mod withdraw;
 
 pub use active_nodes::ActiveNodes;
+pub use closing::CallWriter;
 pub use driver::{IsActiveNode, SaltSource, Site, SiteOpenError, SiteSettings};
 pub use effects::{EffectReport, Effects};
 pub use erasure::{ERASED_AT_ONCE_MAX, EraseError};

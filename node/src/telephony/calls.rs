@@ -497,6 +497,7 @@ fn direct(number: &Extension) -> Dial {
 /// Writes down what calls leave; a call never waits for the journal. What finds
 /// no room there is in the log.
 pub(crate) async fn record(mut news: mpsc::Receiver<CallEventRecord>, site: Site<RocksDisk>) {
+    let _writer = site.call_writer();
     while let Some(one) = news.recv().await {
         let call = one.call;
         let (note, conversation) = (one.note(), one.conversation);

@@ -104,3 +104,18 @@ async fn transfers_and_a_parked_call_outlive_their_process() -> Result<()> {
     site.is_quiet().await?;
     site.cluster.end()
 }
+
+/// A node that is asked to stop ends its calls, and has written that down when it is gone.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_call_that_rings_while_its_node_stops_is_in_the_journal() -> Result<()> {
+    let mut site = Site::open().await?;
+    let mut caller = site.baresip("5101", Answers::ByHand).await?;
+    let called = site.baresip("5102", Answers::ByHand).await?;
+    caller.dial("5102")?;
+    called.called(PATIENCE).await?;
+    let node = site.cluster.node("r3")?;
+    ensure!(node.terminate().await?.success(), "it did not stop well");
+    node.start().await?;
+    site.ended_facts(1).await?;
+    site.cluster.end()
+}
