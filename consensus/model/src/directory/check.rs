@@ -322,7 +322,13 @@ impl Directory {
     }
 
     /// An unknown site is a problem of its own; so is a bad prefix.
-    fn check_prefix(&self, path: &str, number: &str, site: &SiteId, found: &mut Findings<'_>) {
+    pub(super) fn check_prefix(
+        &self,
+        path: &str,
+        number: &str,
+        site: &SiteId,
+        found: &mut Findings<'_>,
+    ) {
         let Some(prefix) = self.sites.get(site).map(|site| site.prefix.as_str()) else { return };
         if !number.starts_with(prefix) {
             let fault = fault!(

@@ -62,21 +62,10 @@ impl Directory {
         if !name.is_empty() {
             found.label("name", name);
         }
-        match self.sites.get(site) {
-            None => found.unknown("site", RecordRef::Site(site.clone())),
-            Some(at) if !number.starts_with(&at.prefix) => {
-                let prefix = &at.prefix;
-                let fault = fault!(
-                    WrongPrefix,
-                    "号码 {number} 不以站点 {site} 的前缀 {prefix} 开头",
-                    "the number {number} does not begin with {prefix}, the prefix of site {site}",
-                    "改号码，或改所属站点",
-                    "change the number, or the site that it belongs to",
-                );
-                found.add("number", fault);
-            }
-            Some(_) => {}
+        if !self.sites.contains_key(site) {
+            found.unknown("site", RecordRef::Site(site.clone()));
         }
+        self.check_prefix("number", number, site, found);
         let owner = Extension::new(number).ok().and_then(|own| self.owner_of(&own, T::KIND));
         if let Some(owner) = owner {
             found.taken("number", number, &owner);

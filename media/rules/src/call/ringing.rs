@@ -296,6 +296,18 @@ impl Ringing {
         self.next_group += again;
     }
 
+    /// A number that does not exist does not exist behind the next line either, and that says more
+    /// than why an earlier line has failed.
+    fn pass_over_wrong_number(&mut self, shared: &CallContext, number: &str) {
+        let dials_it = |group: &&Group| {
+            let mut dials = group.numbers.iter().map(|dial| dial.dial.as_deref());
+            !group.numbers.is_empty() && dials.all(|dial| dial == Some(number))
+        };
+        let groups = &shared.route.groups;
+        self.next_group += groups.iter().skip(self.next_group).take_while(dials_it).count();
+        self.best.take_if(|_| groups.iter().all(|group| dials_it(&group)));
+    }
+
     /// A large site has more telephones than may ring at once: those that rang longest
     /// stop. The first group rings on; it has the duty.
     fn make_room(&mut self, shared: &mut CallContext, more: usize) {
@@ -386,6 +398,11 @@ impl Ringing {
             }
             LegEvent::Answered { sdp } => self.answered(shared, leg, &sdp),
             LegEvent::Refused { code } => {
+                // A call for help tries every line, whatever one says.
+                let is_wrong = matches!(code, 404 | 484 | 604) && !shared.route.emergency;
+                if let Some(number) = fork.outside.clone().filter(|_| is_wrong) {
+                    self.pass_over_wrong_number(shared, &number);
+                }
                 // What networks say for a person who does not come; sooner, the line failed.
                 if in_vain && matches!(code, 408 | 480) {
                     self.pass_over(shared);

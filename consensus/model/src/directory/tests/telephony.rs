@@ -138,3 +138,16 @@ fn a_recording_policy_names_what_exists() {
         is_refused(&format!("[[recording]]\nsite = 'R3'\n{keys}"), fault);
     }
 }
+
+#[test]
+fn a_changed_line_is_shown_by_the_keys_that_differ() {
+    let line =
+        |more: &str| with(&format!("[[trunk]]\nnumber = '5290'\nsite = 'R3'\n{more}")).unwrap();
+    let (before, after) = (line("calls_max = 2"), line("calls_max = 8\ncost = 3"));
+    let changes = before.diff(&after);
+    let shown: Vec<_> = changes.iter().map(|change| before.describe(change).to_string()).collect();
+    assert!(
+        shown.len() == 1 && shown[0].ends_with(": calls_max (2 → 8), cost (0 → 3)"),
+        "{shown:?}"
+    );
+}

@@ -114,6 +114,20 @@ fn whose_telephone_rang_in_vain_is_not_rung_again_through_the_next_line() {
     }
 }
 
+#[test]
+fn a_wrong_number_is_not_tried_on_the_next_line_and_its_caller_hears_that_it_is_wrong() {
+    for code in [404, 484, 604] {
+        let route = ordinary(through(&["P290", "P291", "P292"], "19900000127", 60));
+        let mut bench = Bench::calls(route, &plain(1));
+        bench.place("P290", 1);
+        bench.wait(5 * S);
+        let line = bench.place("P291", 1)[0];
+        bench.refuses(line, code);
+        assert_eq!(bench.dialled(), ["P290", "P291"]);
+        assert_eq!(bench.refused(), Some(code));
+    }
+}
+
 /// Gateways say 180 before they have tried.
 #[test]
 fn a_line_that_fails_soon_after_it_rang_makes_way_for_the_next() {
