@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use tokio::sync::{oneshot, watch};
 use tokio::time::timeout;
-use weir_model::id::{CallId, ConversationId};
+use weir_model::id::{CallId, ConversationId, PersonId};
 
 use super::Exchange;
 use super::registry::{CallOrder, CallView};
@@ -57,6 +57,12 @@ impl Exchange {
             // A call with so many orders waiting is ending.
             let _ = orders.try_send(CallOrder::Record(RecordingOrder::Join(conversation)));
         }
+    }
+
+    /// Ends a call whose channel an urgent one needs, and tells its people so; whether it will end.
+    pub fn preempt(&self, call: CallId, who: Option<PersonId>) -> bool {
+        let orders = self.registry.orders(call);
+        orders.is_some_and(|orders| orders.try_send(CallOrder::Preempt(who)).is_ok())
     }
 
     /// These sides hear it once, beside each other. The clip is in A-law.

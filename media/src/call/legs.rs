@@ -17,6 +17,7 @@ pub(super) enum CallReport {
     Refer(Referral),
     ReferStatus(u16),
     Record(bool),
+    Preempted,
     Redirect(String),
 }
 
@@ -120,6 +121,12 @@ impl CallLegs {
         matches!(self.at(side), Some(Leg::Remote(_)))
     }
 
+    /// Whether any leg leads to another site.
+    pub(super) fn has_remote(&self) -> bool {
+        let callees = self.callees.values().map(|(leg, _)| leg);
+        self.caller.iter().chain(callees).any(|leg| matches!(leg, Leg::Remote(_)))
+    }
+
     /// Whether that is a person who has signed in.
     pub(super) fn is_console(&self, side: Side) -> bool {
         matches!(self.at(side), Some(Leg::Console(_)))
@@ -186,6 +193,7 @@ impl CallLegs {
                     (LegReport::Refer(referral), _) => CallReport::Refer(referral),
                     (LegReport::ReferStatus(code), _) => CallReport::ReferStatus(code),
                     (LegReport::Record(on), _) => CallReport::Record(on),
+                    (LegReport::Preempted, _) => CallReport::Preempted,
                     (LegReport::Redirect(to), _) => CallReport::Redirect(to),
                     (LegReport::Event(event), Leg::Sip(_)) => {
                         CallReport::Input(CallInput::Leg { leg, event })

@@ -78,6 +78,8 @@ struct CallEntry {
 #[derive(Debug)]
 pub(super) enum CallOrder {
     End(Option<PersonId>),
+    /// The same, and its people are told that an urgent call takes their channel.
+    Preempt(Option<PersonId>),
     Part(PartingRequest),
     /// Somebody takes it who was not rung.
     PickUp(Box<RoomCall>),

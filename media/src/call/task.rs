@@ -10,6 +10,7 @@ pub(super) mod offer;
 pub(super) mod origination;
 mod pickup;
 mod placing;
+mod preemption;
 pub(super) mod recording;
 mod redirect;
 mod refusal;
@@ -39,6 +40,7 @@ use weir_media_rules::call::{
 use weir_media_rules::dtmf;
 use weir_media_rules::dtmf::{Collector, DtmfMethod};
 use weir_media_rules::queue::CallEnding;
+use weir_media_rules::sip::reason::Reason;
 use weir_media_rules::sip::sdp::SdpError;
 use weir_model::directory::StarCode;
 use weir_model::id::{CallId, ConversationId, PersonId};
@@ -56,6 +58,7 @@ use crate::rtp::relay::{RelaySession, SupervisorHearers};
 use super::parts::CallParts;
 use super::parts::ms;
 use crate::recording::rules_changed;
+use preemption::Preemption;
 use recording::CallRecording;
 use redirect::Redirects;
 use rejoin::Rejoin;
@@ -104,6 +107,8 @@ pub(super) struct CallTask {
     redirects: Redirects,
     waiting: Waiting,
     ended_by: Option<PersonId>,
+    /// It gives its channel to an urgent call.
+    preemption: Option<Preemption>,
     /// Why its caller was refused.
     unacceptable: Option<SdpError>,
     keys: BTreeMap<Side, Collector>,
@@ -150,7 +155,8 @@ impl CallTask {
                 let outputs = self.bridge.step(self.now_ms(), input);
                 for output in outputs {
                     if matches!(output, CallOutput::Over) {
-                        return self.close();
+                        self.close();
+                        return self.announce_preemption(&stop).await;
                     }
                     inputs.extend(self.carry_out(output).await);
                 }
@@ -228,6 +234,10 @@ impl CallTask {
                 self.end_rejoin();
                 Some(CallInput::HangUp)
             }
+            CallOrder::Preempt(who) => {
+                self.ended_by = who;
+                Some(self.preempt().await)
+            }
             CallOrder::Part(request) => {
                 self.requests.push_back(request);
                 None
@@ -269,6 +279,7 @@ impl CallTask {
                 self.needs_save = true;
                 None
             }
+            CallReport::Preempted => Some(self.preempt().await),
             CallReport::Refer(referral) => {
                 self.requests.push_back(PartingRequest::Refer { leg, referral });
                 None
@@ -392,7 +403,9 @@ impl CallTask {
             }
             CallOutput::Refuse { code, reason: words } => {
                 if let Some(call) = self.legs.remove(CallSide::Caller) {
-                    self.refuse(call, (code, words)).await;
+                    let why =
+                        self.preemption.as_ref().map_or((code, words), |_| preemption::REFUSAL);
+                    self.refuse(call, why).await;
                 }
             }
             CallOutput::RefuseMedia { leg, error } => self.refuse_media(leg, error).await,
@@ -418,6 +431,7 @@ impl CallTask {
             }
             CallOutput::HangUp { leg, reason } => {
                 if let Some(call) = self.legs.remove(leg) {
+                    let reason = self.preemption.as_ref().map(|_| Reason::Preempted).or(reason);
                     // It takes as long as the far side takes to agree.
                     self.parts.tasks.spawn(call.release(reason));
                 }
@@ -431,6 +445,9 @@ impl CallTask {
     }
 
     fn set_target(&mut self, side: Side, target: Option<call::RelayTarget>) {
+        if self.preemption.as_ref().is_some_and(|one| one.is_heard_by(side)) {
+            return;
+        }
         let side = match side {
             Side::A => relay::Side::A,
             Side::B => relay::Side::B,
@@ -468,8 +485,10 @@ impl CallTask {
                 if self.legs.is_ivr() && StarCode::read(&self.dialled).is_none() {
                     self.parts.registry.note_unreached(&self.from, &self.dialled);
                 }
-                let by = Some(by.clone());
+                let (by, has_remote) = (Some(by.clone()), self.legs.has_remote());
                 self.parts.registry.update(self.id, |view| {
+                    // Another site may have been rung in vain.
+                    view.at.take_if(|_| !has_remote);
                     (view.by, view.rings) = (by, Vec::new());
                 });
                 self.parts.registry.set_legs(self.id, self.legs.sip_ids());

@@ -159,7 +159,7 @@ impl IntersiteCalls {
         let key = CallKey::new(call.conversation, leg);
         let entry =
             shared.registry.dials(&call.site, call.emergency).ok_or(RemoteCallError::TooMany)?;
-        let admitted = match (shared.parts.admit)(peer, call.emergency) {
+        let admitted = match (shared.parts.admit)(peer, call.emergency, Some(&call.from)) {
             Ok(admitted) => admitted,
             Err(declined) => return Ok(RemoteCall::refused(declined.code, declined.reason)),
         };
@@ -306,7 +306,7 @@ impl IntersiteCalls {
             return Err(declined(483, reason.into()));
         }
         let parts = &self.shared.parts;
-        let admitted = (parts.admit)(from, false)?;
+        let admitted = (parts.admit)(from, false, Some(&setup.from))?;
         let audio_link =
             parts.audio_links.open(from).map_err(|error| declined(503, error.to_string()))?;
         let silent = || declined(503, RemoteCallError::Silent.to_string());

@@ -32,7 +32,7 @@ impl IntersiteCalls {
         let audio_link = shared.parts.audio_links.open_again(peer, channel, port)?;
         let at = audio_link.address().ok_or(RemoteCallError::Silent)?;
         // It was admitted when it began, and nobody is asked again.
-        let admitted = (shared.parts.admit)(peer, true).unwrap_or_else(|_| Box::new(()));
+        let admitted = (shared.parts.admit)(peer, true, None).unwrap_or_else(|_| Box::new(()));
         let (key, called) = leg.key();
         let mut remote_site = self.remote_site(site.clone(), peer);
         let entry = if called {

@@ -24,8 +24,9 @@ pub type OpenWire = Arc<
 >;
 
 /// What the uplink has left for one more call; kept while the call lasts. `true`:
-/// an emergency.
-pub type Admit = Arc<dyn Fn(NodeId, bool) -> Result<Box<dyn Send + Sync>, Declined> + Send + Sync>;
+/// an emergency. The caller's number is given for a new call, which may take another's place.
+pub type Admit =
+    Arc<dyn Fn(NodeId, bool, Option<&str>) -> Result<Box<dyn Send + Sync>, Declined> + Send + Sync>;
 
 pub type NodeOfSite = Arc<dyn Fn(&SiteId) -> Option<NodeId> + Send + Sync>;
 

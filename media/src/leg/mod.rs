@@ -43,6 +43,8 @@ const REFER_TYPE: &str = "application/vnd.weir.refer";
 pub(crate) const REFER_STATUS_TYPE: &str = "application/vnd.weir.refer-status";
 /// How one site asks the other to record its party: `1`, or `0` for no longer.
 const RECORD_TYPE: &str = "application/vnd.weir.record";
+/// How one site tells the other that an urgent call takes the channel, before it hangs up.
+const PREEMPTED_TYPE: &str = "application/vnd.weir.preempted";
 /// What all these begin with.
 const OWN_TYPES: &str = "application/vnd.weir.";
 
@@ -57,6 +59,8 @@ pub(crate) enum LegReport {
     Redirect(String),
     /// The other site records the call, or no longer.
     Record(bool),
+    /// The other site has given the channel to an urgent call.
+    Preempted,
 }
 
 /// The same order to any.
@@ -76,7 +80,7 @@ impl Leg {
             match self.hear().await {
                 LegReport::Event(event) => return event,
                 LegReport::Refer(_) => self.tell_referrer(603).await,
-                LegReport::ReferStatus(_) | LegReport::Record(_) => {}
+                LegReport::ReferStatus(_) | LegReport::Record(_) | LegReport::Preempted => {}
                 LegReport::Redirect(_) => return LegEvent::Refused { code: 302 },
             }
         }
@@ -120,6 +124,11 @@ impl Leg {
                 {
                     LegReport::Record(body == b"1")
                 }
+                Some(intersite::CallEvent::Info { content_type, .. })
+                    if content_type == PREEMPTED_TYPE =>
+                {
+                    LegReport::Preempted
+                }
                 event => of_intersite(event),
             },
             Self::Console(call) | Self::Ivr(call, _) => of_intersite(call.next().await),
@@ -137,6 +146,13 @@ impl Leg {
     pub(crate) async fn ask_to_record(&self, on: bool) {
         if let Self::Remote(call) = self {
             call.info(RECORD_TYPE.into(), if on { b"1" } else { b"0" }.to_vec()).await;
+        }
+    }
+
+    /// Only another site is told; it tells its own people.
+    pub(crate) async fn tell_preempted(&self) {
+        if let Self::Remote(call) = self {
+            call.info(PREEMPTED_TYPE.into(), Vec::new()).await;
         }
     }
 

@@ -213,6 +213,7 @@ impl ConsoleLeg {
                 let words = match (self.state, self.out) {
                     (ConsoleLegState::Ringing, false) if elsewhere => ConsoleTexts::elsewhere(),
                     (ConsoleLegState::Ringing, false) => ConsoleTexts::missed(),
+                    _ if reason == Some(Reason::Preempted) => ConsoleTexts::preempted(),
                     _ => ConsoleTexts::hung_up_there(),
                 };
                 self.end(words);

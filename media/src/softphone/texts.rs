@@ -8,6 +8,13 @@ pub struct ConsoleTexts {
 }
 
 impl ConsoleTexts {
+    pub(crate) const PREEMPTED: &str =
+        "线路已让给紧急呼叫，请稍后再拨 / an urgent call has taken the line; call again later";
+
+    pub(crate) fn preempted() -> Self {
+        Self::of_refusal(503, Self::PREEMPTED)
+    }
+
     fn new(zh: &str, en: &str) -> Self {
         Self { zh: zh.into(), en: en.into() }
     }

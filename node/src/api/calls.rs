@@ -14,6 +14,7 @@ use super::decision::{Shared, author};
 use super::emergency_mode::SwitchChange;
 use super::plans::{self, SentIntent};
 use crate::node::Node;
+use crate::telephony::release::CallRelease;
 
 /// One call, as `weir call list` prints it.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -98,9 +99,17 @@ pub(crate) async fn end(
     headers: HeaderMap,
 ) -> Result<Json<CallOver>, Problem> {
     let who = author(&node, &headers)?.person;
-    let call = id.parse().map_err(|_| Problem::call_unknown(&id))?;
-    let ended = node.telephony.as_ref().is_some_and(|telephony| telephony.exchange.end(call, who));
-    if ended { Ok(Json(CallOver { id })) } else { Err(Problem::call_unknown(&id)) }
+    let exchange = &node.telephony.as_ref().ok_or_else(|| Problem::call_unknown(&id))?.exchange;
+    let call = id.parse().ok().and_then(|call| exchange.call(call));
+    let call = call.ok_or_else(|| Problem::call_unknown(&id))?;
+    let release = CallRelease {
+        exchange: exchange.clone(),
+        records: node.records.clone(),
+        sites: node.sites.clone(),
+        sounds: node.sounds.clone(),
+    };
+    release.end(call, who).await.map_err(|why| Problem::denied(why.to_string()))?;
+    Ok(Json(CallOver { id }))
 }
 
 #[derive(Debug, Serialize, Deserialize)]

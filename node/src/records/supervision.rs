@@ -23,6 +23,8 @@ pub(crate) enum SupervisionEvent {
     },
     /// An urgent call has taken the outside line of an office call.
     Preempted,
+    /// The same, with its share of a satellite link.
+    LinkPreempted,
 }
 
 #[derive(Debug, Default)]

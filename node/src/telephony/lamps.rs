@@ -12,7 +12,7 @@ use weir_media::sip::{LampState, RemoteLamp, RemoteLamps, Sip};
 use weir_model::directory::Directory;
 use weir_model::id::SiteId;
 
-use super::TelephonyParts;
+use super::Telephony;
 use super::sites::Sites;
 
 /// Changes that come together are passed on together.
@@ -39,11 +39,11 @@ pub(super) fn remote(live: &LiveValues, directory: &Arc<Directory>, own: &SiteId
     })
 }
 
-pub(super) fn start(given: &TelephonyParts<'_>, exchange: &Exchange, sip: &Sip) {
-    let put = put_own(given.live.clone(), given.sites.clone(), exchange.clone(), sip.clone());
-    given.tasks.spawn(given.stop.clone().run_until_cancelled_owned(put));
-    let refresh = refresh(given.live.clone(), sip.clone());
-    given.tasks.spawn(given.stop.clone().run_until_cancelled_owned(refresh));
+pub(crate) fn start(Telephony { exchange, sip, .. }: &Telephony, live: &LiveValues, sites: &Sites) {
+    let put = put_own(live.clone(), sites.clone(), exchange.clone(), sip.clone());
+    sites.pumps.spawn(sites.stop.clone().run_until_cancelled_owned(put));
+    let refresh = refresh(live.clone(), sip.clone());
+    sites.pumps.spawn(sites.stop.clone().run_until_cancelled_owned(refresh));
 }
 
 async fn refresh(live: LiveValues, sip: Sip) {
@@ -88,7 +88,8 @@ fn put_changes(
     for number in before.keys().filter(|number| !now.contains_key(*number)) {
         live.remove(&key(number));
     }
-    for (number, state) in now.iter().filter(|(number, state)| before.get(*number) != Some(state)) {
+    for (number, state) in now.iter().filter(|(number, state)| before.get(*number) != Some(*state))
+    {
         let Some((byte, _)) = STATES.iter().find(|(_, one)| one == state) else { continue };
         if let Err(error) = live.put(&key(number), &[*byte], LiveScope::Cluster, None) {
             tracing::warn!(number, "{error}");

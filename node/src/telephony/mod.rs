@@ -11,10 +11,11 @@ pub(crate) mod dial_in;
 pub(crate) mod drain;
 mod hot_desking;
 pub(crate) mod hotline;
-mod lamps;
+pub(crate) mod lamps;
 mod line_admission;
 pub(crate) mod number_settings;
 pub(crate) mod refused;
+pub(crate) mod release;
 pub(crate) mod saved;
 pub(crate) mod services;
 mod sip_server;
@@ -192,21 +193,22 @@ async fn groundwork(
     let audio_links = IntersiteAudioThread::start(ports()?, sends, tasks, stop.child_token());
     let audio_links = audio_links.context(PORTS)?;
     given.sites.update_paths(&audio_links);
-    let (between, remote_calls) = between(given, &audio_links);
+
     let (phones, consoles) = phones(given, ports()?)?;
     let numbers = NumberSettingsTable::start(given);
     let (calls, ivr_calls) = mpsc::channel(INCOMING_CALLS_MAX);
     let ivr = Some(IvrDialler { ports: ports()?, calls });
     let hot_desks = numbers.hot_desks();
     let activity = TelephoneActivity::new(numbers.clone());
-    let lines = EmergencyLines {
+    let lines = Arc::new(EmergencyLines {
         records: given.records.clone(),
         sites: given.sites.clone(),
         sip: sip.clone(),
         activity: activity.clone(),
         turn: Arc::default(),
-    };
-    let (intersite, lines) = (Some(between.clone()), Some(Arc::new(lines) as Arc<_>));
+    });
+    let (between, remote_calls) = between(given, &audio_links, &lines);
+    let (intersite, lines) = (Some(between.clone()), Some(lines as Arc<_>));
     let dialler = Dialler { sip, phones, intersite, ivr, hot_desks, lines };
     Ok(Groundwork {
         dialler,
@@ -272,7 +274,6 @@ pub(crate) async fn start(
     };
     let exchange = Exchange::start(parts, tasks, stop.child_token());
     let hotline = activity.start(&given, (&exchange, &dialler, &numbers), &conferences, queued);
-    lamps::start(&given, &exchange, &dialler.sip);
     let refused = (refusals.clone(), refused);
     let telephony = Telephony {
         sip: dialler.sip,
@@ -377,12 +378,13 @@ fn phones(
 fn between(
     given: &TelephonyParts<'_>,
     audio_links: &IntersiteAudioThread,
+    lines: &Arc<EmergencyLines>,
 ) -> (IntersiteCalls, mpsc::Receiver<Arriving>) {
     let (arrived, far) = mpsc::channel(INCOMING_CALLS_MAX);
     let parts = IntersiteParts {
         audio_links: audio_links.clone(),
         open: given.sites.opener(),
-        admit: given.sites.admission(),
+        admit: lines.clone().link_admission(),
         peer_of: given.sites.peers(),
         site_of: given.sites.homes(),
     };

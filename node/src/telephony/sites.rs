@@ -19,7 +19,7 @@ use weir_media::call::Declined;
 use weir_media::codec;
 use weir_media::conference::{Ask, Conferences, PeerOf};
 use weir_media::intersite::audio::{IntersiteAudioThread, SendDatagram};
-use weir_media::intersite::{Admit, IntersiteCalls, IntersiteStream, OpenWire, SiteOf};
+use weir_media::intersite::{IntersiteCalls, IntersiteStream, OpenWire, SiteOf};
 use weir_model::cluster::decision::Member;
 use weir_model::cluster::hubs::{hubs, stands};
 use weir_model::id::{NodeId, SiteId};
@@ -157,17 +157,11 @@ impl Sites {
     }
 
     /// Room for one more call on the way to a peer.
-    pub(crate) fn admission(&self) -> Admit {
-        let sites = self.clone();
-        Arc::new(move |peer, emergency| {
-            let bps = if sites.is_behind_satellite(peer) { SATELLITE_CALL_BPS } else { CALL_BPS };
-            let kind =
-                if emergency { AdmissionClass::EmergencyVoice } else { AdmissionClass::Voice };
-            match sites.link.admit(peer, kind, bps) {
-                Ok(room) => Ok(Box::new(room) as Box<dyn Send + Sync>),
-                Err(error) => Err(Declined { code: 503, reason: error.to_string() }),
-            }
-        })
+    pub(crate) fn admit_call(&self, peer: NodeId, emergency: bool) -> Result<Admission, Declined> {
+        let bps = if self.is_behind_satellite(peer) { SATELLITE_CALL_BPS } else { CALL_BPS };
+        let kind = if emergency { AdmissionClass::EmergencyVoice } else { AdmissionClass::Voice };
+        let admitted = self.link.admit(peer, kind, bps);
+        admitted.map_err(|error| Declined { code: 503, reason: error.to_string() })
     }
 
     /// A question to the node that drives a site, and its answer.

@@ -37,6 +37,26 @@ fn announcement(verb: SupervisionVerb) -> &'static str {
     }
 }
 
+async fn sentence(sites: &Sites, sounds: &Arc<Sounds>, text: &str) -> Music {
+    let agreed = sites.agreed.borrow().state.clone();
+    let spoken = timeout(SENTENCE_TIMEOUT, sounds.sentence(&agreed, text.to_owned())).await;
+    spoken.ok().flatten().unwrap_or_else(ivr::beep)
+}
+
+/// Tells these sides of a call. If the call ends for one of them, returns when they have heard it.
+pub(super) async fn announce(
+    exchange: &Exchange,
+    (sites, sounds): (&Sites, &Arc<Sounds>),
+    verb: SupervisionVerb,
+    (call, told): (CallId, Vec<Side>),
+) {
+    let ends = matches!(verb, SupervisionVerb::TakeOver | SupervisionVerb::Release);
+    if let Some(clip) = sentence(sites, sounds, announcement(verb)).await.get(&Codec::Pcma) {
+        exchange.notify(call, told, clip.clone());
+        sleep(Duration::from_millis(if ends { clip.ms.into() } else { 0 })).await;
+    }
+}
+
 fn declined(code: u16, reason: &str) -> Declined {
     Declined { code, reason: reason.into() }
 }
@@ -166,13 +186,8 @@ impl SupervisorCall {
         let conversation = (speaks && is_recorded).then_some(talk.conversation);
         self.exchange.record_caller_in(self.own_call, conversation);
         let ends = matches!(verb, SupervisionVerb::TakeOver | SupervisionVerb::Release);
-        let announced = async {
-            let sentence = self.sentence(announcement(verb)).await;
-            if let Some(clip) = sentence.get(&Codec::Pcma) {
-                self.exchange.notify(talk.id, told, clip.clone());
-                sleep(Duration::from_millis(if ends { clip.ms.into() } else { 0 })).await;
-            }
-        };
+        let announced =
+            announce(&self.exchange, (&self.sites, &self.sounds), verb, (talk.id, told));
         // Who has ordered a release need not stay for it.
         let has_left = grant.is_announced && session.wait_for(announced).await.is_none();
         match verb {
@@ -207,17 +222,10 @@ impl SupervisorCall {
         }
     }
 
-    async fn sentence(&self, text: &str) -> Music {
-        let agreed = self.sites.agreed.borrow().state.clone();
-        let spoken =
-            timeout(SENTENCE_TIMEOUT, self.sounds.sentence(&agreed, text.to_owned())).await;
-        spoken.ok().flatten().unwrap_or_else(ivr::beep)
-    }
-
     /// `words`: Chinese and English, as they are shown.
     async fn say(&self, session: &mut IvrSession, words: &str) {
-        if let Some(spoken) = session.wait_for(self.sentence(&words.replacen(" / ", "。", 1))).await
-        {
+        let text = words.replacen(" / ", "。", 1);
+        if let Some(spoken) = session.wait_for(sentence(&self.sites, &self.sounds, &text)).await {
             session.play_until_key(&spoken).await;
         }
     }

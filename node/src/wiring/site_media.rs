@@ -144,6 +144,7 @@ pub(super) async fn media(
     recordings.start(begun, tasks, stop);
     if let Some((telephony, of_calls)) = telephony.as_ref().zip(of_calls) {
         write_down(of_calls, &site, config, &rooms, tasks);
+        telephony::lamps::start(telephony, &live, &sites);
         let voice = (telephony.audio_links.clone(), telephony.between.clone());
         tasks.spawn(sites.clone().watch(voice, telephony.conferences.clone(), stop.clone()));
     }

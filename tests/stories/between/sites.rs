@@ -20,8 +20,7 @@ pub(super) const PATIENCE: Duration = Duration::from_secs(30);
 pub(super) const LOOK: Duration = Duration::from_millis(150);
 pub(super) const COMMANDER: &str = "lin.guodong";
 /// Half of it one way.
-const SATELLITE: &str = "[satellite]\nup_kbps = 512\n[emulate]\nrtt_ms = 600\nup_kbps = 512\n\
-                         down_kbps = 256\nloss_ppm = 15000";
+const SATELLITE: &str = "[emulate]\nrtt_ms = 600\nup_kbps = 512\ndown_kbps = 256\nloss_ppm = 15000";
 
 /// A site's node, and how its numbers begin.
 #[derive(Debug, Clone, Copy)]
@@ -33,24 +32,30 @@ pub(super) struct Site {
     satellite: bool,
     /// It needs more ports than a node has to itself.
     is_crowded: bool,
+    /// What its node is told of the uplink.
+    up_kbps: u32,
 }
 
 impl Site {
+    /// Its satellite link has room for one call.
+    pub(super) fn narrow(self) -> Self {
+        Self { up_kbps: 80, ..self }
+    }
+
     pub(super) fn crowded(self) -> Self {
         Self { is_crowded: true, ..self }
     }
 }
 
 const fn ground(node: &'static str, id: &'static str, prefix: char) -> Site {
-    Site { node, id, prefix, role: "voter", satellite: false, is_crowded: false }
+    Site { node, id, prefix, role: "voter", satellite: false, is_crowded: false, up_kbps: 512 }
 }
 
 pub(super) const HQ: Site = ground("hq1", "HQ", '1');
 pub(super) const RC: Site = ground("rc1", "RC", '2');
 pub(super) const R3: Site = ground("r3", "R3", '5');
 /// It listens, behind the satellite.
-pub(super) const R5: Site =
-    Site { node: "r5", id: "R5", prefix: '7', role: "learner", satellite: true, is_crowded: false };
+pub(super) const R5: Site = Site { role: "learner", satellite: true, ..ground("r5", "R5", '7') };
 
 /// See the module.
 pub(super) struct Sites {
@@ -68,7 +73,7 @@ fn prepared(cluster: &Cluster, site: Site, more: &str) -> Result<Node> {
     // baresip 1.0 gives up at a challenge that it cannot answer.
     node.configure("digest = [\"MD5\"]")?;
     if site.satellite {
-        node.configure(SATELLITE)?;
+        node.configure(&format!("[satellite]\nup_kbps = {}\n{SATELLITE}", site.up_kbps))?;
     }
     node.configure(more)?;
     Ok(node)

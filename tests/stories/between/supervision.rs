@@ -11,7 +11,7 @@ use weir_tests::wait::eventually_every;
 use super::Speaker;
 use super::basin::{all_hear, people as directory};
 use super::recording::{ANSWERS, export, found, is_saved, talk};
-use super::sites::{COMMANDER, HQ, LOOK, PATIENCE, R3, Site, Sites};
+use super::sites::{COMMANDER, HQ, LOOK, PATIENCE, R3, R5, Site, Sites};
 use crate::calls::hears;
 
 const CALLER: Speaker = ("r3.a", "5101", 1_000);
@@ -101,6 +101,23 @@ fn heard_s(phone: &Baresip, hz: u32) -> Result<f64> {
     Ok(shares.filter(|share| *share > 0.3).count() as f64 / 10.0)
 }
 
+/// For how long it has heard sound that is not the other telephone's tone.
+fn speech_s(phone: &Baresip) -> Result<f64> {
+    let waves = phone.heard()?;
+    let wave = waves.last().context("no sound yet")?;
+    let is_speech = |tenth: &&[i16]| {
+        tenth.iter().any(|sample| sample.unsigned_abs() > 1_000)
+            && weir_tests::hearing::tone(tenth, wave.rate, DESK_HZ.into()).ratio < 0.1
+    };
+    Ok(wave.samples.chunks_exact(wave.rate as usize / 10).filter(is_speech).count() as f64 / 10.0)
+}
+
+async fn call_of(sites: &mut Sites, site: &Site, dialled: &str) -> Result<String> {
+    let calls = sites.json(site.node, &["call", "list"]).await?;
+    let call = calls.as_array().into_iter().flatten().find(|call| call["dialled"] == dialled);
+    Ok(call.and_then(|call| call["id"].as_str()).with_context(|| format!("{calls}"))?.to_owned())
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_dispatcher_listens_speaks_and_takes_over_as_far_as_he_may() -> Result<()> {
     let policy = "[[recording]]\nsite = \"R3\"\nnumbers = [\"5103\"]\n";
@@ -115,6 +132,10 @@ async fn a_dispatcher_listens_speaks_and_takes_over_as_far_as_he_may() -> Result
     ];
     let people = sites.gather("people", &cast, &[DESK_HZ]).await?;
     talk(&people, &[CALLER, CALLED], 0).await?;
+    let call = call_of(&mut sites, &R3, CALLED.1).await?;
+    let said = sites.cluster.ask(R3.node, &["call", "end", &call, "--as", "chen.jing"]).await?;
+    ensure!(said.code != Some(0) && said.err.contains("you may not release"), "{}", said.err);
+    journal_says(&mut sites, &R3, &["陈静 (API) may not release the call of 5101"]).await?;
     is_refused(&mut clerk, "*315101", "403").await?;
     is_refused(&mut duty, "*335101", "403").await?;
 
@@ -187,6 +208,17 @@ async fn in_emergency_mode_urgent_calls_go_first_and_all_are_recorded() -> Resul
     first.over(PATIENCE).await?;
     journal_says(&mut sites, &R3, &["allowed to release the call of 5101, announced"]).await?;
 
+    outside.over(MOBILES[0], PATIENCE).await?;
+    second.dial("5101")?;
+    first.called(PATIENCE).await?;
+    first.answer()?;
+    second.talks(PATIENCE).await?;
+    let call = call_of(&mut sites, &R3, "5101").await?;
+    sites.json(R3.node, &["call", "end", &call, "--as", "li.qingsong"]).await?;
+    first.over(PATIENCE).await?;
+    journal_says(&mut sites, &R3, &["(API) is allowed to release the call of 5102, announced"])
+        .await?;
+
     // It outlives the node, and headquarters turns it off when it is back.
     sites.cluster.node(R3.node)?.kill()?;
     for site in [R3, HQ] {
@@ -203,5 +235,34 @@ async fn in_emergency_mode_urgent_calls_go_first_and_all_are_recorded() -> Resul
         })
         .await?;
     }
+    sites.end()
+}
+
+/// The dispatcher calls in from headquarters; it is the far end of the link that is full.
+#[tokio::test(flavor = "multi_thread")]
+async fn an_urgent_call_takes_the_satellite_and_the_others_hear_why() -> Result<()> {
+    let mut sites = Sites::open(&[HQ, R5.narrow()], &(directory()? + RIGHTS)).await?;
+    let (mut dispatcher, mut wanted) =
+        (desk(&mut sites, "1001").await?, desk(&mut sites, "7102").await?);
+    let (mut clerk, mut colleague) =
+        (desk(&mut sites, "7101").await?, desk(&mut sites, "1101").await?);
+    clerk.dial("1101")?;
+    colleague.called(PATIENCE).await?;
+    colleague.answer()?;
+    clerk.talks(PATIENCE).await?;
+    is_refused(&mut dispatcher, "7102", "503").await?;
+
+    sites.json(R5.node, &["emergency", "on", R5.id, "--as", COMMANDER]).await?;
+    let before = [speech_s(&clerk)?, speech_s(&colleague)?];
+    dispatcher.dial("7102")?;
+    wanted.called(PATIENCE).await?;
+    wanted.answer()?;
+    dispatcher.talks(PATIENCE).await?;
+    for (phone, before) in [&clerk, &colleague].into_iter().zip(before) {
+        phone.over(PATIENCE).await?;
+        let heard = speech_s(phone)? - before;
+        ensure!(heard >= 2.0, "{} was spoken to for {heard} s", phone.number);
+    }
+    journal_says(&mut sites, &R5, &["陈静 (1001) takes the satellite channel of 7101"]).await?;
     sites.end()
 }

@@ -1,12 +1,10 @@
 //! What needs a right, and which role has it, in one table.
 
-use serde::{Deserialize, Serialize};
-
 use super::level::Level;
 use super::person::RoleKind;
 
 /// Something that needs a right at a site.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Action {
     StartPlan(Level),
     AbortPlan,
@@ -14,8 +12,7 @@ pub enum Action {
     Page,
     /// Answer a question that a plan asks this role, or a higher one.
     Confirm(RoleKind),
-    BargeIn,
-    Monitor,
+
     EditDirectory,
     ReadJournal,
 }
@@ -35,8 +32,6 @@ impl Action {
             (Self::StartPlan(_), Commander | ChiefDispatcher | SiteDuty) => true,
             (Self::Confirm(asked), role) => role.rank() <= asked.rank(),
             (Self::AbortPlan | Self::Page, _) => true,
-            (Self::BargeIn | Self::Monitor, SiteDuty) => false,
-            (Self::BargeIn | Self::Monitor, Commander | ChiefDispatcher | Dispatcher) => true,
         }
     }
 }

@@ -120,6 +120,10 @@ impl Directory {
         self.resources_of().map(|(_, rule)| rule).filter(holds).collect()
     }
 
+    pub fn has_supervision_rules(&self) -> bool {
+        self.resources_of::<SupervisionRule>().next().is_some()
+    }
+
     /// What a person may do to somebody at some site.
     pub fn supervision_verbs(&self, person: &Person) -> Vec<SupervisionVerb> {
         let rules = self.supervision_rules(person, None);

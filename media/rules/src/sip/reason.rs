@@ -12,6 +12,8 @@ pub enum Reason {
     /// Neither side sends any sound.
     MediaLost,
     NodeStopped,
+    /// An urgent call takes its channel.
+    Preempted,
 }
 
 impl Reason {
@@ -21,6 +23,7 @@ impl Reason {
             Self::CompletedElsewhere => "SIP;cause=200;text=\"Call completed elsewhere\"",
             Self::NotAcceptable => "SIP;cause=488;text=\"Not Acceptable Here\"",
             Self::MediaLost => "Q.850;cause=27;text=\"No media\"",
+            Self::Preempted => "Q.850;cause=8;text=\"Preemption\"",
             Self::NodeStopped => "Q.850;cause=41;text=\"Node stopping\"",
         }
     }

@@ -46,7 +46,6 @@ impl CallTask {
         };
         let (id, waiting) = (view.id, Waiting::new(!view.rings.is_empty()));
         let (rejoin, conversation) = caller.rejoin.unzip();
-        let conversation = conversation.or_else(|| leg.conversation());
         let bridge = bridge(route, offer, (&relay, ids(&id.0)), rejoin.as_deref());
         let (orders_in, orders) = mpsc::channel(ORDERS_MAX);
         if !parts.registry.open(view, (orders_in, relay_id), own) {
@@ -58,7 +57,7 @@ impl CallTask {
             silence: SilenceMonitor::new(0, ms(parts.silence_max(false))),
             parts,
             id,
-            conversation,
+            conversation: conversation.or_else(|| leg.conversation()),
             relay_id,
             relay,
             legs: CallLegs::new(leg, address),
@@ -82,6 +81,7 @@ impl CallTask {
             callee_line: rejoin.as_deref().and_then(Rejoin::callee_line),
             rejoin,
             ended_by: None,
+            preemption: None,
             unacceptable: None,
             keys: BTreeMap::new(),
             shown: CallStatus::Ringing,

@@ -7,7 +7,7 @@ use std::time::Duration;
 use tokio::sync::oneshot;
 use tokio::time::{Instant, sleep_until};
 use weir_media_rules::call::{CallStatus, Side};
-use weir_model::directory::{Codec, RecordingNotice};
+use weir_model::directory::{Codec, RecordingNotice, StarCode};
 use weir_model::id::ConversationId;
 
 use super::CallTask;
@@ -24,6 +24,10 @@ const BY_RULE: &str = "此通话按规定录音，不能停止 / this call is re
      other site's wish; that cannot be stopped";
 const NOBODY_TALKS: &str =
     "通话尚未接通，请接通后再录音 / nobody talks in this call; record it once it is answered";
+const SUPERVISES: &str = "介入的通话不单独录音，请给被介入的通话录音 / a supervising call is not recorded \
+     by itself; record the call that is supervised";
+const ANSWERED_BY_NODE: &str = "语音信箱、语音菜单和排队不录音，请在有人接听后再录音 / mailboxes, menus and \
+     queues are not recorded; record the call once a person has answered";
 const CANNOT: &str = "本节点现在不能录音，请查看告警，或执行 weir upgrade finish / this node \
      cannot record now; look at the alarms, or run weir upgrade finish";
 
@@ -151,6 +155,13 @@ impl CallTask {
         }
     }
 
+    pub(super) fn end_recording(&mut self) {
+        self.recording = CallRecording::default();
+        for side in [Side::A, Side::B] {
+            self.relay.tap(relay_side(side), None);
+        }
+    }
+
     fn begin_part(&self, recorder: &CallRecorder) -> Option<(ActivePart, Vec<Side>)> {
         let is_here = |side: &Side| match self.recording.joined {
             Some(_) => *side == Side::A,
@@ -205,8 +216,12 @@ impl CallTask {
 
     fn ask_recording(&mut self, on: bool) -> Result<(), Declined> {
         let declined = |reason: &str| Err(Declined { code: 403, reason: reason.into() });
-        if self.bridge.by().is_none() || self.legs.is_ivr() {
+        if self.bridge.by().is_none() {
             return declined(NOBODY_TALKS);
+        }
+        if self.legs.is_ivr() {
+            let supervises = matches!(StarCode::read(&self.dialled), Some(StarCode::Supervise(..)));
+            return declined(if supervises { SUPERVISES } else { ANSWERED_BY_NODE });
         }
         if on && !self.parts.recorder.as_ref().is_some_and(|one| one.rules.can_record()) {
             return declined(CANNOT);

@@ -226,6 +226,7 @@ impl CallTask {
             redirects: Redirects::default(),
             waiting: Waiting::default(),
             ended_by: None,
+            preemption: None,
             unacceptable: None,
             keys: BTreeMap::new(),
             hands: saved.hands + 1,

@@ -143,7 +143,7 @@ fn town(
             let roads = roads.clone();
             Box::pin(async move { roads.open(me, to, first) })
         }),
-        admit: Arc::new(move |_, emergency| {
+        admit: Arc::new(move |_, emergency, _| {
             if counts.load(Ordering::Relaxed) >= 300 && !emergency {
                 let reason = "带宽不足 / no bandwidth".to_owned();
                 return Err(Declined { code: 503, reason });

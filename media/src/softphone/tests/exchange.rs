@@ -187,6 +187,24 @@ fn a_console_calls_a_telephone_holds_it_and_presses_a_key() {
 }
 
 #[test]
+fn a_console_reads_that_an_urgent_call_has_taken_its_line() {
+    let house = House::new();
+    let called = house.phone("5103", 440.0);
+    let (_browser, line) = house.bench.console(PERSON, 660.0);
+    for (mood, state) in [(None, CallState::Talked), (Some(Mood::Rings), CallState::Ringing)] {
+        mood.into_iter().for_each(|mood| called.mood(mood));
+        let id = house.bench.act(PERSON, line, Act::Call { to: "5103".into() }).unwrap();
+        until("it is under way", || house.call().is_some_and(|call| call.state == state));
+        assert!(house.exchange.preempt(id, None));
+        until("it is over", || house.bench.state(PERSON, id) == Some(ConsoleCallState::Ended));
+        let shown = house.bench.view(PERSON).calls.into_iter().find(|call| call.id == id);
+        let why = shown.unwrap().why.unwrap();
+        assert!(why.zh.contains("紧急呼叫") && why.en.contains("urgent call"), "{why:?}");
+        until("nobody talks", || !called.seen().talks && house.call().is_none());
+    }
+}
+
+#[test]
 fn a_console_takes_a_call_that_rings_elsewhere() {
     let house = House::new();
     let (caller, colleague) = (house.phone("5103", 440.0), house.phone("5102", 880.0));

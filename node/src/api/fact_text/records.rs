@@ -134,6 +134,10 @@ fn supervision(entry: &RecordEntry<SupervisionEvent>, about: &Context<'_>) -> Bi
             format!("{by} 无权{} {of} 的通话，已拒绝", verb.zh()),
             format!("{by} may not {} the call of {of}, and is refused", verb.en()),
         ),
+        SupervisionEvent::LinkPreempted => message(
+            format!("战时模式：{by} 的呼叫占用了 {of} 的卫星话路"),
+            format!("emergency mode: the call of {by} takes the satellite channel of {of}"),
+        ),
         SupervisionEvent::Preempted => message(
             format!("战时模式：{by} 的呼叫占用了 {of} 的外线"),
             format!("emergency mode: the call of {by} takes the outside line of {of}"),
