@@ -11,7 +11,7 @@ use axum::middleware::{from_fn, from_fn_with_state, map_response};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{MethodFilter, MethodRouter, get, on};
 use axum::{Json, Router};
-use weir_media::audio::RECORDING_MAX_BYTES;
+use weir_consensus::blob::HASHED_MAX_BYTES;
 
 use crate::api::plans::PageOrder;
 use crate::api::{
@@ -262,7 +262,7 @@ fn media_routes() -> Vec<Route> {
         https(POST, "/api/v1/cameras/{camera}/whep", Access::SignedIn, camera_viewers::open),
         both(DELETE, "/api/v1/viewers/{viewer}", Access::SignedIn, cameras::leave),
         socket(GET, "/api/v1/sounds", sounds::list),
-        socket(PUT, "/api/v1/recordings/{sha256}", sounds::upload).up_to(RECORDING_MAX_BYTES),
+        socket(PUT, "/api/v1/recordings/{sha256}", sounds::upload).up_to(HASHED_MAX_BYTES),
     ]
 }
 

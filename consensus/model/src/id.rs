@@ -423,6 +423,11 @@ impl Hash {
         Self(hasher.finalize().into())
     }
 
+    /// What `sha256sum` says of a file with these bytes.
+    pub fn of_file(bytes: &[u8]) -> Self {
+        Self(Sha256::digest(bytes).into())
+    }
+
     /// The first eight digits, for people.
     pub fn short(&self) -> String {
         self.0[..4].iter().map(|byte| format!("{byte:02x}")).collect()

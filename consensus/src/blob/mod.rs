@@ -1,93 +1,97 @@
-//! Blobs: what is too large for a journal, which holds its hash. One grows block by block, outlives
-//! a crash up to its last whole block, and never changes once it is finished. Every call waits for
-//! the disk. It removes nothing by itself.
+//! Blobs: files that are too large for a journal or a decision, which hold their SHA-256. One never
+//! changes once it is finished, and a power cut finds all of it under its name or nothing. The
+//! store removes no finished blob by itself. Calls wait for the disk unless they are `async`.
 
 mod block;
+mod growing;
+mod hashed;
 #[cfg(test)]
 mod tests;
+mod transfer;
 
+use std::collections::BTreeMap;
 use std::fs::{self, DirBuilder, File, OpenOptions};
 use std::io::{self, ErrorKind};
 use std::os::unix::fs::{DirBuilderExt, FileExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use serde::{Deserialize, Serialize};
-use weir_model::id::{Hash, RecordId, WallMs};
+use tokio::sync::Semaphore;
+use tokio::task::spawn_blocking;
+use weir_model::id::Hash;
 
 pub use block::{BLOCK_MAX_BYTES, BlobDamage, BlobReader};
+pub use growing::{BlobId, BlobWriter};
+pub use hashed::{HASHED_MAX_BYTES, HashedBlobs};
+pub use transfer::FetchClaim;
 
-use block::BlockChain;
+const DAMAGED_EXTENSION: &str = "bad";
+/// In a store with a limit; more than any directory of plans names.
+const FILES_MAX: usize = 10_000;
 
-const DAY_MS: u64 = 24 * 3_600_000;
-const OPEN_FOLDER: &str = "open";
-const INCOMING_FOLDER: &str = "incoming";
-
-/// Names a blob from its first byte on.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct BlobId {
-    pub began: WallMs,
-    /// What it belongs to.
-    pub record: RecordId,
-    /// Tells apart the blobs of that record.
-    pub number: u32,
+/// What a blob is known by. Paths begin in the store's folder.
+pub trait BlobName: Copy + Ord + Send + Sync + 'static {
+    fn path(self) -> PathBuf;
+    /// While it comes from another node.
+    fn incoming_path(self) -> PathBuf;
+    fn read(file_name: &str) -> Option<Self>;
 }
 
-impl BlobId {
-    fn file_name(self) -> String {
-        format!("{}-{}-{:08x}", self.began.0, self.record, self.number)
-    }
-
-    fn read(name: &str) -> Option<Self> {
-        let (began, rest) = name.split_once('-')?;
-        let (record, number) = rest.split_once('-')?;
-        let (began, number) = (WallMs(began.parse().ok()?), u32::from_str_radix(number, 16).ok()?);
-        Some(Self { began, record: record.parse().ok()?, number })
-    }
+/// Why a blob was not served or taken in. People know all of them as sounds.
+#[derive(Debug, thiserror::Error)]
+pub enum BlobError {
+    #[error("本节点没有音频 {0}；等待同步或重新生成 / sound {0} is not here; ship or render it")]
+    Missing(Hash),
+    #[error(
+        "音频 {0} 已损坏，已移为 .bad；请检查磁盘，从其他节点重取 / \
+         sound {0} is corrupt and was set aside as .bad; check the disk, fetch it again"
+    )]
+    Corrupt(Hash),
+    #[error("音频 {0} 未传完；请稍后重试 / not all of sound {0} has come; try again later")]
+    Incomplete(Hash),
+    #[error(
+        "音频 {0} 传输后校验不符，已丢弃；请从其他节点重取 / \
+         sound {0} arrived with another hash and was dropped; fetch it from another node"
+    )]
+    WrongHash(Hash),
+    #[error(
+        "{0} 字节，不是音频文件（1 到 {HASHED_MAX_BYTES} 字节）/ \
+         {0} bytes are no sound (1 to {HASHED_MAX_BYTES})"
+    )]
+    Size(u64),
+    #[error(
+        "音频库已满（{used} / {most} 字节）；请删除不用的音频或调高上限 / \
+         the sounds' folder is full ({used} of {most} bytes); remove sounds or raise the limit"
+    )]
+    Full { used: u64, most: u64 },
+    #[error(
+        "音频读写失败（{0}）；请检查磁盘空间和权限 / a sound cannot be read or written ({0}); check \
+         the disk and its rights"
+    )]
+    Disk(#[from] io::Error),
 }
 
-/// A blob that grows.
+/// What a store knows without the disk, with the bytes of each.
 #[derive(Debug)]
-pub struct BlobWriter {
-    file: Arc<File>,
-    chain: BlockChain,
+struct BlobIndex<N> {
+    /// Kept only in a store with a limit.
+    finished: BTreeMap<N, u64>,
+    fetching: BTreeMap<N, u64>,
 }
 
-impl BlobWriter {
-    /// Outlives the process on return, and the host once its file is synced.
-    ///
-    /// # Errors
-    /// When the disk takes no more; the blob is then as before, and may be written on.
-    pub fn append(&mut self, at_ms: u32, payload: &[u8]) -> io::Result<()> {
-        if !(1..=BLOCK_MAX_BYTES).contains(&payload.len()) {
-            return Err(ErrorKind::InvalidInput.into());
-        }
-        let mut next = self.chain.clone();
-        self.file.write_all_at(&next.seal(at_ms, payload), self.chain.bytes)?;
-        self.chain = next;
-        Ok(())
-    }
-
-    /// To sync it while it is written on.
-    pub fn file(&self) -> Arc<File> {
-        self.file.clone()
-    }
-
-    /// Returns its hash and its length. It stays unfinished until [`BlobStore::shelve`].
-    ///
-    /// # Errors
-    /// When the disk fails.
-    pub fn close(self) -> io::Result<(Hash, u64)> {
-        self.file.set_len(self.chain.bytes)?;
-        self.file.sync_all()?;
-        Ok((self.chain.hash(), self.chain.bytes))
-    }
-}
-
-/// Blobs of one kind in a folder, those of a day together.
+/// Blobs of one kind in a folder; clones share it.
 #[derive(Debug, Clone)]
-pub struct BlobStore {
+pub struct BlobStore<N = BlobId> {
     folder: PathBuf,
+    most_bytes: Option<u64>,
+    index: Arc<Mutex<BlobIndex<N>>>,
+    /// Held while room is taken, or a hash may come to name another file.
+    naming: Arc<Mutex<()>>,
+    operations: Arc<Semaphore>,
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 fn parent(path: &Path) -> &Path {
@@ -97,6 +101,10 @@ fn parent(path: &Path) -> &Path {
 /// For nobody else to read.
 fn make_parent(path: &Path) -> io::Result<()> {
     DirBuilder::new().recursive(true).mode(0o700).create(parent(path))
+}
+
+fn sync_parent(path: &Path) -> io::Result<()> {
+    File::open(parent(path))?.sync_all()
 }
 
 fn open_to_write(path: &Path) -> io::Result<File> {
@@ -112,152 +120,124 @@ fn entries(folder: &Path) -> io::Result<Vec<fs::DirEntry>> {
     }
 }
 
-/// With their lengths, the oldest first.
-fn blobs_in(folder: &Path) -> io::Result<Vec<(BlobId, u64)>> {
+/// With their lengths, in the order of their names.
+fn blobs_in<N: BlobName>(folder: &Path) -> io::Result<Vec<(N, u64)>> {
     let blob = |entry: fs::DirEntry| {
-        Some((BlobId::read(entry.file_name().to_str()?)?, entry.metadata().ok()?.len()))
+        Some((N::read(entry.file_name().to_str()?)?, entry.metadata().ok()?.len()))
     };
     let mut blobs: Vec<_> = entries(folder)?.into_iter().filter_map(blob).collect();
     blobs.sort_unstable();
     Ok(blobs)
 }
 
-impl BlobStore {
-    pub fn new(folder: PathBuf) -> Self {
-        Self { folder }
+impl<N: BlobName> BlobStore<N> {
+    fn with(folder: PathBuf, operations_max: usize, most_bytes: Option<u64>) -> Self {
+        let index = BlobIndex { finished: BTreeMap::new(), fetching: BTreeMap::new() };
+        let (index, operations) = (Mutex::new(index).into(), Semaphore::new(operations_max).into());
+        Self { folder, most_bytes, index, naming: Arc::default(), operations }
     }
 
-    fn in_folder(&self, folder: &str, id: BlobId) -> PathBuf {
-        self.folder.join(folder).join(id.file_name())
-    }
-
-    fn path(&self, id: BlobId) -> PathBuf {
-        self.in_folder(&(id.began.0 / DAY_MS).to_string(), id)
-    }
-
-    /// # Errors
-    /// When the disk takes no file.
-    pub fn create(&self, id: BlobId) -> io::Result<BlobWriter> {
-        let file = open_to_write(&self.in_folder(OPEN_FOLDER, id))?;
-        Ok(BlobWriter { file: file.into(), chain: BlockChain::default() })
-    }
-
-    /// Those that are being written, or were when the process ended.
+    /// Runs off the async threads, a few at a time. What has begun is finished even when nobody
+    /// waits any more.
     ///
     /// # Errors
-    /// When the disk fails.
-    pub fn unfinished(&self) -> io::Result<Vec<BlobId>> {
-        Ok(blobs_in(&self.folder.join(OPEN_FOLDER))?.into_iter().map(|(id, _)| id).collect())
+    /// Those of `work`.
+    pub async fn on_disk<T: Send + 'static, E: From<io::Error> + Send + 'static>(
+        &self,
+        work: impl FnOnce(&Self) -> Result<T, E> + Send + 'static,
+    ) -> Result<T, E> {
+        let permit = self.operations.clone().acquire_owned().await.map_err(io::Error::other)?;
+        let store = self.clone();
+        let work = move || {
+            let _permit = permit;
+            work(&store)
+        };
+        spawn_blocking(work).await.map_err(io::Error::other)?
     }
 
-    /// Takes up an unfinished one behind its last whole block, and shows each of those.
-    ///
-    /// # Errors
-    /// When the disk fails.
-    pub fn recover(&self, id: BlobId, each: impl FnMut(u32, &[u8])) -> io::Result<BlobWriter> {
-        let file = open_to_write(&self.in_folder(OPEN_FOLDER, id))?;
-        let chain = BlobReader::whole(file.try_clone()?)?.walk(each)?;
-        Ok(BlobWriter { file: file.into(), chain })
+    pub fn path(&self, name: N) -> PathBuf {
+        self.folder.join(name.path())
     }
 
-    /// A closed one is finished: its hash is written down.
-    ///
-    /// # Errors
-    /// When the disk fails.
-    pub fn shelve(&self, id: BlobId) -> io::Result<()> {
-        self.move_in(&self.in_folder(OPEN_FOLDER, id), id)
+    pub fn has(&self, name: N) -> bool {
+        self.path(name).is_file()
     }
 
-    fn move_in(&self, from: &Path, id: BlobId) -> io::Result<()> {
-        let path = self.path(id);
+    /// Gives a synced file its name.
+    fn move_in(&self, from: &Path, name: N) -> io::Result<()> {
+        let (path, bytes) = (self.path(name), fs::metadata(from)?.len());
         make_parent(&path)?;
         fs::rename(from, &path)?;
-        File::open(parent(&path))?.sync_all()
+        sync_parent(&path)?;
+        if self.most_bytes.is_some() {
+            lock(&self.index).finished.insert(name, bytes);
+            let _none = fs::remove_file(path.with_extension(DAMAGED_EXTENSION));
+        }
+        Ok(())
     }
 
-    pub fn has(&self, id: BlobId) -> bool {
-        self.path(id).is_file()
-    }
-
-    /// # Errors
-    /// When it is not here.
-    pub fn file(&self, id: BlobId) -> io::Result<File> {
-        File::open(self.path(id))
-    }
-
-    /// # Errors
-    /// When it is not here, or the disk fails.
-    pub fn reader(&self, id: BlobId) -> io::Result<BlobReader> {
-        BlobReader::whole(self.file(id)?)
+    /// Whether `bytes` more fit, while `naming` is held. Files that were set aside, or have come in
+    /// part and are not being fetched, go before a blob is refused.
+    fn make_room(&self, bytes: u64) -> Result<(), BlobError> {
+        let Some(most) = self.most_bytes else { return Ok(()) };
+        if !(1..=HASHED_MAX_BYTES as u64).contains(&bytes) {
+            return Err(BlobError::Size(bytes));
+        }
+        let index = lock(&self.index);
+        let used: u64 = index.finished.values().chain(index.fetching.values()).sum();
+        let (files, fetching) = (index.finished.len(), index.fetching.clone());
+        drop(index);
+        let left = most.checked_sub(used + bytes).filter(|_| files < FILES_MAX);
+        let left = left.ok_or(BlobError::Full { used, most })?;
+        let mut spare = entries(&self.folder)?;
+        spare.retain(|entry| {
+            let name = entry.file_name();
+            let name = name.to_str().and_then(|name| N::read(name.split_once('.')?.0));
+            name.is_some_and(|name| !fetching.contains_key(&name))
+        });
+        if spare.iter().filter_map(|one| Some(one.metadata().ok()?.len())).sum::<u64>() > left {
+            spare.iter().try_for_each(|entry| fs::remove_file(entry.path()))?;
+        }
+        Ok(())
     }
 
     /// Up to `most` bytes from `offset` on, for another node.
     ///
     /// # Errors
     /// When it is not here, or the disk fails.
-    pub fn piece(&self, id: BlobId, offset: u64, most: usize) -> io::Result<Vec<u8>> {
+    pub fn piece(&self, name: N, offset: u64, most: usize) -> io::Result<Vec<u8>> {
         let mut piece = vec![0; most];
-        let read = self.file(id)?.read_at(&mut piece, offset)?;
+        let read = File::open(self.path(name))?.read_at(&mut piece, offset)?;
         piece.truncate(read);
         Ok(piece)
     }
 
-    /// How much of it has come from another node, in this life or an earlier one.
-    pub fn received(&self, id: BlobId) -> u64 {
-        fs::metadata(self.in_folder(INCOMING_FOLDER, id)).map_or(0, |file| file.len())
-    }
-
-    /// # Errors
-    /// When the disk takes no more.
-    pub fn receive(&self, id: BlobId, offset: u64, piece: &[u8]) -> io::Result<()> {
-        open_to_write(&self.in_folder(INCOMING_FOLDER, id))?.write_all_at(piece, offset)
-    }
-
-    /// All of it has come.
+    /// A damaged one stays to be looked at, and counts as not here.
     ///
     /// # Errors
-    /// When the disk fails, or it has another hash; then it has to come again.
-    pub fn finish_receiving(&self, id: BlobId, hash: Hash) -> io::Result<()> {
-        let path = self.in_folder(INCOMING_FOLDER, id);
-        let file = open_to_write(&path)?;
-        file.sync_all()?;
-        if BlobReader::whole(file)?.damage(hash)?.is_some() {
-            fs::remove_file(&path)?;
-            return Err(io::Error::new(ErrorKind::InvalidData, "what came has another hash"));
+    /// When the disk fails.
+    pub fn set_aside(&self, name: N) -> io::Result<()> {
+        let path = self.path(name);
+        fs::rename(&path, path.with_extension(DAMAGED_EXTENSION))?;
+        lock(&self.index).finished.remove(&name);
+        sync_parent(&path)
+    }
+
+    /// What is not here is removed already.
+    ///
+    /// # Errors
+    /// When the disk fails.
+    pub fn remove(&self, name: N) -> io::Result<()> {
+        let path = self.path(name);
+        match fs::remove_file(&path) {
+            Err(error) if error.kind() != ErrorKind::NotFound => return Err(error),
+            _ => lock(&self.index).finished.remove(&name),
+        };
+        if parent(&path) == self.folder {
+            return sync_parent(&path);
         }
-        self.move_in(&path, id)
-    }
-
-    /// A damaged one stays for whoever wants to look, and counts as not here.
-    ///
-    /// # Errors
-    /// When the disk fails.
-    pub fn set_aside(&self, id: BlobId) -> io::Result<()> {
-        fs::rename(self.path(id), self.path(id).with_extension("bad"))
-    }
-
-    /// # Errors
-    /// When the disk fails.
-    pub fn remove(&self, id: BlobId) -> io::Result<()> {
-        let path = self.path(id);
-        fs::remove_file(&path)?;
         // It goes with the last of its day.
         let _not_empty = fs::remove_dir(parent(&path));
         Ok(())
-    }
-
-    /// All that are finished, with their lengths, the oldest first.
-    ///
-    /// # Errors
-    /// When the disk fails.
-    pub fn list(&self) -> io::Result<Vec<(BlobId, u64)>> {
-        let mut all = Vec::new();
-        for entry in entries(&self.folder)? {
-            if entry.file_name().to_str().is_some_and(|day| day.parse::<u64>().is_ok()) {
-                all.extend(blobs_in(&entry.path())?);
-            }
-        }
-        all.sort_unstable();
-        Ok(all)
     }
 }

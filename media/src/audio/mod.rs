@@ -1,11 +1,8 @@
 //! From a text or a recording to what a loudspeaker plays: rendered once by a
 //! worker process, staged at every node by its hash, played frame by frame.
-//! Nothing here decodes a foreign format in this process, and a file that is not
-//! what its name says is never served.
+//! Nothing here decodes a foreign format in this process.
 
-mod chunk;
 mod clip;
-mod library;
 mod melody;
 mod program;
 mod render;
@@ -22,9 +19,7 @@ mod worker;
 #[cfg(test)]
 mod tests;
 
-pub use chunk::{CHUNK_BYTES, Partial, PartialError};
 pub use clip::{Clip, FRAME_BYTES, FRAME_MS};
-pub use library::{GetError, Library, OpenError, PutError, RECORDING_MAX_BYTES, hash_of};
 pub use melody::melody;
 pub use render::{
     RenderError, RenderSource, RenderStartError, Rendered, Renderer, RendererConfig, RendererLimits,

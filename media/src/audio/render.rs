@@ -24,7 +24,6 @@ use weir_model::directory::{Codec, Keyword, Lang};
 use weir_model::id::Hash;
 
 use super::clip::{Clip, FRAME_BYTES, FRAME_MS};
-use super::library::hash_of;
 use super::speech::{self, Speech, TtsEngine, TtsError};
 use super::staged::{self, StagedError};
 use super::wave;
@@ -398,6 +397,6 @@ fn collect(
             .push(clip.ok_or_else(|| RenderError::Garbage(format!("{codec}: not {wants} bytes")))?);
     }
     let file = staged::pack((made.loudness_lufs * 100.0).round() as i16, &clips)?;
-    let hash = hash_of(&file);
+    let hash = Hash::of_file(&file);
     Ok(Rendered { file, hash, ms: made.ms, loudness_lufs: made.loudness_lufs })
 }

@@ -31,14 +31,14 @@ pub(crate) struct BackupScope {
 pub(crate) async fn holding(State(node): Shared) -> Result<Json<BackupScope>, Problem> {
     let owners = node.site.reader().owners().await;
     let owners = owners.map_err(|error| Problem::internal(error.to_string()))?;
-    let sounds = node.sounds.library.list();
+    let sounds: Vec<Hash> = node.sounds.library.hashes();
     Ok(Json(BackupScope {
         node: node.config.name.to_string(),
         site: node.config.site.to_string(),
         version: env!("CARGO_PKG_VERSION").into(),
         taken_ms: clock_and_random::wall().0,
         journals: owners.into_iter().map(|node| node.0).collect(),
-        sounds: sounds.into_iter().map(|(hash, _)| hash.to_string()).collect(),
+        sounds: sounds.iter().map(Hash::to_string).collect(),
     }))
 }
 

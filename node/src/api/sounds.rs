@@ -91,8 +91,7 @@ pub(crate) async fn list(State(node): Shared) -> Json<SoundsAnswer> {
 
 pub(super) fn shown(node: &Node) -> SoundsAnswer {
     let state = node.consensus.view().borrow().state.clone();
-    let here: BTreeSet<Hash> =
-        node.sounds.library.list().into_iter().map(|(hash, _)| hash).collect();
+    let here: BTreeSet<Hash> = node.sounds.library.hashes();
     let codecs = staged_codecs(&state.directory);
     let mut sounds = Vec::new();
     for (name, text, sound) in named(&state.directory) {
@@ -136,8 +135,7 @@ fn lost(node: &Node) -> impl Fn(&&Rendering) -> bool {
     let is_other = move |id: &NodeId| *id != me && members.contains_key(id);
     let has_all = |one: &NodeSounds| one.directory == now && one.have >= one.of;
     let elsewhere = staged(node).iter().any(|(id, one)| is_other(id) && has_all(one));
-    let here: BTreeSet<Hash> =
-        node.sounds.library.list().into_iter().map(|(file, _)| file).collect();
+    let here: BTreeSet<Hash> = node.sounds.library.hashes();
     move |one| !elsewhere && !here.contains(&one.file) && !is_other(&one.by)
 }
 

@@ -13,11 +13,11 @@ mod writer;
 use std::collections::BTreeSet;
 use std::io;
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64};
-use std::sync::{Arc, Mutex};
 
 use tokio::sync::{Notify, mpsc};
-use tokio::task::spawn_blocking;
+
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_consensus::blob::{BlobId, BlobStore};
@@ -87,8 +87,6 @@ pub(crate) struct Recordings {
     has_room: AtomicBool,
     /// Asks for old ones to be removed now.
     sweep: Notify,
-    /// On their way from other nodes.
-    fetching: Mutex<BTreeSet<BlobId>>,
     pub(crate) counters: RecordingCounters,
 }
 
@@ -113,7 +111,7 @@ impl Recordings {
             new_parts,
             has_room: AtomicBool::new(true),
             sweep: Notify::new(),
-            fetching: Mutex::default(),
+
             counters: RecordingCounters::default(),
         };
         (Arc::new(recordings), begun)
@@ -145,8 +143,7 @@ impl Recordings {
         &self,
         work: impl FnOnce(&BlobStore) -> io::Result<T> + Send + 'static,
     ) -> io::Result<T> {
-        let store = self.store.clone();
-        spawn_blocking(move || work(&store)).await.map_err(io::Error::other)?
+        self.store.on_disk(work).await
     }
 
     /// The numbers of its parts that lie at this node.

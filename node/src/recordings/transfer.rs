@@ -2,16 +2,16 @@
 //! stopped: as a second copy, or because somebody wants to hear them. None crosses a satellite
 //! whose budget for the day is spent.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::sync::{Arc, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::{StreamExt, stream};
 use serde::{Deserialize, Serialize};
 use tokio::time::{sleep, timeout};
-use weir_consensus::blob::BlobId;
+use weir_consensus::blob::{BlobError, BlobId, FetchClaim};
 use weir_media::recording::{Recording, RecordingEvent, RecordingPart};
 use weir_model::codec;
 use weir_model::id::{NodeId, RecordId};
@@ -23,11 +23,8 @@ use crate::membership::budget;
 /// A second of a slow satellite.
 const SATELLITE_PIECE_BYTES: usize = 16 << 10;
 const PIECE_BYTES: usize = 96 << 10;
-const REQUESTS_AHEAD_MAX: usize = 3;
 /// For three pieces that share what others leave of 64 kbit/s.
 const PIECE_TIMEOUT: Duration = Duration::from_secs(180);
-/// Parts on their way here at once.
-const FETCHES_MAX: usize = 64;
 const NODES_AT_ONCE_MAX: usize = 8;
 /// Recordings that one round of copying looks at.
 const ROUND_RECORDINGS_MAX: usize = 128;
@@ -51,31 +48,9 @@ weir_model::stored! {
     BlobPiece, 83, 128 << 10, "piece of a blob";
 }
 
-/// Nobody else fetches this part meanwhile.
-struct FetchClaim {
-    recordings: Arc<Recordings>,
-    blob: BlobId,
-}
-
-impl Drop for FetchClaim {
-    fn drop(&mut self) {
-        self.recordings.fetching().remove(&self.blob);
-    }
-}
-
 impl Recordings {
-    fn fetching(&self) -> MutexGuard<'_, BTreeSet<BlobId>> {
-        self.fetching.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     pub(crate) fn is_fetching(&self, id: RecordId) -> bool {
-        self.fetching().iter().any(|blob| blob.record == id)
-    }
-
-    fn claim(self: &Arc<Self>, blob: BlobId) -> Option<FetchClaim> {
-        let mut fetching = self.fetching();
-        let is_free = fetching.len() < FETCHES_MAX && fetching.insert(blob);
-        is_free.then(|| FetchClaim { recordings: self.clone(), blob })
+        self.store.fetching().iter().any(|blob| blob.record == id)
     }
 
     /// `None`: nothing is to go that way today.
@@ -98,40 +73,21 @@ impl Recordings {
         codec::encode(&BlobPiece { bytes }).map(Bytes::from).unwrap_or_default()
     }
 
-    async fn piece(&self, from: NodeId, request: BlobRequest) -> Option<(u64, Vec<u8>)> {
+    async fn piece(&self, from: NodeId, request: BlobRequest) -> Option<Vec<u8>> {
         self.piece_bytes(from)?;
         let body = codec::encode(&request).ok()?.into();
         let answer = self.sites.link.call(from, Class::Bulk, Urgency::Bulk, body, PIECE_TIMEOUT);
-        let BlobPiece { bytes } = codec::decode(&answer.await.ok()?).ok()?;
-        (!bytes.is_empty()).then_some((request.offset, bytes))
-    }
-
-    /// `None`: not all of it has come.
-    async fn fetch_from(&self, from: NodeId, blob: BlobId, part: &RecordingPart) -> Option<()> {
-        let (saved, step) = (part.saved.as_ref()?, self.piece_bytes(from)?);
-        let mut have = self.on_disk(move |store| Ok(store.received(blob))).await.ok()?;
-        while have < saved.bytes {
-            let offsets = stream::iter((have..saved.bytes).step_by(step));
-            let asked = offsets.map(|offset| self.piece(from, BlobRequest { blob, offset }));
-            let mut pieces = asked.buffered(REQUESTS_AHEAD_MAX);
-            while let Some(piece) = pieces.next().await {
-                let (offset, bytes) = piece?;
-                if offset != have {
-                    // The one before had another length: on from its end.
-                    break;
-                }
-                have += bytes.len() as u64;
-                self.on_disk(move |store| store.receive(blob, offset, &bytes)).await.ok()?;
-            }
-        }
-        let hash = saved.sha256;
-        let taken = self.on_disk(move |store| store.finish_receiving(blob, hash)).await;
-        taken.inspect_err(|error| tracing::warn!(%from, %error, "录音未能取回 / not fetched")).ok()
+        Some(codec::decode::<BlobPiece>(&answer.await.ok()?).ok()?.bytes)
     }
 
     /// From whoever has it, not over a satellite if that can be helped. Whether it is here now.
-    async fn fetch(&self, claim: FetchClaim, recording: &Recording, part: &RecordingPart) -> bool {
-        let blob = claim.blob;
+    async fn fetch(
+        &self,
+        claim: FetchClaim<BlobId>,
+        recording: &Recording,
+        part: &RecordingPart,
+    ) -> bool {
+        let (blob, Some(saved)) = (claim.name(), &part.saved) else { return false };
         if self.on_disk(move |store| Ok(store.has(blob))).await.unwrap_or_default() {
             return true;
         }
@@ -139,8 +95,12 @@ impl Recordings {
         nodes.retain(|node| *node != self.sites.me && self.sites.is_reachable(*node));
         nodes.sort_by_key(|node| self.sites.dish(*node).is_some());
         for node in nodes {
-            if self.fetch_from(node, blob, part).await.is_some() {
-                return true;
+            let Some(piece_bytes) = self.piece_bytes(node) else { continue };
+            let piece = |offset| self.piece(node, BlobRequest { blob, offset });
+            match claim.fetch((saved.sha256, saved.bytes), piece_bytes, piece).await {
+                Ok(()) => return true,
+                Err(BlobError::Incomplete(_)) => {}
+                Err(error) => tracing::warn!(%node, %error, "录音未能取回 / not fetched"),
             }
         }
         false
@@ -151,7 +111,7 @@ impl Recordings {
         let wanted =
             recording.parts().filter(|part| part.saved.as_ref().is_some_and(|one| one.bytes > 0));
         let claims: Vec<_> = wanted
-            .filter_map(|part| Some((self.claim(blob_id(id, part))?, part.clone())))
+            .filter_map(|part| Some((self.store.claim(blob_id(id, part))?, part.clone())))
             .collect();
         let recordings = self.clone();
         self.sites.pumps.spawn(self.sites.stop.clone().run_until_cancelled_owned(async move {
@@ -189,7 +149,9 @@ impl Recordings {
     async fn copy(self: &Arc<Self>, parts: Vec<(RecordId, &Recording, &RecordingPart)>) {
         for (id, recording, part) in parts {
             let has_room = self.has_room.load(Ordering::Relaxed);
-            let Some(claim) = self.claim(blob_id(id, part)).filter(|_| has_room) else { continue };
+            let Some(claim) = self.store.claim(blob_id(id, part)).filter(|_| has_room) else {
+                continue;
+            };
             if self.fetch(claim, recording, part).await {
                 let copied = change(id, RecordingEvent::Copied { part: part.number });
                 self.records.write_or_log(copied.to(recording.sites())).await;

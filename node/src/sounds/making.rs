@@ -2,8 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use weir_consensus::blob::BlobError;
 use weir_media::audio;
-use weir_media::audio::{GetError, Speech};
+use weir_media::audio::Speech;
 use weir_model::cluster::Rendering;
 use weir_model::directory::{Codec, Keyword, Lang, Source};
 
@@ -28,11 +29,11 @@ pub(crate) async fn make(
             // Read once, so that a worker never meets a file with another hash.
             let kept = sounds.library.get(*sha256).await;
             let why = |error| match error {
-                GetError::Missing(_) => NO_RECORDING.to_owned(),
+                BlobError::Missing(_) => NO_RECORDING.to_owned(),
                 error => error.to_string(),
             };
             kept.map_err(|error| (sha256.to_string(), why(error)))?;
-            let path = sounds.folder.join(sha256.to_string());
+            let path = sounds.library.path(*sha256);
             (sha256.to_string(), audio::RenderSource::Recording { path })
         }
     };

@@ -13,7 +13,7 @@ pub(crate) mod voice;
 pub(crate) mod voice_fault;
 
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::time::Duration;
 
@@ -22,9 +22,9 @@ use tokio::sync::OnceCell;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
+use weir_consensus::blob::HashedBlobs;
 use weir_media::audio::{
-    Clip, EspeakNg, Library, RenderSource, Renderer, RendererConfig, RendererLimits, melody, parse,
-    siren,
+    Clip, EspeakNg, RenderSource, Renderer, RendererConfig, RendererLimits, melody, parse, siren,
 };
 use weir_media::rtp::relay::Music;
 use weir_media::transcode::mu_law_of;
@@ -52,9 +52,7 @@ type Clips = BTreeMap<Codec, Clip>;
 pub(crate) struct Sounds {
     /// Whose they are.
     me: NodeId,
-    /// Where they lie.
-    folder: PathBuf,
-    pub(crate) library: Library,
+    pub(crate) library: HashedBlobs,
     pub(crate) renderer: Renderer,
     /// By file, what somebody plays or reads: fifty zones that sound at once read it once, and
     /// it leaves the memory with the last of them.
@@ -92,7 +90,7 @@ impl Sounds {
         tasks: &TaskTracker,
         stop: &CancellationToken,
     ) -> anyhow::Result<Arc<Self>> {
-        let library = Library::open(folder.to_owned(), LIBRARY_BYTES).await?;
+        let library = HashedBlobs::open(folder.to_owned(), LIBRARY_BYTES).await?;
         let config = RendererConfig {
             program: std::env::current_exe()
                 .context("找不到 weir 程序本身 / cannot find the weir program itself")?,
@@ -105,7 +103,7 @@ impl Sounds {
         let earlier = Arc::new(EarlierSounds::open(folder));
         Ok(Arc::new(Self {
             me,
-            folder: folder.to_owned(),
+
             library,
             renderer,
             in_use: Mutex::default(),
@@ -248,7 +246,8 @@ impl Sounds {
     }
 
     async fn read(&self, file: Hash) -> Result<Clips, String> {
-        let staged = self.library.staged(file).await.map_err(|e| e.to_string())?;
+        let file = self.library.get(file).await.map_err(|error| error.to_string())?;
+        let staged = parse(&file).map_err(|error| error.to_string())?;
         let clips = with_mu_law(staged.clips);
         match clips.is_empty() {
             true => Err("没有可用的编码 / no codec in it".into()),
@@ -290,7 +289,7 @@ mod tests {
         let agreed = State { renderings, ..State::default() };
 
         let first = sounds.playable(&agreed, &sound).await;
-        sounds.library.remove(file).await.unwrap();
+        sounds.library.remove(file).unwrap();
         let second = sounds.playable(&agreed, &sound).await;
         assert!(!first.is_siren && !second.is_siren, "it was read again");
         let memory = |one: &Playable| one.clips[&Codec::Pcmu].payload.as_ptr();

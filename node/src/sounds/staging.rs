@@ -8,16 +8,17 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use futures_util::{StreamExt, stream};
+
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 use tokio::task::spawn_blocking;
 use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::CancellationToken;
+use weir_consensus::blob::HashedBlobs;
 use weir_consensus::disk::RocksDisk;
 use weir_consensus::site::Site;
 use weir_consensus::store::AppliedView;
-use weir_media::audio::{Library, PartialError};
+
 use weir_model::cluster::Rendering;
 use weir_model::codec;
 use weir_model::id::{Hash, NodeId};
@@ -29,8 +30,6 @@ use crate::sounds::Sounds;
 
 /// Sent at a time: a second of a slow satellite.
 const CHUNK_BYTES: usize = 16 << 10;
-/// Asked for at a time, so that a satellite's half second is not waited out for each.
-const REQUESTS_AHEAD_MAX: usize = 3;
 /// For three chunks that share a twentieth of 64 kbit/s, which is what others leave.
 const CHUNK_TIMEOUT: Duration = Duration::from_secs(180);
 /// Before those who did not have it, or could not be reached, are asked again.
@@ -57,17 +56,17 @@ weir_model::stored! {
 }
 
 /// Answers another node, from the first of these that has the file.
-pub(crate) async fn answer(libraries: &[&Library], body: &[u8]) -> Bytes {
-    let mut piece = None;
+pub(crate) async fn answer(stores: &[&HashedBlobs], body: &[u8]) -> Bytes {
+    let mut piece = SoundPiece { bytes: None };
     if let Ok(SoundRequest { file, offset }) = codec::decode::<SoundRequest>(body) {
-        for library in libraries {
-            if piece.is_none() {
-                piece = library.chunk(file, offset).await.ok();
+        for store in stores {
+            // The whole is verified with its first piece, so that no link carries a damaged one.
+            if piece.bytes.is_none() && (offset > 0 || store.get(file).await.is_ok()) {
+                let read = store.on_disk(move |store| store.piece(file, offset, CHUNK_BYTES));
+                piece.bytes = read.await.ok();
             }
         }
     }
-    let cut = |(_, bytes): (u64, Bytes)| bytes.get(..CHUNK_BYTES).unwrap_or(&bytes).to_vec();
-    let piece = SoundPiece { bytes: piece.map(cut) };
     codec::encode(&piece).map(Bytes::from).unwrap_or_default()
 }
 
@@ -85,8 +84,7 @@ pub(crate) async fn follow(
         let (mut have, mut missing, mut playing) = (0_u32, Vec::new(), Vec::new());
         let sources = state.directory.sources();
         let codecs = staged_codecs(&state.directory);
-        let here: BTreeSet<Hash> =
-            sounds.library.list().into_iter().map(|(hash, _)| hash).collect();
+        let here: BTreeSet<Hash> = sounds.library.hashes();
         for (of, source) in &sources {
             // None: named, but nobody has rendered it yet.
             let all = renderings::choices(&state, source, &codecs);
@@ -140,30 +138,19 @@ pub(crate) async fn follow(
 
 /// How many arrived whole. Of each sound the best rendering is wanted; another will do where
 /// nothing could be played.
-async fn fetch_all(from: (&Library, &Link), missing: &[Vec<Rendering>]) -> usize {
+async fn fetch_all((store, link): (&HashedBlobs, &Link), missing: &[Vec<Rendering>]) -> usize {
     let mut arrived = 0;
     for renderings in missing {
         for rendering in renderings {
-            if fetch_any(from, rendering).await {
+            if fetch((store, link), holders(link, rendering.by), (rendering.file, rendering.bytes))
+                .await
+            {
                 arrived += 1;
                 break;
             }
         }
     }
     arrived
-}
-
-/// From whoever has it.
-async fn fetch_any((library, link): (&Library, &Link), rendering: &Rendering) -> bool {
-    for from in holders(link, rendering.by) {
-        match fetch((library, link), from, (rendering.file, rendering.bytes)).await {
-            Ok(()) => return true,
-            Err(why) => {
-                tracing::debug!(%from, file = %rendering.file.short(), why, "no sound yet");
-            }
-        }
-    }
-    false
 }
 
 /// Who may have it: first whoever rendered it, then those in reach.
@@ -174,43 +161,25 @@ fn holders(link: &Link, by: NodeId) -> Vec<NodeId> {
     peers.into_iter().map(|peer| peer.node).collect()
 }
 
-/// A file of so many bytes, from a node that has it.
+/// A file of so many bytes, from the first of these nodes that has it. Whether it has arrived.
 pub(crate) async fn fetch(
-    (library, link): (&Library, &Link),
-    from: NodeId,
+    (store, link): (&HashedBlobs, &Link),
+    nodes: Vec<NodeId>,
     (file, bytes): (Hash, u32),
-) -> Result<(), String> {
-    let len = u64::from(bytes);
-    let partial = library.receive(file, len).await;
-    let mut partial = match partial {
-        Ok(partial) => partial,
-        Err(PartialError::Here(_)) => return Err("here already, or so it seems".into()),
-        Err(error) => return Err(error.to_string()),
-    };
-    while partial.have() < len {
-        let offsets = stream::iter((partial.have()..len).step_by(CHUNK_BYTES));
-        let asked = offsets.map(|offset| piece(link, from, file, offset));
-        let mut pieces = asked.buffered(REQUESTS_AHEAD_MAX);
-        while let Some(piece) = pieces.next().await {
-            let (offset, bytes) = piece?;
-            if offset != partial.have() {
-                // The one before was shorter than asked for: on from its end.
-                break;
-            }
-            partial.write(offset, bytes).await.map_err(|error| error.to_string())?;
+) -> bool {
+    let Some(claim) = store.claim(file) else { return false };
+    for from in nodes {
+        let piece = |offset| piece(link, from, SoundRequest { file, offset });
+        match claim.fetch((file, bytes.into()), CHUNK_BYTES, piece).await {
+            Ok(()) => return true,
+            Err(why) => tracing::debug!(%from, file = %file.short(), %why, "no sound yet"),
         }
     }
-    partial.finish().await.map_err(|error| error.to_string())?;
-    Ok(())
+    false
 }
 
-/// The file's bytes from there on, at least one.
-async fn piece(link: &Link, from: NodeId, file: Hash, offset: u64) -> Result<(u64, Bytes), String> {
-    let request = codec::encode(&SoundRequest { file, offset });
-    let request = request.map_err(|error| error.to_string())?;
-    let asked = link.call(from, Class::Bulk, Urgency::Bulk, request.into(), CHUNK_TIMEOUT);
-    let answer = asked.await.map_err(|error| error.to_string())?;
-    let piece: SoundPiece = codec::decode(&answer).map_err(|error| error.to_string())?;
-    let bytes = piece.bytes.filter(|bytes| !bytes.is_empty()).ok_or("not there")?;
-    Ok((offset, bytes.into()))
+async fn piece(link: &Link, from: NodeId, request: SoundRequest) -> Option<Vec<u8>> {
+    let request = codec::encode(&request).ok()?.into();
+    let answer = link.call(from, Class::Bulk, Urgency::Bulk, request, CHUNK_TIMEOUT).await.ok()?;
+    codec::decode::<SoundPiece>(&answer).ok()?.bytes
 }

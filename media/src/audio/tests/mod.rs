@@ -7,9 +7,7 @@ mod formats;
 mod g711;
 mod renderer;
 mod script;
-mod shelf;
 mod staged;
-mod transfer;
 
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -196,7 +194,7 @@ fn heard(clip: &Clip) -> (f64, f64) {
 
 fn assert_level(name: &str, rendered: &Rendered) {
     let sound = parse(&rendered.file).unwrap();
-    assert_eq!(hash_of(&rendered.file), rendered.hash);
+    assert_eq!(weir_model::id::Hash::of_file(&rendered.file), rendered.hash);
     assert_eq!(sound.clips.len(), ALL.len());
     for clip in sound.clips.values() {
         let (lufs, peak) = heard(clip);

@@ -14,10 +14,10 @@ use serde::Serialize;
 use tokio::io::{AsyncRead, AsyncWrite, AsyncWriteExt};
 use tokio::process::ChildStdout;
 use tokio::time::timeout;
+use weir_consensus::blob::HashedBlobs;
 use weir_consensus::disk::RocksDisk;
 use weir_consensus::site::{self, Newest};
 use weir_consensus::store::{PackedState, parts};
-use weir_media::audio::Library;
 use weir_model::cluster::decision::{Candidate, MemberRole};
 use weir_model::codec;
 use weir_model::journal::{Fact, FactId};
@@ -295,7 +295,7 @@ async fn lay_parts(
     mut opened: DecryptedBackup,
     disk: &RocksDisk,
 ) -> Result<Newest> {
-    let library = Library::open(config.sounds(), LIBRARY_BYTES).await?;
+    let library = HashedBlobs::open(config.sounds(), LIBRARY_BYTES).await?;
     let mut newest = Newest::default();
     while let Some((name, bytes)) = next_part(&mut opened.parts).await? {
         if name.starts_with(JOURNAL) {

@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::{mpsc, watch};
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
-use weir_media::audio::Library;
+use weir_consensus::blob::HashedBlobs;
 use weir_media::ivr::IvrCall;
 use weir_media::sip::{MessageCount, Sip};
 use weir_model::id::{Extension, Hash, NodeId, WallMs};
@@ -126,7 +126,7 @@ pub(crate) type VoicemailChanges = watch::Receiver<Arc<SiteEntries<VoiceMessage>
 pub(crate) struct Voicemail {
     table: SiteTable<VoiceMessage>,
     /// `None`: the disk failed at the start.
-    recordings: Option<Library>,
+    recordings: Option<HashedBlobs>,
     drafts: Drafts,
     numbers: NumberSettingsTable,
     sites: Sites,
@@ -141,7 +141,7 @@ impl Voicemail {
         let data = &given.config.data;
         let folder = data.join("voicemail");
         let drafts = Drafts::new(folder.join("drafts"));
-        let opened = Library::open(folder, RECORDINGS_MAX_BYTES).await;
+        let opened = HashedBlobs::open(folder, RECORDINGS_MAX_BYTES).await;
         let recordings = opened
             .inspect_err(|error| tracing::error!(%error, "语音信箱不可用 / there is no voicemail"))
             .ok();
@@ -177,7 +177,7 @@ impl Voicemail {
     }
 
     /// What the site's other nodes may fetch.
-    pub(crate) fn recordings(&self) -> Option<&Library> {
+    pub(crate) fn recordings(&self) -> Option<&HashedBlobs> {
         self.recordings.as_ref()
     }
 
@@ -364,19 +364,12 @@ impl Voicemail {
 
     async fn fetch_missing(&self) {
         let Some(recordings) = &self.recordings else { return };
-        let here: BTreeSet<Hash> = recordings.list().into_iter().map(|(file, _)| file).collect();
+        let here: BTreeSet<Hash> = recordings.hashes();
         let missing = self.wanted().into_iter().filter(|one| !here.contains(&one.file));
         for recording in missing {
-            for other in self.sites.others_here() {
-                let from = (recordings, &self.sites.link);
-                let file = (recording.file, recording.bytes);
-                match staging::fetch(from, other.id, file).await {
-                    Ok(()) => break,
-                    Err(why) => {
-                        tracing::debug!(file = %recording.file.short(), why, "no voice yet")
-                    }
-                }
-            }
+            let others = self.sites.others_here().into_iter().map(|other| other.id).collect();
+            let file = (recording.file, recording.bytes);
+            staging::fetch((recordings, &self.sites.link), others, file).await;
         }
     }
 
@@ -406,10 +399,9 @@ impl Voicemail {
             return BTreeSet::new();
         };
         let wanted: BTreeSet<Hash> = self.wanted().into_iter().map(|one| one.file).collect();
-        let here = recordings.list().into_iter().map(|(file, _)| file);
-        let unused: BTreeSet<Hash> = here.filter(|file| !wanted.contains(file)).collect();
-        for file in unused.intersection(before) {
-            if let Err(error) = recordings.remove(*file).await {
+        let unused = &recordings.hashes::<BTreeSet<Hash>>() - &wanted;
+        for file in unused.intersection(before).copied() {
+            if let Err(error) = recordings.on_disk(move |store| store.remove(file)).await {
                 tracing::warn!(%error, "a voice message that was removed is still on the disk");
             }
         }

@@ -5,7 +5,8 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, ensure};
-use weir_media::audio::{RECORDING_MAX_BYTES, hash_of};
+use weir_consensus::blob::HASHED_MAX_BYTES;
+use weir_model::id::Hash;
 use weir_model::directory::{AudioFile, Directory, Recording};
 
 use crate::api::sounds::Uploaded;
@@ -26,7 +27,7 @@ fn bytes(path: &Path) -> Result<Option<Vec<u8>>> {
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
         about => about.with_context(cannot)?.len(),
     };
-    let most = RECORDING_MAX_BYTES as u64;
+    let most = HASHED_MAX_BYTES as u64;
     ensure!(
         length <= most,
         "录音 {0} 有 {length} 字节，最多 {most} 字节；请转成单声道或 FLAC / {0} is {length} bytes long, \
@@ -48,7 +49,7 @@ pub(super) fn hash(file: &Path, wanted: &mut Directory, now: &Directory) -> Resu
             continue;
         }
         recording.sha256 = match (bytes(&path)?, known) {
-            (Some(bytes), _) => hash_of(&bytes),
+            (Some(bytes), _) => Hash::of_file(&bytes),
             (None, Some(known)) if known.path == recording.path => known.sha256,
             (None, _) => anyhow::bail!(
                 "没有录音 {0}；请把它放在目录文件旁边 / there is no {0}; put it beside the directory file",
@@ -63,7 +64,7 @@ pub(super) fn hash(file: &Path, wanted: &mut Directory, now: &Directory) -> Resu
 fn warn_if_replaced(path: &Path, recording: &Recording, known: Option<&Recording>) {
     let is_known = known.is_some_and(|known| known.sha256 == recording.sha256);
     let found = bytes(path).ok().flatten().filter(|_| is_known);
-    if found.is_some_and(|bytes| hash_of(&bytes) != recording.sha256) {
+    if found.is_some_and(|bytes| Hash::of_file(&bytes) != recording.sha256) {
         eprintln!(
             "警告：录音 {0} 已换，但目录文件中的 sha256 仍是原录音的，播放的也是原录音；删去 sha256 即用新录音 / \
              warning: {0} is another recording now, but its sha256 is that of the old one, which \
@@ -82,7 +83,7 @@ fn at_hand(file: &Path, recording: &Recording, is_known: bool) -> Result<Option<
         Err(error) if !is_known => return Err(error),
         found => found.ok().flatten(),
     };
-    let is_right = found.as_ref().is_none_or(|bytes| hash_of(bytes) == recording.sha256);
+    let is_right = found.as_ref().is_none_or(|bytes| Hash::of_file(bytes) == recording.sha256);
     ensure!(
         is_right || is_known,
         "录音 {0} 与目录文件中的 sha256 不符；请删去 sha256，由 weir 计算 / {0} is not what its sha256 \
@@ -141,7 +142,7 @@ mod tests {
             hash(&file, &mut wanted, now).map(|()| wanted).map_err(|error| error.to_string())
         };
         let first = hashed(&Directory::default(), "here").unwrap();
-        assert_eq!(all(&first).next().unwrap().sha256, hash_of(b"sound"));
+        assert_eq!(all(&first).next().unwrap().sha256, Hash::of_file(b"sound"));
         assert_eq!(first.diff(&hashed(&first, "here").unwrap()), []);
         std::fs::write(folder.join("here"), "another sound").unwrap();
         assert_eq!(first.diff(&hashed(&first, "here").unwrap()).len(), 1);
@@ -161,7 +162,7 @@ mod tests {
             let bytes = at_hand(&folder.join("directory.toml"), &recording, is_known);
             bytes.map(|bytes| bytes.is_some()).map_err(drop)
         };
-        let (right, other) = (hash_of(b"sound"), Hash([7; 32]));
+        let (right, other) = (Hash::of_file(b"sound"), Hash([7; 32]));
         assert_eq!([found("here", right, false), found("here", right, true)], [Ok(true); 2]);
         assert_eq!(found("here", other, true), Ok(false), "it has changed since");
         assert_eq!(found("here", other, false), Err(()), "it is another one");
@@ -174,7 +175,7 @@ mod tests {
         let folder = folder("long");
         let long = std::fs::File::create(folder.join("long.wav")).unwrap();
         // Sparse: it takes no room.
-        long.set_len(RECORDING_MAX_BYTES as u64 + 1).unwrap();
+        long.set_len(HASHED_MAX_BYTES as u64 + 1).unwrap();
         let refused = bytes(&folder.join("long.wav")).unwrap_err().to_string();
         for part in ["long.wav", "268435456", "FLAC", "请转成"] {
             assert!(refused.contains(part), "{part}: {refused}");

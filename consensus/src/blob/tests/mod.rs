@@ -1,8 +1,13 @@
 //! Blobs on a real disk, cut and changed at any byte.
 
+mod hashed;
+
 use proptest::prelude::*;
 use sha2::{Digest, Sha256};
 
+use weir_model::id::{RecordId, WallMs};
+
+use super::growing::OPEN_FOLDER;
 use super::*;
 
 const ID: BlobId =
@@ -45,19 +50,16 @@ fn its_hash_is_that_of_its_file_and_a_time_finds_its_blocks() {
     assert_eq!(store.list().unwrap(), []);
 }
 
-#[test]
-fn a_copy_is_taken_only_with_the_right_hash() {
+#[tokio::test]
+async fn a_copy_is_taken_only_with_the_right_hash() {
     let (_folder, store, hash) = written(&[vec![1; 40], vec![2; 40]]);
     store.shelve(ID).unwrap();
     let there = tempfile::tempdir().unwrap();
     let copies = BlobStore::new(there.path().to_owned());
     for (claimed, is_taken) in [(Hash([0; 32]), false), (hash, true)] {
-        while copies.received(ID) < 112 {
-            let offset = copies.received(ID);
-            copies.receive(ID, offset, &store.piece(ID, offset, 50).unwrap()).unwrap();
-        }
-        assert_eq!(copies.finish_receiving(ID, claimed).is_ok(), is_taken);
-        assert_eq!((copies.has(ID), copies.received(ID)), (is_taken, 0));
+        let piece = |offset| std::future::ready(store.piece(ID, offset, 50).ok());
+        let fetched = copies.claim(ID).unwrap().fetch((claimed, 112), 50, piece).await;
+        assert_eq!((fetched.is_ok(), copies.has(ID)), (is_taken, is_taken));
     }
 }
 
