@@ -324,6 +324,10 @@ async function question(page, run) {
   await inBoth(page, (lang) => examine(page, 'one run', lang));
   await page.getByTestId('back').click();
   await page.getByTestId('runs-empty').waitFor();
+  const stored = page.waitForResponse(/boards\?until_ms/);
+  await page.getByTestId('runs-older').click();
+  must((await (await stored).text()).includes(run), 'the run is not read from the disk');
+  await page.getByTestId('runs-no-older').waitFor();
 }
 
 async function pageByHand(page) {

@@ -160,6 +160,14 @@ async fn nobody_notices_that_one_node_after_the_other_is_upgraded() -> Result<()
     night.is_paged("hq1").await?;
     let status = night.json("r5", &["upgrade", "status"]).await?;
     ensure!(status["level"] == status["newest"], "{status}");
+    eventually("runs from before the upgrade are read from the disk", PATIENCE, async || {
+        let live = night.json("r5", &["plan", "status"]).await?;
+        let stored = night.json("r5", &["plan", "status", "--site", "R5"]).await?;
+        let (live, stored) = (&live["activations"][0], &stored["activations"][0]);
+        ensure!(!live.is_null() && stored == live, "{stored}, not {live}");
+        Ok(())
+    })
+    .await?;
     eventually("the cluster knows how far the journal of R5 has come", PATIENCE, async || {
         let kept = night.json("r5", &["journal", "kept"]).await?;
         ensure!(kept["heads"]["n4"] == kept["head"], "{kept}");

@@ -514,7 +514,8 @@ async function answerTo(request, response) {
   switch (parts[2]) {
     case 'events': return events(request, response);
     case 'overview': return json(response, 200, overview());
-    case 'boards': return json(response, 200, Object.values(world.boards));
+    // It forgets no run, so it has none to read from a disk.
+    case 'boards': return json(response, 200, request.url.includes('?') ? [] : Object.values(world.boards));
     case 'cameras':
       return parts[4] === 'still' ? still(response, parts[3]) : json(response, 200, { cameras: world.cameras });
     case 'zones': return json(response, 200, world.zones);

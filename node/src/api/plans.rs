@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Json;
-use axum::extract::{Path, State};
+use axum::extract::{Path, Query, State};
 use axum::http::HeaderMap;
 use axum::http::header::COOKIE;
 use serde::{Deserialize, Serialize};
@@ -24,6 +24,7 @@ use super::decision::{Shared, author};
 use super::{Problem, plan_changes};
 use crate::clock_and_random;
 use crate::node::{Node, Runtime};
+use crate::records::runs::StoredRunsQuery;
 
 /// How long a click waits before it is told "on its way".
 pub(super) const INTENT_ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
@@ -397,8 +398,26 @@ pub(crate) struct RunWords {
     pub(crate) steps: BTreeMap<String, String>,
 }
 
-pub(crate) async fn activations(State(node): Shared) -> Json<LocalRuns> {
-    let picture = node.site.view().borrow().picture.clone();
+/// Stored runs come without the calls, conferences and half launches of the moment.
+async fn stored_runs(node: &Node, mut query: StoredRunsQuery) -> Result<SiteStatus, Problem> {
+    let asked = query.site.get_or_insert_with(|| node.config.site.clone()).clone();
+    let (sites, activations): (Vec<_>, Vec<_>) = query.read(node).await?.into_iter().unzip();
+    if let Some(run) = query.run.filter(|_| activations.is_empty()) {
+        return Err(Problem::run_unknown(&run.to_string()));
+    }
+    let site = sites.into_iter().next().unwrap_or(asked);
+    let (epoch, awaiting, calls, conferences) = Default::default();
+    Ok(SiteStatus { site, epoch, activations, awaiting, calls, conferences })
+}
+
+pub(crate) async fn activations(
+    State(node): Shared,
+    Query(query): Query<StoredRunsQuery>,
+) -> Result<Json<LocalRuns>, Problem> {
+    let picture = match query.is_empty() {
+        true => node.site.view().borrow().picture.clone(),
+        false => stored_runs(&node, query).await?,
+    };
     let words = picture.activations.iter().map(|run| {
         let words = node.sounds.versions.of(run);
         let steps = run.steps.iter().filter_map(|step| {
@@ -414,7 +433,7 @@ pub(crate) async fn activations(State(node): Shared) -> Json<LocalRuns> {
         (run.id.to_string(), RunWords { gone: words.gone, steps: steps.collect() })
     });
     let words = words.collect();
-    Json(LocalRuns { picture, words })
+    Ok(Json(LocalRuns { picture, words }))
 }
 
 /// What this node knows of every site, from the facts that reached it.

@@ -2,6 +2,7 @@
 
 use clap::{Args, Subcommand, ValueEnum};
 
+use super::local_time::until_ms;
 use super::target::Target;
 use super::values::ModeArg;
 
@@ -32,6 +33,15 @@ pub(crate) enum PlanCommand {
     Status {
         #[command(flatten)]
         target: Target,
+        /// One run, however long ago / 只看这一次执行，不论多久以前
+        #[arg(conflicts_with_all = ["site", "until"])]
+        activation: Option<String>,
+        /// The last 20 runs of a site, and all that go on / 某站点最近 20 次及仍在进行的执行
+        #[arg(long)]
+        site: Option<String>,
+        /// The last 20 runs up to a day or time / 截至某日或某时的最近 20 次执行
+        #[arg(long, value_parser = until_ms)]
+        until: Option<u64>,
     },
     /// End a run / 中止执行
     Abort {

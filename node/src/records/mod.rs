@@ -2,6 +2,7 @@
 //! an event.
 
 pub(crate) mod delivery;
+pub(crate) mod runs;
 pub(crate) mod supervision;
 
 use std::collections::BTreeMap;

@@ -4,12 +4,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::extract::State;
+use axum::extract::{Query, State};
 use axum::{Extension, Json};
 use tokio::sync::Semaphore;
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
+use super::mirrored::Seen;
 use super::session::Session;
 use super::state::Web;
 use super::view::board::SiteBoard;
@@ -20,6 +21,7 @@ use super::view::people::SitePeople;
 use super::view::plans::{self, AudioLine, PlanLine};
 use super::view::zones::{self, ZoneLine};
 use crate::api::Problem;
+use crate::records::runs::StoredRunsQuery;
 
 type ReadState = State<Arc<Web>>;
 
@@ -34,8 +36,19 @@ pub(crate) async fn overview(State(web): ReadState) -> Json<Overview> {
     Json(overview::overview(&web.node, &reach))
 }
 
-pub(crate) async fn boards(State(web): ReadState) -> Json<Vec<SiteBoard>> {
-    Json(web.boards(&overview::reach(&web.node, &web.listening)))
+pub(crate) async fn boards(
+    State(web): ReadState,
+    Query(query): Query<StoredRunsQuery>,
+) -> Result<Json<Vec<SiteBoard>>, Problem> {
+    let reach = overview::reach(&web.node, &web.listening);
+    if query.is_empty() {
+        return Ok(Json(web.boards(&reach)));
+    }
+    let mut stored = Seen::new();
+    for (site, run) in query.read(&web.node).await? {
+        stored.entry(site).or_default().runs.push(run);
+    }
+    Ok(Json(web.boards_of(&stored, &reach, web.taken())))
 }
 
 pub(crate) async fn zones(State(web): ReadState) -> Json<Vec<ZoneLine>> {

@@ -141,9 +141,18 @@ impl Web {
         for site in directory.sites.keys() {
             seen.entry(site.clone()).or_default();
         }
+        self.boards_of(&seen, reach, annotations::taken(&seen))
+    }
+
+    pub(super) fn boards_of(
+        &self,
+        seen: &Seen,
+        reach: &Reachability,
+        taken: TakenRuns,
+    ) -> Vec<SiteBoard> {
+        let directory = self.directory();
         let fresh = self.seen.borrow().is_some() && self.mirrored.is_within(JOURNAL_READ_MAX_AGE);
-        let beside =
-            RunAnnotations { taken: annotations::taken(&seen), sounding: (self.wired.sounding)() };
+        let beside = RunAnnotations { taken, sounding: (self.wired.sounding)() };
         let of = |(site, seen): (_, &MirroredSite)| {
             let age_ms = reach.age_ms(site).filter(|_| fresh && !seen.stale);
             let known = (&*directory, &*self.node.sounds.versions);

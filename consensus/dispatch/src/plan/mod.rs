@@ -22,6 +22,7 @@ mod people;
 mod planted;
 mod pull;
 mod recover;
+mod run_record;
 mod standing;
 mod status;
 mod step;
@@ -44,6 +45,7 @@ pub use engine::PlanEngine;
 pub use mirror::Mirror;
 pub use order::{EffectAction, EffectOrder, Event, FenceRefusal, Input, Output};
 pub use people::{IN_FLIGHT_MAX, NO_NUMBER, REDIAL_DELAY_MS, dedupe, message_pause_ms};
+pub use run_record::{RunFact, RunRecord};
 pub use standing::may_take_back;
 pub use status::{
     ActivationStatus, AttemptStatus, PendingLaunch, SiteStatus, StepStatus, TargetStatus,

@@ -7,6 +7,7 @@ use std::time::Duration;
 use tokio::time::{Instant, sleep, sleep_until};
 use tokio_util::sync::CancellationToken;
 use weir_model::codec;
+use weir_model::format::SEALED_LEVEL;
 use weir_model::id::{Incarnation, NodeId};
 use weir_model::journal::{Fact, FactBody, FactId, without_texts};
 
@@ -23,8 +24,14 @@ const SWEEP_INTERVAL: Duration = Duration::from_secs(10);
 type Cursors = BTreeMap<(NodeId, Incarnation), u64>;
 
 impl<D: Disk> RecordTable<D> {
-    /// Until `stop`.
+    /// From the end of the upgrade until `stop`.
     pub async fn follow(self, stop: CancellationToken) {
+        let mut agreed = self.agreed.clone();
+        let upgraded =
+            async { agreed.wait_for(|view| view.state.level() >= SEALED_LEVEL).await.is_ok() };
+        if stop.run_until_cancelled(upgraded).await != Some(true) {
+            return;
+        }
         let (mut view, mut cursors) = (self.site.view(), Cursors::new());
         let (mut sweep_at, mut has_failed) = (Instant::now(), false);
         loop {
@@ -85,7 +92,7 @@ impl<D: Disk> RecordTable<D> {
 
     /// Takes in a page of what follows `after` in its incarnation; returns how far that went.
     async fn read_on(&self, after: FactId) -> Result<u64, RecordError> {
-        let mut seq = after.seq;
+        let (mut seq, mut others) = (after.seq, Vec::new());
         for bytes in self.site.reader().page(after.node, Some(after), READ).await? {
             // What is damaged is the journal's to report.
             let Ok(fact) = codec::decode::<Fact>(&bytes) else { continue };
@@ -100,9 +107,10 @@ impl<D: Disk> RecordTable<D> {
                         self.erase(&fact, erased.fact).await?;
                     }
                 }
-                _ => {}
+                _ => others.push((fact, bytes)),
             }
         }
+        self.take_runs(others).await?;
         if seq != after.seq && self.disk().takes_writes() {
             let mut batch = Batch::default();
             let key = keys::cursor(after.node, after.incarnation);

@@ -7,7 +7,8 @@ use weir_model::journal::FactId;
 const FACTS: &[u8] = b"rf";
 const LISTED: &[u8] = b"rl";
 const OPEN: &[u8] = b"ro";
-const CURSOR: &[u8] = b"rc";
+/// Another prefix has all journals read again. Cursors under `rc` passed over the facts of runs.
+const CURSOR: &[u8] = b"rd";
 const UNDELIVERED: &[u8] = b"ru";
 
 fn of_kind(table: &[u8], kind: &str) -> Vec<u8> {

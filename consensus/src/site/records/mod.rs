@@ -1,8 +1,9 @@
 //! Records as a table: the facts of each, a list by time, and those that are open. It is made from
-//! the journals on this disk and from facts that other nodes deliver, and knows no kind itself.
+//! the journals on this disk and from facts that other nodes deliver, and knows no kind but runs.
 
 mod follow;
 mod keys;
+mod runs;
 
 use std::collections::BTreeMap;
 use std::io;
@@ -92,6 +93,11 @@ impl<D: Disk> RecordTable<D> {
         &self.site.reader().disk
     }
 
+    fn check_level(&self) -> Result<(), RecordError> {
+        let is_upgraded = self.agreed.borrow().state.level() >= SEALED_LEVEL;
+        is_upgraded.then_some(()).ok_or(RecordError::NotUpgraded)
+    }
+
     pub fn changes(&self) -> watch::Receiver<BTreeMap<String, u64>> {
         self.changes.subscribe()
     }
@@ -101,9 +107,7 @@ impl<D: Disk> RecordTable<D> {
     /// # Errors
     /// Before the upgrade is finished, and when the journal takes no facts.
     pub async fn write(&self, event: RecordEvent, about: Option<About>) -> Result<(), RecordError> {
-        if self.agreed.borrow().state.level() < SEALED_LEVEL {
-            return Err(RecordError::NotUpgraded);
-        }
+        self.check_level()?;
         let (answer, written) = oneshot::channel();
         let input = SiteInput::Record { event, about, answer };
         self.site.mail.try_send(input).map_err(|_| InboxFull)?;
@@ -167,10 +171,30 @@ impl<D: Disk> RecordTable<D> {
         in_time(self.disk().scan(Family::Journal, from, to, Limit { count, ..FACTS })).await
     }
 
-    async fn facts(&self, kind: &str, record: RecordId) -> io::Result<Vec<Fact>> {
+    /// The facts of a record as their journals hold them.
+    ///
+    /// # Errors
+    /// When the disk fails.
+    pub async fn fact_bytes(&self, kind: &str, record: RecordId) -> io::Result<Vec<Vec<u8>>> {
         let prefix = keys::facts_of(kind, record);
         let rows = self.scan(prefix.clone(), keys::behind(&prefix), FACTS.count).await?;
-        Ok(rows.iter().filter_map(|(_, bytes)| codec::decode(bytes).ok()).collect())
+        Ok(rows.into_iter().map(|(_, bytes)| bytes).collect())
+    }
+
+    async fn facts(&self, kind: &str, record: RecordId) -> io::Result<Vec<Fact>> {
+        let facts = self.fact_bytes(kind, record).await?;
+        Ok(facts.iter().filter_map(|bytes| codec::decode(bytes).ok()).collect())
+    }
+
+    async fn list(
+        &self,
+        name: &str,
+        until: WallMs,
+        count: usize,
+    ) -> io::Result<Vec<(WallMs, RecordId)>> {
+        let to = keys::behind(&keys::all_listed(name));
+        let rows = self.scan(keys::listed_at(name, until), to, count).await?;
+        Ok(rows.iter().filter_map(|(key, _)| keys::read_listed(key)).collect())
     }
 
     /// One that nobody has heard of is as it would be without facts.
@@ -191,9 +215,7 @@ impl<D: Disk> RecordTable<D> {
         until: WallMs,
         count: usize,
     ) -> Result<Vec<(WallMs, RecordId)>, RecordError> {
-        let to = keys::behind(&keys::all_listed(R::KIND));
-        let rows = self.scan(keys::listed_at(R::KIND, until), to, count).await?;
-        Ok(rows.iter().filter_map(|(key, _)| keys::read_listed(key)).collect())
+        Ok(self.list(R::KIND, until, count).await?)
     }
 
     /// Up to `count` that are open, by their ids, from behind `after`.

@@ -68,7 +68,7 @@
     {#if number !== null}
       <CallButton {number} name={named(target)} testid="call-{run.id}-{step.id}-{id}" />
     {/if}
-    {#if repeatable}
+    {#if repeatable && live.runIds.has(run.id)}
       <button
         type="button"
         class="bare"

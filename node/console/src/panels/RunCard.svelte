@@ -86,7 +86,7 @@
       </p>
     {/if}
   </header>
-  {#if short}<div class="again"><ShortActs {site} {run} /></div>{/if}
+  {#if short && live.runIds.has(run.id)}<div class="again"><ShortActs {site} {run} /></div>{/if}
   {#if age !== null && run.ended === null}
     <p class="note tone-warn stale" data-testid="stale-{run.id}">
       <Icon name="clock" size={14} />{t('runs.asOf', { age: span(age) })}

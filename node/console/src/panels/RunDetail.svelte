@@ -1,16 +1,28 @@
 <!-- One run in full, running or over, with who launched it and its lines in the journal. -->
 <script lang="ts">
+  import { untrack } from 'svelte';
   import Empty from '../parts/Empty.svelte';
   import Icon from '../parts/Icon.svelte';
   import When from '../parts/When.svelte';
   import { live } from '../state/live.svelte';
   import { link } from '../state/route.svelte';
+  import { StoredRuns } from '../state/stored-runs.svelte';
   import { named, t } from '../words/i18n.svelte';
   import RunCard from './RunCard.svelte';
 
   let { site, id }: { site: string; id: string } = $props();
 
-  const found = $derived(live.runs.find((one) => one.site === site && one.run.id === id));
+  const onBoard = $derived(live.runs.find((one) => one.site === site && one.run.id === id));
+  const isOffBoard = $derived(onBoard === undefined && live.overview !== null);
+  let stored = $state.raw(new StoredRuns());
+  $effect(() => {
+    if (!isOffBoard) return;
+    const [asked, wanted] = [new StoredRuns(), id];
+    stored = asked;
+    untrack(() => void asked.readOne(wanted));
+  });
+  const found = $derived(onBoard ?? stored.runs.find((one) => one.run.id === id));
+  const loading = $derived(live.overview === null || stored.requester.busy);
   const lines = $derived(
     (live.facts ?? []).filter((line) => JSON.stringify(line.body).includes(id)).slice(0, 200),
   );
@@ -27,8 +39,8 @@
   <div class="panel-body">
     {#if found === undefined}
       <Empty
-        title={live.overview === null ? t('app.loading') : t('runs.notFound')}
-        text={live.overview === null ? '' : t('runs.notFoundWhat')}
+        title={loading ? t('app.loading') : t('runs.notFound')}
+        text={loading ? '' : stored.requester.trouble ?? t('runs.notFoundWhat')}
         icon="search" testid="run-not-found"
       />
     {:else}

@@ -7,8 +7,9 @@
   import When from '../parts/When.svelte';
   import { arrows } from '../parts/arrows';
   import { siteName } from '../state/acts';
-  import { live } from '../state/live.svelte';
+  import { live, type Run } from '../state/live.svelte';
   import { link } from '../state/route.svelte';
+  import { StoredRuns } from '../state/stored-runs.svelte';
   import { ended as howEnded, unreached } from '../words/ended';
   import { named, span, t } from '../words/i18n.svelte';
   import RunCard from './RunCard.svelte';
@@ -31,7 +32,10 @@
     found?.querySelector('button')?.focus();
   }
 
-  const ended = $derived(live.ended.slice(0, ENDED_MAX));
+  const stored = new StoredRuns();
+  const recent = $derived(live.ended.slice(0, ENDED_MAX));
+  const isShown = ({ run }: Run) => run.ended === null || recent.some((one) => one.run.id === run.id);
+  const ended = $derived([...recent, ...stored.runs.filter((one) => !isShown(one))]);
 </script>
 
 <section class="panel" aria-labelledby="runs-title" data-testid="runs">
@@ -69,7 +73,7 @@
     {/if}
 
     {#if ended.length > 0}
-      <h3 class="after">{t('runs.ended')} <span class="count">{live.ended.length}</span></h3>
+      <h3 class="after">{t('runs.ended')} <span class="count">{Math.max(live.ended.length, ended.length)}</span></h3>
       <ul class="ended" data-testid="ended" use:arrows>
         {#each ended as { site, run } (`${site}/${run.id}`)}
           {@const short = unreached(run) !== null}
@@ -95,10 +99,20 @@
           </li>
         {/each}
       </ul>
-      {#if live.ended.length > ENDED_MAX}
-        <p class="quiet small rest">{t('runs.more', { n: live.ended.length - ENDED_MAX })}</p>
-      {/if}
     {/if}
+    <p class="quiet small rest">
+      {#if stored.exhausted}
+        <span data-testid="runs-no-older">{t('runs.noOlder')}</span>
+      {:else}
+        <button
+          type="button" class="small" aria-disabled={stored.requester.busy}
+          onclick={() => void stored.readOlder(isShown)} data-testid="runs-older"
+        >
+          {t('runs.older')}
+        </button>
+        <span role="status">{stored.requester.trouble}</span>
+      {/if}
+    </p>
   </div>
 </section>
 

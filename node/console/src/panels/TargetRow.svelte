@@ -74,7 +74,7 @@
     {#if pulled}
       {#if newest?.grade}<span class="small">{word('grade', newest.grade)}</span>{/if}
     {:else if newest && step.kind !== 'conference.open'}<Reach attempt={newest} {here} />{/if}
-    {#if repeatable}
+    {#if repeatable && live.runIds.has(run.id)}
       <button
         type="button"
         class="bare"

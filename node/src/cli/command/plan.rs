@@ -12,8 +12,8 @@ use crate::api::fact_text::{ending, state, why};
 use crate::api::plans::{
     IntentProgress, LaunchBody, LocalRuns, PlanAnswer, RunDetails, RunWords, SentIntent,
 };
-use crate::cli::client::Client;
-use crate::cli::{PlanCommand, RunArgs, Target, YesNo};
+use crate::cli::client::{Client, escaped};
+use crate::cli::{PlanCommand, RunArgs, Target, YesNo, local_time};
 use crate::clock_and_random;
 
 /// What was ordered did not come about. What is known of it has been printed.
@@ -45,7 +45,14 @@ pub(super) async fn run(command: PlanCommand) -> Result<()> {
                 LaunchBody { site, mode: mode.into(), not_after_s: not_after, version: None };
             send(&target, &format!("/api/v1/plans/{plan}/launch"), &launch).await
         }
-        PlanCommand::Status { target } => status(&target).await,
+        PlanCommand::Status { target, activation, site, until } => {
+            let keys =
+                [("run", activation), ("site", site), ("until_ms", until.map(|ms| ms.to_string()))];
+            let given = keys
+                .iter()
+                .filter_map(|(key, value)| Some(format!("{key}={}", escaped(value.as_ref()?))));
+            status(&target, &given.collect::<Vec<_>>().join("&")).await
+        }
         PlanCommand::Abort { target, activation, run } => {
             act(&target, &activation, "abort", about(run)).await
         }
@@ -141,15 +148,25 @@ async fn list(target: &Target) -> Result<()> {
     })
 }
 
-async fn status(target: &Target) -> Result<()> {
+async fn status(target: &Target, query: &str) -> Result<()> {
     let client = Client::new(&target.socket, &target.asking);
-    let runs: LocalRuns = client.get("/api/v1/activations").await?;
+    let runs: LocalRuns = client.get(&format!("/api/v1/activations?{query}")).await?;
     let text = |_: &serde_json::Value| {
         if runs.picture.activations.is_empty() {
-            return "没有执行过预案 / no plan has run".into();
+            let none = match query.is_empty() {
+                true => {
+                    "近一天没有执行过预案，更早的请加 --until / no plan has run in the last day; \
+                     --until lists earlier runs"
+                }
+                false => "没有执行过预案 / no plan has run",
+            };
+            return none.into();
         }
         let all = runs.picture.activations.iter();
-        let all = all.map(|run| activation(run, runs.words.get(&run.id.to_string())));
+        let all = all.map(|run| {
+            let began = (!query.is_empty()).then(|| local_time::shown(run.started.0) + "\n");
+            began.unwrap_or_default() + &activation(run, runs.words.get(&run.id.to_string()))
+        });
         all.collect::<Vec<_>>().join("\n")
     };
     show(target.asking.output, &json!(runs), text)

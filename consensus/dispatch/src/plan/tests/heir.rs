@@ -53,6 +53,8 @@ fn a_page_cut_off_is_repeated_once_by_the_other_node_and_marked() {
     site.wait_ms(PAGE_MS);
     assert_eq!(site.sounded.len(), 5, "once is once, whoever serves");
     assert_eq!(site.step(1, "s1"), StepState::Unknown);
+    let stored = mirror::stored(&[&site.journal[..], &other.journal].concat(), run_of(1));
+    assert_eq!(stored.status(&site.directory), site.home.site_status().activations.pop());
 }
 
 /// It sounded for minutes, and nothing else was written down meanwhile.

@@ -36,6 +36,29 @@ fn a_mirror_shows_what_the_site_itself_shows() {
     assert_eq!(bench.ended(1), Some(ActivationEnd::Aborted { intent: IntentId([2; 16]) }));
 }
 
+/// As the record table files and reads it.
+pub(super) fn stored(facts: &[Fact], run: ActivationId) -> RunRecord {
+    let is_filed = |fact: &&Fact| RunFact::of(&fact.body).is_some_and(|filed| filed.run == run);
+    RunRecord::of(run, facts.iter().filter(is_filed).cloned().collect()).unwrap()
+}
+
+#[test]
+fn a_run_that_the_engine_has_forgotten_reads_as_it_ended() {
+    let mut bench = Bench::new();
+    bench.launch(1, "wang", "P-38-page");
+    bench.all_heard();
+    bench.wait_ms(21_000);
+    assert!(stored(&bench.journal, run_of(1)).is_open());
+    bench.restart_after(5_000);
+    bench.abort(2, "wang", 1);
+    let ended = bench.home.site_status().activations.remove(0);
+    bench.wait_ms(2 * INTENT_RETENTION_MS);
+    bench.launch(3, "wang", "P-38-page");
+    assert!(bench.home.site_status().activations.iter().all(|run| run.id != ended.id));
+    let run = stored(&bench.journal, ended.id);
+    assert_eq!((run.is_open(), run.status(&bench.directory)), (false, Some(ended)));
+}
+
 /// The same fact shipped twice, another node's fact, an older one: no change.
 #[test]
 fn a_mirror_takes_each_fact_once_and_only_its_own_nodes() {

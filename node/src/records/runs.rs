@@ -1,0 +1,56 @@
+//! Runs as the record table has them: of any age, and of every site whose journal is at this node.
+
+use std::collections::BTreeSet;
+
+use serde::Deserialize;
+use weir_consensus::site::RecordError;
+use weir_dispatch::plan::ActivationStatus;
+use weir_model::id::{ActivationId, SiteId, WallMs};
+
+use crate::node::Node;
+
+/// A run that calls 600 people has thousands of facts.
+const PAGE_RUNS: usize = 20;
+
+/// Which runs are asked for. Without any key, those that are in memory.
+#[derive(Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(default)]
+pub(crate) struct StoredRunsQuery {
+    /// Only this one.
+    pub(crate) run: Option<ActivationId>,
+    /// Alone: the site's newest runs, and all that are open.
+    pub(crate) site: Option<SiteId>,
+    /// The newest that began by then.
+    pub(crate) until_ms: Option<u64>,
+}
+
+impl StoredRunsQuery {
+    pub(crate) fn is_empty(&self) -> bool {
+        *self == Self::default()
+    }
+
+    /// With their sites, the oldest first.
+    pub(crate) async fn read(
+        &self,
+        node: &Node,
+    ) -> Result<Vec<(SiteId, ActivationStatus)>, RecordError> {
+        let (table, site) = (node.records.table()?, self.site.as_ref());
+        let mut ids: BTreeSet<ActivationId> = self.run.into_iter().collect();
+        if self.run.is_none() {
+            let until = WallMs(self.until_ms.unwrap_or(u64::MAX));
+            ids.extend(table.runs_until(site, until, PAGE_RUNS).await?);
+            if let (Some(site), None) = (site, self.until_ms) {
+                ids.extend(table.open_runs(site).await?);
+            }
+        }
+        let mut runs = Vec::new();
+        for id in ids {
+            let Some(run) = table.run(id).await? else { continue };
+            let then = node.sounds.versions.plan(&run.plan, run.version);
+            let status = run.status(&then.unwrap_or_else(|| node.directory()));
+            runs.extend(status.map(|status| (run.site, status)));
+        }
+        runs.sort_by_key(|(_, run)| (run.started, run.id));
+        Ok(runs)
+    }
+}
