@@ -6,7 +6,7 @@ pub(crate) mod command;
 mod conference;
 mod journal;
 pub(crate) mod journal_file;
-mod local_time;
+pub(crate) mod local_time;
 mod plan;
 mod queue;
 mod recording;

@@ -281,6 +281,20 @@ fn storage(seen: &Snapshot) -> Vec<Finding> {
             ),
         ));
     }
+    if seen.records_without_copy {
+        let site = &seen.site;
+        found.push(warning(
+            Code::RecordingsNotCopied,
+            format!(
+                "{site} 的录音只有一份，weir backup 也不含录音，磁盘损坏即丢失；请在其 [[recording]] 中\
+                 设置 copy_to"
+            ),
+            format!(
+                "{site} keeps one copy of its recordings, and weir backup holds none: they are \
+                 lost with the disk; set copy_to in its [[recording]]"
+            ),
+        ));
+    }
     let nearly_full = |disk: &Disk| {
         disk.free_bytes < FREE_BYTES || disk.free_bytes < disk.bytes / FREE_DISK_PART_MIN
     };

@@ -5,13 +5,14 @@ use std::time::Duration;
 
 use tokio::sync::{oneshot, watch};
 use tokio::time::timeout;
-use weir_model::id::{CallId, ConversationId, PersonId};
+use weir_model::id::{CallId, PersonId};
 
 use super::Exchange;
 use super::registry::{CallOrder, CallView};
 use super::routing::Declined;
 use super::task::recording::RecordingOrder;
 use crate::audio::Clip;
+use crate::recording::JoinedConversation;
 use crate::rtp::relay::{Side, SupervisorLine};
 
 /// How long a call may take to answer: it may be changing.
@@ -52,10 +53,10 @@ impl Exchange {
     }
 
     /// What its caller says is recorded as part of another conversation, until `None`.
-    pub fn record_caller_in(&self, call: CallId, conversation: Option<ConversationId>) {
+    pub fn record_caller_in(&self, call: CallId, joined: Option<JoinedConversation>) {
         if let Some(orders) = self.registry.orders(call) {
             // A call with so many orders waiting is ending.
-            let _ = orders.try_send(CallOrder::Record(RecordingOrder::Join(conversation)));
+            let _ = orders.try_send(CallOrder::Record(RecordingOrder::Join(joined)));
         }
     }
 

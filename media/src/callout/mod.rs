@@ -5,6 +5,7 @@
 
 mod offer;
 mod person;
+mod recording;
 pub(crate) mod telephones;
 #[cfg(test)]
 mod tests;
@@ -20,6 +21,8 @@ use tokio_util::task::TaskTracker;
 pub use weir_media_rules::callout::CalloutOutcome;
 use weir_model::directory::Codec;
 use weir_model::journal::EffectKey;
+
+pub use recording::CalloutRecording;
 
 use super::rtp::Ports;
 use crate::audio::Clip;
@@ -51,6 +54,8 @@ pub struct CalloutOrder {
     pub window_ends: Instant,
     /// The same announcement in each codec that is held.
     pub clips: BTreeMap<Codec, Clip>,
+    /// `None`: it is not recorded.
+    pub recording: Option<CalloutRecording>,
 }
 
 /// How a call-out ended.

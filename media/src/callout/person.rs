@@ -17,11 +17,13 @@ use weir_media_rules::dtmf::{Collector, DtmfMethod};
 use weir_media_rules::leg::{Dial, LegEvent};
 use weir_media_rules::sip::sdp::PayloadKind;
 use weir_model::directory::Codec;
+use weir_model::id::ConversationId;
 
 use super::CalloutOrder;
 use super::offer::{EVENT_PAYLOAD_TYPE, offer};
 use super::telephones::Telephones;
 use crate::leg::{DialOrder, Dialler, random_call_id};
+use crate::recording::ActivePart;
 use crate::rtp::sdp;
 use crate::rtp::sdp::SpeakerAnswer;
 use crate::rtp::{
@@ -41,7 +43,7 @@ pub(super) async fn call(
     dialler: &Dialler,
     ports: &Ports,
     tasks: &TaskTracker,
-    order: CalloutOrder,
+    mut order: CalloutOrder,
     cease: CancellationToken,
 ) -> CalloutOutcome {
     let pair = match ports.pair() {
@@ -51,8 +53,12 @@ pub(super) async fn call(
             return CalloutOutcome::Unreachable;
         }
     };
+    if let Some(recording) = &order.recording {
+        order.clips.values_mut().for_each(|clip| *clip = recording.with_notice(clip.clone()));
+    }
     let offered: Vec<Codec> = order.clips.keys().copied().collect();
     let outgoing = outgoing(&order, &pair, &offered);
+    let conversation = outgoing.conversation;
     let mut telephones = match Telephones::ring(dialler, outgoing, tasks).await {
         Ok(telephones) => telephones,
         Err(why) => {
@@ -60,7 +66,7 @@ pub(super) async fn call(
             return CalloutOutcome::Unreachable;
         }
     };
-    let mut person = Person::new(order, offered, pair, tasks.clone());
+    let mut person = Person::new((order, conversation), offered, pair, tasks.clone());
     let outcome = person.run(&mut telephones, cease).await;
     // The sound stops before the call does.
     drop(person);
@@ -104,6 +110,8 @@ struct Person {
     answer: Option<SpeakerAnswer>,
     /// Dropped, both fall silent.
     sounding: Option<(Player, PlayingStream)>,
+    conversation: ConversationId,
+    part: Option<ActivePart>,
     keys: Collector,
     /// The far side has sent a key as an event (RFC 4733).
     has_dtmf_events: bool,
@@ -121,7 +129,12 @@ impl Drop for Person {
 }
 
 impl Person {
-    fn new(order: CalloutOrder, offered: Vec<Codec>, pair: MediaPort, tasks: TaskTracker) -> Self {
+    fn new(
+        (order, conversation): (CalloutOrder, ConversationId),
+        offered: Vec<Codec>,
+        pair: MediaPort,
+        tasks: TaskTracker,
+    ) -> Self {
         let clip_ms = order.clips.values().map(|clip| u64::from(clip.ms)).max().unwrap_or(0);
         let ring_ms = u64::try_from(order.ring.as_millis()).unwrap_or(u64::MAX);
         let (is_through_trunk, others) = (order.dial.is_some(), order.others);
@@ -136,6 +149,8 @@ impl Person {
             peer: None,
             answer: None,
             sounding: None,
+            conversation,
+            part: None,
             keys: Collector::default(),
             has_dtmf_events: false,
             player_events,
@@ -268,7 +283,10 @@ impl Person {
                 (EVENT_PAYLOAD_TYPE, PayloadKind::Event),
             ]),
         };
-        let sounding = player.play(stream).ok();
+        let recording = self.order.recording.as_ref();
+        self.part = recording.and_then(|one| one.begin(&self.order, self.conversation));
+        let taps = [0, 1].map(|party| self.part.as_ref().map(|part| part.tap(party)));
+        let sounding = player.play_tapped(stream, taps).ok();
         self.sounding = sounding.map(|sounding| (player, sounding));
         self.sounding.is_some().then_some(())
     }

@@ -115,6 +115,7 @@ fn order() -> CalloutOrder {
         begins: Instant::now(),
         window_ends: Instant::now() + WITHIN,
         clips: BTreeMap::from([(Codec::Pcma, siren(Codec::Pcma).unwrap())]),
+        recording: None,
     }
 }
 

@@ -61,6 +61,7 @@ impl ConferenceTask {
                     parties: vec![PartyText { number: leg.number.clone(), name: String::new() }],
                     sites: vec![self.about.root.clone()],
                     is_of_conference: true,
+                    is_whisper: false,
                 })
             {
                 input.tap(Some(part.tap(0)));

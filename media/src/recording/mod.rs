@@ -57,6 +57,15 @@ pub struct NewPart {
     pub sites: Vec<SiteId>,
     /// Its party may send nothing for a long time.
     pub is_of_conference: bool,
+    pub is_whisper: bool,
+}
+
+/// A conversation of others that a supervisor speaks into.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct JoinedConversation {
+    pub conversation: ConversationId,
+    /// Only one party hears him.
+    pub is_whisper: bool,
 }
 
 /// See the module; clones are the same.
@@ -66,6 +75,12 @@ pub struct CallRecorder {
     pub parts: mpsc::Sender<(NewPart, Arc<PartBuffer>)>,
     /// Wakes when more may be wanted than before.
     pub changes: watch::Receiver<()>,
+}
+
+impl std::fmt::Debug for CallRecorder {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("CallRecorder").finish_non_exhaustive()
+    }
 }
 
 impl CallRecorder {

@@ -23,6 +23,7 @@ use super::relay::source::PeerSource;
 use super::track::{RandomStart, Track};
 use super::{packet, rtcp};
 use crate::audio::Clip;
+use crate::recording::{Tap, TapSlot};
 
 const FRAME_DURATION: Duration = Duration::from_millis(FRAME_MS as u64);
 /// A stall up to so many frames is made up for at once: loudspeakers buffer some
@@ -138,8 +139,20 @@ impl Player {
     /// # Errors
     /// When the task has stopped or cannot take more.
     pub fn play(&self, stream: PlayerStream) -> Result<PlayingStream, PlayerFull> {
+        self.play_tapped(stream, [None, None])
+    }
+
+    /// `taps`: for what is sent, and for what the device sends back.
+    pub(crate) fn play_tapped(
+        &self,
+        stream: PlayerStream,
+        taps: [Option<Tap>; 2],
+    ) -> Result<PlayingStream, PlayerFull> {
         let live = Arc::new(AtomicBool::new(true));
         let channel = PlayerChannel::new(stream, live.clone());
+        let [sent, received] = taps;
+        channel.sent_tap.set(sent);
+        channel.received_tap.set(received);
         self.streams.try_send(channel).map_err(|_| PlayerFull)?;
         Ok(PlayingStream { live })
     }
@@ -187,6 +200,9 @@ struct PlayerChannel {
     bye_sent: bool,
     /// `None`: no sound of it is looked at.
     dtmf: Option<ChannelDtmf>,
+    sent_kind: Option<PayloadKind>,
+    sent_tap: TapSlot,
+    received_tap: TapSlot,
 }
 
 /// What is heard on a channel.
@@ -200,6 +216,7 @@ impl PlayerChannel {
     fn new(stream: PlayerStream, live: Arc<AtomicBool>) -> Self {
         let PlayerStream { call, ports, rtp_to, rtcp_to, nat_address, dtmf_formats, .. } = stream;
         let track = Track::new(stream.clip, stream.payload_type, stream.times, stream.first);
+        let sent_kind = dtmf_formats.as_ref().and_then(|all| kind_of(all, stream.payload_type));
         // What is not where it says has to be found, though it has no keys.
         let hidden = nat_address.is_some_and(|ip| ip != rtp_to.ip());
         let dtmf_formats = dtmf_formats.or_else(|| hidden.then(Vec::new)).map(|formats| {
@@ -217,6 +234,9 @@ impl PlayerChannel {
             began: None,
             bye_sent: false,
             dtmf: dtmf_formats,
+            sent_kind,
+            sent_tap: TapSlot::default(),
+            received_tap: TapSlot::default(),
         }
     }
 
@@ -276,6 +296,7 @@ impl PlayerChannel {
                 continue;
             }
             if let Some(kind) = kind_of(formats, packet.payload_type) {
+                self.received_tap.copy(Some(kind), buffer.get(..len).unwrap_or_default());
                 detector.handle_packet(&packet, kind, &mut on_key);
             }
         }
@@ -356,6 +377,9 @@ impl PlayerTask {
             let mut left_here = false;
             if channel.track.next(&mut buffer) {
                 left_here = channel.ports.send(PortKind::Rtp, &buffer, channel.rtp.to());
+                if left_here {
+                    channel.sent_tap.copy(channel.sent_kind, &buffer);
+                }
                 sent += u64::from(left_here);
                 unsent += u64::from(!left_here);
             }

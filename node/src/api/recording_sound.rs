@@ -142,16 +142,16 @@ pub(crate) async fn export(
     let turn = EXPORTS.try_acquire().map_err(|_| {
         Problem::busy("另一段录音正在导出，请稍后重试 / another recording is being exported; try again shortly")
     })?;
-    let playback = node.recordings.playback((asked.id, &asked.recording), true).await?;
-    let about = serde_json::to_value(asked.answer(&node).await).unwrap_or_default();
-    let about = (about, asked.recording.began());
+    let id = asked.id;
+    let (recording, facts) = node.recordings.facts_to_export((id, &asked.recording)).await?;
+    let playback = node.recordings.playback((id, &recording), true).await?;
     node.recordings.note_use((asked.id, &asked.recording), asked.who, true).await;
     let (pieces, mut written) = mpsc::channel(4);
     let writer = BodyWriter(Handle::current(), pieces);
     node.sites.pumps.spawn_blocking(move || {
         let _turn = turn;
         let to = BufWriter::with_capacity(EXPORT_PIECE_BYTES, &writer);
-        if let Err(error) = export::write(&playback, about, to) {
+        if let Err(error) = export::write(&playback, (id, &recording), &facts, to) {
             // The connection breaks off, so that half a file is not taken for a whole one.
             let _gone = writer.send(Err(error));
         }

@@ -1,18 +1,21 @@
 //! Recordings of calls and conferences: finding them, locks and notes. Of those that a person may
 //! not hear he learns nothing.
 
+use std::collections::BTreeSet;
+
 use axum::Json;
 use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
 use weir_media::recording::{Gap, Recording, RecordingEvent, RecordingPart};
+use weir_model::directory::Directory;
 use weir_model::id::{PersonId, RecordId};
 
 use super::Problem;
 use super::alarms::SignedBy;
 use super::decision::{Shared, author};
 use crate::node::Node;
-use crate::recordings::search::{RecordingQuery, hears_all, may_hear};
+use crate::recordings::search::{RecordingQuery, as_heard_by, hears_all};
 use crate::recordings::{RecordingError, change};
 use crate::records::RecordChange;
 
@@ -131,15 +134,56 @@ fn part(recording: &Recording, part: &RecordingPart, here: bool) -> PartAnswer {
     }
 }
 
+/// `here`: the numbers of the parts that can be heard.
+pub(crate) fn describe(
+    (id, recording): (RecordId, &Recording),
+    here: &BTreeSet<u32>,
+    directory: &Directory,
+) -> RecordingAnswer {
+    let parts = recording.parts().map(|one| part(recording, one, here.contains(&one.number)));
+    let parts: Vec<PartAnswer> = parts.collect();
+    let is = |state| parts.iter().any(|part| part.state == state);
+    let state = [RecordingState::Recording, RecordingState::Saved].into_iter().find(|one| is(*one));
+    let parties = recording.parties().into_iter().enumerate().map(|(nth, party)| PartyAnswer {
+        number: party.who.number,
+        name: Some(party.who.name).filter(|name| !name.is_empty()),
+        site: party.site.to_string(),
+        side: if nth == 0 { "left" } else { "right" }.into(),
+        gaps: party.gaps,
+    });
+    let notes = recording.notes.iter().map(|note| NoteAnswer {
+        by: SignedBy::new(directory, note.at, note.who.as_ref()),
+        text: note.text.clone(),
+    });
+    let listened = recording.uses.iter().map(|one| ListenerAnswer {
+        by: SignedBy::new(directory, one.at, one.who.as_ref()),
+        exported: one.exported,
+    });
+    let first = recording.parts().next();
+    RecordingAnswer {
+        id: id.to_string(),
+        began_ms: recording.began().0,
+        ms: recording.ms(),
+        from: first.map(|part| part.from.clone()).unwrap_or_default(),
+        dialled: first.map(|part| part.dialled.clone()).unwrap_or_default(),
+        state: state.unwrap_or(RecordingState::Removed),
+        locked: recording.lock.on,
+        may_unlock: false,
+        parties: parties.collect(),
+        parts,
+        notes: notes.collect(),
+        listened: listened.collect(),
+        fetching: false,
+    }
+}
+
 impl AskedRecording {
     pub(super) async fn of(node: &Node, headers: &HeaderMap, id: &str) -> Result<Self, Problem> {
         let who = author(node, headers)?.person;
         let id = id.parse().map_err(|_| RecordingError::Unknown)?;
         let recording = node.records.get(id).await?;
-        match may_hear(&node.directory(), who.as_ref(), &recording) {
-            true => Ok(Self { id, recording, who }),
-            false => Err(RecordingError::Unknown.into()),
-        }
+        let recording = as_heard_by(&node.directory(), who.as_ref(), recording);
+        Ok(Self { id, recording: recording.ok_or(RecordingError::Unknown)?, who })
     }
 
     pub(super) async fn answer(&self, node: &Node) -> RecordingAnswer {
@@ -148,55 +192,22 @@ impl AskedRecording {
         let fetching = node.recordings.is_fetching(*id);
         let (directory, here) =
             (node.directory(), node.recordings.parts_here(*id, recording).await);
-        let parts = recording.parts().map(|one| part(recording, one, here.contains(&one.number)));
-        let parts: Vec<PartAnswer> = parts.collect();
-        let is = |state| parts.iter().any(|part| part.state == state);
-        let state =
-            [RecordingState::Recording, RecordingState::Saved].into_iter().find(|one| is(*one));
-        let parties = recording.parties().into_iter().enumerate().map(|(nth, party)| PartyAnswer {
-            number: party.who.number,
-            name: Some(party.who.name).filter(|name| !name.is_empty()),
-            site: party.site.to_string(),
-            side: if nth == 0 { "left" } else { "right" }.into(),
-            gaps: party.gaps,
-        });
-        let notes = recording.notes.iter().map(|note| NoteAnswer {
-            by: SignedBy::new(&directory, note.at, note.who.as_ref()),
-            text: note.text.clone(),
-        });
-        let listened = recording.uses.iter().map(|one| ListenerAnswer {
-            by: SignedBy::new(&directory, one.at, one.who.as_ref()),
-            exported: one.exported,
-        });
-        let first = recording.parts().next();
-        RecordingAnswer {
-            id: id.to_string(),
-            began_ms: recording.began().0,
-            ms: recording.ms(),
-            from: first.map(|part| part.from.clone()).unwrap_or_default(),
-            dialled: first.map(|part| part.dialled.clone()).unwrap_or_default(),
-            state: state.unwrap_or(RecordingState::Removed),
-            locked: recording.lock.on,
-            may_unlock: hears_all(&directory, who.as_ref(), recording),
-            parties: parties.collect(),
-            parts,
-            notes: notes.collect(),
-            listened: listened.collect(),
-            fetching,
-        }
+        let may_unlock = hears_all(&directory, who.as_ref(), recording);
+        RecordingAnswer { may_unlock, fetching, ..describe((*id, recording), &here, &directory) }
     }
 
     /// Every site that holds a part is told.
     async fn change(
-        mut self,
+        self,
         node: &Node,
         event: RecordingEvent,
         texts: Vec<String>,
     ) -> Result<Json<RecordingAnswer>, Problem> {
         let change = change(self.id, event).by(self.who.clone()).to(self.recording.sites());
         node.records.write(RecordChange { texts, ..change }).await?;
-        self.recording = node.records.get(self.id).await?;
-        Ok(Json(self.answer(node).await))
+        let now =
+            as_heard_by(&node.directory(), self.who.as_ref(), node.records.get(self.id).await?);
+        Ok(Json(Self { recording: now.ok_or(RecordingError::Unknown)?, ..self }.answer(node).await))
     }
 }
 

@@ -44,7 +44,7 @@ pub(super) fn until_ms(text: &str) -> Result<u64, String> {
 }
 
 /// As lists show it.
-pub(super) fn shown(unix_ms: u64) -> String {
+pub(crate) fn shown(unix_ms: u64) -> String {
     let at = i64::try_from(unix_ms).ok().and_then(DateTime::from_timestamp_millis);
     at.map(|at| at.with_timezone(&Local).format("%Y-%m-%d %H:%M:%S").to_string())
         .unwrap_or_default()

@@ -16,11 +16,12 @@ use weir_consensus::site::EffectReport;
 use weir_consensus::store::AppliedView;
 use weir_dispatch::plan::{EffectAction, EffectOrder, dedupe};
 use weir_media::audio::Clip;
-use weir_media::callout::{CalloutEnd, CalloutOrder, CalloutOutcome, Callouts};
+use weir_media::callout::{CalloutEnd, CalloutOrder, CalloutOutcome, CalloutRecording, Callouts};
+use weir_media::recording::CallRecorder;
 use weir_media::sip::{MessageError, Sip};
 use weir_media::transcode::silence_of;
 use weir_model::directory::{Codec, Contact, Directory, Person, Sound, ack_prompt, call_back};
-use weir_model::id::{Extension, Hash, SiteId};
+use weir_model::id::{Extension, Hash, PersonId, PlanId, SiteId};
 use weir_model::journal::{EffectKey, EffectResult, Proof, Target};
 
 use super::sms::{Gateway, SmsOutcome};
@@ -49,6 +50,7 @@ pub(crate) struct People {
     pub(crate) site: SiteId,
     /// Absent where the node's file has no `[sip]`.
     pub(crate) phones: Option<(Sip, Callouts)>,
+    pub(crate) recorder: Option<CallRecorder>,
     pub(crate) gateway: Option<Gateway>,
     pub(crate) sounds: Arc<Sounds>,
     pub(crate) agreed: watch::Receiver<Arc<AppliedView>>,
@@ -154,7 +156,7 @@ impl People {
         window_ends: Instant,
         cease: &CancellationToken,
     ) -> Option<(EffectResult, Proof)> {
-        let EffectAction::Call { numbers, sound, ack, ring_s, .. } = &order.action else {
+        let EffectAction::Call { person, numbers, sound, ack, ring_s, .. } = &order.action else {
             return None;
         };
         let Some((sip, callouts)) = &self.phones else { return Some(no_way()) };
@@ -162,6 +164,7 @@ impl People {
         let (clips, siren) = self.announcement((order.version, sound), *ack).await;
         let (from, from_name) = shown(&agreed.directory, &self.site);
         let ways = self.contact_numbers(&agreed.directory, numbers);
+        let recording = self.recording(&agreed.directory, order.version, person);
         let mut search = ContactAttempt::new(ways, order.key.attempt, siren);
         while let Some(way) = search.way(Instant::now(), window_ends) {
             let dial = way.dial.clone();
@@ -180,6 +183,7 @@ impl People {
                 begins: search.begins,
                 window_ends,
                 clips: clips.clone(),
+                recording: recording.clone(),
             };
             let (done, rung) = oneshot::channel();
             callouts.ring(callout, cease.clone(), done);
@@ -189,6 +193,24 @@ impl People {
             }
         }
         Some(search.last)
+    }
+
+    /// Where the site's policy names the plan, in whichever version it runs.
+    fn recording(
+        &self,
+        directory: &Directory,
+        version: Hash,
+        person: &PersonId,
+    ) -> Option<CalloutRecording> {
+        let runs = |plan: &PlanId| {
+            self.sounds
+                .versions
+                .plan(plan, version)
+                .is_some_and(|then| then.plans.contains_key(plan))
+        };
+        let is_wanted = directory.recording_policy(&self.site)?.plans.iter().any(runs);
+        let name = directory.people.get(person).map(|one| one.name.clone()).unwrap_or_default();
+        Some(CalloutRecording { recorder: self.recorder.clone().filter(|_| is_wanted)?, name })
     }
 
     /// How a person can be rung, one way after the other: telephones of this site,

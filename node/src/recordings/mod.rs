@@ -8,13 +8,14 @@ pub(crate) mod rules;
 mod saving;
 pub(crate) mod search;
 pub(crate) mod transfer;
+pub(crate) mod verify;
 mod writer;
 
 use std::collections::BTreeSet;
 use std::io;
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use tokio::sync::{Notify, mpsc};
 
@@ -23,9 +24,11 @@ use tokio_util::task::TaskTracker;
 use weir_consensus::blob::{BlobId, BlobStore};
 use weir_consensus::site::RecordError;
 use weir_media::recording::{NewPart, PartBuffer, Recording, RecordingEvent, RecordingPart};
+use weir_model::codec;
 use weir_model::directory::{Directory, RecordingPolicy};
 use weir_model::id::{ConversationId, PersonId, RecordId, SiteId};
 use weir_model::journal::About;
+use weir_model::record::{RecordEntry, RecordState};
 
 use crate::clock_and_random;
 use crate::records::{RecordChange, Records};
@@ -138,6 +141,14 @@ impl Recordings {
         self.directory().recording_policy(site).unwrap_or_default()
     }
 
+    /// Whether the site names none for copies, though a rule records or this node has recorded.
+    pub(crate) fn lacks_second_copy(&self) -> bool {
+        let policy = self.policy(&self.sites.own);
+        let named = policy.people.len() + policy.numbers.len() + policy.plans.len();
+        let by_rule = policy.all || policy.emergency || policy.by_key || named > 0;
+        policy.copy_to.is_none() && (by_rule || self.counters.saved.load(Ordering::Relaxed) > 0)
+    }
+
     /// Off the threads that carry calls.
     async fn on_disk<T: Send + 'static>(
         &self,
@@ -153,6 +164,24 @@ impl Recordings {
             Ok(blobs.into_iter().filter(|blob| store.has(*blob)).map(|blob| blob.number).collect())
         });
         here.await.unwrap_or_default()
+    }
+
+    /// The facts of a recording for an export, and their sum. Only the parts of `shown` are in it.
+    pub(crate) async fn facts_to_export(
+        &self,
+        (id, shown): (RecordId, &Recording),
+    ) -> Result<(Recording, Vec<Vec<u8>>), RecordingError> {
+        let is_shown = |number| shown.parts().any(|part| part.number == number);
+        let (mut recording, mut facts) = (Recording::default(), Vec::new());
+        for bytes in self.records.table()?.fact_bytes(Recording::KIND, id).await? {
+            let entry =
+                codec::decode(&bytes).ok().and_then(|fact| RecordEntry::read::<Recording>(&fact));
+            if let Some(entry) = entry.filter(|entry| entry.event.part().is_none_or(is_shown)) {
+                recording.fold(entry);
+                facts.push(bytes);
+            }
+        }
+        Ok((recording, facts))
     }
 
     /// Writes down who is given its sound. A journal that fails keeps nobody from hearing an order.

@@ -4,7 +4,7 @@
 use std::io;
 use std::ops::Range;
 
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use weir_consensus::blob::{BlobId, BlobReader};
 use weir_media::recording::{Mixdown, PARTIES_MAX, Recording};
 use weir_model::id::{Hash, RecordId};
@@ -26,7 +26,7 @@ const PEAK_WINDOW_MS: u64 = 500;
 const PEAK_STEP_MS: u64 = 20;
 
 /// Where a part stands in its recording.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize)]
 pub(crate) struct PartLayout {
     pub(crate) sha256: Hash,
     pub(crate) offset_ms: u64,
@@ -124,7 +124,7 @@ impl Playback {
     }
 }
 
-fn layouts(id: RecordId, recording: &Recording) -> Vec<(BlobId, PartLayout)> {
+pub(super) fn layouts(id: RecordId, recording: &Recording) -> Vec<(BlobId, PartLayout)> {
     let left = recording.parties().into_iter().next().map(|party| party.who.number);
     let layouts = recording.parts().filter_map(|part| {
         let saved = part.saved.as_ref()?;

@@ -93,7 +93,11 @@ impl Recordings {
         };
         let parties: Vec<PartyText> = part.parties.iter().map(named).collect();
         let texts = begun_texts((&clip_number(&part.from), &clip_number(&part.dialled)), &parties);
-        let begun = change(id.record, RecordingEvent::Begun { part: id.number, began: id.began });
+        let is_whisper = part.is_whisper;
+        let begun = change(
+            id.record,
+            RecordingEvent::Begun { part: id.number, began: id.began, is_whisper },
+        );
         let mut begun = begun.to(part.sites).to(self.policy(&self.sites.own).copy_to);
         begun.header.listed = Some(id.began);
         self.records.write_or_log(RecordChange { texts, ..begun }).await;

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use serde::Deserialize;
-use weir_media::recording::Recording;
+use weir_media::recording::{PartyText, Recording};
 use weir_model::directory::{Directory, narrow, plain_number};
 use weir_model::id::{PersonId, RecordId, WallMs};
 
@@ -30,15 +30,24 @@ pub(crate) fn hears_all(directory: &Directory, who: Option<&PersonId>, of: &Reco
     who.is_none_or(|who| of.parts().any(|part| directory.hears_recordings(who, &part.site)))
 }
 
-pub(crate) fn may_hear(directory: &Directory, who: Option<&PersonId>, of: &Recording) -> bool {
+/// As much of it as this person may hear and know of. `None`: nothing.
+pub(crate) fn as_heard_by(
+    directory: &Directory,
+    who: Option<&PersonId>,
+    mut recording: Recording,
+) -> Option<Recording> {
     // By number and name: a telephone's next owner does not hear those before.
-    let took_part = || {
-        of.parts().flat_map(|part| &part.parties).any(|party| {
-            let person = directory.person_at(&party.number);
-            person.is_some_and(|one| Some(&one.id) == who && one.name == party.name)
-        })
+    let is_own = |party: &PartyText| {
+        let person = directory.person_at(&party.number);
+        person.is_some_and(|one| Some(&one.id) == who && one.name == party.name)
     };
-    of.parts().next().is_some() && (hears_all(directory, who, of) || took_part())
+    let may_hear = if hears_all(directory, who, &recording) {
+        recording.parts().next().is_some()
+    } else {
+        recording.hide_whispers(is_own);
+        recording.parts().flat_map(|part| &part.parties).any(is_own)
+    };
+    may_hear.then_some(recording)
 }
 
 /// Each word in all the ways that it may be meant.
@@ -77,10 +86,11 @@ impl Recordings {
             if !seen.insert(id) {
                 continue;
             }
-            let recording: Recording = table.get(id).await?;
+            let Some(recording) = as_heard_by(&directory, who, table.get(id).await?) else {
+                continue;
+            };
             if (recording.lock.on || !query.locked)
                 && words.iter().all(|ways| ways.iter().any(|way| recording.mentions(way)))
-                && may_hear(&directory, who, &recording)
             {
                 found.push((id, recording));
             }

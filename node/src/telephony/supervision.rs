@@ -8,6 +8,7 @@ use std::time::Duration;
 use tokio::time::{sleep, timeout};
 use weir_media::call::{CallState, CallView, Declined, Exchange, TransferTarget};
 use weir_media::ivr::{self, IvrCall, IvrEvent, IvrSession};
+use weir_media::recording::JoinedConversation;
 use weir_media::rtp::relay::{Music, Side, SupervisorHearers};
 use weir_model::directory::{Codec, StarCode, SupervisionGrant, SupervisionVerb};
 use weir_model::id::CallId;
@@ -179,12 +180,13 @@ impl SupervisorCall {
             _ => vec![Side::A, Side::B],
         };
         let speaks = matches!(verb, SupervisionVerb::Whisper | SupervisionVerb::BargeIn);
+        let is_recorded = self.exchange.call(talk.id).is_some_and(|now| now.recorded);
+        let is_whisper = verb == SupervisionVerb::Whisper;
+        let joined = JoinedConversation { conversation: talk.conversation, is_whisper };
+        self.exchange.record_caller_in(self.own_call, (speaks && is_recorded).then_some(joined));
         for side in [Side::A, Side::B] {
             hearers.set(side, speaks && told.contains(&side));
         }
-        let is_recorded = self.exchange.call(talk.id).is_some_and(|now| now.recorded);
-        let conversation = (speaks && is_recorded).then_some(talk.conversation);
-        self.exchange.record_caller_in(self.own_call, conversation);
         let ends = matches!(verb, SupervisionVerb::TakeOver | SupervisionVerb::Release);
         let announced =
             announce(&self.exchange, (&self.sites, &self.sounds), verb, (talk.id, told));

@@ -256,7 +256,8 @@ async fn drivers(
 ) -> anyhow::Result<(ZoneDevices, People, NodeConferences)> {
     let people = People {
         site: config.site.clone(),
-        phones: telephony.map(|one| (one.sip.clone(), one.callouts.clone())),
+        phones: telephony.map(|one| (one.sip.clone(), one.callouts.0.clone())),
+        recorder: telephony.map(|one| one.callouts.1.clone()),
         gateway,
         sounds: sounds.clone(),
         agreed: consensus.view(),

@@ -50,6 +50,7 @@ pub enum Code {
     SiteUnknown,
     NotListening,
     SecretFile,
+    RecordingsNotCopied,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,6 +1,7 @@
 //! What is said between two sites is recorded once, each party at its site, and outlives a node.
 
 use std::collections::BTreeMap;
+use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
 use serde_json::Value;
@@ -90,6 +91,44 @@ async fn verifies_offline(sites: &mut Sites) -> Result<()> {
         changed[at] ^= 0x40;
         std::fs::write(&file, changed)?;
         weir_tests::program::weir(&words).await?.ended_with(1)?.said(&[name, "was changed"])?;
+    }
+    forgeries_are_named(&file, &words).await
+}
+
+/// Packs the unpacked export again, each time with one thing wrong.
+async fn forgeries_are_named(file: &Path, verify: &[String]) -> Result<()> {
+    let folder = file.with_extension("unpacked");
+    let [about, facts] = ["recording.json", "recording.facts"].map(|name| folder.join(name));
+    let (true_about, true_facts) = (std::fs::read(&about)?, std::fs::read(&facts)?);
+    let mut told: Value = serde_json::from_slice(&true_about)?;
+    let part = told["parts"][0]["sha256"].as_str().context("no part")?.to_owned();
+    told["recording"]["parties"][0]["name"] = "Somebody else".into();
+    told["recording"]["began_ms"] = 1.into();
+    let number = true_facts.windows(4).position(|one| one == CALLER.1.as_bytes());
+    let mut renumbered = true_facts.clone();
+    renumbered[number.context("no number in the facts")?] = b'7';
+    // Behind a line of text, each fact has its length in front.
+    let (line, records) = true_facts.split_at("weir journal 1\n".len());
+    let first = u32::from_be_bytes(*records.first_chunk().context("no fact")?) as usize;
+    let shortened = [line, &records[4 + first..]].concat();
+    let forgeries: [(_, _, &str, &[&str]); 4] = [
+        (
+            &serde_json::to_vec(&told)?,
+            &true_facts,
+            "none",
+            &["/parties/0/name says", "/began_ms says 1,"],
+        ),
+        (&true_about, &true_facts, &part, &["the part", &part, "was left out"]),
+        (&true_about, &renumbered, "none", &["recording.facts was changed"]),
+        (&true_about, &shortened, "none", &["the journal's fact", "recording.begun"]),
+    ];
+    for (said, held, left_out, named) in forgeries {
+        std::fs::write(&about, said)?;
+        std::fs::write(&facts, held)?;
+        let (to, from) = (file.to_string_lossy(), folder.to_string_lossy());
+        let pack = ["-cf", &to, &format!("--exclude={left_out}.part"), "-C", &from, "."];
+        weir_tests::program::run("tar", pack).await?.ended_with(0)?;
+        weir_tests::program::weir(verify).await?.ended_with(1)?.said(named)?;
     }
     Ok(())
 }

@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::{Context, Result, ensure};
+use weir_tests::exported::Exported;
 use weir_tests::people::{Dials, People, Trunk};
 use weir_tests::phones::{Answers, Baresip, Codec};
 use weir_tests::wait::eventually_every;
@@ -165,9 +166,17 @@ async fn a_dispatcher_listens_speaks_and_takes_over_as_far_as_he_may() -> Result
 
     let said = ["(5102) may not listen to", "allowed to whisper in the call of 5103, unannounced"];
     journal_says(&mut sites, &R3, &[said[0], said[1], "allowed to take over"]).await?;
-    let recording = found(&mut sites, (&R3, "陈静"), "his words are recorded", is_saved(2)).await?;
+    let recording = found(&mut sites, (&R3, "陈静"), "his words are recorded", is_saved(3)).await?;
     let exported = export(&mut sites, &R3, &recording).await?;
     ensure!(exported.seconds_of(CALLER.2)[0] >= 2.0, "the caller is not alone on the left");
+    let file = sites.folder("of-caller.tar");
+    let id = recording["id"].as_str().context("no id")?;
+    let words = ["recording", "export", id, &file.to_string_lossy(), "--as", CALLER.0];
+    sites.cluster.ask(R3.node, &words).await?.ended_with(0)?;
+    let (of_caller, whisper) = (Exported::unpack(&file).await?, &recording["parts"][1]["sha256"]);
+    let has_whisper = |one: &Exported| one.hashes.iter().any(|hash| whisper == hash);
+    ensure!(has_whisper(&exported) && !has_whisper(&of_caller), "the caller hears the whisper");
+    ensure!(of_caller.hashes.len() == 2, "the caller lacks what he has heard");
     sites.end()
 }
 

@@ -1,8 +1,11 @@
 //! One after the other, all at once, no longer, not yet: who is rung when.
 
 use anyhow::{Context, Result, ensure};
+use serde_json::json;
+use weir_tests::exported::Exported;
 use weir_tests::people::{Does, Over, Way};
 use weir_tests::sms;
+use weir_tests::wait::eventually;
 
 use super::village::{
     CHIEF, COMMANDER, Cast, NODE, PATIENCE, SITE, Village, acknowledged_at_once, attempts, member,
@@ -100,6 +103,10 @@ roster = "two"
 audio = "aud-call"
 timeout_s = 10
 island_ok = true
+
+[[recording]]
+site = "R3"
+plans = ["P-first", "P-two"]
 "#;
 const T1: &str = "5110";
 const T2: &str = "+8619900000301";
@@ -249,6 +256,47 @@ async fn two_start_it(village: &mut Village) -> Result<()> {
     acknowledged_at_once(&step, "w1")
 }
 
+/// Only those that were answered. The doctor says that there is one copy of them.
+async fn call_outs_of_named_plans_are_recorded(village: &mut Village) -> Result<()> {
+    let newest = eventually("both call-outs are saved", PATIENCE, async || {
+        let list = village.ask(&["recording", "list"]).await?;
+        let all = list["recordings"].as_array().context("no list")?;
+        let found: Vec<_> =
+            all.iter().map(|one| json!([one["parties"][1]["name"], one["state"]])).collect();
+        ensure!(found == [json!(["w1", "saved"]), json!(["f1", "saved"])], "{list}");
+        Ok(all[0]["id"].as_str().context("no id")?.to_owned())
+    })
+    .await?;
+    let file = village.cluster.folder().join("call-out.tar");
+    let words = ["recording", "export", &newest, &file.to_string_lossy()];
+    village.cluster.ask(NODE, &words).await?.ended_with(0)?;
+    let spoken = Exported::unpack(&file).await?.left.samples;
+    let loud = spoken.iter().filter(|sample| sample.unsigned_abs() > 1_000).count();
+    ensure!(loud > 200, "the announcement is not in it: {loud} of {}", spoken.len());
+    let found = village.cluster.ask(NODE, &["doctor", "-o", "json"]).await?.out;
+    ensure!(found.contains("recordings-not-copied"), "{found}");
+    Ok(())
+}
+
+/// Each as the engine has it, in a list and by itself.
+async fn runs_are_read_from_the_disk(village: &mut Village) -> Result<()> {
+    let runs = eventually("the table has what the engine has", PATIENCE, async || {
+        let live = village.ask(&["plan", "status"]).await?;
+        let stored = village.ask(&["plan", "status", "--site", SITE]).await?;
+        let is_alike = |key: &str| stored[key] == live[key];
+        ensure!(is_alike("activations") && is_alike("words"), "{stored}, not {live}");
+        Ok(live["activations"].clone())
+    })
+    .await?;
+    let one = village.ask(&["plan", "status", runs[1]["id"].as_str().context("no run")?]).await?;
+    ensure!(one["activations"] == json!([runs[1]]), "{one}");
+    let before = village.ask(&["plan", "status", "--until", "2020-01-01"]).await?;
+    ensure!(before["activations"] == json!([]), "{before}");
+    let unknown = village.cluster.ask(NODE, &["plan", "status", &"a7".repeat(16)]).await?;
+    unknown.said(&["there is no run"])?;
+    Ok(())
+}
+
 /// One evening with four plans; at its end everybody was rung exactly as often
 /// as the four together say.
 #[tokio::test(flavor = "multi_thread")]
@@ -260,6 +308,8 @@ async fn who_is_rung_when_and_who_is_not() -> Result<()> {
     an_abort_ends_every_call(&mut village).await?;
     two_start_it(&mut village).await?;
     each_gets_the_text(&mut village, &turn).await?;
+    call_outs_of_named_plans_are_recorded(&mut village).await?;
+    runs_are_read_from_the_disk(&mut village).await?;
     let once = [T1, T2, F1, F2, F3, A1, A2, A3, W1].map(|number| (number, 1));
     village.called_exactly(&once)?;
     ensure!(village.sms.deliveries()?.len() == 1, "{:?}", village.sms.deliveries()?);

@@ -37,7 +37,7 @@ pub struct RecordingPolicy {
     pub people: Vec<PersonId>,
     /// Telephones, groups, lines and conference rooms.
     pub numbers: Vec<Extension>,
-    /// The conferences that these open.
+    /// The conferences that these open, and their call-outs.
     pub plans: Vec<PlanId>,
     /// Telephones of the site start and stop a recording by `*1`.
     pub by_key: bool,

@@ -40,6 +40,9 @@ pub enum RecordingEvent {
     Begun {
         part: u32,
         began: WallMs,
+        /// A supervisor speaks to one party only.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        is_whisper: bool,
     },
     Saved {
         part: u32,
@@ -65,6 +68,19 @@ pub enum RecordingEvent {
     },
 }
 
+impl RecordingEvent {
+    /// The number of the part that it is about.
+    pub fn part(&self) -> Option<u32> {
+        match self {
+            Self::Begun { part, .. }
+            | Self::Saved { part, .. }
+            | Self::Copied { part }
+            | Self::Removed { part, .. } => Some(*part),
+            Self::Locked { .. } | Self::Noted | Self::Listened { .. } => None,
+        }
+    }
+}
+
 /// Who is heard, as it was known then.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct PartyText {
@@ -87,6 +103,7 @@ pub struct RecordingPart {
     pub from: String,
     pub dialled: String,
     pub parties: Vec<PartyText>,
+    pub is_whisper: bool,
     /// `None`: it goes on, or its node has not come back.
     pub saved: Option<SavedPart>,
 }
@@ -140,8 +157,9 @@ impl RecordState for Recording {
         let RecordEntry { node, site, at, who, event, texts } = entry;
         let mut texts = texts.into_iter();
         match event {
-            RecordingEvent::Begun { part, began } => {
+            RecordingEvent::Begun { part, began, is_whisper } => {
                 let part = self.part_mut((began, site, part), node);
+                part.is_whisper = is_whisper;
                 (part.from, part.dialled) = texts.next().zip(texts.next()).unwrap_or_default();
                 let party = || Some(PartyText { number: texts.next()?, name: texts.next()? });
                 part.parties = std::iter::from_fn(party).take(PARTIES_MAX).collect();
@@ -169,14 +187,23 @@ impl RecordState for Recording {
 impl Recording {
     fn part_mut(&mut self, key: (WallMs, SiteId, u32), node: NodeId) -> &mut RecordingPart {
         let (began, site, number) = key.clone();
-        let (from, dialled, parties, saved) = Default::default();
-        let new = RecordingPart { number, site, node, began, from, dialled, parties, saved };
+        let (from, dialled, parties, is_whisper, saved) = Default::default();
+        let new =
+            RecordingPart { number, site, node, began, from, dialled, parties, is_whisper, saved };
         self.parts.entry(key).or_insert(new)
     }
 
     /// The earliest first.
     pub fn parts(&self) -> impl Iterator<Item = &RecordingPart> {
         self.parts.values()
+    }
+
+    /// As a party of the call may know it: without whispers but his own. A part of which it is not
+    /// known who speaks may be one.
+    pub fn hide_whispers(&mut self, is_own: impl Fn(&PartyText) -> bool) {
+        self.parts.retain(|_, part| {
+            !(part.is_whisper || part.parties.is_empty()) || part.parties.iter().any(&is_own)
+        });
     }
 
     pub fn began(&self) -> WallMs {

@@ -101,7 +101,11 @@ fn part(site: &str, part: u32, began: u64, ms: u32, who: &str) -> [RecordEntry<R
     let saved =
         SavedPart { sha256: Hash([0; 32]), bytes: 1, ms, is_wide: false, gaps: vec![], copy_to };
     [
-        entry(site, RecordingEvent::Begun { part, began }, begun_texts(("5101", "1001"), &[who])),
+        entry(
+            site,
+            RecordingEvent::Begun { part, began, is_whisper: false },
+            begun_texts(("5101", "1001"), &[who]),
+        ),
         entry(site, RecordingEvent::Saved { part, began, saved }, Vec::new()),
     ]
 }

@@ -8,14 +8,14 @@ use tokio::sync::oneshot;
 use tokio::time::{Instant, sleep_until};
 use weir_media_rules::call::{CallStatus, Side};
 use weir_model::directory::{Codec, RecordingNotice, StarCode};
-use weir_model::id::ConversationId;
 
 use super::CallTask;
 use super::waiting::relay_side;
 use crate::audio::Clip;
 use crate::call::routing::Declined;
 use crate::recording::{
-    ActivePart, CallRecorder, NOTICE_TONE_INTERVAL, NewPart, PartyText, RecordingSubject,
+    ActivePart, CallRecorder, JoinedConversation, NOTICE_TONE_INTERVAL, NewPart, PartyText,
+    RecordingSubject,
 };
 
 /// Between `*` and `1`.
@@ -38,7 +38,7 @@ pub(in crate::call) enum RecordingOrder {
         reply: oneshot::Sender<Result<(), Declined>>,
     },
     /// The caller speaks into another conversation, and is recorded as part of it; or no longer.
-    Join(Option<ConversationId>),
+    Join(Option<JoinedConversation>),
 }
 
 /// What is due of the notice.
@@ -59,7 +59,7 @@ pub(super) struct CallRecording {
     is_asked_there: bool,
     /// What the other site was told last.
     is_told: bool,
-    joined: Option<ConversationId>,
+    joined: Option<JoinedConversation>,
     star: Option<(Side, Instant)>,
     notice: Option<oneshot::Receiver<Option<Clip>>>,
     tone_at: Option<Instant>,
@@ -174,12 +174,13 @@ impl CallTask {
         };
         let own = self.conversation.unwrap_or_else(|| self.id.into());
         let part = NewPart {
-            conversation: self.recording.joined.unwrap_or(own),
+            conversation: self.recording.joined.map_or(own, |joined| joined.conversation),
             from: self.from.clone(),
             dialled: self.dialled.clone(),
             parties: sides.iter().map(party).collect(),
             sites: self.recording_subject().sites,
             is_of_conference: self.recording.joined.is_some(),
+            is_whisper: self.recording.joined.is_some_and(|joined| joined.is_whisper),
         };
         Some((recorder.begin(part)?, sides))
     }
@@ -210,7 +211,14 @@ impl CallTask {
         match order {
             // Whoever asked and is gone wants it all the same.
             RecordingOrder::Ask { on, reply } => _ = reply.send(self.ask_recording(on)),
-            RecordingOrder::Join(conversation) => self.recording.joined = conversation,
+            RecordingOrder::Join(joined) => {
+                // A whisper never shares a part with words that both parties heard.
+                if std::mem::replace(&mut self.recording.joined, joined) != joined
+                    && let Some(recorder) = self.parts.recorder.clone()
+                {
+                    self.switch_recording(&recorder, false);
+                }
+            }
         }
     }
 

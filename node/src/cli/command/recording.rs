@@ -6,12 +6,9 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
-use serde::Serialize;
 use tokio::time::sleep;
-use weir_media::recording::{GapCause, Recording, RecordingEvent};
-use weir_model::codec;
-use weir_model::id::Hash;
-use weir_model::record::RecordEntry;
+use weir_media::recording::GapCause;
+use weir_model::id::NodeId;
 
 use super::cluster::show;
 use crate::api::calls::CallRecorded;
@@ -22,9 +19,10 @@ use crate::api::recordings::{
 use crate::cli::client::{Client, escaped};
 use crate::cli::recording::{OneCall, OneRecording, RecordingCommand};
 use crate::cli::{Output, Target, journal_file, local_time};
-use crate::recordings::export;
+use crate::recordings::verify;
 
 const RECORDINGS: &str = "/api/v1/call-recordings";
+const FAULTS_SHOWN_MAX: usize = 40;
 const FETCH_POLL_INTERVAL: Duration = Duration::from_millis(300);
 
 fn client(target: &Target) -> Client<'_> {
@@ -184,53 +182,39 @@ fn details(one: &RecordingAnswer) -> String {
     text
 }
 
-#[derive(Serialize)]
-struct VerifiedRecording {
-    parts: Vec<Hash>,
-    /// Whether journals were given, and hold each of them.
-    in_journal: bool,
-}
-
-/// The hashes of parts in a journal that verifies.
-fn journaled(path: &Path) -> Result<Vec<Hash>> {
+/// Whose journal it is, and its records, if it verifies.
+fn journal(path: &Path) -> Result<(NodeId, Vec<Vec<u8>>)> {
     let bytes = std::fs::read(path)
         .with_context(|| format!("无法读取 / cannot read {}", path.display()))?;
     let records = journal_file::read(&bytes)?;
-    if let Some(broken) = journal_file::check(journal_file::owner(&records), &records, None).broken
-    {
+    let node = journal_file::owner(&records);
+    if let Some(broken) = journal_file::check(node, &records, None).broken {
         bail!("{}: {broken}", path.display());
     }
-    let saved = |record: &Vec<u8>| match RecordEntry::read::<Recording>(
-        &codec::decode(record).ok()?,
-    )?
-    .event
-    {
-        RecordingEvent::Saved { saved, .. } => Some(saved.sha256),
-        _ => None,
-    };
-    Ok(records.iter().filter_map(saved).collect())
+    Ok((NodeId(node), records))
 }
 
 fn verify(file: &Path, journals: &[PathBuf], output: Output) -> Result<()> {
-    let parts = export::verify(file)?;
-    let known: Vec<Vec<Hash>> =
-        journals.iter().map(|path| journaled(path)).collect::<Result<_>>()?;
-    let known: BTreeSet<Hash> = known.into_iter().flatten().collect();
-    if let Some(part) = parts.iter().find(|part| !journals.is_empty() && !known.contains(part)) {
-        bail!(
-            "所给日志中没有 {part}；若已给出每个录音节点的日志，则该段不是当时录下的 / no journal that was given \
-             holds {part}; if each recording node's was given, this part is not what was recorded"
-        );
+    let journals: Vec<_> = journals.iter().map(|path| journal(path)).collect::<Result<_>>()?;
+    let check = verify::verify(file, &journals)?;
+    if !check.faults.is_empty() {
+        let faults = check.faults.iter().take(FAULTS_SHOWN_MAX).map(ToString::to_string);
+        let more = (check.faults.len() > FAULTS_SHOWN_MAX).then(|| "…".to_owned());
+        bail!("{}", faults.chain(more).collect::<Vec<_>>().join("\n"));
     }
-    let verified = VerifiedRecording { parts, in_journal: !journals.is_empty() };
-    show(output, &verified, |verified| {
-        let hashes: String = verified.parts.iter().map(|part| format!("{part}\n")).collect();
-        hashes
-            + match verified.in_journal {
-                true => "完好，且与日志一致 / intact, and as the journal says",
-                false => {
-                    "完好；用 --journal 可与日志核对 / intact; --journal holds it against the journal"
-                }
+    show(output, &check, |check| {
+        let mut text: String = check.parts.iter().map(|part| format!("{part}\n")).collect();
+        for part in &check.removed {
+            let _ = writeln!(text, "导出前已删除 / removed before the export: {part}");
+        }
+        for note in &check.later {
+            let _ = writeln!(text, "导出后的备注 / noted after the export: {note}");
+        }
+        text + match check.in_journal {
+            true => "完好，且与日志一致 / intact, and as the journal says",
+            false => {
+                "完好；用 --journal 可与日志核对 / intact; --journal holds it against the journal"
             }
+        }
     })
 }

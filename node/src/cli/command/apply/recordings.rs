@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, ensure};
 use weir_consensus::blob::HASHED_MAX_BYTES;
-use weir_model::id::Hash;
 use weir_model::directory::{AudioFile, Directory, Recording};
+use weir_model::id::Hash;
 
 use crate::api::sounds::Uploaded;
 use crate::cli::client::Client;
