@@ -210,6 +210,8 @@ impl Yard {
 
     async fn cable(&self, server: u8) -> Result<()> {
         let (near, pid) = (format!("load{server}"), self.space(server)?.pid());
+        // The kernel takes its time to remove the cable of a namespace that has ended.
+        let _there_was_none = ip(&["link", "delete", &near]).await;
         let far = ["peer", "name", "eth0", "netns", &pid];
         ip(&[&["link", "add", &near, "type", "veth"][..], &far].concat()).await?;
         for nth in 0..usize::from(SOURCES) {

@@ -209,7 +209,7 @@ impl Exchange {
         let orders = self.registry.orders(call).ok_or_else(gone)?;
         let (reply, judged) = oneshot::channel();
         let by = by.to_owned();
-        let order = CallOrder::Part(PartingRequest::Transfer { by, to, reply });
+        let order = CallOrder::Part(Box::new(PartingRequest::Transfer { by, to, reply }));
         let judged = async {
             orders.send(order).await.ok()?;
             judged.await.ok()

@@ -80,7 +80,7 @@ pub(super) enum CallOrder {
     End(Option<PersonId>),
     /// The same, and its people are told that an urgent call takes their channel.
     Preempt(Option<PersonId>),
-    Part(PartingRequest),
+    Part(Box<PartingRequest>),
     /// Somebody takes it who was not rung.
     PickUp(Box<RoomCall>),
     Record(RecordingOrder),

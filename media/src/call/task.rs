@@ -145,7 +145,9 @@ impl CallTask {
         self.began + Duration::from_millis(ms.saturating_sub(self.before_ms))
     }
 
-    async fn run(mut self, stop: CancellationToken) {
+    /// A call waits nearly all its life, and keeps all that time the memory of the largest thing
+    /// that is awaited here. So each step has its own, for as long as it takes.
+    async fn run(mut self: Box<Self>, stop: CancellationToken) {
         let mut inputs = vec![CallInput::Begin];
         inputs.append(&mut self.first);
         let mut stopping = false;
@@ -158,7 +160,7 @@ impl CallTask {
                         self.close();
                         return self.announce_preemption(&stop).await;
                     }
-                    inputs.extend(self.carry_out(output).await);
+                    inputs.extend(Box::pin(self.carry_out(output)).await);
                 }
                 self.show();
                 self.update_music();
@@ -166,13 +168,13 @@ impl CallTask {
             if !inputs.is_empty() {
                 continue;
             }
-            self.update_recording().await;
+            Box::pin(self.update_recording()).await;
             if (!self.requests.is_empty() || self.is_transfer_late())
-                && let Some(parting) = self.next_parting().await
+                && let Some(parting) = Box::pin(self.next_parting()).await
             {
-                return self.part(parting, stop).await;
+                return Box::pin(self.part(parting, stop)).await;
             }
-            self.save().await;
+            Box::pin(self.save()).await;
             inputs.extend(self.hear(&stop, &mut stopping).await);
         }
     }
@@ -193,9 +195,9 @@ impl CallTask {
                 self.end_rejoin();
                 Some(CallInput::Stop)
             }
-            Some(order) = self.orders.recv() => self.obey(order).await,
-            (leg, report) = self.legs.next() => self.handle_report(leg, report).await,
-            Some(event) = self.relay_events.recv() => self.listen(&event).await,
+            Some(order) = self.orders.recv() => Box::pin(self.obey(order)).await,
+            (leg, report) = self.legs.next() => Box::pin(self.handle_report(leg, report)).await,
+            Some(event) = self.relay_events.recv() => Box::pin(self.listen(&event)).await,
             event = offer::next_event(&mut self.offer) => {
                 self.follow_offer(event);
                 None
@@ -222,7 +224,7 @@ impl CallTask {
                 self.recording.ask_rules_again();
                 None
             }
-            () = sleep_until(self.looks_at) => self.look().await,
+            () = sleep_until(self.looks_at) => Box::pin(self.look()).await,
             () = sleep_until(wake) => Some(CallInput::Tick),
         }
     }
@@ -239,7 +241,7 @@ impl CallTask {
                 Some(self.preempt().await)
             }
             CallOrder::Part(request) => {
-                self.requests.push_back(request);
+                self.requests.push_back(*request);
                 None
             }
             CallOrder::PickUp(call) => self.pick_up(*call).await,
@@ -531,7 +533,7 @@ pub(super) type RunningCall = Pin<Box<dyn Future<Output = ()> + Send>>;
 
 /// Runs it until it is over.
 pub(super) fn start(task: CallTask, stop: CancellationToken) -> RunningCall {
-    Box::pin(task.run(stop))
+    Box::pin(Box::new(task).run(stop))
 }
 
 fn state(shown: CallStatus) -> CallState {

@@ -33,7 +33,7 @@ pub enum Leg {
 #[derive(Debug)]
 pub(crate) struct Referral {
     pub(crate) to: String,
-    pub(crate) replaces: Option<ReplacedDialog>,
+    pub(crate) replaces: Option<Box<ReplacedDialog>>,
 }
 
 /// How one site asks the other to connect whom it holds with somebody else, so that no sound

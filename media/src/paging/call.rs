@@ -98,7 +98,7 @@ impl<P: SpeakerPhones> Carrier<P> {
                 Some(CallEvent::Trying) => tell(PagingEvent::Trying).await,
                 Some(CallEvent::Ringing { .. }) => tell(PagingEvent::Ringing).await,
                 Some(CallEvent::Answered { sdp, dialog }) => {
-                    notes.add(call.0, dialog);
+                    notes.add(call.0, *dialog);
                     match sdp::answer(&sdp, &offered) {
                         Ok(answer) => {
                             // A second answer to one call changes nothing.

@@ -6,7 +6,7 @@ use weir_media_rules::dtmf::tone::ToneDetector;
 use weir_media_rules::dtmf::{DtmfMethod, event};
 use weir_media_rules::sip::sdp::PayloadKind;
 
-use super::g711;
+use super::law::Law;
 use super::packet::RtpPacket;
 
 /// Sound that was not sent or was lost counts as silence; no more of it is put
@@ -59,7 +59,7 @@ impl DtmfDetector {
         kind: PayloadKind,
         mut on_key: impl FnMut(char, DtmfMethod),
     ) {
-        let decode = match kind {
+        let law = match kind {
             PayloadKind::Event => {
                 let key = self.events.handle_payload(packet.ssrc, packet.timestamp, packet.payload);
                 if let Some(digit) = key {
@@ -67,33 +67,26 @@ impl DtmfDetector {
                 }
                 return;
             }
-            PayloadKind::Pcmu => g711::mu_decode,
-            PayloadKind::Pcma => g711::a_decode,
+            PayloadKind::Pcmu => Law::Mu,
+            PayloadKind::Pcma => Law::A,
             PayloadKind::G722 | PayloadKind::Opus => return,
         };
         if let Some(tones) = &mut self.tones {
-            tones.handle_packet(packet, decode, |digit| on_key(digit, DtmfMethod::Tone));
+            tones.handle_packet(packet, law, |digit| on_key(digit, DtmfMethod::Tone));
         }
     }
 }
 
 impl Tones {
-    fn handle_packet(
-        &mut self,
-        packet: &RtpPacket<'_>,
-        decode: fn(u8) -> i16,
-        mut on_key: impl FnMut(char),
-    ) {
+    fn handle_packet(&mut self, packet: &RtpPacket<'_>, law: Law, mut on_key: impl FnMut(char)) {
         let next = self.next.filter(|_| self.ssrc == packet.ssrc).unwrap_or(packet.timestamp);
         let missing = packet.timestamp.wrapping_sub(next);
         // Repeated or overtaken; a clock that really began anew is far off.
         if missing.wrapping_neg() <= SILENCE_STEPS_MAX && missing != 0 {
             return;
         }
-        for _ in 0..missing.min(SILENCE_STEPS_MAX) {
-            self.detector.process([0], &mut on_key);
-        }
-        self.detector.process(packet.payload.iter().map(|byte| decode(*byte)), &mut on_key);
+        self.detector.process((0..missing.min(SILENCE_STEPS_MAX)).map(|_| 0), &mut on_key);
+        self.detector.process(law.decode(packet.payload), &mut on_key);
         let length = u32::try_from(packet.payload.len()).unwrap_or(0);
         self.ssrc = packet.ssrc;
         self.next = Some(packet.timestamp.wrapping_add(length));

@@ -5,6 +5,7 @@
 pub(crate) mod dtmf;
 mod format;
 pub mod g711;
+mod law;
 pub(crate) mod media_port;
 pub mod mixer;
 pub mod packet;

@@ -71,7 +71,7 @@ impl SipCall {
     pub async fn next(&mut self) -> Option<CallEvent> {
         let event = self.events.recv().await?;
         if let CallEvent::Answered { dialog, .. } = &event {
-            self.dialog = Some(dialog.clone());
+            self.dialog = Some(DialogNote::clone(dialog));
             self.answered.store(true, Ordering::Relaxed);
         }
         Some(event)

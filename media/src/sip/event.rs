@@ -6,7 +6,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::sip::registrar::saved::Transport;
 
-/// What happens to a call, in order. `Refused`, `NoAnswer` and `Ended` are last.
+/// What happens to a call, in order. `Refused`, `NoAnswer` and `Ended` are last. What is large and
+/// rare is boxed: each leg's queue has room for dozens.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum CallEvent {
     /// 100: the far side has the call.
@@ -21,7 +22,7 @@ pub enum CallEvent {
     Answered {
         /// What came with the answer; empty if nothing did.
         sdp: String,
-        dialog: DialogNote,
+        dialog: Box<DialogNote>,
     },
     Refused {
         code: u16,
@@ -65,7 +66,7 @@ pub enum CallEvent {
         /// The number.
         to: String,
         /// Whose place that one is to take.
-        replaces: Option<ReplacedDialog>,
+        replaces: Option<Box<ReplacedDialog>>,
     },
     /// BYE from the far side, CANCEL before the answer, its session timer ran
     /// out, or its connection was lost.

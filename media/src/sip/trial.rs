@@ -49,7 +49,7 @@ fn taken(bytes: &[u8]) -> usize {
             let answer_bytes = answer.bytes(&request, SOURCE, "tag");
             reads_back(&answer, &request, &answer_bytes);
             let key = TransactionKey::of(&request, SOURCE);
-            answers.insert(0, key.clone(), None, answer_bytes);
+            answers.insert(0, key, None, answer_bytes);
             assert!(answers.response_to(&key).is_some(), "an answer was not kept");
             1
         }

@@ -24,6 +24,8 @@ use crate::records::Records;
 
 const WRITE_INTERVAL: Duration = Duration::from_millis(500);
 const WRITES_PER_SYNC: u64 = 2;
+/// More files than that are synced with their whole file system.
+const SINGLE_SYNCS_MAX: usize = 8;
 /// Left to the journal: a twentieth of the disk, up to so much.
 const RESERVE_MAX_BYTES: u64 = 2 << 30;
 /// More at once have one cause.
@@ -99,6 +101,15 @@ impl OpenPart {
 pub(super) fn disk_room(folder: &Path) -> Option<(u64, u64)> {
     let disk = rustix::fs::statvfs(folder).ok()?;
     Some((disk.f_bavail.saturating_mul(disk.f_frsize), disk.f_blocks.saturating_mul(disk.f_frsize)))
+}
+
+/// Each sync makes the file system write its own journal and flush the disk, so many files are
+/// synced in one go. A disk that fails shows when a part is closed.
+fn sync(files: &[Arc<File>]) {
+    match files.get(SINGLE_SYNCS_MAX) {
+        Some(file) => _ = rustix::fs::syncfs(file),
+        None => files.iter().for_each(|file| _ = file.sync_data()),
+    }
 }
 
 struct PartWriter {
@@ -202,9 +213,7 @@ impl PartWriter {
         if self.writes.is_multiple_of(WRITES_PER_SYNC) && is_free {
             let blobs = self.parts.iter().filter_map(|part| part.blob.as_ref());
             let files: Vec<Arc<File>> = blobs.map(BlobWriter::file).collect();
-            // A disk that fails shows when the part is closed.
-            let sync = move || files.iter().for_each(|file| _ = file.sync_data());
-            self.syncing = Some(spawn_blocking(sync));
+            self.syncing = Some(spawn_blocking(move || sync(&files)));
         }
     }
 

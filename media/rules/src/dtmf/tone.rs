@@ -122,7 +122,8 @@ impl GoertzelBank {
         let twice = self.cos.map(|cos| 2.0 * cos);
         let (mut s1, mut s2) = ([0.0_f32; TONE_COUNT], [0.0_f32; TONE_COUNT]);
         for sample in sound {
-            let s0 = per_tone(|i| sample + twice[i] * s1[i] - s2[i]);
+            // In this order the next sample waits for one product and one sum only.
+            let s0 = per_tone(|i| (sample - s2[i]) + twice[i] * s1[i]);
             s2 = s1;
             s1 = s0;
         }
@@ -228,17 +229,21 @@ impl ToneDetector {
     /// Sound in the order of time; every key in it goes to `told` when it is
     /// surely down.
     pub fn process(&mut self, sound: impl IntoIterator<Item = i16>, mut on_key: impl FnMut(char)) {
-        for sample in sound {
-            if let Some(place) = self.sound.get_mut(self.filled) {
-                *place = f32::from(sample);
+        let mut sound = sound.into_iter();
+        loop {
+            let free = self.sound.iter_mut().skip(self.filled);
+            let mut filled = self.filled;
+            for (place, sample) in free.zip(&mut sound) {
+                (*place, filled) = (f32::from(sample), filled + 1);
             }
-            self.filled += 1;
-            if self.filled == STEP_SAMPLES {
-                self.filled = 0;
-                let held = self.window();
-                if let Some(digit) = self.judge(held) {
-                    on_key(digit);
-                }
+            self.filled = filled;
+            if self.filled < STEP_SAMPLES {
+                return;
+            }
+            self.filled = 0;
+            let held = self.window();
+            if let Some(digit) = self.judge(held) {
+                on_key(digit);
             }
         }
     }
@@ -250,23 +255,23 @@ impl ToneDetector {
         self.step = (step + 1) % WINDOW_STEPS;
         let sound = self.sound;
         if let Some(power) = self.power.get_mut(step) {
-            *power = sound.iter().map(|sample| sample * sample).sum();
+            let add = |sums: PerTone, eight: &PerTone| per_tone(|i| sums[i] + eight[i] * eight[i]);
+            *power = sound.as_chunks().0.iter().fold([0.0; TONE_COUNT], add).iter().sum();
         }
         let [a, b, c, d, e, f, g, h] = self.bank.powers(&sound, step);
         let (row, low) = strongest([a, b, c, d])?;
         let (column, high) = strongest([e, f, g, h])?;
-        let (low_tone, high_tone) = (self.bank.tone(row)?, self.bank.tone(LOW.len() + column)?);
         let length = (STEP_SAMPLES * WINDOW_STEPS) as f32;
         // A tone of amplitude 1 has a power of a quarter of the length squared.
         let loud = LEVEL_MIN * LEVEL_MIN * length * length / 4.0;
         // All of the sound in one tone is half the length times its energy.
         let whole: f32 = self.power.iter().sum::<f32>() * length / 2.0;
-        let holds = low >= loud
-            && high >= loud
-            && low <= high * LOW_TWIST_MAX
-            && high <= low * HIGH_TWIST_MAX
-            && low / low_tone.power_loss() + high / high_tone.power_loss()
-                >= whole * POWER_SHARE_MIN;
+        if low.min(high) < loud || low > high * LOW_TWIST_MAX || high > low * HIGH_TWIST_MAX {
+            return None;
+        }
+        let (low_tone, high_tone) = (self.bank.tone(row)?, self.bank.tone(LOW.len() + column)?);
+        let holds =
+            low / low_tone.power_loss() + high / high_tone.power_loss() >= whole * POWER_SHARE_MIN;
         let digit = *PAD.get(row)?.get(column)?;
         holds.then_some((digit, low_tone.is_steady() && high_tone.is_steady()))
     }

@@ -130,7 +130,7 @@ async fn take_over(
 ) -> Result<PartingTarget, Declined> {
     let orders = orders.ok_or_else(unknown)?;
     let (reply, given) = oneshot::channel();
-    let order = CallOrder::Part(PartingRequest::GiveUp { talker, reply });
+    let order = CallOrder::Part(Box::new(PartingRequest::GiveUp { talker, reply }));
     let asked = async {
         orders.send(order).await.ok()?;
         given.await.ok()

@@ -267,7 +267,7 @@ impl FakeCall {
             return CallEvent::Refused { code: 486, reason: "Busy Here".into() };
         }
         let sdp = self.with(|device| device.answer(codec));
-        CallEvent::Answered { sdp, dialog: note(&self.number, self.call) }
+        CallEvent::Answered { sdp, dialog: note(&self.number, self.call).into() }
     }
 
     async fn first(&self, habit: Habit) -> CallEvent {
@@ -288,7 +288,7 @@ impl FakeCall {
             Habit::Drops { .. } => self.answered(150, Codec::Pcma).await,
             Habit::Nonsense => CallEvent::Answered {
                 sdp: "v=0\r\nm=audio 0 RTP/AVP 8\r\n".into(),
-                dialog: note(&self.number, self.call),
+                dialog: note(&self.number, self.call).into(),
             },
         }
     }

@@ -88,19 +88,30 @@ impl MixerJitterBuffer {
             }
             None => self.begin(ssrc, timestamp),
         };
-        let mut at = timestamp;
-        for sample in samples.take(usize::try_from(length).unwrap_or(0)) {
-            if ahead(at, cursor) >= 0
-                && let Some(slot) = self.ring.get_mut(ring_index(at))
-            {
-                *slot = sample;
-            }
-            at = at.wrapping_add(1);
+        let too_late = ahead(timestamp, cursor).min(0).unsigned_abs().min(length);
+        let mut samples = samples.skip(usize::try_from(too_late).unwrap_or(0));
+        for slots in self.slots(timestamp.wrapping_add(too_late), length - too_late) {
+            slots.iter_mut().zip(&mut samples).for_each(|(slot, sample)| *slot = sample);
         }
+        let at = timestamp.wrapping_add(length);
         if ahead(at, self.end) > 0 {
             self.end = at;
         }
         put
+    }
+
+    /// Of so many samples from `timestamp` on: up to the end of the ring, and from its beginning.
+    fn slots(&mut self, timestamp: u32, length: u32) -> [&mut [i16]; 2] {
+        let length = usize::try_from(length.min(RING_STEPS)).unwrap_or(0);
+        let (before, from) = self.ring.split_at_mut(ring_index(timestamp));
+        let first = length.min(from.len());
+        [from.split_at_mut(first).0, before.split_at_mut(length - first).0]
+    }
+
+    /// Whether it holds as much as it does when a packet has come as expected.
+    pub(in crate::rtp) fn has_enough(&self) -> bool {
+        let enough = (TARGET_STEPS + FRAME_STEPS).cast_signed();
+        self.cursor.is_some_and(|cursor| ahead(self.end, cursor) >= enough)
     }
 
     fn fits(&self, offset: i32, length: u32) -> bool {
@@ -150,13 +161,11 @@ impl MixerJitterBuffer {
             self.end = cursor;
             return false;
         }
-        let mut at = cursor;
-        for sample in frame {
-            if let Some(slot) = self.ring.get_mut(ring_index(at)) {
-                *sample = std::mem::take(slot);
-            }
-            at = at.wrapping_add(1);
-        }
+        let [first, second] = self.slots(cursor, FRAME_STEPS);
+        frame.fill(0);
+        let (head, tail) = frame.split_at_mut(first.len());
+        head.swap_with_slice(first);
+        tail.swap_with_slice(second);
         true
     }
 
@@ -181,11 +190,7 @@ impl MixerJitterBuffer {
 
     fn leave_out(&mut self, cursor: u32, frames: u32) -> u32 {
         let steps = frames.saturating_mul(FRAME_STEPS).min(RING_STEPS);
-        for back in 0..steps {
-            if let Some(slot) = self.ring.get_mut(ring_index(cursor.wrapping_add(back))) {
-                *slot = 0;
-            }
-        }
+        self.slots(cursor, steps).into_iter().for_each(|slots| slots.fill(0));
         let cursor = cursor.wrapping_add(frames.wrapping_mul(FRAME_STEPS));
         if steps == RING_STEPS || ahead(self.end, cursor) < 0 {
             self.end = cursor;

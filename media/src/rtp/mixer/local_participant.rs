@@ -6,7 +6,7 @@ use tokio::sync::mpsc;
 use weir_media_rules::sip::sdp::PayloadKind;
 
 use super::jitter::{FRAME_SAMPLES, MixerJitterBuffer};
-use super::law::Law;
+use crate::rtp::law::Law;
 
 /// Frames that may wait in each direction: 200 ms.
 const FRAMES_WAITING_MAX: usize = 10;

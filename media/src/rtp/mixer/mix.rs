@@ -2,7 +2,7 @@
 //! are not in it hear the same, which is encoded once for each codec.
 
 use super::jitter::FRAME_SAMPLES;
-use super::law::Law;
+use crate::rtp::law::Law;
 
 #[derive(Debug)]
 pub(super) struct Mix {
@@ -23,7 +23,7 @@ impl Mix {
         for frame in speakers {
             for (sum, sample) in sum.iter_mut().zip(frame) {
                 // Rooms are bounded: thousands of the loudest would fit.
-                *sum = sum.saturating_add(i32::from(*sample));
+                *sum = sum.wrapping_add(i32::from(*sample));
             }
         }
         let mut common = [0; FRAME_SAMPLES];
@@ -38,7 +38,7 @@ impl Mix {
     pub(super) fn without(&self, own: &[i16; FRAME_SAMPLES]) -> [i16; FRAME_SAMPLES] {
         let mut mix = [0; FRAME_SAMPLES];
         for ((mix, sum), own) in mix.iter_mut().zip(&self.sum).zip(own) {
-            *mix = saturate(sum.saturating_sub(i32::from(*own)));
+            *mix = saturate(sum.wrapping_sub(i32::from(*own)));
         }
         mix
     }

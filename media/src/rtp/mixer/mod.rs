@@ -7,7 +7,6 @@ mod commands;
 pub(crate) mod config;
 pub(crate) mod event;
 pub(super) mod jitter;
-mod law;
 pub(super) mod local_participant;
 mod mix;
 mod network_participant;

@@ -9,9 +9,9 @@ use weir_media_rules::dtmf::DtmfMethod;
 
 use super::event::ParticipantKind;
 use super::jitter::{FRAME_SAMPLES, MixerJitterBuffer, PutOutcome};
-use super::law::Law;
 use super::stats::{InputShared, MixerCounters, add};
 use crate::rtp::dtmf::{DtmfDetector, kind_of};
+use crate::rtp::law::Law;
 use crate::rtp::media_port::{MediaPort, PortKind, rtcp_address};
 use crate::rtp::relay::direction::PacketHead;
 use crate::rtp::relay::peer::RelayPeer;
@@ -21,6 +21,8 @@ use crate::rtp::{RandomStart, packet, rtcp};
 
 /// Most datagrams of one socket at a tick.
 const DATAGRAMS_PER_TICK_MAX: usize = 16;
+/// At least so often a socket is read until it is empty.
+const DRAIN_TICKS: u64 = 10;
 /// What an Ethernet carries; one more byte shows that a datagram was longer.
 const DATAGRAM_BYTES_MAX: usize = 1_500;
 const HEADER_BYTES: usize = 12;
@@ -151,7 +153,9 @@ impl NetworkParticipant {
         shared: &InputShared,
         counters: &MixerCounters,
     ) {
+        let drains = self.ticks.is_multiple_of(DRAIN_TICKS);
         for _ in 0..DATAGRAMS_PER_TICK_MAX {
+            let had_enough = jitter.has_enough();
             let received = self.pair.receive(PortKind::Rtp, &mut context.datagram[..]);
             let Ok((length, from)) = received else { break };
             let believed = self.rtp.accepts(from, context.now_ms)
@@ -178,6 +182,10 @@ impl NetworkParticipant {
                 continue;
             }
             shared.set_last_packet(now_ms);
+            // Whatever else has come is early, and mostly nothing has: that read is saved.
+            if !drains && !had_enough && jitter.has_enough() {
+                break;
+            }
         }
         self.ticks = self.ticks.wrapping_add(1);
         if self.ticks.is_multiple_of(RECEIVER_REPORT_TICKS) {

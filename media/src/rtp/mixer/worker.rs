@@ -1,5 +1,5 @@
 //! The thread that mixes. It looks at its sockets when a tick is due, so packets
-//! wake nobody; a participant costs one write and two reads a tick, and no lock
+//! wake nobody; a participant costs one write and mostly one read a tick, and no lock
 //! and no allocation.
 
 use std::collections::BTreeMap;

@@ -457,7 +457,7 @@ impl OutgoingLeg {
                 let note = peer.dialog_note(&self.writer, self.cseq);
                 self.state =
                     OutgoingState::Established(Box::new(self.new_dialog(now_ms, peer, response)));
-                self.notify(CallEvent::Answered { sdp, dialog: note });
+                self.notify(CallEvent::Answered { sdp, dialog: Box::new(note) });
             }
             // Our CANCEL crossed its answer: it thinks it is in a call.
             OutgoingState::Cancelling { reason, .. } => {

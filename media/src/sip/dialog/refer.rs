@@ -55,7 +55,7 @@ impl Dialog {
         let id = (self.referrals > 0).then_some(request.cseq);
         self.referrals = self.referrals.saturating_add(1);
         self.referral = Some(OpenReferral { id, is_quiet });
-        self.notify(CallEvent::Refer { to, replaces });
+        self.notify(CallEvent::Refer { to, replaces: replaces.map(Box::new) });
         let answer = SipResponse::new(202, "Accepted").with("Contact", self.writer.contact());
         if is_quiet { answer.with("Refer-Sub", "false") } else { answer }
     }

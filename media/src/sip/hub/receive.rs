@@ -118,12 +118,12 @@ impl Hub {
             return self.parts.transport.send(back, bytes.to_vec());
         }
         let now_ms = self.parts.clock.now_ms();
-        let origin = RequestOrigin::new(request, key.clone(), source.address, back);
+        let origin = RequestOrigin::new(request, key, source.address, back);
         let mut tag = None;
-        let answer = match self.check_request(request) {
+        let answer = match self.check_request(request, &origin) {
             Some(answer) => Some(answer),
             None if request.method == Method::Cancel => {
-                Some(self.handle_cancel(now_ms, key.clone(), request, &mut tag))
+                Some(self.handle_cancel(now_ms, key, request, &mut tag))
             }
             None if request.method == Method::Subscribe => {
                 Some(self.handle_subscribe(now_ms, source, request, &mut tag))
@@ -159,7 +159,11 @@ impl Hub {
     }
 
     /// What is wrong with a request before anyone asks what it wants.
-    fn check_request(&mut self, request: &SipRequest) -> Option<SipResponse> {
+    fn check_request(
+        &mut self,
+        request: &SipRequest,
+        origin: &RequestOrigin,
+    ) -> Option<SipResponse> {
         // What somebody in need asks for beyond a call, nobody minds.
         let help = self.is_emergency_call(request);
         let fault = request.fault.filter(|fault| !(help && matches!(fault.code, 416 | 483)));
@@ -167,16 +171,15 @@ impl Hub {
             self.metrics.refused_malformed.increment();
             return Some(SipResponse::new(code, reason));
         }
-        let vias = request.head.elements(Name::Via);
-        let ours =
-            |via: &&[u8]| Via::read(via).is_some_and(|v| v.branch.starts_with(&self.branch_prefix));
-        if vias.iter().any(ours) {
+        let is_ours = |via: &Via| via.branch.starts_with(&self.branch_prefix);
+        let mut earlier = request.head.each_element(Name::Via).skip(1).filter_map(Via::read);
+        if is_ours(&request.via) || earlier.any(|via| is_ours(&via)) {
             return Some(SipResponse::new(482, "Loop Detected"));
         }
         if request.method == Method::Cancel {
             return None;
         }
-        if self.responses.is_merged(request) {
+        if self.responses.is_merged(origin.merged) {
             return Some(SipResponse::new(482, "Request Merged"));
         }
         let required = request.head.elements(Name::Require);
@@ -195,7 +198,7 @@ impl Hub {
         request: &SipRequest,
         tag: &mut Option<String>,
     ) -> SipResponse {
-        let invite = key.clone().invite();
+        let invite = key.invite();
         if let Some(call) = self.legs.open.get(&invite).map(|open| open.leg) {
             *tag = self.legs.get_mut(call).map(|live| live.leg.tag().to_owned());
             self.with_leg(call, |line| line.handle_cancel(now_ms, &invite, ending(request)));
@@ -251,14 +254,15 @@ impl Hub {
         if registers && answer.code == 200 {
             self.parts.transport.mark_authenticated(source);
             if let Some(number) = self.parts.server.claimed_aor(request) {
+                // Only its own bindings have changed. Waking for one that was renewed does no harm.
+                let bindings = self.parts.server.registrar().targets(now_ms, &number);
+                let ends = bindings.iter().map(|binding| binding.expires_ms);
+                self.expiry_ms = ends.chain(self.expiry_ms).min();
                 self.resume_lost_calls(source, number.user());
                 if let Some(before) = before {
                     self.move_calls(before, request_address(source, request), number.user());
                 }
             }
-        }
-        if registers {
-            self.note_expiry();
         }
         answer
     }

@@ -93,7 +93,7 @@ impl Hub {
     /// The hop to a registering telephone as of its previous registration.
     pub(crate) fn previous_hop(&self, now_ms: u64, request: &SipRequest) -> Option<Hop> {
         let number = self.parts.server.claimed_aor(request)?;
-        let bindings = self.parts.server.bindings(now_ms, number.user());
+        let bindings = self.parts.server.registrar().targets(now_ms, &number);
         let source = bindings.iter().find(|one| one.call_id == request.call_id)?.source;
         match source.transport {
             Over::Udp => Some(Hop::Udp(source.address)),

@@ -12,6 +12,7 @@ pub(crate) const HEAD_BYTES_MAX: usize = 16 * 1024;
 pub(crate) const BODY_BYTES_MAX: usize = 32 * 1024;
 /// Most fields of a head.
 pub(crate) const FIELDS_MAX: usize = 128;
+const FIELDS_USUAL: usize = 16;
 
 /// The fields this node reads; compact forms are the same (RFC 3261 §7.3.3).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -137,7 +138,7 @@ impl MessageHead {
         let blank = bytes.iter().take_while(|b| matches!(b, b'\r' | b'\n')).count();
         let mut lines = HeadLines { rest: bytes.get(blank..)?, at: blank };
         let start = lines.next()?.trim_ascii().to_vec();
-        let mut head = Self { start, fields: Vec::new(), flaw: None };
+        let mut head = Self { start, fields: Vec::with_capacity(FIELDS_USUAL), flaw: None };
         loop {
             let Some(line) = lines.next() else {
                 head.fault(Flaw::Truncated);
@@ -196,7 +197,11 @@ impl MessageHead {
 
     /// The elements of all fields of this name, commas taken apart.
     pub(crate) fn elements(&self, name: Name) -> Vec<&[u8]> {
-        self.all(name).flat_map(|value| split(value, b',')).filter(|e| !e.is_empty()).collect()
+        self.each_element(name).collect()
+    }
+
+    pub(crate) fn each_element(&self, name: Name) -> impl Iterator<Item = &[u8]> {
+        self.all(name).flat_map(|value| parts(value, b',')).filter(|e| !e.is_empty())
     }
 
     /// A field that may only be there once, as text.
@@ -249,8 +254,25 @@ pub(crate) fn is_closed(text: &[u8]) -> bool {
 /// Parts of `text` between `by`, where it stands neither in quotes nor between
 /// angle brackets; each trimmed.
 pub(crate) fn split(text: &[u8], by: u8) -> Vec<&[u8]> {
-    let (mut parts, mut from, mut quoted, mut angle, mut escaped) =
-        (Vec::new(), 0, false, false, false);
+    parts(text, by).collect()
+}
+
+/// The same, one at a time.
+pub(crate) fn parts(text: &[u8], by: u8) -> impl Iterator<Item = &[u8]> {
+    let mut rest = Some(text);
+    std::iter::from_fn(move || {
+        let text = rest?;
+        let end = separator(text, by).unwrap_or(text.len());
+        rest = text.get(end + 1..);
+        Some(text.get(..end)?.trim_ascii())
+    })
+}
+
+fn separator(text: &[u8], by: u8) -> Option<usize> {
+    if !text.contains(&by) {
+        return None;
+    }
+    let (mut quoted, mut angle, mut escaped) = (false, false, false);
     for (at, byte) in text.iter().enumerate() {
         match byte {
             _ if escaped => escaped = false,
@@ -259,15 +281,11 @@ pub(crate) fn split(text: &[u8], by: u8) -> Vec<&[u8]> {
             _ if quoted => {}
             b'<' => angle = true,
             b'>' => angle = false,
-            byte if *byte == by && !angle => {
-                parts.push(text.get(from..at).unwrap_or_default().trim_ascii());
-                from = at + 1;
-            }
+            byte if *byte == by && !angle => return Some(at),
             _ => {}
         }
     }
-    parts.push(text.get(from..).unwrap_or_default().trim_ascii());
-    parts
+    None
 }
 
 /// A parameter's value: `;name=value`, or empty for `;name`. Quotes are taken off.
@@ -292,7 +310,7 @@ pub(crate) struct Address<'a> {
 impl<'a> Address<'a> {
     /// `None` when no URI can stand there.
     pub(crate) fn read(value: &'a [u8]) -> Option<Self> {
-        let mut parts = split(value, b';').into_iter();
+        let mut parts = parts(value, b';');
         let first = parts.next()?;
         let uri = match after_angle_bracket(first) {
             Some(inside) => {

@@ -17,7 +17,7 @@ use head::{
 use uri::Uri;
 
 /// What a request wants.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub(crate) enum Method {
     Register,
     Options,
@@ -122,6 +122,10 @@ pub(crate) struct SipRequest {
     pub(crate) to_tag: Option<String>,
     pub(crate) call_id: String,
     pub(crate) cseq: u32,
+    /// The number that it speaks for: of To in a REGISTER, else of From. What is kept has shown
+    /// its password already.
+    #[serde(skip)]
+    pub(crate) claimed_number: Option<String>,
     /// One that has any is answered at once, and never kept.
     #[serde(skip)]
     pub(crate) fault: Option<Fault>,
@@ -187,14 +191,14 @@ fn body(head: &MessageHead, rest: &[u8]) -> Result<Vec<u8>, Fault> {
 }
 
 /// CSeq's number and method.
-fn cseq(head: &MessageHead) -> Option<(Option<u32>, Vec<u8>)> {
+fn cseq(head: &MessageHead) -> Option<(Option<u32>, &[u8])> {
     let value = head.first(Name::CSeq)?;
     let mut parts = value.split(u8::is_ascii_whitespace).filter(|word| !word.is_empty());
     let (number, method) = (parts.next()?, parts.next()?);
     let number = std::str::from_utf8(number).ok().and_then(|n| n.parse::<u32>().ok());
     // RFC 3261 §8.1.1.5: less than 2^31.
     let number = number.filter(|n| *n < 1 << 31 && parts.next().is_none());
-    Some((number, method.to_vec()))
+    Some((number, method))
 }
 
 fn call_id(head: &MessageHead) -> Option<String> {
@@ -209,7 +213,7 @@ fn text(bytes: &[u8]) -> Cow<'_, str> {
 
 impl SipRequest {
     fn read(head: MessageHead, rest: &[u8]) -> Option<Self> {
-        let via = Via::read(head.elements(Name::Via).first()?)?;
+        let via = Via::read(head.each_element(Name::Via).next()?)?;
         let call_id = call_id(&head)?;
         let (cseq, cseq_method) = cseq(&head)?;
         let from = Address::read(head.first(Name::From)?);
@@ -239,7 +243,10 @@ impl SipRequest {
         fault = fault
             .or_else(|| check_max_forwards(&head, passed_on))
             .or_else(|| check_scheme(&line.uri));
+        let claimed = if line.method == Method::Register { to } else { from };
+        let claimed = claimed.and_then(|address| Uri::read(&address.uri));
         Some(Self {
+            claimed_number: claimed.as_ref().and_then(Uri::number).map(str::to_owned),
             method: line.method,
             method_text: line.method_text,
             uri: line.uri,
@@ -330,7 +337,7 @@ impl Response {
         let code = code.filter(|code| (100..700).contains(code))?;
         let reason: String = parts.next().unwrap_or_default().chars().take(128).collect();
         let (cseq, cseq_method) = cseq(&head)?;
-        let branch = Via::read(head.elements(Name::Via).first()?)?.branch;
+        let branch = Via::read(head.each_element(Name::Via).next()?)?.branch;
         let to_tag = Address::read(head.first(Name::To)?)?.parameter("tag");
         let (call_id, body) = (call_id(&head)?, body(&head, rest).ok()?);
         let known = version.eq_ignore_ascii_case("SIP/2.0");
@@ -342,7 +349,7 @@ impl Response {
             to_tag: to_tag.filter(|tag| !tag.is_empty()),
             call_id,
             cseq: cseq?,
-            method: Method::read(&cseq_method),
+            method: Method::read(cseq_method),
             head,
         })
     }

@@ -1,13 +1,14 @@
 //! Our answers as bytes. What a request said of itself goes back as it came, in
 //! whatever encoding; refuses to let a line end slip into a field.
 
+use std::io::Write;
 use std::net::SocketAddr;
 
 use serde::{Deserialize, Serialize};
 use weir_media_rules::sip::sdp::SdpError;
 
 use super::SipRequest;
-use super::head::{Name, split};
+use super::head::{Name, parts};
 use crate::sip::dialog::session_timer::SessionTimer;
 use crate::sip::message::SDP;
 
@@ -16,6 +17,9 @@ pub(crate) const ALLOW: &str =
     "INVITE, ACK, CANCEL, BYE, OPTIONS, REGISTER, INFO, REFER, SUBSCRIBE";
 /// What we call ourselves.
 pub(crate) const AGENT: &str = "Weir";
+/// Room for most lines, and for the head of most answers.
+const LINE_BYTES_USUAL: usize = 160;
+const HEAD_BYTES_USUAL: usize = 512;
 
 /// What stands beside a code.
 pub(crate) fn phrase(code: u16) -> &'static str {
@@ -67,7 +71,9 @@ impl SipResponse {
 
     #[must_use]
     pub(crate) fn with(mut self, name: &str, value: impl std::fmt::Display) -> Self {
-        self.headers.push(format!("{name}: {value}"));
+        let mut line = String::with_capacity(LINE_BYTES_USUAL);
+        let _memory_takes_all = std::fmt::write(&mut line, format_args!("{name}: {value}"));
+        self.headers.push(line);
         self
     }
 
@@ -105,48 +111,53 @@ impl SipResponse {
     /// The bytes to send for `request`, which came from `source`; `tag` is given
     /// to a To that has none.
     pub(crate) fn bytes(&self, request: &SipRequest, source: SocketAddr, tag: &str) -> Vec<u8> {
-        let mut out = format!("SIP/2.0 {} {}\r\n", self.code, self.reason).into_bytes();
-        let mut field = |name: &str, value: &[u8], more: &str| {
-            out.extend_from_slice(name.as_bytes());
-            out.extend_from_slice(b": ");
-            out.extend(value.iter().filter(|b| !matches!(b, b'\r' | b'\n' | 0)));
-            out.extend_from_slice(more.as_bytes());
-            out.extend_from_slice(b"\r\n");
-        };
-        for (at, via) in request.head.elements(Name::Via).into_iter().enumerate() {
+        let mut out = Vec::with_capacity(HEAD_BYTES_USUAL + self.body.len());
+        let _memory_takes_all = write!(out, "SIP/2.0 {} {}", self.code, self.reason);
+        for (at, via) in request.head.each_element(Name::Via).enumerate() {
+            out.extend_from_slice(b"\r\nVia: ");
             match at {
-                0 => field("Via", &with_received(via, source), ""),
-                _ => field("Via", via, ""),
+                0 => push_with_received(&mut out, via, source),
+                _ => push_value(&mut out, via),
             }
         }
-        let to_tag = match request.to_tag {
-            None if self.code > 100 => format!(";tag={tag}"),
-            _ => String::new(),
-        };
-        let echo = |name| request.head.first(name).unwrap_or_default();
-        field("From", echo(Name::From), "");
-        field("To", echo(Name::To), &to_tag);
-        field("Call-ID", echo(Name::CallId), "");
-        field("CSeq", echo(Name::CSeq), "");
+        let echoed = [
+            ("From", Name::From),
+            ("To", Name::To),
+            ("Call-ID", Name::CallId),
+            ("CSeq", Name::CSeq),
+        ];
+        for (text, name) in echoed {
+            ["\r\n", text, ": "].iter().for_each(|part| out.extend_from_slice(part.as_bytes()));
+            push_value(&mut out, request.head.first(name).unwrap_or_default());
+            if name == Name::To && request.to_tag.is_none() && self.code > 100 {
+                out.extend_from_slice(b";tag=");
+                out.extend_from_slice(tag.as_bytes());
+            }
+        }
         for line in &self.headers {
-            let line: String = line.chars().filter(|c| !matches!(c, '\r' | '\n' | '\0')).collect();
-            out.extend_from_slice(line.as_bytes());
             out.extend_from_slice(b"\r\n");
+            push_value(&mut out, line.as_bytes());
         }
         let length = self.body.len();
-        out.extend_from_slice(
-            format!("Server: {AGENT}\r\nContent-Length: {length}\r\n\r\n").as_bytes(),
-        );
+        let _memory_takes_all =
+            write!(out, "\r\nServer: {AGENT}\r\nContent-Length: {length}\r\n\r\n");
         out.extend_from_slice(&self.body);
         out
     }
 }
 
+/// Without what could end its line.
+fn push_value(out: &mut Vec<u8>, value: &[u8]) {
+    for piece in value.split(|b| matches!(b, b'\r' | b'\n' | 0)) {
+        out.extend_from_slice(piece);
+    }
+}
+
 /// The topmost Via with where its packet really came from (RFC 3581 §4). What
 /// the sender itself wrote there is taken out.
-fn with_received(via: &[u8], source: SocketAddr) -> Vec<u8> {
-    let (mut out, mut rport) = (Vec::with_capacity(via.len() + 48), false);
-    for (at, part) in split(via, b';').into_iter().enumerate() {
+fn push_with_received(out: &mut Vec<u8>, via: &[u8], source: SocketAddr) {
+    let mut rport = false;
+    for (at, part) in parts(via, b';').enumerate() {
         let name = part.split(|b| *b == b'=').next().unwrap_or_default().trim_ascii();
         if at > 0 && name.eq_ignore_ascii_case(b"received") {
             continue;
@@ -158,12 +169,10 @@ fn with_received(via: &[u8], source: SocketAddr) -> Vec<u8> {
         if at > 0 {
             out.push(b';');
         }
-        out.extend_from_slice(part);
+        push_value(out, part);
     }
-    let ip = source.ip().to_canonical();
-    out.extend_from_slice(format!(";received={ip}").as_bytes());
+    let _memory_takes_all = write!(out, ";received={}", source.ip().to_canonical());
     if rport {
-        out.extend_from_slice(format!(";rport={}", source.port()).as_bytes());
+        let _memory_takes_all = write!(out, ";rport={}", source.port());
     }
-    out
 }

@@ -16,7 +16,6 @@ use crate::sip::config::{Accounts, SipConfig, SipStartError, UnansweredChallenge
 use crate::sip::counters::SipMetrics;
 use crate::sip::message::head::{Address, Name};
 use crate::sip::message::response::{ALLOW, SipResponse};
-use crate::sip::message::uri::Uri;
 use crate::sip::message::{Method, SipRequest};
 use crate::sip::rng::SipRng;
 use crate::sip::transport::outbound::request_address;
@@ -128,8 +127,8 @@ impl RequestServer {
         };
         // Only whoever was sent our challenge can guess, so nobody else is held
         // back, and nobody is held back for what a forger sends in their name.
-        if self.digest.is_answered_by(now_ms, digest_request)
-            && !self.auth_failures.has(now_ms, &bucket)
+        if !self.auth_failures.has(now_ms, &bucket)
+            && self.digest.is_answered_by(now_ms, digest_request)
         {
             context.metrics.refused_guessing.increment();
             let later = SipResponse::new(503, "Service Unavailable");
@@ -180,11 +179,7 @@ impl RequestServer {
     /// Whom a request speaks for before anybody believes it: whoever registers speaks of To,
     /// whoever calls of From.
     pub(crate) fn claimed_aor(&self, request: &SipRequest) -> Option<Aor> {
-        let number = match request.method {
-            Method::Register => number_of(request),
-            _ => number_in(request, Name::From),
-        };
-        number.and_then(|number| self.aor(&number))
+        self.aor(request.claimed_number.as_ref()?)
     }
 
     /// Numbers of this site that were challenged again and again and never gave the right answer.
@@ -232,8 +227,7 @@ impl RequestServer {
         user: String,
         context: RegistrarContext<'_>,
     ) -> (SipResponse, bool) {
-        let aor = number_of(request).and_then(|number| self.aor(&number));
-        let Some(aor) = aor else {
+        let Some(aor) = self.claimed_aor(request) else {
             context.metrics.refused_register.increment();
             let text = "To 中没有号码；请检查话机账号设置 / To names no number; check the account";
             return (SipResponse::new(404, "Not Found").with_warning(text), false);
@@ -329,16 +323,6 @@ impl RequestServer {
     }
 }
 
-/// The number a request speaks for: that of its To.
-fn number_of(request: &SipRequest) -> Option<String> {
-    number_in(request, Name::To)
-}
-
-fn number_in(request: &SipRequest, field: Name) -> Option<String> {
-    let address = Address::read(request.head.first(field)?)?;
-    Uri::read(&address.uri)?.number().map(str::to_owned)
-}
-
 fn read_register(
     source: Source,
     request: &SipRequest,
@@ -346,7 +330,7 @@ fn read_register(
     user: String,
 ) -> Result<Register, SipResponse> {
     let mut contacts = Vec::new();
-    for element in request.head.elements(Name::Contact) {
+    for element in request.head.each_element(Name::Contact) {
         if element == b"*" {
             contacts.push(ContactElement::All);
             continue;
@@ -391,8 +375,8 @@ fn permille(q: &str) -> Option<u16> {
 fn registered(bindings: &[BindingView], path: &[String]) -> SipResponse {
     let mut answer = SipResponse::new(200, "OK");
     for binding in bindings {
-        let value = format!("<{}>;expires={}", binding.contact.uri(), binding.expires_in_s());
-        answer = answer.with("Contact", value);
+        let (uri, expires_s) = (binding.contact.uri(), binding.expires_in_s());
+        answer = answer.with("Contact", format_args!("<{uri}>;expires={expires_s}"));
     }
     for uri in path {
         answer = answer.with("Path", format_args!("<{uri}>"));

@@ -19,7 +19,7 @@ async fn answered(call: &mut SipCall) -> DialogNote {
             Some(CallEvent::Trying | CallEvent::Ringing { .. }) => {}
             Some(CallEvent::Answered { sdp, dialog }) => {
                 assert_eq!(sdp, SDP);
-                return dialog;
+                return *dialog;
             }
             other => panic!("{other:?}"),
         }

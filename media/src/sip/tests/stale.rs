@@ -23,7 +23,7 @@ async fn a_life_that_ends_badly(
     let saved = house.sip.bindings().borrow().as_ref().clone();
     let crash = move || life.shutdown_timeout(WITHIN);
     tokio::task::spawn_blocking(crash).await.unwrap();
-    (dialog, saved, house.sip.local(), speaker)
+    (*dialog, saved, house.sip.local(), speaker)
 }
 
 #[tokio::test]

@@ -2,10 +2,12 @@
 //! gets the same answer again and nothing happens twice (RFC 3261 §17.2).
 //! Refuses to grow: the oldest goes first.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{HashMap, VecDeque};
 use std::net::{IpAddr, SocketAddr};
 
-use crate::sip::message::SipRequest;
+use sha2::{Digest, Sha256};
+
+use crate::sip::message::{Method, SipRequest};
 
 /// 64 × T1.
 const ANSWER_MAX_AGE_MS: u64 = 32_000;
@@ -13,44 +15,54 @@ const ANSWER_MAX_AGE_MS: u64 = 32_000;
 const RESPONSES_MAX: usize = 8_192;
 const RESPONSE_BYTES_MAX: usize = 16 << 20;
 
+/// Stands for some fields of a request, however long they are. Nobody can choose others that give
+/// the same.
+type Fingerprint = [u8; 16];
+
+fn fingerprint(fields: &[&[u8]]) -> Fingerprint {
+    let mut hasher = Sha256::new();
+    for field in fields {
+        hasher.update(u32::try_from(field.len()).unwrap_or(u32::MAX).to_be_bytes());
+        hasher.update(field);
+    }
+    hasher.finalize().first_chunk().copied().unwrap_or_default()
+}
+
 /// What makes a request the same one (RFC 3261 §17.2.3). The address that it came from belongs
 /// to it, so that nobody is handed a stranger's answer; not the port, which may be another one
 /// for a CANCEL or a repetition, by the telephone's own will or a NAT's.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct TransactionKey {
     source: IpAddr,
-    branch: String,
-    sent_by: (String, Option<u16>),
-    method: String,
-    call_id: String,
-    cseq: u32,
+    method: Method,
+    /// Of branch, sent-by, Call-ID and CSeq.
+    fields: Fingerprint,
 }
 
 impl TransactionKey {
     pub(crate) fn of(request: &SipRequest, source: SocketAddr) -> Self {
-        Self {
-            source: source.ip().to_canonical(),
-            branch: request.via.branch.clone(),
-            sent_by: (request.via.host.clone(), request.via.port),
-            method: request.method_text.clone(),
-            call_id: request.call_id.clone(),
-            cseq: request.cseq,
-        }
+        let SipRequest { via, call_id, cseq, method, method_text, .. } = request;
+        let port = via.port.map_or(u32::MAX, u32::from).to_be_bytes();
+        let is_unnamed = matches!(method, Method::NotAllowed | Method::Unknown);
+        let name = if is_unnamed { method_text.as_bytes() } else { &[] };
+        let (branch, host) = (via.branch.as_bytes(), via.host.as_bytes());
+        let fields = [branch, host, &port, call_id.as_bytes(), &cseq.to_be_bytes(), name];
+        Self { source: source.ip().to_canonical(), method: *method, fields: fingerprint(&fields) }
     }
 
     /// The INVITE that a CANCEL means: the same but for its method (§9.1).
-    pub(crate) fn invite(mut self) -> Self {
-        self.method = "INVITE".into();
-        self
+    pub(crate) fn invite(self) -> Self {
+        Self { method: Method::Invite, ..self }
     }
 }
 
 /// What makes two requests one that came by two ways (RFC 3261 §8.2.2.2).
-pub(crate) type MergedRequestKey = (String, String, u32, String);
+pub(crate) type MergedRequestKey = Fingerprint;
 
 pub(crate) fn merged_key(request: &SipRequest) -> MergedRequestKey {
     let SipRequest { call_id, from_tag, cseq, method_text, .. } = request;
-    (call_id.clone(), from_tag.clone(), *cseq, method_text.clone())
+    let (call_id, from_tag) = (call_id.as_bytes(), from_tag.as_bytes());
+    fingerprint(&[call_id, from_tag, &cseq.to_be_bytes(), method_text.as_bytes()])
 }
 
 #[derive(Debug)]
@@ -59,17 +71,10 @@ struct CachedResponse {
     merged: Option<MergedRequestKey>,
 }
 
-impl CachedResponse {
-    /// The tag that the other side chose is in both tables.
-    fn bytes(&self) -> usize {
-        self.bytes.len() + self.merged.as_ref().map_or(0, |(_, tag, ..)| 2 * tag.len())
-    }
-}
-
 #[derive(Debug, Default)]
 pub(crate) struct ResponseCache {
-    responses: BTreeMap<TransactionKey, CachedResponse>,
-    merged: BTreeMap<MergedRequestKey, TransactionKey>,
+    responses: HashMap<TransactionKey, CachedResponse>,
+    merged: HashMap<MergedRequestKey, TransactionKey>,
     order: VecDeque<(u64, TransactionKey)>,
     bytes: usize,
 }
@@ -81,8 +86,8 @@ impl ResponseCache {
     }
 
     /// Whether the same request was answered when it came by another way.
-    pub(crate) fn is_merged(&self, request: &SipRequest) -> bool {
-        request.to_tag.is_none() && self.merged.contains_key(&merged_key(request))
+    pub(crate) fn is_merged(&self, merged: Option<MergedRequestKey>) -> bool {
+        merged.is_some_and(|merged| self.merged.contains_key(&merged))
     }
 
     /// Whether the INVITE that this CANCEL means was answered here.
@@ -104,13 +109,13 @@ impl ResponseCache {
             let Some((_, oldest)) = self.order.pop_front() else { break };
             self.forget(&oldest);
         }
-        if let Some(merged) = &merged {
-            self.merged.insert(merged.clone(), key.clone());
+        if let Some(merged) = merged {
+            self.merged.insert(merged, key);
         }
         let given = CachedResponse { bytes, merged };
-        self.bytes += given.bytes();
-        match self.responses.insert(key.clone(), given) {
-            Some(before) => self.bytes = self.bytes.saturating_sub(before.bytes()),
+        self.bytes += given.bytes.len();
+        match self.responses.insert(key, given) {
+            Some(before) => self.bytes = self.bytes.saturating_sub(before.bytes.len()),
             None => self.order.push_back((now_ms, key)),
         }
     }
@@ -128,7 +133,7 @@ impl ResponseCache {
 
     fn forget(&mut self, key: &TransactionKey) {
         let Some(given) = self.responses.remove(key) else { return };
-        self.bytes = self.bytes.saturating_sub(given.bytes());
+        self.bytes = self.bytes.saturating_sub(given.bytes.len());
         if let Some(merged) = given.merged.filter(|merged| self.merged.get(merged) == Some(key)) {
             self.merged.remove(&merged);
         }

@@ -72,7 +72,7 @@ impl Sum {
 
 impl fmt::Display for Sum {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.iter().try_for_each(|byte| write!(f, "{byte:02x}"))
+        write_hex(f, &self.0)
     }
 }
 
@@ -81,6 +81,12 @@ impl fmt::Debug for Sum {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("Sum(..)")
     }
+}
+
+/// In lower case, sixteen bytes at a time: sums and nonces are that long, or twice.
+pub(super) fn write_hex(f: &mut fmt::Formatter<'_>, bytes: &[u8]) -> fmt::Result {
+    let (pieces, _none) = bytes.as_chunks();
+    pieces.iter().try_for_each(|piece| write!(f, "{:032x}", u128::from_be_bytes(*piece)))
 }
 
 pub(super) fn unhex(text: &str) -> Option<Vec<u8>> {

@@ -218,8 +218,9 @@ fn parameter(from: &[u8]) -> Result<Parameter<'_>, HeaderError> {
 
 /// The inside of a quoted string whose opening quote is gone, and what follows.
 fn unquote(from: &[u8]) -> Result<(Vec<u8>, &[u8]), HeaderError> {
-    let mut value = Vec::new();
-    let mut rest = from;
+    let plain = from.iter().take_while(|b| !matches!(b, b'"' | b'\\')).count();
+    let (plain, mut rest) = from.split_at(plain);
+    let mut value = plain.to_vec();
     loop {
         match rest {
             [b'"', after @ ..] => return Ok((value, after)),

@@ -141,14 +141,19 @@ impl DigestClients {
     }
 
     fn change(&mut self, key: Key, change: impl FnOnce(&mut DigestClient)) {
-        let mut client = self.known.remove(&key).unwrap_or_default();
-        self.order.remove(&(client.accepted.is_some(), client.order));
+        self.next += 1;
+        if let Some(client) = self.known.get_mut(&key) {
+            self.order.remove(&(client.accepted.is_some(), client.order));
+            client.order = self.next;
+            change(client);
+            self.order.insert((client.accepted.is_some(), client.order), key);
+            return;
+        }
         while self.known.len() >= CLIENTS_MAX {
             let Some((_, oldest)) = self.order.pop_first() else { break };
             self.known.remove(&oldest);
         }
-        self.next += 1;
-        client.order = self.next;
+        let mut client = DigestClient { order: self.next, ..DigestClient::default() };
         change(&mut client);
         self.order.insert((client.accepted.is_some(), client.order), key.clone());
         self.known.insert(key, client);

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use super::algorithm::unhex;
+use super::algorithm::write_hex;
 
 /// Random bytes, minted by the caller; hexadecimal on the wire.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -14,15 +14,17 @@ pub struct Nonce(pub [u8; 16]);
 
 impl fmt::Display for Nonce {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.iter().try_for_each(|byte| write!(f, "{byte:02x}"))
+        write_hex(f, &self.0)
     }
 }
 
 impl Nonce {
     /// Ours have exactly one spelling.
     fn parse(text: &str) -> Option<Self> {
-        let nonce = Self(unhex(text)?.try_into().ok()?);
-        (nonce.to_string() == text).then_some(nonce)
+        let is_ours =
+            text.len() == 32 && text.bytes().all(|b| matches!(b, b'0'..=b'9' | b'a'..=b'f'));
+        let number = u128::from_str_radix(text, 16).ok().filter(|_| is_ours)?;
+        Some(Self(number.to_be_bytes()))
     }
 }
 

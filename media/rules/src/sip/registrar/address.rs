@@ -127,6 +127,9 @@ impl Contact {
 
 /// `%41` is another spelling of `A`. None where what comes out is not text.
 fn unescape(text: &str) -> Option<String> {
+    if !text.contains('%') {
+        return Some(text.into());
+    }
     let mut bytes = Vec::with_capacity(text.len());
     let mut rest = text.as_bytes();
     while let [first, after @ ..] = rest {

@@ -4,8 +4,7 @@ use std::sync::LazyLock;
 
 use weir_media_rules::sip::sdp::PayloadKind;
 
-use super::jitter::FRAME_SAMPLES;
-use crate::rtp::g711;
+use super::g711;
 
 /// Of a sample's sixteen bits, A-law looks at thirteen, µ-law at fourteen.
 const A_SHIFT: u32 = 3;
@@ -66,7 +65,7 @@ impl Law {
         bytes.iter().map(|byte| table.get(usize::from(*byte)).copied().unwrap_or(0))
     }
 
-    pub(super) fn encode(self, samples: &[i16; FRAME_SAMPLES], into: &mut [u8; FRAME_SAMPLES]) {
+    pub(super) fn encode<const N: usize>(self, samples: &[i16; N], into: &mut [u8; N]) {
         let (table, shift) = match self {
             Self::A => (&TABLES.a_encode, A_SHIFT),
             Self::Mu => (&TABLES.mu_encode, MU_SHIFT),
@@ -81,6 +80,8 @@ impl Law {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    const FRAME_SAMPLES: usize = 160;
 
     /// The table cuts the lowest bits off, which the law does not look at.
     #[test]
