@@ -144,12 +144,17 @@ impl Weir {
         Ok(said.ended_with(0)?.out)
     }
 
-    /// The directory, and every number's password.
-    async fn furnish(&mut self) -> Result<()> {
+    /// The directory, with `more` behind its sites.
+    pub(crate) async fn apply(&self, more: &str) -> Result<()> {
         let text = self.sites.iter().map(Site::directory).collect::<Result<String>>()?;
         let file = self.folder.path().join("directory.toml");
-        std::fs::write(&file, text)?;
-        self.ask(0, &["apply", "-f", &file.to_string_lossy()]).await?;
+        std::fs::write(&file, text + more)?;
+        self.ask(0, &["apply", "-f", &file.to_string_lossy()]).await.map(drop)
+    }
+
+    /// The directory, and every number's password.
+    async fn furnish(&mut self) -> Result<()> {
+        self.apply("").await?;
         for (server, site) in (0_u8..).zip(self.sites.clone()) {
             // The directory may not have come there yet.
             let made = eventually_every(LOOK, "passwords are made", START, async || {

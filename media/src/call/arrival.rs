@@ -99,9 +99,11 @@ impl DeclinedCaller {
 }
 
 impl Caller {
-    /// The last numbers of packets that it, and whoever it is connected with, have heard.
-    pub(super) fn heard(&self) -> [Option<u16>; 2] {
-        self.rejoin.as_ref().map(|(rejoin, _)| rejoin.heard).unwrap_or_default()
+    /// Of it, and of whoever it is connected with: the last numbers of packets that they have
+    /// heard, and the ports that they know.
+    pub(super) fn take_media(&mut self) -> ([Option<u16>; 2], [Option<crate::rtp::MediaPort>; 2]) {
+        let rejoin = self.rejoin.as_mut().map(|(rejoin, _)| rejoin);
+        rejoin.map(|one| (one.heard, std::mem::take(&mut one.ports))).unwrap_or_default()
     }
 
     /// By which a telephone of this site can be told why it is refused; else empty.

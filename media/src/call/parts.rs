@@ -69,14 +69,14 @@ pub(super) fn stop_listening(subscribers: &RelaySubscribers, relay_id: u64) {
 }
 
 impl CallParts {
-    /// A lane in the relay, and what is heard there. `heard`: see [`Relay::open_after`].
+    /// A lane in the relay, and what is heard there. `heard`, `ports`: see [`Relay::open_after`].
     pub(super) fn open_relay(
         &self,
         relay_id: u64,
-        heard: [Option<u16>; 2],
+        (heard, ports): ([Option<u16>; 2], [Option<crate::rtp::MediaPort>; 2]),
     ) -> Result<(RelaySession, mpsc::Receiver<RelayEvent>), RelayError> {
         let events = listen_to(&self.subscribers, relay_id);
-        match self.relay.open_after(relay_id, heard) {
+        match self.relay.open_after(relay_id, heard, ports) {
             Ok(relay) => Ok((relay, events)),
             Err(error) => {
                 stop_listening(&self.subscribers, relay_id);

@@ -150,6 +150,7 @@ impl CallTask {
     async fn run(mut self: Box<Self>, stop: CancellationToken) {
         let mut inputs = vec![CallInput::Begin];
         inputs.append(&mut self.first);
+        self.reach_waiting_caller();
         let mut stopping = false;
         loop {
             for input in std::mem::take(&mut inputs) {

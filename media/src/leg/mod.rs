@@ -211,6 +211,13 @@ impl Leg {
         any!(self, call => call.reinvite(sdp).await);
     }
 
+    /// Whom a telephone is connected with from its next answer or change on.
+    pub(crate) async fn show_party(&self, number: &str, name: &str) {
+        if let Self::Sip(call) = self {
+            call.show_party(number, name).await;
+        }
+    }
+
     pub(crate) async fn accept_reinvite(&self, sdp: String) {
         any!(self, call => call.accept_reinvite(sdp).await);
     }

@@ -37,6 +37,16 @@ pub(crate) enum PortKind {
 #[derive(Debug)]
 pub struct MediaPort(Arc<PortShared>);
 
+/// Finds a port as long as somebody has it.
+#[derive(Debug)]
+pub(crate) struct WeakMediaPort(Weak<PortShared>);
+
+impl WeakMediaPort {
+    pub(crate) fn upgrade(&self) -> Option<MediaPort> {
+        self.0.upgrade().map(MediaPort)
+    }
+}
+
 #[derive(Debug)]
 struct PortShared {
     address: SocketAddr,
@@ -189,6 +199,10 @@ impl MediaPort {
         let mut open = OPEN_PORTS.write().unwrap_or_else(PoisonError::into_inner);
         open.insert(address, Arc::downgrade(&shared));
         Ok(Self(shared))
+    }
+
+    pub(crate) fn downgrade(&self) -> WeakMediaPort {
+        WeakMediaPort(Arc::downgrade(&self.0))
     }
 
     /// Where RTP comes from.

@@ -114,6 +114,11 @@ impl SipCall {
         self.send_command(LegCommand::Reinvite { sdp }).await;
     }
 
+    /// For its display: whom our next 200 or re-INVITE connects it with.
+    pub async fn show_party(&self, number: &str, name: &str) {
+        self.send_command(LegCommand::ShowParty { number: number.into(), name: name.into() }).await;
+    }
+
     /// 200 to what [`CallEvent::Reinvite`] asked.
     pub async fn accept_reinvite(&self, sdp: String) {
         self.send_command(LegCommand::AcceptReinvite { sdp }).await;

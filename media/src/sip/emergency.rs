@@ -8,7 +8,7 @@ use weir_media_rules::sip::registrar::Source;
 use super::hub::Hub;
 use super::message::{Method, SipRequest};
 use crate::sip::hub::incoming_call::dialled_number;
-use crate::sip::message::head::{Address, Name, display_name};
+use crate::sip::message::head::{Address, Name, display_name, parts};
 use crate::sip::message::uri::Uri;
 use crate::sip::transport::throttle::origin;
 
@@ -59,6 +59,14 @@ fn number_of(header: &[u8]) -> String {
     number.chars().filter(plain).take(CLAIMED_NUMBER_CHARS_MAX).collect()
 }
 
+/// The caller wants nobody to see the number (RFC 3323 §4, RFC 3325 §7).
+fn is_withheld(request: &SipRequest) -> bool {
+    let from = request.head.first(Name::From).and_then(Address::read);
+    let mut wishes = request.head.each_element(Name::Privacy).flat_map(|one| parts(one, b';'));
+    from.is_some_and(|from| from.uri.to_ascii_lowercase().contains("anonymous"))
+        || wishes.any(|wish| wish.eq_ignore_ascii_case(b"id") || wish.eq_ignore_ascii_case(b"user"))
+}
+
 impl Hub {
     /// Whether an INVITE dials an emergency number, or a CANCEL takes such a one back.
     pub(super) fn is_emergency_call(&self, request: &SipRequest) -> bool {
@@ -102,7 +110,7 @@ impl Hub {
         };
         let from = request.head.first(Name::From);
         let withheld = "号码隐藏 / number withheld".to_owned();
-        if from.and_then(Address::read).is_some_and(|from| from.uri.contains("anonymous")) {
+        if is_withheld(request) {
             return (None, withheld);
         }
         // What a carrier vouches for counts more than what the caller's exchange wrote (RFC 3325).

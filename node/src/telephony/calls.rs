@@ -75,7 +75,10 @@ pub(crate) fn router(
                 {
                     return drain.allow(RoutingDecision::Room { number: room });
                 }
-                let route = plan.lead(number, dialled)?;
+                let mut route = plan.lead(number, dialled)?;
+                for group in &mut route.groups {
+                    group.called.get_or_insert_with(|| dialled.to_owned());
+                }
                 // Who follows a group is called for whoever made it, not by the caller's rights.
                 let is_group = matches!(plan.route(dialled), Dialled::RingGroup(_));
                 if proof == CallerAuthentication::Password && !is_group {

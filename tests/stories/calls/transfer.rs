@@ -3,7 +3,8 @@
 use anyhow::{Result, ensure};
 use weir_tests::phones::{Answers, Baresip, Conduct, Pjsua};
 
-use super::{PATIENCE, PCMA, Site, decoded_s, hears};
+use super::hotline::queue_shows;
+use super::{PATIENCE, PCMA, Site, decoded_s, directory, hears};
 
 /// 5101 has called 5102, and both talk.
 async fn talk(caller: &mut Baresip, desk: &Pjsua) -> Result<()> {
@@ -53,6 +54,54 @@ async fn a_desk_sends_its_caller_on_to_a_number_or_to_whom_it_asked_first() -> R
     caller.hang_up()?;
     third.over(PATIENCE).await?;
     site.is_quiet().await?;
+    site.cluster.end()
+}
+
+const GROUP_AND_QUEUE: &str = r#"
+[[group]]
+number = "5600"
+site = "R3"
+members = ["5102"]
+
+[[queue]]
+number = "5800"
+site = "R3"
+name = "防汛热线"
+agents = ["5110"]
+
+[[recording]]
+site = "R3"
+numbers = ["5600"]
+"#;
+
+/// He has reached the group by forwarding, and the desk asks the queue first.
+#[tokio::test(flavor = "multi_thread")]
+async fn who_is_sent_on_from_a_recorded_group_to_a_queue_is_served_and_recorded() -> Result<()> {
+    let mut site = Site::open().await?;
+    site.apply(&(directory(&["r3"]) + GROUP_AND_QUEUE)).await?;
+    let mut caller = site.baresip("5101", Answers::ByHand).await?;
+    let mut desk = site.pjsua("5102", &Conduct::answers(&[PCMA], Some(0))).await?;
+    let away = Conduct { forward_to: Some("5600"), ..Conduct::answers(&[PCMA], None) };
+    let _away = site.pjsua("5103", &away).await?;
+    let mut agent = site.baresip("5110", Answers::ByHand).await?;
+    caller.dial("5103")?;
+    desk.talks(PATIENCE).await?;
+    desk.consult("5800")?;
+    desk.talks(PATIENCE).await?;
+    desk.connect()?;
+    desk.over(PATIENCE).await?;
+    site.call_is("talked").await?;
+    queue_shows(&mut site, "the desk has left it", |queue| {
+        ["abandoned", "abandoned_short"].iter().any(|one| queue["figures"][one] == 1)
+    })
+    .await?;
+    site.json(&["queue", "ready", "5110"]).await?;
+    let shown = agent.called(PATIENCE).await?;
+    ensure!(shown.contains("5101"), "the agent sees {shown}, not the caller");
+    agent.answer()?;
+    hear_each_other(&caller, &agent).await?;
+    let call = site.call_is("talked").await?;
+    ensure!(call["by"] == "5110" && call["recorded"] == true, "the node shows {call}");
     site.cluster.end()
 }
 

@@ -38,6 +38,9 @@ pub struct Group {
     pub ring_ms: u64,
     #[serde(default)]
     pub kind: GroupKind,
+    /// The number within the exchange that has led to it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub called: Option<String>,
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -59,7 +62,7 @@ pub enum GroupKind {
 
 impl Group {
     pub fn new(numbers: Vec<Dial>, ring_ms: u64) -> Self {
-        Self { numbers, ring_ms, kind: GroupKind::Telephones }
+        Self { numbers, ring_ms, kind: GroupKind::Telephones, called: None }
     }
 }
 

@@ -155,9 +155,9 @@ impl Party {
         let taken = |format: &Format| {
             answer.matching(format).is_some_and(|like| like.payload_type == format.payload_type)
         };
-        self.remote_audio
-            .as_ref()
-            .is_some_and(|remote_audio| !remote_audio.formats.iter().all(taken))
+        self.remote_audio.as_ref().is_some_and(|told| {
+            !told.formats.iter().all(taken) || told.direction != answer.direction
+        })
     }
 
     /// Whether it would send something that `other` does not take, or not under

@@ -5,8 +5,8 @@ use core::net::SocketAddr;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Bridge, CallState, Side};
-use crate::sip::sdp::{Audio, Direction, SdpWriter, read};
+use super::{Bridge, CallSide, CallState, Dial, RelayTarget, Side};
+use crate::sip::sdp::{Audio, Direction, PayloadKind, SdpError, SdpWriter, agree, own_audio, read};
 
 /// See the module.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -17,11 +17,29 @@ pub struct StayingParty {
     audio: Audio,
 }
 
+/// Most telephones answer with one codec, though they have more. Who has G.722 has both laws, and
+/// who has µ-law has A-law, which may be all that a carrier takes.
+fn widened(audio: &Audio) -> Audio {
+    let has = |kind| audio.formats.iter().any(|format| format.kind == kind);
+    let is_added = |kind| match kind {
+        PayloadKind::Pcma => has(PayloadKind::G722) || has(PayloadKind::Pcmu),
+        PayloadKind::Pcmu => has(PayloadKind::G722),
+        PayloadKind::G722 | PayloadKind::Opus | PayloadKind::Event => false,
+    };
+    let is_free = |number| audio.formats.iter().all(|format| format.payload_type != number);
+    let mut more = own_audio(audio.rtp).formats;
+    more.retain(|one| is_added(one.kind) && !has(one.kind) && is_free(one.payload_type));
+    let (mut formats, keys): (Vec<_>, Vec<_>) =
+        audio.formats.iter().cloned().partition(|format| format.kind.is_voice());
+    formats.extend(more.into_iter().chain(keys));
+    Audio { formats, ..audio.clone() }
+}
+
 impl StayingParty {
     /// Somebody who was rung to be connected, and has answered with this.
     pub fn answered(writer: SdpWriter, audio: Audio) -> Self {
         let audio = Audio { direction: Direction::Both, ..audio };
-        let offer = writer.clone().continued_at(audio.rtp).write(&audio);
+        let offer = writer.clone().continued_at(audio.rtp).write(&widened(&audio));
         Self { offer, writer, audio }
     }
 
@@ -33,9 +51,20 @@ impl StayingParty {
         })
     }
 
-    /// Where its sound goes, and what it takes.
-    pub fn audio(&self) -> &Audio {
-        &self.audio
+    /// Where it hears while it waits as a caller, and what it takes.
+    pub fn target(&self) -> RelayTarget {
+        let Audio { rtp, rtcp, ref formats, .. } = self.audio;
+        let formats = formats.iter().map(|format| (format.payload_type, format.kind)).collect();
+        RelayTarget { leg: CallSide::Caller, rtp, rtcp, is_receiving: true, formats }
+    }
+
+    /// Whether it understands this early media, though it is told nothing of it.
+    pub fn understands(&self, sdp: &str) -> bool {
+        read(sdp).is_ok_and(|session| {
+            let voice = session.audio.formats.iter().find(|format| format.kind.is_voice());
+            let own = voice.and_then(|voice| self.audio.matching(voice));
+            own.zip(voice).is_some_and(|(own, voice)| own.payload_type == voice.payload_type)
+        })
     }
 
     fn writer_at(self, address: SocketAddr) -> SdpWriter {
@@ -54,6 +83,42 @@ impl Bridge {
         Some(StayingParty::answered(party.writer.clone(), party.offer()?))
     }
 
+    /// A caller who is on the line and waits offers another session, or asks for an offer. Returns
+    /// what it is told.
+    ///
+    /// # Errors
+    /// When the offer cannot be read, or has none of its codecs any more.
+    pub fn answer_waiting(
+        &mut self,
+        party: &mut StayingParty,
+        sdp: &str,
+    ) -> Result<String, SdpError> {
+        let (writer, mut ours) = (&mut self.shared.caller.writer, party.audio.clone());
+        if !sdp.trim().is_empty() {
+            let session = read(sdp)?;
+            let direction = Direction::Both.answering(session.audio.direction);
+            ours = Audio { direction, ..agree(&party.audio, &session.audio)? };
+            writer.follow_offer(&session);
+            if !ours.rtp.ip().is_unspecified() {
+                (party.audio.rtp, party.audio.rtcp) = (ours.rtp, ours.rtcp);
+            }
+        }
+        let text = writer.write(&ours);
+        *party = StayingParty::answered(writer.clone(), party.audio.clone());
+        Ok(text)
+    }
+
+    /// The numbers that were called on the way to whoever talks: a group's, for one.
+    pub fn called(&self) -> impl Iterator<Item = &String> {
+        let groups = &self.shared.route.groups;
+        let has_answered = |dial: &Dial| Some(dial.number.as_str()) == self.by();
+        let last = groups.iter().rposition(|group| group.numbers.iter().any(has_answered));
+        groups
+            .iter()
+            .take(last.unwrap_or(groups.len()) + 1)
+            .filter_map(|group| group.called.as_ref())
+    }
+
     /// Its people have talked before, to others.
     #[must_use]
     pub fn with_parties(mut self, caller: StayingParty, other: Option<StayingParty>) -> Self {
@@ -65,5 +130,53 @@ impl Bridge {
             callee.writer = other.writer_at(callee.writer.address());
         }
         self
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::call::{Addresses, CallLimits, Ids, Route};
+
+    fn sdp(port: u16, formats: &str, direction: &str) -> String {
+        format!(
+            "v=0\r\no=- 1 1 IN IP4 192.0.2.9\r\ns=-\r\nc=IN IP4 192.0.2.9\r\nt=0 0\r\n\
+             m=audio {port} RTP/AVP {formats}\r\na=rtpmap:101 telephone-event/8000\r\na={direction}\r\n"
+        )
+    }
+
+    fn party(formats: &str) -> StayingParty {
+        let writer = SdpWriter::new(7, "192.0.2.1:20000".parse().unwrap());
+        StayingParty::answered(writer, read(&sdp(4_000, formats, "recvonly")).unwrap().audio)
+    }
+
+    #[test]
+    fn who_answered_with_one_codec_is_offered_with_those_that_come_with_it() {
+        for (answered, offered) in [("9 101", "9 8 0 101"), ("0", "0 8"), ("8 101", "8 101")] {
+            let offer = party(answered).offer;
+            assert!(offer.contains(&format!("RTP/AVP {offered}\r\n")), "{offer}");
+        }
+        assert!(party("9").understands(&sdp(5_000, "9", "sendrecv")));
+        assert!(!party("9").understands(&sdp(5_000, "8", "sendrecv")), "it has not agreed to that");
+    }
+
+    #[test]
+    fn who_waits_may_hold_move_and_ask_for_an_offer() {
+        let mut party = party("8 101");
+        let [a, b] = ["192.0.2.1:20000", "192.0.2.1:20002"].map(|at| at.parse().unwrap());
+        let route = Route { groups: Vec::new(), emergency: false };
+        let (ours, ids) = (Addresses { a, b }, Ids { a: 1, b: 2 });
+        let bridge = Bridge::new(route, party.offer.clone(), ours, ids, CallLimits::default(), 0);
+        let mut bridge = bridge.with_parties(party.clone(), None);
+        let held = bridge.answer_waiting(&mut party, &sdp(4_002, "0 8", "sendonly")).unwrap();
+        assert!(
+            held.contains("m=audio 20000 RTP/AVP 8\r\n") && held.contains("a=recvonly"),
+            "{held}"
+        );
+        assert_eq!(party.target().rtp.port(), 4_002);
+        let offer = bridge.answer_waiting(&mut party, "").unwrap();
+        assert!(offer.contains("o=weir 7 2 ") && offer.contains("a=sendrecv"), "{offer}");
+        assert!(bridge.answer_waiting(&mut party, &sdp(4_004, "9", "sendrecv")).is_err());
+        assert_eq!(party.target().rtp.port(), 4_002);
     }
 }

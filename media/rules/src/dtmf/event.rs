@@ -72,7 +72,10 @@ impl DtmfReader {
             // A key held past the longest duration goes on in a new segment
             // (§2.5.1.3); some senders move the time stamp with every packet.
             let goes_on = !last.ended && last.code == event.code;
-            if goes_on && ahead <= u32::from(last.duration) {
+            // Those move it with the repetitions of its end, too.
+            let ends_again = last.ended && event.end && last.code == event.code;
+            let lasted = u32::from(last.duration);
+            if (goes_on && ahead <= lasted) || (ends_again && ahead < lasted) {
                 *last = down;
                 return None;
             }

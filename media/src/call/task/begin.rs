@@ -30,17 +30,17 @@ impl CallTask {
     /// Makes room for the call.
     pub(in crate::call) fn begin(
         parts: CallParts,
-        caller: Caller,
+        mut caller: Caller,
         relay_id: u64,
     ) -> Result<Self, Box<DeclinedCaller>> {
-        let (own, heard) = (caller.own_call_outside(), caller.heard());
+        let (own, media) = (caller.own_call_outside(), caller.take_media());
         let (refusal_offer, view) = (caller.refusal_offer(), view(&caller));
         let Caller { leg, from, from_name, dialled, offer, max_forwards, address, .. } = caller;
         let Caller { route, trunk_number, emergency, .. } = caller;
         if !has_room(parts.registry.count(emergency), emergency) {
             return Err(DeclinedCaller::full(leg, NO_LINE_FREE));
         }
-        let (relay, relay_events) = match parts.open_relay(relay_id, heard) {
+        let (relay, relay_events) = match parts.open_relay(relay_id, media) {
             Ok(lane) => lane,
             Err(error) => return Err(DeclinedCaller::full(leg, &error.to_string())),
         };
@@ -79,6 +79,7 @@ impl CallTask {
             redirects: Redirects::default(),
             waiting,
             callee_line: rejoin.as_deref().and_then(Rejoin::callee_line),
+            recording: CallRecording::continued(rejoin.as_deref().map(Rejoin::recorded)),
             rejoin,
             ended_by: None,
             preemption: None,
@@ -93,7 +94,6 @@ impl CallTask {
             first: Vec::new(),
             first_audio_by: None,
             refresh_at: None,
-            recording: CallRecording::default(),
             supervisor: None,
             offer: None,
         })

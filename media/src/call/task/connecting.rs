@@ -1,7 +1,6 @@
 //! Somebody who is on the line is connected with somebody else, who may be on the line already. It
 //! refuses to leave anybody alone: whoever is not reached, or who sent the other one on, is rung.
 
-use std::net::IpAddr;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
@@ -13,7 +12,6 @@ use weir_model::id::SiteId;
 
 use super::CallTask;
 use super::rejoin::{Rejoin, TransferReport};
-use super::ringback::{RINGBACK_PACKETS_MAX, Ringback, tone};
 use super::transfer::{Parted, PartedLeg};
 use crate::call::arrival::Caller;
 use crate::call::parts::CallParts;
@@ -120,6 +118,11 @@ pub(in crate::call) struct SavedTransfer {
 }
 
 impl SavedTransfer {
+    /// Who has sent the other one on.
+    pub(super) fn sender(&self) -> Option<&str> {
+        self.fallback.sender.as_ref().map(|(number, _)| number.as_str())
+    }
+
     pub(super) fn is_parked(&self) -> bool {
         self.fallback.place.is_some() && !self.fallback.is_recall
     }
@@ -176,35 +179,19 @@ impl Transfer {
 
     /// Goes on with one that began in other hands. The sender's own leg has ended with those; if
     /// it fails, he is rung. Returns what its call needs.
-    pub(super) fn resume(self, saved: SavedTransfer, peer: IpAddr) -> Rejoin {
+    pub(super) fn resume(self, saved: SavedTransfer) -> Rejoin {
         let (news, told) = mpsc::channel(NEWS_MAX);
-        let mut rejoin = Rejoin::new(saved.who.staying.clone(), None, Default::default(), news);
-        rejoin.transfer = Some(saved.clone());
+        let mut rejoin = Rejoin::new((saved.who.clone(), None), None, news);
+        let mut fallback = saved.fallback.clone();
+        rejoin.transfer = Some(saved);
         self.parts.tasks.clone().spawn(async move {
-            let is_parked = saved.is_parked();
-            let SavedTransfer { mut who, mut fallback } = saved;
-            // He has heard the tone of the life before.
-            who.seq = who.seq.wrapping_add(RINGBACK_PACKETS_MAX);
-            let sound = self.waiting_sound(&who, peer, is_parked).await;
-            let Err((leg, _)) = follow(told, &mut None, (sound, || None)).await else { return };
+            let Err((stays, _)) = follow(told, &mut None).await else { return };
             match fallback.next(None) {
-                Some(next) => {
-                    self.try_in_turn((PartedLeg { leg, who }, None), next, fallback).await
-                }
-                None => leg.release(None).await,
+                Some(next) => self.try_in_turn((stays, None), next, fallback).await,
+                None => stays.leg.release(None).await,
             }
         });
         rejoin
-    }
-
-    async fn waiting_sound(&self, who: &Parted, peer: IpAddr, is_parked: bool) -> Option<Ringback> {
-        if !is_parked {
-            return Ringback::start(&self.parts, &who.staying, (peer, who.seq), tone);
-        }
-        let music = (self.parts.music)().await?;
-        Ringback::start(&self.parts, &who.staying, (peer, who.seq), |codec| {
-            music.get(&codec).cloned()
-        })
     }
 
     /// Returns who was to be connected, and why it was not.
@@ -215,22 +202,15 @@ impl Transfer {
         (target, fallback): (TransferAttempt, &Fallback),
     ) -> Result<(), (PartedLeg, u16)> {
         let (news, told) = mpsc::channel(NEWS_MAX);
-        let PartedLeg { leg, who } = stays;
+        let PartedLeg { leg, who, port } = stays;
         let callee = target.party.as_ref().map(|one| one.who.clone());
-        let party = target.party.map(|one| (one.leg, one.who.staying));
-        // It has heard the ringing tone, too.
-        let seq = who.seq.wrapping_add(RINGBACK_PACKETS_MAX);
-        let heard = [Some(seq), callee.as_ref().map(|one| one.seq)];
-        let peer = leg.peer();
-        let callee_line = callee.as_ref().and_then(|one| one.line.clone());
         let saved = || SavedTransfer { who: who.clone(), fallback: fallback.clone() };
-        let transfer = party.is_none().then(saved);
-        let mut rejoin = Rejoin::new(who.staying.clone(), party, (callee_line, heard), news);
-        rejoin.transfer = transfer;
+        let mut rejoin = Rejoin::new((who.clone(), port), target.party, news);
+        rejoin.transfer = callee.is_none().then(saved);
         let is_parked = is_parked(&target.route);
         let callee_at = callee.as_ref().and_then(|one| one.at.clone());
         let caller = Caller {
-            address: peer,
+            address: leg.peer(),
             leg,
             from: who.number.clone(),
             trunk_number: who.line.clone(),
@@ -246,22 +226,18 @@ impl Transfer {
             charged_to: Some(target.charged_to),
             rejoin: Some((Box::new(rejoin), who.conversation)),
         };
-        let failed = match CallTask::begin(self.parts.clone(), caller, self.parts.next_relay_id()) {
+        match CallTask::begin(self.parts.clone(), caller, self.parts.next_relay_id()) {
             Ok(task) => {
                 self.parts.tasks.spawn(super::start(task, self.stop.clone()));
-                let ring = || Ringback::start(&self.parts, &who.staying, (peer, who.seq), tone);
-                let music = match is_parked {
-                    true => {
-                        self.release_sender(goes).await;
-                        self.waiting_sound(&who, peer, true).await
-                    }
-                    false => None,
-                };
-                follow(told, goes, (music, ring)).await
+                if is_parked {
+                    self.release_sender(goes).await;
+                }
+                follow(told, goes).await
             }
-            Err(refused) => Err((refused.leg, refused.declined.code)),
-        };
-        failed.map_err(|(leg, code)| (PartedLeg { leg, who }, code))
+            Err(refused) => {
+                Err((PartedLeg { leg: refused.leg, who, port: None }, refused.declined.code))
+            }
+        }
     }
 
     /// All that he wanted is done.
@@ -273,24 +249,21 @@ impl Transfer {
     }
 }
 
-/// Tells whoever sent the other on how it goes, and rings for the other one. Returns who is not
-/// connected, and why.
+/// Tells whoever sent the other on how it goes. Returns who is not connected, and why.
 async fn follow(
     mut told: mpsc::Receiver<TransferReport>,
     goes: &mut Option<PartedLeg>,
-    (mut tone, ring): (Option<Ringback>, impl Fn() -> Option<Ringback>),
-) -> Result<(), (Leg, u16)> {
+) -> Result<(), (PartedLeg, u16)> {
     loop {
         tokio::select! {
             biased;
             report = told.recv() => match report {
                 Some(TransferReport::Ringing) => {
-                    tone = tone.or_else(&ring);
                     if let Some(goes) = goes {
                         goes.leg.tell_referrer(180).await;
                     }
                 }
-                Some(TransferReport::Failed { leg, code }) => return Err((*leg, code)),
+                Some(TransferReport::Failed { stays, code }) => return Err((*stays, code)),
                 // Without an answer: whoever was sent on has hung up.
                 Some(TransferReport::Answered) | None => {
                     if let Some(goes) = goes.take() {

@@ -10,6 +10,7 @@ use weir_media_rules::queue::RingOutcome;
 use weir_media_rules::sip::sdp::{Audio, SdpWriter, read_answer};
 use weir_model::id::{CallId, ConversationId, SiteId};
 
+use super::recording::RecordedBy;
 use super::transfer::{Parted, PartedLeg};
 use crate::call::parts::CallParts;
 use crate::callout::telephones::Telephones;
@@ -42,8 +43,8 @@ pub(super) struct Origination {
     telephones: Telephones,
     writer: SdpWriter,
     until: Instant,
-    /// What is offered, until he is told of the real one.
-    _port: MediaPort,
+    /// What is offered; his call goes on there.
+    port: MediaPort,
 }
 
 pub(super) enum OriginationEvent {
@@ -91,7 +92,7 @@ impl Origination {
             Err(_) => return Err(RingOutcome::Missed),
         };
         let until = Instant::now() + order.ring_timeout;
-        Ok(Self { order, id, telephones, writer, until, _port: port })
+        Ok(Self { order, id, telephones, writer, until, port })
     }
 
     /// Dropping an unfinished wait loses nothing.
@@ -141,8 +142,9 @@ impl Origination {
             at,
             known_as: matches!(leg, Leg::Console(_)).then_some(self.id),
             conversation,
+            recorded: RecordedBy::default(),
         };
-        Ok(PartedLeg { leg, who })
+        Ok(PartedLeg { leg, who, port: Some(self.port) })
     }
 
     pub(super) fn withdraw(self, parts: &CallParts) {

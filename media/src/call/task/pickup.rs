@@ -13,6 +13,7 @@ impl CallTask {
             self.parts.tasks.spawn(async move { leg.refuse(404, reason).await });
             return None;
         }
+        leg.show_party(&self.from, &self.from_name).await;
         let leg = self.legs.add(leg, &from);
         self.parts.registry.set_known_as(self.id, id);
         Some(CallInput::PickedUp { leg, number: from, sdp: offer })

@@ -4,6 +4,7 @@
 
 use std::time::Duration;
 
+use serde::{Deserialize, Serialize};
 use tokio::sync::oneshot;
 use tokio::time::{Instant, sleep_until};
 use weir_media_rules::call::{CallStatus, Side};
@@ -48,6 +49,19 @@ pub(super) enum NoticeStep {
     Again,
 }
 
+/// Why somebody is recorded. It goes with him when he is transferred or parked.
+#[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
+pub(super) struct RecordedBy {
+    rule: bool,
+    request: bool,
+}
+
+impl RecordedBy {
+    pub(super) fn or(self, other: Self) -> Self {
+        Self { rule: self.rule || other.rule, request: self.request || other.request }
+    }
+}
+
 /// See the module.
 #[derive(Debug, Default)]
 pub(super) struct CallRecording {
@@ -55,6 +69,8 @@ pub(super) struct CallRecording {
     active: Option<(ActivePart, Vec<Side>)>,
     /// `None`: the rules have yet to be asked.
     by_rule: Option<bool>,
+    /// The rule is of an earlier call of its conversation.
+    is_continued: bool,
     is_asked: bool,
     is_asked_there: bool,
     /// What the other site was told last.
@@ -71,6 +87,16 @@ impl CallRecording {
         Self { is_asked, ..Self::default() }
     }
 
+    /// One whose people may have talked to others before.
+    pub(super) fn continued(before: Option<RecordedBy>) -> Self {
+        let RecordedBy { rule, request } = before.unwrap_or_default();
+        Self { by_rule: rule.then_some(true), is_continued: rule, ..Self::resumed(request) }
+    }
+
+    pub(super) fn cause(&self) -> RecordedBy {
+        RecordedBy { rule: self.by_rule == Some(true), request: self.is_asked }
+    }
+
     pub(super) fn ask_rules_again(&mut self) {
         self.by_rule = self.by_rule.filter(|by_rule| *by_rule);
     }
@@ -81,7 +107,7 @@ impl CallRecording {
 
     /// Whether whoever goes on with the call could not tell by the rules that it is recorded.
     pub(super) fn is_on_request(&self) -> bool {
-        self.is_asked || self.is_asked_there
+        self.is_asked || self.is_asked_there || self.is_continued
     }
 
     /// Never comes back when nothing is due.
@@ -105,7 +131,7 @@ impl CallTask {
         let parties = [Side::A, Side::B].map(|side| self.person(side));
         let parties = parties.into_iter().flat_map(|(number, line)| [Some(number), line]).flatten();
         RecordingSubject {
-            named: parties.chain([self.dialled.clone()]).collect(),
+            named: parties.chain(self.bridge.called().chain([&self.dialled]).cloned()).collect(),
             sites: self.parts.registry.view(self.id).and_then(|view| view.at).into_iter().collect(),
             emergency: self.emergency,
         }

@@ -151,7 +151,10 @@ impl CallTask {
     fn forwarded_to(&mut self, number: &str, to: &str) -> Option<Route> {
         let is_new = self.redirects.forwarded.len() < FORWARDED_MAX
             && self.redirects.forwarded.insert(number.to_owned());
-        if self.emergency || !is_new || StarCode::needs_rights(to) {
+        // Whoever takes somebody's calls can still reach him, and put others through.
+        let transfer = self.rejoin.as_ref().and_then(|rejoin| rejoin.transfer.as_ref());
+        let is_deputy = to == self.from || transfer.and_then(|one| one.sender()) == Some(to);
+        if self.emergency || !is_new || is_deputy || StarCode::needs_rights(to) {
             return None;
         }
         let proof = CallerAuthentication::Password;

@@ -1,12 +1,19 @@
 //! A call whose caller, or callee too, is on the line already: the bridge sees an INVITE and a 200
-//! where there are re-INVITEs. It refuses what they ask meanwhile, until both are connected.
+//! where there are re-INVITEs. Both keep their ports, and the caller hears the ringing tone, early
+//! media or music there. It refuses what they ask while they are being connected.
 
 use tokio::sync::mpsc;
-use weir_media_rules::call::{CallInput, CallOutput, CallSide, LegEvent, LegId, StayingParty};
+use weir_media_rules::call::{
+    CallInput, CallOutput, CallSide, LegEvent, LegId, Side, StayingParty,
+};
 
 use super::CallTask;
 use super::connecting::SavedTransfer;
+use super::recording::RecordedBy;
+use super::ringback::ringback;
+use super::transfer::{Parted, PartedLeg};
 use crate::leg::Leg;
+use crate::rtp::{MediaPort, relay};
 
 /// What becomes of it, as whoever wanted it is told.
 #[derive(Debug)]
@@ -15,7 +22,7 @@ pub(super) enum TransferReport {
     Answered,
     /// With who is still on the line.
     Failed {
-        leg: Box<Leg>,
+        stays: Box<PartedLeg>,
         code: u16,
     },
 }
@@ -32,15 +39,18 @@ enum RejoinStage {
 /// See the module.
 #[derive(Debug)]
 pub(in crate::call) struct Rejoin {
+    /// As the bridge knows it.
     caller: StayingParty,
+    /// As it stands now.
+    who: Parted,
     /// Who is to be connected at once; then, by which leg.
-    callee: Option<(Leg, StayingParty)>,
+    callee: Option<(Leg, Parted)>,
     asked: Option<LegId>,
-    /// The line that the callee is reached by.
-    callee_line: Option<String>,
     /// The last numbers of packets that caller and callee heard. Some telephones take no lower
     /// ones.
     pub(in crate::call) heard: [Option<u16>; 2],
+    /// Where they send their sound, until the call has these.
+    pub(in crate::call) ports: [Option<MediaPort>; 2],
     news: mpsc::Sender<TransferReport>,
     stage: RejoinStage,
     /// The caller has its answer to what the bridge takes for its wish.
@@ -53,20 +63,20 @@ pub(in crate::call) struct Rejoin {
 
 impl Rejoin {
     pub(super) fn new(
-        caller: StayingParty,
-        callee: Option<(Leg, StayingParty)>,
-        (callee_line, heard): (Option<String>, [Option<u16>; 2]),
+        (who, port): (Parted, Option<MediaPort>),
+        callee: Option<PartedLeg>,
         news: mpsc::Sender<TransferReport>,
     ) -> Self {
-        let stage = RejoinStage::Waits;
+        let (callee, other_port) = callee.map(|one| ((one.leg, one.who), one.port)).unzip();
         Self {
-            caller,
+            caller: who.staying.clone(),
+            heard: [Some(who.seq), callee.as_ref().map(|(_, who)| who.seq)],
+            ports: [port, other_port.flatten()],
+            who,
             callee,
-            callee_line,
-            heard,
             asked: None,
             news,
-            stage,
+            stage: RejoinStage::Waits,
             is_answered: false,
             is_ended: false,
             transfer: None,
@@ -75,13 +85,24 @@ impl Rejoin {
 
     /// The line that the callee is reached by.
     pub(super) fn callee_line(&self) -> Option<String> {
-        self.callee_line.clone()
+        self.callee.as_ref().and_then(|(_, who)| who.line.clone())
     }
 
     /// As they were spoken to until now.
     pub(super) fn parties(&self) -> (StayingParty, Option<StayingParty>) {
-        let callee = self.callee.as_ref().map(|(_, staying)| staying.clone());
+        let callee = self.callee.as_ref().map(|(_, who)| who.staying.clone());
         (self.caller.clone(), callee)
+    }
+
+    /// Why either was recorded until now.
+    pub(super) fn recorded(&self) -> RecordedBy {
+        let callee = self.callee.as_ref().map(|(_, who)| who.recorded);
+        self.who.recorded.or(callee.unwrap_or_default())
+    }
+
+    /// Nobody has answered.
+    pub(super) fn waits(&self) -> bool {
+        self.stage == RejoinStage::Waits
     }
 
     /// `None`: it cannot be gone on with as it stands.
@@ -100,6 +121,14 @@ impl Rejoin {
 }
 
 impl CallTask {
+    /// A caller who waits is reached as he was until now.
+    pub(super) fn reach_waiting_caller(&mut self) {
+        if let Some(rejoin) = self.rejoin.as_ref().filter(|rejoin| rejoin.waits()) {
+            let target = rejoin.who.staying.target();
+            self.set_target(Side::A, Some(target));
+        }
+    }
+
     /// Does it the way that those want who are on the line already. The error: nothing is
     /// special about it.
     pub(super) async fn carry_out_rejoined(
@@ -110,19 +139,35 @@ impl CallTask {
         let waits = rejoin.stage == RejoinStage::Waits;
         match output {
             CallOutput::Dial { id, dial, offer, .. } if rejoin.callee.is_some() => {
-                let Some((leg, _)) = rejoin.callee.take() else { return Ok(None) };
+                let Some((leg, callee)) = rejoin.callee.take() else { return Ok(None) };
+                if callee.line.is_none() {
+                    leg.show_party(&self.from, &self.from_name).await;
+                }
                 leg.reinvite(offer).await;
                 let leg = self.legs.add(leg, &dial.number);
                 rejoin.asked = Some(leg);
                 return Ok(Some(CallInput::Placed { dial: id, legs: vec![leg] }));
             }
-            CallOutput::Ring { .. } => rejoin.tell(TransferReport::Ringing),
+            CallOutput::SetTarget { side: Side::A, .. } if waits => {}
+            CallOutput::Ring { code, sdp } => {
+                rejoin.tell(TransferReport::Ringing);
+                // At a 180 there may be no sound, whatever is described.
+                let is_heard = |sdp: &String| code != 180 && rejoin.who.staying.understands(sdp);
+                self.relay.play(relay::Side::A, sdp.filter(is_heard).is_none().then(ringback));
+            }
             CallOutput::Answer { sdp } => {
                 rejoin.stage = RejoinStage::Asked;
                 rejoin.tell(TransferReport::Answered);
                 // It is saved anew once both are connected.
                 self.save_at = None;
+                self.relay.play(relay::Side::A, None);
+                let [(_, target), _] = self.bridge.targets();
+                self.set_target(Side::A, target);
                 if let Some(caller) = self.legs.caller() {
+                    if self.trunk_number.is_none() {
+                        let (number, _) = self.person(Side::B);
+                        caller.show_party(&number, &(self.parts.names)(&number)).await;
+                    }
                     caller.reinvite(sdp).await;
                 }
             }
@@ -145,7 +190,9 @@ impl CallTask {
         // Dropped, it is hung up.
         let leg = self.legs.remove(CallSide::Caller);
         if let (Some(leg), Some(rejoin)) = (leg, self.rejoin.as_ref().filter(|one| !one.is_ended)) {
-            rejoin.tell(TransferReport::Failed { leg: Box::new(leg), code });
+            let who = Parted { seq: self.relay.last_seq(relay::Side::A), ..rejoin.who.clone() };
+            let stays = Box::new(PartedLeg { leg, who, port: self.relay.part(relay::Side::A) });
+            rejoin.tell(TransferReport::Failed { stays, code });
         }
     }
 
@@ -176,7 +223,18 @@ impl CallTask {
             LegEvent::ReinviteRejected { .. } if is_caller => Some(LegEvent::Ended),
             // To a refresh of before.
             LegEvent::ReinviteAccepted { .. } | LegEvent::ReinviteRejected { .. } if waits => None,
-            LegEvent::Reinvite { .. } if waits || is_caller || is_callee => {
+            LegEvent::Reinvite { sdp } if waits => {
+                let answer = self.bridge.answer_waiting(&mut rejoin.who.staying, &sdp);
+                match (answer, self.legs.caller()) {
+                    (Ok(sdp), Some(caller)) => caller.accept_reinvite(sdp).await,
+                    (Err(error), Some(caller)) => caller.refuse(error.code(), "").await,
+                    (_, None) => {}
+                }
+                self.needs_save = true;
+                self.reach_waiting_caller();
+                None
+            }
+            LegEvent::Reinvite { .. } if is_caller || is_callee => {
                 if let Some(call) = self.legs.get(leg) {
                     call.refuse(491, "").await;
                 }

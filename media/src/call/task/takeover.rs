@@ -19,6 +19,7 @@ use super::super::legs::CallLegs;
 use super::connecting::{SavedTransfer, Transfer};
 use super::recording::CallRecording;
 use super::redirect::Redirects;
+use super::ringback::ringback;
 use super::waiting::Waiting;
 use super::{CallTask, ORDERS_MAX, state};
 use crate::call::parts::{CallParts, ms};
@@ -168,15 +169,17 @@ impl CallTask {
     }
 
     fn resume_transfer(&mut self, saved: Option<SavedTransfer>, stop: CancellationToken) {
-        let Some((saved, peer)) = saved.zip(self.legs.caller().map(Leg::peer)) else { return };
+        let Some(saved) = saved else { return };
         self.waiting = Waiting::new(saved.is_parked());
         if saved.is_parked() {
             self.parts.registry.set_rings(self.id, vec![self.dialled.clone()]);
+        } else {
+            self.relay.play(Side::A, Some(ringback()));
         }
         let (parts, max_forwards, emergency) =
             (self.parts.clone(), self.max_forwards, self.emergency);
         let transfer = Transfer { parts, stop, max_forwards, emergency };
-        self.rejoin = Some(Box::new(transfer.resume(saved, peer)));
+        self.rejoin = Some(Box::new(transfer.resume(saved)));
     }
 
     fn go_on(

@@ -15,11 +15,12 @@ use weir_model::id::{CallId, ConversationId, SiteId};
 
 use super::CallTask;
 use super::connecting::{RECALL_TIMEOUT_MS, Transfer, TransferAttempt, parked, say_goodbye};
+use super::recording::RecordedBy;
 use crate::call::NOBODY_TALKS;
 use crate::call::registry::CallOrder;
 use crate::call::routing::{CallerAuthentication, Declined, Origin, RoutingDecision};
 use crate::leg::{Leg, Referral};
-use crate::rtp::relay;
+use crate::rtp::{MediaPort, relay};
 
 /// How long another call's task may take to let its far side go: it may be changing.
 const GIVE_UP_TIMEOUT: Duration = Duration::from_secs(5);
@@ -89,6 +90,8 @@ pub(super) enum PartingTarget {
 pub(in crate::call) struct PartedLeg {
     pub(super) leg: Leg,
     pub(super) who: Parted,
+    /// Where he sends his sound.
+    pub(super) port: Option<MediaPort>,
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -106,6 +109,8 @@ pub(super) struct Parted {
     /// As its person knows the call.
     pub(super) known_as: Option<CallId>,
     pub(super) conversation: ConversationId,
+    #[serde(default)]
+    pub(super) recorded: RecordedBy,
 }
 
 fn declined(code: u16, reason: &str) -> Declined {
@@ -235,8 +240,8 @@ impl CallTask {
             }
             (Some(side), TransferTarget::Call(call)) => {
                 let orders = self.parts.registry.orders(call).filter(|_| call != self.id);
-                let party = take_over(orders, Talker::Number(by)).await;
-                party.map(|target| (side, target))
+                let party = take_over(orders, Talker::Number(by)).await?;
+                self.lead_to(side, party).map(|target| (side, target))
             }
         }
     }
@@ -259,7 +264,18 @@ impl CallTask {
             let _late = timeout_at(Instant::now() + END_TIMEOUT, call.orders.closed()).await;
             return self.lead_on(leaves, to);
         }
-        take_over(Some(call.orders), Talker::Telephone(replaced.leg.unwrap_or_default())).await
+        let talker = Talker::Telephone(replaced.leg.unwrap_or_default());
+        self.lead_to(leaves, take_over(Some(call.orders), talker).await?)
+    }
+
+    /// A queue, a menu or a mailbox that has answered the sender begins anew for the other one.
+    fn lead_to(&self, leaves: Side, target: PartingTarget) -> Result<PartingTarget, Declined> {
+        match target {
+            PartingTarget::Party(party) if matches!(party.leg, Leg::Ivr(..)) => {
+                self.lead_on(leaves, party.who.number.clone())
+            }
+            target => Ok(target),
+        }
     }
 
     /// Where somebody is who talks, by his number.
@@ -367,8 +383,9 @@ impl CallTask {
             at: view.and_then(|view| view.at).filter(|_| is_remote),
             known_as: matches!(leg, Leg::Console(_)).then_some(self.id),
             conversation: self.conversation.unwrap_or_else(|| self.id.into()),
+            recorded: self.recording.cause(),
         };
-        Some(PartedLeg { leg, who })
+        Some(PartedLeg { leg, who, port: self.relay.part(lane) })
     }
 
     /// This call is over; one of its people goes on in another.
@@ -391,7 +408,6 @@ impl CallTask {
         self.record(CallRecord::Ended { why, by, talked_ms, missed: false });
         self.close();
         let Self { parts, relay, max_forwards, emergency, .. } = self;
-        // Its ports are others' from now on.
         drop(relay);
         // Both were there when this was decided.
         let (Some(stays), Some(goes)) = (stays, goes) else { return };

@@ -1,4 +1,4 @@
-//! Who is put on hold at this site hears music until the other one comes back.
+//! Who is put on hold or parked at this site hears music until somebody talks to him.
 
 use tokio::sync::oneshot;
 use weir_media_rules::call::Side;
@@ -33,6 +33,9 @@ impl CallTask {
     /// Another exchange, or a carrier, has music of its own; and each site plays for its own
     /// people, so that none crosses the link.
     fn hears_music(&self, side: Side) -> bool {
+        if self.waiting.is_parked && self.rejoin.as_ref().is_some_and(|rejoin| rejoin.waits()) {
+            return side == Side::A;
+        }
         let holder = if side == Side::A { Side::B } else { Side::A };
         let is_ivr = side == Side::B && self.legs.is_ivr();
         !is_ivr

@@ -4,6 +4,7 @@
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use weir_media_rules::sip::sdp::PayloadKind;
 
@@ -288,6 +289,15 @@ impl RelayBridge {
             into.truncate(length);
         }
         Some(to)
+    }
+
+    /// This RTP packet is sent to the side that does not speak it.
+    pub(super) fn note_sent(&self, speaker: Side, packet: &[u8]) {
+        let [a, b] = &*self.counters;
+        if let Some([_, _, high, low]) = packet.first_chunk() {
+            let seq = u64::from(u16::from_be_bytes([*high, *low]));
+            (if speaker == Side::A { b } else { a }).heard_seq.store(seq + 1, Ordering::Relaxed);
+        }
     }
 
     pub(super) fn send_key(&mut self, side: Side, key: PressedKey) {

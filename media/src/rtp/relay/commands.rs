@@ -165,6 +165,12 @@ impl RelayCommandQueue {
         Ok(())
     }
 
+    /// Its slot reads it no more.
+    pub(super) fn unwatch(&self, pair: &MediaPort) -> io::Result<()> {
+        let mut ports = [PortKind::Rtp, PortKind::Rtcp].into_iter();
+        Ok(ports.try_for_each(|port| epoll::delete(&self.epoll, pair.socket(port)))?)
+    }
+
     pub(super) fn set_target(&self, slot: u32, side: Side, target: Option<RelayPeer>) {
         let mut commands = self.pending();
         if commands.stopped {

@@ -116,11 +116,12 @@ impl Relay {
     /// # Errors
     /// When there are too many calls, no free ports, or the relay has stopped.
     pub fn open(&self, call: u64) -> Result<RelaySession, RelayError> {
-        self.open_after(call, [None; 2])
+        self.open_after(call, [None; 2], [None, None])
     }
 
     /// The same for two who have heard others before: packets up to these numbers. Some telephones
-    /// drop what has a lower one, though it comes from another source.
+    /// drop what has a lower one, though it comes from another source. Whoever brings a port
+    /// stays there: NATs and session border controllers pass nothing from another one.
     ///
     /// # Errors
     /// As above.
@@ -128,9 +129,10 @@ impl Relay {
         &self,
         call: u64,
         heard: [Option<u16>; 2],
+        [a, b]: [Option<MediaPort>; 2],
     ) -> Result<RelaySession, RelayError> {
-        let ports = &self.shared.ports;
-        self.open_with_ports(call, heard, || Ok([ports.pair()?, ports.pair()?]))
+        let or_new = |own: Option<MediaPort>| own.map_or_else(|| self.shared.ports.pair(), Ok);
+        self.open_with_ports(call, heard, || Ok([or_new(a)?, or_new(b)?]))
     }
 
     /// The same for a call that another life of this node has given these ports to: both

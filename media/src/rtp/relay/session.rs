@@ -3,6 +3,7 @@
 
 use std::net::SocketAddr;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Instant;
 
 use super::bridge::RelayBridge;
@@ -16,13 +17,14 @@ use super::stats::{SessionStats, SideCounters};
 use crate::audio::Clip;
 use crate::recording::Tap;
 use crate::rtp::RandomStart;
-use crate::rtp::media_port::MediaPort;
+use crate::rtp::media_port::{MediaPort, WeakMediaPort};
 
 /// Dropping it closes the sockets and ends the relaying.
 #[derive(Debug)]
 pub struct RelaySession {
     slot: u32,
     addresses: [SocketAddr; 2],
+    ports: [WeakMediaPort; 2],
     counters: Arc<[SideCounters; 2]>,
     /// Of the first packets from A and from B, as the other side hears them.
     first_seqs: [u16; 2],
@@ -31,7 +33,7 @@ pub struct RelaySession {
 }
 
 /// For packets that are still on their way through the relay.
-const SEQ_MARGIN: u64 = 50;
+const SEQ_MARGIN: u16 = 50;
 
 /// Random beginnings, and two SSRCs that differ.
 fn random_starts() -> std::io::Result<[RandomStart; 2]> {
@@ -63,8 +65,9 @@ impl RelaySession {
         from_b.seq = heard_by_a.map_or(from_b.seq, |seq| seq.wrapping_add(1));
         let first_seqs = [from_a.seq, from_b.seq];
         let join = RelayBridge::new(call, [from_a, from_b], counters.clone(), own);
+        let ports = pairs.each_ref().map(MediaPort::downgrade);
         let slot = queue.open_session(join, pairs)?;
-        Ok(Self { slot, addresses, counters, first_seqs, queue: queue.clone(), started })
+        Ok(Self { slot, addresses, ports, counters, first_seqs, queue: queue.clone(), started })
     }
 
     /// Our RTP address on that side; RTCP is on the next port.
@@ -113,13 +116,21 @@ impl RelaySession {
     /// A number that no packet has gone beyond which this side has heard, and is not far from the
     /// last.
     pub fn last_seq(&self, side: Side) -> u16 {
-        let (stats, [from_a, from_b]) = (self.stats(), self.first_seqs);
-        let (first, speaker) = match side {
-            Side::A => (from_b, stats.b),
-            Side::B => (from_a, stats.a),
+        let ([a, b], [from_a, from_b]) = (&*self.counters, self.first_seqs);
+        let (first, hearer) = match side {
+            Side::A => (from_b, a),
+            Side::B => (from_a, b),
         };
-        let sent = speaker.packets.saturating_add(speaker.lost).saturating_add(SEQ_MARGIN);
-        first.wrapping_add(u16::try_from(sent & u64::from(u16::MAX)).unwrap_or_default())
+        let heard = hearer.heard_seq.load(Ordering::Relaxed).checked_sub(1);
+        heard.and_then(|seq| u16::try_from(seq).ok()).unwrap_or(first).wrapping_add(SEQ_MARGIN)
+    }
+
+    /// This side leaves, and keeps its port for another session. `None`: that is closed.
+    pub(crate) fn part(&self, side: Side) -> Option<MediaPort> {
+        let [a, b] = &self.ports;
+        let port = (if side == Side::A { a } else { b }).upgrade()?;
+        self.set_target(side, None);
+        self.queue.unwatch(&port).ok().map(|()| port)
     }
 
     pub fn stats(&self) -> SessionStats {

@@ -60,6 +60,8 @@ pub(super) struct SideCounters {
     pub(super) packets: AtomicU64,
     pub(super) bytes: AtomicU64,
     pub(super) lost: AtomicU64,
+    /// The number of the last packet that this side was sent, plus one; 0: there was none.
+    pub(super) heard_seq: AtomicU64,
     /// Milliseconds of the relay's clock, plus one; 0: never.
     pub(super) last_packet_ms: AtomicU64,
     pub(super) unknown_sources: AtomicU64,

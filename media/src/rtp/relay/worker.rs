@@ -231,8 +231,12 @@ impl RelayWorker {
         let (report, events) = (&mut self.report, &mut self.pending_events);
         let sent =
             match bridge.handle_datagram(now_ms, (side, port), from, datagram, report, events) {
-                DatagramAction::ForwardRtp(to) => there.send(PortKind::Rtp, datagram, to),
+                DatagramAction::ForwardRtp(to) => {
+                    bridge.note_sent(side, datagram);
+                    there.send(PortKind::Rtp, datagram, to)
+                }
                 DatagramAction::ForwardKey(to, length) => {
+                    bridge.note_sent(side, datagram);
                     there.send(PortKind::Rtp, datagram.get(..length).unwrap_or_default(), to)
                 }
                 DatagramAction::ForwardRtcp(to) => there.send(PortKind::Rtcp, report, to),
@@ -307,6 +311,7 @@ impl RelayWorker {
                 let tick_ms = tick_ms + left_out * TICK_MS;
                 for (side, there) in [(Side::A, &*b), (Side::B, &*a)] {
                     if let Some(to) = bridge.tick(tick_ms, side, &mut self.report) {
+                        bridge.note_sent(side, &self.report);
                         there.send(PortKind::Rtp, &self.report, to);
                     }
                 }

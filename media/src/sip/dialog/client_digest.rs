@@ -69,9 +69,14 @@ impl ClientDigest {
         self.state().unaccepted = 0;
     }
 
-    /// Whether the password was shown.
-    pub(crate) fn has_answered(&self) -> bool {
-        self.state().challenge.is_some()
+    /// Whether the last request answered a challenge that had just come.
+    pub(crate) fn has_just_answered(&self) -> bool {
+        self.state().unaccepted > 0
+    }
+
+    /// The next request shows no password. Whether the last one did.
+    pub(crate) fn forget_challenge(&self) -> bool {
+        std::mem::take(&mut *self.state()).challenge.is_some()
     }
 
     /// What a request shows, once somebody has asked for it.

@@ -367,6 +367,7 @@ impl IncomingLeg {
             LegCommand::RefuseMedia { error } => {
                 self.refuse_invite(now_ms, unacceptable(error), None)
             }
+            LegCommand::ShowParty { number, name } => self.writer.show_party(&number, &name),
             // None of these means anything before the answer.
             LegCommand::Reinvite { .. }
             | LegCommand::AcceptReinvite { .. }
@@ -403,10 +404,11 @@ impl IncomingLeg {
         let IncomingState::Ringing { transaction, .. } = &mut self.state else { return };
         let invite = transaction.request();
         let session = SessionTimer::from_request(now_ms, &invite.head, self.session_s);
-        let answer = SipResponse::new(200, "OK")
+        let mut answer = SipResponse::new(200, "OK")
             .with("Contact", self.writer.contact())
             .with("Allow", ALLOW)
             .with_session(&session, sdp.clone());
+        answer.headers.extend(self.writer.party.clone());
         let terms = DialogTerms {
             reinvites: ReinvitePolicy::Ask,
             session,
@@ -435,6 +437,10 @@ impl Dialog {
             LegCommand::TellReferrer { code } => {
                 self.tell_referrer(now_ms, code);
                 std::mem::take(&mut self.outputs)
+            }
+            LegCommand::ShowParty { number, name } => {
+                self.writer.show_party(&number, &name);
+                Vec::new()
             }
             LegCommand::Refresh => self.refresh(now_ms),
             // It is answered already.

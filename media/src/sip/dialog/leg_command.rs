@@ -34,6 +34,10 @@ pub(crate) enum LegCommand {
     TellReferrer {
         code: u16,
     },
+    ShowParty {
+        number: String,
+        name: String,
+    },
     /// Ask the far side whether it is still there.
     Refresh,
 }
@@ -50,6 +54,7 @@ impl LegCommand {
             | Self::RefuseMedia { .. }
             | Self::Info { .. }
             | Self::TellReferrer { .. }
+            | Self::ShowParty { .. }
             | Self::Refresh => {}
         }
         self
@@ -64,6 +69,7 @@ impl LegCommand {
             | Self::AcceptReinvite { sdp } => sdp.len(),
             Self::Refuse { reason, .. } => reason.len(),
             Self::Info { content_type, body } => content_type.len() + body.len(),
+            Self::ShowParty { number, name } => number.len() + name.len(),
             Self::RefuseMedia { .. } | Self::TellReferrer { .. } | Self::Refresh => 0,
         }
     }

@@ -115,7 +115,8 @@ impl Dialog {
     fn invite(&mut self, now_ms: u64, invite: QueuedInvite) {
         self.terms.cseq += 1;
         let (cseq, branch) = (self.terms.cseq, self.writer.next_branch());
-        let fields = self.terms.session.request_headers();
+        let mut fields = self.terms.session.request_headers();
+        fields.extend(self.writer.party.clone());
         let parts = RequestParts {
             headers: &fields,
             content_type: SDP,

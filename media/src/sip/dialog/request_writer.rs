@@ -96,6 +96,9 @@ pub(crate) struct RequestWriter {
     /// By what a carrier lets its requests in; never written down.
     #[serde(skip)]
     pub(crate) digest: Option<Arc<ClientDigest>>,
+    /// The header that says whom the far side is connected with, once that is somebody else.
+    #[serde(skip)]
+    pub(crate) party: Option<String>,
 }
 
 /// How a request names both ends on a line to another network.
@@ -158,6 +161,7 @@ impl RequestWriter {
             branch_count: 0,
             max_forwards: call.max_forwards,
             digest: None,
+            party: None,
         }
     }
 
@@ -188,6 +192,7 @@ impl RequestWriter {
             branch_count: 0,
             max_forwards,
             digest: None,
+            party: None,
         }
     }
 
@@ -224,6 +229,7 @@ impl RequestWriter {
             branch_count: 0,
             max_forwards: 70,
             digest: None,
+            party: None,
         }
     }
 
@@ -265,6 +271,7 @@ impl RequestWriter {
             branch_count: 0,
             max_forwards: 70,
             digest: None,
+            party: None,
         }
     }
 
@@ -356,6 +363,13 @@ impl RequestWriter {
             content_type: "",
             body: &[],
         })
+    }
+
+    /// Telephones take their display from P-Asserted-Identity when it changes during a call.
+    pub(crate) fn show_party(&mut self, number: &str, name: &str) {
+        let name = quoted(if name.is_empty() { number } else { name });
+        let (user, host) = (escaped_user(number), host(self.local));
+        self.party = Some(format!("P-Asserted-Identity: {} <sip:{user}@{host}>", name.trim_end()));
     }
 
     /// Contact as it stands in our answers to re-INVITEs.

@@ -43,6 +43,7 @@ fn expires_s(response: &Response, number: &str) -> Option<u32> {
 /// What an answer means to the line.
 fn read_answer(carrier: &mut LineToCarrier, number: &str, response: &Response) -> LineAnswer {
     let registers = carrier.registers();
+    let has_just_answered = carrier.digest.as_ref().is_some_and(|one| one.has_just_answered());
     if let Some(digest) = carrier.digest.as_ref().filter(|_| !matches!(response.code, 401 | 407)) {
         digest.accepted();
     }
@@ -53,8 +54,12 @@ fn read_answer(carrier: &mut LineToCarrier, number: &str, response: &Response) -
             Some(_) => Err(LineFault::WrongPassword),
         }),
         // Some say so instead of asking once more.
-        403 if registers && carrier.digest.as_ref().is_some_and(|one| one.has_answered()) => {
+        403 if registers && has_just_answered => {
             LineAnswer::Challenged(Err(LineFault::WrongPassword))
+        }
+        // It has forgotten the registration, which then begins anew (3GPP TS 24.229 §5.1.1.4.1).
+        403 if registers && carrier.digest.as_ref().is_some_and(|one| one.forget_challenge()) => {
+            LineAnswer::Challenged(Ok(()))
         }
         200..=299 => {
             let expires_s = expires_s(response, number).unwrap_or(carrier.expires_s);

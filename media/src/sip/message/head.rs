@@ -32,6 +32,7 @@ pub(crate) enum Name {
     PAssertedIdentity,
     PCalledPartyId,
     Path,
+    Privacy,
     ProxyAuthenticate,
     Reason,
     RecordRoute,
@@ -46,7 +47,7 @@ pub(crate) enum Name {
     Other,
 }
 
-const NAMES: [(&str, &str, Name); 26] = [
+const NAMES: [(&str, &str, Name); 27] = [
     ("Authorization", "", Name::Authorization),
     ("Call-ID", "i", Name::CallId),
     ("Contact", "m", Name::Contact),
@@ -62,6 +63,7 @@ const NAMES: [(&str, &str, Name); 26] = [
     ("P-Asserted-Identity", "", Name::PAssertedIdentity),
     ("P-Called-Party-ID", "", Name::PCalledPartyId),
     ("Path", "", Name::Path),
+    ("Privacy", "", Name::Privacy),
     ("Proxy-Authenticate", "", Name::ProxyAuthenticate),
     ("Reason", "", Name::Reason),
     ("Record-Route", "", Name::RecordRoute),
@@ -102,6 +104,7 @@ fn serialize_name<S: Serializer>(name: &Name, to: S) -> Result<S::Ok, S::Error> 
         | Name::MinExpires
         | Name::PAssertedIdentity
         | Name::PCalledPartyId
+        | Name::Privacy
         | Name::ProxyAuthenticate
         | Name::Reason
         | Name::ReferSub

@@ -136,6 +136,29 @@ async fn a_wrong_password_is_shown_once_and_the_line_says_so() {
     house.close().await;
 }
 
+#[tokio::test]
+async fn a_carrier_that_has_forgotten_the_registration_is_asked_anew() {
+    let house = House::open(&["5101"]).await;
+    let mut carrier = house.udp("5290").await;
+    connect(&house, &[("5290", Trunk { account: Some("weir".into()), ..at(&carrier) })]);
+    let challenge = format!("401 Unauthorized\r\nWWW-Authenticate: {ASKS}");
+    for answer in [&challenge, "200 OK"] {
+        let asked = carrier.expect("REGISTER").await;
+        carrier.answer(&asked, answer, "far", "").await;
+    }
+    house.until("registered", || state(&house, "5290") == Some(LineState::Up)).await;
+    later(Duration::from_secs(600)).await;
+    let renewal = carrier.expect("REGISTER").await;
+    carrier.answer(&renewal, "403 Forbidden", "far", "").await;
+    let mut anew = renewal.clone();
+    while anew == renewal {
+        anew = carrier.expect("REGISTER").await;
+    }
+    assert!(renewal.contains("Authorization") && !anew.contains("Authorization"), "{anew}");
+    assert_eq!(state(&house, "5290"), Some(LineState::Up));
+    house.close().await;
+}
+
 /// An INVITE as a carrier sends it, to this Request-URI and To.
 fn invite(far: &mut Device, uri: &str, to: &str, fields: &[&str]) -> String {
     let contact = far.contact();

@@ -211,6 +211,8 @@ async fn a_line_says_who_calls_through_it_and_a_telephone_does_not() {
         ("5290", "13812345678", Some("13812345678")),
         ("5290", "5290", None),
         ("5290", "anonymous", None),
+        ("5290", "Anonymous", None),
+        ("5290", "13900000000", None),
         ("5001", "13812345678", None),
     ] {
         let mut phone = house.udp(number).await;
@@ -218,6 +220,8 @@ async fn a_line_says_who_calls_through_it_and_a_telephone_does_not() {
         let auth = phone.authorization("INVITE", Hash::Md5, &nonce, "00000001");
         let text = invite(&mut phone, "sip:5001@weir", &[&auth], "application/sdp", OFFER);
         let text = text.replace(&format!("From: <sip:{number}@"), &format!("From: <sip:{says}@"));
+        let privacy = if says == "13900000000" { "critical;id" } else { "none" };
+        let text = text.replace("Call-ID:", &format!("Privacy: {privacy}\r\nCall-ID:"));
         let incoming = is_put_through(&mut house, &mut phone, &text).await;
         assert_eq!((incoming.from.as_str(), incoming.caller_id.as_deref()), (number, caller_id));
     }

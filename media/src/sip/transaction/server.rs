@@ -148,7 +148,7 @@ impl ServerTransaction {
     pub(crate) fn abandon(&mut self) -> Option<SipOutput> {
         let open = self.is_proceeding();
         self.state = ServerInviteState::Terminated;
-        open.then(|| SipOutput::ForgetInvite(self.origin.key))
+        open.then_some(SipOutput::ForgetInvite(self.origin.key))
     }
 
     pub(crate) fn next_ms(&self) -> u64 {

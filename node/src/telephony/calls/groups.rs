@@ -14,10 +14,12 @@ impl Plan<'_> {
     pub(super) fn steps_of_group(&self, from: &str, number: &Extension) -> Vec<Group> {
         let (mut all, mut next, mut rung) = (Vec::new(), number.clone(), Vec::new());
         while let Some(group) = self.directory.ring_group(next.as_str()) {
+            let called = Some(next.to_string());
             rung.push(next);
             let then = match self.is_open(&group) {
                 true => {
-                    all.extend(self.members(from, &group));
+                    let members = self.members(from, &group).into_iter();
+                    all.extend(members.map(|step| Group { called: called.clone(), ..step }));
                     group.then
                 }
                 false => group.closed.or(group.then),

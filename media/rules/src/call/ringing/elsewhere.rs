@@ -32,12 +32,13 @@ impl Ringing {
                 RedirectedFrom::Dial(_) => {}
                 RedirectedFrom::Number(number) => self.hang_up_number(shared, number),
             }
-            let mut groups = groups.into_iter();
-            if let Some(first) = groups.next() {
+            let (first, next) =
+                (groups.first().cloned(), self.next_group.min(shared.route.groups.len()));
+            shared.route.groups.splice(next..next, groups);
+            if let Some(first) = first {
+                self.next_group = next + 1;
                 self.ring(shared, first);
             }
-            let next = self.next_group.min(shared.route.groups.len());
-            shared.route.groups.splice(next..next, groups);
         }
         self.go_on(shared)
     }

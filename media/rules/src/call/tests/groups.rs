@@ -98,7 +98,7 @@ fn a_gateway_that_has_the_call_is_given_its_time() {
 
 #[test]
 fn whose_telephone_rang_in_vain_is_not_rung_again_through_the_next_line() {
-    for (code, lines) in [(None, 1), (Some(480), 1), (Some(486), 2), (Some(503), 2)] {
+    for (code, lines) in [(None, 1), (Some(480), 1), (Some(486), 1), (Some(503), 2)] {
         let route = ordinary(through(&["P290", "P291"], "19900000127", 60));
         let mut bench = Bench::calls(route, &plain(1));
         let line = bench.place("P290", 1)[0];
@@ -109,7 +109,7 @@ fn whose_telephone_rang_in_vain_is_not_rung_again_through_the_next_line() {
             None => bench.wait(60 * S),
         };
         assert_eq!(bench.dialled().len(), lines, "{code:?}");
-        assert_eq!(bench.refused(), (lines == 1).then_some(480));
+        assert_eq!(bench.refused(), (lines == 1).then_some(code.unwrap_or(480)));
         bench.hear(CallSide::Caller, LegEvent::Ended);
     }
 }

@@ -43,6 +43,18 @@ fn a_late_way_tells_nothing_new_of_several_keys() {
     assert_eq!(counted(&told), "121");
 }
 
+#[test]
+fn an_end_that_is_repeated_with_later_time_stamps_is_no_new_key() {
+    let (mut reader, mut keys) = (event::DtmfReader::default(), String::new());
+    for down in [0, 1_600] {
+        keys.extend(reader.handle_payload(1, down, &[5, 0x0a, 0, 160]));
+        for later in [0, 160, 320] {
+            keys.extend(reader.handle_payload(1, down + later, &[5, 0x8a, 3, 32]));
+        }
+    }
+    assert_eq!(keys, "55");
+}
+
 /// An event is told when the key goes down, INFO when it is let go.
 #[test]
 fn a_key_held_for_three_seconds_counts_once() {

@@ -106,6 +106,26 @@ async fn two_telephones_hear_each_other_and_what_they_report() {
     street.end().await;
 }
 
+#[tokio::test]
+async fn who_is_sent_on_keeps_his_port_and_hears_later_numbers() {
+    let street = street(23_700..=23_719, RelayConfig::default(), 8);
+    let (first, a, b) = call(&street, 1);
+    let known = first.address(Side::A);
+    b.say(first.address(Side::B), SOUND);
+    let (_, (_, last, ..)) = a.hear();
+    let (heard, port) = (first.last_seq(Side::A), first.part(Side::A));
+    drop(first);
+    let second = street.relay.open_after(2, [Some(heard), None], [port, None]).unwrap();
+    second.set_target(Side::A, Some(a.target()));
+    second.set_target(Side::B, Some(b.target()));
+    b.say(second.address(Side::B), SOUND);
+    let (from, (_, seq, ..)) = a.hear();
+    assert!(from == known && (1..100).contains(&seq.wrapping_sub(last)), "{from} {seq} {last}");
+    a.say(known, SOUND);
+    assert_eq!(b.hear().0, second.address(Side::B));
+    street.end().await;
+}
+
 /// Strangers flood one port far faster than any call: others are served in turn.
 #[tokio::test]
 async fn a_flood_on_one_call_does_not_silence_another() {
