@@ -39,7 +39,7 @@ pub struct Group {
     #[serde(default)]
     pub kind: GroupKind,
     /// The number within the exchange that has led to it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default)]
     pub called: Option<String>,
 }
 

@@ -141,7 +141,8 @@ mod tests {
     fn sdp(port: u16, formats: &str, direction: &str) -> String {
         format!(
             "v=0\r\no=- 1 1 IN IP4 192.0.2.9\r\ns=-\r\nc=IN IP4 192.0.2.9\r\nt=0 0\r\n\
-             m=audio {port} RTP/AVP {formats}\r\na=rtpmap:101 telephone-event/8000\r\na={direction}\r\n"
+             m=audio {port} RTP/AVP {formats}\r\na=rtpmap:101 telephone-event/8000\r\n\
+             a={direction}\r\n"
         )
     }
 
