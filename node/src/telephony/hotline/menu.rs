@@ -13,6 +13,8 @@ use crate::clock_and_random;
 const STEPS_MAX: usize = 100;
 const ASKED_MAX: usize = 2;
 const KEY_TIMEOUT: Duration = Duration::from_secs(5);
+/// Many end with `#` also when they have typed all digits.
+const CLOSING_KEY_TIMEOUT: Duration = Duration::from_millis(1_500);
 const TYPED_BYTES_MAX: usize = 48;
 const WRONG_KEY: &str = "没有这个选项。There is no such choice.";
 
@@ -71,7 +73,7 @@ impl HotlineCaller {
             }
             let Some(key) = key else { continue };
             if step.collect > 0 {
-                self.collect(key, step.collect as usize).await?;
+                *typed_ahead = self.collect(key, step.collect as usize).await?;
                 break;
             }
             if let Some(target) = step.keys.get(&key.to_string()) {
@@ -99,18 +101,19 @@ impl HotlineCaller {
         }
     }
 
-    /// Until `#`, a pause, or the last digit.
-    async fn collect(&mut self, first: char, digits_max: usize) -> Result<(), HungUp> {
-        let (mut digits, mut key) = (String::new(), Some(first));
+    /// Until `#`, a pause, or the last digit. Returns a key that is meant for the next step.
+    async fn collect(&mut self, first: char, digits_max: usize) -> Result<Option<char>, HungUp> {
+        let (mut digits, mut key, mut next) = (String::new(), Some(first), None);
         while let Some(pressed) = key.filter(|key| *key != '#') {
             digits.extend(Some(pressed).filter(char::is_ascii_digit));
             if digits.len() >= digits_max {
+                next = key_of(self.session.key(CLOSING_KEY_TIMEOUT).await)?;
                 break;
             }
             key = key_of(self.session.key(KEY_TIMEOUT).await)?;
         }
         self.progress.typed = format!("{} {digits}", self.progress.typed).trim().to_owned();
         self.progress.typed.truncate(TYPED_BYTES_MAX);
-        Ok(())
+        Ok(next.filter(|key| *key != '#'))
     }
 }

@@ -52,6 +52,8 @@ fn a_stranger_is_not_heard_and_told_nothing() {
     talk(&mut site, &mut [&mut a, &mut b, &mut stranger], 50);
     assert_misses(&b, &[910.0]);
     assert_hears(&b, &[440.0]);
+    // Its last packet is read with the telephone's next one.
+    talk(&mut site, &mut [&mut a, &mut b], 1);
     assert!(stranger.heads.is_empty());
     assert_eq!(seat.stats().unknown_sources, 50);
 }
