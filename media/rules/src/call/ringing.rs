@@ -403,10 +403,10 @@ impl Ringing {
                 if let Some(number) = fork.outside.clone().filter(|_| is_wrong) {
                     self.pass_over_wrong_number(shared, &number);
                 }
-                // What networks say for a person who does not come; sooner, the line failed.
                 // Mobile networks ring by early media, and say "busy" for who declines.
                 let has_sounded = self.early.as_ref().is_some_and(|(early, _)| *early == leg);
                 fork.rang |= in_vain && has_sounded && matches!(code, 486 | 600 | 603);
+                // What networks say for a person who does not come; sooner, the line failed.
                 if in_vain && matches!(code, 408 | 480 | 486 | 600 | 603) {
                     self.pass_over(shared);
                 }

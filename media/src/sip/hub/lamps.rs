@@ -83,7 +83,15 @@ impl Hub {
             let words = "没有这个分机，请核对 / there is no such extension; check the number";
             return SipResponse::new(404, "Not Found").with_warning(words);
         };
-        let own = self.lamp_watches.values().filter(|watch| watch.watcher == watcher).count();
+        let mut own = self.lamp_watches.values().filter(|watch| watch.watcher == watcher).count();
+        // A telephone that has restarted subscribes anew, and has ended nothing.
+        let wanted = (&watcher, &number, package, hop);
+        let mut watches = self.lamp_watches.iter();
+        let left = watches.find(|(_, old)| (&old.watcher, &old.number, old.package, old.hop) == wanted);
+        if let Some(id) = left.map(|(id, _)| *id).filter(|_| own >= WATCHES_PER_NUMBER_MAX) {
+            self.lamp_watches.remove(&id);
+            own -= 1;
+        }
         if own >= WATCHES_PER_NUMBER_MAX || self.lamp_watches.len() >= WATCHES_MAX {
             let words =
                 "监视的话机过多，请减少指示灯 / too many telephones are watched; use fewer lamps";

@@ -104,3 +104,19 @@ async fn nobody_watches_without_a_password_or_whom_this_site_does_not_know() {
     }
     house.close().await;
 }
+
+#[tokio::test]
+async fn a_telephone_that_restarts_again_and_again_keeps_its_lamps() {
+    let house = House::open(&["5101", "5102"]).await;
+    let mut phone = house.speaker("5101").await;
+    let nonce = phone.challenge("SUBSCRIBE", Hash::Md5).await;
+    for count in 1..=130 {
+        let text = subscribe(&mut phone, &nonce, count, ("5102", "dialog"));
+        phone.send(text.as_bytes()).await;
+        let answer = phone.expect("SIP/2.0").await;
+        assert!(answer.starts_with("SIP/2.0 200"), "{count}: {answer}");
+        told(&mut phone).await;
+        later(Duration::from_millis(100)).await;
+    }
+    house.close().await;
+}
