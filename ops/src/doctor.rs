@@ -281,7 +281,7 @@ fn storage(seen: &Snapshot) -> Vec<Finding> {
             ),
         ));
     }
-    if seen.records_without_copy {
+    if seen.recordings_lack_copy {
         let site = &seen.site;
         found.push(warning(
             Code::RecordingsNotCopied,

@@ -99,8 +99,8 @@ impl DeclinedCaller {
 }
 
 impl Caller {
-    /// Of it, and of whoever it is connected with: the last numbers of packets that they have
-    /// heard, and the ports that they know.
+    /// For the caller and the other party: the last RTP sequence number sent to each, and the
+    /// local port that each sends to.
     pub(super) fn take_media(&mut self) -> ([Option<u16>; 2], [Option<crate::rtp::MediaPort>; 2]) {
         let rejoin = self.rejoin.as_mut().map(|(rejoin, _)| rejoin);
         rejoin.map(|one| (one.heard, std::mem::take(&mut one.ports))).unwrap_or_default()

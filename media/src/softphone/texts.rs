@@ -9,7 +9,7 @@ pub struct ConsoleTexts {
 
 impl ConsoleTexts {
     pub(crate) const PREEMPTED: &str =
-        "线路已让给紧急呼叫，请稍后再拨 / an urgent call has taken the line; call again later";
+        "线路已让给优先呼叫，请稍后再拨 / an urgent call has taken the line; call again later";
 
     pub(crate) fn preempted() -> Self {
         Self::of_refusal(503, Self::PREEMPTED)

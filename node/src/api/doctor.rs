@@ -90,7 +90,7 @@ fn snapshot(node: &Node) -> Snapshot {
         missing_sounds: sounds.map(|sound| sound.name).collect(),
         sounds: Some((RENDERINGS, directory.sources().len())),
         voice: node.sounds.voice.get(),
-        records_without_copy: node.recordings.lacks_second_copy(),
+        recordings_lack_copy: node.recordings.lacks_second_copy(),
         disk: None,
         unconfined: weir_gstreamer::unconfined().into_iter().map(Into::into).collect(),
         dead_lines: dead_lines(node),

@@ -1,5 +1,5 @@
 //! The check of an exported recording: its parts, sound and description against the facts in it,
-//! and those facts against journals. It names all that differs.
+//! and those facts against journals.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
@@ -66,7 +66,7 @@ pub(crate) enum ExportFault {
 #[derive(Debug, Default, Serialize)]
 pub(crate) struct ExportCheck {
     pub(crate) parts: Vec<Hash>,
-    /// Whether it was held against journals.
+    /// Whether it was compared with journals.
     pub(crate) in_journal: bool,
     /// Parts that retention had removed before the export.
     pub(crate) removed: Vec<String>,
@@ -166,7 +166,7 @@ pub(crate) fn verify(
     let found = serde_json::from_slice(&text(MANIFEST)?).map_err(io::Error::from)?;
     check.compare("", &found, &manifest((id, &recording), &playback));
     if !journals.is_empty() {
-        check.hold_against(journals, id, &facts);
+        check.compare_with_journals(journals, id, &facts);
     }
     Ok(check)
 }
@@ -217,7 +217,7 @@ impl ExportCheck {
         }
     }
 
-    fn hold_against(
+    fn compare_with_journals(
         &mut self,
         journals: &[(NodeId, Vec<Vec<u8>>)],
         id: RecordId,

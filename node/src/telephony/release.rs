@@ -1,5 +1,6 @@
-//! A call that is ended through the API. Where the directory has a table of supervision, ending a
-//! call of others is a release: judged by the table, journaled, and announced if the table says so.
+//! A call that is ended through the API. Where the directory has supervision rules, ending a
+//! call of others is a release: checked against the rules, journaled, and announced if they
+//! say so.
 
 use std::sync::Arc;
 
@@ -27,11 +28,11 @@ pub(crate) struct CallRelease {
 }
 
 impl CallRelease {
-    /// `who`: `None` has the node's socket and names nobody; he could change the table, too. An
-    /// announcement is not waited for.
+    /// `who`: `None` is a request on the node's socket without `Weir-As`. It is always allowed,
+    /// since it could also change the rules. An announcement is not waited for.
     ///
     /// # Errors
-    /// When the table does not allow it.
+    /// When the rules do not allow it.
     pub(crate) async fn end(
         self,
         call: CallView,

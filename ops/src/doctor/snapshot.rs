@@ -55,7 +55,7 @@ pub struct Snapshot {
     /// Why the speech program of the node's file does not speak.
     pub voice: Option<String>,
     /// The site records, and names no site for a second copy.
-    pub records_without_copy: bool,
+    pub recordings_lack_copy: bool,
     /// Of the data folder.
     pub disk: Option<Disk>,
     /// What the kernel lacks to confine the processes that read sounds and pictures.

@@ -7,7 +7,8 @@ use weir_model::journal::FactId;
 const FACTS: &[u8] = b"rf";
 const LISTED: &[u8] = b"rl";
 const OPEN: &[u8] = b"ro";
-/// Another prefix has all journals read again. Cursors under `rc` passed over the facts of runs.
+/// Changing this prefix makes the table read all journals again. Do not reuse `rc`: existing
+/// disks may hold cursors under it.
 const CURSOR: &[u8] = b"rd";
 const UNDELIVERED: &[u8] = b"ru";
 

@@ -17,8 +17,8 @@ pub struct StayingParty {
     audio: Audio,
 }
 
-/// Most telephones answer with one codec, though they have more. Who has G.722 has both laws, and
-/// who has µ-law has A-law, which may be all that a carrier takes.
+/// Most telephones answer with one codec, though they have more. One with G.722 is assumed to
+/// have PCMA and PCMU, and one with PCMU to have PCMA, which may be all that a carrier accepts.
 fn widened(audio: &Audio) -> Audio {
     let has = |kind| audio.formats.iter().any(|format| format.kind == kind);
     let is_added = |kind| match kind {

@@ -12,7 +12,7 @@ use super::figures::QueueFigures;
 use super::report::{Advice, AgentReport, QueueReport, TicketAdvice, TicketId, TicketReport};
 use super::site::Queues;
 
-/// So long a ticket that does not get the agent it was told keeps later ones waiting.
+/// How long a ticket that has not claimed its advised agent may block later tickets.
 const TURN_TIMEOUT_MS: u64 = 12_000;
 
 /// Since when it has been the turn of each ticket that was told an agent.

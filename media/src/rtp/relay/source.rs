@@ -44,6 +44,8 @@ impl PeerSource {
     pub(in crate::rtp) fn accepts(&self, from: SocketAddr, now_ms: u64) -> bool {
         match self.latched {
             Some((learned, _)) if learned == from => true,
+            // It goes before another port of the same host, which may be left from an earlier call.
+            Some(_) if self.target == Some(from) => true,
             Some((_, last_packet_ms))
                 if now_ms.saturating_sub(last_packet_ms) < SOURCE_TIMEOUT_MS =>
             {

@@ -27,7 +27,7 @@ export const zhDuty = {
   'emergencyMode.offWhat': '关闭后，该站点以下措施随即取消：',
   'emergencyMode.reserves': '预留外线',
   'emergencyMode.records': '所有通话一律录音',
-  'emergencyMode.preempts': '紧急呼叫可抢占办公通话的线路，被抢占的通话会中断',
+  'emergencyMode.preempts': '优先呼叫可抢占办公通话的线路，被抢占的通话会中断',
   // Supervision
   'supervise.open': '介入',
   'supervise.openOf': '介入：{from} → {to}',

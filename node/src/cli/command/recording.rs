@@ -213,7 +213,7 @@ fn verify(file: &Path, journals: &[PathBuf], output: Output) -> Result<()> {
         text + match check.in_journal {
             true => "完好，且与日志一致 / intact, and as the journal says",
             false => {
-                "完好；用 --journal 可与日志核对 / intact; --journal holds it against the journal"
+                "完好；用 --journal 可与日志核对 / intact; --journal compares it with the journal"
             }
         }
     })

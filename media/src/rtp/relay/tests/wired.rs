@@ -126,6 +126,20 @@ async fn who_is_sent_on_keeps_his_port_and_hears_later_numbers() {
     street.end().await;
 }
 
+#[tokio::test]
+async fn what_is_left_of_an_earlier_call_of_the_same_host_gives_way() {
+    let street = street(23_720..=23_739, RelayConfig::default(), 8);
+    let (session, a, b) = call(&street, 1);
+    let earlier = Phone::new([127, 0, 0, 2]);
+    for phone in [&earlier, &a] {
+        phone.say(session.address(Side::A), SOUND);
+        b.hear();
+    }
+    b.say(session.address(Side::B), SOUND);
+    assert_eq!(a.hear().0, session.address(Side::A));
+    street.end().await;
+}
+
 /// Strangers flood one port far faster than any call: others are served in turn.
 #[tokio::test]
 async fn a_flood_on_one_call_does_not_silence_another() {
