@@ -83,16 +83,7 @@ impl Hub {
             let words = "没有这个分机，请核对 / there is no such extension; check the number";
             return SipResponse::new(404, "Not Found").with_warning(words);
         };
-        let mut own = self.lamp_watches.values().filter(|watch| watch.watcher == watcher).count();
-        // A telephone that has restarted subscribes anew, and has ended nothing.
-        let wanted = (&watcher, &number, package, hop);
-        let mut watches = self.lamp_watches.iter();
-        let left = watches.find(|(_, old)| (&old.watcher, &old.number, old.package, old.hop) == wanted);
-        if let Some(id) = left.map(|(id, _)| *id).filter(|_| own >= WATCHES_PER_NUMBER_MAX) {
-            self.lamp_watches.remove(&id);
-            own -= 1;
-        }
-        if own >= WATCHES_PER_NUMBER_MAX || self.lamp_watches.len() >= WATCHES_MAX {
+        if !self.make_room_for_watch((&watcher, &number, package, hop)) {
             let words =
                 "监视的话机过多，请减少指示灯 / too many telephones are watched; use fewer lamps";
             return SipResponse::new(503, "Service Unavailable").with_warning(words);
@@ -116,6 +107,19 @@ impl Hub {
         self.lamp_watches.insert(watch_id, watch);
         self.lamps_ms = now_ms;
         answer
+    }
+
+    /// Whether there is room for one more. A telephone that has restarted subscribes anew, and has
+    /// ended nothing: at its limit the same lamp's earlier watch goes.
+    fn make_room_for_watch(&mut self, wanted: (&String, &String, LampPackage, Hop)) -> bool {
+        let own = self.lamp_watches.iter().filter(|(_, watch)| watch.watcher == *wanted.0);
+        if own.clone().count() < WATCHES_PER_NUMBER_MAX {
+            return self.lamp_watches.len() < WATCHES_MAX;
+        }
+        let mut same =
+            own.filter(|(_, old)| (&old.watcher, &old.number, old.package, old.hop) == wanted);
+        let earlier = same.next().map(|(id, _)| *id);
+        earlier.is_some_and(|id| self.lamp_watches.remove(&id).is_some())
     }
 
     fn watched(

@@ -158,8 +158,10 @@ async fn status(target: &Target, query: &str) -> Result<()> {
                     "近一天没有执行过预案，更早的请加 --until / no plan has run in the last day; \
                      --until lists earlier runs"
                 }
-                false => "本节点的日志中没有符合条件的执行，请检查 --site 和 --until / no run in this node's \
-             journals matches; check --site and --until",
+                false => {
+                    "本节点的日志中没有符合条件的执行，请检查 --site 和 --until / no run in this node's \
+             journals matches; check --site and --until"
+                }
             };
             return none.into();
         }
