@@ -8,6 +8,7 @@ pub(crate) mod conferences;
 pub(crate) mod drill;
 pub(crate) mod people;
 pub(crate) mod planted;
+mod recording;
 pub(crate) mod repeats;
 pub(crate) mod siren_box;
 pub(crate) mod sms;

@@ -16,12 +16,12 @@ use weir_consensus::site::EffectReport;
 use weir_consensus::store::AppliedView;
 use weir_dispatch::plan::{EffectAction, EffectOrder, dedupe};
 use weir_media::audio::Clip;
-use weir_media::callout::{CalloutEnd, CalloutOrder, CalloutOutcome, CalloutRecording, Callouts};
+use weir_media::callout::{CalloutEnd, CalloutOrder, CalloutOutcome, Callouts};
 use weir_media::recording::CallRecorder;
 use weir_media::sip::{MessageError, Sip};
 use weir_media::transcode::silence_of;
 use weir_model::directory::{Codec, Contact, Directory, Person, Sound, ack_prompt, call_back};
-use weir_model::id::{Extension, Hash, PersonId, PlanId, SiteId};
+use weir_model::id::{Extension, Hash, SiteId};
 use weir_model::journal::{EffectKey, EffectResult, Proof, Target};
 
 use super::sms::{Gateway, SmsOutcome};
@@ -193,24 +193,6 @@ impl People {
             }
         }
         Some(search.last)
-    }
-
-    /// Where the site's policy names the plan, in whichever version it runs.
-    fn recording(
-        &self,
-        directory: &Directory,
-        version: Hash,
-        person: &PersonId,
-    ) -> Option<CalloutRecording> {
-        let runs = |plan: &PlanId| {
-            self.sounds
-                .versions
-                .plan(plan, version)
-                .is_some_and(|then| then.plans.contains_key(plan))
-        };
-        let is_wanted = directory.recording_policy(&self.site)?.plans.iter().any(runs);
-        let name = directory.people.get(person).map(|one| one.name.clone()).unwrap_or_default();
-        Some(CalloutRecording { recorder: self.recorder.clone().filter(|_| is_wanted)?, name })
     }
 
     /// How a person can be rung, one way after the other: telephones of this site,

@@ -106,7 +106,8 @@ island_ok = true
 
 [[recording]]
 site = "R3"
-plans = ["P-first", "P-two"]
+plans = ["P-first"]
+people = ["w1"]
 "#;
 const T1: &str = "5110";
 const T2: &str = "+8619900000301";
@@ -257,7 +258,7 @@ async fn two_start_it(village: &mut Village) -> Result<()> {
 }
 
 /// Only those that were answered. The doctor says that there is one copy of them.
-async fn call_outs_of_named_plans_are_recorded(village: &mut Village) -> Result<()> {
+async fn call_outs_of_named_plans_and_people_are_recorded(village: &mut Village) -> Result<()> {
     let newest = eventually("both call-outs are saved", PATIENCE, async || {
         let list = village.ask(&["recording", "list"]).await?;
         let all = list["recordings"].as_array().context("no list")?;
@@ -308,7 +309,7 @@ async fn who_is_rung_when_and_who_is_not() -> Result<()> {
     an_abort_ends_every_call(&mut village).await?;
     two_start_it(&mut village).await?;
     each_gets_the_text(&mut village, &turn).await?;
-    call_outs_of_named_plans_are_recorded(&mut village).await?;
+    call_outs_of_named_plans_and_people_are_recorded(&mut village).await?;
     runs_are_read_from_the_disk(&mut village).await?;
     let once = [T1, T2, F1, F2, F3, A1, A2, A3, W1].map(|number| (number, 1));
     village.called_exactly(&once)?;

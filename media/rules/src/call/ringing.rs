@@ -398,14 +398,14 @@ impl Ringing {
             }
             LegEvent::Answered { sdp } => self.answered(shared, leg, &sdp),
             LegEvent::Refused { code } => {
+                // Mobile networks ring by early media, and say "busy" for who declines.
+                let has_sounded = self.early.as_ref().is_some_and(|(early, _)| *early == leg);
+                fork.rang |= in_vain && has_sounded && matches!(code, 486 | 600 | 603);
                 // A call for help tries every line, whatever one says.
                 let is_wrong = matches!(code, 404 | 484 | 604) && !shared.route.emergency;
                 if let Some(number) = fork.outside.clone().filter(|_| is_wrong) {
                     self.pass_over_wrong_number(shared, &number);
                 }
-                // Mobile networks ring by early media, and say "busy" for who declines.
-                let has_sounded = self.early.as_ref().is_some_and(|(early, _)| *early == leg);
-                fork.rang |= in_vain && has_sounded && matches!(code, 486 | 600 | 603);
                 // What networks say for a person who does not come; sooner, the line failed.
                 if in_vain && matches!(code, 408 | 480 | 486 | 600 | 603) {
                     self.pass_over(shared);

@@ -160,7 +160,7 @@ async fn status(target: &Target, query: &str) -> Result<()> {
                 }
                 false => {
                     "本节点的日志中没有符合条件的执行，请检查 --site 和 --until / no run in this node's \
-             journals matches; check --site and --until"
+                     journals matches; check --site and --until"
                 }
             };
             return none.into();
