@@ -8,7 +8,7 @@ use std::task::Poll;
 
 use weir_media_rules::call::{CallInput, CallSide, LegId, Side};
 
-use crate::leg::{Leg, LegReport, Referral};
+use crate::leg::{Leg, LegReport, RecordRequest, Referral};
 
 /// What one of them says.
 #[derive(Debug)]
@@ -16,7 +16,7 @@ pub(super) enum CallReport {
     Input(CallInput),
     Refer(Referral),
     ReferStatus(u16),
-    Record(bool),
+    Record(Option<RecordRequest>),
     Preempted,
     Redirect(String),
 }
@@ -192,7 +192,7 @@ impl CallLegs {
                 let news = match (news, line) {
                     (LegReport::Refer(referral), _) => CallReport::Refer(referral),
                     (LegReport::ReferStatus(code), _) => CallReport::ReferStatus(code),
-                    (LegReport::Record(on), _) => CallReport::Record(on),
+                    (LegReport::Record(request), _) => CallReport::Record(request),
                     (LegReport::Preempted, _) => CallReport::Preempted,
                     (LegReport::Redirect(to), _) => CallReport::Redirect(to),
                     (LegReport::Event(event), Leg::Sip(_)) => {

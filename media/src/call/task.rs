@@ -277,8 +277,8 @@ impl CallTask {
                 self.note_refer_status(code).await;
                 None
             }
-            CallReport::Record(on) => {
-                self.recording.asked_there(on);
+            CallReport::Record(request) => {
+                self.record_for_other_site(request);
                 self.needs_save = true;
                 None
             }

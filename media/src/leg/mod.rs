@@ -41,12 +41,20 @@ pub(crate) struct Referral {
 /// hands it to a telephone, which does not either.
 const REFER_TYPE: &str = "application/vnd.weir.refer";
 pub(crate) const REFER_STATUS_TYPE: &str = "application/vnd.weir.refer-status";
-/// How one site asks the other to record its party: `1`, or `0` for no longer.
+/// How one site asks the other to record its party: `1`, or `0` for no longer. The conversation
+/// id follows the `1`, unless the other site has named it itself.
 const RECORD_TYPE: &str = "application/vnd.weir.record";
 /// How one site tells the other that an urgent call takes the channel, before it hangs up.
 const PREEMPTED_TYPE: &str = "application/vnd.weir.preempted";
 /// What all these begin with.
 const OWN_TYPES: &str = "application/vnd.weir.";
+
+/// Another site wants its party here recorded.
+#[derive(Debug)]
+pub(crate) struct RecordRequest {
+    /// `None`: that of the leg.
+    pub(crate) conversation: Option<ConversationId>,
+}
 
 /// What is heard of a leg by whoever can let its other side go.
 #[derive(Debug)]
@@ -58,7 +66,7 @@ pub(crate) enum LegReport {
     /// It is forwarded to this number, and rings no more.
     Redirect(String),
     /// The other site records the call, or no longer.
-    Record(bool),
+    Record(Option<RecordRequest>),
     /// The other site has given the channel to an urgent call.
     Preempted,
 }
@@ -122,7 +130,10 @@ impl Leg {
                 Some(intersite::CallEvent::Info { content_type, body })
                     if content_type == RECORD_TYPE =>
                 {
-                    LegReport::Record(body == b"1")
+                    let request = body.strip_prefix(b"1").map(|id| RecordRequest {
+                        conversation: id.try_into().ok().map(ConversationId),
+                    });
+                    LegReport::Record(request)
                 }
                 Some(intersite::CallEvent::Info { content_type, .. })
                     if content_type == PREEMPTED_TYPE =>
@@ -143,9 +154,13 @@ impl Leg {
     }
 
     /// Only another site is asked.
-    pub(crate) async fn ask_to_record(&self, on: bool) {
+    pub(crate) async fn ask_to_record(&self, on: bool, conversation: ConversationId) {
         if let Self::Remote(call) = self {
-            call.info(RECORD_TYPE.into(), if on { b"1" } else { b"0" }.to_vec()).await;
+            let mut body = if on { b"1" } else { b"0" }.to_vec();
+            if on && self.conversation() != Some(conversation) {
+                body.extend(conversation.0);
+            }
+            call.info(RECORD_TYPE.into(), body).await;
         }
     }
 

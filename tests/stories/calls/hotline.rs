@@ -117,7 +117,8 @@ async fn a_menu_leads_to_the_agent_who_has_the_skill() -> Result<()> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn who_keeps_his_place_is_called_back_once_though_the_node_dies() -> Result<()> {
-    let mut site = open(HOTLINE).await?;
+    // A node that has just started does not know yet that no agent is signed in.
+    let mut site = open(&HOTLINE.replace("ring_s = 5", "ring_s = 5\nannounce_s = 10")).await?;
     let mut agent = site.pjsua("5110", &Conduct::answers(&[PCMA], Some(100))).await?;
     let mut caller = site.baresip("5101", Answers::ByHand).await?;
     let mut later = site.baresip("5102", Answers::ByHand).await?;

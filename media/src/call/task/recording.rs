@@ -14,6 +14,7 @@ use super::CallTask;
 use super::waiting::relay_side;
 use crate::audio::Clip;
 use crate::call::routing::Declined;
+use crate::leg::RecordRequest;
 use crate::recording::{
     ActivePart, CallRecorder, JoinedConversation, NOTICE_TONE_INTERVAL, NewPart, PartyText,
     RecordingSubject,
@@ -101,10 +102,6 @@ impl CallRecording {
         self.by_rule = self.by_rule.filter(|by_rule| *by_rule);
     }
 
-    pub(super) fn asked_there(&mut self, on: bool) {
-        self.is_asked_there = on;
-    }
-
     /// Whether whoever goes on with the call could not tell by the rules that it is recorded.
     pub(super) fn is_on_request(&self) -> bool {
         self.is_asked || self.is_asked_there || self.is_continued
@@ -137,6 +134,18 @@ impl CallTask {
         }
     }
 
+    /// `None`: it wants that no longer.
+    pub(super) fn record_for_other_site(&mut self, request: Option<RecordRequest>) {
+        self.recording.is_asked_there = request.is_some();
+        let other = request.and_then(|request| request.conversation);
+        if let Some(conversation) = other.filter(|other| Some(*other) != self.conversation) {
+            self.conversation = Some(conversation);
+            self.parts.registry.update(self.id, |view| view.conversation = conversation);
+            // The next part belongs to that one.
+            self.recording.active = None;
+        }
+    }
+
     /// Begins, goes on or ends, as the call stands now.
     pub(super) async fn update_recording(&mut self) {
         let Some(recorder) = self.parts.recorder.as_ref() else { return };
@@ -160,7 +169,7 @@ impl CallTask {
         if talks && std::mem::replace(&mut self.recording.is_told, here) != here {
             let callees = self.legs.callees().values().map(|(leg, _)| leg);
             for leg in self.legs.caller().into_iter().chain(callees) {
-                leg.ask_to_record(here).await;
+                leg.ask_to_record(here, self.conversation.unwrap_or_else(|| self.id.into())).await;
             }
         }
     }

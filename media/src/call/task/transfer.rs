@@ -407,8 +407,10 @@ impl CallTask {
         self.parts.registry.set_ending(self.id, leaves, CallEnding::Transferred);
         self.record(CallRecord::Ended { why, by, talked_ms, missed: false });
         self.close();
-        let Self { parts, relay, max_forwards, emergency, .. } = self;
-        drop(relay);
+        let (parts, max_forwards, emergency) =
+            (self.parts.clone(), self.max_forwards, self.emergency);
+        // Its recording ends here, however long the other one waits.
+        drop(self);
         // Both were there when this was decided.
         let (Some(stays), Some(goes)) = (stays, goes) else { return };
         let transfer = Transfer { parts, stop, max_forwards, emergency };

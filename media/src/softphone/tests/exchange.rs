@@ -199,7 +199,7 @@ fn a_console_reads_that_an_urgent_call_has_taken_its_line() {
         until("it is over", || house.bench.state(PERSON, id) == Some(ConsoleCallState::Ended));
         let shown = house.bench.view(PERSON).calls.into_iter().find(|call| call.id == id);
         let why = shown.unwrap().why.unwrap();
-        assert!(why.zh.contains("紧急呼叫") && why.en.contains("urgent call"), "{why:?}");
+        assert!(why.zh.contains("优先呼叫") && why.en.contains("urgent call"), "{why:?}");
         until("nobody talks", || !called.seen().talks && house.call().is_none());
     }
 }
