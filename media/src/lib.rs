@@ -27,5 +27,5 @@ pub mod webrtc;
 mod worker_env;
 
 pub use weir_media_rules::failover;
-pub use weir_media_rules::paging::SpeakerState;
+pub use weir_media_rules::paging::{LIVE_MAX_MS, PageStatus, SpeakerState, VoiceFrame, is_quiet};
 pub use weir_media_rules::queue;

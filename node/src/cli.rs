@@ -7,6 +7,7 @@ mod conference;
 mod journal;
 pub(crate) mod journal_file;
 pub(crate) mod local_time;
+pub(crate) mod page;
 mod plan;
 mod queue;
 mod recording;
@@ -32,7 +33,7 @@ pub(crate) use plan::{PlanCommand, RunArgs, YesNo};
 use recording::{AlarmCommand, EmergencyCommand, RecordingCommand};
 pub(crate) use target::{ConfigArg, OptionalTarget, Printing, Target};
 pub(crate) use telephone::{TelephoneCommand, TelephoneSettingArgs};
-pub(crate) use values::{ConsistencyArg, ModeArg, Output, ProfileArg, RoleArg};
+pub(crate) use values::{ConsistencyArg, Output, ProfileArg, RoleArg};
 pub(crate) use voicemail::VoicemailCommand;
 
 /// Weir 堰: dispatch for flood command / 防汛指挥调度集群
@@ -130,25 +131,8 @@ pub(crate) enum Command {
     /// Plans: launch, look, answer, stop / 预案
     #[command(subcommand)]
     Plan(PlanCommand),
-    /// Play an audio file in one zone, outside any plan / 单独广播
-    Page {
-        #[command(flatten)]
-        target: Target,
-        /// Its number / 广播区号码
-        zone: String,
-        /// A sound of the directory / 目录中的录音
-        #[arg(long)]
-        audio: String,
-        /// How many times / 播放遍数
-        #[arg(long, default_value = "1")]
-        repeat: u32,
-        /// There is no default: say what you mean / 实战、演练或测试，无默认值
-        #[arg(long, value_enum)]
-        mode: ModeArg,
-        /// Seconds until an order that has not arrived is void / 多少秒后未送达即作废
-        #[arg(long)]
-        not_after: Option<u64>,
-    },
+    /// Play a recording or a text in zones of one site, outside any plan / 单独广播
+    Page(page::PageArgs),
     /// Calls of this site / 通话
     #[command(subcommand)]
     Call(CallCommand),
@@ -327,6 +311,16 @@ pub(crate) enum SecretCommand {
         /// This device, even if it has one already / 指定设备，已有密码也重设
         #[arg(long = "number", id = "number")]
         numbers: Vec<String>,
+    },
+    /// Set the PIN of a loudspeaker that is dialled; asks for it / 设置电话接入扬声器的 PIN
+    Pin {
+        #[command(flatten)]
+        target: Target,
+        /// The loudspeaker's extension / 扬声器的分机号
+        number: String,
+        /// It takes none any more / 不再使用 PIN
+        #[arg(long)]
+        remove: bool,
     },
 }
 

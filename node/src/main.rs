@@ -1,6 +1,7 @@
 //! The binary `weir`: one program for the node and for the people who run it.
 
 mod api;
+mod broadcast;
 mod camera_passwords;
 mod cli;
 mod clock_and_random;

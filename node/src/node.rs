@@ -11,6 +11,7 @@ use weir_model::cluster::decision::Member;
 use weir_model::directory::Directory;
 use weir_transport::{Ca, Identity, Link, ShaperControl};
 
+use crate::broadcast::Broadcasts;
 use crate::config::Config;
 pub(crate) use crate::consensus::{Consensus, Runtime};
 use crate::effects::conferences::NodeConferences;
@@ -56,6 +57,7 @@ pub(crate) struct Node {
     pub(crate) records: Records,
     pub(crate) live: LiveValues,
     pub(crate) recordings: Arc<Recordings>,
+    pub(crate) broadcasts: Broadcasts,
     pub(crate) extras: RuntimeState,
 }
 

@@ -15,9 +15,9 @@ use weir_consensus::blob::HASHED_MAX_BYTES;
 
 use crate::api::plans::PageOrder;
 use crate::api::{
-    self, Problem, alarms, backup, board, calls, cameras, changes, cluster, conferences, directory,
-    doctor, drain, emergency_mode, journal, members, orders, people, plans, queues,
-    recording_sound, recordings, rehearsal, secrets, sounds, telephones, trunks, upgrade,
+    self, Problem, alarms, backup, board, broadcasts, calls, cameras, changes, cluster,
+    conferences, directory, doctor, drain, emergency_mode, journal, members, orders, people, plans,
+    queues, recording_sound, recordings, rehearsal, secrets, sounds, telephones, trunks, upgrade,
     voicemail,
 };
 use crate::node::Node;
@@ -160,6 +160,16 @@ fn plan_routes() -> Vec<Route> {
             needs(rights::take_charge),
             unreached::take,
         ),
+        both(
+            POST,
+            "/api/v1/activations/{activation}/stop-zone",
+            needs(rights::abort),
+            plans::stop_zone,
+        ),
+        // The handlers judge each site concerned.
+        both(POST, "/api/v1/broadcasts", Access::SignedIn, broadcasts::order),
+        both(POST, "/api/v1/broadcasts/live", Access::SignedIn, broadcasts::prepare_live),
+        socket(PUT, "/api/v1/speakers/{number}/pin", broadcasts::set_pin),
         both(GET, "/api/v1/intents/{intent}", Access::SignedIn, orders::delivery),
         both(POST, "/api/v1/intents/{intent}/withdraw", Access::SignedIn, orders::withdraw),
         both(GET, "/api/v1/kept", Access::SignedIn, plans::kept),

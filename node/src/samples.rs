@@ -29,4 +29,5 @@ fn messages_read_as_they_were_written() {
     check("blob-piece", encode::<BlobPiece>, decode);
     check("queue-request", encode::<QueueRequest>, decode);
     check("queue-reply", encode::<QueueReply>, decode);
+    check("zone-evidence", encode::<crate::broadcast::evidence::ZoneEvidence>, decode);
 }

@@ -20,6 +20,7 @@ use weir_model::format;
 use weir_model::id::NodeId;
 use weir_transport::{BindError, Identity, Link, LinkConfig, ShaperControl};
 
+use crate::broadcast::OrderSender;
 use crate::config::{Config, SpeechConfig, address, check};
 use crate::consensus::Runtime;
 use crate::effects::planted;
@@ -311,6 +312,7 @@ async fn start(
         records: media.records,
         live: media.live,
         recordings: media.recordings,
+        broadcasts: media.broadcasts,
     });
     take_up(&node, (&inbound, readied), tasks, stop).await?;
     Ok(node)
@@ -324,6 +326,12 @@ async fn take_up(
     stop: &CancellationToken,
 ) -> anyhow::Result<()> {
     inbound.serve(receivers(node));
+    node.broadcasts.start(OrderSender {
+        me: node.belonging.node(),
+        identity: node.identity.clone(),
+        outbox: node.outbox.clone(),
+        own_site: node.site.view(),
+    });
     if node.belonging.founder {
         found(node).await?;
     }

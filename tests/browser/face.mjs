@@ -275,12 +275,12 @@ async function running(page) {
   return run;
 }
 
-/** Beside one zone of a plan, it would end the whole plan. */
+/** Beside one zone of a plan, it offers that zone and the whole plan. */
 async function stopSaysWhatItStops(page) {
   await page.getByTestId('stop-5401').click();
   const dialog = page.getByTestId('stop-dialog');
   const said = await dialog.innerText();
-  must(said.includes('中止整个预案'), `before it stops a plan it says “${said}”`);
+  must(said.includes('只停此区') && said.includes('全部中止'), `before it stops a plan it says “${said}”`);
   await page.keyboard.press('Escape');
   await dialog.waitFor({ state: 'detached' });
 }

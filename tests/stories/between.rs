@@ -2,6 +2,7 @@
 //! heard whom is the judge, and what their telephones were told.
 
 mod basin;
+mod broadcast;
 mod conference;
 mod cut;
 mod hotline;

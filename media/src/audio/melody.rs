@@ -20,7 +20,7 @@ const EDGE_DURATION_S: f64 = 0.005;
 /// Three tones ring at once at most.
 const AMPLITUDE: f64 = 0.25;
 
-fn tone(hz: f64, time: f64) -> f64 {
+pub(super) fn tone(hz: f64, time: f64) -> f64 {
     let swell = (time / EDGE_DURATION_S).min(1.0) * (-time / FADE_DURATION_S).exp();
     swell * ((TAU * hz * time).sin() + 0.3 * (TAU * 2.0 * hz * time).sin())
 }

@@ -2,7 +2,9 @@
 //! worker process, staged at every node by its hash, played frame by frame.
 //! Nothing here decodes a foreign format in this process.
 
+mod chime;
 mod clip;
+mod live;
 mod melody;
 mod program;
 mod render;
@@ -19,7 +21,11 @@ mod worker;
 #[cfg(test)]
 mod tests;
 
+pub use chime::CHIME_DURATION_MS;
+pub(crate) use chime::chime;
 pub use clip::{Clip, FRAME_BYTES, FRAME_MS};
+pub(crate) use live::FeedLength;
+pub use live::LiveFeed;
 pub use melody::melody;
 pub use render::{
     RenderError, RenderSource, RenderStartError, Rendered, Renderer, RendererConfig, RendererLimits,

@@ -120,7 +120,7 @@ impl Announcer {
             rtcp_to: audio.rtcp,
             nat_address: Some(leg.peer()),
             payload_type,
-            clip: clip.clone(),
+            sound: clip.clone().into(),
             times: 1,
             first,
             dtmf_formats: None,

@@ -3,8 +3,8 @@
 //! refuses to ring more people at once than the site has lines for: the others
 //! wait, and who has waited too long is not rung at all.
 
-mod offer;
-mod person;
+pub(crate) mod offer;
+pub(crate) mod person;
 mod recording;
 pub(crate) mod telephones;
 #[cfg(test)]

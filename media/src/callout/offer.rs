@@ -11,7 +11,7 @@ use crate::rtp::sdp;
 pub(super) const EVENT_PAYLOAD_TYPE: u8 = 101;
 
 /// As for a page, with keys asked for.
-pub(super) fn offer(from: SocketAddr, codecs: &[Codec]) -> String {
+pub(crate) fn offer(from: SocketAddr, codecs: &[Codec]) -> String {
     let plain = sdp::offer(from, u64::from(from.port()), codecs);
     let mut out = String::with_capacity(plain.len() + 64);
     for line in plain.split_inclusive("\r\n") {

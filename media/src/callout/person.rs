@@ -27,7 +27,8 @@ use crate::recording::ActivePart;
 use crate::rtp::sdp;
 use crate::rtp::sdp::SpeakerAnswer;
 use crate::rtp::{
-    MediaPort, Player, PlayerCounters, PlayerEvent, PlayerStream, PlayingStream, Ports, RandomStart,
+    Format, MediaPort, Player, PlayerCounters, PlayerEvent, PlayerStream, PlayingStream, Ports,
+    RandomStart,
 };
 use crate::sip::ReinvitePolicy;
 
@@ -262,12 +263,7 @@ impl Person {
             &self.tasks,
             self.player_stops.clone(),
         );
-        let kind = match answer.codec {
-            Codec::Pcmu => PayloadKind::Pcmu,
-            Codec::Pcma => PayloadKind::Pcma,
-            Codec::G722 => PayloadKind::G722,
-            Codec::Opus => PayloadKind::Opus,
-        };
+        let kind = Format::of(answer.codec).kind();
         let stream = PlayerStream {
             call: 0,
             ports: self.pair.take()?,
@@ -275,7 +271,7 @@ impl Person {
             rtcp_to: answer.rtcp,
             nat_address: self.peer,
             payload_type: answer.payload_type,
-            clip,
+            sound: clip.into(),
             times: PLAYS_MAX,
             first: first(),
             dtmf_formats: Some(vec![
@@ -293,7 +289,7 @@ impl Person {
 }
 
 /// Where the stream's numbers begin (RFC 3550 §5.1).
-fn first() -> RandomStart {
+pub(crate) fn first() -> RandomStart {
     let mut bytes = [0; 10];
     // A source of chance that fails leaves zeros, and an announcement that sounds.
     let _zeros_will_do = getrandom::fill(&mut bytes);

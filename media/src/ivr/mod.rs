@@ -252,6 +252,11 @@ impl IvrSession {
         end != IvrEvent::HungUp
     }
 
+    /// Begins a sound, which goes on while something else is waited for.
+    pub fn play_meanwhile(&mut self, sound: &Music) {
+        self.port.play(sound);
+    }
+
     pub fn has_hung_up(&self) -> bool {
         self.is_over
     }

@@ -10,9 +10,11 @@ use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 use weir_media_rules::paging::{CallId, PagingEvent};
 use weir_model::directory::Codec;
+use weir_model::journal::EffectKey;
 
 use super::phones::{PhoneCall, SpeakerPhones};
 use super::saved::SavedPages;
+use crate::audio::FeedLength;
 use crate::rtp::MediaPort;
 use crate::rtp::sdp;
 use crate::rtp::sdp::SpeakerAnswer;
@@ -20,6 +22,7 @@ use crate::sip::{CallError, CallEvent, OutgoingCall};
 
 /// Longer than any rule waits: the rules hang up first.
 pub(super) const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
+pub(super) const DIAL_UP_ANSWER_TIMEOUT: Duration = Duration::from_secs(70);
 /// The stack itself gives up earlier.
 const PLACE_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -39,9 +42,15 @@ pub(super) enum DriverInput {
     Answered {
         call: CallId,
         answer: SpeakerAnswer,
+        event_type: Option<u8>,
         ports: MediaPort,
         /// Where the signalling goes to.
         peer: IpAddr,
+    },
+    /// The live speech of this page has ended.
+    Spoken {
+        key: EffectKey,
+        length: FeedLength,
     },
 }
 
@@ -70,8 +79,7 @@ impl<P: SpeakerPhones> Carrier<P> {
     async fn carry(self) -> PagingEvent {
         let Self { phones, call, outgoing, offered, ports, hang_up, driver, notes } = self;
         let to = outgoing.to.clone();
-        let placed = timeout(PLACE_TIMEOUT, phones.call(outgoing)).await;
-        let mut line = match placed {
+        let mut line = match timeout(PLACE_TIMEOUT, phones.call(outgoing)).await {
             Ok(Ok(line)) => line,
             Ok(Err(CallError::NotRegistered(_) | CallError::Unreachable(_))) => {
                 return PagingEvent::Unregistered;
@@ -103,8 +111,9 @@ impl<P: SpeakerPhones> Carrier<P> {
                         Ok(answer) => {
                             // A second answer to one call changes nothing.
                             let Some(ports) = ports.take() else { continue };
-                            let peer = line.peer();
-                            let heard = DriverInput::Answered { call, answer, ports, peer };
+                            let (peer, event_type) = (line.peer(), sdp::event_type(&sdp));
+                            let heard =
+                                DriverInput::Answered { call, answer, event_type, ports, peer };
                             let _stopped = driver.send(heard).await;
                         }
                         Err(error) => {

@@ -8,13 +8,14 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use tokio::time::Instant;
+use weir_media_rules::paging::LIVE_MAX_MS;
 use weir_model::directory::{Codec, Evidence, Speaker};
-use weir_model::id::ZoneId;
+use weir_model::id::{Extension, ZoneId};
 use weir_model::intent::Priority;
 use weir_model::journal::EffectKey;
 
-use crate::audio::Clip;
-use crate::rtp::{PortsError, ReservedPorts};
+use crate::audio::{Clip, LiveFeed};
+use crate::rtp::{PortsError, Preamble, ReservedPorts, TrackSound};
 
 #[derive(Debug, Clone)]
 pub struct PagerConfig {
@@ -58,6 +59,23 @@ pub enum PagerError {
     Ports(#[from] PortsError),
 }
 
+/// How a loudspeaker is reached through the public network.
+#[derive(Clone)]
+pub struct DialUpRoute {
+    /// Tried in turn.
+    pub lines: Vec<Extension>,
+    pub number: String,
+    /// Pressed after its answer; a comma is a pause of a second.
+    pub keys: String,
+}
+
+/// Without the PIN.
+impl fmt::Debug for DialUpRoute {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("DialUpRoute").field("lines", &self.lines).finish_non_exhaustive()
+    }
+}
+
 /// Something to be played in one zone.
 #[derive(Debug, Clone)]
 pub struct PageOrder {
@@ -76,6 +94,12 @@ pub struct PageOrder {
     pub from_name: String,
     /// The same sound in each codec that is held, by the codec's own order.
     pub clips: BTreeMap<Codec, Clip>,
+    /// Played in place of the clips.
+    pub live: Option<LiveFeed>,
+    /// Before the clips; live speech brings its own.
+    pub has_chime: bool,
+    /// By the loudspeaker's extension.
+    pub dial_ups: BTreeMap<Extension, DialUpRoute>,
 }
 
 impl PageOrder {
@@ -83,12 +107,44 @@ impl PageOrder {
     /// first.
     pub(super) fn codecs(&self, speaker: &Speaker) -> Vec<Codec> {
         let mut seen = BTreeSet::new();
-        let known = speaker.profile.codecs.iter().copied();
-        known.filter(|codec| self.clips.contains_key(codec) && seen.insert(*codec)).collect()
+        let known = match self.dial_ups.contains_key(&speaker.extension) {
+            true => &[Codec::Pcma, Codec::Pcmu][..],
+            false => &speaker.profile.codecs,
+        };
+        let is_held = |codec: &Codec| match self.live {
+            Some(_) => LiveFeed::CODECS.contains(codec),
+            None => self.clips.contains_key(codec),
+        };
+        known.iter().copied().filter(|codec| is_held(codec) && seen.insert(*codec)).collect()
+    }
+
+    /// What a loudspeaker is played that has answered in this codec.
+    pub(super) fn sound(
+        &self,
+        speaker: &Extension,
+        codec: Codec,
+        event_type: Option<u8>,
+    ) -> Option<TrackSound> {
+        let (dial_up, mut preamble) = (self.dial_ups.get(speaker), Preamble::new(codec));
+        if let Some(route) = dial_up {
+            preamble.dial(&route.keys, event_type);
+        }
+        if self.has_chime {
+            preamble.chime();
+        }
+        let sound = match &self.live {
+            Some(feed) => TrackSound::live(feed.clone(), codec, dial_up.is_none()),
+            None => self.clips.get(&codec)?.clone().into(),
+        };
+        Some(sound.after(preamble))
     }
 
     /// The longest: nobody is cut off.
     pub(super) fn clip_ms(&self) -> u32 {
-        self.clips.values().map(|clip| clip.ms).max().unwrap_or(0)
+        match self.live {
+            // It ends by itself long before, and loudspeakers may lag behind it.
+            Some(_) => 2 * LIVE_MAX_MS,
+            None => self.clips.values().map(|clip| clip.ms).max().unwrap_or(0),
+        }
     }
 }

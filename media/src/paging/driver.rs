@@ -8,26 +8,29 @@ use std::time::Duration;
 
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::{Instant, sleep_until};
-use tokio_util::sync::CancellationToken;
+use tokio_util::sync::{CancellationToken, DropGuard};
 use tokio_util::task::TaskTracker;
 use weir_media_rules::paging::{
     CALLS_MAX, CallId, Loudspeaker, Page, Paging, PagingEvent, PagingInput, PagingOutput,
     ZoneStatus,
 };
-use weir_model::directory::Speaker;
+use weir_model::directory::{AutoAnswer, Speaker};
+use weir_model::id::Extension;
 use weir_model::journal::{EffectKey, EffectResult, Proof};
 
 use super::PageOutcome;
-use super::call::{ANSWER_TIMEOUT, Carrier, DriverInput};
+use super::call::{ANSWER_TIMEOUT, Carrier, DIAL_UP_ANSWER_TIMEOUT, DriverInput};
 use super::config::{PageOrder, PagerConfig, PagerError, RandomFill};
 use super::counters::{PagerMetrics, one};
 use super::phones::SpeakerPhones;
 use super::saved::SavedPages;
 use super::stale::StalePages;
+use crate::audio::{CHIME_DURATION_MS, FeedLength};
+use crate::callout;
 use crate::rtp;
 use crate::rtp::sdp;
 use crate::rtp::sdp::SpeakerAnswer;
-use crate::rtp::{MediaPort, Player, PlayerStream, PlayingStream, Ports, RandomStart};
+use crate::rtp::{MediaPort, Player, PlayerStream, PlayingStream, Ports, Preamble, RandomStart};
 use crate::sip::{DialogNote, OutgoingCall, ReinvitePolicy};
 
 /// How long the task sleeps when nothing is due.
@@ -63,13 +66,18 @@ struct PendingPage {
     done: oneshot::Sender<PageOutcome>,
     /// One for all its loudspeakers, from the first answer on.
     player: Option<Player>,
+    /// How often each was dialled: the next time takes the next line.
+    dialled: BTreeMap<Extension, usize>,
+    /// Ends the task that waits for the end of live speech.
+    _waits: DropGuard,
 }
 
 /// A call that is not over.
 struct OpenCall {
     key: EffectKey,
+    speaker: Extension,
     hang_up: CancellationToken,
-    answered: Option<(SpeakerAnswer, MediaPort, IpAddr)>,
+    answered: Option<(SpeakerAnswer, Option<u8>, MediaPort, IpAddr)>,
     ever_answered: bool,
     /// Dropped, it falls silent.
     sounding: Option<PlayingStream>,
@@ -211,6 +219,10 @@ impl<P: SpeakerPhones> Driver<P> {
         let speakers = order.speakers.iter().map(|speaker| Loudspeaker {
             id: speaker.id.clone(),
             number: speaker.extension.clone(),
+            dial_up_ms: order
+                .dial_ups
+                .get(&speaker.extension)
+                .map(|one| Preamble::dial_ms(&one.keys)),
         });
         let window_ends = order.window_ends.saturating_duration_since(self.started);
         let page = Page {
@@ -220,19 +232,34 @@ impl<P: SpeakerPhones> Driver<P> {
             priority: order.priority,
             repeat: order.repeat,
             clip_ms: order.clip_ms(),
+            chime_ms: if order.has_chime { CHIME_DURATION_MS } else { 0 },
+            is_live: order.live.is_some(),
             evidence: order.evidence,
             window_ends_ms: ms(window_ends),
         };
-        self.pages.insert(order.key.clone(), PendingPage { order, done, player: None });
+        let waits = CancellationToken::new();
+        if let Some(feed) = order.live.clone() {
+            let (key, driver) = (order.key.clone(), self.call_events.clone());
+            self.tasks.spawn(waits.clone().run_until_cancelled_owned(async move {
+                let _stopped =
+                    driver.send(DriverInput::Spoken { key, length: feed.ended().await }).await;
+            }));
+        }
+        let (dialled, _waits) = (BTreeMap::new(), waits.drop_guard());
+        self.pages
+            .insert(order.key.clone(), PendingPage { order, done, player: None, dialled, _waits });
         self.step(PagingInput::Page(page));
     }
 
     fn heard(&mut self, heard: DriverInput) {
         let (call, event) = match heard {
             DriverInput::Event { call, event } => (call, event),
-            DriverInput::Answered { call, answer, ports, peer } => {
+            DriverInput::Spoken { key, length: FeedLength { ms, left_ms } } => {
+                return self.step(PagingInput::Spoken { key, length_ms: ms, left_ms });
+            }
+            DriverInput::Answered { call, answer, event_type, ports, peer } => {
                 if let Some(line) = self.calls.get_mut(&call) {
-                    line.answered = Some((answer, ports, peer));
+                    line.answered = Some((answer, event_type, ports, peer));
                     line.ever_answered = true;
                     one(&self.metrics.answered);
                 }
@@ -300,7 +327,8 @@ impl<P: SpeakerPhones> Driver<P> {
         key: &EffectKey,
         who: &Loudspeaker,
     ) -> Result<(), PagingEvent> {
-        let order = &self.pages.get(key).ok_or(PagingEvent::Unsent)?.order;
+        let PendingPage { order, dialled, .. } =
+            self.pages.get_mut(key).ok_or(PagingEvent::Unsent)?;
         let is_it = |speaker: &&Speaker| speaker.id == who.id;
         let speaker = order.speakers.iter().find(is_it).ok_or(PagingEvent::Unsent)?;
         let offered = order.codecs(speaker);
@@ -316,7 +344,7 @@ impl<P: SpeakerPhones> Driver<P> {
         })?;
         // A number that fits the signed 64 bits that some devices read.
         let session = u64::from_be_bytes(self.random.roll()) >> 2;
-        let outgoing = OutgoingCall {
+        let mut outgoing = OutgoingCall {
             to: who.number.to_string(),
             from: order.from.clone(),
             from_name: order.from_name.clone(),
@@ -331,8 +359,19 @@ impl<P: SpeakerPhones> Driver<P> {
             emergency: true,
             is_intercom: false,
         };
+        if let Some(route) = order.dial_ups.get(&who.number) {
+            let tries = dialled.entry(who.number.clone()).or_default();
+            let line = tries.checked_rem(route.lines.len()).and_then(|at| route.lines.get(at));
+            *tries += 1;
+            outgoing.to = line.ok_or(PagingEvent::Unsent)?.to_string();
+            outgoing.dial = Some(route.number.clone());
+            outgoing.offer = callout::offer::offer(ports.address(), &offered);
+            (outgoing.auto_answer, outgoing.answer_within) =
+                (AutoAnswer::Device, DIAL_UP_ANSWER_TIMEOUT);
+        }
         let hang_up = CancellationToken::new();
         let line = OpenCall {
+            speaker: who.number.clone(),
             key: key.clone(),
             hang_up: hang_up.clone(),
             answered: None,
@@ -350,9 +389,11 @@ impl<P: SpeakerPhones> Driver<P> {
 
     fn play(&mut self, call: CallId, times: u32) -> bool {
         let Some(line) = self.calls.get_mut(&call) else { return false };
-        let Some((answer, ports, peer)) = line.answered.take() else { return false };
+        let Some((answer, event_type, ports, peer)) = line.answered.take() else { return false };
         let Some(held) = self.pages.get_mut(&line.key) else { return false };
-        let Some(clip) = held.order.clips.get(&answer.codec).cloned() else { return false };
+        let Some(sound) = held.order.sound(&line.speaker, answer.codec, event_type) else {
+            return false;
+        };
         let player = held.player.get_or_insert_with(|| {
             let (says, counters) = (self.player_events.clone(), self.metrics.player.clone());
             // It ends with the page, whose handle is the only one.
@@ -365,7 +406,7 @@ impl<P: SpeakerPhones> Driver<P> {
             rtcp_to: answer.rtcp,
             nat_address: Some(peer),
             payload_type: answer.payload_type,
-            clip,
+            sound,
             times,
             first: RandomStart {
                 ssrc: u32::from_be_bytes(self.random.roll()),

@@ -7,6 +7,7 @@ mod config;
 mod counters;
 mod driver;
 mod phones;
+mod remote_voice;
 mod saved;
 mod stale;
 #[cfg(test)]
@@ -23,9 +24,10 @@ use tokio_util::task::TaskTracker;
 use weir_media_rules::paging::ZoneStatus;
 use weir_model::journal::{EffectKey, EffectResult, Proof};
 
-pub use config::{PageOrder, PagerConfig, PagerError, RandomFill};
+pub use config::{DialUpRoute, PageOrder, PagerConfig, PagerError, RandomFill};
 pub use counters::PagerCounters;
 pub use phones::{PhoneCall, SpeakerPhones};
+pub use remote_voice::RemoteVoice;
 
 use crate::sip::DialogNote;
 use counters::PagerMetrics;

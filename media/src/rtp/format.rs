@@ -1,6 +1,7 @@
 //! What each codec is called in SDP and how its frames count in RTP (RFC 3551,
 //! RFC 7587).
 
+use weir_media_rules::sip::sdp::PayloadKind;
 use weir_model::directory::Codec;
 
 use super::g711;
@@ -32,5 +33,14 @@ impl Format {
             Codec::Opus => (111, "opus/48000/2", 960, None),
         };
         Self { codec, payload_type, rtpmap, frame_steps, silence }
+    }
+
+    pub const fn kind(self) -> PayloadKind {
+        match self.codec {
+            Codec::Pcmu => PayloadKind::Pcmu,
+            Codec::Pcma => PayloadKind::Pcma,
+            Codec::G722 => PayloadKind::G722,
+            Codec::Opus => PayloadKind::Opus,
+        }
     }
 }

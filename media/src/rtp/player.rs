@@ -20,9 +20,8 @@ use super::dtmf::{DtmfDetector, kind_of};
 use super::format::FRAME_MS;
 use super::media_port::{MediaPort, PortKind};
 use super::relay::source::PeerSource;
-use super::track::{RandomStart, Track};
+use super::track::{RandomStart, Track, TrackSound};
 use super::{packet, rtcp};
-use crate::audio::Clip;
 use crate::recording::{Tap, TapSlot};
 
 const FRAME_DURATION: Duration = Duration::from_millis(FRAME_MS as u64);
@@ -51,7 +50,7 @@ pub struct PlayerStream {
     /// Where its signalling goes to: a device behind a NAT speaks from there.
     pub nat_address: Option<IpAddr>,
     pub payload_type: u8,
-    pub clip: Clip,
+    pub sound: TrackSound,
     pub times: u32,
     pub first: RandomStart,
     /// What the device may send back, by payload type; its keys are heard.
@@ -215,7 +214,7 @@ struct ChannelDtmf {
 impl PlayerChannel {
     fn new(stream: PlayerStream, live: Arc<AtomicBool>) -> Self {
         let PlayerStream { call, ports, rtp_to, rtcp_to, nat_address, dtmf_formats, .. } = stream;
-        let track = Track::new(stream.clip, stream.payload_type, stream.times, stream.first);
+        let track = Track::new(stream.sound, stream.payload_type, stream.times, stream.first);
         let sent_kind = dtmf_formats.as_ref().and_then(|all| kind_of(all, stream.payload_type));
         // What is not where it says has to be found, though it has no keys.
         let hidden = nat_address.is_some_and(|ip| ip != rtp_to.ip());

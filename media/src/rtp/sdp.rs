@@ -174,6 +174,15 @@ pub fn answer(sdp: &str, offered: &[Codec]) -> Result<SpeakerAnswer, AnswerError
     Ok(SpeakerAnswer { codec, payload_type, rtp, rtcp: rtcp.unwrap_or(next) })
 }
 
+/// The payload type under which an answer takes keys as events (RFC 4733).
+pub(crate) fn event_type(sdp: &str) -> Option<u8> {
+    let is_event = |name: &str| name.eq_ignore_ascii_case("telephone-event/8000");
+    let maps = AnswerLines::read(sdp).maps;
+    maps.into_iter()
+        .find(|(number, name)| *number < 128 && is_event(name))
+        .map(|(number, _)| number)
+}
+
 /// The address of a `c=` line, if one host can be reached there.
 fn address(line: &str) -> Option<IpAddr> {
     let value = line.split_whitespace().nth(2)?;

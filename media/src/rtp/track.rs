@@ -4,11 +4,13 @@
 
 use bytes::Bytes;
 use weir_media_rules::paging::REPEAT_DELAY_MS;
+use weir_model::directory::Codec;
 
 use super::format::{FRAME_MS, Format};
 use super::packet::RtpPacket;
+use super::preamble::{Preamble, PreambleFrame};
 use super::rtcp::{ReportBlock, SenderReport};
-use crate::audio::Clip;
+use crate::audio::{Clip, LiveFeed};
 
 /// The silence between two repetitions, in frames.
 const PAUSE_FRAMES: u64 = REPEAT_DELAY_MS / FRAME_MS as u64;
@@ -24,6 +26,36 @@ pub struct RandomStart {
     pub timestamp: u32,
 }
 
+/// What a stream plays.
+#[derive(Debug)]
+pub struct TrackSound {
+    preamble: Option<Box<Preamble>>,
+    body: TrackBody,
+}
+
+#[derive(Debug)]
+enum TrackBody {
+    Clip(Clip),
+    Live { feed: LiveFeed, codec: Codec, joins: bool },
+}
+
+impl From<Clip> for TrackSound {
+    fn from(clip: Clip) -> Self {
+        Self { preamble: None, body: TrackBody::Clip(clip) }
+    }
+}
+
+impl TrackSound {
+    /// `joins`: where the others are, instead of from the start.
+    pub(crate) fn live(feed: LiveFeed, codec: Codec, joins: bool) -> Self {
+        Self { preamble: None, body: TrackBody::Live { feed, codec, joins } }
+    }
+
+    pub(crate) fn after(self, preamble: Preamble) -> Self {
+        Self { preamble: Some(Box::new(preamble)), ..self }
+    }
+}
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum TrackPosition {
     Frame(usize),
@@ -34,7 +66,7 @@ enum TrackPosition {
 /// See the module.
 #[derive(Debug)]
 pub(super) struct Track {
-    clip: Clip,
+    sound: TrackSound,
     format: Format,
     payload_type: u8,
     silence: Option<Bytes>,
@@ -53,13 +85,22 @@ pub(super) struct Track {
 
 impl Track {
     /// Plays nothing when the clip is empty or `times` is 0.
-    pub(super) fn new(clip: Clip, payload_type: u8, times: u32, first: RandomStart) -> Self {
-        let format = Format::of(clip.codec);
-        let width = clip.frame(0).map_or(0, |frame| frame.len());
+    pub(super) fn new(
+        sound: impl Into<TrackSound>,
+        payload_type: u8,
+        times: u32,
+        first: RandomStart,
+    ) -> Self {
+        let sound = sound.into();
+        let (codec, width) = match &sound.body {
+            TrackBody::Clip(clip) => (clip.codec, clip.frame(0).map_or(0, |frame| frame.len())),
+            TrackBody::Live { codec, .. } => (*codec, crate::audio::FRAME_BYTES),
+        };
+        let format = Format::of(codec);
         let nothing = width == 0 || times == 0;
         Self {
             silence: format.silence.map(|byte| Bytes::from(vec![byte; width])),
-            clip,
+            sound,
             format,
             payload_type,
             first,
@@ -81,27 +122,69 @@ impl Track {
     /// Writes the packet that is due now and moves on by one frame; `false`
     /// when none is due.
     pub(super) fn next(&mut self, into: &mut Vec<u8>) -> bool {
+        if let Some(frame) = self.sound.preamble.as_mut().and_then(|one| one.frames.pop_front()) {
+            match frame {
+                PreambleFrame::Sound(payload) => {
+                    self.write((self.marker, self.payload_type, 0), &payload, into)
+                }
+                PreambleFrame::Event { payload_type, payload, age } => {
+                    self.write((age == 0, payload_type, age), &payload, into)
+                }
+            }
+            self.timestamp = self.timestamp.wrapping_add(self.format.frame_steps);
+            return true;
+        }
         let payload = match self.position {
-            TrackPosition::Frame(i) => self.clip.frame(i),
+            TrackPosition::Frame(at) => self.frame(at),
             TrackPosition::Pause { .. } => self.silence.clone(),
             TrackPosition::End => None,
         };
-        if let Some(payload) = &payload {
-            let (marker, payload_type) = (self.marker, self.payload_type);
-            let (seq, timestamp, ssrc) = (self.seq, self.timestamp, self.first.ssrc);
-            RtpPacket { marker, payload_type, seq, timestamp, ssrc, payload }.write(into);
-            self.seq = self.seq.wrapping_add(1);
-            self.packets = self.packets.wrapping_add(1);
-            let octets = u32::try_from(payload.len()).unwrap_or(0);
-            self.octets = self.octets.wrapping_add(octets);
+        match &payload {
+            Some(payload) => self.write((self.marker, self.payload_type, 0), payload, into),
+            None => self.marker = true,
         }
-        self.marker = payload.is_none();
         self.advance();
         payload.is_some()
     }
 
+    fn frame(&mut self, mut at: usize) -> Option<Bytes> {
+        match &mut self.sound.body {
+            TrackBody::Clip(clip) => clip.frame(at),
+            TrackBody::Live { feed, codec, joins } => {
+                if std::mem::take(joins) {
+                    at = feed.present();
+                }
+                let frame = feed.frame(at, *codec);
+                self.position =
+                    frame.as_ref().map_or(TrackPosition::End, |_| TrackPosition::Frame(at));
+                frame
+            }
+        }
+    }
+
+    /// `age`: by how many frames its timestamp lies back.
+    fn write(
+        &mut self,
+        (marker, payload_type, age): (bool, u8, u16),
+        payload: &[u8],
+        into: &mut Vec<u8>,
+    ) {
+        let timestamp = self.timestamp.wrapping_sub(u32::from(age) * self.format.frame_steps);
+        let (seq, ssrc) = (self.seq, self.first.ssrc);
+        RtpPacket { marker, payload_type, seq, timestamp, ssrc, payload }.write(into);
+        self.seq = self.seq.wrapping_add(1);
+        self.packets = self.packets.wrapping_add(1);
+        self.octets = self.octets.wrapping_add(u32::try_from(payload.len()).unwrap_or(0));
+        self.marker = false;
+    }
+
     /// Leaves out what is too late to be heard in time; says how many frames.
     pub(super) fn skip(&mut self, frames: u32) -> u32 {
+        // No key of a PIN may be missing, and live speech catches up by itself.
+        let has_preamble = self.sound.preamble.as_ref().is_some_and(|one| !one.frames.is_empty());
+        if has_preamble || matches!(self.sound.body, TrackBody::Live { .. }) {
+            return 0;
+        }
         let due = (0..frames).take_while(|_| {
             let was_due = !self.is_over();
             self.advance();
@@ -113,8 +196,12 @@ impl Track {
     }
 
     fn advance(&mut self) {
+        let frames = match &self.sound.body {
+            TrackBody::Clip(clip) => clip.frames(),
+            TrackBody::Live { .. } => usize::MAX,
+        };
         self.position = match self.position {
-            TrackPosition::Frame(i) if i + 1 < self.clip.frames() => TrackPosition::Frame(i + 1),
+            TrackPosition::Frame(i) if i + 1 < frames => TrackPosition::Frame(i + 1),
             TrackPosition::Frame(_) if self.times_left > 0 => {
                 TrackPosition::Pause { left: PAUSE_FRAMES }
             }

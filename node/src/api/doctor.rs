@@ -180,6 +180,7 @@ pub(super) fn devices(node: &Node, agreed: &Agreed, serves: bool) -> Vec<Device>
     let registers = |number| directory.trunk(number).servers.is_empty();
     let phones = phones.filter(|one| one.kind != ExtensionKind::Trunk || registers(&one.number));
     let speakers = directory.zones_of(site).flat_map(|zone| &zone.speakers);
+    let speakers = speakers.filter(|speaker| directory.dial_up(&speaker.extension).is_none());
     let speakers = speakers.map(|speaker| (&speaker.extension, true, false));
     let phones = phones.map(|phone| (&phone.number, false, phone.kind == ExtensionKind::Trunk));
     phones

@@ -5,6 +5,7 @@
 pub(crate) mod alarms;
 pub(crate) mod backup;
 pub(crate) mod board;
+pub(crate) mod broadcasts;
 pub(crate) mod calls;
 pub(crate) mod cameras;
 pub(crate) mod changes;

@@ -67,6 +67,7 @@ fn differences((was_in, was): Of<'_>, (now_in, now): Of<'_>) -> Vec<BilingualTex
 pub(super) fn text(directory: &Directory, step: &Step) -> String {
     let spoken = step.kind.sound().map(|sound| match sound {
         Sound::Text(text) => text.clone(),
+        Sound::Live => String::new(),
         Sound::Audio(id) => {
             directory.audio.get(id).map(|audio| audio.text.clone()).unwrap_or_default()
         }

@@ -22,6 +22,7 @@ use weir_model::journal::Target;
 
 use super::decision::{Shared, author};
 use super::{Problem, plan_changes};
+use crate::broadcast::SelectionError;
 use crate::clock_and_random;
 use crate::node::{Node, Runtime};
 use crate::records::runs::StoredRunsQuery;
@@ -148,7 +149,7 @@ pub(super) fn parse<T: std::str::FromStr>(what: &str, text: &str) -> Result<T, P
 
 /// How long a page may be on its way. What nobody would judge for days must not
 /// wait here for days either.
-fn window(not_after_s: Option<u64>) -> Result<u64, Problem> {
+pub(super) fn window(not_after_s: Option<u64>) -> Result<u64, Problem> {
     let ms = not_after_s.map_or(Window::Page.ms(), |s| s.saturating_mul(1000));
     match ms <= WINDOW_MAX_MS {
         true => Ok(ms),
@@ -198,6 +199,9 @@ pub(crate) async fn send(
     (window_ms, attempt): (u64, u16),
 ) -> Result<Json<SentIntent>, Problem> {
     let (body, mode, priority) = what;
+    if node.consensus.view().borrow().state.level() < body.level() {
+        return Err(Problem::not_upgraded(SelectionError::NotUpgraded.to_string()));
+    }
     let now = clock_and_random::wall();
     let mut intent = Intent {
         id: IntentId::default(),
@@ -341,6 +345,19 @@ pub(crate) async fn abort(
     about: Json<RunDetails>,
 ) -> ActResult {
     let body = |activation, _: &RunDetails| Ok((IntentBody::Abort { activation }, 1));
+    act((node, activation, headers, about), Priority::Alert, body).await
+}
+
+pub(crate) async fn stop_zone(
+    node: Shared,
+    activation: Path<String>,
+    headers: HeaderMap,
+    about: Json<RunDetails>,
+) -> ActResult {
+    let body = |activation, about: &RunDetails| {
+        let zone = parse("zone", &required(about.zone.clone(), "zone")?)?;
+        Ok((IntentBody::StopZone { activation, zone }, 1))
+    };
     act((node, activation, headers, about), Priority::Alert, body).await
 }
 

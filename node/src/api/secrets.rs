@@ -2,11 +2,13 @@
 //! to show one again, and to overwrite one that was not named.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use axum::Json;
 use axum::extract::State;
 use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
+use tokio::time::timeout;
 use weir_media::secret;
 use weir_model::cluster::decision::Decision;
 use weir_model::cluster::{SECRETS_AT_ONCE, SipSecret, State as Agreed};
@@ -17,6 +19,9 @@ use super::Problem;
 use super::decision::{Shared, decide};
 use crate::clock_and_random;
 use crate::telephony::devices;
+
+/// For a decision to come back to this node, over a satellite too.
+const APPLY_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Which numbers get a new password.
 #[derive(Debug, Serialize, Deserialize)]
@@ -58,7 +63,11 @@ pub(crate) async fn make(
         // Passwords are new each time, so no answer to an earlier request is theirs.
         let mut headers = headers;
         headers.remove("idempotency-key");
-        decide(&node, &headers, Decision::Secrets { secrets }).await?;
+        let (index, _) = decide(&node, &headers, Decision::Secrets { secrets }).await?;
+        // A device that is refused once may not try again, so they work here before they are shown.
+        let mut view = node.consensus.view();
+        let _late =
+            timeout(APPLY_TIMEOUT, view.wait_for(|view| view.applied >= index)).await.is_ok();
     }
     Ok(Json(made))
 }

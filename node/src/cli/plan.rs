@@ -52,6 +52,17 @@ pub(crate) enum PlanCommand {
         #[command(flatten)]
         run: RunArgs,
     },
+    /// Stop one zone of a run; the rest goes on / 停播一个广播区，其余继续
+    StopZone {
+        #[command(flatten)]
+        target: Target,
+        /// The run, from `weir plan status` / 执行编号
+        activation: String,
+        /// The zone / 广播区
+        zone: String,
+        #[command(flatten)]
+        run: RunArgs,
+    },
     /// Answer a plan's question / 答复预案的提问
     Confirm {
         #[command(flatten)]

@@ -78,12 +78,9 @@ impl DrillSink {
     }
 
     /// The order is real, and there is nothing to carry it out with.
-    pub(crate) fn nothing_there(&self, report: EffectReport) {
+    pub(crate) fn nothing_there(&self, report: EffectReport, why: &'static str) {
         self.tasks.spawn(async move {
-            let why =
-                "本节点未接设备；请在配置中加 [sip] 或 relay / this node drives no device; give \
-                       it [sip] or relay in its file"
-                    .to_owned();
+            let why = why.to_owned();
             report.ended(EffectResult::Failed { why }, Proof::default()).await;
         });
     }

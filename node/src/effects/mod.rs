@@ -18,7 +18,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use weir_consensus::site::{EffectReport, Effects};
-use weir_dispatch::plan::EffectOrder;
+use weir_dispatch::plan::{EffectAction, EffectOrder};
 use weir_model::intent::Mode;
 use weir_model::journal::{EffectKey, Target};
 
@@ -28,6 +28,11 @@ use drill::DrillSink;
 use people::People;
 use siren_box::SirenBox;
 use speakers::Speakers;
+
+const NO_DEVICE: &str = "本节点未接设备；请在配置中加 [sip] 或 relay / this node drives no device; give it [sip] \
+                         or relay in its file";
+const NO_LOUDSPEAKERS: &str = "本站只有警报器，不能播放语音；请启动预案 / this site has a siren, which says no \
+                               words; start a plan";
 
 /// What drives this site's zones.
 pub(crate) enum ZoneDevices {
@@ -60,11 +65,16 @@ impl Effects for SiteEffects {
         let Some((order, report)) = self.people.begin(order, ends_in, report) else { return };
         match &self.devices {
             ZoneDevices::Speakers(speakers) => speakers.begin(order, ends_in, report),
+            ZoneDevices::SirenBox(_)
+                if matches!(order.action, EffectAction::Page { is_broadcast: true, .. }) =>
+            {
+                self.drills.nothing_there(report, NO_LOUDSPEAKERS);
+            }
             ZoneDevices::SirenBox(siren_box) => {
                 let agreed = self.people.agreed.borrow().state.clone();
                 siren_box.begin(order, &agreed, report);
             }
-            ZoneDevices::None => self.drills.nothing_there(report),
+            ZoneDevices::None => self.drills.nothing_there(report, NO_DEVICE),
         }
     }
 

@@ -225,6 +225,7 @@ pub(crate) fn play(order: &EffectOrder) -> String {
     let named = |sound: &Sound| match sound {
         Sound::Audio(id) => id.to_string(),
         Sound::Text(_) => "text".into(),
+        Sound::Live => "live".into(),
     };
     let what = match &order.action {
         EffectAction::Page { zone, sound, repeat, .. } => {

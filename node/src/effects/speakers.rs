@@ -2,7 +2,7 @@
 //! the site is told when it is over. It refuses to claim anything about a page
 //! that ended with the node.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -12,17 +12,32 @@ use tokio_util::task::TaskTracker;
 use weir_consensus::site::EffectReport;
 use weir_consensus::store::AppliedView;
 use weir_dispatch::plan::{EffectAction, EffectOrder};
-use weir_media::paging::{PageOrder, Pager};
-use weir_model::directory::{Codec, Sound, Speaker};
+use weir_media::audio::LiveFeed;
+use weir_media::paging::{DialUpRoute, PageOrder, Pager};
+use weir_model::cluster::State;
+use weir_model::directory::{Codec, Directory, Numbering, Sound, Speaker, Zone};
+use weir_model::id::{Extension, Hash};
 use weir_model::journal::{EffectKey, EffectResult, Proof};
 
 use super::repeats::times;
-use crate::sounds::Sounds;
+use crate::broadcast::{LiveFeeds, voice_key};
+use crate::sounds::{Playable, Sounds};
+use crate::telephony::Telephony;
+use crate::telephony::trunk_passwords::TrunkPasswords;
+
+const RECORDING_MISSING: &str = "录音尚未到达本站或已损坏，未播出；请改用文字广播 / the recording is \
+    missing or damaged here, and nothing was played; type it instead";
+
+const NO_VOICE: &str = "喊话的声音没有到达本站，未播出；请重试，或改用文字广播 / the voice did not reach this site \
+                        and nothing was played; try again, or type it";
 
 /// See the module.
 #[derive(Clone)]
 pub(crate) struct Speakers {
     pager: Pager,
+    feeds: LiveFeeds,
+    pins: TrunkPasswords,
+    numbering: Numbering,
     sounds: Arc<Sounds>,
     agreed: watch::Receiver<Arc<AppliedView>>,
     tasks: TaskTracker,
@@ -33,12 +48,13 @@ pub(crate) struct Speakers {
 
 impl Speakers {
     pub(crate) fn new(
-        pager: Pager,
+        (telephony, feeds, numbering): (&Telephony, LiveFeeds, Numbering),
         sounds: Arc<Sounds>,
         agreed: watch::Receiver<Arc<AppliedView>>,
         tasks: TaskTracker,
     ) -> Self {
-        Self { pager, sounds, agreed, tasks, opening: Arc::default() }
+        let (pager, pins) = (telephony.pager.clone(), telephony.trunk_passwords.clone());
+        Self { pager, feeds, pins, numbering, sounds, agreed, tasks, opening: Arc::default() }
     }
 
     /// `ends_in`: what is left of the order's window.
@@ -59,12 +75,20 @@ impl Speakers {
         order: EffectOrder,
         window_ends: Instant,
     ) -> Option<(EffectResult, Proof)> {
-        let EffectAction::Page { zone, sound, repeat, evidence } = order.action.clone() else {
+        let EffectAction::Page { zone, sound, repeat, evidence, is_broadcast } =
+            order.action.clone()
+        else {
             // Loudspeakers call nobody; see `SiteEffects`.
             return Some((EffectResult::NotBegun, Proof::default()));
         };
         let agreed = self.agreed.borrow().state.clone();
-        let playable = self.sounds.playable_in(&agreed, order.version, &sound).await;
+        let (playable, live) = match self.sound(&agreed, &order, (&sound, is_broadcast)).await {
+            Ok(found) => found,
+            Err(why) => {
+                self.opening().remove(&order.key);
+                return Some((EffectResult::Failed { why }, Proof::default()));
+            }
+        };
         let zone = super::planted::zone(&agreed.directory, zone);
         let known = agreed.directory.zones.get(&zone);
         let mut listed: Vec<Speaker> = known.map(|zone| zone.speakers.clone()).unwrap_or_default();
@@ -86,6 +110,9 @@ impl Speakers {
             from: zone.to_string(),
             from_name,
             clips: playable.clips,
+            has_chime: is_broadcast && live.is_none(),
+            live,
+            dial_ups: known.map(|zone| self.dial_ups(&agreed.directory, zone)).unwrap_or_default(),
         };
         let (done, ended) = oneshot::channel();
         {
@@ -104,6 +131,51 @@ impl Speakers {
             let _ = over.await;
         }
         Some((result, Proof { siren: playable.is_siren, ..proof }))
+    }
+
+    /// A siren stands in for what a plan says, but never for a broadcast: it would mean more.
+    async fn sound(
+        &self,
+        agreed: &State,
+        order: &EffectOrder,
+        (sound, is_broadcast): (&Sound, bool),
+    ) -> Result<(Playable, Option<LiveFeed>), String> {
+        if *sound != Sound::Live {
+            return Ok((self.playable(agreed, order.version, (sound, is_broadcast)).await?, None));
+        }
+        let feed = self.feeds.find(&voice_key(order.key.activation.0)).await;
+        Ok((Playable::default(), Some(feed.ok_or(NO_VOICE)?)))
+    }
+
+    async fn playable(
+        &self,
+        agreed: &State,
+        version: Hash,
+        (sound, is_broadcast): (&Sound, bool),
+    ) -> Result<Playable, String> {
+        match sound {
+            Sound::Text(text) if is_broadcast => self.sounds.typed(agreed, text).await,
+            _ => match self.sounds.playable_in(agreed, version, sound).await {
+                playable if playable.is_siren && is_broadcast => Err(RECORDING_MISSING.into()),
+                playable => Ok(playable),
+            },
+        }
+    }
+
+    fn dial_ups(&self, directory: &Directory, zone: &Zone) -> BTreeMap<Extension, DialUpRoute> {
+        let routes = zone.speakers.iter().filter_map(|speaker| {
+            let dial_up = directory.dial_up(&speaker.extension)?;
+            let number =
+                self.numbering.read(&dial_up.number).map_or(dial_up.number, |one| one.national);
+            let lines = directory.trunks_of(&zone.site).into_iter();
+            let lines = lines.filter(|(_, trunk)| trunk.takes(&self.numbering, &number));
+            let lines = lines.map(|(line, _)| line.number.clone()).collect();
+            // A second after the PIN, in which the amplifier comes on.
+            let pin = self.pins.of(&speaker.extension).unwrap_or_default();
+            let keys = format!("{}{pin},", ",".repeat(dial_up.wait_s as usize));
+            Some((speaker.extension.clone(), DialUpRoute { lines, number, keys }))
+        });
+        routes.collect()
     }
 
     fn opening(&self) -> MutexGuard<'_, BTreeSet<EffectKey>> {
@@ -127,9 +199,9 @@ impl Speakers {
     }
 
     /// How long a page would sound, and whether it would be the siren.
-    pub(crate) async fn rehearse(&self, sound: &Sound, repeat: u32) -> (Duration, bool) {
+    pub(crate) async fn rehearse(&self, sound: (&Sound, bool), repeat: u32) -> (Duration, bool) {
         let agreed = self.agreed.borrow().state.clone();
-        let playable = self.sounds.playable(&agreed, sound).await;
+        let playable = self.playable(&agreed, Hash::default(), sound).await.unwrap_or_default();
         let ms = playable.ms();
         (Duration::from_millis(u64::from(ms)) * times(ms, repeat), playable.is_siren)
     }

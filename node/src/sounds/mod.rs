@@ -8,6 +8,7 @@ pub(crate) mod making;
 pub(crate) mod renderings;
 mod sentences;
 pub(crate) mod staging;
+mod typed;
 pub(crate) mod versions;
 pub(crate) mod voice;
 pub(crate) mod voice_fault;
@@ -24,7 +25,8 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_consensus::blob::HashedBlobs;
 use weir_media::audio::{
-    Clip, EspeakNg, RenderSource, Renderer, RendererConfig, RendererLimits, melody, parse, siren,
+    Clip, EspeakNg, NaturalVoice, RenderSource, Renderer, RendererConfig, RendererLimits, melody,
+    parse, siren,
 };
 use weir_media::rtp::relay::Music;
 use weir_media::transcode::mu_law_of;
@@ -65,9 +67,12 @@ pub(crate) struct Sounds {
     /// Played to who waits, where the site has nothing of its own.
     melody: OnceCell<Music>,
     sentences: Sentences,
+    /// For typed broadcasts.
+    natural: Option<NaturalVoice>,
 }
 
 /// What the players take, and whether it is the siren.
+#[derive(Default)]
 pub(crate) struct Playable {
     pub(crate) clips: Clips,
     pub(crate) is_siren: bool,
@@ -85,7 +90,7 @@ impl Playable {
 impl Sounds {
     pub(crate) async fn open(
         me: NodeId,
-        folder: &Path,
+        (folder, natural): (&Path, Option<NaturalVoice>),
         versions: Arc<Versions>,
         tasks: &TaskTracker,
         stop: &CancellationToken,
@@ -112,6 +117,7 @@ impl Sounds {
             voice: VoiceFault::default(),
             melody: OnceCell::new(),
             sentences: Sentences::default(),
+            natural,
         }))
     }
 
@@ -278,7 +284,8 @@ mod tests {
         let folder = std::env::temp_dir().join(format!("weir-sounds-{}", std::process::id()));
         let (tasks, stop) = (TaskTracker::new(), CancellationToken::new());
         let versions = Arc::new(Versions::open(&folder, Arc::default()));
-        let sounds = Sounds::open(NodeId(1), &folder, versions, &tasks, &stop).await.unwrap();
+        let sounds =
+            Sounds::open(NodeId(1), (&folder, None), versions, &tasks, &stop).await.unwrap();
         let file = pack(-1_600, &[siren(Codec::Pcma).unwrap()]).unwrap();
         let file = sounds.library.put(file).await.unwrap();
         let sound = Sound::Text("请转移。".into());

@@ -13,8 +13,9 @@ use tokio_util::sync::CancellationToken;
 use weir_consensus::store::AppliedView;
 use weir_dispatch::plan::ActivationStatus;
 use weir_model::directory::PAGE_PREFIX;
-use weir_model::directory::{Directory, Plan, Sound};
+use weir_model::directory::{AudioFile, Directory, Lang, Plan, Sound};
 use weir_model::id::{AudioId, Hash, PlanId, WallMs};
+use weir_model::intent::LIVE_PLAN;
 
 use crate::clock_and_random;
 
@@ -49,6 +50,19 @@ pub(crate) struct SpokenWords {
 }
 
 impl SpokenWords {
+    /// What a broadcast brings itself: a text, or none where somebody speaks.
+    fn typed(text: Option<String>) -> Self {
+        let file = text.zip(AudioId::new("typed").ok());
+        let file = file.map(|(text, id)| AudioFile { id, lang: Lang::ZhCn, text, recording: None });
+        let id = file.as_ref().map(|file| file.id.clone());
+        let audio = id.clone().zip(file).into_iter().collect();
+        Self {
+            directory: Arc::new(Directory { audio, ..Directory::default() }),
+            audio: id,
+            gone: false,
+        }
+    }
+
     /// The plan as it runs.
     pub(crate) fn plan(&self, run: &ActivationStatus) -> Option<&Plan> {
         self.directory.plans.get(&run.plan).filter(|_| self.audio.is_none())
@@ -140,6 +154,9 @@ impl Versions {
 
     /// The words of a run.
     pub(crate) fn of(&self, run: &ActivationStatus) -> SpokenWords {
+        if run.typed.is_some() || run.plan.as_str() == LIVE_PLAN {
+            return SpokenWords::typed(run.typed.clone());
+        }
         let known = self.known();
         let found = match run.plan.as_str().starts_with(PAGE_PREFIX) {
             true => known.paged(run.version, run.started).map(|(was, audio)| (was, Some(audio))),
@@ -305,6 +322,7 @@ mod tests {
             started: clock_and_random::wall(),
             steps: Vec::new(),
             ended: None,
+            typed: None,
         }
     }
 

@@ -7,15 +7,19 @@ use tokio::sync::{Semaphore, mpsc};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_media::ivr::IvrCall;
+use weir_media::leg::Dialler;
+use weir_media::recording::CallRecorder;
 use weir_model::directory::StarCode;
 
 use super::activity::TelephoneActivity;
 use super::sites::Sites;
 use super::supervision::SupervisorCall;
+use crate::broadcast::{BroadcastCall, Broadcasts};
 use crate::records::Records;
 use crate::sounds::Sounds;
 
 const SUPERVISORS_MAX: usize = 32;
+const BROADCASTS_MAX: usize = 32;
 const TAKER_TIMEOUT: Duration = Duration::from_millis(500);
 const BUSY: &str = "本站繁忙，请稍后再拨 / this site is busy; dial again in a moment";
 
@@ -25,6 +29,9 @@ pub(super) struct Answering {
     pub(super) hotline: mpsc::Sender<IvrCall>,
     pub(super) activity: TelephoneActivity,
     pub(super) records: Records,
+    pub(super) broadcasts: Broadcasts,
+    pub(super) dialler: Dialler,
+    pub(super) recorder: CallRecorder,
     pub(super) sites: Sites,
     pub(super) sounds: Arc<Sounds>,
     pub(super) tasks: TaskTracker,
@@ -34,8 +41,13 @@ pub(super) struct Answering {
 impl Answering {
     pub(super) async fn run(self, mut calls: mpsc::Receiver<IvrCall>) {
         let supervisors = Arc::new(Semaphore::new(SUPERVISORS_MAX));
+        let broadcasts = Arc::new(Semaphore::new(BROADCASTS_MAX));
         while let Some(Some(call)) = self.stop.run_until_cancelled(calls.recv()).await {
             let code = StarCode::read(&call.to);
+            if let Some(code) = code.clone().filter(StarCode::is_page) {
+                self.page(code, call, &broadcasts);
+                continue;
+            }
             let Some(StarCode::Supervise(verb, target)) = code else {
                 let taker = if code.is_some() { &self.mailboxes } else { &self.hotline };
                 if let Err(full) = taker.send_timeout(call, TAKER_TIMEOUT).await {
@@ -62,5 +74,25 @@ impl Answering {
                 drop(permit);
             }));
         }
+    }
+
+    fn page(&self, code: StarCode, call: IvrCall, permits: &Arc<Semaphore>) {
+        let permit = permits.clone().try_acquire_owned().ok();
+        let Some((exchange, permit)) = self.activity.exchange().zip(permit) else {
+            return call.refuse(503, BUSY);
+        };
+        let broadcast = BroadcastCall {
+            broadcasts: self.broadcasts.clone(),
+            exchange: exchange.clone(),
+            dialler: self.dialler.clone(),
+            recorder: self.recorder.clone(),
+            sites: self.sites.clone(),
+            sounds: self.sounds.clone(),
+            tasks: self.tasks.clone(),
+        };
+        self.tasks.spawn(self.stop.clone().run_until_cancelled_owned(async move {
+            broadcast.answer(code, call).await;
+            drop(permit);
+        }));
     }
 }

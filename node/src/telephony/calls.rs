@@ -284,6 +284,9 @@ impl Plan<'_> {
         {
             return self.supervise(dialled, &number);
         }
+        if let Some(code @ StarCode::PageVoice(_)) = StarCode::read(dialled) {
+            return Ok(groups::page(&code));
+        }
         if let Some(StarCode::Voicemail(number @ Some(_))) = StarCode::read(dialled) {
             return self.mailbox(number);
         }
@@ -385,7 +388,7 @@ impl Plan<'_> {
             }
             Dialled::Zone(zone) => {
                 let words = format!(
-                    "{zone} 是广播区，请从控制台广播 / {zone} is a zone; page it from the console"
+                    "{zone} 是广播区，请用本人的话机或控制台 / {zone} is a zone; use your own telephone"
                 );
                 return Err(declined(403, &words));
             }

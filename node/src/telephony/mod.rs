@@ -62,6 +62,7 @@ use weir_media::softphone::{ConsoleIncoming as FromConsole, Softphones};
 use weir_model::directory::{Directory, ExtensionKind, ExtensionRecord};
 use weir_model::id::{CallId, ConferenceId, Extension, SiteId};
 
+use crate::broadcast::{Broadcasts, evidence};
 use crate::config::Config;
 use crate::effects::conferences;
 use crate::effects::sms::Gateway;
@@ -154,6 +155,7 @@ pub(crate) struct TelephonyParts<'a> {
     pub(crate) gateway: &'a Option<Gateway>,
     pub(crate) records: &'a Records,
     pub(crate) recorder: &'a CallRecorder,
+    pub(crate) broadcasts: &'a Broadcasts,
     pub(crate) tasks: &'a TaskTracker,
     pub(crate) stop: &'a CancellationToken,
 }
@@ -188,6 +190,10 @@ async fn groundwork(
     let spared = ReservedPorts::default();
     spare(&spared, &saved.0, &saved.1);
     let pager = pager(given, ours, &sip, &spared).await?;
+    tasks.spawn(
+        stop.child_token()
+            .run_until_cancelled_owned(evidence::publish(pager.clone(), given.live.clone())),
+    );
     let ports = || anyhow::Ok(ours.ports().context(PORTS)?.with_reserved(&spared));
     let sends = given.sites.sender();
     let audio_links = IntersiteAudioThread::start(ports()?, sends, tasks, stop.child_token());
@@ -247,7 +253,7 @@ pub(crate) async fn start(
     let (refusals, activity) = (Refusals::default(), groundwork.activity);
     let router = calls::router(&given, ours.numbering()?, &conferences, (&refusals, &activity));
     let announcer = Announcer { ports: ports()?, tasks: tasks.clone(), stop: stop.child_token() };
-    let own = (&announcer, groundwork.ivr_calls, &dialler.sip);
+    let own = (&announcer, groundwork.ivr_calls, &dialler);
     let (voicemail, services, notes, queued) =
         services::start(&given, (&numbers, &activity), &router, own).await;
     let parts = ExchangeParts {
@@ -508,5 +514,6 @@ pub(crate) fn devices(directory: &Directory, site: &SiteId) -> Vec<Extension> {
     let phones = directory.extensions.values().filter(|phone| phone.site == *site);
     let phones = phones.filter(registers).map(|phone| phone.number.clone());
     let speakers = directory.zones_of(site).flat_map(|zone| &zone.speakers);
+    let speakers = speakers.filter(|speaker| directory.dial_up(&speaker.extension).is_none());
     phones.chain(speakers.map(|speaker| speaker.extension.clone())).collect()
 }

@@ -13,7 +13,7 @@ use weir_media::call::{
     Announcer, CallerAuthentication, Declined, Origin, RoomCall, Router, RoutingDecision,
 };
 use weir_media::ivr::IvrCall;
-use weir_media::sip::Sip;
+use weir_media::leg::Dialler;
 use weir_model::directory::{AgentChoice, ForwardWhen, StarCode};
 use weir_model::id::Extension;
 
@@ -246,11 +246,11 @@ pub(super) async fn start(
     given: &TelephonyParts<'_>,
     (numbers, activity): (&NumberSettingsTable, &TelephoneActivity),
     router: &Router,
-    (announcer, ivr_calls, sip): (&Announcer, mpsc::Receiver<IvrCall>, &Sip),
+    (announcer, ivr_calls, dialler): (&Announcer, mpsc::Receiver<IvrCall>, &Dialler),
 ) -> (Voicemail, mpsc::Sender<RoomCall>, mpsc::Receiver<String>, mpsc::Receiver<IvrCall>) {
     let (hotline, for_hotline) = mpsc::channel(INCOMING_CALLS_MAX);
     let (notes, told) = mpsc::channel(INCOMING_CALLS_MAX);
-    let voicemail = Voicemail::start(given, numbers, sip).await;
+    let voicemail = Voicemail::start(given, numbers, &dialler.sip).await;
     let (mailboxes, for_mailboxes) = mpsc::channel(INCOMING_CALLS_MAX);
     voicemail.serve(given, for_mailboxes, notes.clone());
     let answering = Answering {
@@ -258,6 +258,9 @@ pub(super) async fn start(
         hotline,
         activity: activity.clone(),
         records: given.records.clone(),
+        broadcasts: given.broadcasts.clone(),
+        dialler: dialler.clone(),
+        recorder: given.recorder.clone(),
         sites: given.sites.clone(),
         sounds: given.sounds.clone(),
         tasks: given.tasks.clone(),
@@ -272,7 +275,7 @@ pub(super) async fn start(
 pub(crate) fn may_forward(router: &Router, from: &str, to: &str) -> Result<(), Declined> {
     let proof = CallerAuthentication::Password;
     match router(Origin::Here { number: from, proof, caller_id: None }, to)? {
-        RoutingDecision::Call { route, .. } if !route.emergency => Ok(()),
+        RoutingDecision::Call { route, .. } if !route.emergency && !route.needs_rights() => Ok(()),
         _ => Err(Declined {
             code: 403,
             reason: "来话只能转移到电话号码，不能转移到紧急号码或会商 / calls are forwarded to \

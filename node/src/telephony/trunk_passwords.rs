@@ -1,6 +1,6 @@
-//! Passwords of the site's lines to carriers. Each node of the site keeps them in a file of its
-//! own. They are in no decision, no directory and no journal, and no node of another site is told
-//! one.
+//! Passwords of the site's lines to carriers, and PINs of loudspeakers dialled through them.
+//! Each node of the site keeps them in a file of its own. They are in no decision, no directory and
+//! no journal, and no node of another site is told one.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -151,7 +151,9 @@ impl TrunkPasswords {
         while stop.run_until_cancelled(sleep(COMPARE_INTERVAL)).await.is_some() {
             let directory = sites.agreed.borrow().state.directory.clone();
             let lines = directory.trunks_of(&sites.own);
-            if lines.iter().any(|(_, trunk)| trunk.account.is_some()) {
+            let mut speakers = directory.zones_of(&sites.own).flat_map(|zone| &zone.speakers);
+            let has_pins = speakers.any(|one| directory.dial_up(&one.extension).is_some());
+            if has_pins || lines.iter().any(|(_, trunk)| trunk.account.is_some()) {
                 let compared = stop.run_until_cancelled(self.0.compare(&sites)).await;
                 drop(compared);
             }

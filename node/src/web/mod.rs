@@ -21,6 +21,7 @@ pub(crate) mod openapi;
 pub(crate) mod phone;
 mod reachability;
 pub(crate) mod reading;
+mod remote_pages;
 pub(crate) mod rights;
 mod screen_sources;
 mod server;
@@ -97,6 +98,7 @@ pub(crate) async fn serve(
         stop: stop.clone(),
     });
     tasks.spawn(mirrors::keep(web.clone()));
+    tasks.spawn(remote_pages::watch(web.clone()));
     tasks.spawn(events::produce(web.clone()));
     let (app, tasks, stop) = (routes(web)?, tasks.clone(), stop.clone());
     tasks.clone().spawn(async move {

@@ -5,22 +5,23 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use weir_media::SpeakerState;
 use weir_media::softphone::Softphones;
 use weir_model::cluster::decision::Member;
-use weir_model::directory::Sound;
-use weir_model::id::{AudioId, Extension, SiteId, SpeakerId};
+use weir_model::directory::{Sound, Zone};
+use weir_model::id::{AudioId, Extension, SiteId};
 use weir_model::journal::{EffectKey, Proof};
 
-use crate::api::sounds;
+use crate::api::{sounds, trunks};
+use crate::broadcast::evidence::ZoneEvidence;
 use crate::node::Node;
 use crate::sounds::renderings;
 use crate::telephony::Telephony;
 
-/// One loudspeaker of this site.
+/// One loudspeaker.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct SpeakerView {
-    pub(crate) registered: bool,
+    /// `None`: not known here.
+    pub(crate) registered: Option<bool>,
     /// `idle`, `calling`, `ringing`, `answered`, `playing`, `receiving`, `failed`.
     pub(crate) state: &'static str,
 }
@@ -33,15 +34,16 @@ pub(crate) struct SoundView {
 }
 
 type Lookup<A, B, T> = Box<dyn Fn(&A, &B) -> T + Send + Sync>;
+type SpeakersOf = dyn Fn(&Zone) -> Vec<SpeakerView> + Send + Sync;
 
 /// See the module.
 pub(crate) struct ScreenSources {
-    /// `None`: not known here.
-    pub(crate) speaker: Lookup<SiteId, SpeakerId, Option<SpeakerView>>,
+    /// In the order of the zone; empty: not known here.
+    pub(crate) speakers: Box<SpeakersOf>,
     pub(crate) sound: Lookup<SiteId, AudioId, SoundView>,
     /// Whether a telephone is registered; `None`: not known here.
     pub(crate) phone: Lookup<SiteId, Extension, Option<bool>>,
-    /// What is seen so far of each page that sounds at this site.
+    /// What is seen so far of each page that sounds.
     pub(crate) sounding: Box<dyn Fn() -> BTreeMap<EffectKey, Proof> + Send + Sync>,
 }
 
@@ -50,7 +52,7 @@ impl ScreenSources {
         let (ours, staging, phones) = (node.clone(), node.clone(), node.clone());
         let pages = node.clone();
         Self {
-            speaker: Box::new(move |site, speaker| sight(&ours, site, speaker)),
+            speakers: Box::new(move |zone| speakers(&ours, zone)),
             sound: Box::new(move |site, audio| sound(&staging, site, audio)),
             phone: Box::new(move |site, number| phone(&phones, site, number)),
             sounding: Box::new(move || sounding(&pages)),
@@ -65,11 +67,18 @@ fn telephony<'a>(node: &'a Node, site: &SiteId) -> Option<&'a Telephony> {
     node.telephony.as_deref().filter(|_| here)
 }
 
-fn sounding(node: &Node) -> BTreeMap<EffectKey, Proof> {
-    let Some(telephony) = telephony(node, &node.config.site) else { return BTreeMap::new() };
+fn evidence(node: &Node, zone: &Zone) -> Option<ZoneEvidence> {
+    let Some(telephony) = telephony(node, &zone.site) else {
+        return ZoneEvidence::at(&node.live, &zone.site, &zone.id);
+    };
     let zones = telephony.pager.status().borrow().clone();
-    let running = zones.iter().filter_map(|zone| zone.running.as_ref());
-    running.map(|page| (page.key.clone(), page.proof)).collect()
+    zones.iter().find(|one| one.zone == zone.id)?.running.as_ref().map(ZoneEvidence::of)
+}
+
+fn sounding(node: &Node) -> BTreeMap<EffectKey, Proof> {
+    let directory = node.directory();
+    let pages = directory.zones.values().filter_map(|zone| evidence(node, zone));
+    pages.map(|page| (page.key, page.proof)).collect()
 }
 
 fn phone(node: &Node, site: &SiteId, number: &Extension) -> Option<bool> {
@@ -79,25 +88,21 @@ fn phone(node: &Node, site: &SiteId, number: &Extension) -> Option<bool> {
     Some(ready || telephony.sip.is_registered(number.as_str()))
 }
 
-fn sight(node: &Node, site: &SiteId, speaker: &SpeakerId) -> Option<SpeakerView> {
-    let telephony = telephony(node, site)?;
-    let directory = node.consensus.view().borrow().state.directory.clone();
-    let (zone, known) = directory.zones_of(site).find_map(|zone| {
-        zone.speakers.iter().find(|one| one.id == *speaker).map(|one| (&zone.id, one))
-    })?;
-    let zones = telephony.pager.status().borrow().clone();
-    let page = zones.iter().find(|one| one.zone == *zone).and_then(|one| one.running.as_ref());
-    let called = page.and_then(|page| page.speakers.iter().find(|one| one.id == *speaker));
-    let state = match called.map(|one| one.state) {
-        None | Some(SpeakerState::Idle | SpeakerState::Played) => "idle",
-        Some(SpeakerState::Calling) => "calling",
-        Some(SpeakerState::Ringing) => "ringing",
-        Some(SpeakerState::Answered) => "answered",
-        Some(SpeakerState::Playing) => "playing",
-        Some(SpeakerState::Receiving) => "receiving",
-        Some(SpeakerState::Failed { .. }) => "failed",
-    };
-    Some(SpeakerView { registered: telephony.sip.is_registered(known.extension.as_str()), state })
+fn speakers(node: &Node, zone: &Zone) -> Vec<SpeakerView> {
+    let (telephony, evidence) = (telephony(node, &zone.site), evidence(node, zone));
+    if telephony.is_none() && evidence.is_none() {
+        return Vec::new();
+    }
+    let directory = node.directory();
+    let has_line = || trunks::shown(node).iter().any(|line| line.state == "up");
+    let views = zone.speakers.iter().enumerate().map(|(at, speaker)| SpeakerView {
+        registered: telephony.map(|telephony| match directory.dial_up(&speaker.extension) {
+            Some(_) => has_line(),
+            None => telephony.sip.is_registered(speaker.extension.as_str()),
+        }),
+        state: evidence.as_ref().and_then(|page| page.state(at)).unwrap_or("idle"),
+    });
+    views.collect()
 }
 
 /// Ready where every node of the site says that it holds every sound of the

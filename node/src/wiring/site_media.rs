@@ -15,8 +15,9 @@ use weir_dispatch::plan::EffectAction;
 use weir_model::id::{NodeId, SiteId};
 use weir_transport::Link;
 
+use crate::broadcast::Broadcasts;
 use crate::clock_and_random;
-use crate::config::Config;
+use crate::config::{Config, SpeechConfig};
 use crate::consensus::{Consensus, Runtime};
 use crate::effects::camera_pulls::CameraPulls;
 use crate::effects::conferences::NodeConferences;
@@ -55,6 +56,7 @@ pub(super) struct SiteMedia {
     pub(super) passwords: Passwords,
     pub(super) records: Records,
     pub(super) recordings: Arc<Recordings>,
+    pub(super) broadcasts: Broadcasts,
 }
 
 fn sites(
@@ -90,7 +92,8 @@ async fn sounds(
     let directory = consensus.view().borrow().state.directory.clone();
     let versions = Arc::new(Versions::open(&config.data, directory));
     tasks.spawn(versions.clone().follow(consensus.view(), stop.clone()));
-    Sounds::open(me, &config.sounds(), versions, tasks, stop).await
+    let natural = config.speech.as_ref().map(SpeechConfig::voice);
+    Sounds::open(me, (&config.sounds(), natural), versions, tasks, stop).await
 }
 
 pub(super) async fn media(
@@ -110,8 +113,8 @@ pub(super) async fn media(
     let sites = sites(config, (me, link, duty, holds.clone()), consensus, tasks, stop);
     let live = crate::live::start(&sites);
     let pictures = NodeVideo::start(config, &sites, tasks, stop).await?;
-    let agreed = consensus.view();
-    let passwords = Passwords::new()?;
+    let (agreed, passwords, broadcasts) =
+        (consensus.view(), Passwords::new()?, Broadcasts::default());
     let gateway = Gateway::start(config.sms.as_ref());
     let records = Records::new(config.site.clone());
     let (recordings, begun) = Recordings::new(config.data.clone(), records.clone(), sites.clone());
@@ -124,6 +127,7 @@ pub(super) async fn media(
         passwords: &passwords,
         gateway: &gateway,
         records: &records,
+        broadcasts: &broadcasts,
         recorder: &rules::recorder(&recordings, &sounds, tasks, stop),
         tasks,
         stop,
@@ -131,12 +135,11 @@ pub(super) async fn media(
     let (telephony, of_calls) = telephony::start(given).await?.unzip();
     let telephony = telephony.map(Arc::new);
     let rooms = gather(&config.site, telephony.as_deref(), &sounds, consensus, tasks);
-    let drivers =
-        drivers(config, (telephony.as_deref(), &rooms, gateway), &sounds, consensus, tasks, stop)
-            .await?;
-    let (devices, people, rooms_too) = drivers;
+    let with = (telephony.as_deref(), &broadcasts);
+    let devices = devices(config, with, &sounds, consensus, tasks, stop).await?;
+    let people = people(config, (telephony.as_deref(), gateway), &sounds, consensus, tasks);
     let sms = people.gateway.clone();
-    let drivers = (devices, people, rooms_too, camera_pulls(&pictures, tasks, stop));
+    let drivers = (devices, people, rooms.clone(), camera_pulls(&pictures, tasks, stop));
     let resumed = telephony.as_ref().map(|one| one.resumed.clone()).unwrap_or_default();
     let settings = site_settings(config, me, resumed, holds);
     let site = start_site(config, settings, disk, consensus, (drivers, tasks, stop)).await?;
@@ -160,6 +163,7 @@ pub(super) async fn media(
         passwords,
         records,
         recordings,
+        broadcasts,
     })
 }
 
@@ -245,16 +249,15 @@ fn gather(
     }
 }
 
-/// What drives the site's zones and reaches its people.
-async fn drivers(
+/// What reaches the site's people.
+fn people(
     config: &Config,
-    (telephony, rooms, gateway): (Option<&Telephony>, &NodeConferences, Option<Gateway>),
+    (telephony, gateway): (Option<&Telephony>, Option<Gateway>),
     sounds: &Arc<Sounds>,
     consensus: &Consensus,
     tasks: &TaskTracker,
-    stop: &CancellationToken,
-) -> anyhow::Result<(ZoneDevices, People, NodeConferences)> {
-    let people = People {
+) -> People {
+    People {
         site: config.site.clone(),
         phones: telephony.map(|one| (one.sip.clone(), one.callouts.0.clone())),
         recorder: telephony.map(|one| one.callouts.1.clone()),
@@ -264,15 +267,13 @@ async fn drivers(
         tasks: tasks.clone(),
         turns: Arc::new(Semaphore::new(MESSAGES_MAX)),
         live: Arc::default(),
-    };
-    let devices = devices(config, telephony, sounds, consensus, tasks, stop).await?;
-    Ok((devices, people, rooms.clone()))
+    }
 }
 
 /// What drives the site's zones, as the node's file says.
 async fn devices(
     config: &Config,
-    telephony: Option<&Telephony>,
+    (telephony, broadcasts): (Option<&Telephony>, &Broadcasts),
     sounds: &Arc<Sounds>,
     consensus: &Consensus,
     tasks: &TaskTracker,
@@ -280,8 +281,9 @@ async fn devices(
 ) -> anyhow::Result<ZoneDevices> {
     Ok(match (telephony, config.relay) {
         (Some(telephony), _) => {
-            let (pager, view) = (telephony.pager.clone(), consensus.view());
-            ZoneDevices::Speakers(Speakers::new(pager, sounds.clone(), view, tasks.clone()))
+            let (parts, view) =
+                ((telephony, broadcasts.feeds.clone(), config.numbering()), consensus.view());
+            ZoneDevices::Speakers(Speakers::new(parts, sounds.clone(), view, tasks.clone()))
         }
         (None, Some(address)) => {
             let siren_box = SirenBox::start(address, tasks.clone(), stop.clone()).await;
@@ -301,12 +303,15 @@ fn rehearsal(devices: &ZoneDevices, view: watch::Receiver<Arc<AppliedView>>) -> 
     };
     Box::new(move |order| {
         let (played, count) = match order.action {
-            EffectAction::Page { zone, sound, repeat, .. } => {
+            EffectAction::Page { zone, sound, repeat, is_broadcast, .. } => {
                 let known =
                     view.borrow().state.directory.zones.get(&zone).map(|z| z.speakers.len());
-                (Some((sound, repeat)), u16::try_from(known.unwrap_or(0)).unwrap_or(u16::MAX))
+                (
+                    Some((sound, is_broadcast, repeat)),
+                    u16::try_from(known.unwrap_or(0)).unwrap_or(u16::MAX),
+                )
             }
-            EffectAction::Call { sound, .. } => (Some((sound, 1)), 1),
+            EffectAction::Call { sound, .. } => (Some((sound, false, 1)), 1),
             EffectAction::Message { .. }
             | EffectAction::Confer { .. }
             | EffectAction::Pull { .. } => (None, 1),
@@ -314,7 +319,9 @@ fn rehearsal(devices: &ZoneDevices, view: watch::Receiver<Arc<AppliedView>>) -> 
         let speakers = speakers.clone();
         Box::pin(async move {
             let (length, siren) = match (&speakers, played) {
-                (Some(speakers), Some((sound, repeat))) => speakers.rehearse(&sound, repeat).await,
+                (Some(speakers), Some((sound, is_broadcast, repeat))) => {
+                    speakers.rehearse((&sound, is_broadcast), repeat).await
+                }
                 _ => (Duration::ZERO, false),
             };
             PageExtent { length, speakers: count, siren }

@@ -253,6 +253,15 @@ impl Pjsua {
         Ok(event["remote"].as_str().unwrap_or_default().to_owned())
     }
 
+    /// The address that the first call to it was for.
+    ///
+    /// # Errors
+    /// When nobody calls in time.
+    pub async fn dialled(&self, patience: Duration) -> Result<String> {
+        let event = self.event("called", patience, |_| true).await?;
+        Ok(event["local"].as_str().unwrap_or_default().to_owned())
+    }
+
     /// # Errors
     /// When nobody picks up in time.
     pub async fn talks(&self, patience: Duration) -> Result<()> {

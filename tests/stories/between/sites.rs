@@ -32,6 +32,7 @@ pub(super) struct Site {
     satellite: bool,
     /// It needs more ports than a node has to itself.
     is_crowded: bool,
+    has_console: bool,
     /// What its node is told of the uplink.
     up_kbps: u32,
 }
@@ -42,13 +43,26 @@ impl Site {
         Self { up_kbps: 80, ..self }
     }
 
+    pub(super) fn with_console(self) -> Self {
+        Self { has_console: true, ..self }
+    }
+
     pub(super) fn crowded(self) -> Self {
         Self { is_crowded: true, ..self }
     }
 }
 
 const fn ground(node: &'static str, id: &'static str, prefix: char) -> Site {
-    Site { node, id, prefix, role: "voter", satellite: false, is_crowded: false, up_kbps: 512 }
+    Site {
+        node,
+        id,
+        prefix,
+        role: "voter",
+        satellite: false,
+        is_crowded: false,
+        has_console: false,
+        up_kbps: 512,
+    }
 }
 
 pub(super) const HQ: Site = ground("hq1", "HQ", '1');
@@ -66,12 +80,18 @@ pub(super) struct Sites {
 
 fn prepared(cluster: &Cluster, site: Site, more: &str) -> Result<Node> {
     let node = Node::new(cluster.folder(), Place { name: site.node, site: site.id })?;
+    if site.has_console {
+        node.serves_https()?;
+    }
     match site.is_crowded {
         true => node.speaks_sip()?,
         false => node.speaks_sip_apart()?,
     }
     // baresip 1.0 gives up at a challenge that it cannot answer.
     node.configure("digest = [\"MD5\"]")?;
+    if site.has_console {
+        node.shows_pictures()?;
+    }
     if site.satellite {
         node.configure(&format!("[satellite]\nup_kbps = {}\n{SATELLITE}", site.up_kbps))?;
     }

@@ -82,7 +82,7 @@ async fn they_hear(people: &People, what: &str, [caller, called]: [&[u32]; 2]) -
     all_hear(people, what, PATIENCE, &expected).await
 }
 
-async fn journal_says(sites: &mut Sites, site: &Site, sentences: &[&str]) -> Result<()> {
+pub(super) async fn journal_says(sites: &mut Sites, site: &Site, sentences: &[&str]) -> Result<()> {
     eventually_every(LOOK, "the journal says it", PATIENCE, async || {
         let facts =
             sites.json(site.node, &["journal", "tail", "--limit", "200"]).await?.to_string();

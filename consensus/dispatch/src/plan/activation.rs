@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use weir_model::directory::{Directory, Level, Plan, StepKind};
+use weir_model::directory::{Directory, Level, Plan, Sound, StepKind};
 use weir_model::id::{ActivationId, Hash, IntentId, PersonId, PlanId, SiteId, WallMs, ZoneId};
 use weir_model::intent::{Mode, OrderEffect};
 use weir_model::journal::{ActivationEnd, StepState};
@@ -51,6 +51,8 @@ pub(super) struct Activation {
     pub(super) started: WallMs,
     /// Every zone of this site that the plan may page.
     pub(super) zones: BTreeSet<ZoneId>,
+    /// Those of them that somebody has stopped.
+    pub(super) stopped_zones: BTreeSet<ZoneId>,
     /// Whether the directory still held the plan in the version that runs.
     pub(super) plan_held: bool,
     pub(super) steps: Vec<StepRun>,
@@ -74,7 +76,19 @@ impl Activation {
         OrderEffect::of(self.level, self.mode)
     }
 
+    /// What its first step plays.
+    pub(super) fn sound(&self) -> Option<&Sound> {
+        self.steps.first()?.kind.as_ref()?.sound()
+    }
+
+    /// Live speech cannot be played again.
+    pub(super) fn is_live(&self) -> bool {
+        self.sound() == Some(&Sound::Live)
+    }
+
+    /// Who launches a plan wants all its zones paged.
     pub(super) fn joined(&mut self, launch: Launch) {
+        self.stopped_zones.clear();
         if self.launches.len() < LAUNCHES_SHOWN {
             self.launches.push(launch);
         }

@@ -159,9 +159,17 @@ impl PlanEngine {
                     run.stop(ActivationEnd::Aborted { intent });
                 }
             }
+            IntentStatus::ZoneStopped { activation, zone } => {
+                if let Some(run) = self.activations.get_mut(activation) {
+                    run.stopped_zones.insert(zone.clone());
+                }
+            }
             IntentStatus::Repeats { key } => {
                 if let Some(run) = self.activations.get_mut(&key.activation) {
                     run.resume();
+                    if let Target::Zone(zone) = &key.target {
+                        run.stopped_zones.remove(zone);
+                    }
                 }
                 self.on_step(key.activation, &key.step, |step| {
                     let window = step.kind.as_ref().and_then(Window::of).unwrap_or(Window::Page);
@@ -204,9 +212,10 @@ impl PlanEngine {
         });
         let launches = first.into_iter().chain([Launch { intent: *intent, who: who.clone() }]);
         // A page outside any plan carries its one step itself.
-        let page = self.intents.get(intent).and_then(|known| page::step_of(&known.intent));
+        let page =
+            self.intents.get(intent).and_then(|known| page::step_of(&known.intent, directory));
         let (zones, steps) = match (page, held) {
-            (Some((zone, step)), _) => (BTreeSet::from([zone]), Some(vec![step])),
+            (Some((zones, step)), _) => (zones.into_iter().collect(), Some(vec![step])),
             (None, Some(plan)) => (
                 zones_of(plan, &self.site, directory),
                 Some(plan.steps.iter().map(StepRun::of).collect()),
@@ -222,6 +231,7 @@ impl PlanEngine {
             launches: launches.collect(),
             started: *since,
             zones,
+            stopped_zones: BTreeSet::new(),
             plan_held: steps.is_some(),
             steps: steps.unwrap_or_default(),
             runnable: now.mono_of(*since),
@@ -316,7 +326,7 @@ impl PlanEngine {
             return run.is_alive() && self.pulls_again();
         }
         let page = matches!(step.kind, Some(StepKind::PaPlay(_)));
-        let evacuation = page && run.level == Level::Red && run.is_alive();
+        let evacuation = page && run.level == Level::Red && run.is_alive() && !run.is_live();
         evacuation && !target.repeated && target.attempts < super::ATTEMPTS_MAX
     }
 

@@ -8,7 +8,7 @@ use weir_model::directory::{
     ATTENDEES_MAX, Action, CallRoster, Directory, Level, Message, PEOPLE_PER_STEP_MAX, Plan,
     StepKind, is_trackable,
 };
-use weir_model::id::{ActivationId, Hash, IntentId, PlanId, SiteId, StepId, WallMs};
+use weir_model::id::{ActivationId, Hash, IntentId, PlanId, SiteId, StepId, WallMs, ZoneId};
 use weir_model::intent::{
     Intent, IntentBody, IntentRefusal, IntentStatus, Mode, OrderEffect, SIGNATURE_BYTES, Signature,
     SignedIntent, WINDOW_MAX_MS,
@@ -166,6 +166,10 @@ impl PlanEngine {
             IntentBody::Page { zone, audio, .. } => {
                 self.page(now, directory, intent, (zone, audio))
             }
+            IntentBody::Broadcast(broadcast) => self.broadcast(now, directory, intent, broadcast),
+            IntentBody::StopZone { activation, zone } => {
+                self.stop_zone(directory, intent, *activation, zone)
+            }
             // Whoever may read of the call may say so.
             IntentBody::CallSeen { call } => {
                 let denied = IntentRefusal::Denied;
@@ -301,6 +305,26 @@ impl PlanEngine {
         })
     }
 
+    /// It takes what an abort of the whole run takes.
+    fn stop_zone(
+        &self,
+        directory: &Directory,
+        intent: &Intent,
+        activation: ActivationId,
+        zone: &ZoneId,
+    ) -> Verdict {
+        let run = self.steered(activation, intent.mode)?;
+        match self.abort(directory, intent, activation) {
+            Err(IntentStatus::Aborted { .. }) if run.zones.contains(zone) => {
+                Err(IntentStatus::ZoneStopped { activation, zone: zone.clone() })
+            }
+            Err(IntentStatus::Aborted { .. }) => {
+                Err(IntentRefusal::ZoneNotPaged { zone: zone.clone() }.into())
+            }
+            verdict => verdict,
+        }
+    }
+
     fn asking(
         &self,
         directory: &Directory,
@@ -334,7 +358,7 @@ impl PlanEngine {
         let step = run.steps.iter().find(repeatable).ok_or_else(not_repeatable)?;
         let known = step.targets.get(target).ok_or_else(not_repeatable)?;
         let next = known.attempts.saturating_add(1);
-        if known.over().is_none() {
+        if known.over().is_none() || run.is_live() {
             return Err(not_repeatable());
         }
         let most = step.attempts_max();
@@ -362,7 +386,13 @@ fn steers(intent: &Intent, directory: &Directory) -> bool {
             .plans
             .get(plan)
             .is_some_and(|plan| OrderEffect::of(plan.level, intent.mode).warns()),
-        IntentBody::Abort { .. } | IntentBody::Confirm { .. } | IntentBody::Repeat { .. } => true,
+        IntentBody::Broadcast(broadcast) => {
+            intent.mode == Mode::Real && broadcast.level() > Level::Yellow
+        }
+        IntentBody::Abort { .. }
+        | IntentBody::StopZone { .. }
+        | IntentBody::Confirm { .. }
+        | IntentBody::Repeat { .. } => true,
         IntentBody::Page { .. } | IntentBody::CallSeen { .. } => false,
     }
 }

@@ -10,7 +10,7 @@ use weir_model::directory::TARGETS_MAX;
 use weir_model::directory::{Directory, StepKind};
 use weir_model::id::{ActivationId, ZoneId};
 use weir_model::intent::{
-    AuthorityRank, Mode, OrderClaim, OrderEffect, Priority, Window, outranks,
+    AuthorityRank, Broadcast, Mode, OrderClaim, OrderEffect, Priority, Window, outranks,
 };
 use weir_model::journal::{
     ActivationEnd, AttemptReason, EffectKey, EffectResult, FactBody, Proof, StepState, Target,
@@ -100,7 +100,7 @@ impl PlanEngine {
         runs.into_iter().find_map(|run| self.run_move(now, directory, run))
     }
 
-    /// What a warning outranks gives way before anything else happens.
+    /// What a warning outranks, or somebody has stopped, gives way before anything else happens.
     fn contradicted(&self, now: Clock) -> Option<Move> {
         for run in self.running().filter(|run| run.is_alive()) {
             if let Some(by) = self.ends_drill(run) {
@@ -110,6 +110,11 @@ impl PlanEngine {
             }
             for step in &run.steps {
                 for (target, one) in &step.targets {
+                    let is_stopped =
+                        matches!(target, Target::Zone(zone) if run.stopped_zones.contains(zone));
+                    if one.over().is_none() && is_stopped {
+                        return Some(pass(now, run, step, target, one, StepState::Vetoed));
+                    }
                     if one.over().is_none() && self.overruled(run, target) {
                         return Some(pass(now, run, step, target, one, StepState::Superseded));
                     }
@@ -352,6 +357,7 @@ impl PlanEngine {
             sound: page.sound.clone(),
             repeat: page.repeat,
             evidence: page.evidence,
+            is_broadcast: Broadcast::is_plan_of_one(&run.plan),
         };
         let priority = Priority::of(run.level);
         let window_ends_mono_ms = until.ms();

@@ -64,6 +64,8 @@ pub enum EffectAction {
         repeat: u32,
         /// The grade wanted, and how soon.
         evidence: Option<Evidence>,
+        /// It begins with a chime, and no siren stands in for its words.
+        is_broadcast: bool,
     },
     /// Rings one person and plays them something until the key is pressed. Done
     /// only with [`weir_model::journal::Proof::acknowledged`]; otherwise it failed, and

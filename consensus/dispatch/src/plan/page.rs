@@ -1,14 +1,15 @@
-//! A page outside any plan: one zone, one audio file, as a run of its own with a
-//! single step, so that it is written down, fenced, proven and stopped like any
-//! other. It refuses what the directory does not know and what goes only through a plan;
-//! it never outranks a plan.
+//! A page outside any plan, or a broadcast, as a run of its own with a single step, so that it is
+//! written down, fenced, proven and stopped like any other. It refuses what the directory does not
+//! know and what goes only through a plan.
 
 use weir_model::directory::{
     Action, Directory, Evidence, Grade, Level, NotPaged, PAGE_PREFIX, PaPlay, Sound, Step,
     StepKind, ZoneName,
 };
-use weir_model::id::{ActivationId, AudioId, PlanId, StepId, WallMs, ZoneId};
-use weir_model::intent::{Intent, IntentBody, IntentRefusal, IntentStatus, Mode, OrderEffect};
+use weir_model::id::{ActivationId, AudioId, Hash, PlanId, StepId, WallMs, ZoneId};
+use weir_model::intent::{
+    Broadcast, Intent, IntentBody, IntentRefusal, IntentStatus, Mode, OrderEffect,
+};
 use weir_model::journal::FactBody;
 
 use super::activation::{Activation, is_ours};
@@ -37,24 +38,51 @@ impl PlanEngine {
             .map_err(IntentRefusal::Denied)?;
         let source = directory.source(&Sound::Audio(audio.clone()));
         let source = source.ok_or(IntentRefusal::AudioUnknown { audio: audio.clone() })?;
+        let plan = format!("{PAGE_PREFIX}{zone}");
+        self.start_page(now, directory, intent, (&plan, source.hash(), PAGE_LEVEL))
+    }
+
+    pub(super) fn broadcast(
+        &self,
+        now: WallMs,
+        directory: &Directory,
+        intent: &Intent,
+        broadcast: &Broadcast,
+    ) -> Result<FactBody, IntentStatus> {
+        broadcast.check(directory, &intent.who, &self.site)?;
+        let version = directory.source(&broadcast.sound).map(|source| source.hash());
+        let run = (broadcast.plan(), version.unwrap_or_default(), broadcast.level());
+        self.start_page(now, directory, intent, run)
+    }
+
+    fn start_page(
+        &self,
+        now: WallMs,
+        directory: &Directory,
+        intent: &Intent,
+        (plan, version, level): (&str, Hash, Level),
+    ) -> Result<FactBody, IntentStatus> {
         // A drill or a test sounds nowhere, so that anybody may try any recording.
-        if intent.mode == Mode::Real {
-            directory.played().may_page(&intent.who, audio, &self.site).map_err(refused)?;
+        if let (Mode::Real, Some(PaPlay { sound: Sound::Audio(audio), .. })) =
+            (intent.mode, page_of(intent))
+        {
+            directory.played().may_page(&intent.who, &audio, &self.site).map_err(refused)?;
         }
-        let nature = OrderEffect::of(PAGE_LEVEL, intent.mode);
+        let nature = OrderEffect::of(level, intent.mode);
         if let (OrderEffect::Drill, Some(activation)) = (nature, self.real_warning()) {
             return Err(IntentRefusal::RealAlarm { activation }.into());
         }
         let full = |most| IntentRefusal::ActivationsFull { most };
         self.room_for_activation(nature).map_err(full)?;
-        let plan = PlanId::new(format!("{PAGE_PREFIX}{zone}")).map_err(|_| zone_unknown())?;
+        let plan =
+            PlanId::new(plan).map_err(|why| IntentRefusal::Unreadable { why: why.to_string() })?;
         Ok(FactBody::ActivationStarted {
             activation: ActivationId(intent.id.0),
             intent: intent.id,
             agreed: None,
             plan,
-            version: source.hash(),
-            level: PAGE_LEVEL,
+            version,
+            level,
             mode: intent.mode,
             who: intent.who.clone(),
             since: now,
@@ -73,7 +101,7 @@ impl PlanEngine {
         if !run.plan.as_str().starts_with(PAGE_PREFIX) {
             return directory.may_start(who, &run.plan, site).map(drop).map_err(denied);
         }
-        directory.best_role(who, Action::Page, site).map_err(denied)?;
+        directory.best_role(who, Action::StartPlan(run.level), site).map_err(denied)?;
         let mut sounds = run.steps.iter().filter_map(|step| step.kind.as_ref()?.sound());
         match sounds.next() {
             Some(Sound::Audio(audio)) if run.mode == Mode::Real => {
@@ -93,19 +121,24 @@ fn refused(why: NotPaged) -> IntentRefusal {
     }
 }
 
-/// The one step of a page outside any plan; none for any other intent.
-pub(super) fn step_of(intent: &Intent) -> Option<(ZoneId, StepRun)> {
-    let IntentBody::Page { zone, audio, repeat } = &intent.body else { return None };
-    let step = Step {
-        id: StepId::new("page").ok()?,
-        kind: StepKind::PaPlay(PaPlay {
-            zones: vec![ZoneName::Fixed(zone.clone())],
-            sound: Sound::Audio(audio.clone()),
-            repeat: (*repeat).clamp(1, REPEAT_MAX),
-            evidence: Some(EVIDENCE),
-        }),
-        group: None,
-        island_ok: true,
+fn page_of(intent: &Intent) -> Option<PaPlay> {
+    let (zones, sound, repeat) = match &intent.body {
+        IntentBody::Page { zone, audio, repeat } => {
+            (vec![ZoneName::Fixed(zone.clone())], Sound::Audio(audio.clone()), *repeat)
+        }
+        IntentBody::Broadcast(Broadcast { zones, sound, repeat, .. }) => {
+            (zones.clone(), sound.clone(), *repeat)
+        }
+        _ => return None,
     };
-    Some((zone.clone(), StepRun::of(&step)))
+    let most = if sound == Sound::Live { 1 } else { REPEAT_MAX };
+    Some(PaPlay { zones, sound, repeat: repeat.clamp(1, most), evidence: Some(EVIDENCE) })
+}
+
+/// The zones and the one step of a page outside any plan; none for any other intent.
+pub(super) fn step_of(intent: &Intent, directory: &Directory) -> Option<(Vec<ZoneId>, StepRun)> {
+    let page = page_of(intent)?;
+    let zones = directory.resolve(&page.zones, &intent.home);
+    let (id, kind) = (StepId::new("page").ok()?, StepKind::PaPlay(page));
+    Some((zones, StepRun::of(&Step { id, kind, group: None, island_ok: true })))
 }

@@ -20,6 +20,7 @@ impl PlanEngine {
             priority: Priority::Evacuation,
             why: *why,
             action: EffectAction::Page {
+                is_broadcast: false,
                 zone: zone.clone(),
                 sound: Sound::Text(String::new()),
                 repeat: 1,

@@ -27,8 +27,10 @@ impl RunFact {
             FactBody::Inherited { .. } => return Self::of(&body.inherited()?.body),
             FactBody::IntentReceived { signed } => {
                 let intent = signed.open().ok()?;
-                let starts =
-                    matches!(intent.body, IntentBody::Launch { .. } | IntentBody::Page { .. });
+                let starts = matches!(
+                    intent.body,
+                    IntentBody::Launch { .. } | IntentBody::Page { .. } | IntentBody::Broadcast(_)
+                );
                 (starts.then_some(ActivationId(intent.id.0))?, None, None)
             }
             FactBody::IntentJudged { status, .. } => {

@@ -39,7 +39,9 @@ pub fn may_take_back(
     let level = match &order.body {
         IntentBody::Launch { plan, .. } => directory.plans.get(plan).map(|plan| plan.level),
         IntentBody::Page { .. } => Some(PAGE_LEVEL),
+        IntentBody::Broadcast(broadcast) => Some(broadcast.level()),
         IntentBody::Abort { .. }
+        | IntentBody::StopZone { .. }
         | IntentBody::Confirm { .. }
         | IntentBody::Repeat { .. }
         | IntentBody::CallSeen { .. } => None,

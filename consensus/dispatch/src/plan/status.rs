@@ -2,9 +2,9 @@
 //! nothing.
 
 use serde::{Deserialize, Serialize};
-use weir_model::directory::{Evidence, Level};
+use weir_model::directory::{Evidence, Level, Sound};
 use weir_model::id::{ActivationId, Hash, IntentId, PersonId, PlanId, SiteId, StepId, WallMs};
-use weir_model::intent::{IntentBody, IntentStatus, Mode};
+use weir_model::intent::{IntentBody, IntentStatus, Mode, TYPED_PLAN};
 use weir_model::journal::{
     ActivationEnd, AttemptReason, EffectResult, ImageKind, Proof, StepState, Target,
 };
@@ -57,6 +57,9 @@ pub struct ActivationStatus {
     pub steps: Vec<StepStatus>,
     /// `None` while it runs.
     pub ended: Option<(ActivationEnd, WallMs)>,
+    /// The text of a typed broadcast.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub typed: Option<String>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -146,6 +149,10 @@ fn activation(run: &Activation) -> ActivationStatus {
         started: run.started,
         steps: run.steps.iter().map(step).collect(),
         ended,
+        typed: match run.sound() {
+            Some(Sound::Text(text)) if run.plan.as_str() == TYPED_PLAN => Some(text.clone()),
+            _ => None,
+        },
     }
 }
 

@@ -11,6 +11,7 @@ use weir_model::intent::IntentStatus;
 use weir_model::journal::{Fact, FactBody};
 
 use super::engine::PlanEngine;
+use super::run_record::RunFact;
 use super::stored_intents::StoredIntent;
 
 /// What is taken over.
@@ -45,19 +46,13 @@ impl HandoverState {
     }
 
     fn steers(&self, status: &IntentStatus) -> bool {
-        match status {
-            IntentStatus::Aborted { activation } | IntentStatus::Confirmed { activation, .. } => {
-                self.runs.contains(activation)
-            }
-            IntentStatus::Repeats { key } => self.runs.contains(&key.activation),
+        let starts = matches!(
+            status,
             IntentStatus::Started { .. }
-            | IntentStatus::Joined { .. }
-            | IntentStatus::AwaitsSecond { .. }
-            | IntentStatus::Outranked { .. }
-            | IntentStatus::Expired { .. }
-            | IntentStatus::Refused(_)
-            | IntentStatus::CallSeen { .. } => false,
-        }
+                | IntentStatus::Joined { .. }
+                | IntentStatus::Outranked { .. }
+        );
+        !starts && status.activation().is_some_and(|run| self.runs.contains(&run))
     }
 
     fn holds(&self, fact: &FactBody) -> bool {
@@ -68,19 +63,6 @@ impl HandoverState {
             FactBody::IntentJudged { intent, status } => {
                 self.intents.contains(intent) || self.steers(status)
             }
-            FactBody::ActivationStarted { activation, .. }
-            | FactBody::ActivationJoined { activation, .. }
-            | FactBody::StepOpened { activation, .. }
-            | FactBody::StepWaits { activation, .. }
-            | FactBody::Confirmed { activation, .. }
-            | FactBody::StepChanged { activation, .. }
-            | FactBody::TargetPassed { activation, .. }
-            | FactBody::MemberCovered { activation, .. }
-            | FactBody::ActivationStopped { activation, .. }
-            | FactBody::ActivationEnded { activation, .. } => self.runs.contains(activation),
-            FactBody::EffectBegun { key, .. }
-            | FactBody::EffectOutcome { key, .. }
-            | FactBody::PersonCalled { key, .. } => self.runs.contains(&key.activation),
             FactBody::CallAnswered { call, .. }
             | FactBody::CallChanged { call, .. }
             | FactBody::CallEnded { call, .. } => self.calls.contains(call),
@@ -88,15 +70,8 @@ impl HandoverState {
             | FactBody::ConferenceJoined { conference, .. }
             | FactBody::ConferenceLeft { conference, .. }
             | FactBody::ConferenceEnded { conference, .. } => self.conferences.contains(conference),
-            // The rest is history.
-            FactBody::Began { .. }
-            | FactBody::SoundsStaged { .. }
-            | FactBody::DutyNote { .. }
-            | FactBody::CallSeen { .. }
-            | FactBody::Inherited { .. }
-            | FactBody::Record(_)
-            | FactBody::TextsErased { .. }
-            | FactBody::Unread { .. } => false,
+            // What belongs to no run is history.
+            _ => RunFact::of(fact).is_some_and(|fact| self.runs.contains(&fact.run)),
         }
     }
 }

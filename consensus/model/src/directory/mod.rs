@@ -13,6 +13,7 @@ mod check;
 mod check_steps;
 mod conference;
 mod dial;
+mod dial_up;
 mod doubt;
 mod extension;
 mod fault;
@@ -62,6 +63,7 @@ pub use conference::{
     is_room,
 };
 pub use dial::Dialled;
+pub use dial_up::DialUp;
 pub use doubt::Doubt;
 pub use extension::{ExtensionKind, ExtensionRecord};
 pub use fault::{Fault, FaultCode, Problem};

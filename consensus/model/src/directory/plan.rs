@@ -176,7 +176,7 @@ impl Plan {
         sounds
             .filter_map(|sound| match sound {
                 Sound::Audio(audio) => Some(audio),
-                Sound::Text(_) => None,
+                Sound::Text(_) | Sound::Live => None,
             })
             .collect()
     }

@@ -94,6 +94,7 @@ impl Directory {
     fn heard<'d>(&'d self, sound: &'d Sound) -> Option<AudibleContent<'d>> {
         match sound {
             Sound::Text(text) => Some(AudibleContent::Spoken(text)),
+            Sound::Live => None,
             Sound::Audio(id) => self.audio.get(id).map(|audio| match &audio.recording {
                 Some(recording) => AudibleContent::Recorded(&recording.sha256),
                 None => AudibleContent::Spoken(&audio.text),

@@ -4,6 +4,7 @@
 
 use super::Change;
 use super::calendar::Calendar;
+use super::dial_up::DialUp;
 use super::fault::{Findings, Problem, fault};
 use super::menu::Menu;
 use super::plan::StepKind;
@@ -132,6 +133,7 @@ impl Resource {
             RingGroup::KIND => Some(Self::check_as::<RingGroup>),
             CallQueue::KIND => Some(Self::check_as::<CallQueue>),
             Menu::KIND => Some(Self::check_as::<Menu>),
+            DialUp::KIND => Some(Self::check_as::<DialUp>),
             RecordingPolicy::KIND => Some(Self::check_as::<RecordingPolicy>),
             SupervisionRule::KIND => Some(Self::check_as::<SupervisionRule>),
             _ => None,

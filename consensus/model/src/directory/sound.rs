@@ -14,10 +14,23 @@ pub enum Sound {
     /// Spoken by a machine when the plan is approved.
     #[serde(rename = "text")]
     Text(String),
+    /// Whatever somebody says while it sounds. Only a broadcast has it.
+    #[serde(rename = "live")]
+    Live,
 }
 
 impl Sound {
     pub(super) fn check(&self, path: &str, found: &mut Findings<'_>) {
+        if *self == Self::Live {
+            let fault = fault!(
+                BadValue,
+                "预案不能实时喊话",
+                "a plan cannot speak live",
+                "改用文字或音频",
+                "use a text or an audio file",
+            );
+            found.add(path, fault);
+        }
         let Self::Text(text) = self else { return };
         check_spoken(&format!("{path}.text"), text, found);
         if text.contains('{') {

@@ -98,6 +98,7 @@ impl Directory {
     pub fn source(&self, sound: &Sound) -> Option<Source> {
         match sound {
             Sound::Text(text) => Some(Source::Spoken { lang: None, text: text.clone() }),
+            Sound::Live => None,
             Sound::Audio(id) => {
                 let audio = self.audio.get(id).filter(|audio| !audio.is_template())?;
                 Some(match &audio.recording {

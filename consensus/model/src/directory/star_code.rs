@@ -46,6 +46,12 @@ pub enum StarCode {
     Supervise(SupervisionVerb, String),
     /// Whether the dialler takes callers of queues.
     Agent(AgentChoice),
+    /// Speaks live in these zones.
+    PageZones(Vec<String>),
+    /// The same, in zones that were chosen at a console under this key.
+    PageSelection(String),
+    /// Another site brings the voice of a live broadcast with this key.
+    PageVoice(String),
 }
 
 /// Land line, mobile.
@@ -63,6 +69,8 @@ const VOICEMAIL: &str = "*12";
 const TAKE_MESSAGES: &str = "13";
 const SIGN_IN: &str = "*11";
 const SIGN_IN_CODE: &str = "*10";
+const PAGE: &str = "*49";
+const PAGE_VOICE: &str = "*48";
 /// Before the key of a verb.
 const SUPERVISE: &str = "*3";
 /// After `*46`, from 1 on.
@@ -96,7 +104,21 @@ impl StarCode {
 
     /// Whether it acts by the rights of whoever calls, so that nobody may be sent there.
     pub fn needs_rights(dialled: &str) -> bool {
-        matches!(read(dialled), Some(Self::Supervise(..)))
+        read(dialled).is_some_and(|code| code.is_page() || matches!(code, Self::Supervise(..)))
+    }
+
+    pub fn is_page(&self) -> bool {
+        matches!(self, Self::PageZones(_) | Self::PageSelection(_) | Self::PageVoice(_))
+    }
+
+    /// What is dialled for a live broadcast. `None`: it is another code.
+    pub fn page_number(&self) -> Option<String> {
+        match self {
+            Self::PageZones(zones) => Some(format!("{PAGE}*{}", zones.join("*"))),
+            Self::PageSelection(key) => Some(format!("{PAGE}{key}")),
+            Self::PageVoice(key) => Some(format!("{PAGE_VOICE}{key}")),
+            _ => None,
+        }
     }
 
     /// Whether the telephone itself is meant, whoever uses it.
@@ -162,6 +184,20 @@ fn agent(text: &str) -> Option<StarCode> {
     Some(StarCode::Agent(choice))
 }
 
+/// `*49*5401*5402`; `*49` or `*48` with a key.
+fn page(text: &str) -> Option<StarCode> {
+    let is_digits = |text: &str| !text.is_empty() && is_code(text);
+    if let Some(key) = text.strip_prefix(PAGE_VOICE) {
+        return is_digits(key).then(|| StarCode::PageVoice(key.to_owned()));
+    }
+    let rest = text.strip_prefix(PAGE)?;
+    let Some(zones) = rest.strip_prefix('*') else {
+        return is_digits(rest).then(|| StarCode::PageSelection(rest.to_owned()));
+    };
+    let zones = zones.split('*').map(|zone| is_digits(zone).then(|| zone.to_owned()));
+    zones.collect::<Option<_>>().map(StarCode::PageZones)
+}
+
 fn is_number(text: &str) -> bool {
     numbering::is_number(text.strip_prefix('+').unwrap_or(text))
 }
@@ -211,7 +247,7 @@ fn read(dialled: &str) -> Option<StarCode> {
         ("#", TAKE_MESSAGES) => return Some(StarCode::TakeMessages(Some(false))),
         _ => {}
     }
-    if let Some(code) = sign_in(text).or_else(|| supervise(text)).or_else(|| agent(text)) {
+    if let Some(code) = [sign_in, supervise, agent, page].iter().find_map(|read| read(text)) {
         return Some(code);
     }
     // As busy lamps dial it on many telephones: of a place where calls are parked, too.
@@ -261,6 +297,9 @@ mod tests {
             ("*460", None),
             ("*466", None),
             ("#45#", Some(StarCode::Agent(AgentChoice::SignedOut))),
+            ("*49*5401*7402#", Some(StarCode::PageZones(vec!["5401".into(), "7402".into()]))),
+            ("*49*5401*", None),
+            ("*49123", Some(StarCode::PageSelection("123".into()))),
             ("*33*5101", Some(StarCode::Supervise(SupervisionVerb::BargeIn, "5101".into()))),
             ("*365101", None),
             ("**67*5102#", to(Busy, "5102")),

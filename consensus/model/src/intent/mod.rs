@@ -2,6 +2,7 @@
 //! what, in which mode and until when; it may come too late, and then it does
 //! nothing. Signatures are checked at the edge, never here.
 
+mod broadcast;
 mod claim;
 mod recall;
 mod refusal;
@@ -11,6 +12,7 @@ mod tests;
 
 use serde::{Deserialize, Serialize};
 
+pub use broadcast::{Broadcast, LIVE_PLAN, RECORDED_PLAN, TYPED_CHARS_MAX, TYPED_PLAN};
 pub use claim::{AuthorityRank, OrderClaim, OrderEffect, outranks};
 pub use recall::{Recall, RecallRequest, RecallStep, SendState, Withdrawal};
 pub use refusal::IntentRefusal;
@@ -19,6 +21,7 @@ pub use status::IntentStatus;
 use super::journal::Target;
 use crate::codec::{self, DecodeError, Stored};
 use crate::directory::{Level, StepKind};
+use crate::format::{FIRST_LEVEL, SEALED_LEVEL};
 use crate::id::{
     ActivationId, AudioId, CallId, Hash, IntentId, NodeId, PersonId, PlanId, SiteId, StepId,
     WallMs, ZoneId,
@@ -133,6 +136,27 @@ pub enum IntentBody {
     CallSeen {
         call: CallId,
     },
+    Broadcast(Broadcast),
+    /// The run pages this zone no more, until somebody repeats it there or launches the plan again.
+    StopZone {
+        activation: ActivationId,
+        zone: ZoneId,
+    },
+}
+
+impl IntentBody {
+    /// The format level from which it may be sent.
+    pub fn level(&self) -> u8 {
+        match self {
+            Self::Broadcast(_) | Self::StopZone { .. } => SEALED_LEVEL,
+            Self::Launch { .. }
+            | Self::Abort { .. }
+            | Self::Confirm { .. }
+            | Self::Repeat { .. }
+            | Self::Page { .. }
+            | Self::CallSeen { .. } => FIRST_LEVEL,
+        }
+    }
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -168,9 +192,17 @@ impl Intent {
 
 impl Stored for Intent {
     const KIND: u8 = 21;
-    const VERSION: u8 = 1;
-    const MAX_BYTES: usize = 1 << 10;
+    const VERSION: u8 = SEALED_LEVEL;
+    const MAX_BYTES: usize = 2 << 10;
     const NAME: &'static str = "intent";
+
+    fn version(&self) -> u8 {
+        self.body.level()
+    }
+
+    fn from_older(version: u8, body: &[u8]) -> Option<Self> {
+        codec::same_shape(version, body)
+    }
 }
 
 /// An intent as it travels: the exact bytes that were signed.

@@ -91,7 +91,26 @@ pub enum IntentRefusal {
         step: StepId,
         most: usize,
     },
+    /// A broadcast names no zone, or too many.
+    ZoneCount {
+        most: usize,
+    },
+    /// A typed text has no words, or too many characters.
+    Unspeakable {
+        most: usize,
+    },
+    /// The run does not page this zone.
+    ZoneNotPaged {
+        zone: ZoneId,
+    },
 }
+
+const REAL_ALARM_EN: &str = "a real alarm is on at this site; drill when it is over";
+const OVER_EN: &str =
+    "this run is over, or an all-clear followed; launch the plan again if still needed";
+const NOT_ASKING_EN: &str = "no question waits here: it was answered, or is too old";
+const NOT_REPEATABLE_EN: &str =
+    "this cannot be tried again now; wait for the step to end, or launch again";
 
 impl IntentRefusal {
     /// A stable name for programs.
@@ -121,6 +140,9 @@ impl IntentRefusal {
             Self::IntentsFull { .. } => "intents-full",
             Self::ActivationsFull { .. } => "activations-full",
             Self::TooManyPeople { .. } => "too-many-people",
+            Self::ZoneCount { .. } => "zone-count",
+            Self::Unspeakable { .. } => "unspeakable",
+            Self::ZoneNotPaged { .. } => "zone-not-paged",
         }
     }
 
@@ -177,6 +199,9 @@ impl IntentRefusal {
             Self::TooManyPeople { step, most } => {
                 format!("步骤 {step} 的名单超过 {most} 人；请拆分名单")
             }
+            Self::ZoneCount { most } => format!("每个站点请选 1 至 {most} 个广播区，或选整个站点"),
+            Self::Unspeakable { most } => format!("文字为空或超过 {most} 字；请修改后重发"),
+            Self::ZoneNotPaged { zone } => format!("此次执行不向 {zone} 广播；请刷新后重选"),
         }
     }
 
@@ -206,24 +231,15 @@ impl IntentRefusal {
             Self::TooManyZones { step, most } => {
                 format!("step {step} pages more than {most} zones; split the step")
             }
-            Self::RealAlarm { .. } => {
-                "a real alarm is on at this site; drill when it is over".into()
-            }
+            Self::RealAlarm { .. } => REAL_ALARM_EN.into(),
             Self::SamePerson => "a second person must launch this plan too".into(),
             Self::ActivationUnknown { activation } => {
                 format!("this site knows no activation {activation}; reload the board")
             }
-            Self::ActivationOver { .. } => {
-                "this run is over, or an all-clear followed; launch the plan again if still needed"
-                    .into()
-            }
+            Self::ActivationOver { .. } => OVER_EN.into(),
             Self::OtherMode { .. } => "this run has another mode; send it in that mode".into(),
-            Self::NotAsking { .. } => {
-                "no question waits here: it was answered, or is too old".into()
-            }
-            Self::NotRepeatable { .. } => {
-                "this cannot be tried again now; wait for the step to end, or launch again".into()
-            }
+            Self::NotAsking { .. } => NOT_ASKING_EN.into(),
+            Self::NotRepeatable { .. } => NOT_REPEATABLE_EN.into(),
             Self::AttemptTaken { next } => {
                 format!("somebody has just tried again; try once more if needed (attempt {next})")
             }
@@ -247,6 +263,15 @@ impl IntentRefusal {
             }
             Self::TooManyPeople { step, most } => {
                 format!("step {step} names more than {most} people; split the roster")
+            }
+            Self::ZoneCount { most } => {
+                format!("choose 1 to {most} zones of a site, or all of them")
+            }
+            Self::Unspeakable { most } => {
+                format!("the text has no words, or over {most} characters; change it")
+            }
+            Self::ZoneNotPaged { zone } => {
+                format!("this run does not page zone {zone}; reload and choose again")
             }
         }
     }

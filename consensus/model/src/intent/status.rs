@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::refusal::IntentRefusal;
 use crate::bilingual::BilingualText;
-use crate::id::{ActivationId, CallId, PersonId, StepId, WallMs};
+use crate::id::{ActivationId, CallId, PersonId, StepId, WallMs, ZoneId};
 use crate::journal::{EffectKey, Target};
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -49,6 +49,10 @@ pub enum IntentStatus {
     CallSeen {
         call: CallId,
     },
+    ZoneStopped {
+        activation: ActivationId,
+        zone: ZoneId,
+    },
 }
 
 impl From<IntentRefusal> for IntentStatus {
@@ -71,7 +75,18 @@ impl IntentStatus {
             Self::Expired { .. } => "expired",
             Self::Refused(refusal) => refusal.code(),
             Self::CallSeen { .. } => "call-seen",
+            Self::ZoneStopped { .. } => "zone-stopped",
         }
+    }
+
+    /// Whether the first release did not know it.
+    pub(crate) fn is_new_at_sealed_level(&self) -> bool {
+        use IntentRefusal::{Unspeakable, ZoneCount, ZoneNotPaged};
+        matches!(
+            self,
+            Self::ZoneStopped { .. }
+                | Self::Refused(ZoneCount { .. } | Unspeakable { .. } | ZoneNotPaged { .. })
+        )
     }
 
     /// The run it is about, if it is about one.
@@ -81,6 +96,7 @@ impl IntentStatus {
             | Self::Joined { activation }
             | Self::Confirmed { activation, .. }
             | Self::Aborted { activation }
+            | Self::ZoneStopped { activation, .. }
             | Self::Outranked { activation, .. } => Some(*activation),
             Self::Repeats { key } => Some(key.activation),
             Self::AwaitsSecond { .. }
@@ -122,25 +138,8 @@ impl IntentStatus {
                      spot or someone of higher standing to stop it"
                 ),
             ),
-            Self::Repeats { key: EffectKey { target: Target::Person(who), attempt, .. } } => (
-                format!("将再联系 {who} 一次（第 {attempt} 次）"),
-                format!("{who} is tried once more (attempt {attempt})"),
-            ),
-            Self::Repeats {
-                key: EffectKey { target: Target::Conference(number), attempt, .. },
-            } => (
-                format!("将再召集一次会商 {number}（第 {attempt} 次）"),
-                format!("conference {number} is called together once more (attempt {attempt})"),
-            ),
-            Self::Repeats { key: EffectKey { target: Target::Camera(camera), attempt, .. } } => (
-                format!("将再调看一次摄像机 {camera}（第 {attempt} 次）"),
-                format!("camera {camera} is pulled once more (attempt {attempt})"),
-            ),
-            Self::Repeats { key } => (
-                format!("将在 {} 再播一次（第 {} 次）", key.target, key.attempt),
-                format!("{} hears it once more (attempt {})", key.target, key.attempt),
-            ),
-            Self::Expired { not_after, judged } => {
+            Self::Repeats { key } => repeated(key),
+Self::Expired { not_after, judged } => {
                 let late_s = judged.since(*not_after).div_ceil(1_000);
                 (
                     format!(
@@ -153,6 +152,10 @@ impl IntentStatus {
                     ),
                 )
             }
+            Self::ZoneStopped { zone, .. } => (
+                format!("广播区 {zone} 已停播，其余步骤继续"),
+                format!("zone {zone} is stopped; the rest goes on"),
+            ),
             Self::Refused(refusal) => return refusal.message(),
             Self::CallSeen { .. } => (
                 "已记录：未接紧急来电已知悉，各处不再提示".into(),
@@ -160,6 +163,28 @@ impl IntentStatus {
             ),
         };
         BilingualText { zh, en }
+    }
+}
+
+/// What is done once more, in Chinese and English.
+fn repeated(EffectKey { target, attempt, .. }: &EffectKey) -> (String, String) {
+    match target {
+        Target::Person(who) => (
+            format!("将再联系 {who} 一次（第 {attempt} 次）"),
+            format!("{who} is tried once more (attempt {attempt})"),
+        ),
+        Target::Conference(number) => (
+            format!("将再召集一次会商 {number}（第 {attempt} 次）"),
+            format!("conference {number} is called together once more (attempt {attempt})"),
+        ),
+        Target::Camera(camera) => (
+            format!("将再调看一次摄像机 {camera}（第 {attempt} 次）"),
+            format!("camera {camera} is pulled once more (attempt {attempt})"),
+        ),
+        Target::Zone(_) => (
+            format!("将在 {target} 再播一次（第 {attempt} 次）"),
+            format!("{target} hears it once more (attempt {attempt})"),
+        ),
     }
 }
 

@@ -264,7 +264,10 @@ pub enum FactBody {
 impl FactBody {
     /// Whether the first release did not know it.
     pub(super) fn is_new_at_sealed_level(&self) -> bool {
-        matches!(self, Self::Record(_) | Self::TextsErased { .. })
+        match self {
+            Self::IntentJudged { status, .. } => status.is_new_at_sealed_level(),
+            _ => matches!(self, Self::Record(_) | Self::TextsErased { .. }),
+        }
     }
 
     /// The call that this is about, if it is about one.

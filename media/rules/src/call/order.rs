@@ -31,6 +31,14 @@ pub struct Route {
     pub emergency: bool,
 }
 
+impl Route {
+    /// Whether it acts by the rights of whoever calls, so that nobody may be sent there.
+    pub fn needs_rights(&self) -> bool {
+        let mut dials = self.groups.iter().flat_map(|group| &group.numbers);
+        dials.any(|dial| weir_model::directory::StarCode::needs_rights(&dial.number))
+    }
+}
+
 /// Rung together.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Group {

@@ -117,6 +117,12 @@ pub(super) fn pre_empted() -> String {
         .into()
 }
 
+pub(super) fn zone_busy() -> String {
+    "该广播区正在播放其他广播，喊话未播出；请提高优先级，或先停播 / another page holds the zone and \
+     nothing was played; choose a higher priority, or stop that page first"
+        .into()
+}
+
 pub(super) fn queue_full(most: usize) -> String {
     format!(
         "已有 {most} 个广播，未开始；请稍后重试 / \

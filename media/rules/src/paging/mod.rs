@@ -6,6 +6,7 @@
 mod failure;
 mod lines;
 mod order;
+mod playout;
 mod queue;
 mod run;
 mod speaker;
@@ -19,6 +20,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 pub use failure::{NAMED_MAX, SpeakerFailure, WHY_MAX_BYTES};
 pub use order::{CallId, Loudspeaker, Page, PagingEvent, PagingInput, PagingOutput};
+pub use playout::{LIVE_MAX_MS, Playout, VoiceFrame, is_quiet};
 pub use status::{PageStatus, SpeakerState, SpeakerStatus, ZoneStatus};
 pub use timing::{
     BACKOFF_MAX_MS, HANG_UP_TIMEOUT_MS, LATE_JOIN_WINDOW_MS, PICK_UP_TIMEOUT_MS, REPEAT_DELAY_MS,
@@ -86,6 +88,11 @@ impl Paging {
         match input {
             PagingInput::Page(page) => self.ordered(&mut context, page),
             PagingInput::Stop { key } => self.stop_page(&mut context, &key),
+            PagingInput::Spoken { key, length_ms, left_ms } => {
+                if let Some(run) = self.running.get_mut(&key) {
+                    run.spoken(now_ms, length_ms, left_ms);
+                }
+            }
             PagingInput::Call { call, event } => self.handle_event(&mut context, call, event),
             PagingInput::Tick => {}
         }
@@ -140,7 +147,7 @@ impl Paging {
         for run in self.running.values_mut() {
             let timing = run.timing;
             let all = run.speakers.iter_mut();
-            wishes.extend(all.map(|speaker| speaker.tick(context.now_ms, &timing)));
+            wishes.extend(all.map(|one| one.tick(context.now_ms, &timing.of(&one.who))));
         }
         wishes.into_iter().for_each(|action| self.grant(context, action));
     }

@@ -22,6 +22,8 @@ impl fmt::Display for CallId {
 pub struct Loudspeaker {
     pub id: SpeakerId,
     pub number: Extension,
+    /// It is dialled on the public network, and is ready so long after its answer.
+    pub dial_up_ms: Option<u32>,
 }
 
 /// Something to be played in one zone.
@@ -34,11 +36,25 @@ pub struct Page {
     pub priority: Priority,
     /// How many times it is played; 0 counts as once.
     pub repeat: u32,
+    /// Of live speech: the longest that it may be.
     pub clip_ms: u32,
+    /// Played once, before the first time.
+    pub chime_ms: u32,
+    pub is_live: bool,
     /// The grade wanted, and how soon after the page begins.
     pub evidence: Option<Evidence>,
     /// It must begin by then, or not at all.
     pub window_ends_ms: u64,
+}
+
+/// Of two pages the higher one takes the zone.
+pub(super) type Rank = (Priority, bool);
+
+impl Page {
+    /// Live speech goes before recordings of its priority, but never before an evacuation.
+    pub(super) fn rank(&self) -> Rank {
+        (self.priority, self.is_live != (self.priority == Priority::Evacuation))
+    }
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -47,6 +63,12 @@ pub enum PagingInput {
     /// Stop it, wherever it stands.
     Stop {
         key: EffectKey,
+    },
+    /// Live speech has ended. Loudspeakers that follow it have `left_ms` of it still to play.
+    Spoken {
+        key: EffectKey,
+        length_ms: u64,
+        left_ms: u64,
     },
     Call {
         call: CallId,

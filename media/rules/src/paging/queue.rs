@@ -5,12 +5,11 @@
 use std::cmp::Reverse;
 
 use weir_model::id::ZoneId;
-use weir_model::intent::Priority;
 use weir_model::journal::{EffectKey, EffectResult};
 
 use super::failure::{self, SpeakerFailure};
 use super::lines::LineHolder;
-use super::order::{Loudspeaker, Page, PagingOutput};
+use super::order::{Loudspeaker, Page, PagingOutput, Rank};
 use super::run::{self, Run};
 use super::{CALLS_MAX, PAGES_MAX, Paging, PagingContext, WaitingPage};
 
@@ -50,20 +49,19 @@ impl Paging {
         if self.running.len() + self.waiting.len() < PAGES_MAX {
             return true;
         }
-        let lower = |priority: Priority| priority < page.priority;
+        let lower = |rank: Rank| rank < page.rank();
         // The newest of the lowest.
         let waiting = self.waiting.iter().enumerate().rev();
-        let least = waiting.min_by_key(|(_, one)| one.page.priority);
-        if let Some(at) = least.filter(|(_, one)| lower(one.page.priority)).map(|(at, _)| at) {
+        let least = waiting.min_by_key(|(_, one)| one.page.rank());
+        if let Some(at) = least.filter(|(_, one)| lower(one.page.rank())).map(|(at, _)| at) {
             let given_up = self.waiting.remove(at).page;
             let proof = run::nothing(&given_up);
             let result = EffectResult::Failed { why: failure::queue_full(PAGES_MAX) };
             self.report(context, given_up.key, result, proof);
             return true;
         }
-        let own = self.runs_in(&page.zone).filter(|run| lower(run.page.priority));
-        let victim =
-            own.map(|run| run.page.key.clone()).or_else(|| self.least_below(page.priority));
+        let own = self.runs_in(&page.zone).filter(|run| lower(run.page.rank()));
+        let victim = own.map(|run| run.page.key.clone()).or_else(|| self.least_below(page.rank()));
         let found = victim.is_some();
         if let Some(victim) = victim {
             self.pre_empt(context, &victim);
@@ -75,10 +73,10 @@ impl Paging {
         self.running.values().find(|run| run.page.zone == *zone)
     }
 
-    /// The lowest running page below this priority, the newest of several.
-    fn least_below(&self, priority: Priority) -> Option<EffectKey> {
-        let lower = self.running.values().filter(|run| run.page.priority < priority);
-        let least = lower.min_by_key(|run| (run.page.priority, Reverse(run.timing.begun_ms)));
+    /// The lowest running page below this rank, the newest of several.
+    fn least_below(&self, rank: Rank) -> Option<EffectKey> {
+        let lower = self.running.values().filter(|run| run.page.rank() < rank);
+        let least = lower.min_by_key(|run| (run.page.rank(), Reverse(run.timing.begun_ms)));
         least.map(|run| run.page.key.clone())
     }
 
@@ -99,12 +97,19 @@ impl Paging {
             self.report(context, page.key, EffectResult::NotBegun, proof);
         }
         // The highest first; of equals, the one that came first.
-        self.waiting.sort_by_key(|one| (Reverse(one.page.priority), one.ordered_ms));
+        self.waiting.sort_by_key(|one| (Reverse(one.page.rank()), one.ordered_ms));
         let mut at = 0;
         while let Some(one) = self.waiting.get(at) {
             let page = &one.page;
-            match self.runs_in(&page.zone).map(|run| (&run.page.key, run.page.priority)) {
-                Some((_, priority)) if priority >= page.priority => at += 1,
+            match self.runs_in(&page.zone).map(|run| (&run.page.key, run.page.rank())) {
+                // What is said now is of no use later.
+                Some((_, rank)) if rank >= page.rank() && page.is_live => {
+                    let page = self.waiting.remove(at).page;
+                    let (result, proof) =
+                        (EffectResult::Failed { why: failure::zone_busy() }, run::nothing(&page));
+                    self.report(context, page.key, result, proof);
+                }
+                Some((_, rank)) if rank >= page.rank() => at += 1,
                 Some((key, _)) => {
                     let victim = key.clone();
                     self.pre_empt(context, &victim);
@@ -121,16 +126,16 @@ impl Paging {
     /// Calls every loudspeaker whose time has come, the highest page first.
     pub(super) fn place_calls(&mut self, context: &mut PagingContext) {
         let mut pages: Vec<_> = self.running.values().collect();
-        pages.sort_by_key(|run| (Reverse(run.page.priority), run.timing.begun_ms));
+        pages.sort_by_key(|run| (Reverse(run.page.rank()), run.timing.begun_ms));
         let keys: Vec<EffectKey> = pages.into_iter().map(|run| run.page.key.clone()).collect();
         for key in keys {
             // A page before this one may have ended it.
             let Some(run) = self.running.get(&key) else { continue };
             let due = run.speakers.iter().filter(|speaker| speaker.is_due(context.now_ms));
             let due: Vec<Loudspeaker> = due.map(|speaker| speaker.who.clone()).collect();
-            let priority = run.page.priority;
+            let rank = run.page.rank();
             for speaker in due {
-                self.start_call(context, &key, priority, &speaker);
+                self.start_call(context, &key, rank, &speaker);
             }
         }
     }
@@ -139,15 +144,15 @@ impl Paging {
         &mut self,
         context: &mut PagingContext,
         key: &EffectKey,
-        priority: Priority,
+        rank: Rank,
         who: &Loudspeaker,
     ) {
         match self.line_of(&who.number) {
             // It is called as soon as its line is free.
             Some(LineHolder::Ending) => {}
             Some(LineHolder::By(other, call)) => {
-                let theirs = self.running.get(&other).map(|run| run.page.priority);
-                if theirs.is_some_and(|theirs| theirs >= priority) {
+                let theirs = self.running.get(&other).map(|run| run.page.rank());
+                if theirs.is_some_and(|theirs| theirs >= rank) {
                     self.fail(context, key, who, SpeakerFailure::Preempted);
                 } else {
                     self.fail(context, &other, who, SpeakerFailure::Preempted);
@@ -170,7 +175,7 @@ impl Paging {
             // Room is on its way.
             None if self.lines.any_ending() => {}
             None => {
-                if let Some(victim) = self.least_below(priority) {
+                if let Some(victim) = self.least_below(rank) {
                     self.pre_empt(context, &victim);
                 }
             }
@@ -188,7 +193,7 @@ impl Paging {
         let timing = run.timing;
         let one = run.speakers.iter_mut().find(|one| one.who.number == who.number);
         if let Some(one) = one {
-            one.fail(context.now_ms, why, &timing);
+            one.fail(context.now_ms, why, &timing.of(who));
         }
     }
 }

@@ -41,8 +41,7 @@ fn count(speakers: usize) -> u16 {
 
 impl Run {
     pub(super) fn begin(page: Page, ordered_ms: u64, now_ms: u64) -> Self {
-        let within_s = page.evidence.map(|evidence| evidence.within_s);
-        let timing = Timing::new(now_ms, page.clip_ms, page.repeat, within_s);
+        let timing = Timing::new(now_ms, &page);
         let speakers = page.speakers.iter().cloned();
         let speakers = speakers.map(|who| SpeakerRun::new(who, now_ms)).collect();
         Self { page, timing, speakers, ordered_ms }
@@ -55,6 +54,7 @@ impl Run {
     pub(super) fn speaker(&mut self, call: CallId) -> Option<(&mut SpeakerRun, Timing)> {
         let timing = self.timing;
         let one = self.speakers.iter_mut().find(|speaker| speaker.call() == Some(call))?;
+        let timing = timing.of(&one.who);
         Some((one, timing))
     }
 
@@ -63,13 +63,22 @@ impl Run {
     }
 
     pub(super) fn deadline_ms(&self, now_ms: u64) -> Option<u64> {
-        self.speakers.iter().filter_map(|one| one.deadline_ms(now_ms, &self.timing)).min()
+        self.speakers
+            .iter()
+            .filter_map(|one| one.deadline_ms(now_ms, &self.timing.of(&one.who)))
+            .min()
     }
 
     /// The page ends now; what plays counts as far as it came.
     pub(super) fn stop(&mut self, now_ms: u64) {
         let timing = self.timing;
-        self.speakers.iter_mut().for_each(|speaker| speaker.stop(now_ms, &timing));
+        self.speakers.iter_mut().for_each(|one| one.stop_page(now_ms, &timing.of(&one.who)));
+    }
+
+    pub(super) fn spoken(&mut self, now_ms: u64, length_ms: u64, left_ms: u64) {
+        self.timing.spoken(now_ms, length_ms, left_ms);
+        let timing = self.timing;
+        self.speakers.iter_mut().for_each(|one| one.spoken(now_ms, &timing.of(&one.who)));
     }
 
     /// The grade that counts, and until when it had to be seen.
@@ -85,7 +94,9 @@ impl Run {
 
     fn reached(&self, speaker: &SpeakerRun) -> bool {
         let (grade, until_ms) = self.wanted();
-        speaker.reached_ms(grade).is_some_and(|at_ms| at_ms <= until_ms)
+        // No plan can hurry the public network.
+        let is_in_time = |at_ms| at_ms <= until_ms || speaker.who.dial_up_ms.is_some();
+        speaker.reached_ms(grade).is_some_and(is_in_time)
     }
 
     /// Never rounded up: a grade that was reached too late counts as the one

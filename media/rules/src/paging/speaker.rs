@@ -167,7 +167,8 @@ impl SpeakerRun {
             PagingEvent::Sounding if playing => {
                 self.sounding_ms.get_or_insert(now_ms);
             }
-            PagingEvent::Receiving if playing => {
+            // Reports of a gateway prove nothing about the loudspeaker behind it.
+            PagingEvent::Receiving if playing && self.who.dial_up_ms.is_none() => {
                 self.seen.receiving_ms.get_or_insert(now_ms);
             }
             _ => {}
@@ -188,6 +189,7 @@ impl SpeakerRun {
         let SpeakerPhase::Playing { until_ms, .. } = self.phase else { return };
         self.stop(now_ms, timing);
         if now_ms >= until_ms {
+            self.whole |= self.sounding_ms.is_some();
             self.phase = SpeakerPhase::Played;
         } else if self.dropped {
             self.failure = Some(SpeakerFailure::Dropped);
@@ -218,10 +220,10 @@ impl SpeakerRun {
                 Some(since_ms.saturating_add(SPEAKER_RESPONSE_TIMEOUT_MS))
             }
             SpeakerPhase::Calling { since_ms, trying: true, .. } => {
-                Some(since_ms.saturating_add(PICK_UP_TIMEOUT_MS))
+                Some(since_ms.saturating_add(timing.answer_timeout_ms(PICK_UP_TIMEOUT_MS)))
             }
             SpeakerPhase::Ringing { since_ms, .. } => {
-                Some(since_ms.saturating_add(RING_TIMEOUT_MS))
+                Some(since_ms.saturating_add(timing.answer_timeout_ms(RING_TIMEOUT_MS)))
             }
             SpeakerPhase::Playing { until_ms, .. } => {
                 Some(until_ms.saturating_add(TAIL_DURATION_MS))
@@ -256,9 +258,24 @@ impl SpeakerRun {
     /// It plays no further; remembers whether it came through once.
     pub(super) fn stop(&mut self, now_ms: u64, timing: &Timing) {
         if let SpeakerPhase::Playing { since_ms, .. } = self.phase {
-            let long_enough = now_ms.saturating_sub(since_ms) >= timing.clip_ms;
+            let long_enough = now_ms.saturating_sub(since_ms) >= timing.lead_ms + timing.clip_ms;
             self.whole |= long_enough && self.sounding_ms.is_some();
         }
+    }
+
+    /// Live speech has ended: it plays what is left of that.
+    pub(super) fn spoken(&mut self, now_ms: u64, timing: &Timing) {
+        if let SpeakerPhase::Playing { since_ms, until_ms, .. } = &mut self.phase {
+            let from_ms = if self.who.dial_up_ms.is_some() { *since_ms } else { now_ms };
+            *until_ms = from_ms.saturating_add(timing.length_ms(1));
+        }
+    }
+
+    /// The whole page is stopped. Of live speech, any part counts.
+    pub(super) fn stop_page(&mut self, now_ms: u64, timing: &Timing) {
+        let plays = matches!(self.phase, SpeakerPhase::Playing { .. });
+        self.whole |= timing.is_live && plays && self.sounding_ms.is_some();
+        self.stop(now_ms, timing);
     }
 
     /// When it reached this grade. Whoever hung up before one repetition was

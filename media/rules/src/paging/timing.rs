@@ -1,5 +1,7 @@
 //! How long everything may take.
 
+use super::order::{Loudspeaker, Page};
+
 /// The silence between two repetitions.
 pub const REPEAT_DELAY_MS: u64 = 500;
 /// A device that says nothing for so long is silent.
@@ -21,6 +23,9 @@ pub const HANG_UP_TIMEOUT_MS: u64 = 2_500;
 /// the zone for so long.
 const EVIDENCE_MAX_MS: u64 = 120_000;
 
+/// A call through the public network rings for so long, and is tried again for at least as long.
+const DIAL_UP_RING_TIMEOUT_MS: u64 = 30_000;
+
 /// 0.5 s, 1 s, 2 s, 4 s, 4 s …
 pub(super) fn backoff_ms(tries: u32) -> u64 {
     (500 << tries.min(8)).min(BACKOFF_MAX_MS)
@@ -36,17 +41,62 @@ pub(super) struct Timing {
     played_ms: u64,
     /// Nobody is called any more from then on.
     pub(super) lasts_until_ms: u64,
+    /// From an answer to the first repetition.
+    pub(super) lead_ms: u64,
+    pub(super) is_live: bool,
+    /// Of live speech that has ended: what was still to be played then.
+    left_ms: Option<u64>,
+    is_dial_up: bool,
 }
 
 impl Timing {
-    pub(super) fn new(now_ms: u64, clip_ms: u32, repeat: u32, within_s: Option<u32>) -> Self {
+    pub(super) fn new(now_ms: u64, page: &Page) -> Self {
+        let Page { clip_ms, repeat, is_live, .. } = *page;
+        let (within_s, lead_ms) =
+            (page.evidence.map(|wanted| wanted.within_s), page.chime_ms.into());
         let (clip_ms, repeat) = (u64::from(clip_ms), u64::from(repeat.max(1)));
         let length_ms = length_ms(clip_ms, repeat);
         let played_ms = now_ms.saturating_add(LATE_JOIN_WINDOW_MS).saturating_add(length_ms);
         let proof_ms = u64::from(within_s.unwrap_or(0)).saturating_mul(1_000);
         let proof_ms = now_ms.saturating_add(proof_ms.min(EVIDENCE_MAX_MS));
         let lasts_until_ms = played_ms.max(proof_ms);
-        Self { clip_ms, repeat, begun_ms: now_ms, played_ms, lasts_until_ms }
+        let (begun_ms, left_ms, is_dial_up) = (now_ms, None, false);
+        Self {
+            clip_ms,
+            repeat,
+            begun_ms,
+            played_ms,
+            lasts_until_ms,
+            lead_ms,
+            is_live,
+            left_ms,
+            is_dial_up,
+        }
+    }
+
+    /// The page's times for one of its loudspeakers. One that is dialled hears all from the start.
+    pub(super) fn of(self, speaker: &Loudspeaker) -> Self {
+        let Some(ready_ms) = speaker.dial_up_ms else { return self };
+        let tried_until_ms = self.begun_ms.saturating_add(DIAL_UP_RING_TIMEOUT_MS);
+        Self {
+            played_ms: u64::MAX,
+            lasts_until_ms: self.lasts_until_ms.max(tried_until_ms),
+            lead_ms: self.lead_ms + u64::from(ready_ms),
+            left_ms: None,
+            is_dial_up: true,
+            ..self
+        }
+    }
+
+    /// Live speech has ended, so its length is known.
+    pub(super) fn spoken(&mut self, now_ms: u64, length_ms: u64, left_ms: u64) {
+        (self.clip_ms, self.left_ms) = (length_ms, Some(left_ms));
+        self.lasts_until_ms = now_ms.saturating_add(left_ms);
+    }
+
+    /// `usual_ms`: how long a loudspeaker of the site's own network may take to answer.
+    pub(super) fn answer_timeout_ms(&self, usual_ms: u64) -> u64 {
+        if self.is_dial_up { DIAL_UP_RING_TIMEOUT_MS } else { usual_ms }
     }
 
     /// How often it is played to who answers now: the repetitions that fit, and
@@ -58,7 +108,10 @@ impl Timing {
     }
 
     pub(super) fn length_ms(&self, times: u32) -> u64 {
-        length_ms(self.clip_ms, u64::from(times.max(1)))
+        self.lead_ms.saturating_add(length_ms(
+            self.left_ms.unwrap_or(self.clip_ms),
+            u64::from(times.max(1)),
+        ))
     }
 }
 

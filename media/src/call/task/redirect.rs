@@ -154,14 +154,16 @@ impl CallTask {
         // Whoever takes somebody's calls can still reach him, and put others through.
         let transfer = self.rejoin.as_ref().and_then(|rejoin| rejoin.transfer.as_ref());
         let is_deputy = to == self.from || transfer.and_then(|one| one.sender()) == Some(to);
-        if self.emergency || !is_new || is_deputy || StarCode::needs_rights(to) {
+        if self.emergency || !is_new || is_deputy {
             return None;
         }
         let proof = CallerAuthentication::Password;
         let origin = Origin::Here { number, proof, caller_id: None };
         let to = &*StarCode::sent_on(to, number);
         let (route, outside_max) = match (self.parts.router)(origin, to) {
-            Ok(RoutingDecision::Call { route, outside_max, .. }) => (route, outside_max),
+            Ok(RoutingDecision::Call { route, outside_max, .. }) if !route.needs_rights() => {
+                (route, outside_max)
+            }
             Ok(_) => return None,
             Err(declined) => {
                 let why = declined.reason;

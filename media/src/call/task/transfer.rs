@@ -315,9 +315,7 @@ impl CallTask {
         let origin = Origin::Here { number: &charged_to, proof, caller_id };
         let to = StarCode::sent_on(&to, &self.person(leaves).0);
         match (self.parts.router)(origin, &to)? {
-            RoutingDecision::Call { mut route, outside_max, .. }
-                if !StarCode::needs_rights(&to) =>
-            {
+            RoutingDecision::Call { mut route, outside_max, .. } if !route.needs_rights() => {
                 let (stays, _) = self.person(other(leaves));
                 for group in &mut route.groups {
                     // Whoever waits on the line hears nothing meanwhile.

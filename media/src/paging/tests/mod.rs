@@ -64,6 +64,9 @@ fn order(n: u8, numbers: &[u16]) -> PageOrder {
         from: "5403".into(),
         from_name: "Dam crest".into(),
         clips: BTreeMap::from([sound(Codec::Pcma, 25, n)]),
+        live: None,
+        has_chime: false,
+        dial_ups: BTreeMap::new(),
     }
 }
 

@@ -19,6 +19,23 @@ pub enum MixerFrame {
     Coded(PayloadKind, [u8; FRAME_SAMPLES]),
 }
 
+impl MixerFrame {
+    /// `None`: it is not G.711.
+    pub fn samples(self) -> Option<[i16; FRAME_SAMPLES]> {
+        match self {
+            Self::Linear(samples) => Some(samples),
+            Self::Coded(kind, bytes) => {
+                let mut samples = [0; FRAME_SAMPLES];
+                samples
+                    .iter_mut()
+                    .zip(Law::of(kind)?.decode(&bytes))
+                    .for_each(|(to, from)| *to = from);
+                Some(samples)
+            }
+        }
+    }
+}
+
 /// The outer end. Dropping it leaves the seat silent.
 #[derive(Debug)]
 pub struct LocalParticipant {
@@ -57,15 +74,7 @@ impl LocalParticipantEnd {
         let (mut received, mut lost) = (0, 0);
         for _ in 0..FRAMES_WAITING_MAX {
             let Ok(frame) = self.from_participant.try_recv() else { break };
-            let samples = match frame {
-                MixerFrame::Linear(samples) => samples,
-                MixerFrame::Coded(kind, bytes) => {
-                    let Some(law) = Law::of(kind) else { continue };
-                    let mut samples = [0; FRAME_SAMPLES];
-                    samples.iter_mut().zip(law.decode(&bytes)).for_each(|(to, from)| *to = from);
-                    samples
-                }
-            };
+            let Some(samples) = frame.samples() else { continue };
             received += 1;
             lost += u64::from(!jitter.append(&samples));
         }

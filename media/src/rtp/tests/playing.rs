@@ -160,7 +160,7 @@ impl Bench {
             rtcp_to: self.rtcp.local_addr().unwrap(),
             nat_address,
             payload_type: 8,
-            clip: clip(Codec::Pcma, frames),
+            sound: clip(Codec::Pcma, frames).into(),
             times,
             first: FIRST,
             dtmf_formats,

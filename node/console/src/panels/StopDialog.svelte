@@ -3,7 +3,7 @@
   import type { Zone } from '../contract';
   import Dialog from '../parts/Dialog.svelte';
   import Icon from '../parts/Icon.svelte';
-  import { stop } from '../state/acts';
+  import { stop, stopZone } from '../state/acts';
   import { live } from '../state/live.svelte';
   import { named, t, word } from '../words/i18n.svelte';
 
@@ -12,21 +12,21 @@
   // As it was when asked: what ends meanwhile must not change the question.
   // svelte-ignore state_referenced_locally
   const page = zone.page;
-  /** `null`: a page by hand; no plan's id begins as its does. */
-  const id = page === null || page.plan?.startsWith('page.') ? null : page.plan;
+  /** `null`: a page to this zone alone. */
+  const id = $derived(page === null || page.plan === `page.${zone.id}` ? null : page.plan);
   const plan = $derived.by(() => {
     const known = live.runs.find(({ run }) => run.id === page?.activation)?.run;
     return id !== null && known ? named(known) : (id ?? t('zones.adHoc'));
   });
 
-  function go() {
-    if (page !== null) stop(zone, page);
+  function go(act = stop) {
+    if (page !== null) act(zone, page);
     onclose();
   }
 </script>
 
 <Dialog
-  title={id === null ? t('stop.title', { zone: named(zone) }) : t('abort.title')}
+  title={t('stop.title', { zone: named(zone) })}
   testid="stop-dialog"
   look={page?.mode === 'real' ? 'real' : 'drill'}
   {onclose}
@@ -37,6 +37,11 @@
   </p>
   {#snippet actions()}
     <button type="button" onclick={onclose} data-first>{t('dialog.cancel')}</button>
+    {#if id !== null}
+      <button type="button" onclick={() => go(stopZone)} data-testid="stop-zone">
+        {t('stop.zone')}
+      </button>
+    {/if}
     <button type="submit" class="danger" data-testid="stop-go">
       <Icon name="stop" size={14} />{t(id === null ? 'stop.go' : 'abort.go')}
     </button>

@@ -22,7 +22,7 @@
   let { site, run, step, target }: Props = $props();
 
   const MISSED = new Set(['failed', 'unknown', 'unreachable', 'expired']);
-  const OVER = new Set(['done', ...MISSED]);
+  const OVER = new Set(['done', 'vetoed', ...MISSED]);
   let asking = $state(false);
 
   const newestFirst = $derived([...target.attempts].sort((a, b) => b.attempt - a.attempt));
@@ -31,7 +31,7 @@
   const repeatable = $derived(
     (run.ended === null || (MISSED.has(target.state) && unreached(run) !== null))
       && (step.kind === 'pa.play' || pulled) && OVER.has(target.state)
-      && newest !== undefined,
+      && newest !== undefined && run.plan !== 'page.live',
   );
   const here = $derived(live.site(site)?.here ?? false);
   const busy = $derived(clicks.busy(place.target(run.id, step.id, target.zone)));

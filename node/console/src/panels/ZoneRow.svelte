@@ -4,6 +4,7 @@
   import Icon from '../parts/Icon.svelte';
   import ModeBadge from '../parts/ModeBadge.svelte';
   import { place } from '../state/acts';
+  import { broadcast } from '../state/broadcast.svelte';
   import { clicks } from '../state/clicks.svelte';
   import { live } from '../state/live.svelte';
   import { link } from '../state/route.svelte';
@@ -19,9 +20,19 @@
   const last = $derived(clicks.latest(place.zone(zone.id)));
   const busy = $derived(last !== undefined && last.end === null);
   const short = $derived(zone.registered !== null && zone.registered < zone.speakers_total);
+  const sounding = $derived(
+    zone.speakers.some((one) => one.state !== null && one.state !== 'idle')
+      ? zone.speakers.filter((one) => one.state === 'playing' || one.state === 'receiving').length
+      : null,
+  );
 </script>
 
 <li class:playing={zone.page !== null} data-testid="zone-{zone.id}">
+  <input
+    type="checkbox" checked={broadcast.ticked.has(zone.id)}
+    onchange={(event) => broadcast.tick([zone], event.currentTarget.checked)}
+    aria-label={t('broadcast.select', { zone: named(zone) })} data-tick={zone.id}
+  />
   <div class="grow">
     <a href={link.zone(zone.id)} data-row>{named(zone)}</a>
     <p class="small quiet">
@@ -44,6 +55,13 @@
           })}
         </span>
         <ModeBadge mode={zone.page.mode} />
+        {#if sounding !== null}
+          <span class="num" class:short={sounding < zone.speakers_total} data-sounding={sounding}>
+            {t('broadcast.sounding', { n: sounding, of: zone.speakers_total })}
+          </span>
+        {/if}
+      {:else if broadcast.turn?.zones.includes(zone.id)}
+        <span class="short">{t('broadcast.waits')}</span>
       {/if}
     </p>
     {#if last && last.end !== null && last.tone !== 'ok'}

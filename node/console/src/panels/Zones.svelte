@@ -5,8 +5,10 @@
   import HealthMark from '../parts/HealthMark.svelte';
   import { arrows } from '../parts/arrows';
   import { siteName } from '../state/acts';
+  import { broadcast } from '../state/broadcast.svelte';
   import { live } from '../state/live.svelte';
   import { t } from '../words/i18n.svelte';
+  import BroadcastBar from './BroadcastBar.svelte';
   import PageDialog from './PageDialog.svelte';
   import StopDialog from './StopDialog.svelte';
   import ZoneRow from './ZoneRow.svelte';
@@ -36,7 +38,14 @@
   <div class="panel-body" use:arrows>
     {#each groups as { id, zones } (id)}
       {@const site = live.site(id)}
+      {@const ticked = zones.filter((zone) => broadcast.ticked.has(zone.id)).length}
       <h3>
+        <input
+          type="checkbox" checked={ticked === zones.length}
+          indeterminate={ticked > 0 && ticked < zones.length}
+          onchange={(event) => broadcast.tick(zones, event.currentTarget.checked)}
+          aria-label={t('broadcast.selectSite', { site: siteName(id) })} data-testid="tick-site-{id}"
+        />
         {#if site}<HealthMark health={site.health} size={12} />{/if}
         {siteName(id)} <span class="quiet mono">{id}</span>
         {#if site?.here}<span class="quiet small">· {t('sites.here')}</span>{/if}
@@ -53,6 +62,7 @@
       <Empty title={t('zones.none')} icon="mute" testid="zones-empty" />
     {/if}
   </div>
+  {#if groups.length > 0}<BroadcastBar />{/if}
 </section>
 
 {#if paging}<PageDialog zone={paging} onclose={() => (paging = null)} />{/if}

@@ -7,7 +7,7 @@
 
   interface Props {
     attempt: Attempt;
-    /** Only a site's own nodes hear its loudspeakers while they sound. */
+    /** Evidence of another site may not come until the page is over. */
     here: boolean;
   }
   let { attempt, here }: Props = $props();

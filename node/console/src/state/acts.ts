@@ -137,6 +137,28 @@ export function stop(zone: Zone, page: NonNullable<Zone['page']>): Click {
   );
 }
 
+/** The run goes on elsewhere. */
+export function stopZone(zone: Zone, page: NonNullable<Zone['page']>): Click {
+  return clicks.send(
+    place.zone(zone.id),
+    `/api/v1/activations/${enc(page.activation)}/stop-zone`,
+    { site: zone.site, mode: page.mode, zone: zone.id },
+    { key: 'what.stop', params: { zone: namedInBoth(zone) } },
+  );
+}
+
+/** A text or a recording; each site gets an order of its own. */
+export function broadcast(zones: Zone[], order: Record<string, unknown>, mode: Mode) {
+  for (const site of new Set(zones.map((zone) => zone.site))) {
+    const ids = zones.filter((zone) => zone.site === site).map((zone) => zone.id);
+    const params = { n: ids.length, site: siteInBoth(site), mode: wordInBoth('mode', mode) };
+    clicks.send(
+      `broadcast/${site}`, '/api/v1/broadcasts', { ...order, zones: ids, mode },
+      { key: 'broadcast.order', params },
+    );
+  }
+}
+
 export function actorName({ who, name }: Actor): string {
   return name ?? who ?? t('actor.unnamed');
 }
@@ -148,6 +170,10 @@ const UNPROVEN = /^\?(.*)@(.+)$/;
 export function whose(number: string, name: string | null): string {
   const code = parseSupervisionCode(number);
   if (code !== null) return t(`supervise.${code.verb}.of`, { who: code.extension });
+  if (/^\*4[89]\d+$/.test(number)) return t('broadcast.live');
+  if (number.startsWith('*49*')) {
+    return t('broadcast.liveTo', { zones: number.slice(4).replaceAll('*', ' ') });
+  }
   const [, claimed, address] = UNPROVEN.exec(number) ?? [];
   if (claimed !== undefined && address !== undefined) {
     return t('calls.unproven', { number: claimed === '' ? '—' : claimed, address });

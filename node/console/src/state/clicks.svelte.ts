@@ -90,7 +90,7 @@ export class Click {
 
 const GOOD = new Set([
   'started', 'joined', 'confirmed', 'aborted', 'repeats', 'paged', 'stopped', 'judged',
-  'call-ended', 'call-seen', 'ordered', 'again-asked', 'taken', 'taken-back',
+  'call-ended', 'call-seen', 'ordered', 'again-asked', 'taken', 'taken-back', 'zone-stopped',
 ]);
 const WARNS = new Set(['awaits-second', 'again-some', 'again-late', 'expired', 'stopped-late']);
 /** How an order ended that was taken back. */

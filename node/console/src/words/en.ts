@@ -1,5 +1,6 @@
 // Every word of the console in English.
 
+import { enBroadcast } from './en-broadcast';
 import { enCalls } from './en-calls';
 import { enDuty } from './en-duty';
 import { enMedia } from './en-media';
@@ -9,6 +10,7 @@ import type { Key } from './zh';
 
 export const en: Record<Key, string> = {
   ...enMedia,
+  ...enBroadcast,
   ...enDuty,
   ...enQueues,
   ...enPlans,
@@ -170,9 +172,10 @@ export const en: Record<Key, string> = {
   'stop.title': 'Stop the page in {zone}?',
   'stop.what': '{plan} ({mode}) is playing. Nothing more is played in this zone.',
   'stop.plan':
-    '{plan} ({mode}) is playing. This aborts the whole plan: every zone falls silent and later ' +
-    'steps are not done.',
+    '{plan} ({mode}) is playing. Stop this zone alone, while other zones and later steps go ' +
+    'on; or abort all of it.',
   'stop.go': 'Stop',
+  'stop.zone': 'Stop this zone',
   'log.title': 'Journal',
   'log.site': 'Site',
   'log.kind': 'Kind',

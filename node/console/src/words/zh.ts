@@ -1,5 +1,6 @@
 // Every word of the console in Chinese. English has the same keys, checked by type.
 
+import { zhBroadcast } from './zh-broadcast';
 import { zhCalls } from './zh-calls';
 import { zhDuty } from './zh-duty';
 import { zhMedia } from './zh-media';
@@ -8,6 +9,7 @@ import { zhQueues } from './zh-queues';
 
 export const zh = {
   ...zhMedia,
+  ...zhBroadcast,
   ...zhDuty,
   ...zhQueues,
   ...zhPlans,
@@ -169,8 +171,9 @@ export const zh = {
   'stop.title': '停止 {zone} 的广播？',
   'stop.what': '正在播放 {plan}（{mode}）。停止后，此区不再播放。',
   'stop.plan':
-    '正在播放 {plan}（{mode}）。停止会中止整个预案：所有广播区停播，后面的步骤也不再执行。',
+    '正在播放 {plan}（{mode}）。可只停此区，其余广播区和后面的步骤继续；也可全部中止。',
   'stop.go': '停播',
+  'stop.zone': '只停此区',
   // Journal
   'log.title': '日志',
   'log.site': '站点',

@@ -5,9 +5,11 @@ use std::sync::Arc;
 
 use weir_dispatch::plan::{ActivationStatus, Mirror};
 use weir_model::cluster::refusal::BilingualText;
-use weir_model::directory::{Directory, Numbering, PAGE_PREFIX, StepKind};
+use weir_model::directory::{Directory, Numbering, PAGE_PREFIX, Sound, StepKind};
 use weir_model::id::{ActivationId, AudioId, Hash, IntentId, PersonId, PlanId, StepId, WallMs};
-use weir_model::intent::{IntentBody, Mode};
+use weir_model::intent::{
+    Broadcast, Intent, IntentBody, LIVE_PLAN, Mode, RECORDED_PLAN, TYPED_PLAN,
+};
 use weir_model::journal::{Fact, FactBody, Target};
 
 use crate::sounds::versions::Versions;
@@ -51,6 +53,9 @@ impl<'a> Context<'a> {
         let then = then.as_deref().unwrap_or(self.directory);
         if let Some(plan) = then.plans.get(id) {
             return message(format!("“{}”", plan.name_zh), format!("“{}”", plan.name_en));
+        }
+        if let Some(name) = broadcast_name(id) {
+            return name;
         }
         match id.as_str().strip_prefix(PAGE_PREFIX) {
             Some(zone) => {
@@ -180,14 +185,42 @@ impl<'a> Context<'a> {
         short
     }
 
-    /// What a page outside any plan plays.
-    pub(super) fn played(&self, intent: &IntentId) -> Option<String> {
+    pub(super) fn intent(&self, id: &IntentId) -> Option<Intent> {
         self.facts.iter().rev().find_map(|fact| {
             let FactBody::IntentReceived { signed } = &fact.body else { return None };
-            let asked = signed.open().ok().filter(|asked| asked.id == *intent)?;
-            let IntentBody::Page { audio, .. } = &asked.body else { return None };
-            Some(self.audio(audio, asked.issued))
+            signed.open().ok().filter(|asked| asked.id == *id)
         })
+    }
+
+    /// What a page outside any plan plays.
+    pub(super) fn played(&self, intent: &IntentId) -> Option<String> {
+        let asked = self.intent(intent)?;
+        let IntentBody::Page { audio, .. } = &asked.body else { return None };
+        Some(self.audio(audio, asked.issued))
+    }
+
+    /// What a broadcast says, and where, as the object of a sentence.
+    pub(super) fn broadcast(&self, intent: &Intent, broadcast: &Broadcast) -> BilingualText {
+        let zones = self.directory.resolve(&broadcast.zones, &intent.home);
+        let at = self.targets(&zones.into_iter().map(Target::Zone).collect::<Vec<_>>());
+        let words = match &broadcast.sound {
+            Sound::Live => {
+                return message(format!("向{}喊话", at.zh), format!("a live page in {}", at.en));
+            }
+            Sound::Text(text) => text.clone(),
+            Sound::Audio(audio) => self.audio(audio, intent.issued),
+        };
+        message(format!("向{}播放“{words}”", at.zh), format!("the page “{words}” in {}", at.en))
+    }
+}
+
+/// What the run of a broadcast is called.
+pub(crate) fn broadcast_name(plan: &PlanId) -> Option<BilingualText> {
+    match plan.as_str() {
+        LIVE_PLAN => Some(message("喊话", "Live page")),
+        TYPED_PLAN => Some(message("文字广播", "Typed page")),
+        RECORDED_PLAN => Some(message("录音广播", "Recorded page")),
+        _ => None,
     }
 }
 

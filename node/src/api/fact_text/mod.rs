@@ -10,10 +10,11 @@ mod tests;
 
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::{ActivationId, PersonId};
-use weir_model::intent::{Intent, IntentBody, IntentStatus, SignedIntent};
+use weir_model::intent::{IntentBody, IntentStatus, SignedIntent};
 use weir_model::journal::{ErasedTexts, Fact, FactBody, Target};
 
 pub(crate) use context::Context;
+pub(crate) use context::broadcast_name;
 use context::{fallback, message, mode};
 pub(crate) use plans::{ending, state, why};
 
@@ -138,11 +139,11 @@ fn noted(who: Option<&PersonId>, text: &str, about: &Context<'_>) -> BilingualTe
 }
 
 fn received(signed: &SignedIntent, about: &Context<'_>) -> BilingualText {
-    let Ok(Intent { who, body, mode: of, issued, .. }) = signed.open() else {
+    let Ok(intent) = signed.open() else {
         return message("收到其他版本的请求", "a request of another version was received");
     };
-    let (who, mark) = (about.person(&who), mode(of));
-    let what = match &body {
+    let (who, mark, issued) = (about.person(&intent.who), mode(intent.mode), intent.issued);
+    let what = match &intent.body {
         IntentBody::Launch { plan, version } => {
             let plan = about.plan(plan, *version);
             message(format!("启动{}", plan.zh), format!("launch {}", plan.en))
@@ -171,6 +172,11 @@ fn received(signed: &SignedIntent, about: &Context<'_>) -> BilingualText {
                 format!("play “{audio}” in {}, {repeat} times", at.en),
             )
         }
+        IntentBody::Broadcast(broadcast) => about.broadcast(&intent, broadcast),
+        IntentBody::StopZone { activation, zone } => {
+            let (run, at) = (about.run(activation), about.zone(zone.as_str()));
+            message(format!("{}在{}停播", run.zh, at.zh), format!("stop {} in {}", run.en, at.en))
+        }
         IntentBody::CallSeen { .. } => {
             message("已知悉未接紧急来电", "the missed emergency was seen")
         }
@@ -187,6 +193,13 @@ fn judged(status: &IntentStatus, about: &Context<'_>) -> BilingualText {
         IntentStatus::Aborted { activation } => {
             let run = about.run(activation);
             message(format!("按要求中止{}", run.zh), format!("{} is aborted as asked", run.en))
+        }
+        IntentStatus::ZoneStopped { activation, zone } => {
+            let (run, at) = (about.run(activation), about.zone(zone.as_str()));
+            message(
+                format!("{}按要求在{}停播，其余继续", run.zh, at.zh),
+                format!("{} is stopped in {} as asked; the rest goes on", run.en, at.en),
+            )
         }
         IntentStatus::Outranked { activation, by } => {
             let (run, by) = (about.run(activation), about.person(by));

@@ -8,7 +8,7 @@ use weir_model::directory::{
     Person, Plan, RosterName, Sound, Step, StepKind, Zone,
 };
 use weir_model::id::{CallId, Hash, Incarnation, IntentId, NodeId, StepId, WallMs};
-use weir_model::intent::{IntentRefusal, Mode, Priority};
+use weir_model::intent::{Intent, IntentRefusal, Mode, Priority};
 use weir_model::journal::{
     ActivationEnd, AttemptReason, CallEnd, Chain, EffectKey, EffectResult, Proof, StepState,
 };

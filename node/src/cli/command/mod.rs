@@ -33,7 +33,6 @@ use tracing_subscriber::EnvFilter;
 use weir_transport::{CaError, FolderError, IdentityError, KeyError};
 
 use super::client::ClientError;
-use crate::api::plans::PageOrder;
 use crate::cli::{Args, BoardCommand, Command, ConfigCommand, LinkCommand, TokenCommand};
 use crate::config::Config;
 use crate::host::log_output::LogOutput;
@@ -182,10 +181,7 @@ async fn ask(command: Command) -> anyhow::Result<()> {
         }
         Command::Person(command) => person::run(command).await,
         Command::Plan(command) => plan::run(command).await,
-        Command::Page { target, zone, audio, repeat, mode, not_after } => {
-            let order = PageOrder { audio, repeat, mode: mode.into(), not_after_s: not_after };
-            plan::send(&target, &format!("/api/v1/zones/{zone}/page"), &order).await
-        }
+        Command::Page(page) => plan::page(page).await,
         Command::MediaWorker | Command::Manual { .. } => Ok(()),
         Command::Call(command) => call::run(command).await,
         Command::Camera(command) => camera::run(command).await,

@@ -5,14 +5,17 @@ use chrono::{DateTime, Local};
 use serde_json::json;
 use weir_dispatch::plan::{ActivationStatus, Unreached};
 use weir_model::cluster::refusal::BilingualText;
+use weir_model::directory::narrow;
 use weir_model::intent::Mode;
 
 use super::cluster::show;
+use crate::api::broadcasts::BroadcastOrder;
 use crate::api::fact_text::{ending, state, why};
 use crate::api::plans::{
-    IntentProgress, LaunchBody, LocalRuns, PlanAnswer, RunDetails, RunWords, SentIntent,
+    IntentProgress, LaunchBody, LocalRuns, PageOrder, PlanAnswer, RunDetails, RunWords, SentIntent,
 };
 use crate::cli::client::{Client, escaped};
+use crate::cli::page::PageArgs;
 use crate::cli::{PlanCommand, RunArgs, Target, YesNo, local_time};
 use crate::clock_and_random;
 
@@ -56,6 +59,10 @@ pub(super) async fn run(command: PlanCommand) -> Result<()> {
         PlanCommand::Abort { target, activation, run } => {
             act(&target, &activation, "abort", about(run)).await
         }
+        PlanCommand::StopZone { target, activation, zone, run } => {
+            act(&target, &activation, "stop-zone", RunDetails { zone: Some(zone), ..about(run) })
+                .await
+        }
         PlanCommand::Confirm { target, activation, step, answer, run } => {
             let yes = Some(answer == YesNo::Yes);
             let about = RunDetails { step: Some(step), yes, ..about(run) };
@@ -79,6 +86,24 @@ pub(super) async fn run(command: PlanCommand) -> Result<()> {
             Ok(withdrawn(&how, intent)?)
         }
     }
+}
+
+pub(super) async fn page(args: PageArgs) -> Result<()> {
+    let PageArgs { target, zone, audio, text, priority, repeat, mode, not_after } = args;
+    let (zone, mode, not_after_s) = (narrow(&zone), mode.into(), not_after);
+    let zones: Vec<String> =
+        zone.split([',', '、', ' ']).filter(|one| !one.is_empty()).map(Into::into).collect();
+    if let ([zone], Some(audio), None) = (zones.as_slice(), audio.clone(), priority) {
+        let order = PageOrder { audio, repeat, mode, not_after_s };
+        return send(&target, &format!("/api/v1/zones/{zone}/page"), &order).await;
+    }
+    let (repeat, priority) = (Some(repeat), priority.unwrap_or_default());
+    send(
+        &target,
+        "/api/v1/broadcasts",
+        &BroadcastOrder { zones, text, audio, repeat, priority, mode, not_after_s },
+    )
+    .await
 }
 
 fn about(run: RunArgs) -> RunDetails {
@@ -127,8 +152,8 @@ fn withdrawn(how: &IntentProgress, intent: String) -> Result<(), NotDone> {
 }
 
 fn judged(sent: SentIntent) -> Result<(), NotDone> {
-    const DONE: [&str; 6] =
-        ["started", "joined", "awaits-second", "confirmed", "aborted", "repeats"];
+    const DONE: [&str; 7] =
+        ["started", "joined", "awaits-second", "confirmed", "aborted", "repeats", "zone-stopped"];
     match (sent.how.delivery.as_str(), sent.how.status.as_deref()) {
         ("judged", Some(status)) if DONE.contains(&status) => Ok(()),
         ("trying" | "unknown", _) => Err(NotDone::Unknown(sent.intent)),

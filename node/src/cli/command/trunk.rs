@@ -56,13 +56,17 @@ async fn password(target: &Target, number: &str, remove: bool) -> Result<()> {
     let request = TrunkPasswordRequest { password };
     let saved: TrunkPasswordSaved =
         client.put_json(&format!("/api/v1/trunks/{number}/password"), &request).await?;
-    show(target.asking.output, &saved, |saved| match saved.silent.is_empty() {
+    show(target.asking.output, &saved, self::saved)
+}
+
+pub(super) fn saved(saved: &TrunkPasswordSaved) -> String {
+    match saved.silent.is_empty() {
         true => "已保存 / saved".into(),
         false => {
             let silent = saved.silent.join(", ");
             format!("已保存；{silent} 联通后自动获取 / saved; {silent} will get it when reachable")
         }
-    })
+    }
 }
 
 async fn turn(target: &Target, number: &str, back: bool) -> Result<()> {

@@ -9,6 +9,13 @@ use super::{Plan, RING_TIMEOUT_MS, comes_in, declined, direct, plain};
 /// Groups that follow each other.
 const FOLLOWING_MAX: usize = 8;
 
+/// The node answers a live broadcast, and judges it.
+pub(super) fn page(code: &StarCode) -> Route {
+    let dials = code.page_number().map(|number| Dial { number, dial: None, at: None });
+    let group = Group::new(dials.into_iter().collect(), RING_TIMEOUT_MS);
+    Route { groups: vec![Group { kind: GroupKind::Ivr, ..group }], emergency: false }
+}
+
 impl Plan<'_> {
     /// One group after the other, and then whoever follows the last.
     pub(super) fn steps_of_group(&self, from: &str, number: &Extension) -> Vec<Group> {
@@ -105,7 +112,14 @@ impl Plan<'_> {
         from: &str,
         dialled: &str,
     ) -> Result<Option<RoutingDecision>, Declined> {
-        let Some(code) = StarCode::read(dialled).filter(|_| !comes_in(self.directory, from)) else {
+        let zone = || match self.route(dialled) {
+            Dialled::Zone(zone) if self.is_telephone(from) => {
+                Some(StarCode::PageZones(vec![zone.to_string()]))
+            }
+            _ => None,
+        };
+        let code = StarCode::read(dialled).or_else(zone);
+        let Some(code) = code.filter(|_| !comes_in(self.directory, from)) else {
             return Ok(None);
         };
         if !self.is_telephone(from) {
@@ -133,6 +147,9 @@ impl Plan<'_> {
             }
             StarCode::Intercom(number) => self.intercom(from, &number)?,
             StarCode::Voicemail(number) => self.call(from, self.mailbox(number)?),
+            StarCode::PageZones(_) | StarCode::PageSelection(_) => self.call(from, page(&code)),
+            // Only another site's node brings a voice.
+            StarCode::PageVoice(_) => return Ok(None),
             StarCode::Supervise(_, number) => self.call(from, self.supervise(dialled, &number)?),
         };
         Ok(Some(decision))

@@ -1,5 +1,5 @@
 //! What is known of runs beside the facts of their own site: who took charge of one, whichever
-//! console they sat at, and what is seen so far of pages that sound here.
+//! console they sat at, and what is seen so far of pages that sound.
 
 use std::collections::BTreeMap;
 
@@ -34,7 +34,7 @@ pub(crate) fn taken(seen: &Seen) -> TakenRuns {
 
 impl RunAnnotations {
     /// An attempt as it is now. While a page sounds, facts say nothing of its loudspeakers yet;
-    /// those of other sites are counted, and none is claimed to have answered.
+    /// where no evidence has come they are counted, and none is claimed to have answered.
     pub(super) fn so_far(
         &self,
         directory: &Directory,

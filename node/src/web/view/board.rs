@@ -192,6 +192,9 @@ pub(crate) fn named(directory: &Directory, id: &PlanId) -> BilingualText {
     if let Some(plan) = directory.plans.get(id) {
         return BilingualText { zh: plan.name_zh.clone(), en: plan.name_en.clone() };
     }
+    if let Some(name) = fact_text::broadcast_name(id) {
+        return name;
+    }
     // Its plan's id is the zone's behind a mark of its own.
     let Some(zone) = id.as_str().strip_prefix(PAGE_PREFIX) else {
         return BilingualText { zh: id.to_string(), en: id.to_string() };
@@ -483,6 +486,7 @@ mod tests {
             started: WallMs(0),
             steps: Vec::new(),
             ended: None,
+            typed: None,
         };
         let first = (NodeId(1), vec![half(waits), half(began)]);
         let awaiting = BTreeMap::from([first, (NodeId(2), vec![half(waits)])]);

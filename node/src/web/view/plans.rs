@@ -225,6 +225,7 @@ pub(super) fn paged(directory: &Directory, step: &StepId, audio: &AudioId) -> Pr
 fn spoken(directory: &Directory, sound: &Sound) -> String {
     match sound {
         Sound::Text(text) => text.clone(),
+        Sound::Live => String::new(),
         Sound::Audio(id) => {
             directory.audio.get(id).map(|audio| audio.text.clone()).unwrap_or_default()
         }

@@ -43,15 +43,17 @@ struct SpeakerLine {
 
 pub(crate) fn zones(directory: &Directory, seen: &Seen, wired: &ScreenSources) -> Vec<ZoneLine> {
     let lines = directory.zones.values().map(|zone| {
+        let views = (wired.speakers)(zone);
         let speakers: Vec<SpeakerLine> = zone
             .speakers
             .iter()
-            .map(|speaker| {
-                let sight = (wired.speaker)(&zone.site, &speaker.id);
+            .enumerate()
+            .map(|(at, speaker)| {
+                let sight = views.get(at);
                 SpeakerLine {
                     id: speaker.id.to_string(),
                     extension: speaker.extension.to_string(),
-                    registered: sight.map(|sight| sight.registered),
+                    registered: sight.and_then(|sight| sight.registered),
                     state: sight.map(|sight| sight.state),
                 }
             })

@@ -19,6 +19,7 @@ use toml::de::{DeTable, DeValue};
 
 use super::calendar::Calendar;
 use super::check::check_record;
+use super::dial_up::DialUp;
 use super::fault::{Fault, FaultCode, Findings, Problem, fault};
 use super::keyword::Keyword;
 use super::limits::{FILE_MAX_BYTES, MISTAKES_MAX};
@@ -129,6 +130,9 @@ const RESOURCE_SECTIONS: &[ResourceSection] = &[
     ResourceSection { word: Calendar::KIND, zh: "日历", read: records::calendar },
     ResourceSection { word: CallQueue::KIND, zh: "队列", read: telephony::queue },
     ResourceSection { word: Menu::KIND, zh: "语音菜单", read: telephony::menu },
+    ResourceSection {
+        word: DialUp::KIND, zh: "电话接入的扬声器", read: telephony::dial_up
+    },
     ResourceSection { word: RecordingPolicy::KIND, zh: "录音策略", read: telephony::recording },
     ResourceSection {
         word: SupervisionRule::KIND, zh: "调度权限", read: telephony::supervision

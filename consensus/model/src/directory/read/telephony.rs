@@ -8,7 +8,8 @@ use crate::directory::number::{narrow, plain};
 use crate::directory::resource_body::ResourceBody;
 use crate::directory::shared_number::is_dialable;
 use crate::directory::{
-    CallQueue, Keyword, Menu, MenuStep, RecordingPolicy, Resource, RoleKind, SupervisionRule,
+    CallQueue, DialUp, Keyword, Menu, MenuStep, RecordingPolicy, Resource, RoleKind,
+    SupervisionRule,
 };
 use crate::id::{Extension, RosterId, SiteId};
 
@@ -23,6 +24,16 @@ fn words<W: Keyword>(read: &mut Reader, fields: &Fields<'_>, key: &str) -> Optio
     read.maybe(fields, key)?;
     let entries = read.list(fields, key);
     Some(entries.into_iter().filter_map(|(path, value)| read.as_word(value, path)).collect())
+}
+
+pub(super) fn dial_up(read: &mut Reader, fields: &Fields<'_>, stand_in: &str) -> Option<Resource> {
+    read.only(fields, &["speaker", "number", "wait_s"]);
+    let speaker = read.extension(fields, "speaker", stand_in);
+    let dial_up = DialUp {
+        number: plain(&read.text(fields, "number")),
+        wait_s: read.number_or(fields, "wait_s", DialUp::default().wait_s),
+    };
+    dial_up.resource(speaker?.as_str())
 }
 
 pub(super) fn recording(

@@ -1,5 +1,6 @@
 //! A site with loudspeakers that do what they are told, in simulated time.
 
+mod live;
 mod queues;
 mod random;
 mod speakers;
@@ -29,6 +30,7 @@ pub(super) fn key(n: u8) -> EffectKey {
 
 pub(super) fn horn(number: u16) -> Loudspeaker {
     Loudspeaker {
+        dial_up_ms: None,
         id: SpeakerId::new(format!("horn-{number}")).unwrap(),
         number: Extension::new(number.to_string()).unwrap(),
     }
@@ -37,6 +39,8 @@ pub(super) fn horn(number: u16) -> Loudspeaker {
 /// Ten seconds, twice, in zone 5403, without evidence.
 pub(super) fn page(n: u8, numbers: &[u16]) -> Page {
     Page {
+        chime_ms: 0,
+        is_live: false,
         key: key(n),
         zone: zone("5403"),
         speakers: numbers.iter().copied().map(horn).collect(),

@@ -1,0 +1,105 @@
+//! Live broadcasts. Whoever dials a zone, or holds the console's key, is answered by the node. Each
+//! site concerned gets an intent like any other page, and the voice beside it: the caller's own
+//! site directly, another one by a call between the sites.
+
+mod call;
+pub(crate) mod evidence;
+mod feeds;
+mod selection;
+
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+
+use tokio::sync::watch;
+use tokio::time::timeout;
+use weir_consensus::disk::RocksDisk;
+use weir_consensus::net::QuicTransport;
+use weir_consensus::site::{Delivery, Outbox, SiteView};
+use weir_dispatch::plan::ActivationStatus;
+use weir_model::codec;
+use weir_model::id::{NodeId, PersonId};
+use weir_model::intent::{
+    Intent, IntentBody, IntentStatus, LIVE_PLAN, Mode, Priority, SignedIntent,
+};
+use weir_transport::Identity;
+
+pub(crate) use call::BroadcastCall;
+pub(crate) use feeds::{LiveFeeds, voice_key};
+pub(crate) use selection::{Selection, SelectionError, SitePart};
+
+use crate::clock_and_random;
+use crate::consensus::Runtime;
+use selection::Selections;
+
+/// A live order that takes longer is not carried out. Clocks of two sites may differ by this much.
+const ORDER_WINDOW_MS: u64 = 120_000;
+/// For a site's answer, and for its order and its voice to meet.
+const START_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// What a node needs to order a broadcast; it is whole only after telephony has started.
+pub(crate) struct OrderSender {
+    pub(crate) me: NodeId,
+    pub(crate) identity: Arc<Identity>,
+    pub(crate) outbox: Arc<Outbox<RocksDisk, QuicTransport>>,
+    pub(crate) own_site: watch::Receiver<Arc<SiteView>>,
+}
+
+/// See the module; clones share it.
+#[derive(Clone, Default)]
+pub(crate) struct Broadcasts {
+    pub(crate) feeds: LiveFeeds,
+    pub(crate) selections: Selections,
+    sender: Arc<OnceLock<OrderSender>>,
+}
+
+impl Broadcasts {
+    pub(crate) fn start(&self, sender: OrderSender) {
+        // There is one for the node's life.
+        let _ = self.sender.set(sender);
+    }
+
+    /// Whether the site has started it.
+    async fn order(&self, who: &PersonId, part: &SitePart) -> Option<()> {
+        let (sender, now) = (self.sender.get()?, clock_and_random::wall());
+        let intent = Intent {
+            id: part.intent,
+            home: part.site.clone(),
+            body: IntentBody::Broadcast(part.broadcast.clone()),
+            who: who.clone(),
+            via: sender.me,
+            priority: Priority::of(part.broadcast.level()),
+            mode: Mode::Real,
+            issued: now,
+            not_after: now.plus_ms(ORDER_WINDOW_MS),
+            attempt: 1,
+        };
+        let bytes = codec::encode(&intent).ok()?;
+        let signature = sender.identity.sign(&bytes).to_vec();
+        let signed = SignedIntent::new(bytes, signature, sender.me);
+        let delivery = sender.outbox.send::<Runtime>(intent, signed, START_TIMEOUT).await;
+        let has_started = matches!(delivery, Ok(Delivery::Judged(IntentStatus::Started { .. })));
+        if !has_started {
+            tracing::warn!(site = %part.site, ?delivery, "喊话未能开始 / a live broadcast did not start");
+        }
+        has_started.then_some(())
+    }
+
+    /// The live run of this site that has this key, once it `fits`. `None`: not in time.
+    async fn run(
+        &self,
+        key: &str,
+        within: Duration,
+        fits: fn(&ActivationStatus) -> bool,
+    ) -> Option<ActivationStatus> {
+        let find = |view: &SiteView| {
+            let mut runs = view.picture.activations.iter();
+            let is_it = |run: &&ActivationStatus| {
+                run.plan.as_str() == LIVE_PLAN && voice_key(run.id.0) == key
+            };
+            runs.find(is_it).filter(|run| fits(run)).cloned()
+        };
+        let mut view = self.sender.get()?.own_site.clone();
+        let found = timeout(within, view.wait_for(|view| find(view).is_some())).await.ok()?.ok()?;
+        find(&found)
+    }
+}

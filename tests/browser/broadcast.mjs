@@ -1,0 +1,86 @@
+// A dispatcher who speaks and types to ticked zones, for the story `between::broadcast`. It ends
+// with 1 at the first thing that is not as it should be; the story judges what sounded.
+//
+// Arguments: Chromium, the console's URL, person, password, a sound file as the microphone.
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+
+import { chromium } from 'playwright-core';
+
+const [executablePath, url, person, password, says] = process.argv.slice(2);
+const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
+const args = [
+  '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run',
+  '--disable-background-networking', '--disable-component-update', '--disable-sync',
+  '--allow-loopback-in-peer-connection', '--use-fake-device-for-media-stream',
+  '--use-fake-ui-for-media-stream', `--use-file-for-fake-audio-capture=${says}`,
+];
+
+/** A tone that lasts is noise to those who take noise away. */
+function keepTheTone() {
+  const open = navigator.mediaDevices.getUserMedia.bind(navigator.mediaDevices);
+  const off = { echoCancellation: false, noiseSuppression: false, autoGainControl: false };
+  navigator.mediaDevices.getUserMedia = ({ audio }) => open({ audio: { ...audio, ...off } });
+}
+
+async function isAccessible(page, part) {
+  await page.evaluate(AXE);
+  const { violations } = await page.evaluate((within) => window.axe.run(within), part);
+  const serious = violations.filter(({ impact }) => ['serious', 'critical'].includes(impact));
+  if (serious.length > 0) throw new Error(JSON.stringify(serious.map(({ nodes }) => nodes[0])));
+}
+
+const sounds = (page, zone, speakers) => (
+  page.getByTestId(`zone-${zone}`).locator(`[data-sounding="${speakers}"]`).waitFor()
+);
+const isSilent = (page, zone) => page.getByTestId(`stop-${zone}`).waitFor({ state: 'detached' });
+
+async function speaks(page) {
+  await page.getByTestId('tick-site-HQ').check();
+  await page.locator('[data-tick="5403"]').check();
+  await isAccessible(page, '[data-testid="zones"]');
+  await page.keyboard.down('F7');
+  await page.locator('[data-testid="speak"][data-talks="true"]').waitFor();
+  // Of the village's two, the one that is dialled has no line.
+  await Promise.all([sounds(page, '1401', 2), sounds(page, '1402', 1), sounds(page, '5403', 1)]);
+  await page.waitForTimeout(2_000);
+  await page.keyboard.up('F7');
+  await Promise.all([isSilent(page, '1401'), isSilent(page, '1402')]);
+}
+
+async function types(page) {
+  await page.locator('[data-tick="5403"]').uncheck();
+  await page.getByTestId('broadcast-type').click();
+  await page.keyboard.insertText('洪水红色预警，请立即转移。');
+  await page.getByTestId('broadcast-repeat').selectOption('4');
+  await isAccessible(page, '[data-testid="broadcast-dialog"]');
+  await page.getByTestId('broadcast-go-real').click();
+  await sounds(page, '1401', 2);
+  await page.getByTestId('stop-1401').click();
+  await page.getByTestId('stop-zone').click();
+  await isSilent(page, '1401');
+  await page.getByText('洪水红色预警，请立即转移。').first().waitFor();
+}
+
+const browser = await chromium.launch({ executablePath, args });
+try {
+  const viewport = { width: 1366, height: 768 };
+  const options = { viewport, ignoreHTTPSErrors: true, locale: 'zh-CN', reducedMotion: 'reduce' };
+  const page = await (await browser.newContext(options)).newPage();
+  page.on('pageerror', (error) => {
+    process.stderr.write(`error on the page: ${error.message}\n`);
+    process.exitCode = 1;
+  });
+  await page.addInitScript(keepTheTone);
+  await page.goto(url);
+  await page.getByTestId('person').fill(person);
+  await page.getByTestId('password').fill(password);
+  await page.keyboard.press('Enter');
+  await page.getByTestId('desk').waitFor();
+  await page.getByTestId('phone-on').click(); await page.keyboard.press('Enter'); // TEMP
+  await page.locator('[data-testid="phone"][data-standing="on"]').waitFor();
+  await speaks(page);
+  await types(page);
+} finally {
+  await browser.close();
+}
