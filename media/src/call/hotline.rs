@@ -66,10 +66,11 @@ impl Exchange {
     pub async fn offer_call_back(
         &self,
         agent: OriginationOrder,
+        queue: String,
     ) -> Result<Result<DialPermit, RingOutcome>, Declined> {
         let (reply, outcome) = oneshot::channel();
         // Without room, or a taker, the reply is dropped with it.
-        let _ = self.call_backs.try_send(CallBackOrder::Serve(Box::new(agent), reply));
+        let _ = self.call_backs.try_send(CallBackOrder::Serve(Box::new(agent), queue, reply));
         outcome.await.unwrap_or(Ok(Err(RingOutcome::Withdrawn)))
     }
 }

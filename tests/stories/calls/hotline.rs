@@ -117,8 +117,10 @@ async fn a_menu_leads_to_the_agent_who_has_the_skill() -> Result<()> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn who_keeps_his_place_is_called_back_once_though_the_node_dies() -> Result<()> {
+    const RECORDED: &str = "\n[[recording]]\nsite = \"R3\"\nnumbers = [\"5800\"]\n";
     // A node that has just started does not know yet that no agent is signed in.
-    let mut site = open(&HOTLINE.replace("ring_s = 5", "ring_s = 5\nannounce_s = 10")).await?;
+    let hotline = HOTLINE.replace("ring_s = 5", "ring_s = 5\nannounce_s = 10");
+    let mut site = open(&(hotline + RECORDED)).await?;
     let mut agent = site.pjsua("5110", &Conduct::answers(&[PCMA], Some(100))).await?;
     let mut caller = site.baresip("5101", Answers::ByHand).await?;
     let mut later = site.baresip("5102", Answers::ByHand).await?;
@@ -153,6 +155,12 @@ async fn who_keeps_his_place_is_called_back_once_though_the_node_dies() -> Resul
     caller.answer()?;
     hears("the agent hears who was called", 1.5, || Ok(tone_s(&agent.heard_so_far()?))).await?;
     agent_is(&mut site, 0, "talking").await?;
+    eventually_every(LOOK, "the call back is recorded", PATIENCE, async || {
+        let list = site.json(&["recording", "list", "5101"]).await?;
+        ensure!(list["recordings"][0].is_object(), "{list}");
+        Ok(())
+    })
+    .await?;
     caller.hang_up()?;
     agent.over(PATIENCE).await?;
     agent.forget();

@@ -12,6 +12,7 @@ use weir_media_rules::queue::RingOutcome;
 
 use super::connecting::{Transfer, TransferAttempt};
 use super::origination::{MAX_FORWARDS, Origination, OriginationOrder};
+use super::recording::RecordedBy;
 use super::transfer::PartedLeg;
 use crate::call::parts::{CallParts, ms};
 use crate::call::routing::{CallerAuthentication, Declined, Origin, RoutingDecision};
@@ -49,8 +50,8 @@ pub(in crate::call) enum CallBackOrder {
     Forget {
         from: String,
     },
-    /// An agent is rung, and then the caller whom he is shown.
-    Serve(Box<OriginationOrder>, AgentReply),
+    /// An agent is rung for this queue, and then the caller whom he is shown.
+    Serve(Box<OriginationOrder>, String, AgentReply),
 }
 
 /// Waits and calls until `stop`.
@@ -79,8 +80,8 @@ pub(in crate::call) async fn follow(
                     let _ = reply.send(wait_for(&parts, &mut call_backs, (now_ms, &from)));
                 }
                 Some(CallBackOrder::Forget { from }) => _ = call_backs.remove(&from),
-                Some(CallBackOrder::Serve(agent, reply)) => {
-                    parts.tasks.spawn(serve(parts.clone(), *agent, reply, stop.clone()));
+                Some(CallBackOrder::Serve(agent, queue, reply)) => {
+                    parts.tasks.spawn(serve(parts.clone(), (*agent, queue), reply, stop.clone()));
                 }
                 None => return,
             },
@@ -165,7 +166,7 @@ async fn ring(parts: &CallParts, order: OriginationOrder) -> Result<PartedLeg, R
 /// The caller is dialled by the agent's rights.
 async fn serve(
     parts: CallParts,
-    agent: OriginationOrder,
+    (agent, queue): (OriginationOrder, String),
     reply: AgentReply,
     stop: CancellationToken,
 ) {
@@ -177,9 +178,11 @@ async fn serve(
     let (go, may_go) = oneshot::channel();
     // Whoever asked and is gone lets nobody be dialled.
     let _ = reply.send(Ok(rung.as_ref().map(|_| DialPermit(go)).map_err(|outcome| *outcome)));
-    if let Ok(party) = rung
+    if let Ok(mut party) = rung
         && timeout(PERMIT_TIMEOUT, may_go).await == Ok(Ok(()))
     {
+        let agent_at = party.who.at.clone();
+        party.who.recorded = RecordedBy::of_queue(parts.recorder.as_ref(), queue, agent_at);
         let transfer = Transfer { parts, stop, max_forwards: MAX_FORWARDS, emergency: false };
         transfer.carry_out(party, None, attempt).await;
     }

@@ -9,6 +9,7 @@ use tokio::sync::oneshot;
 use tokio::time::{Instant, sleep_until};
 use weir_media_rules::call::{CallStatus, Side};
 use weir_model::directory::{Codec, RecordingNotice, StarCode};
+use weir_model::id::SiteId;
 
 use super::CallTask;
 use super::waiting::relay_side;
@@ -58,6 +59,17 @@ pub(super) struct RecordedBy {
 }
 
 impl RecordedBy {
+    /// Of an agent who calls back for a queue: the call itself does not name the queue.
+    pub(super) fn of_queue(
+        recorder: Option<&CallRecorder>,
+        queue: String,
+        agent_at: Option<SiteId>,
+    ) -> Self {
+        let sites = agent_at.into_iter().collect();
+        let subject = RecordingSubject { named: vec![queue], sites, emergency: false };
+        Self { rule: recorder.is_some_and(|one| one.rules.wants(&subject)), request: false }
+    }
+
     pub(super) fn or(self, other: Self) -> Self {
         Self { rule: self.rule || other.rule, request: self.request || other.request }
     }

@@ -170,7 +170,8 @@ async fn offer(
     let caller =
         CallerDisplay { from: owed.number.clone(), name, line: owed.line.clone(), conversation };
     let Some((mut claimed, order)) = ticket.claim(&agent, &caller).await else { return Ok(false) };
-    let rung = hotline.exchange.offer_call_back(order).await.map_err(|declined| declined.reason)?;
+    let rung = hotline.exchange.offer_call_back(order, owed.queue.clone()).await;
+    let rung = rung.map_err(|declined| declined.reason)?;
     let permit = match rung {
         Ok(permit) => permit,
         Err(outcome) => {
