@@ -214,6 +214,8 @@ impl ConsoleLeg {
                     (ConsoleLegState::Ringing, false) if elsewhere => ConsoleTexts::elsewhere(),
                     (ConsoleLegState::Ringing, false) => ConsoleTexts::missed(),
                     _ if reason == Some(Reason::Preempted) => ConsoleTexts::preempted(),
+                    _ if reason == Some(Reason::Busy) => ConsoleTexts::of_refusal(486, ""),
+                    _ if reason == Some(Reason::Unreached) => ConsoleTexts::of_refusal(480, ""),
                     _ => ConsoleTexts::hung_up_there(),
                 };
                 self.end(words);

@@ -27,7 +27,8 @@ fn closing(reason: Option<Reason>) -> CloseReason {
         Some(Reason::MediaLost) => CloseReason::Lost,
         Some(Reason::NodeStopped) => CloseReason::Stopped,
         Some(Reason::NotAcceptable) => CloseReason::Fault,
-        Some(Reason::CompletedElsewhere | Reason::Preempted) | None => CloseReason::HungUp,
+        Some(Reason::CompletedElsewhere | Reason::Preempted | Reason::Busy | Reason::Unreached)
+        | None => CloseReason::HungUp,
     }
 }
 

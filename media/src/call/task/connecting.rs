@@ -8,6 +8,7 @@ use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout_at};
 use tokio_util::sync::CancellationToken;
 use weir_media_rules::call::{Dial, Group, GroupKind, LegEvent, Route};
+use weir_media_rules::sip::reason::Reason;
 use weir_model::id::SiteId;
 
 use super::CallTask;
@@ -171,7 +172,9 @@ impl Transfer {
                 goes.leg.tell_referrer(code).await;
             }
             let Some(next) = fallback.next(goes.take().map(TransferAttempt::party)) else {
-                return leg.leg.release(None).await;
+                // Without a sender, he himself wanted the call.
+                let reason = fallback.sender.is_none().then(|| Reason::of_refusal(code));
+                return leg.leg.release(reason).await;
             };
             (stays, target) = (leg, next);
         }

@@ -34,7 +34,10 @@
       <b>{text}</b>
       <a href={link.site(alarm.site)}>{site}</a>
       <span class="num small">{at(alarm.raised_ms)}</span>
-      {#if alarm.cleared_ms === null}
+      {#if alarm.kind === 'call_back_failed'}
+        <!-- It counts as cleared only so that acknowledging it is enough. -->
+        <b class="small active">{t('alarms.notReached')}</b>
+      {:else if alarm.cleared_ms === null}
         <b class="small active">{t('alarms.active')}</b>
       {:else}
         <b class="num small cleared">{t('alarms.cleared', { at: at(alarm.cleared_ms) })}</b>

@@ -12,6 +12,7 @@ export const enDuty: Record<keyof typeof zhDuty, string> = {
   'alarms.all': 'Show all {n}',
   'alarms.fewer': 'Show fewer',
   'alarms.active': 'Active',
+  'alarms.notReached': 'Not reached',
   'alarms.cleared': 'Cleared {at}',
   'alarms.acknowledge': 'Acknowledge',
   'alarms.acknowledgeOf': 'Acknowledge alarm: {site}, {text}',

@@ -9,6 +9,7 @@ export const zhDuty = {
   'alarms.all': '展开全部 {n} 条',
   'alarms.fewer': '收起',
   'alarms.active': '未恢复',
+  'alarms.notReached': '未接通',
   'alarms.cleared': '{at} 已恢复',
   'alarms.acknowledge': '确认',
   'alarms.acknowledgeOf': '确认告警：{site}，{text}',

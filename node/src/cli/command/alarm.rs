@@ -30,7 +30,12 @@ pub(super) async fn alarm(command: AlarmCommand) -> Result<()> {
 
 fn line(alarm: &AlarmAnswer) -> String {
     let AlarmAnswer { id, site, text_zh, text_en, .. } = alarm;
-    let state = if alarm.cleared_ms.is_some() { "已恢复 cleared" } else { "未恢复 active" };
+    let state = match alarm.cleared_ms {
+        // It counts as cleared only so that acknowledging it is enough.
+        _ if alarm.kind == "call_back_failed" => "未接通 not reached",
+        Some(_) => "已恢复 cleared",
+        None => "未恢复 active",
+    };
     let seen = match &alarm.acknowledged {
         Some(seen) => format!("已确认 acknowledged: {}", seen.by()),
         None => "未确认 not acknowledged".into(),
