@@ -33,7 +33,7 @@ use weir_model::directory::{EMERGENCY, StarCode};
 use weir_model::id::{CallId, PersonId};
 
 pub use announcement::Announcer;
-pub use record::{CallEventRecord, RefusedCall};
+pub use record::{CallEventRecord, PREEMPTED_CODE, RefusedCall};
 pub use registry::{CallState, CallView};
 pub use saved::{CallSave, SavedCall};
 pub use settings::{NumberSettings, RefusalPrompts, SettingsOf, WaitingMusic};

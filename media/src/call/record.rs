@@ -5,6 +5,9 @@ use weir_media_rules::sip::sdp::SdpError;
 use weir_model::id::{CallId, ConversationId, PersonId};
 use weir_model::journal::{CallEnd, FactBody};
 
+/// A call that gives its channel to an urgent one ends as refused with this status, which no other
+/// answered call does. The journal's format has no reason of its own for it.
+pub const PREEMPTED_CODE: u16 = 503;
 /// Longest number in a fact, in bytes.
 const NUMBER_MAX_BYTES: usize = 32;
 

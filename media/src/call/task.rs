@@ -47,7 +47,7 @@ use weir_model::id::{CallId, ConversationId, PersonId};
 
 use super::legs::{CallLegs, CallReport};
 use super::parts::stop_listening;
-use super::record::CallEventRecord;
+use super::record::{CallEventRecord, PREEMPTED_CODE};
 use super::registry::{CallOrder, CallState};
 
 use crate::rtp::is_own_address;
@@ -481,7 +481,12 @@ impl CallTask {
         }
     }
 
-    fn record(&mut self, record: CallRecord) {
+    fn record(&mut self, mut record: CallRecord) {
+        if let CallRecord::Ended { why, .. } = &mut record
+            && self.preemption.is_some()
+        {
+            *why = CallEndReason::Refused { code: PREEMPTED_CODE };
+        }
         match &record {
             CallRecord::Answered { by, .. } => {
                 // Whoever speaks to a mailbox may want to be called back.

@@ -11,11 +11,12 @@ use weir_model::directory::Codec;
 
 use super::CallTask;
 use super::waiting::relay_side;
+use crate::call::record::PREEMPTED_CODE;
 use crate::leg::Leg;
 use crate::softphone::ConsoleTexts;
 
 /// For a caller whose call still rings.
-pub(super) const REFUSAL: (u16, &str) = (503, ConsoleTexts::PREEMPTED);
+pub(super) const REFUSAL: (u16, &str) = (PREEMPTED_CODE, ConsoleTexts::PREEMPTED);
 /// After the last word, for the telephone's own delay.
 const END_DELAY: Duration = Duration::from_millis(400);
 

@@ -47,6 +47,8 @@ pub(in crate::call) enum Talker {
     Telephone(u64),
     /// By the number of a console.
     Number(String),
+    /// By his number; a dispatcher takes his place.
+    Replaced(String),
 }
 
 /// Where somebody is sent on to.
@@ -82,7 +84,11 @@ pub(super) enum PartingTarget {
         queue: String,
     },
     /// To another call, which asked.
-    Call(oneshot::Sender<PartedLeg>),
+    Call {
+        reply: oneshot::Sender<PartedLeg>,
+        /// Whoever leaves has not chosen to.
+        is_taken_over: bool,
+    },
 }
 
 /// Somebody on the line, taken out of a call.
@@ -144,6 +150,14 @@ async fn take_over(
     given.map(|party| PartingTarget::Party(Box::new(party))).ok_or_else(unknown)
 }
 
+fn end_reason(leaves: Side, target: &PartingTarget) -> CallEndReason {
+    match (target, leaves) {
+        (PartingTarget::Call { is_taken_over: true, .. }, _) => CallEndReason::Operator,
+        (_, Side::A) => CallEndReason::CallerHungUp,
+        (_, Side::B) => CallEndReason::CalleeHungUp,
+    }
+}
+
 pub(super) fn other(side: Side) -> Side {
     match side {
         Side::A => Side::B,
@@ -195,12 +209,16 @@ impl CallTask {
             // Who asked has been told that it did not go.
             PartingRequest::GiveUp { reply, .. } if reply.is_closed() => {}
             PartingRequest::GiveUp { talker, reply } => {
+                let is_taken_over = matches!(talker, Talker::Replaced(_));
                 let leaves = match talker {
                     Talker::Telephone(leg) => self.legs.side_of(leg),
-                    Talker::Number(number) => self.side_of(&number),
+                    Talker::Number(number) | Talker::Replaced(number) => self.side_of(&number),
                 };
                 let leaves = leaves.filter(|_| self.bridge.by().is_some())?;
-                return Some(Parting { leaves, target: PartingTarget::Call(reply) });
+                return Some(Parting {
+                    leaves,
+                    target: PartingTarget::Call { reply, is_taken_over },
+                });
             }
             PartingRequest::Transfer { by, to, reply } => {
                 let judged = self.judge_order(by, to).await;
@@ -232,7 +250,7 @@ impl CallTask {
             }
             (Some(side), TransferTarget::InPlaceOf(call, number)) => {
                 let orders = self.parts.registry.orders(call).filter(|_| call != self.id);
-                let party = take_over(orders, Talker::Number(number)).await;
+                let party = take_over(orders, Talker::Replaced(number)).await;
                 if let Ok(PartingTarget::Party(party)) = &party {
                     self.conversation = Some(party.who.conversation);
                 }
@@ -398,10 +416,7 @@ impl CallTask {
         let by = self.bridge.by().map(str::to_owned);
         let (stays, goes) = (self.take_out(other(leaves)), self.take_out(leaves));
         let talked_ms = Some(self.now_ms().saturating_sub(since_ms));
-        let why = match leaves {
-            Side::A => CallEndReason::CallerHungUp,
-            Side::B => CallEndReason::CalleeHungUp,
-        };
+        let why = end_reason(leaves, &target);
         self.parts.registry.set_ending(self.id, leaves, CallEnding::Transferred);
         self.record(CallRecord::Ended { why, by, talked_ms, missed: false });
         self.close();
@@ -413,7 +428,7 @@ impl CallTask {
         let (Some(stays), Some(goes)) = (stays, goes) else { return };
         let transfer = Transfer { parts, stop, max_forwards, emergency };
         match target {
-            PartingTarget::Call(reply) => {
+            PartingTarget::Call { reply, .. } => {
                 match reply.send(stays) {
                     Ok(()) => {
                         // A telephone is told in its other call.
@@ -440,5 +455,18 @@ impl CallTask {
                 transfer.carry_out(stays, Some(goes), TransferAttempt::party(*party)).await;
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn whose_call_is_taken_over_has_not_hung_up() {
+        let why = |is_taken_over| {
+            end_reason(Side::A, &PartingTarget::Call { reply: oneshot::channel().0, is_taken_over })
+        };
+        assert_eq!([true, false].map(why), [CallEndReason::Operator, CallEndReason::CallerHungUp]);
     }
 }

@@ -1,5 +1,6 @@
 //! Telephone calls and conferences as sentences, by the names of who talks.
 
+use weir_media::call::PREEMPTED_CODE;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::ExtensionKind;
 use weir_model::id::Extension;
@@ -112,6 +113,9 @@ fn cut_off(why: &CallEnd) -> BilingualText {
     match why {
         CallEnd::MediaLost => message("（声音中断）", " (the sound was lost)"),
         CallEnd::Operator { .. } => message("（由控制台结束）", " (ended from a console)"),
+        CallEnd::Refused { code: PREEMPTED_CODE } => {
+            message("（线路让给优先呼叫）", " (an urgent call took the line)")
+        }
         CallEnd::NodeStopped => message("（节点停止）", " (the node stopped)"),
         _ => message("", ""),
     }
