@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
+use weir_model::directory::StarCode;
 use weir_model::id::{Hash, NodeId, PersonId, SiteId, WallMs};
 use weir_model::record::{RecordEntry, RecordState, Switch};
 
@@ -136,6 +137,8 @@ pub struct RecordedParty {
     /// From the beginning of the recording.
     pub gaps: Vec<Gap>,
     ends: WallMs,
+    /// In his last part. A supervisor is recorded only while he speaks into the call.
+    supervises: bool,
 }
 
 /// See the module.
@@ -243,14 +246,22 @@ impl Recording {
             .parts()
             .flat_map(|part| part.parties.iter().enumerate().map(move |party| (part, party)))
         {
+            let supervises = matches!(StarCode::read(&part.dialled), Some(StarCode::Supervise(..)));
             if all.iter().all(|known| known.who.number != who.number) {
                 let (who, site) = (who.clone(), part.site.clone());
-                all.push(RecordedParty { who, site, gaps: Vec::new(), ends: part.began });
+                all.push(RecordedParty {
+                    who,
+                    site,
+                    gaps: Vec::new(),
+                    ends: part.began,
+                    supervises,
+                });
             }
             let Some(party) = all.iter_mut().find(|one| one.who.number == who.number) else {
                 continue;
             };
-            if part.began.since(party.ends) >= BREAK_MIN_MS {
+            let supervised = std::mem::replace(&mut party.supervises, supervises);
+            if !supervised && !supervises && part.began.since(party.ends) >= BREAK_MIN_MS {
                 let (from_ms, ms) = (ms(self.began(), party.ends), ms(party.ends, part.began));
                 party.gaps.push(Gap { from_ms, ms, why: GapCause::NotRecorded });
             }

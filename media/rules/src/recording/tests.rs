@@ -133,6 +133,16 @@ fn parts_of_two_sites_and_two_lives_are_one_recording_in_any_order() {
 }
 
 #[test]
+fn the_time_that_a_supervisor_only_listens_is_no_gap() {
+    let mut barges_in = part("R3", 2, 11_000, 2_000, "5109");
+    barges_in[0].texts[1] = "*335101".into();
+    let takes_over = part("R3", 3, 19_000, 4_000, "5109");
+    let recording = sum([part("R3", 1, 10_000, 9_000, "5101"), barges_in, takes_over].concat());
+    let gaps: Vec<usize> = recording.parties().iter().map(|party| party.gaps.len()).collect();
+    assert_eq!(gaps, [0, 0]);
+}
+
+#[test]
 fn it_is_open_until_it_is_copied_and_lies_where_nobody_has_removed_it() {
     let mut recording = sum(part("R3", 1, 0, 1_000, "5101"));
     assert!(recording.is_open());
