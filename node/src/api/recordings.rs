@@ -217,7 +217,8 @@ pub(crate) async fn search(
     headers: HeaderMap,
 ) -> Result<Json<RecordingsAnswer>, Problem> {
     let who = author(&node, &headers)?.person;
-    let (found, more) = node.recordings.search(&query, who.as_ref()).await?;
+    let numbering = node.config.numbering();
+    let (found, more) = node.recordings.search(&query, &numbering, who.as_ref()).await?;
     let mut recordings = Vec::new();
     for (id, recording) in found {
         recordings.push(AskedRecording { id, recording, who: who.clone() }.answer(&node).await);
