@@ -202,6 +202,12 @@ export interface CallLine {
   dialled_name: string | null;
   by: string | null;
   by_name: string | null;
+  /** `from` is a line: the caller's own number is not known. */
+  from_line?: boolean;
+  /** Where `by` is no telephone; `hotline` is a queue or a menu. */
+  by_kind?: 'line' | 'mailbox' | 'hotline' | null;
+  /** The telephone of the call's own site that was called and did not take it. */
+  missed_by?: string | null;
   rings: string[];
   state: CallState;
   at_ms: number;
@@ -314,6 +320,8 @@ export interface PhoneSeen {
   connected: boolean;
   /** In this person's mailbox. */
   new_messages: number;
+  /** Of this number. */
+  settings?: TelephoneSettings;
   /** Oldest first. */
   calls: PhoneCall[];
 }

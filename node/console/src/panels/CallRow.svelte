@@ -27,12 +27,19 @@
   /** A call button would repeat it, a release too, without asking. */
   const supervises = $derived(parseSupervisionCode(call.dialled) !== null);
   /** The other side: who answered, or who was dialled. Nobody calls an emergency number
-   * back, nor a room that one joins on its own board. */
-  const reached = $derived(
-    call.by !== null ? { number: call.by, name: call.by_name }
-      : call.emergency ? null : { number: call.dialled, name: call.dialled_name },
-  );
+   * back, nor a room that one joins on its own board, nor a line or a mailbox. */
+  const reached = $derived.by(() => {
+    if (call.by !== null && call.by_kind !== 'line' && call.by_kind !== 'mailbox') {
+      return { number: call.by, name: call.by_name };
+    }
+    const number = call.missed_by ?? call.dialled;
+    if (call.emergency) return null;
+    return { number, name: number === call.dialled ? call.dialled_name : null };
+  });
   const answered = $derived(!supervises && call.by !== null && call.by !== call.dialled);
+  /** The node has answered, and no person. An agent's answer begins a call of its own. */
+  const waits = $derived(call.by_kind === 'hotline');
+  const abandoned = $derived(waits && call.why === 'caller_hung_up');
 </script>
 
 <li
@@ -47,25 +54,36 @@
     <p class="who">
       {#if call.emergency}<b class="plate">{t('calls.emergency')}</b>{/if}
       <b>{from}</b>
-      <CallButton
-        bare number={call.from} name={call.from_name} row={onend === undefined}
-        testid="call-from-{call.id}"
-      />
+      {#if !call.from_line}
+        <CallButton
+          bare number={call.from} name={call.from_name} row={onend === undefined}
+          testid="call-from-{call.id}"
+        />
+      {/if}
       <span aria-hidden="true">→</span><span class="sr">{t('calls.to')}</span>
       <b>{to}</b>
-      {#if answered}<span>{t('calls.by', { who: whose(call.by ?? '', call.by_name) })}</span>{/if}
+      {#if answered}
+        {@const who = whose(call.by ?? '', call.by_name)}
+        <span>{t(call.by_kind ? `calls.by.${call.by_kind}` : 'calls.by', { who })}</span>
+      {/if}
       {#if reached !== null && !supervises}
         <CallButton bare {...reached} testid="call-at-{call.id}" />
       {/if}
     </p>
     <p class="small what">
       <a href={link.site(call.site)}>{call.site} · {siteName(call.site)}</a>
-      <span>{word('call', call.state)}</span>
+      <span>{waits && call.state !== 'ended' ? t('calls.waits') : word('call', call.state)}</span>
       {#if call.state === 'ended'}
         <When ms={call.at_ms} />
-        {#if call.why}<span>{word('callEnd', call.why)}</span>{/if}
-        {#if call.talked_ms !== null}
-          <span class="num">{t('calls.talked', { age: span(call.talked_ms) })}</span>
+        {#if abandoned}
+          <b class="bad">{t('calls.abandoned')}</b>
+        {:else if call.why && !(waits && call.why === 'callee_hung_up')}
+          <span>{word('callEnd', call.why)}</span>
+        {/if}
+        {#if call.talked_ms !== null && call.by_kind !== 'mailbox'}
+          <span class="num">
+            {t(waits ? 'calls.waited' : 'calls.talked', { age: span(call.talked_ms) })}
+          </span>
         {/if}
         {#if call.missed}<b class="bad">{t('calls.missedOne')}</b>{/if}
         {#if call.seen}

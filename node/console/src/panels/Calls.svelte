@@ -19,7 +19,7 @@
   const calls = $derived(live.calls);
   /** Somebody called this person's number and nobody took it. */
   const unanswered = $derived((calls?.ended ?? []).filter((call) => (
-    call.talked_ms === null && !call.emergency && call.dialled === live.phone?.number
+    typeof call.missed_by === 'string' && call.missed_by === live.phone?.number
   )));
   const ended = $derived((calls?.ended ?? []).filter((call) => !unanswered.includes(call)));
   /** Sites whose calls may be others by now. */

@@ -29,10 +29,12 @@
   {#if last && last.end !== null && last.tone !== 'ok'}
     <p class="small refused"><b>{last.words}</b>{#if last.why}: {said(last.why)}{/if}</p>
   {/if}
-  <CallButton
-    number={call.from} name={call.from_name} words={t('phone.callBack')}
-    testid="call-back-{call.id}"
-  />
+  {#if !call.from_line}
+    <CallButton
+      number={call.from} name={call.from_name} words={t('phone.callBack')}
+      testid="call-back-{call.id}"
+    />
+  {/if}
   <button
     type="button"
     aria-disabled={busy}

@@ -6,12 +6,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 use weir_dispatch::plan::{EndedCall, LiveCall};
-use weir_model::directory::{Directory, Numbering, claimed};
+use weir_media::call::PREEMPTED_CODE;
+use weir_model::directory::{Dialled, Directory, Numbering, StarCode, Trunk, claimed};
 use weir_model::id::{CallId, Extension, NodeId, PersonId, SiteId, WallMs};
 use weir_model::journal::CallEnd;
 
 use super::board::person;
 use crate::api::calls::CallAnswer;
+use crate::telephony::calls::leads_outside;
 use crate::web::mirrored::Seen;
 
 /// How long an ended call stays on the screen.
@@ -43,11 +45,17 @@ struct CallLine {
     here: bool,
     from: String,
     from_name: Option<String>,
+    /// `from` is a line: the caller's own number is not known.
+    from_line: bool,
     dialled: String,
     dialled_name: Option<String>,
     /// Who answered.
     by: Option<String>,
     by_name: Option<String>,
+    /// `line`, `mailbox` or `hotline` (a queue or a menu), where `by` is no telephone.
+    by_kind: Option<&'static str>,
+    /// The telephone of the call's own site that was called and did not take it.
+    missed_by: Option<String>,
     /// Who is rung; known at the call's own node only.
     rings: Vec<String>,
     /// `ringing`, `talked`, `held` or `ended`.
@@ -85,6 +93,8 @@ type SeenCalls = BTreeMap<CallId, (PersonId, WallMs)>;
 struct Names<'d> {
     known: BTreeMap<String, &'d str>,
     numbering: Numbering,
+    directory: &'d Directory,
+    trunks: Vec<(&'d SiteId, Trunk)>,
 }
 
 impl<'d> Names<'d> {
@@ -102,7 +112,9 @@ impl<'d> Names<'d> {
             Some((numbering.one_form(one.number.as_str()), owner.name.as_str()))
         });
         known.extend(owned);
-        Self { known, numbering }
+        let lines = directory.extensions.values().filter(|one| leads_outside(one.kind));
+        let trunks = lines.map(|one| (&one.site, directory.trunk(&one.number))).collect();
+        Self { known, numbering, directory, trunks }
     }
 
     fn of_number(&self, number: &str) -> Option<String> {
@@ -111,6 +123,51 @@ impl<'d> Names<'d> {
             return None;
         }
         self.known.get(&self.numbering.one_form(number)).map(|name| (*name).to_owned())
+    }
+
+    fn is_line(&self, number: &str) -> bool {
+        self.directory.extensions.get(number).is_some_and(|one| leads_outside(one.kind))
+    }
+
+    fn kind_of(&self, by: &str) -> Option<&'static str> {
+        if mailbox(by).is_some() {
+            Some("mailbox")
+        } else if self.directory.is_queue_or_menu(by) {
+            Some("hotline")
+        } else {
+            self.is_line(by).then_some("line")
+        }
+    }
+
+    /// Where the lines of a site lead a caller from outside. `None`: to the number as dialled.
+    fn inside(&self, site: &SiteId, from: &str, dialled: &str) -> Option<String> {
+        if self.directory.extensions.contains_key(from) && !self.is_line(from) {
+            return None;
+        }
+        let lines = || self.trunks.iter().filter(|(at, _)| *at == site).map(|(_, line)| line);
+        lines().find_map(|line| line.inside(&self.numbering, dialled)).or_else(|| {
+            let route = self.directory.route(&self.numbering, site, dialled);
+            let is_other = matches!(route, Dialled::Outside { .. } | Dialled::Unknown);
+            lines().filter(|_| is_other).find_map(|line| line.other_numbers.clone())
+        })
+    }
+
+    /// Both sites have a record of a call between them; that of the called one counts.
+    fn missed_by(&self, site: &SiteId, call: &EndedCall) -> Option<String> {
+        let called = match &call.by {
+            Some(by) => mailbox(by)?,
+            None => self.inside(site, &call.from, &call.dialled).unwrap_or(call.dialled.clone()),
+        };
+        let record = self.directory.extensions.get(called.as_str())?;
+        (record.site == *site && !call.emergency && called != call.from).then_some(called)
+    }
+}
+
+/// The number whose mailbox takes a message under this code.
+fn mailbox(by: &str) -> Option<String> {
+    match StarCode::read(by)? {
+        StarCode::Voicemail(number) => number,
+        _ => None,
     }
 }
 
@@ -138,8 +195,8 @@ pub(crate) fn calls(directory: &Directory, seen: &Seen, here: Viewer<'_>) -> Cal
         // One that was handed over goes on.
         let over = of.ended.iter().filter(|call| call.why != CallEnd::HandedOver);
         let stays_ms = |call: &EndedCall| match call.talked_ms {
-            Some(_) => ENDED_CALL_MAX_AGE_MS,
-            None => MISSED_CALL_MAX_AGE_MS,
+            Some(_) if call.by.as_deref().and_then(mailbox).is_none() => ENDED_CALL_MAX_AGE_MS,
+            Some(_) | None => MISSED_CALL_MAX_AGE_MS,
         };
         let late = over.filter(|call| here.now.since(call.at) < stays_ms(call));
         all.ended.extend(late.map(|call| ended(both, at, call, &known)));
@@ -170,10 +227,13 @@ fn line(names: &Names<'_>, (site, node, here): At<'_>, from: &str, dialled: &str
         here,
         from: from.to_owned(),
         from_name: names.of_number(from),
+        from_line: names.is_line(from),
         dialled: dialled.to_owned(),
         dialled_name: names.of_number(dialled),
         by: None,
         by_name: None,
+        by_kind: None,
+        missed_by: None,
         rings: Vec::new(),
         state: "ended".into(),
         at_ms: 0,
@@ -190,6 +250,7 @@ fn live(names: &Names<'_>, at: At<'_>, call: &LiveCall) -> CallLine {
         id: call.call.to_string(),
         by: Some(call.by.clone()),
         by_name: names.of_number(&call.by),
+        by_kind: names.kind_of(&call.by),
         state: if call.held { "held" } else { "talked" }.into(),
         at_ms: call.since.0,
         emergency: call.emergency,
@@ -200,6 +261,7 @@ fn live(names: &Names<'_>, at: At<'_>, call: &LiveCall) -> CallLine {
 fn held(names: &Names<'_>, at: At<'_>, call: CallAnswer) -> CallLine {
     CallLine {
         by_name: call.by.as_deref().and_then(|by| names.of_number(by)),
+        by_kind: call.by.as_deref().and_then(|by| names.kind_of(by)),
         at_ms: call.since_ms,
         emergency: call.emergency,
         ..CallLine {
@@ -223,14 +285,17 @@ fn ended(
         name: person(directory, who),
         at_ms: at.0,
     });
+    let is_preempted = call.by.is_some() && call.why == CallEnd::Refused { code: PREEMPTED_CODE };
     CallLine {
         id: call.call.to_string(),
         by: call.by.clone(),
         by_name: call.by.as_deref().and_then(|by| names.of_number(by)),
+        by_kind: call.by.as_deref().and_then(|by| names.kind_of(by)),
+        missed_by: names.missed_by(at.0, call),
         at_ms: call.at.0,
         emergency: call.emergency,
         missed: call.missed,
-        why: Some(call.why.code()),
+        why: Some(if is_preempted { "preempted" } else { call.why.code() }),
         talked_ms: call.talked_ms,
         seen,
         ..line(names, at, &call.from, &call.dialled)
@@ -240,6 +305,7 @@ fn ended(
 #[cfg(test)]
 mod tests {
     use weir_dispatch::plan::CallsStatus;
+    use weir_model::directory::{DirectNumbers, ExtensionKind, ExtensionRecord};
 
     use super::*;
     use crate::web::mirrored::MirroredSite;
@@ -247,9 +313,46 @@ mod tests {
     #[test]
     fn who_has_shown_no_password_gets_no_name() {
         let known = BTreeMap::from([("5101".to_owned(), "李娜")]);
-        let names = Names { known, numbering: Numbering::default() };
+        let directory = Directory::default();
+        let names = Names { known, ..Names::of(&directory, Numbering::default()) };
         assert_eq!(names.of_number("5101").as_deref(), Some("李娜"));
         assert_eq!(names.of_number("?5101@10.3.0.17"), None);
+    }
+
+    #[test]
+    fn a_call_is_missed_once_by_its_direct_number_and_in_the_mailbox() {
+        let [own, other] = ["R3", "HQ"].map(|site| site.parse::<SiteId>().unwrap());
+        let mut directory = Directory::default();
+        for (number, kind) in [("5109", ExtensionKind::DeskPhone), ("5290", ExtensionKind::Trunk)] {
+            let number: Extension = number.parse().unwrap();
+            let record =
+                ExtensionRecord { number: number.clone(), site: own.clone(), kind, owner: None };
+            directory.extensions.insert(number, record);
+        }
+        let direct =
+            DirectNumbers { outside: "051688123400".into(), inside: "5100".into(), count: 10 };
+        let trunks = vec![(&own, Trunk { numbers: vec![direct], ..Trunk::default() })];
+        let names = Names { trunks, ..Names::of(&directory, Numbering::default()) };
+        let missed_by = |site: &SiteId, dialled: &str, by: Option<&str>| {
+            let call = EndedCall {
+                call: CallId([1; 16]),
+                from: "13900000158".into(),
+                dialled: dialled.into(),
+                by: by.map(str::to_owned),
+                why: CallEnd::CallerHungUp,
+                talked_ms: by.map(|_| 1),
+                emergency: false,
+                missed: false,
+                at: WallMs(1),
+            };
+            names.missed_by(site, &call)
+        };
+        assert_eq!(missed_by(&own, "051688123409", None).as_deref(), Some("5109"));
+        assert_eq!(missed_by(&own, "5109", Some("*125109")).as_deref(), Some("5109"));
+        assert_eq!(missed_by(&own, "5109", Some("5109")), None);
+        assert_eq!(missed_by(&other, "5109", None), None, "the caller's site");
+        let kinds = ["5290", "*125109", "5109"].map(|by| names.kind_of(by));
+        assert_eq!(kinds, [Some("line"), Some("mailbox"), None]);
     }
 
     /// Node 1 fell in mid-call; node 2, which shows this, went on with one and ended the other.
