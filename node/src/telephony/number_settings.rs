@@ -210,6 +210,8 @@ fn check(number: &Extension, settings: &NumberSettings) -> Result<(), NumberSett
     }
 }
 
+pub(crate) type NumberSettingsChanges = watch::Receiver<Arc<SiteEntries<NumberSettings>>>;
+
 /// See the module; clones share it.
 #[derive(Clone)]
 pub(crate) struct NumberSettingsTable(SiteTable<NumberSettings>);
@@ -246,7 +248,7 @@ impl NumberSettingsTable {
         self.0.is_whole()
     }
 
-    pub(super) fn subscribe(&self) -> watch::Receiver<Arc<SiteEntries<NumberSettings>>> {
+    pub(crate) fn subscribe(&self) -> NumberSettingsChanges {
         self.0.subscribe()
     }
 

@@ -16,6 +16,8 @@ use weir_model::directory::{Directory, ExtensionKind, ExtensionRecord};
 use weir_model::id::{CallId, PersonId, SiteId};
 
 use super::calls::name_of;
+use super::number_settings::NumberSettingsTable;
+use crate::api::telephones::TelephoneSettings;
 use crate::config::WebrtcConfig;
 
 /// See the module.
@@ -73,7 +75,17 @@ pub(crate) struct PhoneLine<'a> {
     connected: bool,
     /// Messages in the mailbox that nobody has heard.
     new_messages: usize,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    settings: Option<TelephoneSettings>,
     calls: Vec<ConsoleCallLine>,
+}
+
+impl PhoneLine<'_> {
+    /// With what is set for its number.
+    pub(crate) fn with_settings(self, numbers: Option<&NumberSettingsTable>) -> Self {
+        let settings = numbers.zip(self.number).map(|(numbers, number)| numbers.of(number));
+        Self { settings: settings.as_ref().map(TelephoneSettings::from), ..self }
+    }
 }
 
 #[derive(Debug, Serialize)]
@@ -111,6 +123,7 @@ pub(crate) fn line<'a>(
         number,
         connected: view.connected,
         new_messages: number.map(new_messages).unwrap_or_default(),
+        settings: None,
         calls: view
             .calls
             .iter()
@@ -139,5 +152,12 @@ fn call_line(directory: &Directory, call: &ConsoleCallView, recorded: bool) -> C
 
 /// Of whom no node knows a line.
 pub(crate) fn none() -> PhoneLine<'static> {
-    PhoneLine { line: None, number: None, connected: false, new_messages: 0, calls: Vec::new() }
+    PhoneLine {
+        line: None,
+        number: None,
+        connected: false,
+        new_messages: 0,
+        settings: None,
+        calls: Vec::new(),
+    }
 }

@@ -101,7 +101,8 @@ impl Web {
         };
         let known = (new_messages, is_recorded);
         let line = softphone::line(&directory, site, &session.person, &view, known);
-        serde_json::to_string(&line).ok()
+        let numbers = self.node.telephony.as_deref().map(|telephony| &telephony.numbers);
+        serde_json::to_string(&line.with_settings(numbers)).ok()
     }
 }
 

@@ -9,6 +9,7 @@
   let { number, onclose }: { number: string; onclose: () => void } = $props();
 
   const WHEN = ['always', 'busy', 'no_answer'] as const;
+  const RING_S = { min: 5, max: 50 };
   let settings = $state<TelephoneSettings | null>(null);
   let trouble = $state<string | null>(null);
   let saving = $state(false);
@@ -34,6 +35,12 @@
 
   async function save() {
     if (settings === null || saving) return;
+    // An empty field is bound as null.
+    const seconds = settings.no_answer_s;
+    if (!Number.isInteger(seconds) || seconds < RING_S.min || seconds > RING_S.max) {
+      trouble = t('forward.afterRange', RING_S);
+      return;
+    }
     (saving = true), (trouble = null);
     try {
       const path = `/api/v1/telephones/${encodeURIComponent(number)}`;
@@ -63,7 +70,7 @@
     <label class="row">
       <span>{t('forward.after')}</span>
       <input
-        type="number" min="5" max="50" bind:value={settings.no_answer_s}
+        type="number" min={RING_S.min} max={RING_S.max} bind:value={settings.no_answer_s}
         data-testid="forward-after"
       />
     </label>

@@ -18,6 +18,7 @@
   import NumberPad from './NumberPad.svelte';
   import PhoneCall from './PhoneCall.svelte';
   import PhoneSettings from './PhoneSettings.svelte';
+  import PhoneStanding from './PhoneStanding.svelte';
   import SupervisionConfirm from './SupervisionConfirm.svelte';
   import Voicemail from './Voicemail.svelte';
 
@@ -153,7 +154,7 @@
       <span>{t('phone.title')}</span>
       {#if phone.number !== null}<span class="mono">{phone.number}</span>{/if}
       <span class="small standing" data-testid="phone-standing">
-        <i aria-hidden="true"></i>{t(`phone.standing.${phone.standing}`)}
+        <i aria-hidden="true"></i><PhoneStanding />
       </span>
     </h2>
 

@@ -20,6 +20,8 @@ const STORE = 'weir.phone';
 const HELD_MS = 2_000;
 /** An act on a call so soon after another is the same finger's, shaking. */
 const SHAKES_MS = 500;
+/** The refusal of an order is shown so long. */
+const REFUSAL_MS = 20_000;
 /** A call that had to wait for the line so long is not wanted any more. */
 const WANTED_MS = 15_000;
 
@@ -63,6 +65,7 @@ class Phone {
   /** Grows when it is turned off: what was begun before is over. */
   #turn = 0;
   #confirmed = false;
+  #refusalTimer: ReturnType<typeof setTimeout> | undefined;
   readonly #out = typeof Audio === 'undefined' ? null : new Audio();
 
   /** Calls of this window's line, oldest first. */
@@ -448,12 +451,17 @@ class Phone {
       this.trouble = 'order';
       this.why = error instanceof Refused ? error.problem.detail : t('phone.noAnswer');
       announcer.alert(this.why);
+      clearTimeout(this.#refusalTimer);
+      this.#refusalTimer = setTimeout(() => {
+        if (this.trouble === 'order') this.trouble = null;
+      }, REFUSAL_MS);
       return false;
     }
   }
 
   get words(): string | null {
-    return this.trouble === null || this.trouble === 'order' || this.trouble === 'refused'
+    if (this.trouble === null) return null;
+    return this.trouble === 'order' || this.trouble === 'refused'
       ? this.why : t(`phone.trouble.${this.trouble}` as Key);
   }
 
