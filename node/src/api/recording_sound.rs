@@ -70,6 +70,22 @@ fn byte_range(asked: &str, bytes: u64) -> Option<Range<u64>> {
     Some(range)
 }
 
+/// A WAV file that is whole in memory, or the range of it that is asked for.
+pub(super) fn wave_in_ranges(headers: &HeaderMap, wave: Bytes) -> Response {
+    let bytes = wave.len();
+    let about = [(header::CONTENT_TYPE, "audio/wav"), (header::ACCEPT_RANGES, "bytes")];
+    let range =
+        headers.get(header::RANGE).and_then(|range| byte_range(range.to_str().ok()?, bytes as u64));
+    let Some(range) = range else { return (about, wave).into_response() };
+    let [start, end] = [range.start, range.end].map(|at| usize::try_from(at).unwrap_or(bytes));
+    if start >= end {
+        let whole = [(header::CONTENT_RANGE, format!("bytes */{bytes}"))];
+        return (StatusCode::RANGE_NOT_SATISFIABLE, whole).into_response();
+    }
+    let part = [(header::CONTENT_RANGE, format!("bytes {start}-{}/{bytes}", end - 1))];
+    (StatusCode::PARTIAL_CONTENT, part, about, wave.slice(start..end)).into_response()
+}
+
 pub(crate) async fn sound(
     State(node): Shared,
     Path(id): Path<String>,
@@ -165,7 +181,19 @@ pub(crate) async fn export(
 
 #[cfg(test)]
 mod tests {
-    use super::byte_range;
+    use super::{Bytes, HeaderMap, byte_range, header, wave_in_ranges};
+
+    #[test]
+    fn a_voice_message_is_given_from_where_the_player_seeks() {
+        let answer = |range: &str| {
+            let mut headers = HeaderMap::new();
+            headers.insert(header::RANGE, range.parse().unwrap());
+            wave_in_ranges(&headers, Bytes::from_static(&[0; 10]))
+        };
+        assert_eq!(answer("bytes=4-").headers()[header::CONTENT_RANGE], "bytes 4-9/10");
+        let statuses = ["bytes=4-", "bytes=10-", "x"].map(|range| answer(range).status().as_u16());
+        assert_eq!(statuses, [206, 416, 200]);
+    }
 
     #[test]
     fn ranges_are_those_of_rfc_9110() {

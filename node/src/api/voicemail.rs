@@ -3,12 +3,13 @@
 
 use axum::Json;
 use axum::extract::{Path, State};
-use axum::http::{HeaderMap, header};
+use axum::http::HeaderMap;
 use axum::response::IntoResponse;
 use serde::{Deserialize, Serialize};
 
 use super::decision::{Shared, author};
 use super::problem::Problem;
+use super::recording_sound::wave_in_ranges;
 use crate::node::Node;
 use crate::telephony::softphone;
 use crate::telephony::voicemail::{VoiceMessage, Voicemail, VoicemailError};
@@ -100,7 +101,7 @@ pub(crate) async fn sound(
 ) -> Result<impl IntoResponse, Problem> {
     let (voicemail, message) = own(&node, &headers, &id)?;
     let wave = voicemail.wave(message.recording).await.map_err(Problem::from)?;
-    Ok(([(header::CONTENT_TYPE, "audio/wav")], wave))
+    Ok(wave_in_ranges(&headers, wave))
 }
 
 pub(crate) async fn change(

@@ -12,6 +12,9 @@
 
   let messages = $state<VoiceMessage[] | null>(null);
   let trouble = $state<string | null>(null);
+  /** The message that is deleted once the person has confirmed it. */
+  let removing = $state<string | null>(null);
+  const isOff = $derived((live.phone?.settings?.voicemail ?? 'off') === 'off');
 
   const failed = (error: unknown) =>
     (trouble = error instanceof Refused ? said(error.problem.detail) : t('forward.unreachable'));
@@ -49,7 +52,9 @@
 
 <Dialog title={t('voicemail.title')} testid="voicemail" wide {onclose}>
   {#if messages?.length === 0}
-    <p class="quiet" data-testid="voicemail-none">{t('voicemail.none')}</p>
+    <p class="quiet" data-testid="voicemail-none">
+      {t(isOff ? 'voicemail.none' : 'voicemail.empty')}
+    </p>
   {/if}
   <ul>
     {#each messages ?? [] as message (message.id)}
@@ -66,12 +71,25 @@
           aria-label={t('voicemail.hear', { from: message.from })}
         ></audio>
         <button
-          type="button" class="bare" onclick={() => void remove(message)}
-          aria-label={t('voicemail.remove', { from: message.from })} title={t('voicemail.removeIt')}
+          type="button" aria-expanded={removing === message.id}
+          onclick={() => (removing = removing === message.id ? null : message.id)}
+          aria-label={t('voicemail.remove', { from: message.from })}
           data-testid="voice-message-remove"
         >
-          <Icon name="cross" />
+          {t('voicemail.removeIt')}
         </button>
+        {#if removing === message.id}
+          <p class="sure">
+            <span role="alert">{t('voicemail.sure')}</span>
+            <button type="button" onclick={() => (removing = null)}>{t('dialog.cancel')}</button>
+            <button
+              type="button" class="danger" onclick={() => void remove(message)}
+              data-testid="voice-message-remove-go"
+            >
+              {t('voicemail.removeIt')}
+            </button>
+          </p>
+        {/if}
       </li>
     {/each}
   </ul>
@@ -92,8 +110,8 @@
 
   li {
     display: grid;
-    grid-template-columns: minmax(0, 1fr) auto minmax(12rem, 18rem) auto;
-    gap: 0.7rem;
+    grid-template-columns: minmax(0, 1fr) auto;
+    gap: 0.3rem 0.7rem;
     align-items: center;
     padding-block: 0.4rem;
     border-bottom: 1px solid var(--line);
@@ -108,9 +126,20 @@
     height: 2rem;
   }
 
-  @media (width < 700px) {
-    li {
-      grid-template-columns: minmax(0, 1fr) auto;
-    }
+  .who {
+    overflow-wrap: anywhere;
+  }
+
+  li > button {
+    justify-self: end;
+  }
+
+  .sure {
+    display: flex;
+    flex-wrap: wrap;
+    grid-column: 1 / -1;
+    gap: 0.5rem;
+    align-items: center;
+    justify-content: flex-end;
   }
 </style>
