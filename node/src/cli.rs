@@ -4,6 +4,7 @@ mod backup;
 pub(crate) mod client;
 pub(crate) mod command;
 mod conference;
+mod directory;
 mod journal;
 pub(crate) mod journal_file;
 pub(crate) mod local_time;
@@ -28,6 +29,7 @@ use command::node::NodeCommand;
 use command::rehearse::RehearseCommand;
 use command::upgrade::UpgradeCommand;
 pub(crate) use conference::{ConferenceCommand, OnOff};
+pub(crate) use directory::{ApplyArgs, DirectoryCommand, OnConflictArg, PhoneBookCommand};
 pub(crate) use journal::JournalCommand;
 pub(crate) use plan::{PlanCommand, RunArgs, YesNo};
 use recording::{AlarmCommand, EmergencyCommand, RecordingCommand};
@@ -81,6 +83,9 @@ pub(crate) enum Command {
     /// Decodes audio for this node, in a process of its own / 音视频进程
     #[command(hide = true)]
     MediaWorker,
+    /// Opens a workbook for this node, in a process of its own / 工作簿进程
+    #[command(hide = true)]
+    SheetWorker,
     /// Writes man pages and completions into a folder, for packages / 生成手册页与补全
     #[command(hide = true)]
     Manual {
@@ -112,16 +117,13 @@ pub(crate) enum Command {
     #[command(subcommand)]
     Upgrade(UpgradeCommand),
     /// Bring the directory to what a file says / 按文件更新目录
-    Apply {
-        #[command(flatten)]
-        target: OptionalTarget,
-        /// The directory file / 目录文件
-        #[arg(short, long)]
-        file: PathBuf,
-        /// Only show what would change / 只显示将有的更改
-        #[arg(long)]
-        dry_run: bool,
-    },
+    Apply(ApplyArgs),
+    /// The directory as a file, and who changed it / 目录的导出与历史
+    #[command(subcommand)]
+    Directory(DirectoryCommand),
+    /// People from and to Excel or CSV / 通讯录的导入与导出
+    #[command(subcommand)]
+    PhoneBook(PhoneBookCommand),
     /// Passwords of people who sign in / 人员密码
     #[command(subcommand)]
     Person(PersonCommand),

@@ -23,6 +23,7 @@ mod run_owner;
 mod runtime_state;
 #[cfg(test)]
 mod samples;
+mod sheet_worker;
 mod sounds;
 mod telephony;
 mod text_file;

@@ -13,12 +13,14 @@ use axum::routing::{MethodFilter, MethodRouter, get, on};
 use axum::{Json, Router};
 use weir_consensus::blob::HASHED_MAX_BYTES;
 
+use crate::api::drafts::DRAFT_MAX_BYTES;
+use crate::api::phone_book::IMPORT_MAX_BYTES;
 use crate::api::plans::PageOrder;
 use crate::api::{
     self, Problem, alarms, backup, board, broadcasts, calls, cameras, changes, cluster,
-    conferences, directory, doctor, drain, emergency_mode, journal, members, orders, people, plans,
-    queues, recording_sound, recordings, rehearsal, secrets, sounds, telephones, trunks, upgrade,
-    voicemail,
+    conferences, directory, directory_history, doctor, drafts, drain, emergency_mode, journal,
+    members, orders, people, phone_book, plans, queues, recording_sound, recordings, rehearsal,
+    secrets, sounds, telephones, trunks, upgrade, voicemail,
 };
 use crate::node::Node;
 use crate::web::rights::{self, Access, needs};
@@ -85,6 +87,7 @@ fn table() -> impl Iterator<Item = Route> {
     let parts = [
         cluster_routes(),
         directory_routes(),
+        administration_routes(),
         plan_routes(),
         call_routes(),
         record_routes(),
@@ -127,8 +130,34 @@ fn directory_routes() -> Vec<Route> {
         // Over HTTPS the stream ends with the session.
         socket(GET, "/api/v1/changes", changes::follow),
         https(GET, "/api/v1/changes", Access::SignedIn, change_stream::follow),
-        socket(POST, "/api/v1/secrets", secrets::make),
-        socket(POST, "/api/v1/people/{person}/password", people::set_password),
+        both(POST, "/api/v1/secrets", needs(rights::configure), secrets::make),
+        both(
+            POST,
+            "/api/v1/people/{person}/password",
+            needs(rights::set_passwords),
+            people::set_password,
+        ),
+    ]
+}
+
+fn administration_routes() -> Vec<Route> {
+    let administers = || needs(rights::administer);
+    vec![
+        both(GET, "/api/v1/directory/schema", Access::SignedIn, drafts::schema),
+        both(GET, "/api/v1/directory/entries/{section}", administers(), drafts::entries),
+        both(POST, "/api/v1/directory/draft", administers(), drafts::review).up_to(DRAFT_MAX_BYTES),
+        both(GET, "/api/v1/directory/export", administers(), directory::export),
+        both(GET, "/api/v1/directory/history", administers(), directory_history::list),
+        both(GET, "/api/v1/directory/history/{version}", administers(), directory_history::show),
+        both(
+            GET,
+            "/api/v1/directory/versions/{version}",
+            administers(),
+            directory_history::version,
+        ),
+        both(GET, "/api/v1/phone-book", Access::SignedIn, phone_book::export),
+        both(POST, "/api/v1/phone-book/import", needs(rights::configure), phone_book::import)
+            .up_to(IMPORT_MAX_BYTES),
     ]
 }
 
@@ -169,7 +198,7 @@ fn plan_routes() -> Vec<Route> {
         // The handlers judge each site concerned.
         both(POST, "/api/v1/broadcasts", Access::SignedIn, broadcasts::order),
         both(POST, "/api/v1/broadcasts/live", Access::SignedIn, broadcasts::prepare_live),
-        socket(PUT, "/api/v1/speakers/{number}/pin", broadcasts::set_pin),
+        both(PUT, "/api/v1/speakers/{number}/pin", needs(rights::configure), broadcasts::set_pin),
         both(GET, "/api/v1/intents/{intent}", Access::SignedIn, orders::delivery),
         both(POST, "/api/v1/intents/{intent}/withdraw", Access::SignedIn, orders::withdraw),
         both(GET, "/api/v1/kept", Access::SignedIn, plans::kept),
@@ -199,8 +228,13 @@ fn call_routes() -> Vec<Route> {
         both(PUT, "/api/v1/voicemail/{id}", Access::SignedIn, voicemail::change),
         both(DELETE, "/api/v1/voicemail/{id}", Access::SignedIn, voicemail::remove),
         both(GET, "/api/v1/trunks", Access::SignedIn, trunks::list),
-        socket(PUT, "/api/v1/trunks/{number}/password", trunks::set_password),
-        both(PUT, "/api/v1/trunks/{number}/back", needs(rights::turn_trunk), trunks::set_back),
+        both(
+            PUT,
+            "/api/v1/trunks/{number}/password",
+            needs(rights::configure),
+            trunks::set_password,
+        ),
+        both(PUT, "/api/v1/trunks/{number}/back", needs(rights::configure), trunks::set_back),
         socket(GET, "/api/v1/conferences", conferences::list),
         https(GET, "/api/v1/conferences", Access::SignedIn, reading::conferences),
         both(GET, "/api/v1/node/conferences", Access::SignedIn, conferences::list),
@@ -272,7 +306,8 @@ fn media_routes() -> Vec<Route> {
         https(POST, "/api/v1/cameras/{camera}/whep", Access::SignedIn, camera_viewers::open),
         both(DELETE, "/api/v1/viewers/{viewer}", Access::SignedIn, cameras::leave),
         socket(GET, "/api/v1/sounds", sounds::list),
-        socket(PUT, "/api/v1/recordings/{sha256}", sounds::upload).up_to(HASHED_MAX_BYTES),
+        both(PUT, "/api/v1/recordings/{sha256}", needs(rights::configure), sounds::upload)
+            .up_to(HASHED_MAX_BYTES),
     ]
 }
 

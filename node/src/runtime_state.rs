@@ -19,6 +19,10 @@ const FOLLOWERS_MAX: usize = 64;
 pub(crate) struct RuntimeState {
     /// Places for those who follow what is decided.
     pub(crate) followers: Arc<Semaphore>,
+    /// Drafts, imports and exports take turns, so that they leave the processors to calls.
+    pub(crate) directory_work: Arc<Semaphore>,
+    /// One workbook is opened at a time.
+    pub(crate) workbooks: Semaphore,
     pub(crate) rehearsals: Arc<Rehearsals>,
     pub(crate) budget: Arc<Budget>,
     pub(crate) closed: UnavailableListeners,
@@ -58,6 +62,8 @@ impl RuntimeState {
         let followers = Arc::new(Semaphore::new(FOLLOWERS_MAX));
         Self {
             followers,
+            directory_work: Arc::new(Semaphore::new(1)),
+            workbooks: Semaphore::new(1),
             rehearsals: Arc::new(rehearsals),
             budget: Arc::default(),
             closed: UnavailableListeners::default(),

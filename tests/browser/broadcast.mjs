@@ -2,17 +2,13 @@
 // with 1 at the first thing that is not as it should be; the story judges what sounded.
 //
 // Arguments: Chromium, the console's URL, person, password, a sound file as the microphone.
-import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-
 import { chromium } from 'playwright-core';
 
+import { ARGS, isAccessible, signedIn } from './common.mjs';
+
 const [executablePath, url, person, password, says] = process.argv.slice(2);
-const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 const args = [
-  '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run',
-  '--disable-background-networking', '--disable-component-update', '--disable-sync',
-  '--allow-loopback-in-peer-connection', '--use-fake-device-for-media-stream',
+  ...ARGS, '--allow-loopback-in-peer-connection', '--use-fake-device-for-media-stream',
   '--use-fake-ui-for-media-stream', `--use-file-for-fake-audio-capture=${says}`,
 ];
 
@@ -21,13 +17,6 @@ function keepTheTone() {
   const open = navigator.mediaDevices.getUserMedia.bind(navigator.mediaDevices);
   const off = { echoCancellation: false, noiseSuppression: false, autoGainControl: false };
   navigator.mediaDevices.getUserMedia = ({ audio }) => open({ audio: { ...audio, ...off } });
-}
-
-async function isAccessible(page, part) {
-  await page.evaluate(AXE);
-  const { violations } = await page.evaluate((within) => window.axe.run(within), part);
-  const serious = violations.filter(({ impact }) => ['serious', 'critical'].includes(impact));
-  if (serious.length > 0) throw new Error(JSON.stringify(serious.map(({ nodes }) => nodes[0])));
 }
 
 const sounds = (page, zone, speakers) => (
@@ -64,19 +53,7 @@ async function types(page) {
 
 const browser = await chromium.launch({ executablePath, args });
 try {
-  const viewport = { width: 1366, height: 768 };
-  const options = { viewport, ignoreHTTPSErrors: true, locale: 'zh-CN', reducedMotion: 'reduce' };
-  const page = await (await browser.newContext(options)).newPage();
-  page.on('pageerror', (error) => {
-    process.stderr.write(`error on the page: ${error.message}\n`);
-    process.exitCode = 1;
-  });
-  await page.addInitScript(keepTheTone);
-  await page.goto(url);
-  await page.getByTestId('person').fill(person);
-  await page.getByTestId('password').fill(password);
-  await page.keyboard.press('Enter');
-  await page.getByTestId('desk').waitFor();
+  const page = await signedIn(browser, url, { person, password, prepare: keepTheTone });
   await page.getByTestId('phone-on').click(); await page.keyboard.press('Enter'); // TEMP
   await page.locator('[data-testid="phone"][data-standing="on"]').waitFor();
   await speaks(page);

@@ -1,6 +1,7 @@
 //! Sites talk with each other: calls and conferences over ground and satellite. Who
 //! heard whom is the judge, and what their telephones were told.
 
+mod administration;
 mod basin;
 mod broadcast;
 mod conference;

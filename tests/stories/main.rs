@@ -31,6 +31,7 @@ mod night;
 mod page;
 mod pair;
 mod people;
+mod phone_book;
 mod pictures;
 mod reads;
 mod refused;

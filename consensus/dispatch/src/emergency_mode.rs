@@ -2,7 +2,7 @@
 //! during a cut; if both sides of a cut have used it, it is on afterwards.
 
 use serde::{Deserialize, Serialize};
-use weir_model::directory::{Person, RoleKind};
+use weir_model::directory::Person;
 use weir_model::id::{Hash, PersonId, RecordId, SiteId, WallMs};
 use weir_model::record::{RecordEntry, RecordState, Switch};
 
@@ -47,7 +47,7 @@ impl RecordState for EmergencyMode {
 
 /// Whether this person's calls are no office calls.
 pub fn commands(person: &Person) -> bool {
-    person.roles.iter().any(|held| held.role != RoleKind::Admin)
+    person.roles.iter().any(|held| held.role.commands())
 }
 
 /// What becomes of a call that wants an outside line in emergency mode.

@@ -153,6 +153,12 @@ impl ResourceName {
     }
 }
 
+impl Borrow<str> for ResourceName {
+    fn borrow(&self) -> &str {
+        &self.0
+    }
+}
+
 impl TryFrom<String> for ResourceName {
     type Error = NameError;
     fn try_from(text: String) -> Result<Self, NameError> {

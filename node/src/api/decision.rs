@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use axum::extract::State;
 use axum::http::HeaderMap;
+use tokio::time::timeout;
 use weir_consensus::{ProposalRequest, ProposeError};
 use weir_model::cluster::decision::{Author, Decision, Outcome};
 use weir_model::id::{Hash, PersonId, RequestKey};
@@ -16,6 +17,9 @@ use crate::node::Node;
 
 /// How long a decision may take before its outcome is reported as unknown.
 const DECISION_TIMEOUT: Duration = Duration::from_secs(10);
+/// For a decision to come back to this node, over a satellite too.
+const APPLY_TIMEOUT: Duration = Duration::from_secs(10);
+const TURN_TIMEOUT: Duration = Duration::from_secs(8);
 
 pub(crate) type Shared = State<Arc<Node>>;
 
@@ -82,4 +86,24 @@ pub(super) async fn decide(
             Err(Problem::undecided(&error))
         }
     }
+}
+
+/// Waits until this node has what was decided, so that whoever asked finds it here. The decision
+/// stands, also where that takes too long.
+pub(super) async fn applied_here(node: &Node, index: u64) {
+    let mut view = node.consensus.view();
+    let _late = timeout(APPLY_TIMEOUT, view.wait_for(|view| view.applied >= index)).await.is_ok();
+}
+
+/// Work on the whole directory, which takes too long for a thread that serves requests.
+pub(super) async fn aside<T: Send + 'static>(
+    node: &Node,
+    work: impl FnOnce() -> T + Send + 'static,
+) -> Result<T, Problem> {
+    let turn = timeout(TURN_TIMEOUT, node.extras.directory_work.clone().acquire_owned()).await;
+    let busy =
+        || Problem::busy("本节点正忙，请稍后再试 / this node is busy; try again in a moment");
+    let turn = turn.ok().and_then(Result::ok).ok_or_else(busy)?;
+    let done = tokio::task::spawn_blocking(move || (work(), turn).0).await;
+    done.map_err(|error| Problem::internal(error.to_string()))
 }

@@ -1,5 +1,5 @@
-//! People's passwords, set by the local administrator. The password comes once,
-//! over the Unix socket, and goes no further than its hash.
+//! People's passwords, set by an administrator. The password comes once, and goes no further than
+//! its hash.
 
 use axum::Json;
 use axum::extract::{Path, State};
@@ -9,7 +9,7 @@ use weir_model::cluster::decision::{Decision, Outcome};
 use weir_model::id::PersonId;
 
 use super::Problem;
-use super::decision::{Shared, decide};
+use super::decision::{Shared, applied_here, decide};
 use crate::password::{Password, Unchecked};
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -42,7 +42,10 @@ pub(crate) async fn set_password(
         Unchecked::Failed(_) => Problem::internal(error.to_string()),
     })?;
     match decide(&node, &headers, Decision::SetPassword { person: id, phc }).await? {
-        (index, Outcome::PasswordSet) => Ok(Json(PasswordSet { index })),
+        (index, Outcome::PasswordSet) => {
+            applied_here(&node, index).await;
+            Ok(Json(PasswordSet { index }))
+        }
         (_, other) => Err(Problem::internal(format!("{other:?}"))),
     }
 }

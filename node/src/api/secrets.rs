@@ -2,13 +2,11 @@
 //! to show one again, and to overwrite one that was not named.
 
 use std::collections::BTreeSet;
-use std::time::Duration;
 
 use axum::Json;
 use axum::extract::State;
 use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
-use tokio::time::timeout;
 use weir_media::secret;
 use weir_model::cluster::decision::Decision;
 use weir_model::cluster::{SECRETS_AT_ONCE, SipSecret, State as Agreed};
@@ -16,12 +14,9 @@ use weir_model::directory::Endpoint;
 use weir_model::id::{Extension, SiteId};
 
 use super::Problem;
-use super::decision::{Shared, decide};
+use super::decision::{Shared, applied_here, decide};
 use crate::clock_and_random;
 use crate::telephony::devices;
-
-/// For a decision to come back to this node, over a satellite too.
-const APPLY_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Which numbers get a new password.
 #[derive(Debug, Serialize, Deserialize)]
@@ -65,9 +60,7 @@ pub(crate) async fn make(
         headers.remove("idempotency-key");
         let (index, _) = decide(&node, &headers, Decision::Secrets { secrets }).await?;
         // A device that is refused once may not try again, so they work here before they are shown.
-        let mut view = node.consensus.view();
-        let _late =
-            timeout(APPLY_TIMEOUT, view.wait_for(|view| view.applied >= index)).await.is_ok();
+        applied_here(&node, index).await;
     }
     Ok(Json(made))
 }

@@ -182,6 +182,6 @@ pub(crate) async fn set_back(
     let changed = Trunk { back: request.back, ..trunk }.resource(&number);
     let record = changed.ok_or_else(|| Problem::internal("a line has no form"))?;
     let changes = ChangeSet { changes: vec![Change::Put(Record::Resource(record))] };
-    let edit = Edit { based_on: directory.version, changes };
+    let edit = Edit { based_on: directory.version, changes, note: String::new() };
     directory::edit(State(node), headers, Json(edit)).await
 }

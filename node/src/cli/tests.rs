@@ -7,7 +7,7 @@ use clap::{Command, CommandFactory, Parser};
 use super::{Args, Command as Typed, JournalCommand};
 
 /// What neither asks nor answers.
-const SILENT: [&str; 3] = ["run", "media-worker", "manual"];
+const SILENT: [&str; 3] = ["run", "media-worker", "sheet-worker", "manual"];
 
 /// Every command without commands of its own, as it is typed.
 fn all(of: &Command, typed: &str) -> Vec<(String, Command)> {
@@ -53,7 +53,7 @@ fn every_command_that_answers_can_answer_in_json() {
 fn every_command_asks_the_node_of_this_machine_unless_told_otherwise() {
     let asked = |typed: &[&str]| match Args::parse_from(typed).command {
         Typed::Status { target } => target.socket,
-        Typed::Apply { target, .. } => target.socket().to_owned(),
+        Typed::Apply(apply) => apply.target.socket().to_owned(),
         Typed::Journal(JournalCommand::Verify { target, .. }) => target.socket().to_owned(),
         other => panic!("{other:?}"),
     };

@@ -19,6 +19,8 @@ use super::connection_slots::ConnectionSlot;
 use super::server::Source;
 use super::state::Web;
 use crate::api::Problem;
+use crate::api::drafts::DRAFT_MAX_BYTES;
+use crate::api::phone_book::IMPORT_MAX_BYTES;
 
 /// How long a body may take to arrive.
 const BODY_TIMEOUT: Duration = Duration::from_secs(20);
@@ -27,6 +29,8 @@ const REST_TIMEOUT: Duration = Duration::from_secs(3);
 const BODY_BYTES: usize = 64 << 10;
 /// A directory change set and room, as on the Unix socket.
 const DIRECTORY_BYTES: usize = 4 << 20;
+/// Three minutes as a compact disc has them.
+const RECORDING_BYTES: usize = 32 << 20;
 
 const CSP: &str = "default-src 'none'; script-src 'self'; style-src 'self'; \
                    img-src 'self' data: blob:; connect-src 'self'; font-src 'self'; \
@@ -99,6 +103,9 @@ async fn whole_body(request: Request, next: Next) -> Response {
     let (parts, mut body) = request.into_parts();
     let most = match parts.uri.path() {
         "/api/v1/directory" => DIRECTORY_BYTES,
+        "/api/v1/directory/draft" => DRAFT_MAX_BYTES,
+        "/api/v1/phone-book/import" => IMPORT_MAX_BYTES,
+        path if path.starts_with("/api/v1/recordings/") => RECORDING_BYTES,
         _ => BODY_BYTES,
     };
     if usize::try_from(body.size_hint().lower()).is_ok_and(|declared| declared <= most) {

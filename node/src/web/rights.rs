@@ -101,6 +101,10 @@ impl<'a> Asker<'a> {
         let role = self.directory.best_role(&self.person, action, site);
         role.map(drop).map_err(|no| denied(&no))
     }
+
+    fn may_everywhere(&self, action: Action) -> RightResult {
+        self.directory.may_everywhere(&self.person, action).map(drop).map_err(|no| denied(&no))
+    }
 }
 
 fn denied(denied: &Denied) -> Problem {
@@ -237,21 +241,27 @@ pub(crate) fn order_conference(
 
 /// The directory is everybody's, roles included: who may edit at one site only could give
 /// themselves every other.
-pub(crate) fn edit_directory(asker: &Asker<'_>, _: Json<Edit>) -> RightResult {
-    let may = asker.directory.may_everywhere(&asker.person, Action::EditDirectory);
-    may.map(drop).map_err(|no| denied(&no))
+pub(crate) fn edit_directory(asker: &Asker<'_>, Json(edit): Json<Edit>) -> RightResult {
+    asker.directory.may_change(&asker.person, &edit.changes.changes).map_err(|no| denied(&no))
 }
 
-/// To call all numbers of another exchange there again: a change of the directory.
-pub(crate) fn turn_trunk(asker: &Asker<'_>, _: Path<String>) -> RightResult {
-    let may = asker.directory.may_everywhere(&asker.person, Action::EditDirectory);
-    may.map(drop).map_err(|no| denied(&no))
+/// To see the directory's entries, drafts and history.
+pub(crate) fn administer(asker: &Asker<'_>, _: HeaderMap) -> RightResult {
+    asker.may_everywhere(Action::ReadHistory)
+}
+
+/// To set up devices, lines and sounds, and to import people.
+pub(crate) fn configure(asker: &Asker<'_>, _: HeaderMap) -> RightResult {
+    asker.may_everywhere(Action::Configure)
+}
+
+pub(crate) fn set_passwords(asker: &Asker<'_>, _: HeaderMap) -> RightResult {
+    asker.may_everywhere(Action::SetPasswords)
 }
 
 /// To take texts and numbers out of the record: who may edit everything.
 pub(crate) fn erase_texts(asker: &Asker<'_>, _: Json<Erase>) -> RightResult {
-    let may = asker.directory.may_everywhere(&asker.person, Action::EditDirectory);
-    may.map(drop).map_err(|no| denied(&no))
+    asker.may_everywhere(Action::EditDirectory)
 }
 
 /// To write or wipe a line of the duty board.

@@ -110,7 +110,7 @@ async fn nth_call_is_over(speakers: &Speakers, number: &str, nth: usize) -> Resu
 }
 
 /// The words may be typed as an argument; the secret goes to the standard input.
-async fn type_secret(sites: &mut Sites, site: &Site, secret: &str, words: &[&str]) -> Result<()> {
+pub(super) async fn type_secret(sites: &mut Sites, site: &Site, secret: &str, words: &[&str]) -> Result<()> {
     let socket = sites.cluster.node(site.node)?.socket().to_string_lossy().into_owned();
     let weir = weir_binary()?.to_string_lossy().into_owned();
     let line = [&["-c", r#"printf '%s\n' "$0" | "$@""#, secret, &weir], words, &["-s", &socket]];

@@ -322,7 +322,7 @@ impl PlanEngine {
             })),
             NextCallee::Call(person) => {
                 let known = directory.people.get(&person);
-                let numbers = known.map(Person::callable).unwrap_or_default();
+                let numbers = known.map(|known| directory.callable(known)).unwrap_or_default();
                 let action = (!numbers.is_empty()).then(|| EffectAction::Call {
                     person: person.clone(),
                     member: due.member.clone(),

@@ -67,7 +67,7 @@ fn standing(directory: &Directory, who: &PersonId, site: &SiteId) -> AuthorityRa
         RoleKind::SiteDuty if held.sites.names(site) => AuthorityRank::OnTheSpot,
         RoleKind::Commander => AuthorityRank::Commander,
         RoleKind::ChiefDispatcher => AuthorityRank::ChiefDispatcher,
-        RoleKind::SiteDuty | RoleKind::Dispatcher | RoleKind::Admin => AuthorityRank::Other,
+        _ => AuthorityRank::Other,
     });
     standings.max().unwrap_or(AuthorityRank::Other)
 }

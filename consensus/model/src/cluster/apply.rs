@@ -99,6 +99,12 @@ impl State {
             Decision::EditDirectory { based_on, changes } => {
                 self.edit_directory(*based_on, changes, touched)
             }
+            Decision::ReviseDirectory { based_on, changes, note } => {
+                let before = self.directory.clone();
+                let outcome = self.edit_directory(*based_on, changes, touched)?;
+                self.note_revision(&before, (changes, note), proposal, touched);
+                Ok(outcome)
+            }
             Decision::Post { key, text } => self.post(key, text, proposal, touched),
             Decision::Heads { heads } => self.advance(heads, touched),
             Decision::Secrets { secrets } => self.set_secrets(secrets, touched),
@@ -337,6 +343,12 @@ impl State {
             }
             RecordKey::Head(node) => self.heads.get(node).cloned().map(StateRecord::Head),
             RecordKey::Directory(at) => self.directory.get(at).map(StateRecord::Directory),
+            RecordKey::Revision(version) => {
+                self.history.revisions.get(version).cloned().map(StateRecord::Revision)
+            }
+            RecordKey::Replaced(version, at) => {
+                self.history.replaced.get(version)?.get(at).cloned().map(StateRecord::Replaced)
+            }
             RecordKey::Answer(key) => answers.given(key).cloned().map(StateRecord::Answer),
             RecordKey::Secret(number) => self.secrets.get(number).cloned().map(StateRecord::Secret),
             RecordKey::Rendering(of) => {

@@ -18,6 +18,8 @@ fn was_decided(key: &RecordKey) -> bool {
         RecordKey::DirectoryVersion
         | RecordKey::Board(_)
         | RecordKey::Directory(_)
+        | RecordKey::Revision(_)
+        | RecordKey::Replaced(..)
         | RecordKey::Secret(_)
         | RecordKey::Rendering(_)
         | RecordKey::Password(_) => true,

@@ -77,6 +77,12 @@ pub enum Decision {
     RaiseLevel {
         level: u8,
     },
+    /// An edit that the history keeps.
+    ReviseDirectory {
+        based_on: u64,
+        changes: ChangeSet,
+        note: String,
+    },
 }
 
 impl Decision {
@@ -91,6 +97,7 @@ impl Decision {
             | Self::RaiseLevel { .. } => true,
             Self::Found { .. }
             | Self::EditDirectory { .. }
+            | Self::ReviseDirectory { .. }
             | Self::Post { .. }
             | Self::Heads { .. }
             | Self::Secrets { .. }
@@ -106,6 +113,7 @@ impl Decision {
         match self {
             Self::RaiseLevel { level } => (*level).max(FIRST_LEVEL + 1),
             Self::EditDirectory { changes, .. } => changes.level(),
+            Self::ReviseDirectory { changes, .. } => changes.level().max(FIRST_LEVEL + 1),
             _ => FIRST_LEVEL,
         }
     }

@@ -84,6 +84,8 @@ impl State {
             | RecordKey::Token(_)
             | RecordKey::Head(_)
             | RecordKey::Directory(_)
+            | RecordKey::Revision(_)
+            | RecordKey::Replaced(..)
             | RecordKey::Answer(_)
             | RecordKey::Secret(_)
             | RecordKey::Rendering(_)

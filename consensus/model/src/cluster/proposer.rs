@@ -59,7 +59,9 @@ impl State {
                     .iter()
                     .all(|(number, _)| at(number.as_str()).is_none_or(|at| Some(at) == site))
             }
-            Decision::EditDirectory { changes, .. } => self.keeps_others(&changes.changes, site),
+            Decision::EditDirectory { changes, .. } | Decision::ReviseDirectory { changes, .. } => {
+                self.keeps_others(&changes.changes, site)
+            }
             _ => true,
         };
         if may { Ok(()) } else { Err(Refusal::VotersOnly) }
@@ -102,7 +104,12 @@ impl State {
                         .all(|number| is_free(&numbers, number, site))
             }
             Change::Remove(RecordRef::Zone(id)) => is_free(&numbers, id.as_str(), site),
-            _ => true,
+            _ => match change.reference() {
+                RecordRef::Resource(name) if name.kind() == "person" => {
+                    person(before.people.get(name.id()))
+                }
+                _ => true,
+            },
         })
     }
 }

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::answers::StoredAnswer;
 use super::member::Member;
 use super::state::{BoardLine, Cluster, State, TokenState};
-use super::{Answers, Phc, Rendering, SipSecret};
+use super::{Answers, Phc, Rendering, Revision, SipSecret};
 use crate::codec::{self, DecodeError, Stored};
 use crate::directory;
 use crate::format::{FIRST_LEVEL, NEWEST_LEVEL};
@@ -33,6 +33,9 @@ pub enum RecordKey {
     Password(PersonId),
     RemovedAt,
     Level,
+    Revision(u64),
+    /// What stood there before that version.
+    Replaced(u64, directory::RecordRef),
 }
 
 impl Stored for RecordKey {
@@ -43,7 +46,7 @@ impl Stored for RecordKey {
 
     fn version(&self) -> u8 {
         match self {
-            Self::Level => FIRST_LEVEL + 1,
+            Self::Level | Self::Revision(_) | Self::Replaced(..) => FIRST_LEVEL + 1,
             Self::Directory(reference) => reference.level(),
             _ => FIRST_LEVEL,
         }
@@ -71,6 +74,8 @@ pub enum StateRecord {
     Password(Phc),
     RemovedAt(u64),
     Level(u8),
+    Revision(Revision),
+    Replaced(Option<directory::Record>),
 }
 
 impl Stored for StateRecord {
@@ -81,9 +86,9 @@ impl Stored for StateRecord {
 
     fn version(&self) -> u8 {
         match self {
-            Self::Level(_) => FIRST_LEVEL + 1,
+            Self::Level(_) | Self::Revision(_) | Self::Replaced(_) => FIRST_LEVEL + 1,
             Self::Answer(given) => given.answer.level(),
-            Self::Directory(record) => record.reference().level(),
+            Self::Directory(record) => record.level(),
             _ => FIRST_LEVEL,
         }
     }
@@ -120,6 +125,7 @@ impl State {
         keys.extend(
             self.directory.records().map(|record| RecordKey::Directory(record.reference())),
         );
+        keys.extend(self.history.revisions.keys().flat_map(|&one| self.history.keys_of(one)));
         keys.extend(answers.keys().map(|&key| RecordKey::Answer(key)));
         keys.extend(self.secrets.keys().map(|number| RecordKey::Secret(number.clone())));
         keys.extend(self.renderings.keys().map(|&of| RecordKey::Rendering(of)));
@@ -212,6 +218,13 @@ impl State {
             }
             (RecordKey::Directory(_), StateRecord::Directory(record)) => {
                 Arc::make_mut(&mut self.directory).put_record(record);
+            }
+            (RecordKey::Revision(version), StateRecord::Revision(revision)) => {
+                Arc::make_mut(&mut self.history).revisions.insert(version, revision);
+            }
+            (RecordKey::Replaced(version, at), StateRecord::Replaced(record)) => {
+                let replaced = Arc::make_mut(&mut self.history).replaced.entry(version);
+                Arc::make_mut(replaced.or_default()).insert(at, record);
             }
             (RecordKey::Answer(key), StateRecord::Answer(given)) => answers.restore(key, given),
             (RecordKey::Secret(number), StateRecord::Secret(secret)) => {

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::credentials::{Phc, SipSecret};
+use super::history::History;
 use super::member::{Member, MemberRole, Profile};
 use super::rendering::Rendering;
 use crate::directory::Directory;
@@ -51,6 +52,7 @@ pub struct State {
     pub members: Arc<BTreeMap<NodeId, Member>>,
     pub tokens: Arc<BTreeMap<Hash, TokenState>>,
     pub directory: Arc<Directory>,
+    pub history: Arc<History>,
     /// Shared texts: each batch of decisions copies the table.
     pub board: Arc<BTreeMap<Arc<str>, Arc<BoardLine>>>,
     pub heads: Arc<BTreeMap<NodeId, Head>>,

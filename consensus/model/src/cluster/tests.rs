@@ -6,7 +6,7 @@ use super::decision::{Answer, Author, Decision, Outcome, Proposal};
 use super::member::{Candidate, MemberRole, Profile};
 use super::refusal::Refusal;
 use super::*;
-use crate::directory::Directory;
+use crate::directory::{ChangeSet, Directory};
 use crate::id::{
     ClusterId, Extension, Hash, NodeId, NodeName, PersonId, RequestKey, SiteId, WallMs,
 };
@@ -193,7 +193,7 @@ fn a_state_reads_back_as_it_was_kept() {
 }
 
 fn with_a_phone() -> Log {
-    use crate::directory::{Change, ChangeSet, ExtensionKind, ExtensionRecord, Record};
+    use crate::directory::{Change, ExtensionKind, ExtensionRecord, Record};
     let mut log = Log::founded();
     let site = crate::directory::Site {
         id: SiteId::new("HQ").unwrap(),
@@ -218,7 +218,7 @@ fn with_a_phone() -> Log {
 /// Storage writes what was touched, and a node that starts again has nothing else.
 #[test]
 fn a_plan_whose_sound_changes_is_written_with_its_new_version() {
-    use crate::directory::{Change, ChangeSet, Record as Kept, read};
+    use crate::directory::{Change, Record as Kept, read};
     let mut log = Log::founded();
     let demo = read(include_str!("../../../../ops/deploy/demo/directory.toml")).unwrap();
     let changes = ChangeSet { changes: Directory::default().diff(&demo) };
@@ -397,4 +397,27 @@ fn a_state_of_a_newer_program_is_read_as_far_as_it_is_known() {
     assert_eq!((state, answers), (log.state, log.answers));
     assert!(newer.is_some_and(|error| error.is_newer()));
     assert!(State::decode_all(pairs).is_err());
+}
+
+#[test]
+fn the_history_gives_older_directories_back_after_a_restart_and_forgets_the_oldest() {
+    let mut log = Log::founded();
+    let last = u64::try_from(REVISIONS_MAX).unwrap() + 2;
+    for version in 1..=last {
+        let wanted =
+            format!("[[person]]\nid = \"p{version}\"\nname = \"甲\"\nunit = \"{version}\"");
+        let changes = log.state.directory.diff(&crate::directory::read(&wanted).unwrap());
+        let (changes, note) = (ChangeSet { changes }, format!("第 {version} 次"));
+        log.from(1, Decision::ReviseDirectory { based_on: version - 1, changes, note }).unwrap();
+    }
+    let (state, _) = State::decode_all(log.state.encode_all(&log.answers).unwrap()).unwrap();
+    assert_eq!(state, log.state);
+    let oldest = state.directory_at(2).unwrap();
+    assert_eq!(oldest.people.keys().map(|id| id.as_str()).collect::<Vec<_>>(), ["p2"]);
+    assert_eq!(oldest.details(&"p2".parse().unwrap()).unit, "2");
+    assert_eq!((state.directory_at(1), state.directory_at(last + 1)), (None, None));
+    let (revision, edits) = state.revisions(7).next().unwrap();
+    let told: Vec<_> = edits.iter().map(|one| (one.key.id.as_str(), one.after.is_some())).collect();
+    assert_eq!((revision.note.as_str(), told), ("第 7 次", vec![("p6", false), ("p7", true)]));
+    assert_eq!(state.revisions(u64::MAX).count(), REVISIONS_MAX);
 }

@@ -13,23 +13,34 @@ pub enum Action {
     /// Answer a question that a plan asks this role, or a higher one.
     Confirm(RoleKind),
 
+    /// Both of the next two.
     EditDirectory,
+    /// Edit the directory except for rights, and set the passwords of devices.
+    Configure,
+    /// Change roles, who may start a plan, and the rules of supervision and recording.
+    GrantRights,
+    /// Set the passwords of people.
+    SetPasswords,
+    /// See who changed the directory.
+    ReadHistory,
     ReadJournal,
 }
 
 impl Action {
     /// The table of rights.
     pub fn allowed_to(self, role: RoleKind) -> bool {
-        use RoleKind::{Admin, ChiefDispatcher, Commander, Dispatcher, SiteDuty};
+        use RoleKind::{Admin, Commander, Dispatcher, SecurityAdmin, SystemAdmin};
         match (self, role) {
-            (Self::EditDirectory, Admin | Commander) => true,
-            (Self::EditDirectory, ChiefDispatcher | Dispatcher | SiteDuty) => false,
+            (Self::EditDirectory, _) => matches!(role, Admin | Commander),
+            (Self::Configure, _) => matches!(role, Admin | Commander | SystemAdmin),
+            (Self::GrantRights, _) => matches!(role, Admin | Commander | SecurityAdmin),
+            (Self::SetPasswords, _) => matches!(role, Admin | SecurityAdmin),
+            (Self::ReadHistory, _) => role == Commander || !role.commands(),
             (Self::ReadJournal, _) => true,
             // An admin keeps the machine; the river is not the machine.
-            (_, Admin) => false,
+            _ if !role.commands() => false,
             // The duty officer has the red plan too: a cut-off site has nobody else.
-            (Self::StartPlan(level), Dispatcher) => level < Level::Red,
-            (Self::StartPlan(_), Commander | ChiefDispatcher | SiteDuty) => true,
+            (Self::StartPlan(level), _) => role != Dispatcher || level < Level::Red,
             (Self::Confirm(asked), role) => role.rank() <= asked.rank(),
             (Self::AbortPlan | Self::Page, _) => true,
         }

@@ -40,7 +40,10 @@ pub struct ChangeSet {
 impl ChangeSet {
     /// The format level that a node must know to read it.
     pub fn level(&self) -> u8 {
-        let levels = self.changes.iter().map(|change| change.reference().level());
+        let levels = self.changes.iter().map(|change| match change {
+            Change::Put(record) => record.level(),
+            Change::Remove(at) => at.level(),
+        });
         levels.max().unwrap_or(FIRST_LEVEL)
     }
 }

@@ -34,6 +34,7 @@ words! {
         Rights = "rights", "权限";
         Grade = "grade", "证据等级";
         Group = "group", "并行组";
+        Conflict = "conflict", "冲突";
     }
 }
 

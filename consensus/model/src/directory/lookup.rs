@@ -173,7 +173,7 @@ impl Directory {
     pub fn attendee(&self, person: PersonId, site: &SiteId) -> Attendee {
         let known = self.people.get(&person);
         let home = known.and_then(|known| self.home_of(known)).unwrap_or(site).clone();
-        let numbers = known.map(Person::callable).unwrap_or_default();
+        let numbers = known.map(|known| self.callable(known)).unwrap_or_default();
         Attendee { person, site: home, numbers }
     }
 

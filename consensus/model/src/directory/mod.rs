@@ -5,6 +5,7 @@
 
 mod abroad;
 mod action;
+mod affected;
 mod audio;
 mod calendar;
 mod camera;
@@ -15,6 +16,11 @@ mod conference;
 mod dial;
 mod dial_up;
 mod doubt;
+mod draft;
+mod edit_rights;
+mod entry;
+mod entry_fields;
+mod export;
 mod extension;
 mod fault;
 mod keyword;
@@ -26,6 +32,7 @@ mod number;
 mod numbering;
 mod people;
 mod person;
+mod person_details;
 mod plan;
 mod plan_sounds;
 mod proposed;
@@ -54,6 +61,7 @@ mod trunk;
 mod zone;
 
 pub use action::Action;
+pub use affected::Affected;
 pub use audio::{AudioFile, Lang, Recording};
 pub use calendar::{Calendar, Season};
 pub use camera::{Camera, CameraName, FIRST_PICTURE_TIMEOUT_S, PULL_DURATION_S, VideoPull};
@@ -65,6 +73,9 @@ pub use conference::{
 pub use dial::Dialled;
 pub use dial_up::DialUp;
 pub use doubt::Doubt;
+pub use draft::{Draft, EntryEdit, EntryProblem, Merged, OnConflict};
+pub use entry::{EntryFields, EntryKey};
+pub use export::Origin;
 pub use extension::{ExtensionKind, ExtensionRecord};
 pub use fault::{Fault, FaultCode, Problem};
 pub use keyword::Keyword;
@@ -78,13 +89,14 @@ pub use people::{
     PEOPLE_PER_STEP_MAX, RETRY_MAX, is_trackable,
 };
 pub use person::{Contacts, LOWEST_RANK, Person, Role, RoleKind, Scope};
+pub use person_details::PersonDetails;
 pub use plan::{
     Authority, Confirm, Evidence, Grade, OnTimeout, PAGE_PREFIX, PROVABLE_GRADE, PaPlay, Plan,
     Step, StepKind, TARGETS_MAX,
 };
 pub use plan_sounds::{NotPaged, PlansBySound};
 pub use queue::{AgentChoice, AgentOrder, CallQueue, PauseReason};
-pub use read::{Mistake, mistyped, read};
+pub use read::{Mistake, mistyped, read, read_export};
 pub use record::{Directory, Record};
 pub use recording_policy::{RecordingNotice, RecordingPolicy};
 pub use reference::{RecordKind, RecordRef};

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::fault::{Findings, fault};
 use super::keyword::words;
 use super::limits::ROLES_PER_PERSON_MAX;
+use crate::format::FIRST_LEVEL;
 use crate::id::{Extension, PersonId, SiteId};
 
 words! {
@@ -18,6 +19,12 @@ words! {
         SiteDuty = "site_duty", "站点值班";
         /// Edits the directory; commands nobody.
         Admin = "admin", "管理员";
+        /// Edits the directory, but no rights.
+        SystemAdmin = "system_admin", "系统管理员";
+        /// Grants rights and sets passwords, and edits nothing else.
+        SecurityAdmin = "security_admin", "安全管理员";
+        /// Reads what the others did.
+        Auditor = "auditor", "审计员";
     }
 }
 
@@ -33,8 +40,18 @@ impl RoleKind {
             Self::ChiefDispatcher => 2,
             Self::Dispatcher => 3,
             Self::SiteDuty => 4,
-            Self::Admin => 5,
+            Self::Admin | Self::SystemAdmin | Self::SecurityAdmin | Self::Auditor => 5,
         }
+    }
+
+    /// Whether it gives orders; the others look after the system.
+    pub fn commands(self) -> bool {
+        self.rank() < Self::Admin.rank()
+    }
+
+    /// The format level that a node must know to read it.
+    pub(super) fn level(self) -> u8 {
+        if self <= Self::Admin { FIRST_LEVEL } else { FIRST_LEVEL + 1 }
     }
 }
 
@@ -118,17 +135,23 @@ impl Person {
             found.add("rank", fault);
         }
         for (key, number) in [("mobile", &self.contacts.mobile), ("sms", &self.contacts.sms)] {
-            if let Some(number) = number.as_ref().filter(|number| !is_phone_number(number)) {
-                let fault = fault!(
-                    BadValue,
-                    "{number:?} 不是电话号码",
-                    "{number:?} is not a telephone number",
-                    "写一个号码，3 到 20 位数字，前面可加 +",
-                    "write one number of 3 to 20 digits, perhaps after a +",
-                );
-                found.add(format!("contacts.{key}"), fault);
+            if let Some(number) = number {
+                check_phone_number(&format!("contacts.{key}"), number, found);
             }
         }
+    }
+}
+
+pub(super) fn check_phone_number(path: &str, number: &str, found: &mut Findings<'_>) {
+    if !is_phone_number(number) {
+        let fault = fault!(
+            BadValue,
+            "{number:?} 不是电话号码",
+            "{number:?} is not a telephone number",
+            "写一个号码，3 到 20 位数字，前面可加 +",
+            "write one number of 3 to 20 digits, perhaps after a +",
+        );
+        found.add(path, fault);
     }
 }
 

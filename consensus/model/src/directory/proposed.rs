@@ -7,10 +7,12 @@ use super::calendar::Calendar;
 use super::dial_up::DialUp;
 use super::fault::{Findings, Problem, fault};
 use super::menu::Menu;
+use super::person_details::PersonDetails;
 use super::plan::StepKind;
 use super::queue::CallQueue;
 use super::record::{Directory, Record};
 use super::recording_policy::RecordingPolicy;
+use super::reference::RecordRef;
 use super::resource::{Resource, SiteSettings};
 use super::resource_body::{BODY_VERSION, ResourceBody};
 use super::ring_group::RingGroup;
@@ -25,15 +27,49 @@ impl Directory {
     /// What speaks against proposing these changes to this directory.
     pub fn objections(&self, changes: &[Change]) -> Vec<Problem> {
         let mut problems = Vec::new();
+        let mut next = self.clone();
+        for change in changes {
+            match change {
+                Change::Put(record) => next.put_record(record.clone()),
+                Change::Remove(at) => _ = next.remove_record(at),
+            }
+        }
         for change in changes {
             let Change::Put(record) = change else { continue };
             let known = self.get(&record.reference());
             if !known.is_some_and(|known| known.same_content(record)) {
                 let found = &mut Findings::new(record.reference(), &mut problems);
                 match record {
-                    Record::Resource(one) => one.check_proposed(self, changes, found),
+                    Record::Resource(one) => one.check_proposed((self, &next), changes, found),
                     _ => check(record, found),
                 }
+            }
+        }
+        problems
+    }
+
+    /// What is wrong with the resources of kinds that this program knows. A problem stands at the
+    /// record that a file writes the resource in.
+    pub(super) fn check_resources(&self) -> Vec<Problem> {
+        let mut problems = Vec::new();
+        for site in self.sites.keys() {
+            let known = |one: &SiteId| self.sites.contains_key(one);
+            let found = &mut Findings::new(RecordRef::Site(site.clone()), &mut problems);
+            let has_sound = |one: &AudioId| self.audio.contains_key(one);
+            self.site_settings(site).check(site.as_str(), (known, has_sound), found);
+        }
+        for resource in self.resources.values() {
+            let (kind, id) = (resource.name.kind(), resource.name.id());
+            if let Some(line) = self.extensions.get(id).filter(|_| kind == Trunk::KIND) {
+                let at = RecordRef::Extension(line.number.clone());
+                self.trunk(&line.number).check(&mut Findings::new(at, &mut problems));
+            }
+            if let Some(check) = resource.body_check() {
+                let at = match self.people.get(id).filter(|_| kind == PersonDetails::KIND) {
+                    Some(person) => RecordRef::Person(person.id.clone()),
+                    None => RecordRef::Resource(resource.name.clone()),
+                };
+                check(resource, self, &mut Findings::new(at, &mut problems));
             }
         }
         problems
@@ -63,9 +99,9 @@ fn check(record: &Record, found: &mut Findings<'_>) {
 
 impl Resource {
     /// What speaks against proposing it: what the kinds of this program refuse.
-    pub(super) fn check_proposed(
+    fn check_proposed(
         &self,
-        known: &Directory,
+        (known, next): (&Directory, &Directory),
         changes: &[Change],
         found: &mut Findings<'_>,
     ) {
@@ -73,14 +109,7 @@ impl Resource {
             return self.check_trunk(known, changes, found);
         }
         if let Some(check) = self.body_check() {
-            let mut next = known.clone();
-            for change in changes {
-                match change {
-                    Change::Put(record) => next.put_record(record.clone()),
-                    Change::Remove(at) => _ = next.remove_record(at),
-                }
-            }
-            return check(self, &next, found);
+            return check(self, next, found);
         }
         if self.name.kind() != SiteSettings::KIND || self.version != SiteSettings::VERSION {
             return;
@@ -132,6 +161,7 @@ impl Resource {
             Calendar::KIND => Some(Self::check_as::<Calendar>),
             RingGroup::KIND => Some(Self::check_as::<RingGroup>),
             CallQueue::KIND => Some(Self::check_as::<CallQueue>),
+            PersonDetails::KIND => Some(Self::check_as::<PersonDetails>),
             Menu::KIND => Some(Self::check_as::<Menu>),
             DialUp::KIND => Some(Self::check_as::<DialUp>),
             RecordingPolicy::KIND => Some(Self::check_as::<RecordingPolicy>),

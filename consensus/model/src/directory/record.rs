@@ -8,8 +8,8 @@ use super::audio::AudioFile;
 use super::camera::Camera;
 use super::extension::ExtensionRecord;
 use super::limits;
-use super::person::Person;
-use super::plan::Plan;
+use super::person::{Person, RoleKind};
+use super::plan::{Plan, StepKind};
 use super::reference::RecordRef;
 use super::resource::Resource;
 use super::roster::Roster;
@@ -59,6 +59,22 @@ impl Record {
         }
     }
 
+    /// The format level that a node must know to read it.
+    pub fn level(&self) -> u8 {
+        let roles: Vec<RoleKind> = match self {
+            Self::Person(person) => person.roles.iter().map(|held| held.role).collect(),
+            Self::Plan(plan) => {
+                let asked = plan.steps.iter().filter_map(|step| match &step.kind {
+                    StepKind::Confirm(confirm) => Some(confirm.by),
+                    _ => None,
+                });
+                plan.authority.iter().map(|who| who.role).chain(asked).collect()
+            }
+            _ => Vec::new(),
+        };
+        roles.into_iter().map(RoleKind::level).fold(self.reference().level(), u8::max)
+    }
+
     /// Equal but for versions, which a file does not hold.
     pub fn same_content(&self, other: &Self) -> bool {
         match (self, other) {
@@ -75,7 +91,7 @@ impl Stored for Record {
     const NAME: &'static str = "directory record";
 
     fn version(&self) -> u8 {
-        self.reference().level()
+        self.level()
     }
 
     fn from_older(version: u8, body: &[u8]) -> Option<Self> {

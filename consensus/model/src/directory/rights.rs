@@ -62,6 +62,9 @@ pub fn role_names(roles: &str) -> BilingualText {
             }
             Some(RoleKind::Dispatcher) => (RoleKind::Dispatcher.zh(), "a dispatcher"),
             Some(RoleKind::Admin) => (RoleKind::Admin.zh(), "an administrator"),
+            Some(role @ RoleKind::SystemAdmin) => (role.zh(), "a system administrator"),
+            Some(role @ RoleKind::SecurityAdmin) => (role.zh(), "a security administrator"),
+            Some(role @ RoleKind::Auditor) => (role.zh(), "an auditor"),
             None => (word, word),
         };
         BilingualText { zh: zh.to_owned(), en: en.to_owned() }

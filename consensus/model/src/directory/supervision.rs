@@ -79,7 +79,7 @@ impl ResourceBody for SupervisionRule {
         found.some("verbs", self.verbs.len());
         found.some("targets", self.targets.len());
         let role = self.role;
-        if role == RoleKind::Admin {
+        if !role.commands() {
             let fault = fault!(
                 Rights,
                 "管理员不指挥任何人",

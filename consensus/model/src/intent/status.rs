@@ -139,7 +139,7 @@ impl IntentStatus {
                 ),
             ),
             Self::Repeats { key } => repeated(key),
-Self::Expired { not_after, judged } => {
+            Self::Expired { not_after, judged } => {
                 let late_s = judged.since(*not_after).div_ceil(1_000);
                 (
                     format!(

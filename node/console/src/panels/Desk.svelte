@@ -18,6 +18,7 @@
   import { siteName } from '../state/acts';
   import { called } from '../words/ended';
   import { t, type Key } from '../words/i18n.svelte';
+  import Administration from './Administration.svelte';
   import AgentBar from './AgentBar.svelte';
   import Banners from './Banners.svelte';
   import Calls from './Calls.svelte';
@@ -146,7 +147,7 @@
       await tick();
       id = 'detail-title';
     }
-    if (id === 'runs-title' && route.at !== 'board') {
+    if (id === 'runs-title' ? route.at !== 'board' : location.hash.startsWith('#/admin')) {
       location.hash = link.board;
       await tick();
     }
@@ -204,7 +205,7 @@
   <Guard><Banners /></Guard>
   <Guard><Pinned /></Guard>
   <Guard><SiteStrip /></Guard>
-  <main>
+  <main class:whole={route.at === 'admin'}>
     <h1 class="sr">{t('app.title')}</h1>
     <div class="middle" id="middle" tabindex="-1">
       <Guard><Views /></Guard>
@@ -229,6 +230,7 @@
           {:else if route.at === 'pictures'}<Pictures />
           {:else if route.at === 'recordings'}<Recordings />
           {:else if route.at === 'queues'}<Queues />
+          {:else if route.at === 'admin'}<Administration section={route.section} />
           {:else}<Runs />{/if}
         </Guard>
       {/key}
@@ -277,6 +279,16 @@
     gap: var(--gap);
     min-height: 0;
     padding: 0.55rem 0.75rem 0.75rem;
+  }
+
+  /* Lists and forms take the room; what runs is still told above them. */
+  .whole {
+    grid-template-areas: 'middle';
+    grid-template-columns: minmax(0, 1fr);
+  }
+
+  .whole .left, .whole .right {
+    display: none;
   }
 
   .left {

@@ -5,9 +5,10 @@
   import { live } from '../state/live.svelte';
   import { queues } from '../state/queues.svelte';
   import { link, where, type Route } from '../state/route.svelte';
+  import { session } from '../state/session.svelte';
   import { t, type Key } from '../words/i18n.svelte';
 
-  type At = Exclude<Route['at'], 'journal' | 'site' | 'zone' | 'run'>;
+  type At = Exclude<Route['at'], 'journal' | 'admin' | 'site' | 'zone' | 'run'>;
   const VIEWS: [At, IconName, Key][] = [
     ['board', 'list', 'runs.title'],
     ['calls', 'phone', 'calls.title'],
@@ -46,6 +47,14 @@
       {/if}
     </a>
   {/each}
+  {#if session.holdsEverywhere('commander', 'admin', 'system_admin', 'security_admin', 'auditor')}
+    <a
+      class="button small" href={link.admin('person')} data-testid="view-admin"
+      aria-current={where.route.at === 'admin' ? 'page' : undefined}
+    >
+      <Icon name="gear" size={14} />{t('admin.title')}
+    </a>
+  {/if}
 </nav>
 
 <style>

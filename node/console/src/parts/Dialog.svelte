@@ -12,7 +12,7 @@
     onclose: () => void;
     look?: 'plain' | 'real' | 'drill';
     /** `whole`: as much of the screen as there is. */
-    wide?: boolean | 'whole';
+    wide?: boolean | 'form' | 'whole';
     children: Snippet;
     actions?: Snippet;
     onsubmit?: () => void;
@@ -64,6 +64,7 @@
   bind:this={dialog}
   class={look}
   class:wide={wide === true}
+  class:form={wide === 'form'}
   class:whole={wide === 'whole'}
   aria-labelledby="{id}-title"
   data-testid={testid}
@@ -105,6 +106,10 @@
 
   .wide {
     width: min(40rem, calc(100vw - 1.5rem));
+  }
+
+  .form {
+    width: min(60rem, calc(100vw - 1.5rem));
   }
 
   .whole {

@@ -59,6 +59,11 @@ export async function ask<T>(path: string, options: Ask = {}): Promise<T> {
     throw new Unheard('not JSON');
   }
 }
+/** Sends a file as it is. */
+export async function upload(path: string, body: ArrayBuffer, timeoutMs: number): Promise<void> {
+  await reach(path, { method: 'PUT', body }, timeoutMs, (response) => response.text());
+}
+
 
 /** One request; what `read` makes of the answer, if it is no refusal. */
 async function reach<T>(

@@ -1,6 +1,6 @@
 // Where the page is, in its hash: `#/`, `#/journal`, `#/site/R5`, `#/zone/5403`,
 // `#/run/R3/ID`, `#/calls`, `#/conferences`, `#/people`, `#/pictures`, `#/recordings`,
-// `#/queues`. An unknown hash is the board.
+// `#/queues`, `#/admin/person`. An unknown hash is the board.
 
 export type Route =
   | { at: 'board' }
@@ -11,6 +11,7 @@ export type Route =
   | { at: 'pictures' }
   | { at: 'recordings' }
   | { at: 'queues' }
+  | { at: 'admin'; section: string }
   | { at: 'site'; site: string }
   | { at: 'zone'; zone: string }
   | { at: 'run'; site: string; run: string };
@@ -23,6 +24,7 @@ export function parse(hash: string): Route {
   const [at, one, two] = hash.replace(/^#\/?/, '').split('/').map(decoded);
   const plain = PLAIN.find((one) => one === at);
   if (plain !== undefined) return { at: plain };
+  if (at === 'admin') return { at, section: one || 'person' };
   if (at === 'site' && one) return { at, site: one };
   if (at === 'zone' && one) return { at, zone: one };
   if (at === 'run' && one && two) return { at, site: one, run: two };
@@ -46,6 +48,7 @@ export const link = {
   pictures: '#/pictures',
   recordings: '#/recordings',
   queues: '#/queues',
+  admin: (section: string) => `#/admin/${section}`,
   site: (site: string) => `#/site/${encodeURIComponent(site)}`,
   zone: (zone: string) => `#/zone/${encodeURIComponent(zone)}`,
   run: (site: string, run: string) =>

@@ -66,6 +66,12 @@ class Signed {
     this.#out();
   }
 
+  /** Whether who is signed in holds one of these roles for all sites. */
+  holdsEverywhere(...roles: string[]): boolean {
+    const held = this.who?.roles ?? [];
+    return held.some(({ role, sites }) => sites === 'all' && roles.includes(role));
+  }
+
   /** The node no longer knows the session. */
   lost() {
     this.ended = this.standing === 'in';

@@ -67,6 +67,11 @@ export const zh = {
   'role.dispatcher': '调度员',
   'role.site_duty': '站点值班',
   'role.admin': '管理员',
+  'role.system_admin': '系统管理员',
+  'role.security_admin': '安全管理员',
+  'role.auditor': '审计员',
+  'admin.title': '管理',
+  'admin.notLoaded': '管理页面未能载入',
   'role.all': '全部站点',
   // Banners
   'banner.local': '本站独立运行',

@@ -3,6 +3,7 @@
 //! unless there is none. It refuses a file without records, and asks before one takes
 //! much away: a file that was cut off looks like that.
 
+mod merge;
 mod recordings;
 mod removals;
 
@@ -13,20 +14,20 @@ use std::time::Duration;
 use anyhow::Result;
 use serde::Serialize;
 use weir_model::codec::{self, Stored};
-use weir_model::directory::{ChangeSet, Directory, read};
+use weir_model::directory::{ChangeSet, Directory, Origin, read_export};
 use weir_model::id::Hash;
 
 use super::cluster::show;
 use crate::api::directory::{Edit, Edited};
 use crate::api::sounds::SoundsAnswer;
-use crate::cli::OptionalTarget;
+use crate::cli::ApplyArgs;
 use crate::cli::client::{Client, ClientError};
 use crate::sounds::renderings::staged_codecs;
 use crate::text_file;
 use removals::Removals;
 
 /// An edit may have many texts spoken first.
-const RENDER_TIMEOUT: Duration = Duration::from_secs(300);
+pub(super) const RENDER_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// Why a file is not applied.
 #[derive(Debug, thiserror::Error)]
@@ -50,6 +51,21 @@ pub(crate) enum Mistaken {
          without some of its records first, then whole"
     )]
     TooMuch { file: String, most: usize },
+    #[error(
+        "{0} 个条目在文件和集群中都改过，未作更改；请加 --on-conflict file 或 --on-conflict cluster / {0} \
+         entries changed both in the file and in the cluster, nothing changed; add --on-conflict \
+         file or --on-conflict cluster"
+    )]
+    Conflicts(usize),
+    #[error(
+        "此文件导出自别的集群，或其版本 v{0} 已不在历史中，未作更改；请重新导出，或删去 version 一行以替换整个目录 / \
+         the file was exported from another cluster, or the history does not have its v{0}; \
+         nothing changed. Export again, or remove the line `version` to replace the whole directory"
+    )]
+    UnknownOrigin(u64),
+    /// In the node's words.
+    #[error("{0}")]
+    Refused(String),
 }
 
 #[derive(Debug, Serialize)]
@@ -62,8 +78,9 @@ struct ApplySummary {
     doubts: Vec<String>,
 }
 
-pub(super) async fn apply(target: &OptionalTarget, file: &Path, dry_run: bool) -> Result<()> {
-    let mut wanted = parse(file)?;
+pub(super) async fn apply(args: ApplyArgs) -> Result<()> {
+    let (target, file, dry_run) = (&args.target, args.file.as_path(), args.dry_run);
+    let (mut wanted, origin) = parse(file)?;
     let asked = Client::new(target.socket(), &target.asking).get("/api/v1/directory").await;
     let now: Directory = match asked {
         // A file can be checked where no node runs, and by who may not ask one.
@@ -77,6 +94,11 @@ pub(super) async fn apply(target: &OptionalTarget, file: &Path, dry_run: bool) -
         asked => asked?,
     };
     recordings::hash(file, &mut wanted, &now)?;
+    // There is nothing to merge with in a new cluster, or where no node could be asked.
+    if let Some(origin) = origin.filter(|_| now.version > 0) {
+        let client = Client::new(target.socket(), &target.asking);
+        wanted = merge::merged(&client, (&now, &wanted), &origin, args.on_conflict).await?;
+    }
     let changes = now.diff(&wanted);
     let lines: Vec<String> =
         changes.iter().map(|change| now.describe(change).to_string()).collect();
@@ -107,7 +129,8 @@ pub(super) async fn apply(target: &OptionalTarget, file: &Path, dry_run: bool) -
                 recordings::upload(&client, file, recording, is_known).await?;
             }
         }
-        let edit = Edit { based_on: now.version, changes };
+        let edit =
+            Edit { based_on: now.version, changes, note: args.note.clone().unwrap_or_default() };
         let edited: Edited = client.post("/api/v1/directory", &edit).await?;
         shown.version = edited.version;
         if edited.lost > 0 {
@@ -147,9 +170,9 @@ fn text(shown: &ApplySummary) -> String {
     }
 }
 
-fn parse(file: &Path) -> Result<Directory> {
+fn parse(file: &Path) -> Result<(Directory, Option<Origin>)> {
     let source = text_file::read(file)?;
-    let wanted = read(&source).map_err(|mistakes| {
+    let (wanted, origin) = read_export(&source).map_err(|mistakes| {
         for mistake in &mistakes {
             eprintln!("{}: {mistake}", file.display());
         }
@@ -159,7 +182,7 @@ fn parse(file: &Path) -> Result<Directory> {
     if wanted.is_empty() {
         return Err(Mistaken::Empty(file.display().to_string()).into());
     }
-    Ok(wanted)
+    Ok((wanted, origin))
 }
 
 #[cfg(test)]
@@ -170,7 +193,8 @@ mod tests {
     fn a_file_that_changes_more_than_the_cluster_takes_is_named_with_a_way_out() {
         let people = |count: usize| {
             let one = |nth| format!("[[person]]\nid = \"village.{nth}\"\nname = \"网格员\"\n");
-            let wanted = read(&(0..count).map(one).collect::<String>()).unwrap();
+            let wanted =
+                weir_model::directory::read(&(0..count).map(one).collect::<String>()).unwrap();
             ChangeSet { changes: Directory::default().diff(&wanted) }
         };
         let file = Path::new("county.toml");

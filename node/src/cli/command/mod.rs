@@ -10,6 +10,7 @@ mod camera;
 mod check;
 mod cluster;
 mod conference;
+mod directory;
 mod doctor;
 mod identity;
 mod journal;
@@ -17,6 +18,7 @@ mod manual;
 pub(crate) mod member;
 pub(crate) mod node;
 mod person;
+mod phone_book;
 mod plan;
 mod queue;
 mod recording;
@@ -131,6 +133,9 @@ pub(crate) fn run(args: Args) -> anyhow::Result<()> {
         weir_gstreamer::run();
         return Ok(());
     }
+    if let Command::SheetWorker = args.command {
+        return crate::sheet_worker::run();
+    }
     if let Command::Manual { folder } = args.command {
         return manual::write(&folder);
     }
@@ -172,7 +177,9 @@ async fn ask(command: Command) -> anyhow::Result<()> {
         Command::Member(command) => member::run(command).await,
         Command::Upgrade(command) => upgrade::run(command).await,
         Command::Node(command) => node::run(command).await,
-        Command::Apply { target, file, dry_run } => apply::apply(&target, &file, dry_run).await,
+        Command::Apply(args) => apply::apply(args).await,
+        Command::Directory(command) => directory::run(command).await,
+        Command::PhoneBook(command) => phone_book::run(command).await,
         Command::Board(BoardCommand::List { target, consistency }) => {
             cluster::board(&target, consistency).await
         }
@@ -182,7 +189,7 @@ async fn ask(command: Command) -> anyhow::Result<()> {
         Command::Person(command) => person::run(command).await,
         Command::Plan(command) => plan::run(command).await,
         Command::Page(page) => plan::page(page).await,
-        Command::MediaWorker | Command::Manual { .. } => Ok(()),
+        Command::MediaWorker | Command::SheetWorker | Command::Manual { .. } => Ok(()),
         Command::Call(command) => call::run(command).await,
         Command::Camera(command) => camera::run(command).await,
         Command::Conference(command) => conference::run(command).await,

@@ -25,12 +25,13 @@ const DOORS: [(&str, &[&str]); 9] = [
 
 /// Each crate of ours and those of ours it may name; `*` is all of them. As
 /// drawn in docs/en/architecture.md.
-const LAYERS: [(&str, &[&str]); 12] = [
+const LAYERS: [(&str, &[&str]); 13] = [
     ("weir-model", &[]),
     ("weir-dispatch", &["weir-model"]),
     ("weir-transport", &["weir-model"]),
     ("weir-consensus", &["weir-dispatch", "weir-transport", "weir-model"]),
     ("weir-ops", &["weir-model"]),
+    ("weir-phonebook", &["weir-model"]),
     ("weir-media-rules", &["weir-model"]),
     ("weir-gstreamer", &["weir-model"]),
     ("weir-media", &["weir-gstreamer", "weir-media-rules", "weir-model"]),
@@ -43,6 +44,7 @@ const LAYERS: [(&str, &[&str]); 12] = [
             "weir-media*",
             "weir-model",
             "weir-ops",
+            "weir-phonebook",
             "weir-transport",
         ],
     ),

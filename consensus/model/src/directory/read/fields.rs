@@ -42,6 +42,8 @@ impl Fields<'_> {
 pub(super) struct Reader {
     /// Byte offset and fault.
     pub(super) faults: Vec<(usize, Fault)>,
+    /// For each of them, its place below its record.
+    pub(super) paths: Vec<String>,
     /// Faults that were counted and not kept, because there were too many.
     pub(super) beyond: usize,
     /// Paths of the current record about which everything has been said.
@@ -73,6 +75,7 @@ impl Reader {
         // Records are read in the order of the file, so the first ones are kept.
         if self.faults.len() < 2 * MISTAKES_MAX {
             self.faults.push((at, fault));
+            self.paths.push(path.clone());
         } else {
             self.beyond += 1;
         }
@@ -327,15 +330,18 @@ impl Reader {
     /// Short texts in a list that may be absent, as on any keyboard; one alone may stand without
     /// brackets.
     pub(super) fn texts(&mut self, fields: &Fields<'_>, key: &str) -> Vec<String> {
+        self.labels(fields, key).iter().map(|text| narrow(text).trim().to_owned()).collect()
+    }
+
+    /// As [`Reader::texts`], each as it is written.
+    pub(super) fn labels(&mut self, fields: &Fields<'_>, key: &str) -> Vec<String> {
         let Some(value) = self.maybe(fields, key) else { return Vec::new() };
         let entries = match value.get_ref().as_str() {
             Some(_) => vec![(fields.path_to(key), value)],
             None => self.as_list(value, &fields.path_to(key)),
         };
         let text = |(path, value): (String, &Value<'_>)| {
-            self.as_text(value, &path)
-                .map(|text| narrow(text).trim().to_owned())
-                .unwrap_or_default()
+            self.as_text(value, &path).unwrap_or_default().to_owned()
         };
         entries.into_iter().map(text).collect()
     }

@@ -20,7 +20,9 @@ use toml::de::{DeTable, DeValue};
 use super::calendar::Calendar;
 use super::check::check_record;
 use super::dial_up::DialUp;
-use super::fault::{Fault, FaultCode, Findings, Problem, fault};
+use super::entry::EntryFields;
+use super::export::{Origin, entry_text};
+use super::fault::{Fault, FaultCode, Problem, fault};
 use super::keyword::Keyword;
 use super::limits::{FILE_MAX_BYTES, MISTAKES_MAX};
 use super::menu::Menu;
@@ -33,7 +35,6 @@ use super::resource_body::ResourceBody;
 use super::ring_group::RingGroup;
 use super::supervision::SupervisionRule;
 use super::trunk::Trunk;
-use crate::id::{AudioId, SiteId};
 use fields::{Fields, Reader};
 use lines::Lines;
 use syntax::Recovered;
@@ -61,6 +62,14 @@ impl fmt::Display for Mistake {
 /// # Errors
 /// With every mistake, by line.
 pub fn read(text: &str) -> Result<Directory, Vec<Mistake>> {
+    read_export(text).map(|(directory, _)| directory)
+}
+
+/// As [`read`], and what the file was exported from, if it says so.
+///
+/// # Errors
+/// With every mistake, by line.
+pub fn read_export(text: &str) -> Result<(Directory, Option<Origin>), Vec<Mistake>> {
     if text.len() > FILE_MAX_BYTES {
         let most = FILE_MAX_BYTES;
         let fault = fault!(
@@ -76,14 +85,33 @@ pub fn read(text: &str) -> Result<Directory, Vec<Mistake>> {
     let (root, _) = DeTable::parse_recoverable(&recovered.text);
     let lines = Lines::new(text);
     let gathered = Gathering::new(&recovered, &lines).gather(root.get_ref());
-    let Gathering { directory, faults, read: Reader { beyond, .. }, .. } = gathered;
+    let Gathering { directory, origin, faults, read: Reader { beyond, .. }, .. } = gathered;
     let mut faults: Vec<_> = recovered.faults.iter().cloned().chain(faults).collect();
     if faults.is_empty() {
-        return Ok(directory);
+        return Ok((directory, origin));
     }
     faults.sort();
     faults.dedup();
     Err(mistakes(&lines, faults, beyond))
+}
+
+/// The records of one entry, not yet held against any others; or each fault with its place.
+pub(super) fn read_entry(
+    section: &str,
+    fields: &EntryFields,
+) -> Result<Directory, Vec<(String, Fault)>> {
+    let text = entry_text(section, fields);
+    let recovered = syntax::recover(&text);
+    let (root, _) = DeTable::parse_recoverable(&recovered.text);
+    let lines = Lines::new(&text);
+    let mut gathering = Gathering::new(&recovered, &lines);
+    gathering.collect(root.get_ref(), &[]);
+    let Gathering { directory, faults, read, .. } = gathering;
+    let unplaced =
+        recovered.faults.iter().cloned().chain(faults).map(|(_, one)| (String::new(), one));
+    let placed = read.paths.into_iter().zip(read.faults.into_iter().map(|(_, fault)| fault));
+    let faults: Vec<_> = unplaced.chain(placed).collect();
+    if faults.is_empty() { Ok(directory) } else { Err(faults) }
 }
 
 /// The mistakes for `faults`, which are in the order of the file. A wall of
@@ -173,6 +201,7 @@ struct Gathering<'f, 't> {
     lines: &'f Lines<'f>,
     read: Reader,
     directory: Directory,
+    origin: Option<Origin>,
     written: BTreeMap<RecordRef, FileRecord<'t>>,
     faults: Vec<(usize, Fault)>,
 }
@@ -184,14 +213,32 @@ impl<'f, 't> Gathering<'f, 't> {
             lines,
             read: Reader::default(),
             directory: Directory::default(),
+            origin: None,
             written: BTreeMap::new(),
             faults: Vec::new(),
         }
     }
 
     fn gather(mut self, root: &'t DeTable<'t>) -> Self {
+        let top = Fields { table: root, span: 0..0, path: String::new() };
+        let cluster = self.read.maybe_text(&top, "cluster");
+        if self.read.maybe(&top, "version").is_some() {
+            let version = self.read.number(&top, "version", 0).into();
+            self.origin = Some(Origin { cluster, version });
+        }
+        self.collect(root, &["cluster", "version"]);
+        self.cross_check();
+        self.faults.append(&mut self.read.faults);
+        self
+    }
+
+    /// Reads each record by itself. `other_keys` may stand beside the sections.
+    fn collect(&mut self, root: &'t DeTable<'t>, other_keys: &[&str]) {
         let root = Fields { table: root, span: 0..0, path: String::new() };
-        let sections: Vec<_> = Section::all().map(Section::word).collect();
+        let mut sections = other_keys.to_vec();
+        for section in Section::all() {
+            sections.push(section.word());
+        }
         self.read.only(&root, &sections);
         let mut found: Vec<(Section, Fields<'t>)> = Vec::new();
         for section in Section::all() {
@@ -207,10 +254,6 @@ impl<'f, 't> Gathering<'f, 't> {
             let end = starts.get(nth + 1).copied().unwrap_or(usize::MAX);
             self.record(section, fields, end);
         }
-        self.cross_check();
-        self.check_settings();
-        self.faults.append(&mut self.read.faults);
-        self
     }
 
     /// Reads one record that ends before byte `end`.
@@ -255,6 +298,7 @@ impl<'f, 't> Gathering<'f, 't> {
         };
         let settings = match &record {
             Some(Record::Site(site)) => records::site_settings(read, at, &site.id),
+            Some(Record::Person(person)) => records::person_details(read, at, &person.id),
             _ => None,
         };
         if let Some(settings) = settings {
@@ -299,38 +343,9 @@ impl<'f, 't> Gathering<'f, 't> {
     }
 
     fn cross_check(&mut self) {
-        for mut problem in self.directory.check() {
-            let Some(written) = self.written.get(&problem.at) else { continue };
-            if !written.settles(&problem.path) && !self.excused(&problem) {
-                self.suggest(&mut problem);
-                self.faults.push((locate(&written.fields, &problem.path), problem.fault));
-            }
-        }
-    }
-
-    /// What sites and lines say beside their own records.
-    fn check_settings(&mut self) {
-        let mut problems = Vec::new();
-        for site in self.directory.sites.keys() {
-            let known = |one: &SiteId| self.directory.sites.contains_key(one);
-            let found = &mut Findings::new(RecordRef::Site(site.clone()), &mut problems);
-            let has_sound = |one: &AudioId| self.directory.audio.contains_key(one);
-            let settings = self.directory.site_settings(site);
-            settings.check(site.as_str(), (known, has_sound), found);
-        }
-        for resource in self.directory.resources.values() {
-            let line = self.directory.extensions.get(resource.name.id());
-            if let Some(line) = line.filter(|_| resource.name.kind() == Trunk::KIND) {
-                let at = RecordRef::Extension(line.number.clone());
-                let trunk = self.directory.trunk(&line.number);
-                trunk.check(&mut Findings::new(at, &mut problems));
-            }
-            if let Some(check) = resource.body_check() {
-                let at = RecordRef::Resource(resource.name.clone());
-                check(resource, &self.directory, &mut Findings::new(at, &mut problems));
-            }
-        }
-        for mut problem in problems {
+        for mut problem in
+            self.directory.check().into_iter().chain(self.directory.check_resources())
+        {
             let Some(written) = self.written.get(&problem.at) else { continue };
             if !written.settles(&problem.path) && !self.excused(&problem) {
                 self.suggest(&mut problem);

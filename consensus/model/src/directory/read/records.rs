@@ -6,6 +6,7 @@ use super::fields::{Fields, Reader, is_word};
 use crate::directory::fault::fault;
 use crate::directory::limits::SPEAKERS_PER_ZONE_MAX;
 use crate::directory::number::{narrow, plain};
+use crate::directory::person_details::{PersonDetails, office_number};
 use crate::directory::resource_body::ResourceBody;
 use crate::directory::{
     AudioFile, AutoAnswer, Calendar, Camera, Codec, Contacts, DirectNumbers, ExtensionKind,
@@ -13,7 +14,7 @@ use crate::directory::{
     Roster, RosterMember, Scope, Season, Site, SiteClass, SiteLink, SiteSettings, Speaker,
     SpeakerProfile, Trunk, Zone,
 };
-use crate::id::{AudioId, Extension, Hash, SiteId, ZoneId};
+use crate::id::{AudioId, Extension, Hash, PersonId, SiteId, ZoneId};
 
 /// Stands in for a name that is missing or wrong.
 pub(super) const NOBODY: &str = "unknown";
@@ -70,7 +71,10 @@ fn site_link(read: &mut Reader, fields: &Fields<'_>) -> Option<SiteLink> {
 }
 
 pub(super) fn person(read: &mut Reader, fields: &Fields<'_>, stand_in: &str) -> Option<Person> {
-    read.only(fields, &["id", "name", "roles", "rank", "contacts"]);
+    read.only(
+        fields,
+        &["id", "name", "roles", "rank", "contacts", "unit", "duties", "note", "room"],
+    );
     let id = read.name(fields, "id", stand_in);
     let name = read.text(fields, "name");
     let roles = read.list_or_none(fields, "roles");
@@ -82,12 +86,34 @@ pub(super) fn person(read: &mut Reader, fields: &Fields<'_>, stand_in: &str) -> 
     let rank = u8::try_from(rank).unwrap_or(u8::MAX);
     let contacts = read.maybe_table(fields, "contacts");
     let contacts = contacts.map(|fields| {
-        read.only(&fields, &["extension", "mobile", "sms"]);
+        read.only(&fields, &["extension", "mobile", "sms", "other_mobiles", "offices"]);
         let extension = read.maybe_extension(&fields, "extension");
         let mut number = |key| read.maybe_text(&fields, key).map(|text| plain(&text));
         Contacts { extension, mobile: number("mobile"), sms: number("sms") }
     });
     Some(Person { id: id?, name, roles, rank, contacts: contacts.unwrap_or_default() })
+}
+
+/// What is said of a person that the record has no room for.
+pub(super) fn person_details(
+    read: &mut Reader,
+    fields: &Fields<'_>,
+    person: &PersonId,
+) -> Option<Resource> {
+    let contacts = read.maybe_table(fields, "contacts");
+    let mut numbers = |key, written: fn(&str) -> String| {
+        let texts = contacts.as_ref().map(|contacts| read.texts(contacts, key));
+        texts.unwrap_or_default().iter().map(|text| written(text)).collect()
+    };
+    let details = PersonDetails {
+        other_mobiles: numbers("other_mobiles", plain),
+        offices: numbers("offices", office_number),
+        unit: read.maybe_text(fields, "unit").unwrap_or_default(),
+        duties: read.labels(fields, "duties"),
+        note: read.maybe_text(fields, "note").unwrap_or_default(),
+        room: read.flag(fields, "room"),
+    };
+    (details != PersonDetails::default()).then(|| details.resource(person.as_str()))?
 }
 
 /// `{ role = "site_duty", sites = ["R3"] }`, or `sites = "all"`.

@@ -3,6 +3,7 @@
 
 mod changes;
 mod dial;
+mod drafts;
 mod hostile;
 mod numbers;
 mod reading;

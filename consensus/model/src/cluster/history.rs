@@ -1,0 +1,132 @@
+//! Who changed the directory, and what stood there before. It is agreed state like the directory
+//! itself, so every node shows the same history, also while it is cut off.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use super::RecordKey;
+use super::apply::Touched;
+use super::decision::Proposal;
+use super::state::State;
+use crate::codec;
+use crate::directory::{ChangeSet, Directory, EntryEdit, Record, RecordRef};
+use crate::id::{NodeId, PersonId, WallMs};
+
+/// The newest revisions are kept, as far as they fit both limits.
+pub const REVISIONS_MAX: usize = 1_000;
+const HISTORY_MAX_BYTES: u64 = 4 << 20;
+/// In characters.
+pub const REVISION_NOTE_MAX: usize = 200;
+
+/// One change of the directory.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Revision {
+    /// That it led to.
+    pub version: u64,
+    pub at: WallMs,
+    /// `None`: somebody at the node's own socket who gave no name.
+    pub by: Option<PersonId>,
+    pub node: NodeId,
+    pub note: String,
+    /// Of what it replaced.
+    pub bytes: u64,
+}
+
+/// Each record that a revision touched, as it was; `None`: it was not there.
+type Replaced = BTreeMap<RecordRef, Option<Record>>;
+
+/// By the version that each revision led to.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct History {
+    pub(super) revisions: BTreeMap<u64, Revision>,
+    pub(super) replaced: BTreeMap<u64, Arc<Replaced>>,
+}
+
+impl History {
+    pub(super) fn keys_of(&self, version: u64) -> impl Iterator<Item = RecordKey> {
+        let records = self.replaced.get(&version).into_iter().flat_map(|all| all.keys());
+        let records = records.map(move |at| RecordKey::Replaced(version, at.clone()));
+        records.chain([RecordKey::Revision(version)])
+    }
+
+    /// Takes `directory` one version back; `None`: its revision is not kept.
+    fn step_back(&self, directory: &mut Directory) -> Option<&Revision> {
+        let revision = self.revisions.get(&directory.version)?;
+        for (at, before) in self.replaced.get(&directory.version)?.iter() {
+            match before {
+                Some(record) => directory.put_record(record.clone()),
+                None => drop(directory.remove_record(at)),
+            }
+        }
+        directory.version = directory.version.checked_sub(1)?;
+        Some(revision)
+    }
+}
+
+impl State {
+    /// Notes the change that has just made the directory what it is.
+    pub(super) fn note_revision(
+        &mut self,
+        before: &Directory,
+        (changes, note): (&ChangeSet, &str),
+        proposal: &Proposal,
+        touched: &mut Touched,
+    ) {
+        let version = self.directory.version;
+        if version == before.version {
+            return;
+        }
+        let records = changes.changes.iter().map(|change| change.reference());
+        let replaced: Replaced = records.map(|at| (at.clone(), before.get(&at))).collect();
+        let size = |(at, record): (&RecordRef, &Option<Record>)| {
+            let encoded = record.as_ref().and_then(|record| codec::encode(record).ok());
+            (at.id().len() + encoded.map_or(0, |bytes| bytes.len())) as u64
+        };
+        let revision = Revision {
+            version,
+            at: self.now,
+            by: proposal.author.person.clone(),
+            node: proposal.author.node,
+            note: note.chars().take(REVISION_NOTE_MAX).collect(),
+            bytes: replaced.iter().map(size).sum(),
+        };
+        let history = Arc::make_mut(&mut self.history);
+        history.revisions.insert(version, revision);
+        history.replaced.insert(version, Arc::new(replaced));
+        touched.extend(history.keys_of(version));
+        let mut bytes: u64 = history.revisions.values().map(|one| one.bytes).sum();
+        while history.revisions.len() > REVISIONS_MAX
+            || (history.revisions.len() > 1 && bytes > HISTORY_MAX_BYTES)
+        {
+            let Some((oldest, revision)) = history.revisions.pop_first() else { break };
+            touched.extend(history.keys_of(oldest));
+            history.replaced.remove(&oldest);
+            bytes -= revision.bytes;
+        }
+    }
+
+    /// The directory as it was; `None`: the history does not reach back so far.
+    pub fn directory_at(&self, version: u64) -> Option<Directory> {
+        let mut directory = Directory::clone(&self.directory);
+        while directory.version > version {
+            self.history.step_back(&mut directory)?;
+        }
+        (directory.version == version).then_some(directory)
+    }
+
+    /// Those up to `version`, the newest first, each with the entries that it changed.
+    pub fn revisions(&self, version: u64) -> impl Iterator<Item = (&Revision, Vec<EntryEdit>)> {
+        let newest = self.directory_at(version.min(self.directory.version));
+        let mut both = newest.map(|directory| (directory.clone(), directory));
+        std::iter::from_fn(move || {
+            let (before, after) = both.as_mut()?;
+            let revision = self.history.step_back(before)?;
+            let records = self.history.replaced.get(&revision.version)?.keys().cloned();
+            let edits = before.edits_to(after, records);
+            self.history.step_back(after)?;
+            Some((revision, edits))
+        })
+    }
+}

@@ -1,0 +1,61 @@
+//! Which right a change of the directory takes. System and security are looked after by different
+//! people: one sets things up, the other says who may do what.
+
+use super::action::Action;
+use super::change::Change;
+use super::person::Person;
+use super::record::{Directory, Record};
+use super::recording_policy::RecordingPolicy;
+use super::reference::RecordRef;
+use super::resource_body::ResourceBody;
+use super::rights::Denied;
+use super::supervision::SupervisionRule;
+use crate::id::PersonId;
+
+impl Directory {
+    /// Whether `person` may make all of these changes. The directory is everybody's, so only a role
+    /// for all sites counts.
+    ///
+    /// # Errors
+    /// When not; names the roles that may make the first such change.
+    pub fn may_change(&self, person: &PersonId, changes: &[Change]) -> Result<(), Denied> {
+        let may = |action| self.may_everywhere(person, action).map(drop);
+        may(Action::GrantRights).or_else(|_| may(Action::Configure))?;
+        changes.iter().flat_map(|change| self.actions_of(person, change)).try_for_each(may)
+    }
+
+    fn actions_of(&self, by: &PersonId, change: &Change) -> Vec<Action> {
+        let at = change.reference();
+        let after = match change {
+            Change::Put(record) => Some(record.clone()),
+            Change::Remove(_) => None,
+        };
+        let (configures, grants) = match (&at, self.get(&at), after) {
+            (RecordRef::Resource(name), ..) => {
+                let is_rule = [SupervisionRule::KIND, RecordingPolicy::KIND].contains(&name.kind());
+                (!is_rule, is_rule)
+            }
+            (_, Some(Record::Person(before)), Some(Record::Person(after))) => {
+                let grants = (&before.roles, before.rank) != (&after.roles, after.rank);
+                (Person { roles: after.roles.clone(), rank: after.rank, ..before } != after, grants)
+            }
+            (_, Some(Record::Person(one)), None) | (_, None, Some(Record::Person(one))) => {
+                (true, !one.roles.is_empty())
+            }
+            (_, Some(Record::Plan(mut before)), Some(Record::Plan(after))) => {
+                let grants =
+                    (&before.authority, before.two_person) != (&after.authority, after.two_person);
+                (before.authority, before.two_person) = (after.authority.clone(), after.two_person);
+                (!before.same_content(&after), grants)
+            }
+            _ => (true, false),
+        };
+        // Nobody who only grants rights grants them to himself.
+        let is_own = matches!(&at, RecordRef::Person(id) if id == by);
+        let granting = if is_own { Action::EditDirectory } else { Action::GrantRights };
+        [configures.then_some(Action::Configure), grants.then_some(granting)]
+            .into_iter()
+            .flatten()
+            .collect()
+    }
+}

@@ -1,0 +1,120 @@
+//! The directory as people see it. An entry is what a file writes under one `[[section]]` and a
+//! form shows at once; it is kept as one record or two, such as a person and the person's details.
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+
+use super::ExtensionKind;
+use super::entry_fields::{body_fields, record_fields};
+use super::keyword::Keyword;
+use super::person_details::PersonDetails;
+use super::record::{Directory, Record};
+use super::reference::{RecordKind, RecordRef};
+use super::resource::{Resource, SiteSettings};
+use super::resource_body::ResourceBody;
+use super::trunk::Trunk;
+
+/// The keys of an entry as in a directory file, without those that go without saying.
+pub type EntryFields = serde_json::Map<String, serde_json::Value>;
+
+/// Names an entry.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct EntryKey {
+    pub section: String,
+    pub id: String,
+}
+
+impl EntryKey {
+    pub fn new(section: &str, id: &str) -> Self {
+        Self { section: section.to_owned(), id: id.to_owned() }
+    }
+
+    /// The records that it may be kept as, the main one first.
+    fn candidates(&self) -> impl Iterator<Item = RecordRef> {
+        let main = match self.section.as_str() {
+            Trunk::KIND => Some(RecordKind::Extension),
+            section => RecordKind::from_word(section),
+        };
+        let main = main.and_then(|kind| RecordRef::new(kind, &self.id).ok());
+        let name = format!("{}/{}", self.section, self.id);
+        main.into_iter().chain(RecordRef::new(RecordKind::Resource, &name).ok())
+    }
+}
+
+impl Directory {
+    /// The entry that a record of this directory is part of.
+    pub fn entry_of(&self, at: &RecordRef) -> EntryKey {
+        match at {
+            RecordRef::Extension(number) => {
+                let settings = self.resources.get(format!("{}/{number}", Trunk::KIND).as_str());
+                let is_trunk = settings.is_some_and(|settings| self.has_section(settings));
+                EntryKey::new(if is_trunk { Trunk::KIND } else { at.kind().word() }, at.id())
+            }
+            RecordRef::Resource(name)
+                if self.resources.get(name).is_some_and(|one| self.has_section(one)) =>
+            {
+                EntryKey::new(name.kind(), name.id())
+            }
+            _ => EntryKey::new(at.kind().word(), at.id()),
+        }
+    }
+
+    /// Whether a file writes the resource in the section of its kind, and not as `[[resource]]`.
+    fn has_section(&self, resource: &Resource) -> bool {
+        let id = resource.name.id();
+        let has_owner = match resource.name.kind() {
+            SiteSettings::KIND => self.sites.contains_key(id),
+            PersonDetails::KIND => self.people.contains_key(id),
+            Trunk::KIND => self
+                .extensions
+                .get(id)
+                .is_some_and(|line| line.kind == ExtensionKind::Trunk && line.owner.is_none()),
+            _ => true,
+        };
+        has_owner && body_fields(resource).is_some()
+    }
+
+    /// Those that an entry is kept as.
+    pub(super) fn records_of(&self, key: &EntryKey) -> Vec<Record> {
+        let own = key.candidates().filter(|at| self.entry_of(at) == *key);
+        own.filter_map(|at| self.get(&at)).collect()
+    }
+
+    pub fn entry_keys(&self) -> BTreeSet<EntryKey> {
+        self.records().map(|record| self.entry_of(&record.reference())).collect()
+    }
+
+    /// `None`: there is no such entry.
+    pub fn entry(&self, key: &EntryKey) -> Option<EntryFields> {
+        let parts = self.records_of(key).into_iter().map(|record| match &record {
+            Record::Resource(one) if key.section != RecordKind::Resource.word() => {
+                body_fields(one).unwrap_or_default()
+            }
+            _ => record_fields(&record),
+        });
+        let mut fields = parts.reduce(joined)?;
+        if key.section == Trunk::KIND {
+            fields.remove("kind");
+        }
+        Some(fields)
+    }
+
+    /// Takes an entry out, unchecked.
+    pub(super) fn remove_entry(&mut self, key: &EntryKey) {
+        for record in self.records_of(key) {
+            self.remove_record(&record.reference());
+        }
+    }
+}
+
+/// The keys of both; a table that both have gets the keys of both too.
+fn joined(mut first: EntryFields, second: EntryFields) -> EntryFields {
+    for (key, value) in second {
+        match (first.get_mut(&key).and_then(|known| known.as_object_mut()), value) {
+            (Some(table), serde_json::Value::Object(more)) => table.extend(more),
+            (_, value) => drop(first.insert(key, value)),
+        }
+    }
+    first
+}

@@ -1,0 +1,122 @@
+<!-- The draft as the node has reviewed it: what changes, for whom, and what speaks against it. Only
+     what is shown here is applied. -->
+<script lang="ts">
+  import { untrack } from 'svelte';
+
+  import Dialog from '../parts/Dialog.svelte';
+  import Trouble from '../parts/Trouble.svelte';
+  import { mintKey } from '../state/api';
+  import { prefs } from '../state/prefs.svelte';
+  import { Requester } from '../state/requester.svelte';
+  import { said, t } from '../words/i18n.svelte';
+  import { directory, isSame, type Review } from './directory.svelte';
+  import EditSummary from './EditSummary.svelte';
+  import { title, type Edit } from './schema';
+  import { w } from './words';
+
+  const PAGE = 50;
+  /** Texts are spoken before the directory names them. */
+  const APPLY_TIMEOUT_MS = 300_000;
+  let { onclose, ondone }: { onclose: () => void; ondone: (version: number) => void } = $props();
+  let review = $state.raw<Review | null>(null);
+  let most = $state(PAGE);
+  let hasMoved = $state(false);
+  let isDiscarding = $state(false);
+  /** A second click after a lost answer is the same request. */
+  let key = '';
+  const [reading, applying] = [new Requester(), new Requester()];
+  const isSound = $derived(review?.problems.length === 0 && review.refusal === null);
+  const shown = $derived(isSound && review ? review.edits : directory.edits);
+
+  async function look() {
+    review = await directory.review(reading, directory.edits);
+    key = mintKey();
+  }
+
+  function withdraw(edit: Edit) {
+    if (reading.busy) return;
+    directory.keep(directory.edits.filter((one) => !isSame(one, edit)));
+    if (directory.edits.length === 0) onclose();
+    else void look();
+  }
+
+  async function apply() {
+    if (review === null || !isSound || reading.busy || applying.busy) return;
+    const { based_on, changes } = review;
+    const body = { based_on, changes, note: directory.note.trim() };
+    const options = { method: 'POST' as const, body, key, timeoutMs: APPLY_TIMEOUT_MS };
+    const done = changes.changes.length === 0
+      ? { version: based_on }
+      : await applying.send<{ version: number }>('/api/v1/directory', options);
+    if (done === null) {
+      await look();
+      hasMoved = review !== null && review.based_on !== based_on && review.edits.length > 0;
+      return;
+    }
+    directory.keep([]);
+    ondone(done.version);
+  }
+
+  function discard() {
+    if (isDiscarding) {
+      directory.keep([]);
+      onclose();
+    }
+    isDiscarding = true;
+  }
+
+  function names(section: string, ids: string[]): string {
+    const first = ids.slice(0, PAGE).map((id) => directory.named([section], id) ?? id).join(', ');
+    return ids.length > PAGE ? `${first}, ${w('andMore', { n: ids.length - PAGE })}` : first;
+  }
+
+  $effect(() => untrack(() => void look()));
+</script>
+
+<Dialog title={w('draft')} testid="draft" wide="form" {onclose} onsubmit={() => void apply()}>
+  <Trouble text={hasMoved ? w('moved') : reading.trouble ?? applying.trouble} />
+  {#if review !== null}
+    <Trouble text={review.refusal && said(review.refusal)} />
+    {#each review.problems.slice(0, most) as problem, at (at)}
+      {@const entry = `${title(directory.schemas[problem.section])} ${problem.id} ${problem.path}`}
+      <Trouble text="{entry}: {problem[prefs.lang]}" />
+    {/each}
+    {#each review.doubts.slice(0, most) as doubt, at (at)}
+      <p class="note tone-info">{w('doubt')}: {said(doubt)}</p>
+    {/each}
+    {#if isSound && review.edits.length === 0}<p class="note">{w('already')}</p>{/if}
+    {#if review.people.length > 0}
+      <p data-testid="draft-people"><b>{w('people')}:</b> {names('person', review.people)}</p>
+    {/if}
+    {#if review.plans.length > 0}
+      <p data-testid="draft-plans"><b>{w('plans')}:</b> {names('plan', review.plans)}</p>
+    {/if}
+  {/if}
+  <ul>
+    {#each shown.slice(0, most) as edit (`${edit.section}/${edit.id}`)}
+      <EditSummary {edit}>
+        <button type="button" class="bare" onclick={() => withdraw(edit)}>{w('withdraw')}</button>
+      </EditSummary>
+    {/each}
+  </ul>
+  {#if shown.length > most}
+    <button type="button" onclick={() => (most += PAGE * 4)}>
+      {w('andMore', { n: shown.length - most })}
+    </button>
+  {/if}
+  {#snippet actions()}
+    <input
+      type="text" class="grow" maxlength="200" bind:value={directory.note} placeholder={w('note')}
+      aria-label={w('note')} data-testid="draft-note" data-first
+    />
+    <button type="button" class="danger" onclick={discard} data-testid="draft-discard">
+      {w(isDiscarding ? 'discardSure' : 'discard')}
+    </button>
+    <button
+      type="submit" class="primary" aria-disabled={!isSound || reading.busy || applying.busy}
+      data-testid="draft-apply"
+    >
+      {applying.busy ? t('app.loading') : w('apply')}
+    </button>
+  {/snippet}
+</Dialog>

@@ -1,0 +1,104 @@
+<!-- Who changed what, the newest first. Undoing puts the reverse of a change into the draft. -->
+<script lang="ts">
+  import { untrack } from 'svelte';
+
+  import Empty from '../parts/Empty.svelte';
+  import Trouble from '../parts/Trouble.svelte';
+  import { Requester } from '../state/requester.svelte';
+  import { dateAndTime } from '../words/time';
+  import { directory, LONG_TIMEOUT_MS, may } from './directory.svelte';
+  import EditSummary from './EditSummary.svelte';
+  import type { Edit } from './schema';
+  import { w } from './words';
+
+  interface Revision {
+    version: number;
+    at_ms: number;
+    by: string | null;
+    name: string | null;
+    node: string;
+    note: string;
+    count: number;
+    edits: Edit[];
+  }
+
+  interface Page {
+    revisions: Revision[];
+    more_until: number | null;
+  }
+
+  const API = '/api/v1/directory/history';
+  const PATIENT = { timeoutMs: LONG_TIMEOUT_MS };
+  let { onundo }: { onundo: () => void } = $props();
+  let shown = $state.raw<Page | null>(null);
+  const request = new Requester();
+
+  async function more() {
+    const path = shown ? `${API}?until=${shown.more_until}` : API;
+    const page = await request.send<Page>(path, PATIENT);
+    if (page) shown = { ...page, revisions: [...shown?.revisions ?? [], ...page.revisions] };
+  }
+
+  async function unfold(version: number) {
+    const whole = await request.send<Revision>(`${API}/${version}`, PATIENT);
+    if (whole === null || shown === null) return;
+    const revisions = shown.revisions.map((one) => (one.version === version ? whole : one));
+    shown = { ...shown, revisions };
+  }
+
+  async function undo(version: number) {
+    const whole = await request.send<Revision>(`${API}/${version}`, PATIENT);
+    if (whole === null) return;
+    const reversed = whole.edits.map((one) => ({ ...one, before: one.after, after: one.before }));
+    directory.keep(directory.with(reversed));
+    directory.note ||= w('undoNote', { version });
+    onundo();
+  }
+
+  $effect(() => untrack(() => void more()));
+</script>
+
+<!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+<div class="panel-body" tabindex="0" role="region" aria-label={w('history')}>
+  <Trouble text={request.trouble} />
+  {#each shown?.revisions ?? [] as { version, at_ms, by, name, node, note, count, edits } (version)}
+    <article data-testid="revision-{version}">
+      <header>
+        <h3>v{version} · {name ?? by ?? w('local')}</h3>
+        <span class="quiet">{dateAndTime(at_ms)} · {node}</span>
+        <span class="grow">{note}</span>
+        {#if may.edit()}
+          <button type="button" onclick={() => void undo(version)} data-act="undo">
+            {w('undo')}<span class="sr"> v{version}</span>
+          </button>
+        {/if}
+      </header>
+      <ul>{#each edits as edit (`${edit.section}/${edit.id}`)}<EditSummary {edit} />{/each}</ul>
+      {#if count > edits.length}
+        <button type="button" class="bare" onclick={() => void unfold(version)}>
+          {w('andMore', { n: count - edits.length })}
+        </button>
+      {/if}
+    </article>
+  {/each}
+  {#if shown?.revisions.length === 0}
+    <Empty title={w('noHistory')} text={w('noHistoryWhy')} testid="history-empty" />
+  {:else if shown?.more_until}
+    <article><button type="button" onclick={() => void more()}>{w('more')}</button></article>
+  {/if}
+</div>
+
+<style>
+  article {
+    padding: 0.7rem 0.9rem;
+    border-bottom: 1px solid var(--line-2);
+  }
+
+  header {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0.3rem 0.8rem;
+    align-items: center;
+    padding-bottom: 0.4rem;
+  }
+</style>

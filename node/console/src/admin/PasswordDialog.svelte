@@ -1,0 +1,98 @@
+<!-- Passwords are no part of the directory and of no draft: they count at once. Those of people and
+     carriers are typed; those of devices are made by the node, and shown once. -->
+<script lang="ts" module>
+  import { may } from './directory.svelte';
+  import { fieldsOf, nameOf, type Edit } from './schema';
+
+  export function hasPassword({ section, before }: Edit): boolean {
+    if (before === null) return false;
+    if (section === 'person') return may.setPasswords() && before['roles'] !== undefined;
+    return may.configure() && ['extension', 'zone', 'trunk', 'dial_up'].includes(section);
+  }
+</script>
+
+<script lang="ts">
+  import Dialog from '../parts/Dialog.svelte';
+  import Trouble from '../parts/Trouble.svelte';
+  import type { Ask } from '../state/api';
+  import { Requester } from '../state/requester.svelte';
+  import { t } from '../words/i18n.svelte';
+  import { w } from './words';
+
+  const TIMEOUT_MS = 25_000;
+  let { entry, onclose }: { entry: Edit; onclose: () => void } = $props();
+  let first = $state('');
+  let second = $state('');
+  let differs = $state(false);
+  let outcome = $state<string | null>(null);
+  let made = $state.raw<{ number: string; password: string }[]>([]);
+  const request = new Requester();
+  const speakers = $derived(entry.before?.['speakers']);
+  const numbers = $derived(
+    Array.isArray(speakers) ? speakers.map((one) => fieldsOf(one)['extension']) : [entry.id],
+  );
+  const typed = $derived.by((): [string, Ask] | null => {
+    const [id, body] = [encodeURIComponent(entry.id), { password: first }];
+    if (entry.section === 'person') return [`people/${id}/password`, { method: 'POST', body }];
+    if (entry.section === 'dial_up') {
+      return [`speakers/${id}/pin`, { method: 'PUT', body: { pin: first } }];
+    }
+    return entry.before?.['account'] ? [`trunks/${id}/password`, { method: 'PUT', body }] : null;
+  });
+
+  async function send() {
+    if (outcome !== null) return onclose();
+    differs = first !== second;
+    if (differs || (typed !== null && first === '')) return;
+    const [path, options] = typed ?? ['secrets', { method: 'POST', body: { numbers } }];
+    type Answer = typeof made | { silent?: string[] };
+    const patient = { ...options, timeoutMs: TIMEOUT_MS };
+    const answer = await request.send<Answer>(`/api/v1/${path}`, patient);
+    if (answer === null) return;
+    const silent = Array.isArray(answer) ? [] : answer.silent ?? [];
+    made = Array.isArray(answer) ? answer : [];
+    outcome = silent.length > 0 ? w('silent', { nodes: silent.join(', ') }) : w('saved');
+  }
+</script>
+
+<Dialog
+  title={w('passwordOf', { name: nameOf(entry.before) || entry.id })} testid="password-dialog"
+  {onclose} onsubmit={() => void send()}
+>
+  {#if outcome !== null}
+    <p class="note" role="status" data-testid="password-saved">{outcome}</p>
+    {#each made as { number, password } (number)}
+      <p><b>{number}</b> <code data-testid="made-{number}">{password}</code></p>
+    {/each}
+  {:else if typed === null}
+    <p>{w('makeWarning', { numbers: numbers.join(', ') })}</p>
+  {:else}
+    <label>
+      {w('newPassword')}
+      <input
+        type="password" autocomplete="new-password" bind:value={first}
+        data-testid="password-first" data-first
+      />
+    </label>
+    <label>
+      {w('again')}
+      <input
+        type="password" autocomplete="new-password" bind:value={second}
+        data-testid="password-second"
+      />
+    </label>
+  {/if}
+  <Trouble text={differs ? w('mismatch') : request.trouble} />
+  {#snippet actions()}
+    <button type="submit" class="primary" aria-disabled={request.busy} data-testid="password-go">
+      {outcome !== null ? t('dialog.close') : w(typed === null ? 'make' : 'save')}
+    </button>
+  {/snippet}
+</Dialog>
+
+<style>
+  label {
+    display: grid;
+    gap: 0.2rem;
+  }
+</style>

@@ -1,0 +1,78 @@
+<!-- The entries of one section, with what the draft would make of them. -->
+<script lang="ts">
+  import Icon from '../parts/Icon.svelte';
+  import { prefs } from '../state/prefs.svelte';
+  import { directory, isSame, may } from './directory.svelte';
+  import EditBadge from './EditBadge.svelte';
+  import EntryDialog from './EntryDialog.svelte';
+  import PasswordDialog, { hasPassword } from './PasswordDialog.svelte';
+  import PhoneBookImport from './PhoneBookImport.svelte';
+  import { at, title, told, type Edit, type Schema } from './schema';
+  import Table from './Table.svelte';
+  import { w } from './words';
+
+  let { section, schema }: { section: string; schema: Schema } = $props();
+  let opened = $state.raw<Edit | null>(null);
+  let secretOf = $state.raw<Edit | null>(null);
+  let importing = $state(false);
+  const paths = $derived([schema['x-id'] ?? 'id', ...schema['x-columns'] ?? []]);
+  const rows = $derived(directory.entries(section).map((entry) => {
+    const fields = entry.after ?? entry.before ?? {};
+    const cell = (path: string) => told(...at(schema, fields, path), directory.named);
+    return { key: entry.id, cells: paths.map(cell), entry };
+  }));
+  const book = $derived(`/api/v1/phone-book?lang=${prefs.lang === 'zh' ? 'zh-CN' : 'en'}`);
+</script>
+
+<Table label={title(schema)} headings={paths.map((path) => title(at(schema, {}, path)[0]))} {rows}>
+  {#snippet tools()}
+    {#if section === 'person'}
+      <a class="button" href={book} download data-testid="book-export">{w('exportBook')}</a>
+      <a class="button" href="{book}&format=csv" download>{w('exportCsv')}</a>
+      {#if may.configure()}
+        <button type="button" onclick={() => (importing = true)} data-testid="book-import">
+          {w('import')}
+        </button>
+      {/if}
+    {/if}
+    {#if may.edit()}
+      <button
+        type="button" class="primary" data-testid="entry-add"
+        onclick={() => (opened = { section, id: '', before: null, after: {} })}
+      >
+        <Icon name="plus" size={14} />{w('add')}
+      </button>
+    {/if}
+  {/snippet}
+  {#snippet end({ entry })}
+    <EditBadge edit={entry} />
+    {#if entry.after === null}
+      <button
+        type="button" class="bare"
+        onclick={() => directory.keep(directory.edits.filter((one) => !isSame(one, entry)))}
+      >
+        {w('withdraw')}
+      </button>
+    {:else}
+      {#if hasPassword(entry)}
+        <button type="button" class="bare" onclick={() => (secretOf = entry)} data-act="password">
+          {section === 'dial_up' ? 'PIN' : w('password')}<span class="sr"> {entry.id}</span>
+        </button>
+      {/if}
+      <button type="button" class="bare" onclick={() => (opened = entry)} data-act="edit">
+        {w(may.edit() ? 'edit' : 'view')}<span class="sr"> {entry.id}</span>
+      </button>
+      {#if may.edit()}
+        <button
+          type="button" class="bare" data-act="remove"
+          onclick={() => directory.keep(directory.with([{ ...entry, after: null }]))}
+        >
+          {w('remove')}<span class="sr"> {entry.id}</span>
+        </button>
+      {/if}
+    {/if}
+  {/snippet}
+</Table>
+{#if opened !== null}<EntryDialog {schema} entry={opened} onclose={() => (opened = null)} />{/if}
+{#if secretOf !== null}<PasswordDialog entry={secretOf} onclose={() => (secretOf = null)} />{/if}
+{#if importing}<PhoneBookImport {schema} onclose={() => (importing = false)} />{/if}

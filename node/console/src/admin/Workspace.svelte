@@ -1,0 +1,146 @@
+<!-- The administration: the sections of the directory, its history, and the draft below them. -->
+<script lang="ts">
+  import { untrack } from 'svelte';
+
+  import Empty from '../parts/Empty.svelte';
+  import Trouble from '../parts/Trouble.svelte';
+  import { Refused } from '../state/api';
+  import { live } from '../state/live.svelte';
+  import { link } from '../state/route.svelte';
+  import { said, t } from '../words/i18n.svelte';
+  import { directory } from './directory.svelte';
+  import Draft from './Draft.svelte';
+  import History from './History.svelte';
+  import { references, title } from './schema';
+  import Section from './Section.svelte';
+  import { w } from './words';
+
+  let { section }: { section: string } = $props();
+  let failure = $state.raw<unknown>(null);
+  let reviewing = $state(false);
+  /** The version that this page made last. */
+  let made = $state(0);
+  const version = $derived(Math.max(made, live.overview?.directory_version ?? 0));
+  const schema = $derived(directory.schemas[section]);
+  const places = $derived([
+    ...Object.entries(directory.schemas).map(([one, of]) => [one, title(of)] as const),
+    ['history', w('history')] as const,
+  ]);
+  const failed = (error: unknown) => (failure = error);
+
+  $effect(() => untrack(() => void directory.open().catch(failed)));
+  $effect(() => {
+    const named = references(schema).flatMap((sections) => sections.split('-'));
+    const needed = [...schema ? [section] : [], ...named, ...reviewing ? ['person', 'plan'] : []];
+    const newest = version;
+    failure = null;
+    untrack(() => void directory.load([...new Set(needed)], newest).catch(failed));
+  });
+</script>
+
+<div class="workspace">
+  <nav aria-label={w('sections')}>
+    {#each places as [one, name] (one)}
+      <a
+        href={link.admin(one)} aria-current={one === section ? 'page' : undefined}
+        data-testid="section-{one}"
+      >
+        {name}
+      </a>
+    {/each}
+    <a href="/api/v1/directory/export" download>{w('exportFile')}</a>
+  </nav>
+  <div class="content">
+    {#if failure !== null}
+      <Trouble
+        text={failure instanceof Refused ? said(failure.message) : t('request.unanswered')}
+      />
+    {/if}
+    {#if section === 'history'}
+      {#key version}<History onundo={() => (reviewing = true)} />{/key}
+    {:else if schema && directory.isLoaded(section)}
+      {#key section}<Section {section} {schema} />{/key}
+    {:else if failure === null}
+      <Empty title={t('app.loading')} icon="dots" testid="admin-loading" />
+    {/if}
+  </div>
+</div>
+<footer role="status">
+  {#if directory.edits.length > 0}
+    <p class="note tone-warn" data-testid="draft-bar">
+      <b class="grow">{w('draftCount', { n: directory.edits.length })}</b>
+      <button
+        type="button" class="primary" onclick={() => (reviewing = true)} data-testid="draft-open"
+      >
+        {w('review')}
+      </button>
+    </p>
+  {:else if made > 0}
+    <p class="note tone-ok" data-testid="applied" data-version={made}>
+      {w('applied', { version: made })}
+    </p>
+  {/if}
+</footer>
+{#if reviewing}
+  <Draft
+    onclose={() => (reviewing = false)}
+    ondone={(done) => ([made, reviewing] = [done, false])}
+  />
+{/if}
+
+<style>
+  .workspace {
+    display: flex;
+    flex: 1;
+    min-height: 0;
+  }
+
+  nav {
+    display: flex;
+    flex: none;
+    flex-direction: column;
+    padding: 0.4rem;
+    border-right: 1px solid var(--line);
+    overflow: auto;
+  }
+
+  nav a {
+    padding: 0.25rem 0.7rem;
+    border-radius: var(--r-m);
+    color: var(--ink);
+    text-decoration: none;
+    white-space: nowrap;
+  }
+
+  nav a:hover {
+    background: var(--sunk);
+  }
+
+  nav a[aria-current='page'] {
+    background: var(--accent);
+    color: var(--accent-on);
+  }
+
+  .content {
+    display: flex;
+    flex: 1;
+    flex-direction: column;
+    min-width: 0;
+  }
+
+  .note {
+    align-items: center;
+    border-radius: 0;
+  }
+
+  @media (width < 700px) {
+    .workspace {
+      flex-direction: column;
+    }
+
+    nav {
+      flex-flow: row wrap;
+      border-right: 0;
+    }
+  }
+</style>

@@ -1,0 +1,122 @@
+// The directory's entries as far as they were asked for, and this person's draft of changes.
+// The draft outlives a reload of the tab; nothing in it counts until it is applied.
+
+import { SvelteMap } from 'svelte/reactivity';
+
+import { ask } from '../state/api';
+import type { Requester } from '../state/requester.svelte';
+import { session } from '../state/session.svelte';
+import { nameOf, type Edit, type EntryProblem, type Fields, type Schema } from './schema';
+
+const API = '/api/v1/directory';
+/** Thousands of entries, on a node that is busy. */
+export const LONG_TIMEOUT_MS = 60_000;
+
+export interface Review {
+  based_on: number;
+  changes: { changes: unknown[] };
+  edits: Edit[];
+  problems: EntryProblem[];
+  refusal: string | null;
+  doubts: string[];
+  people: string[];
+  plans: string[];
+}
+
+interface Listed {
+  version: number;
+  entries: { id: string; fields: Fields }[];
+}
+
+const keyOf = (edit: { section: string; id: string }) => `${edit.section}/${edit.id}`;
+export const isSame = (one: Edit | EntryProblem, two: Edit) => keyOf(one) === keyOf(two);
+
+class Directory {
+  schemas = $state.raw<Record<string, Schema>>({});
+  #sections = new SvelteMap<string, { version: number; byId: Map<string, Fields> }>();
+  #asked = new Map<string, number>();
+  edits = $state.raw<Edit[]>([]);
+  note = $state('');
+  #store = '';
+
+  async open(): Promise<void> {
+    this.#store = `weir.draft.${session.who?.person}`;
+    try {
+      this.edits = JSON.parse(sessionStorage.getItem(this.#store) ?? '[]') as Edit[];
+    } catch {
+      this.edits = [];
+    }
+    this.schemas = await ask<Record<string, Schema>>(`${API}/schema`);
+  }
+
+  /** Reads those of the sections that are older than `version`. */
+  async load(sections: string[], version: number): Promise<void> {
+    await Promise.all(sections.map(async (section) => {
+      if ((this.#asked.get(section) ?? -1) >= version) return;
+      this.#asked.set(section, version);
+      try {
+        const path = `${API}/entries/${section}`;
+        const listed = await ask<Listed>(path, { timeoutMs: LONG_TIMEOUT_MS });
+        if ((this.#sections.get(section)?.version ?? -1) > listed.version) return;
+        const byId = new Map(listed.entries.map(({ id, fields }) => [id, fields]));
+        this.#sections.set(section, { version: listed.version, byId });
+      } catch (error) {
+        this.#asked.delete(section);
+        throw error;
+      }
+    }));
+  }
+
+  isLoaded(section: string): boolean {
+    return this.#sections.has(section);
+  }
+
+  /** Every entry of a section as the draft would leave it, the new ones first. */
+  entries(section: string): Edit[] {
+    const own = this.edits.filter((one) => one.section === section);
+    const drafted = new Map(own.map((one) => [one.id, one]));
+    const known = this.#sections.get(section)?.byId ?? new Map<string, Fields>();
+    const kept = [...known].map(([id, fields]) => (
+      drafted.get(id) ?? { section, id, before: fields, after: fields }
+    ));
+    return [...[...drafted.values()].filter(({ id }) => !known.has(id)), ...kept];
+  }
+
+  named = (sections: string[], id: string): string | undefined => sections
+    .map((section) => nameOf(this.#sections.get(section)?.byId.get(id)))
+    .find(Boolean);
+
+  /** The draft with these edits in it. An entry that it has already keeps what was first seen. */
+  with(edits: Edit[]): Edit[] {
+    const all = new Map(this.edits.map((one) => [keyOf(one), one]));
+    for (const edit of edits) {
+      const earlier = all.get(keyOf(edit));
+      all.set(keyOf(edit), { ...edit, before: earlier ? earlier.before : edit.before });
+    }
+    return [...all.values()].filter(({ before, after }) => before !== null || after !== null);
+  }
+
+  keep(edits: Edit[]) {
+    this.edits = edits;
+    if (edits.length === 0) this.note = '';
+    try {
+      sessionStorage.setItem(this.#store, JSON.stringify(edits));
+    } catch {
+      // Too large for the browser's store: it lasts as long as the page.
+    }
+  }
+
+  review(by: Requester, edits: Edit[]): Promise<Review | null> {
+    const options = { method: 'POST' as const, body: { edits }, timeoutMs: LONG_TIMEOUT_MS };
+    return by.send<Review>(`${API}/draft`, options);
+  }
+}
+
+export const directory = new Directory();
+
+/** As the node's table of rights has it; the node judges again. */
+export const may = {
+  configure: () => session.holdsEverywhere('commander', 'admin', 'system_admin'),
+  edit: () => may.configure() || session.holdsEverywhere('security_admin'),
+  setPasswords: () => session.holdsEverywhere('admin', 'security_admin'),
+};

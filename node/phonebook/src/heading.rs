@@ -1,0 +1,183 @@
+//! What the columns of a sheet hold, by their headings. A heading that is not known is asked about.
+
+use weir_model::directory::narrow;
+
+use crate::number::{Kind, has_number};
+use crate::report::{Offer, Report, place, say};
+use crate::sheet::Sheet;
+
+/// Rows in which headings are looked for.
+const TOP_ROWS: usize = 30;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Column {
+    /// The person's id in the directory, as an export writes it.
+    Id,
+    Name,
+    Unit,
+    Duty,
+    Number(Kind),
+    Note,
+    /// Counts the rows.
+    Serial,
+    /// Known, and the directory has no place for it.
+    Unused,
+}
+
+const HEADINGS: [(Column, &str); 10] = [
+    (Column::Id, "账号 weirid account"),
+    (Column::Name, "姓名 名字 联系人 责任人 负责人 人员 人员姓名 name fullname contact person"),
+    (
+        Column::Unit,
+        "单位 单位名称 工作单位 所在单位 所属单位 部门 科室 处室 机构 乡镇 村 unit department organization organisation",
+    ),
+    (
+        Column::Duty,
+        "职务 职位 岗位 职责 防汛职务 行政职务 duty duties title position post jobtitle",
+    ),
+    (
+        Column::Number(Kind::Mobile),
+        "手机 手机号 手机号码 移动电话 备用手机 mobile mobiles mobilephone cell cellphone",
+    ),
+    (
+        Column::Number(Kind::Office),
+        "办公 办公电话 办公室电话 办公室 座机 固话 固定电话 值班电话 住宅电话 宅电 office officephone landline",
+    ),
+    (
+        Column::Number(Kind::Any),
+        "电话 电话号码 联系电话 联系方式 号码 phone telephone tel phonenumber",
+    ),
+    (Column::Note, "备注 说明 note notes remark remarks"),
+    (Column::Serial, "序号 序 no #"),
+    (Column::Unused, "传真 性别 邮箱 电子邮箱 地址 分机 fax email address sex gender extension"),
+];
+
+const CHOICES: [(Offer<'_>, Column); 8] = [
+    (("name", "姓名", "Name"), Column::Name),
+    (("unit", "单位", "Unit"), Column::Unit),
+    (("duty", "职务", "Duty"), Column::Duty),
+    (("mobile", "手机", "Mobile"), Column::Number(Kind::Mobile)),
+    (("office", "办公电话", "Office number"), Column::Number(Kind::Office)),
+    (("phone", "手机或办公电话", "Mobile or office number"), Column::Number(Kind::Any)),
+    (("note", "备注", "Note"), Column::Note),
+    (("skip", "不导入", "Leave it out"), Column::Serial),
+];
+
+/// `姓　名`, `手机2` and `Name (required)` are headings too.
+fn known(heading: &str) -> Option<Column> {
+    let heading = narrow(heading).to_lowercase();
+    let is_word = |letter: &char| letter.is_alphabetic() || *letter == '#';
+    let word: String = heading.split('(').next()?.chars().filter(is_word).collect();
+    let found = HEADINGS.iter().find(|(_, words)| words.split(' ').any(|one| one == word));
+    found.map(|(column, _)| *column).filter(|_| !has_number(&heading))
+}
+
+pub(crate) fn filled(row: &[String]) -> impl Iterator<Item = (usize, &str)> {
+    row.iter().map(|cell| cell.trim()).enumerate().filter(|(_, cell)| !cell.is_empty())
+}
+
+/// Whether a row in the midst of others begins a table of its own.
+pub(crate) fn is_heading(row: &[String]) -> bool {
+    let columns: Vec<_> = filled(row).filter_map(|(_, cell)| known(cell)).collect();
+    columns.len() >= 2 && !row.iter().any(|cell| has_number(cell))
+}
+
+/// The row of the first headings: one with known words, else the last full one above any number.
+pub(crate) fn first_heading(sheet: &Sheet) -> Option<usize> {
+    let rows = || sheet.rows.iter().enumerate().take(TOP_ROWS);
+    let top = || rows().take_while(|(_, row)| !row.iter().any(|cell| has_number(cell)));
+    let has_known = |row: &[String]| filled(row).any(|(_, cell)| known(cell).is_some());
+    let is_words = |row: &[String]| {
+        filled(row).count() >= 2 && !row.iter().any(|cell| cell.chars().any(char::is_numeric))
+    };
+    let by_words = top().find(|(_, row)| is_heading(row));
+    let by_one_word = || top().find(|(_, row)| filled(row).count() >= 2 && has_known(row));
+    let by_place = || {
+        top()
+            .filter(|(_, row)| is_words(row))
+            .max_by_key(|(at, row)| (filled(row).count(), usize::MAX - at))
+    };
+    by_words.or_else(by_one_word).or_else(by_place).map(|(at, _)| at)
+}
+
+/// The columns of a table.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Layout {
+    /// One for each table that stands side by side with others: its columns by their index.
+    pub(crate) blocks: Vec<Vec<(usize, Column)>>,
+    /// Where the rows below the headings begin.
+    pub(crate) body: usize,
+}
+
+/// `heading`: its row, if the table has one.
+pub(crate) fn layout(sheet: &Sheet, heading: Option<usize>, report: &mut Report<'_>) -> Layout {
+    let row =
+        |at: Option<usize>| at.and_then(|at| sheet.rows.get(at)).map_or(&[][..], Vec::as_slice);
+    let (upper, below) = (row(heading), row(heading.map(|at| at + 1)));
+    let is_second = filled(below).count() > 0
+        && filled(below).all(|(_, cell)| {
+            matches!(
+                known(cell),
+                Some(Column::Name | Column::Duty | Column::Number(_) | Column::Unused)
+            )
+        });
+    let lower = if is_second { below } else { &[] };
+    let body = heading.map_or(0, |at| at + 1 + usize::from(is_second));
+    let rows = || sheet.rows.iter().skip(body).take_while(|row| !is_heading(row));
+    let rows = || rows().filter(|row| filled(row).count() > 1);
+    let mut columns = Vec::new();
+    for at in 0..rows().map(Vec::len).chain([upper.len()]).max().unwrap_or(0) {
+        let title = [lower, upper]
+            .iter()
+            .filter_map(|row| row.get(at))
+            .map(|cell| cell.trim())
+            .find(|cell| !cell.is_empty());
+        let cells: Vec<_> = rows()
+            .filter_map(|row| row.get(at))
+            .map(|cell| cell.trim())
+            .filter(|cell| !cell.is_empty())
+            .collect();
+        let (title, place) = (title.unwrap_or_default(), place(&sheet.name, at, heading));
+        let column = known(title).or_else(|| ask(place.clone(), title, &cells, report));
+        if column == Some(Column::Unused) && !cells.is_empty() {
+            let text =
+                say(format!("“{title}”一列未导入"), format!("the column “{title}” is left out"));
+            report.remark(&place, text);
+        }
+        columns.push((at, column.unwrap_or(Column::Serial)));
+    }
+    Layout { blocks: blocks(&columns), body }
+}
+
+fn ask(place: String, title: &str, cells: &[&str], report: &mut Report<'_>) -> Option<Column> {
+    let example = cells.first()?;
+    let most =
+        |is: fn(&str) -> bool| cells.iter().filter(|cell| is(cell)).count() * 2 > cells.len();
+    let suggestion = if most(has_number) {
+        Some("phone")
+    } else {
+        most(|cell| cell.len() <= 4 && cell.parse::<u16>().is_ok()).then_some("skip")
+    };
+    let text = say(
+        format!("“{title}”一列（如“{example}”）是什么？不回答则不导入此列"),
+        format!(
+            "What is the column “{title}”, with “{example}” in it? Without an answer it is left out"
+        ),
+    );
+    let chosen = report.choose(place, text, (&CHOICES.map(|(offer, _)| offer), suggestion))?;
+    CHOICES.iter().find(|((value, ..), _)| *value == chosen).map(|(_, column)| *column)
+}
+
+/// Each name column has a block. It begins with the columns that also stand before the first name.
+fn blocks(columns: &[(usize, Column)]) -> Vec<Vec<(usize, Column)>> {
+    let names: Vec<_> =
+        columns.iter().filter(|(_, one)| *one == Column::Name).map(|(at, _)| *at).collect();
+    let start = |pair: &[usize]| {
+        let (first, previous, name) = (names[0], pair[0], pair[1]);
+        let repeats = |back: &usize| columns[first - back].1 == columns[name - back].1;
+        name - (1..=first.min(name - previous - 1)).take_while(repeats).count()
+    };
+    let starts: Vec<_> =
+        [0].into_iter().chain(names.windows(2).map(start)).chain([columns.len()]).collect();
+    starts.windows(2).take(names.len()).map(|pair| columns[pair[0]..pair[1]].to_vec()).collect()
+}

@@ -1,0 +1,18 @@
+//! Telephone books as bureaus keep them, from workbooks and text into the directory and back.
+//! Nothing is guessed in silence: what was repaired or skipped is listed, and what cannot be known
+//! is asked. It reads no file and changes nothing; it proposes edits.
+
+mod export;
+mod heading;
+mod listing;
+mod matching;
+mod name;
+mod number;
+mod report;
+mod sheet;
+
+pub use export::{export_csv, export_workbook};
+pub use listing::Listing;
+pub use matching::{Import, import};
+pub use report::{Answers, Choice, Question, Remark, Skipped};
+pub use sheet::{FILE_MAX_BYTES, ReadError, Sheet, is_workbook, read_text, read_workbook};
