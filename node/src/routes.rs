@@ -15,17 +15,17 @@ use weir_consensus::blob::HASHED_MAX_BYTES;
 
 use crate::api::plans::PageOrder;
 use crate::api::{
-    self, Problem, alarms, backup, board, calls, cameras, changes, cluster, conferences, directory,
-    doctor, drain, emergency_mode, journal, members, orders, people, plans, queues,
-    recording_sound, recordings, rehearsal, secrets, sounds, telephones, trunks, upgrade,
+    self, Problem, alarms, backup, board, calls, cameras, changes, cluster, conference_opening,
+    conferences, directory, doctor, drain, emergency_mode, journal, members, orders, people, plans,
+    queues, recording_sound, recordings, rehearsal, secrets, sounds, telephones, trunks, upgrade,
     voicemail,
 };
 use crate::node::Node;
 use crate::web::rights::{self, Access, needs};
 use crate::web::state::Web;
 use crate::web::{
-    WebState, acts, assets, camera_viewers, change_stream, events, guard, openapi, phone, reading,
-    sign_in, unreached,
+    WebState, acts, assets, camera_viewers, change_stream, events, guard, openapi, phone,
+    phone_conference, reading, sign_in, unreached,
 };
 
 /// A method as OpenAPI names it, and as the router does.
@@ -194,7 +194,12 @@ fn call_routes() -> Vec<Route> {
         socket(GET, "/api/v1/conferences", conferences::list),
         https(GET, "/api/v1/conferences", Access::SignedIn, reading::conferences),
         both(GET, "/api/v1/node/conferences", Access::SignedIn, conferences::list),
-        socket(POST, "/api/v1/conferences", conferences::open),
+        both(
+            POST,
+            "/api/v1/conferences",
+            needs(rights::call::<Json<conference_opening::OpenAsked>>),
+            conference_opening::open,
+        ),
         socket(GET, "/api/v1/conferences/{room}", conferences::show),
         both(
             POST,
@@ -327,6 +332,18 @@ fn console_routes() -> Vec<Route> {
             "/api/v1/phone/{line}/digits",
             needs(rights::call::<Json<phone::Digits>>),
             phone::digits,
+        ),
+        https(
+            POST,
+            "/api/v1/phone/{line}/retrieve",
+            needs(rights::call::<Json<phone::Which>>),
+            phone::retrieve,
+        ),
+        https(
+            POST,
+            "/api/v1/phone/{line}/conference",
+            needs(rights::call::<Json<phone_conference::Confer>>),
+            phone_conference::confer,
         ),
     ]
 }

@@ -82,10 +82,17 @@ async function betweenTwoCalls(page) {
   await says(waits, '第 1 次未成功，稍后再试', '按键不对');
 }
 
+/** Runs before the page: the browser refuses the microphone until it is allowed. */
+function refuseMicrophone() {
+  if (localStorage.getItem('microphone') !== null) return;
+  navigator.mediaDevices.getUserMedia = () => Promise.reject(new DOMException('', 'NotAllowedError'));
+}
+
 async function theTelephoneIsOff(page) {
   const words = page.getByTestId('phone-words');
-  await says(words, '控制台电话未开启');
-  must((await words.getAttribute('class')).includes('bad'), 'nobody sees that it is off');
+  await says(words, '浏览器不许使用麦克风');
+  const bar = await page.getByTestId('phone').getAttribute('class');
+  must(bar.includes('deaf'), 'nobody sees that it is off');
 }
 
 /** Five village heads did not answer. One key press calls none of them again, however long it is
@@ -221,8 +228,8 @@ async function aCutSaysWhatWorks(page, set) {
 /** Somebody is on the line: one key does not cut them off. */
 async function signingOutInMidCall(page, set) {
   await page.setViewportSize(VIEW);
+  await page.evaluate(() => localStorage.setItem('microphone', 'allowed'));
   await page.reload();
-  await page.getByTestId('phone-on').click();
   await page.locator('[data-testid="phone"][data-standing="on"]').waitFor();
   await set('ring=5103');
   await page.locator('[data-testid^="phone-call-"][data-state="ringing"]').waitFor();
@@ -249,6 +256,7 @@ try {
   const context = await browser.newContext({ viewport: VIEW, locale: 'zh-CN', reducedMotion: 'reduce' });
   context.setDefaultTimeout(PATIENCE_MS);
   const page = await context.newPage();
+  await page.addInitScript(refuseMicrophone);
   const set = (what, at = 'set') => fetch(`${url}/mock/${at}?${what}`);
   const step = async (name, act) => {
     await act(page, set).catch((error) => {

@@ -5,12 +5,14 @@
 // outside the browser it says, and waits for a line in answer.
 //
 // From the environment: PHONE_NODE, the console's URL; PHONE_PERSON and PHONE_PASSWORD;
-// PHONE_SAYS, a sound file that is the microphone; PHONE_CHROMIUM; PHONE_STEPS, `calls` or `duty`.
+// PHONE_SAYS, a sound file that is the microphone; PHONE_CHROMIUM; PHONE_STEPS, `calls` or one of
+// `STEPS`.
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 
 import { chromium } from 'playwright-core';
 
+import { conferenceSteps, visitorSteps } from './phone-conferences.mjs';
 import { dutySteps } from './phone-duty.mjs';
 
 const env = (name) => {
@@ -30,6 +32,7 @@ const CALLER = { number: '1104', hz: 730 };
 /** Of a conference. */
 const ROOM = '1500';
 const NEAR_HZ = 8;
+const STEPS = { duty: dutySteps, conferences: conferenceSteps, visitor: visitorSteps };
 
 const FLAGS = [
   '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run',
@@ -66,6 +69,18 @@ async function outside(wish) {
   const answer = once(answers, 'line');
   tell({ waits: wish });
   await answer;
+}
+
+/** The node is to refuse what `act` asks, with this status. */
+async function refused(status, act) {
+  const before = faults.length;
+  await act();
+  // The response, and the browser's complaint about it.
+  await until(`it is refused with ${status}`, async () => {
+    const saw = faults.slice(before);
+    return { ok: saw.length === 2 && saw.every((one) => one.includes(String(status))), saw };
+  });
+  faults.length = before;
 }
 
 /** Runs before the page: an ear at what the telephone plays, and a microphone that leaves
@@ -211,10 +226,7 @@ async function signIn(page) {
   await becomes(page, 'link-state', 'data-link', 'live');
 }
 
-async function turnOn(page) {
-  await page.getByTestId('phone-on').waitFor();
-  await page.keyboard.press('F8');
-  await page.keyboard.press('Enter');
+async function isOn(page) {
   await becomes(page, 'phone', 'data-standing', 'on');
   await becomes(page, 'phone', 'data-trouble', 'none');
 }
@@ -365,10 +377,11 @@ async function night(browser) {
     }
   };
   await step('the dispatcher signs in', () => signIn(page));
-  await step('the telephone is turned on', () => turnOn(page));
-  if (env('PHONE_STEPS') === 'duty') {
-    const tools = { COLLEAGUE, becomes, callIs, dials, hears, outside, until };
-    for (const [name, act] of dutySteps(page, tools)) await step(name, act);
+  await step('the telephone is on', () => isOn(page));
+  const steps = STEPS[env('PHONE_STEPS')];
+  if (steps !== undefined) {
+    const tools = { COLLEAGUE, becomes, callIs, dials, hears, outside, refused, until };
+    for (const [name, act] of steps(page, tools)) await step(name, act);
     return step('nothing went wrong unseen', () => must(faults.length === 0, 'faults'));
   }
   const call = await step('a colleague is called, both hear', () => callsAColleague(page));

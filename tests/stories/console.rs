@@ -2,6 +2,8 @@
 //! page's keys, this starts the node and the people, and lets them say what they heard.
 //! It looks at no page itself.
 
+mod conferences;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::path::Path;
@@ -134,6 +136,10 @@ struct Site {
 
 impl Site {
     async fn open() -> Result<Self> {
+        Self::open_with(DIRECTORY).await
+    }
+
+    async fn open_with(directory: &str) -> Result<Self> {
         let mut cluster = Cluster::empty()?;
         let node = Node::new(cluster.folder(), Place { name: "hq1", site: "HQ" })?;
         node.serves_https()?;
@@ -145,7 +151,7 @@ impl Site {
         cluster.leader(&[]).await?;
         let mut site = Self { cluster, passwords: BTreeMap::new() };
         let file = site.cluster.folder().join("directory.toml");
-        std::fs::write(&file, DIRECTORY)?;
+        std::fs::write(&file, directory)?;
         site.cluster.ask("hq1", &["apply", "-f", &file.to_string_lossy()]).await?.ended_with(0)?;
         let weir = weir_binary()?.to_string_lossy().into_owned();
         let socket = site.cluster.node("hq1")?.socket().to_string_lossy().into_owned();
@@ -255,6 +261,10 @@ struct Page {
 impl Page {
     /// `steps`: which list of `phone.mjs` is played.
     fn begin(site: &mut Site, steps: &str) -> Result<Self> {
+        Self::begin_at(site, "hq1", steps)
+    }
+
+    fn begin_at(site: &mut Site, node: &str, steps: &str) -> Result<Self> {
         let chromium = capability::tool("chromium", "chromium")?;
         let here = std::env::var("CARGO_MANIFEST_DIR")
             .context("请用 make test 运行 / run this with make test")?;
@@ -268,7 +278,7 @@ impl Page {
         let says = folder.join("microphone.wav");
         sine(RATE, MICROPHONE_HZ, 10).save(&says, 1)?;
         let complaints = folder.join("phone.log");
-        let url = format!("https://{}/", site.cluster.node("hq1")?.ports.https);
+        let url = format!("https://{}/", site.cluster.node(node)?.ports.https);
         let mut command = Command::new("node");
         command.arg(here.join("phone.mjs")).env("PHONE_CHROMIUM", chromium);
         command
@@ -464,8 +474,8 @@ async fn the_queue_is_used(page: &mut Page, site: &mut Site, colleague: &People)
     page.go_on().await
 }
 
-/// The chief dispatcher's hands are on the keyboard: they turn the console's telephone
-/// on, call a colleague, put them on hold, load the page again in mid-call, hang up, dial
+/// The chief dispatcher's hands are on the keyboard: the console's telephone is on, and
+/// they call a colleague, put them on hold, load the page again in mid-call, hang up, dial
 /// a number and press keys, dial a conference room, forward calls, transfer one, answer one, and
 /// sign out. Whoever is at the other end hears the microphone, and the page plays what they say.
 #[tokio::test(flavor = "multi_thread")]

@@ -265,8 +265,12 @@ impl CallArrival {
         numbers: &[String],
         reason: &str,
     ) -> Result<(), Box<DeclinedCaller>> {
+        let only = match &self {
+            Self::Console(incoming) => incoming.parked,
+            Self::Here(_) | Self::Remote(_) => None,
+        };
         let call = self.into_room_call(String::new());
-        let orders = parts.registry.ringing(numbers);
+        let orders = parts.registry.ringing(numbers, only);
         match orders.as_ref().and_then(|orders| orders.try_reserve().ok()) {
             Some(permit) => {
                 permit.send(CallOrder::PickUp(Box::new(call)));

@@ -182,12 +182,18 @@ impl CallRegistry {
     }
 
     /// The call that rings one of these numbers: an emergency, or who has waited longest.
-    pub(super) fn ringing(&self, numbers: &[String]) -> Option<mpsc::Sender<CallOrder>> {
+    /// `only`: no other than this one.
+    pub(super) fn ringing(
+        &self,
+        numbers: &[String],
+        only: Option<CallId>,
+    ) -> Option<mpsc::Sender<CallOrder>> {
         let entries = self.entries();
         let rings = entries.values().filter(|entry| {
             let CallView { state, rings, .. } = &entry.view;
             *state == CallState::Ringing && rings.iter().any(|one| numbers.contains(one))
         });
+        let rings = rings.filter(|entry| only.is_none_or(|only| entry.view.id == only));
         let first = rings.min_by_key(|one| (!one.view.emergency, one.view.since_unix_ms));
         first.map(|entry| entry.orders.clone())
     }

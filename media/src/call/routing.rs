@@ -19,7 +19,7 @@ pub enum Origin<'a> {
         /// Through a line: who calls, as the network behind it says.
         caller_id: Option<&'a str>,
     },
-    /// Another site's, as its node says. A site vouches for its own numbers only,
+    /// Another site's, as its node says. A site vouches for its own numbers and its visitors',
     /// which the router checks.
     Site {
         node: NodeId,

@@ -16,6 +16,8 @@ pub struct NumberSettings {
     pub busy: Option<String>,
     /// It rings in vain for so long, or no telephone of it can be reached.
     pub no_answer: Option<(String, Duration)>,
+    /// Its person's mobile, which rings beside it after so long.
+    pub mobile: Option<(String, Duration)>,
     pub do_not_disturb: bool,
     /// Who has signed in at this telephone, by his number.
     pub used_by: Option<String>,

@@ -6,6 +6,7 @@ mod begin;
 pub(super) mod call_back;
 pub(super) mod connecting;
 mod keys;
+pub(super) mod merge;
 pub(super) mod offer;
 pub(super) mod origination;
 mod pickup;

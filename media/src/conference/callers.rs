@@ -59,7 +59,7 @@ impl ConferenceTask {
     }
 
     /// By what name a caller takes part, and whether it may without an invitation.
-    fn known_as(&self, from: String) -> (String, bool) {
+    pub(super) fn known_as(&self, from: String) -> (String, bool) {
         let Guest { person, enters } = (self.conferences.guest)(&from, &self.about.number);
         let invited = |who: &String| {
             let seen = self.focus.members().into_iter().find(|seen| seen.who == *who);
@@ -88,6 +88,9 @@ impl ConferenceTask {
     }
 
     pub(super) async fn refuse(&mut self, leg: LegId, code: u16) {
+        if self.give_back(leg) {
+            return;
+        }
         self.leg_members.remove(&leg);
         if let Some(leg) = self.legs.remove(leg) {
             let reason = self.why_not(code, &leg.number);

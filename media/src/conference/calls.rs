@@ -135,6 +135,10 @@ impl ConferenceTask {
     pub(super) async fn answer(&mut self, id: LegId, who: String) {
         self.leg_members.insert(id, (who, std::time::Instant::now()));
         let Some(leg) = self.legs.get_mut(id) else { return };
+        if leg.give_back.is_some() {
+            leg.waits = true;
+            return leg.call.reinvite(leg.input.writer.write(&leg.input.offered)).await;
+        }
         let offer = leg.offer.take();
         let agreed = offer.as_ref().and_then(|offer| sound::agreed(&offer.audio));
         let text = match (&offer, agreed) {
@@ -182,7 +186,7 @@ impl ConferenceTask {
         }
     }
 
-    fn take_leg(&mut self, leg: LegId) -> Option<ConferenceLeg> {
+    pub(super) fn take_leg(&mut self, leg: LegId) -> Option<ConferenceLeg> {
         self.asked_for_key.remove(&leg);
         self.leg_members.remove(&leg);
         self.legs.remove(leg)
@@ -190,7 +194,9 @@ impl ConferenceTask {
 
     /// Of no use to us; the focus hears the same as of one that refused.
     fn fails(&mut self, leg: LegId) -> Vec<ConferenceInput> {
-        self.hang_up(leg, Some(Reason::NotAcceptable));
+        if !self.give_back(leg) {
+            self.hang_up(leg, Some(Reason::NotAcceptable));
+        }
         vec![ConferenceInput::Leg { leg, event: MemberEvent::Refused { code: 488 } }]
     }
 
@@ -314,6 +320,10 @@ impl ConferenceTask {
     /// It wants another session: hold, resume, a new address.
     async fn changed(&mut self, id: LegId, sdp: &str) {
         let Some(leg) = self.legs.get_mut(id) else { return };
+        if leg.give_back.is_some() {
+            // Its offer has crossed ours (RFC 3261 §14.2).
+            return leg.call.refuse(491, "").await;
+        }
         let session = match read_offer(sdp) {
             Ok(session) => session,
             // All stays as it is.

@@ -9,6 +9,7 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::task::Poll;
 
+use tokio::sync::oneshot;
 use weir_media_rules::conference::LegId;
 use weir_media_rules::dtmf::{Collector, DtmfMethod};
 use weir_media_rules::leg::LegEvent;
@@ -54,6 +55,8 @@ pub(super) struct ConferenceLeg {
     pub(super) theirs: Option<Audio>,
     /// It listens to nobody, and nobody to it, as it asked.
     pub(super) is_on_hold: bool,
+    /// It is being moved in from a call, to which it returns if that fails.
+    pub(super) give_back: Option<oneshot::Sender<Leg>>,
     keys: Collector,
     /// It has sent a key as an event (RFC 4733).
     has_dtmf_events: bool,
@@ -70,6 +73,7 @@ impl ConferenceLeg {
             waits: false,
             theirs: None,
             is_on_hold: false,
+            give_back: None,
             keys: Collector::default(),
             has_dtmf_events: false,
         }
@@ -85,7 +89,7 @@ impl ConferenceLeg {
         self.at = self.call.peer();
         let Some(target) = sound::set_target(theirs, self.at) else { return false };
         self.is_on_hold = !target.is_receiving;
-        self.theirs = Some(theirs.clone());
+        (self.theirs, self.give_back) = (Some(theirs.clone()), None);
         let ours = self.input.mixer_input.address().map(|address| address.ip());
         let lies = ours.is_some_and(|ours| is_own_address(target.rtp.ip(), ours, Some(self.at)));
         self.input.mixer_input.set_target((!lies).then_some(target));

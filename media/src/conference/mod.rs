@@ -9,6 +9,7 @@ mod calls;
 mod conferences;
 mod intersite;
 mod legs;
+mod moved;
 mod outbox;
 mod parts;
 mod recording;
@@ -40,6 +41,8 @@ use weir_model::codec::Stored;
 use weir_model::directory::Codec;
 use weir_model::id::{ConferenceId, NodeId, SiteId};
 
+pub use moved::ConferenceInlet;
+pub(crate) use moved::MovedParty;
 pub use registry::{AudioLinkView, ConferenceView, MemberView};
 
 use super::call::RefusedCall;
@@ -232,6 +235,11 @@ impl Conferences {
     pub fn is_open(&self, number: &str) -> bool {
         let conferences = self.conferences.upgrade();
         conferences.is_some_and(|conferences| conferences.registry.of_number(number).is_some())
+    }
+
+    /// `None`: there is no such conference here.
+    pub fn inlet(&self, conference: u64) -> Option<ConferenceInlet> {
+        self.conferences.upgrade()?.registry.live(conference).map(ConferenceInlet)
     }
 
     /// An order of a person; `rank` decides between sites that were cut off from

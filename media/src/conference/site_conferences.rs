@@ -14,6 +14,7 @@ use weir_media_rules::conference::{
 use weir_model::directory::Codec;
 use weir_model::id::{NodeId, SiteId};
 
+use super::moved::MovedParty;
 use super::parts::{
     Ask, CONFERENCES_MAX, Clips, ConferenceError, ConferenceEventRecord, GuestOf, PeerOf, Reach,
     RoomAt,
@@ -92,6 +93,8 @@ pub(super) type ConferenceLifetime = (u64, CancellationToken);
 pub(super) enum ConferenceMessage {
     Order(FocusCommand, u8),
     CallIn(Box<RoomCall>),
+    /// With where its leg goes if it is not taken.
+    MoveIn(Box<MovedParty>, oneshot::Sender<Leg>),
     /// Another node drives the site that leads it.
     Moved,
     /// Another one needs its place, if everybody has left.

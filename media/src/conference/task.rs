@@ -288,6 +288,9 @@ impl ConferenceTask {
             ConferenceMessage::CallIn(incoming) => {
                 self.call_in(*incoming).await.into_iter().collect()
             }
+            ConferenceMessage::MoveIn(party, give_back) => {
+                self.move_in(*party, give_back).into_iter().collect()
+            }
             ConferenceMessage::Moved => self.reconnect_root(),
             ConferenceMessage::MakeRoom => {
                 self.focus.left_ms().map(|_| ConferenceInput::Stop).into_iter().collect()

@@ -20,11 +20,20 @@ use crate::softphone::{Ring, Softphones};
 /// How long SIP may take to say whether a call is on its way.
 const PLACE_TIMEOUT: Duration = Duration::from_secs(5);
 
-type NumberOf = dyn Fn(&str) -> Option<String> + Send + Sync;
+/// Where somebody has signed in, away from the own telephone.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum HotDesk {
+    /// Of this site, by its number.
+    Telephone(String),
+    /// A console of that site.
+    Site(SiteId),
+}
+
+type DesksOf = dyn Fn(&str) -> Vec<HotDesk> + Send + Sync;
 
 /// Where somebody has signed in who has this number.
 #[derive(Clone)]
-pub struct HotDeskOf(pub Arc<NumberOf>);
+pub struct HotDeskOf(pub Arc<DesksOf>);
 
 impl fmt::Debug for HotDeskOf {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -35,7 +44,7 @@ impl fmt::Debug for HotDeskOf {
 impl Default for HotDeskOf {
     /// Everybody is at his own telephone.
     fn default() -> Self {
-        Self(Arc::new(|_| None))
+        Self(Arc::new(|_| Vec::new()))
     }
 }
 
@@ -124,11 +133,15 @@ impl Dialler {
             None => None,
         };
         let mut others = self.dial_consoles(&call);
-        if let Some(desk) =
-            (self.hot_desks.0)(&call.dial.number).filter(|_| call.dial.dial.is_none())
-        {
-            let dial = Dial { number: desk, ..call.dial.clone() };
-            let there = self.dial_telephones(DialOrder { dial, ..call.clone() }).await;
+        let is_inside = call.dial.dial.is_none();
+        for desk in (self.hot_desks.0)(&call.dial.number).into_iter().filter(|_| is_inside) {
+            let there = match desk {
+                HotDesk::Telephone(number) => {
+                    let dial = Dial { number, ..call.dial.clone() };
+                    self.dial_telephones(DialOrder { dial, ..call.clone() }).await
+                }
+                HotDesk::Site(site) => self.dial_remote(site, call.clone()),
+            };
             others.extend(there.into_iter().flatten());
         }
         match self.dial_telephones(call).await {
@@ -141,8 +154,11 @@ impl Dialler {
     /// Those of these numbers for which nothing would ring.
     pub fn unregistered<'a>(&self, mut numbers: BTreeSet<&'a str>) -> BTreeSet<&'a str> {
         let has_console = |number| self.phones.as_ref().is_some_and(|all| all.is_ready(number));
-        let has_desk =
-            |number| (self.hot_desks.0)(number).is_some_and(|desk| self.sip.is_registered(&desk));
+        let rings = |desk: &HotDesk| match desk {
+            HotDesk::Telephone(number) => self.sip.is_registered(number),
+            HotDesk::Site(_) => true,
+        };
+        let has_desk = |number| (self.hot_desks.0)(number).iter().any(rings);
         numbers.retain(|number| {
             !(has_console(number) || has_desk(number) || self.sip.is_registered(number))
         });
@@ -166,6 +182,7 @@ impl Dialler {
             from: call.from.clone(),
             from_name: call.from_name.clone(),
             emergency: call.emergency,
+            is_ordered: call.is_ordered,
             offer: call.offer.clone(),
         };
         phones.ring(&ring).into_iter().map(Leg::Console).collect()

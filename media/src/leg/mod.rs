@@ -13,7 +13,7 @@ use weir_media_rules::sip::sdp::SdpError;
 use weir_model::id::{CallId, ConversationId};
 
 pub(crate) use dial::DialOrder;
-pub use dial::{Dialler, HotDeskOf, LineAdmission, LineRequest};
+pub use dial::{Dialler, HotDesk, HotDeskOf, LineAdmission, LineRequest};
 pub(crate) use saved::{PORT_POLL_INTERVAL, SavedLeg};
 
 use crate::intersite::{self, RemoteCall};
@@ -41,6 +41,8 @@ pub(crate) struct Referral {
 /// hands it to a telephone, which does not either.
 const REFER_TYPE: &str = "application/vnd.weir.refer";
 pub(crate) const REFER_STATUS_TYPE: &str = "application/vnd.weir.refer-status";
+/// What a console is told in place of 200 when the other party has gone into a conference.
+pub(crate) const MERGED_STATUS: u16 = 202;
 /// How one site asks the other to record its party: `1`, or `0` for no longer. The conversation
 /// id follows the `1`, unless the other site has named it itself.
 const RECORD_TYPE: &str = "application/vnd.weir.record";

@@ -21,6 +21,13 @@ pub enum Act {
     Call {
         to: String,
     },
+    /// Takes one certain call of those that are parked at a place.
+    Retrieve {
+        place: String,
+        parked: CallId,
+        /// Who waits there.
+        with: String,
+    },
     Answer(CallId),
     /// Also refuses one that rings.
     HangUp(CallId),
@@ -45,7 +52,7 @@ impl Act {
                 let good = bound(keys, KEYS_MAX) && keys.bytes().all(key);
                 if good { Ok(()) } else { Err(ActError::Keys) }
             }
-            Self::Answer(_) | Self::HangUp(_) | Self::Hold(..) => Ok(()),
+            Self::Retrieve { .. } | Self::Answer(_) | Self::HangUp(_) | Self::Hold(..) => Ok(()),
         }
     }
 }
@@ -58,6 +65,8 @@ pub struct ConsoleIncoming {
     /// The person's own number.
     pub from: String,
     pub to: String,
+    /// Of the calls that are parked where `to` leads, only this one is wanted.
+    pub parked: Option<CallId>,
     /// SDP.
     pub offer: String,
     pub call: RemoteCall,
@@ -71,6 +80,8 @@ pub struct Ring {
     pub from: String,
     pub from_name: String,
     pub emergency: bool,
+    /// A plan or a conference makes it.
+    pub is_ordered: bool,
     /// SDP.
     pub offer: String,
 }

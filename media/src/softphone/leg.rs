@@ -14,7 +14,7 @@ use weir_media_rules::sip::sdp::{Audio, Direction, PayloadKind, SdpError, Sessio
 use weir_model::directory::Codec;
 
 use super::texts::ConsoleTexts;
-use crate::leg::REFER_STATUS_TYPE;
+use crate::leg::{MERGED_STATUS, REFER_STATUS_TYPE};
 
 /// For the far side to agree to a hold.
 const HOLD_TIMEOUT_MS: u64 = 20_000;
@@ -200,11 +200,14 @@ impl ConsoleLeg {
             RemoteLegCommand::Reinvite { sdp } => self.remote_changes(&sdp),
             RemoteLegCommand::AcceptReinvite { sdp } => self.agreed(now_ms, &sdp),
             // It hangs up after a transfer, as a telephone does.
-            RemoteLegCommand::Info { content_type, body }
-                if content_type == REFER_STATUS_TYPE && body == b"200" =>
-            {
+            RemoteLegCommand::Info { content_type, body } if content_type == REFER_STATUS_TYPE => {
+                let why = match String::from_utf8_lossy(&body).parse::<u16>() {
+                    Ok(200) => ConsoleTexts::transferred(),
+                    Ok(MERGED_STATUS) => ConsoleTexts::merged(),
+                    _ => return,
+                };
                 self.notify(RemoteLegEvent::Ended { why: CloseReason::HungUp });
-                self.end(ConsoleTexts::transferred());
+                self.end(why);
             }
             // A browser has no use for it.
             RemoteLegCommand::Info { .. } => {}

@@ -18,7 +18,7 @@ mod texts;
 mod view;
 mod worker;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::net::{IpAddr, SocketAddr};
 
@@ -358,6 +358,15 @@ impl Softphones {
         desks.any(|(person, _)| {
             registry.views.get(person).is_some_and(|view| view.borrow().connected)
         })
+    }
+
+    /// The numbers whose consoles would ring.
+    pub fn ready_numbers(&self) -> BTreeSet<String> {
+        let registry = self.inside.registry();
+        let is_connected =
+            |person| registry.views.get(person).is_some_and(|view| view.borrow().connected);
+        let ready = registry.desks.iter().filter(|(person, _)| is_connected(*person));
+        ready.map(|(_, session)| session.number.clone()).collect()
     }
 
     /// Rings every console of that number: a leg of each. None of who makes the

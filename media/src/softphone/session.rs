@@ -59,6 +59,7 @@ struct ConsoleCall {
     with: String,
     name: String,
     emergency: bool,
+    is_ordered: bool,
     leg: ConsoleLeg,
     /// `None` once it is over.
     ports: Option<SoftphonePorts>,
@@ -149,6 +150,7 @@ impl ConsoleCall {
             held_there: self.leg.is_held_by_remote,
             why: self.leg.why.clone(),
             emergency: self.emergency,
+            is_ordered: self.is_ordered,
             since_unix_ms: self.since_unix_ms,
         }
     }
@@ -431,6 +433,7 @@ impl ConsoleSession {
             with: ring.from,
             name: ring.from_name,
             emergency: ring.emergency,
+            is_ordered: ring.is_ordered,
             leg,
             ports: Some(audio_id),
             ends: Some(ends),
@@ -444,7 +447,8 @@ impl ConsoleSession {
         act.check()?;
         let now_ms = self.now_ms();
         let call = match act {
-            Act::Call { to } => return self.call(to),
+            Act::Call { to } => return self.call(to.clone(), to, None),
+            Act::Retrieve { place, parked, with } => return self.call(place, with, Some(parked)),
             Act::Answer(call) | Act::HangUp(call) | Act::Hold(call, _) | Act::Press(call, _) => {
                 call
             }
@@ -455,7 +459,7 @@ impl ConsoleSession {
             Act::HangUp(_) => held.leg.hang_up(),
             Act::Hold(_, hold) => held.leg.hold(now_ms, *hold),
             Act::Press(_, keys) => held.leg.press(keys),
-            Act::Call { .. } => Ok(()),
+            Act::Call { .. } | Act::Retrieve { .. } => Ok(()),
         }
         .map_err(|WrongState| ActError::NotNow)?;
         if matches!(act, Act::Answer(_) | Act::Hold(_, false)) {
@@ -473,7 +477,12 @@ impl ConsoleSession {
         }
     }
 
-    fn call(&mut self, to: String) -> Result<CallId, ActError> {
+    fn call(
+        &mut self,
+        to: String,
+        with: String,
+        parked: Option<CallId>,
+    ) -> Result<CallId, ActError> {
         if !self.line.as_ref().is_some_and(|line| line.is(BrowserConnection::Connected)) {
             return Err(ActError::NotConnected);
         }
@@ -487,14 +496,15 @@ impl ConsoleSession {
             .map_err(|error| ActError::Host(error.to_string()))?;
         let (ends, call) = self.phones.ends();
         let from = self.number.clone();
-        let incoming = ConsoleIncoming { id, from, to: to.clone(), offer, call };
+        let incoming = ConsoleIncoming { id, from, to, parked, offer, call };
         inside.arrivals.try_send(incoming).map_err(|_| ActError::Full)?;
         self.hold_others(id);
         self.calls.push(ConsoleCall {
             id,
-            with: to,
+            with,
             name: String::new(),
             emergency: false,
+            is_ordered: false,
             leg,
             ports: Some(audio_id),
             ends: Some(ends),

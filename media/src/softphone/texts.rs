@@ -31,6 +31,10 @@ impl ConsoleTexts {
         Self::new("通话已转接", "the call was transferred")
     }
 
+    pub(super) fn merged() -> Self {
+        Self::new("已并入会商", "it goes on in the conference")
+    }
+
     pub(super) fn refused_here() -> Self {
         Self::new("您已拒接", "you refused it")
     }

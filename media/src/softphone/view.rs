@@ -35,6 +35,8 @@ pub struct ConsoleCallView {
     /// Why it ended.
     pub why: Option<ConsoleTexts>,
     pub emergency: bool,
+    /// A plan or a conference has made it, and may ask for a key.
+    pub is_ordered: bool,
     /// Since 1970, when it came to be in this state.
     pub since_unix_ms: u64,
 }

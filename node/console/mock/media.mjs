@@ -160,7 +160,10 @@ export class Media {
     const number = this.world.people.flatMap((site) => site.people)
       .find((one) => one.id === person)?.extension ?? null;
     const calls = (line?.calls ?? []).map(({ over: _over, ...call }) => call);
-    return { line: line?.id ?? null, number, connected: line !== undefined, new_messages: 0, calls };
+    return {
+      line: line?.id ?? null, number, may_call: true, home: null, connected: line !== undefined,
+      new_messages: 0, calls,
+    };
   }
 
   async line(person, sdp) {

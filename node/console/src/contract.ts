@@ -303,14 +303,20 @@ export interface PhoneCall {
   why: Bilingual | null;
   emergency: boolean;
   recorded?: boolean;
+  /** A plan or a conference has made it, and may ask for a key. */
+  ordered?: boolean;
   since_ms: number;
 }
 
 /** This person's console telephone, whichever window it is at. */
 export interface PhoneSeen {
   line: string | null;
-  /** `null`: the person has no extension at this site. */
+  /** `null`: the person has no extension to use here. */
   number: string | null;
+  /** Whether the person has the right to turn it on here. */
+  may_call: boolean;
+  /** Of a number that was brought from another site. */
+  home: { site: string; rings_here: boolean } | null;
   connected: boolean;
   /** In this person's mailbox. */
   new_messages: number;
@@ -327,6 +333,8 @@ export interface TelephoneSettings {
   do_not_disturb: boolean;
   /** Whether callers who reach nobody may leave a message. */
   voicemail: 'off' | 'on' | 'sms';
+  /** Whether the mobile rings too when the console has rung for ten seconds. */
+  mobile_rings: boolean;
 }
 
 export interface VoiceMessage {

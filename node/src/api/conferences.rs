@@ -1,34 +1,24 @@
 //! Conferences of this site: who is in them, and what is ordered of them. It
 //! refuses to reach into a conference that this site takes no part in.
 
-use std::time::Duration;
-
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
-use tokio::sync::mpsc;
 use weir_media::conference::{
     ConferenceView, FocusCommand, Invited, MemberState as Part, MemberView,
 };
-use weir_model::directory::{Directory, is_room};
+use weir_model::directory::Directory;
 use weir_model::id::{ConferenceId, PersonId, SiteId};
 
 use super::Problem;
 use super::decision::{Shared, author};
 use crate::config::Config;
 use crate::effects::conferences;
-use crate::effects::conferences::ManualConference;
 use crate::node::Node;
 
-/// Of a conference opened by hand, nobody waits for its reports.
-const REPORTS_MAX: usize = 1;
 /// The rank of whoever has the node's own socket.
 const ADMIN_RANK: u8 = u8::MAX;
-/// So many are rung by one order.
-const MEMBERS_MAX: usize = 64;
-/// A site that hears of it later rings nobody.
-const LATE_OPENING_MAX: Duration = Duration::from_secs(300);
 
 /// One conference, as `weir conference show` prints it.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -80,18 +70,6 @@ pub(crate) struct OrderAsked {
 
 fn yes() -> bool {
     true
-}
-
-/// A conference opened by hand, at this node's site.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(crate) struct OpenAsked {
-    /// Three digits, 500 to 599.
-    pub(crate) room: String,
-    pub(crate) members: Vec<String>,
-    /// The key that whoever is rung joins with.
-    #[serde(default)]
-    pub(crate) confirm: Option<u8>,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -244,7 +222,11 @@ fn read(
 
 /// A person of the directory, a number of any site, or one outside, by this site's
 /// trunk.
-fn invited(directory: &Directory, config: &Config, named: &str) -> Result<Invited, Problem> {
+pub(super) fn invited(
+    directory: &Directory,
+    config: &Config,
+    named: &str,
+) -> Result<Invited, Problem> {
     let site = &config.site;
     if let Ok(person) = named.parse::<PersonId>()
         && directory.people.contains_key(&person)
@@ -253,43 +235,4 @@ fn invited(directory: &Directory, config: &Config, named: &str) -> Result<Invite
     }
     let invited = conferences::number(directory, site, &config.numbering(), named);
     invited.ok_or_else(|| Problem::nobody_to_invite(named))
-}
-
-pub(crate) async fn open(
-    State(node): Shared,
-    headers: HeaderMap,
-    Json(asked): Json<OpenAsked>,
-) -> Result<Json<Ordered>, Problem> {
-    author(&node, &headers)?;
-    let bad = |words: &str| Problem::bad_request(words.to_owned());
-    if !is_room(&asked.room) {
-        return Err(bad("会商室号为 500 至 599 / a room is 500 to 599"));
-    }
-    if asked.members.is_empty() || asked.members.len() > MEMBERS_MAX {
-        return Err(bad("请给出 1 至 64 人 / name 1 to 64 people"));
-    }
-    let confirm = match asked.confirm {
-        Some(key @ 0..=9) => char::from_digit(u32::from(key), 10),
-        Some(_) => return Err(bad("按键为 0 至 9 / the key is 0 to 9")),
-        None => None,
-    };
-    let directory = node.consensus.view().borrow().state.directory.clone();
-    let number = directory
-        .room_number(&node.config.site, &asked.room)
-        .ok_or_else(|| bad("本站不在目录中 / this site is not in the directory"))?;
-    let named = asked.members.iter().map(|named| invited(&directory, &node.config, named));
-    let members: Vec<Invited> = named.collect::<Result<_, Problem>>()?;
-    let mut dice = [0; 8];
-    getrandom::fill(&mut dice).map_err(|_| Problem::no_randomness())?;
-    let conference = ConferenceId(u64::from_be_bytes(dice));
-    let Some(telephony) = &node.telephony else { return Err(Problem::no_telephones()) };
-    let number = number.to_string();
-    let by_hand =
-        ManualConference { conference, number, members, confirm, ring_within: LATE_OPENING_MAX };
-    let order = node.rooms.by_hand(by_hand).await;
-    let (told, _unread) = mpsc::channel(REPORTS_MAX);
-    // Without a key to insist on: whoever talks beyond a cut keeps the room.
-    let opened = node.rooms.open(&telephony.conferences, order, told, None).await;
-    opened.map_err(|error| Problem::conference(&error))?;
-    Ok(Json(Ordered { id: conference.to_string() }))
 }

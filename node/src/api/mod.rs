@@ -11,6 +11,7 @@ pub(crate) mod changes;
 pub(crate) mod cluster;
 mod committed;
 mod condition;
+pub(crate) mod conference_opening;
 pub(crate) mod conferences;
 pub(crate) mod decision;
 pub(crate) mod directory;

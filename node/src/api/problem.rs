@@ -232,8 +232,8 @@ impl Problem {
 
     pub(crate) fn no_extension(person: &impl std::fmt::Display) -> Self {
         let detail = format!(
-            "{person} 在本站没有分机；请管理员在目录中登记，或登录所在站点的节点 / {person} has no \
-             extension at this site; have one entered in the directory, or sign in at your own site"
+            "{person} 没有可在本站使用的分机；请管理员在目录中登记，或登录所在站点的节点 / {person} has no \
+             extension to use here; have one entered in the directory, or sign in at your own site"
         );
         Self::new(StatusCode::CONFLICT, "no-extension", "没有分机 / no extension", detail)
     }

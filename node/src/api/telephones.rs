@@ -30,6 +30,8 @@ pub(crate) struct TelephoneSettings {
     pub(crate) do_not_disturb: bool,
     /// Whether callers who reach nobody may leave a message.
     pub(crate) voicemail: VoicemailMode,
+    /// Whether its person's mobile rings too when his console has rung for ten seconds.
+    pub(crate) mobile_rings: bool,
 }
 
 impl Default for TelephoneSettings {
@@ -47,6 +49,7 @@ impl From<&NumberSettings> for TelephoneSettings {
             no_answer_s: settings.no_answer_s,
             do_not_disturb: settings.do_not_disturb,
             voicemail: settings.voicemail,
+            mobile_rings: settings.mobile_rings,
         }
     }
 }
@@ -82,7 +85,9 @@ fn answer(node: &Node, telephony: &Telephony, one: &ExtensionRecord) -> Telephon
     TelephoneAnswer {
         number: number.to_owned(),
         name: owner.map(|person| person.name.clone()),
-        registered: at_console || telephony.sip.is_registered(number),
+        registered: at_console
+            || telephony.roaming.is_away(number)
+            || telephony.sip.is_registered(number),
         in_call: telephony.exchange.is_busy(number),
         settings: (&telephony.numbers.of(number)).into(),
     }
@@ -125,7 +130,11 @@ fn changes(old: &TelephoneSettings, new: &TelephoneSettings) -> Vec<(String, Str
     let disturb = old.do_not_disturb != new.do_not_disturb;
     let disturb = disturb.then(|| do_not_disturb_words(new.do_not_disturb));
     let messages = (old.voicemail != new.voicemail).then(|| voicemail_words(new.voicemail));
-    moved.chain(disturb).chain(messages).collect()
+    let mobile = (old.mobile_rings != new.mobile_rings).then(|| match new.mobile_rings {
+        true => ("无人接听时手机同振。".into(), "Without an answer, the mobile rings too.".into()),
+        false => ("手机不再同振。".into(), "The mobile does not ring any more.".into()),
+    });
+    moved.chain(disturb).chain(messages).chain(mobile).collect()
 }
 
 pub(crate) async fn set(

@@ -22,7 +22,7 @@ pub(crate) enum ConferenceCommand {
     Open {
         #[command(flatten)]
         target: Target,
-        /// Three digits, 500 to 599 / 会商室号，500 至 599
+        /// Three digits, 500 to 599, or `free` / 会商室号，500 至 599；free 为任一空闲会商室
         room: String,
         /// Persons of the directory / 目录中的人员
         #[arg(required = true)]

@@ -47,4 +47,7 @@ pub(crate) struct TelephoneSettingArgs {
     /// Let callers leave a message; sms also sends its owner a text / 语音信箱，sms 另发短信通知
     #[arg(long, value_enum)]
     pub(crate) voicemail: Option<VoicemailMode>,
+    /// Its owner's mobile rings too when his console has rung for 10 s / 控制台振铃 10 秒后手机同振
+    #[arg(long, value_enum)]
+    pub(crate) mobile_rings: Option<OnOff>,
 }

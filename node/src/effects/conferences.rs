@@ -341,6 +341,7 @@ fn count(view: &ConferenceView, named: &BTreeSet<String>) -> u32 {
 }
 
 /// What somebody opens outside any plan.
+#[derive(Clone)]
 pub(crate) struct ManualConference {
     pub(crate) conference: ConferenceId,
     pub(crate) number: String,

@@ -28,6 +28,7 @@ use crate::sounds::{Sounds, staging};
 use crate::telephony::Telephony;
 use crate::telephony::hotline::message::QueueRequest;
 use crate::telephony::number_settings::NumberSettingsMessage;
+use crate::telephony::roaming::RoamingRequest;
 use crate::telephony::sites::Sites;
 use crate::telephony::trunk_passwords::TrunkPasswordsMessage;
 use crate::telephony::video::NodeVideo;
@@ -145,6 +146,10 @@ impl Handler for Inbound {
                 Some(node) if body.first() == Some(&QueueRequest::KIND) => {
                     let telephony = node.telephony.as_ref();
                     telephony.map(|own| own.hotline.answer(from, &body)).unwrap_or_default()
+                }
+                Some(node) if body.first() == Some(&RoamingRequest::KIND) => {
+                    let telephony = node.telephony.as_ref();
+                    telephony.map(|own| own.roaming.answer(from, &body)).unwrap_or_default()
                 }
                 Some(node) if body.first() == Some(&RecordDelivery::KIND) => {
                     delivery::answer(&node.recordings.records, from, &body).await

@@ -17,6 +17,7 @@ use weir_model::id::SiteId;
 use super::TelephonyParts;
 use super::hotline::Hotline;
 use super::number_settings::{NumberSettingsTable, VoicemailMode};
+use super::roaming::Roaming;
 
 /// How often it is looked who talks in a conference.
 const CONFERENCE_LOOK_INTERVAL: Duration = Duration::from_secs(1);
@@ -28,11 +29,13 @@ pub(crate) struct TelephoneActivity {
     hotline: Arc<OnceLock<Arc<Hotline>>>,
     /// `None`: everybody wants calls.
     settings: Option<NumberSettingsTable>,
+    /// `None`: nobody has brought a number.
+    roaming: Option<Roaming>,
 }
 
 impl TelephoneActivity {
-    pub(super) fn new(settings: NumberSettingsTable) -> Self {
-        Self { settings: Some(settings), ..Self::default() }
+    pub(super) fn new(settings: NumberSettingsTable, roaming: Roaming) -> Self {
+        Self { settings: Some(settings), roaming: Some(roaming), ..Self::default() }
     }
 
     /// From now on it is known who is busy.
@@ -60,6 +63,10 @@ impl TelephoneActivity {
     /// `None`: not yet.
     pub(super) fn exchange(&self) -> Option<&Exchange> {
         self.exchange.get()
+    }
+
+    pub(super) fn roaming(&self) -> Option<&Roaming> {
+        self.roaming.as_ref()
     }
 
     pub(super) fn is_busy(&self, number: &str) -> bool {

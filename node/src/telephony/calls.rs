@@ -6,6 +6,7 @@
 mod groups;
 #[cfg(test)]
 mod tests;
+mod visitors;
 
 use std::sync::Arc;
 
@@ -26,6 +27,7 @@ use weir_model::id::{Extension, NodeId, SiteId, WallMs};
 use super::TelephonyParts;
 use super::activity::TelephoneActivity;
 use super::refused::Refusals;
+use super::roaming;
 use super::sites::Sites;
 use crate::clock_and_random;
 use crate::config::calls::{CallsConfig, Outside};
@@ -53,9 +55,8 @@ pub(crate) fn router(
     let (agreed, site, drain) = (sites.agreed.clone(), sites.own.clone(), sites.drain.clone());
     Arc::new(move |origin, dialled| {
         let state = agreed.borrow().state.clone();
-        let (directory, site, numbering) = (&state.directory, &site, &numbering);
-        let now = clock_and_random::wall();
-        let plan = Plan { directory, site, numbering, activity: &activity, now };
+        let (directory, site, now) = (&state.directory, &site, clock_and_random::wall());
+        let plan = Plan { directory, site, numbering: &numbering, activity: &activity, now };
         let (mut outside_max, mut behind, mut label) = (None, None, None);
         let (caller, route, at) = match origin {
             Origin::Here { proof: CallerAuthentication::Nothing, .. } => {
@@ -90,7 +91,10 @@ pub(crate) fn router(
                 (caller_id.unwrap_or(number), route, None)
             }
             Origin::Site { node, number, caller_id } => {
-                let at = vouched(&state, site, node, number)?;
+                if let Some(decision) = plan.lead_to_visitor(&state, node, number, dialled) {
+                    return drain.allow(decision);
+                }
+                let at = vouched(&state, site, node, (number, dialled))?;
                 if let Some((_, room)) =
                     plan.room(number, dialled)?.filter(|(home, _)| home == site)
                 {
@@ -126,8 +130,14 @@ fn declined(code: u16, words: &str) -> Declined {
     Declined { code, reason: words.into() }
 }
 
-/// The site of the node that brings a call, if the caller's number is that site's.
-fn vouched(state: &State, site: &SiteId, node: NodeId, number: &str) -> Result<SiteId, Declined> {
+/// The site of the node that brings a call, if the caller's number is that site's, or may be
+/// brought there. A number that was brought supervises nobody from afar.
+fn vouched(
+    state: &State,
+    site: &SiteId,
+    node: NodeId,
+    (number, dialled): (&str, &str),
+) -> Result<SiteId, Declined> {
     let refused = || {
         declined(
             403,
@@ -139,6 +149,12 @@ fn vouched(state: &State, site: &SiteId, node: NodeId, number: &str) -> Result<S
     let of = state.directory.extensions.get(number).map(|extension| &extension.site);
     match (at, of) {
         (Some(at), Some(of)) if at == of => Ok(at.clone()),
+        (Some(at), _) if roaming::visitor(state, number, at).is_some() => {
+            match StarCode::read(dialled) {
+                Some(StarCode::Supervise(..)) => Err(declined(403, visitors::NOT_FROM_HERE)),
+                _ => Ok(at.clone()),
+            }
+        }
         _ => Err(refused()),
     }
 }
@@ -334,7 +350,7 @@ impl Plan<'_> {
     }
 
     fn lead(&self, from: &str, dialled: &str) -> Result<Route, Declined> {
-        let groups = match self.route(dialled) {
+        let groups = match self.route_with_visitors(dialled) {
             Dialled::Emergency { groups } => return Ok(emergency(&groups, from)),
             Dialled::DutyRoom { numbers } => {
                 let group = plain(&numbers, from, DUTY_ROOM_RING_TIMEOUT_MS);

@@ -140,7 +140,7 @@ fn order(directory: &Directory, room: u64, call: &RoomCall) -> ConferenceOrder {
     }
 }
 
-async fn end_when_left(conferences: Conferences, room: u64, stop: CancellationToken) {
+pub(crate) async fn end_when_left(conferences: Conferences, room: u64, stop: CancellationToken) {
     let (mut every, mut left) = (interval(EMPTY_ROOM_CHECK_INTERVAL), None);
     loop {
         tokio::select! {

@@ -16,6 +16,7 @@ mod line_admission;
 pub(crate) mod number_settings;
 pub(crate) mod refused;
 pub(crate) mod release;
+pub(crate) mod roaming;
 pub(crate) mod saved;
 pub(crate) mod services;
 mod sip_server;
@@ -74,6 +75,7 @@ use hotline::Hotline;
 use line_admission::EmergencyLines;
 use number_settings::NumberSettingsTable;
 use refused::Refusals;
+use roaming::Roaming;
 use saved::{SaveMessage, SavedStates};
 use sites::Sites;
 use trunk_passwords::TrunkPasswords;
@@ -119,6 +121,7 @@ pub(crate) struct Telephony {
     pub(crate) refusals: Refusals,
     pub(crate) trunk_passwords: TrunkPasswords,
     pub(crate) numbers: NumberSettingsTable,
+    pub(crate) roaming: Roaming,
     pub(crate) voicemail: Voicemail,
     pub(crate) router: Router,
     pub(crate) hotline: Arc<Hotline>,
@@ -169,6 +172,7 @@ struct Groundwork {
     audio_links: IntersiteAudioThread,
     numbers: NumberSettingsTable,
     ivr_calls: mpsc::Receiver<IvrCall>,
+    roaming: Roaming,
     activity: TelephoneActivity,
     trunk_passwords: TrunkPasswords,
     saved: (Vec<SavedCall>, Vec<SavedConference>),
@@ -198,8 +202,9 @@ async fn groundwork(
     let numbers = NumberSettingsTable::start(given);
     let (calls, ivr_calls) = mpsc::channel(INCOMING_CALLS_MAX);
     let ivr = Some(IvrDialler { ports: ports()?, calls });
-    let hot_desks = numbers.hot_desks();
-    let activity = TelephoneActivity::new(numbers.clone());
+    let roaming = Roaming::new(given.sites, phones.clone(), numbers.clone());
+    let hot_desks = roaming.hot_desks();
+    let activity = TelephoneActivity::new(numbers.clone(), roaming.clone());
     let lines = Arc::new(EmergencyLines {
         records: given.records.clone(),
         sites: given.sites.clone(),
@@ -220,6 +225,7 @@ async fn groundwork(
         audio_links,
         numbers,
         ivr_calls,
+        roaming,
         activity,
         trunk_passwords,
         saved,
@@ -247,9 +253,8 @@ pub(crate) async fn start(
     let (refusals, activity) = (Refusals::default(), groundwork.activity);
     let router = calls::router(&given, ours.numbering()?, &conferences, (&refusals, &activity));
     let announcer = Announcer { ports: ports()?, tasks: tasks.clone(), stop: stop.child_token() };
-    let own = (&announcer, groundwork.ivr_calls, &dialler.sip);
-    let (voicemail, services, notes, queued) =
-        services::start(&given, (&numbers, &activity), &router, own).await;
+    let (own, known) = ((&announcer, groundwork.ivr_calls, &dialler.sip), (&numbers, &activity));
+    let (voicemail, services, notes, queued) = services::start(&given, known, &router, own).await;
     let parts = ExchangeParts {
         dialler: dialler.clone(),
         relay: relay.clone(),
@@ -261,7 +266,7 @@ pub(crate) async fn start(
         services,
         names: calls::names(given.sites, ours.numbering()?),
         router: router.clone(),
-        settings: numbers.for_calls(),
+        settings: groundwork.roaming.settings_for_calls(),
         music: caller_audio::waiting_music(&given),
         refusal_prompts: caller_audio::refusal_prompts(&given),
         announcer,
@@ -292,6 +297,7 @@ pub(crate) async fn start(
         refusals,
         trunk_passwords,
         numbers,
+        roaming: groundwork.roaming,
         voicemail,
         router,
         hotline,

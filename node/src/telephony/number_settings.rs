@@ -13,7 +13,6 @@ use tokio::sync::watch;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 use weir_media::call;
-use weir_media::leg::HotDeskOf;
 use weir_model::cluster::Phc;
 use weir_model::directory::{AgentChoice, ForwardWhen, StarCode};
 use weir_model::id::{Extension, NodeId, WallMs};
@@ -29,6 +28,8 @@ use crate::clock_and_random;
 const NO_ANSWER_TIMEOUT_S: u32 = 20;
 /// Its telephones ring for a minute, and are given up then.
 const NO_ANSWER_TIMEOUTS: std::ops::RangeInclusive<u32> = 5..=50;
+/// How long a console rings alone before its person's mobile rings too.
+const MOBILE_DELAY: Duration = Duration::from_secs(10);
 /// Longest number that calls go to.
 const NUMBER_BYTES_MAX: usize = 32;
 /// The site's nodes compare what they have so often: one may have been off.
@@ -67,6 +68,8 @@ pub(crate) struct NumberSettings {
     pub(crate) sign_in: Option<Phc>,
     /// Whether it takes callers of queues.
     pub(crate) agent: AgentChoice,
+    /// Whether its person's mobile rings when his console is on and he does not answer.
+    pub(crate) mobile_rings: bool,
     set_ms: WallMs,
 }
 
@@ -84,6 +87,7 @@ impl Default for NumberSettings {
             signed_in_at: None,
             sign_in: None,
             agent: AgentChoice::SignedOut,
+            mobile_rings: true,
             set_ms: WallMs(0),
         }
     }
@@ -136,7 +140,7 @@ impl NumberSettings {
         let TelephoneSettings { always, busy, no_answer, .. } = new.clone();
         let (no_answer_s, do_not_disturb) = (new.no_answer_s, new.do_not_disturb);
         let settings = Self { always, busy, no_answer, no_answer_s, do_not_disturb, ..self };
-        settings.with_voicemail(new.voicemail)
+        Self { mobile_rings: new.mobile_rings, ..settings }.with_voicemail(new.voicemail)
     }
 
     fn with_voicemail(self, voicemail: VoicemailMode) -> Self {
@@ -158,6 +162,17 @@ impl NumberSettings {
         self.with_voicemail(mode)
     }
 
+    /// `None`: the mobile is not rung. A number that is named for no answer goes before it.
+    pub(super) fn mobile_delay(&self) -> Option<Duration> {
+        (self.mobile_rings && self.no_answer.is_none()).then_some(MOBILE_DELAY)
+    }
+
+    /// Whether calls go otherwise than to a number for which nothing is set.
+    pub(super) fn redirects_calls(&self) -> bool {
+        let set = TelephoneSettings { no_answer_s: NO_ANSWER_TIMEOUT_S, ..self.into() };
+        set != TelephoneSettings::default()
+    }
+
     fn for_calls(&self, number: &str) -> call::NumberSettings {
         let after = Duration::from_secs(self.no_answer_s.into());
         let takes_messages = self.voicemail != VoicemailMode::Off;
@@ -167,6 +182,7 @@ impl NumberSettings {
             busy: self.busy.clone().or_else(|| mailbox.clone()),
             no_answer: self.no_answer.clone().or(mailbox).map(|to| (to, after)),
             do_not_disturb: self.do_not_disturb,
+            mobile: None,
             used_by: None,
         }
     }
@@ -266,15 +282,6 @@ impl NumberSettingsTable {
             one.signed_in_at.as_ref().is_some_and(|desk| desk.as_str() == telephone)
         });
         here.max_by_key(|(_, one)| one.set_ms).map(|(number, _)| number.clone())
-    }
-
-    /// Where people have signed in.
-    pub(super) fn hot_desks(&self) -> HotDeskOf {
-        let settings = self.clone();
-        HotDeskOf(Arc::new(move |number| {
-            let entries = settings.0.entries();
-            entries.get(number)?.signed_in_at.as_ref().map(ToString::to_string)
-        }))
     }
 
     pub(crate) async fn answer(&self, sites: &Sites, from: NodeId, body: &[u8]) -> Bytes {

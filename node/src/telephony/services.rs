@@ -250,6 +250,9 @@ pub(super) async fn start(
 ) -> (Voicemail, mpsc::Sender<RoomCall>, mpsc::Receiver<String>, mpsc::Receiver<IvrCall>) {
     let (hotline, for_hotline) = mpsc::channel(INCOMING_CALLS_MAX);
     let (notes, told) = mpsc::channel(INCOMING_CALLS_MAX);
+    if let Some(roaming) = activity.roaming().cloned() {
+        given.tasks.spawn(given.stop.clone().run_until_cancelled_owned(roaming.run(notes.clone())));
+    }
     let voicemail = Voicemail::start(given, numbers, sip).await;
     let (mailboxes, for_mailboxes) = mpsc::channel(INCOMING_CALLS_MAX);
     voicemail.serve(given, for_mailboxes, notes.clone());

@@ -1,6 +1,6 @@
 //! The console as a telephone at this node: whose number it is, and what its
-//! person's screens are told of it. It refuses numbers of other sites: those ring
-//! there.
+//! person's screens are told of it. Somebody without a number at this site brings the one of
+//! his own site ([`super::roaming`]).
 
 use anyhow::Context;
 use serde::Serialize;
@@ -12,10 +12,12 @@ use weir_media::softphone::{
     ConsoleCallState, ConsoleCallView, ConsoleIncoming, ConsoleView, PhoneParts, SoftphoneLimits,
     Softphones,
 };
-use weir_model::directory::{Directory, ExtensionKind, ExtensionRecord};
+use weir_model::cluster::State;
+use weir_model::directory::{Action, Directory, ExtensionKind, ExtensionRecord};
 use weir_model::id::{CallId, PersonId, SiteId};
 
 use super::calls::name_of;
+use super::{Telephony, roaming};
 use crate::config::WebrtcConfig;
 
 /// See the module.
@@ -43,14 +45,33 @@ pub(crate) fn number_of<'a>(
     site: &SiteId,
     person: &PersonId,
 ) -> Option<&'a str> {
-    let known = directory.people.get(person)?;
-    let contact = known.contacts.extension.as_ref();
+    telephones(directory, person).find(|one| one.site == *site).map(|one| one.number.as_str())
+}
+
+/// Of every site, the one that the person is reached by first.
+fn telephones<'a>(
+    directory: &'a Directory,
+    person: &PersonId,
+) -> impl Iterator<Item = &'a ExtensionRecord> {
+    let contact = directory.people.get(person).and_then(|known| known.contacts.extension.as_ref());
     let contact = contact.and_then(|number| directory.extensions.get(number));
-    let owned = directory.extensions.values().filter(|one| one.owner.as_ref() == Some(person));
-    let rings = |one: &&ExtensionRecord| {
-        one.site == *site && !matches!(one.kind, ExtensionKind::Gateway | ExtensionKind::Trunk)
-    };
-    contact.into_iter().chain(owned).find(rings).map(|one| one.number.as_str())
+    let owned = directory.extensions.values().filter(move |one| one.owner.as_ref() == Some(person));
+    let rings =
+        |one: &&ExtensionRecord| !matches!(one.kind, ExtensionKind::Gateway | ExtensionKind::Trunk);
+    contact.into_iter().chain(owned).filter(rings)
+}
+
+/// The number of a person's console at this site: one of the site, or else one that is brought.
+pub(crate) fn console_number<'a>(
+    state: &'a State,
+    site: &SiteId,
+    person: &PersonId,
+) -> Option<&'a str> {
+    let directory = &state.directory;
+    number_of(directory, site, person).or_else(|| {
+        let mut numbers = telephones(directory, person).map(|one| one.number.as_str());
+        numbers.find(|number| roaming::visitor(state, number, site) == Some(person))
+    })
 }
 
 /// Whether a number of this site is this person's.
@@ -68,12 +89,23 @@ pub(crate) fn has_number(
 pub(crate) struct PhoneLine<'a> {
     /// `None`: no browser is this person's telephone.
     line: Option<String>,
-    /// `None`: this person has none at this site, or the node serves no consoles.
+    /// `None`: this person has none here, or the node serves no consoles.
     number: Option<&'a str>,
+    /// Whether the person has the right to turn the telephone on here.
+    may_call: bool,
+    /// Of a number that was brought from another site.
+    home: Option<HomeSite<'a>>,
     connected: bool,
     /// Messages in the mailbox that nobody has heard.
     new_messages: usize,
     calls: Vec<ConsoleCallLine>,
+}
+
+#[derive(Debug, Serialize)]
+struct HomeSite<'a> {
+    site: &'a str,
+    /// It has agreed to ring this console.
+    rings_here: bool,
 }
 
 #[derive(Debug, Serialize)]
@@ -88,6 +120,8 @@ struct ConsoleCallLine {
     held_there: bool,
     why: Option<EndReason>,
     emergency: bool,
+    /// A plan or a conference has made it.
+    ordered: bool,
     since_ms: u64,
     recorded: bool,
 }
@@ -99,16 +133,25 @@ struct EndReason {
 }
 
 pub(crate) fn line<'a>(
-    directory: &'a Directory,
+    state: &'a State,
     site: &SiteId,
     person: &PersonId,
     view: &ConsoleView,
-    (new_messages, is_recorded): (impl Fn(&str) -> usize, impl Fn(CallId) -> bool),
+    telephony: &Telephony,
 ) -> PhoneLine<'a> {
-    let number = number_of(directory, site, person);
+    let (directory, number) = (&state.directory, console_number(state, site, person));
+    let new_messages = |number| telephony.voicemail.new_messages(number);
+    let is_recorded = |call: CallId| telephony.exchange.call(call).is_some_and(|one| one.recorded);
+    let brought = number.and_then(|number| directory.extensions.get(number));
+    let home = brought.filter(|one| one.site != *site).map(|one| HomeSite {
+        site: one.site.as_str(),
+        rings_here: telephony.roaming.grants().borrow().contains_key(one.number.as_str()),
+    });
     PhoneLine {
         line: view.line.map(|id| id.to_string()),
         number,
+        may_call: directory.best_role(person, Action::Page, site).is_ok(),
+        home,
         connected: view.connected,
         new_messages: number.map(new_messages).unwrap_or_default(),
         calls: view
@@ -132,6 +175,7 @@ fn call_line(directory: &Directory, call: &ConsoleCallView, recorded: bool) -> C
         held_there: call.held_there,
         why: call.why.as_ref().map(|why| EndReason { zh: why.zh.clone(), en: why.en.clone() }),
         emergency: call.emergency,
+        ordered: call.is_ordered,
         since_ms: call.since_unix_ms,
         recorded,
     }
@@ -139,5 +183,13 @@ fn call_line(directory: &Directory, call: &ConsoleCallView, recorded: bool) -> C
 
 /// Of whom no node knows a line.
 pub(crate) fn none() -> PhoneLine<'static> {
-    PhoneLine { line: None, number: None, connected: false, new_messages: 0, calls: Vec::new() }
+    PhoneLine {
+        line: None,
+        number: None,
+        may_call: false,
+        home: None,
+        connected: false,
+        new_messages: 0,
+        calls: Vec::new(),
+    }
 }

@@ -19,6 +19,7 @@ mod mirrored;
 mod mirrors;
 pub(crate) mod openapi;
 pub(crate) mod phone;
+pub(crate) mod phone_conference;
 mod reachability;
 pub(crate) mod reading;
 pub(crate) mod rights;

@@ -13,15 +13,17 @@ use axum::response::{IntoResponse, Response};
 use axum::{Extension, Json};
 use serde::{Deserialize, Serialize};
 use tokio::time::{MissedTickBehavior, interval_at};
-use weir_media::call::TransferTarget;
-use weir_media::softphone::{Act, ActError, ConsoleCallState, LineError, LineId, Softphones};
-use weir_model::directory::Action;
+use weir_media::call::{CallState, TransferTarget};
+use weir_media::softphone::{
+    Act, ActError, ConsoleCallState, ConsoleCallView, LineError, LineId, Softphones,
+};
+use weir_model::directory::{Action, StarCode};
 use weir_model::id::{CallId, PersonId};
 
 use super::session::{Session, SessionUse};
 use super::state::Web;
 use crate::api::Problem;
-use crate::telephony::softphone;
+use crate::telephony::{Telephony, softphone};
 
 /// How often it is asked whether the session that made a line still stands.
 const SESSION_CHECK_INTERVAL: Duration = Duration::from_secs(10);
@@ -72,6 +74,12 @@ impl Web {
         self.node.telephony.as_ref()?.phones.as_ref()
     }
 
+    /// The number that a person's console has at this node.
+    fn console_number(&self, person: &PersonId) -> Option<String> {
+        let state = self.node.consensus.view().borrow().state.clone();
+        softphone::console_number(&state, &self.node.config.site, person).map(str::to_owned)
+    }
+
     /// What hangs on a person's line.
     pub(super) fn holds(&self, person: &PersonId, line: LineId) -> SessionUse {
         let Some(phones) = self.phones() else { return SessionUse::Nothing };
@@ -86,21 +94,13 @@ impl Web {
 
     /// What a person's screens are to show of their line; JSON.
     pub(super) fn phone_line(&self, session: &Session) -> Option<String> {
-        let Some(phones) = self.phones() else {
+        let Some((phones, telephony)) = self.phones().zip(self.node.telephony.as_deref()) else {
             return serde_json::to_string(&softphone::none()).ok();
         };
         let view = phones.watch(session.person.as_str()).borrow().clone();
-        let (directory, site) = (self.directory(), &self.node.config.site);
-        let new_messages = |number: &str| {
-            let telephony = self.node.telephony.as_deref();
-            telephony.map_or(0, |telephony| telephony.voicemail.new_messages(number))
-        };
-        let is_recorded = |call| {
-            let telephony = self.node.telephony.as_deref();
-            telephony.and_then(|one| one.exchange.call(call)).is_some_and(|call| call.recorded)
-        };
-        let known = (new_messages, is_recorded);
-        let line = softphone::line(&directory, site, &session.person, &view, known);
+        let state = self.node.consensus.view().borrow().state.clone();
+        let line =
+            softphone::line(&state, &self.node.config.site, &session.person, &view, telephony);
         serde_json::to_string(&line).ok()
     }
 }
@@ -114,7 +114,7 @@ fn offer_refused(error: &LineError) -> Problem {
     }
 }
 
-fn act_refused(error: &ActError, call: &str) -> Problem {
+pub(super) fn act_refused(error: &ActError, call: &str) -> Problem {
     let said = error.to_string();
     match error {
         ActError::NoLine => Problem::line_unknown(said),
@@ -142,9 +142,8 @@ pub(crate) async fn open(
         return Err(Problem::not_sdp());
     }
     let phones = web.phones().ok_or_else(Problem::no_console_phones)?;
-    let directory = web.directory();
-    let number = softphone::number_of(&directory, &web.node.config.site, &session.person);
-    let number = number.ok_or_else(|| Problem::no_extension(&session.person))?;
+    let number = web.console_number(&session.person);
+    let number = number.as_deref().ok_or_else(|| Problem::no_extension(&session.person))?;
     if !web.node.site.serves() {
         // It may any moment; the page tries again.
         return Err(Problem::busy(
@@ -196,7 +195,7 @@ async fn guard(
                 let state = web.node.consensus.view().borrow().state.clone();
                 let (directory, site) = (&state.directory, &web.node.config.site);
                 // The number may be somebody else's by now, or the right gone.
-                let own = softphone::number_of(directory, site, &session.person) == Some(&number);
+                let own = softphone::console_number(&state, site, &session.person) == Some(&number);
                 let may = directory.best_role(&session.person, Action::Page, site).is_ok();
                 if !own || !may || !web.sessions.still(&session, &state) {
                     break;
@@ -212,6 +211,50 @@ fn line<'a>(web: &'a Web, id: &str) -> Result<(&'a Softphones, LineId), Problem>
     let phones = web.phones().ok_or_else(Problem::no_console_phones)?;
     let id = id.parse().map_err(|_| Problem::line_unknown(ActError::NoLine.to_string()))?;
     Ok((phones, id))
+}
+
+/// The line of a path, for orders that reach beyond its own calls.
+pub(super) struct OwnLine<'a> {
+    pub(super) telephony: &'a Telephony,
+    pub(super) phones: &'a Softphones,
+    pub(super) id: LineId,
+    pub(super) number: String,
+    calls: Vec<ConsoleCallView>,
+}
+
+impl<'a> OwnLine<'a> {
+    pub(super) fn of(web: &'a Web, session: &Session, id: &str) -> Result<Self, Problem> {
+        let (phones, id) = line(web, id)?;
+        let view = phones.seen(session.person.as_str());
+        if view.line != Some(id) {
+            return Err(Problem::line_unknown(ActError::NoLine.to_string()));
+        }
+        let number = web.console_number(&session.person);
+        let number = number.ok_or_else(|| Problem::no_extension(&session.person))?;
+        let telephony = web.node.telephony.as_deref().ok_or_else(Problem::no_console_phones)?;
+        Ok(Self { telephony, phones, id, number, calls: view.calls })
+    }
+
+    fn call(&self, named: &str) -> Result<&ConsoleCallView, Problem> {
+        let found =
+            self.calls.iter().find(|one| named.parse().is_ok_and(|id: CallId| id == one.id));
+        found.ok_or_else(|| Problem::call_unknown(named))
+    }
+
+    /// Each of these once; all must be answered and not over.
+    pub(super) fn established(&self, named: &[String]) -> Result<Vec<&ConsoleCallView>, Problem> {
+        let mut calls = Vec::new();
+        for named in named {
+            let call = self.call(named)?;
+            if !matches!(call.state, ConsoleCallState::Talking | ConsoleCallState::Held) {
+                return Err(act_refused(&ActError::NotNow, named));
+            }
+            if !calls.contains(&call) {
+                calls.push(call);
+            }
+        }
+        Ok(calls)
+    }
 }
 
 /// Ending what is over is ending it.
@@ -285,20 +328,11 @@ pub(crate) async fn transfer(
     Path(id): Path<String>,
     Json(SendOn { call, to, with }): Json<SendOn>,
 ) -> Done {
-    let (phones, id) = line(&web, &id)?;
-    let view = phones.seen(session.person.as_str());
-    let own = |named: &str| {
-        let id: CallId = named.parse().map_err(|_| Problem::call_unknown(named))?;
-        let is_own = view.calls.iter().any(|one| one.id == id);
-        is_own.then_some(id).ok_or_else(|| Problem::call_unknown(named))
-    };
-    if view.line != Some(id) {
-        return Err(Problem::line_unknown(ActError::NoLine.to_string()));
-    }
-    let this = own(&call)?;
+    let line = OwnLine::of(&web, &session, &id)?;
+    let this = line.call(&call)?.id;
     let target = match (to, with) {
         (Some(to), None) => TransferTarget::Number(to),
-        (None, Some(with)) => TransferTarget::Call(own(&with)?),
+        (None, Some(with)) => TransferTarget::Call(line.call(&with)?.id),
         _ => {
             return Err(Problem::bad_request(
                 "请写明 to（号码）或 with（另一路通话）之一 / name either `to`, a number, or `with`, \
@@ -306,14 +340,33 @@ pub(crate) async fn transfer(
             ));
         }
     };
-    let directory = web.directory();
-    let number = softphone::number_of(&directory, &web.node.config.site, &session.person);
-    let number = number.ok_or_else(|| Problem::no_extension(&session.person))?;
-    let telephony = web.node.telephony.as_ref().ok_or_else(Problem::no_console_phones)?;
-    match telephony.exchange.transfer(this, number, target).await {
+    match line.telephony.exchange.transfer(this, &line.number, target).await {
         Ok(()) => Ok(Json(PhoneActed { call })),
         Err(declined) => Err(Problem::phone(declined.reason)),
     }
+}
+
+/// Takes a call that is parked at this site, by its id in the list of calls.
+pub(crate) async fn retrieve(
+    State(web): State<Arc<Web>>,
+    Extension(session): Extension<Session>,
+    Path(id): Path<String>,
+    Json(Which { call }): Json<Which>,
+) -> Done {
+    let line = OwnLine::of(&web, &session, &id)?;
+    let view = call.parse().ok().and_then(|call| line.telephony.exchange.call(call));
+    let view = view.filter(|view| {
+        let is_place = matches!(StarCode::read(&view.dialled), Some(StarCode::Park(_)));
+        is_place && view.state == CallState::Ringing
+    });
+    let view = view.ok_or_else(|| {
+        Problem::phone(
+            "该通话已被取回或已挂断，请查看通话列表 / this call is not parked any more; look at the list of \
+             calls",
+        )
+    })?;
+    let retrieve = |parked| Act::Retrieve { place: view.dialled, parked, with: view.from };
+    act(&web, &session, (&id, &call), retrieve).await
 }
 
 pub(crate) async fn digits(

@@ -161,6 +161,8 @@ pub enum RedirectedFrom {
     Dial(DialId),
     /// All telephones of this number, which ring in vain.
     Number(String),
+    /// The same, but they go on ringing.
+    Beside(String),
 }
 
 impl CallInput {

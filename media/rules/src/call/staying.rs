@@ -67,7 +67,8 @@ impl StayingParty {
         })
     }
 
-    fn writer_at(self, address: SocketAddr) -> SdpWriter {
+    /// Writes to it as before, with another port of ours.
+    pub fn writer_at(self, address: SocketAddr) -> SdpWriter {
         self.writer.continued_at(address)
     }
 }

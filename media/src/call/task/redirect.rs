@@ -35,6 +35,8 @@ pub(super) struct NoAnswerTimer {
     pub(super) number: String,
     pub(super) until: Instant,
     to: String,
+    /// The number is not given up: this is its person's mobile.
+    is_mobile: bool,
 }
 
 impl CallTask {
@@ -76,9 +78,14 @@ impl CallTask {
 
     pub(super) fn wait_for_person(&mut self, number: &str) {
         self.redirects.people.insert(number.to_owned());
-        if let Some((to, after)) = (self.parts.settings)(number).no_answer {
-            let (number, until) = (number.to_owned(), Instant::now() + after);
-            self.redirects.timers.push(NoAnswerTimer { number, until, to });
+        let settings = (self.parts.settings)(number);
+        let mut until = Instant::now();
+        // The mobile has its time before the mailbox answers.
+        for (next, is_mobile) in [(settings.mobile, true), (settings.no_answer, false)] {
+            let Some((to, after)) = next else { continue };
+            until += after;
+            let number = number.to_owned();
+            self.redirects.timers.push(NoAnswerTimer { number, until, to, is_mobile });
         }
     }
 
@@ -88,9 +95,10 @@ impl CallTask {
         if !matches!(why, NotPlaced::NotRegistered | NotPlaced::Unreachable) || self.emergency {
             return input;
         }
-        let from = RedirectedFrom::Dial(*dial);
-        let to = (self.parts.settings)(number).no_answer;
-        to.and_then(|(to, _)| self.forward(number, &to, from)).unwrap_or(input)
+        let (from, settings) = (RedirectedFrom::Dial(*dial), (self.parts.settings)(number));
+        let mobile =
+            settings.mobile.and_then(|(to, _)| self.ring_mobile(number, &to, from.clone()));
+        mobile.or_else(|| self.forward(number, &settings.no_answer?.0, from)).unwrap_or(input)
     }
 
     /// The last telephone of a person is busy, or refuses.
@@ -118,14 +126,28 @@ impl CallTask {
     pub(super) fn give_person_up(&mut self) -> Option<CallInput> {
         let now = Instant::now();
         let at = self.redirects.timers.iter().position(|one| one.until <= now)?;
-        let NoAnswerTimer { number, to, .. } = self.redirects.timers.remove(at);
+        let NoAnswerTimer { number, to, is_mobile, .. } = self.redirects.timers.remove(at);
         let rings = self.bridge.by().is_none()
             && self.legs.callees().values().any(|(_, other)| *other == number);
         if !rings {
             return None;
         }
-        let from = RedirectedFrom::Number(number.clone());
-        self.forward(&number, &to, from)
+        match is_mobile {
+            true => self.ring_mobile(&number, &to, RedirectedFrom::Beside(number.clone())),
+            false => self.forward(&number, &to, RedirectedFrom::Number(number.clone())),
+        }
+    }
+
+    fn ring_mobile(&mut self, number: &str, to: &str, from: RedirectedFrom) -> Option<CallInput> {
+        if self.from.ends_with(to) {
+            return None;
+        }
+        let mut groups = self.route_by_rights_of(number, to)?.groups;
+        if matches!(self.legs.caller(), Some(Leg::Remote(_))) {
+            // Another site's caller is not led through the line of a third.
+            groups.retain(|group| group.numbers.iter().all(|dial| dial.at.is_none()));
+        }
+        (!groups.is_empty()).then_some(CallInput::Redirected { from, groups })
     }
 
     fn forward(&mut self, number: &str, to: &str, from: RedirectedFrom) -> Option<CallInput> {
@@ -157,6 +179,10 @@ impl CallTask {
         if self.emergency || !is_new || is_deputy || StarCode::needs_rights(to) {
             return None;
         }
+        self.route_by_rights_of(number, to)
+    }
+
+    fn route_by_rights_of(&self, number: &str, to: &str) -> Option<Route> {
         let proof = CallerAuthentication::Password;
         let origin = Origin::Here { number, proof, caller_id: None };
         let to = &*StarCode::sent_on(to, number);

@@ -15,6 +15,7 @@ use weir_model::id::{CallId, ConversationId, SiteId};
 
 use super::CallTask;
 use super::connecting::{RECALL_TIMEOUT_MS, Transfer, TransferAttempt, parked, say_goodbye};
+use super::merge::Merge;
 use super::recording::RecordedBy;
 use crate::call::NOBODY_TALKS;
 use crate::call::registry::CallOrder;
@@ -36,6 +37,8 @@ pub(in crate::call) enum PartingRequest {
     GiveUp { talker: Talker, reply: oneshot::Sender<PartedLeg> },
     /// Whoever has this number sends the other side on, from a console.
     Transfer { by: String, to: TransferTarget, reply: oneshot::Sender<Result<(), Declined>> },
+    /// Whoever has this number moves the other side into a conference, from a console.
+    Merge { by: String, merge: Merge },
     /// An agent has answered, and takes the node's place.
     Serve { agent: Box<PartedLeg>, queue: String },
 }
@@ -83,6 +86,7 @@ pub(super) enum PartingTarget {
     },
     /// To another call, which asked.
     Call(oneshot::Sender<PartedLeg>),
+    Conference(Merge),
 }
 
 /// Somebody on the line, taken out of a call.
@@ -117,7 +121,7 @@ fn declined(code: u16, reason: &str) -> Declined {
     Declined { code, reason: reason.into() }
 }
 
-fn unconnected() -> Declined {
+pub(super) fn unconnected() -> Declined {
     declined(480, NOBODY_TALKS)
 }
 
@@ -192,6 +196,7 @@ impl CallTask {
                     target: PartingTarget::Agent { agent, queue },
                 });
             }
+            PartingRequest::Merge { by, merge } => return self.judge_merge(&by, merge),
             // Who asked has been told that it did not go.
             PartingRequest::GiveUp { reply, .. } if reply.is_closed() => {}
             PartingRequest::GiveUp { talker, reply } => {
@@ -279,7 +284,7 @@ impl CallTask {
     }
 
     /// Where somebody is who talks, by his number.
-    fn side_of(&self, number: &str) -> Option<Side> {
+    pub(super) fn side_of(&self, number: &str) -> Option<Side> {
         let by = self.bridge.by()?;
         match self.from == number {
             true => Some(Side::A),
@@ -434,6 +439,7 @@ impl CallTask {
                 let target = TransferAttempt { to, route, outside_max, charged_to, party: None };
                 transfer.carry_out(stays, Some(goes), target).await;
             }
+            PartingTarget::Conference(merge) => merge.carry_out(transfer, stays, goes).await,
             PartingTarget::Agent { agent, queue } => {
                 let target = TransferAttempt { to: queue, ..TransferAttempt::party(*agent) };
                 transfer.carry_out(stays, Some(goes), target).await;

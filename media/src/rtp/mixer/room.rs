@@ -99,7 +99,15 @@ impl Room {
     /// # Errors
     /// When the room or the mixer is full, no port is free, or it has stopped.
     pub fn add(&self, id: u64, kind: ParticipantKind) -> Result<MixerInput, MixerError> {
-        self.add_with_ports(id, kind, || self.ports.pair())
+        self.add_with_ports((id, kind), None, || self.ports.pair())
+    }
+
+    /// The same for a person who was sent packets up to the number `seq` in a call.
+    ///
+    /// # Errors
+    /// As above.
+    pub fn add_continued(&self, id: u64, seq: u16) -> Result<MixerInput, MixerError> {
+        self.add_with_ports((id, ParticipantKind::Person), Some(seq), || self.ports.pair())
     }
 
     /// The same for one whom another life of this node has given this port: it goes on
@@ -113,19 +121,21 @@ impl Room {
         kind: ParticipantKind,
         port: u16,
     ) -> Result<MixerInput, MixerError> {
-        self.add_with_ports(id, kind, || self.ports.reopen(port))
+        self.add_with_ports((id, kind), None, || self.ports.reopen(port))
     }
 
     fn add_with_ports(
         &self,
-        id: u64,
-        kind: ParticipantKind,
+        (id, kind): (u64, ParticipantKind),
+        seq: Option<u16>,
         pair: impl FnOnce() -> Result<MediaPort, PortsError>,
     ) -> Result<MixerInput, MixerError> {
         self.check_room()?;
         let pair = pair()?;
         let address = pair.address();
-        let wire = Box::new(NetworkParticipant::new(pair, random_start()?));
+        let mut first = random_start()?;
+        first.seq = seq.unwrap_or(first.seq);
+        let wire = Box::new(NetworkParticipant::new(pair, first));
         self.open_input(id, kind, ParticipantPort::Network(wire), Some(address))
     }
 

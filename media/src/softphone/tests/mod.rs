@@ -121,6 +121,7 @@ impl Bench {
     /// Somebody calls the number.
     pub(crate) fn ring(&self, n: u8, offer: &str) -> Vec<RemoteCall> {
         self.phones.ring(&Ring {
+            is_ordered: false,
             id: CallId([n; 16]),
             to: "5101".into(),
             from: "5103".into(),

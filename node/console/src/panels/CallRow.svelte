@@ -3,10 +3,12 @@
   import type { CallLine } from '../contract';
   import CallButton from '../parts/CallButton.svelte';
   import Icon, { type IconName } from '../parts/Icon.svelte';
+  import RetrieveButton from '../parts/RetrieveButton.svelte';
   import When from '../parts/When.svelte';
   import { place, siteName, whose } from '../state/acts';
   import { clicks } from '../state/clicks.svelte';
   import { clock } from '../state/clock.svelte';
+  import { parkedBy } from '../state/own-calls';
   import { link } from '../state/route.svelte';
   import { parseSupervisionCode } from '../state/supervision-code';
   import { said, span, t, word } from '../words/i18n.svelte';
@@ -23,14 +25,17 @@
   const last = $derived(clicks.latest(place.call(call.id)));
   const busy = $derived(last !== undefined && last.end === null);
   const from = $derived(whose(call.from, call.from_name));
-  const to = $derived(whose(call.dialled, call.dialled_name));
+  const parker = $derived(parkedBy(call));
+  const to = $derived(
+    parker === null ? whose(call.dialled, call.dialled_name) : t('phone.parkedBy', { who: parker }),
+  );
   /** A call button would repeat it, a release too, without asking. */
   const supervises = $derived(parseSupervisionCode(call.dialled) !== null);
   /** The other side: who answered, or who was dialled. Nobody calls an emergency number
    * back, nor a room that one joins on its own board. */
   const reached = $derived(
     call.by !== null ? { number: call.by, name: call.by_name }
-      : call.emergency ? null : { number: call.dialled, name: call.dialled_name },
+      : call.emergency || parker !== null ? null : { number: call.dialled, name: call.dialled_name },
   );
   const answered = $derived(!supervises && call.by !== null && call.by !== call.dialled);
 </script>
@@ -73,7 +78,7 @@
         {/if}
       {:else}
         <span class="num">{span(clock.node - call.at_ms)}</span>
-        {#if call.rings.length > 0}
+        {#if call.rings.length > 0 && parker === null}
           <span>{t('calls.rings', { who: call.rings.join(', ') })}</span>
         {/if}
         {#if !call.here}<span class="quiet">{t('calls.elsewhere')}</span>{/if}
@@ -83,6 +88,7 @@
       <p class="small bad"><b>{last.words}</b>{#if last.why}: {said(last.why)}{/if}</p>
     {/if}
   </div>
+  {#if parker !== null}<RetrieveButton {call} testid="retrieve-call-{call.id}" />{/if}
   {#if onsupervise}
     <button
       type="button" onclick={onsupervise} aria-haspopup="dialog"

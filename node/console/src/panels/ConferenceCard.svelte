@@ -9,6 +9,8 @@
   import { clicks } from '../state/clicks.svelte';
   import { clock } from '../state/clock.svelte';
   import { live } from '../state/live.svelte';
+  import { callWith } from '../state/own-calls';
+  import { phone } from '../state/phone.svelte';
   import { said, span, t } from '../words/i18n.svelte';
   import InviteDialog from './InviteDialog.svelte';
   import MemberRow from './MemberRow.svelte';
@@ -26,6 +28,15 @@
   const inside = $derived(conference.members.filter((one) => one.state === 'joined'));
   const away = $derived(conference.members.filter((one) => AWAY.has(one.state)));
   const quiet = $derived(inside.length > 0 && inside.every((one) => one.mute));
+
+  const own = $derived(callWith(conference));
+
+  /** A call that the conference has with this console already is the way in. */
+  function join() {
+    if (own === undefined) phone.call(conference.number, conference.title);
+    else if (own.state === 'held') phone.hold(own, false);
+    else if (own.direction === 'in' && own.state === 'ringing') phone.answer(own);
+  }
 
   function say(what: ConferenceOrder, on: boolean) {
     if (!busy) order(conference, what, on);
@@ -72,6 +83,16 @@
       </p>
     </div>
     <div class="acts" role="group" aria-label={t('conf.orders', { number: conference.number })}>
+      {#if phone.number !== null}
+        <button
+          type="button" class:primary={own?.state !== 'talking'} onclick={join}
+          aria-disabled={own?.state === 'talking'} data-testid="conf-{conference.number}-join"
+        >
+          <Icon name="headset" size={14} />
+          {t(own?.state === 'talking' ? 'conf.youAreIn' : 'conf.join')}
+          <span class="sr">{conference.number}</span>
+        </button>
+      {/if}
       {#if conference.here}
         <button
           type="button" onclick={() => (inviting = true)}

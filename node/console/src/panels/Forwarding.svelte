@@ -28,8 +28,8 @@
   });
 
   function pick(from: TelephoneSettings): TelephoneSettings {
-    const { always, busy, no_answer, no_answer_s, do_not_disturb, voicemail } = from;
-    return { always, busy, no_answer, no_answer_s, do_not_disturb, voicemail };
+    const { always, busy, no_answer, no_answer_s, do_not_disturb, voicemail, mobile_rings } = from;
+    return { always, busy, no_answer, no_answer_s, do_not_disturb, voicemail, mobile_rings };
   }
 
   async function save() {
@@ -80,6 +80,10 @@
         type="checkbox" bind:checked={settings.do_not_disturb} data-testid="do-not-disturb"
       />
       {t('forward.doNotDisturb')}
+    </label>
+    <label class="check">
+      <input type="checkbox" bind:checked={settings.mobile_rings} data-testid="mobile-rings" />
+      {t('forward.mobileRings')}
     </label>
     <p class="quiet small">{t('forward.what')}</p>
   {/if}

@@ -1,6 +1,7 @@
 <!-- People by site: roles, telephone, last acknowledgement; found by name, number or
      site from the keyboard. -->
 <script lang="ts">
+  import { SvelteMap } from 'svelte/reactivity';
   import Empty from '../parts/Empty.svelte';
   import Icon from '../parts/Icon.svelte';
   import { arrows } from '../parts/arrows';
@@ -9,10 +10,13 @@
   import { isNumberOf } from '../state/number';
   import { t } from '../words/i18n.svelte';
   import PersonRow from './PersonRow.svelte';
+  import TickedPeople from './TickedPeople.svelte';
 
   const MOST = 400;
   let text = $state('');
   let list: HTMLDivElement;
+  /** Names by id; a tick stays while others are searched for. */
+  const ticked = new SvelteMap<string, string>();
 
   const found = $derived.by(() => {
     const wants = text.trim().toLowerCase().split(/\s+/).filter(Boolean);
@@ -66,6 +70,7 @@
       <kbd aria-hidden="true">/</kbd>
     </label>
   </div>
+  <TickedPeople {ticked} />
   <!-- svelte-ignore a11y_no_noninteractive_tabindex : it scrolls, so keys must reach it -->
   <div
     class="panel-body" bind:this={list} use:arrows tabindex="0" role="group"
@@ -79,7 +84,7 @@
         <span class="count">{people.length}</span>
       </h3>
       <ul>
-        {#each people as { person } (person.id)}<PersonRow {person} site={id} />{/each}
+        {#each people as { person } (person.id)}<PersonRow {person} site={id} {ticked} />{/each}
       </ul>
     {/each}
     {#if live.people.length === 0}

@@ -1,13 +1,21 @@
 <!-- One person: what they are, where they are reached, when they last acknowledged. -->
 <script lang="ts">
+  import type { SvelteMap } from 'svelte/reactivity';
   import type { Person } from '../contract';
   import CallButton from '../parts/CallButton.svelte';
   import Icon from '../parts/Icon.svelte';
+  import { transferable } from '../state/own-calls';
+  import { phone as telephone } from '../state/phone.svelte';
   import { link } from '../state/route.svelte';
   import { t, word } from '../words/i18n.svelte';
   import { dateAndTime } from '../words/time';
 
-  let { person, site }: { person: Person; site: string } = $props();
+  interface Props {
+    person: Person;
+    site: string;
+    ticked: SvelteMap<string, string>;
+  }
+  let { person, site, ticked }: Props = $props();
 
   const phone = $derived(
     person.extension === null ? 'none'
@@ -22,15 +30,47 @@
       .join(' · '),
   );
   const ack = $derived(person.acknowledged);
+  const isCallable = $derived((person.extension ?? person.mobile) !== null);
+
+  function tick() {
+    if (!ticked.delete(person.id) && isCallable) ticked.set(person.id, person.name);
+  }
+
+  function pressed(event: KeyboardEvent) {
+    if (event.key !== ' ' || event.target !== event.currentTarget) return;
+    event.preventDefault();
+    tick();
+  }
 </script>
 
+{#snippet transfer(number: string)}
+  {@const call = transferable()}
+  {#if call !== undefined && number !== call.with && number !== telephone.number}
+    <button
+      type="button" class="bare" onclick={() => telephone.transfer(call, { to: number })}
+      aria-label={t('phone.connect', { who: `${person.name} ${number}` })}
+      data-testid="transfer-person-{number}"
+    >
+      <Icon name="swap" size={14} />{t('phone.transfer')}
+    </button>
+  {/if}
+{/snippet}
+
 <li>
+  <!-- svelte-ignore a11y_no_static_element_interactions : the space bar of its checkbox -->
   <div
     class="person" data-row data-calls tabindex="-1" data-testid="person-{person.id}"
-    data-phone={phone}
+    data-phone={phone} onkeydown={pressed}
   >
     <span class="who">
-      <b>{person.name}</b> <span class="quiet mono small">{person.id}</span>
+      <label>
+        <input
+          type="checkbox" checked={ticked.has(person.id)} disabled={!isCallable} onchange={tick}
+          data-testid="tick-{person.id}"
+        />
+        <b>{person.name}</b>
+      </label>
+      <span class="quiet mono small">{person.id}</span>
       <span class="small roles">{roles}</span>
     </span>
     <span class="small numbers">
@@ -42,6 +82,7 @@
           <CallButton
             number={person.extension} name={person.name} testid="call-{person.id}"
           />
+          {@render transfer(person.extension)}
         </span>
       {/if}
       {#if person.mobile !== null}
@@ -50,6 +91,7 @@
           <CallButton
             number={person.mobile} name={person.name} testid="call-mobile-{person.id}"
           />
+          {@render transfer(person.mobile)}
         </span>
       {/if}
       {#if person.extension === null && person.mobile === null}
@@ -101,6 +143,7 @@
 
   .phone {
     display: inline-flex;
+    flex-wrap: wrap;
     gap: 0.3em;
     align-items: center;
     color: var(--ink-2);

@@ -7,15 +7,17 @@
   import Meter from '../parts/Meter.svelte';
   import { typing } from '../parts/arrows';
   import { announcer } from '../state/announce.svelte';
-  import { whose } from '../state/acts';
+  import { siteName, whose } from '../state/acts';
   import { devices } from '../state/devices.svelte';
   import { live } from '../state/live.svelte';
+  import { conferenceOf, ownMember } from '../state/own-calls';
   import { phone } from '../state/phone.svelte';
   import { supervision } from '../state/supervision.svelte';
   import { said, t } from '../words/i18n.svelte';
   import CallOffer from './CallOffer.svelte';
   import Forwarding from './Forwarding.svelte';
   import NumberPad from './NumberPad.svelte';
+  import ParkedCalls from './ParkedCalls.svelte';
   import PhoneCall from './PhoneCall.svelte';
   import PhoneSettings from './PhoneSettings.svelte';
   import SupervisionConfirm from './SupervisionConfirm.svelte';
@@ -43,25 +45,35 @@
     return [...going, ...over];
   });
   const emergency = $derived(phone.ringing.some((one) => one.emergency));
+  const home = $derived(live.phone?.home ?? null);
+  /** The site that the number belongs to has not agreed to ring here. */
+  const homeless = $derived(phone.standing === 'on' && home !== null && !home.rings_here);
+  const mayCall = $derived(live.phone?.may_call ?? true);
   const words = $derived.by(() => {
     if (phone.words !== null) return said(phone.words);
     if (phone.standing === 'starting') return t('phone.starting');
     if (phone.standing === 'lost') return t('phone.lost');
     if (phone.standing === 'off') {
       if (phone.numberless) return t('phone.numberless');
+      if (!mayCall) return t('phone.noRight');
       return t(phone.elsewhere ? 'phone.elsewhere' : 'phone.offWhat');
     }
-    return null;
+    return homeless && home !== null ? t('phone.homeless', { site: siteName(home.site) }) : null;
   });
   /** Calls to this person's number ring nowhere at this desk. */
-  const deaf = $derived(phone.standing === 'off' && phone.number !== null && !phone.elsewhere);
-  const bad = $derived(phone.trouble !== null || phone.standing === 'lost' || deaf);
+  const deaf = $derived(
+    phone.standing === 'off' && phone.number !== null && mayCall && !phone.elsewhere,
+  );
+  const bad = $derived(phone.trouble !== null || phone.standing === 'lost' || deaf || homeless);
 
   $effect(() => untrack(() => phone.start()));
   $effect(() => {
     const seen = live.phone;
     void phone.line;
-    untrack(() => phone.heard(seen));
+    untrack(() => {
+      phone.heard(seen);
+      phone.turnOnIfDue(seen);
+    });
   });
   $effect(() => phone.openOrClose());
   $effect(() => phone.ring());
@@ -77,6 +89,22 @@
     if (!within || document.activeElement !== document.body) return;
     const next = line?.querySelector<HTMLElement>('.calls button') ?? line?.querySelector('h2');
     next?.focus();
+  });
+
+  // A plan or a conference may ask for a key: the pad is open until that is over.
+  const asking = $derived.by(() => {
+    const call = phone.current;
+    if (call?.ordered !== true || call.state !== 'talking') return false;
+    const conference = conferenceOf(call);
+    return conference === undefined || ownMember(conference) === undefined;
+  });
+  $effect(() => {
+    if (!asking) return;
+    pad = true;
+    return () => {
+      if (document.activeElement?.closest('[data-testid="phone-pad"]')) shut();
+      else pad = false;
+    };
   });
 
   // Each call that comes in is said once.
@@ -137,7 +165,7 @@
 <svelte:window onkeydown={anywhere} />
 
 <section
-  class="bar" class:emergency class:ringing={phone.ringing.length > 0}
+  class="bar" class:deaf={deaf || phone.standing === 'lost'} class:emergency class:ringing={phone.ringing.length > 0}
   aria-labelledby="phone-title" data-testid="phone" data-standing={phone.standing}
   data-trouble={phone.trouble ?? 'none'} data-line={phone.line ?? ''}
 >
@@ -159,9 +187,10 @@
 
     <div class="calls">
       {#each calls as call (call.call)}<PhoneCall {call} />{/each}
+      {#if phone.number !== null}<ParkedCalls number={phone.number} />{/if}
       {#if words !== null}
         <p
-          class="words small" class:bad class:off-words={phone.trouble === null && !phone.on}
+          class="words small" class:bad class:off-words={!bad && !phone.on}
           data-testid="phone-words"
         >
           {#if bad}<Icon name="alert" size={14} />{/if}{words}
@@ -207,7 +236,7 @@
           <Icon name="pad" />
         </button>
       {/if}
-      {#if phone.number !== null}
+      {#if phone.number !== null && home === null}
         <button
           type="button" class="bare" onclick={() => (forwards = true)}
           aria-label={t('forward.open')} title={t('forward.open')} data-testid="forward-open"
@@ -259,6 +288,11 @@
     flex: none;
     border-top: 2px solid var(--line-2);
     background: var(--panel);
+  }
+
+  .deaf {
+    border-top: 4px solid var(--bad-fill);
+    background: var(--bad-soft);
   }
 
   .ringing {

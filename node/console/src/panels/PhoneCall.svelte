@@ -5,11 +5,13 @@
   import Icon from '../parts/Icon.svelte';
   import { whose } from '../state/acts';
   import { clock } from '../state/clock.svelte';
+  import { conferenceOf, ownMember } from '../state/own-calls';
   import { phone } from '../state/phone.svelte';
   import { parseSupervisionCode } from '../state/supervision-code';
   import { requestedVerb, takenOver, type Party } from '../state/supervision.svelte';
   import { named, span, t, word } from '../words/i18n.svelte';
   import SupervisionKeys from './SupervisionKeys.svelte';
+  import TransferForm from './TransferForm.svelte';
 
   let { call }: { call: PhoneCall } = $props();
 
@@ -20,14 +22,16 @@
     ),
   );
   let sends = $state(false);
-  let to = $state('');
-
-  function send(event: SubmitEvent) {
-    event.preventDefault();
-    const number = to.trim();
-    if (number !== '') phone.transfer(call, { to: number });
-    sends = false;
-  }
+  const conference = $derived(conferenceOf(call));
+  const isMuted = $derived(conference !== undefined && ownMember(conference)?.mute === true);
+  /** What a held call is merged with: the one that talks, or the only other one. */
+  const partner = $derived.by(() => {
+    const one = others.find(({ state }) => state === 'talking')
+      ?? (others.length === 1 ? others[0] : undefined);
+    if (call.state !== 'held' || one === undefined) return undefined;
+    const areConferences = conference !== undefined && conferenceOf(one) !== undefined;
+    return areConferences || parseSupervisionCode(one.with) !== null ? undefined : one;
+  });
 
   /** The other party after a take-over. Kept, since an ended call leaves the node's list. */
   let taken = $state.raw<Party | null>(null);
@@ -43,7 +47,7 @@
     if (code !== null && code.verb !== 'take_over' && requestedVerb(call) !== undefined) {
       return t('supervise.of', { who: code.extension });
     }
-    return whose(call.with, call.name || null);
+    return whose(call.with, call.name || conference?.title || null);
   });
   /** A call that is only supervised is not this person's to record, hold or transfer. */
   const own = $derived(
@@ -78,6 +82,11 @@
       <Icon name="record" size={13} />{t('record.mark')}
     </b>
   {/if}
+  {#if isMuted && call.state !== 'ended'}
+    <b class="plate recorded" role="status" data-testid="muted-{call.call}">
+      <Icon name="mute" size={13} />{t('phone.mutedByHost')}
+    </b>
+  {/if}
   {#if comes}
     <button
       type="button" class="primary" onclick={() => phone.answer(call)}
@@ -93,7 +102,7 @@
     </button>
   {:else if call.state !== 'ended'}
     {#if call.state === 'talking' && code !== null}<SupervisionKeys {call} {...code} />{/if}
-    {#if call.state === 'talking' && own}
+    {#if call.state === 'talking' && own && conference === undefined}
       <button
         type="button" onclick={() => phone.record(call, !call.recorded)}
         aria-label={t(call.recorded ? 'record.stopOf' : 'record.startOf', { who })}
@@ -112,30 +121,35 @@
         <Icon name={call.state === 'held' ? 'wave' : 'pause'} size={14} />
         {t(call.state === 'held' ? 'phone.resume' : 'phone.hold')}
       </button>
-      {#each others as other (other.call)}
+      {#if partner !== undefined}
+        {@const calls = [call.call, partner.call]}
         <button
-          type="button" onclick={() => phone.transfer(call, { with: other.call })}
-          data-testid="connect-{call.call}"
+          type="button" onclick={() => void phone.confer({ calls })} aria-disabled={phone.confers}
+          aria-label={t('phone.mergeOf', { who, other: whose(partner.with, partner.name || null) })}
+          data-testid="merge-{call.call}"
         >
-          <Icon name="swap" size={14} />
-          {t('phone.connect', { who: whose(other.with, other.name || null) })}
+          <Icon name="people" size={14} />{t('phone.merge')}
         </button>
-      {/each}
-      {#if sends}
-        <form onsubmit={send}>
-          <!-- svelte-ignore a11y_autofocus -->
-          <input
-            type="tel" bind:value={to} autofocus aria-label={t('phone.transferTo')}
-            placeholder={t('phone.transferTo')} data-testid="transfer-to-{call.call}"
-          />
-          <button type="submit">{t('phone.transfer')}</button>
-        </form>
-      {:else}
-        <button
-          type="button" onclick={() => ((sends = true), (to = ''))}
-          data-testid="transfer-{call.call}"
-        >
-          <Icon name="swap" size={14} />{t('phone.transfer')}<span class="sr">{who}</span>
+      {/if}
+      {#if conference === undefined}
+        {#each others.filter((one) => conferenceOf(one) === undefined) as other (other.call)}
+          <button
+            type="button" onclick={() => phone.transfer(call, { with: other.call })}
+            data-testid="connect-{call.call}"
+          >
+            <Icon name="swap" size={14} />
+            {t('phone.connect', { who: whose(other.with, other.name || null) })}
+          </button>
+        {/each}
+        {#if sends}
+          <TransferForm {call} onclose={() => (sends = false)} />
+        {:else}
+          <button type="button" onclick={() => (sends = true)} data-testid="transfer-{call.call}">
+            <Icon name="swap" size={14} />{t('phone.transfer')}<span class="sr">{who}</span>
+          </button>
+        {/if}
+        <button type="button" onclick={() => phone.park(call)} data-testid="park-{call.call}">
+          <Icon name="clock" size={14} />{t('phone.park')}<span class="sr">{who}</span>
         </button>
       {/if}
     {/if}
@@ -189,15 +203,6 @@
   .text {
     display: grid;
     line-height: 1.2;
-  }
-
-  form {
-    display: inline-flex;
-    gap: 0.3rem;
-  }
-
-  input {
-    width: 9rem;
   }
 
   .plate {

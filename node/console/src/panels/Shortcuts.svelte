@@ -11,6 +11,8 @@
     [['1', '2', '3', '4'], 'keys.panels'],
     [['5', '6', '7', '8'], 'keys.views'],
     [['c'], 'keys.call'],
+    [['Space'], 'keys.tick'],
+    [['m'], 'keys.conference'],
     [['F8'], 'keys.f8'],
     [['F9'], 'keys.f9'],
     [['↑', '↓', '←', '→'], 'keys.arrows'],

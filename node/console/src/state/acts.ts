@@ -175,6 +175,14 @@ export function seeCall(call: CallLine): Click {
   );
 }
 
+/** In a free room of this site; the first member chairs it. */
+export function openConference(members: string[]): Click {
+  return clicks.act(
+    place.conference('new'), '/api/v1/conferences', 'POST', { members }, 'ordered',
+    { key: 'conf.start', params: { n: members.length } },
+  );
+}
+
 export type ConferenceOrder =
   | 'mute' | 'mute-all' | 'lecture' | 'lock' | 'remove' | 'redial' | 'invite' | 'end';
 

@@ -63,6 +63,10 @@ class Phone {
   /** Grows when it is turned off: what was begun before is over. */
   #turn = 0;
   #confirmed = false;
+  /** It is turned on as soon as the node has said more than `before`, which is somebody else's. */
+  #due: { before: PhoneSeen | null } | null = null;
+  /** A conference is being set up; a second click would open another one. */
+  confers = $state(false);
   readonly #out = typeof Audio === 'undefined' ? null : new Audio();
 
   /** Calls of this window's line, oldest first. */
@@ -114,6 +118,7 @@ class Phone {
 
   async turnOn(): Promise<void> {
     if (this.standing !== 'off') return;
+    this.#due = null;
     this.trouble = null;
     this.why = null;
     this.standing = 'starting';
@@ -133,6 +138,16 @@ class Phone {
     const stop = new AbortController();
     this.#stop = stop;
     void this.#follow(stop.signal);
+  }
+
+  /** After signing in it is on. It is taken from another window only by somebody who has just
+   * typed the password, and never in mid-call. */
+  turnOnIfDue(seen: PhoneSeen | null) {
+    if (this.#due === null || seen === null || seen === this.#due.before) return;
+    if (seen.number === null || !seen.may_call) return;
+    this.#due = null;
+    const isIdle = seen.calls.every((one) => one.state === 'ended');
+    if (seen.line === null || (session.isFresh && isIdle)) void this.turnOn();
   }
 
   turnOff() {
@@ -263,7 +278,9 @@ class Phone {
       pc.close();
       this.#pc = null;
       // Cut on purpose: it is over. Lost: its calls may go on over the next line.
-      if (mine !== null && (cut.aborted || this.#stop === null)) farewell(mine);
+      // Signed out: the node has ended it with the session.
+      const isOver = cut.aborted || this.#stop === null;
+      if (mine !== null && isOver && session.who !== null) farewell(mine);
       this.#line = null;
     }
     return lived;
@@ -385,7 +402,7 @@ class Phone {
   /** The second click of a finger that shakes lands on what has just come into the same
    * place: it would hold or cut off whom the first one answered. Hanging up and answering
    * the next caller are two acts, however quick. Whoever goes on pressing is heard. */
-  #shakes(what: 'answer' | 'hangup' | 'hold' | 'record'): boolean {
+  #shakes(what: 'answer' | 'hangup' | 'hold' | 'record' | 'park'): boolean {
     const [last, at] = [this.#done, performance.now()];
     if (at - last.at < SHAKES_MS && (what !== 'answer' || last.what === 'answer')) return true;
     this.#done = { what, at };
@@ -411,6 +428,24 @@ class Phone {
   /** Connects whom this call is with to a number, or to another call of this telephone. */
   transfer(call: PhoneCall, target: { to: string } | { with: string }) {
     void this.#order('transfer', { call: call.call, ...target });
+  }
+
+  park(call: PhoneCall) {
+    if (!this.#shakes('park')) this.transfer(call, { to: PARK });
+  }
+
+  /** Takes a parked call, by its id in the list of calls. */
+  retrieve(call: string) {
+    if (!this.#shakes('park')) void this.#order('retrieve', { call });
+  }
+
+  /** Rings `members` into a conference, merges `calls` into it, and joins it. */
+  async confer(asked: { members: string[] } | { calls: string[] }): Promise<boolean> {
+    if (this.confers) return false;
+    this.confers = true;
+    const isDone = await this.#order('conference', asked);
+    this.confers = false;
+    return isDone;
   }
 
   digits(call: PhoneCall, digits: string) {
@@ -466,7 +501,9 @@ class Phone {
     mediaDevices?.addEventListener('devicechange', plugged);
     addEventListener('pointerdown', touched);
     addEventListener('keydown', touched);
-    if (remembered()) void this.turnOn();
+    const wanted = remembered();
+    this.#due = wanted === false && !session.isFresh ? null : { before: live.phone };
+    if (wanted === true) void this.turnOn();
     return () => {
       rest();
       mediaDevices?.removeEventListener('devicechange', plugged);
@@ -477,23 +514,25 @@ class Phone {
   }
 }
 
+const PARK = '*7';
 const OUT = new Set(['dialling', 'ringing']);
 
 /** For this window and this person: another window must not fight for the line. */
 function remember(on: boolean) {
   try {
-    if (on) sessionStorage.setItem(STORE, session.who?.person ?? '');
-    else sessionStorage.removeItem(STORE);
+    sessionStorage.setItem(STORE, `${on ? '' : 'off '}${session.who?.person ?? ''}`);
   } catch {
-    // Then it is off after a reload.
+    // Then a reload is like a new window.
   }
 }
 
-function remembered(): boolean {
+/** `null`: this person has not turned it on or off in this window. */
+function remembered(): boolean | null {
   try {
-    return session.who !== null && sessionStorage.getItem(STORE) === session.who.person;
+    const [stored, person] = [sessionStorage.getItem(STORE), session.who?.person];
+    return stored === person ? true : stored === `off ${person}` ? false : null;
   } catch {
-    return false;
+    return null;
   }
 }
 

@@ -13,6 +13,8 @@ class Signed {
   /** Signed out by the node, not by a click. */
   ended = $state(false);
   who = $state.raw<Session | null>(null);
+  /** The password was typed at this page: its person has just sat down here. */
+  isFresh = false;
   /** Somebody has signed out, and the node has not heard of it yet. */
   #leaving = remembered();
   /** It is being told, once at a time: a late answer would sign out who came next. */
@@ -44,6 +46,7 @@ class Signed {
     const body = { person, password };
     this.#in(await ask<Session>('/api/v1/session', { method: 'POST', body }));
     this.ended = false;
+    this.isFresh = true;
   }
 
   async signOut(): Promise<void> {

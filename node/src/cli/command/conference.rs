@@ -3,7 +3,8 @@
 use anyhow::Result;
 
 use super::cluster::show;
-use crate::api::conferences::{ConferenceAnswer, ConferenceMember, OpenAsked, OrderAsked, Ordered};
+use crate::api::conference_opening::{OpenAsked, Opened};
+use crate::api::conferences::{ConferenceAnswer, ConferenceMember, OrderAsked, Ordered};
 use crate::cli::client::Client;
 use crate::cli::{ConferenceCommand, OnOff, Target};
 
@@ -27,9 +28,12 @@ pub(super) async fn run(command: ConferenceCommand) -> Result<()> {
         }
         C::Open { target, room, members, confirm } => {
             let client = Client::new(&target.socket, &target.asking);
-            let asked = OpenAsked { room, members, confirm };
-            let opened: Ordered = client.post("/api/v1/conferences", &asked).await?;
-            show(target.asking.output, &opened, |one| format!("{} 已召集 / opened", one.id))
+            let asked =
+                OpenAsked { room: Some(room).filter(|room| room != "free"), members, confirm };
+            let opened: Opened = client.post("/api/v1/conferences", &asked).await?;
+            show(target.asking.output, &opened, |one| {
+                format!("{} 已召集 / opened {}", one.id, one.number)
+            })
         }
         C::Mute { target, room, who } => order(&target, &room, "mute", who, true).await,
         C::Unmute { target, room, who } => order(&target, &room, "mute", who, false).await,

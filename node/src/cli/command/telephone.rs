@@ -48,6 +48,7 @@ async fn set(target: &Target, number: &str, asked: TelephoneSettingArgs) -> Resu
             .do_not_disturb
             .map_or(before.do_not_disturb, |turn| matches!(turn, OnOff::On)),
         voicemail: asked.voicemail.unwrap_or(before.voicemail),
+        mobile_rings: asked.mobile_rings.map_or(before.mobile_rings, |turn| turn == OnOff::On),
     };
     let client = Client::new(&target.socket, &target.asking);
     let path = format!("/api/v1/telephones/{number}");
@@ -69,6 +70,7 @@ fn line(one: &TelephoneAnswer) -> String {
     let no_answer = no_answer.as_ref();
     rest.extend(no_answer.map(|to| format!("{no_answer_s} 秒无应答 after {no_answer_s} s → {to}")));
     rest.extend(one.settings.do_not_disturb.then(|| "免打扰 do not disturb".to_owned()));
+    rest.extend((!one.settings.mobile_rings).then(|| "手机不同振 mobile does not ring".to_owned()));
     rest.extend(match one.settings.voicemail {
         VoicemailMode::Off => None,
         VoicemailMode::On => Some("语音信箱 voicemail".to_owned()),

@@ -114,6 +114,7 @@ impl Plan<'_> {
                 "功能码只供话机使用 / service codes are for telephones of people",
             ));
         }
+        self.check_visitor_code(from, &code)?;
         let decision = match code {
             StarCode::Forward(..)
             | StarCode::DoNotDisturb(_)

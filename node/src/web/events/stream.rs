@@ -22,6 +22,7 @@ use weir_media::softphone::ConsoleView;
 
 use super::hub::{Event, Opening};
 use crate::api::Problem;
+use crate::telephony::roaming::Grants;
 use crate::telephony::voicemail::VoicemailChanges;
 use crate::web::session::{Session, has_a_role};
 use crate::web::state::Web;
@@ -168,6 +169,7 @@ struct PhoneUpdates {
     view: Option<watch::Receiver<ConsoleView>>,
     messages: Option<VoicemailChanges>,
     recordings: Option<watch::Receiver<()>>,
+    leases: Option<watch::Receiver<Grants>>,
     said: Option<String>,
 }
 
@@ -177,7 +179,8 @@ impl PhoneUpdates {
         let telephony = web.node.telephony.as_ref();
         let messages = telephony.map(|telephony| telephony.voicemail.changes());
         let recordings = telephony.map(|telephony| telephony.exchange.recording_changes());
-        Self { view, messages, recordings, said: None }
+        let leases = telephony.map(|telephony| telephony.roaming.grants());
+        Self { view, messages, recordings, leases, said: None }
     }
 
     async fn changed(&mut self) {
@@ -185,6 +188,7 @@ impl PhoneUpdates {
             () = next_of(&mut self.view) => {}
             () = next_of(&mut self.messages) => {}
             () = next_of(&mut self.recordings) => {}
+            () = next_of(&mut self.leases) => {}
         }
     }
 

@@ -45,9 +45,7 @@ fn name(directory: &Directory, who: &str) -> String {
     if let Some(person) = directory.people.get(who) {
         return person.name.clone();
     }
-    let owner = directory.extensions.get(who).and_then(|one| one.owner.as_ref());
-    let owner = owner.and_then(|owner| directory.people.get(owner));
-    owner.map_or_else(|| who.to_owned(), |owner| owner.name.clone())
+    directory.person_at(who).map_or_else(|| who.to_owned(), |person| person.name.clone())
 }
 
 pub(crate) fn conferences(

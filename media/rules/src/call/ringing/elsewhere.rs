@@ -22,14 +22,14 @@ impl Ringing {
                 shared.placing.remove(dial);
                 self.placing.remove(dial).is_some()
             }
-            RedirectedFrom::Number(number) => {
+            RedirectedFrom::Number(number) | RedirectedFrom::Beside(number) => {
                 self.forks.values().any(|fork| fork.number == *number)
             }
         };
         if is_known {
             match from {
                 RedirectedFrom::Leg(leg) => self.remove_fork(shared, *leg),
-                RedirectedFrom::Dial(_) => {}
+                RedirectedFrom::Dial(_) | RedirectedFrom::Beside(_) => {}
                 RedirectedFrom::Number(number) => self.hang_up_number(shared, number),
             }
             let (first, next) =

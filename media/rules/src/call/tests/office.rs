@@ -92,3 +92,19 @@ fn somebody_else_is_called_though_the_telephone_is_off() {
     assert_eq!(bench.bridge.by(), Some("5101"));
     bench.input(CallInput::HangUp);
 }
+
+#[test]
+fn a_number_rings_on_beside_its_mobile_and_either_takes_the_call() {
+    for (by, is_mobile_first) in [("5402", false), ("5290", true)] {
+        let mut bench = Bench::calls(to_5402(), &plain(1));
+        let desk = bench.place("5402", 1)[0];
+        bench.rings(desk);
+        let (from, groups) = (RedirectedFrom::Beside("5402".into()), vec![group(&["5290"], 60)]);
+        assert_eq!(hangs_up(&bench.input(CallInput::Redirected { from, groups })), []);
+        let mobile = bench.place("5290", 1)[0];
+        let (first, other) = if is_mobile_first { (mobile, desk) } else { (desk, mobile) };
+        assert_eq!(hangs_up(&bench.answers(first, &plain(2))), [CallSide::Callee(other)]);
+        assert_eq!(bench.bridge.by(), Some(by));
+        bench.input(CallInput::HangUp);
+    }
+}
