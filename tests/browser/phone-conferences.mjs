@@ -113,6 +113,7 @@ export function conferenceSteps(page, tools) {
     await page.locator(`[data-testid="conf-${ROOM}-lock"][aria-pressed="false"]`).waitFor();
     await press(`merge-${own}`);
     await outside('four hear each other');
+    await page.getByTestId('phone-words').waitFor({ state: 'detached' });
     await ends(ROOM);
     await outside('nobody talks');
   }
@@ -135,6 +136,12 @@ export function conferenceSteps(page, tools) {
     await press('view-people');
     await press(`transfer-person-${COLLEAGUE.number}`);
     await isGone(own);
+    await outside('the two talk to each other');
+    const byName = await call(COLLEAGUE.number);
+    await press(`transfer-${byName}`);
+    await page.getByTestId(`transfer-to-${byName}`).fill('何');
+    await page.keyboard.press('Enter');
+    await isGone(byName);
     await outside('the two talk to each other');
   }
 

@@ -220,7 +220,8 @@ async fn a_dispatcher_confers_merges_parks_and_transfers() -> Result<()> {
     ensure!(rung == (3, 2), "they were rung {rung:?} times");
     page.go_on().await?;
 
-    for _joined_then_blind in 0..2 {
+    // Two calls are joined; one is transferred from the list of people, and one by a name.
+    for _ in 0..3 {
         hear_each_other(&mut page, "the two talk to each other", &both, &[]).await?;
         let calls = site.json(&["call", "list"]).await?;
         site.json(&["call", "end", calls[0]["id"].as_str().context("no call")?]).await?;

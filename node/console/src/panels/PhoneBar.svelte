@@ -33,6 +33,8 @@
   let line = $state<HTMLDivElement>();
 
   const talking = $derived(phone.calls.some((one) => one.state === 'talking'));
+  /** The keys of answered calls need a row of their own. */
+  const busy = $derived(talking || phone.calls.some((one) => one.state === 'held'));
   // Who calls first, then who talks, then who waits, then what is over.
   const ORDER = { ringing: 0, talking: 1, dialling: 1, held: 2, ended: 3 };
   const OVER_MAX = 2;
@@ -171,7 +173,7 @@
 >
   <!-- Enter answers and Esc refuses while the focus is here. -->
   <!-- svelte-ignore a11y_no_noninteractive_tabindex, a11y_no_noninteractive_element_interactions -->
-  <div class="line" role="group" aria-labelledby="phone-title" tabindex="-1"
+  <div class="line" class:busy role="group" aria-labelledby="phone-title" tabindex="-1"
     bind:this={line} onkeydown={here}
     onfocusin={() => (within = true)}
     onfocusout={(event) => (within = event.relatedTarget === null)}
@@ -326,6 +328,16 @@
     flex: none;
     gap: 0.35rem 0.6rem;
     align-items: center;
+  }
+
+  .busy {
+    flex-wrap: wrap;
+    justify-content: space-between;
+  }
+
+  .busy .calls {
+    flex-basis: 100%;
+    order: 1;
   }
 
   @media (width < 1100px) {

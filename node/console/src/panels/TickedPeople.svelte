@@ -59,7 +59,8 @@
     {ticked.size === 0 ? t('people.tickHint') : [...ticked.values()].join(', ')}
   </span>
   <button
-    type="button" class="primary" disabled={ticked.size === 0} aria-disabled={phone.confers}
+    type="button" class:primary={ticked.size > 0} disabled={ticked.size === 0}
+    aria-disabled={phone.confers}
     onclick={() => void start()} aria-keyshortcuts="m" data-testid="conference-start"
   >
     <Icon name="people" size={14} />{t('conf.start', { n: ticked.size })}

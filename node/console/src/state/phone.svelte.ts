@@ -488,7 +488,8 @@ class Phone {
   }
 
   get words(): string | null {
-    return this.trouble === null || this.trouble === 'order' || this.trouble === 'refused'
+    if (this.trouble === null) return null;
+    return this.trouble === 'order' || this.trouble === 'refused'
       ? this.why : t(`phone.trouble.${this.trouble}` as Key);
   }
 
