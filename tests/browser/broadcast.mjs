@@ -54,7 +54,6 @@ async function types(page) {
 const browser = await chromium.launch({ executablePath, args });
 try {
   const page = await signedIn(browser, url, { person, password, prepare: keepTheTone });
-  await page.getByTestId('phone-on').click(); await page.keyboard.press('Enter'); // TEMP
   await page.locator('[data-testid="phone"][data-standing="on"]').waitFor();
   await speaks(page);
   await types(page);

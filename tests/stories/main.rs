@@ -31,6 +31,7 @@ mod night;
 mod page;
 mod pair;
 mod people;
+#[cfg(test)]
 mod phone_book;
 mod pictures;
 mod reads;

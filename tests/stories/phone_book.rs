@@ -4,8 +4,10 @@ use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use rust_xlsxwriter::{Format, Workbook};
 use weir_model::directory::{Directory, EntryProblem, Lang, read};
-use weir_phonebook::{Answers, Import, Listing, ReadError, Sheet, export_csv, export_workbook, import, read_text, read_workbook};
-
+use weir_phonebook::{
+    Answers, Import, Listing, ReadError, Sheet, export_csv, export_workbook, import, read_text,
+    read_workbook,
+};
 
 /// Merged cells left blanks, and numbers lost their zero or their digits.
 const FROM_EXCEL: &str = "青峰水库管理处防汛通讯录（2026年）,,,,,\r

@@ -99,8 +99,10 @@ fn merged(rows: Vec<Listing>, report: &mut Report<'_>) -> Vec<Listing> {
             let (name, first) = (&row.name, &people[colleague].place);
             let text = say(
                 format!("{name}与 {first} 同名同单位，号码不同。是同一个人吗？不回答则算两个人"),
-                format!("{name} has the name and unit of {first}, and other numbers. \
-                     Is it the same person? Without an answer they are two"),
+                format!(
+                    "{name} has the name and unit of {first}, and other numbers. \
+                     Is it the same person? Without an answer they are two"
+                ),
             );
             let offers = [("same", "同一个人", "The same person"), OTHER_PERSON];
             let answer = report.choose(format!("{}/row", row.place), text, (&offers, None));
@@ -239,11 +241,14 @@ fn settle_shared_mobiles(
             let Some(owner) = owners.get(number) else {
                 return owners.insert(number.clone(), holder.clone()).is_none();
             };
-            let (zh, en) = if had.is_none() { ("保留", "kept") } else { ("不导入", "left out") };
+            let (zh, en) =
+                if had.is_none() { ("保留", "kept") } else { ("不导入", "left out") };
             let text = say(
                 format!("{name}的手机 {number} 与{owner}相同。是否保留？不回答则{zh}"),
-                format!("{name} has the same mobile as {owner}, {number}. \
-                     Is that right? Without an answer it is {en}"),
+                format!(
+                    "{name} has the same mobile as {owner}, {number}. \
+                     Is that right? Without an answer it is {en}"
+                ),
             );
             let offers = [("keep", "保留", "Keep it"), SKIP];
             let answer = report.choose(format!("{place}/{number}"), text, (&offers, None));

@@ -77,7 +77,8 @@ pub(crate) async fn entries(
     let directory = node.directory();
     let list = move || {
         let keys = directory.entry_keys().into_iter().filter(|key| key.section == section);
-        let entry = |key: EntryKey| Some(ListedEntry { fields: directory.entry(&key)?, id: key.id });
+        let entry =
+            |key: EntryKey| Some(ListedEntry { fields: directory.entry(&key)?, id: key.id });
         SectionEntries { version: directory.version, entries: keys.filter_map(entry).collect() }
     };
     aside(&node, list).await.map(Json)

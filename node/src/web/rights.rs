@@ -361,10 +361,15 @@ mod tests {
             let name = format!("'role.{role}': '{}',", role.zh());
             assert!(console.contains(&name), "the console does not say {name}");
         }
-        let names: Vec<&str> = RoleKind::ALL.iter().map(|role| role.zh()).collect();
+        let (first, separate) = RoleKind::ALL.split_at(5);
+        let names: Vec<&str> = first.iter().map(|role| role.zh()).collect();
         let heading = format!("| | {} |", names.join(" | "));
         let manual = include_str!("../../../docs/zh/security.md");
         assert!(manual.contains(&heading), "the manual does not say {heading}");
+        for role in separate {
+            let name = format!("{} `{role}`", role.zh());
+            assert!(manual.contains(&name), "the manual does not say {name}");
+        }
     }
 
     #[test]

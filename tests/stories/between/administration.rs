@@ -23,7 +23,8 @@ id = "an.quan"
 name = "安泉"
 roles = [{ role = "security_admin", sites = "all" }]
 "#;
-const BOOK: &str = "防汛通讯录\t\t\r\n单位\t姓名\t手机\r\n上湾村\t江满仓\t199 0000 0125\r\n\t江 春\t1.99E+10\r\n";
+const BOOK: &str =
+    "防汛通讯录\t\t\r\n单位\t姓名\t手机\r\n上湾村\t江满仓\t199 0000 0125\r\n\t江 春\t1.99E+10\r\n";
 
 /// As Excel saves "Unicode text".
 fn book(sites: &Sites) -> Result<String> {
@@ -73,7 +74,10 @@ async fn older_files_merge_telephone_books_come_in_once_and_a_change_is_undone()
     sites.json(HQ.node, &["phone-book", "export", "-f", &workbook]).await?;
     for again in [&file, &workbook] {
         let second = sites.json(HQ.node, &["phone-book", "import", again, "--apply"]).await?;
-        ensure!(second["result"] == json!({"dry_run": false, "version": 4, "edits": []}), "{second}");
+        ensure!(
+            second["result"] == json!({"dry_run": false, "version": 4, "edits": []}),
+            "{second}"
+        );
         ensure!(second.to_string().contains("江满仓"), "{second}");
     }
 
@@ -81,7 +85,10 @@ async fn older_files_merge_telephone_books_come_in_once_and_a_change_is_undone()
     sites.cluster.ask(HQ.node, &["directory", "undo", "2"]).await?.ended_with(3)?;
     sites.json(HQ.node, &["directory", "undo", "3"]).await?;
     let (undone, _) = exported(&mut sites, "undone.toml").await?;
-    ensure!(has(&undone) == [true, true, false, false] && undone.contains("19900000126"), "{undone}");
+    ensure!(
+        has(&undone) == [true, true, false, false] && undone.contains("19900000126"),
+        "{undone}"
+    );
     sites.cluster.directory_everywhere().await?;
     let kept = history(&mut sites, R3.node).await?;
     ensure!(kept == history(&mut sites, HQ.node).await? && kept.len() == 5, "{kept:?}");
@@ -112,7 +119,8 @@ async fn two_administrators_run_the_directory_from_the_browser() -> Result<()> {
     for wanted in [added, "mobile = \"19900000126\"", "id = \"R3.talk\""] {
         ensure!(text.contains(wanted), "{wanted} is not in {text}");
     }
-    let by: Vec<_> = history(&mut sites, HQ.node).await?.iter().map(|one| one["by"].clone()).collect();
+    let by: Vec<_> =
+        history(&mut sites, HQ.node).await?.iter().map(|one| one["by"].clone()).collect();
     ensure!(json!(by) == json!(["an.quan", "xi.tong", "xi.tong", "xi.tong", null]), "{by:?}");
     sites.end()
 }

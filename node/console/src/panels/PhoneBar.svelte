@@ -7,15 +7,17 @@
   import Meter from '../parts/Meter.svelte';
   import { typing } from '../parts/arrows';
   import { announcer } from '../state/announce.svelte';
-  import { whose } from '../state/acts';
+  import { siteName, whose } from '../state/acts';
   import { devices } from '../state/devices.svelte';
   import { live } from '../state/live.svelte';
+  import { conferenceOf, ownMember } from '../state/own-calls';
   import { phone } from '../state/phone.svelte';
   import { supervision } from '../state/supervision.svelte';
   import { said, t } from '../words/i18n.svelte';
   import CallOffer from './CallOffer.svelte';
   import Forwarding from './Forwarding.svelte';
   import NumberPad from './NumberPad.svelte';
+  import ParkedCalls from './ParkedCalls.svelte';
   import PhoneCall from './PhoneCall.svelte';
   import PhoneSettings from './PhoneSettings.svelte';
   import PhoneStanding from './PhoneStanding.svelte';
@@ -32,6 +34,8 @@
   let line = $state<HTMLDivElement>();
 
   const talking = $derived(phone.calls.some((one) => one.state === 'talking'));
+  /** The keys of answered calls need a row of their own. */
+  const busy = $derived(talking || phone.calls.some((one) => one.state === 'held'));
   // Who calls first, then who talks, then who waits, then what is over.
   const ORDER = { ringing: 0, talking: 1, dialling: 1, held: 2, ended: 3 };
   const OVER_MAX = 2;
@@ -44,25 +48,35 @@
     return [...going, ...over];
   });
   const emergency = $derived(phone.ringing.some((one) => one.emergency));
+  const home = $derived(live.phone?.home ?? null);
+  /** The site that the number belongs to has not agreed to ring here. */
+  const homeless = $derived(phone.standing === 'on' && home !== null && !home.rings_here);
+  const mayCall = $derived(live.phone?.may_call ?? true);
   const words = $derived.by(() => {
     if (phone.words !== null) return said(phone.words);
     if (phone.standing === 'starting') return t('phone.starting');
     if (phone.standing === 'lost') return t('phone.lost');
     if (phone.standing === 'off') {
       if (phone.numberless) return t('phone.numberless');
+      if (!mayCall) return t('phone.noRight');
       return t(phone.elsewhere ? 'phone.elsewhere' : 'phone.offWhat');
     }
-    return null;
+    return homeless && home !== null ? t('phone.homeless', { site: siteName(home.site) }) : null;
   });
   /** Calls to this person's number ring nowhere at this desk. */
-  const deaf = $derived(phone.standing === 'off' && phone.number !== null && !phone.elsewhere);
-  const bad = $derived(phone.trouble !== null || phone.standing === 'lost' || deaf);
+  const deaf = $derived(
+    phone.standing === 'off' && phone.number !== null && mayCall && !phone.elsewhere,
+  );
+  const bad = $derived(phone.trouble !== null || phone.standing === 'lost' || deaf || homeless);
 
   $effect(() => untrack(() => phone.start()));
   $effect(() => {
     const seen = live.phone;
     void phone.line;
-    untrack(() => phone.heard(seen));
+    untrack(() => {
+      phone.heard(seen);
+      phone.turnOnIfDue(seen);
+    });
   });
   $effect(() => phone.openOrClose());
   $effect(() => phone.ring());
@@ -78,6 +92,22 @@
     if (!within || document.activeElement !== document.body) return;
     const next = line?.querySelector<HTMLElement>('.calls button') ?? line?.querySelector('h2');
     next?.focus();
+  });
+
+  // A plan or a conference may ask for a key: the pad is open until that is over.
+  const asking = $derived.by(() => {
+    const call = phone.current;
+    if (call?.ordered !== true || call.state !== 'talking') return false;
+    const conference = conferenceOf(call);
+    return conference === undefined || ownMember(conference) === undefined;
+  });
+  $effect(() => {
+    if (!asking) return;
+    pad = true;
+    return () => {
+      if (document.activeElement?.closest('[data-testid="phone-pad"]')) shut();
+      else pad = false;
+    };
   });
 
   // Each call that comes in is said once.
@@ -138,13 +168,13 @@
 <svelte:window onkeydown={anywhere} />
 
 <section
-  class="bar" class:emergency class:ringing={phone.ringing.length > 0}
+  class="bar" class:deaf={deaf || phone.standing === 'lost'} class:emergency class:ringing={phone.ringing.length > 0}
   aria-labelledby="phone-title" data-testid="phone" data-standing={phone.standing}
   data-trouble={phone.trouble ?? 'none'} data-line={phone.line ?? ''}
 >
   <!-- Enter answers and Esc refuses while the focus is here. -->
   <!-- svelte-ignore a11y_no_noninteractive_tabindex, a11y_no_noninteractive_element_interactions -->
-  <div class="line" role="group" aria-labelledby="phone-title" tabindex="-1"
+  <div class="line" class:busy role="group" aria-labelledby="phone-title" tabindex="-1"
     bind:this={line} onkeydown={here}
     onfocusin={() => (within = true)}
     onfocusout={(event) => (within = event.relatedTarget === null)}
@@ -160,9 +190,10 @@
 
     <div class="calls">
       {#each calls as call (call.call)}<PhoneCall {call} />{/each}
+      {#if phone.number !== null}<ParkedCalls number={phone.number} />{/if}
       {#if words !== null}
         <p
-          class="words small" class:bad class:off-words={phone.trouble === null && !phone.on}
+          class="words small" class:bad class:off-words={!bad && !phone.on}
           data-testid="phone-words"
         >
           {#if bad}<Icon name="alert" size={14} />{/if}{words}
@@ -208,7 +239,7 @@
           <Icon name="pad" />
         </button>
       {/if}
-      {#if phone.number !== null}
+      {#if phone.number !== null && home === null}
         <button
           type="button" class="bare" onclick={() => (forwards = true)}
           aria-label={t('forward.open')} title={t('forward.open')} data-testid="forward-open"
@@ -262,6 +293,11 @@
     background: var(--panel);
   }
 
+  .deaf {
+    border-top: 4px solid var(--bad-fill);
+    background: var(--bad-soft);
+  }
+
   .ringing {
     border-top: 4px solid var(--accent);
   }
@@ -293,6 +329,16 @@
     flex: none;
     gap: 0.35rem 0.6rem;
     align-items: center;
+  }
+
+  .busy {
+    flex-wrap: wrap;
+    justify-content: space-between;
+  }
+
+  .busy .calls {
+    flex-basis: 100%;
+    order: 1;
   }
 
   @media (width < 1100px) {

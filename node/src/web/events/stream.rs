@@ -23,6 +23,7 @@ use weir_media::softphone::ConsoleView;
 use super::hub::{Event, Opening};
 use crate::api::Problem;
 use crate::telephony::number_settings::NumberSettingsChanges;
+use crate::telephony::roaming::Grants;
 use crate::telephony::voicemail::VoicemailChanges;
 use crate::web::session::{Session, has_a_role};
 use crate::web::state::Web;
@@ -170,6 +171,7 @@ struct PhoneUpdates {
     messages: Option<VoicemailChanges>,
     recordings: Option<watch::Receiver<()>>,
     settings: Option<NumberSettingsChanges>,
+    leases: Option<watch::Receiver<Grants>>,
     said: Option<String>,
 }
 
@@ -180,7 +182,8 @@ impl PhoneUpdates {
         let messages = telephony.map(|telephony| telephony.voicemail.changes());
         let recordings = telephony.map(|telephony| telephony.exchange.recording_changes());
         let settings = telephony.map(|telephony| telephony.numbers.subscribe());
-        Self { view, messages, recordings, settings, said: None }
+        let leases = telephony.map(|telephony| telephony.roaming.grants());
+        Self { view, messages, recordings, settings, leases, said: None }
     }
 
     async fn changed(&mut self) {
@@ -189,6 +192,7 @@ impl PhoneUpdates {
             () = next_of(&mut self.messages) => {}
             () = next_of(&mut self.recordings) => {}
             () = next_of(&mut self.settings) => {}
+            () = next_of(&mut self.leases) => {}
         }
     }
 
