@@ -205,6 +205,33 @@ fn tables_side_by_side_keep_their_numbers_and_two_names_in_a_cell_are_asked_abou
 }
 
 #[test]
+fn nobody_gets_the_unit_of_somebody_else() {
+    let units = |text: &str, said: &[(&str, &str)]| {
+        let import = first(&read_text(text).unwrap(), said);
+        import.people.iter().map(|one| format!("{}:{}", one.name, one.unit)).collect::<Vec<_>>()
+    };
+    let lines =
+        "姓名,电话\n办公室\n王一,19900000001\n龙潭镇（值班电话 0871-5550100）\n王二,19900000002";
+    assert_eq!(units(lines, &[]), ["王一:", "王二:龙潭镇"]);
+    assert_eq!(units(lines, &[("A2/line", "unit")]), ["王一:办公室", "王二:龙潭镇"]);
+    let beside = "单位,姓名,单位,姓名\n甲,王一,乙,王二\n,王三,,王四";
+    assert_eq!(units(beside, &[]), ["王一:甲", "王二:乙", "王三:甲", "王四:乙"]);
+    let nested = "乡镇,村,姓名,职务\n甲镇,上村,王一,\n,办公室,王二,负责人\n乙镇,,王三,";
+    assert_eq!(units(nested, &[]), ["王一:甲镇 上村", "王二:甲镇 办公室", "王三:乙镇"]);
+}
+
+#[test]
+fn a_copied_or_overwritten_row_of_an_export_takes_nobody_s_place() {
+    let directory = applied(&Directory::default(), &first(&read_text(FROM_EXCEL).unwrap(), &[]));
+    let text = "姓名,手机,账号\n王一,19900000001,li.qingsong\n李青松,,li.qingsong\n\
+                王二,19900000002,gao.yanfei\n江满昌,19900000125,jiang.mancang";
+    let import = import(&read_text(text).unwrap(), &Answers::new(), &directory);
+    let ids: Vec<_> = import.people.iter().map(|one| one.id.as_str()).collect();
+    assert_eq!(ids, ["wang.yi", "li.qingsong", "wang.er", "jiang.mancang"]);
+    assert_eq!(open(&import), ["A4/id"]);
+}
+
+#[test]
 fn numbers_are_read_as_people_write_them() {
     for (cell, meant) in [
         ("19900000001 19900000002", "19900000001 19900000002"),

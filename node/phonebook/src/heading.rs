@@ -8,6 +8,7 @@ use crate::sheet::Sheet;
 
 /// Rows in which headings are looked for.
 const TOP_ROWS: usize = 30;
+const TITLE_ROWS: usize = 5;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Column {
@@ -76,10 +77,19 @@ pub(crate) fn filled(row: &[String]) -> impl Iterator<Item = (usize, &str)> {
     row.iter().map(|cell| cell.trim()).enumerate().filter(|(_, cell)| !cell.is_empty())
 }
 
-/// Whether a row in the midst of others begins a table of its own.
+fn has_headings(row: &[String]) -> bool {
+    let is_number = |cell: &String| cell.chars().filter(|letter| letter.is_numeric()).count() >= 5;
+    filled(row).filter_map(|(_, cell)| known(cell)).count() >= 2 && !row.iter().any(is_number)
+}
+
+/// Whether a row in the midst of others begins a table of its own. Words such as 办公室 and 负责人 are
+/// units and duties too, so they do not do.
 pub(crate) fn is_heading(row: &[String]) -> bool {
-    let columns: Vec<_> = filled(row).filter_map(|(_, cell)| known(cell)).collect();
-    columns.len() >= 2 && !row.iter().any(|cell| has_number(cell))
+    let is_name = |cell: &String| {
+        known(cell) == Some(Column::Name) && !cell.contains("负责") && !cell.contains("责任")
+    };
+    has_headings(row)
+        && (row.iter().any(is_name) || filled(row).all(|(_, cell)| known(cell).is_some()))
 }
 
 /// The row of the first headings: one with known words, else the last full one above any number.
@@ -90,7 +100,9 @@ pub(crate) fn first_heading(sheet: &Sheet) -> Option<usize> {
     let is_words = |row: &[String]| {
         filled(row).count() >= 2 && !row.iter().any(|cell| cell.chars().any(char::is_numeric))
     };
-    let by_words = top().find(|(_, row)| is_heading(row));
+    let by_words = top().find(|(_, row)| has_headings(row));
+    // A title may name the duty room's number.
+    let by_words = by_words.or_else(|| rows().take(TITLE_ROWS).find(|(_, row)| is_heading(row)));
     let by_one_word = || top().find(|(_, row)| filled(row).count() >= 2 && has_known(row));
     let by_place = || {
         top()
@@ -114,7 +126,7 @@ pub(crate) fn layout(sheet: &Sheet, heading: Option<usize>, report: &mut Report<
     let row =
         |at: Option<usize>| at.and_then(|at| sheet.rows.get(at)).map_or(&[][..], Vec::as_slice);
     let (upper, below) = (row(heading), row(heading.map(|at| at + 1)));
-    let is_second = filled(below).count() > 0
+    let is_second = filled(below).count() > 1
         && filled(below).all(|(_, cell)| {
             matches!(
                 known(cell),

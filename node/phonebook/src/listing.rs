@@ -1,5 +1,7 @@
 //! The people that the rows of a sheet list, one listing for each row.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 use weir_model::directory::narrow;
 
@@ -67,11 +69,16 @@ pub(crate) fn listings(sheet: &Sheet, report: &mut Report<'_>) -> Vec<Listing> {
         return Vec::new();
     }
     let first = layout(sheet, first_heading(sheet), report);
-    let mut table = Table { sheet, layout: first, unit: String::new(), report };
+    let mut table =
+        Table { sheet, layout: first, section: String::new(), units: BTreeMap::new(), report };
     let (mut listings, mut skipped) = (Vec::new(), Vec::new());
     for (at, row) in sheet.rows.iter().enumerate() {
         if at >= table.layout.body && is_heading(row) {
-            table.layout = layout(sheet, Some(at), table.report);
+            let next = layout(sheet, Some(at), table.report);
+            if next.blocks != table.layout.blocks {
+                table.units.clear();
+            }
+            table.layout = next;
         }
         let found = table.row(at, row);
         if found.is_empty() {
@@ -93,8 +100,10 @@ pub(crate) fn listings(sheet: &Sheet, report: &mut Report<'_>) -> Vec<Listing> {
 struct Table<'t, 'a> {
     sheet: &'t Sheet,
     layout: Layout,
-    /// Holds for the rows below, until another is named.
-    unit: String,
+    /// The unit that a line of its own names for the rows below.
+    section: String,
+    /// What each column of units said last: merged cells are empty below their first.
+    units: BTreeMap<usize, String>,
     report: &'t mut Report<'a>,
 }
 
@@ -102,8 +111,6 @@ impl Table<'_, '_> {
     fn row(&mut self, at: usize, row: &[String]) -> Vec<Listing> {
         let cells: Vec<_> = filled(row).collect();
         let Some((column, first)) = cells.first().copied() else { return Vec::new() };
-        let is_column =
-            |wanted| self.layout.blocks.iter().flatten().any(|one| *one == (column, wanted));
         let is_alone = cells.len() == 1;
         let (word, _) = name::clean(&first.to_lowercase());
         let is_aside = ASIDES.iter().any(|aside| word.starts_with(aside))
@@ -111,27 +118,87 @@ impl Table<'_, '_> {
         if let Some(unit) = unnumbered(first).filter(|unit| is_alone && !unit.is_empty()) {
             // Numbered notes are sentences.
             if !unit.contains(['。', '；', '，']) {
-                self.unit = label(unit);
+                self.begin_section(unit);
             }
             return Vec::new();
         }
         if at < self.layout.body || is_aside {
             return Vec::new();
         }
-        let is_name = is_column(Column::Name) && (word.chars().count() <= 4 || word.is_ascii());
-        if is_alone && !is_name && !has_number(first) {
-            if !first.chars().all(char::is_numeric) && !is_column(Column::Duty) {
-                self.unit = label(first);
-                let text = say(
-                    format!("“{first}”视为以下各行的单位"),
-                    format!("“{first}” is taken for the unit of the rows below"),
-                );
-                self.report.remark(&place(&self.sheet.name, column, Some(at)), text);
-            }
+        let role = self.layout.blocks.iter().flatten().find(|(at, _)| *at == column);
+        if is_alone && !self.is_entry((column, at), first, role.map(|(_, role)| *role)) {
             return Vec::new();
         }
         let blocks = self.layout.blocks.clone();
         blocks.iter().filter_map(|block| self.listing(at, row, block)).collect()
+    }
+
+    fn begin_section(&mut self, unit: &str) {
+        self.section = label(unit);
+        self.units.clear();
+    }
+
+    /// Whether the only cell of a row is part of somebody's entry; otherwise it may name a unit.
+    fn is_entry(
+        &mut self,
+        (column, row): (usize, usize),
+        cell: &str,
+        role: Option<Column>,
+    ) -> bool {
+        let place = place(&self.sheet.name, column, Some(row));
+        let unit = if has_number(cell) { name::clean(cell).0 } else { cell.to_owned() };
+        match role {
+            Some(Column::Number(_)) => return true,
+            Some(Column::Duty | Column::Note) if column > 0 => {}
+            _ if cell.chars().all(char::is_numeric) || name::is_vacant(cell) => {}
+            Some(Column::Name) if !has_number(cell) => {
+                let text = say(
+                    format!("“{cell}”是人名还是单位？不回答则跳过此行，以下各行不沿用上面的单位"),
+                    format!(
+                        "Is “{cell}” a person or a unit? Without an answer the row is skipped, and \
+                         the unit above does not hold below it"
+                    ),
+                );
+                let offers = [("person", "人名", "A person"), ("unit", "单位", "A unit")];
+                match self.report.choose(format!("{place}/line"), text, (&offers, None)) {
+                    Some("person") => return true,
+                    answer => self.begin_section(if answer.is_some() { &unit } else { "" }),
+                }
+            }
+            _ => {
+                self.begin_section(&unit);
+                let text = say(
+                    format!("“{unit}”视为以下各行的单位"),
+                    format!("“{unit}” is taken for the unit of the rows below"),
+                );
+                self.report.remark(&place, text);
+            }
+        }
+        false
+    }
+
+    /// Of a row in a block; one without a column of units has those of the first block.
+    fn unit(&mut self, row: &[String], block: &[(usize, Column)], is_exported: bool) -> String {
+        let columns = |block: &[(usize, Column)]| -> Vec<usize> {
+            block.iter().filter(|(_, column)| *column == Column::Unit).map(|(at, _)| *at).collect()
+        };
+        let first = self.layout.blocks.first().map(|first| columns(first));
+        let own = Some(columns(block)).filter(|own| !own.is_empty()).or(first).unwrap_or_default();
+        // An export names every unit; and no village is carried over into another township.
+        let mut is_fresh = is_exported;
+        for column in &own {
+            let cell = label(row.get(*column).map_or("", String::as_str));
+            let known = self.units.entry(*column).or_default();
+            if is_fresh || !cell.is_empty() {
+                is_fresh |= *known != cell;
+                *known = cell;
+            }
+        }
+        let parts: Vec<_> =
+            own.iter().filter_map(|column| self.units.get(column)).cloned().collect();
+        Some(label(&parts.join(" ")))
+            .filter(|unit| !unit.is_empty())
+            .unwrap_or(self.section.clone())
     }
 
     fn listing(&mut self, at: usize, row: &[String], block: &[(usize, Column)]) -> Option<Listing> {
@@ -140,18 +207,15 @@ impl Table<'_, '_> {
             block.iter().filter(move |(_, column)| *column == wanted).map(|(at, _)| cell(*at))
         };
         let joined = |wanted| label(&cells(wanted).collect::<Vec<_>>().join(" "));
-        let (id, unit) = (narrow(&joined(Column::Id)), joined(Column::Unit));
-        // An export names every unit, so there an empty one is none.
-        if !unit.is_empty() || !id.is_empty() {
-            self.unit = unit;
-        }
+        let id = narrow(&joined(Column::Id));
+        let unit = self.unit(row, block, !id.is_empty());
         let (column, _) = block.iter().find(|(_, column)| *column == Column::Name)?;
         let numbers = block.iter().filter_map(|(at, column)| match column {
             Column::Number(kind) if !cell(*at).is_empty() => Some((*at, *kind)),
             _ => None,
         });
         let numbers: Vec<_> = numbers.collect();
-        let (unit, note) = (self.unit.clone(), joined(Column::Note));
+        let note = joined(Column::Note);
         let place = place(&self.sheet.name, *column, Some(at));
         let name = match id.is_empty() {
             true => self.name(&place, cell(*column), !numbers.is_empty())?,

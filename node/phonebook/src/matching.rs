@@ -14,6 +14,7 @@ use crate::report::{Answers, Offer, Question, Remark, Report, Skipped, say};
 use crate::sheet::Sheet;
 
 const SKIP: Offer<'_> = ("skip", "不导入", "Leave it out");
+const SAME_PERSON: Offer<'_> = ("same", "同一个人", "The same person");
 const OTHER_PERSON: Offer<'_> = ("other", "另一个人", "Another person");
 
 /// What a file would bring.
@@ -33,6 +34,7 @@ pub fn import(sheets: &[Sheet], answers: &Answers, directory: &Directory) -> Imp
     let mut people = merged(rows, &mut report);
     let known = directory.people.values().map(|person| listing_of(directory, person));
     let known: BTreeMap<_, _> = known.map(|one| (one.id.clone(), one)).collect();
+    check_ids(&mut people, &known, &mut report);
     identify(&mut people, &known, &mut report);
     people.retain_mut(|one| settle_room(one, known.get(&one.id), &mut report));
     give_ids(&mut people, &known);
@@ -104,7 +106,7 @@ fn merged(rows: Vec<Listing>, report: &mut Report<'_>) -> Vec<Listing> {
                      Is it the same person? Without an answer they are two"
                 ),
             );
-            let offers = [("same", "同一个人", "The same person"), OTHER_PERSON];
+            let offers = [SAME_PERSON, OTHER_PERSON];
             let answer = report.choose(format!("{}/row", row.place), text, (&offers, None));
             (answer == Some("same")).then_some(colleague)
         });
@@ -131,6 +133,48 @@ fn merged(rows: Vec<Listing>, report: &mut Report<'_>) -> Vec<Listing> {
         }
     }
     people
+}
+
+/// A row of an export is copied or overwritten for somebody else, and its id stays behind.
+fn check_ids(people: &mut [Listing], known: &BTreeMap<String, Listing>, report: &mut Report<'_>) {
+    let is_itself = |one: &Listing| {
+        known
+            .get(&one.id)
+            .is_some_and(|known| name::clean(&known.name).0 == name::clean(&one.name).0)
+    };
+    let mut taken = BTreeSet::new();
+    let own: Vec<_> =
+        people.iter().map(|one| is_itself(one) && taken.insert(one.id.clone())).collect();
+    for (one, _) in people.iter_mut().zip(own).filter(|(one, own)| !own && !one.id.is_empty()) {
+        let (id, name) = (one.id.clone(), one.name.clone());
+        let is_kept = match known.get(&id) {
+            _ if taken.contains(&id) => {
+                let text = say(
+                    format!("账号 {id} 属于另一行，{name}不使用它"),
+                    format!("the id {id} belongs to another row, so {name} does not get it"),
+                );
+                report.remark(&one.place, text);
+                false
+            }
+            Some(known) if !share_a_number(one, known) => {
+                let owner = &known.name;
+                let text = say(
+                    format!("账号 {id} 属于{owner}。{name}是同一个人吗？不回答则算另一个人"),
+                    format!(
+                        "The id {id} is that of {owner}. Is {name} the same person? Without an \
+                         answer it is somebody else"
+                    ),
+                );
+                let offers = [SAME_PERSON, OTHER_PERSON];
+                report.choose(format!("{}/id", one.place), text, (&offers, None)) == Some("same")
+            }
+            Some(_) | None => true,
+        };
+        match is_kept {
+            true => drop(taken.insert(id)),
+            false => (one.id, one.name) = (String::new(), name::clean(&name).0),
+        }
+    }
 }
 
 /// Gives those who are in the directory their ids: the surest matches first.

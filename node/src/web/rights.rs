@@ -166,7 +166,7 @@ pub(crate) fn repeat_all(asker: &Asker<'_>, Path(run): Path<String>) -> RightRes
 /// To say that one sees to those whom a run did not reach.
 pub(crate) fn take_charge(asker: &Asker<'_>, Path(run): Path<String>) -> RightResult {
     let (site, _) = asker.web.run(&run).ok_or_else(|| Problem::run_unknown(&run))?;
-    asker.may(Action::ReadJournal, &site)
+    asker.may(Action::Acknowledge, &site)
 }
 
 /// To page a zone without a plan, and to stop what pages it.
@@ -213,7 +213,7 @@ pub(crate) fn see_alarm(asker: &Asker<'_>, Path(id): Path<String>) -> RightResul
     let alarm = alarms.iter().find(|(one, _)| id.parse() == Ok(*one));
     // One that is not shown is done with, or unknown: the handler says which.
     let raised = alarm.and_then(|(_, alarm)| alarm.raised.as_ref());
-    raised.map_or(Ok(()), |raised| asker.may(Action::ReadJournal, &raised.site))
+    raised.map_or(Ok(()), |raised| asker.may(Action::Acknowledge, &raised.site))
 }
 
 /// To turn a site's emergency mode on and off: its duty officer too, who may be alone.
@@ -224,7 +224,7 @@ pub(crate) fn switch_mode(asker: &Asker<'_>, Path(site): Path<String>) -> RightR
 /// To say for everybody that a missed emergency call was seen.
 pub(crate) fn see_call(asker: &Asker<'_>, Path(call): Path<String>) -> RightResult {
     let site = call.parse().ok().and_then(|id| asker.web.missed_at(id));
-    asker.may(Action::ReadJournal, &site.ok_or_else(|| Problem::call_unknown(&call))?)
+    asker.may(Action::Acknowledge, &site.ok_or_else(|| Problem::call_unknown(&call))?)
 }
 
 pub(crate) fn order_conference(
@@ -302,7 +302,8 @@ fn may_write(state: &ClusterState, person: &PersonId, key: &str, text: &str) -> 
     let by = line.and_then(|line| directory.people.get(line.by.as_ref()?));
     let Some(by) = by.filter(|by| by.id != *person) else { return Ok(()) };
     let known = directory.people.get(person);
-    let roles = || known.into_iter().flat_map(|known| &known.roles);
+    let all = || known.into_iter().flat_map(|known| &known.roles);
+    let roles = || all().filter(|held| Action::Acknowledge.allowed_to(held.role));
     // At night nobody else may be there to put a wrong gate right.
     let corrects = !text.trim().is_empty() && roles().any(|held| held.role == RoleKind::SiteDuty);
     let home = directory.home_of(by);

@@ -100,7 +100,7 @@ async fn older_files_merge_telephone_books_come_in_once_and_a_change_is_undone()
 /// `tests/browser/administration.mjs` adds, imports, grants and undoes.
 #[tokio::test(flavor = "multi_thread")]
 async fn two_administrators_run_the_directory_from_the_browser() -> Result<()> {
-    let mut sites = Sites::open(&[HQ], &(people()? + ADMINISTRATORS)).await?;
+    let mut sites = Sites::open(&[HQ.with_console()], &(people()? + ADMINISTRATORS)).await?;
     for person in ["xi.tong", "an.quan"] {
         type_secret(&mut sites, &HQ, PASSWORD, &["person", "passwd", person]).await?;
     }

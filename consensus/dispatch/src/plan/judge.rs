@@ -170,11 +170,11 @@ impl PlanEngine {
             IntentBody::StopZone { activation, zone } => {
                 self.stop_zone(directory, intent, *activation, zone)
             }
-            // Whoever may read of the call may say so.
             IntentBody::CallSeen { call } => {
                 let denied = IntentRefusal::Denied;
-                let read = Action::ReadJournal;
-                directory.best_role(&intent.who, read, &self.site).map_err(denied)?;
+                directory
+                    .best_role(&intent.who, Action::Acknowledge, &self.site)
+                    .map_err(denied)?;
                 Err(IntentStatus::CallSeen { call: *call })
             }
         }

@@ -8,7 +8,7 @@ use super::member::{Candidate, MemberRole, Profile};
 use super::refusal::Refusal;
 use super::state::{BoardLine, Cluster, State, TokenState};
 use super::{Answers, RecordKey, StateRecord};
-use crate::directory::{Change, ChangeSet, RecordRef};
+use crate::directory::{Change, ChangeSet, Directory, RecordRef};
 use crate::id::{ClusterId, Hash, NodeId, WallMs};
 use crate::journal::Head;
 
@@ -102,6 +102,7 @@ impl State {
             Decision::ReviseDirectory { based_on, changes, note } => {
                 let before = self.directory.clone();
                 let outcome = self.edit_directory(*based_on, changes, touched)?;
+                self.forget_passwords_of_removed(&before, touched);
                 self.note_revision(&before, (changes, note), proposal, touched);
                 Ok(outcome)
             }
@@ -268,6 +269,15 @@ impl State {
         let version = edited.version;
         self.directory = Arc::new(edited);
         Ok(Outcome::Directory { version })
+    }
+
+    /// Whoever gets such an id next must not get its password too.
+    fn forget_passwords_of_removed(&mut self, before: &Directory, touched: &mut Touched) {
+        for id in before.people.keys().filter(|id| !self.directory.people.contains_key(*id)) {
+            if Arc::make_mut(&mut self.passwords).remove(id).is_some() {
+                touched.insert(RecordKey::Password(id.clone()));
+            }
+        }
     }
 
     fn post(

@@ -402,6 +402,7 @@ fn a_state_of_a_newer_program_is_read_as_far_as_it_is_known() {
 #[test]
 fn the_history_gives_older_directories_back_after_a_restart_and_forgets_the_oldest() {
     let mut log = Log::founded();
+    let phc = Phc::new("$argon2id$v=19$m=8,t=1,p=1$c2FsdHNhbHQ$aGFzaA");
     let last = u64::try_from(REVISIONS_MAX).unwrap() + 2;
     for version in 1..=last {
         let wanted =
@@ -409,7 +410,10 @@ fn the_history_gives_older_directories_back_after_a_restart_and_forgets_the_olde
         let changes = log.state.directory.diff(&crate::directory::read(&wanted).unwrap());
         let (changes, note) = (ChangeSet { changes }, format!("第 {version} 次"));
         log.from(1, Decision::ReviseDirectory { based_on: version - 1, changes, note }).unwrap();
+        let person: PersonId = format!("p{version}").parse().unwrap();
+        log.from(1, Decision::SetPassword { person, phc: phc.clone() }).unwrap();
     }
+    assert_eq!(log.state.passwords.len(), 1, "a password goes with its person");
     let (state, _) = State::decode_all(log.state.encode_all(&log.answers).unwrap()).unwrap();
     assert_eq!(state, log.state);
     let oldest = state.directory_at(2).unwrap();

@@ -24,6 +24,8 @@ pub enum Action {
     /// See who changed the directory.
     ReadHistory,
     ReadJournal,
+    /// Say for everybody that an alarm or a missed call was seen.
+    Acknowledge,
 }
 
 impl Action {
@@ -37,6 +39,7 @@ impl Action {
             (Self::SetPasswords, _) => matches!(role, Admin | SecurityAdmin),
             (Self::ReadHistory, _) => role == Commander || !role.commands(),
             (Self::ReadJournal, _) => true,
+            (Self::Acknowledge, _) => role != RoleKind::Auditor,
             // An admin keeps the machine; the river is not the machine.
             _ if !role.commands() => false,
             // The duty officer has the red plan too: a cut-off site has nobody else.

@@ -3,7 +3,7 @@
 
 use super::action::Action;
 use super::change::Change;
-use super::person::Person;
+use super::person::{Person, RoleKind};
 use super::record::{Directory, Record};
 use super::recording_policy::RecordingPolicy;
 use super::reference::RecordRef;
@@ -48,14 +48,31 @@ impl Directory {
                 (before.authority, before.two_person) = (after.authority.clone(), after.two_person);
                 (!before.same_content(&after), grants)
             }
+            // Or a plan would be removed, and added again for others to start.
+            (_, None, Some(Record::Plan(plan))) => {
+                (true, plan.authority.iter().any(|who| who.role != RoleKind::Commander))
+            }
+            (_, Some(Record::Plan(plan)), None) => (true, plan.two_person),
             _ => (true, false),
         };
         // Nobody who only grants rights grants them to himself.
-        let is_own = matches!(&at, RecordRef::Person(id) if id == by);
+        let is_own =
+            matches!(&at, RecordRef::Person(id) if id == by) || self.lets_security_listen(change);
         let granting = if is_own { Action::EditDirectory } else { Action::GrantRights };
         [configures.then_some(Action::Configure), grants.then_some(granting)]
             .into_iter()
             .flatten()
             .collect()
+    }
+
+    /// Whether the change lets security administrators hear a site's recordings.
+    fn lets_security_listen(&self, change: &Change) -> bool {
+        let Change::Put(Record::Resource(after)) = change else { return false };
+        let listens = |policy: Option<RecordingPolicy>| {
+            policy.is_some_and(|policy| policy.listeners.contains(&RoleKind::SecurityAdmin))
+        };
+        after.name.kind() == RecordingPolicy::KIND
+            && listens(serde_json::from_str(&after.body).ok())
+            && !listens(self.resource(after.name.id()))
     }
 }

@@ -15,7 +15,9 @@
 
   /** Its id is empty for a new entry. */
   let { schema, entry, onclose }: { schema: Schema; entry: Edit; onclose: () => void } = $props();
-  let fields = $state.raw(untrack(() => entry.after ?? entry.before ?? {}));
+  const first = untrack(() => entry.after ?? entry.before ?? {});
+  let fields = $state.raw(first);
+  let isLeaving = $state(false);
   let problems = $state.raw<EntryProblem[]>([]);
   /** The draft that would do, once what this entry names is added too. */
   let early = $state.raw<Edit[] | null>(null);
@@ -29,6 +31,12 @@
   function keep(edits: Edit[]) {
     directory.keep(edits);
     onclose();
+  }
+
+  /** Esc also closes a list of suggestions, and is easily pressed once too often. */
+  function leave() {
+    if (isLeaving || fields === first) onclose();
+    isLeaving = true;
   }
 
   async function check() {
@@ -52,13 +60,13 @@
 
   $effect(() => {
     void fields;
-    early = null;
+    [early, isLeaving] = [null, false];
   });
 </script>
 
 <Dialog
   title="{title(schema)} · {entry.id === '' ? w('add') : `${entry.id} ${nameOf(entry.after)}`}"
-  testid="entry-dialog" wide="form" {onclose} onsubmit={() => may.edit() && void check()}
+  testid="entry-dialog" wide="form" onclose={leave} onsubmit={() => may.edit() && void check()}
 >
   {#each general as problem, at (at)}<Trouble text="{problem.path} {problem[prefs.lang]}" />{/each}
   <Form
@@ -67,6 +75,7 @@
   />
   <Trouble text={request.trouble} />
   {#snippet actions()}
+    <Trouble text={isLeaving ? w('unsaved') : null} />
     <button type="button" onclick={onclose}>{t('dialog.cancel')}</button>
     {#if early !== null}
       <button type="button" onclick={() => early && keep(early)} data-testid="entry-anyway">

@@ -31,6 +31,7 @@
   const PATIENT = { timeoutMs: LONG_TIMEOUT_MS };
   let { onundo }: { onundo: () => void } = $props();
   let shown = $state.raw<Page | null>(null);
+  let overlap = $state<string | null>(null);
   const request = new Requester();
 
   async function more() {
@@ -50,17 +51,16 @@
     const whole = await request.send<Revision>(`${API}/${version}`, PATIENT);
     if (whole === null) return;
     const reversed = whole.edits.map((one) => ({ ...one, before: one.after, after: one.before }));
-    directory.keep(directory.with(reversed));
-    directory.note ||= w('undoNote', { version });
-    onundo();
-  }
+    overlap = directory.add(reversed, w('undoNote', { version }));
+    if (overlap === null) onundo();
+}
 
   $effect(() => untrack(() => void more()));
 </script>
 
+<Trouble text={request.trouble ?? overlap} />
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
 <div class="panel-body" tabindex="0" role="region" aria-label={w('history')}>
-  <Trouble text={request.trouble} />
   {#each shown?.revisions ?? [] as { version, at_ms, by, name, node, note, count, edits } (version)}
     <article data-testid="revision-{version}">
       <header>

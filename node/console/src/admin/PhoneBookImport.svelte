@@ -34,11 +34,13 @@
   let { schema, onclose }: { schema: Schema; onclose: () => void } = $props();
   let book = $state.raw<Import | null>(null);
   let answers = $state.raw<Record<string, string>>({});
+  let overlap = $state<string | null>(null);
   let isTooLarge = $state(false);
   let file = { name: '', text: '' };
   const request = new Requester();
   const headings = $derived(COLUMNS.map((path) => title(at(schema, {}, path)[0])));
   const edits = $derived(new Map(book?.edits.map((edit) => [edit.id, edit])));
+  const isReady = $derived(!request.busy && request.trouble === null && edits.size > 0);
   const rows = $derived((book?.people ?? []).map((one) => {
     const lists = [one.duties, one.mobiles, one.offices].map((list) => list.join(', '));
     return { key: one.id, cells: [one.place, one.name, one.unit, ...lists] };
@@ -50,7 +52,8 @@
     const [asked, of] = [answers, file];
     const body = { file: of.text, answers };
     const options = { method: 'POST' as const, body, timeoutMs: LONG_TIMEOUT_MS };
-    book = await request.send<Import>('/api/v1/phone-book/import', options);
+    const answered = await request.send<Import>('/api/v1/phone-book/import', options);
+    if (of === file) book = answered ?? book;
     if (asked !== answers || of !== file) await read();
   }
 
@@ -73,11 +76,10 @@
   }
 
   function take() {
-    if (book === null || request.busy || book.edits.length === 0) return;
-    directory.keep(directory.with(book.edits));
-    directory.note ||= file.name.slice(0, 200);
-    onclose();
-  }
+    if (book === null || !isReady) return;
+    overlap = directory.add(book.edits, file.name.slice(0, 200));
+    if (overlap === null) onclose();
+}
 </script>
 
 {#snippet asking({ key, text, choices, suggestion, answer: taken }: Question)}
@@ -143,10 +145,14 @@
     </div>
   {/if}
   {#snippet actions()}
+    <Trouble text={overlap} />
+    {#if book !== null && request.trouble !== null}
+      <button type="button" onclick={() => void read()}>{w('retry')}</button>
+    {/if}
     <button type="button" onclick={onclose}>{t('dialog.cancel')}</button>
     <button
       type="button" class="primary" onclick={take} data-testid="import-go"
-      aria-disabled={request.busy || edits.size === 0}
+      aria-disabled={!isReady}
     >
       {w('importGo', { n: edits.size })}
     </button>

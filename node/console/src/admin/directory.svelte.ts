@@ -7,6 +7,7 @@ import { ask } from '../state/api';
 import type { Requester } from '../state/requester.svelte';
 import { session } from '../state/session.svelte';
 import { nameOf, type Edit, type EntryProblem, type Fields, type Schema } from './schema';
+import { w } from './words';
 
 const API = '/api/v1/directory';
 /** Thousands of entries, on a node that is busy. */
@@ -94,6 +95,17 @@ class Directory {
       all.set(keyOf(edit), { ...edit, before: earlier ? earlier.before : edit.before });
     }
     return [...all.values()].filter(({ before, after }) => before !== null || after !== null);
+  }
+
+  /** Adds edits that were made without knowing the draft, unless it has one of their entries: then
+   * it says which. */
+  add(edits: Edit[], note: string): string | null {
+    const drafted = new Set(this.edits.map(keyOf));
+    const both = edits.filter((one) => drafted.has(keyOf(one))).slice(0, 10);
+    if (both.length > 0) return w('inDraft', { ids: both.map(({ id }) => id).join(', ') });
+    this.keep([...this.edits, ...edits]);
+    this.note ||= note;
+    return null;
   }
 
   keep(edits: Edit[]) {

@@ -156,6 +156,13 @@ fn system_and_security_are_kept_apart_and_an_auditor_changes_nothing() {
     };
     let role = json!({ "roles": [{ "role": "dispatcher", "sites": "all" }] });
     let person = ("person", "jiang.mancang2");
+    let new_plan = |role: &str| {
+        let step = json!([{ "id": "wait", "kind": "delay", "s": 5 }]);
+        json!({
+            "id": "new", "name_zh": "新", "name_en": "New", "level": "blue",
+            "authority": [role], "step": step,
+        })
+    };
     let table = [
         (person, json!({ "unit": "甲" }), [true, false]),
         (person, role.clone(), [false, true]),
@@ -163,6 +170,9 @@ fn system_and_security_are_kept_apart_and_an_auditor_changes_nothing() {
         (("plan", "P-all"), json!({ "two_person": false }), [false, true]),
         (("plan", "P-all"), json!({ "name_en": "Other" }), [true, false]),
         (("recording", "HQ"), json!({ "keep_days": 30 }), [false, true]),
+        (("recording", "HQ"), json!({ "listeners": ["security_admin"] }), [false, false]),
+        (("plan", "new"), new_plan("commander"), [true, false]),
+        (("plan", "new"), new_plan("dispatcher"), [false, false]),
     ];
     for (entry, keys, allowed) in table {
         let got = ["xi.tong", "an.quan"].map(|who| may(who, entry, keys.clone()).is_ok());
