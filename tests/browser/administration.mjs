@@ -124,6 +124,9 @@ try {
   await security.getByTestId('password-saved').waitFor();
   const dispatcher = await signedIn(browser, url, { person: 'gao.yanfei', password });
   assert.equal(await dispatcher.getByTestId('view-admin').count(), 0);
+  await dispatcher.getByTestId('view-people').click();
+  await dispatcher.getByTestId('people-filter').fill('管理处');
+  await dispatcher.getByTestId('person-gao.yanfei').getByText('08715550116x8012').waitFor();
 } finally {
   await browser.close();
 }

@@ -233,6 +233,10 @@ export interface Person {
   roles: { role: string; sites: string[] | null }[];
   extension: string | null;
   mobile: string | null;
+  unit?: string;
+  duties?: string[];
+  /** Further mobiles, then office numbers; `x` stands before what is dialled at a switchboard. */
+  other_numbers?: string[];
   /** `null`: no telephone, or known at its own site only. */
   registered: boolean | null;
   acknowledged: { at_ms: number; site: string; activation: string } | null;

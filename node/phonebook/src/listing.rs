@@ -86,7 +86,7 @@ pub(crate) fn listings(sheet: &Sheet, report: &mut Report<'_>) -> Vec<Listing> {
         }
         listings.extend(found);
     }
-    if table.layout.blocks.is_empty() && !sheet.rows.is_empty() {
+    if table.layout.blocks.is_empty() && (sheet.name.is_empty() || !sheet.rows.is_empty()) {
         let text =
             say("没有姓名一列，未导入任何人", "no column holds names, so nobody is taken from it");
         report.remark(&sheet.name, text);

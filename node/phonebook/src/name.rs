@@ -27,6 +27,11 @@ const SURNAME_READINGS: [(&str, &str); 12] = [
 /// Leaves room for a number behind it.
 const ID_MAX_BYTES: usize = 40;
 
+/// Whether it has no letters of scripts that put blanks between the parts of a name.
+fn is_chinese(text: &str) -> bool {
+    !text.chars().any(|letter| letter.is_alphabetic() && letter < '\u{2e80}')
+}
+
 /// Without padding, and without what stands in brackets, which comes second.
 pub(crate) fn clean(cell: &str) -> (String, Option<String>) {
     let text = narrow(cell).replace(['•', '・', '‧'], "·");
@@ -36,7 +41,7 @@ pub(crate) fn clean(cell: &str) -> (String, Option<String>) {
         }
         _ => (text.as_str(), None),
     };
-    let is_chinese = name.chars().all(|letter| !letter.is_ascii_alphabetic());
+    let is_chinese = is_chinese(name);
     (name.split_whitespace().collect::<Vec<_>>().join(if is_chinese { "" } else { " " }), aside)
 }
 
@@ -53,7 +58,7 @@ pub(crate) fn is_room(name: &str) -> bool {
 /// Whether a cell may hold several people, or something else than a name.
 pub(crate) fn is_unclear(cell: &str) -> bool {
     let words: Vec<_> = cell.split_whitespace().map(|word| word.chars().count()).collect();
-    let is_chinese = !cell.chars().any(|letter| letter.is_ascii_alphabetic());
+    let is_chinese = is_chinese(cell);
     let (name, _) = clean(cell);
     let has_two_names = is_chinese
         && words.len() > 1

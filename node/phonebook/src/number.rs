@@ -70,6 +70,12 @@ pub(crate) fn read_numbers(cell: &str, column: Kind) -> Numbers {
     let text = ["分机号", "分机", "ext.", "ext", "转", "#"]
         .iter()
         .fold(text, |text, word| text.replace(word, "x"));
+    // A spreadsheet's separators of thousands.
+    let is_grouped =
+        text.trim().split(',').enumerate().all(|(at, group)| {
+            is_digits(group) && (group.len() == 3 || (at == 0 && group.len() < 3))
+        });
+    let text = if is_grouped { text.replace(',', "") } else { text };
     for part in text.split(['/', '、', ',', ';', '|', '\n', '\r', '或', '\\']) {
         for (kind, written) in labelled(part, column) {
             for one in apart(&written) {

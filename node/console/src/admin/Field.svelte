@@ -75,7 +75,8 @@
 {#if !isGroup}
   <div class="field" class:wide={schema['x-long']} class:flag={schema.type === 'boolean'}>
     <label for={id} class:sr={name !== undefined}>
-      {label}{#if required}<span class="quiet small"> · {w('required')}</span>{/if}
+      {label}
+      {#if required}<span class="quiet small">{w('required')}</span>{/if}
     </label>
     <FieldInput
       {id} {schema} {path} {value} {onchange} {readonly}

@@ -22,11 +22,12 @@
     const wants = text.trim().toLowerCase().split(/\s+/).filter(Boolean);
     return live.people.filter(({ site, person }) => {
       const seen = live.site(site);
+      const numbers = [person.extension, person.mobile, ...person.other_numbers ?? []];
       const all = [
-        person.id, person.name, person.extension, person.mobile, site, seen?.name_zh, seen?.name_en,
+        person.id, person.name, person.unit, ...person.duties ?? [], ...numbers, site,
+        seen?.name_zh, seen?.name_en,
       ].join(' ').toLowerCase();
-      return wants.every((want) => all.includes(want))
-        || isNumberOf(text, [person.extension, person.mobile]);
+      return wants.every((want) => all.includes(want)) || isNumberOf(text, numbers);
     });
   });
   /** From the search into what it found. */

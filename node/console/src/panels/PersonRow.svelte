@@ -30,7 +30,10 @@
       .join(' · '),
   );
   const ack = $derived(person.acknowledged);
-  const isCallable = $derived((person.extension ?? person.mobile) !== null);
+  const others = $derived(person.other_numbers ?? []);
+  const isCallable = $derived(
+    (person.extension ?? person.mobile) !== null || others.some((one) => !one.includes('x')),
+  );
 
   function tick() {
     if (!ticked.delete(person.id) && isCallable) ticked.set(person.id, person.name);
@@ -71,7 +74,9 @@
         <b>{person.name}</b>
       </label>
       <span class="quiet mono small">{person.id}</span>
-      <span class="small roles">{roles}</span>
+      <span class="small roles">
+        {[person.unit, ...person.duties ?? [], roles].filter(Boolean).join(' · ')}
+      </span>
     </span>
     <span class="small numbers">
       {#if person.extension !== null}
@@ -94,7 +99,15 @@
           {@render transfer(person.mobile)}
         </span>
       {/if}
-      {#if person.extension === null && person.mobile === null}
+      {#each others as written, at (at)}
+        {@const number = written.split('x')[0] ?? written}
+        <span class="phone">
+          <span class="mono nowrap">{written}</span>
+          <CallButton {number} name={person.name} testid="call-other-{person.id}-{at}" />
+          {@render transfer(number)}
+        </span>
+      {/each}
+      {#if person.extension === null && person.mobile === null && others.length === 0}
         <span class="off">{t('why.no_number')}</span>
       {/if}
     </span>

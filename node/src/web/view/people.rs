@@ -28,6 +28,13 @@ struct PersonLine {
     roles: Vec<PersonRole>,
     extension: Option<String>,
     mobile: Option<String>,
+    #[serde(skip_serializing_if = "String::is_empty")]
+    unit: String,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    duties: Vec<String>,
+    /// Further mobiles, then office numbers.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    other_numbers: Vec<String>,
     /// `None`: no telephone, or not known here.
     registered: Option<bool>,
     acknowledged: Option<AckLine>,
@@ -73,7 +80,7 @@ pub(crate) fn people(directory: &Directory, seen: &Seen, wired: &ScreenSources) 
                 site: site.to_string(),
                 activation: ack.run.to_string(),
             }),
-            ..line(person, site, wired)
+            ..line(directory, person, site, wired)
         };
         sites.entry(site.map(ToString::to_string).unwrap_or_default()).or_default().push(line);
     }
@@ -83,7 +90,12 @@ pub(crate) fn people(directory: &Directory, seen: &Seen, wired: &ScreenSources) 
     sites.into_iter().map(|(site, people)| SitePeople { site, people }).collect()
 }
 
-fn line(person: &Person, site: Option<&SiteId>, wired: &ScreenSources) -> PersonLine {
+fn line(
+    directory: &Directory,
+    person: &Person,
+    site: Option<&SiteId>,
+    wired: &ScreenSources,
+) -> PersonLine {
     let roles = person.roles.iter().map(|held| PersonRole {
         role: held.role.word(),
         sites: match &held.sites {
@@ -92,7 +104,7 @@ fn line(person: &Person, site: Option<&SiteId>, wired: &ScreenSources) -> Person
         },
     });
     let extension = person.contacts.extension.as_ref();
-    let asked = site.zip(extension);
+    let (asked, details) = (site.zip(extension), directory.details(&person.id));
     PersonLine {
         id: person.id.to_string(),
         name: person.name.clone(),
@@ -100,6 +112,9 @@ fn line(person: &Person, site: Option<&SiteId>, wired: &ScreenSources) -> Person
         roles: roles.collect(),
         extension: extension.map(ToString::to_string),
         mobile: person.contacts.mobile.clone(),
+        unit: details.unit,
+        duties: details.duties,
+        other_numbers: [details.other_mobiles, details.offices].concat(),
         registered: asked.and_then(|(site, number)| (wired.phone)(site, number)),
         acknowledged: None,
     }
