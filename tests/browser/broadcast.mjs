@@ -32,7 +32,7 @@ async function speaks(page) {
   await page.locator('[data-testid="speak"][data-talks="true"]').waitFor();
   // Of the village's two, the one that is dialled has no line.
   await Promise.all([sounds(page, '1401', 2), sounds(page, '1402', 1), sounds(page, '5403', 1)]);
-  await page.waitForTimeout(2_000);
+  await page.waitForTimeout(5_000);
   await page.keyboard.up('F7');
   await Promise.all([isSilent(page, '1401'), isSilent(page, '1402')]);
 }

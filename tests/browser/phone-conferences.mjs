@@ -17,7 +17,7 @@ const SHAKE_DELAY_MS = 600;
 function hands(page, { callIs }) {
   async function press(testid, key = 'Enter') {
     await page.waitForTimeout(SHAKE_DELAY_MS);
-    await page.getByTestId(testid).focus();
+    await page.locator(`[data-testid="${testid}"]:not([aria-disabled="true"])`).focus();
     await page.keyboard.press(key);
   }
 
@@ -86,6 +86,7 @@ export function conferenceSteps(page, tools) {
     await press('view-people');
     await press(`person-${COLLEAGUE.person}`, 'Space');
     await page.keyboard.press('m');
+    await page.getByTestId(`conference-${ROOM}`).waitFor();
     await callIs(page, ROOM, 'talking');
     await hears(page, COLLEAGUE.hz);
     await press('view-people');

@@ -243,8 +243,15 @@ async fn two_sites() -> Result<Site> {
     node.serves_https()?;
     node.speaks_sip()?;
     node.shows_pictures()?;
+    let (mut learner, applied) = (node.api(), site.json(&["status"]).await?["applied"].as_u64());
     site.cluster.admit(node, "learner").await?;
     site.cluster.settled().await?;
+    eventually("R3 has the passwords", PATIENCE, async || {
+        let has = learner.status().await?.applied;
+        ensure!(applied.is_some_and(|applied| has >= applied), "{has} of {applied:?}");
+        Ok(())
+    })
+    .await?;
     Ok(site)
 }
 

@@ -106,9 +106,15 @@ impl Paging {
     fn handle_event(&mut self, context: &mut PagingContext, call: CallId, event: PagingEvent) {
         let Some(line) = self.lines.handle_event(call, event) else { return };
         let Some(run) = self.running.get_mut(&line) else { return };
+        let rank = run.page.rank();
         let Some((speaker, timing)) = run.speaker(call) else { return };
+        let lacks_line =
+            speaker.is_dialled() && matches!(event, PagingEvent::Refused { code: 486 | 503 });
         let action = speaker.handle_event(context.now_ms, event, &timing);
         self.grant(context, action);
+        if lacks_line {
+            self.free_outside_line(context, rank);
+        }
     }
 
     fn grant(&mut self, context: &mut PagingContext, action: Option<SpeakerAction>) {
@@ -219,7 +225,10 @@ impl Paging {
         }
         for run in self.running.values() {
             let zone = &run.page.zone;
-            zones.entry(zone).or_insert_with(|| blank(zone)).running = Some(run.status(None));
+            let shown = zones.entry(zone).or_insert_with(|| blank(zone));
+            if shown.running.is_none() || run.holds_zone() {
+                shown.running = Some(run.status(None));
+            }
         }
         let mut waiting: Vec<&WaitingPage> = self.waiting.iter().collect();
         waiting.sort_by_key(|one| Reverse(one.page.priority));

@@ -48,12 +48,19 @@ pub struct Page {
 }
 
 /// Of two pages the higher one takes the zone.
-pub(super) type Rank = (Priority, bool);
+pub(super) type Rank = (Priority, u8);
 
 impl Page {
-    /// Live speech goes before recordings of its priority, but never before an evacuation.
+    /// Within a priority: live speech, then plans, then other broadcasts, which may be so long that
+    /// a plan would be too late behind them. Nothing goes before a plan's evacuation.
     pub(super) fn rank(&self) -> Rank {
-        (self.priority, self.is_live != (self.priority == Priority::Evacuation))
+        let within = match (self.is_live, self.chime_ms > 0) {
+            (false, false) if self.priority == Priority::Evacuation => 3,
+            (true, _) => 2,
+            (false, false) => 1,
+            (false, true) => 0,
+        };
+        (self.priority, within)
     }
 }
 

@@ -70,7 +70,7 @@ impl Paging {
     }
 
     fn runs_in(&self, zone: &ZoneId) -> Option<&Run> {
-        self.running.values().find(|run| run.page.zone == *zone)
+        self.running.values().find(|run| run.page.zone == *zone && run.holds_zone())
     }
 
     /// The lowest running page below this rank, the newest of several.
@@ -159,6 +159,7 @@ impl Paging {
                     self.hang_up(context, call);
                 }
             }
+            None if who.dial_up_ms.is_some() && self.waits_to_dial_above(rank) => {}
             None if self.lines.len() < CALLS_MAX => {
                 let call = self.lines.take(&who.number, key);
                 let run = self.running.get_mut(key);
@@ -180,6 +181,26 @@ impl Paging {
                 }
             }
         }
+    }
+
+    /// Whether a higher page is about to try an outside line again, which must then be free.
+    fn waits_to_dial_above(&self, rank: Rank) -> bool {
+        let higher = self.running.values().filter(|run| run.page.rank() > rank);
+        let mut dialled = higher.flat_map(|run| &run.speakers).filter(|one| one.is_dialled());
+        dialled.any(|one| !one.is_over() && one.call().is_none())
+    }
+
+    /// The outside lines may all be taken: the lowest page below this rank gives one up.
+    pub(super) fn free_outside_line(&mut self, context: &mut PagingContext, rank: Rank) {
+        let lower = self.running.values().filter(|run| run.page.rank() < rank);
+        let calls = lower.flat_map(|run| {
+            let dialled = run.speakers.iter().filter(|one| one.is_dialled());
+            dialled.filter_map(move |one| Some((run, one, one.call()?)))
+        });
+        let Some((run, one, call)) = calls.min_by_key(|(run, ..)| run.page.rank()) else { return };
+        let (key, who) = (run.page.key.clone(), one.who.clone());
+        self.fail(context, &key, &who, SpeakerFailure::Preempted);
+        self.hang_up(context, call);
     }
 
     fn fail(

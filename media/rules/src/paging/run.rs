@@ -20,6 +20,8 @@ pub(super) struct Run {
     pub(super) timing: Timing,
     pub(super) speakers: Vec<SpeakerRun>,
     ordered_ms: u64,
+    /// Live speech has ended.
+    is_spoken: bool,
 }
 
 /// A page without those loudspeakers that share a number with an earlier one:
@@ -44,11 +46,16 @@ impl Run {
         let timing = Timing::new(now_ms, &page);
         let speakers = page.speakers.iter().cloned();
         let speakers = speakers.map(|who| SpeakerRun::new(who, now_ms)).collect();
-        Self { page, timing, speakers, ordered_ms }
+        Self { page, timing, speakers, ordered_ms, is_spoken: false }
     }
 
     pub(super) fn is_over(&self) -> bool {
         self.speakers.iter().all(SpeakerRun::is_over)
+    }
+
+    /// Dialled loudspeakers may hear live speech long after the others, which are free meanwhile.
+    pub(super) fn holds_zone(&self) -> bool {
+        !self.is_spoken || self.speakers.iter().any(|one| !one.is_over() && !one.is_dialled())
     }
 
     pub(super) fn speaker(&mut self, call: CallId) -> Option<(&mut SpeakerRun, Timing)> {
@@ -76,6 +83,7 @@ impl Run {
     }
 
     pub(super) fn spoken(&mut self, now_ms: u64, length_ms: u64, left_ms: u64) {
+        self.is_spoken = true;
         self.timing.spoken(now_ms, length_ms, left_ms);
         let timing = self.timing;
         self.speakers.iter_mut().for_each(|one| one.spoken(now_ms, &timing.of(&one.who)));

@@ -95,6 +95,10 @@ impl SpeakerRun {
         matches!(self.phase, SpeakerPhase::Played | SpeakerPhase::Failed)
     }
 
+    pub(super) fn is_dialled(&self) -> bool {
+        self.who.dial_up_ms.is_some()
+    }
+
     pub(super) fn is_due(&self, now_ms: u64) -> bool {
         matches!(self.phase, SpeakerPhase::Due { at_ms } if at_ms <= now_ms)
     }

@@ -57,6 +57,8 @@ impl Plan<'_> {
             | StarCode::Park(_)
             | StarCode::Intercom(_)
             | StarCode::Supervise(..)
+            | StarCode::PageZones(_)
+            | StarCode::PageSelection(_)
             | StarCode::Voicemail(Some(_)) => Ok(()),
             _ if is_visitor => Err(declined(403, NOT_FROM_HERE)),
             _ => Ok(()),

@@ -92,3 +92,49 @@ fn reports_of_a_gateway_are_no_evidence_for_a_village() {
     assert!(matches!(result, EffectResult::Failed { .. }));
     assert_eq!(seen, proof(Grade::Answered, 1, 1));
 }
+
+#[test]
+fn a_plan_does_not_wait_behind_a_typed_text_of_its_priority() {
+    for priority in [Priority::Notice, Priority::Evacuation] {
+        let typed = |n| Page { priority, chime_ms: 1_400, clip_ms: 60_000, ..page(n, &[11]) };
+        let mut site = Bench::new();
+        site.order(typed(1));
+        site.answer(&[11]);
+        site.order(Page { priority, ..page(2, &[11]) });
+        site.answer(&[11]);
+        site.order(typed(3));
+        assert_eq!([1, 2, 3].map(|n| site.report(n).is_some()), [true, false, false]);
+        assert_eq!(site.plays().len(), 2);
+    }
+}
+
+#[test]
+fn the_next_sentence_is_spoken_while_a_village_still_rings_for_the_first() {
+    let mut site = Bench::new();
+    site.order(Page { speakers: vec![horn(11), village()], ..live(1, &[]) });
+    site.answer(&[11]);
+    village_says(&mut site, &[PagingEvent::Sent, PagingEvent::Ringing]);
+    site.input(PagingInput::Spoken { key: key(1), length_ms: 5_000, left_ms: 1_000 });
+    site.wait(2_000);
+    site.order(live(2, &[11]));
+    site.answer(&[11]);
+    village_says(&mut site, &[PagingEvent::Answered, PagingEvent::Sounding]);
+    site.wait(11_000);
+    assert_eq!(site.ended(1), (EffectResult::Done, proof(Grade::Answered, 2, 2)));
+    assert_eq!((site.report(2).is_some(), site.plays().len()), (false, 3));
+}
+
+#[test]
+fn an_evacuation_gets_the_only_outside_line_from_a_notice() {
+    let other = Loudspeaker { dial_up_ms: Some(5_000), ..horn(98) };
+    let mut site = Bench::new();
+    let zone = "5409".parse().unwrap();
+    let speakers = vec![other.clone()];
+    site.order(Page { zone, speakers, priority: Priority::Notice, ..page(1, &[]) });
+    site.order(Page { speakers: vec![village()], priority: Priority::Evacuation, ..page(2, &[]) });
+    village_says(&mut site, &[PagingEvent::Sent, PagingEvent::Refused { code: 503 }]);
+    let called = |site: &Bench| site.open.values().map(|(_, who)| who.clone()).collect::<Vec<_>>();
+    assert_eq!(called(&site), []);
+    site.wait(2_000);
+    assert_eq!(called(&site).first(), Some(&village()));
+}
