@@ -283,7 +283,7 @@ class Phone {
       // Cut on purpose: it is over. Lost: its calls may go on over the next line.
       // Signed out: the node has ended it with the session.
       const isOver = cut.aborted || this.#stop === null;
-      if (mine !== null && isOver && session.who !== null) farewell(mine);
+      if (mine !== null && isOver && session.isStaying) farewell(mine);
       this.#line = null;
     }
     return lived;

@@ -20,6 +20,11 @@ class Signed {
   /** It is being told, once at a time: a late answer would sign out who came next. */
   #telling = false;
 
+  /** Signed in, and no sign-out is on its way: the node still takes requests. */
+  get isStaying(): boolean {
+    return this.who !== null && !this.#leaving;
+  }
+
   /** Asks the node; repeated by the caller while it is unreachable. */
   async look(): Promise<void> {
     if (this.#leaving) return this.signOut();
