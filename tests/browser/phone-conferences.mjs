@@ -194,7 +194,7 @@ export function visitorSteps(page, tools) {
     await outside('the mobile has the call');
     await page.getByTestId(`answer-${missed}`).waitFor({ state: 'detached' });
     await press('sign-out');
-    await page.getByTestId('sign-in').waitFor();
+    await tools.isSignedOut(page);
     await outside('the number is at home again');
   }
 

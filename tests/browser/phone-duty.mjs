@@ -7,9 +7,12 @@ const SECOND = { number: '1106', hz: 1100 };
 const MENU = '1801';
 /** The console takes a second act on a call that comes sooner for a finger that shakes. */
 const SHAKE_DELAY_MS = 600;
+/** An empty list is not visible. */
+const ATTACHED = { state: 'attached' };
 
 /** Each with its name. */
-export function dutySteps(page, { COLLEAGUE, becomes, callIs, dials, hears, outside, until }) {
+export function dutySteps(page, tools) {
+  const { COLLEAGUE, becomes, callIs, dials, hears, keysMayBeLate, outside, until } = tools;
   const click = (testid) => page.getByTestId(testid).click();
   const first = (prefix) => page.locator(`[data-testid^="${prefix}"]`).first();
   const shows = (testid, hasText) => page.getByTestId(testid).filter({ hasText }).waitFor();
@@ -33,7 +36,15 @@ export function dutySteps(page, { COLLEAGUE, becomes, callIs, dials, hears, outs
     await page.getByTestId(`recorded-${call}`).waitFor({ state: 'detached' });
     await hangUp(call);
     await click('view-recordings');
-    await page.getByTestId('recordings-list').getByRole('button', { name: /沈露/ }).click();
+    const row = page.getByTestId('recordings-list').getByRole('button', { name: /沈露/ });
+    // The list is read once for each search, and a slow disk lists a recording late.
+    await until('it is listed', async () => {
+      await click('recordings-search');
+      await page.locator('[data-testid="recordings-list"][aria-busy="false"]').waitFor(ATTACHED);
+      const saw = await row.count();
+      return { ok: saw > 0, saw };
+    });
+    await row.click();
     await click('recording-play');
     await until('it is played', async () => {
       const saw = await page.getByTestId('recording-audio').evaluate((one) => one.currentTime);
@@ -118,7 +129,10 @@ export function dutySteps(page, { COLLEAGUE, becomes, callIs, dials, hears, outs
 
   async function isCalledBack() {
     await dials(page, MENU);
-    await page.keyboard.type('318', { delay: 200 });
+    // Each key is a request of its own, and must not overtake the one before.
+    for (const key of '318') {
+      await Promise.all([page.waitForResponse(/digits$/), page.keyboard.type(key, { delay: 200 })]);
+    }
     await shows('queue-1800-waiting', /^1$/);
     // The key counts once it has been offered.
     await until('a call back is owed', async () => {
@@ -139,6 +153,6 @@ export function dutySteps(page, { COLLEAGUE, becomes, callIs, dials, hears, outs
     ['others are supervised', supervises],
     ['a silent call raises an alarm, and is released', acknowledgesAndReleases],
     ['an agent refuses, is paused, and answers', servesTheQueue],
-    ['a menu leads to the queue, which calls back', isCalledBack],
+    ['a menu leads to the queue, which calls back', () => keysMayBeLate(isCalledBack)],
   ];
 }

@@ -44,6 +44,11 @@ const FLAGS = [
 ];
 
 const faults = [];
+/** All that the page has asked, in order. */
+const requests = [];
+/** So many of them may get 401: those from before the sign-in form was shown last. While the page
+ * is on its way to that form, all. */
+let sessionless = Infinity;
 const answers = createInterface({ input: process.stdin });
 const tell = (what) => process.stdout.write(`${JSON.stringify(what)}\n`);
 
@@ -81,6 +86,20 @@ async function refused(status, act) {
     return { ok: saw.length === 2 && saw.every((one) => one.includes(String(status))), saw };
   });
   faults.length = before;
+}
+
+/** Waits for the sign-in form. What is in flight may still get 401; nothing that is asked later. */
+async function isSignedOut(page) {
+  await page.getByTestId('sign-in').waitFor();
+  sessionless = requests.length;
+}
+
+/** Keys that `act` presses may meet a call that the node has just ended. */
+async function keysMayBeLate(act) {
+  const before = faults.length;
+  await act();
+  const isLate = (one) => /^409 POST .*\/digits$|^the page complained: .*status of 409/.test(one);
+  faults.push(...faults.splice(before).filter((one) => !isLate(one)));
 }
 
 /** Runs before the page: an ear at what the telephone plays, and a microphone that leaves
@@ -146,15 +165,23 @@ async function open(browser) {
   const page = await context.newPage();
   page.on('pageerror', (error) => faults.push(`error on the page: ${error.message}`));
   page.on('console', (said) => {
-    if (said.type() === 'error') faults.push(`the page complained: ${said.text()}`);
+    // A 401 is judged by its response.
+    if (said.type() !== 'error' || /^Failed to load .*status of 401/.test(said.text())) return;
+    faults.push(`the page complained: ${said.text()}`);
+  });
+  page.on('request', (request) => {
+    requests.push(request);
+    const signsOff = request.method() === 'DELETE' && request.url().endsWith('/api/v1/session');
+    if (signsOff) sessionless = Infinity;
   });
   page.on('response', (response) => {
     if (response.status() < 400) return;
+    if (response.status() === 401 && requests.indexOf(response.request()) < sessionless) return;
     faults.push(`${response.status()} ${response.request().method()} ${response.url()}`);
   });
   await page.addInitScript(furnish);
   await page.goto(NODE);
-  await page.getByTestId('sign-in').waitFor();
+  await isSignedOut(page);
   // Before anybody has signed in, it is refused that anybody has.
   faults.length = 0;
   return page;
@@ -360,7 +387,7 @@ async function signsOut(page) {
   await callIs(page, CALLER.number, 'talking');
   await page.getByTestId('sign-out-go').focus();
   await page.keyboard.press('Enter');
-  await page.getByTestId('sign-in').waitFor();
+  await isSignedOut(page);
   await outside('the caller’s call is over');
 }
 
@@ -380,7 +407,9 @@ async function night(browser) {
   await step('the telephone is on', () => isOn(page));
   const steps = STEPS[env('PHONE_STEPS')];
   if (steps !== undefined) {
-    const tools = { COLLEAGUE, becomes, callIs, dials, hears, outside, refused, until };
+    const tools = {
+      COLLEAGUE, becomes, callIs, dials, hears, isSignedOut, keysMayBeLate, outside, refused, until,
+    };
     for (const [name, act] of steps(page, tools)) await step(name, act);
     return step('nothing went wrong unseen', () => must(faults.length === 0, 'faults'));
   }
