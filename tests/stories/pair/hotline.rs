@@ -19,6 +19,7 @@ agents = ["5120"]
 ring_s = 60
 wrap_up_s = 1
 call_back = true
+announce_s = 10
 "#;
 
 pub(super) async fn outlives_its_node(mut pair: Pair) -> Result<()> {
