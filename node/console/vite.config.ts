@@ -14,8 +14,15 @@ export default defineConfig({
     sourcemap: false,
     modulePreload: { polyfill: false },
     assetsInlineLimit: 0,
-    cssCodeSplit: false,
     reportCompressedSize: true,
+    rolldownOptions: {
+      output: {
+        // The node lets browsers cache a file only if its hash has no dash.
+        hashCharacters: 'base36',
+        // What the first page needs stays in one file, which compresses better than several.
+        codeSplitting: { groups: [{ name: 'index', tags: ['$initial'] }] },
+      },
+    },
   },
   server: { proxy: { '/api': NODE, '/mock': NODE } },
 });

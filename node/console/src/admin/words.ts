@@ -1,6 +1,6 @@
 // The words of the administration, in Chinese and English. They load with it.
 
-import { prefs } from '../state/prefs.svelte';
+import { translator } from '../words/i18n.svelte';
 
 const WORDS = {
   sections: ['目录的各部分', 'Parts of the directory'],
@@ -87,7 +87,4 @@ const WORDS = {
   make: ['生成新密码', 'Make new passwords'],
 } satisfies Record<string, [string, string]>;
 
-export function w(key: keyof typeof WORDS, params: Record<string, string | number> = {}): string {
-  const text = WORDS[key][prefs.lang === 'zh' ? 0 : 1];
-  return text.replace(/\{(\w+)\}/g, (whole, name: string) => String(params[name] ?? whole));
-}
+export const w = translator(WORDS);

@@ -24,6 +24,7 @@
   import Calls from './Calls.svelte';
   import ClickTray from './ClickTray.svelte';
   import Conferences from './Conferences.svelte';
+  import Duty from './Duty.svelte';
   import Journal from './Journal.svelte';
   import People from './People.svelte';
   import PhoneBar from './PhoneBar.svelte';
@@ -147,7 +148,7 @@
       await tick();
       id = 'detail-title';
     }
-    if (id === 'runs-title' ? route.at !== 'board' : location.hash.startsWith('#/admin')) {
+    if (id === 'runs-title' ? route.at !== 'board' : /^#\/(admin|duty)/.test(location.hash)) {
       location.hash = link.board;
       await tick();
     }
@@ -205,7 +206,7 @@
   <Guard><Banners /></Guard>
   <Guard><Pinned /></Guard>
   <Guard><SiteStrip /></Guard>
-  <main class:whole={route.at === 'admin'}>
+  <main class:whole={route.at === 'admin' || route.at === 'duty'}>
     <h1 class="sr">{t('app.title')}</h1>
     <div class="middle" id="middle" tabindex="-1">
       <Guard><Views /></Guard>
@@ -230,6 +231,7 @@
           {:else if route.at === 'pictures'}<Pictures />
           {:else if route.at === 'recordings'}<Recordings />
           {:else if route.at === 'queues'}<Queues />
+          {:else if route.at === 'duty'}<Duty part={route.part} />
           {:else if route.at === 'admin'}<Administration section={route.section} />
           {:else}<Runs />{/if}
         </Guard>

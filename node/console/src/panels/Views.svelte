@@ -1,5 +1,5 @@
 <!-- What the middle shows: what runs, calls, conferences, pictures, people, recordings,
-     queues. -->
+     queues, duty. -->
 <script lang="ts">
   import Icon, { type IconName } from '../parts/Icon.svelte';
   import { live } from '../state/live.svelte';
@@ -8,7 +8,7 @@
   import { session } from '../state/session.svelte';
   import { t, type Key } from '../words/i18n.svelte';
 
-  type At = Exclude<Route['at'], 'journal' | 'admin' | 'site' | 'zone' | 'run'>;
+  type At = Exclude<Route['at'], 'journal' | 'duty' | 'admin' | 'site' | 'zone' | 'run'>;
   const VIEWS: [At, IconName, Key][] = [
     ['board', 'list', 'runs.title'],
     ['calls', 'phone', 'calls.title'],
@@ -47,6 +47,12 @@
       {/if}
     </a>
   {/each}
+  <a
+    class="button small" href={link.duty('schedule')} data-testid="view-duty"
+    aria-current={where.route.at === 'duty' ? 'page' : undefined}
+  >
+    <Icon name="clock" size={14} />{t('duty.title')}
+  </a>
   {#if session.holdsEverywhere('commander', 'admin', 'system_admin', 'security_admin', 'auditor')}
     <a
       class="button small" href={link.admin('person')} data-testid="view-admin"

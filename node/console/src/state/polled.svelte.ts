@@ -14,7 +14,7 @@ export class Polled<T> {
   /** Only the answer to the latest request counts: an earlier one may arrive after it. */
   #generation = 0;
 
-  constructor(readonly path: string) {}
+  constructor(readonly path: string | (() => string)) {}
 
   get ageMs(): number {
     return Math.max(0, clock.now - this.#answeredAt);
@@ -37,7 +37,7 @@ export class Polled<T> {
   async read(): Promise<void> {
     const generation = ++this.#generation;
     try {
-      const value = await ask<T>(this.path);
+      const value = await ask<T>(typeof this.path === 'string' ? this.path : this.path());
       if (generation === this.#generation) this.set(value);
     } catch (error) {
       if (generation !== this.#generation) return;

@@ -9,6 +9,11 @@ export class Requester {
   busy = $state(false);
   #error = $state.raw<unknown>(null);
 
+  /** The HTTP status with which the last request was refused. */
+  get status(): number | null {
+    return this.#error instanceof Refused ? this.#error.status : null;
+  }
+
   get trouble(): string | null {
     const error = this.#error;
     if (error instanceof Refused) return said(error.problem.detail || error.problem.title);

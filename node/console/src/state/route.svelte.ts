@@ -1,6 +1,6 @@
 // Where the page is, in its hash: `#/`, `#/journal`, `#/site/R5`, `#/zone/5403`,
 // `#/run/R3/ID`, `#/calls`, `#/conferences`, `#/people`, `#/pictures`, `#/recordings`,
-// `#/queues`, `#/admin/person`. An unknown hash is the board.
+// `#/queues`, `#/duty/log`, `#/admin/person`. An unknown hash is the board.
 
 export type Route =
   | { at: 'board' }
@@ -11,6 +11,7 @@ export type Route =
   | { at: 'pictures' }
   | { at: 'recordings' }
   | { at: 'queues' }
+  | { at: 'duty'; part: string }
   | { at: 'admin'; section: string }
   | { at: 'site'; site: string }
   | { at: 'zone'; zone: string }
@@ -24,6 +25,7 @@ export function parse(hash: string): Route {
   const [at, one, two] = hash.replace(/^#\/?/, '').split('/').map(decoded);
   const plain = PLAIN.find((one) => one === at);
   if (plain !== undefined) return { at: plain };
+  if (at === 'duty') return { at, part: one || 'schedule' };
   if (at === 'admin') return { at, section: one || 'person' };
   if (at === 'site' && one) return { at, site: one };
   if (at === 'zone' && one) return { at, zone: one };
@@ -48,6 +50,7 @@ export const link = {
   pictures: '#/pictures',
   recordings: '#/recordings',
   queues: '#/queues',
+  duty: (part: string) => `#/duty/${part}`,
   admin: (section: string) => `#/admin/${section}`,
   site: (site: string) => `#/site/${encodeURIComponent(site)}`,
   zone: (zone: string) => `#/zone/${encodeURIComponent(zone)}`,

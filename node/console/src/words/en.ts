@@ -70,6 +70,8 @@ export const en: Record<Key, string> = {
   'role.system_admin': 'System administrator',
   'role.security_admin': 'Security administrator',
   'role.auditor': 'Auditor',
+  'duty.title': 'Duty',
+  'duty.notLoaded': 'The duty view could not be loaded',
   'admin.title': 'Administration',
   'admin.notLoaded': 'The administration could not be loaded',
   'role.all': 'all sites',

@@ -16,7 +16,17 @@ export interface Both {
 export type Params = Record<string, string | number | Both>;
 
 export function t(key: Key, params: Params = {}): string {
-  const text: string = (prefs.lang === 'zh' ? zh : en)[key];
+  return filled((prefs.lang === 'zh' ? zh : en)[key], params);
+}
+
+/** The `t` of a view that loads its own words, each as Chinese and English. */
+export function translator<K extends string>(words: Record<K, [string, string]>) {
+  return (key: K, params: Params = {}): string => (
+    filled(words[key]?.[prefs.lang === 'zh' ? 0 : 1] ?? key, params)
+  );
+}
+
+function filled(text: string, params: Params): string {
   return text.replace(/\{(\w+)\}/g, (whole, name: string) => {
     const param = params[name] ?? whole;
     return typeof param === 'object' ? param[prefs.lang] : String(param);

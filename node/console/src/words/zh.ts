@@ -70,6 +70,8 @@ export const zh = {
   'role.system_admin': '系统管理员',
   'role.security_admin': '安全管理员',
   'role.auditor': '审计员',
+  'duty.title': '值班',
+  'duty.notLoaded': '值班页面未能载入',
   'admin.title': '管理',
   'admin.notLoaded': '管理页面未能载入',
   'role.all': '全部站点',

@@ -1,0 +1,70 @@
+<!-- The hand-over of one shift: everything that is open, and the signatures. -->
+<script lang="ts">
+  import { siteName } from '../state/acts';
+  import { session } from '../state/session.svelte';
+  import type { OpenItem, Role, ShiftLog } from './contract';
+  import OpenItems from './OpenItems.svelte';
+  import SheetHead from './SheetHead.svelte';
+  import Signatures from './Signatures.svelte';
+  import SignDialog from './SignDialog.svelte';
+  import TextDialog, { addition, type TextTask } from './TextDialog.svelte';
+  import { inLanguage, w } from './words';
+
+  /** What only a site's own node knows to be open. */
+  const LOCAL_KINDS = ['line', 'site', 'missed_call'];
+  let { log, onsaved }: { log: ShiftLog; onsaved: (log: ShiftLog) => void } = $props();
+  let role = $state<Role | null>(null);
+  let task = $state.raw<TextTask | null>(null);
+  const signed = $derived(log.hand_over.items);
+  const isOwn = $derived(log.site === session.who?.site);
+  /** A signed item has no key of its own, so it is recognised among the open ones by its text. */
+  const { stillOpen, later } = $derived.by(() => {
+    const [stillOpen, later] = [new Map<OpenItem, OpenItem>(), [...log.open]];
+    for (const item of signed ?? []) {
+      const at = later.findIndex((one) => one.kind === item.kind && one.text_zh === item.text_zh);
+      if (at >= 0) stillOpen.set(item, later.splice(at, 1)[0] ?? item);
+    }
+    return { stillOpen, later: signed ? later : [] };
+  });
+</script>
+
+{#snippet end(item: OpenItem)}
+  {@const open = log.open.includes(item) ? item : stillOpen.get(item)}
+  {@const text = inLanguage(item.text_zh, item.text_en)}
+  {#if open === undefined && (isOwn || !LOCAL_KINDS.includes(item.kind))}
+    <span class="tag tone-ok">{w('settled')}</span>
+  {:else if log.may_write && open?.shift_ms && open.entry}
+    {@const [shiftMs, entry] = [open.shift_ms, open.entry]}
+    <button
+      type="button" class="no-print" data-act="result"
+      onclick={() => (task = addition(log.site, shiftMs, entry, 'result', text))}
+    >
+      {w('add.result')}<span class="sr"> {text}</span>
+    </button>
+  {/if}
+{/snippet}
+
+<article
+  class="sheet" data-testid="hand-over" data-shift={log.starts_ms} data-done={log.handed_over}
+>
+  <SheetHead title={w('handOverOf', { site: siteName(log.site) })} {log}>
+    {#if log.handed_over}<span class="tag tone-ok">{w('handedOver')}</span>{/if}
+  </SheetHead>
+  {#if !isOwn}<p class="note tone-unknown">{w('knownThere')}</p>{/if}
+  <section>
+    <h4>
+      {w(signed ? 'openAtSigning' : 'openNow')}
+      <span class="count">{(signed ?? log.open).length}</span>
+    </h4>
+    <OpenItems items={signed ?? log.open} {end} />
+  </section>
+  {#if later.length > 0}
+    <section class:no-print={log.handed_over}>
+      <h4>{w('openSince')} <span class="count">{later.length}</span></h4>
+      <OpenItems items={later} {end} />
+    </section>
+  {/if}
+  <Signatures {log} onsign={(chosen) => (role = chosen)} />
+</article>
+{#if task}<TextDialog {task} {onsaved} onclose={() => (task = null)} />{/if}
+{#if role}<SignDialog {log} {role} {onsaved} onclose={() => (role = null)} />{/if}

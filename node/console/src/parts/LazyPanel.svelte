@@ -1,0 +1,31 @@
+<!-- A view whose code is loaded when it is opened. The heading is there at once, so that it can take
+     the focus. -->
+<script lang="ts" generics="View">
+  import type { Snippet } from 'svelte';
+  import { t } from '../words/i18n.svelte';
+  import Empty from './Empty.svelte';
+
+  interface Props {
+    name: 'admin' | 'duty' | 'recordings';
+    /** What to do if it cannot be loaded. */
+    advice?: string;
+    code: Promise<{ default: View }>;
+    children: Snippet<[View]>;
+  }
+  let { name, advice, code, children }: Props = $props();
+</script>
+
+<section class="panel" aria-labelledby="detail-title" data-testid={name}>
+  <div class="panel-head">
+    <h2 id="detail-title" tabindex="-1">{t(`${name}.title`)}</h2>
+  </div>
+  {#await code}
+    <Empty title={t('app.loading')} icon="dots" testid="{name}-loading" />
+  {:then loaded}
+    {@render children(loaded.default)}
+  {:catch}
+    <Empty title={t(`${name}.notLoaded`)} text={advice} icon="broken" testid="{name}-not-loaded">
+      <button type="button" onclick={() => location.reload()}>{t('recordings.reload')}</button>
+    </Empty>
+  {/await}
+</section>
