@@ -17,21 +17,23 @@ build=(clang g++ git libclang-dev libgstreamer-plugins-base1.0-dev libgstreamer1
 # (prlimit), the voice that speaks texts; the demo's children end with it (setpriv). The
 # address of a site with two nodes: it moves (ip), is told (arping), and whoever takes it
 # asks first whether it is not cut off itself (ping). What backups are encrypted with (age).
+# The font of reports in PDF.
 run=(
-    age espeak-ng gstreamer1.0-libav gstreamer1.0-plugins-base gstreamer1.0-plugins-good
-    gstreamer1.0-plugins-ugly iproute2 iputils-arping iputils-ping util-linux
+    age espeak-ng fonts-wqy-microhei gstreamer1.0-libav gstreamer1.0-plugins-base
+    gstreamer1.0-plugins-good gstreamer1.0-plugins-ugly iproute2 iputils-arping iputils-ping
+    util-linux
 )
 # The demo's cameras (gst-rtsp-server from Python).
 demo=(
     gir1.2-gst-plugins-base-1.0 gir1.2-gst-rtsp-server-1.0 gstreamer1.0-plugins-ugly python3-gi
 )
-# A browser and its Chinese letters; the power-cut test's disk image; address and
+# A browser; the power-cut test's disk image; address and
 # link tools for the stories; recordings in many formats (gst-launch), and `kill`;
 # telephones (baresip, sipp, and what PJSIP's Python side is installed with); the data that
 # releases left (xz).
 # The fuzzers need nothing more: libFuzzer comes with its crate.
 test=(
-    baresip-core chromium e2fsprogs fonts-wqy-microhei gstreamer1.0-tools iproute2 mount procps
+    baresip-core chromium e2fsprogs gstreamer1.0-tools iproute2 mount procps
     prometheus python3-venv sip-tester util-linux xz-utils
 )
 # The carrier and the old exchange of `make accept-office`.

@@ -25,13 +25,14 @@ const DOORS: [(&str, &[&str]); 9] = [
 
 /// Each crate of ours and those of ours it may name; `*` is all of them. As
 /// drawn in docs/en/architecture.md.
-const LAYERS: [(&str, &[&str]); 13] = [
+const LAYERS: [(&str, &[&str]); 14] = [
     ("weir-model", &[]),
     ("weir-dispatch", &["weir-model"]),
     ("weir-transport", &["weir-model"]),
     ("weir-consensus", &["weir-dispatch", "weir-transport", "weir-model"]),
     ("weir-ops", &["weir-model"]),
     ("weir-phonebook", &["weir-model"]),
+    ("weir-report", &[]),
     ("weir-media-rules", &["weir-model"]),
     ("weir-gstreamer", &["weir-model"]),
     ("weir-media", &["weir-gstreamer", "weir-media-rules", "weir-model"]),
@@ -45,6 +46,7 @@ const LAYERS: [(&str, &[&str]); 13] = [
             "weir-model",
             "weir-ops",
             "weir-phonebook",
+            "weir-report",
             "weir-transport",
         ],
     ),
@@ -69,7 +71,7 @@ const IMPURE: [&str; 9] = [
 ];
 
 /// Every test binary links the world once more.
-const TEST_BINARIES: usize = 8;
+const TEST_BINARIES: usize = 9;
 
 pub(crate) fn check(tree: &Tree, graph: &Metadata, found: &mut Vec<Finding>) -> Result<()> {
     for package in graph.workspace_packages() {

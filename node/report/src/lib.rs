@@ -1,0 +1,82 @@
+//! An incident's report, set on A4 as PDF and as Word. The crate reads no file and no clock: the
+//! same report always gives the same bytes.
+
+mod docx;
+mod font;
+mod jpeg;
+mod layout;
+mod pdf;
+mod style;
+#[cfg(test)]
+mod tests;
+mod text;
+
+pub use docx::docx;
+pub use pdf::pdf;
+
+/// Where Debian's `fonts-wqy-microhei` puts the font that [`pdf()`] is meant for.
+pub const FONT_PATH: &str = "/usr/share/fonts/truetype/wqy/wqy-microhei.ttc";
+
+/// More columns would leave no room for words on A4.
+const COLUMNS_MAX: usize = 16;
+
+/// Every string is plain text: a line break breaks the line, and nothing is markup.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Report {
+    pub title: String,
+    /// "zh-CN" or "en".
+    pub lang: &'static str,
+    /// Labels and their values, under the title.
+    pub head: Vec<(String, String)>,
+    /// Paragraphs under the head.
+    pub remarks: Vec<String>,
+    pub columns: Vec<Column>,
+    pub rows: Vec<Row>,
+    /// On each page, beside the page's number.
+    pub footer: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Column {
+    pub title: String,
+    /// The column's width, relative to the other columns' shares.
+    pub share: u16,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Row {
+    /// Missing cells are empty; surplus cells become further lines of the last column.
+    pub cells: Vec<String>,
+    /// A JPEG, shown in the last cell under its text.
+    pub picture: Option<Vec<u8>>,
+}
+
+#[derive(Debug, PartialEq, Eq, thiserror::Error)]
+pub enum ReportError {
+    #[error(
+        "字体无法使用，请重新安装 fonts-wqy-microhei，或改为导出 Word / \
+         the font cannot be used; reinstall fonts-wqy-microhei, or export as Word"
+    )]
+    Font,
+    #[error(
+        "表格有 {0} 列，请使用 1 至 {COLUMNS_MAX} 列 / \
+         the table has {0} columns; use 1 to {COLUMNS_MAX}"
+    )]
+    Columns(usize),
+    #[error(
+        "页脚或列标题过长，页面容不下正文，请缩短 / \
+         the footer or a column's title leaves no room on the page; shorten it"
+    )]
+    NoRoom,
+    #[error(
+        "无法生成文件，请减少记录或图片后重试 / \
+         the file cannot be packed; try again with fewer rows or pictures ({0})"
+    )]
+    Packing(String),
+}
+
+impl From<std::io::Error> for ReportError {
+    fn from(error: std::io::Error) -> Self {
+        Self::Packing(error.to_string())
+    }
+}
