@@ -5,6 +5,7 @@ pub(crate) mod client;
 pub(crate) mod command;
 mod conference;
 mod directory;
+mod duty;
 mod journal;
 pub(crate) mod journal_file;
 pub(crate) mod local_time;
@@ -159,6 +160,9 @@ pub(crate) enum Command {
     /// What is wrong, until somebody has seen it / 告警
     #[command(subcommand)]
     Alarm(AlarmCommand),
+    /// Shifts, the duty log, hand-overs and roll calls / 值班、值班日志、交接班与查岗点名
+    #[command(subcommand)]
+    Duty(duty::DutyCommand),
     /// Emergency mode of a site / 战时模式
     #[command(subcommand)]
     Emergency(EmergencyCommand),

@@ -7,6 +7,7 @@ mod cli;
 mod clock_and_random;
 mod config;
 mod consensus;
+mod duty;
 mod effects;
 mod failover;
 mod folder;
@@ -23,6 +24,7 @@ mod run_owner;
 mod runtime_state;
 #[cfg(test)]
 mod samples;
+mod search;
 mod sheet_worker;
 mod sounds;
 mod telephony;

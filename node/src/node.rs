@@ -14,6 +14,7 @@ use weir_transport::{Ca, Identity, Link, ShaperControl};
 use crate::broadcast::Broadcasts;
 use crate::config::Config;
 pub(crate) use crate::consensus::{Consensus, Runtime};
+use crate::duty::RollCallCounters;
 use crate::effects::conferences::NodeConferences;
 use crate::effects::sms::Gateway;
 use crate::failover::Pairing;
@@ -22,6 +23,7 @@ use crate::password::Passwords;
 use crate::recordings::Recordings;
 use crate::records::Records;
 use crate::runtime_state::{ProposalCounters, RuntimeState};
+use crate::search::JournalSearch;
 use crate::sounds::Sounds;
 use crate::telephony::Telephony;
 use crate::telephony::sites::Sites;
@@ -58,6 +60,8 @@ pub(crate) struct Node {
     pub(crate) live: LiveValues,
     pub(crate) recordings: Arc<Recordings>,
     pub(crate) broadcasts: Broadcasts,
+    pub(crate) roll_calls: Arc<RollCallCounters>,
+    pub(crate) search: JournalSearch,
     pub(crate) extras: RuntimeState,
 }
 

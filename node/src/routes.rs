@@ -18,9 +18,10 @@ use crate::api::phone_book::IMPORT_MAX_BYTES;
 use crate::api::plans::PageOrder;
 use crate::api::{
     self, Problem, alarms, backup, board, broadcasts, calls, cameras, changes, cluster,
-    conference_opening, conferences, directory, directory_history, doctor, drafts, drain,
-    emergency_mode, journal, members, orders, people, phone_book, plans, queues, recording_sound,
-    recordings, rehearsal, secrets, sounds, telephones, trunks, upgrade, voicemail,
+    conference_opening, conferences, directory, directory_history, doctor, drafts, drain, duty_log,
+    emergency_mode, hand_over, journal, members, orders, people, phone_book, plans, queues,
+    recording_sound, recordings, rehearsal, roll_calls, secrets, shifts, sounds, telephones,
+    trunks, upgrade, voicemail,
 };
 use crate::node::Node;
 use crate::web::rights::{self, Access, needs};
@@ -91,6 +92,7 @@ fn table() -> impl Iterator<Item = Route> {
         plan_routes(),
         call_routes(),
         record_routes(),
+        duty_routes(),
         queue_routes(),
         media_routes(),
         journal_routes(),
@@ -286,6 +288,32 @@ fn record_routes() -> Vec<Route> {
             emergency_mode::set,
         ),
         https(GET, "/api/v1/supervision", Access::SignedIn, emergency_mode::supervision),
+    ]
+}
+
+/// The handlers judge who may write, at the socket too: everything here is signed by a person.
+fn duty_routes() -> Vec<Route> {
+    let anybody = || Access::SignedIn;
+    vec![
+        both(GET, "/api/v1/sites/{site}/shifts", anybody(), shifts::list),
+        both(GET, "/api/v1/sites/{site}/shifts/{shift}", anybody(), duty_log::show),
+        both(POST, "/api/v1/sites/{site}/shifts/{shift}/replacements", anybody(), shifts::replace),
+        both(POST, "/api/v1/sites/{site}/shifts/{shift}/entries", anybody(), duty_log::write),
+        both(
+            POST,
+            "/api/v1/sites/{site}/shifts/{shift}/entries/{entry}/additions",
+            anybody(),
+            duty_log::add,
+        ),
+        both(
+            PUT,
+            "/api/v1/sites/{site}/shifts/{shift}/reports/{topic}",
+            anybody(),
+            duty_log::report,
+        ),
+        both(POST, "/api/v1/sites/{site}/shifts/{shift}/signatures", anybody(), hand_over::sign),
+        both(GET, "/api/v1/roll-calls", anybody(), roll_calls::list),
+        both(POST, "/api/v1/roll-calls", anybody(), roll_calls::call),
     ]
 }
 

@@ -313,6 +313,8 @@ async fn start(
         live: media.live,
         recordings: media.recordings,
         broadcasts: media.broadcasts,
+        roll_calls: media.duty_room.counters,
+        search: media.search,
     });
     take_up(&node, (&inbound, readied), tasks, stop).await?;
     Ok(node)

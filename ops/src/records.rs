@@ -1,4 +1,4 @@
-//! Recordings, alarms and emergency mode as Prometheus sees them.
+//! Recordings, alarms, duty and emergency mode as Prometheus sees them.
 
 use prometheus::Registry;
 
@@ -15,6 +15,9 @@ pub struct RecordsReading {
     pub alarms_active: u64,
     pub alarms_unacknowledged: u64,
     pub emergency_mode: bool,
+    pub duty_officers: u64,
+    /// Of its duty room, by whether somebody answered.
+    pub roll_calls: Vec<Counted>,
 }
 
 pub(crate) fn records(registry: &Registry, reading: &RecordsReading) -> prometheus::Result<()> {
@@ -31,6 +34,10 @@ pub(crate) fn records(registry: &Registry, reading: &RecordsReading) -> promethe
     )?;
     let help = "Alarms of the site that nobody has acknowledged.";
     gauge(registry, "weir_alarms_unacknowledged", help, reading.alarms_unacknowledged)?;
+    let help = "Officers of the site's current shift.";
+    gauge(registry, "weir_duty_officers", help, reading.duty_officers)?;
+    let help = "Roll calls of the site's duty room.";
+    by_word(registry, "weir_roll_calls_total", help, "result", &reading.roll_calls)?;
     let help = "1 while the site is in emergency mode.";
     gauge(registry, "weir_emergency_mode", help, reading.emergency_mode.into())
 }

@@ -6,6 +6,7 @@ mod basin;
 mod broadcast;
 mod conference;
 mod cut;
+mod duty;
 mod hotline;
 mod lamps;
 mod orange;

@@ -1,6 +1,8 @@
 //! Alarms: something is wrong, and stays on every screen until it is over and a named person has
 //! seen it. Only the site that raised one clears it.
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::{NodeId, PersonId, SiteId, WallMs};
@@ -16,6 +18,10 @@ pub enum AlarmEvent {
     },
     Acknowledged,
     Cleared,
+    /// Written before somebody on duty is rung for it, so that he never is twice.
+    Rung {
+        person: PersonId,
+    },
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -34,6 +40,7 @@ pub struct Alarm {
     pub raised: Option<RaisedAlarm>,
     /// Who was first.
     pub acknowledged: Option<(WallMs, PersonId)>,
+    pub rung: BTreeSet<PersonId>,
     cleared: Vec<(SiteId, WallMs)>,
 }
 
@@ -63,6 +70,7 @@ impl RecordState for Alarm {
                 self.acknowledged = known.into_iter().chain(who.map(|who| (at, who))).min();
             }
             AlarmEvent::Cleared => self.cleared.push((site, at)),
+            AlarmEvent::Rung { person } => _ = self.rung.insert(person),
         }
     }
 

@@ -4,3 +4,5 @@
 pub mod alarm;
 pub mod emergency_mode;
 pub mod plan;
+pub mod roll_call;
+pub mod shift;

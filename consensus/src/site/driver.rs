@@ -8,7 +8,7 @@ use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use weir_dispatch::plan::{Input, Now, Output, PlanEngine};
-use weir_model::directory::Directory;
+use weir_model::directory::{Directory, DutyTeam};
 use weir_model::id::{ConversationId, IntentId, NodeId, SiteId};
 use weir_model::intent::{IntentStatus, Mode};
 use weir_model::journal::{CallEnd, EffectResult, Fact, FactBody, Head, Merge, Proof, Salt};
@@ -49,6 +49,7 @@ pub struct SiteSettings {
     pub wall: WallClock,
     pub salt: SaltSource,
     pub calls: ResumedCalls,
+    pub on_duty: OnDuty,
     /// Where the site has two nodes: whether its devices are ours at this moment. The
     /// machine then rests until [`Site::serve`]. `None`: they always are.
     pub holds: Option<IsActiveNode>,
@@ -57,6 +58,9 @@ pub struct SiteSettings {
 /// A random salt for the texts of a fact; `None`: the host gives no randomness, and they are
 /// written where they cannot be erased.
 pub type SaltSource = Arc<dyn Fn() -> Option<Salt> + Send + Sync>;
+
+/// The site's shift at this moment, after all swaps.
+pub type OnDuty = Arc<dyn Fn(&Directory) -> DutyTeam + Send + Sync>;
 
 /// Asked right before anything is done; it must know at once.
 pub type IsActiveNode = Arc<dyn Fn() -> bool + Send + Sync>;
@@ -374,6 +378,7 @@ impl<D: Disk, E: Effects> Driver<D, E> {
             return;
         }
         self.wait_for_devices().await;
+        self.home.set_on_duty((self.settings.on_duty)(&self.directory()));
         let mut inputs = VecDeque::from([input]);
         while let Some(input) = inputs.pop_front() {
             let tells_outcome = matches!(input, Input::Outcome { .. });

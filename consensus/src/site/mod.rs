@@ -21,6 +21,7 @@ mod receive;
 mod records;
 mod restore;
 mod resumed_calls;
+mod search;
 mod ship;
 mod takeover;
 mod unwritten;
@@ -31,7 +32,7 @@ mod withdraw;
 
 pub use active_nodes::ActiveNodes;
 pub use closing::CallWriter;
-pub use driver::{IsActiveNode, SaltSource, Site, SiteOpenError, SiteSettings};
+pub use driver::{IsActiveNode, OnDuty, SaltSource, Site, SiteOpenError, SiteSettings};
 pub use effects::{EffectReport, Effects};
 pub use erasure::{ERASED_AT_ONCE_MAX, EraseError};
 pub use gate::IntentGate;
@@ -43,6 +44,9 @@ pub use outbox::{Delivery, Order, Outbox};
 pub use records::{OpenTest, RecordError, RecordTable, UndeliveredFact, open_test};
 pub use restore::{Newest, lay};
 pub use resumed_calls::ResumedCalls;
+pub use search::{
+    Describe, FactIndex, FactMatches, FactPlace, FactQuery, Term, folded, text_terms, word_terms,
+};
 pub use view::SiteView;
 pub use wire::{ShipFrame, ShipOpening, SiteRequest, SiteResponse};
 pub use withdraw::Aborts;

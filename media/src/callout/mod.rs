@@ -14,13 +14,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::sync::{AcquireError, Semaphore, SemaphorePermit, oneshot};
+use tokio::sync::{AcquireError, Semaphore, SemaphorePermit, mpsc, oneshot};
 use tokio::time::{Instant, sleep_until, timeout_at};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 pub use weir_media_rules::callout::CalloutOutcome;
 use weir_model::directory::Codec;
-use weir_model::journal::EffectKey;
 
 pub use recording::CalloutRecording;
 
@@ -35,7 +34,6 @@ const CALLS_MAX: usize = 192;
 /// One person to be rung.
 #[derive(Debug, Clone)]
 pub struct CalloutOrder {
-    pub key: EffectKey,
     /// A registered number: the person's telephone, or a trunk.
     pub to: String,
     /// Through a trunk: the number outside.
@@ -47,6 +45,8 @@ pub struct CalloutOrder {
     pub from_name: String,
     /// The key that acknowledges.
     pub ack: char,
+    /// Takes the keys before it, which are wrong ones otherwise.
+    pub typed: Option<mpsc::Sender<char>>,
     pub ring: Duration,
     /// It does not ring before then: its line was full a moment ago.
     pub begins: Instant,

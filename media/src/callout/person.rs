@@ -185,7 +185,7 @@ impl Person {
                 heard = self.player_events.recv() => self.key(heard),
                 () = sleep_until(wake) => Some(CalloutInput::Tick),
             };
-            let mut next = input;
+            let mut next = input.filter(|input| !self.is_typed(*input));
             while let Some(input) = next.take() {
                 for output in self.rules.step(self.now_ms(), input) {
                     match output {
@@ -199,6 +199,18 @@ impl Person {
                     }
                 }
             }
+        }
+    }
+
+    /// Passes a key on, where the order wants what is typed.
+    fn is_typed(&self, input: CalloutInput) -> bool {
+        match (input, &self.order.typed) {
+            (CalloutInput::Key(key), Some(typed)) if key != self.order.ack => {
+                // More keys than it holds are no code.
+                let _ = typed.try_send(key);
+                true
+            }
+            _ => false,
         }
     }
 

@@ -5,8 +5,6 @@ use std::net::SocketAddr;
 use tokio::net::UdpSocket;
 use tokio::sync::{mpsc, watch};
 use tokio::time::timeout;
-use weir_model::id::{ActivationId, PersonId, StepId};
-use weir_model::journal::Target;
 
 use super::*;
 use crate::audio::siren;
@@ -97,14 +95,8 @@ fn field<'m>(message: &'m str, name: &str) -> &'m str {
 }
 
 fn order() -> CalloutOrder {
-    let key = EffectKey {
-        activation: ActivationId::default(),
-        step: StepId::new("s1").unwrap(),
-        target: Target::Person(PersonId::new("li").unwrap()),
-        attempt: 1,
-    };
     CalloutOrder {
-        key,
+        typed: None,
         to: NUMBER.into(),
         dial: None,
         others: false,

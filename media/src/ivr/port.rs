@@ -182,6 +182,10 @@ impl IvrPort {
     fn read(&mut self, mut recorder: Option<&mut Recorder>) -> Option<(char, DtmfMethod)> {
         let (mut pressed, mut buffer) = (None, [0; 1_500]);
         for _ in 0..DATAGRAMS_PER_STEP_MAX {
+            // A second key stays in the socket until the next step.
+            if pressed.is_some() {
+                break;
+            }
             let Ok((len, from)) = self.port.receive(PortKind::Rtp, &mut buffer) else { break };
             // Only the relay sends here.
             if from != self.audio.towards {

@@ -56,11 +56,7 @@ pub(crate) async fn set(
     headers: HeaderMap,
     Json(SwitchChange { on }): Json<SwitchChange>,
 ) -> Result<Json<EmergencyModeAnswer>, Problem> {
-    let Some(site) = node.directory().sites.get(site.as_str()).map(|site| site.id.clone()) else {
-        return Err(Problem::bad_request(format!(
-            "目录中没有站点 {site:?}，请核对 / the directory has no site {site:?}; check the name"
-        )));
-    };
+    let site = super::shifts::known_site(&node.directory(), &site)?;
     let who = author(&node, &headers)?.person;
     node.records.set_emergency_mode((&site, &node.directory()), on, who).await?;
     Ok(Json(shown(&node)))

@@ -146,6 +146,7 @@ fn records(node: &Node) -> RecordsReading {
     let is_ours =
         |alarm: &&Alarm| alarm.raised.as_ref().is_some_and(|one| one.site == node.config.site);
     let ours = || open.iter().map(|(_, alarm)| alarm).filter(is_ours);
+    let team = node.records.on_duty(&node.directory(), crate::clock_and_random::wall());
     RecordsReading {
         recording: load(&counters.active),
         recording_bytes: load(&counters.bytes),
@@ -158,6 +159,11 @@ fn records(node: &Node) -> RecordsReading {
         alarms_active: ours().filter(|alarm| alarm.cleared().is_none()).count() as u64,
         alarms_unacknowledged: ours().filter(|alarm| alarm.acknowledged.is_none()).count() as u64,
         emergency_mode: node.records.is_emergency_mode(),
+        duty_officers: team.officers.len() as u64,
+        roll_calls: vec![
+            ("answered", load(&node.roll_calls.answered)),
+            ("missed", load(&node.roll_calls.missed)),
+        ],
     }
 }
 

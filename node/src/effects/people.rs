@@ -2,13 +2,15 @@
 //! which way a text goes. It refuses to send a message twice whose fate nobody
 //! knows, and to call ringing an acknowledgement.
 
+mod person_call;
+
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use std::vec::IntoIter;
 
 use bytes::Bytes;
-use tokio::sync::{Semaphore, oneshot, watch};
+use tokio::sync::{Semaphore, watch};
 use tokio::time::{Instant, timeout, timeout_at};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
@@ -16,13 +18,15 @@ use weir_consensus::site::EffectReport;
 use weir_consensus::store::AppliedView;
 use weir_dispatch::plan::{EffectAction, EffectOrder, dedupe};
 use weir_media::audio::Clip;
-use weir_media::callout::{CalloutEnd, CalloutOrder, CalloutOutcome, Callouts};
+use weir_media::callout::{CalloutEnd, CalloutOutcome, Callouts};
 use weir_media::recording::CallRecorder;
 use weir_media::sip::{MessageError, Sip};
 use weir_media::transcode::silence_of;
 use weir_model::directory::{Codec, Contact, Directory, Person, Sound, ack_prompt, call_back};
 use weir_model::id::{Extension, Hash, SiteId};
 use weir_model::journal::{EffectKey, EffectResult, Proof, Target};
+
+pub(crate) use person_call::PersonCall;
 
 use super::sms::{Gateway, SmsOutcome};
 use crate::sounds::Sounds;
@@ -159,40 +163,23 @@ impl People {
         let EffectAction::Call { person, numbers, sound, ack, ring_s, .. } = &order.action else {
             return None;
         };
-        let Some((sip, callouts)) = &self.phones else { return Some(no_way()) };
-        let agreed = self.agreed.borrow().state.clone();
-        let (clips, siren) = self.announcement((order.version, sound), *ack).await;
-        let (from, from_name) = shown(&agreed.directory, &self.site);
-        let ways = self.contact_numbers(&agreed.directory, numbers);
-        let recording = self.recording(&agreed.directory, order.version, person);
-        let mut search = ContactAttempt::new(ways, order.key.attempt, siren);
-        while let Some(way) = search.way(Instant::now(), window_ends) {
-            let dial = way.dial.clone();
-            // A slow line is better than one that is not there; a full one is tried again.
-            let mut left = search.left.as_slice().iter();
-            let others = search.full || left.any(|next| sip.is_registered(&next.number));
-            let callout = CalloutOrder {
-                key: order.key.clone(),
-                to: way.number,
-                others: way.dial.is_some() && others,
-                dial: way.dial,
-                from: from.clone(),
-                from_name: from_name.clone(),
-                ack: char::from_digit(u32::from(*ack), 10).unwrap_or('1'),
-                ring: Duration::from_secs(u64::from(*ring_s)),
-                begins: search.begins,
-                window_ends,
-                clips: clips.clone(),
-                recording: recording.clone(),
-            };
-            let (done, rung) = oneshot::channel();
-            callouts.ring(callout, cease.clone(), done);
-            let rung = rung.await.ok()?;
-            if search.learn(dial, rung) {
-                break;
-            }
+        if self.phones.is_none() {
+            return Some(no_way());
         }
-        Some(search.last)
+        let directory = self.agreed.borrow().state.directory.clone();
+        let (clips, is_siren) = self.announcement((order.version, sound), *ack).await;
+        let call = PersonCall {
+            numbers,
+            clips,
+            is_siren,
+            ack: char::from_digit(u32::from(*ack), 10).unwrap_or('1'),
+            typed: None,
+            ring: Duration::from_secs(u64::from(*ring_s)),
+            attempt: order.key.attempt,
+            window_ends,
+            recording: self.recording(&directory, order.version, person),
+        };
+        self.ring(call, cease).await
     }
 
     /// How a person can be rung, one way after the other: telephones of this site,

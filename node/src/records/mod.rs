@@ -3,6 +3,7 @@
 
 pub(crate) mod delivery;
 pub(crate) mod runs;
+pub(crate) mod shifts;
 pub(crate) mod supervision;
 
 use std::collections::BTreeMap;
@@ -15,10 +16,12 @@ use weir_consensus::disk::RocksDisk;
 use weir_consensus::site::{InboxFull, RecordError, RecordTable, Site, open_test};
 use weir_dispatch::alarm::{Alarm, AlarmEvent};
 use weir_dispatch::emergency_mode::{EmergencyMode, EmergencyModeEvent};
+use weir_dispatch::roll_call::RollCall;
+use weir_dispatch::shift::Shift;
 use weir_media::recording::Recording;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::Directory;
-use weir_model::id::{PersonId, RecordId, SiteId};
+use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
 use weir_model::journal::{About, RecordEvent};
 use weir_model::record::{RecordHeader, RecordState};
 
@@ -68,11 +71,14 @@ pub(crate) struct Records {
     table: Arc<OnceLock<RecordTable<RocksDisk>>>,
     alarms: Arc<watch::Sender<OpenAlarms>>,
     modes: Arc<watch::Sender<EmergencyModes>>,
+    /// The site's current shift and the next, by their starts: calls cannot wait for the disk.
+    shifts: Arc<watch::Sender<BTreeMap<WallMs, Shift>>>,
 }
 
 impl Records {
     pub(crate) fn new(own: SiteId) -> Self {
-        Self { own, table: Arc::default(), alarms: Arc::default(), modes: Arc::default() }
+        let (table, alarms, modes, shifts) = Default::default();
+        Self { own, table, alarms, modes, shifts }
     }
 
     pub(crate) async fn start(
@@ -86,11 +92,15 @@ impl Records {
             open_test::<EmergencyMode>(),
             open_test::<Recording>(),
             open_test::<QueueRecord>(),
+            open_test::<RollCall>(),
+            open_test::<Shift>(),
         ];
         let table = RecordTable::new(sites.me, site.clone(), sites.agreed.clone(), &kinds);
         // There is one for the node's life.
         let _ = self.table.set(table.clone());
         self.show_modes().await;
+        let directory = sites.agreed.borrow().state.directory.clone();
+        self.load_shifts(&directory).await;
         tasks.spawn(table.clone().follow(stop.clone()));
         tasks.spawn(delivery::deliver(table.clone(), sites.clone(), stop.clone()));
         tasks.spawn(self.clone().show(table, stop.clone()));

@@ -12,12 +12,14 @@ use weir_media::call::Exchange;
 use weir_media::conference::Conferences;
 use weir_media::ivr::IvrCall;
 use weir_media::leg::Dialler;
-use weir_model::id::SiteId;
+use weir_model::directory::{Directory, DutyTeam};
+use weir_model::id::{SiteId, WallMs};
 
 use super::TelephonyParts;
 use super::hotline::Hotline;
 use super::number_settings::{NumberSettingsTable, VoicemailMode};
 use super::roaming::Roaming;
+use crate::records::Records;
 
 /// How often it is looked who talks in a conference.
 const CONFERENCE_LOOK_INTERVAL: Duration = Duration::from_secs(1);
@@ -31,11 +33,22 @@ pub(crate) struct TelephoneActivity {
     settings: Option<NumberSettingsTable>,
     /// `None`: nobody has brought a number.
     roaming: Option<Roaming>,
+    /// `None`: nobody is on duty.
+    records: Option<Records>,
 }
 
 impl TelephoneActivity {
-    pub(super) fn new(settings: NumberSettingsTable, roaming: Roaming) -> Self {
-        Self { settings: Some(settings), roaming: Some(roaming), ..Self::default() }
+    pub(super) fn new(settings: NumberSettingsTable, roaming: Roaming, records: Records) -> Self {
+        Self {
+            settings: Some(settings),
+            roaming: Some(roaming),
+            records: Some(records),
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn on_duty(&self, directory: &Directory, now: WallMs) -> DutyTeam {
+        self.records.as_ref().map(|records| records.on_duty(directory, now)).unwrap_or_default()
     }
 
     /// From now on it is known who is busy.

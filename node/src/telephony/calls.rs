@@ -4,6 +4,7 @@
 //! caller anywhere but to telephones of this one and lines that it shares.
 
 mod groups;
+mod shift;
 #[cfg(test)]
 mod tests;
 mod visitors;
@@ -81,7 +82,8 @@ pub(crate) fn router(
                     group.called.get_or_insert_with(|| dialled.to_owned());
                 }
                 // Who follows a group is called for whoever made it, not by the caller's rights.
-                let is_group = matches!(plan.route(dialled), Dialled::RingGroup(_));
+                let is_group =
+                    matches!(plan.route(dialled), Dialled::RingGroup(_) | Dialled::DutyRoom { .. });
                 if proof == CallerAuthentication::Password && !is_group {
                     outside_max = plan.own_call_outside(&rights, number, &route)?;
                 }
@@ -283,7 +285,7 @@ impl Plan<'_> {
     /// Where a caller without a password is led: to the site's duty, and nowhere else.
     fn for_help(&self, dialled: &str) -> Result<Route, Declined> {
         match self.route(dialled) {
-            Dialled::Emergency { groups } => Ok(emergency(&groups, "")),
+            Dialled::Emergency { groups } => Ok(self.shift_first(emergency(&groups, ""), "")),
             Dialled::Outside { number, .. } if is_emergency(&number) => self.for_help(&number),
             _ => Err(declined(
                 403,
@@ -354,16 +356,18 @@ impl Plan<'_> {
 
     fn lead(&self, from: &str, dialled: &str) -> Result<Route, Declined> {
         let groups = match self.route_with_visitors(dialled) {
-            Dialled::Emergency { groups } => return Ok(emergency(&groups, from)),
+            Dialled::Emergency { groups } => {
+                return Ok(self.shift_first(emergency(&groups, from), from));
+            }
             Dialled::DutyRoom { numbers } => {
-                let group = plain(&numbers, from, DUTY_ROOM_RING_TIMEOUT_MS);
-                if group.numbers.is_empty() {
+                let groups = self.duty_room(numbers, from);
+                if groups.iter().all(|group| group.numbers.is_empty()) {
                     return Err(declined(
                         486,
                         "值班室只有本机，无人可呼 / nobody but you is in the duty room",
                     ));
                 }
-                vec![group]
+                groups
             }
             Dialled::Local(number) if number.as_str() == from => {
                 return Err(declined(486, "您拨的是本机号码 / this is your own number"));

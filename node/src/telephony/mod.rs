@@ -210,7 +210,7 @@ async fn groundwork(
     let ivr = Some(IvrDialler { ports: ports()?, calls });
     let roaming = Roaming::new(given.sites, phones.clone(), numbers.clone());
     let hot_desks = roaming.hot_desks();
-    let activity = TelephoneActivity::new(numbers.clone(), roaming.clone());
+    let activity = TelephoneActivity::new(numbers.clone(), roaming.clone(), given.records.clone());
     let lines = Arc::new(EmergencyLines {
         records: given.records.clone(),
         sites: given.sites.clone(),

@@ -19,6 +19,7 @@ use crate::broadcast::Broadcasts;
 use crate::clock_and_random;
 use crate::config::{Config, SpeechConfig};
 use crate::consensus::{Consensus, Runtime};
+use crate::duty::Duty;
 use crate::effects::camera_pulls::CameraPulls;
 use crate::effects::conferences::NodeConferences;
 use crate::effects::drill::{DrillSink, PageExtent, Rehearsal};
@@ -31,6 +32,7 @@ use crate::membership::indirect_liveness::IndirectLiveness;
 use crate::password::Passwords;
 use crate::recordings::{Recordings, rules};
 use crate::records::Records;
+use crate::search::JournalSearch;
 use crate::sounds::Sounds;
 use crate::sounds::versions::Versions;
 use crate::telephony::drain::Drain;
@@ -57,6 +59,8 @@ pub(super) struct SiteMedia {
     pub(super) records: Records,
     pub(super) recordings: Arc<Recordings>,
     pub(super) broadcasts: Broadcasts,
+    pub(super) duty_room: Duty,
+    pub(super) search: JournalSearch,
 }
 
 fn sites(
@@ -138,13 +142,14 @@ pub(super) async fn media(
     let with = (telephony.as_deref(), &broadcasts);
     let devices = devices(config, with, &sounds, consensus, tasks, stop).await?;
     let people = people(config, (telephony.as_deref(), gateway), &sounds, consensus, tasks);
-    let sms = people.gateway.clone();
+    let duty_room = duty_room(&people, telephony.as_deref(), (&records, &sites, &passwords));
     let drivers = (devices, people, rooms.clone(), camera_pulls(&pictures, tasks, stop));
     let resumed = telephony.as_ref().map(|one| one.resumed.clone()).unwrap_or_default();
-    let settings = site_settings(config, me, resumed, holds);
+    let settings = site_settings(config, (me, &records), resumed, holds);
     let site = start_site(config, settings, disk, consensus, (drivers, tasks, stop)).await?;
     records.start((&site, &sites), tasks, stop).await;
     recordings.start(begun, tasks, stop);
+    duty_room.start(tasks, stop);
     if let Some((telephony, of_calls)) = telephony.as_ref().zip(of_calls) {
         write_down(of_calls, &site, config, &rooms, tasks);
         telephony::lamps::start(telephony, &live, &sites);
@@ -152,19 +157,36 @@ pub(super) async fn media(
         tasks.spawn(sites.clone().watch(voice, telephony.conferences.clone(), stop.clone()));
     }
     Ok(SiteMedia {
+        search: JournalSearch::start((config, &records, &sites, &sounds), tasks, stop)?,
+        sms: duty_room.people.gateway.clone(),
         sounds,
         sites,
         live,
         telephony,
         rooms,
         pictures,
-        sms,
+        duty_room,
         site,
         passwords,
         records,
         recordings,
         broadcasts,
     })
+}
+
+fn duty_room(
+    people: &People,
+    telephony: Option<&Telephony>,
+    (records, sites, passwords): (&Records, &Sites, &Passwords),
+) -> Duty {
+    Duty {
+        records: records.clone(),
+        sites: sites.clone(),
+        people: people.clone(),
+        numbers: telephony.map(|one| one.numbers.clone()),
+        passwords: passwords.clone(),
+        counters: Arc::default(),
+    }
 }
 
 fn camera_pulls(
@@ -182,16 +204,18 @@ fn camera_pulls(
 
 fn site_settings(
     config: &Config,
-    node: NodeId,
+    (node, records): (NodeId, &Records),
     calls: site::ResumedCalls,
     holds: Option<site::IsActiveNode>,
 ) -> site::SiteSettings {
+    let records = records.clone();
     site::SiteSettings {
         node,
         site: config.site.clone(),
         wall: Arc::new(clock_and_random::wall),
         salt: Arc::new(|| clock_and_random::mint().ok()),
         calls,
+        on_duty: Arc::new(move |directory| records.on_duty(directory, clock_and_random::wall())),
         holds,
     }
 }

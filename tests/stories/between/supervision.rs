@@ -62,7 +62,7 @@ calls_max = 2
 reserved = 1
 "#;
 
-async fn desk(sites: &mut Sites, number: &str) -> Result<Baresip> {
+pub(super) async fn desk(sites: &mut Sites, number: &str) -> Result<Baresip> {
     let (account, folder) = (sites.account(number)?, sites.folder(number));
     let mut phone = Baresip::start(&folder, &account, Answers::ByHand, Codec::Pcma).await?;
     phone.registered(PATIENCE).await?;
@@ -221,6 +221,8 @@ async fn in_emergency_mode_urgent_calls_go_first_and_all_are_recorded() -> Resul
     journal_says(&mut sites, &R3, &["allowed to release the call of 5101, announced"]).await?;
 
     outside.over(MOBILES[0], PATIENCE).await?;
+    first.forget();
+    second.forget();
     second.dial("5101")?;
     first.called(PATIENCE).await?;
     first.answer()?;

@@ -2,10 +2,10 @@
 
 use anyhow::{Result, ensure};
 use serde_json::Value;
-use weir_tests::phones::{Answers, Baresip, Conduct, Way};
+use weir_tests::phones::{Answers, Conduct, Way};
 use weir_tests::wait::eventually_every;
 
-use super::{LOOK, PATIENCE, PCMA, Site, decoded_s, directory, hears, loud_s, tone_s};
+use super::{LOOK, PATIENCE, PCMA, Site, decoded_s, directory, heard_s, hears, loud_s, tone_s};
 
 const HOTLINE: &str = r#"
 [[queue]]
@@ -62,10 +62,6 @@ async fn open(hotline: &str) -> Result<Site> {
     let mut site = Site::open().await?;
     site.apply(&(directory(&["r3"]) + hotline)).await?;
     Ok(site)
-}
-
-fn heard_s(phone: &Baresip) -> Result<f64> {
-    Ok(phone.heard()?.iter().map(loud_s).sum())
 }
 
 #[tokio::test(flavor = "multi_thread")]

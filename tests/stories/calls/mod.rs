@@ -291,6 +291,11 @@ pub(crate) fn decoded_s(phone: &Baresip) -> Result<f64> {
     Ok(phone.heard()?.iter().map(tone_s).sum())
 }
 
+/// How long a baresip heard any sound so far.
+pub(crate) fn heard_s(phone: &Baresip) -> Result<f64> {
+    Ok(phone.heard()?.iter().map(loud_s).sum())
+}
+
 /// How long a PJSIP heard the tone so far.
 pub(crate) fn recorded_s(phone: &Pjsua) -> Result<f64> {
     Ok(tone_s(&phone.heard_so_far()?))

@@ -4,12 +4,7 @@
 use anyhow::{Result, ensure};
 use weir_tests::phones::{Answers, Baresip, Conduct, Pjsua};
 
-use super::{PATIENCE, PCMA, Site, decoded_s, directory, hears, loud_s};
-
-/// All that a baresip has heard.
-fn heard_s(phone: &Baresip) -> Result<f64> {
-    Ok(phone.heard()?.iter().map(loud_s).sum())
-}
+use super::{PATIENCE, PCMA, Site, decoded_s, directory, heard_s, hears};
 
 /// Both hear another second of each other.
 async fn hear_each_other(one: &Baresip, other: &Baresip) -> Result<()> {

@@ -42,7 +42,7 @@ impl PlanEngine {
         let key = key_of(run, step, &target, one.attempts.saturating_add(1));
         let (epoch, mode, ends) = (self.epoch, run.mode, now.wall_of(until));
         let begun = FactBody::EffectBegun { key: key.clone(), epoch, why, mode, until: ends };
-        let members = directory.attendees(asked, &self.site);
+        let members = directory.attendees_in_shift(asked, &self.site, &self.on_duty);
         if members.iter().all(|one| one.numbers.is_empty()) {
             let result = EffectResult::too_few(0, asked.min_join);
             let (proof, since) = (Proof::default(), now.wall);

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use weir_model::directory::Directory;
+use weir_model::directory::{Directory, DutyTeam};
 use weir_model::id::{ActivationId, IntentId, NodeId, SiteId, WallMs};
 use weir_model::intent::{IntentStatus, OrderEffect};
 use weir_model::journal::{CallEnd, EffectKey, EffectResult, FactBody, Proof};
@@ -39,6 +39,8 @@ pub struct PlanEngine {
     pub(super) activations: BTreeMap<ActivationId, Activation>,
     pub(super) calls: CallLog,
     pub(super) conferences: ConferenceLog,
+    /// Called first, where a roster has them.
+    pub(super) on_duty: DutyTeam,
     pub(super) life: TimeBase,
     /// What the host's clock said last, as far as the journal tells; time never starts
     /// earlier.
@@ -69,6 +71,7 @@ impl PlanEngine {
             activations: BTreeMap::new(),
             calls: CallLog::default(),
             conferences: ConferenceLog::default(),
+            on_duty: DutyTeam::default(),
             life: TimeBase::Live,
             floor: WallMs(0),
             fell: WallMs(0),
@@ -80,6 +83,10 @@ impl PlanEngine {
     #[cfg(feature = "planted")]
     pub fn plant(&mut self, planted: PlantedBugs) {
         self.planted = planted;
+    }
+
+    pub fn set_on_duty(&mut self, team: DutyTeam) {
+        self.on_duty = team;
     }
 
     pub fn epoch(&self) -> u64 {

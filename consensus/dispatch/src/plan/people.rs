@@ -238,7 +238,7 @@ impl StepRun {
 impl PlanEngine {
     /// The members of a roster as targets, in the order of calling.
     pub(super) fn people(&self, directory: &Directory, roster: &RosterName) -> Vec<Target> {
-        let members = directory.members(roster, &self.site);
+        let members = directory.members_in_shift(roster, &self.site, &self.on_duty);
         let mut people: Vec<PersonId> = members.into_iter().map(|member| member.person).collect();
         people.truncate(TARGETS_MAX);
         // The roster may have grown since the launch was judged.
@@ -346,7 +346,7 @@ impl PlanEngine {
         due: DueMember<'_>,
     ) -> NextCallee {
         let (tries, wanted) = (1 + call.retry as usize, step.evidence());
-        let members = directory.members(&call.roster, &self.site);
+        let members = directory.members_in_shift(&call.roster, &self.site, &self.on_duty);
         let member = members.into_iter().find(|one| one.person == *due.member);
         let substitutes = member.map(|one| one.substitutes).unwrap_or_default();
         for person in std::iter::once(due.member.clone()).chain(substitutes) {

@@ -239,7 +239,7 @@ impl Directory {
         groups.into_iter().filter(|group| !group.is_empty()).collect()
     }
 
-    fn duty_desk(&self, site: &SiteId) -> Option<Extension> {
+    pub fn duty_desk(&self, site: &SiteId) -> Option<Extension> {
         let number = format!("{}{DUTY_DESK}", self.sites.get(site)?.prefix);
         let desk = self.extensions.get(number.as_str())?;
         (desk.site == *site).then(|| desk.number.clone())
@@ -247,7 +247,7 @@ impl Directory {
 
     /// A person's telephones at `site`: the one of the contacts, then those that
     /// they own; each once.
-    fn telephones(&self, site: &SiteId, person: &Person, into: &mut Vec<Extension>) {
+    pub fn telephones(&self, site: &SiteId, person: &Person, into: &mut Vec<Extension>) {
         let contact = person.contacts.extension.as_ref();
         let contact = contact.and_then(|number| self.extensions.get(number));
         let owned = self.extensions.values().filter(|one| one.owner.as_ref() == Some(&person.id));

@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 
 use super::calendar::Calendar;
 use super::dial_up::DialUp;
+use super::duty::DutySchedule;
 use super::entry::EntryFields;
 use super::menu::Menu;
 use super::person_details::PersonDetails;
@@ -53,6 +54,7 @@ pub(super) fn body_fields(resource: &Resource) -> Option<EntryFields> {
         Menu::KIND => ("number", renamed(unusual::<Menu>(resource)?, "steps", "step")),
         Calendar::KIND => ("id", renamed(unusual::<Calendar>(resource)?, "seasons", "season")),
         DialUp::KIND => ("speaker", unusual::<DialUp>(resource)?),
+        DutySchedule::KIND => ("site", unusual::<DutySchedule>(resource)?),
         RecordingPolicy::KIND => ("site", unusual::<RecordingPolicy>(resource)?),
         SupervisionRule::KIND => {
             let mut rule = table(&serde_json::from_str::<SupervisionRule>(&resource.body).ok()?);

@@ -5,6 +5,7 @@
 use super::Change;
 use super::calendar::Calendar;
 use super::dial_up::DialUp;
+use super::duty::DutySchedule;
 use super::fault::{Findings, Problem, fault};
 use super::menu::Menu;
 use super::person_details::PersonDetails;
@@ -159,6 +160,7 @@ impl Resource {
         match self.name.kind() {
             _ if self.version != BODY_VERSION => None,
             Calendar::KIND => Some(Self::check_as::<Calendar>),
+            DutySchedule::KIND => Some(Self::check_as::<DutySchedule>),
             RingGroup::KIND => Some(Self::check_as::<RingGroup>),
             CallQueue::KIND => Some(Self::check_as::<CallQueue>),
             PersonDetails::KIND => Some(Self::check_as::<PersonDetails>),

@@ -21,7 +21,7 @@ const LOOK_INTERVAL: Duration = Duration::from_millis(100);
 const SWEEP_INTERVAL: Duration = Duration::from_secs(10);
 
 /// The last fact that was read of each incarnation.
-type Cursors = BTreeMap<(NodeId, Incarnation), u64>;
+pub(in crate::site) type Cursors = BTreeMap<(NodeId, Incarnation), u64>;
 
 impl<D: Disk> RecordTable<D> {
     /// From the end of the upgrade until `stop`.
@@ -81,6 +81,8 @@ impl<D: Disk> RecordTable<D> {
                 }
             }
             cursors.insert((node, incarnation), seq);
+            self.read_up_to
+                .send_if_modified(|all| all.insert((node, incarnation), seq) != Some(seq));
         }
         Ok(())
     }

@@ -18,9 +18,11 @@ use weir_model::id::{NodeId, RecordId, WallMs};
 use weir_model::journal::{About, Fact, FactBody, RecordEvent};
 use weir_model::record::RecordState;
 
+pub(super) use follow::Cursors;
+
 use super::driver::Site;
 use super::inbox::{InboxFull, SiteInput};
-use super::journal::JournalError;
+use super::journal::{JournalError, Reader};
 use crate::disk::{Batch, Disk, Family, Limit, Pair};
 use crate::store::AppliedView;
 
@@ -71,9 +73,10 @@ pub struct RecordTable<D> {
     writes: Arc<Mutex<()>>,
     /// How often each kind has changed.
     changes: Arc<watch::Sender<BTreeMap<String, u64>>>,
+    read_up_to: Arc<watch::Sender<Cursors>>,
 }
 
-async fn in_time<T>(work: impl Future<Output = io::Result<T>>) -> io::Result<T> {
+pub(super) async fn in_time<T>(work: impl Future<Output = io::Result<T>>) -> io::Result<T> {
     timeout(DISK_TIMEOUT, work).await.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()))
 }
 
@@ -85,15 +88,24 @@ impl<D: Disk> RecordTable<D> {
         agreed: watch::Receiver<Arc<AppliedView>>,
         kinds: &[OpenTest],
     ) -> Self {
-        let (writes, changes) = Default::default();
-        Self { me, site, agreed, kinds: kinds.into(), writes, changes }
+        let (writes, changes, read_up_to) = Default::default();
+        Self { me, site, agreed, kinds: kinds.into(), writes, changes, read_up_to }
+    }
+
+    pub(super) fn reader(&self) -> &Reader<D> {
+        self.site.reader()
+    }
+
+    /// How far each journal is in the table.
+    pub(super) fn read_up_to(&self) -> watch::Receiver<Cursors> {
+        self.read_up_to.subscribe()
     }
 
     fn disk(&self) -> &D {
         &self.site.reader().disk
     }
 
-    fn check_level(&self) -> Result<(), RecordError> {
+    pub(super) fn check_level(&self) -> Result<(), RecordError> {
         let is_upgraded = self.agreed.borrow().state.level() >= SEALED_LEVEL;
         is_upgraded.then_some(()).ok_or(RecordError::NotUpgraded)
     }

@@ -3,7 +3,7 @@
 use weir_media::call::PREEMPTED_CODE;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::ExtensionKind;
-use weir_model::id::Extension;
+
 use weir_model::journal::{CallEnd, FactBody, LeaveReason};
 
 use super::context::{Context, fallback, message};
@@ -18,18 +18,7 @@ impl Context<'_> {
 
     /// Whose telephone a number is, however it is written; the number itself where nobody's.
     fn caller(&self, number: &str) -> String {
-        let directory = self.directory;
-        let owner = directory.extensions.values().find(|one| one.number.as_str() == number);
-        let owner = owner.and_then(|one| directory.people.get(one.owner.as_ref()?));
-        let reached = || {
-            directory.people.values().find(|one| {
-                let contacts = &one.contacts;
-                let mobile = contacts.mobile.as_deref();
-                contacts.extension.as_ref().map(Extension::as_str) == Some(number)
-                    || mobile.is_some_and(|known| self.numbering.is_same(known, number))
-            })
-        };
-        owner.or_else(reached).map_or_else(|| number.to_owned(), |known| known.name.clone())
+        self.owner(number).map_or_else(|| number.to_owned(), |known| known.name.clone())
     }
 }
 

@@ -1,18 +1,21 @@
 //! What a sentence about a fact needs: names, and what the fact is about.
 
-use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::collections::{BTreeMap, HashMap};
+use std::sync::{Arc, OnceLock};
 
 use weir_dispatch::plan::{ActivationStatus, Mirror};
 use weir_model::cluster::refusal::BilingualText;
-use weir_model::directory::{Directory, Numbering, PAGE_PREFIX, Sound, StepKind};
-use weir_model::id::{ActivationId, AudioId, Hash, IntentId, PersonId, PlanId, StepId, WallMs};
+use weir_model::directory::{Directory, Numbering, PAGE_PREFIX, Person, Sound, StepKind};
+use weir_model::id::{
+    ActivationId, AudioId, Hash, IntentId, PersonId, PlanId, SiteId, StepId, WallMs,
+};
 use weir_model::intent::{
     Broadcast, Intent, IntentBody, LIVE_PLAN, Mode, RECORDED_PLAN, TYPED_PLAN,
 };
 use weir_model::journal::{Fact, FactBody, Target};
 
 use crate::sounds::versions::Versions;
+use crate::telephony::calls::leads_outside;
 
 /// Most characters of a recording's text that stand for it.
 const TEXT_MAX: usize = 24;
@@ -27,6 +30,8 @@ pub(crate) struct Context<'a> {
     pub(super) runs: BTreeMap<ActivationId, &'a ActivationStatus>,
     /// The request for a page says what it plays.
     pub(super) facts: &'a [Arc<Fact>],
+    /// Whose each telephone is, and each mobile in its one form.
+    owners: Arc<OnceLock<[HashMap<String, &'a Person>; 2]>>,
 }
 
 pub(super) fn message(zh: impl Into<String>, en: impl Into<String>) -> BilingualText {
@@ -40,7 +45,47 @@ impl<'a> Context<'a> {
         facts: &'a [Arc<Fact>],
     ) -> Self {
         let runs = runs.into_iter().map(|run| (run.id, run)).collect();
-        Self { directory, versions, numbering, runs, facts }
+        Self { directory, versions, numbering, runs, facts, owners: Arc::default() }
+    }
+
+    /// The same names, for the facts of one run.
+    pub(crate) fn of_run(&self, facts: &'a [Arc<Fact>]) -> Self {
+        let (numbering, owners) = (self.numbering.clone(), self.owners.clone());
+        Self { numbering, runs: BTreeMap::new(), facts, owners, ..*self }
+    }
+
+    /// Whose telephone a number is, however it is written.
+    pub(crate) fn owner(&self, number: &str) -> Option<&'a Person> {
+        let [telephones, mobiles] = self.owners.get_or_init(|| {
+            let (directory, mut telephones, mut mobiles) =
+                (self.directory, HashMap::new(), HashMap::new());
+            // Of several the first counts, and an owner before who is only reached there.
+            for person in directory.people.values().rev() {
+                let contacts = &person.contacts;
+                telephones.extend(contacts.extension.as_ref().map(|one| (one.to_string(), person)));
+                mobiles.extend(
+                    contacts.mobile.as_ref().map(|one| (self.numbering.one_form(one), person)),
+                );
+            }
+            for telephone in directory.extensions.values() {
+                let owner = telephone.owner.as_ref().and_then(|id| directory.people.get(id));
+                telephones.extend(owner.map(|owner| (telephone.number.to_string(), owner)));
+            }
+            [telephones, mobiles]
+        });
+        telephones.get(number).or_else(|| mobiles.get(&self.numbering.one_form(number))).copied()
+    }
+
+    /// A line to the outside is none.
+    pub(crate) fn is_telephone_of(&self, site: &SiteId, number: &str) -> bool {
+        let known = self.directory.extensions.get(number);
+        known.is_some_and(|one| one.site == *site && !leads_outside(one.kind))
+    }
+
+    pub(super) fn site(&self, id: &SiteId) -> BilingualText {
+        let known = self.directory.sites.get(id);
+        let zh = known.map_or(id.as_str(), |site| &site.name_zh);
+        message(zh, known.and_then(|site| site.name_en.as_deref()).unwrap_or(id.as_str()))
     }
 
     pub(super) fn person(&self, id: &PersonId) -> String {
@@ -48,7 +93,7 @@ impl<'a> Context<'a> {
     }
 
     /// Where that version is gone, today's name still says which plan it was.
-    pub(super) fn plan(&self, id: &PlanId, version: Hash) -> BilingualText {
+    pub(crate) fn plan(&self, id: &PlanId, version: Hash) -> BilingualText {
         let then = self.versions.plan(id, version);
         let then = then.as_deref().unwrap_or(self.directory);
         if let Some(plan) = then.plans.get(id) {
@@ -67,10 +112,10 @@ impl<'a> Context<'a> {
     }
 
     /// What was launched, and in which mode.
-    pub(super) fn launched(&self, run: &ActivationId) -> Option<(&PlanId, Hash, Mode)> {
+    pub(crate) fn launched(&self, run: &ActivationId) -> Option<(&PlanId, Hash, Mode)> {
         let shown = self.runs.get(run).map(|run| (&run.plan, run.version, run.mode));
         shown.or_else(|| {
-            self.facts.iter().rev().find_map(|fact| match &fact.body {
+            self.facts.iter().find_map(|fact| match &fact.body {
                 FactBody::ActivationStarted { activation, plan, version, mode, .. }
                     if activation == run =>
                 {
@@ -138,7 +183,7 @@ impl<'a> Context<'a> {
         message(join(|one| &one.zh, "、"), join(|one| &one.en, ", "))
     }
 
-    pub(super) fn kind(&self, run: &ActivationId, step: &StepId) -> Option<StepKind> {
+    pub(crate) fn kind(&self, run: &ActivationId, step: &StepId) -> Option<StepKind> {
         let (plan, version, _) = self.launched(run)?;
         let then = self.versions.plan(plan, version)?;
         let mut steps = then.plans.get(plan)?.steps.iter();

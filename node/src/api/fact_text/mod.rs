@@ -3,6 +3,7 @@
 
 mod calls;
 mod context;
+mod duty;
 mod plans;
 mod records;
 #[cfg(test)]
@@ -16,6 +17,7 @@ use weir_model::journal::{ErasedTexts, Fact, FactBody, Target};
 pub(crate) use context::Context;
 pub(crate) use context::broadcast_name;
 use context::{fallback, message, mode};
+pub(crate) use duty::{attendance, log_channel, report_topic, signer_role};
 pub(crate) use plans::{ending, state, why};
 
 use crate::run_owner::RunOwner;

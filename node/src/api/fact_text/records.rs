@@ -34,7 +34,8 @@ fn known(fact: &Fact, about: &Context<'_>) -> Option<BilingualText> {
     };
     (RecordEntry::read::<Recording>(fact).map(|entry| recording(&entry, &id, &who)))
         .or_else(|| RecordEntry::read::<QueueRecord>(fact).map(|entry| queue(&entry)))
-        .or_else(|| RecordEntry::read::<Alarm>(fact).map(|entry| alarm(&entry, &who)))
+        .or_else(|| RecordEntry::read::<Alarm>(fact).map(|entry| alarm(&entry, about, &who)))
+        .or_else(|| super::duty::line(fact, about, &who))
         .or_else(|| RecordEntry::read::<EmergencyMode>(fact).map(|entry| mode(&entry, about, &who)))
         .or_else(|| {
             RecordEntry::read::<SupervisionRecord>(fact).map(|entry| supervision(&entry, about))
@@ -90,9 +91,17 @@ fn recording(entry: &RecordEntry<RecordingEvent>, id: &str, who: &BilingualText)
     message(zh, en)
 }
 
-fn alarm(entry: &RecordEntry<AlarmEvent>, who: &BilingualText) -> BilingualText {
+fn alarm(
+    entry: &RecordEntry<AlarmEvent>,
+    about: &Context<'_>,
+    who: &BilingualText,
+) -> BilingualText {
     let [zh, en] = texts(entry);
-    match entry.event {
+    match &entry.event {
+        AlarmEvent::Rung { person } => {
+            let name = about.person(person);
+            message(format!("告警无人确认，呼叫 {name}"), format!("{name} is rung for an alarm"))
+        }
         AlarmEvent::Raised { .. } => message(format!("告警：{zh}"), format!("alarm: {en}")),
         AlarmEvent::Acknowledged => {
             message(format!("{}确认告警", who.zh), format!("{} acknowledges an alarm", who.en))
@@ -107,9 +116,7 @@ fn mode(
     who: &BilingualText,
 ) -> BilingualText {
     let EmergencyModeEvent::Switched { site, mode } = &entry.event;
-    let known = about.directory.sites.get(site);
-    let name_zh = known.map_or(site.as_str(), |site| &site.name_zh);
-    let name_en = known.and_then(|site| site.name_en.as_deref()).unwrap_or(site.as_str());
+    let BilingualText { zh: name_zh, en: name_en } = about.site(site);
     let (zh, en) = if mode.on { ("开启", "on") } else { ("关闭", "off") };
     message(
         format!("{}{zh}{name_zh}的战时模式", who.zh),

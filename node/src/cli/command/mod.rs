@@ -12,6 +12,7 @@ mod cluster;
 mod conference;
 mod directory;
 mod doctor;
+mod duty;
 mod identity;
 mod journal;
 mod manual;
@@ -199,6 +200,7 @@ async fn ask(command: Command) -> anyhow::Result<()> {
         Command::Recording(command) => recording::run(command).await,
         Command::Alarm(command) => alarm::alarm(command).await,
         Command::Queue(command) => queue::run(command).await,
+        Command::Duty(command) => duty::run(command).await,
         Command::Emergency(command) => alarm::emergency(command).await,
         Command::Trunk(command) => trunk::run(command).await,
         Command::Sound(command) => sound::run(command).await,

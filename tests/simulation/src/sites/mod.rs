@@ -51,7 +51,9 @@ impl SimSite {
         drop(SimRuntime::spawn(learn(dice, tell)));
         let (wall_too, calls) = (wall.clone(), ResumedCalls::default());
         let salt: SaltSource = Arc::new(|| Some([7; 16]));
-        let settings = SiteSettings { node, site, wall: wall_too, salt, calls, holds: None };
+        let on_duty: weir_consensus::site::OnDuty = Arc::new(|_| Default::default());
+        let settings =
+            SiteSettings { node, site, wall: wall_too, salt, calls, on_duty, holds: None };
         let edge = Arc::new(Edge::new(world, node, wall.clone()));
         let stop = CancellationToken::new();
         let (mine, now) = (stop.clone(), agreed.clone());

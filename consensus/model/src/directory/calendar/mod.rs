@@ -2,7 +2,7 @@
 //! season. It refuses days and hours that it cannot read, and knows no clock: the time is an
 //! argument.
 
-mod text;
+pub(super) mod text;
 
 use serde::{Deserialize, Serialize};
 use time::{Date, OffsetDateTime, Weekday};
@@ -15,7 +15,7 @@ use text::{day_of_year, days, hours, utc_offset};
 
 const ENTRIES_MAX: usize = 64;
 /// Of the whole country.
-const CHINA: &str = "+08:00";
+pub(super) const CHINA: &str = "+08:00";
 
 /// Kind `calendar`, under its id. Days and hours are as somebody wrote them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -97,17 +97,7 @@ impl ResourceBody for Calendar {
     const KIND: &'static str = "calendar";
 
     fn check(&self, _id: &str, _known: &Directory, found: &mut Findings<'_>) {
-        if utc_offset(&self.utc_offset).is_none() {
-            let offset = &self.utc_offset;
-            let fault = fault!(
-                BadValue,
-                "{offset:?} 不是时差",
-                "{offset:?} is not a UTC offset",
-                "写成 \"+08:00\" 的形式",
-                "write it like \"+08:00\"",
-            );
-            found.add("utc_offset", fault);
-        }
+        check_utc_offset(&self.utc_offset, found);
         found.some("hours", self.hours.len());
         check_hours("hours", &self.hours, found);
         for (key, list) in [("holidays", &self.holidays), ("workdays", &self.workdays)] {
@@ -139,6 +129,19 @@ impl ResourceBody for Calendar {
             }
             check_hours(&format!("season.{at}.hours"), &season.hours, found);
         }
+    }
+}
+
+pub(super) fn check_utc_offset(offset: &str, found: &mut Findings<'_>) {
+    if utc_offset(offset).is_none() {
+        let fault = fault!(
+            BadValue,
+            "{offset:?} 不是时差",
+            "{offset:?} is not a UTC offset",
+            "写成 \"+08:00\" 的形式",
+            "write it like \"+08:00\"",
+        );
+        found.add("utc_offset", fault);
     }
 }
 

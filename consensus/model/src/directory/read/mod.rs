@@ -2,6 +2,7 @@
 //! at once, each with its line and its remedy. It touches no disk: it is handed
 //! the text. A mistake is named once; what merely follows from it is not.
 
+mod duty;
 mod fields;
 mod lines;
 mod nearest;
@@ -20,6 +21,7 @@ use toml::de::{DeTable, DeValue};
 use super::calendar::Calendar;
 use super::check::check_record;
 use super::dial_up::DialUp;
+use super::duty::DutySchedule;
 use super::entry::EntryFields;
 use super::export::{Origin, entry_text};
 use super::fault::{Fault, FaultCode, Problem, fault};
@@ -156,6 +158,7 @@ struct ResourceSection {
 const RESOURCE_SECTIONS: &[ResourceSection] = &[
     ResourceSection { word: RingGroup::KIND, zh: "振铃组", read: records::ring_group },
     ResourceSection { word: Calendar::KIND, zh: "日历", read: records::calendar },
+    ResourceSection { word: DutySchedule::KIND, zh: "值班表", read: duty::schedule },
     ResourceSection { word: CallQueue::KIND, zh: "队列", read: telephony::queue },
     ResourceSection { word: Menu::KIND, zh: "语音菜单", read: telephony::menu },
     ResourceSection {

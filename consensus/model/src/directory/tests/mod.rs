@@ -4,6 +4,7 @@
 mod changes;
 mod dial;
 mod drafts;
+mod duty;
 mod hostile;
 mod numbers;
 mod reading;

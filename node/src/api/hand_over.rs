@@ -1,0 +1,258 @@
+//! The hand-over of a shift (交接班): everything that is open, and the signatures under it. Nobody
+//! signs for an item that he was not shown.
+
+use axum::Json;
+use axum::extract::{Path, State};
+use axum::http::HeaderMap;
+use serde::{Deserialize, Serialize};
+use weir_dispatch::shift::{OpenItemKind, Shift, ShiftChange, SignerRole};
+use weir_model::id::RecordId;
+
+use super::alarms::SignedBy;
+use super::decision::{Shared, key};
+use super::duty_log::{ShiftDetail, TEXT_CHARS_MAX, limited};
+use super::fact_text::{Context, signer_role};
+use super::shifts::{DutyRequest, conflict};
+use super::{Problem, trunks};
+use crate::records::shifts::SiteShift;
+use crate::telephony::calls::name_of;
+
+/// Shifts of all sites that have an open matter.
+const OPEN_SHIFTS_MAX: usize = 4_096;
+/// Items of one kind that are named; the rest is counted.
+const ITEMS_PER_KIND_MAX: usize = 50;
+const ITEM_CHARS_MAX: usize = 300;
+
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(crate) struct OpenItem {
+    pub(crate) key: String,
+    pub(crate) kind: OpenItemKind,
+    pub(crate) text_zh: String,
+    pub(crate) text_en: String,
+    /// Of a matter: where it was logged.
+    pub(crate) shift_ms: Option<u64>,
+    pub(crate) entry: Option<String>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct SignatureAnswer {
+    pub(crate) role: SignerRole,
+    pub(crate) note: String,
+    pub(crate) written: SignedBy,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct HandOverAnswer {
+    /// What was open at the first signature.
+    pub(crate) items: Option<Vec<OpenItem>>,
+    pub(crate) signatures: Vec<SignatureAnswer>,
+    pub(crate) may_sign: Vec<SignerRole>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct SignatureRequest {
+    pub(crate) role: SignerRole,
+    #[serde(default)]
+    pub(crate) note: String,
+    /// The keys of the items that the signer has seen.
+    #[serde(default)]
+    pub(crate) open: Vec<String>,
+}
+
+fn item(kind: OpenItemKind, id: impl std::fmt::Display, zh: &str, en: &str) -> OpenItem {
+    let [text_zh, text_en] = [zh, en].map(|text| match text.char_indices().nth(ITEM_CHARS_MAX) {
+        Some((end, _)) => format!("{}…", &text[..end]),
+        None => text.to_owned(),
+    });
+    let key = format!("{kind:?}/{id}").to_lowercase();
+    OpenItem { key, kind, text_zh, text_en, shift_ms: None, entry: None }
+}
+
+fn capped(mut items: Vec<OpenItem>) -> Vec<OpenItem> {
+    if let Some(kind) = items.get(ITEMS_PER_KIND_MAX).map(|one| one.kind) {
+        let more = items.split_off(ITEMS_PER_KIND_MAX).len();
+        items.push(item(kind, "more", &format!("另有 {more} 项"), &format!("and {more} more")));
+    }
+    items
+}
+
+impl DutyRequest<'_> {
+    fn open_alarms(&self) -> Vec<OpenItem> {
+        let alarms = self.node.records.alarms();
+        let own = alarms.iter().filter_map(|(id, alarm)| {
+            let text = &alarm.raised.as_ref().filter(|raised| raised.site == self.site)?.text;
+            Some(item(OpenItemKind::Alarm, id, &text.zh, &text.en))
+        });
+        own.collect()
+    }
+
+    async fn open_runs(&self) -> Result<Vec<OpenItem>, Problem> {
+        let (node, table, mut items) = (self.node, self.node.records.table()?, Vec::new());
+        for id in table.open_runs(&self.site).await? {
+            let Some(run) = table.run(id).await? else { continue };
+            let names = (&*self.directory, &*node.sounds.versions, node.config.numbering());
+            let plan = Context::new(names, [], &[]).plan(&run.plan, run.version);
+            let (zh, en) = (format!("{}正在执行", plan.zh), format!("{} is running", plan.en));
+            items.push(item(OpenItemKind::Run, RecordId(id.0), &zh, &en));
+        }
+        Ok(items)
+    }
+
+    /// Of this shift and all before it, the oldest first.
+    async fn open_matters(&self) -> Result<Vec<OpenItem>, Problem> {
+        let shifts = self.node.records.table()?.open::<Shift>(None, OPEN_SHIFTS_MAX).await?;
+        let mut items = Vec::new();
+        for (_, shift) in &shifts {
+            let Some((_, starts)) = shift.of.as_ref().filter(|(site, _)| *site == self.site) else {
+                continue;
+            };
+            for (id, entry) in shift.open_matters() {
+                let matter =
+                    item(OpenItemKind::Matter, id, &entry.content.text, &entry.content.text);
+                items.push((
+                    entry.at,
+                    OpenItem { shift_ms: Some(starts.0), entry: Some(id.clone()), ..matter },
+                ));
+            }
+        }
+        items.sort_by_key(|(at, _)| *at);
+        Ok(items.into_iter().map(|(_, item)| item).collect())
+    }
+
+    /// Lines, other sites and missed calls for help: only the site's own node knows of them.
+    fn open_here(&self) -> [Vec<OpenItem>; 3] {
+        let node = self.node;
+        if self.site != node.config.site {
+            return Default::default();
+        }
+        let lines =
+            trunks::shown(node).into_iter().filter(|line| line.state == "down").map(|line| {
+                let name = format!("{} {}", line.number, line.name);
+                let name = name.trim_end();
+                item(
+                    OpenItemKind::Line,
+                    &line.number,
+                    &format!("外线 {name} 中断"),
+                    &format!("line {name} is down"),
+                )
+            });
+        let is_lost =
+            |site| node.sites.peer_of(site).is_some_and(|peer| !node.sites.is_reachable(peer));
+        let sites =
+            self.directory.sites.values().filter(|one| one.id != self.site && is_lost(&one.id));
+        let sites = sites.map(|site| {
+            let (zh, en) = (&site.name_zh, site.name_en.as_deref().unwrap_or(site.id.as_str()));
+            item(
+                OpenItemKind::Site,
+                &site.id,
+                &format!("与{zh}失联"),
+                &format!("{en} is not reached"),
+            )
+        });
+        let missed = node.site.view().borrow().picture.calls.missed.clone();
+        let missed = missed.iter().map(|call| {
+            let from = format!("{} {}", name_of(&self.directory, &call.from), call.from);
+            let (zh, en) = (
+                format!("未接紧急来电：{}", from.trim()),
+                format!("missed call for help from {}", from.trim()),
+            );
+            item(OpenItemKind::MissedCall, call.call, &zh, &en)
+        });
+        [lines.collect(), sites.collect(), missed.collect()]
+    }
+
+    pub(super) async fn open_items(&self) -> Result<Vec<OpenItem>, Problem> {
+        let is_on = self.node.records.emergency_modes().borrow().contains_key(&self.site);
+        let mode = is_on.then(|| {
+            item(OpenItemKind::EmergencyMode, "on", "战时模式已开启", "emergency mode is on")
+        });
+        let kinds = [
+            Vec::from_iter(mode),
+            self.open_alarms(),
+            self.open_runs().await?,
+            self.open_matters().await?,
+        ];
+        Ok(kinds.into_iter().chain(self.open_here()).flat_map(capped).collect())
+    }
+
+    pub(super) fn hand_over(&self, shift: &SiteShift, next: &SiteShift) -> HandOverAnswer {
+        let handed = |items: Vec<(OpenItemKind, _)>| {
+            let item =
+                |(at, (kind, text)): (usize, (_, weir_model::cluster::refusal::BilingualText))| {
+                    item(kind, at, &text.zh, &text.en)
+                };
+            items.into_iter().enumerate().map(item).collect()
+        };
+        let signatures = shift.record.signatures.iter().map(|(role, (text, _))| SignatureAnswer {
+            role: *role,
+            note: text.text.clone(),
+            written: self.written(text).written,
+        });
+        let signer = self.writer().ok().filter(|_| shift.planned.starts <= self.now);
+        let may_sign = signer.map(|who| shift.record.may_sign(who, &shift.team(), &next.team()));
+        HandOverAnswer {
+            items: shift.record.handed_items().map(handed),
+            signatures: signatures.collect(),
+            may_sign: may_sign.unwrap_or_default(),
+        }
+    }
+
+    /// Writes down what is open, if the first signer has seen all of it.
+    async fn list_open(
+        &self,
+        shift: &SiteShift,
+        list: &str,
+        seen: &[String],
+    ) -> Result<(), Problem> {
+        let open = self.open_items().await?;
+        if let Some(OpenItem { text_zh, text_en, .. }) =
+            open.iter().find(|one| !seen.contains(&one.key))
+        {
+            return Err(conflict(format!(
+                "有新的未结事项：{text_zh}。请阅读后重新签字 / something more is open: {text_en}. Read it and \
+                 sign again"
+            )));
+        }
+        for (position, OpenItem { kind, text_zh, text_en, .. }) in open.into_iter().enumerate() {
+            let listed = ShiftChange::Listed { list: list.to_owned(), position, kind };
+            self.write(shift, listed, vec![text_zh, text_en]).await?;
+        }
+        Ok(())
+    }
+}
+
+pub(crate) async fn sign(
+    State(node): Shared,
+    Path((site, shift)): Path<(String, String)>,
+    headers: HeaderMap,
+    Json(SignatureRequest { role, note, open }): Json<SignatureRequest>,
+) -> Result<Json<ShiftDetail>, Problem> {
+    let asked = DutyRequest::new(&node, &site, &headers)?;
+    let (shift, note) =
+        (asked.begun_shift(&shift).await?, limited("note", &note, 0, TEXT_CHARS_MAX)?);
+    let signatures = &shift.record.signatures;
+    if signatures.get(&role).is_some_and(|(text, _)| text.who == asked.who) {
+        return asked.detail(&shift).await;
+    }
+    if !asked.hand_over(&shift, &asked.shift_at(shift.planned.ends).await?).may_sign.contains(&role)
+    {
+        let (zh, en) = signer_role(role);
+        return Err(conflict(format!(
+            "您现在不能作为{zh}签字：须是该班次的本人且尚未签过，领导最后签；替班请先登记 / you cannot sign as {en} \
+             now: it takes that seat in the shift, each signs once, and the leader does not sign \
+             first; enter a substitution if you stand in"
+        )));
+    }
+    let list = match signatures.values().min() {
+        Some((_, list)) => list.clone(),
+        None => {
+            // Not the request's key: a second try may find other items open.
+            let list = key(&HeaderMap::new())?.to_string();
+            asked.list_open(&shift, &list, &open).await?;
+            list
+        }
+    };
+    asked.write(&shift, ShiftChange::Signed { role, list }, vec![note]).await?;
+    asked.detail(&shift).await
+}

@@ -1,0 +1,298 @@
+//! Who is on duty when, and standing in for each other. It works at every site by itself.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::{Path, Query, State};
+use axum::http::{HeaderMap, StatusCode};
+use serde::{Deserialize, Serialize};
+use weir_dispatch::shift::ShiftChange;
+use weir_model::directory::{Action, Directory};
+use weir_model::id::{PersonId, SiteId, WallMs};
+
+use super::Problem;
+use super::decision::{Shared, author};
+use super::duty_log::ShiftDetail;
+use crate::clock_and_random;
+use crate::node::Node;
+use crate::records::shifts::SiteShift;
+
+const DAY_MS: u64 = 86_400_000;
+const DAYS_MAX: u64 = 62;
+/// How far ahead a shift can be named.
+const AHEAD_MAX_MS: u64 = 800 * DAY_MS;
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct SeatAnswer {
+    pub(crate) person: PersonId,
+    pub(crate) name: String,
+    /// Whom the schedule names.
+    pub(crate) planned: PersonId,
+    pub(crate) planned_name: String,
+    pub(crate) extension: Option<String>,
+    pub(crate) mobile: Option<String>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct ShiftAnswer {
+    pub(crate) starts_ms: u64,
+    pub(crate) ends_ms: u64,
+    pub(crate) leader: Option<SeatAnswer>,
+    pub(crate) officers: Vec<SeatAnswer>,
+    pub(crate) substitutes: Vec<SeatAnswer>,
+    pub(crate) entry_count: usize,
+    pub(crate) handed_over: bool,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct DutySiteAnswer {
+    pub(crate) site: SiteId,
+    pub(crate) now_ms: u64,
+    pub(crate) utc_offset_minutes: i16,
+    pub(crate) scheduled: bool,
+    pub(crate) may_write: bool,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct ShiftsAnswer {
+    #[serde(flatten)]
+    pub(crate) of: DutySiteAnswer,
+    pub(crate) shifts: Vec<ShiftAnswer>,
+}
+
+#[derive(Debug, Deserialize)]
+pub(crate) struct ShiftRange {
+    from_ms: Option<u64>,
+    days: Option<u64>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ReplacementRequest {
+    pub(crate) planned: PersonId,
+    pub(crate) by: PersonId,
+    /// A shift in which the two change places the other way round.
+    pub(crate) swap_with_ms: Option<u64>,
+}
+
+/// A request about the duty of one site.
+pub(super) struct DutyRequest<'a> {
+    pub(super) node: &'a Node,
+    pub(super) directory: Arc<Directory>,
+    pub(super) site: SiteId,
+    pub(super) who: Option<PersonId>,
+    pub(super) now: WallMs,
+}
+
+pub(super) fn conflict(detail: impl Into<String>) -> Problem {
+    Problem::new(StatusCode::CONFLICT, "shift", "未作改动 / nothing was changed", detail)
+}
+
+pub(super) fn known_site(directory: &Directory, site: &str) -> Result<SiteId, Problem> {
+    directory.sites.get(site).map(|site| site.id.clone()).ok_or_else(|| {
+        Problem::bad_request(format!(
+            "目录中没有站点 {site:?}，请核对 / the directory has no site {site:?}; check the name"
+        ))
+    })
+}
+
+/// For what a person writes at a site.
+pub(super) fn may_command(
+    directory: &Directory,
+    who: &PersonId,
+    site: &SiteId,
+) -> Result<(), Problem> {
+    let role = directory.best_role(who, Action::Page, site);
+    role.map(drop).map_err(|no| Problem::denied(format!("{} / {no}", no.zh())))
+}
+
+impl<'a> DutyRequest<'a> {
+    pub(super) fn new(node: &'a Node, site: &str, headers: &HeaderMap) -> Result<Self, Problem> {
+        let (directory, who) = (node.directory(), author(node, headers)?.person);
+        let site = known_site(&directory, site)?;
+        Ok(Self { node, directory, site, who, now: clock_and_random::wall() })
+    }
+
+    pub(super) fn writer(&self) -> Result<&PersonId, Problem> {
+        let who = self.who.as_ref().ok_or_else(Problem::who)?;
+        may_command(&self.directory, who, &self.site).map(|()| who)
+    }
+
+    pub(super) fn answer(&self) -> DutySiteAnswer {
+        let schedule = self.directory.duty_schedule(&self.site);
+        DutySiteAnswer {
+            site: self.site.clone(),
+            now_ms: self.now.0,
+            scheduled: schedule.as_ref().is_some_and(|one| !one.teams.is_empty()),
+            utc_offset_minutes: schedule.unwrap_or_default().utc_offset_minutes(),
+            may_write: self.writer().is_ok(),
+        }
+    }
+
+    pub(super) async fn shift_at(&self, at: WallMs) -> Result<SiteShift, Problem> {
+        if at.since(self.now) > AHEAD_MAX_MS {
+            return Err(Problem::bad_request(
+                "时间太远，请核对 / that is too far ahead; check the time",
+            ));
+        }
+        Ok(self.node.records.shift(&self.directory, &self.site, at).await?)
+    }
+
+    /// As a path names it.
+    pub(super) async fn shift(&self, named: &str) -> Result<SiteShift, Problem> {
+        let at = if named == "now" { Ok(self.now) } else { named.parse().map(WallMs) };
+        let unread =
+            "班次应为 now 或毫秒时间 / a shift is named by now, or by a time in milliseconds";
+        self.shift_at(at.map_err(|_| Problem::bad_request(unread))?).await
+    }
+
+    pub(super) async fn write(
+        &self,
+        shift: &SiteShift,
+        change: ShiftChange,
+        texts: Vec<String>,
+    ) -> Result<(), Problem> {
+        let (shift, who) = ((&*self.directory, shift), Some(self.writer()?));
+        Ok(self.node.records.change_shift(shift, who, change, texts).await?)
+    }
+
+    pub(super) fn name(&self, person: &PersonId) -> String {
+        self.directory.people.get(person).map_or_else(|| person.to_string(), |one| one.name.clone())
+    }
+
+    pub(super) fn line(&self, shift: &SiteShift) -> ShiftAnswer {
+        let (planned, team) = (&shift.planned.team, shift.team());
+        let seat = |planned: &PersonId| {
+            let person = shift.record.seated(planned);
+            let contacts = self.directory.people.get(person).map(|one| &one.contacts);
+            SeatAnswer {
+                person: person.clone(),
+                name: self.name(person),
+                planned: planned.clone(),
+                planned_name: self.name(planned),
+                extension: contacts.and_then(|one| one.extension.as_ref()).map(ToString::to_string),
+                mobile: contacts.and_then(|one| one.mobile.clone()),
+            }
+        };
+        let substitutes = planned.substitutes.iter().map(seat);
+        ShiftAnswer {
+            starts_ms: shift.planned.starts.0,
+            ends_ms: shift.planned.ends.0,
+            leader: planned.leader.as_ref().map(seat),
+            officers: planned.officers.iter().map(seat).collect(),
+            substitutes: substitutes.filter(|one| team.substitutes.contains(&one.person)).collect(),
+            entry_count: shift.record.entries.len(),
+            handed_over: shift.record.is_handed_over(),
+        }
+    }
+
+    /// What gives `by` the seat of `planned`. `None`: he has it.
+    fn replacement(
+        &self,
+        shift: &SiteShift,
+        planned: &PersonId,
+        by: &PersonId,
+    ) -> Result<Option<ShiftChange>, Problem> {
+        let (name, by_name) = (self.name(planned), self.name(by));
+        if !self.directory.people.contains_key(by) {
+            return Err(Problem::person_unknown(by.as_str()));
+        }
+        if shift.planned.ends <= self.now {
+            return Err(conflict(
+                "该班次已结束，请选择其他班次 / that shift is over; choose another",
+            ));
+        }
+        if !shift.planned.team.everybody().any(|one| one == planned) {
+            return Err(conflict(format!(
+                "值班表的该班次中没有 {name}，请核对 / the schedule has no {name} in that shift; check it"
+            )));
+        }
+        if shift.record.seated(planned) == by {
+            return Ok(None);
+        }
+        if shift.team().on_duty().any(|one| one == by) {
+            return Err(conflict(format!(
+                "{by_name} 已在该班次值班，请另选他人 / {by_name} is on duty in that shift already; choose \
+                 somebody else"
+            )));
+        }
+        let known = shift.record.replaced.get(planned).map_or(0, |(revision, ..)| *revision);
+        let (planned, by, revision) = (planned.clone(), by.clone(), known.saturating_add(1));
+        Ok(Some(ShiftChange::Replaced { planned, by, revision }))
+    }
+
+    /// What gives `person` the seat that `by` has in the other shift of a swap.
+    fn return_of_swap(
+        &self,
+        other: &SiteShift,
+        person: &PersonId,
+        by: &PersonId,
+    ) -> Result<Option<ShiftChange>, Problem> {
+        let seat_of =
+            |who| other.planned.team.on_duty().find(|seat| other.record.seated(seat) == who);
+        match (seat_of(by), seat_of(person)) {
+            (Some(seat), _) => self.replacement(other, seat, person),
+            // A request that broke off has done this half.
+            (None, Some(seat)) if seat == by => Ok(None),
+            (None, _) => Err(conflict(format!(
+                "{0} 不在对换的班次值班，请核对 / {0} is not on duty in the other shift; check it",
+                self.name(by)
+            ))),
+        }
+    }
+}
+
+pub(crate) async fn list(
+    State(node): Shared,
+    Path(site): Path<String>,
+    Query(range): Query<ShiftRange>,
+    headers: HeaderMap,
+) -> Result<Json<ShiftsAnswer>, Problem> {
+    let asked = DutyRequest::new(&node, &site, &headers)?;
+    let days = range.days.unwrap_or(7);
+    if !(1..=DAYS_MAX).contains(&days) {
+        return Err(Problem::bad_request(format!(
+            "days 须为 1 至 {DAYS_MAX} / days takes 1 to {DAYS_MAX}"
+        )));
+    }
+    let schedule = asked.directory.duty_schedule(&asked.site).unwrap_or_default();
+    let previous = schedule.shift_at(asked.now).starts.0.saturating_sub(1);
+    let from = asked.shift_at(WallMs(range.from_ms.unwrap_or(previous))).await?.planned.starts;
+    let until = from.plus_ms(days * DAY_MS);
+    let planned = std::iter::successors(Some(from), |starts| Some(schedule.shift_at(*starts).ends));
+    let mut starts: BTreeSet<WallMs> = planned.take_while(|starts| *starts < until).collect();
+    // Those of earlier schedules keep their logs.
+    let written = node.records.written_shifts(&asked.site, until.min(asked.now)).await?;
+    starts.extend(written.into_iter().filter(|starts| (from..until).contains(starts)));
+    let mut shifts = Vec::new();
+    for starts in starts {
+        let shift = node.records.shift(&asked.directory, &asked.site, starts).await?;
+        if schedule.shift_at(starts).starts == starts || !shift.record.entries.is_empty() {
+            shifts.push(asked.line(&shift));
+        }
+    }
+    Ok(Json(ShiftsAnswer { of: asked.answer(), shifts }))
+}
+
+pub(crate) async fn replace(
+    State(node): Shared,
+    Path((site, shift)): Path<(String, String)>,
+    headers: HeaderMap,
+    Json(request): Json<ReplacementRequest>,
+) -> Result<Json<ShiftDetail>, Problem> {
+    let asked = DutyRequest::new(&node, &site, &headers)?;
+    asked.writer()?;
+    let (shift, ReplacementRequest { planned, by, swap_with_ms }) =
+        (asked.shift(&shift).await?, request);
+    if let Some(change) = asked.replacement(&shift, &planned, &by)? {
+        if let Some(at) = swap_with_ms {
+            let other = asked.shift_at(WallMs(at)).await?;
+            if let Some(back) = asked.return_of_swap(&other, shift.record.seated(&planned), &by)? {
+                asked.write(&other, back, Vec::new()).await?;
+            }
+        }
+        asked.write(&shift, change, Vec::new()).await?;
+    }
+    asked.detail(&shift).await
+}

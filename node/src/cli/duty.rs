@@ -1,0 +1,112 @@
+//! The words of `weir duty`.
+
+use clap::{Args, Subcommand};
+use serde::de::DeserializeOwned;
+use weir_dispatch::shift::{AdditionKind, LogChannel, ReportTopic, SignerRole};
+use weir_model::id::PersonId;
+
+use super::{Target, local_time};
+
+/// A word as the API has it; the error names those that there are.
+fn word<T: DeserializeOwned>(text: &str) -> Result<T, String> {
+    serde_json::from_value(text.trim().replace('-', "_").into()).map_err(|error| error.to_string())
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct OneShift {
+    #[command(flatten)]
+    pub(crate) target: Target,
+    /// This node's, if absent / 站点，默认本站
+    #[arg(long)]
+    pub(crate) site: Option<String>,
+    /// Any time within the shift, such as "2026-07-31 21:00"; now, if absent / 班次内的任一时刻，默认现在
+    #[arg(long, value_parser = local_time::from_ms)]
+    pub(crate) at: Option<u64>,
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum DutyCommand {
+    /// Who is on duty, from this shift on / 值班表
+    List {
+        #[command(flatten)]
+        shift: OneShift,
+        /// How many days / 天数
+        #[arg(long, default_value_t = 7)]
+        days: u32,
+    },
+    /// A shift's log, what is open, and its hand-over / 值班日志、未结事项与交接班
+    Show(OneShift),
+    /// Somebody stands in, or two swap their shifts / 替班或换班
+    Replace {
+        #[command(flatten)]
+        shift: OneShift,
+        /// Whom the schedule names / 值班表上的人员
+        planned: PersonId,
+        /// Who comes instead; the same person again undoes it / 替班人；写本人即撤销
+        by: PersonId,
+        /// A time within the shift that is taken in return / 换班时，对方班次内的任一时刻
+        #[arg(long, value_parser = local_time::from_ms)]
+        swap_with: Option<u64>,
+    },
+    /// Write an entry into the duty log / 记值班日志
+    Write {
+        #[command(flatten)]
+        shift: OneShift,
+        /// What happened / 内容
+        content: String,
+        /// telephone, fax, document, in-person or system / 方式
+        #[arg(long, value_parser = word::<LogChannel>, default_value = "telephone")]
+        how: LogChannel,
+        /// From or to whom / 来去单位和姓名
+        #[arg(long, default_value = "")]
+        party: String,
+        /// It is handed over until it has a result / 须跟进，办结前每班移交
+        #[arg(long)]
+        follow: bool,
+    },
+    /// Append to an entry / 追加更正、批示或结果
+    Add {
+        #[command(flatten)]
+        shift: OneShift,
+        /// From `weir duty show` / 日志编号
+        entry: String,
+        /// correction, instruction or result / 更正、批示或结果
+        #[arg(value_parser = word::<AdditionKind>)]
+        kind: AdditionKind,
+        /// What is appended / 内容
+        text: String,
+    },
+    /// Write the head of the duty log / 填写天气、雨情、水情、工情、险情、灾情
+    Report {
+        #[command(flatten)]
+        shift: OneShift,
+        /// weather, rain, water, works, dangers or damage / 项目
+        #[arg(value_parser = word::<ReportTopic>)]
+        topic: ReportTopic,
+        /// How it stands / 内容
+        text: String,
+    },
+    /// Sign the hand-over, with all that is open now / 交接班签字，移交当前全部未结事项
+    Sign {
+        #[command(flatten)]
+        shift: OneShift,
+        /// handing, taking or leader / 交班人、接班人或带班领导
+        #[arg(value_parser = word::<SignerRole>)]
+        role: SignerRole,
+        /// For the others / 备注
+        #[arg(long, default_value = "")]
+        note: String,
+    },
+    /// Ring duty rooms now / 立即查岗点名
+    RollCall {
+        #[command(flatten)]
+        target: Target,
+        /// Those of the schedule, if absent / 站点，默认按值班表
+        sites: Vec<String>,
+    },
+    /// The tables of the last roll calls / 最近的点名结果
+    RollCalls {
+        #[command(flatten)]
+        target: Target,
+    },
+}

@@ -1,0 +1,105 @@
+//! What a site does for its duty room by itself: it notes who has the shift, rings the shift for
+//! alarms, and takes part in roll calls. None of it needs another site.
+
+mod alarm_calls;
+pub(crate) mod roll_calls;
+
+use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
+use std::time::Duration;
+
+use tokio::time::sleep;
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+use weir_consensus::site::RecordError;
+use weir_dispatch::shift::{Shift, ShiftChange};
+use weir_model::directory::Directory;
+use weir_model::record::RecordState;
+
+use crate::clock_and_random;
+use crate::effects::people::People;
+use crate::password::Passwords;
+use crate::records::Records;
+use crate::telephony::number_settings::NumberSettingsTable;
+use crate::telephony::sites::Sites;
+
+const LOOK_INTERVAL: Duration = Duration::from_millis(500);
+/// How long each telephone rings.
+const RING_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// Roll calls of this site's duty room.
+#[derive(Debug, Default)]
+pub(crate) struct RollCallCounters {
+    pub(crate) answered: AtomicU64,
+    pub(crate) missed: AtomicU64,
+}
+
+/// See the module; clones share it.
+#[derive(Clone)]
+pub(crate) struct Duty {
+    pub(crate) records: Records,
+    pub(crate) sites: Sites,
+    pub(crate) people: People,
+    /// Absent where the node's file has no `[sip]`.
+    pub(crate) numbers: Option<NumberSettingsTable>,
+    pub(crate) passwords: Passwords,
+    pub(crate) counters: Arc<RollCallCounters>,
+}
+
+impl Duty {
+    pub(crate) fn start(&self, tasks: &TaskTracker, stop: &CancellationToken) {
+        let (duty, stop) = (self.clone(), stop.clone());
+        tasks.spawn(async move {
+            let all = async {
+                let (alarms, roll_calls) =
+                    (duty.ring_for_alarms(&stop), duty.follow_roll_calls(&stop));
+                tokio::join!(duty.follow_shifts(), alarms, roll_calls)
+            };
+            stop.run_until_cancelled(all).await;
+        });
+    }
+
+    fn directory(&self) -> Arc<Directory> {
+        self.sites.agreed.borrow().state.directory.clone()
+    }
+
+    /// How often records of a kind have changed.
+    fn changes_of(&self, kind: &str) -> Option<u64> {
+        self.records.table().ok()?.changes().borrow().get(kind).copied()
+    }
+
+    async fn follow_shifts(&self) {
+        let mut seen = None;
+        loop {
+            let directory = self.directory();
+            if let Some(schedule) = directory.duty_schedule(&self.sites.own) {
+                let planned = schedule.shift_at(clock_and_random::wall());
+                let now = Some((planned, self.changes_of(Shift::KIND), self.sites.has_devices()));
+                if now != seen {
+                    self.records.load_shifts(&directory).await;
+                    if let Err(error) = self.note_team(&directory).await {
+                        tracing::warn!(%error, "当班人员未能记录 / the shift's team was not recorded");
+                    }
+                    seen = now;
+                }
+            }
+            sleep(LOOK_INTERVAL).await;
+        }
+    }
+
+    async fn note_team(&self, directory: &Directory) -> Result<(), RecordError> {
+        let shift =
+            self.records.shift(directory, &self.sites.own, clock_and_random::wall()).await?;
+        let (ends, team) = (shift.planned.ends, shift.planned.team.clone());
+        let noted = shift.record.staffed.as_ref();
+        let is_noted =
+            noted.map_or(team.officers.is_empty(), |one| (one.1, &one.2) == (ends, &team));
+        // A clock that was set back would note it for ever.
+        let is_newer = noted.is_none_or(|(at, ..)| *at < clock_and_random::wall());
+        if is_noted || !is_newer || !self.sites.has_devices() {
+            return Ok(());
+        }
+        let staffed = ShiftChange::Staffed { ends, team };
+        self.records.change_shift((directory, &shift), None, staffed, Vec::new()).await
+    }
+}

@@ -1,0 +1,81 @@
+//! One attempt at a person, for a plan or for the duty: every way to him, one after the other,
+//! until somebody or something answers.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use tokio::sync::{mpsc, oneshot};
+use tokio::time::Instant;
+use tokio_util::sync::CancellationToken;
+use weir_media::audio::Clip;
+use weir_media::callout::{CalloutOrder, CalloutRecording};
+use weir_model::directory::{Codec, Contact};
+use weir_model::journal::{EffectResult, Proof};
+
+use super::{ContactAttempt, People, no_way, shown};
+
+pub(crate) struct PersonCall<'a> {
+    pub(crate) numbers: &'a [Contact],
+    pub(crate) clips: BTreeMap<Codec, Clip>,
+    /// The announcement is missing, and something else is played.
+    pub(crate) is_siren: bool,
+    pub(crate) ack: char,
+    /// Takes the keys that are pressed before `ack`.
+    pub(crate) typed: Option<mpsc::Sender<char>>,
+    pub(crate) ring: Duration,
+    pub(crate) attempt: u16,
+    /// Nothing begins to ring later.
+    pub(crate) window_ends: Instant,
+    pub(crate) recording: Option<CalloutRecording>,
+}
+
+impl People {
+    /// `None`: the node stops.
+    pub(crate) async fn ring(
+        &self,
+        call: PersonCall<'_>,
+        cease: &CancellationToken,
+    ) -> Option<(EffectResult, Proof)> {
+        let Some((sip, callouts)) = &self.phones else { return Some(no_way()) };
+        let directory = self.agreed.borrow().state.directory.clone();
+        let (from, from_name) = shown(&directory, &self.site);
+        let ways = self.contact_numbers(&directory, call.numbers);
+        let mut search = ContactAttempt::new(ways, call.attempt, call.is_siren);
+        while let Some(way) = search.way(Instant::now(), call.window_ends) {
+            let dial = way.dial.clone();
+            // A slow line is better than one that is not there; a full one is tried again.
+            let mut left = search.left.as_slice().iter();
+            let others = search.full || left.any(|next| sip.is_registered(&next.number));
+            let callout = CalloutOrder {
+                to: way.number,
+                others: way.dial.is_some() && others,
+                dial: way.dial,
+                from: from.clone(),
+                from_name: from_name.clone(),
+                ack: call.ack,
+                typed: call.typed.clone(),
+                ring: call.ring,
+                begins: search.begins,
+                window_ends: call.window_ends,
+                clips: call.clips.clone(),
+                recording: call.recording.clone(),
+            };
+            let (done, rung) = oneshot::channel();
+            callouts.ring(callout, cease.clone(), done);
+            if search.learn(dial, rung.await.ok()?) {
+                break;
+            }
+        }
+        Some(search.last)
+    }
+
+    /// A sentence that is spoken now, or the siren if it cannot be; whether it is the siren.
+    pub(crate) async fn spoken(&self, text: String) -> (BTreeMap<Codec, Clip>, bool) {
+        let agreed = self.agreed.borrow().state.clone();
+        let (clips, is_siren) = match self.sounds.prompt(&agreed, text).await {
+            Some(clips) => (clips, false),
+            None => (self.sounds.playable(&agreed, &super::call_back()).await.clips, true),
+        };
+        (super::with_prompt(clips, &BTreeMap::new()), is_siren)
+    }
+}

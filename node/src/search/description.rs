@@ -1,0 +1,278 @@
+//! What a fact is found by: its sentence, its kinds, the people in it, and the order, call or
+//! record that it belongs to.
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+use weir_consensus::site::{Term, folded, text_terms};
+use weir_dispatch::plan::RunFact;
+use weir_model::cluster::refusal::BilingualText;
+use weir_model::directory::{PAGE_PREFIX, StepKind};
+use weir_model::id::{ActivationId, PersonId, RecordId};
+use weir_model::intent::IntentBody;
+use weir_model::journal::{Fact, FactBody, RecordEvent, Target};
+
+use crate::api::fact_text::{self, Context};
+
+/// What people search by. Stored in the index by these words.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, clap::ValueEnum)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum FactKind {
+    Call,
+    Conference,
+    Page,
+    Plan,
+    Message,
+    Picture,
+    Recording,
+    Alarm,
+    Note,
+    Duty,
+    Incident,
+    System,
+}
+
+impl FactKind {
+    pub(crate) fn word(self) -> String {
+        format!("{self:?}").to_lowercase()
+    }
+
+    pub(super) fn term(self) -> Term {
+        Term::tag("kind", &self.word())
+    }
+}
+
+pub(super) fn site_term(site: &str) -> Term {
+    Term::tag("site", site)
+}
+
+pub(super) fn person_term(person: &PersonId) -> Term {
+    Term::tag("person", person.as_str())
+}
+
+pub(super) fn group_term(group: RecordId) -> Term {
+    Term::tag("group", &group.to_string())
+}
+
+/// Of the facts that can stand for their whole group.
+pub(super) fn heading_term(group: RecordId) -> Term {
+    Term::tag("heading", &group.to_string())
+}
+
+/// Of the facts that are proposed for the duty log.
+pub(super) fn proposed_term() -> Term {
+    Term::tag("log", "proposed")
+}
+
+/// See the module.
+#[derive(Debug, Clone)]
+pub(crate) struct DescribedFact {
+    pub(crate) fact: Arc<Fact>,
+    pub(crate) line: BilingualText,
+    /// The most telling one first.
+    pub(crate) kinds: Vec<FactKind>,
+    pub(crate) group: Option<RecordId>,
+    people: Vec<PersonId>,
+    is_proposed: bool,
+}
+
+/// The run that a fact is about.
+pub(super) fn run_of(body: &FactBody) -> Option<ActivationId> {
+    let steered = || {
+        let FactBody::IntentReceived { signed } = body else { return None };
+        match signed.open().ok()?.body {
+            IntentBody::Abort { activation }
+            | IntentBody::Confirm { activation, .. }
+            | IntentBody::Repeat { activation, .. }
+            | IntentBody::StopZone { activation, .. } => Some(activation),
+            _ => None,
+        }
+    };
+    RunFact::of(body).map(|of| of.run).or_else(steered)
+}
+
+/// Facts of one group are shown as one line.
+pub(super) fn group_of(fact: &Fact) -> Option<RecordId> {
+    let of_record = || match &fact.body {
+        FactBody::IntentJudged { intent, .. } => Some(intent.0),
+        FactBody::Record(event) => ["alarm", "recording", "roll_call"]
+            .contains(&event.record_kind())
+            .then_some(event.record.0),
+        _ => None,
+    };
+    let of_call = || fact.conversation().map(|conversation| conversation.0);
+    run_of(&fact.body).map(|run| run.0).or_else(of_call).or_else(of_record).map(RecordId)
+}
+
+/// How well a fact stands for its group; 0: not at all.
+pub(super) fn heading_rank(body: &FactBody) -> u8 {
+    match body {
+        FactBody::ActivationStarted { .. } | FactBody::ConferenceOpened { .. } => 4,
+        FactBody::CallEnded { talked_ms: Some(_), .. } => 3,
+        FactBody::CallEnded { .. } => 2,
+        FactBody::CallAnswered { .. } => 1,
+        FactBody::Record(event) => {
+            ["alarm.raised", "roll_call.called"].contains(&&*event.kind).into()
+        }
+        _ => 0,
+    }
+}
+
+fn numbers(body: &FactBody) -> Vec<&str> {
+    match body {
+        FactBody::CallAnswered { from, dialled, by, .. } => vec![from, dialled, by],
+        FactBody::CallEnded { from, dialled, by, .. } => {
+            [from, dialled].into_iter().chain(by).map(String::as_str).collect()
+        }
+        FactBody::ConferenceJoined { who, .. } | FactBody::ConferenceLeft { who, .. } => vec![who],
+        FactBody::Record(event) if ["recording.begun", "queue.left"].contains(&&*event.kind) => {
+            event.texts.iter().map(String::as_str).collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
+fn people(body: &FactBody, about: &Context<'_>) -> Vec<PersonId> {
+    let person = |target: &Target| match target {
+        Target::Person(person) => Some(person.clone()),
+        _ => None,
+    };
+    let mut people: Vec<PersonId> = match body {
+        FactBody::IntentReceived { signed } => {
+            signed.open().map(|one| one.who).into_iter().collect()
+        }
+        FactBody::ActivationStarted { who, .. }
+        | FactBody::ActivationJoined { who, .. }
+        | FactBody::CallSeen { who, .. }
+        | FactBody::PersonCalled { callee: who, .. } => vec![who.clone()],
+        FactBody::MemberCovered { member, by, .. } => vec![member.clone(), by.clone()],
+        FactBody::DutyNote { who, .. } | FactBody::TextsErased { who, .. } => {
+            Vec::from_iter(who.clone())
+        }
+        FactBody::EffectBegun { key, .. } | FactBody::EffectOutcome { key, .. } => {
+            Vec::from_iter(person(&key.target))
+        }
+        FactBody::ConferenceJoined { who, .. } | FactBody::ConferenceLeft { who, .. } => {
+            Vec::from_iter(who.parse().ok())
+        }
+        FactBody::Record(event) => people_of_record(event),
+        _ => Vec::new(),
+    };
+    let owners = numbers(body).into_iter().filter_map(|number| about.owner(number));
+    people.extend(owners.map(|owner| owner.id.clone()));
+    people
+}
+
+/// Events of every kind name people by the same keys.
+fn people_of_record(event: &RecordEvent) -> Vec<PersonId> {
+    let body: serde_json::Value = serde_json::from_slice(&event.body).unwrap_or_default();
+    let named = ["/who", "/event/person", "/event/planned", "/event/by", "/event/team/leader"];
+    let officers = body.pointer("/event/team/officers").and_then(|all| all.as_array());
+    let named =
+        named.iter().filter_map(|key| body.pointer(key)).chain(officers.into_iter().flatten());
+    named.filter_map(|id| id.as_str()?.parse().ok()).collect()
+}
+
+fn kinds_of_run(body: &FactBody, run: &ActivationId, about: &Context<'_>) -> Vec<FactKind> {
+    let step = match body {
+        FactBody::EffectBegun { key, .. }
+        | FactBody::EffectOutcome { key, .. }
+        | FactBody::PersonCalled { key, .. } => Some(&key.step),
+        FactBody::StepOpened { step, .. } | FactBody::StepChanged { step, .. } => Some(step),
+        _ => None,
+    };
+    let of_step = step.and_then(|step| about.kind(run, step)).and_then(|kind| match kind {
+        StepKind::PaPlay(_) => Some(FactKind::Page),
+        StepKind::CallRoster(_) => Some(FactKind::Call),
+        StepKind::Message(_) => Some(FactKind::Message),
+        StepKind::ConferenceOpen(_) => Some(FactKind::Conference),
+        StepKind::VideoPull(_) => Some(FactKind::Picture),
+        StepKind::Delay { .. } | StepKind::Confirm(_) => None,
+    });
+    let is_page =
+        about.launched(run).is_some_and(|(plan, ..)| plan.as_str().starts_with(PAGE_PREFIX));
+    of_step.into_iter().chain([if is_page { FactKind::Page } else { FactKind::Plan }]).collect()
+}
+
+fn kinds(body: &FactBody, about: &Context<'_>) -> Vec<FactKind> {
+    if let Some(run) = run_of(body) {
+        return kinds_of_run(body, &run, about);
+    }
+    vec![match body {
+        _ if body.call().is_some() => FactKind::Call,
+        _ if body.conference().is_some() => FactKind::Conference,
+        FactBody::IntentReceived { .. } | FactBody::IntentJudged { .. } => FactKind::Plan,
+        FactBody::DutyNote { .. } => FactKind::Note,
+        FactBody::Record(event) => match event.record_kind() {
+            "alarm" | "emergency_mode" => FactKind::Alarm,
+            "recording" => FactKind::Recording,
+            "queue" | "supervision" => FactKind::Call,
+            "shift" | "roll_call" => FactKind::Duty,
+            "incident" if event.kind == "incident.noted" => FactKind::Note,
+            "incident" if event.kind == "incident.picture" => FactKind::Picture,
+            "incident" => FactKind::Incident,
+            _ => FactKind::System,
+        },
+        _ => FactKind::System,
+    }]
+}
+
+/// Orders, alarms and roll calls; calls for help; calls between the site and elsewhere.
+fn is_proposed(fact: &Fact, about: &Context<'_>) -> bool {
+    match &fact.body {
+        FactBody::CallEnded { emergency: true, .. } | FactBody::ActivationStarted { .. } => true,
+        FactBody::CallEnded { from, by: Some(by), talked_ms: Some(_), .. } => {
+            [from, by].iter().any(|number| !about.is_telephone_of(&fact.site, number))
+        }
+        FactBody::Record(event) => ["alarm.raised", "roll_call.result"].contains(&&*event.kind),
+        _ => false,
+    }
+}
+
+impl DescribedFact {
+    pub(super) fn new(fact: Arc<Fact>, about: &Context<'_>) -> Self {
+        let inherited = fact.body.inherited();
+        let body = inherited.as_ref().map_or(&fact.body, |theirs| &theirs.body);
+        Self {
+            line: fact_text::line(&fact, about),
+            kinds: kinds(body, about),
+            group: group_of(&fact),
+            people: people(body, about),
+            is_proposed: is_proposed(&fact, about),
+            fact,
+        }
+    }
+
+    /// Sentences name people, and somebody may look for the number.
+    fn text(&self) -> String {
+        [&self.line.zh, &*self.line.en]
+            .into_iter()
+            .chain(numbers(&self.fact.body))
+            .collect::<Vec<_>>()
+            .join("\n")
+    }
+
+    pub(super) fn tags(&self) -> Vec<Term> {
+        let mut tags = vec![site_term(self.fact.site.as_str())];
+        tags.extend(self.kinds.iter().map(|kind| kind.term()));
+        tags.extend(self.people.iter().map(person_term));
+        tags.extend(self.group.map(group_term));
+        tags.extend(self.group.filter(|_| heading_rank(&self.fact.body) > 0).map(heading_term));
+        tags.extend(self.is_proposed.then(proposed_term));
+        tags
+    }
+
+    pub(super) fn terms(&self) -> Vec<Term> {
+        let mut terms = self.tags();
+        text_terms(&self.text(), &mut terms);
+        terms
+    }
+
+    /// `words`: folded.
+    pub(super) fn has_words(&self, words: &[String]) -> bool {
+        words.is_empty() || {
+            let text = folded(&self.text());
+            words.iter().all(|word| text.contains(word))
+        }
+    }
+}
