@@ -95,7 +95,7 @@
 
   .shift {
     display: grid;
-    grid-template-columns: 19rem 1fr 1fr 13rem;
+    grid-template-columns: 21.5rem 1fr 1fr 13rem;
     gap: 0 0.8rem;
     align-items: baseline;
     padding: 0.3rem 0.5rem;

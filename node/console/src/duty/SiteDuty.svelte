@@ -28,7 +28,7 @@
   const current = $derived(schedule?.shifts.find((one) => isOn(one, schedule.now_ms)));
   /** The shift that ended last, while its hand-over lacks a signature. */
   const unsigned = $derived(schedule?.shifts.find((one) => (
-    schedule.scheduled && one.ends_ms === current?.starts_ms && !one.handed_over
+    one.officers.length > 0 && one.ends_ms === current?.starts_ms && !one.handed_over
   )));
   const reload = () => void polled.read();
 
