@@ -6,6 +6,7 @@ pub(crate) mod command;
 mod conference;
 mod directory;
 mod duty;
+mod incident;
 mod journal;
 pub(crate) mod journal_file;
 pub(crate) mod local_time;
@@ -178,6 +179,9 @@ pub(crate) enum Command {
     /// What happened, and proof of it / 日志
     #[command(subcommand)]
     Journal(JournalCommand),
+    /// Incidents, their timelines and reports / 事件、时间线与报告
+    #[command(subcommand)]
+    Incident(incident::IncidentCommand),
     /// All that this node keeps, in one encrypted file / 备份与恢复
     #[command(subcommand)]
     Backup(BackupCommand),

@@ -12,6 +12,7 @@ mod effects;
 mod failover;
 mod folder;
 mod host;
+mod incidents;
 mod live;
 mod membership;
 mod node;

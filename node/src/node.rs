@@ -19,6 +19,7 @@ use crate::effects::conferences::NodeConferences;
 use crate::effects::sms::Gateway;
 use crate::failover::Pairing;
 use crate::folder::SavedMembership;
+use crate::incidents::pictures::IncidentPictures;
 use crate::password::Passwords;
 use crate::recordings::Recordings;
 use crate::records::Records;
@@ -62,6 +63,7 @@ pub(crate) struct Node {
     pub(crate) broadcasts: Broadcasts,
     pub(crate) roll_calls: Arc<RollCallCounters>,
     pub(crate) search: JournalSearch,
+    pub(crate) incident_pictures: Arc<IncidentPictures>,
     pub(crate) extras: RuntimeState,
 }
 

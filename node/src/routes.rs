@@ -19,9 +19,9 @@ use crate::api::plans::PageOrder;
 use crate::api::{
     self, Problem, alarms, backup, board, broadcasts, calls, cameras, changes, cluster,
     conference_opening, conferences, directory, directory_history, doctor, drafts, drain, duty_log,
-    emergency_mode, hand_over, journal, members, orders, people, phone_book, plans, queues,
-    recording_sound, recordings, rehearsal, roll_calls, secrets, shifts, sounds, telephones,
-    trunks, upgrade, voicemail,
+    emergency_mode, hand_over, incident_reports, incidents, journal, journal_search, members,
+    orders, people, phone_book, plans, queues, recording_sound, recordings, rehearsal, roll_calls,
+    secrets, shifts, sounds, telephones, trunks, upgrade, voicemail,
 };
 use crate::node::Node;
 use crate::web::rights::{self, Access, needs};
@@ -96,6 +96,7 @@ fn table() -> impl Iterator<Item = Route> {
         queue_routes(),
         media_routes(),
         journal_routes(),
+        search_routes(),
         console_routes(),
     ];
     parts.into_iter().flatten()
@@ -357,6 +358,23 @@ fn journal_routes() -> Vec<Route> {
         socket(GET, "/api/v1/backup/state", backup::state),
         socket(GET, "/api/v1/backup/journals/{node}", backup::journal),
         socket(GET, "/api/v1/backup/sounds/{sha256}", backup::sound),
+    ]
+}
+
+/// The handlers show people only the sites whose journals they may take away.
+fn search_routes() -> Vec<Route> {
+    let anybody = || Access::SignedIn;
+    vec![
+        both(GET, "/api/v1/journal/search", anybody(), journal_search::search),
+        both(GET, "/api/v1/journal/groups/{group}", anybody(), journal_search::details),
+        both(GET, "/api/v1/incidents", anybody(), incidents::list),
+        both(POST, "/api/v1/incidents", anybody(), incidents::open),
+        both(GET, "/api/v1/incidents/{id}", anybody(), incidents::show),
+        both(PUT, "/api/v1/incidents/{id}", anybody(), incidents::change),
+        both(POST, "/api/v1/incidents/{id}/notes", anybody(), incidents::note),
+        both(POST, "/api/v1/incidents/{id}/pictures", anybody(), incidents::add_picture),
+        both(GET, "/api/v1/incidents/{id}/pictures/{sha256}", anybody(), incidents::picture),
+        both(GET, "/api/v1/incidents/{id}/report", anybody(), incident_reports::export),
     ]
 }
 

@@ -28,6 +28,7 @@ use crate::failover::PairParts;
 use crate::folder::{DataFolder, SavedMembership, cluster_id};
 use crate::host::access_log::AccessLog;
 use crate::host::{secret_files, service, storage};
+use crate::incidents::pictures::IncidentPictures;
 use crate::membership::address_updates::{self, announce_addresses};
 use crate::membership::admission::Admission;
 use crate::membership::inbound::{Inbound, Receivers};
@@ -176,6 +177,7 @@ fn receivers(node: &Node) -> Receivers {
         telephony: node.telephony.clone(),
         pictures: node.pictures.clone(),
         recordings: node.recordings.clone(),
+        incident_pictures: node.incident_pictures.clone(),
         live: node.live.clone(),
         pair: node.pair.clone(),
     }
@@ -289,6 +291,10 @@ async fn start(
 
     let node = Arc::new(Node {
         extras: extras(&config, (&link, &site), tasks, stop),
+        incident_pictures: Arc::new(IncidentPictures::new(
+            config.data.join("pictures"),
+            sites.clone(),
+        )),
         config,
         belonging,
         identity,

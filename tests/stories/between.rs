@@ -12,10 +12,13 @@ mod lamps;
 mod orange;
 mod outlived;
 mod recording;
+mod search;
 mod sites;
 mod supervision;
 mod talk;
 mod transfer;
 
 pub(crate) use basin::{Speaker, all_hear, each_other};
+pub(crate) use broadcast::type_secret;
 pub(crate) use outlived::now_ms;
+pub(crate) use sites::{HQ, R3, RC, Site, Sites};

@@ -3,6 +3,7 @@
 
 pub mod alarm;
 pub mod emergency_mode;
+pub mod incident;
 pub mod plan;
 pub mod roll_call;
 pub mod shift;

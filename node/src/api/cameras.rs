@@ -102,7 +102,7 @@ pub(crate) fn essence(node: &Node) -> Vec<CameraAnswer> {
         .collect()
 }
 
-fn unseen(camera: &str, why: CameraUnavailable) -> Problem {
+pub(super) fn unseen(camera: &str, why: CameraUnavailable) -> Problem {
     match why {
         CameraUnavailable::NoCamera => Problem::camera_unknown(camera),
         CameraUnavailable::NoBrowsers => Problem::no_pictures(),
@@ -122,7 +122,7 @@ fn unseen(camera: &str, why: CameraUnavailable) -> Problem {
     }
 }
 
-fn named(camera: &str) -> Result<CameraId, Problem> {
+pub(super) fn named(camera: &str) -> Result<CameraId, Problem> {
     camera.parse().map_err(|_| Problem::camera_unknown(camera))
 }
 

@@ -33,6 +33,9 @@ const TOKEN_TTL_MAX_S: u64 = 7 * 24 * 3600;
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct StatusAnswer {
     pub(crate) node: String,
+    /// With which it signs what it exports.
+    #[serde(default)]
+    pub(crate) key: String,
     pub(crate) id: u64,
     pub(crate) site: String,
     pub(crate) cluster: String,
@@ -148,6 +151,7 @@ pub(crate) async fn status(State(node): Shared) -> Json<StatusAnswer> {
     let name = |id| members.get(&id).map_or_else(|| format!("n{}", id.0), |m| m.name.to_string());
     Json(StatusAnswer {
         node: node.config.name.to_string(),
+        key: node.identity.public_key().to_string(),
         id: status.node.0,
         site: node.config.site.to_string(),
         cluster: node.belonging.cluster.clone(),

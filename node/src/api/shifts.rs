@@ -24,7 +24,7 @@ const DAYS_MAX: u64 = 62;
 const AHEAD_MAX_MS: u64 = 800 * DAY_MS;
 
 #[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct SeatAnswer {
+pub(crate) struct ShiftMemberAnswer {
     pub(crate) person: PersonId,
     pub(crate) name: String,
     /// Whom the schedule names.
@@ -38,9 +38,9 @@ pub(crate) struct SeatAnswer {
 pub(crate) struct ShiftAnswer {
     pub(crate) starts_ms: u64,
     pub(crate) ends_ms: u64,
-    pub(crate) leader: Option<SeatAnswer>,
-    pub(crate) officers: Vec<SeatAnswer>,
-    pub(crate) substitutes: Vec<SeatAnswer>,
+    pub(crate) leader: Option<ShiftMemberAnswer>,
+    pub(crate) officers: Vec<ShiftMemberAnswer>,
+    pub(crate) substitutes: Vec<ShiftMemberAnswer>,
     pub(crate) entry_count: usize,
     pub(crate) handed_over: bool,
 }
@@ -166,7 +166,7 @@ impl<'a> DutyRequest<'a> {
         let seat = |planned: &PersonId| {
             let person = shift.record.seated(planned);
             let contacts = self.directory.people.get(person).map(|one| &one.contacts);
-            SeatAnswer {
+            ShiftMemberAnswer {
                 person: person.clone(),
                 name: self.name(person),
                 planned: planned.clone(),

@@ -2,9 +2,37 @@
 
 use std::path::PathBuf;
 
-use clap::Subcommand;
+use clap::{Args, Subcommand};
 
+use super::local_time;
 use super::target::{OptionalTarget, Target};
+use crate::search::FactKind;
+
+#[derive(Debug, Args)]
+pub(crate) struct SearchArgs {
+    #[command(flatten)]
+    pub(crate) target: Target,
+    /// All of these stand in one line / 关键词，须同时出现
+    pub(crate) words: Vec<String>,
+    /// A person's id / 人员编号
+    #[arg(long = "person", id = "named", value_name = "PERSON")]
+    pub(crate) person: Option<String>,
+    /// Only this site / 站点
+    #[arg(long)]
+    pub(crate) site: Option<String>,
+    /// Only this kind / 类别
+    #[arg(long, value_enum)]
+    pub(crate) kind: Option<FactKind>,
+    /// Such as "2026-07-31 02:50" / 起始时间
+    #[arg(long, value_parser = local_time::from_ms)]
+    pub(crate) from: Option<u64>,
+    /// The day or minute itself included / 截止时间（含）
+    #[arg(long, value_parser = local_time::until_ms)]
+    pub(crate) until: Option<u64>,
+    /// How many lines, the newest first / 条数
+    #[arg(long, default_value = "50")]
+    pub(crate) limit: usize,
+}
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum JournalCommand {
@@ -16,6 +44,8 @@ pub(crate) enum JournalCommand {
         #[arg(long, default_value = "50")]
         limit: usize,
     },
+    /// Find what happened, in all journals that this node keeps / 检索日志
+    Search(SearchArgs),
     /// How far journals have come and how safely they are kept / 日志保存情况
     Kept {
         #[command(flatten)]

@@ -20,6 +20,7 @@ use super::renewal::{Certificates, RenewalRequest};
 use super::{admission, indirect_liveness, renewal};
 use crate::consensus::Consensus;
 use crate::failover::Pairing;
+use crate::incidents::pictures::{IncidentPictures, StillRequest};
 use crate::recordings::Recordings;
 use crate::recordings::transfer::BlobRequest;
 use crate::records::delivery::{self, RecordDelivery};
@@ -46,6 +47,7 @@ pub(crate) struct Receivers {
     pub(crate) telephony: Option<Arc<Telephony>>,
     pub(crate) pictures: NodeVideo,
     pub(crate) recordings: Arc<Recordings>,
+    pub(crate) incident_pictures: Arc<IncidentPictures>,
     pub(crate) live: LiveValues,
     /// Where the node's file has `[pair]`, soon after the start.
     pub(crate) pair: Arc<OnceLock<Pairing>>,
@@ -159,6 +161,9 @@ impl Handler for Inbound {
                 }
                 Some(node) if body.first() == Some(&BlobRequest::KIND) => {
                     node.recordings.answer(from, &body).await
+                }
+                Some(node) if body.first() == Some(&StillRequest::KIND) => {
+                    node.incident_pictures.answer(from, &body).await
                 }
                 Some(node) if body.first() == Some(&RenewalRequest::KIND) => {
                     renewal::answer(&node.certificates, Some(from), &body)

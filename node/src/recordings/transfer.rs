@@ -19,6 +19,7 @@ use weir_transport::{Class, Urgency};
 
 use super::{Recordings, blob_id, change};
 use crate::membership::budget;
+use crate::telephony::sites::Sites;
 
 /// A second of a slow satellite.
 const SATELLITE_PIECE_BYTES: usize = 16 << 10;
@@ -40,7 +41,7 @@ pub(crate) struct BlobRequest {
 /// Empty: it is not here, or not to be had today.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct BlobPiece {
-    bytes: Vec<u8>,
+    pub(crate) bytes: Vec<u8>,
 }
 
 weir_model::stored! {
@@ -48,22 +49,22 @@ weir_model::stored! {
     BlobPiece, 83, 128 << 10, "piece of a blob";
 }
 
+/// `None`: nothing is to go that way today.
+pub(crate) fn piece_bytes(sites: &Sites, peer: NodeId) -> Option<usize> {
+    match sites.dish(peer) {
+        Some(_) => (!budget::is_spent()).then_some(SATELLITE_PIECE_BYTES),
+        None => Some(PIECE_BYTES),
+    }
+}
+
 impl Recordings {
     pub(crate) fn is_fetching(&self, id: RecordId) -> bool {
         self.store.fetching().iter().any(|blob| blob.record == id)
     }
 
-    /// `None`: nothing is to go that way today.
-    fn piece_bytes(&self, peer: NodeId) -> Option<usize> {
-        match self.sites.dish(peer) {
-            Some(_) => (!budget::is_spent()).then_some(SATELLITE_PIECE_BYTES),
-            None => Some(PIECE_BYTES),
-        }
-    }
-
     /// Answers another node.
     pub(crate) async fn answer(&self, from: NodeId, body: &[u8]) -> Bytes {
-        let asked = codec::decode::<BlobRequest>(body).ok().zip(self.piece_bytes(from));
+        let asked = codec::decode::<BlobRequest>(body).ok().zip(piece_bytes(&self.sites, from));
         let bytes = match asked {
             Some((BlobRequest { blob, offset }, most)) => {
                 self.on_disk(move |store| store.piece(blob, offset, most)).await.unwrap_or_default()
@@ -74,7 +75,7 @@ impl Recordings {
     }
 
     async fn piece(&self, from: NodeId, request: BlobRequest) -> Option<Vec<u8>> {
-        self.piece_bytes(from)?;
+        piece_bytes(&self.sites, from)?;
         let body = codec::encode(&request).ok()?.into();
         let answer = self.sites.link.call(from, Class::Bulk, Urgency::Bulk, body, PIECE_TIMEOUT);
         Some(codec::decode::<BlobPiece>(&answer.await.ok()?).ok()?.bytes)
@@ -95,9 +96,9 @@ impl Recordings {
         nodes.retain(|node| *node != self.sites.me && self.sites.is_reachable(*node));
         nodes.sort_by_key(|node| self.sites.dish(*node).is_some());
         for node in nodes {
-            let Some(piece_bytes) = self.piece_bytes(node) else { continue };
+            let Some(most) = piece_bytes(&self.sites, node) else { continue };
             let piece = |offset| self.piece(node, BlobRequest { blob, offset });
-            match claim.fetch((saved.sha256, saved.bytes), piece_bytes, piece).await {
+            match claim.fetch((saved.sha256, saved.bytes), most, piece).await {
                 Ok(()) => return true,
                 Err(BlobError::Incomplete(_)) => {}
                 Err(error) => tracing::warn!(%node, %error, "录音未能取回 / not fetched"),

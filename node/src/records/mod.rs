@@ -93,6 +93,7 @@ impl Records {
             open_test::<Recording>(),
             open_test::<QueueRecord>(),
             open_test::<RollCall>(),
+            open_test::<weir_dispatch::incident::Incident>(),
             open_test::<Shift>(),
         ];
         let table = RecordTable::new(sites.me, site.clone(), sites.agreed.clone(), &kinds);

@@ -8,13 +8,13 @@ use weir_consensus::site::{Term, folded, text_terms};
 use weir_dispatch::plan::RunFact;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::{PAGE_PREFIX, StepKind};
-use weir_model::id::{ActivationId, PersonId, RecordId};
+use weir_model::id::{ActivationId, IncidentId, PersonId, RecordId};
 use weir_model::intent::IntentBody;
-use weir_model::journal::{Fact, FactBody, RecordEvent, Target};
+use weir_model::journal::{About, Fact, FactBody, RecordEvent, Target};
 
 use crate::api::fact_text::{self, Context};
 
-/// What people search by. Stored in the index by these words.
+/// What people search by. The index holds their English labels.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, clap::ValueEnum)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum FactKind {
@@ -33,12 +33,26 @@ pub(crate) enum FactKind {
 }
 
 impl FactKind {
-    pub(crate) fn word(self) -> String {
-        format!("{self:?}").to_lowercase()
+    /// In Chinese and English.
+    pub(crate) fn label(self) -> (&'static str, &'static str) {
+        match self {
+            Self::Call => ("通话", "call"),
+            Self::Conference => ("会商", "conference"),
+            Self::Page => ("广播", "page"),
+            Self::Plan => ("预案", "plan"),
+            Self::Message => ("短信", "message"),
+            Self::Picture => ("图片", "picture"),
+            Self::Recording => ("录音", "recording"),
+            Self::Alarm => ("告警", "alarm"),
+            Self::Note => ("记录", "note"),
+            Self::Duty => ("值班", "duty"),
+            Self::Incident => ("事件", "incident"),
+            Self::System => ("系统", "system"),
+        }
     }
 
     pub(super) fn term(self) -> Term {
-        Term::tag("kind", &self.word())
+        Term::tag("kind", self.label().1)
     }
 }
 
@@ -54,9 +68,13 @@ pub(super) fn group_term(group: RecordId) -> Term {
     Term::tag("group", &group.to_string())
 }
 
-/// Of the facts that can stand for their whole group.
+/// Of the facts that the one line of a group is made of.
 pub(super) fn heading_term(group: RecordId) -> Term {
     Term::tag("heading", &group.to_string())
+}
+
+pub(super) fn incident_term(incident: IncidentId) -> Term {
+    Term::tag("incident", &incident.to_string())
 }
 
 /// Of the facts that are proposed for the duty log.
@@ -116,6 +134,19 @@ pub(super) fn heading_rank(body: &FactBody) -> u8 {
         }
         _ => 0,
     }
+}
+
+/// Whether a fact says how its group has ended.
+pub(super) fn is_outcome(body: &FactBody) -> bool {
+    match body {
+        FactBody::ActivationEnded { .. } | FactBody::ConferenceEnded { .. } => true,
+        FactBody::Record(event) => ["alarm.acknowledged", "alarm.cleared"].contains(&&*event.kind),
+        _ => false,
+    }
+}
+
+pub(super) fn begins_recording(body: &FactBody) -> bool {
+    matches!(body, FactBody::Record(event) if event.kind == "recording.begun")
 }
 
 fn numbers(body: &FactBody) -> Vec<&str> {
@@ -257,7 +288,12 @@ impl DescribedFact {
         tags.extend(self.kinds.iter().map(|kind| kind.term()));
         tags.extend(self.people.iter().map(person_term));
         tags.extend(self.group.map(group_term));
-        tags.extend(self.group.filter(|_| heading_rank(&self.fact.body) > 0).map(heading_term));
+        let body = &self.fact.body;
+        let is_summary = heading_rank(body) > 0 || is_outcome(body) || begins_recording(body);
+        tags.extend(self.group.filter(|_| is_summary).map(heading_term));
+        if let Some(About::Incident(incident)) = self.fact.about {
+            tags.push(incident_term(incident));
+        }
         tags.extend(self.is_proposed.then(proposed_term));
         tags
     }

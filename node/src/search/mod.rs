@@ -1,6 +1,7 @@
 //! Finds facts in the journals on this disk, as the sentences that people read.
 
 mod description;
+mod lines;
 
 use std::collections::BTreeMap;
 use std::io;
@@ -19,6 +20,7 @@ use weir_model::id::{SiteId, WallMs};
 use weir_model::journal::Fact;
 
 pub(crate) use description::{DescribedFact, FactKind};
+pub(crate) use lines::{FactFilter, JournalLine};
 
 use crate::api::fact_text::Context;
 use crate::config::Config;
@@ -30,7 +32,7 @@ use crate::telephony::sites::Sites;
 /// See the module; clones share it.
 #[derive(Clone)]
 pub(crate) struct JournalSearch {
-    index: FactIndex<RocksDisk>,
+    pub(crate) index: FactIndex<RocksDisk>,
     table: RecordTable<RocksDisk>,
     agreed: watch::Receiver<Arc<AppliedView>>,
     versions: Arc<Versions>,
@@ -101,6 +103,9 @@ impl JournalSearch {
             && let Some((_, id)) = matches.next().await?
         {
             facts.extend(self.index.fact(id).await?);
+        }
+        if facts.is_empty() {
+            return Ok(Vec::new());
         }
         facts.reverse();
         Ok(self.describe(facts, |fact| fact).await?)

@@ -81,10 +81,7 @@ pub(crate) fn router(
                 for group in &mut route.groups {
                     group.called.get_or_insert_with(|| dialled.to_owned());
                 }
-                // Who follows a group is called for whoever made it, not by the caller's rights.
-                let is_group =
-                    matches!(plan.route(dialled), Dialled::RingGroup(_) | Dialled::DutyRoom { .. });
-                if proof == CallerAuthentication::Password && !is_group {
+                if proof == CallerAuthentication::Password && !plan.is_group(dialled) {
                     outside_max = plan.own_call_outside(&rights, number, &route)?;
                 }
                 if let Some(called) = plan.abroad(&route) {
@@ -203,6 +200,12 @@ impl Plan<'_> {
 
     fn route(&self, dialled: &str) -> Dialled {
         self.directory.route(self.numbering, self.site, dialled)
+    }
+
+    /// Who follows a group or the duty room is called for whoever wrote the directory, not by the
+    /// caller's rights.
+    fn is_group(&self, dialled: &str) -> bool {
+        matches!(self.route(dialled), Dialled::RingGroup(_) | Dialled::DutyRoom { .. })
     }
 
     /// Whether a device may make this call on its own: one outside needs a right, unless it is

@@ -320,7 +320,7 @@ fn may_write(state: &ClusterState, person: &PersonId, key: &str, text: &str) -> 
 ///
 /// # Errors
 /// When not; says whether the role or its scope is lacking.
-fn may_take_journal(
+pub(crate) fn may_take_journal(
     directory: &Directory,
     person: &PersonId,
     site: Option<&SiteId>,

@@ -117,14 +117,13 @@ pub(super) async fn media(
     let sites = sites(config, (me, link, duty, holds.clone()), consensus, tasks, stop);
     let live = crate::live::start(&sites);
     let pictures = NodeVideo::start(config, &sites, tasks, stop).await?;
-    let (agreed, passwords, broadcasts) =
-        (consensus.view(), Passwords::new()?, Broadcasts::default());
+    let (passwords, broadcasts) = (Passwords::new()?, Broadcasts::default());
     let gateway = Gateway::start(config.sms.as_ref());
     let records = Records::new(config.site.clone());
     let (recordings, begun) = Recordings::new(config.data.clone(), records.clone(), sites.clone());
     let given = telephony::TelephonyParts {
         config,
-        agreed,
+        agreed: consensus.view(),
         sites: &sites,
         live: &live,
         sounds: &sounds,
@@ -152,9 +151,7 @@ pub(super) async fn media(
     duty_room.start(tasks, stop);
     if let Some((telephony, of_calls)) = telephony.as_ref().zip(of_calls) {
         write_down(of_calls, &site, config, &rooms, tasks);
-        telephony::lamps::start(telephony, &live, &sites);
-        let voice = (telephony.audio_links.clone(), telephony.between.clone());
-        tasks.spawn(sites.clone().watch(voice, telephony.conferences.clone(), stop.clone()));
+        follow_other_sites(telephony, (&live, &sites), tasks, stop);
     }
     Ok(SiteMedia {
         search: JournalSearch::start((config, &records, &sites, &sounds), tasks, stop)?,
@@ -172,6 +169,17 @@ pub(super) async fn media(
         recordings,
         broadcasts,
     })
+}
+
+fn follow_other_sites(
+    telephony: &Arc<Telephony>,
+    (live, sites): (&LiveValues, &Sites),
+    tasks: &TaskTracker,
+    stop: &CancellationToken,
+) {
+    telephony::lamps::start(telephony, live, sites);
+    let voice = (telephony.audio_links.clone(), telephony.between.clone());
+    tasks.spawn(sites.clone().watch(voice, telephony.conferences.clone(), stop.clone()));
 }
 
 fn duty_room(

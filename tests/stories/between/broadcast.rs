@@ -110,7 +110,7 @@ async fn nth_call_is_over(speakers: &Speakers, number: &str, nth: usize) -> Resu
 }
 
 /// The words may be typed as an argument; the secret goes to the standard input.
-pub(super) async fn type_secret(
+pub(crate) async fn type_secret(
     sites: &mut Sites,
     site: &Site,
     secret: &str,

@@ -24,7 +24,7 @@ const SATELLITE: &str = "[emulate]\nrtt_ms = 600\nup_kbps = 512\ndown_kbps = 256
 
 /// A site's node, and how its numbers begin.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Site {
+pub(crate) struct Site {
     pub(super) node: &'static str,
     pub(super) id: &'static str,
     pub(super) prefix: char,
@@ -43,11 +43,11 @@ impl Site {
         Self { up_kbps: 80, ..self }
     }
 
-    pub(super) fn with_console(self) -> Self {
+    pub(crate) fn with_console(self) -> Self {
         Self { has_console: true, ..self }
     }
 
-    pub(super) fn crowded(self) -> Self {
+    pub(crate) fn crowded(self) -> Self {
         Self { is_crowded: true, ..self }
     }
 }
@@ -65,15 +65,15 @@ const fn ground(node: &'static str, id: &'static str, prefix: char) -> Site {
     }
 }
 
-pub(super) const HQ: Site = ground("hq1", "HQ", '1');
-pub(super) const RC: Site = ground("rc1", "RC", '2');
-pub(super) const R3: Site = ground("r3", "R3", '5');
+pub(crate) const HQ: Site = ground("hq1", "HQ", '1');
+pub(crate) const RC: Site = ground("rc1", "RC", '2');
+pub(crate) const R3: Site = ground("r3", "R3", '5');
 /// It listens, behind the satellite.
 pub(super) const R5: Site = Site { role: "learner", satellite: true, ..ground("r5", "R5", '7') };
 
 /// See the module.
-pub(super) struct Sites {
-    pub(super) cluster: Cluster,
+pub(crate) struct Sites {
+    pub(crate) cluster: Cluster,
     sites: Vec<Site>,
     passwords: BTreeMap<String, String>,
 }
@@ -107,7 +107,7 @@ impl Sites {
     }
 
     /// As [`Self::open`], with tables for the node of each site.
-    pub(super) async fn open_in(
+    pub(crate) async fn open_in(
         mut cluster: Cluster,
         sites: &[Site],
         directory: &str,
@@ -157,14 +157,14 @@ impl Sites {
         .await
     }
 
-    pub(super) async fn json(&mut self, node: &str, words: &[&str]) -> Result<Value> {
+    pub(crate) async fn json(&mut self, node: &str, words: &[&str]) -> Result<Value> {
         let mut words = words.to_vec();
         words.extend(["-o", "json"]);
         let said = self.cluster.ask(node, &words).await?.ended_with(0)?;
         serde_json::from_str(&said.out).with_context(|| format!("not JSON: {}", said.out))
     }
 
-    pub(super) fn folder(&self, name: &str) -> PathBuf {
+    pub(crate) fn folder(&self, name: &str) -> PathBuf {
         self.cluster.folder().join(name)
     }
 
@@ -174,7 +174,7 @@ impl Sites {
         Ok(self.cluster.node(node)?.ports.sip)
     }
 
-    pub(super) fn account(&mut self, number: &str) -> Result<Account> {
+    pub(crate) fn account(&mut self, number: &str) -> Result<Account> {
         let registrar = self.registrar(number)?;
         let password = self.passwords.get(number);
         let password = password.with_context(|| format!("{number} has no password"))?;
@@ -182,14 +182,14 @@ impl Sites {
     }
 
     /// Somebody at a number of the directory, who registers at its site.
-    pub(super) fn person(&mut self, number: &str, does: &[Does]) -> Result<Person> {
+    pub(crate) fn person(&mut self, number: &str, does: &[Does]) -> Result<Person> {
         let Account { number, password, registrar } = self.account(number)?;
         Ok(Person::new(&number, &password, registrar, does))
     }
 
     /// All registered; `name` is of a folder of theirs. They listen for `tones` beside
     /// their own.
-    pub(super) async fn gather(
+    pub(crate) async fn gather(
         &self,
         name: &str,
         people: &[Person],
@@ -254,7 +254,7 @@ impl Sites {
         .await
     }
 
-    pub(super) fn end(self) -> Result<()> {
+    pub(crate) fn end(self) -> Result<()> {
         self.cluster.end()
     }
 }

@@ -4,6 +4,7 @@
 mod calls;
 mod context;
 mod duty;
+mod incidents;
 mod plans;
 mod records;
 #[cfg(test)]

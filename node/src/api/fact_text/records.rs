@@ -36,6 +36,7 @@ fn known(fact: &Fact, about: &Context<'_>) -> Option<BilingualText> {
         .or_else(|| RecordEntry::read::<QueueRecord>(fact).map(|entry| queue(&entry)))
         .or_else(|| RecordEntry::read::<Alarm>(fact).map(|entry| alarm(&entry, about, &who)))
         .or_else(|| super::duty::line(fact, about, &who))
+        .or_else(|| super::incidents::line(fact, about, &who))
         .or_else(|| RecordEntry::read::<EmergencyMode>(fact).map(|entry| mode(&entry, about, &who)))
         .or_else(|| {
             RecordEntry::read::<SupervisionRecord>(fact).map(|entry| supervision(&entry, about))

@@ -11,7 +11,7 @@ use crate::api::duty_log::{
 use crate::api::fact_text::{attendance, log_channel, report_topic, signer_role};
 use crate::api::hand_over::SignatureRequest;
 use crate::api::roll_calls::{RollCallAnswer, RollCallRequest, RollCallsAnswer};
-use crate::api::shifts::{ReplacementRequest, SeatAnswer, ShiftAnswer, ShiftsAnswer};
+use crate::api::shifts::{ReplacementRequest, ShiftAnswer, ShiftMemberAnswer, ShiftsAnswer};
 use crate::cli::client::{Client, escaped};
 use crate::cli::duty::{DutyCommand, OneShift};
 use crate::cli::local_time;
@@ -53,11 +53,9 @@ pub(super) async fn run(command: DutyCommand) -> Result<()> {
             let from = shift.at.unwrap_or_else(|| crate::clock_and_random::wall().0);
             let path = format!("{}?from_ms={from}&days={days}", shift.shifts().await?);
             let all: ShiftsAnswer = shift.client().get(&path).await?;
-            show(shift.target.asking.output, &all, |all| {
-                match all.of.scheduled {
+            show(shift.target.asking.output, &all, |all| match all.of.scheduled {
                 true => all.shifts.iter().map(line).collect(),
-                false => "没有值班表，请在目录中添加 [[duty]] / no schedule; add [[duty]] to the directory".into(),
-            }
+                false => "请先在目录中添加 [[duty]] / add a [[duty]] to the directory".into(),
             })
         }
         DutyCommand::Show(shift) => shift.print(&shift.get().await?),
@@ -108,8 +106,8 @@ pub(super) async fn run(command: DutyCommand) -> Result<()> {
     }
 }
 
-fn seats<'a>(label: &str, seats: impl IntoIterator<Item = &'a SeatAnswer>) -> String {
-    let name = |seat: &SeatAnswer| match seat.person == seat.planned {
+fn seats<'a>(label: &str, seats: impl IntoIterator<Item = &'a ShiftMemberAnswer>) -> String {
+    let name = |seat: &ShiftMemberAnswer| match seat.person == seat.planned {
         true => seat.name.clone(),
         false => format!("{} (替 for {})", seat.name, seat.planned_name),
     };

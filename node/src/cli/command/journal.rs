@@ -36,6 +36,7 @@ struct ExportSummary {
 pub(super) async fn run(command: JournalCommand) -> Result<()> {
     match command {
         JournalCommand::Tail { target, limit } => tail(&target, limit).await,
+        JournalCommand::Search(args) => super::search::run(args).await,
         JournalCommand::Kept { target } => kept(&target).await,
         JournalCommand::Note { target, text } => note(&target, text).await,
         JournalCommand::Erase { target, facts } => erase(&target, facts).await,
@@ -63,13 +64,16 @@ fn line(fact: &FactAnswer) -> String {
     format!("{:<12} {:<6} {at}  {}\n", fact.id, fact.site, sentence(fact))
 }
 
-/// In both languages; what somebody wrote stands there once.
 fn sentence(fact: &FactAnswer) -> String {
     let (zh, en) = (&fact.line_zh, &fact.line_en);
+    // The node may be older than this program.
+    if zh.is_empty() { format!("{} {}", fact.kind, fact.body) } else { in_both(zh, en) }
+}
+
+/// What somebody wrote stands there once.
+pub(super) fn in_both(zh: &str, en: &str) -> String {
     match (zh.split_once('：'), en.split_once(": ")) {
-        // The node is older than this program.
-        _ if zh.is_empty() => format!("{} {}", fact.kind, fact.body),
-        _ if zh == en => zh.clone(),
+        _ if zh == en => zh.to_owned(),
         (Some((zh, text)), Some((en, same))) if text == same => format!("{zh} / {en}: {text}"),
         _ => format!("{zh} / {en}"),
     }

@@ -14,6 +14,7 @@ mod directory;
 mod doctor;
 mod duty;
 mod identity;
+mod incident;
 mod journal;
 mod manual;
 pub(crate) mod member;
@@ -24,6 +25,7 @@ mod plan;
 mod queue;
 mod recording;
 pub(crate) mod rehearse;
+mod search;
 mod secret;
 mod sound;
 mod telephone;
@@ -205,6 +207,7 @@ async fn ask(command: Command) -> anyhow::Result<()> {
         Command::Trunk(command) => trunk::run(command).await,
         Command::Sound(command) => sound::run(command).await,
         Command::Backup(command) => backup::run(command).await,
+        Command::Incident(command) => incident::run(command).await,
         Command::Journal(command) => journal::run(command).await,
         Command::Rehearse(command) => rehearse::run(command).await,
         Command::Link(LinkCommand::Cut { target }) => cluster::shape(&target, true).await,

@@ -1,0 +1,55 @@
+//! What people did to incidents, as sentences.
+
+use weir_dispatch::incident::{Incident, IncidentEvent, ReportFormat};
+use weir_model::cluster::refusal::BilingualText;
+use weir_model::journal::{Fact, Target};
+use weir_model::record::RecordEntry;
+
+use super::context::{Context, message};
+
+/// A picture that was older when it was taken in says so.
+const FRESH_MAX_MS: u64 = 10_000;
+
+/// `None`: the fact is about something else.
+pub(super) fn line(fact: &Fact, about: &Context<'_>, who: &BilingualText) -> Option<BilingualText> {
+    let (entry, BilingualText { zh, en }) = (RecordEntry::read::<Incident>(fact)?, who);
+    let text = entry.texts.first().map_or("", String::as_str);
+    Some(match entry.event {
+        IncidentEvent::Defined { extent, revision } => {
+            let did = match (revision, extent.until) {
+                (0, _) => ("建立", "opens"),
+                (_, Some(_)) => ("结束", "closes"),
+                (_, None) => ("修改", "changes"),
+            };
+            message(
+                format!("{zh}{}事件“{text}”", did.0),
+                format!("{en} {} the incident “{text}”", did.1),
+            )
+        }
+        IncidentEvent::Noted { .. } => {
+            message(format!("{zh}记录：{text}"), format!("{en} notes: {text}"))
+        }
+        IncidentEvent::Picture { camera, age_ms, .. } => {
+            let (of, seconds) = (about.target(&Target::Camera(camera)), age_ms / 1_000);
+            let age = match age_ms > FRESH_MAX_MS {
+                true => message(format!("（{seconds} 秒前的画面）"), format!(", {seconds} s old")),
+                false => message("", ""),
+            };
+            message(
+                format!("{zh}截取{}的画面{}", of.zh, age.zh),
+                format!("{en} adds a picture of {}{}", of.en, age.en),
+            )
+        }
+        IncidentEvent::Exported { format, sha256 } => {
+            let what = match format {
+                ReportFormat::Pdf => ("PDF 报告", "the report as PDF"),
+                ReportFormat::Docx => ("Word 报告", "the report for Word"),
+                ReportFormat::Bundle => ("证据包", "the bundle"),
+            };
+            message(
+                format!("{zh}导出{}，SHA-256 {sha256}", what.0),
+                format!("{en} exports {}, SHA-256 {sha256}", what.1),
+            )
+        }
+    })
+}

@@ -1,0 +1,82 @@
+//! The words of `weir incident`.
+
+use std::path::PathBuf;
+
+use clap::{Args, Subcommand};
+use weir_model::id::Hash;
+
+use super::{Printing, Target, local_time};
+
+#[derive(Debug, Args)]
+pub(crate) struct OneIncident {
+    #[command(flatten)]
+    pub(crate) target: Target,
+    /// From `weir incident list` / 事件编号
+    pub(crate) id: String,
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum IncidentCommand {
+    /// Those that go on, then the newest / 事件列表
+    List {
+        #[command(flatten)]
+        target: Target,
+    },
+    /// Open one, also afterwards / 建立事件，可事后补建
+    Open {
+        #[command(flatten)]
+        target: Target,
+        /// What it is called / 名称
+        title: String,
+        /// A site concerned; once for each / 涉及的站点，可写多次
+        #[arg(long = "site", required = true)]
+        sites: Vec<String>,
+        /// Such as "2026-07-31 02:00"; now, if absent / 开始时间，默认现在
+        #[arg(long, value_parser = local_time::from_ms)]
+        from: Option<u64>,
+    },
+    /// Its timeline / 时间线
+    Show(OneIncident),
+    /// Add a note / 添加记录
+    Note {
+        #[command(flatten)]
+        incident: OneIncident,
+        /// What it says / 内容
+        text: String,
+    },
+    /// Add what a camera shows now / 截取摄像机画面
+    Picture {
+        #[command(flatten)]
+        incident: OneIncident,
+        /// From `weir camera list` / 摄像机编号
+        camera: String,
+    },
+    /// End it / 结束事件
+    Close {
+        #[command(flatten)]
+        incident: OneIncident,
+        /// Now, if absent / 结束时间，默认现在
+        #[arg(long, value_parser = local_time::until_ms)]
+        until: Option<u64>,
+    },
+    /// Write its report, or a bundle that verifies offline / 导出报告或可脱机校验的证据包
+    Export {
+        #[command(flatten)]
+        incident: OneIncident,
+        /// Ending in .pdf, .docx, or .tar for the bundle / 文件名以 .pdf、.docx 或 .tar（证据包）结尾
+        file: PathBuf,
+        /// In English / 英文
+        #[arg(long)]
+        english: bool,
+    },
+    /// Check a bundle, without a cluster / 脱机校验证据包
+    Verify {
+        /// From `weir incident export` / 证据包
+        file: PathBuf,
+        /// The exporting node's, from `weir status -o json` / 导出节点的公钥
+        #[arg(long)]
+        key: Option<Hash>,
+        #[command(flatten)]
+        printing: Printing,
+    },
+}

@@ -1,0 +1,5 @@
+//! What an incident has beside its facts: pictures, its report, and the bundle that proves it.
+
+pub(crate) mod bundle;
+pub(crate) mod pictures;
+pub(crate) mod report;

@@ -1,0 +1,176 @@
+//! Search results as people read them: one line for an order, a call or an alarm, however many
+//! facts it has left.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
+use std::time::{Duration, Instant};
+
+use weir_consensus::site::{FactPlace, FactQuery, RecordError, Term, folded, word_terms};
+use weir_model::directory::plain_number;
+use weir_model::id::{IncidentId, PersonId, RecordId, SiteId, WallMs};
+use weir_model::journal::Fact;
+
+use super::JournalSearch;
+use super::description::{self, DescribedFact, FactKind};
+
+/// The facts of one group lie so near to each other.
+const GROUP_SPAN_MS: u64 = 2 * 86_400_000;
+/// Of a search's words; the rest is checked in the sentences.
+const TERMS_MAX: usize = 16;
+/// Facts that are described at once.
+const BATCH_FACTS: usize = 128;
+/// For each line: a call that was transferred several times has many.
+const SUMMARY_FACTS_MAX: usize = 16;
+
+/// What is left empty asks for everything.
+#[derive(Debug, Clone)]
+pub(crate) struct FactFilter {
+    /// Separated by blanks; a fact has all of them.
+    pub(crate) words: String,
+    pub(crate) person: Option<PersonId>,
+    pub(crate) sites: Vec<SiteId>,
+    pub(crate) kinds: Vec<FactKind>,
+    /// What was added to it is found whatever the sites.
+    pub(crate) incident: Option<IncidentId>,
+    pub(crate) times: RangeInclusive<WallMs>,
+}
+
+#[derive(Debug)]
+pub(crate) struct JournalLine {
+    pub(crate) heading: DescribedFact,
+    /// The newest fact that was searched for.
+    pub(crate) found: DescribedFact,
+    pub(crate) outcomes: Vec<DescribedFact>,
+    pub(crate) is_recorded: bool,
+}
+
+impl FactFilter {
+    pub(crate) fn between(times: RangeInclusive<WallMs>) -> Self {
+        let (words, person, sites, kinds, incident) = Default::default();
+        Self { words, person, sites, kinds, incident, times }
+    }
+
+    /// A telephone number may be typed with hyphens; a date or an amount stays as it is.
+    fn words(&self) -> Vec<String> {
+        let word = |word: &str| {
+            let digits = plain_number(word);
+            let is_number = digits.len() > 8 && digits.bytes().all(|byte| byte.is_ascii_digit());
+            if is_number { digits } else { word.to_owned() }
+        };
+        folded(&self.words).split_whitespace().map(word).collect()
+    }
+
+    fn tags(&self) -> Vec<Vec<Term>> {
+        let sites = self.sites.iter().map(|site| description::site_term(site.as_str()));
+        let tags = [
+            self.person.iter().map(description::person_term).collect(),
+            sites.chain(self.incident.map(description::incident_term)).collect(),
+            self.kinds.iter().map(|kind| kind.term()).collect::<Vec<_>>(),
+        ];
+        tags.into_iter().filter(|any| !any.is_empty()).collect()
+    }
+
+    pub(crate) fn query(&self) -> FactQuery {
+        let words: BTreeSet<Term> = self.words().iter().flat_map(|word| word_terms(word)).collect();
+        let words = words.into_iter().take(TERMS_MAX).map(|term| vec![term]);
+        FactQuery { terms: words.chain(self.tags()).collect(), times: self.times.clone() }
+    }
+}
+
+fn around(first: WallMs, last: WallMs) -> RangeInclusive<WallMs> {
+    WallMs(first.0.saturating_sub(GROUP_SPAN_MS))..=last.plus_ms(GROUP_SPAN_MS)
+}
+
+impl JournalSearch {
+    /// Up to `count` lines, the newest first, from behind `before`; and where more may follow. It
+    /// stops early once it has taken `within`.
+    pub(crate) async fn lines(
+        &self,
+        filter: &FactFilter,
+        before: Option<FactPlace>,
+        (count, within): (usize, Duration),
+    ) -> Result<(Vec<JournalLine>, Option<FactPlace>), RecordError> {
+        let (mut query, words, began) = (filter.query(), filter.words(), Instant::now());
+        if let Some((at, _)) = before {
+            query.times = *query.times.start()..=at.min(*query.times.end());
+        }
+        let mut matches = self.index.matches(&query).await?;
+        let (mut found, mut groups) = (Vec::new(), BTreeSet::new());
+        let (mut reached, mut is_over) = (None, false);
+        while !is_over && found.len() < count && (reached.is_none() || began.elapsed() < within) {
+            let mut batch: Vec<Fact> = Vec::new();
+            for _ in 0..BATCH_FACTS {
+                let next = matches.next().await?;
+                is_over = next.is_none();
+                let Some(place) = next else { break };
+                if before.is_none_or(|before| place < before) {
+                    reached = Some(place);
+                    let is_new = |fact: &Fact| {
+                        description::group_of(fact).is_none_or(|of| !groups.contains(&of))
+                    };
+                    batch.extend(self.index.fact(place.1).await?.filter(is_new));
+                }
+            }
+            for fact in self.describe(batch, |fact| fact).await? {
+                if found.len() == count {
+                    let last =
+                        found.last().map(|last: &DescribedFact| (last.fact.at, last.fact.id));
+                    (reached, is_over) = (last, false);
+                    break;
+                }
+                if fact.has_words(&words) && fact.group.is_none_or(|group| groups.insert(group)) {
+                    found.push(fact);
+                }
+            }
+        }
+        Ok((self.summarise(found).await?, reached.filter(|_| !is_over)))
+    }
+
+    /// `found`: the newest first.
+    async fn summarise(&self, found: Vec<DescribedFact>) -> Result<Vec<JournalLine>, RecordError> {
+        let mut summaries: BTreeMap<RecordId, Vec<DescribedFact>> = BTreeMap::new();
+        let grouped: Vec<(WallMs, RecordId)> =
+            found.iter().filter_map(|one| Some((one.fact.at, one.group?))).collect();
+        // Neighbours in time are looked up together; the years between others are not read.
+        for near in grouped.chunk_by(|(newer, _), (older, _)| newer.since(*older) < GROUP_SPAN_MS) {
+            for near in near.chunks(SUMMARY_FACTS_MAX) {
+                let (Some((last, _)), Some((first, _))) = (near.first(), near.last()) else {
+                    continue;
+                };
+                let tags =
+                    near.iter().map(|(_, group)| description::heading_term(*group)).collect();
+                let count = near.len() * SUMMARY_FACTS_MAX;
+                for fact in self.tagged(vec![tags], around(*first, *last), count).await? {
+                    summaries.entry(fact.group.unwrap_or_default()).or_default().push(fact);
+                }
+            }
+        }
+        let line = |found: DescribedFact| {
+            let mut facts =
+                found.group.and_then(|group| summaries.remove(&group)).unwrap_or_default();
+            let rank = |fact: &&DescribedFact| description::heading_rank(&fact.fact.body);
+            let heading = facts.iter().rev().filter(|fact| rank(fact) > 0).max_by_key(rank);
+            let heading = heading.unwrap_or(&found).clone();
+            let is_recorded = facts.iter().any(|one| description::begins_recording(&one.fact.body));
+            facts.retain(|one| {
+                description::is_outcome(&one.fact.body) && one.fact.id != heading.fact.id
+            });
+            JournalLine { heading, found, outcomes: facts, is_recorded }
+        };
+        let mut lines: Vec<JournalLine> = found.into_iter().map(line).collect();
+        lines.sort_by_key(|line| std::cmp::Reverse((line.heading.fact.at, line.heading.fact.id)));
+        Ok(lines)
+    }
+
+    /// The newest `count` facts of a group that has one at `at`, the oldest of them first.
+    pub(crate) async fn details(
+        &self,
+        (group, at): (RecordId, WallMs),
+        sites: &[SiteId],
+        count: usize,
+    ) -> Result<Vec<DescribedFact>, RecordError> {
+        let filter = FactFilter { sites: sites.to_vec(), ..FactFilter::between(around(at, at)) };
+        let tags = [vec![description::group_term(group)]].into_iter().chain(filter.tags());
+        self.tagged(tags.collect(), filter.times, count).await
+    }
+}
