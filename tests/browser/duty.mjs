@@ -28,8 +28,8 @@ async function onDuty(browser, person, locale) {
 }
 
 async function saves(page) {
-  await page.getByTestId('duty-save').click();
-  await page.getByTestId('duty-dialog').waitFor({ state: 'detached' });
+  await page.getByTestId('form-save').click();
+  await page.getByTestId('form-dialog').waitFor({ state: 'detached' });
 }
 
 async function writes(page, name, text) {
@@ -78,7 +78,7 @@ async function writesAnEntry(page) {
       throw new TypeError('the answer was lost');
     };
   });
-  await page.getByTestId('duty-save').click();
+  await page.getByTestId('form-save').click();
   await page.locator(DIALOG).getByTestId('trouble').waitFor();
   assert.equal(await field(page, 'content').inputValue(), SEEPAGE);
   await saves(page);
@@ -124,7 +124,7 @@ async function signs(page, role) {
   const signed = page.locator(`[data-testid="signature-${role}"][data-signed="true"]`);
   for (let tries = 0; tries < 5; tries += 1) {
     const answered = page.waitForResponse((one) => one.url().endsWith('/signatures'));
-    await page.getByTestId('duty-save').click();
+    await page.getByTestId('form-save').click();
     if ((await answered).ok()) break;
     await page.getByTestId('item-new').first().waitFor();
   }
@@ -143,7 +143,7 @@ async function handsOver(outgoing, incoming, leading, current) {
   await field(leading, 'follow').check();
   await writes(leading, 'content', SANDBAGS);
 
-  await outgoing.getByTestId('duty-save').click();
+  await outgoing.getByTestId('form-save').click();
   await outgoing.locator(DIALOG).getByTestId('open-item').filter({ hasText: SANDBAGS })
     .getByTestId('item-new').waitFor();
   await isAccessible(outgoing, DIALOG);
@@ -166,7 +166,7 @@ async function handsOver(outgoing, incoming, leading, current) {
 async function callsTheRoll(page) {
   await page.getByTestId('duty-part-roll-calls').click();
   await page.getByTestId('roll-call-now').click();
-  await page.locator('[data-testid="duty-save"]:focus').waitFor();
+  await page.locator('[data-testid="form-save"]:focus').waitFor();
   const answered = page.waitForResponse((one) => one.url().endsWith('/roll-calls'));
   await page.keyboard.press('Enter');
   const { id, rows } = await (await answered).json();

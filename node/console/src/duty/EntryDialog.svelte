@@ -3,14 +3,14 @@
 <script lang="ts">
   import { untrack } from 'svelte';
 
+  import { Draft } from '../forms/draft.svelte';
+  import FormDialog from '../forms/FormDialog.svelte';
+  import TextField from '../forms/TextField.svelte';
+  import { Writer } from '../forms/writer.svelte';
   import { HOWS, NAME_MAX, PROPOSAL_MAX, TEXT_MAX } from './contract';
   import type { ProposedLine, ShiftLog } from './contract';
-  import { Draft } from './draft.svelte';
-  import FormDialog from './FormDialog.svelte';
   import { isOn, shiftPath, SiteTime } from './shifts';
-  import TextField from './TextField.svelte';
   import { inLanguage, w } from './words';
-  import { Writer } from './writer.svelte';
 
   interface Props {
     log: ShiftLog;

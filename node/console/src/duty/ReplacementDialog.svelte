@@ -12,11 +12,11 @@
 <script lang="ts">
   import { untrack } from 'svelte';
 
+  import FormDialog from '../forms/FormDialog.svelte';
+  import { Writer } from '../forms/writer.svelte';
   import { live } from '../state/live.svelte';
-  import FormDialog from './FormDialog.svelte';
   import { shiftPath, SiteTime } from './shifts';
   import { w } from './words';
-  import { Writer } from './writer.svelte';
 
   interface Props {
     schedule: Schedule;

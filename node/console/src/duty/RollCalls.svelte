@@ -2,18 +2,18 @@
 <script lang="ts">
   import { untrack } from 'svelte';
 
+  import FormDialog from '../forms/FormDialog.svelte';
+  import ReadState from '../forms/ReadState.svelte';
+  import { Writer } from '../forms/writer.svelte';
   import Empty from '../parts/Empty.svelte';
   import Icon from '../parts/Icon.svelte';
   import { siteName } from '../state/acts';
   import { Polled } from '../state/polled.svelte';
   import { session } from '../state/session.svelte';
   import type { RollCallList } from './contract';
-  import FormDialog from './FormDialog.svelte';
-  import ReadState from './ReadState.svelte';
   import RollCallTable from './RollCallTable.svelte';
   import { POLL_INTERVAL_MS, type SiteTime } from './shifts';
   import { w } from './words';
-  import { Writer } from './writer.svelte';
 
   const API = '/api/v1/roll-calls';
   const SHOWN_MAX = 30;

@@ -2,13 +2,13 @@
 <script lang="ts">
   import { untrack } from 'svelte';
 
+  import ReadState from '../forms/ReadState.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import { Polled } from '../state/polled.svelte';
   import { Requester } from '../state/requester.svelte';
   import type { Schedule, ShiftLog } from './contract';
   import HandOver from './HandOver.svelte';
   import Log from './Log.svelte';
-  import ReadState from './ReadState.svelte';
   import { DAY_MS, POLL_INTERVAL_MS, shiftPath, shiftsPath, SiteTime } from './shifts';
   import type { ShiftChoice } from './shifts';
   import { w } from './words';

@@ -3,15 +3,15 @@
 <script lang="ts">
   import { untrack } from 'svelte';
 
+  import { Draft } from '../forms/draft.svelte';
+  import FormDialog from '../forms/FormDialog.svelte';
+  import TextField from '../forms/TextField.svelte';
+  import { Writer } from '../forms/writer.svelte';
   import { ask } from '../state/api';
   import { TEXT_MAX, type Role, type ShiftLog } from './contract';
-  import { Draft } from './draft.svelte';
-  import FormDialog from './FormDialog.svelte';
   import OpenItems from './OpenItems.svelte';
   import { shiftPath, SiteTime } from './shifts';
-  import TextField from './TextField.svelte';
   import { w } from './words';
-  import { Writer } from './writer.svelte';
 
   interface Props {
     log: ShiftLog;

@@ -7,10 +7,10 @@
 <script lang="ts">
   import { untrack } from 'svelte';
 
+  import ReadState from '../forms/ReadState.svelte';
   import { Polled } from '../state/polled.svelte';
   import { link } from '../state/route.svelte';
   import type { Schedule as Shifts } from './contract';
-  import ReadState from './ReadState.svelte';
   import RollCalls from './RollCalls.svelte';
   import Schedule from './Schedule.svelte';
   import ShiftPages from './ShiftPages.svelte';

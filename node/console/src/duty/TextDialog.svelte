@@ -25,11 +25,11 @@
 <script lang="ts">
   import { untrack } from 'svelte';
 
+  import { Draft } from '../forms/draft.svelte';
+  import FormDialog from '../forms/FormDialog.svelte';
+  import TextField from '../forms/TextField.svelte';
+  import { Writer } from '../forms/writer.svelte';
   import { TEXT_MAX, type ShiftLog } from './contract';
-  import { Draft } from './draft.svelte';
-  import FormDialog from './FormDialog.svelte';
-  import TextField from './TextField.svelte';
-  import { Writer } from './writer.svelte';
 
   interface Props {
     task: TextTask;

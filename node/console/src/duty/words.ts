@@ -1,10 +1,8 @@
 // The words of the duty view, in Chinese and English. They load with it.
 
-import { prefs } from '../state/prefs.svelte';
 import { translator } from '../words/i18n.svelte';
 
-export const inLanguage = (zh: string, en: string) => (prefs.lang === 'zh' ? zh : en);
-export const listed = (names: string[]) => names.join(inLanguage('、', ', '));
+export { inLanguage, listed } from '../forms/words';
 
 export const w = translator({
   parts: ['值班的各部分', 'Parts of the duty view'],
@@ -13,15 +11,10 @@ export const w = translator({
   'part.hand-over': ['交接班', 'Hand-over'],
   'part.roll-calls': ['查岗点名', 'Roll calls'],
   site: ['站点', 'Site'],
-  silent: ['本节点未应答', 'This node does not answer'],
-  stale: ['以下内容可能不是最新的：{why}', 'What is shown may be out of date: {why}'],
   local: ['本机管理员', 'Local administrator'],
   save: ['保存', 'Save'],
   confirm: ['确定', 'Confirm'],
   print: ['打印', 'Print'],
-  restored: ['已恢复上次未保存的内容', 'What you had typed and not saved is restored'],
-  discard: ['放弃这些内容', 'Discard it'],
-  tooLong: ['最多 {max} 字，已超出 {n} 字', 'At most {max} characters; this is {n} over'],
   emptyText: ['请填写内容', 'Write the text first'],
 
   onNow: ['当前值班', 'On duty now'],

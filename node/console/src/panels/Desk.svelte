@@ -11,7 +11,7 @@
   import { live } from '../state/live.svelte';
   import { prefs } from '../state/prefs.svelte';
   import { queues } from '../state/queues.svelte';
-  import { link, where } from '../state/route.svelte';
+  import { link, parse, where } from '../state/route.svelte';
   import { session } from '../state/session.svelte';
   import { follow } from '../state/stream';
   import { viewers } from '../state/viewers.svelte';
@@ -35,6 +35,7 @@
   import Recordings from './Recordings.svelte';
   import RunDetail from './RunDetail.svelte';
   import Runs from './Runs.svelte';
+  import Search from './Search.svelte';
   import Shortcuts from './Shortcuts.svelte';
   import SiteDetail from './SiteDetail.svelte';
   import SiteStrip from './SiteStrip.svelte';
@@ -58,6 +59,11 @@
     calls: link.calls, conferences: link.conferences, people: link.people,
     pictures: link.pictures,
   };
+
+  /** Views that take the room of the side columns too. */
+  const WHOLE = ['admin', 'duty', 'search', 'incidents'];
+  /** Where `/` leads; in other views, to the filter of the plans. */
+  const FILTERS: Record<string, string> = { people: 'people-filter', search: 'search-words' };
 
   const SKIPS: [string, Key][] = [['middle', 'app.skip'], ['plans-title', 'app.skip.plans']];
   /** After a broken link every console is back at once; none needs its plans at once. */
@@ -148,7 +154,7 @@
       await tick();
       id = 'detail-title';
     }
-    if (id === 'runs-title' ? route.at !== 'board' : /^#\/(admin|duty)/.test(location.hash)) {
+    if (id === 'runs-title' ? route.at !== 'board' : WHOLE.includes(parse(location.hash).at)) {
       location.hash = link.board;
       await tick();
     }
@@ -173,7 +179,7 @@
     }
     if (prefs.keys === 'off' || typing(event.target)) return;
     const panel = PANELS[Number(event.key) - 1];
-    const filter = route.at === 'people' ? 'people-filter' : 'plan-filter';
+    const filter = FILTERS[route.at] ?? 'plan-filter';
     if (event.key === '/') document.getElementById(filter)?.focus();
     else if (event.key === '?') help = true;
     else if (event.key === 'c' && !event.repeat && callFocused()) return event.preventDefault();
@@ -206,7 +212,7 @@
   <Guard><Banners /></Guard>
   <Guard><Pinned /></Guard>
   <Guard><SiteStrip /></Guard>
-  <main class:whole={route.at === 'admin' || route.at === 'duty'}>
+  <main class:whole={WHOLE.includes(route.at)}>
     <h1 class="sr">{t('app.title')}</h1>
     <div class="middle" id="middle" tabindex="-1">
       <Guard><Views /></Guard>
@@ -232,6 +238,7 @@
           {:else if route.at === 'recordings'}<Recordings />
           {:else if route.at === 'queues'}<Queues />
           {:else if route.at === 'duty'}<Duty part={route.part} />
+          {:else if route.at === 'search' || route.at === 'incidents'}<Search {route} />
           {:else if route.at === 'admin'}<Administration section={route.section} />
           {:else}<Runs />{/if}
         </Guard>

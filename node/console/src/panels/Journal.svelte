@@ -66,7 +66,7 @@
         <Icon name="back" size={14} />{t('detail.back')}
       </a>
     {/if}
-    <h2 id="journal-title" tabindex="-1">{t('log.title')}</h2>
+    <h2 class="nowrap" id="journal-title" tabindex="-1">{t('log.title')}</h2>
     <span class="grow"></span>
     <select bind:value={site} aria-label={t('log.site')} data-testid="journal-site">
       <option value="">{t('log.allSites')}</option>
@@ -78,6 +78,9 @@
         <option value={one}>{word('fact', one).replace(/^fact\./, '')}</option>
       {/each}
     </select>
+    <a class="button icon" href={link.search} title={t('log.search')} data-testid="journal-search">
+      <Icon name="search" size={14} /><span class="sr">{t('log.search')}</span>
+    </a>
     {#if !whole}
       <a class="button icon" href={link.journal} title={t('log.wide')} data-testid="journal-wide">
         <Icon name="wide" size={14} /><span class="sr">{t('log.wide')}</span>

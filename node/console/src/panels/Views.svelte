@@ -1,5 +1,5 @@
 <!-- What the middle shows: what runs, calls, conferences, pictures, people, recordings,
-     queues, duty. -->
+     queues, search, duty. -->
 <script lang="ts">
   import Icon, { type IconName } from '../parts/Icon.svelte';
   import { live } from '../state/live.svelte';
@@ -8,13 +8,14 @@
   import { session } from '../state/session.svelte';
   import { t, type Key } from '../words/i18n.svelte';
 
-  type At = Exclude<Route['at'], 'journal' | 'duty' | 'admin' | 'site' | 'zone' | 'run'>;
+  type Other = 'journal' | 'search' | 'incidents' | 'duty' | 'admin' | 'site' | 'zone' | 'run';
+  type At = Exclude<Route['at'], Other>;
   const VIEWS: [At, IconName, Key][] = [
     ['board', 'list', 'runs.title'],
     ['calls', 'phone', 'calls.title'],
     ['conferences', 'people', 'conf.title'],
     ['pictures', 'camera', 'pictures.title'],
-    ['people', 'search', 'people.title'],
+    ['people', 'person', 'people.title'],
     ['recordings', 'record', 'recordings.title'],
     ['queues', 'headset', 'queues.title'],
   ];
@@ -48,6 +49,12 @@
     </a>
   {/each}
   <a
+    class="button small" href={link.search} data-testid="view-search"
+    aria-current={['search', 'incidents'].includes(where.route.at) ? 'page' : undefined}
+  >
+    <Icon name="search" size={14} />{t('search.title')}
+  </a>
+  <a
     class="button small" href={link.duty('schedule')} data-testid="view-duty"
     aria-current={where.route.at === 'duty' ? 'page' : undefined}
   >
@@ -73,6 +80,7 @@
 
   a {
     flex: 1 1 auto;
+    padding-inline: 0.3rem;
   }
 
   [aria-current='page'] {

@@ -59,11 +59,19 @@ export async function ask<T>(path: string, options: Ask = {}): Promise<T> {
     throw new Unheard('not JSON');
   }
 }
+
 /** Sends a file as it is. */
 export async function upload(path: string, body: ArrayBuffer, timeoutMs: number): Promise<void> {
   await reach(path, { method: 'PUT', body }, timeoutMs, (response) => response.text());
 }
 
+/** A whole file, under the name that the node gives it. */
+export async function download(path: string, timeoutMs: number): Promise<File> {
+  const { response, read } = await reach(path, {}, timeoutMs, (one) => one.blob());
+  const name = /filename="(.+?)"/.exec(response.headers.get('content-disposition') ?? '')?.[1];
+  if (name === undefined) throw new Unheard('not a file');
+  return new File([read], name, { type: read.type });
+}
 
 /** One request; what `read` makes of the answer, if it is no refusal. */
 async function reach<T>(

@@ -21,12 +21,17 @@ export class Requester {
   }
 
   /** The answer; `null` if the request failed, or was dropped because one is under way. */
-  async send<T>(path: string, options: Ask = {}): Promise<T | null> {
+  send<T>(path: string, options: Ask = {}): Promise<T | null> {
+    return this.run(() => ask<T>(path, options));
+  }
+
+  /** As `send`, for a request that is not answered with JSON. */
+  async run<T>(request: () => Promise<T>): Promise<T | null> {
     if (this.busy) return null;
     this.busy = true;
     this.#error = null;
     try {
-      return await ask<T>(path, options);
+      return await request();
     } catch (error) {
       if (error instanceof Refused && error.status === 401) session.lost();
       this.#error = error;

@@ -1,6 +1,7 @@
 // Where the page is, in its hash: `#/`, `#/journal`, `#/site/R5`, `#/zone/5403`,
 // `#/run/R3/ID`, `#/calls`, `#/conferences`, `#/people`, `#/pictures`, `#/recordings`,
-// `#/queues`, `#/duty/log`, `#/admin/person`. An unknown hash is the board.
+// `#/queues`, `#/duty/log`, `#/search?words=…`, `#/incidents`, `#/incidents/ID`,
+// `#/admin/person`. An unknown hash is the board.
 
 export type Route =
   | { at: 'board' }
@@ -12,6 +13,9 @@ export type Route =
   | { at: 'recordings' }
   | { at: 'queues' }
   | { at: 'duty'; part: string }
+  /** Without a query, the last search of this tab. */
+  | { at: 'search'; query: string | null }
+  | { at: 'incidents'; incident: string | null }
   | { at: 'admin'; section: string }
   | { at: 'site'; site: string }
   | { at: 'zone'; zone: string }
@@ -22,10 +26,13 @@ const PLAIN = [
 ] as const;
 
 export function parse(hash: string): Route {
+  const search = /^#\/?search(?:\?(.*))?$/.exec(hash);
+  if (search) return { at: 'search', query: search[1] ?? null };
   const [at, one, two] = hash.replace(/^#\/?/, '').split('/').map(decoded);
   const plain = PLAIN.find((one) => one === at);
   if (plain !== undefined) return { at: plain };
   if (at === 'duty') return { at, part: one || 'schedule' };
+  if (at === 'incidents') return { at, incident: one || null };
   if (at === 'admin') return { at, section: one || 'person' };
   if (at === 'site' && one) return { at, site: one };
   if (at === 'zone' && one) return { at, zone: one };
@@ -50,6 +57,10 @@ export const link = {
   pictures: '#/pictures',
   recordings: '#/recordings',
   queues: '#/queues',
+  search: '#/search',
+  searchFor: (query: string) => `#/search?${query}`,
+  incidents: '#/incidents',
+  incident: (id: string) => `#/incidents/${encodeURIComponent(id)}`,
   duty: (part: string) => `#/duty/${part}`,
   admin: (section: string) => `#/admin/${section}`,
   site: (site: string) => `#/site/${encodeURIComponent(site)}`,

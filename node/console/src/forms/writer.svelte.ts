@@ -11,6 +11,9 @@ export class Writer extends Requester {
     if (this.busy) return null;
     const request = JSON.stringify([path, body]);
     if (request !== this.#last.request) this.#last = { request, key: mintKey() };
-    return this.send<T>(path, { method, body, key: this.#last.key });
+    const answer = await this.send<T>(path, { method, body, key: this.#last.key });
+    // After an answer, the same text again is a new write.
+    if (answer !== null) this.#last.request = '';
+    return answer;
   }
 }

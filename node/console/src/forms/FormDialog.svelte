@@ -1,4 +1,4 @@
-<!-- The frame of every form of the duty view: fields, why the last try failed, and two keys. -->
+<!-- The frame of a form in a workspace: fields, why the last try failed, and two keys. -->
 <script lang="ts">
   import { tick, type Snippet } from 'svelte';
 
@@ -33,11 +33,11 @@
   // The key that opened it is often gone once the form is saved.
   $effect(() => () => void tick().then(() => {
     if (document.activeElement !== document.body) return;
-    document.querySelector<HTMLElement>('.duty .panel-body')?.focus({ preventScroll: true });
+    document.querySelector<HTMLElement>('.workspace .panel-body')?.focus({ preventScroll: true });
   }));
 </script>
 
-<Dialog {title} testid="duty-dialog" wide {onclose} {onsubmit}>
+<Dialog {title} testid="form-dialog" wide {onclose} {onsubmit}>
   {#if draft?.isRestored}
     <p class="note tone-info row" data-testid="draft-restored">
       <span class="grow">{w('restored')}</span>
@@ -50,7 +50,7 @@
     <button type="button" onclick={onclose}>{t(draft ? 'dialog.close' : 'dialog.cancel')}</button>
     <button
       bind:this={submit} type="submit" class="primary" aria-disabled={request.busy}
-      data-testid="duty-save"
+      data-testid="form-save"
     >
       {action}
     </button>

@@ -14,7 +14,7 @@ export class Draft<T extends Fields> {
   readonly #initial: T;
 
   constructor(key: string, initial: T) {
-    this.#store = `weir.duty.${session.who?.person}.${key}`;
+    this.#store = `weir.draft.${session.who?.person}.${key}`;
     this.#initial = initial;
     const stored = this.#read();
     this.fields = $state({ ...initial, ...stored });

@@ -1,0 +1,24 @@
+<!-- Whether an incident goes on, its time, its sites and who opened it. -->
+<script lang="ts">
+  import { listed } from '../forms/words';
+  import { actorName, siteName } from '../state/acts';
+  import type { Incident } from './contract';
+  import { minute } from './times';
+  import { w } from './words';
+
+  let { incident }: { incident: Incident } = $props();
+  const { sites, from_ms, until_ms, opened } = $derived(incident);
+</script>
+
+<p class="row" data-testid="incident-facts" data-open={until_ms === null}>
+  <span class="tag" class:tone-warn={until_ms === null}>
+    {w(until_ms === null ? 'isOpen' : 'isClosed')}
+  </span>
+  <span class="num">
+    {until_ms === null
+      ? w('since', { from: minute(from_ms) })
+      : w('between', { from: minute(from_ms), until: minute(until_ms) })}
+  </span>
+  <b>{listed(sites.map(siteName))}</b>
+  {#if opened}<span class="quiet">{w('openedBy', { name: actorName(opened) })}</span>{/if}
+</p>
