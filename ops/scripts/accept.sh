@@ -7,6 +7,9 @@
 # accept.sh island: a satellite site cut off, acting alone, coming back.
 # accept.sh calls: telephones; 20 calls a second for a minute, 300 of them at once.
 # accept.sh office: every test that tests/office.md names, for each function of office telephones.
+# accept.sh desk: a day at the desk in Chromium: each job's actions, long lists, the size of the
+#   page, click to first audio, telephone books.
+#   DESK_ONLY=PATTERN   only the jobs whose line matches, such as 'zh-CN keyboard: park'
 # accept.sh hotline: a hundred callers and eight agents at three sites, for ten minutes.
 # accept.sh pair: a site with two nodes, 200 calls, a page and conferences with another site;
 #   the node that serves is frozen, then killed.
@@ -62,12 +65,13 @@ timing)
 cluster) filter='test(/^failover::/)' kills=20 ;;
 island) filter='test(/^island::/)' kills=5 ;;
 calls) filter='test(/^calls::/) and not test(/^calls::changeover::/)' kills=5 long_calls=1 ;;
+desk) filter='test(/^(desk_day|phone_book)::/)' kills=0 ;;
 office) filter='' kills=0 ;;
 upgrade) filter='test(/^upgrade::/)' kills=0 ;;
 pair) filter='test(=pair::wan::a_busy_site_outlives_its_node)' kills=0 ;;
 hotline | faults | floods | soak | speech | main-job) filter='' kills=0 ;;
-*) not_started "没有名为 ${1:-} 的验收，可用：short、timing、cluster、island、calls、office、hotline、pair、upgrade、faults、floods、soak、speech、main-job" \
-    "there is no acceptance ${1:-}; there are: short, timing, cluster, island, calls, office, hotline, pair, upgrade, faults, floods, soak, speech, main-job" ;;
+*) not_started "没有名为 ${1:-} 的验收，可用：short、timing、cluster、island、calls、office、desk、hotline、pair、upgrade、faults、floods、soak、speech、main-job" \
+    "there is no acceptance ${1:-}; there are: short, timing, cluster, island, calls, office, desk, hotline, pair, upgrade, faults, floods, soak, speech, main-job" ;;
 esac
 
 bash ops/scripts/setup.sh test

@@ -9,6 +9,7 @@ mod compatibility;
 mod console;
 mod cut;
 mod desk;
+mod desk_day;
 mod directory;
 mod doctor;
 mod ear;

@@ -1,0 +1,89 @@
+// From the click to the first audible sample at the last of fifty zones' loudspeakers, for the
+// story `desk_day`: for a recording, and for live speech, where that sample belongs to the chime.
+// Browser and loudspeakers read the same machine's clock.
+import assert from 'node:assert/strict';
+
+import { signedIn } from './common.mjs';
+import {
+  COMMANDER, DESK, SITES, eventually, keepTheTone, print, range, stage, timing, toml, withBrowser,
+  zone,
+} from './stage.mjs';
+
+const ZONES = 50;
+const REPEATS = 20;
+const FIRST_AUDIO_MAX_MS = 250;
+/** Reading the loudspeakers' ledger takes processor time, so it begins only after this. */
+const UNDISTURBED_DELAY_MS = 1_000;
+const RECORDING = { id: 'short', lang: 'zh-CN', text: '注意。' };
+
+const zones = range(ZONES, (at) => zone(1401 + at, 1301 + at));
+const percentile = (all, share) => all.toSorted((a, b) => a - b)[Math.ceil(all.length * share) - 1];
+
+/** Runs in the page. */
+function noteTheTime(input) {
+  addEventListener(input, ({ timeStamp }) => {
+    window.clickedMs = Date.now() - (performance.now() - timeStamp);
+  }, { capture: true, once: true });
+}
+
+const allCalls = (since, fits) => eventually(async () => {
+  const calls = await stage('played', { since_ms: since });
+  assert.equal(new Set(calls.filter(fits).map(({ number }) => number)).size, ZONES);
+  return calls;
+});
+
+const KINDS = {
+  recording: {
+    input: 'click',
+    async prepare(page) {
+      await page.getByTestId('broadcast-type').click();
+      await page.getByTestId('broadcast-audio').selectOption(RECORDING.id);
+      await page.getByTestId('broadcast-repeat').selectOption('1');
+    },
+    begin: (page) => page.getByTestId('broadcast-go-real').click(),
+  },
+  'live speech': {
+    input: 'pointerdown',
+    prepare: (page) => page.getByTestId('speak').hover(),
+    begin: (page) => page.mouse.down(),
+    end: (page) => page.mouse.up(),
+  },
+};
+
+async function once(page, { input, prepare, begin, end }) {
+  await page.getByTestId('tick-site-HQ').check();
+  await prepare(page);
+  await page.evaluate(noteTheTime, input);
+  const since = Date.now();
+  await begin(page);
+  await page.waitForTimeout(UNDISTURBED_DELAY_MS);
+  const calls = await allCalls(since, (call) => call.audible_ms !== null);
+  await end?.(page);
+  await allCalls(since, (call) => call.over);
+  await page.getByTestId('zones-playing').waitFor({ state: 'detached' });
+  await page.locator('[data-testid^="hangup-"]').waitFor({ state: 'detached' });
+  const clickedMs = await page.evaluate(() => window.clickedMs);
+  const last = (name) => Math.ceil(Math.max(...calls.map((call) => call[name])) - clickedMs);
+  return { invite: last('invited_ms'), packet: last('packet_ms'), audio: last('audible_ms') };
+}
+
+const directory = toml({
+  site: SITES, person: [DESK.person], extension: [DESK.extension], zone: zones, audio: [RECORDING],
+});
+const cluster = await stage('open', { nodes: SITES.length, directory, people: [COMMANDER] });
+await stage('speakers', { numbers: zones.map(({ speakers }) => speakers.first) });
+await withBrowser(cluster, async (browser) => {
+  const who = { person: COMMANDER, password: cluster.password, prepare: keepTheTone };
+  const page = await signedIn(browser, cluster.urls.hq1, who);
+  await page.locator('[data-testid="phone"][data-standing="on"]').waitFor();
+  for (const [name, kind] of Object.entries(KINDS)) {
+    const times = [];
+    while (times.length < REPEATS) times.push(await once(page, kind));
+    const at = (stop, share) => percentile(times.map((one) => one[stop]), share);
+    print(`${name}, medians of ${REPEATS}: last INVITE ${at('invite', 0.5)} ms, first packet `
+      + `${at('packet', 0.5)} ms, first audio ${at('audio', 0.5)} ms`);
+    print(`${name}, each: ${times.map(({ audio }) => audio).join(' ')} ms`);
+    const what = `${name}: click to first audio in all ${ZONES} zones, p95`;
+    await timing(what, at('audio', 0.95), FIRST_AUDIO_MAX_MS);
+  }
+});

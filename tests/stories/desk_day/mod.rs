@@ -1,0 +1,26 @@
+//! A day at the dispatcher's desk, in Chromium on a running cluster: `make accept-desk`. The
+//! scripts `tests/browser/day-*.mjs` act and compare; `stage` gives them nodes and fake devices.
+
+mod stage;
+
+use anyhow::Result;
+
+#[tokio::test(flavor = "multi_thread")]
+async fn every_job_takes_at_most_three_actions() -> Result<()> {
+    stage::play("day-jobs.mjs").await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn shifts_and_incidents_are_kept_in_the_browser() -> Result<()> {
+    stage::play("day-views.mjs").await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_page_is_small_and_long_lists_answer_within_a_second() -> Result<()> {
+    stage::play("day-scale.mjs").await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn fifty_zones_sound_a_quarter_of_a_second_after_the_click() -> Result<()> {
+    stage::play("day-first-audio.mjs").await
+}
