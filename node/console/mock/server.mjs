@@ -207,7 +207,22 @@ const sessionOf = (person) => ({
   site: 'HQ', expires_ms: Date.now() + 12 * 3_600_000,
 });
 
-async function session(request, response) {
+function signIn(response, person) {
+  const token = `mock-${person.replace('.', '-')}-${Date.now()}`;
+  sessions.set(token, person);
+  const set = `weir-session=${token}; HttpOnly; SameSite=Strict; Path=/`;
+  return json(response, 200, sessionOf(person), { 'set-cookie': set });
+}
+
+/** A ticket of the mock is the person's id. */
+async function resume(request, response) {
+  const person = who(request) ?? (await body(request)).ticket;
+  if (Object.hasOwn(PEOPLE, person)) return signIn(response, person);
+  return problem(response, 401, 'not-signed-in', '未登录 / not signed in');
+}
+
+async function session(request, response, part) {
+  if (part === 'resume') return resume(request, response);
   if (request.method === 'POST') {
     const { person, password } = await body(request);
     if (wrong >= 5) {
@@ -218,13 +233,11 @@ async function session(request, response) {
       wrong += 1;
       return problem(response, 401, 'sign-in-refused', '登录被拒 / sign-in refused');
     }
-    const token = `mock-${person.replace('.', '-')}-${Date.now()}`;
-    sessions.set(token, person);
-    const set = `weir-session=${token}; HttpOnly; SameSite=Strict; Path=/`;
-    return json(response, 200, sessionOf(person), { 'set-cookie': set });
+    return signIn(response, person);
   }
   const person = who(request);
   if (!person) return problem(response, 401, 'not-signed-in', '未登录 / not signed in');
+  if (part === 'elsewhere') return json(response, 200, { ticket: person, consoles: [] });
   if (request.method !== 'DELETE') return json(response, 200, sessionOf(person));
   for (const [token, of] of sessions) if (of === person) sessions.delete(token);
   return json(response, 204, null);
@@ -504,7 +517,7 @@ async function answerTo(request, response) {
   if (!url.pathname.startsWith('/api/')) return file(url, response);
   if (silent) return request.socket.destroy();
   const parts = url.pathname.slice(1).split('/').map(decodeURIComponent);
-  if (parts[2] === 'session') return session(request, response);
+  if (parts[2] === 'session') return session(request, response, parts[3]);
   const person = who(request);
   if (!person) return problem(response, 401, 'not-signed-in', '未登录 / not signed in');
   if (DUTY_PATHS.includes(parts[2])) return onDuty(request, response, url, parts.slice(2), person);

@@ -6,6 +6,7 @@
   import Empty from './parts/Empty.svelte';
   import { whose } from './state/acts';
   import { announcer } from './state/announce.svelte';
+  import { attention } from './state/attention.svelte';
   import { clock } from './state/clock.svelte';
   import { live } from './state/live.svelte';
   import { phone } from './state/phone.svelte';
@@ -41,12 +42,9 @@
     const calls = call === undefined
       ? '' : `☎ ${t('app.titleCall', { who: whose(call.with, call.name || null) })}`;
     const runs = n > 0 ? `● ${t('app.titleRunning', { n })}` : '';
-    const asked = session.standing === 'in' ? live.questions.length : 0;
-    const short = session.standing === 'in' ? live.short.length : 0;
-    const asks = asked > 0 ? `? ${t('app.titleAsks', { n: asked })}` : '';
-    const misses = short > 0 ? `! ${t('app.titleShort', { n: short })}` : '';
+    const waiting = session.standing === 'in' ? attention.titleParts : [];
     const paused = queues.missedCalls ? `! ${t('agent.titleMissed')}` : '';
-    const parts = [calls, asks, misses, paused, runs, local ? 'LOCAL MODE' : ''];
+    const parts = [calls, ...waiting, paused, runs, local ? 'LOCAL MODE' : ''];
     document.title = [...parts.filter(Boolean), t('app.title')].join(' · ');
   });
 

@@ -14,6 +14,18 @@ export interface Session {
   expires_ms: number;
 }
 
+export interface OtherConsole {
+  node: string;
+  site: string;
+  url: string;
+}
+
+/** Where a session can go on, and the ticket that those nodes take for it. */
+export interface Elsewhere {
+  ticket: string;
+  consoles: OtherConsole[];
+}
+
 export interface NodeSeen {
   name: string;
   id: number;

@@ -17,19 +17,13 @@
   let task = $state.raw<TextTask | null>(null);
   const signed = $derived(log.hand_over.items);
   const isOwn = $derived(log.site === session.who?.site);
-  /** A signed item has no key of its own, so it is recognised among the open ones by its text. */
-  const { stillOpen, later } = $derived.by(() => {
-    const [stillOpen, later] = [new Map<OpenItem, OpenItem>(), [...log.open]];
-    for (const item of signed ?? []) {
-      const at = later.findIndex((one) => one.kind === item.kind && one.text_zh === item.text_zh);
-      if (at >= 0) stillOpen.set(item, later.splice(at, 1)[0] ?? item);
-    }
-    return { stillOpen, later: signed ? later : [] };
-  });
+  const later = $derived(
+    signed ? log.open.filter(({ key }) => !signed.some((one) => one.key === key)) : [],
+  );
 </script>
 
 {#snippet end(item: OpenItem)}
-  {@const open = log.open.includes(item) ? item : stillOpen.get(item)}
+  {@const open = log.open.find(({ key }) => key === item.key)}
   {@const text = inLanguage(item.text_zh, item.text_en)}
   {#if open === undefined && (isOwn || !LOCAL_KINDS.includes(item.kind))}
     <span class="tag tone-ok">{w('settled')}</span>

@@ -7,7 +7,6 @@
   import { siteName } from '../state/acts';
   import { announcer } from '../state/announce.svelte';
   import { live } from '../state/live.svelte';
-  import { chime } from '../state/tones';
   import { named, t } from '../words/i18n.svelte';
   import AlarmRow from './AlarmRow.svelte';
 
@@ -35,7 +34,6 @@
     const fresh = open.find((one) => !announced.has(one.id));
     announced = new Set(open.map((one) => one.id));
     if (fresh === undefined) return;
-    void chime();
     untrack(() => {
       const text = named({ name_zh: fresh.text_zh, name_en: fresh.text_en });
       announcer.alert(t('alarms.raised', { site: siteName(fresh.site), text }));

@@ -1,4 +1,5 @@
-<!-- A question of a run that the view does not show: it can be answered from anywhere. -->
+<!-- A question that can be answered from anywhere. Where the view shows its run, which may be
+     scrolled out of sight, a brief line leads to it. -->
 <script lang="ts">
   import Icon from '../parts/Icon.svelte';
   import ModeBadge from '../parts/ModeBadge.svelte';
@@ -8,10 +9,10 @@
   import { named, t } from '../words/i18n.svelte';
   import Question from './Question.svelte';
 
-  let { site, run, step, question }: Asked = $props();
+  let { site, run, step, question, brief }: Asked & { brief: boolean } = $props();
 </script>
 
-<section class="asking" data-testid="asking-{run.id}-{step.id}">
+<section class="asking" data-testid="{brief ? 'pending' : 'asking'}-{run.id}-{step.id}">
   <p>
     <Icon name="question" size={18} />
     <ModeBadge mode={run.mode} />
@@ -19,7 +20,7 @@
       {t('runs.toAnswer', { site: siteName(site), plan: named(run) })}
     </a>
   </p>
-  <Question {site} {run} {step} {question} />
+  {#if !brief}<Question {site} {run} {step} {question} />{/if}
 </section>
 
 <style>

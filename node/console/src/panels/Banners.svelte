@@ -10,6 +10,7 @@
   import { retryNow } from '../state/stream';
   import { said, span, t } from '../words/i18n.svelte';
   import { hms, moment } from '../words/time';
+  import OtherConsoles from './OtherConsoles.svelte';
 
   /** A reconnect within a moment is not worth a banner. */
   const PATIENCE_MS = 2_500;
@@ -52,6 +53,7 @@
       <button type="button" onclick={retryNow} data-testid="banner-retry">
         {t('banner.retryNow')}
       </button>
+      {#if !live.crowded}<OtherConsoles />{/if}
     </section>
   {/if}
 
@@ -145,10 +147,6 @@
     border-bottom: 1px solid var(--line);
     background: var(--tone-soft);
     color: var(--tone);
-  }
-
-  h2 {
-    white-space: nowrap;
   }
 
   p {

@@ -78,7 +78,10 @@
 
   const states = $derived.by(() => {
     if (showing === 'live') return t('camera.moving');
-    if (watch?.link === 'queued') return t('pictures.queued');
+    if (watch?.link === 'queued') {
+      const isOffline = viewers.isOffline(camera.id);
+      return isOffline ? word('camera', 'camera') : t('pictures.queued');
+    }
     if (live.link === 'lost') return t('pictures.nodeLost');
     if (watch?.link === 'waiting') return t('pictures.again');
     // What the node thinks well of is not shown as well without a picture.

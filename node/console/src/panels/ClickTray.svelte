@@ -179,7 +179,7 @@
     gap: 0.3rem;
     margin-top: 0.3rem;
     color: var(--ink-3);
-    font-size: var(--t-xs);
+    font-size: var(--t-s);
   }
 
   .stages span {

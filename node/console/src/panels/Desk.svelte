@@ -6,9 +6,10 @@
   import Guard from '../parts/Guard.svelte';
   import { typing } from '../parts/arrows';
   import { catalogue } from '../state/catalogue.svelte';
-  import { chimes, mayAnswer } from '../state/chime';
   import { clicks } from '../state/clicks.svelte';
+  import { otherConsoles } from '../state/elsewhere.svelte';
   import { live } from '../state/live.svelte';
+  import { phone } from '../state/phone.svelte';
   import { prefs } from '../state/prefs.svelte';
   import { queues } from '../state/queues.svelte';
   import { link, parse, where } from '../state/route.svelte';
@@ -20,6 +21,7 @@
   import { t, type Key } from '../words/i18n.svelte';
   import Administration from './Administration.svelte';
   import AgentBar from './AgentBar.svelte';
+  import AttentionSound from './AttentionSound.svelte';
   import Banners from './Banners.svelte';
   import Calls from './Calls.svelte';
   import ClickTray from './ClickTray.svelte';
@@ -65,6 +67,8 @@
   /** Where `/` leads; in other views, to the filter of the plans. */
   const FILTERS: Record<string, string> = { people: 'people-filter', search: 'search-words' };
 
+  const FILTER_KEYS: Record<string, string> = { p: 'plan-filter', z: 'zone-filter' };
+
   const SKIPS: [string, Key][] = [['middle', 'app.skip'], ['plans-title', 'app.skip.plans']];
   /** After a broken link every console is back at once; none needs its plans at once. */
   const SPREAD_MS = 5_000;
@@ -85,12 +89,14 @@
     void follow(stop.signal);
     const rest = catalogue.start();
     const watched = viewers.start();
+    const stopRenewing = otherConsoles.start();
     clicks.resume(session.who?.person ?? '');
     return () => {
       stop.abort();
       clearTimeout(later);
       rest();
       watched();
+      stopRenewing();
       queues.forget();
     };
   }));
@@ -100,6 +106,7 @@
     if (live.link === 'live' && live.tries > 0) {
       live.tries = 0;
       void session.check();
+      void otherConsoles.renew();
       clearTimeout(later);
       const ms = catalogue.plans === null ? 0 : Math.random() * SPREAD_MS;
       later = setTimeout(() => void catalogue.read(), ms);
@@ -107,9 +114,7 @@
     }
   });
 
-  /** Whether a question waits for whoever sits here. */
-  const asked = $derived(live.questions.some((one) => mayAnswer(session.who, one)));
-  $effect(() => (asked ? chimes() : undefined));
+  $effect(() => viewers.heard(live.cameras ?? []));
 
   // Nobody starts a plan by words that were changed a minute ago.
   const directory = $derived(live.overview?.directory_version);
@@ -145,7 +150,11 @@
   function go(id: string) {
     const heading = document.getElementById(id);
     heading?.focus();
-    heading?.scrollIntoView({ block: 'start' });
+    if (heading === null) return;
+    // Where the page scrolls, what is pinned lies over its top.
+    const pinned = document.getElementById('pinned')?.offsetHeight ?? 0;
+    heading.style.scrollMarginTop = `calc(${pinned}px + 0.75rem)`;
+    heading.scrollIntoView({ block: 'start' });
   }
 
   async function jump(id: string) {
@@ -155,7 +164,11 @@
       id = 'detail-title';
     }
     if (id === 'runs-title' ? route.at !== 'board' : WHOLE.includes(parse(location.hash).at)) {
+      // The view changes with the event, and takes the focus a moment later.
+      const moved = new Promise((done) => addEventListener('hashchange', done, { once: true }));
+      const isThere = location.hash === link.board;
       location.hash = link.board;
+      if (!isThere && id !== 'runs-title') await moved.then(tick);
       await tick();
     }
     go(id);
@@ -169,6 +182,16 @@
     return button != null;
   }
 
+  /** From a heading, or before anything has the focus, into the nearest list. */
+  function enterList(): boolean {
+    const at = document.activeElement;
+    if (at !== document.body && !at?.matches('h2, #middle')) return false;
+    const within = at?.closest('.panel') ?? document.querySelector('main');
+    const row = within?.querySelector<HTMLElement>('[data-row]');
+    row?.focus();
+    return row != null;
+  }
+
   function pressed(event: KeyboardEvent) {
     const modified = event.ctrlKey || event.metaKey || event.altKey;
     if (modified || event.defaultPrevented || document.querySelector('dialog[open]')) return;
@@ -177,12 +200,15 @@
       else if (route.at !== 'board') location.hash = link.board;
       return;
     }
+    if (event.key === 'ArrowDown' && enterList()) return event.preventDefault();
     if (prefs.keys === 'off' || typing(event.target)) return;
     const panel = PANELS[Number(event.key) - 1];
     const filter = FILTERS[route.at] ?? 'plan-filter';
+    const field = FILTER_KEYS[event.key];
     if (event.key === '/') document.getElementById(filter)?.focus();
     else if (event.key === '?') help = true;
     else if (event.key === 'c' && !event.repeat && callFocused()) return event.preventDefault();
+    else if (field !== undefined) void jump(field);
     else if (panel !== undefined) void jump(panel[0]);
     else return;
     event.preventDefault();
@@ -211,6 +237,7 @@
   <TopBar onhelp={() => (help = true)} />
   <Guard><Banners /></Guard>
   <Guard><Pinned /></Guard>
+  <Guard><AttentionSound /></Guard>
   <Guard><SiteStrip /></Guard>
   <main class:whole={WHOLE.includes(route.at)}>
     <h1 class="sr">{t('app.title')}</h1>
@@ -233,8 +260,8 @@
           {:else if route.at === 'journal'}<Journal whole />
           {:else if route.at === 'calls'}<Calls />
           {:else if route.at === 'conferences'}<Conferences />
-          {:else if route.at === 'people'}<People />
-          {:else if route.at === 'pictures'}<Pictures />
+          {:else if route.at === 'people'}<People site={route.site} />
+          {:else if route.at === 'pictures'}<Pictures site={route.site} />
           {:else if route.at === 'recordings'}<Recordings />
           {:else if route.at === 'queues'}<Queues />
           {:else if route.at === 'duty'}<Duty part={route.part} />
@@ -251,11 +278,11 @@
       {#if route.at !== 'journal'}<Guard><Journal /></Guard>{/if}
     </div>
   </main>
-  <div class="foot">
+  <div class="foot" class:calling={phone.calls.length > 0}>
     <Guard>{#if queues.own.value}<AgentBar agent={queues.own.value} />{/if}</Guard>
     <Guard><PhoneBar /></Guard>
     <nav class="jumps" aria-label={t('top.sections')}>
-      {#each PANELS as [id, name] (id)}
+      {#each PANELS.filter(([id]) => !(id in VIEWS)) as [id, name] (id)}
         <button type="button" onclick={() => void jump(id)}>
           {t(name)}
           {#if id === 'runs-title' && live.running.length > 0}
@@ -386,7 +413,7 @@
 
     .jumps {
       display: grid;
-      grid-template-columns: repeat(auto-fit, minmax(6.2rem, 1fr));
+      grid-template-columns: repeat(auto-fit, minmax(5rem, 1fr));
       border-top: 1px solid var(--line-2);
       background: var(--panel);
     }
@@ -398,6 +425,17 @@
       border-radius: 0;
       background: none;
       font-size: var(--t-s);
+    }
+  }
+
+  /* At a high zoom the lists need the height; a call stays in sight. */
+  @media (width < 1100px) and (height < 520px) {
+    .foot:not(.calling) {
+      position: static;
+    }
+
+    .jumps {
+      display: none;
     }
   }
 

@@ -33,7 +33,10 @@
     return all.filter((line) => !known.has(line.id) && fits(line)).length;
   });
   const lines = $derived(shown.filter(fits));
-  const sites = $derived([...new Set(all.map((line) => line.site))].sort());
+  const sites = $derived(
+    [...new Set(all.map((line) => line.site))].sort()
+      .sort((a, b) => Number(b === live.here?.id) - Number(a === live.here?.id)),
+  );
   const kinds = $derived([...new Set(all.map((line) => line.kind))].sort());
 
   $effect(() => {

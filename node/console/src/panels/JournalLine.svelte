@@ -118,7 +118,7 @@
     padding: 0.5rem 0.7rem;
     border-radius: var(--r-m);
     background: var(--sunk);
-    font: var(--t-xs) / 1.45 var(--mono);
+    font: var(--t-s) / 1.45 var(--mono);
     overflow: auto;
     white-space: pre-wrap;
     overflow-wrap: anywhere;

@@ -3,41 +3,41 @@
 <script lang="ts">
   import { SvelteMap } from 'svelte/reactivity';
   import Empty from '../parts/Empty.svelte';
-  import Icon from '../parts/Icon.svelte';
+  import Filter from '../parts/Filter.svelte';
+  import MoreRows from '../parts/MoreRows.svelte';
+  import SiteChoice from '../parts/SiteChoice.svelte';
   import { arrows } from '../parts/arrows';
   import { siteName } from '../state/acts';
   import { live } from '../state/live.svelte';
+  import { matcher } from '../state/matching';
   import { isNumberOf } from '../state/number';
   import { t } from '../words/i18n.svelte';
   import PersonRow from './PersonRow.svelte';
   import TickedPeople from './TickedPeople.svelte';
 
-  const MOST = 400;
+  const FIRST_ROWS = 100;
+
+  let { site: chosen = '' }: { site?: string | undefined } = $props();
+
   let text = $state('');
-  let list: HTMLDivElement;
+  /** It grows on demand, and starts anew with each search. */
+  let rowsMax = $derived.by(() => {
+    void [text, chosen];
+    return FIRST_ROWS;
+  });
   /** Names by id; a tick stays while others are searched for. */
   const ticked = new SvelteMap<string, string>();
 
   const found = $derived.by(() => {
-    const wants = text.trim().toLowerCase().split(/\s+/).filter(Boolean);
+    const matches = matcher(text);
     return live.people.filter(({ site, person }) => {
+      if (chosen !== '' && site !== chosen) return false;
       const seen = live.site(site);
       const numbers = [person.extension, person.mobile, ...person.other_numbers ?? []];
-      const all = [
-        person.id, person.name, person.unit, ...person.duties ?? [], ...numbers, site,
-        seen?.name_zh, seen?.name_en,
-      ].join(' ').toLowerCase();
-      return wants.every((want) => all.includes(want)) || isNumberOf(text, numbers);
+      const about = [person.id, person.unit, ...person.duties ?? [], seen?.name_zh, seen?.name_en];
+      return matches(person.name, ...about, ...numbers, site) || isNumberOf(text, numbers);
     });
   });
-  /** From the search into what it found. */
-  function down(event: KeyboardEvent) {
-    if (event.key !== 'ArrowDown' && event.key !== 'Enter') return;
-    const first = list.querySelector<HTMLElement>('[data-row]');
-    if (first === null) return;
-    event.preventDefault();
-    first.focus();
-  }
 
   // Our own site first; people whom no site's telephones reach, last. Who is not listed is so
   // in this order, too.
@@ -45,7 +45,7 @@
   const shown = $derived(
     [...found]
       .sort((a, b) => rank(a.site) - rank(b.site) || a.site.localeCompare(b.site))
-      .slice(0, MOST),
+      .slice(0, rowsMax),
   );
   const groups = $derived([...new Set(shown.map((one) => one.site))].map((id) => (
     { id, people: shown.filter((one) => one.site === id) }
@@ -56,25 +56,15 @@
   <div class="panel-head">
     <h2 id="detail-title" tabindex="-1">{t('people.title')}</h2>
     <span class="count">{live.people.length}</span>
-    <label class="filter grow">
-      <span class="sr">{t('people.filter')}</span>
-      <Icon name="search" size={14} />
-      <input
-        id="people-filter"
-        type="search"
-        bind:value={text}
-        placeholder={t('people.filterHint')}
-        autocomplete="off"
-        onkeydown={down}
-        data-testid="people-filter"
-      />
-      <kbd aria-hidden="true">/</kbd>
-    </label>
+    <Filter
+      id="people-filter" label={t('people.filter')} hint={t('people.filterHint')} key="/" bind:text
+    />
+    <SiteChoice bind:site={chosen} testid="people-site" />
   </div>
   <TickedPeople {ticked} />
   <!-- svelte-ignore a11y_no_noninteractive_tabindex : it scrolls, so keys must reach it -->
   <div
-    class="panel-body" bind:this={list} use:arrows tabindex="0" role="group"
+    class="panel-body" use:arrows tabindex="0" role="group"
     aria-labelledby="detail-title"
   >
     {#each groups as { id, people } (id)}
@@ -95,48 +85,19 @@
       />
     {:else if found.length === 0}
       <Empty title={t('people.noMatch', { text })} icon="search" testid="people-no-match">
-        <button type="button" onclick={() => (text = '')}>{t('plans.clearFilter')}</button>
+        <button type="button" onclick={() => (text = chosen = '')}>{t('plans.clearFilter')}</button>
       </Empty>
-    {:else if found.length > MOST}
-      <p class="quiet small rest">{t('people.more', { n: found.length - MOST })}</p>
     {/if}
+    <MoreRows bind:shown={rowsMax} of={found.length} testid="people-more" />
   </div>
   <p class="sr" role="status">{text === '' ? '' : t('people.found', { n: found.length })}</p>
 </section>
 
 <style>
-  .filter {
-    display: flex;
-    align-items: center;
-    gap: 0.35rem;
-    padding-inline: 0.5rem 0.4rem;
-    border: 1px solid var(--line);
-    border-radius: var(--r-m);
-    background: var(--raised);
-    color: var(--ink-3);
-  }
-
-  .filter:focus-within {
-    outline: 3px solid var(--focus);
-  }
-
-  .filter input {
-    flex: 1;
-    min-width: 0;
-    padding-inline: 0;
-    border: 0;
-    outline: 0;
-    background: none;
-  }
-
   h3 {
     padding: 0.5rem 0.9rem 0.3rem;
     border-top: 1px solid var(--line);
     background: var(--raised);
     font-size: var(--t-s);
-  }
-
-  .rest {
-    padding: 0.6rem 0.9rem;
   }
 </style>

@@ -222,7 +222,7 @@
 
   kbd {
     color: var(--ink);
-    font-size: var(--t-xs);
+    font-size: var(--t-s);
   }
 
   .comes.emergency :focus-visible {

@@ -5,7 +5,7 @@
   import { MediaQuery } from 'svelte/reactivity';
   import type { Mode, Plan } from '../contract';
   import Icon from '../parts/Icon.svelte';
-  import { live } from '../state/live.svelte';
+  import { live, type Run } from '../state/live.svelte';
   import { link, where } from '../state/route.svelte';
   import { t } from '../words/i18n.svelte';
   import Alarms from './Alarms.svelte';
@@ -26,13 +26,14 @@
 
   /** One panel under the other: what the middle shows may be far above. */
   const narrow = new MediaQuery('width < 1100px');
-  /** Of runs that the middle does not show. */
-  const questions = $derived(live.questions.filter(({ site, run }) => {
+  /** Whether the middle shows this run, and its question with it. */
+  function isShown({ site, run }: Run): boolean {
     const { route } = where;
-    if (narrow.current) return true;
-    if (route.at === 'site') return route.site !== site;
-    return route.at !== 'board' && !(route.at === 'run' && route.run === run.id);
-  }));
+    if (narrow.current) return false;
+    if (route.at === 'site') return route.site === site;
+    return route.at === 'board' || (route.at === 'run' && route.run === run.id);
+  }
+
   const missed = $derived(live.calls?.missed ?? []);
   const more = $derived(live.calls?.missed_more ?? 0);
 
@@ -46,7 +47,7 @@
   });
 </script>
 
-<div class="pinned" data-testid="pinned">
+<div class="pinned" id="pinned" data-testid="pinned">
   {#if missed.length > 0 || more > 0}
     <section class="missed" aria-labelledby="missed-title" data-testid="missed">
       <h2 id="missed-title">
@@ -67,7 +68,9 @@
       </div>
     </section>
   {/if}
-  {#each questions as one (`${one.run.id}/${one.step.id}`)}<Asking {...one} />{/each}
+  {#each live.questions as one (`${one.run.id}/${one.step.id}`)}
+    <Asking {...one} brief={isShown(one)} />
+  {/each}
   <Alarms narrow={narrow.current} />
   {#each live.short.slice(0, SHORT_MAX) as one (one.run.id)}<ShortRun {...one} />{/each}
   {#if live.short.length > SHORT_MAX}
@@ -87,7 +90,12 @@
 
 <style>
   .pinned {
+    position: sticky;
+    top: 0;
+    z-index: 12;
     flex: none;
+    max-height: 40dvh;
+    overflow: auto;
   }
 
   .missed {
@@ -122,14 +130,6 @@
   }
 
   @media (width < 1100px) {
-    .pinned {
-      position: sticky;
-      top: 0;
-      z-index: 12;
-      max-height: 40dvh;
-      overflow: auto;
-    }
-
     .missed {
       flex-direction: column;
       gap: 0.2rem;

@@ -74,6 +74,7 @@
       aria-describedby={not === null ? undefined : `${id}-not`}
       aria-label={t('plans.startAt', { plan: named(plan), site: siteName(site ?? '') })}
       onclick={() => go('real')}
+      data-start
       data-testid="start-{plan.id}"
     >
       <Icon name="wave" size={15} />{t('plans.start')}

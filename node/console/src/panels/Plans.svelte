@@ -2,19 +2,27 @@
 <script lang="ts">
   import type { Level, Mode, Plan } from '../contract';
   import Empty from '../parts/Empty.svelte';
+  import Filter from '../parts/Filter.svelte';
   import HealthMark from '../parts/HealthMark.svelte';
-  import Icon from '../parts/Icon.svelte';
+  import MoreRows from '../parts/MoreRows.svelte';
   import { arrows } from '../parts/arrows';
   import { catalogue } from '../state/catalogue.svelte';
   import { live } from '../state/live.svelte';
+  import { matcher } from '../state/matching';
   import { prefs } from '../state/prefs.svelte';
   import { named, t, word } from '../words/i18n.svelte';
   import ConfirmLaunch from './ConfirmLaunch.svelte';
   import PlanRow from './PlanRow.svelte';
 
   const LEVELS: Level[] = ['red', 'orange', 'yellow', 'blue', 'clear'];
+  const FIRST_ROWS = 50;
 
   let text = $state('');
+  /** It grows on demand, and starts anew with each search. */
+  let rowsMax = $derived.by(() => {
+    void text;
+    return FIRST_ROWS;
+  });
   let asking = $state.raw<{ plan: Plan; mode: Mode; site: string } | null>(null);
 
   const pages = $derived(new Set((catalogue.plans ?? []).flatMap((plan) => plan.sites)));
@@ -27,14 +35,15 @@
   );
   const chosen = $derived(site === null ? undefined : live.site(site));
   const found = $derived.by(() => {
-    const want = text.trim().toLowerCase();
-    return (catalogue.plans ?? []).filter((plan) => (
-      `${plan.id} ${plan.name_zh} ${plan.name_en ?? ''}`.toLowerCase().includes(want)
-    ));
+    const matches = matcher(text);
+    return (catalogue.plans ?? []).filter((plan) => matches(plan.name_zh, plan.name_en, plan.id));
   });
+  const shown = $derived(
+    LEVELS.flatMap((level) => found.filter((plan) => plan.level === level)).slice(0, rowsMax),
+  );
   const groups = $derived(
     LEVELS
-      .map((level) => ({ level, plans: found.filter((plan) => plan.level === level) }))
+      .map((level) => ({ level, plans: shown.filter((plan) => plan.level === level) }))
       .filter((group) => group.plans.length > 0),
   );
 
@@ -47,19 +56,10 @@
   <div class="panel-head">
     <h2 id="plans-title" tabindex="-1">{t('plans.title')}</h2>
     <span class="count">{catalogue.plans?.length ?? 0}</span>
-    <label class="filter grow">
-      <span class="sr">{t('plans.filter')}</span>
-      <Icon name="search" size={14} />
-      <input
-        id="plan-filter"
-        type="search"
-        bind:value={text}
-        placeholder={t('plans.filterHint')}
-        autocomplete="off"
-        data-testid="plan-filter"
-      />
-      <kbd aria-hidden="true">/</kbd>
-    </label>
+    <Filter
+      id="plan-filter" label={t('plans.filter')} hint={t('plans.filterHint')} key="p" bind:text
+      enter="[data-start]"
+    />
   </div>
 
   {#if choices.length > 0}
@@ -93,6 +93,7 @@
         {/each}
       </ul>
     {/each}
+    <MoreRows bind:shown={rowsMax} of={found.length} testid="plans-more" />
     {#if catalogue.plans === null}
       {#if catalogue.failed}
         <Empty title={t('plans.failed')} icon="broken" testid="plans-failed">
@@ -116,30 +117,6 @@
 {/if}
 
 <style>
-  .filter {
-    display: flex;
-    align-items: center;
-    gap: 0.35rem;
-    padding-inline: 0.5rem 0.4rem;
-    border: 1px solid var(--line);
-    border-radius: var(--r-m);
-    background: var(--raised);
-    color: var(--ink-3);
-  }
-
-  .filter:focus-within {
-    outline: 3px solid var(--focus);
-  }
-
-  .filter input {
-    flex: 1;
-    min-width: 0;
-    padding-inline: 0;
-    border: 0;
-    outline: 0;
-    background: none;
-  }
-
   .where {
     display: flex;
     align-items: center;

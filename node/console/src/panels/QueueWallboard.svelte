@@ -100,7 +100,7 @@
   }
 
   .tiles .long {
-    font-size: calc(var(--figure) * 0.65);
+    font-size: max(var(--figure) * 0.65, var(--t-s));
   }
 
   .occupancy {
@@ -111,7 +111,7 @@
     display: inline-flex;
     gap: 0.2em;
     align-items: baseline;
-    font-size: 0.45em;
+    font-size: max(0.45em, var(--t-s));
   }
 
   .band :global(svg) {

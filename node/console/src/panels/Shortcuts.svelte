@@ -7,6 +7,8 @@
   let { onclose }: { onclose: () => void } = $props();
 
   const KEYS: [string[], Key][] = [
+    [['p'], 'keys.plan'],
+    [['z'], 'keys.zone'],
     [['/'], 'keys.filter'],
     [['1', '2', '3', '4'], 'keys.panels'],
     [['5', '6', '7', '8'], 'keys.views'],

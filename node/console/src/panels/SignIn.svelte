@@ -5,7 +5,7 @@
   import { Refused } from '../state/api';
   import { prefs } from '../state/prefs.svelte';
   import { session } from '../state/session.svelte';
-  import { said, t } from '../words/i18n.svelte';
+  import { said, switchLanguage, t } from '../words/i18n.svelte';
 
   let person = $state('');
   let password = $state('');
@@ -58,6 +58,10 @@
       <p class="note tone-warn" role="status" data-testid="session-ended">
         <Icon name="clock" size={14} />{t('in.ended')}
       </p>
+    {:else if session.wasTicketRefused}
+      <p class="note tone-warn" role="status" data-testid="session-not-resumed">
+        <Icon name="clock" size={14} />{t('in.notResumed')}
+      </p>
     {/if}
 
     <label>
@@ -108,7 +112,7 @@
       type="button"
       class="bare lang"
       lang={prefs.lang === 'zh' ? 'en' : 'zh-CN'}
-      onclick={() => prefs.setLang(prefs.lang === 'zh' ? 'en' : 'zh')}
+      onclick={switchLanguage}
       title={t('top.langTitle')}
       data-testid="lang"
     >

@@ -3,8 +3,10 @@
   import Empty from '../parts/Empty.svelte';
   import HealthMark from '../parts/HealthMark.svelte';
   import Icon from '../parts/Icon.svelte';
+  import { catalogue } from '../state/catalogue.svelte';
   import { clock } from '../state/clock.svelte';
   import { live } from '../state/live.svelte';
+  import { prefs } from '../state/prefs.svelte';
   import { link } from '../state/route.svelte';
   import { ago, named, t, word } from '../words/i18n.svelte';
   import EmergencyMode from './EmergencyMode.svelte';
@@ -17,6 +19,12 @@
   const zones = $derived(live.zonesOf(id));
   const lines = $derived(site?.here ? (live.overview?.lines ?? []) : []);
   const since = $derived(Math.max(0, clock.now - live.overviewAt));
+  const hasPlans = $derived(catalogue.plans?.some((plan) => plan.sites.includes(id)));
+
+  function toPlans() {
+    prefs.setSite(id);
+    document.getElementById('plan-filter')?.focus();
+  }
 </script>
 
 <section class="panel" aria-labelledby="detail-title" data-testid="site-detail">
@@ -57,6 +65,12 @@
         <div><dt>{t('site.prefix')}</dt><dd class="num">{site.prefix}</dd></div>
       </dl>
 
+      <p class="pad links">
+        {#if hasPlans}<button type="button" onclick={toPlans}>{t('site.plans')}</button>{/if}
+        <a class="button" href={link.ofSite('pictures', id)}>{t('pictures.title')}</a>
+        <a class="button" href={link.ofSite('people', id)}>{t('people.title')}</a>
+      </p>
+
       {#if live.emergencySites !== null}
         {#key id}<EmergencyMode site={id} />{/key}
       {/if}
@@ -65,7 +79,8 @@
       {#if site.nodes.length === 0}
         <p class="quiet pad">{t('site.noNodes')}</p>
       {:else}
-        <div class="scroll">
+        <!-- svelte-ignore a11y_no_noninteractive_tabindex : it scrolls, so keys must reach it -->
+        <div class="scroll" tabindex="0" role="group" aria-label={t('site.nodes')}>
           <table>
             <thead>
               <tr>
@@ -161,6 +176,12 @@
 </section>
 
 <style>
+  .links {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0.5rem;
+  }
+
   dl {
     display: grid;
     grid-template-columns: repeat(auto-fit, minmax(7.5rem, 1fr));
@@ -170,7 +191,7 @@
 
   dt {
     color: var(--ink-3);
-    font-size: var(--t-xs);
+    font-size: var(--t-s);
   }
 
   dd {

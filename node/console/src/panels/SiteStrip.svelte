@@ -176,7 +176,7 @@
     border-radius: var(--r-s);
     background: var(--ink);
     color: var(--panel);
-    font-size: var(--t-xs);
+    font-size: var(--t-s);
     font-weight: 600;
     white-space: nowrap;
   }
@@ -191,7 +191,7 @@
     flex-wrap: wrap;
     gap: 0 0.5rem;
     color: var(--ink-2);
-    font-size: var(--t-xs);
+    font-size: var(--t-s);
     white-space: nowrap;
   }
 
@@ -215,5 +215,17 @@
 
   .none {
     padding: 0.8rem;
+  }
+
+  /* One row that is swiped, so that the sites do not fill a small screen. */
+  @media (width < 1100px) {
+    ul {
+      position: relative;
+      grid-template-columns: none;
+      grid-auto-columns: minmax(11.5rem, 1fr);
+      grid-auto-flow: column;
+      max-height: none;
+      overflow-x: auto;
+    }
   }
 </style>

@@ -135,7 +135,7 @@
     border-radius: 50%;
     background: var(--mute-soft);
     color: var(--ink-2);
-    font-size: var(--t-xs);
+    font-size: var(--t-s);
     font-weight: 650;
     line-height: 1.25rem;
     text-align: center;

@@ -7,7 +7,7 @@
   import { phone } from '../state/phone.svelte';
   import { prefs, type Theme } from '../state/prefs.svelte';
   import { session } from '../state/session.svelte';
-  import { span, t, word, type Key } from '../words/i18n.svelte';
+  import { span, switchLanguage, t, word, type Key } from '../words/i18n.svelte';
   import { dateAndTime, hms } from '../words/time';
 
   let { onhelp }: { onhelp: () => void } = $props();
@@ -90,7 +90,7 @@
     type="button"
     class="bare"
     lang={prefs.lang === 'zh' ? 'en' : 'zh-CN'}
-    onclick={() => prefs.setLang(prefs.lang === 'zh' ? 'en' : 'zh')}
+    onclick={switchLanguage}
     title={t('top.langTitle')}
     data-testid="lang"
   >

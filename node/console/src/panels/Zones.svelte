@@ -2,27 +2,45 @@
 <script lang="ts">
   import type { Zone } from '../contract';
   import Empty from '../parts/Empty.svelte';
+  import Filter from '../parts/Filter.svelte';
   import HealthMark from '../parts/HealthMark.svelte';
+  import MoreRows from '../parts/MoreRows.svelte';
   import { arrows } from '../parts/arrows';
   import { siteName } from '../state/acts';
   import { broadcast } from '../state/broadcast.svelte';
   import { live } from '../state/live.svelte';
+  import { matcher } from '../state/matching';
   import { t } from '../words/i18n.svelte';
   import BroadcastBar from './BroadcastBar.svelte';
   import PageDialog from './PageDialog.svelte';
   import StopDialog from './StopDialog.svelte';
   import ZoneRow from './ZoneRow.svelte';
 
+  const FIRST_ROWS = 100;
+
+  let text = $state('');
+  /** It grows on demand, and starts anew with each search. */
+  let rowsMax = $derived.by(() => {
+    void text;
+    return FIRST_ROWS;
+  });
   let paging = $state.raw<Zone | null>(null);
   let stopping = $state.raw<Zone | null>(null);
 
   // Our own site first, then as the directory has them. What plays changes no place: the next
   // click must hit the zone that was aimed at.
   const groups = $derived.by(() => {
-    const ids = [...new Set((live.zones ?? []).map((zone) => zone.site))];
+    const matches = matcher(text);
+    const matching = (live.zones ?? []).filter((zone) => (
+      matches(zone.name_zh, zone.name_en, zone.id, zone.site, siteName(zone.site))
+    ));
     const rank = (id: string) => (live.site(id)?.here ? 0 : 1);
-    return ids.sort((a, b) => rank(a) - rank(b)).map((id) => ({ id, zones: live.zonesOf(id) }));
+    return [...new Set(matching.map((zone) => zone.site))]
+      .sort((a, b) => rank(a) - rank(b))
+      .map((id) => ({ id, zones: matching.filter((zone) => zone.site === id) }));
   });
+  const found = $derived(groups.flatMap(({ zones }) => zones));
+  const shown = $derived(new Set(found.slice(0, rowsMax)));
   const playing = $derived((live.zones ?? []).filter((zone) => zone.page !== null).length);
 </script>
 
@@ -30,7 +48,9 @@
   <div class="panel-head">
     <h2 id="zones-title" tabindex="-1">{t('zones.title')}</h2>
     <span class="count">{live.zones?.length ?? 0}</span>
-    <span class="grow"></span>
+    <Filter
+      id="zone-filter" label={t('zones.filter')} hint={t('zones.filterHint')} key="z" bind:text
+    />
     {#if playing > 0}
       <span class="small" data-testid="zones-playing">{t('state.running')} {playing}</span>
     {/if}
@@ -51,18 +71,23 @@
         {#if site?.here}<span class="quiet small">· {t('sites.here')}</span>{/if}
       </h3>
       <ul>
-        {#each zones as zone (zone.id)}
+        {#each zones.filter((zone) => shown.has(zone)) as zone (zone.id)}
           <ZoneRow {zone} onpage={() => (paging = zone)} onstop={() => (stopping = zone)} />
         {/each}
       </ul>
     {/each}
+    <MoreRows bind:shown={rowsMax} of={found.length} testid="zones-more" />
     {#if live.zones === null}
       <Empty title={t('app.loading')} icon="dots" testid="zones-loading" />
     {:else if live.zones.length === 0}
       <Empty title={t('zones.none')} icon="mute" testid="zones-empty" />
+    {:else if groups.length === 0}
+      <Empty title={t('zones.noMatch', { text })} icon="search" testid="zones-no-match">
+        <button type="button" onclick={() => (text = '')}>{t('plans.clearFilter')}</button>
+      </Empty>
     {/if}
   </div>
-  {#if groups.length > 0}<BroadcastBar />{/if}
+  {#if live.zones?.length}<BroadcastBar />{/if}
 </section>
 
 {#if paging}<PageDialog zone={paging} onclose={() => (paging = null)} />{/if}

@@ -60,13 +60,16 @@
   let { name, size = 16 }: { name: IconName; size?: number } = $props();
 </script>
 
-<svg class="icon" width={size} height={size} viewBox="0 0 16 16" aria-hidden="true">
+<!-- `size` is in pixels at the root size of 14 px; on a wall it grows with the text. -->
+<svg class="icon" style:--size={size} viewBox="0 0 16 16" aria-hidden="true">
   <path d={PATHS[name]} />
 </svg>
 
 <style>
   .icon {
     flex: none;
+    width: calc(var(--size) * 1rem / 14);
+    height: calc(var(--size) * 1rem / 14);
     fill: none;
     stroke: currentcolor;
     stroke-width: 1.6;

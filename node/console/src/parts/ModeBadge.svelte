@@ -16,7 +16,7 @@
     padding: 0.02rem 0.45rem;
     border: 1px solid transparent;
     border-radius: var(--r-s);
-    font-size: var(--t-xs);
+    font-size: var(--t-s);
     font-weight: 700;
     letter-spacing: 0.03em;
     white-space: nowrap;

@@ -75,7 +75,10 @@ class Live {
   facts = $state.raw<Line[] | null>(null);
   moreFacts = $state(false);
 
-  sites: SiteSeen[] = $derived(this.overview?.sites ?? []);
+  /** The own site first, then as the directory has them. */
+  sites: SiteSeen[] = $derived(
+    [...this.overview?.sites ?? []].sort((a, b) => Number(b.here) - Number(a.here)),
+  );
   here: SiteSeen | undefined = $derived(this.sites.find((site) => site.here));
   runs: Run[] = $derived(
     Object.values(this.boards).flatMap(({ board }) =>

@@ -8,8 +8,8 @@ export type Route =
   | { at: 'journal' }
   | { at: 'calls' }
   | { at: 'conferences' }
-  | { at: 'people' }
-  | { at: 'pictures' }
+  | { at: 'people'; site?: string }
+  | { at: 'pictures'; site?: string }
   | { at: 'recordings' }
   | { at: 'queues' }
   | { at: 'duty'; part: string }
@@ -29,6 +29,7 @@ export function parse(hash: string): Route {
   const search = /^#\/?search(?:\?(.*))?$/.exec(hash);
   if (search) return { at: 'search', query: search[1] ?? null };
   const [at, one, two] = hash.replace(/^#\/?/, '').split('/').map(decoded);
+  if ((at === 'people' || at === 'pictures') && one) return { at, site: one };
   const plain = PLAIN.find((one) => one === at);
   if (plain !== undefined) return { at: plain };
   if (at === 'duty') return { at, part: one || 'schedule' };
@@ -55,6 +56,7 @@ export const link = {
   conferences: '#/conferences',
   people: '#/people',
   pictures: '#/pictures',
+  ofSite: (view: 'people' | 'pictures', site: string) => `#/${view}/${encodeURIComponent(site)}`,
   recordings: '#/recordings',
   queues: '#/queues',
   search: '#/search',

@@ -13,12 +13,16 @@ class Signed {
   /** Signed out by the node, not by a click. */
   ended = $state(false);
   who = $state.raw<Session | null>(null);
-  /** The password was typed at this page: its person has just sat down here. */
+  /** The page was opened with a ticket of another node, which this one did not take. */
+  wasTicketRefused = $state(false);
+  /** The password was typed at this page, or a ticket shown: its person has just sat down here. */
   isFresh = false;
   /** Somebody has signed out, and the node has not heard of it yet. */
   #leaving = remembered();
   /** It is being told, once at a time: a late answer would sign out who came next. */
   #telling = false;
+  #ticket = takeTicket();
+  #isResuming = false;
 
   /** Signed in, and no sign-out is on its way: the node still takes requests. */
   get isStaying(): boolean {
@@ -28,11 +32,29 @@ class Signed {
   /** Asks the node; repeated by the caller while it is unreachable. */
   async look(): Promise<void> {
     if (this.#leaving) return this.signOut();
+    if (this.#ticket !== null) return this.#resume(this.#ticket);
     try {
       this.#in(await ask<Session>('/api/v1/session'));
     } catch (error) {
       if (error instanceof Refused && error.status === 401) this.standing = 'out';
       else this.standing = 'unreachable';
+    }
+  }
+
+  /** Goes on with the session of another node. The ticket is kept until this node answers. */
+  async #resume(ticket: string): Promise<void> {
+    if (this.#isResuming) return;
+    this.#isResuming = true;
+    try {
+      const request = { method: 'POST', body: { ticket } } as const;
+      this.#in(await ask<Session>('/api/v1/session/resume', request));
+      this.isFresh = true;
+    } catch (error) {
+      this.wasTicketRefused = error instanceof Refused && error.status < 500;
+      if (this.wasTicketRefused) this.#out();
+      else this.standing = 'unreachable';
+    } finally {
+      this.#isResuming = false;
     }
   }
 
@@ -87,11 +109,14 @@ class Signed {
   }
 
   #in(who: Session) {
+    this.#ticket = null;
+    this.wasTicketRefused = false;
     this.who = who;
     this.standing = 'in';
   }
 
   #out() {
+    this.#ticket = null;
     this.#leave(false);
     this.who = null;
     this.standing = 'out';
@@ -106,6 +131,14 @@ class Signed {
       // Then a page loaded anew does not know.
     }
   }
+}
+
+/** The ticket of `#resume=…`, which must stay neither in the address bar nor in the history. */
+function takeTicket(): string | null {
+  if (!location.hash.startsWith('#resume=')) return null;
+  const ticket = new URLSearchParams(location.hash.slice(1)).get('resume');
+  history.replaceState(null, '', location.pathname + location.search);
+  return ticket;
 }
 
 /** A node that cannot be reached makes people load the page anew. */

@@ -5,6 +5,7 @@
 const RATE = 16_000;
 /** Seconds over which a tone comes and goes, so that it does not click. */
 const EDGE_S = 0.02;
+const REMINDER_INTERVAL_S = 8;
 
 export type Tone = 'bell' | 'emergency' | 'waiting' | 'ringback' | 'try';
 
@@ -87,15 +88,40 @@ export async function route(where: Where, device: string): Promise<void> {
   await context(where).setSinkId?.(device).catch(() => {});
 }
 
-/** A question waits: heard once, beside whatever else sounds. */
-export async function chime(): Promise<void> {
+export function isBellBlocked(): boolean {
+  return context('bell').state !== 'running';
+}
+
+/** Settles only once the browser allows sound. */
+export async function unblockBell(): Promise<void> {
+  if (isBellBlocked()) await context('bell').resume().catch(() => {});
+}
+
+function bellSource(cycle: Cycle): AudioBufferSourceNode {
   const at = context('bell');
-  // Refused before the first touch; the next one may be heard.
-  if (at.state !== 'running') await at.resume().catch(() => {});
   const source = at.createBufferSource();
-  source.buffer = wave(at, { lengthS: 0.9, loud: 0.35, notes: ASKS });
+  source.buffer = wave(at, cycle);
   source.connect(at.destination);
-  source.start();
+  return source;
+}
+
+let isChimeDue = false;
+
+/** Heard once, beside whatever else sounds. Chimes that the browser held back become one. */
+export async function chime(): Promise<void> {
+  if (isChimeDue) return;
+  isChimeDue = true;
+  await unblockBell();
+  isChimeDue = false;
+  bellSource({ lengthS: 0.9, loud: 0.35, notes: ASKS }).start();
+}
+
+/** Repeats the chime softly, from one interval on, until the returned function is called. */
+export function remind(): () => void {
+  const source = bellSource({ lengthS: REMINDER_INTERVAL_S, loud: 0.18, notes: ASKS });
+  source.loop = true;
+  source.start(source.context.currentTime + REMINDER_INTERVAL_S);
+  return () => source.stop();
 }
 
 /** Plays it over and over; `null` is silence. */

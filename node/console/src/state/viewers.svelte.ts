@@ -3,11 +3,13 @@
 // picture moves: only the frames that a tile was shown can tell.
 
 import { untrack } from 'svelte';
+import type { Camera } from '../contract';
 import { farewell, Refused } from './api';
 import { session } from './session.svelte';
 import { connect, over, pause, prefer } from './wire';
 
 const MOST = 9;
+const OFFLINE_STATES = ['camera', 'refused', 'no_way', 'no_such_camera'];
 const WAITS_MS = [500, 1_000, 2_000, 4_000, 8_000, 15_000];
 /** Nothing is kept for a tile that has gone, unless another takes it up at once. */
 const LINGER_MS = 600;
@@ -118,6 +120,23 @@ class Viewers {
   #all: Watch[] = [];
   #hidden: ReturnType<typeof setTimeout> | undefined;
   #asleep = false;
+  /** Cameras that gave no picture when they were last tried; an idle one tells nothing. */
+  #offline = new Set<string>();
+  /** The one that was enlarged last; it has a place even if it is off line. */
+  #enlarged: Watch | null = null;
+
+  isOffline(camera: string): boolean {
+    return this.#offline.has(camera);
+  }
+
+  /** Cameras that are off line leave their places to others. */
+  heard(cameras: Camera[]) {
+    for (const { id, state } of cameras) {
+      if (state === 'moving' || state === 'still') this.#offline.delete(id);
+      else if (OFFLINE_STATES.includes(state ?? '')) this.#offline.add(id);
+    }
+    untrack(() => this.#arrange());
+  }
 
   /** `first`: somebody looks at just this one. */
   take(camera: string, first = false): Watch {
@@ -125,6 +144,7 @@ class Viewers {
       const watch = this.#all.find((one) => one.camera === camera) ?? new Watch(camera);
       watch.wanted += 1;
       const others = this.#all.filter((one) => one !== watch);
+      if (first) this.#enlarged = watch;
       if (first) this.#all = [watch, ...others];
       else if (others.length === this.#all.length) this.#all = [...others, watch];
       this.#arrange();
@@ -174,7 +194,8 @@ class Viewers {
   }
 
   #arrange() {
-    for (const [at, watch] of this.#all.entries()) {
+    const rank = (one: Watch) => Number(one !== this.#enlarged && this.isOffline(one.camera));
+    for (const [at, watch] of [...this.#all].sort((a, b) => rank(a) - rank(b)).entries()) {
       if (at < MOST && !this.#asleep) watch.start();
       else if (watch.runs) watch.stop();
     }

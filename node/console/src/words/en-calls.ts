@@ -5,11 +5,10 @@ import type { zhCalls } from './zh-calls';
 export const enCalls: Record<keyof typeof zhCalls, string> = {
   'people.title': 'People',
   'people.filter': 'Find people',
-  'people.filterHint': 'Name, number or site',
+  'people.filterHint': 'Name, initials, duty, number',
   'people.none': 'The directory has no people yet; load them with weir apply.',
   'people.noMatch': 'Nobody matches “{text}”.',
   'people.found': '{n} found',
-  'people.more': '{n} more are not listed; narrow the search',
   'people.ticked': 'People who are ticked',
   'people.tickHint': 'Tick people for a conference',
   'people.untick': 'Untick all',

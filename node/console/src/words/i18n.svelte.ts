@@ -1,11 +1,10 @@
 // The words in the chosen language. A word the node says that this page does not
 // know is shown as it came, never hidden.
 
-import { prefs } from '../state/prefs.svelte';
-import { en } from './en';
+import { prefs, type Lang } from '../state/prefs.svelte';
 import { halves } from './said';
 import { span as spanIn } from './time';
-import { zh, type Key } from './zh';
+import type { Key } from './zh';
 
 export type { Key };
 /** For words that are kept and may be read in another language than they were made in. */
@@ -15,8 +14,36 @@ export interface Both {
 }
 export type Params = Record<string, string | number | Both>;
 
+type Words = Record<Key, string>;
+
+let loaded = $state.raw<Partial<Record<Lang, Words>>>({});
+
+/** Each language is a file of its own, so that the page waits for one of them only. */
+export async function loadWords(lang: Lang): Promise<void> {
+  const words = lang === 'zh' ? (await import('./zh')).zh : (await import('./en')).en;
+  loaded = { ...loaded, [lang]: words };
+}
+
+let wanted = prefs.lang;
+
+/** Changes to the other language as soon as its words are there. */
+export async function switchLanguage(): Promise<void> {
+  wanted = wanted === 'zh' ? 'en' : 'zh';
+  if (!loaded[wanted]) await loadWords(wanted).catch(() => (wanted = prefs.lang));
+  if (loaded[wanted]) prefs.setLang(wanted);
+}
+
+/** In the other language until this one is loaded. */
+function lookUp(key: string, lang: Lang): string | undefined {
+  return (loaded[lang] ?? loaded.zh ?? loaded.en)?.[key as Key];
+}
+
+export function isKey(key: string): key is Key {
+  return lookUp(key, prefs.lang) !== undefined;
+}
+
 export function t(key: Key, params: Params = {}): string {
-  return filled((prefs.lang === 'zh' ? zh : en)[key], params);
+  return filled(lookUp(key, prefs.lang) ?? key, params);
 }
 
 /** The `t` of a view that loads its own words, each as Chinese and English. */
@@ -35,8 +62,7 @@ function filled(text: string, params: Params): string {
 
 /** A word from a closed list of the node's, such as a state or a grade. */
 export function word(list: string, value: string | null): string {
-  const key = `${list}.${value}`;
-  return key in zh ? t(key as Key) : String(value ?? '');
+  return lookUp(`${list}.${value}`, prefs.lang) ?? String(value ?? '');
 }
 
 /** A name in the reader's language; the other one where it is lacking. */
@@ -45,8 +71,8 @@ export function named(thing: { name_zh: string; name_en: string | null }): strin
 }
 
 export function wordInBoth(list: string, value: string): Both {
-  const key = `${list}.${value}` as Key;
-  return key in zh ? { zh: zh[key], en: en[key] } : { zh: value, en: value };
+  const key = `${list}.${value}`;
+  return { zh: lookUp(key, 'zh') ?? value, en: lookUp(key, 'en') ?? value };
 }
 
 export function namedInBoth(thing: { name_zh: string; name_en: string | null }): Both {

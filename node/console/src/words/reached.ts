@@ -3,9 +3,8 @@
 // not a message that was read.
 
 import type { Attempt, Target } from '../contract';
-import { said, t, word, type Key } from './i18n.svelte';
+import { isKey, said, t, word, type Key } from './i18n.svelte';
 import { hms } from './time';
-import { zh } from './zh';
 
 type Kind = string | null;
 
@@ -27,7 +26,7 @@ export function attempted(kind: Kind, attempt: Attempt): string {
     return at === undefined ? t(key) : t('attempt.at', { what: t(key), at: hms(at) });
   }
   const why = attempt.reason === null ? null : `why.${attempt.reason}`;
-  if (why !== null && why in zh) return t(why as Key);
+  if (why !== null && isKey(why)) return t(why);
   const plain = word('attempt', attempt.result);
   return attempt.reason === null ? plain : `${plain}: ${said(attempt.reason)}`;
 }

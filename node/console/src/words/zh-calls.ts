@@ -4,11 +4,10 @@ export const zhCalls = {
   // People
   'people.title': '人员',
   'people.filter': '查找人员',
-  'people.filterHint': '姓名、号码或站点',
+  'people.filterHint': '姓名、拼音首字母、职务、号码',
   'people.none': '目录中还没有人员；请用 weir apply 导入。',
   'people.noMatch': '没有符合“{text}”的人员。',
   'people.found': '找到 {n} 人',
-  'people.more': '还有 {n} 人未列出，请缩小查找',
   'people.ticked': '已勾选的人',
   'people.tickHint': '勾选人员，发起会商',
   'people.untick': '清除勾选',

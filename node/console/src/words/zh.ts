@@ -21,6 +21,9 @@ export const zh = {
   'app.skip.plans': '跳到预案列表',
   'app.titleRunning': '{n} 个预案执行中',
   'app.titleAsks': '待回答 {n}',
+  'app.titleAlarms': '告警 {n}',
+  'app.titleMissed': '未接紧急来电 {n}',
+  'app.soundBlocked': '告警声被浏览器拦截，点一下页面即开启',
   'app.titleShort': '未全部接通 {n}',
   'app.broken': '这一块无法显示；其余部分不受影响',
   'app.again': '重新显示',
@@ -59,6 +62,7 @@ export const zh = {
   'in.refused': '人员编号或密码不对',
   'in.throttled': '尝试次数过多，请在 {s} 秒后再试',
   'in.unheard': '节点没有应答；请检查网络后再试',
+  'in.notResumed': '未能沿用原节点的登录：凭据已过期，或本节点不认可。请重新登录。',
   'in.ended': '会话已结束，请重新登录。预案不会因此停止，请登录后核对。',
   'in.empty': '请填写人员编号和密码',
   // Roles
@@ -99,6 +103,7 @@ export const zh = {
   'banner.crowded': '本浏览器打开的窗口过多，此窗口先让出连接；点一下此窗口即恢复。',
   'banner.retryIn': '{s} 秒后重连（第 {n} 次）',
   'banner.retrying': '正在重连（第 {n} 次）…',
+  'banner.goOnAt': '转到{site}（{node}）继续',
   'banner.retryNow': '立即重连',
   'banner.session': '会话将于 {at} 结束，请在空闲时重新登录',
   // Sites
@@ -143,6 +148,9 @@ export const zh = {
   // Zones
   'zones.title': '广播区',
   'zones.none': '目录中还没有广播区；请用 weir apply 导入。',
+  'zones.filter': '查找广播区',
+  'zones.filterHint': '名称、号码、站点',
+  'zones.noMatch': '没有与“{text}”相符的广播区',
   'zones.notFound': '没有这个广播区',
   'zones.registered': '{n}/{of} 在线',
   'zones.unknownRegistered': '{of} 只，在线数仅其本站知道',
@@ -219,6 +227,7 @@ export const zh = {
   'fact.ActivationEnded': '执行结束',
   'fact.DutyNote': '值班记录',
   // Site detail
+  'site.plans': '在此站启动预案',
   'site.notFound': '没有这个站点',
   'site.nodes': '节点',
   'site.noNodes': '此站点没有节点。',
@@ -242,6 +251,8 @@ export const zh = {
   'site.data': '数据',
   'site.voter': '表决',
   'site.learner': '只读',
+  'list.rest': '还有 {n} 条未列出，可直接查找。',
+  'list.more': '再显示 {n} 条',
   'detail.back': '返回',
   // Clicks
   'click.title': '我的操作',
@@ -299,6 +310,8 @@ export const zh = {
   // Shortcuts
   'keys.title': '快捷键',
   'keys.filter': '筛选预案；在人员面板中查找人员',
+  'keys.plan': '启动预案：输入名称，回车到“启动”',
+  'keys.zone': '查找广播区',
   'keys.help': '显示本说明',
   'keys.panels': '跳到：执行、预案、广播区、日志',
   'keys.arrows': '在列表和站点条中移动',
