@@ -1,11 +1,7 @@
 // Runs the scripts of single views on a cluster that has what their headers ask for, for the story
 // `desk_day`.
-import { spawnSync } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
+import { COMMANDER, DESK, SITES, pageStep, plan, runScript, stage, toml, zone } from './stage.mjs';
 
-import { COMMANDER, DESK, SITES, pageStep, plan, print, stage, toml, zone } from './stage.mjs';
-
-const SCRIPT_TIMEOUT_MS = 240_000;
 const [HOUR_MS, DAY_MS] = [3_600_000, 86_400_000];
 const NAMES = { li: '李青松', wu: '吴敏', gao: '高燕飞' };
 const [OFFICER, NEXT_OFFICER, SUBSTITUTE] = Object.keys(NAMES);
@@ -36,18 +32,8 @@ const directory = toml({
 });
 const people = [COMMANDER, OFFICER, NEXT_OFFICER];
 const cluster = await stage('open', { nodes: SITES.length, directory, people });
-const { chromium, urls, password } = cluster;
 await stage('speakers', { numbers: ['1411'] });
 
-const SCRIPTS = {
-  'duty.mjs': [OFFICER, NEXT_OFFICER, COMMANDER, SUBSTITUTE],
-  'search.mjs': [COMMANDER],
-};
-for (const [script, more] of Object.entries(SCRIPTS)) {
-  const file = fileURLToPath(new URL(script, import.meta.url));
-  const options = { stdio: ['ignore', process.stderr, process.stderr], timeout: SCRIPT_TIMEOUT_MS };
-  const { status } = spawnSync('node', [file, chromium, urls.hq1, password, ...more], options);
-  print(`${status === 0 ? 'ok  ' : 'FAIL'} ${script}`);
-  if (status !== 0) process.exitCode = 1;
-}
+runScript('duty.mjs', cluster, [OFFICER, NEXT_OFFICER, COMMANDER, SUBSTITUTE]);
+runScript('search.mjs', cluster, [COMMANDER]);
 process.exit();

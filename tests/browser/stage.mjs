@@ -1,12 +1,15 @@
 // The scripts' side of `tests/stories/desk_day/stage.rs`: nodes and fake devices on request.
+import { spawnSync } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
 
 import { chromium } from 'playwright-core';
 
 import { ARGS } from './common.mjs';
 
 export const WAIT_TIMEOUT_MS = 30_000;
+const SCRIPT_TIMEOUT_MS = 480_000;
 const POLL_INTERVAL_MS = 150;
 export const WARNING = '洪水红色预警，请立即转移。';
 export const COMMANDER = 'lin.guodong';
@@ -113,4 +116,14 @@ export async function withBrowser(cluster, use) {
     await browser.close();
   }
   process.exit();
+}
+
+/** Runs a script whose first arguments are Chromium, the console's URL and the password. */
+export function runScript(script, cluster, more) {
+  const file = fileURLToPath(new URL(script, import.meta.url));
+  const args = [file, cluster.chromium, cluster.urls.hq1, cluster.password, ...more];
+  const options = { stdio: ['ignore', process.stderr, process.stderr], timeout: SCRIPT_TIMEOUT_MS };
+  const { status } = spawnSync('node', args, options);
+  print(`${status === 0 ? 'ok  ' : 'FAIL'} ${script}`);
+  if (status !== 0) process.exitCode = 1;
 }

@@ -24,3 +24,8 @@ async fn the_page_is_small_and_long_lists_answer_within_a_second() -> Result<()>
 async fn fifty_zones_sound_a_quarter_of_a_second_after_the_click() -> Result<()> {
     stage::play("day-first-audio.mjs").await
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_question_stays_in_sight_on_every_screen() -> Result<()> {
+    stage::play("day-attention.mjs").await
+}
