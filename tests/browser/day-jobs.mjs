@@ -16,6 +16,8 @@ import {
 } from './stage.mjs';
 
 const ACTIONS_MAX = 3;
+/** The console drops a second call to the same number that comes sooner. */
+const REDIAL_DELAY_MS = 2_000;
 const ONLY = new RegExp(process.env.DESK_ONLY ?? '');
 const PEOPLE = [FIRST, SECOND, HEAD, ABSENT];
 const ZONES = [CREST, VILLAGE];
@@ -70,6 +72,7 @@ async function tidy(page) {
     if (await left.count() > 0) await left.first().click({ timeout: SHAKE_DELAY_MS });
     assert.equal(await left.count(), 0);
   });
+  await page.waitForTimeout(REDIAL_DELAY_MS);
 }
 
 async function toOverview(page) {
