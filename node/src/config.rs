@@ -28,6 +28,7 @@ use weir_transport::{Satellite, ShaperParams};
 
 use self::calls::CallsConfig;
 use crate::text_file::{self, Unread};
+use crate::web::other_consoles::ConsoleUrl;
 pub(crate) use pair::PairConfig;
 pub(crate) use sip::SipConfig;
 pub(crate) use sms::{Charset, Field, Scalar, SmsConfig, SmsFormat, SmsSuccess};
@@ -78,6 +79,8 @@ pub(crate) struct Config {
     pub(crate) metrics: Option<SocketAddr>,
     /// HTTPS for browsers; absent: none.
     pub(crate) https: Option<SocketAddr>,
+    /// What other consoles link to, where that is not the address above.
+    pub(crate) console_url: Option<ConsoleUrl>,
     /// Reverse proxies before it: whom they name in `X-Forwarded-For` is taken for the sender.
     #[serde(default)]
     pub(crate) proxies: Vec<IpAddr>,

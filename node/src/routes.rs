@@ -384,6 +384,8 @@ fn console_routes() -> Vec<Route> {
         https(GET, "/api/v1/session", Access::Public, sign_in::show),
         https(POST, "/api/v1/session", Access::Public, sign_in::sign_in),
         https(DELETE, "/api/v1/session", Access::Public, sign_in::sign_out),
+        https(GET, "/api/v1/session/elsewhere", Access::SignedIn, sign_in::elsewhere),
+        https(POST, "/api/v1/session/resume", Access::Public, sign_in::resume),
         https(GET, "/api/v1/events", Access::SignedIn, events::stream),
         https(GET, "/api/v1/overview", Access::SignedIn, reading::overview),
         https(GET, "/api/v1/boards", Access::SignedIn, reading::boards),

@@ -27,6 +27,7 @@ fn messages_read_as_they_were_written() {
     check("record-delivery", encode::<RecordDelivery>, decode);
     check("blob-request", encode::<BlobRequest>, decode);
     check("blob-piece", encode::<BlobPiece>, decode);
+    check("console-address", encode::<crate::web::other_consoles::ConsoleMessage>, decode);
     check("still-request", encode::<crate::incidents::pictures::StillRequest>, decode);
     check("queue-request", encode::<QueueRequest>, decode);
     check("queue-reply", encode::<QueueReply>, decode);

@@ -178,6 +178,7 @@ fn receivers(node: &Node) -> Receivers {
         pictures: node.pictures.clone(),
         recordings: node.recordings.clone(),
         incident_pictures: node.incident_pictures.clone(),
+        console: web::other_consoles::ConsoleUrl::of(&node.config),
         live: node.live.clone(),
         pair: node.pair.clone(),
     }

@@ -67,8 +67,19 @@ impl Browser {
     /// # Errors
     /// When the node does not let them in; says why.
     pub async fn sign_in(&mut self, person: &str, password: &str) -> Result<()> {
-        let body = json!({ "person": person, "password": password }).to_string();
-        let page = self.ask(Method::POST, "/api/v1/session", body).await?;
+        self.enter("/api/v1/session", json!({ "person": person, "password": password })).await
+    }
+
+    /// Goes on with the session that another node has given this ticket for.
+    ///
+    /// # Errors
+    /// When the node does not let them in; says why.
+    pub async fn resume(&mut self, ticket: &str) -> Result<()> {
+        self.enter("/api/v1/session/resume", json!({ "ticket": ticket })).await
+    }
+
+    async fn enter(&mut self, path: &str, body: serde_json::Value) -> Result<()> {
+        let page = self.ask(Method::POST, path, body.to_string()).await?;
         let said = String::from_utf8_lossy(&page.body);
         ensure!(page.status.is_success(), "sign-in: {}: {said}", page.status);
         self.cookie = page.cookie.context("sign-in brought no cookie")?;

@@ -13,8 +13,8 @@ use weir_tests::program::{Finished, run, weir_binary};
 use weir_tests::wait::eventually;
 
 const PATIENCE: Duration = Duration::from_secs(20);
-const PASSWORD: &str = "long-enough-2026";
-const DIRECTORY: &str = r#"
+pub(super) const PASSWORD: &str = "long-enough-2026";
+pub(super) const DIRECTORY: &str = r#"
 [[site]]
 id = "HQ"
 name_zh = "总部"
@@ -48,7 +48,7 @@ kind = "desk_phone"
 "#;
 
 /// As an administrator does at a node's own shell.
-async fn passwd(cluster: &mut Cluster, at: &str, person: &str) -> Result<Finished> {
+pub(super) async fn passwd(cluster: &mut Cluster, at: &str, person: &str) -> Result<Finished> {
     let weir = weir_binary()?.to_string_lossy().into_owned();
     let socket = cluster.node(at)?.socket().to_string_lossy().into_owned();
     let line = r#"printf '%s\n' "$0" | "$1" person passwd "$2" -s "$3""#;

@@ -38,6 +38,7 @@ mod pictures;
 mod reads;
 mod refused;
 mod replaced;
+mod sessions;
 mod settings;
 mod short;
 mod simulation;

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-use weir_model::cluster::refusal::BilingualText;
+
 use weir_model::directory::DutyTeam;
 use weir_model::id::{Hash, PersonId, RecordId, SiteId, WallMs};
 use weir_model::record::{RecordEntry, RecordState};
@@ -100,6 +100,7 @@ pub enum ShiftChange {
         list: String,
         position: usize,
         kind: OpenItemKind,
+        key: String,
     },
     /// Its text is the signer's note.
     Signed {
@@ -138,6 +139,15 @@ pub struct LogEntry {
     pub source: Option<String>,
 }
 
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct HandedItem {
+    pub kind: OpenItemKind,
+    /// The same for as long as the item is open.
+    pub key: String,
+    pub zh: String,
+    pub en: String,
+}
+
 /// See the module.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Shift {
@@ -153,7 +163,7 @@ pub struct Shift {
     pub additions: BTreeMap<(String, String), (SignedText, AdditionKind)>,
     /// With the list that each has signed.
     pub signatures: BTreeMap<SignerRole, (SignedText, String)>,
-    listed: BTreeMap<(String, usize), (OpenItemKind, String, String)>,
+    listed: BTreeMap<(String, usize), HandedItem>,
 }
 
 /// Keeps the lesser or the greater of two values, so that the order of facts does not matter.
@@ -211,13 +221,15 @@ impl Shift {
     }
 
     /// What was open at the first signature. `None`: nobody has signed.
-    pub fn handed_items(&self) -> Option<Vec<(OpenItemKind, BilingualText)>> {
+    pub fn handed_items(&self) -> Option<Vec<&HandedItem>> {
         let (_, signed) = self.signatures.values().min()?;
-        let items = self.listed.iter().filter(|((list, _), _)| list == signed);
-        let item = |(_, (kind, zh, en)): (_, &(OpenItemKind, String, String))| {
-            (*kind, BilingualText { zh: zh.clone(), en: en.clone() })
-        };
-        Some(items.map(item).collect())
+        Some(
+            self.listed
+                .iter()
+                .filter(|((list, _), _)| list == signed)
+                .map(|(_, item)| item)
+                .collect(),
+        )
     }
 
     pub fn is_handed_over(&self) -> bool {
@@ -274,8 +286,13 @@ impl RecordState for Shift {
             ShiftChange::Added { entry, addition, kind } => {
                 merge(&mut self.additions, (entry, addition), (signed(0), kind), Ord::min);
             }
-            ShiftChange::Listed { list, position, kind } => {
-                merge(&mut self.listed, (list, position), (kind, text(0), text(1)), Ord::min);
+            ShiftChange::Listed { list, position, kind, key } => {
+                merge(
+                    &mut self.listed,
+                    (list, position),
+                    HandedItem { kind, key, zh: text(0), en: text(1) },
+                    Ord::min,
+                );
             }
             ShiftChange::Signed { role, list } => {
                 merge(&mut self.signatures, role, (signed(0), list), Ord::min);
@@ -364,13 +381,13 @@ mod tests {
             list: list.into(),
             position: 0,
             kind: OpenItemKind::Alarm,
+            key: String::new(),
         };
         let signed = ShiftChange::Signed { role: SignerRole::Handing, list: "b".into() };
         let shift = folded(&[(1, "li", item("a")), (2, "li", item("b")), (3, "li", signed)]);
         assert_eq!(roles(&shift), [vec![], taking, vec![SignerRole::Leader], vec![]]);
         assert_eq!(shift.may_sign(&person("li"), &nobody, &nobody), []);
-        let handed: Vec<_> =
-            shift.handed_items().unwrap().into_iter().map(|one| one.1.zh).collect();
+        let handed: Vec<_> = shift.handed_items().unwrap().into_iter().map(|one| &one.zh).collect();
         assert_eq!(handed, ["text 2"]);
     }
 }

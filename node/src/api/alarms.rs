@@ -11,6 +11,7 @@ use weir_model::id::{PersonId, RecordId, WallMs};
 
 use super::Problem;
 use super::decision::{Shared, author};
+use crate::duty::lost_sites::{CUT_OFF, SITE_LOST};
 use crate::node::Node;
 
 /// Who did something, and when.
@@ -69,9 +70,11 @@ fn answer(directory: &Directory, id: RecordId, alarm: &Alarm) -> Option<AlarmAns
 
 pub(crate) fn shown(node: &Node) -> AlarmsAnswer {
     let (directory, open) = (node.directory(), node.records.alarms());
-    AlarmsAnswer {
-        alarms: open.iter().filter_map(|(id, one)| answer(&directory, *id, one)).collect(),
-    }
+    let all = open.iter().filter_map(|(id, one)| answer(&directory, *id, one));
+    let concerns = |one: &AlarmAnswer| {
+        one.site == node.config.site.as_str() || ![SITE_LOST, CUT_OFF].contains(&&*one.kind)
+    };
+    AlarmsAnswer { alarms: all.filter(concerns).collect() }
 }
 
 pub(crate) async fn list(State(node): Shared) -> Json<AlarmsAnswer> {

@@ -116,8 +116,17 @@ pub(crate) struct TextRequest {
 pub(super) fn limited(key: &str, text: &str, least: usize, most: usize) -> Result<String, Problem> {
     let (text, count) = (text.trim(), text.trim().chars().count());
     (least..=most).contains(&count).then(|| text.to_owned()).ok_or_else(|| {
+        let labels = [
+            ("party", "来去单位和姓名"),
+            ("proposal", "拟办"),
+            ("handler", "承办人"),
+            ("note", "备注"),
+            ("title", "名称"),
+            ("words", "关键词"),
+        ];
+        let zh = labels.iter().find(|(known, _)| *known == key).map_or("内容", |(_, zh)| zh);
         Problem::bad_request(format!(
-            "{key} 须为 {least} 至 {most} 个字，现有 {count} 个 / {key} takes {least} to {most} \
+            "{zh}须为 {least} 至 {most} 个字，现有 {count} 个 / {key} takes {least} to {most} \
              characters and has {count}"
         ))
     })

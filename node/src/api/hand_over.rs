@@ -5,7 +5,7 @@ use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
-use weir_dispatch::shift::{OpenItemKind, Shift, ShiftChange, SignerRole};
+use weir_dispatch::shift::{HandedItem, OpenItemKind, Shift, ShiftChange, SignerRole};
 use weir_model::id::RecordId;
 
 use super::alarms::SignedBy;
@@ -177,12 +177,9 @@ impl DutyRequest<'_> {
     }
 
     pub(super) fn hand_over(&self, shift: &SiteShift, next: &SiteShift) -> HandOverAnswer {
-        let handed = |items: Vec<(OpenItemKind, _)>| {
-            let item =
-                |(at, (kind, text)): (usize, (_, weir_model::cluster::refusal::BilingualText))| {
-                    item(kind, at, &text.zh, &text.en)
-                };
-            items.into_iter().enumerate().map(item).collect()
+        let handed = |one: &HandedItem| OpenItem {
+            key: one.key.clone(),
+            ..item(one.kind, "", &one.zh, &one.en)
         };
         let signatures = shift.record.signatures.iter().map(|(role, (text, _))| SignatureAnswer {
             role: *role,
@@ -192,19 +189,14 @@ impl DutyRequest<'_> {
         let signer = self.writer().ok().filter(|_| shift.planned.starts <= self.now);
         let may_sign = signer.map(|who| shift.record.may_sign(who, &shift.team(), &next.team()));
         HandOverAnswer {
-            items: shift.record.handed_items().map(handed),
+            items: shift.record.handed_items().map(|items| items.into_iter().map(handed).collect()),
             signatures: signatures.collect(),
             may_sign: may_sign.unwrap_or_default(),
         }
     }
 
-    /// Writes down what is open, if the first signer has seen all of it.
-    async fn list_open(
-        &self,
-        shift: &SiteShift,
-        list: &str,
-        seen: &[String],
-    ) -> Result<(), Problem> {
+    /// What is open, if the signer has seen all of it.
+    async fn seen_items(&self, seen: &[String]) -> Result<Vec<OpenItem>, Problem> {
         let open = self.open_items().await?;
         if let Some(OpenItem { text_zh, text_en, .. }) =
             open.iter().find(|one| !seen.contains(&one.key))
@@ -214,11 +206,7 @@ impl DutyRequest<'_> {
                  sign again"
             )));
         }
-        for (position, OpenItem { kind, text_zh, text_en, .. }) in open.into_iter().enumerate() {
-            let listed = ShiftChange::Listed { list: list.to_owned(), position, kind };
-            self.write(shift, listed, vec![text_zh, text_en]).await?;
-        }
-        Ok(())
+        Ok(open)
     }
 }
 
@@ -244,12 +232,18 @@ pub(crate) async fn sign(
              first; enter a substitution if you stand in"
         )));
     }
+    let open = asked.seen_items(&open).await?;
     let list = match signatures.values().min() {
         Some((_, list)) => list.clone(),
         None => {
             // Not the request's key: a second try may find other items open.
             let list = key(&HeaderMap::new())?.to_string();
-            asked.list_open(&shift, &list, &open).await?;
+            for (position, OpenItem { kind, key, text_zh, text_en, .. }) in
+                open.into_iter().enumerate()
+            {
+                let listed = ShiftChange::Listed { list: list.clone(), position, kind, key };
+                asked.write(&shift, listed, vec![text_zh, text_en]).await?;
+            }
             list
         }
     };

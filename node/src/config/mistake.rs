@@ -46,7 +46,7 @@ fn typed(text: &str, source: &toml::de::Error) -> Option<BilingualText> {
 }
 
 /// Keys of the node itself, which count only above the first table.
-const ABOVE: [&str; 10] = [
+const ABOVE: [&str; 11] = [
     "name",
     "site",
     "data",
@@ -55,6 +55,7 @@ const ABOVE: [&str; 10] = [
     "stabilise_s",
     "metrics",
     "https",
+    "console_url",
     "proxies",
     "relay",
 ];

@@ -1,7 +1,8 @@
-//! What a site does for its duty room by itself: it notes who has the shift, rings the shift for
-//! alarms, and takes part in roll calls. None of it needs another site.
+//! What a site does for its duty room by itself: it notes who has the shift, watches for lost
+//! sites, rings the shift for alarms, and takes part in roll calls.
 
 mod alarm_calls;
+pub(crate) mod lost_sites;
 pub(crate) mod roll_calls;
 
 use std::sync::Arc;
@@ -53,7 +54,7 @@ impl Duty {
             let all = async {
                 let (alarms, roll_calls) =
                     (duty.ring_for_alarms(&stop), duty.follow_roll_calls(&stop));
-                tokio::join!(duty.follow_shifts(), alarms, roll_calls)
+                tokio::join!(duty.follow_shifts(), duty.watch_other_sites(), alarms, roll_calls)
             };
             stop.run_until_cancelled(all).await;
         });

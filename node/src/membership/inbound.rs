@@ -34,6 +34,7 @@ use crate::telephony::sites::Sites;
 use crate::telephony::trunk_passwords::TrunkPasswordsMessage;
 use crate::telephony::video::NodeVideo;
 use crate::telephony::voicemail::VoiceMessagesMessage;
+use crate::web::other_consoles::{self, ConsoleMessage, ConsoleUrl};
 
 type BoxFuture<T> = std::pin::Pin<Box<dyn Future<Output = T> + Send>>;
 
@@ -49,6 +50,7 @@ pub(crate) struct Receivers {
     pub(crate) recordings: Arc<Recordings>,
     pub(crate) incident_pictures: Arc<IncidentPictures>,
     pub(crate) live: LiveValues,
+    pub(crate) console: Option<ConsoleUrl>,
     /// Where the node's file has `[pair]`, soon after the start.
     pub(crate) pair: Arc<OnceLock<Pairing>>,
 }
@@ -161,6 +163,9 @@ impl Handler for Inbound {
                 }
                 Some(node) if body.first() == Some(&BlobRequest::KIND) => {
                     node.recordings.answer(from, &body).await
+                }
+                Some(node) if body.first() == Some(&ConsoleMessage::KIND) => {
+                    other_consoles::answer(node.console.as_ref())
                 }
                 Some(node) if body.first() == Some(&StillRequest::KIND) => {
                     node.incident_pictures.answer(from, &body).await

@@ -11,12 +11,14 @@ use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 use weir_model::cluster::decision::{Member, MemberRole};
 use weir_model::codec;
+use weir_model::format::SEALED_LEVEL;
 use weir_model::id::{ClusterId, NodeId, WallMs};
 use weir_transport::{Ca, Class, Identity, Link, PublicKey, Token, Urgency, join};
 
 use crate::clock_and_random;
 use crate::consensus::Consensus;
 use crate::folder::{DataFolder, SavedMembership};
+use crate::web::certificate::cluster::{self, ConsoleCertificate, ConsoleKey};
 
 const RENEWAL_CHECK_INTERVAL: Duration = Duration::from_secs(5);
 /// While a newcomer does not know yet whether it votes.
@@ -34,6 +36,8 @@ pub(crate) enum RenewalRequest {
     /// The key that signs certificates, for a voter that has none yet. It goes only to
     /// whoever shows the certificate of one: a token proves nothing of the kind.
     CaKey,
+    /// A certificate for browsers. The signature covers the key.
+    Console { node: NodeId, key: ConsoleKey, signature: Vec<u8> },
 }
 
 #[derive(Serialize, Deserialize)]
@@ -41,6 +45,7 @@ pub(crate) enum RenewalRequest {
 enum RenewalAnswer {
     Certificate(Vec<u8>),
     CaKey(Vec<u8>),
+    Console(ConsoleCertificate),
 }
 
 weir_model::stored! {
@@ -65,6 +70,35 @@ fn signed(cluster: ClusterId, node: NodeId) -> Vec<u8> {
     [b"weir renew".as_slice(), &cluster.0, &node.0.to_be_bytes()].concat()
 }
 
+fn signed_console(cluster: ClusterId, node: NodeId, key: &ConsoleKey) -> Vec<u8> {
+    let key = serde_json::to_vec(key).unwrap_or_default();
+    [b"weir console".as_slice(), &cluster.0, &node.0.to_be_bytes(), &key].concat()
+}
+
+fn verify(member: &Member, message: &[u8], signature: &[u8]) -> Result<(), String> {
+    let key = PublicKey::from_spki_der(&member.public_key).map_err(|error| error.to_string())?;
+    key.verify(message, signature).map_err(|error| error.to_string())
+}
+
+/// A node is certified for no address that a node of another site has.
+fn issue_console(
+    own: &Certificates,
+    ca: &Ca,
+    member: &Member,
+    mut key: ConsoleKey,
+) -> Result<ConsoleCertificate, String> {
+    let state = own.consensus.view().borrow().state.clone();
+    if state.level() < SEALED_LEVEL {
+        return Err("请先执行 weir upgrade finish / run weir upgrade finish first".into());
+    }
+    key.addresses.retain(|ip| {
+        let mut others = state.members.values().filter(|one| one.site != member.site);
+        others.all(|one| one.addresses.iter().all(|at| at.ip() != *ip))
+    });
+    let issued = cluster::issue(ca, &member.name, &key, clock_and_random::wall());
+    issued.map_err(|error| format!("{error:#}"))
+}
+
 /// Answers a plea. `from`: who asks, if its certificate is good.
 ///
 /// # Errors
@@ -81,12 +115,14 @@ pub(crate) fn answer(
     let granted = match plea {
         RenewalRequest::Renew { node: id, signature } => {
             let member = members.get(&id).ok_or(removed)?;
-            PublicKey::from_spki_der(&member.public_key)
-                .map_err(|error| error.to_string())?
-                .verify(&signed(ca.cluster(), id), &signature)
-                .map_err(|error| error.to_string())?;
+            verify(member, &signed(ca.cluster(), id), &signature)?;
             tracing::info!(node = %id, "its certificate is renewed / 更新其证书");
             RenewalAnswer::Certificate(issue(own, ca, member)?)
+        }
+        RenewalRequest::Console { node, key, signature } => {
+            let member = members.get(&node).ok_or(removed)?;
+            verify(member, &signed_console(ca.cluster(), node, &key), &signature)?;
+            RenewalAnswer::Console(issue_console(own, ca, member, key)?)
         }
         RenewalRequest::CaKey => {
             let voter =
@@ -161,22 +197,44 @@ fn voters(own: &Certificates) -> Vec<Member> {
 async fn ask(own: &Certificates) -> Result<Vec<u8>, String> {
     let (identity, id) = (&own.identity, own.belonging.node());
     let signature = identity.sign(&signed(identity.cluster(), id)).to_vec();
-    let plea = RenewalRequest::Renew { node: id, signature };
-    let body = codec::encode(&plea).map_err(|error| error.to_string())?;
+    match ask_voters(identity, voters(own), &RenewalRequest::Renew { node: id, signature }).await? {
+        RenewalAnswer::Certificate(certificate) => Ok(certificate),
+        _ => Err("an answer to another question".into()),
+    }
+}
+
+/// `members`: the voters among them are asked.
+pub(crate) async fn ask_for_console(
+    identity: &Identity,
+    members: impl Iterator<Item = Member>,
+    key: ConsoleKey,
+) -> Result<ConsoleCertificate, String> {
+    let node = identity.node();
+    let voters = members.filter(|one| one.role == MemberRole::Voter && one.id != node).collect();
+    let signature = identity.sign(&signed_console(identity.cluster(), node, &key)).to_vec();
+    match ask_voters(identity, voters, &RenewalRequest::Console { node, key, signature }).await? {
+        RenewalAnswer::Console(certificate) => Ok(certificate),
+        _ => Err("an answer to another question".into()),
+    }
+}
+
+async fn ask_voters(
+    identity: &Identity,
+    voters: Vec<Member>,
+    request: &RenewalRequest,
+) -> Result<RenewalAnswer, String> {
+    let body = codec::encode(request).map_err(|error| error.to_string())?;
     // It opens nothing; it says where to ask, and whom to trust.
     let token = Token {
         cluster: identity.cluster(),
         ca_fingerprint: identity.ca_fingerprint(),
         secret: [0; 16],
-        addresses: voters(own).into_iter().flat_map(|voter| voter.addresses).collect(),
+        addresses: voters.into_iter().flat_map(|voter| voter.addresses).collect(),
         expires: WallMs(0),
     };
     let answer =
         join(&token, body.into(), RENEWAL_TIMEOUT).await.map_err(|error| error.to_string())?;
-    match codec::decode(&answer).map_err(|error| error.to_string())? {
-        RenewalAnswer::Certificate(certificate) => Ok(certificate),
-        RenewalAnswer::CaKey(_) => Err("an answer to another question".into()),
-    }
+    codec::decode(&answer).map_err(|error| error.to_string())
 }
 
 /// Every voter can let nodes in when the others are lost.
@@ -193,7 +251,7 @@ async fn fetch_ca(own: &Certificates) -> Result<(), String> {
         let granted = called.await.map_err(|error| error.to_string());
         match granted.and_then(|bytes| codec::decode(&bytes).map_err(|error| error.to_string())) {
             Ok(RenewalAnswer::CaKey(key)) => return adopt(own, &key),
-            Ok(RenewalAnswer::Certificate(_)) => {}
+            Ok(_) => {}
             Err(error) => why = error,
         }
     }

@@ -3,6 +3,7 @@
 
 pub(crate) mod delivery;
 pub(crate) mod runs;
+pub(crate) mod sessions;
 pub(crate) mod shifts;
 pub(crate) mod supervision;
 

@@ -255,7 +255,9 @@ fn is_proposed(fact: &Fact, about: &Context<'_>) -> bool {
         FactBody::CallEnded { from, by: Some(by), talked_ms: Some(_), .. } => {
             [from, by].iter().any(|number| !about.is_telephone_of(&fact.site, number))
         }
-        FactBody::Record(event) => ["alarm.raised", "roll_call.result"].contains(&&*event.kind),
+        FactBody::Record(event) => {
+            ["alarm.raised", "emergency_mode.switched", "roll_call.result"].contains(&&*event.kind)
+        }
         _ => false,
     }
 }

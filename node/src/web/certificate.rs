@@ -1,7 +1,7 @@
-//! The certificate that browsers see: the one that the node's file names, or
-//! one of this node's own. It has nothing to do with the cluster's CA, which
-//! signs nodes only.
+//! The certificate that browsers see: the one that the node's file names, one of the cluster's
+//! authority for consoles, or one of this node's own.
 
+pub(crate) mod cluster;
 pub(crate) mod expiry;
 mod own;
 

@@ -70,7 +70,7 @@ pub(crate) async fn signed_in(
     next: Next,
 ) -> Response {
     let state = web.node.consensus.view().borrow().state.clone();
-    let Some(session) = web.sessions.of(request.headers(), &state) else {
+    let Some(session) = web.session(request.headers()).await else {
         return Problem::not_signed_in().into_response();
     };
     let from = request.extensions().get::<Source>().map(|source| source.0.to_string());

@@ -18,6 +18,7 @@ pub(crate) mod login_throttle;
 mod mirrored;
 mod mirrors;
 pub(crate) mod openapi;
+pub(crate) mod other_consoles;
 pub(crate) mod phone;
 pub(crate) mod phone_conference;
 mod reachability;
@@ -27,6 +28,8 @@ pub(crate) mod rights;
 mod screen_sources;
 mod server;
 mod session;
+mod session_takeover;
+mod session_token;
 pub(crate) mod sign_in;
 pub(crate) mod state;
 mod timeout_stream;
@@ -87,6 +90,7 @@ pub(crate) async fn serve(
     let web = Arc::new(Web {
         node: node.clone(),
         sessions: session::Sessions::default(),
+        other_consoles: Default::default(),
         tries: login_throttle::LoginThrottle::new(),
         events: events::EventHub::new(boot),
         streams: Arc::new(Semaphore::new(EVENT_STREAMS_MAX)),
@@ -101,6 +105,7 @@ pub(crate) async fn serve(
     tasks.spawn(mirrors::keep(web.clone()));
     tasks.spawn(remote_pages::watch(web.clone()));
     tasks.spawn(events::produce(web.clone()));
+    tasks.spawn(session_takeover::follow_sign_outs(web.clone()));
     let (app, tasks, stop) = (routes(web)?, tasks.clone(), stop.clone());
     tasks.clone().spawn(async move {
         let place = (&node.config, address);
@@ -117,9 +122,10 @@ pub(crate) async fn serve(
         let slots = Arc::default();
         let server = server::Server { tls, app, tasks, stop, slots, proxies };
         tokio::select! {
-            () = server.run(listener) => {}
-            () = https_listener::renew(&node.config, &renewed) => {}
-        }
+                    () = server.run(listener) => {}
+                    () = https_listener::renew(&node.config, &renewed) => {}
+        () = certificate::cluster::renew(&node.config) => {}
+                }
     });
     Ok(())
 }

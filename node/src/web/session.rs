@@ -1,11 +1,10 @@
-//! Who is signed in at this node. A session is a random token in a cookie; here
-//! lies only its hash, in memory: whoever reads a dump cannot sign in, and a
-//! restart signs everybody out. It ends after twelve hours, after two without a
+//! Who is signed in at this node. The cookie is a signed token, which is not kept here: whoever
+//! reads a dump cannot sign in. A session ends after twelve hours, after two without a
 //! request or a stream, when the person signs out, leaves the directory, gets
 //! another password or signs in too often elsewhere. A session whose telephone is in a
 //! call is not taken for that, nor does it end by the clock before the call does.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, VecDeque};
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -13,15 +12,17 @@ use axum::http::{HeaderMap, header};
 use tokio_util::sync::CancellationToken;
 use weir_media::softphone::LineId;
 use weir_model::cluster::State;
-use weir_model::id::{Hash, PersonId, WallMs};
+use weir_model::id::{PersonId, RecordId, WallMs};
 
-use crate::clock_and_random;
+use super::session_token::SessionToken;
 
-const SESSION_LIFETIME: Duration = Duration::from_secs(12 * 3600);
-const SESSION_IDLE_TIMEOUT: Duration = Duration::from_secs(2 * 3600);
+pub(super) const SESSION_LIFETIME: Duration = Duration::from_secs(12 * 3600);
+pub(super) const SESSION_IDLE_TIMEOUT: Duration = Duration::from_secs(2 * 3600);
 /// So long after it was last seen in a call a session may end by its age.
 const CALL_GRACE_DURATION: Duration = Duration::from_secs(30);
 const SESSIONS_MAX: usize = 1024;
+/// Ended sessions that are remembered, so that their tokens do not bring them back.
+const ENDED_MAX: usize = 4 * SESSIONS_MAX;
 /// Of one person; a further one displaces the oldest that nobody would miss.
 const SESSIONS_PER_PERSON_MAX: usize = 16;
 /// Streams of one session; a further one closes the oldest.
@@ -34,9 +35,10 @@ pub(crate) struct Session {
     pub(crate) expires: WallMs,
     /// Cancelled when it ends.
     pub(crate) ended: CancellationToken,
-    token: Hash,
-    password: Hash,
+    pub(super) token: SessionToken,
+    /// At this node, and how long it had left then.
     began: Instant,
+    lifetime: Duration,
     used: Instant,
     /// Until then it does not end by its age.
     talks_until: Instant,
@@ -62,21 +64,21 @@ pub(crate) enum SessionUse {
 /// See the module.
 #[derive(Debug, Default)]
 pub(crate) struct Sessions {
-    open: Mutex<HashMap<Hash, Session>>,
+    open: Mutex<HashMap<RecordId, Session>>,
+    ended: Mutex<VecDeque<RecordId>>,
 }
 
-fn hashed(token: &str) -> Hash {
-    Hash::of(&[b"session", token.as_bytes()])
+pub(super) fn ms(duration: Duration) -> u64 {
+    u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
 }
 
 /// The session token of a request. Of several the first counts, as the browser
 /// sends the most specific one first.
-fn token(headers: &HeaderMap) -> Option<&str> {
+pub(super) fn token(headers: &HeaderMap) -> Option<&str> {
     let cookies = headers.get_all(header::COOKIE).into_iter();
     let pairs = cookies.filter_map(|one| one.to_str().ok()).flat_map(|all| all.split(';'));
     let mut named = pairs.filter_map(|pair| pair.trim().split_once('='));
-    let token = named.find(|(name, _)| *name == COOKIE).map(|(_, token)| token)?;
-    (token.len() == 64).then_some(token)
+    named.find(|(name, _)| *name == COOKIE).map(|(_, token)| token)
 }
 
 /// `None` removes it. The browser keeps it for longer than a session lives: one in a call
@@ -95,9 +97,9 @@ impl Session {
     /// Whether it still stands: by the clock, and by what is agreed on.
     fn stands(&self, now: Instant, state: &State) -> bool {
         let password = state.passwords.get(&self.person).map(weir_model::cluster::Phc::mark);
-        (now.duration_since(self.began) < SESSION_LIFETIME || now < self.talks_until)
+        (now.duration_since(self.began) < self.lifetime || now < self.talks_until)
             && now.duration_since(self.used) < SESSION_IDLE_TIMEOUT
-            && password == Some(self.password)
+            && password == Some(self.token.password)
             && state.directory.people.contains_key(&self.person)
     }
 }
@@ -105,10 +107,10 @@ impl Session {
 /// Whom one more of this person's displaces: first who has no telephone, and nobody
 /// who is in a call. There are fewer telephones than sessions, so there is another.
 fn displaced(
-    open: &HashMap<Hash, Session>,
+    open: &HashMap<RecordId, Session>,
     person: &PersonId,
     holds: impl Fn(&PersonId, LineId) -> SessionUse,
-) -> Option<Hash> {
+) -> Option<RecordId> {
     let of = |one: &Session, line: &LineId| holds(&one.person, *line);
     let held = |one: &Session| {
         one.lines.iter().map(|line| of(one, line)).max().unwrap_or(SessionUse::Nothing)
@@ -124,60 +126,85 @@ fn displaced(
     } else {
         None
     };
-    displaced.map(|(_, one)| one.token)
+    displaced.map(|(_, one)| one.token.id)
 }
 
-impl Sessions {
-    /// Signs a person in; returns the token for the cookie.
-    ///
-    /// `holds`: what hangs on a person's line.
-    ///
-    /// # Errors
-    /// When the system has no randomness to give.
-    pub(crate) fn begin(
-        &self,
-        person: PersonId,
-        password: Hash,
-        holds: impl Fn(&PersonId, LineId) -> SessionUse,
-    ) -> Result<(String, Session), clock_and_random::NoRandomSource> {
-        let secret = [clock_and_random::mint()?, clock_and_random::mint()?].concat();
-        let token: String = secret.iter().map(|byte| format!("{byte:02x}")).collect();
-        let now = Instant::now();
-        let session = Session {
-            person,
-            expires: clock_and_random::wall()
-                .plus_ms(u64::try_from(SESSION_LIFETIME.as_millis()).unwrap_or(u64::MAX)),
+impl Session {
+    fn new(token: SessionToken, wall: WallMs) -> Self {
+        let (now, expires) = (Instant::now(), token.began.plus_ms(ms(SESSION_LIFETIME)));
+        Self {
+            person: token.person.clone(),
+            expires,
             ended: CancellationToken::new(),
-            token: hashed(&token),
-            password,
+            token,
             began: now,
+            lifetime: Duration::from_millis(expires.since(wall)).min(SESSION_LIFETIME),
             used: now,
             talks_until: now,
             lines: Vec::new(),
             streams: Vec::new(),
-        };
-        let mut open = self.open.lock().unwrap_or_else(PoisonError::into_inner);
-        let displaced = displaced(&open, &session.person, holds);
-        if let Some(gone) = displaced.and_then(|token| open.remove(&token)) {
-            gone.ended.cancel();
         }
-        open.insert(session.token, session.clone());
-        Ok((token, session))
+    }
+}
+
+impl Sessions {
+    /// Signs a person in. `holds`: what hangs on a person's line.
+    pub(crate) fn begin(
+        &self,
+        token: SessionToken,
+        holds: impl Fn(&PersonId, LineId) -> SessionUse,
+    ) -> Session {
+        let session = Session::new(token.clone(), token.began);
+        self.add(session.clone(), holds);
+        session
     }
 
-    /// Whose request it is, if anybody's; counts as use.
-    pub(crate) fn of(&self, headers: &HeaderMap, state: &State) -> Option<Session> {
-        let token = hashed(token(headers)?);
-        let now = Instant::now();
-        let mut open = self.open.lock().unwrap_or_else(PoisonError::into_inner);
-        let session = open.get_mut(&token)?;
-        if !session.stands(now, state) {
-            session.ended.cancel();
-            open.remove(&token);
-            return None;
+    /// One that began elsewhere or earlier, if it still stands.
+    pub(super) fn take_over(
+        &self,
+        token: SessionToken,
+        now: WallMs,
+        state: &State,
+        holds: impl Fn(&PersonId, LineId) -> SessionUse,
+    ) {
+        let session = Session::new(token, now);
+        if session.stands(session.began, state) {
+            self.add(session, holds);
         }
-        session.used = now;
-        Some(session.clone())
+    }
+
+    fn add(&self, session: Session, holds: impl Fn(&PersonId, LineId) -> SessionUse) {
+        let mut open = self.open.lock().unwrap_or_else(PoisonError::into_inner);
+        let id = session.token.id;
+        if open.contains_key(&id)
+            || self.ended.lock().unwrap_or_else(PoisonError::into_inner).contains(&id)
+        {
+            return;
+        }
+        if let Some(gone) = displaced(&open, &session.person, holds) {
+            self.remove(&mut open, gone);
+        }
+        open.insert(id, session);
+    }
+
+    fn remove(&self, open: &mut HashMap<RecordId, Session>, id: RecordId) {
+        if let Some(gone) = open.remove(&id) {
+            gone.ended.cancel();
+            let mut ended = self.ended.lock().unwrap_or_else(PoisonError::into_inner);
+            ended.push_front(id);
+            ended.truncate(ENDED_MAX);
+        }
+    }
+
+    /// The session of a token, if it stands at this node; counts as use.
+    pub(super) fn get(&self, token: &SessionToken, state: &State) -> Option<Session> {
+        let open = self.open.lock().unwrap_or_else(PoisonError::into_inner).get(&token.id).cloned();
+        // Ids are no secret: another node could sign somebody else's.
+        open.filter(|session| session.person == token.person && self.still(session, state))
+    }
+
+    pub(super) fn ids(&self) -> Vec<RecordId> {
+        self.open.lock().unwrap_or_else(PoisonError::into_inner).keys().copied().collect()
     }
 
     /// Whether a session that listens still stands; counts as use.
@@ -193,7 +220,7 @@ impl Sessions {
     /// The session's browser is a telephone from now on.
     pub(crate) fn rings(&self, session: &Session, line: LineId) {
         let mut open = self.open.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(one) = open.get_mut(&session.token) {
+        if let Some(one) = open.get_mut(&session.token.id) {
             // Of its windows, those that may still be telephones.
             let gone = one.lines.len().saturating_sub(LINES_MAX - 1);
             one.lines.drain(..gone);
@@ -204,7 +231,7 @@ impl Sessions {
     /// The session's telephone is in a call.
     pub(crate) fn talks(&self, session: &Session) {
         let mut open = self.open.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(one) = open.get_mut(&session.token) {
+        if let Some(one) = open.get_mut(&session.token.id) {
             one.talks_until = Instant::now() + CALL_GRACE_DURATION;
         }
     }
@@ -212,13 +239,12 @@ impl Sessions {
     fn look(&self, session: &Session, state: &State, uses: bool) -> bool {
         let now = Instant::now();
         let mut open = self.open.lock().unwrap_or_else(PoisonError::into_inner);
-        let Some(one) = open.get_mut(&session.token) else { return false };
+        let Some(one) = open.get_mut(&session.token.id) else { return false };
         if one.stands(now, state) {
             one.used = if uses { now } else { one.used };
             return true;
         }
-        one.ended.cancel();
-        open.remove(&session.token);
+        self.remove(&mut open, session.token.id);
         false
     }
 
@@ -227,7 +253,7 @@ impl Sessions {
     /// session has ended.
     pub(crate) fn listen(&self, session: &Session) -> Option<CancellationToken> {
         let mut open = self.open.lock().unwrap_or_else(PoisonError::into_inner);
-        let one = open.get_mut(&session.token)?;
+        let one = open.get_mut(&session.token.id)?;
         one.streams.retain(|stream| !stream.is_cancelled());
         if one.streams.len() >= STREAMS_PER_SESSION_MAX {
             one.streams.remove(0).cancel();
@@ -237,11 +263,8 @@ impl Sessions {
         Some(stream)
     }
 
-    pub(crate) fn end(&self, session: &Session) {
-        let mut open = self.open.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(gone) = open.remove(&session.token) {
-            gone.ended.cancel();
-        }
+    pub(super) fn end(&self, id: RecordId) {
+        self.remove(&mut self.open.lock().unwrap_or_else(PoisonError::into_inner), id);
     }
 }
 
@@ -253,10 +276,17 @@ mod tests {
     use weir_model::cluster::Phc;
     use weir_model::directory::{Contacts, Directory, Person};
 
+    use weir_model::id::{Hash, NodeId};
+
     use super::*;
 
     fn of(number: usize) -> PersonId {
         PersonId::new(format!("person-{number}")).unwrap()
+    }
+
+    fn token_of(password: Hash) -> SessionToken {
+        let (id, began) = (RecordId(crate::clock_and_random::mint().unwrap()), WallMs(0));
+        SessionToken { id, person: of(1), password, began, issued: began, issuer: NodeId(1) }
     }
 
     fn line(number: u64) -> LineId {
@@ -273,7 +303,7 @@ mod tests {
             rings if rings == line(2) => SessionUse::Line,
             _ => SessionUse::Nothing,
         };
-        let begin = || sessions.begin(of(1), password, holds).unwrap().1;
+        let begin = || sessions.begin(token_of(password), holds);
         let [talks, rings, gone] = [1, 2, 3].map(|number| {
             let one = begin();
             sessions.rings(&one, line(number));
@@ -299,7 +329,7 @@ mod tests {
     fn a_call_is_not_cut_when_its_session_grows_old_but_when_the_password_changes() {
         let (sessions, password) = (Sessions::default(), Phc::new("$argon2id$"));
         let nothing = |_: &PersonId, _: LineId| SessionUse::Nothing;
-        let (_, session) = sessions.begin(of(1), password.mark(), nothing).unwrap();
+        let session = sessions.begin(token_of(password.mark()), nothing);
         let person = Person {
             id: of(1),
             name: "赵文慧".into(),

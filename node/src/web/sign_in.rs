@@ -6,25 +6,43 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use axum::extract::State;
-use axum::http::{HeaderMap, Method, StatusCode, header};
+use axum::http::{HeaderMap, HeaderName, Method, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::{Extension, Json};
 use serde::{Deserialize, Serialize};
 use weir_model::cluster::Phc;
+use weir_model::cluster::decision::Member;
 use weir_model::directory::{Directory, Role, narrow};
-use weir_model::id::PersonId;
+use weir_model::id::{PersonId, RecordId};
 
+use super::other_consoles::OtherConsole;
 use super::server::Source;
 use super::session::{self, Session};
+use super::session_token::{SessionToken, TokenUse, is_believed};
 use super::state::Web;
 use crate::api::Problem;
 use crate::clock_and_random;
 use crate::password::{Password, Unchecked};
 
+/// A cookie that is older than two hours brings no session back.
+const COOKIE_RENEWAL_MS: u64 = 10 * 60_000;
+
 #[derive(Debug, Deserialize)]
 pub(crate) struct SignIn {
     person: String,
     password: Password,
+}
+
+/// No `Debug`: a ticket must not reach a log.
+#[derive(Deserialize)]
+pub(crate) struct Resume {
+    ticket: String,
+}
+
+#[derive(Serialize)]
+struct Elsewhere {
+    ticket: String,
+    consoles: Vec<OtherConsole>,
 }
 
 #[derive(Debug, Serialize)]
@@ -118,32 +136,72 @@ pub(crate) async fn sign_in(
     if known.roles.is_empty() {
         return Err(Problem::no_role(&person));
     }
-    if let Some(before) = web.sessions.of(&headers, &state) {
-        web.sessions.end(&before);
+    if let Some(before) = web.session(&headers).await {
+        web.sign_out(&before).await;
     }
-    let holds = |person: &PersonId, line| web.holds(person, line);
-    let begun = web.sessions.begin(person, mark, holds);
-    let (token, session) =
-        begun.map_err(|clock_and_random::NoRandomSource| Problem::no_randomness())?;
+    let id = RecordId(clock_and_random::mint().map_err(|_| Problem::no_randomness())?);
+    let (began, issuer) = (clock_and_random::wall(), web.node.belonging.node());
+    let token = SessionToken { id, person, password: mark, began, issued: began, issuer };
+    let session = web.sessions.begin(token, |person, line| web.holds(person, line));
     tracing::info!(person = %session.person, from = %source.0, "signed in / 已登录");
-    let cookie = [(header::SET_COOKIE, session::cookie(Some(&token)))];
-    Ok((cookie, line(&web, &state.directory, &session)).into_response())
+    Ok((cookie(&web, &session), line(&web, &state.directory, &session)).into_response())
+}
+
+fn cookie(web: &Web, session: &Session) -> [(HeaderName, String); 1] {
+    [(header::SET_COOKIE, session::cookie(Some(&web.write_token(session, TokenUse::Cookie))))]
 }
 
 pub(crate) async fn show(
     State(web): State<Arc<Web>>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let state = web.node.consensus.view().borrow().state.clone();
-    let session = web.sessions.of(&headers, &state).ok_or_else(Problem::not_signed_in)?;
-    Ok(line(&web, &state.directory, &session).into_response())
+    let session = web.session(&headers).await.ok_or_else(Problem::not_signed_in)?;
+    Ok(line(&web, &web.directory(), &session).into_response())
+}
+
+/// Where else the session can go on, and with what. It also renews a cookie that has aged.
+pub(crate) async fn elsewhere(
+    State(web): State<Arc<Web>>,
+    Extension(session): Extension<Session>,
+    headers: HeaderMap,
+) -> Response {
+    let state = web.state();
+    let own = state.members.get(&web.node.belonging.node());
+    let takes = |other: &Member| {
+        own.is_some_and(|own| is_believed(own, &session.person, &other.site, &state))
+    };
+    let consoles = web.other_consoles.list(&web.node.sites, takes).await;
+    let is_aged =
+        |token: SessionToken| clock_and_random::wall().since(token.issued) > COOKIE_RENEWAL_MS;
+    // Somebody else may have signed in at this browser meanwhile.
+    let renews = web.token(&headers).is_some_and(is_aged) && !session.ended.is_cancelled();
+    let ticket = web.write_token(&session, TokenUse::Ticket);
+    (renews.then(|| cookie(&web, &session)), Json(Elsewhere { ticket, consoles })).into_response()
+}
+
+/// Goes on with a session of another node. A link cannot replace one that the browser has here.
+pub(crate) async fn resume(
+    State(web): State<Arc<Web>>,
+    Extension(source): Extension<Source>,
+    headers: HeaderMap,
+    Json(Resume { ticket }): Json<Resume>,
+) -> Result<Response, Problem> {
+    let (state, mut session) = (web.state(), web.session(&headers).await);
+    if session.is_none()
+        && let Some(token) =
+            SessionToken::read(&ticket, TokenUse::Ticket, &web.node.config.site, &state)
+    {
+        session = web.session_of(token, TokenUse::Ticket).await;
+    }
+    let session = session.ok_or_else(Problem::not_signed_in)?;
+    tracing::info!(person = %session.person, from = %source.0, "goes on here / 转到本节点");
+    Ok((cookie(&web, &session), line(&web, &state.directory, &session)).into_response())
 }
 
 /// Signing out twice is signing out.
 pub(crate) async fn sign_out(State(web): State<Arc<Web>>, headers: HeaderMap) -> Response {
-    let state = web.node.consensus.view().borrow().state.clone();
-    if let Some(session) = web.sessions.of(&headers, &state) {
-        web.sessions.end(&session);
+    if let Some(session) = web.session(&headers).await {
+        web.sign_out(&session).await;
         tracing::info!(person = %session.person, "signed out / 已退出");
     }
     (StatusCode::NO_CONTENT, [(header::SET_COOKIE, session::cookie(None))]).into_response()

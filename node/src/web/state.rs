@@ -32,6 +32,7 @@ const JOURNAL_READ_MAX_AGE: Duration = Duration::from_secs(10);
 pub(crate) struct Web {
     pub(super) node: Arc<Node>,
     pub(super) sessions: session::Sessions,
+    pub(super) other_consoles: super::other_consoles::OtherConsoles,
     pub(super) tries: login_throttle::LoginThrottle,
     pub(super) events: events::EventHub,
     pub(super) streams: Arc<Semaphore>,

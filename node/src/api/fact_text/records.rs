@@ -10,6 +10,7 @@ use weir_model::journal::{Fact, FactBody};
 use weir_model::record::RecordEntry;
 
 use super::context::{Context, message};
+use crate::records::sessions::SessionRecord;
 use crate::records::supervision::{SupervisionEvent, SupervisionRecord};
 use crate::telephony::hotline::record::{QueueEvent, QueueRecord};
 
@@ -36,6 +37,10 @@ fn known(fact: &Fact, about: &Context<'_>) -> Option<BilingualText> {
         .or_else(|| RecordEntry::read::<QueueRecord>(fact).map(|entry| queue(&entry)))
         .or_else(|| RecordEntry::read::<Alarm>(fact).map(|entry| alarm(&entry, about, &who)))
         .or_else(|| super::duty::line(fact, about, &who))
+        .or_else(|| {
+            RecordEntry::read::<SessionRecord>(fact)
+                .map(|_| message(format!("{}退出登录", who.zh), format!("{} signs out", who.en)))
+        })
         .or_else(|| super::incidents::line(fact, about, &who))
         .or_else(|| RecordEntry::read::<EmergencyMode>(fact).map(|entry| mode(&entry, about, &who)))
         .or_else(|| {

@@ -19,10 +19,12 @@ use crate::clock_and_random;
 use crate::config::{Config, address};
 use crate::folder::{DataFolder, SavedMembership};
 use crate::membership::admission::{JoinAsk, JoinGrant};
+use crate::web::certificate::cluster;
 
 /// How long one try to join may take, and how many there are while the answer is lost.
 const JOIN_TIMEOUT: Duration = Duration::from_secs(30);
 const TRIES_MAX: u32 = 4;
+const CONSOLE_RETRY_DELAY: Duration = Duration::from_secs(1);
 
 /// Who this node is from now on.
 #[derive(Debug, Serialize)]
@@ -112,7 +114,7 @@ pub(super) fn identify(
     Ok((ca, identity))
 }
 
-pub(super) fn init(config: &Config, profile: Profile, output: Output) -> Result<()> {
+pub(super) async fn init(config: &Config, profile: Profile, output: Output) -> Result<()> {
     let folder = DataFolder::new(&config.data);
     folder.must_be_empty()?;
     let listen = config.listen;
@@ -135,6 +137,7 @@ pub(super) fn init(config: &Config, profile: Profile, output: Output) -> Result<
         founder: true,
         members: Vec::new(),
     })?;
+    certify_console(config).await;
     show(output, &NodeMembership { cluster: cluster.to_string(), node: node.0 }, |_| {
         format!(
             "集群 {cluster} 已建立；请启动本节点（systemctl start weir，或 weir run） / cluster {cluster} founded; \
@@ -189,6 +192,7 @@ pub(super) async fn join(
         founder: false,
         members: grant.members.into_iter().map(Into::into).collect(),
     })?;
+    certify_console(config).await;
     show(output, &NodeMembership { cluster: grant.cluster.to_string(), node: grant.node.0 }, |_| {
         format!(
             "已加入为 {0}；请启动本节点（systemctl start weir，或 weir run） / joined as {0}; now start this node \
@@ -196,6 +200,25 @@ pub(super) async fn join(
             grant.node
         )
     })
+}
+
+/// Without it the node makes a certificate of its own, so this stops nothing.
+async fn certify_console(config: &Config) {
+    if config.https.is_none() || config.tls.is_some() {
+        return;
+    }
+    let mut obtained = cluster::obtain(config).await;
+    if obtained.is_err() {
+        // The voter that was asked may not know of the new member yet.
+        tokio::time::sleep(CONSOLE_RETRY_DELAY).await;
+        obtained = cluster::obtain(config).await;
+    }
+    if let Err(error) = obtained {
+        eprintln!(
+            "控制台暂用本节点自签的证书，以后可执行 weir node certificate / the console has a certificate of \
+ this node's own until you run weir node certificate ({error:#})"
+        );
+    }
 }
 
 /// A member whose address is wrong is dialled in vain.

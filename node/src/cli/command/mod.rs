@@ -165,7 +165,7 @@ async fn ask(command: Command) -> anyhow::Result<()> {
         Command::Init { config, profile, printing } => {
             let config = Config::load(&config.config)?;
             let _given_back = Ownership::of(&config.data);
-            identity::init(&config, profile.into(), printing.output)
+            identity::init(&config, profile.into(), printing.output).await
         }
         Command::Join { config, token, role, printing } => {
             let config = Config::load(&config.config)?;

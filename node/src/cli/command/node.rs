@@ -49,6 +49,15 @@ pub(crate) enum NodeCommand {
         /// Its name, from `weir member list` / 节点名
         name: String,
     },
+    /// Give the console a new certificate from the cluster's authority / 为控制台换发集群证书
+    ///
+    /// A running node uses it within a minute. Browsers trust the same file at every node.
+    Certificate {
+        #[command(flatten)]
+        config: ConfigArg,
+        #[command(flatten)]
+        printing: Printing,
+    },
     /// Go on when most voters are lost for good / 多数投票节点永久丢失时恢复
     ///
     /// Run it on the voter that is left, while it is stopped. See docs/en/operate.md.
@@ -110,6 +119,19 @@ pub(super) async fn run(command: NodeCommand) -> Result<()> {
         }
         NodeCommand::Drain { target, wait, .. } => drain(&target, wait).await,
         NodeCommand::Replace { target, name } => replace(&target, &name).await,
+        NodeCommand::Certificate { config, printing } => {
+            let config = Config::load(&config.config)?;
+            anyhow::ensure!(
+                config.tls.is_none(),
+                "请先从配置中删去 [tls] / remove [tls] from the node's file first"
+            );
+            let _given_back = Ownership::of(&config.data);
+            let authority = crate::web::certificate::cluster::obtain(&config).await?;
+            let authority = authority.to_string_lossy();
+            show(printing.output, &serde_json::json!({ "authority": authority }), |_| {
+                format!("证书已更换，请让浏览器信任 / replaced; let browsers trust {authority}")
+            })
+        }
         NodeCommand::Recover { config, keep, sure, printing } => {
             let config = Config::load(&config.config)?;
             let _given_back = Ownership::of(&config.data);

@@ -68,9 +68,18 @@ pub(super) fn files(config: &Config, now: WallMs) -> Result<(PathBuf, PathBuf), 
 fn is_due(cert: &Path, name: &str, now: WallMs) -> bool {
     let Ok(chain) = super::chain(cert) else { return false };
     let Some(leaf) = chain.first().filter(|leaf| names(leaf, name)) else { return false };
+    is_untimely(leaf, &chain, now, RENEWAL_REMAINING_MIN)
+}
+
+/// Whether it is not valid yet, or not for `remaining` more.
+pub(super) fn is_untimely(
+    leaf: &CertificateDer<'_>,
+    chain: &[CertificateDer<'static>],
+    now: WallMs,
+    remaining: Duration,
+) -> bool {
     let now = Duration::from_millis(now.0.min(CLOCK_MAX_MS));
-    let soon = judged(leaf, &chain, now + RENEWAL_REMAINING_MIN);
-    let today = judged(leaf, &chain, now);
+    let (soon, today) = (judged(leaf, chain, now + remaining), judged(leaf, chain, now));
     matches!(soon, Some(Judged::Expired | Judged::ExpiredContext { .. }))
         || matches!(today, Some(Judged::NotValidYet | Judged::NotValidYetContext { .. }))
 }
@@ -94,17 +103,22 @@ pub(super) fn judged(
 }
 
 /// Whether a text stands in a certificate.
-fn names(certificate: &[u8], text: &str) -> bool {
+pub(super) fn names(certificate: &[u8], text: &str) -> bool {
     certificate.windows(text.len()).any(|part| part == text.as_bytes())
 }
 
+pub(super) fn made_folder(config: &Config) -> Result<PathBuf, CertificateError> {
+    let folder = config.data.join("https");
+    let made = std::fs::DirBuilder::new().recursive(true).mode(0o700).create(&folder);
+    made.map_err(io(&folder)).map(|()| folder)
+}
+
 fn make(config: &Config, folder: &Path, now: WallMs) -> Result<(), CertificateError> {
-    let made = std::fs::DirBuilder::new().recursive(true).mode(0o700).create(folder);
-    made.map_err(io(folder))?;
+    made_folder(config)?;
     let pair = pair(&folder.join("key.pem"))?;
     let (authority, issuer) = authority(config, folder)?;
-    let mut params = params(config, now)?;
-    params.serial_number = Some(serial()?);
+    let mut params = leaf_params(Some(config.name.as_str()), addresses(config), now)?;
+    params.distinguished_name.push(DnType::CommonName, common_name(config));
     let signed = params.signed_by(&pair, &issuer)?;
     // Whoever trusts this file trusts the next certificate, too.
     let cert = folder.join("cert.pem");
@@ -112,7 +126,7 @@ fn make(config: &Config, folder: &Path, now: WallMs) -> Result<(), CertificateEr
 }
 
 /// The key in a file, made if there is none.
-fn pair(path: &Path) -> Result<KeyPair, CertificateError> {
+pub(super) fn pair(path: &Path) -> Result<KeyPair, CertificateError> {
     if path.exists() {
         return Ok(KeyPair::from_pem(&super::read(path)?)?);
     }
@@ -129,18 +143,12 @@ fn authority(
     let (cert, key) = (folder.join("authority.pem"), folder.join("authority-key.pem"));
     let pair = pair(&key)?;
     let name = format!("{} CA {}", common_name(config), Hash::of(&[pair.der_bytes()]).short());
-    let mut params = CertificateParams::default();
-    params.distinguished_name = DistinguishedName::new();
-    params.distinguished_name.push(DnType::CommonName, name.as_str());
-    params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
-    params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
+    let mut params = authority_params(&name);
     // A thief of the disk can pass for no other name. Addresses are not held (RFC 5280 §4.2.1.10):
     // a node's may change, and its authority may not.
     let own = [config.name.as_str(), "localhost"].map(|name| GeneralSubtree::DnsName(name.into()));
     params.name_constraints =
         Some(NameConstraints { permitted_subtrees: own.into(), excluded_subtrees: Vec::new() });
-    // Whatever the clock says today.
-    (params.not_before, params.not_after) = (date_time_ymd(2020, 1, 1), date_time_ymd(2060, 1, 1));
     let known = super::chain(&cert).ok().filter(|all| all.iter().any(|one| names(one, &name)));
     if known.is_none() {
         params.serial_number = Some(serial()?);
@@ -154,11 +162,35 @@ fn common_name(config: &Config) -> String {
     format!("Weir {}", config.name)
 }
 
-fn params(config: &Config, now: WallMs) -> Result<CertificateParams, CertificateError> {
-    let mut params = CertificateParams::new([config.name.to_string(), "localhost".to_owned()])?;
-    let hosts = config.advertised().into_iter().chain(config.https).map(|address| address.ip());
+pub(super) fn authority_params(name: &str) -> CertificateParams {
+    let mut params = CertificateParams::default();
+    params.distinguished_name = DistinguishedName::new();
+    params.distinguished_name.push(DnType::CommonName, name);
+    params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
+    params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
+    // Whatever the clock says today.
+    (params.not_before, params.not_after) = (date_time_ymd(2020, 1, 1), date_time_ymd(2060, 1, 1));
+    params
+}
+
+/// At which browsers may look for this node.
+pub(super) fn addresses(config: &Config) -> Vec<IpAddr> {
+    let own = config.advertised().into_iter().chain(config.https).map(|address| address.ip());
+    let of_pair = config.pair.iter().flat_map(|pair| [pair.own, pair.address.ip]);
+    own.chain(of_pair.map(IpAddr::from)).collect()
+}
+
+/// Without the subject's name.
+pub(super) fn leaf_params(
+    host: Option<&str>,
+    addresses: impl IntoIterator<Item = IpAddr>,
+    now: WallMs,
+) -> Result<CertificateParams, CertificateError> {
+    let names: Vec<String> = host.into_iter().chain(["localhost"]).map(str::to_owned).collect();
+    let mut params = CertificateParams::new(names)?;
+    params.serial_number = Some(serial()?);
     let local = [IpAddr::from([127, 0, 0, 1]), Ipv6Addr::LOCALHOST.into()];
-    for ip in hosts.chain(local).filter(|ip| !ip.is_unspecified()) {
+    for ip in addresses.into_iter().chain(local).filter(|ip| !ip.is_unspecified()) {
         let name = SanType::IpAddress(ip);
         if !params.subject_alt_names.contains(&name) {
             params.subject_alt_names.push(name);
@@ -168,7 +200,6 @@ fn params(config: &Config, now: WallMs) -> Result<CertificateParams, Certificate
     params.not_before = now - BACKDATE_DURATION;
     params.not_after = now + DAY_DURATION * VALIDITY_DAYS_COUNT;
     params.distinguished_name = DistinguishedName::new();
-    params.distinguished_name.push(DnType::CommonName, common_name(config));
     params.is_ca = IsCa::ExplicitNoCa;
     params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
     params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
@@ -178,7 +209,7 @@ fn params(config: &Config, now: WallMs) -> Result<CertificateParams, Certificate
 
 /// Sixteen bytes, positive and never the same twice: Firefox refuses two certificates of one issuer
 /// with the same number, also where an authority signs itself again because its file was lost.
-fn serial() -> Result<SerialNumber, CertificateError> {
+pub(super) fn serial() -> Result<SerialNumber, CertificateError> {
     let mut bytes = clock_and_random::mint()?;
     bytes[0] = bytes[0] & 0x3f | 0x40;
     Ok(SerialNumber::from_slice(&bytes))
@@ -190,7 +221,7 @@ fn io(path: &Path) -> impl FnOnce(std::io::Error) -> CertificateError {
 }
 
 /// Readable by the owner only, whole or absent.
-fn write(path: &Path, text: &str) -> std::io::Result<()> {
+pub(super) fn write(path: &Path, text: &str) -> std::io::Result<()> {
     let unfinished = path.with_extension("unfinished");
     let mut open = OpenOptions::new();
     let mut file = open.write(true).create(true).truncate(true).mode(0o600).open(&unfinished)?;
@@ -260,7 +291,7 @@ mod tests {
         std::fs::create_dir_all(&folder).unwrap();
         let pair = pair(&folder.join("key.pem")).unwrap();
         let old = |name: &str| {
-            let mut params = params(&config, TODAY).unwrap();
+            let mut params = leaf_params(Some("r3"), addresses(&config), TODAY).unwrap();
             params.not_after = params.not_before + DAY_DURATION * 3_650;
             params.distinguished_name.push(DnType::CommonName, name);
             let old = params.self_signed(&pair).unwrap();
