@@ -82,6 +82,14 @@ async fn confer(node: &Receivers, from: NodeId, body: Bytes) -> Bytes {
     }
 }
 
+async fn answer_others(node: &Receivers, from: NodeId, body: &Bytes) -> Bytes {
+    match body.first().copied() {
+        Some(ConsoleMessage::KIND) => other_consoles::answer(node.console.as_ref()),
+        Some(StillRequest::KIND) => node.incident_pictures.answer(from, body).await,
+        _ => node.consensus.serve_call(from, body).await,
+    }
+}
+
 /// The site's other node says how its calls stand.
 async fn keep(node: &Receivers, from: NodeId, first: Bytes, mut pipe: Pipe) {
     let is_partner = |pair: &&Pairing| pair.partner().is_some_and(|one| one.id == from);
@@ -164,17 +172,11 @@ impl Handler for Inbound {
                 Some(node) if body.first() == Some(&BlobRequest::KIND) => {
                     node.recordings.answer(from, &body).await
                 }
-                Some(node) if body.first() == Some(&ConsoleMessage::KIND) => {
-                    other_consoles::answer(node.console.as_ref())
-                }
-                Some(node) if body.first() == Some(&StillRequest::KIND) => {
-                    node.incident_pictures.answer(from, &body).await
-                }
                 Some(node) if body.first() == Some(&RenewalRequest::KIND) => {
                     renewal::answer(&node.certificates, Some(from), &body)
                         .unwrap_or_else(Bytes::from)
                 }
-                Some(node) => node.consensus.serve_call(from, &body).await,
+                Some(node) => answer_others(&node, from, &body).await,
                 None => Bytes::new(),
             }
         })

@@ -43,7 +43,10 @@ fn message(purpose: TokenUse, body: &str) -> Vec<u8> {
 /// Whether a node of the site `at` believes `issuer` about who has signed in. A node that does not
 /// vote is believed at its own site, and elsewhere only about people whose roles end at its site.
 pub(crate) fn is_believed(issuer: &Member, person: &PersonId, at: &SiteId, state: &State) -> bool {
-    let is_local = |sites: &Scope| matches!(sites, Scope::Sites(sites) if sites.iter().all(|one| *one == issuer.site));
+    let is_local = |scope: &Scope| match scope {
+        Scope::Sites(sites) => sites.iter().all(|one| *one == issuer.site),
+        Scope::All => false,
+    };
     let roles = state.directory.people.get(person).into_iter().flat_map(|known| &known.roles);
     issuer.role == MemberRole::Voter || issuer.site == *at || { roles }
         .all(|held| is_local(&held.sites))
@@ -76,9 +79,21 @@ mod tests {
 
     use super::*;
 
-    const PEOPLE: &str = "[[site]]\nid = 'R3'\nname_zh = '青峰'\nprefix = '5'\nclass = 'reservoir'\nnodes = []\n\
-        [[person]]\nid = 'lin'\nname = '林'\nroles = [{ role = 'commander', sites = 'all' }]\n\
-        [[person]]\nid = 'li'\nname = '李'\nroles = [{ role = 'site_duty', sites = ['R3'] }]\n";
+    const PEOPLE: &str = "
+        [[site]]
+        id = 'R3'
+        name_zh = '青峰'
+        prefix = '5'
+        class = 'reservoir'
+        nodes = []
+        [[person]]
+        id = 'lin'
+        name = '林'
+        roles = [{ role = 'commander', sites = 'all' }]
+        [[person]]
+        id = 'li'
+        name = '李'
+        roles = [{ role = 'site_duty', sites = ['R3'] }]";
 
     /// A cookie that a node of R3 has signed, and a cluster with that node.
     fn signed(person: &str, role: MemberRole) -> (String, State) {

@@ -25,7 +25,7 @@ use crate::clock_and_random;
 use crate::password::{Password, Unchecked};
 
 /// A cookie that is older than two hours brings no session back.
-const COOKIE_RENEWAL_MS: u64 = 10 * 60_000;
+const COOKIE_RENEWAL_INTERVAL_MS: u64 = 10 * 60_000;
 
 #[derive(Debug, Deserialize)]
 pub(crate) struct SignIn {
@@ -171,8 +171,9 @@ pub(crate) async fn elsewhere(
         own.is_some_and(|own| is_believed(own, &session.person, &other.site, &state))
     };
     let consoles = web.other_consoles.list(&web.node.sites, takes).await;
-    let is_aged =
-        |token: SessionToken| clock_and_random::wall().since(token.issued) > COOKIE_RENEWAL_MS;
+    let is_aged = |token: SessionToken| {
+        clock_and_random::wall().since(token.issued) > COOKIE_RENEWAL_INTERVAL_MS
+    };
     // Somebody else may have signed in at this browser meanwhile.
     let renews = web.token(&headers).is_some_and(is_aged) && !session.ended.is_cancelled();
     let ticket = web.write_token(&session, TokenUse::Ticket);

@@ -7,10 +7,8 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use anyhow::{Context, Result};
-use openssl::bn::{BigNum, BigNumContext};
-use openssl::ec::{EcGroup, EcKey, EcPoint};
-use openssl::nid::Nid;
-use openssl::pkey::PKey;
+use p256::SecretKey;
+use p256::pkcs8::EncodePrivateKey;
 use rcgen::{DnType, Issuer, KeyPair, PKCS_ECDSA_P256_SHA256, PublicKeyData, SignatureAlgorithm};
 use serde::{Deserialize, Serialize};
 use tokio::task::spawn_blocking;
@@ -56,15 +54,12 @@ pub(crate) struct ConsoleCertificate {
 }
 
 fn authority_key(ca: &Ca) -> Result<KeyPair> {
-    let (group, mut context) =
-        (EcGroup::from_curve_name(Nid::X9_62_PRIME256V1)?, BigNumContext::new()?);
     let mut secret = Hash::of(&[b"console authority", ca.secret_pkcs8()]).0;
     // Below the order of the curve.
     secret[0] &= 0x7f;
-    let (secret, mut point) = (BigNum::from_slice(&secret)?, EcPoint::new(&group)?);
-    point.mul_generator2(&group, &secret, &mut context)?;
-    let key = PKey::from_ec_key(EcKey::from_private_components(&group, &secret, &point)?)?;
-    Ok(KeyPair::try_from(key.private_key_to_pkcs8()?)?)
+    let key = SecretKey::from_slice(&secret).ok().and_then(|key| key.to_pkcs8_der().ok());
+    let key = key.context("CA 密钥不可用 / the CA's key cannot be used")?;
+    Ok(KeyPair::try_from(key.as_bytes())?)
 }
 
 /// For the node `name`, which is believed about its addresses.
@@ -124,7 +119,7 @@ pub(crate) async fn renew(config: &Config) {
             && let Err(error) = obtain(config).await
         {
             tracing::warn!(
-                "HTTPS 证书未能更新，稍后重试 / the certificate for HTTPS is renewed later: {error:#}"
+                "HTTPS 证书未能更新 / the console's certificate was not renewed: {error:#}"
             );
         }
         sleep(RENEWAL_CHECK_INTERVAL).await;
@@ -143,7 +138,8 @@ mod tests {
     fn a_browser_that_trusts_one_voter_accepts_what_another_has_signed() {
         let now = WallMs(1_784_000_000_000);
         let [first, foreign] = [1, 2].map(|id| Ca::create(ClusterId([id; 16]), now).unwrap());
-        let second = Ca::from_parts(first.cluster(), first.certificate_der(), first.secret_pkcs8()).unwrap();
+        let (der, secret) = (first.certificate_der(), first.secret_pkcs8());
+        let second = Ca::from_parts(first.cluster(), der, secret).unwrap();
         let point = KeyPair::generate().unwrap().der_bytes().to_vec();
         let key = ConsoleKey { point, addresses: Vec::new() };
         let issued = |ca: &Ca| issue(ca, &"r3".parse().unwrap(), &key, now).unwrap();
