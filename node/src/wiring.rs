@@ -22,7 +22,7 @@ use weir_transport::{BindError, Identity, Link, LinkConfig, ShaperControl};
 
 use crate::broadcast::OrderSender;
 use crate::config::{Config, SpeechConfig, address, check};
-use crate::consensus::Runtime;
+use crate::consensus::{Consensus, Runtime};
 use crate::effects::planted;
 use crate::failover::PairParts;
 use crate::folder::{DataFolder, SavedMembership, cluster_id};
@@ -285,17 +285,10 @@ async fn start(
     let SiteMedia { sounds, sites, telephony, rooms, pictures, sms, site, passwords, .. } = media;
     let gate = IntentGate::new(me, site.clone(), transport.clone(), consensus.view(), duty.clone());
     let outbox = Outbox::new(gate.clone(), Arc::new(clock_and_random::wall), stop.clone());
-    if !planted::loses_facts() {
-        tasks.spawn(site.clone().ship::<Runtime, _>(me, transport, consensus.view(), stop.clone()));
-    }
-    tasks.spawn(site::announce(me, site.clone(), consensus.clone(), stop.clone()));
-
+    share_journal((me, &site), transport, &consensus, tasks, stop);
     let node = Arc::new(Node {
         extras: extras(&config, (&link, &site), tasks, stop),
-        incident_pictures: Arc::new(IncidentPictures::new(
-            config.data.join("pictures"),
-            sites.clone(),
-        )),
+        incident_pictures: IncidentPictures::new(&config.data, &sites),
         config,
         belonging,
         identity,
@@ -325,6 +318,20 @@ async fn start(
     });
     take_up(&node, (&inbound, readied), tasks, stop).await?;
     Ok(node)
+}
+
+/// Its facts go to other sites, and its head to the cluster.
+fn share_journal(
+    (me, site): (NodeId, &Site<RocksDisk>),
+    transport: QuicTransport,
+    consensus: &Consensus,
+    tasks: &TaskTracker,
+    stop: &CancellationToken,
+) {
+    if !planted::loses_facts() {
+        tasks.spawn(site.clone().ship::<Runtime, _>(me, transport, consensus.view(), stop.clone()));
+    }
+    tasks.spawn(site::announce(me, site.clone(), consensus.clone(), stop.clone()));
 }
 
 /// The node is whole: it answers others, and takes its place in the cluster and in its pair.

@@ -66,5 +66,6 @@ async fn a_plan_pulls_a_camera_and_says_that_it_moved() -> Result<()> {
     let spillway = Camera::start(CameraOptions::default()).await?;
     let mut basin = Basin::open(Cluster::empty()?, &spillway, &spillway).await?;
     plan::pulled_and_let_go(&mut basin, &spillway).await?;
+    plan::added_to_an_incident(&mut basin).await?;
     basin.cluster.end()
 }

@@ -31,6 +31,9 @@ pub enum IncidentEvent {
     Defined {
         extent: IncidentExtent,
         revision: u64,
+        /// Whether it had ended before this change.
+        #[serde(default)]
+        was_closed: bool,
     },
     /// `key` is that of the request, which may come again.
     Noted {
@@ -76,7 +79,7 @@ impl RecordState for Incident {
     fn fold(&mut self, entry: RecordEntry<IncidentEvent>) {
         let RecordEntry { node, site, at, who, event, texts } = entry;
         match event {
-            IncidentEvent::Defined { extent, revision } => {
+            IncidentEvent::Defined { extent, revision, .. } => {
                 if revision == 0 {
                     self.opened = self.opened.take().into_iter().chain([(at, site, who)]).min();
                 }

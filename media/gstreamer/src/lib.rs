@@ -56,6 +56,11 @@ fn work(first: Line) -> io::Result<()> {
     {
         return film(&opening);
     }
+    if matches!(&first, Line::Whole(line) if line == camera::snapshot::OPENING) {
+        allowlist::close(allowlist::ProcessPurpose::Cameras);
+        confine::confine(&[], &[]);
+        return camera::snapshot::run();
+    }
     serve(first, &mut io::stdin().lock(), &mut io::stdout().lock())
 }
 

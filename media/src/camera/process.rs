@@ -150,7 +150,7 @@ async fn kill(child: &mut Child) {
 }
 
 impl WorkerProgram {
-    fn command(&self) -> Command {
+    pub(crate) fn command(&self) -> Command {
         let Some(memory_mib) = self.memory_mib else {
             let mut command = Command::new(&self.program);
             command.args(&self.args);

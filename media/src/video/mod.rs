@@ -13,6 +13,7 @@ mod message;
 mod outputs;
 mod peer_feed;
 mod remote_feed;
+mod snapshot;
 mod stage;
 mod state;
 mod stats;
@@ -42,6 +43,7 @@ pub use message::{
     VideoAnswer, VideoRequest,
 };
 pub use outputs::CameraSource;
+pub use snapshot::snapshot;
 pub use stage::{PictureUnits, Watch};
 pub use state::WatchState;
 pub use stats::VideoStats;

@@ -52,7 +52,7 @@ fn internal(error: impl ToString) -> Problem {
 
 fn too_large() -> Problem {
     Problem::bad_request(
-        "这段时间的日志超过 256 MiB，请缩短起止时间，或用 weir journal export / the journals of this time \
+        "这段时间的日志和图片超过 256 MiB，请缩短起止时间，或用 weir journal export / its journals and pictures \
          exceed 256 MiB; choose a shorter time, or use weir journal export",
     )
 }
@@ -136,6 +136,9 @@ impl AskedIncident<'_> {
         files.extend(
             pictures.into_iter().map(|(hash, jpeg)| (format!("pictures/{hash}.jpg"), jpeg.into())),
         );
+        if files.values().map(Vec::len).sum::<usize>() > BUNDLE_MAX_BYTES {
+            return Err(too_large());
+        }
         Ok(files)
     }
 }

@@ -8,7 +8,7 @@ use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use clap::ValueEnum;
 use serde::{Deserialize, Serialize};
-use tokio::time::{Instant, sleep};
+
 use weir_dispatch::incident::{Incident, IncidentDefinition, IncidentEvent, IncidentExtent};
 use weir_model::id::{IncidentId, PersonId, RecordId, SiteId, WallMs};
 use weir_model::journal::About;
@@ -33,8 +33,7 @@ const NOTES_MAX: usize = 5_000;
 const TIMELINE_LINES_MAX: usize = 5_000;
 const TIMELINE_DURATION: Duration = Duration::from_secs(5);
 /// For a camera that nobody looks at to give its first picture.
-const STILL_TIMEOUT: Duration = Duration::from_secs(6);
-const STILL_POLL_INTERVAL: Duration = Duration::from_millis(200);
+const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(8);
 
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -98,7 +97,7 @@ pub(super) struct AskedIncident<'a> {
 }
 
 fn unknown() -> Problem {
-    let detail = "本节点没有这个事件，请刷新；见 weir incident list / this node has no such incident; see weir incident list";
+    let detail = "本节点没有这个事件，请刷新列表 / this node has no such incident; reload the list";
     Problem::new(StatusCode::NOT_FOUND, "incident-unknown", "事件不存在 / no such incident", detail)
 }
 
@@ -286,7 +285,7 @@ pub(crate) async fn open(
         write(
             &node,
             (id, Some(who)),
-            (IncidentEvent::Defined { extent, revision: 0 }, vec![title]),
+            (IncidentEvent::Defined { extent, revision: 0, was_closed: false }, vec![title]),
             to,
         )
         .await?;
@@ -310,7 +309,14 @@ pub(crate) async fn change(
         write(
             &node,
             (asked.id, asked.who.clone()),
-            (IncidentEvent::Defined { extent, revision }, vec![title]),
+            (
+                IncidentEvent::Defined {
+                    extent,
+                    revision,
+                    was_closed: known.extent.until.is_some(),
+                },
+                vec![title],
+            ),
             to,
         )
         .await?;
@@ -361,16 +367,11 @@ pub(crate) async fn add_picture(
     if asked.record.pictures.len() >= PICTURES_MAX {
         return Err(full(PICTURES_MAX));
     }
-    let until = Instant::now() + STILL_TIMEOUT;
-    let still = loop {
-        match node.pictures.still(&camera).map_err(|why| cameras::unseen(&named, why))? {
-            Some(still) => break still,
-            None if Instant::now() < until => sleep(STILL_POLL_INTERVAL).await,
-            None => return Err(Problem::no_still(&named)),
-        }
-    };
-    let (bytes, age_ms) = (still.jpeg.len() as u64, still.age_ms);
-    let sha256 = node.incident_pictures.put(still.jpeg.to_vec().into()).await?;
+    let taken = node.pictures.snapshot(&camera, SNAPSHOT_TIMEOUT).await;
+    let (jpeg, age_ms) = taken.map_err(|why| cameras::unseen(&named, why))?.ok_or_else(|| {
+        conflict("该摄像机暂无画面，请稍后再试 / this camera shows nothing now; try again shortly")
+    })?;
+    let (bytes, sha256) = (jpeg.len() as u64, node.incident_pictures.put(jpeg.into()).await?);
     if !asked.record.pictures.contains_key(&sha256) {
         asked.write(IncidentEvent::Picture { camera, sha256, bytes, age_ms }, Vec::new()).await?;
     }

@@ -156,7 +156,8 @@ mod tests {
             let (mut bytes, key) = bundle();
             let before = read(&bytes[..]).unwrap();
             bytes[at] ^= by;
-            prop_assert_eq!(verify(&bytes[..], Some(key)).is_ok(), read(&bytes[..]).ok() == Some(before));
+            let is_same = read(&bytes[..]).ok() == Some(before);
+            prop_assert_eq!(verify(&bytes[..], Some(key)).is_ok(), is_same);
         }
     }
 }

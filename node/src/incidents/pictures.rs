@@ -1,7 +1,8 @@
 //! Stills that people have added to incidents. Each lies at the node that took it, and comes in
 //! bulk to another node when somebody there wants it.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -52,8 +53,12 @@ pub(crate) struct IncidentPictures {
 }
 
 impl IncidentPictures {
-    pub(crate) fn new(folder: PathBuf, sites: Sites) -> Self {
-        Self { folder, store: OnceCell::new(), sites }
+    pub(crate) fn new(data: &Path, sites: &Sites) -> Arc<Self> {
+        Arc::new(Self {
+            folder: data.join("pictures"),
+            store: OnceCell::new(),
+            sites: sites.clone(),
+        })
     }
 
     async fn store(&self) -> Result<&HashedBlobs, BlobError> {

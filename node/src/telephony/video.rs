@@ -86,6 +86,7 @@ pub(crate) enum CameraUnavailable {
 pub(crate) struct NodeVideo {
     pub(crate) videos: Videos,
     viewers: Option<Viewers>,
+    worker: WorkerProgram,
     open: Arc<Mutex<BTreeMap<CameraId, OpenCamera>>>,
     agreed: watch::Receiver<Arc<AppliedView>>,
     tasks: TaskTracker,
@@ -134,6 +135,7 @@ impl NodeVideo {
                  confined"
             );
         }
+        let worker = parts.worker.clone();
         let started = Videos::start(parts, tasks, stop.clone())?;
         let _ = videos.set(started.clone());
         let viewers = config.webrtc.as_ref().map(|webrtc| {
@@ -142,6 +144,7 @@ impl NodeVideo {
         });
         let pictures = Self {
             videos: started,
+            worker,
             viewers: viewers.transpose()?,
             open: Arc::default(),
             agreed: sites.agreed.clone(),
@@ -279,6 +282,17 @@ impl NodeVideo {
 
     pub(crate) fn end(&self, viewer: ViewerId) -> bool {
         self.viewers.as_ref().is_some_and(|viewers| viewers.end(viewer))
+    }
+
+    /// What it shows now, moving or not. `None`: nothing within this time.
+    pub(crate) async fn snapshot(
+        &self,
+        camera: &CameraId,
+        within: Duration,
+    ) -> Result<Option<(Vec<u8>, u64)>, CameraUnavailable> {
+        let watch = self.look(camera, VIEWER_TIMEOUT)?;
+        let taken = tokio::time::timeout(within, weir_media::video::snapshot(&watch, &self.worker));
+        Ok(taken.await.ok().flatten())
     }
 
     /// The last still and its age.

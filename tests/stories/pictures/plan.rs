@@ -61,3 +61,23 @@ pub(super) async fn pulled_and_let_go(basin: &mut Basin, camera: &Camera) -> Res
     })
     .await
 }
+
+/// A moving picture becomes a JPEG of an incident, which another node fetches.
+pub(super) async fn added_to_an_incident(basin: &mut Basin) -> Result<()> {
+    let opened =
+        json(basin, &["incident", "open", "溢洪道", "--site", "R5", "--as", PERSON]).await?;
+    let id = opened["id"].as_str().context("no id")?;
+    eventually_every(LOOK, "a picture is taken", PATIENCE * 2, async || {
+        json(basin, &["incident", "picture", id, "R5-spillway", "--as", PERSON]).await
+    })
+    .await?;
+    let file = basin.cluster.folder().join("report.pdf");
+    eventually_every(LOOK * 4, "R5's report has the picture", PATIENCE * 2, async || {
+        let export = ["incident", "export", id, &file.to_string_lossy()];
+        basin.cluster.ask("r5", &export).await?.ended_with(0)?;
+        let has_jpeg = std::fs::read(&file)?.windows(9).any(|part| part == b"DCTDecode");
+        ensure!(has_jpeg, "it has none");
+        Ok(())
+    })
+    .await
+}

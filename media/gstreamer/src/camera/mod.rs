@@ -8,6 +8,7 @@ mod inlet;
 mod order;
 mod outlet;
 mod reencoder;
+pub(crate) mod snapshot;
 mod source;
 mod still;
 mod units;

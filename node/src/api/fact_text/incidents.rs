@@ -15,11 +15,12 @@ pub(super) fn line(fact: &Fact, about: &Context<'_>, who: &BilingualText) -> Opt
     let (entry, BilingualText { zh, en }) = (RecordEntry::read::<Incident>(fact)?, who);
     let text = entry.texts.first().map_or("", String::as_str);
     Some(match entry.event {
-        IncidentEvent::Defined { extent, revision } => {
-            let did = match (revision, extent.until) {
-                (0, _) => ("建立", "opens"),
-                (_, Some(_)) => ("结束", "closes"),
-                (_, None) => ("修改", "changes"),
+        IncidentEvent::Defined { extent, revision, was_closed } => {
+            let did = match (revision, was_closed, extent.until.is_some()) {
+                (0, ..) => ("建立", "opens"),
+                (_, false, true) => ("结束", "closes"),
+                (_, true, false) => ("重新打开", "reopens"),
+                _ => ("修改", "changes"),
             };
             message(
                 format!("{zh}{}事件“{text}”", did.0),
@@ -42,8 +43,8 @@ pub(super) fn line(fact: &Fact, about: &Context<'_>, who: &BilingualText) -> Opt
         }
         IncidentEvent::Exported { format, sha256 } => {
             let what = match format {
-                ReportFormat::Pdf => ("PDF 报告", "the report as PDF"),
-                ReportFormat::Docx => ("Word 报告", "the report for Word"),
+                ReportFormat::Pdf => (" PDF 报告", "the report as PDF"),
+                ReportFormat::Docx => (" Word 报告", "the report for Word"),
                 ReportFormat::Bundle => ("证据包", "the bundle"),
             };
             message(
