@@ -16,6 +16,7 @@ use super::Problem;
 use super::alarms::SignedBy;
 use super::decision::{Shared, key};
 use super::hand_over::{HandOverAnswer, OpenItem};
+use super::journal_search::readable_sites;
 use super::shifts::{DutyRequest, DutySiteAnswer, ShiftAnswer, conflict};
 use crate::records::shifts::SiteShift;
 use crate::telephony::calls::name_of;
@@ -181,6 +182,12 @@ impl DutyRequest<'_> {
     }
 
     async fn proposed(&self, shift: &SiteShift) -> Result<Vec<ProposedLine>, Problem> {
+        // They are sentences of the journal.
+        let may_read = readable_sites(self.node, self.who.as_ref())
+            .is_ok_and(|sites| sites.is_empty() || sites.contains(&self.site));
+        if !may_read && self.writer().is_err() {
+            return Ok(Vec::new());
+        }
         let times = shift.planned.starts..=WallMs(shift.planned.ends.0.saturating_sub(1));
         let facts = self.node.search.proposed(&self.site, times, PROPOSED_MAX).await?;
         let lines = facts.into_iter().map(|found| {

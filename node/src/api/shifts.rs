@@ -86,7 +86,7 @@ pub(super) struct DutyRequest<'a> {
 }
 
 pub(super) fn conflict(detail: impl Into<String>) -> Problem {
-    Problem::new(StatusCode::CONFLICT, "shift", "未作改动 / nothing was changed", detail)
+    Problem::new(StatusCode::CONFLICT, "conflict", "未作改动 / nothing was changed", detail)
 }
 
 pub(super) fn known_site(directory: &Directory, site: &str) -> Result<SiteId, Problem> {
@@ -285,13 +285,16 @@ pub(crate) async fn replace(
     asked.writer()?;
     let (shift, ReplacementRequest { planned, by, swap_with_ms }) =
         (asked.shift(&shift).await?, request);
-    if let Some(change) = asked.replacement(&shift, &planned, &by)? {
-        if let Some(at) = swap_with_ms {
-            let other = asked.shift_at(WallMs(at)).await?;
-            if let Some(back) = asked.return_of_swap(&other, shift.record.seated(&planned), &by)? {
-                asked.write(&other, back, Vec::new()).await?;
-            }
+    let change = asked.replacement(&shift, &planned, &by)?;
+    // A stand-in that is there already may still become a swap.
+    let leaving = if change.is_some() { shift.record.seated(&planned) } else { &planned };
+    if let Some(at) = swap_with_ms.filter(|_| *leaving != by) {
+        let other = asked.shift_at(WallMs(at)).await?;
+        if let Some(back) = asked.return_of_swap(&other, leaving, &by)? {
+            asked.write(&other, back, Vec::new()).await?;
         }
+    }
+    if let Some(change) = change {
         asked.write(&shift, change, Vec::new()).await?;
     }
     asked.detail(&shift).await

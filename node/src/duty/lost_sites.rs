@@ -32,7 +32,7 @@ fn alarm_text(directory: &Directory, own: &SiteId, lost: &SiteId) -> (&'static s
     if lost == own {
         let zh =
             "本站与其他站点全部失联，现独立运行；请检查上行链路，并用其他方式向上级报告".into();
-        let en = "This site reaches no other and runs alone; check its uplink, and report by other means".into();
+        let en = "This site is cut off; check its uplink, and report by other means".into();
         return (CUT_OFF, BilingualText { zh, en });
     }
     let known = directory.sites.get(lost);

@@ -14,7 +14,9 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_consensus::site::RecordError;
 use weir_dispatch::shift::{Shift, ShiftChange};
+use weir_media::callout::CalloutOutcome;
 use weir_model::directory::Directory;
+use weir_model::journal::EffectResult;
 use weir_model::record::RecordState;
 
 use crate::clock_and_random;
@@ -27,6 +29,12 @@ use crate::telephony::sites::Sites;
 const LOOK_INTERVAL: Duration = Duration::from_millis(500);
 /// How long each telephone rings.
 const RING_TIMEOUT: Duration = Duration::from_secs(30);
+/// Before a telephone that was busy or away is tried again.
+const RETRY_DELAY: Duration = Duration::from_secs(30);
+
+fn is_busy(ended: &EffectResult) -> bool {
+    matches!(ended, EffectResult::Failed { why } if *why == CalloutOutcome::Busy.code())
+}
 
 /// Roll calls of this site's duty room.
 #[derive(Debug, Default)]
@@ -75,7 +83,8 @@ impl Duty {
             let directory = self.directory();
             if let Some(schedule) = directory.duty_schedule(&self.sites.own) {
                 let planned = schedule.shift_at(clock_and_random::wall());
-                let now = Some((planned, self.changes_of(Shift::KIND), self.sites.has_devices()));
+                let changes = (self.changes_of(Shift::KIND), directory.version);
+                let now = Some((planned, changes, self.sites.has_devices()));
                 if now != seen {
                     self.records.load_shifts(&directory).await;
                     if let Err(error) = self.note_team(&directory).await {

@@ -1,7 +1,7 @@
 //! Roll calls: this site calls those of its schedule, and rings its own duty room when it is
 //! named. Only telephones of the site are rung, because the question is who is there.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, VecDeque};
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
@@ -17,7 +17,7 @@ use weir_model::id::{Extension, PersonId, RecordId, SiteId};
 use weir_model::journal::EffectResult;
 use weir_model::record::RecordState;
 
-use super::{Duty, LOOK_INTERVAL, RING_TIMEOUT};
+use super::{Duty, LOOK_INTERVAL, RETRY_DELAY, RING_TIMEOUT, is_busy};
 use crate::clock_and_random;
 use crate::effects::people::PersonCall;
 use crate::password::Password;
@@ -175,7 +175,10 @@ impl Duty {
         numbers.truncate(TELEPHONES_MAX);
         let (clips, is_siren) = self.people.spoken(PROMPT.into()).await;
         let mut last = (Attendance::NoTelephone, None);
-        for number in numbers.iter().cycle().take(numbers.len() * ROUNDS) {
+        let turns = numbers.iter().cycle().take(numbers.len() * ROUNDS);
+        let mut turns: VecDeque<_> = turns.map(|number| (number, Instant::now())).collect();
+        while let Some((number, due)) = turns.pop_front() {
+            stop.run_until_cancelled(tokio::time::sleep_until(due)).await?;
             let (typed, mut keys) = mpsc::channel(CODE_KEYS_MAX);
             let call = PersonCall {
                 numbers: &[Contact::Extension(number.clone())],
@@ -188,7 +191,16 @@ impl Duty {
                 window_ends,
                 recording: None,
             };
-            match self.people.ring(call, stop).await?.0 {
+            let ended = self.people.ring(call, stop).await?.0;
+            // Somebody who talks is there: he is asked when he has finished.
+            let again = Instant::now() + RETRY_DELAY;
+            if is_busy(&ended)
+                && again + RING_TIMEOUT < window_ends
+                && turns.iter().all(|(other, _)| *other != number)
+            {
+                turns.push_back((number, again));
+            }
+            match ended {
                 EffectResult::Done => {
                     let code = std::iter::from_fn(|| keys.try_recv().ok()).collect();
                     match self.identify(&directory, &expected, code).await {

@@ -26,6 +26,16 @@ impl SiteShift {
     }
 }
 
+/// A stand-in who has left the directory gives the seat back.
+fn without_strangers(mut record: Shift, directory: &Directory) -> Shift {
+    for (planned, (.., by)) in &mut record.replaced {
+        if !directory.people.contains_key(by) {
+            by.clone_from(planned);
+        }
+    }
+    record
+}
+
 impl Records {
     /// Who is on duty at this node's site. It never waits.
     pub(crate) fn on_duty(&self, directory: &Directory, now: WallMs) -> DutyTeam {
@@ -43,7 +53,7 @@ impl Records {
         let (current, mut shifts) = (schedule.shift_at(clock_and_random::wall()), BTreeMap::new());
         for starts in [current.starts, current.ends] {
             let Ok(record) = self.get(Shift::id(&self.own, starts)).await else { return };
-            shifts.insert(starts, record);
+            shifts.insert(starts, without_strangers(record, directory));
         }
         self.shifts.send_replace(shifts);
     }
@@ -67,6 +77,9 @@ impl Records {
             && (is_of_old_schedule || planned.ends <= clock_and_random::wall())
         {
             (planned.ends, planned.team) = (*ends, team.clone());
+        }
+        if planned.ends > clock_and_random::wall() {
+            record = without_strangers(record, directory);
         }
         Ok(SiteShift { site: site.clone(), planned, record })
     }

@@ -262,6 +262,16 @@ fn is_proposed(fact: &Fact, about: &Context<'_>) -> bool {
     }
 }
 
+/// The telephone numbers that a text has in groups, such as `138-1234-5678`, each in one piece.
+fn joined_numbers(text: &str) -> Vec<String> {
+    let is_in_number = |one: char| one.is_ascii_digit() || matches!(one, '-' | ' ');
+    let join = |run: &str| {
+        let digits: String = run.chars().filter(char::is_ascii_digit).collect();
+        (digits.len() > 8 && !run.contains(&digits)).then_some(digits)
+    };
+    folded(text).split(|one| !is_in_number(one)).filter_map(join).collect()
+}
+
 impl DescribedFact {
     pub(super) fn new(fact: Arc<Fact>, about: &Context<'_>) -> Self {
         let inherited = fact.body.inherited();
@@ -278,8 +288,10 @@ impl DescribedFact {
 
     /// Sentences name people, and somebody may look for the number.
     fn text(&self) -> String {
+        let joined = joined_numbers(&self.line.zh);
         [&self.line.zh, &*self.line.en]
             .into_iter()
+            .chain(joined.iter().map(String::as_str))
             .chain(numbers(&self.fact.body))
             .collect::<Vec<_>>()
             .join("\n")

@@ -14,7 +14,7 @@ use super::JournalSearch;
 use super::description::{self, DescribedFact, FactKind};
 
 /// The facts of one group lie so near to each other.
-const GROUP_SPAN_MS: u64 = 2 * 86_400_000;
+const GROUP_SPAN_MAX_MS: u64 = 2 * 86_400_000;
 /// Of a search's words; the rest is checked in the sentences.
 const TERMS_MAX: usize = 16;
 /// Facts that are described at once.
@@ -78,7 +78,7 @@ impl FactFilter {
 }
 
 fn around(first: WallMs, last: WallMs) -> RangeInclusive<WallMs> {
-    WallMs(first.0.saturating_sub(GROUP_SPAN_MS))..=last.plus_ms(GROUP_SPAN_MS)
+    WallMs(first.0.saturating_sub(GROUP_SPAN_MAX_MS))..=last.plus_ms(GROUP_SPAN_MAX_MS)
 }
 
 impl JournalSearch {
@@ -123,7 +123,16 @@ impl JournalSearch {
                 }
             }
         }
-        Ok((self.summarise(found).await?, reached.filter(|_| !is_over)))
+        let mut lines = self.summarise(found).await?;
+        // A heading that is itself what was searched for needs no detail beside it.
+        for line in
+            lines.iter_mut().filter(|line| !words.is_empty() && line.heading.has_words(&words))
+        {
+            if line.found.fact.site == line.heading.fact.site {
+                line.found = line.heading.clone();
+            }
+        }
+        Ok((lines, reached.filter(|_| !is_over)))
     }
 
     /// `found`: the newest first.
@@ -132,7 +141,9 @@ impl JournalSearch {
         let grouped: Vec<(WallMs, RecordId)> =
             found.iter().filter_map(|one| Some((one.fact.at, one.group?))).collect();
         // Neighbours in time are looked up together; the years between others are not read.
-        for near in grouped.chunk_by(|(newer, _), (older, _)| newer.since(*older) < GROUP_SPAN_MS) {
+        for near in
+            grouped.chunk_by(|(newer, _), (older, _)| newer.since(*older) < GROUP_SPAN_MAX_MS)
+        {
             for near in near.chunks(SUMMARY_FACTS_MAX) {
                 let (Some((last, _)), Some((first, _))) = (near.first(), near.last()) else {
                     continue;

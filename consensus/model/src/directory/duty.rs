@@ -19,7 +19,7 @@ const TEAMS_MAX: usize = 62;
 /// Of the officers of a team, and of its substitutes.
 const PEOPLE_MAX: usize = 4;
 const TIMES_MAX: usize = 12;
-const MINUTE_MS: i64 = 60_000;
+const MINUTE_DURATION_MS: i64 = 60_000;
 const DAY_MINUTES: i64 = 24 * 60;
 const UNIX_EPOCH_JULIAN_DAY: i64 = 2_440_588;
 
@@ -101,7 +101,8 @@ impl DailyTimes {
 
     /// The number of the last one at or before `at`.
     fn last(&self, at: WallMs) -> i64 {
-        let local = i64::try_from(at.0).unwrap_or(i64::MAX) / MINUTE_MS + self.offset_minutes;
+        let local =
+            i64::try_from(at.0).unwrap_or(i64::MAX) / MINUTE_DURATION_MS + self.offset_minutes;
         let minute = local.rem_euclid(DAY_MINUTES);
         let passed = self.minutes.partition_point(|one| *one <= minute);
         local.div_euclid(DAY_MINUTES) * self.per_day() + i64::try_from(passed).unwrap_or(0) - 1
@@ -111,7 +112,7 @@ impl DailyTimes {
         let index = usize::try_from(number.rem_euclid(self.per_day())).unwrap_or(0);
         let minute = self.minutes.get(index).copied().unwrap_or(0) - self.offset_minutes;
         let minutes = number.div_euclid(self.per_day()) * DAY_MINUTES + minute;
-        WallMs(u64::try_from(minutes.saturating_mul(MINUTE_MS)).unwrap_or(0))
+        WallMs(u64::try_from(minutes.saturating_mul(MINUTE_DURATION_MS)).unwrap_or(0))
     }
 }
 

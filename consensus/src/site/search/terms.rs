@@ -116,7 +116,11 @@ mod tests {
 
     proptest! {
         #[test]
-        fn no_piece_of_a_text_is_missed(before in "\\PC{0,9}", word in "[一-龥0-9，]{1,8}", after in "\\PC{0,9}") {
+        fn no_piece_of_a_text_is_missed(
+            before in "\\PC{0,9}",
+            word in "[一-龥0-9，]{1,8}",
+            after in "\\PC{0,9}",
+        ) {
             let text = [before, word.clone(), after].concat();
             prop_assert!(finds(&text, &word));
         }
