@@ -285,9 +285,7 @@ const OTHERS = [
       await hands.press('view-admin');
       await hands.press(job.page.getByTestId(`row-${SECOND.person}`).locator('[data-act="edit"]'));
       await hands.type(field(job.page, 'contacts.mobile'), job.mobile);
-      await hands.submit('entry-save');
-      await hands.press('draft-open');
-      await hands.submit('draft-apply');
+      await hands.press('entry-apply');
     },
     async check({ page, mobile }) {
       await shows(page, 'applied');

@@ -1,6 +1,7 @@
 //! A day at the dispatcher's desk, in Chromium on a running cluster: `make accept-desk`. The
 //! scripts `tests/browser/day-*.mjs` act and compare; `stage` gives them nodes and fake devices.
 
+mod search;
 mod stage;
 
 use anyhow::Result;

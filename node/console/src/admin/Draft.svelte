@@ -15,9 +15,7 @@
   import { w } from './words';
 
   const PAGE = 50;
-  /** Texts are spoken before the directory names them. */
-  const APPLY_TIMEOUT_MS = 300_000;
-  let { onclose, ondone }: { onclose: () => void; ondone: (version: number) => void } = $props();
+  let { onclose }: { onclose: () => void } = $props();
   let review = $state.raw<Review | null>(null);
   let most = $state(PAGE);
   let hasMoved = $state(false);
@@ -42,19 +40,10 @@
 
   async function apply() {
     if (review === null || !isSound || reading.busy || applying.busy) return;
-    const { based_on, changes } = review;
-    const body = { based_on, changes, note: directory.note.trim() };
-    const options = { method: 'POST' as const, body, key, timeoutMs: APPLY_TIMEOUT_MS };
-    const done = changes.changes.length === 0
-      ? { version: based_on }
-      : await applying.send<{ version: number }>('/api/v1/directory', options);
-    if (done === null) {
-      await look();
-      hasMoved = review !== null && review.based_on !== based_on && review.edits.length > 0;
-      return;
-    }
-    directory.keep([]);
-    ondone(done.version);
+    const { based_on } = review;
+    if (await directory.apply(applying, review, key)) return onclose();
+    await look();
+    hasMoved = review !== null && review.based_on !== based_on && review.edits.length > 0;
   }
 
   function discard() {

@@ -4,6 +4,7 @@
 
   import Dialog from '../parts/Dialog.svelte';
   import Trouble from '../parts/Trouble.svelte';
+  import { mintKey } from '../state/api';
   import { prefs } from '../state/prefs.svelte';
   import { Requester } from '../state/requester.svelte';
   import { t } from '../words/i18n.svelte';
@@ -39,7 +40,8 @@
     isLeaving = true;
   }
 
-  async function check() {
+  /** `atOnce`: applied without the draft, unless the node has something to say about it. */
+  async function check(atOnce = false) {
     fields = fieldsOf(tidied(schema, fields));
     const id = String(fields[idKey] ?? '').normalize('NFKC').replace(/\s/g, '');
     const edit = { ...entry, id, after: id === '' ? fields : { ...fields, [idKey]: id } };
@@ -50,6 +52,11 @@
     problems = review.problems.filter((one) => isSame(one, edit));
     const changed = review.edits.find((one) => isSame(one, edit));
     const edits = changed ? directory.with([changed]) : others;
+    const isPlain = review.problems.length + review.doubts.length === 0 && review.refusal === null;
+    if (atOnce && isPlain) {
+      if (await directory.apply(request, review, mintKey())) onclose();
+      return;
+    }
     if (problems.length === 0) return keep(edits);
     early = problems.every(({ code }) => code === 'unknown-reference') ? edits : null;
     await tick();
@@ -80,6 +87,14 @@
     {#if early !== null}
       <button type="button" onclick={() => early && keep(early)} data-testid="entry-anyway">
         {w('toDraftAnyway')}
+      </button>
+    {/if}
+    {#if may.edit() && directory.edits.length === 0}
+      <button
+        type="button" aria-disabled={request.busy} data-testid="entry-apply"
+        onclick={() => request.busy || void check(true)}
+      >
+        {w('applyNow')}
       </button>
     {/if}
     {#if may.edit()}

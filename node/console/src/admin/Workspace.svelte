@@ -18,8 +18,7 @@
   let { section }: { section: string } = $props();
   let failure = $state.raw<unknown>(null);
   let reviewing = $state(false);
-  /** The version that this page made last. */
-  let made = $state(0);
+  const made = $derived(directory.made);
   const version = $derived(Math.max(made, live.overview?.directory_version ?? 0));
   const schema = $derived(directory.schemas[section]);
   const places = $derived([
@@ -81,12 +80,7 @@
     </p>
   {/if}
 </footer>
-{#if reviewing}
-  <Draft
-    onclose={() => (reviewing = false)}
-    ondone={(done) => ([made, reviewing] = [done, false])}
-  />
-{/if}
+{#if reviewing}<Draft onclose={() => (reviewing = false)} />{/if}
 
 <style>
   .workspace {

@@ -12,6 +12,8 @@ import { w } from './words';
 const API = '/api/v1/directory';
 /** Thousands of entries, on a node that is busy. */
 export const LONG_TIMEOUT_MS = 60_000;
+/** Texts are spoken before the directory names them. */
+const APPLY_TIMEOUT_MS = 300_000;
 
 export interface Review {
   based_on: number;
@@ -38,9 +40,12 @@ class Directory {
   #asked = new Map<string, number>();
   edits = $state.raw<Edit[]>([]);
   note = $state('');
+  /** The version that this page made last. */
+  made = $state(0);
   #store = '';
 
   async open(): Promise<void> {
+    this.made = 0;
     this.#store = `weir.draft.${session.who?.person}`;
     try {
       this.edits = JSON.parse(sessionStorage.getItem(this.#store) ?? '[]') as Edit[];
@@ -121,6 +126,19 @@ class Directory {
   review(by: Requester, edits: Edit[]): Promise<Review | null> {
     const options = { method: 'POST' as const, body: { edits }, timeoutMs: LONG_TIMEOUT_MS };
     return by.send<Review>(`${API}/draft`, options);
+  }
+
+  /** Whether it was applied; then the draft is empty. */
+  async apply(by: Requester, { based_on, changes }: Review, key: string): Promise<boolean> {
+    const body = { based_on, changes, note: this.note.trim() };
+    const options = { method: 'POST' as const, body, key, timeoutMs: APPLY_TIMEOUT_MS };
+    const done = changes.changes.length === 0
+      ? { version: based_on }
+      : await by.send<{ version: number }>(API, options);
+    if (done === null) return false;
+    this.keep([]);
+    this.made = done.version;
+    return true;
   }
 }
 

@@ -39,6 +39,7 @@ const WORDS = {
   discard: ['放弃草稿', 'Discard the draft'],
   discardSure: ['确认放弃全部更改', 'Yes, discard all changes'],
   apply: ['提交', 'Apply'],
+  applyNow: ['直接提交', 'Apply now'],
   applied: ['已生效，目录 v{version}', 'In force as v{version}'],
   already: ['目录已是如此，无须更改', 'The directory says so already'],
   moved: [

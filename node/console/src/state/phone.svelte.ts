@@ -56,6 +56,8 @@ class Phone {
   #pc: RTCPeerConnection | null = null;
   #stop: AbortController | null = null;
   #cut: AbortController | null = null;
+  /** Keys go one after the other, or one would overtake the next. */
+  #keys = Promise.resolve();
   /** Lines that were ours: news of them may come late. */
   #own = new Set<string>();
   /** Whom somebody wanted to call last, and when. */
@@ -453,7 +455,9 @@ class Phone {
 
   digits(call: PhoneCall, digits: string) {
     const sent = { call: call.call, digits };
-    void this.#order('digits', sent).then((accepted) => accepted && (this.lastDigits = sent));
+    this.#keys = this.#keys.then(async () => {
+      if (await this.#order('digits', sent)) this.lastDigits = sent;
+    });
   }
 
   mute(muted: boolean) {

@@ -65,7 +65,7 @@ export const zhMedia = {
   'phone.hangUp': '挂断',
   'phone.transfer': '转接',
   'phone.transferTo': '号码或姓名',
-  'phone.connect': '转给 {who}',
+  'phone.connect': '转接给 {who}',
   'phone.transferWho': '请输入号码，或从列表中选一人',
   'phone.merge': '合并为会商',
   'phone.mergeOf': '合并为会商：{who}、{other}',
