@@ -1,13 +1,14 @@
 //! The task that owns a site's journal and machine.
 
 use std::collections::{BTreeMap, VecDeque};
+use std::mem::take;
 use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
-use weir_dispatch::plan::{Input, Now, Output, PlanEngine};
+use weir_dispatch::plan::{EffectAction, Input, Now, Output, PlanEngine};
 use weir_model::directory::{Directory, DutyTeam};
 use weir_model::id::{ConversationId, IntentId, NodeId, SiteId};
 use weir_model::intent::{IntentStatus, Mode};
@@ -271,7 +272,7 @@ impl<D: Disk, E: Effects> Driver<D, E> {
 
     async fn run(mut self, mut inbox: mpsc::Receiver<SiteInput>, stop: CancellationToken) {
         if self.serves {
-            let calls = std::mem::take(&mut self.settings.calls);
+            let calls = take(&mut self.settings.calls);
             self.end_calls(&calls, &CallEnd::NodeStopped).await;
             self.turn(Input::Recovered).await;
         }
@@ -383,24 +384,37 @@ impl<D: Disk, E: Effects> Driver<D, E> {
         while let Some(input) = inputs.pop_front() {
             let tells_outcome = matches!(input, Input::Outcome { .. });
             let outputs = self.home.step(self.now(), &self.directory(), input);
-            let mut facts = Vec::new();
+            let (mut facts, mut held) = (Vec::new(), Vec::new());
             for output in outputs {
-                if let Output::Journal(body) = output {
-                    facts.push(body);
-                    continue;
+                match output {
+                    Output::Journal(body) => facts.push(body),
+                    // One sync for all zones, or the last would wait for as many as there are.
+                    Output::Effect(order) if matches!(order.action, EffectAction::Page { .. }) => {
+                        held.push(Output::Effect(order));
+                    }
+                    other => {
+                        held.push(other);
+                        inputs.extend(self.sync_then(take(&mut facts), take(&mut held)).await);
+                    }
                 }
-                // What was said before must be synced before this is done.
-                self.record(std::mem::take(&mut facts)).await;
-                if matches!(output, Output::Effect(_)) {
-                    crash::at(CrashPlace::OrderKept);
-                }
-                inputs.extend(self.carry_out(output));
             }
-            self.record(facts).await;
+            inputs.extend(self.sync_then(facts, held).await);
             if tells_outcome {
                 crash::at(CrashPlace::OutcomeKept);
             }
         }
+    }
+
+    /// What was said before must be synced before anything is done.
+    async fn sync_then(&mut self, facts: Vec<FactBody>, outputs: Vec<Output>) -> Vec<Input> {
+        self.record(facts).await;
+        let carry_out = |output| {
+            if matches!(output, Output::Effect(_)) {
+                crash::at(CrashPlace::OrderKept);
+            }
+            self.carry_out(output)
+        };
+        outputs.into_iter().filter_map(carry_out).collect()
     }
 
     fn carry_out(&mut self, output: Output) -> Option<Input> {
