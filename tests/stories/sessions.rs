@@ -98,6 +98,7 @@ async fn a_session_outlives_its_node_and_a_sign_out_holds_everywhere() -> Result
     cluster.node("hq1")?.kill()?;
     ensure!(second.resume(&ticket.replacen('e', "f", 1)).await.is_err(), "a changed ticket");
     eventually("she goes on at R3", PATIENCE, async || second.resume(ticket).await).await?;
+    ensure!(browser(&mut cluster, "r3")?.resume(ticket).await.is_err(), "a ticket that was used");
     let session = gets(&second, "/api/v1/session", StatusCode::OK).await?;
     ensure!(session["name"] == "马晓岚" && session["node"] == "r3", "{session}");
     second.ask(Method::DELETE, "/api/v1/session", String::new()).await?;

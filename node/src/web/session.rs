@@ -66,6 +66,8 @@ pub(crate) enum SessionUse {
 pub(crate) struct Sessions {
     open: Mutex<HashMap<RecordId, Session>>,
     ended: Mutex<VecDeque<RecordId>>,
+    /// The tickets that were used here, by their session and when they were issued.
+    tickets: Mutex<VecDeque<(RecordId, WallMs)>>,
 }
 
 pub(super) fn ms(duration: Duration) -> u64 {
@@ -201,6 +203,17 @@ impl Sessions {
         let open = self.open.lock().unwrap_or_else(PoisonError::into_inner).get(&token.id).cloned();
         // Ids are no secret: another node could sign somebody else's.
         open.filter(|session| session.person == token.person && self.still(session, state))
+    }
+
+    /// `false`: it was used before. It has been part of an address, which browsers remember.
+    pub(super) fn use_up(&self, ticket: &SessionToken) -> bool {
+        let mut used = self.tickets.lock().unwrap_or_else(PoisonError::into_inner);
+        let is_new = !used.contains(&(ticket.id, ticket.issued));
+        if is_new {
+            used.push_front((ticket.id, ticket.issued));
+            used.truncate(ENDED_MAX);
+        }
+        is_new
     }
 
     pub(super) fn ids(&self) -> Vec<RecordId> {

@@ -192,7 +192,10 @@ pub(crate) async fn resume(
         && let Some(token) =
             SessionToken::read(&ticket, TokenUse::Ticket, &web.node.config.site, &state)
     {
-        session = web.session_of(token, TokenUse::Ticket).await;
+        session = web
+            .session_of(token.clone(), TokenUse::Ticket)
+            .await
+            .filter(|_| web.sessions.use_up(&token));
     }
     let session = session.ok_or_else(Problem::not_signed_in)?;
     tracing::info!(person = %session.person, from = %source.0, "goes on here / 转到本节点");
