@@ -137,6 +137,8 @@ export interface Step {
   /** What it says in the version that runs; `null`: not known at that node. */
   said?: PreviewStep | null;
   question: Question | null;
+  /** The name of who has answered it. */
+  answered_by?: string;
   elsewhere: string[];
   roster?: Roster;
   targets: Target[];

@@ -255,6 +255,8 @@ impl PlanEngine {
         if let (Some(intent), Some(yes)) = (intent, answer) {
             let status = IntentStatus::Confirmed { activation, step: step.clone(), yes };
             self.answered(intent, status);
+            let who = self.intents.get(&intent).map(|known| known.intent.who.clone());
+            self.on_step(activation, step, |step| step.answered_by = who);
         }
         let Some(run) = self.activations.get_mut(&activation) else { return };
         let stops_unanswered = run.steps.iter().find(|one| one.id == *step).is_some_and(|one| {

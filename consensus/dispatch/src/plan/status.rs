@@ -71,6 +71,9 @@ pub struct StepStatus {
     pub targets: Vec<TargetStatus>,
     /// Zones that the plan names but another site drives.
     pub elsewhere: Vec<Target>,
+    /// Of a question.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub answered_by: Option<PersonId>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -163,6 +166,7 @@ fn step(step: &StepRun) -> StepStatus {
         state: step.state(),
         targets: step.in_order().map(|(at, one)| target(at, one, step.evidence())).collect(),
         elsewhere: step.elsewhere.clone(),
+        answered_by: step.answered_by.clone(),
     }
 }
 

@@ -53,6 +53,8 @@ pub(super) struct StepRun {
     pub(super) order: Vec<Target>,
     /// Named by the plan, but driven by another site.
     pub(super) elsewhere: Vec<Target>,
+    /// Of a question.
+    pub(super) answered_by: Option<PersonId>,
 }
 
 impl StepRun {
@@ -73,6 +75,7 @@ impl StepRun {
             targets: BTreeMap::new(),
             order: Vec::new(),
             elsewhere: Vec::new(),
+            answered_by: None,
         }
     }
 

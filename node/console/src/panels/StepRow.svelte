@@ -43,6 +43,7 @@
       ? camerasOf(site, step) : [],
   );
   const became = $derived.by(() => {
+    if (step.answered_by) return t('runs.answeredBy', { who: step.answered_by });
     const next = step.question?.on_timeout;
     if (step.state === 'expired' && next) return t(`state.expired.${next}` as Key);
     return step.state === 'vetoed' && step.kind === 'pa.play' ? t('state.vetoed.page') : undefined;

@@ -90,6 +90,7 @@ export const enPlans: Record<keyof typeof zhPlans, string> = {
   'runs.simulated': 'Nothing is played, nobody is called or written to: these results are simulated',
   'runs.answerYes': 'Yes',
   'runs.answerNo': 'No',
+  'runs.answeredBy': 'answered by {who}',
   'runs.answerTo': 'Answer “{question}”: {answer}',
   'runs.asks': 'Waits for {role}',
   'runs.timeLeft': '{left} left',

@@ -90,6 +90,7 @@ export const zhPlans = {
   'runs.simulated': '没有真实播放、呼叫或发短信，以下结果都是模拟的',
   'runs.answerYes': '是',
   'runs.answerNo': '否',
+  'runs.answeredBy': '{who}已答复',
   'runs.answerTo': '对“{question}”答：{answer}',
   'runs.asks': '等待{role}回答',
   'runs.timeLeft': '剩 {left}',

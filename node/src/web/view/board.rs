@@ -96,6 +96,9 @@ struct Step {
     /// What it says in the version that runs; `None`: not known here.
     said: Option<Preview>,
     question: Option<QuestionLine>,
+    /// The name of who has answered it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    answered_by: Option<String>,
     /// While a delay runs or a person is asked.
     until_ms: Option<u64>,
     elsewhere: Vec<String>,
@@ -291,6 +294,7 @@ fn step(
             None if waiting && words.gone => unknown_question(step, until_ms),
             None => None,
         },
+        answered_by: step.answered_by.as_ref().map(|who| person(directory, who)),
         said,
         until_ms,
         elsewhere: step.elsewhere.iter().map(ToString::to_string).collect(),
