@@ -11,7 +11,7 @@ use weir_model::record::{RecordEntry, RecordState};
 pub struct IncidentExtent {
     pub sites: Vec<SiteId>,
     pub from: WallMs,
-    /// `None`: it goes on.
+    /// `None` while the incident is open.
     pub until: Option<WallMs>,
 }
 
@@ -54,7 +54,7 @@ pub enum IncidentEvent {
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct IncidentDefinition {
-    /// Who knew of a change overrules it.
+    /// The highest revision wins.
     pub revision: u64,
     pub at: WallMs,
     pub title: String,

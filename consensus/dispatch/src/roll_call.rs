@@ -12,13 +12,13 @@ pub const ROLL_CALL_DURATION_MS: u64 = 5 * 60_000;
 /// For the last call to end and its result to travel.
 const RESULT_TIMEOUT_MS: u64 = 2 * 60_000;
 
-/// How a duty room stands in a roll call.
+/// A duty room's status in a roll call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Attendance {
     Waiting,
     Ringing,
-    /// Somebody on duty has typed his code.
+    /// Somebody on duty has typed their sign-in code.
     Present,
     /// Somebody pressed `#`; an officer has no code that could be checked.
     Answered,
@@ -37,7 +37,7 @@ pub enum RollCallEvent {
     Called {
         sites: Vec<SiteId>,
     },
-    /// Written before the duty room is rung, so that it never is twice.
+    /// Written before the duty room is rung, so that a restart does not ring it again.
     Ringing,
     Result {
         attendance: Attendance,

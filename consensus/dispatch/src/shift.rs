@@ -155,7 +155,7 @@ pub struct Shift {
     pub of: Option<(SiteId, WallMs)>,
     /// When that was written, the shift's end, and its team.
     pub staffed: Option<(WallMs, WallMs, DutyTeam)>,
-    /// By the person whose seat it is. Who knew of a change overrules it.
+    /// Keyed by the scheduled person. The highest revision wins.
     pub replaced: BTreeMap<PersonId, (u64, WallMs, PersonId)>,
     pub reports: BTreeMap<ReportTopic, (u64, SignedText)>,
     pub entries: BTreeMap<String, LogEntry>,
@@ -186,7 +186,7 @@ impl Shift {
         self.replaced.get(planned).map_or(planned, |(_, _, by)| by)
     }
 
-    /// The planned team after all swaps. A substitute who has taken a seat is none any more.
+    /// The planned team after all swaps. A substitute who stands in is no longer a substitute.
     pub fn team(&self, planned: &DutyTeam) -> DutyTeam {
         let leader = planned.leader.as_ref().map(|one| self.seated(one).clone());
         let mut taken = Vec::from_iter(leader.clone());
@@ -238,7 +238,7 @@ impl Shift {
             .all(|one| self.signatures.contains_key(one))
     }
 
-    /// In which roles a person can sign now, who may write the site's log. A seat that the
+    /// The roles in which a person with write access to the log can sign now. A seat that the
     /// schedule leaves empty is anybody's, but then nobody signs in two roles.
     pub fn may_sign(&self, person: &PersonId, own: &DutyTeam, next: &DutyTeam) -> Vec<SignerRole> {
         let has_signed = self.signatures.values().any(|(by, _)| by.who.as_ref() == Some(person));

@@ -33,10 +33,10 @@ use crate::incidents::report::ReportContext;
 const PICTURES_TIMEOUT: Duration = Duration::from_secs(20);
 const PICTURE_READ_TIMEOUT: Duration = Duration::from_millis(100);
 const PAGE_FACTS: usize = 1_024;
-/// No fact is shorter.
+/// A lower bound on the size of a fact.
 const FACT_MIN_BYTES: usize = 64;
 
-/// A report is whole in memory, and takes a core.
+/// Making a report keeps all of it in memory and occupies a CPU core.
 static REPORTS: Semaphore = Semaphore::const_new(1);
 
 #[derive(Debug, Deserialize)]

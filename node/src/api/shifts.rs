@@ -143,7 +143,7 @@ impl<'a> DutyRequest<'a> {
     pub(super) async fn shift(&self, named: &str) -> Result<SiteShift, Problem> {
         let at = if named == "now" { Ok(self.now) } else { named.parse().map(WallMs) };
         let unread =
-            "班次应为 now 或毫秒时间 / a shift is named by now, or by a time in milliseconds";
+            "班次应为 now 或毫秒时间 / give the shift as `now` or as a time in milliseconds";
         self.shift_at(at.map_err(|_| Problem::bad_request(unread))?).await
     }
 
@@ -187,7 +187,7 @@ impl<'a> DutyRequest<'a> {
         }
     }
 
-    /// What gives `by` the seat of `planned`. `None`: he has it.
+    /// What gives `by` the seat of `planned`. `None` if `by` has it already.
     fn replacement(
         &self,
         shift: &SiteShift,
@@ -233,7 +233,7 @@ impl<'a> DutyRequest<'a> {
             |who| other.planned.team.on_duty().find(|seat| other.record.seated(seat) == who);
         match (seat_of(by), seat_of(person)) {
             (Some(seat), _) => self.replacement(other, seat, person),
-            // A request that broke off has done this half.
+            // An interrupted request has already done this half.
             (None, Some(seat)) if seat == by => Ok(None),
             (None, _) => Err(conflict(format!(
                 "{0} 不在对换的班次值班，请核对 / {0} is not on duty in the other shift; check it",
@@ -253,7 +253,7 @@ pub(crate) async fn list(
     let days = range.days.unwrap_or(7);
     if !(1..=DAYS_MAX).contains(&days) {
         return Err(Problem::bad_request(format!(
-            "days 须为 1 至 {DAYS_MAX} / days takes 1 to {DAYS_MAX}"
+            "days 须为 1 至 {DAYS_MAX} / days must be 1 to {DAYS_MAX}"
         )));
     }
     let schedule = asked.directory.duty_schedule(&asked.site).unwrap_or_default();

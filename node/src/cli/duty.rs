@@ -7,7 +7,7 @@ use weir_model::id::PersonId;
 
 use super::{Target, local_time};
 
-/// A word as the API has it; the error names those that there are.
+/// Parses an enum value as the API spells it; the error lists the valid values.
 fn word<T: DeserializeOwned>(text: &str) -> Result<T, String> {
     serde_json::from_value(text.trim().replace('-', "_").into()).map_err(|error| error.to_string())
 }
@@ -16,10 +16,10 @@ fn word<T: DeserializeOwned>(text: &str) -> Result<T, String> {
 pub(crate) struct OneShift {
     #[command(flatten)]
     pub(crate) target: Target,
-    /// This node's, if absent / 站点，默认本站
+    /// The site; this node's by default / 站点，默认本站
     #[arg(long)]
     pub(crate) site: Option<String>,
-    /// Any time within the shift, such as "2026-07-31 21:00"; now, if absent / 班次内的任一时刻，默认现在
+    /// Any time within the shift, such as "2026-07-31 21:00"; now by default / 班次内的任一时刻，默认现在
     #[arg(long, value_parser = local_time::from_ms)]
     pub(crate) at: Option<u64>,
 }
@@ -40,11 +40,11 @@ pub(crate) enum DutyCommand {
     Replace {
         #[command(flatten)]
         shift: OneShift,
-        /// Whom the schedule names / 值班表上的人员
+        /// The person on the schedule / 值班表上的人员
         planned: PersonId,
-        /// Who comes instead; the same person again undoes it / 替班人；写本人即撤销
+        /// The stand-in; name the scheduled person to undo / 替班人；写本人即撤销
         by: PersonId,
-        /// A time within the shift that is taken in return / 换班时，对方班次内的任一时刻
+        /// For a swap: any time within the other person's shift / 换班时，对方班次内的任一时刻
         #[arg(long, value_parser = local_time::from_ms)]
         swap_with: Option<u64>,
     },
@@ -60,7 +60,7 @@ pub(crate) enum DutyCommand {
         /// From or to whom / 来去单位和姓名
         #[arg(long, default_value = "")]
         party: String,
-        /// It is handed over until it has a result / 须跟进，办结前每班移交
+        /// Follow up: list it at every hand-over until it has a result / 须跟进，办结前每班移交
         #[arg(long)]
         follow: bool,
     },
@@ -73,17 +73,17 @@ pub(crate) enum DutyCommand {
         /// correction, instruction or result / 更正、批示或结果
         #[arg(value_parser = word::<AdditionKind>)]
         kind: AdditionKind,
-        /// What is appended / 内容
+        /// The text to append / 内容
         text: String,
     },
-    /// Write the head of the duty log / 填写天气、雨情、水情、工情、险情、灾情
+    /// Record weather, rain, water, works, dangers or damage / 填写天气、雨情、水情、工情、险情、灾情
     Report {
         #[command(flatten)]
         shift: OneShift,
         /// weather, rain, water, works, dangers or damage / 项目
         #[arg(value_parser = word::<ReportTopic>)]
         topic: ReportTopic,
-        /// How it stands / 内容
+        /// The current situation / 内容
         text: String,
     },
     /// Sign the hand-over, with all that is open now / 交接班签字，移交当前全部未结事项
@@ -93,7 +93,7 @@ pub(crate) enum DutyCommand {
         /// handing, taking or leader / 交班人、接班人或带班领导
         #[arg(value_parser = word::<SignerRole>)]
         role: SignerRole,
-        /// For the others / 备注
+        /// A note to go with the signature / 备注
         #[arg(long, default_value = "")]
         note: String,
     },
@@ -101,10 +101,10 @@ pub(crate) enum DutyCommand {
     RollCall {
         #[command(flatten)]
         target: Target,
-        /// Those of the schedule, if absent / 站点，默认按值班表
+        /// The sites to call; those of the schedule by default / 站点，默认按值班表
         sites: Vec<String>,
     },
-    /// The tables of the last roll calls / 最近的点名结果
+    /// Results of recent roll calls / 最近的点名结果
     RollCalls {
         #[command(flatten)]
         target: Target,

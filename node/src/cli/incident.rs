@@ -17,31 +17,31 @@ pub(crate) struct OneIncident {
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum IncidentCommand {
-    /// Those that go on, then the newest / 事件列表
+    /// List incidents: open ones first, then the newest / 事件列表
     List {
         #[command(flatten)]
         target: Target,
     },
-    /// Open one, also afterwards / 建立事件，可事后补建
+    /// Open an incident; its start may be in the past / 建立事件，可事后补建
     Open {
         #[command(flatten)]
         target: Target,
-        /// What it is called / 名称
+        /// The title / 名称
         title: String,
-        /// A site concerned; once for each / 涉及的站点，可写多次
+        /// A site concerned; repeat for several / 涉及的站点，可写多次
         #[arg(long = "site", required = true)]
         sites: Vec<String>,
-        /// Such as "2026-07-31 02:00"; now, if absent / 开始时间，默认现在
+        /// The start, such as "2026-07-31 02:00"; now by default / 开始时间，默认现在
         #[arg(long, value_parser = local_time::from_ms)]
         from: Option<u64>,
     },
-    /// Its timeline / 时间线
+    /// Show an incident's timeline / 时间线
     Show(OneIncident),
     /// Add a note / 添加记录
     Note {
         #[command(flatten)]
         incident: OneIncident,
-        /// What it says / 内容
+        /// The text of the note / 内容
         text: String,
     },
     /// Add what a camera shows now / 截取摄像机画面
@@ -51,11 +51,11 @@ pub(crate) enum IncidentCommand {
         /// From `weir camera list` / 摄像机编号
         camera: String,
     },
-    /// End it / 结束事件
+    /// Close an incident / 结束事件
     Close {
         #[command(flatten)]
         incident: OneIncident,
-        /// Now, if absent / 结束时间，默认现在
+        /// The end; now by default / 结束时间，默认现在
         #[arg(long, value_parser = local_time::until_ms)]
         until: Option<u64>,
     },
@@ -73,7 +73,7 @@ pub(crate) enum IncidentCommand {
     Verify {
         /// From `weir incident export` / 证据包
         file: PathBuf,
-        /// The exporting node's, from `weir status -o json` / 导出节点的公钥
+        /// The exporting node's public key, from `weir status -o json` / 导出节点的公钥
         #[arg(long)]
         key: Option<Hash>,
         #[command(flatten)]

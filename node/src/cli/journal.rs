@@ -12,7 +12,7 @@ use crate::search::FactKind;
 pub(crate) struct SearchArgs {
     #[command(flatten)]
     pub(crate) target: Target,
-    /// All of these stand in one line / 关键词，须同时出现
+    /// Words to find; all must match / 关键词，须同时出现
     pub(crate) words: Vec<String>,
     /// A person's id / 人员编号
     #[arg(long = "person", id = "named", value_name = "PERSON")]
@@ -23,10 +23,10 @@ pub(crate) struct SearchArgs {
     /// Only this kind / 类别
     #[arg(long, value_enum)]
     pub(crate) kind: Option<FactKind>,
-    /// Such as "2026-07-31 02:50" / 起始时间
+    /// The start, such as "2026-07-31 02:50" / 起始时间
     #[arg(long, value_parser = local_time::from_ms)]
     pub(crate) from: Option<u64>,
-    /// The day or minute itself included / 截止时间（含）
+    /// The end, including that day or minute / 截止时间（含）
     #[arg(long, value_parser = local_time::until_ms)]
     pub(crate) until: Option<u64>,
     /// How many lines, the newest first / 条数

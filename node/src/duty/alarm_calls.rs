@@ -1,6 +1,6 @@
 //! An alarm of the site that nobody acknowledges rings the shift: the officers, their substitutes,
-//! the leader, each once, at the desk and then on the mobile. Key 1 acknowledges by name. Whose
-//! telephone was busy or away is tried again.
+//! the leader, each once, at the desk and then on the mobile. Key 1 acknowledges in that
+//! person's name. A person who was busy or unreachable is tried again.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -19,7 +19,7 @@ use crate::records::RecordChange;
 
 /// An older alarm rings nobody: the next shift learns of it at the hand-over.
 const ALARM_AGE_MAX_MS: u64 = 3_600_000;
-/// Alarms that one call tells of, and characters of each.
+/// How many alarms one call reads out, and how many characters of each.
 const SPOKEN_MAX: usize = 3;
 const SPOKEN_CHARS_MAX: usize = 80;
 /// For all numbers of one person.
@@ -28,7 +28,7 @@ const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(150);
 const ATTEMPTS_MAX: u8 = 6;
 const TELEPHONES_MAX: usize = 2;
 
-/// How often somebody was tried for an alarm, and when he is due again.
+/// How often somebody was tried for an alarm, and when the next attempt is due.
 type Attempts = BTreeMap<(RecordId, PersonId), (u8, Option<Instant>)>;
 
 /// An alarm's id, and what it says.
@@ -89,7 +89,7 @@ impl Duty {
         })
     }
 
-    /// An officer who has no telephone of his own here sits at the duty desk.
+    /// An officer without a telephone at this site is rung at the duty desk.
     fn numbers_of(&self, directory: &Directory, id: &PersonId) -> Option<Vec<Contact>> {
         let (own, person, mut here) = (&self.sites.own, directory.people.get(id)?, Vec::new());
         directory.telephones(own, person, &mut here);
@@ -132,7 +132,7 @@ impl Duty {
                 None
             }
         };
-        // Who has not heard what it is about acknowledges nothing.
+        // A person who has not heard the alarm's text cannot acknowledge it.
         if matches!(ended, Some((EffectResult::Done, _))) && !is_siren {
             for (id, _) in alarms {
                 if let Err(error) = self.records.acknowledge(*id, person.clone()).await {

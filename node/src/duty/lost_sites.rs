@@ -17,7 +17,7 @@ use crate::records::Records;
 pub(crate) const SITE_LOST: &str = "site_lost";
 pub(crate) const CUT_OFF: &str = "cut_off";
 const LOOK_INTERVAL: Duration = Duration::from_secs(2);
-/// A restart or a gust of rain on a dish is over sooner.
+/// Longer than a restart or a brief rain fade on a satellite link.
 const LOST_DELAY: Duration = Duration::from_secs(30);
 /// More of them help nobody.
 const ALARMS_MAX: usize = 50;

@@ -29,7 +29,7 @@ use crate::telephony::sites::Sites;
 const LOOK_INTERVAL: Duration = Duration::from_millis(500);
 /// How long each telephone rings.
 const RING_TIMEOUT: Duration = Duration::from_secs(30);
-/// Before a telephone that was busy or away is tried again.
+/// How long to wait before ringing a busy or unreachable telephone again.
 const RETRY_DELAY: Duration = Duration::from_secs(30);
 
 fn is_busy(ended: &EffectResult) -> bool {

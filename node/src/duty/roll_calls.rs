@@ -25,7 +25,7 @@ use crate::records::{RecordChange, Records};
 
 const OPEN_MAX: usize = 256;
 const TELEPHONES_MAX: usize = 3;
-/// Each telephone is tried so often.
+/// How many times each telephone is tried.
 const ROUNDS: usize = 2;
 const CODE_KEYS_MAX: usize = 16;
 const PROMPT: &str =
@@ -192,7 +192,7 @@ impl Duty {
                 recording: None,
             };
             let ended = self.people.ring(call, stop).await?.0;
-            // Somebody who talks is there: he is asked when he has finished.
+            // A busy telephone means that somebody is there, so it is rung again later.
             let again = Instant::now() + RETRY_DELAY;
             if is_busy(&ended)
                 && again + RING_TIMEOUT < window_ends

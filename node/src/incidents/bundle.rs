@@ -16,7 +16,7 @@ use crate::cli::journal_file;
 const MANIFEST: &str = "manifest.json";
 const SIGNATURE: &str = "manifest.sig";
 pub(crate) const JOURNALS: &str = "journals/";
-/// Before what is signed, so that the signature is good for nothing else.
+/// Prefixed to the signed bytes, so that the signature is valid for no other purpose.
 const PURPOSE: &[u8] = b"weir incident bundle 1\n";
 /// Of all files together.
 pub(crate) const BUNDLE_MAX_BYTES: usize = 256 << 20;
@@ -37,7 +37,7 @@ pub(crate) struct BundleManifest {
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum BundleFault {
     #[error(
-        "不是 weir 导出的证据包，或文件不完整（{0}）；请重新导出 / this is no bundle that weir has exported, \
+        "不是 weir 导出的证据包，或文件不完整（{0}）；请重新导出 / this is not a bundle exported by weir, \
          or it is cut short ({0}); export it again"
     )]
     Unreadable(#[from] io::Error),

@@ -1,5 +1,5 @@
-//! Stills that people have added to incidents. Each lies at the node that took it, and comes in
-//! bulk to another node when somebody there wants it.
+//! Stills that people have added to incidents. Each is stored on the node that took it;
+//! other nodes fetch it by bulk transfer on demand.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

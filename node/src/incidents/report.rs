@@ -98,13 +98,13 @@ impl ReportContext<'_> {
             let sites = self.sites(&coverage.restricted_to);
             remarks.push(self.pick(
                 format!("按制表人的权限，只含{sites}。"),
-                format!("By its author's rights it covers only {sites}."),
+                format!("The author's rights limit this report to {sites}."),
             ));
         }
         if timeline.is_cut {
             remarks.push(self.pick(
                 "记录过多，较早的未列出；请缩短起止时间。",
-                "Older lines are left out; choose a shorter time.",
+                "Older lines are left out; choose a shorter period.",
             ));
         }
         if let count @ 1.. = coverage.unindexed {

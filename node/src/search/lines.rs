@@ -13,16 +13,16 @@ use weir_model::journal::Fact;
 use super::JournalSearch;
 use super::description::{self, DescribedFact, FactKind};
 
-/// The facts of one group lie so near to each other.
+/// The longest time between facts of one group.
 const GROUP_SPAN_MAX_MS: u64 = 2 * 86_400_000;
-/// Of a search's words; the rest is checked in the sentences.
+/// How many terms are looked up in the index; the rest are checked against the sentences.
 const TERMS_MAX: usize = 16;
 /// Facts that are described at once.
 const BATCH_FACTS: usize = 128;
 /// For each line: a call that was transferred several times has many.
 const SUMMARY_FACTS_MAX: usize = 16;
 
-/// What is left empty asks for everything.
+/// An empty field matches everything.
 #[derive(Debug, Clone)]
 pub(crate) struct FactFilter {
     /// Separated by blanks; a fact has all of them.

@@ -18,7 +18,7 @@ use super::session_token::SessionToken;
 
 pub(super) const SESSION_LIFETIME: Duration = Duration::from_secs(12 * 3600);
 pub(super) const SESSION_IDLE_TIMEOUT: Duration = Duration::from_secs(2 * 3600);
-/// So long after it was last seen in a call a session may end by its age.
+/// How long after it was last seen in a call a session is kept from expiring.
 const CALL_GRACE_DURATION: Duration = Duration::from_secs(30);
 const SESSIONS_MAX: usize = 1024;
 /// Ended sessions that are remembered, so that their tokens do not bring them back.
@@ -42,7 +42,7 @@ pub(crate) struct Session {
     used: Instant,
     /// Until then it does not end by its age.
     talks_until: Instant,
-    /// The telephones that it has made of its windows, the last of them last.
+    /// The softphones of its browser windows, oldest first.
     lines: Vec<LineId>,
     /// Oldest first; those that have ended are cancelled.
     streams: Vec<CancellationToken>,
@@ -106,8 +106,8 @@ impl Session {
     }
 }
 
-/// Whom one more of this person's displaces: first who has no telephone, and nobody
-/// who is in a call. There are fewer telephones than sessions, so there is another.
+/// The session to evict for a new one of this person: preferably one without a telephone, never
+/// one in a call. There are fewer telephones than sessions, so a candidate always exists.
 fn displaced(
     open: &HashMap<RecordId, Session>,
     person: &PersonId,
@@ -150,7 +150,7 @@ impl Session {
 }
 
 impl Sessions {
-    /// Signs a person in. `holds`: what hangs on a person's line.
+    /// Signs a person in. `holds` says what a person's softphone is being used for.
     pub(crate) fn begin(
         &self,
         token: SessionToken,

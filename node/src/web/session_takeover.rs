@@ -1,6 +1,6 @@
 //! Sessions that this node has not begun, or began before its restart. It takes one over if the
 //! token is recent and nobody is known to have signed out. That needs the table of records, so
-//! before the cluster's upgrade is finished a session stays with the life that began it.
+//! before the cluster's upgrade is finished a session is valid only in the process that began it.
 
 use std::sync::Arc;
 
@@ -18,7 +18,7 @@ use crate::records::RecordChange;
 use crate::records::sessions::{SessionEvent, SessionRecord};
 
 const TICKET_LIFETIME_MS: u64 = 30 * 60_000;
-/// So far the issuer's clock may be ahead.
+/// How far the issuer's clock may be ahead.
 const CLOCK_AHEAD_MAX_MS: u64 = 10 * 60_000;
 
 impl Web {

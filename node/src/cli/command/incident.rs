@@ -114,9 +114,9 @@ pub(super) async fn run(command: IncidentCommand) -> Result<()> {
                 let (count, node, made) =
                     (manifest.files.len(), &manifest.node, local_time::shown(manifest.made.0));
                 let signer = match key {
-                    Some(_) => "公钥相符 / the key is the one given".to_owned(),
+                    Some(_) => "公钥相符 / the key matches --key".to_owned(),
                     None => {
-                        format!("请用 --key 核对公钥 / compare its key by --key: {}", manifest.key)
+                        format!("请用 --key 核对公钥 / check it with --key: {}", manifest.key)
                     }
                 };
                 format!("{count} 个文件完好 / files are intact; {node}, {made}\n{signer}")

@@ -51,7 +51,7 @@ pub(crate) enum NodeCommand {
     },
     /// Give the console a new certificate from the cluster's authority / 为控制台换发集群证书
     ///
-    /// A running node uses it within a minute. Browsers trust the same file at every node.
+    /// A running node uses it within a minute. One CA certificate covers every node's console.
     Certificate {
         #[command(flatten)]
         config: ConfigArg,

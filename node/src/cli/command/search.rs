@@ -75,7 +75,7 @@ pub(super) fn text(lines: &[LineAnswer], coverage: &SearchCoverage) -> String {
     }
     if !coverage.restricted_to.is_empty() {
         let sites: Vec<&str> = coverage.restricted_to.iter().map(|site| site.as_str()).collect();
-        text += &format!("! 按权限只含 / by your rights only: {}\n", sites.join(", "));
+        text += &format!("! 按权限只含 / your rights cover only: {}\n", sites.join(", "));
     }
     text
 }
