@@ -132,7 +132,7 @@ async function signs(page, role) {
 }
 
 async function handsOver(outgoing, incoming, leading, current) {
-  await beginsToSign(outgoing, current, 'handing');
+  await beginsToSign(outgoing, current, 'outgoing');
   await field(outgoing, 'note').fill('注意坝脚');
 
   await leading.getByTestId('duty-part-log').click();
@@ -147,13 +147,13 @@ async function handsOver(outgoing, incoming, leading, current) {
   await outgoing.locator(DIALOG).getByTestId('open-item').filter({ hasText: SANDBAGS })
     .getByTestId('item-new').waitFor();
   await isAccessible(outgoing, DIALOG);
-  await signs(outgoing, 'handing');
-  for (const [page, role] of [[incoming, 'taking'], [leading, 'leader']]) {
+  await signs(outgoing, 'outgoing');
+  for (const [page, role] of [[incoming, 'incoming'], [leading, 'leader']]) {
     await beginsToSign(page, current, role);
     await signs(page, role);
   }
   await leading.locator('[data-testid="hand-over"][data-done="true"]').waitFor();
-  await incoming.getByTestId('signature-handing').getByText('注意坝脚').waitFor();
+  await incoming.getByTestId('signature-outgoing').getByText('注意坝脚').waitFor();
 
   const matter = incoming.getByTestId('open-item').filter({ hasText: SANDBAGS });
   await act(matter, 'result');

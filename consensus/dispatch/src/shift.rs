@@ -46,8 +46,8 @@ pub enum AdditionKind {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum SignerRole {
-    Handing,
-    Taking,
+    Outgoing,
+    Incoming,
     Leader,
 }
 
@@ -119,7 +119,7 @@ pub struct ShiftEvent {
 
 /// A text, with when and by whom it was written.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub struct SignedText {
+pub struct AuthoredText {
     pub at: WallMs,
     pub who: Option<PersonId>,
     pub text: String,
@@ -127,7 +127,7 @@ pub struct SignedText {
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct LogEntry {
-    pub content: SignedText,
+    pub content: AuthoredText,
     /// When it happened.
     pub at: WallMs,
     pub how: LogChannel,
@@ -157,12 +157,12 @@ pub struct Shift {
     pub staffed: Option<(WallMs, WallMs, DutyTeam)>,
     /// Keyed by the scheduled person. The highest revision wins.
     pub replaced: BTreeMap<PersonId, (u64, WallMs, PersonId)>,
-    pub reports: BTreeMap<ReportTopic, (u64, SignedText)>,
+    pub reports: BTreeMap<ReportTopic, (u64, AuthoredText)>,
     pub entries: BTreeMap<String, LogEntry>,
     /// By their entry and their own id.
-    pub additions: BTreeMap<(String, String), (SignedText, AdditionKind)>,
+    pub additions: BTreeMap<(String, String), (AuthoredText, AdditionKind)>,
     /// With the list that each has signed.
-    pub signatures: BTreeMap<SignerRole, (SignedText, String)>,
+    pub signatures: BTreeMap<SignerRole, (AuthoredText, String)>,
     listed: BTreeMap<(String, usize), HandedItem>,
 }
 
@@ -204,7 +204,7 @@ impl Shift {
     }
 
     /// The oldest first.
-    pub fn additions_to(&self, entry: &str) -> Vec<&(SignedText, AdditionKind)> {
+    pub fn additions_to(&self, entry: &str) -> Vec<&(AuthoredText, AdditionKind)> {
         let from = self.additions.range((entry.to_owned(), String::new())..);
         let own = from.take_while(|((of, _), _)| of == entry);
         let mut all: Vec<_> = own.map(|(_, addition)| addition).collect();
@@ -233,7 +233,7 @@ impl Shift {
     }
 
     pub fn is_handed_over(&self) -> bool {
-        [SignerRole::Handing, SignerRole::Taking]
+        [SignerRole::Outgoing, SignerRole::Incoming]
             .iter()
             .all(|one| self.signatures.contains_key(one))
     }
@@ -248,8 +248,8 @@ impl Shift {
         };
         let leaders = own.leader.iter().chain(&next.leader).collect();
         let roles = [
-            (SignerRole::Handing, holds(own.officers.iter().collect())),
-            (SignerRole::Taking, holds(next.officers.iter().collect())),
+            (SignerRole::Outgoing, holds(own.officers.iter().collect())),
+            (SignerRole::Incoming, holds(next.officers.iter().collect())),
             (SignerRole::Leader, holds(leaders) && !self.signatures.is_empty()),
         ];
         let open =
@@ -265,7 +265,7 @@ impl RecordState for Shift {
     fn fold(&mut self, entry: RecordEntry<ShiftEvent>) {
         let RecordEntry { at, who, event, texts, .. } = entry;
         let text = |nth: usize| texts.get(nth).cloned().unwrap_or_default();
-        let signed = |nth| SignedText { at, who: who.clone(), text: text(nth) };
+        let signed = |nth| AuthoredText { at, who: who.clone(), text: text(nth) };
         self.of = Some((event.site, event.starts));
         match event.change {
             ShiftChange::Staffed { ends, team } => {
@@ -375,17 +375,17 @@ mod tests {
         let roles = |shift: &Shift| {
             ["li", "wu", "lin", "spare"].map(|who| shift.may_sign(&person(who), &own, &next))
         };
-        let (handing, taking) = (vec![SignerRole::Handing], vec![SignerRole::Taking]);
-        assert_eq!(roles(&Shift::default()), [handing, taking.clone(), vec![], vec![]]);
+        let (outgoing, incoming) = (vec![SignerRole::Outgoing], vec![SignerRole::Incoming]);
+        assert_eq!(roles(&Shift::default()), [outgoing, incoming.clone(), vec![], vec![]]);
         let item = |list: &str| ShiftChange::Listed {
             list: list.into(),
             position: 0,
             kind: OpenItemKind::Alarm,
             key: String::new(),
         };
-        let signed = ShiftChange::Signed { role: SignerRole::Handing, list: "b".into() };
+        let signed = ShiftChange::Signed { role: SignerRole::Outgoing, list: "b".into() };
         let shift = folded(&[(1, "li", item("a")), (2, "li", item("b")), (3, "li", signed)]);
-        assert_eq!(roles(&shift), [vec![], taking, vec![SignerRole::Leader], vec![]]);
+        assert_eq!(roles(&shift), [vec![], incoming, vec![SignerRole::Leader], vec![]]);
         assert_eq!(shift.may_sign(&person("li"), &nobody, &nobody), []);
         let handed: Vec<_> = shift.handed_items().unwrap().into_iter().map(|one| &one.zh).collect();
         assert_eq!(handed, ["text 2"]);

@@ -7,7 +7,7 @@ use axum::extract::{Path, State};
 use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
 use weir_dispatch::shift::{
-    AdditionKind, LogChannel, LogEntry, ReportTopic, ShiftChange, SignedText,
+    AdditionKind, AuthoredText, LogChannel, LogEntry, ReportTopic, ShiftChange,
 };
 use weir_model::id::WallMs;
 use weir_model::journal::{FactBody, FactId};
@@ -134,7 +134,7 @@ pub(super) fn limited(key: &str, text: &str, least: usize, most: usize) -> Resul
 }
 
 impl DutyRequest<'_> {
-    pub(super) fn written(&self, text: &SignedText) -> WrittenText {
+    pub(super) fn written(&self, text: &AuthoredText) -> WrittenText {
         let written = SignedBy::new(&self.directory, text.at, text.who.as_ref());
         WrittenText { text: text.text.clone(), written }
     }

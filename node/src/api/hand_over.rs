@@ -147,7 +147,7 @@ impl DutyRequest<'_> {
                 OpenItemKind::Site,
                 &site.id,
                 &format!("与{zh}失联"),
-                &format!("{en} is not reached"),
+                &format!("{en} is unreachable"),
             )
         });
         let missed = node.site.view().borrow().picture.calls.missed.clone();
@@ -228,8 +228,8 @@ pub(crate) async fn sign(
         let (zh, en) = signer_role(role);
         return Err(conflict(format!(
             "您现在不能作为{zh}签字：须是该班次的本人且尚未签过，领导最后签；替班请先登记 / you cannot sign as {en} \
-             now: it takes that seat in the shift, each signs once, and the leader does not sign \
-             first; enter a substitution if you stand in"
+             now: you must hold that role in the shift and not have signed yet, and the leader \
+             cannot sign first; if you stand in, enter that first"
         )));
     }
     let open = asked.seen_items(&open).await?;

@@ -332,9 +332,9 @@ pub(crate) async fn show(
     AskedIncident::of(&node, &id, &headers).await?.timeline().await.map(Json)
 }
 
-fn full(most: usize) -> Problem {
+fn full(most: usize, (zh, en): (&str, &str)) -> Problem {
     conflict(format!(
-        "该事件已有 {most} 条，请另建事件 / this incident has {most} of these; open another"
+        "该事件已有 {most} {zh}，请另建事件 / this incident has {most} {en}; open another"
     ))
 }
 
@@ -348,7 +348,7 @@ pub(crate) async fn note(
     asked.check_writer()?;
     let text = limited("text", &text, 1, TEXT_CHARS_MAX)?;
     if asked.record.notes.len() >= NOTES_MAX {
-        return Err(full(NOTES_MAX));
+        return Err(full(NOTES_MAX, ("条备注", "notes")));
     }
     if !asked.record.notes.contains(&key) {
         asked.write(IncidentEvent::Noted { key }, vec![text]).await?;
@@ -365,7 +365,7 @@ pub(crate) async fn add_picture(
     let (asked, camera) = (AskedIncident::of(&node, &id, &headers).await?, cameras::named(&named)?);
     asked.check_writer()?;
     if asked.record.pictures.len() >= PICTURES_MAX {
-        return Err(full(PICTURES_MAX));
+        return Err(full(PICTURES_MAX, ("张图片", "pictures")));
     }
     let taken = node.pictures.snapshot(&camera, SNAPSHOT_TIMEOUT).await;
     let (jpeg, age_ms) = taken.map_err(|why| cameras::unseen(&named, why))?.ok_or_else(|| {

@@ -65,7 +65,7 @@ pub(crate) enum DutyCommand {
         follow: bool,
     },
     /// Append to an entry / 追加更正、批示或结果
-    Add {
+    Append {
         #[command(flatten)]
         shift: OneShift,
         /// From `weir duty show` / 日志编号
@@ -77,7 +77,7 @@ pub(crate) enum DutyCommand {
         text: String,
     },
     /// Record weather, rain, water, works, dangers or damage / 填写天气、雨情、水情、工情、险情、灾情
-    Report {
+    Conditions {
         #[command(flatten)]
         shift: OneShift,
         /// weather, rain, water, works, dangers or damage / 项目
@@ -90,7 +90,7 @@ pub(crate) enum DutyCommand {
     Sign {
         #[command(flatten)]
         shift: OneShift,
-        /// handing, taking or leader / 交班人、接班人或带班领导
+        /// outgoing, incoming or leader / 交班人、接班人或带班领导
         #[arg(value_parser = word::<SignerRole>)]
         role: SignerRole,
         /// A note to go with the signature / 备注

@@ -40,7 +40,7 @@ fn alarm_text(directory: &Directory, own: &SiteId, lost: &SiteId) -> (&'static s
     let en = known.and_then(|site| site.name_en.as_deref()).unwrap_or(lost.as_str());
     let zh = format!("与{zh}失联；请用手机或卫星电话联系其值班室，并检查链路");
     let en = format!(
-        "{en} is not reached; call its duty room by mobile or satellite, and check the link"
+        "{en} is unreachable; call its duty room by mobile or satellite, and check the link"
     );
     (SITE_LOST, BilingualText { zh, en })
 }

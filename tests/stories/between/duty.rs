@@ -174,15 +174,15 @@ async fn a_shift_is_swapped_logged_and_handed_over_without_headquarters() -> Res
     shows(&mut sites, log, "/entries/0/written/name", json!("林国栋")).await?;
     sites.cluster.node(HQ.node)?.kill()?;
 
-    duty(&mut sites, &R3, "li", &["report", "water", "库水位 98.2 m"]).await?;
-    duty(&mut sites, &R3, "li", &["add", entry, "correction", "是泄洪洞"]).await?;
-    for (who, role) in [("wu", "handing"), (COMMANDER, "leader"), ("r3.a", "taking")] {
+    duty(&mut sites, &R3, "li", &["conditions", "water", "库水位 98.2 m"]).await?;
+    duty(&mut sites, &R3, "li", &["append", entry, "correction", "是泄洪洞"]).await?;
+    for (who, role) in [("wu", "outgoing"), (COMMANDER, "leader"), ("r3.a", "incoming")] {
         sites.cluster.ask(R3.node, &["duty", "sign", role, "--as", who]).await?.ended_with(3)?;
     }
-    for (who, role) in [("li", "handing"), ("wu", "taking"), (COMMANDER, "leader")] {
+    for (who, role) in [("li", "outgoing"), ("wu", "incoming"), (COMMANDER, "leader")] {
         duty(&mut sites, &R3, who, &["sign", role]).await?;
     }
-    let closed = duty(&mut sites, &R3, "wu", &["add", entry, "result", "无异常"]).await?;
+    let closed = duty(&mut sites, &R3, "wu", &["append", entry, "result", "无异常"]).await?;
     let has_matter = |items: &Value| items.to_string().contains("请核查溢洪道");
     ensure!(!has_matter(&closed["open"]) && has_matter(&closed["hand_over"]["items"]), "{closed}");
     ensure!(closed["handed_over"] == true && closed["entries"][0]["content"] == "请核查溢洪道");

@@ -41,7 +41,7 @@ const WORDS = {
   apply: ['提交', 'Apply'],
   applyNow: ['直接提交', 'Apply now'],
   applied: ['已生效，目录 v{version}', 'In force as v{version}'],
-  already: ['目录已是如此，无须更改', 'The directory says so already'],
+  already: ['目录已是如此，无须更改', 'Nothing to change'],
   moved: [
     '目录刚被他人修改，请再看一遍后提交', 'Somebody has just changed the directory; look again, then apply',
   ],
@@ -65,7 +65,7 @@ const WORDS = {
   questions: ['待回答的问题', 'Questions'],
   unanswered: ['（不回答）', '(no answer)'],
   take: ['采用 {text}', 'Take {text}'],
-  notTaken: ['这不是完整的号码，未采用', 'This is no whole number, and was not taken'],
+  notTaken: ['这不是完整的号码，未采用', 'Incomplete telephone number; not imported'],
   remarks: ['已修正或未导入的内容：{n} 处', 'Repaired or left out: {n}'],
   skipped: ['{sheet} 跳过 {n} 行：{rows}', '{sheet} {n} rows skipped: {rows}'],
   place: ['位置', 'Cell'],

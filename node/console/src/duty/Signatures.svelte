@@ -7,7 +7,7 @@
 
   let { log, onsign }: { log: ShiftLog; onsign?: (role: Role) => void } = $props();
   const expected = $derived({
-    handing: log.officers, taking: log.next.officers, leader: log.leader ? [log.leader] : [],
+    outgoing: log.officers, incoming: log.next.officers, leader: log.leader ? [log.leader] : [],
   });
 </script>
 

@@ -41,7 +41,7 @@ export interface Schedule extends OfSite {
 export const TOPICS = ['weather', 'rain', 'water', 'works', 'dangers', 'damage'] as const;
 export const HOWS = ['telephone', 'fax', 'document', 'in_person', 'system'] as const;
 export const ADDITIONS = ['instruction', 'result', 'correction'] as const;
-export const ROLES = ['handing', 'taking', 'leader'] as const;
+export const ROLES = ['outgoing', 'incoming', 'leader'] as const;
 export type Topic = (typeof TOPICS)[number];
 export type How = (typeof HOWS)[number];
 export type AdditionKind = (typeof ADDITIONS)[number];

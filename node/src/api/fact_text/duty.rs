@@ -51,8 +51,8 @@ pub(crate) fn report_topic(topic: ReportTopic) -> Label {
 
 pub(crate) fn signer_role(role: SignerRole) -> Label {
     match role {
-        SignerRole::Handing => ("交班人", "outgoing officer"),
-        SignerRole::Taking => ("接班人", "incoming officer"),
+        SignerRole::Outgoing => ("交班人", "outgoing officer"),
+        SignerRole::Incoming => ("接班人", "incoming officer"),
         SignerRole::Leader => ("带班领导", "leader"),
     }
 }

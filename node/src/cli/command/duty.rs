@@ -70,7 +70,7 @@ pub(super) async fn run(command: DutyCommand) -> Result<()> {
                 LogEntryRequest { at_ms, how, party, content, proposal, handler, follow, source };
             shift.post("/entries", &entry).await
         }
-        DutyCommand::Add { mut shift, entry, kind, text } => {
+        DutyCommand::Append { mut shift, entry, kind, text } => {
             // A matter of an earlier shift is shown among those that are open.
             let mut open = shift.get().await?.open.into_iter();
             let matter = open.find(|item| item.entry.as_ref() == Some(&entry));
@@ -82,7 +82,7 @@ pub(super) async fn run(command: DutyCommand) -> Result<()> {
                 )
                 .await
         }
-        DutyCommand::Report { shift, topic, text } => {
+        DutyCommand::Conditions { shift, topic, text } => {
             let path = shift.path(&format!("/reports/{topic:?}").to_lowercase()).await?;
             shift.print(&shift.client().put_json(&path, &TextRequest { text }).await?)
         }
