@@ -63,6 +63,7 @@ class Broadcast {
     this.trouble = null;
     this.turn = { zones: this.zones.map((zone) => zone.id), dial: null, hasTalked: false };
     const turn = this.turn;
+    phone.holdKey(true);
     try {
       const body = { zones: turn.zones, priority: this.priority };
       const { dial } = await ask<{ dial: string }>(
@@ -82,6 +83,7 @@ class Broadcast {
     const turn = this.turn;
     if (turn === null) return;
     this.turn = null;
+    phone.holdKey(false);
     if (!turn.hasTalked) this.trouble = t('broadcast.tooShort');
     const { dial } = turn;
     if (dial !== null) setTimeout(() => this.#released.add(dial), turn.hasTalked ? TAIL_MS : 0);

@@ -58,6 +58,7 @@ class Phone {
   #cut: AbortController | null = null;
   /** Keys go one after the other, or one would overtake the next. */
   #keys = Promise.resolve();
+  #isKeyHeld = false;
   /** Lines that were ours: news of them may come late. */
   #own = new Set<string>();
   /** Whom somebody wanted to call last, and when. */
@@ -344,9 +345,16 @@ class Phone {
     void route('ear', devices.now('speaker'));
   }
 
+  /** Who holds a key to speak begins at once, before the node has said that the call talks. */
+  holdKey(isHeld: boolean) {
+    this.#isKeyHeld = isHeld;
+    this.openOrClose();
+  }
+
   /** The microphone sends only while a call talks and nobody has muted it. */
   openOrClose() {
-    const open = !this.muted && this.calls.some((one) => one.state === 'talking');
+    const talks = this.calls.some((one) => one.state === 'talking');
+    const open = !this.muted && (talks || this.#isKeyHeld);
     for (const track of this.mic?.getAudioTracks() ?? []) track.enabled = open;
   }
 
