@@ -198,6 +198,7 @@ impl<'a> AskedIncident<'a> {
         };
         let (added, more) = search.lines(&added, None, limits).await?;
         lines.extend(added);
+        lines.extend(search.lines_of(self.id).await?);
         lines.sort_by_key(|line| (line.heading.fact.at, line.heading.fact.id));
         lines.dedup_by_key(|line| line.heading.fact.id);
         let is_whole = self.sites.len() == self.defined.extent.sites.len();

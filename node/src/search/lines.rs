@@ -6,9 +6,12 @@ use std::ops::RangeInclusive;
 use std::time::{Duration, Instant};
 
 use weir_consensus::site::{FactPlace, FactQuery, RecordError, Term, folded, word_terms};
+use weir_dispatch::incident::Incident;
+use weir_model::codec;
 use weir_model::directory::plain_number;
 use weir_model::id::{IncidentId, PersonId, RecordId, SiteId, WallMs};
 use weir_model::journal::Fact;
+use weir_model::record::RecordState;
 
 use super::JournalSearch;
 use super::description::{self, DescribedFact, FactKind};
@@ -133,6 +136,15 @@ impl JournalSearch {
             }
         }
         Ok((lines, reached.filter(|_| !is_over)))
+    }
+
+    /// What was written into an incident, also at sites whose journals this node does not keep.
+    pub(crate) async fn lines_of(&self, id: IncidentId) -> Result<Vec<JournalLine>, RecordError> {
+        let facts = self.table.fact_bytes(Incident::KIND, RecordId(id.0)).await?;
+        let facts = facts.iter().filter_map(|bytes| codec::decode::<Fact>(bytes).ok());
+        let mut facts: Vec<Fact> = facts.collect();
+        facts.sort_by_key(|fact| std::cmp::Reverse((fact.at, fact.id)));
+        self.summarise(self.describe(facts, |fact| fact).await?).await
     }
 
     /// `found`: the newest first.
