@@ -373,8 +373,9 @@ async function details(page) {
 
 const focused = (page) => page.evaluate(() => {
   const at = document.activeElement;
-  const { outlineStyle, outlineWidth } = getComputedStyle(at);
-  const ring = outlineStyle !== 'none' && outlineWidth !== '0px';
+  // A search field has it around its icon too.
+  const ring = [at, at.parentElement].map((one) => getComputedStyle(one))
+    .some(({ outlineStyle, outlineWidth }) => outlineStyle !== 'none' && outlineWidth !== '0px');
   return { testid: at.dataset.testid ?? null, ring };
 });
 
