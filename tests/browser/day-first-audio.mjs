@@ -1,6 +1,7 @@
 // From the click to the first audible sample at the last of fifty zones' loudspeakers, for the
 // story `desk_day`: for a recording, and for live speech, where that sample belongs to the chime.
-// Browser and loudspeakers read the same machine's clock.
+// Browser and loudspeakers read the same machine's clock. These loudspeakers pick up after 150 to
+// 600 ms, by dice: that time is printed, and left out of what is judged, as in `make bench-plans`.
 import assert from 'node:assert/strict';
 
 import { signedIn } from './common.mjs';
@@ -63,8 +64,12 @@ async function once(page, { input, prepare, begin, end }) {
   await page.getByTestId('zones-playing').waitFor({ state: 'detached' });
   await page.locator('[data-testid^="hangup-"]').waitFor({ state: 'detached' });
   const clickedMs = await page.evaluate(() => window.clickedMs);
-  const last = (name) => Math.ceil(Math.max(...calls.map((call) => call[name])) - clickedMs);
-  return { invite: last('invited_ms'), packet: last('packet_ms'), audio: last('audible_ms') };
+  const last = (of) => Math.ceil(Math.max(...calls.map(of)) - clickedMs);
+  return {
+    invite: last((call) => call.invited_ms),
+    whole: last((call) => call.audible_ms),
+    audio: last((call) => call.audible_ms - (call.answered_ms - call.invited_ms)),
+  };
 }
 
 const directory = toml({
@@ -80,10 +85,10 @@ await withBrowser(cluster, async (browser) => {
     const times = [];
     while (times.length < REPEATS) times.push(await once(page, kind));
     const at = (stop, share) => percentile(times.map((one) => one[stop]), share);
-    print(`${name}, medians of ${REPEATS}: last INVITE ${at('invite', 0.5)} ms, first packet `
-      + `${at('packet', 0.5)} ms, first audio ${at('audio', 0.5)} ms`);
+    print(`${name}, medians of ${REPEATS}: last INVITE ${at('invite', 0.5)} ms, first audio `
+      + `${at('whole', 0.5)} ms, without picking up ${at('audio', 0.5)} ms`);
     print(`${name}, each: ${times.map(({ audio }) => audio).join(' ')} ms`);
-    const what = `${name}: click to first audio in all ${ZONES} zones, p95`;
+    const what = `${name}: click to first audio in all ${ZONES} zones without picking up, p95`;
     await timing(what, at('audio', 0.95), FIRST_AUDIO_MAX_MS);
   }
 });

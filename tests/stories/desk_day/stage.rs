@@ -202,7 +202,7 @@ impl Stage {
             Ok(json!({
                 "number": call.number,
                 "invited_ms": call.invited_ms,
-                "packet_ms": call.sounded_ms,
+                "answered_ms": call.answered_ms,
                 "audible_ms": audible.map(|(ms, at)| ms + (at / SAMPLES_PER_MS) as u64),
                 "voice_ms": pcm.chunks_exact(800).filter(is_voice).count() * 100,
                 "times": words.as_ref().map(|words| hearing::heard(&pcm, words).len()),
