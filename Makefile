@@ -17,7 +17,7 @@ help:
 	    'make fuzz        模糊测试          every target, FUZZ_SECONDS each (30)' \
 	    'make simulate    模拟              SEEDS=N (2000) of the cluster and of the sites, on every core' \
 	    'make audit       依赖审计          advisories, licences, bans; needs the network' \
-	    'make bench-NAME  性能              consensus, plans, voice, video' \
+	    'make bench-NAME  性能              consensus, plans, voice, video, readings' \
 	    'make accept-NAME 验收              plays a story against real processes'
 
 setup:

@@ -17,6 +17,7 @@ mod reads;
 mod reconcile;
 #[cfg(test)]
 mod samples;
+pub mod series;
 pub mod site;
 mod start;
 mod status;

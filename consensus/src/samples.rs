@@ -2,10 +2,12 @@
 //! CONTRIBUTING.md.
 
 use record_samples::check;
+use weir_dispatch::water::{DaySummary, ReadingBlock};
 use weir_model::codec::{decode, encode};
 
 use crate::live::{LiveReply, LiveRequest};
 use crate::net::message::{Append, Opening, Request, Response, SnapshotFrame, StreamAnswer};
+use crate::series::changes::{SeriesCursor, SeriesReply, SeriesRequest};
 use crate::site::{ShipFrame, ShipOpening, SiteRequest, SiteResponse};
 use crate::store::parts::PartHead;
 use crate::store::wire::{Ballot, LogEntry, LogPosition, SnapshotHead, StoredVoters};
@@ -18,6 +20,9 @@ fn records_read_as_they_were_written() {
     check("membership", encode::<StoredVoters>, decode);
     check("snapshot-head", encode::<SnapshotHead>, decode);
     check("backup-part", encode::<PartHead>, decode);
+    check("reading-block", encode::<ReadingBlock>, decode);
+    check("day-summary", encode::<DaySummary>, decode);
+    check("series-cursor", encode::<SeriesCursor>, decode);
 }
 
 #[test]
@@ -34,4 +39,6 @@ fn messages_read_as_they_were_written() {
     check("shipping-frame", encode::<ShipFrame>, decode);
     check("live-request", encode::<LiveRequest>, decode);
     check("live-reply", encode::<LiveReply>, decode);
+    check("series-request", encode::<SeriesRequest>, decode);
+    check("series-reply", encode::<SeriesReply>, decode);
 }

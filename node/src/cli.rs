@@ -20,6 +20,7 @@ mod telephone;
 mod tests;
 mod values;
 mod voicemail;
+mod water;
 
 use std::path::PathBuf;
 
@@ -182,6 +183,12 @@ pub(crate) enum Command {
     /// Incidents, their timelines and reports / 事件、时间线与报告
     #[command(subcommand)]
     Incident(incident::IncidentCommand),
+    /// Gauging stations, their limits and estimates / 测站、限值与估算
+    #[command(subcommand)]
+    Station(water::StationCommand),
+    /// Water levels, flows and rain / 水位、流量与雨量数据
+    #[command(subcommand)]
+    Reading(water::ReadingCommand),
     /// All that this node keeps, in one encrypted file / 备份与恢复
     #[command(subcommand)]
     Backup(BackupCommand),

@@ -8,6 +8,7 @@ pub(crate) mod calls;
 pub(crate) mod check;
 #[cfg(test)]
 mod example;
+pub(crate) mod gauges;
 mod mistake;
 mod pair;
 mod sip;
@@ -99,6 +100,9 @@ pub(crate) struct Config {
     pub(crate) webrtc: Option<WebrtcConfig>,
     /// How the site's own cameras let us in.
     pub(crate) cameras: Option<CamerasConfig>,
+    /// Where readings come from, besides people and other nodes.
+    #[serde(default)]
+    pub(crate) gauges: gauges::GaugesConfig,
     /// Messages leave through this gateway; absent: only to telephones.
     pub(crate) sms: Option<SmsConfig>,
     /// A natural voice; absent: espeak-ng speaks all texts.

@@ -1,5 +1,6 @@
 //! The binary `weir`: one program for the node and for the people who run it.
 
+mod alarms;
 mod api;
 mod broadcast;
 mod camera_passwords;
@@ -30,6 +31,7 @@ mod sheet_worker;
 mod sounds;
 mod telephony;
 mod text_file;
+mod water;
 mod web;
 mod wiring;
 

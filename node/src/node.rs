@@ -29,6 +29,7 @@ use crate::sounds::Sounds;
 use crate::telephony::Telephony;
 use crate::telephony::sites::Sites;
 use crate::telephony::video::NodeVideo;
+use crate::water::Water;
 
 /// What the parts of a running node share.
 pub(crate) struct Node {
@@ -63,6 +64,7 @@ pub(crate) struct Node {
     pub(crate) broadcasts: Broadcasts,
     pub(crate) roll_calls: Arc<RollCallCounters>,
     pub(crate) search: JournalSearch,
+    pub(crate) water: Arc<Water>,
     pub(crate) incident_pictures: Arc<IncidentPictures>,
     pub(crate) extras: RuntimeState,
 }

@@ -20,8 +20,8 @@ use crate::api::{
     self, Problem, alarms, backup, board, broadcasts, calls, cameras, changes, cluster,
     conference_opening, conferences, directory, directory_history, doctor, drafts, drain, duty_log,
     emergency_mode, hand_over, incident_reports, incidents, journal, journal_search, members,
-    orders, people, phone_book, plans, queues, recording_sound, recordings, rehearsal, roll_calls,
-    secrets, shifts, sounds, telephones, trunks, upgrade, voicemail,
+    orders, people, phone_book, plans, queues, readings, recording_sound, recordings, rehearsal,
+    roll_calls, secrets, series, shifts, sounds, stations, telephones, trunks, upgrade, voicemail,
 };
 use crate::node::Node;
 use crate::web::rights::{self, Access, needs};
@@ -93,6 +93,7 @@ fn table() -> impl Iterator<Item = Route> {
         call_routes(),
         record_routes(),
         duty_routes(),
+        water_routes(),
         queue_routes(),
         media_routes(),
         journal_routes(),
@@ -315,6 +316,24 @@ fn duty_routes() -> Vec<Route> {
         both(POST, "/api/v1/sites/{site}/shifts/{shift}/signatures", anybody(), hand_over::sign),
         both(GET, "/api/v1/roll-calls", anybody(), roll_calls::list),
         both(POST, "/api/v1/roll-calls", anybody(), roll_calls::call),
+    ]
+}
+
+/// The handlers judge who may write, by the sites of the station or the alarm.
+fn water_routes() -> Vec<Route> {
+    let anybody = || Access::SignedIn;
+    vec![
+        both(GET, "/api/v1/stations", anybody(), stations::list),
+        both(GET, "/api/v1/stations/{id}", anybody(), stations::show),
+        both(GET, "/api/v1/stations/{id}/outlook", anybody(), stations::outlook),
+        both(GET, "/api/v1/stations/{id}/readings", anybody(), series::readings),
+        both(GET, "/api/v1/stations/{id}/seals", anybody(), series::seals),
+        both(GET, "/api/v1/readings/days", anybody(), series::days),
+        both(GET, "/api/v1/readings/intake", anybody(), readings::intake),
+        both(POST, "/api/v1/readings", anybody(), readings::add),
+        both(POST, "/api/v1/readings/import", anybody(), readings::import).up_to(IMPORT_MAX_BYTES),
+        both(POST, "/api/v1/alarms/{id}/shelve", anybody(), alarms::shelve),
+        both(PUT, "/api/v1/alarm-inputs/{id}", anybody(), alarms::set_input),
     ]
 }
 

@@ -20,6 +20,8 @@ use weir_model::format;
 use weir_model::id::NodeId;
 use weir_transport::{BindError, Identity, Link, LinkConfig, ShaperControl};
 
+use crate::alarms::equipment::EquipmentWatch;
+use crate::alarms::responder::AlarmResponder;
 use crate::broadcast::OrderSender;
 use crate::config::{Config, SpeechConfig, address, check};
 use crate::consensus::{Consensus, Runtime};
@@ -180,6 +182,8 @@ fn receivers(node: &Node) -> Receivers {
         incident_pictures: node.incident_pictures.clone(),
         console: web::other_consoles::ConsoleUrl::of(&node.config),
         live: node.live.clone(),
+        water: node.water.clone(),
+        budget: node.extras.budget.clone(),
         pair: node.pair.clone(),
     }
 }
@@ -315,6 +319,7 @@ async fn start(
         broadcasts: media.broadcasts,
         roll_calls: media.duty_room.counters,
         search: media.search,
+        water: media.water,
     });
     take_up(&node, (&inbound, readied), tasks, stop).await?;
     Ok(node)
@@ -342,12 +347,15 @@ async fn take_up(
     stop: &CancellationToken,
 ) -> anyhow::Result<()> {
     inbound.serve(receivers(node));
-    node.broadcasts.start(OrderSender {
+    let sender = Arc::new(OrderSender {
         me: node.belonging.node(),
         identity: node.identity.clone(),
         outbox: node.outbox.clone(),
         own_site: node.site.view(),
     });
+    node.broadcasts.start(sender.clone());
+    node.water.start(&node.config.gauges, tasks, stop);
+    watch_alarms(node, sender, tasks, stop);
     if node.belonging.founder {
         found(node).await?;
     }
@@ -355,6 +363,27 @@ async fn take_up(
         let _ = node.pair.set(readied.run(pair_parts(node), tasks, stop).await?);
     }
     Ok(())
+}
+
+fn watch_alarms(
+    node: &Node,
+    sender: Arc<OrderSender>,
+    tasks: &TaskTracker,
+    stop: &CancellationToken,
+) {
+    let equipment = EquipmentWatch {
+        records: node.records.clone(),
+        sites: node.sites.clone(),
+        sip: node.telephony.as_ref().map(|own| own.sip.clone()),
+        pictures: node.pictures.clone(),
+        own_site: node.site.view(),
+        blind: Default::default(),
+    };
+    tasks.spawn(stop.clone().run_until_cancelled_owned(equipment.run()));
+    let (records, sites) = (node.records.clone(), node.sites.clone());
+    let responder =
+        AlarmResponder { records, sites, sender, has_telephones: node.telephony.is_some() };
+    tasks.spawn(stop.clone().run_until_cancelled_owned(responder.run()));
 }
 
 /// Who stands behind a satellite.

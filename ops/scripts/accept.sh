@@ -10,6 +10,8 @@
 # accept.sh desk: a day at the desk in Chromium: each job's actions, long lists, the size of the
 #   page, click to first audio, telephone books.
 #   DESK_ONLY=PATTERN   only the jobs whose line matches, such as 'zh-CN keyboard: park'
+# accept.sh water: gauges over SL 651 and from PostgreSQL and MariaDB, their alarms, calls and
+#   plans, through a flood night with the satellite cut in the middle.
 # accept.sh hotline: a hundred callers and eight agents at three sites, for ten minutes.
 # accept.sh pair: a site with two nodes, 200 calls, a page and conferences with another site;
 #   the node that serves is frozen, then killed.
@@ -66,12 +68,13 @@ cluster) filter='test(/^failover::/)' kills=20 ;;
 island) filter='test(/^island::/)' kills=5 ;;
 calls) filter='test(/^calls::/) and not test(/^calls::changeover::/)' kills=5 long_calls=1 ;;
 desk) filter='test(/^(desk_day|phone_book)::/)' kills=0 ;;
+water) filter='test(/^(between::water|gauges)::/)' kills=0 ;;
 office) filter='' kills=0 ;;
 upgrade) filter='test(/^upgrade::/)' kills=0 ;;
 pair) filter='test(=pair::wan::a_busy_site_outlives_its_node)' kills=0 ;;
 hotline | faults | floods | soak | speech | main-job) filter='' kills=0 ;;
-*) not_started "没有名为 ${1:-} 的验收，可用：short、timing、cluster、island、calls、office、desk、hotline、pair、upgrade、faults、floods、soak、speech、main-job" \
-    "there is no acceptance ${1:-}; there are: short, timing, cluster, island, calls, office, desk, hotline, pair, upgrade, faults, floods, soak, speech, main-job" ;;
+*) not_started "没有名为 ${1:-} 的验收，可用：short、timing、cluster、island、calls、office、desk、water、hotline、pair、upgrade、faults、floods、soak、speech、main-job" \
+    "there is no acceptance ${1:-}; there are: short, timing, cluster, island, calls, office, desk, water, hotline, pair, upgrade, faults, floods, soak, speech, main-job" ;;
 esac
 
 bash ops/scripts/setup.sh test
@@ -138,6 +141,7 @@ if [[ $1 == office ]]; then
     done
     exec cargo nextest run "${run[@]}"
 fi
+[[ $1 != water ]] || bash ops/scripts/databases.sh
 [[ $1 != pair ]] || export WEIR_PAIR_CALLS=200
 WEIR_KILLS=$kills WEIR_LONG_CALLS=${long_calls:-} cargo nextest run --workspace --locked \
     --cargo-profile weir --no-capture --ignore-default-filter -E "package(weir-tests) and $filter"

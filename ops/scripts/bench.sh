@@ -18,8 +18,9 @@ voice)
     [[ $(id -u) == 0 ]] || not_started "此测试须以 root 运行" "run this benchmark as root"
     ;;
 video) packages=(bench-video) ;;
-*) not_started "没有名为 ${1:-} 的性能测试，可用：consensus，plans，voice，video" \
-    "there is no benchmark ${1:-}; there are: consensus, plans, voice, video" ;;
+readings) packages=(run) ;;
+*) not_started "没有名为 ${1:-} 的性能测试，可用：consensus，plans，voice，video，readings" \
+    "there is no benchmark ${1:-}; there are: consensus, plans, voice, video, readings" ;;
 esac
 
 # A network namespace of one's own takes root, or a system that lets anyone have one.
@@ -36,6 +37,7 @@ fi
 
 {
     bash ops/scripts/packages.sh "${packages[@]}"
+    [[ $1 != readings ]] || bash ops/scripts/databases.sh
     if [[ ${#strangers[@]} -gt 0 && -d /run/systemd/system ]]; then
         systemctl disable --now "${strangers[@]}" || true
     fi
@@ -72,6 +74,7 @@ consensus)
     ;;
 # The harness finds the flood-night directory from there, as under cargo.
 plans) CARGO_MANIFEST_DIR=$PWD/tests by_itself plans ;;
+readings) "$bench" readings ;;
 voice | video)
     # Two sockets a telephone.
     ulimit -n 16384 2>/dev/null || ulimit -n "$(ulimit -H -n)"

@@ -38,6 +38,8 @@ test=(
 )
 # The carrier and the old exchange of `make accept-office`.
 office=(kamailio)
+# A bureau's hydrological databases, for `make accept-water`.
+databases=(mariadb-client-core mariadb-server-core postgresql)
 # The peers that benchmarks are held against: a store; a registrar with its relay; SRT
 # (bad), with what makes the picture.
 bench=(etcd-server iproute2 util-linux)
@@ -64,6 +66,7 @@ for group in "$@"; do
     test) wanted+=("${test[@]}") ;;
     package) wanted+=("${package[@]}") ;;
     office) wanted+=("${office[@]}") ;;
+    databases) wanted+=("${databases[@]}") ;;
     bench) wanted+=("${bench[@]}") ;;
     bench-voice) wanted+=("${bench_voice[@]}") ;;
     bench-video) wanted+=("${bench_video[@]}") ;;

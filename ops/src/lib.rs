@@ -7,6 +7,7 @@ mod media;
 mod metrics;
 mod queues;
 mod records;
+mod water;
 
 pub use condition::ConditionReading;
 pub use media::{
@@ -16,3 +17,4 @@ pub use media::{
 pub use metrics::{CONTENT_TYPE, PeerReading, Reading, render};
 pub use queues::{QueueReading, QueuesReading};
 pub use records::RecordsReading;
+pub use water::WaterReading;

@@ -5,6 +5,7 @@ use crate::condition::{self, ConditionReading};
 use crate::media::{self, Counted, MediaReading, SoundsReading, VideoReading};
 use crate::queues::{self, QueuesReading};
 use crate::records::{self, RecordsReading};
+use crate::water::{self, WaterReading};
 use prometheus::{Encoder, Gauge, GaugeVec, IntCounterVec, IntGauge, Opts, Registry, TextEncoder};
 
 /// Of the answer to a scrape.
@@ -62,6 +63,7 @@ pub struct Reading {
     pub deaths: Vec<Counted>,
     pub condition: ConditionReading,
     pub records: RecordsReading,
+    pub water: WaterReading,
     pub queues: QueuesReading,
 }
 
@@ -83,6 +85,7 @@ pub fn render(reading: &Reading) -> Result<String, prometheus::Error> {
     media::deaths(&registry, &reading.deaths)?;
     condition::condition(&registry, &reading.condition)?;
     records::records(&registry, &reading.records)?;
+    water::water(&registry, &reading.water)?;
     queues::queues(&registry, &reading.queues)?;
     if let Some(reading) = &reading.media {
         media::media(&registry, reading)?;

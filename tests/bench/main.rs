@@ -12,6 +12,7 @@ mod plans;
 mod plans_bytes;
 mod plans_site;
 mod read;
+mod readings;
 mod report;
 mod satellite;
 mod servers;
@@ -55,6 +56,7 @@ enum Part {
     Plans,
     Voice,
     Video,
+    Readings,
 }
 
 impl Part {
@@ -70,6 +72,7 @@ impl Part {
             "plans" => Some(Self::Plans),
             "voice" => Some(Self::Voice),
             "video" => Some(Self::Video),
+            "readings" => Some(Self::Readings),
             _ => None,
         }
     }
@@ -77,7 +80,7 @@ impl Part {
 
 async fn run(parts: &[Part]) -> Result<()> {
     let settings = Settings::read()?;
-    let media = parts.iter().all(|part| matches!(part, Part::Voice | Part::Video));
+    let media = parts.iter().all(|part| matches!(part, Part::Voice | Part::Video | Part::Readings));
     let report =
         if media { Report::begin_media().await? } else { Report::begin(&settings).await? };
     for part in parts {
@@ -92,6 +95,7 @@ async fn run(parts: &[Part]) -> Result<()> {
             Part::Plans => plans::run(&settings, &report).await?,
             Part::Voice => voice::run(&report).await?,
             Part::Video => video::run(&report).await?,
+            Part::Readings => readings::run(&report).await?,
         }
     }
     Ok(())
@@ -114,7 +118,9 @@ async fn main() -> ExitCode {
     let names: Vec<String> = std::env::args().skip(1).collect();
     let parts: Option<Vec<Part>> = names.iter().map(|name| Part::named(name)).collect();
     let Some(parts) = parts.filter(|parts| !parts.is_empty()) else {
-        eprintln!("bench write|read|failover|satellite|catchup|start|learners|plans|voice|video…");
+        eprintln!(
+            "bench write|read|failover|satellite|catchup|start|learners|plans|voice|video|readings…"
+        );
         return ExitCode::from(USAGE);
     };
     tokio::select! {

@@ -283,7 +283,13 @@ const OTHERS = [
     async does(hands, job) {
       job.mobile = `199${String(job.since).slice(-8)}`;
       await hands.press('view-admin');
-      await hands.press(job.page.getByTestId(`row-${SECOND.person}`).locator('[data-act="edit"]'));
+      const row = job.page.getByTestId(`row-${SECOND.person}`);
+      await row.waitFor();
+      const headings = await row.locator('xpath=ancestor::table').locator('th').allTextContents();
+      const column = headings.findIndex((text) => /^(手机|mobile)/i.test(text));
+      await hands.press(
+        hands.byKeyboard ? row.locator('[data-act="edit"]') : row.getByRole('cell').nth(column),
+      );
       await hands.type(field(job.page, 'contacts.mobile'), job.mobile);
       await hands.press('entry-apply');
     },

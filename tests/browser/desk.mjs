@@ -54,9 +54,9 @@ async function signIn(page, url) {
   await page.getByTestId('desk').waitFor();
 }
 
-/** R3's loudspeakers are heard at R3; here nobody may read "none of nine". */
-async function awaitsEvidence(page) {
-  await says(page.locator('[data-testid$="-s1-5403"] .reach'), '–/9', '播完后由站点回报');
+/** While R3 plays, the card counts its loudspeakers as the zone's row does. */
+async function showsLiveEvidence(page) {
+  await says(page.locator('[data-testid$="-s1-5403"] .reach:not(.silent)'), '/9', '在播');
 }
 
 /** The node is silent: what it last said of its sites and of what plays there is old. */
@@ -266,7 +266,7 @@ try {
   await step('somebody signs in', () => signIn(page, url));
   await set('', 'reset');
   await page.reload();
-  await step('evidence of another site', awaitsEvidence);
+  await step('evidence of another site', showsLiveEvidence);
   await step('a silent node', theNodeFallsSilent);
   await step('between two calls', betweenTwoCalls);
   await step('the console telephone is off', theTelephoneIsOff);

@@ -230,6 +230,13 @@ impl Api {
         Ok((status, String::from_utf8_lossy(&bytes).into_owned()))
     }
 
+    /// # Errors
+    /// See [`ApiError`].
+    pub async fn add_readings(&mut self, readings: &[Value]) -> Result<Value, ApiError> {
+        let body = json!({ "readings": readings }).to_string();
+        self.read(Method::POST, "/api/v1/readings", None, body.into()).await
+    }
+
     async fn read<T: DeserializeOwned>(
         &mut self,
         method: Method,

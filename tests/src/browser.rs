@@ -19,6 +19,7 @@ use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::{ClientConfig, DigitallySignedStruct, Error, SignatureScheme};
 use serde_json::json;
+use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader, Split};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
@@ -53,6 +54,25 @@ pub fn trusting(certificate: &Path) -> Result<TlsConnector> {
         .with_custom_certificate_verifier(only)
         .with_no_client_auth();
     Ok(TlsConnector::from(Arc::new(config)))
+}
+
+/// The lines of a stream of events.
+pub struct Events(Split<BufReader<tokio_rustls::client::TlsStream<TcpStream>>>);
+
+impl Events {
+    /// Reads on to the next line with these words.
+    ///
+    /// # Errors
+    /// When none comes.
+    pub async fn until(&mut self, words: &str) -> Result<()> {
+        let found = async {
+            while !String::from_utf8_lossy(&self.0.next_segment().await?.context("it ended")?)
+                .contains(words)
+            {}
+            Ok(())
+        };
+        timeout(PATIENCE, found).await.with_context(|| format!("no event says {words}"))?
+    }
 }
 
 impl Browser {
@@ -98,6 +118,20 @@ impl Browser {
         let request = request.body(Full::new(Bytes::from(body)))?;
         let page = timeout(PATIENCE, self.exchange(request)).await;
         page.with_context(|| format!("{path}: no answer within {PATIENCE:?}"))?
+    }
+
+    /// Opens the stream of events that a console follows.
+    ///
+    /// # Errors
+    /// When the node does not take the connection.
+    pub async fn events(&self) -> Result<Events> {
+        let stream = TcpStream::connect(self.to).await?;
+        let mut stream = self.tls.connect(ServerName::from(self.to.ip()), stream).await?;
+        let (host, cookie) = (self.to, &self.cookie);
+        let request =
+            format!("GET /api/v1/events HTTP/1.1\r\nHost: {host}\r\nCookie: {cookie}\r\n\r\n");
+        stream.write_all(request.as_bytes()).await?;
+        Ok(Events(BufReader::new(stream).split(b'\n')))
     }
 
     async fn exchange(&self, request: Request<Full<Bytes>>) -> Result<Page> {

@@ -17,6 +17,7 @@ mod sites;
 mod supervision;
 mod talk;
 mod transfer;
+mod water;
 
 pub(crate) use basin::{Speaker, all_hear, each_other};
 pub(crate) use broadcast::type_secret;

@@ -20,6 +20,8 @@ mod failover;
 mod faults;
 mod floods;
 mod full;
+#[cfg(test)]
+mod gauges;
 mod hearing;
 mod installed;
 mod island;

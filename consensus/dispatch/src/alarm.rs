@@ -1,12 +1,41 @@
 //! Alarms: something is wrong, and stays on every screen until it is over and a named person has
-//! seen it. Only the site that raised one clears it.
+//! seen it. Only the site that raised one clears it, or another that receives its station.
 
 use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 use weir_model::cluster::refusal::BilingualText;
-use weir_model::id::{NodeId, PersonId, SiteId, WallMs};
+use weir_model::directory::Level;
+use weir_model::id::{ActivationId, CameraId, NodeId, PersonId, PlanId, SiteId, StationId, WallMs};
 use weir_model::record::{RecordEntry, RecordState};
+
+/// What an alarm comes from, and what goes with it.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct AlarmCause {
+    /// Its source has one alarm of each key at a time.
+    pub key: String,
+    pub station: Option<StationId>,
+    /// Where its plan runs, if that is not the site that raised it.
+    pub home: Option<SiteId>,
+    pub level: Option<Level>,
+    pub plan: Option<PlanId>,
+    pub cameras: Vec<CameraId>,
+    /// It rests on an old reading, so nothing starts without a person.
+    pub is_stale: bool,
+    /// The sites that are sent all its facts.
+    pub told: Vec<SiteId>,
+}
+
+/// What was ordered for an alarm without a person.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum AlarmStage {
+    Plan,
+    Conference,
+    /// 0 rings the shift, 1 the first roster of the site's policy, and so on.
+    Call(u8),
+}
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "what", rename_all = "snake_case")]
@@ -15,13 +44,40 @@ pub enum AlarmEvent {
     Raised {
         /// For programs, such as `recording_no_sound`.
         kind: String,
+        #[serde(default)]
+        cause: AlarmCause,
     },
     Acknowledged,
     Cleared,
-    /// Written before somebody on duty is rung for it, so that he never is twice.
+    /// Only read: it named whom an alarm rang before its calls were runs.
     Rung {
         person: PersonId,
     },
+    /// `run` is `None` where the order was refused.
+    Escalated {
+        stage: AlarmStage,
+        run: Option<ActivationId>,
+    },
+    /// Nobody is rung for it until then. Its text is the reason.
+    Shelved {
+        until: WallMs,
+    },
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Escalation {
+    pub at: WallMs,
+    pub site: SiteId,
+    pub stage: AlarmStage,
+    pub run: Option<ActivationId>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Shelving {
+    pub at: WallMs,
+    pub until: WallMs,
+    pub who: Option<PersonId>,
+    pub reason: String,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -31,6 +87,7 @@ pub struct RaisedAlarm {
     pub at: WallMs,
     pub kind: String,
     pub text: BilingualText,
+    pub cause: AlarmCause,
 }
 
 /// See the module.
@@ -40,14 +97,36 @@ pub struct Alarm {
     pub raised: Option<RaisedAlarm>,
     /// Who was first.
     pub acknowledged: Option<(WallMs, PersonId)>,
-    pub rung: BTreeSet<PersonId>,
+    pub escalations: BTreeSet<Escalation>,
+    /// The last one, which may have run out.
+    pub shelving: Option<Shelving>,
     cleared: Vec<(SiteId, WallMs)>,
 }
 
 impl Alarm {
     pub fn cleared(&self) -> Option<WallMs> {
-        let site = &self.raised.as_ref()?.site;
-        self.cleared.iter().filter(|(by, _)| by == site).map(|(_, at)| *at).min()
+        let RaisedAlarm { site, cause, .. } = self.raised.as_ref()?;
+        let may_clear = |by| by == site || (cause.station.is_some() && cause.told.contains(by));
+        self.cleared.iter().filter(|(by, _)| may_clear(by)).map(|(_, at)| *at).min()
+    }
+
+    pub fn shelved(&self, now: WallMs) -> Option<&Shelving> {
+        self.shelving.as_ref().filter(|shelving| now < shelving.until)
+    }
+
+    /// What raised it, while that lasts.
+    pub fn active(&self) -> Option<&RaisedAlarm> {
+        self.raised.as_ref().filter(|_| self.cleared().is_none())
+    }
+
+    /// The sites that are sent what is written about it.
+    pub fn told(&self) -> Vec<SiteId> {
+        let sites = self.raised.iter().flat_map(|one| one.cause.told.iter().chain([&one.site]));
+        sites.cloned().collect()
+    }
+
+    pub fn has_had(&self, stage: AlarmStage) -> bool {
+        self.escalations.iter().any(|one| one.stage == stage)
     }
 }
 
@@ -58,19 +137,27 @@ impl RecordState for Alarm {
     fn fold(&mut self, entry: RecordEntry<AlarmEvent>) {
         let RecordEntry { node, site, at, who, event, texts } = entry;
         match event {
-            AlarmEvent::Raised { kind } if self.raised.as_ref().is_none_or(|one| at < one.at) => {
+            AlarmEvent::Raised { kind, cause }
+                if self.raised.as_ref().is_none_or(|one| at < one.at) =>
+            {
                 let mut texts = texts.into_iter();
                 let mut next = || texts.next().unwrap_or_default();
                 let text = BilingualText { zh: next(), en: next() };
-                self.raised = Some(RaisedAlarm { site, node, at, kind, text });
+                self.raised = Some(RaisedAlarm { site, node, at, kind, text, cause });
             }
-            AlarmEvent::Raised { .. } => {}
+            AlarmEvent::Raised { .. } | AlarmEvent::Rung { .. } => {}
             AlarmEvent::Acknowledged => {
                 let known = self.acknowledged.take();
                 self.acknowledged = known.into_iter().chain(who.map(|who| (at, who))).min();
             }
             AlarmEvent::Cleared => self.cleared.push((site, at)),
-            AlarmEvent::Rung { person } => _ = self.rung.insert(person),
+            AlarmEvent::Escalated { stage, run } => {
+                self.escalations.insert(Escalation { at, site, stage, run });
+            }
+            AlarmEvent::Shelved { until } => {
+                let reason = texts.into_iter().next().unwrap_or_default();
+                self.shelving = self.shelving.take().max(Some(Shelving { at, until, who, reason }));
+            }
         }
     }
 
@@ -90,7 +177,12 @@ mod tests {
     }
 
     fn raised() -> RecordEntry<AlarmEvent> {
-        entry("R3", 10, None, AlarmEvent::Raised { kind: "test".into() })
+        entry(
+            "R3",
+            10,
+            None,
+            AlarmEvent::Raised { kind: "test".into(), cause: AlarmCause::default() },
+        )
     }
 
     fn sum(entries: impl IntoIterator<Item = RecordEntry<AlarmEvent>>) -> Alarm {

@@ -3,7 +3,9 @@
 
 pub mod alarm;
 pub mod emergency_mode;
+pub mod escalation;
 pub mod incident;
 pub mod plan;
 pub mod roll_call;
 pub mod shift;
+pub mod water;

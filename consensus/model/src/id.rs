@@ -113,6 +113,8 @@ names! {
     RosterId;
     /// A camera.
     CameraId;
+    /// A gauging station, by its address in SL 651 frames where it has one.
+    StationId;
     /// An audio file, such as `aud-red`.
     AudioId;
     /// A prepared response, such as `P-38-page`.

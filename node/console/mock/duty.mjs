@@ -15,6 +15,10 @@ const ALARMS = [
   ['R1', 'disk_low', '录音磁盘剩余空间不足 10%，最早的未锁定录音将被删除', 'Less than 10% of the recording disk is free; the oldest unlocked recordings will be removed'],
   ['R5', 'site_cut', '站点断联', 'The site is cut off'],
 ];
+const UNTOUCHED = {
+  acknowledged: null, cleared_ms: null, level: null, station: null, plan: null, started_plan: false,
+  cameras: [], flood: null, shelved: null, called: false,
+};
 
 const ok = (value) => ({ status: 200, value });
 const refusal = (status, name, detail) => ({
@@ -117,8 +121,15 @@ export class Duty {
   raise(count) {
     for (let n = 0; n < count; n += 1) {
       const [site, kind, text_zh, text_en] = ALARMS[this.serial++ % ALARMS.length];
-      this.alarms.push({ id: `a${this.serial}`, site, kind, raised_ms: Date.now(), text_zh, text_en, acknowledged: null, cleared_ms: null });
+      this.alarms.push({ id: `a${this.serial}`, site, kind, raised_ms: Date.now(), text_zh, text_en, ...UNTOUCHED });
     }
+    this.publish();
+  }
+
+  /** Alarms of stations; more than one trip together. */
+  trip(alarms) {
+    const flood = alarms.length > 1 ? `f${this.serial}` : null;
+    for (const one of alarms) this.alarms.push({ ...UNTOUCHED, id: `a${++this.serial}`, raised_ms: Date.now(), flood, ...one });
     this.publish();
   }
 
@@ -133,6 +144,7 @@ export class Duty {
     if (about === 'supervision') return ok({ verbs: VERBS[asked.role] });
     if (about === 'emergency-mode') return ok({ sites: this.sites });
     if (about === 'sites' && what === 'emergency-mode') return this.#switchMode(id, asked);
+    if (about === 'alarms' && what === 'shelve') return this.#shelve(id, asked);
     if (about === 'alarms') return id === undefined ? ok({ alarms: this.alarms }) : this.#acknowledge(id, asked);
     if (about === 'call-recordings') return id === undefined ? this.#search(asked) : this.#recording(id, what, asked);
     return undefined;
@@ -144,6 +156,15 @@ export class Duty {
     if (body.on) this.sites.push({ site, since_ms: Date.now(), ...actor });
     this.publish();
     return ok({ sites: this.sites });
+  }
+
+  #shelve(id, { body: { minutes, reason }, actor }) {
+    const alarm = this.alarms.find((one) => one.id === id);
+    if (!alarm) return refusal(404, 'alarm-unknown', '没有这条告警 / there is no such alarm');
+    const at_ms = Date.now();
+    alarm.shelved = minutes === 0 ? null : { ...actor, at_ms, until_ms: at_ms + minutes * 60_000, reason };
+    this.publish();
+    return ok(alarm);
   }
 
   #acknowledge(id, { actor }) {

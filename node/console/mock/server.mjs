@@ -12,6 +12,7 @@
 //   /mock/set?camera=R3-gates&state=still|frozen|moving|lost&every=4000
 //   /mock/set?ring=5103&emergency=on&far=ends|holds|back&drop=on&forget=on
 //   /mock/set?alarms=3&clear=a1        raises so many alarms; clears one
+//   /mock/set?trip=5                   so many stations raise an alarm together
 //   /mock/set?agent=1101&status=paused&reason=no_answer
 //   /mock/set?queues=off&whole=off&staffed=off&occupancy=0.93
 //   /mock/reset[?empty=on]             a new world, or one with nothing in it
@@ -24,6 +25,7 @@ import { fileURLToPath } from 'node:url';
 import { Duty } from './duty.mjs';
 import { camera, Media, newCameras } from './media.mjs';
 import { Queues } from './queues.mjs';
+import { stationAlarms, Water } from './water.mjs';
 import {
   AUDIO, PLANS, again, answer, cut, end, fact, hangUp, launch, newWorld, order, pageZone, pass, reachAgain, seen, take,
 } from './world.mjs';
@@ -53,6 +55,7 @@ let world = anew();
 const media = new Media(world, (person) => phone(person));
 const duty = new Duty(emit);
 const queues = new Queues();
+const water = new Water();
 let [rev, wrong, silent, deny] = [0, 0, false, false];
 const sessions = new Map();
 const ring = [];
@@ -392,10 +395,11 @@ async function act(request, response, parts, person) {
 }
 
 const DUTY_PATHS = ['alarms', 'call-recordings', 'emergency-mode', 'sites', 'supervision'];
+const WATER_PATHS = ['stations', 'readings'];
 
-async function onDuty(request, response, url, path, person) {
+async function onPart(part, request, response, url, path, person) {
   const [name, role] = PEOPLE[person];
-  const reply = duty.answer({
+  const reply = part.answer({
     path, query: url.searchParams, range: request.headers.range, body: await body(request),
     actor: { who: person, name }, role,
   });
@@ -460,6 +464,7 @@ function mock(request, url, response) {
     duty.reset(on('empty'));
     duty.publish();
     queues.reset(on('empty'));
+    water.reset(on('empty'), on('many'));
     world.changed.add('overview').add('zones').add('journal').add('calls').add('conferences').add('cameras');
     published = 0;
     for (const id of Object.keys(world.boards)) world.changed.add(`site:${id}`);
@@ -483,6 +488,7 @@ function mock(request, url, response) {
   if (said('ring')) media.ring(said('ring'), on('emergency') ?? false);
   if (said('far')) media.farSide(said('far'));
   if (said('alarms')) duty.raise(Number(said('alarms')));
+  if (said('trip')) duty.trip(stationAlarms(Number(said('trip'))));
   if (said('clear')) duty.clear(said('clear'));
   queues.set(said);
   if (on('queues') !== null) o.directory_version += 1;
@@ -520,7 +526,8 @@ async function answerTo(request, response) {
   if (parts[2] === 'session') return session(request, response, parts[3]);
   const person = who(request);
   if (!person) return problem(response, 401, 'not-signed-in', '未登录 / not signed in');
-  if (DUTY_PATHS.includes(parts[2])) return onDuty(request, response, url, parts.slice(2), person);
+  if (DUTY_PATHS.includes(parts[2])) return onPart(duty, request, response, url, parts.slice(2), person);
+  if (WATER_PATHS.includes(parts[2])) return onPart(water, request, response, url, parts.slice(2), person);
   if (['queues', 'agent', 'agents'].includes(parts[2])) return onQueues(request, response, parts.slice(2), person);
   if (parts[2] === 'calls' && parts[4] === 'recording') return record(request, response, parts[3], person);
   if (request.method === 'POST' || request.method === 'DELETE') return act(request, response, parts, person);

@@ -440,6 +440,8 @@ export interface Waveform {
   right: number[];
 }
 
+export type AlarmLevel = Exclude<Level, 'clear'>;
+
 export interface Alarm {
   id: string;
   site: string;
@@ -449,6 +451,18 @@ export interface Alarm {
   text_en: string;
   acknowledged: (Actor & { at_ms: number }) | null;
   cleared_ms: number | null;
+  level: AlarmLevel | null;
+  station: string | null;
+  /** The plan that it offers, to be launched at `site`. */
+  plan: string | null;
+  /** That plan was started without a person. */
+  started_plan: boolean;
+  cameras: string[];
+  /** Alarms with the same value tripped together. */
+  flood: string | null;
+  shelved: (Actor & { at_ms: number; until_ms: number; reason: string }) | null;
+  /** People are being or were telephoned for it. */
+  called: boolean;
 }
 
 /** A site where emergency mode is on, and who turned it on. */

@@ -1,18 +1,36 @@
-//! Alarms of all sites whose facts have come here, and acknowledging one by name.
+//! Alarms of all sites whose facts have come here, acknowledging and shelving one by name, and
+//! inputs that raise them from outside.
+
+use std::collections::BTreeMap;
 
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
+use tokio::sync::Mutex;
 use weir_consensus::site::RecordError;
-use weir_dispatch::alarm::Alarm;
-use weir_model::directory::Directory;
-use weir_model::id::{PersonId, RecordId, WallMs};
+use weir_dispatch::alarm::{Alarm, AlarmCause, AlarmEvent, AlarmStage};
+use weir_dispatch::escalation::floods;
+use weir_model::cluster::refusal::BilingualText;
+use weir_model::directory::{Directory, Level};
+use weir_model::id::{CameraId, PersonId, PlanId, RecordId, StationId, WallMs};
 
 use super::Problem;
 use super::decision::{Shared, author};
+use super::duty_log::limited;
+use super::shifts::may_command;
+use crate::clock_and_random;
 use crate::duty::lost_sites::{CUT_OFF, SITE_LOST};
 use crate::node::Node;
+use crate::records::Records;
+use crate::records::alarms::NewAlarm;
+
+const SHELVED_MINUTES_MAX: u32 = 24 * 60;
+const REASON_CHARS_MAX: usize = 200;
+const INPUT: &str = "input";
+
+/// A contact that bounces raises one alarm.
+static INPUTS: Mutex<()> = Mutex::const_new(());
 
 /// Who did something, and when.
 #[derive(Debug, Serialize, Deserialize)]
@@ -45,6 +63,47 @@ pub(crate) struct AlarmAnswer {
     pub(crate) text_en: String,
     pub(crate) acknowledged: Option<SignedBy>,
     pub(crate) cleared_ms: Option<u64>,
+    #[serde(flatten)]
+    pub(crate) more: AlarmDetails,
+}
+
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct AlarmDetails {
+    pub(crate) level: Option<Level>,
+    pub(crate) station: Option<StationId>,
+    /// That it offers.
+    pub(crate) plan: Option<PlanId>,
+    pub(crate) started_plan: bool,
+    pub(crate) cameras: Vec<CameraId>,
+    /// The same for alarms that have tripped together.
+    pub(crate) flood: Option<RecordId>,
+    pub(crate) shelved: Option<ShelvingAnswer>,
+    /// People are rung for it, or were.
+    pub(crate) called: bool,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct ShelvingAnswer {
+    #[serde(flatten)]
+    pub(crate) by: SignedBy,
+    pub(crate) until_ms: u64,
+    pub(crate) reason: String,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ShelveRequest {
+    /// 0 brings it back.
+    pub(crate) minutes: u32,
+    #[serde(default)]
+    pub(crate) reason: String,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct InputState {
+    pub(crate) active: bool,
 }
 
 /// Those that are not yet both acknowledged and cleared, the newest first.
@@ -55,22 +114,45 @@ pub(crate) struct AlarmsAnswer {
 
 fn answer(directory: &Directory, id: RecordId, alarm: &Alarm) -> Option<AlarmAnswer> {
     let raised = alarm.raised.as_ref()?;
-    let seen = alarm.acknowledged.as_ref();
+    let (seen, cause) = (alarm.acknowledged.as_ref(), &raised.cause);
+    let began = |is_it: fn(AlarmStage) -> bool| {
+        alarm.escalations.iter().any(|one| one.run.is_some() && is_it(one.stage))
+    };
+    let shelved = alarm.shelved(clock_and_random::wall()).map(|one| ShelvingAnswer {
+        by: SignedBy::new(directory, one.at, one.who.as_ref()),
+        until_ms: one.until.0,
+        reason: one.reason.clone(),
+    });
     Some(AlarmAnswer {
         id: id.to_string(),
-        site: raised.site.to_string(),
+        site: cause.home.as_ref().unwrap_or(&raised.site).to_string(),
         kind: raised.kind.clone(),
         raised_ms: raised.at.0,
         text_zh: raised.text.zh.clone(),
         text_en: raised.text.en.clone(),
         acknowledged: seen.map(|(at, who)| SignedBy::new(directory, *at, Some(who))),
         cleared_ms: alarm.cleared().map(|at| at.0),
+        more: AlarmDetails {
+            level: cause.level,
+            station: cause.station.clone(),
+            plan: cause.plan.clone(),
+            started_plan: began(|stage| stage == AlarmStage::Plan),
+            cameras: cause.cameras.clone(),
+            flood: None,
+            shelved,
+            called: began(|stage| matches!(stage, AlarmStage::Call(_))),
+        },
     })
 }
 
 pub(crate) fn shown(node: &Node) -> AlarmsAnswer {
     let (directory, open) = (node.directory(), node.records.alarms());
-    let all = open.iter().filter_map(|(id, one)| answer(&directory, *id, one));
+    let floods: BTreeMap<RecordId, RecordId> = floods(&open).into_iter().collect();
+    let all = open.iter().filter_map(|(id, one)| {
+        let mut answer = answer(&directory, *id, one)?;
+        answer.more.flood = floods.get(id).copied();
+        Some(answer)
+    });
     let concerns = |one: &AlarmAnswer| {
         one.site == node.config.site.as_str() || ![SITE_LOST, CUT_OFF].contains(&&*one.kind)
     };
@@ -81,19 +163,98 @@ pub(crate) async fn list(State(node): Shared) -> Json<AlarmsAnswer> {
     Json(shown(&node))
 }
 
+fn unknown() -> Problem {
+    let detail =
+        "没有这条告警，请刷新；见 weir alarm list / there is no such alarm; see weir alarm list";
+    Problem::new(StatusCode::NOT_FOUND, "alarm-unknown", "告警不存在 / no such alarm", detail)
+}
+
 pub(crate) async fn acknowledge(
     State(node): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
 ) -> Result<Json<AlarmAnswer>, Problem> {
-    let unknown = || {
-        let detail = "没有这条告警，请刷新；见 weir alarm list / there is no such alarm; see weir alarm list";
-        Problem::new(StatusCode::NOT_FOUND, "alarm-unknown", "告警不存在 / no such alarm", detail)
-    };
     let who = author(&node, &headers)?.person.ok_or_else(Problem::who)?;
     let id = id.parse().map_err(|_| unknown())?;
     let alarm = node.records.acknowledge(id, who).await?;
     alarm.and_then(|alarm| answer(&node.directory(), id, &alarm)).map(Json).ok_or_else(unknown)
+}
+
+pub(crate) async fn shelve(
+    State(node): Shared,
+    Path(id): Path<String>,
+    headers: HeaderMap,
+    Json(ShelveRequest { minutes, reason }): Json<ShelveRequest>,
+) -> Result<Json<AlarmAnswer>, Problem> {
+    let (who, id) = (
+        author(&node, &headers)?.person.ok_or_else(Problem::who)?,
+        id.parse().map_err(|_| unknown())?,
+    );
+    let (directory, known) = (node.directory(), node.records.get::<Alarm>(id).await?);
+    let raised = known.raised.ok_or_else(unknown)?;
+    may_command(&directory, &who, raised.cause.home.as_ref().unwrap_or(&raised.site))?;
+    if minutes > SHELVED_MINUTES_MAX {
+        return Err(Problem::bad_request(format!(
+            "最多搁置 {SHELVED_MINUTES_MAX} 分钟，请缩短 / an alarm is shelved for {SHELVED_MINUTES_MAX} \
+             minutes at \
+             most; choose less"
+        )));
+    }
+    let reason = limited("reason", &reason, (minutes > 0).into(), REASON_CHARS_MAX)?;
+    let until = clock_and_random::wall().plus_ms(u64::from(minutes) * 60_000);
+    let alarm = node.records.shelve(id, who, until, reason).await?;
+    alarm.and_then(|alarm| answer(&directory, id, &alarm)).map(Json).ok_or_else(unknown)
+}
+
+/// The same state again changes nothing.
+pub(crate) async fn set_input(
+    State(node): Shared,
+    Path(id): Path<String>,
+    headers: HeaderMap,
+    Json(state): Json<InputState>,
+) -> Result<Json<InputState>, Problem> {
+    let (directory, own) = (node.directory(), &node.config.site);
+    let Some(input) = directory.alarm_input(&id).filter(|input| input.site.as_ref() == Some(own))
+    else {
+        let detail = format!(
+            "本站点没有告警输入 {id:?}；请核对，或发往其所在站点的节点 / this site has no alarm input {id:?}; check it, \
+             or send it to a node of its site"
+        );
+        return Err(Problem::new(
+            StatusCode::NOT_FOUND,
+            "alarm-input-unknown",
+            "输入不存在 / no such input",
+            detail,
+        ));
+    };
+    author(&node, &headers)?.person.map_or(Ok(()), |who| may_command(&directory, &who, own))?;
+    let (_alone, key, open) = (INPUTS.lock().await, format!("{INPUT}/{id}"), node.records.alarms());
+    let active =
+        open.iter().find(|(_, alarm)| alarm.active().is_some_and(|one| one.cause.key == key));
+    match (active, state.active) {
+        (Some((id, _)), false) => {
+            node.records
+                .change_alarm(*id, Default::default(), |_| Some(AlarmEvent::Cleared))
+                .await?;
+        }
+        (None, true) => {
+            let text = BilingualText {
+                en: input.name_en.unwrap_or_else(|| input.name.clone()),
+                zh: input.name,
+            };
+            let (level, plan, cameras) = (input.alarm.level(), input.plan, input.cameras);
+            let alarm = NewAlarm {
+                kind: INPUT,
+                text,
+                cause: AlarmCause { key, level, plan, cameras, ..AlarmCause::default() },
+            };
+            if !node.records.raise_with(Records::new_alarm_id(), alarm, &directory).await {
+                return Err(RecordError::Unrecorded.into());
+            }
+        }
+        _ => {}
+    }
+    Ok(Json(state))
 }
 
 impl From<RecordError> for Problem {

@@ -124,6 +124,7 @@ pub(super) fn limited(key: &str, text: &str, least: usize, most: usize) -> Resul
             ("note", "备注"),
             ("title", "名称"),
             ("words", "关键词"),
+            ("reason", "原因"),
         ];
         let zh = labels.iter().find(|(known, _)| *known == key).map_or("内容", |(_, zh)| zh);
         Problem::bad_request(format!(

@@ -16,7 +16,7 @@ use weir_media::sip::{CarrierStatus, LineState, SipCounters};
 use weir_media::softphone::PhoneStats;
 use weir_ops::{
     CarrierReading, ConditionReading, ConsolesReading, Counted, IntersiteReading, MediaReading,
-    PeerReading, Reading, RecordsReading, SoundsReading, VideoReading,
+    PeerReading, Reading, RecordsReading, SoundsReading, VideoReading, WaterReading,
 };
 use weir_transport::PeerStatus;
 
@@ -119,6 +119,7 @@ fn reading(node: &Node) -> Reading {
         deaths: deaths(node),
         condition: ConditionReading::default(),
         records: records(node),
+        water: water(node),
         queues: node.telephony.as_ref().map(|own| own.hotline.reading()).unwrap_or_default(),
     }
 }
@@ -164,6 +165,28 @@ fn records(node: &Node) -> RecordsReading {
             ("answered", load(&node.roll_calls.answered)),
             ("missed", load(&node.roll_calls.missed)),
         ],
+    }
+}
+
+fn water(node: &Node) -> WaterReading {
+    let (book, now) = (node.water.book(), crate::clock_and_random::wall());
+    let held: Vec<_> = book.iter().filter(|(_, station)| node.water.holds(station)).collect();
+    let state = node.water.state();
+    let stale = held.iter().filter(|(id, station)| {
+        let newest = state.statuses.get(*id).and_then(|status| status.newest);
+        newest.is_none_or(|at| now.since(at) > u64::from(station.stale_after_s) * 1_000)
+    });
+    WaterReading {
+        stations: held.len() as u64,
+        stations_stale: stale.count() as u64,
+        frames: state
+            .remarks
+            .counts
+            .iter()
+            .map(|(fate, count)| (fate.words()[0], *count))
+            .collect(),
+        readings: vec![("good", state.added - state.marked), ("marked", state.marked)],
+        database_up: state.database.as_ref().map(|one| one.problem.is_none()),
     }
 }
 

@@ -44,6 +44,9 @@ pub(crate) struct IncidentRequest {
     pub(crate) from_ms: Option<u64>,
     /// `None`: it goes on.
     pub(crate) until_ms: Option<u64>,
+    /// The one that was changed. If the incident has another by now, nothing is changed.
+    #[serde(default)]
+    pub(crate) revision: Option<u64>,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -53,6 +56,7 @@ pub(crate) struct IncidentAnswer {
     pub(crate) sites: Vec<SiteId>,
     pub(crate) from_ms: u64,
     pub(crate) until_ms: Option<u64>,
+    pub(crate) revision: u64,
     pub(crate) opened: Option<SignedBy>,
     pub(crate) may_write: bool,
 }
@@ -168,6 +172,7 @@ impl<'a> AskedIncident<'a> {
             sites: extent.sites.clone(),
             from_ms: extent.from.0,
             until_ms: extent.until.map(|until| until.0),
+            revision: self.defined.revision,
             opened: self
                 .record
                 .opened
@@ -305,6 +310,12 @@ pub(crate) async fn change(
     let title = limited("title", &request.title, 1, TITLE_CHARS_MAX)?;
     let extent = extent(&node, who, &request, Some(&known.extent))?;
     if (&title, &extent) != (&known.title, &known.extent) {
+        if request.revision.is_some_and(|seen| seen != known.revision) {
+            return Err(conflict(
+                "他人刚修改了该事件，请查看后重新保存 / somebody has just changed this incident; look at it \
+                 and save again",
+            ));
+        }
         let (to, revision) =
             ([asked.told(), extent.sites.clone()].concat(), known.revision.saturating_add(1));
         write(

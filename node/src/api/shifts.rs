@@ -217,6 +217,14 @@ impl<'a> DutyRequest<'a> {
                  somebody else"
             )));
         }
+        let signs = shift.planned.team.on_duty().any(|one| one == planned);
+        if signs && by != planned && may_command(&self.directory, by, &self.site).is_err() {
+            return Err(conflict(format!(
+                "{by_name} 在本站没有值班或调度角色，无法写日志和签字交班；请另选他人，或请管理员授予角色 / \
+                 {by_name} has no role at this site, and could neither write the log nor sign the \
+                 hand-over; choose somebody else, or have a role granted"
+            )));
+        }
         let known = shift.record.replaced.get(planned).map_or(0, |(revision, ..)| *revision);
         let (planned, by, revision) = (planned.clone(), by.clone(), known.saturating_add(1));
         Ok(Some(ShiftChange::Replaced { planned, by, revision }))

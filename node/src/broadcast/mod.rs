@@ -36,7 +36,7 @@ const ORDER_WINDOW_MS: u64 = 120_000;
 /// For a site's answer, and for its order and its voice to meet.
 const START_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// What a node needs to order a broadcast; it is whole only after telephony has started.
+/// What a node needs to send intents of its own; it is whole only after telephony has started.
 pub(crate) struct OrderSender {
     pub(crate) me: NodeId,
     pub(crate) identity: Arc<Identity>,
@@ -44,16 +44,26 @@ pub(crate) struct OrderSender {
     pub(crate) own_site: watch::Receiver<Arc<SiteView>>,
 }
 
+impl OrderSender {
+    /// `None`: too many are on their way.
+    pub(crate) async fn send(&self, intent: Intent) -> Option<Delivery> {
+        let bytes = codec::encode(&intent).ok()?;
+        let signature = self.identity.sign(&bytes).to_vec();
+        let signed = SignedIntent::new(bytes, signature, self.me);
+        self.outbox.send::<Runtime>(intent, signed, START_TIMEOUT).await.ok()
+    }
+}
+
 /// See the module; clones share it.
 #[derive(Clone, Default)]
 pub(crate) struct Broadcasts {
     pub(crate) feeds: LiveFeeds,
     pub(crate) selections: Selections,
-    sender: Arc<OnceLock<OrderSender>>,
+    sender: Arc<OnceLock<Arc<OrderSender>>>,
 }
 
 impl Broadcasts {
-    pub(crate) fn start(&self, sender: OrderSender) {
+    pub(crate) fn start(&self, sender: Arc<OrderSender>) {
         // There is one for the node's life.
         let _ = self.sender.set(sender);
     }
@@ -73,11 +83,8 @@ impl Broadcasts {
             not_after: now.plus_ms(ORDER_WINDOW_MS),
             attempt: 1,
         };
-        let bytes = codec::encode(&intent).ok()?;
-        let signature = sender.identity.sign(&bytes).to_vec();
-        let signed = SignedIntent::new(bytes, signature, sender.me);
-        let delivery = sender.outbox.send::<Runtime>(intent, signed, START_TIMEOUT).await;
-        let has_started = matches!(delivery, Ok(Delivery::Judged(IntentStatus::Started { .. })));
+        let delivery = sender.send(intent).await;
+        let has_started = matches!(delivery, Some(Delivery::Judged(IntentStatus::Started { .. })));
         if !has_started {
             tracing::warn!(site = %part.site, ?delivery, "喊话未能开始 / a live broadcast did not start");
         }

@@ -96,6 +96,29 @@ pub(crate) enum AlarmCommand {
         /// As `weir alarm list` shows it / 告警编号
         id: String,
     },
+    /// Let nobody be rung for one for a while; needs --as / 暂时搁置告警，须用 --as 具名
+    Shelve {
+        #[command(flatten)]
+        target: Target,
+        /// As `weir alarm list` shows it / 告警编号
+        id: String,
+        /// Up to 1440; 0 brings it back / 分钟数，0 为取消搁置
+        #[arg(long)]
+        minutes: u32,
+        /// Why / 原因
+        #[arg(long, default_value = "", hide_default_value = true)]
+        reason: String,
+    },
+    /// Report a contact, a button or a camera's detection / 报告触点、按钮或摄像机侦测的状态
+    Input {
+        #[command(flatten)]
+        target: Target,
+        /// An `[[alarm_input]]` of this site / 告警输入编号
+        id: String,
+        /// Whether it is active / 是否触发
+        #[arg(value_parser = ["on", "off"])]
+        state: String,
+    },
 }
 
 #[derive(Debug, Args)]

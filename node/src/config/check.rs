@@ -20,6 +20,7 @@ use super::{Config, SipConfig, address};
 use crate::effects::sms::Gateway;
 use crate::folder::DataFolder;
 use crate::host::secret_files;
+use crate::water::passwords::StationPasswords;
 use crate::web::certificate;
 use crate::{camera_passwords, clock_and_random, failover};
 pub(crate) use reader::kept_out;
@@ -157,9 +158,20 @@ pub(crate) fn while_running(config: &Config) -> Vec<BilingualText> {
     let site = config.site_in_file.as_ref().map(|file| other_site(file, &config.site));
     let sms = config.sms.as_ref().and_then(|sms| Gateway::open(sms).err());
     let sms = sms.map(|error| both("[sms]", &format!("{error:#}")));
-    let rest = tls(config, clock_and_random::wall()).into_iter().chain(sms).chain(copied(config));
+    let rest = tls(config, clock_and_random::wall())
+        .into_iter()
+        .chain(sms)
+        .chain(copied(config))
+        .chain(gauges(config));
     let named = site.into_iter().chain(ports(config)).chain(addresses(config));
     named.chain(rest).collect()
+}
+
+fn gauges(config: &Config) -> impl Iterator<Item = BilingualText> {
+    let passwords = config.gauges.passwords.as_deref().map(StationPasswords::read);
+    let login = config.gauges.database.as_ref().and_then(|one| one.login().err());
+    let errors = passwords.and_then(Result::err).into_iter().chain(login);
+    errors.map(|error| both("[gauges]", &format!("{error:#}")))
 }
 
 /// With these a node does not start.

@@ -1,7 +1,6 @@
 //! What a site does for its duty room by itself: it notes who has the shift, watches for lost
-//! sites, rings the shift for alarms, and takes part in roll calls.
+//! sites, and takes part in roll calls.
 
-mod alarm_calls;
 pub(crate) mod lost_sites;
 pub(crate) mod roll_calls;
 
@@ -60,9 +59,8 @@ impl Duty {
         let (duty, stop) = (self.clone(), stop.clone());
         tasks.spawn(async move {
             let all = async {
-                let (alarms, roll_calls) =
-                    (duty.ring_for_alarms(&stop), duty.follow_roll_calls(&stop));
-                tokio::join!(duty.follow_shifts(), duty.watch_other_sites(), alarms, roll_calls)
+                let roll_calls = duty.follow_roll_calls(&stop);
+                tokio::join!(duty.follow_shifts(), duty.watch_other_sites(), roll_calls)
             };
             stop.run_until_cancelled(all).await;
         });

@@ -213,7 +213,17 @@ impl People {
         ack: u8,
     ) -> (BTreeMap<Codec, Clip>, bool) {
         let agreed = self.agreed.borrow().state.clone();
-        let mut said = self.sounds.playable_in(&agreed, version, sound).await;
+        // An alarm's words belong to no plan, and are spoken now.
+        let typed = match sound {
+            Sound::Text(text) if version == Hash::default() => {
+                self.sounds.typed(&agreed, text).await.ok()
+            }
+            _ => None,
+        };
+        let mut said = match typed {
+            Some(typed) => typed,
+            None => self.sounds.playable_in(&agreed, version, sound).await,
+        };
         let missing = said.is_siren;
         if missing {
             // A siren tells a person on the telephone nothing.
@@ -467,14 +477,17 @@ fn join(first: &Clip, second: &Clip) -> Option<Clip> {
 /// The number and name that people see, and call when they have missed it: the site's duty desk,
 /// or its duty room where there is no such telephone.
 fn shown(directory: &Directory, site: &SiteId) -> (String, String) {
-    let site = directory.sites.get(site);
-    let prefix = site.map(|site| site.prefix.clone()).unwrap_or_default();
-    let name = site.map(|site| site.name_zh.clone()).unwrap_or_default();
-    let desk = format!("{prefix}001");
+    let known = directory.sites.get(site);
+    let name = known.map(|site| site.name_zh.clone()).unwrap_or_default();
+    let desk = format!("{}001", known.map_or("", |site| &site.prefix));
     match directory.extensions.contains_key(desk.as_str()) {
         true => (desk, name),
-        false => (format!("{prefix}000"), name),
+        false => (duty_room(directory, site), name),
     }
+}
+
+fn duty_room(directory: &Directory, site: &SiteId) -> String {
+    format!("{}000", directory.sites.get(site).map_or("", |site| &site.prefix))
 }
 
 #[cfg(test)]

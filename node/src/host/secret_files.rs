@@ -45,6 +45,8 @@ fn exposed(config: &Config) -> impl Iterator<Item = PathBuf> {
     let named = [
         config.cameras.as_ref().and_then(|cameras| cameras.secrets.as_deref()),
         config.sms.as_ref().and_then(|sms| sms.token.as_deref()),
+        config.gauges.passwords.as_deref(),
+        config.gauges.database.as_ref().and_then(|one| one.password_file.as_deref()),
         config.tls.as_ref().map(|tls| tls.key.as_path()),
     ];
     let named = named.into_iter().flatten().map(Path::to_owned);

@@ -71,7 +71,8 @@ impl ReportContext<'_> {
         }
         let (zh, en) = heading.kind.label();
         let cells = vec![
-            self.moment(heading.at_ms),
+            // A word processor would break the line in the middle of the hour.
+            self.time(heading.at_ms, "%Y-%m-%d\n%H:%M:%S"),
             self.site(&heading.site),
             self.pick(zh, en),
             texts.join("\n"),

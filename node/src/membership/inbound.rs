@@ -7,6 +7,7 @@ use tokio_util::task::TaskTracker;
 use weir_consensus::disk::RocksDisk;
 use weir_consensus::live::{LiveRequest, LiveValues};
 use weir_consensus::net::{Pipe, QuicTransport};
+use weir_consensus::series::changes::SeriesRequest;
 use weir_consensus::site::{IntentGate, ShipOpening, SiteRequest};
 use weir_media::failover::HandoverMessage;
 use weir_media::intersite::{IntersiteMessage, IntersiteStream};
@@ -15,6 +16,7 @@ use weir_model::codec::{self, Stored};
 use weir_model::id::NodeId;
 use weir_transport::{Class, FrameStream, Handler, JoinAnswer, JoinRequest};
 
+use super::budget::Budget;
 use super::indirect_liveness::LivenessQuery;
 use super::renewal::{Certificates, RenewalRequest};
 use super::{admission, indirect_liveness, renewal};
@@ -34,6 +36,7 @@ use crate::telephony::sites::Sites;
 use crate::telephony::trunk_passwords::TrunkPasswordsMessage;
 use crate::telephony::video::NodeVideo;
 use crate::telephony::voicemail::VoiceMessagesMessage;
+use crate::water::{Water, fetching};
 use crate::web::other_consoles::{self, ConsoleMessage, ConsoleUrl};
 
 type BoxFuture<T> = std::pin::Pin<Box<dyn Future<Output = T> + Send>>;
@@ -50,6 +53,8 @@ pub(crate) struct Receivers {
     pub(crate) recordings: Arc<Recordings>,
     pub(crate) incident_pictures: Arc<IncidentPictures>,
     pub(crate) live: LiveValues,
+    pub(crate) water: Arc<Water>,
+    pub(crate) budget: Arc<Budget>,
     pub(crate) console: Option<ConsoleUrl>,
     /// Where the node's file has `[pair]`, soon after the start.
     pub(crate) pair: Arc<OnceLock<Pairing>>,
@@ -85,6 +90,7 @@ async fn confer(node: &Receivers, from: NodeId, body: Bytes) -> Bytes {
 async fn answer_others(node: &Receivers, from: NodeId, body: &Bytes) -> Bytes {
     match body.first().copied() {
         Some(ConsoleMessage::KIND) => other_consoles::answer(node.console.as_ref()),
+        Some(SeriesRequest::KIND) => fetching::answer(&node.water, &node.budget, from, body).await,
         Some(StillRequest::KIND) => node.incident_pictures.answer(from, body).await,
         _ => node.consensus.serve_call(from, body).await,
     }

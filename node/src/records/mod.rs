@@ -1,6 +1,7 @@
 //! Records at this node: the table, what of it screens show all the time, and the one way to write
 //! an event.
 
+pub(crate) mod alarms;
 pub(crate) mod delivery;
 pub(crate) mod runs;
 pub(crate) mod sessions;
@@ -15,18 +16,16 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_consensus::disk::RocksDisk;
 use weir_consensus::site::{InboxFull, RecordError, RecordTable, Site, open_test};
-use weir_dispatch::alarm::{Alarm, AlarmEvent};
+use weir_dispatch::alarm::Alarm;
 use weir_dispatch::emergency_mode::{EmergencyMode, EmergencyModeEvent};
 use weir_dispatch::roll_call::RollCall;
 use weir_dispatch::shift::Shift;
 use weir_media::recording::Recording;
-use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::Directory;
 use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
 use weir_model::journal::{About, RecordEvent};
 use weir_model::record::{RecordHeader, RecordState};
 
-use crate::clock_and_random;
 use crate::telephony::hotline::record::QueueRecord;
 use crate::telephony::sites::Sites;
 
@@ -71,6 +70,8 @@ pub(crate) struct Records {
     own: SiteId,
     table: Arc<OnceLock<RecordTable<RocksDisk>>>,
     alarms: Arc<watch::Sender<OpenAlarms>>,
+    /// So that an older list of alarms never replaces a newer one.
+    showing: Arc<tokio::sync::Mutex<()>>,
     modes: Arc<watch::Sender<EmergencyModes>>,
     /// The site's current shift and the next, by their starts: calls cannot wait for the disk.
     shifts: Arc<watch::Sender<BTreeMap<WallMs, Shift>>>,
@@ -78,8 +79,8 @@ pub(crate) struct Records {
 
 impl Records {
     pub(crate) fn new(own: SiteId) -> Self {
-        let (table, alarms, modes, shifts) = Default::default();
-        Self { own, table, alarms, modes, shifts }
+        let (table, alarms, showing, modes, shifts) = Default::default();
+        Self { own, table, alarms, showing, modes, shifts }
     }
 
     pub(crate) async fn start(
@@ -102,6 +103,7 @@ impl Records {
         let _ = self.table.set(table.clone());
         self.show_modes().await;
         let directory = sites.agreed.borrow().state.directory.clone();
+        self.show_alarms().await;
         self.load_shifts(&directory).await;
         tasks.spawn(table.clone().follow(stop.clone()));
         tasks.spawn(delivery::deliver(table.clone(), sites.clone(), stop.clone()));
@@ -165,6 +167,7 @@ impl Records {
     /// What cannot be read stays as it was shown.
     async fn show_alarms(&self) {
         let Ok(table) = self.table() else { return };
+        let _alone = self.showing.lock().await;
         if let Ok(open) = table.open(None, ALARMS_MAX).await {
             self.alarms.send_replace(Arc::new(open));
         }
@@ -183,6 +186,10 @@ impl Records {
         self.alarms.borrow().clone()
     }
 
+    pub(crate) fn alarm_changes(&self) -> watch::Receiver<OpenAlarms> {
+        self.alarms.subscribe()
+    }
+
     pub(crate) fn emergency_modes(&self) -> watch::Receiver<EmergencyModes> {
         self.modes.subscribe()
     }
@@ -190,40 +197,6 @@ impl Records {
     /// Of this node's own site.
     pub(crate) fn is_emergency_mode(&self) -> bool {
         self.modes.borrow().contains_key(&self.own)
-    }
-
-    /// Ids of newer alarms sort first.
-    pub(crate) fn new_alarm_id() -> RecordId {
-        let mut id = clock_and_random::mint().unwrap_or_default();
-        id[..8].copy_from_slice(&(!clock_and_random::wall().0).to_be_bytes());
-        RecordId(id)
-    }
-
-    pub(crate) async fn raise(&self, id: RecordId, kind: &str, text: BilingualText) {
-        tracing::warn!(kind, "{text}");
-        let raised = RecordChange::<Alarm>::new(id, AlarmEvent::Raised { kind: kind.to_owned() });
-        let header = RecordHeader { listed: Some(clock_and_random::wall()), ..raised.header };
-        self.write_or_log(RecordChange { header, texts: vec![text.zh, text.en], ..raised }).await;
-    }
-
-    pub(crate) async fn clear(&self, id: RecordId) {
-        self.write_or_log(RecordChange::<Alarm>::new(id, AlarmEvent::Cleared)).await;
-    }
-
-    /// `None`: there is no such alarm. Who comes second changes nothing.
-    pub(crate) async fn acknowledge(
-        &self,
-        id: RecordId,
-        who: PersonId,
-    ) -> Result<Option<Alarm>, RecordError> {
-        let alarm: Alarm = self.get(id).await?;
-        let Some(raised) = &alarm.raised else { return Ok(None) };
-        if alarm.acknowledged.is_none() {
-            let seen = RecordChange::<Alarm>::new(id, AlarmEvent::Acknowledged);
-            self.write(seen.by(Some(who)).to([raised.site.clone()])).await?;
-            self.show_alarms().await;
-        }
-        self.get(id).await.map(Some)
     }
 
     /// Another site does so as soon as it hears of it. All are told: any may switch it next.

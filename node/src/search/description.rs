@@ -9,7 +9,7 @@ use weir_dispatch::plan::RunFact;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::{PAGE_PREFIX, StepKind};
 use weir_model::id::{ActivationId, IncidentId, PersonId, RecordId};
-use weir_model::intent::IntentBody;
+use weir_model::intent::{AlarmResponse, IntentBody};
 use weir_model::journal::{About, Fact, FactBody, RecordEvent, Target};
 
 use crate::api::fact_text::{self, Context};
@@ -220,6 +220,9 @@ fn kinds_of_run(body: &FactBody, run: &ActivationId, about: &Context<'_>) -> Vec
         StepKind::VideoPull(_) => Some(FactKind::Picture),
         StepKind::Delay { .. } | StepKind::Confirm(_) => None,
     });
+    if about.launched(run).is_some_and(|(plan, ..)| AlarmResponse::is_plan_of_one(plan)) {
+        return vec![FactKind::Alarm];
+    }
     let is_page =
         about.launched(run).is_some_and(|(plan, ..)| plan.as_str().starts_with(PAGE_PREFIX));
     of_step.into_iter().chain([if is_page { FactKind::Page } else { FactKind::Plan }]).collect()
@@ -230,6 +233,7 @@ fn kinds(body: &FactBody, about: &Context<'_>) -> Vec<FactKind> {
         return kinds_of_run(body, &run, about);
     }
     vec![match body {
+        _ if fact_text::is_live_page(body) => FactKind::Page,
         _ if body.call().is_some() => FactKind::Call,
         _ if body.conference().is_some() => FactKind::Conference,
         FactBody::IntentReceived { .. } | FactBody::IntentJudged { .. } => FactKind::Plan,

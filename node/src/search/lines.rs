@@ -74,8 +74,19 @@ impl FactFilter {
     }
 
     pub(crate) fn query(&self) -> FactQuery {
-        let words: BTreeSet<Term> = self.words().iter().flat_map(|word| word_terms(word)).collect();
-        let words = words.into_iter().take(TERMS_MAX).map(|term| vec![term]);
+        self.query_with_names(&[])
+    }
+
+    /// The index has the names that people had then. So a word that is somebody's name today also
+    /// finds what is tagged with that person.
+    fn query_with_names(&self, people: &[(String, PersonId)]) -> FactQuery {
+        let choices = |word: &String| {
+            let named = people.iter().filter(|(name, _)| name == word).take(TERMS_MAX);
+            let tags: Vec<Term> = named.map(|(_, id)| description::person_term(id)).collect();
+            word_terms(word).into_iter().map(move |term| [&[term], tags.as_slice()].concat())
+        };
+        let words: BTreeSet<Vec<Term>> = self.words().iter().flat_map(choices).collect();
+        let words = words.into_iter().take(TERMS_MAX);
         FactQuery { terms: words.chain(self.tags()).collect(), times: self.times.clone() }
     }
 }
@@ -93,7 +104,11 @@ impl JournalSearch {
         before: Option<FactPlace>,
         (count, within): (usize, Duration),
     ) -> Result<(Vec<JournalLine>, Option<FactPlace>), RecordError> {
-        let (mut query, words, began) = (filter.query(), filter.words(), Instant::now());
+        let (words, began) = (filter.words(), Instant::now());
+        let directory = self.agreed.borrow().state.directory.clone();
+        let people = directory.people.values().filter(|_| !words.is_empty());
+        let people: Vec<_> = people.map(|one| (folded(&one.name), one.id.clone())).collect();
+        let mut query = filter.query_with_names(&people);
         if let Some((at, _)) = before {
             query.times = *query.times.start()..=at.min(*query.times.end());
         }

@@ -15,7 +15,7 @@ use weir_dispatch::plan::ActivationStatus;
 use weir_model::directory::PAGE_PREFIX;
 use weir_model::directory::{AudioFile, Directory, Lang, Plan, Sound};
 use weir_model::id::{AudioId, Hash, PlanId, WallMs};
-use weir_model::intent::LIVE_PLAN;
+use weir_model::intent::{AlarmResponse, LIVE_PLAN};
 
 use crate::clock_and_random;
 
@@ -154,7 +154,10 @@ impl Versions {
 
     /// The words of a run.
     pub(crate) fn of(&self, run: &ActivationStatus) -> SpokenWords {
-        if run.typed.is_some() || run.plan.as_str() == LIVE_PLAN {
+        if run.typed.is_some()
+            || run.plan.as_str() == LIVE_PLAN
+            || AlarmResponse::is_plan_of_one(&run.plan)
+        {
             return SpokenWords::typed(run.typed.clone());
         }
         let known = self.known();

@@ -17,9 +17,11 @@ use super::supervision::SupervisorCall;
 use crate::broadcast::{BroadcastCall, Broadcasts};
 use crate::records::Records;
 use crate::sounds::Sounds;
+use crate::water::{self, Water};
 
 const SUPERVISORS_MAX: usize = 32;
 const BROADCASTS_MAX: usize = 32;
+const READINGS_MAX: usize = 32;
 const TAKER_TIMEOUT: Duration = Duration::from_millis(500);
 const BUSY: &str = "本站繁忙，请稍后再拨 / this site is busy; dial again in a moment";
 
@@ -30,6 +32,7 @@ pub(super) struct Answering {
     pub(super) activity: TelephoneActivity,
     pub(super) records: Records,
     pub(super) broadcasts: Broadcasts,
+    pub(super) water: Arc<Water>,
     pub(super) dialler: Dialler,
     pub(super) recorder: CallRecorder,
     pub(super) sites: Sites,
@@ -42,10 +45,15 @@ impl Answering {
     pub(super) async fn run(self, mut calls: mpsc::Receiver<IvrCall>) {
         let supervisors = Arc::new(Semaphore::new(SUPERVISORS_MAX));
         let broadcasts = Arc::new(Semaphore::new(BROADCASTS_MAX));
+        let readings = Arc::new(Semaphore::new(READINGS_MAX));
         while let Some(Some(call)) = self.stop.run_until_cancelled(calls.recv()).await {
             let code = StarCode::read(&call.to);
             if let Some(code) = code.clone().filter(StarCode::is_page) {
                 self.page(code, call, &broadcasts);
+                continue;
+            }
+            if let Some(code @ (StarCode::HearReading(_) | StarCode::TypeReading(_))) = code {
+                self.reading(code, call, &readings);
                 continue;
             }
             let Some(StarCode::Supervise(verb, target)) = code else {
@@ -74,6 +82,16 @@ impl Answering {
                 drop(permit);
             }));
         }
+    }
+
+    fn reading(&self, code: StarCode, call: IvrCall, permits: &Arc<Semaphore>) {
+        let Ok(permit) = permits.clone().try_acquire_owned() else { return call.refuse(503, BUSY) };
+        let answered =
+            water::telephone::answer(self.water.clone(), self.sounds.clone(), code, call);
+        self.tasks.spawn(self.stop.clone().run_until_cancelled_owned(async move {
+            answered.await;
+            drop(permit);
+        }));
     }
 
     fn page(&self, code: StarCode, call: IvrCall, permits: &Arc<Semaphore>) {

@@ -159,6 +159,7 @@ pub(crate) struct TelephonyParts<'a> {
     pub(crate) records: &'a Records,
     pub(crate) recorder: &'a CallRecorder,
     pub(crate) broadcasts: &'a Broadcasts,
+    pub(crate) water: &'a Arc<crate::water::Water>,
     pub(crate) tasks: &'a TaskTracker,
     pub(crate) stop: &'a CancellationToken,
 }

@@ -262,6 +262,7 @@ pub(super) async fn start(
         activity: activity.clone(),
         records: given.records.clone(),
         broadcasts: given.broadcasts.clone(),
+        water: given.water.clone(),
         dialler: dialler.clone(),
         recorder: given.recorder.clone(),
         sites: given.sites.clone(),

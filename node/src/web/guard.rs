@@ -29,6 +29,7 @@ const REST_TIMEOUT: Duration = Duration::from_secs(3);
 const BODY_BYTES: usize = 64 << 10;
 /// A directory change set and room, as on the Unix socket.
 const DIRECTORY_BYTES: usize = 4 << 20;
+const READINGS_BYTES: usize = 1 << 20;
 /// Three minutes as a compact disc has them.
 const RECORDING_BYTES: usize = 32 << 20;
 
@@ -104,7 +105,8 @@ async fn whole_body(request: Request, next: Next) -> Response {
     let most = match parts.uri.path() {
         "/api/v1/directory" => DIRECTORY_BYTES,
         "/api/v1/directory/draft" => DRAFT_MAX_BYTES,
-        "/api/v1/phone-book/import" => IMPORT_MAX_BYTES,
+        "/api/v1/phone-book/import" | "/api/v1/readings/import" => IMPORT_MAX_BYTES,
+        "/api/v1/readings" => READINGS_BYTES,
         path if path.starts_with("/api/v1/recordings/") => RECORDING_BYTES,
         _ => BODY_BYTES,
     };

@@ -213,7 +213,12 @@ pub(crate) fn see_alarm(asker: &Asker<'_>, Path(id): Path<String>) -> RightResul
     let alarm = alarms.iter().find(|(one, _)| id.parse() == Ok(*one));
     // One that is not shown is done with, or unknown: the handler says which.
     let raised = alarm.and_then(|(_, alarm)| alarm.raised.as_ref());
-    raised.map_or(Ok(()), |raised| asker.may(Action::Acknowledge, &raised.site))
+    raised.map_or(Ok(()), |raised| {
+        let home = raised.cause.home.as_ref().unwrap_or(&raised.site);
+        asker
+            .may(Action::Acknowledge, home)
+            .or_else(|_| asker.may(Action::Acknowledge, &raised.site))
+    })
 }
 
 /// To turn a site's emergency mode on and off: its duty officer too, who may be alone.

@@ -39,6 +39,7 @@ use crate::telephony::drain::Drain;
 use crate::telephony::sites::Sites;
 use crate::telephony::video::NodeVideo;
 use crate::telephony::{self, CallRecords, Telephony, calls, services};
+use crate::water::Water;
 
 fn leader(consensus: &Consensus) -> Arc<dyn Fn() -> Option<NodeId> + Send + Sync> {
     let consensus = consensus.clone();
@@ -61,6 +62,7 @@ pub(super) struct SiteMedia {
     pub(super) broadcasts: Broadcasts,
     pub(super) duty_room: Duty,
     pub(super) search: JournalSearch,
+    pub(super) water: Arc<Water>,
 }
 
 fn sites(
@@ -100,15 +102,12 @@ async fn sounds(
     Sounds::open(me, (&config.sounds(), natural), versions, tasks, stop).await
 }
 
+type MediaFoundation<'a> =
+    (NodeId, &'a Link, RocksDisk, &'a ActiveNodes, Option<site::IsActiveNode>);
+
 pub(super) async fn media(
     config: &Config,
-    (me, link, disk, duty, holds): (
-        NodeId,
-        &Link,
-        RocksDisk,
-        &ActiveNodes,
-        Option<site::IsActiveNode>,
-    ),
+    (me, link, disk, duty, holds): MediaFoundation<'_>,
     consensus: &Consensus,
     tasks: &TaskTracker,
     stop: &CancellationToken,
@@ -121,6 +120,7 @@ pub(super) async fn media(
     let gateway = Gateway::start(config.sms.as_ref());
     let records = Records::new(config.site.clone());
     let (recordings, begun) = Recordings::new(config.data.clone(), records.clone(), sites.clone());
+    let water = Water::open(disk.clone(), &sites, &records).await?;
     let given = telephony::TelephonyParts {
         config,
         agreed: consensus.view(),
@@ -131,6 +131,7 @@ pub(super) async fn media(
         gateway: &gateway,
         records: &records,
         broadcasts: &broadcasts,
+        water: &water,
         recorder: &rules::recorder(&recordings, &sounds, tasks, stop),
         tasks,
         stop,
@@ -168,6 +169,7 @@ pub(super) async fn media(
         records,
         recordings,
         broadcasts,
+        water,
     })
 }
 

@@ -23,6 +23,7 @@ const PEOPLE: u64 = 2_000;
 const BATCH: u64 = 1_000;
 const YEAR_MS: u64 = 365 * 86_400_000;
 const INDEX_PATIENCE: Duration = Duration::from_secs(1_800);
+const SCATTER: u128 = 0x9E37_79B9_7F4A_7C15_F39C_C060_5CED_C835;
 const SURNAMES: &str = "王李张刘陈杨黄赵吴周徐孙马朱胡郭何林罗高";
 const GIVEN: &str = "青松文慧国栋晓岚满仓燕飞春志强秀英建军丽";
 const MATTERS: [&str; 4] = ["闸门巡查正常", "库水位上涨", "左岸道路塌方", "gauge read by hand"];
@@ -56,7 +57,9 @@ fn caller(call: u64) -> String {
 
 fn fact(number: u64, at: WallMs) -> Result<FactBody> {
     let pair = number / 2;
-    let (id, is_first) = (u128::from(pair).to_be_bytes(), number.is_multiple_of(2));
+    // Any part of an id tells it from the others, as with random ones.
+    let (id, is_first) = (u128::from(pair).wrapping_mul(SCATTER), number.is_multiple_of(2));
+    let id = id.to_be_bytes();
     let (from, dialled, call) = (caller(pair), mobile(pair), CallId(id));
     let (activation, who) = (ActivationId(id), format!("p{}", number / 7 % PEOPLE).parse()?);
     Ok(match (number % BATCH, is_first) {

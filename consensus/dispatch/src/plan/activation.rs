@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use weir_model::directory::{Directory, Level, Plan, Sound, StepKind};
 use weir_model::id::{ActivationId, Hash, IntentId, PersonId, PlanId, SiteId, WallMs, ZoneId};
-use weir_model::intent::{Mode, OrderEffect};
+use weir_model::intent::{AlarmResponse, Mode, OrderEffect};
 use weir_model::journal::{ActivationEnd, StepState};
 
 use super::clock::Mono;
@@ -74,6 +74,11 @@ impl Activation {
 
     pub(super) fn nature(&self) -> OrderEffect {
         OrderEffect::of(self.level, self.mode)
+    }
+
+    /// An alarm's call or conference. It warns nobody of water, so drills go on beside it.
+    pub(super) fn is_for_alarm(&self) -> bool {
+        AlarmResponse::is_plan_of_one(&self.plan)
     }
 
     /// What its first step plays.

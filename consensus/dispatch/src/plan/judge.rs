@@ -170,6 +170,7 @@ impl PlanEngine {
             IntentBody::StopZone { activation, zone } => {
                 self.stop_zone(directory, intent, *activation, zone)
             }
+            IntentBody::Alarm(response) => self.respond(now, directory, intent, response),
             IntentBody::CallSeen { call } => {
                 let denied = IntentRefusal::Denied;
                 directory
@@ -192,6 +193,20 @@ impl PlanEngine {
         let plan = directory.plans.get(id).ok_or_else(unknown)?;
         let denied = IntentRefusal::Denied;
         directory.may_start(&intent.who, id, &self.site).map_err(denied)?;
+        self.start_plan(now, directory, intent, plan, version)
+    }
+
+    /// Whoever asks may start it.
+    pub(super) fn start_plan(
+        &self,
+        now: WallMs,
+        directory: &Directory,
+        intent: &Intent,
+        plan: &Plan,
+        version: Hash,
+    ) -> Verdict {
+        let id = &plan.id;
+        let unknown = || IntentRefusal::PlanUnknown { plan: id.clone() };
         let have = directory.plan_hash(id).ok().flatten().ok_or_else(unknown)?;
         if have != version {
             return Err(IntentRefusal::PlanVersion { plan: id.clone(), have }.into());
@@ -259,7 +274,11 @@ impl PlanEngine {
     }
 
     /// A run that may still be steered, in the mode that the intent names.
-    fn steered(&self, id: ActivationId, mode: Mode) -> Result<&Activation, IntentRefusal> {
+    pub(super) fn steered(
+        &self,
+        id: ActivationId,
+        mode: Mode,
+    ) -> Result<&Activation, IntentRefusal> {
         let unknown = IntentRefusal::ActivationUnknown { activation: id };
         let run = self.activations.get(&id).ok_or(unknown)?;
         match run.is_alive() {
@@ -392,6 +411,7 @@ fn steers(intent: &Intent, directory: &Directory) -> bool {
         IntentBody::Abort { .. }
         | IntentBody::StopZone { .. }
         | IntentBody::Confirm { .. }
+        | IntentBody::Alarm(_)
         | IntentBody::Repeat { .. } => true,
         IntentBody::Page { .. } | IntentBody::CallSeen { .. } => false,
     }

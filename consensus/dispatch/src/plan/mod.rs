@@ -5,6 +5,7 @@
 //! refuses to order anything late, twice, or without having written it down.
 
 mod activation;
+mod alarm_response;
 mod calls;
 mod clock;
 mod conference;

@@ -130,7 +130,8 @@ impl PlanEngine {
             return None;
         }
         let mut real = self.running().filter(|run| run.mode == Mode::Real && run.is_alive());
-        real.find(|run| run.plan == drill.plan || run.nature().warns()).map(|run| run.id)
+        real.find(|run| run.plan == drill.plan || (run.nature().warns() && !run.is_for_alarm()))
+            .map(|run| run.id)
     }
 
     /// Whether a warning that runs in the same zone, or for the same people,
@@ -392,7 +393,9 @@ impl PlanEngine {
 
     /// The real warning that runs here, if one does.
     pub(super) fn real_warning(&self) -> Option<ActivationId> {
-        let warns = |run: &&Activation| run.is_alive() && run.nature() >= OrderEffect::Warning;
+        let warns = |run: &&Activation| {
+            run.is_alive() && run.nature() >= OrderEffect::Warning && !run.is_for_alarm()
+        };
         self.running().find(warns).map(|run| run.id)
     }
 }

@@ -55,7 +55,7 @@ impl PlanEngine {
         self.start_page(now, directory, intent, run)
     }
 
-    fn start_page(
+    pub(super) fn start_page(
         &self,
         now: WallMs,
         directory: &Directory,
@@ -135,9 +135,11 @@ fn page_of(intent: &Intent) -> Option<PaPlay> {
     Some(PaPlay { zones, sound, repeat: repeat.clamp(1, most), evidence: Some(EVIDENCE) })
 }
 
-/// The zones and the one step of a page outside any plan; none for any other intent.
+/// The zones and the one step of a run outside any plan; none for any other intent.
 pub(super) fn step_of(intent: &Intent, directory: &Directory) -> Option<(Vec<ZoneId>, StepRun)> {
-    let page = page_of(intent)?;
+    let Some(page) = page_of(intent) else {
+        return Some((Vec::new(), super::alarm_response::step_of(intent)?));
+    };
     let zones = directory.resolve(&page.zones, &intent.home);
     let (id, kind) = (StepId::new("page").ok()?, StepKind::PaPlay(page));
     Some((zones, StepRun::of(&Step { id, kind, group: None, island_ok: true })))

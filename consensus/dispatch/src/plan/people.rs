@@ -322,7 +322,10 @@ impl PlanEngine {
             })),
             NextCallee::Call(person) => {
                 let known = directory.people.get(&person);
-                let numbers = known.map(|known| directory.callable(known)).unwrap_or_default();
+                let numbers = known.map_or_else(Vec::new, |known| match run.is_for_alarm() {
+                    true => self.alarm_numbers(directory, known),
+                    false => directory.callable(known),
+                });
                 let action = (!numbers.is_empty()).then(|| EffectAction::Call {
                     person: person.clone(),
                     member: due.member.clone(),

@@ -3,7 +3,7 @@
 
 use weir_model::directory::Directory;
 use weir_model::id::{ActivationId, Hash, PlanId, SiteId, WallMs};
-use weir_model::intent::{IntentBody, IntentStatus};
+use weir_model::intent::{AlarmAction, AlarmResponse, IntentBody, IntentStatus};
 use weir_model::journal::{Fact, FactBody};
 
 use super::mirror::Mirror;
@@ -29,7 +29,15 @@ impl RunFact {
                 let intent = signed.open().ok()?;
                 let starts = matches!(
                     intent.body,
-                    IntentBody::Launch { .. } | IntentBody::Page { .. } | IntentBody::Broadcast(_)
+                    IntentBody::Launch { .. }
+                        | IntentBody::Page { .. }
+                        | IntentBody::Broadcast(_)
+                        | IntentBody::Alarm(AlarmResponse {
+                            action: AlarmAction::Call { .. }
+                                | AlarmAction::Conference(_)
+                                | AlarmAction::Launch { .. },
+                            ..
+                        })
                 );
                 (starts.then_some(ActivationId(intent.id.0))?, None, None)
             }

@@ -57,7 +57,7 @@ pub struct ActivationStatus {
     pub steps: Vec<StepStatus>,
     /// `None` while it runs.
     pub ended: Option<(ActivationEnd, WallMs)>,
-    /// The text of a typed broadcast.
+    /// The text of a typed broadcast, or of an alarm's call.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub typed: Option<String>,
 }
@@ -153,7 +153,9 @@ fn activation(run: &Activation) -> ActivationStatus {
         steps: run.steps.iter().map(step).collect(),
         ended,
         typed: match run.sound() {
-            Some(Sound::Text(text)) if run.plan.as_str() == TYPED_PLAN => Some(text.clone()),
+            Some(Sound::Text(text)) if run.plan.as_str() == TYPED_PLAN || run.is_for_alarm() => {
+                Some(text.clone())
+            }
             _ => None,
         },
     }

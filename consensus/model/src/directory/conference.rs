@@ -5,7 +5,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::RosterName;
-use super::fault::{Findings, fault};
+use super::fault::{Fault, Findings, fault};
 use super::people::{ACK_MAX, Contact};
 use crate::id::{PersonId, SiteId};
 
@@ -50,18 +50,21 @@ pub fn is_room(digits: &str) -> bool {
     digits.len() == 3 && digits.starts_with(ROOMS) && digits.bytes().all(|b| b.is_ascii_digit())
 }
 
+pub(super) fn no_room(room: &str) -> Fault {
+    fault!(
+        BadValue,
+        "{room:?} 不是会商室号",
+        "{room:?} is not a conference room",
+        "写 \"500\" 到 \"599\" 之间的三位数字，不含站点前缀",
+        "write three digits from \"500\" to \"599\", without a site's prefix",
+    )
+}
+
 impl ConferenceOpen {
     pub(super) fn check(&self, path: &str, found: &mut Findings<'_>) {
         let room = &self.room;
         if !is_room(room) {
-            let fault = fault!(
-                BadValue,
-                "{room:?} 不是会商室号",
-                "{room:?} is not a conference room",
-                "写 \"500\" 到 \"599\" 之间的三位数字，不含站点前缀",
-                "write three digits from \"500\" to \"599\", without a site's prefix",
-            );
-            found.add(format!("{path}.room"), fault);
+            found.add(format!("{path}.room"), no_room(room));
         }
         let rosters = format!("{path}.rosters");
         found.some(rosters.as_str(), self.rosters.len());

@@ -3,6 +3,7 @@
 
 use super::action::Action;
 use super::change::Change;
+use super::escalation::EscalationPolicy;
 use super::person::{Person, RoleKind};
 use super::record::{Directory, Record};
 use super::recording_policy::RecordingPolicy;
@@ -11,6 +12,11 @@ use super::resource_body::ResourceBody;
 use super::rights::Denied;
 use super::supervision::SupervisionRule;
 use crate::id::PersonId;
+
+fn auto_start(policy: Option<Record>) -> Vec<super::AlarmLevel> {
+    let Some(Record::Resource(policy)) = policy else { return Vec::new() };
+    serde_json::from_str::<EscalationPolicy>(&policy.body).unwrap_or_default().auto_start
+}
 
 impl Directory {
     /// Whether `person` may make all of these changes. The directory is everybody's, so only a role
@@ -31,6 +37,10 @@ impl Directory {
             Change::Remove(_) => None,
         };
         let (configures, grants) = match (&at, self.get(&at), after) {
+            // Letting plans start by themselves is a right.
+            (RecordRef::Resource(name), before, after) if name.kind() == EscalationPolicy::KIND => {
+                (true, auto_start(before) != auto_start(after))
+            }
             (RecordRef::Resource(name), ..) => {
                 let is_rule = [SupervisionRule::KIND, RecordingPolicy::KIND].contains(&name.kind());
                 (!is_rule, is_rule)

@@ -8,6 +8,7 @@ use super::calendar::Calendar;
 use super::dial_up::DialUp;
 use super::duty::DutySchedule;
 use super::entry::EntryFields;
+use super::escalation::{AlarmInput, EscalationPolicy};
 use super::menu::Menu;
 use super::person_details::PersonDetails;
 use super::queue::CallQueue;
@@ -16,6 +17,7 @@ use super::recording_policy::RecordingPolicy;
 use super::resource::{Resource, SiteSettings};
 use super::resource_body::{BODY_VERSION, ResourceBody};
 use super::ring_group::RingGroup;
+use super::station::Station;
 use super::supervision::SupervisionRule;
 use super::trunk::Trunk;
 use super::{Need, Person, Plan, Scope, Sound, Step, StepKind, Zone};
@@ -55,6 +57,9 @@ pub(super) fn body_fields(resource: &Resource) -> Option<EntryFields> {
         Calendar::KIND => ("id", renamed(unusual::<Calendar>(resource)?, "seasons", "season")),
         DialUp::KIND => ("speaker", unusual::<DialUp>(resource)?),
         DutySchedule::KIND => ("site", unusual::<DutySchedule>(resource)?),
+        Station::KIND => ("id", unusual::<Station>(resource)?),
+        EscalationPolicy::KIND => ("site", unusual::<EscalationPolicy>(resource)?),
+        AlarmInput::KIND => ("id", unusual::<AlarmInput>(resource)?),
         RecordingPolicy::KIND => ("site", unusual::<RecordingPolicy>(resource)?),
         SupervisionRule::KIND => {
             let mut rule = table(&serde_json::from_str::<SupervisionRule>(&resource.body).ok()?);

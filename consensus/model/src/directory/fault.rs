@@ -135,6 +135,19 @@ impl<'a> Findings<'a> {
         }
     }
 
+    pub(super) fn not_negative(&mut self, path: impl Into<String>, found: super::Amount) {
+        if found < super::Amount::ZERO {
+            let fault = fault!(
+                OutOfRange,
+                "{found} 小于 0",
+                "{found} is below 0",
+                "写 0 或更大的数",
+                "write 0 or more",
+            );
+            self.add(path, fault);
+        }
+    }
+
     pub(super) fn at_most(&mut self, path: impl Into<String>, found: usize, most: usize) {
         if found > most {
             let fault = fault!(

@@ -16,6 +16,8 @@ const STEPS_MAX: usize = 64;
 const DIGITS_MAX: u32 = 24;
 /// Where a step leads that ends the call.
 const HANG_UP: &str = "hang_up";
+/// Where a step leads that reads out stations.
+const READINGS: &str = "readings";
 
 /// Kind `menu`, under the number that is dialled.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -26,7 +28,7 @@ pub struct Menu {
     pub steps: Vec<MenuStep>,
 }
 
-/// A target is the id of a step, a number, or `hang_up`.
+/// A target is the id of a step, a number, `readings` or `hang_up`.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct MenuStep {
@@ -51,6 +53,7 @@ pub struct MenuStep {
 pub enum MenuTarget<'a> {
     Step(usize),
     Number(&'a str),
+    Readings,
     HangUp,
 }
 
@@ -63,6 +66,7 @@ impl Menu {
         };
         match self.steps.iter().position(|step| step.id.as_deref() == Some(target)) {
             Some(step) => MenuTarget::Step(step),
+            None if target == READINGS => MenuTarget::Readings,
             None if is_dialable(target) => MenuTarget::Number(target),
             None => MenuTarget::HangUp,
         }
@@ -143,8 +147,8 @@ impl Menu {
                     UnknownReference,
                     "{target:?} 既不是步骤，也不是号码",
                     "{target:?} is neither a step nor a number",
-                    "写某个步骤的 id、一个号码，或 \"hang_up\"",
-                    "write the id of a step, a number, or \"hang_up\"",
+                    "写某个步骤的 id、一个号码、\"readings\" 或 \"hang_up\"",
+                    "write the id of a step, a number, \"readings\" or \"hang_up\"",
                 );
                 found.add(format!("{path}{key}"), fault);
             }

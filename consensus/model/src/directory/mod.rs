@@ -6,6 +6,7 @@
 mod abroad;
 mod action;
 mod affected;
+mod amount;
 mod audio;
 mod calendar;
 mod camera;
@@ -19,8 +20,10 @@ mod doubt;
 mod draft;
 mod duty;
 mod edit_rights;
+mod element;
 mod entry;
 mod entry_fields;
+mod escalation;
 mod export;
 mod extension;
 mod fault;
@@ -55,14 +58,17 @@ mod sound;
 mod source;
 mod spoken;
 mod star_code;
+mod station;
 mod supervision;
 #[cfg(test)]
 mod tests;
+mod threshold;
 mod trunk;
 mod zone;
 
 pub use action::Action;
 pub use affected::Affected;
+pub use amount::{Amount, AmountError};
 pub use audio::{AudioFile, Lang, Recording};
 pub use calendar::{Calendar, Season};
 pub use camera::{Camera, CameraName, FIRST_PICTURE_TIMEOUT_S, PULL_DURATION_S, VideoPull};
@@ -76,7 +82,9 @@ pub use dial_up::DialUp;
 pub use doubt::Doubt;
 pub use draft::{Draft, EntryEdit, EntryProblem, Merged, OnConflict};
 pub use duty::{DutySchedule, DutyTeam, PlannedShift, ROLL_CALL_SITES_MAX};
+pub use element::Element;
 pub use entry::{EntryFields, EntryKey};
+pub use escalation::{AlarmInput, EscalationPolicy, Watched};
 pub use export::Origin;
 pub use extension::{ExtensionKind, ExtensionRecord};
 pub use fault::{Fault, FaultCode, Problem};
@@ -111,7 +119,9 @@ pub use site::{LinkKind, Site, SiteClass, SiteLink};
 pub use sound::Sound;
 pub use source::{Source, Voice, ack_prompt, call_back, join_prompt};
 pub use star_code::{ForwardWhen, StarCode};
+pub use station::{CurvePoint, Station, StationKind};
 pub use supervision::{SupervisionGrant, SupervisionRule, SupervisionTarget, SupervisionVerb};
+pub use threshold::{AlarmLevel, Measure, PERIOD_MINUTES_MAX, Threshold, ThresholdKind};
 pub use trunk::{
     AddressRange, DirectNumbers, Trunk, TrunkFormat, TrunkIdentity, TrunkTransport, host_and_port,
 };

@@ -6,6 +6,7 @@ use super::Change;
 use super::calendar::Calendar;
 use super::dial_up::DialUp;
 use super::duty::DutySchedule;
+use super::escalation::{AlarmInput, EscalationPolicy};
 use super::fault::{Findings, Problem, fault};
 use super::menu::Menu;
 use super::person_details::PersonDetails;
@@ -19,6 +20,7 @@ use super::resource_body::{BODY_VERSION, ResourceBody};
 use super::ring_group::RingGroup;
 use super::sound::Sound;
 use super::spoken::check_braces;
+use super::station::Station;
 use super::supervision::SupervisionRule;
 use super::trunk::Trunk;
 use super::{ExtensionKind, ExtensionRecord};
@@ -161,6 +163,9 @@ impl Resource {
             _ if self.version != BODY_VERSION => None,
             Calendar::KIND => Some(Self::check_as::<Calendar>),
             DutySchedule::KIND => Some(Self::check_as::<DutySchedule>),
+            Station::KIND => Some(Self::check_as::<Station>),
+            EscalationPolicy::KIND => Some(Self::check_as::<EscalationPolicy>),
+            AlarmInput::KIND => Some(Self::check_as::<AlarmInput>),
             RingGroup::KIND => Some(Self::check_as::<RingGroup>),
             CallQueue::KIND => Some(Self::check_as::<CallQueue>),
             PersonDetails::KIND => Some(Self::check_as::<PersonDetails>),

@@ -30,6 +30,9 @@ pub struct SiteSettings {
     /// Played to whoever waits at its telephones.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub music: Option<AudioId>,
+    /// The centre that fetches its readings and escalates its alarms. `None`: headquarters.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reports_to: Option<SiteId>,
 }
 
 impl SiteSettings {
@@ -72,6 +75,9 @@ impl SiteSettings {
     ) {
         if let Some(music) = self.music.as_ref().filter(|music| !has_sound(music)) {
             found.unknown("music", RecordRef::Audio(music.clone()));
+        }
+        if let Some(centre) = self.reports_to.as_ref().filter(|centre| !known(centre)) {
+            found.unknown("reports_to", RecordRef::Site(centre.clone()));
         }
         found.at_most("journal_to", self.journal_to.len(), JOURNAL_SITES_MAX);
         for (at, site) in self.journal_to.iter().enumerate() {

@@ -52,6 +52,10 @@ pub enum StarCode {
     PageSelection(String),
     /// Another site brings the voice of a live broadcast with this key.
     PageVoice(String),
+    /// To hear what a station reads. `None`: the caller is asked which.
+    HearReading(Option<String>),
+    /// To type in a station's level.
+    TypeReading(Option<String>),
 }
 
 /// Land line, mobile.
@@ -71,6 +75,8 @@ const SIGN_IN: &str = "*11";
 const SIGN_IN_CODE: &str = "*10";
 const PAGE: &str = "*49";
 const PAGE_VOICE: &str = "*48";
+const HEAR_READING: &str = "*25";
+const TYPE_READING: &str = "*26";
 /// Before the key of a verb.
 const SUPERVISE: &str = "*3";
 /// After `*46`, from 1 on.
@@ -104,7 +110,9 @@ impl StarCode {
 
     /// Whether it acts by the rights of whoever calls, so that nobody may be sent there.
     pub fn needs_rights(dialled: &str) -> bool {
-        read(dialled).is_some_and(|code| code.is_page() || matches!(code, Self::Supervise(..)))
+        read(dialled).is_some_and(|code| {
+            code.is_page() || matches!(code, Self::Supervise(..) | Self::TypeReading(_))
+        })
     }
 
     pub fn is_page(&self) -> bool {
@@ -198,6 +206,17 @@ fn page(text: &str) -> Option<StarCode> {
     zones.collect::<Option<_>>().map(StarCode::PageZones)
 }
 
+/// `*25`, `*253` or `*25*3`; the same with `*26`.
+fn reading(text: &str) -> Option<StarCode> {
+    let station = |code| {
+        let rest = text.strip_prefix(code)?;
+        let rest = rest.strip_prefix('*').unwrap_or(rest);
+        is_code(rest).then(|| (!rest.is_empty()).then(|| rest.to_owned()))
+    };
+    let hears = station(HEAR_READING).map(StarCode::HearReading);
+    hears.or_else(|| station(TYPE_READING).map(StarCode::TypeReading))
+}
+
 fn is_number(text: &str) -> bool {
     numbering::is_number(text.strip_prefix('+').unwrap_or(text))
 }
@@ -247,7 +266,9 @@ fn read(dialled: &str) -> Option<StarCode> {
         ("#", TAKE_MESSAGES) => return Some(StarCode::TakeMessages(Some(false))),
         _ => {}
     }
-    if let Some(code) = [sign_in, supervise, agent, page].iter().find_map(|read| read(text)) {
+    if let Some(code) =
+        [sign_in, supervise, agent, page, reading].iter().find_map(|read| read(text))
+    {
         return Some(code);
     }
     // As busy lamps dial it on many telephones: of a place where calls are parked, too.
@@ -294,6 +315,8 @@ mod tests {
                 "＊４６２＃",
                 Some(StarCode::Agent(AgentChoice::Paused { reason: PauseReason::Meal })),
             ),
+            ("*25", Some(StarCode::HearReading(None))),
+            ("*26*3#", Some(StarCode::TypeReading(Some("3".into())))),
             ("*460", None),
             ("*466", None),
             ("#45#", Some(StarCode::Agent(AgentChoice::SignedOut))),

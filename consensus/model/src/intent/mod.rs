@@ -2,6 +2,7 @@
 //! what, in which mode and until when; it may come too late, and then it does
 //! nothing. Signatures are checked at the edge, never here.
 
+mod alarm;
 mod broadcast;
 mod claim;
 mod recall;
@@ -12,6 +13,7 @@ mod tests;
 
 use serde::{Deserialize, Serialize};
 
+pub use alarm::{ALARM_ACTOR, ALARM_CALL_PLAN, ALARM_CONFERENCE_PLAN, AlarmAction, AlarmResponse};
 pub use broadcast::{Broadcast, LIVE_PLAN, RECORDED_PLAN, TYPED_CHARS_MAX, TYPED_PLAN};
 pub use claim::{AuthorityRank, OrderClaim, OrderEffect, outranks};
 pub use recall::{Recall, RecallRequest, RecallStep, SendState, Withdrawal};
@@ -142,13 +144,14 @@ pub enum IntentBody {
         activation: ActivationId,
         zone: ZoneId,
     },
+    Alarm(AlarmResponse),
 }
 
 impl IntentBody {
     /// The format level from which it may be sent.
     pub fn level(&self) -> u8 {
         match self {
-            Self::Broadcast(_) | Self::StopZone { .. } => SEALED_LEVEL,
+            Self::Broadcast(_) | Self::StopZone { .. } | Self::Alarm(_) => SEALED_LEVEL,
             Self::Launch { .. }
             | Self::Abort { .. }
             | Self::Confirm { .. }

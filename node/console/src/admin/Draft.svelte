@@ -6,12 +6,12 @@
   import Dialog from '../parts/Dialog.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import { mintKey } from '../state/api';
-  import { prefs } from '../state/prefs.svelte';
   import { Requester } from '../state/requester.svelte';
   import { said, t } from '../words/i18n.svelte';
   import { directory, isSame, type Review } from './directory.svelte';
   import EditSummary from './EditSummary.svelte';
-  import { title, type Edit } from './schema';
+  import { problemText } from './problems';
+  import type { Edit } from './schema';
   import { w } from './words';
 
   const PAGE = 50;
@@ -67,10 +67,9 @@
   {#if review !== null}
     <Trouble text={review.refusal && said(review.refusal)} />
     {#each review.problems.slice(0, most) as problem, at (at)}
-      {@const entry = `${title(directory.schemas[problem.section])} ${problem.id} ${problem.path}`}
-      <Trouble text="{entry}: {problem[prefs.lang]}" />
+      <Trouble text={problemText(problem, directory.edits)} />
     {/each}
-    {#each review.doubts.slice(0, most) as doubt, at (at)}
+    {#each [...new Set(review.doubts)].slice(0, most) as doubt, at (at)}
       <p class="note tone-info">{w('doubt')}: {said(doubt)}</p>
     {/each}
     {#if isSound && review.edits.length === 0}<p class="note">{w('already')}</p>{/if}

@@ -35,6 +35,7 @@
   const own = $derived(problems.filter((one) => (
     one.path === path || (!hasInnerFields && one.path.startsWith(`${path}.`))
   )));
+  const isEmpty = $derived(value === undefined || value === '');
   let group = $state<HTMLElement>();
 
   const replaced = <T,>(list: T[], at: number, ...by: T[]) => (
@@ -61,7 +62,7 @@
   {#if hint(schema)}<span class="quiet small">{hint(schema)}</span>{/if}
   {#each own as problem, at (at)}
     <span class="note tone-bad" id="{id}-problem-{at}" data-testid="field-problem">
-      {problem[prefs.lang]}
+      {problem.code === 'missing-key' && isEmpty ? w('fillIn') : problem[prefs.lang]}
     </span>
   {/each}
 {/snippet}

@@ -16,6 +16,9 @@
     onchange: (value: Value) => void;
   }
 
+  const NAME_KEYS = ['name', 'name_zh', 'name_en'];
+  const plain = (text: string) => text.normalize('NFKC').toLowerCase().replace(/\s/g, '');
+
   let { id, schema, path, value, readonly, problem, onchange }: Props = $props();
   const common = $derived({
     id, 'data-field': path, 'aria-invalid': problem !== undefined, 'aria-describedby': problem,
@@ -25,7 +28,20 @@
     ? directory.entries('site').map((one) => [one.id, `${one.id} ${nameOf(one.after)}`])
     : schema.enum?.map((word) => [word, wordOf(schema, word)]));
   const usual = $derived(wordOf(schema, String(schema.default ?? '')));
-  const name = $derived(schema['x-ref'] && directory.named(schema['x-ref'], String(value ?? '')));
+  /** The entries that the text stands for: the one with that id, or all of that name. */
+  const meant = $derived.by(() => {
+    const [from, text] = [schema['x-ref'] ?? [], String(value ?? '')];
+    if (plain(text) === '') return [];
+    const known = directory.named(from, text);
+    if (known) return [{ id: text, name: known }];
+    const all = from.flatMap((one) => directory.entries(one));
+    const byId = all.filter((one) => one.id === text);
+    const found = byId.length > 0 ? byId.slice(0, 1) : all.filter(({ after }) => (
+      NAME_KEYS.some((key) => plain(String(after?.[key] ?? '')) === plain(text))
+    ));
+    return found.map((one) => ({ id: one.id, name: nameOf(one.after) }));
+  });
+  const only = $derived(meant.length === 1 ? meant[0] : undefined);
 
   function typed(text: string) {
     onchange(schema.type === 'integer' && /^(0|[1-9]\d{0,8})$/.test(text) ? Number(text) : text);
@@ -51,8 +67,15 @@
     inputmode={schema.type === 'integer' ? 'numeric' : undefined}
     list={sections && `ids-${sections}`} placeholder={usual || schema.examples?.[0]}
     oninput={({ currentTarget }) => typed(currentTarget.value)}
+    onchange={() => only && only.id !== value && typed(only.id)}
   />
-  {#if name}<span class="quiet small">{name}</span>{/if}
+  {#if only?.name}
+    <span class="quiet small">{only.id === value ? only.name : `→ ${only.id}`}</span>
+  {:else if meant.length > 1}
+    <span class="note tone-warn" role="status" data-testid="field-namesakes">
+      {w('namesakes', { n: meant.length, ids: meant.map((one) => one.id).join(', ') })}
+    </span>
+  {/if}
 {/if}
 
 <style>

@@ -1,6 +1,7 @@
 <!-- A telephone book: everybody in it, what was repaired, and what the node cannot know. Each
      answer has the file read again. What it brings goes into the draft. -->
 <script lang="ts">
+  import { base64Of } from '../forms/files';
   import Dialog from '../parts/Dialog.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import { prefs } from '../state/prefs.svelte';
@@ -57,16 +58,12 @@
     if (asked !== answers || of !== file) await read();
   }
 
-  function choose(chosen: File | undefined) {
+  async function choose(chosen: File | undefined) {
     [book, answers] = [null, {}];
     isTooLarge = chosen !== undefined && chosen.size > MOST_MIB << 20;
     if (chosen === undefined || isTooLarge) return;
-    const reader = new FileReader();
-    reader.onload = () => {
-      file = { name: chosen.name, text: String(reader.result).split(';base64,')[1] ?? '' };
-      void read();
-    };
-    reader.readAsDataURL(chosen);
+    file = { name: chosen.name, text: await base64Of(chosen) };
+    await read();
   }
 
   function answer(key: string, text: string) {

@@ -13,6 +13,8 @@
 
   let { section, schema }: { section: string; schema: Schema } = $props();
   let opened = $state.raw<Edit | null>(null);
+  /** The field whose cell was clicked. */
+  let focus = $state<string>();
   let secretOf = $state.raw<Edit | null>(null);
   let importing = $state(false);
   const paths = $derived([schema['x-id'] ?? 'id', ...schema['x-columns'] ?? []]);
@@ -24,7 +26,12 @@
   const book = $derived(`/api/v1/phone-book?lang=${prefs.lang === 'zh' ? 'zh-CN' : 'en'}`);
 </script>
 
-<Table label={title(schema)} headings={paths.map((path) => title(at(schema, {}, path)[0]))} {rows}>
+<Table
+  label={title(schema)} headings={paths.map((path) => title(at(schema, {}, path)[0]))} {rows}
+  onpick={({ entry }, column) => {
+    if (entry.after !== null) [opened, focus] = [entry, paths[column]];
+  }}
+>
   {#snippet tools()}
     {#if section === 'person'}
       <a class="button" href={book} download data-testid="book-export">{w('exportBook')}</a>
@@ -73,6 +80,10 @@
     {/if}
   {/snippet}
 </Table>
-{#if opened !== null}<EntryDialog {schema} entry={opened} onclose={() => (opened = null)} />{/if}
+{#if opened !== null}
+  <EntryDialog
+    {schema} entry={opened} {focus} onclose={() => ([opened, focus] = [null, undefined])}
+  />
+{/if}
 {#if secretOf !== null}<PasswordDialog entry={secretOf} onclose={() => (secretOf = null)} />{/if}
 {#if importing}<PhoneBookImport {schema} onclose={() => (importing = false)} />{/if}

@@ -13,10 +13,12 @@
     tools?: Snippet;
     /** The last cell of each row. */
     end: Snippet<[Row]>;
+    /** A click on a cell; the keyboard has the buttons of `end`. */
+    onpick?: (row: Row, column: number) => void;
   }
 
   const PAGE = 100;
-  let { label, headings, rows, tools, end }: Props = $props();
+  let { label, headings, rows, tools, end, onpick }: Props = $props();
   let words = $state('');
   let most = $state(PAGE);
 
@@ -27,6 +29,11 @@
     const wanted = words.normalize('NFKC').replace(/^\+86/, '').split(/\s+/).map(plain);
     return rows.filter((_, at) => wanted.every((word) => texts[at]?.includes(word)));
   });
+
+  /** Whoever marks a number wants to copy it. */
+  function pick(row: Row, column: number) {
+    if (getSelection()?.isCollapsed ?? true) onpick?.(row, column);
+  }
 </script>
 
 <div class="tools">
@@ -51,7 +58,11 @@
     <tbody>
       {#each found.slice(0, most) as row (row.key)}
         <tr data-testid="row-{row.key}">
-          {#each row.cells as cell, at (at)}<td><span class="cell">{cell}</span></td>{/each}
+          {#each row.cells as cell, at (at)}
+            <td class:picks={onpick} onclick={() => pick(row, at)}>
+              <span class="cell">{cell}</span>
+            </td>
+          {/each}
           <td class="end">{@render end(row)}</td>
         </tr>
       {/each}
@@ -89,6 +100,14 @@
     max-width: 22rem;
     text-overflow: ellipsis;
     white-space: nowrap;
+  }
+
+  .picks {
+    cursor: pointer;
+  }
+
+  .picks:hover {
+    background: var(--raised);
   }
 
   .end {

@@ -123,9 +123,13 @@ class Directory {
     }
   }
 
-  review(by: Requester, edits: Edit[]): Promise<Review | null> {
+  async review(by: Requester, edits: Edit[]): Promise<Review | null> {
     const options = { method: 'POST' as const, body: { edits }, timeoutMs: LONG_TIMEOUT_MS };
-    return by.send<Review>(`${API}/draft`, options);
+    const review = await by.send<Review>(`${API}/draft`, options);
+    // For the names of the entries that have problems; until then their ids do.
+    const sections = review?.problems.map(({ section }) => section) ?? [];
+    this.load(sections.filter((one) => !this.isLoaded(one)), review?.based_on ?? 0).catch(() => {});
+    return review;
   }
 
   /** Whether it was applied; then the draft is empty. */

@@ -50,6 +50,15 @@ const WORDS = {
   plans: ['涉及预案', 'Plans concerned'],
   andMore: ['另有 {n} 项', 'and {n} more'],
   doubt: ['请核对号码', 'Check this number'],
+  applyAnyway: ['号码无误，仍然提交', 'Apply anyway'],
+  fillIn: ['请填写', 'Fill this in'],
+  smsFollows: ['短信号码原与手机相同，已一并修改', 'The SMS number was the same as the mobile and has changed with it'],
+  namesakes: ['有 {n} 条记录同名，请填写其中一个编号：{ids}', '{n} entries have this name; enter one of their ids: {ids}'],
+  stillUsed: [
+    '不能删除{removed}：{entry} 的“{field}”仍在使用。请先修改该处，或撤下这项删除',
+    '{removed} cannot be removed: {entry} still uses it under “{field}”. Change that first, or '
+      + 'take the removal out',
+  ],
   history: ['历史', 'History'],
   noHistory: ['还没有更改记录', 'No changes are kept yet'],
   noHistoryWhy: ['历史从 weir upgrade finish 之后开始记录', 'The history begins with weir upgrade finish'],

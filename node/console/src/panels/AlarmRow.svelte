@@ -1,38 +1,44 @@
-<!-- One alarm: where, what, since when, whether it is over, and who has acknowledged it. -->
+<!-- One alarm: where, what, since when, whether it is over, and what was done about it. -->
 <script lang="ts">
   import type { Alarm } from '../contract';
   import Icon from '../parts/Icon.svelte';
+  import LevelBadge from '../parts/LevelBadge.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import { actorName, siteName } from '../state/acts';
+  import { alarmPath, alarmText, needsAttention, type AlarmActions } from '../state/alarms';
   import { clock } from '../state/clock.svelte';
   import { Requester } from '../state/requester.svelte';
   import { link } from '../state/route.svelte';
-  import { named, t } from '../words/i18n.svelte';
+  import { t } from '../words/i18n.svelte';
   import { moment } from '../words/time';
+  import AlarmOffers from './AlarmOffers.svelte';
 
-  let { alarm }: { alarm: Alarm } = $props();
+  let { alarm, actions }: { alarm: Alarm; actions: AlarmActions } = $props();
 
   const requester = new Requester();
   const site = $derived(siteName(alarm.site));
-  const text = $derived(named({ name_zh: alarm.text_zh, name_en: alarm.text_en }));
+  const text = $derived(alarmText(alarm));
   const at = (ms: number) => moment(ms, clock.node);
 
-  function acknowledge(event: MouseEvent) {
+  function post(event: MouseEvent, action: 'acknowledge' | 'shelve', body?: unknown) {
     // The second half of a double click lands on the alarm that has moved up.
     if (event.detail > 1) return;
-    const path = `/api/v1/alarms/${encodeURIComponent(alarm.id)}/acknowledge`;
-    void requester.send(path, { method: 'POST' });
+    void requester.send(alarmPath(alarm, action), { method: 'POST', body });
   }
 </script>
 
 <li
-  data-testid="alarm-{alarm.id}" data-kind={alarm.kind}
+  data-testid="alarm-{alarm.id}" data-kind={alarm.kind} data-level={alarm.level}
   data-acknowledged={alarm.acknowledged !== null} data-cleared={alarm.cleared_ms !== null}
 >
   <div class="grow">
     <p>
+      {#if alarm.level}<LevelBadge level={alarm.level} />{/if}
       <b>{text}</b>
       <a href={link.site(alarm.site)}>{site}</a>
+      {#if alarm.station}
+        <a href={link.station(alarm.station)} data-testid="alarm-station">{t('alarms.station')}</a>
+      {/if}
       <span class="num small">{at(alarm.raised_ms)}</span>
       {#if alarm.kind === 'call_back_failed'}
         <!-- It counts as cleared only so that acknowledging it is enough. -->
@@ -49,12 +55,36 @@
           })}
         </span>
       {/if}
+      {#if alarm.called}<span class="small" data-testid="alarm-called">{t('alarms.called')}</span>{/if}
+      {#if alarm.shelved}
+        {@const { until_ms, reason } = alarm.shelved}
+        <span class="num small">
+          {t('alarms.shelvedUntil', { who: actorName(alarm.shelved), at: at(until_ms), reason })}
+        </span>
+      {/if}
     </p>
-    {#if alarm.acknowledged === null}<Trouble text={requester.trouble} />{/if}
+    {#if needsAttention(alarm) || alarm.shelved}<Trouble text={requester.trouble} />{/if}
   </div>
-  {#if alarm.acknowledged === null}
+  <AlarmOffers {alarm} {actions} />
+  {#if alarm.shelved}
     <button
-      type="button" aria-disabled={requester.busy} onclick={acknowledge}
+      type="button" aria-disabled={requester.busy}
+      onclick={(event) => post(event, 'shelve', { minutes: 0, reason: '' })}
+      aria-label={t('alarms.unshelveOf', { site, text })} data-testid="unshelve-{alarm.id}"
+    >
+      {t('alarms.unshelve')}
+    </button>
+  {:else if alarm.station || alarm.acknowledged !== null}
+    <button
+      type="button" onclick={(event) => event.detail > 1 || actions.shelve(alarm)}
+      aria-label={t('alarms.shelveOf', { site, text })} data-testid="shelve-{alarm.id}"
+    >
+      {t('alarms.shelve')}
+    </button>
+  {/if}
+  {#if needsAttention(alarm)}
+    <button
+      type="button" aria-disabled={requester.busy} onclick={(event) => post(event, 'acknowledge')}
       aria-label={t('alarms.acknowledgeOf', { site, text })} data-testid="acknowledge-{alarm.id}"
     >
       <Icon name="check" size={14} />{t('alarms.acknowledge')}
@@ -65,14 +95,20 @@
 <style>
   li {
     display: flex;
-    gap: 0.7rem;
+    flex-wrap: wrap;
+    gap: 0.2rem 0.5rem;
     align-items: center;
+    justify-content: end;
     min-height: 2.3rem;
     padding-block: 0.1rem;
   }
 
   li:not(:first-child) {
     border-top: 1px solid var(--line);
+  }
+
+  .grow {
+    flex-basis: 16rem;
   }
 
   p {

@@ -1,42 +1,72 @@
 <!-- Alarms stay until they are both acknowledged and cleared. Of many, the most pressing are
      shown and the rest unfold. -->
 <script lang="ts">
-  import { untrack } from 'svelte';
-  import type { Alarm } from '../contract';
+  import { tick, untrack } from 'svelte';
+  import { MediaQuery } from 'svelte/reactivity';
+  import type { Alarm, Plan } from '../contract';
   import Icon from '../parts/Icon.svelte';
   import { siteName } from '../state/acts';
+  import {
+    alarmText, grouped, groupKey, needsAttention, pressing, type AlarmActions,
+  } from '../state/alarms';
   import { announcer } from '../state/announce.svelte';
+  import { camerasAt } from '../state/cameras';
   import { live } from '../state/live.svelte';
-  import { named, t } from '../words/i18n.svelte';
+  import { t } from '../words/i18n.svelte';
+  import AlarmFlood from './AlarmFlood.svelte';
+  import AlarmPicture from './AlarmPicture.svelte';
   import AlarmRow from './AlarmRow.svelte';
+  import CameraDialog from './CameraDialog.svelte';
+  import ShelveDialog from './ShelveDialog.svelte';
 
-  let { narrow }: { narrow: boolean } = $props();
+  let { narrow, onlaunch }: { narrow: boolean; onlaunch: (plan: Plan, site: string) => void } = $props();
+
+  const hasRoomForPicture = new MediaQuery('(width >= 1100px) and (height >= 620px)');
 
   let unfolded = $state(false);
+  let showsShelved = $state(false);
   let heading = $state<HTMLElement>();
+  let list = $state<HTMLElement>();
   /** Whether the focus was last in the list. */
   let within = false;
 
+  // The dialogs are here and not in the rows, because a new alarm may push a row out of the list.
+  let shelving = $state.raw<Alarm | null>(null);
+  let watched = $state.raw<Alarm | null>(null);
+  let large = $state<string | null>(null);
+  const actions: AlarmActions = {
+    launch: (plan, site) => onlaunch(plan, site),
+    shelve: (alarm) => (shelving = alarm),
+    watch(alarm) {
+      watched = alarm;
+      large = alarm.cameras[0] ?? null;
+    },
+  };
+
   const alarms = $derived([...(live.alarms ?? [])].sort(pressing));
-  const open = $derived(alarms.filter((one) => one.acknowledged === null));
+  const open = $derived(alarms.filter(needsAttention));
+  const shelved = $derived(alarms.filter((one) => one.shelved));
+  const groups = $derived(grouped(alarms.filter((one) => !one.shelved)));
+  const pictured = $derived(open.find((one) => one.cameras.length > 0));
   const foldedMax = $derived(narrow ? 1 : 2);
 
-  /** Unacknowledged first, then those that are not cleared, then the newest. */
-  function pressing(a: Alarm, b: Alarm): number {
-    return Number(a.acknowledged !== null) - Number(b.acknowledged !== null)
-      || Number(a.cleared_ms !== null) - Number(b.cleared_ms !== null)
-      || b.raised_ms - a.raised_ms;
+  /** They stand at the end of the list, which may be out of sight. */
+  async function toggleShelved() {
+    showsShelved = !showsShelved;
+    await tick();
+    list?.scrollTo({ top: showsShelved ? list.scrollHeight : 0 });
   }
 
   let announced = new Set<string>();
   $effect(() => {
     if (live.alarms === null) return;
-    const fresh = open.find((one) => !announced.has(one.id));
-    announced = new Set(open.map((one) => one.id));
+    const fresh = open.find((one) => !announced.has(groupKey(one)));
+    announced = new Set(open.map(groupKey));
     if (fresh === undefined) return;
     untrack(() => {
-      const text = named({ name_zh: fresh.text_zh, name_en: fresh.text_en });
-      announcer.alert(t('alarms.raised', { site: siteName(fresh.site), text }));
+      // A new alarm must not stay above what a look at the shelved ones has scrolled to.
+      if (showsShelved) void toggleShelved();
+      announcer.alert(t('alarms.raised', { site: siteName(fresh.site), text: alarmText(fresh) }));
     });
   });
 
@@ -44,7 +74,8 @@
   // button, where a key that is held would acknowledge an alarm that nobody has read.
   $effect(() => {
     if (alarms.length === 0) unfolded = false;
-    if (!within || document.activeElement !== document.body) return;
+    if (shelved.length === 0) showsShelved = false;
+    if (shelving !== null || !within || document.activeElement !== document.body) return;
     within = false;
     (heading ?? document.getElementById('middle'))?.focus({ preventScroll: true });
   });
@@ -52,36 +83,55 @@
 
 {#if alarms.length > 0}
   <section
-    class={open.length > 0 ? 'tone-bad' : 'tone-warn'} aria-label={t('alarms.title')}
-    data-testid="alarms"
+    class={open.length > 0 ? 'tone-bad' : groups.length > 0 ? 'tone-warn' : 'tone-mute'}
+    aria-label={t('alarms.title')} data-testid="alarms"
   >
     <h2 tabindex="-1" bind:this={heading}>
       <Icon name="bell" size={18} />{t('alarms.title')}
       {#if open.length > 0}<span class="small">{t('alarms.open', { n: open.length })}</span>{/if}
     </h2>
-    {#if alarms.length > foldedMax}
-      <button
-        type="button" aria-expanded={unfolded} onclick={() => (unfolded = !unfolded)}
-        data-testid="alarms-all"
-      >
-        {unfolded ? t('alarms.fewer') : t('alarms.all', { n: alarms.length })}
-      </button>
-    {/if}
+    <div class="folds">
+      {#if groups.length > foldedMax}
+        <button
+          type="button" aria-expanded={unfolded} onclick={() => (unfolded = !unfolded)}
+          data-testid="alarms-all"
+        >
+          {unfolded ? t('alarms.fewer') : t('alarms.all', { n: alarms.length - shelved.length })}
+        </button>
+      {/if}
+      {#if shelved.length > 0}
+        <button
+          type="button" aria-expanded={showsShelved} onclick={toggleShelved}
+          data-testid="alarms-shelved"
+        >
+          {t('alarms.shelved', { n: shelved.length })}
+        </button>
+      {/if}
+    </div>
     <ul
+      bind:this={list}
       onfocusin={() => (within = true)}
       onfocusout={(event) => (within = event.relatedTarget === null)}
     >
-      {#each unfolded ? alarms : alarms.slice(0, foldedMax) as alarm (alarm.id)}
-        <AlarmRow {alarm} />
+      {#each unfolded ? groups : groups.slice(0, foldedMax) as [key, members] (key)}
+        {#if members.length > 1}<AlarmFlood alarms={members} {actions} />
+        {:else}<AlarmRow alarm={members[0]} {actions} />{/if}
       {/each}
+      {#each showsShelved ? shelved : [] as alarm (alarm.id)}<AlarmRow {alarm} {actions} />{/each}
     </ul>
+    {#if pictured && hasRoomForPicture.current}<AlarmPicture alarm={pictured} />{/if}
   </section>
+{/if}
+
+{#if shelving}<ShelveDialog alarm={shelving} onclose={() => (shelving = null)} />{/if}
+{#if watched}
+  <CameraDialog cameras={camerasAt(watched)} bind:large onclose={() => (watched = null)} />
 {/if}
 
 <style>
   section {
     display: grid;
-    grid-template: 'title list all' / auto minmax(0, 1fr) auto;
+    grid-template: 'title list' auto 'all list' 1fr / auto minmax(0, 1fr);
     gap: 0 0.9rem;
     align-items: start;
     padding: 0.25rem 1rem;
@@ -99,8 +149,14 @@
     white-space: nowrap;
   }
 
-  button {
+  .folds {
+    display: flex;
+    flex-wrap: wrap;
     grid-area: all;
+    gap: 0.2rem 0.4rem;
+  }
+
+  button {
     margin-top: 0.15rem;
   }
 
@@ -111,9 +167,18 @@
     scrollbar-width: thin;
   }
 
+  /* With shelved alarms alone it takes one line. */
+  .tone-mute {
+    grid-template: 'title all list' / auto auto minmax(0, 1fr);
+  }
+
   @media (width < 1100px) {
-    section {
-      grid-template: 'title all' 'list list' / minmax(0, 1fr) auto;
+    section, .tone-mute {
+      grid-template: 'title all' 'list list' / auto minmax(0, 1fr);
+    }
+
+    .folds {
+      justify-content: end;
     }
   }
 </style>

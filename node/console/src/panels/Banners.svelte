@@ -18,6 +18,9 @@
   /** With more sites in emergency mode, the banner has room for their names only. */
   const DETAILED_SITES_MAX = 2;
 
+  /** On a telephone the explanations are folded away until somebody asks for them. */
+  let isOpen = $state(false);
+
   const overview = $derived(live.overview);
   const local = $derived(overview?.local_mode);
   const lost = $derived(
@@ -35,7 +38,7 @@
   );
 </script>
 
-<div class="banners" data-testid="banners">
+<div class="banners" class:folded={!isOpen} data-testid="banners">
   {#if lost}
     <section class="banner lost" role="alert" data-testid="banner-lost">
       <Icon name="broken" size={20} />
@@ -69,14 +72,14 @@
             })}
           </strong>
         {/if}
-        {t('banner.localWhat')}
+        <span class="what">{t('banner.localWhat')}</span>
       </p>
     </section>
   {:else if local?.suspect}
     <section class="banner tone-warn" role="status" data-testid="banner-suspect">
       <Icon name="alert" size={18} />
       <h2>{t('banner.suspect')}</h2>
-      <p>{t('banner.suspectWhat')}</p>
+      <p class="what">{t('banner.suspectWhat')}</p>
     </section>
   {/if}
 
@@ -101,7 +104,7 @@
     <section class="banner unrecorded" role="alert" data-testid="banner-unrecorded">
       <Icon name="pen" size={18} />
       <h2>{t('banner.unrecorded')}</h2>
-      <p>{t('banner.unrecordedWhat')}</p>
+      <p class="what">{t('banner.unrecordedWhat')}</p>
     </section>
   {/if}
 
@@ -109,7 +112,7 @@
     <section class="banner tone-bad" role="alert" data-testid="banner-storage">
       <Icon name="disk" size={18} />
       <h2>{t('banner.storage')}</h2>
-      <p>{t('banner.storageWhat', { why: said(overview.storage_stopped) })}</p>
+      <p class="what">{t('banner.storageWhat', { why: said(overview.storage_stopped) })}</p>
     </section>
   {/if}
 
@@ -117,7 +120,7 @@
     <section class="banner tone-warn" role="status" data-testid="banner-lines">
       <Icon name="broken" size={18} />
       <h2>{t('banner.lines')}</h2>
-      <p>{t('banner.linesWhat')}</p>
+      <p class="what">{t('banner.linesWhat')}</p>
     </section>
   {/if}
 
@@ -125,7 +128,7 @@
     <section class="banner tone-warn" role="status" data-testid="banner-quorum">
       <Icon name="people" size={18} />
       <h2>{t('banner.quorum')}</h2>
-      <p>{t('banner.quorumWhat')}</p>
+      <p class="what">{t('banner.quorumWhat')}</p>
     </section>
   {/if}
 
@@ -135,6 +138,13 @@
       <p>{t('banner.session', { at: hms(session.who.expires_ms) })}</p>
     </section>
   {/if}
+
+  <button
+    type="button" class="fold" aria-expanded={isOpen} onclick={() => (isOpen = !isOpen)}
+    data-testid="banners-fold"
+  >
+    {t(isOpen ? 'banner.less' : 'banner.more')}
+  </button>
 </div>
 
 <style>
@@ -223,5 +233,50 @@
 
   .unrecorded p {
     color: #fff;
+  }
+
+  .fold {
+    display: none;
+  }
+
+  @media (width < 640px) {
+    .banners {
+      position: relative;
+    }
+
+    .banner {
+      gap: 0 0.4rem;
+      padding: 0.25rem 0.6rem;
+    }
+
+    .banner h2, .local h2 {
+      max-width: calc(100% - 2.4rem);
+      font-size: var(--t-m);
+    }
+
+    .local {
+      padding-bottom: 0.6rem;
+    }
+
+    .folded .what {
+      position: absolute;
+      width: 1px;
+      height: 1px;
+      overflow: hidden;
+      clip-path: inset(50%);
+    }
+
+    .banners:has(.what) .banner:last-of-type {
+      padding-right: 4.4rem;
+    }
+
+    .banners:has(.what) .fold {
+      position: absolute;
+      right: 0.4rem;
+      bottom: 2px;
+      display: block;
+      min-height: 1.8rem;
+      padding-block: 0;
+    }
   }
 </style>

@@ -4,9 +4,11 @@
   import { untrack } from 'svelte';
 
   import Icon from '../parts/Icon.svelte';
+  import ZoneWarnings from '../parts/ZoneWarnings.svelte';
   import { broadcast, LIVE_MAX_S, PRIORITIES } from '../state/broadcast.svelte';
   import { live } from '../state/live.svelte';
-  import { t } from '../words/i18n.svelte';
+  import { named, t } from '../words/i18n.svelte';
+  import { zoneNames } from '../words/zone-names';
   import BroadcastDialog from './BroadcastDialog.svelte';
 
   let typing = $state(false);
@@ -17,7 +19,9 @@
     if (broadcast.turn === null) return t('broadcast.hold');
     if (!talks || broadcast.call === undefined) return t('broadcast.starting');
     const spoken = Math.max(0, live.clock - broadcast.call.since_ms) / 1_000;
-    return t('broadcast.speaking', { s: Math.max(0, Math.ceil(LIVE_MAX_S - spoken)) });
+    const s = Math.max(0, Math.ceil(LIVE_MAX_S - spoken));
+    const isUnheard = broadcast.unheard.length === broadcast.turn.zones.length;
+    return t(isUnheard ? 'broadcast.unheard' : 'broadcast.speaking', { s });
   });
 
   $effect(() => broadcast.follow());
@@ -49,12 +53,23 @@
 />
 
 <div class="bar" data-testid="broadcast">
-  <p class="small" class:trouble={broadcast.trouble !== null}>
+  <ZoneWarnings zones={broadcast.zones} unheard={broadcast.unheard} />
+  <p class="small">
     <span class="grow" data-testid="broadcast-status">
-      {broadcast.trouble ?? t(count === 0 ? 'broadcast.none' : 'broadcast.chosen', { n: count })}
+      {#if broadcast.trouble !== null}<span class="trouble">{broadcast.trouble}</span>{/if}
+      {#if count > 0}
+        <span class="chosen" title={broadcast.zones.map(named).join(t('broadcast.comma'))}>
+          {t('broadcast.chosen', { n: count, zones: zoneNames(broadcast.zones) })}
+        </span>
+      {:else if broadcast.trouble === null}
+        {t('broadcast.none')}
+      {/if}
     </span>
     {#if count > 0}
-      <button type="button" class="bare small" onclick={() => broadcast.clear()}>
+      <button
+        type="button" class="bare small" onclick={() => broadcast.clear()}
+        data-testid="broadcast-clear"
+      >
         {t('broadcast.clear')}
       </button>
     {/if}
@@ -108,6 +123,19 @@
 
   .trouble {
     color: var(--bad);
+  }
+
+  .chosen {
+    display: -webkit-box;
+    overflow: hidden;
+    color: var(--ink);
+    -webkit-box-orient: vertical;
+    -webkit-line-clamp: 2;
+    line-clamp: 2;
+  }
+
+  .bare {
+    flex: none;
   }
 
   .speak {

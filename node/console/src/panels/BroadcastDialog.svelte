@@ -3,6 +3,7 @@
   import type { Mode } from '../contract';
   import Dialog from '../parts/Dialog.svelte';
   import Icon from '../parts/Icon.svelte';
+  import ZoneWarnings from '../parts/ZoneWarnings.svelte';
   import { broadcast as send, siteName } from '../state/acts';
   import { broadcast, PRIORITIES } from '../state/broadcast.svelte';
   import { catalogue } from '../state/catalogue.svelte';
@@ -50,6 +51,7 @@
       </p>
     {/if}
   {/each}
+  <ZoneWarnings zones={zones.filter((zone) => live.site(zone.site)?.health !== 'cut')} />
   <label>
     {t('broadcast.text')}
     <textarea

@@ -4,6 +4,7 @@
   import Dialog from '../parts/Dialog.svelte';
   import Icon from '../parts/Icon.svelte';
   import { whose } from '../state/acts';
+  import { whyNoPhone } from '../state/no-phone';
   import { phone } from '../state/phone.svelte';
   import { parseSupervisionCode } from '../state/supervision-code';
   import { t } from '../words/i18n.svelte';
@@ -19,7 +20,7 @@
   onsubmit={() => phone.numberless || phone.turnOnAndCall()}
 >
   {#if phone.numberless}
-    <p class="note tone-bad"><Icon name="cross" size={14} />{t('phone.numberless')}</p>
+    <p class="note tone-bad"><Icon name="cross" size={14} />{whyNoPhone()}</p>
   {:else}
     <p>{t(phone.elsewhere ? 'phone.offerElsewhere' : 'phone.offerWhat')}</p>
   {/if}

@@ -3,31 +3,16 @@
 <script lang="ts">
   import { tick } from 'svelte';
   import type { Camera } from '../contract';
-  import Dialog from '../parts/Dialog.svelte';
-  import Icon from '../parts/Icon.svelte';
   import { arrows } from '../parts/arrows';
   import { siteName } from '../state/acts';
   import { said, t } from '../words/i18n.svelte';
+  import CameraDialog, { called } from './CameraDialog.svelte';
   import CameraPicture from './CameraPicture.svelte';
 
   let { cameras, small = false }: { cameras: Camera[]; small?: boolean } = $props();
 
   let large = $state<string | null>(null);
   let list = $state<HTMLUListElement>();
-  const at = $derived(cameras.findIndex((one) => one.id === large));
-  const chosen = $derived(cameras[at]);
-  const called = (one: Camera) => `${said(one.name)} · ${siteName(one.site)}`;
-
-  function go(by: number) {
-    const next = cameras[(at + by + cameras.length) % cameras.length];
-    if (next !== undefined) large = next.id;
-  }
-
-  function pressed(event: KeyboardEvent) {
-    if (large === null || (event.key !== 'ArrowRight' && event.key !== 'ArrowLeft')) return;
-    event.preventDefault();
-    go(event.key === 'ArrowRight' ? 1 : -1);
-  }
 
   /** Back to the tile that was looked at last, which may be another than the first. */
   async function close() {
@@ -37,8 +22,6 @@
     list?.querySelector<HTMLElement>(`[data-camera="${CSS.escape(was ?? '')}"]`)?.focus();
   }
 </script>
-
-<svelte:window onkeydown={pressed} />
 
 <ul class:small bind:this={list} use:arrows={'left-right'} data-testid="tiles">
   {#each cameras as camera (camera.id)}
@@ -62,25 +45,7 @@
   {/each}
 </ul>
 
-{#if chosen}
-  <Dialog title={called(chosen)} testid="picture-dialog" wide="whole" onclose={() => void close()}>
-    {#key chosen.id}<CameraPicture camera={chosen} big />{/key}
-    {#snippet actions()}
-      <span class="grow quiet small mono">{chosen.id} · {at + 1}/{cameras.length}</span>
-      {#if cameras.length > 1}
-        <button type="button" onclick={() => go(-1)} data-testid="picture-previous">
-          <Icon name="back" size={14} />{t('pictures.previous')} <kbd>←</kbd>
-        </button>
-        <button type="button" onclick={() => go(1)} data-testid="picture-next">
-          {t('pictures.next')} <kbd>→</kbd>
-        </button>
-      {/if}
-      <button type="button" onclick={() => void close()} data-first data-testid="picture-close">
-        {t('dialog.close')} <kbd>Esc</kbd>
-      </button>
-    {/snippet}
-  </Dialog>
-{/if}
+<CameraDialog {cameras} bind:large onclose={() => void close()} />
 
 <style>
   ul {

@@ -43,6 +43,7 @@
   import SiteStrip from './SiteStrip.svelte';
   import TopBar from './TopBar.svelte';
   import Views from './Views.svelte';
+  import Water from './Water.svelte';
   import ZoneDetail from './ZoneDetail.svelte';
   import Zones from './Zones.svelte';
 
@@ -63,9 +64,11 @@
   };
 
   /** Views that take the room of the side columns too. */
-  const WHOLE = ['admin', 'duty', 'search', 'incidents'];
+  const WHOLE = ['admin', 'duty', 'search', 'incidents', 'water', 'water-intake'];
   /** Where `/` leads; in other views, to the filter of the plans. */
-  const FILTERS: Record<string, string> = { people: 'people-filter', search: 'search-words' };
+  const FILTERS: Record<string, string> = {
+    people: 'people-filter', search: 'search-words', water: 'station-filter',
+  };
 
   const FILTER_KEYS: Record<string, string> = { p: 'plan-filter', z: 'zone-filter' };
 
@@ -124,6 +127,7 @@
     if (directory === undefined) return;
     if (known !== undefined && known !== directory) {
       void catalogue.read();
+      void session.check();
       untrack(() => (directoryChanges += 1));
     }
     known = directory;
@@ -266,6 +270,7 @@
           {:else if route.at === 'queues'}<Queues />
           {:else if route.at === 'duty'}<Duty part={route.part} />
           {:else if route.at === 'search' || route.at === 'incidents'}<Search {route} />
+          {:else if route.at === 'water' || route.at === 'water-intake'}<Water {route} />
           {:else if route.at === 'admin'}<Administration section={route.section} />
           {:else}<Runs />{/if}
         </Guard>
@@ -339,6 +344,7 @@
   .right {
     grid-area: right;
     gap: var(--gap);
+    overflow-y: auto;
   }
 
   .left, .middle, .right {

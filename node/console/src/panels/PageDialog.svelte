@@ -5,6 +5,7 @@
   import Dialog from '../parts/Dialog.svelte';
   import Icon from '../parts/Icon.svelte';
   import LevelBadge from '../parts/LevelBadge.svelte';
+  import ZoneWarnings from '../parts/ZoneWarnings.svelte';
   import { page, siteName } from '../state/acts';
   import { catalogue } from '../state/catalogue.svelte';
   import { live } from '../state/live.svelte';
@@ -44,6 +45,8 @@
       <Icon name="broken" size={14} />
       {t('launch.cut', { site: siteName(zone.site), health: word('health', seen.health) })}
     </p>
+  {:else}
+    <ZoneWarnings zones={[zone]} />
   {/if}
   {#if live.link !== 'live'}
     <p class="note tone-warn"><Icon name="alert" size={14} />{t('launch.offline')}</p>

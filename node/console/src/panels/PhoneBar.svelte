@@ -10,6 +10,7 @@
   import { siteName, whose } from '../state/acts';
   import { devices } from '../state/devices.svelte';
   import { live } from '../state/live.svelte';
+  import { whyNoPhone } from '../state/no-phone';
   import { conferenceOf, ownMember } from '../state/own-calls';
   import { phone } from '../state/phone.svelte';
   import { supervision } from '../state/supervision.svelte';
@@ -57,7 +58,7 @@
     if (phone.standing === 'starting') return t('phone.starting');
     if (phone.standing === 'lost') return t('phone.lost');
     if (phone.standing === 'off') {
-      if (phone.numberless) return t('phone.numberless');
+      if (phone.numberless) return whyNoPhone();
       if (!mayCall) return t('phone.noRight');
       return t(phone.elsewhere ? 'phone.elsewhere' : 'phone.offWhat');
     }

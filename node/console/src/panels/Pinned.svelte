@@ -16,7 +16,8 @@
   import ShortRun from './ShortRun.svelte';
 
   /** More than these would hide the desk; the board lists them all. */
-  const SHORT_MAX = 3;
+  const small = new MediaQuery('width < 640px');
+  const shortMax = $derived(small.current ? 1 : 3);
 
   let asking = $state.raw<{ plan: Plan; mode: Mode; site: string } | null>(null);
 
@@ -71,11 +72,11 @@
   {#each live.questions as one (`${one.run.id}/${one.step.id}`)}
     <Asking {...one} brief={isShown(one)} />
   {/each}
-  <Alarms narrow={narrow.current} />
-  {#each live.short.slice(0, SHORT_MAX) as one (one.run.id)}<ShortRun {...one} />{/each}
-  {#if live.short.length > SHORT_MAX}
+  <Alarms narrow={narrow.current} onlaunch={(plan, site) => (asking = { plan, mode: 'real', site })} />
+  {#each live.short.slice(0, shortMax) as one (one.run.id)}<ShortRun {...one} />{/each}
+  {#if live.short.length > shortMax}
     <p class="more small">
-      {t('short.more', { n: live.short.length - SHORT_MAX })}
+      {t('short.more', { n: live.short.length - shortMax })}
       <a href={link.board}>{t('runs.ended')}</a>
     </p>
   {/if}

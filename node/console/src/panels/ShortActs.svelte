@@ -6,6 +6,7 @@
   import { place, reachAgain, siteName, take } from '../state/acts';
   import { clicks } from '../state/clicks.svelte';
   import type { Run } from '../state/live.svelte';
+  import { LIVE_PLAN } from '../state/sounding';
   import { unreached } from '../words/ended';
   import { named, said, t } from '../words/i18n.svelte';
 
@@ -32,16 +33,19 @@
   {#if last && last.end !== null && last.tone !== 'ok'}
     <p class="small refused"><b>{last.words}</b>{#if last.why}: {said(last.why)}{/if}</p>
   {/if}
-  <button
-    type="button"
-    class={run.mode === 'real' ? 'real' : 'drill'}
-    aria-disabled={busy}
-    onclick={again}
-    aria-label={t('short.againOf', about)}
-    data-testid="again-all-{run.id}"
-  >
-    <Icon name="again" size={14} />{t('short.again')}
-  </button>
+  <!-- The node does not repeat live speech. -->
+  {#if run.plan !== LIVE_PLAN}
+    <button
+      type="button"
+      class={run.mode === 'real' ? 'real' : 'drill'}
+      aria-disabled={busy}
+      onclick={again}
+      aria-label={t('short.againOf', about)}
+      data-testid="again-all-{run.id}"
+    >
+      <Icon name="again" size={14} />{t('short.again')}
+    </button>
+  {/if}
   {#if !run.taken}
     <button
       type="button"

@@ -56,4 +56,25 @@
   strong {
     font-size: var(--t-l);
   }
+
+  @media (width < 640px) {
+    .short {
+      gap: 0.15rem 0.4rem;
+      padding: 0.2rem 0.5rem;
+      border-left-width: 4px;
+    }
+
+    .short > :global(svg) {
+      display: none;
+    }
+
+    p {
+      display: block;
+      line-height: 1.3;
+    }
+
+    strong {
+      font-size: var(--t-m);
+    }
+  }
 </style>

@@ -10,6 +10,7 @@
   import { clicks } from '../state/clicks.svelte';
   import { live } from '../state/live.svelte';
   import { link } from '../state/route.svelte';
+  import { LIVE_PLAN } from '../state/sounding';
   import { unreached } from '../words/ended';
   import { named, said, t, word } from '../words/i18n.svelte';
 
@@ -31,9 +32,14 @@
   const repeatable = $derived(
     (run.ended === null || (MISSED.has(target.state) && unreached(run) !== null))
       && (step.kind === 'pa.play' || pulled) && OVER.has(target.state)
-      && newest !== undefined && run.plan !== 'page.live',
+      && newest !== undefined && run.plan !== LIVE_PLAN,
   );
   const here = $derived(live.site(site)?.here ?? false);
+  const zone = $derived(
+    live.link === 'live' && newest?.result === null
+      ? live.zones?.find(({ id, page }) => id === target.zone && page?.activation === run.id)
+      : undefined,
+  );
   const busy = $derived(clicks.busy(place.target(run.id, step.id, target.zone)));
 
   function marks(attempt: Attempt): string[] {
@@ -73,7 +79,7 @@
     <span class="grow"></span>
     {#if pulled}
       {#if newest?.grade}<span class="small">{word('grade', newest.grade)}</span>{/if}
-    {:else if newest && step.kind !== 'conference.open'}<Reach attempt={newest} {here} />{/if}
+    {:else if newest && step.kind !== 'conference.open'}<Reach attempt={newest} {here} {zone} />{/if}
     {#if repeatable && live.runIds.has(run.id)}
       <button
         type="button"

@@ -1,5 +1,5 @@
 <!-- What the middle shows: what runs, calls, conferences, pictures, people, recordings,
-     queues, search, duty. -->
+     queues, water, search, duty. -->
 <script lang="ts">
   import Icon, { type IconName } from '../parts/Icon.svelte';
   import { live } from '../state/live.svelte';
@@ -8,7 +8,9 @@
   import { session } from '../state/session.svelte';
   import { t, type Key } from '../words/i18n.svelte';
 
-  type Other = 'journal' | 'search' | 'incidents' | 'duty' | 'admin' | 'site' | 'zone' | 'run';
+  type Other =
+    | 'journal' | 'water' | 'water-intake' | 'search' | 'incidents' | 'duty' | 'admin' | 'site'
+    | 'zone' | 'run';
   type At = Exclude<Route['at'], Other>;
   const VIEWS: [At, IconName, Key][] = [
     ['board', 'list', 'runs.title'],
@@ -49,6 +51,12 @@
     </a>
   {/each}
   <a
+    class="button small" href={link.water} data-testid="view-water"
+    aria-current={['water', 'water-intake'].includes(where.route.at) ? 'page' : undefined}
+  >
+    <Icon name="water" size={14} />{t('water.title')}
+  </a>
+  <a
     class="button small" href={link.search} data-testid="view-search"
     aria-current={['search', 'incidents'].includes(where.route.at) ? 'page' : undefined}
   >
@@ -76,6 +84,14 @@
     flex: none;
     flex-wrap: wrap;
     gap: 0.4rem;
+    container-type: inline-size;
+  }
+
+  /* Without their icons the keys fit one row between a laptop's side columns. */
+  @container (width < 58rem) {
+    a :global(svg) {
+      display: none;
+    }
   }
 
   a {

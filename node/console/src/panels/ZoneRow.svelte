@@ -8,6 +8,7 @@
   import { clicks } from '../state/clicks.svelte';
   import { live } from '../state/live.svelte';
   import { link } from '../state/route.svelte';
+  import { isOffLine, isSilent, soundingIn } from '../state/sounding';
   import { named, said, span, t } from '../words/i18n.svelte';
 
   interface Props {
@@ -20,11 +21,8 @@
   const last = $derived(clicks.latest(place.zone(zone.id)));
   const busy = $derived(last !== undefined && last.end === null);
   const short = $derived(zone.registered !== null && zone.registered < zone.speakers_total);
-  const sounding = $derived(
-    zone.speakers.some((one) => one.state !== null && one.state !== 'idle')
-      ? zone.speakers.filter((one) => one.state === 'playing' || one.state === 'receiving').length
-      : null,
-  );
+  const sounding = $derived(soundingIn(zone));
+  const silent = $derived(live.link === 'live' && isSilent(zone, live.clock));
 </script>
 
 <li class:playing={zone.page !== null} data-testid="zone-{zone.id}">
@@ -42,21 +40,28 @@
           –/{zone.speakers_total}
         </span>
       {:else}
-        <span class="num" class:short data-testid="zone-{zone.id}-registered">
+        <span
+          class="num" class:short class:dead={isOffLine(zone)}
+          data-testid="zone-{zone.id}-registered"
+        >
           {#if short}<Icon name="alert" size={12} />{/if}
           {t('zones.registered', { n: zone.registered, of: zone.speakers_total })}
         </span>
       {/if}
       {#if zone.page}
-        <span class="now num">
-          <Icon name="wave" size={13} />
-          {t(live.link === 'live' ? 'zones.playing' : 'zones.wasPlaying', {
-            age: span(live.clock - zone.page.since_ms),
-          })}
+        {@const age = span(live.clock - zone.page.since_ms)}
+        <span class="now num" class:dead={silent}>
+          <Icon name={silent ? 'mute' : 'wave'} size={13} />
+          {silent
+            ? `${t('broadcast.silent')} · ${age}`
+            : t(live.link === 'live' ? 'zones.playing' : 'zones.wasPlaying', { age })}
         </span>
         <ModeBadge mode={zone.page.mode} />
         {#if sounding !== null}
-          <span class="num" class:short={sounding < zone.speakers_total} data-sounding={sounding}>
+          <span
+            class="num" class:short={sounding < zone.speakers_total} class:dead={silent}
+            data-sounding={sounding}
+          >
             {t('broadcast.sounding', { n: sounding, of: zone.speakers_total })}
           </span>
         {/if}
@@ -137,7 +142,7 @@
     color: var(--info);
   }
 
-  .refused {
+  .refused, .dead {
     color: var(--bad);
   }
 </style>

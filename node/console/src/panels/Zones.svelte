@@ -44,7 +44,10 @@
   const playing = $derived((live.zones ?? []).filter((zone) => zone.page !== null).length);
 </script>
 
-<section class="panel" aria-labelledby="zones-title" data-testid="zones">
+<section
+  class="panel" class:ticked={broadcast.zones.length > 0} aria-labelledby="zones-title"
+  data-testid="zones"
+>
   <div class="panel-head">
     <h2 id="zones-title" tabindex="-1">{t('zones.title')}</h2>
     <span class="count">{live.zones?.length ?? 0}</span>
@@ -94,6 +97,19 @@
 {#if stopping}<StopDialog zone={stopping} onclose={() => (stopping = null)} />{/if}
 
 <style>
+  /* The bar and its warnings take their room from the journal. */
+  @media (width >= 1100px) {
+    section.panel.ticked {
+      flex-basis: 120%;
+      min-height: min-content;
+    }
+
+    .ticked .panel-body {
+      min-height: 4rem;
+      contain: size;
+    }
+  }
+
   h3 {
     position: sticky;
     top: 0;

@@ -51,6 +51,7 @@
     down: 'M8 2.5V10M4.5 6.8L8 10.3l3.5-3.5M3 13.5h10',
     bell: 'M2.8 11.5L4 9.5V6.5a4 4 0 0 1 8 0v3l1.2 2zM6.8 14h2.4',
     shield: 'M8 1.8l5.2 1.9v4c0 3-2 5.3-5.2 6.5-3.2-1.2-5.2-3.5-5.2-6.5v-4zM8 5v3.5M8 10.7v.01',
+    water: 'M8 1.8C5.5 5 3.8 7.4 3.8 9.8a4.2 4.2 0 0 0 8.4 0C12.2 7.4 10.5 5 8 1.8z',
     headset: 'M2.5 10V8a5.5 5.5 0 0 1 11 0v2M2.5 9.5H5v4H2.5zM11 9.5h2.5v4H11z',
   } as const;
   export type IconName = keyof typeof PATHS;

@@ -6,7 +6,7 @@
   import Empty from './Empty.svelte';
 
   interface Props {
-    name: 'admin' | 'duty' | 'recordings' | 'search';
+    name: 'admin' | 'duty' | 'recordings' | 'search' | 'water';
     /** What to do if it cannot be loaded. */
     advice?: string;
     code: Promise<{ default: View }>;

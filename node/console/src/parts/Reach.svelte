@@ -1,6 +1,8 @@
 <!-- Evidence, one pip a speaker: how many reached which grade. Never rounded up. -->
 <script lang="ts">
-  import type { Attempt } from '../contract';
+  import type { Attempt, Zone } from '../contract';
+  import { live } from '../state/live.svelte';
+  import { isSilent, soundingIn } from '../state/sounding';
   import { t, word } from '../words/i18n.svelte';
 
   const PIPS_MAX = 24;
@@ -9,34 +11,42 @@
     attempt: Attempt;
     /** Evidence of another site may not come until the page is over. */
     here: boolean;
+    /** The zone, while this attempt is what plays there. */
+    zone?: Zone | undefined;
   }
-  let { attempt, here }: Props = $props();
+  let { attempt, here, zone }: Props = $props();
   const over = $derived(attempt.result !== null);
-  const unheard = $derived(!over && !here && attempt.grade === null);
+  /** Until the attempt has evidence of its own, the zone's loudspeakers tell. */
+  const sounding = $derived(!over && attempt.grade === null && zone ? soundingIn(zone) : null);
+  const silent = $derived(!over && zone !== undefined && isSilent(zone, live.clock));
+  const reached = $derived(silent ? 0 : sounding ?? attempt.reached);
+  const unheard = $derived(!over && !here && attempt.grade === null && sounding === null);
   /** What is received while it sounds was played afterwards. */
   const grade = $derived.by(() => {
+    if (silent) return t('broadcast.silent');
+    if (sounding) return t('broadcast.playing');
     if (unheard) return t('runs.proofLater');
     if (attempt.grade === null) return t(over ? 'grade.none.over' : 'runs.noProof');
     return word('grade', over && attempt.grade === 'receiving' ? 'receiving.over' : attempt.grade);
   });
   const said = $derived(
-    attempt.grade === null
-      ? grade : t('runs.reachedOf', { n: attempt.reached, of: attempt.of, grade }),
+    silent || (attempt.grade === null && !sounding)
+      ? grade : t('runs.reachedOf', { n: reached, of: attempt.of, grade }),
   );
-  const whole = $derived(attempt.reached >= attempt.of && attempt.of > 0);
+  const whole = $derived(reached >= attempt.of && attempt.of > 0);
 </script>
 
-<span class="reach" class:whole class:over title={said}>
+<span class="reach" class:whole class:over class:silent title={said}>
   {#if attempt.of > 0 && attempt.of <= PIPS_MAX}
     <svg width={attempt.of * 6} height="12" aria-hidden="true">
       {#each { length: attempt.of } as _, at (at)}
-        <rect class:on={at < attempt.reached} x={at * 6} y="1" width="4.5" height="10" rx="1" />
+        <rect class:on={at < reached} x={at * 6} y="1" width="4.5" height="10" rx="1" />
       {/each}
     </svg>
   {:else if attempt.of > 0}
-    <progress max={attempt.of} value={attempt.reached} aria-hidden="true"></progress>
+    <progress max={attempt.of} value={reached} aria-hidden="true"></progress>
   {/if}
-  <span class="num figure" aria-hidden="true">{unheard ? '–' : attempt.reached}/{attempt.of}</span>
+  <span class="num figure" aria-hidden="true">{unheard ? '–' : reached}/{attempt.of}</span>
   <span class="grade" aria-hidden="true">
     {grade}
   </span>
@@ -85,5 +95,10 @@
 
   .grade {
     color: var(--ink-2);
+  }
+
+  .silent, .silent .grade {
+    color: var(--bad);
+    font-weight: 650;
   }
 </style>

@@ -18,7 +18,7 @@
   interface Props {
     /** With an id, the incident that is changed. Without sites, the own one is proposed. */
     extent: Extent & Partial<Incident>;
-    onchanged?: (incident: Incident) => void;
+    onchanged?: (incident?: Incident) => void;
     onclose: () => void;
   }
 
@@ -54,6 +54,7 @@
       sites: isSame('sites') && id !== undefined ? extent.sites : chosen,
       from_ms: isSame('from') ? extent.from_ms : startOf(fields.from),
       until_ms: isSame('until') ? extent.until_ms : endOf(fields.until),
+      revision: extent.revision,
     };
   }
 
@@ -63,7 +64,8 @@
     const saved = await (id === undefined
       ? request.write<Incident>(INCIDENTS_PATH, body())
       : request.write<Incident>(incidentPath(id), body(), 'PUT'));
-    if (saved === null) return;
+    // After a conflict, the next try begins from what the other person has saved.
+    if (saved === null) return onchanged?.();
     draft.discard();
     if (id === undefined) location.hash = link.incident(saved.id);
     onchanged?.(saved);

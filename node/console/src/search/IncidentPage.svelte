@@ -58,12 +58,12 @@
     timer = setTimeout(poll, INDEXING_DELAY_MS);
   }
 
-  async function closeOrReopen(event: MouseEvent, { title, sites, until_ms }: Incident) {
+  async function closeOrReopen(event: MouseEvent, { title, sites, until_ms, revision }: Incident) {
     // A double click would close and reopen it.
     if (event.detail > 1) return;
-    const body = { title, sites, until_ms: until_ms === null ? NOW : null };
+    const body = { title, sites, until_ms: until_ms === null ? NOW : null, revision };
     const saved = await request.write<Incident>(incidentPath(id), body, 'PUT');
-    if (saved !== null) written(saved);
+    written(saved ?? undefined);
   }
 </script>
 

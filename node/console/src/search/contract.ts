@@ -63,6 +63,7 @@ export interface Extent {
 export interface Incident extends Extent {
   id: string;
   title: string;
+  revision: number;
   opened: (Actor & { at_ms: number }) | null;
   may_write: boolean;
 }

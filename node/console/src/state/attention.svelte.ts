@@ -4,6 +4,7 @@
 
 import type { Session } from '../contract';
 import { t, type Key } from '../words/i18n.svelte';
+import { groupKey, needsAttention } from './alarms';
 import { live, type Asked } from './live.svelte';
 import { session } from './session.svelte';
 
@@ -20,12 +21,12 @@ function mayAnswer(who: Session | null, { site, question }: Asked): boolean {
 }
 
 class Attention {
-  #alarms = $derived((live.alarms ?? []).filter((one) => one.acknowledged === null));
+  #alarms = $derived((live.alarms ?? []).filter(needsAttention));
   #missed = $derived(live.calls?.missed ?? []);
 
   /** One id for each thing that sounds. A question does so only for those who may answer it. */
   ids: string[] = $derived([
-    ...this.#alarms.map(({ id }) => `alarm/${id}`),
+    ...this.#alarms.map(groupKey),
     ...this.#missed.map(({ id }) => `missed/${id}`),
     ...live.short.map(({ run }) => `short/${run.id}`),
     ...live.questions

@@ -8,7 +8,9 @@ import { said, t } from '../words/i18n.svelte';
 import { announcer } from './announce.svelte';
 import { ask, Refused } from './api';
 import { live } from './live.svelte';
+import { whyNoPhone } from './no-phone';
 import { phone } from './phone.svelte';
+import { ANSWER_DELAY_MS, isOffLine, isSilent, soundingIn } from './sounding';
 
 export const PRIORITIES = ['notice', 'alert', 'evacuation'] as const;
 export type Priority = (typeof PRIORITIES)[number];
@@ -37,6 +39,16 @@ class Broadcast {
 
   zones: Zone[] = $derived((live.zones ?? []).filter((zone) => this.ticked.has(zone.id)));
   call: PhoneCall | undefined = $derived(phone.calls.find((one) => one.with === this.turn?.dial));
+  /** The zones that are being spoken to and do not play it. */
+  unheard: Zone[] = $derived.by(() => {
+    const [turn, call] = [this.turn, this.call];
+    if (turn === null || call?.state !== 'talking') return [];
+    const isDue = live.clock - call.since_ms >= ANSWER_DELAY_MS;
+    return (live.zones ?? []).filter((zone) => turn.zones.includes(zone.id) && (
+      isOffLine(zone) || isSilent(zone, live.clock)
+        || (isDue && (zone.page === null || soundingIn(zone) === 0))
+    ));
+  });
 
   tick(zones: Zone[], on: boolean) {
     for (const { id } of zones) {
@@ -56,6 +68,7 @@ class Broadcast {
   async press() {
     if (this.turn !== null) return;
     if (this.zones.length === 0) return this.#fail(t('broadcast.none'));
+    if (phone.numberless) return this.#fail(whyNoPhone());
     if (phone.standing !== 'on') {
       void phone.turnOn();
       return this.#fail(t('broadcast.phoneOff'));

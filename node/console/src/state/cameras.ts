@@ -26,6 +26,11 @@ function expanded(names: string[], site: string): Camera[] {
   });
 }
 
+/** The cameras that an alarm or a station names. */
+export function camerasAt({ cameras, site }: { cameras: string[]; site: string }): Camera[] {
+  return [...new Set(cameras)].map((id) => known(id, site));
+}
+
 /** The cameras of a step, as its targets say; before there are any, as its plan says. */
 export function camerasOf(site: string, step: Step): Camera[] {
   if (step.kind !== PULL) return [];

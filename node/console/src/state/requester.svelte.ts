@@ -14,6 +14,11 @@ export class Requester {
     return this.#error instanceof Refused ? this.#error.status : null;
   }
 
+  /** The name of the problem with which the last request was refused. */
+  get code(): string | null {
+    return this.#error instanceof Refused ? this.#error.code : null;
+  }
+
   get trouble(): string | null {
     const error = this.#error;
     if (error instanceof Refused) return said(error.problem.detail || error.problem.title);

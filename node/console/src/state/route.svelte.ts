@@ -1,7 +1,8 @@
 // Where the page is, in its hash: `#/`, `#/journal`, `#/site/R5`, `#/zone/5403`,
 // `#/run/R3/ID`, `#/calls`, `#/conferences`, `#/people`, `#/pictures`, `#/recordings`,
 // `#/queues`, `#/duty/log`, `#/search?words=…`, `#/incidents`, `#/incidents/ID`,
-// `#/admin/person`. An unknown hash is the board.
+// `#/water`, `#/water/STATION`, `#/water-intake`, `#/admin/person`.
+// An unknown hash is the board.
 
 export type Route =
   | { at: 'board' }
@@ -16,13 +17,15 @@ export type Route =
   /** Without a query, the last search of this tab. */
   | { at: 'search'; query: string | null }
   | { at: 'incidents'; incident: string | null }
+  | { at: 'water'; station: string | null }
+  | { at: 'water-intake' }
   | { at: 'admin'; section: string }
   | { at: 'site'; site: string }
   | { at: 'zone'; zone: string }
   | { at: 'run'; site: string; run: string };
 
 const PLAIN = [
-  'journal', 'calls', 'conferences', 'people', 'pictures', 'recordings', 'queues',
+  'journal', 'calls', 'conferences', 'people', 'pictures', 'recordings', 'queues', 'water-intake',
 ] as const;
 
 export function parse(hash: string): Route {
@@ -34,6 +37,7 @@ export function parse(hash: string): Route {
   if (plain !== undefined) return { at: plain };
   if (at === 'duty') return { at, part: one || 'schedule' };
   if (at === 'incidents') return { at, incident: one || null };
+  if (at === 'water') return { at, station: one || null };
   if (at === 'admin') return { at, section: one || 'person' };
   if (at === 'site' && one) return { at, site: one };
   if (at === 'zone' && one) return { at, zone: one };
@@ -63,6 +67,9 @@ export const link = {
   searchFor: (query: string) => `#/search?${query}`,
   incidents: '#/incidents',
   incident: (id: string) => `#/incidents/${encodeURIComponent(id)}`,
+  water: '#/water',
+  station: (id: string) => `#/water/${encodeURIComponent(id)}`,
+  intake: '#/water-intake',
   duty: (part: string) => `#/duty/${part}`,
   admin: (section: string) => `#/admin/${section}`,
   site: (site: string) => `#/site/${encodeURIComponent(site)}`,

@@ -12,7 +12,7 @@ class Signed {
   standing = $state<Standing>('asking');
   /** Signed out by the node, not by a click. */
   ended = $state(false);
-  who = $state.raw<Session | null>(null);
+  who = $state<Session | null>(null);
   /** The page was opened with a ticket of another node, which this one did not take. */
   wasTicketRefused = $state(false);
   /** The password was typed at this page, or a ticket shown: its person has just sat down here. */
@@ -59,11 +59,16 @@ class Signed {
   }
 
   /** At another window of this browser somebody else may have signed in: what is clicked
-   * here would be theirs, under the name that was shown before. */
+   * here would be theirs, under the name that was shown before. The same person's name and
+   * roles follow the directory. */
   async check(): Promise<void> {
     try {
-      const { person } = await ask<Session>('/api/v1/session');
-      if (this.who !== null && this.who.person !== person) location.reload();
+      const now = await ask<Session>('/api/v1/session');
+      if (this.who === null) return;
+      if (this.who.person !== now.person) return location.reload();
+      // Changed in place: what was begun for this person must not begin anew.
+      this.who.name = now.name;
+      if (JSON.stringify(this.who.roles) !== JSON.stringify(now.roles)) this.who.roles = now.roles;
     } catch {
       // An ended session is told by the event stream.
     }

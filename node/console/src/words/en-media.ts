@@ -49,6 +49,11 @@ export const enMedia: Record<keyof typeof zhMedia, string> = {
   'phone.offWhat': 'The console telephone is off: no call rings here, and F8 answers none',
   'phone.offHint': 'The console telephone is off; a click offers to turn it on',
   'phone.elsewhere': 'Your console telephone is on at another window',
+  'phone.notServed':
+    'This node has no console telephones; use another node, or have [sip] and [webrtc] set up',
+  'phone.unavailable':
+    'Either this node has no console telephones, or you have no extension and no right to call ' +
+    'here; ask an administrator',
   'phone.numberless':
     'You have no extension to use here, so there is no console telephone; ask an ' +
     'administrator to add one',

@@ -47,6 +47,8 @@ export const zhMedia = {
   'phone.offWhat': '控制台电话未开启：来电不会在此响铃，F8 无法接听',
   'phone.offHint': '控制台电话未开启，点击可开启并呼叫',
   'phone.elsewhere': '您的控制台电话正在另一窗口使用',
+  'phone.notServed': '本节点未开通控制台电话；请登录另一节点，或请管理员配置 [sip] 和 [webrtc]',
+  'phone.unavailable': '本节点未开通控制台电话，或您在本站没有分机和呼叫权限；请联系管理员',
   'phone.numberless': '您没有可在本站使用的分机号，不能使用控制台电话；请管理员在目录中补上',
   'phone.starting': '正在开启；浏览器若询问，请允许使用麦克风',
   'phone.lost': '电话线路中断，正在自动恢复',

@@ -2,7 +2,7 @@
 
 use weir_media::call::PREEMPTED_CODE;
 use weir_model::cluster::refusal::BilingualText;
-use weir_model::directory::ExtensionKind;
+use weir_model::directory::{ExtensionKind, StarCode};
 
 use weir_model::journal::{CallEnd, FactBody, LeaveReason};
 
@@ -22,8 +22,24 @@ impl Context<'_> {
     }
 }
 
+/// Whether a call is the voice of a live broadcast.
+pub(crate) fn is_live_page(fact: &FactBody) -> bool {
+    let (FactBody::CallAnswered { dialled, .. } | FactBody::CallEnded { dialled, .. }) = fact
+    else {
+        return false;
+    };
+    StarCode::read(dialled).is_some_and(|code| code.is_page())
+}
+
 pub(super) fn call(fact: &FactBody, about: &Context<'_>) -> BilingualText {
     match fact {
+        FactBody::CallAnswered { from, .. } if is_live_page(fact) => {
+            let from = about.caller(from);
+            message(format!("{from} 开始喊话"), format!("{from} begins to speak live"))
+        }
+        FactBody::CallEnded { from, talked_ms, .. } if is_live_page(fact) => {
+            live_page_ended(&about.caller(from), *talked_ms)
+        }
         FactBody::CallAnswered { from, dialled, by, emergency, .. } => {
             let (zh, en) = if *emergency { ("紧急", "emergency ") } else { ("", "") };
             let (from, by) = (about.caller(from), about.callee(by, dialled));
@@ -78,6 +94,19 @@ pub(super) fn call(fact: &FactBody, about: &Context<'_>) -> BilingualText {
             message(format!("{who} 已知悉未接紧急来电"), format!("{who} saw the missed emergency"))
         }
         other => fallback(other),
+    }
+}
+
+fn live_page_ended(speaker: &str, talked_ms: Option<u64>) -> BilingualText {
+    match talked_ms.map(|ms| (ms / 60_000, ms / 1_000 % 60)) {
+        Some((minutes, s)) => message(
+            format!("{speaker} 喊话结束，历时 {minutes} 分 {s:02} 秒"),
+            format!("{speaker} spoke live for {minutes} min {s:02} s"),
+        ),
+        None => message(
+            format!("{speaker} 的喊话未接通或中断"),
+            format!("the live broadcast of {speaker} failed or was cut off"),
+        ),
     }
 }
 

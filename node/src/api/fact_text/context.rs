@@ -10,7 +10,8 @@ use weir_model::id::{
     ActivationId, AudioId, Hash, IntentId, PersonId, PlanId, SiteId, StepId, WallMs,
 };
 use weir_model::intent::{
-    Broadcast, Intent, IntentBody, LIVE_PLAN, Mode, RECORDED_PLAN, TYPED_PLAN,
+    ALARM_CALL_PLAN, ALARM_CONFERENCE_PLAN, Broadcast, Intent, IntentBody, LIVE_PLAN, Mode,
+    RECORDED_PLAN, TYPED_PLAN,
 };
 use weir_model::journal::{Fact, FactBody, Target};
 
@@ -89,7 +90,7 @@ impl<'a> Context<'a> {
     }
 
     pub(super) fn person(&self, id: &PersonId) -> String {
-        self.directory.people.get(id).map_or_else(|| id.to_string(), |person| person.name.clone())
+        self.directory.name_of(id)
     }
 
     /// Where that version is gone, today's name still says which plan it was.
@@ -210,6 +211,8 @@ impl<'a> Context<'a> {
             Some("message") => ("短信", "messages"),
             Some("conference.open") => ("会商", "conference"),
             Some("video.pull") => ("调取画面", "pictures"),
+            _ if step.as_str() == "alarm-call" => ("电话叫应", "calls to people"),
+            _ if step.as_str() == "alarm-conference" => ("会商", "conference"),
             _ if step.as_str() == "page" => ("广播", "page"),
             _ => return message(format!("步骤 {step}"), format!("step {step}")),
         };
@@ -259,9 +262,11 @@ impl<'a> Context<'a> {
     }
 }
 
-/// What the run of a broadcast is called.
+/// What the run of a broadcast, or of an alarm, is called.
 pub(crate) fn broadcast_name(plan: &PlanId) -> Option<BilingualText> {
     match plan.as_str() {
+        ALARM_CALL_PLAN => Some(message("告警电话通知", "Alarm call")),
+        ALARM_CONFERENCE_PLAN => Some(message("告警会商", "Alarm conference")),
         LIVE_PLAN => Some(message("喊话", "Live page")),
         TYPED_PLAN => Some(message("文字广播", "Typed page")),
         RECORDED_PLAN => Some(message("录音广播", "Recorded page")),

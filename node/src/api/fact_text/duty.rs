@@ -1,5 +1,6 @@
 //! Shifts, their logs and roll calls as sentences.
 
+use chrono::{DateTime, FixedOffset};
 use weir_dispatch::roll_call::{Attendance, RollCall, RollCallEvent};
 use weir_dispatch::shift::{
     AdditionKind, LogChannel, ReportTopic, Shift, ShiftChange, ShiftEvent, SignerRole,
@@ -63,6 +64,15 @@ pub(super) fn line(fact: &Fact, about: &Context<'_>, who: &BilingualText) -> Opt
         .or_else(|| RecordEntry::read::<RollCall>(fact).map(|entry| roll_call(&entry, about, who)))
 }
 
+/// By the clock of its site.
+fn shift_start(event: &ShiftEvent, about: &Context<'_>) -> String {
+    let schedule = about.directory.duty_schedule(&event.site).unwrap_or_default();
+    let offset = FixedOffset::east_opt(i32::from(schedule.utc_offset_minutes()) * 60);
+    let at = i64::try_from(event.starts.0).ok().and_then(DateTime::from_timestamp_millis);
+    let local = at.zip(offset).map(|(at, offset)| at.with_timezone(&offset));
+    local.map(|at| at.format("%m-%d %H:%M").to_string()).unwrap_or_default()
+}
+
 fn shift(
     entry: &RecordEntry<ShiftEvent>,
     about: &Context<'_>,
@@ -82,14 +92,18 @@ fn shift(
             )
         }
         ShiftChange::Replaced { planned, by, .. } if planned == by => {
-            let name = about.person(by);
-            (format!("{zh}撤销替班，仍由 {name} 值班"), format!("{en} gives {name} the shift back"))
+            let (name, shift) = (about.person(by), shift_start(&entry.event, about));
+            (
+                format!("{zh}撤销替班，{shift} 起的班仍由 {name} 值"),
+                format!("{en} gives {name} the shift of {shift} back"),
+            )
         }
         ShiftChange::Replaced { planned, by, .. } => {
             let (planned, by) = (about.person(planned), about.person(by));
+            let shift = shift_start(&entry.event, about);
             (
-                format!("{zh}安排 {by} 替 {planned} 值班"),
-                format!("{en} has {by} stand in for {planned}"),
+                format!("{zh}安排 {by} 替 {planned} 值 {shift} 起的班"),
+                format!("{en} has {by} stand in for {planned} in the shift of {shift}"),
             )
         }
         ShiftChange::Reported { topic, .. } => {

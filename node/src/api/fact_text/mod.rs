@@ -15,6 +15,7 @@ use weir_model::id::{ActivationId, PersonId};
 use weir_model::intent::{IntentBody, IntentStatus, SignedIntent};
 use weir_model::journal::{ErasedTexts, Fact, FactBody, Target};
 
+pub(crate) use calls::is_live_page;
 pub(crate) use context::Context;
 pub(crate) use context::broadcast_name;
 use context::{fallback, message, mode};
@@ -180,6 +181,7 @@ fn received(signed: &SignedIntent, about: &Context<'_>) -> BilingualText {
             let (run, at) = (about.run(activation), about.zone(zone.as_str()));
             message(format!("{}在{}停播", run.zh, at.zh), format!("stop {} in {}", run.en, at.en))
         }
+        IntentBody::Alarm(response) => records::response(response, about),
         IntentBody::CallSeen { .. } => {
             message("已知悉未接紧急来电", "the missed emergency was seen")
         }

@@ -1,11 +1,14 @@
 //! What happened to alarms, recordings, emergency mode, queues and calls of others, as sentences.
 
-use weir_dispatch::alarm::{Alarm, AlarmEvent};
+use weir_dispatch::alarm::{Alarm, AlarmEvent, AlarmStage};
 use weir_dispatch::emergency_mode::{EmergencyMode, EmergencyModeEvent};
+use weir_dispatch::water::{DaySeal, DaySealEvent};
+use weir_gauges::civil_time::CivilTime;
 use weir_media::queue::CallerFate;
 use weir_media::recording::{Recording, RecordingEvent, RemovalCause};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::Keyword;
+use weir_model::intent::{AlarmAction, AlarmResponse};
 use weir_model::journal::{Fact, FactBody};
 use weir_model::record::RecordEntry;
 
@@ -36,6 +39,7 @@ fn known(fact: &Fact, about: &Context<'_>) -> Option<BilingualText> {
     (RecordEntry::read::<Recording>(fact).map(|entry| recording(&entry, &id, &who)))
         .or_else(|| RecordEntry::read::<QueueRecord>(fact).map(|entry| queue(&entry)))
         .or_else(|| RecordEntry::read::<Alarm>(fact).map(|entry| alarm(&entry, about, &who)))
+        .or_else(|| RecordEntry::read::<DaySeal>(fact).map(|entry| seal(&entry)))
         .or_else(|| super::duty::line(fact, about, &who))
         .or_else(|| {
             RecordEntry::read::<SessionRecord>(fact)
@@ -112,8 +116,62 @@ fn alarm(
         AlarmEvent::Acknowledged => {
             message(format!("{}确认告警", who.zh), format!("{} acknowledges an alarm", who.en))
         }
+        AlarmEvent::Shelved { until } if *until <= entry.at => message(
+            format!("{}取消搁置告警", who.zh),
+            format!("{} brings back a shelved alarm", who.en),
+        ),
+        AlarmEvent::Shelved { until } => {
+            let minutes = until.since(entry.at).div_ceil(60_000);
+            message(
+                format!("{}搁置告警 {minutes} 分钟：{zh}", who.zh),
+                format!("{} shelves an alarm for {minutes} min: {zh}", who.en),
+            )
+        }
+        AlarmEvent::Escalated { stage, run } => {
+            let (zh, en) = match stage {
+                AlarmStage::Plan => ("启动预案".into(), "its plan".into()),
+                AlarmStage::Conference => ("召开会商".into(), "a conference".into()),
+                AlarmStage::Call(0) => ("呼叫当班人员".into(), "a call to the shift".into()),
+                AlarmStage::Call(nth) => (
+                    format!("呼叫第 {nth} 级名单"),
+                    format!("a call to roster {nth} above the shift"),
+                ),
+            };
+            match run {
+                Some(_) => message(format!("因告警{zh}"), format!("an alarm starts {en}")),
+                None => message(format!("未能因告警{zh}"), format!("an alarm fails to start {en}")),
+            }
+        }
         AlarmEvent::Cleared => message("告警恢复", "an alarm is cleared"),
     }
+}
+
+/// What is asked for an alarm, as the object of a sentence.
+pub(super) fn response(response: &AlarmResponse, about: &Context<'_>) -> BilingualText {
+    match &response.action {
+        AlarmAction::Call { roster, text } => {
+            message(format!("呼叫 {roster}：{text}"), format!("call {roster}: {text}"))
+        }
+        AlarmAction::Conference(_) => message("因告警召开会商", "open a conference for an alarm"),
+        AlarmAction::Launch { plan, version } => {
+            let plan = about.plan(plan, *version);
+            message(format!("因告警启动{}", plan.zh), format!("start {} for an alarm", plan.en))
+        }
+        AlarmAction::Stop { .. } => {
+            message("告警已有人处理，停止呼叫", "stop calling: the alarm is dealt with")
+        }
+    }
+}
+
+fn seal(entry: &RecordEntry<DaySealEvent>) -> BilingualText {
+    let DaySealEvent::Sealed { station, day, sha256 } = &entry.event;
+    let (year, [month, day, ..]) = CivilTime::of(day.start(), 0).fields();
+    message(
+        format!("测站 {station} {year}-{month:02}-{day:02} 的数据已封存，SHA-256 {sha256}"),
+        format!(
+            "the readings of {station} on {year}-{month:02}-{day:02} are sealed, SHA-256 {sha256}"
+        ),
+    )
 }
 
 fn mode(

@@ -1,9 +1,10 @@
 //! `weir alarm` and `weir emergency`.
 
 use anyhow::Result;
+use weir_model::directory::Keyword;
 
 use super::cluster::show;
-use crate::api::alarms::{AlarmAnswer, AlarmsAnswer};
+use crate::api::alarms::{AlarmAnswer, AlarmsAnswer, InputState, ShelveRequest};
 use crate::api::emergency_mode::{EmergencyModeAnswer, EmergencySite, SwitchChange};
 use crate::cli::client::{Client, escaped};
 use crate::cli::local_time;
@@ -25,6 +26,26 @@ pub(super) async fn alarm(command: AlarmCommand) -> Result<()> {
                 Client::new(&target.socket, &target.asking).post(&path, &()).await?;
             show(target.asking.output, &seen, line)
         }
+        AlarmCommand::Shelve { target, id, minutes, reason } => {
+            let (path, request) = (
+                format!("/api/v1/alarms/{}/shelve", escaped(&id)),
+                ShelveRequest { minutes, reason },
+            );
+            show(
+                target.asking.output,
+                &Client::new(&target.socket, &target.asking).post(&path, &request).await?,
+                line,
+            )
+        }
+        AlarmCommand::Input { target, id, state } => {
+            let (path, request) = (
+                format!("/api/v1/alarm-inputs/{}", escaped(&id)),
+                InputState { active: state == "on" },
+            );
+            let now: InputState =
+                Client::new(&target.socket, &target.asking).put_json(&path, &request).await?;
+            show(target.asking.output, &now, |_| format!("{id}  {state}"))
+        }
     }
 }
 
@@ -41,7 +62,16 @@ fn line(alarm: &AlarmAnswer) -> String {
         None => "未确认 not acknowledged".into(),
     };
     let at = local_time::shown(alarm.raised_ms);
-    format!("{id}  {at}  {site}  {state}  {seen}\n  {text_zh} / {text_en}\n")
+    let (more, mut text) = (&alarm.more, format!("{id}  {at}  {site}  {state}  {seen}"));
+    text.extend(more.level.map(|level| format!("  {} {level}", level.zh())));
+    let plan = if more.started_plan { "已启动 started" } else { "建议预案 offers" };
+    text.extend(more.plan.as_ref().map(|id| format!("  {plan} {id}")));
+    text.extend(
+        more.shelved
+            .as_ref()
+            .map(|one| format!("  搁置至 shelved until {}", local_time::shown(one.until_ms))),
+    );
+    format!("{text}\n  {text_zh} / {text_en}\n")
 }
 
 pub(super) async fn emergency(command: EmergencyCommand) -> Result<()> {

@@ -42,12 +42,21 @@ impl OneIncident {
 
     async fn close(&self, until: Option<u64>) -> Result<()> {
         let (client, path) = (client(&self.target), self.path(""));
-        let IncidentAnswer { title, sites, until_ms, .. } = client.get(&path).await?;
+        let IncidentAnswer { title, sites, until_ms, revision, .. } = client.get(&path).await?;
         let sites = sites.iter().map(ToString::to_string).collect();
         // The node takes a time in the future for now.
         let until_ms = until.or(until_ms).or(Some(u64::MAX));
         let closed = client
-            .put_json(&path, &IncidentRequest { title, sites, from_ms: None, until_ms })
+            .put_json(
+                &path,
+                &IncidentRequest {
+                    title,
+                    sites,
+                    from_ms: None,
+                    until_ms,
+                    revision: Some(revision),
+                },
+            )
             .await?;
         show(self.target.asking.output, &closed, line)
     }
@@ -82,7 +91,8 @@ pub(super) async fn run(command: IncidentCommand) -> Result<()> {
             })
         }
         IncidentCommand::Open { target, title, sites, from } => {
-            let request = IncidentRequest { title, sites, from_ms: from, until_ms: None };
+            let request =
+                IncidentRequest { title, sites, from_ms: from, until_ms: None, revision: None };
             show(target.asking.output, &client(&target).post(INCIDENTS, &request).await?, line)
         }
         IncidentCommand::Show(incident) => {

@@ -32,6 +32,7 @@ mod telephone;
 mod trunk;
 pub(crate) mod upgrade;
 mod voicemail;
+mod water;
 
 use anyhow::Context;
 use tracing_subscriber::EnvFilter;
@@ -208,6 +209,8 @@ async fn ask(command: Command) -> anyhow::Result<()> {
         Command::Sound(command) => sound::run(command).await,
         Command::Backup(command) => backup::run(command).await,
         Command::Incident(command) => incident::run(command).await,
+        Command::Station(command) => water::station(command).await,
+        Command::Reading(command) => water::reading(command).await,
         Command::Journal(command) => journal::run(command).await,
         Command::Rehearse(command) => rehearse::run(command).await,
         Command::Link(LinkCommand::Cut { target }) => cluster::shape(&target, true).await,

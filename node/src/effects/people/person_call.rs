@@ -12,7 +12,7 @@ use weir_media::callout::{CalloutOrder, CalloutRecording};
 use weir_model::directory::{Codec, Contact};
 use weir_model::journal::{EffectResult, Proof};
 
-use super::{ContactAttempt, People, no_way, shown};
+use super::{ContactAttempt, People, duty_room, no_way, shown};
 
 pub(crate) struct PersonCall<'a> {
     pub(crate) numbers: &'a [Contact],
@@ -38,7 +38,7 @@ impl People {
     ) -> Option<(EffectResult, Proof)> {
         let Some((sip, callouts)) = &self.phones else { return Some(no_way()) };
         let directory = self.agreed.borrow().state.directory.clone();
-        let (from, from_name) = shown(&directory, &self.site);
+        let (desk, from_name) = shown(&directory, &self.site);
         let ways = self.contact_numbers(&directory, call.numbers);
         let mut search = ContactAttempt::new(ways, call.attempt, call.is_siren);
         while let Some(way) = search.way(Instant::now(), call.window_ends) {
@@ -46,11 +46,14 @@ impl People {
             // A slow line is better than one that is not there; a full one is tried again.
             let mut left = search.left.as_slice().iter();
             let others = search.full || left.any(|next| sip.is_registered(&next.number));
+            // A telephone that shows its own number looks broken.
+            let from =
+                if way.number == desk { duty_room(&directory, &self.site) } else { desk.clone() };
             let callout = CalloutOrder {
                 to: way.number,
                 others: way.dial.is_some() && others,
                 dial: way.dial,
-                from: from.clone(),
+                from,
                 from_name: from_name.clone(),
                 ack: call.ack,
                 typed: call.typed.clone(),

@@ -11,7 +11,12 @@ const FOLLOWING_MAX: usize = 8;
 
 /// The node answers a live broadcast, and judges it.
 pub(super) fn page(code: &StarCode) -> Route {
-    let dials = code.page_number().map(|number| Dial { number, dial: None, at: None });
+    answered(code.page_number())
+}
+
+/// By this node itself.
+fn answered(number: Option<String>) -> Route {
+    let dials = number.map(|number| Dial { number, dial: None, at: None });
     let group = Group::new(dials.into_iter().collect(), RING_TIMEOUT_MS);
     Route { groups: vec![Group { kind: GroupKind::Ivr, ..group }], emergency: false }
 }
@@ -149,6 +154,9 @@ impl Plan<'_> {
             StarCode::Intercom(number) => self.intercom(from, &number)?,
             StarCode::Voicemail(number) => self.call(from, self.mailbox(number)?),
             StarCode::PageZones(_) | StarCode::PageSelection(_) => self.call(from, page(&code)),
+            StarCode::HearReading(_) | StarCode::TypeReading(_) => {
+                self.call(from, answered(Some(dialled.to_owned())))
+            }
             // Only another site's node brings a voice.
             StarCode::PageVoice(_) => return Ok(None),
             StarCode::Supervise(_, number) => self.call(from, self.supervise(dialled, &number)?),

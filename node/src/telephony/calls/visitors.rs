@@ -59,6 +59,8 @@ impl Plan<'_> {
             | StarCode::Supervise(..)
             | StarCode::PageZones(_)
             | StarCode::PageSelection(_)
+            | StarCode::HearReading(_)
+            | StarCode::TypeReading(_)
             | StarCode::Voicemail(Some(_)) => Ok(()),
             _ if is_visitor => Err(declined(403, NOT_FROM_HERE)),
             _ => Ok(()),

@@ -8,6 +8,7 @@ use weir_model::directory::{Menu, MenuStep, MenuTarget};
 
 use super::caller::{HotlineCaller, NOBODY, say};
 use crate::clock_and_random;
+use crate::water::telephone::ReadingDialogue;
 
 /// Of one call in one menu, which may go round.
 const STEPS_MAX: usize = 100;
@@ -44,6 +45,12 @@ impl HotlineCaller {
             match menu.follow(at, target) {
                 MenuTarget::Step(next) => at = next,
                 MenuTarget::Number(number) => return Some(number.to_owned()),
+                MenuTarget::Readings => {
+                    let (hotline, session) = (&self.call.hotline, &mut self.session);
+                    let (water, sounds) = (&*hotline.water, &*hotline.sounds);
+                    ReadingDialogue { water, sounds, session }.read_out(None).await;
+                    return None;
+                }
                 MenuTarget::HangUp => return None,
             }
         }

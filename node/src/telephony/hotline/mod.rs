@@ -52,6 +52,7 @@ pub(crate) struct Hotline {
     sites: Sites,
     records: Records,
     sounds: Arc<Sounds>,
+    water: Arc<crate::water::Water>,
     tasks: TaskTracker,
     stop: CancellationToken,
 }
@@ -119,6 +120,7 @@ impl Hotline {
             sites: given.sites.clone(),
             records: given.records.clone(),
             sounds: given.sounds.clone(),
+            water: given.water.clone(),
             tasks: given.tasks.clone(),
             stop: given.stop.child_token(),
         });

@@ -86,6 +86,7 @@ pub(crate) async fn produce(web: Arc<Web>) {
     let stop = web.stop.clone();
     let (mut site, mut agreed) = (web.node.site.view(), web.node.consensus.view());
     let mut seen = web.seen.subscribe();
+    let mut alarms = web.node.records.alarm_changes();
     let mut producer = Producer::new(web);
     loop {
         let began = Instant::now();
@@ -94,6 +95,7 @@ pub(crate) async fn produce(web: Arc<Web>) {
         site.mark_unchanged();
         agreed.mark_unchanged();
         seen.mark_unchanged();
+        alarms.mark_unchanged();
         producer.look();
         producer.web.looked.record();
         // A failed disk ends the cluster's part of the node, which then changes no more:
@@ -103,6 +105,7 @@ pub(crate) async fn produce(web: Arc<Web>) {
             Ok(()) = site.changed() => {}
             Ok(()) = agreed.changed() => {}
             Ok(()) = seen.changed() => {}
+            Ok(()) = alarms.changed() => {}
             () = sleep(LINKS_CHECK_INTERVAL) => {}
         }
         sleep_until(began + PUBLISH_INTERVAL).await;

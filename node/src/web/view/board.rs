@@ -209,7 +209,7 @@ pub(crate) fn named(directory: &Directory, id: &PlanId) -> BilingualText {
 }
 
 pub(super) fn person(directory: &Directory, id: &PersonId) -> String {
-    directory.people.get(id).map_or_else(|| id.to_string(), |known| known.name.clone())
+    directory.name_of(id)
 }
 
 fn awaiting(directory: &Directory, one: &PendingLaunch) -> Awaiting {

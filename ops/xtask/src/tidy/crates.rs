@@ -25,13 +25,14 @@ const DOORS: [(&str, &[&str]); 9] = [
 
 /// Each crate of ours and those of ours it may name; `*` is all of them. As
 /// drawn in docs/en/architecture.md.
-const LAYERS: [(&str, &[&str]); 14] = [
+const LAYERS: [(&str, &[&str]); 15] = [
     ("weir-model", &[]),
     ("weir-dispatch", &["weir-model"]),
     ("weir-transport", &["weir-model"]),
     ("weir-consensus", &["weir-dispatch", "weir-transport", "weir-model"]),
     ("weir-ops", &["weir-model"]),
     ("weir-phonebook", &["weir-model"]),
+    ("weir-gauges", &["weir-dispatch", "weir-model"]),
     ("weir-report", &[]),
     ("weir-media-rules", &["weir-model"]),
     ("weir-gstreamer", &["weir-model"]),
@@ -41,6 +42,7 @@ const LAYERS: [(&str, &[&str]); 14] = [
         &[
             "weir-consensus",
             "weir-dispatch",
+            "weir-gauges",
             "weir-gstreamer",
             "weir-media*",
             "weir-model",

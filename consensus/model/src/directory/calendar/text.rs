@@ -79,7 +79,7 @@ pub(in crate::directory) fn days(text: &str) -> Option<RangeInclusive<Date>> {
 }
 
 /// `05-01`, `5月1日`: the month comes first.
-pub(super) fn day_of_year(text: &str) -> Option<(u8, u8)> {
+pub(in crate::directory) fn day_of_year(text: &str) -> Option<(u8, u8)> {
     let text = narrow(text);
     let [month, day] = *numbers(&text)?.as_slice() else { return None };
     let (month, day) = (month.parse().ok()?, day.parse().ok()?);

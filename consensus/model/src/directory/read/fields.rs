@@ -11,6 +11,7 @@ use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
 use super::nearest::nearest;
+use crate::directory::amount::Amount;
 use crate::directory::fault::{Fault, fault};
 use crate::directory::keyword::Keyword;
 use crate::directory::limits::MISTAKES_MAX;
@@ -191,6 +192,37 @@ impl Reader {
         );
         self.fault(value.span().start, path, fault);
         fallback
+    }
+
+    /// A number that may have decimals; 0 stands in for a missing or wrong one.
+    pub(super) fn amount(&mut self, fields: &Fields<'_>, key: &str) -> Amount {
+        self.must(fields, key).and_then(|_| self.maybe_amount(fields, key)).unwrap_or_default()
+    }
+
+    pub(super) fn maybe_amount(&mut self, fields: &Fields<'_>, key: &str) -> Option<Amount> {
+        let (value, path) = (self.maybe(fields, key)?, fields.path_to(key));
+        let text = match value.get_ref() {
+            DeValue::String(text) => text.as_ref(),
+            DeValue::Float(number) => number.as_str(),
+            DeValue::Integer(number) if number.radix() == 10 => number.as_str(),
+            _ => {
+                self.wrong(value, path, ("数值", "a number"));
+                return None;
+            }
+        };
+        let amount = text.parse().ok();
+        if amount.is_none() {
+            let shown: String = text.chars().take(24).collect();
+            let fault = fault!(
+                BadValue,
+                "{shown:?} 不是数值",
+                "{shown:?} is not a number",
+                "写成 1800 或 72.5 的形式，不带单位和千分位",
+                "write it like 1800 or 72.5, without a unit or separators",
+            );
+            self.fault(value.span().start, path, fault);
+        }
+        amount
     }
 
     /// `false` when absent.

@@ -11,6 +11,7 @@ mod records;
 mod syntax;
 mod telephony;
 mod typed;
+mod water;
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -23,6 +24,7 @@ use super::check::check_record;
 use super::dial_up::DialUp;
 use super::duty::DutySchedule;
 use super::entry::EntryFields;
+use super::escalation::{AlarmInput, EscalationPolicy};
 use super::export::{Origin, entry_text};
 use super::fault::{Fault, FaultCode, Problem, fault};
 use super::keyword::Keyword;
@@ -35,6 +37,7 @@ use super::reference::{RecordKind, RecordRef};
 use super::resource::Resource;
 use super::resource_body::ResourceBody;
 use super::ring_group::RingGroup;
+use super::station::Station;
 use super::supervision::SupervisionRule;
 use super::trunk::Trunk;
 use fields::{Fields, Reader};
@@ -159,6 +162,9 @@ const RESOURCE_SECTIONS: &[ResourceSection] = &[
     ResourceSection { word: RingGroup::KIND, zh: "振铃组", read: records::ring_group },
     ResourceSection { word: Calendar::KIND, zh: "日历", read: records::calendar },
     ResourceSection { word: DutySchedule::KIND, zh: "值班表", read: duty::schedule },
+    ResourceSection { word: Station::KIND, zh: "测站", read: water::station },
+    ResourceSection { word: EscalationPolicy::KIND, zh: "告警处置", read: water::escalation },
+    ResourceSection { word: AlarmInput::KIND, zh: "告警输入", read: water::alarm_input },
     ResourceSection { word: CallQueue::KIND, zh: "队列", read: telephony::queue },
     ResourceSection { word: Menu::KIND, zh: "语音菜单", read: telephony::menu },
     ResourceSection {

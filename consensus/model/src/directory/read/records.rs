@@ -20,8 +20,18 @@ use crate::id::{AudioId, Extension, Hash, PersonId, SiteId, ZoneId};
 pub(super) const NOBODY: &str = "unknown";
 
 pub(super) fn site(read: &mut Reader, fields: &Fields<'_>, stand_in: &str) -> Option<Site> {
-    let known =
-        ["id", "name_zh", "name_en", "prefix", "class", "links", "nodes", "journal_to", "music"];
+    let known = [
+        "id",
+        "name_zh",
+        "name_en",
+        "prefix",
+        "class",
+        "links",
+        "nodes",
+        "journal_to",
+        "music",
+        "reports_to",
+    ];
     read.only(fields, &known);
     let id = read.name(fields, "id", stand_in);
     let name_zh = read.text(fields, "name_zh");
@@ -45,7 +55,8 @@ pub(super) fn site_settings(
     let journal_to = read.list_or_none(fields, "journal_to");
     let journal_to: Vec<SiteId> = read.names(journal_to, NOBODY);
     let music = read.maybe_name(fields, "music");
-    let settings = SiteSettings { journal_to, music };
+    let settings =
+        SiteSettings { journal_to, music, reports_to: read.maybe_name(fields, "reports_to") };
     (settings != SiteSettings::default()).then(|| settings.resource(site))?
 }
 

@@ -1,0 +1,352 @@
+//! What a site orders next for the open alarms: their plan, a conference, and calls to the shift
+//! and then up the ranks. Alarms that wait at the same time share one call. Everything is decided
+//! from what the alarms' records say, so a restart or the site's other node goes on where it stood.
+
+use std::cmp::Reverse;
+
+use weir_model::directory::{Directory, EscalationPolicy, Level, RosterName};
+use weir_model::id::{ActivationId, RecordId, SiteId, WallMs};
+use weir_model::intent::{AlarmAction, AlarmResponse};
+
+use crate::alarm::{Alarm, AlarmStage, Escalation, RaisedAlarm};
+
+/// An older alarm begins no calls: the next shift learns of it at the hand-over.
+const FIRST_CALL_AGE_MAX_MS: u64 = 3_600_000;
+/// Nor does an older one start a plan or a conference.
+const RESPONSE_AGE_MAX_MS: u64 = 300_000;
+/// Where no duty schedule says.
+const USUAL_DELAY_MS: u64 = 60_000;
+/// Even a site that rings at once waits for the gauges that trip with the first.
+const GATHER_DELAY_MS: u64 = 1_000;
+/// Water alarms of a site that follow each other within this time are one flood.
+const FLOOD_GAP_MAX_MS: u64 = 600_000;
+/// How many alarms one call reads out, and how many characters of each.
+const SPOKEN_MAX: usize = 2;
+const SPOKEN_CHARS_MAX: usize = 80;
+
+pub type OpenAlarm = (RecordId, Alarm);
+
+/// One order, and the alarms that it is for.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct DueResponse {
+    pub stage: AlarmStage,
+    pub alarms: Vec<RecordId>,
+    pub response: AlarmResponse,
+}
+
+/// See the module.
+pub struct Escalator<'a> {
+    pub site: &'a SiteId,
+    pub directory: &'a Directory,
+    pub alarms: &'a [OpenAlarm],
+    /// The site's runs that have not ended.
+    pub running: &'a [ActivationId],
+    pub has_telephones: bool,
+    pub now: WallMs,
+}
+
+/// For each water alarm that has tripped together with others, the first of them.
+pub fn floods(alarms: &[OpenAlarm]) -> Vec<(RecordId, RecordId)> {
+    let raised = alarms.iter().filter_map(|(id, alarm)| Some((*id, alarm.raised.as_ref()?)));
+    let of_water =
+        raised.filter(|(_, one)| one.cause.station.is_some() && one.cause.level.is_some());
+    let mut all: Vec<_> = of_water.map(|(id, one)| (&one.site, one.at, id)).collect();
+    all.sort();
+    let floods =
+        all.chunk_by(|one, next| one.0 == next.0 && next.1.since(one.1) <= FLOOD_GAP_MAX_MS);
+    let floods = floods.filter(|flood| flood.len() > 1);
+    floods.flat_map(|flood| flood.iter().map(|one| (one.2, flood[0].2))).collect()
+}
+
+fn level_of(raised: &RaisedAlarm) -> Level {
+    raised.cause.level.unwrap_or(Level::Blue)
+}
+
+impl<'a> Escalator<'a> {
+    fn policy(&self) -> EscalationPolicy {
+        self.directory.escalation_policy(self.site).unwrap_or_default()
+    }
+
+    /// Those that last and are not shelved, the gravest first.
+    fn active(&self) -> Vec<(RecordId, &'a Alarm, &'a RaisedAlarm)> {
+        let shown = self.alarms.iter().filter(|(_, alarm)| alarm.shelved(self.now).is_none());
+        let mut all: Vec<_> =
+            shown.filter_map(|(id, one)| Some((*id, one, one.active()?))).collect();
+        all.sort_by_key(|(id, _, raised)| (Reverse(raised.cause.level), raised.at, *id));
+        all
+    }
+
+    /// Whether somebody has yet to acknowledge an alarm that this run rings for.
+    pub fn is_needed(&self, run: ActivationId) -> bool {
+        let waiting =
+            self.active().into_iter().filter(|(_, alarm, _)| alarm.acknowledged.is_none());
+        waiting.flat_map(|(_, alarm, _)| &alarm.escalations).any(|one| one.run == Some(run))
+    }
+
+    pub fn next(&self) -> Option<DueResponse> {
+        self.plan()
+            .or_else(|| self.has_telephones.then(|| self.conference().or_else(|| self.call()))?)
+    }
+
+    /// The new alarms of this site that have a level and have not had a stage.
+    fn fresh(&self, stage: AlarmStage) -> impl Iterator<Item = (RecordId, &'a RaisedAlarm, Level)> {
+        self.active().into_iter().filter_map(move |(id, alarm, raised)| {
+            let is_new = self.now.since(raised.at) < RESPONSE_AGE_MAX_MS && !raised.cause.is_stale;
+            let is_due = is_new && raised.site == *self.site && !alarm.has_had(stage);
+            Some((id, raised, raised.cause.level.filter(|_| is_due)?))
+        })
+    }
+
+    fn plan(&self) -> Option<DueResponse> {
+        let (stage, policy) = (AlarmStage::Plan, self.policy());
+        let mut due = self.fresh(stage).filter_map(|(id, raised, level)| {
+            let plan = self.directory.plans.get(raised.cause.plan.as_ref()?)?;
+            let may = policy.starts(level) && policy.starts(plan.level) && !plan.two_person;
+            (may && raised.cause.home.is_none()).then_some((id, level, &plan.id))
+        });
+        let (alarm, level, plan) = due.next()?;
+        let alarms = [alarm].into_iter().chain(due.filter(|one| one.2 == plan).map(|one| one.0));
+        let version = self.directory.plan_hash(plan).ok()??;
+        let action = AlarmAction::Launch { plan: plan.clone(), version };
+        Some(DueResponse {
+            stage,
+            alarms: alarms.collect(),
+            response: AlarmResponse { alarm, level, action },
+        })
+    }
+
+    /// One for a flood.
+    fn conference(&self) -> Option<DueResponse> {
+        let (stage, policy) = (AlarmStage::Conference, self.policy());
+        let mut earlier = self.alarms.iter().flat_map(|(_, alarm)| &alarm.escalations);
+        if earlier.any(|one| {
+            (one.stage, &one.site) == (stage, self.site)
+                && self.now.since(one.at) < FLOOD_GAP_MAX_MS
+        }) {
+            return None;
+        }
+        let due: Vec<_> = self.fresh(stage).filter(|(.., level)| policy.confers(*level)).collect();
+        let (alarm, _, level) = *due.first()?;
+        let action = AlarmAction::Conference(policy.conference_step());
+        let alarms = due.iter().map(|one| one.0).collect();
+        Some(DueResponse { stage, alarms, response: AlarmResponse { alarm, level, action } })
+    }
+
+    /// How long after it was raised this site rings for an alarm. `None`: it does not.
+    fn delay_ms(&self, raised: &RaisedAlarm) -> Option<u64> {
+        let policy = self.directory.escalation_policy(&raised.site);
+        if raised.site != *self.site {
+            let is_ours = raised.cause.told.contains(self.site)
+                && self.directory.reports_to(&raised.site).as_ref() == Some(self.site);
+            return is_ours.then(|| u64::from(policy.unwrap_or_default().centre_after_s) * 1_000);
+        }
+        let scheduled = self.directory.duty_schedule(self.site);
+        let usual = (policy.is_some() || raised.cause.level.is_some()).then_some(USUAL_DELAY_MS);
+        let delay_ms = scheduled.map(|one| u64::from(one.alarm_after_s) * 1_000).or(usual)?;
+        Some(delay_ms.max(GATHER_DELAY_MS))
+    }
+
+    fn is_ringing(&self, call: &Escalation) -> bool {
+        call.site == *self.site && call.run.is_some_and(|run| self.running.contains(&run))
+    }
+
+    /// An alarm's next call, and whether its time has come.
+    fn next_call(
+        &self,
+        alarm: &Alarm,
+        raised: &RaisedAlarm,
+        next_after_ms: u64,
+    ) -> Option<(u8, bool)> {
+        let since = alarm.shelving.as_ref().map_or(raised.at, |one| one.until.max(raised.at));
+        let own = alarm.escalations.iter().filter(|one| one.site == *self.site);
+        let since_shelving = own.filter(|one| alarm.shelving.is_none() || one.at >= since);
+        let calls = since_shelving.filter_map(|one| match one.stage {
+            AlarmStage::Call(stage) => Some((stage, one)),
+            AlarmStage::Plan | AlarmStage::Conference => None,
+        });
+        match calls.max_by_key(|(stage, _)| *stage) {
+            Some((stage, last)) => {
+                let is_due = !self.is_ringing(last) || self.now.since(last.at) >= next_after_ms;
+                Some((stage.checked_add(1)?, is_due))
+            }
+            None => {
+                let age_ms = self.now.since(since);
+                (age_ms < FIRST_CALL_AGE_MAX_MS).then_some((0, age_ms >= self.delay_ms(raised)?))
+            }
+        }
+    }
+
+    fn call(&self) -> Option<DueResponse> {
+        let policy = self.policy();
+        let rosters: Vec<_> = [RosterName::SiteDuty].into_iter().chain(policy.rosters).collect();
+        let waiting =
+            self.active().into_iter().filter(|(_, alarm, _)| alarm.acknowledged.is_none());
+        let waiting = waiting.filter_map(|(id, alarm, raised)| {
+            let (stage, is_due) =
+                self.next_call(alarm, raised, u64::from(policy.next_after_s) * 1_000)?;
+            Some((id, raised, stage, is_due))
+        });
+        let waiting: Vec<_> = waiting.collect();
+        let is_free = |stage: &u8| {
+            let mut calls = self.alarms.iter().flat_map(|(_, alarm)| &alarm.escalations);
+            usize::from(*stage) < rosters.len()
+                && !calls.any(|one| one.stage == AlarmStage::Call(*stage) && self.is_ringing(one))
+        };
+        let stage = waiting.iter().filter(|one| one.3).map(|one| one.2).filter(is_free).min()?;
+        // Another site has its own time first, unless that is over for one of its alarms.
+        let is_late = |site: &SiteId| {
+            site == self.site || waiting.iter().any(|one| one.3 && one.1.site == *site)
+        };
+        let told: Vec<_> =
+            waiting.iter().filter(|one| one.2 <= stage && is_late(&one.1.site)).collect();
+        let (alarm, gravest, ..) = **told.first()?;
+        let spoken =
+            told.iter().take(SPOKEN_MAX).map(|one| one.1.text.zh.chars().take(SPOKEN_CHARS_MAX));
+        let mut text: String =
+            "值班告警。".chars().chain(spoken.flat_map(|one| one.chain(['。']))).collect();
+        if told.len() > SPOKEN_MAX {
+            text += &format!("另有 {} 条告警，请查看控制台。", told.len() - SPOKEN_MAX);
+        }
+        let action = AlarmAction::Call { roster: rosters.get(usize::from(stage))?.clone(), text };
+        let response = AlarmResponse { alarm, level: level_of(gravest), action };
+        let alarms = told.iter().map(|one| one.0).collect();
+        Some(DueResponse { stage: AlarmStage::Call(stage), alarms, response })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use weir_model::directory::read;
+    use weir_model::id::NodeId;
+    use weir_model::record::{RecordEntry, RecordState};
+
+    use super::*;
+    use crate::alarm::{AlarmCause, AlarmEvent};
+
+    const DIRECTORY: &str = r#"
+        site = [
+            { id = "HQ", name_zh = "总部", prefix = "1", class = "headquarters", nodes = [] },
+            { id = "R3", name_zh = "青峰", prefix = "5", class = "reservoir", nodes = [] },
+        ]
+        person = [{ id = "lin", name = "林" }]
+        roster = [{ id = "leaders", members = [{ person = "lin" }] }]
+        escalation = [
+            { site = "R3", rosters = ["leaders"], auto_start = ["blue"], conference_from = "red" },
+        ]
+        [[plan]]
+        id = "P-30"
+        name_zh = "蓝"
+        name_en = "Blue"
+        level = "blue"
+        authority = ["commander"]
+        step = [{ id = "wait", kind = "delay", s = 1 }]
+    "#;
+
+    #[derive(Default)]
+    struct Night {
+        alarms: Vec<OpenAlarm>,
+        running: Vec<ActivationId>,
+    }
+
+    impl Night {
+        fn write(&mut self, id: RecordId, (site, second): (&str, u64), event: AlarmEvent) {
+            if self.alarms.iter().all(|(known, _)| *known != id) {
+                self.alarms.push((id, Alarm::default()));
+            }
+            let (site, at, who) =
+                (site.parse().unwrap(), WallMs(second * 1_000), "lin".parse().ok());
+            let entry =
+                RecordEntry {
+                    node: NodeId(1), site, at, who, event, texts: vec!["水位高".into()]
+                };
+            self.alarms.iter_mut().find(|(known, _)| *known == id).unwrap().1.fold(entry);
+        }
+
+        fn raise(&mut self, nth: u8, second: u64, level: Level, plan: Option<&str>) {
+            let cause = AlarmCause {
+                station: "s".parse().ok(),
+                level: Some(level),
+                plan: plan.map(|plan| plan.parse().unwrap()),
+                told: vec!["HQ".parse().unwrap()],
+                ..AlarmCause::default()
+            };
+            self.write(
+                RecordId([nth; 16]),
+                ("R3", second),
+                AlarmEvent::Raised { kind: "reading".into(), cause },
+            );
+        }
+
+        /// What a site orders at that second, each with the number of its alarms.
+        fn orders(&mut self, site: &str, second: u64) -> Vec<(AlarmStage, usize)> {
+            let (directory, id, now) =
+                (read(DIRECTORY).unwrap(), site.parse().unwrap(), WallMs(second * 1_000));
+            let mut ordered = Vec::new();
+            loop {
+                let (alarms, running) = (&self.alarms, &self.running);
+                let escalator = Escalator {
+                    site: &id,
+                    directory: &directory,
+                    alarms,
+                    running,
+                    has_telephones: true,
+                    now,
+                };
+                let Some(DueResponse { stage, alarms, .. }) = escalator.next() else {
+                    return ordered;
+                };
+                let run =
+                    ActivationId((u128::from(second) * 100 + ordered.len() as u128).to_be_bytes());
+                self.running.push(run);
+                ordered.push((stage, alarms.len()));
+                for alarm in alarms {
+                    self.write(
+                        alarm,
+                        (site, second),
+                        AlarmEvent::Escalated { stage, run: Some(run) },
+                    );
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn twenty_gauges_are_one_flood_and_one_call_to_the_shift_the_leaders_and_the_centre() {
+        let mut night = Night::default();
+        (0..20).for_each(|nth| night.raise(nth, nth.into(), Level::Yellow, None));
+        assert!(floods(&night.alarms).iter().filter(|(_, first)| first.0 == [0; 16]).count() == 20);
+        assert_eq!(night.orders("R3", 59), []);
+        assert_eq!(night.orders("R3", 60), [(AlarmStage::Call(0), 20)]);
+        assert_eq!(night.orders("R3", 239), []);
+        assert_eq!(night.orders("R3", 240), [(AlarmStage::Call(1), 20)]);
+        assert_eq!((night.orders("R3", 599), night.orders("HQ", 599)), (vec![], vec![]));
+        assert_eq!(night.orders("HQ", 600), [(AlarmStage::Call(0), 20)]);
+    }
+
+    #[test]
+    fn only_the_levels_that_the_policy_names_start_a_plan_or_a_conference() {
+        let mut night = Night::default();
+        night.raise(1, 0, Level::Orange, Some("P-30"));
+        assert_eq!(night.orders("R3", 1), []);
+        night.raise(2, 2, Level::Blue, Some("P-30"));
+        night.raise(3, 2, Level::Red, None);
+        assert_eq!(night.orders("R3", 2), [(AlarmStage::Plan, 1), (AlarmStage::Conference, 1)]);
+        night.raise(4, 9, Level::Red, None);
+        assert_eq!(night.orders("R3", 9), []);
+    }
+
+    #[test]
+    fn a_shelved_alarm_rings_again_after_its_end_and_an_acknowledged_one_never() {
+        let mut night = Night::default();
+        night.raise(1, 0, Level::Yellow, None);
+        night.write(
+            RecordId([1; 16]),
+            ("R3", 10),
+            AlarmEvent::Shelved { until: WallMs(7_200_000) },
+        );
+        assert_eq!(night.orders("R3", 7_199), []);
+        assert_eq!(night.orders("R3", 7_260), [(AlarmStage::Call(0), 1)]);
+        night.write(RecordId([1; 16]), ("HQ", 7_270), AlarmEvent::Acknowledged);
+        assert_eq!(night.orders("R3", 9_000), []);
+    }
+}

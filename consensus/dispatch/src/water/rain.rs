@@ -1,0 +1,86 @@
+//! How much rain fell in a stretch of time. Stations report it in several ways at once: for five
+//! minutes, for an hour, since 08:00 and as a counter. Each is a span with an amount, and a sum
+//! takes the spans that add up to the most without overlapping, so no rain is counted twice.
+
+use weir_model::directory::{Amount, Element};
+use weir_model::id::WallMs;
+
+use super::{Day, Mark, Reading, Series};
+
+/// A station that reports a little early or late still fills its hour.
+const SLACK_MAX_MS: u64 = 60_000;
+/// Longer gaps between two values of a counter say nothing about any period that is summed.
+const GAP_MAX_MS: u64 = 86_400_000;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct RainSpan {
+    until: WallMs,
+    from: WallMs,
+    amount: Amount,
+}
+
+/// See the module.
+#[derive(Debug, Clone, Default)]
+pub struct Rainfall {
+    /// By their ends.
+    spans: Vec<RainSpan>,
+}
+
+fn counted_between(before: &Reading, after: &Reading) -> Option<RainSpan> {
+    let is_new_day = after.element == Element::RainToday && Day::of(before.at) != Day::of(after.at);
+    // Some stations begin the new day with the report of 08:00 itself.
+    let (from, amount) = match is_new_day {
+        true => (Day::of(after.at).start(), after.value),
+        false => (before.at, after.value - before.value),
+    };
+    let counts = after.is_good() && amount >= Amount::ZERO && after.at.since(from) <= GAP_MAX_MS;
+    counts.then_some(RainSpan { until: after.at, from, amount })
+}
+
+impl Rainfall {
+    pub fn new(series: &Series) -> Self {
+        let reported = series.counted(Element::Rain).map(|one| {
+            let span_ms = (u64::from(one.span_min) * 60_000).max(1);
+            RainSpan {
+                until: one.at,
+                from: WallMs(one.at.0.saturating_sub(span_ms)),
+                amount: one.value,
+            }
+        });
+        let mut spans: Vec<RainSpan> = reported.collect();
+        for counter in [Element::RainToday, Element::RainTotal] {
+            let times = series.of(counter).chunk_by(|one, other| one.at == other.at);
+            let values = times.filter_map(|all| all.iter().rfind(|one| one.mark != Mark::Clock));
+            let values: Vec<&Reading> = values.collect();
+            spans.extend(values.windows(2).filter_map(|pair| counted_between(pair[0], pair[1])));
+        }
+        spans.sort();
+        Self { spans }
+    }
+
+    /// The times up to which rain is known, the oldest first.
+    pub fn times(&self) -> Vec<WallMs> {
+        let mut times: Vec<WallMs> = self.spans.iter().map(|span| span.until).collect();
+        times.dedup();
+        times
+    }
+
+    /// `None`: no span lies within.
+    pub fn between(&self, from: WallMs, until: WallMs) -> Option<Amount> {
+        let first = self.spans.partition_point(|span| span.until <= from);
+        let within = self.spans[first..].iter().take_while(|span| span.until <= until);
+        // The most that fell up to the end of each span.
+        let mut best: Vec<(WallMs, Amount)> = Vec::new();
+        for span in within.filter(|span| span.from.plus_ms(SLACK_MAX_MS) >= from) {
+            let earlier = best.partition_point(|(end, _)| *end <= span.from);
+            let before = best[..earlier].last().map_or(Amount::ZERO, |(_, sum)| *sum);
+            let so_far = best.last().map_or(Amount::ZERO, |(_, sum)| *sum);
+            best.push((span.until, so_far.max(before + span.amount)));
+        }
+        best.last().map(|(_, sum)| *sum)
+    }
+
+    pub fn within(&self, minutes: u32, until: WallMs) -> Option<Amount> {
+        self.between(WallMs(until.0.saturating_sub(u64::from(minutes) * 60_000)), until)
+    }
+}

@@ -1,0 +1,109 @@
+//! Where a station stands against one of its limits. It is a function of the readings alone, so two
+//! sites that have the same readings name the same time of crossing.
+
+use weir_model::directory::{Amount, Measure, Station, Threshold};
+use weir_model::id::WallMs;
+
+use super::{Rainfall, Reading, Series};
+
+/// See the module.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct ThresholdStanding {
+    /// What is compared with the limit now, and the time of its reading.
+    pub current: Option<(WallMs, Amount)>,
+    pub is_exceeded: bool,
+    /// When it was first exceeded since the readings were last clear of it, and the worst value.
+    pub crossing: Option<(WallMs, Amount)>,
+    /// The newest readings have been beyond the deadband for long enough.
+    pub is_clear: bool,
+}
+
+/// Reaching a limit is exceeding it.
+fn exceeds(threshold: &Threshold, value: Amount) -> bool {
+    if threshold.below { value <= threshold.value } else { value >= threshold.value }
+}
+
+fn is_away(threshold: &Threshold, value: Amount) -> bool {
+    match threshold.below {
+        true => value > threshold.value + threshold.deadband(),
+        false => value < threshold.value - threshold.deadband(),
+    }
+}
+
+fn worse(threshold: &Threshold, one: Amount, other: Amount) -> Amount {
+    if threshold.below { one.min(other) } else { one.max(other) }
+}
+
+/// Above the lowest value of the period before the last reading.
+fn rise(readings: &[&Reading], minutes: u32) -> Option<(WallMs, Amount)> {
+    let (last, earlier) = readings.split_last()?;
+    let is_within = |one: &&&Reading| last.at.since(one.at) <= u64::from(minutes) * 60_000;
+    let lowest = earlier.iter().rev().take_while(is_within).map(|one| one.value).min()?;
+    Some((last.at, last.value - lowest))
+}
+
+impl ThresholdStanding {
+    pub fn new(station: &Station, threshold: &Threshold, series: &Series, now: WallMs) -> Self {
+        let (counted, minutes) = (series.counted(threshold.element()), threshold.period_minutes());
+        match threshold.measure() {
+            _ if threshold.element().is_forecast() => {
+                Self::foreseen(threshold, counted.filter(|one| one.at >= now).collect())
+            }
+            Measure::Value => {
+                Self::measured(station, threshold, counted.rev().map(|one| (one.at, one.value)))
+            }
+            Measure::Rise => {
+                let all: Vec<&Reading> = counted.collect();
+                let rises = (1..=all.len()).rev().filter_map(|end| rise(&all[..end], minutes));
+                Self::measured(station, threshold, rises)
+            }
+            Measure::Sum => {
+                let rain = Rainfall::new(series);
+                let sum = |at| Some((at, rain.within(minutes, at)?));
+                Self::measured(station, threshold, rain.times().into_iter().rev().filter_map(sum))
+            }
+        }
+    }
+
+    fn foreseen(threshold: &Threshold, ahead: Vec<&Reading>) -> Self {
+        let values = || ahead.iter().map(|one| one.value);
+        let worst = values().reduce(|one, other| worse(threshold, one, other));
+        let peak = ahead.iter().find(|one| Some(one.value) == worst);
+        let first = ahead.iter().find(|one| exceeds(threshold, one.value));
+        Self {
+            current: peak.map(|one| (one.at, one.value)),
+            is_exceeded: first.is_some(),
+            crossing: first.map(|one| one.at).zip(worst),
+            is_clear: worst.is_some_and(|worst| is_away(threshold, worst)),
+        }
+    }
+
+    /// `values`: the newest first. They are read back to the last time that was clear.
+    fn measured(
+        station: &Station,
+        threshold: &Threshold,
+        values: impl Iterator<Item = (WallMs, Amount)>,
+    ) -> Self {
+        let (mut standing, mut in_a_row, mut worst) = (Self::default(), 0, None);
+        let mut away_until = None;
+        for (at, value) in values {
+            if standing.current.is_none() {
+                (standing.current, standing.is_exceeded) =
+                    (Some((at, value)), exceeds(threshold, value));
+            }
+            away_until = is_away(threshold, value).then(|| away_until.unwrap_or(at));
+            if away_until
+                .is_some_and(|until| until.since(at) >= u64::from(station.clear_after_s) * 1_000)
+            {
+                standing.is_clear = away_until == standing.current.map(|(newest, _)| newest);
+                break;
+            }
+            in_a_row = if exceeds(threshold, value) { in_a_row + 1 } else { 0 };
+            worst = Some(worse(threshold, worst.unwrap_or(value), value));
+            if in_a_row >= station.readings_to_alarm {
+                standing.crossing = Some(at).zip(worst);
+            }
+        }
+        standing
+    }
+}

@@ -1,0 +1,289 @@
+//! Readings on this node's disk: a block and a summary for each day of each station. They are
+//! neither facts nor decisions; nodes fetch each other's changes ([`changes`]) and merge them.
+
+pub mod changes;
+mod keys;
+#[cfg(test)]
+mod tests;
+
+use std::collections::{BTreeMap, VecDeque};
+use std::io;
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::sync::{Mutex, watch};
+use tokio::time::timeout;
+use weir_dispatch::water::{Day, DaySummary, Reading, ReadingBlock, Series};
+use weir_model::codec::{self, Stored};
+use weir_model::id::{Hash, SiteId, StationId};
+
+use crate::disk::{Batch, Disk, Family, Limit, Pair};
+use changes::{RecentChange, SeriesCursor};
+
+const DISK_TIMEOUT: Duration = Duration::from_secs(10);
+/// Of one station and day: every element each minute.
+pub const DAY_READINGS_MAX: usize = 40_000;
+/// Changes that were lost in a crash may have been fetched, so a start skips their numbers.
+const CHANGES_SKIPPED: u64 = 1 << 20;
+const RECENT_CHANGES_MAX: usize = 8_192;
+/// A larger change is sent as its whole block.
+const RECENT_READINGS_MAX: usize = 128;
+const SCAN: Limit = Limit { count: 4_096, bytes: 64 << 20 };
+
+#[derive(Debug)]
+struct StoreState {
+    position: SeriesCursor,
+    /// Every change after `recent_after`, and perhaps some before.
+    recent: VecDeque<RecentChange>,
+    recent_after: u64,
+}
+
+/// See the module; clones share it.
+#[derive(Clone)]
+pub struct SeriesStore<D> {
+    disk: D,
+    state: Arc<Mutex<StoreState>>,
+    /// The number of the last change.
+    changed: Arc<watch::Sender<u64>>,
+}
+
+/// How readings come to a store.
+pub struct Arrival<'a> {
+    /// The site whose node sent them, which is not sent them back.
+    pub from: Option<&'a SiteId>,
+    /// Whether this node seals the station's days.
+    pub seals: bool,
+}
+
+async fn in_time<T>(work: impl Future<Output = io::Result<T>>) -> io::Result<T> {
+    timeout(DISK_TIMEOUT, work).await.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()))
+}
+
+fn decoded<T: Stored>(bytes: &[u8]) -> io::Result<T> {
+    codec::decode(bytes).map_err(io::Error::other)
+}
+
+fn encoded<T: Stored>(record: &T) -> io::Result<Vec<u8>> {
+    codec::encode(record).map_err(io::Error::other)
+}
+
+fn too_many() -> io::Error {
+    let text = format!(
+        "一个测站一天最多保存 {DAY_READINGS_MAX} 个数值，请降低上报频率 / a station keeps {DAY_READINGS_MAX} \
+         values a day at most; let it report less often"
+    );
+    io::Error::new(io::ErrorKind::QuotaExceeded, text)
+}
+
+impl<D: Disk> SeriesStore<D> {
+    /// `fresh_id` names the store if it is new. It writes nothing until it has a reading.
+    ///
+    /// # Errors
+    /// When the disk fails.
+    pub async fn open(disk: D, fresh_id: u64) -> io::Result<Self> {
+        let known = in_time(disk.get(Family::Journal, keys::POSITION.into())).await?;
+        let mut position = SeriesCursor { store: fresh_id, change: 0 };
+        if let Some(bytes) = known {
+            position = decoded(&bytes)?;
+            position.change += CHANGES_SKIPPED;
+            let mut batch = Batch::default();
+            batch.put(Family::Journal, keys::POSITION, encoded(&position)?);
+            // A disk that takes no write makes no change either, and is still read.
+            let _unwritable = in_time(disk.write_synced(batch)).await;
+        }
+        let state = StoreState { position, recent: VecDeque::new(), recent_after: position.change };
+        let changed = Arc::new(watch::Sender::new(position.change));
+        Ok(Self { disk, state: Arc::new(Mutex::new(state)), changed })
+    }
+
+    async fn get(&self, key: Vec<u8>) -> io::Result<Option<Vec<u8>>> {
+        in_time(self.disk.get(Family::Journal, key)).await
+    }
+
+    async fn scan(&self, from: Vec<u8>, to: Vec<u8>, count: usize) -> io::Result<Vec<Pair>> {
+        in_time(self.disk.scan(Family::Journal, from, to, Limit { count, ..SCAN })).await
+    }
+
+    async fn rows(
+        &self,
+        table: &[u8],
+        station: &StationId,
+        days: RangeInclusive<Day>,
+    ) -> io::Result<Vec<Pair>> {
+        let [from, to] =
+            [*days.start(), days.end().plus(1)].map(|day| keys::of_day(table, station, day));
+        if from < to { self.scan(from, to, SCAN.count).await } else { Ok(Vec::new()) }
+    }
+
+    /// # Errors
+    /// When the disk fails, or a block is damaged.
+    pub async fn series(
+        &self,
+        station: &StationId,
+        days: RangeInclusive<Day>,
+    ) -> io::Result<Series> {
+        let rows = self.rows(keys::BLOCKS, station, days).await?;
+        let blocks = rows.iter().map(|(_, bytes)| decoded::<ReadingBlock>(bytes));
+        Ok(blocks
+            .collect::<io::Result<Vec<_>>>()?
+            .iter()
+            .flat_map(ReadingBlock::readings)
+            .collect())
+    }
+
+    /// The last day up to `until` on which the station has readings.
+    ///
+    /// # Errors
+    /// When the disk fails.
+    pub async fn last_day(&self, station: &StationId, until: Day) -> io::Result<Option<Day>> {
+        let [first, behind] =
+            [Day(0), until.plus(1)].map(|day| keys::of_day(keys::SUMMARIES, station, day));
+        let last = in_time(self.disk.last(Family::Journal, behind)).await?;
+        Ok(last.filter(|(key, _)| *key >= first).and_then(|(key, _)| keys::read_day(&key)))
+    }
+
+    /// # Errors
+    /// When the disk fails, or a summary is damaged.
+    pub async fn summaries(
+        &self,
+        station: &StationId,
+        days: RangeInclusive<Day>,
+    ) -> io::Result<Vec<(Day, DaySummary)>> {
+        let rows = self.rows(keys::SUMMARIES, station, days).await?;
+        let rows = rows.iter().filter_map(|(key, bytes)| Some((keys::read_day(key)?, bytes)));
+        rows.map(|(day, bytes)| Ok((day, decoded(bytes)?))).collect()
+    }
+
+    /// Puts readings in by `take`, which sees their day and the one before, and returns those that
+    /// are new. They can be read at once, and are durable after [`Self::sync`].
+    ///
+    /// # Errors
+    /// When the disk fails, or a day is full. Earlier days stay written.
+    pub async fn put(
+        &self,
+        station: &StationId,
+        mut readings: Vec<Reading>,
+        arrival: &Arrival<'_>,
+        mut take: impl FnMut(&mut Series, Reading) -> Option<Reading>,
+    ) -> io::Result<Vec<Reading>> {
+        readings.sort_by_key(|one| one.at);
+        let (mut days, mut added) = (BTreeMap::<Day, Vec<Reading>>::new(), Vec::new());
+        readings.into_iter().for_each(|one| days.entry(Day::of(one.at)).or_default().push(one));
+        for (day, readings) in days {
+            let mut state = self.state.lock().await;
+            let mut series = self.series(station, day.plus(-1)..=day).await?;
+            let room = readings.into_iter().take(DAY_READINGS_MAX + 1);
+            let new: Vec<Reading> = room.filter_map(|one| take(&mut series, one)).collect();
+            if !new.is_empty() {
+                self.write_day(&mut state, (station, day), &series, arrival).await?;
+                state.note(station, &new, arrival.from);
+                self.changed.send_replace(state.position.change);
+                added.extend(new);
+            }
+        }
+        Ok(added)
+    }
+
+    async fn write_day(
+        &self,
+        state: &mut StoreState,
+        (station, day): (&StationId, Day),
+        series: &Series,
+        arrival: &Arrival<'_>,
+    ) -> io::Result<()> {
+        let of_day = || series.all().iter().filter(|one| Day::of(one.at) == day);
+        if of_day().count() > DAY_READINGS_MAX {
+            return Err(too_many());
+        }
+        let (mut batch, summary) = (Batch::default(), keys::of_day(keys::SUMMARIES, station, day));
+        if let Some(before) = self.get(summary.clone()).await? {
+            batch.delete(Family::Journal, keys::change(decoded::<DaySummary>(&before)?.change));
+        }
+        state.position.change += 1;
+        let (change, place) = (state.position.change, keys::place(station, day));
+        let block = encoded(&ReadingBlock::new(of_day()))?;
+        batch.put(Family::Journal, keys::of_day(keys::BLOCKS, station, day), block);
+        batch.put(Family::Journal, summary, encoded(&DaySummary::new(series, day, change))?);
+        if arrival.seals {
+            batch.put(Family::Journal, keys::unsealed(&place), []);
+        }
+        batch.put(Family::Journal, keys::change(change), place);
+        batch.put(Family::Journal, keys::POSITION, encoded(&state.position)?);
+        // Should the caller give up meanwhile, others find this change by its block.
+        let recent_after = std::mem::replace(&mut state.recent_after, change);
+        in_time(self.disk.write(batch)).await?;
+        state.recent_after = recent_after;
+        Ok(())
+    }
+
+    /// # Errors
+    /// When the disk fails.
+    pub async fn sync(&self) -> io::Result<()> {
+        in_time(self.disk.write_synced(Batch::default())).await
+    }
+
+    /// Up to `count` days before `before` that have changed since they were sealed.
+    ///
+    /// # Errors
+    /// When the disk fails.
+    pub async fn unsealed(&self, before: Day, count: usize) -> io::Result<Vec<(StationId, Day)>> {
+        let rows =
+            self.scan(keys::unsealed(&[]), keys::unsealed(&before.0.to_be_bytes()), count).await?;
+        Ok(rows.iter().filter_map(|(key, _)| keys::read_unsealed(key)).collect())
+    }
+
+    /// The SHA-256 of a day's block.
+    ///
+    /// # Errors
+    /// When the disk fails.
+    pub async fn hash(&self, station: &StationId, day: Day) -> io::Result<Hash> {
+        let block = self.get(keys::of_day(keys::BLOCKS, station, day)).await?;
+        Ok(Hash::of_file(&block.unwrap_or_default()))
+    }
+
+    /// The journal has this hash. A day that has changed again stays unsealed.
+    ///
+    /// # Errors
+    /// When the disk fails.
+    pub async fn sealed(&self, station: &StationId, day: Day, hash: Hash) -> io::Result<()> {
+        let (_alone, mut batch) = (self.state.lock().await, Batch::default());
+        if self.hash(station, day).await? == hash {
+            batch.delete(Family::Journal, keys::unsealed(&keys::place(station, day)));
+        }
+        in_time(self.disk.write(batch)).await
+    }
+
+    /// What the node has noted about frames that it did not take, as it wrote it.
+    ///
+    /// # Errors
+    /// When the disk fails.
+    pub async fn remarks(&self) -> io::Result<Option<Vec<u8>>> {
+        self.get(keys::REMARKS.into()).await
+    }
+
+    /// # Errors
+    /// When the disk fails.
+    pub async fn save_remarks(&self, bytes: Vec<u8>) -> io::Result<()> {
+        let mut batch = Batch::default();
+        batch.put(Family::Journal, keys::REMARKS, bytes);
+        in_time(self.disk.write(batch)).await
+    }
+}
+
+impl StoreState {
+    fn note(&mut self, station: &StationId, new: &[Reading], from: Option<&SiteId>) {
+        let change = self.position.change;
+        if new.len() > RECENT_READINGS_MAX {
+            self.recent_after = change;
+            return;
+        }
+        let (station, from, block) = (station.clone(), from.cloned(), ReadingBlock::new(new));
+        self.recent.push_back(RecentChange { change, station, from, block });
+        if self.recent.len() > RECENT_CHANGES_MAX
+            && let Some(oldest) = self.recent.pop_front()
+        {
+            self.recent_after = self.recent_after.max(oldest.change);
+        }
+    }
+}

@@ -1,0 +1,83 @@
+//! Two stores that fetch from each other.
+
+use weir_dispatch::water::ReadingSource;
+use weir_model::directory::{Amount, Element};
+use weir_model::id::WallMs;
+
+use super::changes::{SeriesReader, SeriesReply, SeriesRequest};
+use super::*;
+use crate::disk::RocksDisk;
+
+const FIRST: Day = Day(20_000);
+const LOCAL: Arrival<'_> = Arrival { from: None, seals: true };
+
+type Store = SeriesStore<RocksDisk>;
+
+fn station() -> StationId {
+    "0062310103".parse().unwrap()
+}
+
+/// One every five minutes.
+fn levels(steps: std::ops::Range<u64>) -> Vec<Reading> {
+    let level = |step: u64| {
+        let (at, mm) = (WallMs(FIRST.start().0 + (step + 1) * 300_000), 72_000 + step * 7 % 50);
+        Reading::new(
+            Element::Level,
+            at,
+            Amount::from_thousandths(mm as i64),
+            ReadingSource::Station,
+        )
+    };
+    steps.map(level).collect()
+}
+
+async fn fetch(from: &Store, into: &Store, request: &mut SeriesRequest) -> SeriesReply {
+    let site = "HQ".parse().unwrap();
+    let reader =
+        SeriesReader { site: &site, wants: &|_| true, from_day: Day(0), takes_backlog: true };
+    let reply = from.changes(*request, &reader, Duration::ZERO).await.unwrap();
+    for (station, block) in &reply.blocks {
+        into.put(station, block.readings().collect(), &LOCAL, Series::merge).await.unwrap();
+    }
+    *request = SeriesRequest { after: reply.reached, newest: reply.newest };
+    reply
+}
+
+async fn all(store: &Store) -> Series {
+    store.series(&station(), FIRST..=FIRST.plus(400)).await.unwrap()
+}
+
+#[tokio::test]
+async fn the_newest_reading_passes_a_backlog_and_afterwards_only_new_readings_are_sent() {
+    let disk = RocksDisk::in_memory().unwrap();
+    let site = Store::open(disk.clone(), 1).await.unwrap();
+    let centre = Store::open(RocksDisk::in_memory().unwrap(), 2).await.unwrap();
+    site.put(&station(), levels(0..28_800), &LOCAL, Series::add).await.unwrap();
+    site.put(&station(), levels(28_800..28_801), &LOCAL, Series::add).await.unwrap();
+    let mut request = SeriesRequest::default();
+    let first = fetch(&site, &centre, &mut request).await;
+    assert!(first.reached.change < first.newest);
+    assert_eq!(all(&centre).await.latest(Element::Level), levels(28_800..28_801).first());
+    while !fetch(&site, &centre, &mut request).await.blocks.is_empty() {}
+    assert_eq!(all(&centre).await.all(), levels(0..28_801));
+
+    site.put(&station(), levels(28_800..28_802), &LOCAL, Series::add).await.unwrap();
+    let sent = fetch(&site, &centre, &mut request).await.blocks;
+    assert_eq!(sent, [(station(), ReadingBlock::new(&levels(28_801..28_802)))]);
+
+    site.put(&station(), levels(28_802..28_803), &LOCAL, Series::add).await.unwrap();
+    fetch(&Store::open(disk, 3).await.unwrap(), &centre, &mut request).await;
+    assert_eq!(all(&centre).await.all().len(), 28_803, "after a restart");
+}
+
+#[tokio::test]
+async fn a_day_that_changes_while_it_is_sealed_stays_unsealed() {
+    let store = Store::open(RocksDisk::in_memory().unwrap(), 1).await.unwrap();
+    store.put(&station(), levels(0..2), &LOCAL, Series::add).await.unwrap();
+    let hash = store.hash(&station(), FIRST).await.unwrap();
+    store.put(&station(), levels(2..3), &LOCAL, Series::add).await.unwrap();
+    store.sealed(&station(), FIRST, hash).await.unwrap();
+    assert_eq!(store.unsealed(FIRST.plus(1), 9).await.unwrap(), [(station(), FIRST)]);
+    store.sealed(&station(), FIRST, store.hash(&station(), FIRST).await.unwrap()).await.unwrap();
+    assert_eq!(store.unsealed(FIRST.plus(1), 9).await.unwrap(), []);
+}

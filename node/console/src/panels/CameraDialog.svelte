@@ -1,0 +1,58 @@
+<!-- One of several cameras, as large as the screen allows; the arrows go from one to the next. -->
+<script lang="ts" module>
+  import type { Camera } from '../contract';
+  import { siteName } from '../state/acts';
+  import { said, t } from '../words/i18n.svelte';
+
+  export const called = (one: Camera) => `${said(one.name)} · ${siteName(one.site)}`;
+</script>
+
+<script lang="ts">
+  import Dialog from '../parts/Dialog.svelte';
+  import Icon from '../parts/Icon.svelte';
+  import CameraPicture from './CameraPicture.svelte';
+
+  interface Props {
+    cameras: Camera[];
+    /** The id of the camera that is shown; `null`: none is. */
+    large: string | null;
+    onclose: () => void;
+  }
+  let { cameras, large = $bindable(), onclose }: Props = $props();
+
+  const at = $derived(cameras.findIndex((one) => one.id === large));
+  const chosen = $derived(cameras[at]);
+
+  function go(by: number) {
+    const next = cameras[(at + by + cameras.length) % cameras.length];
+    if (next !== undefined) large = next.id;
+  }
+
+  function pressed(event: KeyboardEvent) {
+    if (large === null || (event.key !== 'ArrowRight' && event.key !== 'ArrowLeft')) return;
+    event.preventDefault();
+    go(event.key === 'ArrowRight' ? 1 : -1);
+  }
+</script>
+
+<svelte:window onkeydown={pressed} />
+
+{#if chosen}
+  <Dialog title={called(chosen)} testid="picture-dialog" wide="whole" {onclose}>
+    {#key chosen.id}<CameraPicture camera={chosen} big />{/key}
+    {#snippet actions()}
+      <span class="grow quiet small mono">{chosen.id} · {at + 1}/{cameras.length}</span>
+      {#if cameras.length > 1}
+        <button type="button" onclick={() => go(-1)} data-testid="picture-previous">
+          <Icon name="back" size={14} />{t('pictures.previous')} <kbd>←</kbd>
+        </button>
+        <button type="button" onclick={() => go(1)} data-testid="picture-next">
+          {t('pictures.next')} <kbd>→</kbd>
+        </button>
+      {/if}
+      <button type="button" onclick={onclose} data-first data-testid="picture-close">
+        {t('dialog.close')} <kbd>Esc</kbd>
+      </button>
+    {/snippet}
+  </Dialog>
+{/if}

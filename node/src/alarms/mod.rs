@@ -1,0 +1,5 @@
+//! What a site does about alarms by itself: it orders their calls, conferences and plans as runs,
+//! and watches its own equipment.
+
+pub(crate) mod equipment;
+pub(crate) mod responder;

@@ -1,0 +1,299 @@
+//! Readings that people type in, that programs send and that files bring, and how stations and the
+//! database deliver theirs. A request is checked whole before any of it is stored.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::SocketAddr;
+
+use axum::Json;
+use axum::extract::State;
+use axum::http::{HeaderMap, StatusCode};
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use serde::{Deserialize, Serialize};
+use weir_dispatch::water::{Mark, Reading, ReadingSource};
+use weir_gauges::civil_time::CivilTime;
+use weir_gauges::table::{self, TableError, TableReadings};
+use weir_model::directory::{Action, Amount, Element, Keyword};
+use weir_model::id::{PersonId, StationId, WallMs};
+use weir_phonebook::{FILE_MAX_BYTES, ReadError, Sheet};
+
+use super::Problem;
+use super::decision::{Shared, aside, author};
+use super::shifts::conflict;
+use super::stations::{amount, known, may_write, unreadable};
+use crate::node::Node;
+use crate::water::{AHEAD_MAX_MS, DatabaseStatus, FORECAST_DAYS_MAX, ReadingCounts, StationBook};
+use crate::{clock_and_random, sheet_worker};
+
+const READINGS_MAX: usize = 5_000;
+/// 1975: an earlier time was given in seconds.
+const TIME_MIN_MS: u64 = 157_766_400_000;
+
+type ByStation = BTreeMap<StationId, Vec<Reading>>;
+
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(untagged)]
+pub(crate) enum SentValue {
+    Number(f64),
+    /// As somebody typed it.
+    Text(String),
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct SentReading {
+    pub(crate) station: String,
+    pub(crate) element: Element,
+    pub(crate) value: SentValue,
+    /// `None`: this minute.
+    pub(crate) at_ms: Option<u64>,
+    #[serde(default)]
+    pub(crate) span_min: u16,
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum SentBy {
+    /// A program: what is implausible is marked.
+    #[default]
+    Http,
+    /// A person, who is asked about what is implausible.
+    Typed,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ReadingsRequest {
+    #[serde(default)]
+    pub(crate) source: SentBy,
+    #[serde(default)]
+    pub(crate) confirmed: bool,
+    pub(crate) readings: Vec<SentReading>,
+}
+
+#[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ReadingsFile {
+    /// In Base64.
+    pub(crate) file: String,
+    pub(crate) station: Option<String>,
+    #[serde(default)]
+    pub(crate) dry_run: bool,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct ImportedReadings {
+    #[serde(flatten)]
+    pub(crate) counts: ReadingCounts,
+    pub(crate) found: usize,
+    pub(crate) stations: Vec<StationId>,
+    pub(crate) elements: BTreeSet<Element>,
+    pub(crate) from_ms: Option<u64>,
+    pub(crate) until_ms: Option<u64>,
+    pub(crate) ignored: Vec<String>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct RemarkAnswer {
+    pub(crate) at_ms: u64,
+    pub(crate) from: SocketAddr,
+    pub(crate) station: Option<String>,
+    reason: String,
+    pub(crate) text_zh: String,
+    pub(crate) text_en: String,
+    /// Empty for those who may not set up devices: it holds the station's password.
+    pub(crate) raw: String,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct IntakeAnswer {
+    pub(crate) listen: Option<SocketAddr>,
+    pub(crate) database: Option<DatabaseStatus>,
+    pub(crate) remarks: Vec<RemarkAnswer>,
+}
+
+/// Checks rights and times, and names the author.
+fn check(node: &Node, who: Option<&PersonId>, all: &mut ByStation) -> Result<(), Problem> {
+    let (directory, now) = (node.directory(), clock_and_random::wall());
+    for (id, readings) in all {
+        let (_, station) = known(node, id.as_str())?;
+        who.map_or(Ok(()), |who| may_write(&directory, who, &station))?;
+        if !node.water.holds(&station) {
+            return Err(conflict(format!(
+                "本节点不保存 {id} 的数据；请在其所在站点或中心录入 / this node does not keep the readings of {id}; \
+                 enter them at its site or at a centre"
+            )));
+        }
+        for reading in readings {
+            let forecast_ms = u64::from(FORECAST_DAYS_MAX) * 86_400_000;
+            let ahead_max_ms =
+                if reading.element.is_forecast() { forecast_ms } else { AHEAD_MAX_MS };
+            if reading.at.0 < TIME_MIN_MS || reading.at.since(now) > ahead_max_ms {
+                let at = CivilTime::of(reading.at, station.utc_offset_seconds());
+                return Err(Problem::bad_request(format!(
+                    "{id} 的时间 {at} 在将来或过早，请核对 / the time {at} of {id} lies ahead or too far back; \
+                     check it"
+                )));
+            }
+            reading.by = who.cloned();
+        }
+    }
+    Ok(())
+}
+
+async fn store(node: &Node, all: ByStation, is_confirmed: bool) -> Result<ReadingCounts, Problem> {
+    let mut counts = ReadingCounts::default();
+    for (id, readings) in all {
+        let (_, station) = known(node, id.as_str())?;
+        counts +=
+            node.water.take((&id, &station), readings, is_confirmed).await.map_err(unreadable)?;
+    }
+    node.water.store.sync().await.map_err(unreadable)?;
+    Ok(counts)
+}
+
+async fn check_typed(
+    node: &Node,
+    id: &StationId,
+    reading: &Reading,
+    is_confirmed: bool,
+) -> Result<(), Problem> {
+    let ((_, station), Reading { element, value, .. }) = (known(node, id.as_str())?, reading);
+    let (zh, en, unit) = (element.zh(), element.en(), element.unit());
+    match node.water.mark_of((id, &station), reading).await.map_err(unreadable)? {
+        Mark::Range => Err(Problem::bad_request(format!(
+            "{zh}不可能是 {value} {unit}，请核对 / no {en} can be {value} {unit}; check it"
+        ))),
+        Mark::Jump if !is_confirmed => {
+            let detail = format!(
+                "{zh} {value} {unit} 与该站的其他数据相差很大；请核对，属实则确认后再提交 / {en} {value} {unit} is far \
+                 from the station's other readings; check it, and confirm it if it is right"
+            );
+            Err(Problem::new(StatusCode::CONFLICT, "implausible", "未保存 / not stored", detail))
+        }
+        _ => Ok(()),
+    }
+}
+
+pub(crate) async fn add(
+    State(node): Shared,
+    headers: HeaderMap,
+    Json(request): Json<ReadingsRequest>,
+) -> Result<Json<ReadingCounts>, Problem> {
+    let (who, is_typed) = (author(&node, &headers)?.person, request.source == SentBy::Typed);
+    if is_typed && who.is_none() {
+        return Err(Problem::who());
+    }
+    if request.readings.len() > READINGS_MAX {
+        return Err(Problem::bad_request(format!(
+            "一次最多 {READINGS_MAX} 个数值 / send {READINGS_MAX} values at most at a time"
+        )));
+    }
+    let source = if is_typed { ReadingSource::Typed } else { ReadingSource::Http };
+    // So that a request that is sent again is the same reading.
+    let (minute, mut all) = (clock_and_random::wall().0 / 60_000 * 60_000, ByStation::new());
+    for SentReading { station, element, value, at_ms, span_min } in request.readings {
+        let value = match value {
+            SentValue::Number(number) => Amount::from_f64(number),
+            SentValue::Text(text) => amount(&text)?,
+        };
+        let reading = Reading::new(element, WallMs(at_ms.unwrap_or(minute)), value, source);
+        let span_min = if element == Element::Rain { span_min } else { 0 };
+        all.entry(known(&node, &station)?.0).or_default().push(Reading { span_min, ..reading });
+    }
+    check(&node, who.as_ref(), &mut all)?;
+    for (id, readings) in all.iter().filter(|_| is_typed) {
+        for reading in readings {
+            check_typed(&node, id, reading, request.confirmed).await?;
+        }
+    }
+    store(&node, all, is_typed).await.map(Json)
+}
+
+fn unread(error: impl std::fmt::Display) -> Problem {
+    let title = "文件无法读取，未导入 / the file cannot be read, nothing was imported";
+    Problem::new(StatusCode::UNPROCESSABLE_ENTITY, "readings-unread", title, error.to_string())
+}
+
+/// Sheets without headings, such as a cover, are passed over.
+fn read_sheets(
+    sheets: &[Sheet],
+    book: &StationBook,
+    only: Option<&StationId>,
+) -> Result<TableReadings, Problem> {
+    let mut all: Option<TableReadings> = None;
+    for sheet in sheets.iter().filter(|sheet| !sheet.is_hidden) {
+        let table = match table::read(&sheet.rows, book, only) {
+            Err(TableError::NoHeadings) => continue,
+            table => table.map_err(|error| unread(format!("{} {error}", sheet.name).trim()))?,
+        };
+        let all = all.get_or_insert_default();
+        all.ignored.extend(table.ignored);
+        for (id, readings) in table.readings {
+            all.readings.entry(id).or_default().extend(readings);
+        }
+    }
+    all.ok_or_else(|| unread(TableError::NoHeadings))
+}
+
+pub(crate) async fn import(
+    State(node): Shared,
+    headers: HeaderMap,
+    Json(request): Json<ReadingsFile>,
+) -> Result<Json<ImportedReadings>, Problem> {
+    let (who, book) = (author(&node, &headers)?.person, node.water.book());
+    let only = request.station.map(|id| known(&node, &id)).transpose()?.map(|(id, _)| id);
+    let bytes = STANDARD
+        .decode(&request.file)
+        .map_err(|_| Problem::bad_request("file 须为 Base64 / file must be Base64"))?;
+    if bytes.len() > FILE_MAX_BYTES {
+        return Err(unread(ReadError::TooLarge));
+    }
+    let sheets = sheet_worker::read(&node.extras.workbooks, bytes).await;
+    let sheets = sheets.map_err(|error| Problem::busy(error.to_string()))?.map_err(unread)?;
+    let TableReadings { mut readings, ignored } =
+        aside(&node, move || read_sheets(&sheets, &book, only.as_ref())).await??;
+    check(&node, who.as_ref(), &mut readings)?;
+    let all = || readings.values().flatten();
+    let mut answer = ImportedReadings {
+        counts: ReadingCounts::default(),
+        found: all().count(),
+        stations: readings.keys().cloned().collect(),
+        elements: all().map(|one| one.element).collect(),
+        from_ms: all().map(|one| one.at.0).min(),
+        until_ms: all().map(|one| one.at.0).max(),
+        ignored,
+    };
+    if !request.dry_run {
+        answer.counts = store(&node, readings, false).await?;
+    }
+    Ok(Json(answer))
+}
+
+pub(crate) async fn intake(
+    State(node): Shared,
+    headers: HeaderMap,
+) -> Result<Json<IntakeAnswer>, Problem> {
+    let may_configure =
+        |who: PersonId| node.directory().may_everywhere(&who, Action::Configure).is_ok();
+    let (sees_raw, state) =
+        (author(&node, &headers)?.person.is_none_or(may_configure), node.water.state());
+    let remarks = state.remarks.all().into_iter().map(|one| {
+        let [reason, text_zh, text_en] = one.fate.words().map(str::to_owned);
+        let raw = if sees_raw { one.raw.clone() } else { String::new() };
+        RemarkAnswer {
+            at_ms: one.at.0,
+            from: one.from,
+            station: one.station.clone(),
+            reason,
+            text_zh,
+            text_en,
+            raw,
+        }
+    });
+    Ok(Json(IntakeAnswer {
+        listen: state.listens,
+        database: state.database.clone(),
+        remarks: remarks.collect(),
+    }))
+}

@@ -1,0 +1,140 @@
+//! Writing to alarms: raising, clearing, acknowledging and shelving.
+
+use weir_consensus::site::RecordError;
+use weir_dispatch::alarm::{Alarm, AlarmCause, AlarmEvent};
+use weir_model::cluster::refusal::BilingualText;
+use weir_model::directory::Directory;
+use weir_model::id::{PersonId, RecordId, WallMs};
+
+use super::{RecordChange, Records};
+use crate::clock_and_random;
+
+/// Centres above one site, up to headquarters.
+const CENTRES_MAX: usize = 3;
+
+pub(crate) struct NewAlarm {
+    pub(crate) kind: &'static str,
+    pub(crate) text: BilingualText,
+    pub(crate) cause: AlarmCause,
+}
+
+impl Records {
+    /// Ids of newer alarms sort first.
+    pub(crate) fn new_alarm_id() -> RecordId {
+        let mut id = clock_and_random::mint().unwrap_or_default();
+        id[..8].copy_from_slice(&(!clock_and_random::wall().0).to_be_bytes());
+        RecordId(id)
+    }
+
+    /// Other sites learn of it only with the journal.
+    pub(crate) async fn raise(&self, id: RecordId, kind: &str, text: BilingualText) {
+        self.write_raised(id, kind, text, AlarmCause::default()).await;
+    }
+
+    async fn write_raised(
+        &self,
+        id: RecordId,
+        kind: &str,
+        text: BilingualText,
+        cause: AlarmCause,
+    ) -> bool {
+        tracing::warn!(kind, "{text}");
+        let told = cause.told.clone();
+        let mut raised =
+            RecordChange::<Alarm>::new(id, AlarmEvent::Raised { kind: kind.to_owned(), cause })
+                .to(told);
+        (raised.header.listed, raised.texts) =
+            (Some(clock_and_random::wall()), vec![text.zh, text.en]);
+        self.write_or_log(raised).await
+    }
+
+    /// The centres above the site are sent it too. One that is known already is not raised again,
+    /// and one whose forerunner is shelved is shelved as long. Returns whether it is on record.
+    pub(crate) async fn raise_with(
+        &self,
+        id: RecordId,
+        alarm: NewAlarm,
+        directory: &Directory,
+    ) -> bool {
+        let NewAlarm { kind, text, mut cause } = alarm;
+        if self.get::<Alarm>(id).await.is_ok_and(|known| known.raised.is_some()) {
+            return true;
+        }
+        let home = cause.home.clone().unwrap_or_else(|| self.own.clone());
+        let above = std::iter::successors(Some(home), |site| directory.reports_to(site));
+        cause.told.extend(above.take(1 + CENTRES_MAX));
+        cause.told.sort();
+        cause.told.dedup();
+        let (open, now) = (self.alarms(), clock_and_random::wall());
+        let is_forerunner = |alarm: &&Alarm| {
+            alarm.raised.as_ref().is_some_and(|one| {
+                (&one.cause.station, &one.cause.key, &one.site)
+                    == (&cause.station, &cause.key, &self.own)
+            })
+        };
+        let shelved = open
+            .iter()
+            .map(|(_, alarm)| alarm)
+            .filter(is_forerunner)
+            .find_map(|one| one.shelved(now));
+        if let Some(shelved) = shelved {
+            let mut change =
+                RecordChange::<Alarm>::new(id, AlarmEvent::Shelved { until: shelved.until });
+            change.texts = vec![shelved.reason.clone()];
+            self.write_or_log(change.by(shelved.who.clone()).to(cause.told.clone())).await;
+        }
+        let is_written = self.write_raised(id, kind, text, cause).await;
+        self.show_alarms().await;
+        is_written
+    }
+
+    /// Writes to an alarm if `event` makes something of it. `None`: there is no such alarm.
+    pub(crate) async fn change_alarm(
+        &self,
+        id: RecordId,
+        (who, texts): (Option<PersonId>, Vec<String>),
+        event: impl FnOnce(&Alarm) -> Option<AlarmEvent>,
+    ) -> Result<Option<Alarm>, RecordError> {
+        let alarm: Alarm = self.get(id).await?;
+        if alarm.raised.is_none() {
+            return Ok(None);
+        }
+        if let Some(event) = event(&alarm) {
+            let change = RecordChange::<Alarm>::new(id, event).by(who).to(alarm.told());
+            self.write(RecordChange { texts, ..change }).await?;
+            self.show_alarms().await;
+        }
+        self.get(id).await.map(Some)
+    }
+
+    pub(crate) async fn clear(&self, id: RecordId) {
+        let cleared = |alarm: &Alarm| alarm.cleared().is_none().then_some(AlarmEvent::Cleared);
+        if let Err(error) = self.change_alarm(id, Default::default(), cleared).await {
+            tracing::warn!(%error, "告警恢复未能记录 / the end of an alarm was not recorded");
+        }
+    }
+
+    /// Who comes second changes nothing.
+    pub(crate) async fn acknowledge(
+        &self,
+        id: RecordId,
+        who: PersonId,
+    ) -> Result<Option<Alarm>, RecordError> {
+        let seen = |alarm: &Alarm| alarm.acknowledged.is_none().then_some(AlarmEvent::Acknowledged);
+        self.change_alarm(id, (Some(who), Vec::new()), seen).await
+    }
+
+    pub(crate) async fn shelve(
+        &self,
+        id: RecordId,
+        who: PersonId,
+        until: WallMs,
+        reason: String,
+    ) -> Result<Option<Alarm>, RecordError> {
+        let now = clock_and_random::wall();
+        let shelved = |alarm: &Alarm| {
+            (until > now || alarm.shelved(now).is_some()).then_some(AlarmEvent::Shelved { until })
+        };
+        self.change_alarm(id, (Some(who), vec![reason]), shelved).await
+    }
+}

@@ -1,0 +1,191 @@
+//! Readings at this node: they come from stations, the bureau's database, people and other nodes,
+//! are stored, and are judged against the stations' limits.
+
+mod database;
+pub(crate) mod fetching;
+mod frames;
+mod listener;
+mod monitor;
+pub(crate) mod passwords;
+pub(crate) mod remarks;
+mod sealing;
+pub(crate) mod telephone;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::net::SocketAddr;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use tokio::sync::Notify;
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+use weir_consensus::disk::RocksDisk;
+use weir_consensus::series::{Arrival, SeriesStore};
+use weir_dispatch::water::{Day, Mark, Reading, Series};
+use weir_model::directory::{Directory, Station};
+use weir_model::id::{StationId, WallMs};
+
+pub(crate) use database::DatabaseStatus;
+pub(crate) use monitor::StationStatus;
+
+use crate::clock_and_random;
+use crate::config::gauges::GaugesConfig;
+use crate::records::Records;
+use crate::telephony::sites::Sites;
+
+/// A reading from further ahead has a wrong time.
+pub(crate) const AHEAD_MAX_MS: u64 = 600_000;
+pub(crate) const FORECAST_DAYS_MAX: u16 = 10;
+
+pub(crate) type StationBook = BTreeMap<StationId, Station>;
+
+/// What became of some readings.
+#[derive(Debug, Clone, Copy, Default, serde::Serialize, serde::Deserialize)]
+pub(crate) struct ReadingCounts {
+    pub(crate) added: usize,
+    pub(crate) known: usize,
+    /// Of those that were added.
+    pub(crate) marked: usize,
+}
+
+#[derive(Default)]
+pub(crate) struct WaterState {
+    /// With the version of the directory that it was read from.
+    book: (u64, Arc<StationBook>),
+    /// Stations that are to be judged again.
+    changed: BTreeSet<StationId>,
+    pub(crate) statuses: BTreeMap<StationId, Arc<StationStatus>>,
+    pub(crate) listens: Option<SocketAddr>,
+    pub(crate) database: Option<DatabaseStatus>,
+    pub(crate) remarks: remarks::Remarks,
+    pub(crate) added: u64,
+    pub(crate) marked: u64,
+}
+
+/// See the module.
+pub(crate) struct Water {
+    pub(crate) store: SeriesStore<RocksDisk>,
+    sites: Sites,
+    records: Records,
+    state: Mutex<WaterState>,
+    wake: Notify,
+}
+
+impl std::ops::AddAssign for ReadingCounts {
+    fn add_assign(&mut self, other: Self) {
+        self.added += other.added;
+        self.known += other.known;
+        self.marked += other.marked;
+    }
+}
+
+impl Water {
+    pub(crate) async fn open(
+        disk: RocksDisk,
+        sites: &Sites,
+        records: &Records,
+    ) -> anyhow::Result<Arc<Self>> {
+        let fresh_id = u64::from_be_bytes(
+            clock_and_random::mint()?.first_chunk().copied().unwrap_or_default(),
+        );
+        let store = SeriesStore::open(disk, fresh_id).await?;
+        let (sites, records) = (sites.clone(), records.clone());
+        Ok(Arc::new(Self { store, sites, records, state: Mutex::default(), wake: Notify::new() }))
+    }
+
+    pub(crate) fn start(
+        self: &Arc<Self>,
+        config: &GaugesConfig,
+        tasks: &TaskTracker,
+        stop: &CancellationToken,
+    ) {
+        let until_stop = |work: futures_util::future::BoxFuture<'static, ()>| {
+            tasks.spawn(stop.clone().run_until_cancelled_owned(work));
+        };
+        until_stop(Box::pin(monitor::run(self.clone())));
+        until_stop(Box::pin(sealing::run(self.clone())));
+        until_stop(Box::pin(fetching::run(self.clone())));
+        if let Some(address) = config.listen {
+            until_stop(Box::pin(listener::run(self.clone(), address, config.clone())));
+        }
+        if let Some(config) = config.database.clone() {
+            until_stop(Box::pin(database::run(self.clone(), config)));
+        }
+    }
+
+    pub(crate) fn state(&self) -> MutexGuard<'_, WaterState> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn directory(&self) -> Arc<Directory> {
+        self.sites.agreed.borrow().state.directory.clone()
+    }
+
+    pub(crate) fn book(&self) -> Arc<StationBook> {
+        let (directory, mut state) = (self.directory(), self.state());
+        if state.book.0 != directory.version {
+            state.book = (directory.version, Arc::new(directory.stations().collect()));
+        }
+        state.book.1.clone()
+    }
+
+    fn receives(&self, station: &Station) -> bool {
+        station.sites().any(|site| *site == self.sites.own)
+    }
+
+    /// Whether this node keeps a station's readings. A centre keeps all.
+    pub(crate) fn holds(&self, station: &Station) -> bool {
+        self.receives(station) || self.directory().is_centre(&self.sites.own)
+    }
+
+    /// The last two days and more on which it has readings, and what is forecast.
+    pub(crate) async fn recent(&self, id: &StationId, now: WallMs) -> io::Result<Series> {
+        let today = Day::of(now);
+        let last = self.store.last_day(id, today).await?.unwrap_or(today);
+        self.store.series(id, last.plus(-2)..=today.plus(FORECAST_DAYS_MAX.into())).await
+    }
+
+    fn note_change(&self, id: &StationId) {
+        self.state().changed.insert(id.clone());
+        self.wake.notify_one();
+    }
+
+    /// Marks readings and stores them; they are durable after the store's next sync.
+    /// `is_confirmed`: a person vouches for a jump.
+    pub(crate) async fn take(
+        &self,
+        (id, station): (&StationId, &Station),
+        readings: Vec<Reading>,
+        is_confirmed: bool,
+    ) -> io::Result<ReadingCounts> {
+        let (count, arrival) =
+            (readings.len(), Arrival { from: None, seals: self.receives(station) });
+        let take = |series: &mut Series, mut reading: Reading| {
+            reading.mark = match series.mark_of(station, &reading) {
+                Mark::Jump if is_confirmed => Mark::Good,
+                mark => mark,
+            };
+            series.add(reading)
+        };
+        let added = self.store.put(id, readings, &arrival, take).await;
+        if !added.as_ref().is_ok_and(Vec::is_empty) {
+            self.note_change(id);
+        }
+        let (added, mut state) = (added?, self.state());
+        let marked =
+            added.iter().filter(|one| !one.is_good() && one.mark != Mark::Withdrawn).count();
+        state.added += added.len() as u64;
+        state.marked += marked as u64;
+        Ok(ReadingCounts { added: added.len(), known: count - added.len(), marked })
+    }
+
+    /// How a reading would be marked.
+    pub(crate) async fn mark_of(
+        &self,
+        (id, station): (&StationId, &Station),
+        reading: &Reading,
+    ) -> io::Result<Mark> {
+        let day = Day::of(reading.at);
+        Ok(self.store.series(id, day.plus(-1)..=day).await?.mark_of(station, reading))
+    }
+}

@@ -1,0 +1,131 @@
+//! Alarms wake the right person, once.
+
+use anyhow::{Result, ensure};
+use serde_json::Value;
+use weir_tests::people::{Does, Way};
+use weir_tests::station::{Channel, Report, now_s};
+
+use super::super::sites::{COMMANDER, HQ, PATIENCE, R3};
+use super::{Basin, list, text};
+
+const GAUGES: usize = 20;
+const POLICY: &str = r#"
+[[duty]]
+site = "R3"
+alarm_after_s = 6
+
+[[roster]]
+id = "R3.leaders"
+members = [{ person = "r3.a" }]
+
+[[escalation]]
+site = "R3"
+rosters = ["R3.leaders"]
+next_after_s = 5
+auto_start = ["blue"]
+
+[[plan]]
+id = "P-30"
+name_zh = "蓝色响应"
+name_en = "Blue response"
+level = "blue"
+authority = ["commander"]
+step = [{ id = "wait", kind = "delay", s = 600 }]
+
+[[alarm_input]]
+id = "seepage"
+name = "廊道集水井水位高"
+site = "R3"
+alarm = "yellow"
+plan = "P-30"
+"#;
+
+fn gauge(nth: usize) -> String {
+    format!("00623102{nth:02}")
+}
+
+fn directory() -> String {
+    let station = |nth| {
+        format!(
+            "[[station]]\nid = {:?}\nname = \"{nth} 号站\"\nsite = \"R3\"\nclear_after_s = 0\n\
+             limit = [{{ kind = \"warning\", value = 10, alarm = \"blue\", plan = \"P-30\" }}]\n",
+            gauge(nth)
+        )
+    };
+    (0..GAUGES).map(station).collect::<String>() + POLICY
+}
+
+async fn all_report(basin: &Basin, minutes_ago: u64, level: f64) -> Result<()> {
+    let mut channel = Channel::tcp(basin.listens["R3"]).await?;
+    for nth in 0..GAUGES {
+        channel.report(&Report::new(&gauge(nth), now_s() - minutes_ago * 60, level)).await?;
+    }
+    Ok(())
+}
+
+fn alarms(shown: &Value) -> &[Value] {
+    list(&shown["alarms"])
+}
+
+async fn a_contact_is_shelved(basin: &mut Basin) -> Result<()> {
+    for _ in 0..2 {
+        basin.sites.json(R3.node, &["alarm", "input", "seepage", "on"]).await?;
+    }
+    let shown = basin.until(&HQ, &["alarm", "list"], |shown| alarms(shown).len() == 1).await?;
+    let (alarm, id) = (&shown["alarms"][0], text(&shown["alarms"][0]["id"])?);
+    ensure!(alarm["plan"] == "P-30" && alarm["started_plan"] == false, "{alarm}");
+    let shelve = ["alarm", "shelve", &id, "--minutes", "30", "--reason", "检修", "--as", COMMANDER];
+    basin.sites.json(HQ.node, &shelve).await?;
+    basin
+        .until(&R3, &["alarm", "list"], |shown| shown["alarms"][0]["shelved"]["name"] == "林国栋")
+        .await?;
+    for state in ["off", "on"] {
+        basin.sites.json(R3.node, &["alarm", "input", "seepage", state]).await?;
+    }
+    let shown = basin.sites.json(R3.node, &["alarm", "list"]).await?;
+    ensure!(
+        alarms(&shown).len() == 2
+            && alarms(&shown).iter().all(|one| one["shelved"]["reason"] == "检修"),
+        "{shown}"
+    );
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn twenty_gauges_are_one_plan_and_one_call_that_goes_up_the_ranks() -> Result<()> {
+    let mut basin = Basin::open(&[HQ, R3], &directory(), |_| String::new()).await?;
+    let officer = basin.sites.person("5111", &[Does::NeverAnswers {}])?;
+    let leader = basin.sites.person("5101", &[Does::presses("1", Way::Rfc4733)])?;
+    let people = basin.sites.gather("people", &[officer, leader], &[]).await?;
+    all_report(&basin, 2, 10.2).await?;
+    let by_leader = |shown: &Value| {
+        let is_done =
+            |one: &&Value| one["acknowledged"]["who"] == "r3.a" && one["started_plan"] == true;
+        alarms(shown).iter().filter(is_done).count() == GAUGES
+    };
+    let shown = basin.until(&HQ, &["alarm", "list"], by_leader).await?;
+    let flood = text(&shown["alarms"][0]["flood"])?;
+    ensure!(alarms(&shown).iter().all(|one| one["flood"] == flood), "{shown}");
+    people.over("5111", PATIENCE).await?;
+    ensure!(people.calls()?.len() == 2, "{:?}", people.calls()?);
+
+    basin.sites.cluster.node(R3.node)?.kill()?;
+    basin.sites.cluster.node(R3.node)?.start().await?;
+    basin.until(&R3, &["reading", "intake"], |shown| shown["listen"].is_string()).await?;
+    all_report(&basin, 1, 9.5).await?;
+    basin.until(&HQ, &["alarm", "list"], |shown| alarms(shown).is_empty()).await?;
+    let history = basin.history(&R3).await?;
+    ensure!(
+        history.len() == GAUGES && history.iter().all(|(_, cleared)| *cleared == 1),
+        "{history:?}"
+    );
+    let runs = basin.sites.json(R3.node, &["plan", "status"]).await?;
+    let mut plans = list(&runs["activations"])
+        .iter()
+        .map(|run| text(&run["plan"]))
+        .collect::<Result<Vec<_>>>()?;
+    plans.sort();
+    ensure!(plans == ["P-30", "page.alarm-call", "page.alarm-call"], "{runs}");
+    a_contact_is_shelved(&mut basin).await?;
+    basin.sites.end()
+}
