@@ -16,6 +16,17 @@ mod queue;
 mod recording;
 mod target;
 mod telephone;
+/// A word of a closed list, in English or Chinese.
+fn keyword<W: weir_model::directory::Keyword>(text: &str) -> Result<W, String> {
+    let known = W::ALL.iter().find(|one| one.word().eq_ignore_ascii_case(text) || one.zh() == text);
+    known.copied().ok_or_else(|| {
+        let words: Vec<&str> = W::ALL.iter().map(|one| one.word()).collect();
+        format!("可用的值 / use one of: {}", words.join(", "))
+    })
+}
+
+mod gate_order;
+mod response;
 #[cfg(test)]
 mod tests;
 mod values;
@@ -189,6 +200,15 @@ pub(crate) enum Command {
     /// Water levels, flows and rain / 水位、流量与雨量数据
     #[command(subcommand)]
     Reading(water::ReadingCommand),
+    /// Gate orders, from the draft to the report / 调度令
+    #[command(subcommand)]
+    Order(gate_order::GateOrderCommand),
+    /// Levels of emergency response / 应急响应
+    #[command(subcommand)]
+    Response(response::ResponseCommand),
+    /// Public warnings / 预警
+    #[command(subcommand)]
+    Warning(response::WarningCommand),
     /// All that this node keeps, in one encrypted file / 备份与恢复
     #[command(subcommand)]
     Backup(BackupCommand),

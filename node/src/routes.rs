@@ -19,9 +19,10 @@ use crate::api::plans::PageOrder;
 use crate::api::{
     self, Problem, alarms, backup, board, broadcasts, calls, cameras, changes, cluster,
     conference_opening, conferences, directory, directory_history, doctor, drafts, drain, duty_log,
-    emergency_mode, hand_over, incident_reports, incidents, journal, journal_search, members,
-    orders, people, phone_book, plans, queues, readings, recording_sound, recordings, rehearsal,
-    roll_calls, secrets, series, shifts, sounds, stations, telephones, trunks, upgrade, voicemail,
+    emergency_mode, gate_orders, hand_over, incident_reports, incidents, journal, journal_search,
+    members, orders, people, phone_book, plans, public_warnings, queues, readings, recording_sound,
+    recordings, rehearsal, responses, roll_calls, secrets, series, shifts, sounds, stations,
+    telephones, trunks, upgrade, voicemail,
 };
 use crate::node::Node;
 use crate::web::rights::{self, Access, needs};
@@ -94,6 +95,7 @@ fn table() -> impl Iterator<Item = Route> {
         record_routes(),
         duty_routes(),
         water_routes(),
+        command_routes(),
         queue_routes(),
         media_routes(),
         journal_routes(),
@@ -316,6 +318,26 @@ fn duty_routes() -> Vec<Route> {
         both(POST, "/api/v1/sites/{site}/shifts/{shift}/signatures", anybody(), hand_over::sign),
         both(GET, "/api/v1/roll-calls", anybody(), roll_calls::list),
         both(POST, "/api/v1/roll-calls", anybody(), roll_calls::call),
+    ]
+}
+
+/// The handlers judge who may write, by the directory's tables.
+fn command_routes() -> Vec<Route> {
+    let anybody = || Access::SignedIn;
+    vec![
+        both(GET, "/api/v1/gate-orders", anybody(), gate_orders::list),
+        both(POST, "/api/v1/gate-orders", anybody(), gate_orders::draft),
+        both(GET, "/api/v1/gate-orders/{id}", anybody(), gate_orders::show),
+        both(PUT, "/api/v1/gate-orders/{id}", anybody(), gate_orders::change),
+        both(POST, "/api/v1/gate-orders/{id}/steps", anybody(), gate_orders::steps::take),
+        both(GET, "/api/v1/gate-orders/{id}/form", anybody(), gate_orders::form::print),
+        both(GET, "/api/v1/responses", anybody(), responses::list),
+        both(PUT, "/api/v1/responses/{site}/{hazard}", anybody(), responses::declare),
+        both(POST, "/api/v1/responses/{site}/{hazard}/reports", anybody(), responses::report),
+        both(POST, "/api/v1/responses/{site}/{hazard}/staff", anybody(), responses::attend),
+        both(GET, "/api/v1/warnings", anybody(), public_warnings::list),
+        both(POST, "/api/v1/warnings", anybody(), public_warnings::issue),
+        both(POST, "/api/v1/warnings/{id}/lift", anybody(), public_warnings::lift),
     ]
 }
 

@@ -20,6 +20,7 @@ use weir_model::format;
 use weir_model::id::NodeId;
 use weir_transport::{BindError, Identity, Link, LinkConfig, ShaperControl};
 
+use crate::alarms::deadlines::DeadlineWatch;
 use crate::alarms::equipment::EquipmentWatch;
 use crate::alarms::responder::AlarmResponder;
 use crate::broadcast::OrderSender;
@@ -381,6 +382,9 @@ fn watch_alarms(
     };
     tasks.spawn(stop.clone().run_until_cancelled_owned(equipment.run()));
     let (records, sites) = (node.records.clone(), node.sites.clone());
+    let deadlines =
+        DeadlineWatch { records: records.clone(), sites: sites.clone(), water: node.water.clone() };
+    tasks.spawn(stop.clone().run_until_cancelled_owned(deadlines.run()));
     let responder =
         AlarmResponder { records, sites, sender, has_telephones: node.telephony.is_some() };
     tasks.spawn(stop.clone().run_until_cancelled_owned(responder.run()));

@@ -17,4 +17,4 @@ pub use media::{
 pub use metrics::{CONTENT_TYPE, PeerReading, Reading, render};
 pub use queues::{QueueReading, QueuesReading};
 pub use records::RecordsReading;
-pub use water::WaterReading;
+pub use water::{CommandReading, WaterReading};

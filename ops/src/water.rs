@@ -1,4 +1,4 @@
-//! Stations and their readings as Prometheus sees them.
+//! Stations, their readings, and what is ordered about them, as Prometheus sees them.
 
 use prometheus::Registry;
 
@@ -15,6 +15,14 @@ pub struct WaterReading {
     pub readings: Vec<Counted>,
     /// `None`: the node reads none.
     pub database_up: Option<bool>,
+    pub command: CommandReading,
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct CommandReading {
+    pub orders_open: u64,
+    /// 0 without a response, 1 at level Ⅳ, 4 at level Ⅰ.
+    pub response_grade: u64,
 }
 
 pub(crate) fn water(registry: &Registry, reading: &WaterReading) -> prometheus::Result<()> {
@@ -25,6 +33,10 @@ pub(crate) fn water(registry: &Registry, reading: &WaterReading) -> prometheus::
     by_word(registry, "weir_station_frames_total", help, "fate", &reading.frames)?;
     let help = "New readings that came in at this node.";
     by_word(registry, "weir_readings_total", help, "mark", &reading.readings)?;
+    let help = "Gate orders that are drafted or not yet done.";
+    gauge(registry, "weir_gate_orders_open", help, reading.command.orders_open)?;
+    let help = "The gravest emergency response: 0 none, 1 level IV, up to 4 level I.";
+    gauge(registry, "weir_response_grade", help, reading.command.response_grade)?;
     let help = "1 while the hydrological database can be read.";
     reading
         .database_up

@@ -6,7 +6,9 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::Level;
-use weir_model::id::{ActivationId, CameraId, NodeId, PersonId, PlanId, SiteId, StationId, WallMs};
+use weir_model::id::{
+    ActivationId, CameraId, NodeId, PersonId, PlanId, RecordId, SiteId, StationId, WallMs,
+};
 use weir_model::record::{RecordEntry, RecordState};
 
 /// What an alarm comes from, and what goes with it.
@@ -21,6 +23,8 @@ pub struct AlarmCause {
     pub level: Option<Level>,
     pub plan: Option<PlanId>,
     pub cameras: Vec<CameraId>,
+    /// The gate order that it is about.
+    pub order: Option<RecordId>,
     /// It rests on an old reading, so nothing starts without a person.
     pub is_stale: bool,
     /// The sites that are sent all its facts.

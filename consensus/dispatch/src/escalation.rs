@@ -41,6 +41,8 @@ pub struct Escalator<'a> {
     pub alarms: &'a [OpenAlarm],
     /// The site's runs that have not ended.
     pub running: &'a [ActivationId],
+    /// Those of the response levels in force.
+    pub called_up: &'a [RosterName],
     pub has_telephones: bool,
     pub now: WallMs,
 }
@@ -141,7 +143,8 @@ impl<'a> Escalator<'a> {
             return is_ours.then(|| u64::from(policy.unwrap_or_default().centre_after_s) * 1_000);
         }
         let scheduled = self.directory.duty_schedule(self.site);
-        let usual = (policy.is_some() || raised.cause.level.is_some()).then_some(USUAL_DELAY_MS);
+        let is_urgent = raised.cause.level.is_some() || raised.cause.order.is_some();
+        let usual = (policy.is_some() || is_urgent).then_some(USUAL_DELAY_MS);
         let delay_ms = scheduled.map(|one| u64::from(one.alarm_after_s) * 1_000).or(usual)?;
         Some(delay_ms.max(GATHER_DELAY_MS))
     }
@@ -178,7 +181,10 @@ impl<'a> Escalator<'a> {
 
     fn call(&self) -> Option<DueResponse> {
         let policy = self.policy();
-        let rosters: Vec<_> = [RosterName::SiteDuty].into_iter().chain(policy.rosters).collect();
+        let mut rosters = vec![RosterName::SiteDuty];
+        for roster in self.called_up.iter().chain(&policy.rosters) {
+            rosters.extend((!rosters.contains(roster)).then(|| roster.clone()));
+        }
         let waiting =
             self.active().into_iter().filter(|(_, alarm, _)| alarm.acknowledged.is_none());
         let waiting = waiting.filter_map(|(id, alarm, raised)| {
@@ -289,6 +295,7 @@ mod tests {
                     directory: &directory,
                     alarms,
                     running,
+                    called_up: &[],
                     has_telephones: true,
                     now,
                 };

@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
+use weir_model::directory::IncidentKind;
 use weir_model::id::{CameraId, Hash, NodeId, PersonId, SiteId, WallMs};
 use weir_model::record::{RecordEntry, RecordState};
 
@@ -13,6 +14,8 @@ pub struct IncidentExtent {
     pub from: WallMs,
     /// `None` while the incident is open.
     pub until: Option<WallMs>,
+    #[serde(default)]
+    pub kind: Option<IncidentKind>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

@@ -4,8 +4,11 @@
 pub mod alarm;
 pub mod emergency_mode;
 pub mod escalation;
+pub mod gate_order;
 pub mod incident;
 pub mod plan;
+pub mod public_warning;
+pub mod response;
 pub mod roll_call;
 pub mod shift;
 pub mod water;

@@ -61,6 +61,8 @@ pub enum OpenItemKind {
     Site,
     MissedCall,
     EmergencyMode,
+    Order,
+    Response,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

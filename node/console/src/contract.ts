@@ -453,6 +453,8 @@ export interface Alarm {
   cleared_ms: number | null;
   level: AlarmLevel | null;
   station: string | null;
+  /** The gate order that it is about. */
+  order: string | null;
   /** The plan that it offers, to be launched at `site`. */
   plan: string | null;
   /** That plan was started without a person. */

@@ -9,7 +9,7 @@ use weir_consensus::site::Delivery;
 use weir_dispatch::alarm::{Alarm, AlarmEvent, AlarmStage};
 use weir_dispatch::escalation::{DueResponse, Escalator, OpenAlarm};
 use weir_dispatch::plan::ActivationStatus;
-use weir_model::directory::Directory;
+use weir_model::directory::{Directory, RosterName};
 use weir_model::id::{ActivationId, Hash, IntentId, PersonId, RecordId};
 use weir_model::intent::{
     ALARM_ACTOR, ALARM_CALL_PLAN, AlarmAction, AlarmResponse, Intent, IntentBody, IntentStatus,
@@ -69,7 +69,13 @@ impl AlarmResponder {
         running.extend(started.iter().map(|(id, _)| *id));
         for _ in 0..ORDERS_MAX {
             let alarms = self.records.alarms();
-            let Some(due) = self.escalator(&directory, &alarms, &running).next() else { break };
+            let called_up =
+                if alarms.is_empty() { Vec::new() } else { self.called_up(&directory).await };
+            let escalator = Escalator {
+                called_up: &called_up,
+                ..self.escalator(&directory, &alarms, &running)
+            };
+            let Some(due) = escalator.next() else { break };
             let Some(run) = self.carry_out(&alarms, due).await else { return };
             started.extend(run.map(|run| (run, Instant::now())));
             running.extend(run);
@@ -98,7 +104,18 @@ impl AlarmResponder {
     ) -> Escalator<'a> {
         let (site, has_telephones, now) =
             (&self.sites.own, self.has_telephones, clock_and_random::wall());
-        Escalator { site, directory, alarms, running, has_telephones, now }
+        Escalator { site, directory, alarms, running, called_up: &[], has_telephones, now }
+    }
+
+    /// The rosters of the response levels that this site has declared.
+    async fn called_up(&self, directory: &Directory) -> Vec<RosterName> {
+        let responses = self.records.responses().await.unwrap_or_default();
+        let own = responses
+            .iter()
+            .filter_map(|(_, one)| one.in_force())
+            .filter(|(one, _)| one.terms.site == self.sites.own);
+        own.flat_map(|(_, level)| directory.level_measures(&self.sites.own, level).rosters)
+            .collect()
     }
 
     async fn acknowledge(&self, run: ActivationId, who: &PersonId) {

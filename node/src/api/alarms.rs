@@ -72,6 +72,8 @@ pub(crate) struct AlarmAnswer {
 pub(crate) struct AlarmDetails {
     pub(crate) level: Option<Level>,
     pub(crate) station: Option<StationId>,
+    /// The gate order that it is about.
+    pub(crate) order: Option<RecordId>,
     /// That it offers.
     pub(crate) plan: Option<PlanId>,
     pub(crate) started_plan: bool,
@@ -133,6 +135,7 @@ fn answer(directory: &Directory, id: RecordId, alarm: &Alarm) -> Option<AlarmAns
         acknowledged: seen.map(|(at, who)| SignedBy::new(directory, *at, Some(who))),
         cleared_ms: alarm.cleared().map(|at| at.0),
         more: AlarmDetails {
+            order: cause.order,
             level: cause.level,
             station: cause.station.clone(),
             plan: cause.plan.clone(),

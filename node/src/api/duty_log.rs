@@ -125,6 +125,16 @@ pub(super) fn limited(key: &str, text: &str, least: usize, most: usize) -> Resul
             ("title", "名称"),
             ("words", "关键词"),
             ("reason", "原因"),
+            ("number", "文号"),
+            ("object", "调度对象"),
+            ("basis", "依据"),
+            ("instruction", "调度要求"),
+            ("copies", "抄送"),
+            ("approval", "批准文号"),
+            ("receiver", "接令人"),
+            ("document", "文号"),
+            ("area", "区域"),
+            ("authority", "发布单位"),
         ];
         let zh = labels.iter().find(|(known, _)| *known == key).map_or("内容", |(_, zh)| zh);
         Problem::bad_request(format!(

@@ -5,13 +5,16 @@ use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
+use weir_dispatch::gate_order::OrderWording;
+use weir_dispatch::response::ResponseDeclaration;
 use weir_dispatch::shift::{HandedItem, OpenItemKind, Shift, ShiftChange, SignerRole};
+use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::RecordId;
 
 use super::alarms::SignedBy;
 use super::decision::{Shared, key};
 use super::duty_log::{ShiftDetail, TEXT_CHARS_MAX, limited};
-use super::fact_text::{Context, signer_role};
+use super::fact_text::{Context, gate_orders, responses, signer_role, site_time};
 use super::shifts::{DutyRequest, conflict};
 use super::{Problem, trunks};
 use crate::records::shifts::SiteShift;
@@ -99,6 +102,41 @@ impl DutyRequest<'_> {
         Ok(items)
     }
 
+    /// Those that the site has drafted or issued, and those issued to it.
+    async fn open_orders(&self) -> Result<Vec<OpenItem>, Problem> {
+        let items = self.node.records.open_orders().await?.into_iter().filter_map(|(id, order)| {
+            let OrderWording { terms, texts, .. } = order.wording()?;
+            let (title, state) =
+                (gate_orders::title(&texts.number), gate_orders::state(order.state()));
+            let said = gate_orders::summary(&terms, &texts, &self.directory);
+            let zh = format!("{}（{}）：{}", title.zh, state.0, said.zh);
+            let en = format!("{} ({}): {}", title.en, state.1, said.en);
+            (terms.from == self.site || (terms.to == self.site && order.issued().is_some()))
+                .then(|| item(OpenItemKind::Order, id, &zh, &en))
+        });
+        Ok(items.collect())
+    }
+
+    async fn open_responses(&self) -> Result<Vec<OpenItem>, Problem> {
+        let items =
+            self.node.records.responses().await?.into_iter().filter_map(|(id, response)| {
+                let (ResponseDeclaration { terms, .. }, level) = response.in_force()?;
+                let BilingualText { mut zh, mut en } = responses::title(terms, &self.directory);
+                if let Some(due) = response
+                    .report_due(&self.site, &self.directory.level_measures(&terms.site, level))
+                {
+                    let due = site_time(&self.directory, &self.site, due, "%m-%d %H:%M");
+                    (zh, en) = (
+                        format!("{zh}，{due} 前须报告"),
+                        format!("{en}; a report is due by {due}"),
+                    );
+                }
+                (terms.site == self.site || terms.sites.contains(&self.site))
+                    .then(|| item(OpenItemKind::Response, id, &zh, &en))
+            });
+        Ok(items.collect())
+    }
+
     /// Of this shift and all before it, the oldest first.
     async fn open_matters(&self) -> Result<Vec<OpenItem>, Problem> {
         let shifts = self.node.records.table()?.open::<Shift>(None, OPEN_SHIFTS_MAX).await?;
@@ -170,6 +208,8 @@ impl DutyRequest<'_> {
         let kinds = [
             Vec::from_iter(mode),
             self.open_alarms(),
+            self.open_responses().await?,
+            self.open_orders().await?,
             self.open_runs().await?,
             self.open_matters().await?,
         ];

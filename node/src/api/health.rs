@@ -179,6 +179,7 @@ fn water(node: &Node) -> WaterReading {
     WaterReading {
         stations: held.len() as u64,
         stations_stale: stale.count() as u64,
+        command: *node.records.command.borrow(),
         frames: state
             .remarks
             .counts

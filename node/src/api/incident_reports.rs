@@ -9,7 +9,7 @@ use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, header};
 use axum::response::{IntoResponse, Response};
 use serde::Deserialize;
-use tokio::sync::Semaphore;
+use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::task::spawn_blocking;
 use tokio::time::{Instant, timeout_at};
 use weir_consensus::disk::Limit;
@@ -32,6 +32,8 @@ use crate::incidents::report::ReportContext;
 /// For all pictures that lie at other nodes. The report names those that have not come.
 const PICTURES_TIMEOUT: Duration = Duration::from_secs(20);
 const PICTURE_READ_TIMEOUT: Duration = Duration::from_millis(100);
+pub(super) const DOCX_TYPE: &str =
+    "application/vnd.openxmlformats-officedocument.wordprocessingml.document";
 const PAGE_FACTS: usize = 1_024;
 /// A lower bound on the size of a fact.
 const FACT_MIN_BYTES: usize = 64;
@@ -57,7 +59,15 @@ fn too_large() -> Problem {
     )
 }
 
-fn pdf(report: &Report) -> Result<Vec<u8>, Problem> {
+pub(super) fn report_turn() -> Result<SemaphorePermit<'static>, Problem> {
+    REPORTS.try_acquire().map_err(|_| {
+        Problem::busy(
+            "另一份报告正在生成，请稍后重试 / another report is being made; try again shortly",
+        )
+    })
+}
+
+pub(super) fn pdf(report: &Report) -> Result<Vec<u8>, Problem> {
     let font = std::fs::read(FONT_PATH).map_err(|error| {
         internal(format!(
             "读不到字体 {FONT_PATH}（{error}），请安装 fonts-wqy-microhei，或导出 Word / the font cannot be \
@@ -150,11 +160,7 @@ pub(crate) async fn export(
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let asked = AskedIncident::of(&node, &id, &headers).await?;
-    let turn = REPORTS.try_acquire().map_err(|_| {
-        Problem::busy(
-            "另一份报告正在生成，请稍后重试 / another report is being made; try again shortly",
-        )
-    })?;
+    let turn = report_turn()?;
     let (timeline, pictures) = (asked.timeline().await?, asked.pictures().await);
     let (directory, now, name) =
         (node.directory(), clock_and_random::wall(), node.config.name.to_string());
@@ -195,9 +201,7 @@ pub(crate) async fn export(
     asked.write(IncidentEvent::Exported { format, sha256 }, Vec::new()).await?;
     let (kind, extension) = match format {
         ReportFormat::Pdf => ("application/pdf", "pdf"),
-        ReportFormat::Docx => {
-            ("application/vnd.openxmlformats-officedocument.wordprocessingml.document", "docx")
-        }
+        ReportFormat::Docx => (DOCX_TYPE, "docx"),
         ReportFormat::Bundle => ("application/x-tar", "tar"),
     };
     let name = format!("attachment; filename=\"weir-incident-{}.{extension}\"", asked.id);

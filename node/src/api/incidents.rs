@@ -1,5 +1,6 @@
 //! Incidents: opening and closing them, their notes and pictures, and their one timeline.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use axum::Json;
@@ -10,7 +11,8 @@ use clap::ValueEnum;
 use serde::{Deserialize, Serialize};
 
 use weir_dispatch::incident::{Incident, IncidentDefinition, IncidentEvent, IncidentExtent};
-use weir_model::id::{IncidentId, PersonId, RecordId, SiteId, WallMs};
+use weir_model::directory::IncidentKind;
+use weir_model::id::{IncidentId, PersonId, PlanId, RecordId, SiteId, WallMs};
 use weir_model::journal::About;
 
 use super::alarms::SignedBy;
@@ -40,6 +42,8 @@ const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(8);
 pub(crate) struct IncidentRequest {
     pub(crate) title: String,
     pub(crate) sites: Vec<String>,
+    /// `None`: as it was.
+    pub(crate) kind: Option<IncidentKind>,
     /// `None`: now, or as it was.
     pub(crate) from_ms: Option<u64>,
     /// `None`: it goes on.
@@ -57,6 +61,9 @@ pub(crate) struct IncidentAnswer {
     pub(crate) from_ms: u64,
     pub(crate) until_ms: Option<u64>,
     pub(crate) revision: u64,
+    pub(crate) kind: Option<IncidentKind>,
+    /// Those that go with its kind at any of its sites.
+    pub(crate) plans: BTreeSet<PlanId>,
     pub(crate) opened: Option<SignedBy>,
     pub(crate) may_write: bool,
 }
@@ -173,6 +180,13 @@ impl<'a> AskedIncident<'a> {
             from_ms: extent.from.0,
             until_ms: extent.until.map(|until| until.0),
             revision: self.defined.revision,
+            kind: extent.kind,
+            plans: (extent
+                .sites
+                .iter()
+                .flat_map(|site| Some(directory.incident_plans(site, extent.kind?))))
+            .flatten()
+            .collect(),
             opened: self
                 .record
                 .opened
@@ -250,7 +264,12 @@ fn extent(
             "结束时间早于开始时间，请核对 / it ends before it begins; check the times",
         ));
     }
-    Ok(IncidentExtent { sites, from, until })
+    Ok(IncidentExtent {
+        sites,
+        from,
+        until,
+        kind: request.kind.or(known.and_then(|known| known.kind)),
+    })
 }
 
 pub(crate) async fn list(

@@ -3,9 +3,10 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
+use weir_model::directory::IncidentKind;
 use weir_model::id::Hash;
 
-use super::{Printing, Target, local_time};
+use super::{Printing, Target, keyword, local_time};
 
 #[derive(Debug, Args)]
 pub(crate) struct OneIncident {
@@ -28,6 +29,9 @@ pub(crate) enum IncidentCommand {
         target: Target,
         /// The title / 名称
         title: String,
+        /// Such as flood, flash_flood, pollution or diversion / 类型，如洪水、山洪、水污染、计划分洪
+        #[arg(long, value_parser = keyword::<IncidentKind>)]
+        kind: Option<IncidentKind>,
         /// A site concerned; repeat for several / 涉及的站点，可写多次
         #[arg(long = "site", required = true)]
         sites: Vec<String>,

@@ -3,9 +3,9 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
-use weir_model::directory::{Element, Keyword};
+use weir_model::directory::Element;
 
-use super::{Target, local_time};
+use super::{Target, keyword, local_time};
 
 #[derive(Debug, Args)]
 pub(crate) struct OneStation {
@@ -23,15 +23,6 @@ pub(crate) struct TimeRange {
     /// The end; now by default / 结束时间，默认现在
     #[arg(long, value_parser = local_time::until_ms)]
     pub(crate) until: Option<u64>,
-}
-
-fn element(text: &str) -> Result<Element, String> {
-    let known =
-        Element::ALL.iter().find(|one| one.word().eq_ignore_ascii_case(text) || one.zh() == text);
-    known.copied().ok_or_else(|| {
-        let words: Vec<&str> = Element::ALL.iter().map(|one| one.word()).collect();
-        format!("可用的要素 / use one of: {}", words.join(", "))
-    })
 }
 
 #[derive(Debug, Subcommand)]
@@ -70,7 +61,7 @@ pub(crate) enum ReadingCommand {
         #[command(flatten)]
         station: OneStation,
         /// Such as level, inflow or rain / 要素
-        #[arg(long, default_value = "level", value_parser = element)]
+        #[arg(long, default_value = "level", value_parser = keyword::<Element>)]
         element: Element,
         #[command(flatten)]
         times: TimeRange,
@@ -80,7 +71,7 @@ pub(crate) enum ReadingCommand {
         #[command(flatten)]
         station: OneStation,
         /// Such as level, inflow or rain / 要素
-        #[arg(value_parser = element)]
+        #[arg(value_parser = keyword::<Element>)]
         element: Element,
         /// In the element's unit / 数值
         #[arg(allow_negative_numbers = true)]

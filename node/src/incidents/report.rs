@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use chrono::{DateTime, FixedOffset};
-use weir_model::directory::Directory;
+use weir_model::directory::{Directory, Keyword};
 use weir_model::id::{SiteId, WallMs};
 use weir_report::{Column, Report, Row};
 
@@ -123,6 +123,10 @@ impl ReportContext<'_> {
             .until_ms
             .map_or(self.pick("尚未结束", "not ended"), |until| self.moment(until));
         let head = [
+            (
+                ("类型", "Kind"),
+                incident.kind.map_or("–".into(), |kind| self.pick(kind.zh(), kind.en())),
+            ),
             (("站点", "Sites"), self.sites(&incident.sites)),
             (("开始", "From"), self.moment(incident.from_ms)),
             (("结束", "Until"), until),

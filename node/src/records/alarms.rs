@@ -9,9 +9,6 @@ use weir_model::id::{PersonId, RecordId, WallMs};
 use super::{RecordChange, Records};
 use crate::clock_and_random;
 
-/// Centres above one site, up to headquarters.
-const CENTRES_MAX: usize = 3;
-
 pub(crate) struct NewAlarm {
     pub(crate) kind: &'static str,
     pub(crate) text: BilingualText,
@@ -61,8 +58,7 @@ impl Records {
             return true;
         }
         let home = cause.home.clone().unwrap_or_else(|| self.own.clone());
-        let above = std::iter::successors(Some(home), |site| directory.reports_to(site));
-        cause.told.extend(above.take(1 + CENTRES_MAX));
+        cause.told.extend(directory.chain_of_command(&home));
         cause.told.sort();
         cause.told.dedup();
         let (open, now) = (self.alarms(), clock_and_random::wall());

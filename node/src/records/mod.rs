@@ -3,6 +3,8 @@
 
 pub(crate) mod alarms;
 pub(crate) mod delivery;
+pub(crate) mod gate_orders;
+pub(crate) mod responses;
 pub(crate) mod runs;
 pub(crate) mod sessions;
 pub(crate) mod shifts;
@@ -25,6 +27,7 @@ use weir_model::directory::Directory;
 use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
 use weir_model::journal::{About, RecordEvent};
 use weir_model::record::{RecordHeader, RecordState};
+use weir_ops::CommandReading;
 
 use crate::telephony::hotline::record::QueueRecord;
 use crate::telephony::sites::Sites;
@@ -75,12 +78,14 @@ pub(crate) struct Records {
     modes: Arc<watch::Sender<EmergencyModes>>,
     /// The site's current shift and the next, by their starts: calls cannot wait for the disk.
     shifts: Arc<watch::Sender<BTreeMap<WallMs, Shift>>>,
+    /// As the deadlines were last looked at.
+    pub(crate) command: Arc<watch::Sender<CommandReading>>,
 }
 
 impl Records {
     pub(crate) fn new(own: SiteId) -> Self {
-        let (table, alarms, showing, modes, shifts) = Default::default();
-        Self { own, table, alarms, showing, modes, shifts }
+        let (table, alarms, showing, modes, shifts, command) = Default::default();
+        Self { own, table, alarms, showing, modes, shifts, command }
     }
 
     pub(crate) async fn start(
@@ -97,6 +102,8 @@ impl Records {
             open_test::<RollCall>(),
             open_test::<weir_dispatch::incident::Incident>(),
             open_test::<Shift>(),
+            open_test::<weir_dispatch::gate_order::GateOrder>(),
+            open_test::<weir_dispatch::response::EmergencyResponse>(),
         ];
         let table = RecordTable::new(sites.me, site.clone(), sites.agreed.clone(), &kinds);
         // There is one for the node's life.

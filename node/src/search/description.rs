@@ -14,6 +14,19 @@ use weir_model::journal::{About, Fact, FactBody, RecordEvent, Target};
 
 use crate::api::fact_text::{self, Context};
 
+const PROPOSED_EVENTS: [&str; 10] = [
+    "alarm.raised",
+    "emergency_mode.switched",
+    "roll_call.result",
+    "gate_order.signed",
+    "gate_order.spoken",
+    "gate_order.signed_for",
+    "gate_order.reported",
+    "gate_order.withdrawn",
+    "response.declared",
+    "warning.issued",
+];
+
 /// What people search by. The index holds their English labels.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, clap::ValueEnum)]
 #[serde(rename_all = "snake_case")]
@@ -29,6 +42,8 @@ pub(crate) enum FactKind {
     Note,
     Duty,
     Incident,
+    Order,
+    Response,
     System,
 }
 
@@ -47,6 +62,8 @@ impl FactKind {
             Self::Note => ("记录", "note"),
             Self::Duty => ("值班", "duty"),
             Self::Incident => ("事件", "incident"),
+            Self::Order => ("调度令", "order"),
+            Self::Response => ("应急响应", "response"),
             Self::System => ("系统", "system"),
         }
     }
@@ -240,6 +257,8 @@ fn kinds(body: &FactBody, about: &Context<'_>) -> Vec<FactKind> {
         FactBody::DutyNote { .. } => FactKind::Note,
         FactBody::Record(event) => match event.record_kind() {
             "alarm" | "emergency_mode" => FactKind::Alarm,
+            "gate_order" => FactKind::Order,
+            "response" | "warning" => FactKind::Response,
             "recording" => FactKind::Recording,
             "queue" | "supervision" => FactKind::Call,
             "shift" | "roll_call" => FactKind::Duty,
@@ -259,9 +278,7 @@ fn is_proposed(fact: &Fact, about: &Context<'_>) -> bool {
         FactBody::CallEnded { from, by: Some(by), talked_ms: Some(_), .. } => {
             [from, by].iter().any(|number| !about.is_telephone_of(&fact.site, number))
         }
-        FactBody::Record(event) => {
-            ["alarm.raised", "emergency_mode.switched", "roll_call.result"].contains(&&*event.kind)
-        }
+        FactBody::Record(event) => PROPOSED_EVENTS.contains(&&*event.kind),
         _ => false,
     }
 }

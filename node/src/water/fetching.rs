@@ -44,6 +44,10 @@ pub(crate) async fn answer(water: &Water, budget: &Budget, from: NodeId, body: &
     let (Some(site), Ok(request)) = (water.sites.site_of(from), codec::decode(body)) else {
         return Bytes::new();
     };
+    // Without knowing what the other site is, its cursor would pass readings that it is owed.
+    if !water.directory().sites.contains_key(&site) {
+        return Bytes::new();
+    }
     let keeps_all = site == water.sites.own || water.directory().is_centre(&site);
     let wants = |id: &StationId| {
         keeps_all

@@ -193,6 +193,7 @@ impl StationMonitor {
         }
         let StationAlarm { key, kind, level, plan, is_stale, text, .. } = alarm;
         let cause = AlarmCause {
+            order: None,
             key,
             station: Some(id.clone()),
             home: station.site.clone().filter(|home| home != own),

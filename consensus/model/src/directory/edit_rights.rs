@@ -11,11 +11,21 @@ use super::reference::RecordRef;
 use super::resource_body::ResourceBody;
 use super::rights::Denied;
 use super::supervision::SupervisionRule;
+use super::{OrderPolicy, ResponseLevel, ResponsePolicy};
 use crate::id::PersonId;
 
+fn body<B: ResourceBody + Default>(record: Option<Record>) -> B {
+    let Some(Record::Resource(resource)) = record else { return B::default() };
+    serde_json::from_str(&resource.body).unwrap_or_default()
+}
+
 fn auto_start(policy: Option<Record>) -> Vec<super::AlarmLevel> {
-    let Some(Record::Resource(policy)) = policy else { return Vec::new() };
-    serde_json::from_str::<EscalationPolicy>(&policy.body).unwrap_or_default().auto_start
+    body::<EscalationPolicy>(policy).auto_start
+}
+
+fn approvers(policy: Option<Record>) -> Vec<(ResponseLevel, RoleKind)> {
+    let levels = body::<ResponsePolicy>(policy).levels;
+    levels.iter().filter_map(|one| Some((one.level, one.approver?))).collect()
 }
 
 impl Directory {
@@ -41,8 +51,12 @@ impl Directory {
             (RecordRef::Resource(name), before, after) if name.kind() == EscalationPolicy::KIND => {
                 (true, auto_start(before) != auto_start(after))
             }
+            (RecordRef::Resource(name), before, after) if name.kind() == ResponsePolicy::KIND => {
+                (true, approvers(before) != approvers(after))
+            }
             (RecordRef::Resource(name), ..) => {
-                let is_rule = [SupervisionRule::KIND, RecordingPolicy::KIND].contains(&name.kind());
+                let rules = [SupervisionRule::KIND, RecordingPolicy::KIND, OrderPolicy::KIND];
+                let is_rule = rules.contains(&name.kind());
                 (!is_rule, is_rule)
             }
             (_, Some(Record::Person(before)), Some(Record::Person(after))) => {
@@ -66,13 +80,30 @@ impl Directory {
             _ => (true, false),
         };
         // Nobody who only grants rights grants them to himself.
-        let is_own =
-            matches!(&at, RecordRef::Person(id) if id == by) || self.lets_security_listen(change);
+        let is_own = matches!(&at, RecordRef::Person(id) if id == by)
+            || self.lets_security_listen(change)
+            || self.lets_sign(by, change);
         let granting = if is_own { Action::EditDirectory } else { Action::GrantRights };
         [configures.then_some(Action::Configure), grants.then_some(granting)]
             .into_iter()
             .flatten()
             .collect()
+    }
+
+    /// Whether the change alters what this person may sign.
+    fn lets_sign(&self, person: &PersonId, change: &Change) -> bool {
+        let Change::Put(after @ Record::Resource(resource)) = change else { return false };
+        let rows = |policy| {
+            let mut rows = body::<OrderPolicy>(policy).signers;
+            let roles = self.people.get(person).map_or(&[][..], |one| &one.roles);
+            rows.retain(|row| {
+                row.person.as_ref() == Some(person)
+                    || roles.iter().any(|held| Some(held.role) == row.role)
+            });
+            rows
+        };
+        resource.name.kind() == OrderPolicy::KIND
+            && rows(Some(after.clone())) != rows(self.get(&change.reference()))
     }
 
     /// Whether the change lets security administrators hear a site's recordings.

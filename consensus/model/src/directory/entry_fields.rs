@@ -21,6 +21,7 @@ use super::station::Station;
 use super::supervision::SupervisionRule;
 use super::trunk::Trunk;
 use super::{Need, Person, Plan, Scope, Sound, Step, StepKind, Zone};
+use super::{OrderPolicy, ResponsePolicy};
 
 pub(super) fn record_fields(record: &Record) -> EntryFields {
     let mut fields = match record {
@@ -60,6 +61,8 @@ pub(super) fn body_fields(resource: &Resource) -> Option<EntryFields> {
         Station::KIND => ("id", unusual::<Station>(resource)?),
         EscalationPolicy::KIND => ("site", unusual::<EscalationPolicy>(resource)?),
         AlarmInput::KIND => ("id", unusual::<AlarmInput>(resource)?),
+        ResponsePolicy::KIND => ("site", unusual::<ResponsePolicy>(resource)?),
+        OrderPolicy::KIND => ("site", unusual::<OrderPolicy>(resource)?),
         RecordingPolicy::KIND => ("site", unusual::<RecordingPolicy>(resource)?),
         SupervisionRule::KIND => {
             let mut rule = table(&serde_json::from_str::<SupervisionRule>(&resource.body).ok()?);

@@ -34,6 +34,7 @@ mod lookup;
 mod menu;
 mod number;
 mod numbering;
+mod order_policy;
 mod people;
 mod person;
 mod person_details;
@@ -49,6 +50,7 @@ mod render;
 mod replaced;
 mod resource;
 mod resource_body;
+mod response_policy;
 mod rights;
 mod ring_group;
 mod roster;
@@ -94,6 +96,7 @@ pub use lookup::Endpoint;
 pub use menu::{Menu, MenuStep, MenuTarget};
 pub use number::{narrow, plain as plain_number};
 pub use numbering::{Dialable, EMERGENCY, Numbering, NumberingError, claimed, unproven};
+pub use order_policy::{GateOrderKind, OrderPolicy, OrderScope, OrderSigner};
 pub use people::{
     ACK_MAX, CALLS_PER_MEMBER_MAX, CallMode, CallRoster, Contact, Message, Need,
     PEOPLE_PER_STEP_MAX, RETRY_MAX, is_trackable,
@@ -112,6 +115,9 @@ pub use recording_policy::{RecordingNotice, RecordingPolicy};
 pub use reference::{RecordKind, RecordRef};
 pub use render::ChangeLine;
 pub use resource::{JOURNAL_SITES_MAX, Resource, SiteSettings};
+pub use response_policy::{
+    IncidentKind, IncidentMeasures, LevelMeasures, ResponseHazard, ResponseLevel, ResponsePolicy,
+};
 pub use rights::{Denied, role_names};
 pub use ring_group::{RingGroup, RingOrder};
 pub use roster::{Roster, RosterMember, RosterName, SITE_DUTY};

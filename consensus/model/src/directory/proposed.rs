@@ -24,6 +24,7 @@ use super::station::Station;
 use super::supervision::SupervisionRule;
 use super::trunk::Trunk;
 use super::{ExtensionKind, ExtensionRecord};
+use super::{OrderPolicy, ResponsePolicy};
 use crate::id::{AudioId, SiteId};
 
 impl Directory {
@@ -166,6 +167,8 @@ impl Resource {
             Station::KIND => Some(Self::check_as::<Station>),
             EscalationPolicy::KIND => Some(Self::check_as::<EscalationPolicy>),
             AlarmInput::KIND => Some(Self::check_as::<AlarmInput>),
+            ResponsePolicy::KIND => Some(Self::check_as::<ResponsePolicy>),
+            OrderPolicy::KIND => Some(Self::check_as::<OrderPolicy>),
             RingGroup::KIND => Some(Self::check_as::<RingGroup>),
             CallQueue::KIND => Some(Self::check_as::<CallQueue>),
             PersonDetails::KIND => Some(Self::check_as::<PersonDetails>),

@@ -76,7 +76,9 @@ export interface ProposedLine {
 
 export interface OpenItem {
   key: string;
-  kind: 'alarm' | 'run' | 'matter' | 'line' | 'site' | 'missed_call' | 'emergency_mode';
+  kind:
+    | 'alarm' | 'run' | 'matter' | 'line' | 'site' | 'missed_call' | 'emergency_mode' | 'order'
+    | 'response';
   text_zh: string;
   text_en: string;
   shift_ms: number | null;

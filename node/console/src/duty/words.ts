@@ -121,6 +121,8 @@ export const w = translator({
   'item.site': ['站点', 'Site'],
   'item.missed_call': ['未接来电', 'Missed call'],
   'item.emergency_mode': ['战时模式', 'Emergency mode'],
+  'item.order': ['调度令', 'Order'],
+  'item.response': ['应急响应', 'Response'],
   'role.outgoing': ['交班人', 'Outgoing officer'],
   'role.incoming': ['接班人', 'Incoming officer'],
   'role.leader': ['带班领导', 'Leader'],

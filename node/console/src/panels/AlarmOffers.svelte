@@ -1,4 +1,4 @@
-<!-- The plan and the cameras of an alarm. -->
+<!-- The order, the plan and the cameras of an alarm. -->
 <script lang="ts">
   import type { Alarm } from '../contract';
   import Icon from '../parts/Icon.svelte';
@@ -13,6 +13,11 @@
   let { alarm, actions }: { alarm: Alarm; actions: AlarmActions } = $props();
 </script>
 
+{#if alarm.order}
+  <a class="button order" href={link.order(alarm.order)} data-testid="alarm-order">
+    {t('alarms.order')}
+  </a>
+{/if}
 {#if alarm.plan}
   {@const plan = catalogue.plan(alarm.plan)}
   {@const about = { plan: plan ? named(plan) : alarm.plan }}
@@ -49,5 +54,15 @@
 <style>
   button {
     white-space: normal;
+  }
+
+  .order {
+    border-color: var(--accent);
+    background: var(--accent);
+    color: var(--accent-on);
+  }
+
+  .order:hover {
+    background: var(--accent-hover);
   }
 </style>

@@ -28,6 +28,7 @@
   import Conferences from './Conferences.svelte';
   import Duty from './Duty.svelte';
   import Journal from './Journal.svelte';
+  import Orders from './Orders.svelte';
   import People from './People.svelte';
   import PhoneBar from './PhoneBar.svelte';
   import Pictures from './Pictures.svelte';
@@ -35,6 +36,7 @@
   import Plans from './Plans.svelte';
   import Queues from './Queues.svelte';
   import Recordings from './Recordings.svelte';
+  import Response from './Response.svelte';
   import RunDetail from './RunDetail.svelte';
   import Runs from './Runs.svelte';
   import Search from './Search.svelte';
@@ -64,7 +66,9 @@
   };
 
   /** Views that take the room of the side columns too. */
-  const WHOLE = ['admin', 'duty', 'search', 'incidents', 'water', 'water-intake'];
+  const WHOLE = [
+    'admin', 'duty', 'search', 'incidents', 'water', 'water-intake', 'orders', 'response',
+  ];
   /** Where `/` leads; in other views, to the filter of the plans. */
   const FILTERS: Record<string, string> = {
     people: 'people-filter', search: 'search-words', water: 'station-filter',
@@ -271,6 +275,8 @@
           {:else if route.at === 'duty'}<Duty part={route.part} />
           {:else if route.at === 'search' || route.at === 'incidents'}<Search {route} />
           {:else if route.at === 'water' || route.at === 'water-intake'}<Water {route} />
+          {:else if route.at === 'orders'}<Orders {route} />
+          {:else if route.at === 'response'}<Response />
           {:else if route.at === 'admin'}<Administration section={route.section} />
           {:else}<Runs />{/if}
         </Guard>

@@ -1,7 +1,9 @@
 <!-- Who is signed in, at which node, what time it is there, and whether it is live. -->
 <script lang="ts">
   import Dialog from '../parts/Dialog.svelte';
+  import Guard from '../parts/Guard.svelte';
   import Icon, { type IconName } from '../parts/Icon.svelte';
+  import ResponseBadge from '../response/ResponseBadge.svelte';
   import { clock } from '../state/clock.svelte';
   import { live } from '../state/live.svelte';
   import { phone } from '../state/phone.svelte';
@@ -59,6 +61,7 @@
     </span>
   {/if}
 
+  <Guard><ResponseBadge /></Guard>
   <span class="grow"></span>
 
   <span

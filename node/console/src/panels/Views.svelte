@@ -1,5 +1,5 @@
 <!-- What the middle shows: what runs, calls, conferences, pictures, people, recordings,
-     queues, water, search, duty. -->
+     queues, water, orders, response, search, duty. -->
 <script lang="ts">
   import Icon, { type IconName } from '../parts/Icon.svelte';
   import { live } from '../state/live.svelte';
@@ -10,7 +10,7 @@
 
   type Other =
     | 'journal' | 'water' | 'water-intake' | 'search' | 'incidents' | 'duty' | 'admin' | 'site'
-    | 'zone' | 'run';
+    | 'zone' | 'run' | 'orders' | 'response';
   type At = Exclude<Route['at'], Other>;
   const VIEWS: [At, IconName, Key][] = [
     ['board', 'list', 'runs.title'],
@@ -21,6 +21,7 @@
     ['recordings', 'record', 'recordings.title'],
     ['queues', 'headset', 'queues.title'],
   ];
+  const COMMAND_VIEWS = [['orders', 'list'], ['response', 'wave']] as const;
   const views = $derived(VIEWS.filter(([at]) => at !== 'queues' || queues.exist));
 
   const counts: Record<At, number | null> = $derived({
@@ -56,6 +57,14 @@
   >
     <Icon name="water" size={14} />{t('water.title')}
   </a>
+  {#each COMMAND_VIEWS as [at, icon] (at)}
+    <a
+      class="button small" href={link[at]} data-testid="view-{at}"
+      aria-current={where.route.at === at ? 'page' : undefined}
+    >
+      <Icon name={icon} size={14} />{t(`${at}.title`)}
+    </a>
+  {/each}
   <a
     class="button small" href={link.search} data-testid="view-search"
     aria-current={['search', 'incidents'].includes(where.route.at) ? 'page' : undefined}
@@ -88,7 +97,7 @@
   }
 
   /* Without their icons the keys fit one row between a laptop's side columns. */
-  @container (width < 58rem) {
+  @container (width < 68rem) {
     a :global(svg) {
       display: none;
     }

@@ -6,6 +6,8 @@
   import FormDialog from '../forms/FormDialog.svelte';
   import TextField from '../forms/TextField.svelte';
   import { Writer } from '../forms/writer.svelte';
+  import type { Classification } from '../response/contract';
+  import { INCIDENT_KINDS, kindName, kindWords } from '../response/kinds';
   import { siteName } from '../state/acts';
   import { link } from '../state/route.svelte';
   import { session } from '../state/session.svelte';
@@ -17,16 +19,16 @@
 
   interface Props {
     /** With an id, the incident that is changed. Without sites, the own one is proposed. */
-    extent: Extent & Partial<Incident>;
+    extent: Extent & Partial<Incident> & Classification;
     onchanged?: (incident?: Incident) => void;
     onclose: () => void;
   }
 
   let { extent, onchanged, onclose }: Props = $props();
-  const { id, title = '', sites, from_ms, until_ms } = untrack(() => extent);
+  const { id, title = '', sites, from_ms, until_ms, kind } = untrack(() => extent);
   const initial = {
     title, sites: sites.join(' ') || (session.who?.site ?? ''),
-    from: toField(from_ms), until: toField(until_ms),
+    from: toField(from_ms), until: toField(until_ms), kind: kind ?? '',
   };
   const draft = new Draft(`incident/${id ?? 'new'}`, initial);
   const { fields } = draft;
@@ -54,6 +56,7 @@
       sites: isSame('sites') && id !== undefined ? extent.sites : chosen,
       from_ms: isSame('from') ? extent.from_ms : startOf(fields.from),
       until_ms: isSame('until') ? extent.until_ms : endOf(fields.until),
+      kind: isSame('kind') ? undefined : fields.kind || undefined,
       revision: extent.revision,
     };
   }
@@ -96,6 +99,14 @@
     <TimeField label={w('from')} name="from" bind:value={fields.from} />
     <TimeField label={w('untilOrOpen')} name="until" bind:value={fields.until} />
   </div>
+  <label class="field">
+    {kindWords('kind')}
+    <select bind:value={fields.kind} data-field="kind">
+      <!-- The node can change a kind, but not remove it. -->
+      {#if !kind}<option value="">{kindWords('noKind')}</option>{/if}
+      {#each INCIDENT_KINDS as one (one)}<option value={one}>{kindName(one)}</option>{/each}
+    </select>
+  </label>
   <p class="quiet">{w('incidentHint')}</p>
 </FormDialog>
 

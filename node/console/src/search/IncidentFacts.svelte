@@ -1,19 +1,22 @@
-<!-- Whether an incident goes on, its time, its sites and who opened it. -->
+<!-- Whether an incident goes on, its kind, its time, its sites and who opened it. -->
 <script lang="ts">
   import { listed } from '../forms/words';
+  import type { Classification } from '../response/contract';
+  import { kindName } from '../response/kinds';
   import { actorName, siteName } from '../state/acts';
   import type { Incident } from './contract';
   import { minute } from './times';
   import { w } from './words';
 
-  let { incident }: { incident: Incident } = $props();
-  const { sites, from_ms, until_ms, opened } = $derived(incident);
+  let { incident }: { incident: Incident & Classification } = $props();
+  const { sites, from_ms, until_ms, opened, kind } = $derived(incident);
 </script>
 
 <p class="row" data-testid="incident-facts" data-open={until_ms === null}>
   <span class="tag" class:tone-warn={until_ms === null}>
     {w(until_ms === null ? 'isOpen' : 'isClosed')}
   </span>
+  {#if kind}<span class="tag tone-info" data-testid="incident-kind">{kindName(kind)}</span>{/if}
   <span class="num">
     {until_ms === null
       ? w('since', { from: minute(from_ms) })

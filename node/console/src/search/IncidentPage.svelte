@@ -6,6 +6,9 @@
   import { Writer } from '../forms/writer.svelte';
   import Icon from '../parts/Icon.svelte';
   import Trouble from '../parts/Trouble.svelte';
+  import type { Classification } from '../response/contract';
+  import { kindWords } from '../response/kinds';
+  import PlanOffers from '../response/PlanOffers.svelte';
   import { Polled } from '../state/polled.svelte';
   import { incidentPath, type Incident, type Timeline } from './contract';
   import IncidentDialog from './IncidentDialog.svelte';
@@ -25,7 +28,7 @@
   const NOW = Number.MAX_SAFE_INTEGER;
 
   let { id }: { id: string } = $props();
-  const timeline = new Polled<Timeline>(() => incidentPath(id));
+  const timeline = new Polled<Timeline & Classification>(() => incidentPath(id));
   const request = new Writer();
   let dialog = $state<'change' | 'picture' | null>(null);
   let stopPolling = () => {};
@@ -89,6 +92,9 @@
     <ReportKeys {id} onexported={() => written()} />
   </div>
   <Trouble text={request.trouble} />
+  {#if incident.until_ms === null}
+    <PlanOffers label={kindWords('plans')} plans={incident.plans ?? []} sites={incident.sites} />
+  {/if}
   {#if incident.may_write}
     <IncidentNote {id} onadded={() => written()}>
       <button type="button" onclick={() => (dialog = 'picture')} data-testid="incident-picture">

@@ -4,7 +4,7 @@ import type { Actor } from '../contract';
 
 export const KINDS = [
   'call', 'conference', 'page', 'plan', 'message', 'picture', 'recording', 'alarm', 'note', 'duty',
-  'incident', 'system',
+  'incident', 'order', 'response', 'system',
 ] as const;
 export type Kind = (typeof KINDS)[number];
 

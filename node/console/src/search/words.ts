@@ -70,6 +70,8 @@ export const w = translator({
   'kind.note': ['记录', 'Note'],
   'kind.duty': ['值班', 'Duty'],
   'kind.incident': ['事件', 'Incident'],
+  'kind.order': ['调度令', 'Order'],
+  'kind.response': ['应急响应', 'Response'],
   'kind.system': ['系统', 'System'],
   'line.found': ['匹配', 'Match'],
   'line.outcome': ['结果', 'Outcome'],

@@ -1,7 +1,8 @@
 // Where the page is, in its hash: `#/`, `#/journal`, `#/site/R5`, `#/zone/5403`,
 // `#/run/R3/ID`, `#/calls`, `#/conferences`, `#/people`, `#/pictures`, `#/recordings`,
 // `#/queues`, `#/duty/log`, `#/search?words=…`, `#/incidents`, `#/incidents/ID`,
-// `#/water`, `#/water/STATION`, `#/water-intake`, `#/admin/person`.
+// `#/water`, `#/water/STATION`, `#/water-intake`, `#/orders`, `#/orders/ID`, `#/response`,
+// `#/admin/person`.
 // An unknown hash is the board.
 
 export type Route =
@@ -19,6 +20,9 @@ export type Route =
   | { at: 'incidents'; incident: string | null }
   | { at: 'water'; station: string | null }
   | { at: 'water-intake' }
+  /** An order is named by its id or its number. */
+  | { at: 'orders'; order: string | null }
+  | { at: 'response' }
   | { at: 'admin'; section: string }
   | { at: 'site'; site: string }
   | { at: 'zone'; zone: string }
@@ -26,6 +30,7 @@ export type Route =
 
 const PLAIN = [
   'journal', 'calls', 'conferences', 'people', 'pictures', 'recordings', 'queues', 'water-intake',
+  'response',
 ] as const;
 
 export function parse(hash: string): Route {
@@ -38,6 +43,7 @@ export function parse(hash: string): Route {
   if (at === 'duty') return { at, part: one || 'schedule' };
   if (at === 'incidents') return { at, incident: one || null };
   if (at === 'water') return { at, station: one || null };
+  if (at === 'orders') return { at, order: one || null };
   if (at === 'admin') return { at, section: one || 'person' };
   if (at === 'site' && one) return { at, site: one };
   if (at === 'zone' && one) return { at, zone: one };
@@ -70,6 +76,9 @@ export const link = {
   water: '#/water',
   station: (id: string) => `#/water/${encodeURIComponent(id)}`,
   intake: '#/water-intake',
+  orders: '#/orders',
+  order: (id: string) => `#/orders/${encodeURIComponent(id)}`,
+  response: '#/response',
   duty: (part: string) => `#/duty/${part}`,
   admin: (section: string) => `#/admin/${section}`,
   site: (site: string) => `#/site/${encodeURIComponent(site)}`,

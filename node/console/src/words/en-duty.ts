@@ -18,6 +18,7 @@ export const enDuty: Record<keyof typeof zhDuty, string> = {
   'alarms.acknowledgeOf': 'Acknowledge alarm: {site}, {text}',
   'alarms.acknowledged': 'Acknowledged by {who} at {at}',
   'alarms.raised': 'Alarm at {site}: {text}',
+  'alarms.order': 'Open the order',
   'alarms.station': 'Readings',
   'alarms.cameras': 'Cameras',
   'alarms.camerasOf': 'Cameras of the alarm: {text}',

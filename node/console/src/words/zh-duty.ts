@@ -15,6 +15,7 @@ export const zhDuty = {
   'alarms.acknowledgeOf': '确认告警：{site}，{text}',
   'alarms.acknowledged': '{who} 已于 {at} 确认',
   'alarms.raised': '{site}告警：{text}',
+  'alarms.order': '查看调度令',
   'alarms.station': '查看水情',
   'alarms.cameras': '画面',
   'alarms.camerasOf': '查看画面：{text}',

@@ -6,7 +6,8 @@ use weir_dispatch::shift::{
     AdditionKind, LogChannel, ReportTopic, Shift, ShiftChange, ShiftEvent, SignerRole,
 };
 use weir_model::cluster::refusal::BilingualText;
-use weir_model::id::PersonId;
+use weir_model::directory::Directory;
+use weir_model::id::{PersonId, SiteId, WallMs};
 use weir_model::journal::Fact;
 use weir_model::record::RecordEntry;
 
@@ -64,13 +65,13 @@ pub(super) fn line(fact: &Fact, about: &Context<'_>, who: &BilingualText) -> Opt
         .or_else(|| RecordEntry::read::<RollCall>(fact).map(|entry| roll_call(&entry, about, who)))
 }
 
-/// By the clock of its site.
-fn shift_start(event: &ShiftEvent, about: &Context<'_>) -> String {
-    let schedule = about.directory.duty_schedule(&event.site).unwrap_or_default();
+/// By the clock of a site's duty schedule.
+pub(crate) fn site_time(directory: &Directory, site: &SiteId, at: WallMs, format: &str) -> String {
+    let schedule = directory.duty_schedule(site).unwrap_or_default();
     let offset = FixedOffset::east_opt(i32::from(schedule.utc_offset_minutes()) * 60);
-    let at = i64::try_from(event.starts.0).ok().and_then(DateTime::from_timestamp_millis);
+    let at = i64::try_from(at.0).ok().and_then(DateTime::from_timestamp_millis);
     let local = at.zip(offset).map(|(at, offset)| at.with_timezone(&offset));
-    local.map(|at| at.format("%m-%d %H:%M").to_string()).unwrap_or_default()
+    local.map(|at| at.format(format).to_string()).unwrap_or_default()
 }
 
 fn shift(
@@ -82,6 +83,8 @@ fn shift(
     let texts: Vec<&str> =
         entry.texts.iter().map(String::as_str).filter(|one| !one.is_empty()).collect();
     let text = texts.join(" · ");
+    let starts =
+        || site_time(about.directory, &entry.event.site, entry.event.starts, "%m-%d %H:%M");
     let (zh, en) = match &entry.event.change {
         ShiftChange::Staffed { team, .. } => {
             let names: Vec<String> =
@@ -92,7 +95,7 @@ fn shift(
             )
         }
         ShiftChange::Replaced { planned, by, .. } if planned == by => {
-            let (name, shift) = (about.person(by), shift_start(&entry.event, about));
+            let (name, shift) = (about.person(by), starts());
             (
                 format!("{zh}撤销替班，{shift} 起的班仍由 {name} 值"),
                 format!("{en} gives {name} the shift of {shift} back"),
@@ -100,7 +103,7 @@ fn shift(
         }
         ShiftChange::Replaced { planned, by, .. } => {
             let (planned, by) = (about.person(planned), about.person(by));
-            let shift = shift_start(&entry.event, about);
+            let shift = starts();
             (
                 format!("{zh}安排 {by} 替 {planned} 值 {shift} 起的班"),
                 format!("{en} has {by} stand in for {planned} in the shift of {shift}"),

@@ -4,9 +4,11 @@
 mod calls;
 mod context;
 mod duty;
+pub(crate) mod gate_orders;
 mod incidents;
 mod plans;
 mod records;
+pub(crate) mod responses;
 #[cfg(test)]
 mod tests;
 
@@ -19,7 +21,7 @@ pub(crate) use calls::is_live_page;
 pub(crate) use context::Context;
 pub(crate) use context::broadcast_name;
 use context::{fallback, message, mode};
-pub(crate) use duty::{attendance, log_channel, report_topic, signer_role};
+pub(crate) use duty::{attendance, log_channel, report_topic, signer_role, site_time};
 pub(crate) use plans::{ending, state, why};
 
 use crate::run_owner::RunOwner;

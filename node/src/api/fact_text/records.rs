@@ -2,6 +2,7 @@
 
 use weir_dispatch::alarm::{Alarm, AlarmEvent, AlarmStage};
 use weir_dispatch::emergency_mode::{EmergencyMode, EmergencyModeEvent};
+use weir_dispatch::gate_order::GateOrder;
 use weir_dispatch::water::{DaySeal, DaySealEvent};
 use weir_gauges::civil_time::CivilTime;
 use weir_media::queue::CallerFate;
@@ -46,6 +47,11 @@ fn known(fact: &Fact, about: &Context<'_>) -> Option<BilingualText> {
                 .map(|_| message(format!("{}退出登录", who.zh), format!("{} signs out", who.en)))
         })
         .or_else(|| super::incidents::line(fact, about, &who))
+        .or_else(|| super::responses::line(fact, about, &who))
+        .or_else(|| {
+            RecordEntry::read::<GateOrder>(fact)
+                .map(|entry| super::gate_orders::line(&entry, about.directory))
+        })
         .or_else(|| RecordEntry::read::<EmergencyMode>(fact).map(|entry| mode(&entry, about, &who)))
         .or_else(|| {
             RecordEntry::read::<SupervisionRecord>(fact).map(|entry| supervision(&entry, about))

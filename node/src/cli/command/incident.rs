@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
 use serde::Serialize;
+use weir_model::directory::Keyword;
 
 use super::cluster::show;
 use super::search;
@@ -52,6 +53,7 @@ impl OneIncident {
                 &IncidentRequest {
                     title,
                     sites,
+                    kind: None,
                     from_ms: None,
                     until_ms,
                     revision: Some(revision),
@@ -90,9 +92,15 @@ pub(super) async fn run(command: IncidentCommand) -> Result<()> {
                 false => all.incidents.iter().map(line).collect(),
             })
         }
-        IncidentCommand::Open { target, title, sites, from } => {
-            let request =
-                IncidentRequest { title, sites, from_ms: from, until_ms: None, revision: None };
+        IncidentCommand::Open { target, title, kind, sites, from } => {
+            let request = IncidentRequest {
+                title,
+                sites,
+                kind,
+                from_ms: from,
+                until_ms: None,
+                revision: None,
+            };
             show(target.asking.output, &client(&target).post(INCIDENTS, &request).await?, line)
         }
         IncidentCommand::Show(incident) => {
@@ -137,9 +145,12 @@ pub(super) async fn run(command: IncidentCommand) -> Result<()> {
 
 fn line(incident: &IncidentAnswer) -> String {
     let sites: Vec<&str> = incident.sites.iter().map(|site| site.as_str()).collect();
+    let plans: String = incident.plans.iter().map(|plan| format!(" {plan}")).collect();
+    let kind =
+        incident.kind.map(|kind| format!("  ({} {kind}){plans}", kind.zh())).unwrap_or_default();
     let until = incident.until_ms.map_or("进行中 open".into(), local_time::shown);
     format!(
-        "{}  {} – {until}  {}  {}\n",
+        "{}  {} – {until}  {}  {}{kind}\n",
         incident.id,
         local_time::shown(incident.from_ms),
         sites.join(","),

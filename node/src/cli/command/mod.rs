@@ -13,6 +13,7 @@ mod conference;
 mod directory;
 mod doctor;
 mod duty;
+mod gate_order;
 mod identity;
 mod incident;
 mod journal;
@@ -25,6 +26,7 @@ mod plan;
 mod queue;
 mod recording;
 pub(crate) mod rehearse;
+mod response;
 mod search;
 mod secret;
 mod sound;
@@ -211,6 +213,9 @@ async fn ask(command: Command) -> anyhow::Result<()> {
         Command::Incident(command) => incident::run(command).await,
         Command::Station(command) => water::station(command).await,
         Command::Reading(command) => water::reading(command).await,
+        Command::Order(command) => gate_order::run(command).await,
+        Command::Response(command) => response::response(command).await,
+        Command::Warning(command) => response::warning(command).await,
         Command::Journal(command) => journal::run(command).await,
         Command::Rehearse(command) => rehearse::run(command).await,
         Command::Link(LinkCommand::Cut { target }) => cluster::shape(&target, true).await,

@@ -3,7 +3,9 @@
 
 mod alarms;
 mod night;
+mod orders;
 mod readings;
+mod responses;
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -17,8 +19,18 @@ use weir_tests::wait::eventually_every;
 use super::basin::people;
 use super::sites::{LOOK, PATIENCE, Site, Sites};
 
-/// The duty officers of R3 and R5.
+/// Two of headquarters, and the duty officers of R3 and R5.
 const OFFICERS: &str = r#"
+[[person]]
+id = "drafter"
+name = "陈晓岚"
+roles = [{ role = "dispatcher", sites = "all" }]
+
+[[person]]
+id = "chief"
+name = "赵文慧"
+roles = [{ role = "chief_dispatcher", sites = "all" }]
+
 [[person]]
 id = "li"
 name = "李青松"
@@ -62,6 +74,35 @@ impl Basin {
         })
     }
 
+    /// `line`: a command whose words have no blanks.
+    async fn run(&mut self, site: &Site, who: &str, line: &str) -> Result<Value> {
+        let words: Vec<&str> = line.split(' ').chain(["--as", who]).collect();
+        self.sites.json(site.node, &words).await
+    }
+
+    async fn is_refused(
+        &mut self,
+        site: &Site,
+        (who, line): (&str, &str),
+        why: &str,
+    ) -> Result<()> {
+        let said = self.run(site, who, line).await.map_err(|error| format!("{error:#}"));
+        ensure!(said.as_ref().is_err_and(|said| said.contains(why)), "{line}: {said:?}");
+        Ok(())
+    }
+
+    /// Waits until the alarms that last at a site are of these kinds.
+    async fn until_alarms(&mut self, site: &Site, kinds: &[&str]) -> Result<Value> {
+        let fits = |shown: &Value| {
+            let own = list(&shown["alarms"]).iter().filter(|one| one["site"] == site.id);
+            let lasting = own.filter(|one| one["cleared_ms"].is_null() && one["station"].is_null());
+            let mut lasting: Vec<_> = lasting.filter_map(|one| one["kind"].as_str()).collect();
+            lasting.sort_unstable();
+            lasting == kinds
+        };
+        self.until(site, &["alarm", "list"], fits).await
+    }
+
     /// Waits until what a command shows fits.
     async fn until(
         &mut self,
@@ -82,8 +123,19 @@ impl Basin {
         .await
     }
 
-    /// Each alarm about a station that a site's journal has raised, with how often it was cleared.
+    /// Each alarm about a level that a site's journal has raised, with how often it was cleared.
+    /// Waits until the search knows of an end for each.
     async fn history(&mut self, site: &Site) -> Result<Vec<(String, usize)>> {
+        eventually_every(LOOK, "each alarm has its end", PATIENCE, async || {
+            let mut all = self.found_alarms(site).await?;
+            all.retain(|(text, _)| text.contains(": level "));
+            ensure!(all.iter().all(|(_, cleared)| *cleared > 0), "{all:?}");
+            Ok(all)
+        })
+        .await
+    }
+
+    async fn found_alarms(&mut self, site: &Site) -> Result<Vec<(String, usize)>> {
         let words = ["journal", "search", "--kind", "alarm", "--site", site.id, "--limit", "500"];
         let found = self.sites.json(site.node, &words).await?;
         let alarms = list(&found["lines"]).iter().filter_map(|line| {

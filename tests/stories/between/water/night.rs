@@ -25,6 +25,8 @@ const FALL: f64 = 0.4;
 const STEPS: usize = NIGHT_STEPS + 22;
 /// 01:20 and 03:20.
 const CUT: std::ops::Range<usize> = 32..44;
+/// 23:50.
+const ORDER_STEP: usize = 23;
 const KINDS: [(&str, &str); 4] =
     [("flood_limit", "blue"), ("normal", "yellow"), ("flood_control", "orange"), ("design", "red")];
 /// Each with its site, and its limits from blue to red.
@@ -198,9 +200,7 @@ async fn every_alarm_was_raised_and_cleared_once(
     basin.until(&HQ, &["alarm", "list"], is_over).await?;
     let mut history = Vec::new();
     for site in [HQ, RC, R3, R5] {
-        history.extend(
-            basin.history(&site).await?.into_iter().filter(|(text, _)| text.contains(": level ")),
-        );
+        history.extend(basin.history(&site).await?);
     }
     let mut expected = 0;
     for (name, _, limits) in RESERVOIRS {
@@ -221,6 +221,36 @@ async fn every_alarm_was_raised_and_cleared_once(
         "water: {} readings of levels; {expected} alarms, each raised and cleared once",
         6 * STEPS
     );
+    Ok(())
+}
+
+async fn carry_out(
+    basin: &mut Basin,
+    (site, officer): (&Site, &str),
+    order: &str,
+    outflow: f64,
+) -> Result<()> {
+    basin.until_order(site, order, "issued").await?;
+    for step in ["sign-for", "warn", "begin"] {
+        basin.run(site, officer, &format!("order {step} {order}")).await?;
+    }
+    basin.run(site, officer, &format!("order report {order} --outflow {outflow}")).await?;
+    basin.until_order(&HQ, order, "done").await.map(drop)
+}
+
+/// An order for R3, the cut, and an order for R5 that waits for its end.
+async fn happen(basin: &mut Basin, people: &People, step: usize) -> Result<()> {
+    if step == ORDER_STEP {
+        let order = basin.issue("R3 --outflow 210 --warn").await?;
+        carry_out(basin, (&R3, "li"), &order, 210.0).await?;
+    } else if step == CUT.start {
+        basin.link("cut").await?;
+    } else if step == CUT.end {
+        let order = basin.issue("R5 --outflow 90 --warn").await?;
+        the_cut_site_alarms_by_itself(basin, people).await?;
+        basin.link("heal").await?;
+        carry_out(basin, (&R5, "wu"), &order, 90.0).await?;
+    }
     Ok(())
 }
 
@@ -259,12 +289,7 @@ async fn every_alarm_of_a_flood_night_is_raised_once_and_cleared_once() -> Resul
     let mut pace = interval(STEP_INTERVAL);
     pace.set_missed_tick_behavior(MissedTickBehavior::Delay);
     for (step, first) in all["R1"].iter().enumerate() {
-        if step == CUT.start {
-            basin.sites.cluster.ask(R5.node, &["link", "cut"]).await?.ended_with(0)?;
-        } else if step == CUT.end {
-            the_cut_site_alarms_by_itself(&mut basin, &people).await?;
-            basin.sites.cluster.ask(R5.node, &["link", "heal"]).await?.ended_with(0)?;
-        }
+        happen(&mut basin, &people, step).await?;
         for (name, channel) in &mut channels {
             channel.report(&all[name][step]).await?;
         }

@@ -2,6 +2,7 @@
 //! at once, each with its line and its remedy. It touches no disk: it is handed
 //! the text. A mistake is named once; what merely follows from it is not.
 
+mod command;
 mod duty;
 mod fields;
 mod lines;
@@ -40,6 +41,7 @@ use super::ring_group::RingGroup;
 use super::station::Station;
 use super::supervision::SupervisionRule;
 use super::trunk::Trunk;
+use super::{OrderPolicy, ResponsePolicy};
 use fields::{Fields, Reader};
 use lines::Lines;
 use syntax::Recovered;
@@ -165,6 +167,8 @@ const RESOURCE_SECTIONS: &[ResourceSection] = &[
     ResourceSection { word: Station::KIND, zh: "测站", read: water::station },
     ResourceSection { word: EscalationPolicy::KIND, zh: "告警处置", read: water::escalation },
     ResourceSection { word: AlarmInput::KIND, zh: "告警输入", read: water::alarm_input },
+    ResourceSection { word: ResponsePolicy::KIND, zh: "应急响应", read: command::response },
+    ResourceSection { word: OrderPolicy::KIND, zh: "调度令规则", read: command::order_policy },
     ResourceSection { word: CallQueue::KIND, zh: "队列", read: telephony::queue },
     ResourceSection { word: Menu::KIND, zh: "语音菜单", read: telephony::menu },
     ResourceSection {

@@ -14,7 +14,7 @@ fn short_text(read: &mut Reader, fields: &Fields<'_>, key: &str) -> Option<Strin
     read.maybe_text(fields, key).map(|text| narrow(&text).trim().to_owned())
 }
 
-fn names<N>(read: &mut Reader, fields: &Fields<'_>, key: &str) -> Vec<N>
+pub(super) fn names<N>(read: &mut Reader, fields: &Fields<'_>, key: &str) -> Vec<N>
 where
     N: std::str::FromStr<Err: std::fmt::Display>,
 {
@@ -22,12 +22,12 @@ where
     read.names(entries, NOBODY)
 }
 
-fn words<W: Keyword>(read: &mut Reader, fields: &Fields<'_>, key: &str) -> Vec<W> {
+pub(super) fn words<W: Keyword>(read: &mut Reader, fields: &Fields<'_>, key: &str) -> Vec<W> {
     let entries = read.list_or_none(fields, key).into_iter();
     entries.filter_map(|(path, value)| read.as_word(value, path)).collect()
 }
 
-fn tables<T>(
+pub(super) fn tables<T>(
     read: &mut Reader,
     (fields, key): (&Fields<'_>, &str),
     one: fn(&mut Reader, &Fields<'_>) -> T,

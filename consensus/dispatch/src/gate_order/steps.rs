@@ -1,0 +1,134 @@
+//! Who may do what to an order, and when.
+
+use serde::{Deserialize, Serialize};
+use weir_model::directory::{Action, Directory};
+use weir_model::id::{PersonId, SiteId};
+
+use super::{GateOrder, OrderState};
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum OrderStep {
+    Edit,
+    Review,
+    Sign,
+    /// For the order, or for its withdrawal.
+    SignFor,
+    Warn,
+    Begin,
+    Report,
+    Close,
+    Withdraw,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub enum OrderRefusal {
+    #[error("该步骤已经完成 / that step has been taken")]
+    Taken,
+    #[error(
+        "调度令现在的状态不允许这一步，请刷新后查看 / the order is not at that step; look at it again"
+    )]
+    OutOfTurn,
+    #[error("请在发令站点的节点上办理 / do this at a node of the site that issues it")]
+    Elsewhere,
+    #[error(
+        "您在执行站点没有调度或值班角色，请交他人办理 / you have no role at the site that carries it out; ask somebody \
+         who has"
+    )]
+    NoRole,
+    #[error(
+        "拟稿人不能审核自己的稿件，请另找一人 / nobody reviews their own draft; ask somebody else"
+    )]
+    OwnDraft,
+    #[error("尚未审核，请先请人审核 / it has not been reviewed; have it reviewed first")]
+    Unreviewed,
+    #[error(
+        "按签发权限表，您不能签发或作废这份调度令，请交有权签发的人 / the table of signers does not name you for this order; \
+         ask somebody whom it names"
+    )]
+    NoSigner,
+}
+
+impl OrderRefusal {
+    /// Whether another person might.
+    pub fn is_of_rights(self) -> bool {
+        matches!(self, Self::NoRole | Self::OwnDraft | Self::NoSigner)
+    }
+}
+
+impl OrderStep {
+    pub const ALL: [Self; 9] = [
+        Self::Edit,
+        Self::Review,
+        Self::Sign,
+        Self::SignFor,
+        Self::Warn,
+        Self::Begin,
+        Self::Report,
+        Self::Close,
+        Self::Withdraw,
+    ];
+}
+
+impl GateOrder {
+    /// Whether a step has been taken, and whether it is its turn.
+    fn turn(&self, step: OrderStep) -> (bool, bool) {
+        let (state, stands) = (self.state(), self.withdrawn().is_none());
+        let is_draft = matches!(state, OrderState::Draft | OrderState::Reviewed);
+        let is_signed_for = self.signed_for().is_some();
+        match step {
+            OrderStep::Edit => (false, is_draft),
+            OrderStep::Review => (state == OrderState::Reviewed, is_draft),
+            OrderStep::Sign => (self.signed().is_some(), stands),
+            OrderStep::SignFor if self.awaits_withdrawal() => (false, true),
+            OrderStep::SignFor => (is_signed_for, state == OrderState::Issued),
+            OrderStep::Warn => {
+                (self.warned().is_some(), stands && !is_draft && self.reported().is_none())
+            }
+            OrderStep::Begin => (self.begun().is_some(), state == OrderState::SignedFor),
+            // What was done before a withdrawal came is reported all the same.
+            OrderStep::Report => (
+                self.reported().is_some(),
+                self.begun().is_some() || state == OrderState::SignedFor,
+            ),
+            OrderStep::Close => (state == OrderState::Done, state == OrderState::Deviates),
+            OrderStep::Withdraw => (!stands, self.reported().is_none()),
+        }
+    }
+
+    /// Whether `who` may take a step at a node of the site `here`.
+    ///
+    /// # Errors
+    /// When not.
+    pub fn check(
+        &self,
+        step: OrderStep,
+        (who, here): (&PersonId, &SiteId),
+        directory: &Directory,
+    ) -> Result<(), OrderRefusal> {
+        let (wording, (drafted, reviewed)) =
+            self.wording().zip(self.authors()).ok_or(OrderRefusal::OutOfTurn)?;
+        let (terms, is_issued) = (&wording.terms, self.issued().is_some());
+        let needs_signer = matches!(step, OrderStep::Sign | OrderStep::Close)
+            || (step == OrderStep::Withdraw && is_issued);
+        let needs_issuer = matches!(
+            step,
+            OrderStep::Edit | OrderStep::Review | OrderStep::Sign | OrderStep::Withdraw
+        );
+        let needs_review = || !is_issued && directory.order_policy(&terms.from).review;
+        let is_signer = || directory.order_signers(&terms.from, terms.scope(false)).contains(who);
+        let (is_taken, is_its_turn) = self.turn(step);
+        Err(match step {
+            _ if needs_signer && !is_signer() => OrderRefusal::NoSigner,
+            _ if !needs_signer && directory.best_role(who, Action::Page, &terms.to).is_err() => {
+                OrderRefusal::NoRole
+            }
+            _ if is_taken => OrderRefusal::Taken,
+            _ if !is_its_turn => OrderRefusal::OutOfTurn,
+            _ if needs_issuer && *here != terms.from => OrderRefusal::Elsewhere,
+            OrderStep::Review if drafted.who.as_ref() == Some(who) => OrderRefusal::OwnDraft,
+            OrderStep::Sign if reviewed.is_none() && needs_review() => OrderRefusal::Unreviewed,
+            _ => return Ok(()),
+        })
+    }
+}

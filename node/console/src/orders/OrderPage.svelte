@@ -1,0 +1,85 @@
+<!-- One order: what to beware of, what the viewer may do, the form, and what was done. -->
+<script lang="ts">
+  import { onMount } from 'svelte';
+
+  import ReadState from '../forms/ReadState.svelte';
+  import { inLanguage } from '../forms/words';
+  import LineRecording from '../search/LineRecording.svelte';
+  import { siteName } from '../state/acts';
+  import { Polled } from '../state/polled.svelte';
+  import { dateAndTime } from '../words/time';
+  import { orderPath, POLL_INTERVAL_MS, type GateOrder } from './contract';
+  import FigureTable from './FigureTable.svelte';
+  import OrderActions from './OrderActions.svelte';
+  import OrderFields from './OrderFields.svelte';
+  import OrderWarnings from './OrderWarnings.svelte';
+  import PrintKeys from './PrintKeys.svelte';
+  import { numberOf, summary, tone } from './steps';
+  import { w } from './words';
+
+  let { id }: { id: string } = $props();
+  const polled = new Polled<GateOrder>(() => orderPath(id));
+  const order = $derived(polled.value);
+  let playing = $state<number | null>(null);
+
+  onMount(() => polled.poll(() => POLL_INTERVAL_MS));
+</script>
+
+<ReadState {polled} />
+{#if order}
+  <div class="row">
+    <h3 class="text">{numberOf(order)} · {siteName(order.to)}</h3>
+    <b class="tag {tone(order)}" role="status" data-testid="order-state" data-state={order.state}>
+      {w(`state.${order.state}`)}
+    </b>
+    <span class="grow"></span>
+    <PrintKeys id={order.id} />
+  </div>
+  <p class="summary text" data-testid="order-summary">{summary(order)}</p>
+  <OrderWarnings {order} />
+  <OrderActions {order} onchanged={(saved) => (saved ? polled.set(saved) : void polled.read())} />
+  <div class="columns">
+    <section class="stack">
+      <h3>{w('heading', { authority: order.authority })}</h3>
+      <OrderFields {order} withStamps />
+    </section>
+    <section class="stack">
+      <FigureTable {order} />
+      <h3>{w('trail')}</h3>
+      <ol data-testid="order-trail">
+        {#each order.trail as line, at (at)}
+          <li class="line">
+            <span class="num quiet">{dateAndTime(line.at_ms)}</span>
+            <p class="grow text">{inLanguage(line.text_zh, line.text_en)}</p>
+            {#if line.recording}
+              <button
+                type="button" aria-expanded={playing === at}
+                onclick={() => (playing = playing === at ? null : at)}
+              >
+                {w('listen')}
+              </button>
+              {#if playing === at}<div class="player"><LineRecording id={line.recording} /></div>{/if}
+            {/if}
+          </li>
+        {/each}
+      </ol>
+    </section>
+  </div>
+{/if}
+
+<style>
+  .summary {
+    font-size: var(--t-xl);
+    font-weight: 600;
+  }
+
+  .columns {
+    display: grid;
+    grid-template-columns: repeat(auto-fit, minmax(min(30rem, 100%), 1fr));
+    gap: 1rem 2rem;
+  }
+
+  .player {
+    flex: 1 0 100%;
+  }
+</style>

@@ -1,0 +1,41 @@
+// What the views derive from an order: its words, its colour, and the step that is due.
+
+import { inLanguage } from '../forms/words';
+import { session } from '../state/session.svelte';
+import {
+  FIGURES, type GateOrder, type OrderState, type OrderStep, type TypedFigures,
+} from './contract';
+import { w } from './words';
+
+const TONES: Record<OrderState, string> = {
+  draft: 'mute', reviewed: 'info', issued: 'warn', signed_for: 'info', under_way: 'info',
+  reported: 'ok', deviates: 'bad', done: 'ok', withdrawn: 'bad', replaced: 'mute',
+};
+
+export const tone = (order: GateOrder) => `tone-${TONES[order.state]}`;
+export const summary = (order: GateOrder) => inLanguage(order.summary_zh, order.summary_en);
+export const numberOf = (order: GateOrder) => order.number || w('noNumber');
+export const isAtItsSite = (order: GateOrder) => session.who?.site === order.to;
+export const isVoid = ({ state }: GateOrder) => state === 'withdrawn' || state === 'replaced';
+export const lacksWarning = (order: GateOrder) => order.needs_warning && order.warned === null;
+
+export function stepLabel(order: GateOrder, step: OrderStep): string {
+  if (step === 'sign' && order.awaits_writing) return w('step.signWritten');
+  if (step !== 'sign_for') return w(`step.${step}`);
+  if (order.awaits_withdrawal) {
+    return w(isAtItsSite(order) ? 'step.signForWithdrawal' : 'step.recordWithdrawal');
+  }
+  return w(isAtItsSite(order) ? 'step.sign_for' : 'step.recordReceipt');
+}
+
+/** The step that moves the order on, if the viewer may take it. */
+export function dueStep(order: GateOrder): OrderStep | undefined {
+  const warn: OrderStep[] = lacksWarning(order) ? ['warn'] : [];
+  const inTurn: OrderStep[] = ['sign', 'review', 'sign_for', ...warn, 'begin', 'report', 'close'];
+  return inTurn.find((step) => order.steps.includes(step));
+}
+
+export function typedFigures(of: (figure: keyof TypedFigures) => unknown): TypedFigures {
+  const pairs = FIGURES.map((figure) => [figure, String(of(figure) ?? '').trim()]);
+  return Object.fromEntries(pairs) as TypedFigures;
+}

@@ -1,0 +1,183 @@
+//! Public warnings (预警): issuing and lifting them. Whoever may start a plan of a colour at a site
+//! may issue a warning of that colour for it.
+
+use axum::Json;
+use axum::extract::{Path, State};
+use axum::http::HeaderMap;
+use serde::{Deserialize, Serialize};
+use weir_dispatch::public_warning::{IssuedWarning, PublicWarning, WarningEvent, WarningTerms};
+use weir_model::directory::{Action, IncidentKind, Level};
+use weir_model::id::{RecordId, SiteId, WallMs};
+
+use super::Problem;
+use super::alarms::SignedBy;
+use super::decision::{Shared, key};
+use super::duty_log::limited;
+use super::responses::concerned_sites;
+use super::shifts::DutyRequest;
+use crate::records::RecordChange;
+
+const LISTED_MAX: usize = 200;
+const LASTS_MAX_MS: u64 = 31 * 86_400_000;
+
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct WarningRequest {
+    pub(crate) kind: IncidentKind,
+    pub(crate) level: Level,
+    pub(crate) sites: Vec<String>,
+    pub(crate) until_ms: u64,
+    pub(crate) authority: String,
+    pub(crate) area: String,
+    pub(crate) text: String,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct WarningAnswer {
+    pub(crate) id: String,
+    pub(crate) kind: IncidentKind,
+    pub(crate) level: Level,
+    pub(crate) sites: Vec<SiteId>,
+    pub(crate) until_ms: u64,
+    pub(crate) authority: String,
+    pub(crate) area: String,
+    pub(crate) text: String,
+    pub(crate) issued: SignedBy,
+    pub(crate) lifted: Option<SignedBy>,
+    pub(crate) is_in_force: bool,
+    pub(crate) may_lift: bool,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct WarningsAnswer {
+    /// Those in force first.
+    pub(crate) warnings: Vec<WarningAnswer>,
+}
+
+impl DutyRequest<'_> {
+    fn may_warn(&self, terms: &WarningTerms) -> Result<(), Problem> {
+        let who = self.who.as_ref().ok_or_else(Problem::who)?;
+        // This site stands for one that was removed.
+        let known = terms
+            .sites
+            .iter()
+            .map(|site| if self.directory.sites.contains_key(site) { site } else { &self.site });
+        let mut rights =
+            known.map(|site| self.directory.best_role(who, Action::StartPlan(terms.level), site));
+        rights
+            .try_for_each(|right| right.map(drop))
+            .map_err(|no| Problem::denied(format!("{} / {no}", no.zh())))
+    }
+
+    async fn warning(&self, id: RecordId) -> Result<WarningAnswer, Problem> {
+        let warning: PublicWarning = self.node.records.get(id).await?;
+        let is_in_force = warning.is_in_force(self.now);
+        let IssuedWarning { terms, at, who, authority, area, text } =
+            warning.issued.ok_or_else(Problem::nothing_here)?;
+        let (may_lift, WarningTerms { kind, level, sites, until }) =
+            (is_in_force && self.may_warn(&terms).is_ok(), terms);
+        let issued = SignedBy::new(&self.directory, at, who.as_ref());
+        let lifted =
+            warning.lifted.map(|(at, who)| SignedBy::new(&self.directory, at, who.as_ref()));
+        let (id, until_ms) = (id.to_string(), until.0);
+        Ok(WarningAnswer {
+            id,
+            kind,
+            level,
+            sites,
+            until_ms,
+            authority,
+            area,
+            text,
+            issued,
+            lifted,
+            is_in_force,
+            may_lift,
+        })
+    }
+
+    async fn change_warning(
+        &self,
+        (id, terms): (RecordId, &WarningTerms),
+        event: WarningEvent,
+        texts: Vec<String>,
+    ) -> Result<(), Problem> {
+        self.may_warn(terms)?;
+        let told = terms.sites.iter().flat_map(|site| self.directory.chain_of_command(site));
+        let mut change =
+            RecordChange::<PublicWarning>::new(id, event).by(self.who.clone()).to(told);
+        (change.header.listed, change.texts) = (Some(terms.until), texts);
+        Ok(self.node.records.write(change).await?)
+    }
+}
+
+pub(crate) async fn list(
+    State(node): Shared,
+    headers: HeaderMap,
+) -> Result<Json<WarningsAnswer>, Problem> {
+    let (asked, mut warnings) =
+        (DutyRequest::new(&node, node.config.site.as_str(), &headers)?, Vec::new());
+    for (_, id) in
+        node.records.table()?.listed::<PublicWarning>(WallMs(u64::MAX), LISTED_MAX).await?
+    {
+        if node.records.get::<PublicWarning>(id).await?.issued.is_some() {
+            warnings.push(asked.warning(id).await?);
+        }
+    }
+    warnings.sort_by_key(|one| (!one.is_in_force, std::cmp::Reverse(one.issued.at_ms)));
+    Ok(Json(WarningsAnswer { warnings }))
+}
+
+pub(crate) async fn issue(
+    State(node): Shared,
+    headers: HeaderMap,
+    Json(request): Json<WarningRequest>,
+) -> Result<Json<WarningAnswer>, Problem> {
+    let (asked, id) =
+        (DutyRequest::new(&node, node.config.site.as_str(), &headers)?, RecordId(key(&headers)?.0));
+    let WarningRequest { kind, level, sites, until_ms, authority, area, text } = request;
+    let terms = WarningTerms {
+        kind,
+        level,
+        sites: concerned_sites(&asked.directory, &sites)?,
+        until: WallMs(until_ms),
+    };
+    if level == Level::Clear {
+        return Err(Problem::bad_request(
+            "预警分蓝、黄、橙、红四级，请选择其一 / a warning is blue, yellow, orange or red; choose one",
+        ));
+    }
+    if !(1..=LASTS_MAX_MS).contains(&terms.until.since(asked.now)) {
+        return Err(Problem::bad_request(
+            "有效期须在今后 31 天以内，请核对 / it must end within the next 31 days; check the time",
+        ));
+    }
+    let texts = vec![
+        limited("authority", &authority, 1, 100)?,
+        limited("area", &area, 1, 200)?,
+        limited("text", &text, 1, 1_000)?,
+    ];
+    if node.records.get::<PublicWarning>(id).await?.issued.is_none() {
+        asked
+            .change_warning((id, &terms), WarningEvent::Issued { terms: terms.clone() }, texts)
+            .await?;
+    }
+    asked.warning(id).await.map(Json)
+}
+
+pub(crate) async fn lift(
+    State(node): Shared,
+    Path(id): Path<String>,
+    headers: HeaderMap,
+) -> Result<Json<WarningAnswer>, Problem> {
+    let asked = DutyRequest::new(&node, node.config.site.as_str(), &headers)?;
+    let id: RecordId = id.parse().map_err(|_| Problem::nothing_here())?;
+    let warning: PublicWarning = node.records.get(id).await?;
+    if let Some(IssuedWarning { terms, area, .. }) =
+        warning.issued.as_ref().filter(|_| warning.is_in_force(asked.now))
+    {
+        let lifted = WarningEvent::Lifted { kind: terms.kind, level: terms.level };
+        asked.change_warning((id, terms), lifted, vec![area.clone()]).await?;
+    }
+    asked.warning(id).await.map(Json)
+}
