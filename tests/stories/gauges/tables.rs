@@ -30,7 +30,7 @@ fn a_table_says_the_same_however_it_is_written() {
         "青峰水库水情表\n\n站名\t日期\t时间\t库水位（m）\t蓄水量(万m³)\n\
          青峰水库\t2026年7月19日\t20时\t７２．５\t1250\n\t2026/7/19\t20:10\t72.6\t—\n合计\t\t\t\t1250",
         "STCD;TM;RZ (cm);W\n62310103;2026-07-19T12:00:00Z;7250;12,5\n\
-         62310103;46222.840277778;7260;NULL",
+         62310103;46222.840277778;7.26E+03;NULL",
     ] {
         assert_eq!(
             read(text).unwrap(),
@@ -46,6 +46,7 @@ fn what_would_have_to_be_guessed_is_refused_with_its_row() {
         ("station,time,level\n62310103,07/08/2026 20:00,72.5", "(row 2)：“07/08/2026 20:00”"),
         ("station,time,level\n62310103,2026-07-19 8:00 PM,72.5", "is no time"),
         ("station;time;level\n62310103;2026-07-19 20:00;72,512", "the comma may mark"),
+        ("station;time;level;flow\n62310103;2026-07-19 20:00;72,5;1.480", "may mark thousands"),
         ("station,time,level\n6.23E+07,2026-07-19 20:00,72.5", "no station 6.23E+07"),
         ("station,time,level (ft)\n62310103,2026-07-19 20:00,238", "unit of “level (ft)”"),
         ("station,time,水位,库水位\n62310103,2026-07-19 20:00,1,2", "the same element"),

@@ -200,8 +200,7 @@ impl Database {
             let [from, until] = times.map(|at| CivilTime::of(at, BEIJING_OFFSET_SECONDS));
             let query = format!(
                 "SELECT * FROM {name} WHERE {station} IN ({}) AND {time} >= '{from}' AND {time} \
-                 <= '{until}' \
-                 ORDER BY {time} DESC LIMIT {ROWS_MAX}",
+                 <= '{until}' ORDER BY {time} DESC LIMIT {ROWS_MAX}",
                 codes.join(", ")
             );
             let mut gathered = GatheredRows::default();

@@ -17,6 +17,7 @@ const TITLE_ROWS_MAX: usize = 20;
 const MISTAKES_MAX: usize = 5;
 const SHOWN_CHARS_MAX: usize = 40;
 /// What stands for a value that was not measured.
+const SCIENTIFIC_MAX: f64 = 1e9;
 const MISSING: [&str; 11] = ["", "-", "--", "—", "/", "m", "null", "nan", "n/a", "缺", "缺测"];
 
 /// What a table holds.
@@ -50,6 +51,12 @@ pub enum TableError {
     Rows(Vec<String>),
 }
 
+/// How many digits end a cell behind its last `mark`.
+fn decimals(cell: &str, mark: char) -> Option<usize> {
+    let (_, digits) = cell.trim().rsplit_once(mark)?;
+    digits.bytes().all(|byte| byte.is_ascii_digit()).then_some(digits.len())
+}
+
 fn shown(cell: &str) -> String {
     cell.chars().take(SHOWN_CHARS_MAX).collect()
 }
@@ -76,12 +83,25 @@ struct TableReader<'a> {
     names: BTreeMap<String, Option<&'a StationId>>,
     /// Of the row before: a merged cell names it only once.
     station: Option<&'a StationId>,
+    has_decimal_commas: bool,
 }
 
 impl TableReader<'_> {
     fn cells<'r>(&self, row: &'r [String], of: Column) -> Vec<&'r str> {
         let cells = self.columns.iter().zip(row).filter(|(column, _)| **column == of);
         cells.map(|(_, cell)| cell.trim()).filter(|cell| !cell.is_empty()).collect()
+    }
+
+    fn value(&self, cell: &str) -> Result<Amount, String> {
+        if self.has_decimal_commas && !cell.contains(',') && decimals(cell, '.') == Some(3) {
+            return Err("表中另有以逗号作小数点的数，无法确定这个点的含义，请统一写法 / other numbers have a decimal comma, so \
+                     this point may mark thousands; write all alike".into());
+        }
+        // As a spreadsheet shows it in a narrow column.
+        let scientific =
+            cell.trim().parse::<f64>().ok().filter(|number| number.abs() < SCIENTIFIC_MAX);
+        cell.parse::<Amount>()
+            .or_else(|error| scientific.map(Amount::from_f64).ok_or(error.to_string()))
     }
 
     /// An error is in Chinese and English.
@@ -120,14 +140,12 @@ impl TableReader<'_> {
             let time = shown(&time);
             format!(
                 "“{time}”不是时间，请先写年份，用 24 小时制 / “{time}” is no time; write it like 2026-07-19 \
-                 20:00, \
-                 the year first"
+                 20:00, the year first"
             )
         })?;
         for (column, cell) in values {
             let Column::Values { element, span_min, factor } = column else { continue };
-            let value =
-                cell.parse::<Amount>().map_err(|error| format!("“{}” {error}", shown(cell)))?;
+            let value = self.value(cell).map_err(|error| format!("“{}” {error}", shown(cell)))?;
             let reading = Reading::new(
                 element,
                 at,
@@ -175,7 +193,16 @@ pub fn read(
     {
         return Err(TableError::NoStation);
     }
-    let mut reader = TableReader { columns, stations, names: names(stations), station: only };
+    let mut cells = rows.iter().skip(top + 1).flat_map(|row| columns.iter().zip(row));
+    let has_decimal_commas =
+        cells.any(|(column, cell)| is_values(column) && matches!(decimals(cell, ','), Some(1 | 2)));
+    let mut reader = TableReader {
+        columns,
+        stations,
+        names: names(stations),
+        station: only,
+        has_decimal_commas,
+    };
     let mistakes = rows.iter().enumerate().skip(top + 1).filter_map(|(at, row)| {
         reader.row(row, &mut table).err().map(|why| format!("第 {0} 行 (row {0})：{why}", at + 1))
     });
