@@ -28,6 +28,8 @@
     ? directory.entries('site').map((one) => [one.id, `${one.id} ${nameOf(one.after)}`])
     : schema.enum?.map((word) => [word, wordOf(schema, word)]));
   const usual = $derived(wordOf(schema, String(schema.default ?? '')));
+  const example = $derived(schema.examples?.[0] && w('example', { text: schema.examples[0] }));
+  const isUsuallyOn = $derived(schema.default === true);
   /** The entries that the text stands for: the one with that id, or all of that name. */
   const meant = $derived.by(() => {
     const [from, text] = [schema['x-ref'] ?? [], String(value ?? '')];
@@ -50,8 +52,8 @@
 
 {#if schema.type === 'boolean'}
   <input
-    {...common} type="checkbox" checked={value === true}
-    onchange={({ currentTarget }) => onchange(currentTarget.checked || undefined)}
+    {...common} type="checkbox" checked={(value ?? isUsuallyOn) === true}
+    onchange={({ currentTarget: { checked } }) => onchange(checked === isUsuallyOn ? undefined : checked)}
   />
 {:else if options}
   <select
@@ -65,7 +67,7 @@
   <input
     {...common} type="text" value={value ?? ''} {readonly} autocomplete="off" spellcheck="false"
     inputmode={schema.type === 'integer' ? 'numeric' : undefined}
-    list={sections && `ids-${sections}`} placeholder={usual || schema.examples?.[0]}
+    list={sections && `ids-${sections}`} placeholder={usual || example}
     oninput={({ currentTarget }) => typed(currentTarget.value)}
     onchange={() => only && only.id !== value && typed(only.id)}
   />

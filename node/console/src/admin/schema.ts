@@ -85,7 +85,8 @@ export function at(schema: Schema, fields: Fields, path: string): [Schema | unde
 
 /** A value in words, on one line. */
 export function told(schema: Schema | undefined, value: Value, named: Namer): string {
-  if (value === undefined || value === false) return '';
+  if (value === undefined) return '';
+  if (value === false) return schema?.default === true ? w('no') : '';
   if (value === true) return w('yes');
   if (Array.isArray(value)) {
     const between = schema?.items?.type === 'object' ? '; ' : ', ';
@@ -96,9 +97,10 @@ export function told(schema: Schema | undefined, value: Value, named: Namer): st
     return [...keys].filter((key) => value[key] !== undefined).map((key) => {
       const of = schema?.properties?.[key];
       const text = told(of ?? schema?.additionalProperties, value[key], named);
-      if (of?.type === 'boolean') return title(of);
+      if (value[key] === true) return title(of);
+      if (value[key] === false) return text && `${title(of)} ${text}`;
       return of?.type === 'integer' || !of ? `${title(of) || key} ${text}` : text;
-    }).join(' · ');
+    }).filter((text) => text !== '').join(' · ');
   }
   if (schema?.['x-all'] && value === 'all') return w('all');
   const name = schema?.['x-ref'] && named(schema['x-ref'], String(value));

@@ -19,6 +19,8 @@ const WORDS = {
   required: ['必填', 'required'],
   all: ['全部', 'All'],
   yes: ['是', 'Yes'],
+  no: ['否', 'No'],
+  example: ['例：{text}', 'e.g. {text}'],
   usual: ['默认', 'Default'],
   key: ['名称', 'Name'],
   toDraft: ['存入草稿', 'Add to the draft'],

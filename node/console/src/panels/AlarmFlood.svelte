@@ -19,6 +19,8 @@
   let unfolded = $state(false);
   const open = $derived(alarms.filter(needsAttention));
   const level = $derived(ALARM_LEVELS.filter((one) => alarms.some((a) => a.level === one)).at(-1));
+  /** Beside the text of one alarm, the badge is read as that alarm's. */
+  const shownLevel = $derived(unfolded ? level : alarms[0].level);
 
   /** An alarm that is refused, such as one of another site, does not hold up the rest. */
   async function acknowledge(all: Alarm[]) {
@@ -42,7 +44,7 @@
       <span class="turn" class:unfolded><Icon name="chevron" size={12} /></span>
       {t('alarms.flood', { n: alarms.length })}
     </button>
-    {#if level}<LevelBadge {level} />{/if}
+    {#if shownLevel}<LevelBadge level={shownLevel} />{/if}
     <b class="grow">{#if !unfolded}{alarmText(alarms[0])} …{/if}</b>
     {#if !unfolded}<AlarmOffers alarm={alarms[0]} {actions} />{/if}
     {#if open.length > 0}
