@@ -199,8 +199,7 @@ pub(crate) async fn shelve(
     if minutes > SHELVED_MINUTES_MAX {
         return Err(Problem::bad_request(format!(
             "最多搁置 {SHELVED_MINUTES_MAX} 分钟，请缩短 / an alarm is shelved for {SHELVED_MINUTES_MAX} \
-             minutes at \
-             most; choose less"
+             minutes at most; choose less"
         )));
     }
     let reason = limited("reason", &reason, (minutes > 0).into(), REASON_CHARS_MAX)?;

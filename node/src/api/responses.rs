@@ -289,7 +289,7 @@ impl DutyRequest<'_> {
             self.directory.best_role(by, Action::Confirm(role), &self.site).map(drop).map_err(|_| {
                 Problem::denied(format!(
                     "{}响应须由{}或更高的角色批准，{name} 不是；请核对批准人 / level {level} takes the approval of a \
-                     {role} or above, and {name} is neither; check who approved it",
+                     {role} or above, which {name} is not; check who approved it",
                     level.zh(), role.zh(), name = self.name(by)
                 ))
             })

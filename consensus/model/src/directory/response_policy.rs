@@ -152,10 +152,15 @@ impl Directory {
         above.take(1 + CENTRES_MAX).collect()
     }
 
+    /// A level that is not written switches on what the next lower one does.
     pub fn level_measures(&self, site: &SiteId, level: ResponseLevel) -> LevelMeasures {
         let policy: ResponsePolicy = self.resource(site.as_str()).unwrap_or_default();
-        let named = policy.levels.into_iter().find(|one| one.level == level);
-        named.unwrap_or(LevelMeasures { level, ..LevelMeasures::default() })
+        let nearest =
+            policy.levels.into_iter().filter(|one| one.level <= level).max_by_key(|one| one.level);
+        match nearest.unwrap_or_default() {
+            own if own.level == level => own,
+            lower => LevelMeasures { level, approver: None, proposed_by: AlarmLevel::Off, ..lower },
+        }
     }
 
     /// As the site says, or else the nearest centre above it.

@@ -57,7 +57,7 @@ pub(crate) fn summary(
     let parts = [
         message(
             format!("{object} {} 起", time("%-m月%-d日 %H:%M")),
-            format!("{object} from {}", time("%m-%d %H:%M")),
+            format!("{object} from {}", time("%m-%d %H:%M %:z")),
         ),
         figures(terms.figures),
         message(&texts.instruction, &texts.instruction),

@@ -112,7 +112,11 @@ impl OrderAsker<'_> {
                 .map(|(title, share)| Column { title: title.into(), share })
                 .into(),
             rows: shown.trail.iter().map(row).collect(),
-            footer: format!("打印于 {}", time(self.now.0)),
+            footer: format!(
+                "打印于 {}（UTC{}）",
+                time(self.now.0),
+                site_time(&self.directory, &shown.from, self.now, "%:z")
+            ),
         })
     }
 }

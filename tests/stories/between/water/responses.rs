@@ -105,6 +105,12 @@ async fn an_alarm_proposes_a_level_and_a_person_declares_it() -> Result<()> {
             shown["responses"][0]["reports"][0]["text"] == "大坝正常"
         })
         .await?;
+    let raised = basin.run(&HQ, "drafter", &declare("II", COMMANDER)).await?;
+    ensure!(
+        raised["measures"]["strength"] == 2
+            && raised["sites"][1]["report_due_ms"] == own["report_due_ms"],
+        "{raised}"
+    );
     a_warning_and_an_incident(&mut basin).await?;
     let end = format!("response end HQ --document 青汛〔2026〕8号 --approved-by {COMMANDER}");
     basin.is_refused(&R3, ("li", &end), "HQ").await?;
