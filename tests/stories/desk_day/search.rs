@@ -142,7 +142,7 @@ fn questions(facts: u64, from_ms: u64) -> Vec<(String, usize)> {
         ("words=通话 塌方".into(), 0),
         ("words=决口".into(), 0),
         ("person=p77".into(), 50),
-        ("person=p77&kind=note&words=闸门".into(), 50),
+        ("person=p130&kind=note&words=闸门".into(), 50),
         ("kind=plan&site=HQ".into(), 50),
         (format!("kind=call&from_ms={spring}&until_ms={}", spring + 86_400_000), 50),
     ]
