@@ -49,9 +49,9 @@ impl Basin {
         self.sites.cluster.ask(R5.node, &["link", word]).await?.ended_with(0).map(drop)
     }
 
-    /// With the next minute's time, so that it comes after what was reported before.
+    /// By a clock that is ahead, so that it comes after the reports that follow.
     async fn releases(&self, outflow: f64) -> Result<()> {
-        let report = Report { outflow, ..Report::new(STATION, now_s() / 60 * 60 + 60, 339.0) };
+        let report = Report { outflow, ..Report::new(STATION, now_s() + 240, 339.0) };
         Channel::tcp(self.listens["R5"]).await?.report(&report).await.map(drop)
     }
 }
