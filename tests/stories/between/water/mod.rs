@@ -138,7 +138,9 @@ impl Basin {
     async fn found_alarms(&mut self, site: &Site) -> Result<Vec<(String, usize)>> {
         let words = ["journal", "search", "--kind", "alarm", "--site", site.id, "--limit", "500"];
         let found = self.sites.json(site.node, &words).await?;
-        let alarms = list(&found["lines"]).iter().filter_map(|line| {
+        // A centre that rang for another site's alarm finds that too.
+        let raised = list(&found["lines"]).iter().filter(|line| line["site"] == site.id);
+        let alarms = raised.filter_map(|line| {
             let text = line["line_en"].as_str()?.strip_prefix("alarm: ")?.to_owned();
             Some((
                 text,
