@@ -42,7 +42,7 @@ const RESPONSE: &str = r#"
 [[person]]
 id = "county"
 name = "县联络员"
-contacts = { mobile = "13900000009" }
+contacts = { sms = "13900000009" }
 
 [[roster]]
 id = "county"
