@@ -272,7 +272,7 @@ async fn every_alarm_of_a_flood_night_is_raised_once_and_cleared_once() -> Resul
     let tables = BTreeMap::from([
         ("HQ", postgresql.node_table()?),
         ("RC", mysql.node_table()?),
-        ("R3", format!("[sms]\nurl = {:?}\ntoken = {token:?}", sms.url())),
+        ("R3", format!("[sms]\nurl = \"{}/messages\"\ntoken = {token:?}", sms.url())),
     ]);
     let more = |site: &Site| tables.get(site.id).cloned().unwrap_or_default();
     let mut basin = Basin::open(&[HQ, RC, R3, R5], &directory(), more).await?;
