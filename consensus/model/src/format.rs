@@ -8,11 +8,15 @@
 /// What the first release wrote.
 pub const FIRST_LEVEL: u8 = 1;
 /// The newest that this program reads and writes.
-pub const NEWEST_LEVEL: u8 = 2;
+pub const NEWEST_LEVEL: u8 = THIRD_LEVEL;
 
 /// From here on the texts of facts are sealed, so that they can be erased, and facts say what
 /// they belong to.
 pub const SEALED_LEVEL: u8 = 2;
+
+/// Levels 1 and 2 are released and closed. Every new kind of decision, fact, message between
+/// nodes or storage belongs to this one.
+pub const THIRD_LEVEL: u8 = 3;
 
 /// What a person is told at a node that the cluster has left behind.
 pub fn upgrade_needed(level: u8) -> String {

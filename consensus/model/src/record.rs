@@ -4,6 +4,7 @@
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
+use crate::format::SEALED_LEVEL;
 use crate::id::{NodeId, PersonId, RecordId, SiteId, WallMs};
 use crate::journal::{Fact, FactBody, RecordEvent};
 
@@ -24,6 +25,11 @@ pub trait RecordState: Default {
 
     /// Whether somebody has yet to do something about it. These are listed without a search.
     fn is_open(&self) -> bool;
+
+    /// The format level that the cluster must have before this event is written.
+    fn level(_event: &Self::Event) -> u8 {
+        SEALED_LEVEL
+    }
 
     fn of(facts: &[Fact]) -> Self {
         let mut state = Self::default();

@@ -9,7 +9,7 @@ use weir_model::cluster::REVISION_NOTE_MAX;
 use weir_model::cluster::decision::{Decision, Outcome};
 use weir_model::cluster::refusal::Refusal;
 use weir_model::directory::ChangeSet;
-use weir_model::format::FIRST_LEVEL;
+use weir_model::format::{FIRST_LEVEL, THIRD_LEVEL};
 
 use super::committed::CommittedState;
 use super::decision::{Shared, applied_here, aside, decide};
@@ -74,6 +74,12 @@ pub(crate) async fn edit(
     let state = node.consensus.view().borrow().state.clone();
     if changes.level() > state.level() {
         return Err(Problem::not_upgraded(NOT_UPGRADED));
+    }
+    if let Some(key) = changes.third_level_key().filter(|_| state.level() < THIRD_LEVEL) {
+        return Err(Problem::not_upgraded(format!(
+            "旧程序会忽略 {key}；请先执行 weir upgrade finish / older programs would ignore {key}; \
+             run weir upgrade finish first"
+        )));
     }
     let now = &state.directory;
     let objections = now.objections(&changes.changes);

@@ -142,6 +142,7 @@ impl Records {
         change: RecordChange<R>,
     ) -> Result<(), RecordError> {
         let RecordChange { record, event, mut header, texts, about } = change;
+        self.table()?.require_level(R::level(&event))?;
         header.to.sort();
         header.to.dedup();
         self.table()?.write(RecordEvent::new::<R>(record, header, &event, texts), about).await

@@ -70,6 +70,7 @@ mod supervision;
 mod talk_group;
 #[cfg(test)]
 mod tests;
+mod third_level;
 mod threshold;
 mod trunk;
 mod zone;

@@ -106,7 +106,13 @@ impl<D: Disk> RecordTable<D> {
     }
 
     pub(super) fn check_level(&self) -> Result<(), RecordError> {
-        let is_upgraded = self.agreed.borrow().state.level() >= SEALED_LEVEL;
+        self.require_level(SEALED_LEVEL)
+    }
+
+    /// # Errors
+    /// While the cluster writes an older format level.
+    pub fn require_level(&self, level: u8) -> Result<(), RecordError> {
+        let is_upgraded = self.agreed.borrow().state.level() >= level;
         is_upgraded.then_some(()).ok_or(RecordError::NotUpgraded)
     }
 

@@ -1,0 +1,35 @@
+//! What format level 3 added to the directory. An older node would keep such an entry and ignore
+//! what is new in it, so it is refused until the upgrade is finished.
+
+use serde_json::Value;
+
+use super::change::{Change, ChangeSet};
+use super::record::Record;
+use super::resource::Resource;
+
+/// Kinds of resources, each with the keys that came with level 3, at any depth of the body.
+const NEW_KEYS: &[(&str, &[&str])] = &[];
+
+impl ChangeSet {
+    /// The first key in these changes that only nodes of level 3 act on.
+    pub fn third_level_key(&self) -> Option<&'static str> {
+        self.changes.iter().find_map(|change| match change {
+            Change::Put(Record::Resource(resource)) => new_key(resource),
+            _ => None,
+        })
+    }
+}
+
+fn new_key(resource: &Resource) -> Option<&'static str> {
+    let (_, keys) = NEW_KEYS.iter().find(|(kind, _)| *kind == resource.name.kind())?;
+    let body: Value = serde_json::from_str(&resource.body).ok()?;
+    keys.iter().copied().find(|key| has_key(&body, key))
+}
+
+fn has_key(value: &Value, key: &str) -> bool {
+    match value {
+        Value::Object(map) => map.contains_key(key) || map.values().any(|one| has_key(one, key)),
+        Value::Array(list) => list.iter().any(|one| has_key(one, key)),
+        _ => false,
+    }
+}
