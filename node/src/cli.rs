@@ -40,7 +40,7 @@ use std::path::PathBuf;
 
 use clap::{Parser, Subcommand};
 
-pub(crate) use backup::BackupCommand;
+pub(crate) use backup::{BackupArgs, BackupCommand};
 use command::member::MemberCommand;
 use command::node::NodeCommand;
 use command::rehearse::RehearseCommand;
@@ -86,6 +86,10 @@ pub(crate) enum Command {
         /// voter only where the token allows it, and on a terrestrial link / 投票节点或学习节点
         #[arg(long, value_enum, default_value = "learner")]
         role: RoleArg,
+        /// Join again after a restore, with all that the stopped node has stored
+        /// / 集群恢复后重新加入，保留本节点的全部数据
+        #[arg(long)]
+        keep_data: bool,
         #[command(flatten)]
         printing: Printing,
     },

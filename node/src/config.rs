@@ -4,6 +4,7 @@
 
 pub(crate) mod access;
 pub(crate) mod address;
+pub(crate) mod backup;
 pub(crate) mod calls;
 pub(crate) mod check;
 #[cfg(test)]
@@ -97,6 +98,8 @@ pub(crate) struct Config {
     pub(crate) calls: CallsConfig,
     /// The site has a second node, which goes on when this one dies.
     pub(crate) pair: Option<PairConfig>,
+    /// Where the daily backup goes; absent: there is none.
+    pub(crate) backup: Option<backup::BackupConfig>,
     /// Pictures for browsers and the console's own telephone; absent: neither.
     pub(crate) webrtc: Option<WebrtcConfig>,
     /// How the site's own cameras let us in.

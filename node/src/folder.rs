@@ -1,5 +1,5 @@
 //! What a node keeps in its data folder besides the database: who it is, and
-//! which cluster it belongs to. Written once, by `weir init` or `weir join`.
+//! which cluster it belongs to. Written by `weir init` or `weir join`.
 
 use std::io::Write;
 use std::net::SocketAddr;
@@ -21,8 +21,9 @@ pub(crate) enum FolderError {
     )]
     Empty(PathBuf),
     #[error(
-        "{0} 已有节点身份；换一个目录，或直接 weir run / a node lives in {0} already; choose \
-         another folder, or weir run"
+        "{0} 已有节点身份；换一个目录，或直接 weir run；集群已从备份恢复时，用 weir join --keep-data / a \
+         node lives in {0} already; choose another folder, or weir run; after the cluster was \
+         restored from a backup, use weir join --keep-data"
     )]
     Taken(PathBuf),
     #[error(
@@ -196,8 +197,28 @@ impl DataFolder {
         write().map_err(|source| self.io(source))
     }
 
+    /// The folder is nobody's until [`Self::save`], so no node starts from what is half changed.
+    pub(crate) fn forget_membership(&self) -> Result<(), FolderError> {
+        let removed = unless_missing(std::fs::remove_file(self.belonging()));
+        let synced = removed.and_then(|()| std::fs::File::open(&self.0)?.sync_all());
+        synced.map_err(|source| self.io(source))
+    }
+
+    /// The keys of a membership that has ended.
+    pub(crate) fn remove_keys(&self) -> Result<(), FolderError> {
+        let remove = |folder| unless_missing(std::fs::remove_dir_all(folder));
+        remove(self.ca()).and_then(|()| remove(self.identity())).map_err(|source| self.io(source))
+    }
+
     fn io(&self, source: std::io::Error) -> FolderError {
         FolderError::Io { path: self.0.clone(), source }
+    }
+}
+
+fn unless_missing(removed: std::io::Result<()>) -> std::io::Result<()> {
+    match removed {
+        Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(()),
+        other => other,
     }
 }
 

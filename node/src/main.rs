@@ -2,6 +2,7 @@
 
 mod alarms;
 mod api;
+mod backup;
 mod broadcast;
 mod camera_passwords;
 mod cli;

@@ -429,6 +429,8 @@ fn journal_routes() -> Vec<Route> {
         socket(GET, "/api/v1/backup/state", backup::state),
         socket(GET, "/api/v1/backup/journals/{node}", backup::journal),
         socket(GET, "/api/v1/backup/sounds/{sha256}", backup::sound),
+        socket(GET, "/api/v1/daily-backup", backup::daily),
+        socket(POST, "/api/v1/daily-backup", backup::run_daily),
     ]
 }
 

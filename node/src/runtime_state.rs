@@ -7,6 +7,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use tokio::sync::Semaphore;
 use weir_model::cluster::refusal::BilingualText;
 
+use crate::backup::DailyBackup;
 use crate::host::access_log::AccessLog;
 use crate::membership::budget::Budget;
 use crate::rehearsal::Rehearsals;
@@ -24,6 +25,7 @@ pub(crate) struct RuntimeState {
     /// One workbook is opened at a time.
     pub(crate) workbooks: Semaphore,
     pub(crate) rehearsals: Arc<Rehearsals>,
+    pub(crate) backup: Arc<DailyBackup>,
     pub(crate) budget: Arc<Budget>,
     pub(crate) closed: UnavailableListeners,
     pub(crate) access: AccessLog,
@@ -58,13 +60,14 @@ impl UnavailableListeners {
 }
 
 impl RuntimeState {
-    pub(crate) fn new(access: AccessLog, rehearsals: Rehearsals) -> Self {
+    pub(crate) fn new(access: AccessLog, rehearsals: Rehearsals, backup: DailyBackup) -> Self {
         let followers = Arc::new(Semaphore::new(FOLLOWERS_MAX));
         Self {
             followers,
             directory_work: Arc::new(Semaphore::new(1)),
             workbooks: Semaphore::new(1),
             rehearsals: Arc::new(rehearsals),
+            backup: Arc::new(backup),
             budget: Arc::default(),
             closed: UnavailableListeners::default(),
             access,

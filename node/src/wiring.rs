@@ -23,6 +23,7 @@ use weir_transport::{BindError, Identity, Link, LinkConfig, ShaperControl};
 use crate::alarms::deadlines::DeadlineWatch;
 use crate::alarms::equipment::EquipmentWatch;
 use crate::alarms::responder::AlarmResponder;
+use crate::backup::{BackupSource, DailyBackup};
 use crate::broadcast::OrderSender;
 use crate::config::{Config, SpeechConfig, address, check};
 use crate::consensus::{Consensus, Runtime};
@@ -128,7 +129,7 @@ fn extras(
     let access = AccessLog::start(config.access_log(), tasks, stop.clone());
     let name = config.name.clone();
     let rehearsals = Rehearsals::new(name, link.clone(), site.clone(), tasks.clone());
-    RuntimeState::new(access, rehearsals)
+    RuntimeState::new(access, rehearsals, DailyBackup::open(config))
 }
 
 /// What the node does by itself as long as it runs.
@@ -151,6 +152,9 @@ fn maintain(node: &Node, tasks: &TaskTracker, stop: &CancellationToken) {
         let most = (config.uplink_use(), u64::from(megabytes) * 1_000_000);
         tasks.spawn(node.extras.budget.clone().keep(most, link.clone(), stop.clone()));
     }
+    let source =
+        BackupSource { me, consensus: consensus.clone(), rows: node.site.reader().clone() };
+    tasks.spawn(node.extras.backup.clone().run(source, stop.clone()));
     let (consensus, until) = (consensus.clone(), stop.clone());
     tasks.spawn(async move { consensus.know_age(is_satellite, until).await });
     let natural = config.speech.as_ref().map(SpeechConfig::voice);

@@ -8,6 +8,9 @@ tests:
       - { series: 'up{job="weir", instance="r3"}', values: "0x60" }
       - { series: 'weir_raft_leader_known{instance="r5"}', values: "0x60" }
       - { series: 'weir_raft_stopped{instance="r5"}', values: "1x60" }
+      - { series: 'weir_backup_configured{instance="r3"}', values: "0x60" }
+      - { series: 'weir_backup_failed{instance="r5"}', values: "1x60" }
+      - { series: 'weir_backup_age_seconds{instance="r5"}', values: "130000+60x60" }
       - { series: 'weir_journal_unrecorded{instance="r5"}', values: "1x60" }
       - { series: 'weir_link_connected{instance="r5", peer="r3"}', values: "0x60" }
       - { series: 'weir_link_connected{instance="hq1", peer="r3"}', values: "0x60" }
@@ -52,6 +55,9 @@ tests:
           - { labels: '{alertname="WeirDiskNearlyFull"}', value: 1 }
           - { labels: '{alertname="WeirDiskFills"}', value: 1 }
           - { labels: '{alertname="WeirLoudspeakersSilent"}', value: 1 }
+          - { labels: '{alertname="WeirNoBackup"}', value: 1 }
+          - { labels: '{alertname="WeirBackupFailed"}', value: 1 }
+          - { labels: '{alertname="WeirBackupOld"}', value: 1 }
           - { labels: '{alertname="WeirIntersiteVoicePoor"}', value: 1 }
           - { labels: '{alertname="WeirConsoleVoicePoor"}', value: 1 }
           - { labels: '{alertname="WeirNodeTooSlow"}', value: 1 }
@@ -63,6 +69,10 @@ tests:
       - { series: 'up{job="weir", instance="r3a"}', values: "1x60" }
       - { series: 'weir_raft_leader_known{instance="r3a"}', values: "1x60" }
       - { series: 'weir_raft_stopped{instance="r3a"}', values: "0x60" }
+      - { series: 'weir_backup_configured{instance="r3a"}', values: "1x60" }
+      - { series: 'weir_backup_configured{instance="r3b"}', values: "0x60" }
+      - { series: 'weir_backup_failed{instance="r3a"}', values: "0x60" }
+      - { series: 'weir_backup_age_seconds{instance="r3a"}', values: "86400+60x60" }
       - { series: 'weir_journal_unrecorded{instance="r3a"}', values: "0x60" }
       - { series: 'weir_link_connected{instance="r3a", peer="r3b"}', values: "1x60" }
       - { series: 'weir_pages_total{instance="r3a", result="done"}', values: "0+1x60" }

@@ -197,6 +197,36 @@ groups:
             They would play no warning. weir doctor names them; check their power, their cables, and
             the address and password set in them.
 
+      - alert: WeirNoBackup
+        expr: max(weir_backup_configured) == 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "没有任何节点做每日备份 / no node makes a daily backup"
+          description: >-
+            请在节点配置文件中写入 [backup]，见 docs/zh/operate.md。/
+            Write [backup] into the nodes' files, as docs/en/operate.md says.
+
+      - alert: WeirBackupFailed
+        expr: weir_backup_failed == 1
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} 的备份出错 / the backup of {{ $labels.instance }} has gone wrong"
+          description: >-
+            weir backup status 会说明原因；排除后执行 weir backup run。/
+            weir backup status says why; mend that, then run weir backup run.
+
+      - alert: WeirBackupOld
+        expr: weir_backup_age_seconds > 36 * 3600
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} 的备份已过时 / the backup of {{ $labels.instance }} is old"
+          description: >-
+            最近一次成功的备份是在 {{ $value | humanizeDuration }} 之前。请查看 weir backup status。/
+            The last good one was taken {{ $value | humanizeDuration }} ago. See weir backup status.
+
       - alert: WeirIntersiteVoicePoor
         expr: >-
           sum by (instance) (rate(weir_trunk_frames_total{fate=~"concealed|missing"}[5m]))

@@ -3,6 +3,8 @@
 
 use prometheus::{Gauge, GaugeVec, Opts, Registry};
 
+use crate::backup::{BackupCondition, backup};
+
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct ConditionReading {
     /// Free and total bytes where the data folder is; `None`: the disk does not say.
@@ -11,6 +13,7 @@ pub struct ConditionReading {
     pub certificates: Vec<(&'static str, u64)>,
     /// Devices that have a password and are not registered, by kind, at the node that serves them.
     pub unregistered: Vec<(&'static str, u64)>,
+    pub backup: BackupCondition,
 }
 
 pub(crate) fn condition(
@@ -27,6 +30,7 @@ pub(crate) fn condition(
             registry.register(Box::new(gauge))?;
         }
     }
+    backup(registry, &reading.backup)?;
     let name = "weir_certificate_expiry_timestamp_seconds";
     let help = "When the certificate ends, as a Unix time; 0 once it has.";
     gauge_by_word(registry, (name, help), "certificate", &reading.certificates)?;

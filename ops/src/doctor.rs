@@ -1,6 +1,7 @@
 //! What is wrong with a node, its site and its cluster, judged from what the node passes in.
 //! It refuses to guess: of what the node does not know, nothing is said.
 
+mod backup;
 mod cluster;
 mod finding;
 mod logins;
@@ -31,6 +32,7 @@ pub fn examine(seen: &Snapshot) -> Vec<Finding> {
         error(Code::FaxUnavailable, zh, en)
     }));
     found.extend(storage(seen));
+    found.extend(seen.backup.iter().flat_map(backup::examine));
     found.sort_by_key(|one| one.severity);
     found
 }

@@ -1,6 +1,7 @@
 //! What the NOC sees and `weir doctor` finds, from plain values that the node passes
 //! in. It refuses to know where they come from: no crate of ours is named here.
 
+mod backup;
 mod condition;
 pub mod doctor;
 mod fax;
@@ -11,6 +12,7 @@ mod records;
 mod talk;
 mod water;
 
+pub use backup::BackupCondition;
 pub use condition::ConditionReading;
 pub use fax::FaxMetrics;
 pub use media::{

@@ -67,6 +67,18 @@ impl Node {
         Ok(node)
     }
 
+    /// From its next start on it makes a daily backup, beside its data folder.
+    pub(crate) async fn backs_up(&self) -> Result<()> {
+        let (folder, key) = (self.data.with_file_name("backups"), self.data.with_extension("key"));
+        std::fs::create_dir_all(&folder)?;
+        let made = Command::new("age-keygen").arg("-o").arg(key).kill_on_drop(true).output();
+        let made = timeout(COMMAND, made).await?.context("age-keygen does not run; install age")?;
+        let said = String::from_utf8_lossy(&made.stderr);
+        let public = said.split_whitespace().find(|word| word.starts_with("age1"));
+        let public = public.context("age-keygen printed no public key")?;
+        self.add(&format!("[backup]\nfolder = {folder:?}\npublic_keys = [{public:?}]\n"))
+    }
+
     fn add(&self, tables: &str) -> Result<()> {
         let file = std::fs::read_to_string(&self.config)?;
         Ok(std::fs::write(&self.config, file + tables)?)

@@ -67,6 +67,9 @@ impl Stage {
         let terms = Terms { folder: folder.path().to_owned(), logs, open_to, plant, gateway };
         let node = |at: usize| Node::new(&PLACES[at], &terms);
         let mut nodes = [node(HQ1)?, node(RC1)?, node(R3)?, node(R4)?, node(R5)?];
+        for node in &nodes {
+            node.backs_up().await?;
+        }
         let directory = directory(folder.path())?;
         assemble(&mut nodes, &directory).await?;
         // Sounds go on board while the satellite sites' nodes are still on the

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use serde_json::Value;
+use weir_ops::BackupCondition;
 use weir_ops::doctor::Code::{self, *};
 use weir_ops::doctor::Severity::{self, Error, Warning};
 use weir_ops::doctor::{
@@ -261,11 +262,31 @@ fn all_are_counted_a_few_are_named_and_what_does_not_work_comes_first() {
     assert!(found[0].en.contains("7 (5411, 5412, 5413, 5414, 5415 …)"), "{:?}", found[0]);
 }
 
-/// What a node answers, but for the disk of the machine that this runs on.
+#[test]
+fn a_backup_that_is_not_set_up_has_failed_or_is_old_is_warned_of() {
+    let found = |is_configured, hours: Option<u64>, fault: Option<&str>| {
+        let (age_s, fault) = (hours.map(|hours| hours * 3_600), fault.map(str::to_owned));
+        let backup = Some(BackupCondition { is_configured, age_s, bytes: 1, fault });
+        let found = examine(&Snapshot { backup, ..well() });
+        assert!(found.iter().all(|one| one.severity == Warning), "{found:?}");
+        found.iter().map(|one| one.code).collect::<Vec<_>>()
+    };
+    assert_eq!(found(true, Some(25), None), []);
+    assert_eq!(found(false, None, None), [NoBackup]);
+    assert_eq!(found(true, None, None), [NoBackup]);
+    assert_eq!(found(true, Some(37), None), [BackupOld]);
+    assert_eq!(found(true, None, Some("已满 / full")), [BackupFailed]);
+    assert_eq!(found(true, Some(37), Some("已满 / full")), [BackupFailed, BackupOld]);
+}
+
+/// What a node answers, but for the disk of the machine that this runs on, and for the warning
+/// that each of these nodes must give: none has a daily backup.
 async fn findings(cluster: &mut Cluster, node: &str, code: i32) -> Result<Vec<Value>> {
     let said = cluster.ask(node, &["doctor", "-o", "json"]).await?.ended_with(code)?;
     let mut found: Vec<Value> = serde_json::from_str(&said.out)?;
-    found.retain(|one| one["code"] != "disk-nearly-full");
+    let lacks_backup = |one: &Value| one["code"] == "no-backup" && one["severity"] == "warning";
+    ensure!(found.iter().any(lacks_backup), "{found:?}");
+    found.retain(|one| one["code"] != "disk-nearly-full" && !lacks_backup(one));
     Ok(found)
 }
 

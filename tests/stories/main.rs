@@ -46,6 +46,7 @@ mod settings;
 mod short;
 mod simulation;
 mod speech;
+mod survivor;
 mod touch;
 mod unknown;
 mod unseen;

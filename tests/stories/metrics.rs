@@ -124,6 +124,7 @@ async fn every_alert_fires() -> Result<()> {
             disk: Some((1, 2)),
             certificates: vec![("https", 1)],
             unregistered: vec![("loudspeaker", 1)],
+            backup: weir_ops::BackupCondition { age_s: Some(1), ..Default::default() },
         },
         ..Reading::default()
     };

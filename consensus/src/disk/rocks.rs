@@ -90,6 +90,7 @@ struct Shared {
     /// Why writing ended, once it has.
     failed: Arc<OnceLock<String>>,
     _threads: Threads,
+    db: Arc<DB>,
     /// Keeps other processes out of a database that is only read.
     _held: Option<File>,
 }
@@ -178,8 +179,8 @@ impl RocksDisk {
                 .spawn(run)
                 .map_err(|source| OpenError::Folder { folder: folder.clone(), source })
         };
-        let also = db.clone();
-        let write = move || write_loop(&db, write_queue, &syncs, &while_writing, reserve);
+        let (written, also) = (db.clone(), db.clone());
+        let write = move || write_loop(&written, write_queue, &syncs, &while_writing, reserve);
         let sync = move || sync_loop(&also, &sync_queue, &while_syncing);
         let threads = vec![
             spawn("disk-write", Box::new(write))?,
@@ -188,8 +189,24 @@ impl RocksDisk {
             spawn("disk-files", Box::new(move || read_loop(&file_reader, file_queue)))?,
         ];
         let (files, _threads) = (shown, Threads(threads));
-        let shared = Shared { writes, reads, file_work, files, failed, _threads, _held };
+        let shared = Shared { writes, reads, file_work, files, failed, _threads, db, _held };
         Ok(Self(Arc::new(shared)))
+    }
+
+    /// Passes every pair of a family to `take`, in order and as they all were at one moment. It
+    /// blocks the calling thread, and holds up no other reader or writer.
+    pub(crate) fn each_pair(
+        &self,
+        family: Family,
+        mut take: impl FnMut(&[u8], &[u8]) -> io::Result<()>,
+    ) -> io::Result<()> {
+        let (db, mut once) = (&self.0.db, ReadOptions::default());
+        once.fill_cache(false);
+        for pair in db.iterator_cf_opt(handle(db, family)?, once, IteratorMode::Start) {
+            let (key, value) = pair.map_err(io::Error::other)?;
+            take(&key, &value)?;
+        }
+        Ok(())
     }
 
     async fn submit(&self, write: Write1) -> io::Result<()> {

@@ -42,7 +42,7 @@ pub use journal::{Journal, JournalError, Reader, Writer};
 pub(crate) use journal::{begins_anew, epoch_range, leap_epochs, own_range, readable};
 pub use outbox::{Delivery, Order, Outbox};
 pub use records::{OpenTest, RecordError, RecordTable, UndeliveredFact, open_test};
-pub use restore::{Newest, lay};
+pub use restore::{Newest, journals_on, lay, lay_rows};
 pub use resumed_calls::ResumedCalls;
 pub use search::{
     Describe, FactIndex, FactMatches, FactPlace, FactQuery, Term, folded, text_terms, word_terms,

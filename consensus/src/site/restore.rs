@@ -1,11 +1,16 @@
-//! Journals out of a backup, laid on a disk that holds none.
+//! Journals, and the rows that lie beside them, on their way into a backup and out of it onto a
+//! disk that holds none.
+
+use std::collections::BTreeSet;
+use std::io;
 
 use weir_model::codec;
 use weir_model::id::NodeId;
 use weir_model::journal::Fact;
 
-use super::journal::{FACT, JournalError, READ, key};
-use crate::disk::{Batch, Disk, Family};
+use super::journal::{FACT, JournalError, READ, Reader, key};
+use super::search;
+use crate::disk::{Batch, Disk, Family, Pair, RocksDisk};
 
 /// The newest that facts name: they were written by nodes up to this one, which had seen
 /// the agreed state up to this entry.
@@ -13,6 +18,58 @@ use crate::disk::{Batch, Disk, Family};
 pub struct Newest {
     pub node: NodeId,
     pub seen: u64,
+}
+
+impl Newest {
+    #[must_use]
+    pub fn and(self, other: Self) -> Self {
+        Self { node: self.node.max(other.node), seen: self.seen.max(other.seen) }
+    }
+
+    fn of(fact: &Fact) -> Self {
+        Self { node: fact.id.node, seen: fact.seen }
+    }
+}
+
+impl Reader<RocksDisk> {
+    /// Passes the journals and every row beside them to `take`, as they all were at one moment:
+    /// records, readings, and whatever else is stored there. Only the search index is left out,
+    /// which a node makes anew. It blocks the calling thread.
+    ///
+    /// # Errors
+    /// When the disk fails, or `take` does.
+    pub fn each_row(&self, mut take: impl FnMut(&[u8], &[u8]) -> io::Result<()>) -> io::Result<()> {
+        self.disk.each_pair(Family::Journal, |key, value| match key.starts_with(search::PREFIX) {
+            true => Ok(()),
+            false => take(key, value),
+        })
+    }
+}
+
+/// Lays rows that [`Reader::each_row`] gave; durable with the next sync.
+///
+/// # Errors
+/// When the disk fails.
+pub async fn lay_rows<D: Disk>(disk: &D, rows: Vec<Pair>) -> io::Result<Newest> {
+    let (mut newest, mut batch) = (Newest::default(), Batch::default());
+    for (key, value) in rows {
+        if key.first() == Some(&FACT)
+            && let Ok(fact) = codec::decode::<Fact>(&value)
+        {
+            newest = newest.and(Newest::of(&fact));
+        }
+        batch.put(Family::Journal, key, value);
+    }
+    disk.write(batch).await?;
+    Ok(newest)
+}
+
+/// The nodes whose journals lie on a disk.
+///
+/// # Errors
+/// When the disk fails, or a fact cannot be read.
+pub async fn journals_on<D: Disk>(disk: &D) -> Result<BTreeSet<NodeId>, JournalError> {
+    Reader::new(disk.clone()).owners().await
 }
 
 /// Lays a journal out of a backup on a disk that holds none; durable with the next sync.
@@ -24,8 +81,7 @@ pub async fn lay<D: Disk>(disk: &D, records: Vec<Vec<u8>>) -> Result<Newest, Jou
     let mut batch = Batch::default();
     for bytes in records {
         let fact: Fact = codec::decode(&bytes)?;
-        newest.node = newest.node.max(fact.id.node);
-        newest.seen = newest.seen.max(fact.seen);
+        newest = newest.and(Newest::of(&fact));
         batch.put(Family::Journal, key(FACT, fact.id), bytes);
         if batch.changes.len() >= READ.count {
             disk.write(std::mem::take(&mut batch)).await?;

@@ -13,15 +13,20 @@ use weir_model::cluster::{Answers, State};
 use weir_model::id::NodeId;
 
 use super::machine::{AppliedView, Machine};
-use super::recover::LEAP;
+use super::recover::{DAMAGED, LEAP};
 use super::wire::{Ballot, LogPosition, SnapshotHead, StoredVoters, Voters};
 use super::{LogStore, snapshot};
-use crate::disk::Disk;
-use crate::site::Newest;
+use crate::disk::{Batch, Disk, Family};
+use crate::site::{Newest, epoch_range};
 use crate::types::{Runtime, Types, Vote};
 
 /// The copy's file, beside the snapshots.
 pub(super) const COPY: &str = "copy";
+/// Nodes may have joined after a backup was taken, and their journals outlive the cluster. So a
+/// restore skips this many ids.
+const NODE_IDS_SKIPPED: u64 = 1_000;
+/// A row of the meta family: this disk lacks nothing of its earlier journal.
+const SURVIVOR: &[u8] = b"survivor";
 
 /// The state of a running node as bytes; `term` is the newest that it knows.
 ///
@@ -67,7 +72,9 @@ impl PackedState {
         only: Candidate,
         newest: Newest,
     ) -> io::Result<Option<NodeId>> {
-        let Some(me) = self.state.go_on_with(only, newest.node) else { return Ok(None) };
+        let next = self.state.cluster.as_ref().map_or(0, |cluster| cluster.next_node);
+        let above = NodeId(next.max(newest.node.0).saturating_add(NODE_IDS_SKIPPED));
+        let Some(me) = self.state.go_on_with(only, above) else { return Ok(None) };
         // Facts are ordered by what their writers had seen: new ones come after the old. Who
         // followed the cluster of before has seen more than a backup knows of.
         let at = Some(LogPosition { term: self.term, index: self.index.max(newest.seen) + LEAP });
@@ -95,6 +102,32 @@ impl PackedState {
         let meta = head.meta()?;
         RaftStateMachine::<Types<R>>::install_snapshot(&mut machine, &meta, bytes).await
     }
+}
+
+/// Takes from a disk what Raft keeps, so that its node can join as a new member. Journals, records
+/// and readings stay, and so does the epoch, which must never fall. `survived`: the disk was in use
+/// until now, and did not come out of a backup.
+///
+/// # Errors
+/// When the disk fails.
+pub async fn forget_membership<D: Disk>(disk: &D, survived: bool) -> io::Result<()> {
+    let was_damaged = disk.get(Family::Meta, DAMAGED.to_vec()).await?.is_some();
+    for name in disk.files(String::new()).await? {
+        if name == COPY || snapshot::is_one(&name) {
+            disk.delete_file(name).await?;
+        }
+    }
+    let (mut batch, end) = (Batch::default(), vec![0xff; 9]);
+    for family in [Family::Log, Family::State, Family::Events] {
+        batch.delete_range(family, Vec::new(), end.clone());
+    }
+    let (epoch, behind_epoch) = epoch_range();
+    batch.delete_range(Family::Meta, Vec::new(), epoch);
+    batch.delete_range(Family::Meta, behind_epoch, end);
+    if survived && !was_damaged {
+        batch.put(Family::Meta, SURVIVOR, []);
+    }
+    disk.write_synced(batch).await
 }
 
 /// The newest state that lies beside the database and is whole.

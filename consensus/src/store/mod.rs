@@ -15,7 +15,7 @@ mod snapshot;
 mod unwritable;
 pub mod wire;
 
-pub use backup::{PackedState, pack};
+pub use backup::{PackedState, forget_membership, pack};
 pub use events::{EventBatch, Events, EventsError};
 pub use log::LogStore;
 pub use machine::{AppliedView, Machine};

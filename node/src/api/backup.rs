@@ -1,5 +1,6 @@
 //! What a backup of this node is made of. The command line fetches it part by part and
-//! writes one encrypted file: neither key nor passphrase ever reaches the node.
+//! writes one encrypted file: neither key nor passphrase ever reaches the node. The daily
+//! backup is the node's own work, and is only asked for and looked at here.
 
 use axum::Json;
 use axum::body::Bytes;
@@ -12,6 +13,7 @@ use weir_model::journal::FactId;
 
 use super::Problem;
 use super::decision::Shared;
+use crate::backup::{BackupStatus, NOT_SET_UP};
 use crate::cli::journal_file;
 use crate::clock_and_random;
 
@@ -84,6 +86,15 @@ pub(crate) async fn journal(
     let records = node.site.reader().page(NodeId(of), after, JOURNAL).await;
     let records = records.map_err(|error| Problem::internal(error.to_string()))?;
     Ok(journal_file::write(&records).into())
+}
+
+pub(crate) async fn daily(State(node): Shared) -> Json<BackupStatus> {
+    Json(node.extras.backup.status())
+}
+
+/// Answers at once. The backup is over when `answered` has reached the `asked` of this answer.
+pub(crate) async fn run_daily(State(node): Shared) -> Result<Json<BackupStatus>, Problem> {
+    node.extras.backup.ask().map(Json).ok_or_else(|| Problem::bad_request(NOT_SET_UP))
 }
 
 /// What the cluster agreed on, in one number, and after which entry.

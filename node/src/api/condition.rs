@@ -19,6 +19,7 @@ pub(super) async fn reading(node: &Arc<Node>) -> ConditionReading {
         disk: disk.map(|disk| (disk.free_bytes, disk.bytes)),
         certificates: certificates.unwrap_or_default(),
         unregistered: unregistered(node),
+        backup: node.extras.backup.status().condition(clock_and_random::wall()),
     }
 }
 

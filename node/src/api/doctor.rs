@@ -91,6 +91,7 @@ fn snapshot(node: &Node) -> Snapshot {
         sounds: Some((RENDERINGS, directory.sources().len())),
         voice: node.sounds.voice.get(),
         recordings_lack_copy: node.recordings.lacks_second_copy(),
+        backup: Some(node.extras.backup.status().condition(crate::clock_and_random::wall())),
         disk: None,
         unconfined: weir_gstreamer::unconfined().into_iter().map(Into::into).collect(),
         dead_lines: dead_lines(node),

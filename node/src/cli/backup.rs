@@ -2,9 +2,22 @@
 
 use std::path::PathBuf;
 
-use clap::Subcommand;
+use clap::{Args, Subcommand};
 
 use super::target::{ConfigArg, Printing, Target};
+
+// Which backup to read.
+#[derive(Debug, Args)]
+pub(crate) struct BackupArgs {
+    /// The backup: a file, or a folder of daily backups / 备份文件，或每日备份的目录
+    pub(crate) file: PathBuf,
+    /// The secret file of `age-keygen` / 密钥文件
+    #[arg(long)]
+    pub(crate) key: PathBuf,
+    /// Which of the daily backups; the newest by default / 第几次每日备份，默认最新一次
+    #[arg(long, value_name = "NUMBER")]
+    pub(crate) number: Option<u64>,
+}
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum BackupCommand {
@@ -19,25 +32,39 @@ pub(crate) enum BackupCommand {
         #[arg(long, required = true)]
         to: Vec<String>,
     },
-    /// Read a backup whole, check every part, print its state hash / 检查备份
+    /// Make the daily backup now, and wait for it / 立即执行每日备份并等待完成
+    Run {
+        #[command(flatten)]
+        target: Target,
+    },
+    /// Show the last daily backup / 最近一次每日备份
+    Status {
+        #[command(flatten)]
+        target: Target,
+    },
+    /// Restore a backup into a scratch folder, print its state hash / 试恢复到临时目录以检查备份
     Verify {
-        /// The backup / 备份文件
-        file: PathBuf,
-        /// The secret file of `age-keygen` / 密钥文件
-        #[arg(long)]
-        key: PathBuf,
+        #[command(flatten)]
+        backup: BackupArgs,
+        /// Where there is room for it; it is removed afterwards / 临时目录的位置，用后删除
+        #[arg(long, value_name = "FOLDER")]
+        scratch: Option<PathBuf>,
         #[command(flatten)]
         printing: Printing,
     },
     /// Begin the cluster again from a backup, with this node alone / 用备份重建集群
     Restore {
-        /// The backup / 备份文件
-        file: PathBuf,
+        #[command(flatten)]
+        backup: BackupArgs,
         #[command(flatten)]
         config: ConfigArg,
-        /// The secret file of `age-keygen` / 密钥文件
-        #[arg(long)]
-        key: PathBuf,
+        /// What `weir backup create` wrote on a surviving node: its journals are added, and the
+        /// newest state counts; may be given several times / 幸存节点的备份文件，可多次给出
+        #[arg(long, value_name = "FILE")]
+        with: Vec<PathBuf>,
+        /// Begin no cluster: put the site's data back, for `weir join` / 只恢复本站数据，随后 weir join
+        #[arg(long, conflicts_with = "with")]
+        data_only: bool,
         #[command(flatten)]
         printing: Printing,
     },

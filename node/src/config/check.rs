@@ -213,7 +213,9 @@ pub(crate) fn faults(config: &Config) -> Vec<BilingualText> {
         (!address::is_here(config.listen.ip())).then(|| address::lacking("listen", config.listen));
     let rest = speech(config).into_iter().chain(site(config)).chain(secrets::mistyped(config));
     let running = listen.into_iter().chain(in_the_way(config)).chain(while_running(config));
-    let running = running.chain(cameras(config)).chain(rest);
+    let backup = config.backup.as_ref().and_then(|backup| backup.check(&config.data).err());
+    let backup = backup.map(|error| both("[backup]", &error.to_string()));
+    let running = running.chain(cameras(config)).chain(backup).chain(rest);
     running.chain(secret_files::message(config)).collect()
 }
 

@@ -58,6 +58,10 @@ impl Recordings {
     }
 
     async fn remove_old(&self) -> Result<(), RecordingError> {
+        if self.sites.agreed.borrow().state.cluster.is_none() {
+            // A node that has joined with its data does not know yet how long parts are kept.
+            return Ok(());
+        }
         let data = self.data.clone();
         let look = move |store: &BlobStore| Ok((store.list()?, disk_room(&data)));
         let (blobs, room) = self.on_disk(look).await?;

@@ -58,6 +58,7 @@ pub struct Snapshot {
     pub voice: Option<String>,
     /// The site records, and names no site for a second copy.
     pub recordings_lack_copy: bool,
+    pub backup: Option<crate::BackupCondition>,
     /// Of the data folder.
     pub disk: Option<Disk>,
     /// What the kernel lacks to confine the processes that read sounds and pictures.

@@ -1,6 +1,7 @@
 //! Telephones call each other through a node: baresip, PJSIP and sipp, none of
 //! which knows Weir. What they say and what they heard is the judge.
 
+mod backup;
 mod changeover;
 mod defaults;
 mod emergency;

@@ -14,7 +14,7 @@ fn heard_s(phone: &Baresip) -> Result<f64> {
 }
 
 /// Waits until so much of a message is on the node's disk.
-async fn is_written(site: &mut Site, seconds: u64) -> Result<()> {
+pub(super) async fn is_written(site: &mut Site, seconds: u64) -> Result<()> {
     let drafts = site.cluster.node("r3")?.data().join("voicemail/drafts");
     eventually_every(LOOK, &format!("{seconds} s are on the disk"), PATIENCE, async || {
         let files = std::fs::read_dir(&drafts).context("no draft")?;
@@ -28,7 +28,7 @@ async fn is_written(site: &mut Site, seconds: u64) -> Result<()> {
 }
 
 /// The only message there is.
-async fn message(site: &mut Site) -> Result<serde_json::Value> {
+pub(super) async fn message(site: &mut Site) -> Result<serde_json::Value> {
     eventually_every(LOOK, "there is a message", PATIENCE, async || {
         let list = site.json(&["voicemail", "list"]).await?;
         let messages = list["messages"].as_array().context("no list")?;

@@ -25,7 +25,7 @@ use super::records::{Cursors, RecordError, RecordTable, in_time};
 use crate::disk::{Disk, Family};
 
 /// Of every key. Another prefix makes a new index.
-const PREFIX: &[u8] = b"i1";
+pub(super) const PREFIX: &[u8] = b"i1";
 /// The one row that says how many blocks there are, and how far they cover each journal.
 const PROGRESS: u8 = b'p';
 /// By block: the times of its first and last fact.

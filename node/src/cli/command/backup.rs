@@ -1,7 +1,6 @@
-//! `weir backup`: all that a node keeps in one file, encrypted with age, and a cluster that
-//! begins again from it. It refuses to write before everything was read and checked. The
-//! file holds no key of the cluster's authority: a restore makes a new one, so that no old
-//! node, and nobody who found a backup, gets in.
+//! `weir backup`, and the backup that is one file: the agreed state, journals and sounds, encrypted
+//! with age. It holds no key of the cluster's authority: a restore makes a new one, so that no
+//! old node, and nobody who found a backup, gets in.
 
 use std::fmt;
 use std::fs::{File, OpenOptions};
@@ -18,24 +17,18 @@ use weir_consensus::blob::HashedBlobs;
 use weir_consensus::disk::RocksDisk;
 use weir_consensus::site::{self, Newest};
 use weir_consensus::store::{PackedState, parts};
-use weir_model::cluster::decision::{Candidate, MemberRole};
 use weir_model::codec;
 use weir_model::journal::{Fact, FactId};
-use weir_transport::Identity;
 
-use super::age::Age;
 use super::cluster::show;
-use super::identity::identify;
+use super::{daily_backup, restore};
 use crate::api::backup::{AgreedPosition, BackupScope};
+use crate::backup::age::Age;
 use crate::cli::client::{Client, ClientError};
 use crate::cli::journal_file;
-use crate::cli::{BackupCommand, Output, Target};
-use crate::clock_and_random;
+use crate::cli::{BackupCommand, Target};
 use crate::config::Config;
-use crate::folder::{DataFolder, SavedMembership};
 use crate::host::ownership::Ownership;
-use crate::membership::admission::spelt;
-use crate::node::Runtime;
 use crate::sounds::LIBRARY_BYTES;
 
 /// How long the node may take for one part.
@@ -50,11 +43,19 @@ const SOUND: &str = "sound-";
 pub(super) async fn run(command: BackupCommand) -> Result<()> {
     match command {
         BackupCommand::Create { target, file, to } => create(&target, &file, &to).await,
-        BackupCommand::Verify { file, key, printing } => verify(&file, &key, printing.output).await,
-        BackupCommand::Restore { file, config, key, printing } => {
+        BackupCommand::Run { target } => daily_backup::run(&target).await,
+        BackupCommand::Status { target } => daily_backup::status(&target).await,
+        BackupCommand::Verify { backup, scratch, printing } => {
+            let scratch = scratch.unwrap_or_else(std::env::temp_dir);
+            restore::verify(&backup, &scratch, printing.output).await
+        }
+        BackupCommand::Restore { backup, config, with, data_only, printing } => {
             let config = Config::load(&config.config)?;
             let _given_back = Ownership::of(&config.data);
-            restore(&config, &file, &key, printing.output).await
+            match data_only {
+                true => restore::data(&config, &backup, printing.output).await,
+                false => restore::cluster(&config, &backup, &with, printing.output).await,
+            }
         }
         BackupCommand::Hash { target } => hash(&target).await,
     }
@@ -84,7 +85,7 @@ async fn create(target: &Target, file: &Path, to: &[String]) -> Result<()> {
 
 /// What a backup holds, for programs and people.
 #[derive(Debug, Serialize)]
-struct BackupContents {
+pub(super) struct BackupContents {
     /// Whose it is, and when it was taken.
     node: String,
     site: String,
@@ -96,7 +97,7 @@ struct BackupContents {
 }
 
 impl BackupContents {
-    fn new(about: &BackupScope, packed: &PackedState) -> Result<Self> {
+    pub(super) fn new(about: &BackupScope, packed: &PackedState) -> Result<Self> {
         Ok(Self {
             node: about.node.clone(),
             site: about.site.clone(),
@@ -208,7 +209,7 @@ async fn next_part(
 }
 
 /// Reads all of it; returns whose it is and what was agreed.
-async fn check(file: &Path, key: &Path) -> Result<(BackupScope, PackedState)> {
+pub(super) async fn check(file: &Path, key: &Path) -> Result<(BackupScope, PackedState)> {
     let mut opened = DecryptedBackup::new(file, key).await?;
     let (about, state) = read_all(&mut opened.parts).await?;
     opened.age.ended().await?;
@@ -230,78 +231,18 @@ async fn read_all(
     Ok((about.map(|about| BackupScope { sounds, ..about }), state))
 }
 
-async fn verify(file: &Path, key: &Path, output: Output) -> Result<()> {
-    let (about, packed) = check(file, key).await?;
-    let minutes = clock_and_random::wall().0.saturating_sub(about.taken_ms) / 60_000;
-    show(output, &BackupContents::new(&about, &packed)?, |holds| {
-        format!(
-            "完好 / ok: {} ({}), {minutes} 分钟前 / minutes ago, weir {}\n{holds}",
-            holds.node, holds.site, holds.version
-        )
-    })
-}
-
-/// Who a node is from now on, and the state that it begins with.
-#[derive(Debug, Serialize)]
-struct Restored {
-    node: u64,
-    state: String,
-}
-
-async fn restore(config: &Config, file: &Path, key: &Path, output: Output) -> Result<()> {
-    let folder = DataFolder::new(&config.data);
-    folder.must_be_unused()?;
-    let (_, packed) = check(file, key).await?;
-    let site = spelt(&packed.state.directory, config.site.clone());
-    let config = &Config { site, ..config.clone() };
-    let hash = packed.state.hash()?;
-    let cluster = packed.state.cluster.clone().context(
-        "备份来自尚未建立的集群 / the backup is of a cluster that was never founded; use another one",
-    )?;
-    let disk = RocksDisk::open(&folder.store())?;
-    let newest = lay_parts(config, DecryptedBackup::new(file, key).await?, &disk).await?;
-    let key = Identity::create_key()?;
-    let only = Candidate {
-        name: config.name.clone(),
-        site: config.site.clone(),
-        role: MemberRole::Voter,
-        addresses: config.advertised(),
-        public_key: key.public().to_spki_der(),
-        satellite: false,
-    };
-    let node = packed.lay::<Runtime, _>(&disk, only, newest).await?.context("no cluster")?;
-    let (ca, identity) = identify(config, (cluster.id, node), key)?;
-    ca.save(&folder.ca())?;
-    identity.save(&folder.identity())?;
-    folder.save(&SavedMembership {
-        cluster: cluster.id.to_string(),
-        node: node.0,
-        profile: cluster.profile,
-        founder: false,
-        members: Vec::new(),
-    })?;
-    show(output, &Restored { node: node.0, state: hash.to_string() }, |_| {
-        format!(
-            "已恢复，本节点为 {node}；请启动它（systemctl start weir，或 weir run），其他节点须清空数据目录后重新\
-             加入 / restored, this node is {node}; now start it (systemctl start weir, or weir \
-             run); other nodes join anew, from empty data folders\nstate {hash}"
-        )
-    })
-}
-
 /// Journals and sounds; the state comes last, when it is known what journals say.
-async fn lay_parts(
-    config: &Config,
-    mut opened: DecryptedBackup,
+pub(super) async fn lay_parts(
+    (file, key): (&Path, &Path),
+    sounds: PathBuf,
     disk: &RocksDisk,
 ) -> Result<Newest> {
-    let library = HashedBlobs::open(config.sounds(), LIBRARY_BYTES).await?;
+    let mut opened = DecryptedBackup::new(file, key).await?;
+    let library = HashedBlobs::open(sounds, LIBRARY_BYTES).await?;
     let mut newest = Newest::default();
     while let Some((name, bytes)) = next_part(&mut opened.parts).await? {
         if name.starts_with(JOURNAL) {
-            let these = site::lay(disk, journal_file::read(&bytes)?).await?;
-            newest.node = newest.node.max(these.node);
-            newest.seen = newest.seen.max(these.seen);
+            newest = newest.and(site::lay(disk, journal_file::read(&bytes)?).await?);
         } else if name.starts_with(SOUND) {
             library.put(bytes.into()).await?;
         }
@@ -318,6 +259,7 @@ mod tests {
 
     use super::*;
     use crate::api::Problem;
+    use crate::cli::Output;
     use crate::cli::target::Asking;
 
     /// What is written of a node with two sounds, when `second` is said of the other one.

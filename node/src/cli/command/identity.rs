@@ -152,8 +152,17 @@ pub(super) async fn join(
     role: MemberRole,
     output: Output,
 ) -> Result<()> {
-    let folder = DataFolder::new(&config.data);
-    folder.must_be_empty()?;
+    DataFolder::new(&config.data).must_be_empty()?;
+    let (identity, saved) = be_admitted(config, token, role).await?;
+    settle(config, (&identity, &saved), output).await
+}
+
+/// Asks the cluster for a membership, and writes nothing.
+pub(super) async fn be_admitted(
+    config: &Config,
+    token: &str,
+    role: MemberRole,
+) -> Result<(Identity, SavedMembership)> {
     let parsed: Token = token.trim().parse().map_err(|error| BadToken { error })?;
     must_be_reached(config, &parsed)?;
     let key = Identity::create_key()?;
@@ -184,20 +193,31 @@ pub(super) async fn join(
         ca_der: grant.ca_der,
         key,
     })?;
-    identity.save(&folder.identity())?;
-    folder.save(&SavedMembership {
+    let saved = SavedMembership {
         cluster: grant.cluster.to_string(),
         node: grant.node.0,
         profile: grant.profile,
         founder: false,
         members: grant.members.into_iter().map(Into::into).collect(),
-    })?;
+    };
+    Ok((identity, saved))
+}
+
+/// Writes a membership into a data folder that has none.
+pub(super) async fn settle(
+    config: &Config,
+    (identity, saved): (&Identity, &SavedMembership),
+    output: Output,
+) -> Result<()> {
+    let folder = DataFolder::new(&config.data);
+    identity.save(&folder.identity())?;
+    folder.save(saved)?;
     certify_console(config).await;
-    show(output, &NodeMembership { cluster: grant.cluster.to_string(), node: grant.node.0 }, |_| {
+    show(output, &NodeMembership { cluster: saved.cluster.clone(), node: saved.node }, |_| {
         format!(
             "已加入为 {0}；请启动本节点（systemctl start weir，或 weir run） / joined as {0}; now start this node \
              (systemctl start weir, or weir run)",
-            grant.node
+            saved.node()
         )
     })
 }

@@ -1,7 +1,6 @@
 //! What each command does. A command prints to standard output what was asked
 //! for and nothing else; everything about the way there goes to standard error.
 
-mod age;
 mod alarm;
 mod apply;
 mod backup;
@@ -10,6 +9,7 @@ mod camera;
 mod check;
 mod cluster;
 mod conference;
+mod daily_backup;
 mod directory;
 mod doctor;
 mod duty;
@@ -29,7 +29,9 @@ mod plan;
 mod queue;
 mod recording;
 pub(crate) mod rehearse;
+mod rejoin;
 mod response;
+mod restore;
 mod search;
 mod secret;
 mod sound;
@@ -40,12 +42,15 @@ pub(crate) mod upgrade;
 mod voicemail;
 mod water;
 
+use std::path::Path;
+
 use anyhow::Context;
 use tracing_subscriber::EnvFilter;
+use weir_model::cluster::decision::MemberRole;
 use weir_transport::{CaError, FolderError, IdentityError, KeyError};
 
 use super::client::ClientError;
-use crate::cli::{Args, BoardCommand, Command, ConfigCommand, LinkCommand, TokenCommand};
+use crate::cli::{Args, BoardCommand, Command, ConfigCommand, LinkCommand, Output, TokenCommand};
 use crate::config::Config;
 use crate::host::log_output::LogOutput;
 use crate::host::ownership::Ownership;
@@ -73,6 +78,7 @@ pub(crate) fn exit_code(error: &anyhow::Error) -> u8 {
                 || error.is::<identity::BadToken>()
                 || error.is::<identity::Unreachable>()
                 || error.is::<person::BadPassword>()
+                || error.is::<rejoin::NotRejoined>()
                 || node::is_refusal(error);
             if refused { 3 } else { 1 }
         }
@@ -166,6 +172,20 @@ fn start_logging() {
     tracing_subscriber::fmt().with_env_filter(filter).with_writer(LogOutput::new()).init();
 }
 
+async fn join(
+    file: &Path,
+    (token, role): (&str, MemberRole),
+    keep_data: bool,
+    output: Output,
+) -> anyhow::Result<()> {
+    let config = Config::load(file)?;
+    let _given_back = Ownership::of(&config.data);
+    match keep_data {
+        true => rejoin::run(&config, token, role, output).await,
+        false => identity::join(&config, token, role, output).await,
+    }
+}
+
 async fn ask(command: Command) -> anyhow::Result<()> {
     match command {
         Command::Run { .. } => Ok(()),
@@ -177,10 +197,8 @@ async fn ask(command: Command) -> anyhow::Result<()> {
             let _given_back = Ownership::of(&config.data);
             identity::init(&config, profile.into(), printing.output).await
         }
-        Command::Join { config, token, role, printing } => {
-            let config = Config::load(&config.config)?;
-            let _given_back = Ownership::of(&config.data);
-            identity::join(&config, &token, role.into(), printing.output).await
+        Command::Join { config, token, role, keep_data, printing } => {
+            join(&config.config, (&token, role.into()), keep_data, printing.output).await
         }
         Command::Status { target } => cluster::status(&target).await,
         Command::Doctor { target } => doctor::run(&target).await,

@@ -7,35 +7,32 @@ use std::process::Stdio;
 use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
-use tokio::io::AsyncReadExt;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::process::{Child, ChildStdin, ChildStdout, Command};
 use tokio::time::timeout;
 
 /// How long it may take to end once nothing goes in or comes out.
 const EXIT_TIMEOUT: Duration = Duration::from_secs(60);
+/// How long it may take for bytes that are in memory.
+const FILTER_TIMEOUT: Duration = Duration::from_secs(300);
 /// What it says of an error is a line or two.
 const ERROR_TEXT_BYTES: u64 = 4 << 10;
 
 /// See the module. It ends with this.
-pub(super) struct Age(Child);
+pub(crate) struct Age(Child);
 
 impl Age {
     /// Encrypts to each of `recipients` what is written to the second, into `out`.
-    pub(super) fn encrypting(recipients: &[String], out: File) -> Result<(Self, ChildStdin)> {
-        let mut command = Command::new("age");
-        command.arg("--encrypt");
-        for recipient in recipients {
-            command.args(["--recipient", recipient.trim()]);
-        }
-        let mut age = start(command.stdin(Stdio::piped()).stdout(out))?;
+    pub(crate) fn encrypting(recipients: &[String], out: File) -> Result<(Self, ChildStdin)> {
+        let mut age = start(encrypting_to(recipients).stdin(Stdio::piped()).stdout(out))?;
         let input = age.stdin.take().context("age: stdin")?;
         Ok((Self(age), input))
     }
 
     /// What `file` holds can be read from the second.
-    pub(super) fn decrypting(file: &Path, key: &Path) -> Result<(Self, ChildStdout)> {
-        let mut command = Command::new("age");
-        command.args(["--decrypt", "--identity"]).arg(key).arg("--").arg(file);
+    pub(crate) fn decrypting(file: &Path, key: &Path) -> Result<(Self, ChildStdout)> {
+        let mut command = decrypting_with(key);
+        command.arg("--").arg(file);
         let mut age = start(command.stdin(Stdio::null()).stdout(Stdio::piped()))?;
         let output = age.stdout.take().context("age: stdout")?;
         Ok((Self(age), output))
@@ -45,7 +42,7 @@ impl Age {
     ///
     /// # Errors
     /// When it failed, in its own words.
-    pub(super) async fn ended(&mut self) -> Result<()> {
+    pub(crate) async fn ended(&mut self) -> Result<()> {
         let mut said = String::new();
         let ending = async {
             if let Some(stderr) = self.0.stderr.take() {
@@ -64,6 +61,43 @@ impl Age {
         }
         Ok(())
     }
+}
+
+fn encrypting_to(recipients: &[String]) -> Command {
+    let mut command = Command::new("age");
+    command.arg("--encrypt");
+    for recipient in recipients {
+        command.args(["--recipient", recipient.trim()]);
+    }
+    command
+}
+
+fn decrypting_with(key: &Path) -> Command {
+    let mut command = Command::new("age");
+    command.args(["--decrypt", "--identity"]).arg(key);
+    command
+}
+
+pub(super) async fn encrypt(recipients: &[String], plain: &[u8]) -> Result<Vec<u8>> {
+    filter(encrypting_to(recipients), plain).await
+}
+
+pub(super) async fn decrypt(key: &Path, sealed: &[u8]) -> Result<Vec<u8>> {
+    filter(decrypting_with(key), sealed).await
+}
+
+async fn filter(mut command: Command, bytes: &[u8]) -> Result<Vec<u8>> {
+    let mut age = start(command.stdin(Stdio::piped()).stdout(Stdio::piped()))?;
+    let (mut input, mut output) = age.stdin.take().zip(age.stdout.take()).context("age: pipes")?;
+    let mut out = Vec::new();
+    let write = async move { input.write_all(bytes).await };
+    let both = async { tokio::join!(write, output.read_to_end(&mut out)) };
+    let (written, read) =
+        timeout(FILTER_TIMEOUT, both).await.context("age 没有结束 / age does not end")?;
+    // If it ended early, its own reason says more than the pipe that broke.
+    Age(age).ended().await?;
+    written.and(read)?;
+    Ok(out)
 }
 
 fn start(command: &mut Command) -> Result<Child> {

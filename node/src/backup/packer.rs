@@ -1,0 +1,109 @@
+//! Gathers the chunks of one backup into packs, and passes over those that the destination has.
+
+use std::collections::BTreeSet;
+
+use anyhow::{Result, ensure};
+use tokio::runtime::Runtime;
+use tokio_util::sync::CancellationToken;
+use weir_model::id::Hash;
+
+use super::age;
+use super::destination::Destination;
+use super::format::{BackupIndex, FORMAT, Manifest, Pack, chunk_id};
+
+/// A pack ends with the chunk that takes it beyond this.
+const PACK_BYTES: usize = 16 << 20;
+
+/// Where packs go, and how they are made.
+pub(super) struct PackTarget<'a> {
+    pub(super) destination: &'a Destination,
+    pub(super) public_keys: &'a [String],
+    pub(super) salt: Hash,
+    pub(super) now_ms: u64,
+    pub(super) stop: &'a CancellationToken,
+}
+
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct PackedBytes {
+    pub(super) held: u64,
+    pub(super) copied: u64,
+}
+
+pub(super) struct Packer<'a> {
+    target: PackTarget<'a>,
+    /// For `age`, and its time-outs.
+    runtime: Runtime,
+    packs: Vec<Pack>,
+    /// The chunks in `packs` and in the open pack.
+    stored: BTreeSet<Hash>,
+    used: BTreeSet<Hash>,
+    open: Vec<u8>,
+    open_chunks: Vec<(Hash, u32)>,
+    bytes: PackedBytes,
+}
+
+pub(super) fn must_go_on(stop: &CancellationToken) -> Result<()> {
+    ensure!(!stop.is_cancelled(), "备份已中止 / the backup was stopped");
+    Ok(())
+}
+
+impl<'a> Packer<'a> {
+    /// `packs` lie at the destination, and were found whole.
+    pub(super) fn new(target: PackTarget<'a>, packs: Vec<Pack>) -> Result<Self> {
+        Ok(Self {
+            target,
+            runtime: tokio::runtime::Builder::new_current_thread().enable_all().build()?,
+            stored: packs.iter().flat_map(|pack| &pack.chunks).map(|(id, _)| *id).collect(),
+            packs,
+            used: BTreeSet::new(),
+            open: Vec::new(),
+            open_chunks: Vec::new(),
+            bytes: PackedBytes::default(),
+        })
+    }
+
+    /// Returns the chunk's id.
+    pub(super) fn put(&mut self, chunk: &[u8]) -> Result<Hash> {
+        must_go_on(self.target.stop)?;
+        let id = chunk_id(self.target.salt, chunk);
+        self.bytes.held += chunk.len() as u64;
+        self.used.insert(id);
+        if self.stored.insert(id) {
+            self.open.extend(chunk);
+            self.open_chunks.push((id, chunk.len().try_into()?));
+            self.bytes.copied += chunk.len() as u64;
+        }
+        if self.open.len() >= PACK_BYTES {
+            self.close_pack()?;
+        }
+        Ok(id)
+    }
+
+    /// The chunks that follow go into another pack.
+    pub(super) fn close_pack(&mut self) -> Result<()> {
+        if !self.open_chunks.is_empty() {
+            let (file, chunks) = (self.write(&self.open)?, std::mem::take(&mut self.open_chunks));
+            self.packs.push(Pack { file, made_ms: self.target.now_ms, chunks, used_bytes: 0 });
+            self.open.clear();
+        }
+        Ok(())
+    }
+
+    fn write(&self, plain: &[u8]) -> Result<Hash> {
+        let sealed = self.runtime.block_on(age::encrypt(self.target.public_keys, plain))?;
+        self.target.destination.put_pack(&sealed)
+    }
+
+    pub(super) fn finish(mut self, number: u64, manifest: &Manifest) -> Result<PackedBytes> {
+        self.close_pack()?;
+        let manifest = self.write(&serde_json::to_vec(manifest)?)?;
+        for pack in &mut self.packs {
+            let used = pack.chunks.iter().filter(|(id, _)| self.used.contains(id));
+            pack.used_bytes = used.map(|(_, bytes)| u64::from(*bytes)).sum();
+        }
+        self.packs.retain(|pack| pack.used_bytes > 0);
+        let index = BackupIndex { format: FORMAT, manifest, packs: self.packs };
+        self.target.destination.put_index(number, &index)?;
+        Ok(self.bytes)
+    }
+}
