@@ -9,8 +9,7 @@ const BACKUP_INTERVAL_MS: u64 = 24 * 3_600_000;
 const CLOCK_STEP_MAX_MS: u64 = 3_600_000;
 
 pub(crate) const NOT_SET_UP: &str = "本节点没有每日备份；请在配置文件中写入 [backup]，然后重启节点 / this \
-                                     node makes no daily backup; write [backup] into its file, then \
-                                     restart the node";
+    node makes no daily backup; write [backup] into its file, then restart the node";
 
 /// A backup that was written and read back.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]

@@ -64,6 +64,10 @@ impl BackupJob {
         // Rows change every day and files hardly ever, so they share no pack.
         packer.close_pack()?;
         let mut list = FileList::of(&self.node.data, &self.settings.folder);
+        if rows.is_empty() {
+            // Every journal has a first fact: the node runs without its database.
+            list.unread.push("store".into());
+        }
         let mut files = Vec::new();
         for path in std::mem::take(&mut list.files) {
             match pack_file(&self.node.data.join(&path), &mut packer)? {

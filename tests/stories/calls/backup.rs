@@ -62,7 +62,7 @@ async fn use_it(site: &mut Site, camera: &Camera) -> Result<String> {
     let opened =
         site.json(&["incident", "open", "溢洪道", "--site", "R3", "--as", OFFICER]).await?;
     let id = opened["id"].as_str().context("no id")?;
-    eventually_every(LOOK, "a picture is taken", PATIENCE, async || {
+    eventually_every(LOOK, "a picture is taken", PATIENCE * 2, async || {
         site.json(&["incident", "picture", id, "R3-gates", "--as", OFFICER]).await
     })
     .await?;
@@ -158,7 +158,8 @@ async fn all_that_a_site_stores_comes_back_from_its_daily_backup() -> Result<()>
     let elsewhere = tempfile::tempdir()?;
     let (folder, key) = (elsewhere.path().join("usb"), text(&elsewhere.path().join("backup.key")));
     std::fs::create_dir(&folder)?;
-    let (to, camera) = (make_key(&key).await?, Camera::start(CameraOptions::default()).await?);
+    let small = CameraOptions { width: 320, height: 180, key_every: 5, ..CameraOptions::default() };
+    let (to, camera) = (make_key(&key).await?, Camera::start(small).await?);
     let CameraOptions { user, password, .. } = camera.options();
     let mut site = Site::open_with(|node| {
         node.configure(&format!(

@@ -62,7 +62,7 @@ impl<'a> CheckedBackup<'a> {
 
 /// What came out of a backup.
 #[derive(Debug, Serialize)]
-struct Verified {
+struct VerifiedBackup {
     #[serde(flatten)]
     contents: BackupContents,
     /// Only a daily backup has these.
@@ -91,7 +91,8 @@ pub(super) async fn verify(named: &BackupArgs, scratch: &Path, output: Output) -
     removed.with_context(|| format!("请删除 {0} / remove {0}", data.display()))?;
     let CheckedBackup { about, packed, daily, .. } = backup;
     let (number, files) = daily.map(|daily| (daily.number, daily.file_count())).unzip();
-    let verified = Verified { contents: BackupContents::new(&about, &packed)?, number, files };
+    let verified =
+        VerifiedBackup { contents: BackupContents::new(&about, &packed)?, number, files };
     let minutes = clock_and_random::wall().0.saturating_sub(about.taken_ms) / 60_000;
     let daily = number.zip(files).map(|(number, files)| {
         format!("第 {number} 次备份，{files} 个文件 / backup {number}, {files} files\n")
