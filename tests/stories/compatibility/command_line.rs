@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use anyhow::{Result, ensure};
 use weir_tests::program::weir;
 
-use super::{nothing_lost, text};
+use super::{LEVEL_1, LEVEL_2, Release, nothing_lost};
 
 /// One command, of its help page.
 #[derive(Debug, Default)]
@@ -148,8 +148,8 @@ fn note(notes: &str, name: &str) -> Option<String> {
 }
 
 /// The release's commands, a paragraph each.
-fn commands() -> Result<Vec<Command>> {
-    let pages = text("help.txt")?;
+fn commands(release: Release) -> Result<Vec<Command>> {
+    let pages = release.text("help.txt")?;
     let commands: Vec<_> = pages.split("\n\n").map(Command::read).collect();
     ensure!(commands.len() > 50, "only {} commands in help.txt", commands.len());
     Ok(commands)
@@ -158,7 +158,7 @@ fn commands() -> Result<Vec<Command>> {
 #[tokio::test]
 async fn every_released_command_takes_what_it_took() -> Result<()> {
     let mut lost = Vec::new();
-    for old in commands()? {
+    for old in commands(LEVEL_1)?.into_iter().chain(commands(LEVEL_2)?) {
         let words = old.name.split(' ').skip(1).chain(["-h"]);
         let page = weir(words).await?;
         match page.code {

@@ -17,7 +17,7 @@ use weir_tests::node::DRAIN;
 use weir_tests::program::{Finished, finish, run, weir_binary};
 use weir_tests::wait::{eventually, eventually_every};
 
-use crate::compatibility::released;
+use crate::compatibility::{LEVEL_1, Release};
 
 pub(super) const NODES: [&str; 3] = ["hq1", "rc1", "r3"];
 /// For one question to a node.
@@ -42,11 +42,19 @@ pub(super) struct Opened {
 impl Opened {
     /// Unpacks one set of nodes, `clean` or `killed`, and what else is named.
     pub(super) async fn unpack(set: &'static str, more: &[&str]) -> Result<Self> {
+        Self::unpack_of(LEVEL_1, set, more).await
+    }
+
+    pub(super) async fn unpack_of(
+        release: Release,
+        set: &'static str,
+        more: &[&str],
+    ) -> Result<Self> {
         netns::sweep()?;
         let number = OPENED.fetch_add(1, Ordering::Relaxed);
         let network = Namespace::new(&format!("{set}-{number}"))?;
         let folder = tempfile::Builder::new().prefix("weir-story-").tempdir()?;
-        let archive = released("stored.tar.xz")?;
+        let archive = release.file("stored.tar.xz")?;
         let (archive, into) = (archive.to_string_lossy(), folder.path().to_string_lossy());
         let words = ["-xf", &archive, "-C", &into, set];
         run("tar", [&words[..], more].concat()).await?.ended_with(0)?;

@@ -16,13 +16,14 @@ use weir_tests::browser::Browser;
 use weir_tests::scrape::Metrics;
 
 use super::opened::{NODES, Opened};
-use crate::compatibility::{nothing_lost, openapi, released, shape, text};
+use crate::compatibility::{LEVEL_1, LEVEL_2, Release, nothing_lost, openapi, shape};
 
 /// For one answer.
 const PATIENCE: Duration = Duration::from_secs(30);
 /// Where r3 serves browsers, and metrics.
-const HTTPS: ([u8; 4], u16) = ([127, 0, 0, 1], 22_122);
-const METRICS: ([u8; 4], u16) = ([127, 0, 0, 1], 22_121);
+const LEVEL_1_PORTS: (u16, u16) = (22_122, 22_121);
+const LEVEL_2_PORTS: (u16, u16) = (22_226, 22_225);
+const LOOPBACK: [u8; 4] = [127, 0, 0, 1];
 
 /// A command that the release carried out, and what it gave back.
 struct Asked<'a> {
@@ -90,7 +91,7 @@ async fn methods(api: &Path, path: &str) -> Result<String> {
 
 async fn socket_api(api: &Path) -> Result<Vec<String>> {
     let mut lost = Vec::new();
-    for line in text("socket-api.txt")?.lines() {
+    for line in LEVEL_1.text("socket-api.txt")?.lines() {
         let (old, path) = line.rsplit_once(' ').context("a path without a method")?;
         let known = methods(api, &path.replace(['{', '}'], "")).await?;
         let gone = |method: &&str| !known.split(',').any(|known| known.trim() == *method);
@@ -100,35 +101,52 @@ async fn socket_api(api: &Path) -> Result<Vec<String>> {
 }
 
 /// Names and types of what is scraped.
-async fn metrics() -> Result<Vec<String>> {
-    let told = Metrics::of(METRICS.into()).await?;
-    let old = text("metrics.txt")?;
+async fn metrics(release: Release, port: u16) -> Result<Vec<String>> {
+    let told = Metrics::of((LOOPBACK, port).into()).await?;
+    let old = release.text("metrics.txt")?;
     let gone = old.lines().filter(|line| !told.has(&format!("# TYPE {line}")));
     Ok(gone.map(|line| format!("metric {line} is gone or of another type")).collect())
 }
 
 /// What browsers' programs are told that they may ask.
-async fn described(certificate: &Path) -> Result<Vec<String>> {
-    let browser = Browser::open(HTTPS.into(), certificate)?;
+async fn described(release: Release, port: u16, certificate: &Path) -> Result<Vec<String>> {
+    let browser = Browser::open((LOOPBACK, port).into(), certificate)?;
     let page = browser.ask(Method::GET, "/api/v1/openapi.json", String::new()).await?;
-    let old = serde_json::from_str(&text("openapi.json")?)?;
+    let old = serde_json::from_str(&release.text("openapi.json")?)?;
     Ok(openapi::lost(&old, &serde_json::from_slice(&page.body)?))
+}
+
+/// What no longer answers as the release did.
+async fn ask_all(
+    stored: &mut Opened,
+    release: Release,
+    (https, scraped): (u16, u16),
+) -> Result<Vec<String>> {
+    stored.live_then()?;
+    stored.start(&NODES).await?;
+    stored.settled(&NODES).await?;
+    let (commands, r3) = (release.text("commands.txt")?, stored.nodes().join("r3"));
+    let mut lost = stored.network.block_on(async || {
+        let described = described(release, https, &r3.join("https/cert.pem")).await?;
+        Ok([described, metrics(release, scraped).await?].concat())
+    })?;
+    lost.extend(carry_out(stored, &asked(&commands)?).await?);
+    Ok(lost)
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn whatever_was_asked_of_a_released_node_is_answered() -> Result<()> {
     let mut stored = Opened::unpack("clean", &["export"]).await?;
-    stored.live_then()?;
-    stored.start(&NODES).await?;
-    stored.settled(&NODES).await?;
-    let commands = text("commands.txt")?;
-    let r3 = stored.nodes().join("r3");
-    let mut lost = socket_api(&r3.join("weir.sock")).await?;
-    lost.extend(stored.network.block_on(async || {
-        Ok([described(&r3.join("https/cert.pem")).await?, metrics().await?].concat())
-    })?);
-    lost.extend(carry_out(&stored, &asked(&commands)?).await?);
+    let mut lost = ask_all(&mut stored, LEVEL_1, LEVEL_1_PORTS).await?;
+    lost.extend(socket_api(&stored.nodes().join("r3/weir.sock")).await?);
     nothing_lost("what a node answers", &lost)?;
+    stored.end().await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn whatever_was_asked_of_a_node_of_level_2_is_answered() -> Result<()> {
+    let mut stored = Opened::unpack_of(LEVEL_2, "clean", &[]).await?;
+    nothing_lost("what a node answers", &ask_all(&mut stored, LEVEL_2, LEVEL_2_PORTS).await?)?;
     stored.end().await
 }
 
@@ -137,9 +155,9 @@ async fn whatever_was_asked_of_a_released_node_is_answered() -> Result<()> {
 async fn every_released_setting_is_taken() -> Result<()> {
     let mut stored = Opened::unpack("clean", &[]).await?;
     stored.network.ip(&["address", "add", "10.99.0.11/24", "dev", "lo"])?;
-    std::fs::copy(released("cameras.toml")?, stored.nodes().join("cameras.toml"))?;
+    std::fs::copy(LEVEL_1.file("cameras.toml")?, stored.nodes().join("cameras.toml"))?;
     for file in ["node.toml", "satellite.toml"] {
-        std::fs::copy(released(file)?, stored.nodes().join("every.toml"))?;
+        std::fs::copy(LEVEL_1.file(file)?, stored.nodes().join("every.toml"))?;
         stored.weir(&["init", "-c", "every.toml"]).await?.ended_with(0)?;
         stored.start(&["every"]).await?;
         stored.stop().await?;
