@@ -16,6 +16,7 @@ pub(crate) mod page;
 mod plan;
 mod queue;
 mod recording;
+mod recovery;
 mod talk;
 mod target;
 mod telephone;
@@ -195,6 +196,9 @@ pub(crate) enum Command {
     /// Shifts, the duty log, hand-overs and roll calls / 值班、值班日志、交接班与查岗点名
     #[command(subcommand)]
     Duty(duty::DutyCommand),
+    /// What a site has back after a lost disk / 更换磁盘后的恢复与核实
+    #[command(subcommand)]
+    Recovery(recovery::RecoveryCommand),
     /// Emergency mode of a site / 战时模式
     #[command(subcommand)]
     Emergency(EmergencyCommand),

@@ -24,6 +24,7 @@ mod node;
 mod password;
 mod recordings;
 mod records;
+mod recovery;
 mod rehearsal;
 mod routes;
 mod run_owner;

@@ -32,8 +32,36 @@ use crate::telephony::sites::Sites;
 use crate::telephony::video::NodeVideo;
 use crate::water::Water;
 
+/// [`NodeParts`] behind a proof that they may be shared between threads. Without it the compiler
+/// proves that anew, through every type of the program, for each handler and each future.
+pub(crate) struct Node(NodeParts);
+
+#[expect(unsafe_code, reason = "`Node::new` is the only way to a node, and needs `Send` of it")]
+// SAFETY: see the reason.
+unsafe impl Send for Node {}
+#[expect(unsafe_code, reason = "`Node::new` is the only way to a node, and needs `Sync` of it")]
+// SAFETY: see the reason.
+unsafe impl Sync for Node {}
+
+impl Node {
+    pub(crate) fn new(parts: NodeParts) -> Arc<Self> {
+        fn proven<T: Send + Sync>(parts: T) -> T {
+            parts
+        }
+        Arc::new(Self(proven(parts)))
+    }
+}
+
+impl std::ops::Deref for Node {
+    type Target = NodeParts;
+
+    fn deref(&self) -> &NodeParts {
+        &self.0
+    }
+}
+
 /// What the parts of a running node share.
-pub(crate) struct Node {
+pub(crate) struct NodeParts {
     pub(crate) config: Config,
     pub(crate) belonging: SavedMembership,
     pub(crate) identity: Arc<Identity>,
@@ -72,7 +100,7 @@ pub(crate) struct Node {
     pub(crate) extras: RuntimeState,
 }
 
-impl Node {
+impl NodeParts {
     /// As it is agreed on at this moment.
     pub(crate) fn directory(&self) -> Arc<Directory> {
         self.consensus.view().borrow().state.directory.clone()

@@ -297,6 +297,8 @@ fn record_routes() -> Vec<Route> {
             needs(rights::switch_mode),
             emergency_mode::set,
         ),
+        both(GET, "/api/v1/recovery", Access::SignedIn, api::recovery::show),
+        both(POST, "/api/v1/recovery", Access::SignedIn, api::recovery::confirm),
         https(GET, "/api/v1/supervision", Access::SignedIn, emergency_mode::supervision),
     ]
 }

@@ -10,6 +10,7 @@ use weir_model::cluster::refusal::BilingualText;
 use crate::backup::DailyBackup;
 use crate::host::access_log::AccessLog;
 use crate::membership::budget::Budget;
+use crate::recovery::faults::FailedDisks;
 use crate::rehearsal::Rehearsals;
 
 /// Who may follow at a time: each holds at most half a MiB, a page and what waits for his
@@ -28,6 +29,7 @@ pub(crate) struct RuntimeState {
     pub(crate) backup: Arc<DailyBackup>,
     pub(crate) budget: Arc<Budget>,
     pub(crate) closed: UnavailableListeners,
+    pub(crate) failed_disks: FailedDisks,
     pub(crate) access: AccessLog,
 }
 
@@ -70,6 +72,7 @@ impl RuntimeState {
             backup: Arc::new(backup),
             budget: Arc::default(),
             closed: UnavailableListeners::default(),
+            failed_disks: FailedDisks::default(),
             access,
         }
     }

@@ -25,6 +25,10 @@ fn messages_read_as_they_were_written() {
     check("sound-request", encode::<SoundRequest>, decode);
     check("sound-piece", encode::<SoundPiece>, decode);
     check("record-delivery", encode::<RecordDelivery>, decode);
+    check("disk-failure-report", encode::<crate::recovery::faults::DiskFailureReport>, decode);
+    check("earlier-request", encode::<weir_consensus::site::EarlierRequest>, decode);
+    check("earlier-reply", encode::<weir_consensus::site::EarlierReply>, decode);
+    check("replacement", encode::<weir_consensus::site::Replacement>, decode);
     check("blob-request", encode::<BlobRequest>, decode);
     check("blob-piece", encode::<BlobPiece>, decode);
     check("console-address", encode::<crate::web::other_consoles::ConsoleMessage>, decode);

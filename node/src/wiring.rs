@@ -42,7 +42,9 @@ use crate::membership::{clocks, contact, indirect_liveness};
 use crate::messages::announcer::MessageAnnouncer;
 use crate::messages::courier::MessageCourier;
 use crate::messages::outlets::Outlets;
-use crate::node::Node;
+use crate::node::{Node, NodeParts};
+use crate::recovery::RecoveryTask;
+use crate::recovery::faults::JournalWatch;
 use crate::rehearsal::Rehearsals;
 use crate::runtime_state::{ProposalCounters, RuntimeState};
 use crate::sounds::{staging, voice};
@@ -191,6 +193,7 @@ fn receivers(node: &Node) -> Receivers {
         incident_pictures: node.incident_pictures.clone(),
         console: web::other_consoles::ConsoleUrl::of(&node.config),
         live: node.live.clone(),
+        failed_disks: node.extras.failed_disks.clone(),
         water: node.water.clone(),
         budget: node.extras.budget.clone(),
         pair: node.pair.clone(),
@@ -299,7 +302,7 @@ async fn start(
     let gate = IntentGate::new(me, site.clone(), transport.clone(), consensus.view(), duty.clone());
     let outbox = Outbox::new(gate.clone(), Arc::new(clock_and_random::wall), stop.clone());
     share_journal((me, &site), transport, &consensus, tasks, stop);
-    let node = Arc::new(Node {
+    let node = Node::new(NodeParts {
         extras: extras(&config, (&link, &site), tasks, stop),
         incident_pictures: IncidentPictures::new(&config.data, &sites),
         config,
@@ -369,6 +372,7 @@ async fn take_up(
     node.faxes.start();
     watch_alarms(node, sender, tasks, stop);
     send_messages(node, tasks, stop);
+    recover(node, tasks, stop);
     if node.belonging.founder {
         found(node).await?;
     }
@@ -376,6 +380,25 @@ async fn take_up(
         let _ = node.pair.set(readied.run(pair_parts(node), tasks, stop).await?);
     }
     Ok(())
+}
+
+fn recover(node: &Node, tasks: &TaskTracker, stop: &CancellationToken) {
+    let recovery = RecoveryTask {
+        records: node.records.clone(),
+        sites: node.sites.clone(),
+        messages: node.messages.clone(),
+        faxes: node.faxes.clone(),
+        hotline: node.telephony.as_ref().map(|own| own.hotline.clone()),
+        site: node.site.clone(),
+    };
+    tasks.spawn(stop.clone().run_until_cancelled_owned(recovery.run()));
+    let journal = JournalWatch {
+        records: node.records.clone(),
+        sites: node.sites.clone(),
+        own_site: node.site.view(),
+        failed: node.extras.failed_disks.clone(),
+    };
+    tasks.spawn(stop.clone().run_until_cancelled_owned(journal.run()));
 }
 
 fn send_messages(node: &Node, tasks: &TaskTracker, stop: &CancellationToken) {

@@ -15,6 +15,9 @@
 # accept.sh radio: telephones, the console, radios, short wave and a satellite telephone in talk
 #   groups; priorities, a cut, bridges, group calls, plans and the kit. Meanwhile one channel has
 #   noise for half an hour; NOISE_SECONDS=60 for a try.
+# accept.sh disaster: disks are replaced, filled and restored from backups while functions are in
+#   mid-use; entries are edited and nodes killed.
+#   DEMO_BREAK=NAME     early-cut or send-again; must end in a failure
 # accept.sh hotline: a hundred callers and eight agents at three sites, for ten minutes.
 # accept.sh pair: a site with two nodes, 200 calls, a page and conferences with another site;
 #   the node that serves is frozen, then killed.
@@ -72,12 +75,13 @@ island) filter='test(/^island::/)' kills=5 ;;
 calls) filter='test(/^calls::/) and not test(/^calls::changeover::/)' kills=5 long_calls=1 ;;
 desk) filter='test(/^(desk_day|phone_book)::/)' kills=0 ;;
 water) filter='test(/^(between::water|gauges)::/)' kills=0 ;;
+disaster) filter='test(/disaster|backup|^(survivor|full)::/)' kills=0 ;;
 office) filter='' kills=0 ;;
 upgrade) filter='test(/^upgrade::/)' kills=0 ;;
 pair) filter='test(=pair::wan::a_busy_site_outlives_its_node)' kills=0 ;;
 radio | hotline | faults | floods | soak | speech | main-job) filter='' kills=0 ;;
-*) not_started "没有名为 ${1:-} 的验收，可用：short、timing、cluster、island、calls、office、desk、water、radio、hotline、pair、upgrade、faults、floods、soak、speech、main-job" \
-    "there is no acceptance ${1:-}; there are: short, timing, cluster, island, calls, office, desk, water, radio, hotline, pair, upgrade, faults, floods, soak, speech, main-job" ;;
+*) not_started "没有名为 ${1:-} 的验收，可用：short、timing、cluster、island、calls、office、desk、water、radio、disaster、hotline、pair、upgrade、faults、floods、soak、speech、main-job" \
+    "there is no acceptance ${1:-}; there are: short, timing, cluster, island, calls, office, desk, water, radio, disaster, hotline, pair, upgrade, faults, floods, soak, speech, main-job" ;;
 esac
 
 bash ops/scripts/setup.sh test

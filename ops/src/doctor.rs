@@ -5,12 +5,14 @@ mod backup;
 mod cluster;
 mod finding;
 mod logins;
+mod recovery;
 mod snapshot;
 
 use finding::{error, few, warning};
 
 pub use cluster::{CLOCK_DIFFERENCE_MAX_MS, apart};
 pub use finding::{Code, Finding, Severity};
+pub use recovery::RecoverySnapshot;
 pub use snapshot::{Clock, Device, Disk, LockedOut, Partner, Silent, Site, Snapshot, Voter};
 
 /// A disk is nearly full with less left: so many bytes, or one part in so many.
@@ -22,6 +24,7 @@ pub fn examine(seen: &Snapshot) -> Vec<Finding> {
     let mut found = unable(seen);
     found.extend(node_file(seen));
     found.extend(cluster::examine(seen));
+    found.extend(recovery::examine(&seen.recovery));
     found.extend(devices(seen));
     found.extend(logins::examine(seen));
     found.extend(seen.refused_calls.iter().map(refused));

@@ -15,6 +15,8 @@ pub struct RecordsReading {
     pub alarms_active: u64,
     pub alarms_unacknowledged: u64,
     pub emergency_mode: bool,
+    /// The site's earlier journals are being fetched.
+    pub is_restoring: bool,
     pub duty_officers: u64,
     /// Of its duty room, by whether somebody answered.
     pub roll_calls: Vec<Counted>,
@@ -46,6 +48,8 @@ pub(crate) fn records(registry: &Registry, reading: &RecordsReading) -> promethe
     gauge(registry, "weir_messages_waiting", help, reading.messages_waiting)?;
     let help = "Addressees of messages, by how sending ended at this node.";
     by_word(registry, "weir_messages_total", help, "outcome", &reading.messages)?;
+    let help = "1 while a new node fetches the earlier journals of its site.";
+    gauge(registry, "weir_site_restoring", help, reading.is_restoring.into())?;
     let help = "1 while the site is in emergency mode.";
     gauge(registry, "weir_emergency_mode", help, reading.emergency_mode.into())
 }

@@ -90,6 +90,7 @@ pub(super) struct Driver<D, E> {
     /// The disk did not answer: when it is looked at again.
     pub(super) late: Option<Instant>,
     pub(super) serves: bool,
+    is_rolled_back: bool,
     /// Why facts of other nodes cannot be kept here any more.
     pub(super) keeps_nothing: Option<String>,
     /// The last of others' facts that the disk was asked to keep and did not answer for.
@@ -216,8 +217,9 @@ impl<D: Disk, E: Effects> Driver<D, E> {
         let (reader, alive) = (Reader::new(disk.clone()), LivenessMark::new(disk.clone()));
         let (journal, facts, epoch) = unwritten::open(disk, writer).await?;
         let unrecorded = !journal.disk.takes_writes();
-        let directory = &now.state.directory;
-        let mut home = PlanEngine::replay(site.clone(), node, epoch, &facts, directory);
+        let mut home = PlanEngine::new(site.clone(), node, epoch);
+        home.keep_plans(&facts, &now.state);
+        let mut home = home.replayed(&facts, &now.state.directory);
         if let Some(at) = alive.last(wall()).await.map_err(JournalError::from)? {
             home.seen_at(at);
         }
@@ -255,6 +257,7 @@ impl<D: Disk, E: Effects> Driver<D, E> {
             unrecorded,
             late: None,
             serves,
+            is_rolled_back: false,
             keeps_nothing: None,
             doubted: None,
             sounds,
@@ -350,11 +353,8 @@ impl<D: Disk, E: Effects> Driver<D, E> {
                 self.serves = false;
                 self.end_calls(&ResumedCalls::default(), &CallEnd::HandedOver).await;
             }
-            SiteInput::Record { event, about, answer } => {
-                let before = self.journal.head().id;
-                self.record_about(vec![FactBody::Record(event)], about).await;
-                let written = Some(self.journal.head().id).filter(|id| *id != before);
-                let _ = answer.send(written);
+            SiteInput::Record { event, about, has_happened, answer } => {
+                let _ = answer.send(self.record_event(event, about, has_happened).await);
             }
             SiteInput::Note { who, text, answer } => {
                 self.record(vec![FactBody::DutyNote { who, text }]).await;
@@ -475,7 +475,8 @@ impl<D: Disk, E: Effects> Driver<D, E> {
     }
 
     fn report(&self, key: weir_model::journal::EffectKey) -> EffectReport {
-        EffectReport { mail: self.mail.clone(), key, epoch: self.home.epoch() }
+        let was_asked_for = self.home.was_asked_for(&key);
+        EffectReport { mail: self.mail.clone(), key, epoch: self.home.epoch(), was_asked_for }
     }
 
     pub(super) fn fold_sounds(&mut self, fact: &Fact) {
@@ -491,6 +492,7 @@ impl<D: Disk, E: Effects> Driver<D, E> {
             return;
         }
         tracing::error!(known = %known.id, own = %own, "this journal was rolled back / 日志曾被回退");
+        self.is_rolled_back = true;
         let writer = Writer {
             node: self.settings.node,
             site: self.settings.site.clone(),
@@ -512,7 +514,7 @@ impl<D: Disk, E: Effects> Driver<D, E> {
 
     fn publish(&self) {
         let mut view = shown(&self.home, &self.merge, &self.journal, self.unrecorded);
-        view.serves = self.serves;
+        (view.serves, view.is_rolled_back) = (self.serves, self.is_rolled_back);
         view.sounds.clone_from(&self.sounds);
         self.view.send_replace(Arc::new(view));
     }

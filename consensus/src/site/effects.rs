@@ -16,6 +16,8 @@ pub struct EffectReport {
     pub(super) mail: mpsc::Sender<SiteInput>,
     pub(super) key: EffectKey,
     pub(super) epoch: u64,
+    /// A person asked for this attempt, and not the plan.
+    pub was_asked_for: bool,
 }
 
 impl EffectReport {
@@ -25,7 +27,7 @@ impl EffectReport {
 
     /// Says how it ended. Without a report the effect stays unknown.
     pub async fn ended(self, result: EffectResult, proof: Proof) {
-        let Self { mail, key, epoch } = self;
+        let Self { mail, key, epoch, .. } = self;
         // A site that has stopped finds the effect without an outcome when it
         // comes back, and treats it as unknown.
         let _ = mail.send(SiteInput::Outcome { key, epoch, result, proof }).await;

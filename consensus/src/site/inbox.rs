@@ -88,7 +88,9 @@ pub(super) enum SiteInput {
     Record {
         event: RecordEvent,
         about: Option<About>,
-        answer: oneshot::Sender<Option<FactId>>,
+        /// Otherwise a journal that has failed refuses it.
+        has_happened: bool,
+        answer: oneshot::Sender<Result<FactId, super::RecordError>>,
     },
     /// A line that a person writes.
     Note {

@@ -14,6 +14,7 @@ use weir_model::journal::{
     NewFact, WrittenFact, verify, verify_newest,
 };
 
+use super::replacement::Replacement;
 use super::unwritten_facts::UnwrittenFacts;
 use crate::disk::{Batch, Disk, Family, Limit, Pair};
 
@@ -126,6 +127,9 @@ impl<D: Disk> Journal<D> {
         journal.sync(&written).await?;
         let mut told = Batch::default();
         told.delete(Family::Journal, ANEW);
+        if before == 0 {
+            Replacement::begin(&journal.disk, (writer.node, writer.at), &mut told).await?;
+        }
         journal.disk.write(told).await?;
         facts.extend(written.into_iter().map(|one| one.fact));
         Ok((journal, facts))

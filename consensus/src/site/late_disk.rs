@@ -7,10 +7,11 @@ use std::time::Duration;
 use tokio::time::{Instant, timeout};
 use weir_model::format::SEALED_LEVEL;
 use weir_model::id::ConversationId;
-use weir_model::journal::{About, FactBody, NewFact};
+use weir_model::journal::{About, FactBody, FactId, NewFact, RecordEvent};
 
 use super::driver::Driver;
 use super::effects::Effects;
+use super::records::RecordError;
 use crate::disk::Disk;
 
 const LATE_DISK_POLL_INTERVAL: Duration = Duration::from_millis(100);
@@ -85,6 +86,21 @@ impl<D: Disk, E: Effects> Driver<D, E> {
                 self.is_late();
             }
         }
+    }
+
+    /// What a person asks for is refused by a journal that has failed, so that the answer is true.
+    pub(super) async fn record_event(
+        &mut self,
+        event: RecordEvent,
+        about: Option<About>,
+        has_happened: bool,
+    ) -> Result<FactId, RecordError> {
+        if self.unrecorded && !has_happened {
+            return Err(RecordError::Unrecorded);
+        }
+        let before = self.journal.head().id;
+        self.record_about(vec![FactBody::Record(event)], about).await;
+        Some(self.journal.head().id).filter(|id| *id != before).ok_or(RecordError::Deferred)
     }
 
     pub(super) fn waits(&self) -> bool {

@@ -80,6 +80,7 @@ impl<D: Disk, E: Effects> Driver<D, E> {
 
     async fn inherit(&mut self, partner: NodeId, silent: Option<Duration>, facts: &[Fact]) {
         let directory = self.directory();
+        self.home.keep_plans(facts, &self.agreed.borrow().state);
         let wall = (self.settings.wall)();
         let inherited = self.home.inherits(partner, facts, &directory, wall);
         tracing::info!(%partner, facts = inherited.len(), "taking over / 接替");

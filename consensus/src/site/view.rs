@@ -26,6 +26,8 @@ pub struct SiteView {
     pub unrecorded: bool,
     /// Whether this node carries out what the site is told. Its other node may.
     pub serves: bool,
+    /// Since this node started, others were found to have more of its journal than it has.
+    pub is_rolled_back: bool,
     /// Names under which two histories are known.
     pub forks: Vec<FactId>,
     /// The newest facts of everyone, in the order of all.
@@ -56,6 +58,7 @@ pub(super) fn shown<D: Disk>(
         head,
         unrecorded,
         serves: true,
+        is_rolled_back: false,
         forks: merge.forks().keys().copied().collect(),
         facts: facts.into(),
         sounds: BTreeMap::new(),

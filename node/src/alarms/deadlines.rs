@@ -113,7 +113,11 @@ impl DeadlineWatch {
                 due.extend(self.of_ended(id, &self.records.get(id).await?, &directory));
             }
         }
+        let recovery = self.records.recovery();
         for (id, order) in orders {
+            if recovery.restoring.is_some() && self.records.is_unknown::<GateOrder>(id).await? {
+                continue;
+            }
             self.compare((id, &order), &directory, now).await;
             due.extend(self.of_order((id, &order), &directory, now));
         }
@@ -132,6 +136,8 @@ impl DeadlineWatch {
                 self.records.clear(*id).await;
             }
         }
+        // The end of an earlier alarm may still be on its way from another node.
+        due.retain(|(_, since)| recovery.restoring.is_none_or(|began| *since >= began));
         for (alarm, since) in due {
             // The same at the site's other node and after a restart; newer ones sort first.
             let hash = Hash::of(&[self.sites.own.as_str().as_bytes(), alarm.cause.key.as_bytes()]);

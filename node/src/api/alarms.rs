@@ -18,6 +18,7 @@ use weir_model::id::{CameraId, PersonId, PlanId, RecordId, StationId, WallMs};
 use super::Problem;
 use super::decision::{Shared, author};
 use super::duty_log::limited;
+use super::journal_search::readable_sites;
 use super::shifts::may_command;
 use crate::clock_and_random;
 use crate::duty::lost_sites::{CUT_OFF, SITE_LOST};
@@ -169,8 +170,20 @@ pub(crate) fn shown(node: &Node) -> AlarmsAnswer {
     AlarmsAnswer { alarms: all.filter(concerns).collect() }
 }
 
-pub(crate) async fn list(State(node): Shared) -> Json<AlarmsAnswer> {
-    Json(shown(&node))
+/// An alarm about a message quotes it, so it is for those who may read that site's journal.
+pub(crate) async fn list(
+    State(node): Shared,
+    headers: HeaderMap,
+) -> Result<Json<AlarmsAnswer>, Problem> {
+    let (readable, mut all) =
+        (readable_sites(&node, author(&node, &headers)?.person.as_ref()), shown(&node));
+    let may_read = |site: &str| {
+        readable.as_ref().is_ok_and(|sites| {
+            sites.is_empty() || sites.iter().any(|readable| readable.as_str() == site)
+        })
+    };
+    all.alarms.retain(|one| one.more.message.is_none() || may_read(&one.site));
+    Ok(Json(all))
 }
 
 fn unknown() -> Problem {
@@ -258,7 +271,7 @@ pub(crate) async fn set_input(
                 cause: AlarmCause { key, level, plan, cameras, ..AlarmCause::default() },
             };
             if !node.records.raise_with(Records::new_alarm_id(), alarm, &directory).await {
-                return Err(RecordError::Unrecorded.into());
+                return Err(RecordError::Deferred.into());
             }
         }
         _ => {}
@@ -271,9 +284,10 @@ impl From<RecordError> for Problem {
         match error {
             RecordError::NotUpgraded => Self::not_upgraded(error.to_string()),
             RecordError::Busy(_) => Self::busy(error.to_string()),
-            RecordError::Unrecorded | RecordError::Disk(_) | RecordError::Journal(_) => {
-                Self::internal(error.to_string())
-            }
+            RecordError::Unrecorded
+            | RecordError::Deferred
+            | RecordError::Disk(_)
+            | RecordError::Journal(_) => Self::internal(error.to_string()),
         }
     }
 }

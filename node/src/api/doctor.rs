@@ -28,6 +28,7 @@ use crate::failover::Pairing;
 use crate::membership::clocks;
 use crate::membership::indirect_liveness::ReportedState;
 use crate::node::Node;
+use crate::recovery::faults::identity_shared;
 use crate::telephony;
 
 /// By then a node has reached whoever can be reached.
@@ -45,7 +46,8 @@ pub(crate) async fn findings(State(node): Shared) -> Json<Vec<Finding>> {
     };
     let (disk, unanswered, sms_gateway, (file_faults, secret_files)) =
         tokio::join!(disk(&node), unanswered(&node), sms_gateway(&node), files);
-    let seen = snapshot(&node);
+    let mut seen = snapshot(&node);
+    seen.recovery.unknown = node.records.unknown().await.map_or(0, |all| all.len());
     let looked = Snapshot { disk, unanswered, sms_gateway, file_faults, secret_files, ..seen };
     Json(examine(&looked))
 }
@@ -76,6 +78,7 @@ fn snapshot(node: &Node) -> Snapshot {
         stopped: status.stopped,
         drained: node.sites.drain.is_on(),
         unrecorded,
+        recovery: recovery(node, agreed),
         rtt_max_ms: match node.belonging.profile {
             Profile::Lan => 20,
             Profile::Wan => 100,
@@ -103,6 +106,31 @@ fn snapshot(node: &Node) -> Snapshot {
         file_faults: Vec::new(),
         secret_files: Vec::new(),
         uplink: node.extras.budget.today(),
+    }
+}
+
+fn recovery(node: &Node, agreed: &Agreed) -> weir_ops::doctor::RecoverySnapshot {
+    let (status, view) = (node.records.recovery(), node.site.view().borrow().clone());
+    let mut shared: Vec<_> = view.forks.iter().map(|fork| fork.node).collect();
+    shared.dedup();
+    let forked = shared.iter().filter_map(|id| agreed.members.get(id)).map(|one| {
+        let name = &one.name;
+        (
+            format!(
+                "节点 {name} 的日志有两个版本：可能有两台机器使用同一身份（克隆）；请关停其中一台"
+            ),
+            format!(
+                "the journal of {name} has two histories: two machines may share its identity (a \
+                 clone); stop one of them"
+            ),
+        )
+    });
+    let own = view.is_rolled_back.then(|| identity_shared(node.config.name.as_str()));
+    weir_ops::doctor::RecoverySnapshot {
+        is_restoring: status.restoring.is_some() && !agreed.members.is_empty(),
+        unknown: 0,
+        has_number_suffix: status.record.number_suffix().is_some(),
+        shared_identities: own.map(|one| (one.zh, one.en)).into_iter().chain(forked).collect(),
     }
 }
 

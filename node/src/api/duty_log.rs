@@ -205,13 +205,14 @@ impl DutyRequest<'_> {
         Some((LogChannel::Telephone, named(number)))
     }
 
-    async fn proposed(&self, shift: &SiteShift) -> Result<Vec<ProposedLine>, Problem> {
-        // They are sentences of the journal.
+    /// What a log says stands in the journal too, and has the same readers.
+    fn may_read_log(&self) -> bool {
         let may_read = readable_sites(self.node, self.who.as_ref())
             .is_ok_and(|sites| sites.is_empty() || sites.contains(&self.site));
-        if !may_read && self.writer().is_err() {
-            return Ok(Vec::new());
-        }
+        may_read || self.writer().is_ok()
+    }
+
+    async fn proposed(&self, shift: &SiteShift) -> Result<Vec<ProposedLine>, Problem> {
         let times = shift.planned.starts..=WallMs(shift.planned.ends.0.saturating_sub(1));
         let facts = self.node.search.proposed(&self.site, times, PROPOSED_MAX).await?;
         let lines = facts.into_iter().map(|found| {
@@ -235,17 +236,29 @@ impl DutyRequest<'_> {
     pub(super) async fn detail(&self, shift: &SiteShift) -> Result<Json<ShiftDetail>, Problem> {
         let shift = self.shift_at(shift.planned.starts).await?;
         let next = self.node.records.shift(&self.directory, &self.site, shift.planned.ends).await?;
-        let reports = shift.record.reports.iter();
-        Ok(Json(ShiftDetail {
+        let who_is_there = ShiftDetail {
             of: self.answer(),
             shift: self.line(&shift),
             next: self.line(&next),
+            reports: BTreeMap::new(),
+            entries: Vec::new(),
+            faxes: Vec::new(),
+            proposed: Vec::new(),
+            open: Vec::new(),
+            hand_over: HandOverAnswer { items: None, signatures: Vec::new(), may_sign: Vec::new() },
+        };
+        if !self.may_read_log() {
+            return Ok(Json(who_is_there));
+        }
+        let reports = shift.record.reports.iter();
+        Ok(Json(ShiftDetail {
             reports: reports.map(|(topic, (_, text))| (*topic, self.written(text))).collect(),
             entries: self.entries(&shift),
             faxes: self.faxes_of(&shift.planned).await?,
             proposed: self.proposed(&shift).await?,
             open: self.open_items().await?,
             hand_over: self.hand_over(&shift, &next),
+            ..who_is_there
         }))
     }
 }

@@ -5,6 +5,7 @@ use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
+use weir_dispatch::alarm::{Alarm, AlarmCause};
 use weir_dispatch::gate_order::OrderWording;
 use weir_dispatch::response::ResponseDeclaration;
 use weir_dispatch::shift::{HandedItem, OpenItemKind, Shift, ShiftChange, SignerRole};
@@ -84,16 +85,29 @@ impl DutyRequest<'_> {
     fn open_alarms(&self) -> Vec<OpenItem> {
         let alarms = self.node.records.alarms();
         let own = alarms.iter().filter_map(|(id, alarm)| {
-            let text = &alarm.raised.as_ref().filter(|raised| raised.site == self.site)?.text;
-            Some(item(OpenItemKind::Alarm, id, &text.zh, &text.en))
+            Some((id, alarm, alarm.raised.as_ref().filter(|raised| raised.site == self.site)?))
         });
-        own.collect()
+        // Of a station's acknowledged alarms with a colour, the gravest that lasts stands for all.
+        let is_covered = |alarm: &Alarm, cause: &AlarmCause| {
+            let mut lasting = alarms.iter().filter_map(|(_, one)| Some(&one.active()?.cause));
+            alarm.acknowledged.is_some()
+                && cause.station.is_some()
+                && cause.level.is_some()
+                && lasting.any(|one| one.station == cause.station && one.level > cause.level)
+        };
+        own.filter(|(_, alarm, raised)| !is_covered(alarm, &raised.cause))
+            .map(|(id, _, raised)| item(OpenItemKind::Alarm, id, &raised.text.zh, &raised.text.en))
+            .collect()
     }
 
     async fn open_runs(&self) -> Result<Vec<OpenItem>, Problem> {
         let (node, table, mut items) = (self.node, self.node.records.table()?, Vec::new());
         for id in table.open_runs(&self.site).await? {
             let Some(run) = table.run(id).await? else { continue };
+            // A run of a lost node never ends; the recovery lists it.
+            if node.records.recovery().record.doubted_by(RecordId(id.0)).is_some() {
+                continue;
+            }
             let names = (&*self.directory, &*node.sounds.versions, node.config.numbering());
             let plan = Context::new(names, [], &[]).plan(&run.plan, run.version);
             let (zh, en) = (format!("{}正在执行", plan.zh), format!("{} is running", plan.en));

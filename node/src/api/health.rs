@@ -173,6 +173,7 @@ fn records(node: &Node) -> RecordsReading {
         alarms_active: ours().filter(|alarm| alarm.cleared().is_none()).count() as u64,
         alarms_unacknowledged: ours().filter(|alarm| alarm.acknowledged.is_none()).count() as u64,
         emergency_mode: node.records.is_emergency_mode(),
+        is_restoring: node.records.is_restoring(),
         duty_officers: team.officers.len() as u64,
         roll_calls: vec![
             ("answered", load(&node.roll_calls.answered)),

@@ -21,6 +21,7 @@ use weir_model::id::NodeId;
 use weir_model::journal::{Fact, FactId, LONG_NOTE_MAX_BYTES, NOTE_MAX_BYTES};
 
 use super::decision::{Shared, author};
+use super::journal_search::readable_sites;
 use super::{Problem, fact_text};
 use crate::cli::journal_file;
 use crate::node::Node;
@@ -72,7 +73,12 @@ pub(crate) fn answer(fact: &Fact, about: &fact_text::Context<'_>) -> FactAnswer 
     }
 }
 
-pub(crate) async fn tail(State(node): Shared, Query(tail): Query<Tail>) -> Json<Vec<FactAnswer>> {
+pub(crate) async fn tail(
+    State(node): Shared,
+    Query(tail): Query<Tail>,
+    headers: HeaderMap,
+) -> Result<Json<Vec<FactAnswer>>, Problem> {
+    let readable = readable_sites(&node, author(&node, &headers)?.person.as_ref())?;
     let view = node.site.view().borrow().clone();
     let directory = node.consensus.view().borrow().state.directory.clone();
     let about = fact_text::Context::new(
@@ -80,8 +86,9 @@ pub(crate) async fn tail(State(node): Shared, Query(tail): Query<Tail>) -> Json<
         &view.picture.activations,
         &view.facts,
     );
-    let older = view.facts.len().saturating_sub(tail.limit.unwrap_or(50));
-    Json(view.facts.iter().skip(older).map(|fact| answer(fact, &about)).collect())
+    let facts = view.facts.iter().filter(|one| readable.is_empty() || readable.contains(&one.site));
+    let older = facts.clone().count().saturating_sub(tail.limit.unwrap_or(50));
+    Ok(Json(facts.skip(older).map(|fact| answer(fact, &about)).collect()))
 }
 
 #[derive(Debug, Deserialize)]

@@ -159,7 +159,7 @@ pub(super) async fn search_turn() -> Result<SemaphorePermit<'static>, Problem> {
 }
 
 /// The sites whose journals the person may take away. Empty: all.
-pub(super) fn readable_sites(node: &Node, who: Option<&PersonId>) -> Result<Vec<SiteId>, Problem> {
+pub(crate) fn readable_sites(node: &Node, who: Option<&PersonId>) -> Result<Vec<SiteId>, Problem> {
     let (directory, is_open) =
         (node.directory(), node.config.access.allows(Allowed::ExportEveryJournal));
     let Some(who) = who.filter(|_| !is_open) else { return Ok(Vec::new()) };

@@ -430,7 +430,7 @@ async fn stored_runs(node: &Node, mut query: StoredRunsQuery) -> Result<SiteStat
 pub(crate) async fn activations(
     State(node): Shared,
     Query(query): Query<StoredRunsQuery>,
-) -> Result<Json<LocalRuns>, Problem> {
+) -> Result<Json<serde_json::Value>, Problem> {
     let picture = match query.is_empty() {
         true => node.site.view().borrow().picture.clone(),
         false => stored_runs(&node, query).await?,
@@ -450,7 +450,13 @@ pub(crate) async fn activations(
         (run.id.to_string(), RunWords { gone: words.gone, steps: steps.collect() })
     });
     let words = words.collect();
-    Ok(Json(LocalRuns { picture, words }))
+    let runs = LocalRuns { picture, words };
+    let mut answer = serde_json::json!(runs);
+    let shown = answer.get_mut("activations").and_then(serde_json::Value::as_array_mut);
+    for (shown, run) in shown.into_iter().flatten().zip(&runs.picture.activations) {
+        super::drills::mark(&node, run, shown).await;
+    }
+    Ok(Json(answer))
 }
 
 /// What this node knows of every site, from the facts that reached it.

@@ -68,7 +68,7 @@ fn word(state: LineState) -> &'static str {
 }
 
 /// Why a line is down.
-pub(super) fn fault(state: LineState) -> Option<Bilingual> {
+pub(crate) fn fault(state: LineState) -> Option<Bilingual> {
     let LineState::Down(fault) = state else { return None };
     let said = fault.to_string();
     let (zh, en) = said.split_once(" / ").unwrap_or((&said, &said));

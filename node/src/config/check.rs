@@ -154,11 +154,22 @@ fn speech(config: &Config) -> Option<BilingualText> {
     })
 }
 
+fn sms_fault(sms: &super::SmsConfig) -> Option<BilingualText> {
+    let why = match Gateway::open(sms) {
+        Ok(gateway) if !gateway.is_unconfirmed() => return None,
+        Ok(_) => "有 fields 而没有 success，每条短信都会记为未确认；请写明网关成功时的答复 / it has fields and no \
+                  success, so every message stays unconfirmed; say what the gateway answers when \
+                  it takes one"
+            .to_owned(),
+        Err(error) => format!("{error:#}"),
+    };
+    Some(both("[sms]", &why))
+}
+
 /// What a running node can say of its own file.
 pub(crate) fn while_running(config: &Config) -> Vec<BilingualText> {
     let site = config.site_in_file.as_ref().map(|file| other_site(file, &config.site));
-    let sms = config.sms.as_ref().and_then(|sms| Gateway::open(sms).err());
-    let sms = sms.map(|error| both("[sms]", &format!("{error:#}")));
+    let sms = config.sms.as_ref().and_then(sms_fault);
     let rest = tls(config, clock_and_random::wall())
         .into_iter()
         .chain(sms)

@@ -86,8 +86,7 @@ impl Duty {
             sleep(LOOK_INTERVAL).await;
             let changes = Some(self.changes_of(RollCall::KIND));
             if changes != seen
-                && let Ok(table) = self.records.table()
-                && let Ok(read) = table.open::<RollCall>(None, OPEN_MAX).await
+                && let Ok(read) = self.records.open_to_act_on::<RollCall>(OPEN_MAX).await
             {
                 (seen, open) = (changes, read);
                 handled.retain(|(id, _)| open.iter().any(|(open, _)| open == id));
@@ -129,7 +128,8 @@ impl Duty {
         if roll_call.results.contains_key(own) || !self.is_called_by(order) {
             return;
         }
-        let event = if roll_call.ringing.contains(own) {
+        let is_earlier = self.records.recovery().is_earlier(order.at);
+        let event = if roll_call.ringing.contains(own) || is_earlier {
             result(Attendance::Unknown, None, None)
         } else if left_ms > 0
             && self.records.write_for_site(change(RollCallEvent::Ringing), &self.sites).await

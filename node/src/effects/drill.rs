@@ -16,6 +16,7 @@ use weir_dispatch::plan::{EffectAction, EffectOrder};
 use weir_model::directory::Grade;
 use weir_model::journal::{EffectKey, EffectResult, Proof};
 
+use super::readiness::Readiness;
 use super::siren_box::play;
 use crate::clock_and_random;
 
@@ -39,6 +40,7 @@ pub(crate) type Rehearsal = dyn Fn(EffectOrder) -> DrillFuture<PageExtent> + Sen
 pub(crate) struct DrillSink {
     path: PathBuf,
     rehearsal: Box<Rehearsal>,
+    readiness: Readiness,
     running: Mutex<BTreeMap<EffectKey, CancellationToken>>,
     tasks: TaskTracker,
     stop: CancellationToken,
@@ -48,10 +50,11 @@ impl DrillSink {
     pub(crate) fn new(
         path: PathBuf,
         rehearsal: Box<Rehearsal>,
+        readiness: Readiness,
         tasks: TaskTracker,
         stop: CancellationToken,
     ) -> Arc<Self> {
-        Arc::new(Self { path, rehearsal, running: Mutex::default(), tasks, stop })
+        Arc::new(Self { path, rehearsal, readiness, running: Mutex::default(), tasks, stop })
     }
 
     pub(crate) fn begin(self: &Arc<Self>, order: EffectOrder, report: EffectReport) {
@@ -98,6 +101,7 @@ impl DrillSink {
     ) -> std::io::Result<(EffectResult, Proof)> {
         let PageExtent { length, speakers, siren } = (self.rehearsal)(order.clone()).await;
         let ends = Instant::now() + length;
+        self.readiness.note(order, siren).await;
         self.write(order, "begins 开始").await?;
         let mut ended = EffectResult::Done;
         loop {

@@ -10,6 +10,7 @@ pub(crate) mod group_calls;
 mod live_speakers;
 pub(crate) mod people;
 pub(crate) mod planted;
+pub(crate) mod readiness;
 mod recording;
 pub(crate) mod repeats;
 pub(crate) mod siren_box;

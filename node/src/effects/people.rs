@@ -137,9 +137,7 @@ impl People {
         let to = directory.people.get(person).and_then(Person::messaged);
         let Some(Contact::Phone(_)) = to else { return };
         let Some(gateway) = self.gateway.clone() else { return };
-        // Which of the two a later attempt was sent under, its key does not tell.
-        let first = key.attempt == 1;
-        let dedupe = dedupe(key, !first);
+        let (first, dedupe) = (key.attempt == 1, dedupe(key, report.was_asked_for));
         self.tasks.spawn(async move {
             // Without an answer the site goes on by itself.
             match timeout(within, gateway.ask(&dedupe)).await {
@@ -151,7 +149,7 @@ impl People {
                     let why = "the gateway never had it".to_owned();
                     report.ended(EffectResult::Unreachable { why }, Proof::default()).await;
                 }
-                // A later attempt may go by the first one's key as well.
+                // The gateway may still be at work on an earlier attempt.
                 Ok(SmsOutcome::NeverCame) => {}
                 Ok(SmsOutcome::Refused(_) | SmsOutcome::NotTaken(_) | SmsOutcome::Unknown(_))
                 | Err(_) => {}

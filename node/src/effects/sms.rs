@@ -43,6 +43,7 @@ pub(crate) struct Gateway {
     authorization: Option<Arc<str>>,
     format: RequestFormat,
     success: Option<Success>,
+    has_own_fields: bool,
     /// Its answer to the last message, if it did not accept that.
     refused: Arc<Mutex<Option<String>>>,
 }
@@ -87,8 +88,15 @@ impl Gateway {
             authorization: authorization.map(Into::into),
             format,
             success: config.success.as_ref().map(Success::new),
+            has_own_fields: !config.fields.is_empty(),
             refused: Arc::default(),
         })
+    }
+
+    /// Gateways with fields of their own answer errors with a 200 too, so without `success` no
+    /// answer of theirs confirms anything.
+    pub(crate) fn is_unconfirmed(&self) -> bool {
+        self.success.is_none() && self.has_own_fields
     }
 
     /// Whether anybody answers there. Nothing is sent.
@@ -110,7 +118,13 @@ impl Gateway {
         let request = self.format.request(Message { to, text, key }, &self.token);
         let sent = match self.exchange(request).await {
             Ok((status, body)) => {
-                self.without_token(answer::judged(status, body.as_deref(), self.success.as_ref()))
+                let judged = answer::judged(status, body.as_deref(), self.success.as_ref());
+                self.without_token(match judged {
+                    SmsOutcome::Accepted if self.is_unconfirmed() => {
+                        SmsOutcome::Unknown(answer::unconfirmed(body.as_deref()))
+                    }
+                    judged => judged,
+                })
             }
             Err(sent) => sent,
         };

@@ -298,7 +298,7 @@ impl Faxes {
             let changes =
                 Some(table.and_then(|one| one.changes().borrow().get(Fax::KIND).copied()));
             if changes != seen
-                && let Ok(mut open) = self.read_open().await
+                && let Ok(mut open) = self.records.open_to_act_on::<Fax>(OPEN_MAX).await
             {
                 let site = Some(&self.sites.own);
                 open.retain(|(_, fax)| fax.heading.as_ref().map(|one| &one.site) == site);

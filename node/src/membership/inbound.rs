@@ -8,7 +8,7 @@ use weir_consensus::disk::RocksDisk;
 use weir_consensus::live::{LiveRequest, LiveValues};
 use weir_consensus::net::{Pipe, QuicTransport};
 use weir_consensus::series::changes::SeriesRequest;
-use weir_consensus::site::{IntentGate, ShipOpening, SiteRequest};
+use weir_consensus::site::{EarlierRequest, IntentGate, ShipOpening, SiteRequest};
 use weir_media::failover::HandoverMessage;
 use weir_media::intersite::{IntersiteMessage, IntersiteStream};
 use weir_media::talk::TalkMessage;
@@ -28,6 +28,10 @@ use crate::incidents::pictures::{IncidentPictures, StillRequest};
 use crate::recordings::Recordings;
 use crate::recordings::transfer::BlobRequest;
 use crate::records::delivery::{self, RecordDelivery};
+use crate::recovery::{
+    self,
+    faults::{DiskFailureReport, FailedDisks},
+};
 use crate::sounds::staging::SoundRequest;
 use crate::sounds::{Sounds, staging};
 use crate::talk::members::MembersRequest;
@@ -57,6 +61,7 @@ pub(crate) struct Receivers {
     pub(crate) faxes: Faxes,
     pub(crate) incident_pictures: Arc<IncidentPictures>,
     pub(crate) live: LiveValues,
+    pub(crate) failed_disks: FailedDisks,
     pub(crate) water: Arc<Water>,
     pub(crate) budget: Arc<Budget>,
     pub(crate) console: Option<ConsoleUrl>,
@@ -107,6 +112,8 @@ async fn answer_others(node: &Receivers, from: NodeId, body: &Bytes) -> Bytes {
     match body.first().copied() {
         Some(ConsoleMessage::KIND) => other_consoles::answer(node.console.as_ref()),
         Some(SeriesRequest::KIND) => fetching::answer(&node.water, &node.budget, from, body).await,
+        Some(EarlierRequest::KIND) => recovery::answer(&node.recordings.records, from, body).await,
+        Some(DiskFailureReport::KIND) => node.failed_disks.answer(from),
         Some(FaxPdfRequest::KIND) => node.faxes.answer(from, body).await,
         Some(StillRequest::KIND) => node.incident_pictures.answer(from, body).await,
         Some(TalkMessage::KIND | MembersRequest::KIND) => answer_talk(node, from, body).await,

@@ -111,7 +111,8 @@ impl MessageAnnouncer {
             let mut all = self.warnings().await?;
             all.extend(self.responses(&directory).await?);
             all.extend(self.orders(&directory).await?);
-            all.retain(|one| self.is_recent(one.at));
+            let recovery = self.messages.records.recovery();
+            all.retain(|one| self.is_recent(one.at) && !recovery.is_earlier(one.at));
             all.sort_by_key(|one| one.at);
             for one in all {
                 let wants = |recipient: &Recipient| {
@@ -190,6 +191,7 @@ impl MessageAnnouncer {
         let since = back.map_or(raised.at, |back| back.max(raised.at));
         let is_due = raised.site == self.messages.sites.own
             && !self.done.contains(id)
+            && !self.messages.records.recovery().is_earlier(since)
             && is_announced(raised)
             && alarm.shelved(now).is_none()
             && (!is_cleared || raised.cause.level.is_some())

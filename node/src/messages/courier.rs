@@ -18,7 +18,7 @@ use weir_model::record::RecordState;
 
 use super::outlets::{OutletName, Outlets, outlet_name};
 use super::sending::{BatchEnd, Parcel};
-use super::{Messages, wording};
+use super::{MESSAGES_OPEN_MAX, Messages, wording};
 use crate::clock_and_random;
 use crate::records::alarms::NewAlarm;
 
@@ -100,7 +100,8 @@ impl MessageCourier {
         let changes = self.messages.records.table()?.changes();
         let change = Some(changes.borrow().get(OutgoingMessage::KIND).copied().unwrap_or_default());
         if change != self.open.0 {
-            let mut open = self.messages.open().await?;
+            let records = &self.messages.records;
+            let mut open = records.open_to_act_on::<OutgoingMessage>(MESSAGES_OPEN_MAX).await?;
             open.sort_by_key(|(_, message)| message.composed().map(|one| one.at));
             self.open = (change, open.into_iter().map(|(id, one)| (id, Arc::new(one))).collect());
         }

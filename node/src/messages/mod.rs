@@ -97,8 +97,7 @@ impl Messages {
 
     /// The site's other node is sent it too: that may be the one that sends.
     async fn write(&self, change: RecordChange<OutgoingMessage>) -> Result<(), RecordError> {
-        let is_written = self.records.write_for_site(change, &self.sites).await;
-        is_written.then_some(()).ok_or(RecordError::Unrecorded)
+        self.records.try_write_for_site(change, &self.sites).await
     }
 
     /// Synced on return. One that is known already stays as it is.
@@ -145,7 +144,7 @@ impl Messages {
     }
 
     /// Addressees with the same update share a fact.
-    async fn progress(
+    pub(crate) async fn progress(
         &self,
         (id, message): (RecordId, &OutgoingMessage),
         updates: impl IntoIterator<Item = (usize, DeliveryStatus, String)>,

@@ -47,10 +47,20 @@ impl Records {
         change: RecordChange<R>,
         sites: &Sites,
     ) -> bool {
-        if let Err(error) = self.write_as_addressed(change.to([sites.own.clone()])).await {
+        let written = self.try_write_for_site(change, sites).await;
+        if let Err(error) = &written {
             tracing::warn!(kind = R::KIND, %error, "一条记录未能写入 / a record was not written");
-            return false;
         }
+        written.is_ok()
+    }
+
+    /// As [`Self::write_for_site`], with the reason why it was not written.
+    pub(crate) async fn try_write_for_site<R: RecordState>(
+        &self,
+        change: RecordChange<R>,
+        sites: &Sites,
+    ) -> Result<(), RecordError> {
+        self.write_as_addressed(change.to([sites.own.clone()])).await?;
         let delivered = async {
             for partner in sites.others_here() {
                 while deliver_some(self.table()?, sites, partner.id).await? {}
@@ -59,7 +69,7 @@ impl Records {
         };
         // What has not arrived by then is sent again, like every other fact.
         let _ = timeout(PARTNER_TIMEOUT, delivered).await;
-        true
+        Ok(())
     }
 }
 

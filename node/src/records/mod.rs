@@ -4,6 +4,7 @@
 pub(crate) mod alarms;
 pub(crate) mod delivery;
 pub(crate) mod gate_orders;
+pub(crate) mod recovery;
 pub(crate) mod responses;
 pub(crate) mod runs;
 pub(crate) mod sessions;
@@ -20,6 +21,7 @@ use weir_consensus::disk::RocksDisk;
 use weir_consensus::site::{InboxFull, RecordError, RecordTable, Site, open_test};
 use weir_dispatch::alarm::Alarm;
 use weir_dispatch::emergency_mode::{EmergencyMode, EmergencyModeEvent};
+use weir_dispatch::recovery::SiteRecovery;
 use weir_dispatch::roll_call::RollCall;
 use weir_dispatch::shift::Shift;
 use weir_media::recording::Recording;
@@ -78,14 +80,15 @@ pub(crate) struct Records {
     modes: Arc<watch::Sender<EmergencyModes>>,
     /// The site's current shift and the next, by their starts: calls cannot wait for the disk.
     shifts: Arc<watch::Sender<BTreeMap<WallMs, Shift>>>,
+    recovery: Arc<watch::Sender<recovery::RecoveryStatus>>,
     /// As the deadlines were last looked at.
     pub(crate) command: Arc<watch::Sender<OrderAndResponseMetrics>>,
 }
 
 impl Records {
     pub(crate) fn new(own: SiteId) -> Self {
-        let (table, alarms, showing, modes, shifts, command) = Default::default();
-        Self { own, table, alarms, showing, modes, shifts, command }
+        let (table, alarms, showing, modes, shifts, recovery, command) = Default::default();
+        Self { own, table, alarms, showing, modes, shifts, recovery, command }
     }
 
     pub(crate) async fn start(
@@ -109,8 +112,11 @@ impl Records {
             open_test::<weir_dispatch::response::EmergencyResponse>(),
         ];
         let table = RecordTable::new(sites.me, site.clone(), sites.agreed.clone(), &kinds);
+        let search = site.reader().replacement(sites.me).await.ok().flatten();
+        self.set_restoring(search.filter(|one| !one.is_intact).map(|one| one.began));
         // There is one for the node's life.
         let _ = self.table.set(table.clone());
+        self.show_recovery().await;
         self.show_modes().await;
         let directory = sites.agreed.borrow().state.directory.clone();
         self.show_alarms().await;
@@ -141,16 +147,26 @@ impl Records {
         &self,
         change: RecordChange<R>,
     ) -> Result<(), RecordError> {
+        self.append(change, false).await
+    }
+
+    async fn append<R: RecordState>(
+        &self,
+        change: RecordChange<R>,
+        has_happened: bool,
+    ) -> Result<(), RecordError> {
         let RecordChange { record, event, mut header, texts, about } = change;
         self.table()?.require_level(R::level(&event))?;
         header.to.sort();
         header.to.dedup();
-        self.table()?.write(RecordEvent::new::<R>(record, header, &event, texts), about).await
+        let event = RecordEvent::new::<R>(record, header, &event, texts);
+        self.table()?.write(event, about, has_happened).await
     }
 
     /// For what goes on whether or not it is written down.
-    pub(crate) async fn write_or_log<R: RecordState>(&self, change: RecordChange<R>) -> bool {
-        let written = self.write(change).await;
+    pub(crate) async fn write_or_log<R: RecordState>(&self, mut change: RecordChange<R>) -> bool {
+        change.header.to.retain(|site| *site != self.own);
+        let written = self.append(change, true).await;
         if let Err(error) = &written {
             tracing::warn!(kind = R::KIND, %error, "一条记录未能写入 / a record was not written");
         }
@@ -158,11 +174,15 @@ impl Records {
     }
 
     async fn show(self, table: RecordTable<RocksDisk>, stop: CancellationToken) {
-        let (mut changes, mut shown) = (table.changes(), [None; 2]);
+        let (mut changes, mut shown) = (table.changes(), [None; 3]);
         loop {
             let count = |kind| Some(changes.borrow().get(kind).copied());
-            let [alarms, modes] = [Alarm::KIND, EmergencyMode::KIND].map(count);
-            let [alarms_shown, modes_shown] = std::mem::replace(&mut shown, [alarms, modes]);
+            let now = [Alarm::KIND, EmergencyMode::KIND, SiteRecovery::KIND].map(count);
+            let [alarms, modes, recovery] = now;
+            let [alarms_shown, modes_shown, recovery_shown] = std::mem::replace(&mut shown, now);
+            if recovery != recovery_shown {
+                self.show_recovery().await;
+            }
             if alarms != alarms_shown {
                 self.show_alarms().await;
             }
@@ -179,7 +199,8 @@ impl Records {
     async fn show_alarms(&self) {
         let Ok(table) = self.table() else { return };
         let _alone = self.showing.lock().await;
-        if let Ok(open) = table.open(None, ALARMS_MAX).await {
+        if let Ok(mut open) = table.open(None, ALARMS_MAX).await {
+            self.recovery().filter(&mut open, table.node());
             self.alarms.send_replace(Arc::new(open));
         }
     }

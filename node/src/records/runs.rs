@@ -6,6 +6,7 @@ use serde::Deserialize;
 use weir_consensus::site::RecordError;
 use weir_dispatch::plan::ActivationStatus;
 use weir_model::id::{ActivationId, SiteId, WallMs};
+use weir_model::journal::StepState;
 
 use crate::node::Node;
 
@@ -47,7 +48,14 @@ impl StoredRunsQuery {
         for id in ids {
             let Some(run) = table.run(id).await? else { continue };
             let then = node.sounds.versions.plan(&run.plan, run.version);
-            let status = run.status(&then.unwrap_or_else(|| node.directory()));
+            let mut status = run.status(&then.unwrap_or_else(|| node.directory()));
+            // Nobody will ever say what became of the steps of a removed node.
+            if run.facts.first().is_some_and(|fact| node.sites.site_of(fact.id.node).is_none()) {
+                let steps = status.iter_mut().flat_map(|status| &mut status.steps);
+                for step in steps.filter(|step| !step.state.is_over()) {
+                    step.state = StepState::Unknown;
+                }
+            }
             runs.extend(status.map(|status| (run.site, status)));
         }
         runs.sort_by_key(|(_, run)| (run.started, run.id));

@@ -264,6 +264,7 @@ fn kinds(body: &FactBody, about: &Context<'_>) -> Vec<FactKind> {
         FactBody::DutyNote { .. } => FactKind::Note,
         FactBody::Record(event) => match event.record_kind() {
             "alarm" | "emergency_mode" => FactKind::Alarm,
+            "drill" => FactKind::Plan,
             "gate_order" => FactKind::Order,
             "response" | "warning" => FactKind::Response,
             "fax" => FactKind::Fax,

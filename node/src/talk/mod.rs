@@ -132,7 +132,7 @@ impl Talk {
 
     /// Reads the open calls again; where the disk fails they stay as they were.
     async fn refresh(&self) -> Vec<(RecordId, TalkCall)> {
-        let read = async { self.records.table().ok()?.open(None, CALLS_MAX).await.ok() };
+        let read = async { self.records.open_to_act_on(CALLS_MAX).await.ok() };
         let open = read.await.unwrap_or_else(|| self.view().groups.calls.clone());
         self.publish(open.clone());
         open

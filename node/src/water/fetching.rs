@@ -69,7 +69,8 @@ pub(crate) async fn answer(water: &Water, budget: &Budget, from: NodeId, body: &
 /// The nodes in reach that this one fetches from.
 fn sources(water: &Water) -> BTreeSet<NodeId> {
     let (book, directory, sites) = (water.book(), water.directory(), &water.sites);
-    if book.is_empty() {
+    // Earlier readings would raise alarms again whose facts have not come back yet.
+    if book.is_empty() || water.records.is_restoring() {
         return BTreeSet::new();
     }
     let node_of = |site: &SiteId| sites.peer_of(site).filter(|node| sites.is_reachable(*node));

@@ -4,11 +4,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use weir_dispatch::drill::DrillFindings;
 use weir_dispatch::plan::ActivationStatus;
 use weir_model::directory::Grade;
 use weir_model::id::{ActivationId, CallId, PersonId, WallMs};
 use weir_model::intent::Mode;
 use weir_model::journal::{EffectKey, EffectResult, Fact, FactBody, Target};
+use weir_model::record::{RecordEntry, RecordState};
 
 use crate::run_owner::RunOwner;
 
@@ -47,6 +49,7 @@ pub(crate) struct AttemptTimes {
     /// Who took charge of a run that reached too few.
     pub(crate) taken: BTreeMap<ActivationId, (PersonId, WallMs)>,
     /// Whom an attempt calls, until it has ended.
+    pub(crate) drills: BTreeMap<ActivationId, DrillFindings>,
     callees: BTreeMap<EffectKey, PersonId>,
 }
 
@@ -73,6 +76,11 @@ impl AttemptTimes {
                     self.acknowledges(at, key, callee);
                 }
             }
+            FactBody::Record(event) if self.drills.len() < ATTEMPTS_MAX => {
+                if let Some(entry) = RecordEntry::read::<DrillFindings>(fact) {
+                    self.drills.entry(ActivationId(event.record.0)).or_default().fold(entry);
+                }
+            }
             FactBody::CallSeen { call, who } => first(&mut self.seen, *call, (who.clone(), at)),
             FactBody::DutyNote { who: Some(who), text } => {
                 if let Some(taken) = RunOwner::read(text) {
@@ -93,6 +101,7 @@ impl AttemptTimes {
 
     /// Forgets attempts of runs that are not among these.
     pub(crate) fn keep(&mut self, runs: &[ActivationStatus]) {
+        self.drills.retain(|id, _| runs.iter().any(|run| run.id == *id));
         if self.attempts.len().max(self.callees.len()) > ATTEMPTS_KEPT_MAX {
             let shown: BTreeSet<ActivationId> = runs.iter().map(|run| run.id).collect();
             self.attempts.retain(|key, _| shown.contains(&key.activation));

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use weir_dispatch::drill::DrillFindings;
 use weir_dispatch::plan::{
     ActivationStatus, CallsStatus, ConferencesStatus, PendingLaunch, SiteStatus,
 };
@@ -33,6 +34,7 @@ pub(crate) struct MirroredSite {
     pub(crate) seen: BTreeMap<CallId, (PersonId, WallMs)>,
     /// Runs, of whatever site, that somebody here took charge of.
     pub(crate) taken: BTreeMap<ActivationId, (PersonId, WallMs)>,
+    pub(crate) drills: BTreeMap<ActivationId, DrillFindings>,
     /// A journal of the site is not here or cannot be read on: there may be more than this.
     pub(crate) stale: bool,
 }
@@ -56,6 +58,7 @@ impl MirroredSite {
             *last = if last.at < new.at { *new } else { *last };
         }
         self.seen.extend(told.seen.iter().map(|(call, by)| (*call, by.clone())));
+        self.drills.extend(told.drills.clone());
         self.taken.extend(told.taken.iter().map(|(run, by)| (*run, by.clone())));
     }
 }

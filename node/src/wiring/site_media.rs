@@ -273,7 +273,9 @@ async fn start_site(
         live: Arc::default(),
     };
     let rehearsal = rehearsal(&devices, consensus.view());
-    let drills = DrillSink::new(config.drill_sink(), rehearsal, tasks.clone(), stop.clone());
+    let readiness = crate::effects::readiness::Readiness::new(people.clone(), &devices);
+    let drills =
+        DrillSink::new(config.drill_sink(), rehearsal, readiness, tasks.clone(), stop.clone());
     let effects = Arc::new(SiteEffects { devices, people, rooms, pulls, group_calls, drills });
     let view = consensus.view();
     Ok(Site::start::<Runtime, _>(settings, disk, view, effects, stop.clone()).await?)

@@ -27,6 +27,7 @@ pub struct Snapshot {
     pub closed: Vec<(String, String)>,
     /// The journal's disk has failed.
     pub unrecorded: bool,
+    pub recovery: super::RecoverySnapshot,
     /// Longest round trip between voters that the cluster's timing allows.
     pub rtt_max_ms: u64,
     pub voters: Vec<Voter>,

@@ -31,6 +31,9 @@ pub struct OrderTerms {
     pub to: SiteId,
     pub kind: GateOrderKind,
     pub execute_at: WallMs,
+    /// 立即: a draft whose time is that of its signature. It came with format level 3.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_immediate: bool,
     pub figures: OrderFigures,
     /// Whose readings it is compared with.
     pub station: Option<StationId>,

@@ -34,6 +34,7 @@ fn terms(outflow: i64) -> OrderTerms {
         to: "R3".parse().unwrap(),
         kind: GateOrderKind::Release,
         execute_at: WallMs(1_000_000),
+        is_immediate: false,
         figures: OrderFigures { outflow: Some(amount(outflow)), ..OrderFigures::default() },
         station: None,
         needs_warning: false,

@@ -139,10 +139,11 @@ impl Activation {
     pub(super) fn end(&mut self, how: &ActivationEnd, at: WallMs, now: Mono) {
         let left = match how {
             ActivationEnd::Aborted { .. } => StepState::Vetoed,
-            ActivationEnd::Superseded { .. } | ActivationEnd::PlanGone => StepState::Superseded,
-            ActivationEnd::Completed | ActivationEnd::Declined | ActivationEnd::Unanswered => {
-                StepState::Skipped
-            }
+            ActivationEnd::Superseded { .. } => StepState::Superseded,
+            ActivationEnd::Completed
+            | ActivationEnd::Declined
+            | ActivationEnd::Unanswered
+            | ActivationEnd::PlanGone => StepState::Skipped,
         };
         for step in &mut self.steps {
             step.close(left, now);

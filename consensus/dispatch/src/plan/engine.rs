@@ -37,6 +37,8 @@ pub struct PlanEngine {
     pub(super) epoch: u64,
     pub(super) intents: BTreeMap<IntentId, StoredIntent>,
     pub(super) activations: BTreeMap<ActivationId, Activation>,
+    /// Plans that runs began with and that the directory has no longer, by their versions.
+    pub(super) earlier_plans: BTreeMap<weir_model::id::Hash, weir_model::directory::Plan>,
     pub(super) calls: CallLog,
     pub(super) conferences: ConferenceLog,
     /// Called first, where a roster has them.
@@ -69,6 +71,7 @@ impl PlanEngine {
             epoch,
             intents: BTreeMap::new(),
             activations: BTreeMap::new(),
+            earlier_plans: BTreeMap::new(),
             calls: CallLog::default(),
             conferences: ConferenceLog::default(),
             on_duty: DutyTeam::default(),

@@ -205,7 +205,8 @@ impl PlanEngine {
             return;
         };
         let held = directory.plan_hash(plan).ok().flatten() == Some(*version);
-        let held: Option<&Plan> = directory.plans.get(plan).filter(|_| held);
+        let held: Option<&Plan> =
+            directory.plans.get(plan).filter(|_| held).or(self.earlier_plans.get(version));
         let first = agreed.and_then(|first| {
             let who = self.intents.get(&first)?.intent.who.clone();
             Some(Launch { intent: first, who })

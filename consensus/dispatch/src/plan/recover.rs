@@ -3,6 +3,7 @@
 //! evacuation page is then repeated once if its window is still open, and
 //! nothing else is done again.
 
+use weir_model::cluster::State;
 use weir_model::directory::{Directory, StepKind};
 use weir_model::id::{IntentId, NodeId, SiteId, WallMs};
 use weir_model::journal::{EffectKey, EffectResult, Fact, FactBody, Proof, Target};
@@ -34,7 +35,27 @@ impl PlanEngine {
         facts: impl IntoIterator<Item = &'a Fact>,
         directory: &Directory,
     ) -> Self {
-        let mut home = Self { life: TimeBase::Replayed, ..Self::new(site, node, epoch) };
+        Self::new(site, node, epoch).replayed(facts, directory)
+    }
+
+    /// Looks up, in the directory's history, the plans of these facts' runs that have been edited
+    /// or removed since. A run then goes on as it began.
+    pub fn keep_plans(&mut self, facts: &[Fact], agreed: &State) {
+        let version = |fact: &Fact| match &fact.body.inherited().as_ref().unwrap_or(fact).body {
+            FactBody::ActivationStarted { plan, version, .. } => Some((*version, plan.clone())),
+            _ => None,
+        };
+        self.earlier_plans.extend(agreed.earlier_plans(facts.iter().filter_map(version).collect()));
+    }
+
+    /// As [`Self::replay`], for a machine that has taken nothing in yet.
+    #[must_use]
+    pub fn replayed<'a>(
+        self,
+        facts: impl IntoIterator<Item = &'a Fact>,
+        directory: &Directory,
+    ) -> Self {
+        let (node, mut home) = (self.node, Self { life: TimeBase::Replayed, ..self });
         for fact in facts.into_iter().filter(|fact| fact.id.node == node) {
             home.fold_call(fact.at, &fact.body);
             home.read(fact, directory);

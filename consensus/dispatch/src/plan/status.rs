@@ -109,6 +109,16 @@ impl PlanEngine {
         self.activations.get(activation).map(|run| run.mode)
     }
 
+    /// Whether a person asked for an attempt. Such a message has a key of its own at the gateway.
+    pub fn was_asked_for(&self, key: &weir_model::journal::EffectKey) -> bool {
+        let steps = self.activations.get(&key.activation).into_iter().flat_map(|run| &run.steps);
+        let target =
+            steps.filter(|step| step.id == key.step).find_map(|step| step.targets.get(&key.target));
+        let mut attempts = target.into_iter().flat_map(|target| &target.log);
+        attempts
+            .any(|one| one.attempt == key.attempt && matches!(one.why, AttemptReason::Person(_)))
+    }
+
     pub fn site_status(&self) -> SiteStatus {
         let mut activations: Vec<_> = self.activations.values().map(activation).collect();
         activations.sort_by_key(|run| (run.started, run.id));

@@ -11,8 +11,8 @@ use super::apply::Touched;
 use super::decision::Proposal;
 use super::state::State;
 use crate::codec;
-use crate::directory::{ChangeSet, Directory, EntryEdit, Record, RecordRef};
-use crate::id::{NodeId, PersonId, WallMs};
+use crate::directory::{ChangeSet, Directory, EntryEdit, Plan, Record, RecordRef};
+use crate::id::{Hash, NodeId, PersonId, PlanId, WallMs};
 
 /// The newest revisions are kept, as far as they fit both limits.
 pub const REVISIONS_MAX: usize = 1_000;
@@ -114,6 +114,26 @@ impl State {
             self.history.step_back(&mut directory)?;
         }
         (directory.version == version).then_some(directory)
+    }
+
+    /// Of these versions of plans, those that only the history still has.
+    pub fn earlier_plans(&self, mut wanted: BTreeMap<Hash, PlanId>) -> BTreeMap<Hash, Plan> {
+        let is_in = |directory: &Directory, version: &Hash, plan: &PlanId| {
+            directory.plan_hash(plan).ok().flatten() == Some(*version)
+        };
+        wanted.retain(|version, plan| !is_in(&self.directory, version, plan));
+        let mut found = BTreeMap::new();
+        if wanted.is_empty() {
+            return found;
+        }
+        let mut directory = Directory::clone(&self.directory);
+        while !wanted.is_empty() && self.history.step_back(&mut directory).is_some() {
+            let here = wanted.extract_if(.., |version, plan| is_in(&directory, version, plan));
+            for (version, plan) in here {
+                found.extend(directory.plans.get(&plan).map(|plan| (version, plan.clone())));
+            }
+        }
+        found
     }
 
     /// Those up to `version`, the newest first, each with the entries that it changed.

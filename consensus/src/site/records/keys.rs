@@ -32,6 +32,11 @@ pub(super) fn behind(prefix: &[u8]) -> Vec<u8> {
     key
 }
 
+/// The first row of any record's facts, and the first key behind the last.
+pub(super) fn all_facts() -> (Vec<u8>, Vec<u8>) {
+    (FACTS.to_vec(), behind(FACTS))
+}
+
 pub(super) fn facts_of(kind: &str, record: RecordId) -> Vec<u8> {
     [of_kind(FACTS, kind), record.0.to_vec()].concat()
 }

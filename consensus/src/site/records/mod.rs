@@ -1,6 +1,7 @@
 //! Records as a table: the facts of each, a list by time, and those that are open. It is made from
 //! the journals on this disk and from facts that other nodes deliver, and knows no kind but runs.
 
+mod earlier;
 mod follow;
 mod keys;
 mod runs;
@@ -18,6 +19,7 @@ use weir_model::id::{NodeId, RecordId, WallMs};
 use weir_model::journal::{About, Fact, FactBody, RecordEvent};
 use weir_model::record::RecordState;
 
+pub use earlier::{EarlierError, EarlierReply, EarlierRequest, Keeper};
 pub(super) use follow::Cursors;
 
 use super::driver::Site;
@@ -47,8 +49,17 @@ pub enum RecordError {
     NotUpgraded,
     #[error(transparent)]
     Busy(#[from] InboxFull),
-    #[error("日志无法写入，请检查磁盘 / the journal cannot be written; check the disk")]
+    #[error(
+        "日志无法写入，未作改动；请检查磁盘，并改用电话和纸面记录 / the journal cannot be written, and nothing \
+         was changed; check the disk, and use telephone and paper meanwhile"
+    )]
     Unrecorded,
+    #[error(
+        "日志无法写入，此项尚未生效，但可能在磁盘修复、节点重启后生效；请改用电话和纸面记录，重启后先查看再补录 / the \
+         journal cannot be written. This is not in force, but may be once the disk is mended and \
+         the node restarted; use telephone and paper, and look before you enter it again"
+    )]
+    Deferred,
     #[error("磁盘读写失败（{0}），请检查磁盘 / the disk has failed ({0}); check it")]
     Disk(#[from] io::Error),
     #[error(transparent)]
@@ -92,6 +103,10 @@ impl<D: Disk> RecordTable<D> {
         Self { me, site, agreed, kinds: kinds.into(), writes, changes, read_up_to }
     }
 
+    pub fn node(&self) -> NodeId {
+        self.me
+    }
+
     pub(super) fn reader(&self) -> &Reader<D> {
         self.site.reader()
     }
@@ -122,26 +137,39 @@ impl<D: Disk> RecordTable<D> {
 
     /// Writes a fact into this node's journal. On return it is synced, and the table shows it.
     ///
+    /// `has_happened`: it is true whether or not it is written, so a journal that has failed keeps
+    /// it for the next start.
+    ///
     /// # Errors
     /// Before the upgrade is finished, and when the journal takes no facts.
-    pub async fn write(&self, event: RecordEvent, about: Option<About>) -> Result<(), RecordError> {
+    pub async fn write(
+        &self,
+        event: RecordEvent,
+        about: Option<About>,
+        has_happened: bool,
+    ) -> Result<(), RecordError> {
         self.check_level()?;
         let (answer, written) = oneshot::channel();
-        let input = SiteInput::Record { event, about, answer };
+        let input = SiteInput::Record { event, about, has_happened, answer };
         self.site.mail.try_send(input).map_err(|_| InboxFull)?;
-        let id = written.await.map_err(|_| InboxFull)?.ok_or(RecordError::Unrecorded)?;
+        let id = written.await.map_err(|_| InboxFull)??;
         let (fact, bytes) =
-            self.site.reader().fact_bytes(id).await?.ok_or(RecordError::Unrecorded)?;
+            self.site.reader().fact_bytes(id).await?.ok_or(RecordError::Deferred)?;
         self.take(&fact, bytes).await
     }
 
-    /// A fact that its writer delivers; durable here on return. A node speaks only for itself.
+    /// A fact that a node delivers; durable here on return. A node speaks only for itself, and for
+    /// the removed nodes of its site.
     ///
     /// # Errors
     /// When the disk fails.
     pub async fn receive(&self, from: NodeId, bytes: Vec<u8>) -> Result<(), RecordError> {
-        let site = self.agreed.borrow().state.members.get(&from).map(|one| one.site.clone());
-        let is_theirs = |fact: &Fact| fact.id.node == from && Some(&fact.site) == site.as_ref();
+        let members = self.agreed.borrow().state.members.clone();
+        let is_theirs = |fact: &Fact| {
+            let is_removed = fact.id.node < from && !members.contains_key(&fact.id.node);
+            (fact.id.node == from || is_removed)
+                && members.get(&from).is_some_and(|one| one.site == fact.site)
+        };
         if let Some(fact) = codec::decode::<Fact>(&bytes).ok().filter(is_theirs) {
             self.take(&fact, bytes).await?;
         }
@@ -287,6 +315,34 @@ impl<D: Disk> RecordTable<D> {
             facts.push(UndeliveredFact { key, bytes: bytes.unwrap_or_default() });
         }
         Ok(facts)
+    }
+
+    /// Whether this node has addressed a record to another site, and no node there has taken any
+    /// of it.
+    ///
+    /// # Errors
+    /// When the disk fails.
+    pub async fn is_undelivered(
+        &self,
+        (kind, record): (&str, RecordId),
+        site: &weir_model::id::SiteId,
+    ) -> Result<bool, RecordError> {
+        let members = self.agreed.borrow().state.members.clone();
+        let is_sent = |fact: &Fact| {
+            let is_own = fact.id.node == self.me && fact.site != *site;
+            is_own
+                && matches!(&fact.body, FactBody::Record(event) if event.header().to.contains(site))
+        };
+        let Some(first) = self.facts(kind, record).await?.into_iter().find(is_sent) else {
+            return Ok(false);
+        };
+        for member in members.values().filter(|one| one.site == *site) {
+            let row = self.disk().get(Family::Journal, keys::undelivered(member.id, first.id));
+            if in_time(row).await?.is_none() {
+                return Ok(false);
+            }
+        }
+        Ok(true)
     }
 
     /// Their node has them, or is no member any more.

@@ -10,6 +10,7 @@ mod incidents;
 pub(crate) mod messages;
 mod plans;
 mod records;
+mod recovery;
 pub(crate) mod responses;
 pub(crate) mod talk;
 #[cfg(test)]

@@ -204,7 +204,11 @@ pub(super) fn outcome(
 ) -> BilingualText {
     let (at, nth) = (about.target(&key.target), key.attempt);
     let (seen, how) = (seen(&key.target, proof, about), how(&key.target, result));
+    let is_simulated = about.launched(&key.activation).is_some_and(|(.., of)| of != Mode::Real);
     let told = match (result, seen) {
+        (EffectResult::Done, _) if is_simulated => {
+            message("模拟完成，未发往设备", "simulated, no device was asked")
+        }
         (EffectResult::Done, Some(seen)) => seen,
         (_, Some(seen)) if proof.reached > 0 => {
             message(format!("{}，{}", how.zh, seen.zh), format!("{}, {}", how.en, seen.en))

@@ -42,6 +42,12 @@ fn known(fact: &Fact, about: &Context<'_>) -> Option<BilingualText> {
         .or_else(|| RecordEntry::read::<Alarm>(fact).map(|entry| alarm(&entry, about, &who)))
         .or_else(|| RecordEntry::read::<DaySeal>(fact).map(|entry| seal(&entry)))
         .or_else(|| super::duty::line(fact, about, &who))
+        .or_else(|| {
+            let entry = RecordEntry::read::<weir_dispatch::drill::DrillFindings>(fact)?;
+            let [zh, en] = texts(&entry);
+            Some(message(format!("【演练】实战会失败：{zh}"), format!("[drill] would fail: {en}")))
+        })
+        .or_else(|| super::recovery::line(fact, &who))
         .or_else(|| super::faxes::line(fact, &who))
         .or_else(|| super::talk::line(fact, about, &who))
         .or_else(|| {

@@ -42,6 +42,15 @@ pub(crate) struct GateOrderAnswer {
     pub(crate) number: String,
     pub(crate) state: OrderState,
     pub(crate) is_open: bool,
+    /// It was open when this site lost its disk, and nobody has confirmed how it stands.
+    #[serde(default)]
+    pub(crate) is_unknown: bool,
+    /// It is signed here, and its site is out of reach and does not have it.
+    #[serde(default)]
+    pub(crate) is_undelivered: bool,
+    /// A draft that is to be carried out as soon as it is signed.
+    #[serde(default)]
+    pub(crate) is_immediate: bool,
     pub(crate) awaits_writing: bool,
     pub(crate) awaits_withdrawal: bool,
     pub(crate) revision: u64,
@@ -163,6 +172,9 @@ impl OrderViewer<'_> {
             number: texts.number,
             state: order.state(),
             is_open: weir_model::record::RecordState::is_open(order),
+            is_unknown: false,
+            is_undelivered: false,
+            is_immediate: terms.is_immediate,
             awaits_writing: order.awaits_writing(),
             awaits_withdrawal: order.awaits_withdrawal(),
             revision,

@@ -14,11 +14,13 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::{Mutex, MutexGuard};
 use weir_consensus::site::folded;
 use weir_dispatch::gate_order::{
-    GateOrder, GateOrderEvent, OrderRefusal, OrderStep, OrderTerms, OrderTexts,
+    GateOrder, GateOrderEvent, OrderRefusal, OrderState, OrderStep, OrderTerms, OrderTexts,
 };
 use weir_media::recording::Recording;
 use weir_model::directory::Directory;
+use weir_model::format::THIRD_LEVEL;
 use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
+use weir_model::record::RecordState;
 
 use super::Problem;
 use super::decision::{Shared, author, key};
@@ -160,7 +162,30 @@ impl<'a> OrderAsker<'a> {
     async fn answer(&self, id: RecordId) -> Result<Json<GateOrderAnswer>, Problem> {
         let (order, open) =
             (self.node.records.get(id).await?, self.node.records.open_orders().await?);
-        self.viewer(&open).answer(id, &order).map(Json).ok_or_else(unknown)
+        let mut answer = self.viewer(&open).answer(id, &order).ok_or_else(unknown)?;
+        self.add_local_state(id, &mut answer).await?;
+        Ok(Json(answer))
+    }
+
+    async fn is_unknown(&self, id: RecordId, order: &GateOrder) -> Result<bool, Problem> {
+        let is_in_doubt = order.is_open() && order.issued().is_some();
+        Ok(is_in_doubt && self.node.records.is_unknown::<GateOrder>(id).await?)
+    }
+
+    async fn add_local_state(
+        &self,
+        id: RecordId,
+        answer: &mut GateOrderAnswer,
+    ) -> Result<(), Problem> {
+        if answer.is_open && self.is_unknown(id, &self.node.records.get(id).await?).await? {
+            answer.is_unknown = true;
+            answer.steps.retain(|step| *step == OrderStep::Withdraw);
+        }
+        if answer.state == OrderState::Issued && !self.node.messages.is_reachable(&answer.to) {
+            let table = self.node.records.table()?;
+            answer.is_undelivered = table.is_undelivered((GateOrder::KIND, id), &answer.to).await?;
+        }
+        Ok(())
     }
 
     async fn write(
@@ -197,6 +222,9 @@ impl<'a> OrderAsker<'a> {
     ) -> Result<(OrderTerms, OrderTexts), Problem> {
         let (mut terms, mut texts) = request.read(from, &self.directory, self.now)?;
         may_command(&self.directory, self.person()?, &terms.to)?;
+        terms.is_immediate = request.execute_at_ms.is_none()
+            && request.spoken.is_none()
+            && self.node.records.table()?.require_level(THIRD_LEVEL).is_ok();
         if let Some(named) = request.replaces.as_deref().filter(|named| !named.trim().is_empty()) {
             let (id, earlier) = self.find(named.trim()).await?;
             let wording = earlier.wording().filter(|one| {
@@ -294,8 +322,14 @@ pub(crate) async fn list(
         }
     }
     let readable = all.iter().filter(|(_, order)| asker.may_read(order));
-    let mut orders: Vec<_> =
-        readable.filter_map(|(id, order)| asker.viewer(&open).answer(*id, order)).collect();
+    let answers: Vec<_> = readable
+        .filter_map(|(id, order)| Some((*id, asker.viewer(&open).answer(*id, order)?)))
+        .collect();
+    let mut orders = Vec::new();
+    for (id, mut answer) in answers {
+        asker.add_local_state(id, &mut answer).await?;
+        orders.push(answer);
+    }
     orders.sort_by_key(|one| (!one.is_open, std::cmp::Reverse(one.drafted.at_ms)));
     let may_draft = |site: &&SiteId| {
         asker.who.as_ref().is_some_and(|who| may_command(&asker.directory, who, site).is_ok())
@@ -353,10 +387,16 @@ pub(crate) async fn change(
     let (asker, _writing) = (OrderAsker::new(&node, &headers)?, lock_writes().await?);
     let (id, order) = asker.find(&named).await?;
     order.check(OrderStep::Edit, (asker.person()?, &node.config.site), &asker.directory)?;
-    let (known, (terms, texts)) = (
+    let (known, (mut terms, texts)) = (
         order.wording().ok_or_else(unknown)?,
         asker.wording(node.config.site.clone(), &request).await?,
     );
+    // A client that sends a draft's time back has not changed it.
+    if known.terms.is_immediate
+        && (terms.is_immediate || terms.execute_at == known.terms.execute_at)
+    {
+        (terms.is_immediate, terms.execute_at) = (true, known.terms.execute_at);
+    }
     if (&terms, &texts) != (&known.terms, &known.texts) {
         if request.revision != known.revision {
             return Err(changed_meanwhile());

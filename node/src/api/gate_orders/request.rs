@@ -47,7 +47,7 @@ pub(crate) struct GateOrderRequest {
     pub(crate) instruction: String,
     pub(crate) copies: String,
     pub(crate) approval: String,
-    /// `None`: now.
+    /// `None`: at once, from when it is signed or spoken.
     pub(crate) execute_at_ms: Option<u64>,
     pub(crate) figures: SentFigures,
     pub(crate) station: Option<StationId>,
@@ -185,6 +185,7 @@ impl GateOrderRequest {
                     to,
                     kind,
                     execute_at,
+                    is_immediate: false,
                     figures,
                     station,
                     needs_warning,

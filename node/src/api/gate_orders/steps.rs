@@ -43,12 +43,15 @@ impl OrderAsker<'_> {
             )
         };
         let prefix = self.directory.order_policy(from).prefix.unwrap_or_else(name);
-        let head = format!("{prefix}〔{}〕", site_time(&self.directory, from, self.now, "%Y"));
+        let year = site_time(&self.directory, from, self.now, "%Y");
+        let (head, recovery) = (format!("{prefix}〔{year}〕"), self.node.records.recovery());
         let words = bare(&head);
         let serials = used.iter().filter_map(|number| {
             number.strip_prefix(words.as_slice())?.first()?.parse::<u32>().ok()
         });
-        Ok(format!("{head}{}号", u64::from(serials.max().unwrap_or(0)) + 1))
+        let last = serials.fold(recovery.record.last_serial(year.parse().unwrap_or(0)), u32::max);
+        let suffix = recovery.number_suffix(self.node.sites.me).map(|node| format!("-{node}"));
+        Ok(format!("{head}{}号{}", u64::from(last) + 1, suffix.unwrap_or_default()))
     }
 
     async fn sign(
@@ -57,9 +60,12 @@ impl OrderAsker<'_> {
         order: &GateOrder,
         wording: OrderWording,
     ) -> Result<(), Problem> {
-        let (OrderWording { terms, mut texts, .. }, (drafted, reviewed)) =
+        let (OrderWording { mut terms, mut texts, .. }, (drafted, reviewed)) =
             (wording, order.authors().ok_or_else(unknown)?);
         self.check_replacement(&terms, self.person()?).await?;
+        if std::mem::take(&mut terms.is_immediate) {
+            terms.execute_at = self.now;
+        }
         texts.number = match self.number(texts.number, &terms.from).await {
             // A spoken order cannot be changed, and may have been given a number that is taken.
             Err(_) if order.spoken().is_some() => self.number(String::new(), &terms.from).await?,
@@ -207,6 +213,14 @@ pub(crate) async fn take(
             if request.step != OrderStep::Report || is_same_report(&order, &request) => {}
         checked => {
             checked?;
+            if request.step != OrderStep::Withdraw && asker.is_unknown(id, &order).await? {
+                return Err(conflict(format!(
+                    "本站更换过磁盘，这份调度令可能已经执行；请先核实闸门和纸面记录，再确认（weir recovery confirm \
+                     {id}） / the site's disk was replaced, and this order may have been carried \
+                     out; check the gate and the paper log, then confirm it (weir recovery \
+                     confirm {id})"
+                )));
+            }
             asker.take(id, &order, &request).await?;
             asker.acknowledge(id).await?;
         }

@@ -140,7 +140,11 @@ pub(super) async fn run(command: GateOrderCommand) -> Result<()> {
 
 fn line(order: &GateOrderAnswer) -> String {
     let GateOrderAnswer { id, number, from, to, summary_zh, summary_en, .. } = order;
-    let (zh, en) = state(order.state);
+    let (zh, en) = match order {
+        _ if order.is_unknown => ("情况不明，待核实", "unknown, see weir recovery show"),
+        _ if order.is_undelivered => ("未送达，请电话下达", "not delivered; give it by telephone"),
+        _ => state(order.state),
+    };
     format!("{id}  {number}  {from} → {to}  {zh} {en}\n  {summary_zh}\n  {summary_en}\n")
 }
 

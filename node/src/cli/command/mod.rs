@@ -28,6 +28,7 @@ mod phone_book;
 mod plan;
 mod queue;
 mod recording;
+mod recovery;
 pub(crate) mod rehearse;
 mod rejoin;
 mod response;
@@ -186,6 +187,13 @@ async fn join(
     }
 }
 
+async fn board(command: BoardCommand) -> anyhow::Result<()> {
+    match command {
+        BoardCommand::List { target, consistency } => cluster::board(&target, consistency).await,
+        BoardCommand::Set { target, key, text } => cluster::post(&target, key, text).await,
+    }
+}
+
 async fn ask(command: Command) -> anyhow::Result<()> {
     match command {
         Command::Run { .. } => Ok(()),
@@ -211,12 +219,7 @@ async fn ask(command: Command) -> anyhow::Result<()> {
         Command::Apply(args) => apply::apply(args).await,
         Command::Directory(command) => directory::run(command).await,
         Command::PhoneBook(command) => phone_book::run(command).await,
-        Command::Board(BoardCommand::List { target, consistency }) => {
-            cluster::board(&target, consistency).await
-        }
-        Command::Board(BoardCommand::Set { target, key, text }) => {
-            cluster::post(&target, key, text).await
-        }
+        Command::Board(command) => board(command).await,
         Command::Person(command) => person::run(command).await,
         Command::Plan(command) => plan::run(command).await,
         Command::Page(page) => plan::page(page).await,
@@ -237,6 +240,7 @@ async fn ask(command: Command) -> anyhow::Result<()> {
         Command::Alarm(command) => alarm::alarm(command).await,
         Command::Queue(command) => queue::run(command).await,
         Command::Duty(command) => duty::run(command).await,
+        Command::Recovery(command) => recovery::run(command).await,
         Command::Emergency(command) => alarm::emergency(command).await,
         Command::Trunk(command) => trunk::run(command).await,
         Command::Sound(command) => sound::run(command).await,

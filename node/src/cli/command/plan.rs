@@ -175,7 +175,8 @@ async fn list(target: &Target) -> Result<()> {
 
 async fn status(target: &Target, query: &str) -> Result<()> {
     let client = Client::new(&target.socket, &target.asking);
-    let runs: LocalRuns = client.get(&format!("/api/v1/activations?{query}")).await?;
+    let answer: serde_json::Value = client.get(&format!("/api/v1/activations?{query}")).await?;
+    let runs: LocalRuns = serde_json::from_value(answer.clone())?;
     let text = |_: &serde_json::Value| {
         if runs.picture.activations.is_empty() {
             let none = match query.is_empty() {
@@ -190,14 +191,25 @@ async fn status(target: &Target, query: &str) -> Result<()> {
             };
             return none.into();
         }
-        let all = runs.picture.activations.iter();
-        let all = all.map(|run| {
+        let all = runs.picture.activations.iter().enumerate();
+        let all = all.map(|(nth, run)| {
             let began = (!query.is_empty()).then(|| local_time::shown(run.started.0) + "\n");
-            began.unwrap_or_default() + &activation(run, runs.words.get(&run.id.to_string()))
+            began.unwrap_or_default()
+                + &activation(run, runs.words.get(&run.id.to_string()))
+                + &would_fail(&answer["activations"][nth]["would_fail"])
         });
         all.collect::<Vec<_>>().join("\n")
     };
-    show(target.asking.output, &json!(runs), text)
+    show(target.asking.output, &answer, text)
+}
+
+fn would_fail(found: &serde_json::Value) -> String {
+    let found: Vec<weir_dispatch::drill::DrillFinding> =
+        serde_json::from_value(found.clone()).unwrap_or_default();
+    let lines = found.iter();
+    lines
+        .map(|one| format!("  实战会失败 would fail: {} / {}\n", one.text_zh, one.text_en))
+        .collect()
 }
 
 fn activation(run: &ActivationStatus, words: Option<&RunWords>) -> String {
@@ -207,6 +219,9 @@ fn activation(run: &ActivationStatus, words: Option<&RunWords>) -> String {
         Mode::Test => "测试 test",
     };
     let mut text = format!("{} {} {mode}  {}\n", run.id, run.plan, how(run));
+    if run.mode != Mode::Real {
+        text += "  以下结果都是模拟的，未发往任何设备 / these results are simulated; no device was asked\n";
+    }
     if words.is_some_and(|words| words.gone) {
         text += "  预案或录音后来已改动，此次的原文不在本节点 / changed since; what this run said is not \
                  kept here\n";

@@ -56,6 +56,12 @@ pub(super) fn judged(
     }
 }
 
+/// Why an answer with a 200 is no confirmation.
+pub(super) fn unconfirmed(body: Option<&[u8]>) -> String {
+    let said = words(&body.and_then(text_file::text).unwrap_or_default());
+    format!("未确认，[sms] 缺少 success / unconfirmed, since [sms] has no success{said}")
+}
+
 /// What stands beside a status, in the gateway's own words.
 fn words(answer: &str) -> String {
     const NAMES: [&str; 9] = [

@@ -79,6 +79,9 @@ async fn a_gateway_gets_lists_and_tables_where_it_takes_json() {
     let (read, sent, _) = one_message("/messages", fields, &ok("{\"state\":\"Pending\"}")).await;
     let body = r#"{"phoneNumbers":["+8619900000101"],"textMessage":{"text":"转移 & go"}}"#;
     assert!(read.ends_with(&format!("\r\n\r\n{body}")), "{read}");
+    assert!(matches!(&sent, SmsOutcome::Unknown(why) if why.contains("unconfirmed")), "{sent:?}");
+    let more = format!("{fields}\nsuccess = {{ field = 'state', is = 'Pending' }}");
+    let (_, sent, _) = one_message("/messages", &more, &ok("{\"state\":\"Pending\"}")).await;
     assert_eq!(sent, SmsOutcome::Accepted);
     let file = format!("url = 'http://127.0.0.1/'\nformat = 'form'\n{fields}");
     let error = Gateway::open(&toml::from_str(&file).unwrap()).err().unwrap().to_string();

@@ -8,9 +8,10 @@ use std::time::Duration;
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
 use tokio::time::{Instant, interval, sleep, timeout};
+use weir_consensus::site::RecordError;
 use weir_media::queue::{RingOutcome, Ticket};
 use weir_model::cluster::refusal::BilingualText;
-use weir_model::id::{ConversationId, RecordId};
+use weir_model::id::{ConversationId, RecordId, WallMs};
 use weir_model::journal::About;
 use weir_model::record::RecordState;
 
@@ -38,9 +39,30 @@ const RETRY_DELAY: Duration = Duration::from_secs(30);
 impl Hotline {
     /// `None`: that cannot be read now.
     pub(super) async fn owed(&self) -> Option<Vec<(RecordId, OwedCallBack)>> {
-        let open = self.records.table().ok()?.open::<QueueRecord>(None, OWED_MAX).await.ok()?;
+        let open = self.records.open_to_act_on::<QueueRecord>(OWED_MAX).await.ok()?;
         let owed = open.into_iter().filter_map(|(id, record)| Some((id, record.owed()?)));
         Some(owed.filter(|(_, owed)| owed.site == self.sites.own).collect())
+    }
+
+    /// The node that this one replaces may have made them, so a person decides.
+    pub(crate) async fn give_up_inherited_call_backs(
+        &self,
+        began: WallMs,
+    ) -> Result<(), RecordError> {
+        let table = self.records.table()?;
+        for (id, record) in table.open::<QueueRecord>(None, OWED_MAX).await? {
+            let Some(owed) = record.owed().filter(|owed| owed.site == self.sites.own) else {
+                continue;
+            };
+            if table.is_inherited((QueueRecord::KIND, id), began).await? {
+                let why = "本站更换过磁盘，不确定是否已回呼 / the site's disk was replaced, and it is \
+                           unknown whether the call was made";
+                self.ask_for_call_by_hand(&owed, why).await;
+                let dropped = RecordChange::<QueueRecord>::new(id, QueueEvent::CallBackDropped);
+                self.records.write(dropped).await?;
+            }
+        }
+        Ok(())
     }
 
     /// Whether the call of a call back is answered.

@@ -22,6 +22,7 @@ use weir_media::softphone::ConsoleView;
 
 use super::hub::{Event, Opening};
 use crate::api::Problem;
+use crate::api::journal_search::readable_sites;
 use crate::telephony::number_settings::NumberSettingsChanges;
 use crate::telephony::roaming::Grants;
 use crate::telephony::voicemail::VoicemailChanges;
@@ -58,14 +59,36 @@ impl HttpBody for StreamBody {
     }
 }
 
-fn piece(event: &Event, id: Option<&str>) -> String {
+/// The journal's lines, and the alarms that quote messages, of the sites that a person may read;
+/// `None`: all of `data`.
+fn readable_lines(web: &Web, session: &Session, data: &str) -> Option<String> {
+    let sites = readable_sites(&web.node, Some(&session.person));
+    if sites.as_ref().is_ok_and(Vec::is_empty) {
+        return None;
+    }
+    let sites = sites.unwrap_or_default();
+    let mut event: serde_json::Value = serde_json::from_str(data).unwrap_or_default();
+    let may_read = |one: &serde_json::Value| sites.iter().any(|site| one["site"] == site.as_str());
+    if let Some(lines) = event.get_mut("facts").and_then(serde_json::Value::as_array_mut) {
+        lines.retain(may_read);
+    }
+    if let Some(alarms) = event.get_mut("alarms").and_then(serde_json::Value::as_array_mut) {
+        alarms.retain(|alarm| alarm["message"].is_null() || may_read(alarm));
+    }
+    Some(event.to_string())
+}
+
+fn piece((web, session): (&Web, &Session), event: &Event, id: Option<&str>) -> String {
     let id = id.map(|id| format!("id: {id}\n")).unwrap_or_default();
-    format!("{id}event: {}\ndata: {}\n\n", event.name, event.data)
+    let own = matches!(event.name, "journal" | "alarms")
+        .then(|| readable_lines(web, session, &event.data));
+    let own = own.flatten();
+    format!("{id}event: {}\ndata: {}\n\n", event.name, own.as_ref().unwrap_or(&event.data))
 }
 
 /// Everything that a stream begins with. What stands now gets its number only
 /// with the last piece: cut before that, the browser begins again.
-fn beginning(web: &Web, opening: &Opening) -> Vec<String> {
+fn beginning(web: &Web, session: &Session, opening: &Opening) -> Vec<String> {
     let mut pieces = vec![RETRY.to_owned()];
     if opening.reset {
         pieces.push("event: reset\ndata: {}\n\n".into());
@@ -77,7 +100,7 @@ fn beginning(web: &Web, opening: &Opening) -> Vec<String> {
             false => (at == last).then_some(opening.number),
         };
         let id = number.map(|number| web.events.id(number));
-        pieces.push(piece(event, id.as_deref()));
+        pieces.push(piece((web, session), event, id.as_deref()));
     }
     pieces
 }
@@ -132,7 +155,7 @@ async fn run(
     mut opening: Opening,
     feed: &mpsc::Sender<Bytes>,
 ) -> Result<(), StreamEnd> {
-    for piece in beginning(web, &opening) {
+    for piece in beginning(web, session, &opening) {
         send(feed, piece).await?;
     }
     opening.events.clear();
@@ -143,7 +166,10 @@ async fn run(
     loop {
         tokio::select! {
             event = opening.coming.recv() => match event {
-                Ok(event) => send(feed, piece(&event, Some(&web.events.id(event.number)))).await?,
+                Ok(event) => {
+                    let id = web.events.id(event.number);
+                    send(feed, piece((web, session), &event, Some(&id))).await?;
+                }
                 Err(RecvError::Lagged(_)) => return Err(StreamEnd::Behind),
                 Err(RecvError::Closed) => return Err(StreamEnd::Gone),
             },

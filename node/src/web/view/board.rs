@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use serde::Serialize;
+use weir_dispatch::drill::{DrillFinding, DrillFindings};
 use weir_dispatch::plan::{
     ActivationStatus, AttemptStatus, PendingLaunch, StepStatus, TargetStatus, Unreached,
 };
@@ -64,6 +65,10 @@ pub(crate) struct Activation {
     taken: Option<TakenBy>,
     /// Its plan or recording has changed since, and what it said is not kept here.
     words_gone: bool,
+    /// A drill or a test: no device was asked, so no result of a step was measured.
+    simulated: bool,
+    /// What a drill has found that would fail in a real run.
+    would_fail: Vec<DrillFinding>,
     steps: Vec<Step>,
 }
 
@@ -261,6 +266,8 @@ fn activation(
             at_ms: at.0,
         }),
         words_gone: words.gone,
+        simulated: run.mode != Mode::Real,
+        would_fail: known.0.drills.get(&run.id).map(DrillFindings::all).unwrap_or_default(),
         steps: run.steps.iter().map(|one| step((directory, words), (run, one), known)).collect(),
     }
 }

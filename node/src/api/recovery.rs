@@ -1,0 +1,177 @@
+//! How far the site has come back from a lost disk, and confirming what is unknown.
+
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::State;
+use axum::http::HeaderMap;
+use serde::{Deserialize, Serialize};
+use weir_dispatch::gate_order::GateOrder;
+use weir_dispatch::recovery::RecoveryEvent;
+use weir_model::codec;
+use weir_model::id::{RecordId, SiteId};
+use weir_model::journal::{Fact, FactBody};
+use weir_model::record::RecordState;
+
+use super::Problem;
+use super::decision::{Shared, author};
+use super::fact_text::{self, Context, site_time};
+use super::journal_search::readable_sites;
+use super::shifts::{conflict, may_command};
+use crate::clock_and_random;
+use crate::node::Node;
+
+const SERIAL_MAX: u32 = 99_999;
+/// In one request.
+const CONFIRMED_MAX: usize = 1_000;
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct RecoveryAnswer {
+    pub(crate) site: SiteId,
+    /// Earlier journals are being fetched.
+    pub(crate) is_restoring: bool,
+    /// `None`: the site has never lost a disk.
+    pub(crate) lost: Option<LostSpan>,
+    pub(crate) unknown: Vec<UnknownItem>,
+    /// What the numbers of gate orders end in until the last one given is confirmed.
+    pub(crate) number_suffix: Option<String>,
+    pub(crate) may_confirm: bool,
+}
+
+/// What the site did in this time is in no journal.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct LostSpan {
+    /// The last fact that another site had.
+    pub(crate) after: String,
+    pub(crate) from_ms: u64,
+    pub(crate) until_ms: u64,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct UnknownItem {
+    pub(crate) id: String,
+    pub(crate) kind: String,
+    /// Of the last that is known of it.
+    pub(crate) at_ms: u64,
+    pub(crate) text_zh: String,
+    pub(crate) text_en: String,
+}
+
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub(crate) struct RecoveryConfirmation {
+    pub(crate) records: Vec<String>,
+    /// The serial number of this year's last gate order from the site; 0: there was none.
+    pub(crate) last_order: Option<u32>,
+}
+
+/// In the words of the fact that lists it, or else of the one that began it.
+async fn item(node: &Node, id: RecordId, kind: String) -> Result<Option<UnknownItem>, Problem> {
+    let stored = node.records.table()?.fact_bytes(&kind, id).await;
+    let stored = stored.map_err(weir_consensus::site::RecordError::from)?;
+    let mut facts: Vec<Arc<Fact>> =
+        stored.iter().filter_map(|bytes| codec::decode(bytes).ok()).map(Arc::new).collect();
+    facts.sort_by_key(|fact| fact.at);
+    let names_it = |fact: &&Arc<Fact>| match &fact.body {
+        FactBody::Record(event) => event.header().listed.is_some(),
+        body => matches!(body, FactBody::ActivationStarted { .. }),
+    };
+    let Some(last) = facts.last() else { return Ok(None) };
+    let directory = node.directory();
+    let names = (&*directory, &*node.sounds.versions, node.config.numbering());
+    let about = Context::new(names, [], &facts);
+    let text = fact_text::line(facts.iter().rfind(names_it).unwrap_or(last), &about);
+    let (id, at_ms) = (id.to_string(), last.at.0);
+    Ok(Some(UnknownItem { id, kind, at_ms, text_zh: text.zh, text_en: text.en }))
+}
+
+pub(crate) async fn show(
+    State(node): Shared,
+    headers: HeaderMap,
+) -> Result<Json<RecoveryAnswer>, Problem> {
+    let (who, site) = (author(&node, &headers)?.person, node.config.site.clone());
+    let (readable, status) = (readable_sites(&node, who.as_ref())?, node.records.recovery());
+    let mut unknown = Vec::new();
+    if readable.is_empty() || readable.contains(&site) {
+        for (id, kind) in node.records.unknown().await? {
+            unknown.extend(item(&node, id, kind).await?);
+        }
+    }
+    unknown.sort_by_key(|one| (one.kind != GateOrder::KIND, one.at_ms));
+    Ok(Json(RecoveryAnswer {
+        is_restoring: status.restoring.is_some(),
+        lost: status.record.loss.map(|loss| LostSpan {
+            after: loss.end.id.to_string(),
+            from_ms: loss.end.at.0,
+            until_ms: loss.began.0,
+        }),
+        unknown,
+        number_suffix: status.number_suffix(node.sites.me).map(|node| format!("-{node}")),
+        may_confirm: who.is_some_and(|who| may_command(&node.directory(), &who, &site).is_ok()),
+        site,
+    }))
+}
+
+/// What confirms one record. An order can be confirmed while journals are still fetched, since a
+/// gate cannot wait for a link.
+async fn confirmation(node: &Node, named: &str) -> Result<Vec<RecoveryEvent>, Problem> {
+    let not_listed = || {
+        Problem::bad_request(format!(
+            "{named:?} 不在待核实的事项中，请核对 / {named:?} is not among what is unknown; check it"
+        ))
+    };
+    let record: RecordId = named.trim().parse().map_err(|_| not_listed())?;
+    let (known, me) = (node.records.recovery().record, node.sites.me);
+    match known.doubted_by(record) {
+        Some(_) if !known.is_unknown(record) => Ok(Vec::new()),
+        Some(by) => Ok(vec![RecoveryEvent::Confirmed { node: by, record }]),
+        None if node.records.is_unknown::<GateOrder>(record).await? => Ok(vec![
+            RecoveryEvent::Doubted { node: me, kind: GateOrder::KIND.into(), record },
+            RecoveryEvent::Confirmed { node: me, record },
+        ]),
+        None => Err(not_listed()),
+    }
+}
+
+fn numbered(node: &Node, serial: u32) -> Result<RecoveryEvent, Problem> {
+    if serial > SERIAL_MAX {
+        return Err(Problem::bad_request(format!(
+            "序号最大为 {SERIAL_MAX}，请核对 / a serial number is at most {SERIAL_MAX}; check it"
+        )));
+    }
+    let status = node.records.recovery();
+    let loss = status.record.loss.filter(|_| status.restoring.is_none()).ok_or_else(|| {
+        conflict(
+            "本站没有更换过磁盘，或记录尚未取回，现在无需确认文号 / the site has lost no disk, or its records \
+             are not back yet; there is no number to confirm now",
+        )
+    })?;
+    let year = site_time(&node.directory(), &node.config.site, clock_and_random::wall(), "%Y");
+    Ok(RecoveryEvent::Numbered { node: loss.node, year: year.parse().unwrap_or_default(), serial })
+}
+
+/// Nothing is written unless all of it can be.
+pub(crate) async fn confirm(
+    State(node): Shared,
+    headers: HeaderMap,
+    Json(wanted): Json<RecoveryConfirmation>,
+) -> Result<Json<RecoveryAnswer>, Problem> {
+    let (who, directory) =
+        (author(&node, &headers)?.person.ok_or_else(Problem::who)?, node.directory());
+    may_command(&directory, &who, &node.config.site)?;
+    if wanted.records.len() > CONFIRMED_MAX {
+        return Err(Problem::bad_request(format!(
+            "一次最多确认 {CONFIRMED_MAX} 项 / at most {CONFIRMED_MAX} are confirmed at once"
+        )));
+    }
+    let mut events = Vec::new();
+    for named in &wanted.records {
+        events.extend(confirmation(&node, named).await?);
+    }
+    events.extend(wanted.last_order.map(|serial| numbered(&node, serial)).transpose()?);
+    for event in events {
+        node.records.change_recovery(event, Some(who.clone()), &directory).await?;
+    }
+    node.records.read_again().await;
+    show(State(node), headers).await
+}
