@@ -180,6 +180,8 @@ export interface Activation {
   taken?: { who: string; name: string; at_ms: number } | null;
   /** Its plan or recording has changed since, and what it said is not kept at that node. */
   words_gone?: boolean;
+  /** What a drill has found that would fail in a real run. */
+  would_fail?: { step: string; target: string; text_zh: string; text_en: string }[];
   steps: Step[];
 }
 

@@ -37,7 +37,7 @@
   });
 </script>
 
-<div class="workspace">
+<div class="administration">
   <nav aria-label={w('sections')}>
     {#each places as [one, name] (one)}
       <a
@@ -84,7 +84,7 @@
 {#if reviewing}<Draft onclose={() => (reviewing = false)} />{/if}
 
 <style>
-  .workspace {
+  .administration {
     display: flex;
     flex: 1;
     min-height: 0;
@@ -129,7 +129,7 @@
   }
 
   @media (width < 700px) {
-    .workspace {
+    .administration {
       flex-direction: column;
     }
 

@@ -1,6 +1,7 @@
 <!-- The duty of one site: its schedule, log, hand-over and roll calls. -->
 <script lang="ts">
   import WorkspaceFrame from '../forms/WorkspaceFrame.svelte';
+  import RecoveryNotice from '../recovery/RecoveryNotice.svelte';
   import { siteName } from '../state/acts';
   import { live } from '../state/live.svelte';
   import { link } from '../state/route.svelte';
@@ -26,5 +27,6 @@
       </select>
     </label>
   {/snippet}
+  <RecoveryNotice />
   {#key site}<SiteDuty {site} {part} />{/key}
 </WorkspaceFrame>

@@ -41,7 +41,7 @@
     to: order?.to ?? (sites.length === 1 ? sites[0] ?? '' : ''),
     kind: order?.kind ?? 'release', number: edited?.number ?? '', object: order?.object ?? '',
     basis: order?.basis ?? '', instruction: order?.instruction ?? '', copies: order?.copies ?? '',
-    approval: order?.approval ?? '', at: toField(edited?.execute_at_ms),
+    approval: order?.approval ?? '', at: edited?.is_immediate ? '' : toField(edited?.execute_at_ms),
     station: order ? order.station ?? '' : UNCHOSEN, needsWarning: order?.needs_warning ?? false,
     replaces: edited?.replaced_number ?? '', from: '', speaker: '', recording: '',
     ...typedFigures((figure) => order?.figures[figure]),

@@ -17,7 +17,7 @@
     ['kind', w(`kind.${order.kind}`)],
     ['basis', order.basis],
     ['approval', order.approval],
-    ['executeAt', minute(order.execute_at_ms)],
+    ['executeAt', order.is_immediate ? w('atOnce') : minute(order.execute_at_ms)],
     ['instruction', order.instruction],
     ['copies', order.copies],
     ['warned', order.needs_warning && !withStamps ? w('needsWarning') : ''],

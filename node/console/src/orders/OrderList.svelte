@@ -40,8 +40,9 @@
   <li class="line" data-testid="order-row" data-state={order.state}>
     <a href={link.order(order.id)} data-row><b>{numberOf(order)} · {siteName(order.to)}</b></a>
     <p class="grow text">{summary(order)}</p>
-    <span class="num quiet">{minute(order.execute_at_ms)}</span>
-    <span class="tag {tone(order)}">{w(`state.${order.state}`)}</span>
+    <span class="num quiet">{order.is_immediate ? w('atOnce') : minute(order.execute_at_ms)}</span>
+    <span class="tag {tone(order)}">{order.is_undelivered ? w('undelivered') : w(`state.${order.state}`)}</span>
+    {#if order.is_unknown}<span class="tag tone-bad">{w('unknown')}</span>{/if}
     {#if order.awaits_writing}<span class="tag tone-warn">{w('awaitsWriting')}</span>{/if}
     {#if order.awaits_withdrawal}<span class="tag tone-bad">{w('awaitsWithdrawal')}</span>{/if}
     {#if due}

@@ -9,6 +9,7 @@
   import { Polled } from '../state/polled.svelte';
   import { dateAndTime } from '../words/time';
   import { orderPath, POLL_INTERVAL_MS, type GateOrder } from './contract';
+  import ConfirmOrder from './ConfirmOrder.svelte';
   import FigureTable from './FigureTable.svelte';
   import OrderActions from './OrderActions.svelte';
   import OrderFields from './OrderFields.svelte';
@@ -31,12 +32,13 @@
   <div class="row">
     <h3 class="text">{numberOf(order)} · {siteName(order.to)}</h3>
     <b class="tag {tone(order)}" role="status" data-testid="order-state" data-state={order.state}>
-      {w(`state.${order.state}`)}
+      {order.is_undelivered ? w('undelivered') : w(`state.${order.state}`)}
     </b>
     <span class="grow"></span>
     <PrintKeys id={order.id} />
   </div>
   <p class="summary text" data-testid="order-summary">{summary(order)}</p>
+  {#if order.is_unknown}<ConfirmOrder id={order.id} onchanged={() => void polled.read()} />{/if}
   <OrderWarnings {order} />
   <OrderActions {order} onchanged={(saved) => (saved ? polled.set(saved) : void polled.read())} />
   {#if order.state !== 'draft' && order.state !== 'reviewed'}<OrderMessages {order} />{/if}

@@ -27,6 +27,12 @@ export interface GateOrder {
   number: string;
   state: OrderState;
   is_open: boolean;
+  /** It was open when the site lost its disk, and nobody has confirmed how it stands. */
+  is_unknown: boolean;
+  /** It is signed here, and its site is out of reach and does not have it. */
+  is_undelivered: boolean;
+  /** A draft that is to be carried out as soon as it is signed. */
+  is_immediate: boolean;
   awaits_writing: boolean;
   awaits_withdrawal: boolean;
   revision: number;

@@ -10,6 +10,14 @@ export const w = translator({
   noneOpen: ['没有未办结的调度令', 'No order is open'],
   older: ['显示更早的', 'Show older ones'],
   noNumber: ['（尚未编号）', '(no number yet)'],
+  unknown: ['情况不明，待核实', 'Unknown, to be checked'],
+  mayBeDone: [
+    '本站更换过磁盘，这份调度令可能已经执行。请先核实闸门和纸面记录。',
+    "This site's disk was replaced, and this order may have been carried out. Check the gate and the paper log.",
+  ],
+  checked: ['已核实', 'I have checked it'],
+  undelivered: ['未送达，请电话下达', 'Not delivered; give it by telephone'],
+  atOnce: ['签发后立即', 'As soon as it is signed'],
   yourTurn: ['待您办理：{step}', 'Waits for you: {step}'],
   mayRecord: ['您可代为登记：{step}', 'You may record for the site: {step}'],
 

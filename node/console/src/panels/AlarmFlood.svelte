@@ -11,6 +11,7 @@
   import { Requester } from '../state/requester.svelte';
   import { t } from '../words/i18n.svelte';
   import AlarmOffers from './AlarmOffers.svelte';
+  import AlarmReading from './AlarmReading.svelte';
   import AlarmRow from './AlarmRow.svelte';
 
   let { alarms, actions }: { alarms: AlarmGroup; actions: AlarmActions } = $props();
@@ -46,6 +47,9 @@
     </button>
     {#if shownLevel}<LevelBadge level={shownLevel} />{/if}
     <b class="grow">{#if !unfolded}{alarmText(alarms[0])} …{/if}</b>
+    {#if !unfolded && alarms[0].station}
+      {#key alarms[0].station}<AlarmReading station={alarms[0].station} />{/key}
+    {/if}
     {#if !unfolded}<AlarmOffers alarm={alarms[0]} {actions} />{/if}
     {#if open.length > 0}
       <button

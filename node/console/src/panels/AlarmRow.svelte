@@ -5,13 +5,17 @@
   import LevelBadge from '../parts/LevelBadge.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import { actorName, siteName } from '../state/acts';
-  import { alarmPath, alarmText, needsAttention, type AlarmActions } from '../state/alarms';
+  import {
+    alarmPath, alarmText, mayAcknowledge, needsAttention, type AlarmActions,
+  } from '../state/alarms';
   import { clock } from '../state/clock.svelte';
   import { Requester } from '../state/requester.svelte';
   import { link } from '../state/route.svelte';
+  import { session } from '../state/session.svelte';
   import { t } from '../words/i18n.svelte';
   import { moment } from '../words/time';
   import AlarmOffers from './AlarmOffers.svelte';
+  import AlarmReading from './AlarmReading.svelte';
 
   let { alarm, actions }: { alarm: Alarm; actions: AlarmActions } = $props();
 
@@ -35,6 +39,7 @@
     <p>
       {#if alarm.level}<LevelBadge level={alarm.level} />{/if}
       <b>{text}</b>
+      {#if alarm.station && alarm.cleared_ms === null}<AlarmReading station={alarm.station} />{/if}
       <a href={link.site(alarm.site)}>{site}</a>
       {#if alarm.station}
         <a href={link.station(alarm.station)} data-testid="alarm-station">{t('alarms.station')}</a>
@@ -86,7 +91,7 @@
       {t('alarms.shelve')}
     </button>
   {/if}
-  {#if needsAttention(alarm)}
+  {#if needsAttention(alarm) && mayAcknowledge(session.who, alarm)}
     <button
       type="button" aria-disabled={requester.busy} onclick={(event) => post(event, 'acknowledge')}
       aria-label={t('alarms.acknowledgeOf', { site, text })} data-testid="acknowledge-{alarm.id}"

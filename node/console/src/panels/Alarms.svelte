@@ -7,11 +7,12 @@
   import Icon from '../parts/Icon.svelte';
   import { siteName } from '../state/acts';
   import {
-    alarmText, grouped, groupKey, needsAttention, pressing, type AlarmActions,
+    alarmText, folded, grouped, groupKey, mayAcknowledge, needsAttention, pressing, type AlarmActions,
   } from '../state/alarms';
   import { announcer } from '../state/announce.svelte';
   import { camerasAt } from '../state/cameras';
   import { live } from '../state/live.svelte';
+  import { session } from '../state/session.svelte';
   import { t } from '../words/i18n.svelte';
   import AlarmFlood from './AlarmFlood.svelte';
   import AlarmPicture from './AlarmPicture.svelte';
@@ -44,11 +45,13 @@
   };
 
   const alarms = $derived([...(live.alarms ?? [])].sort(pressing));
-  const open = $derived(alarms.filter(needsAttention));
+  const own = $derived(alarms.filter((one) => mayAcknowledge(session.who, one)));
+  const open = $derived(own.filter(needsAttention));
   const shelved = $derived(alarms.filter((one) => one.shelved));
   const groups = $derived(grouped(alarms.filter((one) => !one.shelved)));
   const pictured = $derived(open.find((one) => one.cameras.length > 0));
-  const foldedMax = $derived(narrow ? 1 : 2);
+  /** Alarms that are other people's to acknowledge show only when the list is unfolded. */
+  const pinned = $derived(folded(grouped(own.filter((one) => !one.shelved)), narrow ? 1 : 2));
 
   /** They stand at the end of the list, which may be out of sight. */
   async function toggleShelved() {
@@ -83,7 +86,7 @@
 
 {#if alarms.length > 0}
   <section
-    class={open.length > 0 ? 'tone-bad' : groups.length > 0 ? 'tone-warn' : 'tone-mute'}
+    class={open.length > 0 ? 'tone-bad' : pinned.length > 0 ? 'tone-warn' : 'tone-mute'}
     aria-label={t('alarms.title')} data-testid="alarms"
   >
     <h2 tabindex="-1" bind:this={heading}>
@@ -91,7 +94,7 @@
       {#if open.length > 0}<span class="small">{t('alarms.open', { n: open.length })}</span>{/if}
     </h2>
     <div class="folds">
-      {#if groups.length > foldedMax}
+      {#if groups.length > pinned.length}
         <button
           type="button" aria-expanded={unfolded} onclick={() => (unfolded = !unfolded)}
           data-testid="alarms-all"
@@ -113,7 +116,7 @@
       onfocusin={() => (within = true)}
       onfocusout={(event) => (within = event.relatedTarget === null)}
     >
-      {#each unfolded ? groups : groups.slice(0, foldedMax) as [key, members] (key)}
+      {#each unfolded ? groups : pinned as [key, members] (key)}
         {#if members.length > 1}<AlarmFlood alarms={members} {actions} />
         {:else}<AlarmRow alarm={members[0]} {actions} />{/if}
       {/each}

@@ -3,14 +3,21 @@
   import type { Plan } from '../contract';
   import Icon from '../parts/Icon.svelte';
   import { siteName } from '../state/acts';
+  import { alarmText, worstAt } from '../state/alarms';
   import { live } from '../state/live.svelte';
   import { t, word } from '../words/i18n.svelte';
 
   let { plan, site }: { plan: Plan; site: string } = $props();
 
   const seen = $derived(live.site(site));
+  const standing = $derived(plan.level === 'clear' ? worstAt(live.alarms, site) : undefined);
 </script>
 
+{#if standing}
+  <p class="note tone-bad" data-testid="launch-standing">
+    <Icon name="alert" size={14} /><b>{t('launch.standing', { text: alarmText(standing) })}</b>
+  </p>
+{/if}
 {#if seen && (seen.health === 'cut' || seen.health === 'suspect')}
   <p class="note tone-bad" data-testid="launch-cut">
     <Icon name="broken" size={14} />

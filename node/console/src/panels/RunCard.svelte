@@ -97,6 +97,16 @@
       <Icon name="mute" size={14} />{t('runs.simulated')}
     </p>
   {/if}
+  {#if run.would_fail?.length}
+    <div class="note tone-bad stale" data-testid="would-fail-{run.id}">
+      <b class="nowrap">{t('runs.wouldFail')}</b>
+      <ul>
+        {#each run.would_fail as one (`${one.step}/${one.target}`)}
+          <li>{named({ name_zh: one.text_zh, name_en: one.text_en })}</li>
+        {/each}
+      </ul>
+    </div>
+  {/if}
   {#if run.words_gone}
     <p class="note stale" data-testid="words-gone-{run.id}">
       <Icon name="question" size={14} />{t('runs.wordsGone')}

@@ -2,8 +2,10 @@
 <script lang="ts">
   import HealthMark from '../parts/HealthMark.svelte';
   import Icon, { type IconName } from '../parts/Icon.svelte';
+  import LevelBadge from '../parts/LevelBadge.svelte';
   import { arrows } from '../parts/arrows';
   import type { SiteSeen } from '../contract';
+  import { worstAt } from '../state/alarms';
   import { catalogue } from '../state/catalogue.svelte';
   import { live } from '../state/live.svelte';
   import { prefs } from '../state/prefs.svelte';
@@ -42,6 +44,7 @@
 <nav class="strip" aria-label={t('sites.title')} data-testid="site-strip">
   <ul use:arrows={'left-right'}>
     {#each live.sites as site (site.id)}
+      {@const worst = worstAt(live.alarms, site.id)?.level}
       <li>
         <a
           href={link.site(site.id)}
@@ -65,7 +68,10 @@
             {#if site.here}<span class="plate">{t('sites.here')}</span>{/if}
           </span>
           <span class="facts">
-            <span class="health">{lost ? t('health.unknown') : word('health', site.health)}</span>
+            {#if worst}<span data-testid="site-alarm-{site.id}"><LevelBadge level={worst} /></span>{/if}
+            {#if !worst || lost || site.health !== 'ok'}
+              <span class="health">{lost ? t('health.unknown') : word('health', site.health)}</span>
+            {/if}
             {#if site.here}
               <span>{t('link.local')}</span>
             {:else if site.link}

@@ -1,6 +1,6 @@
 // The order of alarms, which of them belong together, and which still need a person.
 
-import type { Alarm, AlarmLevel, Plan } from '../contract';
+import type { Alarm, AlarmLevel, Plan, Session } from '../contract';
 import { named } from '../words/i18n.svelte';
 
 /** The lowest first. */
@@ -28,6 +28,31 @@ export const groupKey = ({ id, flood }: Alarm) => (flood ? `flood/${flood}` : `a
 
 /** A fault has no level. It ranks as yellow, so that blue alarms do not hide it. */
 const rank = ({ level }: Alarm) => ALARM_LEVELS.indexOf(level ?? 'yellow');
+
+const isStandingWater = (alarm: Alarm) => alarm.station !== null && alarm.cleared_ms === null;
+
+/** As the node's table of rights has it: any role at the alarm's site but an auditor's. */
+export const mayAcknowledge = (who: Session | null, { site }: Alarm) => (who?.roles ?? []).some(
+  ({ role, sites }) => role !== 'auditor' && (sites === 'all' || sites.includes(site)),
+);
+
+/** The gravest alarm with a colour that lasts at a site. */
+export const worstAt = (alarms: Alarm[] | null, site: string): Alarm | undefined => (alarms ?? [])
+  .filter((one) => one.site === site && one.level !== null && one.cleared_ms === null)
+  .sort((a, b) => rank(b) - rank(a))[0];
+
+/** The rows of the folded list: a station once, and its water never behind faults. */
+export function folded(groups: [string, AlarmGroup][], most: number): [string, AlarmGroup][] {
+  const firstOf = (station: string | null) => groups.find(([, [one]]) => one.station === station);
+  const rows = groups.filter((group) => {
+    const [alarm] = group[1];
+    return alarm.station === null || needsAttention(alarm) || firstOf(alarm.station) === group;
+  });
+  const shown = rows.slice(0, most);
+  const water = rows.find(([, all]) => all.some(isStandingWater));
+  // One row alone is for what still needs a person.
+  return water === undefined || shown.includes(water) || most === 1 ? shown : [...shown.slice(0, -1), water];
+}
 
 /** Unacknowledged first, then those that are not cleared, then the highest, then the newest. */
 export function pressing(a: Alarm, b: Alarm): number {

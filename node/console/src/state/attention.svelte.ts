@@ -4,7 +4,7 @@
 
 import type { Session } from '../contract';
 import { t, type Key } from '../words/i18n.svelte';
-import { groupKey, needsAttention } from './alarms';
+import { groupKey, mayAcknowledge, needsAttention } from './alarms';
 import { live, type Asked } from './live.svelte';
 import { session } from './session.svelte';
 
@@ -21,7 +21,9 @@ function mayAnswer(who: Session | null, { site, question }: Asked): boolean {
 }
 
 class Attention {
-  #alarms = $derived((live.alarms ?? []).filter(needsAttention));
+  #alarms = $derived((live.alarms ?? []).filter((one) => (
+    needsAttention(one) && mayAcknowledge(session.who, one)
+  )));
   #missed = $derived(live.calls?.missed ?? []);
 
   /** One id for each thing that sounds. A question does so only for those who may answer it. */

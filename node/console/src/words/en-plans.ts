@@ -54,6 +54,7 @@ export const enPlans: Record<keyof typeof zhPlans, string> = {
   'launch.cut':
     '{site} is “{health}”: the order may arrive late or not at all. It is carried out if it gets ' +
     'there within 2 minutes, and never after that; you can withdraw it on the way.',
+  'launch.standing': 'An alarm still stands at this site: {text}. Make sure that it is over',
   'launch.offline': 'The connection to this node is lost; what you see may be old.',
   'runs.title': 'Running',
   'runs.none': 'Nothing is running',
@@ -87,6 +88,7 @@ export const enPlans: Record<keyof typeof zhPlans, string> = {
   'runs.noProof': 'waiting for the loudspeakers',
   'runs.proofLater': 'its site reports once it has ended',
   'runs.called': '[{mode}] {name}',
+  'runs.wouldFail': 'Would fail for real:',
   'runs.simulated': 'Nothing is played, nobody is called or written to: these results are simulated',
   'runs.answerYes': 'Yes',
   'runs.answerNo': 'No',

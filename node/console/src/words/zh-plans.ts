@@ -53,6 +53,7 @@ export const zhPlans = {
   'launch.enter': '按回车启动，按 Esc 取消',
   'launch.cut':
     '{site}目前{health}：命令可能晚到或送不到。2 分钟内送达仍会播出，过时作废；途中可以撤回。',
+  'launch.standing': '本站仍有告警未恢复：{text}。请确认可以解除',
   'launch.offline': '与本节点的连接已断开，所示可能已过时。',
   // Activations
   'runs.title': '正在执行',
@@ -87,6 +88,7 @@ export const zhPlans = {
   'runs.noProof': '等待喇叭回报',
   'runs.proofLater': '播完后由站点回报',
   'runs.called': '【{mode}】{name}',
+  'runs.wouldFail': '实战会失败：',
   'runs.simulated': '没有真实播放、呼叫或发短信，以下结果都是模拟的',
   'runs.answerYes': '是',
   'runs.answerNo': '否',

@@ -1,0 +1,22 @@
+// The words of the notice about a replaced disk, in Chinese and English.
+
+import { translator } from '../words/i18n.svelte';
+
+export const w = translator({
+  title: ['本站更换过磁盘', "This site's disk was replaced"],
+  restoring: [
+    '正在从其他站点取回本站此前的记录，下面的内容可能不全；通话和广播照常。',
+    'Earlier records are being fetched from other sites, so lists may be incomplete. Calls and pages work.',
+  ],
+  lost: [
+    '{from} 至 {until} 之间本站所做的事没有记录。请对照纸面记录和现场，逐项核实：',
+    'Nothing that this site did from {from} to {until} is on record. Check each against paper and on the spot:',
+  ],
+  lastKnown: ['最后记录 {at}', 'last known {at}'],
+  confirm: ['已核实', 'I have checked it'],
+  suffix: [
+    '调度令文号暂加后缀 {suffix}。本站今年最后一份调度令的序号（没有填 0）',
+    "Order numbers end in {suffix} for now. Serial number of this year's last order from here (or 0)",
+  ],
+  confirmNumber: ['确认序号', 'Confirm the number'],
+});
