@@ -65,11 +65,24 @@ impl Events {
     /// # Errors
     /// When none comes.
     pub async fn until(&mut self, words: &str) -> Result<()> {
+        self.all_until(words).await.map(drop)
+    }
+
+    /// As [`Self::until`]; returns all that was read.
+    ///
+    /// # Errors
+    /// When no such line comes.
+    pub async fn all_until(&mut self, words: &str) -> Result<String> {
         let found = async {
-            while !String::from_utf8_lossy(&self.0.next_segment().await?.context("it ended")?)
-                .contains(words)
-            {}
-            Ok(())
+            let mut all = String::new();
+            loop {
+                let line = self.0.next_segment().await?.context("it ended")?;
+                let line = String::from_utf8_lossy(&line);
+                all += &line;
+                if line.contains(words) {
+                    return Ok(all);
+                }
+            }
         };
         timeout(PATIENCE, found).await.with_context(|| format!("no event says {words}"))?
     }

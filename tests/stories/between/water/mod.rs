@@ -2,11 +2,14 @@
 //! another site shows are the judges.
 
 mod alarms;
+mod disaster;
 mod messages;
 mod night;
 mod orders;
 mod readings;
 mod responses;
+mod results;
+mod rights;
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -125,7 +128,7 @@ impl Basin {
     }
 
     /// Each alarm about a level that a site's journal has raised, with how often it was cleared.
-    /// Waits until the search knows of an end for each.
+    /// Waits until the search has read every journal and knows of an end for each.
     async fn history(&mut self, site: &Site) -> Result<Vec<(String, usize)>> {
         eventually_every(LOOK, "each alarm has its end", PATIENCE, async || {
             let mut all = self.found_alarms(site).await?;
@@ -139,6 +142,8 @@ impl Basin {
     async fn found_alarms(&mut self, site: &Site) -> Result<Vec<(String, usize)>> {
         let words = ["journal", "search", "--kind", "alarm", "--site", site.id, "--limit", "500"];
         let found = self.sites.json(site.node, &words).await?;
+        // Just after a start the index is empty, and so is what it finds.
+        ensure!(found["unindexed"] == 0, "{} facts are not indexed", found["unindexed"]);
         // A centre that rang for another site's alarm finds that too.
         let raised = list(&found["lines"]).iter().filter(|line| line["site"] == site.id);
         let alarms = raised.filter_map(|line| {

@@ -1,0 +1,124 @@
+//! Every route of the API's description is walked with every role, and as an officer of another
+//! site. What headquarters wrote for itself is the judge.
+
+use anyhow::{Result, ensure};
+use hyper::{Method, StatusCode};
+use serde_json::Value;
+use weir_tests::browser::Browser;
+use weir_tests::wait::eventually;
+
+use super::super::sites::{COMMANDER, HQ, PATIENCE, R3};
+use super::super::type_secret;
+use super::{Basin, text};
+
+const PASSWORD: &str = "long-enough-2026";
+/// In everything that is written at headquarters for headquarters.
+const SECRET: &str = "SECRET42";
+const ROLES: [&str; 8] = [
+    "commander",
+    "chief_dispatcher",
+    "dispatcher",
+    "site_duty",
+    "admin",
+    "system_admin",
+    "security_admin",
+    "auditor",
+];
+/// They never end, or end the session.
+const NOT_WALKED: [&str; 3] = ["/api/v1/events", "/api/v1/changes", "/api/v1/session"];
+
+/// Each method and path, once for each of `ids` where it has a parameter.
+fn routes(description: &Value, ids: &[String]) -> Vec<(Method, String)> {
+    let mut all = Vec::new();
+    for (path, methods) in description["paths"].as_object().into_iter().flatten() {
+        let is_skipped = NOT_WALKED.iter().any(|one| path.starts_with(one));
+        let methods = methods.as_object().into_iter().flatten().filter(|_| !is_skipped);
+        for method in methods.filter_map(|(name, _)| name.to_uppercase().parse::<Method>().ok()) {
+            let takes_all = method == Method::GET && path.contains("{id}");
+            for id in ids.iter().take(if takes_all { ids.len() } else { 1 }) {
+                let part = |part| match part {
+                    "{site}" => "HQ",
+                    "{shift}" => "now",
+                    _ if part.starts_with('{') => id.as_str(),
+                    _ => part,
+                };
+                all.push((method.clone(), path.split('/').map(part).collect::<Vec<_>>().join("/")));
+            }
+        }
+    }
+    all.retain(|(method, path)| method != "PARAMETERS" && !path.ends_with("openapi.json"));
+    for query in ["journal/search?words=SECRET42", "journal/export?node=1", "journal?limit=500"] {
+        all.push((Method::GET, format!("/api/v1/{query}")));
+    }
+    all
+}
+
+/// The paths at which `browser` is shown the secret. No route may fail or tell a stranger anything.
+async fn walk(browser: &Browser, routes: &[(Method, String)]) -> Result<Vec<String>> {
+    let mut shown = Vec::new();
+    for (method, path) in routes {
+        let body = if method == Method::GET { "" } else { "{}" };
+        let page = browser.ask(method.clone(), path, body.into()).await?;
+        let said = String::from_utf8_lossy(&page.body);
+        ensure!(page.status != StatusCode::INTERNAL_SERVER_ERROR, "{method} {path}: {said}");
+        shown.extend(said.contains(SECRET).then(|| path.clone()));
+    }
+    Ok(shown)
+}
+
+async fn write_at_headquarters(basin: &mut Basin) -> Result<Vec<String>> {
+    basin.run(&HQ, COMMANDER, &format!("journal note {SECRET}")).await?;
+    basin.run(&HQ, COMMANDER, &format!("duty write {SECRET}")).await?;
+    let mut ids = Vec::new();
+    for line in [
+        format!("order draft HQ --outflow 210 --basis {SECRET}"),
+        format!("incident open {SECRET} --site HQ"),
+        format!("message send {SECRET} --to 13900000001"),
+    ] {
+        ids.push(text(&basin.run(&HQ, COMMANDER, &line).await?["id"])?);
+    }
+    Ok(ids)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn no_route_tells_a_stranger_or_another_site_what_headquarters_wrote() -> Result<()> {
+    let person = |role: &&str| {
+        format!(
+            "[[person]]\nid = \"as.{}\"\nname = {role:?}\nroles = [{{ role = {role:?}, sites = \
+             \"all\" }}]\n",
+            role.replace('_', "-")
+        )
+    };
+    let directory: String = ROLES.iter().map(person).collect();
+    let mut basin = Basin::open(&[HQ.with_console(), R3], &directory, |_| String::new()).await?;
+    let ids = write_at_headquarters(&mut basin).await?;
+    let node = basin.sites.cluster.node(HQ.node)?;
+    let (address, certificate) = (node.ports.https, node.data().join("https/cert.pem"));
+    let stranger = Browser::open(address, &certificate)?;
+    let description = stranger.ask(Method::GET, "/api/v1/openapi.json", String::new()).await?;
+    let routes = routes(&serde_json::from_slice(&description.body)?, &ids);
+    ensure!(routes.len() > 150, "only {} routes", routes.len());
+    for (method, path) in &routes {
+        let status = stranger.ask(method.clone(), path, String::new()).await?.status;
+        ensure!(status == StatusCode::UNAUTHORIZED, "{method} {path} answers a stranger {status}");
+    }
+
+    let people = ROLES.map(|role| format!("as.{}", role.replace('_', "-")));
+    for who in people.iter().map(String::as_str).chain(["li"]) {
+        type_secret(&mut basin.sites, &HQ, PASSWORD, &["person", "passwd", who]).await?;
+        let mut browser = Browser::open(address, &certificate)?;
+        eventually("a sign-in", PATIENCE, async || browser.sign_in(who, PASSWORD).await).await?;
+        let shown = walk(&browser, &routes).await?;
+        if who != "li" {
+            ensure!(shown.iter().any(|path| path.contains("journal")), "{who} reads {shown:?}");
+            continue;
+        }
+        ensure!(shown.is_empty(), "R3's officer reads headquarters' texts at {shown:?}");
+        let mut events = browser.events().await?;
+        basin.run(&HQ, COMMANDER, &format!("journal note {SECRET}")).await?;
+        basin.run(&R3, "li", "journal note the-last-line").await?;
+        let told = events.all_until("the-last-line").await?;
+        ensure!(!told.contains(SECRET), "the event stream tells it");
+    }
+    basin.sites.end()
+}
