@@ -48,6 +48,7 @@ pub use records::{
     UndeliveredFact, open_test,
 };
 pub use replacement::Replacement;
+pub(crate) use replacement::SURVIVOR_ROW;
 pub use resumed_calls::ResumedCalls;
 pub use search::{
     Describe, FactIndex, FactMatches, FactPlace, FactQuery, Term, folded, text_terms, word_terms,

@@ -17,7 +17,7 @@ use super::recover::{DAMAGED, LEAP};
 use super::wire::{Ballot, LogPosition, SnapshotHead, StoredVoters, Voters};
 use super::{LogStore, snapshot};
 use crate::disk::{Batch, Disk, Family};
-use crate::site::{Newest, epoch_range};
+use crate::site::{Newest, SURVIVOR_ROW, epoch_range};
 use crate::types::{Runtime, Types, Vote};
 
 /// The copy's file, beside the snapshots.
@@ -25,8 +25,6 @@ pub(super) const COPY: &str = "copy";
 /// Nodes may have joined after a backup was taken, and their journals outlive the cluster. So a
 /// restore skips this many ids.
 const NODE_IDS_SKIPPED: u64 = 1_000;
-/// A row of the meta family: this disk lacks nothing of its earlier journal.
-const SURVIVOR: &[u8] = b"survivor";
 
 /// The state of a running node as bytes; `term` is the newest that it knows.
 ///
@@ -125,7 +123,7 @@ pub async fn forget_membership<D: Disk>(disk: &D, survived: bool) -> io::Result<
     batch.delete_range(Family::Meta, Vec::new(), epoch);
     batch.delete_range(Family::Meta, behind_epoch, end);
     if survived && !was_damaged {
-        batch.put(Family::Meta, SURVIVOR, []);
+        batch.put(Family::Meta, SURVIVOR_ROW, []);
     }
     disk.write_synced(batch).await
 }
