@@ -95,8 +95,10 @@ pub(crate) async fn readings(
         .map_err(unreadable)?;
     let (element, directory) = (query.element.unwrap_or(Element::Level), node.directory());
     let counted: BTreeSet<_> = series.counted(element).collect();
-    let within = series.of(element).iter().filter(|one| (from..=until).contains(&one.at));
-    let readings = within.map(|one| ReadingAnswer {
+    let within = series.all().iter().filter(|one| one.element == element);
+    let mut within: Vec<_> = within.filter(|one| (from..=until).contains(&one.at)).collect();
+    within.sort();
+    let readings = within.into_iter().map(|one| ReadingAnswer {
         is_replaced: one.is_good() && !counted.contains(one),
         ..ReadingAnswer::new(&directory, one)
     });

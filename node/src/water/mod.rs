@@ -23,6 +23,7 @@ use weir_consensus::disk::RocksDisk;
 use weir_consensus::series::{Arrival, SeriesStore};
 use weir_dispatch::water::{Day, Mark, Reading, Series};
 use weir_model::directory::{Directory, Station};
+use weir_model::format::THIRD_LEVEL;
 use weir_model::id::{StationId, WallMs};
 
 pub(crate) use database::DatabaseStatus;
@@ -177,6 +178,28 @@ impl Water {
         state.added += added.len() as u64;
         state.marked += marked as u64;
         Ok(ReadingCounts { added: added.len(), known: count - added.len(), marked })
+    }
+
+    /// Whether every node of the cluster understands a withdrawal.
+    pub(crate) fn can_withdraw(&self) -> bool {
+        self.sites.agreed.borrow().state.level() >= THIRD_LEVEL
+    }
+
+    /// Takes back readings as the store has them, and returns how many. It is durable after the
+    /// store's next sync, and does nothing until [`Self::can_withdraw`].
+    pub(crate) async fn withdraw(
+        &self,
+        (id, station): (&StationId, &Station),
+        stored: &[Reading],
+    ) -> io::Result<usize> {
+        if stored.is_empty() || !self.can_withdraw() {
+            return Ok(0);
+        }
+        let arrival = Arrival { from: None, seals: self.receives(station) };
+        let withdrawals = stored.iter().map(Reading::withdrawn).collect();
+        let withdrawn = self.store.put(id, withdrawals, &arrival, Series::merge).await;
+        self.note_change(id);
+        Ok(withdrawn?.len())
     }
 
     /// How a reading would be marked.

@@ -12,6 +12,8 @@ mod series;
 mod standing;
 #[cfg(test)]
 mod tests;
+#[cfg(test)]
+mod withdrawal_tests;
 
 pub use block::{DaySummary, ReadingBlock};
 pub use judge::{AlarmVerdict, StationAlarm, judge, silence};

@@ -44,7 +44,7 @@ pub enum Mark {
     Range,
     /// The station's clock was wrong, so it stands at the time of its arrival.
     Clock,
-    /// A later forecast says nothing about this time.
+    /// Its source has taken it back, or a later forecast says nothing about this time.
     Withdrawn,
 }
 
@@ -86,6 +86,20 @@ impl Reading {
     /// Of readings with the same slot, one counts.
     pub(super) fn slot(&self) -> (Element, WallMs, u16) {
         (self.element, self.at, self.span_min)
+    }
+
+    /// What takes a stored reading back, once it is merged. Nodes below format level 3 would go on
+    /// counting the reading.
+    #[must_use]
+    pub fn withdrawn(&self) -> Self {
+        Self { revision: self.revision.saturating_add(1), mark: Mark::Withdrawn, ..self.clone() }
+    }
+
+    /// Whether it is as if it had never come, so that what it replaced counts again. A forecast
+    /// that the database withdraws is not: it stands for there being no forecast of that time.
+    pub fn is_void(&self) -> bool {
+        let ends_forecast = self.element.is_forecast() && self.source == ReadingSource::Database;
+        self.mark == Mark::Withdrawn && !ends_forecast
     }
 
     pub fn is_good(&self) -> bool {

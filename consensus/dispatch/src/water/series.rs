@@ -1,6 +1,9 @@
 //! The readings of one station over some days. It only grows, and two that are merged in any order
 //! become the same, so nodes need no agreement about it.
 
+use std::cmp::Reverse;
+use std::ops::Range;
+
 use weir_model::directory::{Element, Keyword};
 use weir_model::id::WallMs;
 
@@ -9,7 +12,7 @@ use super::{Mark, Reading, ReadingSource};
 /// See the module.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Series {
-    /// Sorted.
+    /// Sorted, with the void ones behind all others.
     readings: Vec<Reading>,
 }
 
@@ -18,23 +21,32 @@ fn is_same(one: &Reading, other: &Reading) -> bool {
         == (other.slot(), other.source, other.value, &other.by)
 }
 
+fn rank(reading: &Reading) -> (bool, &Reading) {
+    (reading.is_void(), reading)
+}
+
 impl FromIterator<Reading> for Series {
     fn from_iter<T: IntoIterator<Item = Reading>>(readings: T) -> Self {
         let mut readings: Vec<Reading> = readings.into_iter().collect();
-        readings.sort();
+        readings.sort_by(|one, other| rank(one).cmp(&rank(other)));
         Self { readings }
     }
 }
 
 impl Series {
+    /// Void ones too.
     pub fn all(&self) -> &[Reading] {
         &self.readings
     }
 
-    /// Marked and replaced ones too; the oldest first.
+    fn range<K: Ord>(&self, wanted: K, key: impl Fn(&Reading) -> K) -> Range<usize> {
+        let from = self.readings.partition_point(|one| key(one) < wanted);
+        from..self.readings.partition_point(|one| key(one) <= wanted)
+    }
+
+    /// Marked and replaced ones too, but none that is void; the oldest first.
     pub fn of(&self, element: Element) -> &[Reading] {
-        let from = self.readings.partition_point(|one| one.element < element);
-        &self.readings[from..self.readings.partition_point(|one| one.element <= element)]
+        &self.readings[self.range((false, element), |one| (one.is_void(), one.element))]
     }
 
     pub fn elements(&self) -> impl Iterator<Item = Element> + '_ {
@@ -64,41 +76,47 @@ impl Series {
         measured.filter_map(|element| Some(self.of(element).last()?.at)).max()
     }
 
-    fn slot_of(&self, reading: &Reading) -> std::ops::Range<usize> {
-        let from = self.readings.partition_point(|one| one.slot() < reading.slot());
-        from..self.readings.partition_point(|one| one.slot() <= reading.slot())
+    /// Where the readings of the same element and time lie, the void ones last.
+    fn slot_of(&self, reading: &Reading) -> impl DoubleEndedIterator<Item = usize> + use<> {
+        let key = |one: &Reading| (one.is_void(), one.slot());
+        self.range((false, reading.slot()), key).chain(self.range((true, reading.slot()), key))
     }
 
-    /// Takes in what another node has. Returns the reading as it stands now, if that is new.
-    pub fn merge(&mut self, mut reading: Reading) -> Option<Reading> {
+    /// The good reading that counts for the element and time of this one.
+    pub fn counted_at(&self, reading: &Reading) -> Option<&Reading> {
+        let mut slot = self.slot_of(reading).map(|at| &self.readings[at]);
+        let counts = |one: &&Reading| matches!(one.mark, Mark::Good | Mark::Withdrawn);
+        slot.rfind(|one| counts(one) && !one.is_void()).filter(|one| one.is_good())
+    }
+
+    /// Takes in what another node has. Of two states of one reading the higher revision stands, and
+    /// of equal ones the better mark. Returns the reading as it stands now, if that is new.
+    pub fn merge(&mut self, reading: Reading) -> Option<Reading> {
         if let Some(at) = self.slot_of(&reading).find(|at| is_same(&self.readings[*at], &reading)) {
-            let known = &self.readings[at];
-            reading.revision = reading.revision.max(known.revision);
-            reading.mark = reading.mark.min(known.mark);
-            if reading == *known {
+            let state = |one: &Reading| (one.revision, Reverse(one.mark));
+            if state(&reading) <= state(&self.readings[at]) {
                 return None;
             }
             self.readings.remove(at);
         }
-        self.readings.insert(self.readings.partition_point(|one| *one < reading), reading.clone());
+        let at = self.readings.partition_point(|one| rank(one) < rank(&reading));
+        self.readings.insert(at, reading.clone());
         Some(reading)
     }
 
     /// Takes in what has just come from its source. Another value for the same time corrects the
     /// one before, but a frame that a station sends again corrects nothing.
     pub fn add(&mut self, mut reading: Reading) -> Option<Reading> {
-        let slot = &self.readings[self.slot_of(&reading)];
-        let mut earlier = slot.iter().filter(|one| one.source == reading.source);
-        let last = earlier.clone().next_back();
-        let known = match reading.source {
-            ReadingSource::Station => earlier.find(|one| is_same(one, &reading)),
-            _ => last.filter(|one| is_same(one, &reading)),
-        };
-        reading.revision = match (known, last) {
-            (Some(known), _) => known.revision,
-            (None, Some(last)) => last.revision.saturating_add(1),
-            (None, None) => 0,
-        };
+        let slot = self.slot_of(&reading).map(|at| &self.readings[at]);
+        let earlier: Vec<&Reading> = slot.filter(|one| one.source == reading.source).collect();
+        let last = earlier.iter().copied().rfind(|one| !one.is_void());
+        let is_withdrawn = |one: &Reading| one.mark == Mark::Withdrawn;
+        let same = earlier.iter().copied().find(|one| is_same(one, &reading));
+        let same = same.filter(|one| is_withdrawn(one) == is_withdrawn(&reading));
+        let known = same.filter(|_| reading.source == ReadingSource::Station || same == last);
+        let next = earlier.iter().map(|one| one.revision.saturating_add(1)).max();
+        reading.revision = known.map_or(next.unwrap_or(0), |known| known.revision);
+        reading.mark = same.map_or(reading.mark, |same| same.mark.min(reading.mark));
         self.merge(reading)
     }
 }
