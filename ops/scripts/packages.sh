@@ -23,6 +23,8 @@ run=(
     gstreamer1.0-plugins-good gstreamer1.0-plugins-ugly iproute2 iputils-arping iputils-ping
     util-linux
 )
+# The font of reports with rare characters in names.
+run+=(fonts-wqy-zenhei)
 # The modem of faxes, and what renders a PDF for them, with the maps of Chinese fonts.
 run+=(libspandsp2 poppler-data poppler-utils)
 # The demo's cameras (gst-rtsp-server from Python).

@@ -47,19 +47,36 @@ impl ImagePdf {
         data: &[u8],
         describe: impl FnOnce(&mut ImageXObject<'_>),
     ) {
-        let [page_id, content_id, image_id] = [(); 3].map(|()| self.next.bump());
-        let [width, height] = [0, 1].map(|at| size[at] as f32 * POINTS_PER_INCH / dpi[at] as f32);
-        let (name, mut content) = (Name(b"Page"), Content::new());
-        content.transform([width, 0.0, 0.0, height, 0.0, 0.0]).x_object(name);
-        self.file.stream(content_id, &content.finish());
-        let mut page = self.file.page(page_id);
-        page.parent(Self::TREE).media_box(Rect::new(0.0, 0.0, width, height)).contents(content_id);
-        page.resources().x_objects().pair(name, image_id);
-        drop(page);
+        self.windows((size, dpi), (size[1], &[0]), data, describe);
+    }
+
+    /// An image over several pages, each of which shows `rows` of its rows from one of `tops` on.
+    pub(crate) fn windows(
+        &mut self,
+        (size, dpi): ([u32; 2], [u32; 2]),
+        (rows, tops): (u32, &[u32]),
+        data: &[u8],
+        describe: impl FnOnce(&mut ImageXObject<'_>),
+    ) {
+        let (image_id, name) = (self.next.bump(), Name(b"Page"));
+        let points = |pixels: u32, axis: usize| pixels as f32 * POINTS_PER_INCH / dpi[axis] as f32;
+        let (width, height) = (points(size[0], 0), points(rows, 1));
+        for top in tops {
+            let ([page_id, content_id], mut content) =
+                ([(); 2].map(|()| self.next.bump()), Content::new());
+            let bottom = points(top + rows, 1) - points(size[1], 1);
+            content.transform([width, 0.0, 0.0, points(size[1], 1), 0.0, bottom]).x_object(name);
+            self.file.stream(content_id, &content.finish());
+            let mut page = self.file.page(page_id);
+            page.parent(Self::TREE)
+                .media_box(Rect::new(0.0, 0.0, width, height))
+                .contents(content_id);
+            page.resources().x_objects().pair(name, image_id);
+            self.pages.push(page_id);
+        }
         let mut image = self.file.image_xobject(image_id, data);
         image.width(size[0].cast_signed()).height(size[1].cast_signed());
         describe(&mut image);
-        self.pages.push(page_id);
     }
 
     pub(crate) fn finish(mut self) -> Vec<u8> {

@@ -1,9 +1,9 @@
-//! A JPEG or a PNG as a PDF of one page. PDF has both codings, so only their headers are read here,
-//! and the renderer decodes them like any other document.
+//! A JPEG or a PNG as a PDF. PDF has both codings, so only their headers are read here, and the
+//! renderer decodes them like any other document.
 
 use pdf_writer::types::Predictor;
 use pdf_writer::{Filter, Name};
-use weir_media_rules::fax::FaxJobError;
+use weir_media_rules::fax::{FAX_PAGES_MAX, FaxJobError};
 
 use crate::pdf::ImagePdf;
 use crate::raster::PIXELS_MAX;
@@ -12,6 +12,8 @@ pub(crate) const JPEG_START: &[u8] = b"\xff\xd8\xff";
 pub(crate) const PNG_START: &[u8] = b"\x89PNG\r\n\x1a\n";
 /// Square pixels; the page is scaled to the paper afterwards.
 const DPI: [u32; 2] = [200; 2];
+/// A picture so many times as high as wide is longer than any telephone's screen.
+const LONG_PICTURE_WIDTHS: u32 = 3;
 /// From gray or colour with its opacity to gray on white paper.
 const GRAY_ON_WHITE: &str = "{ exch 1 exch sub mul 1 exch sub }";
 const COLOUR_ON_WHITE: &str =
@@ -22,6 +24,20 @@ fn checked(size: [u32; 2]) -> Result<[u32; 2], FaxJobError> {
         0 => Err(FaxJobError::Unreadable),
         pixels if pixels > PIXELS_MAX as u64 => Err(FaxJobError::TooManyPixels),
         _ => Ok(size),
+    }
+}
+
+/// The rows of a page, and the first row of each. A long screenshot would shrink to a strip, so it
+/// is cut into pages that overlap by a line or two.
+fn cuts([width, height]: [u32; 2]) -> Result<(u32, Vec<u32>), FaxJobError> {
+    if height / width < LONG_PICTURE_WIDTHS {
+        return Ok((height, vec![0]));
+    }
+    let rows = width * 297 / 210;
+    let (step, overlap) = (rows - rows / 20, rows / 20);
+    match (height - overlap).div_ceil(step) {
+        pages if pages > FAX_PAGES_MAX => Err(FaxJobError::TooManyPages),
+        pages => Ok((rows, (0..pages).map(|page| page * step).collect())),
     }
 }
 
@@ -46,7 +62,8 @@ fn jpeg_frame(file: &[u8]) -> Option<([u32; 2], u8)> {
 pub(crate) fn of_jpeg(file: &[u8]) -> Result<Vec<u8>, FaxJobError> {
     let frame = jpeg_frame(file).filter(|(_, components)| matches!(components, 1 | 3));
     let ((size, components), mut pdf) = (frame.ok_or(FaxJobError::Unreadable)?, ImagePdf::new());
-    pdf.page((checked(size)?, DPI), file, |image| {
+    let (rows, tops) = cuts(checked(size)?)?;
+    pdf.windows((size, DPI), (rows, &tops), file, |image| {
         let space = image.bits_per_component(8).color_space();
         if components == 1 {
             space.device_gray()
@@ -114,7 +131,8 @@ pub(crate) fn of_png(file: &[u8]) -> Result<Vec<u8>, FaxJobError> {
         6 => (4, Some(pdf.function(4, COLOUR_ON_WHITE))),
         _ => return Err(FaxJobError::Unreadable),
     };
-    pdf.page((size, DPI), &chunks.data, |image| {
+    let (rows, tops) = cuts(size)?;
+    pdf.windows((size, DPI), (rows, &tops), &chunks.data, |image| {
         let space = image.bits_per_component(bits.into()).color_space();
         match (kind, to_gray) {
             (_, Some(function)) => {

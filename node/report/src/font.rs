@@ -1,6 +1,8 @@
 //! The few tables of a TrueType font that setting text needs: `cmap`, `head`, `hhea` and `hmtx`.
 //! Chinese and English need no shaping, so a letter is one glyph with one width.
 
+const SUPERSCRIPTS: &str = "⁰¹²³⁴⁵⁶⁷⁸⁹";
+
 /// The first font of a file or a collection.
 pub(crate) struct Font<'a> {
     pub(crate) bytes: &'a [u8],
@@ -31,7 +33,19 @@ impl<'a> Font<'a> {
         " [U+0123456789ABCDEF]".chars().all(|letter| font.glyph(letter).is_some()).then_some(font)
     }
 
+    /// Whether it is a superscript digit that the font lacks, and is set as a small raised digit.
+    pub(crate) fn is_raised(&self, letter: char) -> bool {
+        SUPERSCRIPTS.contains(letter) && self.own_glyph(letter).is_none()
+    }
+
     pub(crate) fn glyph(&self, letter: char) -> Option<u16> {
+        self.own_glyph(letter).or_else(|| {
+            let mut digits = SUPERSCRIPTS.chars().zip('0'..='9');
+            self.own_glyph(digits.find(|(raised, _)| *raised == letter)?.1)
+        })
+    }
+
+    fn own_glyph(&self, letter: char) -> Option<u16> {
         let code = u32::from(letter);
         let index = self.groups.partition_point(|group| u32_at(group, 4) < Some(code));
         let group = self.groups.get(index)?;

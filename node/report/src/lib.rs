@@ -12,10 +12,12 @@ mod tests;
 mod text;
 
 pub use docx::docx;
-pub use pdf::pdf;
+pub use pdf::{missing_letters, pdf};
 
 /// Where Debian's `fonts-wqy-microhei` puts the font that [`pdf()`] is meant for.
 pub const FONT_PATH: &str = "/usr/share/fonts/truetype/wqy/wqy-microhei.ttc";
+/// Of `fonts-wqy-zenhei`, which also has the rare characters of names (CJK Extension A).
+pub const WIDER_FONT_PATH: &str = "/usr/share/fonts/truetype/wqy/wqy-zenhei.ttc";
 
 /// More columns would leave no room for words on A4.
 const COLUMNS_MAX: usize = 16;

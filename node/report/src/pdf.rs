@@ -27,7 +27,7 @@ pub fn pdf(report: &Report, font: &[u8]) -> Result<Vec<u8>, ReportError> {
     let mut writer = Writer { file: Pdf::new(), next_id: Ref::new(1), codes: BTreeMap::new() };
     let [catalog, info, tree, font_id] = writer.ids();
     let pages = layout::pages(report, &font)?;
-    let pages = pages.iter().map(|blocks| writer.page(blocks, tree, font_id));
+    let pages = pages.iter().map(|blocks| writer.page(blocks, tree, (&font, font_id)));
     let pages = pages.collect::<Result<Vec<Ref>, _>>()?;
     writer.embed(&font, font_id)?;
 
@@ -38,6 +38,16 @@ pub fn pdf(report: &Report, font: &[u8]) -> Result<Vec<u8>, ReportError> {
         .title(TextStr(&text::single_line(&report.title)))
         .producer(TextStr("Weir"));
     Ok(file.finish())
+}
+
+/// How many letters of the report this font would print as their codes.
+pub fn missing_letters(report: &Report, font: &[u8]) -> Result<usize, ReportError> {
+    let font = Font::read(font).ok_or(ReportError::Font)?;
+    let count = |block: &Block<'_>| match &block.shape {
+        Shape::Line { text, .. } => text.matches("[U+").count(),
+        _ => 0,
+    };
+    Ok(layout::pages(report, &font)?.iter().flatten().map(count).sum())
 }
 
 struct Writer {
@@ -52,7 +62,12 @@ impl Writer {
         std::array::from_fn(|_| self.next_id.bump())
     }
 
-    fn page(&mut self, blocks: &[Block<'_>], tree: Ref, font: Ref) -> Result<Ref, ReportError> {
+    fn page(
+        &mut self,
+        blocks: &[Block<'_>],
+        tree: Ref,
+        (face, font): (&Font<'_>, Ref),
+    ) -> Result<Ref, ReportError> {
         let mut content = Content::new();
         let mut pictures = Vec::new();
         for block in blocks {
@@ -62,7 +77,14 @@ impl Writer {
             match &block.shape {
                 Shape::Line { text, size, ink } => {
                     let baseline = bottom + height / 2.0 - 0.35 * size;
-                    show(&mut content, &self.encode(text)?, (left, baseline), *size, *ink);
+                    let letters: Vec<char> = text.chars().collect();
+                    let runs =
+                        letters.chunk_by(|one, next| face.is_raised(*one) == face.is_raised(*next));
+                    let runs = runs.map(|run| {
+                        Ok((run.iter().all(|one| face.is_raised(*one)), self.encode(run)?))
+                    });
+                    let runs = runs.collect::<Result<Vec<_>, ReportError>>()?;
+                    show(&mut content, &runs, (left, baseline), *size, *ink);
                 }
                 Shape::Picture(picture) => {
                     let name = format!("P{}", pictures.len());
@@ -91,9 +113,9 @@ impl Writer {
         Ok(id)
     }
 
-    fn encode(&mut self, text: &str) -> Result<Vec<u8>, ReportError> {
+    fn encode(&mut self, text: &[char]) -> Result<Vec<u8>, ReportError> {
         let mut encoded = Vec::new();
-        for letter in text.chars() {
+        for &letter in text {
             let next = u16::try_from(self.codes.len() + 1).map_err(|_| ReportError::Font)?;
             encoded.extend(self.codes.entry(letter).or_insert(next).to_be_bytes());
         }
@@ -156,7 +178,8 @@ impl Writer {
     }
 }
 
-fn show(content: &mut Content, codes: &[u8], (x, y): (f32, f32), size: f32, ink: Ink) {
+/// `runs`: codes of letters, and whether they are raised.
+fn show(content: &mut Content, runs: &[(bool, Vec<u8>)], (x, y): (f32, f32), size: f32, ink: Ink) {
     if ink == Ink::Title {
         let [red, green, blue] = RED;
         content.set_fill_rgb(red, green, blue).set_stroke_rgb(red, green, blue);
@@ -165,7 +188,12 @@ fn show(content: &mut Content, codes: &[u8], (x, y): (f32, f32), size: f32, ink:
         // The font has one weight; an outline makes it bold.
         content.set_line_width(size / 36.0).set_text_rendering_mode(TextRenderingMode::FillStroke);
     }
-    content.begin_text().set_font(FONT_RESOURCE, size).next_line(x, y).show(Str(codes)).end_text();
+    content.begin_text().next_line(x, y);
+    for (is_raised, codes) in runs {
+        let (scale, rise) = if *is_raised { (0.6, 0.35) } else { (1.0, 0.0) };
+        content.set_font(FONT_RESOURCE, size * scale).set_rise(size * rise).show(Str(codes));
+    }
+    content.end_text();
 }
 
 /// Six capitals tell subsets apart when reports are merged (ISO 32000-1, section 9.6.4).

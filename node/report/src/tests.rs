@@ -73,6 +73,20 @@ fn a_missing_letter_is_printed_as_its_code() {
 }
 
 #[test]
+fn a_power_of_ten_is_printed_as_it_is_written() {
+    assert!(printed(&report("10⁶ m³", None))[0].contains(&"10⁶ m³".into()));
+}
+
+#[test]
+fn the_wider_font_has_the_rare_characters_of_names() {
+    let wider = std::fs::read(crate::WIDER_FONT_PATH).expect("install fonts-wqy-zenhei");
+    let report = report("刘䶮 10⁶ m³", None);
+    let missing = |font: &[u8]| crate::missing_letters(&report, font).unwrap();
+    assert_eq!((missing(&FONT), missing(&wider)), (1, 0));
+    assert!(pdf(&report, &wider).is_ok());
+}
+
+#[test]
 fn markup_and_control_characters_stay_text() {
     let xml = document_xml(&report("</w:t>&\0\r\n下", None));
     assert!(xml.contains("&lt;/w:t&gt;&amp;[U+0000]</w:t><w:br/>"));

@@ -18,7 +18,7 @@ use weir_dispatch::incident::{Incident, IncidentEvent, ReportFormat};
 use weir_model::id::{Hash, RecordId};
 use weir_model::journal::FactId;
 use weir_model::record::RecordState;
-use weir_report::{FONT_PATH, Report};
+use weir_report::{FONT_PATH, Report, WIDER_FONT_PATH, missing_letters};
 
 use super::Problem;
 use super::alarms::SignedBy;
@@ -74,7 +74,11 @@ pub(crate) fn pdf(report: &Report) -> Result<Vec<u8>, Problem> {
              read ({error}); install fonts-wqy-microhei, or export as Word"
         ))
     })?;
-    weir_report::pdf(report, &font).map_err(internal)
+    let missing = missing_letters(report, &font).map_err(internal)?;
+    let wider = (missing > 0).then(|| std::fs::read(WIDER_FONT_PATH).ok()).flatten();
+    let wider =
+        wider.filter(|wider| missing_letters(report, wider).is_ok_and(|left| left < missing));
+    weir_report::pdf(report, &wider.unwrap_or(font)).map_err(internal)
 }
 
 impl AskedIncident<'_> {

@@ -33,6 +33,8 @@ async fn pictures_landscape_pages_and_chinese_text_become_fax_pages() -> Result<
         ensure!(pages.len() == 1 && pages[0].height.abs_diff(1_169) < 4, "document {nth}");
         ensure!(pages[0].shows(2, A4_SHARE), "document {nth} looks different");
     }
+    let long = pages_of(&mut office, &paper::png(&Bitmap::drawn(2, 6_900))).await?;
+    ensure!(long.len() == 3 && long.iter().all(Bitmap::has_ink), "a long picture: {}", long.len());
     // Black on red and on a photograph's gray paper.
     for ground in ["1 0 0 rg", "0.55 g"] {
         let page = paper::pdf_of(&[format!("{ground} 0 0 595 842 re f {}", paper::grid(2))], A4);
