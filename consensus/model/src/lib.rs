@@ -20,3 +20,4 @@ pub mod planted;
 pub mod record;
 #[cfg(test)]
 mod samples;
+pub mod sheet;

@@ -13,6 +13,9 @@ const CHANGES: &[u8] = b"wc";
 const CURSORS: &[u8] = b"wp";
 pub(super) const POSITION: &[u8] = b"wh";
 pub(super) const REMARKS: &[u8] = b"wr";
+const RECEIPTS: &[u8] = b"wi";
+/// What each import added, by its receipt's number.
+const IMPORTED: &[u8] = b"wj";
 
 pub(super) fn of_day(table: &[u8], station: &StationId, day: Day) -> Vec<u8> {
     [table, station.as_str().as_bytes(), &[0], &day.0.to_be_bytes()].concat()
@@ -50,4 +53,12 @@ pub(super) fn read_change(key: &[u8]) -> Option<u64> {
 
 pub(super) fn cursor(node: NodeId) -> Vec<u8> {
     [CURSORS, &node.0.to_be_bytes()].concat()
+}
+
+pub(super) fn receipt(number: u64) -> Vec<u8> {
+    [RECEIPTS, &number.to_be_bytes()].concat()
+}
+
+pub(super) fn imported(receipt: u64, place: &[u8]) -> Vec<u8> {
+    [IMPORTED, &receipt.to_be_bytes(), place].concat()
 }

@@ -5,6 +5,7 @@ pub mod changes;
 mod keys;
 #[cfg(test)]
 mod tests;
+pub mod whole;
 
 use std::collections::{BTreeMap, VecDeque};
 use std::io;
@@ -68,10 +69,17 @@ fn encoded<T: Stored>(record: &T) -> io::Result<Vec<u8>> {
     codec::encode(record).map_err(io::Error::other)
 }
 
-fn too_many() -> io::Error {
+fn by_day(mut readings: Vec<Reading>) -> BTreeMap<Day, Vec<Reading>> {
+    readings.sort_by_key(|one| one.at);
+    let mut days = BTreeMap::<Day, Vec<Reading>>::new();
+    readings.into_iter().for_each(|one| days.entry(Day::of(one.at)).or_default().push(one));
+    days
+}
+
+fn too_many(station: &StationId) -> io::Error {
     let text = format!(
-        "一个测站一天最多保存 {DAY_READINGS_MAX} 个数值，请降低上报频率 / a station keeps {DAY_READINGS_MAX} \
-         values a day at most; let it report less often"
+        "测站 {station} 一天最多保存 {DAY_READINGS_MAX} 个数值，请降低上报频率 / station {station} keeps \
+         {DAY_READINGS_MAX} values a day at most; let it report less often"
     );
     io::Error::new(io::ErrorKind::QuotaExceeded, text)
 }
@@ -163,40 +171,41 @@ impl<D: Disk> SeriesStore<D> {
     pub async fn put(
         &self,
         station: &StationId,
-        mut readings: Vec<Reading>,
+        readings: Vec<Reading>,
         arrival: &Arrival<'_>,
         mut take: impl FnMut(&mut Series, Reading) -> Option<Reading>,
     ) -> io::Result<Vec<Reading>> {
-        readings.sort_by_key(|one| one.at);
-        let (mut days, mut added) = (BTreeMap::<Day, Vec<Reading>>::new(), Vec::new());
-        readings.into_iter().for_each(|one| days.entry(Day::of(one.at)).or_default().push(one));
-        for (day, readings) in days {
+        let mut added = Vec::new();
+        for (day, readings) in by_day(readings) {
             let mut state = self.state.lock().await;
             let mut series = self.series(station, day.plus(-1)..=day).await?;
             let room = readings.into_iter().take(DAY_READINGS_MAX + 1);
             let new: Vec<Reading> = room.filter_map(|one| take(&mut series, one)).collect();
             if !new.is_empty() {
-                self.write_day(&mut state, (station, day), &series, arrival).await?;
-                state.note(station, &new, arrival.from);
-                self.changed.send_replace(state.position.change);
+                let mut batch = Batch::default();
+                self.stage_day((&mut state, &mut batch), (station, day), &series, arrival).await?;
+                self.write_staged(&mut state, batch).await?;
+                let change = state.position.change;
+                state.note(change, station, &new, arrival.from);
+                self.changed.send_replace(change);
                 added.extend(new);
             }
         }
         Ok(added)
     }
 
-    async fn write_day(
+    async fn stage_day(
         &self,
-        state: &mut StoreState,
+        (state, batch): (&mut StoreState, &mut Batch),
         (station, day): (&StationId, Day),
         series: &Series,
         arrival: &Arrival<'_>,
     ) -> io::Result<()> {
         let of_day = || series.all().iter().filter(|one| Day::of(one.at) == day);
         if of_day().count() > DAY_READINGS_MAX {
-            return Err(too_many());
+            return Err(too_many(station));
         }
-        let (mut batch, summary) = (Batch::default(), keys::of_day(keys::SUMMARIES, station, day));
+        let summary = keys::of_day(keys::SUMMARIES, station, day);
         if let Some(before) = self.get(summary.clone()).await? {
             batch.delete(Family::Journal, keys::change(decoded::<DaySummary>(&before)?.change));
         }
@@ -209,11 +218,6 @@ impl<D: Disk> SeriesStore<D> {
             batch.put(Family::Journal, keys::unsealed(&place), []);
         }
         batch.put(Family::Journal, keys::change(change), place);
-        batch.put(Family::Journal, keys::POSITION, encoded(&state.position)?);
-        // Should the caller give up meanwhile, others find this change by its block.
-        let recent_after = std::mem::replace(&mut state.recent_after, change);
-        in_time(self.disk.write(batch)).await?;
-        state.recent_after = recent_after;
         Ok(())
     }
 
@@ -272,8 +276,7 @@ impl<D: Disk> SeriesStore<D> {
 }
 
 impl StoreState {
-    fn note(&mut self, station: &StationId, new: &[Reading], from: Option<&SiteId>) {
-        let change = self.position.change;
+    fn note(&mut self, change: u64, station: &StationId, new: &[Reading], from: Option<&SiteId>) {
         if new.len() > RECENT_READINGS_MAX {
             self.recent_after = change;
             return;

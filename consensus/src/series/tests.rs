@@ -5,6 +5,7 @@ use weir_model::directory::{Amount, Element};
 use weir_model::id::WallMs;
 
 use super::changes::{SeriesReader, SeriesReply, SeriesRequest};
+use super::whole::{Receipt, StationReadings};
 use super::*;
 use crate::disk::RocksDisk;
 
@@ -80,4 +81,33 @@ async fn a_day_that_changes_while_it_is_sealed_stays_unsealed() {
     assert_eq!(store.unsealed(FIRST.plus(1), 9).await.unwrap(), [(station(), FIRST)]);
     store.sealed(&station(), FIRST, store.hash(&station(), FIRST).await.unwrap()).await.unwrap();
     assert_eq!(store.unsealed(FIRST.plus(1), 9).await.unwrap(), []);
+}
+
+#[tokio::test]
+async fn a_request_is_stored_whole_or_not_at_all_and_its_withdrawal_reaches_the_centre() {
+    let site = Store::open(RocksDisk::in_memory().unwrap(), 1).await.unwrap();
+    let centre = Store::open(RocksDisk::in_memory().unwrap(), 2).await.unwrap();
+    let of = |station, readings| StationReadings { station, seals: true, readings };
+    let second = |nth| Reading { at: FIRST.start().plus_ms(nth * 1_000), ..levels(0..1).remove(0) };
+    let crowded = of("other".parse().unwrap(), (1..=45_000).map(second).collect());
+    let refused =
+        site.put_whole(&[of(station(), levels(0..1)), crowded], Receipt::New(vec![])).await;
+    assert_eq!(refused.unwrap_err().kind(), io::ErrorKind::QuotaExceeded);
+    assert_eq!((all(&site).await, site.receipts().await.unwrap()), (Series::default(), vec![]));
+
+    let done = site.put_whole(&[of(station(), levels(0..600))], Receipt::New(vec![7])).await;
+    assert_eq!(done.unwrap().receipt, Some(1));
+    let mut request = SeriesRequest::default();
+    while !fetch(&site, &centre, &mut request).await.blocks.is_empty() {}
+    assert_eq!(all(&centre).await.all(), levels(0..600));
+
+    let imported = site.imported(1).await.unwrap().remove(&station()).unwrap();
+    let withdrawn = of(station(), imported.iter().map(Reading::withdrawn).collect());
+    assert_eq!(
+        site.put_whole(&[withdrawn], Receipt::Changed(1, vec![8])).await.unwrap().changed,
+        600
+    );
+    while !fetch(&site, &centre, &mut request).await.blocks.is_empty() {}
+    assert_eq!(all(&centre).await.latest(Element::Level), None);
+    assert_eq!(site.receipts().await.unwrap(), [(1, vec![8])]);
 }

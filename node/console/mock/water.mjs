@@ -80,6 +80,7 @@ export class Water {
     if (about === 'readings') {
       if (id === 'intake') return ok(this.#intake());
       if (id === 'import') return this.#import(body);
+      if (id === 'imports') return ok({ imports: [] });
       if (id === 'days') return ok({ stations: query.get('stations').split(',').map((one) => this.#days(find(one), ...asked)) });
       return this.#type(find(body.readings[0].station), body, actor);
     }
@@ -182,6 +183,14 @@ export class Water {
     return ok({
       found, added: dry_run ? 0 : found, known: 0, marked: 0, stations: [id], elements: ['level'],
       from_ms: this.began - DAY, until_ms: this.began, ignored: ['备注'],
+      preview: {
+        replaced: 0, alarms: [],
+        values: [{
+          station: id, element: 'level', at_ms: this.began, value: 72.05, source: 'file', mark: 'good', by: null,
+          span_min: 0, is_replaced: false, is_new: true, replaces: null,
+        }],
+        remarks: [{ place: 'D2:D3', text_zh: '“备注”一列未导入', text_en: 'the column “备注” is left out' }],
+      },
     });
   }
 

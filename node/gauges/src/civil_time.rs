@@ -45,7 +45,7 @@ impl std::fmt::Display for CivilTime {
 }
 
 /// Takes `Z`, `+08` or `+08:00` off the end of a time of day.
-fn split_zone(text: &str) -> Option<(&str, Option<i64>)> {
+pub(crate) fn split_zone(text: &str) -> Option<(&str, Option<i64>)> {
     if let Some(rest) = text.strip_suffix('Z') {
         return Some((rest, Some(0)));
     }

@@ -1,10 +1,10 @@
 //! What the columns of a sheet hold, by their headings. A heading that is not known is asked about.
 
 use weir_model::directory::narrow;
+use weir_model::sheet::{Sheet, place};
 
 use crate::number::{Kind, has_number};
-use crate::report::{Offer, Report, place, say};
-use crate::sheet::Sheet;
+use crate::report::{Offer, Report, say};
 
 /// Rows in which headings are looked for.
 const TOP_ROWS: usize = 30;

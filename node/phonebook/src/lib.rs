@@ -15,4 +15,5 @@ pub use export::{export_csv, export_workbook};
 pub use listing::Listing;
 pub use matching::{Import, import};
 pub use report::{Answers, Choice, Question, Remark, Skipped};
-pub use sheet::{FILE_MAX_BYTES, ReadError, Sheet, is_workbook, read_text, read_workbook};
+pub use sheet::{FILE_MAX_BYTES, ReadError, is_workbook, read_text, read_workbook};
+pub use weir_model::sheet::Sheet;

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use weir_model::directory::narrow;
+use weir_model::sheet::{CellAt, Grid, Sheet, place};
 
 use crate::heading::{Column, Layout, filled, first_heading, is_heading, layout};
 use crate::name;
 use crate::number::{Kind, has_number, read_numbers, suggestion};
-use crate::report::{Report, Skipped, place, say};
-use crate::sheet::Sheet;
+use crate::report::{Report, Skipped, say};
 
 /// How rows begin that are notes or totals.
 const ASIDES: [&str; 14] = [
@@ -69,8 +69,8 @@ pub(crate) fn listings(sheet: &Sheet, report: &mut Report<'_>) -> Vec<Listing> {
         return Vec::new();
     }
     let first = layout(sheet, first_heading(sheet), report);
-    let mut table =
-        Table { sheet, layout: first, section: String::new(), units: BTreeMap::new(), report };
+    let (grid, section, units) = (Grid::new(sheet), String::new(), BTreeMap::new());
+    let mut table = Table { sheet, grid, layout: first, section, units, report };
     let (mut listings, mut skipped) = (Vec::new(), Vec::new());
     for (at, row) in sheet.rows.iter().enumerate() {
         if at >= table.layout.body && is_heading(row) {
@@ -99,6 +99,7 @@ pub(crate) fn listings(sheet: &Sheet, report: &mut Report<'_>) -> Vec<Listing> {
 
 struct Table<'t, 'a> {
     sheet: &'t Sheet,
+    grid: Grid<'t>,
     layout: Layout,
     /// The unit that a line of its own names for the rows below.
     section: String,
@@ -129,8 +130,27 @@ impl Table<'_, '_> {
         if is_alone && !self.is_entry((column, at), first, role.map(|(_, role)| *role)) {
             return Vec::new();
         }
-        let blocks = self.layout.blocks.clone();
-        blocks.iter().filter_map(|block| self.listing(at, row, block)).collect()
+        let (blocks, row) = (self.layout.blocks.clone(), self.with_repeats(at, row));
+        blocks.iter().filter_map(|block| self.listing(at, &row, block)).collect()
+    }
+
+    /// A row with what its ditto marks and merged cells repeat from above. Beside an empty name
+    /// nothing is repeated, so that it stays nobody's row.
+    fn with_repeats(&self, row: usize, written: &[String]) -> Vec<String> {
+        let mut cells = written.to_vec();
+        for block in &self.layout.blocks {
+            let is_name = |(column, role): &(usize, Column)| {
+                *role == Column::Name && !self.grid.text(CellAt { row, column: *column }).is_empty()
+            };
+            for (column, _) in block.iter().filter(|_| block.iter().any(is_name)) {
+                let origin = self.grid.origin(CellAt { row, column: *column });
+                if origin.column == *column && (self.layout.body..row).contains(&origin.row) {
+                    cells.resize(cells.len().max(column + 1), String::new());
+                    self.grid.written(origin).clone_into(&mut cells[*column]);
+                }
+            }
+        }
+        cells
     }
 
     fn begin_section(&mut self, unit: &str) {

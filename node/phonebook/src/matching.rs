@@ -6,12 +6,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use weir_model::directory::{Directory, EntryEdit, EntryKey, Person};
+use weir_model::sheet::Sheet;
 
 use crate::listing::{Listing, extend_new, label, listings};
 use crate::name;
 use crate::number::{Kind, read_numbers};
 use crate::report::{Answers, Offer, Question, Remark, Report, Skipped, say};
-use crate::sheet::Sheet;
 
 const SKIP: Offer<'_> = ("skip", "不导入", "Leave it out");
 const SAME_PERSON: Offer<'_> = ("same", "同一个人", "The same person");

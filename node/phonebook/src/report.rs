@@ -51,15 +51,6 @@ pub(crate) fn say(zh: impl Into<String>, en: impl Into<String>) -> BilingualText
     BilingualText { zh: zh.into(), en: en.into() }
 }
 
-/// Row and column count from 0.
-pub(crate) fn place(sheet: &str, column: usize, row: Option<usize>) -> String {
-    let letter = |index: usize| ('A'..='Z').nth(index % 26);
-    let first = (column / 26).checked_sub(1).and_then(letter);
-    let letters: String = first.into_iter().chain(letter(column)).collect();
-    let row = row.map(|row| (row + 1).to_string()).unwrap_or_default();
-    if sheet.is_empty() { format!("{letters}{row}") } else { format!("{sheet}!{letters}{row}") }
-}
-
 /// Gathers what is said.
 #[derive(Debug)]
 pub(crate) struct Report<'a> {

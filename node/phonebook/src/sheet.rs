@@ -2,8 +2,9 @@
 
 use std::io::Cursor;
 
-use calamine::{Reader, SheetVisible};
+use calamine::{Data, ExcelDateTime, ExcelDateTimeType, Reader, SheetVisible, Sheets};
 use serde::{Deserialize, Serialize};
+use weir_model::sheet::{CellAt, Sheet};
 
 pub const FILE_MAX_BYTES: usize = 8 << 20;
 /// Of all sheets together.
@@ -13,15 +14,9 @@ const SHEETS_MAX: usize = 64;
 const CELL_MAX_BYTES: usize = 4_096;
 /// Lines that are looked at to find what stands between cells.
 const SAMPLE_LINES: usize = 50;
-
-/// Rows and columns stand where a spreadsheet shows them.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Sheet {
-    /// Empty for a text file.
-    pub name: String,
-    pub is_hidden: bool,
-    pub rows: Vec<Vec<String>>,
-}
+const DAY_S: i64 = 86_400;
+/// A smaller number that is formatted as a date was never meant as one.
+const DATE_DAYS_MIN: i64 = 20_000;
 
 /// Why there are no sheets.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error, Serialize, Deserialize)]
@@ -61,6 +56,45 @@ pub fn is_workbook(bytes: &[u8]) -> bool {
     bytes.starts_with(b"PK\x03\x04") || bytes.starts_with(b"\xd0\xcf\x11\xe0")
 }
 
+fn clock(seconds: i64) -> String {
+    format!("{:02}:{:02}:{:02}", seconds / 3_600, seconds / 60 % 60, seconds % 60)
+}
+
+/// Workbooks hold dates and times of day as numbers of days.
+fn cell_text(cell: &Data, is_of_1904: bool) -> String {
+    let seconds = match cell {
+        Data::DateTime(time) => (time.as_f64() * DAY_S as f64).round() as i64,
+        Data::DurationIso(text) if text.starts_with("PT") && text.ends_with('S') => {
+            return text.replace(['H', 'M'], ":").replace(['P', 'T', 'S'], "");
+        }
+        _ => return cell.to_string(),
+    };
+    let (days, of_day) = (seconds / DAY_S, seconds % DAY_S);
+    if (0..=DAY_S).contains(&seconds) {
+        return clock(seconds);
+    }
+    if !(DATE_DAYS_MIN..5 * DATE_DAYS_MIN).contains(&days) {
+        return cell.to_string();
+    }
+    let date = ExcelDateTime::new(days as f64, ExcelDateTimeType::DateTime, is_of_1904);
+    let (year, month, day, ..) = date.to_ymd_hms_milli();
+    let date = format!("{year}-{month:02}-{day:02}");
+    if of_day == 0 { date } else { format!("{date} {}", clock(of_day)) }
+}
+
+/// A sheet without its cells.
+fn outline(book: &mut Sheets<Cursor<&[u8]>>, name: &str) -> Sheet {
+    let (merged, is_of_1904) = match book {
+        Sheets::Xls(book) => (book.merge_cells_by_sheet_name(name).ok(), book.has_1904_epoch()),
+        Sheets::Xlsx(book) => (book.merge_cells_by_sheet_name(name).ok(), book.has_1904_epoch()),
+        Sheets::Xlsb(book) => (book.merge_cells_by_sheet_name(name).ok(), book.has_1904_epoch()),
+        Sheets::Ods(_) => (None, false),
+    };
+    let at = |(row, column): (u32, u32)| CellAt { row: row as usize, column: column as usize };
+    let merged = merged.iter().flatten().map(|area| (at(area.start), at(area.end))).collect();
+    Sheet { name: name.to_owned(), merged, is_of_1904, ..Sheet::default() }
+}
+
 /// A small workbook may unpack to any size, so this is for a process with a limit on memory.
 ///
 /// # Errors
@@ -79,6 +113,7 @@ pub fn read_workbook(bytes: &[u8]) -> Result<Vec<Sheet>, ReadError> {
             continue;
         }
         let range = book.worksheet_range(&about.name).map_err(|_| ReadError::Damaged)?;
+        let sheet = outline(&mut book, &about.name);
         let (top, left) = range.start().unwrap_or_default();
         let mut rows: Vec<Vec<String>> = Vec::new();
         for (row, column, cell) in range.used_cells() {
@@ -89,10 +124,10 @@ pub fn read_workbook(bytes: &[u8]) -> Result<Vec<Sheet>, ReadError> {
             rows.resize(rows.len().max(row + 1), Vec::new());
             // Cells come row by row, from the left.
             rows[row].resize(column, String::new());
-            rows[row].push(cell.to_string());
+            rows[row].push(cell_text(cell, sheet.is_of_1904));
         }
         let is_hidden = about.visible != SheetVisible::Visible;
-        sheets.push(Sheet { name: about.name, is_hidden, rows });
+        sheets.push(Sheet { is_hidden, rows, ..sheet });
     }
     bounded(sheets)
 }
@@ -105,7 +140,7 @@ pub fn read_text(text: &str) -> Result<Vec<Sheet>, ReadError> {
     if text.trim_start().starts_with('<') {
         return Err(ReadError::Markup);
     }
-    let mut text = text.replace("\r\n", "\n");
+    let mut text = text.replace("\r\n", "\n").replace('\r', "\n");
     let lines_with =
         |mark: char| text.lines().take(SAMPLE_LINES).filter(|one| one.contains(mark)).count();
     // Of equals the last counts: tabs are never part of a cell, while commas often are.

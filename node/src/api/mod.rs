@@ -43,6 +43,7 @@ pub(crate) mod plans;
 mod problem;
 pub(crate) mod public_warnings;
 pub(crate) mod queues;
+pub(crate) mod reading_imports;
 pub(crate) mod readings;
 pub(crate) mod recording_sound;
 pub(crate) mod recordings;

@@ -1,29 +1,26 @@
-//! Readings that people type in, that programs send and that files bring, and how stations and the
-//! database deliver theirs. A request is checked whole before any of it is stored.
+//! Readings that people type in and that programs send, and how stations and the database deliver
+//! theirs. A request is stored whole or not at all.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::net::SocketAddr;
 
 use axum::Json;
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
-use base64::Engine;
-use base64::engine::general_purpose::STANDARD;
 use serde::{Deserialize, Serialize};
+use weir_consensus::series::whole::Receipt;
 use weir_dispatch::water::{Mark, Reading, ReadingSource};
 use weir_gauges::civil_time::CivilTime;
-use weir_gauges::table::{self, TableError, TableReadings};
 use weir_model::directory::{Action, Amount, Element, Keyword};
 use weir_model::id::{PersonId, StationId, WallMs};
-use weir_phonebook::{FILE_MAX_BYTES, ReadError, Sheet};
 
 use super::Problem;
-use super::decision::{Shared, aside, author};
+use super::decision::{Shared, author};
 use super::shifts::conflict;
 use super::stations::{amount, known, may_write, unreadable};
+use crate::clock_and_random;
 use crate::node::Node;
-use crate::water::{AHEAD_MAX_MS, DatabaseStatus, FORECAST_DAYS_MAX, ReadingCounts, StationBook};
-use crate::{clock_and_random, sheet_worker};
+use crate::water::{AHEAD_MAX_MS, DatabaseStatus, FORECAST_DAYS_MAX, ReadingCounts};
 
 const READINGS_MAX: usize = 5_000;
 /// 1975: an earlier time was given in seconds.
@@ -71,28 +68,6 @@ pub(crate) struct ReadingsRequest {
     pub(crate) readings: Vec<SentReading>,
 }
 
-#[derive(Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(crate) struct ReadingsFile {
-    /// In Base64.
-    pub(crate) file: String,
-    pub(crate) station: Option<String>,
-    #[serde(default)]
-    pub(crate) dry_run: bool,
-}
-
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct ImportedReadings {
-    #[serde(flatten)]
-    pub(crate) counts: ReadingCounts,
-    pub(crate) found: usize,
-    pub(crate) stations: Vec<StationId>,
-    pub(crate) elements: BTreeSet<Element>,
-    pub(crate) from_ms: Option<u64>,
-    pub(crate) until_ms: Option<u64>,
-    pub(crate) ignored: Vec<String>,
-}
-
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct RemarkAnswer {
     pub(crate) at_ms: u64,
@@ -113,7 +88,11 @@ pub(crate) struct IntakeAnswer {
 }
 
 /// Checks rights and times, and names the author.
-fn check(node: &Node, who: Option<&PersonId>, all: &mut ByStation) -> Result<(), Problem> {
+pub(super) fn check(
+    node: &Node,
+    who: Option<&PersonId>,
+    all: &mut ByStation,
+) -> Result<(), Problem> {
     let (directory, now) = (node.directory(), clock_and_random::wall());
     for (id, readings) in all {
         let (_, station) = known(node, id.as_str())?;
@@ -142,14 +121,9 @@ fn check(node: &Node, who: Option<&PersonId>, all: &mut ByStation) -> Result<(),
 }
 
 async fn store(node: &Node, all: ByStation, is_confirmed: bool) -> Result<ReadingCounts, Problem> {
-    let mut counts = ReadingCounts::default();
-    for (id, readings) in all {
-        let (_, station) = known(node, id.as_str())?;
-        counts +=
-            node.water.take((&id, &station), readings, is_confirmed).await.map_err(unreadable)?;
-    }
-    node.water.store.sync().await.map_err(unreadable)?;
-    Ok(counts)
+    let rehearsal = node.water.rehearse(all, is_confirmed).await.map_err(unreadable)?;
+    node.water.enter(&rehearsal, Receipt::None).await.map_err(unreadable)?;
+    Ok(ReadingCounts::of(&rehearsal))
 }
 
 async fn check_typed(
@@ -208,66 +182,6 @@ pub(crate) async fn add(
         }
     }
     store(&node, all, is_typed).await.map(Json)
-}
-
-fn unread(error: impl std::fmt::Display) -> Problem {
-    let title = "文件无法读取，未导入 / the file cannot be read, nothing was imported";
-    Problem::new(StatusCode::UNPROCESSABLE_ENTITY, "readings-unread", title, error.to_string())
-}
-
-/// Sheets without headings, such as a cover, are passed over.
-fn read_sheets(
-    sheets: &[Sheet],
-    book: &StationBook,
-    only: Option<&StationId>,
-) -> Result<TableReadings, Problem> {
-    let mut all: Option<TableReadings> = None;
-    for sheet in sheets.iter().filter(|sheet| !sheet.is_hidden) {
-        let table = match table::read(&sheet.rows, book, only) {
-            Err(TableError::NoHeadings) => continue,
-            table => table.map_err(|error| unread(format!("{} {error}", sheet.name).trim()))?,
-        };
-        let all = all.get_or_insert_default();
-        all.ignored.extend(table.ignored);
-        for (id, readings) in table.readings {
-            all.readings.entry(id).or_default().extend(readings);
-        }
-    }
-    all.ok_or_else(|| unread(TableError::NoHeadings))
-}
-
-pub(crate) async fn import(
-    State(node): Shared,
-    headers: HeaderMap,
-    Json(request): Json<ReadingsFile>,
-) -> Result<Json<ImportedReadings>, Problem> {
-    let (who, book) = (author(&node, &headers)?.person, node.water.book());
-    let only = request.station.map(|id| known(&node, &id)).transpose()?.map(|(id, _)| id);
-    let bytes = STANDARD
-        .decode(&request.file)
-        .map_err(|_| Problem::bad_request("file 须为 Base64 / file must be Base64"))?;
-    if bytes.len() > FILE_MAX_BYTES {
-        return Err(unread(ReadError::TooLarge));
-    }
-    let sheets = sheet_worker::read(&node.extras.workbooks, bytes).await;
-    let sheets = sheets.map_err(|error| Problem::busy(error.to_string()))?.map_err(unread)?;
-    let TableReadings { mut readings, ignored } =
-        aside(&node, move || read_sheets(&sheets, &book, only.as_ref())).await??;
-    check(&node, who.as_ref(), &mut readings)?;
-    let all = || readings.values().flatten();
-    let mut answer = ImportedReadings {
-        counts: ReadingCounts::default(),
-        found: all().count(),
-        stations: readings.keys().cloned().collect(),
-        elements: all().map(|one| one.element).collect(),
-        from_ms: all().map(|one| one.at.0).min(),
-        until_ms: all().map(|one| one.at.0).max(),
-        ignored,
-    };
-    if !request.dry_run {
-        answer.counts = store(&node, readings, false).await?;
-    }
-    Ok(Json(answer))
 }
 
 pub(crate) async fn intake(

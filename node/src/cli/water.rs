@@ -6,6 +6,7 @@ use clap::{Args, Subcommand};
 use weir_model::directory::Element;
 
 use super::{Target, keyword, local_time};
+use crate::api::reading_imports::RainDayChoice;
 
 #[derive(Debug, Args)]
 pub(crate) struct OneStation {
@@ -95,9 +96,24 @@ pub(crate) enum ReadingCommand {
         /// For a file without a column of stations / 文件没有测站列时指明测站
         #[arg(long)]
         station: Option<String>,
+        /// Whether a day's rain starts or ends at 08:00 of its date / 日雨量从当日 8 时起，还是到当日 8 时止
+        #[arg(long)]
+        rain_day: Option<RainDayChoice>,
         /// Only say what it holds / 只检查，不导入
         #[arg(long)]
         dry_run: bool,
+    },
+    /// List the files that this node has imported / 本节点的导入记录
+    Imports {
+        #[command(flatten)]
+        target: Target,
+    },
+    /// Take back all readings that an import added / 撤回一次导入
+    Withdraw {
+        #[command(flatten)]
+        target: Target,
+        /// From `weir reading imports` / 导入编号
+        import: u64,
     },
     /// Show how readings come in, and frames that were not taken / 接收状况与异常报文
     Intake {

@@ -2,6 +2,7 @@
 //! are stored, and are judged against the stations' limits.
 
 mod database;
+pub(crate) mod entering;
 pub(crate) mod fetching;
 mod frames;
 mod listener;
@@ -78,6 +79,15 @@ impl std::ops::AddAssign for ReadingCounts {
         self.known += other.known;
         self.marked += other.marked;
     }
+}
+
+/// `is_confirmed`: a person vouches for a jump.
+fn marked(series: &Series, station: &Station, reading: Reading, is_confirmed: bool) -> Reading {
+    let mark = match series.mark_of(station, &reading) {
+        Mark::Jump if is_confirmed => Mark::Good,
+        mark => mark,
+    };
+    Reading { mark, ..reading }
 }
 
 impl Water {
@@ -161,12 +171,8 @@ impl Water {
     ) -> io::Result<ReadingCounts> {
         let (count, arrival) =
             (readings.len(), Arrival { from: None, seals: self.receives(station) });
-        let take = |series: &mut Series, mut reading: Reading| {
-            reading.mark = match series.mark_of(station, &reading) {
-                Mark::Jump if is_confirmed => Mark::Good,
-                mark => mark,
-            };
-            series.add(reading)
+        let take = |series: &mut Series, reading: Reading| {
+            series.add(marked(series, station, reading, is_confirmed))
         };
         let added = self.store.put(id, readings, &arrival, take).await;
         if !added.as_ref().is_ok_and(Vec::is_empty) {

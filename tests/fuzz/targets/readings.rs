@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use libfuzzer_sys::fuzz_target;
 use weir_dispatch::water::{Day, DaySummary, ReadingBlock, Series, judge};
+use weir_gauges::table::{self, TableChoices};
 use weir_model::directory::Station;
 use weir_model::id::WallMs;
 
@@ -12,7 +13,8 @@ fuzz_target!(|bytes: &[u8]| {
     let stations = BTreeMap::from([("1".parse().unwrap(), Station::default())]);
     let text = format!("time,level,{}", String::from_utf8_lossy(bytes));
     if let Ok(sheets) = weir_phonebook::read_text(&text) {
-        let _ = weir_gauges::table::read(&sheets[0].rows, &stations, stations.keys().next());
+        let choices = TableChoices { station: stations.keys().next(), rain_day: None };
+        let _ = table::read(&sheets, &stations, choices);
     }
     if let Ok(block) = weir_model::codec::decode::<ReadingBlock>(&[&[96, 1], bytes].concat()) {
         let series: Series = block.readings().collect();

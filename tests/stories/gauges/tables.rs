@@ -13,8 +13,9 @@ fn read(text: &str) -> Result<Vec<String>, String> {
     let station = Station { name: "青峰水库".into(), ..Station::default() };
     let stations = BTreeMap::from([("0062310103".parse().unwrap(), station)]);
     let sheets = weir_phonebook::read_text(text).map_err(|error| error.to_string())?;
-    let table = table::read(&sheets[0].rows, &stations, None).map_err(|error| error.to_string())?;
-    let all = table.readings.values().flatten();
+    let table = table::read(&sheets, &stations, table::TableChoices::default());
+    let table = table.map_err(|error| error.to_string())?;
+    let all = table.values.iter().map(|one| &one.reading);
     Ok(all
         .map(|one| {
             format!("{} {} {}", one.at.0.wrapping_sub(EIGHT_MS) / 60_000, one.element, one.value)

@@ -1,5 +1,6 @@
 //! Readings that are taken back.
 
+use proptest::collection::vec;
 use proptest::prelude::*;
 use weir_model::directory::{Amount, Element};
 use weir_model::id::WallMs;
@@ -35,7 +36,7 @@ fn what_a_withdrawn_reading_replaced_counts_again_and_it_can_be_entered_anew() {
 proptest! {
     #[test]
     fn withdrawals_merge_in_any_order(
-        steps in proptest::collection::vec((0..2_usize, 0..3_i64, any::<bool>(), any::<u8>()), 1..30),
+        steps in vec((0..2_usize, 0..3_i64, any::<bool>(), any::<u8>()), 1..30),
     ) {
         let (mut nodes, mut sent) = ([Series::default(), Series::default()], Vec::new());
         for (node, value, withdraws, turn) in steps {

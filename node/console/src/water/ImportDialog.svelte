@@ -7,6 +7,7 @@
   import { mintKey } from '../state/api';
   import { Requester } from '../state/requester.svelte';
   import { READINGS_PATH, type Imported, type Station } from './contract';
+  import ImportPreview from './ImportPreview.svelte';
   import { minute, stationName, type Elements } from './readings';
   import { w } from './words';
 
@@ -26,16 +27,22 @@
 
   let { station, stations, elements, onsaved, onclose }: Props = $props();
 
+  let rainDay = $state('');
+
   /** One for each chosen file, so that a late answer about the one before changes nothing. */
   class Upload {
     readonly request = new Requester();
     readonly #key = mintKey();
     file: string | null = null;
+    chosen = $state.raw<File | undefined>();
     found = $state.raw<Imported | null>(null);
     problem = $state<string | null>(null);
 
     send(isDryRun: boolean) {
-      const body = { file: this.file, station: station?.id, dry_run: isDryRun };
+      const body = {
+        file: this.file, name: this.chosen?.name, station: station?.id,
+        rain_day: rainDay || undefined, dry_run: isDryRun,
+      };
       const key = isDryRun ? undefined : this.#key;
       return this.request.send<Imported>(`${READINGS_PATH}/import`, {
         method: 'POST', body, key, timeoutMs: IMPORT_TIMEOUT_MS,
@@ -53,6 +60,7 @@
   async function choose(chosen: File | undefined) {
     const mine = new Upload();
     upload = mine;
+    mine.chosen = chosen;
     if (chosen === undefined) return;
     const isTooLarge = chosen.size > FILE_MIB_MAX << 20;
     mine.file = isTooLarge ? null : await base64Of(chosen).catch(() => null);
@@ -72,11 +80,13 @@
     onclose();
   }
 
+  function nameOf(id: string): string {
+    const known = stations.find((one) => one.id === id);
+    return known ? stationName(known) : id;
+  }
+
   function names(ids: string[]): string {
-    const first = listed(ids.slice(0, NAMES_MAX).map((id) => {
-      const known = stations.find((one) => one.id === id);
-      return known ? stationName(known) : id;
-    }));
+    const first = listed(ids.slice(0, NAMES_MAX).map(nameOf));
     return ids.length > NAMES_MAX ? w('andMore', { names: first, n: ids.length }) : first;
   }
 </script>
@@ -89,13 +99,26 @@
     {w('file', { n: FILE_MIB_MAX })}
     <input
       type="file" accept=".csv,.txt,.xlsx,.xls,.ods" data-field="file" data-first
-      onchange={(event) => choose(event.currentTarget.files?.[0])}
+      onchange={(event) => { rainDay = ''; void choose(event.currentTarget.files?.[0]); }}
     />
   </label>
   <p class="quiet">
     {w('fileHint')}
     {station ? w('fileOfStation', { station: stationName(station) }) : w('fileOfAny')}
   </p>
+  {#if rainDay !== '' || upload.request.code === 'readings-rain-day'}
+    <label class="field">
+      {w('rainDay')}
+      <select
+        value={rainDay} data-field="rain_day"
+        onchange={(event) => { rainDay = event.currentTarget.value; void choose(upload.chosen); }}
+      >
+        <option value="">{w('rainDay.ask')}</option>
+        <option value="starts">{w('rainDay.starts')}</option>
+        <option value="ends">{w('rainDay.ends')}</option>
+      </select>
+    </label>
+  {/if}
   <div class="stack" role="status">
     {#if upload.found}
       {@const { found, from_ms, until_ms, ignored, ...about } = upload.found}
@@ -115,6 +138,9 @@
       {/if}
     {/if}
   </div>
+  {#if upload.found}
+    <ImportPreview preview={upload.found.preview} found={upload.found.found} {elements} stationName={nameOf} />
+  {/if}
 </FormDialog>
 
 <style>

@@ -10,6 +10,7 @@
   import { said } from '../words/i18n.svelte';
   import { dateAndTime } from '../words/time';
   import { READINGS_PATH, type Intake } from './contract';
+  import Imports from './Imports.svelte';
   import { age, POLL_INTERVAL_MS } from './readings';
   import { w } from './words';
 
@@ -41,6 +42,7 @@
       <Trouble text={database?.problem ? said(database.problem) : null} />
     </section>
   </div>
+  <Imports />
   <section>
     <h3>{w('remarks')}</h3>
     {#if remarks.length === 0}<p class="quiet">{w('noRemarks')}</p>{/if}

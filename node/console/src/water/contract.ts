@@ -7,7 +7,7 @@ export const stationPath = (id: string) => `${STATIONS_PATH}/${encodeURIComponen
 
 export type Source = 'station' | 'database' | 'http' | 'file' | 'telephone' | 'typed';
 /** Only `good` readings are judged. `clock`: the time is that of arrival. */
-export type Mark = 'good' | 'jump' | 'range' | 'clock';
+export type Mark = 'good' | 'jump' | 'range' | 'clock' | 'withdrawn';
 
 /** Something that is measured, such as `level`, `inflow`, `rain` or `forecast_level`. */
 export interface Element {
@@ -141,7 +141,7 @@ export interface Taken {
   marked: number;
 }
 
-/** Of `POST /api/v1/readings/import` with `{ file (Base64, 8 MiB), station?, dry_run }`. */
+/** Of `POST /api/v1/readings/import` with `{ file (Base64, 8 MiB), station?, rain_day?, name, dry_run }`. */
 export interface Imported extends Taken {
   /** How many readings the file has; with `dry_run` nothing else is counted. */
   found: number;
@@ -151,6 +151,30 @@ export interface Imported extends Taken {
   until_ms: number | null;
   /** Headings that were not understood. */
   ignored: string[];
+  preview: Preview;
+}
+
+export interface ImportedValue extends Reading {
+  station: string;
+  is_new: boolean;
+  replaces: Reading | null;
+}
+
+export interface Preview {
+  replaced: number;
+  /** At most 500. */
+  values: ImportedValue[];
+  alarms: { text_zh: string; text_en: string }[];
+  remarks: { place: string; text_zh: string; text_en: string }[];
+}
+
+/** Of `GET /api/v1/readings/imports`. */
+export interface PastImport {
+  id: number;
+  name: string;
+  imported: { at_ms: number; name: string | null };
+  withdrawn: { at_ms: number; name: string | null } | null;
+  added: number;
 }
 
 /** `GET /api/v1/readings/intake`: how readings come in at this node. */

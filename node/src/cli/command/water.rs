@@ -13,9 +13,10 @@ use weir_model::id::SiteId;
 use weir_phonebook::{FILE_MAX_BYTES, ReadError};
 
 use super::cluster::show;
-use crate::api::readings::{
-    ImportedReadings, IntakeAnswer, ReadingsFile, ReadingsRequest, SentBy, SentReading, SentValue,
+use crate::api::reading_imports::{
+    ImportAnswer, ImportPreview, ImportedReadings, ImportsAnswer, ReadingsFile,
 };
+use crate::api::readings::{IntakeAnswer, ReadingsRequest, SentBy, SentReading, SentValue};
 use crate::api::series::{SealsAnswer, SeriesAnswer};
 use crate::api::stations::{
     LimitAnswer, OutlookAnswer, ReadingAnswer, StationAnswer, StationDetail, StationsAnswer,
@@ -186,7 +187,48 @@ fn counts(counts: &ReadingCounts) -> String {
     )
 }
 
-fn imported(file: &ImportedReadings) -> String {
+fn preview(preview: &ImportPreview, found: usize) -> String {
+    let mut text = String::new();
+    for one in &preview.values {
+        text += &format!("{}{}", one.station, reading_line(&one.reading));
+        text.extend((!one.is_new).then_some("  [已有 known]"));
+        text.extend(one.replaces.as_ref().map(|before| {
+            let (zh, en) = before.source.label();
+            format!("  取代 replaces {} ({zh} {en})", before.value)
+        }));
+        text.push('\n');
+    }
+    let more = found.saturating_sub(preview.values.len());
+    text.extend((more > 0).then(|| format!("另有 {more} 个数值 / and {more} more values\n")));
+    for one in &preview.remarks {
+        text += &format!("{}: {} / {}\n", one.place, one.text_zh, one.text_en);
+    }
+    for one in &preview.alarms {
+        let (zh, en) = one.level.map_or(("", ""), |level| (level.zh(), level.word()));
+        let plan = one.plan.as_ref().map(|plan| format!("  预案 plan {plan}")).unwrap_or_default();
+        text += &format!(
+            "引发{zh}告警 raises an alarm {en}: {} / {}{plan}\n",
+            one.text_zh, one.text_en
+        );
+    }
+    text
+}
+
+fn import_line(one: &ImportAnswer) -> String {
+    let ImportAnswer { id, name, imported, added, .. } = one;
+    let (at, stations) = (local_time::shown(imported.at_ms), one.stations.len());
+    let withdrawn = one
+        .withdrawn
+        .as_ref()
+        .map(|by| format!("  [已撤回 withdrawn {} {}]", local_time::shown(by.at_ms), by.by()));
+    format!(
+        "{id}  {at}  {}  {name}  {stations} 个测站 stations, {added} 个数值 values{}\n",
+        imported.by(),
+        withdrawn.unwrap_or_default()
+    )
+}
+
+fn imported(file: &ImportedReadings, is_dry_run: bool) -> String {
     let [from, until] =
         [file.from_ms, file.until_ms].map(|at| at.map(local_time::shown).unwrap_or_default());
     let (found, stations) = (file.found, file.stations.len());
@@ -200,7 +242,16 @@ fn imported(file: &ImportedReadings) -> String {
         (!file.ignored.is_empty())
             .then(|| format!("未识别的列 / columns not understood: {}\n", file.ignored.join(", "))),
     );
-    text + &counts(&file.counts)
+    text = preview(&file.preview, found) + &text + &counts(&file.preview.counts);
+    let replaced = file.preview.replaced;
+    text.extend(
+        (replaced > 0)
+            .then(|| format!("\n取代 {replaced} 个现有数值 / values replaced: {replaced}")),
+    );
+    text.extend(
+        file.import.map(|id| format!("\n如需撤回 / to take it back: weir reading withdraw {id}")),
+    );
+    text + if is_dry_run { "\n仅预览，未导入 / a preview; nothing was stored" } else { "" }
 }
 
 fn read_file(path: &Path) -> Result<String> {
@@ -261,13 +312,26 @@ pub(super) async fn reading(command: ReadingCommand) -> Result<()> {
                 counts,
             )
         }
-        ReadingCommand::Import { target, file, station, dry_run } => {
-            let request = ReadingsFile { file: read_file(&file)?, station, dry_run };
+        ReadingCommand::Import { target, file, station, rain_day, dry_run } => {
+            let name = file.file_name().unwrap_or_default().to_string_lossy().into_owned();
+            let request =
+                ReadingsFile { file: read_file(&file)?, station, dry_run, rain_day, name };
             show(
                 target.asking.output,
                 &client(&target).post("/api/v1/readings/import", &request).await?,
-                imported,
+                |file| imported(file, dry_run),
             )
+        }
+        ReadingCommand::Imports { target } => {
+            let all: ImportsAnswer = client(&target).get("/api/v1/readings/imports").await?;
+            show(target.asking.output, &all, |all| match all.imports.is_empty() {
+                true => "本节点没有导入记录 / this node has imported nothing".into(),
+                false => all.imports.iter().map(import_line).collect(),
+            })
+        }
+        ReadingCommand::Withdraw { target, import } => {
+            let path = format!("/api/v1/readings/imports/{import}/withdraw");
+            show(target.asking.output, &client(&target).post(&path, &()).await?, import_line)
         }
         ReadingCommand::Intake { target } => show(
             target.asking.output,

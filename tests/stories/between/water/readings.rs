@@ -110,6 +110,29 @@ async fn people_report(basin: &mut Basin) -> Result<()> {
     basin.until(&HQ, &["reading", "list", STATION], is_there).await.map(drop)
 }
 
+async fn a_wrong_file_is_shown_first_and_withdrawn(basin: &mut Basin, now: u64) -> Result<()> {
+    let (file, then) = (basin.sites.folder("wrong.csv"), beijing(now - 9 * 86_400));
+    std::fs::write(&file, format!("站名,时间,库水位(m),天气\n青峰水库,{then},74.3,雨\n"))?;
+    let path = file.to_string_lossy().into_owned();
+    let import = ["reading", "import", &path, "--dry-run"];
+    let shown = basin.sites.json(HQ.node, &import).await?;
+    let (preview, value) = (&shown["preview"], &shown["preview"]["values"][0]);
+    ensure!(value["value"] == 74.3 && value["replaces"]["value"] == 74.2, "{shown}");
+    ensure!(preview["remarks"][0]["place"] == "D2" && shown["import"].is_null(), "{shown}");
+    let number = basin.sites.json(HQ.node, &import[..3]).await?["import"].to_string();
+    basin.sites.json(HQ.node, &["reading", "withdraw", &number]).await?;
+    let from = beijing(now - 10 * 86_400);
+    let counts_again = |shown: &Value| {
+        let all = list(&shown["readings"]);
+        all.iter().any(|one| one["value"] == 74.2 && one["is_replaced"] == false)
+            && all.iter().any(|one| one["value"] == 74.3 && one["mark"] == "withdrawn")
+    };
+    basin
+        .until(&HQ, &["reading", "list", STATION, "--from", &from[..10]], counts_again)
+        .await
+        .map(drop)
+}
+
 async fn a_file_is_imported_and_sealed(basin: &mut Basin, now: u64) -> Result<()> {
     let file = basin.sites.folder("history.csv");
     std::fs::write(
@@ -150,6 +173,7 @@ async fn a_reading_counts_once_and_bad_input_is_shown_and_raises_no_alarm() -> R
     }
     people_report(&mut basin).await?;
     a_file_is_imported_and_sealed(&mut basin, now).await?;
+    a_wrong_file_is_shown_first_and_withdrawn(&mut basin, now).await?;
     for site in [&R3, &HQ] {
         let history = basin.history(site).await?;
         ensure!(history.is_empty(), "{history:?}");

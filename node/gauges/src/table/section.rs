@@ -1,0 +1,254 @@
+//! Walks down a sheet: titles, headings, the rows below them, and then the next section.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use weir_model::directory::Element;
+use weir_model::id::{StationId, WallMs};
+use weir_model::sheet::{CellAt, Grid};
+
+use super::heading::KeyColumn;
+use super::layout::{ColumnRole, HeadingFinder, Layout};
+use super::remark::{SheetRemarks, shown};
+use super::stamp;
+use super::title::Titles;
+use super::unit::plain;
+use super::value::{NumberStyle, is_no_value, is_number};
+use super::{FileReader, MISTAKES_MAX};
+
+const NOTES: [&str; 5] = ["注", "备注", "说明", "note", "remark"];
+const TOTALS: [&str; 15] = [
+    "合计", "总计", "小计", "共计", "累计", "平均", "均值", "最高", "最低", "最大", "最小",
+    "total", "average", "maximum", "minimum",
+];
+const TITLE_CHARS_MAX: usize = 200;
+
+pub(super) struct SheetReader<'r, 'a> {
+    pub(super) file: &'r mut FileReader<'a>,
+    pub(super) grid: &'r Grid<'r>,
+    pub(super) index: usize,
+    pub(super) style: NumberStyle,
+    pub(super) titles: Titles<'a>,
+    pub(super) remarks: SheetRemarks,
+    /// The cells of this row that have been dealt with.
+    pub(super) used: BTreeSet<usize>,
+    /// For each key column, the last cell of this section that was not empty.
+    pub(super) above: BTreeMap<usize, CellAt>,
+    /// The time of each station's last value of an element in this section.
+    pub(super) previous: BTreeMap<(&'a StationId, Element, u16), WallMs>,
+    /// Some row of this section names an hour.
+    pub(super) has_hours: bool,
+}
+
+fn is_note(text: &str) -> bool {
+    let text = plain(text);
+    NOTES.iter().any(|word| text.starts_with(word))
+}
+
+impl<'r, 'a> SheetReader<'r, 'a> {
+    pub(super) fn new(file: &'r mut FileReader<'a>, grid: &'r Grid<'r>, index: usize) -> Self {
+        let style = NumberStyle::of(grid.sheet.rows.iter().flatten().map(String::as_str));
+        let (titles, remarks, used, above, previous) = Default::default();
+        Self { file, grid, index, style, titles, remarks, used, above, previous, has_hours: false }
+    }
+
+    fn line(&self, row: usize) -> String {
+        let cells: Vec<&str> = self.grid.filled(row).map(|(_, cell)| cell).collect();
+        cells.join("; ").chars().take(TITLE_CHARS_MAX).collect()
+    }
+
+    fn headings_at(&self, row: usize) -> Option<Layout<'a>> {
+        HeadingFinder { grid: self.grid, names: &self.file.names }.at(row)
+    }
+
+    pub(super) fn read(mut self) {
+        let (sheet, mut layout, mut row) = (self.grid.sheet, None, 0);
+        let mut layouts: BTreeMap<usize, Layout<'a>> = BTreeMap::new();
+        while row < sheet.rows.len() {
+            let found = self.headings_at(row);
+            let next = found.as_ref().map_or(row + 1, |found| found.body);
+            layouts.extend(found.map(|found| (row, found)));
+            // Units may stand below the table.
+            let line = self.line(row);
+            if is_note(&line) || (line.starts_with("单位") && next == sheet.rows.len()) {
+                self.titles.read_units(&line);
+            }
+            row = next;
+        }
+        self.titles.read(&sheet.name, &self.file.names);
+        row = 0;
+        while row < sheet.rows.len() && self.file.mistakes.len() < MISTAKES_MAX {
+            let found = layouts.remove(&row);
+            let next = found.as_ref().map_or(row + 1, |found| found.body);
+            let end = layouts.keys().next().copied().unwrap_or(sheet.rows.len());
+            let done = match found {
+                Some(found) => self.begin_section(found, (row, end)).map(|found| layout = found),
+                None => self.row(row, &mut layout),
+            };
+            if let Err(why) = done {
+                let text = format!("{} 第 {1} 行 (row {1})：{why}", sheet.name, row + 1);
+                self.file.mistakes.push(text.trim_start().to_owned());
+            }
+            row = next;
+        }
+        self.file.found.remarks.extend(self.remarks.finish(&sheet.name));
+    }
+
+    fn leave_out_row(&mut self, row: usize, zh: &str, en: &str) {
+        self.grid.filled(row).for_each(|(at, _)| self.remarks.left_out(at, zh, en));
+    }
+
+    /// `None`: no column below these headings holds values.
+    fn begin_section(
+        &mut self,
+        mut layout: Layout<'a>,
+        (top, end): (usize, usize),
+    ) -> Result<Option<Layout<'a>>, String> {
+        let keys = || layout.blocks.iter().flat_map(|block| &block.keys);
+        let names_element = keys().any(|(_, key)| *key == KeyColumn::Element);
+        let has_hour = |row: usize| {
+            keys().any(|&(column, key)| {
+                let KeyColumn::Time(part) = key else { return false };
+                let time = stamp::read(self.grid.text(CellAt { row, column }), part, false);
+                time.is_some_and(|time| time.end.hour.is_some())
+            })
+        };
+        self.has_hours = (layout.body..end).any(has_hour);
+        self.above.clear();
+        self.previous.clear();
+        for column in &mut layout.columns {
+            if let ColumnRole::Values(heading) = &column.role
+                && heading.quantity.is_none()
+                && self.titles.quantity.is_none()
+                && !names_element
+            {
+                column.role = ColumnRole::Other;
+                layout
+                    .blocks
+                    .iter_mut()
+                    .for_each(|one| one.values.retain(|at| *at != column.index));
+            }
+            if matches!(column.role, ColumnRole::Other) && !column.heading.is_empty() {
+                self.file.found.ignored.insert(shown(&column.heading));
+            }
+        }
+        if layout.blocks.iter().all(|block| block.values.is_empty()) {
+            for row in top..layout.body {
+                let (zh, en) =
+                    ("这些表头中没有认识的要素", "no element is known among these headings");
+                self.leave_out_row(row, zh, en);
+            }
+            return Ok(None);
+        }
+        self.file.has_headings = true;
+        check_columns(&layout).map(|()| Some(layout))
+    }
+
+    fn title(&mut self, row: usize) {
+        let line = self.line(row);
+        if !is_note(&line) {
+            let before = (self.titles.station.clone(), self.titles.time);
+            self.titles.read(&line, &self.file.names);
+            if before != (self.titles.station.clone(), self.titles.time) {
+                self.above.clear();
+            }
+        }
+        let text = shown(&line);
+        let (zh, en) = (format!("标题或说明：“{text}”"), format!("a title or a note: “{text}”"));
+        self.leave_out_row(row, &zh, &en);
+    }
+
+    fn row(&mut self, row: usize, current: &mut Option<Layout<'a>>) -> Result<(), String> {
+        let cells: Vec<(CellAt, &str)> = self.grid.filled(row).collect();
+        if cells.iter().any(|(_, cell)| {
+            cell.lines().skip(1).any(|line| line.matches([',', ';', '\t']).count() >= 2)
+        }) && self.grid.sheet.name.is_empty()
+        {
+            return Err("有一个引号没有闭合，后面的行成了一格；请删去它 / a quotation mark is not closed, so the rows \
+                behind it became one cell; remove it"
+                .into());
+        }
+        let has_numbers =
+            cells.iter().any(|(_, cell)| is_number(cell) && self.file.names.get(cell).is_none());
+        let Some(layout) = current.as_ref() else {
+            // `年份, 2026` is a title; more cells are a row of some table.
+            match has_numbers && cells.len() > 2 {
+                true => self.leave_out_row(
+                    row,
+                    "上方没有认识的表头，未导入",
+                    "left out: no known headings stand above",
+                ),
+                false => self.title(row),
+            }
+            return Ok(());
+        };
+        let role = |at: &CellAt| layout.columns.get(at.column).map(|column| &column.role);
+        let is_value = |at: &CellAt| matches!(role(at), Some(ColumnRole::Values(_)));
+        let names_row = |(at, cell): &(CellAt, &str)| match role(at) {
+            Some(ColumnRole::Key(KeyColumn::Time(part))) => {
+                stamp::read(cell, *part, false).is_some()
+            }
+            Some(ColumnRole::Key(_)) => self.file.names.get(cell).is_some(),
+            _ => false,
+        };
+        let is_total = |(at, cell): &(CellAt, &str)| {
+            let (is_key, word) = (
+                matches!(role(at), Some(ColumnRole::Key(key)) if *key != KeyColumn::Element),
+                plain(cell),
+            );
+            (is_key
+                || at.column == 0 && role(at).is_some_and(|role| matches!(role, ColumnRole::Other)))
+                && TOTALS.iter().any(|total| word.contains(total))
+                && self.file.names.get(cell).is_none()
+        };
+        let values =
+            || cells.iter().filter(|(at, _)| is_value(at)).map(|(at, _)| self.grid.text(*at));
+        let is_named = cells.len() > 1 && cells.iter().any(names_row);
+        if cells.len() > 1 && cells.iter().any(is_total) {
+            self.leave_out_row(
+                row,
+                "合计或统计行，未导入",
+                "a row of totals or statistics is left out",
+            );
+        } else if is_named || values().any(is_number) || (has_numbers && cells.len() > 1) {
+            return self.data_row(row, layout);
+        } else {
+            // Words above the columns of values may be headings that are not known.
+            if cells.len() > 1
+                && values().any(|cell| !is_no_value(cell) && !cell.contains([':', '：']))
+            {
+                *current = None;
+            }
+            self.title(row);
+        }
+        Ok(())
+    }
+}
+
+fn check_columns(layout: &Layout<'_>) -> Result<(), String> {
+    for block in &layout.blocks {
+        let mut seen = Vec::new();
+        for column in block.values.iter().filter_map(|at| layout.columns.get(*at)) {
+            let (ColumnRole::Values(one), text) = (&column.role, shown(&column.heading)) else {
+                continue;
+            };
+            if one.has_unknown_unit {
+                return Err(unknown_unit(&text));
+            }
+            if seen.contains(&(one.quantity, one.station, one.time)) {
+                return Err(format!(
+                    "“{text}”与另一列是同一要素，请只保留一列 / “{text}” and another column are the same element; \
+                     keep one"
+                ));
+            }
+            seen.push((one.quantity, one.station, one.time));
+        }
+    }
+    Ok(())
+}
+
+pub(super) fn unknown_unit(text: &str) -> String {
+    format!(
+        "不认识“{text}”的单位，请换算后改正表头 / the unit of “{text}” is not known; convert it and correct the \
+         heading"
+    )
+}
