@@ -24,9 +24,9 @@ use crate::api::{
     self, Problem, alarms, backup, board, broadcasts, calls, cameras, changes, cluster,
     conference_opening, conferences, directory, directory_history, doctor, drafts, drain, duty_log,
     emergency_mode, gate_orders, hand_over, incident_reports, incidents, journal, journal_search,
-    members, messages, orders, people, phone_book, plans, public_warnings, queues, readings,
-    recording_sound, recordings, rehearsal, responses, roll_calls, secrets, series, shifts, sounds,
-    stations, telephones, trunks, upgrade, voicemail,
+    members, messages, orders, people, phone_book, plans, public_warnings, queues, reading_imports,
+    readings, recording_sound, recordings, rehearsal, responses, roll_calls, secrets, series,
+    shifts, sounds, stations, telephones, trunks, upgrade, voicemail,
 };
 use crate::node::Node;
 use crate::web::rights::{self, Access, needs};
@@ -158,6 +158,7 @@ fn administration_routes() -> Vec<Route> {
         both(GET, "/api/v1/directory/schema", Access::SignedIn, drafts::schema),
         both(GET, "/api/v1/directory/entries/{section}", administers(), drafts::entries),
         both(POST, "/api/v1/directory/draft", administers(), drafts::review).up_to(DRAFT_MAX_BYTES),
+        both(POST, "/api/v1/directory/outlets", administers(), drafts::outlets),
         both(GET, "/api/v1/directory/export", administers(), directory::export),
         both(GET, "/api/v1/directory/history", administers(), directory_history::list),
         both(GET, "/api/v1/directory/history/{version}", administers(), directory_history::show),
@@ -385,7 +386,10 @@ fn water_routes() -> Vec<Route> {
         both(GET, "/api/v1/readings/days", anybody(), series::days),
         both(GET, "/api/v1/readings/intake", anybody(), readings::intake),
         both(POST, "/api/v1/readings", anybody(), readings::add),
-        both(POST, "/api/v1/readings/import", anybody(), readings::import).up_to(IMPORT_MAX_BYTES),
+        both(POST, "/api/v1/readings/import", anybody(), reading_imports::import)
+            .up_to(IMPORT_MAX_BYTES),
+        both(GET, "/api/v1/readings/imports", anybody(), reading_imports::list),
+        both(POST, "/api/v1/readings/imports/{id}/withdraw", anybody(), reading_imports::withdraw),
         both(POST, "/api/v1/alarms/{id}/shelve", anybody(), alarms::shelve),
         both(PUT, "/api/v1/alarm-inputs/{id}", anybody(), alarms::set_input),
     ]

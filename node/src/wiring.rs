@@ -403,6 +403,7 @@ fn recover(node: &Node, tasks: &TaskTracker, stop: &CancellationToken) {
 
 fn send_messages(node: &Node, tasks: &TaskTracker, stop: &CancellationToken) {
     let outlets = Outlets::start(&node.config, node.sms.clone(), node.faxes.clone());
+    crate::messages::outlet_check::publish(&node.live, &outlets);
     let courier = MessageCourier::new(node.messages.clone(), outlets);
     tasks.spawn(stop.clone().run_until_cancelled_owned(courier.run()));
     let announcer = MessageAnnouncer::new(node.messages.clone());

@@ -7,13 +7,16 @@ use axum::http::{HeaderMap, header};
 use axum::response::{IntoResponse, Response};
 use serde::{Deserialize, Serialize};
 use weir_model::cluster::State as Agreed;
-use weir_model::codec;
-use weir_model::directory::{ChangeSet, Draft, EntryEdit, EntryFields, EntryKey};
+use weir_model::codec::{self, Stored};
+use weir_model::directory::{Change, ChangeSet, Draft, EntryEdit, EntryFields, EntryKey};
 use weir_model::id::{PersonId, PlanId};
 
 use super::Problem;
 use super::decision::{Shared, aside, author};
 use super::directory::NOT_UPGRADED;
+use crate::clock_and_random;
+use crate::messages::outlet_check;
+use crate::node::Node;
 
 const SCHEMA: &str = include_str!("directory_schema.json");
 /// Each entry comes twice, before and after.
@@ -62,8 +65,16 @@ pub(crate) struct DraftAnswer {
     pub(crate) refusal: Option<String>,
     /// Numbers that look mistyped.
     pub(crate) doubts: Vec<String>,
+    /// What it does that may not be meant.
+    #[serde(default)]
+    pub(crate) warnings: Vec<String>,
     pub(crate) people: Vec<PersonId>,
     pub(crate) plans: Vec<PlanId>,
+}
+
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Warnings {
+    pub(crate) warnings: Vec<String>,
 }
 
 pub(crate) async fn schema() -> Response {
@@ -94,7 +105,36 @@ pub(crate) async fn review(
     }
     let (who, state) =
         (author(&node, &headers)?.person, node.consensus.view().borrow().state.clone());
-    aside(&node, move || reviewed(&state, who.as_ref(), &request.edits)).await.map(Json)
+    let review = move || reviewed(&state, who.as_ref(), &request.edits);
+    let mut answer = aside(&node, review).await?;
+    answer.warnings.extend(lacking_outlets(&node, &answer.changes).await);
+    Ok(Json(answer))
+}
+
+async fn lacking_outlets(node: &Node, changes: &ChangeSet) -> Vec<String> {
+    let place = (&*node.directory(), &node.sites.own);
+    let cautions = outlet_check::cautions(&node.live, place, &changes.changes).await;
+    cautions.iter().map(ToString::to_string).collect()
+}
+
+/// Warnings about the recipients in these changes for whom no site has an outlet.
+pub(crate) async fn outlets(State(node): Shared, Json(changes): Json<ChangeSet>) -> Json<Warnings> {
+    Json(Warnings { warnings: lacking_outlets(&node, &changes).await })
+}
+
+/// Why one decision cannot hold these changes, with their size.
+pub(crate) fn too_large(changes: &ChangeSet) -> Option<String> {
+    codec::encode(changes).err()?;
+    let bytes = |some: &[Change]| {
+        let encoded = codec::encode(&ChangeSet { changes: some.to_vec() });
+        encoded.map_or(ChangeSet::MAX_BYTES, |bytes| bytes.len())
+    };
+    let (size, most) = (changes.changes.chunks(32).map(bytes).sum::<usize>(), ChangeSet::MAX_BYTES);
+    let parts = size.div_ceil(most).max(2);
+    Some(format!(
+        "更改约 {size} 字节，一次最多 {most} 字节；请至少分 {parts} 次提交 / the changes are about {size} \
+         bytes, and {most} are taken at once; make them in {parts} parts or more"
+    ))
 }
 
 fn reviewed(state: &Agreed, who: Option<&PersonId>, edits: &[EntryEdit]) -> DraftAnswer {
@@ -105,7 +145,7 @@ fn reviewed(state: &Agreed, who: Option<&PersonId>, edits: &[EntryEdit]) -> Draf
     let refusal = match denied {
         Some(denied) => Some(format!("{} / {denied}", denied.zh())),
         None if changes.level() > state.level() => Some(NOT_UPGRADED.to_owned()),
-        None => codec::encode(&changes).err().map(|_| TOO_MUCH.to_owned()),
+        None => too_large(&changes),
     };
     let problems = problems.into_iter().map(|one| DraftProblem {
         zh: format!("{}；{}", one.fault.what_zh, one.fault.remedy_zh),
@@ -118,7 +158,9 @@ fn reviewed(state: &Agreed, who: Option<&PersonId>, edits: &[EntryEdit]) -> Draf
         let place = format!("{} {}", doubt.person, doubt.number);
         format!("{place}：{} / {place}: {}", doubt.zh, doubt.en)
     });
+    let cautions = directory.cautions(&changes.changes, Some(clock_and_random::wall()));
     DraftAnswer {
+        warnings: cautions.iter().filter(|one| !one.is_refused).map(ToString::to_string).collect(),
         based_on: directory.version,
         problems: problems.collect(),
         doubts: doubts.collect(),

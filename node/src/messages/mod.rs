@@ -4,6 +4,7 @@ pub(crate) mod announcer;
 pub(crate) mod cap;
 pub(crate) mod courier;
 mod fax;
+pub(crate) mod outlet_check;
 pub(crate) mod outlets;
 mod sending;
 pub(crate) mod wording;

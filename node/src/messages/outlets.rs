@@ -104,6 +104,10 @@ impl Outlets {
         self.0.insert((channel, String::new()), Arc::new(outlet));
     }
 
+    pub(super) fn names(&self) -> impl Iterator<Item = &OutletName> {
+        self.0.keys()
+    }
+
     pub(super) fn get(&self, name: &OutletName) -> Option<&Arc<Outlet>> {
         self.0
             .get(name)

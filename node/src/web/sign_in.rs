@@ -112,9 +112,12 @@ pub(crate) async fn sign_in(
     // No name of a person: nobody's, and not worth a place in a table.
     let person: PersonId =
         as_typed(&sign_in.person).parse().map_err(|_| Problem::sign_in_refused())?;
-    let begun = web.tries.begin(&person, source.network(), Instant::now());
-    let one_try = begun.map_err(|wait| Problem::too_many_tries(wait.as_secs() + 1))?;
     let state = web.node.consensus.view().borrow().state.clone();
+    // All spellings share their tries, whether or not there is such a person.
+    let throttled = person.as_str().to_ascii_lowercase().parse().unwrap_or_else(|_| person.clone());
+    let person = state.directory.person_typed(person);
+    let begun = web.tries.begin(&throttled, source.network(), Instant::now());
+    let one_try = begun.map_err(|wait| Problem::too_many_tries(wait.as_secs() + 1))?;
     let known = state.directory.people.get(&person);
     let phc = known.and_then(|_| state.passwords.get(&person)).cloned();
     let mark = phc.as_ref().map(Phc::mark);

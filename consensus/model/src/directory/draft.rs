@@ -110,6 +110,11 @@ impl Directory {
         }
         let mut draft = self.draft_of(&wanted);
         problems.append(&mut draft.problems);
+        let refused = self.cautions(&draft.changes, None).into_iter().filter(|one| one.is_refused);
+        problems.extend(refused.map(|one| {
+            let Problem { at, path, fault, .. } = one.problem;
+            EntryProblem { key: wanted.entry_of(&at), path, fault }
+        }));
         problems.truncate(PROBLEMS_MAX);
         Draft { problems, ..draft }
     }

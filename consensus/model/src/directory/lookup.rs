@@ -44,6 +44,16 @@ impl<'d> Endpoint<'d> {
 }
 
 impl Directory {
+    /// The id of the one person whom this names but for its capitals; else as it was typed.
+    pub fn person_typed(&self, typed: PersonId) -> PersonId {
+        let mut alike =
+            self.people.keys().filter(|id| id.as_str().eq_ignore_ascii_case(typed.as_str()));
+        match (alike.next(), alike.next()) {
+            (Some(only), None) => only.clone(),
+            _ => typed,
+        }
+    }
+
     pub fn zones_of<'d>(&'d self, site: &SiteId) -> impl Iterator<Item = &'d Zone> + use<'d> {
         let site = site.clone();
         self.zones.values().filter(move |zone| zone.site == site)

@@ -10,6 +10,7 @@ mod amount;
 mod audio;
 mod calendar;
 mod camera;
+mod caution;
 mod change;
 mod check;
 mod check_steps;
@@ -81,6 +82,7 @@ pub use amount::{Amount, AmountError};
 pub use audio::{AudioFile, Lang, Recording};
 pub use calendar::{Calendar, Season};
 pub use camera::{Camera, CameraName, FIRST_PICTURE_TIMEOUT_S, PULL_DURATION_S, VideoPull};
+pub use caution::Caution;
 pub use change::{Change, ChangeSet};
 pub use conference::{
     ATTENDEES_MAX, Attendee, CONFERENCE_JOIN_TIMEOUT_S, ConferenceOpen, ROSTERS_PER_CONFERENCE_MAX,

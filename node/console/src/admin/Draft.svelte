@@ -72,6 +72,9 @@
     {#each [...new Set(review.doubts)].slice(0, most) as doubt, at (at)}
       <p class="note tone-info">{w('doubt')}: {said(doubt)}</p>
     {/each}
+    {#each review.warnings.slice(0, most) as warning, at (at)}
+      <p class="note tone-warn text">{said(warning)}</p>
+    {/each}
     {#if isSound && review.edits.length === 0}<p class="note">{w('already')}</p>{/if}
     {#if review.people.length > 0}
       <p data-testid="draft-people"><b>{w('people')}:</b> {names('person', review.people)}</p>

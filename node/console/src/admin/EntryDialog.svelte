@@ -33,6 +33,7 @@
   let early = $state.raw<Edit[] | null>(null);
   /** What kept the entry from being applied at once. */
   let doubts = $state.raw<string[]>([]);
+  let warnings = $state.raw<string[]>([]);
   let elsewhere = $state.raw<EntryProblem[]>([]);
   let refusal = $state<string | null>(null);
   let smsFollows = $state(hasOneNumber(first));
@@ -60,7 +61,7 @@
     if (contact(next, 'sms') !== contact(fields, 'sms')) smsFollows = hasOneNumber(next);
     const follows = smsFollows && mobile !== contact(fields, 'mobile');
     fields = follows ? { ...next, contacts: { ...fieldsOf(next['contacts']), sms: mobile } } : next;
-    [doubts, elsewhere, refusal] = [[], [], null];
+    [doubts, warnings, elsewhere, refusal] = [[], [], [], null];
   }
 
   function keep(edits: Edit[]) {
@@ -88,11 +89,14 @@
     const edits = changed ? directory.with([changed]) : others;
     if (atOnce) {
       const isSound = review.problems.length === 0 && review.refusal === null;
-      if (isSound && review.doubts.every((one) => doubts.includes(one))) {
+      const isSeen = review.doubts.every((one) => doubts.includes(one))
+        && review.warnings.every((one) => warnings.includes(one));
+      if (isSound && isSeen) {
         if (await directory.apply(request, review, mintKey())) onclose();
         return;
       }
       doubts = isSound ? [...new Set(review.doubts)] : [];
+      warnings = isSound ? [...new Set(review.warnings)] : [];
       elsewhere = review.problems.filter((one) => !isSame(one, edit));
       refusal = review.refusal;
     } else if (problems.length === 0) return keep(edits);
@@ -128,6 +132,7 @@
     {schema} bind:fields={() => fields, change} {problems}
     fixed={entry.id === '' ? undefined : idKey} disabled={!may.edit()}
   />
+  {#each warnings as warning (warning)}<Trouble text={said(warning)} />{/each}
   {#each doubts as doubt (doubt)}<Trouble text="{w('doubt')}: {said(doubt)}" />{/each}
   <Trouble text={refusal && said(refusal)} />
   <Trouble text={request.trouble} />
@@ -147,7 +152,7 @@
         type="button" aria-disabled={request.busy} data-testid="entry-apply"
         onclick={({ detail }) => request.busy || detail > 1 || void check(true)}
       >
-        {w(doubts.length > 0 ? 'applyAnyway' : 'applyNow')}
+        {w(warnings.length > 0 ? 'applyDespite' : doubts.length > 0 ? 'applyAnyway' : 'applyNow')}
       </button>
     {/if}
     {#if may.edit()}

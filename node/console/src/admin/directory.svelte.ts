@@ -22,6 +22,8 @@ export interface Review {
   problems: EntryProblem[];
   refusal: string | null;
   doubts: string[];
+  /** What it does that may not be meant. */
+  warnings: string[];
   people: string[];
   plans: string[];
 }

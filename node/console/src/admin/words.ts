@@ -52,6 +52,7 @@ const WORDS = {
   plans: ['涉及预案', 'Plans concerned'],
   andMore: ['另有 {n} 项', 'and {n} more'],
   doubt: ['请核对号码', 'Check this number'],
+  applyDespite: ['已知悉，仍然提交', 'Apply all the same'],
   applyAnyway: ['号码无误，仍然提交', 'Apply anyway'],
   fillIn: ['请填写', 'Fill this in'],
   smsFollows: ['短信号码原与手机相同，已一并修改', 'The SMS number was the same as the mobile and has changed with it'],

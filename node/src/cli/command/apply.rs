@@ -13,17 +13,18 @@ use std::time::Duration;
 
 use anyhow::Result;
 use serde::Serialize;
-use weir_model::codec::{self, Stored};
-use weir_model::directory::{ChangeSet, Directory, Origin, read_export};
+use weir_model::directory::{Change, ChangeSet, Directory, Origin, Record, read_export};
 use weir_model::id::Hash;
 
 use super::cluster::show;
 use crate::api::directory::{Edit, Edited};
+use crate::api::drafts::{Warnings, too_large};
 use crate::api::sounds::SoundsAnswer;
 use crate::cli::ApplyArgs;
 use crate::cli::client::{Client, ClientError};
+use crate::messages::outlet_check;
 use crate::sounds::renderings::staged_codecs;
-use crate::text_file;
+use crate::{clock_and_random, text_file};
 use removals::Removals;
 
 /// An edit may have many texts spoken first.
@@ -46,11 +47,10 @@ pub(crate) enum Mistaken {
     )]
     Unconfirmed(usize),
     #[error(
-        "{file} 的更改超过一次能提交的 {most} 字节，未作更改；请先去掉一部分记录提交，再提交完整文件 / {file} \
-         changes more than the {most} bytes that are taken at once, nothing changed; apply it \
+        "{size}\n{file} 未提交；请先去掉一部分记录提交，再提交完整文件 / {file} was not applied; apply it \
          without some of its records first, then whole"
     )]
-    TooMuch { file: String, most: usize },
+    TooMuch { file: String, size: String },
     #[error(
         "{0} 个条目在文件和集群中都改过，未作更改；请加 --on-conflict file 或 --on-conflict cluster / {0} \
          entries changed both in the file and in the cluster, nothing changed; add --on-conflict \
@@ -76,6 +76,8 @@ struct ApplySummary {
     changes: Vec<String>,
     /// Numbers that look mistyped.
     doubts: Vec<String>,
+    /// What it does that may not be meant; printed before anything is sent.
+    warnings: Vec<String>,
 }
 
 pub(super) async fn apply(args: ApplyArgs) -> Result<()> {
@@ -104,14 +106,17 @@ pub(super) async fn apply(args: ApplyArgs) -> Result<()> {
         changes.iter().map(|change| now.describe(change).to_string()).collect();
     let doubts = now.doubts(&changes).iter().map(ToString::to_string).collect();
     let (compared_with, version) = (now.version, now.version);
-    let mut shown = ApplySummary { compared_with, dry_run, version, changes: lines, doubts };
+    let warnings = warnings(&Client::new(target.socket(), &target.asking), &now, &changes).await;
+    warnings.iter().for_each(|warning| eprintln!("警告 / warning: {warning}"));
+    let mut shown =
+        ApplySummary { compared_with, dry_run, version, changes: lines, doubts, warnings };
     let removals = Removals::of(&now, &changes);
+    let changes = ChangeSet { changes };
+    fits(file, &changes)?;
     if dry_run {
         removals.iter().for_each(|removals| eprintln!("警告 / warning: {removals}"));
         return show(target.asking.output, &shown, text);
     }
-    let changes = ChangeSet { changes };
-    fits(file, &changes)?;
     if let Some(removals) = removals {
         removals.confirm()?;
     }
@@ -144,11 +149,26 @@ pub(super) async fn apply(args: ApplyArgs) -> Result<()> {
     show(target.asking.output, &shown, text)
 }
 
+async fn warnings(client: &Client<'_>, now: &Directory, changes: &[Change]) -> Vec<String> {
+    let cautions = now.cautions(changes, Some(clock_and_random::wall()));
+    let mut warnings: Vec<String> = cautions.iter().map(ToString::to_string).collect();
+    let is_recipient = |change: &Change| outlet_check::recipient(change).is_some();
+    if changes.iter().any(is_recipient) {
+        let matters =
+            |one: &&Change| is_recipient(one) || matches!(one, Change::Put(Record::Site(_)));
+        let recipients = ChangeSet { changes: changes.iter().filter(matters).cloned().collect() };
+        // A file can be checked where no node runs.
+        let answer: Result<Warnings, _> =
+            client.post("/api/v1/directory/outlets", &recipients).await;
+        warnings.extend(answer.unwrap_or_default().warnings);
+    }
+    warnings
+}
+
 /// The cluster takes no more in one decision.
 fn fits(file: &Path, changes: &ChangeSet) -> Result<(), Mistaken> {
-    let too_much =
-        || Mistaken::TooMuch { file: file.display().to_string(), most: ChangeSet::MAX_BYTES };
-    codec::encode(changes).map(drop).map_err(|_| too_much())
+    let too_much = |size| Err(Mistaken::TooMuch { file: file.display().to_string(), size });
+    too_large(changes).map_or(Ok(()), too_much)
 }
 
 fn text(shown: &ApplySummary) -> String {
@@ -200,8 +220,13 @@ mod tests {
         let file = Path::new("county.toml");
         assert!(fits(file, &people(100)).is_ok());
         let refused = fits(file, &people(40_000)).unwrap_err().to_string();
-        for part in ["county.toml", "1048576", "请先去掉一部分", "without some of its records"]
-        {
+        for part in [
+            "county.toml",
+            "1048576",
+            "parts or more",
+            "请先去掉一部分",
+            "without some of its records",
+        ] {
             assert!(refused.contains(part), "{part}: {refused}");
         }
     }

@@ -88,6 +88,7 @@ pub(super) async fn submit(
     if let Some(refusal) = draft.refusal {
         return Err(Mistaken::Refused(refusal).into());
     }
+    draft.warnings.iter().for_each(|warning| eprintln!("警告 / warning: {warning}"));
     let mut version = draft.based_on;
     if !dry_run && !draft.changes.changes.is_empty() {
         let edit = Edit { based_on: version, changes: draft.changes, note };

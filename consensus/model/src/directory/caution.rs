@@ -1,0 +1,186 @@
+//! What an edit does that its author may not mean. A file that has it still applies, with a
+//! warning; a form refuses what can never work. Only entries that are new or change are looked at.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+
+use super::change::Change;
+use super::duty::{DutySchedule, DutyTeam};
+use super::fault::{Fault, Problem, fault};
+use super::fax_number::FaxNumber;
+use super::messaging::{MessageChannel, Recipient};
+use super::person_details::PersonDetails;
+use super::plan::Plan;
+use super::record::{Directory, Record};
+use super::reference::RecordRef;
+use super::resource_body::ResourceBody;
+use super::zone::ZoneName;
+use crate::id::{SiteId, WallMs};
+
+/// A month of two shifts a day.
+const SHIFTS_AHEAD: usize = 62;
+
+/// Something that somebody should know before an edit is made.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Caution {
+    pub problem: Problem,
+    /// A form does not take it.
+    pub is_refused: bool,
+}
+
+impl Caution {
+    pub fn new(at: RecordRef, path: impl Into<String>, fault: Fault) -> Self {
+        Self { problem: Problem { at, path: path.into(), missing: None, fault }, is_refused: false }
+    }
+}
+
+/// In Chinese, then English.
+impl fmt::Display for Caution {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (id, fault) = (self.problem.at.id(), &self.problem.fault);
+        let Fault { what_zh, what_en, remedy_zh, remedy_en, .. } = fault;
+        write!(f, "{id}：{what_zh}；{remedy_zh} / {id}: {what_en}; {remedy_en}")
+    }
+}
+
+fn on_duty(team: &DutyTeam) -> String {
+    let names: Vec<&str> = team.on_duty().map(|one| one.as_str()).collect();
+    if names.is_empty() { "-".into() } else { names.join(", ") }
+}
+
+impl Directory {
+    /// `now`: without it, shifts are not compared.
+    pub fn cautions(&self, changes: &[Change], now: Option<WallMs>) -> Vec<Caution> {
+        let mut next = self.clone();
+        for change in changes {
+            match change {
+                Change::Put(record) => next.put_record(record.clone()),
+                Change::Remove(at) => _ = next.remove_record(at),
+            }
+        }
+        let mut cautions = self.twins(&next, changes);
+        for change in changes {
+            match (change, now) {
+                (Change::Put(Record::Plan(plan)), _) => cautions.extend(next.far_zones(plan)),
+                (Change::Put(Record::Resource(one)), Some(now))
+                    if one.name.kind() == DutySchedule::KIND =>
+                {
+                    let schedules = self.resource(one.name.id()).zip(next.resource(one.name.id()));
+                    let fault =
+                        schedules.and_then(|(before, after)| moved_shifts(&before, &after, now));
+                    cautions.extend(
+                        fault.map(|fault| Caution::new(change.reference(), "teams", fault)),
+                    );
+                }
+                (Change::Put(Record::Resource(one)), _) if one.name.kind() == Recipient::KIND => {
+                    let fault = next.lacking_fax(one.name.id());
+                    cautions.extend(
+                        fault.map(|fault| Caution::new(change.reference(), "channel", fault)),
+                    );
+                }
+                _ => {}
+            }
+        }
+        cautions
+    }
+
+    /// Ids that differ only in capitals. Of two that exist already, each can still be edited.
+    fn twins(&self, next: &Self, changes: &[Change]) -> Vec<Caution> {
+        let key = |at: &RecordRef| (at.kind(), at.id().to_lowercase());
+        let mut all = BTreeMap::<_, Vec<RecordRef>>::new();
+        next.records()
+            .map(|record| record.reference())
+            .for_each(|at| all.entry(key(&at)).or_default().push(at));
+        let twin = |change: &Change| {
+            let at = match change {
+                Change::Put(Record::Resource(one)) if one.name.kind() == PersonDetails::KIND => {
+                    return None;
+                }
+                Change::Put(record) => record.reference(),
+                Change::Remove(_) => return None,
+            };
+            let other = all.get(&key(&at))?.iter().find(|other| **other != at)?.id();
+            let fault = fault!(
+                Duplicate,
+                "与 {other} 只有大小写不同",
+                "it differs from {other} only in capitals",
+                "换一个编号",
+                "choose another id",
+            );
+            Some(Caution { is_refused: !self.contains(&at), ..Caution::new(at, "", fault) })
+        };
+        changes.iter().filter_map(twin).collect()
+    }
+
+    /// The outlets of other channels stand in the nodes' files, so only nodes can miss them.
+    fn lacking_fax(&self, recipient: &str) -> Option<Fault> {
+        let is_fax = self.resource::<Recipient>(recipient)?.channel == MessageChannel::Fax;
+        (is_fax && self.resources_of::<FaxNumber>().next().is_none()).then(|| {
+            fault!(
+                UnknownReference,
+                "没有站点有传真号码，发给它的消息都会失败",
+                "no site has a fax number, so its messages fail",
+                "先为站点添加 [[fax]]",
+                "add a [[fax]] for a site",
+            )
+        })
+    }
+
+    /// A plan pages only zones of the site at which it is launched.
+    fn far_zones(&self, plan: &Plan) -> Vec<Caution> {
+        let mut named = Vec::new();
+        for (step, page) in
+            plan.steps.iter().enumerate().filter_map(|(at, step)| Some((at, step.kind.page()?)))
+        {
+            for (at, name) in page.zones.iter().enumerate() {
+                if let ZoneName::Fixed(id) = name {
+                    named.extend(
+                        self.zones.get(id).map(|zone| (format!("step.{step}.zones.{at}"), zone)),
+                    );
+                }
+            }
+        }
+        let sites: BTreeSet<&SiteId> = named.iter().map(|(_, zone)| &zone.site).collect();
+        let mut seen = BTreeSet::new();
+        named.retain(|(_, zone)| self.sites.len() > 1 && seen.insert(&zone.site));
+        let cautions = named.into_iter().map(|(path, zone)| {
+            let (id, site) = (&zone.id, &zone.site);
+            let fault = fault!(
+                Conflict,
+                "分区 {id} 属于站点 {site}，预案在其他站点启动时播不到它",
+                "zone {id} is at site {site}, and out of reach when the plan runs elsewhere",
+                "为每个站点各写一个预案并在该站点启动，或用 $SITE 指本站分区",
+                "give each site its own plan and launch it there, or name zones with $SITE",
+            );
+            let caution = Caution::new(RecordRef::Plan(plan.id.clone()), path, fault);
+            Caution { is_refused: sites.len() > 1, ..caution }
+        });
+        cautions.collect()
+    }
+}
+
+/// A stand-in takes the seat of a person, so it lapses when the shift goes to other people.
+fn moved_shifts(before: &DutySchedule, after: &DutySchedule, now: WallMs) -> Option<Fault> {
+    let times = std::iter::successors(Some(now), |at| Some(before.shift_at(*at).ends));
+    let pairs = times.take(SHIFTS_AHEAD).map(|at| (before.shift_at(at), after.shift_at(at)));
+    let mut moved = pairs.filter(|(old, new)| {
+        let has_left = |one| !new.team.on_duty().any(|other| other == one);
+        old.team.on_duty().any(|one| old.starts != new.starts || has_left(one))
+    });
+    let (old, new) = moved.next()?;
+    let (count, from, to) = (1 + moved.count(), on_duty(&old.team), on_duty(&new.team));
+    let hours = old.starts.since(now).div_ceil(3_600_000);
+    let (zh, en) = match old.starts <= now {
+        true => ("当前班次".to_owned(), "the running shift".to_owned()),
+        false => (format!("{hours} 小时后的班次"), format!("the shift in {hours} h")),
+    };
+    Some(fault!(
+        Conflict,
+        "{zh}由 {from} 改为 {to} 值班，今后 {SHIFTS_AHEAD} 个班次中有 {count} 个变动，为它们约定的替班随之失效",
+        "in {en} {to} will be on duty in place of {from}; {count} of the next {SHIFTS_AHEAD} \
+         shifts change, and a stand-in agreed for one of them no longer holds",
+        "把 first_day 改为第一个班组最近一次上班的日期可保留本轮；其余替班请重新登记",
+        "to keep this round, set first_day to the day of the first team's latest shift; enter \
+         other stand-ins again",
+    ))
+}
