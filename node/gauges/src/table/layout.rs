@@ -71,10 +71,15 @@ impl<'a> HeadingFinder<'_, 'a> {
             }
             _ => false,
         };
+        let is_moment = |cell: &str| {
+            let time = stamp::read(cell, TimePart::Any, false);
+            time.is_some_and(|time| time.end.day.is_some() && time.end.hour.is_some())
+        };
         cells().nth(1).is_some()
             && !cells().take(1).any(|cell| folded(cell).starts_with("单位:"))
             && !self.has_numbers(row)
             && (cells().any(is_key) || cells().filter(|cell| self.has_quantity(cell)).count() > 1)
+            && !(cells().any(|cell| self.names.get(cell).is_some()) && cells().any(is_moment))
             && !cells().collect::<Vec<_>>().windows(2).any(labels)
     }
 

@@ -192,6 +192,9 @@ impl<'r, 'a> SheetReader<'r, 'a> {
         let Some(quantity) = cell.heading.quantity.or(of_row.quantity).or(of_title) else {
             return Ok(None);
         };
+        let is_plain_rain = quantity == Quantity { element: Element::Rain, span_min: 0 };
+        let of_title = of_title.filter(|one| is_plain_rain && one.element == Element::Rain);
+        let quantity = of_title.unwrap_or(quantity);
         // 单位 is also the office that reports.
         let written = self.keys(cell, &[KeyColumn::Unit]).first().copied();
         let in_column = written.and_then(|text| unit(&plain(text)));
@@ -278,6 +281,12 @@ impl<'r, 'a> SheetReader<'r, 'a> {
             );
             return Ok(());
         };
+        if self.is_forecast && !quantity.element.is_forecast() {
+            let zh = "标题说这是预报，未导入；请把表头写成“预报水位”或“预报流量”";
+            let en = "left out: the title calls it a forecast; head it forecast level or flow";
+            self.remarks.left_out(at, zh, en);
+            return Ok(());
+        }
         let station = self.station(cell)?;
         let value = self.amount(cell, quantity.element, unit)?;
         let Some((Quantity { element, span_min }, time)) = self.time(cell, station, quantity)?

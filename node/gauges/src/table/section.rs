@@ -11,7 +11,7 @@ use super::layout::{ColumnRole, HeadingFinder, Layout};
 use super::remark::{SheetRemarks, shown};
 use super::stamp;
 use super::title::Titles;
-use super::unit::plain;
+use super::unit::{factor, plain};
 use super::value::{NumberStyle, is_no_value, is_number};
 use super::{FileReader, MISTAKES_MAX};
 
@@ -20,6 +20,7 @@ const TOTALS: [&str; 15] = [
     "合计", "总计", "小计", "共计", "累计", "平均", "均值", "最高", "最低", "最大", "最小",
     "total", "average", "maximum", "minimum",
 ];
+const FOOTER_ROWS: usize = 2;
 const TITLE_CHARS_MAX: usize = 200;
 
 pub(super) struct SheetReader<'r, 'a> {
@@ -37,6 +38,10 @@ pub(super) struct SheetReader<'r, 'a> {
     pub(super) previous: BTreeMap<(&'a StationId, Element, u16), WallMs>,
     /// Some row of this section names an hour.
     pub(super) has_hours: bool,
+    /// The titles above call the rows a forecast.
+    pub(super) is_forecast: bool,
+    /// No title has come since the last row of values.
+    is_below_values: bool,
 }
 
 fn is_note(text: &str) -> bool {
@@ -44,11 +49,43 @@ fn is_note(text: &str) -> bool {
     NOTES.iter().any(|word| text.starts_with(word))
 }
 
+/// Not `水情及预报`, and not the office that forecasts.
+fn is_forecast_title(text: &str) -> bool {
+    (text.contains("预报") || text.to_lowercase().contains("forecast"))
+        && !["及", "与", "和", "中心", "预报科", "预报员"].iter().any(|word| text.contains(word))
+}
+
+/// Whether a title turns from water to rain or back, so that the headings above end there.
+fn changes_subject(title: &str, layout: &Layout<'_>) -> bool {
+    let has = |words: [&str; 3]| words.iter().any(|word| title.contains(word));
+    let (of_rain, of_water) = (has(["雨情", "雨量", "降水"]), has(["水情", "水位", "流量"]));
+    let mut columns = layout.columns.iter().filter_map(|column| match &column.role {
+        ColumnRole::Values(heading) => Some(heading.quantity),
+        _ => None,
+    });
+    of_rain != of_water
+        && !is_note(title)
+        && columns.all(|one| one.is_some_and(|one| one.element.is_rain() != of_rain))
+}
+
 impl<'r, 'a> SheetReader<'r, 'a> {
     pub(super) fn new(file: &'r mut FileReader<'a>, grid: &'r Grid<'r>, index: usize) -> Self {
         let style = NumberStyle::of(grid.sheet.rows.iter().flatten().map(String::as_str));
         let (titles, remarks, used, above, previous) = Default::default();
-        Self { file, grid, index, style, titles, remarks, used, above, previous, has_hours: false }
+        Self {
+            file,
+            grid,
+            index,
+            style,
+            titles,
+            remarks,
+            used,
+            above,
+            previous,
+            has_hours: false,
+            is_forecast: false,
+            is_below_values: false,
+        }
     }
 
     fn line(&self, row: usize) -> String {
@@ -69,7 +106,8 @@ impl<'r, 'a> SheetReader<'r, 'a> {
             layouts.extend(found.map(|found| (row, found)));
             // Units may stand below the table.
             let line = self.line(row);
-            if is_note(&line) || (line.starts_with("单位") && next == sheet.rows.len()) {
+            if is_note(&line) || (line.contains("单位") && row + FOOTER_ROWS >= sheet.rows.len())
+            {
                 self.titles.read_units(&line);
             }
             row = next;
@@ -146,6 +184,8 @@ impl<'r, 'a> SheetReader<'r, 'a> {
     fn title(&mut self, row: usize) {
         let line = self.line(row);
         if !is_note(&line) {
+            self.is_forecast &= !std::mem::take(&mut self.is_below_values);
+            self.is_forecast |= is_forecast_title(&line);
             let before = (self.titles.station.clone(), self.titles.time);
             self.titles.read(&line, &self.file.names);
             if before != (self.titles.station.clone(), self.titles.time) {
@@ -210,12 +250,13 @@ impl<'r, 'a> SheetReader<'r, 'a> {
                 "a row of totals or statistics is left out",
             );
         } else if is_named || values().any(is_number) || (has_numbers && cells.len() > 1) {
+            self.is_below_values = true;
             return self.data_row(row, layout);
         } else {
             // Words above the columns of values may be headings that are not known.
-            if cells.len() > 1
-                && values().any(|cell| !is_no_value(cell) && !cell.contains([':', '：']))
-            {
+            let is_word = |cell: &str| !is_no_value(cell) && !cell.contains([':', '：']);
+            let may_be_headings = cells.len() > 1 && values().any(is_word);
+            if may_be_headings || changes_subject(&self.line(row), layout) {
                 *current = None;
             }
             self.title(row);
@@ -231,7 +272,9 @@ fn check_columns(layout: &Layout<'_>) -> Result<(), String> {
             let (ColumnRole::Values(one), text) = (&column.role, shown(&column.heading)) else {
                 continue;
             };
-            if one.has_unknown_unit {
+            let named = one.quantity.zip(one.unit);
+            let is_foreign = named.is_some_and(|(one, unit)| factor(one.element, unit).is_none());
+            if one.has_unknown_unit || is_foreign {
                 return Err(unknown_unit(&text));
             }
             if seen.contains(&(one.quantity, one.station, one.time)) {

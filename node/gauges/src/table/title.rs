@@ -37,10 +37,10 @@ enum Term {
     Unit(&'static str),
 }
 
-/// The quantities and units that a text names, in their order. Units count in brackets, and
-/// where the text speaks of units.
+/// The quantities and units that a text names, in their order. Units count in brackets, behind
+/// a quantity, and where the text speaks of units.
 fn terms(text: &str) -> Vec<Term> {
-    let (text, mut found, mut at) = (folded(text), Vec::new(), 0);
+    let (text, mut found, mut at) = (folded(text), Vec::<Term>::new(), 0);
     let has_units = text.contains("单位") || text.contains("unit");
     while let Some(letter) = text[at..].chars().next() {
         let ((before, rest), is_latin) = (text.split_at(at), |c: char| c.is_ascii_alphabetic());
@@ -50,7 +50,9 @@ fn terms(text: &str) -> Vec<Term> {
                     && !(word.ends_with(is_latin) && after.starts_with(is_latin))
             })
         };
-        let takes_units = has_units || before.rfind('(') > before.rfind(')');
+        let takes_units = has_units
+            || before.rfind('(') > before.rfind(')')
+            || matches!(found.last(), Some(Term::Quantity(_)));
         let units = unit_words().filter(|_| takes_units).map(|word| (word, Term::Unit(word)));
         let quantities = quantity_words().filter(|(word, _)| word.len() > 2);
         let all = quantities.map(|(word, one)| (word, Term::Quantity(one))).chain(units);
