@@ -194,6 +194,10 @@ impl<'r, 'a> SheetReader<'r, 'a> {
         };
         let is_plain_rain = quantity == Quantity { element: Element::Rain, span_min: 0 };
         let of_title = of_title.filter(|one| is_plain_rain && one.element == Element::Rain);
+        if let Some(minutes) = of_title.map(|one| one.span_min).filter(|minutes| *minutes > 0) {
+            let zh = format!("按标题视为 {minutes} 分钟的雨量");
+            self.remarks.assumed(cell.at, zh, format!("by the title, rain of {minutes} min"));
+        }
         let quantity = of_title.unwrap_or(quantity);
         // 单位 is also the office that reports.
         let written = self.keys(cell, &[KeyColumn::Unit]).first().copied();

@@ -114,10 +114,15 @@ impl<'a> Titles<'a> {
         let mut quantities: Vec<Quantity> = quantities.collect();
         quantities.dedup();
         let span = split_span(&plain(&rest)).map(|(minutes, _)| minutes);
+        // `24小时逐时雨量` has a row for each hour.
+        let is_course = ["逐时", "逐小时", "过程"].iter().any(|word| rest.contains(word));
         self.quantity = match (quantities.as_slice(), span) {
             ([], _) if rest.contains("雨情") || rest.contains("水情") => None,
             ([], _) => self.quantity,
             (&[one], _) if is_derived(&rest) && !one.element.is_forecast() => None,
+            (&[one], _) if is_course && one.element == Element::Rain => {
+                Some(Quantity { span_min: 0, ..one })
+            }
             (&[one], Some(span_min)) if one.element.is_rain() => {
                 Some(Quantity { element: Element::Rain, span_min })
             }
