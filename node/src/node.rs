@@ -14,12 +14,12 @@ use weir_transport::{Ca, Identity, Link, ShaperControl};
 use crate::broadcast::Broadcasts;
 use crate::config::Config;
 pub(crate) use crate::consensus::{Consensus, Runtime};
+use crate::copies::Copies;
 use crate::duty::RollCallCounters;
 use crate::effects::conferences::NodeConferences;
 use crate::effects::sms::Gateway;
 use crate::failover::Pairing;
 use crate::folder::SavedMembership;
-use crate::incidents::pictures::IncidentPictures;
 use crate::messages::Messages;
 use crate::password::Passwords;
 use crate::recordings::Recordings;
@@ -96,7 +96,7 @@ pub(crate) struct NodeParts {
     pub(crate) roll_calls: Arc<RollCallCounters>,
     pub(crate) search: JournalSearch,
     pub(crate) water: Arc<Water>,
-    pub(crate) incident_pictures: Arc<IncidentPictures>,
+    pub(crate) copies: Arc<Copies>,
     pub(crate) extras: RuntimeState,
 }
 
