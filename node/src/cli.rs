@@ -4,6 +4,7 @@ mod backup;
 pub(crate) mod client;
 pub(crate) mod command;
 mod conference;
+mod copy;
 mod directory;
 mod duty;
 mod fax;
@@ -175,6 +176,9 @@ pub(crate) enum Command {
     /// Messages that callers have left at this site / 语音信箱中的留言
     #[command(subcommand)]
     Voicemail(VoicemailCommand),
+    /// Copies of this site's settings, recordings, voicemail, faxes and pictures / 本站数据的副本
+    #[command(subcommand)]
+    Copy(copy::CopyCommand),
     /// Faxes that the site sends and receives / 收发传真
     #[command(subcommand)]
     Fax(fax::FaxCommand),
@@ -381,7 +385,7 @@ pub(crate) enum SecretCommand {
         target: Target,
         /// The loudspeaker's extension / 扬声器的分机号
         number: String,
-        /// It takes none any more / 不再使用 PIN
+        /// It takes no PIN / 该扬声器不需要 PIN
         #[arg(long)]
         remove: bool,
     },

@@ -116,6 +116,7 @@ fn cluster_routes() -> Vec<Route> {
         both(GET, "/api/v1/status", Access::SignedIn, cluster::status),
         both(GET, "/api/v1/members", Access::SignedIn, cluster::members),
         socket(GET, "/api/v1/doctor", doctor::findings),
+        socket(GET, "/api/v1/copies", api::copies::list),
         socket(DELETE, "/api/v1/members/{name}", cluster::remove),
         socket(PUT, "/api/v1/members/{name}/role", members::set_role),
         socket(POST, "/api/v1/members/{name}/replacement", members::replace),

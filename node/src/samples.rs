@@ -34,6 +34,9 @@ fn messages_read_as_they_were_written() {
     check("console-address", encode::<crate::web::other_consoles::ConsoleMessage>, decode);
     check("fax-pdf-request", encode::<crate::fax::FaxPdfRequest>, decode);
     check("still-request", encode::<crate::incidents::pictures::StillRequest>, decode);
+    check("copy-request", encode::<crate::copies::message::CopyRequest>, decode);
+    check("copy-reply", encode::<crate::copies::message::CopyReply>, decode);
+    check("sealed-settings", encode::<crate::copies::sealed::SealedSettings>, decode);
     check("queue-request", encode::<QueueRequest>, decode);
     check("queue-reply", encode::<QueueReply>, decode);
     check("zone-evidence", encode::<crate::broadcast::evidence::ZoneEvidence>, decode);

@@ -27,12 +27,12 @@ use crate::backup::{BackupSource, DailyBackup};
 use crate::broadcast::OrderSender;
 use crate::config::{Config, SpeechConfig, address, check};
 use crate::consensus::{Consensus, Runtime};
+use crate::copies::Copies;
 use crate::effects::planted;
 use crate::failover::PairParts;
 use crate::folder::{DataFolder, SavedMembership, cluster_id};
 use crate::host::access_log::AccessLog;
 use crate::host::{secret_files, service, storage};
-use crate::incidents::pictures::IncidentPictures;
 use crate::membership::address_updates::{self, announce_addresses};
 use crate::membership::admission::Admission;
 use crate::membership::inbound::{Inbound, Receivers};
@@ -189,8 +189,7 @@ fn receivers(node: &Node) -> Receivers {
         telephony: node.telephony.clone(),
         pictures: node.pictures.clone(),
         recordings: node.recordings.clone(),
-        faxes: node.faxes.clone(),
-        incident_pictures: node.incident_pictures.clone(),
+        copies: node.copies.clone(),
         console: web::other_consoles::ConsoleUrl::of(&node.config),
         live: node.live.clone(),
         failed_disks: node.extras.failed_disks.clone(),
@@ -304,7 +303,7 @@ async fn start(
     share_journal((me, &site), transport, &consensus, tasks, stop);
     let node = Node::new(NodeParts {
         extras: extras(&config, (&link, &site), tasks, stop),
-        incident_pictures: IncidentPictures::new(&config.data, &sites),
+        copies: Copies::new(&config, &media.recordings, telephony.as_deref()),
         config,
         belonging,
         identity,
@@ -370,6 +369,7 @@ async fn take_up(
     node.broadcasts.start(sender.clone());
     node.water.start(&node.config.gauges, tasks, stop);
     node.faxes.start();
+    node.copies.start(node.ca.clone());
     watch_alarms(node, sender, tasks, stop);
     send_messages(node, tasks, stop);
     recover(node, tasks, stop);

@@ -3,6 +3,7 @@
 
 mod backup;
 mod cluster;
+mod copies;
 mod finding;
 mod logins;
 mod recovery;
@@ -11,6 +12,7 @@ mod snapshot;
 use finding::{error, few, warning};
 
 pub use cluster::{CLOCK_DIFFERENCE_MAX_MS, apart};
+pub use copies::{CopiesSnapshot, CopyObstacle};
 pub use finding::{Code, Finding, Severity};
 pub use recovery::RecoverySnapshot;
 pub use snapshot::{Clock, Device, Disk, LockedOut, Partner, Silent, Site, Snapshot, Voter};
@@ -34,6 +36,7 @@ pub fn examine(seen: &Snapshot) -> Vec<Finding> {
         let (zh, en) = why.split_once(" / ").unwrap_or((why, why));
         error(Code::FaxUnavailable, zh, en)
     }));
+    found.extend(copies::examine(seen));
     found.extend(storage(seen));
     found.extend(seen.backup.iter().flat_map(backup::examine));
     found.sort_by_key(|one| one.severity);
@@ -287,20 +290,6 @@ fn storage(seen: &Snapshot) -> Vec<Finding> {
                 "the satellite has carried {used} MB today, both ways, of {most}; beyond that, \
                  until 00:00 UTC, pictures that leave become stills and none are taken in; calls \
                  and pages go on"
-            ),
-        ));
-    }
-    if seen.recordings_lack_copy {
-        let site = &seen.site;
-        found.push(warning(
-            Code::RecordingsNotCopied,
-            format!(
-                "{site} 的录音只有一份，weir backup 也不含录音，磁盘损坏即丢失；请在其 [[recording]] 中\
-                 设置 copy_to"
-            ),
-            format!(
-                "{site} keeps one copy of its recordings, and weir backup holds none: they are \
-                 lost with the disk; set copy_to in its [[recording]]"
             ),
         ));
     }

@@ -3,6 +3,7 @@
 
 mod backup;
 mod condition;
+mod copies;
 pub mod doctor;
 mod fax;
 mod media;
@@ -14,6 +15,7 @@ mod water;
 
 pub use backup::BackupCondition;
 pub use condition::ConditionReading;
+pub use copies::{CopyCounts, CopyMetrics};
 pub use fax::FaxMetrics;
 pub use media::{
     CarrierReading, ConsolesReading, Counted, IntersiteReading, MediaReading, SoundsReading,

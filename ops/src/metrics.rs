@@ -64,6 +64,7 @@ pub struct Reading {
     pub condition: ConditionReading,
     pub records: RecordsReading,
     pub fax: crate::FaxMetrics,
+    pub copies: crate::CopyMetrics,
     pub talk: crate::TalkMetrics,
     pub water: WaterMetrics,
     pub queues: QueuesReading,
@@ -88,6 +89,7 @@ pub fn render(reading: &Reading) -> Result<String, prometheus::Error> {
     condition::condition(&registry, &reading.condition)?;
     records::records(&registry, &reading.records)?;
     crate::fax::fax(&registry, &reading.fax)?;
+    crate::copies::copies(&registry, &reading.copies)?;
     crate::talk::talk(&registry, &reading.talk)?;
     water::water(&registry, &reading.water)?;
     queues::queues(&registry, &reading.queues)?;

@@ -5,6 +5,7 @@ mod administration;
 mod basin;
 mod broadcast;
 mod conference;
+mod copies;
 mod cut;
 mod duty;
 mod hotline;

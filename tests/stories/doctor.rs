@@ -227,18 +227,48 @@ const FAULTS: [Fault; 46] = [
     ),
 ];
 
+#[cfg(test)]
+fn is_found_alone((harm, severity, code, named): Fault) {
+    let mut site = well();
+    harm(&mut site);
+    let found = examine(&site);
+    let [one] = found.as_slice() else { panic!("{code:?} expected, found {found:?}") };
+    assert_eq!((one.severity, one.code), (severity, code), "{one:?}");
+    assert!(one.zh.contains(named) && one.en.contains(named), "{named} in {one:?}");
+    assert!(one.zh.contains('；') && one.en.contains("; "), "no remedy: {one:?}");
+}
+
 #[test]
 fn every_fault_is_found_alone_and_a_site_without_any_hears_nothing() {
     assert_eq!(examine(&well()), []);
-    for (harm, severity, code, named) in FAULTS {
-        let mut site = well();
-        harm(&mut site);
-        let found = examine(&site);
-        let [one] = found.as_slice() else { panic!("{code:?} expected, found {found:?}") };
-        assert_eq!((one.severity, one.code), (severity, code), "{one:?}");
-        assert!(one.zh.contains(named) && one.en.contains(named), "{named} in {one:?}");
-        assert!(one.zh.contains('；') && one.en.contains("; "), "no remedy: {one:?}");
-    }
+    FAULTS.into_iter().for_each(is_found_alone);
+}
+
+#[test]
+fn what_a_lost_disk_would_take_or_has_taken_is_a_warning_with_its_remedy() {
+    let faults: [Fault; 7] = [
+        (|it| it.copies.single.faxes = 37, Warning, OnlyOneCopy, "37"),
+        (
+            |it| {
+                it.copies.single.voicemail = 1;
+                it.copies.obstacle = weir_ops::doctor::CopyObstacle::PaidWay("HQ".into());
+            },
+            Warning,
+            OnlyOneCopy,
+            "copy_mb_per_day",
+        ),
+        (
+            |it| (it.recordings_lack_copy, it.copies.single.recordings) = (true, 2),
+            Warning,
+            RecordingsNotCopied,
+            "copy_to",
+        ),
+        (|it| it.copies.missing.pictures = 41, Warning, CopiesMissing, "41"),
+        (|it| it.copies.awaits_settings = true, Warning, CopiesMissing, "weir copy list"),
+        (|it| it.copies.returned = vec![("a".into(), "b".into())], Warning, SecretFile, "'a' 'b'"),
+        (|it| it.speakers_without_pin = vec!["5461".into()], Warning, NoPin, "5461"),
+    ];
+    faults.into_iter().for_each(is_found_alone);
 }
 
 #[test]

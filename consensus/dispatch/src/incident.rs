@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 use weir_model::directory::IncidentKind;
-use weir_model::id::{CameraId, Hash, NodeId, PersonId, SiteId, WallMs};
+use weir_model::id::{CameraId, Hash, PersonId, SiteId, WallMs};
 use weir_model::record::{RecordEntry, RecordState};
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -71,8 +71,8 @@ pub struct Incident {
     pub definition: Option<IncidentDefinition>,
     pub opened: Option<(WallMs, SiteId, Option<PersonId>)>,
     pub notes: BTreeSet<String>,
-    /// With their lengths, and a node that has each.
-    pub pictures: BTreeMap<Hash, (u64, NodeId)>,
+    /// With their lengths, and a site that has each.
+    pub pictures: BTreeMap<Hash, (u64, SiteId)>,
 }
 
 impl RecordState for Incident {
@@ -80,7 +80,7 @@ impl RecordState for Incident {
     type Event = IncidentEvent;
 
     fn fold(&mut self, entry: RecordEntry<IncidentEvent>) {
-        let RecordEntry { node, site, at, who, event, texts } = entry;
+        let RecordEntry { site, at, who, event, texts, .. } = entry;
         match event {
             IncidentEvent::Defined { extent, revision, .. } => {
                 if revision == 0 {
@@ -92,8 +92,8 @@ impl RecordState for Incident {
             }
             IncidentEvent::Noted { key } => _ = self.notes.insert(key),
             IncidentEvent::Picture { sha256, bytes, .. } => {
-                let known = self.pictures.entry(sha256).or_insert((bytes, node));
-                *known = (bytes, node).min(*known);
+                let known = self.pictures.entry(sha256).or_insert((bytes, site.clone()));
+                *known = (bytes, site).min(known.clone());
             }
             IncidentEvent::Exported { .. } => {}
         }

@@ -38,7 +38,8 @@ impl ConferenceTask {
         let numbers = self.leg_members.keys().filter_map(|leg| self.legs.get(*leg));
         let numbers = numbers.map(|leg| leg.number.clone()).chain([self.about.number.clone()]);
         let named = members.iter().map(|member| member.who.clone()).chain(numbers).collect();
-        RecordingSubject { named, sites: self.focus.sites().cloned().collect(), emergency: false }
+        let sites = self.focus.sites().cloned().collect();
+        RecordingSubject { named, sites, ..RecordingSubject::default() }
     }
 
     pub(super) fn update_recording(&mut self) {

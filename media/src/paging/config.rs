@@ -67,6 +67,8 @@ pub struct DialUpRoute {
     pub number: String,
     /// Pressed after its answer; a comma is a pause of a second.
     pub keys: String,
+    /// Nobody has set its PIN, or said that it takes none.
+    pub lacks_pin: bool,
 }
 
 /// Without the PIN.

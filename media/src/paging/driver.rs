@@ -223,6 +223,7 @@ impl<P: SpeakerPhones> Driver<P> {
                 .dial_ups
                 .get(&speaker.extension)
                 .map(|one| Preamble::dial_ms(&one.keys)),
+            lacks_pin: order.dial_ups.get(&speaker.extension).is_some_and(|one| one.lacks_pin),
         });
         let window_ends = order.window_ends.saturating_duration_since(self.started);
         let page = Page {

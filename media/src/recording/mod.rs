@@ -31,6 +31,8 @@ pub struct RecordingSubject {
     /// The other sites that take part.
     pub sites: Vec<SiteId>,
     pub emergency: bool,
+    /// Two people talk: it is no conference, talk group, page or call-out.
+    pub is_call: bool,
 }
 
 /// What the site wants at this moment.

@@ -63,7 +63,8 @@ impl SpeakerPart {
         // An announcement has no number of its own.
         let number = if speaker.is_empty() { dialled } else { speaker }.to_owned();
         let named = vec![number.clone(), dialled.to_owned()];
-        let subject = RecordingSubject { named, sites: sites.clone(), emergency: false };
+        let subject =
+            RecordingSubject { named, sites: sites.clone(), ..RecordingSubject::default() };
         let part = recorder.filter(|one| one.rules.wants(&subject)).and_then(|recorder| {
             recorder.begin(NewPart {
                 conversation,

@@ -95,6 +95,8 @@ fn snapshot(node: &Node) -> Snapshot {
         voice: node.sounds.voice.get(),
         recordings_lack_copy: node.recordings.lacks_second_copy(),
         backup: Some(node.extras.backup.status().condition(crate::clock_and_random::wall())),
+        copies: node.copies.snapshot(),
+        speakers_without_pin: speakers_without_pin(node, directory),
         disk: None,
         unconfined: weir_gstreamer::unconfined().into_iter().map(Into::into).collect(),
         dead_lines: dead_lines(node),
@@ -222,6 +224,16 @@ pub(super) fn devices(node: &Node, agreed: &Agreed, serves: bool) -> Vec<Device>
             has_password: agreed.secrets.contains_key(number),
             registered: serves.then(|| telephony.sip.is_registered(number.as_str())),
         })
+        .collect()
+}
+
+fn speakers_without_pin(node: &Node, directory: &Directory) -> Vec<String> {
+    let Some(telephony) = &node.telephony else { return Vec::new() };
+    let speakers = directory.zones_of(&node.config.site).flat_map(|zone| &zone.speakers);
+    let dialled = speakers.map(|one| &one.extension).filter(|one| directory.dial_up(one).is_some());
+    dialled
+        .filter(|one| !telephony.trunk_passwords.is_known(one))
+        .map(ToString::to_string)
         .collect()
 }
 

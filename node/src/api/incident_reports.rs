@@ -27,6 +27,7 @@ use super::incidents::{AskedIncident, TimelineAnswer};
 use crate::cli::journal_file;
 use crate::clock_and_random;
 use crate::incidents::bundle::{self, BUNDLE_MAX_BYTES, BundleFiles, BundleManifest, JOURNALS};
+use crate::incidents::pictures;
 use crate::incidents::report::ReportContext;
 
 /// For all pictures that lie at other nodes. The report names those that have not come.
@@ -87,7 +88,7 @@ impl AskedIncident<'_> {
         for (hash, kept) in &self.record.pictures {
             let until = until.max(Instant::now() + PICTURE_READ_TIMEOUT);
             if let Ok(Ok(jpeg)) =
-                timeout_at(until, self.node.incident_pictures.get(*hash, *kept)).await
+                timeout_at(until, pictures::get(&self.node.copies.files, *hash, kept)).await
             {
                 pictures.insert(hash.to_string(), jpeg);
             }

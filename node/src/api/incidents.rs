@@ -22,6 +22,7 @@ use super::journal_search::{LineAnswer, SearchCoverage, coverage, readable_sites
 use super::shifts::{conflict, known_site, may_command};
 use super::{Problem, cameras};
 use crate::clock_and_random;
+use crate::incidents::pictures;
 use crate::node::Node;
 use crate::records::RecordChange;
 use crate::search::{FactFilter, FactKind};
@@ -402,7 +403,8 @@ pub(crate) async fn add_picture(
     let (jpeg, age_ms) = taken.map_err(|why| cameras::unseen(&named, why))?.ok_or_else(|| {
         conflict("该摄像机暂无画面，请稍后再试 / this camera shows nothing now; try again shortly")
     })?;
-    let (bytes, sha256) = (jpeg.len() as u64, node.incident_pictures.put(jpeg.into()).await?);
+    let (bytes, sha256) =
+        (jpeg.len() as u64, pictures::put(&node.copies.files, jpeg.into()).await?);
     if !asked.record.pictures.contains_key(&sha256) {
         asked.write(IncidentEvent::Picture { camera, sha256, bytes, age_ms }, Vec::new()).await?;
     }
@@ -417,15 +419,15 @@ pub(crate) async fn picture(
     let asked = AskedIncident::of(&node, &id, &headers).await?;
     let known = sha256.parse().ok().and_then(|hash| asked.record.pictures.get_key_value(&hash));
     let (hash, kept) = known.ok_or_else(Problem::nothing_here)?;
-    let jpeg = node.incident_pictures.get(*hash, *kept).await?;
+    let jpeg = pictures::get(&node.copies.files, *hash, kept).await?;
     // Its name is its hash, so it never changes.
     let about =
         [(header::CONTENT_TYPE, "image/jpeg"), (header::CACHE_CONTROL, "private, max-age=3600")];
     Ok((about, jpeg).into_response())
 }
 
-impl From<crate::incidents::pictures::PictureError> for Problem {
-    fn from(error: crate::incidents::pictures::PictureError) -> Self {
+impl From<pictures::PictureError> for Problem {
+    fn from(error: pictures::PictureError) -> Self {
         Self::busy(error.to_string())
     }
 }

@@ -14,6 +14,7 @@ mod committed;
 mod condition;
 pub(crate) mod conference_opening;
 pub(crate) mod conferences;
+pub(crate) mod copies;
 pub(crate) mod decision;
 pub(crate) mod directory;
 pub(crate) mod directory_history;

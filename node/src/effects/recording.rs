@@ -25,11 +25,7 @@ impl People {
         let (recorder, named) = (self.recorder.as_ref()?, vec![person.to_string()]);
         let policy = directory.recording_policy(&self.site);
         let is_wanted = policy.is_some_and(|policy| policy.plans.iter().any(runs))
-            || recorder.rules.wants(&RecordingSubject {
-                named,
-                sites: Vec::new(),
-                emergency: false,
-            });
+            || recorder.rules.wants(&RecordingSubject { named, ..RecordingSubject::default() });
         let name = directory.people.get(person).map(|one| one.name.clone()).unwrap_or_default();
         is_wanted.then(|| CalloutRecording { recorder: recorder.clone(), name })
     }

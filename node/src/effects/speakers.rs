@@ -203,7 +203,8 @@ impl Speakers {
             // A second after the PIN, in which the amplifier comes on.
             let pin = self.pins.of(&speaker.extension).unwrap_or_default();
             let keys = format!("{}{pin},", ",".repeat(dial_up.wait_s as usize));
-            Some((speaker.extension.clone(), DialUpRoute { lines, number, keys }))
+            let lacks_pin = !self.pins.is_known(&speaker.extension);
+            Some((speaker.extension.clone(), DialUpRoute { lines, number, keys, lacks_pin }))
         });
         routes.collect()
     }

@@ -11,41 +11,26 @@ use tokio::fs;
 use tokio::time::timeout;
 use tokio_util::task::TaskTracker;
 use weir_consensus::blob::BlobError;
-use weir_dispatch::fax::{Fax, FaxDocument};
-use weir_media::fax::{
-    DOCUMENT_FILE, FAX_DOCUMENT_MAX_BYTES, FAX_FRAME_MAX_BYTES, FaxJob, FaxPages, FaxWorker,
-};
-use weir_model::codec;
-use weir_model::id::{Hash, NodeId, RecordId};
+use weir_dispatch::fax::FaxDocument;
+use weir_media::fax::{DOCUMENT_FILE, FAX_DOCUMENT_MAX_BYTES, FaxJob, FaxPages, FaxWorker};
+use weir_model::id::{Hash, RecordId, SiteId};
 
 use super::{FaxError, Faxes};
 use crate::clock_and_random;
-use crate::held_blobs::{HeldBlobs, HeldKind};
-use crate::telephony::sites::Sites;
+use crate::copies::files::{self, FileKind, SiteFile};
 
-const FOLDER_MAX_BYTES: u64 = 4 << 30;
-/// Removed at once from a full folder.
-const REMOVED_COUNT: usize = 100;
 const CONVERTER_TIMEOUT: Duration = Duration::from_secs(30);
 const DISK_TIMEOUT: Duration = Duration::from_secs(10);
 
+/// How pages are asked for before format level 3.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct FaxPdfRequest {
-    sha256: Hash,
-    offset: u64,
+    pub(crate) sha256: Hash,
+    pub(crate) offset: u64,
 }
 
 weir_model::stored! {
     FaxPdfRequest, 99, 128, "request for a fax's pages";
-}
-
-pub(super) fn pdfs(folder: &Path, sites: &Sites) -> HeldBlobs {
-    let kind = HeldKind {
-        folder_max_bytes: FOLDER_MAX_BYTES,
-        file_max_bytes: FAX_FRAME_MAX_BYTES as u64,
-        request: |sha256, offset| codec::encode(&FaxPdfRequest { sha256, offset }).ok(),
-    };
-    HeldBlobs::new(folder.join("pdf"), kind, sites)
 }
 
 pub(super) async fn in_time<T>(work: impl Future<Output = io::Result<T>>) -> io::Result<T> {
@@ -109,7 +94,7 @@ impl Faxes {
 
     /// Durable on return.
     pub(super) async fn store(&self, pages: FaxPages) -> Result<FaxDocument, FaxError> {
-        let (store, pdf) = (self.pdfs.store().await?, Bytes::from(pages.pdf));
+        let (store, pdf) = (self.files.store(FileKind::Fax).await?, Bytes::from(pages.pdf));
         let sha256 = match store.put(pdf.clone()).await {
             Err(BlobError::Full { .. }) => {
                 self.make_room().await?;
@@ -130,61 +115,35 @@ impl Faxes {
         let open = self.read_open().await?.into_iter();
         let needed: BTreeSet<Hash> =
             open.filter_map(|(_, fax)| Some(fax.heading?.document?.sha256)).collect();
-        let removed = self.pdfs.store().await?.on_disk(move |store| {
-            let mut spare: Vec<Hash> = store.hashes();
-            spare.retain(|hash| !needed.contains(hash));
-            spare.sort_by_cached_key(|hash| {
-                store.path(*hash).metadata().and_then(|one| one.modified()).ok()
-            });
-            spare.into_iter().take(REMOVED_COUNT).try_for_each(|hash| store.remove(hash))
-        });
         tracing::warn!(
             "传真存储已满，删除最早的传真文件 / the fax store is full; its oldest PDFs are removed"
         );
-        Ok(removed.await?)
+        Ok(files::make_room(&self.files.store(FileKind::Fax).await?, needed).await?)
     }
 
-    /// From this node, from the one that made it, or from that one's partner.
+    /// The pages of a fax of this site.
+    pub(super) async fn pdf(&self, document: FaxDocument) -> Result<Bytes, FaxError> {
+        self.pdf_of(&self.sites.own, document).await
+    }
+
+    /// From this node, from the fax's site, or from that site's keeper.
     ///
     /// # Errors
     /// When none of them gives it.
-    pub(crate) async fn pdf(&self, document: FaxDocument) -> Result<Bytes, FaxError> {
+    pub(crate) async fn pdf_of(
+        &self,
+        site: &SiteId,
+        document: FaxDocument,
+    ) -> Result<Bytes, FaxError> {
         let FaxDocument { sha256, bytes, holder, .. } = document;
-        let members = self.sites.agreed.borrow().state.members.clone();
-        let site = members.get(&holder).map(|one| &one.site);
-        let partners = members.values().filter(|one| Some(&one.site) == site && one.id != holder);
-        let nodes: Vec<NodeId> = [holder].into_iter().chain(partners.map(|one| one.id)).collect();
-        let mut failure = None;
-        for node in nodes {
-            match self.pdfs.get(sha256, (bytes, node)).await {
-                Ok(Some(pdf)) => return Ok(pdf),
-                Ok(None) => _ = failure.get_or_insert(FaxError::Elsewhere),
-                Err(BlobError::Full { .. }) => self.make_room().await?,
-                Err(error) => _ = failure.get_or_insert(error.into()),
+        let file = SiteFile { kind: FileKind::Fax, sha256, bytes };
+        let found = match self.files.get(file, site).await {
+            Err(BlobError::Full { .. }) => {
+                self.make_room().await?;
+                self.files.get(file, site).await?
             }
-        }
-        Err(failure.unwrap_or(FaxError::Elsewhere))
-    }
-
-    /// So that either node of a site can send what waits, and show what nobody has handled.
-    pub(super) async fn copy_from_partner(&self, open: &[(RecordId, Fax)]) {
-        let documents = open.iter().filter_map(|(_, fax)| fax.heading.as_ref()?.document);
-        let theirs: Vec<_> = documents.filter(|one| one.holder != self.sites.me).collect();
-        if theirs.is_empty() {
-            return;
-        }
-        let Ok(store) = self.pdfs.store().await else { return };
-        let mut here: BTreeSet<Hash> = store.hashes();
-        for document in theirs {
-            if here.insert(document.sha256) {
-                let _asked_again_later = self.pdf(document).await;
-            }
-        }
-    }
-
-    /// Answers another node.
-    pub(crate) async fn answer(&self, from: NodeId, body: &[u8]) -> Bytes {
-        let asked = codec::decode::<FaxPdfRequest>(body).ok();
-        self.pdfs.answer(from, asked.map(|asked| (asked.sha256, asked.offset))).await
+            found => found?,
+        };
+        found.ok_or(if holder == self.sites.me { FaxError::Gone } else { FaxError::Elsewhere })
     }
 }

@@ -32,7 +32,7 @@ pub(crate) use error::FaxError;
 
 use crate::clock_and_random;
 use crate::config::Config;
-use crate::held_blobs::HeldBlobs;
+use crate::copies::files::SiteFiles;
 use crate::records::{RecordChange, Records};
 use crate::telephony::sites::Sites;
 
@@ -44,7 +44,7 @@ pub(crate) const SUBJECT_CHARS_MAX: usize = 200;
 /// Calls that have come in and were not looked at yet.
 const ARRIVALS_MAX: usize = 8;
 const LOOK_INTERVAL: Duration = Duration::from_millis(500);
-/// For what has failed: a missing package, pages that could not be stored or fetched.
+/// For what has failed: a missing package, pages that could not be stored.
 const REPAIR_INTERVAL: Duration = Duration::from_secs(15);
 
 /// A PDF, a TIFF, a PNG or a JPEG, and where it goes.
@@ -82,7 +82,7 @@ pub(crate) struct FaxMachine {
     sites: Sites,
     numbering: Numbering,
     folder: PathBuf,
-    pdfs: HeldBlobs,
+    files: Arc<SiteFiles>,
     /// Made empty at its first use.
     work_folder: OnceCell<PathBuf>,
     /// Where the node's file has `[sip]`.
@@ -116,15 +116,15 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 }
 
 impl Faxes {
-    pub(crate) fn new(config: &Config, records: &Records, sites: &Sites) -> Self {
+    pub(crate) fn new(config: &Config, records: &Records, files: &Arc<SiteFiles>) -> Self {
         let folder = config.data.join("faxes");
         let (work_folder, calls, probed, converted, deciding, active, open, counters) =
             Default::default();
         Self(Arc::new(FaxMachine {
             records: records.clone(),
-            sites: sites.clone(),
+            sites: files.sites.clone(),
             numbering: config.numbering(),
-            pdfs: documents::pdfs(&folder, sites),
+            files: files.clone(),
             folder,
             work_folder,
             calls,
@@ -315,7 +315,7 @@ impl Faxes {
     }
 
     async fn maintain(&self) {
-        let (mut open, mut repair_at) = (self.open.subscribe(), Instant::now());
+        let mut repair_at = Instant::now();
         loop {
             let is_due = repair_at <= Instant::now();
             let needs_probe =
@@ -328,10 +328,6 @@ impl Faxes {
             if is_due {
                 self.store_left_over().await;
                 repair_at = Instant::now() + REPAIR_INTERVAL;
-            }
-            if is_due || open.has_changed().unwrap_or_default() {
-                let faxes = open.borrow_and_update().clone();
-                self.copy_from_partner(&faxes).await;
             }
             sleep(LOOK_INTERVAL).await;
         }

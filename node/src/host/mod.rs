@@ -6,6 +6,7 @@ pub(crate) mod local_socket;
 pub(crate) mod log_output;
 pub(crate) mod memory;
 pub(crate) mod ownership;
+pub(crate) mod private_file;
 pub(crate) mod secret_files;
 pub(crate) mod service;
 pub(crate) mod storage;

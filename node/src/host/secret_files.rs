@@ -41,15 +41,20 @@ fn make_private(path: &Path) -> std::io::Result<()> {
     fs::set_permissions(path, Permissions::from_mode(mode & !OTHERS))
 }
 
-fn exposed(config: &Config) -> impl Iterator<Item = PathBuf> {
+/// The files with passwords and tokens that the node's file names.
+pub(crate) fn password_files(config: &Config) -> impl Iterator<Item = &Path> {
     let named = [
         config.cameras.as_ref().and_then(|cameras| cameras.secrets.as_deref()),
         config.sms.as_ref().and_then(|sms| sms.token.as_deref()),
         config.gauges.passwords.as_deref(),
         config.gauges.database.as_ref().and_then(|one| one.password_file.as_deref()),
-        config.tls.as_ref().map(|tls| tls.key.as_path()),
     ];
-    let named = named.into_iter().flatten().chain(config.outlet_secret_files()).map(Path::to_owned);
+    named.into_iter().flatten().chain(config.outlet_secret_files())
+}
+
+fn exposed(config: &Config) -> impl Iterator<Item = PathBuf> {
+    let key = config.tls.as_ref().map(|tls| tls.key.as_path());
+    let named = password_files(config).chain(key).map(Path::to_owned);
     let own = ["key.pem", "authority-key.pem"].map(|key| config.data.join("https").join(key));
     let asked = !config.access.allows(Allowed::ExposedFiles);
     named.chain(own).filter(move |path| asked && is_exposed(path))

@@ -1,26 +1,20 @@
-//! Stills that people have added to incidents. Each is stored on the node that took it;
-//! other nodes fetch it by bulk transfer on demand.
-
-use std::path::Path;
-use std::sync::Arc;
+//! Stills that people have added to incidents. Each belongs to the site that took it; other nodes
+//! fetch it by bulk transfer on demand.
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use weir_consensus::blob::BlobError;
-use weir_model::codec;
-use weir_model::id::{Hash, NodeId};
+use weir_model::id::{Hash, SiteId};
 
-use crate::held_blobs::{HeldBlobs, HeldKind};
-use crate::telephony::sites::Sites;
+use crate::copies::files::{FileKind, SiteFile, SiteFiles};
 
-const FOLDER_MAX_BYTES: u64 = 2 << 30;
 const PICTURE_MAX_BYTES: u64 = 4 << 20;
 
-/// It is answered with a `BlobPiece`.
+/// How a picture is asked for before format level 3.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct StillRequest {
-    sha256: Hash,
-    offset: u64,
+    pub(crate) sha256: Hash,
+    pub(crate) offset: u64,
 }
 
 weir_model::stored! {
@@ -40,31 +34,16 @@ pub(crate) enum PictureError {
     Disk(#[from] BlobError),
 }
 
-/// See the module.
-pub(crate) struct IncidentPictures(HeldBlobs);
+pub(crate) async fn put(files: &SiteFiles, jpeg: Bytes) -> Result<Hash, PictureError> {
+    Ok(files.store(FileKind::Picture).await?.put(jpeg).await?)
+}
 
-impl IncidentPictures {
-    pub(crate) fn new(data: &Path, sites: &Sites) -> Arc<Self> {
-        let kind = HeldKind {
-            folder_max_bytes: FOLDER_MAX_BYTES,
-            file_max_bytes: PICTURE_MAX_BYTES,
-            request: |sha256, offset| codec::encode(&StillRequest { sha256, offset }).ok(),
-        };
-        Arc::new(Self(HeldBlobs::new(data.join("pictures"), kind, sites)))
-    }
-
-    pub(crate) async fn put(&self, jpeg: Bytes) -> Result<Hash, PictureError> {
-        Ok(self.0.store().await?.put(jpeg).await?)
-    }
-
-    /// Its holder is asked for it if it is not here.
-    pub(crate) async fn get(&self, sha256: Hash, at: (u64, NodeId)) -> Result<Bytes, PictureError> {
-        self.0.get(sha256, at).await?.ok_or(PictureError::Elsewhere)
-    }
-
-    /// Answers another node.
-    pub(crate) async fn answer(&self, from: NodeId, body: &[u8]) -> Bytes {
-        let asked = codec::decode::<StillRequest>(body).ok();
-        self.0.answer(from, asked.map(|asked| (asked.sha256, asked.offset))).await
-    }
+/// If it is not here, its site or that site's keeper is asked for it.
+pub(crate) async fn get(
+    files: &SiteFiles,
+    sha256: Hash,
+    (bytes, site): &(u64, SiteId),
+) -> Result<Bytes, PictureError> {
+    let file = SiteFile { kind: FileKind::Picture, sha256, bytes: PICTURE_MAX_BYTES.min(*bytes) };
+    files.get(file, site).await?.ok_or(PictureError::Elsewhere)
 }

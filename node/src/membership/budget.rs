@@ -15,7 +15,7 @@ use weir_transport::Link;
 
 use crate::clock_and_random;
 
-const DAY_MS: u64 = 24 * 3600 * 1000;
+pub(crate) const DAY_MS: u64 = 24 * 3600 * 1000;
 const BUDGET_CHECK_INTERVAL: Duration = Duration::from_secs(10);
 /// This part of the budget may be forgotten by a node that dies.
 const UNSAVED_BUDGET_PART: u64 = 1_000;
@@ -32,13 +32,13 @@ pub(crate) fn is_spent() -> bool {
 
 /// As it lies on disk.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-struct SavedUse {
+pub(crate) struct SavedUse {
     day: u64,
-    bytes: u64,
+    pub(crate) bytes: u64,
 }
 
 impl SavedUse {
-    fn on(self, day: u64) -> Self {
+    pub(crate) fn on(self, day: u64) -> Self {
         if self.day == day { self } else { Self { day, bytes: 0 } }
     }
 }
@@ -105,13 +105,13 @@ fn carried(link: &Link) -> u64 {
     .sum()
 }
 
-async fn read(file: &Path) -> SavedUse {
+pub(crate) async fn read(file: &Path) -> SavedUse {
     let text = tokio::fs::read(file).await.unwrap_or_default();
     // Lost or torn: the day begins anew, at most.
     serde_json::from_slice(&text).unwrap_or_default()
 }
 
-async fn write(file: &Path, used: SavedUse) {
+pub(crate) async fn write(file: &Path, used: SavedUse) {
     let Ok(text) = serde_json::to_vec(&used) else { return };
     let fresh = file.with_extension("new");
     let written = async {

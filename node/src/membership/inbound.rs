@@ -22,9 +22,11 @@ use super::indirect_liveness::LivenessQuery;
 use super::renewal::{Certificates, RenewalRequest};
 use super::{admission, indirect_liveness, renewal};
 use crate::consensus::Consensus;
+use crate::copies::Copies;
+use crate::copies::message::CopyRequest;
 use crate::failover::Pairing;
-use crate::fax::{FaxPdfRequest, Faxes};
-use crate::incidents::pictures::{IncidentPictures, StillRequest};
+use crate::fax::FaxPdfRequest;
+use crate::incidents::pictures::StillRequest;
 use crate::recordings::Recordings;
 use crate::recordings::transfer::BlobRequest;
 use crate::records::delivery::{self, RecordDelivery};
@@ -58,8 +60,7 @@ pub(crate) struct Receivers {
     pub(crate) telephony: Option<Arc<Telephony>>,
     pub(crate) pictures: NodeVideo,
     pub(crate) recordings: Arc<Recordings>,
-    pub(crate) faxes: Faxes,
-    pub(crate) incident_pictures: Arc<IncidentPictures>,
+    pub(crate) copies: Arc<Copies>,
     pub(crate) live: LiveValues,
     pub(crate) failed_disks: FailedDisks,
     pub(crate) water: Arc<Water>,
@@ -114,8 +115,10 @@ async fn answer_others(node: &Receivers, from: NodeId, body: &Bytes) -> Bytes {
         Some(SeriesRequest::KIND) => fetching::answer(&node.water, &node.budget, from, body).await,
         Some(EarlierRequest::KIND) => recovery::answer(&node.recordings.records, from, body).await,
         Some(DiskFailureReport::KIND) => node.failed_disks.answer(from),
-        Some(FaxPdfRequest::KIND) => node.faxes.answer(from, body).await,
-        Some(StillRequest::KIND) => node.incident_pictures.answer(from, body).await,
+        Some(CopyRequest::KIND) => node.copies.answer(from, body, &node.certificates.ca).await,
+        Some(BlobRequest::KIND | FaxPdfRequest::KIND | StillRequest::KIND) => {
+            node.copies.files.answer_older(from, body).await
+        }
         Some(TalkMessage::KIND | MembersRequest::KIND) => answer_talk(node, from, body).await,
         _ => node.consensus.serve_call(from, body).await,
     }
@@ -199,9 +202,6 @@ impl Handler for Inbound {
                 }
                 Some(node) if body.first() == Some(&LiveRequest::KIND) => {
                     crate::live::answer(&node.live, &node.sites, from, &body).await
-                }
-                Some(node) if body.first() == Some(&BlobRequest::KIND) => {
-                    node.recordings.answer(from, &body).await
                 }
                 Some(node) if body.first() == Some(&RenewalRequest::KIND) => {
                     renewal::answer(&node.certificates, Some(from), &body)

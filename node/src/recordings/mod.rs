@@ -30,7 +30,10 @@ use weir_model::id::{ConversationId, PersonId, RecordId, SiteId};
 use weir_model::journal::About;
 use weir_model::record::{RecordEntry, RecordState};
 
+pub(crate) use writer::disk_room;
+
 use crate::clock_and_random;
+use crate::copies::files::SiteFiles;
 use crate::records::{RecordChange, Records};
 use crate::telephony::sites::Sites;
 
@@ -84,6 +87,7 @@ pub(crate) struct RecordingCounters {
 pub(crate) struct Recordings {
     data: PathBuf,
     store: BlobStore,
+    pub(crate) files: Arc<SiteFiles>,
     pub(crate) records: Records,
     sites: Sites,
     new_parts: mpsc::Sender<(NewPart, Arc<PartBuffer>)>,
@@ -106,8 +110,10 @@ pub(crate) fn change(record: RecordId, event: RecordingEvent) -> RecordChange<Re
 impl Recordings {
     pub(crate) fn new(data: PathBuf, records: Records, sites: Sites) -> (Arc<Self>, NewParts) {
         let (new_parts, begun) = mpsc::channel(NEW_PARTS_MAX);
+        let files = SiteFiles::new(&data, &sites);
         let recordings = Self {
-            store: BlobStore::new(data.join("recordings")),
+            store: files.parts.clone(),
+            files,
             data,
             records,
             sites,
@@ -128,25 +134,32 @@ impl Recordings {
         stop: &CancellationToken,
     ) {
         tasks.spawn(writer::write(self.clone(), begun, tasks.clone(), stop.clone()));
-        let (sweeps, copies, stop) = (self.clone(), self.clone(), stop.clone());
+        let sweeps = self.clone();
         tasks.spawn(stop.clone().run_until_cancelled_owned(async move { sweeps.retain().await }));
-        tasks.spawn(stop.run_until_cancelled_owned(async move { copies.keep_copies().await }));
     }
 
     fn directory(&self) -> Arc<Directory> {
         self.sites.agreed.borrow().state.directory.clone()
     }
 
-    fn policy(&self, site: &SiteId) -> RecordingPolicy {
+    pub(crate) fn policy(&self, site: &SiteId) -> RecordingPolicy {
         self.directory().recording_policy(site).unwrap_or_default()
     }
 
-    /// Whether the site names none for copies, though a rule records or this node has recorded.
+    /// The other site that is to have a copy of what this one records.
+    fn copy_site(&self) -> Option<SiteId> {
+        self.files.places().receiving_site().or_else(|| self.policy(&self.sites.own).copy_to)
+    }
+
+    /// Whether there is no place for copies, though a rule records or this node has recorded.
     pub(crate) fn lacks_second_copy(&self) -> bool {
         let policy = self.policy(&self.sites.own);
         let named = policy.people.len() + policy.numbers.len() + policy.plans.len();
         let by_rule = policy.all || policy.emergency || policy.by_key || named > 0;
-        policy.copy_to.is_none() && (by_rule || self.counters.saved.load(Ordering::Relaxed) > 0)
+        let records = by_rule
+            || policy.records_dispatch(false)
+            || self.counters.saved.load(Ordering::Relaxed) > 0;
+        records && self.copy_site().is_none() && self.files.places().partners.is_empty()
     }
 
     /// Off the threads that carry calls.

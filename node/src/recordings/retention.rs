@@ -92,7 +92,7 @@ impl Recordings {
             return Ok(false);
         };
         // What was fetched only to be heard is nobody else's concern.
-        if recording.holders(part).iter().any(|(_, node)| *node == self.sites.me) {
+        if recording.holders(part).iter().any(|(site, _)| *site == self.sites.own) {
             let removed = change(blob.record, RecordingEvent::Removed { part: blob.number, why });
             // A journal that a full disk has stopped needs the room most.
             self.records.write_or_log(removed.to(recording.sites())).await;

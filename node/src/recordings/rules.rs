@@ -10,7 +10,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_media::recording::{CallRecorder, RecordingRules, RecordingSubject};
 use weir_media::rtp::relay::Music;
-use weir_model::directory::RecordingNotice;
+use weir_model::directory::{RecordingNotice, StarCode};
 use weir_model::format::SEALED_LEVEL;
 
 use super::Recordings;
@@ -27,12 +27,20 @@ impl RecordingRules for SiteRecordingRules {
     fn wants(&self, subject: &RecordingSubject) -> bool {
         let Recordings { records, sites, .. } = &*self.recordings;
         let (directory, modes) = (self.recordings.directory(), records.emergency_modes());
+        let by_default = sites.agreed.borrow().state.records_by_default;
+        // What a supervisor says is recorded with the call that he joins, and whispers are marked.
+        let supervises =
+            |one: &String| matches!(StarCode::read(one), Some(StarCode::Supervise(..)));
+        let is_dispatch = subject.emergency
+            || (subject.is_call
+                && !subject.named.iter().any(supervises)
+                && subject.named.iter().any(|one| directory.is_dispatch_number(one)));
         subject.sites.iter().chain([&sites.own]).any(|site| {
+            let policy = directory.recording_policy(site).unwrap_or_default();
             modes.borrow().contains_key(site)
-                || directory.recording_policy(site).is_some_and(|policy| {
-                    (policy.emergency && subject.emergency)
-                        || policy.covers(&directory, site, &subject.named)
-                })
+                || (is_dispatch && policy.records_dispatch(by_default))
+                || (policy.emergency && subject.emergency)
+                || policy.covers(&directory, site, &subject.named)
         })
     }
 

@@ -98,7 +98,7 @@ impl Recordings {
             id.record,
             RecordingEvent::Begun { part: id.number, began: id.began, is_whisper },
         );
-        let mut begun = begun.to(part.sites).to(self.policy(&self.sites.own).copy_to);
+        let mut begun = begun.to(part.sites).to(self.copy_site());
         begun.header.listed = Some(id.began);
         self.records.write_or_log(RecordChange { texts, ..begun }).await;
     }
@@ -130,7 +130,7 @@ impl Recordings {
             Ok(closed) => closed,
             Err(error) => return disk_failed(&error),
         };
-        let copy_to = self.policy(&self.sites.own).copy_to;
+        let copy_to = self.copy_site();
         let (ms, is_wide, gaps) = (survey.ms(), survey.is_wide(), survey.gaps());
         let copied = copy_to.clone().filter(|_| bytes > 0);
         let saved = SavedPart { sha256, bytes, ms, is_wide, gaps, copy_to: copied };

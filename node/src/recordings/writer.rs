@@ -98,7 +98,7 @@ impl OpenPart {
 }
 
 /// Free and total bytes.
-pub(super) fn disk_room(folder: &Path) -> Option<(u64, u64)> {
+pub(crate) fn disk_room(folder: &Path) -> Option<(u64, u64)> {
     let disk = rustix::fs::statvfs(folder).ok()?;
     Some((disk.f_bavail.saturating_mul(disk.f_frsize), disk.f_blocks.saturating_mul(disk.f_frsize)))
 }

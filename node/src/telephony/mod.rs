@@ -21,6 +21,7 @@ pub(crate) mod saved;
 pub(crate) mod services;
 mod sip_server;
 mod site_table;
+pub(crate) mod site_tables;
 pub(crate) mod sites;
 pub(crate) mod softphone;
 mod supervision;
@@ -160,6 +161,7 @@ pub(crate) struct TelephonyParts<'a> {
     pub(crate) gateway: &'a Option<Gateway>,
     pub(crate) records: &'a Records,
     pub(crate) faxes: &'a crate::fax::Faxes,
+    pub(crate) files: &'a Arc<crate::copies::files::SiteFiles>,
     pub(crate) recorder: &'a CallRecorder,
     pub(crate) broadcasts: &'a Broadcasts,
     pub(crate) water: &'a Arc<crate::water::Water>,

@@ -1,9 +1,9 @@
 //! What people have set for the numbers of this site: where their calls go, and whether they want
 //! any. It is known at the site's own nodes, so that it can be changed while the site is cut off.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -15,7 +15,7 @@ use tokio_util::sync::CancellationToken;
 use weir_media::call;
 use weir_model::cluster::Phc;
 use weir_model::directory::{AgentChoice, ForwardWhen, StarCode};
-use weir_model::id::{Extension, NodeId, WallMs};
+use weir_model::id::{Extension, Hash, NodeId, WallMs};
 
 use super::TelephonyParts;
 use super::site_table::{self, SiteEntries, SiteEntry, SiteTable};
@@ -23,6 +23,7 @@ use super::sites::Sites;
 use super::voicemail::StoredRecording;
 use crate::api::telephones::TelephoneSettings;
 use crate::clock_and_random;
+use crate::copies::sealed::SettingContent;
 
 /// How long a telephone rings in vain before its calls go on, where nothing is said.
 const NO_ANSWER_TIMEOUT_S: u32 = 20;
@@ -123,6 +124,10 @@ impl SiteEntry for NumberSettings {
 
     fn set_ms(&self) -> WallMs {
         self.set_ms
+    }
+
+    fn voice(&self) -> Option<Hash> {
+        self.greeting.map(|greeting| greeting.file)
     }
 }
 
@@ -230,19 +235,48 @@ pub(crate) type NumberSettingsChanges = watch::Receiver<Arc<SiteEntries<NumberSe
 
 /// See the module; clones share it.
 #[derive(Clone)]
-pub(crate) struct NumberSettingsTable(SiteTable<NumberSettings>);
+pub(crate) struct NumberSettingsTable {
+    pub(super) table: SiteTable<NumberSettings>,
+    /// Numbers that had no entry when they were first set since the start. On a new disk their
+    /// earlier settings may yet come back from a copy.
+    begun_blank: Arc<Mutex<BTreeMap<Extension, ChangedFields>>>,
+}
+
+/// The fields of an entry that people have changed, as JSON, `set_ms` among them.
+#[derive(Default)]
+struct ChangedFields(serde_json::Map<String, serde_json::Value>);
+
+impl ChangedFields {
+    fn note(&mut self, before: &NumberSettings, after: &NumberSettings) {
+        let [before, after] =
+            [before, after].map(|one| serde_json::to_value(one).unwrap_or_default());
+        let fields = after.as_object().into_iter().flatten();
+        let changed = fields.filter(|(name, value)| before.get(name.as_str()) != Some(*value));
+        self.0.extend(changed.map(|(name, value)| (name.clone(), value.clone())));
+    }
+
+    /// `copy` with these changes. `None`: `current` is no longer what they led to.
+    fn over(self, copy: &NumberSettings, current: &NumberSettings) -> Option<NumberSettings> {
+        let mut fields = serde_json::to_value(copy).ok()?;
+        fields.as_object_mut()?.extend(self.0);
+        let merged: NumberSettings = serde_json::from_value(fields).ok()?;
+        let set_ms = current.set_ms.max(copy.set_ms).plus_ms(1);
+        (merged.set_ms == current.set_ms).then_some(NumberSettings { set_ms, ..merged })
+    }
+}
 
 impl NumberSettingsTable {
     pub(super) fn start(given: &TelephonyParts<'_>) -> Self {
         let remedy = "请重新设置呼叫转移 / set forwarding again where it is needed";
-        let settings = Self(SiteTable::open(&given.config.data, remedy));
+        let table = SiteTable::open(&given.config.data, remedy);
+        let settings = Self { table, begun_blank: Arc::default() };
         let (sites, stop) = (given.sites.clone(), given.stop.clone());
         given.tasks.spawn(settings.clone().follow(sites, stop));
         settings
     }
 
     pub(crate) fn of(&self, number: &str) -> NumberSettings {
-        self.0.entries().get(number).cloned().unwrap_or_default()
+        self.table.entries().get(number).cloned().unwrap_or_default()
     }
 
     /// As calls ask for them.
@@ -255,22 +289,41 @@ impl NumberSettingsTable {
     }
 
     /// What callers of mailboxes hear, where people have spoken that themselves.
-    pub(super) fn greetings(&self) -> Vec<StoredRecording> {
-        self.0.entries().values().filter_map(|one| one.greeting).collect()
+    pub(super) fn greetings(&self) -> Vec<(WallMs, StoredRecording)> {
+        self.table.entries().values().filter_map(|one| Some((one.set_ms, one.greeting?))).collect()
+    }
+
+    fn begun_blank(&self) -> MutexGuard<'_, BTreeMap<Extension, ChangedFields>> {
+        self.begun_blank.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Merges copies from another site. Where a number was set before its copy came, the fields
+    /// that were changed win, and the others come back.
+    pub(super) async fn take_back(&self, copies: &[SettingContent]) -> std::io::Result<()> {
+        let mut copies = site_table::copied::<NumberSettings>(copies);
+        for (number, copy) in &mut copies {
+            let (changed, current) = (self.begun_blank().remove(number), self.of(number.as_str()));
+            // A later copy comes from the partner, which has seen these changes.
+            let changed = changed.filter(|_| copy.set_ms < current.set_ms);
+            if let Some(merged) = changed.and_then(|changed| changed.over(copy, &current)) {
+                *copy = merged;
+            }
+        }
+        self.table.merge(copies).await
     }
 
     /// Whether all that was set is known: a greeting that is missing here may be wanted.
     pub(super) fn is_whole(&self) -> bool {
-        self.0.is_whole()
+        self.table.is_whole()
     }
 
     pub(crate) fn subscribe(&self) -> NumberSettingsChanges {
-        self.0.subscribe()
+        self.table.subscribe()
     }
 
     /// Telephones at which others have signed in, each with the number of who uses it.
     pub(super) fn hot_desk_users(&self) -> Vec<(Extension, Extension)> {
-        let entries = self.0.entries();
+        let entries = self.table.entries();
         let desks: BTreeSet<&Extension> =
             entries.values().filter_map(|one| one.signed_in_at.as_ref()).collect();
         let used = desks.into_iter();
@@ -279,7 +332,7 @@ impl NumberSettingsTable {
 
     /// Who has signed in at a telephone last.
     pub(super) fn user_of(&self, telephone: &str) -> Option<Extension> {
-        let entries = self.0.entries();
+        let entries = self.table.entries();
         let here = entries.iter().filter(|(_, one)| {
             one.signed_in_at.as_ref().is_some_and(|desk| desk.as_str() == telephone)
         });
@@ -287,7 +340,7 @@ impl NumberSettingsTable {
     }
 
     pub(crate) async fn answer(&self, sites: &Sites, from: NodeId, body: &[u8]) -> Bytes {
-        self.0.answer(sites, from, body).await
+        self.table.answer(sites, from, body).await
     }
 
     /// The site's other nodes are told at once, and ask by themselves if they were off.
@@ -299,12 +352,17 @@ impl NumberSettingsTable {
     ) -> Result<(), NumberSettingsError> {
         check(number, &settings)?;
         // A clock that was set back must not undo what somebody sets now.
-        let before = self.of(number.as_str()).set_ms;
-        let set_ms = clock_and_random::wall().max(WallMs(before.0.saturating_add(1)));
-        let kept = self.0.merge([(number.clone(), NumberSettings { set_ms, ..settings })].into());
-        let file = || self.0.file().to_owned();
+        let before = self.of(number.as_str());
+        let set_ms = clock_and_random::wall().max(before.set_ms.plus_ms(1));
+        let settings = NumberSettings { set_ms, ..settings };
+        if before.set_ms == WallMs(0) {
+            self.begun_blank().insert(number.clone(), ChangedFields::default());
+        }
+        self.begun_blank().entry(number.clone()).and_modify(|one| one.note(&before, &settings));
+        let kept = self.table.merge([(number.clone(), settings)].into());
+        let file = || self.table.file().to_owned();
         kept.await.map_err(|error| NumberSettingsError::File(file(), error))?;
-        let (table, sites) = (self.0.clone(), sites.clone());
+        let (table, sites) = (self.table.clone(), sites.clone());
         let pumps = sites.pumps.clone();
         pumps.spawn(async move { drop(table.compare(&sites).await) });
         Ok(())
@@ -313,7 +371,7 @@ impl NumberSettingsTable {
     async fn follow(self, sites: Sites, stop: CancellationToken) {
         loop {
             if !sites.others_here().is_empty() {
-                let compared = stop.run_until_cancelled(self.0.compare(&sites)).await;
+                let compared = stop.run_until_cancelled(self.table.compare(&sites)).await;
                 drop(compared);
             }
             if stop.run_until_cancelled(sleep(COMPARE_INTERVAL)).await.is_none() {
@@ -351,6 +409,25 @@ mod tests {
         }
         let impatient = NumberSettings { no_answer_s: 0, ..NumberSettings::default() };
         assert!(check(&number, &impatient).is_err());
+    }
+
+    #[test]
+    fn what_is_set_on_a_new_disk_wins_over_its_copy_and_the_rest_comes_back() {
+        let (blank, to) = (NumberSettings::default(), |number: &str| Some(number.to_owned()));
+        let copy = NumberSettings {
+            always: to("5102"),
+            busy: to("5103"),
+            set_ms: WallMs(5),
+            ..blank.clone()
+        };
+        let current = NumberSettings { busy: to("5104"), set_ms: WallMs(9), ..blank.clone() };
+        let merged = |now: &NumberSettings| {
+            let mut changed = ChangedFields::default();
+            changed.note(&blank, &current);
+            changed.over(&copy, now).map(|one| (one.always, one.busy, one.set_ms))
+        };
+        assert_eq!(merged(&current), Some((to("5102"), to("5104"), WallMs(10))));
+        assert_eq!(merged(&NumberSettings { set_ms: WallMs(12), ..blank.clone() }), None);
     }
 
     #[test]

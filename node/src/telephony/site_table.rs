@@ -1,11 +1,11 @@
 //! What the nodes of a site know alike: a file at each of them. Of two entries under one key, often
-//! a number, the later one counts, so it needs neither a leader nor a link to other sites. No node
-//! of another site is told any of it.
+//! a number, the later one counts, so it needs neither a leader nor a link to other sites. Other
+//! sites keep it only sealed (`crate::copies`).
 
 use std::collections::BTreeMap;
-use std::io::Write as _;
-use std::os::unix::fs::OpenOptionsExt;
+use std::fmt::Display;
 use std::path::{Path, PathBuf};
+use std::str::FromStr;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -16,10 +16,12 @@ use serde::de::DeserializeOwned;
 use tokio::sync::{Mutex, watch};
 use tokio::task::spawn_blocking;
 use weir_model::codec::{self, Stored};
-use weir_model::id::{NodeId, WallMs};
+use weir_model::id::{Hash, NodeId, WallMs};
 use weir_transport::{Class, Urgency};
 
 use super::sites::Sites;
+use crate::copies::sealed::{Setting, SettingContent, SettingVersion};
+use crate::host::private_file;
 
 /// Another node's answer, perhaps over a satellite and once lost.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(6);
@@ -28,13 +30,27 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(6);
 pub(crate) trait SiteEntry:
     Clone + PartialEq + Serialize + DeserializeOwned + Send + Sync + 'static
 {
-    type Key: Clone + Ord + Serialize + DeserializeOwned + Send + Sync + 'static;
+    type Key: Clone + Ord + Display + FromStr + Serialize + DeserializeOwned + Send + Sync + 'static;
     /// What the nodes tell each other.
     type Message: Stored + From<SiteEntries<Self>> + Into<SiteEntries<Self>> + Send;
     /// In the node's data folder.
     const FILE: &'static str;
 
     fn set_ms(&self) -> WallMs;
+
+    /// A final entry is replaced by none that is not, whatever the clocks say.
+    fn is_final(&self) -> bool {
+        false
+    }
+
+    /// The voice message or greeting that it names.
+    fn voice(&self) -> Option<Hash> {
+        None
+    }
+
+    fn version(&self) -> SettingVersion {
+        SettingVersion { is_final: self.is_final(), set_ms: self.set_ms() }
+    }
 }
 
 pub(crate) type SiteEntries<T> = BTreeMap<<T as SiteEntry>::Key, T>;
@@ -101,12 +117,27 @@ impl<T: SiteEntry> SiteTable<T> {
     pub(crate) async fn merge(&self, new: SiteEntries<T>) -> std::io::Result<()> {
         self.change(|all| {
             for (key, entry) in new {
-                if all.get(&key).is_none_or(|known| known.set_ms() < entry.set_ms()) {
+                if all.get(&key).is_none_or(|known| known.version() < entry.version()) {
                     all.insert(key, entry);
                 }
             }
         })
         .await
+    }
+
+    /// Its entries, to be sealed for other sites.
+    pub(crate) fn settings(&self) -> Vec<Setting> {
+        let setting = |(key, entry): (&T::Key, &T)| {
+            let value = serde_json::to_value(entry).ok()?;
+            let content = SettingContent { table: T::FILE.into(), key: key.to_string(), value };
+            Some(Setting { version: entry.version(), voice: entry.voice(), content })
+        };
+        self.entries().iter().filter_map(setting).collect()
+    }
+
+    /// Merges those of the copies that belong to this table.
+    pub(crate) async fn take_back(&self, copies: &[SettingContent]) -> std::io::Result<()> {
+        self.merge(copied::<T>(copies)).await
     }
 
     /// The others are forgotten here.
@@ -124,8 +155,8 @@ impl<T: SiteEntry> SiteTable<T> {
         if all == *self.entries() {
             return Ok(());
         }
-        let (file, written) = (self.file.clone(), all.clone());
-        let written = spawn_blocking(move || write(&file, &written)).await;
+        let (file, bytes) = (self.file.clone(), serde_json::to_vec(&all)?);
+        let written = spawn_blocking(move || private_file::replace(&file, &bytes)).await;
         written.unwrap_or_else(|error| Err(std::io::Error::other(error)))?;
         self.known.send_replace(Arc::new(all));
         Ok(())
@@ -186,14 +217,10 @@ pub(crate) fn read<T: SiteEntry>(known: &str) -> SiteEntries<T> {
     read.collect()
 }
 
-/// Whole or not at all, and for nobody else to read.
-fn write<T: SiteEntry>(file: &Path, known: &SiteEntries<T>) -> std::io::Result<()> {
-    let fresh = file.with_extension("new");
-    // What an earlier attempt left keeps its mode.
-    let _ = std::fs::remove_file(&fresh);
-    let mut options = std::fs::OpenOptions::new();
-    let mut to = options.write(true).create_new(true).mode(0o600).open(&fresh)?;
-    to.write_all(&serde_json::to_vec(known)?)?;
-    to.sync_all()?;
-    std::fs::rename(&fresh, file)
+/// The entries of one table among copies of settings.
+pub(crate) fn copied<T: SiteEntry>(copies: &[SettingContent]) -> SiteEntries<T> {
+    let entry = |one: &SettingContent| {
+        Some((one.key.parse::<T::Key>().ok()?, serde_json::from_value(one.value.clone()).ok()?))
+    };
+    copies.iter().filter(|one| one.table == T::FILE).filter_map(entry).collect()
 }

@@ -1,6 +1,6 @@
 //! Passwords of the site's lines to carriers, and PINs of loudspeakers dialled through them.
 //! Each node of the site keeps them in a file of its own. They are in no decision, no directory and
-//! no journal, and no node of another site is told one.
+//! no journal, and other sites keep them only sealed.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -91,7 +91,7 @@ pub(crate) enum TrunkPasswordError {
 
 /// See the module; clones share it.
 #[derive(Clone)]
-pub(crate) struct TrunkPasswords(SiteTable<TrunkPassword>);
+pub(crate) struct TrunkPasswords(pub(super) SiteTable<TrunkPassword>);
 
 impl TrunkPasswords {
     /// What the node kept, and by and by what was typed at the site's other nodes.
@@ -110,6 +110,11 @@ impl TrunkPasswords {
     pub(crate) fn of(&self, number: &Extension) -> Option<String> {
         let known = self.0.entries();
         known.get(number).map(|one| one.password.clone()).filter(|password| !password.is_empty())
+    }
+
+    /// Whether somebody has set it, or has said that there is none.
+    pub(crate) fn is_known(&self, number: &Extension) -> bool {
+        self.0.entries().contains_key(number)
     }
 
     pub(crate) fn subscribe(&self) -> watch::Receiver<Arc<SiteEntries<TrunkPassword>>> {
@@ -142,7 +147,9 @@ impl TrunkPasswords {
         number: Extension,
         password: String,
     ) -> Result<Vec<String>, TrunkPasswordError> {
-        let set_ms = clock_and_random::wall();
+        // A clock that was set back must not undo what somebody types now.
+        let before = self.0.entries().get(&number).map_or(WallMs(0), |known| known.set_ms);
+        let set_ms = clock_and_random::wall().max(before.plus_ms(1));
         self.keep(number, TrunkPassword { password, set_ms }).await?;
         Ok(self.0.compare(sites).await)
     }

@@ -124,7 +124,7 @@ pub(super) async fn media(
     let (gateway, records) = (Gateway::start(config.sms.as_ref()), Records::new(sites.own.clone()));
     let (recordings, begun) = Recordings::new(config.data.clone(), records.clone(), sites.clone());
     let water = Water::open(disk.clone(), &sites, &records).await?;
-    let faxes = Faxes::new(config, &records, &sites);
+    let faxes = Faxes::new(config, &records, &recordings.files);
     let given = telephony::TelephonyParts {
         config,
         agreed: consensus.view(),
@@ -135,6 +135,7 @@ pub(super) async fn media(
         gateway: &gateway,
         records: &records,
         faxes: &faxes,
+        files: &recordings.files,
         broadcasts: &broadcasts,
         water: &water,
         recorder: &rules::recorder(&recordings, &sounds, tasks, stop),

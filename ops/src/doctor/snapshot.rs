@@ -57,9 +57,12 @@ pub struct Snapshot {
     pub sounds: Option<(usize, usize)>,
     /// Why the speech program of the node's file does not speak.
     pub voice: Option<String>,
-    /// The site records, and names no site for a second copy.
+    /// The site records, and has no place for a second copy.
     pub recordings_lack_copy: bool,
     pub backup: Option<crate::BackupCondition>,
+    pub copies: super::CopiesSnapshot,
+    /// Dialled loudspeakers for which nobody has set a PIN, or said that they take none.
+    pub speakers_without_pin: Vec<String>,
     /// Of the data folder.
     pub disk: Option<Disk>,
     /// What the kernel lacks to confine the processes that read sounds and pictures.

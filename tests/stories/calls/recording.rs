@@ -87,7 +87,7 @@ async fn every_codec_is_recorded_and_its_people_are_told() -> Result<()> {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_key_starts_it_and_telephones_that_fall_silent_raise_an_alarm() -> Result<()> {
     let mut site = Site::open().await?;
-    records(&mut site, "by_key = true").await?;
+    records(&mut site, "by_key = true\ndispatch = \"off\"").await?;
     let [mut caller, mut called] = pair(&mut site, ["5101", "5102"], Codec::Pcma).await?;
     hears("5101", 0.5, || decoded_s(&caller)).await?;
     listed(&mut site, &["recording"], <[Value]>::is_empty).await?;

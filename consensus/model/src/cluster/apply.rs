@@ -113,6 +113,14 @@ impl State {
             Decision::SetPassword { person, phc } => self.set_password(person, phc, touched),
             Decision::SetRoles { roles } => self.set_roles(roles, touched),
             Decision::RaiseLevel { level } => {
+                // A founder raises the level before anybody can join or apply a directory.
+                let is_new = self.raised_to == 0
+                    && self.directory.version == 0
+                    && self.cluster.as_ref().is_some_and(|cluster| cluster.next_node == 2);
+                if is_new && *level >= crate::format::THIRD_LEVEL {
+                    self.records_by_default = true;
+                    touched.insert(RecordKey::RecordsByDefault);
+                }
                 self.raised_to = self.level().max(*level);
                 touched.insert(RecordKey::Level);
                 Ok(Outcome::Level { level: self.level() })
@@ -341,6 +349,9 @@ impl State {
             RecordKey::Clock => Some(StateRecord::Clock(self.now)),
             RecordKey::RemovedAt => Some(StateRecord::RemovedAt(self.removed_at)),
             RecordKey::Level => Some(StateRecord::Level(self.level())),
+            RecordKey::RecordsByDefault => {
+                self.records_by_default.then_some(StateRecord::RecordsByDefault)
+            }
             RecordKey::Forgotten => Some(StateRecord::Forgotten(answers.forgotten_to())),
             RecordKey::DirectoryVersion => {
                 Some(StateRecord::DirectoryVersion(self.directory.version))

@@ -31,6 +31,7 @@ fn was_decided(key: &RecordKey) -> bool {
         | RecordKey::Head(_)
         | RecordKey::Answer(_)
         | RecordKey::RemovedAt
+        | RecordKey::RecordsByDefault
         | RecordKey::Level => false,
     }
 }

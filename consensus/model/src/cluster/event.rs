@@ -81,6 +81,7 @@ impl State {
             | RecordKey::Forgotten
             | RecordKey::RemovedAt
             | RecordKey::Level
+            | RecordKey::RecordsByDefault
             | RecordKey::Token(_)
             | RecordKey::Head(_)
             | RecordKey::Directory(_)

@@ -12,6 +12,7 @@ pub mod decision;
 mod event;
 mod history;
 pub mod hubs;
+pub mod keepers;
 mod member;
 mod passwords;
 mod proposer;

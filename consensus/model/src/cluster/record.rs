@@ -11,7 +11,7 @@ use super::state::{BoardLine, Cluster, State, TokenState};
 use super::{Answers, Phc, Rendering, Revision, SipSecret};
 use crate::codec::{self, DecodeError, Stored};
 use crate::directory;
-use crate::format::{FIRST_LEVEL, NEWEST_LEVEL};
+use crate::format::{FIRST_LEVEL, NEWEST_LEVEL, THIRD_LEVEL};
 use crate::id::{Extension, Hash, NodeId, PersonId, RequestKey, WallMs};
 use crate::journal::Head;
 
@@ -36,6 +36,7 @@ pub enum RecordKey {
     Revision(u64),
     /// What stood there before that version.
     Replaced(u64, directory::RecordRef),
+    RecordsByDefault,
 }
 
 impl Stored for RecordKey {
@@ -47,6 +48,7 @@ impl Stored for RecordKey {
     fn version(&self) -> u8 {
         match self {
             Self::Level | Self::Revision(_) | Self::Replaced(..) => FIRST_LEVEL + 1,
+            Self::RecordsByDefault => THIRD_LEVEL,
             Self::Directory(reference) => reference.level(),
             _ => FIRST_LEVEL,
         }
@@ -76,6 +78,7 @@ pub enum StateRecord {
     Level(u8),
     Revision(Revision),
     Replaced(Option<directory::Record>),
+    RecordsByDefault,
 }
 
 impl Stored for StateRecord {
@@ -87,6 +90,7 @@ impl Stored for StateRecord {
     fn version(&self) -> u8 {
         match self {
             Self::Level(_) | Self::Revision(_) | Self::Replaced(_) => FIRST_LEVEL + 1,
+            Self::RecordsByDefault => THIRD_LEVEL,
             Self::Answer(given) => given.answer.level(),
             Self::Directory(record) => record.level(),
             _ => FIRST_LEVEL,
@@ -117,6 +121,7 @@ impl State {
         keys.extend(self.cluster.iter().map(|_| RecordKey::Cluster));
         keys.extend((self.removed_at > 0).then_some(RecordKey::RemovedAt));
         keys.extend((self.level() > FIRST_LEVEL).then_some(RecordKey::Level));
+        keys.extend(self.records_by_default.then_some(RecordKey::RecordsByDefault));
         keys.extend(self.members.keys().map(|&node| RecordKey::Member(node)));
         keys.extend(self.tokens.keys().map(|&hash| RecordKey::Token(hash)));
         keys.extend(self.board.keys().map(|name| RecordKey::Board(name.to_string())));
@@ -197,6 +202,9 @@ impl State {
             (RecordKey::Clock, StateRecord::Clock(now)) => self.now = now,
             (RecordKey::RemovedAt, StateRecord::RemovedAt(index)) => self.removed_at = index,
             (RecordKey::Level, StateRecord::Level(level)) => self.raised_to = level,
+            (RecordKey::RecordsByDefault, StateRecord::RecordsByDefault) => {
+                self.records_by_default = true;
+            }
             (RecordKey::Forgotten, StateRecord::Forgotten(to)) => answers.restore_forgotten_to(to),
             (RecordKey::DirectoryVersion, StateRecord::DirectoryVersion(version)) => {
                 Arc::make_mut(&mut self.directory).version = version;

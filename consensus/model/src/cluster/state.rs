@@ -65,6 +65,9 @@ pub struct State {
     pub removed_at: u64,
     /// The format level that a person raised the cluster to; 0: nobody did.
     pub raised_to: u8,
+    /// Sites record dispatch and emergency calls unless their policy says otherwise. It holds in
+    /// clusters that were founded at level 3 or later, and never changes.
+    pub records_by_default: bool,
     /// The newest leader's stamp applied; stamps never run backwards.
     pub now: WallMs,
 }

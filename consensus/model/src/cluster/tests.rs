@@ -400,6 +400,20 @@ fn a_state_of_a_newer_program_is_read_as_far_as_it_is_known() {
 }
 
 #[test]
+fn only_a_new_cluster_records_by_default() {
+    let raised = |mut log: Log, levels: &[u8]| {
+        for level in levels {
+            log.from(1, Decision::RaiseLevel { level: *level }).unwrap();
+        }
+        let pairs = log.state.encode_all(&log.answers).unwrap();
+        State::decode_all(pairs).unwrap().0.records_by_default
+    };
+    assert!(raised(Log::founded(), &[3]));
+    assert!(!raised(Log::founded(), &[2, 3]), "it was founded at level 2");
+    assert!(!raised(with_a_phone(), &[3]), "it was in use at level 1");
+}
+
+#[test]
 fn the_history_gives_older_directories_back_after_a_restart_and_forgets_the_oldest() {
     let mut log = Log::founded();
     let phc = Phc::new("$argon2id$v=19$m=8,t=1,p=1$c2FsdHNhbHQ$aGFzaA");

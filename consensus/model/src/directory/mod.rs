@@ -125,7 +125,7 @@ pub use queue::{AgentChoice, AgentOrder, CallQueue, PauseReason};
 pub use radio::{Keying, Radio, RadioKind, Reception, SelcallTones};
 pub use read::{Mistake, mistyped, read, read_export};
 pub use record::{Directory, Record};
-pub use recording_policy::{RecordingNotice, RecordingPolicy};
+pub use recording_policy::{DispatchRecording, RecordingNotice, RecordingPolicy};
 pub use reference::{RecordKind, RecordRef};
 pub use render::ChangeLine;
 pub use resource::{JOURNAL_SITES_MAX, Resource, SiteSettings};

@@ -1,8 +1,10 @@
 //! What a site records of its calls and conferences, and how long it keeps that. A site without a
-//! policy records only what somebody asks for at the console.
+//! policy records what somebody asks for at the console and, in a cluster that records by default,
+//! dispatch and emergency calls.
 
 use serde::{Deserialize, Serialize};
 
+use super::extension::ExtensionKind;
 use super::fault::{Findings, fault};
 use super::keyword::words;
 use super::person::RoleKind;
@@ -27,11 +29,22 @@ words! {
     }
 }
 
+words! {
+    /// Whether dispatch and emergency calls are recorded.
+    DispatchRecording {
+        On = "on", "开";
+        Off = "off", "关";
+    }
+}
+
 /// Kind `recording`, under the site's id.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct RecordingPolicy {
     pub all: bool,
+    /// `None`: as the cluster does by default.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub dispatch: Option<DispatchRecording>,
     /// Calls for help.
     pub emergency: bool,
     pub people: Vec<PersonId>,
@@ -55,6 +68,7 @@ impl Default for RecordingPolicy {
     fn default() -> Self {
         Self {
             all: false,
+            dispatch: None,
             emergency: false,
             people: Vec::new(),
             numbers: Vec::new(),
@@ -113,6 +127,11 @@ impl ResourceBody for RecordingPolicy {
 }
 
 impl RecordingPolicy {
+    /// Whether dispatch and emergency calls are recorded. `by_default`: the cluster's own answer.
+    pub fn records_dispatch(&self, by_default: bool) -> bool {
+        self.dispatch.map_or(by_default, |word| word == DispatchRecording::On)
+    }
+
     /// Whether it wants what is said between these: numbers, and in conferences also people's ids.
     pub fn covers(&self, directory: &Directory, site: &SiteId, named: &[String]) -> bool {
         self.all || named.iter().any(|one| self.names(directory, site, one))
@@ -141,6 +160,15 @@ impl RecordingPolicy {
 impl Directory {
     pub fn recording_policy(&self, site: &SiteId) -> Option<RecordingPolicy> {
         self.resource(site.as_str())
+    }
+
+    /// Whether calls with this number are dispatch calls: it is a console, or the telephone of
+    /// somebody who gives orders.
+    pub fn is_dispatch_number(&self, number: &str) -> bool {
+        let gives_orders = |role: RoleKind| role.rank() <= RoleKind::SiteDuty.rank();
+        let mut roles = self.person_at(number).into_iter().flat_map(|person| &person.roles);
+        self.extensions.get(number).is_some_and(|one| one.kind == ExtensionKind::Console)
+            || roles.any(|held| gives_orders(held.role))
     }
 
     /// Whether a role of this person hears all that the site records.

@@ -9,6 +9,7 @@ use crate::id::{AudioId, ResourceName, SiteId};
 
 /// Most sites that a site names for its journal.
 pub const JOURNAL_SITES_MAX: usize = 4;
+const COPY_MB_PER_DAY_MAX: u32 = 1_000_000;
 
 /// See the module.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -33,6 +34,9 @@ pub struct SiteSettings {
     /// The centre that fetches its readings and escalates its alarms. `None`: headquarters.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reports_to: Option<SiteId>,
+    /// What copies of its files may take of a link that is paid by volume, in a day.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub copy_mb_per_day: Option<u32>,
 }
 
 impl SiteSettings {
@@ -78,6 +82,9 @@ impl SiteSettings {
         }
         if let Some(centre) = self.reports_to.as_ref().filter(|centre| !known(centre)) {
             found.unknown("reports_to", RecordRef::Site(centre.clone()));
+        }
+        if let Some(megabytes) = self.copy_mb_per_day {
+            found.range("copy_mb_per_day", megabytes, 1, COPY_MB_PER_DAY_MAX);
         }
         found.at_most("journal_to", self.journal_to.len(), JOURNAL_SITES_MAX);
         for (at, site) in self.journal_to.iter().enumerate() {

@@ -8,7 +8,8 @@ use super::record::Record;
 use super::resource::Resource;
 
 /// Kinds of resources, each with the keys that came with level 3, at any depth of the body.
-const NEW_KEYS: &[(&str, &[&str])] = &[];
+const NEW_KEYS: &[(&str, &[&str])] =
+    &[("recording", &["dispatch"]), ("site", &["copy_mb_per_day"])];
 
 impl ChangeSet {
     /// The first key in these changes that only nodes of level 3 act on.

@@ -31,6 +31,8 @@ pub enum SpeakerFailure {
     Unplayable,
     /// Answered, but what the plan asks for was not seen, or not in time.
     Unproven,
+    /// It was dialled, and no PIN is known for it.
+    NoPin,
 }
 
 impl SpeakerFailure {
@@ -47,7 +49,7 @@ impl SpeakerFailure {
             | Self::Dropped
             | Self::Preempted
             | Self::Unsent => true,
-            Self::Unplayable | Self::Unproven => false,
+            Self::Unplayable | Self::Unproven | Self::NoPin => false,
         }
     }
 
@@ -68,6 +70,7 @@ impl SpeakerFailure {
             Self::Unsent => ("本机无法呼出", "not callable from here"),
             Self::Unplayable => ("无可用编码", "no codec for it"),
             Self::Unproven => ("证据不足", "unproven"),
+            Self::NoPin => ("未设 PIN", "no PIN is set"),
         };
         BilingualText { zh: zh.into(), en: en.into() }
     }

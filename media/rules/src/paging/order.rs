@@ -24,6 +24,8 @@ pub struct Loudspeaker {
     pub number: Extension,
     /// It is dialled on the public network, and is ready so long after its answer.
     pub dial_up_ms: Option<u32>,
+    /// It is dialled and its PIN is not known. It is played to, and its answer proves nothing.
+    pub lacks_pin: bool,
 }
 
 /// Something to be played in one zone.

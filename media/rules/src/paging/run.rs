@@ -132,9 +132,8 @@ impl Run {
     /// What became of it, once it is over.
     pub(super) fn result(&self) -> EffectResult {
         let missing = self.speakers.iter().filter(|speaker| !self.reached(speaker));
-        let failed: Vec<(&Loudspeaker, SpeakerFailure)> = missing
-            .map(|speaker| (&speaker.who, speaker.failure.unwrap_or(SpeakerFailure::Unproven)))
-            .collect();
+        let failed: Vec<(&Loudspeaker, SpeakerFailure)> =
+            missing.map(|speaker| (&speaker.who, speaker.why_unreached())).collect();
         let reached = self.speakers.len() - failed.len();
         let done = match self.page.evidence {
             Some(_) => failed.is_empty(),
@@ -174,6 +173,9 @@ fn state(speaker: &SpeakerRun) -> SpeakerState {
         (SpeakerPhase::Due { .. }, None) => SpeakerState::Idle,
         (SpeakerPhase::Calling { .. }, _) => SpeakerState::Calling,
         (SpeakerPhase::Ringing { .. }, _) => SpeakerState::Ringing,
+        (SpeakerPhase::Playing { .. } | SpeakerPhase::Played, _) if speaker.who.lacks_pin => {
+            SpeakerState::Failed { why: SpeakerFailure::NoPin, again: false }
+        }
         (SpeakerPhase::Playing { .. }, _) if speaker.is_receiving() => SpeakerState::Receiving,
         (SpeakerPhase::Playing { .. }, _) if speaker.sounding_ms.is_some() => SpeakerState::Playing,
         (SpeakerPhase::Playing { .. }, _) => SpeakerState::Answered,

@@ -286,6 +286,7 @@ impl SpeakerRun {
     /// over, and did not come back, has been sent a call and no more.
     pub(super) fn reached_ms(&self, grade: Grade) -> Option<u64> {
         let stands = self.whole || matches!(self.phase, SpeakerPhase::Playing { .. });
+        let stands = stands && !self.who.lacks_pin;
         match grade {
             Grade::Sent => self.seen.sent_ms,
             Grade::Answered => self.seen.answered_ms.filter(|_| stands),
@@ -293,6 +294,13 @@ impl SpeakerRun {
             // Nothing here can prove them.
             Grade::Powered | Grade::Heard => None,
         }
+    }
+
+    /// Why it does not count, where it does not.
+    pub(super) fn why_unreached(&self) -> SpeakerFailure {
+        let usual =
+            if self.who.lacks_pin { SpeakerFailure::NoPin } else { SpeakerFailure::Unproven };
+        self.failure.unwrap_or(usual)
     }
 
     pub(super) fn is_receiving(&self) -> bool {

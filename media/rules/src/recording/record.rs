@@ -222,7 +222,12 @@ impl Recording {
         let copies = self.copies.iter().filter(|(number, ..)| *number == part.number);
         let copies = copies.map(|(_, site, node)| (site.clone(), *node));
         let all = [(part.site.clone(), part.node)].into_iter().chain(copies);
-        all.filter(|(site, _)| !self.removed.contains(&(part.number, site.clone()))).collect()
+        all.filter(|(site, _)| !self.is_removed_at(part, site)).collect()
+    }
+
+    /// Whether a site has removed a part, for its age or for room.
+    pub fn is_removed_at(&self, part: &RecordingPart, site: &SiteId) -> bool {
+        self.removed.contains(&(part.number, site.clone()))
     }
 
     /// The site that has yet to fetch its copy of a part.
@@ -235,7 +240,8 @@ impl Recording {
     /// Those that hold a part of it, or are to.
     pub fn sites(&self) -> BTreeSet<SiteId> {
         let copy_to = |part: &RecordingPart| part.saved.as_ref()?.copy_to.clone();
-        self.parts().flat_map(|part| [Some(part.site.clone()), copy_to(part)]).flatten().collect()
+        let named = self.parts().flat_map(|part| [Some(part.site.clone()), copy_to(part)]);
+        named.flatten().chain(self.copies.iter().map(|(_, site, _)| site.clone())).collect()
     }
 
     /// Whoever called comes first.

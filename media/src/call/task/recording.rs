@@ -66,7 +66,7 @@ impl RecordedBy {
         agent_at: Option<SiteId>,
     ) -> Self {
         let sites = agent_at.into_iter().collect();
-        let subject = RecordingSubject { named: vec![queue], sites, emergency: false };
+        let subject = RecordingSubject { named: vec![queue], sites, ..RecordingSubject::default() };
         Self { rule: recorder.is_some_and(|one| one.rules.wants(&subject)), request: false }
     }
 
@@ -143,6 +143,7 @@ impl CallTask {
             named: parties.chain(self.bridge.called().chain([&self.dialled]).cloned()).collect(),
             sites: self.parts.registry.view(self.id).and_then(|view| view.at).into_iter().collect(),
             emergency: self.emergency,
+            is_call: true,
         }
     }
 

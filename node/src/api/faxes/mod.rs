@@ -286,7 +286,7 @@ pub(crate) async fn pdf(
             "这次来电没有收到任何页面，请对方重发 / that call brought no page; ask for it again",
         )
     };
-    let pdf = node.faxes.pdf(heading.document.ok_or_else(none)?).await?;
+    let pdf = node.faxes.pdf_of(&heading.site, heading.document.ok_or_else(none)?).await?;
     let name = format!("inline; filename=\"weir-fax-{id}.pdf\"");
     Ok((
         [(header::CONTENT_TYPE, "application/pdf".to_owned()), (header::CONTENT_DISPOSITION, name)],

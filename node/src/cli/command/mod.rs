@@ -10,6 +10,7 @@ mod check;
 mod cluster;
 mod conference;
 mod daily_backup;
+mod copy;
 mod directory;
 mod doctor;
 mod duty;
@@ -233,6 +234,7 @@ async fn ask(command: Command) -> anyhow::Result<()> {
         Command::Secret(command) => secret::run(command).await,
         Command::Telephone(command) => telephone::run(command).await,
         Command::Voicemail(command) => voicemail::run(command).await,
+        Command::Copy(command) => copy::run(command).await,
         Command::Fax(command) => fax::run(command).await,
         Command::Talk(command) => talk::run(command).await,
         Command::Kit(command) => kit::run(command).await,

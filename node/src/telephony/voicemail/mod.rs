@@ -1,6 +1,6 @@
 //! Voicemail: messages that callers leave for numbers of the site. Each of the site's nodes keeps
-//! them all, so that they are heard while another one is down. No other site is told of any. It
-//! refuses messages for a mailbox that is full.
+//! them all, so that they are heard while another one is down. The site's keeper has a copy
+//! (`crate::copies`). It refuses messages for a mailbox that is full.
 
 mod draft;
 mod menu;
@@ -25,18 +25,16 @@ use super::number_settings::NumberSettingsTable;
 use super::site_table::{self, SiteEntries, SiteEntry, SiteTable};
 use super::sites::Sites;
 use crate::clock_and_random;
-use crate::sounds::staging;
+use crate::copies::files::{FileKind, SiteFile, SiteFiles};
 use draft::{Draft, Drafts};
 use menu::VoicemailMenu;
 
 /// Of one number, and of the site.
 const MAILBOX_MESSAGES_MAX: usize = 100;
 const MESSAGES_MAX: usize = 1_000;
-/// Removed ones that the nodes remember, and for how long.
+/// Removed ones that the nodes remember, however long ago: a node or a keeper that was out of reach
+/// for months must not bring them back.
 const REMOVED_MAX: usize = 1_000;
-const REMOVED_ENTRY_TIMEOUT_MS: u64 = 30 * 24 * 3_600_000;
-/// All recordings of a node: three minutes of each message, and greetings.
-const RECORDINGS_MAX_BYTES: u64 = 2 << 30;
 /// The site's nodes compare what they have so often: one may have been off.
 const COMPARE_INTERVAL: Duration = Duration::from_secs(60);
 /// Shorter recordings are clicks on the line, not speech.
@@ -50,7 +48,13 @@ pub(crate) struct StoredRecording {
     pub(crate) ms: u32,
 }
 
-/// One message. After it was removed its entry stays for a while, so that no other node brings it
+impl StoredRecording {
+    pub(super) fn as_file(self) -> SiteFile {
+        SiteFile { kind: FileKind::Voicemail, sha256: self.file, bytes: self.bytes.into() }
+    }
+}
+
+/// One message. After it was removed its entry stays, so that no other node brings it
 /// back.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct VoiceMessage {
@@ -100,6 +104,14 @@ impl SiteEntry for VoiceMessage {
     fn set_ms(&self) -> WallMs {
         self.set_ms
     }
+
+    fn is_final(&self) -> bool {
+        self.removed
+    }
+
+    fn voice(&self) -> Option<Hash> {
+        (!self.removed).then_some(self.recording.file)
+    }
 }
 
 /// Why a message was not kept, or cannot be heard.
@@ -114,6 +126,11 @@ pub(crate) enum VoicemailError {
     NoFolder,
     #[error("留言无法写入：{0}；请检查磁盘 / a message cannot be written: {0}; check the disk")]
     Disk(String),
+    #[error(
+        "这条留言的声音不在本节点，暂时取不到；请稍后再试，或查看 weir copy list / the sound of this message is \
+         not at this node and cannot be fetched now; try again later, or see weir copy list"
+    )]
+    Elsewhere,
     #[error("{0}")]
     Sound(String),
 }
@@ -124,7 +141,8 @@ pub(crate) type VoicemailChanges = watch::Receiver<Arc<SiteEntries<VoiceMessage>
 /// See the module; clones share it.
 #[derive(Clone)]
 pub(crate) struct Voicemail {
-    table: SiteTable<VoiceMessage>,
+    pub(super) table: SiteTable<VoiceMessage>,
+    files: Arc<SiteFiles>,
     /// `None`: the disk failed at the start.
     recordings: Option<HashedBlobs>,
     drafts: Drafts,
@@ -139,9 +157,8 @@ impl Voicemail {
         sip: &Sip,
     ) -> Self {
         let data = &given.config.data;
-        let folder = data.join("voicemail");
-        let drafts = Drafts::new(folder.join("drafts"));
-        let opened = HashedBlobs::open(folder, RECORDINGS_MAX_BYTES).await;
+        let (drafts, files) = (Drafts::new(data.join("voicemail/drafts")), given.files.clone());
+        let opened = files.store(FileKind::Voicemail).await;
         let recordings = opened
             .inspect_err(|error| tracing::error!(%error, "语音信箱不可用 / there is no voicemail"))
             .ok();
@@ -149,7 +166,7 @@ impl Voicemail {
                       recordings are still in the folder voicemail";
         let (numbers, sites) = (numbers.clone(), given.sites.clone());
         let table = SiteTable::open(data, remedy);
-        let voicemail = Self { table, recordings, drafts, numbers, sites };
+        let voicemail = Self { table, files, recordings, drafts, numbers, sites };
         given.tasks.spawn(voicemail.clone().light_lamps(sip.clone(), given.stop.clone()));
         given.tasks.spawn(voicemail.clone().follow(given.stop.clone()));
         voicemail
@@ -176,7 +193,7 @@ impl Voicemail {
         given.tasks.spawn(menu.run(calls));
     }
 
-    /// What the site's other nodes may fetch.
+    /// What the site's other nodes may fetch before format level 3.
     pub(crate) fn recordings(&self) -> Option<&HashedBlobs> {
         self.recordings.as_ref()
     }
@@ -212,9 +229,10 @@ impl Voicemail {
 
     /// As a file that browsers play.
     pub(crate) async fn wave(&self, recording: StoredRecording) -> Result<Bytes, VoicemailError> {
-        let recordings = self.recordings.as_ref().ok_or(VoicemailError::NoFolder)?;
-        let read = recordings.get(recording.file).await;
-        read.map_err(|error| VoicemailError::Sound(error.to_string()))
+        self.recordings.as_ref().ok_or(VoicemailError::NoFolder)?;
+        let read = self.files.get(recording.as_file(), &self.sites.own).await;
+        read.map_err(|error| VoicemailError::Sound(error.to_string()))?
+            .ok_or(VoicemailError::Elsewhere)
     }
 
     pub(crate) async fn set_heard(&self, id: &str, heard: bool) -> Result<(), VoicemailError> {
@@ -314,13 +332,12 @@ impl Voicemail {
         }
     }
 
-    /// Has all recordings here that are wanted, and no others.
+    /// Removes the recordings that are no longer wanted, and compares the list with the partner.
     async fn follow(self, stop: CancellationToken) {
         let (mut changes, mut unused) = (self.table.subscribe(), BTreeSet::new());
         loop {
             changes.mark_unchanged();
             let looked = async {
-                self.fetch_missing().await;
                 unused = self.drop_unused(&unused).await;
             };
             if stop.run_until_cancelled(looked).await.is_none() {
@@ -355,37 +372,21 @@ impl Voicemail {
         counts
     }
 
-    /// Every recording that is to be here.
-    fn wanted(&self) -> Vec<StoredRecording> {
+    /// Every recording that is to be here, with its time.
+    pub(super) fn wanted(&self) -> Vec<(WallMs, StoredRecording)> {
         let entries = self.table.entries();
-        let messages = entries.values().filter(|one| !one.removed).map(|one| one.recording);
-        messages.chain(self.numbers.greetings()).collect()
+        let messages = entries.values().filter(|one| !one.removed);
+        messages.map(|one| (one.left_ms, one.recording)).chain(self.numbers.greetings()).collect()
     }
 
-    async fn fetch_missing(&self) {
-        let Some(recordings) = &self.recordings else { return };
-        let here: BTreeSet<Hash> = recordings.hashes();
-        let missing = self.wanted().into_iter().filter(|one| !here.contains(&one.file));
-        for recording in missing {
-            let others = self.sites.others_here().into_iter().map(|other| other.id).collect();
-            let file = (recording.file, recording.bytes);
-            staging::fetch((recordings, &self.sites.link), others, file).await;
-        }
-    }
-
-    /// Forgets removed messages that are old, or too many.
+    /// Forgets the oldest removed messages when there are too many.
     async fn forget_removed(&self) {
-        let now = clock_and_random::wall();
         let entries = self.table.entries();
         let removed = entries.values().filter(|one| one.removed).map(|one| one.set_ms);
         let mut removed: Vec<WallMs> = removed.collect();
         removed.sort_unstable_by_key(|at| std::cmp::Reverse(*at));
-        let oldest = removed.get(REMOVED_MAX).copied().unwrap_or_default();
-        let is_kept = |one: &VoiceMessage| {
-            let is_old = now.since(one.set_ms) >= REMOVED_ENTRY_TIMEOUT_MS || one.set_ms <= oldest;
-            !one.removed || !is_old
-        };
-        if let Err(error) = self.table.retain(is_kept).await {
+        let Some(oldest) = removed.get(REMOVED_MAX).copied() else { return };
+        if let Err(error) = self.table.retain(|one| !one.removed || one.set_ms > oldest).await {
             tracing::warn!(%error, "removed voice messages are not forgotten yet");
         }
     }
@@ -398,7 +399,7 @@ impl Voicemail {
         let Some(recordings) = self.recordings.as_ref().filter(|_| is_known) else {
             return BTreeSet::new();
         };
-        let wanted: BTreeSet<Hash> = self.wanted().into_iter().map(|one| one.file).collect();
+        let wanted: BTreeSet<Hash> = self.wanted().into_iter().map(|(_, one)| one.file).collect();
         let unused = &recordings.hashes::<BTreeSet<Hash>>() - &wanted;
         for file in unused.intersection(before).copied() {
             if let Err(error) = recordings.on_disk(move |store| store.remove(file)).await {
@@ -419,6 +420,28 @@ fn music(wave: &[u8]) -> Option<weir_media::rtp::relay::Music> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[tokio::test]
+    async fn a_removal_is_final_whichever_change_comes_later() {
+        let folder = std::env::temp_dir().join(format!("weir-removal-{}", std::process::id()));
+        let message = |removed: bool, set_ms: u64| {
+            let text = format!(
+                r#"{{"m": {{"mailbox": "5101", "from": "", "left_ms": 1, "removed": {removed}, "set_ms": {set_ms}}}}}"#
+            );
+            site_table::read::<VoiceMessage>(&text)
+        };
+        for changes in [[(true, 5), (false, 6)], [(false, 6), (true, 5)], [(false, 5), (true, 5)]] {
+            let table = SiteTable::<VoiceMessage>::open(&folder, "");
+            for (removed, set_ms) in changes {
+                table.merge(message(removed, set_ms)).await.unwrap();
+            }
+            assert!(
+                SiteTable::<VoiceMessage>::open(&folder, "").entries()["m"].removed,
+                "{changes:?}"
+            );
+            std::fs::remove_dir_all(&folder).unwrap();
+        }
+    }
 
     #[test]
     fn messages_read_as_they_were_written() {

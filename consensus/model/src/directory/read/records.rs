@@ -31,6 +31,7 @@ pub(super) fn site(read: &mut Reader, fields: &Fields<'_>, stand_in: &str) -> Op
         "journal_to",
         "music",
         "reports_to",
+        "copy_mb_per_day",
     ];
     read.only(fields, &known);
     let id = read.name(fields, "id", stand_in);
@@ -55,8 +56,10 @@ pub(super) fn site_settings(
     let journal_to = read.list_or_none(fields, "journal_to");
     let journal_to: Vec<SiteId> = read.names(journal_to, NOBODY);
     let music = read.maybe_name(fields, "music");
-    let settings =
-        SiteSettings { journal_to, music, reports_to: read.maybe_name(fields, "reports_to") };
+    let reports_to = read.maybe_name(fields, "reports_to");
+    let allowance = read.maybe(fields, "copy_mb_per_day");
+    let copy_mb_per_day = allowance.map(|_| read.number(fields, "copy_mb_per_day", 1));
+    let settings = SiteSettings { journal_to, music, reports_to, copy_mb_per_day };
     (settings != SiteSettings::default()).then(|| settings.resource(site))?
 }
 

@@ -56,14 +56,15 @@ pub(super) fn recording(
     fields: &Fields<'_>,
     stand_in: &str,
 ) -> Option<Resource> {
-    let what = ["site", "all", "emergency", "people", "numbers", "plans", "by_key"];
+    let what = ["site", "all", "dispatch", "emergency", "people", "numbers", "plans", "by_key"];
     let how = ["notice", "listeners", "keep_days", "disk_percent", "copy_to"];
     read.only(fields, &[what.as_slice(), &how].concat());
     let site: Option<SiteId> = read.name(fields, "site", stand_in);
-    let usual = RecordingPolicy::default();
+    let (usual, dispatch) = (RecordingPolicy::default(), read.maybe(fields, "dispatch"));
     let (people, plans) = (read.list_or_none(fields, "people"), read.list_or_none(fields, "plans"));
     let policy = RecordingPolicy {
         all: read.flag(fields, "all"),
+        dispatch: dispatch.and_then(|word| read.as_word(word, fields.path_to("dispatch"))),
         emergency: read.flag(fields, "emergency"),
         people: read.names(people, NOBODY),
         numbers: numbers(read, fields, "numbers"),

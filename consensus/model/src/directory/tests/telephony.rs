@@ -128,6 +128,24 @@ fn the_table_says_who_does_what_to_whom() {
 }
 
 #[test]
+fn dispatch_calls_are_recorded_as_the_cluster_does_unless_the_policy_says_otherwise() {
+    let records = |keys: &str| {
+        let directory = with(&format!("[[recording]]\nsite = 'R3'\n{keys}")).unwrap();
+        let policy = directory.recording_policy(&"R3".parse().unwrap()).unwrap();
+        [true, false].map(|by_default| policy.records_dispatch(by_default))
+    };
+    assert_eq!(records("copy_to = 'HQ'"), [true, false]);
+    assert_eq!(records("dispatch = 'on'"), [true, true]);
+    assert_eq!(records("dispatch = 'off'"), [false, false]);
+    let directory = with("[[extension]]\nnumber = '5010'\nsite = 'R3'\nkind = 'console'").unwrap();
+    let numbers = ["5001", "5003", "5010", "5004", "13900000001"];
+    assert_eq!(
+        numbers.map(|one| directory.is_dispatch_number(one)),
+        [true, true, true, false, false]
+    );
+}
+
+#[test]
 fn a_recording_policy_names_what_exists() {
     assert!(with("[[recording]]\nsite = 'R3'\nnumbers = ['５００１']\ncopy_to = 'HQ'").is_ok());
     for (keys, fault) in [

@@ -94,6 +94,21 @@ fn reports_of_a_gateway_are_no_evidence_for_a_village() {
 }
 
 #[test]
+fn a_village_without_its_pin_is_played_to_and_does_not_count_as_answered() {
+    let mut site = Bench::new();
+    let speakers = vec![Loudspeaker { lacks_pin: true, ..village() }];
+    site.order(Page { speakers, ..page(1, &[]) });
+    let call = *site.open.keys().next().unwrap();
+    for event in [PagingEvent::Sent, PagingEvent::Answered, PagingEvent::Sounding] {
+        site.hear(call, event);
+    }
+    site.wait(60_000);
+    let (result, seen) = site.ended(1);
+    assert!(matches!(result, EffectResult::Failed { why } if why.contains("no PIN")));
+    assert_eq!((seen, site.plays()), (proof(Grade::Sent, 1, 1), vec![2]));
+}
+
+#[test]
 fn a_plan_does_not_wait_behind_a_typed_text_of_its_priority() {
     for priority in [Priority::Notice, Priority::Evacuation] {
         let typed = |n| Page { priority, chime_ms: 1_400, clip_ms: 60_000, ..page(n, &[11]) };

@@ -31,6 +31,7 @@ pub(super) fn key(n: u8) -> EffectKey {
 pub(super) fn horn(number: u16) -> Loudspeaker {
     Loudspeaker {
         dial_up_ms: None,
+        lacks_pin: false,
         id: SpeakerId::new(format!("horn-{number}")).unwrap(),
         number: Extension::new(number.to_string()).unwrap(),
     }

@@ -1,0 +1,14 @@
+//! `weir copy` as it is written.
+
+use clap::Subcommand;
+
+use super::Target;
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum CopyCommand {
+    /// List what has only one copy, and what is missing here / 列出只有一份的和本节点缺失的内容
+    List {
+        #[command(flatten)]
+        target: Target,
+    },
+}

@@ -1,0 +1,94 @@
+//! Copies of what a site stores outside its journal: its settings and secrets, sealed, and its
+//! recordings, voicemail, fax pages and pictures. A node compares what its site's records and lists
+//! name with what lies here, at its partner and at the keeper, and moves what is lacking. So a node
+//! with a new disk gets everything back in the same way as a partner gets it the first time.
+
+mod allowance;
+pub(crate) mod files;
+mod inventory;
+mod keeping;
+mod listing;
+pub(crate) mod message;
+mod places;
+pub(crate) mod report;
+pub(crate) mod sealed;
+mod secret_files;
+mod settings;
+mod spreading;
+
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+
+use tokio::sync::watch;
+use weir_transport::Ca;
+
+use crate::config::Config;
+use crate::recordings::Recordings;
+use crate::telephony::Telephony;
+use crate::telephony::site_tables::SiteTables;
+use crate::telephony::sites::Sites;
+use files::SiteFiles;
+use inventory::{CopyPlace, Inventory};
+use secret_files::SecretFiles;
+use settings::SettingsStatus;
+
+/// In the data folder: what is kept for other sites, and what this node notes about its own copies.
+const FOLDER: &str = "copies";
+
+/// The copies of this node's site, and those that it keeps for other sites.
+pub(crate) struct Copies {
+    folder: PathBuf,
+    sites: Sites,
+    pub(crate) files: Arc<SiteFiles>,
+    recordings: Arc<Recordings>,
+    /// `None`: the node has no telephones.
+    tables: Option<SiteTables>,
+    secret_files: SecretFiles,
+    inventory: Mutex<Inventory>,
+    /// Wakes with each look at what the site has.
+    listed: watch::Sender<()>,
+    settings: Mutex<SettingsStatus>,
+    /// Held while the sealed settings of another site are changed.
+    keeping: tokio::sync::Mutex<()>,
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+impl Copies {
+    pub(crate) fn new(
+        config: &Config,
+        recordings: &Arc<Recordings>,
+        telephony: Option<&Telephony>,
+    ) -> Arc<Self> {
+        let (folder, files) = (config.data.join(FOLDER), recordings.files.clone());
+        Arc::new(Self {
+            secret_files: SecretFiles::new(config, &folder),
+            folder,
+            sites: files.sites.clone(),
+            files,
+            recordings: recordings.clone(),
+            tables: telephony.map(SiteTables::of),
+            inventory: Mutex::default(),
+            listed: watch::Sender::default(),
+            settings: Mutex::default(),
+            keeping: tokio::sync::Mutex::default(),
+        })
+    }
+
+    /// Call it once the records are open. `ca` is set on voters.
+    pub(crate) fn start(self: &Arc<Self>, ca: Arc<OnceLock<Ca>>) {
+        let copies = self.clone();
+        self.sites.pumps.spawn(self.sites.stop.clone().run_until_cancelled_owned(async move {
+            tokio::join!(
+                copies.follow_records(),
+                copies.spread(CopyPlace::Partner),
+                copies.spread(CopyPlace::Keeper),
+                copies.follow_settings(&ca),
+                copies.take_named_copies(),
+                copies.drop_former_copies(),
+            );
+        }));
+    }
+}
