@@ -261,7 +261,10 @@ impl Copies {
             kept = kept.and(spawn_blocking(move || files.take_back(&opened)).await.ok()?);
         }
         if let Err(error) = kept {
-            tracing::warn!(%error, "设置的副本未能写入，请检查磁盘 / copies of settings were not written; check the disk");
+            tracing::warn!(
+                %error,
+                "设置的副本未能写入，请检查磁盘 / copies of settings were not written; check the disk"
+            );
             return None;
         }
         if is_new {

@@ -30,7 +30,7 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(6);
 pub(crate) trait SiteEntry:
     Clone + PartialEq + Serialize + DeserializeOwned + Send + Sync + 'static
 {
-    type Key: Clone + Ord + Display + FromStr + Serialize + DeserializeOwned + Send + Sync + 'static;
+    type Key: Clone + Ord + Display + FromStr + Serialize + DeserializeOwned + Send + Sync;
     /// What the nodes tell each other.
     type Message: Stored + From<SiteEntries<Self>> + Into<SiteEntries<Self>> + Send;
     /// In the node's data folder.

@@ -118,13 +118,12 @@ pub(super) async fn media(
 ) -> anyhow::Result<SiteMedia> {
     let sounds = sounds(config, me, consensus, tasks, stop).await?;
     let sites = sites(config, (me, link, duty, holds.clone()), consensus, tasks, stop);
-    let live = crate::live::start(&sites);
+    let (live, broadcasts) = (crate::live::start(&sites), Broadcasts::default());
     let pictures = NodeVideo::start(config, &sites, tasks, stop).await?;
-    let (passwords, broadcasts) = (Passwords::new()?, Broadcasts::default());
     let (gateway, records) = (Gateway::start(config.sms.as_ref()), Records::new(sites.own.clone()));
     let (recordings, begun) = Recordings::new(config.data.clone(), records.clone(), sites.clone());
     let water = Water::open(disk.clone(), &sites, &records).await?;
-    let faxes = Faxes::new(config, &records, &recordings.files);
+    let (faxes, passwords) = (Faxes::new(config, &records, &recordings.files), Passwords::new()?);
     let given = telephony::TelephonyParts {
         config,
         agreed: consensus.view(),

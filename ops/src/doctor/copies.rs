@@ -59,14 +59,15 @@ fn remedy(obstacle: &CopyObstacle) -> (String, String) {
                 "目录中没有通往 {keeper} 的不计费光纤或微波，请在 [[site]] 中写明 links 或设置 copy_mb_per_day"
             ),
             format!(
-                "no fibre or microwave that is not metered leads to {keeper}, so write the links of \
-                 the [[site]], or set its copy_mb_per_day"
+                "no fibre or microwave that is not metered leads to {keeper}, so write the links \
+                 of the [[site]], or set its copy_mb_per_day"
             ),
         ),
         CopyObstacle::Allowance(keeper) => (
             format!("它们按每日限额传往 {keeper}，如积压请调高 copy_mb_per_day"),
             format!(
-                "they go to {keeper} within the daily allowance, so raise copy_mb_per_day if they pile up"
+                "they go to {keeper} within the daily allowance, so raise copy_mb_per_day if \
+                 they pile up"
             ),
         ),
         CopyObstacle::Behind(keeper) => (
@@ -85,8 +86,8 @@ pub(super) fn examine(seen: &Snapshot) -> Vec<Finding> {
             Code::RecordingsNotCopied,
             format!("{site} 的录音只有一份，磁盘损坏即丢失；{remedy_zh}，或在其 [[recording]] 中设置 copy_to"),
             format!(
-                "{site} keeps one copy of its recordings, which is lost with the disk; {remedy}, or \
-                 set copy_to in its [[recording]]"
+                "{site} keeps one copy of its recordings, which is lost with the disk; {remedy}, \
+                 or set copy_to in its [[recording]]"
             ),
         ));
     }

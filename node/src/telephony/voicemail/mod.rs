@@ -425,10 +425,10 @@ mod tests {
     async fn a_removal_is_final_whichever_change_comes_later() {
         let folder = std::env::temp_dir().join(format!("weir-removal-{}", std::process::id()));
         let message = |removed: bool, set_ms: u64| {
-            let text = format!(
-                r#"{{"m": {{"mailbox": "5101", "from": "", "left_ms": 1, "removed": {removed}, "set_ms": {set_ms}}}}}"#
-            );
-            site_table::read::<VoiceMessage>(&text)
+            let entry = serde_json::json!({
+                "mailbox": "5101", "from": "", "left_ms": 1, "removed": removed, "set_ms": set_ms
+            });
+            site_table::read::<VoiceMessage>(&serde_json::json!({ "m": entry }).to_string())
         };
         for changes in [[(true, 5), (false, 6)], [(false, 6), (true, 5)], [(false, 5), (true, 5)]] {
             let table = SiteTable::<VoiceMessage>::open(&folder, "");
