@@ -22,6 +22,7 @@ use weir_transport::{BindError, Identity, Link, LinkConfig, ShaperControl};
 
 use crate::alarms::deadlines::DeadlineWatch;
 use crate::alarms::equipment::EquipmentWatch;
+use crate::alarms::inputs;
 use crate::alarms::responder::AlarmResponder;
 use crate::backup::{BackupSource, DailyBackup};
 use crate::broadcast::OrderSender;
@@ -429,6 +430,8 @@ fn watch_alarms(
     let deadlines =
         DeadlineWatch { records: records.clone(), sites: sites.clone(), water: node.water.clone() };
     tasks.spawn(stop.clone().run_until_cancelled_owned(deadlines.run()));
+    let removed_inputs = inputs::clear_removed(records.clone(), sites.clone());
+    tasks.spawn(stop.clone().run_until_cancelled_owned(removed_inputs));
     let responder =
         AlarmResponder { records, sites, sender, has_telephones: node.telephony.is_some() };
     tasks.spawn(stop.clone().run_until_cancelled_owned(responder.run()));

@@ -1,6 +1,7 @@
 //! What a site orders next for the open alarms: their plan, a conference, and calls to the shift
-//! and then up the ranks. Alarms that wait at the same time share one call. Everything is decided
-//! from what the alarms' records say, so a restart or the site's other node goes on where it stood.
+//! and then up the ranks, round after round until they are acknowledged, cleared or shelved. Alarms
+//! that wait at the same time share one call. Everything is decided from what the alarms' records
+//! say, so a restart or the site's other node goes on where it stood.
 
 use std::cmp::Reverse;
 
@@ -10,9 +11,14 @@ use weir_model::intent::{AlarmAction, AlarmResponse};
 
 use crate::alarm::{Alarm, AlarmStage, Escalation, RaisedAlarm};
 
-/// An older alarm begins no calls: the next shift learns of it at the hand-over.
-const FIRST_CALL_AGE_MAX_MS: u64 = 3_600_000;
-/// Nor does an older one start a plan or a conference.
+/// After so long of calls that nobody took, rounds keep the pause below, to spare the site's lines.
+const FAST_ROUNDS_MS: u64 = 3_600_000;
+const SLOW_ROUND_INTERVAL_MS: u64 = 600_000;
+/// Time to hang up before the alarms that a call did not read out are rung for.
+const HANG_UP_DELAY_MS: u64 = 2_000;
+/// A call that is dated further ahead was made before the clock was set back.
+const CALL_AHEAD_MAX_MS: u64 = 60_000;
+/// An older alarm starts no plan and no conference.
 const RESPONSE_AGE_MAX_MS: u64 = 300_000;
 /// Where no duty schedule says.
 const USUAL_DELAY_MS: u64 = 60_000;
@@ -21,7 +27,7 @@ const GATHER_DELAY_MS: u64 = 1_000;
 /// Water alarms of a site that follow each other within this time are one flood.
 const FLOOD_GAP_MAX_MS: u64 = 600_000;
 /// How many alarms one call reads out, and how many characters of each.
-const SPOKEN_MAX: usize = 2;
+const SPOKEN_MAX: usize = 4;
 const SPOKEN_CHARS_MAX: usize = 80;
 
 pub type OpenAlarm = (RecordId, Alarm);
@@ -64,6 +70,15 @@ fn level_of(raised: &RaisedAlarm) -> Level {
     raised.cause.level.unwrap_or(Level::Blue)
 }
 
+fn spoken_words(raised: &RaisedAlarm) -> String {
+    raised.text.zh.chars().take(SPOKEN_CHARS_MAX).chain(['。']).collect()
+}
+
+/// Whether a call with this text read the alarm out. Key 1 acknowledges no other.
+pub fn was_spoken(call_text: &str, alarm: &Alarm) -> bool {
+    alarm.raised.as_ref().is_some_and(|one| call_text.contains(&format!("。{}", spoken_words(one))))
+}
+
 impl<'a> Escalator<'a> {
     fn policy(&self) -> EscalationPolicy {
         self.directory.escalation_policy(self.site).unwrap_or_default()
@@ -74,7 +89,9 @@ impl<'a> Escalator<'a> {
         let shown = self.alarms.iter().filter(|(_, alarm)| alarm.shelved(self.now).is_none());
         let mut all: Vec<_> =
             shown.filter_map(|(id, one)| Some((*id, one, one.active()?))).collect();
-        all.sort_by_key(|(id, _, raised)| (Reverse(raised.cause.level), raised.at, *id));
+        all.sort_by_key(|(id, _, one)| {
+            (Reverse(one.cause.level), one.cause.station.is_none(), one.at, *id)
+        });
         all
     }
 
@@ -143,7 +160,8 @@ impl<'a> Escalator<'a> {
             return is_ours.then(|| u64::from(policy.unwrap_or_default().centre_after_s) * 1_000);
         }
         let scheduled = self.directory.duty_schedule(self.site);
-        let is_urgent = raised.cause.level.is_some() || raised.cause.order.is_some();
+        let cause = &raised.cause;
+        let is_urgent = cause.level.is_some() || cause.order.is_some() || cause.station.is_some();
         let usual = (policy.is_some() || is_urgent).then_some(USUAL_DELAY_MS);
         let delay_ms = scheduled.map(|one| u64::from(one.alarm_after_s) * 1_000).or(usual)?;
         Some(delay_ms.max(GATHER_DELAY_MS))
@@ -153,30 +171,52 @@ impl<'a> Escalator<'a> {
         call.site == *self.site && call.run.is_some_and(|run| self.running.contains(&run))
     }
 
-    /// An alarm's next call, and whether its time has come.
+    /// When an alarm that shared this call was last acknowledged.
+    fn answered(&self, call: &Escalation) -> Option<WallMs> {
+        let run = call.run?;
+        let alarms = self.alarms.iter().map(|(_, alarm)| alarm);
+        let shared =
+            alarms.filter(|alarm| alarm.escalations.iter().any(|one| one.run == Some(run)));
+        shared.filter_map(|alarm| Some(alarm.acknowledged.as_ref()?.0)).max()
+    }
+
+    /// An alarm's next call, and whether its time has come. A round has `stages` calls.
     fn next_call(
         &self,
         alarm: &Alarm,
         raised: &RaisedAlarm,
-        next_after_ms: u64,
+        policy: &EscalationPolicy,
+        stages: usize,
     ) -> Option<(u8, bool)> {
+        // A clock that was set back must not postpone a call.
+        let age_ms = |at: WallMs| self.now.0.abs_diff(at.0);
         let since = alarm.shelving.as_ref().map_or(raised.at, |one| one.until.max(raised.at));
-        let own = alarm.escalations.iter().filter(|one| one.site == *self.site);
-        let since_shelving = own.filter(|one| alarm.shelving.is_none() || one.at >= since);
-        let calls = since_shelving.filter_map(|one| match one.stage {
+        let own = alarm.escalations.iter().filter(|one| {
+            one.site == *self.site
+                && one.at.since(self.now) <= CALL_AHEAD_MAX_MS
+                && (alarm.shelving.is_none() || one.at >= since)
+        });
+        let mut calls = own.filter_map(|one| match one.stage {
             AlarmStage::Call(stage) => Some((stage, one)),
             AlarmStage::Plan | AlarmStage::Conference => None,
         });
-        match calls.max_by_key(|(stage, _)| *stage) {
-            Some((stage, last)) => {
-                let is_due = !self.is_ringing(last) || self.now.since(last.at) >= next_after_ms;
-                Some((stage.checked_add(1)?, is_due))
-            }
-            None => {
-                let age_ms = self.now.since(since);
-                (age_ms < FIRST_CALL_AGE_MAX_MS).then_some((0, age_ms >= self.delay_ms(raised)?))
-            }
+        let Some(first) = calls.next() else {
+            return Some((0, age_ms(since) >= self.delay_ms(raised)?));
+        };
+        let (stage, last) = calls.next_back().unwrap_or(first);
+        let (is_over, waited_ms) = (!self.is_ringing(last), self.now.since(last.at));
+        let next_after_ms = u64::from(policy.next_after_s) * 1_000;
+        if let Some(at) = self.answered(last).filter(|_| is_over && usize::from(stage) < stages) {
+            return Some((stage, age_ms(at) >= HANG_UP_DELAY_MS));
         }
+        if let Some(next) = stage.checked_add(1).filter(|next| usize::from(*next) < stages) {
+            return Some((next, is_over || waited_ms >= next_after_ms));
+        }
+        let pause_ms = match self.now.since(first.1.at) < FAST_ROUNDS_MS {
+            true => next_after_ms,
+            false => next_after_ms.max(SLOW_ROUND_INTERVAL_MS),
+        };
+        Some((0, is_over && waited_ms >= pause_ms))
     }
 
     fn call(&self) -> Option<DueResponse> {
@@ -188,15 +228,13 @@ impl<'a> Escalator<'a> {
         let waiting =
             self.active().into_iter().filter(|(_, alarm, _)| alarm.acknowledged.is_none());
         let waiting = waiting.filter_map(|(id, alarm, raised)| {
-            let (stage, is_due) =
-                self.next_call(alarm, raised, u64::from(policy.next_after_s) * 1_000)?;
+            let (stage, is_due) = self.next_call(alarm, raised, &policy, rosters.len())?;
             Some((id, raised, stage, is_due))
         });
         let waiting: Vec<_> = waiting.collect();
         let is_free = |stage: &u8| {
             let mut calls = self.alarms.iter().flat_map(|(_, alarm)| &alarm.escalations);
-            usize::from(*stage) < rosters.len()
-                && !calls.any(|one| one.stage == AlarmStage::Call(*stage) && self.is_ringing(one))
+            !calls.any(|one| one.stage == AlarmStage::Call(*stage) && self.is_ringing(one))
         };
         let stage = waiting.iter().filter(|one| one.3).map(|one| one.2).filter(is_free).min()?;
         // Another site has its own time first, unless that is over for one of its alarms.
@@ -206,12 +244,11 @@ impl<'a> Escalator<'a> {
         let told: Vec<_> =
             waiting.iter().filter(|one| one.2 <= stage && is_late(&one.1.site)).collect();
         let (alarm, gravest, ..) = **told.first()?;
-        let spoken =
-            told.iter().take(SPOKEN_MAX).map(|one| one.1.text.zh.chars().take(SPOKEN_CHARS_MAX));
-        let mut text: String =
-            "值班告警。".chars().chain(spoken.flat_map(|one| one.chain(['。']))).collect();
+        let mut text = "值班告警。".to_owned();
+        text.extend(told.iter().take(SPOKEN_MAX).map(|one| spoken_words(one.1)));
         if told.len() > SPOKEN_MAX {
-            text += &format!("另有 {} 条告警，请查看控制台。", told.len() - SPOKEN_MAX);
+            text +=
+                &format!("另有 {} 条告警，将再次来电，也可在控制台确认。", told.len() - SPOKEN_MAX);
         }
         let action = AlarmAction::Call { roster: rosters.get(usize::from(stage))?.clone(), text };
         let response = AlarmResponse { alarm, level: level_of(gravest), action };
@@ -222,6 +259,8 @@ impl<'a> Escalator<'a> {
 
 #[cfg(test)]
 mod tests {
+    use std::ops::Range;
+
     use weir_model::directory::read;
     use weir_model::id::NodeId;
     use weir_model::record::{RecordEntry, RecordState};
@@ -252,6 +291,8 @@ mod tests {
     struct Night {
         alarms: Vec<OpenAlarm>,
         running: Vec<ActivationId>,
+        /// The text of the last call.
+        said: String,
     }
 
     impl Night {
@@ -261,10 +302,8 @@ mod tests {
             }
             let (site, at, who) =
                 (site.parse().unwrap(), WallMs(second * 1_000), "lin".parse().ok());
-            let entry =
-                RecordEntry {
-                    node: NodeId(1), site, at, who, event, texts: vec!["水位高".into()]
-                };
+            let texts = vec![format!("{} 号站水位高", id.0[0])];
+            let entry = RecordEntry { node: NodeId(1), site, at, who, event, texts };
             self.alarms.iter_mut().find(|(known, _)| *known == id).unwrap().1.fold(entry);
         }
 
@@ -299,9 +338,12 @@ mod tests {
                     has_telephones: true,
                     now,
                 };
-                let Some(DueResponse { stage, alarms, .. }) = escalator.next() else {
+                let Some(DueResponse { stage, alarms, response }) = escalator.next() else {
                     return ordered;
                 };
+                if let AlarmAction::Call { text, .. } = response.action {
+                    self.said = text;
+                }
                 let run =
                     ActivationId((u128::from(second) * 100 + ordered.len() as u128).to_be_bytes());
                 self.running.push(run);
@@ -328,6 +370,78 @@ mod tests {
         assert_eq!(night.orders("R3", 240), [(AlarmStage::Call(1), 20)]);
         assert_eq!((night.orders("R3", 599), night.orders("HQ", 599)), (vec![], vec![]));
         assert_eq!(night.orders("HQ", 600), [(AlarmStage::Call(0), 20)]);
+    }
+
+    /// The minutes at which a site rings, and whom, if every call ends unanswered at once.
+    fn unanswered(night: &mut Night, site: &str, minutes: Range<u64>) -> Vec<(u64, AlarmStage)> {
+        let mut calls = Vec::new();
+        for minute in minutes {
+            night.running.clear();
+            calls.extend(night.orders(site, minute * 60).iter().map(|one| (minute, one.0)));
+        }
+        calls
+    }
+
+    #[test]
+    fn an_alarm_that_nobody_takes_rings_in_rounds_until_it_is_cleared() {
+        let (mut night, [shift, leaders]) = (Night::default(), [0, 1].map(AlarmStage::Call));
+        night.raise(1, 0, Level::Orange, None);
+        let first = [(1, shift), (2, leaders), (5, shift), (6, leaders), (9, shift)];
+        assert_eq!(unanswered(&mut night, "R3", 0..10), first);
+        let day = unanswered(&mut night, "R3", 10..1_440);
+        assert!(day.windows(2).all(|pair| pair[1].0 - pair[0].0 <= 10), "{day:?}");
+        assert!(day.last().unwrap().0 >= 1_430 && day.len() < 300, "{day:?}");
+        night.write(RecordId([1; 16]), ("R3", 86_400), AlarmEvent::Cleared);
+        assert_eq!(unanswered(&mut night, "R3", 1_440..1_500), []);
+    }
+
+    #[test]
+    fn an_alarm_rings_however_late_a_site_learns_of_it() {
+        let mut night = Night::default();
+        night.raise(1, 0, Level::Red, None);
+        for site in ["R3", "HQ"] {
+            assert_eq!(night.orders(site, 50_000), [(AlarmStage::Call(0), 1)]);
+        }
+    }
+
+    #[test]
+    fn a_clock_that_is_set_back_neither_postpones_the_calls_nor_hurries_them() {
+        let (mut night, [shift, leaders]) = (Night::default(), [0, 1].map(AlarmStage::Call));
+        night.raise(1, 7_200, Level::Orange, None);
+        assert_eq!(unanswered(&mut night, "R3", 120..123).len(), 2);
+        assert_eq!(unanswered(&mut night, "R3", 63..68), [(63, shift), (64, leaders), (67, shift)]);
+    }
+
+    #[test]
+    fn a_station_that_is_blind_rings_at_a_site_without_any_settings() {
+        let mut night = Night::default();
+        let cause = AlarmCause { station: "s".parse().ok(), ..AlarmCause::default() };
+        let raised = AlarmEvent::Raised { kind: "station_silent".into(), cause };
+        night.write(RecordId([1; 16]), ("HQ", 0), raised);
+        assert_eq!(night.orders("HQ", 60), [(AlarmStage::Call(0), 1)]);
+    }
+
+    #[test]
+    fn key_1_acknowledges_what_was_read_out_and_the_same_people_are_rung_for_the_rest() {
+        let mut night = Night::default();
+        (1..=5).for_each(|nth| night.raise(nth, 0, Level::Yellow, None));
+        night.raise(15, 0, Level::Orange, None);
+        let press = |night: &mut Night, second| {
+            let heard = night.alarms.iter().filter(|(_, alarm)| was_spoken(&night.said, alarm));
+            let heard: Vec<u8> = heard.map(|(id, _)| id.0[0]).collect();
+            for nth in &heard {
+                night.write(RecordId([*nth; 16]), ("R3", second), AlarmEvent::Acknowledged);
+            }
+            night.running.clear();
+            heard
+        };
+        assert_eq!(night.orders("R3", 60), [(AlarmStage::Call(0), 6)]);
+        assert!(night.said.contains("另有 2 条"), "{}", night.said);
+        assert_eq!(press(&mut night, 90), [1, 2, 3, 15]);
+        assert_eq!(night.orders("R3", 91), []);
+        assert_eq!(night.orders("R3", 92), [(AlarmStage::Call(0), 2)]);
+        assert_eq!(press(&mut night, 110), [4, 5]);
+        assert_eq!(night.orders("R3", 900), []);
     }
 
     #[test]

@@ -3,4 +3,5 @@
 
 pub(crate) mod deadlines;
 pub(crate) mod equipment;
+pub(crate) mod inputs;
 pub(crate) mod responder;

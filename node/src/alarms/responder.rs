@@ -7,7 +7,7 @@ use std::time::Duration;
 use tokio::time::{Instant, sleep};
 use weir_consensus::site::Delivery;
 use weir_dispatch::alarm::{Alarm, AlarmEvent, AlarmStage};
-use weir_dispatch::escalation::{DueResponse, Escalator, OpenAlarm};
+use weir_dispatch::escalation::{DueResponse, Escalator, OpenAlarm, was_spoken};
 use weir_dispatch::plan::ActivationStatus;
 use weir_model::directory::{Directory, RosterName};
 use weir_model::id::{ActivationId, Hash, IntentId, PersonId, RecordId};
@@ -59,7 +59,7 @@ impl AlarmResponder {
         let (runs, directory) =
             (&view.picture.activations, self.sites.agreed.borrow().state.directory.clone());
         let calls = || runs.iter().filter(|run| run.plan.as_str() == ALARM_CALL_PLAN);
-        for (run, who) in calls().filter_map(|run| Some((run.id, acknowledger(run)?))) {
+        for (run, who) in calls().filter_map(|run| Some((run, acknowledger(run)?))) {
             self.acknowledge(run, who).await;
         }
         started
@@ -118,8 +118,11 @@ impl AlarmResponder {
             .collect()
     }
 
-    async fn acknowledge(&self, run: ActivationId, who: &PersonId) {
-        let was_told = |alarm: &Alarm| alarm.escalations.iter().any(|one| one.run == Some(run));
+    async fn acknowledge(&self, run: &ActivationStatus, who: &PersonId) {
+        let was_told = |alarm: &Alarm| {
+            alarm.escalations.iter().any(|one| one.run == Some(run.id))
+                && run.typed.as_ref().is_some_and(|text| was_spoken(text, alarm))
+        };
         for (id, alarm) in self.records.alarms().iter() {
             if alarm.acknowledged.is_none()
                 && was_told(alarm)
@@ -141,7 +144,7 @@ impl AlarmResponder {
         let earlier = cause
             .flat_map(|(_, alarm)| &alarm.escalations)
             .filter(|one| one.site == self.sites.own);
-        // A shelved alarm goes through its calls once more.
+        // Each round of calls needs ids of its own.
         let round = earlier.filter(|one| one.stage == stage).count() as u64;
         let which = match stage {
             AlarmStage::Plan => [0, 0],

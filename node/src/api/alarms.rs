@@ -20,6 +20,7 @@ use super::decision::{Shared, author};
 use super::duty_log::limited;
 use super::journal_search::readable_sites;
 use super::shifts::may_command;
+use crate::alarms::inputs::INPUT;
 use crate::clock_and_random;
 use crate::duty::lost_sites::{CUT_OFF, SITE_LOST};
 use crate::node::Node;
@@ -28,7 +29,6 @@ use crate::records::alarms::NewAlarm;
 
 const SHELVED_MINUTES_MAX: u32 = 24 * 60;
 const REASON_CHARS_MAX: usize = 200;
-const INPUT: &str = "input";
 
 /// A contact that bounces raises one alarm.
 static INPUTS: Mutex<()> = Mutex::const_new(());
@@ -251,8 +251,9 @@ pub(crate) async fn set_input(
     };
     author(&node, &headers)?.person.map_or(Ok(()), |who| may_command(&directory, &who, own))?;
     let (_alone, key, open) = (INPUTS.lock().await, format!("{INPUT}/{id}"), node.records.alarms());
-    let active =
-        open.iter().find(|(_, alarm)| alarm.active().is_some_and(|one| one.cause.key == key));
+    let active = open.iter().find(|(_, alarm)| {
+        alarm.active().is_some_and(|one| one.cause.key == key && one.site == *own)
+    });
     match (active, state.active) {
         (Some((id, _)), false) => {
             node.records

@@ -237,9 +237,11 @@ impl People {
                 said = instead;
             }
         }
-        let prompt = self.sounds.playable(&agreed, &ack_prompt(ack)).await;
         // Without a prompt the announcement must do: better than a siren for it.
-        let prompts = if prompt.is_siren { BTreeMap::new() } else { prompt.clips };
+        let prompts = match ack_prompt(ack) {
+            Sound::Text(text) => self.sounds.prompt(&agreed, text).await.unwrap_or_default(),
+            Sound::Audio(_) | Sound::Live => BTreeMap::new(),
+        };
         (with_prompt(said.clips, &prompts), missing)
     }
 

@@ -9,6 +9,8 @@ use super::super::sites::{COMMANDER, HQ, PATIENCE, R3};
 use super::{Basin, list, text};
 
 const GAUGES: usize = 20;
+/// A call reads out four alarms.
+const CALLS: usize = GAUGES / 4;
 const POLICY: &str = r#"
 [[duty]]
 site = "R3"
@@ -91,11 +93,22 @@ async fn a_contact_is_shelved(basin: &mut Basin) -> Result<()> {
     Ok(())
 }
 
+async fn a_removed_contact_ends_its_alarm(basin: &mut Basin) -> Result<()> {
+    let file = basin.sites.cluster.folder().join("directory.toml");
+    std::fs::write(&file, std::fs::read_to_string(&file)?.replace("seepage", "sump"))?;
+    let apply = ["apply", "-f", &file.to_string_lossy()];
+    basin.sites.cluster.ask(HQ.node, &apply).await?.ended_with(0)?;
+    let are_over = |shown: &Value| {
+        alarms(shown).len() == 2 && alarms(shown).iter().all(|one| one["cleared_ms"].is_u64())
+    };
+    basin.until(&HQ, &["alarm", "list"], are_over).await.map(drop)
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn twenty_gauges_are_one_plan_and_one_call_that_goes_up_the_ranks() -> Result<()> {
     let mut basin = Basin::open(&[HQ, R3], &directory(), |_| String::new()).await?;
     let officer = basin.sites.person("5111", &[Does::NeverAnswers {}])?;
-    let leader = basin.sites.person("5101", &[Does::presses("1", Way::Rfc4733)])?;
+    let leader = basin.sites.person("5101", &vec![Does::presses("1", Way::Rfc4733); CALLS])?;
     let people = basin.sites.gather("people", &[officer, leader], &[]).await?;
     all_report(&basin, 2, 10.2).await?;
     let by_leader = |shown: &Value| {
@@ -107,7 +120,7 @@ async fn twenty_gauges_are_one_plan_and_one_call_that_goes_up_the_ranks() -> Res
     let flood = text(&shown["alarms"][0]["flood"])?;
     ensure!(alarms(&shown).iter().all(|one| one["flood"] == flood), "{shown}");
     people.over("5111", PATIENCE).await?;
-    ensure!(people.calls()?.len() == 2, "{:?}", people.calls()?);
+    ensure!(people.calls_to("5101")?.len() == CALLS, "{:?}", people.calls()?);
 
     basin.sites.cluster.node(R3.node)?.kill()?;
     basin.sites.cluster.node(R3.node)?.start().await?;
@@ -125,7 +138,8 @@ async fn twenty_gauges_are_one_plan_and_one_call_that_goes_up_the_ranks() -> Res
         .map(|run| text(&run["plan"]))
         .collect::<Result<Vec<_>>>()?;
     plans.sort();
-    ensure!(plans == ["P-30", "page.alarm-call", "page.alarm-call"], "{runs}");
+    ensure!(plans == [&["P-30"][..], &["page.alarm-call"; 1 + CALLS]].concat(), "{runs}");
     a_contact_is_shelved(&mut basin).await?;
+    a_removed_contact_ends_its_alarm(&mut basin).await?;
     basin.sites.end()
 }
