@@ -31,6 +31,7 @@ tests:
       - { series: 'weir_trunk_frames_total{instance="r5", fate="received"}', values: "0+2700x60" }
       - { series: 'weir_trunk_frames_total{instance="r5", fate="missing"}', values: "0+300x60" }
       - { series: 'weir_console_phone_loss_ratio{instance="r5", direction="from"}', values: "0.08x60" }
+      - { series: 'weir_clock_timestamp_seconds{instance="r5"}', values: "0+60x49 6600+60x10" }
       - { series: 'weir_rtp_late_frames_total{instance="r5"}', values: "0x50 0+10x10" }
       - { series: 'weir_certificate_expiry_timestamp_seconds{instance="r5", certificate="https"}', values: "1000000x60" }
     promql_expr_test:
@@ -61,6 +62,7 @@ tests:
           - { labels: '{alertname="WeirIntersiteVoicePoor"}', value: 1 }
           - { labels: '{alertname="WeirConsoleVoicePoor"}', value: 1 }
           - { labels: '{alertname="WeirNodeTooSlow"}', value: 1 }
+          - { labels: '{alertname="WeirClockWrong"}', value: 1 }
           - { labels: '{alertname="WeirCertificateEnds"}', value: 1 }
 
   - name: a quiet site whose devices move to the other node of the pair
@@ -96,6 +98,7 @@ tests:
       - { series: 'weir_trunk_frames_total{instance="r3a", fate="received"}', values: "0+3000x60" }
       - { series: 'weir_trunk_frames_total{instance="r3a", fate="concealed"}', values: "0+30x60" }
       - { series: 'weir_console_phone_loss_ratio{instance="r3a", direction="from"}', values: "0.01x60" }
+      - { series: 'weir_clock_timestamp_seconds{instance="r3a"}', values: "2+60x60" }
       - { series: 'weir_rtp_late_frames_total{instance="r3a"}', values: "0+1x60" }
       - { series: 'weir_certificate_expiry_timestamp_seconds{instance="r3a", certificate="https"}', values: "9000000x60" }
     promql_expr_test:

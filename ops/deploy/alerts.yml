@@ -261,6 +261,19 @@ groups:
             Over a second of sound was left out within ten minutes. See what else keeps the host's
             processor busy.
 
+      # Beside the clock of Prometheus, so it also works for a single node.
+      - alert: WeirClockWrong
+        expr: abs(weir_clock_timestamp_seconds - timestamp(weir_clock_timestamp_seconds)) > 30
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} 的时钟不准 / the clock of {{ $labels.instance }} is wrong"
+          description: >-
+            相差 {{ $value | humanizeDuration }}。站间指令会被当作过期，测站数据会被标记。请用 timedatectl 查看并启用 chrony；
+            若所有节点都报此告警，请检查 Prometheus 主机的时钟。/
+            It is off by {{ $value | humanizeDuration }}. Orders between sites expire, and readings are
+            marked. See timedatectl and let chrony set it; if all nodes are named, check the clock of Prometheus.
+
       - alert: WeirCertificateEnds
         expr: weir_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         for: 30m

@@ -14,6 +14,8 @@ pub struct ConditionReading {
     /// Devices that have a password and are not registered, by kind, at the node that serves them.
     pub unregistered: Vec<(&'static str, u64)>,
     pub backup: BackupCondition,
+    /// What the node's clock shows, in seconds since 1970.
+    pub clock_s: u64,
 }
 
 pub(crate) fn condition(
@@ -31,6 +33,9 @@ pub(crate) fn condition(
         }
     }
     backup(registry, &reading.backup)?;
+    let clock = Gauge::new("weir_clock_timestamp_seconds", "The node's clock, as a Unix time.")?;
+    clock.set(float(reading.clock_s));
+    registry.register(Box::new(clock))?;
     let name = "weir_certificate_expiry_timestamp_seconds";
     let help = "When the certificate ends, as a Unix time; 0 once it has.";
     gauge_by_word(registry, (name, help), "certificate", &reading.certificates)?;

@@ -125,6 +125,7 @@ async fn every_alert_fires() -> Result<()> {
             certificates: vec![("https", 1)],
             unregistered: vec![("loudspeaker", 1)],
             backup: weir_ops::BackupCondition { age_s: Some(1), ..Default::default() },
+            clock_s: 1,
         },
         ..Reading::default()
     };

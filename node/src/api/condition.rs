@@ -20,6 +20,7 @@ pub(super) async fn reading(node: &Arc<Node>) -> ConditionReading {
         certificates: certificates.unwrap_or_default(),
         unregistered: unregistered(node),
         backup: node.extras.backup.status().condition(clock_and_random::wall()),
+        clock_s: clock_and_random::wall().0 / 1_000,
     }
 }
 
