@@ -37,6 +37,10 @@ pub fn examine(seen: &Snapshot) -> Vec<Finding> {
         error(Code::FaxUnavailable, zh, en)
     }));
     found.extend(copies::examine(seen));
+    found.extend(seen.database_fault.as_deref().map(|why| {
+        let (zh, en) = why.split_once(" / ").unwrap_or((why, why));
+        warning(Code::HydrologicalDatabase, zh, en)
+    }));
     found.extend(storage(seen));
     found.extend(seen.backup.iter().flat_map(backup::examine));
     found.sort_by_key(|one| one.severity);

@@ -115,12 +115,21 @@ fn well() -> Snapshot {
 /// What was done to it, what is found, and what both languages name.
 type Fault = (fn(&mut Snapshot), Severity, Code, &'static str);
 
-const FAULTS: [Fault; 46] = [
+const FAULTS: [Fault; 47] = [
     (|it| it.sounds = Some((4_096, 3_700)), Warning, ManySounds, "3700"),
     (|it| it.clocks = clocks([0, 180, 2]), Warning, WrongClock, "rc1"),
     (|it| it.clocks = clocks([0, 0, -180]), Warning, WrongClock, "r5"),
     // Not three clocks are wrong, but one.
     (|it| it.clocks = clocks([-180, -181, -179]), Warning, WrongClock, "timedatectl"),
+    (
+        |it| {
+            it.database_fault =
+                Some("不允许读取 ST_PPTN_R；请授权 / ST_PPTN_R is refused; grant it".into())
+        },
+        Warning,
+        Code::HydrologicalDatabase,
+        "ST_PPTN_R",
+    ),
     (|it| it.silent = vec![silent("rc1")], Warning, NodeSilent, "rc1"),
     (|it| it.unlisted = vec![("r5".into(), "R5".into())], Warning, SiteUnknown, "R5"),
     (

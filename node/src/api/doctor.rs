@@ -101,6 +101,7 @@ fn snapshot(node: &Node) -> Snapshot {
         unconfined: weir_gstreamer::unconfined().into_iter().map(Into::into).collect(),
         dead_lines: dead_lines(node),
         fax_fault: node.faxes.fault(),
+        database_fault: node.water.database_problem(),
         lost_numbers: lost_numbers(node, directory),
         unanswered: Vec::new(),
         sms_gateway: None,

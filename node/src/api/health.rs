@@ -202,7 +202,7 @@ fn water(node: &Node) -> WaterMetrics {
             .map(|(fate, count)| (fate.words()[0], *count))
             .collect(),
         readings: vec![("good", state.added - state.marked), ("marked", state.marked)],
-        database_up: state.database.as_ref().map(|one| one.problem.is_none()),
+        database_up: state.database.as_ref().map(|one| one.is_up),
     }
 }
 

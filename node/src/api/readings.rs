@@ -193,7 +193,7 @@ pub(crate) async fn intake(
     let (sees_raw, state) =
         (author(&node, &headers)?.person.is_none_or(may_configure), node.water.state());
     let remarks = state.remarks.all().into_iter().map(|one| {
-        let [reason, text_zh, text_en] = one.fate.words().map(str::to_owned);
+        let [reason, text_zh, text_en] = one.words().map(str::to_owned);
         let raw = if sees_raw { one.raw.clone() } else { String::new() };
         RemarkAnswer {
             at_ms: one.at.0,

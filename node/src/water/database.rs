@@ -1,15 +1,19 @@
 //! Reads the bureau's database again and again. Its tables have no order of arrival, so each round
 //! reads the last hours anew, and now and then the last days, for rows that came late or were
-//! corrected; for a station that lags, always the last days. What is known changes nothing.
+//! corrected; for a station that lags, always the last days. What is known changes nothing, and
+//! the values of a row that was deleted are withdrawn.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::time::{Instant, sleep};
-use weir_dispatch::water::Reading;
-use weir_gauges::sl323::Database;
-use weir_model::id::WallMs;
+use weir_dispatch::water::{Day, Reading};
+use weir_gauges::sl323::{Database, RainSpans, SeenRows, StationRows};
+use weir_model::directory::Station;
+use weir_model::id::{StationId, WallMs};
 
 use super::{AHEAD_MAX_MS, Water};
 use crate::clock_and_random;
@@ -27,76 +31,123 @@ pub(crate) struct DatabaseStatus {
     /// When it was last read through.
     pub(crate) read_ms: Option<u64>,
     pub(crate) problem: Option<String>,
+    /// Whether the last round read all the tables that the login may read.
+    #[serde(skip)]
+    pub(crate) is_up: bool,
+}
+
+/// What outlasts a connection.
+struct DatabaseReader {
+    water: Arc<Water>,
+    tables: BTreeSet<&'static str>,
+    spans: RainSpans,
+    seen: BTreeMap<StationId, SeenRows>,
+    /// When the last days were read, and for which version of the directory.
+    long_read: Option<(Instant, u64)>,
 }
 
 pub(super) async fn run(water: Arc<Water>, config: DatabaseConfig) {
     let every = Duration::from_secs(config.every_s.map_or(USUAL_INTERVAL_S, u32::from).into());
-    // When the last days were read, and for which version of the directory.
-    let (mut database, mut long_read) = (None, None::<(Instant, u64)>);
-    water.state().database = Some(DatabaseStatus::default());
+    water.state().database = Some(DatabaseStatus { is_up: true, ..DatabaseStatus::default() });
+    let (tables, spans, seen, long_read) = Default::default();
+    let mut reader = DatabaseReader { water: water.clone(), tables, spans, seen, long_read };
+    let mut database = None;
     loop {
-        let version = water.directory().version;
-        let is_long =
-            long_read.is_none_or(|(at, of)| at.elapsed() >= LONG_READ_INTERVAL || of != version);
-        let read = read(
-            &water,
-            &config,
-            &mut database,
-            if is_long { LONG_WINDOW_MS } else { SHORT_WINDOW_MS },
-        );
-        let problem = read.await.err().map(|error| format!("{error:#}"));
-        match &problem {
-            Some(_) => (database, long_read) = (None, None),
-            None if is_long => long_read = Some((Instant::now(), version)),
-            None => {}
+        let failure = reader.round(&config, &mut database).await.err();
+        let is_up = failure.is_none();
+        if !is_up {
+            (database, reader.long_read) = (None, None);
         }
+        let refusal = || Some(database.as_ref()?.refusal()?.to_string());
+        let problem = failure.map(|error| format!("{error:#}")).or_else(refusal);
         if let Some(status) = &mut water.state().database {
             if let Some(problem) = problem.as_ref().filter(|_| status.problem != problem) {
                 tracing::warn!("{problem}");
             }
-            status.read_ms =
-                problem.is_none().then(|| clock_and_random::wall().0).or(status.read_ms);
-            status.problem = problem;
+            let read_ms = is_up.then(|| clock_and_random::wall().0).or(status.read_ms);
+            *status = DatabaseStatus { read_ms, problem, is_up };
         }
         sleep(every).await;
     }
 }
 
-async fn read(
-    water: &Water,
-    config: &DatabaseConfig,
-    database: &mut Option<Database>,
-    window_ms: u64,
-) -> anyhow::Result<()> {
-    let database = match database {
-        Some(database) => database,
-        None => database.insert(Database::connect(&config.login()?).await?),
-    };
-    let (book, now) = (water.book(), clock_and_random::wall());
-    let back = |ms| WallMs(now.0.saturating_sub(ms));
-    let (mut current, mut lagging, mut failed) = (Vec::new(), Vec::new(), None);
-    for station in book.iter().filter(|(_, station)| water.holds(station)) {
-        match water.recent(station.0, now).await?.newest() < Some(back(window_ms)) {
-            true => lagging.push(station),
-            false => current.push(station),
+impl DatabaseReader {
+    async fn round(
+        &mut self,
+        config: &DatabaseConfig,
+        database: &mut Option<Database>,
+    ) -> anyhow::Result<()> {
+        let database = match database {
+            Some(database) => database,
+            None => database.insert(Database::connect(&config.login()?).await?),
+        };
+        let version = self.water.directory().version;
+        let mut is_long = self
+            .long_read
+            .is_none_or(|(at, of)| at.elapsed() >= LONG_READ_INTERVAL || of != version);
+        database.find_tables(is_long).await?;
+        // The rows of a table that can no longer be read were not deleted.
+        if self.tables != database.table_names() {
+            (self.tables, self.seen, is_long) = (database.table_names(), BTreeMap::new(), true);
         }
+        self.read(database, if is_long { LONG_WINDOW_MS } else { SHORT_WINDOW_MS }).await?;
+        if is_long {
+            self.long_read = Some((Instant::now(), version));
+        }
+        Ok(())
     }
-    let current = current.chunks(STATIONS_MAX).map(|stations| (stations, window_ms));
-    for (stations, window_ms) in
-        current.chain(lagging.chunks(STATIONS_MAX).map(|all| (all, LONG_WINDOW_MS)))
-    {
-        let times = (back(window_ms), now.plus_ms(AHEAD_MAX_MS));
-        let codes: Vec<&str> =
-            stations.iter().map(|(id, station)| station.code(id.as_str())).collect();
-        let mut by_code: BTreeMap<String, Vec<Reading>> = BTreeMap::new();
-        for (code, reading) in database.readings(&codes, times).await? {
-            by_code.entry(code).or_default().push(reading);
+
+    async fn read(&mut self, database: &mut Database, window_ms: u64) -> anyhow::Result<()> {
+        let (water, now) = (self.water.clone(), clock_and_random::wall());
+        let (book, back) = (water.book(), |ms| WallMs(now.0.saturating_sub(ms)));
+        self.seen.retain(|id, _| book.contains_key(id));
+        let (mut current, mut lagging, mut failed) = (Vec::new(), Vec::new(), None);
+        for station in book.iter().filter(|(_, station)| water.holds(station)) {
+            match water.recent(station.0, now).await?.newest() < Some(back(window_ms)) {
+                true => lagging.push(station),
+                false => current.push(station),
+            }
         }
-        for (station, code) in stations.iter().zip(codes) {
-            let readings = by_code.get(code).cloned().unwrap_or_default();
-            // One station's full day keeps no other from being read.
-            failed = failed.or(water.take(*station, readings, false).await.err());
+        let current = current.chunks(STATIONS_MAX).map(|stations| (stations, window_ms));
+        for (stations, window_ms) in
+            current.chain(lagging.chunks(STATIONS_MAX).map(|all| (all, LONG_WINDOW_MS)))
+        {
+            let until = now.plus_ms(AHEAD_MAX_MS);
+            let codes: Vec<&str> =
+                stations.iter().map(|(id, station)| station.code(id.as_str())).collect();
+            let read = database.readings(&codes, (back(window_ms), until), &mut self.spans).await?;
+            let mut by_code: BTreeMap<String, Vec<Reading>> = BTreeMap::new();
+            for (code, reading) in read.readings {
+                by_code.entry(code).or_default().push(reading);
+            }
+            for (station, code) in stations.iter().zip(codes) {
+                let readings = by_code.get(code).cloned().unwrap_or_default();
+                // One station's full day keeps no other from being read.
+                let taken = self.take(*station, readings, read.complete_from..=until).await;
+                failed = failed.or(taken.err());
+            }
         }
+        Ok(failed.map_or(Ok(()), Err).and(water.store.sync().await)?)
     }
-    Ok(failed.map_or(Ok(()), Err).and(water.store.sync().await)?)
+
+    /// `readings` are all that the database has of the station within `times`. Deleted values go
+    /// first, so that new ones are not doubted for differing from them.
+    async fn take(
+        &mut self,
+        station: (&StationId, &Station),
+        readings: Vec<Reading>,
+        times: RangeInclusive<WallMs>,
+    ) -> io::Result<()> {
+        let days = Day::of(*times.start())..=Day::of(*times.end());
+        let (water, rows) = (&self.water, StationRows::new(&readings, times));
+        let seen = self.seen.entry(station.0.clone()).or_default();
+        if water.can_withdraw() && seen.may_miss(&rows) {
+            let stored = water.store.series(station.0, days).await?;
+            water.withdraw(station, &seen.deleted(&rows, &stored)).await?;
+        }
+        if water.can_withdraw() {
+            seen.note(rows);
+        }
+        water.take(station, readings, false).await.map(drop)
+    }
 }

@@ -7,19 +7,21 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use tokio::time::Instant;
-use weir_dispatch::water::{Mark, Reading, ReadingSource};
 use weir_gauges::civil_time::CivilTime;
-use weir_gauges::sl651::{Address, Assembled, Assembly, Frame, Function, Observation, Report};
+use weir_gauges::sl651::{
+    Address, Assembled, Assembly, ClockVerdict, Frame, Function, HourHabit, LevelBase, Report,
+    StationClock,
+};
 use weir_model::directory::Station;
-use weir_model::id::{StationId, WallMs};
+use weir_model::id::StationId;
 
 use super::passwords::StationPasswords;
 use super::remarks::FrameFate;
-use super::{AHEAD_MAX_MS, ReadingCounts, StationBook, Water};
+use super::{StationBook, Water};
 use crate::clock_and_random;
 
-/// Stations send what they have saved up over an outage, but not from longer ago.
-const BEHIND_MAX_MS: u64 = 31 * 86_400_000;
+/// A station that does not obey is told the time no more often.
+const SET_CLOCK_INTERVAL: Duration = Duration::from_secs(600);
 /// So many minutes of its allowance a station may send at once.
 const BURST_MINUTES: f64 = 5.0;
 /// After so long a packet belongs to another message than those before it.
@@ -32,8 +34,18 @@ struct StationLink {
     packet_at: Instant,
 }
 
+/// What a station's frames have shown since this node started.
+#[derive(Default)]
+pub(super) struct StationMemory {
+    habit: HourHabit,
+    clock: StationClock,
+    clock_set_at: Option<Instant>,
+    pub(super) base: LevelBase,
+}
+
 #[derive(Default)]
 pub(super) struct ReceiverState {
+    pub(super) memories: BTreeMap<StationId, StationMemory>,
     links: BTreeMap<StationId, StationLink>,
     /// `None`: they are not checked.
     pub(super) passwords: Option<StationPasswords>,
@@ -55,19 +67,6 @@ pub(super) struct AdmittedFrame {
     raw: Vec<u8>,
 }
 
-/// A wrong clock leaves only the time of arrival.
-fn reading(station: &Station, report: &Report, observation: &Observation, now: WallMs) -> Reading {
-    let Observation { element, at, span_min, value, .. } = *observation;
-    let wall = |time: CivilTime| time.wall(station.utc_offset_seconds());
-    let is_right = |at: WallMs| at.since(now) <= AHEAD_MAX_MS && now.since(at) <= BEHIND_MAX_MS;
-    let (at, mark) = match is_right(wall(at)) && report.sent.map(wall).is_some_and(is_right) {
-        true => (wall(at), Mark::Good),
-        false => (WallMs(now.0 / 60_000 * 60_000), Mark::Clock),
-    };
-    let value = if element.is_level() { value + station.level_offset } else { value };
-    Reading { span_min, mark, ..Reading::new(element, at, value, ReadingSource::Station) }
-}
-
 impl FrameReceiver {
     pub(super) fn state(&self) -> MutexGuard<'_, ReceiverState> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
@@ -79,10 +78,11 @@ impl FrameReceiver {
         (from, station): (SocketAddr, Option<&str>),
         raw: &[u8],
     ) {
-        self.water.state().remarks.note(fate, clock_and_random::wall(), (from, station), raw);
+        let now = clock_and_random::wall();
+        self.water.state().remarks.note(vec![(fate, None)], now, (from, station), raw);
     }
 
-    fn station<'a>(
+    pub(super) fn station<'a>(
         &self,
         book: &'a StationBook,
         address: Address,
@@ -145,56 +145,67 @@ impl FrameReceiver {
         }
     }
 
-    /// Returns the answer, if there is one.
-    pub(super) async fn take(&self, admitted: AdmittedFrame) -> Option<Vec<u8>> {
-        let (AdmittedFrame { frame, station, message, from, raw }, book) =
+    /// Returns the frames that answer it.
+    pub(super) async fn take(&self, admitted: AdmittedFrame) -> Vec<Vec<u8>> {
+        let (AdmittedFrame { frame, station: id, message, from, raw }, book) =
             (admitted, self.water.book());
-        let offset_s = book.get(&station)?.utc_offset_seconds();
-        let now = || CivilTime::of(clock_and_random::wall(), offset_s);
-        let report = match message {
-            Assembled::Whole(body) => Report::read(&frame, &body),
+        let Some(station) = book.get(&id) else { return Vec::new() };
+        let now = || CivilTime::of(clock_and_random::wall(), station.utc_offset_seconds());
+        let (report, clock) = match message {
+            Assembled::Whole(body) => self.read((&id, station), &frame, &body),
             Assembled::Missing(packet, first) => {
-                return Some(frame.ask_again(Report::read(&frame, &first).serial, now(), packet));
+                return vec![frame.ask_again(Report::read(&frame, &first).serial, now(), packet)];
             }
-            Assembled::Waiting => return None,
+            Assembled::Waiting => return Vec::new(),
         };
-        let fate = match frame.function {
-            Function::KEEP_ALIVE => FrameFate::KeepAlive,
-            Function::TEST => FrameFate::Test,
-            _ => self.store(&book, &frame, &report).await.unwrap_or(FrameFate::NotStored),
+        let serial = report.serial;
+        let findings = match frame.function {
+            Function::KEEP_ALIVE => vec![(FrameFate::KeepAlive, None)],
+            Function::TEST => vec![(FrameFate::Test, None)],
+            _ => (self.store(&book, frame.password, report, clock).await)
+                .unwrap_or_else(|_| vec![(FrameFate::NotStored, None)]),
         };
-        self.note(fate, (from, Some(station.as_str())), &raw);
-        (!matches!(fate, FrameFate::KeepAlive | FrameFate::NotStored))
-            .then(|| frame.answer(report.serial, now()))
+        let is_unanswered =
+            matches!(findings.first(), Some((FrameFate::KeepAlive | FrameFate::NotStored, _)));
+        let at = clock_and_random::wall();
+        self.water.state().remarks.note(findings, at, (from, Some(id.as_str())), &raw);
+        let sets_clock = station.set_clock && clock != ClockVerdict::Right && frame.is_last;
+        match is_unanswered {
+            true => Vec::new(),
+            false if sets_clock && self.may_set_clock(&id) => {
+                frame.answer_and_set_clock(serial, now()).into()
+            }
+            false => vec![frame.answer(serial, now())],
+        }
     }
 
-    async fn store(
+    /// Only a frame with values says anything about the station's clock.
+    fn read(
         &self,
-        book: &StationBook,
+        (id, station): (&StationId, &Station),
         frame: &Frame,
-        report: &Report,
-    ) -> std::io::Result<FrameFate> {
-        let (now, mut counts) = (clock_and_random::wall(), ReadingCounts::default());
-        let mut fate = (!report.is_whole).then_some(FrameFate::Unread);
-        for observations in report.observations.chunk_by(|one, next| one.station == next.station) {
-            let known = self.station(book, observations[0].station, frame.password);
-            let Ok((id, station)) = known else {
-                fate = Some(FrameFate::Unread);
-                continue;
-            };
-            let readings: Vec<Reading> =
-                observations.iter().map(|one| reading(station, report, one, now)).collect();
-            if readings.iter().any(|one| one.mark == Mark::Clock) {
-                fate = Some(FrameFate::Clock);
-            }
-            counts += self.water.take((id, station), readings, false).await?;
+        body: &[u8],
+    ) -> (Report, ClockVerdict) {
+        let local = |at| CivilTime::of(at, station.utc_offset_seconds());
+        let newest = self.water.state().statuses.get(id).and_then(|status| status.newest);
+        let mut state = self.state();
+        let memory = state.memories.entry(id.clone()).or_default();
+        let report = Report::read_next(frame, body, &mut memory.habit);
+        if report.observations.is_empty() && report.relative.is_empty() {
+            return (report, ClockVerdict::Right);
         }
-        // Also for a repeated frame, whose first copy may not be durable yet.
-        self.water.store.sync().await?;
-        Ok(fate.unwrap_or(match counts {
-            ReadingCounts { marked: 1.., .. } => FrameFate::Implausible,
-            ReadingCounts { added: 0, known: 1.., .. } => FrameFate::Repeated,
-            _ => FrameFate::Taken,
-        }))
+        let now = local(clock_and_random::wall());
+        let clock = memory.clock.judge(report.sent, now, newest.map(local));
+        (report, clock)
+    }
+
+    fn may_set_clock(&self, id: &StationId) -> bool {
+        let mut state = self.state();
+        let set_at = &mut state.memories.entry(id.clone()).or_default().clock_set_at;
+        let may = set_at.is_none_or(|at| at.elapsed() >= SET_CLOCK_INTERVAL);
+        if may {
+            *set_at = Some(Instant::now());
+        }
+        may
     }
 }

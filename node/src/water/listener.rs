@@ -164,7 +164,8 @@ async fn converse(receiver: Arc<FrameReceiver>, mut stream: TcpStream, from: Soc
         let mut is_open = true;
         // A station that waits for no answer may have hung up already; its readings still count.
         for frame in admitted {
-            if let Some(answer) = receiver.take(frame).await.filter(|_| is_open) {
+            let answer = receiver.take(frame).await.concat();
+            if is_open && !answer.is_empty() {
                 is_open =
                     matches!(timeout(WRITE_TIMEOUT, stream.write_all(&answer)).await, Ok(Ok(())));
             }
@@ -191,7 +192,7 @@ async fn receive(receiver: &Arc<FrameReceiver>, socket: Arc<UdpSocket>) {
         storing.spawn(async move {
             for frame in admitted {
                 let to = frame.from;
-                if let Some(answer) = receiver.take(frame).await {
+                for answer in receiver.take(frame).await {
                     // The station sends again if it is lost.
                     let _ = socket.send_to(&answer, to).await;
                 }

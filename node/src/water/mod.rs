@@ -9,6 +9,7 @@ mod listener;
 mod monitor;
 pub(crate) mod passwords;
 pub(crate) mod remarks;
+mod reports;
 mod sealing;
 pub(crate) mod telephone;
 
@@ -23,7 +24,7 @@ use tokio_util::task::TaskTracker;
 use weir_consensus::disk::RocksDisk;
 use weir_consensus::series::{Arrival, SeriesStore};
 use weir_dispatch::water::{Day, Mark, Reading, Series};
-use weir_model::directory::{Directory, Station};
+use weir_model::directory::{Directory, Element, Station};
 use weir_model::format::THIRD_LEVEL;
 use weir_model::id::{StationId, WallMs};
 
@@ -128,6 +129,10 @@ impl Water {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
+    pub(crate) fn database_problem(&self) -> Option<String> {
+        self.state().database.as_ref()?.problem.clone()
+    }
+
     fn directory(&self) -> Arc<Directory> {
         self.sites.agreed.borrow().state.directory.clone()
     }
@@ -147,6 +152,11 @@ impl Water {
     /// Whether this node keeps a station's readings. A centre keeps all.
     pub(crate) fn holds(&self, station: &Station) -> bool {
         self.receives(station) || self.directory().is_centre(&self.sites.own)
+    }
+
+    /// Whether every node of the cluster can read this element.
+    pub(crate) fn can_keep(&self, element: Element) -> bool {
+        !element.is_third_level() || self.sites.agreed.borrow().state.level() >= THIRD_LEVEL
     }
 
     /// The last two days and more on which it has readings, and what is forecast.

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::net::SocketAddr;
 
 use serde::{Deserialize, Serialize};
+use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::WallMs;
 
 const REMARKS_PER_FATE_MAX: usize = 40;
@@ -74,13 +75,13 @@ impl FrameFate {
             ],
             Self::Clock => [
                 "clock",
-                "测站时钟有误，数值已标记，不用于告警；请校时",
-                "its clock is wrong; the values are marked and raise no alarm. Set it",
+                "测站时钟有误，数值已标记，按到达时间保存；请校时",
+                "its clock is wrong; the values are marked and timed by their arrival. Set it",
             ],
             Self::Implausible => [
                 "implausible",
-                "数值突变或超出量程，已标记，不用于告警；请核实",
-                "a value jumps or is out of range; it is marked and raises no alarm. Check it",
+                "数值突变或超出量程，已标记；请核实",
+                "a value jumps or is out of range, and is marked. Check it",
             ],
             Self::Unread => [
                 "unread",
@@ -104,6 +105,20 @@ pub(crate) struct FrameRemark {
     pub(crate) fate: FrameFate,
     /// Hexadecimal. It holds the station's password.
     pub(crate) raw: String,
+    /// What people are told in place of the fate's words.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) detail: Option<BilingualText>,
+}
+
+/// One thing that is to be said about a frame.
+pub(super) type FrameFinding = (FrameFate, Option<BilingualText>);
+
+impl FrameRemark {
+    /// As [`FrameFate::words`], with its own texts if it has any.
+    pub(crate) fn words(&self) -> [&str; 3] {
+        let usual = self.fate.words();
+        self.detail.as_ref().map_or(usual, |text| [usual[0], text.zh.as_str(), text.en.as_str()])
+    }
 }
 
 /// See the module.
@@ -115,26 +130,36 @@ pub(crate) struct Remarks {
 }
 
 impl Remarks {
+    /// The frame is counted under the first of its findings.
     pub(super) fn note(
         &mut self,
-        fate: FrameFate,
+        findings: Vec<FrameFinding>,
         at: WallMs,
         (from, station): (SocketAddr, Option<&str>),
         raw: &[u8],
     ) {
-        *self.counts.entry(fate).or_default() += 1;
-        if matches!(fate, FrameFate::Taken | FrameFate::Repeated | FrameFate::KeepAlive) {
+        if let Some((fate, _)) = findings.first() {
+            *self.counts.entry(*fate).or_default() += 1;
+        }
+        for (fate, detail) in findings {
+            if !matches!(fate, FrameFate::Taken | FrameFate::Repeated | FrameFate::KeepAlive) {
+                let station = station.map(str::to_owned);
+                self.keep(FrameRemark { at, from, station, fate, raw: String::new(), detail }, raw);
+            }
+        }
+    }
+
+    fn keep(&mut self, mut new: FrameRemark, raw: &[u8]) {
+        let known = self.by_fate.entry(new.fate).or_default();
+        let is_same = |one: &FrameRemark| one.station == new.station && one.detail == new.detail;
+        let recent = || known.iter().filter(|one| new.at.since(one.at) < REPEAT_INTERVAL_MS);
+        if recent().count() >= REMARKS_PER_FATE_MAX / 2 || recent().any(is_same) {
             return;
         }
-        let known = self.by_fate.entry(fate).or_default();
-        let recent = || known.iter().filter(|one| at.since(one.at) < REPEAT_INTERVAL_MS);
-        if recent().count() >= REMARKS_PER_FATE_MAX / 2
-            || recent().any(|one| one.station.as_deref() == station)
-        {
-            return;
-        }
-        let raw = raw.iter().take(RAW_MAX_BYTES).map(|byte| format!("{byte:02X}")).collect();
-        known.push_front(FrameRemark { at, from, station: station.map(str::to_owned), fate, raw });
+        // A station that sends the same unknown element in each frame takes one place.
+        known.retain(|one| one.detail.is_none() || !is_same(one));
+        new.raw = raw.iter().take(RAW_MAX_BYTES).map(|byte| format!("{byte:02X}")).collect();
+        known.push_front(new);
         known.truncate(REMARKS_PER_FATE_MAX);
         self.is_unsaved = true;
     }

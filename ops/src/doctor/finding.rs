@@ -41,6 +41,7 @@ pub enum Code {
     CallsRefused,
     LineDown,
     FaxUnavailable,
+    HydrologicalDatabase,
     NumberUnknown,
     SoundsMissing,
     OnlyOneCopy,

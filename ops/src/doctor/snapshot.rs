@@ -44,6 +44,8 @@ pub struct Snapshot {
     pub dead_lines: Vec<(String, String, String)>,
     /// Why the site's fax number does not work at this node, and what to do: `中文 / English`.
     pub fax_fault: Option<String>,
+    /// Why the hydrological database, or one of its tables, is not read: `中文 / English`.
+    pub database_fault: Option<String>,
     /// Numbers of this site that lines lead to and nobody has, each after its line.
     pub lost_numbers: Vec<(String, String)>,
     /// Devices that are asked for their password and never give the right answer.

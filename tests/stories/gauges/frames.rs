@@ -2,8 +2,10 @@
 //! generator; the others are such frames with another body.
 
 use proptest::prelude::*;
+use weir_dispatch::water::Series;
 use weir_gauges::civil_time::CivilTime;
-use weir_gauges::sl651::{Assembled, Assembly, Found, Frame, FrameFault, Report, find};
+use weir_gauges::sl651::{Assembled, Assembly, Found, Frame, FrameFault, LevelBase, Report, find};
+use weir_model::directory::Station;
 use weir_tests::station::{self, SAMPLE, bytes, sealed};
 
 const TEST_REPORT: &str = "7E7E010012345678123430002B020003591011154947F1F1001234567848F0F0591011\
@@ -21,7 +23,7 @@ const ASCII: &str = "\x010100623101031A2B320067\x020001260719213005ST 0062310103
 /// Serial, time, station and class.
 const OPENING: &str = "0001260719213005F1F1006231010348";
 
-fn frame(bytes: &[u8]) -> Frame {
+pub(super) fn frame(bytes: &[u8]) -> Frame {
     let Found::Frame(frame, _) = find(bytes, true) else { panic!("{:?}", find(bytes, true)) };
     frame
 }
@@ -31,18 +33,20 @@ fn values(bytes: &[u8]) -> Vec<String> {
     let frame = frame(bytes);
     let report = Report::read(&frame, &frame.body);
     assert!(report.is_whole, "{report:?}");
-    let all = report.observations.iter();
+    let unknown = (&Station::default(), &Series::default());
+    let placed = LevelBase::default().place(unknown, &report.relative, &report.observations);
+    let all = placed.levels.iter().chain(&report.observations);
     all.map(|one| format!("{} {} {}", &one.at.to_string()[8..16], one.element, one.value)).collect()
 }
 
-fn wrapped(function: &str, opening: &str, body: &str, end: &str) -> Vec<u8> {
+pub(super) fn wrapped(function: &str, opening: &str, body: &str, end: &str) -> Vec<u8> {
     sealed(bytes(&format!(
         "7E7E0100623101031A2B{function}{:04X}{opening}{body}{end}0000",
         body.len() / 2
     )))
 }
 
-fn with_body(function: &str, body: &str) -> Vec<u8> {
+pub(super) fn with_body(function: &str, body: &str) -> Vec<u8> {
     wrapped(function, "02", &format!("{OPENING}{body}"), "03")
 }
 
@@ -88,7 +92,7 @@ fn both_codings_say_the_same() {
     assert_eq!(values(&bytes(SAMPLE)), [&said[..], &["19 21:30 status 132".into()]].concat());
     let published = ["rain_today 0.5", "rain_total 0.5", "level 0.127", "voltage 11.15"];
     assert_eq!(values(&bytes(TEST_REPORT)), published.map(|one| format!("11 15:49 {one}")));
-    let gates = ["level 73.6", "gates_open 3", "gate_opening 2.5", "voltage 12.3"];
+    let gates = ["level 73.6", "gates_open 3", "gate_opening 2.5", "gate_flow 180", "voltage 12.3"];
     assert_eq!(values(&bytes(GATE_CHANGE)), gates.map(|one| format!("19 21:30 {one}")));
     assert_eq!(values(&bytes(FROST)), ["19 21:30 voltage 12.3"]);
 }
@@ -107,6 +111,15 @@ fn answers_are_those_of_the_examples() {
         sealed([head, &[0, 0]].concat())[head.len()..],
         bytes(str::from_utf8(checksum).unwrap())
     );
+}
+
+#[test]
+fn the_clock_is_set_as_in_a_recorded_exchange() {
+    let report = sealed(bytes("7E7E05001122334403E832000802002517071810214903FFFF"));
+    let at = CivilTime::new(2017, [7, 18, 10, 21, 49]).unwrap();
+    let [answer, command] = frame(&report).answer_and_set_clock(0x25, at);
+    assert_eq!(answer, sealed(bytes("7E7E00112233440503E83280080200251707181021491B0000")));
+    assert_eq!(command, bytes("7E7E00112233440503E84A800802000017071810214905749E"));
 }
 
 #[test]

@@ -34,6 +34,10 @@ words! {
         Status = "status", "测站状态";
         ForecastLevel = "forecast_level", "预报水位";
         ForecastFlow = "forecast_flow", "预报流量";
+        /// Through the gates, without spillway and turbines.
+        GateFlow = "gate_flow", "过闸流量";
+        /// Of a storm whose length is not given, so it is part of no sum of rain.
+        StormRain = "storm_rain", "暴雨量";
     }
 }
 
@@ -64,6 +68,8 @@ impl Element {
             Self::Status => ("station status", ""),
             Self::ForecastLevel => ("forecast level", "m"),
             Self::ForecastFlow => ("forecast flow", "m³/s"),
+            Self::GateFlow => ("flow through the gates", "m³/s"),
+            Self::StormRain => ("rain of a storm", "mm"),
         }
     }
 
@@ -73,6 +79,11 @@ impl Element {
 
     pub fn unit(self) -> &'static str {
         self.name_and_unit().1
+    }
+
+    /// Whether it came with format level 3. Older nodes cannot read a block that holds it.
+    pub fn is_third_level(self) -> bool {
+        matches!(self, Self::GateFlow | Self::StormRain)
     }
 
     pub fn is_forecast(self) -> bool {

@@ -50,6 +50,12 @@ pub struct Station {
     pub datum: Option<String>,
     /// Added to the levels in its own frames.
     pub level_offset: Amount,
+    /// What the relative levels of its hourly reports stand on. `None`: it is learnt.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub level_base: Option<Amount>,
+    /// Whether it is told the time when its clock is wrong.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub set_clock: bool,
     /// Its STCD in the bureau's database. `None`: its id, without two leading zeros.
     pub code: Option<String>,
     /// What people type for it on a telephone. `None`: its code.
@@ -81,6 +87,8 @@ impl Default for Station {
             kind: StationKind::Reservoir,
             datum: None,
             level_offset: Amount::ZERO,
+            level_base: None,
+            set_clock: false,
             code: None,
             dial: None,
             stale_after_s: 7_200,

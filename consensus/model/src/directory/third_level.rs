@@ -4,18 +4,27 @@
 use serde_json::Value;
 
 use super::change::{Change, ChangeSet};
+use super::keyword::Keyword;
 use super::record::Record;
 use super::resource::Resource;
+use super::resource_body::ResourceBody;
+use super::station::Station;
+use super::threshold::Threshold;
 
 /// Kinds of resources, each with the keys that came with level 3, at any depth of the body.
-const NEW_KEYS: &[(&str, &[&str])] =
-    &[("recording", &["dispatch"]), ("site", &["copy_mb_per_day"])];
+const NEW_KEYS: &[(&str, &[&str])] = &[
+    ("recording", &["dispatch"]),
+    ("site", &["copy_mb_per_day"]),
+    ("station", &["level_base", "set_clock"]),
+];
 
 impl ChangeSet {
     /// The first key in these changes that only nodes of level 3 act on.
     pub fn third_level_key(&self) -> Option<&'static str> {
         self.changes.iter().find_map(|change| match change {
-            Change::Put(Record::Resource(resource)) => new_key(resource),
+            Change::Put(Record::Resource(resource)) => {
+                new_key(resource).or_else(|| new_element(resource))
+            }
             _ => None,
         })
     }
@@ -25,6 +34,14 @@ fn new_key(resource: &Resource) -> Option<&'static str> {
     let (_, keys) = NEW_KEYS.iter().find(|(kind, _)| *kind == resource.name.kind())?;
     let body: Value = serde_json::from_str(&resource.body).ok()?;
     keys.iter().copied().find(|key| has_key(&body, key))
+}
+
+/// An older node could not read a station with a limit on such an element at all.
+fn new_element(resource: &Resource) -> Option<&'static str> {
+    let body = (resource.name.kind() == Station::KIND).then_some(&resource.body)?;
+    let station: Station = serde_json::from_str(body).ok()?;
+    let mut elements = station.thresholds.iter().map(Threshold::element);
+    elements.find(|element| element.is_third_level()).map(Keyword::word)
 }
 
 fn has_key(value: &Value, key: &str) -> bool {

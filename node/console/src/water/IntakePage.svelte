@@ -18,7 +18,7 @@
 
   /** Remarks have no id. With this key an opened one stays open when new ones come above it. */
   const remarks = $derived([...new Map(intake.value?.remarks.map((one) => (
-    [`${one.at_ms}/${one.from}/${one.reason}/${one.raw}`, one]
+    [`${one.at_ms}/${one.from}/${one.text_en}/${one.raw}`, one]
   )))]);
 
   onMount(() => intake.poll(() => POLL_INTERVAL_MS));

@@ -54,6 +54,11 @@ pub enum DatabaseError {
     )]
     Refused(String),
     #[error(
+        "水情数据库不允许读取 {tables}，其中的数据未入库；请为该账号授予 SELECT 权限 / the hydrological database does \
+         not let {tables} be read, so their values are missing; grant the login SELECT on them: {why}"
+    )]
+    TablesRefused { tables: String, why: String },
+    #[error(
         "数据库中没有 ST_RSVR_R、ST_RIVER_R、ST_PPTN_R 等表，请检查 database 和 schema / the database has no \
          ST_RSVR_R, ST_RIVER_R, ST_PPTN_R or the like; check database and schema"
     )]

@@ -2,8 +2,10 @@
 //! session is read-only, and its times are Beijing's.
 
 mod connection;
+mod rain_spans;
+mod seen_rows;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use weir_dispatch::water::{Mark, Reading, ReadingSource};
 use weir_model::directory::{Amount, Element};
@@ -13,10 +15,15 @@ use crate::civil_time::{self, CivilTime};
 use crate::conventions::{gate_opening, is_end_of_day, is_gate_code};
 use connection::{Connection, Row};
 pub use connection::{DatabaseError, DatabaseKind, Login};
+pub use rain_spans::RainSpans;
+pub use seen_rows::{SeenRows, StationRows};
 
 const BEIJING_OFFSET_SECONDS: i64 = 8 * 3_600;
 /// Of one query.
 const ROWS_MAX: usize = 100_000;
+/// Rain is read from so much earlier, for the row at which the first span ends.
+const RAIN_MARGIN_MS: u64 = 3_660_000;
+const RAIN_TABLE: &str = "ST_PPTN_R";
 const FORECAST_AHEAD_MAX_MS: u64 = 10 * 86_400_000;
 
 struct Table {
@@ -43,7 +50,7 @@ const TABLES: [Table; 7] = [
         columns: &[("Z", Element::Level), ("Q", Element::Flow)],
     },
     Table {
-        name: "ST_PPTN_R",
+        name: RAIN_TABLE,
         time: "TM",
         columns: &[("DRP", Element::Rain), ("DYP", Element::Rain)],
     },
@@ -80,18 +87,49 @@ struct FoundTable {
 /// See the module.
 pub struct Database {
     connection: Connection,
+    kind: DatabaseKind,
+    schema: Option<String>,
     tables: Vec<FoundTable>,
+    /// The tables that this login may not read, with what the database said.
+    refused: BTreeMap<&'static str, String>,
 }
 
-/// `INTV` is hours and minutes: `0.05` is five minutes, `1.00` an hour.
-fn span_min(column: &str, row: &Row) -> u16 {
-    let interval = row.get("INTV").and_then(|text| text.parse::<Amount>().ok());
-    let hundredths = interval.map_or(0, |interval| interval.thousandths() / 10);
-    match column {
-        "DYP" => 1_440,
-        "DRP" => u16::try_from(hundredths / 100 * 60 + hundredths % 100).unwrap_or(0),
-        _ => 0,
+/// What some stations have measured and what is forecast for them, each with the station's code.
+pub struct DatabaseReadings {
+    pub readings: Vec<(String, Reading)>,
+    /// Before this time there were more rows than one query takes.
+    pub complete_from: WallMs,
+}
+
+impl Table {
+    fn code_and_time<'a>(&self, row: &'a Row) -> Option<(&'a str, WallMs)> {
+        let at = civil_time::read(row.get(self.time)?, BEIJING_OFFSET_SECONDS)?;
+        Some((row.get("STCD")?.trim(), at))
     }
+}
+
+/// Minutes by station, time and `INTV`.
+type SpansByRow<'a> = BTreeMap<(&'a str, WallMs, Amount), u16>;
+
+fn interval(row: &Row) -> Amount {
+    row.get("INTV").and_then(|text| text.parse().ok()).unwrap_or(Amount::ZERO)
+}
+
+fn spans_by_row<'a>(table: &Table, rows: &'a [Row], spans: &mut RainSpans) -> SpansByRow<'a> {
+    let mut series: BTreeMap<(&str, Amount), Vec<WallMs>> = BTreeMap::new();
+    for row in rows.iter().filter(|row| row.contains_key("DRP")) {
+        if let Some((code, at)) = table.code_and_time(row) {
+            series.entry((code, interval(row))).or_default().push(at);
+        }
+    }
+    let mut all = SpansByRow::new();
+    for ((code, interval), mut times) in series {
+        times.sort();
+        times.dedup();
+        let minutes = spans.minutes(code, interval, &times);
+        all.extend(times.into_iter().map(|at| (code, at, interval)).zip(minutes));
+    }
+    all
 }
 
 /// What the rows of one table say.
@@ -104,9 +142,8 @@ struct GatheredRows {
 }
 
 impl GatheredRows {
-    fn take(&mut self, table: &Table, row: &Row) -> Option<()> {
-        let code = row.get("STCD")?.trim();
-        let at = civil_time::read(row.get(table.time)?, BEIJING_OFFSET_SECONDS)?;
+    fn take(&mut self, table: &Table, row: &Row, spans: &SpansByRow<'_>) -> Option<()> {
+        let (code, at) = table.code_and_time(row)?;
         let issued = row.get("IYMDH").cloned().unwrap_or_default();
         let newest = self.issued.entry(code.to_owned()).or_default();
         *newest = issued.clone().max(std::mem::take(newest));
@@ -118,7 +155,12 @@ impl GatheredRows {
                 _ => value,
             };
             let Some(value) = value else { continue };
-            let key = (code.to_owned(), *element, at, span_min(column, row));
+            let span_min = match *column {
+                "DYP" => 1_440,
+                "DRP" => spans.get(&(code, at, interval(row))).copied().unwrap_or(0),
+                _ => 0,
+            };
+            let key = (code.to_owned(), *element, at, span_min);
             // Each gate has a row of its own.
             let joined = match self.values.remove(&key) {
                 Some((issued, known)) if *element == Element::GatesOpen => (issued, known + value),
@@ -148,31 +190,65 @@ impl Database {
     /// # Errors
     /// When it cannot be reached, refuses the login, or has none of the tables.
     pub async fn connect(login: &Login) -> Result<Self, DatabaseError> {
-        let (mut connection, mut tables, mut refusal) =
-            (Connection::open(login).await?, Vec::new(), None);
+        let mut database = Self {
+            connection: Connection::open(login).await?,
+            kind: login.kind,
+            schema: login.schema.clone(),
+            tables: Vec::new(),
+            refused: BTreeMap::new(),
+        };
+        database.find_tables(true).await?;
+        match database.tables.is_empty() {
+            true => Err(database.refusal().unwrap_or(DatabaseError::Missing)),
+            false => Ok(database),
+        }
+    }
+
+    /// Tries the refused tables again, and with `also_missing` those that were not there.
+    ///
+    /// # Errors
+    /// When the database cannot be reached.
+    pub async fn find_tables(&mut self, also_missing: bool) -> Result<(), DatabaseError> {
         for table in &TABLES {
-            for [name, station, time] in login.kind.spellings([table.name, "STCD", table.time]) {
-                let name =
-                    login.schema.iter().map(|schema| login.kind.quoted(schema)).chain([name]);
-                let name = name.collect::<Vec<_>>().join(".");
-                match connection
-                    .rows(&format!("SELECT {station}, {time} FROM {name} WHERE 1 = 0"))
-                    .await
-                {
-                    Ok(_) => {
-                        tables.push(FoundTable { table, name, station, time });
-                        break;
-                    }
-                    Err(DatabaseError::Missing) => {}
-                    Err(error @ DatabaseError::Refused(_)) => refusal = Some(error),
-                    Err(error) => return Err(error),
-                }
+            let is_wanted = self.refused.remove(table.name).is_some() || also_missing;
+            if is_wanted && self.tables.iter().all(|found| found.table.name != table.name) {
+                self.find_table(table).await?;
             }
         }
-        match tables.is_empty() {
-            true => Err(refusal.unwrap_or(DatabaseError::Missing)),
-            false => Ok(Self { connection, tables }),
+        Ok(())
+    }
+
+    async fn find_table(&mut self, table: &'static Table) -> Result<(), DatabaseError> {
+        for [name, station, time] in self.kind.spellings([table.name, "STCD", table.time]) {
+            let name = self.schema.iter().map(|schema| self.kind.quoted(schema)).chain([name]);
+            let name = name.collect::<Vec<_>>().join(".");
+            let query = format!(
+                "SELECT * FROM {name} WHERE {station} IS NULL AND {time} IS NULL AND 1 = 0"
+            );
+            match self.connection.rows(&query).await {
+                Ok(_) => {
+                    self.refused.remove(table.name);
+                    self.tables.push(FoundTable { table, name, station, time });
+                    break;
+                }
+                Err(DatabaseError::Missing) => {}
+                Err(DatabaseError::Refused(why)) => drop(self.refused.insert(table.name, why)),
+                Err(error) => return Err(error),
+            }
         }
+        Ok(())
+    }
+
+    /// The standard's names of the tables that are read.
+    pub fn table_names(&self) -> BTreeSet<&'static str> {
+        self.tables.iter().map(|found| found.table.name).collect()
+    }
+
+    /// Names the tables that the login may not read.
+    pub fn refusal(&self) -> Option<DatabaseError> {
+        let why = self.refused.values().next()?.clone();
+        let tables = self.refused.keys().copied().collect::<Vec<_>>().join(", ");
+        Some(DatabaseError::TablesRefused { tables, why })
     }
 
     /// What the stations with these codes have measured in a time, and what is forecast after it.
@@ -183,32 +259,40 @@ impl Database {
         &mut self,
         codes: &[&str],
         (from, until): (WallMs, WallMs),
-    ) -> Result<Vec<(String, Reading)>, DatabaseError> {
+        spans: &mut RainSpans,
+    ) -> Result<DatabaseReadings, DatabaseError> {
         // Nothing else gets into a query.
         let codes =
             codes.iter().filter(|code| code.bytes().all(|byte| byte.is_ascii_alphanumeric()));
         let codes: Vec<String> = codes.map(|code| format!("'{code}'")).collect();
-        let mut readings = Vec::new();
+        let (mut readings, mut complete_from) = (Vec::new(), from);
         for FoundTable { table, name, station, time } in
             self.tables.iter().filter(|_| !codes.is_empty())
         {
-            let times = if table.time == "TM" {
-                [from, until]
-            } else {
-                [until, until.plus_ms(FORECAST_AHEAD_MAX_MS)]
+            let times = match table.time {
+                "TM" if table.name == RAIN_TABLE => {
+                    [WallMs(from.0.saturating_sub(RAIN_MARGIN_MS)), until]
+                }
+                "TM" => [from, until],
+                _ => [until, until.plus_ms(FORECAST_AHEAD_MAX_MS)],
             };
-            let [from, until] = times.map(|at| CivilTime::of(at, BEIJING_OFFSET_SECONDS));
+            let [first, last] = times.map(|at| CivilTime::of(at, BEIJING_OFFSET_SECONDS));
             let query = format!(
-                "SELECT * FROM {name} WHERE {station} IN ({}) AND {time} >= '{from}' AND {time} \
-                 <= '{until}' ORDER BY {time} DESC LIMIT {ROWS_MAX}",
+                "SELECT * FROM {name} WHERE {station} IN ({}) AND {time} >= '{first}' AND {time} \
+                 <= '{last}' ORDER BY {time} DESC LIMIT {ROWS_MAX}",
                 codes.join(", ")
             );
-            let mut gathered = GatheredRows::default();
-            for row in self.connection.rows(&query).await? {
-                gathered.take(table, &row);
+            let rows = self.connection.rows(&query).await?;
+            if let Some((_, at)) = rows.get(ROWS_MAX - 1).and_then(|row| table.code_and_time(row)) {
+                complete_from = complete_from.max(at.plus_ms(1));
             }
-            readings.extend(gathered.readings());
+            let (spans, mut gathered) =
+                (spans_by_row(table, &rows, spans), GatheredRows::default());
+            for row in &rows {
+                gathered.take(table, row, &spans);
+            }
+            readings.extend(gathered.readings().filter(|(_, one)| one.at >= from));
         }
-        Ok(readings)
+        Ok(DatabaseReadings { readings, complete_from })
     }
 }

@@ -3,8 +3,10 @@
 
 use weir_model::directory::Amount;
 
-use super::Address;
-use super::report::{HOUR_OF_LEVELS, HOUR_OF_RAIN, ReportReader, STATUS, bcd, time};
+use super::report::{
+    ELEMENTS, HOUR_OF_LEVELS, HOUR_OF_RAIN, ReportReader, STATUS, bcd, name_of, time,
+};
+use super::{Address, Omission};
 
 const TIME: u8 = 0xf0;
 const ADDRESS: u8 = 0xf1;
@@ -17,7 +19,6 @@ const STEP: u8 = 0x04;
 /// A maker's own element follows.
 const EXTENSION: u8 = 0xff;
 
-/// `None`: it was not measured.
 fn number(bytes: &[u8], decimals: u8) -> Option<Amount> {
     let (sign, digits) = match bytes {
         [0xff, digits @ ..] => (-1, digits),
@@ -28,12 +29,29 @@ fn number(bytes: &[u8], decimals: u8) -> Option<Amount> {
     Amount::from_digits(sign * digits, decimals.into())
 }
 
+/// The `nth` value of an element. `maker`: the second byte of a maker's own identifier.
+fn take(
+    reader: &mut ReportReader,
+    (id, maker): (u8, Option<u8>),
+    nth: usize,
+    (bytes, decimals): (&[u8], u8),
+) -> Option<()> {
+    let name = || maker.map_or_else(|| name_of(id), |own| format!("FF{}", name_of(own)));
+    match (id, number(bytes, decimals)) {
+        (STATUS | HOUR_OF_RAIN | HOUR_OF_LEVELS, _) => reader.bytes(id, nth, bytes),
+        _ if bytes.iter().all(|byte| *byte == 0xff) => reader.omit(Omission::NotMeasured, &name()),
+        _ if ELEMENTS.iter().all(|one| one.0 != id) => {
+            reader.omit(Omission::UnknownElement, &name())
+        }
+        (_, Some(value)) => reader.value(id, nth, value),
+        (_, None) => reader.omit(Omission::NoNumber, &name()),
+    }
+}
+
 /// `None`: it was not understood to its end.
 pub(super) fn read(reader: &mut ReportReader, mut rest: &[u8]) -> Option<()> {
     while let Some(id) = rest.split_off_first().copied() {
-        if id == EXTENSION {
-            rest.split_off_first()?;
-        }
+        let maker = if id == EXTENSION { Some(*rest.split_off_first()?) } else { None };
         let shape = *rest.split_off_first().filter(|_| !UNSIZED.contains(&id))?;
         // Makers write other lengths for these than they send.
         let length = match id {
@@ -57,14 +75,13 @@ pub(super) fn read(reader: &mut ReportReader, mut rest: &[u8]) -> Option<()> {
             }
             _ => {
                 let all = if reader.has_even_steps { rest.len() } else { length };
-                for (nth, bytes) in rest.split_off(..all)?.chunks_exact(length.max(1)).enumerate() {
-                    match (id, number(bytes, shape & 7)) {
-                        (STATUS | HOUR_OF_RAIN | HOUR_OF_LEVELS, _) => {
-                            reader.bytes(id, nth, bytes)?
-                        }
-                        (_, Some(value)) => reader.value(id, nth, value)?,
-                        (_, None) => {}
-                    }
+                let values = rest.split_off(..all)?.chunks_exact(length.max(1));
+                let is_cut = !values.remainder().is_empty() || (length == 0 && all > 0);
+                for (nth, bytes) in values.enumerate().filter(|_| length > 0) {
+                    take(reader, (id, maker), nth, (bytes, shape & 7))?;
+                }
+                if is_cut {
+                    return None;
                 }
             }
         }

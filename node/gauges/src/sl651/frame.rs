@@ -11,10 +11,12 @@ const CHECKSUM: Crc<u16> = Crc::<u16>::new(&CRC_16_MODBUS);
 const STX: u8 = 0x02;
 const ETX: u8 = 0x03;
 const EOT: u8 = 0x04;
+const ENQ: u8 = 0x05;
 const ACK: u8 = 0x06;
 const NAK: u8 = 0x15;
 const SYN: u8 = 0x16;
 const ETB: u8 = 0x17;
+const ESC: u8 = 0x1b;
 /// Centre, station, password, function and length.
 const HEADER_BYTES: usize = 11;
 /// A packet of a long message may be longer than the 4,095 bytes of other frames.
@@ -72,6 +74,7 @@ impl Function {
     /// One element at even steps of time.
     pub const EVEN_STEPS: Self = Self(0x31);
     pub const PICTURE: Self = Self(0x36);
+    pub const SET_CLOCK: Self = Self(0x4a);
 }
 
 impl std::fmt::Display for Address {
@@ -247,6 +250,14 @@ impl Frame {
     pub fn answer(&self, serial: u16, now: CivilTime) -> Vec<u8> {
         let whole = self.packet.map(|(total, _)| (total, total));
         self.downlink(serial, now, whole, if self.is_last || whole.is_some() { EOT } else { ACK })
+    }
+
+    /// Confirms it and keeps the station on the line, and then tells it to set its clock.
+    pub fn answer_and_set_clock(&self, serial: u16, now: CivilTime) -> [Vec<u8>; 2] {
+        let whole = self.packet.map(|(total, _)| (total, total));
+        let command = Self { function: Function::SET_CLOCK, body: Vec::new(), ..*self };
+        // What the centre begins has the serial number 0.
+        [self.downlink(serial, now, whole, ESC), command.downlink(0, now, None, ENQ)]
     }
 
     /// Asks for a packet of its message again.

@@ -1,26 +1,21 @@
-//! What the body of a frame says, in either coding (§6.6 and appendix C).
-
-use std::collections::BTreeMap;
+//! What the body of a frame says, in either coding (§6.6 and appendix C). Each of its values
+//! becomes an observation or is counted among the omissions.
 
 use weir_model::directory::{Amount, Element};
 
-use super::{Address, Coding, Frame, Function, ascii, binary};
+use super::hour::{HourBlock, HourHabit, SLOT_S, SLOTS};
+use super::{Address, Coding, Frame, Function, Omission, Omissions, ascii, binary};
 use crate::civil_time::CivilTime;
 use crate::conventions::{gate_opening, is_end_of_day, is_gate_code};
 
 /// Of one message.
 const OBSERVATIONS_MAX: usize = 20_000;
-const FIVE_MINUTES_STEP_S: i64 = 300;
 const RESERVOIR: u8 = b'K';
 const HOUR_SECONDS: i64 = 3_600;
-/// No water falls from higher to zero in five minutes and stays there.
-const FILLED_ABOVE_CM: i64 = 50;
-/// Of a level that is given in centimetres and again in millimetres.
-const ROUNDING_THOUSANDTHS: i64 = 10;
 
 /// What Weir takes of the standard's elements: the identifier in each coding, and the minutes that
 /// rain is of.
-pub(super) const ELEMENTS: [(u8, &str, Element, u16); 29] = [
+pub(super) const ELEMENTS: [(u8, &str, Element, u16); 31] = [
     (0x03, "C", Element::WaterTemperature, 0),
     (0x09, "GH", Element::GateOpening, 0),
     (0x0c, "GT", Element::GatesOpen, 0),
@@ -35,9 +30,11 @@ pub(super) const ELEMENTS: [(u8, &str, Element, u16); 29] = [
     (0x22, "PN05", Element::Rain, 5),
     (0x23, "PN10", Element::Rain, 10),
     (0x24, "PN30", Element::Rain, 30),
+    (0x25, "PR", Element::StormRain, 0),
     (0x26, "PT", Element::RainTotal, 0),
     (0x27, "Q", Element::Flow, 0),
     (0x30, "QA", Element::Outflow, 0),
+    (0x31, "QZ", Element::GateFlow, 0),
     (0x38, "VT", Element::Voltage, 0),
     (0x39, "Z", Element::Level, 0),
     (0x3a, "ZB", Element::Tailwater, 0),
@@ -74,7 +71,10 @@ pub struct Report {
     /// `None`: the station's clock shows no time.
     pub sent: Option<CivilTime>,
     pub observations: Vec<Observation>,
-    /// Whether all of it was understood.
+    /// From the hours of levels: heights above a base that the frame does not name.
+    pub relative: Vec<Observation>,
+    pub omissions: Omissions,
+    /// Whether it could be read to its end.
     pub is_whole: bool,
 }
 
@@ -96,8 +96,7 @@ pub(super) fn time(bytes: &[u8]) -> Option<CivilTime> {
 /// Gathers observations as a body names station, time and values.
 pub(super) struct ReportReader {
     report: Report,
-    /// From the hours of levels, which are heights above a base that the frame does not name.
-    relative: Vec<Observation>,
+    habit: HourHabit,
     pub(super) station: Address,
     pub(super) class: u8,
     pub(super) at: Option<CivilTime>,
@@ -106,90 +105,117 @@ pub(super) struct ReportReader {
     pub(super) step_s: i64,
 }
 
+/// An element as the standard's table of the binary coding writes it.
+pub(super) fn name_of(id: u8) -> String {
+    format!("{id:02X}H")
+}
+
+fn unsigned(bytes: &[u8]) -> i64 {
+    bytes.iter().fold(0, |all, byte| all << 8 | i64::from(*byte))
+}
+
 impl ReportReader {
-    fn push(
-        &mut self,
+    fn observation(
+        &self,
         (element, span_min): (Element, u16),
         at: CivilTime,
         value: Amount,
-    ) -> Option<()> {
-        let observations = &mut self.report.observations;
-        (observations.len() + self.relative.len() < OBSERVATIONS_MAX).then(|| {
-            observations.push(Observation { station: self.station, element, at, span_min, value })
-        })
+    ) -> Option<Observation> {
+        let has_room =
+            self.report.observations.len() + self.report.relative.len() < OBSERVATIONS_MAX;
+        has_room.then_some(Observation { station: self.station, element, at, span_min, value })
+    }
+
+    /// Leaves one value out, and goes on.
+    pub(super) fn omit(&mut self, why: Omission, name: &str) -> Option<()> {
+        self.report.omissions.add(why, name, 1);
+        Some(())
+    }
+
+    fn time_of(&self, nth: usize) -> Option<CivilTime> {
+        Some(CivilTime(self.at?.0 + self.step_s * i64::try_from(nth).ok()?))
     }
 
     /// The `nth` value of the element `id`. `None`: the body names no time, or is too long.
     pub(super) fn value(&mut self, id: u8, nth: usize, value: Amount) -> Option<()> {
-        let at = CivilTime(self.at?.0 + self.step_s * i64::try_from(nth).ok()?);
-        let Some(&(.., element, span_min)) = ELEMENTS.iter().find(|one| one.0 == id) else {
-            return Some(());
+        let at = self.time_of(nth)?;
+        let Some(&(_, name, element, span_min)) = ELEMENTS.iter().find(|one| one.0 == id) else {
+            return self.omit(Omission::UnknownElement, &name_of(id));
         };
         let taken = match element {
-            Element::Flow if self.class == RESERVOIR => Some((Element::Inflow, value)),
-            Element::GateOpening => gate_opening(value).map(|value| (element, value)),
-            Element::Rain if span_min == 1_440 && !is_end_of_day(at) => None,
-            _ => Some((element, value)),
+            _ if nth > 0 && self.step_s == 0 => Err(Omission::StepZero),
+            Element::Flow if self.class == RESERVOIR => Ok((Element::Inflow, value)),
+            Element::GateOpening => {
+                gate_opening(value).map(|value| (element, value)).ok_or(Omission::GateCode)
+            }
+            Element::Rain if span_min == 1_440 && !is_end_of_day(at) => Err(Omission::DayNotOver),
+            _ => Ok((element, value)),
         };
-        let Some((element, value)) = taken else { return Some(()) };
+        let (element, value) = match taken {
+            Ok(taken) => taken,
+            Err(why) => return self.omit(why, name),
+        };
         let slot = (self.station, element, at, span_min);
         let is_there =
             |one: &&mut Observation| (one.station, one.element, one.at, one.span_min) == slot;
         let Some(known) = self.report.observations.iter_mut().rev().take(256).find(is_there) else {
-            return self.push((element, span_min), at, value);
+            let new = self.observation((element, span_min), at, value)?;
+            self.report.observations.push(new);
+            return Some(());
         };
         // Each gate is reported by itself.
-        known.value = match element {
-            Element::GateOpening => known.value.max(value),
-            Element::GatesOpen => known.value + value,
-            Element::Level if id != UPSTREAM_LEVEL => known.value,
-            _ => value,
+        let (kept, why) = match element {
+            Element::GateOpening => (known.value.max(value), Omission::Joined),
+            Element::GatesOpen | Element::GateFlow => (known.value + value, Omission::Joined),
+            _ if known.value == value => (value, Omission::Joined),
+            Element::Level if id != UPSTREAM_LEVEL => (known.value, Omission::Contradicted),
+            _ => (value, Omission::Contradicted),
         };
-        Some(())
+        known.value = kept;
+        self.omit(why, name)
     }
 
     /// The `nth` of what is no decimal number in either coding.
     pub(super) fn bytes(&mut self, id: u8, nth: usize, bytes: &[u8]) -> Option<()> {
-        let number = |bytes: &[u8]| bytes.iter().fold(0, |all, byte| all << 8 | i64::from(*byte));
-        let (element, width, thousandths) = match id {
-            HOUR_OF_RAIN => ((Element::Rain, 5), 1, 100),
-            HOUR_OF_LEVELS => ((Element::Level, 0), 2, 10),
+        match id {
+            HOUR_OF_RAIN | HOUR_OF_LEVELS => self.hour(id == HOUR_OF_LEVELS, nth, bytes),
+            _ if bytes.iter().all(|byte| *byte == 0xff) => self.omit(Omission::NotMeasured, "ZT"),
+            _ if nth > 0 && self.step_s == 0 => self.omit(Omission::StepZero, "ZT"),
             _ => {
-                let bits = Amount::from_thousandths(number(bytes.last_chunk::<2>()?) * 1_000);
-                return self.push((Element::Status, 0), self.at?, bits);
-            }
-        };
-        let mut slots: Vec<&[u8]> = bytes.chunks_exact(width).take(12).collect();
-        // Some makers fill with zeros what they have not measured yet.
-        if id == HOUR_OF_LEVELS {
-            let measured = slots.iter().rposition(|slot| *slot != [0, 0]);
-            let is_filled = |last: &usize| number(slots[*last]) > FILLED_ABOVE_CM;
-            slots.truncate(measured.filter(is_filled).map_or(12, |last| last + 1));
-        }
-        let first = self.first_of_hour(nth, slots.len())?;
-        for (step, slot) in
-            (0..).zip(slots).filter(|(_, slot)| slot.iter().any(|byte| *byte != 0xff))
-        {
-            let at = CivilTime(first.0 + step * FIVE_MINUTES_STEP_S);
-            self.push(element, at, Amount::from_thousandths(number(slot) * thousandths))?;
-            if id == HOUR_OF_LEVELS {
-                self.relative.extend(self.report.observations.pop());
+                let bits = Amount::from_thousandths(unsigned(bytes.last_chunk::<2>()?) * 1_000);
+                let status = self.observation((Element::Status, 0), self.time_of(nth)?, bits)?;
+                self.report.observations.push(status);
+                Some(())
             }
         }
-        Some(())
     }
 
-    /// The time of a group is that of its first value, but some makers give that of the last.
-    fn first_of_hour(&self, nth: usize, count: usize) -> Option<CivilTime> {
-        let at = self.at?.0 + HOUR_SECONDS * i64::try_from(nth).ok()?;
-        let is_last = match at.rem_euclid(HOUR_SECONDS) {
-            _ if self.has_even_steps => false,
-            0 => true,
-            FIVE_MINUTES_STEP_S => false,
-            _ => self.report.sent.is_some_and(|sent| at + 10 * FIVE_MINUTES_STEP_S > sent.0),
+    /// The `nth` hour of five-minute values. Such hours follow each other whatever the step is.
+    fn hour(&mut self, is_level: bool, nth: usize, bytes: &[u8]) -> Option<()> {
+        let (name, element, width, thousandths) = match is_level {
+            true => ("DRZ1", (Element::Level, 0), 2, 10),
+            false => ("DRP", (Element::Rain, 5), 1, 100),
         };
-        let before = if is_last { i64::try_from(count.saturating_sub(1)).ok()? } else { 0 };
-        Some(CivilTime(at - before * FIVE_MINUTES_STEP_S))
+        let slot = |bytes: &[u8]| bytes.iter().any(|byte| *byte != 0xff).then(|| unsigned(bytes));
+        let slots: Vec<Option<i64>> = bytes.chunks_exact(width).take(SLOTS).map(slot).collect();
+        let at = CivilTime(self.at?.0 + HOUR_SECONDS * i64::try_from(nth).ok()?);
+        let block = HourBlock { slots: &slots, is_level, at, sent: self.report.sent };
+        let (first, count) =
+            if self.has_even_steps { block.timed_by_first() } else { self.habit.timing(&block) };
+        let mut unmeasured = slots.len();
+        for (step, slot) in (0..).zip(&slots).take(count) {
+            let Some(value) = slot.map(|one| Amount::from_thousandths(one * thousandths)) else {
+                continue;
+            };
+            let new = self.observation(element, CivilTime(first.0 + step * SLOT_S), value)?;
+            match is_level {
+                true => self.report.relative.push(new),
+                false => self.report.observations.push(new),
+            }
+            unmeasured -= 1;
+        }
+        self.report.omissions.add(Omission::NotMeasured, name, unmeasured);
+        (bytes.len() == slots.len() * width).then_some(())
     }
 
     /// A message that somebody typed at the station, if it is nothing but elements and values.
@@ -205,40 +231,23 @@ impl ReportReader {
         pairs.into_iter().try_for_each(|(id, value)| self.value(id, 0, value))
     }
 
-    /// The base of relative levels is what a level of the same time differs by. Where the frame
-    /// has levels but none of the same time, the base is unknown, and they are left out.
-    fn finish(self) -> Report {
-        let Self { mut report, relative, .. } = self;
-        let levels: BTreeMap<(Address, CivilTime), Amount> = (report.observations.iter())
-            .filter(|one| one.element == Element::Level)
-            .map(|one| ((one.station, one.at), one.value))
-            .collect();
-        let mut all = Vec::new();
-        for run in relative.chunk_by(|one, next| one.station == next.station) {
-            let differs =
-                |one: &Observation| Some(*levels.get(&(one.station, one.at))? - one.value);
-            let has_levels = levels.keys().any(|(station, _)| *station == run[0].station);
-            let base = run.iter().rev().find_map(differs).or((!has_levels).then_some(Amount::ZERO));
-            let Some(base) = base.map(Amount::thousandths) else { continue };
-            let base = Amount::from_thousandths(base / ROUNDING_THOUSANDTHS * ROUNDING_THOUSANDTHS);
-            let is_new = |one: &&Observation| !levels.contains_key(&(one.station, one.at));
-            all.extend(
-                run.iter()
-                    .filter(is_new)
-                    .map(|one| Observation { value: one.value + base, ..*one }),
-            );
-        }
+    fn finish(mut self) -> Report {
         let is_coded =
-            |one: &Observation| one.element == Element::GateOpening && is_gate_code(one.value);
-        all.extend(report.observations.into_iter().filter(|one| !is_coded(one)));
-        report.observations = all;
-        report
+            |one: &mut Observation| one.element == Element::GateOpening && is_gate_code(one.value);
+        let coded = self.report.observations.extract_if(.., is_coded).count();
+        self.report.omissions.add(Omission::GateCode, "GH", coded);
+        self.report
     }
 }
 
 impl Report {
-    /// `body`: that of `frame`, or of the whole message that it completes.
+    /// Reads it as the first frame of its station.
     pub fn read(frame: &Frame, body: &[u8]) -> Self {
+        Self::read_next(frame, body, &mut HourHabit::default())
+    }
+
+    /// `body`: that of `frame`, or of the whole message that it completes.
+    pub fn read_next(frame: &Frame, body: &[u8], habit: &mut HourHabit) -> Self {
         let split = body.split_at_checked(8 * frame.coding.width());
         let Some((opening, rest)) =
             split.and_then(|(opening, rest)| Some((frame.coding.read(opening)?, rest)))
@@ -251,7 +260,7 @@ impl Report {
         let has_even_steps = frame.function == Function::EVEN_STEPS;
         let mut reader = ReportReader {
             report,
-            relative: Vec::new(),
+            habit: *habit,
             station: frame.station,
             class: 0,
             at: None,
@@ -259,10 +268,13 @@ impl Report {
             step_s: 0,
         };
         let read = match frame.coding {
-            _ if frame.function == Function::PICTURE => Some(()),
+            _ if frame.function == Function::PICTURE => {
+                reader.omit(Omission::UnknownElement, "PIC")
+            }
             Coding::Binary => binary::read(&mut reader, rest),
             Coding::Ascii => ascii::read(&mut reader, rest),
         };
+        *habit = reader.habit;
         Self { is_whole: read.is_some(), ..reader.finish() }
     }
 }

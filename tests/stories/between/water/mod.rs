@@ -3,6 +3,8 @@
 
 mod alarms;
 mod disaster;
+mod bureau;
+mod hourly;
 mod messages;
 mod night;
 mod orders;

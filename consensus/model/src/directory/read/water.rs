@@ -64,7 +64,8 @@ pub(super) fn station(read: &mut Reader, fields: &Fields<'_>, stand_in: &str) ->
     let named = ["id", "name", "name_en", "site", "also_at", "kind", "code", "dial", "cameras"];
     let measured = ["datum", "level_offset", "jump", "utc_offset", "limit", "curve"];
     let timed = ["stale_after_s", "silent_after_s", "clear_after_s", "readings_to_alarm"];
-    read.only(fields, &[named.as_slice(), &measured, &timed].concat());
+    let framed = ["level_base", "set_clock"];
+    read.only(fields, &[named.as_slice(), &measured, &timed, &framed].concat());
     let (id, usual) = (read.name::<StationId>(fields, "id", stand_in), Station::default());
     let station = Station {
         name: read.text(fields, "name"),
@@ -74,6 +75,8 @@ pub(super) fn station(read: &mut Reader, fields: &Fields<'_>, stand_in: &str) ->
         kind: read.word_or(fields, "kind", usual.kind),
         datum: read.maybe_text(fields, "datum"),
         level_offset: read.maybe_amount(fields, "level_offset").unwrap_or(usual.level_offset),
+        level_base: read.maybe_amount(fields, "level_base"),
+        set_clock: read.flag(fields, "set_clock"),
         code: short_text(read, fields, "code"),
         dial: short_text(read, fields, "dial"),
         stale_after_s: read.number_or(fields, "stale_after_s", usual.stale_after_s),
