@@ -127,7 +127,7 @@ const FAULTS: [Fault; 47] = [
                 Some("不允许读取 ST_PPTN_R；请授权 / ST_PPTN_R is refused; grant it".into())
         },
         Warning,
-        Code::HydrologicalDatabase,
+        HydrologicalDatabase,
         "ST_PPTN_R",
     ),
     (|it| it.silent = vec![silent("rc1")], Warning, NodeSilent, "rc1"),
