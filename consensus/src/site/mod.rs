@@ -42,13 +42,13 @@ pub use inbox::InboxFull;
 pub use journal::{Journal, JournalError, Reader, Writer};
 pub(crate) use journal::{begins_anew, epoch_range, leap_epochs, own_range, readable};
 pub use outbox::{Delivery, Order, Outbox};
-pub use restore::{Newest, journals_on, lay, lay_rows};
 pub use records::{
     EarlierError, EarlierReply, EarlierRequest, Keeper, OpenTest, RecordError, RecordTable,
     UndeliveredFact, open_test,
 };
 pub use replacement::Replacement;
 pub(crate) use replacement::SURVIVOR_ROW;
+pub use restore::{Newest, journals_on, lay, lay_rows};
 pub use resumed_calls::ResumedCalls;
 pub use search::{
     Describe, FactIndex, FactMatches, FactPlace, FactQuery, Term, folded, text_terms, word_terms,

@@ -104,6 +104,13 @@ pub(super) fn check(
             )));
         }
         for reading in readings {
+            if !node.water.can_keep(reading.element) {
+                let element = reading.element;
+                return Err(Problem::not_upgraded(format!(
+                    "{element} 须在升级完成后才能保存；请执行 weir upgrade finish / {element} is kept only \
+                     once the upgrade is finished; run weir upgrade finish"
+                )));
+            }
             let forecast_ms = u64::from(FORECAST_DAYS_MAX) * 86_400_000;
             let ahead_max_ms =
                 if reading.element.is_forecast() { forecast_ms } else { AHEAD_MAX_MS };

@@ -3,7 +3,7 @@
 mod clocks;
 mod database_rows;
 mod frames;
-mod office_tables;
 mod hours;
+mod office_tables;
 mod omissions;
 mod tables;

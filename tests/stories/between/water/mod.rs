@@ -2,8 +2,8 @@
 //! another site shows are the judges.
 
 mod alarms;
-mod disaster;
 mod bureau;
+mod disaster;
 mod hourly;
 mod messages;
 mod night;
