@@ -12,7 +12,7 @@ use weir_model::intent::{AlarmAction, AlarmResponse};
 use crate::alarm::{Alarm, AlarmStage, Escalation, RaisedAlarm};
 
 /// After so long of calls that nobody took, rounds keep the pause below, to spare the site's lines.
-const FAST_ROUNDS_MS: u64 = 3_600_000;
+const FAST_ROUNDS_MAX_MS: u64 = 3_600_000;
 const SLOW_ROUND_INTERVAL_MS: u64 = 600_000;
 /// Time to hang up before the alarms that a call did not read out are rung for.
 const HANG_UP_DELAY_MS: u64 = 2_000;
@@ -212,7 +212,7 @@ impl<'a> Escalator<'a> {
         if let Some(next) = stage.checked_add(1).filter(|next| usize::from(*next) < stages) {
             return Some((next, is_over || waited_ms >= next_after_ms));
         }
-        let pause_ms = match self.now.since(first.1.at) < FAST_ROUNDS_MS {
+        let pause_ms = match self.now.since(first.1.at) < FAST_ROUNDS_MAX_MS {
             true => next_after_ms,
             false => next_after_ms.max(SLOW_ROUND_INTERVAL_MS),
         };

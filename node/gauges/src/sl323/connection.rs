@@ -54,8 +54,9 @@ pub enum DatabaseError {
     )]
     Refused(String),
     #[error(
-        "水情数据库不允许读取 {tables}，其中的数据未入库；请为该账号授予 SELECT 权限 / the hydrological database does \
-         not let {tables} be read, so their values are missing; grant the login SELECT on them: {why}"
+        "水情数据库不允许读取 {tables}，其中的数据未入库；请为该账号授予 SELECT 权限 / the hydrological database \
+         does not let {tables} be read, so their values are missing; grant the login SELECT on \
+         them: {why}"
     )]
     TablesRefused { tables: String, why: String },
     #[error(

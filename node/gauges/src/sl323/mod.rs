@@ -22,7 +22,7 @@ const BEIJING_OFFSET_SECONDS: i64 = 8 * 3_600;
 /// Of one query.
 const ROWS_MAX: usize = 100_000;
 /// Rain is read from so much earlier, for the row at which the first span ends.
-const RAIN_MARGIN_MS: u64 = 3_660_000;
+const RAIN_GAP_MAX_MS: u64 = 3_660_000;
 const RAIN_TABLE: &str = "ST_PPTN_R";
 const FORECAST_AHEAD_MAX_MS: u64 = 10 * 86_400_000;
 
@@ -271,7 +271,7 @@ impl Database {
         {
             let times = match table.time {
                 "TM" if table.name == RAIN_TABLE => {
-                    [WallMs(from.0.saturating_sub(RAIN_MARGIN_MS)), until]
+                    [WallMs(from.0.saturating_sub(RAIN_GAP_MAX_MS)), until]
                 }
                 "TM" => [from, until],
                 _ => [until, until.plus_ms(FORECAST_AHEAD_MAX_MS)],

@@ -9,7 +9,7 @@ use weir_model::id::WallMs;
 
 /// Older rows that go from the beginning of a table were cleared out, and were not wrong.
 const CLEARED_OUT_AGE_MIN_MS: u64 = 86_400_000;
-const KEPT_MS: u64 = 4 * 86_400_000;
+const SEEN_AGE_MAX_MS: u64 = 4 * 86_400_000;
 
 type Slot = (Element, WallMs, u16);
 
@@ -82,7 +82,9 @@ impl SeenRows {
 
     pub fn note(&mut self, rows: StationRows) {
         let seen = self.slots.get_or_insert_default();
-        seen.retain(|(_, at, _)| !rows.times.contains(at) && rows.times.end().since(*at) < KEPT_MS);
+        seen.retain(|(_, at, _)| {
+            !rows.times.contains(at) && rows.times.end().since(*at) < SEEN_AGE_MAX_MS
+        });
         seen.extend(rows.slots);
         seen.sort_unstable();
     }

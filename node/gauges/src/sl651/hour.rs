@@ -5,8 +5,8 @@
 use crate::civil_time::CivilTime;
 
 pub(super) const SLOTS: usize = 12;
-pub(super) const SLOT_S: i64 = 300;
-const HOUR_S: i64 = 3_600;
+pub(super) const SLOT_STEP_S: i64 = 300;
+const HOUR_SECONDS: i64 = 3_600;
 /// How long before its time a station may measure a value.
 const EARLY_MAX_S: i64 = 120;
 /// A report that is sent later after its first value was saved up over an outage.
@@ -45,7 +45,7 @@ pub(super) struct HourBlock<'a> {
 pub(super) type HourTiming = (CivilTime, usize);
 
 fn steps_s(count: usize) -> i64 {
-    SLOT_S * i64::try_from(count).unwrap_or(0)
+    SLOT_STEP_S * i64::try_from(count).unwrap_or(0)
 }
 
 impl HourBlock<'_> {
@@ -81,19 +81,19 @@ impl HourHabit {
     }
 
     fn is_timed_by_first(&mut self, block: &HourBlock<'_>) -> bool {
-        let (at, into_hour_s) = (block.at.0, block.at.0.rem_euclid(HOUR_S));
+        let (at, into_hour_s) = (block.at.0, block.at.0.rem_euclid(HOUR_SECONDS));
         let age_s = block.sent.map_or(i64::MAX, |sent| sent.0 - at);
-        let has_passed = |count| steps_s(count) - SLOT_S - EARLY_MAX_S <= age_s;
+        let has_passed = |count| steps_s(count) - SLOT_STEP_S - EARLY_MAX_S <= age_s;
         if !has_passed(block.used()) {
             self.timed_by = TimedBy::Last;
             return false;
         }
-        if into_hour_s == SLOT_S {
+        if into_hour_s == SLOT_STEP_S {
             return !self.is_rolling || has_passed(SLOTS);
         }
         if !has_passed(SLOTS) {
             return match self.timed_by {
-                _ if age_s < SLOT_S => {
+                _ if age_s < SLOT_STEP_S => {
                     self.timed_by = TimedBy::Last;
                     false
                 }
@@ -113,11 +113,11 @@ impl HourHabit {
 
     fn by_last(&mut self, block: &HourBlock<'_>) -> HourTiming {
         let (at, used) = (block.at.0, block.used());
-        let into_hour_s = at.rem_euclid(HOUR_S);
-        let last_slot = at - at.rem_euclid(SLOT_S);
-        let ending = |count: usize| (CivilTime(last_slot + SLOT_S - steps_s(count)), count);
+        let into_hour_s = at.rem_euclid(HOUR_SECONDS);
+        let last_slot = at - at.rem_euclid(SLOT_STEP_S);
+        let ending = |count: usize| (CivilTime(last_slot + SLOT_STEP_S - steps_s(count)), count);
         // The slots of the hour that has begun, with the one that is under way.
-        let begun = usize::try_from((into_hour_s + SLOT_S - 1) / SLOT_S).unwrap_or(SLOTS);
+        let begun = usize::try_from((into_hour_s + SLOT_STEP_S - 1) / SLOT_STEP_S).unwrap_or(SLOTS);
         if into_hour_s == 0 {
             return (ending(block.slots.len()).0, block.measured());
         }
@@ -129,7 +129,7 @@ impl HourHabit {
             _ if self.is_rolling => ending(block.slots.len()),
             // Some count the value of the full hour as the first.
             _ if used > begun => ending(used),
-            _ => (CivilTime(at - into_hour_s + SLOT_S), begun),
+            _ => (CivilTime(at - into_hour_s + SLOT_STEP_S), begun),
         }
     }
 }

@@ -3,7 +3,7 @@
 
 use weir_model::directory::{Amount, Element};
 
-use super::hour::{HourBlock, HourHabit, SLOT_S, SLOTS};
+use super::hour::{HourBlock, HourHabit, SLOT_STEP_S, SLOTS};
 use super::{Address, Coding, Frame, Function, Omission, Omissions, ascii, binary};
 use crate::civil_time::CivilTime;
 use crate::conventions::{gate_opening, is_end_of_day, is_gate_code};
@@ -207,7 +207,7 @@ impl ReportReader {
             let Some(value) = slot.map(|one| Amount::from_thousandths(one * thousandths)) else {
                 continue;
             };
-            let new = self.observation(element, CivilTime(first.0 + step * SLOT_S), value)?;
+            let new = self.observation(element, CivilTime(first.0 + step * SLOT_STEP_S), value)?;
             match is_level {
                 true => self.report.relative.push(new),
                 false => self.report.observations.push(new),

@@ -114,9 +114,13 @@ async fn twenty_gauges_are_one_plan_and_one_call_that_goes_up_the_ranks() -> Res
     let by_leader = |shown: &Value| {
         let is_done =
             |one: &&Value| one["acknowledged"]["who"] == "r3.a" && one["started_plan"] == true;
-        alarms(shown).iter().filter(is_done).count() == GAUGES
+        alarms(shown).iter().filter(is_done).count()
     };
-    let shown = basin.until(&HQ, &["alarm", "list"], by_leader).await?;
+    let mut shown = Value::Null;
+    for call in 1..=CALLS {
+        let is_taken = |shown: &Value| by_leader(shown) >= call * GAUGES / CALLS;
+        shown = basin.until(&HQ, &["alarm", "list"], is_taken).await?;
+    }
     let flood = text(&shown["alarms"][0]["flood"])?;
     ensure!(alarms(&shown).iter().all(|one| one["flood"] == flood), "{shown}");
     people.over("5111", PATIENCE).await?;
