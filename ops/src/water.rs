@@ -1,6 +1,6 @@
 //! Stations, their readings, and what is ordered about them, as Prometheus sees them.
 
-use prometheus::Registry;
+use prometheus::{IntGaugeVec, Opts, Registry};
 
 use crate::media::{Counted, by_word, gauge};
 
@@ -9,6 +9,8 @@ pub struct WaterMetrics {
     /// Those whose readings this node keeps.
     pub stations: u64,
     pub stations_stale: u64,
+    /// Those that this site has raised and that are not cleared, by kind.
+    pub alarms: Vec<Counted>,
     /// By what became of them.
     pub frames: Vec<Counted>,
     /// By whether they are good.
@@ -29,6 +31,12 @@ pub(crate) fn water(registry: &Registry, reading: &WaterMetrics) -> prometheus::
     gauge(registry, "weir_stations", "Stations whose readings this node keeps.", reading.stations)?;
     let help = "Those of them without a fresh reading.";
     gauge(registry, "weir_stations_stale", help, reading.stations_stale)?;
+    let help = "Alarms about stations that this site has raised and that are not cleared.";
+    let alarms = IntGaugeVec::new(Opts::new("weir_station_alarms", help), &["kind"])?;
+    for (kind, count) in &reading.alarms {
+        alarms.with_label_values(&[kind]).set(i64::try_from(*count).unwrap_or(i64::MAX));
+    }
+    registry.register(Box::new(alarms))?;
     let help = "SL 651 frames, by what became of them.";
     by_word(registry, "weir_station_frames_total", help, "fate", &reading.frames)?;
     let help = "New readings that came in at this node.";

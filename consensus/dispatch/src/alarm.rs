@@ -29,6 +29,19 @@ pub struct AlarmCause {
     pub is_stale: bool,
     /// The sites that are sent all its facts.
     pub told: Vec<SiteId>,
+    /// For an alarm without a colour, that of the limit which may have been passed. Format level 3.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub at_stake: Option<Level>,
+    /// Its readings came late, so it rings also after it has cleared. Format level 3.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_late: bool,
+}
+
+impl AlarmCause {
+    /// What decides who is told of it, and in which order.
+    pub fn gravity(&self) -> Option<Level> {
+        self.level.or(self.at_stake)
+    }
 }
 
 /// What was ordered for an alarm without a person.
@@ -74,6 +87,7 @@ pub struct Escalation {
     pub site: SiteId,
     pub stage: AlarmStage,
     pub run: Option<ActivationId>,
+    pub node: NodeId,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -123,6 +137,11 @@ impl Alarm {
         self.raised.as_ref().filter(|_| self.cleared().is_none())
     }
 
+    /// What raised it, while people are rung for it unless one has acknowledged.
+    pub fn calling(&self) -> Option<&RaisedAlarm> {
+        self.raised.as_ref().filter(|one| one.cause.is_late || self.cleared().is_none())
+    }
+
     /// The sites that are sent what is written about it.
     pub fn told(&self) -> Vec<SiteId> {
         let sites = self.raised.iter().flat_map(|one| one.cause.told.iter().chain([&one.site]));
@@ -156,7 +175,15 @@ impl RecordState for Alarm {
             }
             AlarmEvent::Cleared => self.cleared.push((site, at)),
             AlarmEvent::Escalated { stage, run } => {
-                self.escalations.insert(Escalation { at, site, stage, run });
+                // What a node wrote before its clock was set back came first all the same.
+                let later = self.escalations.iter().rev().take_while(|one| one.at > at);
+                let own = later.filter(|one| one.node == node && one.site == site);
+                for one in own.cloned().collect::<Vec<_>>() {
+                    self.escalations.remove(&one);
+                    self.escalations
+                        .insert(Escalation { at: WallMs(at.0.saturating_sub(1)), ..one });
+                }
+                self.escalations.insert(Escalation { at, site, stage, run, node });
             }
             AlarmEvent::Shelved { until } => {
                 let reason = texts.into_iter().next().unwrap_or_default();

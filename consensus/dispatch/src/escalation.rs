@@ -18,6 +18,8 @@ const SLOW_ROUND_INTERVAL_MS: u64 = 600_000;
 const HANG_UP_DELAY_MS: u64 = 2_000;
 /// A call that is dated further ahead was made before the clock was set back.
 const CALL_AHEAD_MAX_MS: u64 = 60_000;
+/// Until the next call is on record, each such call passes for the last one when its time comes.
+const SET_BACK_ROUND_INTERVAL_MS: u64 = 30_000;
 /// An older alarm starts no plan and no conference.
 const RESPONSE_AGE_MAX_MS: u64 = 300_000;
 /// Where no duty schedule says.
@@ -67,7 +69,7 @@ pub fn floods(alarms: &[OpenAlarm]) -> Vec<(RecordId, RecordId)> {
 }
 
 fn level_of(raised: &RaisedAlarm) -> Level {
-    raised.cause.level.unwrap_or(Level::Blue)
+    raised.cause.gravity().unwrap_or(Level::Blue)
 }
 
 fn spoken_words(raised: &RaisedAlarm) -> String {
@@ -84,13 +86,18 @@ impl<'a> Escalator<'a> {
         self.directory.escalation_policy(self.site).unwrap_or_default()
     }
 
-    /// Those that last and are not shelved, the gravest first.
+    /// Those that last or came late, and are not shelved, the gravest first.
     fn active(&self) -> Vec<(RecordId, &'a Alarm, &'a RaisedAlarm)> {
         let shown = self.alarms.iter().filter(|(_, alarm)| alarm.shelved(self.now).is_none());
         let mut all: Vec<_> =
-            shown.filter_map(|(id, one)| Some((*id, one, one.active()?))).collect();
+            shown.filter_map(|(id, one)| Some((*id, one, one.calling()?))).collect();
         all.sort_by_key(|(id, _, one)| {
-            (Reverse(one.cause.level), one.cause.station.is_none(), one.at, *id)
+            (
+                Reverse((one.cause.gravity(), one.cause.level)),
+                one.cause.station.is_none(),
+                one.at,
+                *id,
+            )
         });
         all
     }
@@ -112,7 +119,8 @@ impl<'a> Escalator<'a> {
         self.active().into_iter().filter_map(move |(id, alarm, raised)| {
             let is_new = self.now.since(raised.at) < RESPONSE_AGE_MAX_MS && !raised.cause.is_stale;
             let is_due = is_new && raised.site == *self.site && !alarm.has_had(stage);
-            Some((id, raised, raised.cause.level.filter(|_| is_due)?))
+            let lasts = alarm.cleared().is_none();
+            Some((id, raised, raised.cause.level.filter(|_| is_due && lasts)?))
         })
     }
 
@@ -212,7 +220,11 @@ impl<'a> Escalator<'a> {
         if let Some(next) = stage.checked_add(1).filter(|next| usize::from(*next) < stages) {
             return Some((next, is_over || waited_ms >= next_after_ms));
         }
+        let is_ahead = |one: &Escalation| one.at.since(self.now) > CALL_AHEAD_MAX_MS;
+        let was_set_back =
+            alarm.escalations.iter().any(|one| one.site == *self.site && is_ahead(one));
         let pause_ms = match self.now.since(first.1.at) < FAST_ROUNDS_MAX_MS {
+            _ if was_set_back => next_after_ms.min(SET_BACK_ROUND_INTERVAL_MS),
             true => next_after_ms,
             false => next_after_ms.max(SLOW_ROUND_INTERVAL_MS),
         };

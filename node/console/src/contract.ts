@@ -454,6 +454,8 @@ export interface Alarm {
   acknowledged: (Actor & { at_ms: number }) | null;
   cleared_ms: number | null;
   level: AlarmLevel | null;
+  /** For an alarm without a level, that of the limit which may have been passed. */
+  at_stake?: AlarmLevel | null;
   station: string | null;
   /** The gate order that it is about. */
   order: string | null;

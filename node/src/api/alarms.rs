@@ -11,6 +11,7 @@ use tokio::sync::Mutex;
 use weir_consensus::site::RecordError;
 use weir_dispatch::alarm::{Alarm, AlarmCause, AlarmEvent, AlarmStage};
 use weir_dispatch::escalation::floods;
+use weir_dispatch::water::UNVERIFIED_KINDS;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::{Directory, Level};
 use weir_model::id::{CameraId, PersonId, PlanId, RecordId, StationId, WallMs};
@@ -72,6 +73,10 @@ pub(crate) struct AlarmAnswer {
 #[serde(default)]
 pub(crate) struct AlarmDetails {
     pub(crate) level: Option<Level>,
+    /// A person has to find out whether it is true (待核实).
+    pub(crate) unverified: bool,
+    /// For an alarm without a colour, that of the limit which may have been passed.
+    pub(crate) at_stake: Option<Level>,
     pub(crate) station: Option<StationId>,
     /// The gate order that it is about.
     pub(crate) order: Option<RecordId>,
@@ -145,6 +150,8 @@ fn answer(directory: &Directory, id: RecordId, alarm: &Alarm) -> Option<AlarmAns
                 .filter(|(kind, _)| *kind == crate::messages::courier::NOT_SENT)
                 .map(|(_, id)| id.into()),
             level: cause.level,
+            unverified: UNVERIFIED_KINDS.contains(&raised.kind.as_str()),
+            at_stake: cause.at_stake,
             station: cause.station.clone(),
             plan: cause.plan.clone(),
             started_plan: began(|stage| stage == AlarmStage::Plan),

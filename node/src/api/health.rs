@@ -191,7 +191,12 @@ fn water(node: &Node) -> WaterMetrics {
         let newest = state.statuses.get(*id).and_then(|status| status.newest);
         newest.is_none_or(|at| now.since(at) > u64::from(station.stale_after_s) * 1_000)
     });
+    let open = node.records.alarms();
+    let active = open.iter().filter_map(|(_, alarm)| alarm.active());
+    let active = active.filter(|one| one.site == node.config.site);
+    let count = |kind| (kind, active.clone().filter(|one| one.kind == kind).count() as u64);
     WaterMetrics {
+        alarms: weir_dispatch::water::STATION_ALARM_KINDS.map(count).into(),
         stations: held.len() as u64,
         stations_stale: stale.count() as u64,
         command: *node.records.command.borrow(),

@@ -46,6 +46,9 @@ pub(crate) struct SentReading {
     pub(crate) at_ms: Option<u64>,
     #[serde(default)]
     pub(crate) span_min: u16,
+    /// What a level is measured from. `None`: the same as its station's levels.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) datum: Option<String>,
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -173,14 +176,16 @@ pub(crate) async fn add(
     let source = if is_typed { ReadingSource::Typed } else { ReadingSource::Http };
     // So that a request that is sent again is the same reading.
     let (minute, mut all) = (clock_and_random::wall().0 / 60_000 * 60_000, ByStation::new());
-    for SentReading { station, element, value, at_ms, span_min } in request.readings {
+    for SentReading { station, element, value, at_ms, span_min, datum } in request.readings {
         let value = match value {
             SentValue::Number(number) => Amount::from_f64(number),
             SentValue::Text(text) => amount(&text)?,
         };
         let reading = Reading::new(element, WallMs(at_ms.unwrap_or(minute)), value, source);
         let span_min = if element == Element::Rain { span_min } else { 0 };
-        all.entry(known(&node, &station)?.0).or_default().push(Reading { span_min, ..reading });
+        let (id, station) = known(&node, &station)?;
+        let mark = super::stations::datum_mark(&node, &station, &reading, datum.as_deref())?;
+        all.entry(id).or_default().push(Reading { span_min, mark, ..reading });
     }
     check(&node, who.as_ref(), &mut all)?;
     for (id, readings) in all.iter().filter(|_| is_typed) {

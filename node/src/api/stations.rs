@@ -13,8 +13,9 @@ use weir_dispatch::water::{
 };
 use weir_model::directory::{
     Amount, Directory, Element, Keyword, Level, Measure, Station, StationKind, Threshold,
-    ThresholdKind,
+    ThresholdKind, same_datum,
 };
+use weir_model::format::THIRD_LEVEL;
 use weir_model::id::{CameraId, PersonId, PlanId, SiteId, StationId, WallMs};
 
 use super::Problem;
@@ -210,6 +211,28 @@ pub(super) fn may_write(
         .unwrap_or(Ok(()))
 }
 
+/// A person can convert a level of another datum. A program cannot, so its level is kept and marked.
+pub(super) fn datum_mark(
+    node: &Node,
+    station: &Station,
+    reading: &Reading,
+    named: Option<&str>,
+) -> Result<Mark, Problem> {
+    let named = named.map(str::trim).filter(|one| !one.is_empty() && reading.element.is_level());
+    let Some((named, own)) = named.zip(station.datum()).filter(|(one, own)| !same_datum(one, own))
+    else {
+        return Ok(Mark::Good);
+    };
+    if reading.source != ReadingSource::Typed && node.water.format_level() >= THIRD_LEVEL {
+        return Ok(Mark::Datum);
+    }
+    let named: String = named.chars().take(24).collect();
+    Err(conflict(format!(
+        "该水位的基面是 {named}，测站的基面是 {own}；请换算后再录入 / the level is measured from {named}, and the \
+         station's from {own}; convert it first"
+    )))
+}
+
 struct StationViewer<'a> {
     node: &'a Node,
     directory: Arc<Directory>,
@@ -244,7 +267,7 @@ impl<'a> StationViewer<'a> {
             name_en: station.name_en.clone(),
             site: station.site.clone(),
             kind: station.kind,
-            datum: station.datum.clone().unwrap_or_default(),
+            datum: station.datum().unwrap_or_default().to_owned(),
             is_held,
             stale_after_s: station.stale_after_s,
             latest: answers(&status.latest),

@@ -194,7 +194,7 @@ impl MessageAnnouncer {
             && !self.messages.records.recovery().is_earlier(since)
             && is_announced(raised)
             && alarm.shelved(now).is_none()
-            && (!is_cleared || raised.cause.level.is_some())
+            && (alarm.calling().is_some() || raised.cause.level.is_some())
             && !self.sources.contains_key(&source(raised));
         (is_due && self.is_recent(since)).then_some(FreshAlarm {
             id: *id,
@@ -215,7 +215,8 @@ impl MessageAnnouncer {
             return Ok(());
         }
         fresh.sort_by_key(|one| {
-            (Reverse(one.raised.cause.level), one.is_cleared, Reverse(one.since), one.id)
+            let gravity = (one.raised.cause.gravity(), one.raised.cause.level);
+            (Reverse(gravity), one.is_cleared, Reverse(one.since), one.id)
         });
         let (mut sources, mut repeats) = (BTreeSet::new(), Vec::new());
         repeats.extend(
@@ -239,7 +240,7 @@ impl MessageAnnouncer {
         for (nth, FreshAlarm { raised, .. }) in fresh.iter().enumerate() {
             let sites = [raised.cause.home.clone().unwrap_or_else(|| own.clone())];
             let wants =
-                |one: &Recipient| one.wants(MessageTopic::Alarm, &sites, raised.cause.level);
+                |one: &Recipient| one.wants(MessageTopic::Alarm, &sites, raised.cause.gravity());
             for addressee in self.subscribers(directory, wants) {
                 wanted.entry(addressee).or_default().push(nth);
             }

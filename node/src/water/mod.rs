@@ -30,14 +30,13 @@ use weir_model::id::{StationId, WallMs};
 
 pub(crate) use database::DatabaseStatus;
 pub(crate) use monitor::StationStatus;
+pub(crate) use weir_dispatch::water::AHEAD_MAX_MS;
 
 use crate::clock_and_random;
 use crate::config::gauges::GaugesConfig;
 use crate::records::Records;
 use crate::telephony::sites::Sites;
 
-/// A reading from further ahead has a wrong time.
-pub(crate) const AHEAD_MAX_MS: u64 = 600_000;
 pub(crate) const FORECAST_DAYS_MAX: u16 = 10;
 
 pub(crate) type StationBook = BTreeMap<StationId, Station>;
@@ -145,6 +144,10 @@ impl Water {
         state.book.1.clone()
     }
 
+    pub(crate) fn format_level(&self) -> u8 {
+        self.sites.agreed.borrow().state.level()
+    }
+
     fn receives(&self, station: &Station) -> bool {
         station.sites().any(|site| *site == self.sites.own)
     }
@@ -156,14 +159,23 @@ impl Water {
 
     /// Whether every node of the cluster can read this element.
     pub(crate) fn can_keep(&self, element: Element) -> bool {
-        !element.is_third_level() || self.sites.agreed.borrow().state.level() >= THIRD_LEVEL
+        !element.is_third_level() || self.format_level() >= THIRD_LEVEL
     }
 
     /// The last two days and more on which it has readings, and what is forecast.
-    pub(crate) async fn recent(&self, id: &StationId, now: WallMs) -> io::Result<Series> {
+    async fn stored(&self, id: &StationId, now: WallMs) -> io::Result<Series> {
         let today = Day::of(now);
         let last = self.store.last_day(id, today).await?.unwrap_or(today);
         self.store.series(id, last.plus(-2)..=today.plus(FORECAST_DAYS_MAX.into())).await
+    }
+
+    /// The readings of the last days as people are shown them.
+    pub(crate) async fn recent(&self, id: &StationId, now: WallMs) -> io::Result<Series> {
+        let stored = self.stored(id, now).await?;
+        Ok(match self.book().get(id) {
+            Some(station) => stored.as_of(station, now),
+            None => stored,
+        })
     }
 
     fn note_change(&self, id: &StationId) {

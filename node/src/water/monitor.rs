@@ -6,10 +6,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::time::{Instant, timeout};
-use weir_dispatch::alarm::{Alarm, AlarmCause};
-use weir_dispatch::water::{AlarmVerdict, Reading, Series, StationAlarm, estimate, judge, silence};
+use weir_dispatch::alarm::Alarm;
+use weir_dispatch::water::{
+    ActiveAlarms, AlarmVerdict, Reading, Series, StationAlarm, StationWatch, estimate,
+};
 use weir_model::directory::{Element, Station};
-use weir_model::id::{RecordId, SiteId, StationId, WallMs};
+use weir_model::id::{SiteId, StationId, WallMs};
 
 use super::{StationBook, Water};
 use crate::clock_and_random;
@@ -44,33 +46,33 @@ impl StationStatus {
     }
 }
 
-/// The alarms that are not cleared, by station and key.
-type ActiveAlarms = BTreeMap<StationId, BTreeMap<String, Vec<RecordId>>>;
-
 struct StationMonitor {
     water: Arc<Water>,
     book: Arc<StationBook>,
-    /// The stations that this node judges, and since when.
-    judged: BTreeMap<StationId, WallMs>,
-    active: ActiveAlarms,
+    /// One for each station whose readings this node keeps.
+    watches: BTreeMap<StationId, StationWatch>,
+    /// The stations that this node judges.
+    judged: BTreeSet<StationId>,
+    active: BTreeMap<StationId, ActiveAlarms>,
 }
 
 pub(super) async fn run(water: Arc<Water>) {
-    let (book, judged, active) = Default::default();
-    let (mut monitor, mut looked) = (StationMonitor { water, book, judged, active }, None);
+    let (book, watches, judged, active) = Default::default();
+    let (mut monitor, mut looked) = (StationMonitor { water, book, watches, judged, active }, None);
     loop {
         let is_due = looked.is_none_or(|at: Instant| at.elapsed() >= LOOK_INTERVAL);
+        monitor.active = ActiveAlarms::by_station(&monitor.water.records.alarms());
         if is_due || !Arc::ptr_eq(&monitor.book, &monitor.water.book()) {
             looked = Some(Instant::now());
             monitor.follow_directory();
         }
-        monitor.read_alarms();
         let changed = std::mem::take(&mut monitor.water.state().changed);
         for id in changed {
             monitor.judge_readings(&id).await;
         }
         if is_due {
             monitor.judge_silence().await;
+            monitor.clear_removed().await;
         }
         let _quiet = timeout(LOOK_INTERVAL, monitor.water.wake.notified()).await;
     }
@@ -90,119 +92,108 @@ impl StationMonitor {
         let (serves, before) =
             (!book.is_empty() && sites.has_devices(), std::mem::take(&mut self.judged));
         let (is_new, mut changed) = (!Arc::ptr_eq(&book, &self.book), Vec::new());
+        let none = ActiveAlarms::default();
         for (id, station) in book.iter().filter(|(_, station)| water.holds(station)) {
             let judges = serves && station.sites().find(&mut is_in_reach) == Some(&sites.own);
-            if judges {
-                self.judged.insert(id.clone(), before.get(id).copied().unwrap_or(now));
+            let watch = self.watches.entry(id.clone()).or_default();
+            match judges {
+                true => self.judged.extend([id.clone()]),
+                false => watch.stand_down(),
             }
-            if (judges && !before.contains_key(id))
+            if watch.tick(station, self.active.get(id).unwrap_or(&none), now)
+                || (judges && !before.contains(id))
                 || (is_new && self.book.get(id) != Some(station))
             {
                 changed.push(id.clone());
             }
         }
+        self.watches.retain(|id, _| book.contains_key(id));
         let mut state = water.state();
         state.changed.extend(changed);
         state.statuses.retain(|id, _| book.contains_key(id));
         self.book = book;
     }
 
-    fn read_alarms(&mut self) {
-        self.active.clear();
-        for (id, alarm) in self.water.records.alarms().iter() {
-            if let Some(AlarmCause { station: Some(station), key, .. }) =
-                alarm.active().map(|one| &one.cause)
-            {
-                self.active
-                    .entry(station.clone())
-                    .or_default()
-                    .entry(key.clone())
-                    .or_default()
-                    .push(*id);
-            }
-        }
-    }
-
-    fn keys_of(&self, id: &StationId) -> BTreeSet<String> {
-        self.active.get(id).into_iter().flat_map(BTreeMap::keys).cloned().collect()
-    }
-
-    async fn judge_readings(&self, id: &StationId) {
-        let (now, Some(station)) = (clock_and_random::wall(), self.book.get(id)) else { return };
-        let series = match self.water.recent(id, now).await {
+    async fn judge_readings(&mut self, id: &StationId) {
+        let (book, now) = (self.book.clone(), clock_and_random::wall());
+        let Some(station) = book.get(id) else { return };
+        let stored = match self.water.stored(id, now).await {
             Ok(series) => series,
             Err(error) => {
                 return tracing::error!(%id, %error, "读不出测站数据，请检查磁盘 / readings cannot be read; \
                     check the disk");
             }
         };
+        let watch = self.watches.entry(id.clone()).or_default();
+        let series = watch.view(station, &stored, now);
         self.water.state().statuses.insert(id.clone(), Arc::new(StationStatus::new(&series)));
-        if self.judged.contains_key(id) {
-            for verdict in judge(station, &series, &self.keys_of(id), now) {
-                self.carry_out((id, station), verdict).await;
+        if !self.judged.contains(id) {
+            return;
+        }
+        let active = self.active.entry(id.clone()).or_default();
+        for verdict in watch.judge(station, &series, active, now) {
+            let is_done = self.carry_out((id, station), &verdict).await;
+            if let (AlarmVerdict::Raise(alarm), Some(watch)) = (&verdict, self.watches.get_mut(id))
+                && is_done
+            {
+                watch.recorded(alarm);
             }
         }
     }
 
-    /// A station's further sites may never hear it, so only its own misses it.
     async fn judge_silence(&self) {
-        let (water, now) = (&self.water, clock_and_random::wall());
-        for (id, since) in &self.judged {
-            let own = self.book.get(id).filter(|one| one.site.as_ref() == Some(&water.sites.own));
-            let (Some(station), Some(status)) = (own, water.state().statuses.get(id).cloned())
-            else {
-                continue;
-            };
-            if let Some(verdict) = silence(station, (status.newest, *since), &self.keys_of(id), now)
-            {
-                self.carry_out((id, station), verdict).await;
+        let (own, none) = (Some(&self.water.sites.own), ActiveAlarms::default());
+        for id in &self.judged {
+            let station = self.book.get(id).filter(|one| one.site.as_ref() == own);
+            let Some((station, watch)) = station.zip(self.watches.get(id)) else { continue };
+            let active = self.active.get(id).unwrap_or(&none);
+            for verdict in watch.silence(station, active, clock_and_random::wall()) {
+                self.carry_out((id, station), &verdict).await;
             }
         }
-        // No reading will ever clear the alarms of a station that was removed.
-        let removed = self.active.iter().filter(|(id, _)| !self.book.contains_key(*id));
-        for id in removed.flat_map(|(_, keys)| keys.values().flatten()) {
-            let is_ours = |(one, alarm): &(RecordId, Alarm)| {
-                one == id && alarm.active().is_some_and(|raised| raised.site == water.sites.own)
-            };
-            if water.sites.has_devices() && water.records.alarms().iter().any(is_ours) {
+    }
+
+    /// No reading will ever clear the alarms of a station that was removed.
+    async fn clear_removed(&self) {
+        let (water, alarms) = (&self.water, self.water.records.alarms());
+        for (id, alarm) in alarms.iter().filter(|_| water.sites.has_devices()) {
+            let ours = alarm.active().filter(|raised| raised.site == water.sites.own);
+            let station = ours.and_then(|raised| raised.cause.station.as_ref());
+            if station.is_some_and(|station| !self.book.contains_key(station)) {
                 water.records.clear(*id).await;
             }
         }
     }
 
-    async fn carry_out(&self, (id, station): (&StationId, &Station), verdict: AlarmVerdict) {
+    /// Returns whether an alarm that is to be raised is on record.
+    async fn carry_out(&self, station: (&StationId, &Station), verdict: &AlarmVerdict) -> bool {
         match verdict {
-            AlarmVerdict::Raise(alarm) => self.raise((id, station), alarm).await,
+            AlarmVerdict::Raise(alarm) => self.raise(station, alarm).await,
             AlarmVerdict::Clear(key) => {
-                for alarm in
-                    self.active.get(id).and_then(|keys| keys.get(&key)).into_iter().flatten()
-                {
-                    self.water.records.clear(*alarm).await;
+                let alarms: Vec<_> =
+                    self.active.get(station.0).map(|all| all.of(key).collect()).unwrap_or_default();
+                for alarm in alarms {
+                    self.water.records.clear(alarm).await;
                 }
+                true
             }
         }
     }
 
-    async fn raise(&self, (id, station): (&StationId, &Station), alarm: StationAlarm) {
-        let (records, own) = (&self.water.records, &self.water.sites.own);
-        let mut record = alarm.id(id, alarm.since);
-        // Readings that came late may join a new crossing to one whose alarm is over.
-        let cleared = records.get::<Alarm>(record).await.ok().and_then(|known| known.cleared());
-        if let Some(seen) = alarm.seen.filter(|seen| cleared.is_some_and(|at| at < *seen)) {
-            record = alarm.id(id, seen);
+    async fn raise(&self, (id, station): (&StationId, &Station), alarm: &StationAlarm) -> bool {
+        let (records, sites, mut known) = (&self.water.records, &self.water.sites, BTreeMap::new());
+        for record in alarm.forerunners(id) {
+            // A table that cannot be read must not keep an alarm from being raised.
+            known.insert(record, records.get::<Alarm>(record).await.unwrap_or_default());
         }
-        let StationAlarm { key, kind, level, plan, is_stale, text, .. } = alarm;
-        let cause = AlarmCause {
-            order: None,
-            key,
-            station: Some(id.clone()),
-            home: station.site.clone().filter(|home| home != own),
-            level,
-            plan,
-            cameras: station.cameras.clone(),
-            is_stale,
-            told: station.sites().cloned().collect(),
-        };
-        records.raise_with(record, NewAlarm { kind, text, cause }, &self.water.directory()).await;
+        let Some(record) = alarm.record(id, &known, clock_and_random::wall()) else { return true };
+        let format = self.water.format_level();
+        let (text, cause) = (alarm.text.clone(), alarm.cause((id, station), &sites.own, format));
+        let new = NewAlarm { kind: alarm.kind, text, cause };
+        let is_recorded = records.raise_with(record, new, &self.water.directory()).await;
+        if is_recorded && alarm.past.is_some() {
+            records.clear(record).await;
+        }
+        is_recorded
     }
 }

@@ -1,15 +1,9 @@
 //! Whether a new reading can be true, judged by its element and by its neighbours in time.
 
-use weir_model::directory::{Amount, Element, Measure, Station};
+use weir_model::directory::{Amount, Element, Station};
 
+use super::agreement::{is_far_above_limits, is_near};
 use super::{Mark, Reading, Series};
-
-/// A station's `jump` is for this long.
-const JUMP_PERIOD_MS: u64 = 600_000;
-/// After a longer gap no more is allowed than after so many of these periods.
-const JUMP_PERIODS_MAX: u64 = 6;
-/// Without a neighbour, a level is doubted this far above the station's highest limit.
-const ABOVE_LIMITS_MAX: Amount = Amount::from_thousandths(10_000);
 
 /// In millimetres; above the heaviest rain that was ever measured in China.
 fn rain_max(minutes: u64) -> f64 {
@@ -35,7 +29,9 @@ impl Series {
     /// A mark that it has already stays.
     pub fn mark_of(&self, station: &Station, reading: &Reading) -> Mark {
         let jumps = || match reading.element {
-            Element::Level | Element::Tailwater => self.level_jumps(station, reading),
+            Element::Level | Element::Tailwater => {
+                self.level_jumps(station, reading) && !self.bears_out(station, reading)
+            }
             Element::RainToday | Element::RainTotal => self.counter_jumps(reading),
             _ => false,
         };
@@ -50,28 +46,19 @@ impl Series {
         if station.jump == Amount::ZERO {
             return false;
         }
-        let is_near = |other: &Reading| {
-            let gap_ms = other.at.0.abs_diff(reading.at.0);
-            let gap_ms = gap_ms.clamp(JUMP_PERIOD_MS, JUMP_PERIODS_MAX * JUMP_PERIOD_MS);
-            let allowed = station.jump.to_f64() * gap_ms as f64 / JUMP_PERIOD_MS as f64;
-            (reading.value - other.value).to_f64().abs() <= allowed
-        };
+        let is_near = |other: &Reading| is_near(station, other, reading);
         let counted = || self.counted(reading.element);
         let before = counted().rfind(|one| one.at <= reading.at);
         let after = counted().find(|one| one.at > reading.at);
         if before.or(after).is_some() {
             return !before.into_iter().chain(after).any(is_near);
         }
-        let levels = station.thresholds.iter();
-        let levels =
-            levels.filter(|one| one.element().is_level() && one.measure() == Measure::Value);
-        let highest = levels.filter(|one| !one.below).map(|one| one.value).max();
         // A gauge that is stuck does not become right by outlasting its last good reading.
         let is_stuck = self
             .of(reading.element)
             .last()
             .is_some_and(|one| one.mark == Mark::Jump && is_near(one));
-        is_stuck || highest.is_some_and(|highest| reading.value > highest + ABOVE_LIMITS_MAX)
+        is_stuck || is_far_above_limits(station, reading.value)
     }
 
     /// Compared with the reading before, good or not: a counter goes on from wherever it stands.

@@ -62,6 +62,17 @@ fn without_dips(values: Vec<&Reading>) -> Vec<&Reading> {
     kept
 }
 
+/// A marked value after which the counter stands where it stood would hide the rain around it.
+fn without_spikes(values: Vec<&Reading>) -> Vec<&Reading> {
+    let mut kept: Vec<&Reading> = Vec::new();
+    for value in values {
+        let marked = kept.iter().rev().take_while(|one| !one.is_good() && one.value > value.value);
+        kept.truncate(kept.len() - marked.count());
+        kept.push(value);
+    }
+    kept
+}
+
 impl Rainfall {
     pub fn new(series: &Series) -> Self {
         let reported = series.counted(Element::Rain).map(|one| {
@@ -76,7 +87,7 @@ impl Rainfall {
         for counter in [Element::RainToday, Element::RainTotal] {
             let times = series.of(counter).chunk_by(|one, other| one.at == other.at);
             let values = times.filter_map(|all| all.iter().rfind(|one| one.mark != Mark::Clock));
-            let values = without_dips(values.collect());
+            let values = without_dips(without_spikes(values.collect()));
             spans.extend(values.windows(2).filter_map(|pair| counted_between(pair[0], pair[1])));
         }
         spans.sort();

@@ -33,7 +33,7 @@ impl ReadingSource {
     }
 }
 
-/// Only good readings are judged; the others are kept and shown.
+/// Only good readings give an alarm its colour or end one; the others are kept and shown.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Mark {
@@ -46,6 +46,8 @@ pub enum Mark {
     Clock,
     /// Its source has taken it back, or a later forecast says nothing about this time.
     Withdrawn,
+    /// A level that names another datum than its station's. Written from format level 3 on.
+    Datum,
 }
 
 impl Mark {
@@ -57,6 +59,7 @@ impl Mark {
             Self::Range => ("超出量程", "out of range"),
             Self::Clock => ("时钟有误", "wrong clock"),
             Self::Withdrawn => ("已撤回", "withdrawn"),
+            Self::Datum => ("基面不符", "other datum"),
         }
     }
 }

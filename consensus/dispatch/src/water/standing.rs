@@ -1,10 +1,13 @@
 //! Where a station stands against one of its limits. It is a function of the readings alone, so two
 //! sites that have the same readings name the same time of crossing.
 
-use weir_model::directory::{Amount, Measure, Station, Threshold};
+use weir_model::directory::{Amount, Element, Measure, Station, Threshold};
 use weir_model::id::WallMs;
 
 use super::{Rainfall, Reading, Series};
+
+/// What is compared with a limit, and the time of its reading; the newest first.
+type ComparedValues<'a> = Box<dyn Iterator<Item = (WallMs, Amount)> + 'a>;
 
 /// See the module.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -12,8 +15,8 @@ pub struct ThresholdStanding {
     /// What is compared with the limit now, and the time of its reading.
     pub current: Option<(WallMs, Amount)>,
     pub is_exceeded: bool,
-    /// The time of the newest reading that exceeds it.
-    pub last_exceeded: Option<WallMs>,
+    /// The times of the readings that exceed it since they were last clear, the newest first.
+    pub exceeded_at: Vec<WallMs>,
     /// When it was first exceeded since the readings were last clear of it, and the worst value.
     pub crossing: Option<(WallMs, Amount)>,
     /// The newest readings have been beyond the deadband for long enough.
@@ -21,7 +24,7 @@ pub struct ThresholdStanding {
 }
 
 /// Reaching a limit is exceeding it.
-fn exceeds(threshold: &Threshold, value: Amount) -> bool {
+pub(super) fn exceeds(threshold: &Threshold, value: Amount) -> bool {
     if threshold.below { value <= threshold.value } else { value >= threshold.value }
 }
 
@@ -48,25 +51,72 @@ fn rise(readings: &[&Reading], minutes: u32) -> Option<(WallMs, Amount)> {
     Some((last.at, lowest.map_or_else(shared, |lowest| last.value - lowest)))
 }
 
+/// The elements whose readings count for a limit of this one.
+pub(super) fn sources(element: Element) -> Vec<Element> {
+    match element {
+        Element::Rain => vec![Element::Rain, Element::RainToday, Element::RainTotal],
+        _ => vec![element],
+    }
+}
+
+pub(super) fn compared<'a>(threshold: &Threshold, series: &'a Series) -> ComparedValues<'a> {
+    let (counted, minutes) = (series.counted(threshold.element()), threshold.period_minutes());
+    match threshold.measure() {
+        Measure::Value => Box::new(counted.rev().map(|one| (one.at, one.value))),
+        Measure::Rise => {
+            let all: Vec<&Reading> = counted.collect();
+            Box::new((1..=all.len()).rev().filter_map(move |end| rise(&all[..end], minutes)))
+        }
+        Measure::Sum => {
+            let rain = Rainfall::new(series);
+            let times = rain.times().into_iter().rev();
+            Box::new(times.filter_map(move |at| Some((at, rain.lower_bound_within(minutes, at)?))))
+        }
+    }
+}
+
+/// Many stations report rain only while it falls. One that has sent other readings for a whole
+/// period since is dry from the period's end to the newest of them.
+fn dry_spell(station: &Station, threshold: &Threshold, series: &Series) -> Option<[WallMs; 2]> {
+    let reports = sources(Element::Rain).into_iter().map(|element| series.of(element));
+    let reports = reports.max_by_key(|all| all.last().map(|one| one.at))?;
+    let last = reports.last().filter(|_| threshold.measure() == Measure::Sum)?.at;
+    let gap_ms = reports.iter().rfind(|one| one.at < last).map_or(0, |one| last.since(one.at));
+    let overdue_ms = (2 * gap_ms).min(u64::from(station.stale_after_s) * 1_000);
+    let from = last.plus_ms(overdue_ms.max(u64::from(threshold.period_minutes()) * 60_000));
+    let until = series.newest().filter(|until| *until > from && !threshold.below)?;
+    Some([until, from])
+}
+
 impl ThresholdStanding {
     pub fn new(station: &Station, threshold: &Threshold, series: &Series, now: WallMs) -> Self {
-        let (counted, minutes) = (series.counted(threshold.element()), threshold.period_minutes());
-        match threshold.measure() {
-            _ if threshold.element().is_forecast() => {
-                Self::foreseen(threshold, counted.filter(|one| one.at >= now).collect())
+        if threshold.element().is_forecast() {
+            let ahead = series.counted(threshold.element()).filter(|one| one.at >= now);
+            return Self::foreseen(threshold, ahead.collect());
+        }
+        Self::measured(station, threshold, compared(threshold, series))
+    }
+
+    /// How it stands now, and the crossings that are over and lasted until `from` or later.
+    pub(super) fn with_past(
+        station: &Station,
+        threshold: &Threshold,
+        series: &Series,
+        (from, now): (WallMs, WallMs),
+    ) -> (Self, Vec<Self>) {
+        if threshold.element().is_forecast() {
+            return (Self::new(station, threshold, series, now), Vec::new());
+        }
+        let dry = dry_spell(station, threshold, series).into_iter().flatten();
+        let mut values = dry.map(|at| (at, Amount::ZERO)).chain(compared(threshold, series));
+        let (present, mut past) = (Self::measured(station, threshold, &mut values), Vec::new());
+        loop {
+            let earlier = Self::measured(station, threshold, &mut values);
+            if earlier.current.is_none_or(|(at, _)| at < from) {
+                return (present, past);
             }
-            Measure::Value => {
-                Self::measured(station, threshold, counted.rev().map(|one| (one.at, one.value)))
-            }
-            Measure::Rise => {
-                let all: Vec<&Reading> = counted.collect();
-                let rises = (1..=all.len()).rev().filter_map(|end| rise(&all[..end], minutes));
-                Self::measured(station, threshold, rises)
-            }
-            Measure::Sum => {
-                let rain = Rainfall::new(series);
-                let sum = |at| Some((at, rain.lower_bound_within(minutes, at)?));
-                Self::measured(station, threshold, rain.times().into_iter().rev().filter_map(sum))
+            if earlier.crossing.is_some() && earlier.exceeded_at.first() >= Some(&from) {
+                past.push(earlier);
             }
         }
     }
@@ -79,7 +129,7 @@ impl ThresholdStanding {
         Self {
             current: peak.map(|one| (one.at, one.value)),
             is_exceeded: first.is_some(),
-            last_exceeded: first.and(peak).map(|one| one.at),
+            exceeded_at: first.and(peak).map(|one| one.at).into_iter().collect(),
             crossing: first.map(|one| one.at).zip(worst),
             is_clear: worst.is_some_and(|worst| is_away(threshold, worst)),
         }
@@ -106,7 +156,7 @@ impl ThresholdStanding {
                 break;
             }
             in_a_row = if exceeds(threshold, value) { in_a_row + 1 } else { 0 };
-            standing.last_exceeded = standing.last_exceeded.or((in_a_row > 0).then_some(at));
+            standing.exceeded_at.extend((in_a_row > 0).then_some(at));
             worst = Some(worse(threshold, worst.unwrap_or(value), value));
             if in_a_row >= station.readings_to_alarm {
                 standing.crossing = Some(at).zip(worst);

@@ -1,12 +1,15 @@
 //! Readings, limits and estimates, against figures worked out by hand.
 
-use std::collections::BTreeSet;
+mod alarms;
+mod post;
+mod simulation;
 
 use proptest::prelude::*;
 use weir_model::codec::{decode, encode};
 use weir_model::directory::{Amount, Element, Station, read};
 use weir_model::id::WallMs;
 
+use self::post::{Post, Written};
 use super::*;
 
 /// 2026-07-19 20:00 in Beijing.
@@ -29,35 +32,28 @@ fn reading(element: Element, minute: u64, value: f64) -> Reading {
     Reading::new(element, at(minute), Amount::from_f64(value), ReadingSource::Station)
 }
 
-/// A station whose alarms are raised and cleared as it is told.
 struct Gauge {
-    station: Station,
-    series: Series,
-    open: BTreeSet<String>,
+    post: Post,
 }
 
 impl Gauge {
     fn new(more: &str) -> Self {
-        Self { station: station(more), series: Series::default(), open: BTreeSet::new() }
+        Self { post: Post::new(station(more)) }
     }
 
-    fn take(&mut self, mut reading: Reading) -> Mark {
-        reading.mark = self.series.mark_of(&self.station, &reading);
-        self.series.add(reading.clone());
-        reading.mark
+    fn take(&mut self, reading: Reading) -> Mark {
+        self.post.take(reading)
     }
 
     /// The minute of each crossing, and "clear".
     fn judged(&mut self, minute: u64) -> String {
-        let verdicts = judge(&self.station, &self.series, &self.open, at(minute));
-        let word = |verdict| match verdict {
-            AlarmVerdict::Raise(alarm) => {
-                self.open.insert(alarm.key);
+        let word = |written| match written {
+            Written::Raised(_, alarm) => {
                 format!("{} {}", alarm.kind, alarm.since.since(at(0)) / 60_000)
             }
-            AlarmVerdict::Clear(key) => self.open.take(&key).map(|_| "clear".into()).unwrap(),
+            Written::Cleared(_) => "clear".into(),
         };
-        verdicts.into_iter().map(word).collect::<Vec<String>>().join(", ")
+        self.post.look(true, at(minute)).into_iter().map(word).collect::<Vec<String>>().join(", ")
     }
 
     /// One value every ten minutes.
@@ -104,19 +100,26 @@ fn stale_readings_raise_an_alarm_and_never_clear_one() {
 }
 
 #[test]
-fn a_jump_raises_no_water_alarm_and_a_gauge_that_stays_there_is_reported() {
+fn a_gauge_that_is_stuck_far_above_the_limits_is_reported_and_never_believed() {
     let levels = [72.0, 122.0, 72.1, 122.0, 122.0, 122.0, 72.2];
     let seen = Gauge::new(FLOOD_LIMIT).follows(Element::Level, &levels);
-    assert_eq!(seen, [(50, "station_suspect 30".into()), (60, "clear".into())]);
+    let expected = [
+        (10, "reading_doubted 10"),
+        (20, "clear"),
+        (30, "reading_doubted 30"),
+        (50, "station_suspect 30"),
+        (60, "clear, clear"),
+    ];
+    assert_eq!(seen, expected.map(|(minute, words)| (minute, words.to_owned())));
     assert_eq!(Gauge::new(FLOOD_LIMIT).take(reading(Element::Level, 0, 122.0)), Mark::Jump);
 }
 
 #[test]
 fn a_person_who_reads_the_staff_confirms_a_sudden_rise() {
     let mut gauge = Gauge::new(FLOOD_LIMIT);
-    assert_eq!(gauge.follows(Element::Level, &[70.0, 75.0]), []);
-    gauge.series.add(Reading { source: ReadingSource::Typed, ..reading(Element::Level, 12, 75.1) });
-    assert_eq!(gauge.judged(12), "reading 12");
+    assert_eq!(gauge.follows(Element::Level, &[70.0, 75.0]), [(10, "reading_doubted 10".into())]);
+    gauge.take(Reading { source: ReadingSource::Typed, ..reading(Element::Level, 12, 75.1) });
+    assert_eq!(gauge.judged(12), "reading 10, clear");
     assert_eq!(gauge.take(reading(Element::Level, 20, 75.4)), Mark::Good);
 }
 

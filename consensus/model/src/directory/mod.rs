@@ -15,6 +15,7 @@ mod change;
 mod check;
 mod check_steps;
 mod conference;
+mod datum;
 mod dial;
 mod dial_up;
 mod doubt;
@@ -88,6 +89,7 @@ pub use conference::{
     ATTENDEES_MAX, Attendee, CONFERENCE_JOIN_TIMEOUT_S, ConferenceOpen, ROSTERS_PER_CONFERENCE_MAX,
     is_room,
 };
+pub use datum::same_datum;
 pub use dial::Dialled;
 pub use dial_up::DialUp;
 pub use doubt::Doubt;

@@ -6,6 +6,7 @@ use time::OffsetDateTime;
 use super::amount::Amount;
 use super::calendar::text::utc_offset;
 use super::calendar::{CHINA, check_utc_offset};
+use super::datum::same_datum;
 use super::fault::{Findings, fault};
 use super::keyword::words;
 use super::record::Directory;
@@ -46,7 +47,7 @@ pub struct Station {
     /// Further sites that it reports to. Of all, the first in reach judges its limits.
     pub also_at: Vec<SiteId>,
     pub kind: StationKind,
-    /// What its levels are measured from, for people.
+    /// What its levels are measured from.
     pub datum: Option<String>,
     /// Added to the levels in its own frames.
     pub level_offset: Amount,
@@ -119,6 +120,13 @@ impl Station {
         self.code.as_deref().or(short).unwrap_or(id)
     }
 
+    /// What its levels are measured from: its own datum, or else the one that its limits name.
+    pub fn datum(&self) -> Option<&str> {
+        self.datum
+            .as_deref()
+            .or_else(|| self.thresholds.iter().find_map(|one| one.datum.as_deref()))
+    }
+
     /// How far its clock is ahead of UTC.
     pub fn utc_offset_seconds(&self) -> i64 {
         utc_offset(&self.utc_offset).map_or(0, |offset| offset.whole_seconds().into())
@@ -147,6 +155,33 @@ impl Station {
                 "list them from the lowest level up",
             );
             found.add(format!("curve.{at}"), fault);
+        }
+    }
+
+    fn check_datums(&self, found: &mut Findings<'_>) {
+        for (at, one) in self.thresholds.iter().enumerate().take(THRESHOLDS_MAX) {
+            let Some((named, own)) = one.datum.as_deref().zip(self.datum()) else { continue };
+            let path = format!("limit.{at}.datum");
+            found.label(&path, named);
+            if !one.element().is_level() {
+                let fault = fault!(
+                    BadValue,
+                    "只有水位才有基面",
+                    "only levels have a datum",
+                    "删去此项",
+                    "remove it",
+                );
+                found.add(path, fault);
+            } else if !same_datum(named, own) {
+                let fault = fault!(
+                    Conflict,
+                    "限值的基面是 {named}，测站水位的基面是 {own}",
+                    "the limit is measured from {named}, and the station's levels from {own}",
+                    "按当地的基面差把限值换算到 {own}",
+                    "convert the limit to {own} by the local difference",
+                );
+                found.add(path, fault);
+            }
         }
     }
 
@@ -208,6 +243,7 @@ impl ResourceBody for Station {
                 found.add(format!("limit.{at}.kind"), fault);
             }
         }
+        self.check_datums(found);
         self.check_curve(found);
         self.check_dial(found);
     }

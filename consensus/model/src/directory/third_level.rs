@@ -12,10 +12,11 @@ use super::station::Station;
 use super::threshold::Threshold;
 
 /// Kinds of resources, each with the keys that came with level 3, at any depth of the body.
+/// `a.b` is the key `b` within `a`.
 const NEW_KEYS: &[(&str, &[&str])] = &[
     ("recording", &["dispatch"]),
     ("site", &["copy_mb_per_day"]),
-    ("station", &["level_base", "set_clock"]),
+    ("station", &["level_base", "set_clock", "limit.datum"]),
 ];
 
 impl ChangeSet {
@@ -45,6 +46,9 @@ fn new_element(resource: &Resource) -> Option<&'static str> {
 }
 
 fn has_key(value: &Value, key: &str) -> bool {
+    if let Some((outer, inner)) = key.split_once('.') {
+        return value.get(outer).is_some_and(|one| has_key(one, inner));
+    }
     match value {
         Value::Object(map) => map.contains_key(key) || map.values().any(|one| has_key(one, key)),
         Value::Array(list) => list.iter().any(|one| has_key(one, key)),

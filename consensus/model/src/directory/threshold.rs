@@ -105,6 +105,9 @@ pub struct Threshold {
     pub plan: Option<PlanId>,
     /// The alarm clears only this far from the value. `None`: as usual for the element.
     pub deadband: Option<Amount>,
+    /// What a level's value is measured from. `None`: the same as its station's levels.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub datum: Option<String>,
 }
 
 impl Threshold {

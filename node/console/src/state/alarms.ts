@@ -27,7 +27,7 @@ export const needsAttention = (alarm: Alarm) => alarm.acknowledged === null && !
 export const groupKey = ({ id, flood }: Alarm) => (flood ? `flood/${flood}` : `alarm/${id}`);
 
 /** A fault has no level. It ranks as yellow, so that blue alarms do not hide it. */
-const rank = ({ level }: Alarm) => ALARM_LEVELS.indexOf(level ?? 'yellow');
+const rank = ({ level, at_stake }: Alarm) => ALARM_LEVELS.indexOf(level ?? at_stake ?? 'yellow');
 
 const isStandingWater = (alarm: Alarm) => alarm.station !== null && alarm.cleared_ms === null;
 

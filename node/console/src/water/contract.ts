@@ -6,8 +6,8 @@ export const READINGS_PATH = '/api/v1/readings';
 export const stationPath = (id: string) => `${STATIONS_PATH}/${encodeURIComponent(id)}`;
 
 export type Source = 'station' | 'database' | 'http' | 'file' | 'telephone' | 'typed';
-/** Only `good` readings are judged. `clock`: the time is that of arrival. */
-export type Mark = 'good' | 'jump' | 'range' | 'clock' | 'withdrawn';
+/** Only `good` readings give an alarm a level. `clock`: the time is that of arrival. */
+export type Mark = 'good' | 'jump' | 'range' | 'clock' | 'withdrawn' | 'datum';
 
 /** Something that is measured, such as `level`, `inflow`, `rain` or `forecast_level`. */
 export interface Element {

@@ -64,6 +64,7 @@ fn line(alarm: &AlarmAnswer) -> String {
     let at = local_time::shown(alarm.raised_ms);
     let (more, mut text) = (&alarm.more, format!("{id}  {at}  {site}  {state}  {seen}"));
     text.extend(more.level.map(|level| format!("  {} {level}", level.zh())));
+    text.extend(more.unverified.then_some("  待核实 to be verified"));
     let plan = if more.started_plan { "已启动 started" } else { "建议预案 offers" };
     text.extend(more.plan.as_ref().map(|id| format!("  {plan} {id}")));
     text.extend(

@@ -295,6 +295,7 @@ pub(super) async fn reading(command: ReadingCommand) -> Result<()> {
             value,
             at,
             minutes,
+            datum,
             confirmed,
         } => {
             let reading = SentReading {
@@ -303,6 +304,7 @@ pub(super) async fn reading(command: ReadingCommand) -> Result<()> {
                 value: SentValue::Text(value),
                 at_ms: at,
                 span_min: minutes,
+                datum,
             };
             let request =
                 ReadingsRequest { source: SentBy::Typed, confirmed, readings: vec![reading] };

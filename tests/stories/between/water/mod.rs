@@ -4,6 +4,7 @@
 mod alarms;
 mod bureau;
 mod disaster;
+mod doubts;
 mod hourly;
 mod messages;
 mod night;

@@ -1,4 +1,4 @@
-//! Readings from stations, people and files count once, and bad input raises no alarm.
+//! Readings from stations, people and files count once, and bad input gives no alarm a colour.
 
 use anyhow::{Result, ensure};
 use serde_json::Value;
@@ -151,7 +151,7 @@ async fn a_file_is_imported_and_sealed(basin: &mut Basin, now: u64) -> Result<()
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_reading_counts_once_and_bad_input_is_shown_and_raises_no_alarm() -> Result<()> {
+async fn a_reading_counts_once_and_bad_input_is_only_to_be_verified() -> Result<()> {
     let folder = tempfile::tempdir()?;
     let passwords = folder.path().join("stations.toml");
     std::fs::write(&passwords, "\"*\" = \"1A2B\"")?;
@@ -175,8 +175,10 @@ async fn a_reading_counts_once_and_bad_input_is_shown_and_raises_no_alarm() -> R
     a_file_is_imported_and_sealed(&mut basin, now).await?;
     a_wrong_file_is_shown_first_and_withdrawn(&mut basin, now).await?;
     for site in [&R3, &HQ] {
-        let history = basin.history(site).await?;
-        ensure!(history.is_empty(), "{history:?}");
+        let shown = basin.sites.json(site.node, &["alarm", "list"]).await?;
+        let alarms = list(&shown["alarms"]);
+        ensure!(alarms.iter().all(|one| one["level"].is_null()), "{shown}");
+        ensure!(alarms.iter().any(|one| one["kind"] == "reading_doubted"), "{shown}");
     }
     basin.sites.end()
 }

@@ -38,7 +38,7 @@ pub(super) fn tables<T>(
 
 fn threshold(read: &mut Reader, fields: &Fields<'_>) -> Threshold {
     let keys = ["kind", "value", "alarm", "element", "period_min", "below", "from", "to"];
-    read.only(fields, &[keys.as_slice(), &["plan", "deadband"]].concat());
+    read.only(fields, &[keys.as_slice(), &["plan", "deadband", "datum"]].concat());
     Threshold {
         kind: read.word(fields, "kind", ThresholdKind::Other),
         value: read.amount(fields, "value"),
@@ -52,6 +52,7 @@ fn threshold(read: &mut Reader, fields: &Fields<'_>) -> Threshold {
         to: short_text(read, fields, "to"),
         plan: read.maybe_name(fields, "plan"),
         deadband: read.maybe_amount(fields, "deadband"),
+        datum: read.maybe_text(fields, "datum"),
     }
 }
 
