@@ -211,7 +211,7 @@ pub(super) fn may_write(
         .unwrap_or(Ok(()))
 }
 
-/// A person can convert a level of another datum. A program cannot, so its level is kept and marked.
+/// A person can convert a level of another datum. A program cannot, so its level is marked.
 pub(super) fn datum_mark(
     node: &Node,
     station: &Station,

@@ -86,11 +86,13 @@ impl Water {
             verdicts.filter_map(alarm).collect()
         };
         let mut series = self.recent(id, now).await?;
-        let before: BTreeSet<String> = raised(&series).into_iter().map(|alarm| alarm.key).collect();
+        // A crossing that is over does not stand for another of the same limit.
+        let name = |one: &StationAlarm| (one.key.clone(), one.past.as_ref().map(|_| one.since));
+        let before: BTreeSet<_> = raised(&series).iter().map(name).collect();
         let recent = new_readings(rehearsed)
             .filter(|one| Day::of(one.at) >= Day::of(now).plus(-JUDGED_DAYS));
         recent.for_each(|one| drop(series.merge(one)));
-        Ok(raised(&series).into_iter().filter(|alarm| !before.contains(&alarm.key)).collect())
+        Ok(raised(&series).into_iter().filter(|alarm| !before.contains(&name(alarm))).collect())
     }
 
     async fn put_whole(
