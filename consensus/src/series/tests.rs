@@ -88,7 +88,8 @@ async fn a_request_is_stored_whole_or_not_at_all_and_its_withdrawal_reaches_the_
     let site = Store::open(RocksDisk::in_memory().unwrap(), 1).await.unwrap();
     let centre = Store::open(RocksDisk::in_memory().unwrap(), 2).await.unwrap();
     let of = |station, readings| StationReadings { station, seals: true, readings };
-    let second = |nth| Reading { at: FIRST.start().plus_ms(nth * 1_000), ..levels(0..1).remove(0) };
+    let second =
+        |nth: u64| Reading { at: FIRST.start().plus_ms(nth * 1_000), ..levels(0..1).remove(0) };
     let crowded = of("other".parse().unwrap(), (1..=45_000).map(second).collect());
     let refused =
         site.put_whole(&[of(station(), levels(0..1)), crowded], Receipt::New(vec![])).await;

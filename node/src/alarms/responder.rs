@@ -68,7 +68,7 @@ impl AlarmResponder {
             runs.iter().filter(|run| run.ended.is_none()).map(|run| run.id).collect();
         running.extend(started.iter().map(|(id, _)| *id));
         for _ in 0..INTENTS_PER_POLL_MAX {
-            let alarms = self.records.alarms();
+            let alarms = self.alarms_to_act_on();
             let called_up =
                 if alarms.is_empty() { Vec::new() } else { self.called_up(&directory).await };
             let escalator = Escalator {
@@ -94,6 +94,16 @@ impl AlarmResponder {
             )
             .await;
         }
+    }
+
+    /// While a new disk is filled, what was done about an earlier alarm may be yet to come.
+    fn alarms_to_act_on(&self) -> Vec<OpenAlarm> {
+        let (began, mut alarms) =
+            (self.records.recovery().restoring, self.records.alarms().to_vec());
+        alarms.retain(|(_, alarm)| {
+            began.is_none_or(|began| alarm.raised.as_ref().is_some_and(|one| one.at >= began))
+        });
+        alarms
     }
 
     fn escalator<'a>(

@@ -16,7 +16,7 @@ const GROUP_CHARS_MAX: usize = 12;
 #[derive(Debug, Clone)]
 pub(super) enum ColumnRole<'a> {
     Key(KeyColumn),
-    Values(ValueHeading<'a>),
+    Values(Box<ValueHeading<'a>>),
     Other,
 }
 
@@ -160,7 +160,7 @@ impl<'a> HeadingFinder<'_, 'a> {
                 self.names,
             ) {
                 // 8时 under 时间, or a station's name under 站名.
-                Some(heading) => ColumnRole::Values(heading),
+                Some(heading) => ColumnRole::Values(Box::new(heading)),
                 None => ColumnRole::Key(key),
             },
             None if headings
@@ -170,7 +170,7 @@ impl<'a> HeadingFinder<'_, 'a> {
                 ColumnRole::Other
             }
             None => ValueHeading::read(headings, self.names)
-                .map_or(ColumnRole::Other, ColumnRole::Values),
+                .map_or(ColumnRole::Other, |one| ColumnRole::Values(Box::new(one))),
         }
     }
 

@@ -67,9 +67,10 @@ impl<'a> StationNames<'a> {
             let named = ends.filter_map(|end| {
                 let (name, after) = rest.split_at(end);
                 // A short code would be found in any date.
+                let is_within_word = name.starts_with(is_word) && others.ends_with(is_word)
+                    || name.ends_with(is_word) && after.starts_with(is_word);
                 let is_name = name.len() >= 6
-                    && !(name.starts_with(is_word) && others.ends_with(is_word))
-                    && !(name.ends_with(is_word) && after.starts_with(is_word))
+                    && !is_within_word
                     && !OTHER_THINGS.iter().any(|word| after.starts_with(word));
                 Some((is_name.then(|| self.get(name))??, after))
             });

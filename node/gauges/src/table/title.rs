@@ -46,8 +46,8 @@ fn terms(text: &str) -> Vec<Term> {
         let ((before, rest), is_latin) = (text.split_at(at), |c: char| c.is_ascii_alphabetic());
         let stands = |word: &str| {
             rest.strip_prefix(word).is_some_and(|after| {
-                !(word.starts_with(is_latin) && before.ends_with(is_latin))
-                    && !(word.ends_with(is_latin) && after.starts_with(is_latin))
+                !(word.starts_with(is_latin) && before.ends_with(is_latin)
+                    || word.ends_with(is_latin) && after.starts_with(is_latin))
             })
         };
         let takes_units = has_units
