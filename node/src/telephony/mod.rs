@@ -14,6 +14,7 @@ pub(crate) mod hotline;
 pub(crate) mod lamps;
 mod line_admission;
 pub(crate) mod number_settings;
+mod owners;
 pub(crate) mod refused;
 pub(crate) mod release;
 pub(crate) mod roaming;

@@ -18,6 +18,7 @@ use weir_model::directory::{AgentChoice, ForwardWhen, StarCode};
 use weir_model::id::{Extension, Hash, NodeId, WallMs};
 
 use super::TelephonyParts;
+use super::owners::{NumberOwner, OwnedEntry};
 use super::site_table::{self, SiteEntries, SiteEntry, SiteTable};
 use super::sites::Sites;
 use super::voicemail::StoredRecording;
@@ -71,6 +72,7 @@ pub(crate) struct NumberSettings {
     pub(crate) agent: AgentChoice,
     /// Whether its person's mobile rings when his console is on and he does not answer.
     pub(crate) mobile_rings: bool,
+    owner: Option<NumberOwner>,
     set_ms: WallMs,
 }
 
@@ -89,6 +91,7 @@ impl Default for NumberSettings {
             sign_in: None,
             agent: AgentChoice::SignedOut,
             mobile_rings: true,
+            owner: None,
             set_ms: WallMs(0),
         }
     }
@@ -128,6 +131,20 @@ impl SiteEntry for NumberSettings {
 
     fn voice(&self) -> Option<Hash> {
         self.greeting.map(|greeting| greeting.file)
+    }
+}
+
+impl OwnedEntry for NumberSettings {
+    fn owner<'a>(&'a self, key: &'a Extension) -> Option<(&'a Extension, Option<&'a NumberOwner>)> {
+        Some((key, self.owner.as_ref()))
+    }
+
+    fn owned_by(&self, owner: NumberOwner) -> Self {
+        Self { owner: Some(owner), set_ms: self.set_ms.plus_ms(1), ..self.clone() }
+    }
+
+    fn ended(&self) -> Self {
+        Self { set_ms: self.set_ms.plus_ms(1), ..Self::default() }
     }
 }
 
@@ -354,7 +371,8 @@ impl NumberSettingsTable {
         // A clock that was set back must not undo what somebody sets now.
         let before = self.of(number.as_str());
         let set_ms = clock_and_random::wall().max(before.set_ms.plus_ms(1));
-        let settings = NumberSettings { set_ms, ..settings };
+        let owner = NumberOwner::of(&sites.agreed.borrow().state.directory, number);
+        let settings = NumberSettings { set_ms, owner: before.owner.clone().or(owner), ..settings };
         if before.set_ms == WallMs(0) {
             self.begun_blank().insert(number.clone(), ChangedFields::default());
         }

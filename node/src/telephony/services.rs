@@ -254,6 +254,8 @@ pub(super) async fn start(
         given.tasks.spawn(given.stop.clone().run_until_cancelled_owned(roaming.run(notes.clone())));
     }
     let voicemail = Voicemail::start(given, numbers, &dialler.sip).await;
+    let (sites, stop) = (given.sites.clone(), given.stop.clone());
+    given.tasks.spawn(super::owners::follow(numbers.clone(), voicemail.clone(), sites, stop));
     let (mailboxes, for_mailboxes) = mpsc::channel(INCOMING_CALLS_MAX);
     voicemail.serve(given, for_mailboxes, notes.clone());
     let answering = Answering {

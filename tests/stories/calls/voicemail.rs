@@ -4,7 +4,7 @@ use anyhow::{Context, Result, ensure};
 use weir_tests::phones::{Answers, Baresip, Conduct};
 use weir_tests::wait::eventually_every;
 
-use super::{LOOK, PATIENCE, PCMA, Site, hears, loud_s, recorded_s};
+use super::{LOOK, PATIENCE, PCMA, Site, directory, hears, loud_s, recorded_s};
 
 /// Of A-law, in a second.
 const BYTES_PER_SECOND: u64 = 8_000;
@@ -110,5 +110,45 @@ async fn whoever_is_refused_hears_why() -> Result<()> {
         ensure!(heard >= 1.0, "calling {number} it heard {heard} s");
     }
     site.is_quiet().await?;
+    site.cluster.end()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_number_goes_to_another_without_settings_code_and_messages() -> Result<()> {
+    let mut site = Site::open().await?;
+    let mut own = site.baresip("5101", Answers::ByHand).await?;
+    let mut other = site.baresip("5102", Answers::ByHand).await?;
+    for number in ["5101", "5102"] {
+        site.json(&["telephone", "set", number, "--voicemail", "on", "--busy", "5103"]).await?;
+    }
+    own.dial("*10*2468")?;
+    own.talks(PATIENCE).await?;
+    other.dial("*125101")?;
+    other.talks(PATIENCE).await?;
+    hears("the caller hears the greeting", 1.0, || heard_s(&other)).await?;
+    other.press('#')?;
+    is_written(&mut site, 3).await?;
+    other.press('#')?;
+    other.over(PATIENCE).await?;
+    message(&mut site).await?;
+
+    let given_on = directory(&["r3"])
+        .replace("owner = \"gao.yanfei\"", "owner = \"li.qingsong\"")
+        .replace("extension = \"5101\"", "extension = \"5103\"");
+    site.apply(&given_on).await?;
+    eventually_every(LOOK, "only the shared telephone is forwarded", PATIENCE, async || {
+        let all = site.json(&["telephone", "list"]).await?;
+        let all = all["telephones"].as_array().context("no list")?;
+        let forwarded: Vec<_> = all.iter().filter(|one| one["busy"] == "5103").collect();
+        ensure!(forwarded.len() == 1 && forwarded[0]["number"] == "5102", "{forwarded:?}");
+        Ok(())
+    })
+    .await?;
+    let list = site.json(&["voicemail", "list"]).await?;
+    ensure!(list["messages"].as_array().is_some_and(Vec::is_empty), "{list}");
+    other.forget();
+    other.dial("*11*5101*2468")?;
+    let why = other.over(PATIENCE).await?;
+    ensure!(why.contains("403"), "her code: {why}");
     site.cluster.end()
 }

@@ -1,7 +1,9 @@
 //! Ring groups, and what a star code takes or parks: which telephones of the site are meant.
 
 use weir_media::call::{Declined, Dial, Group, GroupKind, Route, RoutingDecision};
-use weir_model::directory::{Dialled, ExtensionKind, RingGroup, RingOrder, StarCode, narrow};
+use weir_model::directory::{
+    Dialled, ExtensionKind, LOWEST_RANK, Person, RingGroup, RingOrder, StarCode, narrow,
+};
 use weir_model::id::Extension;
 
 use super::{Plan, RING_TIMEOUT_MS, comes_in, declined, direct, plain};
@@ -144,7 +146,7 @@ impl Plan<'_> {
             | StarCode::Agent(_)
             | StarCode::SignInCode(_) => RoutingDecision::Service { code: dialled.to_owned() },
             StarCode::PickUp(Some(number)) => {
-                RoutingDecision::PickUp { numbers: self.telephones_of(&number)? }
+                RoutingDecision::PickUp { numbers: self.within_rank(from, &number)? }
             }
             StarCode::PickUp(None) => RoutingDecision::PickUp { numbers: self.colleagues(from)? },
             StarCode::Park(number) => {
@@ -213,6 +215,26 @@ impl Plan<'_> {
         match numbers.is_empty() {
             true => Err(declined(404, "没有这个号码，请核对 / there is no such number; check it")),
             false => Ok(numbers.iter().map(ToString::to_string).collect()),
+        }
+    }
+
+    /// The telephones behind a number whose calls `from` may take: those of no higher rank, and
+    /// those that ring in a group with it.
+    fn within_rank(&self, from: &str, number: &str) -> Result<Vec<String>, Declined> {
+        let rank = |number: &str| {
+            let person = self.directory.person_at(number);
+            person.map_or(LOWEST_RANK, |one| Person::best_rank(&one.roles))
+        };
+        let (mut numbers, colleagues) =
+            (self.telephones_of(number)?, self.colleagues(from).unwrap_or_default());
+        numbers.retain(|one| rank(one) >= rank(from) || colleagues.contains(one));
+        match numbers.is_empty() {
+            true => Err(declined(
+                403,
+                "不能代接级别更高者的来电，除非同在一个振铃组 / calls for somebody of higher rank are picked \
+                 up only within a ring group",
+            )),
+            false => Ok(numbers),
         }
     }
 
@@ -334,6 +356,19 @@ mod tests {
         number = "5103"
         site = "R3"
         kind = "desk_phone"
+        [[person]]
+        id = "lin"
+        name = "林国栋"
+        roles = [{ role = "commander", sites = "all" }]
+        [[extension]]
+        number = "5109"
+        site = "R3"
+        kind = "desk_phone"
+        owner = "lin"
+        [[group]]
+        number = "5609"
+        site = "R3"
+        members = ["5103", "5109"]
         [[extension]]
         number = "5190"
         site = "R3"
@@ -444,6 +479,10 @@ mod tests {
         assert_eq!(takes("5101", "**5103"), pick_up(&["5103"]));
         assert_eq!(takes("5101", "*85601"), pick_up(&["5102", "5103"]));
         assert_eq!(takes("5102", "*8"), pick_up(&["5101", "5102", "5102", "5103"]));
+        assert_eq!(takes("5101", "**5109").unwrap_err().code, 403, "the commander's");
+        assert_eq!(takes("5101", "**5609"), pick_up(&["5103"]));
+        assert_eq!(takes("5103", "**5109"), pick_up(&["5109"]), "of his group");
+        assert_eq!(takes("5109", "**5101"), pick_up(&["5101"]));
         assert_eq!(takes("5101", "**6101").unwrap_err().code, 403);
         assert_eq!(takes("5101", "**5999").unwrap_err().code, 404);
         let place = |by: &str| Ok(Some(RoutingDecision::Park { place: format!("*7{by}") }));

@@ -22,6 +22,7 @@ use weir_model::id::{Extension, Hash, NodeId, WallMs};
 
 use super::TelephonyParts;
 use super::number_settings::NumberSettingsTable;
+use super::owners::{NumberOwner, OwnedEntry};
 use super::site_table::{self, SiteEntries, SiteEntry, SiteTable};
 use super::sites::Sites;
 use crate::clock_and_random;
@@ -70,6 +71,8 @@ pub(crate) struct VoiceMessage {
     pub(crate) heard: bool,
     #[serde(default)]
     pub(crate) removed: bool,
+    #[serde(default)]
+    owner: Option<NumberOwner>,
     set_ms: WallMs,
 }
 
@@ -111,6 +114,21 @@ impl SiteEntry for VoiceMessage {
 
     fn voice(&self) -> Option<Hash> {
         (!self.removed).then_some(self.recording.file)
+    }
+}
+
+impl OwnedEntry for VoiceMessage {
+    fn owner<'a>(&'a self, _: &'a String) -> Option<(&'a Extension, Option<&'a NumberOwner>)> {
+        (!self.removed).then_some((&self.mailbox, self.owner.as_ref()))
+    }
+
+    fn owned_by(&self, owner: NumberOwner) -> Self {
+        Self { owner: Some(owner), set_ms: self.set_ms.plus_ms(1), ..self.clone() }
+    }
+
+    fn ended(&self) -> Self {
+        let (from, from_name, set_ms) = (String::new(), String::new(), self.set_ms.plus_ms(1));
+        Self { from, from_name, removed: true, owner: None, set_ms, ..self.clone() }
     }
 }
 
@@ -244,9 +262,7 @@ impl Voicemail {
     }
 
     pub(crate) async fn remove(&self, id: &str) -> Result<(), VoicemailError> {
-        let message = self.message(id)?;
-        let (from, from_name) = (String::new(), String::new());
-        self.set(id, VoiceMessage { from, from_name, removed: true, ..message }).await
+        self.set(id, self.message(id)?.ended()).await
     }
 
     /// The site's other nodes are told at once, and ask by themselves if they were off.
@@ -285,6 +301,7 @@ impl Voicemail {
             recording: StoredRecording::default(),
             heard: false,
             removed: false,
+            owner: NumberOwner::of(&self.sites.agreed.borrow().state.directory, mailbox),
             set_ms: WallMs(0),
         };
         self.drafts.begin(message)
