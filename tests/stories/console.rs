@@ -103,6 +103,7 @@ kind = "desk_phone"
 [[recording]]
 site = "HQ"
 numbers = ["1105"]
+dispatch = "off"
 
 [[supervision]]
 id = "chiefs"

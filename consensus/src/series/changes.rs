@@ -8,7 +8,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, timeout_at};
 use weir_dispatch::water::{Day, ReadingBlock};
-use weir_model::id::{NodeId, SiteId, StationId};
+use weir_model::id::{NodeId, StationId};
 
 use super::{SeriesStore, decoded, encoded, in_time, keys};
 use crate::disk::{Batch, Disk, Family};
@@ -51,13 +51,13 @@ weir_model::stored! {
 pub(super) struct RecentChange {
     pub(super) change: u64,
     pub(super) station: StationId,
-    pub(super) from: Option<SiteId>,
+    pub(super) from: Option<NodeId>,
     pub(super) block: ReadingBlock,
 }
 
 /// Who asks, and what it is sent.
 pub struct SeriesReader<'a> {
-    pub site: &'a SiteId,
+    pub node: NodeId,
     pub wants: &'a (dyn Fn(&StationId) -> bool + Sync),
     /// No whole block of an earlier day.
     pub from_day: Day,
@@ -105,9 +105,7 @@ impl<D: Disk> SeriesStore<D> {
         let since = |change| {
             let later =
                 state.recent.range(state.recent.partition_point(|one| one.change <= change)..);
-            later.filter(|one| {
-                one.from.as_ref() != Some(reader.site) && (reader.wants)(&one.station)
-            })
+            later.filter(|one| one.from != Some(reader.node) && (reader.wants)(&one.station))
         };
         if after >= state.recent_after {
             let mut bytes = 0;

@@ -17,7 +17,7 @@ use tokio::sync::{Mutex, watch};
 use tokio::time::timeout;
 use weir_dispatch::water::{Day, DaySummary, Reading, ReadingBlock, Series};
 use weir_model::codec::{self, Stored};
-use weir_model::id::{Hash, SiteId, StationId};
+use weir_model::id::{Hash, NodeId, StationId};
 
 use crate::disk::{Batch, Disk, Family, Limit, Pair};
 use changes::{RecentChange, SeriesCursor};
@@ -50,9 +50,9 @@ pub struct SeriesStore<D> {
 }
 
 /// How readings come to a store.
-pub struct Arrival<'a> {
-    /// The site whose node sent them, which is not sent them back.
-    pub from: Option<&'a SiteId>,
+pub struct Arrival {
+    /// The node that sent them, which is not sent them back; one that replaces it is.
+    pub from: Option<NodeId>,
     /// Whether this node seals the station's days.
     pub seals: bool,
 }
@@ -172,7 +172,7 @@ impl<D: Disk> SeriesStore<D> {
         &self,
         station: &StationId,
         readings: Vec<Reading>,
-        arrival: &Arrival<'_>,
+        arrival: &Arrival,
         mut take: impl FnMut(&mut Series, Reading) -> Option<Reading>,
     ) -> io::Result<Vec<Reading>> {
         let mut added = Vec::new();
@@ -199,7 +199,7 @@ impl<D: Disk> SeriesStore<D> {
         (state, batch): (&mut StoreState, &mut Batch),
         (station, day): (&StationId, Day),
         series: &Series,
-        arrival: &Arrival<'_>,
+        arrival: &Arrival,
     ) -> io::Result<()> {
         let of_day = || series.all().iter().filter(|one| Day::of(one.at) == day);
         if of_day().count() > DAY_READINGS_MAX {
@@ -276,12 +276,12 @@ impl<D: Disk> SeriesStore<D> {
 }
 
 impl StoreState {
-    fn note(&mut self, change: u64, station: &StationId, new: &[Reading], from: Option<&SiteId>) {
+    fn note(&mut self, change: u64, station: &StationId, new: &[Reading], from: Option<NodeId>) {
         if new.len() > RECENT_READINGS_MAX {
             self.recent_after = change;
             return;
         }
-        let (station, from, block) = (station.clone(), from.cloned(), ReadingBlock::new(new));
+        let (station, block) = (station.clone(), ReadingBlock::new(new));
         self.recent.push_back(RecentChange { change, station, from, block });
         if self.recent.len() > RECENT_CHANGES_MAX
             && let Some(oldest) = self.recent.pop_front()

@@ -2,7 +2,7 @@
 
 use weir_dispatch::water::ReadingSource;
 use weir_model::directory::{Amount, Element};
-use weir_model::id::WallMs;
+use weir_model::id::{NodeId, WallMs};
 
 use super::changes::{SeriesReader, SeriesReply, SeriesRequest};
 use super::whole::{Receipt, StationReadings};
@@ -10,7 +10,7 @@ use super::*;
 use crate::disk::RocksDisk;
 
 const FIRST: Day = Day(20_000);
-const LOCAL: Arrival<'_> = Arrival { from: None, seals: true };
+const LOCAL: Arrival = Arrival { from: None, seals: true };
 
 type Store = SeriesStore<RocksDisk>;
 
@@ -33,9 +33,8 @@ fn levels(steps: std::ops::Range<u64>) -> Vec<Reading> {
 }
 
 async fn fetch(from: &Store, into: &Store, request: &mut SeriesRequest) -> SeriesReply {
-    let site = "HQ".parse().unwrap();
-    let reader =
-        SeriesReader { site: &site, wants: &|_| true, from_day: Day(0), takes_backlog: true };
+    let node = NodeId(1);
+    let reader = SeriesReader { node, wants: &|_| true, from_day: Day(0), takes_backlog: true };
     let reply = from.changes(*request, &reader, Duration::ZERO).await.unwrap();
     for (station, block) in &reply.blocks {
         into.put(station, block.readings().collect(), &LOCAL, Series::merge).await.unwrap();

@@ -61,7 +61,7 @@ pub(crate) async fn answer(water: &Water, budget: &Budget, from: NodeId, body: &
         if keeps_all { Day(0) } else { Day::of(clock_and_random::wall()).plus(-JUDGED_DAYS) };
     let is_spent =
         water.sites.dish(from).is_some() && budget.today().is_some_and(|(most, used)| used >= most);
-    let reader = SeriesReader { site: &site, wants: &wants, from_day, takes_backlog: !is_spent };
+    let reader = SeriesReader { node: from, wants: &wants, from_day, takes_backlog: !is_spent };
     let reply = water.store.changes(request, &reader, hold(water, from)).await;
     reply.ok().and_then(|reply| codec::encode(&reply).ok()).map(Bytes::from).unwrap_or_default()
 }
@@ -136,10 +136,10 @@ async fn fetch(water: &Water, node: NodeId, request: &mut SeriesRequest) -> anyh
     let (body, within) = (codec::encode(request)?.into(), hold(water, node) + ANSWER_TIMEOUT);
     let body = water.sites.link.call(node, Class::Control, Urgency::Bulk, body, within).await?;
     let SeriesReply { reached, newest, blocks } = codec::decode(&body)?;
-    let (book, from) = (water.book(), water.sites.site_of(node));
+    let book = water.book();
     for (id, block) in &blocks {
         let seals = book.get(id).is_some_and(|station| water.receives(station));
-        let arrival = Arrival { from: from.as_ref(), seals };
+        let arrival = Arrival { from: Some(node), seals };
         match water.store.put(id, block.readings().collect(), &arrival, Series::merge).await {
             Ok(added) if added.is_empty() => {}
             Err(error) if error.kind() != io::ErrorKind::QuotaExceeded => return Err(error.into()),

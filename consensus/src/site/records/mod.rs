@@ -162,13 +162,13 @@ impl<D: Disk> RecordTable<D> {
     /// the removed nodes of its site.
     ///
     /// # Errors
-    /// When the disk fails.
+    /// When the disk fails, and while this node has not yet heard that the sender has joined.
     pub async fn receive(&self, from: NodeId, bytes: Vec<u8>) -> Result<(), RecordError> {
         let members = self.agreed.borrow().state.members.clone();
+        let sender = members.get(&from).ok_or(InboxFull)?;
         let is_theirs = |fact: &Fact| {
             let is_removed = fact.id.node < from && !members.contains_key(&fact.id.node);
-            (fact.id.node == from || is_removed)
-                && members.get(&from).is_some_and(|one| one.site == fact.site)
+            (fact.id.node == from || is_removed) && sender.site == fact.site
         };
         if let Some(fact) = codec::decode::<Fact>(&bytes).ok().filter(is_theirs) {
             self.take(&fact, bytes).await?;
