@@ -198,6 +198,10 @@ async fn everyone_was_told_once(village: &mut Village, step: &Value) -> Result<(
         let sent = posts.iter().filter(|post| post.to.as_deref() == Some(number)).count();
         ensure!(sent == 1, "{number} was sent {sent} times: {posts:?}");
     }
+    // The gateway delivers a while after it has accepted.
+    for number in posts.iter().filter_map(|post| post.to.as_deref()).filter(|to| *to != WRONG.1) {
+        village.sms.delivered(number, 1, PATIENCE).await?;
+    }
     let deliveries = village.sms.deliveries()?;
     let to: BTreeSet<&str> = deliveries.iter().map(|message| message.to.as_str()).collect();
     ensure!(to.len() == 10 && deliveries.len() == 10, "delivered: {deliveries:?}");

@@ -11,7 +11,7 @@ fn directory(more: &str) -> Directory {
         format!(
             "[[site]]\nid = '{id}'\nname_zh = '站'\nprefix = '{prefix}'\n\
              class = 'reservoir'\nnodes = []\n\
-             [[zone]]\nid = '{prefix}401'\nsite = '{id}'\nname_zh = '坝'\n\
+             [[zone]]\nid = '{prefix}401'\nsite = '{id}'\nname_zh = '坝'\nname_en = 'Dam'\n\
              speakers = [{{ id = 's{prefix}', extension = '{prefix}411' }}]\n"
         )
     };
@@ -57,7 +57,8 @@ fn signing_in_finds_a_person_whatever_the_capitals_unless_two_would_fit() {
 fn a_zone_that_a_plan_reaches_only_from_one_site_is_named() {
     let plan = |zones: &str| {
         format!(
-            "[[plan]]\nid = 'P'\nname_zh = '泄洪'\nlevel = 'blue'\nauthority = ['commander']\n\
+            "[[plan]]\nid = 'P'\nname_zh = '泄洪'\nname_en = 'Release'\n\
+             level = 'blue'\nauthority = ['commander']\n\
              [[plan.step]]\nid = 'page'\nkind = 'pa.play'\nzones = [{zones}]\ntext = '请撤离'\n"
         )
     };
