@@ -6,7 +6,7 @@ use std::f32::consts::TAU;
 use std::ops::{Range, RangeInclusive};
 
 const RATE: f32 = 8_000.0;
-const FRAME_SAMPLES: usize = 160;
+pub(crate) const FRAME_SAMPLES: usize = 160;
 /// China has 450 Hz, most other countries 400 or 425, North America two tones at once.
 const SINGLE_HZ: RangeInclusive<u16> = 380..=500;
 const SINGLE_STEP_HZ: usize = 10;
@@ -14,7 +14,7 @@ const PAIR_HZ: [u16; 2] = [480, 620];
 /// Of a frame's power, in the tone.
 const POWER_SHARE_MIN: f32 = 0.8;
 /// As a mean square: -50 dBFS.
-const POWER_MIN: f32 = 10_000.0;
+pub(crate) const POWER_MIN: f32 = 10_000.0;
 /// A pause is quieter than the tone by 10 dB.
 const PAUSE_POWER_SHARE_MAX: f32 = 0.1;
 /// Of a burst and of a pause: 160 to 800 ms.
@@ -60,7 +60,7 @@ pub struct BusyToneDetector {
 }
 
 /// The mean square of what a frame has at this frequency, by Goertzel's filter.
-fn power_at(frame: &[i16], hz: u16) -> f32 {
+pub(crate) fn power_at(frame: &[i16], hz: u16) -> f32 {
     let twice_cos = 2.0 * (TAU * f32::from(hz) / RATE).cos();
     let step = |(s1, s2): (f32, f32), sample: &i16| (f32::from(*sample) + twice_cos * s1 - s2, s1);
     let (s1, s2) = frame.iter().fold((0.0, 0.0), step);

@@ -21,5 +21,6 @@ pub mod rtsp;
 #[cfg(test)]
 mod samples;
 pub mod sip;
+pub mod steady_tone;
 pub mod talk;
 pub mod video;

@@ -31,6 +31,7 @@ pub use port::beep;
 pub use saved::IvrSlot;
 pub(crate) use saved::SavedIvrCall;
 pub use weir_media_rules::busy_tone::BusyToneDetector;
+pub use weir_media_rules::steady_tone::SteadyToneDetector;
 
 /// Commands and events of one call that were not looked at yet.
 const QUEUE_MAX: usize = 16;
@@ -327,7 +328,8 @@ impl IvrSession {
     }
 
     /// Records what the caller says, in A-law, second by second into `blocks`, until `#` is
-    /// pressed. It ends when these are not taken any more. A busy tone counts as hanging up.
+    /// pressed. It ends when these are not taken any more. An exchange's tone counts as hanging
+    /// up.
     pub async fn record(
         &mut self,
         limits: RecordingLimits,

@@ -4,6 +4,7 @@
 use bytes::Bytes;
 use weir_media_rules::busy_tone::BusyToneDetector;
 use weir_media_rules::sip::sdp::PayloadKind;
+use weir_media_rules::steady_tone::SteadyToneDetector;
 
 use super::{IvrEvent, RecordingLimits};
 use crate::rtp::g711::{A_SILENCE, a_decode, a_encode, mu_decode};
@@ -32,6 +33,7 @@ pub(super) struct Recorder {
     /// When somebody has spoken last.
     spoken_ms: u64,
     busy_tone: BusyToneDetector,
+    steady_tone: SteadyToneDetector,
 }
 
 fn ms(duration: std::time::Duration) -> u64 {
@@ -40,8 +42,17 @@ fn ms(duration: std::time::Duration) -> u64 {
 
 impl Recorder {
     pub(super) fn new(limits: RecordingLimits) -> Self {
-        let (base, recent, busy_tone) = Default::default();
-        Self { limits, base, recent, settled: 0, passed_ms: 0, spoken_ms: 0, busy_tone }
+        let (base, recent, busy_tone, steady_tone) = Default::default();
+        Self {
+            limits,
+            base,
+            recent,
+            settled: 0,
+            passed_ms: 0,
+            spoken_ms: 0,
+            busy_tone,
+            steady_tone,
+        }
     }
 
     pub(super) fn push(&mut self, packet: &RtpPacket<'_>, kind: PayloadKind) {
@@ -108,6 +119,7 @@ impl Recorder {
         let block: Vec<u8> = self.recent.drain(..samples.min(self.recent.len())).collect();
         self.settled += block.len();
         self.busy_tone.push(block.iter().copied().map(a_decode));
+        self.steady_tone.push(block.iter().copied().map(a_decode));
         if let Some((_, first)) = &mut self.base {
             *first = first.wrapping_add(u32::try_from(block.len()).unwrap_or(0));
         }
@@ -116,7 +128,7 @@ impl Recorder {
 
     /// Whether it has enough.
     pub(super) fn end(&self) -> Option<IvrEvent> {
-        if self.busy_tone.is_certain() {
+        if self.busy_tone.is_certain() || self.steady_tone.is_certain() {
             return Some(IvrEvent::HungUp);
         }
         if self.passed_ms >= ms(self.limits.max) || self.room() <= self.recent.len() {
@@ -180,21 +192,27 @@ mod tests {
         assert_eq!(recorder.end(), Some(IvrEvent::Finished));
     }
 
-    #[test]
-    fn a_busy_tone_ends_it_as_if_the_caller_had_hung_up() {
+    /// How a recording of 450 Hz ends that is on for so many samples of every 5,600.
+    fn end_of_tone(on_samples: u32, frames: u32) -> Option<IvrEvent> {
         let sample = |n: u32| {
             let wave = (std::f32::consts::TAU * 450.0 * n as f32 / 8_000.0).sin();
-            a_encode(if n % 5_600 < 2_800 { (wave * 3_000.0) as i16 } else { 0 })
+            a_encode(if n % 5_600 < on_samples { (wave * 3_000.0) as i16 } else { 0 })
         };
         let mut recorder = recorder(180);
-        let end = (0..200).find_map(|frame| {
+        (0..frames).find_map(|frame| {
             let payload: Vec<u8> = (frame * 160..(frame + 1) * 160).map(sample).collect();
             recorder.push(&packet(1, frame * 160, &payload), PayloadKind::Pcma);
             recorder.tick(20);
             recorder.next_block();
             recorder.end()
-        });
-        assert_eq!(end, Some(IvrEvent::HungUp));
+        })
+    }
+
+    #[test]
+    fn a_busy_or_dial_tone_ends_it_as_if_the_caller_had_hung_up() {
+        assert_eq!(end_of_tone(2_800, 200), Some(IvrEvent::HungUp));
+        assert_eq!(end_of_tone(5_600, 350), None);
+        assert_eq!(end_of_tone(5_600, 500), Some(IvrEvent::HungUp));
     }
 
     proptest! {

@@ -322,7 +322,7 @@ impl Voicemail {
 
     async fn store(&self, a_law: Vec<u8>) -> Result<Option<StoredRecording>, VoicemailError> {
         let judge = move || {
-            let said = wave::before_busy_tone(&a_law);
+            let said = wave::before_line_tone(&a_law);
             (wave::voice_ms(said) >= VOICE_MIN_MS).then(|| wave::spoken(said).to_vec())
         };
         let judged = spawn_blocking(judge).await;

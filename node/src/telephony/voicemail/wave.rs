@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use weir_media::audio::{Clip, FRAME_BYTES, FRAME_MS};
-use weir_media::ivr::BusyToneDetector;
+use weir_media::ivr::{BusyToneDetector, SteadyToneDetector};
 use weir_media::rtp::g711::{A_SILENCE, a_decode};
 use weir_model::directory::Codec;
 
@@ -17,11 +17,15 @@ const VOICE_AMPLITUDE_MIN: u16 = 500;
 /// What is left of the silence around the words.
 const PAUSE_SAMPLES: usize = 4_000;
 
-/// Without the busy tone that an analogue line plays once its caller has hung up.
-pub(super) fn before_busy_tone(a_law: &[u8]) -> &[u8] {
+/// Without the tones that an analogue line plays once its caller has hung up.
+pub(super) fn before_line_tone(a_law: &[u8]) -> &[u8] {
     let mut detector = BusyToneDetector::default();
     detector.push(a_law.iter().copied().map(a_decode));
-    detector.samples_before_tone().and_then(|end| a_law.get(..end)).unwrap_or(a_law)
+    let said = detector.samples_before_tone().and_then(|end| a_law.get(..end)).unwrap_or(a_law);
+    // A dial tone may have come before the busy tone.
+    let mut detector = SteadyToneDetector::default();
+    detector.push(said.iter().copied().map(a_decode));
+    detector.samples_before_tone().and_then(|end| said.get(..end)).unwrap_or(said)
 }
 
 /// How long somebody speaks in it.
@@ -98,14 +102,19 @@ mod tests {
     }
 
     #[test]
-    fn a_busy_tone_is_no_message_and_no_part_of_one() {
-        let sample = |n: u32| {
+    fn a_busy_or_dial_tone_is_no_message_and_no_part_of_one() {
+        let sample = |n: u32, on_samples: u32| {
             let wave = (std::f32::consts::TAU * 450.0 * n as f32 / 8_000.0).sin();
-            a_encode(if n % 5_600 < 2_800 { (wave * 3_000.0) as i16 } else { 0 })
+            a_encode(if n % 5_600 < on_samples { (wave * 3_000.0) as i16 } else { 0 })
         };
-        let tone: Vec<u8> = (0..32_000).map(sample).collect();
-        let said = [vec![a_encode(9_000); 8_000], vec![A_SILENCE; 4_000], tone.clone()].concat();
-        assert_eq!([&tone, &said].map(|one| voice_ms(before_busy_tone(one))), [0, 1_000]);
+        let [busy, dial] =
+            [2_800, 5_600].map(|on| (0..32_000).map(|n| sample(n, on)).collect::<Vec<u8>>());
+        let both = [dial.clone(), vec![A_SILENCE; 3_200], busy.clone()].concat();
+        for tone in [busy, dial, both] {
+            let said =
+                [vec![a_encode(9_000); 8_000], vec![A_SILENCE; 4_000], tone.clone()].concat();
+            assert_eq!([&tone, &said].map(|one| voice_ms(before_line_tone(one))), [0, 1_000]);
+        }
     }
 
     #[test]
