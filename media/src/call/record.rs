@@ -1,4 +1,5 @@
-//! What a call leaves in the journal: at most three facts.
+//! What a call leaves in the journal: at most three facts, and one more whenever another site
+//! puts somebody else in the place of its caller.
 
 use weir_media_rules::call::{CallEndReason, CallRecord};
 use weir_media_rules::sip::sdp::SdpError;

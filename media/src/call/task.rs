@@ -520,6 +520,10 @@ impl CallTask {
             }
             CallRecord::Changed { .. } | CallRecord::Ended { .. } => {}
         }
+        self.send_record(record);
+    }
+
+    fn send_record(&self, record: CallRecord) {
         let news = CallEventRecord {
             call: self.id,
             conversation: self.conversation,

@@ -1,7 +1,7 @@
 //! Whom each side of a call is shown after a transfer, also where that side is at another site.
 //! It refuses to tell a line: nobody outside is shown the names or numbers of people.
 
-use weir_media_rules::call::{CallSide, Side};
+use weir_media_rules::call::{CallRecord, CallSide, Side};
 
 use super::CallTask;
 use super::transfer::other;
@@ -18,7 +18,7 @@ impl CallTask {
     }
 
     /// The site behind `leg` has connected this call with somebody else.
-    pub(super) async fn follow_party(&self, leg: CallSide, party: ConnectedParty) {
+    pub(super) async fn follow_party(&mut self, leg: CallSide, party: ConnectedParty) {
         let changed = if leg == CallSide::Caller { Side::A } else { Side::B };
         let ConnectedParty { number, name } = party;
         let (_, line) = self.person(other(changed));
@@ -26,9 +26,21 @@ impl CallTask {
         if let Some(leg) = self.legs.at(other(changed)).filter(|_| !is_outside) {
             self.show_party(leg, &number, &name).await;
         }
+        if changed == Side::A && self.from != number {
+            self.change_caller(number.clone(), name);
+        }
         self.parts.registry.update(self.id, |view| match changed {
             Side::A => view.from = number,
             Side::B => view.by = Some(number),
         });
+    }
+
+    /// The journal and later transfers name the new caller. The answer that is written already
+    /// keeps who has transferred the call.
+    fn change_caller(&mut self, number: String, name: String) {
+        (self.from, self.from_name, self.needs_save) = (number, name, true);
+        if let Some(by) = self.bridge.by() {
+            self.send_record(CallRecord::Answered { by: by.to_owned(), at_ms: self.now_ms() });
+        }
     }
 }

@@ -469,5 +469,9 @@ async fn after_an_attended_transfer_the_other_site_shows_the_caller() {
     let change = country.b.expect("INVITE").await;
     assert!(field(&change, "P-Asserted-Identity").contains("<sip:5002@"), "{change}");
     assert_eq!(country.there.exchange.calls()[0].from, "5002");
+    let facts = std::iter::from_fn(|| country.there.news.try_recv().ok());
+    let mut callers: Vec<String> = facts.map(|one| one.from).collect();
+    callers.dedup();
+    assert_eq!(callers, ["5001", "5002"]);
     country.land.close().await;
 }

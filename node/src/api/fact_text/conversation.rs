@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use weir_model::cluster::refusal::BilingualText;
-use weir_model::id::{SiteId, WallMs};
+use weir_model::id::{CallId, SiteId, WallMs};
 use weir_model::journal::{CallEnd, Fact, FactBody};
 
 use super::calls::cut_off;
@@ -12,7 +12,10 @@ use super::context::{Context, message};
 
 /// A call that was answered.
 struct AnsweredCall<'a> {
+    id: CallId,
     from: &'a str,
+    /// Who had called, before another site put `from` in that person's place.
+    transferred_by: Option<&'a str>,
     dialled: &'a str,
     by: &'a str,
     emergency: bool,
@@ -24,16 +27,34 @@ struct AnsweredCall<'a> {
 
 impl<'a> AnsweredCall<'a> {
     fn of(fact: &'a Fact) -> Option<Self> {
+        let transferred_by = None;
         match &fact.body {
-            FactBody::CallAnswered { from, dialled, by, emergency, .. } => {
-                Some(Self { from, dialled, by, emergency: *emergency, talked_ms: None, end: None })
+            FactBody::CallAnswered { call, from, dialled, by, emergency } => {
+                let (id, emergency, talked_ms, end) = (*call, *emergency, None, None);
+                Some(Self { id, from, transferred_by, dialled, by, emergency, talked_ms, end })
             }
             FactBody::CallEnded { why: CallEnd::HandedOver, .. } => None,
             FactBody::CallEnded {
-                from, dialled, by: Some(by), why, talked_ms, emergency, ..
+                call,
+                from,
+                dialled,
+                by: Some(by),
+                why,
+                talked_ms,
+                emergency,
+                ..
             } => {
                 let (emergency, talked_ms, end) = (*emergency, *talked_ms, Some((why, fact.at)));
-                Some(Self { from, dialled, by, emergency, talked_ms, end })
+                Some(Self {
+                    id: *call,
+                    from,
+                    transferred_by,
+                    dialled,
+                    by,
+                    emergency,
+                    talked_ms,
+                    end,
+                })
             }
             _ => None,
         }
@@ -70,20 +91,31 @@ fn whole_ms(calls: &[AnsweredCall<'_>]) -> u64 {
 fn answered_calls<'a>(facts: &[&'a Fact]) -> Vec<AnsweredCall<'a>> {
     let mut by_site: BTreeMap<&SiteId, Vec<AnsweredCall<'a>>> = BTreeMap::new();
     for fact in facts {
-        let Some(call) = AnsweredCall::of(fact) else { continue };
+        let Some(mut call) = AnsweredCall::of(fact) else { continue };
         let calls = by_site.entry(&fact.site).or_default();
-        // An end takes the place of its answer.
-        calls.retain(|one| one.end.is_some() || (one.from, one.by) != (call.from, call.by));
+        // An end takes the place of its answer, and so does an answer with a new caller.
+        let is_same = |one: &AnsweredCall<'_>| {
+            one.end.is_none() && one.by == call.by && (one.from == call.from || one.id == call.id)
+        };
+        let before = calls.iter().find(|one| is_same(one));
+        let transferred_by = before.and_then(|one| {
+            Some(one.from).filter(|from| *from != call.from).or(one.transferred_by)
+        });
+        calls.retain(|one| !is_same(one));
+        call.transferred_by = transferred_by;
         calls.push(call);
     }
     by_site.into_values().max_by_key(|calls| (calls.len(), whole_ms(calls))).unwrap_or_default()
 }
 
 /// `facts`: those of one conversation, the oldest first. `None`: it has had one call at most,
-/// whose own sentence says all.
+/// with one caller, whose own sentence says all.
 pub(crate) fn conversation_line(facts: &[&Fact], about: &Context<'_>) -> Option<BilingualText> {
     let calls = answered_calls(facts);
-    let [first, .., last] = calls.as_slice() else { return None };
+    let (first, last) = (calls.first()?, calls.last()?);
+    if calls.len() == 1 && first.transferred_by.is_none() {
+        return None;
+    }
     let is_emergency = calls.iter().any(|call| call.emergency);
     let (zh, en) = if is_emergency { ("紧急", "emergency ") } else { ("", "") };
     let (from, to) = (about.caller(first.from), about.caller(first.dialled));
@@ -107,8 +139,11 @@ pub(crate) fn conversation_line(facts: &[&Fact], about: &Context<'_>) -> Option<
             format!("answered by {}", names_en.join(", ")),
         ),
     };
+    let sender = first.transferred_by.map(|number| about.caller(number));
+    let sent = sender.map(|who| (format!("；由 {who} 转接"), format!("; transferred by {who}")));
+    let (sent_zh, sent_en) = sent.unwrap_or_default();
     Some(message(
-        format!("{from} {zh}呼叫 {to}，{}；{}", state.zh, answered.zh),
-        format!("{en}call {from} to {to} {}; {}", state.en, answered.en),
+        format!("{from} {zh}呼叫 {to}，{}；{}{sent_zh}", state.zh, answered.zh),
+        format!("{en}call {from} to {to} {}; {}{sent_en}", state.en, answered.en),
     ))
 }

@@ -316,9 +316,45 @@ fn conversation(directory: &Directory, calls: &[(&str, u64, Option<u64>)]) -> Op
             facts.push(chain.next(body, NOW.plus_ms(at_s * 1_000), 0, &[]).unwrap().fact);
         }
     }
+    english_line(directory, &facts)
+}
+
+fn english_line(directory: &Directory, facts: &[weir_model::journal::Fact]) -> Option<String> {
     let versions = Versions::open(Path::new("/nonexistent"), Arc::new(directory.clone()));
     let about = Context::new((directory, &versions, Numbering::default()), [], &[]);
     conversation_line(&facts.iter().collect::<Vec<_>>(), &about).map(|line| line.en)
+}
+
+#[test]
+fn a_call_transferred_at_another_site_names_its_caller_and_who_transferred_it() {
+    let site = "R3".parse().unwrap();
+    let (mut chain, _) = Chain::begin(site, NodeId(3), Incarnation(1), None, NOW, 0).unwrap();
+    let (call, emergency) = (CallId([1; 16]), false);
+    let answered = |from: &str| {
+        let [from, dialled, by] = [from, "2010", "2010"].map(str::to_owned);
+        FactBody::CallAnswered { call, from, dialled, by, emergency }
+    };
+    let ended = FactBody::CallEnded {
+        call,
+        from: "13900000001".into(),
+        dialled: "2010".into(),
+        by: Some("2010".into()),
+        why: CallEnd::CalleeHungUp,
+        talked_ms: Some(30_000),
+        emergency,
+        missed: false,
+    };
+    let facts = [answered("2001"), answered("13900000001"), ended]
+        .map(|body| chain.next(body, NOW, 0, &[]).unwrap().fact);
+    assert_eq!(
+        english_line(&directory(), &facts[..2]).unwrap(),
+        "call 13900000001 to 林国栋 goes on; answered by 林国栋; transferred by 吴敏"
+    );
+    assert_eq!(
+        english_line(&directory(), &facts).unwrap(),
+        "call 13900000001 to 林国栋 over after 0 min 30 s; answered by 林国栋 (0 min 30 s); \
+         transferred by 吴敏"
+    );
 }
 
 #[test]
