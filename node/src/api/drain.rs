@@ -48,7 +48,18 @@ async fn waits(node: &Node) -> Vec<BilingualText> {
     if voters.contains(&me) {
         let others = voters.iter().copied().filter(|id| *id != me);
         let (well, all) = (taking_part(node, others).await.len(), voters.len());
-        if well * 2 <= all {
+        if all == 1 && !inherits(node) {
+            // Said at once, for whoever interrupts the wait reads nothing else.
+            wait(
+                "本节点是唯一的投票节点，停机后集群无法决策，等待也无济于事；它已不接新呼叫（紧急呼叫除外），\
+                 请直接重启，或执行 weir node drain --undo"
+                    .into(),
+                "it is the only voter: without it nothing can be decided, and waiting does not \
+                 help; it now takes only emergency calls, until you restart it or run weir node \
+                 drain --undo"
+                    .into(),
+            );
+        } else if well * 2 <= all {
             wait(
                 format!(
                     "停机后 {all} 个投票节点只剩 {well} 个应答，集群无法决策；请先恢复或提升其他节点"

@@ -43,7 +43,8 @@ async fn a_node_about_to_stop_still_puts_112_through() -> Result<()> {
     let mut caller = site.baresip("5101", Answers::ByHand).await?;
     let drain = ["node", "drain", "--wait", "0"];
     // The only voter: nothing can be decided without it, and it says so.
-    site.cluster.ask("r3", &drain).await?.ended_with(3)?.said(&["nothing can be decided"])?;
+    let told = ["nothing can be decided", "only emergency calls", "weir node drain --undo"];
+    site.cluster.ask("r3", &drain).await?.ended_with(3)?.said(&told)?;
     caller.dial("5001")?;
     let why = caller.over(PATIENCE).await?;
     ensure!(why.contains("503") && !desk.was_called(), "it was told {why}");
