@@ -7,7 +7,9 @@ use weir_model::id::Hash;
 
 use crate::net::message::{Append, Opening, Request, Response, SnapshotFrame, StreamAnswer};
 use crate::runtime::TokioRuntime;
+use crate::series::history::{HistoryReply, HistoryRequest};
 use crate::site::wire::{ShipFrame, ShipOpening, SiteRequest, SiteResponse};
+use crate::site::{EarlierReply, EarlierRequest, Replacement};
 use crate::store::parts::PartHead;
 use crate::store::wire::{Ballot, LogEntry, LogPosition, SnapshotHead, StoredVoters};
 
@@ -29,6 +31,11 @@ pub fn any_bytes(bytes: &[u8]) {
     reads_back::<SiteResponse>(bytes);
     reads_back::<ShipOpening>(bytes);
     reads_back::<ShipFrame>(bytes);
+    reads_back::<HistoryRequest>(bytes);
+    reads_back::<HistoryReply>(bytes);
+    reads_back::<EarlierRequest>(bytes);
+    reads_back::<EarlierReply>(bytes);
+    reads_back::<Replacement>(bytes);
     if let Some(append) = reads_back::<Append>(bytes) {
         let _refused_or_read = append.request::<TokioRuntime>();
     }

@@ -5,9 +5,13 @@
 use std::net::SocketAddr;
 
 use weir_media_rules::sip::registrar::{Source, Transport};
+use weir_media_rules::sip::srv;
 
+use super::carrier::dns;
 use super::config::{Accounts, SipConfig, SipLimits};
 use super::counters::SipMetrics;
+use super::dialog::{reliable, route_set};
+use super::message::head::Name;
 use super::message::{Message, SipRequest};
 use super::rng::SipRng;
 use crate::sip::message::response::SipResponse;
@@ -41,9 +45,23 @@ pub fn any_bytes(bytes: &[u8], cut: usize) -> usize {
     answered
 }
 
+/// Takes `bytes` as a name server's response. Returns how many servers it names.
+///
+/// # Panics
+/// When a server is lost or made up by putting them in order.
+pub fn dns_response(bytes: &[u8]) -> usize {
+    let _addresses = dns::records(bytes, dns::address);
+    let found = dns::records(bytes, dns::srv_record).unwrap_or_default();
+    let ordered = srv::order(found.clone(), 7);
+    assert!(found.iter().all(|one| ordered.contains(one)), "a server is lost");
+    assert!(ordered.len() <= found.len(), "a server is made up");
+    found.len()
+}
+
 fn taken(bytes: &[u8]) -> usize {
     match Message::read(bytes) {
         Some(Message::Request(request)) => {
+            let _read = (reliable::rack(&request.head), reliable::requires_reliable(&request.head));
             let mut answers = ResponseCache::default();
             let answer = judged(&request);
             let answer_bytes = answer.bytes(&request, SOURCE, "tag");
@@ -53,7 +71,11 @@ fn taken(bytes: &[u8]) -> usize {
             assert!(answers.response_to(&key).is_some(), "an answer was not kept");
             1
         }
-        Some(Message::Response(_)) => 1,
+        Some(Message::Response(response)) => {
+            let route = route_set(response.head.each_element(Name::ServiceRoute));
+            assert!(route.iter().all(|uri| !uri.contains(['\r', '\n'])), "a route breaks a line");
+            1
+        }
         None => 0,
     }
 }

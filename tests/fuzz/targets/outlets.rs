@@ -13,6 +13,7 @@ fuzz_target!(|bytes: &[u8]| {
     for provider in [Mas, Aliyun, Tencent, Huawei] {
         let _any = provider.judged(200, bytes, &["secret".into()]);
         assert!(provider.posted_reports(bytes).iter().all(|one| one.part <= one.parts));
+        assert!(provider.pulled_report(bytes, "1").is_none_or(|one| one.id == "1"));
     }
     for address in MessageChannel::ALL.iter().filter_map(|channel| channel.address(&text)) {
         assert!(!address.contains(['\r', '\n', '<', '>']), "{address:?}");

@@ -11,8 +11,10 @@ use weir_model::id::WallMs;
 
 fuzz_target!(|bytes: &[u8]| {
     let stations = BTreeMap::from([("1".parse().unwrap(), Station::default())]);
-    let text = format!("time,level,{}", String::from_utf8_lossy(bytes));
-    if let Ok(sheets) = weir_phonebook::read_text(&text) {
+    // Without headings of ours, titles and other layouts are reached too.
+    for headings in ["time,level,", ""] {
+        let text = format!("{headings}{}", String::from_utf8_lossy(bytes));
+        let Ok(sheets) = weir_phonebook::read_text(&text) else { continue };
         let choices = TableChoices { station: stations.keys().next(), rain_day: None };
         let _ = table::read(&sheets, &stations, choices);
     }

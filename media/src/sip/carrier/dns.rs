@@ -72,7 +72,10 @@ fn exchange(query: &[u8], server: Option<SocketAddrV4>) -> Option<Vec<u8>> {
 }
 
 /// The records of a response that `read` makes something of. `None`: it is no answer.
-fn records<T>(response: &[u8], read: impl Fn(&RData<'_>) -> Option<T>) -> Option<Vec<T>> {
+pub(in crate::sip) fn records<T>(
+    response: &[u8],
+    read: impl Fn(&RData<'_>) -> Option<T>,
+) -> Option<Vec<T>> {
     let packet = Packet::parse(response).ok()?;
     let found = packet.answers.iter().filter_map(|record| read(&record.rdata));
     matches!(packet.rcode(), RCODE::NoError | RCODE::NameError).then(|| found.collect())
@@ -91,7 +94,7 @@ async fn ask(name: &str, kind: TYPE, server: Option<SocketAddrV4>) -> Option<Vec
     tokio::task::spawn_blocking(move || exchange(&query, server)).await.ok()?
 }
 
-fn srv_record(data: &RData<'_>) -> Option<SrvRecord> {
+pub(in crate::sip) fn srv_record(data: &RData<'_>) -> Option<SrvRecord> {
     let RData::SRV(srv) = data else { return None };
     let target = srv.target.to_string();
     // The root as a target says that there is no such service.
@@ -104,6 +107,14 @@ fn srv_record(data: &RData<'_>) -> Option<SrvRecord> {
     })
 }
 
+pub(in crate::sip) fn address(data: &RData<'_>) -> Option<IpAddr> {
+    match data {
+        RData::A(a) => Some(IpAddr::from(Ipv4Addr::from(a.address))),
+        RData::AAAA(a) => Some(IpAddr::from(Ipv6Addr::from(a.address))),
+        _ => None,
+    }
+}
+
 /// `None`: DNS did not answer.
 pub(super) async fn services(name: &str, server: Option<SocketAddrV4>) -> Option<Vec<SrvRecord>> {
     let mut found = records(&ask(name, TYPE::SRV, server).await?, srv_record)?;
@@ -114,11 +125,6 @@ pub(super) async fn services(name: &str, server: Option<SocketAddrV4>) -> Option
 
 /// The addresses of a host at this name server.
 pub(super) async fn addresses(host: &str, server: SocketAddrV4) -> Vec<IpAddr> {
-    let address = |data: &RData<'_>| match data {
-        RData::A(a) => Some(IpAddr::from(Ipv4Addr::from(a.address))),
-        RData::AAAA(a) => Some(IpAddr::from(Ipv6Addr::from(a.address))),
-        _ => None,
-    };
     let (v4, v6) =
         tokio::join!(ask(host, TYPE::A, Some(server)), ask(host, TYPE::AAAA, Some(server)));
     let found = [v4, v6].into_iter().flatten().filter_map(|response| records(&response, address));
@@ -157,6 +163,7 @@ mod tests {
             for part in [&response[..], &response[..length]] {
                 let found = records(part, srv_record).unwrap_or_default();
                 prop_assert!(found.iter().all(|one| one.port > 0 && !one.target.is_empty()));
+                prop_assert_eq!(crate::sip::trial::dns_response(part), found.len());
             }
         }
     }

@@ -3,7 +3,7 @@
 //! It refuses to send a password in clear, or to anybody but the line's servers.
 
 pub(crate) mod attempt;
-mod dns;
+pub(super) mod dns;
 mod names;
 pub(crate) mod request;
 pub(crate) mod resolve;

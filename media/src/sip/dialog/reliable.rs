@@ -13,6 +13,13 @@ const QUEUED_MAX: usize = 4;
 /// The first RSeq is drawn below this, far from the end of its range.
 const FIRST_RSEQ_MAX: u64 = 1 << 30;
 
+/// The RSeq and the CSeq of the answer that a PRACK acknowledges.
+pub(crate) fn rack(head: &MessageHead) -> Option<(u32, u32)> {
+    let named = head.only(Name::RAck)?;
+    let mut numbers = named.split_whitespace().map(|word| word.parse::<u32>().ok());
+    Some((numbers.next()??, numbers.next()??))
+}
+
 pub(crate) fn requires_reliable(head: &MessageHead) -> bool {
     head.each_element(Name::Require).any(|tag| tag.eq_ignore_ascii_case(b"100rel"))
 }
@@ -76,9 +83,7 @@ impl ReliableResponses {
 
     /// Whether the PRACK is for the answer that waits for one.
     pub(crate) fn acknowledge(&mut self, prack: &SipRequest) -> bool {
-        let named = prack.head.only(Name::RAck).unwrap_or_default();
-        let numbers = named.split_whitespace().map(|word| word.parse::<u32>().ok());
-        let is_it = numbers.take(2).eq([Some(self.rseq), Some(self.invite_cseq)]);
+        let is_it = rack(&prack.head) == Some((self.rseq, self.invite_cseq));
         is_it && self.unacknowledged.take().is_some()
     }
 

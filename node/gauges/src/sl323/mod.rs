@@ -6,6 +6,8 @@ mod dialect;
 mod odbc;
 mod rain_spans;
 mod seen_rows;
+#[doc(hidden)]
+pub mod trial;
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -157,6 +157,16 @@ impl SmsProviderKind {
         reports
     }
 
+    /// The report on the message `id` in what the provider has answered when it was asked.
+    pub fn pulled_report(self, body: &[u8], id: &str) -> Option<SmsReport> {
+        let json = serde_json::from_slice(body).ok()?;
+        match self {
+            Self::Aliyun => aliyun::report(&json, id),
+            Self::Tencent => tencent::report(&json, id),
+            Self::Mas | Self::Huawei => None,
+        }
+    }
+
     /// What the provider's answer to a message means.
     pub fn judged(self, status: u16, body: &[u8], secrets: &[String]) -> ProviderAnswer {
         let json = serde_json::from_slice(body).unwrap_or(Value::Null);
@@ -279,10 +289,6 @@ impl SmsProvider {
             SmsProviderKind::Tencent => tencent::pull(account, host, to, sent_ms, stamp),
             SmsProviderKind::Mas | SmsProviderKind::Huawei => return None,
         };
-        let json = serde_json::from_slice(&self.exchange(request).await.ok()?.body?).ok()?;
-        match self.kind {
-            SmsProviderKind::Aliyun => aliyun::report(&json, id),
-            _ => tencent::report(&json, id),
-        }
+        self.kind.pulled_report(&self.exchange(request).await.ok()?.body?, id)
     }
 }

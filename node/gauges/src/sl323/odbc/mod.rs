@@ -49,6 +49,18 @@ enum WorkerAnswer {
     Failed(Diagnostic),
 }
 
+impl WorkerAnswer {
+    fn read(line: &[u8]) -> Option<Self> {
+        serde_json::from_slice(line).ok()
+    }
+}
+
+/// `None`: the line is no row.
+pub(super) fn answered_row(line: &[u8]) -> Option<Row> {
+    let WorkerAnswer::Row(row) = WorkerAnswer::read(line)? else { return None };
+    Some(row)
+}
+
 /// Why a call has failed, as ODBC says it.
 #[derive(Debug, Default, Serialize, Deserialize)]
 struct Diagnostic {
@@ -166,6 +178,6 @@ impl OdbcSession {
     async fn answer(&mut self) -> Result<WorkerAnswer, DatabaseError> {
         let (mut output, mut line) = ((&mut self.output).take(LINE_MAX_BYTES), Vec::new());
         output.read_until(b'\n', &mut line).await.map_err(ended)?;
-        serde_json::from_slice(&line).map_err(|_| ended("it has ended without an answer"))
+        WorkerAnswer::read(&line).ok_or_else(|| ended("it has ended without an answer"))
     }
 }
