@@ -64,7 +64,8 @@ lay_out() {
         ln -f "target/$profile/$program" "$stage/$program" 2>/dev/null ||
             cp "target/$profile/$program" "$stage/$program"
     done
-    cp ops/deploy/{node.toml.example,pair.conf,weir-demo,demo/directory.toml} tests/camera/camera.py \
+    cp ops/deploy/{node.toml.example,pair.conf,weir-demo,demo/{directory,additions}.toml} \
+        tests/camera/camera.py tests/receivers/{bureau,gauge,ims_carrier,outside,sms_providers}.py \
         CHANGELOG.md "$stage/"
     # Messages of the program name these pages, and the pages name these files.
     mkdir "$stage/pages"

@@ -198,7 +198,7 @@ impl Api {
         self.post::<Value>("/api/v1/board", None, &body).await.map(drop)
     }
 
-    async fn get<T: DeserializeOwned>(&self, path: &str) -> Result<T> {
+    pub(crate) async fn get<T: DeserializeOwned>(&self, path: &str) -> Result<T> {
         self.ask(Method::GET, path, None, Bytes::new()).await
     }
 

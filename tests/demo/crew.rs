@@ -12,11 +12,12 @@ use weir_tests::sms::{Gateway, Sms};
 
 use crate::place::{CAMERAS, Camera, FOLK, PLACES, SIP};
 use crate::process::{Order, Process};
+use crate::scene::wall_ms;
 use crate::wait::until;
 
 const CAMERA: &str = "tests/camera/camera.py";
 /// Debian's, which has GStreamer; another may come first in the path.
-const PYTHON: &str = "/usr/bin/python3";
+pub(crate) const PYTHON: &str = "/usr/bin/python3";
 const SEED: u64 = 20_260_720;
 const READY: Duration = Duration::from_secs(15);
 const TOKEN: &str = "demo-gateway";
@@ -47,6 +48,7 @@ impl Message {
 pub(crate) struct Crew {
     pub(crate) people: People,
     pub(crate) message: Message,
+    cast: Vec<Person>,
     cameras: Vec<Process>,
     folder: PathBuf,
 }
@@ -58,7 +60,7 @@ impl Crew {
         message: Message,
         passwords: &BTreeMap<String, String>,
     ) -> Result<Self> {
-        let mut people = Vec::new();
+        let mut cast = Vec::new();
         for one in &FOLK {
             let password = passwords.get(one.number);
             let password = password.with_context(|| format!("no secret for {}", one.number))?;
@@ -66,12 +68,12 @@ impl Crew {
             let does = [Does::presses("1", Way::Rfc4733)];
             // The plan's call and the conference's may meet.
             let person = Person::new(one.number, password, registrar, &does).with_lines(2);
-            people.push(person.speaking(one.tone_hz));
+            cast.push(person.speaking(one.tone_hz));
         }
-        let people = People::start(&folder.join("people"), &people, &[], SEED)?;
+        let people = People::start(&folder.join("people"), &cast, &[], SEED)?;
         let cameras = CAMERAS.iter().map(|camera| film(folder, camera));
         let cameras = cameras.collect::<Result<Vec<Process>>>()?;
-        let mut crew = Self { people, message, cameras, folder: folder.to_owned() };
+        let mut crew = Self { people, message, cast, cameras, folder: folder.to_owned() };
         crew.people.all_registered(READY).await?;
         until("the cameras are there", READY, async || {
             for (camera, process) in CAMERAS.iter().zip(&mut crew.cameras) {
@@ -83,6 +85,13 @@ impl Crew {
         })
         .await?;
         Ok(crew)
+    }
+
+    /// Restarts the telephones, so that they register at once.
+    pub(crate) fn restart_telephones(&mut self) -> Result<()> {
+        // Another seed gives other Call-IDs, as after a real restart.
+        self.people = People::start(&self.folder.join("people"), &self.cast, &[], wall_ms())?;
+        Ok(())
     }
 
     pub(crate) fn ask_to_end(&self) {

@@ -9,6 +9,7 @@ use serde_json::json;
 use weir_tests::speakers::{Call, Entry, Event, Over, SipMetrics, Speaker};
 
 use crate::process::{Order, Process, program};
+use crate::scene::wall_ms;
 
 /// Their dice: when each picks up, which port it takes.
 const SEED: u64 = 20_260_719;
@@ -17,27 +18,40 @@ const SEED: u64 = 20_260_719;
 pub(crate) struct Fakes {
     process: Process,
     folder: PathBuf,
+    speakers: Vec<Speaker>,
 }
 
 impl Fakes {
     /// Ledger, log and recordings go into `folder` and stay there.
-    pub(crate) fn start(folder: &Path, speakers: &[Speaker]) -> Result<Self> {
+    pub(crate) fn start(folder: &Path, speakers: Vec<Speaker>) -> Result<Self> {
+        let process = Self::spawn(folder, &speakers, SEED)?;
+        Ok(Self { process, folder: folder.to_owned(), speakers })
+    }
+
+    /// Restarts the loudspeakers, so that they register at once.
+    pub(crate) fn restart(&mut self) -> Result<()> {
+        self.process.kill();
+        // Another seed gives other Call-IDs, as after a real restart.
+        self.process = Self::spawn(&self.folder, &self.speakers, wall_ms())?;
+        Ok(())
+    }
+
+    fn spawn(folder: &Path, speakers: &[Speaker], seed: u64) -> Result<Process> {
         std::fs::create_dir_all(folder)?;
         let config = folder.join("speakers.json");
-        std::fs::write(&config, json!({ "speakers": speakers, "seed": SEED }).to_string())?;
+        std::fs::write(&config, json!({ "speakers": speakers, "seed": seed }).to_string())?;
         let mut args: Vec<std::ffi::OsString> = Vec::new();
         for (word, name) in
             [("--config", "speakers.json"), ("--ledger", "speakers.ledger"), ("--audio", "audio")]
         {
             args.extend([word.into(), folder.join(name).into()]);
         }
-        let process = Process::start(Order {
+        Process::start(Order {
             program: &program("fake-speakers")?,
             args,
             env: Vec::new(),
             log: &folder.join("speakers.log"),
-        })?;
-        Ok(Self { process, folder: folder.to_owned() })
+        })
     }
 
     pub(crate) fn still_run(&mut self) -> Result<()> {

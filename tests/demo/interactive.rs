@@ -1,6 +1,6 @@
 //! The demo on a terminal: it says where things are and what to try, stays up,
-//! and starts a node again that somebody killed. Refuses to do anything to the
-//! cluster by itself.
+//! starts a node again that somebody killed, and replaces r3's disk when asked. Refuses
+//! to do anything to the cluster by itself.
 
 use std::time::Duration;
 
@@ -9,6 +9,7 @@ use tokio::time::{Instant, MissedTickBehavior, interval};
 
 use crate::place::{COMMANDER, HQ1, HTTPS, ORANGE_PLAN, PLACES, R3, R5, RED_PLAN, SIP};
 use crate::process::program;
+use crate::recipes::{natural_voice, recipes};
 use crate::say::say;
 use crate::stage::Stage;
 
@@ -18,6 +19,9 @@ const LOOK: Duration = Duration::from_millis(500);
 
 /// Until it is interrupted from outside.
 pub(crate) async fn stay(stage: &mut Stage) -> Result<()> {
+    if let Some(program) = natural_voice() {
+        stage.use_voice(program).await?;
+    }
     say(&welcome(stage)?);
     let mut fallen: [Option<Instant>; 5] = [None; 5];
     let mut ticks = interval(LOOK);
@@ -25,6 +29,12 @@ pub(crate) async fn stay(stage: &mut Stage) -> Result<()> {
     loop {
         ticks.tick().await;
         stage.fakes.still_run()?;
+        // A node that is away is started first; the switch waits for it.
+        if fallen.iter().all(Option::is_none)
+            && std::fs::remove_file(stage.nodes[R3].disk_switch()).is_ok()
+        {
+            replace_disk(stage).await;
+        }
         for (node, fallen) in stage.nodes.iter_mut().zip(&mut fallen) {
             let (name, away) = (node.name(), AWAY.as_secs());
             if node.fell()? {
@@ -43,6 +53,16 @@ pub(crate) async fn stay(stage: &mut Stage) -> Result<()> {
     }
 }
 
+async fn replace_disk(stage: &mut Stage) {
+    say("正在给 r3 换空盘 / r3 gets an empty disk: weir node replace r3, weir join …");
+    match stage.replace_disk().await {
+        Ok(()) => {
+            say("r3 已用新盘运行，正在取回数据 / r3 runs on its new disk and fetches its data")
+        }
+        Err(error) => say(&format!("换盘未完成 / the disk was not replaced: {error:#}")),
+    }
+}
+
 fn welcome(stage: &Stage) -> Result<String> {
     let weir = program("weir")?;
     let weir = weir.display();
@@ -57,6 +77,7 @@ fn welcome(stage: &Stage) -> Result<String> {
     let also = also.map(|place| format!("{} https://{}", place.name, place.at(HTTPS)));
     let also = also.collect::<Vec<_>>().join("  ");
     let (r3_site, r5_site) = (PLACES[R3].site, PLACES[R5].site);
+    let recipes = recipes(stage)?;
     let open = match open_to {
         Some(address) => format!(
             "对局域网开放 r3 的控制台和 hq1 的话机 / r3's console and hq1's telephones are open to the \
@@ -95,7 +116,8 @@ fn welcome(stage: &Stage) -> Result<String> {
          4  橙色预案：值班员被呼叫、会商、短信，控制台看会商和画面 / the orange plan: people are rung, meet \
          in a conference, messages leave; see it and the cameras in the console:\n\
          \x20  {weir} plan start {ORANGE_PLAN} --site {r3_site} --mode real \\\n\
-         \x20    --as {COMMANDER} -s {r3}\n\n\
+         \x20    --as {COMMANDER} -s {r3}\n\
+         {recipes}\n\n\
          Ctrl-C 结束 / ends it"
     ))
 }

@@ -13,7 +13,8 @@ use tokio::time::timeout;
 use crate::api::{Api, Status};
 use crate::browser::Browser;
 use crate::crew::{CAMERA_USER, CAMERA_WORD};
-use crate::place::{CAMERAS, Dish, HTTPS, LINK, METRICS, PLACES, Place, R3, SIP, WEBRTC};
+use crate::outside::DATA_SOURCES;
+use crate::place::{CAMERAS, Dish, HQ1, HTTPS, LINK, METRICS, PLACES, Place, R3, SIP, WEBRTC};
 use crate::process::{Order, Process, program};
 use crate::wait::until;
 
@@ -35,6 +36,8 @@ pub(crate) struct Terms {
     pub(crate) plant: Option<String>,
     /// Of the gateway for messages, for who sends some.
     pub(crate) gateway: String,
+    /// Headquarters' tables for its SMS provider and the bureau's database.
+    pub(crate) outside: String,
 }
 
 /// See the module.
@@ -64,6 +67,9 @@ impl Node {
         if name == PLACES[R3].name {
             node.add(&terms.gateway)?;
         }
+        if name == PLACES[HQ1].name {
+            node.add(&terms.outside)?;
+        }
         Ok(node)
     }
 
@@ -77,6 +83,29 @@ impl Node {
         let public = said.split_whitespace().find(|word| word.starts_with("age1"));
         let public = public.context("age-keygen printed no public key")?;
         self.add(&format!("[backup]\nfolder = {folder:?}\npublic_keys = [{public:?}]\n"))
+    }
+
+    /// From its next start on it speaks texts with `program`.
+    pub(crate) fn speaks_with(&self, program: &str) -> Result<()> {
+        self.add(&format!("[speech]\nprogram = {program:?}\n"))
+    }
+
+    pub(crate) fn config(&self) -> &Path {
+        &self.config
+    }
+
+    /// A person makes this file to have the node's disk replaced.
+    pub(crate) fn disk_switch(&self) -> PathBuf {
+        self.data.with_extension("new-disk")
+    }
+
+    /// Kills it and deletes all that it has stored.
+    pub(crate) fn lose_disk(&mut self) -> Result<()> {
+        self.kill();
+        if self.data.exists() {
+            std::fs::remove_dir_all(&self.data)?;
+        }
+        Ok(())
     }
 
     fn add(&self, tables: &str) -> Result<()> {
@@ -154,10 +183,11 @@ impl Node {
     pub(crate) fn spawn(&mut self) -> Result<()> {
         ensure!(self.process.is_none(), "{} runs already", self.name());
         let plant = self.plant.iter().map(|plant| ("WEIR_PLANT", plant.into()));
+        let sources = ("ODBCINI", self.config.with_file_name(DATA_SOURCES).into_os_string());
         self.process = Some(Process::start(Order {
             program: &program("weir")?,
             args: vec!["run".into(), "-c".into(), self.config.clone().into()],
-            env: plant.collect(),
+            env: plant.chain([sources]).collect(),
             log: &self.log,
         })?);
         Ok(())

@@ -163,3 +163,12 @@ pub(crate) const ORANGE_PLAN: &str = "P-37-core";
 pub(crate) const RED_PLAN: &str = "P-38-page";
 pub(crate) const RED_TEXT: &str = "洪水红色预警，请立即向安置点转移，不要返回。";
 pub(crate) const RED_SENTENCES: usize = 5;
+
+/// Of `additions.toml`.
+pub(crate) const DAM_STATION: &str = "0062310101";
+pub(crate) const LINE: &str = "1291";
+pub(crate) const LINE_PLAN: &str = "P-line-test";
+
+/// Gets the SMS. The provider's mock reports this person's number as delivered.
+pub(crate) const LIAISON: &str = "county.liaison";
+pub(crate) const SMS_TEXT: &str = "水位上涨，请注意";

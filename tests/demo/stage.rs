@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::Read;
-use std::net::{IpAddr, TcpListener, UdpSocket};
+use std::net::{IpAddr, SocketAddr, TcpListener, UdpSocket};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -18,13 +18,16 @@ use crate::crew::{Crew, Message};
 use crate::fakes::Fakes;
 use crate::folder;
 use crate::node::{Node, Terms};
+use crate::outside::{Outside, SECRET};
 use crate::place::{
-    CAMERAS, COMMANDER, HQ1, HTTPS, LINK, METRICS, PLACES, R3, R4, R5, RC1, SIP, WEBRTC, ZONES,
-    numbers_of,
+    CAMERAS, COMMANDER, HQ1, HTTPS, LINE, LINK, METRICS, PLACES, R3, R4, R5, RC1, SIP, WEBRTC,
+    ZONES, numbers_of,
 };
 use crate::wait::until;
 
 const DIRECTORY: &str = "ops/deploy/demo/directory.toml";
+/// Tests read `DIRECTORY` too, so what only the demo needs is in a file of its own.
+const ADDITIONS: &str = "ops/deploy/demo/additions.toml";
 /// Everybody follows one leader.
 const SETTLE: Duration = Duration::from_secs(20);
 /// Sounds through the narrower dish.
@@ -38,6 +41,7 @@ pub(crate) struct Stage {
     pub(crate) nodes: [Node; 5],
     pub(crate) fakes: Fakes,
     pub(crate) crew: Crew,
+    pub(crate) outside: Outside,
     /// Of [`COMMANDER`], for the console.
     pub(crate) password: String,
     /// An account for a telephone at headquarters: number and password.
@@ -63,14 +67,21 @@ impl Stage {
         std::fs::create_dir_all(&logs)?;
         let Wishes { evidence, open_to, plant } = wishes;
         let message = Message::start(&evidence).await?;
-        let gateway = message.table();
-        let terms = Terms { folder: folder.path().to_owned(), logs, open_to, plant, gateway };
+        let outside = Outside::start(&evidence, folder.path()).await?;
+        let terms = Terms {
+            folder: folder.path().to_owned(),
+            logs,
+            open_to,
+            plant,
+            gateway: message.table(),
+            outside: outside.tables.clone(),
+        };
         let node = |at: usize| Node::new(&PLACES[at], &terms);
         let mut nodes = [node(HQ1)?, node(RC1)?, node(R3)?, node(R4)?, node(R5)?];
         for node in &nodes {
             node.backs_up().await?;
         }
-        let directory = directory(folder.path())?;
+        let directory = directory(folder.path(), outside.carrier)?;
         assemble(&mut nodes, &directory).await?;
         // Sounds go on board while the satellite sites' nodes are still on the
         // bench: over the narrower dish that takes a minute and a half.
@@ -80,17 +91,54 @@ impl Stage {
 
         let hq1 = &nodes[HQ1];
         let passwords = secrets(hq1).await?;
-        let fakes = Fakes::start(&evidence, &speakers(&passwords)?)?;
+        let fakes = Fakes::start(&evidence, speakers(&passwords)?)?;
+        hq1.ask_with(&["trunk", "password", LINE], Some(&format!("{SECRET}\n"))).await?;
         let password = word()?;
         hq1.ask_with(&["person", "passwd", COMMANDER], Some(&format!("{password}\n"))).await?;
         let secret = passwords.get(PHONE).with_context(|| format!("no secret for {PHONE}"))?;
         let phone = (PHONE.to_owned(), secret.clone());
         let crew = Crew::start(&evidence, message, &passwords).await?;
-        let mut stage = Self { nodes, fakes, crew, password, phone, terms, _folder: folder };
+        let mut stage =
+            Self { nodes, fakes, crew, outside, password, phone, terms, _folder: folder };
         tokio::try_join!(registered(&mut stage.fakes), staged(&stage.nodes))?;
         settled(&stage.nodes).await?;
         hq1_leads(&mut stage.nodes).await?;
         Ok(stage)
+    }
+
+    /// Gives r3 an empty disk, by the steps of "A node is lost" in the manual.
+    pub(crate) async fn replace_disk(&mut self) -> Result<()> {
+        #[derive(Deserialize)]
+        struct Replacement {
+            role: String,
+            token: String,
+        }
+        // Two of three voters are needed to admit the new node.
+        for node in [HQ1, RC1].map(|at| &self.nodes[at]) {
+            node.api()
+                .status()
+                .await
+                .context("hq1 和 rc1 须在运行 / hq1 and rc1 must be running")?;
+        }
+        let [hq1, _, r3, _, _] = &mut self.nodes;
+        r3.lose_disk()?;
+        let answer = hq1.ask(&["node", "replace", r3.name(), "-o", "json"]).await?;
+        let Replacement { role, token } = serde_json::from_str(&answer)?;
+        r3.prepare(&["join", "--token", &token, "--role", &role]).await?;
+        r3.start().await?;
+        self.fakes.restart()?;
+        self.crew.restart_telephones()
+    }
+
+    /// Restarts rc1 with the natural voice. The scene does without, because its judge compares
+    /// what was played with espeak-ng.
+    pub(crate) async fn use_voice(&mut self, program: &str) -> Result<()> {
+        let rc1 = &mut self.nodes[RC1];
+        rc1.speaks_with(program)?;
+        rc1.drain().await?;
+        rc1.start().await?;
+        settled(&self.nodes).await?;
+        hq1_leads(&mut self.nodes).await
     }
 
     /// Ends everything, in order, within a few seconds.
@@ -128,14 +176,15 @@ pub(crate) fn ports_are_free(open_to: Option<IpAddr>) -> Result<()> {
     Ok(())
 }
 
-/// The flood-night directory, with the demo's cameras in it.
-fn directory(folder: &Path) -> Result<String> {
+/// The flood-night directory, with the demo's cameras, gauges and outside line in it.
+fn directory(folder: &Path, carrier: SocketAddr) -> Result<String> {
     let mut text = std::fs::read_to_string(DIRECTORY)?;
     for camera in &CAMERAS {
         ensure!(text.contains(camera.url), "{DIRECTORY} no longer has {}", camera.url);
         let here = format!("rtsp://{}/live", PLACES[camera.node].at(camera.port));
         text = text.replace(camera.url, &here);
     }
+    text += &std::fs::read_to_string(ADDITIONS)?.replace("$CARRIER", &carrier.to_string());
     let path = folder.join("directory.toml");
     std::fs::write(&path, text)?;
     Ok(path.to_string_lossy().into_owned())

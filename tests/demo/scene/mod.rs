@@ -5,6 +5,7 @@
 mod cut;
 mod fall;
 mod orange;
+mod outward;
 mod red_page;
 
 use std::collections::BTreeMap;
@@ -80,6 +81,7 @@ impl<'a> Scene<'a> {
         self.site_is_cut_off().await?;
         self.page_once_more().await?;
         self.people_come_together().await?;
+        self.headquarters_reaches_outside().await?;
         Ok(Played { lines: self.lines, verdicts: self.verdicts, took: self.started.elapsed() })
     }
 

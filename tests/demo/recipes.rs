@@ -1,0 +1,92 @@
+//! The second half of the things to try: SMS, the outside line, gauges, backups, a lost disk and
+//! the natural voice.
+
+use std::path::Path;
+
+use anyhow::Result;
+
+use crate::crew::PYTHON;
+use crate::outside::script;
+use crate::place::{
+    COMMANDER, DAM_STATION, HQ1, LIAISON, LINE, LINE_PLAN, PLACES, R3, RC1, SMS_TEXT,
+};
+use crate::process::program;
+use crate::stage::Stage;
+
+/// Where `weir voice install` puts the voice unless told otherwise.
+const VOICE: &str = "/opt/weir-voice/speak";
+
+/// The natural voice's program, if it is installed.
+pub(crate) fn natural_voice() -> Option<&'static str> {
+    Path::new(VOICE).is_file().then_some(VOICE)
+}
+
+pub(crate) fn recipes(stage: &Stage) -> Result<String> {
+    let weir = program("weir")?.display().to_string();
+    let socket = |at: usize| stage.nodes[at].api().socket().display().to_string();
+    let (hq1, r3, hq_site) = (socket(HQ1), socket(R3), PLACES[HQ1].site);
+    let (phone, _) = &stage.phone;
+    let gauge = format!("{PYTHON} {} {r3}", script("gauge.py")?.display());
+    let (database, voice) = (database(stage)?, voice(stage, &weir));
+    let switch = stage.nodes[R3].disk_switch().display().to_string();
+    Ok(format!(
+        "5  总部经模拟的阿里云按模板发短信，几秒后显示“已送达” / an SMS from {hq_site} by template through a \
+         mock of Aliyun; it shows as delivered in seconds:\n\
+         \x20  {weir} message send {SMS_TEXT} --to {LIAISON} --as {COMMANDER} -s {hq1}\n\
+         \x20  {weir} message show ID -s {hq1}\n\
+         6  IMS 外线 {LINE} 已注册到模拟运营商：用话机 {phone} 拨 913900000001 听回声，或让预案呼叫手机 / IMS line \
+         {LINE} is registered at a simulated carrier: dial 913900000001 from {phone} for an echo, \
+         or let a plan call a mobile:\n\
+         \x20  {weir} trunk list -s {hq1}\n\
+         \x20  {weir} plan start {LINE_PLAN} --site {hq_site} --mode real \
+         --as {COMMANDER} -s {hq1}\n\
+         \x20  {weir} plan status -s {hq1}\n\
+         7  青峰水位：超汛限，突变（待核实），骤降；每步之后看告警 / the dam's level: over its limit, a jump \
+         that is to be verified, a fall; see the alarms after each:\n\
+         \x20  {weir} reading add {DAM_STATION} level 72.8 --as {COMMANDER} -s {r3}\n\
+         \x20  {gauge} 77\n\
+         \x20  {gauge} 70\n\
+         \x20  {weir} alarm list -s {r3}\n\
+         8  {database}\n\
+         9  每日备份已开启；给 r3 换一块空盘，看水位和记录回来 / daily backups are on; give r3 an empty disk, \
+         and see its readings and records come back:\n\
+         \x20  {weir} backup status -s {r3}\n\
+         \x20  touch {switch}\n\
+         \x20  {weir} recovery show -s {r3}\n\
+         \x20  {weir} reading list {DAM_STATION} -s {r3}\n\
+         10 {voice}"
+    ))
+}
+
+fn database(stage: &Stage) -> Result<String> {
+    let Some(file) = &stage.outside.database else {
+        return Ok("要试经 ODBC 读取 SL 323，请安装后重开演示 / for SL 323 through ODBC, install this and \
+                   start the demo again: sudo apt-get install libodbc2 libsqliteodbc"
+            .to_owned());
+    };
+    Ok(format!(
+        "往水情库（SL 323，经 ODBC）写入超警戒水位，几秒后告警 / write a high level into the bureau's \
+         database (SL 323, through ODBC); an alarm follows in seconds:\n\
+         \x20  {PYTHON} {} {} 35.3",
+        script("bureau.py")?.display(),
+        file.display()
+    ))
+}
+
+fn voice(stage: &Stage, weir: &str) -> String {
+    let rc1 = &stage.nodes[RC1];
+    match natural_voice() {
+        Some(_) => format!(
+            "自然语音已启用，几分钟内替换各段中文 / the natural voice is on, and takes over the Chinese texts \
+             within minutes:\n\
+             \x20  {weir} sound list -s {}",
+            rc1.api().socket().display()
+        ),
+        None => format!(
+            "要用自然语音（下载 170 MB），请安装后重开演示 / for the natural voice (a download of 170 MB), \
+             install it and start the demo again:\n\
+             \x20  sudo {weir} voice install -c {}",
+            rc1.config().display()
+        ),
+    }
+}
