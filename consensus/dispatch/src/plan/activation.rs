@@ -72,6 +72,15 @@ impl Activation {
         matches!(self.phase, Phase::Running | Phase::Winding(_))
     }
 
+    /// Whether it is through its steps, but for messages that are tried again. That may take half
+    /// an hour, in which it stands in nobody's way.
+    pub(super) fn only_retries(&self) -> bool {
+        let mut open = self.steps.iter().filter(|step| !step.is_over()).peekable();
+        self.phase == Phase::Running
+            && open.peek().is_some()
+            && open.all(|step| step.only_retries_since().is_some())
+    }
+
     pub(super) fn nature(&self) -> OrderEffect {
         OrderEffect::of(self.level, self.mode)
     }

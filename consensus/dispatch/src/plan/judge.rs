@@ -123,6 +123,11 @@ impl PlanEngine {
         {
             self.fact(turn, FactBody::CallSeen { call: *call, who: intent.who.clone() });
         }
+        if let FactBody::ActivationStarted { plan, level, mode, .. } = &fact {
+            self.end_retries(turn, |run| {
+                run.mode == *mode && (run.plan == *plan || *level == Level::Clear)
+            });
+        }
         self.fact(turn, fact);
         if let Some(activation) = aborted {
             self.stop_all(turn, activation);
@@ -246,9 +251,10 @@ impl PlanEngine {
         if self.planted.join_dropped {
             return None;
         }
-        // A run that winds down, or whose plan is gone, begins nothing more: to
+        // A run that winds down, only retries, or whose plan is gone, begins nothing more: to
         // join it would be to wait for nothing.
-        let open = |run: &&Activation| run.plan_held && run.phase == Phase::Running;
+        let open =
+            |run: &&Activation| run.plan_held && run.phase == Phase::Running && !run.only_retries();
         self.running().filter(open).find(|run| run.plan == *plan && run.mode == mode)
     }
 

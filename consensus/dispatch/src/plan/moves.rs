@@ -91,6 +91,30 @@ impl PlanEngine {
         }
     }
 
+    /// Ends the runs that only retry messages which a new run makes needless: it sends them itself,
+    /// or is the all-clear.
+    pub(super) fn end_retries(
+        &mut self,
+        turn: &mut EngineContext<'_>,
+        is_needless: impl Fn(&Activation) -> bool,
+    ) {
+        let runs = self.running().filter(|run| run.only_retries() && is_needless(run));
+        for id in runs.map(|run| run.id).collect::<Vec<_>>() {
+            while let Some(next) = self.last_move(turn.now, turn.directory, id) {
+                self.carry(turn, next);
+            }
+        }
+    }
+
+    fn last_move(&self, now: Clock, directory: &Directory, id: ActivationId) -> Option<Move> {
+        let run = self.activations.get(&id)?;
+        let open = run.steps.iter().filter(|step| !step.is_over()).find_map(|step| {
+            let (target, one) = step.targets.iter().find(|(_, one)| one.over().is_none())?;
+            Some(pass(now, run, step, target, one, StepState::Superseded))
+        });
+        open.or_else(|| self.run_move(now, directory, run))
+    }
+
     fn next_move(&self, now: Clock, directory: &Directory) -> Option<Move> {
         if let Some(next) = self.contradicted(now) {
             return Some(next);
@@ -124,12 +148,16 @@ impl PlanEngine {
         None
     }
 
+    fn acting(&self) -> impl Iterator<Item = &Activation> {
+        self.running().filter(|run| run.is_alive() && !run.only_retries())
+    }
+
     /// A real run of the same plan, or any real warning, ends a drill here.
     fn ends_drill(&self, drill: &Activation) -> Option<ActivationId> {
         if drill.mode == Mode::Real {
             return None;
         }
-        let mut real = self.running().filter(|run| run.mode == Mode::Real && run.is_alive());
+        let mut real = self.acting().filter(|run| run.mode == Mode::Real);
         real.find(|run| run.plan == drill.plan || (run.nature().warns() && !run.is_for_alarm()))
             .map(|run| run.id)
     }
@@ -155,7 +183,7 @@ impl PlanEngine {
     /// The warnings that bear on a target: on a zone those that page it, on a
     /// person every plan that warns at this site, because a person moves about.
     fn warners<'a>(&'a self, target: &'a Target) -> impl Iterator<Item = &'a Activation> {
-        let alive = self.running().filter(|run| run.is_alive() && run.nature().warns());
+        let alive = self.acting().filter(|run| run.nature().warns());
         alive.filter(move |run| match target {
             Target::Zone(zone) => run.zones.contains(zone),
             Target::Person(_) => !run.plan.as_str().starts_with(PAGE_PREFIX),
@@ -414,10 +442,8 @@ impl PlanEngine {
 
     /// The real warning that runs here, if one does.
     pub(super) fn real_warning(&self) -> Option<ActivationId> {
-        let warns = |run: &&Activation| {
-            run.is_alive() && run.nature() >= OrderEffect::Warning && !run.is_for_alarm()
-        };
-        self.running().find(warns).map(|run| run.id)
+        let warns = |run: &&Activation| run.nature() >= OrderEffect::Warning && !run.is_for_alarm();
+        self.acting().find(warns).map(|run| run.id)
     }
 }
 

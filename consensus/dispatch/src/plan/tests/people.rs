@@ -415,6 +415,41 @@ fn a_message_that_is_tried_again_keeps_no_later_step_waiting() {
     assert_eq!(checks::breaches(&site), [""; 0]);
 }
 
+fn only_retrying() -> Bench {
+    let mut site = launched("P-text");
+    site.report(&at("jiang", 1), unreachable(), None);
+    assert_eq!(site.launch(2, "wang", "P-text").code(), "joined", "hu's first try is under way");
+    site.report(&at("hu", 1), EffectResult::Done, Some(Grade::Sent));
+    site
+}
+
+#[test]
+fn a_new_launch_or_the_all_clear_ends_the_retries_and_is_carried_out() {
+    // The second try is not yet, and then already, under way.
+    for (plan, wait_ms) in [("P-text", 0), ("P-text", 2_500), ("P-clear-text", 0)] {
+        let mut site = only_retrying();
+        site.wait_ms(wait_ms);
+        let before = site.sounded.len();
+        assert_eq!(site.launch(3, "li", plan).code(), "started");
+        assert_eq!(site.ended(1), Some(ActivationEnd::Completed));
+        assert_eq!(site.of("jiang").state, StepState::Superseded);
+        site.wait_ms(10_000);
+        let runs: Vec<_> = site.sounded[before..].iter().map(|one| one.key.activation).collect();
+        assert_eq!(runs, [run_of(3); 2]);
+        site.restart_after(500);
+        assert_eq!(checks::breaches(&site), [""; 0]);
+    }
+}
+
+#[test]
+fn a_drill_goes_on_beside_a_message_that_is_tried_again() {
+    let mut site = only_retrying();
+    assert_eq!(site.drill(3, "P-text").code(), "started");
+    site.wait_ms(2_500);
+    assert_eq!((site.ended(1), site.ended(3)), (None, None));
+    assert!(site.sounded.iter().any(|one| one.key == at("jiang", 2)));
+}
+
 #[test]
 fn a_message_waits_out_its_pause_through_a_restart() {
     let mut site = launched("P-text");
