@@ -107,7 +107,8 @@ impl<D: Disk> SeriesStore<D> {
                 state.recent.range(state.recent.partition_point(|one| one.change <= change)..);
             later.filter(|one| one.from != Some(reader.node) && (reader.wants)(&one.station))
         };
-        if after >= state.recent_after {
+        let is_behind = state.behind.get(&reader.node).is_some_and(|until| after < *until);
+        if after >= state.recent_after && !is_behind {
             let mut bytes = 0;
             for one in since(after) {
                 reply.blocks.push((one.station.clone(), one.block.clone()));
@@ -117,7 +118,11 @@ impl<D: Disk> SeriesStore<D> {
                     break;
                 }
             }
-            return Ok(reply);
+            // A new disk must not judge a typing error whose correction is in the next reply.
+            if is_known || reply.reached == head {
+                return Ok(reply);
+            }
+            (reply.reached, reply.blocks) = (head, Vec::new());
         }
         let newest = since(newest).rev().take(NEWEST_CHANGES_MAX);
         reply.blocks.extend(newest.map(|one| (one.station.clone(), one.block.clone())));
@@ -126,6 +131,10 @@ impl<D: Disk> SeriesStore<D> {
             true => self.add_backlog(&mut reply, after, reader).await?,
             false => reply.reached.change = after,
         }
+        // A block that has changed meanwhile may have been passed over.
+        let mut state = self.state.lock().await;
+        let until = state.position.change;
+        state.behind.insert(reader.node, until);
         Ok(reply)
     }
 

@@ -11,7 +11,7 @@ use super::changes::REPLY_BYTES;
 use super::{Arrival, SeriesStore, decoded, encoded, in_time, keys};
 use crate::disk::{Batch, Disk, Family};
 
-/// Of one reply, however small its blocks.
+/// The most days in one reply, however small its blocks.
 const DAYS_MAX: usize = 64;
 /// Where the way back ends.
 pub const HISTORY_END: Day = Day(0);

@@ -41,6 +41,9 @@ struct StoreState {
     /// Every change after `recent_after`, and perhaps some before.
     recent: VecDeque<RecentChange>,
     recent_after: u64,
+    /// Who is sent whole blocks, and up to which change. A block is listed only under its last
+    /// change, so single changes would leave out its earlier readings.
+    behind: BTreeMap<NodeId, u64>,
 }
 
 /// See the module; clones share it.
@@ -104,7 +107,8 @@ impl<D: Disk> SeriesStore<D> {
             // A disk that takes no write makes no change either, and is still read.
             let _unwritable = in_time(disk.write_synced(batch)).await;
         }
-        let state = StoreState { position, recent: VecDeque::new(), recent_after: position.change };
+        let (recent, behind) = Default::default();
+        let state = StoreState { position, recent, recent_after: position.change, behind };
         let changed = Arc::new(watch::Sender::new(position.change));
         let unstored = Arc::new(UnstoredReadings::of_file(&disk).await.into());
         Ok(Self { disk, state: Arc::new(Mutex::new(state)), changed, unstored })

@@ -72,6 +72,47 @@ async fn the_newest_reading_passes_a_backlog_and_afterwards_only_new_readings_ar
 }
 
 #[tokio::test]
+async fn a_backlog_of_several_replies_holds_the_earlier_readings_of_days_that_go_on() {
+    let site = Store::open(RocksDisk::in_memory().unwrap(), 1).await.unwrap();
+    let centre = Store::open(RocksDisk::in_memory().unwrap(), 2).await.unwrap();
+    let stations: Vec<StationId> = (0..120).map(|n| format!("s{n}").parse().unwrap()).collect();
+    for steps in [0..280, 280..281] {
+        for station in &stations {
+            site.put(station, levels(steps.clone()), &LOCAL, Series::add).await.unwrap();
+        }
+    }
+    let mut request = SeriesRequest::default();
+    let first = fetch(&site, &centre, &mut request).await;
+    assert!(first.reached.change < first.newest);
+    while !fetch(&site, &centre, &mut request).await.blocks.is_empty() {}
+    for station in &stations {
+        let fetched = centre.series(station, FIRST..=FIRST.plus(1)).await.unwrap();
+        assert_eq!(fetched.all().len(), 281, "{station}");
+    }
+}
+
+#[tokio::test]
+async fn a_new_disk_never_has_a_typing_error_without_its_correction() {
+    let centre = Store::open(RocksDisk::in_memory().unwrap(), 1).await.unwrap();
+    let site = Store::open(RocksDisk::in_memory().unwrap(), 2).await.unwrap();
+    let right = Reading { source: ReadingSource::File, ..levels(0..1).remove(0) };
+    let wrong = Reading { value: Amount::from_f64(78.5), ..right.clone() };
+    centre.put(&station(), vec![wrong], &LOCAL, Series::add).await.unwrap();
+    for nth in 0..200 {
+        let other = format!("s{nth}").parse().unwrap();
+        centre.put(&other, levels(0..120), &LOCAL, Series::add).await.unwrap();
+    }
+    centre.put(&station(), vec![right.clone()], &LOCAL, Series::add).await.unwrap();
+    let (mut request, mut replies) = (SeriesRequest::default(), 0);
+    while !fetch(&centre, &site, &mut request).await.blocks.is_empty() {
+        let counted = all(&site).await.latest(Element::Level).map(|one| one.value);
+        assert!(counted.is_none_or(|value| value == right.value), "{counted:?}");
+        replies += 1;
+    }
+    assert!(replies > 1 && all(&site).await == all(&centre).await, "{replies} replies");
+}
+
+#[tokio::test]
 async fn a_new_disk_gets_all_days_the_newest_first_and_sends_none_back() {
     let site = Store::open(RocksDisk::in_memory().unwrap(), 1).await.unwrap();
     let centre = Store::open(RocksDisk::in_memory().unwrap(), 2).await.unwrap();

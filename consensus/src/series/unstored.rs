@@ -16,7 +16,7 @@ use crate::disk::Disk;
 
 /// It has the form of a [`SeriesReply`].
 const FILE: &str = "unstored-readings";
-/// Of all stations together. Beyond it each station keeps an equal share, its newest.
+/// Readings of all stations together. Beyond it each station keeps an equal share, its newest.
 const UNSTORED_MAX: usize = 200_000;
 
 #[derive(Debug, Default)]

@@ -141,9 +141,16 @@ async fn fetch(water: &Water, node: NodeId, request: &mut SeriesRequest) -> anyh
     let body = water.sites.link.call(node, Class::Control, Urgency::Bulk, body, within).await?;
     let SeriesReply { reached, newest, blocks } = codec::decode(&body)?;
     let (book, mut failed) = (water.book(), None);
+    // A reading and its correction are stored together, and so are judged together.
+    let mut days = BTreeMap::<_, BTreeSet<_>>::new();
     for (id, block) in &blocks {
+        for reading in block.readings() {
+            days.entry((id, Day::of(reading.at))).or_default().insert(reading);
+        }
+    }
+    for ((id, _), readings) in days {
         let seals = book.get(id).is_some_and(|station| water.receives(station));
-        let (arrival, readings) = (Arrival { from: Some(node), seals }, block.readings().collect());
+        let (arrival, readings) = (Arrival { from: Some(node), seals }, Vec::from_iter(readings));
         // Only what this site may have to judge is worth its memory.
         let stored = match seals {
             true => water.store.put_or_hold(id, readings, &arrival, Series::merge).await,
