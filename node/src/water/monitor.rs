@@ -99,6 +99,10 @@ impl StationMonitor {
         for (id, station) in book.iter().filter(|(_, station)| water.holds(station)) {
             let judges = serves && station.sites().find(&mut is_in_reach) == Some(&sites.own);
             let watch = self.watches.entry(id.clone()).or_default();
+            let is_ours = |station: &Station| water.receives(station);
+            if is_new && is_ours(station) && self.book.get(id).is_some_and(|was| !is_ours(was)) {
+                watch.moved_here(now);
+            }
             match judges {
                 true => self.judged.extend([id.clone()]),
                 false => watch.stand_down(),

@@ -32,5 +32,5 @@ pub use reading::{Day, Mark, Reading, ReadingSource};
 pub use seal::{DaySeal, DaySealEvent};
 pub use series::Series;
 pub use standing::ThresholdStanding;
-pub use station_alarm::{AlarmVerdict, STATION_ALARM_KINDS, StationAlarm, UNVERIFIED_KINDS};
+pub use station_alarm::{AlarmVerdict, FALL, STATION_ALARM_KINDS, StationAlarm, UNVERIFIED_KINDS};
 pub use watch::{AHEAD_MAX_MS, ActiveAlarms, StationWatch};

@@ -11,7 +11,7 @@ use crate::alarm::{Alarm, AlarmCause};
 
 pub(super) const READING: &str = "reading";
 pub(super) const DOUBTED: &str = "reading_doubted";
-pub(super) const FALL: &str = "station_fall";
+pub const FALL: &str = "station_fall";
 pub(super) const LOST_RISING: &str = "station_lost_rising";
 pub(super) const SILENT: &str = "station_silent";
 pub(super) const ELEMENT_SILENT: &str = "station_element_silent";

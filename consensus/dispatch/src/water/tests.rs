@@ -86,6 +86,30 @@ fn a_site_that_gets_the_readings_late_names_the_same_crossing() {
 }
 
 #[test]
+fn a_moved_station_rings_at_its_new_site_and_starts_no_plan_again() {
+    let mut gauge = Gauge::new(FLOOD_LIMIT);
+    let levels = [72.6, 72.0, 72.0, 72.0, 72.0, 72.0, 72.7];
+    assert_eq!(gauge.follows(Element::Level, &levels).len(), 3);
+    let standing = gauge.post.open.iter().find(|(_, one)| one.active().is_some()).unwrap().0;
+    // A centre knows the former site's alarm, and hears of its end a little later.
+    gauge.post.restart();
+    gauge.post.watch.moved_here(at(65));
+    assert_eq!(gauge.judged(65), "");
+    gauge.post.write(standing, at(65), crate::alarm::AlarmEvent::Cleared, Vec::new());
+    let mut stranger = Post::new(station(FLOOD_LIMIT));
+    stranger.series = gauge.post.series.clone();
+    stranger.watch.moved_here(at(65));
+    for (mut post, has_changed) in [(gauge.post, false), (stranger, true)] {
+        let written = post.look(has_changed, at(66));
+        let [Written::Raised(id, alarm)] = &written[..] else {
+            panic!("{} written", written.len())
+        };
+        assert!(*id != standing && alarm.is_stale && alarm.level.is_some(), "{alarm:?}");
+        assert!(post.look(true, at(67)).is_empty());
+    }
+}
+
+#[test]
 fn stale_readings_raise_an_alarm_and_never_clear_one() {
     let mut gauge = Gauge::new(FLOOD_LIMIT);
     gauge.take(reading(Element::Level, 0, 72.6));

@@ -106,6 +106,8 @@ pub struct StationWatch {
     settled: BTreeSet<(String, WallMs)>,
     /// The keys of the alarms whose causes were there at the last judgement.
     lasting: BTreeSet<String>,
+    /// When the station was given to this site.
+    moved: Option<WallMs>,
     /// How many alarms that were asked for are not yet on record.
     unrecorded: usize,
     #[cfg(any(test, feature = "planted"))]
@@ -134,12 +136,20 @@ impl StationWatch {
         let is_same_season = |limits: &Vec<Threshold>| station.thresholds_at(now).eq(limits);
         self.unrecorded > 0
             || !active.keys.is_empty()
+            || (self.moved.is_some() && !self.lasting.is_empty())
             || !self.limits.as_ref().is_some_and(is_same_season)
     }
 
     /// Another site judges the station from now on.
     pub fn stand_down(&mut self) {
         (self.silence, self.judged, self.limits) = Default::default();
+    }
+
+    /// The station's former sites end its alarms, so this one raises those that last under new
+    /// names. The former sites have started the plans, and told of what is over.
+    pub fn moved_here(&mut self, now: WallMs) {
+        // No reading has such a time.
+        self.moved = Some(WallMs(now.0 | 1));
     }
 
     /// The readings as they are judged. One that a wrong clock has dated ahead is doubted, and
@@ -199,6 +209,12 @@ impl StationWatch {
                 AlarmVerdict::Raise(alarm) => alarm,
                 AlarmVerdict::Clear(key) => return !active.is_ahead_of(key, station, series, now),
             };
+            if let Some(moved) = self.moved.filter(|moved| alarm.since < *moved) {
+                if alarm.past.is_some() && alarm.seen < moved {
+                    return false;
+                }
+                (alarm.since, alarm.seen, alarm.is_stale) = (moved, alarm.seen.max(moved), true);
+            }
             let is_edited = edited.iter().any(|key| alarm.key.ends_with(key));
             if alarm.past.is_none() {
                 // A limit that is set again, or a reading that is entered again, is news although
