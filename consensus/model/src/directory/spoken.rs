@@ -77,8 +77,9 @@ pub(super) fn check_spoken(path: &str, text: &str, found: &mut Findings<'_>) {
             TimeLiteral,
             "文字写死了时间“{time}”",
             "the text names the time \"{time}\"",
-            "改成模板，例如 {{minutes}}分钟，启动时再填",
-            "make it a template such as {{minutes}}, filled in at launch",
+            "预案随时可能启动，请改用“即将”“立即”；确切时间请用文字广播或消息另行通知",
+            "a plan may start at any hour, so write \"soon\" or \"at once\"; give the exact time \
+             in a typed page or a message",
         );
         found.add(path, fault);
     }
