@@ -408,7 +408,7 @@ fn send_messages(node: &Arc<Node>, tasks: &TaskTracker, stop: &CancellationToken
     let courier = MessageCourier::new(node.messages.clone(), outlets);
     tasks.spawn(stop.clone().run_until_cancelled_owned(courier.run()));
     crate::messages::reports::start(node, tasks, stop);
-    let announcer = MessageAnnouncer::new(node.messages.clone());
+    let announcer = MessageAnnouncer::new(node.messages.clone(), node.sms.clone());
     tasks.spawn(stop.clone().run_until_cancelled_owned(announcer.run()));
 }
 

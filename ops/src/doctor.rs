@@ -113,12 +113,27 @@ fn node_file(seen: &Snapshot) -> Vec<Finding> {
         )
     });
     let refused = seen.sms_refused.iter().map(|why| {
+        let (zh, en) = why.split_once(" / ").unwrap_or((why, why));
         warning(
             Code::SmsGateway,
-            format!("最近一条短信未被短信网关接受；请按其答复处理：{why}"),
-            format!("the SMS gateway did not take the last message; see to what it says: {why}"),
+            format!("最近一条短信未被短信网关接受；请按其答复处理：{zh}"),
+            format!("the SMS gateway did not take the last message; see to what it says: {en}"),
         )
     });
+    let unfit: Vec<&str> = seen.plans_without_template.iter().map(String::as_str).collect();
+    let refused = refused.chain((!unfit.is_empty()).then(|| {
+        let plans = few(&unfit, ", ");
+        warning(
+            Code::SmsGateway,
+            format!(
+                "没有短信模板能容纳预案 {plans} 的全部文字；请缩短文字，或添加 [[sms.template]]"
+            ),
+            format!(
+                "no SMS template carries the whole text of {plans}; shorten the text, or add a \
+                 [[sms.template]]"
+            ),
+        )
+    }));
     let lacks = seen.unconfined.join(" ");
     let unconfined = (!lacks.is_empty()).then(|| {
         warning(

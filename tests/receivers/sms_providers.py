@@ -169,7 +169,8 @@ class Providers(BaseHTTPRequestHandler):
                 self.server.note(by="too fast")
                 return 200, {"code": "103"}
             taken_at.append(now)
-        self.server.note(by="limited", to=json.loads(self.body)["phone"])
+        sms = json.loads(self.body)
+        self.server.note(by="limited", to=sms["phone"], text=sms["msg"])
         return 200, {"code": "0"}
 
     def log_message(self, *_words):

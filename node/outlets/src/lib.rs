@@ -16,8 +16,8 @@ pub use mail::{Mail, MailSecurity, MailServer, MailSettings, reply_line};
 pub use pace::{OutletHealth, Pace, SendVerdict};
 pub use robot::{Robot, RobotKind};
 pub use sms::{
-    ProviderAnswer, RequestStamp, SmsAccount, SmsProvider, SmsProviderKind, SmsReceipt, SmsReport,
-    SmsTemplate, SmsText, SmsTopic, percent_encoded,
+    ProviderAnswer, RequestStamp, SHORTENED, SmsAccount, SmsParts, SmsProvider, SmsProviderKind,
+    SmsReceipt, SmsReport, SmsTemplate, SmsText, SmsTopic, percent_encoded,
 };
 pub use webhook::Webhook;
 

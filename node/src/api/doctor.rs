@@ -11,7 +11,7 @@ use weir_model::cluster::decision::{MemberRole, Profile};
 use weir_model::cluster::hubs::stands;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::cluster::{RENDERINGS, State as Agreed};
-use weir_model::directory::{Dialled, Directory, ExtensionKind, LinkKind};
+use weir_model::directory::{Dialled, Directory, ExtensionKind, LinkKind, StepKind};
 use weir_model::id::SiteId;
 use weir_ops::doctor::{
     Device, Disk, Finding, LockedOut, Partner, Silent, Site, Snapshot, Voter, examine,
@@ -115,10 +115,23 @@ fn snapshot(node: &Node) -> Snapshot {
         unanswered: Vec::new(),
         sms_gateway: None,
         sms_refused: node.sms.as_ref().and_then(Gateway::last_refusal),
+        plans_without_template: plans_without_template(node, directory),
         file_faults: Vec::new(),
         secret_files: Vec::new(),
         uplink: node.extras.budget.today(),
     }
+}
+
+/// This node may send the texts of any site that has no gateway of its own.
+fn plans_without_template(node: &Node, directory: &Directory) -> Vec<String> {
+    let (Some(gateway), site) = (&node.sms, &node.config.site) else { return Vec::new() };
+    let is_unfit = |kind: &StepKind| {
+        matches!(kind, StepKind::Message(message)
+            if gateway.plan_shortfall((directory, site), &message.text(directory, site)).is_some())
+    };
+    let plans = directory.plans.values();
+    let unfit = plans.filter(|plan| plan.steps.iter().any(|step| is_unfit(&step.kind)));
+    unfit.map(|plan| plan.id.to_string()).collect()
 }
 
 fn recovery(node: &Node, agreed: &Agreed) -> weir_ops::doctor::RecoverySnapshot {

@@ -64,8 +64,8 @@ impl Readiness {
             EffectAction::Call { person: who, numbers, .. } => {
                 (person(who), self.of_call(directory, numbers).or_else(no_sound)?)
             }
-            EffectAction::Message { person: who, to, .. } => {
-                (person(who), self.of_message(directory, to)?)
+            EffectAction::Message { person: who, to, text, .. } => {
+                (person(who), self.of_message(directory, to, text)?)
             }
             EffectAction::Confer { .. }
             | EffectAction::Pull { .. }
@@ -138,16 +138,26 @@ impl Readiness {
         })
     }
 
-    fn of_message(&self, directory: &Directory, to: &Contact) -> Option<BilingualText> {
+    fn of_message(
+        &self,
+        directory: &Directory,
+        to: &Contact,
+        words: &str,
+    ) -> Option<BilingualText> {
         let above = directory.chain_of_command(&self.people.site);
         let has_centre =
             || above.iter().skip(1).any(|site| self.people.messages.is_reachable(site));
         match to {
             Contact::Extension(number) => (!self.is_on_line(directory, number.as_str()))
                 .then(|| text("话机不在线 / the telephone is off line")),
-            Contact::Phone(_) => (self.people.gateway.is_none() && !has_centre()).then(|| {
-                text("本站没有短信网关，也连不上上级站点 / the site has no SMS gateway, and no centre is in reach")
-            }),
+            Contact::Phone(_) => match &self.people.gateway {
+                Some(gateway) => {
+                    Some(text(&gateway.plan_shortfall((directory, &self.people.site), words)?))
+                }
+                None => (!has_centre()).then(|| {
+                    text("本站没有短信网关，也连不上上级站点 / the site has no SMS gateway, and no centre is in reach")
+                }),
+            },
         }
     }
 }

@@ -15,12 +15,16 @@ use std::time::Duration;
 
 use tokio::time::sleep;
 use weir_dispatch::message::retry_delay_ms;
+use weir_model::directory::Directory;
+use weir_model::id::SiteId;
 use weir_outlets::{
-    OutletHealth, Pace, RequestStamp, SendOutcome, SmsProvider, SmsReceipt, SmsText,
+    OutletHealth, Pace, RequestStamp, SHORTENED, SendOutcome, SmsProvider, SmsReceipt, SmsText,
+    SmsTopic,
 };
 
 use crate::clock_and_random;
 use crate::config::SmsConfig;
+use crate::messages::wording;
 use described::DescribedGateway;
 
 /// From a refusal of the account until the next try: a balance is soon topped up.
@@ -71,6 +75,22 @@ pub(crate) fn request_stamp() -> RequestStamp {
     let now_ms = clock_and_random::wall().0;
     let nonce = clock_and_random::mint().map_or(now_ms.into(), u128::from_be_bytes);
     RequestStamp { now_ms, nonce }
+}
+
+async fn patiently<F: Future<Output = (SmsOutcome, Option<SmsReceipt>)>>(
+    most: u32,
+    send: impl Fn() -> F,
+) -> F::Output {
+    let mut tries = 0;
+    loop {
+        tries += 1;
+        match send().await {
+            (SmsOutcome::NotTaken(_), _) if tries < most => {
+                sleep(Duration::from_millis(retry_delay_ms(tries))).await;
+            }
+            sent => return sent,
+        }
+    }
 }
 
 impl Gateway {
@@ -134,6 +154,17 @@ impl Gateway {
         }
     }
 
+    /// Why not all of a plan's text would leave, in Chinese and English.
+    pub(crate) fn plan_shortfall(
+        &self,
+        (directory, site): (&Directory, &SiteId),
+        text: &str,
+    ) -> Option<String> {
+        let (site, time) = wording::origin(directory, site, clock_and_random::wall());
+        let sms = SmsText { to: "", text, topic: SmsTopic::Plan, site, time: &time };
+        self.provider()?.shortfall(&sms)
+    }
+
     /// Whether anybody answers there. Nothing is sent.
     ///
     /// # Errors
@@ -151,12 +182,38 @@ impl Gateway {
     }
 
     /// Sends one message. `key` is the same however often it is tried, so that a gateway that takes
-    /// keys delivers it once. A provider that takes the message gives a receipt.
+    /// keys delivers it once. A provider that takes the message gives a receipt, of its first part
+    /// if it has several.
     pub(crate) async fn send(
         &self,
         sms: &SmsText<'_>,
         key: &str,
     ) -> (SmsOutcome, Option<SmsReceipt>) {
+        let Some(parts) = self.provider().and_then(|provider| provider.parts(sms)) else {
+            return self.send_one(sms, key).await;
+        };
+        let (mut first, count) = (None, parts.texts.len());
+        for (sent, text) in parts.texts.iter().enumerate() {
+            let part = SmsText { text, ..*sms };
+            // Once a part has left, the whole cannot be tried again.
+            let tries = if sent == 0 { 1 } else { PATIENT_TRIES_MAX };
+            match patiently(tries, || self.send_one(&part, key)).await {
+                (SmsOutcome::Accepted, receipt) => first = first.or(receipt),
+                failed if sent == 0 => return failed,
+                _ => {
+                    let why = format!(
+                        "分 {count} 条发送，只有前 {sent} 条确已发出 / only {sent} of its {count} parts \
+                         are known to have left"
+                    );
+                    return (SmsOutcome::Unknown(why), None);
+                }
+            }
+        }
+        let remark = if parts.is_cut { SHORTENED } else { "" };
+        (SmsOutcome::Accepted, first.map(|receipt| SmsReceipt { remark, ..receipt }))
+    }
+
+    async fn send_one(&self, sms: &SmsText<'_>, key: &str) -> (SmsOutcome, Option<SmsReceipt>) {
         if let Err(why) = self.pace.slot().await {
             return (SmsOutcome::NotTaken(why), None);
         }
@@ -181,16 +238,7 @@ impl Gateway {
 
     /// Tries for some minutes, for a message that nobody else would try again.
     pub(crate) async fn send_patiently(&self, sms: &SmsText<'_>, key: &str) -> SmsOutcome {
-        let mut tries = 0;
-        loop {
-            tries += 1;
-            match self.send(sms, key).await.0 {
-                SmsOutcome::NotTaken(_) if tries < PATIENT_TRIES_MAX => {
-                    sleep(Duration::from_millis(retry_delay_ms(tries))).await;
-                }
-                sent => return sent,
-            }
-        }
+        patiently(PATIENT_TRIES_MAX, || self.send(sms, key)).await.0
     }
 
     /// Whether the gateway has a message of this key.

@@ -15,6 +15,7 @@ use weir_dispatch::message::{
 };
 use weir_dispatch::public_warning::{PublicWarning, WarningTerms};
 use weir_dispatch::response::EmergencyResponse;
+use weir_dispatch::water::FALL;
 use weir_model::directory::{Directory, Keyword, Level, MessageTopic, Recipient, ResponseHazard};
 use weir_model::id::{RecordId, SiteId, WallMs};
 use weir_model::record::RecordState;
@@ -22,6 +23,7 @@ use weir_model::record::RecordState;
 use super::wording::{self, MessageWords, SUBJECT_CHARS_MAX, WHOLE_CHARS_MAX, shortened};
 use super::{MESSAGES_OPEN_MAX, Messages, NewMessage, courier, derived_id};
 use crate::clock_and_random;
+use crate::effects::sms::Gateway;
 
 const LOOK_INTERVAL: Duration = Duration::from_millis(500);
 /// Gauges that trip together are one flood and one message.
@@ -44,6 +46,8 @@ struct Announcement {
 /// See the module.
 pub(crate) struct MessageAnnouncer {
     messages: Messages,
+    gateway: Option<Gateway>,
+    started: WallMs,
     /// The changes of the table that have been looked at.
     seen: Option<[u64; 3]>,
     /// Alarms that were dealt with, so that the table is not asked about them again.
@@ -66,9 +70,10 @@ fn cause(topic: MessageTopic, record: RecordId, is_end: bool, revision: u64) -> 
     MessageCause { topic, records: vec![record], level: None, is_end, revision }
 }
 
-/// The same for each time that one source trips.
+/// The same for each time that one source trips. A fall to another level is news.
 fn source(alarm: &RaisedAlarm) -> String {
-    let key = if alarm.cause.key.is_empty() { &alarm.text.en } else { &alarm.cause.key };
+    let is_by_text = alarm.cause.key.is_empty() || alarm.kind == FALL;
+    let key = if is_by_text { &alarm.text.en } else { &alarm.cause.key };
     format!("{:?}/{key}", alarm.cause.station)
 }
 
@@ -80,8 +85,9 @@ fn is_announced(alarm: &RaisedAlarm) -> bool {
 }
 
 impl MessageAnnouncer {
-    pub(crate) fn new(messages: Messages) -> Self {
-        Self { messages, seen: None, done: BTreeSet::new(), sources: BTreeMap::new() }
+    pub(crate) fn new(messages: Messages, gateway: Option<Gateway>) -> Self {
+        let (seen, done, sources) = Default::default();
+        Self { messages, gateway, started: clock_and_random::wall(), seen, done, sources }
     }
 
     pub(crate) async fn run(mut self) {
@@ -119,7 +125,7 @@ impl MessageAnnouncer {
                     recipient.wants(one.cause.topic, &one.audience.0, one.audience.1)
                 };
                 let addressees = self.subscribers(&directory, wants);
-                self.announce(one, addressees, &directory).await?;
+                self.announce(one, addressees, &directory, None).await?;
             }
         }
         self.seen = changes;
@@ -136,11 +142,13 @@ impl MessageAnnouncer {
         Addressee::distinct(recipients.flat_map(|(_, one)| book.of_recipient(&one)))
     }
 
+    /// `unrecorded`: what sends its SMS if the disk does not take the message.
     async fn announce(
         &self,
         Announcement { cause, at, words: (subject, text), .. }: Announcement,
         addressees: Vec<Addressee>,
         directory: &Directory,
+        unrecorded: Option<&Gateway>,
     ) -> Result<(), RecordError> {
         let own = &self.messages.sites.own;
         let template =
@@ -161,7 +169,13 @@ impl MessageAnnouncer {
                 is_verbatim: filled.is_some(),
                 is_of_plan: false,
             };
-            self.messages.compose(derived_id(&[which.as_bytes(), &records]), new).await?;
+            let id = derived_id(&[which.as_bytes(), &records]);
+            match (self.messages.compose(id, new.clone()).await, unrecorded) {
+                (Err(RecordError::Unrecorded), Some(gateway)) => {
+                    self.messages.send_unrecorded(gateway, id, new).await;
+                }
+                (composed, _) => composed?,
+            }
         }
         Ok(())
     }
@@ -265,7 +279,10 @@ impl MessageAnnouncer {
                 audience: Default::default(),
                 words: wording::alarms(&lines, wording::site_name(directory, own)),
             };
-            self.announce(announcement, addressees, directory).await?;
+            // A failed disk does not say what was sent before this start.
+            let is_news = alarms.iter().any(|one| one.since >= self.started);
+            let gateway = self.gateway.as_ref().filter(|_| is_news);
+            self.announce(announcement, addressees, directory, gateway).await?;
         }
         Ok(())
     }

@@ -10,6 +10,7 @@ pub(crate) mod outlets;
 mod report_listener;
 pub(crate) mod reports;
 mod sending;
+mod unrecorded;
 pub(crate) mod wording;
 
 use std::collections::BTreeMap;
@@ -36,6 +37,7 @@ const ADDRESSEES_PER_FACT_MAX: usize = 20;
 /// Named in one line of the journal.
 const NAMED_MAX: usize = 8;
 
+#[derive(Clone)]
 pub(crate) struct NewMessage {
     pub(crate) subject: String,
     pub(crate) text: String,
@@ -120,16 +122,30 @@ impl Messages {
         if self.get(id).await?.composed().is_some() {
             return Ok(());
         }
+        let (addressed, composed) = self.composition(id, new);
+        for change in addressed {
+            self.records.write_as_addressed(change).await?;
+        }
+        self.write(composed).await
+    }
+
+    /// The changes that name its addressees, and the one that completes it.
+    fn composition(
+        &self,
+        id: RecordId,
+        new: NewMessage,
+    ) -> (Vec<RecordChange<OutgoingMessage>>, RecordChange<OutgoingMessage>) {
         let NewMessage { subject, text, addressees, cause, who, expires, is_verbatim, is_of_plan } =
             new;
         let route = self.directory().chain_of_command(&self.sites.own);
         let change = |event| RecordChange::new(id, event).by(who.clone()).to(route.clone());
+        let mut addressed = Vec::new();
         for (nth, some) in addressees.chunks(ADDRESSEES_PER_FACT_MAX).enumerate() {
             let channels = some.iter().map(|one| one.channel).collect();
             let event = MessageEvent::Addressed { first: nth * ADDRESSEES_PER_FACT_MAX, channels };
             let texts =
                 some.iter().flat_map(|one| [one.name.clone(), one.address.clone()]).collect();
-            self.records.write_as_addressed(RecordChange { texts, ..change(event) }).await?;
+            addressed.push(RecordChange { texts, ..change(event) });
         }
         let addressee_count = addressees.len();
         let terms = MessageTerms {
@@ -143,7 +159,7 @@ impl Messages {
         let mut composed = change(MessageEvent::Composed { terms });
         (composed.header.listed, composed.texts) =
             (Some(clock_and_random::wall()), vec![subject, text]);
-        self.write(composed).await
+        (addressed, composed)
     }
 
     /// `Resent`, `Cancelled` or `Closed`.

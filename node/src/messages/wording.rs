@@ -1,5 +1,7 @@
 //! What messages say. They go to people outside, so they are in Chinese.
 
+use std::collections::BTreeSet;
+
 use chrono::{DateTime, SecondsFormat};
 use serde_json::json;
 use weir_dispatch::alarm::RaisedAlarm;
@@ -135,7 +137,12 @@ pub(super) async fn pdf(report: Report) -> Result<Vec<u8>, String> {
 pub(super) fn alarms(alarms: &[(&RaisedAlarm, bool)], site: &str) -> MessageWords {
     let colour = alarms.first().and_then(|(one, _)| one.cause.level).map_or("", Keyword::zh);
     let (mut lines, mut length) = (Vec::new(), 0);
-    for (alarm, is_cleared) in alarms {
+    // A station's lesser alarms must not crowd out another station.
+    let (mut alarms, mut named) = (alarms.to_vec(), BTreeSet::new());
+    alarms.sort_by_cached_key(|(one, _)| {
+        one.cause.station.as_ref().is_some_and(|station| !named.insert(station.clone()))
+    });
+    for (alarm, is_cleared) in &alarms {
         length += alarm.text.zh.chars().count();
         if length > ALARMS_CHARS_MAX && !lines.is_empty() {
             lines.push(format!("另有 {} 条告警", alarms.len() - lines.len()));

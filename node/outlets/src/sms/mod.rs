@@ -5,6 +5,7 @@
 mod aliyun;
 mod huawei;
 mod mas;
+mod parts;
 mod signing;
 mod template;
 mod tencent;
@@ -16,6 +17,7 @@ use std::time::Duration;
 use serde::Deserialize;
 use serde_json::Value;
 
+pub use parts::SmsParts;
 pub use signing::percent_encoded;
 pub use template::{SmsTemplate, SmsText, SmsTopic};
 
@@ -24,7 +26,7 @@ use crate::{HttpEndpoint, HttpFailure, SendVerdict, quoted};
 use signing::SignedRequest;
 use template::FilledTemplate;
 
-const SHORTENED: &str = "正文超出模板变量的长度，已截短 / the text was cut to fit the template";
+pub const SHORTENED: &str = "正文超出模板变量的长度，已截短 / the text was cut to fit the template";
 /// Longest id of a message that is kept.
 const ID_BYTES_MAX: usize = 128;
 
@@ -230,6 +232,23 @@ impl SmsProvider {
     /// Whether all of this text can be sent.
     pub fn carries(&self, sms: &SmsText<'_>) -> bool {
         self.takes_any_text() || self.filled(sms).is_some_and(|filled| !filled.is_shortened)
+    }
+
+    /// Why not all of this text would be sent, in Chinese and English.
+    pub fn shortfall(&self, sms: &SmsText<'_>) -> Option<String> {
+        let why = || self.filled(sms).map_or_else(|| template::lacking(sms), |_| SHORTENED.into());
+        (!self.carries(sms)).then(why)
+    }
+
+    /// `None`: it is sent, cut or refused as one. Only alarms may be left out, the least grave.
+    pub fn parts(&self, sms: &SmsText<'_>) -> Option<SmsParts> {
+        use SmsTopic::{Alarm, Order, Response, Warning};
+        if !matches!(sms.topic, Alarm | Warning | Response | Order) || self.carries(sms) {
+            return None;
+        }
+        let whole = template::plain(sms, &self.account.sign);
+        let parts = parts::of(&whole, |text| self.carries(&SmsText { text, ..*sms }))?;
+        (!parts.is_cut || sms.topic == Alarm).then_some(parts)
     }
 
     async fn exchange(&self, signed: SignedRequest) -> Result<HttpAnswer, HttpFailure> {

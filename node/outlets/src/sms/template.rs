@@ -115,7 +115,7 @@ fn matched<'a>(wording: &'a str, text: &str) -> Option<Vec<(&'a str, String)>> {
 
 /// Up to `most` characters, and the rest. A number is not split: its first digits would read as
 /// another number.
-fn split(text: &str, most: usize) -> (&str, &str) {
+pub(super) fn split(text: &str, most: usize) -> (&str, &str) {
     let Some((end, _)) = text.char_indices().nth(most) else { return (text, "") };
     let is_figure = |c: char| c.is_ascii_digit() || matches!(c, '.' | ':');
     let (head, rest) = text.split_at(end);
@@ -128,7 +128,7 @@ fn split(text: &str, most: usize) -> (&str, &str) {
 }
 
 /// The Chinese of a text, on one line and without the signature that the provider adds.
-fn plain(sms: &SmsText<'_>, sign: &str) -> String {
+pub(super) fn plain(sms: &SmsText<'_>, sign: &str) -> String {
     let is_english = |line: &str| {
         2 * line.chars().filter(char::is_ascii_alphabetic).count() > line.chars().count()
     };

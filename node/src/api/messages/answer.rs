@@ -52,6 +52,9 @@ pub(crate) struct MessageAnswer {
     pub(crate) about: Vec<String>,
     /// How many addressees are in each state.
     pub(crate) counts: BTreeMap<DeliveryState, usize>,
+    /// How many of those that it was sent to have it, by their carrier's report.
+    #[serde(default)]
+    pub(crate) delivered: usize,
     /// How many it may have missed, and was not sent to again.
     pub(crate) missed: usize,
     pub(crate) is_cancelled: bool,
@@ -142,7 +145,9 @@ impl MessageAsker<'_> {
             }));
         }
         let cause = composed.terms.cause.as_ref();
+        let has_it = |nth: &&usize| message.report(**nth) == Some(DeliveryReport::Delivered);
         Some(MessageAnswer {
+            delivered: message.addressees.keys().filter(has_it).count(),
             id: id.to_string(),
             site: composed.site.clone(),
             written: SignedBy::new(&self.duty.directory, composed.at, composed.who.as_ref()),

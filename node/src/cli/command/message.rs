@@ -2,6 +2,7 @@
 
 use anyhow::Result;
 use serde::Serialize;
+use weir_dispatch::message::DeliveryState;
 use weir_model::directory::Keyword;
 
 use super::cluster::show;
@@ -65,7 +66,12 @@ fn line(message: &MessageAnswer) -> String {
     let MessageAnswer { id, site, subject, .. } = message;
     let counts = message.counts.iter().map(|(one, count)| {
         let (zh, en) = state(*one);
-        format!("{zh} {en} {count}")
+        match (one, message.delivered) {
+            (DeliveryState::Sent, delivered @ 1..) => {
+                format!("{zh} {en} {count} (已送达 delivered {delivered})")
+            }
+            _ => format!("{zh} {en} {count}"),
+        }
     });
     let (time, counts) = (local_time::shown(message.written.at_ms), counts.collect::<Vec<_>>());
     format!("{id}  {time}  {site}  {subject}\n  {}\n", counts.join(", "))

@@ -9,8 +9,10 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use weir_tests::ports;
 use weir_tests::receivers::Receivers;
+use weir_tests::station::{Channel, Report, now_s};
+use weir_tests::wait::eventually;
 
-use super::super::sites::{HQ, R3, R5, RC, Site};
+use super::super::sites::{COMMANDER, HQ, PATIENCE, R3, R5, RC, Site};
 use super::{Basin, list, text};
 
 const TEMPLATE: &str = r#"
@@ -33,6 +35,34 @@ kind = "message"
 roster = "heads"
 text_zh = "超汛限水位"
 text_en = "Water is high"
+
+[[plan]]
+id = "P-long"
+name_zh = "长短信"
+name_en = "Long message"
+level = "blue"
+authority = ["commander"]
+
+[[plan.step]]
+id = "tell"
+kind = "message"
+roster = "heads"
+text_zh = "水库水位已经超过汛限水位并且仍在上涨，请下游各村立即组织群众沿转移路线撤到高处的安置点"
+
+[[station]]
+id = "0062310103"
+name = "青峰水库大坝上游左岸自记水位站"
+site = "HQ"
+jump = 1.0
+limit = [{ kind = "flood_limit", value = 72.5, alarm = "blue" }]
+
+[[recipient]]
+id = "county"
+name = "县防办"
+channel = "sms"
+address = "13900000401"
+topics = ["alarm"]
+from_level = "blue"
 "#;
 
 /// A plan that writes to each of these numbers.
@@ -63,6 +93,41 @@ async fn a_plans_step_shows_its_reports(basin: &mut Basin, outside: &Receivers) 
     let is_told =
         |all: &Value| list(&all["alarms"]).iter().any(|one| one["kind"] == "message_not_sent");
     basin.until(&HQ, &["alarm", "list"], is_told).await.map(drop)
+}
+
+async fn a_drill_and_doctor_name_a_text_that_fits_no_template(basin: &mut Basin) -> Result<()> {
+    let found = basin.sites.cluster.ask(HQ.node, &["doctor"]).await?.out;
+    ensure!(found.contains("whole text of P-long;"), "{found}");
+    basin.run(&HQ, COMMANDER, "plan start P-long --mode drill").await?;
+    let is_named = |all: &Value| all.to_string().contains("no SMS template for plan carries");
+    basin.until(&HQ, &["plan", "status"], is_named).await.map(drop)
+}
+
+async fn a_long_alarm_leaves_in_parts_and_a_deeper_fall_too(
+    basin: &mut Basin,
+    outside: &Receivers,
+) -> Result<()> {
+    let (now, mut station) = (now_s(), Channel::tcp(basin.listens["HQ"]).await?);
+    for (ago_s, level, is_told) in [(240, 70.5, false), (120, 68.5, true), (0, 62.5, true)] {
+        station.report(&Report::new("0062310103", now - ago_s, level)).await?;
+        if !is_told {
+            continue;
+        }
+        eventually("the county has the fall", PATIENCE, async || {
+            let taken = outside.taken("aliyun")?;
+            let parts = taken.iter().filter(|one| one["to"] == "13900000401");
+            let values = parts.flat_map(|one| list(&one["values"]).iter().skip(1));
+            let said: String = values.filter_map(Value::as_str).collect();
+            ensure!(said.contains("(2/") && said.contains(&level.to_string()), "{said}");
+            Ok(())
+        })
+        .await?;
+        let alarms = basin.sites.json(HQ.node, &["alarm", "list"]).await?;
+        for fall in list(&alarms["alarms"]).iter().filter(|one| one["kind"] == "station_fall") {
+            basin.run(&HQ, COMMANDER, &format!("alarm acknowledge {}", text(&fall["id"])?)).await?;
+        }
+    }
+    Ok(())
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -111,7 +176,8 @@ async fn four_providers_take_templates_and_report_what_arrived() -> Result<()> {
             let said = |one: &Value| format!("{} {}", one["state"], one["report"]).replace('"', "");
             list(&shown["addressees"]).iter().map(said).eq(expected)
         };
-        basin.until(&site, &["message", "show", &id], is_right).await?;
+        let shown = basin.until(&site, &["message", "show", &id], is_right).await?;
+        ensure!(shown["delivered"] == if by == "huawei" { 1 } else { 2 }, "{shown}");
         let taken = outside.took(by, if by == "aliyun" { 7 } else { 5 }).await?;
         let values = &taken[taken.len() - 1]["values"];
         ensure!(
@@ -122,6 +188,8 @@ async fn four_providers_take_templates_and_report_what_arrived() -> Result<()> {
     let long = basin.send(&HQ, &format!("send {} --to 13900000301", "水".repeat(41))).await?;
     let shown = basin.until_message(&HQ, &long, json!({ "failed": 1 })).await?;
     ensure!(text(&shown["addressees"][0]["reason"])?.contains("41 characters"), "{shown}");
+    a_drill_and_doctor_name_a_text_that_fits_no_template(&mut basin).await?;
+    a_long_alarm_leaves_in_parts_and_a_deeper_fall_too(&mut basin, &outside).await?;
     basin.sites.end()
 }
 

@@ -4,6 +4,7 @@ use anyhow::{Result, ensure};
 use serde_json::Value;
 use weir_tests::people::Does;
 use weir_tests::program::run;
+use weir_tests::receivers::Receivers;
 use weir_tests::scrape::Metrics;
 use weir_tests::station::{Channel, Report, now_s};
 use weir_tests::wait::eventually;
@@ -30,6 +31,14 @@ name = "青峰水库"
 site = "R3"
 clear_after_s = 0
 limit = [{ kind = "flood_limit", value = 72.5, alarm = "blue", plan = "P-30" }]
+
+[[recipient]]
+id = "county"
+name = "县防办"
+channel = "sms"
+address = "13900000101"
+topics = ["alarm"]
+from_level = "blue"
 
 [[duty]]
 site = "R3"
@@ -76,7 +85,13 @@ async fn runs_of_the_plan(basin: &mut Basin) -> Result<usize> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_flood_on_a_full_disk_rings_and_starts_its_plan_once() -> Result<()> {
-    let (mut basin, now) = (Basin::open(&[HQ, R3], FLOOD, |_| String::new()).await?, now_s());
+    let outside = Receivers::start().await?;
+    let sms = format!(
+        "[sms]\nurl = '{}/limited'\nfields = {{ phone = '{{mobile}}', msg = '{{text}}' }}\n\
+         success = {{ field = 'code', is = 0 }}\n",
+        outside.sms_url()?
+    );
+    let (mut basin, now) = (Basin::open(&[HQ, R3], FLOOD, |_| sms.clone()).await?, now_s());
     let mut station = Channel::tcp(basin.listens["R3"]).await?;
     station.report(&Report::new(STATION, now - 600, 72.0)).await?;
     move_r3_to_a_small_disk(&mut basin).await?;
@@ -104,6 +119,14 @@ async fn a_flood_on_a_full_disk_rings_and_starts_its_plan_once() -> Result<()> {
     let id = text(&of_station(&basin.until(&R3, &alarms, has_plan).await?)[0]["id"])?;
     basin.run(&R3, "li", &format!("alarm acknowledge {id}")).await?;
     people.over("5111", PATIENCE).await?;
+    let of_flood = || -> Result<usize> {
+        Ok(outside.taken("limited")?.iter().filter(|one| one.to_string().contains("72.8")).count())
+    };
+    eventually("the county is told", PATIENCE, async || {
+        ensure!(of_flood()? == 1, "no SMS names the level");
+        Ok(())
+    })
+    .await?;
 
     let node = basin.sites.cluster.node(R3.node)?;
     let folder = node.disk();
@@ -126,6 +149,13 @@ async fn a_flood_on_a_full_disk_rings_and_starts_its_plan_once() -> Result<()> {
         basin.until(site, &alarms, is_as_it_was).await?;
     }
     ensure!(runs_of_the_plan(&mut basin).await? == 1, "the plan did not run once");
+    let is_sent = |all: &Value| {
+        let is_it = |one: &&Value| one.to_string().contains("72.8");
+        let messages: Vec<_> = list(&all["messages"]).iter().filter(is_it).collect();
+        matches!(messages[..], [one] if one["counts"]["sent"] == 1)
+    };
+    basin.until(&HQ, &["message", "list"], is_sent).await?;
+    ensure!(of_flood()? == 1, "the SMS left twice");
     basin.sites.end()
 }
 
