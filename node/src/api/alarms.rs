@@ -258,16 +258,19 @@ pub(crate) async fn set_input(
     };
     author(&node, &headers)?.person.map_or(Ok(()), |who| may_command(&directory, &who, own))?;
     let (_alone, key, open) = (INPUTS.lock().await, format!("{INPUT}/{id}"), node.records.alarms());
-    let active = open.iter().find(|(_, alarm)| {
+    let active = open.iter().filter(|(_, alarm)| {
         alarm.active().is_some_and(|one| one.cause.key == key && one.site == *own)
     });
-    match (active, state.active) {
-        (Some((id, _)), false) => {
-            node.records
-                .change_alarm(*id, Default::default(), |_| Some(AlarmEvent::Cleared))
-                .await?;
+    // Two, if it was reported while a new disk had not yet got the first one back.
+    let active: Vec<RecordId> = active.map(|(id, _)| *id).collect();
+    match (active.is_empty(), state.active) {
+        (false, false) => {
+            for id in active {
+                let cleared = |_: &Alarm| Some(AlarmEvent::Cleared);
+                node.records.change_alarm(id, Default::default(), cleared).await?;
+            }
         }
-        (None, true) => {
+        (true, true) => {
             let text = BilingualText {
                 en: input.name_en.unwrap_or_else(|| input.name.clone()),
                 zh: input.name,

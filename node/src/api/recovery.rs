@@ -49,7 +49,7 @@ pub(crate) struct DataSafety {
     /// Files and settings of the site that are not at this node.
     pub(crate) missing_copies: u64,
     pub(crate) has_daily_backup: bool,
-    /// Of the last good one; `None`: there is none.
+    /// The age of the last good backup; `None`: there is none.
     pub(crate) backup_age_s: Option<u64>,
     pub(crate) has_backup_failed: bool,
 }

@@ -38,7 +38,7 @@ impl OpenedCopies {
         });
     }
 
-    /// Of an entry that came under two keys, only the version that counts.
+    /// An entry that came under two keys is there only in the version that counts.
     pub(super) fn contents(&self) -> Vec<SettingContent> {
         let mut all: Vec<&Setting> = self.current.iter().chain(&self.earlier).collect();
         all.sort_by_key(|one| std::cmp::Reverse(one.version));

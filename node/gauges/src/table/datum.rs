@@ -25,7 +25,7 @@ const NAMES: [&str; 18] = [
 /// Beside a name, these leave no doubt that it is a datum's.
 const MARKERS: [&str; 6] = ["高程", "基面", "基准面", "基准", "零点", "datum"];
 const FILLERS: [&str; 8] = ["国家", "年", "系统", "系", "national", "height", "vertical", " "];
-/// Of a datum whose name is not known, such as `大连基面`.
+/// The longest name of a datum that is not known, such as `大连基面`.
 const NAME_CHARS_MAX: usize = 6;
 
 /// The words of datums at the start of a text.

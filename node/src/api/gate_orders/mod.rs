@@ -16,6 +16,7 @@ use weir_consensus::site::folded;
 use weir_dispatch::gate_order::{
     GateOrder, GateOrderEvent, OrderRefusal, OrderState, OrderStep, OrderTerms, OrderTexts,
 };
+use weir_dispatch::recovery::SiteRecovery;
 use weir_media::recording::Recording;
 use weir_model::directory::Directory;
 use weir_model::format::THIRD_LEVEL;
@@ -180,6 +181,10 @@ impl<'a> OrderAsker<'a> {
         if answer.is_open && self.is_unknown(id, &self.node.records.get(id).await?).await? {
             answer.is_unknown = true;
             answer.steps.retain(|step| *step == OrderStep::Withdraw);
+        }
+        if answer.is_open && answer.to != self.node.config.site {
+            let there: SiteRecovery = self.node.records.get(SiteRecovery::id(&answer.to)).await?;
+            answer.is_unknown |= there.is_unknown(id);
         }
         if answer.state == OrderState::Issued && !self.node.messages.is_reachable(&answer.to) {
             let table = self.node.records.table()?;

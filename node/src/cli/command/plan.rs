@@ -7,6 +7,7 @@ use weir_dispatch::plan::{ActivationStatus, Unreached};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::narrow;
 use weir_model::intent::Mode;
+use weir_model::journal::StepState;
 
 use super::cluster::show;
 use crate::api::broadcasts::BroadcastOrder;
@@ -19,6 +20,8 @@ use crate::cli::client::{Client, escaped};
 use crate::cli::page::PageArgs;
 use crate::cli::{PlanCommand, RunArgs, Target, YesNo, local_time};
 use crate::clock_and_random;
+
+const DAY_MS: u64 = 86_400_000;
 
 /// What was ordered did not come about. What is known of it has been printed.
 #[derive(Debug, thiserror::Error)]
@@ -178,8 +181,11 @@ async fn status(target: &Target, query: &str) -> Result<()> {
     let client = Client::new(&target.socket, &target.asking);
     let answer: serde_json::Value = client.get(&format!("/api/v1/activations?{query}")).await?;
     let runs: LocalRuns = serde_json::from_value(answer.clone())?;
+    let earlier = if query.is_empty() { earlier_runs(&client, &runs).await } else { None };
     let text = |_: &serde_json::Value| {
-        if runs.picture.activations.is_empty() {
+        let all = earlier.iter().flatten().cloned().chain(described(&answer, !query.is_empty()));
+        let all: Vec<String> = all.map(|(_, text)| text).collect();
+        if all.is_empty() {
             let none = match query.is_empty() {
                 true => {
                     "近一天没有执行过预案，更早的请加 --until / no plan has run in the last day; \
@@ -192,17 +198,38 @@ async fn status(target: &Target, query: &str) -> Result<()> {
             };
             return none.into();
         }
-        let all = runs.picture.activations.iter().enumerate();
-        let all = all.map(|(nth, run)| {
-            let began = (!query.is_empty()).then(|| local_time::shown(run.started.0) + "\n");
-            began.unwrap_or_default()
-                + &activation(run, runs.words.get(&run.id.to_string()))
-                + &would_fail(&answer["activations"][nth]["would_fail"])
-                + &sms_reports(&answer["activations"][nth]["sms_reports"])
-        });
-        all.collect::<Vec<_>>().join("\n")
+        all.join("\n")
     };
     show(target.asking.output, &answer, text)
+}
+
+fn described(answer: &serde_json::Value, is_dated: bool) -> Vec<(ActivationStatus, String)> {
+    let Ok(runs) = serde_json::from_value::<LocalRuns>(answer.clone()) else { return Vec::new() };
+    let all = runs.picture.activations.into_iter().enumerate().map(|(nth, run)| {
+        let began = is_dated.then(|| local_time::shown(run.started.0) + "\n");
+        let text = began.unwrap_or_default()
+            + &activation(&run, runs.words.get(&run.id.to_string()))
+            + &would_fail(&answer["activations"][nth]["would_fail"])
+            + &sms_reports(&answer["activations"][nth]["sms_reports"]);
+        (run, text)
+    });
+    all.collect()
+}
+
+/// The site's runs of the last day that this node did not carry out, as before its disk was
+/// replaced. `None`: it keeps none, or does not show them to this person.
+async fn earlier_runs(
+    client: &Client<'_>,
+    own: &LocalRuns,
+) -> Option<Vec<(ActivationStatus, String)>> {
+    let (now, own) = (clock_and_random::wall(), &own.picture.activations);
+    let until = own.iter().map(|run| run.started).min().unwrap_or(now);
+    let answer = client.get(&format!("/api/v1/activations?until_ms={}", until.0)).await.ok()?;
+    let mut all = described(&answer, true);
+    all.retain(|(run, _)| {
+        now.since(run.started) < DAY_MS && own.iter().all(|one| one.id != run.id)
+    });
+    Some(all)
 }
 
 fn sms_reports(all: &serde_json::Value) -> String {
@@ -257,7 +284,11 @@ fn activation(run: &ActivationStatus, words: Option<&RunWords>) -> String {
 
 /// Whether it runs, and whom it did not reach if it has ended.
 fn how(run: &ActivationStatus) -> String {
-    let Some((how, _)) = &run.ended else { return "执行中 / running".into() };
+    let is_lost = run.steps.iter().all(|step| step.state.is_over())
+        && run.steps.iter().any(|step| step.state == StepState::Unknown);
+    let Some((how, _)) = &run.ended else {
+        return if is_lost { "结果不明 / end unknown" } else { "执行中 / running" }.into();
+    };
     let unreached: Vec<BilingualText> = run.unreached().iter().map(Unreached::message).collect();
     let join = |word: fn(&BilingualText) -> &str| {
         unreached.iter().map(word).collect::<Vec<_>>().join(" · ")
