@@ -319,7 +319,7 @@ fn conversation(directory: &Directory, calls: &[(&str, u64, Option<u64>)]) -> Op
     english_line(directory, &facts)
 }
 
-fn english_line(directory: &Directory, facts: &[weir_model::journal::Fact]) -> Option<String> {
+fn english_line(directory: &Directory, facts: &[Fact]) -> Option<String> {
     let versions = Versions::open(Path::new("/nonexistent"), Arc::new(directory.clone()));
     let about = Context::new((directory, &versions, Numbering::default()), [], &[]);
     conversation_line(&facts.iter().collect::<Vec<_>>(), &about).map(|line| line.en)
