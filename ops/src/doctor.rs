@@ -7,6 +7,7 @@ mod copies;
 mod finding;
 mod logins;
 mod recovery;
+mod sms;
 mod snapshot;
 mod voice;
 
@@ -105,35 +106,6 @@ fn node_file(seen: &Snapshot) -> Vec<Finding> {
     });
     let closed = seen.closed.iter().map(|(zh, en)| warning(Code::NotListening, zh, en));
     let secrets = seen.secret_files.iter().map(|(zh, en)| warning(Code::SecretFile, zh, en));
-    let gateway = seen.sms_gateway.iter().map(|why| {
-        warning(
-            Code::SmsGateway,
-            format!("短信网关没有应答，短信发不出去；请检查 [sms] url 和网络（{why}）"),
-            format!("the SMS gateway does not answer, no message leaves; see to [sms] url ({why})"),
-        )
-    });
-    let refused = seen.sms_refused.iter().map(|why| {
-        let (zh, en) = why.split_once(" / ").unwrap_or((why, why));
-        warning(
-            Code::SmsGateway,
-            format!("最近一条短信未被短信网关接受；请按其答复处理：{zh}"),
-            format!("the SMS gateway did not take the last message; see to what it says: {en}"),
-        )
-    });
-    let unfit: Vec<&str> = seen.plans_without_template.iter().map(String::as_str).collect();
-    let refused = refused.chain((!unfit.is_empty()).then(|| {
-        let plans = few(&unfit, ", ");
-        warning(
-            Code::SmsGateway,
-            format!(
-                "没有短信模板能容纳预案 {plans} 的全部文字；请缩短文字，或添加 [[sms.template]]"
-            ),
-            format!(
-                "no SMS template carries the whole text of {plans}; shorten the text, or add a \
-                 [[sms.template]]"
-            ),
-        )
-    }));
     let lacks = seen.unconfined.join(" ");
     let unconfined = (!lacks.is_empty()).then(|| {
         warning(
@@ -149,7 +121,7 @@ fn node_file(seen: &Snapshot) -> Vec<Finding> {
             ),
         )
     });
-    faults.chain(closed).chain(secrets).chain(gateway).chain(refused).chain(unconfined).collect()
+    faults.chain(closed).chain(secrets).chain(sms::findings(seen)).chain(unconfined).collect()
 }
 
 fn no_webrtc(console: std::net::IpAddr) -> Finding {

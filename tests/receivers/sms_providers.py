@@ -5,6 +5,7 @@ Each checks its signature; the account is ACCOUNT, and the secret is given to se
 T1 has three variables of up to 20 characters. By a number's last digit: 4 is reported as not
 delivered, 5 is never reported, 6 is taken without an answer, and at Huawei 7 has two parts of which
 only the first is reported. 云MAS posts its reports to the address in the file mas-reports.
+Tencent refuses reports while there is a file no-reports, and has none for 94 before late-reports.
 """
 
 import base64
@@ -12,6 +13,7 @@ import hashlib
 import hmac
 import itertools
 import json
+import os
 import threading
 import time
 from http.client import HTTPConnection
@@ -117,6 +119,11 @@ class Providers(BaseHTTPRequestHandler):
             return 200, {"Response": {"Error": {"Code": "AuthFailure.SignatureFailure"}}}
         asked = json.loads(self.body)
         if self.headers["x-tc-action"] == "PullSmsSendStatusByPhoneNumber":
+            if os.path.exists(f"{self.server.folder}/no-reports"):
+                return 200, {"Response": {"Error": {"Code": "AuthFailure.UnauthorizedOperation"}}}
+            is_late = asked["PhoneNumber"].endswith("94")
+            if is_late and not os.path.exists(f"{self.server.folder}/late-reports"):
+                return 200, {"Response": {"PullSmsSendStatusSet": []}}
             found = [
                 {"SerialNo": serial, "ReportStatus": "SUCCESS" if fate(serial) else "FAIL"}
                 for serial, number in list(numbers.items())

@@ -146,6 +146,7 @@ const FAULTS: [Fault; 47] = [
     ),
     (|it| it.sms_gateway = Some("refused".into()), Warning, SmsGateway, "[sms] url"),
     (|it| it.sms_refused = Some("余额不足".into()), Warning, SmsGateway, "余额不足"),
+    (|it| it.sms_reports_refused = Some("AuthFailure".into()), Warning, SmsGateway, "AuthFailure"),
     (|it| it.plans_without_template = vec!["P-38".into()], Warning, SmsGateway, "P-38"),
     (|it| it.unconfined = vec!["Landlock".into()], Warning, Unconfined, "Landlock"),
     (|it| it.uplink = Some((100_000_000, 90_000_000)), Warning, UplinkSpent, "90 MB"),

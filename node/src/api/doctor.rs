@@ -115,6 +115,7 @@ fn snapshot(node: &Node) -> Snapshot {
         unanswered: Vec::new(),
         sms_gateway: None,
         sms_refused: node.sms.as_ref().and_then(Gateway::last_refusal),
+        sms_reports_refused: node.sms.as_ref().and_then(Gateway::reports_refusal),
         plans_without_template: plans_without_template(node, directory),
         file_faults: Vec::new(),
         secret_files: Vec::new(),

@@ -155,7 +155,10 @@ impl Readiness {
                     Some(text(&gateway.plan_shortfall((directory, &self.people.site), words)?))
                 }
                 None => (!has_centre()).then(|| {
-                    text("本站没有短信网关，也连不上上级站点 / the site has no SMS gateway, and no centre is in reach")
+                    text(
+                        "本站没有短信网关，也连不上上级站点 / the site has no SMS gateway, and no centre is \
+                         in reach",
+                    )
                 }),
             },
         }

@@ -58,6 +58,8 @@ pub(crate) struct Gateway {
     pace: Arc<Pace>,
     /// Its answer to the last message, if it did not accept that.
     refused: Arc<Mutex<Option<String>>>,
+    /// Its answer to the last question about reports, if it refused that.
+    reports_refused: Arc<Mutex<Option<String>>>,
 }
 
 impl From<SendOutcome> for SmsOutcome {
@@ -118,7 +120,8 @@ impl Gateway {
         };
         let interval = config.per_second.map(|most| Duration::from_millis(1_050) / most.get());
         let pace = Pace::new(interval.unwrap_or_default(), BLOCKED_DELAY);
-        Ok(Self { service: Arc::new(service), pace: Arc::new(pace), refused: Arc::default() })
+        let (refused, reports_refused) = Default::default();
+        Ok(Self { service: Arc::new(service), pace: Arc::new(pace), refused, reports_refused })
     }
 
     pub(crate) fn provider(&self) -> Option<&SmsProvider> {
@@ -179,6 +182,14 @@ impl Gateway {
     /// Its answer to the last message, if it did not accept that.
     pub(crate) fn last_refusal(&self) -> Option<String> {
         self.refused.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    pub(crate) fn reports_refusal(&self) -> Option<String> {
+        self.reports_refused.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    pub(crate) fn note_reports_refusal(&self, why: Option<String>) {
+        *self.reports_refused.lock().unwrap_or_else(PoisonError::into_inner) = why;
     }
 
     /// Sends one message. `key` is the same however often it is tried, so that a gateway that takes

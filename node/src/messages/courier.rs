@@ -190,7 +190,10 @@ impl MessageCourier {
         let Some(composed) = message.composed().filter(|one| !one.terms.is_of_plan) else {
             return Ok(());
         };
-        let (mut missed, is_settled) = (missed(message).collect::<Vec<_>>(), message.is_settled());
+        // Whoever writes down a carrier's report raises the alarm for that.
+        let unreported = missed(message).filter(|(nth, ..)| message.report(*nth).is_none());
+        let mut missed: Vec<_> = unreported.map(|(_, addressee, at)| (addressee, at)).collect();
+        let is_settled = message.is_settled();
         if !missed.iter().any(|(_, at)| is_settled || now.since(*at) >= GATHER_DELAY_MS) {
             return Ok(());
         }
@@ -216,8 +219,10 @@ pub(crate) fn not_sent_key(message: RecordId) -> String {
 }
 
 /// Whom a message may have missed and was not sent to again, and since when.
-pub(crate) fn missed(message: &OutgoingMessage) -> impl Iterator<Item = (&Addressee, WallMs)> {
+pub(crate) fn missed(
+    message: &OutgoingMessage,
+) -> impl Iterator<Item = (usize, &Addressee, WallMs)> {
     let open = message.deliveries().filter(|(nth, ..)| !message.resent_as.contains_key(nth));
     open.filter(|(.., one)| one.status.state.needs_attention())
-        .map(|(_, addressee, one)| (addressee, one.at))
+        .map(|(nth, addressee, one)| (nth, addressee, one.at))
 }

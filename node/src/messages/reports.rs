@@ -39,6 +39,8 @@ const PULL_INTERVAL_MAX_MS: u64 = 1_800_000;
 const PULLS_PER_LOOK_MAX: usize = 8;
 /// A report may come before the answer to its message is written down.
 const EARLY_REPORT_TIMEOUT: Duration = Duration::from_secs(120);
+/// Failures that are reported together make one alarm.
+const GATHER_DELAY: Duration = Duration::from_secs(5);
 /// Every second question is about so much earlier: a message may have left before midnight.
 const MIDNIGHT_WINDOW_MS: u64 = 60_000;
 
@@ -176,17 +178,12 @@ impl Messages {
                 )
             }
         };
-        let (key, open) = (not_sent_key(id), self.records.alarms());
-        let mut unseen = open.iter().filter(|(_, alarm)| alarm.acknowledged.is_none());
-        let is_told =
-            unseen.any(|(_, one)| one.raised.as_ref().is_some_and(|at| at.cause.key == key));
         // Before the report: after a crash between the two, a report is asked for again.
         if let Some(text) = wording::not_sent(composed, &names)
             && report == DeliveryReport::Undelivered
-            && !is_told
         {
-            let cause =
-                AlarmCause { key, told: composed.terms.route.clone(), ..Default::default() };
+            let (key, told) = (not_sent_key(id), composed.terms.route.clone());
+            let cause = AlarmCause { key, told, ..Default::default() };
             let new = NewAlarm { kind: NOT_SENT, text, cause };
             self.records.raise_with(Records::new_alarm_id(), new, &self.directory()).await;
         }
@@ -243,8 +240,10 @@ impl ReportCollector {
         });
         let Some(provider) = provider else { return };
         let asked = due.iter().map(|(to, id, at)| provider.pull((to, id), *at, request_stamp()));
-        let reports = join_all(asked).await;
-        self.held.extend(reports.into_iter().flatten().map(|report| (Instant::now(), report)));
+        for answer in join_all(asked).await {
+            self.gateway.note_reports_refusal(answer.as_ref().err().cloned());
+            self.held.extend(answer.ok().flatten().map(|report| (Instant::now(), report)));
+        }
     }
 
     async fn write_down(&mut self) -> Result<(), RecordError> {
@@ -256,8 +255,14 @@ impl ReportCollector {
         }
         let mut groups = BTreeMap::<_, BTreeMap<usize, String>>::new();
         self.messages.awaited.send_modify(|all| {
-            for (_, report) in &self.held {
-                if let Some(one) = all.get_mut(&report.id)
+            // The oldest come first, and take the later failures of their message along.
+            let mut gathered = BTreeSet::new();
+            for (came, report) in &self.held {
+                let Some(one) = all.get_mut(&report.id) else { continue };
+                if !report.is_delivered && came.elapsed() >= GATHER_DELAY {
+                    gathered.insert(one.message);
+                }
+                if (report.is_delivered || gathered.contains(&one.message))
                     && let Some(verdict) = one.verdict(report)
                 {
                     let group = groups.entry((one.message, verdict, report.code.clone()));

@@ -86,6 +86,8 @@ pub struct Snapshot {
     pub sms_gateway: Option<String>,
     /// What the gateway said of the last message, if it did not take it.
     pub sms_refused: Option<String>,
+    /// What the provider said to the last question about delivery reports, if it refused that.
+    pub sms_reports_refused: Option<String>,
     /// The plans with a text that none of the provider's templates carries whole.
     pub plans_without_template: Vec<String>,
     /// What a metered uplink may carry a day, and has carried today, in bytes.

@@ -1,5 +1,5 @@
 //! China Mobile's 云MAS over HTTP: JSON in Base64, with an MD5 of its values and the password.
-//! Its reports are only posted.
+//! Weir takes the reports that it posts.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;

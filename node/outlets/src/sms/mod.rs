@@ -148,6 +148,15 @@ impl SmsProviderKind {
         matches!(self, Self::Aliyun | Self::Tencent)
     }
 
+    /// The most characters in a variable, for an account whose limit was not raised.
+    fn usual_chars(self) -> usize {
+        match self {
+            Self::Tencent => 6,
+            Self::Huawei => 20,
+            Self::Mas | Self::Aliyun => 35,
+        }
+    }
+
     /// The reports in what the provider has posted.
     pub fn posted_reports(self, body: &[u8]) -> Vec<SmsReport> {
         let mut reports = match self {
@@ -214,7 +223,7 @@ impl SmsProvider {
     /// What is wrong with the first template that cannot be used.
     pub fn template_fault(&self) -> Option<String> {
         let needs_names = self.kind == SmsProviderKind::Aliyun;
-        self.templates.iter().find_map(|one| one.fault(needs_names))
+        self.templates.iter().find_map(|one| one.fault(needs_names, self.kind.usual_chars()))
     }
 
     /// The topics on which nothing could be sent.
@@ -225,8 +234,7 @@ impl SmsProvider {
     }
 
     fn filled(&self, sms: &SmsText<'_>) -> Option<FilledTemplate<'_>> {
-        let chars = if self.kind == SmsProviderKind::Huawei { 20 } else { 35 };
-        template::choose(&self.templates, sms, &self.account.sign, chars)
+        template::choose(&self.templates, sms, &self.account.sign, self.kind.usual_chars())
     }
 
     /// Whether all of this text can be sent.
@@ -249,6 +257,12 @@ impl SmsProvider {
         let whole = template::plain(sms, &self.account.sign);
         let parts = parts::of(&whole, |text| self.carries(&SmsText { text, ..*sms }))?;
         (!parts.is_cut || sms.topic == Alarm).then_some(parts)
+    }
+
+    /// An answer may repeat the request, with the secret at the end of the callback.
+    fn secrets(&self) -> [String; 3] {
+        let in_callback = self.account.callback.rsplit('/').next().unwrap_or_default();
+        [&self.account.secret, &self.account.id, in_callback].map(str::to_owned)
     }
 
     async fn exchange(&self, signed: SignedRequest) -> Result<HttpAnswer, HttpFailure> {
@@ -284,10 +298,8 @@ impl SmsProvider {
                 return ProviderAnswer::unanswered(verdict, failure.reason());
             }
         };
-        // An answer may repeat the request, with the secret at the end of the callback.
-        let in_callback = account.callback.rsplit('/').next().unwrap_or_default();
-        let secrets = [&account.secret, &account.id, in_callback].map(str::to_owned);
-        let mut answer = self.kind.judged(status.as_u16(), &body.unwrap_or_default(), &secrets);
+        let body = body.unwrap_or_default();
+        let mut answer = self.kind.judged(status.as_u16(), &body, &self.secrets());
         answer.retry_after = retry_after;
         if filled.is_some_and(|one| one.is_shortened) {
             answer.receipt.remark = SHORTENED;
@@ -296,18 +308,28 @@ impl SmsProvider {
     }
 
     /// The report on one message. `None`: there is none yet, or the provider does not say.
+    ///
+    /// # Errors
+    /// With the provider's words, when it refuses the question.
     pub async fn pull(
         &self,
         (to, id): (&str, &str),
         sent_ms: u64,
         stamp: RequestStamp,
-    ) -> Option<SmsReport> {
+    ) -> Result<Option<SmsReport>, String> {
         let (account, host) = (&self.account, self.endpoint.host());
         let request = match self.kind {
             SmsProviderKind::Aliyun => aliyun::pull(account, host, (to, id), sent_ms, stamp),
             SmsProviderKind::Tencent => tencent::pull(account, host, to, sent_ms, stamp),
-            SmsProviderKind::Mas | SmsProviderKind::Huawei => return None,
+            SmsProviderKind::Mas | SmsProviderKind::Huawei => return Ok(None),
         };
-        self.kind.pulled_report(&self.exchange(request).await.ok()?.body?, id)
+        let Ok(HttpAnswer { status, body: Some(body), .. }) = self.exchange(request).await else {
+            return Ok(None);
+        };
+        let answer = self.kind.judged(status.as_u16(), &body, &self.secrets());
+        match answer.verdict {
+            SendVerdict::Blocked | SendVerdict::Refused => Err(answer.why),
+            _ => Ok(self.kind.pulled_report(&body, id)),
+        }
     }
 }

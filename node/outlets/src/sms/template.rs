@@ -8,6 +8,8 @@ use serde::Deserialize;
 const TEXT: &str = "{text}";
 /// Providers refuse an empty variable.
 const NOTHING: &str = "-";
+/// As in `12月30日23:50`.
+const TIME_CHARS_MAX: usize = 11;
 /// Huawei's limit, the lowest that is documented.
 const VARIABLES_MAX: usize = 20;
 
@@ -152,7 +154,8 @@ impl SmsTemplate {
         self.topics.is_empty() || self.topics.contains(&topic)
     }
 
-    pub(super) fn fault(&self, needs_names: bool) -> Option<String> {
+    pub(super) fn fault(&self, needs_names: bool, usual_chars: usize) -> Option<String> {
+        let most = self.chars.map_or(usual_chars, |chars| chars.get().into());
         let values = || self.variables.iter().map(|one| named(one).1);
         let is_stray = |value: &str| {
             let known = [TEXT, "{site}", "{time}"];
@@ -180,6 +183,11 @@ impl SmsTemplate {
             None if needs_names && self.variables.iter().any(|one| named(one).0.is_empty()) => (
                 "阿里云的变量须写名称，如 content={text}",
                 "Aliyun's variables need their names, as in content={text}",
+            ),
+            None if most < TIME_CHARS_MAX && values().any(|value| value.contains("{time}")) => (
+                "{time} 长达 11 个字，变量装不下；请删去它，或按审核结果填写 chars",
+                "{time} has up to 11 characters, more than a variable holds; remove it, or set \
+                 chars to what was approved",
             ),
             None => return None,
         };
@@ -289,8 +297,9 @@ mod tests {
             (&["a={site}"][..], "{text} in its variables"),
             (&["a={text}", "b={name}"], "only {site}"),
             (&["{text}"], "need their names"),
+            (&["a={text}", "b={time}"], "set chars"),
         ] {
-            let fault = with_variables("T", variables, false).fault(true).unwrap();
+            let fault = with_variables("T", variables, false).fault(true, 6).unwrap();
             assert!(fault.contains(words), "{fault}");
         }
     }

@@ -130,6 +130,31 @@ async fn a_long_alarm_leaves_in_parts_and_a_deeper_fall_too(
     Ok(())
 }
 
+/// The carrier reports on the second number only after the alarm for the first is raised.
+async fn each_undelivered_number_is_in_one_alarm(
+    basin: &mut Basin,
+    outside: &Receivers,
+) -> Result<()> {
+    let numbers = ["13900000504", "13900000594"].map(String::from);
+    basin.send(&RC, &send_line(&numbers)).await?;
+    let count = |all: &Value, number: &str| {
+        let alarms = list(&all["alarms"]).iter().filter(|one| one["kind"] == "message_not_sent");
+        alarms.filter(|one| one["text_en"].to_string().contains(number)).count()
+    };
+    basin.until(&RC, &["alarm", "list"], |all| count(all, &numbers[0]) == 1).await?;
+    std::fs::write(outside.file("no-reports"), "")?;
+    eventually("doctor names the refused reports", PATIENCE, async || {
+        let found = basin.sites.cluster.ask(RC.node, &["doctor"]).await?.out;
+        ensure!(found.contains("AuthFailure.UnauthorizedOperation"), "{found}");
+        Ok(())
+    })
+    .await?;
+    std::fs::write(outside.file("late-reports"), "")?;
+    std::fs::remove_file(outside.file("no-reports"))?;
+    let are_named = |all: &Value| numbers.iter().all(|number| count(all, number) == 1);
+    basin.until(&RC, &["alarm", "list"], are_named).await.map(drop)
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn four_providers_take_templates_and_report_what_arrived() -> Result<()> {
     let outside = Receivers::start().await?;
@@ -188,6 +213,7 @@ async fn four_providers_take_templates_and_report_what_arrived() -> Result<()> {
     let long = basin.send(&HQ, &format!("send {} --to 13900000301", "水".repeat(41))).await?;
     let shown = basin.until_message(&HQ, &long, json!({ "failed": 1 })).await?;
     ensure!(text(&shown["addressees"][0]["reason"])?.contains("41 characters"), "{shown}");
+    each_undelivered_number_is_in_one_alarm(&mut basin, &outside).await?;
     a_drill_and_doctor_name_a_text_that_fits_no_template(&mut basin).await?;
     a_long_alarm_leaves_in_parts_and_a_deeper_fall_too(&mut basin, &outside).await?;
     basin.sites.end()

@@ -78,6 +78,15 @@ pub(super) async fn fill_disk(basin: &mut Basin) -> Result<()> {
     node.start().await.map(drop)
 }
 
+async fn the_sms_is_on_record(basin: &mut Basin) -> Result<()> {
+    let is_sent = |all: &Value| {
+        let is_it = |one: &&Value| one.to_string().contains("72.8");
+        let messages: Vec<_> = list(&all["messages"]).iter().filter(is_it).collect();
+        matches!(messages[..], [one] if one["counts"]["sent"] == 1)
+    };
+    basin.until(&HQ, &["message", "list"], is_sent).await.map(drop)
+}
+
 async fn runs_of_the_plan(basin: &mut Basin) -> Result<usize> {
     let runs = basin.sites.json(R3.node, &["plan", "status"]).await?;
     Ok(list(&runs["activations"]).iter().filter(|run| run["plan"] == "P-30").count())
@@ -149,12 +158,7 @@ async fn a_flood_on_a_full_disk_rings_and_starts_its_plan_once() -> Result<()> {
         basin.until(site, &alarms, is_as_it_was).await?;
     }
     ensure!(runs_of_the_plan(&mut basin).await? == 1, "the plan did not run once");
-    let is_sent = |all: &Value| {
-        let is_it = |one: &&Value| one.to_string().contains("72.8");
-        let messages: Vec<_> = list(&all["messages"]).iter().filter(is_it).collect();
-        matches!(messages[..], [one] if one["counts"]["sent"] == 1)
-    };
-    basin.until(&HQ, &["message", "list"], is_sent).await?;
+    the_sms_is_on_record(&mut basin).await?;
     ensure!(of_flood()? == 1, "the SMS left twice");
     basin.sites.end()
 }
