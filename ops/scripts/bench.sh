@@ -45,12 +45,21 @@ fi
     bash ops/scripts/setup.sh run
     # By itself, as in accept.sh: no planted bug gets into what is measured.
     cargo build -p weir -p weir-fakes --locked --release
-    cargo build -p weir-tests --features bench --bin bench --bin subject --locked --release
+    if [[ $1 == readings ]]; then
+        # It only sends and looks, so the build of `make test` serves.
+        cargo build --workspace --features weir-tests/bench --bin bench --examples --locked --profile weir
+    else
+        cargo build -p weir-tests --features bench --bin bench --bin subject --locked --release
+    fi
     [[ $1 != video ]] || cargo build -p weir-media --example viewer_cost --locked --release
     "${alone[@]}" ip link set lo up || not_started \
         "本机不允许新建网络命名空间，请以 root 运行" \
         "this machine gives out no network namespace; run this as root"
 } >&2
+
+if [[ $1 == readings ]]; then
+    WEIR_PROGRAMS=$PWD/target/release TMPDIR=${TMPDIR:-/var/tmp} exec target/weir/bench readings
+fi
 
 # The stories' harness finds `weir` one folder above the program that runs.
 ln -f target/release/bench target/release/deps/bench
@@ -75,7 +84,6 @@ consensus)
     ;;
 # The harness finds the flood-night directory from there, as under cargo.
 plans) CARGO_MANIFEST_DIR=$PWD/tests by_itself plans ;;
-readings) "$bench" readings ;;
 voice | video)
     # Two sockets a telephone.
     ulimit -n 16384 2>/dev/null || ulimit -n "$(ulimit -H -n)"

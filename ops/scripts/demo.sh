@@ -30,8 +30,8 @@ bash ops/scripts/setup.sh run 2>&1 || code=$?
 [[ $code != 3 ]] || exit 3
 [[ $code == 0 ]] || stop "准备本机失败，原因见上" "set-up failed; the reason stands above"
 
-cargo build --locked --profile weir -p weir -p weir-fakes -p weir-tests --bins \
-    --features "$features" ||
+# With an example, every crate has the features that it has in `make test`, and is built once for both.
+cargo build --workspace --locked --profile weir --bins --examples --features "$features" ||
     stop "编译失败，原因见上" "the build failed; the reason stands above"
 
 # In place of this shell, so that Ctrl-C and kill reach the demo itself.
