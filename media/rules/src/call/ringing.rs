@@ -16,7 +16,7 @@ use super::failure::{LegFailure, better};
 use super::order::{CallInput, CallOutput, CallSide, Group, GroupKind, Side};
 use super::party::Party;
 use super::record::{CallEndReason, CallRecord};
-use crate::callout::{GATEWAY_TIMEOUT_MS, GIVE_UP_RING_MIN_MS};
+use crate::callout::{BUSY_LINE_DELAY_MAX_MS, GATEWAY_TIMEOUT_MS, GIVE_UP_RING_MIN_MS};
 use crate::leg::{Dial, DialId, LegEvent, LegId, NotPlaced};
 use crate::sip::reason::Reason;
 use crate::sip::sdp::{Audio, Session, read, read_answer};
@@ -390,7 +390,8 @@ impl Ringing {
             return CallState::Ringing(Box::new(self));
         };
         fork.dead_ms = None;
-        let in_vain = shared.now_ms >= fork.since_ms.saturating_add(GIVE_UP_RING_MIN_MS);
+        let rang_ms = shared.now_ms.saturating_sub(fork.since_ms);
+        let in_vain = rang_ms >= GIVE_UP_RING_MIN_MS;
         match event {
             LegEvent::Ringing { code, sdp } => {
                 self.rings(shared, leg, code, &sdp);
@@ -400,14 +401,21 @@ impl Ringing {
             LegEvent::Refused { code } => {
                 // Mobile networks ring by early media, and say "busy" for who declines.
                 let has_sounded = self.early.as_ref().is_some_and(|(early, _)| *early == leg);
-                fork.rang |= in_vain && has_sounded && matches!(code, 486 | 600 | 603);
+                // Most people decline within seconds. A 486 at once is a gateway without a channel.
+                let is_personal =
+                    matches!(code, 600 | 603) || (code == 486 && rang_ms >= BUSY_LINE_DELAY_MAX_MS);
+                let is_declined = is_personal
+                    && fork.outside.is_some()
+                    && (fork.rang || has_sounded)
+                    && (in_vain || !shared.route.emergency);
+                fork.rang |= is_declined;
                 // A call for help tries every line, whatever one says.
                 let is_wrong = matches!(code, 404 | 484 | 604) && !shared.route.emergency;
                 if let Some(number) = fork.outside.clone().filter(|_| is_wrong) {
                     self.pass_over_wrong_number(shared, &number);
                 }
                 // What networks say for a person who does not come; sooner, the line failed.
-                if in_vain && matches!(code, 408 | 480 | 486 | 600 | 603) {
+                if is_declined || (in_vain && matches!(code, 408 | 480 | 486 | 600 | 603)) {
                     self.pass_over(shared);
                 }
                 self.lost(shared, leg, LegFailure::Refused { code })

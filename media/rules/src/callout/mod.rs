@@ -23,7 +23,7 @@ pub(crate) const GATEWAY_TIMEOUT_MS: u64 = 5_000;
 pub(crate) const GIVE_UP_RING_MIN_MS: u64 = 10_000;
 /// No network finds out so soon that somebody is busy: the line itself has no channel left. Only
 /// an office's own exchange may know, and then it does no harm to try them again.
-const BUSY_LINE_DELAY_MAX_MS: u64 = 1_000;
+pub(crate) const BUSY_LINE_DELAY_MAX_MS: u64 = 1_000;
 /// How often a telephone that is spoken to is asked whether it is still there: one that lost its
 /// power keeps no line from others until a long announcement ends.
 const ASK_INTERVAL_MS: u64 = 60_000;

@@ -20,6 +20,8 @@ const RETRY_DELAY_MS: u64 = 10_000;
 const RETRY_DELAY_MAX_MS: u64 = 120_000;
 /// After a refusal that only a person can mend.
 const REFUSED_DELAY_MS: u64 = 300_000;
+/// Refused calls make it register at one server at most so often: a barred number gets 403 too.
+const RENEWAL_INTERVAL_MIN_MS: u64 = 10_000;
 
 /// Why a line does not work.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -115,6 +117,9 @@ pub struct CarrierLine {
     question: Option<Question>,
     next_ms: u64,
     retry_ms: u64,
+    accepted: u64,
+    /// Where and when a refused call last made it register.
+    renewal: Option<(usize, u64)>,
 }
 
 impl CarrierLine {
@@ -129,6 +134,8 @@ impl CarrierLine {
             question: None,
             next_ms: u64::MAX,
             retry_ms: RETRY_DELAY_MS,
+            accepted: 0,
+            renewal: None,
         };
         line.set_servers(now_ms, servers);
         line
@@ -165,6 +172,37 @@ impl CarrierLine {
         if self.question.is_none() && self.servers > 0 && self.state == LineState::Up {
             self.next_ms = now_ms;
         }
+    }
+
+    /// How many of its questions were accepted so far.
+    pub fn accepted(&self) -> u64 {
+        self.accepted
+    }
+
+    /// Whether a question is out, or due.
+    pub fn is_asking(&self, now_ms: u64) -> bool {
+        self.question.is_some() || self.next_ms <= now_ms
+    }
+
+    /// A server refused a call as if it did not know the line, so the line registers there.
+    /// `accepted` is [`Self::accepted`] when the call was sent. Returns whether the call is worth
+    /// another try, once the line is up and asks no more.
+    pub fn renew(&mut self, now_ms: u64, server: usize, accepted: u64) -> bool {
+        if !self.registers || server >= self.servers || matches!(self.state, LineState::Down(_)) {
+            return false;
+        }
+        if server == self.server && (self.is_asking(now_ms) || accepted != self.accepted) {
+            return true;
+        }
+        let is_recent = |(at, since_ms): (usize, u64)| {
+            at == server && now_ms < since_ms.saturating_add(RENEWAL_INTERVAL_MIN_MS)
+        };
+        if self.renewal.is_some_and(is_recent) {
+            return false;
+        }
+        self.renewal = Some((server, now_ms));
+        (self.server, self.failed, self.question, self.next_ms) = (server, 0, None, now_ms);
+        true
     }
 
     pub fn tick(&mut self, now_ms: u64) -> Option<LineAction> {
@@ -213,6 +251,7 @@ impl CarrierLine {
             LineAnswer::Accepted { expires_s } => {
                 (self.question, self.failed, self.state) = (None, 0, LineState::Up);
                 self.has_answered = true;
+                self.accepted += 1;
                 self.retry_ms = RETRY_DELAY_MS;
                 let interval_ms = match expires_s.filter(|_| self.registers) {
                     Some(expires_s) => {
@@ -291,6 +330,50 @@ mod tests {
             next(&mut line);
         }
         assert_eq!(line.state(), LineState::Down(LineFault::Silent));
+    }
+
+    fn registered(servers: usize) -> CarrierLine {
+        let mut line = CarrierLine::new(0, true, servers);
+        next(&mut line);
+        line.handle_answer(10, ACCEPTED);
+        line
+    }
+
+    #[test]
+    fn refused_calls_share_one_new_registration_and_cause_no_flood_of_them() {
+        let mut line = registered(1);
+        let before = line.accepted();
+        assert!(line.renew(1_000, 0, before) && line.is_asking(1_000));
+        assert_eq!(next(&mut line), (1_000, LineAction::Ask { server: 0 }));
+        assert!(line.renew(1_010, 0, before), "a second call waits for the same answer");
+        assert_eq!(line.tick(1_010), None);
+        line.handle_answer(1_020, ACCEPTED);
+        assert!(line.renew(1_030, 0, before), "a third was sent before that answer");
+        assert!(!line.is_asking(1_030));
+        let after = line.accepted();
+        assert!(!line.renew(10_999, 0, after), "this number is barred");
+        assert!(line.renew(11_000, 0, after));
+    }
+
+    #[test]
+    fn it_registers_at_the_server_that_refused_without_waiting_for_the_dead_one() {
+        let mut line = registered(2);
+        line.suspect(4_000);
+        assert_eq!(next(&mut line), (4_000, LineAction::Ask { server: 0 }));
+        assert!(line.renew(4_020, 1, line.accepted()));
+        assert_eq!(next(&mut line), (4_020, LineAction::Ask { server: 1 }));
+        line.handle_answer(4_040, ACCEPTED);
+        assert_eq!((line.state(), line.server()), (LineState::Up, 1));
+    }
+
+    #[test]
+    fn a_refused_call_does_not_make_a_gateway_or_a_wrong_password_register() {
+        assert!(!CarrierLine::new(0, false, 1).renew(0, 0, 0));
+        let mut line = CarrierLine::new(0, true, 1);
+        next(&mut line);
+        line.handle_answer(50, LineAnswer::Challenged(Err(LineFault::WrongPassword)));
+        assert!(!line.renew(20_000, 0, 0));
+        assert_eq!(line.next_ms(), 50 + REFUSED_DELAY_MS);
     }
 
     #[test]

@@ -15,6 +15,9 @@ pub(crate) enum Remedy {
     NextServer,
     /// The line's own number is shown in place of the caller's.
     OwnNumber,
+    /// The line registers first: the server has restarted, or is not the one it registered at
+    /// (3GPP TS 24.229 §5.1.2A.1.6).
+    Register,
 }
 
 /// How far a try has come.
@@ -38,6 +41,9 @@ pub(crate) struct LineAttempt {
     /// Tries before this one.
     pub(crate) count: u32,
     pub(crate) until_ms: u64,
+    /// How many registrations the line had made when this try was sent.
+    pub(crate) registrations: u64,
+    may_register: bool,
     servers: usize,
     servers_left: usize,
     progress: Progress,
@@ -60,6 +66,8 @@ impl LineAttempt {
             shows_caller: carrier.may_show_caller(call),
             count: 0,
             until_ms: now_ms.saturating_add(within_ms),
+            registrations: carrier.line.accepted(),
+            may_register: carrier.registers(),
             servers,
             servers_left: servers.min(SERVERS_TRIED_MAX) - 1,
             progress: Progress::Silence,
@@ -88,7 +96,10 @@ impl LineAttempt {
             _ => (false, false),
         };
         let next = (is_server_failure && self.servers_left > 0).then_some(Remedy::NextServer);
+        let is_line_unknown = self.progress < Progress::Sound
+            && matches!(event, CallEvent::Refused { code: 403 | 504, .. });
         next.or((is_number_refused && self.shows_caller).then_some(Remedy::OwnNumber))
+            .or((is_line_unknown && self.may_register).then_some(Remedy::Register))
     }
 
     pub(crate) fn apply(&mut self, remedy: Remedy) {
@@ -99,6 +110,7 @@ impl LineAttempt {
                 self.servers_left = self.servers_left.saturating_sub(1);
             }
             Remedy::OwnNumber => self.shows_caller = false,
+            Remedy::Register => self.may_register = false,
         }
     }
 }

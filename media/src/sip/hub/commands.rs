@@ -340,6 +340,7 @@ impl Hub {
         reply: Option<oneshot::Sender<()>>,
     ) {
         let now_ms = self.parts.clock.now_ms();
+        self.waiting_calls.remove(&call);
         if let Some(live) = self.legs.get_mut(call) {
             if !live.leg.is_over() {
                 live.end_waiters.extend(reply);

@@ -1,9 +1,12 @@
-//! Calls that go out through a line. One that a server does not take goes to the next, and one
-//! that is refused with another caller's number goes again with the line's own; its owner sees a
-//! single call. Part of the hub; refuses to lead a call back where it came from.
+//! Calls that go out through a line. One that a server does not take goes to the next, one
+//! that is refused with another caller's number goes again with the line's own, and one whose line
+//! the server does not know waits for a new registration; its owner sees a single call. Part of the
+//! hub; refuses to lead a call back where it came from.
 
+use std::net::IpAddr;
 use std::time::Duration;
 
+use tokio::sync::{mpsc, watch};
 use weir_media_rules::sip::carrier::LineState;
 
 use super::Hub;
@@ -13,7 +16,29 @@ use crate::sip::call::SipCall;
 use crate::sip::carrier::LineToCarrier;
 use crate::sip::carrier::attempt::{LineAttempt, Remedy};
 use crate::sip::dialog::request_writer::RequestWriter;
+use crate::sip::event::CallEvent;
 use crate::sip::outgoing::{CallError, OutgoingCall};
+
+/// How long a call waits for its line to register at a server that has just answered.
+const REGISTRATION_TIMEOUT_MS: u64 = 4_000;
+const WAITING_CALLS_MAX: usize = 1_024;
+
+/// A call between two INVITEs, with what its owner watches.
+#[derive(Debug)]
+struct NextTry {
+    attempt: Box<LineAttempt>,
+    events: mpsc::Sender<CallEvent>,
+    peer: watch::Sender<IpAddr>,
+}
+
+/// A call that has no leg while its line registers.
+#[derive(Debug)]
+pub(crate) struct WaitingCall {
+    next: NextTry,
+    /// What its owner is told if the line does not register.
+    failure: CallEvent,
+    until_ms: u64,
+}
 
 impl Hub {
     /// The line that a call goes through, and what it dials there. A telephone that is registered
@@ -86,13 +111,21 @@ impl Hub {
     }
 
     /// Puts a new INVITE in the place of one that failed. `None`: the failure stands.
-    pub(crate) fn redial(&mut self, id: u64, remedy: Remedy) -> Option<()> {
+    pub(crate) fn redial(&mut self, id: u64, remedy: Remedy, failure: &CallEvent) -> Option<()> {
         let now_ms = self.parts.clock.now_ms();
         let mut attempt = self.legs.get_mut(id)?.attempt.take()?;
-        let left_ms = attempt.until_ms.checked_sub(now_ms).filter(|left_ms| *left_ms > 0)?;
-        attempt.call.answer_within = Duration::from_millis(left_ms);
+        if attempt.until_ms <= now_ms {
+            return None;
+        }
         attempt.apply(remedy);
-        let draft = self.line_draft(id, &attempt)?;
+        let draft = if remedy == Remedy::Register {
+            let line = &mut self.carriers.by_number.get_mut(&attempt.line)?.line;
+            let is_renewed = line.renew(now_ms, attempt.server, attempt.registrations);
+            (is_renewed && self.waiting_calls.len() < WAITING_CALLS_MAX).then_some(())?;
+            None
+        } else {
+            Some(self.line_draft(id, &attempt)?)
+        };
         let retired = self.next_id();
         let prefix = self.branch_prefix(retired);
         let (events, peer) = self.legs.retire(id, retired, prefix)?;
@@ -101,11 +134,61 @@ impl Hub {
         if remedy == Remedy::NextServer {
             self.carriers.suspect(now_ms, &attempt.line);
         }
+        let next = NextTry { attempt, events, peer };
+        match draft {
+            Some(draft) => self.send_next_try(id, next, draft),
+            None => {
+                let until_ms = now_ms.saturating_add(REGISTRATION_TIMEOUT_MS);
+                let waiting = WaitingCall { next, failure: failure.clone(), until_ms };
+                self.waiting_calls.insert(id, waiting);
+            }
+        }
+        Some(())
+    }
+
+    fn send_next_try(&mut self, id: u64, next: NextTry, draft: LegDraft) {
+        let NextTry { mut attempt, events, peer } = next;
+        let left_ms = attempt.until_ms.saturating_sub(self.parts.clock.now_ms());
+        attempt.call.answer_within = Duration::from_millis(left_ms);
+        if let Some(carrier) = self.carriers.by_number.get(&attempt.line) {
+            attempt.registrations = carrier.line.accepted();
+        }
         peer.send_replace(draft.writer.address.ip().to_canonical());
         self.send_invite(&attempt.call, id, draft, events);
         if let Some(live) = self.legs.get_mut(id) {
             (live.peer, live.attempt) = (peer, Some(attempt));
         }
-        Some(())
+    }
+
+    /// Sends the calls whose line has registered, and refuses those that waited in vain. It needs
+    /// no timer: the hub wakes twice a second while it has lines.
+    pub(crate) fn tick_waiting_calls(&mut self, now_ms: u64) {
+        for (id, mut waiting) in std::mem::take(&mut self.waiting_calls) {
+            let attempt = &mut waiting.next.attempt;
+            let is_wanted = now_ms < waiting.until_ms.min(attempt.until_ms)
+                && !waiting.next.events.is_closed()
+                && !self.carriers.rest;
+            let carrier = self.carriers.by_number.get(&attempt.line).filter(|_| is_wanted);
+            if carrier.is_some_and(|one| one.line.is_asking(now_ms)) {
+                self.waiting_calls.insert(id, waiting);
+                continue;
+            }
+            let up = carrier.filter(|one| one.line.state() == LineState::Up);
+            let draft = up.map(|one| one.line.server()).and_then(|server| {
+                attempt.server = server;
+                // Another call may have taken its place meanwhile.
+                let is_emergency = attempt.call.emergency;
+                let has_room = self.has_room(is_emergency)
+                    && (is_emergency || self.has_line_channel(&attempt.line));
+                has_room.then(|| self.line_draft(id, attempt))?
+            });
+            match draft {
+                Some(draft) => self.send_next_try(id, waiting.next, draft),
+                None => {
+                    self.metrics.count_event(&waiting.failure, false);
+                    let _nobody_waits = waiting.next.events.try_send(waiting.failure);
+                }
+            }
+        }
     }
 }

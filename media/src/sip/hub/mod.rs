@@ -51,6 +51,7 @@ use crate::sip::dialog::text_message::OutgoingMessages;
 use crate::sip::transport::outbound::{SipTransport, is_behind_nat, saved_transport};
 use input::HubMessage;
 use lamps::LampWatches;
+use line_calls::WaitingCall;
 
 /// Events a call may have that nobody took yet.
 pub(super) const EVENTS_MAX: usize = 48;
@@ -98,6 +99,7 @@ pub(super) struct Hub {
     pub(super) messages: OutgoingMessages,
     pub(super) pings: Pings,
     pub(super) carriers: Carriers,
+    waiting_calls: BTreeMap<u64, WaitingCall>,
     /// Who watches which telephone, how those stand that are not idle, and when somebody is to be
     /// told again.
     pub(super) lamp_watches: LampWatches,
@@ -133,6 +135,7 @@ impl Hub {
             messages: BTreeMap::new(),
             pings: Pings::default(),
             carriers: Carriers::default(),
+            waiting_calls: BTreeMap::new(),
             lamp_watches: LampWatches::default(),
             lamps: BTreeMap::new(),
             mailboxes: BTreeMap::new(),
@@ -241,6 +244,7 @@ impl Hub {
             self.publish(self.parts.clock.now_ms());
         }
         commands.close();
+        self.waiting_calls.clear();
         while commands.try_recv().is_ok() {}
         let (by, insist) = (Instant::now() + STOP_TIMEOUT, Instant::now() + ACK_WAIT_TIMEOUT);
         let mut insisted = false;
@@ -308,6 +312,7 @@ impl Hub {
         self.messages.retain(|_, text| !text.is_over());
         self.ping(now_ms);
         self.tick_carriers(now_ms);
+        self.tick_waiting_calls(now_ms);
         if self.lamps_ms <= now_ms {
             self.tick_lamps(now_ms);
         }
@@ -392,7 +397,7 @@ impl Hub {
             }
         }
         if let Some((remedy, event)) = failure
-            && self.redial(call, remedy).is_none()
+            && self.redial(call, remedy, &event).is_none()
         {
             self.notify(call, event);
         }

@@ -204,3 +204,64 @@ async fn servers_are_found_by_srv_and_a_call_goes_on_to_the_next() {
     assert!(matches!(next(&mut call).await, Some(CallEvent::Answered { .. })));
     house.close().await;
 }
+
+/// Refuses the next INVITE as a server does that does not know the line; returns the REGISTER.
+async fn refuse_as_unknown(sbc: &mut Device) -> String {
+    let invite = sbc.expect("INVITE").await;
+    sbc.answer(&invite, "403 Forbidden", "far", "").await;
+    sbc.expect("REGISTER").await
+}
+
+#[tokio::test]
+async fn a_call_gets_through_a_carrier_that_has_restarted() {
+    let house = House::open(&["5101"]).await;
+    let mut sbc = registered(&house).await;
+    let mut call = house.sip.call(outside("5290", "13812345678")).await.unwrap();
+    let register = refuse_as_unknown(&mut sbc).await;
+    let route = "<sip:orig@scscf2.ims.example.cn;lr>";
+    sbc.answer(&register, &format!("200 OK\r\nService-Route: {route}"), "far", "").await;
+    let invite = sbc.expect("INVITE").await;
+    assert_eq!(field(&invite, "Route"), route);
+    sbc.answer(&invite, "200 OK", "far", &sound(1, 7_000, "8")).await;
+    assert!(matches!(next(&mut call).await, Some(CallEvent::Answered { .. })));
+    house.close().await;
+}
+
+#[tokio::test]
+async fn a_barred_number_or_a_closed_account_is_refused_after_one_new_registration() {
+    for (answer, is_barred) in [("200 OK", true), ("404 Not Found", false)] {
+        let house = House::open(&["5101"]).await;
+        let mut sbc = registered(&house).await;
+        let mut call = house.sip.call(outside("5290", "13812345678")).await.unwrap();
+        let register = refuse_as_unknown(&mut sbc).await;
+        sbc.answer(&register, answer, "far", "").await;
+        if is_barred {
+            let invite = sbc.expect("INVITE").await;
+            sbc.answer(&invite, "403 Forbidden", "far", "").await;
+        }
+        let event = next(&mut call).await;
+        assert!(matches!(event, Some(CallEvent::Refused { code: 403, .. })), "{event:?}");
+        house.close().await;
+    }
+}
+
+#[tokio::test]
+async fn a_call_that_goes_to_the_next_server_makes_the_line_register_there() {
+    let house = House::open(&["5101"]).await;
+    let (mut main, mut spare) = (house.udp("5290").await, house.udp("5290").await);
+    let servers = vec![main.local.to_string(), spare.local.to_string()];
+    connect(&house, &[("5290", Trunk { servers, ..ims(&main) })]);
+    let register = main.expect("REGISTER").await;
+    main.answer(&register, "200 OK", "far", "").await;
+    house.until("registered", || state(&house, "5290") == Some(LineState::Up)).await;
+
+    let mut call = house.sip.call(outside("5290", "13812345678")).await.unwrap();
+    let invite = main.expect("INVITE").await;
+    main.answer(&invite, "503 Service Unavailable", "far", "").await;
+    let register = refuse_as_unknown(&mut spare).await;
+    spare.answer(&register, "200 OK", "far", "").await;
+    let invite = spare.expect("INVITE").await;
+    spare.answer(&invite, "200 OK", "far", &sound(1, 7_000, "8")).await;
+    assert!(matches!(next(&mut call).await, Some(CallEvent::Answered { .. })));
+    house.close().await;
+}

@@ -128,6 +128,35 @@ fn a_wrong_number_is_not_tried_on_the_next_line_and_its_caller_hears_that_it_is_
     }
 }
 
+#[test]
+fn who_declines_within_seconds_is_not_rung_again_through_the_next_line() {
+    let (ring, tone) = (Some((180, String::new())), Some((183, plain(2))));
+    for (before, after_ms, code, lines) in [
+        (&ring, 2 * S, 486, 1),
+        (&ring, 2 * S, 600, 1),
+        (&ring, 0, 603, 1),
+        (&tone, 2 * S, 486, 1),
+        (&tone, 2 * S, 603, 1),
+        // These may be the gateway's own refusals.
+        (&ring, 0, 486, 2),
+        (&ring, 2 * S, 503, 2),
+        (&None, 2 * S, 486, 2),
+        (&None, 2 * S, 603, 2),
+    ] {
+        let route = ordinary(through(&["P290", "P291"], "19900000127", 60));
+        let mut bench = Bench::calls(route, &plain(1));
+        let line = bench.place("P290", 1)[0];
+        if let Some((code, sdp)) = before.clone() {
+            bench.hear(CallSide::Callee(line), LegEvent::Ringing { code, sdp });
+        }
+        bench.wait(after_ms);
+        bench.refuses(line, code);
+        assert_eq!(bench.dialled().len(), lines, "{code} {after_ms} ms after {before:?}");
+        assert_eq!(bench.refused(), (lines == 1).then_some(code));
+        bench.hear(CallSide::Caller, LegEvent::Ended);
+    }
+}
+
 /// Gateways say 180 before they have tried.
 #[test]
 fn a_line_that_fails_soon_after_it_rang_makes_way_for_the_next() {
