@@ -149,7 +149,7 @@ impl Party {
         matches!(voice.kind, PayloadKind::Pcma | PayloadKind::Pcmu).then_some(DtmfFormat::Tone)
     }
 
-    /// Whether it was told before the answer, of another telephone's sound, that it may send
+    /// Whether it was told before the answer, with early media, that it may send
     /// what `answer` does not take: it keeps to what it was told first (RFC 3261 §13.2.1).
     pub(super) fn is_misled(&self, answer: &Audio) -> bool {
         let taken = |format: &Format| {

@@ -499,7 +499,8 @@ impl Ringing {
         let audio = audible_to(shared.caller.description(), callee.description(), &session.audio);
         let new = !shared.caller.writer.is_refresh(&audio);
         let sdp = shared.caller.writer.write(&audio);
-        shared.caller.remote_audio = Some(audio);
+        // A caller may ignore all but the first until it is offered another (RFC 3261 §13.2.1).
+        shared.caller.remote_audio.get_or_insert(audio);
         shared.set_target(Side::A, shared.caller.target(CallSide::Caller));
         shared.set_target(Side::B, callee.target(CallSide::Callee(leg)));
         if new || rang != self.is_ringing_notified {

@@ -43,6 +43,26 @@ fn whoever_heard_one_telephone_early_is_told_again_what_the_one_that_answered_ta
     bench.input(CallInput::HangUp);
 }
 
+/// A carrier plays its ringing tone one way, and changes the session by UPDATE before it answers.
+#[test]
+fn early_media_that_changed_before_the_answer_is_offered_to_the_caller_again() {
+    for (formats, direction) in [("0", "sendonly"), ("0", "inactive"), ("8", "sendrecv")] {
+        let mut bench = Bench::calls(to_5402(), &plain(1));
+        let leg = bench.place("5402", 1)[0];
+        bench.early(leg, 183, &said(2, formats, direction));
+        bench.early(leg, 183, &said(2, "0", "sendrecv"));
+        bench.answers(leg, "");
+        let told = bench.confirms(CallSide::Caller, "");
+        let [CallOutput::Reinvite { leg: CallSide::Caller, sdp }] = told.as_slice() else {
+            panic!("{formats} {direction}: {told:?}");
+        };
+        assert!(sdp.contains("a=sendrecv"), "{sdp}");
+        assert_eq!(numbers(&heard(&told)), [0]);
+        bench.agrees(CallSide::Caller, &said(1, "0", "sendrecv"));
+        bench.input(CallInput::HangUp);
+    }
+}
+
 /// Some send none with it: at a 180 the caller's telephone makes the tone itself until then.
 #[test]
 fn a_180_with_sound_is_told_as_one_and_its_answer_may_say_nothing_more() {
