@@ -115,7 +115,7 @@ fn well() -> Snapshot {
 /// What was done to it, what is found, and what both languages name.
 type Fault = (fn(&mut Snapshot), Severity, Code, &'static str);
 
-const FAULTS: [Fault; 47] = [
+const FAULTS: &[Fault] = &[
     (|it| it.sounds = Some((4_096, 3_700)), Warning, ManySounds, "3700"),
     (|it| it.clocks = clocks([0, 180, 2]), Warning, WrongClock, "rc1"),
     (|it| it.clocks = clocks([0, 0, -180]), Warning, WrongClock, "r5"),
@@ -252,7 +252,7 @@ fn is_found_alone((harm, severity, code, named): Fault) {
 #[test]
 fn every_fault_is_found_alone_and_a_site_without_any_hears_nothing() {
     assert_eq!(examine(&well()), []);
-    FAULTS.into_iter().for_each(is_found_alone);
+    FAULTS.iter().copied().for_each(is_found_alone);
 }
 
 #[test]
