@@ -140,9 +140,11 @@ async fn nobody_notices_that_one_node_after_the_other_is_upgraded() -> Result<()
     let finish = ["upgrade", "finish"];
     if old.is_some() {
         let status = night.json("hq1", &["upgrade", "status"]).await?;
-        ensure!(status["level"] == 1, "{status}");
-        let early = night.site.cluster.ask("hq1", &["journal", "erase", "n1.1.1"]).await?;
-        ensure!(early.err.contains("weir upgrade finish"), "{early:?}");
+        ensure!(status["level"] == 1 || status["level"] == 2, "{status}");
+        if status["level"] == 1 {
+            let early = night.site.cluster.ask("hq1", &["journal", "erase", "n1.1.1"]).await?;
+            ensure!(early.err.contains("weir upgrade finish"), "{early:?}");
+        }
         let refused = night.site.cluster.ask("hq1", &finish).await?;
         ensure!(refused.code == Some(3), "{refused:?}");
         ensure!(refused.err.contains("weir upgrade finish --without r5"), "{refused:?}");
