@@ -6,11 +6,14 @@ nothing, rather than leave a word out: the node then uses espeak-ng.
 """
 
 import argparse
+import codecs
+import contextlib
 import io
 import json
 import os
 import re
 import sys
+import unicodedata
 import wave
 
 # Calls and pictures go first.
@@ -30,6 +33,8 @@ RATE = 24_000
 SOUNDS_MAX = 508
 # Of silence behind a sentence that was cut.
 PAUSE = np.zeros(RATE // 10, dtype=np.float32)
+# Pinyin with its tone as a digit or as a mark; the neutral tone needs neither.
+SYLLABLE = re.compile("[a-zü]+[1-5]?[a-z]*|[a-zü]*[āáǎàēéěèīíǐìōóǒòūúǔùǖǘǚǜ][a-z]*")
 
 
 def arguments():
@@ -46,15 +51,35 @@ def arguments():
     return parser.parse_args()
 
 
+def text_of(path):
+    """Notepad saves UTF-8 with or without a mark, UTF-16, or GBK."""
+    try:
+        with open(path, "rb") as file:
+            data = file.read()
+    except OSError as error:
+        sys.exit(f"读不到 {path}，请检查权限 / cannot read {path} ({error.strerror}); check its rights")
+    is_utf_16 = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
+    for encoding in ["utf-16"] if is_utf_16 else ["utf-8-sig", "gb18030"]:
+        with contextlib.suppress(UnicodeDecodeError):
+            return data.decode(encoding)
+    sys.exit(f"请把 {path} 另存为 UTF-8 / save {path} as UTF-8")
+
+
 def learn(path):
     """Names whose characters have several readings."""
-    with open(path, encoding="utf-8") as lines:
-        for line in filter(str.strip, lines):
-            name, *pinyin = line.split()
-            if len(pinyin) != len(name):
-                sys.exit(f"{path}: {len(name)} characters, {len(pinyin)} syllables: {line.strip()}")
-            pypinyin.load_phrases_dict({name: [[to_tone(one)] for one in pinyin]})
-            jieba.add_word(name, freq=1_000_000)
+    for number, line in enumerate(text_of(path).splitlines(), 1):
+        # Input methods type letters and digits in full width.
+        words = unicodedata.normalize("NFKC", line).partition("#")[0].lower().split()
+        if not words:
+            continue
+        name, *pinyin = words
+        if len(pinyin) != len(name) or not all(map(SYLLABLE.fullmatch, pinyin)):
+            sys.exit(
+                f"{path} 第 {number} 行：请为每个字写一个带声调的拼音 / line {number} of {path}: "
+                "write one syllable with its tone for each character, as in 重溪 chong2 xi1"
+            )
+        pypinyin.load_phrases_dict({name: [[to_tone(one)] for one in pinyin]})
+        jieba.add_word(name, freq=1_000_000)
 
 
 class Voice:
@@ -125,4 +150,5 @@ def main():
     sys.stdout.buffer.write(file.getvalue())
 
 
-main()
+if __name__ == "__main__":
+    main()

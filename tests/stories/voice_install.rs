@@ -67,6 +67,16 @@ async fn voice(folder: &Path, hub: &str, words: &str) -> Result<Finished> {
     Ok(Finished { code: done.status.code(), out, err })
 }
 
+#[tokio::test]
+async fn place_names_are_read_however_they_were_typed_and_saved() -> Result<()> {
+    let folder = tempfile::tempdir()?;
+    let at = folder.path().to_string_lossy().into_owned();
+    let script = format!("{at}/kokoro.py");
+    std::fs::write(&script, include_str!("../../ops/speech/kokoro.py"))?;
+    let test = include_str!("../speech/names.py");
+    run("/usr/bin/python3", ["-X", "utf8", "-c", test, &script, &at]).await?.ended_with(0).map(drop)
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_voice_is_fetched_and_installed_and_a_damaged_one_changes_nothing() -> Result<()> {
     let mut cluster = Cluster::found("lan").await?;
