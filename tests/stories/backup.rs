@@ -86,6 +86,8 @@ async fn a_cluster_goes_on_from_its_backup_on_another_machine() -> Result<()> {
     ensure!(members == ["hq9"], "old members are let in: {members:?}");
     let sounds = cluster.ask("hq9", &["sound", "list", "-o", "json"]).await?.ended_with(0)?;
     let sounds: Value = serde_json::from_str(&sounds.out)?;
+    let nodes = sounds["nodes"].as_object().context("no nodes")?;
+    ensure!(nodes.keys().all(|name| name == "hq9"), "a former member is listed: {nodes:?}");
     let sounds = sounds["sounds"].as_array().context("no sounds")?;
     ensure!(!sounds.is_empty() && sounds.iter().all(|one| one["here"] == true), "{sounds:?}");
     // The old node's journal is whole, and the new one goes on in its own.

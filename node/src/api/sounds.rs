@@ -121,10 +121,9 @@ pub(super) fn shown(node: &Node) -> SoundsAnswer {
             here: rendering.is_some_and(|one| here.contains(&one.file)) || plays_on,
         });
     }
-    let name = |id: &NodeId| {
-        state.members.get(id).map_or_else(|| id.to_string(), |member| member.name.to_string())
-    };
-    let nodes = staged(node).iter().map(|(id, one)| (name(id), *one)).collect();
+    // Journals also hold what nodes said that have been removed or replaced since.
+    let name = |id: &NodeId| state.members.get(id).map(|member| member.name.to_string());
+    let nodes = staged(node).iter().filter_map(|(id, one)| Some((name(id)?, *one))).collect();
     let is_lost = lost(node);
     let lost = |source: &Source| {
         let there = renderings::choices(&state, source, &codecs);
