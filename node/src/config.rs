@@ -238,10 +238,8 @@ pub(crate) struct EmulateConfig {
 impl From<Unread> for ConfigError {
     fn from(unread: Unread) -> Self {
         match unread {
-            Unread::Io { path, source } if source.kind() == ErrorKind::NotFound => {
-                Self::Missing(path)
-            }
-            Unread::Io { path, source } if source.kind() == ErrorKind::PermissionDenied => {
+            Unread::Io { path, why } if why.kind() == ErrorKind::NotFound => Self::Missing(path),
+            Unread::Io { path, why } if why.kind() == ErrorKind::PermissionDenied => {
                 Self::Denied(path)
             }
             other => Self::Read(other),

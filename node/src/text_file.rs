@@ -11,8 +11,8 @@ use encoding_rs::{Encoding, GB18030, UTF_16BE, UTF_16LE};
 /// Why there is no text.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Unread {
-    #[error("读不到 {path}：{source} / cannot read {path}: {source}", path = .path.display())]
-    Io { path: PathBuf, source: io::Error },
+    #[error("读不到 {path}：{why} / cannot read {path}: {why}", path = .path.display())]
+    Io { path: PathBuf, why: io::Error },
     #[error(
         "{path} 第 {line} 行不是 UTF-8 文本，请另存为 UTF-8 / line {line} of {path} is not UTF-8 text; \
          save the file as UTF-8",
@@ -36,7 +36,7 @@ const OFFICE: [&[u8]; 2] = [b"PK\x03\x04", b"\xd0\xcf\x11\xe0"];
 /// When it cannot be read, or it is not clear which text it is.
 pub(crate) fn read(path: &Path) -> Result<String, Unread> {
     let bytes = std::fs::read(path);
-    let bytes = bytes.map_err(|source| Unread::Io { path: path.to_owned(), source })?;
+    let bytes = bytes.map_err(|why| Unread::Io { path: path.to_owned(), why })?;
     if OFFICE.iter().any(|begins| bytes.starts_with(begins)) {
         return Err(Unread::Office { path: path.to_owned() });
     }
@@ -153,6 +153,12 @@ mod tests {
         let error = read(&path).unwrap_err().to_string();
         std::fs::remove_file(&path).unwrap();
         assert!(error.contains("第 2 行") && error.contains("另存为 UTF-8"), "{error}");
+    }
+
+    #[test]
+    fn why_a_file_cannot_be_read_is_said_once_in_each_language() {
+        let error = anyhow::Error::from(read(Path::new("/nowhere/a")).unwrap_err());
+        assert_eq!(format!("{error:#}").matches("os error 2").count(), 2, "{error:#}");
     }
 
     #[test]

@@ -13,6 +13,7 @@ mod voice;
 
 use finding::{error, few, warning};
 
+pub use backup::BACKUP_AGE_MAX_S;
 pub use cluster::{CLOCK_DIFFERENCE_MAX_MS, apart};
 pub use copies::{CopiesSnapshot, CopyObstacle};
 pub use finding::{Code, Finding, Severity};

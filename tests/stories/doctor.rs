@@ -257,8 +257,17 @@ fn every_fault_is_found_alone_and_a_site_without_any_hears_nothing() {
 
 #[test]
 fn what_a_lost_disk_would_take_or_has_taken_is_a_warning_with_its_remedy() {
-    let faults: [Fault; 7] = [
+    let faults: [Fault; 8] = [
         (|it| it.copies.single.faxes = 37, Warning, OnlyOneCopy, "37"),
+        (
+            |it| {
+                it.copies.single.settings = 1;
+                it.copies.obstacle = weir_ops::doctor::CopyObstacle::OnlyNode;
+            },
+            Warning,
+            OnlyOneCopy,
+            "weir backup status",
+        ),
         (
             |it| {
                 it.copies.single.voicemail = 1;

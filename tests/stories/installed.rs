@@ -145,6 +145,29 @@ async fn a_file_that_only_root_can_read_is_named_with_the_command_that_mends_it(
     weir(check).await?.ended_with(0)?;
     // Without an identity, but with its file.
     run("setpriv", service).await?.ended_with(1)?.said(&["weir join first"])?;
+
+    // The same holds for what the file names.
+    let (closed, usb) = (cluster.folder().join("closed"), cluster.folder().join("usb"));
+    let cameras = closed.join("cameras.toml");
+    for folder in [&closed, &usb] {
+        std::fs::create_dir(folder)?;
+        std::fs::set_permissions(folder, Permissions::from_mode(0o700))?;
+    }
+    std::fs::write(&cameras, "")?;
+    std::fs::set_permissions(&cameras, Permissions::from_mode(0o600))?;
+    node.configure(&format!(
+        "[cameras]\nsecrets = {cameras:?}\n[backup]\nfolder = {usb:?}\npublic_keys = ['age1x']"
+    ))?;
+    let named = weir(check).await?.ended_with(1)?.out;
+    ensure!(named.contains("cameras.toml") && named.contains("cannot write backups"), "{named}");
+    for line in named.trim().lines() {
+        let command = line.split_once("; run ").context("it names no command")?.1;
+        run("sh", ["-c", command]).await?.ended_with(0)?;
+    }
+    weir(check).await?.ended_with(0)?;
+    let tried = format!("cat {cameras:?} && touch {usb:?}/tried");
+    let tried = ["--reuid", &user, "--regid", &user, "--clear-groups", "sh", "-c", &tried];
+    run("setpriv", tried).await?.ended_with(0)?;
     cluster.end()
 }
 

@@ -44,6 +44,8 @@ impl Program {
             .envs(INHERITED.iter().filter_map(|&name| Some((name, std::env::var_os(name)?))))
             // Voices on ONNX Runtime would otherwise report each use to its makers.
             .env("ORT_DISABLE_TELEMETRY", "1")
+            // espeak-ng would look for a sound server, and leave files for it in the user's home.
+            .env("PULSE_SERVER", "unix:/dev/null")
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .stderr(Stdio::piped())

@@ -66,6 +66,7 @@ fn snapshot(node: &Node) -> Snapshot {
     let named = |is_it: fn(&SoundAnswer) -> bool| -> Vec<String> {
         sounds.iter().filter(|one| is_it(one)).map(|one| one.name.clone()).collect()
     };
+    let backup = node.extras.backup.status();
     Snapshot {
         site: site.to_string(),
         decides: quorum(node, &status, &view, |leader| node.sites.is_reachable(leader)),
@@ -84,10 +85,7 @@ fn snapshot(node: &Node) -> Snapshot {
         drained: node.sites.drain.is_on(),
         unrecorded,
         recovery: recovery(node, agreed),
-        rtt_max_ms: match node.belonging.profile {
-            Profile::Lan => 20,
-            Profile::Wan => 100,
-        },
+        rtt_max_ms: rtt_max_ms(node.belonging.profile),
         voters: voters(node, agreed),
         sites: directory.sites.keys().map(|id| paged(agreed, id)).collect(),
         partner: partner(node, directory),
@@ -102,9 +100,10 @@ fn snapshot(node: &Node) -> Snapshot {
         has_natural_voice: node.config.speech.is_some(),
         console_without_webrtc: console.map(|at| at.ip()),
         console_numbers_without_sip: console_numbers_without_sip(&node.config, directory),
-        recordings_lack_copy: node.recordings.lacks_second_copy(),
-        backup: Some(node.extras.backup.status().condition(crate::clock_and_random::wall())),
-        copies: node.copies.snapshot(),
+        recordings_lack_copy: node.recordings.lacks_second_copy()
+            && !node.copies.relies_on(&backup),
+        backup: Some(backup.condition(crate::clock_and_random::wall())),
+        copies: node.copies.snapshot(&backup),
         speakers_without_pin: speakers_without_pin(node, directory),
         disk: None,
         unconfined: weir_gstreamer::unconfined().into_iter().map(Into::into).collect(),
@@ -120,6 +119,13 @@ fn snapshot(node: &Node) -> Snapshot {
         file_faults: Vec::new(),
         secret_files: Vec::new(),
         uplink: node.extras.budget.today(),
+    }
+}
+
+fn rtt_max_ms(profile: Profile) -> u64 {
+    match profile {
+        Profile::Lan => 20,
+        Profile::Wan => 100,
     }
 }
 

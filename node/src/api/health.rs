@@ -122,7 +122,7 @@ fn reading(node: &Node) -> Reading {
         condition: ConditionReading::default(),
         records: records(node),
         fax: node.faxes.metrics(),
-        copies: node.copies.metrics(),
+        copies: node.copies.metrics(&node.extras.backup.status()),
         talk: node.telephony.as_ref().map(|own| own.talk.metrics()).unwrap_or_default(),
         water: water(node),
         queues: node.telephony.as_ref().map(|own| own.hotline.reading()).unwrap_or_default(),

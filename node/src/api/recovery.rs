@@ -52,11 +52,15 @@ pub(crate) struct DataSafety {
     /// The age of the last good backup; `None`: there is none.
     pub(crate) backup_age_s: Option<u64>,
     pub(crate) has_backup_failed: bool,
+    /// The cluster has one node, and its backup counts as the second copy.
+    #[serde(default)]
+    pub(crate) relies_on_backup: bool,
 }
 
 fn safety(node: &Node) -> DataSafety {
-    let copies = node.copies.metrics();
-    let backup = node.extras.backup.status().condition(clock_and_random::wall());
+    let status = node.extras.backup.status();
+    let copies = node.copies.metrics(&status);
+    let backup = status.condition(clock_and_random::wall());
     let sum =
         |one: CopyCounts| one.recordings + one.voicemail + one.faxes + one.pictures + one.settings;
     DataSafety {
@@ -65,6 +69,7 @@ fn safety(node: &Node) -> DataSafety {
         has_daily_backup: backup.is_configured,
         backup_age_s: backup.age_s,
         has_backup_failed: backup.fault.is_some(),
+        relies_on_backup: node.copies.relies_on(&status),
     }
 }
 

@@ -82,7 +82,8 @@ impl FileList {
                 self.unread.push(format!("{} (not UTF-8)", path.display()));
                 continue;
             };
-            if !is_held(&path) {
+            // The data folder is also the user's home, where other programs leave hidden files.
+            if path.starts_with('.') || !is_held(&path) {
                 continue;
             }
             match fs::metadata(entry.path()) {
@@ -120,5 +121,23 @@ mod tests {
         for left_out in keys.into_iter().chain(others) {
             assert!(!is_held(left_out), "{left_out}");
         }
+    }
+
+    #[test]
+    fn what_programs_leave_in_the_home_is_no_fault_and_a_disk_that_is_gone_is_one() {
+        let data = std::env::temp_dir().join(format!("weir-home-{}", std::process::id()));
+        for folder in [".config/pulse", "faxes"] {
+            fs::create_dir_all(data.join(folder)).unwrap();
+        }
+        for file in [".bash_history", "faxes/.list"] {
+            fs::write(data.join(file), "").unwrap();
+        }
+        for link in [".config/pulse/runtime", "recordings"] {
+            std::os::unix::fs::symlink("/nowhere", data.join(link)).unwrap();
+        }
+        let FileList { files, unread } = FileList::of(&data, Path::new("/nowhere"));
+        fs::remove_dir_all(&data).unwrap();
+        assert_eq!(files, ["faxes/.list"]);
+        assert!(unread.len() == 1 && unread[0].starts_with("recordings ("), "{unread:?}");
     }
 }

@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 use weir_model::id::WallMs;
 use weir_ops::BackupCondition;
+use weir_ops::doctor::BACKUP_AGE_MAX_S;
 
 const BACKUP_INTERVAL_MS: u64 = 24 * 3_600_000;
 /// A clock that is corrected by less than this costs no backup.
@@ -26,7 +27,7 @@ pub(crate) struct BackupReport {
     pub(crate) on_data_disk: bool,
     /// Files of the backup before it. What was needed of them was copied again.
     pub(crate) damaged: Vec<String>,
-    /// Files of the data folder that it lacks.
+    /// Files that it lacks.
     pub(crate) unread: Vec<String>,
     /// Why older backups were not removed.
     pub(crate) unpruned: Option<String>,
@@ -53,6 +54,13 @@ impl BackupStatus {
 
     pub(super) fn is_due(&self, now: WallMs) -> bool {
         self.failure.is_some() || self.age_ms(now).is_none_or(|age| age >= BACKUP_INTERVAL_MS)
+    }
+
+    /// Whether a recent and complete backup would outlive the data disk.
+    pub(crate) fn is_second_copy(&self, now: WallMs) -> bool {
+        let is_recent = self.age_ms(now).is_some_and(|age| age / 1_000 <= BACKUP_AGE_MAX_S);
+        let is_safe = |last: &BackupReport| !last.on_data_disk && last.unread.is_empty();
+        is_recent && self.last_good.as_ref().is_some_and(is_safe)
     }
 
     /// What a person has to see to: `中文 / English`.
@@ -103,5 +111,18 @@ mod tests {
         assert_eq!([98, 100, 123, 124].map(|at| good.is_due(hour(at))), [true, false, false, true]);
         assert_eq!(good.condition(hour(102)).age_s, Some(7_200));
         assert!(BackupStatus { failure: Some("full".into()), ..good }.is_due(hour(101)));
+    }
+
+    #[test]
+    fn only_a_recent_and_complete_backup_on_another_disk_is_a_second_copy() {
+        let counts = |last_good: Option<BackupReport>, hours: u64| {
+            let status = BackupStatus { last_good, ..BackupStatus::default() };
+            status.is_second_copy(WallMs(hours * 3_600_000))
+        };
+        let good = BackupReport::default;
+        assert!(counts(Some(good()), 36));
+        assert!(!counts(Some(good()), 37) && !counts(None, 1));
+        assert!(!counts(Some(BackupReport { on_data_disk: true, ..good() }), 1));
+        assert!(!counts(Some(BackupReport { unread: vec!["recordings".into()], ..good() }), 1));
     }
 }

@@ -76,7 +76,7 @@ impl BackupJob {
         for (path, source) in own.chain(secrets) {
             match pack_file(&source, &mut packer)? {
                 Ok(chunks) => files.push((path, chunks)),
-                Err(error) => list.note(&path, &error),
+                Err(error) => list.note(&source.to_string_lossy(), &error),
             }
         }
         let (node, site) = (self.node.name.to_string(), self.node.site.to_string());

@@ -141,4 +141,12 @@ impl Config {
         let reports = self.sms.iter().filter_map(|sms| sms.reports.as_ref());
         files.filter_map(Option::as_deref).chain(reports.map(|one| one.secret_file.as_path()))
     }
+
+    /// The files that the keys `ca` name.
+    pub(super) fn authority_files(&self) -> impl Iterator<Item = &Path> {
+        let endpoints = self.robot.iter().chain(&self.webhook).chain(&self.cap);
+        let files = endpoints.map(|one| &one.ca).chain(self.mail.iter().map(|one| &one.ca));
+        let files = files.chain(self.sms.iter().map(|one| &one.ca));
+        files.chain(self.gauges.database.iter().map(|one| &one.ca)).filter_map(Option::as_deref)
+    }
 }

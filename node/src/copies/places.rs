@@ -45,6 +45,11 @@ impl CopyPlaces {
             && self.is_upgraded == (state.level() >= THIRD_LEVEL)
     }
 
+    /// The cluster has no other node that could keep a copy.
+    pub(crate) fn is_only_node(&self) -> bool {
+        self.members.len() == 1
+    }
+
     pub(super) fn allowance(&self) -> CopyAllowance {
         self.keeper.as_ref().map_or(CopyAllowance::Nothing, |keeper| keeper.allowance)
     }

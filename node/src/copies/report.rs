@@ -11,6 +11,7 @@ use super::files::FileKind;
 use super::inventory::DatedFile;
 use super::places::CopyPlaces;
 use super::{Copies, lock};
+use crate::backup::BackupStatus;
 use crate::clock_and_random;
 use crate::membership::budget::DAY_MS;
 
@@ -76,6 +77,9 @@ fn count(files: impl IntoIterator<Item = DatedFile>, settings: u64) -> CopyCount
 }
 
 fn obstacle(places: &CopyPlaces) -> CopyObstacle {
+    if places.is_only_node() {
+        return CopyObstacle::OnlyNode;
+    }
     let Some(keeper) = places.keeper.as_ref().filter(|_| places.keeper_node.is_some()) else {
         return if places.is_upgraded { CopyObstacle::NoKeeper } else { CopyObstacle::NotUpgraded };
     };
@@ -103,8 +107,21 @@ impl Copies {
         }
     }
 
-    /// Without what is likely to be on its way.
-    pub(crate) fn metrics(&self) -> CopyMetrics {
+    /// Whether the daily backup is the second copy, as no other node exists that could keep one.
+    pub(crate) fn relies_on(&self, backup: &BackupStatus) -> bool {
+        self.files.places().is_only_node() && backup.is_second_copy(clock_and_random::wall())
+    }
+
+    /// Without what is likely to be on its way, and what is left to the backup.
+    pub(crate) fn metrics(&self, backup: &BackupStatus) -> CopyMetrics {
+        let all = self.counts();
+        match self.relies_on(backup) {
+            true => CopyMetrics { single: CopyCounts::default(), ..all },
+            false => all,
+        }
+    }
+
+    fn counts(&self) -> CopyMetrics {
         let (places, now, wall) = (self.files.places(), Instant::now(), clock_and_random::wall());
         let has_partner = !places.partners.is_empty();
         let patience =
@@ -126,8 +143,8 @@ impl Copies {
         }
     }
 
-    pub(crate) fn snapshot(&self) -> CopiesSnapshot {
-        let CopyMetrics { single, missing } = self.metrics();
+    pub(crate) fn snapshot(&self, backup: &BackupStatus) -> CopiesSnapshot {
+        let CopyMetrics { single, missing } = self.metrics(backup);
         let settings = lock(&self.settings).clone();
         CopiesSnapshot {
             single,

@@ -53,7 +53,12 @@ impl SecretFiles {
             let name = self.stand_in(path).file_name()?.to_str()?.to_owned();
             Some((format!("{}/{RETURNED_FOLDER}/{name}", super::FOLDER), path.clone()))
         };
-        self.paths.iter().filter(|path| path.is_file()).filter_map(named).collect()
+        // One in a folder that is closed to the node stays, so that the backup reports it.
+        let may_be_file = |path: &&PathBuf| match path.metadata() {
+            Ok(about) => about.is_file(),
+            Err(error) => error.kind() == std::io::ErrorKind::PermissionDenied,
+        };
+        self.paths.iter().filter(may_be_file).filter_map(named).collect()
     }
 
     /// Waits for the disk. After a restore it moves stand-ins to places that are empty, as files

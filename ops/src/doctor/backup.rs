@@ -4,7 +4,7 @@ use super::finding::{Code, Finding, warning};
 use crate::BackupCondition;
 
 /// A day, and half of one for a backup that takes long or is tried again.
-const BACKUP_AGE_MAX_S: u64 = 36 * 3_600;
+pub const BACKUP_AGE_MAX_S: u64 = 36 * 3_600;
 
 pub(super) fn examine(backup: &BackupCondition) -> Vec<Finding> {
     if !backup.is_configured {

@@ -10,6 +10,8 @@ use crate::CopyCounts;
 pub enum CopyObstacle {
     #[default]
     NoKeeper,
+    /// The cluster has one node, whose backup is missing, old, incomplete or on the data disk.
+    OnlyNode,
     NotUpgraded,
     /// The way there is not known to be free, and there is no allowance.
     PaidWay(String),
@@ -50,6 +52,12 @@ fn remedy(obstacle: &CopyObstacle) -> (String, String) {
         CopyObstacle::NoKeeper => (
             "请为本站增加第二个节点，或让上级中心的节点加入集群".into(),
             "add a second node here, or a node at the site's centre".into(),
+        ),
+        CopyObstacle::OnlyNode => (
+            "请把每日备份写到另一块磁盘（见 weir backup status），或增加第二个节点".into(),
+            "have the daily backup written to another disk (see weir backup status), or add a \
+             second node"
+                .into(),
         ),
         CopyObstacle::NotUpgraded => {
             ("请执行 weir upgrade finish".into(), "run weir upgrade finish".into())

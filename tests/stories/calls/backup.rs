@@ -122,6 +122,21 @@ async fn only_what_is_new_is_copied(site: &mut Site, folder: &Path) -> Result<()
     Ok(())
 }
 
+/// No other node exists that could keep one.
+async fn the_backup_is_the_second_copy(site: &mut Site) -> Result<()> {
+    eventually_every(LOOK, "something lies at this node alone", PATIENCE, async || {
+        let list = site.json(&["copy", "list"]).await?;
+        ensure!(list["single"][0].is_object() || list["single_settings"] != 0, "{list}");
+        Ok(())
+    })
+    .await?;
+    let told = Metrics::of(site.cluster.node("r3")?.metrics()).await?;
+    ensure!(told.sum("weir_copies_single", "") == 0, "{told:?}");
+    let found = site.cluster.ask("r3", &["doctor"]).await?.out;
+    ensure!(!found.contains("one copy"), "{found}");
+    Ok(())
+}
+
 async fn a_changed_byte_is_named(site: &mut Site, folder: &Path, key: &str) -> Result<()> {
     let (_, longest) = files(folder)?.pop().context("no file")?;
     let mut bytes = std::fs::read(&longest)?;
@@ -155,7 +170,8 @@ async fn a_missing_destination_is_named(site: &mut Site, folder: &Path) -> Resul
 
 #[tokio::test(flavor = "multi_thread")]
 async fn all_that_a_site_stores_comes_back_from_its_daily_backup() -> Result<()> {
-    let elsewhere = tempfile::tempdir()?;
+    // Not the file system of the node's data.
+    let elsewhere = tempfile::tempdir_in("/dev/shm")?;
     let (folder, key) = (elsewhere.path().join("usb"), text(&elsewhere.path().join("backup.key")));
     std::fs::create_dir(&folder)?;
     let small = CameraOptions { width: 320, height: 180, key_every: 5, ..CameraOptions::default() };
@@ -179,6 +195,7 @@ async fn all_that_a_site_stores_comes_back_from_its_daily_backup() -> Result<()>
     .await?;
 
     only_what_is_new_is_copied(&mut site, &folder).await?;
+    the_backup_is_the_second_copy(&mut site).await?;
     a_changed_byte_is_named(&mut site, &folder, &key).await?;
     a_missing_destination_is_named(&mut site, &folder).await?;
     // Of five backups two are left, and nothing of the damaged copy.

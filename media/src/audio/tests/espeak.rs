@@ -137,6 +137,15 @@ fn program(folder: &TempDir, script: &str) -> PathBuf {
     path
 }
 
+/// The service's home is its data folder.
+#[tokio::test]
+async fn espeak_ng_leaves_nothing_in_the_users_home() {
+    let (folder, home) = (TempDir::new().unwrap(), TempDir::new().unwrap());
+    let script = format!("HOME={0} TMPDIR={0} exec espeak-ng \"$@\"", home.path().display());
+    engine(&folder, &script).speak("走", Lang::ZhCn).await.unwrap();
+    assert_eq!(fs::read_dir(home.path()).unwrap().count(), 0);
+}
+
 #[tokio::test]
 async fn a_program_that_never_ends_is_ended() {
     let folder = TempDir::new().unwrap();

@@ -15,5 +15,6 @@ export interface Recovery {
     has_daily_backup: boolean;
     backup_age_s: number | null;
     has_backup_failed: boolean;
+    relies_on_backup?: boolean;
   };
 }

@@ -20,6 +20,10 @@ export const w = translator({
   ],
   confirmNumber: ['确认序号', 'Confirm the number'],
   copied: ['录音、留言、传真、图片和设置：没有只存一份的。', 'Every file and setting has a second copy.'],
+  onlyBackup: [
+    '集群只有一个节点：磁盘损坏时，上次备份之后的内容会丢失。',
+    'The cluster has one node: a lost disk takes what is newer than the last backup.',
+  ],
   single: [
     '{n} 个文件或设置只有一份，磁盘损坏就会丢失；请管理员运行 weir doctor。',
     'Files and settings with only one copy: {n}. An administrator finds out why with weir doctor.',

@@ -16,7 +16,7 @@ struct Faulty(usize);
 pub(super) fn check(path: &Path, output: Output) -> Result<()> {
     let config = Config::load(path)?;
     let faults = config::check::faults(&config).into_iter();
-    let faults = faults.chain(config::check::kept_out(path, &config.data));
+    let faults = faults.chain(config::check::kept_out(path, &config));
     let faults: Vec<String> = faults.map(|one| one.to_string()).collect();
     show(output, &faults, |faults| match faults.is_empty() {
         true => format!("{0} 可用 / {0} can be used", path.display()),
