@@ -119,6 +119,9 @@ async fn a_cluster_without_voters_goes_on_from_what_a_learner_holds() -> Result<
         Ok(())
     })
     .await?;
+    // The learner would miss the only voter, which says so.
+    let told = ["nothing can be decided", "only emergency calls", "weir node drain --undo"];
+    cluster.ask("hq1", &["node", "drain", "--wait", "0"]).await?.ended_with(3)?.said(&told)?;
     cluster.node("hq1")?.kill()?;
 
     let folder = cluster.folder().to_owned();

@@ -45,7 +45,9 @@ async fn waits(node: &Node) -> Vec<BilingualText> {
     let mut waits = Vec::new();
     let mut wait = |zh: String, en: String| waits.push(BilingualText { zh, en });
     let (me, voters) = (node.belonging.node(), node.consensus.view().borrow().voters.clone());
-    if voters.contains(&me) {
+    // The only node of a cluster leaves nobody behind who would need a decision.
+    let has_others = node.consensus.view().borrow().state.members.len() > 1;
+    if voters.contains(&me) && has_others {
         let others = voters.iter().copied().filter(|id| *id != me);
         let (well, all) = (taking_part(node, others).await.len(), voters.len());
         if all == 1 && !inherits(node) {

@@ -42,9 +42,8 @@ async fn a_node_about_to_stop_still_puts_112_through() -> Result<()> {
     let desk = site.baresip("5001", Answers::ByHand).await?;
     let mut caller = site.baresip("5101", Answers::ByHand).await?;
     let drain = ["node", "drain", "--wait", "0"];
-    // The only voter: nothing can be decided without it, and it says so.
-    let told = ["nothing can be decided", "only emergency calls", "weir node drain --undo"];
-    site.cluster.ask("r3", &drain).await?.ended_with(3)?.said(&told)?;
+    // The cluster's only node waits for nothing but its calls.
+    site.cluster.ask("r3", &drain).await?.ended_with(0)?.said(&["safe to stop"])?;
     caller.dial("5001")?;
     let why = caller.over(PATIENCE).await?;
     ensure!(why.contains("503") && !desk.was_called(), "it was told {why}");

@@ -20,7 +20,7 @@ use crate::text_file;
 const INSTALLER: &str = include_str!("../../../../ops/speech/install.py");
 const SPEAKER: &str = include_str!("../../../../ops/speech/kokoro.py");
 const PINNED_CHECKSUMS: &str = include_str!("../../../../ops/speech/SHA256SUMS");
-/// Without `weir node drain`, which the only voter of a cluster refuses.
+/// Without `weir node drain`, which the only voter among several nodes refuses.
 const RESTART: &str = "systemctl restart weir";
 
 #[derive(Debug, Serialize, Deserialize)]
