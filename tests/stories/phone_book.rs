@@ -150,7 +150,8 @@ fn a_second_import_and_an_export_that_comes_back_change_nothing() {
     }
     assert_eq!(directory.people.len(), 1 + 5 + 7 + 4);
     let csv = String::from_utf8(export_csv(&directory, Lang::En).unwrap()).unwrap();
-    assert!(csv.contains(",'=1+1 (甲),'@a；b,'+861"), "{csv}");
+    assert!(csv.contains(",'=1+1 (甲),'@a；b,'+86 199 0000 0900,"), "{csv}");
+    assert!(csv.contains("+44 2079460000"), "{csv}");
     let exported = read_workbook(&export_workbook(&directory, Lang::ZhCn).unwrap()).unwrap();
     for sheets in
         books.iter().chain([&exported, &read_text(csv.trim_start_matches('\u{feff}')).unwrap()])

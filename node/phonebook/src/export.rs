@@ -16,11 +16,18 @@ const COLUMNS: [(&str, &str, u8); 8] = [
     ("备注", "Note", 24),
     ("账号", "Account", 20),
 ];
+/// The country codes of E.164 with two digits. All others but 1 and 7 have three.
+const TWO_DIGIT_COUNTRIES: &str = "20 27 30 31 32 33 34 36 39 40 41 43 44 45 46 47 48 49 51 52 53 \
+    54 55 56 57 58 60 61 62 63 64 65 66 81 82 84 86 90 91 92 93 94 95 98";
 
 /// With blanks, so that no spreadsheet takes it for a quantity.
 fn spaced(number: &str) -> String {
+    let is_country = |code: &str| number.get(1..3) == Some(code);
     let cuts: &[usize] = match number.as_bytes() {
         [b'1', ..] if number.len() == 11 => &[7, 3],
+        [b'+', b'8', b'6', b'1', b'3'..=b'9', ..] if number.len() == 14 => &[10, 6, 3],
+        [b'+', b'1' | b'7', _, ..] => &[2],
+        [b'+', _, _, _, ..] if TWO_DIGIT_COUNTRIES.split(' ').any(is_country) => &[3],
         [b'0', b'1' | b'2', ..] if number.len() > 8 => &[3],
         _ if number.len() > 8 => &[4],
         _ => &[],
