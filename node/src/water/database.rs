@@ -23,6 +23,8 @@ const USUAL_INTERVAL_S: u32 = 30;
 const SHORT_WINDOW_MS: u64 = 3 * 3_600_000;
 const LONG_WINDOW_MS: u64 = 3 * 86_400_000;
 const LONG_READ_INTERVAL: Duration = Duration::from_secs(1_800);
+/// A copy job may have replaced the file of a database such as SQLite.
+const FILE_REOPEN_INTERVAL: Duration = Duration::from_secs(60);
 /// In one query.
 const STATIONS_MAX: usize = 20;
 
@@ -53,8 +55,12 @@ pub(super) async fn run(water: Arc<Water>, config: DatabaseConfig) {
     water.state().database = Some(DatabaseStatus { is_up: true, ..DatabaseStatus::default() });
     let (tables, spans, seen, long_read) = Default::default();
     let mut reader = DatabaseReader { water: water.clone(), tables, spans, seen, long_read };
-    let mut database = None;
+    let (mut database, mut opened) = (None::<Database>, Instant::now());
     loop {
+        database.take_if(|one| one.may_be_file() && opened.elapsed() >= FILE_REOPEN_INTERVAL);
+        if database.is_none() {
+            opened = Instant::now();
+        }
         let failure = reader.round(&config, &mut database).await.err();
         let is_up = failure.is_none();
         if !is_up {

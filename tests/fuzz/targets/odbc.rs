@@ -5,4 +5,5 @@ use libfuzzer_sys::fuzz_target;
 
 fuzz_target!(|bytes: &[u8]| {
     weir_gauges::sl323::trial::worker_answers(bytes);
+    weir_gauges::sl323::trial::worker_failure(bytes);
 });

@@ -72,3 +72,36 @@ fn a_row_that_was_deleted_while_the_node_was_off_is_withdrawn_once() {
     assert_eq!(deleted(seen, &stored, 0, &[4_000, 4_200]), [4_100]);
     assert_eq!(deleted(seen, &stored, 0, &[4_000, 4_200]), [0; 0]);
 }
+
+#[test]
+fn a_refused_login_and_a_locked_table_are_told_from_a_server_that_cannot_be_reached() {
+    let told = |state: &str, message: &str| {
+        let line = serde_json::json!({"Failed": {"state": state, "native": 0, "message": message}});
+        let errors = weir_gauges::sl323::trial::worker_failure(line.to_string().as_bytes());
+        errors.unwrap().map(|error| error.to_string())
+    };
+    for (state, message, right) in [
+        ("08001", "failed: FATAL: password authentication failed for user", "check the login"),
+        ("08001", "failed: FATAL: database rwdb does not exist", "check the login"),
+        ("08001", "FATAL: no pg_hba.conf entry for host", "check the login"),
+        ("HY000", "ORA-28000: the account is locked", "check the login"),
+        ("28000", "", "check the login"),
+        ("08001", "port 5432 failed: Connection refused", "cannot be reached"),
+        ("08S01", "Adaptive Server is unavailable or does not exist", "cannot be reached"),
+        ("HYT00", "Login timeout expired", "cannot be reached"),
+        ("01000", "Can't open lib 'libdodbc.so' : file not found", "check dsn"),
+    ] {
+        let [connecting, _] = told(state, message);
+        assert!(connecting.contains(right), "{connecting}");
+    }
+    for (state, message, right) in [
+        ("57014", "canceling statement due to statement timeout", "is busy"),
+        ("HYT00", "Timeout expired", "is busy"),
+        ("HY000", "[SQLite]database is locked (5)", "is busy"),
+        ("42501", "permission denied for table st_rsvr_r", "check the login"),
+        ("08S01", "Communication link failure", "cannot be reached"),
+    ] {
+        let [_, querying] = told(state, message);
+        assert!(querying.contains(right), "{querying}");
+    }
+}

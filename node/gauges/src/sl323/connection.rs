@@ -23,6 +23,10 @@ const ODBC_CONNECT_TIMEOUT: Duration = Duration::from_secs(20);
 const QUERY_TIMEOUT: Duration = Duration::from_secs(60);
 /// MySQL's errors for a table and for a column that is not there.
 const MYSQL_MISSING: [u16; 2] = [1_146, 1_054];
+/// A query ran out of time, waited too long for a lock, or lost a deadlock.
+pub(super) const BUSY_STATES: [&str; 6] = ["HYT00", "57014", "55P03", "40001", "40P01", "70100"];
+/// The same in MySQL and MariaDB.
+pub(super) const MYSQL_BUSY: [u16; 4] = [1_205, 1_213, 1_969, 3_024];
 
 /// By the names of its columns in capitals; without those that are null.
 pub(super) type Row = BTreeMap<String, String>;
@@ -61,6 +65,11 @@ pub enum DatabaseError {
     )]
     Refused(String),
     #[error(
+        "水情数据库繁忙或表被锁定，数据将延迟；请联系其管理员 / the hydrological database is busy or a table is \
+         locked, so values are late; ask its administrator: {0}"
+    )]
+    Busy(String),
+    #[error(
         "水情数据库不允许读取 {tables}，其中的数据未入库；请为该账号授予 SELECT 权限 / the hydrological database \
          does not let {tables} be read, so their values are missing; grant the login SELECT on \
          them: {why}"
@@ -86,6 +95,9 @@ impl From<tokio_postgres::Error> for DatabaseError {
             {
                 Self::Missing
             }
+            Some(db) if BUSY_STATES.contains(&db.code().code()) => {
+                Self::Busy(db.message().to_owned())
+            }
             Some(db) => Self::Refused(db.message().to_owned()),
             None => {
                 let cause = std::error::Error::source(&error).map(|cause| format!(": {cause}"));
@@ -100,6 +112,9 @@ impl From<mysql_async::Error> for DatabaseError {
         match error {
             mysql_async::Error::Server(server) if MYSQL_MISSING.contains(&server.code) => {
                 Self::Missing
+            }
+            mysql_async::Error::Server(server) if MYSQL_BUSY.contains(&server.code) => {
+                Self::Busy(server.message)
             }
             mysql_async::Error::Server(server) => Self::Refused(server.message),
             other => Self::Unreachable(other.to_string()),

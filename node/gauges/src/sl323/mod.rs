@@ -19,7 +19,7 @@ use crate::civil_time::{self, CivilTime};
 use crate::conventions::{gate_opening, is_end_of_day, is_gate_code};
 use connection::{Connection, Row};
 pub use connection::{DatabaseError, DatabaseKind, Login};
-use dialect::TableNames;
+use dialect::{Dialect, TableNames};
 pub use odbc::worker::run_odbc_worker;
 pub use rain_spans::RainSpans;
 pub use seen_rows::{SeenRows, StationRows};
@@ -95,6 +95,8 @@ pub struct Database {
     tables: Vec<FoundTable>,
     /// The tables that this login may not read, with what the database said.
     refused: BTreeMap<&'static str, String>,
+    /// The tables that were locked when they were looked for, with what the database said.
+    busy: BTreeMap<&'static str, String>,
 }
 
 /// What some stations have measured and what is forecast for them, each with the station's code.
@@ -203,6 +205,7 @@ impl Database {
             schema: login.schema.clone(),
             tables: Vec::new(),
             refused: BTreeMap::new(),
+            busy: BTreeMap::new(),
         };
         database.find_tables(true).await?;
         match database.tables.is_empty() {
@@ -211,13 +214,14 @@ impl Database {
         }
     }
 
-    /// Tries the refused tables again, and with `also_missing` those that were not there.
+    /// Tries refused and locked tables again, and with `also_missing` those that were not there.
     ///
     /// # Errors
     /// When the database cannot be reached.
     pub async fn find_tables(&mut self, also_missing: bool) -> Result<(), DatabaseError> {
         for table in &TABLES {
-            let is_wanted = self.refused.remove(table.name).is_some() || also_missing;
+            let (refused, busy) = (self.refused.remove(table.name), self.busy.remove(table.name));
+            let is_wanted = refused.or(busy).is_some() || also_missing;
             if is_wanted && self.tables.iter().all(|found| found.table.name != table.name) {
                 self.find_table(table).await?;
             }
@@ -240,6 +244,10 @@ impl Database {
                 }
                 Err(DatabaseError::Missing) => {}
                 Err(DatabaseError::Refused(why)) => drop(self.refused.insert(table.name, why)),
+                Err(DatabaseError::Busy(why)) => {
+                    self.busy.insert(table.name, why);
+                    break;
+                }
                 Err(error) => return Err(error),
             }
         }
@@ -256,9 +264,17 @@ impl Database {
         self.refused.len()
     }
 
-    /// Names the tables that the login may not read.
+    /// Whether its driver may hold a file open, and so not notice that the file is replaced.
+    pub fn may_be_file(&self) -> bool {
+        self.connection.dialect() == Dialect::Standard
+    }
+
+    /// Names the tables that the login may not read, or else one that is locked.
     pub fn refusal(&self) -> Option<DatabaseError> {
-        let why = self.refused.values().next()?.clone();
+        let Some(why) = self.refused.values().next().cloned() else {
+            let (table, why) = self.busy.first_key_value()?;
+            return Some(DatabaseError::Busy(format!("{table}: {why}")));
+        };
         let tables = self.refused.keys().copied().collect::<Vec<_>>().join(", ");
         Some(DatabaseError::TablesRefused { tables, why })
     }

@@ -2,8 +2,8 @@
 
 use weir_dispatch::water::Reading;
 
-use super::odbc::answered_row;
-use super::{GatheredRows, RainSpans, Row, TABLES, spans_by_row};
+use super::odbc::{answered_errors, answered_row};
+use super::{DatabaseError, GatheredRows, RainSpans, Row, TABLES, spans_by_row};
 
 /// What the rows among these lines say, read as those of each table in turn.
 pub fn worker_answers(bytes: &[u8]) -> Vec<(String, Reading)> {
@@ -18,4 +18,9 @@ pub fn worker_answers(bytes: &[u8]) -> Vec<(String, Reading)> {
         readings.extend(gathered.readings());
     }
     readings
+}
+
+/// What a line that tells of a failure means while connecting, and in a query.
+pub fn worker_failure(line: &[u8]) -> Option<[DatabaseError; 2]> {
+    answered_errors(line)
 }

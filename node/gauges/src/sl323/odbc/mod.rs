@@ -12,7 +12,7 @@ use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::process::{Child, ChildStdin, ChildStdout, Command};
 
 use super::ROWS_MAX;
-use super::connection::{DatabaseError, Login, Row};
+use super::connection::{BUSY_STATES, DatabaseError, Login, MYSQL_BUSY, Row};
 use super::dialect::Dialect;
 
 /// Address space, of which the program and Oracle's libraries take a good part.
@@ -24,6 +24,27 @@ const MISSING_STATES: [&str; 6] = ["42S02", "42S22", "S0002", "S0022", "42P01", 
 const DM_MISSING: [i32; 3] = [-2_106, -2_111, -2_103];
 /// The same from SQLite's driver, which gives only words.
 const SQLITE_MISSING: &str = "no such table";
+const SQLITE_BUSY: &str = "database is locked";
+/// A server has answered and refuses the login. PostgreSQL's driver gives the state of a server
+/// that cannot be reached for it, and others may give a general one. In small letters.
+const REFUSAL_WORDS: [&str; 16] = [
+    "authentication failed",
+    "no password supplied",
+    "pg_hba.conf",
+    "not permitted to log in",
+    "permission denied for database",
+    "access denied for user",
+    "unknown database",
+    "login failed",
+    "cannot open database",
+    "ora-01017",
+    "ora-01045",
+    "ora-2800",
+    "invalid username",
+    "认证失败",
+    "登录失败",
+    "用户名或密码错误",
+];
 
 /// One line of JSON to the worker. It may have a password, so it cannot be printed.
 #[derive(Serialize, Deserialize)]
@@ -61,12 +82,52 @@ pub(super) fn answered_row(line: &[u8]) -> Option<Row> {
     Some(row)
 }
 
+/// What the failure in this line means, of connecting and of a query. `None`: it is no failure.
+pub(super) fn answered_errors(line: &[u8]) -> Option<[DatabaseError; 2]> {
+    let WorkerAnswer::Failed(why) = WorkerAnswer::read(line)? else { return None };
+    let text = || why.message.clone();
+    Some([why.connect_error(text()), why.query_error(Dialect::Standard, text())])
+}
+
 /// Why a call has failed, as ODBC says it.
 #[derive(Debug, Default, Serialize, Deserialize)]
 struct Diagnostic {
     state: String,
     native: i32,
     message: String,
+}
+
+impl Diagnostic {
+    fn connect_error(&self, text: String) -> DatabaseError {
+        let message = self.message.to_lowercase();
+        let is_refused = REFUSAL_WORDS.iter().any(|words| message.contains(words))
+            || (message.contains("fatal:") && message.contains("does not exist"));
+        match self.state.get(..2) {
+            Some("28" | "42") => DatabaseError::Refused(text),
+            // unixODBC gives 01000 for a driver that it cannot load.
+            Some("IM" | "01") => DatabaseError::Driver(text),
+            _ if is_refused => DatabaseError::Refused(text),
+            _ => DatabaseError::Unreachable(text),
+        }
+    }
+
+    fn query_error(&self, dialect: Dialect, text: String) -> DatabaseError {
+        let is_missing = MISSING_STATES.contains(&self.state.as_str())
+            || (dialect == Dialect::Dm && DM_MISSING.contains(&self.native))
+            || self.message.contains(SQLITE_MISSING);
+        let is_busy = BUSY_STATES.contains(&self.state.as_str())
+            || (dialect == Dialect::MySql && MYSQL_BUSY.map(i32::from).contains(&self.native))
+            || self.message.contains(SQLITE_BUSY);
+        if is_missing {
+            DatabaseError::Missing
+        } else if is_busy {
+            DatabaseError::Busy(text)
+        } else if self.state.starts_with("08") || self.state.starts_with("HYT") {
+            DatabaseError::Unreachable(text)
+        } else {
+            DatabaseError::Refused(text)
+        }
+    }
 }
 
 /// Dropped, the process is killed.
@@ -112,13 +173,7 @@ impl OdbcSession {
         session.dialect = match session.answer().await? {
             WorkerAnswer::Connected { product } => Dialect::of_product(&product),
             WorkerAnswer::Failed(why) => {
-                let text = session.text(&why);
-                return Err(match why.state.get(..2) {
-                    Some("28" | "42") => DatabaseError::Refused(text),
-                    // unixODBC gives 01000 for a driver that it cannot load.
-                    Some("IM" | "01") => DatabaseError::Driver(text),
-                    _ => DatabaseError::Unreachable(text),
-                });
+                return Err(why.connect_error(session.text(&why)));
             }
             WorkerAnswer::Row(_) | WorkerAnswer::End => return Err(ended("an unasked answer")),
         };
@@ -141,24 +196,13 @@ impl OdbcSession {
             match self.answer().await? {
                 WorkerAnswer::Row(row) if rows.len() < ROWS_MAX => rows.push(row),
                 WorkerAnswer::End => return Ok(rows),
-                WorkerAnswer::Failed(why) => return Err(self.query_error(&why)),
+                WorkerAnswer::Failed(why) => {
+                    return Err(why.query_error(self.dialect, self.text(&why)));
+                }
                 WorkerAnswer::Row(_) | WorkerAnswer::Connected { .. } => {
                     return Err(ended("an unasked answer"));
                 }
             }
-        }
-    }
-
-    fn query_error(&self, why: &Diagnostic) -> DatabaseError {
-        let is_missing = MISSING_STATES.contains(&why.state.as_str())
-            || (self.dialect == Dialect::Dm && DM_MISSING.contains(&why.native))
-            || why.message.contains(SQLITE_MISSING);
-        if is_missing {
-            DatabaseError::Missing
-        } else if why.state.starts_with("08") || why.state.starts_with("HYT") {
-            DatabaseError::Unreachable(self.text(why))
-        } else {
-            DatabaseError::Refused(self.text(why))
         }
     }
 
