@@ -25,6 +25,10 @@ use crate::water::{AHEAD_MAX_MS, DatabaseStatus, FORECAST_DAYS_MAX, ReadingCount
 const READINGS_MAX: usize = 5_000;
 /// 1975: an earlier time was given in seconds.
 const TIME_MIN_MS: u64 = 157_766_400_000;
+/// No span is guessed: a sender may leave dry hours out, and a span too long would hide a storm.
+const NO_SPAN: &str = "雨量未写时段，已全部计入每个雨量指标，可能误报；请用 --minutes 或 span_min 写明 / the rain has \
+    no span, so all of it counts for every limit and an alarm may be false; give --minutes or \
+    span_min";
 
 type ByStation = BTreeMap<StationId, Vec<Reading>>;
 
@@ -69,6 +73,15 @@ pub(crate) struct ReadingsRequest {
     #[serde(default)]
     pub(crate) confirmed: bool,
     pub(crate) readings: Vec<SentReading>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct AddedReadings {
+    #[serde(flatten)]
+    pub(crate) counts: ReadingCounts,
+    /// In Chinese and English.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) warning: Option<String>,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -163,7 +176,7 @@ pub(crate) async fn add(
     State(node): Shared,
     headers: HeaderMap,
     Json(request): Json<ReadingsRequest>,
-) -> Result<Json<ReadingCounts>, Problem> {
+) -> Result<Json<AddedReadings>, Problem> {
     let (who, is_typed) = (author(&node, &headers)?.person, request.source == SentBy::Typed);
     if is_typed && who.is_none() {
         return Err(Problem::who());
@@ -193,7 +206,9 @@ pub(crate) async fn add(
             check_typed(&node, id, reading, request.confirmed).await?;
         }
     }
-    store(&node, all, is_typed).await.map(Json)
+    let lacks_span = |one: &Reading| one.element == Element::Rain && one.span_min == 0;
+    let warning = all.values().flatten().any(lacks_span).then(|| NO_SPAN.to_owned());
+    Ok(Json(AddedReadings { counts: store(&node, all, is_typed).await?, warning }))
 }
 
 pub(crate) async fn intake(

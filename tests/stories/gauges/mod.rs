@@ -6,4 +6,5 @@ mod frames;
 mod hours;
 mod office_tables;
 mod omissions;
+mod rain_spans;
 mod tables;

@@ -15,7 +15,7 @@ use weir_model::sheet::{CellAt, Sheet};
 const MIDNIGHT_MS: i64 = 1_784_476_800_000;
 const NAMES: [(&str, &str); 3] = [("a", "青峰水库"), ("b", "白石水库"), ("c", "上湾")];
 
-fn read(
+pub(super) fn read(
     sheets: &[Sheet],
     only: Option<&str>,
     rain_day: Option<RainDay>,
@@ -43,11 +43,11 @@ fn values(table: &TableReadings) -> Vec<String> {
 }
 
 /// `|` ends a row.
-fn csv(text: &str) -> Vec<Sheet> {
+pub(super) fn csv(text: &str) -> Vec<Sheet> {
     weir_phonebook::read_text(&text.replace('|', "\n")).unwrap()
 }
 
-fn says(sheets: &[Sheet], only: Option<&str>) -> String {
+pub(super) fn says(sheets: &[Sheet], only: Option<&str>) -> String {
     read(sheets, only, None).map_or_else(|why| why, |table| values(&table).join(", "))
 }
 
@@ -184,7 +184,7 @@ fn what_an_office_table_leaves_open_is_refused_with_its_cause() {
     );
 }
 
-fn remarks(text: &str) -> String {
+pub(super) fn remarks(text: &str) -> String {
     let table = read(&csv(text), None, None).unwrap();
     table.remarks.iter().map(|one| one.text.en.as_str()).collect::<Vec<_>>().join("; ")
 }
@@ -390,7 +390,9 @@ proptest! {
         prop_assert_eq!(table.is_err(), is_refused, "{:?} {:?}", sheet.rows, table);
         let Ok(table) = table else { return Ok(()) };
         let cells = table.values.iter().map(|one| one.cell);
-        let stored: BTreeMap<_, _> = cells.zip(values(&table)).collect();
+        // The spans that the distances between rows give are judged in a test of their own.
+        let bare = values(&table).into_iter().map(|one| one.split('/').next().unwrap().to_owned());
+        let stored: BTreeMap<_, _> = cells.zip(bare).collect();
         for (at, says) in &truth {
             let remarks = table.remarks.iter().filter(|one| one.cells.contains(at));
             let count = remarks.filter(|one| one.is_left_out).count();
@@ -402,7 +404,7 @@ proptest! {
 
     #[test]
     fn no_sheet_panics(rows in proptest::collection::vec(proptest::collection::vec(
-        "站名|时间|日期|时段|水位|雨量|上湾|同上|[0-9]{1,14}|[0-9:+TZ年月日时至 ./-]{0,20}|\\PC{0,6}", 0..5), 0..8),
+        "站名|时间|日期|时段|历时|水位|雨量|上湾|同上|[0-9]{1,14}|[0-9:+TZ年月日时至 ./-]{0,20}|\\PC{0,6}", 0..5), 0..8),
     ) {
         let _ = read(&[Sheet { rows, ..Sheet::default() }], Some("a"), Some(RainDay::Ends));
     }

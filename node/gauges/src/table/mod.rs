@@ -6,6 +6,7 @@ mod datum;
 mod heading;
 mod layout;
 mod meaning;
+mod rain_span;
 mod remark;
 mod row;
 mod row_time;
@@ -24,6 +25,7 @@ use weir_model::directory::{Amount, Element, Station};
 use weir_model::id::{StationId, WallMs};
 use weir_model::sheet::{CellAt, Grid, Sheet};
 
+use rain_span::OpenSpans;
 pub use remark::TableRemark;
 use section::SheetReader;
 use stations::StationNames;
@@ -99,6 +101,7 @@ struct FileReader<'a> {
     found: TableReadings,
     /// Each value so far, by what it is of.
     slots: BTreeMap<(&'a StationId, Element, WallMs, u16), (Amount, String)>,
+    open_spans: OpenSpans<'a>,
     /// The name in a title that is taken to mean the station which the person has named.
     alias: Option<String>,
     has_headings: bool,
@@ -118,6 +121,7 @@ pub fn read<'a>(
         choices,
         found: TableReadings::default(),
         slots: BTreeMap::new(),
+        open_spans: OpenSpans::new(),
         alias: None,
         has_headings: false,
         asks_rain_day: false,
@@ -132,6 +136,7 @@ pub fn read<'a>(
         let (sheet, cells, text) = (sheet.name.clone(), BTreeSet::new(), BilingualText { zh, en });
         file.found.remarks.push(TableRemark { sheet, cells, is_left_out: true, text });
     }
+    file.settle_rain_spans(sheets);
     match file {
         FileReader { mistakes, .. } if !mistakes.is_empty() => Err(TableError::Rows(mistakes)),
         FileReader { has_headings: false, found, .. } => Err(TableError::NoHeadings(found.ignored)),

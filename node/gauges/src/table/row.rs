@@ -10,6 +10,7 @@ use weir_model::sheet::{CellAt, place};
 use super::TableValue;
 use super::heading::{KeyColumn, Quantity, ValueHeading};
 use super::layout::{Block, Column, ColumnRole, Layout};
+use super::rain_span::WrittenSpan;
 use super::remark::shown;
 use super::section::{SheetReader, unknown_unit};
 use super::title::TitleStation;
@@ -298,6 +299,8 @@ impl<'r, 'a> SheetReader<'r, 'a> {
         else {
             return Ok(());
         };
+        let written = (element == Element::Rain && span_min == 0).then(|| self.written_span(cell));
+        let span_min = written.map_or(span_min, WrittenSpan::minutes);
         let here = place(&self.grid.sheet.name, at.column, Some(at.row));
         match self.file.slots.entry((station, element, time, span_min)) {
             Entry::Vacant(slot) => _ = slot.insert((value, here)),
@@ -317,6 +320,10 @@ impl<'r, 'a> SheetReader<'r, 'a> {
         let reading =
             Reading { span_min, ..Reading::new(element, time, value, ReadingSource::File) };
         let found = TableValue { station: station.clone(), reading, sheet: self.index, cell: at };
+        if let Some(written) = written {
+            let nth = self.file.found.values.len();
+            self.file.open_spans.entry((station, written)).or_default().push((time, nth));
+        }
         self.file.found.values.push(found);
         Ok(())
     }

@@ -16,7 +16,9 @@ use super::cluster::show;
 use crate::api::reading_imports::{
     ImportAnswer, ImportPreview, ImportedReadings, ImportsAnswer, ReadingsFile,
 };
-use crate::api::readings::{IntakeAnswer, ReadingsRequest, SentBy, SentReading, SentValue};
+use crate::api::readings::{
+    AddedReadings, IntakeAnswer, ReadingsRequest, SentBy, SentReading, SentValue,
+};
 use crate::api::series::{SealsAnswer, SeriesAnswer};
 use crate::api::stations::{
     LimitAnswer, OutlookAnswer, ReadingAnswer, StationAnswer, StationDetail, StationsAnswer,
@@ -187,6 +189,10 @@ fn counts(counts: &ReadingCounts) -> String {
     )
 }
 
+fn added(answer: &AddedReadings) -> String {
+    format!("{}\n{}", counts(&answer.counts), answer.warning.as_deref().unwrap_or_default())
+}
+
 fn preview(preview: &ImportPreview, found: usize) -> String {
     let mut text = String::new();
     for one in &preview.values {
@@ -311,7 +317,7 @@ pub(super) async fn reading(command: ReadingCommand) -> Result<()> {
             show(
                 target.asking.output,
                 &client(&target).post("/api/v1/readings", &request).await?,
-                counts,
+                added,
             )
         }
         ReadingCommand::Import { target, file, station, rain_day, dry_run } => {

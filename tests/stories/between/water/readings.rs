@@ -97,6 +97,11 @@ async fn people_report(basin: &mut Basin) -> Result<()> {
         .ask(R3.node, &[&add[..4], &["72.3", "--as", "wu"]].concat())
         .await?
         .ended_with(3)?;
+    let rain = ["reading", "add", STATION, "rain", "0", "--as", "li", "--minutes", "60"];
+    for (words, is_warned) in [(&rain[..7], true), (&rain[..], false)] {
+        let shown = basin.sites.json(R3.node, words).await?;
+        ensure!(shown["warning"].is_string() == is_warned, "{shown}");
+    }
     let mut phone = desk(&mut basin.sites, "5111").await?;
     phone.dial("*26*3")?;
     phone.talks(PATIENCE).await?;

@@ -1,0 +1,186 @@
+//! The minutes in which rain fell, where neither its heading nor its time says so: from a column
+//! of spans, or else from the distances between the station's rows. Each assumption is remarked on.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use weir_model::directory::{Amount, Element, narrow};
+use weir_model::id::{StationId, WallMs};
+use weir_model::sheet::{CellAt, Sheet};
+
+use super::FileReader;
+use super::heading::is_derived;
+use super::layout::{Column, ColumnRole};
+use super::remark::{SheetRemarks, shown};
+use super::row::ValueCell;
+use super::section::SheetReader;
+use super::unit::plain;
+use crate::sl323::RainSpans;
+
+/// Of several such columns, the one that is named first here counts.
+const HEADINGS: [&str; 8] =
+    ["时段长度", "时段长", "intv", "span", "interval", "历时", "时长", "duration"];
+const UNITS: [(&str, f64); 2] =
+    [("h hr hour hours 时 小时", 60.0), ("min mins minute minutes 分 分钟", 1.0)];
+/// Rows that are further apart say nothing about the span.
+const GAP_MAX_MS: u64 = 86_400_000;
+/// A number without a unit that would be more than three days is not of hours.
+const INTERVAL_MINUTES_MAX: u16 = 4_320;
+
+/// What a row says of the span of its rain.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum WrittenSpan {
+    Minutes(u16),
+    /// A number without a unit, which is read as `INTV` of SL 323.
+    Interval(Amount),
+    Missing,
+}
+
+fn minutes_per(unit: &str) -> Option<f64> {
+    UNITS.iter().find(|(words, _)| words.split(' ').any(|word| word == unit)).map(|one| one.1)
+}
+
+impl WrittenSpan {
+    fn read(cell: &str, heading_unit: Option<f64>) -> Option<Self> {
+        let cell = narrow(cell);
+        let minutes = if let Some((hours, minutes)) = cell.trim().split_once(':') {
+            let minutes = minutes.strip_suffix(":00").unwrap_or(minutes);
+            f64::from(hours.parse::<u16>().ok()?) * 60.0 + f64::from(minutes.parse::<u8>().ok()?)
+        } else {
+            let (digits, unit) =
+                cell.split_at(cell.find(char::is_alphabetic).unwrap_or(cell.len()));
+            let number = digits.trim().parse::<Amount>().ok()?;
+            let each =
+                if unit.is_empty() { heading_unit } else { Some(minutes_per(&plain(unit))?) };
+            let Some(each) = each else {
+                let span = Self::Interval(number);
+                return (1..=INTERVAL_MINUTES_MAX).contains(&span.minutes()).then_some(span);
+            };
+            (number.to_f64() * each).round()
+        };
+        (1.0..=f64::from(u16::MAX)).contains(&minutes).then_some(Self::Minutes(minutes as u16))
+    }
+
+    /// As far as this row alone says; 0 if it says nothing.
+    pub(super) fn minutes(self) -> u16 {
+        match self {
+            Self::Minutes(minutes) => minutes,
+            Self::Interval(interval) => {
+                let alone = RainSpans::default().minutes("", interval, &[WallMs(0)]);
+                alone.first().copied().unwrap_or(0)
+            }
+            Self::Missing => 0,
+        }
+    }
+}
+
+/// The columns of spans from left to right, each with the minutes of its heading's unit.
+fn span_columns<'c, 'a>(columns: &'c [Column<'a>]) -> Vec<(&'c Column<'a>, Option<f64>)> {
+    let others = columns.iter().filter(|one| matches!(one.role, ColumnRole::Other));
+    let others: Vec<_> = others.map(|column| (column, plain(&column.heading))).collect();
+    for word in HEADINGS {
+        let named = others.iter().filter_map(|(column, heading)| {
+            let (above, unit) = heading.split_once(word)?;
+            let each = if unit.is_empty() { None } else { Some(minutes_per(unit)?) };
+            (!is_derived(above)).then_some((*column, each))
+        });
+        let named: Vec<_> = named.collect();
+        if !named.is_empty() {
+            return named;
+        }
+    }
+    Vec::new()
+}
+
+/// The span of each of the rows at `times`, which ascend; 0 where their distances say nothing.
+/// Many tables leave dry hours out, so a row gets no more than the most frequent distance.
+fn spans_between(times: &[WallMs]) -> Vec<u16> {
+    let gaps: Vec<u64> = times.windows(2).map(|pair| pair[1].since(pair[0])).collect();
+    let mut counts = BTreeMap::<u64, usize>::new();
+    for gap in gaps.iter().filter(|gap| **gap <= GAP_MAX_MS) {
+        *counts.entry((gap + 30_000) / 60_000).or_default() += 1;
+    }
+    let usual = counts.into_iter().max_by_key(|&(minutes, count)| (count, Reverse(minutes)));
+    let usual = usual.map_or(0, |(minutes, _)| minutes);
+    // Rounded down, since spans that overlap would hide rain.
+    let later = gaps.iter().map(|gap| usual.min(gap / 60_000));
+    [usual].into_iter().chain(later).map(|minutes| u16::try_from(minutes).unwrap_or(0)).collect()
+}
+
+fn remark(written: WrittenSpan, minutes: u16) -> (String, String) {
+    match (written, minutes) {
+        (_, 0) => (
+            "未写雨量的时段，将全部计入每个雨量指标，可能误报；请加一列“时段长(h)”".to_owned(),
+            "the rain has no span, so all of it counts for every limit and an alarm may be false; \
+             add a column span (h)"
+                .to_owned(),
+        ),
+        (WrittenSpan::Missing, _) => (
+            format!("未写雨量的时段，按各行的间隔视为 {minutes} 分钟；如不符，请加一列“时段长(h)”"),
+            format!(
+                "the rain has no span; by the distance between the rows it is of {minutes} min. If \
+                 not, add a column span (h)"
+            ),
+        ),
+        _ => (
+            format!("时段长未写单位，视为 {minutes} 分钟"),
+            format!("the span has no unit, and is read as {minutes} min"),
+        ),
+    }
+}
+
+impl<'a> SheetReader<'_, 'a> {
+    pub(super) fn written_span(&mut self, cell: ValueCell<'_, 'a>) -> WrittenSpan {
+        let (columns, at) = (span_columns(&cell.layout.columns), cell.at);
+        let (left, right) =
+            columns.split_at(columns.partition_point(|one| one.0.index < at.column));
+        // Each of several stands on the same side of its rain as the first.
+        let first_value = cell.layout.blocks.iter().flat_map(|block| &block.values).min();
+        let is_in_front = columns.first().map(|one| &one.0.index) < first_value;
+        let own = match is_in_front {
+            true => left.last().or(right.first()),
+            false => right.first().or(left.last()),
+        };
+        let Some(&(column, unit)) = own else { return WrittenSpan::Missing };
+        let text = self.grid.text(CellAt { column: column.index, ..at });
+        let Some(span) = WrittenSpan::read(text, unit) else { return WrittenSpan::Missing };
+        self.used.insert(column.index);
+        self.file.found.ignored.remove(&shown(&column.heading));
+        span
+    }
+}
+
+impl FileReader<'_> {
+    /// Gives rain the spans that only all rows of its station show.
+    pub(super) fn settle_rain_spans(&mut self, sheets: &[Sheet]) {
+        let mut remarks = BTreeMap::<usize, SheetRemarks>::new();
+        for ((station, written), mut rows) in std::mem::take(&mut self.open_spans) {
+            rows.sort();
+            let times: Vec<WallMs> = rows.iter().map(|(at, _)| *at).collect();
+            let spans = match written {
+                WrittenSpan::Minutes(_) => continue,
+                WrittenSpan::Interval(interval) => {
+                    RainSpans::default().minutes("", interval, &times)
+                }
+                WrittenSpan::Missing => spans_between(&times),
+            };
+            for ((at, nth), minutes) in rows.into_iter().zip(spans) {
+                let Some(one) = self.found.values.get_mut(nth) else { continue };
+                // Other rain of that very span shows that this is not of it.
+                let other = self.slots.get(&(station, Element::Rain, at, minutes));
+                if other.is_none_or(|(value, _)| *value == one.reading.value) {
+                    one.reading.span_min = minutes;
+                }
+                let (zh, en) = remark(written, one.reading.span_min);
+                remarks.entry(one.sheet).or_default().assumed(one.cell, zh, en);
+            }
+        }
+        for (sheet, remarks) in remarks {
+            let name = sheets.get(sheet).map_or("", |sheet| &sheet.name);
+            self.found.remarks.extend(remarks.finish(name));
+        }
+    }
+}
+
+/// The time of each value of rain and its place among the file's values.
+pub(super) type OpenSpans<'a> = BTreeMap<(&'a StationId, WrittenSpan), Vec<(WallMs, usize)>>;

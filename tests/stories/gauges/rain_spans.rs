@@ -1,0 +1,69 @@
+//! Rain in tables whose headings and times do not say in how many minutes it fell.
+
+use weir_dispatch::water::{Rainfall, Series};
+use weir_model::directory::Amount;
+
+use super::office_tables::{csv, read, remarks, says};
+
+fn table(headings: &str, rows: &str) -> String {
+    format!("上湾 2026年7月20日|时间,{headings}|{rows}")
+}
+
+#[test]
+fn rain_has_the_span_of_its_column_or_of_the_distance_between_its_rows() {
+    for (headings, rows, right) in [
+        ("时段雨量(mm),时段长(h)", "8:00,20,6|9:00,5,0.5", "8 rain 20/360, 9 rain 5/30"),
+        ("历时(min),雨量", "8:00,10,20|8:00,60,31", "8 rain 20/10, 8 rain 31/60"),
+        ("雨量,历时", "8:00,20,1.5小时|9:00,5,0:45", "8 rain 20/90, 9 rain 5/45"),
+        ("DRP,INTV", "8:00,20,6|9:00,5,0.30", "8 rain 20/360, 9 rain 5/30"),
+        ("DRP,INTV", "8:00,2,15|8:15,3,15", "8 rain 2/15, 8.25 rain 3/15"),
+        ("雨量,降水历时(h),时段长(h)", "8:00,20,2,6", "8 rain 20/360"),
+        ("日雨量,历时(h)", "8:00,20,2", "8 rain 20/1440"),
+        ("雨量,时段长(h)", "8:00,20,——|14:00,5,-6", "8 rain 20/360, 14 rain 5/360"),
+        ("雨量", "2:00,1|8:00,2|14:00,3", "2 rain 1/360, 8 rain 2/360, 14 rain 3/360"),
+        // One more report in a storm, and a table without its dry hours.
+        (
+            "雨量",
+            "2:00,1|8:00,2|14:00,3|15:00,4",
+            "2 rain 1/360, 8 rain 2/360, 14 rain 3/360, 15 rain 4/60",
+        ),
+        ("雨量", "2:00,1|3:00,2|14:00,55", "2 rain 1/60, 3 rain 2/60, 14 rain 55/60"),
+        ("雨量", "8:00,20", "8 rain 20"),
+    ] {
+        let text = table(headings, rows);
+        assert_eq!(says(&csv(&text), None).replace("c ", ""), right, "{text}");
+    }
+    let newest_first = "站名,时间,雨量|上湾,2026-07-20 14:00,3|白石水库,2026-07-20 13:00,9|\
+                        上湾,2026-07-20 08:00,2";
+    assert_eq!(says(&csv(newest_first), None), "c 14 rain 3/360, b 13 rain 9, c 8 rain 2/360");
+    let beside = "时间,上湾雨量,历时(h),白石水库雨量,历时(h)|2026-07-20 08:00,2,1,9,6";
+    assert_eq!(says(&csv(beside), None), "c 8 rain 2/60, b 8 rain 9/360");
+}
+
+#[test]
+fn a_span_of_rain_that_is_assumed_or_unknown_is_remarked_on() {
+    for (headings, rows, right) in [
+        ("雨量", "8:00,20|14:00,55", "between the rows it is of 360 min"),
+        ("雨量", "8:00,20", "counts for every limit"),
+        ("DRP,INTV", "8:00,20,6", "read as 360 min"),
+        ("雨量,历时", "8:00,20,很久", "“历时” is left out"),
+    ] {
+        let said = remarks(&table(headings, rows));
+        assert!(said.contains(right), "{rows}: {said}");
+    }
+    let written = table("雨量,时段长(h)", "8:00,20,6");
+    assert!(!remarks(&written).contains("span") && !remarks(&written).contains("时段长"));
+    assert!(read(&csv(&written), None, None).unwrap().ignored.is_empty());
+}
+
+#[test]
+fn six_hours_of_rain_count_for_an_hours_limit_with_their_share() {
+    let table = read(&csv(&table("雨量", "2:00,20|8:00,30|14:00,54")), None, None).unwrap();
+    let last = table.values[2].reading.at;
+    let rain = Rainfall::new(&table.values.into_iter().map(|one| one.reading).collect::<Series>());
+    let within = |minutes| rain.lower_bound_within(minutes, last);
+    assert_eq!(
+        [60, 360, 1_440].map(within),
+        [9.0, 54.0, 104.0].map(|mm| Some(Amount::from_f64(mm)))
+    );
+}
