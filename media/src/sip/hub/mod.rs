@@ -332,6 +332,7 @@ impl Hub {
     fn sweep(&mut self, now_ms: u64) {
         self.swept_ms = now_ms;
         self.responses.expire(now_ms);
+        self.reconnect_line_calls();
         self.end_lost_calls(now_ms);
         self.legs.dropped().into_iter().for_each(|call| self.hang_up(call, None, None));
         self.legs.trim(self.parts.config.limits.calls * ENDED_LEGS_PER_CALL);

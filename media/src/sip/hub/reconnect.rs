@@ -65,6 +65,18 @@ impl Hub {
         }
     }
 
+    /// A carrier opens no connection to us after a restart: its calls try again and again, and go
+    /// on over the first one that stands.
+    pub(crate) fn reconnect_line_calls(&mut self) {
+        let with_server = |(call, _, number)| Some((call, self.carriers.server_of(number)?));
+        let lost: Vec<(u64, SocketAddr)> = self.legs.lost().filter_map(with_server).collect();
+        for (call, address) in lost {
+            if let Some(flow) = self.parts.transport.open_flow_to(address) {
+                self.redirect_leg(call, Source { address, transport: Over::Tcp, flow: Some(flow) });
+            }
+        }
+    }
+
     /// Ends calls whose telephones did not come back.
     pub(crate) fn end_lost_calls(&mut self, now_ms: u64) {
         let within_ms = u64::from(self.parts.config.limits.connection_loss_s) * 1000;

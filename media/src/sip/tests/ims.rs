@@ -1,7 +1,7 @@
 //! Lines to an IMS as Chinese carriers run it: a private identity, a domain that no DNS knows, a
 //! service route, reliable early media, and rules about the numbers that may be shown.
 
-use weir_model::directory::{DirectNumbers, Trunk, TrunkFormat};
+use weir_model::directory::{DirectNumbers, Trunk, TrunkFormat, TrunkTransport};
 
 use super::carriers::{ASKS, at, connect, invite, is_proven, outside, peer, state};
 use super::device::{field, fields};
@@ -263,5 +263,41 @@ async fn a_call_that_goes_to_the_next_server_makes_the_line_register_there() {
     let invite = spare.expect("INVITE").await;
     spare.answer(&invite, "200 OK", "far", &sound(1, 7_000, "8")).await;
     assert!(matches!(next(&mut call).await, Some(CallEvent::Answered { .. })));
+    house.close().await;
+}
+
+async fn accept(listener: &tokio::net::TcpListener) -> Device {
+    let accepted = tokio::time::timeout(super::device::WITHIN, listener.accept()).await;
+    Device::reached(accepted.unwrap().unwrap().0, "5290")
+}
+
+#[tokio::test]
+async fn a_call_over_tcp_outlives_a_restart_of_the_server_and_is_ended_there() {
+    let house = House::open(&["5101"]).await;
+    // At an address of its own, where no other test takes its port meanwhile.
+    let listener = tokio::net::TcpListener::bind("127.0.0.77:0").await.unwrap();
+    let address = listener.local_addr().unwrap();
+    let (servers, transport) = (vec![address.to_string()], TrunkTransport::Tcp);
+    connect(&house, &[("5290", Trunk { servers, transport, ..Trunk::default() })]);
+    let mut sbc = accept(&listener).await;
+    let asked = sbc.expect("OPTIONS").await;
+    sbc.answer(&asked, "200 OK", "far", "").await;
+    house.until("a line", || state(&house, "5290") == Some(LineState::Up)).await;
+    let mut call = house.sip.call(outside("5290", "13812345678")).await.unwrap();
+    let invite = sbc.expect("INVITE").await;
+    sbc.answer(&invite, "200 OK", "far", &sound(1, 7_000, "8")).await;
+    assert!(matches!(next(&mut call).await, Some(CallEvent::Answered { .. })));
+    sbc.expect("ACK").await;
+
+    drop((listener, sbc));
+    while state(&house, "5290") == Some(LineState::Up) {
+        later(Duration::from_millis(100)).await;
+    }
+    let listener = tokio::net::TcpListener::bind(address).await.unwrap();
+    let mut sbc = accept(&listener).await;
+    drop(call);
+    let bye = sbc.expect("BYE").await;
+    assert_eq!(field(&bye, "Call-ID"), field(&invite, "Call-ID"));
+    sbc.answer(&bye, "200 OK", "", "").await;
     house.close().await;
 }

@@ -157,6 +157,12 @@ impl SipTransport {
         Some((Hop::Tcp(id), self.local_towards(to)))
     }
 
+    /// Our connection to `to` if it stands. One is begun if there is none.
+    pub(crate) fn open_flow_to(&mut self, to: SocketAddr) -> Option<u64> {
+        self.connect(to)?;
+        self.outbound_flows.get(&to).filter(|(_, is_open)| *is_open).map(|(id, _)| *id)
+    }
+
     /// The way back to whoever sends from `source`, and as what it sees us.
     pub(crate) fn hop_back(&self, source: Source) -> Option<(Hop, SocketAddr)> {
         match source.flow {
