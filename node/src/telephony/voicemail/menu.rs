@@ -383,8 +383,7 @@ impl VoicemailMenu {
     }
 
     async fn record_greeting(&self, session: &mut IvrSession, own: &Extension) -> Option<()> {
-        let how = "请在提示音后录制问候语，按井号键结束；不说话则改用系统默认问候语。Record your greeting after \
-                   the tone, then press hash. If you say nothing, the standard greeting is used.";
+        let how = "提示音后录音，井号键结束。Speak after the tone, then press hash.";
         if self.say(session, how).await == IvrEvent::HungUp
             || session.play(&beep()).await == IvrEvent::HungUp
         {
