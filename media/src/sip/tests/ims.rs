@@ -266,8 +266,8 @@ async fn a_call_that_goes_to_the_next_server_makes_the_line_register_there() {
     house.close().await;
 }
 
-async fn accept(listener: &tokio::net::TcpListener) -> Device {
-    let accepted = tokio::time::timeout(super::device::WITHIN, listener.accept()).await;
+async fn accept(listener: &TcpListener) -> Device {
+    let accepted = tokio::time::timeout(WITHIN, listener.accept()).await;
     Device::reached(accepted.unwrap().unwrap().0, "5290")
 }
 
@@ -275,7 +275,7 @@ async fn accept(listener: &tokio::net::TcpListener) -> Device {
 async fn a_call_over_tcp_outlives_a_restart_of_the_server_and_is_ended_there() {
     let house = House::open(&["5101"]).await;
     // At an address of its own, where no other test takes its port meanwhile.
-    let listener = tokio::net::TcpListener::bind("127.0.0.77:0").await.unwrap();
+    let listener = TcpListener::bind("127.0.0.77:0").await.unwrap();
     let address = listener.local_addr().unwrap();
     let (servers, transport) = (vec![address.to_string()], TrunkTransport::Tcp);
     connect(&house, &[("5290", Trunk { servers, transport, ..Trunk::default() })]);
@@ -293,7 +293,7 @@ async fn a_call_over_tcp_outlives_a_restart_of_the_server_and_is_ended_there() {
     while state(&house, "5290") == Some(LineState::Up) {
         later(Duration::from_millis(100)).await;
     }
-    let listener = tokio::net::TcpListener::bind(address).await.unwrap();
+    let listener = TcpListener::bind(address).await.unwrap();
     let mut sbc = accept(&listener).await;
     drop(call);
     let bye = sbc.expect("BYE").await;
