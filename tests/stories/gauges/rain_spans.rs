@@ -28,11 +28,16 @@ fn rain_has_the_span_of_its_column_or_of_the_distance_between_its_rows() {
             "2 rain 1/360, 8 rain 2/360, 14 rain 3/360, 15 rain 4/60",
         ),
         ("雨量", "2:00,1|3:00,2|14:00,55", "2 rain 1/60, 3 rain 2/60, 14 rain 55/60"),
+        ("雨量", "2:00,2|3:00,|4:00,|5:00,60", "2 rain 2/60, 5 rain 60/60"),
+        ("雨量", "2:00,1|5:00,|8:00,2|11:00,|14:00,3", "2 rain 1/360, 8 rain 2/360, 14 rain 3/360"),
+        ("雨量,历时", "8:00,20,2小时30分", "8 rain 20/150"),
         ("雨量", "8:00,20", "8 rain 20"),
     ] {
         let text = table(headings, rows);
         assert_eq!(says(&csv(&text), None).replace("c ", ""), right, "{text}");
     }
+    let with_levels = table("水位,雨量", "2:00,71,2|3:00,71,|4:00,71,|5:00,71,60");
+    assert!(says(&csv(&with_levels), None).contains("5 rain 60/60"));
     let newest_first = "站名,时间,雨量|上湾,2026-07-20 14:00,3|白石水库,2026-07-20 13:00,9|\
                         上湾,2026-07-20 08:00,2";
     assert_eq!(says(&csv(newest_first), None), "c 14 rain 3/360, b 13 rain 9, c 8 rain 2/360");

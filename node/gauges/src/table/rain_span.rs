@@ -2,19 +2,19 @@
 //! of spans, or else from the distances between the station's rows. Each assumption is remarked on.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use weir_model::directory::{Amount, Element, narrow};
 use weir_model::id::{StationId, WallMs};
 use weir_model::sheet::{CellAt, Sheet};
 
-use super::FileReader;
 use super::heading::is_derived;
 use super::layout::{Column, ColumnRole};
 use super::remark::{SheetRemarks, shown};
 use super::row::ValueCell;
 use super::section::SheetReader;
 use super::unit::plain;
+use super::{FileReader, TableValue};
 use crate::sl323::RainSpans;
 
 /// Of several such columns, the one that is named first here counts.
@@ -46,6 +46,12 @@ impl WrittenSpan {
         let minutes = if let Some((hours, minutes)) = cell.trim().split_once(':') {
             let minutes = minutes.strip_suffix(":00").unwrap_or(minutes);
             f64::from(hours.parse::<u16>().ok()?) * 60.0 + f64::from(minutes.parse::<u8>().ok()?)
+        } else if let Some((hours, minutes)) =
+            cell.split_once("小时").filter(|(_, minutes)| minutes.contains('分'))
+        {
+            let minutes = minutes.trim().trim_end_matches(['分', '钟']);
+            let [hours, minutes] = [hours, minutes].map(|one| one.trim().parse::<u16>().ok());
+            f64::from(hours?) * 60.0 + f64::from(minutes?)
         } else {
             let (digits, unit) =
                 cell.split_at(cell.find(char::is_alphabetic).unwrap_or(cell.len()));
@@ -92,10 +98,33 @@ fn span_columns<'c, 'a>(columns: &'c [Column<'a>]) -> Vec<(&'c Column<'a>, Optio
     Vec::new()
 }
 
+/// The time of each row that has a value, by sheet and row.
+type RowTimes = BTreeMap<(usize, usize), WallMs>;
+
+/// Into how many rows the table divides the time between two values of rain.
+fn steps_between(one: &TableValue, next: &TableValue, row_times: &RowTimes) -> u64 {
+    let (from, to) = (one.cell, next.cell);
+    if one.sheet != next.sheet || from.column != to.column {
+        return 1;
+    }
+    let (mut blank, mut times) = (0, BTreeSet::new());
+    for row in from.row.min(to.row) + 1..from.row.max(to.row) {
+        match row_times.get(&(one.sheet, row)) {
+            Some(at) => times.extend((one.reading.at < *at && *at < next.reading.at).then_some(at)),
+            None => blank += 1,
+        }
+    }
+    1 + blank + times.len() as u64
+}
+
 /// The span of each of the rows at `times`, which ascend; 0 where their distances say nothing.
-/// Many tables leave dry hours out, so a row gets no more than the most frequent distance.
-fn spans_between(times: &[WallMs]) -> Vec<u16> {
-    let gaps: Vec<u64> = times.windows(2).map(|pair| pair[1].since(pair[0])).collect();
+/// Many tables leave dry hours out, so a row gets no more than the most frequent distance. Rows
+/// without rain are dry hours too, unless rain is reported at even distances beside them.
+fn spans_between(times: &[WallMs], steps: impl Fn(usize) -> u64) -> Vec<u16> {
+    let mut gaps: Vec<u64> = times.windows(2).map(|pair| pair[1].since(pair[0])).collect();
+    if gaps.len() < 2 || gaps.windows(2).any(|pair| pair[0] != pair[1]) {
+        gaps.iter_mut().enumerate().for_each(|(nth, gap)| *gap /= steps(nth));
+    }
     let mut counts = BTreeMap::<u64, usize>::new();
     for gap in gaps.iter().filter(|gap| **gap <= GAP_MAX_MS) {
         *counts.entry((gap + 30_000) / 60_000).or_default() += 1;
@@ -154,6 +183,8 @@ impl FileReader<'_> {
     /// Gives rain the spans that only all rows of its station show.
     pub(super) fn settle_rain_spans(&mut self, sheets: &[Sheet]) {
         let mut remarks = BTreeMap::<usize, SheetRemarks>::new();
+        let timed = |one: &TableValue| ((one.sheet, one.cell.row), one.reading.at);
+        let row_times: RowTimes = self.found.values.iter().map(timed).collect();
         for ((station, written), mut rows) in std::mem::take(&mut self.open_spans) {
             rows.sort();
             let times: Vec<WallMs> = rows.iter().map(|(at, _)| *at).collect();
@@ -162,7 +193,12 @@ impl FileReader<'_> {
                 WrittenSpan::Interval(interval) => {
                     RainSpans::default().minutes("", interval, &times)
                 }
-                WrittenSpan::Missing => spans_between(&times),
+                WrittenSpan::Missing => spans_between(&times, |nth| {
+                    let value =
+                        |nth: usize| self.found.values.get(rows.get(nth).map(|(_, at)| *at)?);
+                    let pair = value(nth).zip(value(nth + 1));
+                    pair.map_or(1, |(one, next)| steps_between(one, next, &row_times))
+                }),
             };
             for ((at, nth), minutes) in rows.into_iter().zip(spans) {
                 let Some(one) = self.found.values.get_mut(nth) else { continue };
