@@ -1,4 +1,5 @@
-//! Ends the alarms of inputs that this site no longer has, because nobody can report those as off.
+//! Ends the alarms of inputs that this site no longer has, because nobody can report those as off,
+//! and those that were settled while a new disk had not got them back.
 
 use std::time::Duration;
 
@@ -21,10 +22,12 @@ pub(crate) async fn clear_removed(records: Records, sites: Sites) {
         if !sites.has_devices() || !directory.sites.contains_key(own) {
             continue;
         }
+        let recovery = records.recovery();
         let is_removed = |raised: &RaisedAlarm| {
             let input = raised.cause.key.split_once('/').filter(|(kind, _)| *kind == INPUT);
             input.is_some_and(|(_, id)| {
                 directory.alarm_input(id).is_none_or(|one| one.site.as_ref() != Some(own))
+                    || recovery.is_outdated(raised, &alarms)
             })
         };
         for (id, alarm) in alarms.iter() {

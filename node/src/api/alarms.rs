@@ -263,6 +263,9 @@ pub(crate) async fn set_input(
     });
     // Two, if it was reported while a new disk had not yet got the first one back.
     let active: Vec<RecordId> = active.map(|(id, _)| *id).collect();
+    if !state.active {
+        node.records.note_input_off(&key);
+    }
     match (active.is_empty(), state.active) {
         (false, false) => {
             for id in active {

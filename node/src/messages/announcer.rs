@@ -225,7 +225,14 @@ impl MessageAnnouncer {
         });
         self.sources.retain(|_, at| now.0.abs_diff(at.0) < REPEAT_INTERVAL_MS);
         let mut fresh: Vec<_> = open.iter().filter_map(|alarm| self.fresh(alarm, now)).collect();
-        if fresh.iter().all(|one| now.since(one.since) < GATHER_DELAY_MS) {
+        let recovery = self.messages.records.recovery();
+        let is_known = |one: &mut FreshAlarm<'_>| {
+            one.raised.kind != FALL && recovery.is_repeat(one.raised, &open)
+        };
+        self.done.extend(fresh.extract_if(.., is_known).map(|one| one.id));
+        if recovery.awaits_alarms(now)
+            || fresh.iter().all(|one| now.since(one.since) < GATHER_DELAY_MS)
+        {
             return Ok(());
         }
         fresh.sort_by_key(|one| {

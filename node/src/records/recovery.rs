@@ -21,6 +21,8 @@ use crate::clock_and_random;
 
 /// The kind of the alarm that stands until all that was open is confirmed.
 pub(crate) const DISK_REPLACED: &str = "disk_replaced";
+/// How long something new waits for the earlier alarms that may stand for it already.
+const RESTORING_DELAY_MS: u64 = 30_000;
 /// What the record table calls runs of plans.
 pub(crate) const RUN_KIND: &str = "run";
 
@@ -29,12 +31,38 @@ pub(crate) struct RecoveryStatus {
     /// While earlier journals are fetched: when this node's own journal began.
     pub(crate) restoring: Option<WallMs>,
     pub(crate) record: SiteRecovery,
+    /// The keys of the inputs that were reported as off while their earlier alarms were not back.
+    pub(crate) inputs_off: BTreeSet<String>,
 }
 
 impl RecoveryStatus {
     /// Whether what happened at `at` was an earlier node's to act on.
     pub(crate) fn is_earlier(&self, at: WallMs) -> bool {
         self.restoring.or(self.record.loss.map(|loss| loss.began)).is_some_and(|began| at < began)
+    }
+
+    /// Whether earlier alarms are still waited for.
+    pub(crate) fn awaits_alarms(&self, now: WallMs) -> bool {
+        self.restoring.is_some_and(|began| now.0.abs_diff(began.0) < RESTORING_DELAY_MS)
+    }
+
+    /// Whether an alarm says again what one from before the disk was replaced still says.
+    pub(crate) fn is_repeat(&self, new: &RaisedAlarm, open: &[(RecordId, Alarm)]) -> bool {
+        let is_same = |old: &RaisedAlarm| {
+            (&old.site, &old.cause.station, &old.cause.key)
+                == (&new.site, &new.cause.station, &new.cause.key)
+        };
+        let mut active = open.iter().filter_map(|(_, alarm)| alarm.active());
+        !new.cause.key.is_empty()
+            && !self.is_earlier(new.at)
+            && !self.inputs_off.contains(&new.cause.key)
+            && active.any(|old| self.is_earlier(old.at) && is_same(old))
+    }
+
+    /// Whether an input's alarm is to end because of what was reported while the disk was filled.
+    pub(crate) fn is_outdated(&self, input: &RaisedAlarm, open: &[(RecordId, Alarm)]) -> bool {
+        self.is_repeat(input, open)
+            || (self.is_earlier(input.at) && self.inputs_off.contains(&input.cause.key))
     }
 
     /// The node whose name the numbers of gate orders carry, so that none is given twice.
@@ -83,6 +111,11 @@ impl Records {
     /// Returns whether that is a change.
     pub(crate) fn set_restoring(&self, began: Option<WallMs>) -> bool {
         self.recovery.send_if_modified(|all| std::mem::replace(&mut all.restoring, began) != began)
+    }
+
+    pub(crate) fn note_input_off(&self, key: &str) {
+        self.recovery
+            .send_if_modified(|all| all.restoring.is_some() && all.inputs_off.insert(key.into()));
     }
 
     /// Shows what was held back.
@@ -138,7 +171,7 @@ impl Records {
         &self,
         id: RecordId,
     ) -> Result<bool, RecordError> {
-        let RecoveryStatus { restoring, record } = self.recovery();
+        let RecoveryStatus { restoring, record, .. } = self.recovery();
         match restoring.filter(|_| record.doubted_by(id).is_none()) {
             Some(began) => self.table()?.is_inherited((R::KIND, id), began).await,
             None => Ok(record.is_unknown(id)),
@@ -177,8 +210,8 @@ mod tests {
 
     const BEGAN: WallMs = WallMs(1_000);
 
-    /// Each as its node, time and limit. Returns whether those that are shown may start a plan.
-    fn may_start(status: &RecoveryStatus, raised: &[(u64, u64, &str)]) -> Vec<bool> {
+    /// Each as its node, time and limit.
+    fn alarms(raised: &[(u64, u64, &str)]) -> Vec<(RecordId, Alarm)> {
         let own: SiteId = "R3".parse().unwrap();
         let alarm = |&(node, at, key): &(u64, u64, &str)| {
             let station = Some("0062310103".parse().unwrap());
@@ -193,7 +226,25 @@ mod tests {
             });
             (RecordId::default(), alarm)
         };
-        let mut alarms: Vec<_> = raised.iter().map(alarm).collect();
+        raised.iter().map(alarm).collect()
+    }
+
+    #[test]
+    fn what_an_input_reports_while_the_disk_is_filled_settles_its_earlier_alarm() {
+        let mut status = RecoveryStatus { restoring: Some(BEGAN), ..RecoveryStatus::default() };
+        let open = alarms(&[(3, 500, "input/a"), (4, 1_500, "input/a"), (4, 1_500, "input/b")]);
+        let ended = |status: &RecoveryStatus| -> Vec<bool> {
+            open.iter().map(|(_, one)| status.is_outdated(one.active().unwrap(), &open)).collect()
+        };
+        assert_eq!(ended(&status), [false, true, false], "it only said on once more");
+        status.inputs_off.insert("input/a".into());
+        assert_eq!(ended(&status), [true, false, false], "it was off in between");
+        assert_eq!(ended(&RecoveryStatus::default()), [false; 3]);
+    }
+
+    /// Returns whether those that are shown may start a plan.
+    fn may_start(status: &RecoveryStatus, raised: &[(u64, u64, &str)]) -> Vec<bool> {
+        let (own, mut alarms): (SiteId, _) = ("R3".parse().unwrap(), alarms(raised));
         status.filter(&mut alarms, (NodeId(4), &own));
         alarms.iter().map(|(_, one)| !one.raised.as_ref().unwrap().cause.is_stale).collect()
     }

@@ -19,8 +19,6 @@ use crate::records::alarms::NewAlarm;
 const LOOK_INTERVAL: Duration = Duration::from_secs(1);
 /// A node that has just started has not heard the other sites yet.
 const TAKE_OVER_DELAY: Duration = Duration::from_secs(20);
-/// How long a new disk's readings wait for the alarms that may stand for them already.
-const RESTORING_DELAY_MS: u64 = 30_000;
 
 /// What lists show of a station.
 #[derive(Debug, Default)]
@@ -90,8 +88,7 @@ impl StationMonitor {
                     || sites.peer_of(site).is_some_and(|node| sites.is_reachable(node))
             })
         };
-        let restoring = water.records.recovery().restoring;
-        let waits = restoring.is_some_and(|began| now.0.abs_diff(began.0) < RESTORING_DELAY_MS);
+        let waits = water.records.recovery().awaits_alarms(now);
         let (serves, before) =
             (!book.is_empty() && sites.has_devices() && !waits, std::mem::take(&mut self.judged));
         let (is_new, mut changed) = (!Arc::ptr_eq(&book, &self.book), Vec::new());
