@@ -25,6 +25,7 @@ use super::shifts::{conflict, may_command};
 use crate::clock_and_random;
 use crate::node::Node;
 use crate::water::StationStatus;
+use crate::water::entering::JudgedUnstored;
 
 const USUAL_RAIN_MINUTES: [u32; 4] = [60, 180, 360, 1_440];
 const OUTLOOK_HOURS: [u32; 4] = [1, 3, 6, 12];
@@ -178,6 +179,12 @@ fn elements() -> Vec<ElementAnswer> {
 pub(super) fn unreadable(error: std::io::Error) -> Problem {
     match error.kind() {
         std::io::ErrorKind::QuotaExceeded => conflict(error.to_string()),
+        _ if error.get_ref().is_some_and(|cause| cause.is::<JudgedUnstored>()) => Problem::new(
+            StatusCode::INTERNAL_SERVER_ERROR,
+            "internal",
+            "磁盘故障 / the disk has failed",
+            error.to_string(),
+        ),
         _ => weir_consensus::site::RecordError::Disk(error).into(),
     }
 }

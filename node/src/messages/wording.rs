@@ -208,15 +208,20 @@ pub(crate) fn order(order: &GateOrder, directory: &Directory) -> Option<MessageW
 pub(super) fn not_sent(composed: &ComposedMessage, names: &[&str]) -> Option<BilingualText> {
     let headline = headline(composed);
     let (count, more) = (names.len(), if names.len() > MISSED_MAX { "…" } else { "" });
+    let (see_zh, see_en) = if more.is_empty() {
+        ("", "")
+    } else {
+        ("；全部名单见该消息", "; the message names all")
+    };
     let named = names.get(..count.min(MISSED_MAX)).filter(|named| !named.is_empty())?;
     Some(BilingualText {
         zh: format!(
-            "消息“{headline}”有 {count} 个收件人未发出或结果不明（{}{more}），请电话通知",
+            "消息“{headline}”有 {count} 个收件人未发出或结果不明（{}{more}），请电话通知{see_zh}",
             named.join("、")
         ),
         en: format!(
             "the message \"{headline}\" may not have gone to {count} of its addressees \
-             ({}{more}); telephone them",
+             ({}{more}); telephone them{see_en}",
             named.join(", ")
         ),
     })

@@ -14,8 +14,14 @@ use super::{ReadingCounts, Water, marked};
 /// Older readings are not among those that a station is judged by.
 const JUDGED_DAYS: i32 = 3;
 
-const JUDGED_UNSTORED: &str = "数值未能保存，但照常判断告警，重启后可能补存；请另做纸面记录 / the values are not \
-    stored, but raise their alarms and may be stored after a restart; note them on paper";
+/// The disk did not take what a person entered.
+#[derive(Debug, thiserror::Error)]
+#[error(
+    "数值未能保存，但照常判断告警，重启后可能补存；请另做纸面记录，原因见 weir status / the values are not \
+     stored, but raise their alarms and may be stored after a restart; note them on paper, and see \
+     weir status"
+)]
+pub(crate) struct JudgedUnstored;
 
 /// What would become of one reading.
 pub(crate) struct Rehearsed {
@@ -133,7 +139,7 @@ impl Water {
                     self.store.hold(&id, readings, Series::merge).await;
                     self.note_change(&id);
                 }
-                return Err(io::Error::other(format!("{error}; {JUDGED_UNSTORED}")));
+                return Err(io::Error::other(JudgedUnstored));
             }
             done => done?,
         };

@@ -138,7 +138,7 @@ export const enPlans: Record<keyof typeof zhPlans, string> = {
   'state.unknown': 'unknown',
   'state.unreachable': 'unreachable',
   'state.expired': 'too late, not done',
-  'state.superseded': 'a more urgent alarm took its place',
+  'state.superseded': 'a more urgent or newer alarm took its place',
   'state.vetoed': 'stopped',
   'state.skipped': 'skipped',
   'state.vetoed.page': 'stopped',

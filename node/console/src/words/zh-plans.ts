@@ -137,7 +137,7 @@ export const zhPlans = {
   'state.unknown': '结果不明',
   'state.unreachable': '联系不上',
   'state.expired': '过时未执行',
-  'state.superseded': '被更紧急的警报取代',
+  'state.superseded': '被更紧急或更新的警报取代',
   'state.vetoed': '已停止',
   'state.skipped': '未执行',
   'state.vetoed.page': '已停播',

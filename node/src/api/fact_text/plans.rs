@@ -23,7 +23,7 @@ pub(crate) fn state(state: StepState) -> BilingualText {
         StepState::Unknown => ("结果不明", "unknown"),
         StepState::Unreachable => ("联系不上", "unreachable"),
         StepState::Expired => ("过时未执行", "too late, not done"),
-        StepState::Superseded => ("被更紧急的警报取代", "superseded"),
+        StepState::Superseded => ("被更紧急或更新的警报取代", "superseded"),
         StepState::Vetoed => ("已停", "stopped"),
         StepState::Skipped => ("无需执行", "not needed"),
     };
