@@ -107,7 +107,7 @@ fn steps_between(one: &TableValue, next: &TableValue, row_times: &RowTimes) -> u
     if one.sheet != next.sheet || from.column != to.column {
         return 1;
     }
-    let (mut blank, mut times) = (0, BTreeSet::new());
+    let (mut blank, mut times) = (0, BTreeSet::<&WallMs>::new());
     for row in from.row.min(to.row) + 1..from.row.max(to.row) {
         match row_times.get(&(one.sheet, row)) {
             Some(at) => times.extend((one.reading.at < *at && *at < next.reading.at).then_some(at)),
