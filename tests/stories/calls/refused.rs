@@ -43,7 +43,8 @@ async fn a_node_about_to_stop_still_puts_112_through() -> Result<()> {
     let mut caller = site.baresip("5101", Answers::ByHand).await?;
     let drain = ["node", "drain", "--wait", "0"];
     // The cluster's only node waits for nothing but its calls.
-    site.cluster.ask("r3", &drain).await?.ended_with(0)?.said(&["safe to stop"])?;
+    let said = site.cluster.ask("r3", &drain).await?.ended_with(0)?.out;
+    ensure!(said.contains("safe to stop"), "{said}");
     caller.dial("5001")?;
     let why = caller.over(PATIENCE).await?;
     ensure!(why.contains("503") && !desk.was_called(), "it was told {why}");
