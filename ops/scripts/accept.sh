@@ -105,7 +105,7 @@ if [[ $1 == upgrade ]]; then
     export WEIR_OLD_PROGRAM=$older/target/release/weir
 fi
 if [[ $1 == main-job ]]; then
-    cargo build --workspace --bin night --locked --profile weir
+    build_as_tested --bin night
     log=$(mktemp)
     trap 'rm -f "$log"' EXIT
     # An emulator that loses the wrong packets or is too soon stops the night. One that this machine
@@ -120,15 +120,15 @@ if [[ $1 == main-job ]]; then
     exit "$code"
 fi
 if [[ $1 == speech ]]; then
-    cargo build --workspace --features weir-tests/speech --bin speech --locked --profile weir
+    build_as_tested --features weir-tests/speech --bin speech
     exec bash ops/scripts/speech.sh
 fi
 if [[ $1 == faults ]]; then
-    cargo build --workspace --bin night --locked --profile weir
+    build_as_tested --bin night
     exec target/weir/night faults
 fi
 if [[ $1 == soak ]]; then
-    cargo build --workspace --features weir-tests/soak --bin soak --locked --profile weir
+    build_as_tested --features weir-tests/soak --bin soak
     # What is written must reach a disk; and it finds the fake camera as under cargo.
     TMPDIR=${TMPDIR:-/var/tmp} CARGO_MANIFEST_DIR=$PWD/tests exec target/weir/soak
 fi

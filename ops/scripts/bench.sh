@@ -47,7 +47,7 @@ fi
     cargo build -p weir -p weir-fakes --locked --release
     if [[ $1 == readings ]]; then
         # It only sends and looks, so the build of `make test` serves.
-        cargo build --workspace --features weir-tests/bench --bin bench --examples --locked --profile weir
+        build_as_tested --features weir-tests/bench --bin bench
     else
         cargo build -p weir-tests --features bench --bin bench --bin subject --locked --release
     fi

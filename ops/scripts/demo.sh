@@ -4,6 +4,7 @@
 # begins with PASS, FAIL or NOT STARTED; only PASS ends with 0.
 #
 #   SCENE=1            the scene, on a terminal too
+#   RELEASE=1          nodes and devices of a release build
 #   LISTEN=ADDRESS     opens r3's console and hq1's SIP to that address's network
 #   DEMO_BREAK=NAME    breaks the nodes, to show that the judge notices:
 #                      double-page, lost-fact, wrong-zone; must end in FAIL
@@ -23,6 +24,8 @@ double-page | lost-fact | wrong-zone) features=weir-tests/demo,weir/planted ;;
 *) stop "DEMO_BREAK 只能是 double-page、lost-fact、wrong-zone" \
     "DEMO_BREAK may be double-page, lost-fact or wrong-zone" ;;
 esac
+[[ -z ${DEMO_BREAK:-} || -z ${RELEASE:-} ]] || stop "发行版不含故意植入的错误，DEMO_BREAK 与 RELEASE 只能二选一" \
+    "a release holds no planted fault; give DEMO_BREAK or RELEASE, not both"
 
 # It says NOT STARTED itself when it can say why; one output keeps that last.
 code=0
@@ -30,9 +33,13 @@ bash ops/scripts/setup.sh run 2>&1 || code=$?
 [[ $code != 3 ]] || exit 3
 [[ $code == 0 ]] || stop "准备本机失败，原因见上" "set-up failed; the reason stands above"
 
-# With an example, every crate has the features that it has in `make test`, and is built once for both.
-cargo build --workspace --locked --profile weir --bins --examples --features "$features" ||
-    stop "编译失败，原因见上" "the build failed; the reason stands above"
+build() {
+    build_as_tested --bins --features "$features" || return
+    [[ -n ${RELEASE:-} ]] || return 0
+    export WEIR_PROGRAMS=$PWD/target/release
+    cargo build -p weir -p weir-fakes --locked --release
+}
+build || stop "编译失败，原因见上" "the build failed; the reason stands above"
 
 # In place of this shell, so that Ctrl-C and kill reach the demo itself.
 exec target/weir/demo

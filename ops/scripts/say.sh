@@ -1,5 +1,5 @@
 # What every script here shares: how it speaks, where things are kept, what is there.
-# Sourced, never run. It installs nothing and changes nothing.
+# Sourced, never run; that installs nothing and changes nothing.
 
 # Kept outside the checkout, so that a fresh clone finds what an earlier one built.
 weir_cache=${XDG_CACHE_HOME:-$HOME/.cache}/weir
@@ -24,6 +24,12 @@ installed() {
     local states
     states=$(dpkg-query -W -f '${db:Status-Status}\n' "$1" 2>/dev/null || true)
     grep -qx installed <<<"$states"
+}
+
+# Builds the programs named. With an example, every crate has the features that it has in
+# `make test`, and is built once for both.
+build_as_tested() {
+    cargo build --workspace --locked --profile weir --examples "$@"
 }
 
 # Seconds as minutes with one decimal.

@@ -9,7 +9,7 @@ cd "$(dirname "$0")/../.."
 
 bash ops/scripts/setup.sh run >&2
 # Not --release: this profile also notices sums that overflow.
-WATER_SEEDS="${WATER_SEEDS:-10000}" cargo test --locked --profile weir -p weir-dispatch --lib -- \
-    --nocapture water::tests::simulation
-cargo build --workspace --locked --profile weir --bin sweep >&2
+WATER_SEEDS="${WATER_SEEDS:-10000}" cargo test --workspace --locked --profile weir --lib --quiet -- \
+    --nocapture water::tests::simulation | grep -vE '^(running 0 tests|test result: ok. 0 passed.*|)$'
+build_as_tested --bin sweep >&2
 exec target/weir/sweep "${FIRST:-1}" "${SEEDS:-2000}"

@@ -11,9 +11,12 @@ use std::process::{Child, Command, ExitStatus, Stdio};
 
 use anyhow::{Context, Result};
 
-/// Where a program of this checkout lies: beside the demo's own.
+/// Where a program lies: beside the demo's own, unless another profile's are to be judged.
 pub(crate) fn program(name: &str) -> Result<PathBuf> {
-    let path = std::env::current_exe().context("who am I?")?.with_file_name(name);
+    let path = match std::env::var_os("WEIR_PROGRAMS") {
+        Some(folder) => std::path::absolute(folder)?.join(name),
+        None => std::env::current_exe().context("who am I?")?.with_file_name(name),
+    };
     anyhow::ensure!(
         path.is_file(),
         "没有 {name} 程序，请执行 make demo / there is no {name} binary at {}; run make demo",
