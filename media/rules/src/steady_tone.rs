@@ -1,6 +1,6 @@
 //! Finds the dial tone or howler that an analogue gateway passes on when its caller has hung up.
-//! Only an exchange's exact pitch with nothing else beside it counts, which no voice holds for
-//! seconds. Wants 8,000 samples a second.
+//! Only an exchange's exact pitch with nothing else beside it counts, at a level that does not fall;
+//! no voice holds that for seconds. Wants 8,000 samples a second.
 
 use crate::busy_tone::{FRAME_SAMPLES, POWER_MIN, power_at};
 
@@ -12,6 +12,10 @@ const PAIR_HZ: [u16; 2] = [350, 440];
 const SINGLE_POWER_SHARE_MIN: f32 = 0.95;
 /// One frame is too short to tell the pair's two pitches well apart.
 const PAIR_POWER_SHARE_MIN: f32 = 0.85;
+/// A howler swells, but no tone fades by 3 dB as syllables do.
+const PEAK_SHARE_MIN: f32 = 0.5;
+/// What is left of the peak after a frame, so that a gateway may turn its gain down slowly.
+const PEAK_DECAY: f32 = 0.97;
 const VOICE_AMPLITUDE_MIN: u16 = 500;
 /// Lost packets do not interrupt a tone.
 const DROPOUT_FRAMES_MAX: usize = 3;
@@ -33,6 +37,8 @@ pub struct SteadyToneDetector {
     frames: usize,
     /// The first and the last frame of the latest stretch of tone.
     stretch: Option<(usize, usize)>,
+    /// The pitch of the latest tone, and its greatest recent power.
+    peak: (u16, f32),
     /// Where the tone began after which nobody has spoken.
     onset: Option<usize>,
     /// Since somebody has spoken.
@@ -42,13 +48,15 @@ pub struct SteadyToneDetector {
     has_voice: bool,
 }
 
-fn is_tone(frame: &[i16]) -> bool {
+/// The pitch and the power of the tone that fills a frame.
+fn tone_in(frame: &[i16]) -> Option<(u16, f32)> {
     let squares = frame.iter().map(|sample| f32::from(*sample).powi(2));
     let power = squares.sum::<f32>() / FRAME_SAMPLES as f32;
     let [low, high] = PAIR_HZ.map(|hz| power_at(frame, hz));
     let is_pair = low + high >= PAIR_POWER_SHARE_MIN * power && low.min(high) * 4.0 > low.max(high);
-    let is_single = |hz: u16| power_at(frame, hz) >= SINGLE_POWER_SHARE_MIN * power;
-    power >= POWER_MIN && (is_pair || SINGLE_HZ.into_iter().any(is_single))
+    let is_single = |hz: &u16| power_at(frame, *hz) >= SINGLE_POWER_SHARE_MIN * power;
+    let pitch = if is_pair { Some(PAIR_HZ[0]) } else { SINGLE_HZ.into_iter().find(is_single) };
+    pitch.filter(|_| power >= POWER_MIN).map(|hz| (hz, power))
 }
 
 impl SteadyToneDetector {
@@ -56,7 +64,7 @@ impl SteadyToneDetector {
         for sample in samples {
             self.rest.push(sample);
             if self.rest.len() == FRAME_SAMPLES {
-                if is_tone(&self.rest) {
+                if self.holds_tone() {
                     self.take_tone();
                 } else if self.rest.iter().any(|one| one.unsigned_abs() > VOICE_AMPLITUDE_MIN) {
                     self.take_other_sound();
@@ -65,6 +73,14 @@ impl SteadyToneDetector {
                 self.rest.clear();
             }
         }
+    }
+
+    fn holds_tone(&mut self) -> bool {
+        self.peak.1 *= PEAK_DECAY;
+        let Some((hz, power)) = tone_in(&self.rest) else { return false };
+        let peak = if hz == self.peak.0 { self.peak.1.max(power) } else { power };
+        self.peak = (hz, peak);
+        power >= PEAK_SHARE_MIN * peak
     }
 
     fn take_tone(&mut self) {
@@ -139,7 +155,8 @@ mod tests {
         let howler = sound(9_000, |s| 600.0 * (1.0 + s.floor()) * sine(950.0, s));
         let dial_tones: [&[f64]; 5] = [&[450.0], &[453.0], &[425.0], &[400.0], &[350.0, 440.0]];
         let tones = dial_tones.map(|hz| tone(hz, 9_000));
-        for (nth, mut tone) in tones.into_iter().chain([howler]).enumerate() {
+        let turned_down = sound(9_000, |s| 9_000.0 / (1.0 + s) * sine(450.0, s));
+        for (nth, mut tone) in tones.into_iter().chain([howler, turned_down]).enumerate() {
             // A lost packet.
             tone[11_500..11_660].fill(0);
             assert_eq!(heard(&[&tone]), (true, Some(0)), "tone {nth}");
@@ -163,7 +180,8 @@ mod tests {
         let over_hum = sound(12_000, |s| 3_000.0 * sine(450.0, s) + word(s));
         let short_note = [sound(1_000, vowel), tone(&[450.0], 1_500)].concat();
         let after_tone = [tone(&[450.0], 5_000), sound(300, vowel)].concat();
-        let all = [sound(12_000, vowel), humming, over_hum, short_note, after_tone];
+        let syllables = sound(12_000, |s| (6_000.0 + 3_000.0 * sine(4.0, s)) * sine(400.0, s));
+        let all = [sound(12_000, vowel), humming, over_hum, short_note, after_tone, syllables];
         for (nth, said) in all.iter().enumerate() {
             let mut detector = SteadyToneDetector::default();
             for second in said.chunks(8_000) {
