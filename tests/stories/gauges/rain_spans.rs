@@ -30,7 +30,12 @@ fn rain_has_the_span_of_its_column_or_of_the_distance_between_its_rows() {
         ("雨量", "2:00,1|3:00,2|14:00,55", "2 rain 1/60, 3 rain 2/60, 14 rain 55/60"),
         ("雨量", "2:00,2|3:00,|4:00,|5:00,60", "2 rain 2/60, 5 rain 60/60"),
         ("雨量", "2:00,1|5:00,|8:00,2|11:00,|14:00,3", "2 rain 1/360, 8 rain 2/360, 14 rain 3/360"),
-        ("雨量,历时", "8:00,20,2小时30分", "8 rain 20/150"),
+        // Three showers at even distances; the same with a schedule that writes its zeros.
+        ("雨量", "2:00,2|3:00,|4:00,5|5:00,|6:00,60", "2 rain 2/60, 4 rain 5/60, 6 rain 60/60"),
+        ("雨量", "2:00,0|3:00,|4:00,5|5:00,|6:00,9", "2 rain 0/120, 4 rain 5/120, 6 rain 9/120"),
+        ("雨量,历时", "8:00,20,2小时30分|11:00,5,2h 30min", "8 rain 20/150, 11 rain 5/150"),
+        ("雨量,历时", "8:00,20,半小时|11:00,5,1个半小时", "8 rain 20/30, 11 rain 5/90"),
+        ("雨量,历时", "8:00,20,两小时|11:00,5,2时四十五分", "8 rain 20/120, 11 rain 5/165"),
         ("雨量", "8:00,20", "8 rain 20"),
     ] {
         let text = table(headings, rows);
@@ -51,7 +56,7 @@ fn a_span_of_rain_that_is_assumed_or_unknown_is_remarked_on() {
         ("雨量", "8:00,20|14:00,55", "between the rows it is of 360 min"),
         ("雨量", "8:00,20", "counts for every limit"),
         ("DRP,INTV", "8:00,20,6", "read as 360 min"),
-        ("雨量,历时", "8:00,20,很久", "“历时” is left out"),
+        ("雨量,历时", "8:00,20,很久", "“很久” is no span"),
     ] {
         let said = remarks(&table(headings, rows));
         assert!(said.contains(right), "{rows}: {said}");

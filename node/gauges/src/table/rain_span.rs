@@ -13,7 +13,9 @@ use super::layout::{Column, ColumnRole};
 use super::remark::{SheetRemarks, shown};
 use super::row::ValueCell;
 use super::section::SheetReader;
+use super::title::{digits, is_numeral};
 use super::unit::plain;
+use super::value::is_no_value;
 use super::{FileReader, TableValue};
 use crate::sl323::RainSpans;
 
@@ -26,6 +28,10 @@ const UNITS: [(&str, f64); 2] =
 const GAP_MAX_MS: u64 = 86_400_000;
 /// A number without a unit that would be more than three days is not of hours.
 const INTERVAL_MINUTES_MAX: u16 = 4_320;
+/// So many showers do not fall at even distances by chance.
+const REGULAR_VALUES_MIN: usize = 5;
+/// Rain is commonly reported at 02, 08, 14 and 20 o'clock, which are multiples of this in UTC.
+const REPORT_INTERVAL_MS: u64 = 6 * 3_600_000;
 
 /// What a row says of the span of its rain.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -40,29 +46,45 @@ fn minutes_per(unit: &str) -> Option<f64> {
     UNITS.iter().find(|(words, _)| words.split(' ').any(|word| word == unit)).map(|one| one.1)
 }
 
+/// A count in digits or in Chinese, which may end in a half.
+fn count(text: &str) -> Option<f64> {
+    let (whole, half) = text.strip_suffix('半').map_or((text, 0.0), |whole| (whole, 0.5));
+    let whole = match whole {
+        "" if half > 0.0 => return Some(half),
+        _ if whole.chars().all(is_numeral) => digits(whole),
+        _ => whole.to_owned(),
+    };
+    Some(whole.parse::<Amount>().ok()?.to_f64() + half)
+}
+
+/// Reads `2h30min`, `2小时30分` and `一个半小时`.
+fn minutes_with_units(cell: &str) -> Option<f64> {
+    let is_of_count = |c: char| !c.is_alphabetic() || c == '半' || is_numeral(c);
+    let cell = cell.replace(['个', ' '], "").replace('两', "二");
+    let (mut rest, mut minutes) = (cell.trim(), 0.0);
+    while !rest.is_empty() {
+        let (number, behind) = rest.split_at(rest.find(|c| !is_of_count(c))?);
+        let (unit, next) = behind.split_at(behind.find(is_of_count).unwrap_or(behind.len()));
+        minutes += count(number)? * minutes_per(&plain(unit))?;
+        rest = next;
+    }
+    Some(minutes)
+}
+
 impl WrittenSpan {
     fn read(cell: &str, heading_unit: Option<f64>) -> Option<Self> {
         let cell = narrow(cell);
         let minutes = if let Some((hours, minutes)) = cell.trim().split_once(':') {
             let minutes = minutes.strip_suffix(":00").unwrap_or(minutes);
             f64::from(hours.parse::<u16>().ok()?) * 60.0 + f64::from(minutes.parse::<u8>().ok()?)
-        } else if let Some((hours, minutes)) =
-            cell.split_once("小时").filter(|(_, minutes)| minutes.contains('分'))
-        {
-            let minutes = minutes.trim().trim_end_matches(['分', '钟']);
-            let [hours, minutes] = [hours, minutes].map(|one| one.trim().parse::<u16>().ok());
-            f64::from(hours?) * 60.0 + f64::from(minutes?)
-        } else {
-            let (digits, unit) =
-                cell.split_at(cell.find(char::is_alphabetic).unwrap_or(cell.len()));
-            let number = digits.trim().parse::<Amount>().ok()?;
-            let each =
-                if unit.is_empty() { heading_unit } else { Some(minutes_per(&plain(unit))?) };
-            let Some(each) = each else {
+        } else if let Ok(number) = cell.trim().parse::<Amount>() {
+            let Some(each) = heading_unit else {
                 let span = Self::Interval(number);
                 return (1..=INTERVAL_MINUTES_MAX).contains(&span.minutes()).then_some(span);
             };
             (number.to_f64() * each).round()
+        } else {
+            minutes_with_units(&cell)?.round()
         };
         (1.0..=f64::from(u16::MAX)).contains(&minutes).then_some(Self::Minutes(minutes as u16))
     }
@@ -117,14 +139,20 @@ fn steps_between(one: &TableValue, next: &TableValue, row_times: &RowTimes) -> u
     1 + blank + times.len() as u64
 }
 
+/// Whether rain is reported on a schedule of its own, so that rows between its values say nothing
+/// about it. A table that writes 0 does not leave its dry hours blank.
+fn is_scheduled(times: &[WallMs], has_zero: bool) -> bool {
+    let is_even = times.windows(3).all(|at| at[1].since(at[0]) == at[2].since(at[1]));
+    let is_usual = times.iter().all(|at| at.0.is_multiple_of(REPORT_INTERVAL_MS));
+    times.len() > 2 && is_even && (has_zero || is_usual || times.len() >= REGULAR_VALUES_MIN)
+}
+
 /// The span of each of the rows at `times`, which ascend; 0 where their distances say nothing.
-/// Many tables leave dry hours out, so a row gets no more than the most frequent distance. Rows
-/// without rain are dry hours too, unless rain is reported at even distances beside them.
+/// Many tables leave dry hours out, so a row gets no more than the most frequent distance.
+/// `steps`: into how many spans the time after the nth row is divided.
 fn spans_between(times: &[WallMs], steps: impl Fn(usize) -> u64) -> Vec<u16> {
-    let mut gaps: Vec<u64> = times.windows(2).map(|pair| pair[1].since(pair[0])).collect();
-    if gaps.len() < 2 || gaps.windows(2).any(|pair| pair[0] != pair[1]) {
-        gaps.iter_mut().enumerate().for_each(|(nth, gap)| *gap /= steps(nth));
-    }
+    let gaps = times.windows(2).enumerate().map(|(nth, pair)| pair[1].since(pair[0]) / steps(nth));
+    let gaps: Vec<u64> = gaps.collect();
     let mut counts = BTreeMap::<u64, usize>::new();
     for gap in gaps.iter().filter(|gap| **gap <= GAP_MAX_MS) {
         *counts.entry((gap + 30_000) / 60_000).or_default() += 1;
@@ -171,11 +199,19 @@ impl<'a> SheetReader<'_, 'a> {
             false => right.first().or(left.last()),
         };
         let Some(&(column, unit)) = own else { return WrittenSpan::Missing };
-        let text = self.grid.text(CellAt { column: column.index, ..at });
-        let Some(span) = WrittenSpan::read(text, unit) else { return WrittenSpan::Missing };
-        self.used.insert(column.index);
-        self.file.found.ignored.remove(&shown(&column.heading));
-        span
+        let at = CellAt { column: column.index, ..at };
+        let text = self.grid.text(at);
+        let span = WrittenSpan::read(text, unit);
+        if span.is_some() {
+            self.used.insert(column.index);
+            self.file.found.ignored.remove(&shown(&column.heading));
+        } else if !is_no_value(text) {
+            self.used.insert(column.index);
+            let text = shown(text);
+            let zh = format!("“{text}”不是时段长；请写成“1.5小时”或“90分钟”");
+            self.remarks.left_out(at, zh, format!("“{text}” is no span; write 1.5 h or 90 min"));
+        }
+        span.unwrap_or(WrittenSpan::Missing)
     }
 }
 
@@ -188,14 +224,18 @@ impl FileReader<'_> {
         for ((station, written), mut rows) in std::mem::take(&mut self.open_spans) {
             rows.sort();
             let times: Vec<WallMs> = rows.iter().map(|(at, _)| *at).collect();
+            let value = |nth: usize| self.found.values.get(rows.get(nth).map(|(_, at)| *at)?);
+            let has_zero =
+                (0..rows.len()).filter_map(value).any(|one| one.reading.value.thousandths() == 0);
             let spans = match written {
                 WrittenSpan::Minutes(_) => continue,
                 WrittenSpan::Interval(interval) => {
                     RainSpans::default().minutes("", interval, &times)
                 }
+                WrittenSpan::Missing if is_scheduled(&times, has_zero) => {
+                    spans_between(&times, |_| 1)
+                }
                 WrittenSpan::Missing => spans_between(&times, |nth| {
-                    let value =
-                        |nth: usize| self.found.values.get(rows.get(nth).map(|(_, at)| *at)?);
                     let pair = value(nth).zip(value(nth + 1));
                     pair.map_or(1, |(one, next)| steps_between(one, next, &row_times))
                 }),

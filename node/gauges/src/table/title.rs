@@ -82,10 +82,26 @@ fn unknown_station(text: &str) -> Option<String> {
     (!name.contains("单位")).then(|| name.to_owned())
 }
 
+pub(super) fn is_numeral(c: char) -> bool {
+    c == '十' || NUMERALS.contains(c)
+}
+
+/// Chinese numerals such as `二十四` or `二〇二六` as digits.
+pub(super) fn digits(number: &str) -> String {
+    let number = match number.split_once('十') {
+        Some((tens, ones)) => {
+            let tens = if tens.is_empty() { "一" } else { tens };
+            format!("{tens}{}", if ones.is_empty() { "〇" } else { ones })
+        }
+        None => number.to_owned(),
+    };
+    let digit = |c| Some(NUMERALS.chars().position(|one| one == c)?.to_string());
+    number.chars().filter_map(digit).collect()
+}
+
 /// `二〇二六年七月二十日` in digits. Without a month, `三日` is a span rather than a date.
 fn with_digits(text: &str) -> String {
     let text = text.replace(['零', '○'], "〇");
-    let is_numeral = |c: char| c == '十' || NUMERALS.contains(c);
     if !text.match_indices('月').any(|(at, _)| text[..at].ends_with(is_numeral)) {
         return text;
     }
@@ -95,15 +111,7 @@ fn with_digits(text: &str) -> String {
         if !["年", "月", "日", "号", "时"].contains(&unit) {
             return piece.to_owned();
         }
-        let number = match number.split_once('十') {
-            Some((tens, ones)) => {
-                let tens = if tens.is_empty() { "一" } else { tens };
-                format!("{tens}{}", if ones.is_empty() { "〇" } else { ones })
-            }
-            None => number.to_owned(),
-        };
-        let digit = |c| Some(NUMERALS.chars().position(|one| one == c)?.to_string());
-        number.chars().filter_map(digit).collect::<String>() + unit
+        digits(number) + unit
     };
     text.split_inclusive(|c| !is_numeral(c)).map(convert).collect()
 }
