@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::Level;
+use weir_model::format::{SEALED_LEVEL, THIRD_LEVEL};
 use weir_model::id::{
     ActivationId, CameraId, NodeId, PersonId, PlanId, RecordId, SiteId, StationId, WallMs,
 };
@@ -79,6 +80,9 @@ pub enum AlarmEvent {
     Shelved {
         until: WallMs,
     },
+    /// It only repeats an alarm that a new disk has got back since, and needs no acknowledgement.
+    /// Format level 3.
+    Merged,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -119,6 +123,7 @@ pub struct Alarm {
     /// The last one, which may have run out.
     pub shelving: Option<Shelving>,
     cleared: Vec<(SiteId, WallMs)>,
+    merged_by: BTreeSet<SiteId>,
 }
 
 impl Alarm {
@@ -174,6 +179,10 @@ impl RecordState for Alarm {
                 self.acknowledged = known.into_iter().chain(who.map(|who| (at, who))).min();
             }
             AlarmEvent::Cleared => self.cleared.push((site, at)),
+            AlarmEvent::Merged => {
+                self.merged_by.insert(site.clone());
+                self.cleared.push((site, at));
+            }
             AlarmEvent::Escalated { stage, run } => {
                 // What a node wrote before its clock was set back came first all the same.
                 let later = self.escalations.iter().rev().take_while(|one| one.at > at);
@@ -192,8 +201,13 @@ impl RecordState for Alarm {
         }
     }
 
+    fn level(event: &AlarmEvent) -> u8 {
+        if *event == AlarmEvent::Merged { THIRD_LEVEL } else { SEALED_LEVEL }
+    }
+
     fn is_open(&self) -> bool {
-        self.raised.is_some() && (self.acknowledged.is_none() || self.cleared().is_none())
+        self.raised.as_ref().is_some_and(|one| !self.merged_by.contains(&one.site))
+            && (self.acknowledged.is_none() || self.cleared().is_none())
     }
 }
 
@@ -229,6 +243,13 @@ mod tests {
         assert!(sum([raised(), seen.clone()]).is_open());
         assert!(sum([raised(), over.clone()]).is_open());
         assert!(!sum([over, seen, raised()]).is_open());
+    }
+
+    #[test]
+    fn one_that_its_site_has_merged_is_over_without_anybody() {
+        let merged = |site| entry(site, 20, None, AlarmEvent::Merged);
+        assert!(!sum([merged("R3"), raised()]).is_open());
+        assert!(sum([raised(), merged("HQ")]).active().is_some());
     }
 
     #[test]

@@ -4,7 +4,6 @@
 use std::time::Duration;
 
 use tokio::time::sleep;
-use weir_dispatch::alarm::RaisedAlarm;
 
 use crate::records::Records;
 use crate::telephony::sites::Sites;
@@ -23,15 +22,16 @@ pub(crate) async fn clear_removed(records: Records, sites: Sites) {
             continue;
         }
         let recovery = records.recovery();
-        let is_removed = |raised: &RaisedAlarm| {
-            let input = raised.cause.key.split_once('/').filter(|(kind, _)| *kind == INPUT);
-            input.is_some_and(|(_, id)| {
-                directory.alarm_input(id).is_none_or(|one| one.site.as_ref() != Some(own))
-                    || recovery.is_outdated(raised, &alarms)
-            })
-        };
         for (id, alarm) in alarms.iter() {
-            if alarm.active().is_some_and(|raised| raised.site == *own && is_removed(raised)) {
+            let Some(raised) = alarm.raised.as_ref().filter(|one| one.site == *own) else {
+                continue;
+            };
+            let Some((INPUT, input)) = raised.cause.key.split_once('/') else { continue };
+            let is_removed =
+                directory.alarm_input(input).is_none_or(|one| one.site.as_ref() != Some(own));
+            if recovery.is_repeat(raised, &alarms) {
+                records.merge(*id).await;
+            } else if alarm.active().is_some() && (is_removed || recovery.is_outdated(raised)) {
                 records.clear(*id).await;
             }
         }

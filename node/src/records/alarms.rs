@@ -111,6 +111,13 @@ impl Records {
         }
     }
 
+    pub(crate) async fn merge(&self, id: RecordId) {
+        let merged = |_: &Alarm| Some(AlarmEvent::Merged);
+        if self.change_alarm(id, Default::default(), merged).await.is_err() {
+            self.clear(id).await;
+        }
+    }
+
     /// Who comes second changes nothing.
     pub(crate) async fn acknowledge(
         &self,

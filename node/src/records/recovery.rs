@@ -1,7 +1,7 @@
 //! What the site's recovery from a lost disk means for those who act on records: which ones they
 //! must leave alone, and for how long.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use weir_consensus::site::RecordError;
 use weir_dispatch::alarm::{Alarm, RaisedAlarm};
@@ -31,8 +31,8 @@ pub(crate) struct RecoveryStatus {
     /// While earlier journals are fetched: when this node's own journal began.
     pub(crate) restoring: Option<WallMs>,
     pub(crate) record: SiteRecovery,
-    /// The keys of the inputs that were reported as off while their earlier alarms were not back.
-    pub(crate) inputs_off: BTreeSet<String>,
+    /// When each input, by its key, was first reported as off while earlier alarms were not back.
+    pub(crate) inputs_off: BTreeMap<String, WallMs>,
 }
 
 impl RecoveryStatus {
@@ -55,14 +55,13 @@ impl RecoveryStatus {
         let mut active = open.iter().filter_map(|(_, alarm)| alarm.active());
         !new.cause.key.is_empty()
             && !self.is_earlier(new.at)
-            && !self.inputs_off.contains(&new.cause.key)
+            && self.inputs_off.get(&new.cause.key).is_none_or(|off| new.at < *off)
             && active.any(|old| self.is_earlier(old.at) && is_same(old))
     }
 
-    /// Whether an input's alarm is to end because of what was reported while the disk was filled.
-    pub(crate) fn is_outdated(&self, input: &RaisedAlarm, open: &[(RecordId, Alarm)]) -> bool {
-        self.is_repeat(input, open)
-            || (self.is_earlier(input.at) && self.inputs_off.contains(&input.cause.key))
+    /// Whether the input of an earlier alarm was reported as off while the disk was filled.
+    pub(crate) fn is_outdated(&self, input: &RaisedAlarm) -> bool {
+        self.is_earlier(input.at) && self.inputs_off.contains_key(&input.cause.key)
     }
 
     /// The node whose name the numbers of gate orders carry, so that none is given twice.
@@ -114,8 +113,11 @@ impl Records {
     }
 
     pub(crate) fn note_input_off(&self, key: &str) {
-        self.recovery
-            .send_if_modified(|all| all.restoring.is_some() && all.inputs_off.insert(key.into()));
+        self.recovery.send_if_modified(|all| {
+            let is_first = all.restoring.is_some() && !all.inputs_off.contains_key(key);
+            all.inputs_off.extend(is_first.then(|| (key.into(), clock_and_random::wall())));
+            is_first
+        });
     }
 
     /// Shows what was held back.
@@ -233,13 +235,21 @@ mod tests {
     fn what_an_input_reports_while_the_disk_is_filled_settles_its_earlier_alarm() {
         let mut status = RecoveryStatus { restoring: Some(BEGAN), ..RecoveryStatus::default() };
         let open = alarms(&[(3, 500, "input/a"), (4, 1_500, "input/a"), (4, 1_500, "input/b")]);
-        let ended = |status: &RecoveryStatus| -> Vec<bool> {
-            open.iter().map(|(_, one)| status.is_outdated(one.active().unwrap(), &open)).collect()
+        let fates = |status: &RecoveryStatus| -> Vec<&str> {
+            let fate =
+                |one: &RaisedAlarm| match (status.is_repeat(one, &open), status.is_outdated(one)) {
+                    (true, _) => "merged",
+                    (_, true) => "cleared",
+                    _ => "stays",
+                };
+            open.iter().map(|(_, one)| fate(one.active().unwrap())).collect()
         };
-        assert_eq!(ended(&status), [false, true, false], "it only said on once more");
-        status.inputs_off.insert("input/a".into());
-        assert_eq!(ended(&status), [true, false, false], "it was off in between");
-        assert_eq!(ended(&RecoveryStatus::default()), [false; 3]);
+        assert_eq!(fates(&status), ["stays", "merged", "stays"], "it only said on once more");
+        status.inputs_off.insert("input/a".into(), WallMs(1_200));
+        assert_eq!(fates(&status), ["cleared", "stays", "stays"], "it was off in between");
+        status.inputs_off.insert("input/a".into(), WallMs(1_800));
+        assert_eq!(fates(&status), ["cleared", "merged", "stays"], "on once more, then off");
+        assert_eq!(fates(&RecoveryStatus::default()), ["stays"; 3]);
     }
 
     /// Returns whether those that are shown may start a plan.

@@ -157,6 +157,10 @@ fn alarm(
                 None => message(format!("未能因告警{zh}"), format!("an alarm fails to start {en}")),
             }
         }
+        AlarmEvent::Merged => message(
+            "告警与换盘前的告警重复，已合并",
+            "an alarm is merged into the same one from before the disk was replaced",
+        ),
         AlarmEvent::Cleared => message("告警恢复", "an alarm is cleared"),
     }
 }
