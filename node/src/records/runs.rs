@@ -54,6 +54,9 @@ impl StoredRunsQuery {
                 let steps = status.iter_mut().flat_map(|status| &mut status.steps);
                 for step in steps.filter(|step| !step.state.is_over()) {
                     step.state = StepState::Unknown;
+                    for target in step.targets.iter_mut().filter(|one| !one.state.is_over()) {
+                        target.state = StepState::Unknown;
+                    }
                 }
             }
             runs.extend(status.map(|status| (run.site, status)));
