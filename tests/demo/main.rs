@@ -130,6 +130,12 @@ fn wishes() -> Result<Wishes> {
 }
 
 async fn run() -> Ending {
+    if std::env::args_os().len() > 1 {
+        return Ending::NotStarted(anyhow::anyhow!(
+            "演示不带参数；可用环境变量 SCENE=1、LISTEN=地址 / the demo takes no arguments; SCENE=1 plays a \
+             scene, LISTEN=ADDRESS opens it to a network"
+        ));
+    }
     tie_fakes();
     say("正在启动五个节点 / starting five nodes …");
     let (mut stage, reference) = match unless_interrupted(set_up()).await {

@@ -51,7 +51,7 @@ pub(crate) fn recipes(stage: &Stage) -> Result<String> {
          9  每日备份已开启；给 r3 换一块空盘，看水位和记录回来 / daily backups are on; give r3 an empty disk, \
          and see its readings and records come back:\n\
          \x20  {weir} backup status -s {r3}\n\
-         \x20  touch {switch}\n\
+         \x20  touch {switch}; sleep 10\n\
          \x20  {weir} recovery show -s {r3}\n\
          \x20  {weir} reading list {DAM_STATION} -s {r3}\n\
          10 {voice}"
