@@ -49,19 +49,47 @@ impl StoredRunsQuery {
             let Some(run) = table.run(id).await? else { continue };
             let then = node.sounds.versions.plan(&run.plan, run.version);
             let mut status = run.status(&then.unwrap_or_else(|| node.directory()));
-            // Nobody will ever say what became of the steps of a removed node.
             if run.facts.first().is_some_and(|fact| node.sites.site_of(fact.id.node).is_none()) {
-                let steps = status.iter_mut().flat_map(|status| &mut status.steps);
-                for step in steps.filter(|step| !step.state.is_over()) {
-                    step.state = StepState::Unknown;
-                    for target in step.targets.iter_mut().filter(|one| !one.state.is_over()) {
-                        target.state = StepState::Unknown;
-                    }
-                }
+                status.iter_mut().for_each(mark_unknown);
             }
             runs.extend(status.map(|status| (run.site, status)));
         }
         runs.sort_by_key(|(_, run)| (run.started, run.id));
         Ok(runs)
+    }
+}
+
+/// Nobody will ever say what became of the steps of a removed node.
+fn mark_unknown(run: &mut ActivationStatus) {
+    for step in run.steps.iter_mut().filter(|step| !step.state.is_over()) {
+        step.state = StepState::Unknown;
+        for target in step.targets.iter_mut().filter(|target| !target.state.is_over()) {
+            target.state = StepState::Unknown;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn zones_that_a_lost_node_was_paging_are_unknown_and_finished_ones_stay() {
+        let zone = |id, state| json!({ "target": { "Zone": id }, "state": state, "attempts": [] });
+        let mut run: ActivationStatus = serde_json::from_value(json!({
+            "id": "a7".repeat(16), "plan": "P-38", "version": "00".repeat(32), "level": "red",
+            "mode": "real", "launches": [], "started": 1, "ended": null,
+            "steps": [{
+                "id": "s1", "kind": "pa.play", "state": "running", "elsewhere": [],
+                "targets": [zone("5401", "done"), zone("5402", "running")],
+            }],
+        }))
+        .unwrap();
+        mark_unknown(&mut run);
+        let zones: Vec<_> = run.steps[0].targets.iter().map(|zone| zone.state).collect();
+        assert_eq!(run.steps[0].state, StepState::Unknown);
+        assert_eq!(zones, [StepState::Done, StepState::Unknown]);
     }
 }
