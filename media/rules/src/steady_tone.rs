@@ -1,6 +1,6 @@
 //! Finds the dial tone or howler that an analogue gateway passes on when its caller has hung up.
-//! Only an exchange's exact pitch with nothing else beside it counts, at a level that does not fall;
-//! no voice holds that for seconds. Wants 8,000 samples a second.
+//! Only an exchange's exact pitch with nothing else beside it counts, at a level that does not
+//! fall; no voice holds that for seconds. Wants 8,000 samples a second.
 
 use crate::busy_tone::{FRAME_SAMPLES, POWER_MIN, power_at};
 
