@@ -46,6 +46,9 @@ fn rain_has_the_span_of_its_column_or_of_the_distance_between_its_rows() {
     let newest_first = "站名,时间,雨量|上湾,2026-07-20 14:00,3|白石水库,2026-07-20 13:00,9|\
                         上湾,2026-07-20 08:00,2";
     assert_eq!(says(&csv(newest_first), None), "c 14 rain 3/360, b 13 rain 9, c 8 rain 2/360");
+    let dry_hours = "站名,时间,雨量|上湾,2026-07-20 02:00,2|白石水库,2026-07-20 02:00,|\
+                     上湾,2026-07-20 03:00,|白石水库,2026-07-20 03:00,||上湾,2026-07-20 04:00,60";
+    assert_eq!(says(&csv(dry_hours), None), "c 2 rain 2/60, c 4 rain 60/60");
     let beside = "时间,上湾雨量,历时(h),白石水库雨量,历时(h)|2026-07-20 08:00,2,1,9,6";
     assert_eq!(says(&csv(beside), None), "c 8 rain 2/60, b 8 rain 9/360");
 }

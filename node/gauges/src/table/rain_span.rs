@@ -123,14 +123,26 @@ fn span_columns<'c, 'a>(columns: &'c [Column<'a>]) -> Vec<(&'c Column<'a>, Optio
 /// The time of each row that has a value, by sheet and row.
 type RowTimes = BTreeMap<(usize, usize), WallMs>;
 
-/// Into how many rows the table divides the time between two values of rain.
-fn steps_between(one: &TableValue, next: &TableValue, row_times: &RowTimes) -> u64 {
+/// The stations that each row of data names, by sheet and row.
+pub(super) type RowStations<'a> = BTreeMap<(usize, usize), Vec<&'a StationId>>;
+
+/// Into how many rows the table divides the time between two values of rain. The rows of other
+/// stations do not count.
+fn steps_between(
+    [one, next]: [&TableValue; 2],
+    row_times: &RowTimes,
+    row_stations: &RowStations<'_>,
+) -> u64 {
     let (from, to) = (one.cell, next.cell);
     if one.sheet != next.sheet || from.column != to.column {
         return 1;
     }
     let (mut blank, mut times) = (0, BTreeSet::<&WallMs>::new());
-    for row in from.row.min(to.row) + 1..from.row.max(to.row) {
+    let is_own = |row: &usize| {
+        let named = row_stations.get(&(one.sheet, *row));
+        named.is_some_and(|named| named.is_empty() || named.contains(&&one.station))
+    };
+    for row in (from.row.min(to.row) + 1..from.row.max(to.row)).filter(is_own) {
         match row_times.get(&(one.sheet, row)) {
             Some(at) => times.extend((one.reading.at < *at && *at < next.reading.at).then_some(at)),
             None => blank += 1,
@@ -237,7 +249,9 @@ impl FileReader<'_> {
                 }
                 WrittenSpan::Missing => spans_between(&times, |nth| {
                     let pair = value(nth).zip(value(nth + 1));
-                    pair.map_or(1, |(one, next)| steps_between(one, next, &row_times))
+                    pair.map_or(1, |(one, next)| {
+                        steps_between([one, next], &row_times, &self.row_stations)
+                    })
                 }),
             };
             for ((at, nth), minutes) in rows.into_iter().zip(spans) {

@@ -102,6 +102,11 @@ impl<'r, 'a> SheetReader<'r, 'a> {
                 self.above.insert(at.column, at);
             }
         }
+        let columns = block.keys.iter().filter(|(_, key)| is_station(*key));
+        let named = columns.filter_map(|(column, _)| self.above.get(column));
+        let named: Vec<_> =
+            named.filter_map(|at| self.file.names.get(self.grid.text(*at))).collect();
+        self.file.row_stations.entry((self.index, row)).or_default().extend(named);
     }
 
     /// What a key column says in this row.
