@@ -6,7 +6,7 @@ use std::fs::File;
 use std::path::Path;
 use std::time::Duration;
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use hyper::Method;
 use serde_json::Value;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -14,6 +14,7 @@ use tokio::net::UnixStream;
 use tokio::time::timeout;
 use weir_tests::browser::Browser;
 use weir_tests::scrape::Metrics;
+use weir_tests::wait::eventually;
 
 use super::opened::{NODES, Opened};
 use crate::compatibility::{LEVEL_1, LEVEL_2, Release, nothing_lost, openapi, shape};
@@ -102,7 +103,13 @@ async fn socket_api(api: &Path) -> Result<Vec<String>> {
 
 /// Names and types of what is scraped.
 async fn metrics(release: Release, port: u16) -> Result<Vec<String>> {
-    let told = Metrics::of((LOOPBACK, port).into()).await?;
+    // As in the releases, a node that has just started does not know how old its state is.
+    let told = eventually("the node knows the age of its state", PATIENCE, async || {
+        let told = Metrics::of((LOOPBACK, port).into()).await?;
+        ensure!(told.has("# TYPE weir_state_age_seconds gauge"), "it has no such metric");
+        Ok(told)
+    })
+    .await?;
     let old = release.text("metrics.txt")?;
     let gone = old.lines().filter(|line| !told.has(&format!("# TYPE {line}")));
     Ok(gone.map(|line| format!("metric {line} is gone or of another type")).collect())
