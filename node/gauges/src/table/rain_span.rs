@@ -126,10 +126,11 @@ type RowTimes = BTreeMap<(usize, usize), WallMs>;
 /// The stations that each row of data names, by sheet and row.
 pub(super) type RowStations<'a> = BTreeMap<(usize, usize), Vec<&'a StationId>>;
 
-/// Into how many rows the table divides the time between two values of rain. The rows of other
-/// stations do not count.
+/// Into how many rows the table divides the time between two values of rain. Empty lines and the
+/// rows of other stations do not count.
 fn steps_between(
     [one, next]: [&TableValue; 2],
+    sheets: &[Sheet],
     row_times: &RowTimes,
     row_stations: &RowStations<'_>,
 ) -> u64 {
@@ -140,7 +141,9 @@ fn steps_between(
     let (mut blank, mut times) = (0, BTreeSet::<&WallMs>::new());
     let is_own = |row: &usize| {
         let named = row_stations.get(&(one.sheet, *row));
-        named.is_some_and(|named| named.is_empty() || named.contains(&&one.station))
+        let cells = sheets.get(one.sheet).and_then(|sheet| sheet.rows.get(*row));
+        cells.is_some_and(|cells| cells.iter().any(|cell| !cell.trim().is_empty()))
+            && named.is_none_or(|named| named.is_empty() || named.contains(&&one.station))
     };
     for row in (from.row.min(to.row) + 1..from.row.max(to.row)).filter(is_own) {
         match row_times.get(&(one.sheet, row)) {
@@ -250,7 +253,7 @@ impl FileReader<'_> {
                 WrittenSpan::Missing => spans_between(&times, |nth| {
                     let pair = value(nth).zip(value(nth + 1));
                     pair.map_or(1, |(one, next)| {
-                        steps_between([one, next], &row_times, &self.row_stations)
+                        steps_between([one, next], sheets, &row_times, &self.row_stations)
                     })
                 }),
             };
