@@ -113,9 +113,9 @@ impl DecodeError {
 /// The bytes of `record`.
 ///
 /// # Errors
-/// When it is longer than its kind allows.
+/// When it is longer than its kind allows, or too new for this program to read again.
 pub fn encode<T: Stored>(record: &T) -> Result<Vec<u8>, DecodeError> {
-    let head = vec![T::KIND, record.version()];
+    let head = vec![T::KIND, known_version(record)?];
     let bytes = record.write(head).map_err(|_| DecodeError::Body { what: T::NAME })?;
     if bytes.len() > T::MAX_BYTES {
         return Err(DecodeError::TooLong { what: T::NAME, len: bytes.len(), max: T::MAX_BYTES });
@@ -143,7 +143,19 @@ pub fn decode<T: Stored>(bytes: &[u8]) -> Result<T, DecodeError> {
         let read = if *version < T::VERSION { T::from_older } else { T::from_newer };
         return read(*version, body).ok_or(unread);
     }
-    T::read(body)
+    let record = T::read(body)?;
+    known_version(&record)?;
+    Ok(record)
+}
+
+/// A record can name a later level in a shape that is known. In the log it would stop every node.
+fn known_version<T: Stored>(record: &T) -> Result<u8, DecodeError> {
+    match record.version() {
+        found if found > T::VERSION => {
+            Err(DecodeError::Version { what: T::NAME, known: T::VERSION, found })
+        }
+        version => Ok(version),
+    }
 }
 
 #[cfg(test)]

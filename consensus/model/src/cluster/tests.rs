@@ -400,6 +400,25 @@ fn a_state_of_a_newer_program_is_read_as_far_as_it_is_known() {
 }
 
 #[test]
+fn a_level_that_this_program_does_not_know_is_neither_read_nor_written() {
+    use crate::codec::{decode, encode};
+    use crate::format::NEWEST_LEVEL;
+
+    let raise = |level| Proposal {
+        key: key(1),
+        since: 0,
+        at: WallMs(0),
+        author: Author { node: NodeId(1), person: None },
+        decision: Decision::RaiseLevel { level },
+    };
+    assert!(encode(&raise(NEWEST_LEVEL + 1)).unwrap_err().is_newer());
+    let mut bytes = encode(&raise(NEWEST_LEVEL)).unwrap();
+    assert_eq!(bytes.pop(), Some(NEWEST_LEVEL));
+    bytes.push(NEWEST_LEVEL + 1);
+    assert!(decode::<Proposal>(&bytes).unwrap_err().is_newer());
+}
+
+#[test]
 fn only_a_new_cluster_records_by_default() {
     let raised = |mut log: Log, levels: &[u8]| {
         for level in levels {
