@@ -36,6 +36,7 @@ fn rain_has_the_span_of_its_column_or_of_the_distance_between_its_rows() {
         ("雨量,历时", "8:00,20,2小时30分|11:00,5,2h 30min", "8 rain 20/150, 11 rain 5/150"),
         ("雨量,历时", "8:00,20,半小时|11:00,5,1个半小时", "8 rain 20/30, 11 rain 5/90"),
         ("雨量,历时", "8:00,20,两小时|11:00,5,2时四十五分", "8 rain 20/120, 11 rain 5/165"),
+        ("雨量,历时", "8:00,20,2小时半", "8 rain 20/150"),
         ("雨量", "8:00,20", "8 rain 20"),
     ] {
         let text = table(headings, rows);

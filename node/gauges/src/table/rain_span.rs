@@ -60,7 +60,7 @@ fn count(text: &str) -> Option<f64> {
 /// Reads `2h30min`, `2小时30分` and `一个半小时`.
 fn minutes_with_units(cell: &str) -> Option<f64> {
     let is_of_count = |c: char| !c.is_alphabetic() || c == '半' || is_numeral(c);
-    let cell = cell.replace(['个', ' '], "").replace('两', "二");
+    let cell = cell.replace(['个', ' '], "").replace('两', "二").replace("时半", "时30分");
     let (mut rest, mut minutes) = (cell.trim(), 0.0);
     while !rest.is_empty() {
         let (number, behind) = rest.split_at(rest.find(|c| !is_of_count(c))?);
