@@ -17,6 +17,7 @@ use weir_model::intent::{
 };
 use weir_model::journal::EffectResult;
 
+use super::inputs::INPUT;
 use crate::broadcast::OrderSender;
 use crate::clock_and_random;
 use crate::records::Records;
@@ -98,8 +99,9 @@ impl AlarmResponder {
 
     /// While a new disk is filled, what was done about an earlier alarm may be yet to come.
     fn alarms_to_act_on(&self) -> Vec<OpenAlarm> {
+        let recovery = self.records.recovery();
         let (began, mut alarms) =
-            (self.records.recovery().restoring, self.records.alarms().to_vec());
+            (recovery.restoring, recovery.lasting(&self.records.alarms(), INPUT));
         alarms.retain(|(_, alarm)| {
             began.is_none_or(|began| alarm.raised.as_ref().is_some_and(|one| one.at >= began))
         });

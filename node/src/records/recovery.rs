@@ -64,6 +64,16 @@ impl RecoveryStatus {
         self.is_earlier(input.at) && self.inputs_off.contains_key(&input.cause.key)
     }
 
+    /// The alarms that will remain when those of `kind` that repeat an earlier one, or are
+    /// outdated, have been ended.
+    pub(crate) fn lasting(&self, open: &[(RecordId, Alarm)], kind: &str) -> Vec<(RecordId, Alarm)> {
+        let ends = |one: &RaisedAlarm| {
+            one.cause.key.split_once('/').is_some_and(|(own, _)| own == kind)
+                && (self.is_repeat(one, open) || self.is_outdated(one))
+        };
+        open.iter().filter(|(_, alarm)| !alarm.raised.as_ref().is_some_and(ends)).cloned().collect()
+    }
+
     /// The node whose name the numbers of gate orders carry, so that none is given twice.
     pub(crate) fn number_suffix(&self, me: NodeId) -> Option<NodeId> {
         self.restoring.map(|_| me).or(self.record.number_suffix())
@@ -250,6 +260,23 @@ mod tests {
         status.inputs_off.insert("input/a".into(), WallMs(1_800));
         assert_eq!(fates(&status), ["cleared", "merged", "stays"], "on once more, then off");
         assert_eq!(fates(&RecoveryStatus::default()), ["stays"; 3]);
+    }
+
+    #[test]
+    fn a_duty_call_names_no_input_twice_while_its_alarms_are_settled() {
+        let mut status = RecoveryStatus { restoring: Some(BEGAN), ..RecoveryStatus::default() };
+        status.inputs_off.insert("input/sump".into(), WallMs(1_300));
+        let open = alarms(&[
+            (3, 400, "input/sump"),
+            (3, 500, "input/door"),
+            (4, 1_200, "input/sump"),
+            (4, 1_400, "input/sump"),
+            (4, 1_500, "input/door"),
+        ]);
+        let lasting = status.lasting(&open, "input");
+        let times: Vec<u64> = lasting.iter().map(|(_, one)| one.active().unwrap().at.0).collect();
+        assert_eq!(times, [500, 1_400]);
+        assert_eq!(status.lasting(&open, "limit").len(), open.len());
     }
 
     /// Returns whether those that are shown may start a plan.
