@@ -32,6 +32,7 @@ use weir_model::journal::{About, RecordEvent};
 use weir_model::record::{RecordHeader, RecordState};
 use weir_ops::OrderAndResponseMetrics;
 
+use crate::clock_and_random;
 use crate::telephony::hotline::record::QueueRecord;
 use crate::telephony::sites::Sites;
 
@@ -116,6 +117,7 @@ impl Records {
         ];
         let table = RecordTable::new(sites.me, site.clone(), sites.agreed.clone(), &kinds);
         let search = site.reader().replacement(sites.me).await.ok().flatten();
+        self.recovery.send_modify(|all| all.started = clock_and_random::wall());
         self.set_restoring(search.filter(|one| !one.is_intact).map(|one| one.began));
         // There is one for the node's life.
         let _ = self.table.set(table.clone());

@@ -30,6 +30,8 @@ pub(crate) const RUN_KIND: &str = "run";
 pub(crate) struct RecoveryStatus {
     /// While earlier journals are fetched: when this node's own journal began.
     pub(crate) restoring: Option<WallMs>,
+    /// When this process started. A replacement looks for earlier journals at every start.
+    pub(crate) started: WallMs,
     pub(crate) record: SiteRecovery,
     /// When each input, by its key, was first reported as off while earlier alarms were not back.
     pub(crate) inputs_off: BTreeMap<String, WallMs>,
@@ -43,7 +45,7 @@ impl RecoveryStatus {
 
     /// Whether earlier alarms are still waited for.
     pub(crate) fn awaits_alarms(&self, now: WallMs) -> bool {
-        self.restoring.is_some_and(|began| now.0.abs_diff(began.0) < RESTORING_DELAY_MS)
+        self.restoring.is_some() && now.0.abs_diff(self.started.0) < RESTORING_DELAY_MS
     }
 
     /// Whether an alarm says again what one from before the disk was replaced still says.
@@ -88,7 +90,8 @@ impl RecoveryStatus {
     }
 
     /// An earlier alarm is hidden while its end may still come. Afterwards it rings on, but starts
-    /// no plan: the lost node may have started it. Nor does a new alarm with the same cause.
+    /// no plan: the lost node may have started it. Nor does a new alarm with the same cause, so
+    /// the plan of any new one waits until the earlier ones are known.
     pub(super) fn filter(&self, alarms: &mut Vec<(RecordId, Alarm)>, here: (NodeId, &SiteId)) {
         let cause = |raised: &RaisedAlarm| (raised.cause.station.clone(), raised.cause.key.clone());
         let active = alarms.iter().filter_map(|(_, alarm)| alarm.active());
@@ -100,7 +103,8 @@ impl RecoveryStatus {
                 self.restoring.is_none()
             }
             Some(raised) => {
-                raised.cause.is_stale |= standing.contains(&cause(raised));
+                raised.cause.is_stale |=
+                    self.restoring.is_some() || standing.contains(&cause(raised));
                 true
             }
             None => true,
@@ -284,6 +288,28 @@ mod tests {
         let (own, mut alarms): (SiteId, _) = ("R3".parse().unwrap(), alarms(raised));
         status.filter(&mut alarms, (NodeId(4), &own));
         alarms.iter().map(|(_, one)| !one.raised.as_ref().unwrap().cause.is_stale).collect()
+    }
+
+    #[test]
+    fn an_input_starts_its_plan_only_once_it_is_known_to_be_new() {
+        let alarms = [(4, 1_500, "input/sump"), (4, 1_500, "input/door"), (3, 500, "input/sump")];
+        let mut status = RecoveryStatus { restoring: Some(BEGAN), ..RecoveryStatus::default() };
+        assert_eq!(may_start(&status, &alarms[..2]), [false, false]);
+        let id = FactId { node: NodeId(3), incarnation: Incarnation(1), seq: 9 };
+        let end = JournalEnd { at: WallMs(900), id };
+        status.record.loss = Some(DiskLoss { node: NodeId(4), began: BEGAN, end });
+        status.restoring = None;
+        assert_eq!(may_start(&status, &alarms), [false, true, false]);
+    }
+
+    #[test]
+    fn readings_wait_for_earlier_alarms_at_every_start_of_a_replacement() {
+        let started = BEGAN.plus_ms(86_400_000);
+        let mut status = RecoveryStatus { started, ..RecoveryStatus::default() };
+        assert!(!status.awaits_alarms(started));
+        status.restoring = Some(BEGAN);
+        assert!(status.awaits_alarms(started.plus_ms(2_000)));
+        assert!(!status.awaits_alarms(started.plus_ms(RESTORING_DELAY_MS)));
     }
 
     #[test]
