@@ -109,6 +109,9 @@ pub(super) struct Hub {
     last_call: u64,
     /// The numbers as they are now; those before them are struck off already.
     pub(super) accounts: Arc<Accounts>,
+    /// Saved registrations that wait for their accounts: a node that has joined with its data
+    /// starts without a directory.
+    pending_bindings: Vec<SavedBinding>,
     /// What all our branches begin with, so that our own requests are known
     /// when they come back.
     pub(super) branch_prefix: String,
@@ -118,6 +121,12 @@ pub(super) struct Hub {
     swept_ms: u64,
     /// When the next registration runs out.
     expiry_ms: Option<u64>,
+}
+
+/// Whether the registration's number exists, and has the password that it was made with.
+fn is_admitted(binding: &SavedBinding, accounts: &Accounts) -> bool {
+    let account = accounts.by_number.get(&binding.number);
+    account.is_some_and(|account| binding.mark.is_none_or(|mark| mark == account.fingerprint()))
 }
 
 impl Hub {
@@ -142,6 +151,7 @@ impl Hub {
             lamps_ms: u64::MAX,
             last_call: 0,
             accounts,
+            pending_bindings: Vec::new(),
             branch_prefix,
             bindings_changed: true,
             published_ms: 0,
@@ -153,16 +163,17 @@ impl Hub {
         hub
     }
 
-    pub(super) fn restore(&mut self, saved: Vec<SavedBinding>) {
+    pub(super) fn restore(&mut self, mut saved: Vec<SavedBinding>) {
         let now_ms = self.parts.clock.now_ms();
         let accounts = self.accounts.clone();
+        if accounts.by_number.is_empty() {
+            self.pending_bindings = saved.drain(..).map(|one| one.heard_at(now_ms)).collect();
+        }
         let mut by_number: BTreeMap<String, Vec<BindingView>> = BTreeMap::new();
         let mut watches = Vec::new();
         for binding in saved.into_iter().map(|one| one.heard_at(now_ms)) {
             let Ok(contact) = Contact::new(&binding.contact) else { continue };
-            let Some(account) = accounts.by_number.get(&binding.number) else { continue };
-            // Made with a password that is none any more.
-            if binding.mark.is_some_and(|mark| mark != account.fingerprint()) {
+            if !is_admitted(&binding, &accounts) {
                 continue;
             }
             let transport = match binding.transport {
@@ -230,6 +241,11 @@ impl Hub {
         let server = &mut self.parts.server;
         self.bindings_changed |=
             server.remove_outdated(now_ms, &before, &self.accounts, &self.metrics);
+        let admitted: Vec<_> =
+            self.pending_bindings.extract_if(.., |one| is_admitted(one, &self.accounts)).collect();
+        if !admitted.is_empty() {
+            self.restore(admitted);
+        }
         self.note_expiry();
         self.apply_carriers();
     }

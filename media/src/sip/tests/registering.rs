@@ -187,6 +187,23 @@ async fn registrations_survive_a_restart_udp_to_be_called_tcp_to_be_seen() {
 }
 
 #[tokio::test]
+async fn registrations_wait_for_the_directory_of_a_node_that_has_joined_again() {
+    let first = House::open(&["5001", "5002"]).await;
+    let _one = first.speaker("5001").await;
+    let _two = first.speaker("5002").await;
+    let saved = first.sip.bindings().borrow().as_ref().clone();
+    first.close().await;
+
+    let house = House::with(&[], SipLimits::default(), saved).await;
+    house.accounts.send_replace(accounts(&["5001"]));
+    house.until_registered("5001").await;
+    assert!(!house.sip.is_registered("5002"));
+    house.accounts.send_replace(accounts(&["5001", "5002"]));
+    house.until_registered("5002").await;
+    house.close().await;
+}
+
+#[tokio::test]
 async fn a_number_struck_off_the_directory_is_gone_at_once() {
     let house = House::open(&["5001", "5002"]).await;
     let _one = house.speaker("5001").await;
