@@ -46,9 +46,9 @@ async function says(element, ...words) {
 
 const begins = (page, testid) => page.locator(`[data-testid^="${testid}"]`);
 
-async function signIn(page, url) {
+async function signIn(page, url, person = 'lin.guodong') {
   await page.goto(url);
-  await page.getByTestId('person').fill('lin.guodong');
+  await page.getByTestId('person').fill(person);
   await page.getByTestId('password').fill('weir-mock');
   await page.getByTestId('sign-in-go').click();
   await page.getByTestId('desk').waitFor();
@@ -245,6 +245,50 @@ async function signingOutInMidCall(page, set) {
   await page.getByTestId('sign-in').waitFor();
 }
 
+/** Water that is doubted or cannot be seen is not normal, and an all-clear names it. */
+async function uncertainWater(page, set) {
+  const card = page.getByTestId('site-R3');
+  await says(card, '正常');
+  await set('gauge=silent');
+  await says(card, '测站异常');
+  await set('gauge=doubted');
+  await says(card, '待核实');
+  must(!(await card.innerText()).includes('正常'), 'the site is called normal');
+  await page.getByTestId('launch-site').selectOption('R3');
+  await page.getByTestId('start-P-39-clear').click();
+  await says(page.getByTestId('launch-standing'), '待核实');
+  await page.keyboard.press('Escape');
+}
+
+/** Neither a refuted value nor a fault of its own gauge hides an acknowledged flood. */
+async function waterStaysInSight(page, set) {
+  await set('trip=1');
+  await page.getByTestId('acknowledge-a3').click();
+  await says(page.getByTestId('alarms'), '2 条未确认');
+  await set('clear=a2');
+  await says(page.getByTestId('alarm-a3'), '林国栋');
+  await says(page.getByTestId('alarm-a3').getByTestId('alarm-reading'), '超汛限水位');
+  await page.getByTestId('alarms-all').click();
+  await says(page.getByTestId('alarm-a2'), '不再待核实');
+  await page.getByTestId('alarms-all').click();
+}
+
+async function aFailingDrillIsNotDone(page, set) {
+  await set('drilled=R3');
+  await says(page.getByTestId('ended'), '1 项实战会失败');
+}
+
+/** Missed calls and runs of other sites are listed, but this person could not silence them. */
+async function otherSitesDoNotWait(page) {
+  await page.evaluate(() => { location.hash = '#/'; });
+  await begins(page, 'ended-row-').filter({ hasText: '5 人未接通' }).waitFor();
+  await page.evaluate(() => { location.hash = '#/calls'; });
+  await page.getByTestId('calls-missed').waitFor();
+  const pinned = await page.getByTestId('pinned').innerText();
+  must(pinned.trim() === '', `“${pinned}” is pinned`);
+  must(!(await page.title()).includes('!'), `the window is called ${await page.title()}`);
+}
+
 const port = await free();
 const url = `http://127.0.0.1:${port}`;
 const dist = process.env.DESK_DIST
@@ -281,10 +325,16 @@ try {
   await step('one’s own people', ownPeopleFirst);
   await step('an order on its way', anOrderOnItsWay);
   await step('a cut', aCutSaysWhatWorks);
+  await step('a drill that would fail', aFailingDrillIsNotDone);
+  await step('uncertain water', uncertainWater);
+  await step('water stays in sight', waterStaysInSight);
   await step('drill and real', drillAndRealAreApart);
   await (await context.newPage()).goto(`${url}/mock/far.html`);
   await page.bringToFront();
   await step('signing out in mid-call', signingOutInMidCall);
+  await set('', 'reset');
+  await step('a duty officer signs in', () => signIn(page, url, 'zhou.tiezhu'));
+  await step('other sites', otherSitesDoNotWait);
 } finally {
   await browser.close();
 }

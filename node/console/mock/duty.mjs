@@ -9,6 +9,7 @@ const VERBS = {
   commander: ['listen', 'whisper', 'barge_in', 'take_over', 'release'],
   chief_dispatcher: ['listen', 'whisper', 'barge_in'],
   dispatcher: [],
+  site_duty: [],
 };
 const ALARMS = [
   ['R3', 'line_down', '外线 5290 中断', 'Outside line 5290 is down'],

@@ -13,6 +13,8 @@
 //   /mock/set?ring=5103&emergency=on&far=ends|holds|back&drop=on&forget=on
 //   /mock/set?alarms=3&clear=a1        raises so many alarms; clears one
 //   /mock/set?trip=5                   so many stations raise an alarm together
+//   /mock/set?gauge=doubted|silent     a station raises an alarm without a colour
+//   /mock/set?drilled=R3               a drill has ended there that would fail for real
 //   /mock/set?agent=1101&status=paused&reason=no_answer
 //   /mock/set?queues=off&whole=off&staffed=off&occupancy=0.93
 //   /mock/set?speaks=5190|none&group=1700&emergency=on&floor=cut
@@ -27,9 +29,10 @@ import { Duty } from './duty.mjs';
 import { camera, Media, newCameras } from './media.mjs';
 import { Queues } from './queues.mjs';
 import { Talk } from './talk.mjs';
-import { stationAlarms, Water } from './water.mjs';
+import { GAUGE_ALARMS, stationAlarms, Water } from './water.mjs';
 import {
-  AUDIO, PLANS, again, answer, cut, end, fact, hangUp, launch, newWorld, order, pageZone, pass, reachAgain, seen, take,
+  AUDIO, PLANS, again, answer, cut, end, fact, failingDrill, hangUp, launch, newWorld, order, pageZone, pass,
+  reachAgain, seen, take,
 } from './world.mjs';
 
 const PORT = Number(process.argv[2] ?? 7480);
@@ -38,7 +41,7 @@ const DIST = process.argv[3] ?? fileURLToPath(new URL('../dist/', import.meta.ur
 const PASSWORD = 'weir-mock';
 const PEOPLE = {
   'lin.guodong': ['林国栋', 'commander'], 'zhao.wenhui': ['赵文慧', 'chief_dispatcher'],
-  'ma.xiaolan': ['马晓岚', 'dispatcher'],
+  'ma.xiaolan': ['马晓岚', 'dispatcher'], 'zhou.tiezhu': ['周铁柱', 'site_duty', ['R2']],
 };
 const HEADERS = {
   'content-security-policy': "default-src 'none'; script-src 'self'; style-src 'self'; "
@@ -210,8 +213,8 @@ function who(request) {
 }
 
 const sessionOf = (person) => ({
-  person, name: PEOPLE[person][0], roles: [{ role: PEOPLE[person][1], sites: 'all' }], node: 'hq1',
-  site: 'HQ', expires_ms: Date.now() + 12 * 3_600_000,
+  person, name: PEOPLE[person][0], roles: [{ role: PEOPLE[person][1], sites: PEOPLE[person][2] ?? 'all' }],
+  node: 'hq1', site: 'HQ', expires_ms: Date.now() + 12 * 3_600_000,
 });
 
 function signIn(response, person) {
@@ -503,6 +506,8 @@ function mock(request, url, response) {
   if (said('far')) media.farSide(said('far'));
   if (said('alarms')) duty.raise(Number(said('alarms')));
   if (said('trip')) duty.trip(stationAlarms(Number(said('trip'))));
+  if (said('drilled')) failingDrill(world, said('drilled'));
+  if (said('gauge')) duty.trip([GAUGE_ALARMS[said('gauge')]]);
   if (said('clear')) duty.clear(said('clear'));
   queues.set(said);
   talk.set(said);

@@ -53,6 +53,17 @@ function newStations(now, many) {
   ];
 }
 
+export const GAUGE_ALARMS = {
+  doubted: {
+    site: 'R3', kind: 'reading_doubted', at_stake: 'red', station: 'R3-dam',
+    text_zh: '待核实：青龙水库坝上水位 158.00 m', text_en: 'To be verified: Qinglong dam at 158.00 m',
+  },
+  silent: {
+    site: 'R3', kind: 'station_silent', station: 'R3-dam',
+    text_zh: '青龙水库 3 小时没有数据', text_en: 'Qinglong dam has been silent for 3 hours',
+  },
+};
+
 export function stationAlarms(count) {
   return Array.from({ length: count }, (_, n) => (n === 0 ? {
     site: 'R3', kind: 'limit', level: 'orange', station: 'R3-dam', plan: 'P-37-core', called: true,

@@ -164,6 +164,13 @@ function run(world, siteId, of, mode, people, secondsAgo) {
   return activation;
 }
 
+export function failingDrill(world, siteId) {
+  Object.assign(run(world, siteId, PLANS[0], 'drill', [['lin.guodong', '林国栋']], 30), {
+    ended: { how: 'completed', at_ms: at(0) },
+    would_fail: [{ step: 's1', target: '5401', text_zh: '坝顶不在线', text_en: 'The dam crest is off line' }],
+  });
+}
+
 function startRed(world, siteId, mode, people, secondsAgo) {
   const one = run(world, siteId, PLANS[0], mode, people, secondsAgo);
   openPage(world, siteId, one, 0, secondsAgo);

@@ -8,8 +8,10 @@
     ALARM_LEVELS, alarmPath, alarmText, needsAttention, type AlarmActions, type AlarmGroup,
   } from '../state/alarms';
   import { ask, Refused } from '../state/api';
+  import { clock } from '../state/clock.svelte';
   import { Requester } from '../state/requester.svelte';
   import { t } from '../words/i18n.svelte';
+  import { moment } from '../words/time';
   import AlarmOffers from './AlarmOffers.svelte';
   import AlarmReading from './AlarmReading.svelte';
   import AlarmRow from './AlarmRow.svelte';
@@ -47,6 +49,9 @@
     </button>
     {#if shownLevel}<LevelBadge level={shownLevel} />{/if}
     <b class="grow">{#if !unfolded}{alarmText(alarms[0])} …{/if}</b>
+    {#if !unfolded && alarms[0].cleared_ms !== null}
+      <b class="num small">{t('alarms.cleared', { at: moment(alarms[0].cleared_ms, clock.node) })}</b>
+    {/if}
     {#if !unfolded && alarms[0].station}
       {#key alarms[0].station}<AlarmReading station={alarms[0].station} />{/key}
     {/if}

@@ -5,7 +5,7 @@
   import { clock } from '../state/clock.svelte';
   import { Polled } from '../state/polled.svelte';
   import type { StationDetail } from '../water/contract';
-  import { ago, t } from '../words/i18n.svelte';
+  import { ago, named, t } from '../words/i18n.svelte';
 
   const POLL_INTERVAL_MS = 5_000;
 
@@ -29,7 +29,7 @@
     {t(isDoubted ? 'alarms.levelBefore' : 'alarms.levelNow', {
       value: level.value.toFixed(2), age: ago(Math.max(0, clock.node - level.at_ms)),
     })}
-    {#if limit}· {t('alarms.margin', { by: (level.value - limit.value).toFixed(2) })}{/if}
+    {#if limit}· {t('alarms.margin', { limit: named(limit), by: (level.value - limit.value).toFixed(2) })}{/if}
     {#if rise !== null && !isDoubted}· {signed(rise)} m/h{/if}
   </b>
 {/if}

@@ -22,6 +22,8 @@
   const requester = new Requester();
   const site = $derived(siteName(alarm.site));
   const text = $derived(alarmText(alarm));
+  /** It also ends when the value proves true, so its end does not say that the water has fallen. */
+  const isDoubt = $derived(alarm.kind === 'reading_doubted');
   const at = (ms: number) => moment(ms, clock.node);
 
   function post(event: MouseEvent, action: 'acknowledge' | 'shelve', body?: unknown) {
@@ -39,7 +41,7 @@
     <p>
       {#if alarm.level}<LevelBadge level={alarm.level} />{/if}
       <b>{text}</b>
-      {#if alarm.station && alarm.cleared_ms === null}<AlarmReading station={alarm.station} />{/if}
+      {#if alarm.station && (alarm.cleared_ms === null || isDoubt)}<AlarmReading station={alarm.station} />{/if}
       <a href={link.site(alarm.site)}>{site}</a>
       {#if alarm.station}
         <a href={link.station(alarm.station)} data-testid="alarm-station">{t('alarms.station')}</a>
@@ -54,6 +56,8 @@
         <b class="small active">{t('alarms.notReached')}</b>
       {:else if alarm.cleared_ms === null}
         <b class="small active">{t('alarms.active')}</b>
+      {:else if isDoubt}
+        <b class="num small">{t('alarms.doubtEnded', { at: at(alarm.cleared_ms) })}</b>
       {:else}
         <b class="num small cleared">{t('alarms.cleared', { at: at(alarm.cleared_ms) })}</b>
       {/if}

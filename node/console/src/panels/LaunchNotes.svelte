@@ -10,14 +10,14 @@
   let { plan, site }: { plan: Plan; site: string } = $props();
 
   const seen = $derived(live.site(site));
-  const standing = $derived(plan.level === 'clear' ? worstAt(live.alarms, site) : undefined);
+  const standing = $derived(plan.level === 'clear' ? Object.values(worstAt(live.alarms, site)) : []);
 </script>
 
-{#if standing}
+{#each standing.filter((one) => one !== undefined) as alarm (alarm.id)}
   <p class="note tone-bad" data-testid="launch-standing">
-    <Icon name="alert" size={14} /><b>{t('launch.standing', { text: alarmText(standing) })}</b>
+    <Icon name="alert" size={14} /><b>{t('launch.standing', { text: alarmText(alarm) })}</b>
   </p>
-{/if}
+{/each}
 {#if seen && (seen.health === 'cut' || seen.health === 'suspect')}
   <p class="note tone-bad" data-testid="launch-cut">
     <Icon name="broken" size={14} />

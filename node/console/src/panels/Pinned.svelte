@@ -5,7 +5,8 @@
   import { MediaQuery } from 'svelte/reactivity';
   import type { Mode, Plan } from '../contract';
   import Icon from '../parts/Icon.svelte';
-  import { live, type Run } from '../state/live.svelte';
+  import { attention } from '../state/attention.svelte';
+  import type { Run } from '../state/live.svelte';
   import { link, where } from '../state/route.svelte';
   import { t } from '../words/i18n.svelte';
   import Alarms from './Alarms.svelte';
@@ -35,8 +36,8 @@
     return route.at === 'board' || (route.at === 'run' && route.run === run.id);
   }
 
-  const missed = $derived(live.calls?.missed ?? []);
-  const more = $derived(live.calls?.missed_more ?? 0);
+  const missed = $derived(attention.missed);
+  const more = $derived(attention.missedMore);
 
   $effect(() => {
     void missed.length;
@@ -69,18 +70,18 @@
       </div>
     </section>
   {/if}
-  {#each live.questions as one (`${one.run.id}/${one.step.id}`)}
+  {#each attention.questions as one (`${one.run.id}/${one.step.id}`)}
     <Asking {...one} brief={isShown(one)} />
   {/each}
   <Alarms narrow={narrow.current} onlaunch={(plan, site) => (asking = { plan, mode: 'real', site })} />
-  {#each live.short.slice(0, shortMax) as one (one.run.id)}<ShortRun {...one} />{/each}
-  {#if live.short.length > shortMax}
+  {#each attention.short.slice(0, shortMax) as one (one.run.id)}<ShortRun {...one} />{/each}
+  {#if attention.short.length > shortMax}
     <p class="more small">
-      {t('short.more', { n: live.short.length - shortMax })}
+      {t('short.more', { n: attention.short.length - shortMax })}
       <a href={link.board}>{t('runs.ended')}</a>
     </p>
   {/if}
-  {#each live.halves as { site, half } (half.intent)}
+  {#each attention.halves as { site, half } (half.intent)}
     <HalfLaunch {site} {half} onconfirm={(plan) => (asking = { plan, mode: half.mode, site })} />
   {/each}
 </div>

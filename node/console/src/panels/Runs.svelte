@@ -76,7 +76,7 @@
       <h3 class="after">{t('runs.ended')} <span class="count">{Math.max(live.ended.length, ended.length)}</span></h3>
       <ul class="ended" data-testid="ended" use:arrows>
         {#each ended as { site, run } (`${site}/${run.id}`)}
-          {@const short = unreached(run) !== null}
+          {@const short = unreached(run) !== null || Boolean(run.would_fail?.length)}
           <li>
             <a
               href={link.run(site, run.id)}

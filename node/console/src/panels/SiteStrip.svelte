@@ -5,7 +5,7 @@
   import LevelBadge from '../parts/LevelBadge.svelte';
   import { arrows } from '../parts/arrows';
   import type { SiteSeen } from '../contract';
-  import { worstAt } from '../state/alarms';
+  import { alarmText, worstAt } from '../state/alarms';
   import { catalogue } from '../state/catalogue.svelte';
   import { live } from '../state/live.svelte';
   import { prefs } from '../state/prefs.svelte';
@@ -44,7 +44,8 @@
 <nav class="strip" aria-label={t('sites.title')} data-testid="site-strip">
   <ul use:arrows={'left-right'}>
     {#each live.sites as site (site.id)}
-      {@const worst = worstAt(live.alarms, site.id)?.level}
+      {@const { coloured, uncertain } = worstAt(live.alarms, site.id)}
+      {@const worst = coloured?.level}
       <li>
         <a
           href={link.site(site.id)}
@@ -69,7 +70,12 @@
           </span>
           <span class="facts">
             {#if worst}<span data-testid="site-alarm-{site.id}"><LevelBadge level={worst} /></span>{/if}
-            {#if !worst || lost || site.health !== 'ok'}
+            {#if uncertain}
+              <b class="uncertain" title={alarmText(uncertain)}>
+                {t(uncertain.at_stake ? 'sites.unverified' : 'sites.stationFault')}
+              </b>
+            {/if}
+            {#if !(worst || uncertain) || lost || site.health !== 'ok'}
               <span class="health">{lost ? t('health.unknown') : word('health', site.health)}</span>
             {/if}
             {#if site.here}
@@ -206,7 +212,7 @@
   }
 
   .ok .health { color: var(--ok); }
-  .suspect .health { color: var(--warn); }
+  .suspect .health, .uncertain { color: var(--warn); }
   .cut .health { color: var(--bad); }
 
   .means {

@@ -31,15 +31,24 @@ const rank = ({ level, at_stake }: Alarm) => ALARM_LEVELS.indexOf(level ?? at_st
 
 const isStandingWater = (alarm: Alarm) => alarm.station !== null && alarm.cleared_ms === null;
 
-/** As the node's table of rights has it: any role at the alarm's site but an auditor's. */
-export const mayAcknowledge = (who: Session | null, { site }: Alarm) => (who?.roles ?? []).some(
+const hasGravity = ({ level, at_stake }: Alarm) => Boolean(level ?? at_stake);
+
+/** As the node's table of rights has it: any role at the site but an auditor's. */
+export const mayAcknowledge = (who: Session | null, { site }: { site: string }) => (who?.roles ?? []).some(
   ({ role, sites }) => role !== 'auditor' && (sites === 'all' || sites.includes(site)),
 );
 
-/** The gravest alarm with a colour that lasts at a site. */
-export const worstAt = (alarms: Alarm[] | null, site: string): Alarm | undefined => (alarms ?? [])
-  .filter((one) => one.site === site && one.level !== null && one.cleared_ms === null)
-  .sort((a, b) => rank(b) - rank(a))[0];
+/** What lasts at a site: its gravest alarm with a colour, and the gravest about water that is
+ * doubted or cannot be seen. */
+export function worstAt(alarms: Alarm[] | null, site: string) {
+  const all = (alarms ?? [])
+    .filter((one) => one.site === site && one.cleared_ms === null)
+    .sort((a, b) => Number(hasGravity(b)) - Number(hasGravity(a)) || rank(b) - rank(a));
+  return {
+    coloured: all.find((one) => one.level !== null),
+    uncertain: all.find((one) => one.level === null && one.station !== null),
+  };
+}
 
 /** The rows of the folded list: a station once, and its water never behind faults. */
 export function folded(groups: [string, AlarmGroup][], most: number): [string, AlarmGroup][] {
@@ -49,7 +58,8 @@ export function folded(groups: [string, AlarmGroup][], most: number): [string, A
     return alarm.station === null || needsAttention(alarm) || firstOf(alarm.station) === group;
   });
   const shown = rows.slice(0, most);
-  const water = rows.find(([, all]) => all.some(isStandingWater));
+  const water = groups.find(([, all]) => all.some((one) => isStandingWater(one) && hasGravity(one)))
+    ?? rows.find(([, all]) => all.some(isStandingWater));
   // One row alone is for what still needs a person.
   return water === undefined || shown.includes(water) || most === 1 ? shown : [...shown.slice(0, -1), water];
 }

@@ -1,6 +1,6 @@
 // What waits for a person: alarms that nobody has acknowledged, questions, runs that did not
 // reach everybody, missed emergency calls. Every window sounds for them and counts them in its
-// title, whatever it shows.
+// title, whatever it shows. Only sites at which the person may act count.
 
 import type { Session } from '../contract';
 import { t, type Key } from '../words/i18n.svelte';
@@ -20,28 +20,35 @@ function mayAnswer(who: Session | null, { site, question }: Asked): boolean {
   });
 }
 
+function own<T extends { site: string }>(all: T[]): T[] {
+  return all.filter((one) => mayAcknowledge(session.who, one));
+}
+
 class Attention {
-  #alarms = $derived((live.alarms ?? []).filter((one) => (
-    needsAttention(one) && mayAcknowledge(session.who, one)
-  )));
-  #missed = $derived(live.calls?.missed ?? []);
+  #alarms = $derived(own(live.alarms ?? []).filter(needsAttention));
+  missed = $derived(own(live.calls?.missed ?? []));
+  /** The node does not say at which sites the calls beyond its list were missed. */
+  missedMore = $derived(live.calls?.missed_more ?? 0);
+  short = $derived(own(live.short));
+  questions = $derived(own(live.questions));
+  halves = $derived(own(live.halves));
 
   /** One id for each thing that sounds. A question does so only for those who may answer it. */
   ids: string[] = $derived([
     ...this.#alarms.map(groupKey),
-    ...this.#missed.map(({ id }) => `missed/${id}`),
-    ...live.short.map(({ run }) => `short/${run.id}`),
-    ...live.questions
+    ...this.missed.map(({ id }) => `missed/${id}`),
+    ...this.short.map(({ run }) => `short/${run.id}`),
+    ...this.questions
       .filter((one) => mayAnswer(session.who, one))
       .map(({ run, step }) => `question/${run.id}/${step.id}`),
   ]);
 
   get titleParts(): string[] {
     const counts: [string, Key, number][] = [
-      ['?', 'app.titleAsks', live.questions.length],
-      ['!', 'app.titleMissed', this.#missed.length + (live.calls?.missed_more ?? 0)],
+      ['?', 'app.titleAsks', this.questions.length],
+      ['!', 'app.titleMissed', this.missed.length + this.missedMore],
       ['!', 'app.titleAlarms', this.#alarms.length],
-      ['!', 'app.titleShort', live.short.length],
+      ['!', 'app.titleShort', this.short.length],
     ];
     return counts.flatMap(([mark, key, n]) => (n > 0 ? [`${mark} ${t(key, { n })}`] : []));
   }

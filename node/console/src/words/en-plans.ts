@@ -91,6 +91,7 @@ export const enPlans: Record<keyof typeof zhPlans, string> = {
   'runs.noProof': 'waiting for the loudspeakers',
   'runs.proofLater': 'its site reports once it has ended',
   'runs.called': '[{mode}] {name}',
+  'runs.endedFailing': 'Simulated · {n} would fail for real',
   'runs.wouldFail': 'Would fail for real:',
   'runs.simulated': 'Nothing is played, nobody is called or written to: these results are simulated',
   'runs.answerYes': 'Yes',

@@ -125,6 +125,8 @@ export const en: Record<Key, string> = {
   'banner.session': 'The session ends at {at}; sign in again when it is quiet',
   'sites.title': 'Sites',
   'sites.here': 'here',
+  'sites.unverified': 'verify the water',
+  'sites.stationFault': 'station fault',
   'sites.none': 'The directory has no sites yet; load one with weir apply.',
   'health.ok': 'OK',
   'health.suspect': 'In doubt',

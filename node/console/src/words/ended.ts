@@ -22,6 +22,8 @@ export function called(run: Activation): string {
 }
 
 export function ended(run: Activation): string {
+  const failing = run.would_fail?.length ?? 0;
+  if (failing > 0 && run.ended?.how === 'completed') return t('runs.endedFailing', { n: failing });
   const what = unreached(run);
   return what === null ? word('end', run.ended?.how ?? null) : t('end.short', { what });
 }

@@ -90,6 +90,7 @@ export const zhPlans = {
   'runs.noProof': '等待喇叭回报',
   'runs.proofLater': '播完后由站点回报',
   'runs.called': '【{mode}】{name}',
+  'runs.endedFailing': '模拟结束 · {n} 项实战会失败',
   'runs.wouldFail': '实战会失败：',
   'runs.simulated': '没有真实播放、呼叫或发短信，以下结果都是模拟的',
   'runs.answerYes': '是',

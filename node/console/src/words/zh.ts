@@ -122,6 +122,8 @@ export const zh = {
   // Sites
   'sites.title': '站点',
   'sites.here': '本站',
+  'sites.unverified': '水情待核实',
+  'sites.stationFault': '测站异常',
   'sites.none': '目录中还没有站点；请用 weir apply 导入。',
   'health.ok': '正常',
   'health.suspect': '可能断联',
