@@ -6,11 +6,13 @@ use axum::extract::{Path, State};
 use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
 use weir_dispatch::alarm::{Alarm, AlarmCause};
-use weir_dispatch::gate_order::OrderWording;
+use weir_dispatch::gate_order::{GateOrder, OrderState, OrderWording};
 use weir_dispatch::response::ResponseDeclaration;
 use weir_dispatch::shift::{HandedItem, OpenItemKind, Shift, ShiftChange, SignerRole};
 use weir_model::cluster::refusal::BilingualText;
-use weir_model::id::RecordId;
+use weir_model::directory::Element;
+use weir_model::id::{RecordId, StationId};
+use weir_model::record::RecordState;
 
 use super::alarms::SignedBy;
 use super::decision::{Shared, key};
@@ -82,6 +84,19 @@ fn capped(mut items: Vec<OpenItem>) -> Vec<OpenItem> {
 }
 
 impl DutyRequest<'_> {
+    /// An alarm's own text has the value at the crossing, which may be hours old.
+    fn newest_level(&self, station: &StationId) -> Option<BilingualText> {
+        let status = self.node.water.state().statuses.get(station)?.clone();
+        let level = status.latest.iter().find(|one| one.element == Element::Level)?;
+        let (at, value) =
+            (site_time(&self.directory, &self.site, level.at, "%m-%d %H:%M"), level.value);
+        let rise = status.rise.map(|rise| format!(" ({rise:+.2} m/h)")).unwrap_or_default();
+        Some(BilingualText {
+            zh: format!("最新可信水位 {value} m{rise}，{at}"),
+            en: format!("newest good level {value} m{rise}, {at}"),
+        })
+    }
+
     fn open_alarms(&self) -> Vec<OpenItem> {
         let alarms = self.node.records.alarms();
         let own = alarms.iter().filter_map(|(id, alarm)| {
@@ -96,7 +111,21 @@ impl DutyRequest<'_> {
                 && lasting.any(|one| one.station == cause.station && one.level > cause.level)
         };
         own.filter(|(_, alarm, raised)| !is_covered(alarm, &raised.cause))
-            .map(|(id, _, raised)| item(OpenItemKind::Alarm, id, &raised.text.zh, &raised.text.en))
+            .map(|(id, alarm, raised)| {
+                let BilingualText { mut zh, mut en } = raised.text.clone();
+                if alarm.cleared().is_some() && raised.cause.gravity().is_some() {
+                    (zh, en) = (
+                        format!("（已结束，未确认）{zh}"),
+                        format!("(ended, not acknowledged) {en}"),
+                    );
+                }
+                if let Some(level) =
+                    raised.cause.station.as_ref().and_then(|id| self.newest_level(id))
+                {
+                    (zh, en) = (format!("{zh}；{}", level.zh), format!("{en}; {}", level.en));
+                }
+                item(OpenItemKind::Alarm, id, &zh, &en)
+            })
             .collect()
     }
 
@@ -118,17 +147,29 @@ impl DutyRequest<'_> {
 
     /// Those that the site has drafted or issued, and those issued to it.
     async fn open_orders(&self) -> Result<Vec<OpenItem>, Problem> {
-        let items = self.node.records.open_orders().await?.into_iter().filter_map(|(id, order)| {
-            let OrderWording { terms, texts, .. } = order.wording()?;
-            let (title, state) =
-                (gate_orders::title(&texts.number), gate_orders::state(order.state()));
+        let (table, mut items) = (self.node.records.table()?, Vec::new());
+        for (id, order) in self.node.records.open_orders().await? {
+            let Some(OrderWording { terms, texts, .. }) = order.wording() else { continue };
+            if terms.from != self.site && (terms.to != self.site || order.issued().is_none()) {
+                continue;
+            }
+            let state = if order.state() == OrderState::Issued
+                && !self.node.messages.is_reachable(&terms.to)
+                && table.is_undelivered((GateOrder::KIND, id), &terms.to).await?
+            {
+                ("未送达，请电话下达", "not delivered; give it by telephone")
+            } else if order.awaits_withdrawal() {
+                ("已作废，作废通知未签收", "withdrawn; the site has not signed for that")
+            } else {
+                gate_orders::state(order.state())
+            };
+            let title = gate_orders::title(&texts.number);
             let said = gate_orders::summary(&terms, &texts, &self.directory);
             let zh = format!("{}（{}）：{}", title.zh, state.0, said.zh);
             let en = format!("{} ({}): {}", title.en, state.1, said.en);
-            (terms.from == self.site || (terms.to == self.site && order.issued().is_some()))
-                .then(|| item(OpenItemKind::Order, id, &zh, &en))
-        });
-        Ok(items.collect())
+            items.push(item(OpenItemKind::Order, id, &zh, &en));
+        }
+        Ok(items)
     }
 
     async fn open_responses(&self) -> Result<Vec<OpenItem>, Problem> {

@@ -97,6 +97,7 @@ async fn headquarters_with_a_new_disk_gives_no_number_twice() -> Result<()> {
     basin.link("cut").await?;
     let undelivered = basin.issue("R5 --outflow 260").await?;
     basin.until(&HQ, &["order", "show", &undelivered], |one| one["is_undelivered"] == true).await?;
+    basin.until(&HQ, &["duty", "show"], |one| one["open"].to_string().contains("未送达")).await?;
     let delivered = basin.until_order(&HQ, &scene.open_order, "signed_for").await?;
     ensure!(delivered["is_undelivered"] == false, "{delivered}");
     basin.is_kept_elsewhere(&HQ).await?;
