@@ -116,7 +116,8 @@ pub(crate) struct InputState {
     pub(crate) active: bool,
 }
 
-/// Those that are not yet both acknowledged and cleared, the newest first.
+/// Those that are not yet both acknowledged and cleared, the newest first; then those that are
+/// both, but still shelved.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct AlarmsAnswer {
     pub(crate) alarms: Vec<AlarmAnswer>,
@@ -166,7 +167,9 @@ fn answer(directory: &Directory, id: RecordId, alarm: &Alarm) -> Option<AlarmAns
 pub(crate) fn shown(node: &Node) -> AlarmsAnswer {
     let (directory, open) = (node.directory(), node.records.alarms());
     let floods: BTreeMap<RecordId, RecordId> = floods(&open).into_iter().collect();
-    let all = open.iter().filter_map(|(id, one)| {
+    let mut closed = node.records.closed_shelved();
+    closed.retain(|(id, _)| open.iter().all(|(other, _)| other != id));
+    let all = open.iter().chain(&closed).filter_map(|(id, one)| {
         let mut answer = answer(&directory, *id, one)?;
         answer.more.flood = floods.get(id).copied();
         Some(answer)

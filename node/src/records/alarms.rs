@@ -1,12 +1,15 @@
 //! Writing to alarms: raising, clearing, acknowledging and shelving.
 
+use std::sync::Arc;
+
 use weir_consensus::site::RecordError;
 use weir_dispatch::alarm::{Alarm, AlarmCause, AlarmEvent};
+use weir_dispatch::escalation::OpenAlarm;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::Directory;
-use weir_model::id::{PersonId, RecordId, WallMs};
+use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
 
-use super::{RecordChange, Records};
+use super::{ALARMS_MAX, RecordChange, Records};
 use crate::clock_and_random;
 
 pub(crate) struct NewAlarm {
@@ -61,19 +64,8 @@ impl Records {
         cause.told.extend(directory.chain_of_command(&home));
         cause.told.sort();
         cause.told.dedup();
-        let (open, now) = (self.alarms(), clock_and_random::wall());
-        let is_forerunner = |alarm: &&Alarm| {
-            alarm.raised.as_ref().is_some_and(|one| {
-                (&one.cause.station, &one.cause.key, &one.site)
-                    == (&cause.station, &cause.key, &self.own)
-            })
-        };
-        let shelved = open
-            .iter()
-            .map(|(_, alarm)| alarm)
-            .filter(is_forerunner)
-            .find_map(|one| one.shelved(now));
-        if let Some(shelved) = shelved {
+        let forerunners = self.shelved_of_source(&self.own, &cause);
+        if let Some(shelved) = forerunners.first().and_then(|(_, one)| one.shelving.as_ref()) {
             let mut change =
                 RecordChange::<Alarm>::new(id, AlarmEvent::Shelved { until: shelved.until });
             change.texts = vec![shelved.reason.clone()];
@@ -128,6 +120,44 @@ impl Records {
         self.change_alarm(id, (Some(who), Vec::new()), seen).await
     }
 
+    /// Alarms that are over and acknowledged, but would pass their shelving on to the next one.
+    pub(crate) fn closed_shelved(&self) -> Vec<OpenAlarm> {
+        let (all, now) = (self.closed_shelved.borrow().clone(), clock_and_random::wall());
+        all.iter().filter(|(_, alarm)| alarm.shelved(now).is_some()).cloned().collect()
+    }
+
+    /// Called before `open` replaces the list of open alarms.
+    pub(super) async fn keep_closed_shelved(&self, open: &[OpenAlarm]) {
+        let (before, closed, mut kept) = (self.alarms(), self.closed_shelved(), Vec::new());
+        for (id, known) in before.iter().chain(&closed) {
+            if known.shelving.is_some()
+                && open.iter().all(|(other, _)| other != id)
+                && let Ok(alarm) = self.alarm(*id).await
+                && alarm.acknowledged.is_some()
+                && alarm.cleared().is_some()
+            {
+                kept.push((*id, alarm));
+            }
+        }
+        kept.truncate(ALARMS_MAX);
+        self.closed_shelved.send_replace(Arc::new(kept));
+    }
+
+    /// The shelved alarms that a site has raised for the same limit, input or fault.
+    fn shelved_of_source(&self, site: &SiteId, cause: &AlarmCause) -> Vec<OpenAlarm> {
+        let (open, closed, now) = (self.alarms(), self.closed_shelved(), clock_and_random::wall());
+        let shelved = open.iter().chain(&closed).filter(|(_, one)| one.shelved(now).is_some());
+        let same = shelved.filter(|(_, alarm)| {
+            alarm.raised.as_ref().is_some_and(|one| {
+                (&one.cause.station, &one.cause.key, &one.site)
+                    == (&cause.station, &cause.key, site)
+            })
+        });
+        same.cloned().collect()
+    }
+
+    /// Other shelved alarms of its source follow it, or they would silence the next one after it
+    /// was brought back.
     pub(crate) async fn shelve(
         &self,
         id: RecordId,
@@ -136,6 +166,15 @@ impl Records {
         reason: String,
     ) -> Result<Option<Alarm>, RecordError> {
         let now = clock_and_random::wall();
+        let raised = self.alarm(id).await?.raised.filter(|one| !one.cause.key.is_empty());
+        let mut others =
+            raised.map(|one| self.shelved_of_source(&one.site, &one.cause)).unwrap_or_default();
+        others.retain(|(other, _)| *other != id);
+        for (other, alarm) in others {
+            let mut change = RecordChange::<Alarm>::new(other, AlarmEvent::Shelved { until });
+            change.texts = vec![reason.clone()];
+            self.write_alarm(&alarm, change.by(Some(who.clone())).to(alarm.told())).await?;
+        }
         let shelved = |alarm: &Alarm| {
             (until > now || alarm.shelved(now).is_some()).then_some(AlarmEvent::Shelved { until })
         };

@@ -77,6 +77,8 @@ pub(crate) struct Records {
     own: SiteId,
     table: Arc<OnceLock<RecordTable<RocksDisk>>>,
     alarms: Arc<watch::Sender<OpenAlarms>>,
+    /// Acknowledged and cleared, but still shelved. A restart forgets them.
+    closed_shelved: Arc<watch::Sender<OpenAlarms>>,
     unrecorded: Arc<std::sync::Mutex<unrecorded::UnrecordedAlarms>>,
     /// So that an older list of alarms never replaces a newer one.
     showing: Arc<tokio::sync::Mutex<()>>,
@@ -91,8 +93,19 @@ pub(crate) struct Records {
 impl Records {
     pub(crate) fn new(own: SiteId) -> Self {
         let (table, alarms, showing, modes, shifts, recovery, command) = Default::default();
-        let unrecorded = Arc::default();
-        Self { own, table, alarms, unrecorded, showing, modes, shifts, recovery, command }
+        let (unrecorded, closed_shelved) = Default::default();
+        Self {
+            own,
+            table,
+            alarms,
+            closed_shelved,
+            unrecorded,
+            showing,
+            modes,
+            shifts,
+            recovery,
+            command,
+        }
     }
 
     pub(crate) async fn start(
@@ -210,6 +223,7 @@ impl Records {
         let mut open = stored.unwrap_or_else(|_| self.alarms().to_vec());
         self.add_unrecorded(&mut open);
         self.recovery().filter(&mut open, (table.node(), &self.own));
+        self.keep_closed_shelved(&open).await;
         self.alarms.send_replace(Arc::new(open));
     }
 

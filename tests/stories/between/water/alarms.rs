@@ -81,15 +81,39 @@ async fn a_contact_is_shelved(basin: &mut Basin) -> Result<()> {
     basin
         .until(&R3, &["alarm", "list"], |shown| shown["alarms"][0]["shelved"]["name"] == "林国栋")
         .await?;
-    for state in ["off", "on"] {
-        basin.sites.json(R3.node, &["alarm", "input", "seepage", state]).await?;
-    }
-    let shown = basin.sites.json(R3.node, &["alarm", "list"]).await?;
+    let shown = alarms_after_a_bounce(basin).await?;
     ensure!(
         alarms(&shown).len() == 2
             && alarms(&shown).iter().all(|one| one["shelved"]["reason"] == "检修"),
         "{shown}"
     );
+    Ok(())
+}
+
+async fn alarms_after_a_bounce(basin: &mut Basin) -> Result<Value> {
+    for state in ["off", "on"] {
+        basin.sites.json(R3.node, &["alarm", "input", "seepage", state]).await?;
+    }
+    basin.sites.json(R3.node, &["alarm", "list"]).await
+}
+
+async fn shelving_outlasts_an_acknowledged_alarm_and_ends_for_all(basin: &mut Basin) -> Result<()> {
+    let shown = basin.sites.json(R3.node, &["alarm", "list"]).await?;
+    for alarm in alarms(&shown) {
+        let id = text(&alarm["id"])?;
+        basin.sites.json(R3.node, &["alarm", "acknowledge", &id, "--as", COMMANDER]).await?;
+    }
+    let shown = alarms_after_a_bounce(basin).await?;
+    let shelved = alarms(&shown).iter().filter(|one| one["shelved"]["reason"] == "检修").count();
+    ensure!(shelved == 3, "{shown}");
+    let id = text(&shown["alarms"][0]["id"])?;
+    for minutes in ["0", "30"] {
+        let shelve =
+            ["alarm", "shelve", &id, "--minutes", minutes, "--reason", "检修", "--as", COMMANDER];
+        basin.sites.json(R3.node, &shelve).await?;
+    }
+    let shown = alarms_after_a_bounce(basin).await?;
+    ensure!(alarms(&shown).len() == 2, "the first two were not brought back: {shown}");
     Ok(())
 }
 
@@ -125,6 +149,8 @@ async fn twenty_gauges_are_one_plan_and_one_call_that_goes_up_the_ranks() -> Res
     ensure!(alarms(&shown).iter().all(|one| one["flood"] == flood), "{shown}");
     people.over("5111", PATIENCE).await?;
     ensure!(people.calls_to("5101")?.len() == CALLS, "{:?}", people.calls()?);
+    let has_level = |shift: &Value| shift["open"].to_string().contains("newest good level 10.2 m");
+    basin.until(&R3, &["duty", "show"], has_level).await?;
 
     basin.sites.cluster.node(R3.node)?.kill()?;
     basin.sites.cluster.node(R3.node)?.start().await?;
@@ -144,6 +170,7 @@ async fn twenty_gauges_are_one_plan_and_one_call_that_goes_up_the_ranks() -> Res
     plans.sort();
     ensure!(plans == [&["P-30"][..], &["page.alarm-call"; 1 + CALLS]].concat(), "{runs}");
     a_contact_is_shelved(&mut basin).await?;
+    shelving_outlasts_an_acknowledged_alarm_and_ends_for_all(&mut basin).await?;
     a_removed_contact_ends_its_alarm(&mut basin).await?;
     basin.sites.end()
 }
