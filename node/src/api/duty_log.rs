@@ -75,6 +75,9 @@ pub(crate) struct ShiftDetail {
     #[serde(flatten)]
     pub(crate) shift: ShiftAnswer,
     pub(crate) next: ShiftAnswer,
+    /// The reader may not read this site's log, so the lists are empty.
+    #[serde(default)]
+    pub(crate) is_withheld: bool,
     pub(crate) reports: BTreeMap<ReportTopic, WrittenText>,
     pub(crate) entries: Vec<LogEntryAnswer>,
     #[serde(default)]
@@ -240,6 +243,7 @@ impl DutyRequest<'_> {
             of: self.answer(),
             shift: self.line(&shift),
             next: self.line(&next),
+            is_withheld: !self.may_read_log(),
             reports: BTreeMap::new(),
             entries: Vec::new(),
             faxes: Vec::new(),
@@ -247,7 +251,7 @@ impl DutyRequest<'_> {
             open: Vec::new(),
             hand_over: HandOverAnswer { items: None, signatures: Vec::new(), may_sign: Vec::new() },
         };
-        if !self.may_read_log() {
+        if who_is_there.is_withheld {
             return Ok(Json(who_is_there));
         }
         let reports = shift.record.reports.iter();

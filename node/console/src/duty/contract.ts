@@ -89,6 +89,8 @@ export interface OpenItem {
 
 export interface ShiftLog extends Shift, OfSite {
   next: Shift;
+  /** The reader may not read this site's log, so the lists are empty. */
+  is_withheld?: boolean;
   reports: Partial<Record<Topic, { text: string; written: By }>>;
   entries: Entry[];
   /** The oldest first. */

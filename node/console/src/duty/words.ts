@@ -108,6 +108,7 @@ export const w = translator({
   openAtSigning: ['交接事项（以首次签字时为准）', 'Open at the first signature'],
   openSince: ['此后新增的未了事项', 'Opened since then'],
   nothingOpen: ['没有未了事项', 'Nothing is open'],
+  withheld: ['无权查看该站的值班日志和交接班，请联系该站值班员', 'You may not read this site’s log and hand-over; ask its officer'],
   settled: ['现已了结', 'Since closed'],
   isNew: ['新增', 'New'],
   moreOpen: [

@@ -44,7 +44,9 @@
     <span class="tag {tone(order)}">{order.is_undelivered ? w('undelivered') : w(`state.${order.state}`)}</span>
     {#if order.is_unknown}<span class="tag tone-bad">{w('unknown')}</span>{/if}
     {#if order.awaits_writing}<span class="tag tone-warn">{w('awaitsWriting')}</span>{/if}
-    {#if order.awaits_withdrawal}<span class="tag tone-bad">{w('awaitsWithdrawal')}</span>{/if}
+    {#if order.awaits_withdrawal}
+      <span class="tag tone-bad">{w(order.is_withdrawal_cut_off ? 'withdrawalCutOff' : 'awaitsWithdrawal')}</span>
+    {/if}
     {#if due}
       {@const isOwn = isAtItsSite(order) || !SITE_STEPS.includes(due)}
       <a class="tag" class:tone-warn={isOwn} href={link.order(order.id)} data-testid="order-due">

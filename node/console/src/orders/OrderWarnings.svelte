@@ -16,7 +16,9 @@
     <b>{w(order.state === 'replaced' ? 'isReplaced' : 'isWithdrawn')}</b>
   </p>
 {/if}
-{#if order.awaits_withdrawal}<p class="note tone-bad">{w('awaitsWithdrawal')}</p>{/if}
+{#if order.awaits_withdrawal}
+  <p class="note tone-bad">{w(order.is_withdrawal_cut_off ? 'withdrawalCutOff' : 'awaitsWithdrawal')}</p>
+{/if}
 {#if order.state === 'deviates'}<p class="note tone-bad"><b>{w('deviates')}</b></p>{/if}
 {#if order.awaits_writing}<p class="note tone-warn">{w('awaitsWriting')}</p>{/if}
 {#if stands && lacksWarning(order)}<p class="note tone-warn"><b>{w('warnFirst')}</b></p>{/if}

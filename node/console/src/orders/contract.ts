@@ -35,6 +35,8 @@ export interface GateOrder {
   is_immediate: boolean;
   awaits_writing: boolean;
   awaits_withdrawal: boolean;
+  /** Its site has not signed for the withdrawal and is out of reach. */
+  is_withdrawal_cut_off: boolean;
   revision: number;
   from: string;
   to: string;

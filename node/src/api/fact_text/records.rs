@@ -161,7 +161,8 @@ fn alarm(
             "告警与换盘前的告警重复，已合并",
             "an alarm is merged into the same one from before the disk was replaced",
         ),
-        AlarmEvent::Cleared => message("告警恢复", "an alarm is cleared"),
+        // Not 恢复: a doubt also ends when the water proves it true.
+        AlarmEvent::Cleared => message("告警结束", "an alarm is cleared"),
     }
 }
 

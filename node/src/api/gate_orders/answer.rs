@@ -53,6 +53,9 @@ pub(crate) struct GateOrderAnswer {
     pub(crate) is_immediate: bool,
     pub(crate) awaits_writing: bool,
     pub(crate) awaits_withdrawal: bool,
+    /// Its site has not signed for the withdrawal and is out of reach, so it may carry the order out.
+    #[serde(default)]
+    pub(crate) is_withdrawal_cut_off: bool,
     pub(crate) revision: u64,
     pub(crate) from: SiteId,
     pub(crate) to: SiteId,
@@ -174,6 +177,7 @@ impl OrderViewer<'_> {
             is_open: weir_model::record::RecordState::is_open(order),
             is_unknown: false,
             is_undelivered: false,
+            is_withdrawal_cut_off: false,
             is_immediate: terms.is_immediate,
             awaits_writing: order.awaits_writing(),
             awaits_withdrawal: order.awaits_withdrawal(),

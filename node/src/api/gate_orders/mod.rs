@@ -185,6 +185,8 @@ impl<'a> OrderAsker<'a> {
         if answer.is_open && answer.to != self.node.config.site {
             let there: SiteRecovery = self.node.records.get(SiteRecovery::id(&answer.to)).await?;
             answer.is_unknown |= there.is_unknown(id);
+            answer.is_withdrawal_cut_off =
+                answer.awaits_withdrawal && !self.node.messages.is_reachable(&answer.to);
         }
         if answer.state == OrderState::Issued && !self.node.messages.is_reachable(&answer.to) {
             let table = self.node.records.table()?;

@@ -143,6 +143,9 @@ fn entry(entry: &LogEntryAnswer) -> String {
 
 fn detail(shift: &ShiftDetail) -> String {
     let mut text = format!("{}  {}", shift.of.site, line(&shift.shift));
+    if shift.is_withheld {
+        text += "无权查看该站的值班日志 / you may not read this site's duty log\n";
+    }
     for (topic, report) in &shift.reports {
         let (zh, en) = report_topic(*topic);
         text += &format!("{zh} {en}: {}\n", report.text);

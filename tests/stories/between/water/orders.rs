@@ -199,7 +199,12 @@ async fn a_cut_site_takes_an_order_by_telephone_and_the_written_one_follows() ->
         text(&signed["number"])?.ends_with("〕3号") && signed["awaits_writing"] == false,
         "{signed}"
     );
+    basin.link("cut").await?;
     basin.run(&HQ, "chief", &format!("order withdraw {stale} --note 已有电话调度令")).await?;
+    let show = ["order", "show", &stale];
+    basin.until(&HQ, &show, |one| one["is_withdrawal_cut_off"] == true).await?;
+    basin.link("heal").await?;
+    basin.until(&HQ, &show, |one| one["is_withdrawal_cut_off"] == false).await?;
     basin.until_alarms(&R5, &["order_withdrawn"]).await?;
     let sign_for = format!("order sign-for {stale}");
     basin.is_refused(&R5, ("wu", &sign_for), "has been withdrawn").await?;

@@ -115,6 +115,9 @@ async fn no_route_tells_a_stranger_or_another_site_what_headquarters_wrote() -> 
         let mut browser = Browser::open(address, &certificate)?;
         eventually("a sign-in", PATIENCE, async || browser.sign_in(who, PASSWORD).await).await?;
         let shown = walk(&browser, &routes).await?;
+        let log = browser.ask(Method::GET, "/api/v1/sites/HQ/shifts/now", String::new()).await?;
+        let log: Value = serde_json::from_slice(&log.body)?;
+        ensure!(log["is_withheld"] == (who == "li"), "{who} is shown {log}");
         if who != "li" {
             ensure!(shown.iter().any(|path| path.contains("journal")), "{who} reads {shown:?}");
             continue;
