@@ -13,6 +13,7 @@ mod tests;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use tokio::sync::RwLock;
 use tokio::time::sleep;
 use weir_dispatch::message::retry_delay_ms;
 use weir_model::directory::Directory;
@@ -30,6 +31,8 @@ use described::DescribedGateway;
 /// From a refusal of the account until the next try: a balance is soon topped up.
 const BLOCKED_DELAY: Duration = Duration::from_secs(60);
 const PATIENT_TRIES_MAX: u32 = 10;
+/// Separates the ids of numbered SMS in the receipt of their message.
+pub(crate) const ID_SEPARATOR: &str = " ";
 
 /// What became of a message.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -56,6 +59,8 @@ enum SmsService {
 pub(crate) struct Gateway {
     service: Arc<SmsService>,
     pace: Arc<Pace>,
+    /// Each SMS holds a read lock while it waits for its turn or its answer.
+    attempts: Arc<RwLock<()>>,
     /// Its answer to the last message, if it did not accept that.
     refused: Arc<Mutex<Option<String>>>,
     /// Its answer to the last question about reports, if it refused that.
@@ -120,8 +125,9 @@ impl Gateway {
         };
         let interval = config.per_second.map(|most| Duration::from_millis(1_050) / most.get());
         let pace = Pace::new(interval.unwrap_or_default(), BLOCKED_DELAY);
-        let (refused, reports_refused) = Default::default();
-        Ok(Self { service: Arc::new(service), pace: Arc::new(pace), refused, reports_refused })
+        let (attempts, refused, reports_refused) = Default::default();
+        let (service, pace) = (Arc::new(service), Arc::new(pace));
+        Ok(Self { service, pace, attempts, refused, reports_refused })
     }
 
     pub(crate) fn provider(&self) -> Option<&SmsProvider> {
@@ -133,6 +139,11 @@ impl Gateway {
 
     pub(crate) fn health(&self) -> OutletHealth {
         self.pace.health()
+    }
+
+    /// Whether no SMS waits for its turn or its answer. Some may wait for another try.
+    pub(crate) fn is_idle(&self) -> bool {
+        self.attempts.try_write().is_ok()
     }
 
     /// What the node's file lacks, though messages can leave.
@@ -193,8 +204,8 @@ impl Gateway {
     }
 
     /// Sends one message. `key` is the same however often it is tried, so that a gateway that takes
-    /// keys delivers it once. A provider that takes the message gives a receipt, of its first part
-    /// if it has several.
+    /// keys delivers it once. A provider that takes the message gives a receipt, with the id of
+    /// each part.
     pub(crate) async fn send(
         &self,
         sms: &SmsText<'_>,
@@ -203,13 +214,13 @@ impl Gateway {
         let Some(parts) = self.provider().and_then(|provider| provider.parts(sms)) else {
             return self.send_one(sms, key).await;
         };
-        let (mut first, count) = (None, parts.texts.len());
+        let (mut ids, count) = (Vec::new(), parts.texts.len());
         for (sent, text) in parts.texts.iter().enumerate() {
             let part = SmsText { text, ..*sms };
             // Once a part has left, the whole cannot be tried again.
             let tries = if sent == 0 { 1 } else { PATIENT_TRIES_MAX };
             match patiently(tries, || self.send_one(&part, key)).await {
-                (SmsOutcome::Accepted, receipt) => first = first.or(receipt),
+                (SmsOutcome::Accepted, receipt) => ids.push(receipt.unwrap_or_default().id),
                 failed if sent == 0 => return failed,
                 _ => {
                     let why = format!(
@@ -221,10 +232,11 @@ impl Gateway {
             }
         }
         let remark = if parts.is_cut { SHORTENED } else { "" };
-        (SmsOutcome::Accepted, first.map(|receipt| SmsReceipt { remark, ..receipt }))
+        (SmsOutcome::Accepted, Some(SmsReceipt { id: ids.join(ID_SEPARATOR), remark }))
     }
 
     async fn send_one(&self, sms: &SmsText<'_>, key: &str) -> (SmsOutcome, Option<SmsReceipt>) {
+        let _attempt = self.attempts.read().await;
         if let Err(why) = self.pace.slot().await {
             return (SmsOutcome::NotTaken(why), None);
         }

@@ -1,5 +1,6 @@
 //! Carries out what the rules say about the messages that this site holds. Each outlet has one
-//! batch under way at a time, so a slow mail server holds up no SMS.
+//! batch under way at a time, so a slow mail server holds up no SMS. A batch that only waits to
+//! try the rest of a long SMS again is set aside, so one number's limit holds up no other.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -29,12 +30,48 @@ const LOOK_INTERVAL: Duration = Duration::from_millis(250);
 const GATHER_DELAY_MS: u64 = 15_000;
 /// Batches in a row that were not taken, before another site is asked.
 const FAILURES_MAX: u32 = 3;
+/// A younger batch may not have reached its outlet yet.
+const SET_ASIDE_DELAY: Duration = Duration::from_secs(2);
+const SET_ASIDE_MAX: usize = 32;
+
+struct RunningBatch {
+    task: Id,
+    began: Instant,
+    addressees: Vec<(RecordId, usize)>,
+}
 
 #[derive(Default)]
 struct OutletUse {
-    task: Option<Id>,
+    batch: Option<RunningBatch>,
+    set_aside: Vec<RunningBatch>,
     failures: u32,
     rests_until: Option<Instant>,
+}
+
+impl OutletUse {
+    fn set_batch_aside(&mut self, now: Instant) {
+        if self.set_aside.len() < SET_ASIDE_MAX {
+            self.set_aside.extend(self.batch.take_if(|one| now >= one.began + SET_ASIDE_DELAY));
+        }
+    }
+
+    fn is_busy_for(&self, addressee: (RecordId, usize)) -> bool {
+        self.batch.is_some() || self.set_aside.iter().any(|one| one.addressees.contains(&addressee))
+    }
+
+    fn note_end(&mut self, task: Id, end: BatchEnd) {
+        let aside = self.set_aside.extract_if(.., |one| one.task == task).next();
+        if self.batch.take_if(|one| one.task == task).or(aside).is_none() {
+            return;
+        }
+        self.failures = match end {
+            BatchEnd::Taken | BatchEnd::Pending => 0,
+            BatchEnd::NotTaken => self.failures.saturating_add(1),
+        };
+        // Never longer than a minute: the next message may be urgent.
+        let rest = Duration::from_millis(retry_delay_ms(self.failures.min(6)));
+        self.rests_until = Some(Instant::now() + rest);
+    }
 }
 
 /// See the module.
@@ -63,7 +100,11 @@ impl MessageCourier {
                 }
             };
             if let Ok((task, end)) = timeout(LOOK_INTERVAL, next).await {
-                self.note_end(task, end);
+                self.uses.values_mut().for_each(|one| one.note_end(task, end));
+                // Looking at once would ask about a fax without pause for as long as it takes.
+                if end == BatchEnd::Pending {
+                    continue;
+                }
             }
             if self.messages.sites.has_devices()
                 && let Err(error) = self.look().await
@@ -73,24 +114,20 @@ impl MessageCourier {
         }
     }
 
-    fn note_end(&mut self, task: Id, end: BatchEnd) {
-        let Some(one) = self.uses.values_mut().find(|one| one.task == Some(task)) else { return };
-        let failures = match end {
-            BatchEnd::Taken | BatchEnd::Pending => 0,
-            BatchEnd::NotTaken => one.failures.saturating_add(1),
-        };
-        // Never longer than a minute: the next message may be urgent.
-        let rest = Duration::from_millis(retry_delay_ms(failures.min(6)));
-        let rest = if end == BatchEnd::Pending { LOOK_INTERVAL * 4 } else { rest };
-        *one = OutletUse { task: None, failures, rests_until: Some(Instant::now() + rest) };
+    fn free_idle_outlets(&mut self) {
+        for (name, one) in &mut self.uses {
+            if self.outlets.get(name).is_some_and(|outlet| outlet.is_idle()) {
+                one.set_batch_aside(Instant::now());
+            }
+        }
     }
 
-    fn condition(&self, name: &OutletName) -> OutletCondition {
+    fn condition(&self, name: &OutletName, addressee: (RecordId, usize)) -> OutletCondition {
         let rests = |one: &OutletUse| one.rests_until.is_some_and(|until| Instant::now() < until);
         let health = self.outlets.get(name).and_then(|outlet| outlet.health());
         match self.uses.get(name) {
             _ if self.outlets.get(name).is_none() => OutletCondition::Missing,
-            Some(one) if one.task.is_some() => OutletCondition::Busy,
+            Some(one) if one.is_busy_for(addressee) => OutletCondition::Busy,
             _ if health.is_some_and(|one| one.is_paused) => OutletCondition::Paused,
             Some(one) if rests(one) && one.failures >= FAILURES_MAX => OutletCondition::Down,
             Some(one) if rests(one) => OutletCondition::BackingOff,
@@ -124,6 +161,7 @@ impl MessageCourier {
     async fn look(&mut self) -> Result<(), RecordError> {
         self.show_health().await;
         self.read().await?;
+        self.free_idle_outlets();
         let (messages, now) = (self.messages.clone(), clock_and_random::wall());
         let is_reachable = |site: &SiteId| messages.is_reachable(site);
         let courier = Courier { site: &messages.sites.own, now, is_reachable: &is_reachable };
@@ -137,7 +175,8 @@ impl MessageCourier {
                     (waiting, oldest_ms) = (waiting + 1, now.since(composed.at).max(oldest_ms));
                 }
                 let terms = (&composed.terms, message.is_cancelled);
-                match courier.next(terms, (addressee, &progress), self.condition(&name)) {
+                let condition = self.condition(&name, (*id, nth));
+                match courier.next(terms, (addressee, &progress), condition) {
                     Some(CourierMove::RecordStatus(status, reason)) => {
                         notes.push((nth, status, reason))
                     }
@@ -176,8 +215,10 @@ impl MessageCourier {
         parcels.sort_by_key(|one| (one.status.state == DeliveryState::Sending, one.status.tries));
         parcels.truncate(outlet.batch_size());
         let messages = self.messages.clone();
+        let addressees = parcels.iter().map(|one| (one.id, one.nth)).collect();
         let task = self.batches.spawn(async move { messages.send(&outlet, parcels).await });
-        self.uses.entry(name).or_default().task = Some(task.id());
+        let batch = RunningBatch { task: task.id(), began: Instant::now(), addressees };
+        self.uses.entry(name).or_default().batch = Some(batch);
     }
 
     /// One alarm soon after the first failure, since others may be tried for half an hour, and one
@@ -225,4 +266,23 @@ pub(crate) fn missed(
     let open = message.deliveries().filter(|(nth, ..)| !message.resent_as.contains_key(nth));
     open.filter(|(.., one)| one.status.state.needs_attention())
         .map(|(nth, addressee, one)| (nth, addressee, one.at))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn a_batch_that_waits_for_one_number_holds_up_no_other() {
+        let [limited, other] = [0, 1].map(|nth| (RecordId::default(), nth));
+        let (task, began) = (JoinSet::new().spawn(async {}).id(), Instant::now());
+        let batch = Some(RunningBatch { task, began, addressees: vec![limited] });
+        let mut outlet = OutletUse { batch, ..OutletUse::default() };
+        outlet.set_batch_aside(began);
+        assert!(outlet.is_busy_for(other));
+        outlet.set_batch_aside(began + SET_ASIDE_DELAY);
+        assert!(outlet.is_busy_for(limited) && !outlet.is_busy_for(other));
+        outlet.note_end(task, BatchEnd::Taken);
+        assert!(!outlet.is_busy_for(limited));
+    }
 }

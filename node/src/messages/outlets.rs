@@ -43,6 +43,11 @@ impl Outlet {
         }
     }
 
+    /// Whether a batch that has not ended leaves the outlet unused.
+    pub(super) fn is_idle(&self) -> bool {
+        matches!(self, Self::Sms(gateway) if gateway.is_idle())
+    }
+
     /// How many addressees are begun together. A crash leaves so many unknown.
     pub(super) fn batch_size(&self) -> usize {
         match self {

@@ -24,7 +24,7 @@ use super::courier::{NOT_SENT, not_sent_key};
 use super::report_listener::ReportListener;
 use super::{MESSAGES_OPEN_MAX, Messages, NAMED_MAX, NewMessage, wording};
 use crate::clock_and_random;
-use crate::effects::sms::{Gateway, request_stamp};
+use crate::effects::sms::{Gateway, ID_SEPARATOR, request_stamp};
 use crate::node::Node;
 use crate::records::alarms::NewAlarm;
 use crate::records::{RecordChange, Records};
@@ -53,6 +53,9 @@ pub(crate) struct AwaitedReport {
     pulled: WallMs,
     pulls: u64,
     delivered_parts: BTreeSet<u8>,
+    is_delivered: bool,
+    /// The ids of all numbered SMS that the addressee was sent.
+    receipt: String,
 }
 
 /// By the provider's id.
@@ -64,31 +67,52 @@ impl AwaitedReport {
         now < self.pulled
             || now.since(self.pulled) >= interval.clamp(PULL_INTERVAL_MIN_MS, PULL_INTERVAL_MAX_MS)
     }
+}
 
-    /// `None`: the reports on further parts are missing.
-    fn verdict(&mut self, report: &SmsReport) -> Option<DeliveryReport> {
-        if !report.is_delivered {
-            return Some(DeliveryReport::Undelivered);
+fn await_receipt(
+    all: &mut AwaitedReports,
+    receipt: &str,
+    (message, nth): (RecordId, usize),
+    to: &str,
+    sent: WallMs,
+) {
+    for id in receipt.split(ID_SEPARATOR).filter(|id| !id.is_empty()) {
+        all.entry(id.to_owned()).or_insert_with(|| AwaitedReport {
+            message,
+            nth,
+            to: to.to_owned(),
+            sent,
+            pulled: sent,
+            pulls: 0,
+            delivered_parts: BTreeSet::new(),
+            is_delivered: false,
+            receipt: receipt.to_owned(),
+        });
+        if all.len() > REPORTS_AWAITED_MAX
+            && let Some((oldest, _)) = all.iter().min_by_key(|(_, one)| one.sent)
+        {
+            let oldest = oldest.clone();
+            all.remove(&oldest);
         }
-        self.delivered_parts.insert(report.part);
-        (self.delivered_parts.len() >= usize::from(report.parts))
-            .then_some(DeliveryReport::Delivered)
     }
 }
 
+/// `None`: the reports on further parts, or on further numbered SMS, are missing.
+fn verdict(all: &mut AwaitedReports, report: &SmsReport) -> Option<DeliveryReport> {
+    if !report.is_delivered {
+        return Some(DeliveryReport::Undelivered);
+    }
+    let one = all.get_mut(&report.id)?;
+    one.delivered_parts.insert(report.part);
+    one.is_delivered = one.delivered_parts.len() >= usize::from(report.parts);
+    let mut ids = all.get(&report.id)?.receipt.split(ID_SEPARATOR);
+    ids.all(|id| all.get(id).is_some_and(|one| one.is_delivered))
+        .then_some(DeliveryReport::Delivered)
+}
+
 impl Messages {
-    fn await_report(&self, id: &str, (message, nth): (RecordId, usize), to: &str, sent: WallMs) {
-        let (to, delivered_parts) = (to.to_owned(), BTreeSet::new());
-        let new = AwaitedReport { message, nth, to, sent, pulled: sent, pulls: 0, delivered_parts };
-        self.awaited.send_modify(|all| {
-            all.entry(id.to_owned()).or_insert(new);
-            if all.len() > REPORTS_AWAITED_MAX
-                && let Some((oldest, _)) = all.iter().min_by_key(|(_, one)| one.sent)
-            {
-                let oldest = oldest.clone();
-                all.remove(&oldest);
-            }
-        });
+    fn await_report(&self, receipt: &str, addressee: (RecordId, usize), to: &str, sent: WallMs) {
+        self.awaited.send_modify(|all| await_receipt(all, receipt, addressee, to, sent));
     }
 
     fn takes_reports(&self) -> bool {
@@ -230,7 +254,8 @@ impl ReportCollector {
         let provider = self.gateway.provider().filter(|one| one.kind.is_pulled());
         self.messages.awaited.send_modify(|all| {
             all.retain(|_, one| now.since(one.sent) < REPORT_TIMEOUT_MS);
-            let mut all: Vec<_> = all.iter_mut().filter(|(_, one)| one.is_due(now)).collect();
+            let mut all: Vec<_> =
+                all.iter_mut().filter(|(_, one)| !one.is_delivered && one.is_due(now)).collect();
             all.sort_by_key(|(_, one)| (one.pulls, one.pulled));
             for (id, one) in all.into_iter().take(PULLS_PER_LOOK_MAX) {
                 let sent_ms = one.sent.0.saturating_sub(one.pulls % 2 * MIDNIGHT_WINDOW_MS);
@@ -256,25 +281,25 @@ impl ReportCollector {
         let mut groups = BTreeMap::<_, BTreeMap<usize, String>>::new();
         self.messages.awaited.send_modify(|all| {
             // The oldest come first, and take the later failures of their message along.
-            let mut gathered = BTreeSet::new();
+            let (mut gathered, mut judged) = (BTreeSet::new(), BTreeSet::new());
             for (came, report) in &self.held {
-                let Some(one) = all.get_mut(&report.id) else { continue };
+                let Some(one) = all.get(&report.id).cloned() else { continue };
                 if !report.is_delivered && came.elapsed() >= GATHER_DELAY {
                     gathered.insert(one.message);
                 }
                 if (report.is_delivered || gathered.contains(&one.message))
-                    && let Some(verdict) = one.verdict(report)
+                    && let Some(verdict) = verdict(all, report)
+                    && judged.insert((one.message, one.nth, verdict))
                 {
                     let group = groups.entry((one.message, verdict, report.code.clone()));
-                    group.or_default().insert(one.nth, report.id.clone());
+                    group.or_default().insert(one.nth, one.receipt);
                 }
             }
         });
         for ((id, report, code), group) in groups {
             self.messages.note_report(id, (report, &code), group.keys().copied().collect()).await?;
-            self.messages
-                .awaited
-                .send_modify(|all| group.values().for_each(|id| _ = all.remove(id)));
+            let ids = group.values().flat_map(|receipt| receipt.split(ID_SEPARATOR));
+            self.messages.awaited.send_modify(|all| ids.for_each(|id| _ = all.remove(id)));
         }
         Ok(())
     }
@@ -294,5 +319,28 @@ pub(crate) fn start(node: &Arc<Node>, tasks: &TaskTracker, stop: &CancellationTo
         let listener = ReportListener { address: config.listen, secret, kind, posted };
         let listens = listener.run(node.clone(), tasks.clone(), stop.clone());
         tasks.spawn(stop.clone().run_until_cancelled_owned(listens));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn numbered_sms_are_delivered_only_when_all_of_them_are() {
+        for (is_delivered, expected) in
+            [(true, DeliveryReport::Delivered), (false, DeliveryReport::Undelivered)]
+        {
+            let mut all = AwaitedReports::new();
+            await_receipt(&mut all, "a b", (RecordId::default(), 0), "13900000001", WallMs(0));
+            let mut report = |id: &str, part, is_delivered| {
+                let (id, code) = (id.to_owned(), String::new());
+                verdict(&mut all, &SmsReport { id, is_delivered, code, part, parts: 2 })
+            };
+            for (id, part) in [("a", 1), ("a", 2), ("a", 2), ("b", 2)] {
+                assert_eq!(report(id, part, true), None);
+            }
+            assert_eq!(report("b", 1, is_delivered), Some(expected));
+        }
     }
 }

@@ -162,6 +162,7 @@ impl Messages {
             }
         }
         let asked = join_all(in_flight.iter().map(|parcel| self.ask(outlet, parcel))).await;
+        let is_under_way = asked.iter().any(Option::is_none);
         self.note(asked.into_iter().flatten().collect()).await?;
         self.note(fresh.iter().map(|one| (one, DeliveryState::Sending, String::new())).collect())
             .await?;
@@ -175,9 +176,9 @@ impl Messages {
             _ => (self.through(outlet, &fresh).await, Vec::new()),
         };
         let end = match updates.iter().all(|(_, state, _)| *state == DeliveryState::Waiting) {
-            _ if updates.is_empty() => BatchEnd::Pending,
-            true => BatchEnd::NotTaken,
-            false => BatchEnd::Taken,
+            true if !updates.is_empty() => BatchEnd::NotTaken,
+            true if is_under_way => BatchEnd::Pending,
+            _ => BatchEnd::Taken,
         };
         self.note(updates).await?;
         let mut by_message = BTreeMap::new();

@@ -34,10 +34,12 @@ async fn one_message(
                 body.len() >= length.map_or(0, |length| length.parse().unwrap())
             });
         }
+        assert!(!gateway.is_idle());
         stream.write_all(answer).await.unwrap();
         String::from_utf8(read).unwrap().replace(&port.to_string(), "PORT")
     };
     let (read, (sent, _)) = tokio::join!(answers, gateway.send(&SMS, "k1"));
+    assert!(gateway.is_idle());
     (read, sent, gateway.last_refusal())
 }
 
