@@ -11,6 +11,7 @@ use clap::ValueEnum;
 use serde::{Deserialize, Serialize};
 
 use weir_dispatch::incident::{Incident, IncidentDefinition, IncidentEvent, IncidentExtent};
+use weir_media::video::WatchState;
 use weir_model::directory::IncidentKind;
 use weir_model::id::{IncidentId, PersonId, PlanId, RecordId, SiteId, WallMs};
 use weir_model::journal::About;
@@ -401,7 +402,12 @@ pub(crate) async fn add_picture(
     }
     let taken = node.pictures.snapshot(&camera, SNAPSHOT_TIMEOUT).await;
     let (jpeg, age_ms) = taken.map_err(|why| cameras::unseen(&named, why))?.ok_or_else(|| {
-        conflict("该摄像机暂无画面，请稍后再试 / this camera shows nothing now; try again shortly")
+        let shown = node.pictures.shown().into_iter().find(|one| one.camera.id == camera);
+        let why = shown.and_then(|one| one.state).unwrap_or(WatchState::Connecting).message();
+        conflict(format!(
+            "未能截取画面（摄像机：{}），请稍后再试 / no picture was taken (the camera: {}); try again shortly",
+            why.zh, why.en
+        ))
     })?;
     let (bytes, sha256) =
         (jpeg.len() as u64, pictures::put(&node.copies.files, jpeg.into()).await?);

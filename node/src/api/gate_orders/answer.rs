@@ -53,7 +53,7 @@ pub(crate) struct GateOrderAnswer {
     pub(crate) is_immediate: bool,
     pub(crate) awaits_writing: bool,
     pub(crate) awaits_withdrawal: bool,
-    /// Its site has not signed for the withdrawal and is out of reach, so it may carry the order out.
+    /// Its site has not signed for the withdrawal and is out of reach.
     #[serde(default)]
     pub(crate) is_withdrawal_cut_off: bool,
     pub(crate) revision: u64,
