@@ -48,8 +48,9 @@ fn later_bytes() -> Vec<u8> {
 async fn use_it(site: &mut Site, camera: &Camera) -> Result<String> {
     let more = format!(
         "\n[[station]]\nid = {STATION:?}\nname = \"青峰水库\"\nsite = \"R3\"\n\n\
-         [[camera]]\nid = \"R3-gates\"\nsite = \"R3\"\nname = \"闸下\"\nurl = {:?}\n",
-        camera.url()
+         [[camera]]\nid = \"R3-gates\"\nsite = \"R3\"\nname = \"闸下\"\nurl = {url:?}\n\n\
+         [[camera]]\nid = \"R3-locked\"\nsite = \"R3\"\nname = \"坝顶\"\nurl = {url:?}\n",
+        url = camera.url()
     );
     site.apply(&(directory(&["r3"]) + &more)).await?;
     site.json(&["telephone", "set", "5102", "--voicemail", "on"]).await?;
@@ -68,6 +69,13 @@ async fn use_it(site: &mut Site, camera: &Camera) -> Result<String> {
     .await?;
     is_written(site, 1).await?;
     caller.hang_up()?;
+    eventually_every(LOOK, "a camera without a password is named", PATIENCE * 2, async || {
+        let words = ["incident", "picture", id, "R3-locked", "--as", OFFICER];
+        let said = site.cluster.ask("r3", &words).await?.ended_with(3)?;
+        ensure!(said.err.contains("password"), "{}", said.err);
+        Ok(())
+    })
+    .await?;
     let later = site.cluster.node("r3")?.data().join(LATER);
     std::fs::create_dir_all(later.parent().context("no folder")?)?;
     std::fs::write(later, later_bytes())?;
