@@ -81,3 +81,52 @@ fn six_hours_of_rain_count_for_an_hours_limit_with_their_share() {
         [9.0, 54.0, 104.0].map(|mm| Some(Amount::from_f64(mm)))
     );
 }
+
+#[test]
+fn dry_hours_count_however_the_table_is_laid_out() {
+    for text in [
+        "2026年7月20日|时间,站名,雨量|2:00,上湾,2|3:00,白石水库|,上湾|5:00,青峰水库|,白石水库|,上湾,60",
+        "2026年7月20日雨量|站名,2时,3时,4时,5时|上湾,2,,-,60",
+        "站名,日期,时间,雨量|上湾,2026-07-20,2:00,2|,,3:00,|,,4:00,|,,5:00,60",
+        "上湾 2026年7月20日|时间,雨量|2:00,2|3:00,|小计,2|时间,雨量|4:00,|5:00,60",
+        "上湾 2026年7月20日|时间,雨量|2:00,2|3:00,|4:00,|5:00,60|23:00,|1:00,",
+        "上湾|时间,雨量|2026-07-20 02:00,2|2026-07-20 03:00|2026-07-20 04:00|5:00,60",
+    ] {
+        assert_eq!(says(&csv(text), None), "c 2 rain 2/60, c 5 rain 60/60", "{text}");
+    }
+    let midnight = "上湾|时间,雨量|2026-07-20 23:00,2|2026-07-21|2026-07-21 01:00,60";
+    assert_eq!(says(&csv(midnight), None), "c 23 rain 2/60, c 25 rain 60/60");
+    let by_element = table("要素,数值", "2:00,雨量,2|3:00,水位,44|4:00,雨量,60");
+    assert_eq!(says(&csv(&by_element), None), "c 2 rain 2/60, c 3 level 44, c 4 rain 60/60");
+}
+
+#[test]
+fn rain_whose_day_is_open_is_refused() {
+    for (text, cause) in [
+        ("上湾雨量|日期,14时,20时,2时,8时|2026-07-20,1,2,3,4", "the next day"),
+        ("上湾|日期,时段,雨量|2026-07-20,20-2,3|同上,2-8,4", "the next day"),
+        ("上湾 2026年7月20日|时间,雨量|14:00,|20:00,|2:00,|8:00,60", "the next day"),
+        ("2026年7月20日雨量|站名,14时,20时,2时,8时|上湾,,,3,60", "the next day"),
+        ("站名,日期,日雨量|上湾,2026-07-20 00:00:00,86.5", "--rain-day"),
+    ] {
+        let said = says(&csv(text), None);
+        assert!(said.contains(cause), "{text}: {said}");
+    }
+}
+
+#[test]
+fn rain_that_may_be_meant_otherwise_is_remarked_on() {
+    for (text, right) in [
+        ("上湾 2026年7月|日,时段,雨量|20,14-20,1|20,20-2,3|20,2-8,4", "the hour falls back"),
+        ("2026年7月20日|站名,时段,雨量|上湾,20时-8时,30", "starting on its date"),
+        ("2026年7月20日8时|站名,3日累计雨量|上湾,130", "read as a date"),
+        ("2026年7月20日8时|站名,累计雨量|上湾,130", "the station's counter"),
+        ("上湾 2026年7月20日|时段,累计雨量|8-9,5|9-10,12", "for a running total"),
+    ] {
+        let said = remarks(text);
+        assert!(said.contains(right), "{text}: {said}");
+    }
+    let both = table("时段雨量,累计雨量", "8:00-9:00,5,5|9:00-10:00,,5|10:00-11:00,7,12");
+    assert_eq!(says(&csv(&both), None), "c 9 rain 5/60, c 11 rain 7/60");
+    assert!(remarks(&both).contains("the total is left out"));
+}

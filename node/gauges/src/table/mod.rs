@@ -25,7 +25,7 @@ use weir_model::directory::{Amount, Element, Station};
 use weir_model::id::{StationId, WallMs};
 use weir_model::sheet::{CellAt, Grid, Sheet};
 
-use rain_span::{OpenSpans, RowStations};
+use rain_span::OpenSpans;
 pub use remark::TableRemark;
 use section::SheetReader;
 use stations::StationNames;
@@ -102,7 +102,8 @@ struct FileReader<'a> {
     /// Each value so far, by what it is of.
     slots: BTreeMap<(&'a StationId, Element, WallMs, u16), (Amount, String)>,
     open_spans: OpenSpans<'a>,
-    row_stations: RowStations<'a>,
+    /// The times at which the table has a place for a station's rain, and no value in it.
+    dry_times: BTreeSet<(&'a StationId, WallMs)>,
     /// The name in a title that is taken to mean the station which the person has named.
     alias: Option<String>,
     has_headings: bool,
@@ -123,7 +124,7 @@ pub fn read<'a>(
         found: TableReadings::default(),
         slots: BTreeMap::new(),
         open_spans: OpenSpans::new(),
-        row_stations: RowStations::new(),
+        dry_times: BTreeSet::new(),
         alias: None,
         has_headings: false,
         asks_rain_day: false,

@@ -8,6 +8,7 @@ use weir_model::directory::{Amount, Element, narrow};
 use weir_model::id::{StationId, WallMs};
 use weir_model::sheet::{CellAt, Sheet};
 
+use super::FileReader;
 use super::heading::is_derived;
 use super::layout::{Column, ColumnRole};
 use super::remark::{SheetRemarks, shown};
@@ -16,7 +17,6 @@ use super::section::SheetReader;
 use super::title::{digits, is_numeral};
 use super::unit::plain;
 use super::value::is_no_value;
-use super::{FileReader, TableValue};
 use crate::sl323::RainSpans;
 
 /// Of several such columns, the one that is named first here counts.
@@ -120,40 +120,6 @@ fn span_columns<'c, 'a>(columns: &'c [Column<'a>]) -> Vec<(&'c Column<'a>, Optio
     Vec::new()
 }
 
-/// The time of each row that has a value, by sheet and row.
-type RowTimes = BTreeMap<(usize, usize), WallMs>;
-
-/// The stations that each row of data names, by sheet and row.
-pub(super) type RowStations<'a> = BTreeMap<(usize, usize), Vec<&'a StationId>>;
-
-/// Into how many rows the table divides the time between two values of rain. Empty lines and the
-/// rows of other stations do not count.
-fn steps_between(
-    [one, next]: [&TableValue; 2],
-    sheets: &[Sheet],
-    row_times: &RowTimes,
-    row_stations: &RowStations<'_>,
-) -> u64 {
-    let (from, to) = (one.cell, next.cell);
-    if one.sheet != next.sheet || from.column != to.column {
-        return 1;
-    }
-    let (mut blank, mut times) = (0, BTreeSet::<&WallMs>::new());
-    let is_own = |row: &usize| {
-        let named = row_stations.get(&(one.sheet, *row));
-        let cells = sheets.get(one.sheet).and_then(|sheet| sheet.rows.get(*row));
-        cells.is_some_and(|cells| cells.iter().any(|cell| !cell.trim().is_empty()))
-            && named.is_none_or(|named| named.is_empty() || named.contains(&&one.station))
-    };
-    for row in (from.row.min(to.row) + 1..from.row.max(to.row)).filter(is_own) {
-        match row_times.get(&(one.sheet, row)) {
-            Some(at) => times.extend((one.reading.at < *at && *at < next.reading.at).then_some(at)),
-            None => blank += 1,
-        }
-    }
-    1 + blank + times.len() as u64
-}
-
 /// Whether rain is reported on a schedule of its own, so that rows between its values say nothing
 /// about it. A table that writes 0 does not leave its dry hours blank.
 fn is_scheduled(times: &[WallMs], has_zero: bool) -> bool {
@@ -164,18 +130,18 @@ fn is_scheduled(times: &[WallMs], has_zero: bool) -> bool {
 
 /// The span of each of the rows at `times`, which ascend; 0 where their distances say nothing.
 /// Many tables leave dry hours out, so a row gets no more than the most frequent distance.
-/// `steps`: into how many spans the time after the nth row is divided.
-fn spans_between(times: &[WallMs], steps: impl Fn(usize) -> u64) -> Vec<u16> {
-    let gaps = times.windows(2).enumerate().map(|(nth, pair)| pair[1].since(pair[0]) / steps(nth));
-    let gaps: Vec<u64> = gaps.collect();
+/// `dry`: the times between them that the table lists without rain.
+fn spans_between(times: &[WallMs], dry: impl Iterator<Item = WallMs>) -> Vec<u16> {
+    let listed: BTreeSet<WallMs> = times.iter().copied().chain(dry).collect();
+    let gaps = listed.iter().zip(listed.iter().skip(1)).map(|(one, next)| next.since(*one));
     let mut counts = BTreeMap::<u64, usize>::new();
-    for gap in gaps.iter().filter(|gap| **gap <= GAP_MAX_MS) {
+    for gap in gaps.filter(|gap| *gap <= GAP_MAX_MS) {
         *counts.entry((gap + 30_000) / 60_000).or_default() += 1;
     }
     let usual = counts.into_iter().max_by_key(|&(minutes, count)| (count, Reverse(minutes)));
     let usual = usual.map_or(0, |(minutes, _)| minutes);
     // Rounded down, since spans that overlap would hide rain.
-    let later = gaps.iter().map(|gap| usual.min(gap / 60_000));
+    let later = times.windows(2).map(|pair| usual.min(pair[1].since(pair[0]) / 60_000));
     [usual].into_iter().chain(later).map(|minutes| u16::try_from(minutes).unwrap_or(0)).collect()
 }
 
@@ -234,11 +200,10 @@ impl FileReader<'_> {
     /// Gives rain the spans that only all rows of its station show.
     pub(super) fn settle_rain_spans(&mut self, sheets: &[Sheet]) {
         let mut remarks = BTreeMap::<usize, SheetRemarks>::new();
-        let timed = |one: &TableValue| ((one.sheet, one.cell.row), one.reading.at);
-        let row_times: RowTimes = self.found.values.iter().map(timed).collect();
         for ((station, written), mut rows) in std::mem::take(&mut self.open_spans) {
             rows.sort();
             let times: Vec<WallMs> = rows.iter().map(|(at, _)| *at).collect();
+            let (Some(&first), Some(&last)) = (times.first(), times.last()) else { continue };
             let value = |nth: usize| self.found.values.get(rows.get(nth).map(|(_, at)| *at)?);
             let has_zero =
                 (0..rows.len()).filter_map(value).any(|one| one.reading.value.thousandths() == 0);
@@ -248,14 +213,12 @@ impl FileReader<'_> {
                     RainSpans::default().minutes("", interval, &times)
                 }
                 WrittenSpan::Missing if is_scheduled(&times, has_zero) => {
-                    spans_between(&times, |_| 1)
+                    spans_between(&times, std::iter::empty())
                 }
-                WrittenSpan::Missing => spans_between(&times, |nth| {
-                    let pair = value(nth).zip(value(nth + 1));
-                    pair.map_or(1, |(one, next)| {
-                        steps_between([one, next], sheets, &row_times, &self.row_stations)
-                    })
-                }),
+                WrittenSpan::Missing => {
+                    let dry = self.dry_times.range((station, first)..=(station, last));
+                    spans_between(&times, dry.map(|(_, at)| *at))
+                }
             };
             for ((at, nth), minutes) in rows.into_iter().zip(spans) {
                 let Some(one) = self.found.values.get_mut(nth) else { continue };

@@ -4,7 +4,7 @@ use std::collections::btree_map::Entry;
 
 use weir_dispatch::water::{Reading, ReadingSource};
 use weir_model::directory::{Amount, AmountError, Element};
-use weir_model::id::StationId;
+use weir_model::id::{StationId, WallMs};
 use weir_model::sheet::{CellAt, place};
 
 use super::TableValue;
@@ -102,11 +102,6 @@ impl<'r, 'a> SheetReader<'r, 'a> {
                 self.above.insert(at.column, at);
             }
         }
-        let columns = block.keys.iter().filter(|(_, key)| is_station(*key));
-        let named = columns.filter_map(|(column, _)| self.above.get(column));
-        let named: Vec<_> =
-            named.filter_map(|at| self.file.names.get(self.grid.text(*at))).collect();
-        self.file.row_stations.entry((self.index, row)).or_default().extend(named);
     }
 
     /// What a key column says in this row.
@@ -266,8 +261,50 @@ impl<'r, 'a> SheetReader<'r, 'a> {
             .ok_or_else(|| format!("“{}” {}", shown(text), AmountError::TooLarge))
     }
 
+    /// The time of a cell without rain still shows how long the spans are, and where the day turns.
+    /// Nothing is stored of it, so nothing is asked or remarked about it.
+    fn note_dry_time(&mut self, cell: ValueCell<'_, 'a>) {
+        let said = (std::mem::take(&mut self.remarks), std::mem::take(&mut self.used));
+        let asked = (self.file.alias.clone(), self.file.asks_rain_day);
+        if let Ok(Some((quantity, _))) = self.quantity(cell)
+            && quantity.element == Element::Rain
+            && !self.is_no_reading(cell, quantity.element)
+            && let Ok(station) = self.station(cell)
+            && let Ok(Some((Quantity { span_min: 0, .. }, at))) = self.time(cell, station, quantity)
+        {
+            self.file.dry_times.insert((station, at));
+        }
+        (self.remarks, self.used) = said;
+        (self.file.alias, self.file.asks_rain_day) = asked;
+    }
+
+    /// Notes what a value's element means for the station's rain.
+    fn note_element(
+        &mut self,
+        cell: ValueCell<'_, 'a>,
+        station: &'a StationId,
+        element: Element,
+        time: WallMs,
+    ) {
+        if element == Element::RainTotal {
+            self.remarks.assumed(
+                cell.at,
+                "累计雨量按测站雨量计的累计读数读取，只计增量；如是一场雨的总量，请写明起止时间",
+                "the total is read as the station's counter, of which only gains count; \
+                 for one storm's rain, write its period",
+            );
+        }
+        // A table with a row for each element has no row of rain in a dry hour.
+        if !element.is_rain() && cell.block.keys.iter().any(|(_, key)| *key == KeyColumn::Element) {
+            self.file.dry_times.insert((station, time));
+        }
+    }
+
     fn value(&mut self, cell: ValueCell<'_, 'a>) -> Result<(), String> {
         let (at, text) = (cell.at, self.grid.text(cell.at));
+        if is_no_value(text) {
+            self.note_dry_time(cell);
+        }
         if self.grid.written(at).is_empty() {
             if !text.is_empty() {
                 let (zh, en) =
@@ -304,6 +341,7 @@ impl<'r, 'a> SheetReader<'r, 'a> {
         else {
             return Ok(());
         };
+        self.note_element(cell, station, element, time);
         let written = (element == Element::Rain && span_min == 0).then(|| self.written_span(cell));
         let span_min = written.map_or(span_min, WrittenSpan::minutes);
         let here = place(&self.grid.sheet.name, at.column, Some(at.row));

@@ -2,9 +2,11 @@
 
 use weir_model::directory::{Element, Station};
 use weir_model::id::{StationId, WallMs};
+use weir_model::sheet::CellAt;
 
 use super::RainDay;
 use super::heading::{KeyColumn, Quantity};
+use super::layout::ColumnRole;
 use super::remark::shown;
 use super::row::ValueCell;
 use super::section::SheetReader;
@@ -25,6 +27,18 @@ struct RowTime {
     is_day_assumed: bool,
     /// A column of hours is empty.
     lacks_hour: bool,
+    /// Where its day is written, if in a column of times.
+    day_cell: Option<CellAt>,
+}
+
+/// The time of the value before, of the same station and element.
+#[derive(Clone, Copy)]
+pub(super) struct PreviousTime {
+    at: WallMs,
+    date: Stamp,
+    day_cell: Option<CellAt>,
+    /// It was later than the one before it.
+    has_advanced: bool,
 }
 
 fn no_time(text: &str) -> String {
@@ -92,8 +106,17 @@ impl<'a> SheetReader<'_, 'a> {
             }
             // Programs write a date as its midnight.
             let is_midnight = read.end.hour == Some(0) && read.end.seconds == Some(0);
-            if part == TimePart::Date && is_midnight && cell.block.keys.iter().any(is_of_hours) {
+            let is_only_date =
+                read.is_midnight_of_date(part) && !self.has_hours && !self.titles.is_utc;
+            if is_only_date
+                || (part == TimePart::Date
+                    && is_midnight
+                    && cell.block.keys.iter().any(is_of_hours))
+            {
                 read.end = read.end.date();
+            }
+            if read.end.day.is_some() {
+                time.day_cell = Some(self.grid.origin(CellAt { row, column }));
             }
             time.is_day_assumed |= own.is_none() && read.end.day.is_some();
             match part {
@@ -148,24 +171,85 @@ impl<'a> SheetReader<'_, 'a> {
     /// A day, month or year that the row does not name may have turned since the row before.
     fn check_order(
         &mut self,
+        cell: CellAt,
         (station, quantity): (&'a StationId, Quantity),
         time: &RowTime,
         at: WallMs,
     ) -> Result<(), String> {
         let own = time.period.end.or(time.period.start.unwrap_or_default());
+        let (key, date, day_cell) =
+            ((station, quantity.element, quantity.span_min), own.date(), time.day_cell);
+        let before = self.previous.get(&key).copied();
+        let shares_day =
+            before.is_some_and(|before| before.day_cell == day_cell && before.date == date);
         let back_max_ms = match (own.year, own.month, own.day) {
+            _ if shares_day && day_cell.is_some() => 0,
             (_, _, day) if day.is_none() || time.is_day_assumed => 0,
             (_, None, _) => 20 * DAY_MS,
             (None, ..) => 300 * DAY_MS,
             _ => u64::MAX,
         };
-        let before = self.previous.insert((station, quantity.element, quantity.span_min), at);
-        match before.is_some_and(|before| before.since(at) > back_max_ms) {
-            true => Err("时间比前一个早，可能已是次日、次月或次年；请写出完整日期 / the time is earlier than the one \
+        if before.is_some_and(|before| before.at.since(at) > back_max_ms) {
+            return Err("时间比前一个早，可能已是次日、次月或次年；请写出完整日期 / the time is earlier than the one \
                 before, and may be of the next day, month or year; write its whole date"
-                .into()),
-            false => Ok(()),
+                .into());
         }
+        if before.is_some_and(|before| before.has_advanced && before.date == date && at < before.at)
+        {
+            self.remarks.assumed(
+                cell,
+                "时刻倒退，仍按所写日期读取；如已是次日，请改正日期",
+                "the hour falls back, and is read with its date; if it is of the next day, \
+                 correct that",
+            );
+        }
+        let has_advanced = before.is_some_and(|before| before.at < at);
+        self.previous.insert(key, PreviousTime { at, date, day_cell, has_advanced });
+        Ok(())
+    }
+
+    /// Remarks on times of rain that offices mean in more than one way.
+    fn remark_on_rain_time(&mut self, cell: ValueCell<'_, 'a>, Period { start, end }: Period) {
+        let clock = |stamp: Stamp| (stamp.hour, stamp.seconds.unwrap_or(0));
+        if end.day.is_none() && start.is_some_and(|start| clock(end) <= clock(start)) {
+            self.remarks.assumed(
+                cell.at,
+                "跨日的时段按从所写日期起、到次日止读取",
+                "a period over midnight is read as starting on its date",
+            );
+        }
+        let named = cell.heading.time.unwrap_or_default().end;
+        if named.day.is_some() && named.month.is_none() && named.hour.is_none() {
+            self.remarks.assumed(
+                cell.at,
+                "表头中的“几日”按日期读取；如是天数，请写成“72小时雨量”",
+                "the heading's day is read as a date; if it counts days, write it like 72 h rain",
+            );
+        }
+    }
+
+    /// Whether 累计雨量 in a row with a period is the rain of that period, and not a running total.
+    fn is_total_of_period(&mut self, cell: ValueCell<'_, 'a>) -> bool {
+        let mut columns = cell.block.values.iter().filter_map(|at| cell.layout.columns.get(*at));
+        let rain = Some(Quantity { element: Element::Rain, span_min: 0 });
+        let has_rain = columns.any(|column| {
+            let ColumnRole::Values(one) = &column.role else { return false };
+            one.quantity == rain && one.station == cell.heading.station
+        });
+        match has_rain {
+            true => self.remarks.left_out(
+                cell.at,
+                "已有时段雨量，累计雨量未导入",
+                "the total is left out, since the period's own rain stands beside it",
+            ),
+            false => self.remarks.assumed(
+                cell.at,
+                "累计雨量按本行时段内的雨量读取；如是逐行累加的，时间请只写结束时刻",
+                "the total is read as the rain of its period; for a running total, write \
+                 only the period's end",
+            ),
+        }
+        !has_rain
     }
 
     /// With the quantity as the time makes it: a period gives rain its span.
@@ -205,8 +289,18 @@ impl<'a> SheetReader<'_, 'a> {
             None => end.wall(offset_s).map(|at| (at, 0)),
         };
         let (at, span_min) = read.ok_or_else(|| no_time(&time.text))?;
-        self.check_order((station, quantity), &time, at)?;
+        self.check_order(cell.at, (station, quantity), &time, at)?;
         let is_sum = matches!(quantity.element, Element::Rain | Element::RainTotal);
+        if is_sum {
+            self.remark_on_rain_time(cell, Period { start, end });
+        }
+        let has_own_period = own.start.is_some() && cell.heading.time.is_none();
+        if quantity.element == Element::RainTotal
+            && has_own_period
+            && !self.is_total_of_period(cell)
+        {
+            return Ok(None);
+        }
         match (end.hour, span_min) {
             (None, _) => Ok(self.without_hour(cell, quantity, at)),
             (_, 0) => Ok(Some((quantity, at))),

@@ -3,13 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use weir_model::directory::Element;
-use weir_model::id::{StationId, WallMs};
+use weir_model::id::StationId;
 use weir_model::sheet::{CellAt, Grid};
 
 use super::heading::KeyColumn;
 use super::layout::{ColumnRole, HeadingFinder, Layout};
 use super::meaning::other_subject;
 use super::remark::{SheetRemarks, shown};
+use super::row_time::PreviousTime;
+use super::stamp::TimePart;
 use super::title::Titles;
 use super::unit::{factor, plain};
 use super::value::{NumberStyle, is_no_value, is_number};
@@ -35,7 +37,7 @@ pub(super) struct SheetReader<'r, 'a> {
     /// For each key column, the last cell of this section that was not empty.
     pub(super) above: BTreeMap<usize, CellAt>,
     /// The time of each station's last value of an element in this section.
-    pub(super) previous: BTreeMap<(&'a StationId, Element, u16), WallMs>,
+    pub(super) previous: BTreeMap<(&'a StationId, Element, u16), PreviousTime>,
     /// Some row of this section names an hour.
     pub(super) has_hours: bool,
     /// The titles above call the rows a forecast.
@@ -155,7 +157,7 @@ impl<'r, 'a> SheetReader<'r, 'a> {
             keys().any(|&(column, key)| {
                 let KeyColumn::Time(part) = key else { return false };
                 let time = stamp::read(self.grid.text(CellAt { row, column }), part, false);
-                time.is_some_and(|time| time.end.hour.is_some())
+                time.is_some_and(|time| time.end.hour.is_some() && !time.is_midnight_of_date(part))
             })
         };
         self.has_hours = (layout.body..end).any(has_hour);
@@ -211,6 +213,38 @@ impl<'r, 'a> SheetReader<'r, 'a> {
         self.leave_out_row(row, &zh, &en);
     }
 
+    /// Whether a row holds only its hour, or only its station behind a time that it shares with the
+    /// row above. The rows of dry hours look like that.
+    fn is_lone_key(&self, cells: &[(CellAt, &str)], layout: &Layout<'_>) -> bool {
+        let [(at, cell)] = cells else { return false };
+        let role = layout.columns.get(at.column).map(|column| &column.role);
+        if let Some(ColumnRole::Key(KeyColumn::StationId | KeyColumn::StationName)) = role {
+            let mut left = layout.columns.iter().take(at.column);
+            return self.file.names.get(cell).is_some()
+                && left.any(|one| matches!(one.role, ColumnRole::Key(KeyColumn::Time(_))));
+        }
+        let Some(&ColumnRole::Key(KeyColumn::Time(part))) = role else { return false };
+        let read = |text: &str| stamp::read(text, part, false).unwrap_or_default().end;
+        let above = read(self.grid.text(CellAt { row: at.row.saturating_sub(1), ..*at }));
+        let own = read(cell);
+        match own.hour {
+            Some(_) => part != TimePart::Date || own.day.is_some(),
+            // A workbook shows no hour of a time at midnight.
+            None => own.day.is_some() && above.day.is_some() && above.hour.is_some(),
+        }
+    }
+
+    fn lone_key_row(&mut self, row: usize, layout: &Layout<'a>) -> Result<(), String> {
+        self.is_below_values = true;
+        self.data_row(row, layout)?;
+        // A date in it holds for the hours below.
+        let line = self.line(row);
+        if stamp::within(&line).0.iter().any(|time| time.end.day.is_some()) {
+            self.titles.read(&line, &self.file.names);
+        }
+        Ok(())
+    }
+
     fn row(&mut self, row: usize, current: &mut Option<Layout<'a>>) -> Result<(), String> {
         let cells: Vec<(CellAt, &str)> = self.grid.filled(row).collect();
         if cells.iter().any(|(_, cell)| {
@@ -263,6 +297,8 @@ impl<'r, 'a> SheetReader<'r, 'a> {
                 "合计或统计行，未导入",
                 "a row of totals or statistics is left out",
             );
+        } else if self.is_lone_key(&cells, layout) {
+            return self.lone_key_row(row, layout);
         } else if is_named || values().any(is_number) || (has_numbers && cells.len() > 1) {
             self.is_below_values = true;
             return self.data_row(row, layout);

@@ -11,6 +11,16 @@ const DAY_S: i64 = 86_400;
 const SERIAL_DAYS: std::ops::Range<f64> = 25_569.0..80_000.0;
 const DAYS_FROM_1900_TO_1904: f64 = 1_462.0;
 const TEXT_BYTES_MAX: usize = 96;
+/// Words before an hour, and the hours that they count from noon.
+const AFTER_NOON: [(&str, std::ops::Range<i64>); 7] = [
+    ("中午", 1..3),
+    ("下午", 1..12),
+    ("晚", 5..13),
+    ("晚上", 5..13),
+    ("晚间", 5..13),
+    ("夜", 7..13),
+    ("夜间", 7..13),
+];
 
 /// What a column of times holds, which says what a bare number in it is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -43,6 +53,31 @@ pub(super) struct Stamp {
 pub(super) struct Period {
     pub(super) start: Option<Stamp>,
     pub(super) end: Stamp,
+}
+
+impl Period {
+    /// Programs write a date as its midnight.
+    pub(super) fn is_midnight_of_date(self, part: TimePart) -> bool {
+        let Stamp { hour, seconds, zone, .. } = self.end;
+        part == TimePart::Date
+            && self.start.is_none()
+            && (hour, seconds, zone) == (Some(0), Some(0), None)
+    }
+
+    /// By the 24-hour clock, if `words` end in one such as 下午.
+    fn after_words(mut self, words: &str) -> Self {
+        let mut known = AFTER_NOON.iter();
+        let Some((_, hours)) = known.find(|(word, _)| words.trim_end().ends_with(word)) else {
+            return self;
+        };
+        let first = self.start.unwrap_or(self.end).hour.filter(|hour| hours.contains(hour));
+        let Some(first) = first else { return self };
+        for stamp in self.start.iter_mut().chain([&mut self.end]).filter(|one| one.day.is_none()) {
+            stamp.hour =
+                stamp.hour.map(|hour| if (first..=12).contains(&hour) { hour + 12 } else { hour });
+        }
+        self
+    }
 }
 
 impl Stamp {
@@ -239,7 +274,7 @@ pub(super) fn within(text: &str) -> (Vec<Period>, String) {
     let mut rest = text.as_str();
     while let Some(start) = rest.find(|c: char| c.is_ascii_digit()) {
         let (before, from) = rest.split_at(start);
-        let is_part = |c: char| c.is_ascii_digit() || "年月日号时点分:-/.~—–至到 ".contains(c);
+        let is_part = |c: char| c.is_ascii_digit() || "年月日号时点分半:-/.~—–至到 ".contains(c);
         let run = &from[..from.find(|c| !is_part(c)).unwrap_or(from.len())];
         // The longest that is a time: `8时日雨量` goes on with a word.
         let ends = run.char_indices().map(|(at, c)| at + c.len_utf8()).take(TEXT_BYTES_MAX / 2);
@@ -253,7 +288,7 @@ pub(super) fn within(text: &str) -> (Vec<Period>, String) {
         });
         let end = time.map_or(run.len(), |(_, end)| end);
         others.extend([before, if time.is_some() { "" } else { run }]);
-        found.extend(time.map(|(time, _)| time));
+        found.extend(time.map(|(time, _)| time.after_words(before)));
         rest = &from[end..];
     }
     (found, others + rest)
