@@ -206,6 +206,18 @@ fn tables_side_by_side_keep_their_numbers_and_two_names_in_a_cell_are_asked_abou
 }
 
 #[test]
+fn messages_follow_a_new_mobile_unless_they_have_a_number_of_their_own() {
+    let book = |mobile: &str| read_text(&format!("单位,姓名,手机\n甲村,王一,{mobile}")).unwrap();
+    for (sms, right) in [("+8619900000001", "19900000002"), ("19900000009", "19900000009")] {
+        let mut directory = applied(&Directory::default(), &first(&book("19900000001"), &[]));
+        directory.people.get_mut("wang.yi").unwrap().contacts.sms = Some(sms.into());
+        let changed = import(&book("19900000002"), &answers(&[]), &directory);
+        let directory = applied(&directory, &changed);
+        assert_eq!(directory.people["wang.yi"].contacts.sms.as_deref(), Some(right));
+    }
+}
+
+#[test]
 fn nobody_gets_the_unit_of_somebody_else() {
     let units = |text: &str, said: &[(&str, &str)]| {
         let import = first(&read_text(text).unwrap(), said);
@@ -242,6 +254,8 @@ fn nobody_gets_the_number_of_the_person_beside_them_and_a_total_is_nobody() {
     for heading in ["联络员", "技术责任人", "备用联系人"] {
         assert_eq!(lines(&book(heading)), [wang, li], "{heading}");
     }
+    let with_own = "单位,电话,负责人,电话,联络员,电话\n水务局,,王一,19900000101,李二,19900000102";
+    assert_eq!(lines(&first(&read_text(with_own).unwrap(), &[])), [wang, li]);
     let unknown = book("B角");
     assert_eq!((lines(&unknown), open(&unknown)), (vec![wang.to_owned()], vec!["D1", "E1"]));
 }

@@ -211,13 +211,19 @@ fn ask(place: String, title: &str, cells: &[&str], report: &mut Report<'_>) -> O
     CHOICES.iter().find(|((value, ..), _)| *value == chosen).map(|(_, column)| *column)
 }
 
-/// Each name column has a block. It begins with the columns that also stand before the first name.
+/// Each name column has a block. It begins with the columns that also stand before the first name,
+/// unless the last name is followed by the same: those belong to the name before them.
 fn blocks(columns: &[(usize, Column)]) -> Vec<Vec<(usize, Column)>> {
     let names: Vec<_> =
         columns.iter().filter(|(_, one)| *one == Column::Name).map(|(at, _)| *at).collect();
     let start = |pair: &[usize]| {
         let (first, previous, name) = (names[0], pair[0], pair[1]);
-        let repeats = |back: &usize| columns[first - back].1 == columns[name - back].1;
+        let repeats = |back: &usize| {
+            let role = columns[name - back].1;
+            let behind = names.last().and_then(|last| columns.get(last + name - back - previous));
+            role == columns[first - back].1
+                && (role == Column::Serial || behind.is_none_or(|(_, other)| *other != role))
+        };
         name - (1..=first.min(name - previous - 1)).take_while(repeats).count()
     };
     let starts: Vec<_> =

@@ -340,6 +340,13 @@ fn edit(listing: &Listing, known: Option<&Listing>, directory: &Directory) -> Op
         && differ(&listing.mobiles, &known.mobiles)
     {
         after["contacts"]["mobile"] = json!(first);
+        // Messages must not go on to a mobile that the person no longer has.
+        let sms = after["contacts"]["sms"].as_str().map(|sms| dialled(&[sms.to_owned()]).concat());
+        if sms.is_some_and(|sms| {
+            dialled(&known.mobiles).contains(&sms) && !listing.mobiles.contains(&sms)
+        }) {
+            after["contacts"]["sms"] = json!(first);
+        }
         if !others.is_empty() || known.mobiles.len() > 1 {
             after["contacts"]["other_mobiles"] = json!(others);
         }
