@@ -130,3 +130,15 @@ fn rain_that_may_be_meant_otherwise_is_remarked_on() {
     assert_eq!(says(&csv(&both), None), "c 9 rain 5/60, c 11 rain 7/60");
     assert!(remarks(&both).contains("the total is left out"));
 }
+
+#[test]
+fn dry_hours_shorten_only_the_span_of_the_rain_that_follows_them() {
+    for (later, right) in [
+        ("20:00,4|21:00,|22:00,60", "c 20 rain 4/360, c 22 rain 60/60"),
+        ("15:00,|16:00,|17:00,9", "c 17 rain 9/60"),
+    ] {
+        let text = table("雨量", &format!("2:00,55|8:00,2|14:00,3|{later}"));
+        let right = format!("c 2 rain 55/360, c 8 rain 2/360, c 14 rain 3/360, {right}");
+        assert_eq!(says(&csv(&text), None), right);
+    }
+}

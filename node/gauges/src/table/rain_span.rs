@@ -128,20 +128,30 @@ fn is_scheduled(times: &[WallMs], has_zero: bool) -> bool {
     times.len() > 2 && is_even && (has_zero || is_usual || times.len() >= REGULAR_VALUES_MIN)
 }
 
+/// Of equally frequent ones the shortest; 0 of none.
+fn most_frequent(gaps: impl Iterator<Item = u64>) -> u64 {
+    let mut counts = BTreeMap::<u64, usize>::new();
+    for gap in gaps {
+        *counts.entry(gap).or_default() += 1;
+    }
+    counts.into_iter().max_by_key(|&(gap, count)| (count, Reverse(gap))).map_or(0, |(gap, _)| gap)
+}
+
 /// The span of each of the rows at `times`, which ascend; 0 where their distances say nothing.
 /// Many tables leave dry hours out, so a row gets no more than the most frequent distance.
 /// `dry`: the times between them that the table lists without rain.
 fn spans_between(times: &[WallMs], dry: impl Iterator<Item = WallMs>) -> Vec<u16> {
     let listed: BTreeSet<WallMs> = times.iter().copied().chain(dry).collect();
-    let gaps = listed.iter().zip(listed.iter().skip(1)).map(|(one, next)| next.since(*one));
-    let mut counts = BTreeMap::<u64, usize>::new();
-    for gap in gaps.filter(|gap| *gap <= GAP_MAX_MS) {
-        *counts.entry((gap + 30_000) / 60_000).or_default() += 1;
-    }
-    let usual = counts.into_iter().max_by_key(|&(minutes, count)| (count, Reverse(minutes)));
-    let usual = usual.map_or(0, |(minutes, _)| minutes);
+    // Dry rows say something only about the value that follows them.
+    let step = |pair: &[WallMs]| {
+        let rows = listed.range(pair[0]..=pair[1]);
+        most_frequent(rows.clone().zip(rows.skip(1)).map(|(one, next)| next.since(*one)))
+    };
+    let gaps: Vec<u64> = times.windows(2).map(step).collect();
+    let near = gaps.iter().filter(|gap| **gap <= GAP_MAX_MS);
+    let usual = most_frequent(near.map(|gap| (gap + 30_000) / 60_000));
     // Rounded down, since spans that overlap would hide rain.
-    let later = times.windows(2).map(|pair| usual.min(pair[1].since(pair[0]) / 60_000));
+    let later = gaps.iter().map(|gap| usual.min(gap / 60_000));
     [usual].into_iter().chain(later).map(|minutes| u16::try_from(minutes).unwrap_or(0)).collect()
 }
 
