@@ -128,7 +128,7 @@ fn is_scheduled(times: &[WallMs], has_zero: bool) -> bool {
     times.len() > 2 && is_even && (has_zero || is_usual || times.len() >= REGULAR_VALUES_MIN)
 }
 
-/// Of equally frequent ones the shortest; 0 of none.
+/// Returns the most frequent gap, the shortest in a tie, or 0 if there are no gaps.
 fn most_frequent(gaps: impl Iterator<Item = u64>) -> u64 {
     let mut counts = BTreeMap::<u64, usize>::new();
     for gap in gaps {
