@@ -2,10 +2,14 @@
 //! the house rules. It repairs nothing and knows no exceptions: a rule that
 //! does not fit is changed here, where a reviewer sees it.
 
+mod circles;
 mod code;
+mod comments;
 mod crates;
 mod finding;
+mod imports;
 mod licences;
+mod modules;
 mod names;
 mod purity;
 mod self_test;
@@ -42,6 +46,8 @@ pub(crate) fn findings(root: &Path, lock: Lock) -> Result<Vec<Finding>> {
     names::check(&tree, &mut found);
     types::check(&tree, &mut found);
     words::check(&tree, &mut found);
+    comments::check(&tree, &mut found);
+    circles::check(&tree, &mut found);
     purity::check(&tree, &mut found);
     crates::check(&tree, &graph, &mut found)?;
     licences::check(&tree, &graph, &mut found)?;

@@ -37,7 +37,7 @@ pub(crate) fn self_test() -> Result<()> {
 }
 
 /// What must be found, and where.
-const PLANTED: [(Rule, &str); 29] = [
+const PLANTED: [(Rule, &str); 38] = [
     (Rule::BannedCrate, "Cargo.lock:4"),
     (Rule::Licence, "Cargo.lock:4"),
     (Rule::Licence, "Cargo.lock:8"),
@@ -63,6 +63,15 @@ const PLANTED: [(Rule, &str); 29] = [
     (Rule::MisleadingWord, "extra/src/third.rs:2"),
     (Rule::TimeConstant, "extra/src/third.rs:4"),
     (Rule::TimeConstant, "extra/src/third.rs:5"),
+    (Rule::FileCircle, "extra/src/down/item.rs:2"),
+    (Rule::FileCircle, "extra/src/outer/inner/deep.rs:2"),
+    (Rule::FolderCircle, "extra/src/left/a.rs:2"),
+    (Rule::Comment, "extra/src/riddles.rs:2"),
+    (Rule::Comment, "extra/src/riddles.rs:4"),
+    (Rule::Comment, "extra/src/riddles.rs:6"),
+    (Rule::Comment, "extra/src/riddles.ts:1"),
+    (Rule::Comment, "extra/src/riddles.ts:2"),
+    (Rule::Comment, "extra/src/Riddles.svelte:1"),
     (Rule::Sleep, "ops/src/lib.rs:5"),
     (Rule::Sleep, "tests/tests/t1.rs:2"),
     (Rule::Ignored, "tests/tests/t1.rs:3"),
@@ -147,8 +156,57 @@ fn files() -> Vec<(String, String)> {
     ));
     let owned = files.into_iter().map(|(path, text)| (path.to_owned(), text));
     let stories = (2..=7).map(|n| (format!("tests/tests/t{n}.rs"), "//! A story.\n".to_owned()));
-    owned.chain(stories).collect()
+    let place = |path| format!("extra/src/{path}");
+    let imports = IMPORTS.map(|(path, code)| (place(path), format!("//! Imports.\n{code}\n")));
+    let riddles = RIDDLES.map(|(path, lines)| (place(path), lines.join("\n")));
+    owned.chain(stories).chain(imports).chain(riddles).collect()
 }
+
+const IMPORTS: [(&str, &str); 19] = [
+    // A circle through a renamed re-export and the arguments of a macro.
+    ("lib.rs", "pub use top::Top as Summit;\npub use calm::one::One;"),
+    ("top.rs", "use crate::down::{self, item as it};\nfn f() { vec![it::make()] }"),
+    ("down/item.rs", "use crate::Summit;"),
+    // A circle with a subfolder, through an inline module and a re-export that is also used.
+    ("outer/mod.rs", "pub use inner::deep::Deep;\nfn f(_: Deep) {}"),
+    ("outer/inner.rs", "pub mod deep;"),
+    ("outer/inner/deep.rs", "mod inline { use super::super::super::f; }"),
+    // Three folders in a circle, although no files are.
+    ("left/a.rs", "use crate::middle::B;"),
+    ("middle/a.rs", "#[cfg(test)]\nuse std::fmt;\nuse crate::right::B;"),
+    ("right/sub/a.rs", "use crate::{left::B, One};"),
+    ("left.rs", "mod a;"),
+    ("middle.rs", "mod a;"),
+    ("right.rs", "mod sub;"),
+    ("down/mod.rs", "pub mod item;"),
+    // No faults: a circle inside a folder, a bare re-export, test code, a comment.
+    ("calm.rs", "use one::One;\npub use crate::right::B;\n#[cfg(test)]\nmod rig;"),
+    ("calm/one.rs", "use super::{Calm, two::Two};\n// crate::right::B"),
+    ("calm/two.rs", "use crate::One;\n#[cfg(test)]\nfn f<A, B>() { crate::right::B }"),
+    ("calm/two/tests.rs", "use crate::right::B;"),
+    ("calm/rig.rs", "use crate::right::B;"),
+    ("calm/foreign.rs", "use right::right;\nuse other::left;\nfn f() { right(left::B) }"),
+];
+
+/// Comments that do not stand alone, and after them some that only look so.
+const RIDDLES: [(&str, &[&str]); 3] = [
+    (
+        "riddles.rs",
+        &[
+            "//! Riddles.",
+            "/// Of a call.",
+            "fn a() {}",
+            "/// Rings; see the",
+            "/// module.",
+            "fn b() {} // Of a leg.",
+            "/// Offers three codecs.",
+            "/// Of these, one is chosen.",
+            concat!("const C: &str = \"a /", "/ Of b\";"),
+        ],
+    ),
+    ("riddles.ts", &["/** Of a call. */", "/**", " * Of a leg.", " */", "let a = 'Of b';"]),
+    ("Riddles.svelte", &["<!-- Of a call. -->", "<p>Of course</p>"]),
+];
 
 const WORKSPACE: &str = r#"[workspace]
 resolver = "3"
