@@ -13,6 +13,8 @@ use sha2::{Digest, Sha256};
 
 /// Longest name in bytes.
 pub const NAME_MAX: usize = 48;
+/// Stands for the person in an intent that a site issues for an alarm by itself.
+pub const ALARM_ACTOR: &str = "weir.alarm";
 
 /// Why a text is not a name.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -11,6 +11,7 @@ mod bilingual;
 pub mod cluster;
 pub mod codec;
 pub mod directory;
+mod effect_key;
 pub mod format;
 pub mod id;
 pub mod intent;

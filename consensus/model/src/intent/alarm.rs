@@ -6,9 +6,7 @@ use serde::{Deserialize, Serialize};
 use crate::directory::{ConferenceOpen, Level, RosterName};
 use crate::id::{ActivationId, Hash, PlanId, RecordId};
 
-/// Stands for the person in such an intent.
-pub const ALARM_ACTOR: &str = "weir.alarm";
-/// What stands for the plan in their runs. Only ids with the prefix of pages are reserved.
+/// Stands for the plan in the run of an alarm. Only ids with the prefix of pages are reserved.
 pub const ALARM_CALL_PLAN: &str = "page.alarm-call";
 pub const ALARM_CONFERENCE_PLAN: &str = "page.alarm-conference";
 

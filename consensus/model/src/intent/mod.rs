@@ -13,16 +13,18 @@ mod tests;
 
 use serde::{Deserialize, Serialize};
 
-pub use alarm::{ALARM_ACTOR, ALARM_CALL_PLAN, ALARM_CONFERENCE_PLAN, AlarmAction, AlarmResponse};
+pub use alarm::{ALARM_CALL_PLAN, ALARM_CONFERENCE_PLAN, AlarmAction, AlarmResponse};
 pub use broadcast::{Broadcast, LIVE_PLAN, RECORDED_PLAN, TYPED_CHARS_MAX, TYPED_PLAN};
 pub use claim::{AuthorityRank, OrderClaim, OrderEffect, outranks};
 pub use recall::{Recall, RecallRequest, RecallStep, SendState, Withdrawal};
 pub use refusal::IntentRefusal;
 pub use status::IntentStatus;
 
-use super::journal::Target;
+pub use crate::id::ALARM_ACTOR;
+
 use crate::codec::{self, DecodeError, Stored};
 use crate::directory::{Level, StepKind};
+use crate::effect_key::Target;
 use crate::format::{FIRST_LEVEL, SEALED_LEVEL};
 use crate::id::{
     ActivationId, AudioId, CallId, Hash, IntentId, NodeId, PersonId, PlanId, SiteId, StepId,

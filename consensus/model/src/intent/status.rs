@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 
 use super::refusal::IntentRefusal;
 use crate::bilingual::BilingualText;
+use crate::effect_key::{EffectKey, Target};
 use crate::id::{ActivationId, CallId, PersonId, StepId, WallMs, ZoneId};
-use crate::journal::{EffectKey, Target};
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum IntentStatus {

@@ -5,10 +5,11 @@
 use serde::{Deserialize, Serialize};
 
 use super::call::{clip, clip_number};
-use super::effect::{AttemptReason, EffectKey, EffectResult, Proof, Target};
+use super::effect::{AttemptReason, EffectResult, Proof};
 use super::fact_id::Head;
 use super::{CallEnd, ErasedTexts, LeaveReason, RecordEvent, WHO_MAX_BYTES};
 use crate::directory::Level;
+use crate::effect_key::{EffectKey, Target};
 use crate::id::{
     ActivationId, CallId, ConferenceId, Hash, IntentId, PersonId, PlanId, SiteId, StepId, WallMs,
 };

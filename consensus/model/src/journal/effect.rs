@@ -1,50 +1,9 @@
-//! Effects: what one acts on, how it is named, how it ended and what was seen of it.
-
-use std::fmt;
+//! Effects: why one is attempted, how it ended and what was seen of it.
 
 use serde::{Deserialize, Serialize};
 
 use crate::directory::Grade;
-use crate::id::{ActivationId, CameraId, Extension, IntentId, PersonId, StepId, ZoneId};
-
-/// What an effect acts on.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub enum Target {
-    Zone(ZoneId),
-    /// A member of a roster; who is really called may be one who stands in.
-    Person(PersonId),
-    /// The number of the room where it is held, or of the talk group that is called.
-    Conference(Extension),
-    /// Whose picture is wanted.
-    Camera(CameraId),
-}
-
-impl fmt::Display for Target {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Zone(zone) => zone.fmt(f),
-            Self::Person(person) => person.fmt(f),
-            Self::Conference(number) => number.fmt(f),
-            Self::Camera(camera) => camera.fmt(f),
-        }
-    }
-}
-
-/// Names one effect. The same key is never carried out twice.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct EffectKey {
-    pub activation: ActivationId,
-    pub step: StepId,
-    pub target: Target,
-    /// 1 for the first.
-    pub attempt: u16,
-}
-
-impl fmt::Display for EffectKey {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}/{}/{}/{}", self.activation, self.step, self.target, self.attempt)
-    }
-}
+use crate::id::IntentId;
 
 /// Why an attempt is made. A fail-over is no reason.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

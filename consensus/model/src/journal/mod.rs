@@ -25,7 +25,7 @@ pub use body::{ActivationEnd, FactBody, NOTE_MAX_BYTES, StepState};
 pub use call::{CallEnd, NUMBER_MAX_BYTES, clip_number};
 pub use chain::{Chain, ChainError, NewFact, WrittenFact};
 pub use conference::{LeaveReason, WHO_MAX_BYTES};
-pub use effect::{AttemptReason, EffectKey, EffectResult, Proof, Target};
+pub use effect::{AttemptReason, EffectResult, Proof};
 pub use event::{About, RecordEvent};
 pub use fact::{FACT_MAX_BYTES, Fact, MergePosition, PARENTS_MAX};
 pub use fact_id::{FactId, FactIdError, Head};
@@ -35,3 +35,5 @@ pub use replication::{HistoryMismatch, Replication, ReplicationLevel};
 pub use sealed::{ErasedTexts, Salt, SealedTexts};
 pub use texts::{ERASED, LONG_NOTE_MAX_BYTES, TEXTS_MAX_BYTES, without_texts};
 pub use verify::{Corruption, CorruptionKind, verify, verify_newest};
+
+pub use crate::effect_key::{EffectKey, Target};
