@@ -9,7 +9,9 @@ mod config;
 mod connection;
 mod emulation;
 mod error;
+mod framing;
 mod identity;
+mod link;
 mod messages;
 mod refusal;
 mod satellite;
@@ -27,19 +29,19 @@ pub use config::{
 };
 pub use connection::handler::{Handler, JoinAnswer, JoinRequest};
 pub use connection::join::join;
-pub use connection::link::Link;
 pub use emulation::shaper::{
     DirectionCounts, DirectionParams, ShaperControl, ShaperCounts, ShaperParams,
 };
 pub use error::{BindError, CallError, DatagramError, JoinError, StreamError, Unreachable};
+pub use framing::stream::{FrameReceiver, FrameSender, FrameStream};
 pub use identity::ca::{CERTIFICATE_LIFETIME, Ca, CaError};
 pub use identity::clock::{live_off, never_before, wall};
 pub use identity::folder::FolderError;
 pub use identity::key::{KeyError, PublicKey, SecretKey, SignatureError, fingerprint, verify};
 pub use identity::token::{TOKEN_ADDRESSES_MAX, Token, TokenError};
 pub use identity::{Identity, IdentityError, IdentityParts};
+pub use link::Link;
 pub use messages::datagram::DATAGRAM_MAX_BYTES;
-pub use messages::stream::{FrameReceiver, FrameSender, FrameStream};
 pub use refusal::{Admit, Denied, Refusal};
 pub use satellite::{Admission, AdmissionClass, Cut, NotAdmitted, PathState};
 pub use status::{DatagramTraffic, PathStatus, PeerStatus, Traffic};

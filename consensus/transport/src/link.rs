@@ -15,14 +15,14 @@ use tokio_util::sync::{CancellationToken, DropGuard};
 use tokio_util::task::TaskTracker;
 use weir_model::id::NodeId;
 
-use super::handler::Handler;
-use super::inner::Inner;
-use super::{bind, path_watch, refused, serve};
 use crate::class::{Class, Urgency};
 use crate::config::{FRAME_MAX_BYTES, LinkConfig, PeerAddress};
+use crate::connection::handler::Handler;
+use crate::connection::inner::Inner;
+use crate::connection::{bind, path_watch, refused, serve};
 use crate::error::{BindError, CallError, DatagramError};
+use crate::framing::stream::FrameStream;
 use crate::identity::{Identity, tls};
-use crate::messages::stream::FrameStream;
 use crate::messages::{call, datagram};
 use crate::refusal::{Admit, Refusal};
 use crate::satellite;

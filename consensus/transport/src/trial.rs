@@ -5,9 +5,9 @@
 use std::str::FromStr;
 
 use crate::connection::hello::{HELLO_BYTES, Hello, PREFACE_BYTES, Preface};
+use crate::framing::frame::FrameDecoder;
 use crate::identity::key::PublicKey;
 use crate::identity::token::Token;
-use crate::messages::frame::FrameDecoder;
 
 /// A small limit, so that the decoder's own bound is reached.
 const FRAME_MAX: usize = 1_024;

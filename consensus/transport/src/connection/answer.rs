@@ -7,16 +7,16 @@ use bytes::{Bytes, BytesMut};
 use quinn::SendStream;
 use weir_model::id::NodeId;
 
-use super::stream::{FrameReceiver, FrameSender, one_frame};
-use crate::connection::inner::Inner;
+use super::inner::Inner;
 use crate::error::StreamError;
+use crate::framing::stream::{FrameReceiver, FrameSender, one_frame};
 
 /// First byte of an answer: the handler's own words follow.
-pub(super) const ANSWERED: u8 = 0;
+pub(crate) const ANSWERED: u8 = 0;
 /// First byte of an answer: not taken, because this node is closing.
-pub(super) const CLOSING: u8 = 1;
+pub(crate) const CLOSING: u8 = 1;
 /// First byte of an answer: acted upon, but the answer was too long to send.
-pub(super) const ANSWER_TOO_LONG: u8 = 2;
+pub(crate) const ANSWER_TOO_LONG: u8 = 2;
 /// A request's bytes follow each other; a peer that stalls is not waited for.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
 

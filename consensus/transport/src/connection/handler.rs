@@ -7,7 +7,7 @@ use futures_util::future::BoxFuture;
 use weir_model::id::NodeId;
 
 use crate::class::Class;
-use crate::messages::stream::FrameStream;
+use crate::framing::stream::FrameStream;
 
 /// A newcomer's request. Who it is, nobody knows yet.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -11,11 +11,6 @@ pub(crate) const HELLO_BYTES: usize = 1 + 1 + 16 + 8 + 8;
 /// The answer to a hello: come in.
 pub(crate) const WELCOME: u8 = 1;
 
-/// Between nodes, both with certificates.
-pub(crate) const ALPN_NODE: &[u8] = b"weir/1";
-/// From a newcomer without one.
-pub(crate) const ALPN_JOIN: &[u8] = b"weir-join/1";
-
 /// What the dialling side claims.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Hello {

@@ -25,10 +25,10 @@ pub(crate) struct Inner {
     pub(crate) config: LinkConfig,
     /// By class; empty once closed, because an endpoint lives as long as a handle
     /// on it.
-    pub(super) endpoints: RwLock<Vec<Endpoint>>,
+    pub(crate) endpoints: RwLock<Vec<Endpoint>>,
     pub(crate) admit: Arc<dyn Admit>,
     pub(crate) handler: Arc<dyn Handler>,
-    pub(super) peers: RwLock<HashMap<NodeId, Arc<Peer>>>,
+    pub(crate) peers: RwLock<HashMap<NodeId, Arc<Peer>>>,
     /// Another one each time the node starts.
     pub(crate) boot: u64,
     pub(crate) joins: Arc<Semaphore>,
@@ -54,7 +54,7 @@ impl Inner {
         endpoints.get(class.index()).cloned()
     }
 
-    pub(super) fn take_endpoints(&self) -> Vec<Endpoint> {
+    pub(crate) fn take_endpoints(&self) -> Vec<Endpoint> {
         let mut endpoints = self.endpoints.write().unwrap_or_else(PoisonError::into_inner);
         std::mem::take(&mut *endpoints)
     }
@@ -73,7 +73,7 @@ impl Inner {
         Ok(peers.entry(node).or_insert_with(|| Arc::new(fresh)).clone())
     }
 
-    pub(super) fn all_peers(&self) -> Vec<Arc<Peer>> {
+    pub(crate) fn all_peers(&self) -> Vec<Arc<Peer>> {
         self.peers.read().unwrap_or_else(PoisonError::into_inner).values().cloned().collect()
     }
 

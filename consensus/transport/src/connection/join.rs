@@ -18,11 +18,11 @@ use super::refused::{connect_error, refusal_in};
 use super::socket::MarkedSocket;
 use crate::class::Class;
 use crate::error::{CallError, JoinError};
+use crate::framing::stream::{FrameReceiver, FrameSender, one_frame};
 use crate::identity::names::any_node;
 use crate::identity::tls;
 use crate::identity::tls::JoinTls;
 use crate::identity::token::Token;
-use crate::messages::stream::{FrameReceiver, FrameSender, one_frame};
 use crate::refusal::Refusal;
 use crate::satellite::transport::join_transport;
 

@@ -10,7 +10,8 @@ use quinn::{Connection, Incoming, ReadExactError, RecvStream, SendStream, VarInt
 use tokio::time::timeout;
 use weir_model::id::NodeId;
 
-use super::hello::{ALPN_JOIN, HELLO_BYTES, Hello, PREFACE_BYTES, Preface, StreamKind, WELCOME};
+use super::answer;
+use super::hello::{HELLO_BYTES, Hello, PREFACE_BYTES, Preface, StreamKind, WELCOME};
 use super::inner::Inner;
 use super::pool::{Dialler, LiveConnection, StreamInUse};
 use super::refused::refuse;
@@ -18,10 +19,10 @@ use super::{bind, join, paths};
 use crate::PublicKey;
 use crate::class::Class;
 use crate::config::Satellite;
+use crate::framing::stream::{FrameReceiver, FrameSender, FrameStream, RESET_MALFORMED};
 use crate::identity::names::{carries, node_name};
+use crate::identity::tls::ALPN_JOIN;
 use crate::identity::tls::peer_leaf;
-use crate::messages::answer;
-use crate::messages::stream::{FrameReceiver, FrameSender, FrameStream, RESET_MALFORMED};
 use crate::refusal::Refusal;
 use crate::satellite::transport::Side;
 

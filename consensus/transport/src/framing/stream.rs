@@ -4,6 +4,7 @@
 //! `recv` loses nothing: the next one goes on where it stopped, so a dropped `send`
 //! may still be sent.
 
+use std::fmt::Debug;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -14,7 +15,6 @@ use tokio::time::timeout;
 
 use super::frame;
 use super::frame::FrameDecoder;
-use crate::connection::pool::StreamInUse;
 use crate::error::StreamError;
 
 /// The stream was dropped before it was finished.
@@ -25,6 +25,9 @@ pub(crate) const RESET_MALFORMED: VarInt = VarInt::from_u32(0x5721);
 /// Largest piece taken from the connection at a time, so that memory follows
 /// the flow-control window.
 const PIECE_BYTES: usize = 64 * 1024;
+
+/// Keeps a connection counted as used until the last clone is dropped.
+type UseGuard = Arc<dyn Debug + Send + Sync>;
 
 /// Frames in both directions.
 #[derive(Debug)]
@@ -38,9 +41,9 @@ impl FrameStream {
     pub(crate) fn new(
         mut sender: FrameSender,
         mut receiver: FrameReceiver,
-        in_use: StreamInUse,
+        in_use: impl Debug + Send + Sync + 'static,
     ) -> Self {
-        let in_use = Arc::new(in_use);
+        let in_use: UseGuard = Arc::new(in_use);
         sender.in_use = Some(in_use.clone());
         receiver.in_use = Some(in_use);
         Self { sender, receiver }
@@ -83,7 +86,7 @@ pub struct FrameSender {
     /// What a dropped `send` left behind; goes first.
     unsent: Vec<Bytes>,
     ended: bool,
-    in_use: Option<Arc<StreamInUse>>,
+    in_use: Option<UseGuard>,
 }
 
 impl FrameSender {
@@ -166,7 +169,7 @@ impl Drop for FrameSender {
 pub struct FrameReceiver {
     stream: RecvStream,
     decoder: FrameDecoder,
-    in_use: Option<Arc<StreamInUse>>,
+    in_use: Option<UseGuard>,
 }
 
 impl FrameReceiver {

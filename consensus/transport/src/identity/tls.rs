@@ -21,10 +21,14 @@ use super::clock::Clock;
 use super::key::fingerprint;
 use super::names::{any_node, carries};
 use super::{clock, early};
-use crate::connection::hello::{ALPN_JOIN, ALPN_NODE};
 use crate::error::BindError;
 use crate::identity::Identity;
 use crate::refusal::Refusal;
+
+/// Between nodes, both with certificates.
+const ALPN_NODE: &[u8] = b"weir/1";
+/// From a newcomer without one.
+pub(crate) const ALPN_JOIN: &[u8] = b"weir-join/1";
 
 fn provider() -> Arc<CryptoProvider> {
     Arc::new(rustls::crypto::ring::default_provider())

@@ -11,14 +11,14 @@ use quinn::{ConnectionError, RecvStream, SendStream, VarInt};
 use tokio::time::{Instant, timeout_at};
 use weir_model::id::NodeId;
 
-use super::answer::{ANSWER_TOO_LONG, ANSWERED, CLOSING};
-use super::stream::{FrameReceiver, FrameSender, FrameStream};
 use crate::class::{Class, Urgency};
+use crate::connection::answer::{ANSWER_TOO_LONG, ANSWERED, CLOSING};
 use crate::connection::dial::connected;
 use crate::connection::hello::{Preface, StreamKind};
 use crate::connection::inner::Inner;
 use crate::connection::pool::StreamInUse;
 use crate::error::{CallError, StreamError, Unreachable};
+use crate::framing::stream::{FrameReceiver, FrameSender, FrameStream};
 
 /// The caller no longer waits.
 const STOP_UNWANTED: VarInt = VarInt::from_u32(0x5722);

@@ -1,7 +1,4 @@
-//! What travels on a connection: calls with an answer, streams of frames, and datagrams.
+//! What a node sends over its connections: calls with an answer, streams, and datagrams.
 
-pub(crate) mod answer;
 pub(crate) mod call;
 pub(crate) mod datagram;
-pub(crate) mod frame;
-pub(crate) mod stream;
