@@ -12,9 +12,10 @@ use weir_model::journal::{ErasedTexts, Fact, FactBody, FactId, without_texts};
 use super::driver::{Driver, Site};
 use super::effects::Effects;
 use super::inbox::{InboxFull, SiteInput};
-use super::journal::{FACT, JournalError, Reader, key, set_aside_key};
+use super::journal::{JournalError, Reader};
 use super::late_disk::in_time;
 use crate::disk::{Batch, Disk, Family, Limit};
+use crate::store::journal_rows::{FACT, key, set_aside_key};
 
 /// Most facts that are erased at once: they are named in one fact.
 pub const ERASED_AT_ONCE_MAX: usize = 64;

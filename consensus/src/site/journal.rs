@@ -17,25 +17,10 @@ use weir_model::journal::{
 use super::replacement::Replacement;
 use super::unwritten_facts::UnwrittenFacts;
 use crate::disk::{Batch, Disk, Family, Limit, Pair};
+use crate::store::journal_rows::{
+    ANEW, EPOCH, FACT, FORK, LIFE, NEWEST, after_all, first, key, newest, read, set_aside_name,
+};
 
-/// Facts in the order of their names.
-pub(super) const FACT: u8 = b'f';
-/// Other histories under a name that is taken.
-const FORK: u8 = b'x';
-/// What stood after a spot where a journal was damaged: for whoever wants to look.
-const DAMAGED: u8 = b'd';
-/// Why the next life of the journal must be another incarnation.
-const ANEW: &[u8] = b"anew";
-const EPOCH: &[u8] = b"epoch";
-/// More than a node goes through before its disk is damaged.
-const EPOCHS: u64 = 1 << 32;
-/// Of a key, up to the incarnation.
-const LIFE: usize = 13;
-/// How much of its own journal a node reads when it starts, in facts: weeks of it, where no
-/// order lives longer than a day.
-const NEWEST: u64 = 50_000;
-/// How much is read at once.
-pub(super) const READ: Limit = Limit { count: 1024, bytes: 1 << 20 };
 /// How long a late disk may take to say whether it has caught up.
 const LATE_DISK_TIMEOUT: Duration = Duration::from_millis(500);
 
@@ -67,22 +52,6 @@ pub struct Writer {
     pub seen: u64,
     /// How far others say that its journal had come.
     pub known: Option<Head>,
-}
-
-pub(super) fn key(kind: u8, id: FactId) -> Vec<u8> {
-    let mut key = vec![kind];
-    key.extend(id.node.0.to_be_bytes());
-    key.extend(id.incarnation.0.to_be_bytes());
-    key.extend(id.seq.to_be_bytes());
-    key
-}
-
-fn after_all(kind: u8, node: NodeId) -> Vec<u8> {
-    key(kind, FactId { node, incarnation: Incarnation(u32::MAX), seq: u64::MAX })
-}
-
-fn first(node: NodeId) -> FactId {
-    FactId { node, incarnation: Incarnation(0), seq: 0 }
 }
 
 impl<D: Disk> Journal<D> {
@@ -279,15 +248,6 @@ async fn held<D: Disk>(disk: &D, node: NodeId) -> Result<StoredJournal, JournalE
     Ok(held)
 }
 
-/// Where a fact lies that was found to be damaged.
-pub(super) fn set_aside_key(id: FactId) -> Vec<u8> {
-    set_aside_name(&key(FACT, id))
-}
-
-fn set_aside_name(key: &[u8]) -> Vec<u8> {
-    [&[DAMAGED], key.get(1..).unwrap_or_default()].concat()
-}
-
 async fn set_aside<D: Disk>(disk: &D, records: &[Pair]) -> io::Result<()> {
     if !disk.takes_writes() {
         return Ok(());
@@ -312,66 +272,6 @@ fn lost(after: Option<&Head>, why: &str) -> String {
         text.pop();
     }
     text
-}
-
-/// Reads what the node's start rests on, to see whether it can be read.
-pub(crate) async fn readable<D: Disk>(disk: &D, node: NodeId) -> io::Result<()> {
-    let (from, _) = newest(disk, node, NEWEST).await?;
-    read(disk, node, from, drop).await
-}
-
-/// Where the newest `most` of a node's facts begin, and whether that is the beginning of
-/// an incarnation.
-async fn newest<D: Disk>(disk: &D, node: NodeId, most: u64) -> io::Result<(Vec<u8>, bool)> {
-    let (begin, mut below) = own_range(node);
-    let mut left = most;
-    loop {
-        let last = disk.last(Family::Journal, below).await?;
-        let Some((last, _)) = last.filter(|(last, _)| *last >= begin) else {
-            return Ok((begin, true));
-        };
-        let (life, seq) = last.split_at(LIFE.min(last.len()));
-        let seq = seq.try_into().map_or(0, u64::from_be_bytes);
-        if seq > left {
-            return Ok(([life, &(seq - left + 1).to_be_bytes()].concat(), false));
-        }
-        (left, below) = (left - seq, life.to_vec());
-    }
-}
-
-/// Where a node's own facts lie, and how its next life is told why it begins anew.
-pub(crate) fn own_range(node: NodeId) -> (Vec<u8>, Vec<u8>) {
-    (key(FACT, first(node)), after_all(FACT, node))
-}
-
-/// Where the epoch lies.
-pub(crate) fn epoch_range() -> (Vec<u8>, Vec<u8>) {
-    (EPOCH.to_vec(), [EPOCH, &[0]].concat())
-}
-
-/// What was found of the epoch may be older than the last one.
-pub(crate) fn leap_epochs(batch: &mut Batch, found: Option<Vec<u8>>) {
-    let found = found.and_then(|bytes| bytes.try_into().ok()).map_or(0, u64::from_be_bytes);
-    batch.put(Family::Meta, EPOCH, found.saturating_add(EPOCHS).to_be_bytes());
-}
-
-pub(crate) fn begins_anew(batch: &mut Batch, why: &str) {
-    batch.put(Family::Journal, ANEW, why);
-}
-
-/// A node's own facts from `from` on, a page after the other.
-async fn read<D: Disk>(
-    disk: &D,
-    node: NodeId,
-    mut from: Vec<u8>,
-    mut take: impl FnMut(Vec<Pair>),
-) -> io::Result<()> {
-    loop {
-        let pairs = disk.scan(Family::Journal, from, after_all(FACT, node), READ).await?;
-        let Some((last, _)) = pairs.last() else { return Ok(()) };
-        from = last.iter().copied().chain([0]).collect();
-        take(pairs);
-    }
 }
 
 /// Reads facts without disturbing the writer.

@@ -11,7 +11,7 @@ use weir_model::journal::{About, FactBody, FactId, NewFact, RecordEvent};
 
 use super::driver::Driver;
 use super::effects::Effects;
-use super::records::RecordError;
+use super::record_error::RecordError;
 use crate::disk::Disk;
 
 const LATE_DISK_POLL_INTERVAL: Duration = Duration::from_millis(100);

@@ -18,6 +18,7 @@ mod liveness_mark;
 mod others;
 mod outbox;
 mod receive;
+mod record_error;
 mod records;
 mod replacement;
 mod restore;
@@ -40,15 +41,14 @@ pub use gate::IntentGate;
 pub use heads::announce;
 pub use inbox::InboxFull;
 pub use journal::{Journal, JournalError, Reader, Writer};
-pub(crate) use journal::{begins_anew, epoch_range, leap_epochs, own_range, readable};
 pub use outbox::{Delivery, Order, Outbox};
+pub use record_error::RecordError;
 pub use records::{
-    EarlierError, EarlierReply, EarlierRequest, Keeper, OpenTest, RecordError, RecordTable,
-    UndeliveredFact, open_test,
+    EarlierError, EarlierReply, EarlierRequest, Keeper, OpenTest, RecordTable, UndeliveredFact,
+    open_test,
 };
 pub use replacement::Replacement;
-pub(crate) use replacement::SURVIVOR_ROW;
-pub use restore::{Newest, journals_on, lay, lay_rows};
+pub use restore::{journals_on, lay, lay_rows};
 pub use resumed_calls::ResumedCalls;
 pub use search::{
     Describe, FactIndex, FactMatches, FactPlace, FactQuery, Term, folded, text_terms, word_terms,
@@ -56,3 +56,5 @@ pub use search::{
 pub use view::SiteView;
 pub use wire::{ShipFrame, ShipOpening, SiteRequest, SiteResponse};
 pub use withdraw::Aborts;
+
+pub use crate::store::journal_rows::Newest;

@@ -10,10 +10,9 @@ use weir_model::id::{NodeId, WallMs};
 
 use super::journal::Reader;
 use crate::disk::{Batch, Disk, Family};
+use crate::store::journal_rows::SURVIVOR_ROW;
 
 const ROW: &[u8] = b"replacement";
-/// Marks a disk that joins a restored cluster with all its data, under a new node id.
-pub(crate) const SURVIVOR_ROW: &[u8] = b"survivor";
 
 /// How far a new node has come in its search for the site's earlier journals.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -8,28 +8,10 @@ use weir_model::codec;
 use weir_model::id::NodeId;
 use weir_model::journal::Fact;
 
-use super::journal::{FACT, JournalError, READ, Reader, key};
+use super::journal::{JournalError, Reader};
 use super::search;
 use crate::disk::{Batch, Disk, Family, Pair, RocksDisk};
-
-/// The newest that facts name: they were written by nodes up to this one, which had seen
-/// the agreed state up to this entry.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct Newest {
-    pub node: NodeId,
-    pub seen: u64,
-}
-
-impl Newest {
-    #[must_use]
-    pub fn and(self, other: Self) -> Self {
-        Self { node: self.node.max(other.node), seen: self.seen.max(other.seen) }
-    }
-
-    fn of(fact: &Fact) -> Self {
-        Self { node: fact.id.node, seen: fact.seen }
-    }
-}
+use crate::store::journal_rows::{FACT, Newest, READ, key};
 
 impl Reader<RocksDisk> {
     /// Passes the journals and every row beside them to `take`, as they all were at one moment:

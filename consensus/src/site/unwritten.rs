@@ -11,7 +11,7 @@ use weir_model::id::WallMs;
 use weir_model::journal::{Chain, Fact, FactBody, Head, NewFact, WrittenFact};
 
 use super::journal::{Journal, JournalError, Reader, Writer};
-use super::records::in_time;
+use super::record_error::in_time;
 use crate::disk::Disk;
 
 const FILE: &str = "unrecorded";

@@ -12,12 +12,12 @@ use weir_model::cluster::decision::Candidate;
 use weir_model::cluster::{Answers, State};
 use weir_model::id::NodeId;
 
+use super::journal_rows::{Newest, SURVIVOR_ROW, epoch_range};
 use super::machine::{AppliedView, Machine};
 use super::recover::{DAMAGED, LEAP};
 use super::wire::{Ballot, LogPosition, SnapshotHead, StoredVoters, Voters};
 use super::{LogStore, snapshot};
 use crate::disk::{Batch, Disk, Family};
-use crate::site::{Newest, SURVIVOR_ROW, epoch_range};
 use crate::types::{Runtime, Types, Vote};
 
 /// The copy's file, beside the snapshots.

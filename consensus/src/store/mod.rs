@@ -5,6 +5,7 @@ mod backup;
 #[cfg(test)]
 mod contract;
 mod events;
+pub(crate) mod journal_rows;
 mod log;
 mod machine;
 pub mod parts;

@@ -18,11 +18,10 @@ use weir_model::id::NodeId;
 use super::backup::{COPY, copy};
 use super::recover::DAMAGED;
 use super::wire::is_newer;
-use super::{AppliedView, LogStore, Machine, Unwritable, pack, unwritable};
+use super::{AppliedView, LogStore, Machine, Unwritable, journal_rows, pack, unwritable};
 use crate::disk::{
     Batch, Disk, Family, Limit, NotWritable, OpenError, RocksDisk, salvage, was_damaged,
 };
-use crate::site;
 use crate::types::{Runtime, Types};
 
 /// Where the new database is made, and where the old one goes.
@@ -97,7 +96,7 @@ async fn readable<R: Runtime>(disk: &RocksDisk, me: NodeId) -> io::Result<Option
     RaftLogReader::<Types<R>>::read_vote(&mut log).await?;
     let applied = view.borrow().applied;
     read_log(disk, applied).await?;
-    site::readable(disk, me).await?;
+    journal_rows::readable(disk, me).await?;
     let why = disk.get(Family::Meta, DAMAGED.to_vec()).await?;
     Ok(why.map(|text| String::from_utf8_lossy(&text).into_owned()))
 }
@@ -146,14 +145,14 @@ async fn lay<R: Runtime>(folder: &Path, disk: &RocksDisk, me: NodeId, why: &str)
         ),
     }
     let mut batch = Batch::default();
-    let (from, to) = site::own_range(me);
+    let (from, to) = journal_rows::own_range(me);
     for (key, bytes) in salvage(folder, Family::Journal, &from, to) {
         batch.put(Family::Journal, key, bytes);
     }
-    let (from, to) = site::epoch_range();
+    let (from, to) = journal_rows::epoch_range();
     let epoch = salvage(folder, Family::Meta, &from, to).pop().map(|(_, bytes)| bytes);
-    site::leap_epochs(&mut batch, epoch);
-    site::begins_anew(&mut batch, why);
+    journal_rows::leap_epochs(&mut batch, epoch);
+    journal_rows::begins_anew(&mut batch, why);
     batch.put(Family::Meta, DAMAGED, why);
     disk.write_synced(batch).await
 }

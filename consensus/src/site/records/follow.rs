@@ -13,7 +13,7 @@ use weir_model::journal::{Fact, FactBody, FactId, without_texts};
 
 use super::{RecordError, RecordTable, keys};
 use crate::disk::{Batch, Disk, Family};
-use crate::site::journal::READ;
+use crate::store::journal_rows::READ;
 
 /// Between two looks at what is new.
 const LOOK_INTERVAL: Duration = Duration::from_millis(100);

@@ -9,10 +9,8 @@ mod runs;
 use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
-use std::time::Duration;
 
 use tokio::sync::{Mutex, oneshot, watch};
-use tokio::time::timeout;
 use weir_model::codec;
 use weir_model::format::SEALED_LEVEL;
 use weir_model::id::{NodeId, RecordId, WallMs};
@@ -24,11 +22,11 @@ pub(super) use follow::Cursors;
 
 use super::driver::Site;
 use super::inbox::{InboxFull, SiteInput};
-use super::journal::{JournalError, Reader};
+use super::journal::Reader;
+use super::record_error::{RecordError, in_time};
 use crate::disk::{Batch, Disk, Family, Limit, Pair};
 use crate::store::AppliedView;
 
-const DISK_TIMEOUT: Duration = Duration::from_secs(5);
 /// Of one record. Facts beyond stay in their journals.
 const FACTS: Limit = Limit { count: 65_536, bytes: 32 << 20 };
 
@@ -37,33 +35,6 @@ pub type OpenTest = (&'static str, fn(&[Fact]) -> bool);
 
 pub fn open_test<R: RecordState>() -> OpenTest {
     (R::KIND, |facts| R::of(facts).is_open())
-}
-
-/// Why a record was not read or changed.
-#[derive(Debug, thiserror::Error)]
-pub enum RecordError {
-    #[error(
-        "集群尚未完成升级，请先执行 weir upgrade finish / the cluster's upgrade is not finished; run \
-         weir upgrade finish first"
-    )]
-    NotUpgraded,
-    #[error(transparent)]
-    Busy(#[from] InboxFull),
-    #[error(
-        "日志无法写入，未作改动；请检查磁盘，并改用电话和纸面记录 / the journal cannot be written, and nothing \
-         was changed; check the disk, and use telephone and paper meanwhile"
-    )]
-    Unrecorded,
-    #[error(
-        "日志无法写入，此项尚未生效，但可能在磁盘修复、节点重启后生效；请改用电话和纸面记录，重启后先查看再补录 / the \
-         journal cannot be written. This is not in force, but may be once the disk is mended and \
-         the node restarted; use telephone and paper, and look before you enter it again"
-    )]
-    Deferred,
-    #[error("磁盘读写失败（{0}），请检查磁盘 / the disk has failed ({0}); check it")]
-    Disk(#[from] io::Error),
-    #[error(transparent)]
-    Journal(#[from] JournalError),
 }
 
 /// A fact that another node has yet to be given.
@@ -85,10 +56,6 @@ pub struct RecordTable<D> {
     /// How often each kind has changed.
     changes: Arc<watch::Sender<BTreeMap<String, u64>>>,
     read_up_to: Arc<watch::Sender<Cursors>>,
-}
-
-pub(super) async fn in_time<T>(work: impl Future<Output = io::Result<T>>) -> io::Result<T> {
-    timeout(DISK_TIMEOUT, work).await.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()))
 }
 
 impl<D: Disk> RecordTable<D> {

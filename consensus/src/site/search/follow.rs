@@ -15,8 +15,9 @@ use super::{
     Describe, FACTS, FactIndex, FactPlace, IndexState, PREFIX, PROGRESS, SPANS, TERMS, key,
 };
 use crate::disk::{Batch, Disk, Family, Limit};
-use crate::site::journal::READ;
-use crate::site::records::{Cursors, RecordError, in_time};
+use crate::site::record_error::{RecordError, in_time};
+use crate::site::records::Cursors;
+use crate::store::journal_rows::READ;
 
 /// Facts that come together are described together.
 const GATHER_DELAY: Duration = Duration::from_millis(250);

@@ -9,7 +9,7 @@ use weir_model::id::WallMs;
 use super::block::Bitmap;
 use super::{FactIndex, FactPlace, TERMS, Term, key};
 use crate::disk::{Disk, Family, Limit};
-use crate::site::records::{RecordError, in_time};
+use crate::site::record_error::{RecordError, in_time};
 
 /// A long scan lets the journal's own reads pass in between.
 const ROWS: Limit = Limit { count: 1_024, bytes: 1 << 20 };

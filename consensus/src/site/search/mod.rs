@@ -21,7 +21,8 @@ pub use matches::{FactMatches, FactQuery};
 pub use terms::{Term, folded, text_terms, word_terms};
 
 use super::journal::Reader;
-use super::records::{Cursors, RecordError, RecordTable, in_time};
+use super::record_error::{RecordError, in_time};
+use super::records::{Cursors, RecordTable};
 use crate::disk::{Disk, Family};
 
 /// Of every key. Another prefix makes a new index.
