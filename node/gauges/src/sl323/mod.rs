@@ -2,6 +2,7 @@
 //! has an ODBC driver. The session only reads, and its times are Beijing's.
 
 mod connection;
+mod database;
 mod dialect;
 mod odbc;
 mod rain_spans;
@@ -17,16 +18,15 @@ use weir_model::id::WallMs;
 
 use crate::civil_time::{self, CivilTime};
 use crate::conventions::{gate_opening, is_end_of_day, is_gate_code};
-use connection::{Connection, Row};
-pub use connection::{DatabaseError, DatabaseKind, Login};
+use connection::Connection;
+pub use database::{DatabaseError, DatabaseKind, Login};
+use database::{ROWS_MAX, Row};
 use dialect::{Dialect, TableNames};
 pub use odbc::worker::run_odbc_worker;
 pub use rain_spans::RainSpans;
 pub use seen_rows::{SeenRows, StationRows};
 
 const BEIJING_OFFSET_SECONDS: i64 = 8 * 3_600;
-/// Of one query.
-const ROWS_MAX: usize = 100_000;
 /// Rain is read from so much earlier, for the row at which the first span ends.
 const RAIN_GAP_MAX_MS: u64 = 3_660_000;
 const RAIN_TABLE: &str = "ST_PPTN_R";

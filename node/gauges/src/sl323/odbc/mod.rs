@@ -11,8 +11,7 @@ use serde::{Deserialize, Serialize};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::process::{Child, ChildStdin, ChildStdout, Command};
 
-use super::ROWS_MAX;
-use super::connection::{BUSY_STATES, DatabaseError, Login, MYSQL_BUSY, Row};
+use super::database::{BUSY_STATES, DatabaseError, Login, MYSQL_BUSY, ROWS_MAX, Row};
 use super::dialect::Dialect;
 
 /// Address space, of which the program and Oracle's libraries take a good part.
