@@ -110,7 +110,8 @@ pub(crate) struct Inner<R: Runtime, D: Disk, T: Transport> {
     pub(crate) disk: D,
 }
 
-/// See the module. Clones share the node.
+/// A node's part in the cluster: it proposes decisions, reads what was agreed and serves the other
+/// nodes. Clones share the node.
 pub struct Consensus<R: Runtime, D: Disk, T: Transport>(pub(crate) Arc<Inner<R, D, T>>);
 
 impl<R: Runtime, D: Disk, T: Transport> Clone for Consensus<R, D, T> {

@@ -13,7 +13,7 @@ use crate::site::{EarlierReply, EarlierRequest, Replacement};
 use crate::store::parts::PartHead;
 use crate::store::wire::{Ballot, LogEntry, LogPosition, SnapshotHead, StoredVoters};
 
-/// See the module.
+/// Gives arbitrary bytes to this crate's decoders, for fuzzing.
 ///
 /// # Panics
 /// When a record changes by being passed on.

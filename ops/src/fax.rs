@@ -7,7 +7,7 @@ use crate::media::{Counted, by_word, gauge};
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct FaxMetrics {
     pub is_available: bool,
-    /// Of this node's site.
+    /// Faxes that this node's site has yet to send.
     pub waiting: u64,
     pub unhandled: u64,
     /// By how they ended.

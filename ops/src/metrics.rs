@@ -8,7 +8,7 @@ use crate::records::{self, RecordsReading};
 use crate::water::{self, WaterMetrics};
 use prometheus::{Encoder, Gauge, GaugeVec, IntCounterVec, IntGauge, Opts, Registry, TextEncoder};
 
-/// Of the answer to a scrape.
+/// The content type of the answer to a scrape.
 pub const CONTENT_TYPE: &str = prometheus::TEXT_FORMAT;
 
 /// One peer's connection.
@@ -20,7 +20,7 @@ pub struct PeerReading {
     pub sent_bytes: u64,
     pub received_bytes: u64,
     pub lost_packets: u64,
-    /// Of the packets of its connection.
+    /// The share of packets lost on the connection to the peer.
     pub loss_ratio: Option<f64>,
     /// What the path carries; over satellites only.
     pub rate_bytes_per_second: Option<f64>,

@@ -11,7 +11,7 @@ pub struct RecordsReading {
     pub recording_bytes: u64,
     /// By what became of them.
     pub parts: Vec<Counted>,
-    /// Of this node's site.
+    /// Active alarms of this node's site.
     pub alarms_active: u64,
     pub alarms_unacknowledged: u64,
     /// Since the oldest of each was raised; shelved alarms are left out.
@@ -21,7 +21,7 @@ pub struct RecordsReading {
     /// The site's earlier journals are being fetched.
     pub is_restoring: bool,
     pub duty_officers: u64,
-    /// Of its duty room, by whether somebody answered.
+    /// Roll calls of this site's duty room, by whether somebody answered.
     pub roll_calls: Vec<Counted>,
     /// Addressees for which this site holds a message.
     pub messages_waiting: u64,

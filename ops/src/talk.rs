@@ -4,7 +4,7 @@ use prometheus::{IntCounter, IntCounterVec, IntGaugeVec, Opts, Registry};
 
 use crate::media::{Counted, by_word};
 
-/// Of a radio of this node's site. All but `is_connected` only grow.
+/// The metrics of one radio at this node's site. All but `is_connected` only grow.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct RadioMetrics {
     pub number: String,

@@ -112,7 +112,7 @@ pub struct RaisedAlarm {
     pub cause: AlarmCause,
 }
 
-/// See the module.
+/// An alarm as the sum of its facts. It is shown until it is over and a person has seen it.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Alarm {
     /// `None`: that fact has not come here.

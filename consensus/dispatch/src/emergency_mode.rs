@@ -12,7 +12,7 @@ pub enum EmergencyModeEvent {
     Switched { site: SiteId, mode: Switch },
 }
 
-/// Of one site.
+/// Whether one site is in emergency mode, and since when.
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct EmergencyMode {
     pub mode: Switch,

@@ -42,7 +42,7 @@ pub struct DueResponse {
     pub response: AlarmResponse,
 }
 
-/// See the module.
+/// Decides what a site orders next for its open alarms: a plan, a conference or calls.
 pub struct Escalator<'a> {
     pub site: &'a SiteId,
     pub directory: &'a Directory,

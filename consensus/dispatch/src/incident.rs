@@ -64,7 +64,7 @@ pub struct IncidentDefinition {
     pub extent: IncidentExtent,
 }
 
-/// See the module.
+/// A titled stretch of time at some sites, with the notes and pictures that people add.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Incident {
     /// `None`: no such fact has come here.

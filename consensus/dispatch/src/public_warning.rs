@@ -51,7 +51,7 @@ pub struct LiftedWarning {
     pub replaced_by: Option<RecordId>,
 }
 
-/// See the module.
+/// A public warning (预警): what an authority told the public, for where and until when.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct PublicWarning {
     /// `None`: that fact has not come here.

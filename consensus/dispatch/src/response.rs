@@ -52,7 +52,7 @@ pub struct SituationReport {
     pub text: String,
 }
 
-/// See the module.
+/// One site's emergency response (应急响应) to one hazard, through all its changes of level.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct EmergencyResponse {
     /// The last one stands.

@@ -71,7 +71,7 @@ pub struct RollCallResult {
     pub number: Option<String>,
 }
 
-/// See the module.
+/// A roll call (查岗点名) of duty rooms, with who answered at each site.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct RollCall {
     /// `None`: that fact has not come here.
@@ -119,7 +119,7 @@ impl RecordState for RollCall {
             }
             RollCallEvent::Ringing => _ = self.ringing.insert(site),
             RollCallEvent::Result { attendance, person, number } => {
-                // Of a pair, the node that saw the call end knows better than one that took over.
+                // In a pair, the node that saw the call end knows better than one that took over.
                 let result = RollCallResult { attendance, at, person, number };
                 let known = self.results.entry(site).or_insert_with(|| result.clone());
                 *known = result.min(known.clone());

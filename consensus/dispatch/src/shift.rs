@@ -151,7 +151,7 @@ pub struct HandedItem {
     pub en: String,
 }
 
-/// See the module.
+/// One shift of a site: its stand-ins, its duty log and its hand-over.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Shift {
     /// Its site and its start. `None`: nothing was written about it.

@@ -273,7 +273,7 @@ impl ConversationId {
     /// carry both this and a number of its own in sixteen.
     pub const BYTES: usize = 12;
 
-    /// Of an id that begins with them.
+    /// The conversation that the first bytes of `id` name.
     pub fn at_start_of(id: [u8; 16]) -> Self {
         let mut of = id;
         of[Self::BYTES..].fill(0);

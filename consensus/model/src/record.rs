@@ -8,7 +8,7 @@ use crate::format::SEALED_LEVEL;
 use crate::id::{NodeId, PersonId, RecordId, SiteId, WallMs};
 use crate::journal::{Fact, FactBody, RecordEvent};
 
-/// Of the JSON in a fact's body. Keys may be added without raising it.
+/// The version of the JSON in a fact's body. Keys may be added without raising it.
 const BODY_VERSION: u16 = 1;
 /// The key of an event that says which one it is.
 const EVENT_TAG: &str = "what";

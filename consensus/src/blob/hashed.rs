@@ -16,7 +16,7 @@ pub const HASHED_MAX_BYTES: usize = 256 << 20;
 const OPERATIONS_MAX: usize = 4;
 const UNFINISHED_EXTENSION: &str = "tmp";
 
-/// See the module.
+/// Blobs that are named by their SHA-256 and verified at every read.
 pub type HashedBlobs = BlobStore<Hash>;
 
 impl BlobName for Hash {

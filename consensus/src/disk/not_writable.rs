@@ -8,7 +8,7 @@ use std::path::Path;
 
 use weir_model::cluster::refusal::BilingualText;
 
-/// See the module.
+/// Why a folder cannot be written. Each cause has its own remedy.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum NotWritable {
     Full,

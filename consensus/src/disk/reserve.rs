@@ -21,7 +21,7 @@ const LOG: &str = "reserve-log";
 const START: &str = "reserve-start";
 const UNRECORDED: &str = "reserve-unrecorded";
 
-/// See the module.
+/// Files that hold disk space and give it back to the log when the disk is nearly full.
 pub(super) struct Reserve {
     folder: PathBuf,
     /// The log's part has not been given back.

@@ -95,7 +95,7 @@ struct Shared {
     _held: Option<File>,
 }
 
-/// See the module.
+/// A disk made of RocksDB and a folder of files. No async task blocks on it.
 #[derive(Clone)]
 pub struct RocksDisk(Arc<Shared>);
 

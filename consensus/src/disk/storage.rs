@@ -88,7 +88,7 @@ impl Batch {
         self.changes.is_empty()
     }
 
-    /// Of keys and values.
+    /// The total size of the batch's keys and values.
     pub fn bytes(&self) -> usize {
         let bytes = |change: &Change| match change {
             Change::Put { key, value, .. } => key.len() + value.len(),

@@ -6,7 +6,7 @@ const RATE_BPS: u64 = 2_000;
 /// IP, UDP and QUIC around a message, and the packet that acknowledges it.
 pub(super) const MESSAGE_OVERHEAD_BYTES: usize = 140;
 
-/// See the module.
+/// Limits the traffic of live values over one satellite dish, both directions together.
 #[derive(Debug, Default)]
 pub(super) struct LiveMeter {
     free_ms: u64,

@@ -55,7 +55,8 @@ struct LiveShared {
     stop: CancellationToken,
 }
 
-/// See the module; clones share it. [`Self::run`] has to run.
+/// Short-lived values that sites publish and watch, such as whether a telephone is busy. Clones
+/// share them. [`Self::run`] has to run.
 #[derive(Clone)]
 pub struct LiveValues(Arc<LiveShared>);
 

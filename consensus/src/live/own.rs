@@ -28,7 +28,7 @@ struct Watcher {
     asked_ms: u64,
 }
 
-/// See the module.
+/// This site's live values, and which of them each watcher has yet to be sent.
 #[derive(Debug, Default)]
 pub(super) struct OwnValues {
     values: BTreeMap<String, (TimedValue, LiveScope)>,

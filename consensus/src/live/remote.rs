@@ -11,7 +11,7 @@ const SILENCE_TIMEOUT_MS: u64 = 60_000;
 /// Beyond it the site is asked for what all prefixes have in common.
 const PREFIX_BYTES_MAX: usize = 1_024;
 
-/// See the module.
+/// The keys that this node watches at one other site, and the values received for them.
 #[derive(Debug, Default)]
 pub(super) struct RemoteValues {
     /// With the number of those who watch each.

@@ -4,7 +4,7 @@ use super::message::SentValue;
 
 pub(super) const KEY_BYTES_MAX: usize = 64;
 pub(super) const VALUE_BYTES_MAX: usize = 256;
-/// Of one site.
+/// Most live values of one site.
 pub(super) const VALUES_MAX: usize = 8_192;
 
 /// Who may be sent a value.

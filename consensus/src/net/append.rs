@@ -47,7 +47,7 @@ struct Pipeline<S> {
     /// Lengths of the requests that have no answer yet.
     under_way: VecDeque<usize>,
     patience: AnswerTimeout,
-    /// Of the oldest of them.
+    /// When the oldest unanswered request times out.
     deadline: Instant,
 }
 

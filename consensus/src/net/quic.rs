@@ -11,7 +11,7 @@ use weir_transport::{CallError, Class, FrameStream, Link, Urgency};
 
 use super::transport::{MessageClass, Pipe, SendError, Transport};
 
-/// See the module. Clones share the link.
+/// The transport between real nodes, over QUIC. Clones share the link.
 #[derive(Clone)]
 pub struct QuicTransport {
     link: Link,

@@ -21,7 +21,7 @@ use crate::types::{Runtime, Snapshot, Types};
 
 pub(crate) type ServedRaft<R, D> = openraft::Raft<Types<R>, Machine<D>>;
 
-/// See the module.
+/// Answers the Raft requests of other nodes, and refuses those made in another node's name.
 pub(crate) struct Server<R: Runtime, D: Disk> {
     raft: ServedRaft<R, D>,
     disk: D,

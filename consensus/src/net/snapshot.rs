@@ -22,7 +22,7 @@ use crate::types::{Snapshot, Vote};
 
 /// Bytes of a chunk: a second at 128 kbit/s.
 const CHUNK_BYTES: usize = 16 << 10;
-/// Of 256: how many records end a chunk, so that one holds some thirty.
+/// A record ends a chunk if the first byte of its hash is below this: one in 32 does.
 const ENDS_BELOW: u8 = 8;
 /// How long one side waits for the other's next frame.
 const FRAME_TIMEOUT: Duration = Duration::from_secs(60);

@@ -26,7 +26,7 @@ use changes::{RecentChange, SeriesCursor};
 use unstored::UnstoredReadings;
 
 const DISK_TIMEOUT: Duration = Duration::from_secs(10);
-/// Of one station and day: every element each minute.
+/// Most readings of one station in a day, which is room for every element each minute.
 pub const DAY_READINGS_MAX: usize = 40_000;
 /// Changes that were lost in a crash may have been fetched, so a start skips their numbers.
 const CHANGES_SKIPPED: u64 = 1 << 20;
@@ -46,7 +46,7 @@ struct StoreState {
     behind: BTreeMap<NodeId, u64>,
 }
 
-/// See the module; clones share it.
+/// The readings on this node's disk, by station and day. Clones share the store.
 #[derive(Clone)]
 pub struct SeriesStore<D> {
     disk: D,

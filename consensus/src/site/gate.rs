@@ -39,7 +39,7 @@ pub(super) enum DeliveryOutcome {
     Unknown,
 }
 
-/// See the module.
+/// Takes in intents from this node and from others, and checks their signatures.
 #[derive(Clone)]
 pub struct IntentGate<D, T> {
     me: NodeId,

@@ -35,7 +35,7 @@ pub enum JournalError {
     Decode(#[from] DecodeError),
 }
 
-/// See the module.
+/// Writes this node's facts, and those that it keeps for other nodes, durably to a disk.
 pub struct Journal<D> {
     pub(super) disk: D,
     pub(super) chain: Chain,
@@ -228,7 +228,7 @@ async fn held<D: Disk>(disk: &D, node: NodeId) -> Result<StoredJournal, JournalE
         let (sound, head) = match bytes(life) {
             Ok(head) => (life, Some(head)),
             Err(broken) => {
-                // Of two that do not fit, either may be the changed one.
+                // When two facts do not link, either may be the changed one.
                 let either = u64::from(broken.what == CorruptionKind::Unlinked);
                 let at = broken.position.saturating_sub(either);
                 let at = usize::try_from(at).unwrap_or(0).min(life.len());

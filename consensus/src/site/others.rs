@@ -13,7 +13,7 @@ use crate::disk::{Disk, Limit};
 
 const PAGE: Limit = Limit { count: SHOWN, bytes: 1 << 20 };
 
-/// Of each node: of which directory it spoke last, how many sounds it holds and of how many.
+/// For each node: the directory it last reported on, the sounds it holds, and the sounds it needs.
 pub(super) type Sounds = BTreeMap<NodeId, (u64, u32, u32)>;
 
 /// Tells `merge` of every journal but that of `node`; returns what they said of their sounds.

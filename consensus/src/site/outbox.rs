@@ -98,7 +98,7 @@ pub struct Order {
     pub judged_here: Option<WallMs>,
 }
 
-/// See the module.
+/// Sends intents to other sites, and retries until they are judged or their window has passed.
 pub struct Outbox<D, T> {
     gate: IntentGate<D, T>,
     pub(super) wall: WallClock,

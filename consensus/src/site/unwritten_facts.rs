@@ -9,7 +9,7 @@ use weir_model::journal::WrittenFact;
 /// Most facts that are kept so: a bad night.
 const FACTS_MAX: usize = 20_000;
 
-/// See the module.
+/// A bounded list, in memory, of the facts that the disk did not take.
 pub(super) struct UnwrittenFacts {
     pub(super) facts: Vec<WrittenFact>,
     /// How many of them are in the file.

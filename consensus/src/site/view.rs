@@ -18,7 +18,7 @@ pub(super) const SHOWN: usize = 500;
 pub struct SiteView {
     pub picture: SiteStatus,
     pub head: Head,
-    /// Of the newest fact.
+    /// How far the newest fact has been replicated.
     pub kept: ReplicationLevel,
     /// The newest fact that is kept at two sites.
     pub kept_at_two: u64,

@@ -19,7 +19,7 @@ pub(crate) const ANEW: &[u8] = b"anew";
 pub(crate) const EPOCH: &[u8] = b"epoch";
 /// More than a node goes through before its disk is damaged.
 const EPOCHS: u64 = 1 << 32;
-/// Of a key, up to the incarnation.
+/// The length of a fact's key up to and including the incarnation.
 pub(crate) const LIFE: usize = 13;
 /// How much of its own journal a node reads when it starts, in facts: weeks of it, where no
 /// order lives longer than a day.

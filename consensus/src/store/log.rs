@@ -30,7 +30,7 @@ const BATCH_BYTES: usize = 32 << 10;
 /// Most entries read at once.
 const BATCH_COUNT: usize = 4096;
 
-/// See the module. Clones read and write the same log.
+/// The Raft log and vote on a disk. Clones read and write the same log.
 #[derive(Debug)]
 pub struct LogStore<R, D> {
     disk: D,

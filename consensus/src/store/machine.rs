@@ -72,7 +72,7 @@ impl OutdatedBy {
     }
 }
 
-/// See the module.
+/// The Raft state machine: it applies entries, stores the state and publishes a view of it.
 pub struct Machine<D> {
     disk: D,
     pub(super) state: State,

@@ -12,7 +12,7 @@ const RECENT_MAX: usize = 4096;
 /// Most of them in bytes, as the disk holds them.
 const RECENT_MAX_BYTES: usize = 8 << 20;
 
-/// See the module. Without a gap, oldest first, each with its length on the disk.
+/// A cache of the newest log entries: without a gap, oldest first, each with its stored length.
 #[derive(Debug, Default)]
 pub(super) struct RecentEntries {
     entries: VecDeque<(Entry, usize)>,

@@ -235,7 +235,7 @@ impl Link {
         self.inner.peer(node).map(|peer| peer.status(Instant::now()))
     }
 
-    /// Of every peer, ordered by id.
+    /// The status of every peer, ordered by id.
     pub fn peers(&self) -> Vec<PeerStatus> {
         let now = Instant::now();
         let mut all: Vec<_> = self.inner.all_peers().iter().map(|peer| peer.status(now)).collect();

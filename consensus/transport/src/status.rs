@@ -117,7 +117,7 @@ pub struct PeerStatus {
     /// A control connection stands; a cut shows here only after the idle
     /// time-out, in `last_heard` at once.
     pub connected: bool,
-    /// Of all classes.
+    /// The number of connections in all classes together.
     pub connections: usize,
     /// Round trip, smoothed, of the control connection or else any other.
     pub rtt: Option<Duration>,

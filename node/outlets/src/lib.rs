@@ -21,7 +21,7 @@ pub use sms::{
 };
 pub use webhook::Webhook;
 
-/// Of the other side's own words, in a reason.
+/// Longest part of a provider's answer that is quoted in a reason.
 const QUOTED_CHARS_MAX: usize = 200;
 
 /// Each but the first with its reason, in Chinese and English.

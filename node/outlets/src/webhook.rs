@@ -47,7 +47,7 @@ impl Webhook {
             }
         };
         let answer = quoted(&String::from_utf8_lossy(&answer.unwrap_or_default()), &self.secrets);
-        // Of a page for people only the status is of use.
+        // An HTML page is not worth quoting; its status is enough.
         let answer = if answer.starts_with('<') { "" } else { &answer };
         let said = format!("{status} {answer}");
         let said = format!("对方答复 {0} / it answers {0}", said.trim_end());

@@ -197,7 +197,7 @@ impl Table<'_, '_> {
         false
     }
 
-    /// Of a row in a block; one without a column of units has those of the first block.
+    /// The unit of a row in a block. A block without unit columns uses those of the first block.
     fn unit(&mut self, row: &[String], block: &[(usize, Column)], is_exported: bool) -> String {
         let columns = |block: &[(usize, Column)]| -> Vec<usize> {
             block.iter().filter(|(_, column)| *column == Column::Unit).map(|(at, _)| *at).collect()

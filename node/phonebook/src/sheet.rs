@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use weir_model::sheet::{CellAt, Sheet};
 
 pub const FILE_MAX_BYTES: usize = 8 << 20;
-/// Of all sheets together.
+/// Most rows in all sheets together.
 const ROWS_MAX: usize = 20_000;
 const COLUMNS_MAX: usize = 128;
 const SHEETS_MAX: usize = 64;
@@ -143,7 +143,7 @@ pub fn read_text(text: &str) -> Result<Vec<Sheet>, ReadError> {
     let mut text = text.replace("\r\n", "\n").replace('\r', "\n");
     let lines_with =
         |mark: char| text.lines().take(SAMPLE_LINES).filter(|one| one.contains(mark)).count();
-    // Of equals the last counts: tabs are never part of a cell, while commas often are.
+    // On a tie the last mark wins: tabs are never part of a cell, while commas often are.
     let mark = ['，', '|', ';', ',', '\t'].into_iter().max_by_key(|mark| lines_with(*mark));
     let delimiter = mark.and_then(|mark| u8::try_from(mark).ok()).unwrap_or_else(|| {
         text = text.replace('，', ",");

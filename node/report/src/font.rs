@@ -6,7 +6,7 @@ const SUPERSCRIPTS: &str = "⁰¹²³⁴⁵⁶⁷⁸⁹";
 /// The first font of a file or a collection.
 pub(crate) struct Font<'a> {
     pub(crate) bytes: &'a [u8],
-    /// Of `cmap` format 12: first letter, last letter and first glyph, in ascending order.
+    /// The groups of `cmap` format 12, ascending: first letter, last letter and first glyph.
     groups: &'a [[u8; 12]],
     /// Width and left bearing; glyphs beyond the last have its width.
     metrics: &'a [[u8; 4]],

@@ -73,7 +73,7 @@ pub struct Snapshot {
     pub copies: super::CopiesSnapshot,
     /// Dialled loudspeakers for which nobody has set a PIN, or said that they take none.
     pub speakers_without_pin: Vec<String>,
-    /// Of the data folder.
+    /// The disk that holds the data folder.
     pub disk: Option<Disk>,
     /// What the kernel lacks to confine the processes that read sounds and pictures.
     pub unconfined: Vec<String>,
@@ -106,7 +106,7 @@ pub struct Voter {
 #[derive(Debug, Clone)]
 pub struct Clock {
     pub node: String,
-    /// Of this node's own clock; negative: behind it.
+    /// How far the clock is ahead of this node's own; negative if it is behind.
     pub ahead_ms: i64,
 }
 

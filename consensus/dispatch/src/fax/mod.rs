@@ -148,7 +148,7 @@ pub enum FaxStep {
     Expire,
 }
 
-/// See the module.
+/// An incoming or outgoing fax as the sum of its facts.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Fax {
     /// `None`: that fact has not come here.
@@ -196,7 +196,7 @@ impl Fax {
         }
     }
 
-    /// Of the attempts that have ended, the oldest first.
+    /// The outcomes of the attempts that have ended, the oldest first.
     pub fn outcomes(&self) -> impl Iterator<Item = FaxOutcome> {
         self.attempts.values().filter_map(|attempt| Some(attempt.end.as_ref()?.0))
     }

@@ -58,7 +58,7 @@ pub struct OrderTexts {
     pub approval: String,
     /// 调度管理单位
     pub authority: String,
-    /// Of the order that it replaces.
+    /// The number of the gate order that this one replaces.
     pub replaced_number: String,
 }
 
@@ -181,7 +181,7 @@ pub enum OrderState {
     Replaced,
 }
 
-/// See the module.
+/// A gate order (调度令) as the sum of its facts, from the draft to the report.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct GateOrder {
     /// The oldest first.

@@ -5,9 +5,9 @@ use weir_model::directory::{
 };
 use weir_model::id::SiteId;
 
-/// Of one message.
+/// Most addressees of one message.
 pub const ADDRESSEES_MAX: usize = 1_000;
-/// Of what somebody typed, in an error.
+/// Longest input quoted in an error.
 const QUOTED_CHARS_MAX: usize = 60;
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]

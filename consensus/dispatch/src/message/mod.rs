@@ -123,7 +123,7 @@ pub struct DeliveryProgress {
     pub reason: String,
 }
 
-/// See the module.
+/// A message, its addressees, and how far its delivery to each has come.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct OutgoingMessage {
     composed: Option<ComposedMessage>,

@@ -12,7 +12,7 @@ use super::step::StepRun;
 
 /// Most activations running at a site.
 pub const ACTIVATIONS_MAX: usize = 64;
-/// Of these, kept free for real warnings.
+/// How many of a site's places for runs are kept free for real warnings.
 pub const RESERVED_ACTIVATIONS: usize = 8;
 /// Most ended activations still shown; the oldest go first, and all after a
 /// day.

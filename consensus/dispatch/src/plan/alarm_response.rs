@@ -17,7 +17,7 @@ use super::step::StepRun;
 const RING_TIMEOUT_S: u32 = 30;
 /// So that somebody who was on the telephone is reached.
 const RETRIES: u32 = 1;
-/// Of one person at the site.
+/// Most extensions at the site that are rung for one person.
 const TELEPHONES_MAX: usize = 2;
 
 impl PlanEngine {

@@ -57,7 +57,7 @@ pub struct CallsStatus {
     pub missed_more: u64,
 }
 
-/// See the module.
+/// A site's live calls, its newest ended ones, and unanswered emergency calls.
 #[derive(Debug, Clone, Default)]
 pub(super) struct CallLog {
     live: BTreeMap<CallId, LiveCall>,

@@ -67,7 +67,7 @@ struct OpenConference {
     seen: BTreeSet<String>,
 }
 
-/// See the module.
+/// The conferences that a site leads now, and the newest that have ended.
 #[derive(Debug, Clone, Default)]
 pub(super) struct ConferenceLog {
     live: BTreeMap<ConferenceId, OpenConference>,

@@ -45,7 +45,7 @@ pub enum Input {
 pub struct EffectOrder {
     pub key: EffectKey,
     pub epoch: u64,
-    /// Of the run's plan: it plays what that said, whatever was edited since.
+    /// The version of the plan that the run began with. Later edits do not change what is played.
     pub version: Hash,
     /// Swaps the sinks, at the very edge.
     pub mode: Mode,

@@ -66,7 +66,7 @@ impl RunFact {
     }
 }
 
-/// See the module.
+/// A plan run as the sum of its facts, readable after the engine has forgotten it.
 #[derive(Debug, Clone)]
 pub struct RunRecord {
     pub id: ActivationId,
@@ -75,7 +75,7 @@ pub struct RunRecord {
     pub version: Hash,
     /// Where the launch of the first of two people is filed.
     pub first_launch: Option<ActivationId>,
-    /// Of one journal, in its order.
+    /// The run's facts from a single journal, in that journal's order.
     pub facts: Vec<Fact>,
 }
 

@@ -71,7 +71,7 @@ pub struct StepStatus {
     pub targets: Vec<TargetStatus>,
     /// Zones that the plan names but another site drives.
     pub elsewhere: Vec<Target>,
-    /// Of a question.
+    /// Who answered, if the step is a question.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub answered_by: Option<PersonId>,
 }
@@ -98,7 +98,7 @@ pub struct AttemptStatus {
     /// `None` while it is under way.
     pub result: Option<EffectResult>,
     pub proof: Proof,
-    /// Of a camera: what came.
+    /// The kind of image that arrived, if the target is a camera.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub shown: Option<ImageKind>,
 }

@@ -53,7 +53,7 @@ pub(super) struct StepRun {
     pub(super) order: Vec<Target>,
     /// Named by the plan, but driven by another site.
     pub(super) elsewhere: Vec<Target>,
-    /// Of a question.
+    /// Who answered, if the step is a question.
     pub(super) answered_by: Option<PersonId>,
 }
 

@@ -6,7 +6,7 @@ use weir_model::intent::{Intent, IntentStatus};
 
 /// Most intents remembered.
 pub const INTENTS_MAX: usize = 4_096;
-/// Of these, kept free for real warnings and for what steers a run.
+/// How many places for intents are kept free for real warnings and for what steers a run.
 pub const RESERVED_INTENTS: usize = 256;
 /// How long an intent is remembered at least, in milliseconds.
 pub const INTENT_RETENTION_MS: u64 = weir_model::intent::WINDOW_MAX_MS;
@@ -14,7 +14,7 @@ pub const INTENT_RETENTION_MS: u64 = weir_model::intent::WINDOW_MAX_MS;
 #[derive(Debug, Clone)]
 pub(super) struct StoredIntent {
     pub(super) intent: Intent,
-    /// Of the signed bytes.
+    /// The hash of the signed bytes.
     pub(super) hash: Hash,
     pub(super) received: WallMs,
     /// `None`: received, but the node fell before it was judged.

@@ -46,7 +46,7 @@ impl Unreached {
             }
             ContactMethod::Page => {
                 let zones = if n == 1 { "zone" } else { "zones" };
-                // Of four loudspeakers, three may have played.
+                // Some of a zone's loudspeakers may have played.
                 (
                     format!("{n} 个广播区{all}未证实全部播出"),
                     format!("{n} {zones} without full evidence"),

@@ -9,7 +9,7 @@ use weir_model::record::{RecordEntry, RecordState, Switch};
 
 /// Dialled alone, it connects a console's talk line; with six digits, a temporary group.
 pub const TALK_CODE: &str = "*44";
-/// Of a temporary group or a bridge.
+/// Most members of a temporary group or a bridge.
 pub const CALL_MEMBERS_MAX: usize = 48;
 /// After a roll call, for the other sites' reports to arrive.
 const REPORT_TIMEOUT_MS: u64 = 5_000;
@@ -95,7 +95,7 @@ pub struct TalkCallOrder {
     pub members: Vec<String>,
 }
 
-/// See the module.
+/// A group call, all call, roll call, temporary group or bridge as the sum of its facts.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct TalkCall {
     /// `None`: that fact has not come here.

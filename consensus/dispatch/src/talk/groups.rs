@@ -93,7 +93,7 @@ pub enum BridgeRefusal {
     SameChannel(String, String),
 }
 
-/// See the module.
+/// All talk groups at one moment. A bridge replaces the fixed groups that it joins.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct TalkGroups {
     pub groups: BTreeMap<String, ActiveGroup>,
@@ -170,7 +170,7 @@ impl TalkGroups {
             bridged_to: None,
         };
         for named in call.with_changes(BTreeSet::new()) {
-            // Of two bridges that were made during a cut, the older one keeps the group.
+            // If two bridges were made during a cut, the older one keeps the group.
             if let Some(group) = self.groups.get_mut(&named).filter(|one| one.bridged_to.is_none())
             {
                 group.bridged_to = Some(order.group.clone());

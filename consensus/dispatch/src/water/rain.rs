@@ -21,7 +21,7 @@ struct RainSpan {
     amount: Amount,
 }
 
-/// See the module.
+/// A station's rain as spans with amounts, which are summed without counting any rain twice.
 #[derive(Debug, Clone, Default)]
 pub struct Rainfall {
     /// By their ends.

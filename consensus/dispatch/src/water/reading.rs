@@ -6,7 +6,7 @@ use weir_model::id::{PersonId, WallMs};
 
 const DAY_MS: u64 = 86_400_000;
 
-/// Of two readings of the same time, the one from the later source here counts.
+/// Where a reading came from. When two readings have the same time, the later variant wins.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ReadingSource {
@@ -70,7 +70,7 @@ pub struct Reading {
     pub element: Element,
     /// In whole seconds.
     pub at: WallMs,
-    /// Of rain: the minutes before `at` in which it fell; 0: unknown.
+    /// For rain, the minutes before `at` in which it fell; 0 if that is unknown.
     pub span_min: u16,
     pub source: ReadingSource,
     /// Higher for a correction.
@@ -86,7 +86,7 @@ impl Reading {
         Self { element, at, span_min: 0, source, revision: 0, value, by: None, mark: Mark::Good }
     }
 
-    /// Of readings with the same slot, one counts.
+    /// The element, time and span. Only one reading counts for each slot.
     pub(super) fn slot(&self) -> (Element, WallMs, u16) {
         (self.element, self.at, self.span_min)
     }

@@ -15,7 +15,7 @@ pub enum DaySealEvent {
     Sealed { station: StationId, day: Day, sha256: Hash },
 }
 
-/// See the module.
+/// The hashes with which one day of a station's readings has been sealed in the journal.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct DaySeal {
     pub hashes: BTreeSet<Hash>,

@@ -9,7 +9,7 @@ use weir_model::id::WallMs;
 
 use super::{Mark, Reading, ReadingSource};
 
-/// See the module.
+/// One station's readings over some days. Merging in any order gives the same series.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Series {
     /// Sorted, with the void ones behind all others.

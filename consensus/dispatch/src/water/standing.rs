@@ -9,7 +9,7 @@ use super::{Rainfall, Reading, Series};
 /// What is compared with a limit, and the time of its reading; the newest first.
 type ComparedValues<'a> = Box<dyn Iterator<Item = (WallMs, Amount)> + 'a>;
 
-/// See the module.
+/// Where a station stands against one of its limits, judged from its readings alone.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ThresholdStanding {
     /// What is compared with the limit now, and the time of its reading.

@@ -30,7 +30,7 @@ pub struct Revision {
     pub by: Option<PersonId>,
     pub node: NodeId,
     pub note: String,
-    /// Of what it replaced.
+    /// The encoded size of the entries that this revision replaced.
     pub bytes: u64,
 }
 

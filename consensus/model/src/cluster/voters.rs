@@ -117,7 +117,7 @@ fn next<'m>(
     let placed = free.filter_map(|one| Some((ground(directory, one)?, one)));
     let best = placed.min_by_key(|(ground, one)| {
         let crowded = taken.iter().filter(|taken| taken.site == one.site).count();
-        // Of equals, who votes already goes on.
+        // On a tie, a current voter keeps its vote.
         (crowded, *ground, one.role != MemberRole::Voter, one.id)
     });
     best.map(|(_, one)| one)

@@ -10,7 +10,7 @@ use crate::id::{ActivationId, Hash, PlanId, RecordId};
 pub const ALARM_CALL_PLAN: &str = "page.alarm-call";
 pub const ALARM_CONFERENCE_PLAN: &str = "page.alarm-conference";
 
-/// See the module.
+/// A plan run that a site orders for an alarm without a person.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AlarmResponse {
     /// The cause; of several, the gravest.

@@ -11,7 +11,7 @@ use crate::id::{PersonId, PlanId, SiteId, ZoneId};
 
 /// Longest typed text, in characters: most of a minute of speech.
 pub const TYPED_CHARS_MAX: usize = 200;
-/// Of 200 Chinese characters.
+/// Longest typed text in bytes, which is room for 200 Chinese characters.
 const TYPED_MAX_BYTES: usize = 600;
 
 /// What stands for the plan in the run of a broadcast.
@@ -19,7 +19,7 @@ pub const LIVE_PLAN: &str = "page.live";
 pub const TYPED_PLAN: &str = "page.typed";
 pub const RECORDED_PLAN: &str = "page.recorded";
 
-/// See the module.
+/// A page to several zones outside any plan: a recording, a typed text or live speech.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Broadcast {
     pub zones: Vec<ZoneName>,

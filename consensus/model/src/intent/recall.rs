@@ -57,7 +57,7 @@ pub enum RecallStep {
     Over(Withdrawal),
 }
 
-/// See the module.
+/// The progress of taking back an intent that may already have reached its site.
 #[derive(Debug)]
 pub struct Recall {
     asked: RecallRequest,

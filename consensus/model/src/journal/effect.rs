@@ -60,7 +60,7 @@ impl Proof {
 }
 
 impl EffectResult {
-    /// Of as many as a conference wants, too few came in time.
+    /// The failure of a conference that too few people joined in time.
     pub fn too_few(joined: u32, wanted: u32) -> Self {
         Self::Failed { why: format!("joined {joined} of {wanted}") }
     }

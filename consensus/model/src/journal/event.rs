@@ -18,7 +18,7 @@ pub enum About {
 pub struct RecordEvent {
     /// Such as `alarm.raised`.
     pub kind: String,
-    /// Of `body`; each kind counts its own.
+    /// The format version of `body`. Each kind of record counts its own.
     pub version: u16,
     pub record: RecordId,
     /// What tells of people, and what may be long; it can be erased.

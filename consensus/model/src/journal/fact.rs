@@ -18,7 +18,7 @@ pub const PARENTS_MAX: usize = 8;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Fact {
     pub id: FactId,
-    /// Of the fact before; zero for the first of an incarnation.
+    /// The hash of the fact before; zero for the first of an incarnation.
     pub previous: Hash,
     /// The newest committed index that the writer had seen, itself or through
     /// the facts that it builds on.

@@ -11,7 +11,7 @@ pub type Salt = [u8; 16];
 /// How a fact's texts are sealed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SealedTexts {
-    /// Of the salt and all texts.
+    /// The hash of the salt and all texts.
     pub hash: Hash,
     /// `None`: they were erased.
     pub salt: Option<Salt>,

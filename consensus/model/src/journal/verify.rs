@@ -123,7 +123,7 @@ fn is_later(one: &FactId, other: &FactId) -> bool {
     one.node == other.node && (one.incarnation, one.seq) > (other.incarnation, other.seq)
 }
 
-/// Of the fact that a later one follows.
+/// The id of the fact before `next` in the same incarnation.
 fn id_before(next: &Fact) -> Option<FactId> {
     let seq = next.id.seq.checked_sub(1).filter(|seq| *seq > 0)?;
     Some(FactId { seq, ..next.id })

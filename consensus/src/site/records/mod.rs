@@ -27,7 +27,7 @@ use super::record_error::{RecordError, in_time};
 use crate::disk::{Batch, Disk, Family, Limit, Pair};
 use crate::store::AppliedView;
 
-/// Of one record. Facts beyond stay in their journals.
+/// Most facts that are read for one record. Further ones stay in their journals.
 const FACTS: Limit = Limit { count: 65_536, bytes: 32 << 20 };
 
 /// A kind of record, and whether these facts leave one open.
@@ -44,7 +44,8 @@ pub struct UndeliveredFact {
     pub bytes: Vec<u8>,
 }
 
-/// See the module; clones share it.
+/// The records on this disk: the facts of each, a list by time, and those that are open. Clones
+/// share the table.
 #[derive(Clone)]
 pub struct RecordTable<D> {
     me: NodeId,

@@ -9,7 +9,7 @@ use weir_model::journal::FactId;
 use super::terms::Term;
 
 pub(super) const BLOCK_FACTS: usize = 4_096;
-/// Of a set as bits. A list of positions is stored only where it is shorter.
+/// The size of a block's bitmap. A list of positions is stored only where it is shorter.
 const BITMAP_BYTES: usize = BLOCK_FACTS / 8;
 
 /// Where a fact stands in results.
@@ -57,7 +57,7 @@ impl Bitmap {
     }
 }
 
-/// See the module.
+/// Up to 4,096 indexed facts, and for each term which of them have it.
 #[derive(Debug, Default)]
 pub(super) struct Block {
     pub(super) facts: Vec<FactPlace>,

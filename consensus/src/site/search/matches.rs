@@ -21,7 +21,7 @@ pub struct FactQuery {
     pub times: RangeInclusive<WallMs>,
 }
 
-/// See the module.
+/// The facts that match a query, in the order of their times.
 pub struct FactMatches<D> {
     index: FactIndex<D>,
     times: RangeInclusive<WallMs>,

@@ -25,7 +25,7 @@ use super::record_error::{RecordError, in_time};
 use super::records::{Cursors, RecordTable};
 use crate::disk::{Disk, Family};
 
-/// Of every key. Another prefix makes a new index.
+/// Every key of the index begins with this. Another prefix makes a new index.
 pub(super) const PREFIX: &[u8] = b"i1";
 /// The one row that says how many blocks there are, and how far they cover each journal.
 const PROGRESS: u8 = b'p';
@@ -46,14 +46,14 @@ pub type Describe =
 
 #[derive(Default)]
 struct IndexState {
-    /// Of the stored blocks, by their numbers.
+    /// The earliest and the latest time in each stored block, by block number.
     spans: Vec<(WallMs, WallMs)>,
     newest: Block,
     /// The last fact that is indexed of each incarnation.
     cursors: Cursors,
 }
 
-/// See the module; clones share it.
+/// An index of all journals on this disk, by words and tags. Clones share it.
 #[derive(Clone)]
 pub struct FactIndex<D> {
     table: RecordTable<D>,

@@ -26,7 +26,7 @@ pub(crate) struct Route {
     pub(crate) on_demand: bool,
 }
 
-/// See the module.
+/// Another node: its addresses, its connections by class, and how it was last heard.
 pub(crate) struct Peer {
     pub(crate) id: NodeId,
     /// By class, because lanes dial at the same time and each reads the verdict

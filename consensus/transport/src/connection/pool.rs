@@ -123,14 +123,14 @@ struct PoolState {
     dialling: bool,
     /// How many dials have failed; a waiting caller sees by it that one did.
     failed: u64,
-    /// Of those, how many since the last success.
+    /// How many dials have failed since the last success.
     failed_in_a_row: u32,
     last_failure: Option<(Instant, CallError)>,
-    /// Of connections that are gone.
+    /// The traffic of connections that have closed.
     past: Traffic,
 }
 
-/// See the module.
+/// The connections to one peer in one class. It decides which to use and when to dial.
 #[derive(Debug, Default)]
 pub(crate) struct ConnectionPool {
     state: Mutex<PoolState>,
@@ -289,7 +289,7 @@ impl ConnectionPool {
         self.lock().last_failure.as_ref().map(|(_, error)| error.clone())
     }
 
-    /// Of every connection there was and is.
+    /// The total traffic of all connections, open and closed.
     pub(crate) fn traffic(&self) -> Traffic {
         let mut state = self.lock();
         state.forget_closed();

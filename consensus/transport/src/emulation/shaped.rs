@@ -18,7 +18,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::shaper::{Direction, PacketFate, ShaperControl};
 
-/// Of each direction of each socket.
+/// Most packets queued in each direction of a socket.
 const PACKETS_MAX: usize = 8192;
 /// The largest datagram, and the largest batch of them a receive may join.
 const RECEIVE_BYTES: usize = 64 * 1024;

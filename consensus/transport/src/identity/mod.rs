@@ -131,7 +131,7 @@ impl Identity {
         &self.parts.ca_der
     }
 
-    /// Of the node's certificate; what revocation names.
+    /// The fingerprint of the node's certificate, by which it is revoked.
     pub fn fingerprint(&self) -> Hash {
         fingerprint(&self.certificate_der())
     }

@@ -5,10 +5,10 @@
 
 use std::collections::BTreeMap;
 
-/// Of the rate, always left for control.
+/// The share of a path's rate that is always left for control traffic.
 const CONTROL_PERCENT: u64 = 15;
-/// Of it, what a path that became slower may lack before anyone is over: the
-/// measured rate wavers.
+/// How much of the control share a slower path may lack before a reservation is over the budget,
+/// because the measured rate wavers.
 const WAVERS_PERCENT: u64 = 10;
 /// One page or emergency call: Opus at 8 kbit/s, each frame sent twice.
 const SLOT_BPS: u64 = 20_000;
@@ -50,7 +50,7 @@ pub struct NotAdmitted {
     pub room_bps: u64,
 }
 
-/// See the module.
+/// The bandwidth that has been promised on one path, by urgency.
 #[derive(Debug, Default)]
 pub(super) struct Reservations {
     entries: BTreeMap<(AdmissionClass, u64), u64>,

@@ -14,7 +14,7 @@ pub enum Cut {
     Host(IpAddr),
 }
 
-/// See the module.
+/// Decides which packets are dropped while a cut link is rehearsed.
 #[derive(Debug, Default)]
 pub(crate) struct Cuts {
     any: AtomicBool,

@@ -21,12 +21,12 @@ const QUEUE_DELAY_MAX: Duration = Duration::from_millis(100);
 const MEASURE_WINDOW_MIN: Duration = Duration::from_millis(100);
 /// A queue while so little of the rate arrives is no matter of a small step.
 const FELL_PERCENT: u64 = 60;
-/// Of what arrives: random loss explains less.
+/// Sending this share of what arrives means overload; random loss explains less.
 const OVERLOAD_PERCENT: u64 = 140;
 const OVERLOAD_BYTES: u64 = 5 * PACKET_BYTES;
 /// Enough where a queue stands besides.
 const FULL_PERCENT: u64 = 125;
-/// Of the rate.
+/// A path counts as used when its traffic exceeds this share of its rate.
 const USED_PERCENT: u64 = 60;
 /// After a round trip at another rate, until something has come that was sent at it.
 const RATE_CHANGE_DELAY: Duration = Duration::from_millis(100);
@@ -34,7 +34,7 @@ const RATE_CHANGE_DELAY: Duration = Duration::from_millis(100);
 const DRAIN_PERCENT: u64 = 50;
 /// A queue that has not become shorter by then is none.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(3);
-/// Of what arrived, once a queue is gone.
+/// The share of the delivered rate at which the estimate settles once a queue is gone.
 const SETTLE_PERCENT: u64 = 95;
 const STEP_MIN_PERCENT: u64 = 10;
 const STEP_MAX_PERCENT: u64 = 50;
@@ -48,11 +48,11 @@ const SMALL_STEPS_DURATION: Duration = Duration::from_secs(60);
 /// What packets told holds until then, if they tell nothing more: longer than from
 /// one still to the next.
 const CEILING_MAX_AGE: Duration = Duration::from_secs(40);
-/// Of what is believed: the last few packets show only what is plain, up or down.
+/// The last few packets move the estimate, up or down, only if they differ from it by this ratio.
 const PLAIN_PERCENT: u64 = 115;
 /// The most of the least: the rate is known closely.
 const CLOSE_PERCENT: u64 = 135;
-/// Of the likeliest rate, and what it may be off.
+/// The share of the likeliest rate that the estimate aims at, which leaves room for error.
 const AIM_PERCENT: u64 = 96;
 const OFF_PERCENT: u64 = 4;
 const BELIEVED_PERCENT: u64 = 160;
@@ -116,7 +116,7 @@ struct LossTrial {
     before_bps: u64,
 }
 
-/// See the module.
+/// Estimates the rate that a path really carries from the times of acknowledgements.
 #[derive(Debug)]
 pub(crate) struct Estimate {
     configured_bps: u64,

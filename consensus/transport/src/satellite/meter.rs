@@ -12,7 +12,7 @@ const PACKET_BYTES: u64 = 1_500;
 const BURST_DURATION_MAX: Duration = Duration::from_millis(20);
 /// Control beyond it is forgiven: the dish has dropped it by now.
 const DEBT_MAX: Duration = Duration::from_secs(2);
-/// Of the rate, kept for bulk whatever the others send.
+/// The share of the rate that is kept for bulk traffic, whatever the other classes send.
 const BULK_FLOOR_PERCENT: u64 = 5;
 /// Whoever was told to come again and has not is no longer in line.
 const WAITING_SENDER_TIMEOUT: Duration = Duration::from_millis(100);
@@ -94,7 +94,8 @@ struct WaitingSender<K> {
     gone_at: Instant,
 }
 
-/// See the module. `K` tells one sender from another.
+/// A token bucket for one satellite path that serves the most urgent sender first. `K` tells one
+/// sender from another.
 #[derive(Debug)]
 pub(crate) struct Meter<K> {
     filled_at: Instant,

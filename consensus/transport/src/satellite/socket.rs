@@ -142,7 +142,7 @@ impl AsyncUdpSocket for MeteredSocket {
     }
 }
 
-/// Of one connection.
+/// Tells one connection when it may write to the metered socket.
 #[derive(Debug)]
 struct MeteredPoller {
     socket: Arc<MeteredSocket>,

@@ -32,7 +32,6 @@ pub(crate) enum Side {
     AnsweringOther,
 }
 
-/// Of a connection that stands by.
 const STANDBY_KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(5);
 const STANDBY_IDLE_TIMEOUT: Duration = Duration::from_secs(15);
 

@@ -13,9 +13,9 @@ use super::estimate::{Acked, ConnectionKey, Estimate, Modelled};
 use super::meter::{Meter, TrafficClass, Verdict};
 use crate::config::Satellite;
 
-/// Of the measured rate: what stands in the modem drains.
+/// The share of the measured rate that is sent, so that the modem's queue drains.
 const METERED_PERCENT: u64 = 97;
-/// Of that, what speech may take at most: control has the rest.
+/// The largest share of the metered rate that speech may take; control has the rest.
 const VOICE_PERCENT: u64 = 85;
 /// One call is never throttled, whatever was measured; more than one as far as they
 /// may fit.

@@ -49,8 +49,8 @@ impl Node {
         began.elapsed()
     }
 
-    /// Of six calls. One packet in 67 is lost, and is missed only after a round
-    /// trip: that is not what these stories are about.
+    /// The typical round trip among six calls. One packet in 67 is lost, and is missed only after a
+    /// round trip: that is not what these stories are about.
     async fn usual_round_trip(&self, to: NodeId) -> Duration {
         let mut took = Vec::new();
         for _ in 0..3 {

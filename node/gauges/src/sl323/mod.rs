@@ -88,7 +88,7 @@ struct FoundTable {
     names: TableNames,
 }
 
-/// See the module.
+/// A read-only session with a database that has the tables of SL 323-2011.
 pub struct Database {
     connection: Connection,
     schema: Option<String>,

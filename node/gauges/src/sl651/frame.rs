@@ -44,7 +44,7 @@ pub struct Frame {
     pub station: Address,
     pub password: u16,
     pub function: Function,
-    /// Of a long message (mode M3): how many packets it has, and which this is, from 1.
+    /// For a long message (mode M3): how many packets it has, and which this is, from 1.
     pub packet: Option<(u16, u16)>,
     pub body: Vec<u8>,
     /// The station waits for an answer and sends nothing more.
@@ -110,7 +110,7 @@ impl Coding {
         }
     }
 
-    /// Of one byte on the wire.
+    /// How many bytes on the wire encode one byte.
     pub(super) fn width(self) -> usize {
         match self {
             Self::Binary => 1,

@@ -8,7 +8,7 @@ use super::{Address, Coding, Frame, Function, Omission, Omissions, ascii, binary
 use crate::civil_time::CivilTime;
 use crate::conventions::{gate_opening, is_end_of_day, is_gate_code};
 
-/// Of one message.
+/// Most observations in one message.
 const OBSERVATIONS_MAX: usize = 20_000;
 const RESERVOIR: u8 = b'K';
 const HOUR_SECONDS: i64 = 3_600;
@@ -64,7 +64,7 @@ pub struct Observation {
     pub value: Amount,
 }
 
-/// See the module.
+/// The decoded body of an SL 651 frame: its observations, and what was left out.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Report {
     pub serial: u16,

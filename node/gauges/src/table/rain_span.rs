@@ -19,7 +19,7 @@ use super::unit::plain;
 use super::value::is_no_value;
 use crate::sl323::RainSpans;
 
-/// Of several such columns, the one that is named first here counts.
+/// Headings of the column with the span of rain. If a table has several, the first listed wins.
 const HEADINGS: [&str; 8] =
     ["时段长度", "时段长", "intv", "span", "interval", "历时", "时长", "duration"];
 const UNITS: [(&str, f64); 2] =

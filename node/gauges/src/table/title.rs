@@ -141,7 +141,7 @@ impl<'a> Titles<'a> {
                 }
             }
         }
-        // Of `m、mm` the first is the level's.
+        // In `m、mm` the first unit is the level's.
         self.units.extend(general.into_iter().rev());
     }
 

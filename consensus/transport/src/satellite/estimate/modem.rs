@@ -45,7 +45,7 @@ fn rates() -> impl Iterator<Item = f32> {
     std::iter::successors(Some(SLOWEST_BPS), |rate| Some(rate * STEP)).take(RATES)
 }
 
-/// See the module.
+/// Simulated modems at different rates. The one whose delays match the real ones gives the rate.
 #[derive(Debug)]
 pub(super) struct CandidateModems {
     at: Instant,
@@ -113,7 +113,8 @@ impl<K: Copy + PartialEq> PacketWaits<K> {
         Self { pairs: VecDeque::new() }
     }
 
-    /// Of several acknowledged at once, the last sent was held back the least.
+    /// Records a packet's wait. Among packets acknowledged together only the last sent counts,
+    /// because its acknowledgement was delayed least.
     pub(super) fn note(&mut self, at: Instant, flow: K, modelled: Modelled, waited: Duration) {
         let with = self.pairs.pop_back_if(|last| last.at == at && last.flow == flow);
         let waited = waited.as_secs_f32();

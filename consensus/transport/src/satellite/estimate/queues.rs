@@ -32,7 +32,7 @@ impl PacketWait {
     }
 }
 
-/// See the module.
+/// How long recent packets waited beyond the shortest round trip.
 #[derive(Debug, Default)]
 pub(super) struct Queues(VecDeque<PacketWait>);
 
