@@ -40,7 +40,7 @@ class = "reservoir"
 nodes = ["r5"]
 links = [{ to = "HQ", kind = "geo", rtt_ms = 600, up_kbps = 512, down_kbps = 512 }]
 "#;
-/// Of an entry; a little less than a line of the board may have.
+/// The size of an entry's text, a little less than a line of the board may have.
 const TEXT_BYTES: usize = 1_000;
 const CLIENTS: u32 = 16;
 const WRITE: Duration = Duration::from_secs(120);

@@ -34,7 +34,7 @@ pub(crate) struct Question {
     pub(crate) body: String,
 }
 
-/// See the module.
+/// One HTTP/1.1 connection to either store, kept alive. It never retries.
 pub(crate) struct Connection {
     sender: SendRequest<Full<Bytes>>,
     /// Drives the connection; ends with it.

@@ -69,7 +69,7 @@ struct Health {
     applied: u64,
 }
 
-/// See the module.
+/// A local etcd cluster of three members, against which Weir is measured.
 pub(crate) struct Etcd {
     // Before the folder, so that nobody writes there when it goes.
     members: Vec<Member>,

@@ -30,7 +30,7 @@ const TRY: Duration = Duration::from_secs(2);
 const AGAIN: Duration = Duration::from_millis(20);
 /// Writes at one member before the next is its turn.
 const TURN: u64 = 16;
-/// Of the probe; the writers' are below it.
+/// The probe's client number; the writers have lower ones.
 const PROBE: usize = 999;
 
 const NOTES: &str = "\

@@ -43,7 +43,7 @@ pub(crate) struct Scene {
     pub(crate) role: &'static str,
     /// First number and how many.
     pub(crate) speakers: &'static [(u32, u32)],
-    /// Of the site's node's file.
+    /// Tables added to the configuration of the site's node.
     pub(crate) tables: &'static str,
     /// Where hq1 and the site's node reach each other; devices are on IPv4.
     pub(crate) links: IpAddr,
@@ -57,7 +57,7 @@ pub(crate) struct Run {
     pub(crate) activation: String,
 }
 
-/// See the module.
+/// A cluster in which one site has loudspeakers to be paged.
 pub(crate) struct Site {
     pub(crate) cluster: Cluster,
     pub(crate) place: Place<'static>,

@@ -18,7 +18,7 @@ use weir_tests::{ports, program};
 use crate::report::{Both, Figure, Report, median};
 
 const STATIONS: u64 = 200;
-/// Of each station: two whole days, five minutes apart.
+/// Reports from each station: two whole days, five minutes apart.
 const REPORTS: u64 = 576;
 /// Level, two flows, two rain counters, voltage and status.
 const VALUES_A_REPORT: u64 = 7;

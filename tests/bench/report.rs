@@ -97,7 +97,7 @@ struct Kept<'a> {
     conditions: &'a str,
 }
 
-/// See the module.
+/// Prints and stores figures with the conditions under which they were measured.
 pub(crate) struct Report {
     folder: PathBuf,
     commit: String,
@@ -203,7 +203,7 @@ fn scratch() -> Result<(String, String)> {
         let mut words = line.split_whitespace();
         Some((words.next()?, words.next()?, words.next()?))
     });
-    // Of two on the same folder the later one is seen.
+    // When two mounts share a folder, the later one is visible.
     let over = mount.filter(|(_, at, _)| folder.starts_with(at)).max_by_key(|(_, at, _)| at.len());
     let (disk, _, kind) = over.context("the scratch folder is on no disk")?;
     ensure!(

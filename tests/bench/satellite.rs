@@ -64,7 +64,7 @@ fn datagrams() -> Result<u64> {
     Ok(value.parse()?)
 }
 
-/// Of all its connections, as the node's status has it.
+/// The bytes that a node has sent on all its connections, according to its status.
 async fn sent_bytes(node: &mut Api) -> Result<u64> {
     let (status, body) = node.plain("/api/v1/status").await?;
     ensure!(status.is_success(), "no status: {status}");

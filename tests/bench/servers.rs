@@ -39,9 +39,9 @@ pub(crate) struct Site {
     pub(crate) prefix: u32,
     pub(crate) class: &'static str,
     pub(crate) telephones: u32,
-    /// Of the node's file.
+    /// Tables added to the node's configuration.
     pub(crate) tables: &'static str,
-    /// Of the directory, behind the keys of the site.
+    /// Lines added to the directory after the site's keys.
     pub(crate) links: &'static str,
 }
 
@@ -274,7 +274,7 @@ fn modules() -> Result<PathBuf> {
     folders.find(|one| one.is_dir()).context("Kamailio has no modules; install kamailio")
 }
 
-/// See the module.
+/// Kamailio with rtpengine, against which Weir is measured.
 pub(crate) struct Peer {
     processes: Vec<Process>,
     folder: TempDir,

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 
-/// See the module.
+/// How long and how often to measure. Environment variables override the defaults.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Settings {
     /// Rounds of each system at each number of clients: `BENCH_ROUNDS`.

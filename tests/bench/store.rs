@@ -10,7 +10,7 @@ use weir_tests::api::Api;
 
 use crate::client::{Connection, Door, PATIENCE, Question};
 
-/// Of every value, as the store keeps it.
+/// The size of every value, as the store keeps it.
 pub(crate) const VALUE_BYTES: usize = 256;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

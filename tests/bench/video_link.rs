@@ -29,7 +29,7 @@ pub(crate) struct Carried {
     pub(crate) overflowed: u64,
 }
 
-/// See the module.
+/// An emulated satellite link between two UDP sockets, with delay, a rate and seeded loss.
 pub(crate) struct Link {
     /// Where the sender's side is let in.
     pub(crate) at: SocketAddr,

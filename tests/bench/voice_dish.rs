@@ -28,9 +28,9 @@ satellite: HQ on a wire, R5 behind a dish (600 ms there and back, 1,024 kbit/s, 
   Doubled: frames twice, as at first, until a minute without losses is seen.";
 const CALLS: usize = 10;
 const IDLE: Duration = Duration::from_secs(15);
-/// Of talk: until it is steady, and until a minute without losses has been seen and
-/// told.
+/// How long calls run before their traffic is steady.
 const STEADY: Duration = Duration::from_secs(8);
+/// How long calls run until a minute without losses has been seen and reported.
 const CALM: Duration = Duration::from_secs(75);
 const MEASURED: Duration = Duration::from_secs(15);
 const ETHERNET: f64 = 14.0;
@@ -74,7 +74,7 @@ async fn rates(yard: &Yard, lasting: Duration) -> Result<[f64; 2]> {
     Ok([rate(0), rate(1)])
 }
 
-/// Of the dearer direction, by calls.
+/// The traffic that one call adds in the busier direction.
 fn each(talking: [f64; 2], idle: [f64; 2], calls: f64) -> f64 {
     (talking[0] - idle[0]).max(talking[1] - idle[1]) / calls
 }

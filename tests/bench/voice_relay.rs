@@ -39,11 +39,11 @@ const EVERY: Duration = Duration::from_millis(50);
 const LOOK: Duration = Duration::from_secs(1);
 const PATIENCE: Duration = Duration::from_secs(30);
 pub(crate) const SETTLES: Duration = Duration::from_secs(2);
-/// Of these many calls both sides click.
+/// The number of calls in which both sides send clicks.
 const CLICKING: usize = 10;
 const AT_ONCE: usize = 64;
-/// Of one server: Weir keeps so many answered challenges for five minutes (8,192), and
-/// real telephones use one again instead.
+/// Most registrations sent to one server. Weir keeps 8,192 answered challenges for five minutes;
+/// real telephones reuse theirs.
 const REGISTERS_MOST: u32 = 6_000;
 const REGISTERS: Duration = Duration::from_secs(8);
 /// Less than that of the sound heard: overload.

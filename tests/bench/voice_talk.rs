@@ -35,9 +35,9 @@ const DIRECTORY: &str = "[[talk_group]]\nnumber = \"5000\"\nname = \"巡堤\"\ns
 const WAIT_TIMEOUT: Duration = Duration::from_secs(30);
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 const DIAL_INTERVAL: Duration = Duration::from_millis(20);
-/// Of the packets that a listener is due.
+/// The least share of the packets due that a listener must receive.
 const HEARD_SHARE_MIN: f64 = 0.995;
-/// Of a listener's frames. Three quarters of the speaker's are voiced.
+/// The least share of a listener's frames that are voiced. Three quarters of the speaker's are.
 const VOICED_SHARE_MIN: f64 = 0.65;
 
 async fn start(yard: &Yard, telephones: u32) -> Result<(Weir, Vec<User>)> {

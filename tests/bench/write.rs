@@ -40,7 +40,7 @@ struct Window {
 /// What became of one client's writes, counted or not.
 #[derive(Debug, Default)]
 struct Writes {
-    /// Of those acknowledged within the window, in microseconds.
+    /// The latencies of the writes that were acknowledged within the window.
     latencies_us: Vec<u32>,
     acknowledged: u64,
     /// Perhaps written, perhaps not.

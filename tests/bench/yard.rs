@@ -31,7 +31,7 @@ pub(crate) fn server_address(server: u8) -> Ipv4Addr {
     Ipv4Addr::new(10, 70 + server, 0, 1)
 }
 
-/// Of a server's second cable, which leads to the other server.
+/// A server's address on its second cable, which leads to the other server.
 pub(crate) fn between_address(server: u8) -> Ipv4Addr {
     Ipv4Addr::new(10, 90, 0, 1 + server)
 }
@@ -169,7 +169,7 @@ async fn ip(words: &[&str]) -> Result<()> {
     Ok(())
 }
 
-/// See the module.
+/// Network namespaces and a control group that keep the servers apart from the load.
 pub(crate) struct Yard {
     spaces: Vec<Space>,
     pub(crate) servers: Group,

@@ -30,7 +30,7 @@ async function speaks(page) {
   await isAccessible(page, '[data-testid="zones"]');
   await page.keyboard.down('F7');
   await page.locator('[data-testid="speak"][data-talks="true"]').waitFor();
-  // Of the village's two, the one that is dialled has no line.
+  // The village has two loudspeakers, and the one that is dialled has no line.
   await Promise.all([sounds(page, '1401', 2), sounds(page, '1402', 1), sounds(page, '5403', 1)]);
   await page.waitForTimeout(5_000);
   await page.keyboard.up('F7');

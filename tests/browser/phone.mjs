@@ -29,7 +29,7 @@ const LOOK_MS = 25;
 const COLLEAGUE = { person: 'shen.lu', number: '1102', hz: 900 };
 const DESK = { number: '1103', hz: 440 };
 const CALLER = { number: '1104', hz: 730 };
-/** Of a conference. */
+/** The number of a conference room. */
 const ROOM = '1500';
 const NEAR_HZ = 8;
 const STEPS = { duty: dutySteps, conferences: conferenceSteps, visitor: visitorSteps };
@@ -113,7 +113,7 @@ function furnish() {
 
   /** Loud enough to be a tone. */
   const LOUD = 0.01;
-  /** Of sound that is looked at. */
+  /** How much sound is analysed at a time. */
   const LOOKED_S = 0.2;
   const line = window.lineOfStory = { tone: null, at: 0, pc: null };
 

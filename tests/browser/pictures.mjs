@@ -27,7 +27,7 @@ const FLAGS = [
   // The nodes are on this machine.
   '--allow-loopback-in-peer-connection',
 ];
-/** Of our own, and at the node's address, so that what it asks is its own page's. */
+/** A blank page, served at the node's address so that its requests have the same origin. */
 const PAGE = '<!doctype html><meta charset="utf-8"><title>pictures</title><body>';
 
 /** Runs in the page: what a screen can do. */
@@ -50,7 +50,7 @@ function furnish() {
   const middle = (width, at) => Math.floor((at + 0.5) * Math.floor(width / SQUARES));
   const each = (read) => number(Array.from({ length: SQUARES }, (_, at) => read(at)));
 
-  /** Of a decoded frame, from its luma. */
+  /** Reads the counter that is drawn into a decoded frame from its luma. */
   async function counterOf(frame) {
     const { width } = frame.visibleRect;
     const rect = { x: 0, y: middle(width, 0) & ~1, width, height: 2 };

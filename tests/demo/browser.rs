@@ -9,7 +9,7 @@ use hyper::Method;
 
 use crate::api::Overview;
 
-/// See the module.
+/// An HTTPS client that signs in and reads the overview as the console does.
 pub(crate) struct Browser(weir_tests::browser::Browser);
 
 impl Browser {

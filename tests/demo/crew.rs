@@ -44,7 +44,7 @@ impl Message {
     }
 }
 
-/// See the module.
+/// The demo's fake people, message gateway and cameras.
 pub(crate) struct Crew {
     pub(crate) people: People,
     pub(crate) message: Message,

@@ -14,7 +14,7 @@ use crate::scene::wall_ms;
 /// Their dice: when each picks up, which port it takes.
 const SEED: u64 = 20_260_719;
 
-/// See the module.
+/// The process of the fake loudspeakers, and its ledger.
 pub(crate) struct Fakes {
     process: Process,
     folder: PathBuf,

@@ -34,13 +34,13 @@ pub(crate) struct Terms {
     pub(crate) open_to: Option<IpAddr>,
     /// Handed to the nodes as it is.
     pub(crate) plant: Option<String>,
-    /// Of the gateway for messages, for who sends some.
+    /// The configuration table of the SMS gateway, for nodes that send messages.
     pub(crate) gateway: String,
     /// Headquarters' tables for its SMS provider and the bureau's database.
     pub(crate) outside: String,
 }
 
-/// See the module.
+/// One node of the demo: its configuration, its folder and its process.
 pub(crate) struct Node {
     pub(crate) place: &'static Place,
     config: PathBuf,

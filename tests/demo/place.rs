@@ -84,7 +84,7 @@ pub(crate) struct Zone {
     pub(crate) node: usize,
     pub(crate) first: u16,
     pub(crate) count: u16,
-    /// Of the fakes; what the directory says of the row must fit it.
+    /// The profile of the fake loudspeakers. The directory's entries for them must fit it.
     pub(crate) profile: &'static str,
 }
 
@@ -156,7 +156,7 @@ pub(crate) const CAMERAS: [Camera; 3] = [
     Camera { id: "R5-spillway", node: R5, port: 8555, url: "rtsp://camera-2.r5.example/stream1" },
 ];
 
-/// Of the flood-night directory: who may launch the red plan, and what it says.
+/// The person in the flood-night directory who may launch the red plan.
 pub(crate) const COMMANDER: &str = "lin.guodong";
 pub(crate) const DUTY_R5: &str = "yang.yunfeng";
 pub(crate) const ORANGE_PLAN: &str = "P-37-core";
@@ -164,7 +164,7 @@ pub(crate) const RED_PLAN: &str = "P-38-page";
 pub(crate) const RED_TEXT: &str = "洪水红色预警，请立即向安置点转移，不要返回。";
 pub(crate) const RED_SENTENCES: usize = 5;
 
-/// Of `additions.toml`.
+/// The code of the dam's station in `additions.toml`.
 pub(crate) const DAM_STATION: &str = "0062310101";
 pub(crate) const LINE: &str = "1291";
 pub(crate) const LINE_PLAN: &str = "P-line-test";

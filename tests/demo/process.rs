@@ -33,7 +33,7 @@ pub(crate) struct Order<'a> {
     pub(crate) log: &'a Path,
 }
 
-/// See the module.
+/// A child process with a log, which dies with the demo however that ends.
 pub(crate) struct Process {
     child: Child,
 }

@@ -36,13 +36,13 @@ const LEADS: Duration = Duration::from_secs(10);
 /// A softphone's, in the directory.
 const PHONE: &str = "1102";
 
-/// See the module.
+/// The demo's nodes and devices, set up and ready.
 pub(crate) struct Stage {
     pub(crate) nodes: [Node; 5],
     pub(crate) fakes: Fakes,
     pub(crate) crew: Crew,
     pub(crate) outside: Outside,
-    /// Of [`COMMANDER`], for the console.
+    /// The console password of [`COMMANDER`].
     pub(crate) password: String,
     /// An account for a telephone at headquarters: number and password.
     pub(crate) phone: (String, String),

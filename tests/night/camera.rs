@@ -26,7 +26,7 @@ const PYTHON: &str = "/usr/bin/python3";
 const START: Duration = Duration::from_secs(60);
 const EVERY: Duration = Duration::from_millis(500);
 
-/// See the module. It ends with the night.
+/// A site's fake camera. Its process ends with the night.
 pub(crate) struct Camera {
     process: Child,
     ledger: PathBuf,
@@ -41,7 +41,7 @@ pub(crate) struct Look {
     pub(crate) picture: Option<u64>,
 }
 
-/// See the module.
+/// Watches a camera from another site and records the pictures that arrive.
 pub(crate) struct Looker {
     seen: Arc<Mutex<Vec<Look>>>,
     _task: JoinSet<()>,

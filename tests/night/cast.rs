@@ -24,7 +24,7 @@ impl Pair {
     }
 }
 
-/// See the module.
+/// The people on duty and the dispatchers, started once for all stories of the night.
 pub(crate) struct Cast {
     pub(crate) r3: People,
     pub(crate) rc: People,

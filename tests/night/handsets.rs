@@ -18,7 +18,7 @@ const SETTLES_S: f64 = 1.0;
 /// The end of a call, in which the tone is still heard.
 const LAST_S: f64 = 2.0;
 
-/// See the module.
+/// A baresip and a PJSIP telephone in a call between two sites.
 pub(crate) struct Handsets {
     caller: Baresip,
     callee: Pjsua,

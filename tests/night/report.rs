@@ -5,7 +5,7 @@
 use std::cell::RefCell;
 use std::time::Instant;
 
-/// See the module.
+/// The night's verdicts and figures, shared by stories that run side by side.
 pub(crate) struct Report {
     began: Instant,
     told: RefCell<Told>,

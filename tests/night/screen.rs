@@ -57,7 +57,7 @@ struct Wire {
     ordered: u64,
 }
 
-/// See the module. It ends with the night.
+/// A browser that shows cameras in a site's network namespace. It ends with the night.
 pub(crate) struct Screen {
     url: String,
     wire: Mutex<Wire>,

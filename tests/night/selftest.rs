@@ -17,7 +17,7 @@ use crate::wan::{Link, Wan, realtime};
 
 const GROUND: Ipv4Addr = Ipv4Addr::new(10, 77, 1, 1);
 const SATELLITE: Ipv4Addr = Ipv4Addr::new(10, 77, 7, 1);
-/// Of IP and UDP.
+/// The size of the IP and UDP headers together.
 const HEADERS: usize = 28;
 const PORT: u16 = 7_000;
 /// For a packet that the emulator has let through.
@@ -26,7 +26,7 @@ const PATIENCE: Duration = Duration::from_secs(30);
 const QUIET: Duration = Duration::from_millis(20);
 /// As many as a socket holds for a listener who is late.
 const AT_ONCE: u32 = 100;
-/// Of how many packets the loss is counted.
+/// The number of packets over which loss is measured.
 const COUNTED: u32 = 24_000;
 /// How long more is offered than fits.
 const FULL_S: u32 = 3;

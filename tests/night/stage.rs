@@ -48,7 +48,7 @@ struct Known {
     data: PathBuf,
 }
 
-/// See the module.
+/// The night's five nodes and their devices, in the network namespaces of their sites.
 pub(crate) struct Night {
     pub(crate) quick: bool,
     /// What is broken on purpose, to show that the judge notices.

@@ -31,7 +31,7 @@ struct Wire {
     answers: BufReader<ChildStdout>,
 }
 
-/// See the module.
+/// The emulated wide-area network, whose links the stories change and measure.
 pub(crate) struct Wan {
     wire: Mutex<Wire>,
     process: Child,

@@ -22,7 +22,7 @@ const EVERY: Duration = Duration::from_millis(100);
 
 type Seen = Arc<Mutex<Vec<(u64, Overview)>>>;
 
-/// See the module. It ends with its story.
+/// Records each change in what a site's console shows of other sites. It ends with its story.
 pub(crate) struct Watch {
     seen: Seen,
     over: Arc<AtomicBool>,

@@ -27,7 +27,7 @@ const TALK_LASTS: Duration = Duration::from_secs(20);
 /// Between two looks at a ledger that grows all the time.
 const LEDGER: Duration = Duration::from_secs(1);
 
-/// See the module.
+/// Launches a page every 20 seconds and a conference every minute.
 pub(crate) struct Acts {
     horns: Speakers,
     people: People,

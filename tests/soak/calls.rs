@@ -38,7 +38,7 @@ fn address(nth: usize) -> Ipv4Addr {
     Ipv4Addr::new(127, a.max(1), b, u8::try_from(nth).unwrap_or(0) + 1)
 }
 
-/// See the module.
+/// Pairs of telephones that call each other over and over, with sound both ways.
 pub(crate) struct Calls {
     phones: HashMap<&'static str, Arc<Phones>>,
     users: HashMap<String, User>,

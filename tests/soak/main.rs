@@ -33,7 +33,7 @@ use crate::tally::SipMetrics;
 use crate::viewers::Browser;
 
 const MINUTES: f64 = 30.0;
-/// Of the whole run: everything was used, every pool is as large as it becomes.
+/// The share of the run that is warm-up, after which every pool has its full size.
 const WARM: f64 = 1.0 / 6.0;
 /// What began before the end comes to its own end within that: a call, above all.
 const WIND_DOWN: Duration = Duration::from_secs(120);

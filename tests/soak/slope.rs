@@ -6,10 +6,10 @@
 /// Blocks that a run is cut into.
 const BLOCKS: usize = 24;
 const LEAST: usize = 8;
-/// Of the normal distribution, for 99 %.
+/// The quantile of the normal distribution for 99 % confidence.
 const Z: f64 = 2.576;
 
-/// Of a series, in its unit a minute.
+/// The growth of a series in its unit per minute, with its confidence interval.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) struct Slope {
     pub(crate) a_minute: f64,

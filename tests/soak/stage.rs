@@ -47,7 +47,7 @@ impl Door {
     }
 }
 
-/// See the module.
+/// The cluster under load: three sites with one voter each.
 pub(crate) struct Stage {
     cluster: Cluster,
     pub(crate) doors: Vec<Door>,

@@ -6,13 +6,13 @@ use std::sync::{Arc, Mutex, PoisonError};
 /// Most failures that are shown in their own words.
 const TOLD: usize = 20;
 
-/// Of one kind of work.
+/// Attempts and successes for one kind of work.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Count {
     pub(crate) tried: u64,
     pub(crate) well: u64,
     pub(crate) failed: u64,
-    /// Of what the kind is measured by: packets, frames, events.
+    /// The amount of work done, in its own unit: packets, frames or events.
     pub(crate) units: u64,
 }
 
@@ -22,7 +22,7 @@ struct All {
     told: Vec<String>,
 }
 
-/// See the module; shared by all who work.
+/// Counts what was tried and what came of it. Clones share the counts.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct SipMetrics(Arc<Mutex<All>>);
 

@@ -37,7 +37,7 @@ struct Wire {
     ordered: u64,
 }
 
-/// See the module.
+/// A Chromium process in which viewers watch the camera for a while.
 pub(crate) struct Browser {
     wire: Mutex<Wire>,
     complaints: PathBuf,

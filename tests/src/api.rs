@@ -134,7 +134,7 @@ struct Connection {
     _driver: JoinSet<()>,
 }
 
-/// See the module.
+/// A client of a node's Unix socket, with a deadline for every request and no retries.
 pub struct Api {
     socket: PathBuf,
     patience: Duration,

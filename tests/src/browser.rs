@@ -26,7 +26,7 @@ use tokio_rustls::TlsConnector;
 
 const PATIENCE: Duration = Duration::from_secs(30);
 
-/// See the module.
+/// An HTTPS client that signs in like a browser and trusts only the node's own certificate.
 pub struct Browser {
     to: SocketAddr,
     tls: TlsConnector,

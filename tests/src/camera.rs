@@ -88,7 +88,7 @@ pub enum Event {
     },
 }
 
-/// See the module. It ends with its story.
+/// A fake camera's process and its ledger. It ends with its story.
 pub struct Camera {
     options: CameraOptions,
     folder: TempDir,

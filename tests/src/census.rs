@@ -14,7 +14,7 @@ pub struct Census {
     pub rss: u64,
     /// What is shared counted by its share.
     pub pss: u64,
-    /// Of its own: heap and stacks.
+    /// Memory that no file backs: heap and stacks.
     pub anonymous: u64,
     pub threads: u64,
     /// Without those of the database's own files.
@@ -52,7 +52,7 @@ impl Census {
         Ok(one)
     }
 
-    /// Of several processes as if they were one.
+    /// Adds up two processes as if they were one.
     #[must_use]
     pub fn and(self, other: Self) -> Self {
         Self {

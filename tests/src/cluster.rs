@@ -15,7 +15,7 @@ use crate::wait::eventually;
 /// How long nodes may take to agree on who leads and who votes.
 const SETTLE: Duration = Duration::from_secs(60);
 
-/// See the module.
+/// A story's nodes. Their logs are shown unless the story finishes with [`Cluster::end`].
 pub struct Cluster {
     folder: TempDir,
     nodes: Vec<Node>,

@@ -9,12 +9,12 @@ use crate::hearing::tone;
 use crate::phones::Wave;
 use crate::program::run;
 
-/// See the module.
+/// An exported recording, unpacked and checked without Weir.
 pub struct Exported {
     pub folder: PathBuf,
     pub left: Wave,
     pub right: Wave,
-    /// Of its parts.
+    /// The hashes of the recording's parts.
     pub hashes: Vec<String>,
 }
 

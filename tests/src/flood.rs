@@ -45,7 +45,7 @@ impl Seen {
     }
 }
 
-/// See the module. It ends with its story.
+/// A fake flooder's process and its ledger. It ends with its story.
 pub struct Flood {
     ledger: PathBuf,
     log: PathBuf,

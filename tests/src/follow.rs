@@ -28,7 +28,7 @@ pub struct Event {
     pub data: Value,
 }
 
-/// See the module.
+/// Reads the cluster's decisions as Server-Sent Events, and keeps the id to resume from.
 pub struct Follower {
     body: Incoming,
     text: String,

@@ -24,7 +24,7 @@ fn ip(words: &[&str]) -> Result<String> {
     Ok(String::from_utf8_lossy(&said.stdout).into_owned())
 }
 
-/// See the module. It vanishes with everything that runs in it.
+/// A network namespace. It vanishes with everything that runs in it.
 #[derive(Debug)]
 pub struct Namespace(Inside);
 

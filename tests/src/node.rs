@@ -44,7 +44,7 @@ pub struct Secret<'a> {
     pub password: &'a str,
 }
 
-/// See the module.
+/// A node under test: its configuration, its folder, its log and, while it runs, its process.
 pub struct Node {
     pub name: String,
     pub ports: Ports,
@@ -199,7 +199,7 @@ impl Node {
         std::fs::read_to_string(&self.log).with_context(|| format!("{} has no log", self.name))
     }
 
-    /// Of the process that runs.
+    /// The id of the node's running process.
     ///
     /// # Errors
     /// When it does not run.

@@ -25,7 +25,7 @@ pub use talked::{Hole, Made, Talk, Tones};
 /// For a signal to take effect.
 const END: Duration = Duration::from_secs(30);
 
-/// See the module. They end with their story.
+/// Fake people at telephones and behind a trunk, and their ledgers. They end with their story.
 pub struct People {
     numbers: BTreeSet<String>,
     ledgers: Vec<PathBuf>,

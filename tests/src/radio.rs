@@ -76,7 +76,7 @@ pub enum RadioEvent {
     },
 }
 
-/// See the module. It ends with its story.
+/// A `fake-radio` process and its ledger. It ends with its story.
 pub struct Radio {
     pub number: String,
     ledger: PathBuf,

@@ -17,7 +17,7 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 /// Debian's own, which its aiosmtpd belongs to.
 const PYTHON: &str = "/usr/bin/python3";
 
-/// See the module. It ends with its story.
+/// Fake receivers of mail, group robots' messages, webhooks and CAP. They end with their story.
 pub struct Receivers {
     folder: TempDir,
     process: Child,

@@ -8,7 +8,7 @@ use anyhow::{Context, Result, ensure};
 
 use crate::program::weir_binary;
 
-/// See the module. It ends with its story.
+/// A fake relay box's process and its ledger. It ends with its story.
 pub struct Relay {
     pub address: SocketAddr,
     ledger: PathBuf,

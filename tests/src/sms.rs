@@ -101,7 +101,8 @@ pub enum Event {
 pub struct Request {
     pub method: String,
     pub path: String,
-    /// Of a well-formed message, as are `to` and `text`, or the key asked about.
+    /// The key of a well-formed message, or the key asked about. Only a well-formed message has
+    /// `to` and `text`.
     pub key: Option<String>,
     pub to: Option<String>,
     pub text: Option<String>,
@@ -125,7 +126,7 @@ struct Config<'a> {
     gateway: &'a Gateway,
 }
 
-/// See the module. It ends with its story.
+/// A fake SMS gateway's process and its ledger. It ends with its story.
 pub struct Sms {
     pub address: SocketAddr,
     config: PathBuf,

@@ -210,7 +210,7 @@ impl Call {
     }
 }
 
-/// See the module. They end with their story.
+/// Fake loudspeakers and their ledger. They end with their story.
 pub struct Speakers {
     numbers: BTreeSet<String>,
     ledger: PathBuf,

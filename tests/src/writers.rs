@@ -45,7 +45,7 @@ struct Shared {
     pause: Duration,
 }
 
-/// See the module.
+/// Clients that each write to one line of the duty board and track what was acknowledged.
 pub struct Writers {
     doors: watch::Sender<Vec<PathBuf>>,
     stop: CancellationToken,

@@ -461,7 +461,7 @@ async fn a_console_without_its_port_and_a_site_without_its_record_are_warned_of(
     r3.serves_https()?;
     cluster.admit(r3, "learner").await?;
     let file = cluster.folder().join("directory.toml");
-    // Of its sites R3 has a zone and no node, which is an error of its own.
+    // In the whole directory R3 has a zone and no node, which is an error of its own.
     let sites = DIRECTORY.split_once("[[zone]]").context("no zone")?.0;
     std::fs::write(&file, sites)?;
     cluster.ask("hq1", &["apply", "-f", &file.to_string_lossy()]).await?.ended_with(0)?;

@@ -16,7 +16,7 @@ use weir_tests::wait::{eventually, eventually_every};
 const PATIENCE: Duration = Duration::from_secs(60);
 /// Between two questions to a node: each is a process.
 const LOOK: Duration = Duration::from_millis(150);
-/// Of the demo directory: who may launch the red page, and where it sounds.
+/// The person in the demo directory who may launch the red page.
 const COMMANDER: &str = "lin.guodong";
 const DUTY: &str = "yang.yunfeng";
 const ZONES: [&str; 2] = ["7401", "7403"];

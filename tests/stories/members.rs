@@ -80,8 +80,8 @@ async fn people_say_by_name_who_votes_and_are_kept_from_stopping_the_cluster() -
     cluster.end()
 }
 
-/// Of two learners one is behind a dish: the other votes in the dead voter's place, which
-/// stays a member and listens when it is back.
+/// One of two learners is behind a dish, so the other votes in the dead voter's place. The dead
+/// voter stays a member and listens when it is back.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_voter_that_stays_silent_is_followed_by_a_wired_learner() -> Result<()> {
     let mut cluster = Cluster::found("lan").await?;

@@ -12,7 +12,7 @@ use super::{Verdict, seconds, some};
 const FIRST_MS: u64 = 1_500;
 /// A loudspeaker that picks up slowly included.
 const ALL_MS: u64 = 3_000;
-/// Of the words' sounding pieces, in what was recorded so far.
+/// The share of the announcement's audible pieces that the recording must contain.
 const SHARE: f64 = 0.9;
 
 /// What was seen a few seconds after the click.

@@ -46,7 +46,7 @@ pub(crate) struct Played {
     pub(crate) took: Duration,
 }
 
-/// See the module.
+/// Plays the demo's events and hands what was seen to the checks.
 pub(crate) struct Scene<'a> {
     stage: &'a mut Stage,
     /// The red warning as it should sound.

@@ -34,7 +34,7 @@ const SCORE_MIN: f32 = 0.52;
 /// The correlation that a voice reaches at lags below its period.
 const VOICE_SHORT_LAG_MAX: f32 = 0.35;
 
-/// See the module.
+/// A synthetic syllable. Its pitch names the voice, and its contour numbers it modulo four.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Syllable {
     pub voice: u8,

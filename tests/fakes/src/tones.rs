@@ -50,7 +50,7 @@ pub struct Hole {
 pub struct Look {
     /// Those that are there, in order.
     pub heard: Vec<u32>,
-    /// Of every tone known, in the ear's order: peak against full scale.
+    /// The peak level of each known tone against full scale, in the ear's order.
     pub levels_db: Vec<(u32, f64)>,
     /// That ended since the last look.
     pub holes: Vec<Hole>,
@@ -94,7 +94,7 @@ impl Track {
     }
 }
 
-/// See the module. Times are since the listening began.
+/// Detects known tones, their levels and their gaps. Times count from the start of listening.
 #[derive(Debug)]
 pub struct Ear {
     tracks: Vec<Track>,

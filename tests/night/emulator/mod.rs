@@ -24,7 +24,7 @@ use tokio_tun::Tun;
 pub(crate) use router::{Place, Seen};
 pub(crate) use way::Way;
 
-/// Of the devices, as on most uplinks.
+/// The MTU of the TUN devices, as on most uplinks.
 const MTU: i32 = 1_500;
 /// Read and not looked at yet; a reader waits when there are as many.
 const WAITING: usize = 4_096;

@@ -58,7 +58,7 @@ struct Site {
 
 type Due = Reverse<(Duration, u64, Stage, Vec<u8>)>;
 
-/// See the module.
+/// Passes each packet through its site's uplink and then the other site's downlink.
 #[derive(Debug)]
 pub(super) struct Router {
     sites: Vec<Site>,
@@ -71,7 +71,7 @@ pub(super) struct Router {
     marks: BTreeMap<u16, BTreeSet<u8>>,
 }
 
-/// Of a UDP packet: where it comes from and its mark.
+/// The source port and the DSCP of a UDP packet.
 fn marked(packet: &[u8]) -> Option<(u16, u8)> {
     let ports = usize::from(packet.first()? & 0x0f) * 4;
     let port = packet.get(ports..ports + 2)?.try_into().ok().map(u16::from_be_bytes)?;

@@ -97,7 +97,7 @@ pub(super) enum Fate {
     Gone,
 }
 
-/// See the module.
+/// One direction of a site's link: what it does to packets, and what it has counted.
 #[derive(Debug)]
 pub(super) struct Direction {
     pub(super) way: Way,

@@ -17,7 +17,7 @@ pub(super) const PATIENCE: Duration = Duration::from_secs(60);
 const LOOK: Duration = Duration::from_millis(100);
 const AGAIN: Duration = Duration::from_millis(20);
 
-/// See the module.
+/// The cluster on which faults are tried while clients write to it.
 pub(super) struct Field {
     pub(super) cluster: Cluster,
     probes: u64,

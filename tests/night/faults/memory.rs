@@ -11,7 +11,7 @@ const KINDS: [(&str, &str, &str); 2] = [
     ("/sys/fs/cgroup", "memory.max", "memory.peak"),
 ];
 
-/// See the module.
+/// A control group that limits the memory of a process.
 pub(super) struct Limited {
     folder: PathBuf,
     most: &'static str,

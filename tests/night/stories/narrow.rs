@@ -24,7 +24,7 @@ const SETTLES_MS: u64 = 4_000;
 /// Two seconds of it, and less in a short night.
 const FRAMES: usize = 30;
 const FEW_FRAMES: usize = 10;
-/// Of what a still says of its age, from the truth: two ways over a satellite and queues.
+/// How far the stated age of a still may be off: two trips over a satellite, and queues.
 const AGE_MS: u64 = 2_000;
 /// For a page over the thin link.
 const SOUNDS_MS: u64 = 10_000;

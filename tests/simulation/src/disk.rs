@@ -30,7 +30,7 @@ pub const VOTERS: &[u8] = b"voters";
 /// Every snapshot's file starts like this.
 pub const SNAPSHOT: &str = "snapshot-";
 
-/// See the module.
+/// A simulated disk for one life of a node. Its syncs take seeded time and may fail.
 #[derive(Clone)]
 pub struct SimDisk {
     node: NodeId,

@@ -128,7 +128,7 @@ impl Place {
     }
 }
 
-/// See the module.
+/// Decides whether a history of operations on one line is linearizable.
 pub fn judge(history: &[Operation]) -> Verdict {
     let mut history = history.to_vec();
     history.sort_by_key(|operation| operation.called);

@@ -34,7 +34,7 @@ pub struct Ground {
     pub wall: WallClock,
 }
 
-/// See the module.
+/// What a simulated node runs: consensus, or the site's task that needs no quorum.
 #[derive(Clone)]
 pub enum Part {
     Cluster(SimConsensus),

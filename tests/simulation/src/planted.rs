@@ -3,7 +3,7 @@
 //! has them behind the feature `planted` only. A simulation that does not notice
 //! them notices nothing.
 
-/// See the module.
+/// A deliberate bug that the simulation must notice.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Planted {
     /// A vote is answered before it is durable.

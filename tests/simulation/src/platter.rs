@@ -127,7 +127,7 @@ pub enum Health {
     Failed,
 }
 
-/// See the module.
+/// What a simulated disk holds: visible data, durable data, and the unsynced writes between them.
 pub struct Platter {
     pub visible: Contents,
     pub durable: Contents,

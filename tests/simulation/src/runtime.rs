@@ -154,7 +154,7 @@ fn draw(purpose: u64) -> u64 {
     })
 }
 
-/// See the module.
+/// An async runtime for openraft with one thread, virtual time and seeded randomness.
 #[derive(Debug)]
 pub struct SimRuntime {
     seed: u64,

@@ -3,7 +3,7 @@
 
 use crate::dice::mix;
 
-/// See the module.
+/// A hash of all events in a run, which two runs with one seed must share.
 #[derive(Debug, Clone, Default)]
 pub struct Trace {
     pub hash: u64,

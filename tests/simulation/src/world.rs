@@ -44,7 +44,7 @@ struct Machine {
     retired: bool,
 }
 
-/// See the module.
+/// The nodes, disks, network and invariants of one simulated run.
 pub struct World {
     pub planted: Option<Planted>,
     pub links: Shared<Links>,

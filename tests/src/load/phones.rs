@@ -67,7 +67,7 @@ pub struct Call {
     pub setup: Duration,
 }
 
-/// See the module.
+/// SIP telephones for load, which register, call, answer at once and hang up.
 pub struct Phones {
     lines: Vec<Arc<Line>>,
     _listening: JoinSet<()>,

@@ -15,7 +15,7 @@ pub struct User {
     pub place: usize,
 }
 
-/// See the module.
+/// A SIP request or response.
 #[derive(Debug)]
 pub struct Message {
     /// Its first line.

@@ -51,7 +51,7 @@ pub struct Post {
     aim: Mutex<Option<SocketAddr>>,
     sent: AtomicU64,
     heard: AtomicU64,
-    /// Of the G.711 packets heard, those that were not silent.
+    /// How many of the G.711 packets heard were not silent.
     voiced: AtomicU64,
     /// A stream begins.
     fresh: AtomicBool,
@@ -173,7 +173,7 @@ pub struct Clicks {
     pub delays_ms: Vec<f64>,
 }
 
-/// See the module.
+/// Sends and receives the RTP of all load telephones on one thread, and measures loss and delay.
 pub struct Sound {
     posts: Vec<Arc<Post>>,
     stop: Arc<AtomicBool>,
@@ -471,7 +471,7 @@ fn from_a_law(code: u8) -> i16 {
     if word & 0x80 == 0 { -size } else { size }
 }
 
-/// Of something like a voice, at 8 kHz.
+/// One sample of a voice-like signal at 8 kHz.
 fn sample(at: u32) -> f64 {
     let t = f64::from(at) / 8_000.0;
     let pitch = 130.0 + 30.0 * (t * std::f64::consts::TAU).sin();

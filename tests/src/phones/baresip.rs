@@ -66,7 +66,7 @@ impl Codec {
     }
 }
 
-/// See the module. It ends with its story.
+/// A baresip telephone, driven over its control port. It ends with its story.
 pub struct Baresip {
     pub number: String,
     /// Where its SIP is.

@@ -51,7 +51,7 @@ pub enum Way {
     Info,
 }
 
-/// See the module. It ends with its story.
+/// A PJSIP telephone, driven by JSON lines. It ends with its story.
 pub struct Pjsua {
     pub number: String,
     /// Where its SIP is.

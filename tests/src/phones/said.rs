@@ -14,7 +14,7 @@ use crate::wait::eventually;
 /// More events than any story brings about; what comes after is dropped.
 const MOST: usize = 20_000;
 
-/// See the module.
+/// The events that a telephone has reported so far.
 pub(super) struct Said {
     events: Arc<Mutex<Vec<Value>>>,
     reader: Option<JoinHandle<()>>,

@@ -68,7 +68,7 @@ pub struct SipMetrics {
     pub retransmissions: u32,
 }
 
-/// See the module. It ends with its story.
+/// A SIPp process that plays many telephones at once. It ends with its story.
 pub struct Sipp {
     /// Where its SIP is.
     pub sip: SocketAddr,

@@ -70,7 +70,7 @@ async fn leave_a_message(sites: &mut Sites) -> Result<(String, Vec<u8>)> {
     message(sites, R3.node).await
 }
 
-/// Of all files below a folder.
+/// The contents of all files below a folder.
 pub(super) fn contents(folder: &Path) -> Vec<Vec<u8>> {
     let paths = std::fs::read_dir(folder).into_iter().flatten().flatten().map(|one| one.path());
     paths

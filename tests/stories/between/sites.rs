@@ -71,7 +71,7 @@ pub(crate) const R3: Site = ground("r3", "R3", '5');
 /// It listens, behind the satellite.
 pub(super) const R5: Site = Site { role: "learner", satellite: true, ..ground("r5", "R5", '7') };
 
-/// See the module.
+/// Sites of the Qinglan basin with telephones and one node each; R5 is behind a satellite.
 pub(crate) struct Sites {
     pub(crate) cluster: Cluster,
     sites: Vec<Site>,

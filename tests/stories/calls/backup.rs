@@ -206,7 +206,7 @@ async fn all_that_a_site_stores_comes_back_from_its_daily_backup() -> Result<()>
     the_backup_is_the_second_copy(&mut site).await?;
     a_changed_byte_is_named(&mut site, &folder, &key).await?;
     a_missing_destination_is_named(&mut site, &folder).await?;
-    // Of five backups two are left, and nothing of the damaged copy.
+    // Two of the five backups are left, and nothing of the damaged copy.
     let left = files(&folder)?;
     let indexes = left.iter().filter(|(_, path)| text(path).ends_with(".json")).count();
     let long = left.iter().filter(|(bytes, _)| *bytes > u64::from(LATER_BYTES)).count();

@@ -102,7 +102,7 @@ impl Kamailio {
         Ok(own)
     }
 
-    /// Of each: the user of From, the number called, and the asserted one.
+    /// For each call: the user of From, the number called, and the asserted number.
     pub(super) fn calls(&self) -> Result<Vec<Vec<String>>> {
         let log = std::fs::read_to_string(&self.log)?;
         let calls = log.lines().filter_map(|line| line.split_once("CALL "));

@@ -11,7 +11,7 @@ use super::{LOOK, PATIENCE, PCMA, Site, hear_on, heard_last, hears, is_the_tone,
 
 const TALK_S: f64 = 1.5;
 const IMAGE_MIB: u64 = 192;
-/// Of the failed disk, what can still be read.
+/// How much of the failed disk can still be read.
 const LEFT_MIB: u64 = 16;
 
 /// Two talk and never notice; two others call each other when nothing can be decided or

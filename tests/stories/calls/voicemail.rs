@@ -6,7 +6,7 @@ use weir_tests::wait::eventually_every;
 
 use super::{LOOK, PATIENCE, PCMA, Site, directory, hears, loud_s, recorded_s};
 
-/// Of A-law, in a second.
+/// The data rate of A-law.
 const BYTES_PER_SECOND: u64 = 8_000;
 
 fn heard_s(phone: &Baresip) -> Result<f64> {

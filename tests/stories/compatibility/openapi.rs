@@ -27,7 +27,7 @@ impl<'a> Side<'a> {
         value
     }
 
-    /// Of a schema, with what `allOf` puts together: properties, and which must be there.
+    /// A schema's properties and the names of the required ones, including those from `allOf`.
     fn properties(&self, schema: &'a Value) -> (BTreeMap<&'a str, &'a Value>, BTreeSet<&'a str>) {
         let schema = self.resolve(schema);
         let own = schema["properties"].as_object().into_iter().flatten();

@@ -8,7 +8,7 @@ use weir_tests::program::run;
 
 const COLUMNS: usize = 12;
 const ROWS: usize = 16;
-/// Of a fax's row.
+/// The pixels in one row of a fax.
 const PIXELS: usize = 1_728;
 
 fn is_black(seed: usize, column: usize, row: usize) -> bool {

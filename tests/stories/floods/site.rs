@@ -59,7 +59,7 @@ pub(super) fn telephones(nth: usize) -> Ipv4Addr {
     address(0, nth % PLACES)
 }
 
-/// See the module.
+/// A site with one node and twenty calls, whose telephones each have their own loopback address.
 pub(super) struct Site {
     cluster: Cluster,
     pub(super) sip: SocketAddr,

@@ -8,7 +8,7 @@ use weir_tests::wait::{eventually, eventually_every};
 
 const PATIENCE: Duration = Duration::from_secs(30);
 const LOOK: Duration = Duration::from_millis(200);
-/// Of a drill.
+/// How long a drill lasts.
 const SECONDS: &str = "6";
 
 async fn shows(cluster: &mut Cluster, node: &str, words: &str) -> Result<()> {

@@ -28,7 +28,7 @@ const MACHINES: [(&str, &str); 4] = [
     (DEVICES, "10.77.0.100"),
 ];
 
-/// See the module. It vanishes with whatever runs in it.
+/// A site's network, made of namespaces around a switch. It vanishes with whatever runs in it.
 pub(super) struct Lan {
     switch: Namespace,
     machines: Vec<(&'static str, Namespace)>,

@@ -32,7 +32,7 @@ const EVERY_MS: u64 = 25;
 const TALKS_MS: u64 = 12_000;
 const HELD_MS: u64 = 9_000;
 const RINGS_MS: u64 = 10_000;
-/// Of those who rang for long.
+/// How long those calls talk that rang for a long time.
 const SHORT_MS: u64 = 1_000;
 const HOLDS_AT_MS: u64 = 500;
 /// Between two looks at a ledger of everybody.
@@ -299,7 +299,7 @@ async fn dies(pair: &mut Pair, death: Death, parts: Parts, broken: &str) -> Resu
     answers(&pair.lan).await
 }
 
-/// See the module.
+/// Kills the node that carries a busy site's calls, and checks that no call is lost.
 pub(super) async fn outlive(death: Death, calls: usize) -> Result<()> {
     let mut pair = Pair::open().await?;
     let rooms = Rooms::open(&mut pair).await?;

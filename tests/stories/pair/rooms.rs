@@ -83,7 +83,7 @@ pub(super) struct Silences {
     pub(super) other: Vec<u64>,
 }
 
-/// See the module.
+/// The participants of conferences that span the pair's site and a second one.
 pub(super) struct Rooms(People);
 
 /// The other site's node joins and learns of its telephones; their passwords.

@@ -61,7 +61,7 @@ pub(super) struct Parts {
     pub(super) standby: &'static str,
 }
 
-/// See the module.
+/// A site with two nodes, each on its own machine, and two loudspeakers.
 pub(super) struct Pair {
     pub(super) site: calls::Site,
     pub(super) speakers: Speakers,

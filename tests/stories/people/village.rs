@@ -120,7 +120,7 @@ impl Cast {
     }
 }
 
-/// See the module.
+/// A site with one node, people at its telephones and behind its trunk, and a message gateway.
 pub(super) struct Village {
     pub(super) cluster: Cluster,
     pub(super) people: People,

@@ -98,7 +98,7 @@ pub(super) struct Said {
     pub(super) en: String,
 }
 
-/// See the module.
+/// Three sites with cameras and one node each; one is behind a satellite.
 pub(super) struct Basin {
     pub(super) cluster: Cluster,
 }

@@ -78,7 +78,7 @@ struct Wire {
     ordered: u64,
 }
 
-/// See the module. It ends with its story.
+/// A browser that watches cameras and reports what it saw. It ends with its story.
 pub(super) struct Browser {
     wire: Mutex<Wire>,
     complaints: PathBuf,
@@ -199,7 +199,7 @@ pub(super) struct Viewer<'a> {
     pub(super) name: String,
     /// All that were decoded so far.
     pub(super) frames: Vec<Frame>,
-    /// Of the picture, as the browser counts what came.
+    /// The bytes of video received, as the browser counts them.
     pub(super) bytes: u64,
     /// Pictures that reached the screen.
     pub(super) shown: u64,

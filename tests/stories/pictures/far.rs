@@ -20,7 +20,7 @@ const COUNTED_MS: u64 = 6_000;
 const RATIO_MAX_PERCENT: u64 = 115;
 /// What each of the five gets of what the one got; an encoder's rate wavers.
 const SHARE_MIN_PERCENT: u64 = 75;
-/// Of the satellite, for stills only; one that is much thinner is trusted again too
+/// A satellite rate that is enough for stills only. From a much lower one the estimate recovers too
 /// slowly for a story.
 const THIN_KBPS: u32 = 100;
 /// What a still's age may leave out: what a packet is on its way over the satellite, and

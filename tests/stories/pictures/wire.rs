@@ -24,7 +24,7 @@ struct Line {
     to: BTreeMap<u16, (u64, u64)>,
 }
 
-/// See the module. It ends with its story.
+/// Counts the traffic between nodes from outside. It ends with its story.
 pub(super) struct Wire {
     process: Child,
     lines: PathBuf,

@@ -24,7 +24,7 @@ pub(crate) struct Line {
     version: u32,
     dice: Dice,
     pub(crate) dropped: u32,
-    /// Of RTP or UDPTL.
+    /// The number of RTP or UDPTL packets sent.
     sent: u32,
     history: Vec<Vec<u8>>,
     expected: u16,

@@ -13,7 +13,7 @@ use crate::{Wish, paced};
 struct Mouth {
     socket: UdpSocket,
     here: SocketAddr,
-    /// Of the newest challenge.
+    /// The nonce of the newest challenge.
     nonce: Option<String>,
     count: u32,
 }

@@ -20,7 +20,7 @@ struct Seen {
     over: bool,
 }
 
-/// See the module.
+/// Counts what a flooder sent and how it was answered, and writes that to its ledger.
 pub(crate) struct SipMetrics {
     ledger: File,
     seen: Seen,

@@ -79,7 +79,7 @@ struct Trunk {
     #[serde(default = "md5")]
     hash: Hash,
     lines: usize,
-    /// Of its own, instead of the process's.
+    /// A ledger for this trunk alone, instead of the process's.
     #[serde(default)]
     ledger: Option<PathBuf>,
     #[serde(default)]

@@ -40,7 +40,7 @@ fn tone_hz(block: &[i16]) -> Option<f64> {
     is_pure.then(|| (share / 2.0).acos() * 8_000.0 / TAU)
 }
 
-/// See the module.
+/// Logs what a device hears: onsets, syllables, steady tones and selective calls.
 pub(crate) struct Ear {
     log: Log,
     recognizer: Recognizer,

@@ -37,7 +37,7 @@ struct Flow {
     next_timestamp: Option<u32>,
 }
 
-/// See the module.
+/// Plays the node's packets as a telephone does, or as a gateway that keys a transmitter.
 pub(crate) struct Downlink {
     keying: Option<Keying>,
     log: Log,

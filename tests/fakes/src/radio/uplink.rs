@@ -42,7 +42,7 @@ struct ActiveKey {
     frames: u16,
 }
 
-/// See the module.
+/// Produces the sound that a device sends to the node, one frame every 20 ms.
 pub(crate) struct Uplink {
     log: Log,
     voice: u8,

@@ -70,7 +70,7 @@ pub struct Media {
     last: Instant,
     longest_gap: Duration,
     reception: Option<Reception>,
-    /// Of sources before the present one.
+    /// Packets received from sources before the present one.
     packets_before: u64,
     lost_before: u64,
     strangers: u64,

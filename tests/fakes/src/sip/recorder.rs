@@ -52,7 +52,7 @@ pub struct Recorder {
     end: u64,
     holes: VecDeque<Hole>,
     pub late: u64,
-    /// Of packets that were louder than a quiet line.
+    /// The number of samples in packets that were louder than a quiet line.
     sounding: u64,
 }
 

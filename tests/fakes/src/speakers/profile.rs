@@ -23,7 +23,7 @@ pub(crate) enum Dialect {
     Always,
 }
 
-/// See the module.
+/// How one class of loudspeaker behaves.
 #[derive(Debug)]
 pub(crate) struct Profile {
     pub(crate) name: &'static str,

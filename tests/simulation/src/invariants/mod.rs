@@ -155,7 +155,7 @@ pub enum Seen<'a> {
     Nightfall(&'a Journals),
 }
 
-/// See the module.
+/// A property that must always hold, checked from what the nodes write, send and answer.
 pub trait Invariant: Send {
     /// What holds, in a few words.
     fn name(&self) -> &'static str;

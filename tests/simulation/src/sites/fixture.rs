@@ -36,7 +36,7 @@ const ROOM: &str = "500";
 const ZONES_A_SITE: u64 = 2;
 const CAMERAS_A_SITE: u64 = 2;
 
-/// See the module.
+/// The sites, zones, plans and keys of a simulated run.
 pub struct Fixture {
     pub homes: BTreeMap<NodeId, SiteId>,
     pub directory: Arc<Directory>,

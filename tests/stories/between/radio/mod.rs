@@ -36,9 +36,9 @@ struct Member {
     number: &'static str,
     /// The extension as which it registers.
     account: &'static str,
-    /// Of `fake-radio`.
+    /// The options that `fake-radio` is started with.
     options: &'static str,
-    /// Of its `[[radio]]`; a telephone has none.
+    /// The keys of the member's `[[radio]]` entry; a telephone has none.
     settings: Option<&'static str>,
 }
 

@@ -30,7 +30,7 @@ const TAIL: usize = 40;
 /// So many by this process.
 static OPENED: AtomicUsize = AtomicUsize::new(0);
 
-/// See the module.
+/// A copy of what a release stored, opened by today's program.
 pub(super) struct Opened {
     folder: TempDir,
     set: &'static str,

@@ -30,7 +30,7 @@ const LOOPBACK: [u8; 4] = [127, 0, 0, 1];
 struct Asked<'a> {
     words: &'a str,
     code: i32,
-    /// Of its answer in JSON, if it gave one.
+    /// The shape of the answer, if it was JSON.
     shape: Option<Value>,
 }
 
