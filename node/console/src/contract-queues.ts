@@ -41,7 +41,7 @@ export interface QueueCaller {
   agent: string | null;
 }
 
-/** Of today. Rates are from 0 to 1. */
+/** A queue's figures for today. Rates are from 0 to 1. */
 export interface QueueFigures {
   waiting: number;
   longest_wait_ms: number;

@@ -74,7 +74,7 @@ export interface Overview {
   unrecorded: boolean;
   storage_stopped: string | null;
   now_ms: number;
-  /** Of this node; an older one does not say. */
+  /** This node's outside lines; an older node omits them. */
   lines?: OutsideLine[];
   sites: SiteSeen[];
 }
@@ -110,9 +110,9 @@ export interface Attempt {
 
 export interface Target {
   zone: string;
-  /** Of a person, who it is; `zone` says the same then. */
+  /** The person, if the target is one; `zone` then has the same value. */
   person?: string;
-  /** Of a camera, which it is; `zone` says the same then. */
+  /** The camera, if the target is one; `zone` then has the same value. */
   camera?: string;
   /** Who acknowledged: that person, or one who stands in. */
   by?: string;
@@ -146,7 +146,7 @@ export interface Step {
   targets: Target[];
 }
 
-/** Of a step that reaches people: how many it has reached. */
+/** How many people a step has reached. */
 export interface Roster {
   reached: number;
   of: number;
@@ -343,12 +343,12 @@ export interface PhoneSeen {
   number: string | null;
   /** Whether the person has the right to turn it on here. */
   may_call: boolean;
-  /** Of a number that was brought from another site. */
+  /** The home site of a number that was brought here from another site. */
   home: { site: string; rings_here: boolean } | null;
   connected: boolean;
   /** In this person's mailbox. */
   new_messages: number;
-  /** Of this number. */
+  /** The settings of this number. */
   settings?: TelephoneSettings;
   /** Oldest first. */
   calls: PhoneCall[];
@@ -523,7 +523,7 @@ export interface PreviewStep {
   repeat: number | null;
   roster?: string;
   talk_group?: string;
-  /** Of a step that pulls pictures: cameras, `$SITE` standing for the site. */
+  /** The cameras of a step that pulls pictures; `$SITE` stands for the site. */
   cameras?: string[];
 }
 
@@ -553,7 +553,7 @@ export interface Audio {
   text: string;
   ready: boolean;
   ms: number | null;
-  /** Of the plans that play it; `null`: none does. */
+  /** The level of the plans that play the sound; `null` if none does. */
   level?: Level | null;
   /** By site: why this person may not page it there for real. */
   refused?: Record<string, string | undefined>;

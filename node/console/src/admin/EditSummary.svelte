@@ -20,7 +20,7 @@
       const words = (value: typeof was) => (Array.isArray(value)
         ? value.map((one) => told(inner?.items, one, directory.named))
         : [told(inner, value, directory.named)].filter(Boolean));
-      // Of a list only what leaves and what comes, unless just its order changes.
+      // For a list, show only what is removed and added, unless just its order changes.
       const [old, now] = [words(was), words(is)];
       const gone = old.filter((one) => !now.includes(one));
       const come = now.filter((one) => !old.includes(one));

@@ -17,7 +17,7 @@
     onchange: (value: Value) => void;
     required?: boolean;
     readonly?: boolean;
-    /** Of an item of a list, which has no title. */
+    /** The accessible name for an item of a list, which has no title. */
     name?: string;
   }
 

@@ -29,8 +29,9 @@ export interface Schema {
   'x-upload'?: boolean;
   /** The key belongs to tables of these kinds only. */
   'x-kinds'?: string[];
-  /** Of a section: the key that names an entry, and the keys that its list shows. */
+  /** In a section, the key that names an entry. */
   'x-id'?: string;
+  /** In a section, the keys that its list shows. */
   'x-columns'?: string[];
 }
 

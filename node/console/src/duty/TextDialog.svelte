@@ -7,7 +7,7 @@
   export interface TextTask {
     title: string;
     path: string;
-    /** Of an addition; a report has none. */
+    /** The kind of addition; a report has none. */
     kind?: AdditionKind;
     /** The entry that it is added to. */
     about?: string;

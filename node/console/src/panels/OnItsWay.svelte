@@ -1,5 +1,5 @@
-<!-- Of an order that is on its way: until when it is valid, whether it may have arrived,
-     and taking it back. It says what the node knows and promises no more. -->
+<!-- Shows an order on its way: until when it is valid, whether it may have arrived,
+     and how to take it back. It says what the node knows and promises no more. -->
 <script lang="ts">
   import type { Click } from '../state/clicks.svelte';
   import { clicks } from '../state/clicks.svelte';

@@ -55,7 +55,7 @@
     return word('grade', grade === 'receiving' ? 'receiving.over' : grade);
   }
 
-  /** Of a camera, one of the words for how it stands. */
+  /** Words a failure for display. A camera's reason is the name of its state. */
   function reason(why: string): string {
     return pulled ? word('camera', why) : said(why);
   }

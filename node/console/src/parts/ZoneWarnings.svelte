@@ -14,7 +14,7 @@
   }
   let { zones, unheard = [] }: Props = $props();
 
-  /** Of another site's zone, a failed page is all that is known beforehand. */
+  /** Zones whose page failed. Nothing else is known beforehand about another site's zone. */
   const failed = $derived(new Set(
     live.short.flatMap(({ run }) => run.steps).flatMap(({ targets }) => targets)
       .filter(({ attempts }) => attempts.length > 0 && attempts.every((one) => one.reached === 0))

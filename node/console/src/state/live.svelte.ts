@@ -87,7 +87,7 @@ class Live {
       board.activations.map((run) => ({ site: board.site, run })),
     ),
   );
-  /** Of the runs on the boards; others can be read, and not acted on. */
+  /** The ids of the runs on the boards. Other runs can be read, but not acted on. */
   runIds: Set<string> = $derived(new Set(this.runs.map(({ run }) => run.id)));
   running: Run[] = $derived(this.runs.filter(({ run }) => run.ended === null).sort(urgent));
   ended: Run[] = $derived(

@@ -54,7 +54,7 @@ export interface Radio extends Party {
   /** `null`: it is another site's. */
   state: MemberState | null;
   fen_per_minute: number;
-  /** Of the running call. */
+  /** What the running call has cost so far. */
   cost_fen: number | null;
 }
 

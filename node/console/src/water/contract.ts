@@ -25,7 +25,7 @@ export interface Reading {
   mark: Mark;
   /** Who typed or sent it. */
   by: Actor | null;
-  /** Of `rain`: the minutes before `at_ms` in which it fell; 0: unknown. */
+  /** For `rain`, the minutes before `at_ms` in which it fell; 0 if that is unknown. */
   span_min: number;
   /** Another reading of the same time counts instead. */
   is_replaced: boolean;
@@ -141,7 +141,10 @@ export interface Taken {
   marked: number;
 }
 
-/** Of `POST /api/v1/readings/import` with `{ file (Base64, 8 MiB), station?, rain_day?, name, dry_run }`. */
+/**
+ * The answer to `POST /api/v1/readings/import` with `{ file (Base64, 8 MiB), station?, rain_day?,
+ * name, dry_run }`.
+ */
 export interface Imported extends Taken {
   /** How many readings the file has; with `dry_run` nothing else is counted. */
   found: number;
@@ -168,7 +171,7 @@ export interface Preview {
   remarks: { place: string; text_zh: string; text_en: string }[];
 }
 
-/** Of `GET /api/v1/readings/imports`. */
+/** An import as `GET /api/v1/readings/imports` lists it. */
 export interface PastImport {
   id: number;
   name: string;
