@@ -52,8 +52,9 @@ const CEILING_MAX_AGE: Duration = Duration::from_secs(40);
 const PLAIN_PERCENT: u64 = 115;
 /// The most of the least: the rate is known closely.
 const CLOSE_PERCENT: u64 = 135;
-/// The share of the likeliest rate that the estimate aims at, which leaves room for error.
+/// The share of the likeliest rate that the estimate aims at.
 const AIM_PERCENT: u64 = 96;
+/// How far the estimate may be from that aim before it is corrected.
 const OFF_PERCENT: u64 = 4;
 const BELIEVED_PERCENT: u64 = 160;
 const JUDGE_INTERVAL: Duration = Duration::from_millis(250);
