@@ -74,6 +74,27 @@ impl OutletUse {
     }
 }
 
+/// Notes the batches that end, until one has an outcome or the interval is over.
+async fn wait_for_next_look(
+    batches: &mut JoinSet<BatchEnd>,
+    uses: &mut BTreeMap<OutletName, OutletUse>,
+) {
+    loop {
+        let next = async {
+            match batches.join_next_with_id().await {
+                Some(ended) => ended.unwrap_or_else(|error| (error.id(), BatchEnd::NotTaken)),
+                None => std::future::pending().await,
+            }
+        };
+        let Ok((task, end)) = timeout(LOOK_INTERVAL, next).await else { return };
+        uses.values_mut().for_each(|one| one.note_end(task, end));
+        // Looking at once would ask about a fax without pause for as long as it takes.
+        if end != BatchEnd::Pending {
+            return;
+        }
+    }
+}
+
 /// See the module.
 pub(crate) struct MessageCourier {
     messages: Messages,
@@ -93,19 +114,7 @@ impl MessageCourier {
     pub(crate) async fn run(mut self) {
         self.messages.caught_up().await;
         loop {
-            let next = async {
-                match self.batches.join_next_with_id().await {
-                    Some(ended) => ended.unwrap_or_else(|error| (error.id(), BatchEnd::NotTaken)),
-                    None => std::future::pending().await,
-                }
-            };
-            if let Ok((task, end)) = timeout(LOOK_INTERVAL, next).await {
-                self.uses.values_mut().for_each(|one| one.note_end(task, end));
-                // Looking at once would ask about a fax without pause for as long as it takes.
-                if end == BatchEnd::Pending {
-                    continue;
-                }
-            }
+            wait_for_next_look(&mut self.batches, &mut self.uses).await;
             if self.messages.sites.has_devices()
                 && let Err(error) = self.look().await
             {
@@ -271,6 +280,16 @@ pub(crate) fn missed(
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn only_a_fax_that_waits_is_followed_by_a_pause() {
+        for end in [BatchEnd::Pending, BatchEnd::Taken, BatchEnd::NotTaken] {
+            let (mut batches, began) = (JoinSet::new(), Instant::now());
+            batches.spawn(async move { end });
+            wait_for_next_look(&mut batches, &mut BTreeMap::new()).await;
+            assert_eq!(began.elapsed() >= LOOK_INTERVAL, end == BatchEnd::Pending, "{end:?}");
+        }
+    }
 
     #[tokio::test]
     async fn a_batch_that_waits_for_one_number_holds_up_no_other() {
