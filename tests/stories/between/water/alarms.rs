@@ -87,6 +87,8 @@ async fn a_contact_is_shelved(basin: &mut Basin) -> Result<()> {
             && alarms(&shown).iter().all(|one| one["shelved"]["reason"] == "检修"),
         "{shown}"
     );
+    let open = basin.sites.json(R3.node, &["duty", "show"]).await?["open"].to_string();
+    ensure!(open.matches("（已结束，未确认）廊道").count() == 1, "{open}");
     Ok(())
 }
 

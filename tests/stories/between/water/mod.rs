@@ -168,6 +168,7 @@ impl Basin {
                 list(&line["outcomes"])
                     .iter()
                     .filter(|one| one["line_en"] == "an alarm is cleared")
+                    .filter(|one| one["line_zh"] == "告警结束")
                     .count(),
             ))
         });

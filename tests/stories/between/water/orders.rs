@@ -203,12 +203,15 @@ async fn a_cut_site_takes_an_order_by_telephone_and_the_written_one_follows() ->
     basin.run(&HQ, "chief", &format!("order withdraw {stale} --note 已有电话调度令")).await?;
     let show = ["order", "show", &stale];
     basin.until(&HQ, &show, |one| one["is_withdrawal_cut_off"] == true).await?;
+    let is_handed_over = |shift: &Value| shift["open"].to_string().contains("作废通知未签收");
+    basin.until(&HQ, &["duty", "show"], is_handed_over).await?;
     basin.link("heal").await?;
     basin.until(&HQ, &show, |one| one["is_withdrawal_cut_off"] == false).await?;
     basin.until_alarms(&R5, &["order_withdrawn"]).await?;
     let sign_for = format!("order sign-for {stale}");
     basin.is_refused(&R5, ("wu", &sign_for), "has been withdrawn").await?;
     basin.run(&R5, "wu", &format!("{sign_for} --withdrawal")).await?;
+    basin.until(&HQ, &["duty", "show"], |shift| !is_handed_over(shift)).await?;
     basin.run(&R5, "wu", &format!("order report {id} --outflow 300")).await?;
     let is_over = |shown: &Value| {
         list(&shown["orders"]).iter().filter(|one| one["is_open"] == false).count() == 3
