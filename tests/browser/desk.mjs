@@ -289,6 +289,41 @@ async function otherSitesDoNotWait(page) {
   must(!(await page.title()).includes('!'), `the window is called ${await page.title()}`);
 }
 
+/** Folded, a group says that it is over only when all its alarms are. */
+async function aFoldedGroupIsOver(page, set) {
+  await set('trip=2&clear=a1');
+  await page.getByTestId('alarms-all').click();
+  const group = page.getByTestId('flood-f0');
+  await says(group, '局机关');
+  must(!(await group.innerText()).includes('已恢复'), 'an alarm that lasts is called over');
+  await set('clear=a2');
+  await says(group, '青龙水库', '已恢复');
+}
+
+/** Nobody may take a log that is withheld for an empty one. */
+async function aWithheldLogSaysSo(page) {
+  for (const part of ['log', 'hand-over']) {
+    await page.evaluate((to) => { location.hash = to; }, `#/duty/${part}`);
+    await page.getByTestId('duty-site').selectOption('R3');
+    await page.getByText('无权查看该站的值班日志和交接班').waitFor();
+    must(await page.locator('.sheet').count() === 0, `an empty ${part} is shown`);
+    await page.getByTestId('duty-site').selectOption('R2');
+    await page.locator('.sheet').waitFor();
+  }
+}
+
+/** The list and the order's own page both say to telephone, but only while the site is cut off. */
+async function aWithdrawalIsCutOff(page, set) {
+  for (const [link, words] of [['cut=R5', '请电话通知作废'], ['heal=R5', '尚未签收作废通知']]) {
+    await set(link);
+    await page.evaluate(() => { location.hash = '#/orders'; });
+    await says(page.getByTestId('order-row'), words);
+    await page.getByTestId('order-row').getByRole('link').click();
+    await page.getByTestId('order-void').waitFor();
+    await page.getByText(words).waitFor();
+  }
+}
+
 const port = await free();
 const url = `http://127.0.0.1:${port}`;
 const dist = process.env.DESK_DIST
@@ -335,6 +370,11 @@ try {
   await set('', 'reset');
   await step('a duty officer signs in', () => signIn(page, url, 'zhou.tiezhu'));
   await step('other sites', otherSitesDoNotWait);
+  await set('quiet=on&many=on', 'reset');
+  await page.reload();
+  await step('a folded group that is over', aFoldedGroupIsOver);
+  await step('a withheld log', aWithheldLogSaysSo);
+  await step('a withdrawal to a site that is cut off', aWithdrawalIsCutOff);
 } finally {
   await browser.close();
 }

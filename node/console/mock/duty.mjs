@@ -1,8 +1,9 @@
-// Alarms, emergency mode, supervision rights and call recordings of the mock. A request is
+// Alarms, emergency mode, shifts, supervision rights and call recordings of the mock. A request is
 // answered with `{ status, value }`, with `{ status, bytes, headers }`, or with `undefined`
 // where the path is not one of these.
 
 const RATE = 8_000;
+const DAY_MS = 86_400_000;
 const PAGE_MAX = 4;
 const FETCH_MS = 4_000;
 const VERBS = {
@@ -99,6 +100,21 @@ function sound(one, range) {
   return { status: 206, bytes: bytes.subarray(Number(first), end + 1), headers };
 }
 
+/** A site without a schedule. Its empty log is withheld from the officers of other sites. */
+function shifts({ path: [, site, , which], sites = [site] }) {
+  const now_ms = Date.now();
+  const day = (starts_ms) => ({
+    starts_ms, ends_ms: starts_ms + DAY_MS, leader: null, officers: [], substitutes: [],
+    entry_count: 0, handed_over: false,
+  });
+  const today = day(now_ms - (now_ms % DAY_MS));
+  const head = { site, now_ms, utc_offset_minutes: 480, may_write: false, scheduled: false };
+  return which === undefined ? { ...head, shifts: [today] } : {
+    ...head, ...today, next: day(today.ends_ms), is_withheld: !sites.includes(site), reports: {},
+    entries: [], proposed: [], open: [], hand_over: { items: null, signatures: [], may_sign: [] },
+  };
+}
+
 export class Duty {
   constructor(emit) {
     this.emit = emit;
@@ -139,12 +155,13 @@ export class Duty {
     this.publish();
   }
 
-  /** `asked`: `{ path: [about, id, what], query, range, body, actor: { who, name }, role }`. */
+  /** `asked`: `{ path: [about, id, what], query, range, body, actor: { who, name }, role, sites }`. */
   answer(asked) {
     const [about, id, what] = asked.path;
     if (about === 'supervision') return ok({ verbs: VERBS[asked.role] });
     if (about === 'emergency-mode') return ok({ sites: this.sites });
     if (about === 'sites' && what === 'emergency-mode') return this.#switchMode(id, asked);
+    if (about === 'sites' && what === 'shifts') return ok(shifts(asked));
     if (about === 'alarms' && what === 'shelve') return this.#shelve(id, asked);
     if (about === 'alarms') return id === undefined ? ok({ alarms: this.alarms }) : this.#acknowledge(id, asked);
     if (about === 'call-recordings') return id === undefined ? this.#search(asked) : this.#recording(id, what, asked);

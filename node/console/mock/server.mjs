@@ -27,6 +27,7 @@ import { extname, join, normalize } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Duty } from './duty.mjs';
 import { camera, Media, newCameras } from './media.mjs';
+import { orders } from './orders.mjs';
 import { Queues } from './queues.mjs';
 import { Talk } from './talk.mjs';
 import { GAUGE_ALARMS, stationAlarms, Water } from './water.mjs';
@@ -405,10 +406,10 @@ const DUTY_PATHS = ['alarms', 'call-recordings', 'emergency-mode', 'sites', 'sup
 const WATER_PATHS = ['stations', 'readings'];
 
 async function onPart(part, request, response, url, path, person) {
-  const [name, role] = PEOPLE[person];
+  const [name, role, sites] = PEOPLE[person];
   const reply = part.answer({
     path, query: url.searchParams, range: request.headers.range, body: await body(request),
-    actor: { who: person, name }, role,
+    actor: { who: person, name }, role, sites,
   });
   if (!reply) return problem(response, 404, 'not-found', '没有这个地址 / there is nothing here');
   if (!reply.bytes) return json(response, reply.status, reply.value);
@@ -548,6 +549,9 @@ async function answerTo(request, response) {
   if (!person) return problem(response, 401, 'not-signed-in', '未登录 / not signed in');
   if (DUTY_PATHS.includes(parts[2])) return onPart(duty, request, response, url, parts.slice(2), person);
   if (WATER_PATHS.includes(parts[2])) return onPart(water, request, response, url, parts.slice(2), person);
+  if (parts[2] === 'gate-orders') {
+    return onPart(orders(overview().sites), request, response, url, parts.slice(2), person);
+  }
   if (['queues', 'agent', 'agents'].includes(parts[2])) return onQueues(request, response, parts.slice(2), person);
   if (['talk', 'kits'].includes(parts[2])) return onTalk(request, response, parts.slice(2), person);
   if (parts[2] === 'calls' && parts[4] === 'recording') return record(request, response, parts[3], person);
