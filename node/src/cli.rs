@@ -1,62 +1,66 @@
 //! The command line: noun and verb, the same words as the API.
 
-mod backup;
+pub(crate) mod backup;
 pub(crate) mod client;
 pub(crate) mod command;
-mod conference;
-mod copy;
-mod directory;
-mod duty;
-mod fax;
-mod incident;
-mod journal;
+pub(crate) mod conference;
+pub(crate) mod copy;
+pub(crate) mod directory;
+pub(crate) mod duty;
+pub(crate) mod fax;
+pub(crate) mod incident;
+pub(crate) mod journal;
 pub(crate) mod journal_file;
 pub(crate) mod local_time;
-mod message;
+pub(crate) mod message;
+pub(crate) mod output;
 pub(crate) mod page;
-mod plan;
-mod queue;
-mod recording;
-mod recovery;
-mod talk;
-mod target;
-mod telephone;
-/// A word of a closed list, in English or Chinese.
-fn keyword<W: weir_model::directory::Keyword>(text: &str) -> Result<W, String> {
-    let known = W::ALL.iter().find(|one| one.word().eq_ignore_ascii_case(text) || one.zh() == text);
-    known.copied().ok_or_else(|| {
-        let words: Vec<&str> = W::ALL.iter().map(|one| one.word()).collect();
-        format!("可用的值 / use one of: {}", words.join(", "))
-    })
-}
+pub(crate) mod plan;
+pub(crate) mod queue;
+pub(crate) mod recording;
+pub(crate) mod recovery;
+pub(crate) mod secret_input;
+pub(crate) mod talk;
+pub(crate) mod target;
+pub(crate) mod telephone;
 
-mod gate_order;
-mod response;
+pub(crate) mod gate_order;
+pub(crate) mod response;
 #[cfg(test)]
 mod tests;
-mod values;
-mod voice;
-mod voicemail;
-mod water;
+pub(crate) mod values;
+pub(crate) mod voice;
+pub(crate) mod voicemail;
+pub(crate) mod water;
 
 use std::path::PathBuf;
 
 use clap::{Parser, Subcommand};
 
-pub(crate) use backup::{BackupArgs, BackupCommand};
-use command::member::MemberCommand;
-use command::node::NodeCommand;
-use command::rehearse::RehearseCommand;
-use command::upgrade::UpgradeCommand;
-pub(crate) use conference::{ConferenceCommand, OnOff};
-pub(crate) use directory::{ApplyArgs, DirectoryCommand, OnConflictArg, PhoneBookCommand};
-pub(crate) use journal::JournalCommand;
-pub(crate) use plan::{PlanCommand, RunArgs, YesNo};
-use recording::{AlarmCommand, EmergencyCommand, RecordingCommand};
-pub(crate) use target::{ConfigArg, OptionalTarget, Printing, Target};
-pub(crate) use telephone::{TelephoneCommand, TelephoneSettingArgs};
-pub(crate) use values::{ConsistencyArg, Output, ProfileArg, RoleArg};
-pub(crate) use voicemail::VoicemailCommand;
+use self::backup::BackupCommand;
+use self::command::alarm::{AlarmCommand, EmergencyCommand};
+use self::command::call::CallCommand;
+use self::command::camera::CameraCommand;
+use self::command::check::ConfigCommand;
+use self::command::cluster::{BoardCommand, LinkCommand, TokenCommand};
+use self::command::kit;
+use self::command::member::MemberCommand;
+use self::command::node::NodeCommand;
+use self::command::person::PersonCommand;
+use self::command::rehearse::RehearseCommand;
+use self::command::secret::SecretCommand;
+use self::command::sound::SoundCommand;
+use self::command::trunk::TrunkCommand;
+use self::command::upgrade::UpgradeCommand;
+use self::conference::ConferenceCommand;
+use self::directory::{ApplyArgs, DirectoryCommand, PhoneBookCommand};
+use self::journal::JournalCommand;
+use self::plan::PlanCommand;
+use self::recording::RecordingCommand;
+use self::target::{ConfigArg, Printing, Target};
+use self::telephone::TelephoneCommand;
+use self::values::{ProfileArg, RoleArg};
+use self::voicemail::VoicemailCommand;
 
 /// Weir 堰: dispatch for flood command / 防汛指挥调度集群
 #[derive(Debug, Parser)]
@@ -191,7 +195,7 @@ pub(crate) enum Command {
     Talk(talk::TalkCommand),
     /// Emergency kits: a node, a radio gateway and a camera in a case / 应急箱
     #[command(subcommand)]
-    Kit(talk::KitCommand),
+    Kit(kit::KitCommand),
     /// Queues of the hotline, and their agents / 热线队列与坐席
     #[command(subcommand)]
     Queue(queue::QueueCommand),
@@ -255,168 +259,4 @@ pub(crate) enum Command {
     /// Drills on the emulated link / 链路演练
     #[command(subcommand)]
     Link(LinkCommand),
-}
-
-#[derive(Debug, Subcommand)]
-pub(crate) enum ConfigCommand {
-    /// Check it for mistakes, without starting the node / 检查配置
-    Check {
-        #[command(flatten)]
-        config: ConfigArg,
-        #[command(flatten)]
-        printing: Printing,
-    },
-}
-
-#[derive(Debug, Subcommand)]
-pub(crate) enum TokenCommand {
-    /// Make a token that lets one node join once / 生成加入令牌，用一次即失效
-    Create {
-        #[command(flatten)]
-        target: Target,
-        /// What the node that joins with it may be / 凭它加入的节点可担任的角色
-        #[arg(long, value_enum, default_value = "learner")]
-        role: RoleArg,
-        /// Seconds until it expires; an hour if absent / 多少秒后失效，默认一小时
-        #[arg(long)]
-        ttl: Option<u64>,
-    },
-}
-
-#[derive(Debug, Subcommand)]
-pub(crate) enum PersonCommand {
-    /// Set a person's password: typed twice, or one line of standard input / 设定密码
-    Passwd {
-        #[command(flatten)]
-        target: Target,
-        /// The person's id in the directory / 目录中的人员编号
-        who: String,
-    },
-}
-
-#[derive(Debug, Subcommand)]
-pub(crate) enum BoardCommand {
-    /// Show the board / 查看白板
-    List {
-        #[command(flatten)]
-        target: Target,
-        /// How new it must be; all but local ask the leader / 数据须多新；除 local 外都要询问领导节点
-        #[arg(long, value_enum, default_value = "local")]
-        consistency: ConsistencyArg,
-    },
-    /// Write a line; an empty text wipes it / 写一行，空文字即擦除
-    Set {
-        #[command(flatten)]
-        target: Target,
-        /// The line's name / 行名
-        key: String,
-        /// What it says / 内容
-        text: String,
-    },
-}
-
-#[derive(Debug, Subcommand)]
-pub(crate) enum CallCommand {
-    /// Who talks with whom / 当前通话
-    List {
-        #[command(flatten)]
-        target: Target,
-    },
-    /// End a call / 结束通话
-    End {
-        #[command(flatten)]
-        target: Target,
-        /// From `weir call list` / 通话编号
-        id: String,
-    },
-}
-
-#[derive(Debug, Subcommand)]
-pub(crate) enum TrunkCommand {
-    /// All of the directory; only those of this node show a state / 目录中的外线，仅显示本节点外线的状态
-    List {
-        #[command(flatten)]
-        target: Target,
-    },
-    /// The password of its account with the carrier, from the keyboard or standard input / 账号密码
-    Password {
-        #[command(flatten)]
-        target: Target,
-        /// The line's own number, such as 5290 / 外线在本站的号码，如 5290
-        number: String,
-        /// Remove the password / 删除密码
-        #[arg(long)]
-        remove: bool,
-    },
-    /// Call all its extensions at the old exchange again / 分机全部切回旧交换机
-    Back {
-        #[command(flatten)]
-        target: Target,
-        /// The line to the old exchange / 通往旧交换机的外线
-        number: String,
-    },
-    /// Undo `back`: extensions that are registered here ring here / 撤销 back，已在本系统注册的分机由本系统接通
-    Forward {
-        #[command(flatten)]
-        target: Target,
-        /// The line to the old exchange / 通往旧交换机的外线
-        number: String,
-    },
-}
-
-#[derive(Debug, Subcommand)]
-pub(crate) enum CameraCommand {
-    /// Those of the directory; state is of this node's viewers / 目录中的摄像机
-    List {
-        #[command(flatten)]
-        target: Target,
-    },
-}
-
-#[derive(Debug, Subcommand)]
-pub(crate) enum SecretCommand {
-    /// Make passwords; each is shown once / 生成密码，只显示一次
-    Make {
-        #[command(flatten)]
-        target: Target,
-        /// Every device of this site that has none yet / 该站点尚无密码的全部设备
-        #[arg(long, required_unless_present = "number")]
-        site: Option<String>,
-        /// This device, even if it has one already / 指定设备，已有密码也重设
-        #[arg(long = "number", id = "number")]
-        numbers: Vec<String>,
-    },
-    /// Set the PIN of a loudspeaker that is dialled; asks for it / 设置电话接入扬声器的 PIN
-    Pin {
-        #[command(flatten)]
-        target: Target,
-        /// The loudspeaker's extension / 扬声器的分机号
-        number: String,
-        /// It takes no PIN / 该扬声器不需要 PIN
-        #[arg(long)]
-        remove: bool,
-    },
-}
-
-#[derive(Debug, Subcommand)]
-pub(crate) enum SoundCommand {
-    /// Every sound, and which nodes hold them all / 全部音频及各节点是否齐全
-    List {
-        #[command(flatten)]
-        target: Target,
-    },
-}
-
-#[derive(Debug, Subcommand)]
-pub(crate) enum LinkCommand {
-    /// Cut this node off / 断开本节点
-    Cut {
-        #[command(flatten)]
-        target: Target,
-    },
-    /// Join it again / 恢复连接
-    Heal {
-        #[command(flatten)]
-        target: Target,
-    },
 }

@@ -7,15 +7,16 @@ pub(crate) mod address;
 pub(crate) mod backup;
 pub(crate) mod calls;
 pub(crate) mod check;
+pub(crate) mod console_url;
 #[cfg(test)]
 mod example;
 pub(crate) mod gauges;
-mod mistake;
+pub(crate) mod mistake;
 pub(crate) mod outlets;
-mod pair;
-mod sip;
-mod sms;
-mod sms_provider;
+pub(crate) mod pair;
+pub(crate) mod sip;
+pub(crate) mod sms;
+pub(crate) mod sms_provider;
 
 use std::ffi::OsString;
 use std::io::ErrorKind;
@@ -31,11 +32,11 @@ use weir_model::id::{NodeName, SiteId};
 use weir_transport::{Satellite, ShaperParams};
 
 use self::calls::CallsConfig;
+use self::console_url::ConsoleUrl;
+use self::pair::PairConfig;
+use self::sip::SipConfig;
+use self::sms::SmsConfig;
 use crate::text_file::{self, Unread};
-use crate::web::other_consoles::ConsoleUrl;
-pub(crate) use pair::PairConfig;
-pub(crate) use sip::SipConfig;
-pub(crate) use sms::{Charset, Field, Scalar, SmsConfig, SmsFormat, SmsSuccess};
 
 /// Why a configuration cannot be used.
 #[derive(Debug, thiserror::Error)]
@@ -356,25 +357,6 @@ impl EmulateConfig {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_node_stands_at_the_site_of_its_certificate_and_says_so_where_its_file_differs() {
-        let node = |written: &str| {
-            let file = "name = 'r3'\ndata = '/nowhere'\nlisten = '127.0.0.1:1'\nsite = ";
-            let config: Config = toml::from_str(&format!("{file}'{written}'")).unwrap();
-            let config = config.at_site(&SiteId::new("R3").unwrap());
-            let said: Vec<String> =
-                check::while_running(&config).iter().map(ToString::to_string).collect();
-            (config.site.to_string(), said)
-        };
-        assert_eq!(node("R3"), ("R3".into(), Vec::new()));
-        for other in ["r3", "R4"] {
-            let (site, said) = node(other);
-            assert_eq!((site.as_str(), said.len()), ("R3", 1), "{said:?}");
-            assert!(said[0].contains(&format!("site is {other}")), "{said:?}");
-            assert!(said[0].contains("请改成 R3"), "{said:?}");
-        }
-    }
 
     #[test]
     fn a_mistake_is_told_in_both_languages() {

@@ -126,12 +126,12 @@ impl DataFolder {
         self.0.join("store")
     }
 
-    fn belonging(&self) -> PathBuf {
+    fn membership(&self) -> PathBuf {
         self.0.join("cluster.json")
     }
 
     pub(crate) fn must_be_empty(&self) -> Result<(), FolderError> {
-        if self.belonging().exists() {
+        if self.membership().exists() {
             return Err(FolderError::Taken(self.0.clone()));
         }
         // Nobody but the owner: keys live here, and so does the local API.
@@ -153,7 +153,7 @@ impl DataFolder {
 
     pub(crate) fn load(&self) -> Result<SavedMembership, FolderError> {
         self.must_be_readable()?;
-        let path = self.belonging();
+        let path = self.membership();
         let text = match std::fs::read_to_string(&path) {
             Ok(text) => text,
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => {
@@ -170,7 +170,7 @@ impl DataFolder {
     fn must_be_readable(&self) -> Result<(), FolderError> {
         let kept = [self.identity(), self.ca()];
         let files = kept.iter().filter_map(|one| std::fs::read_dir(one).ok()).flatten().flatten();
-        let all = [self.0.clone(), self.belonging()].into_iter().chain(kept.clone());
+        let all = [self.0.clone(), self.membership()].into_iter().chain(kept.clone());
         let is_forbidden = |path: &PathBuf| {
             access(path, Access::READ_OK).is_err_and(|error| error == Errno::ACCESS)
         };
@@ -181,9 +181,9 @@ impl DataFolder {
     }
 
     /// The last file written: where it is, the identity is too.
-    pub(crate) fn save(&self, belonging: &SavedMembership) -> Result<(), FolderError> {
-        let path = self.belonging();
-        let text = serde_json::to_string_pretty(belonging).map_err(|error| {
+    pub(crate) fn save(&self, membership: &SavedMembership) -> Result<(), FolderError> {
+        let path = self.membership();
+        let text = serde_json::to_string_pretty(membership).map_err(|error| {
             FolderError::Damaged { path: path.clone(), reason: error.to_string() }
         })?;
         let unfinished = path.with_extension("unfinished");
@@ -199,7 +199,7 @@ impl DataFolder {
 
     /// The folder is nobody's until [`Self::save`], so no node starts from what is half changed.
     pub(crate) fn forget_membership(&self) -> Result<(), FolderError> {
-        let removed = unless_missing(std::fs::remove_file(self.belonging()));
+        let removed = unless_missing(std::fs::remove_file(self.membership()));
         let synced = removed.and_then(|()| std::fs::File::open(&self.0)?.sync_all());
         synced.map_err(|source| self.io(source))
     }
@@ -222,8 +222,8 @@ fn unless_missing(removed: std::io::Result<()>) -> std::io::Result<()> {
     }
 }
 
-pub(crate) fn cluster_id(belonging: &SavedMembership) -> Option<ClusterId> {
-    belonging.cluster.parse().ok()
+pub(crate) fn cluster_id(membership: &SavedMembership) -> Option<ClusterId> {
+    membership.cluster.parse().ok()
 }
 
 #[cfg(test)]

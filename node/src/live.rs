@@ -31,7 +31,7 @@ impl LiveNetwork for Sites {
 
 pub(crate) fn start(sites: &Sites) -> LiveValues {
     let live = LiveValues::new(sites.own.clone(), Arc::new(sites.clone()), sites.stop.clone());
-    sites.pumps.spawn(live.clone().run());
+    sites.tasks.spawn(live.clone().run());
     live
 }
 

@@ -16,12 +16,15 @@ mod failover;
 mod fax;
 mod folder;
 mod host;
+pub(crate) mod http;
 mod incidents;
 mod live;
 mod membership;
 mod messages;
 mod node;
+pub(crate) mod numbers;
 mod password;
+pub(crate) mod ports;
 mod recordings;
 mod records;
 mod recovery;
@@ -34,6 +37,7 @@ mod samples;
 mod search;
 mod sheet_worker;
 mod sounds;
+pub(crate) mod state;
 mod talk;
 mod telephony;
 mod text_file;
@@ -45,17 +49,20 @@ use std::process::ExitCode;
 
 use clap::Parser;
 
+use self::cli::command;
+use self::host::memory;
+
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
-    host::memory::give_back();
+    memory::give_back();
     let args = cli::Args::parse();
-    match cli::command::run(args) {
+    match command::run(args) {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
-            eprintln!("weir: {}", cli::command::story(&error));
-            ExitCode::from(cli::command::exit_code(&error))
+            eprintln!("weir: {}", command::story(&error));
+            ExitCode::from(command::exit_code(&error))
         }
     }
 }

@@ -5,9 +5,9 @@ use record_samples::{check, check_json, read_json};
 use weir_model::codec::{decode, encode};
 
 use crate::api::backup::BackupScope;
+use crate::copies::older::{BlobPiece, BlobRequest};
 use crate::folder::SavedMembership;
 use crate::membership::admission::{JoinAsk, JoinGrant};
-use crate::recordings::transfer::{BlobPiece, BlobRequest};
 use crate::records::delivery::RecordDelivery;
 use crate::sounds::staging::{SoundPiece, SoundRequest};
 use crate::telephony::hotline::message::{QueueReply, QueueRequest};
@@ -32,8 +32,8 @@ fn messages_read_as_they_were_written() {
     check("blob-request", encode::<BlobRequest>, decode);
     check("blob-piece", encode::<BlobPiece>, decode);
     check("console-address", encode::<crate::web::other_consoles::ConsoleMessage>, decode);
-    check("fax-pdf-request", encode::<crate::fax::FaxPdfRequest>, decode);
-    check("still-request", encode::<crate::incidents::pictures::StillRequest>, decode);
+    check("fax-pdf-request", encode::<crate::copies::older::FaxPdfRequest>, decode);
+    check("still-request", encode::<crate::copies::older::StillRequest>, decode);
     check("copy-request", encode::<crate::copies::message::CopyRequest>, decode);
     check("copy-reply", encode::<crate::copies::message::CopyReply>, decode);
     check("sealed-settings", encode::<crate::copies::sealed::SealedSettings>, decode);

@@ -1,13 +1,13 @@
 //! How a node is put together: disk, link, consensus, devices, the API, and the order in which they
 //! start and stop. Stopping is starting backwards.
 
-mod site_media;
+pub(crate) mod site_media;
 
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use anyhow::Context;
-use tokio::sync::watch;
+use tokio::sync::{Semaphore, watch};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_consensus::disk::RocksDisk;
@@ -20,20 +20,32 @@ use weir_model::format;
 use weir_model::id::NodeId;
 use weir_transport::{BindError, Identity, Link, LinkConfig, ShaperControl};
 
+use self::site_media::{SiteMedia, media};
 use crate::alarms::deadlines::DeadlineWatch;
 use crate::alarms::equipment::EquipmentWatch;
 use crate::alarms::inputs;
 use crate::alarms::responder::AlarmResponder;
-use crate::backup::{BackupSource, DailyBackup};
+use crate::api::state_admin::{AdminApi, FOLLOWERS_MAX};
+use crate::api::state_backup::BackupApi;
+use crate::api::state_duty::DutyApi;
+use crate::api::state_exchange::ExchangeApi;
+use crate::api::state_incidents::IncidentsApi;
+use crate::api::state_messages::MessagesApi;
+use crate::api::state_recordings::RecordingsApi;
+use crate::api::state_video::VideoApi;
+use crate::api::state_water::WaterApi;
+use crate::backup::daily::{BackupSource, DailyBackup};
 use crate::broadcast::OrderSender;
-use crate::config::{Config, SpeechConfig, address, check};
+use crate::config::{Config, SpeechConfig, address, check, console_url};
 use crate::consensus::{Consensus, Runtime};
 use crate::copies::Copies;
 use crate::effects::planted;
-use crate::failover::PairParts;
+use crate::failover::parts::PairParts;
+use crate::failover::{self, devices};
 use crate::folder::{DataFolder, SavedMembership, cluster_id};
 use crate::host::access_log::AccessLog;
 use crate::host::{secret_files, service, storage};
+use crate::http::route::on_socket;
 use crate::membership::address_updates::{self, announce_addresses};
 use crate::membership::admission::Admission;
 use crate::membership::inbound::{Inbound, Receivers};
@@ -43,14 +55,15 @@ use crate::membership::{clocks, contact, indirect_liveness};
 use crate::messages::announcer::MessageAnnouncer;
 use crate::messages::courier::MessageCourier;
 use crate::messages::outlets::Outlets;
-use crate::node::{Node, NodeParts};
+use crate::node::Node;
 use crate::recovery::RecoveryTask;
 use crate::recovery::faults::JournalWatch;
 use crate::rehearsal::Rehearsals;
-use crate::runtime_state::{ProposalCounters, RuntimeState};
+use crate::runtime_state::ProposalCounters;
 use crate::sounds::{staging, voice};
-use crate::{api, clock_and_random, failover, routes, web};
-use site_media::{SiteMedia, media};
+use crate::state::Core;
+use crate::web::{self, ShownFeatures};
+use crate::{api, clock_and_random, routes};
 
 /// How long founding may take before the node gives up.
 const FOUNDING_TIMEOUT: Duration = Duration::from_secs(10);
@@ -76,10 +89,10 @@ pub(crate) async fn run(config: Config) -> anyhow::Result<()> {
         service::notify_ready();
         given_back = gives_back(&node, &asked).await;
         // Whoever goes says goodbye, which a cut link would keep from everybody.
-        let _none = node.extras.rehearsals.stop();
+        let _none = node.admin.rehearsals.stop();
     }
     tracing::info!("draining / 正在停止");
-    let pair = node.pair.get().filter(|_| node.partner().is_some());
+    let pair = node.exchange.pair.get().filter(|_| node.exchange.partner().is_some());
     let left = match pair {
         Some(pair) if !given_back => pair.leave().await,
         Some(_) | None => given_back,
@@ -91,7 +104,7 @@ pub(crate) async fn run(config: Config) -> anyhow::Result<()> {
         node.consensus.shutdown().await;
         node.link.close().await;
         if given_back && !asked.is_cancelled() {
-            failover::restart_process();
+            devices::restart_process();
         }
         return served;
     }
@@ -111,7 +124,7 @@ pub(crate) async fn run(config: Config) -> anyhow::Result<()> {
 /// whether it was that.
 async fn gives_back(node: &Node, asked: &CancellationToken) -> bool {
     let given_back = async {
-        match node.pair.get() {
+        match node.exchange.pair.get() {
             Some(pair) => pair.given_back().await,
             None => std::future::pending().await,
         }
@@ -123,23 +136,11 @@ async fn gives_back(node: &Node, asked: &CancellationToken) -> bool {
     }
 }
 
-fn extras(
-    config: &Config,
-    (link, site): (&Link, &Site<RocksDisk>),
-    tasks: &TaskTracker,
-    stop: &CancellationToken,
-) -> RuntimeState {
-    let access = AccessLog::start(config.access_log(), tasks, stop.clone());
-    let name = config.name.clone();
-    let rehearsals = Rehearsals::new(name, link.clone(), site.clone(), tasks.clone());
-    RuntimeState::new(access, rehearsals, DailyBackup::open(config))
-}
-
 /// What the node does by itself as long as it runs.
 fn maintain(node: &Node, tasks: &TaskTracker, stop: &CancellationToken) {
     let (config, consensus, link) = (&node.config, &node.consensus, &node.link);
-    let (me, is_satellite) = (node.belonging.node(), config.satellite.is_some());
-    let own = (config.site.clone(), node.belonging.clone());
+    let (me, is_satellite) = (node.membership.node(), config.satellite.is_some());
+    let own = (config.site.clone(), node.membership.clone());
     tasks.spawn(follow_members(consensus.clone(), link.clone(), own, stop.clone()));
     tasks.spawn(renewal::keep(certificates(node), stop.clone()));
     let here = config.advertised();
@@ -147,17 +148,17 @@ fn maintain(node: &Node, tasks: &TaskTracker, stop: &CancellationToken) {
     tasks.spawn(contact::seek(node.sites.clone(), is_satellite, stop.clone()));
     tasks.spawn(clocks::send_times(consensus.clone(), node.sites.clone(), stop.clone()));
     tasks.spawn(indirect_liveness::follow(node.sites.clone(), stop.clone()));
-    let usual = weir_consensus::timing(node.belonging.profile).stabilise_ms;
+    let usual = weir_consensus::timing(node.membership.profile).stabilise_ms;
     let silence = config.stabilise_s.map_or(usual, |seconds| seconds.saturating_mul(1000));
     let silence = Duration::from_millis(silence);
     tasks.spawn(replace_silent_voters(consensus.clone(), silence, stop.clone()));
     if let Some(megabytes) = config.satellite.as_ref().and_then(|path| path.budget_mb_per_day) {
         let most = (config.uplink_use(), u64::from(megabytes) * 1_000_000);
-        tasks.spawn(node.extras.budget.clone().keep(most, link.clone(), stop.clone()));
+        tasks.spawn(node.budget.clone().keep(most, link.clone(), stop.clone()));
     }
     let source =
         BackupSource { me, consensus: consensus.clone(), rows: node.site.reader().clone() };
-    tasks.spawn(node.extras.backup.clone().run(source, stop.clone()));
+    tasks.spawn(node.backup.backup.clone().run(source, stop.clone()));
     let (consensus, until) = (consensus.clone(), stop.clone());
     tasks.spawn(async move { consensus.know_age(is_satellite, until).await });
     let natural = config.speech.as_ref().map(SpeechConfig::voice);
@@ -171,7 +172,7 @@ fn maintain(node: &Node, tasks: &TaskTracker, stop: &CancellationToken) {
 fn certificates(node: &Node) -> Certificates {
     Certificates {
         consensus: node.consensus.clone(),
-        belonging: node.belonging.clone(),
+        membership: node.membership.clone(),
         identity: node.identity.clone(),
         ca: node.ca.clone(),
         link: node.link.clone(),
@@ -187,16 +188,16 @@ fn receivers(node: &Node) -> Receivers {
         certificates: certificates(node),
         sites: node.sites.clone(),
         sounds: node.sounds.clone(),
-        telephony: node.telephony.clone(),
-        pictures: node.pictures.clone(),
-        recordings: node.recordings.clone(),
-        copies: node.copies.clone(),
-        console: web::other_consoles::ConsoleUrl::of(&node.config),
+        telephony: node.exchange.telephony.clone(),
+        video: node.video.video.clone(),
+        recordings: node.recordings.recordings.clone(),
+        copies: node.backup.copies.clone(),
+        console: console_url::ConsoleUrl::of(&node.config),
         live: node.live.clone(),
-        failed_disks: node.extras.failed_disks.clone(),
-        water: node.water.clone(),
-        budget: node.extras.budget.clone(),
-        pair: node.pair.clone(),
+        failed_disks: node.backup.failed_disks.clone(),
+        water: node.water.water.clone(),
+        budget: node.budget.clone(),
+        pair: node.exchange.pair.clone(),
     }
 }
 
@@ -206,7 +207,7 @@ fn pair_parts(node: &Node) -> PairParts {
         identity: node.identity.clone(),
         sites: node.sites.clone(),
         site: node.site.clone(),
-        telephony: node.telephony.clone(),
+        telephony: node.exchange.telephony.clone(),
     }
 }
 
@@ -215,8 +216,14 @@ async fn serve(
     tasks: &TaskTracker,
     stop: &CancellationToken,
 ) -> anyhow::Result<()> {
-    api::serve(node.clone(), routes::local(node.clone()), tasks, stop).await?;
-    web::serve(node.clone(), routes::over_https, tasks, stop).await
+    let routes = routes::of(node);
+    api::serve(node.clone(), api::local(on_socket(&routes), node.clone()), tasks, stop).await?;
+    let shown = ShownFeatures {
+        exchange: node.exchange.clone(),
+        video: node.video.clone(),
+        admin: node.admin.clone(),
+    };
+    web::serve(node.core.clone(), shown, routes, tasks, stop).await
 }
 
 fn stop_on_signal() -> anyhow::Result<CancellationToken> {
@@ -259,10 +266,10 @@ fn bind(
     Ok((link, shaper))
 }
 
-fn settings(config: &Config, belonging: &SavedMembership) -> Settings {
+fn settings(config: &Config, membership: &SavedMembership) -> Settings {
     Settings {
-        node: belonging.node(),
-        profile: belonging.profile,
+        node: membership.node(),
+        profile: membership.profile,
         wall: Arc::new(clock_and_random::wall),
         site_nodes: config.access.site_nodes(),
     }
@@ -274,13 +281,13 @@ async fn start(
     stop: &CancellationToken,
 ) -> anyhow::Result<Arc<Node>> {
     let folder = DataFolder::new(&config.data);
-    let belonging = folder.load()?;
+    let membership = folder.load()?;
     let identity = Arc::new(Identity::load(&folder.identity())?);
     let config = config.at_site(identity.site());
-    belonging.must_be_of(identity.node())?;
+    membership.must_be_of(identity.node())?;
     let ca = address_updates::load_ca(&folder)?;
-    let opened = store::open::<Runtime>(&folder.store(), belonging.node()).await?;
-    let (me, disk) = (belonging.node(), opened.disk.clone());
+    let opened = store::open::<Runtime>(&folder.store(), membership.node()).await?;
+    let (me, disk) = (membership.node(), opened.disk.clone());
 
     let view = Arc::new(OnceLock::new());
     let inbound = Arc::new(Inbound::new(tasks.clone()));
@@ -288,25 +295,24 @@ async fn start(
 
     let far = Arc::new(satellites(view.clone()));
     let transport = QuicTransport::new(link.clone(), tasks.clone(), far);
-    let settings = settings(&config, &belonging);
+    let settings = settings(&config, &membership);
     let part = storage::Part { settings, opened, transport: transport.clone(), name: &config.name };
     let consensus = storage::take_part(part, tasks, stop).await?;
     let _ = view.set(consensus.view());
-    link.set_peers(peers(&config.site, &belonging, &consensus.view().borrow(), None))?;
+    link.set_peers(peers(&config.site, &membership, &consensus.view().borrow(), None))?;
 
     let readied = failover::ready(&config).await?;
     let duty = ActiveNodes::default();
     let holds = readied.as_ref().map(failover::PreparedPair::holds);
     let media = media(&config, (me, &link, disk, &duty, holds), &consensus, tasks, stop).await?;
-    let SiteMedia { sounds, sites, telephony, rooms, pictures, sms, site, passwords, .. } = media;
+    let site = media.site.clone();
     let gate = IntentGate::new(me, site.clone(), transport.clone(), consensus.view(), duty.clone());
     let outbox = Outbox::new(gate.clone(), Arc::new(clock_and_random::wall), stop.clone());
     share_journal((me, &site), transport, &consensus, tasks, stop);
-    let node = Node::new(NodeParts {
-        extras: extras(&config, (&link, &site), tasks, stop),
-        copies: Copies::new(&config, &media.recordings, telephony.as_deref()),
+    let core = Arc::new(Core {
+        access: AccessLog::start(config.access_log(), tasks, stop.clone()),
         config,
-        belonging,
+        membership,
         identity,
         ca: Arc::new(ca),
         link,
@@ -314,29 +320,70 @@ async fn start(
         site,
         gate,
         outbox: Arc::new(outbox),
-        sounds,
-        telephony,
-        rooms,
-        sites,
+        sounds: media.sounds.clone(),
+        sites: media.sites.clone(),
         duty,
-        pair: Arc::default(),
-        pictures,
-        sms,
-        shaper,
         counters: ProposalCounters::default(),
-        passwords,
-        records: media.records,
-        messages: media.duty_room.people.messages,
-        live: media.live,
-        recordings: media.recordings,
-        faxes: media.faxes,
-        broadcasts: media.broadcasts,
-        roll_calls: media.duty_room.counters,
-        search: media.search,
-        water: media.water,
+        passwords: media.passwords.clone(),
+        records: media.records.clone(),
+        files: media.recordings.files.clone(),
+        live: media.live.clone(),
+        search: media.search.clone(),
+        directory_work: Arc::new(Semaphore::new(1)),
+        workbooks: Semaphore::new(1),
+        budget: Arc::default(),
+        closed: Default::default(),
     });
+    let node = Arc::new(features(&core, media, shaper));
     take_up(&node, (&inbound, readied), tasks, stop).await?;
     Ok(node)
+}
+
+fn features(shared: &Arc<Core>, media: SiteMedia, shaper: Option<ShaperControl>) -> Node {
+    let SiteMedia { telephony, rooms, broadcasts, pictures: video, recordings, water, .. } = media;
+    let (core, Core { config, link, site, sites, .. }) = (|| shared.clone(), &**shared);
+    let backup = BackupApi {
+        core: core(),
+        backup: Arc::new(DailyBackup::open(config)),
+        copies: Copies::new(config, &recordings, telephony.as_deref()),
+        failed_disks: Default::default(),
+    };
+    let exchange =
+        Arc::new(ExchangeApi { core: core(), telephony, rooms, broadcasts, pair: Arc::default() });
+    let messages = Arc::new(MessagesApi {
+        core: core(),
+        messages: media.duty_room.people.messages,
+        faxes: media.faxes,
+        sms: media.sms,
+    });
+    let rehearsals =
+        Rehearsals::new(config.name.clone(), link.clone(), site.clone(), sites.tasks.clone());
+    let admin = AdminApi {
+        core: core(),
+        exchange: exchange.clone(),
+        rehearsals: Arc::new(rehearsals),
+        shaper,
+        followers: Arc::new(Semaphore::new(FOLLOWERS_MAX)),
+    };
+    let duty = DutyApi {
+        core: core(),
+        roll_calls: media.duty_room.counters,
+        water: water.clone(),
+        messages: messages.clone(),
+        exchange: exchange.clone(),
+    };
+    Node {
+        core: core(),
+        admin: Arc::new(admin),
+        backup: Arc::new(backup),
+        duty: Arc::new(duty),
+        exchange,
+        incidents: Arc::new(IncidentsApi { core: core(), video: video.clone() }),
+        messages,
+        recordings: Arc::new(RecordingsApi { core: core(), recordings }),
+        video: Arc::new(VideoApi { core: core(), video }),
+        water: Arc::new(WaterApi { core: core(), water }),
+    }
 }
 
 /// Its facts go to other sites, and its head to the cluster.
@@ -362,23 +409,23 @@ async fn take_up(
 ) -> anyhow::Result<()> {
     inbound.serve(receivers(node));
     let sender = Arc::new(OrderSender {
-        me: node.belonging.node(),
+        me: node.membership.node(),
         identity: node.identity.clone(),
         outbox: node.outbox.clone(),
         own_site: node.site.view(),
     });
-    node.broadcasts.start(sender.clone());
-    node.water.start(&node.config.gauges, tasks, stop);
-    node.faxes.start();
-    node.copies.start(node.ca.clone());
+    node.exchange.broadcasts.start(sender.clone());
+    node.water.water.start(&node.config.gauges, tasks, stop);
+    node.messages.faxes.start();
+    node.backup.copies.start(node.ca.clone());
     watch_alarms(node, sender, tasks, stop);
     send_messages(node, tasks, stop);
     recover(node, tasks, stop);
-    if node.belonging.founder {
+    if node.membership.founder {
         found(node).await?;
     }
     if let Some(readied) = readied {
-        let _ = node.pair.set(readied.run(pair_parts(node), tasks, stop).await?);
+        let _ = node.exchange.pair.set(readied.run(pair_parts(node), tasks, stop).await?);
     }
     Ok(())
 }
@@ -387,9 +434,9 @@ fn recover(node: &Node, tasks: &TaskTracker, stop: &CancellationToken) {
     let recovery = RecoveryTask {
         records: node.records.clone(),
         sites: node.sites.clone(),
-        messages: node.messages.clone(),
-        faxes: node.faxes.clone(),
-        hotline: node.telephony.as_ref().map(|own| own.hotline.clone()),
+        messages: node.messages.messages.clone(),
+        faxes: node.messages.faxes.clone(),
+        hotline: node.exchange.telephony.as_ref().map(|own| own.hotline.clone()),
         site: node.site.clone(),
     };
     tasks.spawn(stop.clone().run_until_cancelled_owned(recovery.run()));
@@ -397,18 +444,20 @@ fn recover(node: &Node, tasks: &TaskTracker, stop: &CancellationToken) {
         records: node.records.clone(),
         sites: node.sites.clone(),
         own_site: node.site.view(),
-        failed: node.extras.failed_disks.clone(),
+        failed: node.backup.failed_disks.clone(),
     };
     tasks.spawn(stop.clone().run_until_cancelled_owned(journal.run()));
 }
 
 fn send_messages(node: &Arc<Node>, tasks: &TaskTracker, stop: &CancellationToken) {
-    let outlets = Outlets::start(&node.config, node.sms.clone(), node.faxes.clone());
+    let outlets =
+        Outlets::start(&node.config, node.messages.sms.clone(), node.messages.faxes.clone());
     crate::messages::outlet_check::publish(&node.live, &outlets);
-    let courier = MessageCourier::new(node.messages.clone(), outlets);
+    let courier = MessageCourier::new(node.messages.messages.clone(), outlets);
     tasks.spawn(stop.clone().run_until_cancelled_owned(courier.run()));
-    crate::messages::reports::start(node, tasks, stop);
-    let announcer = MessageAnnouncer::new(node.messages.clone(), node.sms.clone());
+    crate::messages::reports::start(&node.messages, tasks, stop);
+    let announcer =
+        MessageAnnouncer::new(node.messages.messages.clone(), node.messages.sms.clone());
     tasks.spawn(stop.clone().run_until_cancelled_owned(announcer.run()));
 }
 
@@ -421,20 +470,27 @@ fn watch_alarms(
     let equipment = EquipmentWatch {
         records: node.records.clone(),
         sites: node.sites.clone(),
-        sip: node.telephony.as_ref().map(|own| own.sip.clone()),
-        pictures: node.pictures.clone(),
+        sip: node.exchange.telephony.as_ref().map(|own| own.sip.clone()),
+        pictures: node.video.video.clone(),
         own_site: node.site.view(),
         blind: Default::default(),
     };
     tasks.spawn(stop.clone().run_until_cancelled_owned(equipment.run()));
     let (records, sites) = (node.records.clone(), node.sites.clone());
-    let deadlines =
-        DeadlineWatch { records: records.clone(), sites: sites.clone(), water: node.water.clone() };
+    let deadlines = DeadlineWatch {
+        records: records.clone(),
+        sites: sites.clone(),
+        water: node.water.water.clone(),
+    };
     tasks.spawn(stop.clone().run_until_cancelled_owned(deadlines.run()));
     let removed_inputs = inputs::clear_removed(records.clone(), sites.clone());
     tasks.spawn(stop.clone().run_until_cancelled_owned(removed_inputs));
-    let responder =
-        AlarmResponder { records, sites, sender, has_telephones: node.telephony.is_some() };
+    let responder = AlarmResponder {
+        records,
+        sites,
+        sender,
+        has_telephones: node.exchange.telephony.is_some(),
+    };
     tasks.spawn(stop.clone().run_until_cancelled_owned(responder.run()));
 }
 
@@ -455,7 +511,7 @@ async fn found(node: &Node) -> anyhow::Result<()> {
     if node.consensus.view().borrow().state.cluster.is_some() {
         return Ok(());
     }
-    let cluster = cluster_id(&node.belonging)
+    let cluster = cluster_id(&node.membership)
         .context("cluster.json 中没有集群 / cluster.json names no cluster")?;
     let first = Candidate {
         name: node.config.name.clone(),
@@ -467,8 +523,8 @@ async fn found(node: &Node) -> anyhow::Result<()> {
     };
     let wish = ProposalRequest {
         key: clock_and_random::request_key()?,
-        author: Author { node: node.belonging.node(), person: None },
-        decision: Decision::Found { cluster, profile: node.belonging.profile, first },
+        author: Author { node: node.membership.node(), person: None },
+        decision: Decision::Found { cluster, profile: node.membership.profile, first },
     };
     let answer = node.consensus.propose(wish, FOUNDING_TIMEOUT).await?;
     match answer.result {
@@ -483,7 +539,7 @@ async fn found(node: &Node) -> anyhow::Result<()> {
 async fn begin_at_newest_level(node: &Node) -> anyhow::Result<()> {
     let wish = ProposalRequest {
         key: clock_and_random::request_key()?,
-        author: Author { node: node.belonging.node(), person: None },
+        author: Author { node: node.membership.node(), person: None },
         decision: Decision::RaiseLevel { level: format::NEWEST_LEVEL },
     };
     node.consensus.propose(wish, FOUNDING_TIMEOUT).await?.result?;

@@ -14,9 +14,9 @@ use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::{Directory, EscalationPolicy, Level, Watched};
 use weir_model::id::CameraId;
 
+use crate::numbers::name_of;
 use crate::records::Records;
 use crate::records::alarms::NewAlarm;
-use crate::telephony::calls::name_of;
 use crate::telephony::sites::Sites;
 use crate::telephony::video::NodeVideo;
 

@@ -14,46 +14,26 @@ use weir_dispatch::escalation::floods;
 use weir_dispatch::water::UNVERIFIED_KINDS;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::{Directory, Level};
-use weir_model::id::{CameraId, PersonId, PlanId, RecordId, StationId, WallMs};
+use weir_model::id::{CameraId, PlanId, RecordId, StationId};
 
-use super::Problem;
-use super::decision::{Shared, author};
-use super::duty_log::limited;
-use super::journal_search::readable_sites;
-use super::shifts::may_command;
+use super::decision::author;
+use super::problem::Problem;
+use super::state_duty::Shared;
 use crate::alarms::inputs::INPUT;
 use crate::clock_and_random;
 use crate::duty::lost_sites::{CUT_OFF, SITE_LOST};
-use crate::node::Node;
+use crate::http::input::limited;
+use crate::http::rights::{may_command, readable_sites};
+use crate::http::signed_by::SignedBy;
 use crate::records::Records;
 use crate::records::alarms::NewAlarm;
+use crate::state::Core;
 
 const SHELVED_MINUTES_MAX: u32 = 24 * 60;
 const REASON_CHARS_MAX: usize = 200;
 
 /// A contact that bounces raises one alarm.
 static INPUTS: Mutex<()> = Mutex::const_new(());
-
-/// Who did something, and when.
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct SignedBy {
-    pub(crate) at_ms: u64,
-    /// `None`: the administrator at the node's own socket.
-    pub(crate) who: Option<String>,
-    pub(crate) name: Option<String>,
-}
-
-impl SignedBy {
-    pub(super) fn new(directory: &Directory, at: WallMs, who: Option<&PersonId>) -> Self {
-        let name = who.and_then(|who| directory.people.get(who)).map(|one| one.name.clone());
-        Self { at_ms: at.0, who: who.map(ToString::to_string), name }
-    }
-
-    /// For a line of the command line.
-    pub(crate) fn by(&self) -> &str {
-        self.name.as_deref().or(self.who.as_deref()).unwrap_or("管理员 administrator")
-    }
-}
 
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct AlarmAnswer {
@@ -164,10 +144,10 @@ fn answer(directory: &Directory, id: RecordId, alarm: &Alarm) -> Option<AlarmAns
     })
 }
 
-pub(crate) fn shown(node: &Node) -> AlarmsAnswer {
-    let (directory, open) = (node.directory(), node.records.alarms());
+pub(crate) fn shown(core: &Core) -> AlarmsAnswer {
+    let (directory, open) = (core.directory(), core.records.alarms());
     let floods: BTreeMap<RecordId, RecordId> = floods(&open).into_iter().collect();
-    let mut closed = node.records.closed_shelved();
+    let mut closed = core.records.closed_shelved();
     closed.retain(|(id, _)| open.iter().all(|(other, _)| other != id));
     let all = open.iter().chain(&closed).filter_map(|(id, one)| {
         let mut answer = answer(&directory, *id, one)?;
@@ -175,18 +155,18 @@ pub(crate) fn shown(node: &Node) -> AlarmsAnswer {
         Some(answer)
     });
     let concerns = |one: &AlarmAnswer| {
-        one.site == node.config.site.as_str() || ![SITE_LOST, CUT_OFF].contains(&&*one.kind)
+        one.site == core.config.site.as_str() || ![SITE_LOST, CUT_OFF].contains(&&*one.kind)
     };
     AlarmsAnswer { alarms: all.filter(concerns).collect() }
 }
 
 /// An alarm about a message quotes it, so it is for those who may read that site's journal.
 pub(crate) async fn list(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
 ) -> Result<Json<AlarmsAnswer>, Problem> {
     let (readable, mut all) =
-        (readable_sites(&node, author(&node, &headers)?.person.as_ref()), shown(&node));
+        (readable_sites(&api, author(&api, &headers)?.person.as_ref()), shown(&api));
     let may_read = |site: &str| {
         readable.as_ref().is_ok_and(|sites| {
             sites.is_empty() || sites.iter().any(|readable| readable.as_str() == site)
@@ -203,27 +183,27 @@ fn unknown() -> Problem {
 }
 
 pub(crate) async fn acknowledge(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
 ) -> Result<Json<AlarmAnswer>, Problem> {
-    let who = author(&node, &headers)?.person.ok_or_else(Problem::who)?;
+    let who = author(&api, &headers)?.person.ok_or_else(Problem::who)?;
     let id = id.parse().map_err(|_| unknown())?;
-    let alarm = node.records.acknowledge(id, who).await?;
-    alarm.and_then(|alarm| answer(&node.directory(), id, &alarm)).map(Json).ok_or_else(unknown)
+    let alarm = api.records.acknowledge(id, who).await?;
+    alarm.and_then(|alarm| answer(&api.directory(), id, &alarm)).map(Json).ok_or_else(unknown)
 }
 
 pub(crate) async fn shelve(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
     Json(ShelveRequest { minutes, reason }): Json<ShelveRequest>,
 ) -> Result<Json<AlarmAnswer>, Problem> {
     let (who, id) = (
-        author(&node, &headers)?.person.ok_or_else(Problem::who)?,
+        author(&api, &headers)?.person.ok_or_else(Problem::who)?,
         id.parse().map_err(|_| unknown())?,
     );
-    let (directory, known) = (node.directory(), node.records.alarm(id).await?);
+    let (directory, known) = (api.directory(), api.records.alarm(id).await?);
     let raised = known.raised.ok_or_else(unknown)?;
     may_command(&directory, &who, raised.cause.home.as_ref().unwrap_or(&raised.site))?;
     if minutes > SHELVED_MINUTES_MAX {
@@ -234,18 +214,18 @@ pub(crate) async fn shelve(
     }
     let reason = limited("reason", &reason, (minutes > 0).into(), REASON_CHARS_MAX)?;
     let until = clock_and_random::wall().plus_ms(u64::from(minutes) * 60_000);
-    let alarm = node.records.shelve(id, who, until, reason).await?;
+    let alarm = api.records.shelve(id, who, until, reason).await?;
     alarm.and_then(|alarm| answer(&directory, id, &alarm)).map(Json).ok_or_else(unknown)
 }
 
 /// The same state again changes nothing.
 pub(crate) async fn set_input(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
     Json(state): Json<InputState>,
 ) -> Result<Json<InputState>, Problem> {
-    let (directory, own) = (node.directory(), &node.config.site);
+    let (directory, own) = (api.directory(), &api.config.site);
     let Some(input) = directory.alarm_input(&id).filter(|input| input.site.as_ref() == Some(own))
     else {
         let detail = format!(
@@ -259,21 +239,21 @@ pub(crate) async fn set_input(
             detail,
         ));
     };
-    author(&node, &headers)?.person.map_or(Ok(()), |who| may_command(&directory, &who, own))?;
-    let (_alone, key, open) = (INPUTS.lock().await, format!("{INPUT}/{id}"), node.records.alarms());
+    author(&api, &headers)?.person.map_or(Ok(()), |who| may_command(&directory, &who, own))?;
+    let (_alone, key, open) = (INPUTS.lock().await, format!("{INPUT}/{id}"), api.records.alarms());
     let active = open.iter().filter(|(_, alarm)| {
         alarm.active().is_some_and(|one| one.cause.key == key && one.site == *own)
     });
     // Two, if it was reported while a new disk had not yet got the first one back.
     let active: Vec<RecordId> = active.map(|(id, _)| *id).collect();
     if !state.active {
-        node.records.note_input_off(&key);
+        api.records.note_input_off(&key);
     }
     match (active.is_empty(), state.active) {
         (false, false) => {
             for id in active {
                 let cleared = |_: &Alarm| Some(AlarmEvent::Cleared);
-                node.records.change_alarm(id, Default::default(), cleared).await?;
+                api.records.change_alarm(id, Default::default(), cleared).await?;
             }
         }
         (true, true) => {
@@ -287,24 +267,11 @@ pub(crate) async fn set_input(
                 text,
                 cause: AlarmCause { key, level, plan, cameras, ..AlarmCause::default() },
             };
-            if !node.records.raise_with(Records::new_alarm_id(), alarm, &directory).await {
+            if !api.records.raise_with(Records::new_alarm_id(), alarm, &directory).await {
                 return Err(RecordError::Deferred.into());
             }
         }
         _ => {}
     }
     Ok(Json(state))
-}
-
-impl From<RecordError> for Problem {
-    fn from(error: RecordError) -> Self {
-        match error {
-            RecordError::NotUpgraded => Self::not_upgraded(error.to_string()),
-            RecordError::Busy(_) => Self::busy(error.to_string()),
-            RecordError::Unrecorded
-            | RecordError::Deferred
-            | RecordError::Disk(_)
-            | RecordError::Journal(_) => Self::internal(error.to_string()),
-        }
-    }
 }

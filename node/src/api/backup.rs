@@ -11,12 +11,12 @@ use weir_consensus::store;
 use weir_model::id::{Hash, Incarnation, NodeId};
 use weir_model::journal::FactId;
 
-use super::Problem;
-use super::decision::Shared;
-use crate::backup::{BackupStatus, NOT_SET_UP};
-use crate::cli::journal_file;
+use super::problem::Problem;
+use super::state_backup::Shared;
+use crate::backup::status::{BackupStatus, NOT_SET_UP};
+use crate::cli::journal_file::{self, JournalCursor};
 use crate::clock_and_random;
-use crate::copies::master_keys::MasterKey;
+use crate::copies::sealed::MasterKey;
 
 /// Whose backup it is, and what belongs to it beside the state.
 #[derive(Debug, Serialize, Deserialize)]
@@ -34,53 +34,46 @@ pub(crate) struct BackupScope {
     pub(crate) master_keys: Vec<MasterKey>,
 }
 
-pub(crate) async fn holding(State(node): Shared) -> Result<Json<BackupScope>, Problem> {
-    let owners = node.site.reader().owners().await;
+pub(crate) async fn holding(State(api): Shared) -> Result<Json<BackupScope>, Problem> {
+    let owners = api.site.reader().owners().await;
     let owners = owners.map_err(|error| Problem::internal(error.to_string()))?;
-    let sounds: Vec<Hash> = node.sounds.library.hashes();
+    let sounds: Vec<Hash> = api.sounds.library.hashes();
     Ok(Json(BackupScope {
-        node: node.config.name.to_string(),
-        site: node.config.site.to_string(),
+        node: api.config.name.to_string(),
+        site: api.config.site.to_string(),
         version: env!("CARGO_PKG_VERSION").into(),
         taken_ms: clock_and_random::wall().0,
         journals: owners.into_iter().map(|node| node.0).collect(),
         sounds: sounds.iter().map(Hash::to_string).collect(),
         // A disk that cannot be read must not keep anybody from saving the rest.
-        master_keys: node.copies.master_keys().await.unwrap_or_default(),
+        master_keys: api.copies.master_keys().await.unwrap_or_default(),
     }))
 }
 
-pub(crate) async fn state(State(node): Shared) -> Result<Bytes, Problem> {
-    let view = node.consensus.view().borrow().clone();
+pub(crate) async fn state(State(api): Shared) -> Result<Bytes, Problem> {
+    let view = api.consensus.view().borrow().clone();
     // Read after the state: none of its entries is of a later term.
-    let term = node.consensus.status().term;
+    let term = api.consensus.status().term;
     store::pack(&view, term).map_err(|error| Problem::internal(error.to_string()))
 }
 
 pub(crate) async fn sound(
-    State(node): Shared,
+    State(api): Shared,
     Path(sha256): Path<String>,
 ) -> Result<Bytes, Problem> {
     let hash: Hash = sha256.parse().map_err(|_| {
         Problem::bad_request("音频以 SHA-256 命名 / a sound is named by its SHA-256")
     })?;
-    let bytes = node.sounds.library.get(hash).await;
+    let bytes = api.sounds.library.get(hash).await;
     bytes.map_err(|error| Problem::sound("sound-unread", error.to_string()))
 }
 
 /// Most of a journal that is fetched at once: it may be of any length.
 const JOURNAL: Limit = Limit { count: 256, bytes: 1 << 20 };
 
-/// The fact behind which a journal is read on; its beginning, if none.
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct JournalCursor {
-    pub(crate) incarnation: Option<u32>,
-    pub(crate) seq: Option<u64>,
-}
-
 /// A part of a node's journal as it is kept here; empty behind its end.
 pub(crate) async fn journal(
-    State(node): Shared,
+    State(api): Shared,
     Path(of): Path<u64>,
     Query(behind): Query<JournalCursor>,
 ) -> Result<Bytes, Problem> {
@@ -89,18 +82,18 @@ pub(crate) async fn journal(
         incarnation: Incarnation(incarnation),
         seq,
     });
-    let records = node.site.reader().page(NodeId(of), after, JOURNAL).await;
+    let records = api.site.reader().page(NodeId(of), after, JOURNAL).await;
     let records = records.map_err(|error| Problem::internal(error.to_string()))?;
     Ok(journal_file::write(&records).into())
 }
 
-pub(crate) async fn daily(State(node): Shared) -> Json<BackupStatus> {
-    Json(node.extras.backup.status())
+pub(crate) async fn daily(State(api): Shared) -> Json<BackupStatus> {
+    Json(api.backup.status())
 }
 
 /// Answers at once. The backup is over when `answered` has reached the `asked` of this answer.
-pub(crate) async fn run_daily(State(node): Shared) -> Result<Json<BackupStatus>, Problem> {
-    node.extras.backup.ask().map(Json).ok_or_else(|| Problem::bad_request(NOT_SET_UP))
+pub(crate) async fn run_daily(State(api): Shared) -> Result<Json<BackupStatus>, Problem> {
+    api.backup.ask().map(Json).ok_or_else(|| Problem::bad_request(NOT_SET_UP))
 }
 
 /// What the cluster agreed on, in one number, and after which entry.
@@ -110,8 +103,8 @@ pub(crate) struct AgreedPosition {
     pub(crate) hash: String,
 }
 
-pub(crate) async fn agreed(State(node): Shared) -> Result<Json<AgreedPosition>, Problem> {
-    let view = node.consensus.view().borrow().clone();
+pub(crate) async fn agreed(State(api): Shared) -> Result<Json<AgreedPosition>, Problem> {
+    let view = api.consensus.view().borrow().clone();
     let hash = view.state.hash().map_err(|error| Problem::internal(error.to_string()))?;
     Ok(Json(AgreedPosition { applied: view.applied, hash: hash.to_string() }))
 }

@@ -10,9 +10,10 @@ use serde::{Deserialize, Serialize};
 use weir_model::cluster::BoardLine;
 use weir_model::cluster::decision::{Decision, Outcome};
 
-use super::Problem;
 use super::committed::CommittedState;
-use super::decision::{Shared, decide};
+use super::decision::decide;
+use super::problem::Problem;
+use super::state_admin::Shared;
 
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct BoardPost {
@@ -73,12 +74,12 @@ pub(crate) async fn show(
 }
 
 pub(crate) async fn set(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
     Json(post): Json<BoardPost>,
 ) -> Result<Json<Posted>, Problem> {
     let decision = Decision::Post { key: post.key, text: post.text };
-    match decide(&node, &headers, decision).await? {
+    match decide(&api, &headers, decision).await? {
         (index, Outcome::Posted { revision }) => Ok(Json(Posted { index, revision })),
         (_, other) => Err(Problem::internal(format!("{other:?}"))),
     }

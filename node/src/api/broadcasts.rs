@@ -9,12 +9,13 @@ use weir_model::directory::{Endpoint, Level, Sound, StarCode, narrow};
 use weir_model::id::Extension;
 use weir_model::intent::{IntentBody, IntentRefusal, Mode, Priority};
 
-use super::Problem;
-use super::decision::Shared;
-use super::plans::{SentIntent, parse, person, send, window};
+use super::problem::Problem;
+use super::state_exchange::Shared;
 use super::trunks::TrunkPasswordSaved;
-use crate::broadcast::{Selection, SelectionError, SitePart};
-use crate::node::Node;
+use crate::broadcast::selection::{Selection, SelectionError, SitePart};
+use crate::http::input::parse;
+use crate::http::intents::{SentIntent, person, send, window};
+use crate::state::Core;
 
 const PIN_KEYS_MAX: usize = 32;
 
@@ -76,12 +77,12 @@ pub(crate) struct PinRequest {
 }
 
 fn select(
-    node: &Node,
+    core: &Core,
     headers: &HeaderMap,
     zones: &[String],
     what: (Sound, u32, Level),
 ) -> Result<Selection, Problem> {
-    let (who, agreed) = (person(node, headers)?, node.consensus.view().borrow().state.clone());
+    let (who, agreed) = (person(core, headers)?, core.consensus.view().borrow().state.clone());
     Selection::new(&agreed, &who, zones, what).map_err(|error| match &error {
         SelectionError::Zone(zone) => Problem::zone_unknown(zone),
         SelectionError::NotUpgraded => Problem::not_upgraded(error.to_string()),
@@ -94,7 +95,7 @@ fn select(
 }
 
 pub(crate) async fn order(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
     Json(order): Json<BroadcastOrder>,
 ) -> Result<Json<SentIntent>, Problem> {
@@ -109,44 +110,44 @@ pub(crate) async fn order(
         }
     };
     let what = (sound, order.repeat.unwrap_or(1), order.priority.into());
-    let Selection { who, parts, .. } = select(&node, &headers, &order.zones, what)?;
+    let Selection { who, parts, .. } = select(&api, &headers, &order.zones, what)?;
     let Ok([SitePart { site, broadcast, .. }]) = <[SitePart; 1]>::try_from(parts) else {
         return Err(Problem::bad_request(
             "这些广播区分属多个站点，请每个站点各发一次 / these zones are of several sites; send one order for each",
         ));
     };
     if let (Mode::Real, Sound::Audio(audio)) = (order.mode, &broadcast.sound) {
-        node.directory()
+        api.directory()
             .played()
             .may_page(&who, audio, &site)
             .map_err(|no| Problem::not_paged(&no))?;
     }
     let priority = Priority::of(broadcast.level());
     let what = (IntentBody::Broadcast(broadcast), order.mode, priority);
-    send(&node, &headers, site, what, (window(order.not_after_s)?, 1)).await
+    send(&api, &headers, site, what, (window(order.not_after_s)?, 1)).await
 }
 
 /// Nothing sounds until the person's telephone has dialled, and the person speaks.
 pub(crate) async fn prepare_live(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
     Json(order): Json<LiveOrder>,
 ) -> Result<Json<LivePrepared>, Problem> {
-    let selection = select(&node, &headers, &order.zones, (Sound::Live, 1, order.priority.into()))?;
+    let selection = select(&api, &headers, &order.zones, (Sound::Live, 1, order.priority.into()))?;
     let activations = selection.parts.iter().map(|part| part.intent.to_string()).collect();
-    let code = StarCode::PageSelection(node.broadcasts.selections.keep(selection));
+    let code = StarCode::PageSelection(api.broadcasts.selections.keep(selection));
     Ok(Json(LivePrepared { dial: code.page_number().unwrap_or_default(), activations }))
 }
 
 pub(crate) async fn set_pin(
-    State(node): Shared,
+    State(api): Shared,
     Path(number): Path<String>,
     Json(request): Json<PinRequest>,
 ) -> Result<Json<TrunkPasswordSaved>, Problem> {
-    let (speaker, directory): (Extension, _) = (parse("number", &number)?, node.directory());
-    let is_here = directory.endpoint(&speaker).map(Endpoint::site) == Some(&node.config.site);
+    let (speaker, directory): (Extension, _) = (parse("number", &number)?, api.directory());
+    let is_here = directory.endpoint(&speaker).map(Endpoint::site) == Some(&api.config.site);
     let is_dialled = is_here && directory.dial_up(&speaker).is_some();
-    let Some(telephony) = node.telephony.as_ref().filter(|_| is_dialled) else {
+    let Some(telephony) = api.telephony.as_ref().filter(|_| is_dialled) else {
         return Err(Problem::bad_request(format!(
             "{speaker} 不是本站以 [[dial_up]] 接入的扬声器，请在其所在站点的节点上执行 / {speaker} is no \
              [[dial_up]] loudspeaker of this site; run this at a node of its own site"
@@ -161,7 +162,7 @@ pub(crate) async fn set_pin(
              {PIN_KEYS_MAX} digits, *, # and commas, which are pauses of a second"
         )));
     }
-    let saved = telephony.trunk_passwords.set(&node.sites, speaker, pin).await;
+    let saved = telephony.trunk_passwords.set(&api.sites, speaker, pin).await;
     let silent = saved.map_err(|error| Problem::bad_request(error.to_string()))?;
     Ok(Json(TrunkPasswordSaved { silent }))
 }

@@ -1,7 +1,5 @@
 //! Calls under way at this site: who talks with whom, and ending one of them.
 
-use std::sync::Arc;
-
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
@@ -9,11 +7,13 @@ use serde::{Deserialize, Serialize};
 use weir_model::id::{CallId, SiteId};
 use weir_model::intent::{IntentBody, Mode, Priority, SEEN_WINDOW_MS};
 
-use super::Problem;
-use super::decision::{Shared, author};
-use super::emergency_mode::SwitchChange;
-use super::plans::{self, SentIntent};
-use crate::node::Node;
+use super::decision::author;
+use super::problem::Problem;
+use super::recordings::CallRecorded;
+use super::state_exchange::{ExchangeApi, Shared};
+use crate::http::input::SwitchChange;
+use crate::http::intents::{self, SentIntent};
+use crate::state::Core;
 use crate::telephony::release::CallRelease;
 
 /// One call, as `weir call list` prints it.
@@ -54,8 +54,8 @@ pub(crate) struct CallNoted {
     pub(crate) sent: SentIntent,
 }
 
-pub(crate) fn shown(node: &Node) -> Vec<CallAnswer> {
-    let Some(telephony) = &node.telephony else { return Vec::new() };
+pub(crate) fn shown(api: &ExchangeApi) -> Vec<CallAnswer> {
+    let Some(telephony) = &api.telephony else { return Vec::new() };
     let calls = telephony.exchange.calls().into_iter();
     calls
         .map(|call| CallAnswer {
@@ -80,51 +80,45 @@ pub(crate) fn shown(node: &Node) -> Vec<CallAnswer> {
 /// # Errors
 /// When nobody is named, or too many requests are on their way.
 pub(crate) async fn seen(
-    node: &Arc<Node>,
+    core: &Core,
     headers: &HeaderMap,
     (site, call): (SiteId, CallId),
 ) -> Result<CallNoted, Problem> {
     let what = (IntentBody::CallSeen { call }, Mode::Real, Priority::Routine);
-    let Json(sent) = plans::send(node, headers, site, what, (SEEN_WINDOW_MS, 1)).await?;
+    let Json(sent) = intents::send(core, headers, site, what, (SEEN_WINDOW_MS, 1)).await?;
     Ok(CallNoted { id: call.to_string(), sent })
 }
 
-pub(crate) async fn list(State(node): Shared) -> Json<Vec<CallAnswer>> {
-    Json(shown(&node))
+pub(crate) async fn list(State(api): Shared) -> Json<Vec<CallAnswer>> {
+    Json(shown(&api))
 }
 
 pub(crate) async fn end(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
 ) -> Result<Json<CallOver>, Problem> {
-    let who = author(&node, &headers)?.person;
-    let exchange = &node.telephony.as_ref().ok_or_else(|| Problem::call_unknown(&id))?.exchange;
+    let who = author(&api, &headers)?.person;
+    let exchange = &api.telephony.as_ref().ok_or_else(|| Problem::call_unknown(&id))?.exchange;
     let call = id.parse().ok().and_then(|call| exchange.call(call));
     let call = call.ok_or_else(|| Problem::call_unknown(&id))?;
     let release = CallRelease {
         exchange: exchange.clone(),
-        records: node.records.clone(),
-        sites: node.sites.clone(),
-        sounds: node.sounds.clone(),
+        records: api.records.clone(),
+        sites: api.sites.clone(),
+        sounds: api.sounds.clone(),
     };
     release.end(call, who).await.map_err(|why| Problem::denied(why.to_string()))?;
     Ok(Json(CallOver { id }))
 }
 
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct CallRecorded {
-    pub(crate) id: String,
-    pub(crate) recorded: bool,
-}
-
 /// Starts or stops a recording that no rule asks for.
 pub(crate) async fn record(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     Json(SwitchChange { on }): Json<SwitchChange>,
 ) -> Result<Json<CallRecorded>, Problem> {
-    let exchange = &node.telephony.as_ref().ok_or_else(|| Problem::call_unknown(&id))?.exchange;
+    let exchange = &api.telephony.as_ref().ok_or_else(|| Problem::call_unknown(&id))?.exchange;
     let call = id.parse().ok().filter(|call| exchange.call(*call).is_some());
     let asked = exchange.record(call.ok_or_else(|| Problem::call_unknown(&id))?, on).await;
     asked.map_err(|declined| Problem::phone(declined.reason))?;

@@ -11,9 +11,8 @@ use weir_media::webrtc::{OfferError, ViewerAnswer};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::CameraId;
 
-use super::Problem;
-use super::decision::Shared;
-use crate::node::Node;
+use super::problem::Problem;
+use super::state_video::{Shared, VideoApi};
 use crate::telephony::video::{CameraStatus, CameraUnavailable, Still};
 
 const SDP: &str = "application/sdp";
@@ -28,7 +27,7 @@ pub(crate) struct CameraAnswer {
     /// `idle` (nobody watches it at this node), `connecting`, `moving`, `still`,
     /// `no_room`, `lost`, `camera`, `refused`, `no_way` or `no_such_camera`.
     pub(crate) state: String,
-    pub(crate) said: Option<Bilingual>,
+    pub(crate) said: Option<BilingualText>,
     /// Between two stills.
     pub(crate) every_ms: Option<u64>,
     /// Of the last picture that came.
@@ -38,12 +37,6 @@ pub(crate) struct CameraAnswer {
     pub(crate) still: bool,
     /// In browsers, of this node.
     pub(crate) viewers: u32,
-}
-
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Bilingual {
-    pub(crate) zh: String,
-    pub(crate) en: String,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -76,7 +69,7 @@ fn answer(shown: CameraStatus) -> CameraAnswer {
         site: shown.camera.site.to_string(),
         name: shown.camera.name,
         state: shown.state.as_ref().map_or("idle", word).into(),
-        said: said.map(|BilingualText { zh, en }| Bilingual { zh, en }),
+        said: said.map(|BilingualText { zh, en }| BilingualText { zh, en }),
         every_ms,
         age_ms: shown.age_ms,
         still: shown.still,
@@ -84,14 +77,14 @@ fn answer(shown: CameraStatus) -> CameraAnswer {
     }
 }
 
-pub(crate) fn shown(node: &Node) -> Vec<CameraAnswer> {
-    node.pictures.shown().into_iter().map(answer).collect()
+pub(crate) fn shown(api: &VideoApi) -> Vec<CameraAnswer> {
+    api.video.shown().into_iter().map(answer).collect()
 }
 
 /// What changes with time alone is no news: a screen counts for itself.
-pub(crate) fn essence(node: &Node) -> Vec<CameraAnswer> {
+pub(crate) fn essence(api: &VideoApi) -> Vec<CameraAnswer> {
     let lost = |state: &Option<WatchState>| matches!(state, Some(WatchState::Lost { .. }));
-    let shown = node.pictures.shown().into_iter();
+    let shown = api.video.shown().into_iter();
     shown
         .map(|mut one| {
             one.age_ms = None;
@@ -102,7 +95,7 @@ pub(crate) fn essence(node: &Node) -> Vec<CameraAnswer> {
         .collect()
 }
 
-pub(super) fn unseen(camera: &str, why: CameraUnavailable) -> Problem {
+pub(crate) fn unseen(camera: &str, why: CameraUnavailable) -> Problem {
     match why {
         CameraUnavailable::NoCamera => Problem::camera_unknown(camera),
         CameraUnavailable::NoBrowsers => Problem::no_pictures(),
@@ -122,17 +115,17 @@ pub(super) fn unseen(camera: &str, why: CameraUnavailable) -> Problem {
     }
 }
 
-pub(super) fn named(camera: &str) -> Result<CameraId, Problem> {
+pub(crate) fn named(camera: &str) -> Result<CameraId, Problem> {
     camera.parse().map_err(|_| Problem::camera_unknown(camera))
 }
 
-pub(crate) async fn list(State(node): Shared) -> Json<CamerasAnswer> {
-    Json(CamerasAnswer { cameras: shown(&node) })
+pub(crate) async fn list(State(api): Shared) -> Json<CamerasAnswer> {
+    Json(CamerasAnswer { cameras: shown(&api) })
 }
 
 /// A viewer comes: an offer in, an answer out.
 pub(crate) async fn answered(
-    node: &Node,
+    api: &VideoApi,
     camera: &str,
     headers: &HeaderMap,
     offer: String,
@@ -144,17 +137,17 @@ pub(crate) async fn answered(
         ));
     }
     let id = named(camera)?;
-    node.pictures.offer(&id, offer).await.map_err(|why| unseen(camera, why))
+    api.video.offer(&id, offer).await.map_err(|why| unseen(camera, why))
 }
 
 /// The same for whoever has the node's own socket.
 pub(crate) async fn whep(
-    State(node): Shared,
+    State(api): Shared,
     Path(camera): Path<String>,
     headers: HeaderMap,
     offer: String,
 ) -> Result<Response, Problem> {
-    answered(&node, &camera, &headers, offer).await.map(created)
+    answered(&api, &camera, &headers, offer).await.map(created)
 }
 
 pub(crate) fn created(answer: ViewerAnswer) -> Response {
@@ -165,20 +158,20 @@ pub(crate) fn created(answer: ViewerAnswer) -> Response {
 
 /// A viewer goes.
 pub(crate) async fn leave(
-    State(node): Shared,
+    State(api): Shared,
     Path(viewer): Path<String>,
 ) -> Result<StatusCode, Problem> {
-    let ended = viewer.parse().is_ok_and(|viewer| node.pictures.end(viewer));
+    let ended = viewer.parse().is_ok_and(|viewer| api.video.end(viewer));
     if ended { Ok(StatusCode::OK) } else { Err(Problem::viewer_unknown(&viewer)) }
 }
 
 /// The last still, and how old it is.
 pub(crate) async fn still(
-    State(node): Shared,
+    State(api): Shared,
     Path(camera): Path<String>,
 ) -> Result<Response, Problem> {
     let id = named(&camera)?;
-    let still = node.pictures.still(&id).map_err(|why| unseen(&camera, why))?;
+    let still = api.video.still(&id).map_err(|why| unseen(&camera, why))?;
     let Still { jpeg, age_ms } = still.ok_or_else(|| Problem::no_still(&camera))?;
     let headers = [
         (header::CONTENT_TYPE, HeaderValue::from_static("image/jpeg")),

@@ -22,9 +22,8 @@ use weir_consensus::store::{AppliedView, Events, EventsError};
 use weir_model::cluster::decision::MemberRole;
 use weir_model::cluster::{Event, EventKind};
 
-use super::Problem;
-use super::decision::Shared;
-use crate::node::Node;
+use super::problem::Problem;
+use super::state_admin::{AdminApi, Shared};
 
 /// Where nothing happens, a bookmark comes this often.
 const BOOKMARK_INTERVAL: Duration = Duration::from_secs(10);
@@ -100,23 +99,22 @@ impl Drop for FollowPermit {
 
 /// On the node's own socket.
 pub(crate) async fn follow(
-    State(node): Shared,
+    State(api): Shared,
     from: Query<Since>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let leave = FollowPermit { ended: CancellationToken::new(), still: Box::new(|| true) };
-    open(&node, (&from, &headers), leave).await
+    open(&api, (&from, &headers), leave).await
 }
 
 /// Begins a stream after `Last-Event-ID`, after `?after=`, or now.
 pub(crate) async fn open(
-    node: &Arc<Node>,
+    api: &Arc<AdminApi>,
     (from, headers): (&Since, &HeaderMap),
     leave: FollowPermit,
 ) -> Result<Response, Problem> {
-    let place =
-        node.extras.followers.clone().try_acquire_owned().map_err(|_| Problem::streams_full())?;
-    let view = node.consensus.view();
+    let place = api.followers.clone().try_acquire_owned().map_err(|_| Problem::streams_full())?;
+    let view = api.consensus.view();
     let last = headers.get("last-event-id").map(|id| {
         let id = id.to_str().ok().and_then(|id| id.parse().ok());
         id.ok_or_else(|| Problem::bad_request("Last-Event-ID 应为修订号 / it is a revision"))
@@ -126,7 +124,7 @@ pub(crate) async fn open(
         (None, Some(after)) => after,
         (None, None) => view.borrow().applied,
     };
-    let events = node.consensus.events();
+    let events = api.consensus.events();
     // Said before the stream begins, where a program sees it.
     match events.after(after).await {
         Err(EventsError::Compacted { oldest }) => return Err(Problem::compacted(oldest)),

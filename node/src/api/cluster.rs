@@ -1,7 +1,6 @@
 //! Nodes: who there is, how each is doing, letting new ones in, and taking
 //! lost ones out.
 
-use std::net::IpAddr;
 use std::time::Duration;
 
 use axum::Json;
@@ -10,18 +9,19 @@ use axum::http::HeaderMap;
 use axum::response::Response;
 use serde::{Deserialize, Serialize};
 use tokio::time::timeout;
-use weir_consensus::store::AppliedView;
-use weir_consensus::{Part, Status};
-use weir_model::cluster::decision::{Decision, Member, MemberRole, Profile};
-use weir_model::id::NodeId;
-use weir_transport::{PathStatus, ShaperParams, Token};
+use weir_model::cluster::decision::{Decision, Member, MemberRole};
+use weir_transport::{ShaperParams, Token};
 
 use super::committed::{CommittedState, ms};
-use super::decision::{Shared, decide};
+use super::decision::decide;
 use super::members;
 use super::problem::Problem;
+use super::state_admin::Shared;
 use crate::clock_and_random;
-use crate::node::Node;
+use crate::http::status::{
+    PairAnswer, PeerAnswer, StatusAnswer, measured, quorum, reaches_majority, way,
+};
+use crate::state::Core;
 
 /// How long a token may wait to be used, unless said otherwise.
 const TOKEN_TTL_S: u64 = 3600;
@@ -30,101 +30,10 @@ const DEMOTION_TIMEOUT: Duration = Duration::from_secs(5);
 /// Longest life of a token.
 const TOKEN_TTL_MAX_S: u64 = 7 * 24 * 3600;
 
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct StatusAnswer {
-    pub(crate) node: String,
-    /// With which it signs what it exports.
-    #[serde(default)]
-    pub(crate) key: String,
-    pub(crate) id: u64,
-    pub(crate) site: String,
-    pub(crate) cluster: String,
-    pub(crate) profile: Profile,
-    pub(crate) version: String,
-    pub(crate) part: String,
-    /// Who led when this node last heard of it.
-    pub(crate) leader: Option<String>,
-    /// Without one nothing is decided, and `leader` says nothing.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) majority_in_reach: Option<bool>,
-    pub(crate) term: u64,
-    pub(crate) last_log: u64,
-    pub(crate) committed: u64,
-    pub(crate) applied: u64,
-    /// Since this node surely held all that was agreed; absent: never since it started.
-    #[serde(default)]
-    pub(crate) age_ms: Option<u64>,
-    pub(crate) directory_version: u64,
-    /// Why consensus stopped, if it did; calls and pages go on.
-    pub(crate) stopped: Option<String>,
-    /// Where the site has two nodes.
-    #[serde(default)]
-    pub(crate) pair: Option<PairAnswer>,
-    pub(crate) peers: Vec<PeerAnswer>,
-}
-
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct PairAnswer {
-    /// `serving`, `standby`, `waiting` or `leaving`.
-    pub(crate) part: String,
-    pub(crate) epoch: u64,
-    pub(crate) partner: Option<String>,
-}
-
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct PeerAnswer {
-    pub(crate) node: String,
-    pub(crate) id: u64,
-    pub(crate) connected: bool,
-    /// Nothing stands, because it would cost; a hub hears the node.
-    #[serde(default)]
-    pub(crate) on_demand: bool,
-    pub(crate) rtt_ms: Option<u64>,
-    pub(crate) heard_ms_ago: Option<u64>,
-    pub(crate) sent_bytes: u64,
-    pub(crate) received_bytes: u64,
-    pub(crate) last_failure: Option<String>,
-    #[serde(flatten)]
-    pub(crate) path: PathQualityAnswer,
-    /// Where it has several addresses.
-    #[serde(default)]
-    pub(crate) ways: Vec<PathAnswer>,
-}
-
-/// What the way to another node is worth, as far as it was measured.
-#[derive(Debug, Clone, Default, Serialize, Deserialize)]
-pub(crate) struct PathQualityAnswer {
-    /// Packets of a million that never arrived, of this connection.
-    pub(crate) loss_ppm: Option<u32>,
-    /// Bits a second; over satellites only.
-    pub(crate) rate_bps: Option<u64>,
-}
-
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct PathAnswer {
-    pub(crate) host: IpAddr,
-    /// Absent: nothing stands there.
-    pub(crate) rtt_ms: Option<u64>,
-    pub(crate) used: bool,
-}
-
-pub(crate) fn measured(node: &Node, peer: NodeId) -> PathQualityAnswer {
-    let path = node.link.path(peer);
-    let rate = path.filter(|_| node.sites.dish(peer).is_some());
-    PathQualityAnswer {
-        loss_ppm: path.map(|path| path.loss_ppm),
-        rate_bps: rate.map(|path| path.rate_bps),
-    }
-}
-
-fn way(way: &PathStatus) -> PathAnswer {
-    PathAnswer { host: way.host, rtt_ms: way.rtt.map(ms), used: way.used }
-}
-
-fn peers(node: &Node) -> Vec<PeerAnswer> {
-    let members = node.consensus.view().borrow().state.members.clone();
+fn peers(core: &Core) -> Vec<PeerAnswer> {
+    let members = core.consensus.view().borrow().state.members.clone();
     let name = |id| members.get(&id).map_or_else(|| id.to_string(), |m| m.name.to_string());
-    let statuses = node.link.peers().into_iter();
+    let statuses = core.link.peers().into_iter();
     let known = |id| members.is_empty() || members.contains_key(&id);
     statuses
         .filter(|peer| peer.connected || known(peer.node))
@@ -132,86 +41,54 @@ fn peers(node: &Node) -> Vec<PeerAnswer> {
             node: name(peer.node),
             id: peer.node.0,
             connected: peer.connected,
-            on_demand: !peer.connected && node.sites.is_reachable(peer.node),
+            on_demand: !peer.connected && core.sites.is_reachable(peer.node),
             rtt_ms: peer.rtt.map(ms),
             heard_ms_ago: peer.last_heard.map(|at| ms(at.elapsed())),
             sent_bytes: peer.traffic.sent_bytes,
             received_bytes: peer.traffic.received_bytes,
             last_failure: peer.last_failure.map(|error| error.to_string()),
-            path: measured(node, peer.node),
+            path: measured(core, peer.node),
             ways: peer.ways.iter().map(way).collect(),
         })
         .collect()
 }
 
-pub(crate) async fn status(State(node): Shared) -> Json<StatusAnswer> {
-    let status = node.consensus.status();
-    let view = node.consensus.view().borrow().clone();
+pub(crate) async fn status(State(api): Shared) -> Json<StatusAnswer> {
+    let status = api.consensus.status();
+    let view = api.consensus.view().borrow().clone();
     let members = &view.state.members;
     let name = |id| members.get(&id).map_or_else(|| format!("n{}", id.0), |m| m.name.to_string());
     Json(StatusAnswer {
-        node: node.config.name.to_string(),
-        key: node.identity.public_key().to_string(),
+        node: api.config.name.to_string(),
+        key: api.identity.public_key().to_string(),
         id: status.node.0,
-        site: node.config.site.to_string(),
-        cluster: node.belonging.cluster.clone(),
-        profile: node.belonging.profile,
+        site: api.config.site.to_string(),
+        cluster: api.membership.cluster.clone(),
+        profile: api.membership.profile,
         version: env!("CARGO_PKG_VERSION").into(),
         part: format!("{:?}", status.part).to_lowercase(),
         leader: status.leader.map(name),
         majority_in_reach: Some(
-            quorum(&node, &status, &view, |leader| node.sites.is_reachable(leader))
-                || reaches_majority(&node, &view),
+            quorum(&api, &status, &view, |leader| api.sites.is_reachable(leader))
+                || reaches_majority(&api, &view),
         ),
         term: status.term,
         last_log: status.last_log,
         committed: status.committed,
         applied: view.applied,
-        age_ms: node.consensus.age().map(ms),
+        age_ms: api.consensus.age().map(ms),
         directory_version: view.state.directory.version,
         stopped: status.stopped,
-        pair: node.pair.get().map(|pair| {
+        pair: api.exchange.pair.get().map(|pair| {
             let (part, claim) = pair.part();
             PairAnswer {
                 part: format!("{part:?}").to_lowercase(),
                 epoch: claim.epoch,
-                partner: node.partner().map(|partner| partner.name.to_string()),
+                partner: api.exchange.partner().map(|partner| partner.name.to_string()),
             }
         }),
-        peers: peers(&node),
+        peers: peers(&api),
     })
-}
-
-/// Whether this node hears most of those who vote; itself counts if it does. When a leader was
-/// lost a moment ago, they choose another.
-fn reaches_majority(node: &Node, view: &AppliedView) -> bool {
-    let mut voters = view.voters.clone();
-    if voters.is_empty() {
-        let known = node.belonging.members().filter(|member| member.role == MemberRole::Voter);
-        voters.extend(known.map(|member| member.id));
-    }
-    let is_heard = |id: &&NodeId| **id == node.belonging.node() || node.sites.is_reachable(**id);
-    voters.iter().filter(is_heard).count() * 2 > voters.len()
-}
-
-/// Whether decisions can be taken, as far as this node can tell. A leader knows when a
-/// majority last answered it. Everybody else goes by the leader, if it `is_reachable`: one
-/// that was cut off still believes in the leader it last heard.
-pub(crate) fn quorum(
-    node: &Node,
-    status: &Status,
-    view: &AppliedView,
-    is_heard: impl FnOnce(NodeId) -> bool,
-) -> bool {
-    let timing = weir_consensus::timing(node.belonging.profile);
-    match (status.part, status.leader) {
-        (Part::Leader, _) => {
-            let alone = view.voters.len() <= 1;
-            alone || status.quorum_age_ms.is_some_and(|age| age < 2 * timing.election_max_ms)
-        }
-        (Part::Stopped, _) | (_, None) => false,
-        (_, Some(leader)) => is_heard(leader),
-    }
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -250,15 +127,15 @@ pub(crate) struct Removed {
 }
 
 pub(crate) async fn remove(
-    State(node): Shared,
+    State(api): Shared,
     Path(name): Path<String>,
     headers: HeaderMap,
 ) -> Result<Json<Removed>, Problem> {
-    let id = members::named(&node, &name)?.id;
-    members::spare(&node, id).await?;
-    let (index, _) = decide(&node, &headers, Decision::RemoveMember { node: id }).await?;
+    let id = members::named(&api, &name)?.id;
+    members::spare(&api, id).await?;
+    let (index, _) = decide(&api, &headers, Decision::RemoveMember { node: id }).await?;
     // Until Raft has counted it out, switching it off may cost the majority.
-    let mut view = node.consensus.view();
+    let mut view = api.consensus.view();
     let gone = timeout(DEMOTION_TIMEOUT, view.wait_for(|view| !view.voters.contains(&id))).await;
     Ok(Json(Removed { index, votes: !matches!(gone, Ok(Ok(_))) }))
 }
@@ -276,19 +153,19 @@ pub(crate) struct Minted {
 }
 
 pub(crate) async fn mint_token(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
     Json(mint): Json<MintToken>,
 ) -> Result<Json<Minted>, Problem> {
-    mint_for(&node, &headers, mint).await.map(Json)
+    mint_for(&api, &headers, mint).await.map(Json)
 }
 
-pub(super) async fn mint_for(
-    node: &Node,
+pub(crate) async fn mint_for(
+    core: &Core,
     headers: &HeaderMap,
     mint: MintToken,
 ) -> Result<Minted, Problem> {
-    let ca = node.ca.get().ok_or_else(Problem::no_ca)?;
+    let ca = core.ca.get().ok_or_else(Problem::no_ca)?;
     let ttl_s = mint.ttl_s.unwrap_or(TOKEN_TTL_S);
     if ttl_s == 0 || ttl_s > TOKEN_TTL_MAX_S {
         let most = TOKEN_TTL_MAX_S;
@@ -296,11 +173,11 @@ pub(super) async fn mint_for(
         return Err(Problem::bad_request(detail));
     }
     // Judged by the time that was agreed on, which may be ahead of this host's.
-    let agreed = node.consensus.view().borrow().state.now;
+    let agreed = core.consensus.view().borrow().state.now;
     let expires = clock_and_random::wall().max(agreed).plus_ms(ttl_s * 1000);
-    let mut addresses = node.config.advertised();
-    let members = node.consensus.view().borrow().state.members.clone();
-    let me = node.belonging.node();
+    let mut addresses = core.config.advertised();
+    let members = core.consensus.view().borrow().state.members.clone();
+    let me = core.membership.node();
     let voters = members.values().filter(|m| m.role == MemberRole::Voter && m.id != me);
     addresses.extend(voters.flat_map(|voter| voter.addresses.iter().copied()));
     addresses.truncate(weir_transport::TOKEN_ADDRESSES_MAX);
@@ -311,7 +188,7 @@ pub(super) async fn mint_for(
     // The secret is new each time, so no answer to an earlier request is its.
     let mut headers = headers.clone();
     headers.remove("idempotency-key");
-    decide(node, &headers, decision).await?;
+    decide(core, &headers, decision).await?;
     Ok(Minted { token: token.to_string(), expires_ms: expires.0 })
 }
 
@@ -344,10 +221,10 @@ impl LinkEmulation {
 }
 
 pub(crate) async fn shape(
-    State(node): Shared,
+    State(api): Shared,
     Json(shape): Json<LinkEmulation>,
 ) -> Result<Json<LinkEmulation>, Problem> {
-    let control = node.shaper.as_ref().ok_or_else(Problem::no_emulation)?;
+    let control = api.shaper.as_ref().ok_or_else(Problem::no_emulation)?;
     control.set(shape.of(control.params()));
     tracing::warn!(?shape, "the emulated link was changed / 模拟链路已更改");
     Ok(Json(shape))

@@ -2,11 +2,12 @@
 //! `lease` or `linearizable`. Every answer says of which revision it is and how old at most.
 //! It refuses to pass an old state off as a new one.
 
+use std::ops::Deref;
 use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Json;
-use axum::extract::{FromRef, FromRequestParts, Query};
+use axum::extract::{FromRequestParts, Query};
 use axum::http::HeaderName;
 use axum::http::request::Parts;
 use axum::response::{IntoResponse, Response};
@@ -15,7 +16,7 @@ use weir_consensus::Consistency;
 use weir_consensus::store::AppliedView;
 
 use super::problem::Problem;
-use crate::node::Node;
+use crate::state::Core;
 
 /// Longer than a change of leader takes, satellite included.
 const CONSISTENT_READ_TIMEOUT: Duration = Duration::from_secs(5);
@@ -34,24 +35,19 @@ pub(crate) struct CommittedState {
     age: Option<Duration>,
 }
 
-impl<S> FromRequestParts<S> for CommittedState
-where
-    Arc<Node>: FromRef<S>,
-    S: Send + Sync,
-{
+impl<S: Deref<Target = Core> + Send + Sync> FromRequestParts<Arc<S>> for CommittedState {
     type Rejection = Problem;
 
-    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
-        let node = Arc::<Node>::from_ref(state);
+    async fn from_request_parts(parts: &mut Parts, core: &Arc<S>) -> Result<Self, Problem> {
         let Query(ConsistencyQuery { consistency }) = Query::try_from_uri(&parts.uri).map_err(|_| {
             Problem::bad_request(
                 "consistency 只能是 local、lease 或 linearizable / consistency is local, lease or \
                  linearizable",
             )
         })?;
-        let read = node.consensus.read(consistency, CONSISTENT_READ_TIMEOUT).await;
+        let read = core.consensus.read(consistency, CONSISTENT_READ_TIMEOUT).await;
         let view = read.map_err(|error| Problem::unread(&error))?;
-        Ok(Self { view, age: node.consensus.age() })
+        Ok(Self { view, age: core.consensus.age() })
     }
 }
 

@@ -11,7 +11,7 @@ use crate::clock_and_random;
 use crate::node::Node;
 use crate::web::certificate::expiry;
 
-pub(super) async fn reading(node: &Arc<Node>) -> ConditionReading {
+pub(crate) async fn reading(node: &Arc<Node>) -> ConditionReading {
     let of = node.clone();
     let certificates = spawn_blocking(move || certificates(&of));
     let (disk, certificates) = tokio::join!(doctor::disk(node), certificates);
@@ -19,7 +19,7 @@ pub(super) async fn reading(node: &Arc<Node>) -> ConditionReading {
         disk: disk.map(|disk| (disk.free_bytes, disk.bytes)),
         certificates: certificates.unwrap_or_default(),
         unregistered: unregistered(node),
-        backup: node.extras.backup.status().condition(clock_and_random::wall()),
+        backup: node.backup.backup.status().condition(clock_and_random::wall()),
         clock_s: clock_and_random::wall().0 / 1_000,
     }
 }
@@ -36,8 +36,8 @@ fn certificates(node: &Node) -> Vec<(&'static str, u64)> {
 /// Nothing where another node serves the site's devices.
 fn unregistered(node: &Node) -> Vec<(&'static str, u64)> {
     let view = node.consensus.view().borrow().clone();
-    let server = node.duty.of(&node.config.site, &view.state.members);
-    if server != Some(node.belonging.node()) || node.telephony.is_none() {
+    let server = node.core.duty.of(&node.config.site, &view.state.members);
+    if server != Some(node.membership.node()) || node.exchange.telephony.is_none() {
         return Vec::new();
     }
     let devices = doctor::devices(node, &view.state, true);

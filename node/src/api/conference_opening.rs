@@ -13,11 +13,12 @@ use weir_media::conference::{ConferenceError, Invited};
 use weir_model::directory::{Directory, StepKind, is_room};
 use weir_model::id::{ConferenceId, PersonId, SiteId};
 
-use super::Problem;
 use super::conferences::invited;
-use super::decision::{Shared, author};
+use super::decision::author;
+use super::problem::Problem;
+use super::state_exchange::{ExchangeApi, Shared};
 use crate::effects::conferences::ManualConference;
-use crate::node::Node;
+use crate::state::Core;
 use crate::telephony::dial_in::end_when_left;
 
 /// Nobody waits for its reports.
@@ -55,15 +56,15 @@ pub(crate) fn member_count() -> Problem {
 }
 
 pub(crate) async fn open(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
     Json(asked): Json<OpenAsked>,
 ) -> Result<Json<Opened>, Problem> {
-    let by = author(&node, &headers)?.person;
+    let by = author(&api, &headers)?.person;
     if asked.members.is_empty() {
         return Err(member_count());
     }
-    let (id, number) = convene(&node, by, asked, None).await?;
+    let (id, number) = convene(&api, by, asked, None).await?;
     Ok(Json(Opened { id: id.to_string(), number }))
 }
 
@@ -85,18 +86,18 @@ fn free_rooms(directory: &Directory, site: &SiteId) -> Vec<String> {
 /// Returns its id and its number. `host`: the number that will dial in and chair it; otherwise the
 /// first member does.
 pub(crate) async fn convene(
-    node: &Node,
+    api: &ExchangeApi,
     by: Option<PersonId>,
     asked: OpenAsked,
     host: Option<&str>,
 ) -> Result<(ConferenceId, String), Problem> {
-    let directory = node.consensus.view().borrow().state.directory.clone();
-    let wanted = read(node, &directory, &asked)?;
-    let Some(telephony) = &node.telephony else { return Err(Problem::no_telephones()) };
+    let directory = api.consensus.view().borrow().state.directory.clone();
+    let wanted = read(api, &directory, &asked)?;
+    let Some(telephony) = &api.telephony else { return Err(Problem::no_telephones()) };
     let conferences = &telephony.conferences;
     let (told, _unread) = mpsc::channel(REPORTS_MAX);
     let order_in = async |number: String| {
-        let mut order = node.rooms.by_hand(ManualConference { number, ..wanted.clone() }).await;
+        let mut order = api.rooms.by_hand(ManualConference { number, ..wanted.clone() }).await;
         order.chair = host.map(str::to_owned).or(order.chair);
         order
     };
@@ -104,9 +105,9 @@ pub(crate) async fn convene(
     let mut opened = Err(ConferenceError::TooMany);
     if asked.room.is_some() {
         // Without a key to insist on: whoever talks beyond a cut keeps the room.
-        opened = node.rooms.open(conferences, order_in(number.clone()).await, told, None).await;
+        opened = api.rooms.open(conferences, order_in(number.clone()).await, told, None).await;
     } else {
-        for free in free_rooms(&directory, &node.config.site) {
+        for free in free_rooms(&directory, &api.config.site) {
             number = free;
             opened = conferences.open(order_in(number.clone()).await, told.clone());
             if !matches!(opened, Err(ConferenceError::RoomInUse(_))) {
@@ -114,16 +115,16 @@ pub(crate) async fn convene(
             }
         }
         if opened.is_ok() {
-            let (room, stop) = (wanted.conference.0, node.sites.stop.clone());
-            node.sites.pumps.spawn(end_when_left(conferences.clone(), room, stop));
+            let (room, stop) = (wanted.conference.0, api.sites.stop.clone());
+            api.sites.tasks.spawn(end_when_left(conferences.clone(), room, stop));
         }
     }
     opened.map_err(|error| Problem::conference(&error))?;
     if by.is_some() {
         let note = format!("发起会商 {number} / opened conference {number}");
         // People are rung already, and a slow disk must not hold up whoever has called them.
-        let site = node.site.clone();
-        node.sites.pumps.spawn(async move {
+        let site = api.site.clone();
+        api.sites.tasks.spawn(async move {
             if let Err(error) = site.note(by, note).await {
                 tracing::warn!(%error, "会商发起人未能记录 / who opened a conference was not journaled");
             }
@@ -134,7 +135,7 @@ pub(crate) async fn convene(
 
 /// Without a room its number is empty.
 fn read(
-    node: &Node,
+    core: &Core,
     directory: &Directory,
     asked: &OpenAsked,
 ) -> Result<ManualConference, Problem> {
@@ -149,12 +150,12 @@ fn read(
         Some(_) => return Err(bad("按键为 0 至 9 / the key is 0 to 9")),
         None => None,
     };
-    let site = &node.config.site;
+    let site = &core.config.site;
     if !directory.sites.contains_key(site) {
         return Err(bad("本站不在目录中 / this site is not in the directory"));
     }
     let number = asked.room.as_ref().and_then(|room| directory.room_number(site, room));
-    let named = asked.members.iter().map(|named| invited(directory, &node.config, named));
+    let named = asked.members.iter().map(|named| invited(directory, &core.config, named));
     let members: Vec<Invited> = named.collect::<Result<_, Problem>>()?;
     let mut random = [0; 8];
     getrandom::fill(&mut random).map_err(|_| Problem::no_randomness())?;

@@ -11,11 +11,11 @@ use weir_media::conference::{
 use weir_model::directory::Directory;
 use weir_model::id::{ConferenceId, PersonId, SiteId};
 
-use super::Problem;
-use super::decision::{Shared, author};
+use super::decision::author;
+use super::problem::Problem;
+use super::state_exchange::{ExchangeApi, Shared};
 use crate::config::Config;
 use crate::effects::conferences;
-use crate::node::Node;
 
 /// The rank of whoever has the node's own socket.
 const ADMIN_RANK: u8 = u8::MAX;
@@ -118,39 +118,43 @@ fn word(state: Part) -> &'static str {
     }
 }
 
-pub(crate) fn shown(node: &Node) -> Vec<ConferenceAnswer> {
-    let Some(telephony) = &node.telephony else { return Vec::new() };
+pub(crate) fn shown(api: &ExchangeApi) -> Vec<ConferenceAnswer> {
+    let Some(telephony) = &api.telephony else { return Vec::new() };
     telephony.conferences.views().into_iter().map(answer).collect()
 }
 
-pub(crate) async fn list(State(node): Shared) -> Json<Vec<ConferenceAnswer>> {
-    Json(shown(&node))
+pub(crate) async fn list(State(api): Shared) -> Json<Vec<ConferenceAnswer>> {
+    Json(shown(&api))
 }
 
 /// By number, with the site's prefix or as it was opened, or by id.
-fn find(node: &Node, named: &str) -> Result<ConferenceAnswer, Problem> {
-    let directory = node.consensus.view().borrow().state.directory.clone();
-    let own = directory.room_number(&node.config.site, named);
+fn find(api: &ExchangeApi, named: &str) -> Result<ConferenceAnswer, Problem> {
+    let directory = api.consensus.view().borrow().state.directory.clone();
+    let own = directory.room_number(&api.config.site, named);
     let is_meant = |one: &ConferenceAnswer| {
         let number = one.number.as_str();
         number == named || one.id == named || own.as_ref().is_some_and(|own| own.as_str() == number)
     };
-    shown(node).into_iter().find(is_meant).ok_or_else(|| Problem::conference_unknown(named))
+    shown(api).into_iter().find(is_meant).ok_or_else(|| Problem::conference_unknown(named))
 }
 
 pub(crate) async fn show(
-    State(node): Shared,
+    State(api): Shared,
     Path(named): Path<String>,
 ) -> Result<Json<ConferenceAnswer>, Problem> {
-    find(&node, &named).map(Json)
+    find(&api, &named).map(Json)
 }
 
 /// Whose rights an order needs: what touches everybody, or somebody of another site,
 /// those of the site that opened it, as long as that can be heard. Cut off, each
 /// site has its own hand.
-pub(crate) fn judged_at(node: &Node, named: &str, asked: &OrderAsked) -> Result<SiteId, Problem> {
-    let own = node.config.site.clone();
-    let found = find(node, named)?;
+pub(crate) fn judged_at(
+    api: &ExchangeApi,
+    named: &str,
+    asked: &OrderAsked,
+) -> Result<SiteId, Problem> {
+    let own = api.config.site.clone();
+    let found = find(api, named)?;
     let of_own =
         |who: &String| found.members.iter().any(|one| one.who == *who && one.site == own.as_str());
     let own_person = asked.who.as_ref().is_some_and(of_own);
@@ -168,18 +172,18 @@ fn rank(directory: &Directory, who: Option<&PersonId>) -> u8 {
 }
 
 pub(crate) async fn order(
-    State(node): Shared,
+    State(api): Shared,
     Path(named): Path<String>,
     headers: HeaderMap,
     Json(asked): Json<OrderAsked>,
 ) -> Result<Json<Ordered>, Problem> {
-    let by = author(&node, &headers)?.person;
-    let found = find(&node, &named)?;
-    let directory = node.consensus.view().borrow().state.directory.clone();
-    let order = read(&directory, &node.config, &asked)?;
+    let by = author(&api, &headers)?.person;
+    let found = find(&api, &named)?;
+    let directory = api.consensus.view().borrow().state.directory.clone();
+    let order = read(&directory, &api.config, &asked)?;
     let id: ConferenceId = found.id.parse().map_err(|_| Problem::conference_unknown(&named))?;
     let rank = rank(&directory, by.as_ref());
-    let given = node
+    let given = api
         .telephony
         .as_ref()
         .is_some_and(|telephony| telephony.conferences.order(id.0, order, rank));
@@ -222,7 +226,7 @@ fn read(
 
 /// A person of the directory, a number of any site, or one outside, by this site's
 /// trunk.
-pub(super) fn invited(
+pub(crate) fn invited(
     directory: &Directory,
     config: &Config,
     named: &str,

@@ -3,9 +3,9 @@
 use axum::Json;
 use axum::extract::State;
 
-use super::decision::Shared;
+use super::state_backup::Shared;
 use crate::copies::report::CopiesAnswer;
 
-pub(crate) async fn list(State(node): Shared) -> Json<CopiesAnswer> {
-    Json(node.copies.list())
+pub(crate) async fn list(State(api): Shared) -> Json<CopiesAnswer> {
+    Json(api.copies.list())
 }

@@ -13,7 +13,7 @@ use weir_model::id::{Hash, PersonId, RequestKey};
 
 use super::problem::Problem;
 use crate::clock_and_random;
-use crate::node::Node;
+use crate::state::Core;
 
 /// How long a decision may take before its outcome is reported as unknown.
 const DECISION_TIMEOUT: Duration = Duration::from_secs(10);
@@ -21,18 +21,18 @@ const DECISION_TIMEOUT: Duration = Duration::from_secs(10);
 const APPLY_TIMEOUT: Duration = Duration::from_secs(10);
 const TURN_TIMEOUT: Duration = Duration::from_secs(8);
 
-pub(crate) type Shared = State<Arc<Node>>;
+pub(crate) type Shared = State<Arc<Core>>;
 
 /// Who asks, from the headers; the person must be in the directory.
-pub(crate) fn author(node: &Node, headers: &HeaderMap) -> Result<Author, Problem> {
-    let me = node.belonging.node();
+pub(crate) fn author(core: &Core, headers: &HeaderMap) -> Result<Author, Problem> {
+    let me = core.membership.node();
     let Some(named) = headers.get("weir-as") else {
         return Ok(Author { node: me, person: None });
     };
     let unknown = || Problem::person_unknown(&String::from_utf8_lossy(named.as_bytes()));
     let person: PersonId =
         named.to_str().ok().and_then(|name| name.parse().ok()).ok_or_else(unknown)?;
-    let view = node.consensus.view().borrow().clone();
+    let view = core.consensus.view().borrow().clone();
     if !view.state.directory.people.contains_key(&person) {
         return Err(unknown());
     }
@@ -41,7 +41,7 @@ pub(crate) fn author(node: &Node, headers: &HeaderMap) -> Result<Author, Problem
 
 /// The `Idempotency-Key` of the request, or a fresh one. One of our own, as an
 /// unknown outcome names it, stands for itself: asked again, it is the same.
-pub(super) fn key(headers: &HeaderMap) -> Result<RequestKey, Problem> {
+pub(crate) fn key(headers: &HeaderMap) -> Result<RequestKey, Problem> {
     let Some(text) = headers.get("idempotency-key") else {
         return clock_and_random::request_key().map_err(|_| Problem::no_randomness());
     };
@@ -55,19 +55,19 @@ pub(super) fn key(headers: &HeaderMap) -> Result<RequestKey, Problem> {
 }
 
 /// Proposes on behalf of a request.
-pub(super) async fn decide(
-    node: &Node,
+pub(crate) async fn decide(
+    core: &Core,
     headers: &HeaderMap,
     decision: Decision,
 ) -> Result<(u64, Outcome), Problem> {
-    let wish = ProposalRequest { key: key(headers)?, author: author(node, headers)?, decision };
-    let counters = &node.counters;
+    let wish = ProposalRequest { key: key(headers)?, author: author(core, headers)?, decision };
+    let counters = &core.counters;
     let count = |counter: &AtomicU64| counter.fetch_add(1, Ordering::Relaxed);
-    if let Some(why) = node.consensus.status().stopped {
+    if let Some(why) = core.consensus.status().stopped {
         count(&counters.no_leader);
         return Err(Problem::stopped(&why));
     }
-    match node.consensus.propose(wish, DECISION_TIMEOUT).await {
+    match core.consensus.propose(wish, DECISION_TIMEOUT).await {
         Ok(answer) => match answer.result {
             Ok(outcome) => {
                 count(&counters.decided);
@@ -90,17 +90,17 @@ pub(super) async fn decide(
 
 /// Waits until this node has what was decided, so that whoever asked finds it here. The decision
 /// stands, also where that takes too long.
-pub(super) async fn applied_here(node: &Node, index: u64) {
-    let mut view = node.consensus.view();
+pub(crate) async fn applied_here(core: &Core, index: u64) {
+    let mut view = core.consensus.view();
     let _late = timeout(APPLY_TIMEOUT, view.wait_for(|view| view.applied >= index)).await.is_ok();
 }
 
 /// Work on the whole directory, which takes too long for a thread that serves requests.
-pub(super) async fn aside<T: Send + 'static>(
-    node: &Node,
+pub(crate) async fn aside<T: Send + 'static>(
+    core: &Core,
     work: impl FnOnce() -> T + Send + 'static,
 ) -> Result<T, Problem> {
-    let turn = timeout(TURN_TIMEOUT, node.extras.directory_work.clone().acquire_owned()).await;
+    let turn = timeout(TURN_TIMEOUT, core.directory_work.clone().acquire_owned()).await;
     let busy =
         || Problem::busy("本节点正忙，请稍后再试 / this node is busy; try again in a moment");
     let turn = turn.ok().and_then(Result::ok).ok_or_else(busy)?;

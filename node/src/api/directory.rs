@@ -2,48 +2,15 @@
 
 use axum::Json;
 use axum::extract::State;
-use axum::http::{HeaderMap, StatusCode, header};
+use axum::http::{HeaderMap, header};
 use axum::response::{IntoResponse, Response};
-use serde::{Deserialize, Serialize};
-use weir_model::cluster::decision::{Decision, Outcome};
-use weir_model::cluster::refusal::Refusal;
-use weir_model::cluster::{RENDERINGS, REVISION_NOTE_MAX, SiteNodes, State as Agreed};
-use weir_model::directory::{ChangeSet, Directory};
-use weir_model::format::THIRD_LEVEL;
-use weir_model::id::NodeId;
 
 use super::committed::CommittedState;
-use super::decision::{Shared, applied_here, aside, author, decide};
+use super::decision::{aside, author};
 use super::drafts::Warnings;
-use super::{Problem, sounds};
-use crate::sounds::renderings;
-
-/// As JSON, of an edit or a draft. A draft has each entry twice, before and after.
-pub(crate) const EDIT_MAX_BYTES: usize = 32 << 20;
-/// Problems that a refusal lists.
-const PROBLEMS_SHOWN_MAX: usize = 20;
-const VOTERS_ONLY: &str = "本节点不参与表决，而更改涉及其他站点的人员或号码；除非表决节点的 [access] 允许，提交将被拒绝，请在表决节点上提交 / \
-    this node does not vote, and the changes concern people or numbers of other sites; they will \
-    be refused unless [access] at the voters allows them. Make them at a voter";
-const NOT_UPGRADED: &str = "旧程序读不懂其中的新记录；请先执行 weir upgrade finish / older programs \
-    cannot read a new kind of record in it; run weir upgrade finish first";
-
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct Edit {
-    pub(crate) based_on: u64,
-    pub(crate) changes: ChangeSet,
-    /// Why, for the history.
-    #[serde(default)]
-    pub(crate) note: String,
-}
-
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct Edited {
-    pub(crate) index: u64,
-    pub(crate) version: u64,
-    /// Sounds that lie nowhere any more and could not be made again.
-    pub(crate) lost: usize,
-}
+use super::problem::Problem;
+use super::state_admin::Shared;
+use crate::http::directory_edit::{self, Edit, Edited, checked};
 
 pub(crate) async fn show(agreed: CommittedState) -> Response {
     agreed.answer(&agreed.view.state.directory)
@@ -51,117 +18,41 @@ pub(crate) async fn show(agreed: CommittedState) -> Response {
 
 /// As a directory file that names its version.
 pub(crate) async fn export(
-    State(node): Shared,
+    State(api): Shared,
     agreed: CommittedState,
 ) -> Result<Response, Problem> {
     let state = agreed.view.state.clone();
     let name = format!("directory-v{}.toml", state.directory.version);
     let cluster = state.cluster.as_ref().map(|one| one.id.to_string()).unwrap_or_default();
-    let text = aside(&node, move || state.directory.export(&cluster)).await?;
+    let text = aside(&api, move || state.directory.export(&cluster)).await?;
     Ok(attachment(&name, "application/toml; charset=utf-8", text.into_bytes()))
 }
 
 /// `name` is of our own making.
-pub(super) fn attachment(name: &str, kind: &'static str, bytes: Vec<u8>) -> Response {
+pub(crate) fn attachment(name: &str, kind: &'static str, bytes: Vec<u8>) -> Response {
     let disposition = [(header::CONTENT_DISPOSITION, format!("attachment; filename=\"{name}\""))];
     ([(header::CONTENT_TYPE, kind)], disposition, bytes).into_response()
 }
 
-/// An edit that may be proposed.
-pub(super) struct CheckedEdit {
-    decision: Decision,
-    /// What the directory will be, or why the cluster will refuse.
-    wanted: Result<Directory, Refusal>,
-}
-
-fn broken(problems: &[impl ToString]) -> Refusal {
-    let problems = problems.iter().take(PROBLEMS_SHOWN_MAX).map(ToString::to_string).collect();
-    Refusal::DirectoryBroken { problems }
-}
-
-/// All that is held against an edit before it is proposed. Drafts and dry runs ask the same.
-pub(super) fn checked(state: &Agreed, edit: Edit) -> Result<CheckedEdit, Problem> {
-    let Edit { based_on, changes, note } = edit;
-    if note.chars().count() > REVISION_NOTE_MAX || note.contains(char::is_control) {
-        return Err(Problem::bad_request(format!(
-            "说明须为一行，最多 {REVISION_NOTE_MAX} 个字 / a note is one line of up to \
-             {REVISION_NOTE_MAX} characters"
-        )));
-    }
-    if changes.level() > state.level() {
-        return Err(Problem::not_upgraded(NOT_UPGRADED));
-    }
-    if state.level() < THIRD_LEVEL
-        && let Some(key) = changes.third_level_key()
-    {
-        return Err(Problem::not_upgraded(format!(
-            "旧程序会忽略 {key}；请先执行 weir upgrade finish / older programs would ignore {key}; \
-             run weir upgrade finish first"
-        )));
-    }
-    let now = &state.directory;
-    let objections = now.objections(&changes.changes);
-    if !objections.is_empty() {
-        return Err(Problem::refused(&broken(&objections)));
-    }
-    let wanted = match based_on == now.version {
-        true => now.apply(&changes.changes).map_err(|problems| broken(&problems)),
-        false => Err(Refusal::DirectoryMoved { based_on, now: now.version }),
-    };
-    if wanted.as_ref().is_ok_and(|wanted| !renderings::has_room(state, &wanted.sources())) {
-        return Err(Problem::refused(&Refusal::TooManyRenderings { most: RENDERINGS }));
-    }
-    let decision = Decision::to_edit(state.level(), based_on, changes, note).map_err(|error| {
-        let title = "更改太多，未作更改 / too many changes, nothing changed";
-        Problem::new(StatusCode::PAYLOAD_TOO_LARGE, "too-large", title, error.to_string())
-    })?;
-    Ok(CheckedEdit { decision, wanted })
-}
-
-impl CheckedEdit {
-    /// Only a warning, since the leader judges by its own file.
-    pub(super) fn needs_voter(&self, state: &Agreed, from: NodeId) -> Option<String> {
-        let may = state.may_propose(from, &self.decision, SiteNodes::OwnSite);
-        (may == Err(Refusal::VotersOnly)).then(|| VOTERS_ONLY.to_owned())
-    }
-}
-
 /// Refuses what `edit` would, and changes nothing. It renders no sounds.
 pub(crate) async fn check(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
     Json(edit): Json<Edit>,
 ) -> Result<Json<Warnings>, Problem> {
-    let (from, state) =
-        (author(&node, &headers)?.node, node.consensus.view().borrow().state.clone());
+    let (from, state) = (author(&api, &headers)?.node, api.consensus.view().borrow().state.clone());
     let check = move || {
         let edit = checked(&state, edit)?;
         edit.wanted.as_ref().map_err(Problem::refused)?;
         Ok(Json(Warnings { warnings: edit.needs_voter(&state, from).into_iter().collect() }))
     };
-    aside(&node, check).await?
+    aside(&api, check).await?
 }
 
 pub(crate) async fn edit(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
     Json(edit): Json<Edit>,
 ) -> Result<Json<Edited>, Problem> {
-    let state = node.consensus.view().borrow().state.clone();
-    // It takes no turn with imports and drafts, since an edit may be urgent.
-    let edit = tokio::task::spawn_blocking(move || checked(&state, edit)).await;
-    let CheckedEdit { decision, wanted } =
-        edit.map_err(|error| Problem::internal(error.to_string()))??;
-    // The cluster refuses the others, unless it remembers an earlier answer under this key.
-    let lost = match wanted {
-        Ok(wanted) => sounds::prepare(&node, &headers, &wanted).await?,
-        Err(_) => 0,
-    };
-    match decide(&node, &headers, decision).await? {
-        (index, Outcome::Directory { version }) => {
-            applied_here(&node, index).await;
-            Ok(Json(Edited { index, version, lost }))
-        }
-        (_, other) => Err(Problem::internal(format!("{other:?}"))),
-    }
+    directory_edit::propose(&api, &headers, edit).await
 }

@@ -8,8 +8,9 @@ use weir_model::cluster::{REVISIONS_MAX, Revision, State as Agreed};
 use weir_model::directory::{Directory, EntryEdit};
 use weir_model::id::{ClusterId, PersonId};
 
-use super::Problem;
-use super::decision::{Shared, aside};
+use super::decision::aside;
+use super::problem::Problem;
+use super::state_admin::Shared;
 
 const PAGE_REVISIONS: usize = 20;
 /// Of each revision in a list.
@@ -79,10 +80,10 @@ fn not_kept(version: u64) -> Problem {
 }
 
 pub(crate) async fn list(
-    State(node): Shared,
+    State(api): Shared,
     Query(query): Query<HistoryQuery>,
 ) -> Result<Json<HistoryAnswer>, Problem> {
-    let state = node.consensus.view().borrow().state.clone();
+    let state = api.consensus.view().borrow().state.clone();
     let page = move || {
         let mut all = state.revisions(query.until.unwrap_or(u64::MAX));
         let shown =
@@ -90,27 +91,27 @@ pub(crate) async fn list(
         let revisions = shown.collect();
         HistoryAnswer { revisions, more_until: all.next().map(|(older, _)| older.version) }
     };
-    aside(&node, page).await.map(Json)
+    aside(&api, page).await.map(Json)
 }
 
 pub(crate) async fn show(
-    State(node): Shared,
+    State(api): Shared,
     Path(version): Path<u64>,
 ) -> Result<Json<RevisionAnswer>, Problem> {
-    let state = node.consensus.view().borrow().state.clone();
+    let state = api.consensus.view().borrow().state.clone();
     let find = move || {
         let found = state.revisions(version).next().filter(|(one, _)| one.version == version);
         found.map(|one| answer(&state, one, usize::MAX))
     };
-    aside(&node, find).await?.map(Json).ok_or_else(|| not_kept(version))
+    aside(&api, find).await?.map(Json).ok_or_else(|| not_kept(version))
 }
 
 pub(crate) async fn version(
-    State(node): Shared,
+    State(api): Shared,
     Path(version): Path<u64>,
 ) -> Result<Json<VersionAnswer>, Problem> {
-    let state = node.consensus.view().borrow().state.clone();
+    let state = api.consensus.view().borrow().state.clone();
     let cluster = state.cluster.as_ref().map(|cluster| cluster.id);
-    let directory = aside(&node, move || state.directory_at(version)).await?;
+    let directory = aside(&api, move || state.directory_at(version)).await?;
     Ok(Json(VersionAnswer { cluster, directory: directory.ok_or_else(|| not_kept(version))? }))
 }

@@ -18,19 +18,18 @@ use weir_ops::doctor::{
 };
 use weir_transport::{CallError, Refusal};
 
-use super::cluster::quorum;
 use super::committed::ms;
-use super::decision::Shared;
-use super::sounds::SoundAnswer;
-use super::{sounds, trunks};
+use super::sounds::{self, SoundAnswer};
+use super::trunks;
 use crate::config::{Config, address, check};
 use crate::effects::sms::Gateway;
 use crate::failover::Pairing;
+use crate::http::status::quorum;
 use crate::membership::clocks;
 use crate::membership::indirect_liveness::ReportedState;
-use crate::node::Node;
+use crate::node::{Node, Shared};
+use crate::numbers;
 use crate::recovery::faults::identity_shared;
-use crate::telephony;
 
 /// By then a node has reached whoever can be reached.
 const STARTUP_DURATION: Duration = Duration::from_secs(10);
@@ -59,14 +58,14 @@ fn snapshot(node: &Node) -> Snapshot {
     let unrecorded = node.site.view().borrow().unrecorded;
     let (agreed, site) = (&view.state, &node.config.site);
     let directory = &agreed.directory;
-    let serves = node.duty.of(site, &agreed.members) == Some(node.belonging.node());
+    let serves = node.core.duty.of(site, &agreed.members) == Some(node.membership.node());
     let pages = node.config.sip.is_some() || node.config.relay.is_some();
     let console = node.config.https.filter(|_| node.config.webrtc.is_none());
     let sounds = sounds::shown(node).sounds;
     let named = |is_it: fn(&SoundAnswer) -> bool| -> Vec<String> {
         sounds.iter().filter(|one| is_it(one)).map(|one| one.name.clone()).collect()
     };
-    let backup = node.extras.backup.status();
+    let backup = node.backup.backup.status();
     Snapshot {
         site: site.to_string(),
         decides: quorum(node, &status, &view, |leader| node.sites.is_reachable(leader)),
@@ -80,19 +79,24 @@ fn snapshot(node: &Node) -> Snapshot {
         clocks: clocks::compared(&node.consensus),
         silent: silent(node, agreed),
         unlisted: unlisted(agreed),
-        closed: node.extras.closed.all().into_iter().map(|one| (one.zh, one.en)).collect(),
+        closed: node.closed.all().into_iter().map(|one| (one.zh, one.en)).collect(),
         stopped: status.stopped,
         drained: node.sites.drain.is_on(),
         unrecorded,
         recovery: recovery(node, agreed),
-        rtt_max_ms: rtt_max_ms(node.belonging.profile),
+        rtt_max_ms: rtt_max_ms(node.membership.profile),
         voters: voters(node, agreed),
         sites: directory.sites.keys().map(|id| paged(agreed, id)).collect(),
         partner: partner(node, directory),
         mute: serves && !pages && directory.zones_of(site).next().is_some(),
         idle_relay: node.config.sip.is_some() && node.config.relay.is_some(),
         devices: devices(node, agreed, serves),
-        refused_calls: node.telephony.as_ref().map(|one| one.refusals.alarms()).unwrap_or_default(),
+        refused_calls: node
+            .exchange
+            .telephony
+            .as_ref()
+            .map(|one| one.refusals.alarms())
+            .unwrap_or_default(),
         missing_sounds: named(|sound| !sound.here),
         sounds: Some((RENDERINGS, directory.sources().len())),
         voice: node.sounds.voice.get(),
@@ -100,25 +104,25 @@ fn snapshot(node: &Node) -> Snapshot {
         has_natural_voice: node.config.speech.is_some(),
         console_without_webrtc: console.map(|at| at.ip()),
         console_numbers_without_sip: console_numbers_without_sip(&node.config, directory),
-        recordings_lack_copy: node.recordings.lacks_second_copy()
-            && !node.copies.relies_on(&backup),
+        recordings_lack_copy: node.recordings.recordings.lacks_second_copy()
+            && !node.backup.copies.relies_on(&backup),
         backup: Some(backup.condition(crate::clock_and_random::wall())),
-        copies: node.copies.snapshot(&backup),
+        copies: node.backup.copies.snapshot(&backup),
         speakers_without_pin: speakers_without_pin(node, directory),
         disk: None,
         unconfined: weir_gstreamer::unconfined().into_iter().map(Into::into).collect(),
         dead_lines: dead_lines(node),
-        fax_fault: node.faxes.fault(),
-        database_fault: node.water.database_problem(),
+        fax_fault: node.messages.faxes.fault(),
+        database_fault: node.water.water.database_problem(),
         lost_numbers: lost_numbers(node, directory),
         unanswered: Vec::new(),
         sms_gateway: None,
-        sms_refused: node.sms.as_ref().and_then(Gateway::last_refusal),
-        sms_reports_refused: node.sms.as_ref().and_then(Gateway::reports_refusal),
+        sms_refused: node.messages.sms.as_ref().and_then(Gateway::last_refusal),
+        sms_reports_refused: node.messages.sms.as_ref().and_then(Gateway::reports_refusal),
         plans_without_template: plans_without_template(node, directory),
         file_faults: Vec::new(),
         secret_files: Vec::new(),
-        uplink: node.extras.budget.today(),
+        uplink: node.budget.today(),
     }
 }
 
@@ -131,7 +135,7 @@ fn rtt_max_ms(profile: Profile) -> u64 {
 
 /// This node may send the texts of any site that has no gateway of its own.
 fn plans_without_template(node: &Node, directory: &Directory) -> Vec<String> {
-    let (Some(gateway), site) = (&node.sms, &node.config.site) else { return Vec::new() };
+    let (Some(gateway), site) = (&node.messages.sms, &node.config.site) else { return Vec::new() };
     let is_unfit = |kind: &StepKind| {
         matches!(kind, StepKind::Message(message)
             if gateway.plan_shortfall((directory, site), &message.text(directory, site)).is_some())
@@ -167,7 +171,7 @@ fn recovery(node: &Node, agreed: &Agreed) -> weir_ops::doctor::RecoverySnapshot 
 }
 
 fn voters(node: &Node, agreed: &Agreed) -> Vec<Voter> {
-    let me = node.belonging.node();
+    let me = node.membership.node();
     let votes = agreed.members.get(&me).is_some_and(|own| own.role == MemberRole::Voter);
     let over_satellite = |site: &SiteId| {
         let links = agreed.directory.sites.get(site).map(|site| &site.links);
@@ -185,7 +189,7 @@ fn voters(node: &Node, agreed: &Agreed) -> Vec<Voter> {
 
 /// Of whom this node need not hear anything itself, a hub says how they are, or nobody.
 fn silent(node: &Node, agreed: &Agreed) -> Vec<Silent> {
-    let (me, members) = (node.belonging.node(), &agreed.members);
+    let (me, members) = (node.membership.node(), &agreed.members);
     if node.sites.began.elapsed() < STARTUP_DURATION {
         return Vec::new();
     }
@@ -222,18 +226,18 @@ fn paged(agreed: &Agreed, site: &SiteId) -> Site {
 }
 
 fn partner(node: &Node, directory: &Directory) -> Option<Partner> {
-    let partner = node.partner()?;
-    let has_devices = !telephony::devices(directory, &node.config.site).is_empty();
+    let partner = node.exchange.partner()?;
+    let has_devices = !numbers::devices(directory, &node.config.site).is_empty();
     has_devices.then(|| Partner {
         name: partner.name.to_string(),
         paired: node.config.pair.is_some(),
-        heard: node.pair.get().is_some_and(Pairing::is_ready),
+        heard: node.exchange.pair.get().is_some_and(Pairing::is_ready),
     })
 }
 
 /// Where a relay box makes the sirens sound, nothing registers.
-pub(super) fn devices(node: &Node, agreed: &Agreed, serves: bool) -> Vec<Device> {
-    let Some(telephony) = &node.telephony else { return Vec::new() };
+pub(crate) fn devices(node: &Node, agreed: &Agreed, serves: bool) -> Vec<Device> {
+    let Some(telephony) = &node.exchange.telephony else { return Vec::new() };
     let (directory, site) = (&agreed.directory, &node.config.site);
     let phones = directory.extensions.values().filter(|phone| phone.site == *site);
     // A dispatcher's position may be a browser, which never registers.
@@ -266,7 +270,7 @@ fn console_numbers_without_sip(config: &Config, directory: &Directory) -> Vec<St
 }
 
 fn speakers_without_pin(node: &Node, directory: &Directory) -> Vec<String> {
-    let Some(telephony) = &node.telephony else { return Vec::new() };
+    let Some(telephony) = &node.exchange.telephony else { return Vec::new() };
     let speakers = directory.zones_of(&node.config.site).flat_map(|zone| &zone.speakers);
     let dialled = speakers.map(|one| &one.extension).filter(|one| directory.dial_up(one).is_some());
     dialled
@@ -277,7 +281,7 @@ fn speakers_without_pin(node: &Node, directory: &Directory) -> Vec<String> {
 
 /// Lines that this node reaches itself, and that do not work.
 fn dead_lines(node: &Node) -> Vec<(String, String, String)> {
-    let Some(telephony) = &node.telephony else { return Vec::new() };
+    let Some(telephony) = &node.exchange.telephony else { return Vec::new() };
     let lines = telephony.sip.carriers().borrow().clone();
     let dead = lines.iter().filter_map(|line| {
         let said = trunks::fault(line.state)?;
@@ -302,7 +306,7 @@ fn lost_numbers(node: &Node, directory: &Directory) -> Vec<(String, String)> {
 }
 
 async fn unanswered(node: &Node) -> Vec<LockedOut> {
-    let Some(telephony) = &node.telephony else { return Vec::new() };
+    let Some(telephony) = &node.exchange.telephony else { return Vec::new() };
     let named = telephony.sip.unanswered().await.into_iter();
     let named = named.map(|one| LockedOut {
         number: one.number,
@@ -314,7 +318,7 @@ async fn unanswered(node: &Node) -> Vec<LockedOut> {
 
 /// Why nobody answers at the gateway that the node's file names.
 async fn sms_gateway(node: &Node) -> Option<String> {
-    node.sms.as_ref()?.is_there().await.err().map(|error| error.to_string())
+    node.messages.sms.as_ref()?.is_there().await.err().map(|error| error.to_string())
 }
 
 async fn of_files(node: &Node, look: fn(&Config) -> Vec<BilingualText>) -> Vec<(String, String)> {
@@ -334,7 +338,7 @@ fn until_a_restart(config: &Config) -> Vec<BilingualText> {
     faults.map(to_do).collect()
 }
 
-pub(super) async fn disk(node: &Node) -> Option<Disk> {
+pub(crate) async fn disk(node: &Node) -> Option<Disk> {
     let data = node.config.data.clone();
     let asked = spawn_blocking(move || rustix::fs::statvfs(&data));
     let said = timeout(DISK_TIMEOUT, asked).await.ok()?.ok()?.ok()?;

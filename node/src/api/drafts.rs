@@ -11,12 +11,13 @@ use weir_model::cluster::decision::Author;
 use weir_model::directory::{ChangeSet, Draft, EntryEdit, EntryFields, EntryKey};
 use weir_model::id::{PersonId, PlanId};
 
-use super::Problem;
-use super::decision::{Shared, aside, author};
-use super::directory::{Edit, checked};
+use super::decision::{aside, author};
+use super::problem::Problem;
+use super::state_admin::Shared;
 use crate::clock_and_random;
+use crate::http::directory_edit::{Edit, checked};
 use crate::messages::outlet_check;
-use crate::node::Node;
+use crate::state::Core;
 
 const SCHEMA: &str = include_str!("directory_schema.json");
 
@@ -76,40 +77,40 @@ pub(crate) async fn schema() -> Response {
 }
 
 pub(crate) async fn entries(
-    State(node): Shared,
+    State(api): Shared,
     Path(section): Path<String>,
 ) -> Result<Json<SectionEntries>, Problem> {
-    let directory = node.directory();
+    let directory = api.directory();
     let list = move || {
         let keys = directory.entry_keys().into_iter().filter(|key| key.section == section);
         let entry =
             |key: EntryKey| Some(ListedEntry { fields: directory.entry(&key)?, id: key.id });
         SectionEntries { version: directory.version, entries: keys.filter_map(entry).collect() }
     };
-    aside(&node, list).await.map(Json)
+    aside(&api, list).await.map(Json)
 }
 
 pub(crate) async fn review(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
     Json(request): Json<DraftRequest>,
 ) -> Result<Json<DraftAnswer>, Problem> {
-    let (who, state) = (author(&node, &headers)?, node.consensus.view().borrow().state.clone());
+    let (who, state) = (author(&api, &headers)?, api.consensus.view().borrow().state.clone());
     let review = move || reviewed(&state, &who, &request.edits);
-    let mut answer = aside(&node, review).await?;
-    answer.warnings.extend(lacking_outlets(&node, &answer.changes).await);
+    let mut answer = aside(&api, review).await?;
+    answer.warnings.extend(lacking_outlets(&api, &answer.changes).await);
     Ok(Json(answer))
 }
 
-async fn lacking_outlets(node: &Node, changes: &ChangeSet) -> Vec<String> {
-    let place = (&*node.directory(), &node.sites.own);
-    let cautions = outlet_check::cautions(&node.live, place, &changes.changes).await;
+async fn lacking_outlets(core: &Core, changes: &ChangeSet) -> Vec<String> {
+    let place = (&*core.directory(), &core.sites.own);
+    let cautions = outlet_check::cautions(&core.live, place, &changes.changes).await;
     cautions.iter().map(ToString::to_string).collect()
 }
 
 /// Warnings about the recipients in these changes for whom no site has an outlet.
-pub(crate) async fn outlets(State(node): Shared, Json(changes): Json<ChangeSet>) -> Json<Warnings> {
-    Json(Warnings { warnings: lacking_outlets(&node, &changes).await })
+pub(crate) async fn outlets(State(api): Shared, Json(changes): Json<ChangeSet>) -> Json<Warnings> {
+    Json(Warnings { warnings: lacking_outlets(&api, &changes).await })
 }
 
 fn reviewed(state: &Agreed, who: &Author, edits: &[EntryEdit]) -> DraftAnswer {

@@ -6,13 +6,13 @@ use weir_dispatch::plan::ActivationStatus;
 use weir_model::id::RecordId;
 use weir_model::intent::Mode;
 
-use crate::node::Node;
+use crate::state::Core;
 
 /// Adds `simulated` and `would_fail` to a run as it is `shown`; `null`: that cannot be read.
-pub(super) async fn mark(node: &Node, run: &ActivationStatus, shown: &mut Value) {
+pub(crate) async fn mark(core: &Core, run: &ActivationStatus, shown: &mut Value) {
     let simulated = run.mode != Mode::Real;
     let found = match simulated {
-        true => node.records.get::<DrillFindings>(RecordId(run.id.0)).await.ok(),
+        true => core.records.get::<DrillFindings>(RecordId(run.id.0)).await.ok(),
         false => Some(DrillFindings::default()),
     };
     if let Some(keys) = shown.as_object_mut() {

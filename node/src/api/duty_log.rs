@@ -12,17 +12,17 @@ use weir_dispatch::shift::{
 use weir_model::id::WallMs;
 use weir_model::journal::{FactBody, FactId};
 
-use super::Problem;
-use super::alarms::SignedBy;
-use super::decision::{Shared, key};
+use super::decision::key;
 use super::hand_over::{HandOverAnswer, OpenItem};
-use super::journal_search::readable_sites;
-use super::shifts::{DutyRequest, DutySiteAnswer, ShiftAnswer, conflict};
+use super::problem::{Problem, conflict};
+use super::shifts::{DutyRequest, DutySiteAnswer, ShiftAnswer};
+use super::state_duty::Shared;
+use crate::http::input::{TEXT_CHARS_MAX, TextRequest, limited};
+use crate::http::rights::readable_sites;
+use crate::http::signed_by::SignedBy;
+use crate::numbers::name_of;
 use crate::records::shifts::SiteShift;
-use crate::telephony::calls::name_of;
 
-/// In characters. All texts of an entry fit into one fact.
-pub(super) const TEXT_CHARS_MAX: usize = 1_500;
 const NAME_CHARS_MAX: usize = 100;
 const PROPOSAL_CHARS_MAX: usize = 300;
 /// Entries and additions of one shift.
@@ -81,7 +81,7 @@ pub(crate) struct ShiftDetail {
     pub(crate) reports: BTreeMap<ReportTopic, WrittenText>,
     pub(crate) entries: Vec<LogEntryAnswer>,
     #[serde(default)]
-    pub(crate) faxes: Vec<super::faxes::answer::FaxAnswer>,
+    pub(crate) faxes: Vec<crate::api::faxes::answer::FaxAnswer>,
     pub(crate) proposed: Vec<ProposedLine>,
     pub(crate) open: Vec<OpenItem>,
     pub(crate) hand_over: HandOverAnswer,
@@ -112,54 +112,14 @@ pub(crate) struct AdditionRequest {
     pub(crate) text: String,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(crate) struct TextRequest {
-    pub(crate) text: String,
-}
-
-/// Without blanks at its ends, if it has between `least` and `most` characters.
-pub(super) fn limited(key: &str, text: &str, least: usize, most: usize) -> Result<String, Problem> {
-    let (text, count) = (text.trim(), text.trim().chars().count());
-    (least..=most).contains(&count).then(|| text.to_owned()).ok_or_else(|| {
-        let labels = [
-            ("party", "来去单位和姓名"),
-            ("proposal", "拟办"),
-            ("handler", "承办人"),
-            ("note", "备注"),
-            ("subject", "事由"),
-            ("with", "对方确认人"),
-            ("title", "名称"),
-            ("subject", "标题"),
-            ("words", "关键词"),
-            ("reason", "原因"),
-            ("number", "文号"),
-            ("object", "调度对象"),
-            ("basis", "依据"),
-            ("instruction", "调度要求"),
-            ("copies", "抄送"),
-            ("approval", "批准文号"),
-            ("receiver", "接令人"),
-            ("document", "文号"),
-            ("area", "区域"),
-            ("authority", "发布单位"),
-        ];
-        let zh = labels.iter().find(|(known, _)| *known == key).map_or("内容", |(_, zh)| zh);
-        Problem::bad_request(format!(
-            "{zh}须为 {least} 至 {most} 个字，现有 {count} 个 / {key} takes {least} to {most} \
-             characters and has {count}"
-        ))
-    })
-}
-
 impl DutyRequest<'_> {
-    pub(super) fn written(&self, text: &AuthoredText) -> WrittenText {
+    pub(crate) fn written(&self, text: &AuthoredText) -> WrittenText {
         let written = SignedBy::new(&self.directory, text.at, text.who.as_ref());
         WrittenText { text: text.text.clone(), written }
     }
 
     /// A shift that its writer may write in now.
-    pub(super) async fn begun_shift(&self, named: &str) -> Result<SiteShift, Problem> {
+    pub(crate) async fn begun_shift(&self, named: &str) -> Result<SiteShift, Problem> {
         self.writer()?;
         let shift = self.shift(named).await?;
         match shift.planned.starts <= self.now {
@@ -210,14 +170,14 @@ impl DutyRequest<'_> {
 
     /// What a log says stands in the journal too, and has the same readers.
     fn may_read_log(&self) -> bool {
-        let may_read = readable_sites(self.node, self.who.as_ref())
+        let may_read = readable_sites(self.api, self.who.as_ref())
             .is_ok_and(|sites| sites.is_empty() || sites.contains(&self.site));
         may_read || self.writer().is_ok()
     }
 
     async fn proposed(&self, shift: &SiteShift) -> Result<Vec<ProposedLine>, Problem> {
         let times = shift.planned.starts..=WallMs(shift.planned.ends.0.saturating_sub(1));
-        let facts = self.node.search.proposed(&self.site, times, PROPOSED_MAX).await?;
+        let facts = self.api.search.proposed(&self.site, times, PROPOSED_MAX).await?;
         let lines = facts.into_iter().map(|found| {
             let (how, party) =
                 self.party(&found.fact.body).unwrap_or((LogChannel::System, String::new()));
@@ -236,9 +196,9 @@ impl DutyRequest<'_> {
     }
 
     /// The shift as it is now.
-    pub(super) async fn detail(&self, shift: &SiteShift) -> Result<Json<ShiftDetail>, Problem> {
+    pub(crate) async fn detail(&self, shift: &SiteShift) -> Result<Json<ShiftDetail>, Problem> {
         let shift = self.shift_at(shift.planned.starts).await?;
-        let next = self.node.records.shift(&self.directory, &self.site, shift.planned.ends).await?;
+        let next = self.api.records.shift(&self.directory, &self.site, shift.planned.ends).await?;
         let who_is_there = ShiftDetail {
             of: self.answer(),
             shift: self.line(&shift),
@@ -258,7 +218,7 @@ impl DutyRequest<'_> {
         Ok(Json(ShiftDetail {
             reports: reports.map(|(topic, (_, text))| (*topic, self.written(text))).collect(),
             entries: self.entries(&shift),
-            faxes: self.faxes_of(&shift.planned).await?,
+            faxes: self.faxes().faxes_of(&shift.planned).await?,
             proposed: self.proposed(&shift).await?,
             open: self.open_items().await?,
             hand_over: self.hand_over(&shift, &next),
@@ -278,21 +238,21 @@ fn check_room(shift: &SiteShift) -> Result<(), Problem> {
 }
 
 pub(crate) async fn show(
-    State(node): Shared,
+    State(api): Shared,
     Path((site, shift)): Path<(String, String)>,
     headers: HeaderMap,
 ) -> Result<Json<ShiftDetail>, Problem> {
-    let asked = DutyRequest::new(&node, &site, &headers)?;
+    let asked = DutyRequest::new(&api, &site, &headers)?;
     asked.detail(&asked.shift(&shift).await?).await
 }
 
 pub(crate) async fn write(
-    State(node): Shared,
+    State(api): Shared,
     Path((site, shift)): Path<(String, String)>,
     headers: HeaderMap,
     Json(request): Json<LogEntryRequest>,
 ) -> Result<Json<ShiftDetail>, Problem> {
-    let asked = DutyRequest::new(&node, &site, &headers)?;
+    let asked = DutyRequest::new(&api, &site, &headers)?;
     let (shift, entry) = (asked.begun_shift(&shift).await?, key(&headers)?.to_string());
     let texts = vec![
         limited("party", &request.party, 0, NAME_CHARS_MAX)?,
@@ -315,12 +275,12 @@ pub(crate) async fn write(
 }
 
 pub(crate) async fn add(
-    State(node): Shared,
+    State(api): Shared,
     Path((site, shift, entry)): Path<(String, String, String)>,
     headers: HeaderMap,
     Json(AdditionRequest { kind, text }): Json<AdditionRequest>,
 ) -> Result<Json<ShiftDetail>, Problem> {
-    let asked = DutyRequest::new(&node, &site, &headers)?;
+    let asked = DutyRequest::new(&api, &site, &headers)?;
     let (shift, addition) = (asked.begun_shift(&shift).await?, key(&headers)?.to_string());
     let text = limited("text", &text, 1, TEXT_CHARS_MAX)?;
     if !shift.record.entries.contains_key(&entry) {
@@ -340,12 +300,12 @@ pub(crate) async fn add(
 }
 
 pub(crate) async fn report(
-    State(node): Shared,
+    State(api): Shared,
     Path((site, shift, topic)): Path<(String, String, ReportTopic)>,
     headers: HeaderMap,
     Json(TextRequest { text }): Json<TextRequest>,
 ) -> Result<Json<ShiftDetail>, Problem> {
-    let asked = DutyRequest::new(&node, &site, &headers)?;
+    let asked = DutyRequest::new(&api, &site, &headers)?;
     let (shift, text) =
         (asked.begun_shift(&shift).await?, limited("text", &text, 0, TEXT_CHARS_MAX)?);
     let known = shift.record.reports.get(&topic);

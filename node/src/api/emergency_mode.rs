@@ -6,10 +6,12 @@ use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
 use weir_model::directory::SupervisionVerb;
 
-use super::Problem;
-use super::alarms::SignedBy;
-use super::decision::{Shared, author};
-use crate::node::Node;
+use super::decision::author;
+use super::problem::Problem;
+use super::state_duty::Shared;
+use crate::http::input::SwitchChange;
+use crate::http::signed_by::SignedBy;
+use crate::state::Core;
 
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct EmergencySite {
@@ -25,19 +27,13 @@ pub(crate) struct EmergencyModeAnswer {
     pub(crate) sites: Vec<EmergencySite>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(crate) struct SwitchChange {
-    pub(crate) on: bool,
-}
-
 #[derive(Debug, Serialize)]
 pub(crate) struct SupervisionAnswer {
     verbs: Vec<SupervisionVerb>,
 }
 
-pub(crate) fn shown(node: &Node) -> EmergencyModeAnswer {
-    let (directory, modes) = (node.directory(), node.records.emergency_modes().borrow().clone());
+pub(crate) fn shown(core: &Core) -> EmergencyModeAnswer {
+    let (directory, modes) = (core.directory(), core.records.emergency_modes().borrow().clone());
     let sites = modes.iter().map(|(site, mode)| {
         let SignedBy { at_ms, who, name } =
             SignedBy::new(&directory, mode.since, mode.who.as_ref());
@@ -46,28 +42,28 @@ pub(crate) fn shown(node: &Node) -> EmergencyModeAnswer {
     EmergencyModeAnswer { sites: sites.collect() }
 }
 
-pub(crate) async fn show(State(node): Shared) -> Json<EmergencyModeAnswer> {
-    Json(shown(&node))
+pub(crate) async fn show(State(api): Shared) -> Json<EmergencyModeAnswer> {
+    Json(shown(&api))
 }
 
 pub(crate) async fn set(
-    State(node): Shared,
+    State(api): Shared,
     Path(site): Path<String>,
     headers: HeaderMap,
     Json(SwitchChange { on }): Json<SwitchChange>,
 ) -> Result<Json<EmergencyModeAnswer>, Problem> {
-    let site = super::shifts::known_site(&node.directory(), &site)?;
-    let who = author(&node, &headers)?.person;
-    node.records.set_emergency_mode((&site, &node.directory()), on, who).await?;
-    Ok(Json(shown(&node)))
+    let site = crate::http::input::known_site(&api.directory(), &site)?;
+    let who = author(&api, &headers)?.person;
+    api.records.set_emergency_mode((&site, &api.directory()), on, who).await?;
+    Ok(Json(shown(&api)))
 }
 
 /// Which keys a console shows; each use is judged by itself.
 pub(crate) async fn supervision(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
 ) -> Result<Json<SupervisionAnswer>, Problem> {
-    let (directory, who) = (node.directory(), author(&node, &headers)?.person);
+    let (directory, who) = (api.directory(), author(&api, &headers)?.person);
     let person = who.and_then(|who| directory.people.get(&who));
     let verbs = person.map(|person| directory.supervision_verbs(person)).unwrap_or_default();
     Ok(Json(SupervisionAnswer { verbs }))

@@ -14,14 +14,19 @@ use weir_model::directory::Element;
 use weir_model::id::{RecordId, SiteId, StationId, WallMs};
 use weir_model::record::RecordState;
 
-use super::alarms::SignedBy;
-use super::decision::{Shared, key};
-use super::duty_log::{ShiftDetail, TEXT_CHARS_MAX, limited};
-use super::fact_text::{Context, faxes, gate_orders, responses, signer_role, site_time};
-use super::shifts::{DutyRequest, conflict};
-use super::{Problem, trunks};
+use super::decision::key;
+use super::duty_log::ShiftDetail;
+use super::fact_text::context::Context;
+use super::fact_text::duty::{signer_role, site_time};
+use super::fact_text::{faxes, gate_orders, responses};
+use super::problem::{Problem, conflict};
+use super::shifts::DutyRequest;
+use super::state_duty::Shared;
+use super::trunks;
+use crate::http::input::{TEXT_CHARS_MAX, limited};
+use crate::http::signed_by::SignedBy;
+use crate::numbers::name_of;
 use crate::records::shifts::SiteShift;
-use crate::telephony::calls::name_of;
 
 /// Shifts of all sites that have an open matter.
 const OPEN_SHIFTS_MAX: usize = 4_096;
@@ -138,7 +143,7 @@ fn alarm_lines<'a>(alarms: &'a [(RecordId, Alarm)], site: &SiteId) -> Vec<AlarmL
 impl DutyRequest<'_> {
     /// An alarm's own text has the value at the crossing, which may be hours old.
     fn newest_level(&self, station: &StationId) -> Option<BilingualText> {
-        let status = self.node.water.state().statuses.get(station)?.clone();
+        let status = self.api.water.state().statuses.get(station)?.clone();
         let level = status.latest.iter().find(|one| one.element == Element::Level)?;
         let (at, value) =
             (site_time(&self.directory, &self.site, level.at, "%m-%d %H:%M"), level.value);
@@ -150,7 +155,7 @@ impl DutyRequest<'_> {
     }
 
     fn open_alarms(&self) -> Vec<OpenItem> {
-        let alarms = self.node.records.alarms();
+        let alarms = self.api.records.alarms();
         let items = alarm_lines(&alarms, &self.site).into_iter().map(|line| {
             let BilingualText { mut zh, mut en } = line.text();
             let station = line.raised.cause.station.as_ref();
@@ -163,14 +168,14 @@ impl DutyRequest<'_> {
     }
 
     async fn open_runs(&self) -> Result<Vec<OpenItem>, Problem> {
-        let (node, table, mut items) = (self.node, self.node.records.table()?, Vec::new());
+        let (api, table, mut items) = (self.api, self.api.records.table()?, Vec::new());
         for id in table.open_runs(&self.site).await? {
             let Some(run) = table.run(id).await? else { continue };
             // A run of a lost node never ends; the recovery lists it.
-            if node.records.recovery().record.doubted_by(RecordId(id.0)).is_some() {
+            if api.records.recovery().record.doubted_by(RecordId(id.0)).is_some() {
                 continue;
             }
-            let names = (&*self.directory, &*node.sounds.versions, node.config.numbering());
+            let names = (&*self.directory, &*api.sounds.versions, api.config.numbering());
             let plan = Context::new(names, [], &[]).plan(&run.plan, run.version);
             let (zh, en) = (format!("{}正在执行", plan.zh), format!("{} is running", plan.en));
             items.push(item(OpenItemKind::Run, RecordId(id.0), &zh, &en));
@@ -180,14 +185,14 @@ impl DutyRequest<'_> {
 
     /// Those that the site has drafted or issued, and those issued to it.
     async fn open_orders(&self) -> Result<Vec<OpenItem>, Problem> {
-        let (table, mut items) = (self.node.records.table()?, Vec::new());
-        for (id, order) in self.node.records.open_orders().await? {
+        let (table, mut items) = (self.api.records.table()?, Vec::new());
+        for (id, order) in self.api.records.open_orders().await? {
             let Some(OrderWording { terms, texts, .. }) = order.wording() else { continue };
             if terms.from != self.site && (terms.to != self.site || order.issued().is_none()) {
                 continue;
             }
             let state = if order.state() == OrderState::Issued
-                && !self.node.messages.is_reachable(&terms.to)
+                && !self.api.sites.reaches(&terms.to)
                 && table.is_undelivered((GateOrder::KIND, id), &terms.to).await?
             {
                 ("未送达，请电话下达", "not delivered; give it by telephone")
@@ -206,28 +211,25 @@ impl DutyRequest<'_> {
     }
 
     async fn open_responses(&self) -> Result<Vec<OpenItem>, Problem> {
-        let items =
-            self.node.records.responses().await?.into_iter().filter_map(|(id, response)| {
-                let (ResponseDeclaration { terms, .. }, level) = response.in_force()?;
-                let BilingualText { mut zh, mut en } = responses::title(terms, &self.directory);
-                if let Some(due) = response
-                    .report_due(&self.site, &self.directory.level_measures(&terms.site, level))
-                {
-                    let due = site_time(&self.directory, &self.site, due, "%m-%d %H:%M");
-                    (zh, en) = (
-                        format!("{zh}，{due} 前须报告"),
-                        format!("{en}; a report is due by {due}"),
-                    );
-                }
-                (terms.site == self.site || terms.sites.contains(&self.site))
-                    .then(|| item(OpenItemKind::Response, id, &zh, &en))
-            });
+        let items = self.api.records.responses().await?.into_iter().filter_map(|(id, response)| {
+            let (ResponseDeclaration { terms, .. }, level) = response.in_force()?;
+            let BilingualText { mut zh, mut en } = responses::title(terms, &self.directory);
+            if let Some(due) =
+                response.report_due(&self.site, &self.directory.level_measures(&terms.site, level))
+            {
+                let due = site_time(&self.directory, &self.site, due, "%m-%d %H:%M");
+                (zh, en) =
+                    (format!("{zh}，{due} 前须报告"), format!("{en}; a report is due by {due}"));
+            }
+            (terms.site == self.site || terms.sites.contains(&self.site))
+                .then(|| item(OpenItemKind::Response, id, &zh, &en))
+        });
         Ok(items.collect())
     }
 
     /// Those that came in first, since a mailing may fill the list.
     async fn open_faxes(&self) -> Result<Vec<OpenItem>, Problem> {
-        let mut open = self.faxes_to_attend(|site| *site == self.site).await?;
+        let mut open = self.faxes().faxes_to_attend(|site| *site == self.site).await?;
         open.sort_by_key(|(_, fax)| fax.state() != Some(weir_dispatch::fax::FaxState::Received));
         let items = open.iter().filter_map(|(id, fax)| {
             faxes::open_item(fax).map(|text| item(OpenItemKind::Fax, id, &text.zh, &text.en))
@@ -237,7 +239,7 @@ impl DutyRequest<'_> {
 
     /// Of this shift and all before it, the oldest first.
     async fn open_matters(&self) -> Result<Vec<OpenItem>, Problem> {
-        let shifts = self.node.records.table()?.open::<Shift>(None, OPEN_SHIFTS_MAX).await?;
+        let shifts = self.api.records.table()?.open::<Shift>(None, OPEN_SHIFTS_MAX).await?;
         let mut items = Vec::new();
         for (_, shift) in &shifts {
             let Some((_, starts)) = shift.of.as_ref().filter(|(site, _)| *site == self.site) else {
@@ -258,12 +260,14 @@ impl DutyRequest<'_> {
 
     /// Lines, other sites and missed calls for help: only the site's own node knows of them.
     fn open_here(&self) -> [Vec<OpenItem>; 3] {
-        let node = self.node;
-        if self.site != node.config.site {
+        let api = self.api;
+        if self.site != api.config.site {
             return Default::default();
         }
-        let lines =
-            trunks::shown(node).into_iter().filter(|line| line.state == "down").map(|line| {
+        let lines = trunks::shown(&api.exchange)
+            .into_iter()
+            .filter(|line| line.state == "down")
+            .map(|line| {
                 let name = format!("{} {}", line.number, line.name);
                 let name = name.trim_end();
                 item(
@@ -274,7 +278,7 @@ impl DutyRequest<'_> {
                 )
             });
         let is_lost =
-            |site| node.sites.peer_of(site).is_some_and(|peer| !node.sites.is_reachable(peer));
+            |site| api.sites.peer_of(site).is_some_and(|peer| !api.sites.is_reachable(peer));
         let sites =
             self.directory.sites.values().filter(|one| one.id != self.site && is_lost(&one.id));
         let sites = sites.map(|site| {
@@ -286,7 +290,7 @@ impl DutyRequest<'_> {
                 &format!("{en} is unreachable"),
             )
         });
-        let missed = node.site.view().borrow().picture.calls.missed.clone();
+        let missed = api.site.view().borrow().picture.calls.missed.clone();
         let missed = missed.iter().map(|call| {
             let from = format!("{} {}", name_of(&self.directory, &call.from), call.from);
             let (zh, en) = (
@@ -298,8 +302,8 @@ impl DutyRequest<'_> {
         [lines.collect(), sites.collect(), missed.collect()]
     }
 
-    pub(super) async fn open_items(&self) -> Result<Vec<OpenItem>, Problem> {
-        let is_on = self.node.records.emergency_modes().borrow().contains_key(&self.site);
+    pub(crate) async fn open_items(&self) -> Result<Vec<OpenItem>, Problem> {
+        let is_on = self.api.records.emergency_modes().borrow().contains_key(&self.site);
         let mode = is_on.then(|| {
             item(OpenItemKind::EmergencyMode, "on", "战时模式已开启", "emergency mode is on")
         });
@@ -315,7 +319,7 @@ impl DutyRequest<'_> {
         Ok(kinds.into_iter().chain(self.open_here()).flat_map(capped).collect())
     }
 
-    pub(super) fn hand_over(&self, shift: &SiteShift, next: &SiteShift) -> HandOverAnswer {
+    pub(crate) fn hand_over(&self, shift: &SiteShift, next: &SiteShift) -> HandOverAnswer {
         let handed = |one: &HandedItem| OpenItem {
             key: one.key.clone(),
             ..item(one.kind, "", &one.zh, &one.en)
@@ -350,12 +354,12 @@ impl DutyRequest<'_> {
 }
 
 pub(crate) async fn sign(
-    State(node): Shared,
+    State(api): Shared,
     Path((site, shift)): Path<(String, String)>,
     headers: HeaderMap,
     Json(SignatureRequest { role, note, open }): Json<SignatureRequest>,
 ) -> Result<Json<ShiftDetail>, Problem> {
-    let asked = DutyRequest::new(&node, &site, &headers)?;
+    let asked = DutyRequest::new(&api, &site, &headers)?;
     let (shift, note) =
         (asked.begun_shift(&shift).await?, limited("note", &note, 0, TEXT_CHARS_MAX)?);
     let signatures = &shift.record.signatures;

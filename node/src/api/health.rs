@@ -22,13 +22,12 @@ use weir_ops::{
 };
 use weir_transport::PeerStatus;
 
-use super::cluster::{PathQualityAnswer, measured, quorum};
 use super::condition;
-use super::decision::Shared;
-use crate::node::Node;
+use crate::http::status::{PathQualityAnswer, measured, quorum};
+use crate::node::{Node, Shared};
 use crate::telephony::Telephony;
 
-pub(super) fn routes() -> Router<Arc<Node>> {
+pub(crate) fn routes() -> Router<Arc<Node>> {
     Router::new()
         .route("/livez", get(live))
         .route("/readyz", get(ready))
@@ -104,7 +103,7 @@ fn reading(node: &Node) -> Reading {
         members: view.state.members.len() as u64,
         directory_version: view.state.directory.version,
         age_seconds: node.consensus.age().map(|age| age.as_secs_f64()),
-        uplink_budget: node.extras.budget.today(),
+        uplink_budget: node.budget.today(),
         decided: load(&node.counters.decided),
         refused: load(&node.counters.refused),
         unknown: load(&node.counters.unknown),
@@ -116,16 +115,21 @@ fn reading(node: &Node) -> Reading {
         forks: site.forks.len() as u64,
         activations_running: running.count() as u64,
         sounds: sounds(node),
-        media: node.telephony.as_deref().map(media),
+        media: node.exchange.telephony.as_deref().map(media),
         pictures: pictures(node),
         deaths: deaths(node),
         condition: ConditionReading::default(),
         records: records(node),
-        fax: node.faxes.metrics(),
-        copies: node.copies.metrics(&node.extras.backup.status()),
-        talk: node.telephony.as_ref().map(|own| own.talk.metrics()).unwrap_or_default(),
+        fax: node.messages.faxes.metrics(),
+        copies: node.backup.copies.metrics(&node.backup.backup.status()),
+        talk: node.exchange.telephony.as_ref().map(|own| own.talk.metrics()).unwrap_or_default(),
         water: water(node),
-        queues: node.telephony.as_ref().map(|own| own.hotline.reading()).unwrap_or_default(),
+        queues: node
+            .exchange
+            .telephony
+            .as_ref()
+            .map(|own| own.hotline.reading())
+            .unwrap_or_default(),
     }
 }
 
@@ -147,17 +151,17 @@ fn peer(node: &Node, name: String, status: &PeerStatus) -> PeerReading {
 }
 
 fn records(node: &Node) -> RecordsReading {
-    let (counters, open) = (&node.recordings.counters, node.records.alarms());
+    let (counters, open) = (&node.recordings.recordings.counters, node.records.alarms());
     let load = |counter: &AtomicU64| counter.load(Ordering::Relaxed);
     let is_ours =
         |alarm: &&Alarm| alarm.raised.as_ref().is_some_and(|one| one.site == node.config.site);
     let ours = || open.iter().map(|(_, alarm)| alarm).filter(is_ours);
     let team = node.records.on_duty(&node.directory(), crate::clock_and_random::wall());
-    let messages = node.messages.counters.borrow();
+    let messages = node.messages.messages.counters.borrow();
     let ends = DeliveryState::ALL.into_iter().filter(|state| state.is_final());
     let ended = |state| {
         (
-            super::fact_text::messages::state(state).1,
+            crate::api::fact_text::messages::state(state).1,
             messages.entered.get(&state).copied().unwrap_or_default(),
         )
     };
@@ -186,8 +190,8 @@ fn records(node: &Node) -> RecordsReading {
         is_restoring: node.records.is_restoring(),
         duty_officers: team.officers.len() as u64,
         roll_calls: vec![
-            ("answered", load(&node.roll_calls.answered)),
-            ("missed", load(&node.roll_calls.missed)),
+            ("answered", load(&node.duty.roll_calls.answered)),
+            ("missed", load(&node.duty.roll_calls.missed)),
         ],
     }
 }
@@ -200,9 +204,9 @@ fn oldest_s<'a>(alarms: impl Iterator<Item = &'a Alarm>) -> u64 {
 }
 
 fn water(node: &Node) -> WaterMetrics {
-    let (book, now) = (node.water.book(), crate::clock_and_random::wall());
-    let held: Vec<_> = book.iter().filter(|(_, station)| node.water.holds(station)).collect();
-    let state = node.water.state();
+    let (book, now) = (node.water.water.book(), crate::clock_and_random::wall());
+    let held: Vec<_> = book.iter().filter(|(_, station)| node.water.water.holds(station)).collect();
+    let state = node.water.water.state();
     let stale = held.iter().filter(|(id, station)| {
         let newest = state.statuses.get(*id).and_then(|status| status.newest);
         newest.is_none_or(|at| now.since(at) > u64::from(station.stale_after_s) * 1_000)
@@ -229,7 +233,7 @@ fn water(node: &Node) -> WaterMetrics {
 }
 
 fn sounds(node: &Node) -> SoundsReading {
-    let said = super::sounds::staged(node).get(&node.belonging.node()).copied();
+    let said = crate::http::sounds::staged(node).get(&node.membership.node()).copied();
     said.map_or_else(SoundsReading::default, |said| SoundsReading {
         have: u64::from(said.have),
         of: u64::from(said.of),
@@ -238,8 +242,8 @@ fn sounds(node: &Node) -> SoundsReading {
 
 /// Threads that failed. All are named always, so that an alarm finds them.
 fn deaths(node: &Node) -> Vec<Counted> {
-    let (videos, viewers) = node.pictures.stats();
-    let telephony = node.telephony.as_deref();
+    let (videos, viewers) = node.video.video.stats();
+    let telephony = node.exchange.telephony.as_deref();
     let of = |count: fn(&Telephony) -> u64| telephony.map_or(0, count);
     vec![
         ("relay", of(|one| one.voices.relay.stats().thread_restarts)),
@@ -282,7 +286,7 @@ fn consoles(stats: PhoneStats) -> ConsolesReading {
 }
 
 fn pictures(node: &Node) -> VideoReading {
-    let (videos, viewers) = node.pictures.stats();
+    let (videos, viewers) = node.video.video.stats();
     VideoReading {
         pictures: videos.pictures,
         cameras: videos.cameras,

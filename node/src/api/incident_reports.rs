@@ -9,7 +9,6 @@ use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, header};
 use axum::response::{IntoResponse, Response};
 use serde::Deserialize;
-use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::task::spawn_blocking;
 use tokio::time::{Instant, timeout_at};
 use weir_consensus::disk::Limit;
@@ -18,14 +17,14 @@ use weir_dispatch::incident::{Incident, IncidentEvent, ReportFormat};
 use weir_model::id::{Hash, RecordId};
 use weir_model::journal::FactId;
 use weir_model::record::RecordState;
-use weir_report::{FONT_PATH, Report, WIDER_FONT_PATH, missing_letters};
 
-use super::Problem;
-use super::alarms::SignedBy;
-use super::decision::Shared;
 use super::incidents::{AskedIncident, TimelineAnswer};
+use super::problem::Problem;
+use super::state_incidents::Shared;
 use crate::cli::journal_file;
 use crate::clock_and_random;
+use crate::http::documents::{DOCX_TYPE, internal, pdf, report_turn};
+use crate::http::signed_by::SignedBy;
 use crate::incidents::bundle::{self, BUNDLE_MAX_BYTES, BundleFiles, BundleManifest, JOURNALS};
 use crate::incidents::pictures;
 use crate::incidents::report::ReportContext;
@@ -33,24 +32,15 @@ use crate::incidents::report::ReportContext;
 /// For all pictures that lie at other nodes. The report names those that have not come.
 const PICTURES_TIMEOUT: Duration = Duration::from_secs(20);
 const PICTURE_READ_TIMEOUT: Duration = Duration::from_millis(100);
-pub(super) const DOCX_TYPE: &str =
-    "application/vnd.openxmlformats-officedocument.wordprocessingml.document";
 const PAGE_FACTS: usize = 1_024;
 /// A lower bound on the size of a fact.
 const FACT_MIN_BYTES: usize = 64;
-
-/// Making a report keeps all of it in memory and occupies a CPU core.
-static REPORTS: Semaphore = Semaphore::const_new(1);
 
 #[derive(Debug, Deserialize)]
 pub(crate) struct ReportRequest {
     format: ReportFormat,
     #[serde(default)]
     lang: String,
-}
-
-fn internal(error: impl ToString) -> Problem {
-    Problem::internal(error.to_string())
 }
 
 fn too_large() -> Problem {
@@ -60,35 +50,13 @@ fn too_large() -> Problem {
     )
 }
 
-pub(super) fn report_turn() -> Result<SemaphorePermit<'static>, Problem> {
-    REPORTS.try_acquire().map_err(|_| {
-        Problem::busy(
-            "另一份报告正在生成，请稍后重试 / another report is being made; try again shortly",
-        )
-    })
-}
-
-pub(crate) fn pdf(report: &Report) -> Result<Vec<u8>, Problem> {
-    let font = std::fs::read(FONT_PATH).map_err(|error| {
-        internal(format!(
-            "读不到字体 {FONT_PATH}（{error}），请安装 fonts-wqy-microhei，或导出 Word / the font cannot be \
-             read ({error}); install fonts-wqy-microhei, or export as Word"
-        ))
-    })?;
-    let missing = missing_letters(report, &font).map_err(internal)?;
-    let wider = (missing > 0).then(|| std::fs::read(WIDER_FONT_PATH).ok()).flatten();
-    let wider =
-        wider.filter(|wider| missing_letters(report, wider).is_ok_and(|left| left < missing));
-    weir_report::pdf(report, &wider.unwrap_or(font)).map_err(internal)
-}
-
 impl AskedIncident<'_> {
     async fn pictures(&self) -> BTreeMap<String, Bytes> {
         let (until, mut pictures) = (Instant::now() + PICTURES_TIMEOUT, BTreeMap::new());
         for (hash, kept) in &self.record.pictures {
             let until = until.max(Instant::now() + PICTURE_READ_TIMEOUT);
             if let Ok(Ok(jpeg)) =
-                timeout_at(until, pictures::get(&self.node.copies.files, *hash, kept)).await
+                timeout_at(until, pictures::get(&self.api.files, *hash, kept)).await
             {
                 pictures.insert(hash.to_string(), jpeg);
             }
@@ -98,7 +66,7 @@ impl AskedIncident<'_> {
 
     /// Of each journal, all from its first fact in the incident's time to its last.
     async fn journals(&self) -> Result<BundleFiles, Problem> {
-        let mut matches = self.node.search.index.matches(&self.filter().query()).await?;
+        let mut matches = self.api.search.index.matches(&self.filter().query()).await?;
         let (mut stretches, mut count) = (BTreeMap::new(), 0);
         while let Some((_, FactId { node, incarnation, seq })) = matches.next().await? {
             let (first, last) = stretches.entry((node, incarnation)).or_insert((seq, seq));
@@ -115,7 +83,7 @@ impl AskedIncident<'_> {
                 let (after, limit) =
                     (FactId { node, incarnation, seq }, Limit { count, bytes: 1 << 20 });
                 let page = self
-                    .node
+                    .api
                     .site
                     .reader()
                     .page(node, Some(after), limit)
@@ -143,7 +111,7 @@ impl AskedIncident<'_> {
         pictures: BTreeMap<String, Bytes>,
     ) -> Result<BundleFiles, Problem> {
         let mut files = self.journals().await?;
-        let own = self.node.records.table()?.fact_bytes(Incident::KIND, RecordId(self.id.0)).await;
+        let own = self.api.records.table()?.fact_bytes(Incident::KIND, RecordId(self.id.0)).await;
         files
             .insert("incident.facts".into(), journal_file::write(&own.map_err(RecordError::from)?));
         files
@@ -159,21 +127,21 @@ impl AskedIncident<'_> {
 }
 
 pub(crate) async fn export(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     Query(ReportRequest { format, lang }): Query<ReportRequest>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let asked = AskedIncident::of(&node, &id, &headers).await?;
+    let asked = AskedIncident::of(&api, &id, &headers).await?;
     let turn = report_turn()?;
     let (timeline, pictures) = (asked.timeline().await?, asked.pictures().await);
     let (directory, now, name) =
-        (node.directory(), clock_and_random::wall(), node.config.name.to_string());
+        (api.directory(), clock_and_random::wall(), api.config.name.to_string());
     let context = ReportContext {
         directory: &directory,
         is_english: lang.starts_with("en"),
         utc_offset_minutes: directory
-            .duty_schedule(&node.config.site)
+            .duty_schedule(&api.config.site)
             .unwrap_or_default()
             .utc_offset_minutes(),
         now,
@@ -186,7 +154,7 @@ pub(crate) async fn export(
         ReportFormat::Bundle => asked.evidence(&timeline, pictures).await?,
         ReportFormat::Pdf | ReportFormat::Docx => BundleFiles::new(),
     };
-    let (identity, incident) = (node.identity.clone(), asked.id.to_string());
+    let (identity, incident) = (api.identity.clone(), asked.id.to_string());
     let made = spawn_blocking(move || {
         let _turn = turn;
         let file = match format {

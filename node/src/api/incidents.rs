@@ -9,24 +9,26 @@ use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use clap::ValueEnum;
 use serde::{Deserialize, Serialize};
-
 use weir_dispatch::incident::{Incident, IncidentDefinition, IncidentEvent, IncidentExtent};
 use weir_media::video::WatchState;
 use weir_model::directory::IncidentKind;
 use weir_model::id::{IncidentId, PersonId, PlanId, RecordId, SiteId, WallMs};
 use weir_model::journal::About;
 
-use super::alarms::SignedBy;
-use super::decision::{Shared, author, key};
-use super::duty_log::{TEXT_CHARS_MAX, TextRequest, limited};
-use super::journal_search::{LineAnswer, SearchCoverage, coverage, readable_sites, search_turn};
-use super::shifts::{conflict, known_site, may_command};
-use super::{Problem, cameras};
+use super::cameras;
+use super::decision::{author, key};
+use super::journal_search::{LineAnswer, SearchCoverage, coverage, search_turn};
+use super::problem::{Problem, conflict};
+use super::state_incidents::{IncidentsApi, Shared};
 use crate::clock_and_random;
+use crate::http::input::{TEXT_CHARS_MAX, TextRequest, known_site, limited};
+use crate::http::rights::{may_command, readable_sites};
+use crate::http::signed_by::SignedBy;
 use crate::incidents::pictures;
-use crate::node::Node;
 use crate::records::RecordChange;
-use crate::search::{FactFilter, FactKind};
+use crate::search::description::FactKind;
+use crate::search::lines::FactFilter;
+use crate::state::Core;
 
 /// Their ids fit into one fact.
 const SITES_MAX: usize = 32;
@@ -99,14 +101,14 @@ pub(crate) struct PictureRequest {
 }
 
 /// An incident of which the asker may read at least one site.
-pub(super) struct AskedIncident<'a> {
-    pub(super) node: &'a Node,
-    pub(super) who: Option<PersonId>,
-    pub(super) id: IncidentId,
-    pub(super) record: Incident,
-    pub(super) defined: IncidentDefinition,
+pub(crate) struct AskedIncident<'a> {
+    pub(crate) api: &'a IncidentsApi,
+    pub(crate) who: Option<PersonId>,
+    pub(crate) id: IncidentId,
+    pub(crate) record: Incident,
+    pub(crate) defined: IncidentDefinition,
     /// Those of its sites that the asker may read.
-    pub(super) sites: Vec<SiteId>,
+    pub(crate) sites: Vec<SiteId>,
 }
 
 fn unknown() -> Problem {
@@ -115,7 +117,7 @@ fn unknown() -> Problem {
 }
 
 async fn write(
-    node: &Node,
+    core: &Core,
     (id, who): (IncidentId, Option<PersonId>),
     (event, texts): (IncidentEvent, Vec<String>),
     to: Vec<SiteId>,
@@ -124,36 +126,36 @@ async fn write(
     let mut change = RecordChange::<Incident>::new(RecordId(id.0), event).by(who).to(to);
     change.header.listed = opens.then(clock_and_random::wall);
     (change.texts, change.about) = (texts, Some(About::Incident(id)));
-    Ok(node.records.write(change).await?)
+    Ok(core.records.write(change).await?)
 }
 
 impl<'a> AskedIncident<'a> {
     fn new(
-        node: &'a Node,
+        api: &'a IncidentsApi,
         who: Option<PersonId>,
         (id, record): (IncidentId, Incident),
     ) -> Result<Self, Problem> {
         let (defined, readable) =
-            (record.definition.clone().ok_or_else(unknown)?, readable_sites(node, who.as_ref())?);
+            (record.definition.clone().ok_or_else(unknown)?, readable_sites(api, who.as_ref())?);
         let mut sites = defined.extent.sites.clone();
         sites.retain(|site| readable.is_empty() || readable.contains(site));
         (!sites.is_empty())
-            .then_some(Self { node, who, id, record, defined, sites })
+            .then_some(Self { api, who, id, record, defined, sites })
             .ok_or_else(unknown)
     }
 
-    pub(super) async fn of(node: &'a Node, id: &str, headers: &HeaderMap) -> Result<Self, Problem> {
+    pub(crate) async fn of(
+        api: &'a IncidentsApi,
+        id: &str,
+        headers: &HeaderMap,
+    ) -> Result<Self, Problem> {
         let id: IncidentId = id.parse().map_err(|_| unknown())?;
-        Self::new(
-            node,
-            author(node, headers)?.person,
-            (id, node.records.get(RecordId(id.0)).await?),
-        )
+        Self::new(api, author(api, headers)?.person, (id, api.records.get(RecordId(id.0)).await?))
     }
 
     /// Whoever commands at one of its sites adds to it.
     fn check_writer(&self) -> Result<(), Problem> {
-        let (who, directory) = (self.who.as_ref().ok_or_else(Problem::who)?, self.node.directory());
+        let (who, directory) = (self.who.as_ref().ok_or_else(Problem::who)?, self.api.directory());
         let rights = self.sites.iter().map(|site| may_command(&directory, who, site));
         rights.reduce(Result::or).unwrap_or_else(|| Err(unknown()))
     }
@@ -164,17 +166,17 @@ impl<'a> AskedIncident<'a> {
         self.defined.extent.sites.iter().chain(opener).cloned().collect()
     }
 
-    pub(super) async fn write(
+    pub(crate) async fn write(
         &self,
         event: IncidentEvent,
         texts: Vec<String>,
     ) -> Result<(), Problem> {
-        write(self.node, (self.id, self.who.clone()), (event, texts), self.told()).await
+        write(self.api, (self.id, self.who.clone()), (event, texts), self.told()).await
     }
 
     fn answer(&self) -> IncidentAnswer {
         let (IncidentDefinition { title, extent, .. }, directory) =
-            (&self.defined, self.node.directory());
+            (&self.defined, self.api.directory());
         IncidentAnswer {
             id: self.id.to_string(),
             title: title.clone(),
@@ -199,15 +201,15 @@ impl<'a> AskedIncident<'a> {
     }
 
     /// All that its sites wrote in its time.
-    pub(super) fn filter(&self) -> FactFilter {
+    pub(crate) fn filter(&self) -> FactFilter {
         let IncidentExtent { from, until, .. } = self.defined.extent;
         let times = from..=until.unwrap_or(WallMs(u64::MAX));
         FactFilter { sites: self.sites.clone(), ..FactFilter::between(times) }
     }
 
-    pub(super) async fn timeline(&self) -> Result<TimelineAnswer, Problem> {
+    pub(crate) async fn timeline(&self) -> Result<TimelineAnswer, Problem> {
         let (search, limits, _turn) =
-            (&self.node.search, (TIMELINE_LINES_MAX, TIMELINE_DURATION), search_turn().await?);
+            (&self.api.search, (TIMELINE_LINES_MAX, TIMELINE_DURATION), search_turn().await?);
         let kinds =
             FactKind::value_variants().iter().copied().filter(|kind| *kind != FactKind::System);
         let filter = FactFilter { kinds: kinds.collect(), ..self.filter() };
@@ -224,25 +226,24 @@ impl<'a> AskedIncident<'a> {
         lines.dedup_by_key(|line| line.heading.fact.id);
         let is_whole = self.sites.len() == self.defined.extent.sites.len();
         let restricted_to = if is_whole { Vec::new() } else { self.sites.clone() };
-        let readable = readable_sites(self.node, self.who.as_ref())?;
+        let readable = readable_sites(self.api, self.who.as_ref())?;
         Ok(TimelineAnswer {
             incident: self.answer(),
             lines: lines.iter().map(|line| LineAnswer::new(line, false, &readable)).collect(),
             is_cut: next.or(more).is_some(),
-            coverage: coverage(self.node, (&self.sites, restricted_to), *filter.times.end())
-                .await?,
+            coverage: coverage(self.api, (&self.sites, restricted_to), *filter.times.end()).await?,
         })
     }
 }
 
 /// `known`: the extent that it has so far.
 fn extent(
-    node: &Node,
+    core: &Core,
     who: &PersonId,
     request: &IncidentRequest,
     known: Option<&IncidentExtent>,
 ) -> Result<IncidentExtent, Problem> {
-    let (directory, now) = (node.directory(), clock_and_random::wall());
+    let (directory, now) = (core.directory(), clock_and_random::wall());
     let sites = request.sites.iter().map(|site| known_site(&directory, site));
     let mut sites = sites.collect::<Result<Vec<_>, _>>()?;
     sites.sort();
@@ -275,11 +276,11 @@ fn extent(
 }
 
 pub(crate) async fn list(
-    State(node): Shared,
+    State(api): Shared,
     Query(OpenedUntil { until_ms }): Query<OpenedUntil>,
     headers: HeaderMap,
 ) -> Result<Json<IncidentsAnswer>, Problem> {
-    let (table, who) = (node.records.table()?, author(&node, &headers)?.person);
+    let (table, who) = (api.records.table()?, author(&api, &headers)?.person);
     let mut all = table.open::<Incident>(None, LISTED_MAX).await?;
     for (_, id) in
         table.listed::<Incident>(WallMs(until_ms.unwrap_or(u64::MAX)), LISTED_MAX).await?
@@ -288,48 +289,48 @@ pub(crate) async fn list(
             all.push((id, table.get(id).await?));
         }
     }
-    let readable = all.into_iter().flat_map(|(id, record)| {
-        AskedIncident::new(&node, who.clone(), (IncidentId(id.0), record))
-    });
+    let readable = all
+        .into_iter()
+        .flat_map(|(id, record)| AskedIncident::new(&api, who.clone(), (IncidentId(id.0), record)));
     let mut incidents: Vec<IncidentAnswer> = readable.map(|one| one.answer()).collect();
     incidents.sort_by_key(|one| (one.until_ms.is_some(), std::cmp::Reverse(one.from_ms)));
     Ok(Json(IncidentsAnswer { incidents }))
 }
 
 pub(crate) async fn open(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
     Json(request): Json<IncidentRequest>,
 ) -> Result<Json<IncidentAnswer>, Problem> {
     let (who, id) =
-        (author(&node, &headers)?.person.ok_or_else(Problem::who)?, IncidentId(key(&headers)?.0));
+        (author(&api, &headers)?.person.ok_or_else(Problem::who)?, IncidentId(key(&headers)?.0));
     let (title, extent) = (
         limited("title", &request.title, 1, TITLE_CHARS_MAX)?,
-        extent(&node, &who, &request, None)?,
+        extent(&api, &who, &request, None)?,
     );
-    if node.records.get::<Incident>(RecordId(id.0)).await?.definition.is_none() {
+    if api.records.get::<Incident>(RecordId(id.0)).await?.definition.is_none() {
         let to = extent.sites.clone();
         write(
-            &node,
+            &api,
             (id, Some(who)),
             (IncidentEvent::Defined { extent, revision: 0, was_closed: false }, vec![title]),
             to,
         )
         .await?;
     }
-    Ok(Json(AskedIncident::of(&node, &id.to_string(), &headers).await?.answer()))
+    Ok(Json(AskedIncident::of(&api, &id.to_string(), &headers).await?.answer()))
 }
 
 pub(crate) async fn change(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
     Json(request): Json<IncidentRequest>,
 ) -> Result<Json<IncidentAnswer>, Problem> {
-    let asked = AskedIncident::of(&node, &id, &headers).await?;
+    let asked = AskedIncident::of(&api, &id, &headers).await?;
     let (who, known) = (asked.who.as_ref().ok_or_else(Problem::who)?, &asked.defined);
     let title = limited("title", &request.title, 1, TITLE_CHARS_MAX)?;
-    let extent = extent(&node, who, &request, Some(&known.extent))?;
+    let extent = extent(&api, who, &request, Some(&known.extent))?;
     if (&title, &extent) != (&known.title, &known.extent) {
         if request.revision.is_some_and(|seen| seen != known.revision) {
             return Err(conflict(
@@ -340,7 +341,7 @@ pub(crate) async fn change(
         let (to, revision) =
             ([asked.told(), extent.sites.clone()].concat(), known.revision.saturating_add(1));
         write(
-            &node,
+            &api,
             (asked.id, asked.who.clone()),
             (
                 IncidentEvent::Defined {
@@ -354,15 +355,15 @@ pub(crate) async fn change(
         )
         .await?;
     }
-    Ok(Json(AskedIncident::of(&node, &id, &headers).await?.answer()))
+    Ok(Json(AskedIncident::of(&api, &id, &headers).await?.answer()))
 }
 
 pub(crate) async fn show(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
 ) -> Result<Json<TimelineAnswer>, Problem> {
-    AskedIncident::of(&node, &id, &headers).await?.timeline().await.map(Json)
+    AskedIncident::of(&api, &id, &headers).await?.timeline().await.map(Json)
 }
 
 fn full(most: usize, (zh, en): (&str, &str)) -> Problem {
@@ -372,12 +373,12 @@ fn full(most: usize, (zh, en): (&str, &str)) -> Problem {
 }
 
 pub(crate) async fn note(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
     Json(TextRequest { text }): Json<TextRequest>,
 ) -> Result<Json<IncidentAnswer>, Problem> {
-    let (asked, key) = (AskedIncident::of(&node, &id, &headers).await?, key(&headers)?.to_string());
+    let (asked, key) = (AskedIncident::of(&api, &id, &headers).await?, key(&headers)?.to_string());
     asked.check_writer()?;
     let text = limited("text", &text, 1, TEXT_CHARS_MAX)?;
     if asked.record.notes.len() >= NOTES_MAX {
@@ -390,27 +391,26 @@ pub(crate) async fn note(
 }
 
 pub(crate) async fn add_picture(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
     Json(PictureRequest { camera: named }): Json<PictureRequest>,
 ) -> Result<Json<IncidentAnswer>, Problem> {
-    let (asked, camera) = (AskedIncident::of(&node, &id, &headers).await?, cameras::named(&named)?);
+    let (asked, camera) = (AskedIncident::of(&api, &id, &headers).await?, cameras::named(&named)?);
     asked.check_writer()?;
     if asked.record.pictures.len() >= PICTURES_MAX {
         return Err(full(PICTURES_MAX, ("张图片", "pictures")));
     }
-    let taken = node.pictures.snapshot(&camera, SNAPSHOT_TIMEOUT).await;
+    let taken = api.video.snapshot(&camera, SNAPSHOT_TIMEOUT).await;
     let (jpeg, age_ms) = taken.map_err(|why| cameras::unseen(&named, why))?.ok_or_else(|| {
-        let shown = node.pictures.shown().into_iter().find(|one| one.camera.id == camera);
+        let shown = api.video.shown().into_iter().find(|one| one.camera.id == camera);
         let why = shown.and_then(|one| one.state).unwrap_or(WatchState::Connecting).message();
         conflict(format!(
             "未能截取画面（摄像机：{}），请稍后再试 / no picture was taken (the camera: {}); try again shortly",
             why.zh, why.en
         ))
     })?;
-    let (bytes, sha256) =
-        (jpeg.len() as u64, pictures::put(&node.copies.files, jpeg.into()).await?);
+    let (bytes, sha256) = (jpeg.len() as u64, pictures::put(&api.files, jpeg.into()).await?);
     if !asked.record.pictures.contains_key(&sha256) {
         asked.write(IncidentEvent::Picture { camera, sha256, bytes, age_ms }, Vec::new()).await?;
     }
@@ -418,14 +418,14 @@ pub(crate) async fn add_picture(
 }
 
 pub(crate) async fn picture(
-    State(node): Shared,
+    State(api): Shared,
     Path((id, sha256)): Path<(String, String)>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let asked = AskedIncident::of(&node, &id, &headers).await?;
+    let asked = AskedIncident::of(&api, &id, &headers).await?;
     let known = sha256.parse().ok().and_then(|hash| asked.record.pictures.get_key_value(&hash));
     let (hash, kept) = known.ok_or_else(Problem::nothing_here)?;
-    let jpeg = pictures::get(&node.copies.files, *hash, kept).await?;
+    let jpeg = pictures::get(&api.files, *hash, kept).await?;
     // Its name is its hash, so it never changes.
     let about =
         [(header::CONTENT_TYPE, "image/jpeg"), (header::CACHE_CONTROL, "private, max-age=3600")];

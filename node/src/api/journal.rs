@@ -1,5 +1,6 @@
 //! The journal: the newest facts of everyone, and whole journals for export.
 
+use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::pin::Pin;
 use std::task::{Context, Poll};
@@ -20,11 +21,13 @@ use weir_model::format::SEALED_LEVEL;
 use weir_model::id::NodeId;
 use weir_model::journal::{Fact, FactId, LONG_NOTE_MAX_BYTES, NOTE_MAX_BYTES};
 
-use super::decision::{Shared, author};
-use super::journal_search::readable_sites;
-use super::{Problem, fact_text};
-use crate::cli::journal_file;
-use crate::node::Node;
+use super::decision::author;
+use super::fact_text::{self, context};
+use super::problem::Problem;
+use super::state_incidents::Shared;
+use crate::cli::journal_file::{self, Verified};
+use crate::http::rights::readable_sites;
+use crate::state::Core;
 
 #[derive(Debug, Deserialize)]
 pub(crate) struct Tail {
@@ -51,7 +54,7 @@ pub(crate) struct FactAnswer {
     pub(crate) line_en: String,
 }
 
-pub(crate) fn answer(fact: &Fact, about: &fact_text::Context<'_>) -> FactAnswer {
+pub(crate) fn answer(fact: &Fact, about: &context::Context<'_>) -> FactAnswer {
     let body = serde_json::to_value(&fact.body).unwrap_or_default();
     let kind = match &body {
         serde_json::Value::Object(map) => map.keys().next().cloned().unwrap_or_default(),
@@ -74,15 +77,15 @@ pub(crate) fn answer(fact: &Fact, about: &fact_text::Context<'_>) -> FactAnswer 
 }
 
 pub(crate) async fn tail(
-    State(node): Shared,
+    State(api): Shared,
     Query(tail): Query<Tail>,
     headers: HeaderMap,
 ) -> Result<Json<Vec<FactAnswer>>, Problem> {
-    let readable = readable_sites(&node, author(&node, &headers)?.person.as_ref())?;
-    let view = node.site.view().borrow().clone();
-    let directory = node.consensus.view().borrow().state.directory.clone();
-    let about = fact_text::Context::new(
-        (&directory, &node.sounds.versions, node.config.numbering()),
+    let readable = readable_sites(&api, author(&api, &headers)?.person.as_ref())?;
+    let view = api.site.view().borrow().clone();
+    let directory = api.consensus.view().borrow().state.directory.clone();
+    let about = context::Context::new(
+        (&directory, &api.sounds.versions, api.config.numbering()),
         &view.picture.activations,
         &view.facts,
     );
@@ -146,22 +149,22 @@ impl HttpBody for ExportBody {
 
 /// One node's journal as it is kept here, ready for `weir journal verify`.
 pub(crate) async fn export(
-    State(node): Shared,
+    State(api): Shared,
     Query(export): Query<Export>,
 ) -> Result<impl IntoResponse, Problem> {
-    let of = export.node.map_or(node.belonging.node(), NodeId);
+    let of = export.node.map_or(api.membership.node(), NodeId);
     let turn = turn(&EXPORTS)?;
-    let records = records(&node, of).await?;
+    let records = records(&api, of).await?;
     let rest = journal_file::write(&records).into();
     let body = Body::new(ExportBody { rest, _turn: turn });
     Ok(([(header::CONTENT_TYPE, "application/vnd.weir.journal")], body))
 }
 
-async fn records(node: &Node, of: NodeId) -> Result<Vec<Vec<u8>>, Problem> {
+async fn records(core: &Core, of: NodeId) -> Result<Vec<Vec<u8>>, Problem> {
     let (mut all, mut size, mut after) = (Vec::new(), 0, None);
     let limit = Limit { count: 1024, bytes: 1 << 20 };
     loop {
-        let page = node.site.reader().page(of, after, limit).await;
+        let page = core.site.reader().page(of, after, limit).await;
         let page = page.map_err(|error| Problem::internal(error.to_string()))?;
         let Some(last) = page.last() else { return Ok(all) };
         let last: Fact =
@@ -179,24 +182,15 @@ async fn records(node: &Node, of: NodeId) -> Result<Vec<Vec<u8>>, Problem> {
     }
 }
 
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct Verified {
-    pub(crate) node: u64,
-    pub(crate) records: usize,
-    pub(crate) head: Option<String>,
-    /// What is wrong, and where.
-    pub(crate) broken: Option<String>,
-}
-
 /// Reads a journal back and checks it against the head that was agreed on.
 pub(crate) async fn verify(
-    State(node): Shared,
+    State(api): Shared,
     Query(export): Query<Export>,
 ) -> Result<Json<Verified>, Problem> {
-    let of = export.node.map_or(node.belonging.node(), NodeId);
+    let of = export.node.map_or(api.membership.node(), NodeId);
     let turn = turn(&VERIFIES)?;
-    let records = records(&node, of).await?;
-    let agreed = node.consensus.view().borrow().state.heads.get(&of).cloned();
+    let records = records(&api, of).await?;
+    let agreed = api.consensus.view().borrow().state.heads.get(&of).cloned();
     // A long one takes seconds: not on the threads that carry calls and sirens.
     let checked = spawn_blocking(move || {
         let _turn = turn;
@@ -217,18 +211,26 @@ pub(crate) struct Noted {
 }
 
 pub(crate) async fn note(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
     Json(note): Json<Note>,
 ) -> Result<Json<Noted>, Problem> {
-    let sealed = node.consensus.view().borrow().state.level() >= SEALED_LEVEL;
+    write_note(&api, &headers, note).await
+}
+
+pub(crate) async fn write_note(
+    core: &Core,
+    headers: &HeaderMap,
+    note: Note,
+) -> Result<Json<Noted>, Problem> {
+    let sealed = core.consensus.view().borrow().state.level() >= SEALED_LEVEL;
     let most = if sealed { LONG_NOTE_MAX_BYTES } else { NOTE_MAX_BYTES };
     if note.text.is_empty() || note.text.len() > most {
         let detail = format!("内容须为 1 至 {most} 字节 / a note takes 1 to {most} bytes");
         return Err(Problem::bad_request(detail));
     }
-    let who = author(&node, &headers)?.person;
-    let noted = node.site.note(who, note.text).await;
+    let who = author(core, headers)?.person;
+    let noted = core.site.note(who, note.text).await;
     let head = noted.map_err(|full| Problem::busy(full.to_string()))?;
     Ok(Json(Noted { id: head.map(|head| head.id.to_string()) }))
 }
@@ -247,11 +249,11 @@ pub(crate) struct Erased {
 
 /// Takes texts and numbers out of the record. What happened stays, and journals still verify.
 pub(crate) async fn erase(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
     Json(erase): Json<Erase>,
 ) -> Result<Json<Erased>, Problem> {
-    if node.consensus.view().borrow().state.level() < SEALED_LEVEL {
+    if api.consensus.view().borrow().state.level() < SEALED_LEVEL {
         return Err(Problem::not_upgraded(
             "集群尚未完成升级，还不能删除；请先执行 weir upgrade finish / the cluster's upgrade is not finished, and \
              until then nothing can be erased; run weir upgrade finish",
@@ -260,12 +262,36 @@ pub(crate) async fn erase(
     let read =
         |id: &String| id.parse::<FactId>().map_err(|no| Problem::bad_request(no.to_string()));
     let facts = erase.facts.iter().map(read).collect::<Result<Vec<_>, _>>()?;
-    let who = author(&node, &headers)?.person;
-    let erased = node.site.erase(&node.config.site, who, &facts).await;
+    let who = author(&api, &headers)?.person;
+    let erased = api.site.erase(&api.config.site, who, &facts).await;
     let erased = erased.map_err(|error| match error {
         EraseError::Busy(_) => Problem::busy(error.to_string()),
         EraseError::Journal(_) | EraseError::Unrecorded => Problem::internal(error.to_string()),
         _ => Problem::bad_request(error.to_string()),
     })?;
     Ok(Json(Erased { erased }))
+}
+
+/// What this node knows of every site, from the facts that reached it.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct JournalCopies {
+    pub(crate) head: String,
+    pub(crate) kept: String,
+    pub(crate) kept_at_two: u64,
+    pub(crate) unrecorded: bool,
+    pub(crate) forks: Vec<String>,
+    pub(crate) heads: BTreeMap<String, String>,
+}
+
+pub(crate) async fn kept(State(api): Shared) -> Json<JournalCopies> {
+    let view = api.site.view().borrow().clone();
+    let heads = api.consensus.view().borrow().state.heads.clone();
+    Json(JournalCopies {
+        head: view.head.id.to_string(),
+        kept: format!("{:?}", view.kept),
+        kept_at_two: view.kept_at_two,
+        unrecorded: view.unrecorded,
+        forks: view.forks.iter().map(ToString::to_string).collect(),
+        heads: heads.iter().map(|(node, head)| (node.to_string(), head.id.to_string())).collect(),
+    })
 }

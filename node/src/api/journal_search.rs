@@ -14,14 +14,14 @@ use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
 use weir_model::journal::FactId;
 use weir_model::record::RecordEntry;
 
-use super::Problem;
-use super::decision::{Shared, author};
-use super::duty_log::limited;
-use super::shifts::known_site;
-use crate::config::access::Allowed;
-use crate::node::Node;
-use crate::search::{DescribedFact, FactFilter, FactKind, JournalLine};
-use crate::web::rights::may_take_journal;
+use super::decision::author;
+use super::problem::Problem;
+use super::state_incidents::Shared;
+use crate::http::input::{known_site, limited};
+use crate::http::rights::readable_sites;
+use crate::search::description::{DescribedFact, FactKind};
+use crate::search::lines::{FactFilter, JournalLine};
+use crate::state::Core;
 
 const WORDS_CHARS_MAX: usize = 200;
 const LINES_MAX: usize = 500;
@@ -124,7 +124,7 @@ impl From<&DescribedFact> for FactLine {
 
 impl LineAnswer {
     /// `readable`: as [`readable_sites`] gives them. A call's other end may lie beyond them.
-    pub(super) fn new(line: &JournalLine, shows_found: bool, readable: &[SiteId]) -> Self {
+    pub(crate) fn new(line: &JournalLine, shows_found: bool, readable: &[SiteId]) -> Self {
         let may_read =
             |one: &&DescribedFact| readable.is_empty() || readable.contains(&one.fact.site);
         let heading = Some(&line.heading).filter(may_read).unwrap_or(&line.found);
@@ -151,44 +151,30 @@ impl LineAnswer {
     }
 }
 
-pub(super) async fn search_turn() -> Result<SemaphorePermit<'static>, Problem> {
+pub(crate) async fn search_turn() -> Result<SemaphorePermit<'static>, Problem> {
     let turn = timeout(TURN_TIMEOUT, SEARCHES.acquire()).await.ok().and_then(Result::ok);
     turn.ok_or_else(|| {
         Problem::busy("检索繁忙，请稍后再试 / too many searches; try again in a moment")
     })
 }
 
-/// The sites whose journals the person may take away. Empty: all.
-pub(crate) fn readable_sites(node: &Node, who: Option<&PersonId>) -> Result<Vec<SiteId>, Problem> {
-    let (directory, is_open) =
-        (node.directory(), node.config.access.allows(Allowed::ExportEveryJournal));
-    let Some(who) = who.filter(|_| !is_open) else { return Ok(Vec::new()) };
-    let Err(denied) = may_take_journal(&directory, who, None) else { return Ok(Vec::new()) };
-    let may_read = |site: &&SiteId| may_take_journal(&directory, who, Some(site)).is_ok();
-    let sites: Vec<SiteId> = directory.sites.keys().filter(may_read).cloned().collect();
-    match sites.is_empty() {
-        true => Err(Problem::denied(format!("{} / {denied}", denied.zh()))),
-        false => Ok(sites),
-    }
-}
-
 /// Of the journals of `sites` (empty: all), up to `until`.
-pub(super) async fn coverage(
-    node: &Node,
+pub(crate) async fn coverage(
+    core: &Core,
     (sites, restricted_to): (&[SiteId], Vec<SiteId>),
     until: WallMs,
 ) -> Result<SearchCoverage, Problem> {
-    let (heads, unindexed) = node.search.index.coverage().await?;
-    let (state, mut missing) = (node.consensus.view().borrow().state.clone(), Vec::new());
-    let others = state.members.values().filter(|member| member.id != node.belonging.node());
+    let (heads, unindexed) = core.search.index.coverage().await?;
+    let (state, mut missing) = (core.consensus.view().borrow().state.clone(), Vec::new());
+    let others = state.members.values().filter(|member| member.id != core.membership.node());
     for member in others.filter(|member| sites.is_empty() || sites.contains(&member.site)) {
         let (last, mut until_ms) = (heads.iter().filter(|id| id.node == member.id).max(), None);
         if let Some(last) = last {
             let is_behind = state.heads.get(&member.id).is_some_and(|agreed| agreed.id > *last);
-            if !is_behind && node.sites.is_reachable(member.id) {
+            if !is_behind && core.sites.is_reachable(member.id) {
                 continue;
             }
-            until_ms = node.search.index.fact(*last).await?.map(|fact| fact.at.0);
+            until_ms = core.search.index.fact(*last).await?.map(|fact| fact.at.0);
         }
         if until_ms.is_none_or(|last| last < until.0) {
             missing.push(MissingJournal {
@@ -213,12 +199,12 @@ fn place(text: &str) -> Result<FactPlace, Problem> {
 }
 
 pub(crate) async fn search(
-    State(node): Shared,
+    State(api): Shared,
     Query(request): Query<SearchRequest>,
     headers: HeaderMap,
 ) -> Result<Json<SearchAnswer>, Problem> {
-    let readable = readable_sites(&node, author(&node, &headers)?.person.as_ref())?;
-    let site = request.site.map(|site| known_site(&node.directory(), &site)).transpose()?;
+    let readable = readable_sites(&api, author(&api, &headers)?.person.as_ref())?;
+    let site = request.site.map(|site| known_site(&api.directory(), &site)).transpose()?;
     if let Some(site) =
         site.as_ref().filter(|site| !readable.is_empty() && !readable.contains(site))
     {
@@ -243,26 +229,26 @@ pub(crate) async fn search(
     };
     let before = request.before.as_deref().map(place).transpose()?;
     let (count, _turn) = (request.limit.unwrap_or(50).clamp(1, LINES_MAX), search_turn().await?);
-    let (lines, next) = node.search.lines(&filter, before, (count, SEARCH_DURATION)).await?;
+    let (lines, next) = api.search.lines(&filter, before, (count, SEARCH_DURATION)).await?;
     let shows_found = !filter.words.is_empty() || filter.person.is_some();
     Ok(Json(SearchAnswer {
         lines: lines.iter().map(|line| LineAnswer::new(line, shows_found, &readable)).collect(),
         next: next.map(|(at, id)| format!("{}-{id}", at.0)),
-        coverage: coverage(&node, (&filter.sites, readable), until).await?,
+        coverage: coverage(&api, (&filter.sites, readable), until).await?,
     }))
 }
 
 pub(crate) async fn details(
-    State(node): Shared,
+    State(api): Shared,
     Path(group): Path<String>,
     Query(GroupTime { at_ms }): Query<GroupTime>,
     headers: HeaderMap,
 ) -> Result<Json<DetailsAnswer>, Problem> {
-    let readable = readable_sites(&node, author(&node, &headers)?.person.as_ref())?;
+    let readable = readable_sites(&api, author(&api, &headers)?.person.as_ref())?;
     let unknown = "请使用检索结果中的 group / take the group from the answer of a search";
     let group: RecordId = group.parse().map_err(|_| Problem::bad_request(unknown))?;
     let _turn = search_turn().await?;
-    let facts = node.search.details((group, WallMs(at_ms)), &readable, DETAILS_MAX).await?;
+    let facts = api.search.details((group, WallMs(at_ms)), &readable, DETAILS_MAX).await?;
     let is_cut = facts.len() == DETAILS_MAX;
     Ok(Json(DetailsAnswer { facts: facts.iter().map(FactLine::from).collect(), is_cut }))
 }

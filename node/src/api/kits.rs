@@ -7,71 +7,24 @@ use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
-use weir_model::cluster::State as Agreed;
 use weir_model::cluster::decision::{Decision, MemberRole};
 use weir_model::directory::{Action, Directory, Kit, Site};
-use weir_model::id::{Hash, NodeName, RecordId, SiteId, WallMs};
-use weir_model::record::{RecordEntry, RecordState};
+use weir_model::id::{NodeName, SiteId, WallMs};
 use weir_transport::Token;
 
 use super::cluster::{MintToken, mint_for};
-use super::decision::{Shared, applied_here, author, decide};
+use super::decision::{applied_here, author, decide};
+use super::members;
+use super::problem::Problem;
 use super::secrets::{self, SecretsRequest};
-use super::{Problem, members};
-use crate::clock_and_random;
-use crate::node::Node;
+use super::state_admin::Shared;
+use crate::numbers::devices;
 use crate::records::RecordChange;
-use crate::telephony::devices;
+use crate::records::kits::{KitEvent, KitRecord};
+use crate::state::Core;
 
 /// A kit is on the road for a while before it is set up.
 const TOKEN_TTL_S: u64 = 24 * 3600;
-
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[serde(tag = "what", rename_all = "snake_case")]
-pub(crate) enum KitEvent {
-    /// `token`: the hash by which the cluster knows it.
-    Issued {
-        site: SiteId,
-        token: Hash,
-    },
-    Revoked {
-        site: SiteId,
-    },
-}
-
-/// The tokens that were made for one kit.
-#[derive(Debug, Default)]
-pub(crate) struct KitRecord(BTreeSet<Hash>);
-
-impl RecordState for KitRecord {
-    const KIND: &'static str = "kit";
-    type Event = KitEvent;
-
-    fn fold(&mut self, entry: RecordEntry<KitEvent>) {
-        if let KitEvent::Issued { token, .. } = entry.event {
-            self.0.insert(token);
-        }
-    }
-
-    fn is_open(&self) -> bool {
-        false
-    }
-}
-
-impl KitRecord {
-    fn id(site: &SiteId) -> RecordId {
-        let hash = Hash::of(&[Self::KIND.as_bytes(), site.as_str().as_bytes()]);
-        RecordId(hash.0.first_chunk().copied().unwrap_or_default())
-    }
-
-    /// Those that still let a node in, and until when.
-    fn valid<'a>(&'a self, agreed: &'a Agreed) -> impl Iterator<Item = (Hash, WallMs)> {
-        let now = clock_and_random::wall();
-        let known = self.0.iter().filter_map(|hash| Some((*hash, agreed.tokens.get(hash)?)));
-        let valid = known.filter(move |(_, token)| token.used_by.is_none() && token.expires > now);
-        valid.map(|(hash, token)| (hash, token.expires))
-    }
-}
 
 #[derive(Debug, Clone, Copy, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -149,17 +102,17 @@ fn find<'d>(
 }
 
 pub(crate) async fn list(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
 ) -> Result<Json<KitsAnswer>, Problem> {
     let (agreed, who) =
-        (node.consensus.view().borrow().state.clone(), author(&node, &headers)?.person);
+        (api.consensus.view().borrow().state.clone(), author(&api, &headers)?.person);
     let (directory, mut kits) = (&agreed.directory, Vec::new());
     for (site, name, _) in directory.kits().filter_map(|(site, _)| find(directory, site).ok()) {
-        let record: KitRecord = node.records.get(KitRecord::id(&site.id)).await?;
+        let record: KitRecord = api.records.get(KitRecord::id(&site.id)).await?;
         let token_expires_ms = record.valid(&agreed).map(|(_, expires)| expires.0).max();
-        let state = match (node.sites.peer_of(&site.id), token_expires_ms) {
-            (Some(peer), _) if peer == node.sites.me || node.sites.is_reachable(peer) => {
+        let state = match (api.sites.peer_of(&site.id), token_expires_ms) {
+            (Some(peer), _) if peer == api.sites.me || api.sites.is_reachable(peer) => {
                 KitState::Online
             }
             (Some(_), _) => KitState::Offline,
@@ -176,25 +129,25 @@ pub(crate) async fn list(
 
 /// Every site with a vote is told, for any of them may revoke it.
 async fn write(
-    node: &Node,
+    core: &Core,
     headers: &HeaderMap,
     site: &SiteId,
     event: KitEvent,
 ) -> Result<(), Problem> {
-    let members = node.consensus.view().borrow().state.members.clone();
+    let members = core.consensus.view().borrow().state.members.clone();
     let voters = members.values().filter(|member| member.role == MemberRole::Voter);
     let change = RecordChange::<KitRecord>::new(KitRecord::id(site), event)
-        .by(author(node, headers)?.person);
-    Ok(node.records.write_as_addressed(change.to(voters.map(|member| member.site.clone()))).await?)
+        .by(author(core, headers)?.person);
+    Ok(core.records.write_as_addressed(change.to(voters.map(|member| member.site.clone()))).await?)
 }
 
 /// Cancels the unused tokens by minting each again with an expiry in the past.
-async fn spend_tokens(node: &Node, headers: &HeaderMap, record: &KitRecord) -> Result<(), Problem> {
-    let agreed = node.consensus.view().borrow().state.clone();
+async fn spend_tokens(core: &Core, headers: &HeaderMap, record: &KitRecord) -> Result<(), Problem> {
+    let agreed = core.consensus.view().borrow().state.clone();
     for (secret_hash, _) in record.valid(&agreed) {
         let spent =
             Decision::MintToken { secret_hash, role: MemberRole::Learner, expires: WallMs(0) };
-        applied_here(node, decide(node, headers, spent).await?.0).await;
+        applied_here(core, decide(core, headers, spent).await?.0).await;
     }
     Ok(())
 }
@@ -211,29 +164,29 @@ fn command(site: &SiteId, name: &NodeName, kit: &Kit, token: &str) -> String {
 
 /// The page before it, if there is one, stops working.
 pub(crate) async fn issue(
-    State(node): Shared,
+    State(api): Shared,
     Path(site): Path<String>,
     mut headers: HeaderMap,
     Json(request): Json<KitRequest>,
 ) -> Result<Json<KitSheet>, Problem> {
     headers.remove("idempotency-key");
-    let directory = node.directory();
+    let directory = api.directory();
     let (site, name, kit) = find(&directory, &site)?;
-    if node.sites.peer_of(&site.id).is_some() {
+    if api.sites.peer_of(&site.id).is_some() {
         let detail = "该应急箱已在集群中；如要重新发放，请先吊销 / this kit is in the cluster; revoke it \
             before you issue it again";
         return Err(Problem::member("kit-in-use", detail));
     }
-    let record = node.records.get(KitRecord::id(&site.id)).await?;
+    let record = api.records.get(KitRecord::id(&site.id)).await?;
     let mint = MintToken { role: MemberRole::Learner, ttl_s: request.ttl_s.or(Some(TOKEN_TTL_S)) };
-    let minted = mint_for(&node, &headers, mint).await?;
+    let minted = mint_for(&api, &headers, mint).await?;
     let token =
         minted.token.parse::<Token>().map_err(|error| Problem::internal(error.to_string()))?;
     let issued = KitEvent::Issued { site: site.id.clone(), token: token.secret_hash() };
-    write(&node, &headers, &site.id, issued).await?;
-    spend_tokens(&node, &headers, &record).await?;
+    write(&api, &headers, &site.id, issued).await?;
+    spend_tokens(&api, &headers, &record).await?;
     let wanted = SecretsRequest { site: Some(site.id.to_string()), numbers: Vec::new() };
-    let Json(made) = secrets::make(State(node.clone()), headers, Json(wanted)).await?;
+    let Json(made) = secrets::make(State(api.clone()), headers, Json(wanted)).await?;
     let accounts = devices(&directory, &site.id).into_iter().map(|number| KitAccount {
         password: made
             .iter()
@@ -264,26 +217,25 @@ pub(crate) async fn issue(
 }
 
 pub(crate) async fn revoke(
-    State(node): Shared,
+    State(api): Shared,
     Path(site): Path<String>,
     mut headers: HeaderMap,
 ) -> Result<StatusCode, Problem> {
     // These are several decisions, and repeating any of them does no harm.
     headers.remove("idempotency-key");
-    let site = find(&node.directory(), &site)?.0.id.clone();
-    let record: KitRecord = node.records.get(KitRecord::id(&site)).await?;
-    let before = node.consensus.view().borrow().state.clone();
-    spend_tokens(&node, &headers, &record).await?;
+    let site = find(&api.directory(), &site)?.0.id.clone();
+    let record: KitRecord = api.records.get(KitRecord::id(&site)).await?;
+    let before = api.consensus.view().borrow().state.clone();
+    spend_tokens(&api, &headers, &record).await?;
     // Whoever has found the page may have joined under another site's name.
     let joined: BTreeSet<_> =
         record.0.iter().filter_map(|hash| before.tokens.get(hash)?.used_by).collect();
-    let all = node.consensus.view().borrow().state.members.clone();
+    let all = api.consensus.view().borrow().state.members.clone();
     for member in all.values().filter(|one| one.site == site || joined.contains(&one.id)) {
-        members::spare(&node, member.id).await?;
-        let (index, _) =
-            decide(&node, &headers, Decision::RemoveMember { node: member.id }).await?;
-        applied_here(&node, index).await;
+        members::spare(&api, member.id).await?;
+        let (index, _) = decide(&api, &headers, Decision::RemoveMember { node: member.id }).await?;
+        applied_here(&api, index).await;
     }
-    write(&node, &headers, &site, KitEvent::Revoked { site: site.clone() }).await?;
+    write(&api, &headers, &site, KitEvent::Revoked { site: site.clone() }).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -13,15 +13,15 @@ use serde::{Deserialize, Serialize};
 use weir_consensus::{Part, takes_part};
 use weir_model::cluster::decision::{Decision, Member, MemberRole};
 use weir_model::cluster::refusal::{BilingualText, Refusal};
-use weir_model::cluster::voters;
-use weir_model::cluster::voters::RoleReason;
+use weir_model::cluster::voters::{self, RoleReason};
 use weir_model::id::NodeId;
 use weir_transport::{Class, Urgency};
 
 use super::cluster::{MintToken, mint_for};
-use super::decision::{Shared, decide};
+use super::decision::decide;
 use super::problem::Problem;
-use crate::node::Node;
+use super::state_admin::Shared;
+use crate::state::Core;
 
 /// How long a node may take to say that it is there, on the ground and behind a dish.
 const MEMBER_ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
@@ -30,35 +30,35 @@ const SATELLITE_MEMBER_ANSWER_TIMEOUT: Duration = Duration::from_secs(6);
 const REPLACEMENT_TIMEOUT_S: u64 = 24 * 3600;
 
 /// What a node says now, if it answers at all.
-async fn ask(node: &Node, id: NodeId) -> Option<Bytes> {
+async fn ask(core: &Core, id: NodeId) -> Option<Bytes> {
     // Nobody's message: that it is turned down is an answer.
     let body = Bytes::from_static(&[0]);
-    let patience = if node.sites.dish(id).is_some() {
+    let patience = if core.sites.dish(id).is_some() {
         SATELLITE_MEMBER_ANSWER_TIMEOUT
     } else {
         MEMBER_ANSWER_TIMEOUT
     };
-    node.link.call(id, Class::Control, Urgency::Ordinary, body, patience).await.ok()
+    core.link.call(id, Class::Control, Urgency::Ordinary, body, patience).await.ok()
 }
 
 /// Of these nodes, those that could vote now. One may live, answer, and never vote again.
-pub(super) async fn taking_part(
-    node: &Node,
+pub(crate) async fn taking_part(
+    core: &Core,
     asked: impl Iterator<Item = NodeId>,
 ) -> BTreeSet<NodeId> {
-    let me = node.belonging.node();
+    let me = core.membership.node();
     let look = |id: NodeId| async move {
         let well = match id == me {
-            true => node.consensus.status().part != Part::Stopped,
-            false => ask(node, id).await.is_some_and(|answer| takes_part(&answer)),
+            true => core.consensus.status().part != Part::Stopped,
+            false => ask(core, id).await.is_some_and(|answer| takes_part(&answer)),
         };
         well.then_some(id)
     };
     join_all(asked.map(look)).await.into_iter().flatten().collect()
 }
 
-pub(super) fn named(node: &Node, name: &str) -> Result<Member, Problem> {
-    let view = node.consensus.view().borrow().clone();
+pub(crate) fn named(core: &Core, name: &str) -> Result<Member, Problem> {
+    let view = core.consensus.view().borrow().clone();
     view.state.member_named(name).cloned().ok_or_else(|| {
         let detail = format!(
             "没有节点 {name}，见 weir member list / there is no node {name}; see weir member list"
@@ -68,13 +68,13 @@ pub(super) fn named(node: &Node, name: &str) -> Result<Member, Problem> {
 }
 
 /// Refuses to take a node's vote away when those that are left could decide nothing.
-pub(super) async fn spare(node: &Node, id: NodeId) -> Result<(), Problem> {
-    let mut left = node.consensus.view().borrow().voters.clone();
+pub(crate) async fn spare(core: &Core, id: NodeId) -> Result<(), Problem> {
+    let mut left = core.consensus.view().borrow().voters.clone();
     if !left.remove(&id) || left.is_empty() {
         // The last voter's place is the decision's to defend.
         return Ok(());
     }
-    let well = taking_part(node, left.iter().copied()).await.len();
+    let well = taking_part(core, left.iter().copied()).await.len();
     if well * 2 > left.len() {
         return Ok(());
     }
@@ -90,9 +90,9 @@ pub(super) async fn spare(node: &Node, id: NodeId) -> Result<(), Problem> {
 }
 
 /// Refuses a node that could not vote, or does not answer.
-async fn worthy(node: &Node, member: &Member) -> Result<(), Problem> {
-    let heard = taking_part(node, [member.id].into_iter()).await;
-    let state = node.consensus.view().borrow().state.clone();
+async fn worthy(core: &Core, member: &Member) -> Result<(), Problem> {
+    let heard = taking_part(core, [member.id].into_iter()).await;
+    let state = core.consensus.view().borrow().state.clone();
     let advice = voters::suggest(&state, &heard).into_iter().find(|one| one.node == member.id);
     match advice.map(|one| one.why) {
         Some(RoleReason::Satellite) => Err(Problem::refused(&Refusal::SatelliteVoter)),
@@ -120,18 +120,18 @@ pub(crate) struct Changed {
 }
 
 pub(crate) async fn set_role(
-    State(node): Shared,
+    State(api): Shared,
     Path(name): Path<String>,
     headers: HeaderMap,
     Json(new): Json<NewRole>,
 ) -> Result<Json<Changed>, Problem> {
-    let member = named(&node, &name)?;
+    let member = named(&api, &name)?;
     match new.role {
-        MemberRole::Voter => worthy(&node, &member).await?,
-        MemberRole::Learner => spare(&node, member.id).await?,
+        MemberRole::Voter => worthy(&api, &member).await?,
+        MemberRole::Learner => spare(&api, member.id).await?,
     }
     let roles = vec![(member.id, new.role)];
-    let (index, _) = decide(&node, &headers, Decision::SetRoles { roles }).await?;
+    let (index, _) = decide(&api, &headers, Decision::SetRoles { roles }).await?;
     Ok(Json(Changed { index }))
 }
 
@@ -145,25 +145,25 @@ pub(crate) struct Replacement {
 /// Its disk is lost, and with it what it promised to remember: whoever takes its place has
 /// a new id and a new key, and learns everything from the others.
 pub(crate) async fn replace(
-    State(node): Shared,
+    State(api): Shared,
     Path(name): Path<String>,
     mut headers: HeaderMap,
 ) -> Result<Json<Replacement>, Problem> {
-    let member = named(&node, &name)?;
-    if member.id == node.belonging.node() || ask(&node, member.id).await.is_some() {
+    let member = named(&api, &name)?;
+    if member.id == api.membership.node() || ask(&api, member.id).await.is_some() {
         let detail = format!(
             "{name} 仍在应答；若确要替换，请先停止它 / {name} still answers; if it is to be replaced, \
              stop it first"
         );
         return Err(Problem::member("node-answers", detail));
     }
-    spare(&node, member.id).await?;
+    spare(&api, member.id).await?;
     // Two decisions cannot share the key of the request.
     headers.remove("idempotency-key");
     // The token first: without the second step it expires unused.
     let wanted = MintToken { role: member.role, ttl_s: Some(REPLACEMENT_TIMEOUT_S) };
-    let minted = mint_for(&node, &headers, wanted).await?;
-    decide(&node, &headers, Decision::RemoveMember { node: member.id }).await?;
+    let minted = mint_for(&api, &headers, wanted).await?;
+    decide(&api, &headers, Decision::RemoveMember { node: member.id }).await?;
     Ok(Json(Replacement { role: member.role, token: minted.token }))
 }
 
@@ -177,10 +177,10 @@ pub(crate) struct Suggestion {
     pub(crate) why: BilingualText,
 }
 
-pub(crate) async fn suggest(State(node): Shared) -> Json<Vec<Suggestion>> {
-    let state = node.consensus.view().borrow().state.clone();
+pub(crate) async fn suggest(State(api): Shared) -> Json<Vec<Suggestion>> {
+    let state = api.consensus.view().borrow().state.clone();
     let wired = state.members.values().filter(|one| !one.satellite).map(|one| one.id);
-    let heard = taking_part(&node, wired).await;
+    let heard = taking_part(&api, wired).await;
     let advice = voters::suggest(&state, &heard).into_iter();
     let shown = advice.filter_map(|advice| {
         let member = state.members.get(&advice.node)?;

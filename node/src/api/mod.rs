@@ -10,8 +10,8 @@ pub(crate) mod calls;
 pub(crate) mod cameras;
 pub(crate) mod changes;
 pub(crate) mod cluster;
-mod committed;
-mod condition;
+pub(crate) mod committed;
+pub(crate) mod condition;
 pub(crate) mod conference_opening;
 pub(crate) mod conferences;
 pub(crate) mod copies;
@@ -21,14 +21,14 @@ pub(crate) mod directory_history;
 pub(crate) mod doctor;
 pub(crate) mod drafts;
 pub(crate) mod drain;
-mod drills;
+pub(crate) mod drills;
 pub(crate) mod duty_log;
 pub(crate) mod emergency_mode;
 pub(crate) mod fact_text;
 pub(crate) mod faxes;
 pub(crate) mod gate_orders;
 pub(crate) mod hand_over;
-mod health;
+pub(crate) mod health;
 pub(crate) mod incident_reports;
 pub(crate) mod incidents;
 pub(crate) mod journal;
@@ -39,10 +39,10 @@ pub(crate) mod messages;
 pub(crate) mod orders;
 pub(crate) mod people;
 pub(crate) mod phone_book;
-mod plan_changes;
+pub(crate) mod plan_changes;
 pub(crate) mod plan_reports;
 pub(crate) mod plans;
-mod problem;
+pub(crate) mod problem;
 pub(crate) mod public_warnings;
 pub(crate) mod queues;
 pub(crate) mod reading_imports;
@@ -52,11 +52,36 @@ pub(crate) mod recordings;
 pub(crate) mod recovery;
 pub(crate) mod rehearsal;
 pub(crate) mod responses;
+pub(crate) mod rights_admin;
+pub(crate) mod rights_duty;
+pub(crate) mod rights_exchange;
+pub(crate) mod rights_incidents;
+pub(crate) mod rights_plans;
 pub(crate) mod roll_calls;
+pub(crate) mod routes_admin;
+pub(crate) mod routes_backup;
+pub(crate) mod routes_duty;
+pub(crate) mod routes_exchange;
+pub(crate) mod routes_incidents;
+pub(crate) mod routes_messages;
+pub(crate) mod routes_orders;
+pub(crate) mod routes_plans;
+pub(crate) mod routes_recordings;
+pub(crate) mod routes_video;
+pub(crate) mod routes_water;
 pub(crate) mod secrets;
 pub(crate) mod series;
 pub(crate) mod shifts;
 pub(crate) mod sounds;
+pub(crate) mod state_admin;
+pub(crate) mod state_backup;
+pub(crate) mod state_duty;
+pub(crate) mod state_exchange;
+pub(crate) mod state_incidents;
+pub(crate) mod state_messages;
+pub(crate) mod state_recordings;
+pub(crate) mod state_video;
+pub(crate) mod state_water;
 pub(crate) mod stations;
 pub(crate) mod talk;
 pub(crate) mod telephones;
@@ -66,55 +91,42 @@ pub(crate) mod voicemail;
 
 use std::net::SocketAddr;
 use std::sync::Arc;
-
 use std::time::Duration;
 
 use axum::Router;
 use axum::extract::{DefaultBodyLimit, Request, State};
-
 use axum::middleware::{Next, from_fn_with_state, map_response};
 use axum::response::Response;
-use hyper::server::conn::http1;
-use hyper_util::rt::TokioIo;
-use hyper_util::service::TowerToHyperService;
 use tokio::net::TcpListener;
-use tokio::sync::Semaphore;
-use tokio::time::{sleep, timeout};
+use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-pub(crate) use problem::{Problem, everywhere};
-
+use self::problem::everywhere;
 use crate::config::address::unable;
 use crate::host::local_socket::LocalSocket;
-use crate::node::Node;
-use decision::Shared;
+use crate::http::plain_listener::answer_scrapes;
+use crate::node::{Node, Shared};
 
 /// Longest request body, unless its route takes more.
 const BODY_BYTES: usize = 4 << 20;
 
-/// Who may ask the metrics address at the same time, and how long each may take.
-const SCRAPES_MAX: usize = 64;
-const SCRAPE_TIMEOUT: Duration = Duration::from_secs(5);
-/// After an `accept` that failed, for instance for want of file descriptors.
-const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(200);
 /// After a try to listen for them that failed.
 const LISTEN_RETRY_DELAY: Duration = Duration::from_secs(10);
 
 /// What `routes` serve on the node's own socket, with what holds for all of them.
-pub(crate) fn local(routes: Router<Arc<Node>>, node: Arc<Node>) -> Router {
+pub(crate) fn local(routes: Router, node: Arc<Node>) -> Router {
     routes
         .fallback(problem::not_found)
         .layer(DefaultBodyLimit::max(BODY_BYTES))
         .layer(map_response(everywhere))
         .layer(from_fn_with_state(node.clone(), noted))
-        .merge(health::routes())
-        .with_state(node)
+        .merge(health::routes().with_state(node))
 }
 
 /// On the socket everybody is the administrator, who takes data away and names whom he likes.
 async fn noted(State(node): Shared, request: Request, next: Next) -> Response {
-    node.extras.access.around("weir.sock".into(), request, next).await
+    node.access.around("weir.sock".into(), request, next).await
 }
 
 fn public(node: Arc<Node>) -> Router {
@@ -155,9 +167,9 @@ pub(crate) async fn serve(
         let (app, tasks, stop) = (public(node.clone()), tasks.clone(), stop.clone());
         tasks.clone().spawn(async move {
             let why = bound.as_ref().err().map(|error| unable("metrics", address, error));
-            node.extras.closed.note("metrics", why);
+            node.closed.note("metrics", why);
             if let Some(listener) = listening(address, bound, &stop).await {
-                node.extras.closed.note("metrics", None);
+                node.closed.note("metrics", None);
                 answer_scrapes(listener, app, tasks, stop).await;
             }
         });
@@ -189,30 +201,5 @@ async fn listening(
         }
         stop.run_until_cancelled(sleep(LISTEN_RETRY_DELAY)).await?;
         bound = TcpListener::bind(address).await;
-    }
-}
-
-/// One answer a connection, so that whoever is slow or says nothing soon gives up its place.
-pub(crate) async fn answer_scrapes(
-    listener: TcpListener,
-    app: Router,
-    tasks: TaskTracker,
-    stop: CancellationToken,
-) {
-    let places = Arc::new(Semaphore::new(SCRAPES_MAX));
-    loop {
-        let next = async { (places.clone().acquire_owned().await, listener.accept().await) };
-        let Some((place, accepted)) = stop.run_until_cancelled(next).await else { return };
-        let Ok((stream, _)) = accepted else {
-            sleep(ACCEPT_RETRY_DELAY).await;
-            continue;
-        };
-        let (io, app) = (TokioIo::new(stream), TowerToHyperService::new(app.clone()));
-        let answer = http1::Builder::new().keep_alive(false).serve_connection(io, app);
-        let stop = stop.clone();
-        tasks.spawn(async move {
-            let _late_or_broken = stop.run_until_cancelled(timeout(SCRAPE_TIMEOUT, answer)).await;
-            drop(place);
-        });
     }
 }

@@ -4,129 +4,39 @@
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
-use weir_consensus::site::{Aborts, Delivery, Order};
+use weir_consensus::site::{Aborts, Delivery};
 use weir_dispatch::plan::may_take_back;
-use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::{ActivationId, IntentId};
-use weir_model::intent::{Intent, IntentBody, IntentStatus, Priority, Withdrawal};
-use weir_ops::doctor::apart;
+use weir_model::intent::{Intent, IntentBody, IntentStatus, Priority};
 
-use super::Problem;
 use super::decision::Shared;
-use super::plans::{INTENT_ANSWER_TIMEOUT, IntentProgress, parse, person, sign};
+use super::problem::Problem;
 use crate::clock_and_random;
-use crate::node::Runtime;
+use crate::consensus::Runtime;
+use crate::http::input::parse;
+use crate::http::intents::{INTENT_ANSWER_TIMEOUT, IntentProgress, person, sign};
 
 /// How long a site is asked to stop what may have arrived: as long as a page may sound.
 const ABORT_TIMEOUT_MS: u64 = 30 * 60_000;
 
-impl From<Order> for IntentProgress {
-    fn from(order: Order) -> Self {
-        let valid_until_ms = Some(order.intent.not_after.0);
-        let perhaps = matches!(
-            order.delivery,
-            Delivery::Trying { perhaps: true, .. } | Delivery::Halted { perhaps: true }
-        );
-        let clocks = clocks_differ(&order);
-        let how = match (order.withdrawal, clocks) {
-            (Some(withdrawal), _) => withdrawn(withdrawal, perhaps),
-            (None, Some(said)) => {
-                IntentProgress { said: said.to_string(), ..order.delivery.into() }
-            }
-            (None, None) => order.delivery.into(),
-        };
-        Self { valid_until_ms, ..how }
-    }
-}
-
-/// An order that was in time by this node's clock and too late by the site's: to send it again
-/// cannot help.
-fn clocks_differ(order: &Order) -> Option<BilingualText> {
-    let Delivery::Judged(IntentStatus::Expired { judged, .. }) = order.delivery else {
-        return None;
-    };
-    let here = order.judged_here.filter(|here| *here <= order.intent.not_after)?;
-    let (apart_zh, apart) = apart(judged.since(here));
-    let home = &order.intent.home;
-    Some(BilingualText {
-        zh: format!(
-            "站点 {home} 的时钟比本节点快 {apart_zh}，把请求当作过期，未执行；重新启动也没有用。请校准时钟：先用 \
-             timedatectl 看哪一个不准，再启用 chrony。急用时可在命令行加 --not-after 3600"
-        ),
-        en: format!(
-            "the clock of {home} is {apart} ahead of this node's, so the order counted as expired \
-             and nothing was done; to launch it again cannot help. Set the clocks right: \
-             timedatectl shows which one is wrong, chrony keeps it. In need, add --not-after 3600 \
-             on the command line"
-        ),
-    })
-}
-
-/// In words that programs from before withdrawals understand, too.
-fn withdrawn(withdrawal: Withdrawal, perhaps: bool) -> IntentProgress {
-    let how = |word: &str, delivery: Delivery, zh: String, en: String| IntentProgress {
-        withdrawal: Some(word.into()),
-        said: BilingualText { zh, en }.to_string(),
-        ..delivery.into()
-    };
-    match withdrawal {
-        Withdrawal::Asked if perhaps => how(
-            "asked",
-            Delivery::Halted { perhaps },
-            "正在撤回；站点尚未答复，可能已经播出".into(),
-            "being taken back; the site has not answered yet, and it may have been heard".into(),
-        ),
-        Withdrawal::Asked => {
-            how("asked", Delivery::Halted { perhaps }, "正在撤回".into(), "being taken back".into())
-        }
-        Withdrawal::TakenBack => how(
-            "taken-back",
-            Delivery::NotDelivered { why: String::new() },
-            "已撤回：没有执行，也不会再执行".into(),
-            "taken back: nothing was done, and nothing will be".into(),
-        ),
-        Withdrawal::Stopped { activation } => how(
-            "stopped",
-            Delivery::Judged(IntentStatus::Aborted { activation }),
-            "撤回前已送达，现已中止；可能已经播出".into(),
-            "it had arrived and was stopped; it may have been heard".into(),
-        ),
-        Withdrawal::Stands(status) => {
-            let BilingualText { zh, en } = status.message();
-            how(
-                "stands",
-                Delivery::Judged(status),
-                format!("未能撤回，站点答复：{zh}"),
-                format!("not taken back; the site says: {en}"),
-            )
-        }
-        Withdrawal::Unknown => how(
-            "unknown",
-            Delivery::Unknown,
-            "站点一直没有答复：可能已经播出；请核对现场".into(),
-            "the site never answered: it may have been heard; check on the spot".into(),
-        ),
-    }
-}
-
 pub(crate) async fn delivery(
-    State(node): Shared,
+    State(core): Shared,
     Path(intent): Path<String>,
 ) -> Result<Json<IntentProgress>, Problem> {
     let id: IntentId = parse("intent", &intent)?;
-    let order = node.outbox.order(&id).ok_or_else(Problem::intent_unknown)?;
+    let order = core.outbox.order(&id).ok_or_else(Problem::intent_unknown)?;
     Ok(Json(order.into()))
 }
 
 pub(crate) async fn withdraw(
-    State(node): Shared,
+    State(core): Shared,
     Path(intent): Path<String>,
     headers: HeaderMap,
 ) -> Result<Json<IntentProgress>, Problem> {
     let id: IntentId = parse("intent", &intent)?;
-    let who = person(&node, &headers)?;
-    let order = node.outbox.order(&id).ok_or_else(Problem::intent_unknown)?;
-    let directory = node.consensus.view().borrow().state.directory.clone();
+    let who = person(&core, &headers)?;
+    let order = core.outbox.order(&id).ok_or_else(Problem::intent_unknown)?;
+    let directory = core.consensus.view().borrow().state.directory.clone();
     may_take_back(&directory, &who, &order.intent)
         .map_err(|no| Problem::denied(no.message().to_string()))?;
     let now = clock_and_random::wall();
@@ -139,7 +49,7 @@ pub(crate) async fn withdraw(
         id,
         body: IntentBody::Abort { activation: run },
         who: who.clone(),
-        via: node.belonging.node(),
+        via: core.membership.node(),
         priority: Priority::Alert,
         issued: now,
         not_after,
@@ -147,11 +57,11 @@ pub(crate) async fn withdraw(
         ..Intent::clone(&order.intent)
     };
     let own = clock_and_random::mint().map_err(|_| Problem::no_randomness())?;
-    let (block, abort) = (sign(&node, &abort(id))?, sign(&node, &abort(IntentId(own)))?);
+    let (block, abort) = (sign(&core, &abort(id))?, sign(&core, &abort(IntentId(own)))?);
     let aborts = Aborts { block, abort, not_after };
-    let withdrawal = node.outbox.withdraw::<Runtime>(&id, aborts, INTENT_ANSWER_TIMEOUT).await;
+    let withdrawal = core.outbox.withdraw::<Runtime>(&id, aborts, INTENT_ANSWER_TIMEOUT).await;
     withdrawal.ok_or_else(Problem::intent_unknown)?;
-    let order = node.outbox.order(&id).ok_or_else(Problem::intent_unknown)?;
+    let order = core.outbox.order(&id).ok_or_else(Problem::intent_unknown)?;
     Ok(Json(order.into()))
 }
 

@@ -8,8 +8,9 @@ use serde::{Deserialize, Serialize};
 use weir_model::cluster::decision::{Decision, Outcome};
 use weir_model::id::PersonId;
 
-use super::Problem;
-use super::decision::{Shared, applied_here, decide};
+use super::decision::{applied_here, decide};
+use super::problem::Problem;
+use super::state_admin::Shared;
 use crate::password::{Password, Unchecked};
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -23,27 +24,27 @@ pub(crate) struct PasswordSet {
 }
 
 pub(crate) async fn set_password(
-    State(node): Shared,
+    State(api): Shared,
     Path(person): Path<String>,
     headers: HeaderMap,
     Json(new): Json<NewPassword>,
 ) -> Result<Json<PasswordSet>, Problem> {
     let unknown = || Problem::person_unknown(&person);
     let id: PersonId = person.parse().map_err(|_| unknown())?;
-    let known = node.consensus.view().borrow().state.directory.people.contains_key(&id);
+    let known = api.consensus.view().borrow().state.directory.people.contains_key(&id);
     if !known {
         return Err(unknown());
     }
     if !new.password.is_long_enough() {
         return Err(Problem::password_length());
     }
-    let phc = node.passwords.hash(new.password).await.map_err(|error| match error {
+    let phc = api.passwords.hash(new.password).await.map_err(|error| match error {
         Unchecked::Busy => Problem::busy(error.to_string()),
         Unchecked::Failed(_) => Problem::internal(error.to_string()),
     })?;
-    match decide(&node, &headers, Decision::SetPassword { person: id, phc }).await? {
+    match decide(&api, &headers, Decision::SetPassword { person: id, phc }).await? {
         (index, Outcome::PasswordSet) => {
-            applied_here(&node, index).await;
+            applied_here(&api, index).await;
             Ok(Json(PasswordSet { index }))
         }
         (_, other) => Err(Problem::internal(format!("{other:?}"))),

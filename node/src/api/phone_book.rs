@@ -10,13 +10,12 @@ use serde::{Deserialize, Serialize};
 use weir_model::directory::Lang;
 use weir_phonebook::{Answers, FILE_MAX_BYTES, Import, ReadError};
 
-use super::Problem;
-use super::decision::{Shared, aside};
+use super::decision::aside;
 use super::directory::attachment;
+use super::problem::Problem;
+use super::state_admin::Shared;
 use crate::sheet_worker;
 
-/// The file in Base64, and the answers.
-pub(crate) const IMPORT_MAX_BYTES: usize = FILE_MAX_BYTES / 2 * 3;
 const XLSX: &str = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet";
 
 #[derive(Serialize, Deserialize)]
@@ -50,7 +49,7 @@ fn unread(error: ReadError) -> Problem {
 
 /// Changes nothing: its edits are for a draft.
 pub(crate) async fn import(
-    State(node): Shared,
+    State(api): Shared,
     Json(request): Json<ImportRequest>,
 ) -> Result<Json<Import>, Problem> {
     let bytes = STANDARD.decode(&request.file);
@@ -59,18 +58,18 @@ pub(crate) async fn import(
     if bytes.len() > FILE_MAX_BYTES {
         return Err(unread(ReadError::TooLarge));
     }
-    let sheets = sheet_worker::read(&node.extras.workbooks, bytes).await;
+    let sheets = sheet_worker::read(&api.workbooks, bytes).await;
     let sheets = sheets.map_err(|error| Problem::busy(error.to_string()))?.map_err(unread)?;
-    let directory = node.directory();
+    let directory = api.directory();
     let import = move || weir_phonebook::import(&sheets, &request.answers, &directory);
-    aside(&node, import).await.map(Json)
+    aside(&api, import).await.map(Json)
 }
 
 pub(crate) async fn export(
-    State(node): Shared,
+    State(api): Shared,
     Query(query): Query<ExportQuery>,
 ) -> Result<Response, Problem> {
-    let (directory, lang) = (node.directory(), query.lang.unwrap_or(Lang::ZhCn));
+    let (directory, lang) = (api.directory(), query.lang.unwrap_or(Lang::ZhCn));
     let write = move || -> anyhow::Result<Response> {
         Ok(match query.format {
             Format::Xlsx => attachment(
@@ -84,5 +83,5 @@ pub(crate) async fn export(
             }
         })
     };
-    aside(&node, write).await?.map_err(|error| Problem::internal(error.to_string()))
+    aside(&api, write).await?.map_err(|error| Problem::internal(error.to_string()))
 }

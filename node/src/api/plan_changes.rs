@@ -11,7 +11,7 @@ const NAMED_MAX: usize = 3;
 const TEXT_CHARS_MAX: usize = 60;
 
 /// `was` holds the plan as the person saw it; `None`: not known here any more.
-pub(super) fn since(plan: &PlanId, was: Option<&Directory>, now: &Directory) -> BilingualText {
+pub(crate) fn since(plan: &PlanId, was: Option<&Directory>, now: &Directory) -> BilingualText {
     let both = was.and_then(|was| Some(((was, was.plans.get(plan)?), (now, now.plans.get(plan)?))));
     let mut all = both.map(|(was, now)| differences(was, now)).unwrap_or_default();
     let more = all.len() > NAMED_MAX;
@@ -64,7 +64,7 @@ fn differences((was_in, was): Of<'_>, (now_in, now): Of<'_>) -> Vec<BilingualTex
 }
 
 /// What a step says to people; empty where it says nothing.
-pub(super) fn text(directory: &Directory, step: &Step) -> String {
+pub(crate) fn text(directory: &Directory, step: &Step) -> String {
     let spoken = step.kind.sound().map(|sound| match sound {
         Sound::Text(text) => text.clone(),
         Sound::Live => String::new(),

@@ -8,7 +8,7 @@ use weir_model::id::RecordId;
 use weir_model::journal::{AttemptReason, EffectKey, EffectResult};
 
 use crate::messages::derived_id;
-use crate::node::Node;
+use crate::state::Core;
 
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct StepReport {
@@ -24,7 +24,7 @@ pub(crate) fn message_of(key: &EffectKey, attempt: &AttemptStatus) -> Option<Rec
     (attempt.result == Some(EffectResult::Done)).then(|| derived_id(&[sms.as_bytes()]))
 }
 
-pub(super) async fn of(node: &Node, run: &ActivationStatus) -> Vec<StepReport> {
+pub(crate) async fn of(core: &Core, run: &ActivationStatus) -> Vec<StepReport> {
     let mut all = Vec::new();
     for step in run.steps.iter().filter(|step| step.kind.as_deref() == Some("message")) {
         for target in &step.targets {
@@ -32,7 +32,7 @@ pub(super) async fn of(node: &Node, run: &ActivationStatus) -> Vec<StepReport> {
                 let (target, attempt) = (target.target.clone(), one.attempt);
                 let key = EffectKey { activation: run.id, step: step.id.clone(), target, attempt };
                 if let Some(id) = message_of(&key, one)
-                    && let Ok(message) = node.records.get::<OutgoingMessage>(id).await
+                    && let Ok(message) = core.records.get::<OutgoingMessage>(id).await
                     && let Some(report) = message.report(0)
                 {
                     let (step, person) = (key.step.to_string(), key.target.to_string());

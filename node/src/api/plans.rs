@@ -3,32 +3,23 @@
 //! that site made of it, or that it is still on its way.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
-use std::time::Duration;
 
 use axum::Json;
 use axum::extract::{Path, Query, State};
 use axum::http::HeaderMap;
-use axum::http::header::COOKIE;
 use serde::{Deserialize, Serialize};
-use weir_consensus::site::Delivery;
 use weir_dispatch::plan::SiteStatus;
-use weir_model::codec;
-use weir_model::id::{
-    ActivationId, AudioId, Hash, IntentId, NodeId, PersonId, PlanId, SiteId, StepId, WallMs, ZoneId,
-};
-use weir_model::intent::{Intent, IntentBody, Mode, Priority, SignedIntent, WINDOW_MAX_MS, Window};
+use weir_model::id::{ActivationId, AudioId, PlanId, SiteId, StepId, ZoneId};
+use weir_model::intent::{IntentBody, Mode, Priority, Window};
 use weir_model::journal::Target;
 
-use super::decision::{Shared, author};
-use super::{Problem, plan_changes};
-use crate::broadcast::SelectionError;
-use crate::clock_and_random;
-use crate::node::{Node, Runtime};
+use super::decision::Shared;
+use super::plan_changes;
+use super::problem::Problem;
+use crate::http::input::parse;
+use crate::http::intents::{SentIntent, person, send, window};
 use crate::records::runs::StoredRunsQuery;
-
-/// How long a click waits before it is told "on its way".
-pub(super) const INTENT_ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
+use crate::state::Core;
 
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct PlanAnswer {
@@ -40,8 +31,8 @@ pub(crate) struct PlanAnswer {
     pub(crate) steps: usize,
 }
 
-pub(crate) async fn list(State(node): Shared) -> Json<Vec<PlanAnswer>> {
-    let directory = node.consensus.view().borrow().state.directory.clone();
+pub(crate) async fn list(State(core): Shared) -> Json<Vec<PlanAnswer>> {
+    let directory = core.consensus.view().borrow().state.directory.clone();
     let plans = directory.plans.values().map(|plan| PlanAnswer {
         id: plan.id.to_string(),
         name_zh: plan.name_zh.clone(),
@@ -65,186 +56,26 @@ pub(crate) struct LaunchBody {
     pub(crate) version: Option<u32>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct SentIntent {
-    pub(crate) intent: String,
-    #[serde(flatten)]
-    pub(crate) how: IntentProgress,
-}
-
-/// How an intent is doing, in words for programs and people.
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct IntentProgress {
-    /// `trying`, `judged`, `not-delivered` or `unknown`.
-    pub(crate) delivery: String,
-    /// What the home site made of it: `started`, `joined`, `expired`, …
-    pub(crate) status: Option<String>,
-    pub(crate) activation: Option<String>,
-    pub(crate) said: String,
-    /// What arrives later is not carried out; the site goes by its own clock.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) valid_until_ms: Option<u64>,
-    /// While it is on its way: it may be there, and may be heard.
-    #[serde(default)]
-    pub(crate) perhaps_arrived: bool,
-    /// Once somebody takes it back: `asked`, `taken-back`, `stopped`, `stands` or `unknown`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) withdrawal: Option<String>,
-}
-
-impl From<Delivery> for IntentProgress {
-    fn from(delivery: Delivery) -> Self {
-        let plain = |word: &str, said: String| Self {
-            delivery: word.into(),
-            status: None,
-            activation: None,
-            said,
-            valid_until_ms: None,
-            perhaps_arrived: false,
-            withdrawal: None,
-        };
-        match delivery {
-            Delivery::Judged(status) => Self {
-                status: Some(status.code().into()),
-                activation: status.activation().map(|id| id.to_string()),
-                ..plain("judged", status.message().to_string())
-            },
-            Delivery::Trying { why, perhaps } => {
-                let why = why.unwrap_or_default();
-                let said = match perhaps {
-                    true => {
-                        "站点尚未答复，可能已送达，继续尝试 / no answer yet; it may be there, still trying"
-                    }
-                    false => "尚未送达，继续尝试 / not there yet, still trying",
-                };
-                Self { perhaps_arrived: perhaps, ..plain("trying", format!("{said}: {why}")) }
-            }
-            Delivery::NotDelivered { why } => plain(
-                "not-delivered",
-                format!("已过时限，未送达，未执行 / its window passed undelivered: {why}"),
-            ),
-            Delivery::Unknown => plain(
-                "unknown",
-                "已过时限，是否送达未知，请核对现场 / its window passed; whether it arrived is \
-                 unknown, check on the spot"
-                    .into(),
-            ),
-            Delivery::Halted { perhaps } => {
-                let said = "正在撤回 / being taken back".into();
-                Self { perhaps_arrived: perhaps, ..plain("trying", said) }
-            }
-        }
-    }
-}
-
-/// An intent's person: intents are always somebody's.
-pub(super) fn person(node: &Node, headers: &HeaderMap) -> Result<PersonId, Problem> {
-    author(node, headers)?.person.ok_or_else(Problem::who)
-}
-
-pub(super) fn parse<T: std::str::FromStr>(what: &str, text: &str) -> Result<T, Problem> {
-    let bad = || Problem::bad_request(format!("{what} {text:?} 无效 / is not a {what}"));
-    text.parse().map_err(|_| bad())
-}
-
-/// How long a page may be on its way. What nobody would judge for days must not
-/// wait here for days either.
-pub(super) fn window(not_after_s: Option<u64>) -> Result<u64, Problem> {
-    let ms = not_after_s.map_or(Window::Page.ms(), |s| s.saturating_mul(1000));
-    match ms <= WINDOW_MAX_MS {
-        true => Ok(ms),
-        false => Err(Problem::bad_request(
-            "时限超过 24 小时；请缩短 not_after_s / longer than 24 h; choose a shorter not_after_s",
-        )),
-    }
-}
-
-/// The id of an intent, so that one sent twice counts once, through whichever nodes. A browser
-/// mints it with each click, and asks by it what became of the click. Any other key counts
-/// together with what is asked: under one key, two sites get two intents.
-fn intent_id(headers: &HeaderMap, intent: &Intent) -> Result<IntentId, Problem> {
-    let given = headers.get("idempotency-key").and_then(|key| key.to_str().ok());
-    let minted: Option<IntentId> = given.and_then(|key| key.parse().ok());
-    if let Some(click) = minted.filter(|_| headers.contains_key(COOKIE)) {
-        return Ok(click);
-    }
-    let mut asked = Intent {
-        id: IntentId(super::decision::key(headers)?.0),
-        // What the node adds by itself would be another the next time.
-        via: NodeId::default(),
-        priority: Priority::Routine,
-        issued: WallMs::default(),
-        not_after: WallMs::default(),
-        ..intent.clone()
-    };
-    if let IntentBody::Launch { version, .. } = &mut asked.body {
-        *version = Hash::default();
-    }
-    let bytes = codec::encode(&asked).map_err(|error| Problem::internal(error.to_string()))?;
-    let hash = Hash::of(&[b"intent", &bytes]);
-    Ok(IntentId(hash.0.first_chunk::<16>().copied().unwrap_or_default()))
-}
-
-pub(super) fn sign(node: &Node, intent: &Intent) -> Result<SignedIntent, Problem> {
-    let bytes = codec::encode(intent).map_err(|error| Problem::internal(error.to_string()))?;
-    let signature = node.identity.sign(&bytes).to_vec();
-    Ok(SignedIntent::new(bytes, signature, node.belonging.node()))
-}
-
-pub(crate) async fn send(
-    node: &Arc<Node>,
-    headers: &HeaderMap,
-    home: SiteId,
-    what: (IntentBody, Mode, Priority),
-    (window_ms, attempt): (u64, u16),
-) -> Result<Json<SentIntent>, Problem> {
-    let (body, mode, priority) = what;
-    if node.consensus.view().borrow().state.level() < body.level() {
-        return Err(Problem::not_upgraded(SelectionError::NotUpgraded.to_string()));
-    }
-    let now = clock_and_random::wall();
-    let mut intent = Intent {
-        id: IntentId::default(),
-        home,
-        body,
-        who: person(node, headers)?,
-        via: node.belonging.node(),
-        priority,
-        mode,
-        issued: now,
-        not_after: now.plus_ms(window_ms),
-        attempt,
-    };
-    intent.id = intent_id(headers, &intent)?;
-    let signed = sign(node, &intent)?;
-    let (id, sent_as) = (intent.id.to_string(), intent.id);
-    let sent = node.outbox.send::<Runtime>(intent, signed, INTENT_ANSWER_TIMEOUT).await;
-    let delivery = sent.map_err(|full| Problem::busy(full.to_string()))?;
-    let order = node.outbox.order(&sent_as);
-    let how = order.map_or_else(|| delivery.into(), IntentProgress::from);
-    Ok(Json(SentIntent { intent: id, how }))
-}
-
 pub(crate) async fn launch(
-    State(node): Shared,
+    State(core): Shared,
     Path(plan): Path<String>,
     headers: HeaderMap,
     Json(launch): Json<LaunchBody>,
 ) -> Result<Json<SentIntent>, Problem> {
     let plan: PlanId = parse("plan", &plan)?;
     let site: SiteId = parse("site", &launch.site)?;
-    let directory = node.consensus.view().borrow().state.directory.clone();
+    let directory = core.consensus.view().borrow().state.directory.clone();
     let known = directory.plans.get(&plan).ok_or_else(|| Problem::plan_unknown(&plan))?;
     let priority = Priority::of(known.level);
     if let Some(seen) = launch.version.filter(|seen| *seen != known.version) {
-        let was = node.sounds.versions.numbered(&plan, seen);
+        let was = core.sounds.versions.numbered(&plan, seen);
         return Err(Problem::plan_changed(&plan_changes::since(&plan, was.as_deref(), &directory)));
     }
     let version =
         directory.plan_hash(&plan).ok().flatten().ok_or_else(|| Problem::plan_unknown(&plan))?;
     let window_ms = window(launch.not_after_s)?;
     let body = IntentBody::Launch { plan, version };
-    send(&node, &headers, site, (body, launch.mode, priority), (window_ms, 1)).await
+    send(&core, &headers, site, (body, launch.mode, priority), (window_ms, 1)).await
 }
 
 /// A page outside any plan. Mandatory mode; there is no default.
@@ -258,22 +89,22 @@ pub(crate) struct PageOrder {
 }
 
 pub(crate) async fn page(
-    State(node): Shared,
+    State(core): Shared,
     Path(zone): Path<String>,
     headers: HeaderMap,
     Json(order): Json<PageOrder>,
 ) -> Result<Json<SentIntent>, Problem> {
     let (zone, audio): (ZoneId, AudioId) = (parse("zone", &zone)?, parse("audio", &order.audio)?);
-    let directory = node.consensus.view().borrow().state.directory.clone();
+    let directory = core.consensus.view().borrow().state.directory.clone();
     let home = directory.zones.get(&zone).map(|known| known.site.clone());
     let home = home.ok_or_else(|| Problem::zone_unknown(&zone))?;
     if order.mode == Mode::Real {
-        let who = person(&node, &headers)?;
+        let who = person(&core, &headers)?;
         directory.played().may_page(&who, &audio, &home).map_err(|no| Problem::not_paged(&no))?;
     }
     let window_ms = window(order.not_after_s)?;
     let body = IntentBody::Page { zone, audio, repeat: order.repeat };
-    send(&node, &headers, home, (body, order.mode, Priority::Notice), (window_ms, 1)).await
+    send(&core, &headers, home, (body, order.mode, Priority::Notice), (window_ms, 1)).await
 }
 
 /// About a run: which site's, and which mode it was launched in.
@@ -339,17 +170,17 @@ fn step(about: &RunDetails) -> Result<StepId, Problem> {
 }
 
 pub(crate) async fn abort(
-    node: Shared,
+    core: Shared,
     activation: Path<String>,
     headers: HeaderMap,
     about: Json<RunDetails>,
 ) -> ActResult {
     let body = |activation, _: &RunDetails| Ok((IntentBody::Abort { activation }, 1));
-    act((node, activation, headers, about), Priority::Alert, body).await
+    act((core, activation, headers, about), Priority::Alert, body).await
 }
 
 pub(crate) async fn stop_zone(
-    node: Shared,
+    core: Shared,
     activation: Path<String>,
     headers: HeaderMap,
     about: Json<RunDetails>,
@@ -358,11 +189,11 @@ pub(crate) async fn stop_zone(
         let zone = parse("zone", &required(about.zone.clone(), "zone")?)?;
         Ok((IntentBody::StopZone { activation, zone }, 1))
     };
-    act((node, activation, headers, about), Priority::Alert, body).await
+    act((core, activation, headers, about), Priority::Alert, body).await
 }
 
 pub(crate) async fn confirm(
-    node: Shared,
+    core: Shared,
     activation: Path<String>,
     headers: HeaderMap,
     about: Json<RunDetails>,
@@ -371,11 +202,11 @@ pub(crate) async fn confirm(
         let (step, yes) = (step(about)?, required(about.yes, "yes")?);
         Ok((IntentBody::Confirm { activation, step, yes }, 1))
     };
-    act((node, activation, headers, about), Priority::Alert, body).await
+    act((core, activation, headers, about), Priority::Alert, body).await
 }
 
 pub(crate) async fn repeat(
-    node: Shared,
+    core: Shared,
     activation: Path<String>,
     headers: HeaderMap,
     about: Json<RunDetails>,
@@ -393,7 +224,7 @@ pub(crate) async fn repeat(
         let attempt = required(about.attempt, "attempt")?;
         Ok((IntentBody::Repeat { activation, step, target }, attempt))
     };
-    act((node, activation, headers, about), Priority::Evacuation, body).await
+    act((core, activation, headers, about), Priority::Evacuation, body).await
 }
 
 /// What this node's site runs, and what each run says.
@@ -416,9 +247,9 @@ pub(crate) struct RunWords {
 }
 
 /// Stored runs come without the calls, conferences and half launches of the moment.
-async fn stored_runs(node: &Node, mut query: StoredRunsQuery) -> Result<SiteStatus, Problem> {
-    let asked = query.site.get_or_insert_with(|| node.config.site.clone()).clone();
-    let (sites, activations): (Vec<_>, Vec<_>) = query.read(node).await?.into_iter().unzip();
+async fn stored_runs(core: &Core, mut query: StoredRunsQuery) -> Result<SiteStatus, Problem> {
+    let asked = query.site.get_or_insert_with(|| core.config.site.clone()).clone();
+    let (sites, activations): (Vec<_>, Vec<_>) = query.read(core).await?.into_iter().unzip();
     if let Some(run) = query.run.filter(|_| activations.is_empty()) {
         return Err(Problem::run_unknown(&run.to_string()));
     }
@@ -428,15 +259,15 @@ async fn stored_runs(node: &Node, mut query: StoredRunsQuery) -> Result<SiteStat
 }
 
 pub(crate) async fn activations(
-    State(node): Shared,
+    State(core): Shared,
     Query(query): Query<StoredRunsQuery>,
 ) -> Result<Json<serde_json::Value>, Problem> {
     let picture = match query.is_empty() {
-        true => node.site.view().borrow().picture.clone(),
-        false => stored_runs(&node, query).await?,
+        true => core.site.view().borrow().picture.clone(),
+        false => stored_runs(&core, query).await?,
     };
     let words = picture.activations.iter().map(|run| {
-        let words = node.sounds.versions.of(run);
+        let words = core.sounds.versions.of(run);
         let steps = run.steps.iter().filter_map(|step| {
             let text = match (words.plan(run), &words.audio) {
                 (Some(plan), _) => {
@@ -454,37 +285,13 @@ pub(crate) async fn activations(
     let mut answer = serde_json::json!(runs);
     let shown = answer.get_mut("activations").and_then(serde_json::Value::as_array_mut);
     for (shown, run) in shown.into_iter().flatten().zip(&runs.picture.activations) {
-        super::drills::mark(&node, run, shown).await;
-        let reports = super::plan_reports::of(&node, run).await;
+        crate::api::drills::mark(&core, run, shown).await;
+        let reports = crate::api::plan_reports::of(&core, run).await;
         if let Some(keys) = shown.as_object_mut().filter(|_| !reports.is_empty()) {
             keys.insert("sms_reports".into(), serde_json::json!(reports));
         }
     }
     Ok(Json(answer))
-}
-
-/// What this node knows of every site, from the facts that reached it.
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct JournalCopies {
-    pub(crate) head: String,
-    pub(crate) kept: String,
-    pub(crate) kept_at_two: u64,
-    pub(crate) unrecorded: bool,
-    pub(crate) forks: Vec<String>,
-    pub(crate) heads: BTreeMap<String, String>,
-}
-
-pub(crate) async fn kept(State(node): Shared) -> Json<JournalCopies> {
-    let view = node.site.view().borrow().clone();
-    let heads = node.consensus.view().borrow().state.heads.clone();
-    Json(JournalCopies {
-        head: view.head.id.to_string(),
-        kept: format!("{:?}", view.kept),
-        kept_at_two: view.kept_at_two,
-        unrecorded: view.unrecorded,
-        forks: view.forks.iter().map(ToString::to_string).collect(),
-        heads: heads.iter().map(|(node, head)| (node.to_string(), head.id.to_string())).collect(),
-    })
 }
 
 #[cfg(test)]

@@ -6,6 +6,7 @@ use axum::body::to_bytes;
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use serde::{Deserialize, Serialize};
+use weir_consensus::site::RecordError;
 use weir_consensus::{ProposeError, ReadError};
 use weir_model::cluster::refusal::{BilingualText, Refusal};
 use weir_model::directory::NotPaged;
@@ -32,7 +33,7 @@ pub(crate) struct Problem {
 }
 
 impl Problem {
-    pub(super) fn new(
+    pub(crate) fn new(
         status: StatusCode,
         name: &str,
         title: &str,
@@ -446,7 +447,7 @@ impl IntoResponse for Problem {
     }
 }
 
-pub(super) async fn not_found() -> Problem {
+pub(crate) async fn not_found() -> Problem {
     let detail = "没有这个地址；见 /api/v1 / there is nothing here; see /api/v1";
     Problem::new(StatusCode::NOT_FOUND, "not-found", "不存在 / not found", detail)
 }
@@ -480,4 +481,21 @@ fn foreign(status: StatusCode, text: &str) -> Problem {
         _ => ("bad-request", "请求有误 / bad request", "请按接口说明改正后重发"),
     };
     Problem::new(status, name, title, format!("{zh} / {text}"))
+}
+
+impl From<RecordError> for Problem {
+    fn from(error: RecordError) -> Self {
+        match error {
+            RecordError::NotUpgraded => Self::not_upgraded(error.to_string()),
+            RecordError::Busy(_) => Self::busy(error.to_string()),
+            RecordError::Unrecorded
+            | RecordError::Deferred
+            | RecordError::Disk(_)
+            | RecordError::Journal(_) => Self::internal(error.to_string()),
+        }
+    }
+}
+
+pub(crate) fn conflict(detail: impl Into<String>) -> Problem {
+    Problem::new(StatusCode::CONFLICT, "conflict", "未作改动 / nothing was changed", detail)
 }

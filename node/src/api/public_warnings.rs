@@ -3,20 +3,17 @@
 
 use axum::Json;
 use axum::extract::{Path, State};
-use axum::http::{HeaderMap, header};
-use axum::response::IntoResponse;
+use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
 use weir_dispatch::public_warning::{IssuedWarning, PublicWarning, WarningEvent, WarningTerms};
 use weir_model::directory::{Action, IncidentKind, Level};
 use weir_model::id::{RecordId, SiteId, WallMs};
 
-use super::Problem;
-use super::alarms::SignedBy;
 use super::decision::{Shared, key};
-use super::duty_log::limited;
-use super::responses::concerned_sites;
-use super::shifts::{DutyRequest, conflict};
-use crate::messages::cap::CAP_TYPE;
+use super::problem::{Problem, conflict};
+use super::responses::{ResponseAsker, concerned_sites};
+use crate::http::input::limited;
+use crate::http::signed_by::SignedBy;
 use crate::records::RecordChange;
 
 const LISTED_MAX: usize = 200;
@@ -66,7 +63,7 @@ fn not_in_force() -> Problem {
     )
 }
 
-impl DutyRequest<'_> {
+impl ResponseAsker<'_> {
     fn may_warn(&self, terms: &WarningTerms) -> Result<(), Problem> {
         let who = self.who.as_ref().ok_or_else(Problem::who)?;
         // This site stands for one that was removed.
@@ -82,7 +79,7 @@ impl DutyRequest<'_> {
     }
 
     async fn warning(&self, id: RecordId) -> Result<WarningAnswer, Problem> {
-        let warning: PublicWarning = self.node.records.get(id).await?;
+        let warning: PublicWarning = self.core.records.get(id).await?;
         let is_in_force = warning.is_in_force(self.now);
         let IssuedWarning { terms, at, who, authority, area, text, .. } =
             warning.issued.ok_or_else(Problem::nothing_here)?;
@@ -126,7 +123,7 @@ impl DutyRequest<'_> {
         let mut change =
             RecordChange::<PublicWarning>::new(id, event).by(self.who.clone()).to(told);
         (change.header.listed, change.texts) = (Some(terms.until), texts);
-        Ok(self.node.records.write(change).await?)
+        Ok(self.core.records.write(change).await?)
     }
 
     /// One that is no longer in force stays as it is.
@@ -135,7 +132,7 @@ impl DutyRequest<'_> {
         id: RecordId,
         replaced_by: Option<RecordId>,
     ) -> Result<(), Problem> {
-        let warning: PublicWarning = self.node.records.get(id).await?;
+        let warning: PublicWarning = self.core.records.get(id).await?;
         let Some(IssuedWarning { terms, area, .. }) =
             warning.issued.as_ref().filter(|_| warning.is_in_force(self.now))
         else {
@@ -146,7 +143,7 @@ impl DutyRequest<'_> {
     }
 
     async fn check_replaced(&self, id: RecordId) -> Result<(), Problem> {
-        let earlier: PublicWarning = self.node.records.get(id).await?;
+        let earlier: PublicWarning = self.core.records.get(id).await?;
         match earlier.issued.as_ref().filter(|_| earlier.is_in_force(self.now)) {
             Some(issued) => self.may_warn(&issued.terms),
             None => Err(not_in_force()),
@@ -155,15 +152,15 @@ impl DutyRequest<'_> {
 }
 
 pub(crate) async fn list(
-    State(node): Shared,
+    State(core): Shared,
     headers: HeaderMap,
 ) -> Result<Json<WarningsAnswer>, Problem> {
     let (asked, mut warnings) =
-        (DutyRequest::new(&node, node.config.site.as_str(), &headers)?, Vec::new());
+        (ResponseAsker::new(&core, core.config.site.as_str(), &headers)?, Vec::new());
     for (_, id) in
-        node.records.table()?.listed::<PublicWarning>(WallMs(u64::MAX), LISTED_MAX).await?
+        core.records.table()?.listed::<PublicWarning>(WallMs(u64::MAX), LISTED_MAX).await?
     {
-        if node.records.get::<PublicWarning>(id).await?.issued.is_some() {
+        if core.records.get::<PublicWarning>(id).await?.issued.is_some() {
             warnings.push(asked.warning(id).await?);
         }
     }
@@ -172,12 +169,14 @@ pub(crate) async fn list(
 }
 
 pub(crate) async fn issue(
-    State(node): Shared,
+    State(core): Shared,
     headers: HeaderMap,
     Json(request): Json<WarningRequest>,
 ) -> Result<Json<WarningAnswer>, Problem> {
-    let (asked, id) =
-        (DutyRequest::new(&node, node.config.site.as_str(), &headers)?, RecordId(key(&headers)?.0));
+    let (asked, id) = (
+        ResponseAsker::new(&core, core.config.site.as_str(), &headers)?,
+        RecordId(key(&headers)?.0),
+    );
     let WarningRequest { kind, level, sites, until_ms, authority, area, text, replaces } = request;
     let terms = WarningTerms {
         kind,
@@ -201,7 +200,7 @@ pub(crate) async fn issue(
         limited("area", &area, 1, 200)?,
         limited("text", &text, 1, 1_000)?,
     ];
-    if node.records.get::<PublicWarning>(id).await?.issued.is_none() {
+    if core.records.get::<PublicWarning>(id).await?.issued.is_none() {
         if let Some(earlier) = terms.replaces {
             asked.check_replaced(earlier).await?;
         }
@@ -210,7 +209,7 @@ pub(crate) async fn issue(
             .await?;
     }
     if let Some(earlier) =
-        node.records.get::<PublicWarning>(id).await?.issued.and_then(|one| one.terms.replaces)
+        core.records.get::<PublicWarning>(id).await?.issued.and_then(|one| one.terms.replaces)
     {
         asked.lift_warning(earlier, Some(id)).await?;
     }
@@ -218,26 +217,12 @@ pub(crate) async fn issue(
 }
 
 pub(crate) async fn lift(
-    State(node): Shared,
+    State(core): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
 ) -> Result<Json<WarningAnswer>, Problem> {
-    let asked = DutyRequest::new(&node, node.config.site.as_str(), &headers)?;
+    let asked = ResponseAsker::new(&core, core.config.site.as_str(), &headers)?;
     let id: RecordId = id.parse().map_err(|_| Problem::nothing_here())?;
     asked.lift_warning(id, None).await?;
     asked.warning(id).await.map(Json)
-}
-
-/// The last CAP message about a warning.
-pub(crate) async fn cap(
-    State(node): Shared,
-    Path(id): Path<String>,
-) -> Result<impl IntoResponse, Problem> {
-    let id: RecordId = id.parse().map_err(|_| Problem::nothing_here())?;
-    let lifted = node.records.get::<PublicWarning>(id).await?.lifted;
-    let is_lifted = lifted.is_some_and(|one| one.replaced_by.is_none());
-    let sender = node.config.cap.iter().find_map(|one| one.sender.as_deref());
-    let xml = node.messages.cap(id, is_lifted, sender).await?.ok_or_else(Problem::nothing_here)?;
-    let name = format!("attachment; filename=\"weir-warning-{id}.xml\"");
-    Ok(([(header::CONTENT_TYPE, CAP_TYPE.to_owned()), (header::CONTENT_DISPOSITION, name)], xml))
 }

@@ -10,9 +10,9 @@ use weir_media::queue::{AgentReport, AgentStatus, QueueOverview};
 use weir_model::directory::{AgentChoice, CallQueue, Directory, PauseReason};
 use weir_model::id::Extension;
 
-use super::Problem;
-use super::decision::{Shared, author};
-use crate::node::Node;
+use super::decision::author;
+use super::problem::Problem;
+use super::state_exchange::{ExchangeApi, Shared};
 use crate::telephony::hotline::{AgentError, choice_words};
 use crate::telephony::softphone::number_of;
 
@@ -172,20 +172,20 @@ fn queue(
     }
 }
 
-fn own_state(node: &Node, headers: &HeaderMap) -> Result<Option<AgentState>, Problem> {
-    let (directory, who) = (node.directory(), author(node, headers)?.person);
-    let number = who.and_then(|who| number_of(&directory, &node.config.site, &who));
+fn own_state(api: &ExchangeApi, headers: &HeaderMap) -> Result<Option<AgentState>, Problem> {
+    let (directory, who) = (api.directory(), author(api, headers)?.person);
+    let number = who.and_then(|who| number_of(&directory, &api.config.site, &who));
     let agent =
-        number.zip(node.telephony.as_ref()).and_then(|(number, own)| own.hotline.agent(number));
+        number.zip(api.telephony.as_ref()).and_then(|(number, own)| own.hotline.agent(number));
     Ok(agent.as_ref().map(AgentState::from))
 }
 
 pub(crate) async fn list(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
 ) -> Result<Json<QueuesAnswer>, Problem> {
-    let (directory, own) = (node.directory(), own_state(&node, &headers)?);
-    let mut known = match &node.telephony {
+    let (directory, own) = (api.directory(), own_state(&api, &headers)?);
+    let mut known = match &api.telephony {
         Some(telephony) => telephony.hotline.overview().await,
         None => Default::default(),
     };
@@ -197,22 +197,22 @@ pub(crate) async fn list(
 }
 
 pub(crate) async fn own(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
 ) -> Result<Json<Option<AgentState>>, Problem> {
-    own_state(&node, &headers).map(Json)
+    own_state(&api, &headers).map(Json)
 }
 
 pub(crate) async fn set(
-    State(node): Shared,
+    State(api): Shared,
     Path(number): Path<String>,
     headers: HeaderMap,
     Json(change): Json<AgentChange>,
 ) -> Result<Json<AgentState>, Problem> {
-    let who = author(&node, &headers)?.person;
+    let who = author(&api, &headers)?.person;
     let refused = |error: AgentError| Problem::bad_request(error.to_string());
     let no_agent = || refused(AgentError::NoAgent(number.clone()));
-    let hotline = &node.telephony.as_ref().ok_or_else(no_agent)?.hotline;
+    let hotline = &api.telephony.as_ref().ok_or_else(no_agent)?.hotline;
     let choice = match change {
         AgentChange::Ready => AgentChoice::Ready,
         AgentChange::Paused { reason } => AgentChoice::Paused { reason },
@@ -221,7 +221,7 @@ pub(crate) async fn set(
     hotline.choose(&number, choice, Duration::ZERO).await.map_err(refused)?;
     let (zh, en) = choice_words(choice);
     // The choice holds though the journal is busy.
-    if let Err(error) = node.site.note(who, format!("{number}：{zh} / {en}")).await {
+    if let Err(error) = api.site.note(who, format!("{number}：{zh} / {en}")).await {
         tracing::warn!(%error, "日志繁忙，一次设置未能记录 / a setting found no room in the journal");
     }
     Ok(Json(AgentState::from(&hotline.agent(&number).ok_or_else(no_agent)?)))

@@ -15,12 +15,12 @@ use weir_model::directory::{Directory, Element, Level};
 use weir_model::id::{PersonId, PlanId, StationId, WallMs};
 use weir_phonebook::{FILE_MAX_BYTES, ReadError};
 
-use super::Problem;
-use super::alarms::SignedBy;
-use super::decision::{Shared, aside, author};
+use super::decision::{aside, author};
+use super::problem::Problem;
 use super::readings::check;
+use super::state_water::{Shared, WaterApi};
 use super::stations::{ReadingAnswer, known, may_write, unreadable};
-use crate::node::Node;
+use crate::http::signed_by::SignedBy;
 use crate::water::ReadingCounts;
 use crate::water::entering::RehearsedReadings;
 use crate::{clock_and_random, sheet_worker};
@@ -158,39 +158,39 @@ fn unread(error: impl std::fmt::Display) -> Problem {
     refused("readings-unread", error)
 }
 
-async fn read_file(node: &Node, request: &ReadingsFile) -> Result<TableReadings, Problem> {
-    let only = request.station.as_ref().map(|id| known(node, id)).transpose()?.map(|(id, _)| id);
+async fn read_file(api: &WaterApi, request: &ReadingsFile) -> Result<TableReadings, Problem> {
+    let only = request.station.as_ref().map(|id| known(api, id)).transpose()?.map(|(id, _)| id);
     let bytes = STANDARD
         .decode(&request.file)
         .map_err(|_| Problem::bad_request("file 须为 Base64 / file must be Base64"))?;
     if bytes.len() > FILE_MAX_BYTES {
         return Err(unread(ReadError::TooLarge));
     }
-    let sheets = sheet_worker::read(&node.extras.workbooks, bytes).await;
+    let sheets = sheet_worker::read(&api.workbooks, bytes).await;
     let sheets = sheets.map_err(|error| Problem::busy(error.to_string()))?.map_err(unread)?;
     let rain_day = request.rain_day.map(|choice| match choice {
         RainDayChoice::Starts => RainDay::Starts,
         RainDayChoice::Ends => RainDay::Ends,
     });
-    let book = node.water.book();
+    let book = api.water.book();
     let read =
         move || table::read(&sheets, &book, TableChoices { station: only.as_ref(), rain_day });
-    aside(node, read).await?.map_err(|error| match error {
+    aside(api, read).await?.map_err(|error| match error {
         TableError::RainDay => refused("readings-rain-day", error),
         _ => unread(error),
     })
 }
 
 async fn preview(
-    node: &Node,
+    api: &WaterApi,
     rehearsal: &RehearsedReadings,
     remarks: Vec<TableRemark>,
 ) -> Result<ImportPreview, Problem> {
-    let (directory, now, mut alarms) = (node.directory(), clock_and_random::wall(), Vec::new());
+    let (directory, now, mut alarms) = (api.directory(), clock_and_random::wall(), Vec::new());
     for (id, rehearsed) in rehearsal {
-        let (_, station) = known(node, id.as_str())?;
+        let (_, station) = known(api, id.as_str())?;
         let raised =
-            node.water.alarms_of((id, &station), rehearsed, now).await.map_err(unreadable)?;
+            api.water.alarms_of((id, &station), rehearsed, now).await.map_err(unreadable)?;
         alarms.extend(raised.into_iter().map(|one| ImportAlarm {
             station: id.clone(),
             level: one.level,
@@ -226,17 +226,17 @@ async fn preview(
 }
 
 pub(crate) async fn import(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
     Json(request): Json<ReadingsFile>,
 ) -> Result<Json<ImportedReadings>, Problem> {
-    let who = author(&node, &headers)?.person;
-    let TableReadings { values, ignored, remarks } = read_file(&node, &request).await?;
+    let who = author(&api, &headers)?.person;
+    let TableReadings { values, ignored, remarks } = read_file(&api, &request).await?;
     let mut readings = BTreeMap::<StationId, Vec<Reading>>::new();
     values.into_iter().for_each(|one| readings.entry(one.station).or_default().push(one.reading));
-    check(&node, who.as_ref(), &mut readings)?;
-    let rehearsal = node.water.rehearse(readings, false).await.map_err(unreadable)?;
-    let preview = preview(&node, &rehearsal, remarks).await?;
+    check(&api, who.as_ref(), &mut readings)?;
+    let rehearsal = api.water.rehearse(readings, false).await.map_err(unreadable)?;
+    let preview = preview(&api, &rehearsal, remarks).await?;
     let all = || rehearsal.values().flatten().map(|one| &one.reading);
     let mut answer = ImportedReadings {
         counts: ReadingCounts::default(),
@@ -259,20 +259,20 @@ pub(crate) async fn import(
             added: answer.counts.added,
         };
         let receipt =
-            if node.water.can_withdraw() { Receipt::New(receipt.bytes()?) } else { Receipt::None };
-        answer.import = node.water.enter(&rehearsal, receipt).await.map_err(unreadable)?;
+            if api.water.can_withdraw() { Receipt::New(receipt.bytes()?) } else { Receipt::None };
+        answer.import = api.water.enter(&rehearsal, receipt).await.map_err(unreadable)?;
     }
     Ok(Json(answer))
 }
 
 /// The newest first.
-async fn receipts(node: &Node) -> Result<Vec<(u64, ImportReceipt)>, Problem> {
-    let all = node.water.store.receipts().await.map_err(unreadable)?.into_iter().rev();
+async fn receipts(api: &WaterApi) -> Result<Vec<(u64, ImportReceipt)>, Problem> {
+    let all = api.water.store.receipts().await.map_err(unreadable)?.into_iter().rev();
     Ok(all.filter_map(|(id, bytes)| Some((id, serde_json::from_slice(&bytes).ok()?))).collect())
 }
 
-pub(crate) async fn list(State(node): Shared) -> Result<Json<ImportsAnswer>, Problem> {
-    let (all, directory) = (receipts(&node).await?, node.directory());
+pub(crate) async fn list(State(api): Shared) -> Result<Json<ImportsAnswer>, Problem> {
+    let (all, directory) = (receipts(&api).await?, api.directory());
     Ok(Json(ImportsAnswer {
         imports: all.into_iter().map(|(id, one)| one.answer(id, &directory)).collect(),
     }))
@@ -280,13 +280,13 @@ pub(crate) async fn list(State(node): Shared) -> Result<Json<ImportsAnswer>, Pro
 
 /// Withdrawing twice is withdrawing.
 pub(crate) async fn withdraw(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
     Path(id): Path<String>,
 ) -> Result<Json<ImportAnswer>, Problem> {
     let (who, directory, book) =
-        (author(&node, &headers)?.person, node.directory(), node.water.book());
-    let found = receipts(&node).await?.into_iter().find(|(number, _)| number.to_string() == id);
+        (author(&api, &headers)?.person, api.directory(), api.water.book());
+    let found = receipts(&api).await?.into_iter().find(|(number, _)| number.to_string() == id);
     let (number, mut receipt) = found.ok_or_else(|| {
         let detail = "本节点没有这次导入；请在导入它的节点上查看 weir reading imports / this node has no such import; \
             see weir reading imports at the node that took the file";
@@ -298,7 +298,7 @@ pub(crate) async fn withdraw(
     }
     if receipt.withdrawn.is_none() {
         receipt.withdrawn = Some((clock_and_random::wall(), who));
-        node.water.withdraw_import(number, receipt.bytes()?).await.map_err(unreadable)?;
+        api.water.withdraw_import(number, receipt.bytes()?).await.map_err(unreadable)?;
     }
     Ok(Json(receipt.answer(number, &directory)))
 }

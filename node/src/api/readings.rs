@@ -14,13 +14,14 @@ use weir_gauges::civil_time::CivilTime;
 use weir_model::directory::{Action, Amount, Element, Keyword};
 use weir_model::id::{PersonId, StationId, WallMs};
 
-use super::Problem;
-use super::decision::{Shared, author};
-use super::shifts::conflict;
+use super::decision::author;
+use super::problem::{Problem, conflict};
+use super::state_water::{Shared, WaterApi};
 use super::stations::{amount, known, may_write, unreadable};
 use crate::clock_and_random;
-use crate::node::Node;
-use crate::water::{AHEAD_MAX_MS, DatabaseStatus, FORECAST_DAYS_MAX, ReadingCounts};
+use crate::http::input::SentValue;
+use crate::water::database::DatabaseStatus;
+use crate::water::{AHEAD_MAX_MS, FORECAST_DAYS_MAX, ReadingCounts};
 
 const READINGS_MAX: usize = 5_000;
 /// 1975: an earlier time was given in seconds.
@@ -31,14 +32,6 @@ const NO_SPAN: &str = "雨量未写时段，已全部计入每个雨量指标，
     span_min";
 
 type ByStation = BTreeMap<StationId, Vec<Reading>>;
-
-#[derive(Debug, Serialize, Deserialize)]
-#[serde(untagged)]
-pub(crate) enum SentValue {
-    Number(f64),
-    /// As somebody typed it.
-    Text(String),
-}
 
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -104,23 +97,23 @@ pub(crate) struct IntakeAnswer {
 }
 
 /// Checks rights and times, and names the author.
-pub(super) fn check(
-    node: &Node,
+pub(crate) fn check(
+    api: &WaterApi,
     who: Option<&PersonId>,
     all: &mut ByStation,
 ) -> Result<(), Problem> {
-    let (directory, now) = (node.directory(), clock_and_random::wall());
+    let (directory, now) = (api.directory(), clock_and_random::wall());
     for (id, readings) in all {
-        let (_, station) = known(node, id.as_str())?;
+        let (_, station) = known(api, id.as_str())?;
         who.map_or(Ok(()), |who| may_write(&directory, who, &station))?;
-        if !node.water.holds(&station) {
+        if !api.water.holds(&station) {
             return Err(conflict(format!(
                 "本节点不保存 {id} 的数据；请在其所在站点或中心录入 / this node does not keep the readings of {id}; \
                  enter them at its site or at a centre"
             )));
         }
         for reading in readings {
-            if !node.water.can_keep(reading.element) {
+            if !api.water.can_keep(reading.element) {
                 let element = reading.element;
                 return Err(Problem::not_upgraded(format!(
                     "{element} 须在升级完成后才能保存；请执行 weir upgrade finish / {element} is kept only \
@@ -143,21 +136,25 @@ pub(super) fn check(
     Ok(())
 }
 
-async fn store(node: &Node, all: ByStation, is_confirmed: bool) -> Result<ReadingCounts, Problem> {
-    let rehearsal = node.water.rehearse(all, is_confirmed).await.map_err(unreadable)?;
-    node.water.enter(&rehearsal, Receipt::None).await.map_err(unreadable)?;
+async fn store(
+    api: &WaterApi,
+    all: ByStation,
+    is_confirmed: bool,
+) -> Result<ReadingCounts, Problem> {
+    let rehearsal = api.water.rehearse(all, is_confirmed).await.map_err(unreadable)?;
+    api.water.enter(&rehearsal, Receipt::None).await.map_err(unreadable)?;
     Ok(ReadingCounts::of(&rehearsal))
 }
 
 async fn check_typed(
-    node: &Node,
+    api: &WaterApi,
     id: &StationId,
     reading: &Reading,
     is_confirmed: bool,
 ) -> Result<(), Problem> {
-    let ((_, station), Reading { element, value, .. }) = (known(node, id.as_str())?, reading);
+    let ((_, station), Reading { element, value, .. }) = (known(api, id.as_str())?, reading);
     let (zh, en, unit) = (element.zh(), element.en(), element.unit());
-    match node.water.mark_of((id, &station), reading).await.map_err(unreadable)? {
+    match api.water.mark_of((id, &station), reading).await.map_err(unreadable)? {
         Mark::Range => Err(Problem::bad_request(format!(
             "{zh}不可能是 {value} {unit}，请核对 / no {en} can be {value} {unit}; check it"
         ))),
@@ -173,11 +170,11 @@ async fn check_typed(
 }
 
 pub(crate) async fn add(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
     Json(request): Json<ReadingsRequest>,
 ) -> Result<Json<AddedReadings>, Problem> {
-    let (who, is_typed) = (author(&node, &headers)?.person, request.source == SentBy::Typed);
+    let (who, is_typed) = (author(&api, &headers)?.person, request.source == SentBy::Typed);
     if is_typed && who.is_none() {
         return Err(Problem::who());
     }
@@ -196,29 +193,29 @@ pub(crate) async fn add(
         };
         let reading = Reading::new(element, WallMs(at_ms.unwrap_or(minute)), value, source);
         let span_min = if element == Element::Rain { span_min } else { 0 };
-        let (id, station) = known(&node, &station)?;
-        let mark = super::stations::datum_mark(&node, &station, &reading, datum.as_deref())?;
+        let (id, station) = known(&api, &station)?;
+        let mark = crate::api::stations::datum_mark(&api, &station, &reading, datum.as_deref())?;
         all.entry(id).or_default().push(Reading { span_min, mark, ..reading });
     }
-    check(&node, who.as_ref(), &mut all)?;
+    check(&api, who.as_ref(), &mut all)?;
     for (id, readings) in all.iter().filter(|_| is_typed) {
         for reading in readings {
-            check_typed(&node, id, reading, request.confirmed).await?;
+            check_typed(&api, id, reading, request.confirmed).await?;
         }
     }
     let lacks_span = |one: &Reading| one.element == Element::Rain && one.span_min == 0;
     let warning = all.values().flatten().any(lacks_span).then(|| NO_SPAN.to_owned());
-    Ok(Json(AddedReadings { counts: store(&node, all, is_typed).await?, warning }))
+    Ok(Json(AddedReadings { counts: store(&api, all, is_typed).await?, warning }))
 }
 
 pub(crate) async fn intake(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
 ) -> Result<Json<IntakeAnswer>, Problem> {
     let may_configure =
-        |who: PersonId| node.directory().may_everywhere(&who, Action::Configure).is_ok();
+        |who: PersonId| api.directory().may_everywhere(&who, Action::Configure).is_ok();
     let (sees_raw, state) =
-        (author(&node, &headers)?.person.is_none_or(may_configure), node.water.state());
+        (author(&api, &headers)?.person.is_none_or(may_configure), api.water.state());
     let remarks = state.remarks.all().into_iter().map(|one| {
         let [reason, text_zh, text_en] = one.words().map(str::to_owned);
         let raw = if sees_raw { one.raw.clone() } else { String::new() };

@@ -17,9 +17,10 @@ use tokio::runtime::Handle;
 use tokio::sync::{Semaphore, mpsc};
 use tokio::task::spawn_blocking;
 
-use super::Problem;
-use super::decision::Shared;
+use super::problem::Problem;
 use super::recordings::AskedRecording;
+use super::state_recordings::Shared;
+use crate::http::ranges::byte_range;
 use crate::recordings::{RecordingError, export};
 
 const EXPORT_PIECE_BYTES: usize = 64 << 10;
@@ -45,54 +46,24 @@ async fn decoded<T: Send + 'static>(
 }
 
 pub(crate) async fn waveform(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
 ) -> Result<Json<WaveformAnswer>, Problem> {
-    let asked = AskedRecording::of(&node, &headers, &id).await?;
-    let playback = node.recordings.playback((asked.id, &asked.recording), true).await?;
+    let asked = AskedRecording::of(&api, &headers, &id).await?;
+    let playback = api.recordings.playback((asked.id, &asked.recording), true).await?;
     let ms = playback.ms;
     let [left, right] = decoded(move || playback.peaks()).await.map_err(RecordingError::from)?;
     Ok(Json(WaveformAnswer { ms, left, right }))
 }
 
-/// One range of RFC 9110 §14.1.2. `None`: anything else, which is answered with the whole.
-fn byte_range(asked: &str, bytes: u64) -> Option<Range<u64>> {
-    let (first, last) = asked.strip_prefix("bytes=")?.trim().split_once('-')?;
-    let range = match (first, last) {
-        ("", suffix) => bytes.saturating_sub(suffix.parse().ok()?)..bytes,
-        (first, "") => first.parse().ok()?..bytes,
-        (first, last) => {
-            let (first, last): (u64, u64) = (first.parse().ok()?, last.parse().ok()?);
-            (first <= last).then(|| first..bytes.min(last.saturating_add(1)))?
-        }
-    };
-    Some(range)
-}
-
-/// A WAV file that is whole in memory, or the range of it that is asked for.
-pub(super) fn wave_in_ranges(headers: &HeaderMap, wave: Bytes) -> Response {
-    let bytes = wave.len();
-    let about = [(header::CONTENT_TYPE, "audio/wav"), (header::ACCEPT_RANGES, "bytes")];
-    let range =
-        headers.get(header::RANGE).and_then(|range| byte_range(range.to_str().ok()?, bytes as u64));
-    let Some(range) = range else { return (about, wave).into_response() };
-    let [start, end] = [range.start, range.end].map(|at| usize::try_from(at).unwrap_or(bytes));
-    if start >= end {
-        let whole = [(header::CONTENT_RANGE, format!("bytes */{bytes}"))];
-        return (StatusCode::RANGE_NOT_SATISFIABLE, whole).into_response();
-    }
-    let part = [(header::CONTENT_RANGE, format!("bytes {start}-{}/{bytes}", end - 1))];
-    (StatusCode::PARTIAL_CONTENT, part, about, wave.slice(start..end)).into_response()
-}
-
 pub(crate) async fn sound(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let asked = AskedRecording::of(&node, &headers, &id).await?;
-    let playback = Arc::new(node.recordings.playback((asked.id, &asked.recording), false).await?);
+    let asked = AskedRecording::of(&api, &headers, &id).await?;
+    let playback = Arc::new(api.recordings.playback((asked.id, &asked.recording), false).await?);
     let bytes = playback.bytes();
     let range =
         headers.get(header::RANGE).and_then(|range| byte_range(range.to_str().ok()?, bytes));
@@ -101,7 +72,7 @@ pub(crate) async fn sound(
         let whole = [(header::CONTENT_RANGE, format!("bytes */{bytes}"))];
         return Ok((StatusCode::RANGE_NOT_SATISFIABLE, whole).into_response());
     }
-    node.recordings.note_use((asked.id, &asked.recording), asked.who, false).await;
+    api.recordings.note_use((asked.id, &asked.recording), asked.who, false).await;
     let pieces = stream::try_unfold(start, move |offset| {
         let playback = playback.clone();
         async move {
@@ -150,21 +121,21 @@ impl Write for &BodyWriter {
 }
 
 pub(crate) async fn export(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let asked = AskedRecording::of(&node, &headers, &id).await?;
+    let asked = AskedRecording::of(&api, &headers, &id).await?;
     let turn = EXPORTS.try_acquire().map_err(|_| {
         Problem::busy("另一段录音正在导出，请稍后重试 / another recording is being exported; try again shortly")
     })?;
     let id = asked.id;
-    let (recording, facts) = node.recordings.facts_to_export((id, &asked.recording)).await?;
-    let playback = node.recordings.playback((id, &recording), true).await?;
-    node.recordings.note_use((asked.id, &asked.recording), asked.who, true).await;
+    let (recording, facts) = api.recordings.facts_to_export((id, &asked.recording)).await?;
+    let playback = api.recordings.playback((id, &recording), true).await?;
+    api.recordings.note_use((asked.id, &asked.recording), asked.who, true).await;
     let (pieces, mut written) = mpsc::channel(4);
     let writer = BodyWriter(Handle::current(), pieces);
-    node.sites.pumps.spawn_blocking(move || {
+    api.sites.tasks.spawn_blocking(move || {
         let _turn = turn;
         let to = BufWriter::with_capacity(EXPORT_PIECE_BYTES, &writer);
         if let Err(error) = export::write(&playback, (id, &recording), &facts, to) {
@@ -181,7 +152,8 @@ pub(crate) async fn export(
 
 #[cfg(test)]
 mod tests {
-    use super::{Bytes, HeaderMap, byte_range, header, wave_in_ranges};
+    use super::{Bytes, HeaderMap, header};
+    use crate::http::ranges::{byte_range, wave_in_ranges};
 
     #[test]
     fn a_voice_message_is_given_from_where_the_player_seeks() {

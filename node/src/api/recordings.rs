@@ -11,10 +11,10 @@ use weir_media::recording::{Gap, Recording, RecordingEvent, RecordingPart};
 use weir_model::directory::Directory;
 use weir_model::id::{PersonId, RecordId};
 
-use super::Problem;
-use super::alarms::SignedBy;
-use super::decision::{Shared, author};
-use crate::node::Node;
+use super::decision::author;
+use super::problem::Problem;
+use super::state_recordings::{RecordingsApi, Shared};
+use crate::http::signed_by::SignedBy;
 use crate::recordings::search::{RecordingQuery, as_heard_by, hears_all};
 use crate::recordings::{RecordingError, change};
 use crate::records::RecordChange;
@@ -107,10 +107,10 @@ pub(crate) struct NewNote {
 }
 
 /// A recording, and who asks for it and may hear it.
-pub(super) struct AskedRecording {
-    pub(super) id: RecordId,
-    pub(super) recording: Recording,
-    pub(super) who: Option<PersonId>,
+pub(crate) struct AskedRecording {
+    pub(crate) id: RecordId,
+    pub(crate) recording: Recording,
+    pub(crate) who: Option<PersonId>,
 }
 
 fn part(recording: &Recording, part: &RecordingPart, here: bool) -> PartAnswer {
@@ -178,20 +178,23 @@ pub(crate) fn describe(
 }
 
 impl AskedRecording {
-    pub(super) async fn of(node: &Node, headers: &HeaderMap, id: &str) -> Result<Self, Problem> {
-        let who = author(node, headers)?.person;
+    pub(crate) async fn of(
+        api: &RecordingsApi,
+        headers: &HeaderMap,
+        id: &str,
+    ) -> Result<Self, Problem> {
+        let who = author(api, headers)?.person;
         let id = id.parse().map_err(|_| RecordingError::Unknown)?;
-        let recording = node.records.get(id).await?;
-        let recording = as_heard_by(&node.directory(), who.as_ref(), recording);
+        let recording = api.records.get(id).await?;
+        let recording = as_heard_by(&api.directory(), who.as_ref(), recording);
         Ok(Self { id, recording: recording.ok_or(RecordingError::Unknown)?, who })
     }
 
-    pub(super) async fn answer(&self, node: &Node) -> RecordingAnswer {
+    pub(crate) async fn answer(&self, api: &RecordingsApi) -> RecordingAnswer {
         let Self { id, recording, who } = self;
         // First, so that what has just arrived is not taken for a failure.
-        let fetching = node.recordings.is_fetching(*id);
-        let (directory, here) =
-            (node.directory(), node.recordings.parts_here(*id, recording).await);
+        let fetching = api.recordings.is_fetching(*id);
+        let (directory, here) = (api.directory(), api.recordings.parts_here(*id, recording).await);
         let may_unlock = hears_all(&directory, who.as_ref(), recording);
         RecordingAnswer { may_unlock, fetching, ..describe((*id, recording), &here, &directory) }
     }
@@ -199,78 +202,77 @@ impl AskedRecording {
     /// Every site that holds a part is told.
     async fn change(
         self,
-        node: &Node,
+        api: &RecordingsApi,
         event: RecordingEvent,
         texts: Vec<String>,
     ) -> Result<Json<RecordingAnswer>, Problem> {
         let change = change(self.id, event).by(self.who.clone()).to(self.recording.sites());
-        node.records.write(RecordChange { texts, ..change }).await?;
-        let now =
-            as_heard_by(&node.directory(), self.who.as_ref(), node.records.get(self.id).await?);
-        Ok(Json(Self { recording: now.ok_or(RecordingError::Unknown)?, ..self }.answer(node).await))
+        api.records.write(RecordChange { texts, ..change }).await?;
+        let now = as_heard_by(&api.directory(), self.who.as_ref(), api.records.get(self.id).await?);
+        Ok(Json(Self { recording: now.ok_or(RecordingError::Unknown)?, ..self }.answer(api).await))
     }
 }
 
 pub(crate) async fn search(
-    State(node): Shared,
+    State(api): Shared,
     Query(query): Query<RecordingQuery>,
     headers: HeaderMap,
 ) -> Result<Json<RecordingsAnswer>, Problem> {
-    let who = author(&node, &headers)?.person;
-    let numbering = node.config.numbering();
-    let (found, more) = node.recordings.search(&query, &numbering, who.as_ref()).await?;
+    let who = author(&api, &headers)?.person;
+    let numbering = api.config.numbering();
+    let (found, more) = api.recordings.search(&query, &numbering, who.as_ref()).await?;
     let mut recordings = Vec::new();
     for (id, recording) in found {
-        recordings.push(AskedRecording { id, recording, who: who.clone() }.answer(&node).await);
+        recordings.push(AskedRecording { id, recording, who: who.clone() }.answer(&api).await);
     }
     Ok(Json(RecordingsAnswer { recordings, more_before_ms: more.map(|at| at.0) }))
 }
 
 pub(crate) async fn show(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
 ) -> Result<Json<RecordingAnswer>, Problem> {
-    Ok(Json(AskedRecording::of(&node, &headers, &id).await?.answer(&node).await))
+    Ok(Json(AskedRecording::of(&api, &headers, &id).await?.answer(&api).await))
 }
 
 pub(crate) async fn fetch(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
 ) -> Result<Json<RecordingAnswer>, Problem> {
-    let asked = AskedRecording::of(&node, &headers, &id).await?;
-    node.recordings.fetch_all(asked.id, asked.recording.clone());
-    Ok(Json(asked.answer(&node).await))
+    let asked = AskedRecording::of(&api, &headers, &id).await?;
+    api.recordings.fetch_all(asked.id, asked.recording.clone());
+    Ok(Json(asked.answer(&api).await))
 }
 
 pub(crate) async fn lock(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
     Json(LockChange { locked }): Json<LockChange>,
 ) -> Result<Json<RecordingAnswer>, Problem> {
-    let asked = AskedRecording::of(&node, &headers, &id).await?;
+    let asked = AskedRecording::of(&api, &headers, &id).await?;
     if asked.recording.lock.on == locked {
-        return Ok(Json(asked.answer(&node).await));
+        return Ok(Json(asked.answer(&api).await));
     }
-    if !locked && !hears_all(&node.directory(), asked.who.as_ref(), &asked.recording) {
+    if !locked && !hears_all(&api.directory(), asked.who.as_ref(), &asked.recording) {
         return Err(Problem::denied(
             "只有可收听该站点全部录音的人才能解锁，请找调度员 / only those who hear all recordings of its \
              site unlock one; ask a dispatcher",
         ));
     }
     let lock = asked.recording.lock.set(locked);
-    asked.change(&node, RecordingEvent::Locked { lock }, Vec::new()).await
+    asked.change(&api, RecordingEvent::Locked { lock }, Vec::new()).await
 }
 
 pub(crate) async fn note(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
     Json(NewNote { text }): Json<NewNote>,
 ) -> Result<Json<RecordingAnswer>, Problem> {
-    let (asked, text) = (AskedRecording::of(&node, &headers, &id).await?, text.trim());
+    let (asked, text) = (AskedRecording::of(&api, &headers, &id).await?, text.trim());
     if !(1..=NOTE_CHARS_MAX).contains(&text.chars().count())
         || asked.recording.notes.len() >= NOTES_MAX
     {
@@ -279,7 +281,7 @@ pub(crate) async fn note(
              {NOTE_CHARS_MAX} characters, and a recording up to {NOTES_MAX} notes"
         )));
     }
-    asked.change(&node, RecordingEvent::Noted, vec![text.to_owned()]).await
+    asked.change(&api, RecordingEvent::Noted, vec![text.to_owned()]).await
 }
 
 impl From<RecordingError> for Problem {
@@ -299,4 +301,10 @@ impl From<RecordingError> for Problem {
         };
         Self::new(status, name, title, error.to_string())
     }
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct CallRecorded {
+    pub(crate) id: String,
+    pub(crate) recorded: bool,
 }

@@ -14,13 +14,15 @@ use weir_model::journal::{Fact, FactBody};
 use weir_model::record::RecordState;
 use weir_ops::CopyCounts;
 
-use super::Problem;
-use super::decision::{Shared, author};
-use super::fact_text::{self, Context, site_time};
-use super::journal_search::readable_sites;
-use super::shifts::{conflict, may_command};
+use super::decision::author;
+use super::fact_text;
+use super::fact_text::context::Context;
+use super::fact_text::duty::site_time;
+use super::problem::{Problem, conflict};
+use super::state_backup::{BackupApi, Shared};
 use crate::clock_and_random;
-use crate::node::Node;
+use crate::http::rights::{may_command, readable_sites};
+use crate::state::Core;
 
 const SERIAL_MAX: u32 = 99_999;
 /// In one request.
@@ -57,9 +59,9 @@ pub(crate) struct DataSafety {
     pub(crate) relies_on_backup: bool,
 }
 
-fn safety(node: &Node) -> DataSafety {
-    let status = node.extras.backup.status();
-    let copies = node.copies.metrics(&status);
+fn safety(api: &BackupApi) -> DataSafety {
+    let status = api.backup.status();
+    let copies = api.copies.metrics(&status);
     let backup = status.condition(clock_and_random::wall());
     let sum =
         |one: CopyCounts| one.recordings + one.voicemail + one.faxes + one.pictures + one.settings;
@@ -69,7 +71,7 @@ fn safety(node: &Node) -> DataSafety {
         has_daily_backup: backup.is_configured,
         backup_age_s: backup.age_s,
         has_backup_failed: backup.fault.is_some(),
-        relies_on_backup: node.copies.relies_on(&status),
+        relies_on_backup: api.copies.relies_on(&status),
     }
 }
 
@@ -101,8 +103,8 @@ pub(crate) struct RecoveryConfirmation {
 }
 
 /// In the words of the fact that lists it, or else of the one that began it.
-async fn item(node: &Node, id: RecordId, kind: String) -> Result<Option<UnknownItem>, Problem> {
-    let stored = node.records.table()?.fact_bytes(&kind, id).await;
+async fn item(core: &Core, id: RecordId, kind: String) -> Result<Option<UnknownItem>, Problem> {
+    let stored = core.records.table()?.fact_bytes(&kind, id).await;
     let stored = stored.map_err(weir_consensus::site::RecordError::from)?;
     let mut facts: Vec<Arc<Fact>> =
         stored.iter().filter_map(|bytes| codec::decode(bytes).ok()).map(Arc::new).collect();
@@ -112,8 +114,8 @@ async fn item(node: &Node, id: RecordId, kind: String) -> Result<Option<UnknownI
         body => matches!(body, FactBody::ActivationStarted { .. }),
     };
     let Some(last) = facts.last() else { return Ok(None) };
-    let directory = node.directory();
-    let names = (&*directory, &*node.sounds.versions, node.config.numbering());
+    let directory = core.directory();
+    let names = (&*directory, &*core.sounds.versions, core.config.numbering());
     let about = Context::new(names, [], &facts);
     let text = fact_text::line(facts.iter().rfind(names_it).unwrap_or(last), &about);
     let (id, at_ms) = (id.to_string(), last.at.0);
@@ -121,15 +123,15 @@ async fn item(node: &Node, id: RecordId, kind: String) -> Result<Option<UnknownI
 }
 
 pub(crate) async fn show(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
 ) -> Result<Json<RecoveryAnswer>, Problem> {
-    let (who, site) = (author(&node, &headers)?.person, node.config.site.clone());
-    let (readable, status) = (readable_sites(&node, who.as_ref())?, node.records.recovery());
+    let (who, site) = (author(&api, &headers)?.person, api.config.site.clone());
+    let (readable, status) = (readable_sites(&api, who.as_ref())?, api.records.recovery());
     let mut unknown = Vec::new();
     if readable.is_empty() || readable.contains(&site) {
-        for (id, kind) in node.records.unknown().await? {
-            unknown.extend(item(&node, id, kind).await?);
+        for (id, kind) in api.records.unknown().await? {
+            unknown.extend(item(&api, id, kind).await?);
         }
     }
     unknown.sort_by_key(|one| (one.kind != GateOrder::KIND, one.at_ms));
@@ -141,27 +143,27 @@ pub(crate) async fn show(
             until_ms: loss.began.0,
         }),
         unknown,
-        number_suffix: status.number_suffix(node.sites.me).map(|node| format!("-{node}")),
-        may_confirm: who.is_some_and(|who| may_command(&node.directory(), &who, &site).is_ok()),
+        number_suffix: status.number_suffix(api.sites.me).map(|node| format!("-{node}")),
+        may_confirm: who.is_some_and(|who| may_command(&api.directory(), &who, &site).is_ok()),
         site,
-        safety: safety(&node),
+        safety: safety(&api),
     }))
 }
 
 /// What confirms one record. An order can be confirmed while journals are still fetched, since a
 /// gate cannot wait for a link.
-async fn confirmation(node: &Node, named: &str) -> Result<Vec<RecoveryEvent>, Problem> {
+async fn confirmation(core: &Core, named: &str) -> Result<Vec<RecoveryEvent>, Problem> {
     let not_listed = || {
         Problem::bad_request(format!(
             "{named:?} 不在待核实的事项中，请核对 / {named:?} is not among what is unknown; check it"
         ))
     };
     let record: RecordId = named.trim().parse().map_err(|_| not_listed())?;
-    let (known, me) = (node.records.recovery().record, node.sites.me);
+    let (known, me) = (core.records.recovery().record, core.sites.me);
     match known.doubted_by(record) {
         Some(_) if !known.is_unknown(record) => Ok(Vec::new()),
         Some(by) => Ok(vec![RecoveryEvent::Confirmed { node: by, record }]),
-        None if node.records.is_unknown::<GateOrder>(record).await? => Ok(vec![
+        None if core.records.is_unknown::<GateOrder>(record).await? => Ok(vec![
             RecoveryEvent::Doubted { node: me, kind: GateOrder::KIND.into(), record },
             RecoveryEvent::Confirmed { node: me, record },
         ]),
@@ -169,32 +171,32 @@ async fn confirmation(node: &Node, named: &str) -> Result<Vec<RecoveryEvent>, Pr
     }
 }
 
-fn numbered(node: &Node, serial: u32) -> Result<RecoveryEvent, Problem> {
+fn numbered(core: &Core, serial: u32) -> Result<RecoveryEvent, Problem> {
     if serial > SERIAL_MAX {
         return Err(Problem::bad_request(format!(
             "序号最大为 {SERIAL_MAX}，请核对 / a serial number is at most {SERIAL_MAX}; check it"
         )));
     }
-    let status = node.records.recovery();
+    let status = core.records.recovery();
     let loss = status.record.loss.filter(|_| status.restoring.is_none()).ok_or_else(|| {
         conflict(
             "本站没有更换过磁盘，或记录尚未取回，现在无需确认文号 / the site has lost no disk, or its records \
              are not back yet; there is no number to confirm now",
         )
     })?;
-    let year = site_time(&node.directory(), &node.config.site, clock_and_random::wall(), "%Y");
+    let year = site_time(&core.directory(), &core.config.site, clock_and_random::wall(), "%Y");
     Ok(RecoveryEvent::Numbered { node: loss.node, year: year.parse().unwrap_or_default(), serial })
 }
 
 /// Nothing is written unless all of it can be.
 pub(crate) async fn confirm(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
     Json(wanted): Json<RecoveryConfirmation>,
 ) -> Result<Json<RecoveryAnswer>, Problem> {
     let (who, directory) =
-        (author(&node, &headers)?.person.ok_or_else(Problem::who)?, node.directory());
-    may_command(&directory, &who, &node.config.site)?;
+        (author(&api, &headers)?.person.ok_or_else(Problem::who)?, api.directory());
+    may_command(&directory, &who, &api.config.site)?;
     if wanted.records.len() > CONFIRMED_MAX {
         return Err(Problem::bad_request(format!(
             "一次最多确认 {CONFIRMED_MAX} 项 / at most {CONFIRMED_MAX} are confirmed at once"
@@ -202,12 +204,12 @@ pub(crate) async fn confirm(
     }
     let mut events = Vec::new();
     for named in &wanted.records {
-        events.extend(confirmation(&node, named).await?);
+        events.extend(confirmation(&api, named).await?);
     }
-    events.extend(wanted.last_order.map(|serial| numbered(&node, serial)).transpose()?);
+    events.extend(wanted.last_order.map(|serial| numbered(&api, serial)).transpose()?);
     for event in events {
-        node.records.change_recovery(event, Some(who.clone()), &directory).await?;
+        api.records.change_recovery(event, Some(who.clone()), &directory).await?;
     }
-    node.records.read_again().await;
-    show(State(node), headers).await
+    api.records.read_again().await;
+    show(State(api), headers).await
 }

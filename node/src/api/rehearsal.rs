@@ -8,8 +8,9 @@ use axum::extract::State;
 use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
 
-use super::Problem;
-use super::decision::{Shared, author};
+use super::decision::author;
+use super::problem::Problem;
+use super::state_admin::Shared;
 use crate::rehearsal::{CUT_MAX_S, RehearsedFault, RunningRehearsal, STANDSTILL_MAX_S};
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -21,12 +22,12 @@ pub(crate) struct Rehearse {
     pub(crate) for_s: u64,
 }
 
-pub(crate) async fn show(State(node): Shared) -> Json<Option<RunningRehearsal>> {
-    Json(node.extras.rehearsals.running())
+pub(crate) async fn show(State(api): Shared) -> Json<Option<RunningRehearsal>> {
+    Json(api.rehearsals.running())
 }
 
 pub(crate) async fn begin(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
     Json(Rehearse { fault, host, for_s }): Json<Rehearse>,
 ) -> Result<Json<RunningRehearsal>, Problem> {
@@ -35,14 +36,14 @@ pub(crate) async fn begin(
         let detail = format!("时长须为 1 至 {most} 秒 / it lasts 1 to {most} seconds");
         return Err(Problem::bad_request(detail));
     }
-    let who = author(&node, &headers)?.person;
+    let who = author(&api, &headers)?.person;
     let what = (fault, host, Duration::from_secs(for_s));
     // It goes on when whoever asked has left: what began is ended by the same task.
-    let begun = node.sites.pumps.spawn(node.extras.rehearsals.clone().begin(who, what)).await;
+    let begun = api.sites.tasks.spawn(api.rehearsals.clone().begin(who, what)).await;
     begun.ok().flatten().map(Json).ok_or_else(Problem::rehearsed)
 }
 
 /// Ends one early; a node that stands still hears nobody.
-pub(crate) async fn end(State(node): Shared) -> Json<bool> {
-    Json(node.extras.rehearsals.stop())
+pub(crate) async fn end(State(api): Shared) -> Json<bool> {
+    Json(api.rehearsals.stop())
 }

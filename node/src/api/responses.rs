@@ -13,16 +13,17 @@ use weir_model::directory::{
 };
 use weir_model::id::{PersonId, PlanId, SiteId};
 
-use super::Problem;
-use super::alarms::SignedBy;
 use super::decision::{Shared, key};
-use super::duty_log::{TEXT_CHARS_MAX, limited};
-use super::journal_search::readable_sites;
-use super::shifts::{DutyRequest, conflict, known_site, may_command};
+use super::problem::{Problem, conflict};
+use crate::http::input::{TEXT_CHARS_MAX, known_site, limited};
+use crate::http::rights::{may_command, readable_sites};
+use crate::http::signed_by::SignedBy;
+use crate::http::site_asker::SiteAsker;
 use crate::records::RecordChange;
+use crate::state::Core;
 
 /// Their ids, and those of the sites that are told, fit into one fact.
-pub(super) const CONCERNED_SITES_MAX: usize = 64;
+pub(crate) const CONCERNED_SITES_MAX: usize = 64;
 /// Of the history and of the reports.
 const SHOWN_MAX: usize = 50;
 
@@ -139,7 +140,7 @@ impl From<LevelMeasures> for MeasuresAnswer {
 }
 
 /// Sorted, and each once.
-pub(super) fn concerned_sites(
+pub(crate) fn concerned_sites(
     directory: &Directory,
     named: &[String],
 ) -> Result<Vec<SiteId>, Problem> {
@@ -158,9 +159,21 @@ fn not_in_force() -> Problem {
     conflict("该应急响应未启动或已终止，请刷新后查看 / no such response is in force; look again")
 }
 
-impl DutyRequest<'_> {
+/// A request about a site's responses or warnings.
+pub(crate) struct ResponseAsker<'a> {
+    pub(crate) core: &'a Core,
+    pub(crate) asker: SiteAsker,
+}
+
+crate::extends!(ResponseAsker<'_>, asker: SiteAsker);
+
+impl<'a> ResponseAsker<'a> {
+    pub(crate) fn new(core: &'a Core, site: &str, headers: &HeaderMap) -> Result<Self, Problem> {
+        Ok(Self { core, asker: SiteAsker::new(core, site, headers)? })
+    }
+
     async fn response(&self, hazard: ResponseHazard) -> Result<EmergencyResponse, Problem> {
-        Ok(self.node.records.get(EmergencyResponse::id(&self.site, hazard)).await?)
+        Ok(self.core.records.get(EmergencyResponse::id(&self.site, hazard)).await?)
     }
 
     /// `None`: it was never declared.
@@ -172,7 +185,7 @@ impl DutyRequest<'_> {
             return Ok(None);
         };
         let (directory, readable) =
-            (&*self.directory, readable_sites(self.node, self.who.as_ref()));
+            (&*self.directory, readable_sites(self.core, self.who.as_ref()));
         let measures = terms.level.map(|level| directory.level_measures(&terms.site, level));
         let may =
             |site| self.who.as_ref().is_some_and(|who| may_command(directory, who, site).is_ok());
@@ -185,7 +198,7 @@ impl DutyRequest<'_> {
             may_report: may(site),
         });
         let staff =
-            self.node.records.response_staff(response, (directory, &terms.site), self.now).await?;
+            self.core.records.response_staff(response, (directory, &terms.site), self.now).await?;
         let staff = staff.into_iter().map(|person| ResponseStaffAnswer {
             name: self.name(&person),
             is_of_shift: response.present().all(|one| *one != person),
@@ -234,7 +247,7 @@ impl DutyRequest<'_> {
         );
         let change =
             change.by(self.who.clone()).to(self.directory.chain_of_command(&self.site)).to(more);
-        Ok(self.node.records.write(RecordChange { texts, ..change }).await?)
+        Ok(self.core.records.write(RecordChange { texts, ..change }).await?)
     }
 
     async fn shown_response(
@@ -259,7 +272,7 @@ impl DutyRequest<'_> {
     }
 
     fn proposed_level(&self) -> Option<ResponseLevel> {
-        let alarms = self.node.records.alarms();
+        let alarms = self.core.records.alarms();
         let of_water = alarms
             .iter()
             .filter_map(|(_, alarm)| alarm.active())
@@ -298,11 +311,11 @@ impl DutyRequest<'_> {
 }
 
 pub(crate) async fn list(
-    State(node): Shared,
+    State(core): Shared,
     headers: HeaderMap,
 ) -> Result<Json<ResponsesAnswer>, Problem> {
-    let asked = DutyRequest::new(&node, node.config.site.as_str(), &headers)?;
-    let mut all: Vec<_> = node.records.responses().await?.into_iter().map(|(_, one)| one).collect();
+    let asked = ResponseAsker::new(&core, core.config.site.as_str(), &headers)?;
+    let mut all: Vec<_> = core.records.responses().await?.into_iter().map(|(_, one)| one).collect();
     for hazard in ResponseHazard::ALL {
         all.extend(Some(asked.response(*hazard).await?).filter(|one| one.in_force().is_none()));
     }
@@ -324,18 +337,18 @@ pub(crate) async fn list(
         levels: levels.collect(),
         proposed,
         may_write: asked.writer().is_ok(),
-        site: asked.site,
+        site: asked.asker.site,
         responses,
     }))
 }
 
 pub(crate) async fn declare(
-    State(node): Shared,
+    State(core): Shared,
     Path((site, hazard)): ResponsePath,
     headers: HeaderMap,
     Json(request): Json<DeclarationRequest>,
 ) -> Result<Json<ResponseAnswer>, Problem> {
-    let asked = DutyRequest::new(&node, &site, &headers)?;
+    let asked = ResponseAsker::new(&core, &site, &headers)?;
     let DeclarationRequest { level, approved_by, document, area, sites, revision } = request;
     let (response, directory) = (asked.response(hazard).await?, &*asked.directory);
     let (last, standing) = (response.declarations.last(), response.in_force().map(|(one, _)| one));
@@ -388,12 +401,12 @@ pub(crate) async fn declare(
 }
 
 pub(crate) async fn report(
-    State(node): Shared,
+    State(core): Shared,
     Path((site, hazard)): ResponsePath,
     headers: HeaderMap,
     Json(request): Json<SituationReportRequest>,
 ) -> Result<Json<ResponseAnswer>, Problem> {
-    let (asked, key) = (DutyRequest::new(&node, &site, &headers)?, key(&headers)?.to_string());
+    let (asked, key) = (ResponseAsker::new(&core, &site, &headers)?, key(&headers)?.to_string());
     let (response, site) =
         (asked.response(hazard).await?, known_site(&asked.directory, &request.site)?);
     may_command(&asked.directory, asked.who.as_ref().ok_or_else(Problem::who)?, &site)?;
@@ -412,12 +425,12 @@ pub(crate) async fn report(
 }
 
 pub(crate) async fn attend(
-    State(node): Shared,
+    State(core): Shared,
     Path((site, hazard)): ResponsePath,
     headers: HeaderMap,
     Json(AttendanceRequest { person, is_present }): Json<AttendanceRequest>,
 ) -> Result<Json<ResponseAnswer>, Problem> {
-    let asked = DutyRequest::new(&node, &site, &headers)?;
+    let asked = ResponseAsker::new(&core, &site, &headers)?;
     asked.writer()?;
     let response = asked.response(hazard).await?;
     response.in_force().ok_or_else(not_in_force)?;

@@ -8,13 +8,15 @@ use weir_dispatch::roll_call::{Attendance, RollCall};
 use weir_model::directory::{Directory, ROLL_CALL_SITES_MAX};
 use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
 
-use super::Problem;
-use super::alarms::SignedBy;
-use super::decision::{Shared, author, key};
-use super::shifts::{known_site, may_command};
+use super::decision::{author, key};
+use super::problem::Problem;
+use super::state_duty::Shared;
 use crate::clock_and_random;
 use crate::duty::roll_calls;
-use crate::node::Node;
+use crate::http::input::known_site;
+use crate::http::rights::may_command;
+use crate::http::signed_by::SignedBy;
+use crate::state::Core;
 
 const SHOWN_MAX: usize = 100;
 /// Of all sites, that are looked through for those of one.
@@ -61,10 +63,10 @@ pub(crate) struct RollCallRequest {
     pub(crate) sites: Vec<String>,
 }
 
-fn answer(node: &Node, id: RecordId, roll_call: &RollCall) -> Option<RollCallAnswer> {
+fn answer(core: &Core, id: RecordId, roll_call: &RollCall) -> Option<RollCallAnswer> {
     let (order, directory, now) =
-        (roll_call.order.as_ref()?, node.directory(), clock_and_random::wall());
-    let own = &node.config.site;
+        (roll_call.order.as_ref()?, core.directory(), clock_and_random::wall());
+    let own = &core.config.site;
     // Results go to the calling site; a third site that lacks one knows nothing of that room.
     let is_known = |site: &&SiteId| {
         order.site == *own || *site == own || roll_call.results.contains_key(*site)
@@ -94,29 +96,29 @@ fn answer(node: &Node, id: RecordId, roll_call: &RollCall) -> Option<RollCallAns
     })
 }
 
-fn usual_sites(node: &Node, directory: &Directory, who: &PersonId) -> Vec<SiteId> {
-    let own = &node.config.site;
+fn usual_sites(core: &Core, directory: &Directory, who: &PersonId) -> Vec<SiteId> {
+    let own = &core.config.site;
     let named = directory.duty_schedule(own).unwrap_or_default().roll_call_sites;
     if !named.is_empty() && may_command(directory, who, own).is_ok() {
         return named;
     }
     let others =
-        directory.sites.keys().filter(|site| *site != own && node.sites.peer_of(site).is_some());
+        directory.sites.keys().filter(|site| *site != own && core.sites.peer_of(site).is_some());
     others.filter(|site| may_command(directory, who, site).is_ok()).cloned().collect()
 }
 
 pub(crate) async fn list(
-    State(node): Shared,
+    State(api): Shared,
     Query(filter): Query<RollCallFilter>,
     headers: HeaderMap,
 ) -> Result<Json<RollCallsAnswer>, Problem> {
-    let (directory, table) = (node.directory(), node.records.table()?);
+    let (directory, table) = (api.directory(), api.records.table()?);
     let site = filter.site.map(|site| known_site(&directory, &site)).transpose()?;
     let limit = filter.limit.unwrap_or(10).clamp(1, SHOWN_MAX);
     let until = WallMs(filter.until_ms.unwrap_or(u64::MAX));
     let mut roll_calls: Vec<RollCallAnswer> = Vec::new();
     for (_, id) in table.listed::<RollCall>(until, LISTED_MAX).await? {
-        let Some(one) = answer(&node, id, &table.get(id).await?) else { continue };
+        let Some(one) = answer(&api, id, &table.get(id).await?) else { continue };
         let concerns =
             |site: &SiteId| one.site == *site || one.rows.iter().any(|row| row.site == *site);
         if site.as_ref().is_none_or(concerns) && roll_calls.iter().all(|known| known.id != one.id) {
@@ -126,19 +128,19 @@ pub(crate) async fn list(
             break;
         }
     }
-    let who = author(&node, &headers)?.person;
-    let may_call = who.is_some_and(|who| !usual_sites(&node, &directory, &who).is_empty());
+    let who = author(&api, &headers)?.person;
+    let may_call = who.is_some_and(|who| !usual_sites(&api, &directory, &who).is_empty());
     Ok(Json(RollCallsAnswer { may_call, roll_calls }))
 }
 
 pub(crate) async fn call(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
     Json(request): Json<RollCallRequest>,
 ) -> Result<Json<RollCallAnswer>, Problem> {
     let (directory, who) =
-        (node.directory(), author(&node, &headers)?.person.ok_or_else(Problem::who)?);
-    let (usual, mut sites) = (usual_sites(&node, &directory, &who), Vec::new());
+        (api.directory(), author(&api, &headers)?.person.ok_or_else(Problem::who)?);
+    let (usual, mut sites) = (usual_sites(&api, &directory, &who), Vec::new());
     for site in &request.sites {
         let site = known_site(&directory, site)?;
         if !usual.contains(&site) {
@@ -156,7 +158,7 @@ pub(crate) async fn call(
         )));
     }
     let id = RecordId(key(&headers)?.0);
-    roll_calls::call(&node.records, id, sites, Some(who)).await?;
-    let called = answer(&node, id, &node.records.get(id).await?);
+    roll_calls::call(&api.records, id, sites, Some(who)).await?;
+    let called = answer(&api, id, &api.records.get(id).await?);
     called.map(Json).ok_or_else(|| weir_consensus::site::RecordError::Unrecorded.into())
 }

@@ -13,10 +13,11 @@ use weir_model::cluster::{SECRETS_AT_ONCE, SipSecret, State as Agreed};
 use weir_model::directory::Endpoint;
 use weir_model::id::{Extension, SiteId};
 
-use super::Problem;
-use super::decision::{Shared, applied_here, decide};
+use super::decision::{applied_here, decide};
+use super::problem::Problem;
+use super::state_admin::Shared;
 use crate::clock_and_random;
-use crate::telephony::devices;
+use crate::numbers::devices;
 
 /// Which numbers get a new password.
 #[derive(Debug, Serialize, Deserialize)]
@@ -37,12 +38,12 @@ pub(crate) struct NewSecret {
 }
 
 pub(crate) async fn make(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
     Json(wanted): Json<SecretsRequest>,
 ) -> Result<Json<Vec<NewSecret>>, Problem> {
     let numbers = {
-        let view = node.consensus.view().borrow().clone();
+        let view = api.consensus.view().borrow().clone();
         choose(&view.state, &wanted)?
     };
     let mut made = Vec::new();
@@ -58,9 +59,9 @@ pub(crate) async fn make(
         // Passwords are new each time, so no answer to an earlier request is theirs.
         let mut headers = headers;
         headers.remove("idempotency-key");
-        let (index, _) = decide(&node, &headers, Decision::Secrets { secrets }).await?;
+        let (index, _) = decide(&api, &headers, Decision::Secrets { secrets }).await?;
         // A device that is refused once may not try again, so they work here before they are shown.
-        applied_here(&node, index).await;
+        applied_here(&api, index).await;
     }
     Ok(Json(made))
 }

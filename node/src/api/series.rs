@@ -9,8 +9,8 @@ use weir_dispatch::water::{Day, DaySeal, Rainfall};
 use weir_model::directory::Element;
 use weir_model::id::{Hash, StationId, WallMs};
 
-use super::Problem;
-use super::decision::Shared;
+use super::problem::Problem;
+use super::state_water::Shared;
 use super::stations::{ReadingAnswer, known, unreadable};
 use crate::clock_and_random;
 
@@ -82,18 +82,18 @@ impl SeriesQuery {
 }
 
 pub(crate) async fn readings(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     Query(query): Query<SeriesQuery>,
 ) -> Result<Json<SeriesAnswer>, Problem> {
-    let ((id, _), (from, until)) = (known(&node, &id)?, query.times(1, SERIES_DAYS_MAX)?);
-    let series = node
+    let ((id, _), (from, until)) = (known(&api, &id)?, query.times(1, SERIES_DAYS_MAX)?);
+    let series = api
         .water
         .store
         .series(&id, Day::of(from).plus(-1)..=Day::of(until))
         .await
         .map_err(unreadable)?;
-    let (element, directory) = (query.element.unwrap_or(Element::Level), node.directory());
+    let (element, directory) = (query.element.unwrap_or(Element::Level), api.directory());
     let counted: BTreeSet<_> = series.counted(element).collect();
     let within = series.all().iter().filter(|one| one.element == element);
     let mut within: Vec<_> = within.filter(|one| (from..=until).contains(&one.at)).collect();
@@ -110,21 +110,21 @@ pub(crate) async fn readings(
 }
 
 pub(crate) async fn days(
-    State(node): Shared,
+    State(api): Shared,
     Query(query): Query<SeriesQuery>,
 ) -> Result<Json<DaysAnswer>, Problem> {
     let ids: BTreeSet<StationId> = match &query.stations {
         Some(named) => {
-            named.split(',').map(|id| Ok(known(&node, id)?.0)).collect::<Result<_, Problem>>()?
+            named.split(',').map(|id| Ok(known(&api, id)?.0)).collect::<Result<_, Problem>>()?
         }
-        None => node.water.book().keys().cloned().collect(),
+        None => api.water.book().keys().cloned().collect(),
     };
     let days_max = SUMMARY_DAYS_MAX.min(SUMMARIES_MAX / (ids.len() as u64).max(1));
     let ((from, until), element) =
         (query.times(365, days_max)?, query.element.unwrap_or(Element::Level));
     let mut stations = Vec::new();
     for station in ids {
-        let all = node
+        let all = api
             .water
             .store
             .summaries(&station, Day::of(from)..=Day::of(until))
@@ -141,17 +141,17 @@ pub(crate) async fn days(
 }
 
 pub(crate) async fn seals(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     Query(query): Query<SeriesQuery>,
 ) -> Result<Json<SealsAnswer>, Problem> {
-    let ((id, _), (from, until)) = (known(&node, &id)?, query.times(365, SUMMARY_DAYS_MAX)?);
-    let (store, mut days) = (&node.water.store, Vec::new());
+    let ((id, _), (from, until)) = (known(&api, &id)?, query.times(365, SUMMARY_DAYS_MAX)?);
+    let (store, mut days) = (&api.water.store, Vec::new());
     for (day, _) in
         store.summaries(&id, Day::of(from)..=Day::of(until)).await.map_err(unreadable)?
     {
         let sha256 = store.hash(&id, day).await.map_err(unreadable)?;
-        let sealed = node.records.get::<DaySeal>(DaySeal::id(&id, day)).await?.hashes;
+        let sealed = api.records.get::<DaySeal>(DaySeal::id(&id, day)).await?.hashes;
         let state = match (sealed.contains(&sha256), sealed.is_empty()) {
             (true, _) => "intact",
             (false, false) => "differs",

@@ -1,21 +1,20 @@
 //! Who is on duty when, and standing in for each other. It works at every site by itself.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{Path, Query, State};
-use axum::http::{HeaderMap, StatusCode};
+use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
 use weir_dispatch::shift::ShiftChange;
-use weir_model::directory::{Action, Directory};
 use weir_model::id::{PersonId, SiteId, WallMs};
 
-use super::Problem;
-use super::decision::{Shared, author};
 use super::duty_log::ShiftDetail;
-use crate::clock_and_random;
-use crate::node::Node;
+use super::faxes::FaxAsker;
+use super::problem::{Problem, conflict};
+use super::state_duty::{DutyApi, Shared};
+use crate::http::rights::may_command;
+use crate::http::site_asker::SiteAsker;
 use crate::records::shifts::SiteShift;
 
 const DAY_MS: u64 = 86_400_000;
@@ -77,49 +76,23 @@ pub(crate) struct ReplacementRequest {
 }
 
 /// A request about the duty of one site.
-pub(super) struct DutyRequest<'a> {
-    pub(super) node: &'a Node,
-    pub(super) directory: Arc<Directory>,
-    pub(super) site: SiteId,
-    pub(super) who: Option<PersonId>,
-    pub(super) now: WallMs,
+pub(crate) struct DutyRequest<'a> {
+    pub(crate) api: &'a DutyApi,
+    pub(crate) asker: SiteAsker,
 }
 
-pub(super) fn conflict(detail: impl Into<String>) -> Problem {
-    Problem::new(StatusCode::CONFLICT, "conflict", "未作改动 / nothing was changed", detail)
-}
-
-pub(super) fn known_site(directory: &Directory, site: &str) -> Result<SiteId, Problem> {
-    directory.sites.get(site).map(|site| site.id.clone()).ok_or_else(|| {
-        Problem::bad_request(format!(
-            "目录中没有站点 {site:?}，请核对 / the directory has no site {site:?}; check the name"
-        ))
-    })
-}
-
-/// For what a person writes at a site.
-pub(super) fn may_command(
-    directory: &Directory,
-    who: &PersonId,
-    site: &SiteId,
-) -> Result<(), Problem> {
-    let role = directory.best_role(who, Action::Page, site);
-    role.map(drop).map_err(|no| Problem::denied(format!("{} / {no}", no.zh())))
-}
+crate::extends!(DutyRequest<'_>, asker: SiteAsker);
 
 impl<'a> DutyRequest<'a> {
-    pub(super) fn new(node: &'a Node, site: &str, headers: &HeaderMap) -> Result<Self, Problem> {
-        let (directory, who) = (node.directory(), author(node, headers)?.person);
-        let site = known_site(&directory, site)?;
-        Ok(Self { node, directory, site, who, now: clock_and_random::wall() })
+    pub(crate) fn new(api: &'a DutyApi, site: &str, headers: &HeaderMap) -> Result<Self, Problem> {
+        Ok(Self { api, asker: SiteAsker::new(api, site, headers)? })
     }
 
-    pub(super) fn writer(&self) -> Result<&PersonId, Problem> {
-        let who = self.who.as_ref().ok_or_else(Problem::who)?;
-        may_command(&self.directory, who, &self.site).map(|()| who)
+    pub(crate) fn faxes(&self) -> FaxAsker<'_> {
+        FaxAsker { api: &self.api.messages, asker: self.asker.clone() }
     }
 
-    pub(super) fn answer(&self) -> DutySiteAnswer {
+    pub(crate) fn answer(&self) -> DutySiteAnswer {
         let schedule = self.directory.duty_schedule(&self.site);
         DutySiteAnswer {
             site: self.site.clone(),
@@ -130,38 +103,34 @@ impl<'a> DutyRequest<'a> {
         }
     }
 
-    pub(super) async fn shift_at(&self, at: WallMs) -> Result<SiteShift, Problem> {
+    pub(crate) async fn shift_at(&self, at: WallMs) -> Result<SiteShift, Problem> {
         if at.since(self.now) > AHEAD_MAX_MS {
             return Err(Problem::bad_request(
                 "时间太远，请核对 / that is too far ahead; check the time",
             ));
         }
-        Ok(self.node.records.shift(&self.directory, &self.site, at).await?)
+        Ok(self.api.records.shift(&self.directory, &self.site, at).await?)
     }
 
     /// As a path names it.
-    pub(super) async fn shift(&self, named: &str) -> Result<SiteShift, Problem> {
+    pub(crate) async fn shift(&self, named: &str) -> Result<SiteShift, Problem> {
         let at = if named == "now" { Ok(self.now) } else { named.parse().map(WallMs) };
         let unread =
             "班次应为 now 或毫秒时间 / give the shift as `now` or as a time in milliseconds";
         self.shift_at(at.map_err(|_| Problem::bad_request(unread))?).await
     }
 
-    pub(super) async fn write(
+    pub(crate) async fn write(
         &self,
         shift: &SiteShift,
         change: ShiftChange,
         texts: Vec<String>,
     ) -> Result<(), Problem> {
         let (shift, who) = ((&*self.directory, shift), Some(self.writer()?));
-        Ok(self.node.records.change_shift(shift, who, change, texts).await?)
+        Ok(self.api.records.change_shift(shift, who, change, texts).await?)
     }
 
-    pub(super) fn name(&self, person: &PersonId) -> String {
-        self.directory.people.get(person).map_or_else(|| person.to_string(), |one| one.name.clone())
-    }
-
-    pub(super) fn line(&self, shift: &SiteShift) -> ShiftAnswer {
+    pub(crate) fn line(&self, shift: &SiteShift) -> ShiftAnswer {
         let (planned, team) = (&shift.planned.team, shift.team());
         let seat = |planned: &PersonId| {
             let person = shift.record.seated(planned);
@@ -252,12 +221,12 @@ impl<'a> DutyRequest<'a> {
 }
 
 pub(crate) async fn list(
-    State(node): Shared,
+    State(api): Shared,
     Path(site): Path<String>,
     Query(range): Query<ShiftRange>,
     headers: HeaderMap,
 ) -> Result<Json<ShiftsAnswer>, Problem> {
-    let asked = DutyRequest::new(&node, &site, &headers)?;
+    let asked = DutyRequest::new(&api, &site, &headers)?;
     let days = range.days.unwrap_or(7);
     if !(1..=DAYS_MAX).contains(&days) {
         return Err(Problem::bad_request(format!(
@@ -271,11 +240,11 @@ pub(crate) async fn list(
     let planned = std::iter::successors(Some(from), |starts| Some(schedule.shift_at(*starts).ends));
     let mut starts: BTreeSet<WallMs> = planned.take_while(|starts| *starts < until).collect();
     // Those of earlier schedules keep their logs.
-    let written = node.records.written_shifts(&asked.site, until.min(asked.now)).await?;
+    let written = api.records.written_shifts(&asked.site, until.min(asked.now)).await?;
     starts.extend(written.into_iter().filter(|starts| (from..until).contains(starts)));
     let mut shifts = Vec::new();
     for starts in starts {
-        let shift = node.records.shift(&asked.directory, &asked.site, starts).await?;
+        let shift = api.records.shift(&asked.directory, &asked.site, starts).await?;
         if schedule.shift_at(starts).starts == starts || !shift.record.entries.is_empty() {
             shifts.push(asked.line(&shift));
         }
@@ -284,12 +253,12 @@ pub(crate) async fn list(
 }
 
 pub(crate) async fn replace(
-    State(node): Shared,
+    State(api): Shared,
     Path((site, shift)): Path<(String, String)>,
     headers: HeaderMap,
     Json(request): Json<ReplacementRequest>,
 ) -> Result<Json<ShiftDetail>, Problem> {
-    let asked = DutyRequest::new(&node, &site, &headers)?;
+    let asked = DutyRequest::new(&api, &site, &headers)?;
     asked.writer()?;
     let (shift, ReplacementRequest { planned, by, swap_with_ms }) =
         (asked.shift(&shift).await?, request);

@@ -7,30 +7,25 @@ use std::collections::{BTreeMap, BTreeSet};
 use axum::Json;
 use axum::body::Bytes;
 use axum::extract::{Path, State};
-use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
 use weir_model::cluster::Rendering;
-use weir_model::cluster::decision::Decision;
 use weir_model::directory::{Directory, Keyword, Sound, Source, Voice};
 use weir_model::id::{Hash, NodeId};
 
-use super::decision::{Shared, decide};
+use super::decision::Shared;
 use super::problem::Problem;
-use crate::node::Node;
-use crate::sounds::renderings::staged_codecs;
-use crate::sounds::{making, renderings};
-
-/// Renderings in one decision.
-const RENDERINGS_PER_DECISION_MAX: usize = 64;
+use crate::http::sounds::{NodeSounds, lost, staged};
+use crate::sounds::renderings::{self, staged_codecs};
+use crate::state::Core;
 
 /// A recording's bytes, named by their hash; sent before the directory that
 /// names it.
 pub(crate) async fn upload(
-    State(node): Shared,
+    State(core): Shared,
     Path(sha256): Path<String>,
     body: Bytes,
 ) -> Result<Json<Uploaded>, Problem> {
-    let hash = node
+    let hash = core
         .sounds
         .library
         .put(body)
@@ -69,7 +64,7 @@ pub(crate) struct SoundAnswer {
 
 impl SoundAnswer {
     /// Whether espeak-ng speaks Chinese in what this node would play.
-    pub(super) fn has_standard_voice(&self) -> bool {
+    pub(crate) fn has_standard_voice(&self) -> bool {
         let is_standard = self.voice.as_deref().is_some_and(|one| one != Voice::Natural.word());
         is_standard && renderings::has_chinese(&self.text)
     }
@@ -84,21 +79,13 @@ pub(crate) struct SoundsAnswer {
     pub(crate) nodes: BTreeMap<String, NodeSounds>,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct NodeSounds {
-    /// The directory's version that it speaks of.
-    pub(crate) directory: u64,
-    pub(crate) have: u32,
-    pub(crate) of: u32,
+pub(crate) async fn list(State(core): Shared) -> Json<SoundsAnswer> {
+    Json(shown(&core))
 }
 
-pub(crate) async fn list(State(node): Shared) -> Json<SoundsAnswer> {
-    Json(shown(&node))
-}
-
-pub(super) fn shown(node: &Node) -> SoundsAnswer {
-    let state = node.consensus.view().borrow().state.clone();
-    let here: BTreeSet<Hash> = node.sounds.library.hashes();
+pub(crate) fn shown(core: &Core) -> SoundsAnswer {
+    let state = core.consensus.view().borrow().state.clone();
+    let here: BTreeSet<Hash> = core.sounds.library.hashes();
     let codecs = staged_codecs(&state.directory);
     let mut sounds = Vec::new();
     for (name, text, sound) in named(&state.directory) {
@@ -107,7 +94,7 @@ pub(super) fn shown(node: &Node) -> SoundsAnswer {
         let is_here = |one: &&&Rendering| here.contains(&one.file);
         // The next best plays until the best has come.
         let rendering = there.iter().find(is_here).or(there.first()).copied();
-        let earlier = node.sounds.earlier.get(source.hash());
+        let earlier = core.sounds.earlier.get(source.hash());
         let plays_on = rendering.is_some() && earlier.is_some_and(|file| here.contains(&file));
         sounds.push(SoundAnswer {
             name,
@@ -123,33 +110,14 @@ pub(super) fn shown(node: &Node) -> SoundsAnswer {
     }
     // Journals also hold what nodes said that have been removed or replaced since.
     let name = |id: &NodeId| state.members.get(id).map(|member| member.name.to_string());
-    let nodes = staged(node).iter().filter_map(|(id, one)| Some((name(id)?, *one))).collect();
-    let is_lost = lost(node);
+    let nodes = staged(core).iter().filter_map(|(id, one)| Some((name(id)?, *one))).collect();
+    let is_lost = lost(core);
     let lost = |source: &Source| {
         let there = renderings::choices(&state, source, &codecs);
         !there.is_empty() && there.iter().all(&is_lost)
     };
     let lost = state.directory.sources().values().filter(|source| lost(source)).count();
     SoundsAnswer { sounds, lost, nodes }
-}
-
-/// Tells whose file lies nowhere any more: not here, nor with whoever made it, nor does another
-/// node say that it holds every sound. Loudspeakers would play the siren instead.
-fn lost(node: &Node) -> impl Fn(&&Rendering) -> bool {
-    let (me, state) = (node.belonging.node(), node.consensus.view().borrow().state.clone());
-    let (members, now) = (state.members, state.directory.version);
-    let is_other = move |id: &NodeId| *id != me && members.contains_key(id);
-    let has_all = |one: &NodeSounds| one.directory == now && one.have >= one.of;
-    let elsewhere = staged(node).iter().any(|(id, one)| is_other(id) && has_all(one));
-    let here: BTreeSet<Hash> = node.sounds.library.hashes();
-    move |one| !elsewhere && !here.contains(&one.file) && !is_other(&one.by)
-}
-
-/// What every node last said of its sounds, as far as it was shipped here.
-pub(crate) fn staged(node: &Node) -> BTreeMap<NodeId, NodeSounds> {
-    let said = node.site.view().borrow().sounds.clone();
-    let said = said.into_iter();
-    said.map(|(node, (directory, have, of))| (node, NodeSounds { directory, have, of })).collect()
 }
 
 fn named(directory: &Directory) -> Vec<(String, String, Sound)> {
@@ -166,57 +134,4 @@ fn named(directory: &Directory) -> Vec<(String, String, Sound)> {
         }
     }
     all
-}
-
-/// Renders what the directory would play and nobody has rendered yet, or whose file is lost,
-/// and has it agreed on. Changes nothing when a new sound cannot be made; returns how many lost
-/// ones could not.
-pub(super) async fn prepare(
-    node: &Node,
-    headers: &HeaderMap,
-    wanted: &Directory,
-) -> Result<usize, Problem> {
-    let agreed = node.consensus.view().borrow().state.clone();
-    let before = agreed.directory.sources();
-    let codecs = staged_codecs(wanted);
-    // Otherwise some loudspeaker would be silent from now on.
-    let needs_another = !codecs.is_subset(&staged_codecs(&agreed.directory));
-    let lost = lost(node);
-    let serves = |one: &Rendering| renderings::covers(one, &codecs) && !lost(&one);
-    let (mut made, mut left) = (Vec::new(), 0);
-    let sources = wanted.sources();
-    let count = sources.len();
-    for (of, source) in sources {
-        if renderings::is_spoken(&agreed, &source, Voice::Standard, serves) {
-            continue;
-        }
-        let there = renderings::choices(&agreed, &source, &codecs);
-        let is_lost = !there.is_empty() && there.iter().all(&lost);
-        let is_recorded = matches!(before.get(&of), Some(Source::Recording { .. }));
-        match making::make(&node.sounds, &source, &codecs).await {
-            Ok(one) => {
-                let voice = (&source, Voice::Standard);
-                made.extend(renderings::entries(&agreed, voice, &one, count, serves));
-            }
-            // Its recording is lost too, or lies elsewhere; or what an older version spoke plays
-            // on. That must keep nobody from changing the rest of the directory.
-            Err(_) if is_lost || is_recorded && !needs_another => left += usize::from(is_lost),
-            Err(_) if there.iter().any(|one| serves(one)) => {}
-            Err((what, why)) => {
-                // People know a recording by its file.
-                let mut files = wanted.audio.values().filter_map(|audio| audio.recording.as_ref());
-                let file = files.find(|one| one.sha256.to_string() == what);
-                let what = file.map_or(what, |one| one.path.clone());
-                let words = format!("“{what}”：{why} / \"{what}\": {why}");
-                return Err(Problem::sound("sound-refused", words));
-            }
-        }
-    }
-    for some in made.chunks(RENDERINGS_PER_DECISION_MAX) {
-        // Not under the request's own key, which is the edit's.
-        let mut headers = headers.clone();
-        headers.remove("idempotency-key");
-        decide(node, &headers, Decision::Stage { renderings: some.to_vec() }).await?;
-    }
-    Ok(left)
 }

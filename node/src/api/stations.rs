@@ -18,14 +18,14 @@ use weir_model::directory::{
 use weir_model::format::THIRD_LEVEL;
 use weir_model::id::{CameraId, PersonId, PlanId, SiteId, StationId, WallMs};
 
-use super::Problem;
-use super::alarms::SignedBy;
-use super::decision::{Shared, author};
-use super::shifts::{conflict, may_command};
+use super::decision::author;
+use super::problem::{Problem, conflict};
+use super::state_water::{Shared, WaterApi};
 use crate::clock_and_random;
-use crate::node::Node;
-use crate::water::StationStatus;
+use crate::http::rights::may_command;
+use crate::http::signed_by::SignedBy;
 use crate::water::entering::JudgedUnstored;
+use crate::water::monitor::StationStatus;
 
 const USUAL_RAIN_MINUTES: [u32; 4] = [60, 180, 360, 1_440];
 const OUTLOOK_HOURS: [u32; 4] = [1, 3, 6, 12];
@@ -145,7 +145,7 @@ pub(crate) struct OutlookAnswer {
 }
 
 impl ReadingAnswer {
-    pub(super) fn new(directory: &Directory, reading: &Reading) -> Self {
+    pub(crate) fn new(directory: &Directory, reading: &Reading) -> Self {
         let Reading { element, at, span_min, source, value, mark, .. } = *reading;
         let by = reading.by.as_ref().map(|who| SignedBy::new(directory, at, Some(who)));
         Self {
@@ -176,7 +176,7 @@ fn elements() -> Vec<ElementAnswer> {
     Element::ALL.iter().filter(|one| **one != Element::Status).map(answer).collect()
 }
 
-pub(super) fn unreadable(error: std::io::Error) -> Problem {
+pub(crate) fn unreadable(error: std::io::Error) -> Problem {
     match error.kind() {
         std::io::ErrorKind::QuotaExceeded => conflict(error.to_string()),
         _ if error.get_ref().is_some_and(|cause| cause.is::<JudgedUnstored>()) => Problem::new(
@@ -189,8 +189,8 @@ pub(super) fn unreadable(error: std::io::Error) -> Problem {
     }
 }
 
-pub(super) fn known(node: &Node, id: &str) -> Result<(StationId, Station), Problem> {
-    let book = node.water.book();
+pub(crate) fn known(api: &WaterApi, id: &str) -> Result<(StationId, Station), Problem> {
+    let book = api.water.book();
     book.get_key_value(id).map(|(id, station)| (id.clone(), station.clone())).ok_or_else(|| {
         let detail = format!(
             "目录中没有测站 {id:?}；见 weir station list / there is no station {id:?}; \
@@ -206,7 +206,7 @@ pub(super) fn known(node: &Node, id: &str) -> Result<(StationId, Station), Probl
 }
 
 /// Whoever commands at one of its sites enters its readings.
-pub(super) fn may_write(
+pub(crate) fn may_write(
     directory: &Directory,
     who: &PersonId,
     station: &Station,
@@ -219,8 +219,8 @@ pub(super) fn may_write(
 }
 
 /// A person can convert a level of another datum. A program cannot, so its level is marked.
-pub(super) fn datum_mark(
-    node: &Node,
+pub(crate) fn datum_mark(
+    api: &WaterApi,
     station: &Station,
     reading: &Reading,
     named: Option<&str>,
@@ -230,7 +230,7 @@ pub(super) fn datum_mark(
     else {
         return Ok(Mark::Good);
     };
-    if reading.source != ReadingSource::Typed && node.water.format_level() >= THIRD_LEVEL {
+    if reading.source != ReadingSource::Typed && api.water.format_level() >= THIRD_LEVEL {
         return Ok(Mark::Datum);
     }
     let named: String = named.chars().take(24).collect();
@@ -241,17 +241,17 @@ pub(super) fn datum_mark(
 }
 
 struct StationViewer<'a> {
-    node: &'a Node,
+    api: &'a WaterApi,
     directory: Arc<Directory>,
     who: Option<PersonId>,
     levels: BTreeMap<StationId, Level>,
 }
 
 impl<'a> StationViewer<'a> {
-    fn new(node: &'a Node, headers: &HeaderMap) -> Result<Self, Problem> {
+    fn new(api: &'a WaterApi, headers: &HeaderMap) -> Result<Self, Problem> {
         let mut levels = BTreeMap::new();
         for cause in
-            node.records.alarms().iter().filter_map(|(_, alarm)| Some(&alarm.active()?.cause))
+            api.records.alarms().iter().filter_map(|(_, alarm)| Some(&alarm.active()?.cause))
         {
             if let Some((station, level)) = cause.station.clone().zip(cause.level) {
                 levels
@@ -260,14 +260,14 @@ impl<'a> StationViewer<'a> {
                     .or_insert(level);
             }
         }
-        Ok(Self { node, directory: node.directory(), who: author(node, headers)?.person, levels })
+        Ok(Self { api, directory: api.directory(), who: author(api, headers)?.person, levels })
     }
 
     fn station(&self, id: &StationId, station: &Station, status: &StationStatus) -> StationAnswer {
         let answers = |all: &[Reading]| {
             all.iter().map(|one| ReadingAnswer::new(&self.directory, one)).collect()
         };
-        let is_held = self.node.water.holds(station);
+        let is_held = self.api.water.holds(station);
         StationAnswer {
             id: id.clone(),
             name: station.name.clone(),
@@ -291,11 +291,11 @@ impl<'a> StationViewer<'a> {
 }
 
 pub(crate) async fn list(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
 ) -> Result<Json<StationsAnswer>, Problem> {
-    let (viewer, book) = (StationViewer::new(&node, &headers)?, node.water.book());
-    let (statuses, nothing) = (node.water.state().statuses.clone(), StationStatus::default());
+    let (viewer, book) = (StationViewer::new(&api, &headers)?, api.water.book());
+    let (statuses, nothing) = (api.water.state().statuses.clone(), StationStatus::default());
     let stations = book.iter().map(|(id, station)| {
         viewer.station(id, station, statuses.get(id).map_or(&nothing, |one| one))
     });
@@ -353,13 +353,13 @@ fn rain(station: &Station, series: &Series) -> Vec<RainAnswer> {
 }
 
 pub(crate) async fn show(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
 ) -> Result<Json<StationDetail>, Problem> {
     let (viewer, (id, station), now) =
-        (StationViewer::new(&node, &headers)?, known(&node, &id)?, clock_and_random::wall());
-    let series = node.water.recent(&id, now).await.map_err(unreadable)?;
+        (StationViewer::new(&api, &headers)?, known(&api, &id)?, clock_and_random::wall());
+    let series = api.water.recent(&id, now).await.map_err(unreadable)?;
     let forecasts =
         series.elements().filter(|one| one.is_forecast()).flat_map(|one| series.counted(one));
     let level = series.latest(Element::Level);
@@ -382,18 +382,18 @@ pub(crate) async fn show(
     }))
 }
 
-pub(super) fn amount(text: &str) -> Result<Amount, Problem> {
+pub(crate) fn amount(text: &str) -> Result<Amount, Problem> {
     let shown: String = text.chars().take(24).collect();
     text.parse().map_err(|error| Problem::bad_request(format!("{shown:?} {error}")))
 }
 
 pub(crate) async fn outlook(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     Query(query): Query<OutlookQuery>,
 ) -> Result<Json<OutlookAnswer>, Problem> {
-    let ((id, station), now) = (known(&node, &id)?, clock_and_random::wall());
-    let series = node.water.recent(&id, now).await.map_err(unreadable)?;
+    let ((id, station), now) = (known(&api, &id)?, clock_and_random::wall());
+    let series = api.water.recent(&id, now).await.map_err(unreadable)?;
     let level = series
         .latest(Element::Level)
         .filter(|level| estimate::storage(&station, level.value).is_some());

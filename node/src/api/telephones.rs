@@ -9,9 +9,10 @@ use serde::{Deserialize, Serialize};
 use weir_model::directory::{ExtensionKind, ExtensionRecord, ForwardWhen, plain_number};
 use weir_model::id::Extension;
 
-use super::decision::{Shared, author};
+use super::decision::author;
 use super::problem::Problem;
-use crate::node::Node;
+use super::state_exchange::{ExchangeApi, Shared};
+use crate::state::Core;
 use crate::telephony::Telephony;
 use crate::telephony::number_settings::{NumberSettings, VoicemailMode};
 use crate::telephony::services::{
@@ -77,9 +78,9 @@ fn rings(one: &ExtensionRecord) -> bool {
     !matches!(one.kind, ExtensionKind::Gateway | ExtensionKind::Trunk)
 }
 
-fn answer(node: &Node, telephony: &Telephony, one: &ExtensionRecord) -> TelephoneAnswer {
+fn answer(core: &Core, telephony: &Telephony, one: &ExtensionRecord) -> TelephoneAnswer {
     let number = one.number.as_str();
-    let view = node.consensus.view().borrow().clone();
+    let view = core.consensus.view().borrow().clone();
     let owner = one.owner.as_ref().and_then(|owner| view.state.directory.people.get(owner));
     let at_console = telephony.phones.as_ref().is_some_and(|phones| phones.is_ready(number));
     TelephoneAnswer {
@@ -93,21 +94,24 @@ fn answer(node: &Node, telephony: &Telephony, one: &ExtensionRecord) -> Telephon
     }
 }
 
-pub(crate) async fn list(State(node): Shared) -> Json<TelephonesAnswer> {
-    let directory = node.consensus.view().borrow().state.directory.clone();
-    let Some(telephony) = &node.telephony else {
+pub(crate) async fn list(State(api): Shared) -> Json<TelephonesAnswer> {
+    let directory = api.consensus.view().borrow().state.directory.clone();
+    let Some(telephony) = &api.telephony else {
         return Json(TelephonesAnswer { telephones: Vec::new() });
     };
-    let of_site = directory.extensions.values().filter(|one| one.site == node.config.site);
-    let telephones = of_site.filter(|one| rings(one)).map(|one| answer(&node, telephony, one));
+    let of_site = directory.extensions.values().filter(|one| one.site == api.config.site);
+    let telephones = of_site.filter(|one| rings(one)).map(|one| answer(&api, telephony, one));
     Json(TelephonesAnswer { telephones: telephones.collect() })
 }
 
-fn own<'n>(node: &'n Node, number: &str) -> Result<(&'n Telephony, ExtensionRecord), Problem> {
-    let directory = node.consensus.view().borrow().state.directory.clone();
+fn own<'n>(
+    api: &'n ExchangeApi,
+    number: &str,
+) -> Result<(&'n Telephony, ExtensionRecord), Problem> {
+    let directory = api.consensus.view().borrow().state.directory.clone();
     let known = directory.extensions.get(number).filter(|one| rings(one)).cloned();
     let known = known.ok_or_else(|| Problem::telephone_unknown(number))?;
-    let here = node.telephony.as_deref().filter(|_| known.site == node.config.site);
+    let here = api.telephony.as_deref().filter(|_| known.site == api.config.site);
     let elsewhere = || {
         Problem::bad_request(format!(
             "{number} 是 {site} 的话机，请在该站点设置 / {number} is a telephone of {site}; set it at a \
@@ -138,13 +142,13 @@ fn changes(old: &TelephoneSettings, new: &TelephoneSettings) -> Vec<(String, Str
 }
 
 pub(crate) async fn set(
-    State(node): Shared,
+    State(api): Shared,
     Path(number): Path<String>,
     headers: HeaderMap,
     Json(asked): Json<TelephoneSettings>,
 ) -> Result<Json<TelephoneAnswer>, Problem> {
-    let who = author(&node, &headers)?.person;
-    let (telephony, known) = own(&node, &number)?;
+    let who = author(&api, &headers)?.person;
+    let (telephony, known) = own(&api, &number)?;
     let before = telephony.numbers.of(&number);
     let old = TelephoneSettings::from(&before);
     let plain = |to: &Option<String>| {
@@ -167,13 +171,13 @@ pub(crate) async fn set(
     }
     let settings = before.with(&new);
     let number: Extension = known.number.clone();
-    let kept = telephony.numbers.set(&node.sites, &number, settings).await;
+    let kept = telephony.numbers.set(&api.sites, &number, settings).await;
     kept.map_err(|error| Problem::not_forwarded(&error.to_string()))?;
     for (zh, en) in changes(&old, &new) {
         // The setting holds though the journal is busy.
-        if let Err(error) = node.site.note(who.clone(), format!("{number}：{zh} / {en}")).await {
+        if let Err(error) = api.site.note(who.clone(), format!("{number}：{zh} / {en}")).await {
             tracing::warn!(%error, "日志繁忙，一次设置未能记录 / a setting found no room in the journal");
         }
     }
-    Ok(Json(answer(&node, telephony, &known)))
+    Ok(Json(answer(&api, telephony, &known)))
 }

@@ -6,14 +6,13 @@ use axum::extract::{Path, State};
 use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
 use weir_media::sip::{CarrierStatus, LineState};
+use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::{Change, ChangeSet, Directory, ExtensionRecord, Record, Trunk};
 use weir_model::id::Extension;
 
-use super::cameras::Bilingual;
-use super::decision::Shared;
-use super::directory::{self, Edit, Edited};
 use super::problem::Problem;
-use crate::node::Node;
+use super::state_exchange::{ExchangeApi, Shared};
+use crate::http::directory_edit::{self, Edit, Edited};
 use crate::telephony::Telephony;
 
 /// One line, as `weir trunk list` prints it.
@@ -25,7 +24,7 @@ pub(crate) struct TrunkAnswer {
     /// `up`, `down`, `unknown` (nothing was heard yet), or `elsewhere`: another node has it.
     pub(crate) state: String,
     /// Why it is down.
-    pub(crate) said: Option<Bilingual>,
+    pub(crate) said: Option<BilingualText>,
     pub(crate) since_ms: Option<u64>,
     pub(crate) calls: u64,
     pub(crate) calls_max: u32,
@@ -68,11 +67,11 @@ fn word(state: LineState) -> &'static str {
 }
 
 /// Why a line is down.
-pub(crate) fn fault(state: LineState) -> Option<Bilingual> {
+pub(crate) fn fault(state: LineState) -> Option<BilingualText> {
     let LineState::Down(fault) = state else { return None };
     let said = fault.to_string();
     let (zh, en) = said.split_once(" / ").unwrap_or((&said, &said));
-    Some(Bilingual { zh: zh.into(), en: en.into() })
+    Some(BilingualText { zh: zh.into(), en: en.into() })
 }
 
 fn answer(
@@ -110,22 +109,22 @@ fn answer(
     }
 }
 
-pub(crate) fn shown(node: &Node) -> Vec<TrunkAnswer> {
-    let view = node.consensus.view().borrow().clone();
-    let (directory, me) = (&view.state.directory, node.belonging.node());
-    let telephony = node.telephony.as_deref();
+pub(crate) fn shown(api: &ExchangeApi) -> Vec<TrunkAnswer> {
+    let view = api.consensus.view().borrow().clone();
+    let (directory, me) = (&view.state.directory, api.membership.node());
+    let telephony = api.telephony.as_deref();
     let carriers = telephony.map(|one| one.sip.carriers().borrow().clone()).unwrap_or_default();
-    let serves = node.duty.of(&node.config.site, &view.state.members) == Some(me);
+    let serves = api.duty.of(&api.config.site, &view.state.members) == Some(me);
     let lines = directory.sites.keys().flat_map(|site| directory.trunks_of(site));
     let lines = lines.map(|line| {
-        let is_here = serves && line.0.site == node.config.site;
+        let is_here = serves && line.0.site == api.config.site;
         answer(telephony, &carriers, line, is_here)
     });
     lines.collect()
 }
 
-pub(crate) async fn list(State(node): Shared) -> Json<TrunksAnswer> {
-    Json(TrunksAnswer { trunks: shown(&node) })
+pub(crate) async fn list(State(api): Shared) -> Json<TrunksAnswer> {
+    Json(TrunksAnswer { trunks: shown(&api) })
 }
 
 fn named(directory: &Directory, number: &str) -> Result<(Extension, Trunk), Problem> {
@@ -138,14 +137,14 @@ fn named(directory: &Directory, number: &str) -> Result<(Extension, Trunk), Prob
 }
 
 pub(crate) async fn set_password(
-    State(node): Shared,
+    State(api): Shared,
     Path(number): Path<String>,
     Json(request): Json<TrunkPasswordRequest>,
 ) -> Result<Json<TrunkPasswordSaved>, Problem> {
-    let directory = node.consensus.view().borrow().state.directory.clone();
+    let directory = api.consensus.view().borrow().state.directory.clone();
     let (number, trunk) = named(&directory, &number)?;
     let site = directory.extensions.get(&number).map(|line| line.site.clone());
-    let telephony = node.telephony.as_ref().filter(|_| site.as_ref() == Some(&node.config.site));
+    let telephony = api.telephony.as_ref().filter(|_| site.as_ref() == Some(&api.config.site));
     let Some(telephony) = telephony else {
         return Err(Problem::bad_request(format!(
             "线路 {number} 属于其他站点，请在该站点的节点上执行 / {number} is a line of another site; run \
@@ -159,19 +158,19 @@ pub(crate) async fn set_password(
              secret make"
         )));
     }
-    let saved = telephony.trunk_passwords.set(&node.sites, number, request.password).await;
+    let saved = telephony.trunk_passwords.set(&api.sites, number, request.password).await;
     let silent = saved.map_err(|error| Problem::bad_request(error.to_string()))?;
     Ok(Json(TrunkPasswordSaved { silent }))
 }
 
 /// All numbers of another exchange are called there again, or wherever their telephone is.
 pub(crate) async fn set_back(
-    State(node): Shared,
+    State(api): Shared,
     Path(number): Path<String>,
     headers: HeaderMap,
     Json(request): Json<BackRequest>,
 ) -> Result<Json<Edited>, Problem> {
-    let directory = node.consensus.view().borrow().state.directory.clone();
+    let directory = api.consensus.view().borrow().state.directory.clone();
     let (number, trunk) = named(&directory, &number)?;
     if !trunk.is_exchange() {
         return Err(Problem::bad_request(format!(
@@ -183,5 +182,5 @@ pub(crate) async fn set_back(
     let record = changed.ok_or_else(|| Problem::internal("a line has no form"))?;
     let changes = ChangeSet { changes: vec![Change::Put(Record::Resource(record))] };
     let edit = Edit { based_on: directory.version, changes, note: String::new() };
-    directory::edit(State(node), headers, Json(edit)).await
+    directory_edit::propose(&api, &headers, edit).await
 }

@@ -11,9 +11,10 @@ use serde::{Deserialize, Serialize};
 use weir_model::cluster::decision::{Decision, Member, Outcome};
 use weir_model::format::NEWEST_LEVEL;
 
-use super::Problem;
-use super::decision::{Shared, decide};
-use crate::node::Node;
+use super::decision::decide;
+use super::problem::Problem;
+use super::state_admin::Shared;
+use crate::state::Core;
 
 /// How long a member may take to say what it reads, on the ground and behind a dish.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
@@ -49,42 +50,42 @@ pub(crate) struct UpgradeFinished {
     pub(crate) level: u8,
 }
 
-async fn levels(node: &Node) -> Vec<(Member, Option<u8>)> {
-    let members = node.consensus.view().borrow().state.members.clone();
+async fn levels(core: &Core) -> Vec<(Member, Option<u8>)> {
+    let members = core.consensus.view().borrow().state.members.clone();
     let ask = |member: Member| async move {
-        let far = node.sites.dish(member.id).is_some();
+        let far = core.sites.dish(member.id).is_some();
         let wait = if far { SATELLITE_ANSWER_TIMEOUT } else { ANSWER_TIMEOUT };
-        let reads = node.consensus.newest_level_of(member.id, wait).await;
+        let reads = core.consensus.newest_level_of(member.id, wait).await;
         (member, reads)
     };
     join_all(members.values().cloned().map(ask)).await
 }
 
-pub(crate) async fn status(State(node): Shared) -> Json<UpgradeAnswer> {
-    let members = levels(&node).await.into_iter().map(|(member, reads)| MemberLevel {
+pub(crate) async fn status(State(api): Shared) -> Json<UpgradeAnswer> {
+    let members = levels(&api).await.into_iter().map(|(member, reads)| MemberLevel {
         name: member.name.to_string(),
         site: member.site.to_string(),
         reads,
     });
     let members = members.collect();
-    let level = node.consensus.view().borrow().state.level();
+    let level = api.consensus.view().borrow().state.level();
     Json(UpgradeAnswer { level, newest: NEWEST_LEVEL, members })
 }
 
 pub(crate) async fn finish(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
     Json(wanted): Json<FinishUpgrade>,
 ) -> Result<Json<UpgradeFinished>, Problem> {
     for name in &wanted.without {
-        super::members::named(&node, name)?;
+        crate::api::members::named(&api, name)?;
     }
-    let level = node.consensus.view().borrow().state.level();
+    let level = api.consensus.view().borrow().state.level();
     if level >= NEWEST_LEVEL {
         return Ok(Json(UpgradeFinished { level }));
     }
-    let known = levels(&node).await;
-    let leader = node.consensus.status().leader;
+    let known = levels(&api).await;
+    let leader = api.consensus.status().leader;
     if let Some((member, _)) = known.iter().find(|(member, reads)| {
         Some(member.id) == leader && reads.is_some_and(|reads| reads < NEWEST_LEVEL)
     }) {
@@ -97,7 +98,7 @@ pub(crate) async fn finish(
     if !left.is_empty() {
         return Err(not_ready(&left));
     }
-    match decide(&node, &headers, Decision::RaiseLevel { level: NEWEST_LEVEL }).await? {
+    match decide(&api, &headers, Decision::RaiseLevel { level: NEWEST_LEVEL }).await? {
         (_, Outcome::Level { level }) => Ok(Json(UpgradeFinished { level })),
         (_, other) => Err(Problem::internal(format!("{other:?}"))),
     }

@@ -7,10 +7,11 @@ use axum::http::HeaderMap;
 use axum::response::IntoResponse;
 use serde::{Deserialize, Serialize};
 
-use super::decision::{Shared, author};
+use super::decision::author;
 use super::problem::Problem;
-use super::recording_sound::wave_in_ranges;
-use crate::node::Node;
+use super::state_exchange::{ExchangeApi, Shared};
+use crate::http::ranges::wave_in_ranges;
+use crate::state::Core;
 use crate::telephony::softphone;
 use crate::telephony::voicemail::{VoiceMessage, Voicemail, VoicemailError};
 
@@ -53,40 +54,40 @@ fn answer((id, message): (String, VoiceMessage)) -> VoiceMessageAnswer {
 }
 
 /// Whether whoever asks may hear messages for this number.
-fn may_hear(node: &Node, headers: &HeaderMap, mailbox: &str) -> Result<bool, Problem> {
-    let Some(person) = author(node, headers)?.person else { return Ok(true) };
-    let directory = node.consensus.view().borrow().state.directory.clone();
-    Ok(softphone::has_number(&directory, &node.config.site, (&person, mailbox)))
+fn may_hear(core: &Core, headers: &HeaderMap, mailbox: &str) -> Result<bool, Problem> {
+    let Some(person) = author(core, headers)?.person else { return Ok(true) };
+    let directory = core.consensus.view().borrow().state.directory.clone();
+    Ok(softphone::has_number(&directory, &core.config.site, (&person, mailbox)))
 }
 
-fn voicemail(node: &Node) -> Result<&Voicemail, Problem> {
-    let telephony = node.telephony.as_deref().ok_or_else(Problem::no_telephones)?;
+fn voicemail(api: &ExchangeApi) -> Result<&Voicemail, Problem> {
+    let telephony = api.telephony.as_deref().ok_or_else(Problem::no_telephones)?;
     Ok(&telephony.voicemail)
 }
 
 fn own<'n>(
-    node: &'n Node,
+    api: &'n ExchangeApi,
     headers: &HeaderMap,
     id: &str,
 ) -> Result<(&'n Voicemail, VoiceMessage), Problem> {
-    let voicemail = voicemail(node)?;
+    let voicemail = voicemail(api)?;
     let message = voicemail.message(id).map_err(Problem::from)?;
-    match may_hear(node, headers, message.mailbox.as_str())? {
+    match may_hear(api, headers, message.mailbox.as_str())? {
         true => Ok((voicemail, message)),
         false => Err(VoicemailError::Unknown.into()),
     }
 }
 
 pub(crate) async fn list(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
 ) -> Result<Json<VoiceMessagesAnswer>, Problem> {
     let mut messages = Vec::new();
-    let Some(telephony) = node.telephony.as_deref() else {
+    let Some(telephony) = api.telephony.as_deref() else {
         return Ok(Json(VoiceMessagesAnswer { messages }));
     };
     for message in telephony.voicemail.messages(None) {
-        if may_hear(&node, &headers, message.1.mailbox.as_str())? {
+        if may_hear(&api, &headers, message.1.mailbox.as_str())? {
             messages.push(answer(message));
         }
     }
@@ -95,33 +96,33 @@ pub(crate) async fn list(
 
 /// The message as a WAV file.
 pub(crate) async fn sound(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
 ) -> Result<impl IntoResponse, Problem> {
-    let (voicemail, message) = own(&node, &headers, &id)?;
+    let (voicemail, message) = own(&api, &headers, &id)?;
     let wave = voicemail.wave(message.recording).await.map_err(Problem::from)?;
     Ok(wave_in_ranges(&headers, wave))
 }
 
 pub(crate) async fn change(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
     Json(asked): Json<VoiceMessageChange>,
 ) -> Result<Json<VoiceMessageAnswer>, Problem> {
-    let (voicemail, _) = own(&node, &headers, &id)?;
+    let (voicemail, _) = own(&api, &headers, &id)?;
     voicemail.set_heard(&id, asked.heard).await.map_err(Problem::from)?;
     let message = voicemail.message(&id).map_err(Problem::from)?;
     Ok(Json(answer((id, message))))
 }
 
 pub(crate) async fn remove(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
 ) -> Result<Json<VoiceMessageAnswer>, Problem> {
-    let (voicemail, message) = own(&node, &headers, &id)?;
+    let (voicemail, message) = own(&api, &headers, &id)?;
     voicemail.remove(&id).await.map_err(Problem::from)?;
     Ok(Json(answer((id, message))))
 }

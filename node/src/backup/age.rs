@@ -78,11 +78,11 @@ fn decrypting_with(key: &Path) -> Command {
     command
 }
 
-pub(super) async fn encrypt(recipients: &[String], plain: &[u8]) -> Result<Vec<u8>> {
+pub(crate) async fn encrypt(recipients: &[String], plain: &[u8]) -> Result<Vec<u8>> {
     filter(encrypting_to(recipients), plain).await
 }
 
-pub(super) async fn decrypt(key: &Path, sealed: &[u8]) -> Result<Vec<u8>> {
+pub(crate) async fn decrypt(key: &Path, sealed: &[u8]) -> Result<Vec<u8>> {
     filter(decrypting_with(key), sealed).await
 }
 

@@ -7,15 +7,15 @@ use weir_model::id::Hash;
 /// The usual length of a chunk of rows or of the state.
 const USUAL_BYTES: usize = 16 << 10;
 /// The length at which a chunk ends whatever it holds; files are cut at it.
-pub(super) const CHUNK_MAX_BYTES: usize = 1 << 20;
+pub(crate) const CHUNK_MAX_BYTES: usize = 1 << 20;
 
 /// Gathers rows. Each chunk holds whole ones, so chunks can be restored in any order.
 #[derive(Default)]
-pub(super) struct RowChunker(Vec<u8>);
+pub(crate) struct RowChunker(Vec<u8>);
 
 impl RowChunker {
     /// Returns the chunk that ends with this row, if one does.
-    pub(super) fn push(&mut self, key: &[u8], value: &[u8]) -> Option<Vec<u8>> {
+    pub(crate) fn push(&mut self, key: &[u8], value: &[u8]) -> Option<Vec<u8>> {
         for part in [key, value] {
             self.0.extend(u32::try_from(part.len()).unwrap_or(u32::MAX).to_be_bytes());
             self.0.extend(part);
@@ -26,13 +26,13 @@ impl RowChunker {
         ends.then(|| std::mem::take(&mut self.0))
     }
 
-    pub(super) fn rest(self) -> Option<Vec<u8>> {
+    pub(crate) fn rest(self) -> Option<Vec<u8>> {
         Some(self.0).filter(|rest| !rest.is_empty())
     }
 }
 
 /// `None`: these bytes are no chunk of rows.
-pub(super) fn read_rows(mut chunk: &[u8]) -> Option<Vec<Pair>> {
+pub(crate) fn read_rows(mut chunk: &[u8]) -> Option<Vec<Pair>> {
     fn part(chunk: &mut &[u8]) -> Option<Vec<u8>> {
         let (length, rest) = chunk.split_first_chunk()?;
         let (part, rest) = rest.split_at_checked(u32::from_be_bytes(*length).try_into().ok()?)?;
@@ -47,7 +47,7 @@ pub(super) fn read_rows(mut chunk: &[u8]) -> Option<Vec<Pair>> {
 }
 
 /// Cuts bytes wherever a hash of the last 64 has its highest bits clear.
-pub(super) fn cut(bytes: &[u8]) -> Vec<&[u8]> {
+pub(crate) fn cut(bytes: &[u8]) -> Vec<&[u8]> {
     let (mut hash, mut length) = (0_u64, 0);
     let ends = |byte: &u8| {
         let spread = (u64::from(*byte) + 1).wrapping_mul(0x9e37_79b9_7f4a_7c15);

@@ -27,25 +27,25 @@ const FILE_MAX_BYTES: u64 = 1 << 30;
     "备份文件 {path} 已损坏或缺失（{why}）；请用 --number 换用另一次备份 / the backup is damaged in its \
      file {path} ({why}); use another one, with --number"
 )]
-pub(super) struct DamagedFile {
-    pub(super) path: PathBuf,
+pub(crate) struct DamagedFile {
+    pub(crate) path: PathBuf,
     why: String,
     /// It could not be read, so it may be whole.
     is_unread: bool,
 }
 
 /// A backup's number, and the hash of its index.
-pub(super) type IndexName = (u64, Hash);
+pub(crate) type IndexName = (u64, Hash);
 
-pub(super) struct Destination(pub(super) PathBuf);
+pub(crate) struct Destination(pub(crate) PathBuf);
 
 impl Destination {
-    pub(super) fn has_backups(&self) -> bool {
+    pub(crate) fn has_backups(&self) -> bool {
         self.backups().is_ok_and(|all| !all.is_empty())
     }
 
     /// The oldest first.
-    pub(super) fn backups(&self) -> Result<Vec<IndexName>> {
+    pub(crate) fn backups(&self) -> Result<Vec<IndexName>> {
         let read = |path: PathBuf| {
             let (number, hash) =
                 path.file_name()?.to_str()?.strip_suffix(".json")?.split_once('-')?;
@@ -68,24 +68,24 @@ impl Destination {
 
     /// # Errors
     /// [`DamagedFile`], or it is of a later release.
-    pub(super) fn index(&self, name: IndexName) -> Result<BackupIndex> {
+    pub(crate) fn index(&self, name: IndexName) -> Result<BackupIndex> {
         let index = serde_json::from_slice(&read_checked(self.index_path(name), name.1)?).ok();
         index.filter(|index: &BackupIndex| index.format == FORMAT).context(
             "这份备份由更新的 weir 写成；请先升级 / this backup was written by a newer weir; upgrade first",
         )
     }
 
-    pub(super) fn pack(&self, file: Hash) -> Result<Vec<u8>, DamagedFile> {
+    pub(crate) fn pack(&self, file: Hash) -> Result<Vec<u8>, DamagedFile> {
         read_checked(self.pack_path(file), file)
     }
 
-    pub(super) fn put_pack(&self, sealed: &[u8]) -> Result<Hash> {
+    pub(crate) fn put_pack(&self, sealed: &[u8]) -> Result<Hash> {
         let file = Hash::of_file(sealed);
         self.put(&self.pack_path(file), file, sealed).map(|()| file)
     }
 
     /// With this a backup exists.
-    pub(super) fn put_index(&self, number: u64, index: &BackupIndex) -> Result<()> {
+    pub(crate) fn put_index(&self, number: u64, index: &BackupIndex) -> Result<()> {
         let bytes = serde_json::to_vec(index)?;
         let hash = Hash::of_file(&bytes);
         self.put(&self.index_path((number, hash)), hash, &bytes)
@@ -119,7 +119,7 @@ impl Destination {
     }
 
     /// Removes all but the newest `keep` backups, and the files that none of these needs.
-    pub(super) fn prune(&self, keep: usize) -> Result<()> {
+    pub(crate) fn prune(&self, keep: usize) -> Result<()> {
         let all = self.backups()?;
         let (old, kept) = all.split_at(all.len().saturating_sub(keep));
         let mut needed = BTreeSet::new();
@@ -171,14 +171,14 @@ impl Destination {
 }
 
 /// A folder that is not there is empty.
-pub(super) fn paths_in(folder: &Path) -> io::Result<Vec<PathBuf>> {
+pub(crate) fn paths_in(folder: &Path) -> io::Result<Vec<PathBuf>> {
     match fs::read_dir(folder) {
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(Vec::new()),
         entries => entries?.map(|entry| Ok(entry?.path())).collect(),
     }
 }
 
-pub(super) fn sync_folder(folder: &Path) -> io::Result<()> {
+pub(crate) fn sync_folder(folder: &Path) -> io::Result<()> {
     match File::open(folder)?.sync_all() {
         // Network file systems do not sync folders.
         Err(error) if matches!(error.kind(), ErrorKind::InvalidInput | ErrorKind::Unsupported) => {

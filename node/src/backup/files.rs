@@ -8,7 +8,7 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Component, Path};
 
 /// Where the node notes its last backup.
-pub(super) const STATUS_FILE: &str = "backup.json";
+pub(crate) const STATUS_FILE: &str = "backup.json";
 /// Folders of keys, at any depth. Whoever finds a backup must not become a member by it.
 const KEYS: [&str; 3] = ["identity", "ca", "https"];
 const LEFT_OUT: [&str; 11] = [
@@ -31,7 +31,7 @@ const LEFT_OUT: [&str; 11] = [
 ];
 
 /// Whether a backup may hold this path, which also keeps a restore inside the data folder.
-pub(super) fn is_held(path: &str) -> bool {
+pub(crate) fn is_held(path: &str) -> bool {
     let is_plain = |part: Component<'_>| match part {
         Component::Normal(name) => !KEYS.iter().any(|keys| name == *keys),
         _ => false,
@@ -44,16 +44,16 @@ pub(super) fn is_held(path: &str) -> bool {
 
 /// Paths in the data folder.
 #[derive(Debug, Default)]
-pub(super) struct FileList {
+pub(crate) struct FileList {
     /// Those of a folder come before those below it, as a list comes before what it names.
-    pub(super) files: Vec<String>,
+    pub(crate) files: Vec<String>,
     /// What could not be read, each with the reason.
-    pub(super) unread: Vec<String>,
+    pub(crate) unread: Vec<String>,
 }
 
 impl FileList {
     /// Links are followed, since recordings may lie on another disk, but never into `destination`.
-    pub(super) fn of(data: &Path, destination: &Path) -> Self {
+    pub(crate) fn of(data: &Path, destination: &Path) -> Self {
         let place = |about: fs::Metadata| (about.dev(), about.ino());
         let mut seen: BTreeSet<_> = fs::metadata(destination).map(place).into_iter().collect();
         let (mut list, mut folders) = (Self::default(), vec![String::new()]);
@@ -100,7 +100,7 @@ impl FileList {
     }
 
     /// What the node has removed meanwhile is not missed.
-    pub(super) fn note(&mut self, path: &str, error: &io::Error) {
+    pub(crate) fn note(&mut self, path: &str, error: &io::Error) {
         if error.kind() != ErrorKind::NotFound {
             self.unread.push(format!("{path} ({error})"));
         }

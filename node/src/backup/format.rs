@@ -4,41 +4,41 @@
 use serde::{Deserialize, Serialize};
 use weir_model::id::Hash;
 
-pub(super) const FORMAT: u8 = 1;
+pub(crate) const FORMAT: u8 = 1;
 /// A pack that holds what was deleted or erased is written anew at this age.
 const STALE_PACK_AGE_MS: u64 = 30 * 24 * 3_600_000;
 
 /// The files that one backup needs. It is not encrypted, and tells nothing but sizes and times.
 #[derive(Debug, Serialize, Deserialize)]
-pub(super) struct BackupIndex {
-    pub(super) format: u8,
+pub(crate) struct BackupIndex {
+    pub(crate) format: u8,
     /// The encrypted file with the [`Manifest`].
-    pub(super) manifest: Hash,
-    pub(super) packs: Vec<Pack>,
+    pub(crate) manifest: Hash,
+    pub(crate) packs: Vec<Pack>,
 }
 
 impl BackupIndex {
-    pub(super) fn files(&self) -> impl Iterator<Item = Hash> {
+    pub(crate) fn files(&self) -> impl Iterator<Item = Hash> {
         self.packs.iter().map(|pack| pack.file).chain([self.manifest])
     }
 }
 
 /// An encrypted file of chunks, one after the other.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub(super) struct Pack {
+pub(crate) struct Pack {
     /// The SHA-256 of the file, which is also its name.
-    pub(super) file: Hash,
-    pub(super) made_ms: u64,
+    pub(crate) file: Hash,
+    pub(crate) made_ms: u64,
     /// The id and the length of each.
-    pub(super) chunks: Vec<(Hash, u32)>,
+    pub(crate) chunks: Vec<(Hash, u32)>,
     /// How much of it this backup needs.
-    pub(super) used_bytes: u64,
+    pub(crate) used_bytes: u64,
 }
 
 impl Pack {
     /// Whether the next backup may refer to it. Otherwise what is still needed of it is copied
     /// again, so that a few chunks do not keep a whole pack for ever.
-    pub(super) fn is_worth_keeping(&self, now_ms: u64) -> bool {
+    pub(crate) fn is_worth_keeping(&self, now_ms: u64) -> bool {
         let bytes: u64 = self.chunks.iter().map(|(_, bytes)| u64::from(*bytes)).sum();
         let is_young = now_ms.abs_diff(self.made_ms) < STALE_PACK_AGE_MS;
         self.used_bytes >= bytes || (is_young && self.used_bytes >= bytes / 2)
@@ -47,23 +47,23 @@ impl Pack {
 
 /// What the chunks of one backup make up.
 #[derive(Debug, Serialize, Deserialize)]
-pub(super) struct Manifest {
-    pub(super) node: String,
-    pub(super) site: String,
-    pub(super) version: String,
-    pub(super) taken_ms: u64,
+pub(crate) struct Manifest {
+    pub(crate) node: String,
+    pub(crate) site: String,
+    pub(crate) version: String,
+    pub(crate) taken_ms: u64,
     /// See [`chunk_id`].
-    pub(super) salt: Hash,
+    pub(crate) salt: Hash,
     /// The agreed state.
-    pub(super) state: Vec<Hash>,
+    pub(crate) state: Vec<Hash>,
     /// Journals, records and readings.
-    pub(super) rows: Vec<Hash>,
+    pub(crate) rows: Vec<Hash>,
     /// Each with its path in the data folder.
-    pub(super) files: Vec<(String, Vec<Hash>)>,
+    pub(crate) files: Vec<(String, Vec<Hash>)>,
 }
 
 /// The salt is secret, so that nobody finds a short PIN by trying its file against the index.
-pub(super) fn chunk_id(salt: Hash, bytes: &[u8]) -> Hash {
+pub(crate) fn chunk_id(salt: Hash, bytes: &[u8]) -> Hash {
     Hash::of(&[&salt.0, bytes])
 }
 

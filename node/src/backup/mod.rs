@@ -2,16 +2,12 @@
 //! The node has public keys only, so it can check what it has written and cannot read it.
 
 pub(crate) mod age;
-mod chunks;
-mod daily;
-mod destination;
-mod files;
-mod format;
-mod packer;
-mod saved;
-mod status;
-mod taking;
-
-pub(crate) use daily::{BACKUP_TIMEOUT, BackupSource, DailyBackup};
-pub(crate) use saved::SavedBackup;
-pub(crate) use status::{BackupStatus, NOT_SET_UP};
+pub(crate) mod chunks;
+pub(crate) mod daily;
+pub(crate) mod destination;
+pub(crate) mod files;
+pub(crate) mod format;
+pub(crate) mod packer;
+pub(crate) mod saved;
+pub(crate) mod status;
+pub(crate) mod taking;

@@ -15,21 +15,21 @@ use super::format::{BackupIndex, FORMAT, Manifest, Pack, chunk_id};
 const PACK_BYTES: usize = 16 << 20;
 
 /// Where packs go, and how they are made.
-pub(super) struct PackTarget<'a> {
-    pub(super) destination: &'a Destination,
-    pub(super) public_keys: &'a [String],
-    pub(super) salt: Hash,
-    pub(super) now_ms: u64,
-    pub(super) stop: &'a CancellationToken,
+pub(crate) struct PackTarget<'a> {
+    pub(crate) destination: &'a Destination,
+    pub(crate) public_keys: &'a [String],
+    pub(crate) salt: Hash,
+    pub(crate) now_ms: u64,
+    pub(crate) stop: &'a CancellationToken,
 }
 
 #[derive(Debug, Clone, Copy, Default)]
-pub(super) struct PackedBytes {
-    pub(super) held: u64,
-    pub(super) copied: u64,
+pub(crate) struct PackedBytes {
+    pub(crate) held: u64,
+    pub(crate) copied: u64,
 }
 
-pub(super) struct Packer<'a> {
+pub(crate) struct Packer<'a> {
     target: PackTarget<'a>,
     /// For `age`, and its time-outs.
     runtime: Runtime,
@@ -42,14 +42,14 @@ pub(super) struct Packer<'a> {
     bytes: PackedBytes,
 }
 
-pub(super) fn must_go_on(stop: &CancellationToken) -> Result<()> {
+pub(crate) fn must_go_on(stop: &CancellationToken) -> Result<()> {
     ensure!(!stop.is_cancelled(), "备份已中止 / the backup was stopped");
     Ok(())
 }
 
 impl<'a> Packer<'a> {
     /// `packs` lie at the destination, and were found whole.
-    pub(super) fn new(target: PackTarget<'a>, packs: Vec<Pack>) -> Result<Self> {
+    pub(crate) fn new(target: PackTarget<'a>, packs: Vec<Pack>) -> Result<Self> {
         Ok(Self {
             target,
             runtime: tokio::runtime::Builder::new_current_thread().enable_all().build()?,
@@ -63,7 +63,7 @@ impl<'a> Packer<'a> {
     }
 
     /// Returns the chunk's id.
-    pub(super) fn put(&mut self, chunk: &[u8]) -> Result<Hash> {
+    pub(crate) fn put(&mut self, chunk: &[u8]) -> Result<Hash> {
         must_go_on(self.target.stop)?;
         let id = chunk_id(self.target.salt, chunk);
         self.bytes.held += chunk.len() as u64;
@@ -80,7 +80,7 @@ impl<'a> Packer<'a> {
     }
 
     /// The chunks that follow go into another pack.
-    pub(super) fn close_pack(&mut self) -> Result<()> {
+    pub(crate) fn close_pack(&mut self) -> Result<()> {
         if !self.open_chunks.is_empty() {
             let (file, chunks) = (self.write(&self.open)?, std::mem::take(&mut self.open_chunks));
             self.packs.push(Pack { file, made_ms: self.target.now_ms, chunks, used_bytes: 0 });
@@ -94,7 +94,7 @@ impl<'a> Packer<'a> {
         self.target.destination.put_pack(&sealed)
     }
 
-    pub(super) fn finish(mut self, number: u64, manifest: &Manifest) -> Result<PackedBytes> {
+    pub(crate) fn finish(mut self, number: u64, manifest: &Manifest) -> Result<PackedBytes> {
         self.close_pack()?;
         let manifest = self.write(&serde_json::to_vec(manifest)?)?;
         for pack in &mut self.packs {

@@ -52,7 +52,7 @@ impl BackupStatus {
         (taken.since(now) < CLOCK_STEP_MAX_MS).then(|| now.since(taken))
     }
 
-    pub(super) fn is_due(&self, now: WallMs) -> bool {
+    pub(crate) fn is_due(&self, now: WallMs) -> bool {
         self.failure.is_some() || self.age_ms(now).is_none_or(|age| age >= BACKUP_INTERVAL_MS)
     }
 

@@ -26,21 +26,21 @@ use crate::copies::secret_files::SecretFiles;
 /// How many damaged or unread files a report names.
 const NAMED_MAX: usize = 10;
 
-pub(super) struct BackupJob {
-    pub(super) node: Config,
-    pub(super) settings: BackupConfig,
+pub(crate) struct BackupJob {
+    pub(crate) node: Config,
+    pub(crate) settings: BackupConfig,
     /// This node's own, inside that of the settings.
-    pub(super) folder: PathBuf,
-    pub(super) salt: Hash,
-    pub(super) now_ms: u64,
+    pub(crate) folder: PathBuf,
+    pub(crate) salt: Hash,
+    pub(crate) now_ms: u64,
     /// Taken before the rows are: journals may then know more than it, never less.
-    pub(super) state: Bytes,
-    pub(super) rows: Reader<RocksDisk>,
-    pub(super) stop: CancellationToken,
+    pub(crate) state: Bytes,
+    pub(crate) rows: Reader<RocksDisk>,
+    pub(crate) stop: CancellationToken,
 }
 
 impl BackupJob {
-    pub(super) fn take(&self) -> Result<BackupReport> {
+    pub(crate) fn take(&self) -> Result<BackupReport> {
         self.settings.check(&self.node.data)?;
         let destination = Destination(self.folder.clone());
         // What a backup that was cut off has left goes first, and so does what a lower `keep`

@@ -21,7 +21,9 @@ use weir_media::{LIVE_MAX_MS, VoiceFrame, is_quiet};
 use weir_model::directory::{Level, Sound, StarCode};
 use weir_model::id::{ConversationId, PersonId};
 
-use super::{Broadcasts, START_TIMEOUT, Selection, SitePart, voice_key};
+use super::feeds::voice_key;
+use super::selection::{Selection, SitePart};
+use super::{Broadcasts, START_TIMEOUT};
 use crate::sounds::Sounds;
 use crate::telephony::sites::Sites;
 

@@ -19,11 +19,11 @@ pub(crate) fn voice_key(id: [u8; 16]) -> String {
 pub(crate) struct LiveFeeds(Arc<watch::Sender<BTreeMap<String, LiveFeed>>>);
 
 /// Dropped, the feed ends and is not found any more.
-pub(super) struct OfferedFeed(LiveFeeds, String);
+pub(crate) struct OfferedFeed(LiveFeeds, String);
 
 impl LiveFeeds {
     /// `None`: this run has its voice already.
-    pub(super) fn offer(&self, key: &str, feed: &LiveFeed) -> Option<OfferedFeed> {
+    pub(crate) fn offer(&self, key: &str, feed: &LiveFeed) -> Option<OfferedFeed> {
         let is_new = self.0.send_if_modified(|feeds| {
             !feeds.contains_key(key) && feeds.insert(key.to_owned(), feed.clone()).is_none()
         });

@@ -2,10 +2,10 @@
 //! site concerned gets an intent like any other page, and the voice beside it: the caller's own
 //! site directly, another one by a call between the sites.
 
-mod call;
+pub(crate) mod call;
 pub(crate) mod evidence;
-mod feeds;
-mod selection;
+pub(crate) mod feeds;
+pub(crate) mod selection;
 
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -23,13 +23,10 @@ use weir_model::intent::{
 };
 use weir_transport::Identity;
 
-pub(crate) use call::BroadcastCall;
-pub(crate) use feeds::{LiveFeeds, voice_key};
-pub(crate) use selection::{Selection, SelectionError, SitePart};
-
+use self::feeds::{LiveFeeds, voice_key};
+use self::selection::{Selections, SitePart};
 use crate::clock_and_random;
 use crate::consensus::Runtime;
-use selection::Selections;
 
 /// A live order that takes longer is not carried out. Clocks of two sites may differ by this much.
 const ORDER_WINDOW_MS: u64 = 120_000;

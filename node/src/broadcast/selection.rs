@@ -13,6 +13,7 @@ use weir_model::intent::{Broadcast, IntentRefusal};
 
 use super::feeds::voice_key;
 use crate::clock_and_random;
+use crate::http::intents::NOT_UPGRADED;
 
 /// Each other site takes a call of its own.
 const SITES_MAX: usize = 64;
@@ -41,10 +42,7 @@ pub(crate) enum SelectionError {
     Zone(String),
     #[error("请选择 1 至 {SITES_MAX} 个站点的广播区 / choose zones of 1 to {SITES_MAX} sites")]
     Sites,
-    #[error(
-        "集群尚未完成升级，请先执行 weir upgrade finish / the cluster's upgrade is not finished; run \
-         weir upgrade finish first"
-    )]
+    #[error("{NOT_UPGRADED}")]
     NotUpgraded,
     #[error("本机无法生成随机数，请检查系统 / this machine gives no random numbers; check it")]
     Random,
@@ -109,7 +107,7 @@ impl Selections {
     }
 
     /// Once, and only by the person who chose it.
-    pub(super) fn take(&self, key: &str, who: &PersonId) -> Option<Selection> {
+    pub(crate) fn take(&self, key: &str, who: &PersonId) -> Option<Selection> {
         let mut waiting = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         waiting.retain(|(since, _)| since.elapsed() < DIAL_TIMEOUT);
         let at = waiting.iter().position(|(_, one)| one.who == *who && one.key() == key)?;

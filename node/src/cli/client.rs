@@ -16,7 +16,7 @@ use serde::de::DeserializeOwned;
 use tokio::time::timeout;
 
 use super::target::Asking;
-use crate::api::Problem;
+use crate::api::problem::Problem;
 use crate::host::local_socket;
 
 /// How long a request may take: longer than the node takes to decide.

@@ -5,7 +5,8 @@ use serde::de::DeserializeOwned;
 use weir_dispatch::shift::{AdditionKind, LogChannel, ReportTopic, SignerRole};
 use weir_model::id::PersonId;
 
-use super::{Target, local_time};
+use super::local_time;
+use super::target::Target;
 
 /// Parses an enum value as the API spells it; the error lists the valid values.
 fn word<T: DeserializeOwned>(text: &str) -> Result<T, String> {

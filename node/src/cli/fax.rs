@@ -4,7 +4,8 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 
-use super::{Target, local_time};
+use super::local_time;
+use super::target::Target;
 
 #[derive(Debug, Args)]
 pub(crate) struct OneFax {

@@ -6,7 +6,9 @@ use clap::{Args, Subcommand};
 use weir_model::directory::GateOrderKind;
 use weir_model::id::{PersonId, StationId};
 
-use super::{Target, keyword, local_time};
+use super::local_time;
+use super::target::Target;
+use super::values::keyword;
 
 const CHANNELS: [&str; 4] = ["console", "telephone", "fax", "message"];
 

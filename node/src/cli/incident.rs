@@ -6,7 +6,9 @@ use clap::{Args, Subcommand};
 use weir_model::directory::IncidentKind;
 use weir_model::id::Hash;
 
-use super::{Printing, Target, keyword, local_time};
+use super::local_time;
+use super::target::{Printing, Target};
+use super::values::keyword;
 
 #[derive(Debug, Args)]
 pub(crate) struct OneIncident {

@@ -6,7 +6,7 @@ use clap::{Args, Subcommand};
 
 use super::local_time;
 use super::target::{OptionalTarget, Target};
-use crate::search::FactKind;
+use crate::search::description::FactKind;
 
 #[derive(Debug, Args)]
 pub(crate) struct SearchArgs {

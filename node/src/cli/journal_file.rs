@@ -1,10 +1,9 @@
 //! An exported journal: a line of text that says what it is, then every record
 //! with its length in front. It verifies offline, without a cluster.
 
+use serde::{Deserialize, Serialize};
 use weir_model::codec;
 use weir_model::journal::{Fact, Head, verify};
-
-use crate::api::journal::Verified;
 
 const FIRST_LINE: &[u8] = b"weir journal 1\n";
 
@@ -55,4 +54,20 @@ pub(crate) fn check(node: u64, records: &[Vec<u8>], known: Option<&Head>) -> Ver
 pub(crate) fn owner(records: &[Vec<u8>]) -> u64 {
     let first = records.first().and_then(|record| codec::decode::<Fact>(record).ok());
     first.map_or(0, |fact| fact.id.node.0)
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Verified {
+    pub(crate) node: u64,
+    pub(crate) records: usize,
+    pub(crate) head: Option<String>,
+    /// What is wrong, and where.
+    pub(crate) broken: Option<String>,
+}
+
+/// The fact behind which a journal is read on; its beginning, if none.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct JournalCursor {
+    pub(crate) incarnation: Option<u32>,
+    pub(crate) seq: Option<u64>,
 }

@@ -35,11 +35,11 @@ fn unix_ms(text: &str, pick: fn(NaiveDateTime, TimeDelta) -> NaiveDateTime) -> R
         .ok_or_else(|| "请先写年份 / write the year first: 2026-07-31, \"2026-07-31 08:00\"".into())
 }
 
-pub(super) fn from_ms(text: &str) -> Result<u64, String> {
+pub(crate) fn from_ms(text: &str) -> Result<u64, String> {
     unix_ms(text, |at, _| at)
 }
 
-pub(super) fn until_ms(text: &str) -> Result<u64, String> {
+pub(crate) fn until_ms(text: &str) -> Result<u64, String> {
     unix_ms(text, |at, covers| at + covers - TimeDelta::milliseconds(1))
 }
 

@@ -2,7 +2,7 @@
 
 use clap::{Args, Subcommand, ValueEnum};
 
-use super::Target;
+use super::target::Target;
 
 #[derive(Debug, Args)]
 pub(crate) struct OneAgent {

@@ -1,11 +1,11 @@
-//! `weir recording`, `weir alarm` and `weir emergency` as they are written.
+//! The arguments of `weir recording`.
 
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 
 use super::local_time::{from_ms, until_ms};
-use super::{Printing, Target};
+use super::target::{Printing, Target};
 
 #[derive(Debug, Args)]
 pub(crate) struct OneRecording {
@@ -80,64 +80,4 @@ pub(crate) enum RecordingCommand {
     Start(OneCall),
     /// Stop that; what a rule records goes on / 停止录音，按规定的录音不停
     Stop(OneCall),
-}
-
-#[derive(Debug, Subcommand)]
-pub(crate) enum AlarmCommand {
-    /// Those that are not both acknowledged and cleared / 尚未确认或尚未恢复的告警
-    List {
-        #[command(flatten)]
-        target: Target,
-    },
-    /// Say that you have seen one; needs --as / 确认告警，须用 --as 具名
-    Acknowledge {
-        #[command(flatten)]
-        target: Target,
-        /// As `weir alarm list` shows it / 告警编号
-        id: String,
-    },
-    /// Let nobody be rung for one for a while; needs --as / 暂时搁置告警，须用 --as 具名
-    Shelve {
-        #[command(flatten)]
-        target: Target,
-        /// As `weir alarm list` shows it / 告警编号
-        id: String,
-        /// Up to 1440; 0 brings it back / 分钟数，0 为取消搁置
-        #[arg(long)]
-        minutes: u32,
-        /// Why / 原因
-        #[arg(long, default_value = "", hide_default_value = true)]
-        reason: String,
-    },
-    /// Report a contact, a button or a camera's detection / 报告触点、按钮或摄像机侦测的状态
-    Input {
-        #[command(flatten)]
-        target: Target,
-        /// An `[[alarm_input]]` of this site / 告警输入编号
-        id: String,
-        /// Whether it is active / 是否触发
-        #[arg(value_parser = ["on", "off"])]
-        state: String,
-    },
-}
-
-#[derive(Debug, Args)]
-pub(crate) struct OneSite {
-    #[command(flatten)]
-    pub(crate) target: Target,
-    /// Its id in the directory / 站点编号
-    pub(crate) site: String,
-}
-
-#[derive(Debug, Subcommand)]
-pub(crate) enum EmergencyCommand {
-    /// The sites at which it is on / 处于战时模式的站点
-    List {
-        #[command(flatten)]
-        target: Target,
-    },
-    /// Reserve lines, record all calls, let urgent calls go first / 预留外线、全部录音、紧急呼叫优先
-    On(OneSite),
-    /// Back to office hours / 恢复平时模式
-    Off(OneSite),
 }

@@ -2,7 +2,7 @@
 
 use clap::Subcommand;
 
-use super::Target;
+use super::target::Target;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum RecoveryCommand {

@@ -4,7 +4,9 @@ use clap::{Args, Subcommand};
 use weir_model::directory::{IncidentKind, Level, ResponseHazard, ResponseLevel};
 use weir_model::id::PersonId;
 
-use super::{Target, keyword, local_time};
+use super::local_time;
+use super::target::Target;
+use super::values::keyword;
 
 #[derive(Debug, Args)]
 pub(crate) struct OneResponse {

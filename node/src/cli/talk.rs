@@ -1,12 +1,8 @@
-//! The words of `weir talk` and `weir kit`.
-
-use std::net::SocketAddr;
-use std::path::PathBuf;
+//! The arguments of `weir talk`.
 
 use clap::{Args, Subcommand};
 
-use super::Target;
-use super::target::{ConfigArg, Printing};
+use super::target::Target;
 
 #[derive(Debug, Args)]
 pub(crate) struct OneTalkGroup {
@@ -80,61 +76,4 @@ pub(crate) enum TalkCommand {
     Calls(Target),
     /// One call, with the report of a roll call / 一次呼叫及点名结果
     Report(OneTalkCall),
-}
-
-#[derive(Debug, Args)]
-pub(crate) struct OneKit {
-    #[command(flatten)]
-    pub(crate) target: Target,
-    /// The kit's site / 应急箱的站点
-    pub(crate) site: String,
-}
-
-fn sip_address(typed: &str) -> Result<SocketAddr, String> {
-    let typed = weir_model::directory::narrow(typed);
-    let address = typed.parse().or_else(|_| typed.parse().map(|ip| SocketAddr::new(ip, 5060)));
-    address.map_err(|_| "应写成 192.168.77.1 / write it like 192.168.77.1".into())
-}
-
-#[derive(Debug, Args)]
-pub(crate) struct KitJoin {
-    #[command(flatten)]
-    pub(crate) config: ConfigArg,
-    /// The kit's site / 应急箱的站点
-    #[arg(long)]
-    pub(crate) site: String,
-    /// Its node's name / 节点名
-    #[arg(long)]
-    pub(crate) name: String,
-    /// Where the kit's devices register; default: this host's address on the uplink /
-    /// 箱内设备注册的地址，默认为本机上联网口的地址
-    #[arg(long, value_name = "IP[:PORT]", value_parser = sip_address)]
-    pub(crate) sip: Option<SocketAddr>,
-    /// The uplink of its satellite terminal / 卫星终端的上行速率
-    #[arg(long, value_name = "KBPS")]
-    pub(crate) satellite_up_kbps: Option<u32>,
-    /// The first of the node's four ports / 节点四个端口中的第一个
-    #[arg(long, default_value_t = 7100)]
-    pub(crate) port: u16,
-    /// The data folder / 数据目录
-    #[arg(long, default_value = "/var/lib/weir")]
-    pub(crate) data: PathBuf,
-    /// The token on the instruction sheet, in quotes / 操作单上的令牌，放在引号内
-    #[arg(long, env = "WEIR_TOKEN", hide_env_values = true, num_args = 1.., required = true)]
-    pub(crate) token: Vec<String>,
-    #[command(flatten)]
-    pub(crate) printing: Printing,
-}
-
-#[derive(Debug, Subcommand)]
-pub(crate) enum KitCommand {
-    /// The kits of the directory / 目录中的应急箱
-    List(Target),
-    /// Make a kit's token and show its instruction sheet; an earlier token stops working /
-    /// 发放应急箱：生成令牌并显示操作单，旧令牌作废
-    Issue(OneKit),
-    /// Remove a kit's node from the cluster and cancel its unused token / 吊销应急箱：将其节点移出集群，未用的令牌作废
-    Revoke(OneKit),
-    /// On the kit: write the node's file and join / 在应急箱上：生成配置并加入集群
-    Join(KitJoin),
 }

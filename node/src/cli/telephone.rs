@@ -2,7 +2,8 @@
 
 use clap::{Args, Subcommand};
 
-use super::{OnOff, Target};
+use super::conference::OnOff;
+use super::target::Target;
 use crate::telephony::number_settings::VoicemailMode;
 
 #[derive(Debug, Subcommand)]

@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use clap::{Command, CommandFactory, Parser};
 
-use super::{Args, Command as Typed, JournalCommand};
+use super::journal::JournalCommand;
+use super::{Args, Command as Typed};
 
 /// What neither asks nor answers.
 const SILENT: [&str; 6] =

@@ -63,3 +63,12 @@ pub(crate) enum Output {
     Text,
     Json,
 }
+
+/// A word of a closed list, in English or Chinese.
+pub(crate) fn keyword<W: weir_model::directory::Keyword>(text: &str) -> Result<W, String> {
+    let known = W::ALL.iter().find(|one| one.word().eq_ignore_ascii_case(text) || one.zh() == text);
+    known.copied().ok_or_else(|| {
+        let words: Vec<&str> = W::ALL.iter().map(|one| one.word()).collect();
+        format!("可用的值 / use one of: {}", words.join(", "))
+    })
+}

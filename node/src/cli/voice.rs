@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 
-use super::{ConfigArg, Printing};
+use super::target::{ConfigArg, Printing};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum VoiceCommand {

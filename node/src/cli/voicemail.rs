@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::Subcommand;
 
-use super::Target;
+use super::target::Target;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum VoicemailCommand {

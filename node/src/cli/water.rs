@@ -5,7 +5,9 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand};
 use weir_model::directory::Element;
 
-use super::{Target, keyword, local_time};
+use super::local_time;
+use super::target::Target;
+use super::values::keyword;
 use crate::api::reading_imports::RainDayChoice;
 
 #[derive(Debug, Args)]

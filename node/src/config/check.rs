@@ -3,8 +3,8 @@
 //! certificate's, an address of another machine, settings that keep the node from starting. It
 //! takes no port: the node may be running.
 
-mod reader;
-mod secrets;
+pub(crate) mod reader;
+pub(crate) mod secrets;
 
 use std::env;
 use std::net::{IpAddr, SocketAddr};
@@ -16,7 +16,8 @@ use weir_model::id::WallMs;
 use weir_transport::Identity;
 
 use super::mistake::other_site;
-use super::{Config, SipConfig, address};
+use super::sip::SipConfig;
+use super::{Config, address};
 use crate::effects::sms::Gateway;
 use crate::folder::DataFolder;
 use crate::host::secret_files;
@@ -24,7 +25,6 @@ use crate::messages::outlets::Outlets;
 use crate::water::passwords::StationPasswords;
 use crate::web::certificate;
 use crate::{camera_passwords, clock_and_random, failover};
-pub(crate) use reader::kept_out;
 
 /// Control, bulk, voice, video; see `listen` in the node's file.
 const LINK_PORTS_COUNT: u16 = 4;
@@ -156,7 +156,7 @@ fn speech(config: &Config) -> Option<BilingualText> {
     })
 }
 
-fn sms_fault(sms: &super::SmsConfig) -> Option<BilingualText> {
+fn sms_fault(sms: &crate::config::sms::SmsConfig) -> Option<BilingualText> {
     let why = match Gateway::open(sms) {
         Ok(gateway) => gateway.shortcoming()?,
         Err(error) => format!("{error:#}"),
@@ -385,5 +385,24 @@ mod tests {
             assert!(text.contains("rc1") && text.contains("hq1"), "{text}");
         }
         std::fs::remove_dir_all(&data).unwrap();
+    }
+
+    #[test]
+    fn a_node_stands_at_the_site_of_its_certificate_and_says_so_where_its_file_differs() {
+        let node = |written: &str| {
+            let file = "name = 'r3'\ndata = '/nowhere'\nlisten = '127.0.0.1:1'\nsite = ";
+            let config: Config = toml::from_str(&format!("{file}'{written}'")).unwrap();
+            let config = config.at_site(&"R3".parse().unwrap());
+            let said: Vec<String> =
+                while_running(&config).iter().map(ToString::to_string).collect();
+            (config.site.to_string(), said)
+        };
+        assert_eq!(node("R3"), ("R3".into(), Vec::new()));
+        for other in ["r3", "R4"] {
+            let (site, said) = node(other);
+            assert_eq!((site.as_str(), said.len()), ("R3", 1), "{said:?}");
+            assert!(said[0].contains(&format!("site is {other}")), "{said:?}");
+            assert!(said[0].contains("请改成 R3"), "{said:?}");
+        }
     }
 }

@@ -47,7 +47,7 @@ pub(crate) struct DatabaseConfig {
     /// A file with the password.
     pub(crate) password_file: Option<PathBuf>,
     /// A PEM file with the authority of its certificate; absent: no TLS.
-    pub(super) ca: Option<PathBuf>,
+    pub(crate) ca: Option<PathBuf>,
     /// Absent: 30.
     pub(crate) every_s: Option<NonZeroU32>,
 }

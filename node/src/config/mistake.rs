@@ -6,7 +6,7 @@ use weir_model::directory::mistyped;
 use weir_model::id::SiteId;
 
 /// Beside what the parser says.
-pub(super) fn message(text: &str, source: &toml::de::Error) -> BilingualText {
+pub(crate) fn message(text: &str, source: &toml::de::Error) -> BilingualText {
     let message = source.message();
     let spelt = || BilingualText { zh: in_chinese(message), en: example(message).to_owned() };
     typed(text, source).or_else(|| unquoted(text, source)).unwrap_or_else(spelt)

@@ -56,7 +56,7 @@ pub(crate) struct EndpointConfig {
     pub(crate) sender: Option<String>,
 }
 
-pub(super) fn secret(key: &'static str, file: Option<&Path>) -> anyhow::Result<Option<String>> {
+pub(crate) fn secret(key: &'static str, file: Option<&Path>) -> anyhow::Result<Option<String>> {
     let secret = file.map(text_file::read_secret).transpose().context(key)?;
     ensure!(
         secret.as_ref().is_none_or(|one| one.lines().count() == 1),
@@ -143,7 +143,7 @@ impl Config {
     }
 
     /// The files that the keys `ca` name.
-    pub(super) fn authority_files(&self) -> impl Iterator<Item = &Path> {
+    pub(crate) fn authority_files(&self) -> impl Iterator<Item = &Path> {
         let endpoints = self.robot.iter().chain(&self.webhook).chain(&self.cap);
         let files = endpoints.map(|one| &one.ca).chain(self.mail.iter().map(|one| &one.ca));
         let files = files.chain(self.sms.iter().map(|one| &one.ca));

@@ -80,7 +80,7 @@ impl SipConfig {
     }
 
     /// Why telephony, and with it the node, would not start.
-    pub(super) fn faults(&self) -> impl Iterator<Item = anyhow::Error> {
+    pub(crate) fn faults(&self) -> impl Iterator<Item = anyhow::Error> {
         let all = [
             self.algorithms().err(),
             self.advertised().err(),

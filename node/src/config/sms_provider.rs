@@ -8,7 +8,7 @@ use serde::Deserialize;
 use weir_outlets::{HttpEndpoint, OutletError, SmsAccount, SmsProvider, SmsProviderKind};
 
 use super::outlets::secret;
-use super::{Charset, SmsConfig, SmsFormat};
+use super::sms::{Charset, SmsConfig, SmsFormat};
 use crate::text_file;
 
 const TENCENT_REGION: &str = "ap-guangzhou";

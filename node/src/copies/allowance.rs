@@ -9,24 +9,24 @@ use weir_model::id::WallMs;
 
 use crate::membership::budget::{self, DAY_MS, SavedUse};
 
-pub(super) struct AllowanceMeter {
+pub(crate) struct AllowanceMeter {
     file: PathBuf,
     /// `None` until the file has been read.
     used: Mutex<Option<SavedUse>>,
 }
 
 impl AllowanceMeter {
-    pub(super) fn new(file: PathBuf) -> Self {
+    pub(crate) fn new(file: PathBuf) -> Self {
         Self { file, used: Mutex::default() }
     }
 
     /// Whether so many bytes may still go today.
-    pub(super) async fn has_left(&self, allowance: CopyAllowance, bytes: u64, now: WallMs) -> bool {
+    pub(crate) async fn has_left(&self, allowance: CopyAllowance, bytes: u64, now: WallMs) -> bool {
         self.count(allowance, (bytes, false), now).await
     }
 
     /// The same, and counts them if they may.
-    pub(super) async fn spend(&self, allowance: CopyAllowance, bytes: u64, now: WallMs) -> bool {
+    pub(crate) async fn spend(&self, allowance: CopyAllowance, bytes: u64, now: WallMs) -> bool {
         self.count(allowance, (bytes, true), now).await
     }
 

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -16,25 +16,22 @@ use weir_transport::{Class, Urgency};
 
 use super::allowance::AllowanceMeter;
 use super::message::CopyRequest;
+use super::older::{BlobPiece, BlobRequest, FaxPdfRequest, StillRequest};
 use super::places::CopyPlaces;
-use super::{FOLDER, lock};
 use crate::clock_and_random::wall;
-use crate::fax::FaxPdfRequest;
-use crate::incidents::pictures::StillRequest;
+use crate::host::storage::disk_room;
 use crate::membership::budget;
-use crate::recordings::disk_room;
-use crate::recordings::transfer::{BlobPiece, BlobRequest};
 use crate::sounds::staging;
 use crate::telephony::sites::Sites;
 
 /// A second of a slow satellite.
 const SATELLITE_PIECE_BYTES: usize = 16 << 10;
-pub(super) const PIECE_BYTES: usize = 96 << 10;
+pub(crate) const PIECE_BYTES: usize = 96 << 10;
 /// For three pieces that share what others leave of 64 kbit/s.
 const PIECE_TIMEOUT: Duration = Duration::from_secs(180);
 /// While a person waits for a page or a picture.
 const WAITED_PIECE_TIMEOUT: Duration = Duration::from_secs(20);
-pub(super) const FAXES_MAX_BYTES: u64 = 4 << 30;
+pub(crate) const FAXES_MAX_BYTES: u64 = 4 << 30;
 const FOLDER_MAX_BYTES: u64 = 2 << 30;
 /// Removed at once from a full folder.
 const REMOVED_COUNT: usize = 100;
@@ -96,7 +93,7 @@ pub(crate) struct SiteFiles {
     /// Opened at their first use: a failed disk must not keep the node from starting.
     stores: tokio::sync::Mutex<BTreeMap<PathBuf, HashedBlobs>>,
     places: Mutex<Arc<CopyPlaces>>,
-    pub(super) meter: AllowanceMeter,
+    pub(crate) meter: AllowanceMeter,
 }
 
 /// Removes the oldest files of a full store, except those that are needed.
@@ -133,7 +130,7 @@ impl SiteFiles {
     }
 
     /// Holds what is kept for another site. An id alone could be `..`.
-    pub(super) fn folder_of(&self, site: &SiteId) -> PathBuf {
+    pub(crate) fn folder_of(&self, site: &SiteId) -> PathBuf {
         self.data.join(FOLDER).join(format!("site-{site}"))
     }
 
@@ -151,7 +148,7 @@ impl SiteFiles {
         self.store_of(&self.sites.own, kind).await
     }
 
-    pub(super) async fn store_of(
+    pub(crate) async fn store_of(
         &self,
         owner: &SiteId,
         kind: FileKind,
@@ -167,7 +164,7 @@ impl SiteFiles {
     }
 
     /// Removes the settings, voicemail, fax pages and pictures that are kept for a site.
-    pub(super) async fn drop_site(&self, site: &SiteId) -> std::io::Result<()> {
+    pub(crate) async fn drop_site(&self, site: &SiteId) -> std::io::Result<()> {
         let folder = self.folder_of(site);
         self.stores.lock().await.retain(|path, _| !path.starts_with(&folder));
         tokio::fs::remove_dir_all(folder).await
@@ -181,7 +178,7 @@ impl SiteFiles {
     }
 
     /// Whether each of a site's files lies here.
-    pub(super) async fn has(&self, owner: &SiteId, files: &[SiteFile]) -> Option<Vec<bool>> {
+    pub(crate) async fn has(&self, owner: &SiteId, files: &[SiteFile]) -> Option<Vec<bool>> {
         let paths: Vec<PathBuf> = files.iter().map(|file| self.path(owner, *file)).collect();
         let look = move |_: &BlobStore| {
             std::io::Result::Ok(paths.iter().map(|one| one.is_file()).collect())
@@ -193,7 +190,7 @@ impl SiteFiles {
         self.has(owner, &[file]).await.is_some_and(|found| found == [true])
     }
 
-    pub(super) async fn has_room_for_copies(&self) -> bool {
+    pub(crate) async fn has_room_for_copies(&self) -> bool {
         let data = self.data.clone();
         let room = self.parts.on_disk(move |_| std::io::Result::Ok(disk_room(&data))).await;
         room.ok().flatten().is_none_or(|(free, all)| free > (all / 10).min(RESERVE_MAX_BYTES))
@@ -239,7 +236,7 @@ impl SiteFiles {
     }
 
     /// Fetches a copy from the first of these nodes that gives it. Whether it is here now.
-    pub(super) async fn copy(
+    pub(crate) async fn copy(
         &self,
         file: SiteFile,
         owner: &SiteId,
@@ -359,7 +356,7 @@ impl SiteFiles {
         self.pays(fetch, from, piece.len() as u64).await.then_some(piece)
     }
 
-    pub(super) async fn answer_piece(
+    pub(crate) async fn answer_piece(
         &self,
         from: NodeId,
         fetch: FileFetch<'_>,
@@ -384,4 +381,10 @@ impl SiteFiles {
         let fetch = FileFetch { file, owner: &self.sites.own, reason: FetchReason::Person };
         self.answer_piece(from, fetch, offset).await
     }
+}
+
+/// In the data folder: what is kept for other sites, and what this node notes about its own copies.
+pub(crate) const FOLDER: &str = "copies";
+pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

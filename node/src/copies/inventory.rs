@@ -13,16 +13,16 @@ const RETRY_DELAY_MAX: Duration = Duration::from_secs(3_600);
 
 /// Where a second copy can be.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum CopyPlace {
+pub(crate) enum CopyPlace {
     Partner,
     Keeper,
 }
 
 /// A file and when it was made, by which files are sorted.
-pub(super) type DatedFile = (WallMs, SiteFile);
+pub(crate) type DatedFile = (WallMs, SiteFile);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum CopyStep {
+pub(crate) enum CopyStep {
     /// It is not known whether the other place has it.
     Ask,
     Fetch,
@@ -59,11 +59,11 @@ struct FileState {
 }
 
 #[derive(Debug, Default)]
-pub(super) struct Inventory(BTreeMap<DatedFile, FileState>);
+pub(crate) struct Inventory(BTreeMap<DatedFile, FileState>);
 
 impl Inventory {
     /// Notes files that the site has, each with whether it lies here.
-    pub(super) fn list(
+    pub(crate) fn list(
         &mut self,
         files: impl IntoIterator<Item = (DatedFile, bool)>,
         now: Instant,
@@ -78,19 +78,19 @@ impl Inventory {
     }
 
     /// Forgets the files of a kind that are not among these.
-    pub(super) fn keep_only(&mut self, kind: &str, files: &BTreeSet<DatedFile>) {
+    pub(crate) fn keep_only(&mut self, kind: &str, files: &BTreeSet<DatedFile>) {
         self.0.retain(|file, _| file.1.kind.word() != kind || files.contains(file));
     }
 
     /// What was known of a place may be wrong now: it is another node, say.
-    pub(super) fn doubt(&mut self, place: CopyPlace, now: Instant) {
+    pub(crate) fn doubt(&mut self, place: CopyPlace, now: Instant) {
         for state in self.0.values_mut() {
             state.places[place as usize] = PlaceState::unknown(now);
         }
     }
 
     /// Up to `most` files for which this step is due, the newest first.
-    pub(super) fn due(
+    pub(crate) fn due(
         &self,
         (place, step): (CopyPlace, CopyStep),
         most: usize,
@@ -116,7 +116,7 @@ impl Inventory {
     }
 
     /// The other place has said whether it has the file. What neither has is asked for again.
-    pub(super) fn answered(
+    pub(crate) fn answered(
         &mut self,
         place: CopyPlace,
         (file, has): (DatedFile, bool),
@@ -130,7 +130,7 @@ impl Inventory {
     }
 
     /// A file was fetched or sent, or else is looked at again after a delay that grows.
-    pub(super) fn moved(
+    pub(crate) fn moved(
         &mut self,
         place: CopyPlace,
         (file, is_done): (DatedFile, bool),
@@ -155,7 +155,7 @@ impl Inventory {
     }
 
     /// Files that lie here and nowhere else as far as is known, and were listed `age` ago or more.
-    pub(super) fn single(&self, age: Duration, now: Instant) -> Vec<DatedFile> {
+    pub(crate) fn single(&self, age: Duration, now: Instant) -> Vec<DatedFile> {
         let is_single = |state: &FileState| {
             state.is_here && state.places.iter().all(|there| there.has != Some(true))
         };
@@ -166,7 +166,7 @@ impl Inventory {
     }
 
     /// Files that do not lie here, each with whether another node is known to have it.
-    pub(super) fn missing(&self, age: Duration, now: Instant) -> Vec<(DatedFile, bool)> {
+    pub(crate) fn missing(&self, age: Duration, now: Instant) -> Vec<(DatedFile, bool)> {
         let missing = self.listed_for(age, now).filter(|(_, state)| !state.is_here);
         let has_copy = |state: &FileState| state.places.iter().any(|there| there.has == Some(true));
         missing.map(|(file, state)| (*file, has_copy(state))).collect()

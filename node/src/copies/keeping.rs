@@ -180,7 +180,7 @@ impl Copies {
 
     /// Before format level 3 nobody offers files: the site that `copy_to` names looks for the parts
     /// that await it. It returns once the level is raised.
-    pub(super) async fn take_named_copies(&self) {
+    pub(crate) async fn take_named_copies(&self) {
         let (Ok(table), mut after) = (self.recordings.records.table(), None) else { return };
         while !self.files.places().is_upgraded {
             let open =
@@ -204,7 +204,7 @@ impl Copies {
     }
 
     /// Removes the copies of sites that have a node and have long had other keepers, for ever.
-    pub(super) async fn drop_former_copies(&self) {
+    pub(crate) async fn drop_former_copies(&self) {
         let mut former: BTreeMap<SiteId, Instant> = BTreeMap::new();
         loop {
             sleep(FORMER_COPIES_INTERVAL).await;

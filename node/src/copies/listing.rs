@@ -12,9 +12,9 @@ use weir_media::recording::Recording;
 use weir_model::id::{RecordId, WallMs};
 use weir_model::record::RecordState;
 
-use super::files::{FAXES_MAX_BYTES, FileKind, SiteFile};
+use super::Copies;
+use super::files::{FAXES_MAX_BYTES, FileKind, SiteFile, lock};
 use super::inventory::DatedFile;
-use super::{Copies, lock};
 use crate::clock_and_random;
 use crate::membership::budget::DAY_MS;
 use crate::recordings::transfer::part_file;
@@ -61,7 +61,7 @@ impl FileSource {
 
 impl Copies {
     /// Keeps the inventory current, for ever.
-    pub(super) async fn follow_records(&self) {
+    pub(crate) async fn follow_records(&self) {
         let Ok(table) = self.recordings.records.table() else { return };
         let (changes, pauses_until) = (table.changes(), Instant::now());
         let mut cursors = [FileSource::Recordings, FileSource::Faxes, FileSource::Incidents]

@@ -7,13 +7,12 @@ use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 use std::time::Duration;
 
-use serde::{Deserialize, Serialize};
 use tokio::task::spawn_blocking;
 use tokio::time::sleep;
-use weir_model::id::Hash;
 use weir_transport::Ca;
 
 use super::Copies;
+use super::sealed::MasterKey;
 use crate::host::private_file;
 
 const FILE: &str = "master-keys.json";
@@ -22,29 +21,13 @@ const MASTER_KEYS_MAX: usize = 16;
 const LOOK_INTERVAL: Duration = Duration::from_millis(250);
 const RETRY_DELAY: Duration = Duration::from_secs(60);
 
-/// Opens the sealed settings of every site, so it is never printed.
-#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct MasterKey(pub(super) Hash);
-
-impl std::fmt::Debug for MasterKey {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("MasterKey(…)")
-    }
-}
-
-impl MasterKey {
-    pub(super) fn derive(ca_secret: &[u8]) -> Self {
-        Self(Hash::of(&[b"master key of settings", ca_secret]))
-    }
-}
-
 /// The file of a data folder that holds them. Its methods wait for the disk.
 #[derive(Clone)]
 pub(crate) struct MasterKeys(PathBuf);
 
 impl MasterKeys {
     pub(crate) fn in_folder(data: &Path) -> Self {
-        Self(data.join(super::FOLDER).join(FILE))
+        Self(data.join(crate::copies::files::FOLDER).join(FILE))
     }
 
     /// The newest first. A damaged file counts as empty.
@@ -77,7 +60,7 @@ impl Copies {
     }
 
     /// Returns once this node votes and has written the cluster's key where backups find it.
-    pub(super) async fn save_master_key(&self, ca: &OnceLock<Ca>) {
+    pub(crate) async fn save_master_key(&self, ca: &OnceLock<Ca>) {
         loop {
             let Some(ca) = ca.get().filter(|_| self.files.places().is_upgraded) else {
                 sleep(LOOK_INTERVAL).await;

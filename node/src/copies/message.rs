@@ -13,7 +13,7 @@ use super::sealed::{SealedSetting, SettingId, SettingVersion};
 use crate::telephony::sites::Sites;
 
 /// A keeper works on one file for so long, and goes on with it when it is asked again.
-pub(super) const TAKE_DURATION: Duration = Duration::from_secs(200);
+pub(crate) const TAKE_DURATION: Duration = Duration::from_secs(200);
 const BULK_ANSWER_TIMEOUT: Duration = Duration::from_secs(240);
 const SHORT_ANSWER_TIMEOUT: Duration = Duration::from_secs(20);
 /// Longer requests go in bulk, behind everything else on a link.
@@ -66,7 +66,7 @@ weir_model::stored! {
 }
 
 /// `None`: the node did not answer, or refused.
-pub(super) async fn ask(sites: &Sites, node: NodeId, request: &CopyRequest) -> Option<CopyReply> {
+pub(crate) async fn ask(sites: &Sites, node: NodeId, request: &CopyRequest) -> Option<CopyReply> {
     let body = codec::encode(request).ok()?;
     let is_long =
         matches!(request, CopyRequest::Take(_) | CopyRequest::Versions | CopyRequest::Get(_));

@@ -3,40 +3,38 @@
 //! name with what lies here, at its partner and at the keeper, and moves what is lacking. So a node
 //! with a new disk gets everything back in the same way as a partner gets it the first time.
 
-mod allowance;
+pub(crate) mod allowance;
 pub(crate) mod files;
-mod inventory;
-mod keeping;
-mod listing;
+pub(crate) mod inventory;
+pub(crate) mod keeping;
+pub(crate) mod listing;
 pub(crate) mod master_keys;
 pub(crate) mod message;
-mod opened;
-mod places;
+pub(crate) mod older;
+pub(crate) mod opened;
+pub(crate) mod places;
 pub(crate) mod report;
 pub(crate) mod sealed;
 pub(crate) mod secret_files;
-mod settings;
-mod spreading;
+pub(crate) mod settings;
+pub(crate) mod spreading;
 
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock};
 
 use tokio::sync::watch;
 use weir_transport::Ca;
 
+use self::files::{FOLDER, SiteFiles};
+use self::inventory::{CopyPlace, Inventory};
+use self::master_keys::MasterKeys;
+use self::secret_files::SecretFiles;
+use self::settings::SettingsStatus;
 use crate::config::Config;
 use crate::recordings::Recordings;
 use crate::telephony::Telephony;
 use crate::telephony::site_tables::SiteTables;
 use crate::telephony::sites::Sites;
-use files::SiteFiles;
-use inventory::{CopyPlace, Inventory};
-use master_keys::MasterKeys;
-use secret_files::SecretFiles;
-use settings::SettingsStatus;
-
-/// In the data folder: what is kept for other sites, and what this node notes about its own copies.
-const FOLDER: &str = "copies";
 
 /// The copies of this node's site, and those that it keeps for other sites.
 pub(crate) struct Copies {
@@ -54,10 +52,6 @@ pub(crate) struct Copies {
     settings: Mutex<SettingsStatus>,
     /// Held while the sealed settings of another site are changed.
     keeping: tokio::sync::Mutex<()>,
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl Copies {
@@ -85,7 +79,7 @@ impl Copies {
     /// Call it once the records are open. `ca` is set on voters.
     pub(crate) fn start(self: &Arc<Self>, ca: Arc<OnceLock<Ca>>) {
         let copies = self.clone();
-        self.sites.pumps.spawn(self.sites.stop.clone().run_until_cancelled_owned(async move {
+        self.sites.tasks.spawn(self.sites.stop.clone().run_until_cancelled_owned(async move {
             tokio::join!(
                 copies.follow_records(),
                 copies.spread(CopyPlace::Partner),

@@ -6,17 +6,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::sealed::{SealedSetting, Setting, SettingContent, SettingId, SiteKey};
 
 #[derive(Default)]
-pub(super) struct OpenedCopies {
+pub(crate) struct OpenedCopies {
     current: Vec<Setting>,
     /// Opened with an earlier key; they are to be sealed again.
-    pub(super) earlier: Vec<Setting>,
-    pub(super) unopened: BTreeMap<SettingId, SealedSetting>,
+    pub(crate) earlier: Vec<Setting>,
+    pub(crate) unopened: BTreeMap<SettingId, SealedSetting>,
     /// What the keeper need not keep once it has `earlier` under the current key.
-    pub(super) dropped: BTreeSet<SettingId>,
+    pub(crate) dropped: BTreeSet<SettingId>,
 }
 
 impl OpenedCopies {
-    pub(super) fn open(key: &SiteKey, fetched: Vec<(SettingId, SealedSetting)>) -> Self {
+    pub(crate) fn open(key: &SiteKey, fetched: Vec<(SettingId, SealedSetting)>) -> Self {
         let mut copies = Self::default();
         for (id, sealed) in fetched {
             match key.open(id, &sealed) {
@@ -28,7 +28,7 @@ impl OpenedCopies {
     }
 
     /// `is_complete`: nobody has further keys, so what stays sealed is given up.
-    pub(super) fn open_earlier(&mut self, keys: &[SiteKey], is_complete: bool) {
+    pub(crate) fn open_earlier(&mut self, keys: &[SiteKey], is_complete: bool) {
         self.unopened.retain(|id, sealed| {
             let opened = keys.iter().find_map(|key| key.open(*id, sealed));
             let stays_sealed = opened.is_none();
@@ -39,7 +39,7 @@ impl OpenedCopies {
     }
 
     /// An entry that came under two keys is there only in the version that counts.
-    pub(super) fn contents(&self) -> Vec<SettingContent> {
+    pub(crate) fn contents(&self) -> Vec<SettingContent> {
         let mut all: Vec<&Setting> = self.current.iter().chain(&self.earlier).collect();
         all.sort_by_key(|one| std::cmp::Reverse(one.version));
         let mut seen = BTreeSet::new();
@@ -52,8 +52,8 @@ impl OpenedCopies {
 mod tests {
     use weir_model::id::WallMs;
 
-    use super::super::sealed::SettingVersion;
     use super::*;
+    use crate::copies::sealed::SettingVersion;
 
     fn sealed(key: u8, (line, set_ms): (&str, u64)) -> (SettingId, SealedSetting) {
         let content =

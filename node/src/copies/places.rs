@@ -15,15 +15,15 @@ pub(crate) struct CopyPlaces {
     pub(crate) is_upgraded: bool,
     pub(crate) partners: Vec<NodeId>,
     pub(crate) keeper: Option<FileKeeper>,
-    pub(super) keeper_node: Option<NodeId>,
-    pub(super) settings_keepers: Vec<NodeId>,
-    pub(super) free_ways: BTreeSet<SiteId>,
+    pub(crate) keeper_node: Option<NodeId>,
+    pub(crate) settings_keepers: Vec<NodeId>,
+    pub(crate) free_ways: BTreeSet<SiteId>,
     members: Arc<BTreeMap<NodeId, Member>>,
     directory_version: u64,
 }
 
 impl CopyPlaces {
-    pub(super) fn of(state: &State, me: NodeId, own: &SiteId) -> Self {
+    pub(crate) fn of(state: &State, me: NodeId, own: &SiteId) -> Self {
         let is_upgraded = state.level() >= THIRD_LEVEL;
         let partners = state.members.values().filter(|one| one.site == *own && one.id != me);
         let keeper = state.file_keeper(own).filter(|_| is_upgraded);
@@ -39,7 +39,7 @@ impl CopyPlaces {
         }
     }
 
-    pub(super) fn is_current(&self, state: &State) -> bool {
+    pub(crate) fn is_current(&self, state: &State) -> bool {
         Arc::ptr_eq(&self.members, &state.members)
             && self.directory_version == state.directory.version
             && self.is_upgraded == (state.level() >= THIRD_LEVEL)
@@ -50,7 +50,7 @@ impl CopyPlaces {
         self.members.len() == 1
     }
 
-    pub(super) fn allowance(&self) -> CopyAllowance {
+    pub(crate) fn allowance(&self) -> CopyAllowance {
         self.keeper.as_ref().map_or(CopyAllowance::Nothing, |keeper| keeper.allowance)
     }
 

@@ -7,11 +7,11 @@ use weir_model::cluster::keepers::CopyAllowance;
 use weir_ops::doctor::{CopiesSnapshot, CopyObstacle};
 use weir_ops::{CopyCounts, CopyMetrics};
 
-use super::files::FileKind;
+use super::Copies;
+use super::files::{FileKind, lock};
 use super::inventory::DatedFile;
 use super::places::CopyPlaces;
-use super::{Copies, lock};
-use crate::backup::BackupStatus;
+use crate::backup::status::BackupStatus;
 use crate::clock_and_random;
 use crate::membership::budget::DAY_MS;
 

@@ -9,8 +9,6 @@ use serde_json::Value;
 use weir_model::id::{Hash, SiteId, WallMs};
 use weir_transport::Ca;
 
-use super::master_keys::MasterKey;
-
 /// Final entries that a keeper remembers: more than the site itself does.
 const FINAL_SETTINGS_MAX: usize = 4_000;
 /// A message takes further entries until it has so many bytes.
@@ -27,7 +25,7 @@ pub(crate) struct SettingVersion {
     pub(crate) set_ms: WallMs,
 }
 
-pub(super) type SettingVersions = BTreeMap<SettingId, SettingVersion>;
+pub(crate) type SettingVersions = BTreeMap<SettingId, SettingVersion>;
 
 /// What is sealed of an entry. It may be a password, so it cannot be printed.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
@@ -56,7 +54,7 @@ pub(crate) struct SealedSetting {
 }
 
 /// Seals the settings of one site. Every voter can derive it; it is never written to a disk.
-pub(super) struct SiteKey(pub(super) [u8; 32]);
+pub(crate) struct SiteKey(pub(crate) [u8; 32]);
 
 fn bound_to(id: SettingId, version: SettingVersion) -> Aad<Vec<u8>> {
     let numbers = [id.0, version.set_ms.0, version.is_final.into()];
@@ -64,15 +62,15 @@ fn bound_to(id: SettingId, version: SettingVersion) -> Aad<Vec<u8>> {
 }
 
 impl SiteKey {
-    pub(super) fn derive(master: MasterKey, site: &SiteId) -> Self {
+    pub(crate) fn derive(master: MasterKey, site: &SiteId) -> Self {
         Self(Hash::of(&[b"site settings", &master.0.0, site.as_str().as_bytes()]).0)
     }
 
-    pub(super) fn current(ca: &Ca, site: &SiteId) -> Self {
+    pub(crate) fn current(ca: &Ca, site: &SiteId) -> Self {
         Self::derive(MasterKey::derive(ca.secret_pkcs8()), site)
     }
 
-    pub(super) fn id(&self, content: &SettingContent) -> SettingId {
+    pub(crate) fn id(&self, content: &SettingContent) -> SettingId {
         let hash = Hash::of(&[b"name", &self.0, content.table.as_bytes(), content.key.as_bytes()]);
         SettingId(u64::from_be_bytes(hash.0.first_chunk().copied().unwrap_or_default()))
     }
@@ -83,7 +81,7 @@ impl SiteKey {
     }
 
     /// `random` must be fresh each time.
-    pub(super) fn seal(&self, setting: &Setting, random: [u8; 16]) -> Option<SealedSetting> {
+    pub(crate) fn seal(&self, setting: &Setting, random: [u8; 16]) -> Option<SealedSetting> {
         let Setting { version, voice, content } = setting;
         let (mut sealed, nonce) = (serde_json::to_vec(content).ok()?, *random.first_chunk()?);
         let (once, bound) =
@@ -93,7 +91,7 @@ impl SiteKey {
     }
 
     /// `None`: it was sealed with another key, or has been changed.
-    pub(super) fn open(&self, id: SettingId, setting: &SealedSetting) -> Option<Setting> {
+    pub(crate) fn open(&self, id: SettingId, setting: &SealedSetting) -> Option<Setting> {
         let SealedSetting { version, voice, nonce, mut sealed } = setting.clone();
         let (once, bound) = (Nonce::assume_unique_for_key(nonce), bound_to(id, version));
         let plain = self.cipher()?.open_in_place(once, bound, &mut sealed).ok()?;
@@ -102,13 +100,13 @@ impl SiteKey {
 }
 
 /// Equal where two nodes have the same versions of the same entries.
-pub(super) fn digest(versions: &SettingVersions) -> Hash {
+pub(crate) fn digest(versions: &SettingVersions) -> Hash {
     let numbers = versions.iter().flat_map(|(id, one)| [id.0, one.set_ms.0, one.is_final.into()]);
     Hash::of_file(&numbers.flat_map(u64::to_be_bytes).collect::<Vec<u8>>())
 }
 
 /// Takes as many as one message holds, and at least one.
-pub(super) fn batch(
+pub(crate) fn batch(
     settings: &mut impl Iterator<Item = (SettingId, SealedSetting)>,
 ) -> Vec<(SettingId, SealedSetting)> {
     let (mut taken, mut bytes) = (Vec::new(), 0);
@@ -130,20 +128,20 @@ weir_model::stored! {
 }
 
 impl SealedSettings {
-    pub(super) fn versions(&self) -> SettingVersions {
+    pub(crate) fn versions(&self) -> SettingVersions {
         self.0.iter().map(|(id, one)| (*id, one.version)).collect()
     }
 
-    pub(super) fn get(&self, ids: &[SettingId]) -> Vec<(SettingId, SealedSetting)> {
+    pub(crate) fn get(&self, ids: &[SettingId]) -> Vec<(SettingId, SealedSetting)> {
         batch(&mut ids.iter().filter_map(|id| Some((*id, self.0.get(id)?.clone()))))
     }
 
     /// The voice messages and greetings that are still wanted.
-    pub(super) fn voices(&self) -> BTreeSet<Hash> {
+    pub(crate) fn voices(&self) -> BTreeSet<Hash> {
         self.0.values().filter_map(|one| one.voice).collect()
     }
 
-    pub(super) fn merge(&mut self, new: Vec<(SettingId, SealedSetting)>, dropped: &[SettingId]) {
+    pub(crate) fn merge(&mut self, new: Vec<(SettingId, SealedSetting)>, dropped: &[SettingId]) {
         for id in dropped {
             self.0.remove(id);
         }
@@ -158,6 +156,22 @@ impl SealedSettings {
         for (id, _) in finals.iter().skip(FINAL_SETTINGS_MAX) {
             self.0.remove(id);
         }
+    }
+}
+
+/// Opens the sealed settings of every site, so it is never printed.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct MasterKey(pub(crate) Hash);
+
+impl std::fmt::Debug for MasterKey {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("MasterKey(…)")
+    }
+}
+
+impl MasterKey {
+    pub(crate) fn derive(ca_secret: &[u8]) -> Self {
+        Self(Hash::of(&[b"master key of settings", ca_secret]))
     }
 }
 

@@ -30,11 +30,11 @@ pub(crate) struct SecretFiles {
 impl SecretFiles {
     pub(crate) fn new(config: &Config) -> Self {
         let paths = password_files(config).map(Path::to_owned).collect();
-        let returned = config.data.join(super::FOLDER).join(RETURNED_FOLDER);
+        let returned = config.data.join(crate::copies::files::FOLDER).join(RETURNED_FOLDER);
         Self { node: config.name.to_string(), paths, returned }
     }
 
-    pub(super) fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.paths.is_empty()
     }
 
@@ -51,7 +51,10 @@ impl SecretFiles {
     pub(crate) fn for_backup(&self) -> Vec<(String, PathBuf)> {
         let named = |path: &PathBuf| {
             let name = self.stand_in(path).file_name()?.to_str()?.to_owned();
-            Some((format!("{}/{RETURNED_FOLDER}/{name}", super::FOLDER), path.clone()))
+            Some((
+                format!("{}/{RETURNED_FOLDER}/{name}", crate::copies::files::FOLDER),
+                path.clone(),
+            ))
         };
         // One in a folder that is closed to the node stays, so that the backup reports it.
         let may_be_file = |path: &&PathBuf| match path.metadata() {
@@ -86,7 +89,7 @@ impl SecretFiles {
 
     /// Waits for the disk. A file's version is the time of its inode's last change, which grows
     /// even when an older file is put in its place.
-    pub(super) fn read(&self) -> Vec<Setting> {
+    pub(crate) fn read(&self) -> Vec<Setting> {
         let setting = |path: &PathBuf| {
             let about =
                 path.metadata().ok().filter(|one| one.is_file() && one.len() <= FILE_MAX_BYTES)?;
@@ -102,7 +105,7 @@ impl SecretFiles {
 
     /// Waits for the disk. The service may not write below `/etc`; such a file waits in the data
     /// folder for a person.
-    pub(super) fn take_back(&self, copies: &[SettingContent]) -> std::io::Result<()> {
+    pub(crate) fn take_back(&self, copies: &[SettingContent]) -> std::io::Result<()> {
         for path in self.paths.iter().filter(|path| path.symlink_metadata().is_err()) {
             let copy = copies.iter().find(|one| one.table == TABLE && one.key == self.key(path));
             let Some(bytes) = copy.and_then(|one| STANDARD.decode(one.value.as_str()?).ok()) else {
@@ -122,7 +125,7 @@ impl SecretFiles {
 
     /// Waits for the disk. Files that a person has to put in place, each with that place. Those
     /// whose place is taken are removed.
-    pub(super) fn waiting(&self) -> Vec<(String, String)> {
+    pub(crate) fn waiting(&self) -> Vec<(String, String)> {
         let mut waiting = Vec::new();
         for path in &self.paths {
             let stand_in = self.stand_in(path);

@@ -12,10 +12,11 @@ use weir_model::cluster::decision::MemberRole;
 use weir_model::id::NodeId;
 use weir_transport::Ca;
 
+use super::Copies;
+use super::files::lock;
 use super::message::{CopyReply, CopyRequest, ask};
 use super::opened::OpenedCopies;
 use super::sealed::{SealedSetting, Setting, SettingId, SettingVersions, SiteKey, batch, digest};
-use super::{Copies, lock};
 use crate::clock_and_random;
 use crate::host::private_file;
 
@@ -32,15 +33,15 @@ const COMPARED_FILE: &str = "compared";
 
 /// How the copies of the settings stand.
 #[derive(Debug, Clone, Default)]
-pub(super) struct SettingsStatus {
+pub(crate) struct SettingsStatus {
     /// Entries that no keeper has, and since when there are any.
-    pub(super) single: Option<(u64, Instant)>,
+    pub(crate) single: Option<(u64, Instant)>,
     /// Entries that a new disk found at a keeper and could not open.
-    pub(super) lost: u64,
+    pub(crate) lost: u64,
     /// This disk is new, and a keeper has yet to be asked what it has.
-    pub(super) is_awaited: bool,
+    pub(crate) is_awaited: bool,
     /// Files with secrets that a person has to put in place, each with that place.
-    pub(super) returned: Vec<(String, String)>,
+    pub(crate) returned: Vec<(String, String)>,
 }
 
 /// What is known of one keeper.
@@ -69,7 +70,7 @@ impl KeeperCursor {
 
 impl Copies {
     /// For ever.
-    pub(super) async fn follow_settings(&self, ca: &OnceLock<Ca>) {
+    pub(crate) async fn follow_settings(&self, ca: &OnceLock<Ca>) {
         if self.tables.is_none() && self.secret_files.is_empty() {
             return;
         }

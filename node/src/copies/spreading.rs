@@ -7,16 +7,16 @@ use tokio::time::timeout;
 use weir_model::cluster::keepers::CopyAllowance;
 use weir_model::id::NodeId;
 
-use super::files::PIECE_BYTES;
+use super::Copies;
+use super::files::{PIECE_BYTES, lock};
 use super::inventory::{CopyPlace, CopyStep, DatedFile};
 use super::message::{CopyReply, CopyRequest, ask};
-use super::{Copies, lock};
 use crate::clock_and_random;
 
 const ROUND_INTERVAL: Duration = Duration::from_secs(1);
 /// After so long a place that costs nothing to ask is asked again about every file.
 const DOUBT_INTERVAL: Duration = Duration::from_secs(24 * 3_600);
-pub(super) const ASKED_FILES_MAX: usize = 256;
+pub(crate) const ASKED_FILES_MAX: usize = 256;
 /// What asking about one file takes of an allowance.
 const ASKED_FILE_BYTES: u64 = 80;
 /// In one round, so that a new file does not wait behind all old ones.
@@ -24,7 +24,7 @@ const MOVED_FILES_MAX: usize = 8;
 
 impl Copies {
     /// For ever.
-    pub(super) async fn spread(&self, place: CopyPlace) {
+    pub(crate) async fn spread(&self, place: CopyPlace) {
         let (mut listed, mut known, mut known_at) = (self.listed.subscribe(), None, Instant::now());
         let mut compared = Vec::new();
         loop {

@@ -79,7 +79,7 @@ impl Duty {
         active.map(|(id, _)| *id).collect()
     }
 
-    pub(super) async fn watch_other_sites(&self) {
+    pub(crate) async fn watch_other_sites(&self) {
         // Since when each has been silent, and whether its alarm was raised.
         let mut lost: BTreeMap<SiteId, (Instant, bool)> = BTreeMap::new();
         loop {

@@ -19,7 +19,7 @@ use weir_model::record::RecordState;
 
 use super::{Duty, LOOK_INTERVAL, RETRY_DELAY, RING_TIMEOUT, is_busy};
 use crate::clock_and_random;
-use crate::effects::people::PersonCall;
+use crate::effects::people::person_call::PersonCall;
 use crate::password::Password;
 use crate::records::{RecordChange, Records};
 
@@ -57,7 +57,7 @@ fn result(
 }
 
 impl Duty {
-    pub(super) async fn follow_roll_calls(&self, stop: &CancellationToken) {
+    pub(crate) async fn follow_roll_calls(&self, stop: &CancellationToken) {
         tokio::join!(self.call_by_schedule(), self.answer_roll_calls(stop));
     }
 

@@ -22,7 +22,7 @@ const NO_SPEAKER: &str = "启动预案的人没有话机，未喊话；请在步
     telephone, so nothing was paged; name a `speaker` in the step";
 
 /// One step's call.
-pub(super) struct SharedSpeaker {
+pub(crate) struct SharedSpeaker {
     feed: OnceCell<Result<LiveFeed, String>>,
     hang_up: CancellationToken,
     _guard: DropGuard,
@@ -32,10 +32,10 @@ type StepAttempt = (ActivationId, StepId, u16);
 
 /// See the module; clones share it.
 #[derive(Clone)]
-pub(super) struct LiveSpeakers {
-    pub(super) talk: Arc<Talk>,
-    pub(super) sounds: Arc<Sounds>,
-    pub(super) calls: Arc<Mutex<BTreeMap<StepAttempt, Weak<SharedSpeaker>>>>,
+pub(crate) struct LiveSpeakers {
+    pub(crate) talk: Arc<Talk>,
+    pub(crate) sounds: Arc<Sounds>,
+    pub(crate) calls: Arc<Mutex<BTreeMap<StepAttempt, Weak<SharedSpeaker>>>>,
 }
 
 fn number(directory: &Directory, speaker: &LiveSpeaker) -> Option<String> {
@@ -52,7 +52,7 @@ fn number(directory: &Directory, speaker: &LiveSpeaker) -> Option<String> {
 
 impl LiveSpeakers {
     /// To be held as long as the zone plays.
-    pub(super) fn join(&self, key: &EffectKey) -> Arc<SharedSpeaker> {
+    pub(crate) fn join(&self, key: &EffectKey) -> Arc<SharedSpeaker> {
         let mut calls = self.calls.lock().unwrap_or_else(PoisonError::into_inner);
         calls.retain(|_, call| call.strong_count() > 0);
         let known = calls.entry((key.activation, key.step.clone(), key.attempt)).or_default();
@@ -66,7 +66,7 @@ impl LiveSpeakers {
     }
 
     /// Returns with his first word, or with why there is none.
-    pub(super) async fn feed(
+    pub(crate) async fn feed(
         &self,
         call: &SharedSpeaker,
         key: &EffectKey,

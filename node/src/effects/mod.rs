@@ -7,11 +7,11 @@ pub(crate) mod camera_pulls;
 pub(crate) mod conferences;
 pub(crate) mod drill;
 pub(crate) mod group_calls;
-mod live_speakers;
+pub(crate) mod live_speakers;
 pub(crate) mod people;
 pub(crate) mod planted;
 pub(crate) mod readiness;
-mod recording;
+pub(crate) mod recording;
 pub(crate) mod repeats;
 pub(crate) mod siren_box;
 pub(crate) mod sms;
@@ -25,13 +25,13 @@ use weir_dispatch::plan::{EffectAction, EffectOrder};
 use weir_model::intent::Mode;
 use weir_model::journal::{EffectKey, Target};
 
-use camera_pulls::CameraPulls;
-use conferences::NodeConferences;
-use drill::DrillSink;
-use group_calls::GroupCalls;
-use people::People;
-use siren_box::SirenBox;
-use speakers::Speakers;
+use self::camera_pulls::CameraPulls;
+use self::conferences::NodeConferences;
+use self::drill::DrillSink;
+use self::group_calls::GroupCalls;
+use self::people::People;
+use self::siren_box::SirenBox;
+use self::speakers::Speakers;
 
 const NO_DEVICE: &str = "本节点未接设备；请在配置中加 [sip] 或 relay / this node drives no device; give it [sip] \
                          or relay in its file";

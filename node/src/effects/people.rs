@@ -2,9 +2,9 @@
 //! which way a text goes. It refuses to send a message twice whose fate nobody
 //! knows, and to call ringing an acknowledgement.
 
-mod person_call;
-mod plan_sms;
-mod through_centre;
+pub(crate) mod person_call;
+pub(crate) mod plan_sms;
+pub(crate) mod through_centre;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -28,8 +28,7 @@ use weir_model::directory::{Codec, Contact, Directory, Person, Sound, ack_prompt
 use weir_model::id::{Extension, Hash, SiteId};
 use weir_model::journal::{EffectKey, EffectResult, Proof, Target};
 
-pub(crate) use person_call::PersonCall;
-
+use self::person_call::PersonCall;
 use super::sms::{Gateway, SmsOutcome};
 use crate::messages::Messages;
 use crate::sounds::Sounds;

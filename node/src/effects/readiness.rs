@@ -35,7 +35,7 @@ impl Readiness {
     }
 
     /// `is_siren`: the order's sound is missing or broken.
-    pub(super) async fn note(&self, order: &EffectOrder, is_siren: bool) {
+    pub(crate) async fn note(&self, order: &EffectOrder, is_siren: bool) {
         let state = self.people.agreed.borrow().state.clone();
         let found = self.obstacle(&state.directory, &order.action, is_siren);
         let Some(why) = found.filter(|_| state.level() >= THIRD_LEVEL) else { return };
@@ -146,7 +146,7 @@ impl Readiness {
     ) -> Option<BilingualText> {
         let above = directory.chain_of_command(&self.people.site);
         let has_centre =
-            || above.iter().skip(1).any(|site| self.people.messages.is_reachable(site));
+            || above.iter().skip(1).any(|site| self.people.messages.sites.reaches(site));
         match to {
             Contact::Extension(number) => (!self.is_on_line(directory, number.as_str()))
                 .then(|| text("话机不在线 / the telephone is off line")),

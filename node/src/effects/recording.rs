@@ -10,7 +10,7 @@ use super::people::People;
 impl People {
     /// Where the site's policy names the plan, in whichever version it runs, or where any call of
     /// that person would be recorded.
-    pub(super) fn recording(
+    pub(crate) fn recording(
         &self,
         directory: &Directory,
         version: Hash,

@@ -3,10 +3,10 @@
 //! answer was lost, the message is not sent again: the gateway is asked about it by its key where
 //! it supports that, and otherwise its outcome stays unknown.
 
-mod answer;
-mod described;
-mod limits;
-mod request;
+pub(crate) mod answer;
+pub(crate) mod described;
+pub(crate) mod limits;
+pub(crate) mod request;
 #[cfg(test)]
 mod tests;
 
@@ -23,10 +23,10 @@ use weir_outlets::{
     SmsTopic,
 };
 
+use self::described::DescribedGateway;
 use crate::clock_and_random;
-use crate::config::SmsConfig;
+use crate::config::sms::SmsConfig;
 use crate::messages::wording;
-use described::DescribedGateway;
 
 /// From a refusal of the account until the next try: a balance is soon topped up.
 const BLOCKED_DELAY: Duration = Duration::from_secs(60);

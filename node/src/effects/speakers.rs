@@ -22,7 +22,7 @@ use weir_model::journal::{EffectKey, EffectResult, Proof};
 
 use super::live_speakers::{LiveSpeakers, SharedSpeaker};
 use super::repeats::times;
-use crate::broadcast::{LiveFeeds, voice_key};
+use crate::broadcast::feeds::{LiveFeeds, voice_key};
 use crate::sounds::{Playable, Sounds};
 use crate::telephony::Telephony;
 use crate::telephony::trunk_passwords::TrunkPasswords;
@@ -115,7 +115,7 @@ impl Speakers {
                 return Some((EffectResult::Failed { why }, Proof::default()));
             }
         };
-        let zone = super::planted::zone(&agreed.directory, zone);
+        let zone = crate::effects::planted::zone(&agreed.directory, zone);
         let known = agreed.directory.zones.get(&zone);
         let mut listed: Vec<Speaker> = known.map(|zone| zone.speakers.clone()).unwrap_or_default();
         if playable.is_siren {
@@ -149,7 +149,7 @@ impl Speakers {
             self.pager.page(page.clone(), done);
         }
         let (result, proof) = ended.await.ok()?;
-        if super::planted::pages_twice() {
+        if crate::effects::planted::pages_twice() {
             let (again, over) = oneshot::channel();
             let attempt = page.key.attempt.saturating_add(100);
             let key = EffectKey { attempt, ..page.key.clone() };

@@ -11,7 +11,7 @@ use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::process::{Child, Command};
 use tokio::time::timeout;
 
-use crate::config::PairConfig;
+use crate::config::pair::PairConfig;
 
 /// Lets sockets wait at an address that is the other node's now.
 const NONLOCAL: &str = "/proc/sys/net/ipv4/ip_nonlocal_bind";
@@ -33,7 +33,7 @@ const ADDRESS_CHANGE_TIMEOUT: Duration = Duration::from_secs(2);
 const ANNOUNCED: &str = "2";
 
 /// Runs a program of the host to its end; whether it was content.
-pub(super) async fn run(program: &str, words: &[&str]) -> anyhow::Result<bool> {
+pub(crate) async fn run(program: &str, words: &[&str]) -> anyhow::Result<bool> {
     let mut command = Command::new(program);
     command.args(words).stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
     let child = command.kill_on_drop(true).status();
@@ -50,7 +50,7 @@ async fn ip(words: &[&str]) -> anyhow::Result<String> {
 
 /// # Errors
 /// When a program is missing or the host does not allow it; says what to do.
-pub(super) async fn ready(pair: &PairConfig) -> anyhow::Result<()> {
+pub(crate) async fn ready(pair: &PairConfig) -> anyhow::Result<()> {
     for (program, package) in
         [("ip", "iproute2"), ("ping", "iputils-ping"), ("arping", "iputils-arping")]
     {
@@ -81,12 +81,12 @@ pub(super) async fn ready(pair: &PairConfig) -> anyhow::Result<()> {
 }
 
 /// The address is here as long as this is.
-pub(super) struct ServiceAddressGuard(Child);
+pub(crate) struct ServiceAddressGuard(Child);
 
 impl ServiceAddressGuard {
     /// # Errors
     /// When the host refuses.
-    pub(super) async fn take(pair: &PairConfig) -> anyhow::Result<Self> {
+    pub(crate) async fn take(pair: &PairConfig) -> anyhow::Result<Self> {
         let mut command = Command::new("sh");
         command.args(["-c", HOLD, &pair.address.to_string(), &pair.interface]);
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null());
@@ -105,7 +105,7 @@ impl ServiceAddressGuard {
     }
 
     /// Returns when it is gone.
-    pub(super) async fn release(mut self) {
+    pub(crate) async fn release(mut self) {
         drop(self.0.stdin.take());
         if timeout(ADDRESS_CHANGE_TIMEOUT, self.0.wait()).await.is_err() {
             tracing::error!(
@@ -117,7 +117,7 @@ impl ServiceAddressGuard {
 }
 
 /// Somebody may have taken it away.
-pub(super) async fn keep(pair: &PairConfig) {
+pub(crate) async fn keep(pair: &PairConfig) {
     let (address, interface) = (pair.address.to_string(), pair.interface.as_str());
     let kept = run("ip", &["address", "replace", &address, "dev", interface]).await;
     if !matches!(kept, Ok(true)) {
@@ -131,7 +131,7 @@ pub(super) async fn keep(pair: &PairConfig) {
 }
 
 /// Tells the site's network where the address is (an ARP announcement, RFC 5227 §2.3).
-pub(super) async fn announce(pair: &PairConfig) {
+pub(crate) async fn announce(pair: &PairConfig) {
     let (address, interface) = (pair.address.ip.to_string(), pair.interface.as_str());
     let words = ["-U", "-q", "-c", ANNOUNCED, "-w", ANNOUNCED, "-I", interface, &address];
     if let Err(error) = run("arping", &words).await {

@@ -13,9 +13,8 @@ use weir_consensus::site::ResumedCalls;
 use super::address::{self, ServiceAddressGuard};
 use super::handover::{HandoverContents, HandoverState};
 use super::parts::{Lease, PairPartner, PairParts};
-use crate::config::PairConfig;
-use crate::telephony;
-use crate::telephony::{bindings, saved};
+use crate::config::pair::PairConfig;
+use crate::telephony::{self, bindings, saved};
 
 /// What telephony takes to hang up when the node stops.
 const HANG_UP_TIMEOUT: Duration = Duration::from_millis(2_500);
@@ -25,7 +24,7 @@ const ADDRESS_CHECK_INTERVAL: Duration = Duration::from_secs(3);
 const TAKEOVER_READ_TIMEOUT: Duration = Duration::from_secs(5);
 
 #[derive(Debug, Clone, Copy)]
-pub(super) enum ServiceOrder {
+pub(crate) enum ServiceOrder {
     Serve {
         epoch: u64,
         /// Plans of the other node go on here.
@@ -44,7 +43,7 @@ pub(super) enum ServiceOrder {
     StandBy,
 }
 
-pub(super) struct ServiceSwitch {
+pub(crate) struct ServiceSwitch {
     parts: Arc<PairParts>,
     partner: PairPartner,
     config: PairConfig,
@@ -57,7 +56,7 @@ pub(super) struct ServiceSwitch {
 }
 
 impl ServiceSwitch {
-    pub(super) fn new(
+    pub(crate) fn new(
         (parts, partner): (Arc<PairParts>, PairPartner),
         (config, lease): (PairConfig, Arc<Lease>),
         estate: Arc<Mutex<HandoverState>>,
@@ -66,7 +65,7 @@ impl ServiceSwitch {
         Self { parts, partner, config, lease, estate, held: None, wanted: false, tasks }
     }
 
-    pub(super) async fn run(mut self, mut orders: mpsc::Receiver<ServiceOrder>) {
+    pub(crate) async fn run(mut self, mut orders: mpsc::Receiver<ServiceOrder>) {
         loop {
             let order = match timeout(ADDRESS_CHECK_INTERVAL, orders.recv()).await {
                 Ok(Some(order)) => order,

@@ -18,7 +18,7 @@ const CONFERENCES_MAX: usize = 64;
 
 /// What the partner told last. Read only when it is needed.
 #[derive(Debug, Default)]
-pub(super) struct HandoverState {
+pub(crate) struct HandoverState {
     /// Whether it told anything in this life of ours.
     told: bool,
     bindings: Vec<u8>,
@@ -29,15 +29,15 @@ pub(super) struct HandoverState {
 
 /// The same, read.
 #[derive(Debug, Default)]
-pub(super) struct HandoverContents {
-    pub(super) bindings: Vec<SavedBinding>,
-    pub(super) notes: Vec<DialogNote>,
-    pub(super) talks: SavedCalls,
-    pub(super) conferences: Vec<SavedConference>,
+pub(crate) struct HandoverContents {
+    pub(crate) bindings: Vec<SavedBinding>,
+    pub(crate) notes: Vec<DialogNote>,
+    pub(crate) talks: SavedCalls,
+    pub(crate) conferences: Vec<SavedConference>,
 }
 
 impl HandoverState {
-    pub(super) fn keep(&mut self, frame: HandoverMessage) {
+    pub(crate) fn keep(&mut self, frame: HandoverMessage) {
         match frame {
             HandoverMessage::Anew => *self = Self { told: true, ..Self::default() },
             HandoverMessage::Bindings(body) => self.bindings = body,
@@ -61,7 +61,7 @@ impl HandoverState {
     }
 
     /// `None`: the partner never said anything; this node's own files know more.
-    pub(super) fn open(self) -> Option<HandoverContents> {
+    pub(crate) fn open(self) -> Option<HandoverContents> {
         let talks = self.talks.values().filter_map(|body| SavedCalls::parse(body));
         let held = self.conferences.values();
         let conferences = held.filter_map(|body| serde_json::from_slice(body).ok());

@@ -17,7 +17,7 @@ use weir_model::codec::{self, Stored};
 use weir_transport::{Identity, PublicKey};
 
 use super::parts::{LastHeartbeat, PairParts};
-use crate::config::PairConfig;
+use crate::config::pair::PairConfig;
 use crate::telephony::sites::Sites;
 
 /// Lives of the partner that are known to have ended.
@@ -27,7 +27,7 @@ const RESTART_DELAY: Duration = Duration::from_millis(250);
 const SIGNATURE_BYTES: usize = 64;
 
 /// The socket for them.
-pub(super) struct Heartbeats {
+pub(crate) struct Heartbeats {
     identity: Arc<Identity>,
     sites: Sites,
     socket: UdpSocket,
@@ -40,7 +40,7 @@ pub(super) struct Heartbeats {
 }
 
 impl Heartbeats {
-    pub(super) async fn open(
+    pub(crate) async fn open(
         parts: &PairParts,
         pair: &PairConfig,
         heard: watch::Sender<LastHeartbeat>,
@@ -55,7 +55,7 @@ impl Heartbeats {
     }
 
     /// Sends it. It may be lost.
-    pub(super) fn send(&self, beat: Heartbeat) {
+    pub(crate) fn send(&self, beat: Heartbeat) {
         let (from, site) = (self.sites.me, self.sites.own.clone());
         let Ok(mut bytes) = codec::encode(&SignedHeartbeat { from, site, beat }) else { return };
         let signature = self.identity.sign(&bytes);
@@ -65,7 +65,7 @@ impl Heartbeats {
     }
 
     /// The partner's next beat.
-    pub(super) async fn next(&mut self) -> FailoverInput {
+    pub(crate) async fn next(&mut self) -> FailoverInput {
         let mut bytes = [0; SignedHeartbeat::MAX_BYTES + SIGNATURE_BYTES];
         loop {
             let Ok((length, source)) = self.socket.recv_from(&mut bytes).await else {

@@ -3,13 +3,13 @@
 //! address that moves, and what each keeps for the other. A node that no longer serves
 //! begins anew as a process: nothing of its calls can then speak to anybody.
 
-mod address;
-mod devices;
-mod handover;
-mod heartbeat;
-mod parts;
-mod send;
-mod task;
+pub(crate) mod address;
+pub(crate) mod devices;
+pub(crate) mod handover;
+pub(crate) mod heartbeat;
+pub(crate) mod parts;
+pub(crate) mod send;
+pub(crate) mod task;
 
 use std::net::IpAddr;
 use std::sync::atomic::AtomicU64;
@@ -26,13 +26,12 @@ use weir_media::failover::{HandoverMessage, PairRole, ServiceClaim};
 use weir_media::sip::SavedBinding;
 use weir_model::cluster::decision::Member;
 
-use crate::config::{Config, PairConfig};
+use self::handover::HandoverState;
+use self::parts::{Lease, PairPartner, PairParts};
+use self::task::ORDERS;
+use crate::config::Config;
+use crate::config::pair::PairConfig;
 use crate::telephony::bindings;
-pub(crate) use devices::restart_process;
-use handover::HandoverState;
-pub(crate) use parts::PairParts;
-use parts::{Lease, PairPartner};
-use task::ORDERS;
 
 /// How long a node that stops waits for the other to take over.
 const LEAVE_TIMEOUT: Duration = Duration::from_secs(2);

@@ -22,7 +22,7 @@ const LEASE_DURATION: Duration = Duration::from_millis(250);
 const HEARTBEAT_MAX_AGE: Duration = Duration::from_secs(2);
 
 /// Who beat last, and when.
-pub(super) type LastHeartbeat = Option<(NodeId, Instant)>;
+pub(crate) type LastHeartbeat = Option<(NodeId, Instant)>;
 
 /// What the pair needs of the node, and switches between its two nodes.
 pub(crate) struct PairParts {
@@ -35,44 +35,44 @@ pub(crate) struct PairParts {
 
 /// The site's other node, as it is heard on the telephones' network.
 #[derive(Clone)]
-pub(super) struct PairPartner {
-    pub(super) sites: Sites,
+pub(crate) struct PairPartner {
+    pub(crate) sites: Sites,
     /// Who beats there, and when it did last.
-    pub(super) heard: watch::Receiver<LastHeartbeat>,
+    pub(crate) heard: watch::Receiver<LastHeartbeat>,
 }
 
 impl PairPartner {
     /// Who beats, or, before anybody did, the first of the site's other nodes.
-    pub(super) fn member(&self) -> Option<Member> {
+    pub(crate) fn member(&self) -> Option<Member> {
         let (heard, others) = (*self.heard.borrow(), self.sites.others_here());
         let known = others.iter().find(|one| heard.is_some_and(|(node, _)| node == one.id));
         known.or(others.first()).cloned()
     }
 
-    pub(super) fn is_alive(&self) -> bool {
+    pub(crate) fn is_alive(&self) -> bool {
         let heard = *self.heard.borrow();
         heard.is_some_and(|(_, at)| at.elapsed() < HEARTBEAT_MAX_AGE)
     }
 }
 
 /// Until when devices are surely ours.
-pub(super) struct Lease {
-    pub(super) began: Instant,
-    pub(super) until_ms: AtomicU64,
+pub(crate) struct Lease {
+    pub(crate) began: Instant,
+    pub(crate) until_ms: AtomicU64,
 }
 
 impl Lease {
-    pub(super) fn now_ms(&self) -> u64 {
+    pub(crate) fn now_ms(&self) -> u64 {
         u64::try_from(self.began.elapsed().as_millis()).unwrap_or(u64::MAX)
     }
 
-    pub(super) fn renew(&self, speaks: bool) {
+    pub(crate) fn renew(&self, speaks: bool) {
         let lease_ms = u64::try_from(LEASE_DURATION.as_millis()).unwrap_or(0);
         let until_ms = if speaks { self.now_ms() + lease_ms } else { 0 };
         self.until_ms.store(until_ms, Ordering::Relaxed);
     }
 
-    pub(super) fn holds(&self) -> bool {
+    pub(crate) fn holds(&self) -> bool {
         self.now_ms() < self.until_ms.load(Ordering::Relaxed)
     }
 }

@@ -37,7 +37,7 @@ const PARTNER_SILENCE_MIN_DURATION: Duration = Duration::from_secs(3);
 
 /// Keeps the partner up to date, as long as this node serves. `told`: whether it was told
 /// all there is.
-pub(super) async fn send_to_partner(
+pub(crate) async fn send_to_partner(
     (parts, partner): (Arc<PairParts>, PairPartner),
     mut shown: PartReceiver,
     told: watch::Sender<bool>,
@@ -73,7 +73,7 @@ async fn session(
     let first = frame(&HandoverMessage::Anew)?;
     let opened =
         sites.link.open(partner, Class::Control, Urgency::EmergencyPage, first, PARTNER_TIMEOUT);
-    let mut pipe = sites::wire(&sites.pumps, opened.await?);
+    let mut pipe = sites::wire(&sites.tasks, opened.await?);
     let (mut bindings, mut notes) = (telephony.sip.bindings(), telephony.pager.open_calls());
     let (mut talks, mut held) = (telephony.talks.subscribe(), telephony.held.subscribe());
     bindings.mark_changed();
@@ -164,7 +164,7 @@ fn frame(frame: &HandoverMessage) -> anyhow::Result<Bytes> {
 }
 
 /// Other sites send their calls and intents to the node that serves.
-pub(super) async fn send_to_sites(
+pub(crate) async fn send_to_sites(
     (parts, partner): (Arc<PairParts>, PairPartner),
     mut shown: PartReceiver,
     stop: CancellationToken,

@@ -22,18 +22,18 @@ use super::heartbeat::Heartbeats;
 use super::parts::Lease;
 
 /// What the rules order and was not yet done.
-pub(super) const ORDERS: usize = 32;
+pub(crate) const ORDERS: usize = 32;
 
-pub(super) struct Task {
+pub(crate) struct Task {
     /// Where the epochs are kept that this node has seen.
-    pub(super) claim_file: PathBuf,
+    pub(crate) claim_file: PathBuf,
     /// Of the two, who begins when neither serves.
-    pub(super) first: bool,
-    pub(super) placement: PairPlacement,
-    pub(super) witnesses: Vec<Ipv4Addr>,
-    pub(super) lease: Arc<Lease>,
+    pub(crate) first: bool,
+    pub(crate) placement: PairPlacement,
+    pub(crate) witnesses: Vec<Ipv4Addr>,
+    pub(crate) lease: Arc<Lease>,
     /// Asks for the site to be given back to its own node.
-    pub(super) returns: Arc<Notify>,
+    pub(crate) returns: Arc<Notify>,
 }
 
 type PartSender = watch::Sender<(PairRole, ServiceClaim)>;
@@ -48,7 +48,7 @@ struct SeenEpochs {
     witnessed: u64,
 }
 
-pub(super) async fn read_claim(path: &Path) -> ServiceClaim {
+pub(crate) async fn read_claim(path: &Path) -> ServiceClaim {
     let bytes = tokio::fs::read(path).await.unwrap_or_default();
     let SeenEpochs { epoch, witnessed } = serde_json::from_slice(&bytes).unwrap_or_default();
     ServiceClaim { epoch, witnessed }
@@ -78,7 +78,7 @@ fn life() -> u64 {
 }
 
 impl Task {
-    pub(super) async fn run(
+    pub(crate) async fn run(
         self,
         (mut beats, claim): (Heartbeats, ServiceClaim),
         (shown, orders): (PartSender, mpsc::Sender<ServiceOrder>),

@@ -6,7 +6,6 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use bytes::Bytes;
-use serde::{Deserialize, Serialize};
 use tokio::fs;
 use tokio::time::timeout;
 use tokio_util::task::TaskTracker;
@@ -15,36 +14,26 @@ use weir_dispatch::fax::FaxDocument;
 use weir_media::fax::{DOCUMENT_FILE, FAX_DOCUMENT_MAX_BYTES, FaxJob, FaxPages, FaxWorker};
 use weir_model::id::{Hash, RecordId, SiteId};
 
-use super::{FaxError, Faxes};
+use super::Faxes;
+use super::error::FaxError;
 use crate::clock_and_random;
 use crate::copies::files::{self, FileKind, SiteFile};
 
 const CONVERTER_TIMEOUT: Duration = Duration::from_secs(30);
 const DISK_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// How pages are asked for before format level 3.
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct FaxPdfRequest {
-    pub(crate) sha256: Hash,
-    pub(crate) offset: u64,
-}
-
-weir_model::stored! {
-    FaxPdfRequest, 99, 128, "request for a fax's pages";
-}
-
-pub(super) async fn in_time<T>(work: impl Future<Output = io::Result<T>>) -> io::Result<T> {
+pub(crate) async fn in_time<T>(work: impl Future<Output = io::Result<T>>) -> io::Result<T> {
     timeout(DISK_TIMEOUT, work).await?
 }
 
 /// For nobody else to read.
-pub(super) async fn make_folder(path: &Path) -> io::Result<()> {
+pub(crate) async fn make_folder(path: &Path) -> io::Result<()> {
     fs::DirBuilder::new().recursive(true).mode(0o700).create(path).await
 }
 
 /// A worker's folder with its document; dropped, it is removed.
-pub(super) struct WorkFolder {
-    pub(super) path: PathBuf,
+pub(crate) struct WorkFolder {
+    pub(crate) path: PathBuf,
     tasks: TaskTracker,
 }
 
@@ -55,7 +44,7 @@ impl Drop for WorkFolder {
 }
 
 impl Faxes {
-    pub(super) async fn work_on(&self, document: &[u8]) -> io::Result<WorkFolder> {
+    pub(crate) async fn work_on(&self, document: &[u8]) -> io::Result<WorkFolder> {
         in_time(async {
             let emptied = self.work_folder.get_or_init(|| async {
                 let all = self.folder.join("work");
@@ -64,7 +53,7 @@ impl Faxes {
             });
             let name = RecordId(clock_and_random::mint().map_err(io::Error::other)?).to_string();
             let folder =
-                WorkFolder { path: emptied.await.join(name), tasks: self.sites.pumps.clone() };
+                WorkFolder { path: emptied.await.join(name), tasks: self.sites.tasks.clone() };
             make_folder(&folder.path).await?;
             fs::write(folder.path.join(DOCUMENT_FILE), document).await.map(|()| folder)
         })
@@ -72,7 +61,7 @@ impl Faxes {
     }
 
     /// Makes fax pages of a document, and stores them.
-    pub(super) async fn convert(&self, document: Vec<u8>) -> Result<FaxDocument, FaxError> {
+    pub(crate) async fn convert(&self, document: Vec<u8>) -> Result<FaxDocument, FaxError> {
         if !(1..=FAX_DOCUMENT_MAX_BYTES).contains(&document.len()) {
             return Err(FaxError::Size);
         }
@@ -93,7 +82,7 @@ impl Faxes {
     }
 
     /// Durable on return.
-    pub(super) async fn store(&self, pages: FaxPages) -> Result<FaxDocument, FaxError> {
+    pub(crate) async fn store(&self, pages: FaxPages) -> Result<FaxDocument, FaxError> {
         let (store, pdf) = (self.files.store(FileKind::Fax).await?, Bytes::from(pages.pdf));
         let sha256 = match store.put(pdf.clone()).await {
             Err(BlobError::Full { .. }) => {
@@ -122,7 +111,7 @@ impl Faxes {
     }
 
     /// The pages of a fax of this site.
-    pub(super) async fn pdf(&self, document: FaxDocument) -> Result<Bytes, FaxError> {
+    pub(crate) async fn pdf(&self, document: FaxDocument) -> Result<Bytes, FaxError> {
         self.pdf_of(&self.sites.own, document).await
     }
 

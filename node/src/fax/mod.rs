@@ -1,11 +1,11 @@
 //! The node as its site's fax machine. What is sent or received is a record with a PDF; the node
 //! that has the site's lines makes the calls.
 
-mod documents;
-mod error;
-mod receiving;
-mod route;
-mod sending;
+pub(crate) mod documents;
+pub(crate) mod error;
+pub(crate) mod receiving;
+pub(crate) mod route;
+pub(crate) mod sending;
 
 use std::collections::BTreeMap;
 use std::ops::Deref;
@@ -27,12 +27,11 @@ use weir_model::id::{Hash, PersonId, RecordId, WallMs};
 use weir_model::record::RecordState;
 use weir_ops::FaxMetrics;
 
-pub(crate) use documents::FaxPdfRequest;
-pub(crate) use error::FaxError;
-
+use self::error::FaxError;
 use crate::clock_and_random;
 use crate::config::Config;
 use crate::copies::files::SiteFiles;
+use crate::ports::FaxTerminal;
 use crate::records::{RecordChange, Records};
 use crate::telephony::sites::Sites;
 
@@ -137,22 +136,10 @@ impl Faxes {
         }))
     }
 
-    /// From now on it has telephones; returns where calls to its numbers go.
-    pub(crate) fn connect(&self, dialler: &Dialler, ports: Ports) -> mpsc::Sender<IncomingFax> {
-        // Only the machine itself rings, not its owner's console or hot desk.
-        let dialler = Dialler { phones: None, hot_desks: HotDeskOf::default(), ..dialler.clone() };
-        let (Sites { pumps: tasks, stop, .. }, (arrived, arrivals)) =
-            (&self.sites, mpsc::channel(ARRIVALS_MAX));
-        let calls = self.calls.get_or_init(|| FaxCalls { dialler, ports, tasks: tasks.clone() });
-        let answering = self.clone().answer_calls(calls.clone(), arrivals);
-        tasks.spawn(stop.clone().run_until_cancelled_owned(answering));
-        arrived
-    }
-
     /// Once the records are open.
     pub(crate) fn start(&self) {
         let faxes = self.clone();
-        self.sites.pumps.spawn(self.sites.stop.clone().run_until_cancelled_owned(async move {
+        self.sites.tasks.spawn(self.sites.stop.clone().run_until_cancelled_owned(async move {
             let Ok(table) = faxes.records.table() else { return };
             // Else an attempt that was written just before a power cut would be made again.
             table.caught_up().await;
@@ -333,18 +320,6 @@ impl Faxes {
         }
     }
 
-    /// Hangs up a fax on this line for an urgent call, an outgoing one first; whether there was
-    /// one.
-    pub(crate) fn preempt(&self, line: &str) -> bool {
-        let mut active = lock(&self.active);
-        let on_line =
-            active.values_mut().filter(|one| one.device == line && !one.stop.is_cancelled());
-        let Some(fax) = on_line.min_by_key(|one| one.is_incoming) else { return false };
-        fax.is_preempted = true;
-        fax.stop.cancel();
-        true
-    }
-
     /// Calls that are bringing a fax.
     pub(crate) fn receiving(&self) -> usize {
         lock(&self.active).values().filter(|one| one.is_incoming).count()
@@ -385,4 +360,27 @@ fn station_id((number, fax): &(String, FaxNumber)) -> String {
 fn printable(text: &str) -> String {
     let kept = text.chars().filter(|letter| letter.is_ascii_graphic() || *letter == ' ');
     kept.take(64).collect::<String>().trim().to_owned()
+}
+
+impl FaxTerminal for Faxes {
+    fn connect(&self, dialler: &Dialler, ports: Ports) -> mpsc::Sender<IncomingFax> {
+        // Only the machine itself rings, not its owner's console or hot desk.
+        let dialler = Dialler { phones: None, hot_desks: HotDeskOf::default(), ..dialler.clone() };
+        let (Sites { tasks, stop, .. }, (arrived, arrivals)) =
+            (&self.sites, mpsc::channel(ARRIVALS_MAX));
+        let calls = self.calls.get_or_init(|| FaxCalls { dialler, ports, tasks: tasks.clone() });
+        let answering = self.clone().answer_calls(calls.clone(), arrivals);
+        tasks.spawn(stop.clone().run_until_cancelled_owned(answering));
+        arrived
+    }
+
+    fn preempt(&self, line: &str) -> bool {
+        let mut active = lock(&self.active);
+        let on_line =
+            active.values_mut().filter(|one| one.device == line && !one.stop.is_cancelled());
+        let Some(fax) = on_line.min_by_key(|one| one.is_incoming) else { return false };
+        fax.is_preempted = true;
+        fax.stop.cancel();
+        true
+    }
 }

@@ -16,8 +16,9 @@ use weir_media::fax::{FaxCallEnd, FaxCalls, FaxJob, FaxProgress, FaxWorker, Inco
 use weir_model::id::{RecordId, WallMs};
 
 use super::documents::{in_time, make_folder};
+use super::error::FaxError;
 use super::sending::transport;
-use super::{ActiveFax, FaxError, Faxes, lock, printable, station_id};
+use super::{ActiveFax, Faxes, lock, printable, station_id};
 use crate::clock_and_random;
 
 const CALLS_MAX: usize = 4;
@@ -42,7 +43,7 @@ fn ending(progress: &FaxProgress) -> FaxEnding {
 }
 
 impl Faxes {
-    pub(super) async fn answer_calls(
+    pub(crate) async fn answer_calls(
         self,
         calls: FaxCalls,
         mut arrivals: mpsc::Receiver<IncomingFax>,
@@ -65,7 +66,7 @@ impl Faxes {
                 is_preempted: false,
             };
             lock(&self.active).insert(id, active);
-            self.sites.pumps.spawn(async move {
+            self.sites.tasks.spawn(async move {
                 faxes.receive(id, (&calls, incoming), &stop).await;
                 lock(&faxes.active).remove(&id);
             });
@@ -136,7 +137,7 @@ impl Faxes {
     }
 
     /// What an earlier life of the node, or a failing disk, has left.
-    pub(super) async fn store_left_over(&self) {
+    pub(crate) async fn store_left_over(&self) {
         let Ok(mut files) = in_time(fs::read_dir(self.incoming_folder())).await else { return };
         while let Ok(Some(file)) = in_time(files.next_entry()).await {
             let path = file.path();

@@ -5,7 +5,8 @@ use weir_dispatch::fax::FaxState;
 use weir_media::call::Dial;
 use weir_model::directory::{Dialled, ExtensionKind, FaxNumber};
 
-use super::{FaxError, Faxes, WAITING_MAX};
+use super::error::FaxError;
+use super::{Faxes, WAITING_MAX};
 
 /// Of what somebody typed, in a message.
 const QUOTED_CHARS_MAX: usize = 40;
@@ -16,7 +17,7 @@ fn bad_number(to: &str) -> FaxError {
 
 impl Faxes {
     /// The ways to a number, best first.
-    pub(super) fn dials(&self, own: &FaxNumber, to: &str) -> Result<Vec<Dial>, FaxError> {
+    pub(crate) fn dials(&self, own: &FaxNumber, to: &str) -> Result<Vec<Dial>, FaxError> {
         let (directory, site) = (self.directory(), &self.sites.own);
         if directory.calls_for_help(&self.numbering, site, to) {
             return Err(bad_number(to));
@@ -46,7 +47,7 @@ impl Faxes {
     }
 
     /// The number without what only helps the eye, if one more fax can go there.
-    pub(super) fn check_destination(&self, to: &str) -> Result<String, FaxError> {
+    pub(crate) fn check_destination(&self, to: &str) -> Result<String, FaxError> {
         let (_, own) = self.own_number()?;
         let number = self.numbering.read(to).ok_or_else(|| bad_number(to))?.digits;
         self.dials(&own, &number)?;

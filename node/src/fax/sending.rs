@@ -10,7 +10,8 @@ use weir_dispatch::fax::{
 use weir_media::fax::{FaxCallEnd, FaxDialOrder, FaxJob, FaxProgress, FaxWorker};
 use weir_model::id::RecordId;
 
-use super::{ActiveFax, FaxError, Faxes, lock, printable, station_id};
+use super::error::FaxError;
+use super::{ActiveFax, Faxes, lock, printable, station_id};
 use crate::clock_and_random;
 
 /// At once, so that a mailing leaves lines for people.
@@ -20,7 +21,7 @@ fn unanswered(ending: FaxEnding) -> FaxOutcome {
     FaxOutcome { ending, pages: 0, transport: None }
 }
 
-pub(super) fn transport(is_t38: bool) -> Option<FaxTransport> {
+pub(crate) fn transport(is_t38: bool) -> Option<FaxTransport> {
     Some(if is_t38 { FaxTransport::T38 } else { FaxTransport::G711 })
 }
 
@@ -46,7 +47,7 @@ fn of_progress(progress: &FaxProgress, pages: u32) -> FaxEnding {
 }
 
 impl Faxes {
-    pub(super) async fn send_due(&self) -> Result<(), RecordError> {
+    pub(crate) async fn send_due(&self) -> Result<(), RecordError> {
         let open = self.open.borrow().clone();
         for (id, fax) in open.iter() {
             if let Some(call) = lock(&self.active).get(id) {
@@ -93,7 +94,7 @@ impl Faxes {
             let active =
                 ActiveFax { is_incoming: false, number, device, stop, is_preempted: false };
             lock(&self.active).insert(id, active);
-            self.sites.pumps.spawn(call);
+            self.sites.tasks.spawn(call);
         }
         Ok(())
     }

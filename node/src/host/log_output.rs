@@ -11,7 +11,7 @@ pub(crate) struct LogOutput {
 }
 
 impl LogOutput {
-    pub(crate) fn new() -> Self {
+    pub(crate) fn detect() -> Self {
         // systemd names the socket; the error output may have been led elsewhere since.
         let named = std::env::var("JOURNAL_STREAM").ok();
         let here = rustix::fs::fstat(io::stderr()).ok();

@@ -1,10 +1,9 @@
 //! Whose the data folder is. What writes into it is often typed as root, while the service runs
 //! as a user of its own, which must be able to read and write all of it.
 
-use std::fs;
-use std::io;
 use std::os::unix::fs::{MetadataExt, lchown};
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
 /// As whom the service runs where nobody has said otherwise by giving it a folder.
 const SERVICE: &str = "weir";

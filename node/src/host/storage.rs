@@ -2,6 +2,8 @@
 //! not when its database was damaged, or takes no write. Then it telephones and pages with what
 //! can be read of what was agreed, and says what to do.
 
+use std::path::Path;
+
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_consensus::Settings;
@@ -13,7 +15,7 @@ use weir_model::format;
 use weir_model::id::NodeName;
 
 use super::clock;
-use crate::node::Consensus;
+use crate::consensus::Consensus;
 
 /// What a node's part in consensus rests on.
 pub(crate) struct Part<'a> {
@@ -97,4 +99,10 @@ pub(crate) fn raise_open_files() {
              limits calls; raise LimitNOFILE"
         );
     }
+}
+
+/// Free and total bytes.
+pub(crate) fn disk_room(folder: &Path) -> Option<(u64, u64)> {
+    let disk = rustix::fs::statvfs(folder).ok()?;
+    Some((disk.f_bavail.saturating_mul(disk.f_frsize), disk.f_blocks.saturating_mul(disk.f_frsize)))
 }

@@ -2,24 +2,12 @@
 //! fetch it by bulk transfer on demand.
 
 use bytes::Bytes;
-use serde::{Deserialize, Serialize};
 use weir_consensus::blob::BlobError;
 use weir_model::id::{Hash, SiteId};
 
 use crate::copies::files::{FileKind, SiteFile, SiteFiles};
 
 const PICTURE_MAX_BYTES: u64 = 4 << 20;
-
-/// How a picture is asked for before format level 3.
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct StillRequest {
-    pub(crate) sha256: Hash,
-    pub(crate) offset: u64,
-}
-
-weir_model::stored! {
-    StillRequest, 92, 128, "request for an incident's picture";
-}
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum PictureError {

@@ -85,7 +85,7 @@ pub(crate) async fn answer(certificates: &Certificates, body: &[u8]) -> Result<B
     let mut ask: JoinAsk = codec::decode(body).map_err(|error| error.to_string())?;
     let token: Token =
         ask.token.parse().map_err(|error: TokenError| format!("{} / {error}", error.zh()))?;
-    let Certificates { consensus, belonging, ca, .. } = certificates;
+    let Certificates { consensus, membership, ca, .. } = certificates;
     let Some(ca) = ca.get() else {
         return Err("本节点不能签发证书，请用投票节点的令牌 / this node holds no CA key; use a \
                     token made on a voter"
@@ -99,7 +99,7 @@ pub(crate) async fn answer(certificates: &Certificates, body: &[u8]) -> Result<B
     ask.candidate.site = spelt(&directory, ask.candidate.site);
     let wish = ProposalRequest {
         key,
-        author: Author { node: belonging.node(), person: None },
+        author: Author { node: membership.node(), person: None },
         decision: Decision::Join {
             secret_hash: token.secret_hash(),
             candidate: ask.candidate.clone(),
@@ -130,7 +130,7 @@ fn grant(
     Ok(JoinGrant {
         node: id,
         cluster: ca.cluster(),
-        profile: certificates.belonging.profile,
+        profile: certificates.membership.profile,
         certificate_der,
         ca_der: ca.certificate_der().to_vec(),
         members: state.members.values().cloned().collect(),

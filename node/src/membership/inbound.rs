@@ -18,25 +18,22 @@ use weir_model::codec::{self, Stored};
 use weir_model::id::NodeId;
 use weir_transport::{Class, FrameStream, Handler, JoinAnswer, JoinRequest};
 
+use super::admission;
 use super::budget::Budget;
-use super::indirect_liveness::LivenessQuery;
-use super::renewal::{Certificates, RenewalRequest};
-use super::{admission, indirect_liveness, renewal};
+use super::indirect_liveness::{self, LivenessQuery};
+use super::renewal::{self, Certificates, RenewalRequest};
+use crate::config::console_url::ConsoleUrl;
 use crate::consensus::Consensus;
 use crate::copies::Copies;
 use crate::copies::message::CopyRequest;
+use crate::copies::older::{BlobRequest, FaxPdfRequest, StillRequest};
 use crate::failover::Pairing;
-use crate::fax::FaxPdfRequest;
-use crate::incidents::pictures::StillRequest;
 use crate::recordings::Recordings;
-use crate::recordings::transfer::BlobRequest;
 use crate::records::delivery::{self, RecordDelivery};
-use crate::recovery::{
-    self,
-    faults::{DiskFailureReport, FailedDisks},
-};
-use crate::sounds::staging::SoundRequest;
-use crate::sounds::{Sounds, staging};
+use crate::recovery;
+use crate::recovery::faults::{DiskFailureReport, FailedDisks};
+use crate::sounds::Sounds;
+use crate::sounds::staging::{self, SoundRequest};
 use crate::talk::members::MembersRequest;
 use crate::telephony::Telephony;
 use crate::telephony::hotline::message::QueueRequest;
@@ -47,7 +44,7 @@ use crate::telephony::trunk_passwords::TrunkPasswordsMessage;
 use crate::telephony::video::NodeVideo;
 use crate::telephony::voicemail::VoiceMessagesMessage;
 use crate::water::{Water, fetching, history};
-use crate::web::other_consoles::{self, ConsoleMessage, ConsoleUrl};
+use crate::web::other_consoles::{self, ConsoleMessage};
 
 type BoxFuture<T> = std::pin::Pin<Box<dyn Future<Output = T> + Send>>;
 
@@ -59,7 +56,7 @@ pub(crate) struct Receivers {
     pub(crate) sites: Sites,
     pub(crate) sounds: Arc<Sounds>,
     pub(crate) telephony: Option<Arc<Telephony>>,
-    pub(crate) pictures: NodeVideo,
+    pub(crate) video: NodeVideo,
     pub(crate) recordings: Arc<Recordings>,
     pub(crate) copies: Arc<Copies>,
     pub(crate) live: LiveValues,
@@ -75,12 +72,12 @@ pub(crate) struct Receivers {
 /// and the peer asks again.
 pub(crate) struct Inbound {
     receivers: Arc<OnceLock<Arc<Receivers>>>,
-    pumps: TaskTracker,
+    tasks: TaskTracker,
 }
 
 impl Inbound {
-    pub(crate) fn new(pumps: TaskTracker) -> Self {
-        Self { receivers: Arc::default(), pumps }
+    pub(crate) fn new(tasks: TaskTracker) -> Self {
+        Self { receivers: Arc::default(), tasks }
     }
 
     pub(crate) fn serve(&self, receivers: Receivers) {
@@ -168,7 +165,7 @@ impl Handler for Inbound {
                     confer(&node, from, body).await
                 }
                 Some(node) if body.first() == Some(&video::VideoRequest::KIND) => {
-                    node.pictures.videos.handle_request(from, &body).await
+                    node.video.videos.handle_request(from, &body).await
                 }
                 Some(node) if body.first() == Some(&LivenessQuery::KIND) => {
                     indirect_liveness::answer(&node.sites, from, &body).await
@@ -216,12 +213,12 @@ impl Handler for Inbound {
     }
 
     fn open(&self, from: NodeId, mut stream: FrameStream) -> BoxFuture<()> {
-        let (node, pumps) = (self.receivers.get().cloned(), self.pumps.clone());
+        let (node, tasks) = (self.receivers.get().cloned(), self.tasks.clone());
         Box::pin(async move {
             let Some(node) = node else { return };
             // The first frame says what the stream is for.
             if let Ok(Some(first)) = stream.recv().await {
-                let pipe = QuicTransport::pipe(&pumps, stream);
+                let pipe = QuicTransport::pipe(&tasks, stream);
                 if first.first() == Some(&IntersiteMessage::KIND) {
                     if let Some(telephony) = &node.telephony {
                         let Pipe { outgoing, incoming } = pipe;
@@ -250,7 +247,7 @@ impl Handler for Inbound {
                     telephony.audio_links.received(from, body);
                 }
             }
-            Class::Video => node.pictures.videos.received(from, body),
+            Class::Video => node.video.videos.received(from, body),
             // These have streams.
             Class::Control | Class::Bulk => {}
         }

@@ -175,7 +175,7 @@ async fn note(
     for (site, epoch, node) in serves {
         sites.duty.claim(&site, epoch, node);
     }
-    sites.hearsay.note(hub, heard, Instant::now());
+    sites.indirect_liveness.note(hub, heard, Instant::now());
 }
 
 async fn ask(

@@ -23,7 +23,7 @@ const PEER_SATELLITE_BPS: u64 = 256_000;
 /// nothing has been agreed here, or as long as their vote counts after their removal.
 pub(crate) fn peers(
     own: &SiteId,
-    belonging: &SavedMembership,
+    membership: &SavedMembership,
     view: &AppliedView,
     leader: Option<NodeId>,
 ) -> Vec<PeerAddress> {
@@ -31,8 +31,8 @@ pub(crate) fn peers(
     let still = |member: &Member| {
         agreed.is_empty() || (view.voters.contains(&member.id) && !agreed.contains_key(&member.id))
     };
-    let known = agreed.values().cloned().chain(belonging.members().filter(still));
-    let peers = known.filter(|member| member.id != belonging.node());
+    let known = agreed.values().cloned().chain(membership.members().filter(still));
+    let peers = known.filter(|member| member.id != membership.node());
     let directory = &view.state.directory;
     let satellite = |member: &Member| {
         let bps = dish_bps(directory, own, &member.site).unwrap_or(PEER_SATELLITE_BPS);
@@ -42,7 +42,7 @@ pub(crate) fn peers(
         .map(|member| PeerAddress {
             id: member.id,
             satellite: satellite(&member),
-            on_demand: !stands(agreed, (belonging.node(), member.id), leader),
+            on_demand: !stands(agreed, (membership.node(), member.id), leader),
             addrs: member.addresses,
         })
         .collect()
@@ -65,7 +65,7 @@ fn dish_bps(directory: &Directory, from: &SiteId, to: &SiteId) -> Option<u64> {
 pub(crate) async fn follow_members(
     consensus: Consensus,
     link: Link,
-    (site, belonging): (SiteId, SavedMembership),
+    (site, membership): (SiteId, SavedMembership),
     stop: CancellationToken,
 ) {
     let mut view = consensus.view();
@@ -74,7 +74,7 @@ pub(crate) async fn follow_members(
         let (members, peers) = {
             let view = view.borrow_and_update();
             let leader = consensus.status().leader;
-            let peers = peers(&site, &belonging, &view, leader);
+            let peers = peers(&site, &membership, &view, leader);
             ((view.state.members.clone(), view.voters.clone()), peers)
         };
         if named.as_ref() != Some(&peers) {
@@ -98,8 +98,9 @@ pub(crate) async fn follow_members(
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use weir_model::directory::{Site, SiteClass, SiteLink};
+
+    use super::*;
 
     fn site(id: &str, links: &[(&str, LinkKind, u32, u32)]) -> (SiteId, Site) {
         let link = |(to, kind, up_kbps, down_kbps): &(&str, LinkKind, u32, u32)| SiteLink {

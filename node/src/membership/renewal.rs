@@ -56,7 +56,7 @@ weir_model::stored! {
 /// What letting nodes in and renewing certificates, others' and this node's own, take.
 pub(crate) struct Certificates {
     pub(crate) consensus: Consensus,
-    pub(crate) belonging: SavedMembership,
+    pub(crate) membership: SavedMembership,
     pub(crate) identity: Arc<Identity>,
     /// Only where new members can be admitted: on voters.
     pub(crate) ca: Arc<OnceLock<Ca>>,
@@ -170,7 +170,7 @@ pub(crate) async fn keep(own: Certificates, stop: CancellationToken) {
 }
 
 fn member(own: &Certificates) -> Option<Member> {
-    own.consensus.view().borrow().state.members.get(&own.belonging.node()).cloned()
+    own.consensus.view().borrow().state.members.get(&own.membership.node()).cloned()
 }
 
 async fn renew(own: &Certificates) -> Result<(), String> {
@@ -188,14 +188,14 @@ fn voters(own: &Certificates) -> Vec<Member> {
     let agreed = own.consensus.view().borrow().state.members.clone();
     let mut known: Vec<Member> = agreed.values().cloned().collect();
     if known.is_empty() {
-        known.extend(own.belonging.members());
+        known.extend(own.membership.members());
     }
-    known.retain(|one| one.role == MemberRole::Voter && one.id != own.belonging.node());
+    known.retain(|one| one.role == MemberRole::Voter && one.id != own.membership.node());
     known
 }
 
 async fn ask(own: &Certificates) -> Result<Vec<u8>, String> {
-    let (identity, id) = (&own.identity, own.belonging.node());
+    let (identity, id) = (&own.identity, own.membership.node());
     let signature = identity.sign(&signed(identity.cluster(), id)).to_vec();
     match ask_voters(identity, voters(own), &RenewalRequest::Renew { node: id, signature }).await? {
         RenewalAnswer::Certificate(certificate) => Ok(certificate),

@@ -13,7 +13,7 @@ const KIND: &str = "message_outlet_blocked";
 
 impl Messages {
     /// Raises it, or clears it once the outlet has taken a message. A restart alone proves nothing.
-    pub(super) async fn show_health(&self, channel: MessageChannel, health: OutletHealth) {
+    pub(crate) async fn show_health(&self, channel: MessageChannel, health: OutletHealth) {
         let (key, open) = (format!("{KIND}/{channel}"), self.records.alarms());
         let lasting = open.iter().find(|(_, alarm)| {
             let raised = alarm.raised.as_ref().filter(|one| one.site == self.sites.own);

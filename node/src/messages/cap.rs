@@ -43,7 +43,7 @@ impl Messages {
     }
 
     /// This warning and those that it has replaced, the oldest first.
-    pub(super) async fn warning_chain(
+    pub(crate) async fn warning_chain(
         &self,
         newest: Option<RecordId>,
     ) -> Result<Vec<(RecordId, IssuedWarning)>, RecordError> {

@@ -172,7 +172,7 @@ impl MessageCourier {
         self.read().await?;
         self.free_idle_outlets();
         let (messages, now) = (self.messages.clone(), clock_and_random::wall());
-        let is_reachable = |site: &SiteId| messages.is_reachable(site);
+        let is_reachable = |site: &SiteId| messages.sites.reaches(site);
         let courier = Courier { site: &messages.sites.own, now, is_reachable: &is_reachable };
         let (mut due, mut waiting) = (BTreeMap::<OutletName, Vec<Parcel>>::new(), 0);
         let mut oldest_ms = 0;

@@ -10,7 +10,8 @@ use weir_report::{Column, Report, Row};
 use super::sending::{Parcel, ParcelUpdate};
 use super::{Messages, derived_id, wording};
 use crate::clock_and_random;
-use crate::fax::{FaxError, Faxes, OutgoingFax};
+use crate::fax::error::FaxError;
+use crate::fax::{Faxes, OutgoingFax};
 
 fn fax_id(parcel: &Parcel) -> RecordId {
     derived_id(&[b"fax", parcel.key().as_bytes()])
@@ -31,7 +32,7 @@ impl Messages {
         }
     }
 
-    pub(super) async fn queue_fax(
+    pub(crate) async fn queue_fax(
         &self,
         faxes: &Faxes,
         parcel: &Parcel,
@@ -57,7 +58,7 @@ impl Messages {
     }
 
     /// `None`: the fax is still under way.
-    pub(super) async fn fax_update<'a>(
+    pub(crate) async fn fax_update<'a>(
         &self,
         faxes: &Faxes,
         parcel: &'a Parcel,

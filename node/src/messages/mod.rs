@@ -1,16 +1,17 @@
 //! Messages at this node: writing them down, and the tasks that send them (docs/en/messages.md).
 
 pub(crate) mod announcer;
-mod blocked;
+pub(crate) mod blocked;
 pub(crate) mod cap;
 pub(crate) mod courier;
-mod fax;
+pub(crate) mod fax;
 pub(crate) mod outlet_check;
 pub(crate) mod outlets;
-mod report_listener;
+pub(crate) mod report_listener;
 pub(crate) mod reports;
-mod sending;
-mod unrecorded;
+pub(crate) mod sending;
+pub(crate) mod unrecorded;
+pub(crate) mod voicemail;
 pub(crate) mod wording;
 
 use std::collections::BTreeMap;
@@ -23,7 +24,7 @@ use weir_dispatch::message::{
     OutgoingMessage,
 };
 use weir_model::directory::{Directory, MessageChannel};
-use weir_model::id::{Hash, PersonId, RecordId, SiteId, WallMs};
+use weir_model::id::{Hash, PersonId, RecordId, WallMs};
 
 use crate::clock_and_random;
 use crate::config::Config;
@@ -91,10 +92,6 @@ impl Messages {
 
     pub(crate) fn directory(&self) -> Arc<Directory> {
         self.sites.agreed.borrow().state.directory.clone()
-    }
-
-    pub(crate) fn is_reachable(&self, site: &SiteId) -> bool {
-        self.sites.peer_of(site).is_some_and(|node| self.sites.is_reachable(node))
     }
 
     /// After a power cut the journal may know of an attempt that the table does not show yet.

@@ -28,14 +28,14 @@ pub(crate) enum Outlet {
 #[derive(Default)]
 pub(crate) struct Outlets(BTreeMap<OutletName, Arc<Outlet>>);
 
-pub(super) fn outlet_name(addressee: &Addressee) -> OutletName {
+pub(crate) fn outlet_name(addressee: &Addressee) -> OutletName {
     let name = addressee.channel.has_named_outlets().then(|| addressee.address.clone());
     (addressee.channel, name.unwrap_or_default())
 }
 
 impl Outlet {
     /// `None`: it has no account that could be refused.
-    pub(super) fn health(&self) -> Option<OutletHealth> {
+    pub(crate) fn health(&self) -> Option<OutletHealth> {
         match self {
             Self::Sms(gateway) => Some(gateway.health()),
             Self::Mail(server) => Some(server.health()),
@@ -44,12 +44,12 @@ impl Outlet {
     }
 
     /// Whether a batch that has not ended leaves the outlet unused.
-    pub(super) fn is_idle(&self) -> bool {
+    pub(crate) fn is_idle(&self) -> bool {
         matches!(self, Self::Sms(gateway) if gateway.is_idle())
     }
 
     /// How many addressees are begun together. A crash leaves so many unknown.
-    pub(super) fn batch_size(&self) -> usize {
+    pub(crate) fn batch_size(&self) -> usize {
         match self {
             Self::Sms(_) => 8,
             Self::Robot(_) => 20,
@@ -118,11 +118,11 @@ impl Outlets {
         self.0.insert((channel, String::new()), Arc::new(outlet));
     }
 
-    pub(super) fn names(&self) -> impl Iterator<Item = &OutletName> {
+    pub(crate) fn names(&self) -> impl Iterator<Item = &OutletName> {
         self.0.keys()
     }
 
-    pub(super) fn get(&self, name: &OutletName) -> Option<&Arc<Outlet>> {
+    pub(crate) fn get(&self, name: &OutletName) -> Option<&Arc<Outlet>> {
         self.0
             .get(name)
             .filter(|one| !matches!(&***one, Outlet::Fax(faxes) if !faxes.is_available()))

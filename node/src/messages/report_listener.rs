@@ -18,9 +18,9 @@ use tokio_util::task::TaskTracker;
 use weir_model::id::Hash;
 use weir_outlets::{SmsProviderKind, SmsReport};
 
-use crate::api::answer_scrapes;
 use crate::config::address::unable;
-use crate::node::Node;
+use crate::http::plain_listener::answer_scrapes;
+use crate::state::Core;
 
 const KEY: &str = "[sms.reports] listen";
 const BODY_BYTES_MAX: usize = 256 << 10;
@@ -47,15 +47,15 @@ impl ReportListener {
         }
     }
 
-    pub(crate) async fn run(self, node: Arc<Node>, tasks: TaskTracker, stop: CancellationToken) {
+    pub(crate) async fn run(self, core: Arc<Core>, tasks: TaskTracker, stop: CancellationToken) {
         let listener = loop {
             match TcpListener::bind(self.address).await {
                 Ok(listener) => break listener,
-                Err(error) => node.extras.closed.note(KEY, Some(unable(KEY, self.address, &error))),
+                Err(error) => core.closed.note(KEY, Some(unable(KEY, self.address, &error))),
             }
             sleep(LISTEN_RETRY_DELAY).await;
         };
-        node.extras.closed.note(KEY, None);
+        core.closed.note(KEY, None);
         let this = Arc::new(self);
         let take = move |uri: Uri, body: Bytes| std::future::ready(this.take(&uri, &body));
         let app = Router::new().fallback(post(take)).layer(DefaultBodyLimit::max(BODY_BYTES_MAX));

@@ -23,9 +23,9 @@ use weir_outlets::{SmsReceipt, SmsReport};
 use super::courier::{NOT_SENT, not_sent_key};
 use super::report_listener::ReportListener;
 use super::{MESSAGES_OPEN_MAX, Messages, NAMED_MAX, NewMessage, wording};
+use crate::api::state_messages::MessagesApi;
 use crate::clock_and_random;
 use crate::effects::sms::{Gateway, ID_SEPARATOR, request_stamp};
-use crate::node::Node;
 use crate::records::alarms::NewAlarm;
 use crate::records::{RecordChange, Records};
 
@@ -120,7 +120,7 @@ impl Messages {
     }
 
     /// Writes down the ids that the provider has given for these addressees.
-    pub(super) async fn note_receipts(
+    pub(crate) async fn note_receipts(
         &self,
         (id, message): (RecordId, &OutgoingMessage),
         mut receipts: Vec<(usize, String)>,
@@ -306,18 +306,18 @@ impl ReportCollector {
 }
 
 /// Starts to collect reports, where a provider sends the node's SMS.
-pub(crate) fn start(node: &Arc<Node>, tasks: &TaskTracker, stop: &CancellationToken) {
-    let Some(gateway) = node.sms.clone() else { return };
+pub(crate) fn start(api: &Arc<MessagesApi>, tasks: &TaskTracker, stop: &CancellationToken) {
+    let Some(gateway) = api.sms.clone() else { return };
     let Some(kind) = gateway.provider().map(|provider| provider.kind) else { return };
     let (posted, taken) = mpsc::channel(REPORTS_AWAITED_MAX);
-    let messages = node.messages.clone();
+    let messages = api.messages.clone();
     let collector = ReportCollector { messages, gateway, posted: taken, held: Vec::new() };
     tasks.spawn(stop.clone().run_until_cancelled_owned(collector.run()));
-    if let Some(config) = node.config.sms.as_ref().and_then(|sms| sms.reports.as_ref())
+    if let Some(config) = api.config.sms.as_ref().and_then(|sms| sms.reports.as_ref())
         && let Ok(secret) = config.secret()
     {
         let listener = ReportListener { address: config.listen, secret, kind, posted };
-        let listens = listener.run(node.clone(), tasks.clone(), stop.clone());
+        let listens = listener.run(api.core.clone(), tasks.clone(), stop.clone());
         tasks.spawn(stop.clone().run_until_cancelled_owned(listens));
     }
 }

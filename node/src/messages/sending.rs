@@ -27,15 +27,15 @@ const NOT_HERE: &str =
     "所涉预警或调度令尚未传到本站 / its warning or order has not reached this site";
 
 /// One addressee of one message.
-pub(super) struct Parcel {
-    pub(super) id: RecordId,
-    pub(super) message: Arc<OutgoingMessage>,
-    pub(super) nth: usize,
-    pub(super) status: DeliveryStatus,
+pub(crate) struct Parcel {
+    pub(crate) id: RecordId,
+    pub(crate) message: Arc<OutgoingMessage>,
+    pub(crate) nth: usize,
+    pub(crate) status: DeliveryStatus,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum BatchEnd {
+pub(crate) enum BatchEnd {
     Taken,
     /// Nothing of it.
     NotTaken,
@@ -44,15 +44,15 @@ pub(super) enum BatchEnd {
 }
 
 /// A parcel's next state, and the reason.
-pub(super) type ParcelUpdate<'a> = (&'a Parcel, DeliveryState, String);
+pub(crate) type ParcelUpdate<'a> = (&'a Parcel, DeliveryState, String);
 
 impl Parcel {
     /// The same at every try and at every site.
-    pub(super) fn key(&self) -> String {
+    pub(crate) fn key(&self) -> String {
         format!("{}-{}", self.id, self.nth)
     }
 
-    pub(super) fn address(&self) -> &str {
+    pub(crate) fn address(&self) -> &str {
         self.message.addressees.get(&self.nth).map_or("", |one| &one.address)
     }
 
@@ -115,7 +115,7 @@ impl Messages {
     }
 
     /// An order that was withdrawn while its message waited must not arrive.
-    pub(super) async fn is_superseded(
+    pub(crate) async fn is_superseded(
         &self,
         composed: &ComposedMessage,
     ) -> Result<bool, RecordError> {
@@ -139,7 +139,7 @@ impl Messages {
         })
     }
 
-    pub(super) async fn send(&self, outlet: &Outlet, parcels: Vec<Parcel>) -> BatchEnd {
+    pub(crate) async fn send(&self, outlet: &Outlet, parcels: Vec<Parcel>) -> BatchEnd {
         self.send_batch(outlet, parcels).await.unwrap_or_else(|error| {
             tracing::warn!(%error, "消息的进展未能记录 / a message's progress was not recorded");
             BatchEnd::NotTaken
@@ -287,7 +287,7 @@ impl Messages {
     }
 
     /// The order's form, for a message about an order.
-    pub(super) async fn order_form(
+    pub(crate) async fn order_form(
         &self,
         composed: &ComposedMessage,
     ) -> Result<Option<Vec<u8>>, SendOutcome> {

@@ -14,7 +14,7 @@ use crate::records::RecordChange;
 
 impl Messages {
     /// Addressees of other channels are left for a message after the disk is mended.
-    pub(super) async fn send_unrecorded(
+    pub(crate) async fn send_unrecorded(
         &self,
         gateway: &Gateway,
         id: RecordId,

@@ -14,8 +14,9 @@ use weir_model::directory::{Directory, Keyword, MessageTemplate};
 use weir_model::id::{SiteId, WallMs};
 use weir_report::Report;
 
-use crate::api::fact_text::{gate_orders, responses, site_time};
-use crate::api::incident_reports;
+use crate::api::fact_text::duty::site_time;
+use crate::api::fact_text::{gate_orders, responses};
+use crate::http::documents;
 
 pub(crate) const TEXT_CHARS_MAX: usize = 1_000;
 /// Of a text with all that Weir puts around it; with a template it still fits one fact.
@@ -37,7 +38,7 @@ pub(crate) fn shortened(text: &str, most: usize) -> String {
     }
 }
 
-pub(super) fn site_name<'a>(directory: &'a Directory, site: &'a SiteId) -> &'a str {
+pub(crate) fn site_name<'a>(directory: &'a Directory, site: &'a SiteId) -> &'a str {
     directory.sites.get(site).map_or(site.as_str(), |site| &site.name_zh)
 }
 
@@ -83,7 +84,7 @@ pub(crate) fn short(composed: &ComposedMessage, directory: &Directory, now: Wall
 }
 
 /// With where and when it was written.
-pub(super) fn with_origin(
+pub(crate) fn with_origin(
     composed: &ComposedMessage,
     directory: &Directory,
     now: WallMs,
@@ -100,7 +101,7 @@ pub(super) fn with_origin(
 }
 
 /// CloudEvents 1.0, in its structured mode.
-pub(super) fn cloud_event(id: &str, composed: &ComposedMessage) -> String {
+pub(crate) fn cloud_event(id: &str, composed: &ComposedMessage) -> String {
     let time = |at: WallMs| {
         let at = i64::try_from(at.0).ok().and_then(DateTime::from_timestamp_millis);
         at.map(|at| at.to_rfc3339_opts(SecondsFormat::Millis, true))
@@ -128,13 +129,13 @@ pub(super) fn cloud_event(id: &str, composed: &ComposedMessage) -> String {
     event.to_string()
 }
 
-pub(super) async fn pdf(report: Report) -> Result<Vec<u8>, String> {
-    let made = tokio::task::spawn_blocking(move || incident_reports::pdf(&report)).await;
+pub(crate) async fn pdf(report: Report) -> Result<Vec<u8>, String> {
+    let made = tokio::task::spawn_blocking(move || documents::pdf(&report)).await;
     made.map_err(|error| error.to_string())?.map_err(|problem| problem.detail)
 }
 
 /// `alarms`: the gravest first, each with whether it is over.
-pub(super) fn alarms(alarms: &[(&RaisedAlarm, bool)], site: &str) -> MessageWords {
+pub(crate) fn alarms(alarms: &[(&RaisedAlarm, bool)], site: &str) -> MessageWords {
     let colour = alarms.first().and_then(|(one, _)| one.cause.level).map_or("", Keyword::zh);
     let (mut lines, mut length) = (Vec::new(), 0);
     // A station's lesser alarms must not crowd out another station.
@@ -156,11 +157,11 @@ pub(super) fn alarms(alarms: &[(&RaisedAlarm, bool)], site: &str) -> MessageWord
 }
 
 /// Such as 山洪橙色预警.
-pub(super) fn warning_name(warning: &IssuedWarning) -> String {
+pub(crate) fn warning_name(warning: &IssuedWarning) -> String {
     format!("{}{}预警", warning.terms.kind.zh(), warning.terms.level.zh())
 }
 
-pub(super) fn warning(warning: &IssuedWarning, is_lifted: bool) -> MessageWords {
+pub(crate) fn warning(warning: &IssuedWarning, is_lifted: bool) -> MessageWords {
     let (IssuedWarning { authority, area, text, .. }, name) = (warning, warning_name(warning));
     match (is_lifted, warning.terms.replaces) {
         (true, _) => (format!("{authority}解除{name}"), format!("{authority}解除{area}的{name}。")),
@@ -171,7 +172,7 @@ pub(super) fn warning(warning: &IssuedWarning, is_lifted: bool) -> MessageWords 
     }
 }
 
-pub(super) fn response(declared: &ResponseDeclaration, directory: &Directory) -> MessageWords {
+pub(crate) fn response(declared: &ResponseDeclaration, directory: &Directory) -> MessageWords {
     let title = responses::title(&declared.terms, directory).zh;
     let subject =
         format!("{title}{}", if declared.terms.level.is_some() { "已启动" } else { "已终止" });
@@ -205,7 +206,7 @@ pub(crate) fn order(order: &GateOrder, directory: &Directory) -> Option<MessageW
 }
 
 /// The alarm for those whom a message may have missed. `None`: there are none.
-pub(super) fn not_sent(composed: &ComposedMessage, names: &[&str]) -> Option<BilingualText> {
+pub(crate) fn not_sent(composed: &ComposedMessage, names: &[&str]) -> Option<BilingualText> {
     let headline = headline(composed);
     let (count, more) = (names.len(), if names.len() > MISSED_MAX { "…" } else { "" });
     let (see_zh, see_en) = if more.is_empty() {

@@ -14,16 +14,16 @@ use super::playback::Playback;
 use crate::api::recordings::describe;
 use crate::cli::journal_file;
 
-pub(super) const MANIFEST: &str = "recording.json";
-pub(super) const SOUND: &str = "recording.wav";
-pub(super) const FACTS: &str = "recording.facts";
+pub(crate) const MANIFEST: &str = "recording.json";
+pub(crate) const SOUND: &str = "recording.wav";
+pub(crate) const FACTS: &str = "recording.facts";
 
-pub(super) fn part_name(hash: Hash) -> String {
+pub(crate) fn part_name(hash: Hash) -> String {
     format!("{hash}.part")
 }
 
 /// Says nothing that the facts and the parts do not: people who wrote notes go by their ids.
-pub(super) fn manifest((id, recording): (RecordId, &Recording), playback: &Playback) -> Value {
+pub(crate) fn manifest((id, recording): (RecordId, &Recording), playback: &Playback) -> Value {
     let parts: Vec<_> = playback.parts.iter().map(|(part, _)| part).collect();
     let here = recording.parts().filter(|part| {
         part.saved.as_ref().is_some_and(|saved| parts.iter().any(|one| one.sha256 == saved.sha256))

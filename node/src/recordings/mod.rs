@@ -3,13 +3,13 @@
 
 pub(crate) mod export;
 pub(crate) mod playback;
-mod retention;
+pub(crate) mod retention;
 pub(crate) mod rules;
-mod saving;
+pub(crate) mod saving;
 pub(crate) mod search;
 pub(crate) mod transfer;
 pub(crate) mod verify;
-mod writer;
+pub(crate) mod writer;
 
 use std::collections::BTreeSet;
 use std::io;
@@ -18,7 +18,6 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use tokio::sync::{Notify, mpsc};
-
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_consensus::blob::{BlobId, BlobStore};
@@ -29,8 +28,6 @@ use weir_model::directory::{Directory, RecordingPolicy};
 use weir_model::id::{ConversationId, PersonId, RecordId, SiteId};
 use weir_model::journal::About;
 use weir_model::record::{RecordEntry, RecordState};
-
-pub(crate) use writer::disk_room;
 
 use crate::clock_and_random;
 use crate::copies::files::SiteFiles;

@@ -39,12 +39,12 @@ pub(crate) struct PartLayout {
 /// See the module. Every call waits for the disk.
 #[derive(Debug)]
 pub(crate) struct Playback {
-    pub(super) parts: Vec<(PartLayout, BlobReader)>,
+    pub(crate) parts: Vec<(PartLayout, BlobReader)>,
     pub(crate) ms: u64,
 }
 
 impl Playback {
-    pub(super) fn new(parts: Vec<(PartLayout, BlobReader)>, ms: u64) -> Self {
+    pub(crate) fn new(parts: Vec<(PartLayout, BlobReader)>, ms: u64) -> Self {
         Self { parts, ms: ms.min(DURATION_MAX_MS) }
     }
 
@@ -124,7 +124,7 @@ impl Playback {
     }
 }
 
-pub(super) fn layouts(id: RecordId, recording: &Recording) -> Vec<(BlobId, PartLayout)> {
+pub(crate) fn layouts(id: RecordId, recording: &Recording) -> Vec<(BlobId, PartLayout)> {
     let left = recording.parties().into_iter().next().map(|party| party.who.number);
     let layouts = recording.parts().filter_map(|part| {
         let saved = part.saved.as_ref()?;

@@ -9,9 +9,9 @@ use weir_consensus::blob::{BlobId, BlobStore};
 use weir_media::recording::{Recording, RecordingEvent, RemovalCause};
 use weir_model::id::WallMs;
 
-use super::writer::disk_room;
 use super::{RecordingError, Recordings, blob_id, change};
 use crate::clock_and_random;
+use crate::host::storage::disk_room;
 
 const SWEEP_INTERVAL: Duration = Duration::from_secs(600);
 const DAY_MS: u64 = 24 * 3_600_000;
@@ -39,7 +39,7 @@ impl Sweep {
 
 impl Recordings {
     /// For ever.
-    pub(super) async fn retain(&self) {
+    pub(crate) async fn retain(&self) {
         let mut agreed = self.sites.agreed.clone();
         loop {
             let version = agreed.borrow().state.directory.version;

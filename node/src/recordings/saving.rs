@@ -18,22 +18,22 @@ use super::{Recordings, blob_id, change};
 use crate::records::RecordChange;
 
 /// Kinds of alarms.
-pub(super) const NO_SOUND: &str = "recording_no_sound";
-pub(super) const NO_ROOM: &str = "recording_no_room";
+pub(crate) const NO_SOUND: &str = "recording_no_sound";
+pub(crate) const NO_ROOM: &str = "recording_no_room";
 /// Of a name that a caller shows.
 const NAME_CHARS_MAX: usize = 64;
 const ALARMS_MAX: usize = 500;
 
-pub(super) struct WrittenPart {
-    pub(super) id: BlobId,
+pub(crate) struct WrittenPart {
+    pub(crate) id: BlobId,
     /// `None`: nothing of it reached the disk.
-    pub(super) blob: Option<BlobWriter>,
-    pub(super) survey: PartSurvey,
-    pub(super) sites: Vec<SiteId>,
-    pub(super) has_lost: bool,
+    pub(crate) blob: Option<BlobWriter>,
+    pub(crate) survey: PartSurvey,
+    pub(crate) sites: Vec<SiteId>,
+    pub(crate) has_lost: bool,
 }
 
-pub(super) enum SavingJob {
+pub(crate) enum SavingJob {
     Begin(BlobId, Box<NewPart>),
     Save(Box<WrittenPart>),
     Raise(RecordId, &'static str, BilingualText),
@@ -41,7 +41,7 @@ pub(super) enum SavingJob {
 }
 
 /// `left`: unfinished by the life before.
-pub(super) async fn save(
+pub(crate) async fn save(
     recordings: Arc<Recordings>,
     left: Vec<BlobId>,
     mut jobs: mpsc::Receiver<SavingJob>,

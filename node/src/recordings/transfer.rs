@@ -3,31 +3,12 @@
 
 use std::sync::Arc;
 
-use serde::{Deserialize, Serialize};
 use weir_consensus::blob::{BlobId, FetchClaim};
 use weir_media::recording::{Recording, RecordingPart};
 use weir_model::id::{RecordId, SiteId};
 
 use super::{Recordings, blob_id};
 use crate::copies::files::{FetchReason, FileFetch, FileKind, SiteFile};
-
-/// How a part is asked for before format level 3.
-#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
-pub(crate) struct BlobRequest {
-    pub(crate) blob: BlobId,
-    pub(crate) offset: u64,
-}
-
-/// Empty: it is not here, or not to be had today.
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct BlobPiece {
-    pub(crate) bytes: Vec<u8>,
-}
-
-weir_model::stored! {
-    BlobRequest, 82, 128, "request for a blob";
-    BlobPiece, 83, 128 << 10, "piece of a blob";
-}
 
 /// One that was never saved has no bytes.
 pub(crate) fn part_file(id: RecordId, part: &RecordingPart) -> SiteFile {
@@ -65,7 +46,7 @@ impl Recordings {
             .filter_map(|part| Some((self.store.claim(blob_id(id, part))?, part.clone())))
             .collect();
         let recordings = self.clone();
-        self.sites.pumps.spawn(self.sites.stop.clone().run_until_cancelled_owned(async move {
+        self.sites.tasks.spawn(self.sites.stop.clone().run_until_cancelled_owned(async move {
             for (claim, part) in claims {
                 recordings.fetch(claim, &recording, &part).await;
             }

@@ -2,7 +2,6 @@
 //! a second beside that. It leaves the last of the disk to the journal, and says so.
 
 use std::fs::File;
-use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -20,6 +19,7 @@ use weir_model::id::{RecordId, SiteId, WallMs};
 use super::saving::{self, NO_ROOM, NO_SOUND, SavingJob, WrittenPart};
 use super::{NewParts, Recordings};
 use crate::clock_and_random;
+use crate::host::storage::disk_room;
 use crate::records::Records;
 
 const WRITE_INTERVAL: Duration = Duration::from_millis(500);
@@ -97,12 +97,6 @@ impl OpenPart {
     }
 }
 
-/// Free and total bytes.
-pub(crate) fn disk_room(folder: &Path) -> Option<(u64, u64)> {
-    let disk = rustix::fs::statvfs(folder).ok()?;
-    Some((disk.f_bavail.saturating_mul(disk.f_frsize), disk.f_blocks.saturating_mul(disk.f_frsize)))
-}
-
 /// Each sync makes the file system write its own journal and flush the disk, so many files are
 /// synced in one go. A disk that fails shows when a part is closed.
 fn sync(files: &[Arc<File>]) {
@@ -122,7 +116,7 @@ struct PartWriter {
 }
 
 /// Until `stop`. What is unfinished then is taken up by the next life.
-pub(super) async fn write(
+pub(crate) async fn write(
     recordings: Arc<Recordings>,
     mut begun: NewParts,
     tasks: TaskTracker,

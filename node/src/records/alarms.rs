@@ -127,7 +127,7 @@ impl Records {
     }
 
     /// Called before `open` replaces the list of open alarms.
-    pub(super) async fn keep_closed_shelved(&self, open: &[OpenAlarm]) {
+    pub(crate) async fn keep_closed_shelved(&self, open: &[OpenAlarm]) {
         let (before, closed, mut kept) = (self.alarms(), self.closed_shelved(), Vec::new());
         for (id, known) in before.iter().chain(&closed) {
             if known.shelving.is_some()

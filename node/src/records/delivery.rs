@@ -87,7 +87,7 @@ pub(crate) async fn answer(records: &Records, from: NodeId, body: &[u8]) -> Byte
 }
 
 /// Until `stop`.
-pub(super) async fn deliver(table: RecordTable<RocksDisk>, sites: Sites, stop: CancellationToken) {
+pub(crate) async fn deliver(table: RecordTable<RocksDisk>, sites: Sites, stop: CancellationToken) {
     let mut changes = table.changes();
     let work = async {
         loop {

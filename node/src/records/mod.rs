@@ -4,13 +4,15 @@
 pub(crate) mod alarms;
 pub(crate) mod delivery;
 pub(crate) mod gate_orders;
+pub(crate) mod kits;
 pub(crate) mod recovery;
 pub(crate) mod responses;
 pub(crate) mod runs;
 pub(crate) mod sessions;
 pub(crate) mod shifts;
 pub(crate) mod supervision;
-mod unrecorded;
+pub(crate) mod talk_bursts;
+pub(crate) mod unrecorded;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};

@@ -92,7 +92,7 @@ impl RecoveryStatus {
     /// An earlier alarm is hidden while its end may still come. Afterwards it rings on, but starts
     /// no plan: the lost node may have started it. Nor does a new alarm with the same cause, so
     /// the plan of any new one waits until the earlier ones are known.
-    pub(super) fn filter(&self, alarms: &mut Vec<(RecordId, Alarm)>, here: (NodeId, &SiteId)) {
+    pub(crate) fn filter(&self, alarms: &mut Vec<(RecordId, Alarm)>, here: (NodeId, &SiteId)) {
         let cause = |raised: &RaisedAlarm| (raised.cause.station.clone(), raised.cause.key.clone());
         let active = alarms.iter().filter_map(|(_, alarm)| alarm.active());
         let standing = active.filter(|one| one.site == *here.1 && self.is_inherited(one, here));
@@ -143,7 +143,7 @@ impl Records {
     }
 
     /// What cannot be read stays as it was shown.
-    pub(super) async fn show_recovery(&self) {
+    pub(crate) async fn show_recovery(&self) {
         let _alone = self.showing.lock().await;
         if let Ok(record) = self.get(SiteRecovery::id(&self.own)).await {
             self.recovery.send_modify(|all| all.record = record);

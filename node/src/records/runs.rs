@@ -8,7 +8,7 @@ use weir_dispatch::plan::ActivationStatus;
 use weir_model::id::{ActivationId, SiteId, WallMs};
 use weir_model::journal::StepState;
 
-use crate::node::Node;
+use crate::state::Core;
 
 /// A run that calls 600 people has thousands of facts.
 const PAGE_RUNS: usize = 20;
@@ -33,9 +33,9 @@ impl StoredRunsQuery {
     /// With their sites, the oldest first.
     pub(crate) async fn read(
         &self,
-        node: &Node,
+        core: &Core,
     ) -> Result<Vec<(SiteId, ActivationStatus)>, RecordError> {
-        let (table, site) = (node.records.table()?, self.site.as_ref());
+        let (table, site) = (core.records.table()?, self.site.as_ref());
         let mut ids: BTreeSet<ActivationId> = self.run.into_iter().collect();
         if self.run.is_none() {
             let until = WallMs(self.until_ms.unwrap_or(u64::MAX));
@@ -47,9 +47,9 @@ impl StoredRunsQuery {
         let mut runs = Vec::new();
         for id in ids {
             let Some(run) = table.run(id).await? else { continue };
-            let then = node.sounds.versions.plan(&run.plan, run.version);
-            let mut status = run.status(&then.unwrap_or_else(|| node.directory()));
-            if run.facts.first().is_some_and(|fact| node.sites.site_of(fact.id.node).is_none()) {
+            let then = core.sounds.versions.plan(&run.plan, run.version);
+            let mut status = run.status(&then.unwrap_or_else(|| core.directory()));
+            if run.facts.first().is_some_and(|fact| core.sites.site_of(fact.id.node).is_none()) {
                 status.iter_mut().for_each(mark_unknown);
             }
             runs.extend(status.map(|status| (run.site, status)));

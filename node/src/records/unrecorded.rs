@@ -23,7 +23,7 @@ const UNRECORDED_ALARMS_MAX: usize = 4_000;
 const OWED_MAX: usize = 20_000;
 
 #[derive(Default)]
-pub(super) struct UnrecordedAlarms {
+pub(crate) struct UnrecordedAlarms {
     /// Each as it stands, with what the table had of it.
     alarms: BTreeMap<RecordId, Alarm>,
     /// The oldest first.
@@ -64,7 +64,7 @@ impl Records {
     }
 
     /// In force on return, also on a failed disk. `known`: the alarm before this change.
-    pub(super) async fn write_alarm(
+    pub(crate) async fn write_alarm(
         &self,
         known: &Alarm,
         mut change: RecordChange<Alarm>,
@@ -102,7 +102,7 @@ impl Records {
     }
 
     /// At a start on a disk that still takes no write: `facts` are those that it did not take.
-    pub(super) async fn recall_unrecorded(&self, facts: &[Fact]) {
+    pub(crate) async fn recall_unrecorded(&self, facts: &[Fact]) {
         for fact in facts {
             if let (FactBody::Record(event), Some(entry)) =
                 (&fact.body, RecordEntry::read::<Alarm>(fact))
@@ -114,7 +114,7 @@ impl Records {
     }
 
     /// `open`: what the table lists, sorted by id.
-    pub(super) fn add_unrecorded(&self, open: &mut Vec<(RecordId, Alarm)>) {
+    pub(crate) fn add_unrecorded(&self, open: &mut Vec<(RecordId, Alarm)>) {
         let unrecorded = self.unrecorded();
         open.retain(|(id, _)| !unrecorded.alarms.contains_key(id));
         let own = unrecorded.alarms.iter().filter(|(_, alarm)| alarm.is_open());
@@ -124,7 +124,7 @@ impl Records {
     }
 
     /// A journal that has failed refuses this, so it keeps nothing twice.
-    pub(super) async fn record_late(self) {
+    pub(crate) async fn record_late(self) {
         loop {
             let next = self.unrecorded().owed.front().map(copy);
             let written = match next {

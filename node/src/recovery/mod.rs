@@ -2,7 +2,7 @@
 //! journals, and says what is unknown. Calls, pages and new records never wait for that.
 
 pub(crate) mod faults;
-mod unknown;
+pub(crate) mod unknown;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

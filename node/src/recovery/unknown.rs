@@ -21,7 +21,7 @@ use weir_model::id::{Hash, RecordId, WallMs};
 use weir_model::record::RecordState;
 
 use super::RecoveryTask;
-use crate::api::fact_text::site_time;
+use crate::api::fact_text::duty::site_time;
 use crate::clock_and_random;
 use crate::recordings::change;
 use crate::records::alarms::NewAlarm;
@@ -37,7 +37,7 @@ const MAY_HAVE_LEFT: &str = "本站更换过磁盘，原节点可能已经发出
 
 impl RecoveryTask {
     /// The same again changes nothing.
-    pub(super) async fn record_loss(&self, began: WallMs) -> Result<(), RecordError> {
+    pub(crate) async fn record_loss(&self, began: WallMs) -> Result<(), RecordError> {
         let (table, own, node) = (self.records.table()?, &self.sites.own, self.sites.me);
         let ends = table.earlier_ends(own).await?;
         let Some(end) = ends.into_iter().max() else { return Ok(()) };

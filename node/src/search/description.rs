@@ -12,7 +12,8 @@ use weir_model::id::{ActivationId, IncidentId, PersonId, RecordId};
 use weir_model::intent::{AlarmResponse, IntentBody};
 use weir_model::journal::{About, Fact, FactBody, RecordEvent, Target};
 
-use crate::api::fact_text::{self, Context};
+use crate::api::fact_text::context::Context;
+use crate::api::fact_text::{self, calls};
 
 const PROPOSED_EVENTS: [&str; 11] = [
     "alarm.raised",
@@ -71,34 +72,34 @@ impl FactKind {
         }
     }
 
-    pub(super) fn term(self) -> Term {
+    pub(crate) fn term(self) -> Term {
         Term::tag("kind", self.label().1)
     }
 }
 
-pub(super) fn site_term(site: &str) -> Term {
+pub(crate) fn site_term(site: &str) -> Term {
     Term::tag("site", site)
 }
 
-pub(super) fn person_term(person: &PersonId) -> Term {
+pub(crate) fn person_term(person: &PersonId) -> Term {
     Term::tag("person", person.as_str())
 }
 
-pub(super) fn group_term(group: RecordId) -> Term {
+pub(crate) fn group_term(group: RecordId) -> Term {
     Term::tag("group", &group.to_string())
 }
 
 /// Of the facts that the one line of a group is made of.
-pub(super) fn heading_term(group: RecordId) -> Term {
+pub(crate) fn heading_term(group: RecordId) -> Term {
     Term::tag("heading", &group.to_string())
 }
 
-pub(super) fn incident_term(incident: IncidentId) -> Term {
+pub(crate) fn incident_term(incident: IncidentId) -> Term {
     Term::tag("incident", &incident.to_string())
 }
 
 /// Of the facts that are proposed for the duty log.
-pub(super) fn proposed_term() -> Term {
+pub(crate) fn proposed_term() -> Term {
     Term::tag("log", "proposed")
 }
 
@@ -115,7 +116,7 @@ pub(crate) struct DescribedFact {
 }
 
 /// The run that a fact is about.
-pub(super) fn run_of(body: &FactBody) -> Option<ActivationId> {
+pub(crate) fn run_of(body: &FactBody) -> Option<ActivationId> {
     let steered = || {
         let FactBody::IntentReceived { signed } = body else { return None };
         match signed.open().ok()?.body {
@@ -130,7 +131,7 @@ pub(super) fn run_of(body: &FactBody) -> Option<ActivationId> {
 }
 
 /// Facts of one group are shown as one line.
-pub(super) fn group_of(fact: &Fact) -> Option<RecordId> {
+pub(crate) fn group_of(fact: &Fact) -> Option<RecordId> {
     let of_record = || match &fact.body {
         FactBody::IntentJudged { intent, .. } => Some(intent.0),
         FactBody::Record(event) => ["alarm", "recording", "roll_call", "talk_call"]
@@ -143,7 +144,7 @@ pub(super) fn group_of(fact: &Fact) -> Option<RecordId> {
 }
 
 /// How well a fact stands for its group; 0: not at all.
-pub(super) fn heading_rank(body: &FactBody) -> u8 {
+pub(crate) fn heading_rank(body: &FactBody) -> u8 {
     match body {
         FactBody::ActivationStarted { .. } | FactBody::ConferenceOpened { .. } => 4,
         FactBody::CallEnded { talked_ms: Some(_), .. } => 3,
@@ -159,7 +160,7 @@ pub(super) fn heading_rank(body: &FactBody) -> u8 {
 }
 
 /// Whether a fact says how its group has ended.
-pub(super) fn is_outcome(body: &FactBody) -> bool {
+pub(crate) fn is_outcome(body: &FactBody) -> bool {
     match body {
         FactBody::ActivationEnded { .. } | FactBody::ConferenceEnded { .. } => true,
         FactBody::Record(event) => ["alarm.acknowledged", "alarm.cleared"].contains(&&*event.kind),
@@ -167,7 +168,7 @@ pub(super) fn is_outcome(body: &FactBody) -> bool {
     }
 }
 
-pub(super) fn begins_recording(body: &FactBody) -> bool {
+pub(crate) fn begins_recording(body: &FactBody) -> bool {
     matches!(body, FactBody::Record(event) if event.kind == "recording.begun")
 }
 
@@ -257,7 +258,7 @@ fn kinds(body: &FactBody, about: &Context<'_>) -> Vec<FactKind> {
         return kinds_of_run(body, &run, about);
     }
     vec![match body {
-        _ if fact_text::is_live_page(body) => FactKind::Page,
+        _ if calls::is_live_page(body) => FactKind::Page,
         _ if body.call().is_some() => FactKind::Call,
         _ if body.conference().is_some() => FactKind::Conference,
         FactBody::IntentReceived { .. } | FactBody::IntentJudged { .. } => FactKind::Plan,
@@ -304,7 +305,7 @@ fn joined_numbers(text: &str) -> Vec<String> {
 }
 
 impl DescribedFact {
-    pub(super) fn new(fact: Arc<Fact>, about: &Context<'_>) -> Self {
+    pub(crate) fn new(fact: Arc<Fact>, about: &Context<'_>) -> Self {
         let inherited = fact.body.inherited();
         let body = inherited.as_ref().map_or(&fact.body, |theirs| &theirs.body);
         Self {
@@ -328,7 +329,7 @@ impl DescribedFact {
             .join("\n")
     }
 
-    pub(super) fn tags(&self) -> Vec<Term> {
+    pub(crate) fn tags(&self) -> Vec<Term> {
         let mut tags = vec![site_term(self.fact.site.as_str())];
         tags.extend(self.kinds.iter().map(|kind| kind.term()));
         tags.extend(self.people.iter().map(person_term));
@@ -343,14 +344,14 @@ impl DescribedFact {
         tags
     }
 
-    pub(super) fn terms(&self) -> Vec<Term> {
+    pub(crate) fn terms(&self) -> Vec<Term> {
         let mut terms = self.tags();
         text_terms(&self.text(), &mut terms);
         terms
     }
 
     /// `words`: folded.
-    pub(super) fn has_words(&self, words: &[String]) -> bool {
+    pub(crate) fn has_words(&self, words: &[String]) -> bool {
         words.is_empty() || {
             let text = folded(&self.text());
             words.iter().all(|word| text.contains(word))

@@ -15,7 +15,8 @@ use weir_model::record::RecordState;
 
 use super::JournalSearch;
 use super::description::{self, DescribedFact, FactKind};
-use crate::api::fact_text::{Context, conversation_line};
+use crate::api::fact_text::context::Context;
+use crate::api::fact_text::conversation::conversation_line;
 
 /// The longest time between facts of one group.
 const GROUP_SPAN_MAX_MS: u64 = 2 * 86_400_000;

@@ -1,7 +1,7 @@
 //! Finds facts in the journals on this disk, as the sentences that people read.
 
-mod description;
-mod lines;
+pub(crate) mod description;
+pub(crate) mod lines;
 
 use std::collections::BTreeMap;
 use std::io;
@@ -19,10 +19,8 @@ use weir_model::directory::Numbering;
 use weir_model::id::{SiteId, WallMs};
 use weir_model::journal::Fact;
 
-pub(crate) use description::{DescribedFact, FactKind};
-pub(crate) use lines::{FactFilter, JournalLine};
-
-use crate::api::fact_text::Context;
+use self::description::DescribedFact;
+use crate::api::fact_text::context::Context;
 use crate::config::Config;
 use crate::records::Records;
 use crate::sounds::Sounds;

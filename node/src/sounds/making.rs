@@ -3,8 +3,7 @@
 use std::collections::BTreeSet;
 
 use weir_consensus::blob::BlobError;
-use weir_media::audio;
-use weir_media::audio::Speech;
+use weir_media::audio::{self, Speech};
 use weir_model::cluster::Rendering;
 use weir_model::directory::{Codec, Keyword, Lang, Source};
 

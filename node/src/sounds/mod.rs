@@ -6,9 +6,9 @@
 pub(crate) mod earlier;
 pub(crate) mod making;
 pub(crate) mod renderings;
-mod sentences;
+pub(crate) mod sentences;
 pub(crate) mod staging;
-mod typed;
+pub(crate) mod typed;
 pub(crate) mod versions;
 pub(crate) mod voice;
 pub(crate) mod voice_fault;
@@ -34,11 +34,11 @@ use weir_model::cluster::State;
 use weir_model::directory::{self, Codec, Lang, Sound};
 use weir_model::id::{AudioId, Hash, NodeId, SiteId};
 
-use earlier::EarlierSounds;
-use renderings::staged_codecs;
-use sentences::Sentences;
-use versions::Versions;
-use voice_fault::VoiceFault;
+use self::earlier::EarlierSounds;
+use self::renderings::staged_codecs;
+use self::sentences::Sentences;
+use self::versions::Versions;
+use self::voice_fault::VoiceFault;
 
 /// Most bytes of staged files and recordings.
 pub(crate) const LIBRARY_BYTES: u64 = 4 << 30;
@@ -274,10 +274,11 @@ fn with_mu_law(mut clips: Clips) -> Clips {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use weir_media::audio::pack;
     use weir_model::cluster::Rendering;
     use weir_model::directory::Directory;
+
+    use super::*;
 
     #[tokio::test]
     async fn who_sounds_at_the_same_time_shares_one_sound_and_the_last_lets_it_go() {

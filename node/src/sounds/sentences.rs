@@ -18,7 +18,7 @@ const SENTENCES_MAX: usize = 100;
 const TURN_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// See the module; the latest first.
-pub(super) struct Sentences {
+pub(crate) struct Sentences {
     spoken: Mutex<VecDeque<(String, Music)>>,
     /// One at a time: announcements and emergency conferences need the voice, too.
     turn: Semaphore,

@@ -8,7 +8,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 use tokio::task::spawn_blocking;
@@ -18,15 +17,13 @@ use weir_consensus::blob::HashedBlobs;
 use weir_consensus::disk::RocksDisk;
 use weir_consensus::site::Site;
 use weir_consensus::store::AppliedView;
-
 use weir_model::cluster::Rendering;
 use weir_model::codec;
 use weir_model::id::{Hash, NodeId};
 use weir_transport::{Class, Link, Urgency};
 
-use super::renderings;
-use super::renderings::staged_codecs;
-use crate::sounds::Sounds;
+use super::Sounds;
+use super::renderings::{self, staged_codecs};
 
 /// Sent at a time: a second of a slow satellite.
 const CHUNK_BYTES: usize = 16 << 10;

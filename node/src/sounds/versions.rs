@@ -12,8 +12,7 @@ use tokio::task::spawn_blocking;
 use tokio_util::sync::CancellationToken;
 use weir_consensus::store::AppliedView;
 use weir_dispatch::plan::ActivationStatus;
-use weir_model::directory::PAGE_PREFIX;
-use weir_model::directory::{AudioFile, Directory, Lang, Plan, Sound};
+use weir_model::directory::{AudioFile, Directory, Lang, PAGE_PREFIX, Plan, Sound};
 use weir_model::id::{AudioId, Hash, PlanId, WallMs};
 use weir_model::intent::{AlarmResponse, LIVE_PLAN};
 

@@ -16,11 +16,10 @@ use weir_model::cluster::{Rendering, State};
 use weir_model::directory::{Lang, Source, Voice};
 use weir_model::id::{Hash, NodeId};
 
-use super::renderings::staged_codecs;
-use super::{making, renderings};
+use super::renderings::{self, staged_codecs};
+use super::{Sounds, making};
 use crate::clock_and_random;
 use crate::consensus::Consensus;
-use crate::sounds::Sounds;
 
 /// Between two looks whether anything is to be spoken again.
 const VOICE_CHECK_INTERVAL: Duration = Duration::from_secs(5);

@@ -11,7 +11,7 @@ impl VoiceFault {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    pub(super) fn set(&self, why: Option<String>) {
+    pub(crate) fn set(&self, why: Option<String>) {
         if let Some(why) = &why {
             tracing::warn!(
                 why,

@@ -13,11 +13,12 @@ use weir_media::rtp::Ports;
 use weir_media::talk::{OutgoingRadioCall, SavedTalkMember};
 use weir_model::directory::{Keying, Numbering, RadioKind};
 
+use super::Talk;
 use super::members::MemberState;
 use super::ringing::RING_TIMEOUT;
 use super::roster::MemberOrigin;
-use super::{SharedTalkView, Talk, TalkView};
-use crate::config::SipConfig;
+use super::view::{SharedTalkView, TalkView};
+use crate::config::sip::SipConfig;
 use crate::telephony::TelephonyParts;
 
 const WAITING_CALLS_MAX: usize = 256;
@@ -34,16 +35,16 @@ fn declined(code: u16, reason: &str) -> Declined {
 }
 
 /// The calls that the exchange hands over.
-pub(super) struct TalkArrivals {
+pub(crate) struct TalkArrivals {
     calls: mpsc::Receiver<RoomCall>,
     outgoing: mpsc::Receiver<OutgoingRadioCall>,
 }
 
 /// The other end of a [`RadioDialler`].
 pub(crate) struct TalkWiring {
-    pub(super) ports: Ports,
-    pub(super) arrivals: TalkArrivals,
-    pub(super) view: SharedTalkView,
+    pub(crate) ports: Ports,
+    pub(crate) arrivals: TalkArrivals,
+    pub(crate) view: SharedTalkView,
 }
 
 /// How the exchange reaches radios, and they the exchange.
@@ -141,7 +142,7 @@ impl Drop for RadioCaller<'_> {
 
 impl Talk {
     /// Ports bound how many there are.
-    pub(super) async fn answer_all(self: Arc<Self>, mut arrivals: TalkArrivals) {
+    pub(crate) async fn answer_all(self: Arc<Self>, mut arrivals: TalkArrivals) {
         loop {
             tokio::select! {
                 Some(call) = arrivals.calls.recv() => self.tasks.spawn(self.clone().answer(call)),

@@ -11,7 +11,8 @@ use weir_dispatch::talk::{
 use weir_model::directory::{Dialled, Directory, GRANTING_SITES_MAX, SiteClass};
 use weir_model::id::{PersonId, RecordId, SiteId};
 
-use super::{CALLS_MAX, Talk, TalkView};
+use super::view::TalkView;
+use super::{CALLS_MAX, Talk};
 use crate::clock_and_random;
 use crate::records::RecordChange;
 
@@ -139,7 +140,7 @@ impl Talk {
         self.records.write_as_addressed(change).await
     }
 
-    pub(super) fn write_later(
+    pub(crate) fn write_later(
         self: &Arc<Self>,
         id: RecordId,
         order: TalkCallOrder,
@@ -294,7 +295,7 @@ impl Talk {
     }
 
     /// They have ended at every site by its own clock; this only takes them off the list.
-    pub(super) async fn close_expired(self: Arc<Self>, open: Vec<(RecordId, TalkCall)>) {
+    pub(crate) async fn close_expired(self: Arc<Self>, open: Vec<(RecordId, TalkCall)>) {
         let now = clock_and_random::wall();
         for (id, order) in open.into_iter().filter_map(|(id, call)| Some((id, call.order?))) {
             let delay_ms = if order.site == self.sites.own { 0 } else { ORPHAN_DELAY_MS };
@@ -304,7 +305,7 @@ impl Talk {
         }
     }
 
-    pub(super) fn close_quiet(self: &Arc<Self>) {
+    pub(crate) fn close_quiet(self: &Arc<Self>) {
         let (mut roster, view) = (self.roster(), self.view());
         let (status, before) =
             (self.thread.status().borrow().clone(), std::mem::take(&mut roster.spoken_at));

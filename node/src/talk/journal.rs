@@ -3,61 +3,27 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use serde::{Deserialize, Serialize};
 use tokio::sync::mpsc;
 use tokio::time::{MissedTickBehavior, interval};
 use weir_dispatch::alarm::{Alarm, AlarmCause};
-use weir_media::talk::{BurstEnd, EndedBurst, TalkEvent};
+use weir_media::talk::{EndedBurst, TalkEvent};
 use weir_model::cluster::refusal::BilingualText;
-use weir_model::directory::{Directory, Level};
+use weir_model::directory::Level;
 use weir_model::id::RecordId;
 use weir_model::journal::About;
-use weir_model::record::{RecordEntry, RecordState};
 
 use super::Talk;
+use crate::numbers::talk_label;
 use crate::records::alarms::NewAlarm;
+use crate::records::talk_bursts::{TalkBurstEvent, TalkBursts};
 use crate::records::{RecordChange, Records};
 
 const EMERGENCY: &str = "talk_emergency";
 const EMERGENCY_CHECK_INTERVAL: Duration = Duration::from_secs(2);
 const ALARMS_MAX: usize = 500;
 
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[serde(tag = "what", rename_all = "snake_case")]
-pub(crate) enum TalkBurstEvent {
-    /// Texts: the speaker's number, empty for an announcement, and the group's.
-    Ended { ms: u64, end: BurstEnd, is_emergency: bool },
-}
-
-/// The turns of one conversation. Only their lines are read.
-#[derive(Debug, Default)]
-pub(crate) struct TalkBursts;
-
-impl RecordState for TalkBursts {
-    const KIND: &'static str = "talk_turn";
-    type Event = TalkBurstEvent;
-
-    fn fold(&mut self, _: RecordEntry<TalkBurstEvent>) {}
-
-    fn is_open(&self) -> bool {
-        false
-    }
-}
-
-/// Of a radio, a talk group, or a telephone's owner; empty: it has none.
-pub(crate) fn talk_name(directory: &Directory, number: &str) -> String {
-    let name = directory.radio(number).map(|radio| radio.name);
-    let name = name.or_else(|| directory.talk_group(number).map(|group| group.name));
-    name.or_else(|| Some(directory.person_at(number)?.name.clone())).unwrap_or_default()
-}
-
-/// Name and number.
-pub(crate) fn talk_label(directory: &Directory, number: &str) -> String {
-    format!("{} {number}", talk_name(directory, number)).trim().to_owned()
-}
-
 impl Talk {
-    pub(super) async fn write_down(self: Arc<Self>, mut events: mpsc::Receiver<TalkEvent>) {
+    pub(crate) async fn write_down(self: Arc<Self>, mut events: mpsc::Receiver<TalkEvent>) {
         let (mut checks, mut has_emergency) = (interval(EMERGENCY_CHECK_INTERVAL), true);
         checks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {

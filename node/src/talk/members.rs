@@ -11,9 +11,10 @@ use weir_model::directory::{Directory, Keyword, RadioKind};
 use weir_model::id::SiteId;
 use weir_ops::{RadioMetrics, TalkMetrics};
 
+use super::Talk;
 use super::ringing::is_permanent;
 use super::roster::{ConnectedMember, MemberOrigin, TalkRoster};
-use super::{Talk, TalkView};
+use super::view::TalkView;
 
 const SITES_AT_ONCE_MAX: usize = 32;
 
@@ -107,7 +108,7 @@ impl ConnectedMember {
 
 impl TalkRoster {
     /// Whoever is on the line is listening.
-    pub(super) fn line_state(&self, number: &str) -> MemberState {
+    pub(crate) fn line_state(&self, number: &str) -> MemberState {
         match self.of(number).next() {
             Some(_) => MemberState::Listening,
             None => self.attempts.get(number).map_or(MemberState::Idle, |last| last.state),
@@ -184,7 +185,7 @@ impl Talk {
     }
 
     /// `total`, and what this call has added to it.
-    pub(super) fn radio_metrics(
+    pub(crate) fn radio_metrics(
         &self,
         total: RadioMetrics,
         (id, call): (TerminalId, &ConnectedMember),

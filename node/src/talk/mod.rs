@@ -2,14 +2,14 @@
 //! the groups, rings whom they want on the line, answers who dials one, and tells the thread of
 //! `weir_media::talk` who is in which group. None of it needs another site or a majority.
 
-mod arrivals;
+pub(crate) mod arrivals;
 pub(crate) mod calls;
 pub(crate) mod journal;
 pub(crate) mod members;
-mod ringing;
-mod roll_call;
-mod roster;
-mod view;
+pub(crate) mod ringing;
+pub(crate) mod roll_call;
+pub(crate) mod roster;
+pub(crate) mod view;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -29,16 +29,14 @@ use weir_model::id::{NodeId, RecordId, SiteId};
 use weir_model::record::RecordState;
 use weir_transport::{Admission, Class};
 
-pub(crate) use arrivals::{TalkWiring, radios, route};
-pub(crate) use roster::ChosenGroup;
-pub(crate) use view::{SharedTalkView, TalkView};
-
+use self::arrivals::TalkWiring;
+use self::roster::TalkRoster;
+use self::view::{SharedTalkView, TalkView};
 use crate::clock_and_random;
 use crate::records::Records;
 use crate::sounds::Sounds;
 use crate::telephony::TelephonyParts;
 use crate::telephony::sites::Sites;
-use roster::TalkRoster;
 
 /// Between two looks at links, time limits and who may be rung again.
 const LOOK_INTERVAL: Duration = Duration::from_millis(250);

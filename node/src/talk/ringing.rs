@@ -9,12 +9,13 @@ use weir_media::call::Dial;
 use weir_media::talk::{MemberEnd, RingFailure, TalkDial};
 use weir_model::directory::{Dialled, Directory, RadioKind};
 
+use super::Talk;
 use super::members::MemberState;
 use super::roster::{ConnectedMember, MemberOrigin, RingAttempt, TalkRoster};
-use super::{Talk, TalkView};
+use super::view::TalkView;
 
 /// A satellite telephone takes half a minute to ring at all.
-pub(super) const RING_TIMEOUT: Duration = Duration::from_secs(60);
+pub(crate) const RING_TIMEOUT: Duration = Duration::from_secs(60);
 /// Calls that begin at one look, so that an all call is no burst.
 const DIALS_AT_ONCE_MAX: usize = 64;
 /// Trying a number that is not registered sends nothing.
@@ -23,12 +24,12 @@ const RETRY_DELAY: Duration = Duration::from_secs(10);
 /// For calls through a public network.
 const OUTSIDE_RETRY_DELAY: Duration = Duration::from_secs(60);
 
-pub(super) fn is_permanent(view: &TalkView, number: &str) -> bool {
+pub(crate) fn is_permanent(view: &TalkView, number: &str) -> bool {
     view.has_radio(number) && view.groups.permanent(&view.directory, number).next().is_some()
 }
 
 impl TalkRoster {
-    pub(super) fn note_left(&mut self, view: &TalkView, gone: &ConnectedMember, end: MemberEnd) {
+    pub(crate) fn note_left(&mut self, view: &TalkView, gone: &ConnectedMember, end: MemberEnd) {
         // A gateway that hangs up at once is not called every second.
         let delay = match gone.since.elapsed() < RETRY_DELAY && end != MemberEnd::Released {
             true => RETRY_DELAY / 2,
@@ -54,7 +55,7 @@ impl TalkRoster {
 }
 
 impl Talk {
-    pub(super) fn reconcile(self: &Arc<Self>) {
+    pub(crate) fn reconcile(self: &Arc<Self>) {
         let (mut roster, view) = (self.roster(), self.view());
         self.place(&mut roster, &view);
         if roster.resuming > 0 {

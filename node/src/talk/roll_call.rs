@@ -13,9 +13,10 @@ use weir_media::talk::Membership;
 use weir_model::directory::Codec;
 use weir_model::id::RecordId;
 
+use super::Talk;
 use super::members::MemberState;
 use super::roster::TalkRoster;
-use super::{Talk, TalkView};
+use super::view::TalkView;
 
 const QUESTION: &str = "点名，请按1或讲话。Roll call: press 1, or speak.";
 /// For telephones to answer by themselves, and for those who pick up later.
@@ -25,7 +26,7 @@ const QUESTION_INTERVAL: Duration = Duration::from_secs(20);
 const NUMBERS_MAX: usize = 256;
 
 /// See the module.
-pub(super) struct LocalRollCall {
+pub(crate) struct LocalRollCall {
     order: TalkCallOrder,
     /// The best that was seen of each of this site's members.
     seen: BTreeMap<String, TalkAttendance>,
@@ -65,7 +66,7 @@ impl LocalRollCall {
 }
 
 impl Talk {
-    pub(super) fn note_answer(&self, number: &str) {
+    pub(crate) fn note_answer(&self, number: &str) {
         let (mut roster, view) = (self.roster(), self.view());
         for (id, roll_call) in &mut roster.roll_calls {
             if view.groups.causes(number).iter().any(|cause| cause.call == *id) {
@@ -74,7 +75,7 @@ impl Talk {
         }
     }
 
-    pub(super) fn follow_roll_calls(self: &Arc<Self>) {
+    pub(crate) fn follow_roll_calls(self: &Arc<Self>) {
         let (mut roster, view) = (self.roster(), self.view());
         let mut before = std::mem::take(&mut roster.roll_calls);
         for (id, call) in &view.groups.calls {

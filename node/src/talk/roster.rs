@@ -11,15 +11,16 @@ use weir_model::directory::{RadioKind, TalkBy};
 use weir_model::id::{Extension, RecordId, SiteId};
 use weir_ops::RadioMetrics;
 
+use super::Talk;
 use super::members::MemberState;
 use super::roll_call::LocalRollCall;
-use super::{Talk, TalkView};
+use super::view::TalkView;
 
 const FULL_VOLUME_PERCENT: u8 = 100;
 
 /// How somebody came to be on the line.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum MemberOrigin {
+pub(crate) enum MemberOrigin {
     Rung,
     Dialled(String),
     Console,
@@ -42,54 +43,54 @@ fn radio_route(view: &TalkView, number: &str) -> RadioRoute {
     view.directory.radio(number).and_then(|radio| radio.through.zip(radio.dial))
 }
 
-pub(super) struct ConnectedMember {
-    pub(super) number: String,
-    pub(super) origin: MemberOrigin,
-    pub(super) release: CancellationToken,
-    pub(super) since: Instant,
+pub(crate) struct ConnectedMember {
+    pub(crate) number: String,
+    pub(crate) origin: MemberOrigin,
+    pub(crate) release: CancellationToken,
+    pub(crate) since: Instant,
     /// What a radio's `through` and `dial` were then.
     route: RadioRoute,
-    pub(super) counters: PortCounters,
-    pub(super) groups: Vec<String>,
+    pub(crate) counters: PortCounters,
+    pub(crate) groups: Vec<String>,
     /// `false`: its groups have to be worked out.
-    pub(super) is_placed: bool,
+    pub(crate) is_placed: bool,
 }
 
 /// The last call to a member who is wanted on the line.
-pub(super) struct RingAttempt {
-    pub(super) causes: Vec<RingCause>,
-    pub(super) state: MemberState,
+pub(crate) struct RingAttempt {
+    pub(crate) causes: Vec<RingCause>,
+    pub(crate) state: MemberState,
     /// `None`: not without a new cause.
-    pub(super) retry_at: Option<Instant>,
+    pub(crate) retry_at: Option<Instant>,
     /// Dropped, it rings no more.
-    pub(super) _ringing: Option<tokio_util::sync::DropGuard>,
+    pub(crate) _ringing: Option<tokio_util::sync::DropGuard>,
 }
 
 /// See the module.
 #[derive(Default)]
-pub(super) struct TalkRoster {
-    pub(super) connected: BTreeMap<TerminalId, ConnectedMember>,
-    pub(super) attempts: BTreeMap<String, RingAttempt>,
+pub(crate) struct TalkRoster {
+    pub(crate) connected: BTreeMap<TerminalId, ConnectedMember>,
+    pub(crate) attempts: BTreeMap<String, RingAttempt>,
     /// By radio, how many call it or wait for it.
-    pub(super) callers: BTreeMap<String, usize>,
+    pub(crate) callers: BTreeMap<String, usize>,
     /// By a console's number.
-    pub(super) chosen: BTreeMap<String, Vec<ChosenGroup>>,
-    pub(super) roll_calls: BTreeMap<RecordId, LocalRollCall>,
+    pub(crate) chosen: BTreeMap<String, Vec<ChosenGroup>>,
+    pub(crate) roll_calls: BTreeMap<RecordId, LocalRollCall>,
     /// By group call, when somebody spoke last.
-    pub(super) spoken_at: BTreeMap<RecordId, Instant>,
+    pub(crate) spoken_at: BTreeMap<RecordId, Instant>,
     /// Of the view that everybody is placed by.
-    pub(super) revision: u64,
+    pub(crate) revision: u64,
     /// Members of another life that are not back yet.
-    pub(super) resuming: usize,
-    pub(super) turns: BTreeMap<BurstEnd, u64>,
-    pub(super) denied: u64,
+    pub(crate) resuming: usize,
+    pub(crate) turns: BTreeMap<BurstEnd, u64>,
+    pub(crate) denied: u64,
     /// Of calls that are over.
-    pub(super) radio_totals: BTreeMap<String, RadioMetrics>,
+    pub(crate) radio_totals: BTreeMap<String, RadioMetrics>,
 }
 
 impl TalkRoster {
     /// The member itself, not somebody who calls a radio from that number.
-    pub(super) fn of<'a>(
+    pub(crate) fn of<'a>(
         &'a self,
         number: &'a str,
     ) -> impl Iterator<Item = (&'a TerminalId, &'a ConnectedMember)> {
@@ -97,7 +98,7 @@ impl TalkRoster {
         all.filter(move |(_, one)| one.number == number && !one.is_caller())
     }
 
-    pub(super) fn place_again(&mut self, number: &str) {
+    pub(crate) fn place_again(&mut self, number: &str) {
         let all = self.connected.values_mut().filter(|one| one.number == number);
         all.for_each(|one| one.is_placed = false);
     }
@@ -156,14 +157,14 @@ impl TalkRoster {
 }
 
 impl ConnectedMember {
-    pub(super) fn is_caller(&self) -> bool {
+    pub(crate) fn is_caller(&self) -> bool {
         matches!(self.origin, MemberOrigin::Caller(_))
     }
 }
 
 impl Talk {
     /// Tells the thread what has changed for those on the line, and lets go whom nothing keeps.
-    pub(super) fn place(&self, roster: &mut TalkRoster, view: &TalkView) {
+    pub(crate) fn place(&self, roster: &mut TalkRoster, view: &TalkView) {
         let is_new = std::mem::replace(&mut roster.revision, view.revision) != view.revision;
         let due = roster.connected.iter().filter(|(_, one)| is_new || !one.is_placed);
         let due: Vec<_> =
@@ -186,7 +187,7 @@ impl Talk {
     }
 
     /// Returns when its call is over.
-    pub(super) async fn serve(&self, member: TalkMember, number: String, origin: MemberOrigin) {
+    pub(crate) async fn serve(&self, member: TalkMember, number: String, origin: MemberOrigin) {
         let (id, release) = (member.id(), self.stop.child_token());
         let dialled = match &origin {
             MemberOrigin::Dialled(group) => Some(group.clone()),

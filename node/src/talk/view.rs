@@ -23,7 +23,7 @@ pub(crate) struct TalkView {
     /// Grows with each change.
     pub(crate) revision: u64,
     /// This site's radios.
-    pub(super) radios: BTreeSet<String>,
+    pub(crate) radios: BTreeSet<String>,
 }
 
 impl TalkView {
@@ -32,7 +32,7 @@ impl TalkView {
     }
 
     /// Each radio has a group of its own, for those who call it.
-    pub(super) fn setups(&self) -> BTreeMap<String, GroupSetup> {
+    pub(crate) fn setups(&self) -> BTreeMap<String, GroupSetup> {
         let setup = |settings: &TalkGroup, priority_min| GroupSetup {
             sites: settings.sites.clone(),
             turn_max_ms: u64::from(settings.talk_time_max_s) * 1_000,
@@ -70,7 +70,7 @@ impl SharedTalkView {
         latest.clone()
     }
 
-    pub(super) fn set_calls(&self, calls: Vec<(RecordId, TalkCall)>) {
+    pub(crate) fn set_calls(&self, calls: Vec<(RecordId, TalkCall)>) {
         self.rebuild(&mut self.latest(), calls);
     }
 

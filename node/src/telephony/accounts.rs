@@ -15,30 +15,31 @@ use weir_model::cluster::{SipSecret, State};
 use weir_model::directory::{Directory, Numbering};
 use weir_model::id::{Extension, SiteId};
 
+use super::lamps;
 use super::sites::Sites;
 use super::trunk_passwords::TrunkPasswords;
-use super::{calls, devices, lamps};
+use crate::numbers::{self, devices};
 
 /// How often it is looked which node has the site's lines.
 const ROLE_POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 /// See the module.
-pub(super) struct AccountSource {
-    pub(super) site: SiteId,
-    pub(super) numbering: Numbering,
-    pub(super) passwords: TrunkPasswords,
-    pub(super) sites: Sites,
-    pub(super) live: LiveValues,
+pub(crate) struct AccountSource {
+    pub(crate) site: SiteId,
+    pub(crate) numbering: Numbering,
+    pub(crate) passwords: TrunkPasswords,
+    pub(crate) sites: Sites,
+    pub(crate) live: LiveValues,
 }
 
 impl AccountSource {
-    pub(super) fn read(&self, agreed: &State) -> Accounts {
+    pub(crate) fn read(&self, agreed: &State) -> Accounts {
         let directory = &agreed.directory;
         let known = devices(directory, &self.site).into_iter().filter_map(|number| {
             let secret = agreed.secrets.get(&number)?;
             Some((number.into(), Account { md5: secret.md5, sha256: secret.sha256 }))
         });
-        let lines = directory.extensions.values().filter(|one| calls::leads_outside(one.kind));
+        let lines = directory.extensions.values().filter(|one| numbers::leads_outside(one.kind));
         let own = directory.trunks_of(&self.site).into_iter();
         let carriers = own.filter(|(_, trunk)| !trunk.servers.is_empty()).map(|(line, trunk)| {
             let (numbering, password) = (self.numbering.clone(), self.passwords.of(&line.number));
@@ -58,7 +59,7 @@ impl AccountSource {
         }
     }
 
-    pub(super) async fn follow(
+    pub(crate) async fn follow(
         self,
         mut agreed: watch::Receiver<Arc<AppliedView>>,
         admit: watch::Sender<Arc<Accounts>>,

@@ -20,7 +20,8 @@ use super::hotline::Hotline;
 use super::number_settings::{NumberSettingsTable, VoicemailMode};
 use super::roaming::Roaming;
 use crate::records::Records;
-use crate::talk::{SharedTalkView, Talk};
+use crate::talk::Talk;
+use crate::talk::view::SharedTalkView;
 
 /// How often it is looked who talks in a conference.
 const CONFERENCE_LOOK_INTERVAL: Duration = Duration::from_secs(1);
@@ -36,11 +37,11 @@ pub(crate) struct TelephoneActivity {
     roaming: Option<Roaming>,
     /// `None`: nobody is on duty.
     records: Option<Records>,
-    pub(super) talk_view: SharedTalkView,
+    pub(crate) talk_view: SharedTalkView,
 }
 
 impl TelephoneActivity {
-    pub(super) fn new(
+    pub(crate) fn new(
         given: &TelephonyParts<'_>,
         settings: NumberSettingsTable,
         roaming: Roaming,
@@ -54,12 +55,12 @@ impl TelephoneActivity {
         }
     }
 
-    pub(super) fn on_duty(&self, directory: &Directory, now: WallMs) -> DutyTeam {
+    pub(crate) fn on_duty(&self, directory: &Directory, now: WallMs) -> DutyTeam {
         self.records.as_ref().map(|records| records.on_duty(directory, now)).unwrap_or_default()
     }
 
     /// From now on it is known who is busy.
-    pub(super) fn start(
+    pub(crate) fn start(
         &self,
         given: &TelephonyParts<'_>,
         (exchange, dialler, settings): (&Exchange, &Dialler, &NumberSettingsTable),
@@ -76,34 +77,34 @@ impl TelephoneActivity {
     }
 
     /// `None`: not yet.
-    pub(super) fn hotline(&self) -> Option<&Arc<Hotline>> {
+    pub(crate) fn hotline(&self) -> Option<&Arc<Hotline>> {
         self.hotline.get()
     }
 
     /// `None`: not yet.
-    pub(super) fn exchange(&self) -> Option<&Exchange> {
+    pub(crate) fn exchange(&self) -> Option<&Exchange> {
         self.exchange.get()
     }
 
-    pub(super) fn roaming(&self) -> Option<&Roaming> {
+    pub(crate) fn roaming(&self) -> Option<&Roaming> {
         self.roaming.as_ref()
     }
 
-    pub(super) fn is_busy(&self, number: &str) -> bool {
+    pub(crate) fn is_busy(&self, number: &str) -> bool {
         self.exchange().is_some_and(|exchange| exchange.is_busy(number))
     }
 
-    pub(super) fn wants_no_calls(&self, number: &str) -> bool {
+    pub(crate) fn wants_no_calls(&self, number: &str) -> bool {
         self.settings.as_ref().is_some_and(|settings| settings.of(number).do_not_disturb)
     }
 
-    pub(super) fn takes_messages(&self, number: &str) -> bool {
+    pub(crate) fn takes_messages(&self, number: &str) -> bool {
         let settings = self.settings.as_ref().map(|settings| settings.of(number));
         settings.is_some_and(|settings| settings.voicemail != VoicemailMode::Off)
     }
 
     /// `None`: not since the node has started.
-    pub(super) fn last_talked(&self, number: &str) -> Option<Instant> {
+    pub(crate) fn last_talked(&self, number: &str) -> Option<Instant> {
         self.exchange()?.last_talked(number)
     }
 }

@@ -14,10 +14,11 @@ use weir_model::directory::StarCode;
 use super::activity::TelephoneActivity;
 use super::sites::Sites;
 use super::supervision::SupervisorCall;
-use crate::broadcast::{BroadcastCall, Broadcasts};
+use crate::broadcast::Broadcasts;
+use crate::broadcast::call::BroadcastCall;
+use crate::ports::DialInService;
 use crate::records::Records;
 use crate::sounds::Sounds;
-use crate::water::{self, Water};
 
 const SUPERVISORS_MAX: usize = 32;
 const BROADCASTS_MAX: usize = 32;
@@ -26,23 +27,23 @@ const TAKER_TIMEOUT: Duration = Duration::from_millis(500);
 const BUSY: &str = "本站繁忙，请稍后再拨 / this site is busy; dial again in a moment";
 
 /// See the module.
-pub(super) struct Answering {
-    pub(super) mailboxes: mpsc::Sender<IvrCall>,
-    pub(super) hotline: mpsc::Sender<IvrCall>,
-    pub(super) activity: TelephoneActivity,
-    pub(super) records: Records,
-    pub(super) broadcasts: Broadcasts,
-    pub(super) water: Arc<Water>,
-    pub(super) dialler: Dialler,
-    pub(super) recorder: CallRecorder,
-    pub(super) sites: Sites,
-    pub(super) sounds: Arc<Sounds>,
-    pub(super) tasks: TaskTracker,
-    pub(super) stop: CancellationToken,
+pub(crate) struct Answering {
+    pub(crate) mailboxes: mpsc::Sender<IvrCall>,
+    pub(crate) hotline: mpsc::Sender<IvrCall>,
+    pub(crate) activity: TelephoneActivity,
+    pub(crate) records: Records,
+    pub(crate) broadcasts: Broadcasts,
+    pub(crate) readings: Arc<dyn DialInService>,
+    pub(crate) dialler: Dialler,
+    pub(crate) recorder: CallRecorder,
+    pub(crate) sites: Sites,
+    pub(crate) sounds: Arc<Sounds>,
+    pub(crate) tasks: TaskTracker,
+    pub(crate) stop: CancellationToken,
 }
 
 impl Answering {
-    pub(super) async fn run(self, mut calls: mpsc::Receiver<IvrCall>) {
+    pub(crate) async fn run(self, mut calls: mpsc::Receiver<IvrCall>) {
         let supervisors = Arc::new(Semaphore::new(SUPERVISORS_MAX));
         let broadcasts = Arc::new(Semaphore::new(BROADCASTS_MAX));
         let readings = Arc::new(Semaphore::new(READINGS_MAX));
@@ -86,10 +87,9 @@ impl Answering {
 
     fn reading(&self, code: StarCode, call: IvrCall, permits: &Arc<Semaphore>) {
         let Ok(permit) = permits.clone().try_acquire_owned() else { return call.refuse(503, BUSY) };
-        let answered =
-            water::telephone::answer(self.water.clone(), self.sounds.clone(), code, call);
+        let readings = self.readings.clone();
         self.tasks.spawn(self.stop.clone().run_until_cancelled_owned(async move {
-            answered.await;
+            readings.answer(code, call).await;
             drop(permit);
         }));
     }

@@ -23,7 +23,7 @@ fn is_for_people(directory: &Directory, number: &str) -> bool {
     kind.is_some_and(|kind| !matches!(kind, ExtensionKind::Gateway | ExtensionKind::Trunk))
 }
 
-pub(super) fn refusal_prompts(given: &TelephonyParts<'_>) -> RefusalPrompts {
+pub(crate) fn refusal_prompts(given: &TelephonyParts<'_>) -> RefusalPrompts {
     let (sounds, agreed) = (given.sounds.clone(), given.agreed.clone());
     let tasks = given.tasks.clone();
     let (wanted, permits) =
@@ -47,7 +47,7 @@ pub(super) fn refusal_prompts(given: &TelephonyParts<'_>) -> RefusalPrompts {
 }
 
 /// What those hear who wait at this site.
-pub(super) fn waiting_music(given: &TelephonyParts<'_>) -> WaitingMusic {
+pub(crate) fn waiting_music(given: &TelephonyParts<'_>) -> WaitingMusic {
     let (sounds, agreed) = (given.sounds.clone(), given.agreed.clone());
     let site = given.config.site.clone();
     Arc::new(move || {

@@ -3,11 +3,11 @@
 //! believe a site about numbers that are not its own, and to lead another site's
 //! caller anywhere but to telephones of this one and lines that it shares.
 
-mod groups;
-mod shift;
+pub(crate) mod groups;
+pub(crate) mod shift;
 #[cfg(test)]
 mod tests;
-mod visitors;
+pub(crate) mod visitors;
 
 use std::sync::Arc;
 
@@ -25,13 +25,13 @@ use weir_model::directory::{
 };
 use weir_model::id::{Extension, NodeId, SiteId, WallMs};
 
-use super::TelephonyParts;
 use super::activity::TelephoneActivity;
 use super::refused::Refusals;
-use super::roaming;
 use super::sites::Sites;
+use super::{TelephonyParts, roaming};
 use crate::clock_and_random;
 use crate::config::calls::{CallsConfig, Outside};
+use crate::numbers::{leads_outside, name_of};
 
 /// How long a telephone rings before its caller hears that nobody answers.
 const RING_TIMEOUT_MS: u64 = 60_000;
@@ -211,7 +211,7 @@ impl Plan<'_> {
         let Origin::Here { number, .. } = origin else { return Ok(None) };
         let inside = self.line(number).and_then(|line| line.inside(self.numbering, dialled));
         let view = self.activity.talk_view.current();
-        let group = crate::talk::route(
+        let group = crate::talk::arrivals::route(
             (&view, self.numbering),
             origin,
             inside.as_deref().unwrap_or(dialled),
@@ -549,20 +549,6 @@ fn comes_in(directory: &Directory, number: &str) -> bool {
 /// A gateway that is a radio is called like a telephone.
 fn is_way_out(directory: &Directory, number: &str) -> bool {
     comes_in(directory, number) && directory.radio(number).is_none()
-}
-
-pub(crate) fn leads_outside(kind: ExtensionKind) -> bool {
-    matches!(kind, ExtensionKind::Trunk | ExtensionKind::Gateway)
-}
-
-/// Whose telephone it is, for the display of the one who is called.
-pub(crate) fn name_of(directory: &Directory, number: &str) -> String {
-    if let Some(radio) = directory.radio(number) {
-        return radio.name;
-    }
-    let owner = directory.extensions.get(number).and_then(|one| one.owner.as_ref());
-    let person = owner.and_then(|owner| directory.people.get(owner));
-    person.map(|person| person.name.clone()).unwrap_or_default()
 }
 
 fn direct(number: &Extension) -> Dial {

@@ -23,7 +23,7 @@ type Words = (String, String);
 
 /// See the module; clones share it.
 #[derive(Clone)]
-pub(super) struct HotDesking {
+pub(crate) struct HotDesking {
     settings: NumberSettingsTable,
     passwords: Passwords,
     sites: Sites,
@@ -35,7 +35,7 @@ fn declined(code: u16, reason: &str) -> Declined {
 }
 
 impl HotDesking {
-    pub(super) fn new(settings: NumberSettingsTable, passwords: Passwords, sites: Sites) -> Self {
+    pub(crate) fn new(settings: NumberSettingsTable, passwords: Passwords, sites: Sites) -> Self {
         let tries = Arc::new(Mutex::new(FailureTable::new(FREE_TRIES_MAX, WAIT_MAX)));
         Self { settings, passwords, sites, tries }
     }
@@ -52,7 +52,7 @@ impl HotDesking {
     }
 
     /// Whoever has the number uses `telephone` from now on, and nobody else does.
-    pub(super) async fn sign_in(
+    pub(crate) async fn sign_in(
         &self,
         telephone: &Extension,
         number: &str,
@@ -91,7 +91,7 @@ impl HotDesking {
     }
 
     /// Nobody uses the telephone but its own people, and they use no other one.
-    pub(super) async fn sign_out(&self, telephone: &Extension) -> Result<Words, Declined> {
+    pub(crate) async fn sign_out(&self, telephone: &Extension) -> Result<Words, Declined> {
         self.leave(telephone).await?;
         if self.settings.of(telephone.as_str()).signed_in_at.is_some() {
             self.change(telephone, |settings| settings.signed_in_at = None).await?;
@@ -106,7 +106,7 @@ impl HotDesking {
         Ok(())
     }
 
-    pub(super) async fn set_code(
+    pub(crate) async fn set_code(
         &self,
         number: &Extension,
         code: Option<String>,

@@ -26,7 +26,7 @@ fn key(number: &str) -> String {
 }
 
 /// Lamps for the numbers that this directory gives to other sites.
-pub(super) fn remote(live: &LiveValues, directory: &Arc<Directory>, own: &SiteId) -> RemoteLamps {
+pub(crate) fn remote(live: &LiveValues, directory: &Arc<Directory>, own: &SiteId) -> RemoteLamps {
     let (live, directory, own) = (live.clone(), directory.clone(), own.clone());
     RemoteLamps::new(move |number| {
         let extension = directory.extensions.get(number).filter(|one| one.site != own)?;
@@ -41,9 +41,9 @@ pub(super) fn remote(live: &LiveValues, directory: &Arc<Directory>, own: &SiteId
 
 pub(crate) fn start(Telephony { exchange, sip, .. }: &Telephony, live: &LiveValues, sites: &Sites) {
     let put = put_own(live.clone(), sites.clone(), exchange.clone(), sip.clone());
-    sites.pumps.spawn(sites.stop.clone().run_until_cancelled_owned(put));
+    sites.tasks.spawn(sites.stop.clone().run_until_cancelled_owned(put));
     let refresh = refresh(live.clone(), sip.clone());
-    sites.pumps.spawn(sites.stop.clone().run_until_cancelled_owned(refresh));
+    sites.tasks.spawn(sites.stop.clone().run_until_cancelled_owned(refresh));
 }
 
 async fn refresh(live: LiveValues, sip: Sip) {

@@ -21,6 +21,7 @@ use weir_transport::Admission;
 
 use super::activity::TelephoneActivity;
 use super::sites::Sites;
+use crate::ports::FaxTerminal;
 use crate::records::Records;
 use crate::records::supervision::SupervisionEvent;
 
@@ -29,14 +30,14 @@ const RELEASE_TIMEOUT: Duration = Duration::from_secs(2);
 const RELEASE_POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// See the module.
-pub(super) struct EmergencyLines {
-    pub(super) records: Records,
-    pub(super) faxes: crate::fax::Faxes,
-    pub(super) sites: Sites,
-    pub(super) sip: Sip,
-    pub(super) activity: TelephoneActivity,
+pub(crate) struct EmergencyLines {
+    pub(crate) records: Records,
+    pub(crate) faxes: Arc<dyn FaxTerminal>,
+    pub(crate) sites: Sites,
+    pub(crate) sip: Sip,
+    pub(crate) activity: TelephoneActivity,
     /// One call at a time counts channels and takes one.
-    pub(super) turn: Arc<Mutex<()>>,
+    pub(crate) turn: Arc<Mutex<()>>,
 }
 
 impl fmt::Debug for EmergencyLines {
@@ -83,12 +84,12 @@ impl EmergencyLines {
         };
         let change = event.change((from, &lowest.from), Some(lowest.conversation)).by(who);
         let records = self.records.clone();
-        self.sites.pumps.spawn(async move { records.write_or_log(change).await });
+        self.sites.tasks.spawn(async move { records.write_or_log(change).await });
         true
     }
 
     /// For calls to and from other sites.
-    pub(super) fn link_admission(self: Arc<Self>) -> Admit {
+    pub(crate) fn link_admission(self: Arc<Self>) -> Admit {
         Arc::new(move |peer, emergency, from| {
             Ok(Box::new(self.admit_to_link(peer, emergency, from)?) as Box<dyn Send + Sync>)
         })

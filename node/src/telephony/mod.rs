@@ -2,30 +2,30 @@
 //! devices of other sites: theirs is another node.
 
 pub(crate) mod accounts;
-mod activity;
-mod answering;
+pub(crate) mod activity;
+pub(crate) mod answering;
 pub(crate) mod bindings;
-mod caller_audio;
+pub(crate) mod caller_audio;
 pub(crate) mod calls;
 pub(crate) mod dial_in;
 pub(crate) mod drain;
-mod hot_desking;
+pub(crate) mod hot_desking;
 pub(crate) mod hotline;
 pub(crate) mod lamps;
-mod line_admission;
+pub(crate) mod line_admission;
 pub(crate) mod number_settings;
-mod owners;
+pub(crate) mod owners;
 pub(crate) mod refused;
 pub(crate) mod release;
 pub(crate) mod roaming;
 pub(crate) mod saved;
 pub(crate) mod services;
-mod sip_server;
-mod site_table;
+pub(crate) mod sip_server;
+pub(crate) mod site_table;
 pub(crate) mod site_tables;
 pub(crate) mod sites;
 pub(crate) mod softphone;
-mod supervision;
+pub(crate) mod supervision;
 pub(crate) mod trunk_passwords;
 pub(crate) mod video;
 pub(crate) mod voicemail;
@@ -62,29 +62,28 @@ use weir_media::rtp::relay::{Relay, RelayConfig, RelayEvent};
 use weir_media::rtp::{Ports, ReservedPorts};
 use weir_media::sip::{IncomingCall, Sip};
 use weir_media::softphone::{ConsoleIncoming as FromConsole, Softphones};
-use weir_model::directory::{Directory, ExtensionKind, ExtensionRecord};
 use weir_model::format::THIRD_LEVEL;
-use weir_model::id::{CallId, ConferenceId, Extension, SiteId};
+use weir_model::id::{CallId, ConferenceId};
 
+use self::activity::TelephoneActivity;
+use self::dial_in::{DialIns, guest};
+use self::hotline::Hotline;
+use self::line_admission::EmergencyLines;
+use self::number_settings::NumberSettingsTable;
+use self::refused::Refusals;
+use self::roaming::Roaming;
+use self::saved::{SaveMessage, SavedCalls, SavedStates};
+use self::sites::Sites;
+use self::trunk_passwords::TrunkPasswords;
+use self::voicemail::Voicemail;
 use crate::broadcast::{Broadcasts, evidence};
 use crate::config::Config;
 use crate::effects::conferences;
-use crate::effects::sms::Gateway;
 use crate::password::Passwords;
+use crate::ports::{DialInService, FaxTerminal, VoicemailNotifier};
 use crate::records::Records;
 use crate::sounds::Sounds;
 use crate::talk::Talk;
-use activity::TelephoneActivity;
-use dial_in::{DialIns, guest};
-use hotline::Hotline;
-use line_admission::EmergencyLines;
-use number_settings::NumberSettingsTable;
-use refused::Refusals;
-use roaming::Roaming;
-use saved::{SaveMessage, SavedCalls, SavedStates};
-use sites::Sites;
-use trunk_passwords::TrunkPasswords;
-use voicemail::Voicemail;
 
 /// Calls that came in and nobody took yet: beyond it a telephone is told to try
 /// again.
@@ -160,13 +159,13 @@ pub(crate) struct TelephonyParts<'a> {
     pub(crate) sounds: &'a Arc<Sounds>,
     pub(crate) passwords: &'a Passwords,
     /// `None`: no text messages leave here.
-    pub(crate) gateway: &'a Option<Gateway>,
+    pub(crate) notifier: Option<Arc<dyn VoicemailNotifier>>,
     pub(crate) records: &'a Records,
-    pub(crate) faxes: &'a crate::fax::Faxes,
+    pub(crate) faxes: Arc<dyn FaxTerminal>,
     pub(crate) files: &'a Arc<crate::copies::files::SiteFiles>,
     pub(crate) recorder: &'a CallRecorder,
     pub(crate) broadcasts: &'a Broadcasts,
-    pub(crate) water: &'a Arc<crate::water::Water>,
+    pub(crate) readings: Arc<dyn DialInService>,
     pub(crate) tasks: &'a TaskTracker,
     pub(crate) stop: &'a CancellationToken,
 }
@@ -196,7 +195,7 @@ struct Groundwork {
 
 async fn groundwork(
     given: &TelephonyParts<'_>,
-    ours: &crate::config::SipConfig,
+    ours: &crate::config::sip::SipConfig,
 ) -> anyhow::Result<Groundwork> {
     let TelephonyParts { config, tasks, stop, .. } = given;
     let trunk_passwords = TrunkPasswords::start(given);
@@ -232,7 +231,8 @@ async fn groundwork(
     });
     let (between, remote_calls) = between(given, &audio_links, &lines);
     let (intersite, lines) = (Some(between.clone()), Some(lines as Arc<_>));
-    let (radios, wiring) = crate::talk::radios(given, ours, ports()?, activity.talk_view.clone());
+    let (radios, wiring) =
+        crate::talk::arrivals::radios(given, ours, ports()?, activity.talk_view.clone());
     let (talk_groups, radios) = (radios.calls.clone(), Some(radios));
     let dialler = Dialler { sip, phones, intersite, ivr, radios, hot_desks, lines };
     let (keeper, talks) = keeper(config.calls(), tasks);
@@ -354,7 +354,7 @@ fn resumed(
 /// The task that pages.
 async fn pager(
     given: &TelephonyParts<'_>,
-    ours: &crate::config::SipConfig,
+    ours: &crate::config::sip::SipConfig,
     sip: &Sip,
     spared: &ReservedPorts,
 ) -> anyhow::Result<Pager> {
@@ -537,17 +537,4 @@ fn conferences(
 /// Whether anybody is on the line, or has yet to hear that the call is over.
 pub(crate) fn is_in_use(sip: &Sip) -> bool {
     sip.counters().calls_now > 0
-}
-
-/// Every device of a site: telephones and loudspeakers.
-pub(crate) fn devices(directory: &Directory, site: &SiteId) -> Vec<Extension> {
-    // A line that this node reaches itself registers nowhere.
-    let registers = |phone: &&ExtensionRecord| {
-        phone.kind != ExtensionKind::Trunk || directory.trunk(&phone.number).servers.is_empty()
-    };
-    let phones = directory.extensions.values().filter(|phone| phone.site == *site);
-    let phones = phones.filter(registers).map(|phone| phone.number.clone());
-    let speakers = directory.zones_of(site).flat_map(|zone| &zone.speakers);
-    let speakers = speakers.filter(|speaker| directory.dial_up(&speaker.extension).is_none());
-    phones.chain(speakers.map(|speaker| speaker.extension.clone())).collect()
 }

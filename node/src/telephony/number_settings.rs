@@ -185,12 +185,12 @@ impl NumberSettings {
     }
 
     /// `None`: the mobile is not rung. A number that is named for no answer goes before it.
-    pub(super) fn mobile_delay(&self) -> Option<Duration> {
+    pub(crate) fn mobile_delay(&self) -> Option<Duration> {
         (self.mobile_rings && self.no_answer.is_none()).then_some(MOBILE_DELAY)
     }
 
     /// Whether calls go otherwise than to a number for which nothing is set.
-    pub(super) fn redirects_calls(&self) -> bool {
+    pub(crate) fn redirects_calls(&self) -> bool {
         let set = TelephoneSettings { no_answer_s: NO_ANSWER_TIMEOUT_S, ..self.into() };
         set != TelephoneSettings::default()
     }
@@ -253,7 +253,7 @@ pub(crate) type NumberSettingsChanges = watch::Receiver<Arc<SiteEntries<NumberSe
 /// See the module; clones share it.
 #[derive(Clone)]
 pub(crate) struct NumberSettingsTable {
-    pub(super) table: SiteTable<NumberSettings>,
+    pub(crate) table: SiteTable<NumberSettings>,
     /// Numbers that had no entry when they were first set since the start. On a new disk their
     /// earlier settings may yet come back from a copy.
     begun_blank: Arc<Mutex<BTreeMap<Extension, ChangedFields>>>,
@@ -283,7 +283,7 @@ impl ChangedFields {
 }
 
 impl NumberSettingsTable {
-    pub(super) fn start(given: &TelephonyParts<'_>) -> Self {
+    pub(crate) fn start(given: &TelephonyParts<'_>) -> Self {
         let remedy = "请重新设置呼叫转移 / set forwarding again where it is needed";
         let table = SiteTable::open(&given.config.data, remedy);
         let settings = Self { table, begun_blank: Arc::default() };
@@ -297,7 +297,7 @@ impl NumberSettingsTable {
     }
 
     /// As calls ask for them.
-    pub(super) fn for_calls(&self) -> call::SettingsOf {
+    pub(crate) fn for_calls(&self) -> call::SettingsOf {
         let settings = self.clone();
         Arc::new(move |number| {
             let used_by = settings.user_of(number).map(|one| one.to_string());
@@ -306,7 +306,7 @@ impl NumberSettingsTable {
     }
 
     /// What callers of mailboxes hear, where people have spoken that themselves.
-    pub(super) fn greetings(&self) -> Vec<(WallMs, StoredRecording)> {
+    pub(crate) fn greetings(&self) -> Vec<(WallMs, StoredRecording)> {
         self.table.entries().values().filter_map(|one| Some((one.set_ms, one.greeting?))).collect()
     }
 
@@ -316,7 +316,7 @@ impl NumberSettingsTable {
 
     /// Merges copies from another site. Where a number was set before its copy came, the fields
     /// that were changed win, and the others come back.
-    pub(super) async fn take_back(&self, copies: &[SettingContent]) -> std::io::Result<()> {
+    pub(crate) async fn take_back(&self, copies: &[SettingContent]) -> std::io::Result<()> {
         let mut copies = site_table::copied::<NumberSettings>(copies);
         for (number, copy) in &mut copies {
             let (changed, current) = (self.begun_blank().remove(number), self.of(number.as_str()));
@@ -330,7 +330,7 @@ impl NumberSettingsTable {
     }
 
     /// Whether all that was set is known: a greeting that is missing here may be wanted.
-    pub(super) fn is_whole(&self) -> bool {
+    pub(crate) fn is_whole(&self) -> bool {
         self.table.is_whole()
     }
 
@@ -339,7 +339,7 @@ impl NumberSettingsTable {
     }
 
     /// Telephones at which others have signed in, each with the number of who uses it.
-    pub(super) fn hot_desk_users(&self) -> Vec<(Extension, Extension)> {
+    pub(crate) fn hot_desk_users(&self) -> Vec<(Extension, Extension)> {
         let entries = self.table.entries();
         let desks: BTreeSet<&Extension> =
             entries.values().filter_map(|one| one.signed_in_at.as_ref()).collect();
@@ -348,7 +348,7 @@ impl NumberSettingsTable {
     }
 
     /// Who has signed in at a telephone last.
-    pub(super) fn user_of(&self, telephone: &str) -> Option<Extension> {
+    pub(crate) fn user_of(&self, telephone: &str) -> Option<Extension> {
         let entries = self.table.entries();
         let here = entries.iter().filter(|(_, one)| {
             one.signed_in_at.as_ref().is_some_and(|desk| desk.as_str() == telephone)
@@ -381,8 +381,8 @@ impl NumberSettingsTable {
         let file = || self.table.file().to_owned();
         kept.await.map_err(|error| NumberSettingsError::File(file(), error))?;
         let (table, sites) = (self.table.clone(), sites.clone());
-        let pumps = sites.pumps.clone();
-        pumps.spawn(async move { drop(table.compare(&sites).await) });
+        let tasks = sites.tasks.clone();
+        tasks.spawn(async move { drop(table.compare(&sites).await) });
         Ok(())
     }
 

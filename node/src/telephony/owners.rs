@@ -21,7 +21,7 @@ pub(crate) struct NumberOwner {
 
 impl NumberOwner {
     /// `None`: a shared telephone.
-    pub(super) fn of(directory: &Directory, number: &Extension) -> Option<Self> {
+    pub(crate) fn of(directory: &Directory, number: &Extension) -> Option<Self> {
         let person = directory.person_at(number.as_str())?.id.clone();
         Some(Self { person, version: directory.version })
     }
@@ -35,7 +35,7 @@ impl NumberOwner {
 
 /// Both changes are dated 1 ms after the entry: the site's nodes make the same ones, and whatever
 /// the next owner has set is later.
-pub(super) trait OwnedEntry: SiteEntry {
+pub(crate) trait OwnedEntry: SiteEntry {
     /// Its number and owner; `None`: nothing of it is left.
     fn owner<'a>(&'a self, key: &'a Self::Key) -> Option<(&'a Extension, Option<&'a NumberOwner>)>;
     fn owned_by(&self, owner: NumberOwner) -> Self;
@@ -59,7 +59,7 @@ async fn settle<T: OwnedEntry>(table: &SiteTable<T>, directory: &Directory) {
     }
 }
 
-pub(super) async fn follow(
+pub(crate) async fn follow(
     numbers: NumberSettingsTable,
     voicemail: Voicemail,
     sites: Sites,

@@ -65,7 +65,7 @@ impl CallRelease {
             self.exchange.end(call.id, who);
             return Ok(());
         }
-        let (tasks, stop) = (self.sites.pumps.clone(), self.sites.stop.clone());
+        let (tasks, stop) = (self.sites.tasks.clone(), self.sites.stop.clone());
         tasks.spawn(stop.run_until_cancelled_owned(async move {
             let told = (call.id, vec![Side::A, Side::B]);
             announce(&self.exchange, (&self.sites, &self.sounds), verb, told).await;

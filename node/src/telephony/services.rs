@@ -35,7 +35,7 @@ const NO_CODE: &str =
 
 /// See the module.
 #[derive(Clone)]
-pub(super) struct Services {
+pub(crate) struct Services {
     settings: NumberSettingsTable,
     hot_desking: HotDesking,
     activity: TelephoneActivity,
@@ -242,7 +242,7 @@ impl Services {
 
 /// Service codes and mailboxes, which the node itself answers, what they leave for the journal,
 /// and callers of queues and menus.
-pub(super) async fn start(
+pub(crate) async fn start(
     given: &TelephonyParts<'_>,
     (numbers, activity): (&NumberSettingsTable, &TelephoneActivity),
     router: &Router,
@@ -255,7 +255,12 @@ pub(super) async fn start(
     }
     let voicemail = Voicemail::start(given, numbers, &dialler.sip).await;
     let (sites, stop) = (given.sites.clone(), given.stop.clone());
-    given.tasks.spawn(super::owners::follow(numbers.clone(), voicemail.clone(), sites, stop));
+    given.tasks.spawn(crate::telephony::owners::follow(
+        numbers.clone(),
+        voicemail.clone(),
+        sites,
+        stop,
+    ));
     let (mailboxes, for_mailboxes) = mpsc::channel(INCOMING_CALLS_MAX);
     voicemail.serve(given, for_mailboxes, notes.clone());
     let answering = Answering {
@@ -264,7 +269,7 @@ pub(super) async fn start(
         activity: activity.clone(),
         records: given.records.clone(),
         broadcasts: given.broadcasts.clone(),
-        water: given.water.clone(),
+        readings: given.readings.clone(),
         dialler: dialler.clone(),
         recorder: given.recorder.clone(),
         sites: given.sites.clone(),

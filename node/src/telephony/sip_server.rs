@@ -17,9 +17,9 @@ use super::{GOODBYE_POLL_INTERVAL, TelephonyParts, accounts, bindings, is_in_use
 /// How long SIP stays open for hanging up when the node stops, if anybody is on the line.
 const HANG_UP_TIMEOUT: Duration = Duration::from_millis(1_500);
 
-pub(super) async fn start(
+pub(crate) async fn start(
     given: &TelephonyParts<'_>,
-    ours: &crate::config::SipConfig,
+    ours: &crate::config::sip::SipConfig,
     passwords: TrunkPasswords,
     arrived: mpsc::Sender<IncomingCall>,
 ) -> anyhow::Result<Sip> {

@@ -61,11 +61,11 @@ pub(crate) struct Sites {
     pub(crate) link: Link,
     pub(crate) agreed: watch::Receiver<Arc<AppliedView>>,
     pub(crate) duty: ActiveNodes,
-    pub(crate) pumps: TaskTracker,
+    pub(crate) tasks: TaskTracker,
     /// Of a pair: whether devices are this node's at this moment.
     pub(crate) holds: Option<IsActiveNode>,
     pub(crate) drain: Drain,
-    pub(crate) hearsay: IndirectLiveness,
+    pub(crate) indirect_liveness: IndirectLiveness,
     /// Who leads, as far as this node knows.
     pub(crate) leader: Arc<dyn Fn() -> Option<NodeId> + Send + Sync>,
     pub(crate) began: Instant,
@@ -131,17 +131,17 @@ impl Sites {
 
     /// A stream for the signalling of one call.
     pub(crate) fn opener(&self) -> OpenWire {
-        let (link, pumps) = (self.link.clone(), self.pumps.clone());
+        let (link, tasks) = (self.link.clone(), self.tasks.clone());
         Arc::new(move |peer, emergency, first| {
             // Voice follows, and its first words must find a connection.
             link.prepare(peer, Class::Voice);
-            let (link, pumps) = (link.clone(), pumps.clone());
+            let (link, tasks) = (link.clone(), tasks.clone());
             Box::pin(async move {
                 let urgency = if emergency { Urgency::EmergencyPage } else { Urgency::Ordinary };
                 let opened =
                     link.open(peer, Class::Control, urgency, first, STREAM_OPEN_TIMEOUT).await;
                 let stream = opened.map_err(|error| error.to_string())?;
-                Ok(wire(&pumps, stream))
+                Ok(wire(&tasks, stream))
             })
         })
     }
@@ -268,13 +268,18 @@ impl Sites {
                 && matches!(self.reported_state(peer), Some(ReportedState::Heard(_))))
     }
 
+    /// Whether the node that serves a site lives.
+    pub(crate) fn reaches(&self, site: &SiteId) -> bool {
+        self.peer_of(site).is_some_and(|peer| self.is_reachable(peer))
+    }
+
     /// What a hub says of a node that this one need not hear itself.
     pub(crate) fn reported_state(&self, peer: NodeId) -> Option<ReportedState> {
         let now = Instant::now();
         if stands(&self.agreed.borrow().state.members, (self.me, peer), None) {
             return None;
         }
-        self.hearsay.of(peer, |hub| self.silence(hub, now), now)
+        self.indirect_liveness.of(peer, |hub| self.silence(hub, now), now)
     }
 
     /// Since anything came from a node itself; `None`: never.
@@ -344,7 +349,7 @@ impl EmergencyGreeting {
 }
 
 /// A stream as the media side holds it.
-pub(crate) fn wire(pumps: &TaskTracker, stream: weir_transport::FrameStream) -> IntersiteStream {
-    let pipe = QuicTransport::pipe(pumps, stream);
+pub(crate) fn wire(tasks: &TaskTracker, stream: weir_transport::FrameStream) -> IntersiteStream {
+    let pipe = QuicTransport::pipe(tasks, stream);
     IntersiteStream { outgoing: pipe.outgoing, incoming: pipe.incoming }
 }

@@ -16,11 +16,11 @@ use weir_model::cluster::State;
 use weir_model::directory::{Action, Directory, ExtensionKind, ExtensionRecord};
 use weir_model::id::{CallId, PersonId, SiteId};
 
-use super::calls::name_of;
 use super::number_settings::NumberSettingsTable;
 use super::{Telephony, roaming};
 use crate::api::telephones::TelephoneSettings;
 use crate::config::WebrtcConfig;
+use crate::numbers::name_of;
 
 /// See the module.
 pub(crate) fn start(

@@ -45,7 +45,7 @@ async fn sentence(sites: &Sites, sounds: &Arc<Sounds>, text: &str) -> Music {
 }
 
 /// Tells these sides of a call. If the call ends for one of them, returns when they have heard it.
-pub(super) async fn announce(
+pub(crate) async fn announce(
     exchange: &Exchange,
     (sites, sounds): (&Sites, &Arc<Sounds>),
     verb: SupervisionVerb,
@@ -63,19 +63,19 @@ fn declined(code: u16, reason: &str) -> Declined {
 }
 
 /// One supervisor's call.
-pub(super) struct SupervisorCall {
-    pub(super) exchange: Exchange,
-    pub(super) records: Records,
-    pub(super) sites: Sites,
-    pub(super) sounds: Arc<Sounds>,
-    pub(super) own_call: CallId,
+pub(crate) struct SupervisorCall {
+    pub(crate) exchange: Exchange,
+    pub(crate) records: Records,
+    pub(crate) sites: Sites,
+    pub(crate) sounds: Arc<Sounds>,
+    pub(crate) own_call: CallId,
     /// The supervisor's number, and the one that is meant.
-    pub(super) from: String,
-    pub(super) target: String,
+    pub(crate) from: String,
+    pub(crate) target: String,
 }
 
 impl SupervisorCall {
-    pub(super) async fn answer(self, verb: SupervisionVerb, call: IvrCall) {
+    pub(crate) async fn answer(self, verb: SupervisionVerb, call: IvrCall) {
         let talk = self.talk();
         let judged = async {
             let (talk, grant) = self.judge(verb, talk.as_ref()).await?;

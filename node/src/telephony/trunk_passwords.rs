@@ -91,11 +91,11 @@ pub(crate) enum TrunkPasswordError {
 
 /// See the module; clones share it.
 #[derive(Clone)]
-pub(crate) struct TrunkPasswords(pub(super) SiteTable<TrunkPassword>);
+pub(crate) struct TrunkPasswords(pub(crate) SiteTable<TrunkPassword>);
 
 impl TrunkPasswords {
     /// What the node kept, and by and by what was typed at the site's other nodes.
-    pub(super) fn start(given: &TelephonyParts<'_>) -> Self {
+    pub(crate) fn start(given: &TelephonyParts<'_>) -> Self {
         let passwords = Self::open(&given.config.data);
         let (sites, stop) = (given.sites.clone(), given.stop.clone());
         given.tasks.spawn(passwords.clone().follow(sites, stop));

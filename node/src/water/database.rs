@@ -50,7 +50,7 @@ struct DatabaseReader {
     long_read: Option<(Instant, u64)>,
 }
 
-pub(super) async fn run(water: Arc<Water>, config: DatabaseConfig) {
+pub(crate) async fn run(water: Arc<Water>, config: DatabaseConfig) {
     let every = Duration::from_secs(config.every_s.map_or(USUAL_INTERVAL_S, u32::from).into());
     water.state().database = Some(DatabaseStatus { is_up: true, ..DatabaseStatus::default() });
     let (tables, spans, seen, long_read) = Default::default();

@@ -26,12 +26,12 @@ const SOURCES_INTERVAL: Duration = Duration::from_secs(1);
 const GROUND_LONG_POLL_TIMEOUT: Duration = Duration::from_secs(20);
 const SATELLITE_LONG_POLL_TIMEOUT: Duration = Duration::from_secs(60);
 /// Beyond that.
-pub(super) const ANSWER_TIMEOUT: Duration = Duration::from_secs(20);
-pub(super) const RETRY_DELAY: Duration = Duration::from_secs(2);
+pub(crate) const ANSWER_TIMEOUT: Duration = Duration::from_secs(20);
+pub(crate) const RETRY_DELAY: Duration = Duration::from_secs(2);
 /// Readings that come together travel together.
 const GATHER_DELAY: Duration = Duration::from_millis(100);
 /// 8 kbit/s.
-pub(super) const SATELLITE_BYTES_PER_MS: u64 = 1;
+pub(crate) const SATELLITE_BYTES_PER_MS: u64 = 1;
 /// A site judges by these. Older ones it needs back only on a new disk, which asks for them.
 const JUDGED_DAYS: i32 = 3;
 
@@ -44,7 +44,7 @@ fn hold(water: &Water, node: NodeId) -> Duration {
 }
 
 /// Whether the link to a node takes more than the newest readings today.
-pub(super) fn has_room(water: &Water, budget: &Budget, node: NodeId) -> bool {
+pub(crate) fn has_room(water: &Water, budget: &Budget, node: NodeId) -> bool {
     water.sites.dish(node).is_none() || budget.today().is_none_or(|(most, used)| used < most)
 }
 
@@ -104,7 +104,7 @@ fn sources(water: &Water) -> BTreeSet<NodeId> {
     wanted.iter().filter(|_| sites.has_devices()).filter_map(node_of).chain(here).collect()
 }
 
-pub(super) async fn run(water: Arc<Water>) {
+pub(crate) async fn run(water: Arc<Water>) {
     let (mut tasks, mut running) = (JoinSet::new(), BTreeMap::<NodeId, AbortHandle>::new());
     loop {
         let wanted = sources(&water);

@@ -36,43 +36,43 @@ struct StationLink {
 
 /// What a station's frames have shown since this node started.
 #[derive(Default)]
-pub(super) struct StationMemory {
+pub(crate) struct StationMemory {
     habit: HourHabit,
     clock: StationClock,
     clock_set_at: Option<Instant>,
-    pub(super) base: LevelBase,
+    pub(crate) base: LevelBase,
 }
 
 #[derive(Default)]
-pub(super) struct ReceiverState {
-    pub(super) memories: BTreeMap<StationId, StationMemory>,
+pub(crate) struct ReceiverState {
+    pub(crate) memories: BTreeMap<StationId, StationMemory>,
     links: BTreeMap<StationId, StationLink>,
     /// `None`: they are not checked.
-    pub(super) passwords: Option<StationPasswords>,
+    pub(crate) passwords: Option<StationPasswords>,
 }
 
 /// See the module.
-pub(super) struct FrameReceiver {
-    pub(super) water: Arc<Water>,
-    pub(super) frames_per_minute: f64,
-    pub(super) state: Mutex<ReceiverState>,
+pub(crate) struct FrameReceiver {
+    pub(crate) water: Arc<Water>,
+    pub(crate) frames_per_minute: f64,
+    pub(crate) state: Mutex<ReceiverState>,
 }
 
 /// A frame of a station that may send it.
-pub(super) struct AdmittedFrame {
+pub(crate) struct AdmittedFrame {
     frame: Frame,
     station: StationId,
     message: Assembled,
-    pub(super) from: SocketAddr,
+    pub(crate) from: SocketAddr,
     raw: Vec<u8>,
 }
 
 impl FrameReceiver {
-    pub(super) fn state(&self) -> MutexGuard<'_, ReceiverState> {
+    pub(crate) fn state(&self) -> MutexGuard<'_, ReceiverState> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(super) fn note(
+    pub(crate) fn note(
         &self,
         fate: FrameFate,
         (from, station): (SocketAddr, Option<&str>),
@@ -82,7 +82,7 @@ impl FrameReceiver {
         self.water.state().remarks.note(vec![(fate, None)], now, (from, station), raw);
     }
 
-    pub(super) fn station<'a>(
+    pub(crate) fn station<'a>(
         &self,
         book: &'a StationBook,
         address: Address,
@@ -126,7 +126,7 @@ impl FrameReceiver {
     }
 
     /// It waits for nothing, so frames that are turned away cost little.
-    pub(super) fn admit(
+    pub(crate) fn admit(
         &self,
         frame: Frame,
         from: SocketAddr,
@@ -146,7 +146,7 @@ impl FrameReceiver {
     }
 
     /// Returns the frames that answer it.
-    pub(super) async fn take(&self, admitted: AdmittedFrame) -> Vec<Vec<u8>> {
+    pub(crate) async fn take(&self, admitted: AdmittedFrame) -> Vec<Vec<u8>> {
         let (AdmittedFrame { frame, station: id, message, from, raw }, book) =
             (admitted, self.water.book());
         let Some(station) = book.get(&id) else { return Vec::new() };

@@ -66,11 +66,11 @@ async fn next_request(water: &Water) -> io::Result<Option<HistoryRequest>> {
 }
 
 /// Whether earlier readings of this site's stations are still to come back.
-pub(super) async fn is_awaited(water: &Water) -> io::Result<bool> {
+pub(crate) async fn is_awaited(water: &Water) -> io::Result<bool> {
     Ok(water.records.is_restoring() || next_request(water).await?.is_some())
 }
 
-pub(super) async fn run(water: Arc<Water>) {
+pub(crate) async fn run(water: Arc<Water>) {
     loop {
         let pause = fetch(&water).await.unwrap_or_else(|error| {
             tracing::debug!(%error, "earlier readings were not fetched");

@@ -36,7 +36,7 @@ const LISTEN_RETRY_DELAY: Duration = Duration::from_secs(10);
 /// Of reading the passwords anew, and of saving remarks.
 const FILES_INTERVAL: Duration = Duration::from_secs(5);
 
-pub(super) async fn run(water: Arc<Water>, address: SocketAddr, config: GaugesConfig) {
+pub(crate) async fn run(water: Arc<Water>, address: SocketAddr, config: GaugesConfig) {
     if let Ok(Some(saved)) = water.store.remarks().await {
         water.state().remarks.restore(&saved);
     }

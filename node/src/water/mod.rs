@@ -1,19 +1,19 @@
 //! Readings at this node: they come from stations, the bureau's database, people and other nodes,
 //! are stored, and are judged against the stations' limits.
 
-mod database;
+pub(crate) mod database;
 pub(crate) mod entering;
 pub(crate) mod fetching;
-mod frames;
+pub(crate) mod frames;
 pub(crate) mod history;
-mod listener;
-mod monitor;
+pub(crate) mod listener;
+pub(crate) mod monitor;
 pub(crate) mod passwords;
 pub(crate) mod remarks;
-mod reports;
-mod sealing;
+pub(crate) mod reports;
+pub(crate) mod sealing;
 pub(crate) mod telephone;
-mod unstored;
+pub(crate) mod unstored;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -25,15 +25,14 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_consensus::disk::RocksDisk;
 use weir_consensus::series::{Arrival, SeriesStore};
+pub(crate) use weir_dispatch::water::AHEAD_MAX_MS;
 use weir_dispatch::water::{Day, Mark, Reading, Series};
 use weir_model::directory::{Directory, Element, Station};
 use weir_model::format::THIRD_LEVEL;
 use weir_model::id::{StationId, WallMs};
 
-pub(crate) use database::DatabaseStatus;
-pub(crate) use monitor::StationStatus;
-pub(crate) use weir_dispatch::water::AHEAD_MAX_MS;
-
+use self::database::DatabaseStatus;
+use self::monitor::StationStatus;
 use crate::clock_and_random;
 use crate::config::gauges::GaugesConfig;
 use crate::records::Records;

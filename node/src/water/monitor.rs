@@ -55,7 +55,7 @@ struct StationMonitor {
     active: BTreeMap<StationId, ActiveAlarms>,
 }
 
-pub(super) async fn run(water: Arc<Water>) {
+pub(crate) async fn run(water: Arc<Water>) {
     let (book, watches, judged, active) = Default::default();
     let (mut monitor, mut looked) = (StationMonitor { water, book, watches, judged, active }, None);
     loop {

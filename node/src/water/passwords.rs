@@ -47,7 +47,7 @@ impl StationPasswords {
             .map(Self)
     }
 
-    pub(super) fn admits(&self, station: &StationId, password: u16) -> bool {
+    pub(crate) fn admits(&self, station: &StationId, password: u16) -> bool {
         self.0.get(station.as_str()).or(self.0.get(ALL_OTHERS)) == Some(&password)
     }
 }

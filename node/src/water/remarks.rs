@@ -111,7 +111,7 @@ pub(crate) struct FrameRemark {
 }
 
 /// One thing that is to be said about a frame.
-pub(super) type FrameFinding = (FrameFate, Option<BilingualText>);
+pub(crate) type FrameFinding = (FrameFate, Option<BilingualText>);
 
 impl FrameRemark {
     /// As [`FrameFate::words`], with its own texts if it has any.
@@ -131,7 +131,7 @@ pub(crate) struct Remarks {
 
 impl Remarks {
     /// The frame is counted under the first of its findings.
-    pub(super) fn note(
+    pub(crate) fn note(
         &mut self,
         findings: Vec<FrameFinding>,
         at: WallMs,
@@ -171,11 +171,11 @@ impl Remarks {
         all
     }
 
-    pub(super) fn unsaved(&mut self) -> Option<Vec<u8>> {
+    pub(crate) fn unsaved(&mut self) -> Option<Vec<u8>> {
         std::mem::take(&mut self.is_unsaved).then(|| serde_json::to_vec(&self.all()).ok())?
     }
 
-    pub(super) fn restore(&mut self, saved: &[u8]) {
+    pub(crate) fn restore(&mut self, saved: &[u8]) {
         for one in serde_json::from_slice::<Vec<FrameRemark>>(saved).unwrap_or_default() {
             self.by_fate.entry(one.fate).or_default().push_back(one);
         }

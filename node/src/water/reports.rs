@@ -60,7 +60,7 @@ impl FrameReceiver {
     }
 
     /// Returns at least one finding, the gravest first. The readings are durable then.
-    pub(super) async fn store(
+    pub(crate) async fn store(
         &self,
         book: &StationBook,
         password: u16,

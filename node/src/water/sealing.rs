@@ -18,7 +18,7 @@ const DAYS_MAX: usize = 20;
 /// For the last reports of a day to arrive.
 const SEAL_DELAY_MS: u64 = 3_600_000;
 
-pub(super) async fn run(water: Arc<Water>) {
+pub(crate) async fn run(water: Arc<Water>) {
     loop {
         sleep(SEAL_INTERVAL).await;
         // A disk that fails says so elsewhere, and the days stay unsealed.

@@ -4,6 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures_util::future::BoxFuture;
 use weir_dispatch::water::{Mark, Reading, ReadingSource};
 use weir_gauges::civil_time::CivilTime;
 use weir_media::ivr::{IvrCall, IvrEvent, IvrSession};
@@ -12,6 +13,7 @@ use weir_model::id::{PersonId, StationId, WallMs};
 
 use super::Water;
 use crate::clock_and_random;
+use crate::ports::DialInService;
 use crate::sounds::Sounds;
 
 const KEY_TIMEOUT: Duration = Duration::from_secs(8);
@@ -69,14 +71,32 @@ fn sentence(station: &Station, latest: &[Reading], now: WallMs) -> String {
     if said_at.is_some() { text } else { text + "暂无数据。There are no readings." }
 }
 
-/// For the codes `*25` and `*26`.
-pub(crate) async fn answer(water: Arc<Water>, sounds: Arc<Sounds>, code: StarCode, call: IvrCall) {
+/// Reads readings out (`*25`) and takes them from the keypad (`*26`).
+pub(crate) struct ReadingsByTelephone {
+    pub(crate) water: Arc<Water>,
+    pub(crate) sounds: Arc<Sounds>,
+}
+
+impl DialInService for ReadingsByTelephone {
+    fn answer(&self, code: StarCode, call: IvrCall) -> BoxFuture<'_, ()> {
+        Box::pin(answer(&self.water, &self.sounds, code, call))
+    }
+
+    fn continue_from_menu<'a>(&'a self, session: &'a mut IvrSession) -> BoxFuture<'a, ()> {
+        let mut dialogue = ReadingDialogue { water: &self.water, sounds: &self.sounds, session };
+        Box::pin(async move {
+            dialogue.read_out(None).await;
+        })
+    }
+}
+
+async fn answer(water: &Water, sounds: &Sounds, code: StarCode, call: IvrCall) {
     let who = water.directory().person_at(&call.from).map(|person| person.id.clone());
     if matches!(code, StarCode::TypeReading(_)) && who.is_none() {
         return call.refuse(403, NOBODYS);
     }
     let Some(mut session) = call.answer() else { return };
-    let mut dialogue = ReadingDialogue { water: &water, sounds: &sounds, session: &mut session };
+    let mut dialogue = ReadingDialogue { water, sounds, session: &mut session };
     match (code, who) {
         (StarCode::TypeReading(typed), Some(who)) => dialogue.enter(typed, who).await,
         (StarCode::HearReading(typed), _) => dialogue.read_out(typed).await,

@@ -12,7 +12,7 @@ use super::Water;
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The last try follows `stop`, since whoever has made room restarts the node at once.
-pub(super) async fn run(water: Arc<Water>, stop: CancellationToken) {
+pub(crate) async fn run(water: Arc<Water>, stop: CancellationToken) {
     let mut is_last = false;
     loop {
         let book = water.book();

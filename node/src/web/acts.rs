@@ -10,10 +10,10 @@ use weir_model::id::CallId;
 use weir_model::intent::Mode;
 
 use super::state::Web;
-use crate::api::calls::CallNoted;
-use crate::api::decision::Shared;
-use crate::api::plans::{RunDetails, SentIntent};
-use crate::api::{Problem, calls, plans};
+use crate::api::calls::{self, CallNoted};
+use crate::api::plans::{self, RunDetails};
+use crate::api::problem::Problem;
+use crate::http::intents::SentIntent;
 
 #[derive(Debug, Deserialize)]
 pub(crate) struct StopZone {
@@ -24,7 +24,6 @@ pub(crate) struct StopZone {
 /// because half a plan is nobody's intention.
 pub(crate) async fn stop(
     State(web): State<Arc<Web>>,
-    node: Shared,
     Path(zone): Path<String>,
     headers: HeaderMap,
     Json(stop): Json<StopZone>,
@@ -32,7 +31,7 @@ pub(crate) async fn stop(
     let run = web.paging(&zone, stop.mode).ok_or_else(|| Problem::nothing_plays(&zone))?;
     let (site, activation) = run;
     let about = RunDetails { mode: stop.mode, ..RunDetails::of(site) };
-    plans::abort(node, Path(activation), headers, Json(about)).await
+    plans::abort(State(web.core.clone()), Path(activation), headers, Json(about)).await
 }
 
 /// Says for everybody that a missed emergency call was seen.
@@ -44,5 +43,5 @@ pub(crate) async fn seen_call(
     let unknown = || Problem::call_unknown(&call);
     let id: CallId = call.parse().map_err(|_| unknown())?;
     let site = web.missed_at(id).ok_or_else(unknown)?;
-    calls::seen(&web.node, &headers, (site, id)).await.map(Json)
+    calls::seen(&web.core, &headers, (site, id)).await.map(Json)
 }

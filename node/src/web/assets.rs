@@ -10,7 +10,7 @@ use axum::http::{Method, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use weir_model::id::Hash;
 
-use crate::api::Problem;
+use crate::api::problem::Problem;
 
 /// Name and content, as the build found them.
 static FILES: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/assets.rs"));

@@ -14,7 +14,8 @@ use weir_media::webrtc::ViewerId;
 
 use super::session::{Session, has_a_role};
 use super::state::Web;
-use crate::api::{Problem, cameras};
+use crate::api::cameras;
+use crate::api::problem::Problem;
 
 /// How often it is asked whether the viewer and its session are still there.
 const VIEWER_CHECK_INTERVAL: Duration = Duration::from_secs(10);
@@ -26,7 +27,7 @@ pub(crate) async fn open(
     headers: HeaderMap,
     offer: String,
 ) -> Result<Response, Problem> {
-    let answer = cameras::answered(&web.node, &camera, &headers, offer).await?;
+    let answer = cameras::answered(&web.video, &camera, &headers, offer).await?;
     web.tasks.spawn(guard(web.clone(), session, answer.id));
     Ok(cameras::created(answer))
 }
@@ -40,15 +41,15 @@ async fn guard(web: Arc<Web>, session: Session, viewer: ViewerId) {
             () = web.stop.cancelled() => return,
             () = session.ended.cancelled() => break,
             _ = every.tick() => {
-                if !web.node.pictures.watches(viewer) {
+                if !web.video.video.watches(viewer) {
                     return;
                 }
-                let state = web.node.consensus.view().borrow().state.clone();
+                let state = web.core.consensus.view().borrow().state.clone();
                 if !has_a_role(&session.person, &state) || !web.sessions.stands(&session, &state) {
                     break;
                 }
             }
         }
     }
-    web.node.pictures.end(viewer);
+    web.video.video.end(viewer);
 }

@@ -3,7 +3,7 @@
 
 pub(crate) mod cluster;
 pub(crate) mod expiry;
-mod own;
+pub(crate) mod own;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

@@ -9,8 +9,8 @@ use axum::response::Response;
 
 use super::session::{Session, has_a_role};
 use super::state::Web;
-use crate::api::Problem;
 use crate::api::changes::{self, FollowPermit, Since};
+use crate::api::problem::Problem;
 
 pub(crate) async fn follow(
     State(web): State<Arc<Web>>,
@@ -19,10 +19,10 @@ pub(crate) async fn follow(
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let ended = web.sessions.listen(&session).ok_or_else(Problem::not_signed_in)?;
-    let node = web.node.clone();
+    let admin = web.admin.clone();
     let still = move || {
-        let view = web.node.consensus.view().borrow().clone();
+        let view = web.core.consensus.view().borrow().clone();
         has_a_role(&session.person, &view.state) && web.sessions.still(&session, &view.state)
     };
-    changes::open(&node, (&from, &headers), FollowPermit { ended, still: Box::new(still) }).await
+    changes::open(&admin, (&from, &headers), FollowPermit { ended, still: Box::new(still) }).await
 }

@@ -18,7 +18,7 @@ const SIGNED_IN_MAX: usize = 192;
 
 /// See the module.
 #[derive(Debug, Default)]
-pub(super) struct ConnectionSlots(Mutex<Slots>);
+pub(crate) struct ConnectionSlots(Mutex<Slots>);
 
 #[derive(Debug, Default)]
 struct Slots {
@@ -36,11 +36,11 @@ struct Anonymous {
 
 /// The slot of one connection, until it is dropped.
 #[derive(Debug)]
-pub(super) struct ConnectionSlot {
+pub(crate) struct ConnectionSlot {
     slots: Arc<ConnectionSlots>,
     number: u64,
     /// Cancelled when the connection must end for another one.
-    pub(super) displaced: CancellationToken,
+    pub(crate) displaced: CancellationToken,
 }
 
 impl ConnectionSlots {
@@ -49,7 +49,7 @@ impl ConnectionSlots {
     }
 
     /// `network` is as [`super::server::Source::network`] has it.
-    pub(super) fn enter(self: &Arc<Self>, network: IpAddr, now: Instant) -> ConnectionSlot {
+    pub(crate) fn enter(self: &Arc<Self>, network: IpAddr, now: Instant) -> ConnectionSlot {
         let mut inner = self.inner();
         let displaced = CancellationToken::new();
         inner.last += 1;
@@ -78,14 +78,14 @@ impl Slots {
 }
 
 impl ConnectionSlot {
-    pub(super) fn request_came(&self, now: Instant) {
+    pub(crate) fn request_came(&self, now: Instant) {
         if let Some(one) = self.slots.inner().anonymous.get_mut(&self.number) {
             one.active = now;
         }
     }
 
     /// The request has a session.
-    pub(super) fn sign_in(&self) {
+    pub(crate) fn sign_in(&self) {
         let mut inner = self.slots.inner();
         if inner.signed_in < SIGNED_IN_MAX && inner.anonymous.remove(&self.number).is_some() {
             inner.signed_in += 1;

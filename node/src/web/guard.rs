@@ -18,9 +18,9 @@ use tokio::time::timeout;
 use super::connection_slots::ConnectionSlot;
 use super::server::Source;
 use super::state::Web;
-use crate::api::Problem;
-use crate::api::directory::EDIT_MAX_BYTES;
-use crate::api::phone_book::IMPORT_MAX_BYTES;
+use crate::api::problem::Problem;
+use crate::http::directory_edit::EDIT_MAX_BYTES;
+use crate::http::input::IMPORT_MAX_BYTES;
 
 /// How long a body may take to arrive.
 const BODY_TIMEOUT: Duration = Duration::from_secs(20);
@@ -68,7 +68,7 @@ pub(crate) async fn signed_in(
     mut request: Request,
     next: Next,
 ) -> Response {
-    let state = web.node.consensus.view().borrow().state.clone();
+    let state = web.core.consensus.view().borrow().state.clone();
     let Some(session) = web.session(request.headers()).await else {
         return Problem::not_signed_in().into_response();
     };
@@ -77,7 +77,7 @@ pub(crate) async fn signed_in(
     let known = state.directory.people.get(&session.person);
     if known.is_none_or(|person| person.roles.is_empty()) {
         let (who, route) = (session.person.to_string(), (request.method(), request.uri().path()));
-        web.node.extras.access.refused(Some(who), from, route, StatusCode::FORBIDDEN);
+        web.core.access.refused(Some(who), from, route, StatusCode::FORBIDDEN);
         return Problem::no_role(&session.person).into_response();
     }
     let Ok(person) = HeaderValue::from_str(session.person.as_str()) else {
@@ -89,7 +89,7 @@ pub(crate) async fn signed_in(
     // Replaces whatever the browser sent: nobody speaks for another.
     request.headers_mut().insert("weir-as", person);
     request.extensions_mut().insert(session);
-    web.node.extras.access.around(from, request, next).await
+    web.core.access.around(from, request, next).await
 }
 
 /// Lets no handler wait for a slow body, nor see one that is too long.

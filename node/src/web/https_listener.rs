@@ -14,33 +14,33 @@ use tokio_rustls::TlsAcceptor;
 use tokio_util::sync::CancellationToken;
 
 use super::certificate;
-use crate::config::{Config, address as place};
+use crate::config::{Config, address};
 
 /// Between two tries.
 const LISTEN_RETRY_DELAY: Duration = Duration::from_secs(2);
 /// Between two looks at the certificate.
 const CERTIFICATE_CHECK_INTERVAL: Duration = Duration::from_secs(60);
 
-pub(super) struct HttpsListener {
-    pub(super) listener: TcpListener,
-    pub(super) tls: TlsAcceptor,
+pub(crate) struct HttpsListener {
+    pub(crate) listener: TcpListener,
+    pub(crate) tls: TlsAcceptor,
 }
 
 impl HttpsListener {
     /// # Errors
     /// When there is no usable certificate, or nothing can listen there now.
-    pub(super) async fn open(config: &Config, address: SocketAddr) -> anyhow::Result<Self> {
+    pub(crate) async fn open(config: &Config, address: SocketAddr) -> anyhow::Result<Self> {
         let tls = TlsAcceptor::from(certificate::server(config)?);
         let listener = TcpListener::bind(address).await;
         let listener = listener.map_err(|error| {
-            let said = place::unable("https", address, &error);
+            let said = address::unable("https", address, &error);
             anyhow::Error::new(error).context(said)
         })?;
         Ok(Self { listener, tls })
     }
 
     /// The door once it is open, after a `first` try. `None`: the node stops.
-    pub(super) async fn opened(
+    pub(crate) async fn opened(
         first: anyhow::Result<Self>,
         (config, address): (&Config, SocketAddr),
         stop: &CancellationToken,
@@ -66,7 +66,7 @@ impl HttpsListener {
 }
 
 /// Keeps the certificate in `tls` as new as its files, for as long as browsers are served.
-pub(super) async fn renew(config: &Config, tls: &watch::Sender<TlsAcceptor>) {
+pub(crate) async fn renew(config: &Config, tls: &watch::Sender<TlsAcceptor>) {
     let mut said = String::new();
     loop {
         sleep(CERTIFICATE_CHECK_INTERVAL).await;

@@ -14,13 +14,13 @@ const REST_BYTES: u64 = 64 << 10;
 const HTTP_PORT: u16 = 80;
 
 /// Whether a connection begins with an HTTP method; TLS begins with 0x16.
-pub(super) async fn is_spoken(stream: &TcpStream) -> bool {
+pub(crate) async fn is_spoken(stream: &TcpStream) -> bool {
     let mut first = [0];
     matches!(stream.peek(&mut first).await, Ok(1)) && first[0].is_ascii_uppercase()
 }
 
 /// Answers one request. The caller bounds the time.
-pub(super) async fn redirect(mut stream: TcpStream) -> std::io::Result<()> {
+pub(crate) async fn redirect(mut stream: TcpStream) -> std::io::Result<()> {
     let mut head = Vec::new();
     while head.len() < HEAD_BYTES && !head.windows(4).any(|end| end == b"\r\n\r\n") {
         if stream.read_buf(&mut head).await? == 0 {

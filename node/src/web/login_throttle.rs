@@ -93,13 +93,15 @@ struct Tables {
 #[derive(Debug)]
 pub(crate) struct LoginThrottle(Mutex<Tables>);
 
-impl LoginThrottle {
-    pub(crate) fn new() -> Self {
+impl Default for LoginThrottle {
+    fn default() -> Self {
         let people = FailureTable::new(PERSON_FREE_TRIES_MAX, PERSON_WAIT_MAX);
         let networks = FailureTable::new(SOURCE_FREE_TRIES_MAX, SOURCE_WAIT_MAX);
         Self(Mutex::new(Tables { people, networks }))
     }
+}
 
+impl LoginThrottle {
     /// Counts a try as wrong before it is looked at, so that a hundred tries
     /// sent at once are not all free; [`LoginThrottle::right`] and [`LoginThrottle::unknown`]
     /// take it back. `network` is as [`super::server::Source::network`] has it.

@@ -36,7 +36,7 @@ pub(crate) struct MirroredSite {
     pub(crate) taken: BTreeMap<ActivationId, (PersonId, WallMs)>,
     pub(crate) drills: BTreeMap<ActivationId, DrillFindings>,
     /// On the SMS that this site has sent for the plans of whatever site.
-    pub(crate) reports: super::attempt_times::PlanReports,
+    pub(crate) reports: crate::web::attempt_times::PlanReports,
     /// A journal of the site is not here or cannot be read on: there may be more than this.
     pub(crate) stale: bool,
 }
@@ -51,7 +51,7 @@ impl MirroredSite {
         self.conferences.insert(of, picture.conferences.clone());
     }
 
-    pub(super) fn add_attempts(&mut self, told: &AttemptTimes) {
+    pub(crate) fn add_attempts(&mut self, told: &AttemptTimes) {
         let people =
             told.attempts.iter().filter(|(key, _)| matches!(key.target, Target::Person(_)));
         self.attempts.extend(people.map(|(key, times)| (key.clone(), *times)));

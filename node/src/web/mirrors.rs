@@ -18,7 +18,7 @@ use weir_model::journal::{CallEnd, Fact, FactId};
 use super::attempt_times::AttemptTimes;
 use super::mirrored::{MirroredSite, Seen};
 use super::state::Web;
-use crate::node::Node;
+use crate::state::Core;
 
 /// Between two looks.
 const READ_INTERVAL: Duration = Duration::from_millis(250);
@@ -50,9 +50,9 @@ enum JournalUnreadable {
 
 /// The one task that waits for the disk, so that nobody else does. What it has
 /// read lies in [`Web::seen`].
-pub(super) async fn keep(web: Arc<Web>) {
-    let (mut site, mut agreed) = (web.node.site.view(), web.node.consensus.view());
-    let mut mirrors = JournalMirrors::new(web.node.clone());
+pub(crate) async fn keep(web: Arc<Web>) {
+    let (mut site, mut agreed) = (web.core.site.view(), web.core.consensus.view());
+    let mut mirrors = JournalMirrors::new(web.core.clone());
     loop {
         let began = Instant::now();
         // Marked as seen before it is read: what comes meanwhile is looked at
@@ -80,7 +80,7 @@ pub(super) async fn keep(web: Arc<Web>) {
 }
 
 struct JournalMirrors {
-    node: Arc<Node>,
+    core: Arc<Core>,
     mirrors: BTreeMap<NodeId, Followed>,
     /// Whose journals cannot be read on.
     stale: BTreeSet<NodeId>,
@@ -93,22 +93,22 @@ struct JournalMirrors {
 }
 
 impl JournalMirrors {
-    fn new(node: Arc<Node>) -> Self {
+    fn new(core: Arc<Core>) -> Self {
         let (stale, warned) = (BTreeSet::new(), BTreeSet::new());
         let (mirrors, claims) = (BTreeMap::new(), Vec::new());
-        Self { node, mirrors, stale, warned, directory: 0, claims }
+        Self { core, mirrors, stale, warned, directory: 0, claims }
     }
 
     /// Takes in what has come since; returns whether there was anything.
     async fn follow(&mut self) -> bool {
-        let state = self.node.consensus.view().borrow().state.clone();
+        let state = self.core.consensus.view().borrow().state.clone();
         let members = &state.members;
         let gone = |id: &NodeId, site: &SiteId| members.get(id).is_none_or(|m| m.site != *site);
         let before = self.mirrors.len();
         self.mirrors.retain(|id, one| !gone(id, &one.site));
         self.stale.retain(|id| members.contains_key(id));
         self.warned.retain(|id| members.contains_key(id));
-        let claims = self.node.duty.claims();
+        let claims = self.core.duty.claims();
         let mut changed = self.mirrors.len() < before || claims != self.claims;
         self.claims = claims;
         if self.directory != state.directory.version {
@@ -120,7 +120,7 @@ impl JournalMirrors {
             let fresh = || Followed::new(member.site.clone(), member.id);
             let one = self.mirrors.entry(member.id).or_insert_with(fresh);
             let before = one.mirror.last();
-            let read = catch_up(&self.node, one, member.id, head, &state.directory).await;
+            let read = catch_up(&self.core, one, member.id, head, &state.directory).await;
             changed |= one.mirror.last() != before;
             changed |= self.note(member.id, read);
         }
@@ -142,8 +142,8 @@ impl JournalMirrors {
 
     fn seen(&mut self) -> Seen {
         let mut seen = Seen::new();
-        let members = self.node.consensus.view().borrow().state.members.clone();
-        let serves = |of: &NodeId, site: &SiteId| self.node.duty.of(site, &members) == Some(*of);
+        let members = self.core.consensus.view().borrow().state.members.clone();
+        let serves = |of: &NodeId, site: &SiteId| self.core.duty.of(site, &members) == Some(*of);
         let mut mirrors: Vec<_> = self.mirrors.iter_mut().collect();
         // What one of a site's nodes took over from the other stands in both journals.
         mirrors.sort_by_key(|(id, one)| !serves(id, &one.site));
@@ -199,7 +199,7 @@ fn note_times(seen: &mut MirroredSite, mirror: &Mirror, run: &ActivationStatus) 
 /// Reads on where the mirror stopped. A journal that cannot be read is left as
 /// it is and tried again: what is known of it stays on the screen.
 async fn catch_up(
-    node: &Node,
+    core: &Core,
     followed: &mut Followed,
     of: NodeId,
     head: Option<FactId>,
@@ -209,7 +209,7 @@ async fn catch_up(
     let start = skipped.map(|head| FactId { seq: head.seq - JOURNAL_FACTS_MAX, ..head });
     loop {
         let after = followed.mirror.last().or(start);
-        let page = node.site.reader().page(of, after, PAGE).await?;
+        let page = core.site.reader().page(of, after, PAGE).await?;
         let full = page.len() >= PAGE.count;
         for bytes in page {
             let fact = codec::decode::<Fact>(&bytes)?;

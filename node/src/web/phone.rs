@@ -22,12 +22,12 @@ use weir_model::id::{CallId, PersonId};
 
 use super::session::{Session, SessionUse};
 use super::state::Web;
-use crate::api::Problem;
+use crate::api::problem::Problem;
 use crate::telephony::{Telephony, softphone};
 
 /// How often it is asked whether the session that made a line still stands.
-pub(super) const SESSION_CHECK_INTERVAL: Duration = Duration::from_secs(10);
-pub(super) const SDP: &str = "application/sdp";
+pub(crate) const SESSION_CHECK_INTERVAL: Duration = Duration::from_secs(10);
+pub(crate) const SDP: &str = "application/sdp";
 
 #[derive(Debug, Deserialize)]
 pub(crate) struct To {
@@ -70,18 +70,18 @@ pub(crate) struct PhoneActed {
 type Done = Result<Json<PhoneActed>, Problem>;
 
 impl Web {
-    pub(super) fn phones(&self) -> Option<&Softphones> {
-        self.node.telephony.as_ref()?.phones.as_ref()
+    pub(crate) fn phones(&self) -> Option<&Softphones> {
+        self.exchange.telephony.as_ref()?.phones.as_ref()
     }
 
     /// The number that a person's console has at this node.
-    pub(super) fn console_number(&self, person: &PersonId) -> Option<String> {
-        let state = self.node.consensus.view().borrow().state.clone();
-        softphone::console_number(&state, &self.node.config.site, person).map(str::to_owned)
+    pub(crate) fn console_number(&self, person: &PersonId) -> Option<String> {
+        let state = self.core.consensus.view().borrow().state.clone();
+        softphone::console_number(&state, &self.core.config.site, person).map(str::to_owned)
     }
 
     /// What hangs on a person's line.
-    pub(super) fn holds(&self, person: &PersonId, line: LineId) -> SessionUse {
+    pub(crate) fn holds(&self, person: &PersonId, line: LineId) -> SessionUse {
         let Some(phones) = self.phones() else { return SessionUse::Nothing };
         let view = phones.seen(person.as_str());
         let in_call = view.calls.iter().any(|call| call.state != ConsoleCallState::Ended);
@@ -93,19 +93,20 @@ impl Web {
     }
 
     /// What a person's screens are to show of their line; JSON.
-    pub(super) fn phone_line(&self, session: &Session) -> Option<String> {
-        let Some((phones, telephony)) = self.phones().zip(self.node.telephony.as_deref()) else {
+    pub(crate) fn phone_line(&self, session: &Session) -> Option<String> {
+        let Some((phones, telephony)) = self.phones().zip(self.exchange.telephony.as_deref())
+        else {
             return serde_json::to_string(&softphone::none()).ok();
         };
         let view = phones.watch(session.person.as_str()).borrow().clone();
-        let state = self.node.consensus.view().borrow().state.clone();
+        let state = self.core.consensus.view().borrow().state.clone();
         let line =
-            softphone::line(&state, &self.node.config.site, &session.person, &view, telephony);
+            softphone::line(&state, &self.core.config.site, &session.person, &view, telephony);
         serde_json::to_string(&line.with_settings(&telephony.numbers)).ok()
     }
 }
 
-pub(super) fn offer_refused(error: &LineError) -> Problem {
+pub(crate) fn offer_refused(error: &LineError) -> Problem {
     let said = error.to_string();
     match error {
         LineError::Offer(weir_media::webrtc::OfferError::TooLong) => Problem::too_large(64 << 10),
@@ -114,7 +115,7 @@ pub(super) fn offer_refused(error: &LineError) -> Problem {
     }
 }
 
-pub(super) fn act_refused(error: &ActError, call: &str) -> Problem {
+pub(crate) fn act_refused(error: &ActError, call: &str) -> Problem {
     let said = error.to_string();
     match error {
         ActError::NoLine => Problem::line_unknown(said),
@@ -130,7 +131,7 @@ pub(super) fn act_refused(error: &ActError, call: &str) -> Problem {
 }
 
 /// Who takes the offer of a line, and the number that the line has.
-pub(super) fn admit_offer<'a>(
+pub(crate) fn admit_offer<'a>(
     web: &'a Web,
     session: &Session,
     headers: &HeaderMap,
@@ -143,7 +144,7 @@ pub(super) fn admit_offer<'a>(
     let phones = web.phones().ok_or_else(Problem::no_console_phones)?;
     let number = web.console_number(&session.person);
     let number = number.ok_or_else(|| Problem::no_extension(&session.person))?;
-    if !web.node.site.serves() {
+    if !web.core.site.serves() {
         // It may any moment; the page tries again.
         return Err(Problem::busy(
             "本节点备用，来电不会在此振铃；请登录本站另一节点 / this node stands by and nothing \
@@ -202,8 +203,8 @@ async fn guard(
                 if gone {
                     return;
                 }
-                let state = web.node.consensus.view().borrow().state.clone();
-                let (directory, site) = (&state.directory, &web.node.config.site);
+                let state = web.core.consensus.view().borrow().state.clone();
+                let (directory, site) = (&state.directory, &web.core.config.site);
                 // The number may be somebody else's by now, or the right gone.
                 let own = softphone::console_number(&state, site, &session.person) == Some(&number);
                 let may = directory.best_role(&session.person, Action::Page, site).is_ok();
@@ -217,23 +218,23 @@ async fn guard(
 }
 
 /// The line of the path, and who serves it: a line takes orders of its own person only.
-pub(super) fn line<'a>(web: &'a Web, id: &str) -> Result<(&'a Softphones, LineId), Problem> {
+pub(crate) fn line<'a>(web: &'a Web, id: &str) -> Result<(&'a Softphones, LineId), Problem> {
     let phones = web.phones().ok_or_else(Problem::no_console_phones)?;
     let id = id.parse().map_err(|_| Problem::line_unknown(ActError::NoLine.to_string()))?;
     Ok((phones, id))
 }
 
 /// The line of a path, for orders that reach beyond its own calls.
-pub(super) struct OwnLine<'a> {
-    pub(super) telephony: &'a Telephony,
-    pub(super) phones: &'a Softphones,
-    pub(super) id: LineId,
-    pub(super) number: String,
+pub(crate) struct OwnLine<'a> {
+    pub(crate) telephony: &'a Telephony,
+    pub(crate) phones: &'a Softphones,
+    pub(crate) id: LineId,
+    pub(crate) number: String,
     calls: Vec<ConsoleCallView>,
 }
 
 impl<'a> OwnLine<'a> {
-    pub(super) fn of(web: &'a Web, session: &Session, id: &str) -> Result<Self, Problem> {
+    pub(crate) fn of(web: &'a Web, session: &Session, id: &str) -> Result<Self, Problem> {
         let (phones, id) = line(web, id)?;
         let view = phones.seen(session.person.as_str());
         if view.line != Some(id) {
@@ -241,7 +242,7 @@ impl<'a> OwnLine<'a> {
         }
         let number = web.console_number(&session.person);
         let number = number.ok_or_else(|| Problem::no_extension(&session.person))?;
-        let telephony = web.node.telephony.as_deref().ok_or_else(Problem::no_console_phones)?;
+        let telephony = web.exchange.telephony.as_deref().ok_or_else(Problem::no_console_phones)?;
         Ok(Self { telephony, phones, id, number, calls: view.calls })
     }
 
@@ -252,7 +253,7 @@ impl<'a> OwnLine<'a> {
     }
 
     /// Each of these once; all must be answered and not over.
-    pub(super) fn established(&self, named: &[String]) -> Result<Vec<&ConsoleCallView>, Problem> {
+    pub(crate) fn established(&self, named: &[String]) -> Result<Vec<&ConsoleCallView>, Problem> {
         let mut calls = Vec::new();
         for named in named {
             let call = self.call(named)?;

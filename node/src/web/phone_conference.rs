@@ -15,9 +15,9 @@ use weir_model::id::{ConferenceId, PersonId};
 use super::phone::{OwnLine, act_refused};
 use super::session::Session;
 use super::state::Web;
-use super::view::plans::why;
-use crate::api::Problem;
 use crate::api::conference_opening::{OpenAsked, convene, member_count};
+use crate::api::problem::Problem;
+use crate::http::rights::why;
 
 const ONE_CONFERENCE: &str = "进行中的会商只能并入通话，不能并入另一会商；加人请用“邀请” / only calls are merged \
                               into a conference that goes on; add people with Invite";
@@ -72,7 +72,7 @@ pub(crate) async fn confer(
         [] if rings_nobody && calls.is_empty() => return Err(member_count()),
         [] => {
             let asked = OpenAsked { room: None, members, confirm: None };
-            convene(&web.node, Some(session.person.clone()), asked, Some(&line.number)).await?
+            convene(&web.exchange, Some(session.person.clone()), asked, Some(&line.number)).await?
         }
         [room] if rings_nobody => joined((&directory, conferences), &session.person, room)?,
         _ => return Err(Problem::phone(ONE_CONFERENCE)),

@@ -22,7 +22,7 @@ use super::view::overview::{self, Overview};
 use super::view::people::SitePeople;
 use super::view::plans::{self, AudioLine, PlanLine};
 use super::view::zones::{self, ZoneLine};
-use crate::api::Problem;
+use crate::api::problem::Problem;
 use crate::records::runs::StoredRunsQuery;
 
 type ReadState = State<Arc<Web>>;
@@ -34,23 +34,23 @@ static PLANS: Semaphore = Semaphore::const_new(1);
 const READ_SLOT_TIMEOUT: Duration = Duration::from_secs(8);
 
 pub(crate) async fn overview(State(web): ReadState) -> Json<Overview> {
-    let reach = overview::reach(&web.node, &web.listening);
-    Json(overview::overview(&web.node, &reach))
+    let reach = overview::reach(&web.core, &web.listening);
+    Json(overview::overview(&web.exchange, &reach))
 }
 
 pub(crate) async fn boards(
     State(web): ReadState,
     Query(query): Query<StoredRunsQuery>,
 ) -> Result<Json<Vec<SiteBoard>>, Problem> {
-    let reach = overview::reach(&web.node, &web.listening);
+    let reach = overview::reach(&web.core, &web.listening);
     if query.is_empty() {
         return Ok(Json(web.boards(&reach)));
     }
     let mut stored = Seen::new();
-    for (site, run) in query.read(&web.node).await? {
+    for (site, run) in query.read(&web.core).await? {
         let site = stored.entry(site).or_default();
         if run.mode != Mode::Real {
-            site.drills.insert(run.id, web.node.records.get(RecordId(run.id.0)).await?);
+            site.drills.insert(run.id, web.core.records.get(RecordId(run.id.0)).await?);
         }
         site.runs.push(run);
     }
@@ -85,7 +85,7 @@ pub(crate) async fn audio(
     Extension(session): Extension<Session>,
 ) -> Result<Json<Vec<AudioLine>>, Problem> {
     in_turn(move || {
-        let here = (&web.node.config.site, &web.wired);
+        let here = (&web.core.config.site, &web.wired);
         plans::audio(&web.directory(), &session.person, here)
     })
     .await

@@ -22,7 +22,7 @@ fn sounds(site: &MirroredSite) -> bool {
     targets.any(|one| matches!(one.target, Target::Zone(_)) && !one.state.is_over())
 }
 
-pub(super) async fn watch(web: Arc<Web>) {
+pub(crate) async fn watch(web: Arc<Web>) {
     let mut watches = BTreeMap::new();
     while web.stop.run_until_cancelled(sleep(LOOK_INTERVAL)).await.is_some() {
         let is_shown = web.streams.available_permits() < EVENT_STREAMS_MAX;
@@ -31,7 +31,7 @@ pub(super) async fn watch(web: Arc<Web>) {
             seen.iter().filter(|(_, site)| sounds(site)).map(|(id, _)| id).collect();
         watches.retain(|site, _| sounding.contains(site));
         for site in sounding {
-            watches.entry(site.clone()).or_insert_with(|| web.node.live.watch(site, KEY_PREFIX));
+            watches.entry(site.clone()).or_insert_with(|| web.core.live.watch(site, KEY_PREFIX));
         }
     }
 }

@@ -11,10 +11,12 @@ use weir_model::directory::{Sound, Zone};
 use weir_model::id::{AudioId, Extension, SiteId};
 use weir_model::journal::{EffectKey, Proof};
 
-use crate::api::{sounds, trunks};
+use crate::api::state_exchange::ExchangeApi;
+use crate::api::trunks;
 use crate::broadcast::evidence::ZoneEvidence;
-use crate::node::Node;
+use crate::http::sounds;
 use crate::sounds::renderings;
+use crate::state::Core;
 use crate::telephony::Telephony;
 
 /// One loudspeaker.
@@ -50,9 +52,9 @@ pub(crate) struct ScreenSources {
 }
 
 impl ScreenSources {
-    pub(crate) fn to(node: &Arc<Node>) -> Self {
-        let (ours, staging, phones) = (node.clone(), node.clone(), node.clone());
-        let (pages, voices) = (node.clone(), node.clone());
+    pub(crate) fn to(api: &Arc<ExchangeApi>) -> Self {
+        let (ours, staging, phones) = (api.clone(), api.clone(), api.clone());
+        let (pages, voices) = (api.clone(), api.clone());
         Self {
             speakers: Box::new(move |zone| speakers(&ours, zone)),
             sound: Box::new(move |site, audio| sound(&staging, site, audio)),
@@ -65,39 +67,39 @@ impl ScreenSources {
 
 /// Registrations and calls are known at the device's own site only, at the node that
 /// serves it.
-fn telephony<'a>(node: &'a Node, site: &SiteId) -> Option<&'a Telephony> {
-    let here = *site == node.config.site && node.site.serves();
-    node.telephony.as_deref().filter(|_| here)
+fn telephony<'a>(api: &'a ExchangeApi, site: &SiteId) -> Option<&'a Telephony> {
+    let here = *site == api.config.site && api.site.serves();
+    api.telephony.as_deref().filter(|_| here)
 }
 
-fn evidence(node: &Node, zone: &Zone) -> Option<ZoneEvidence> {
-    let Some(telephony) = telephony(node, &zone.site) else {
-        return ZoneEvidence::at(&node.live, &zone.site, &zone.id);
+fn evidence(api: &ExchangeApi, zone: &Zone) -> Option<ZoneEvidence> {
+    let Some(telephony) = telephony(api, &zone.site) else {
+        return ZoneEvidence::at(&api.live, &zone.site, &zone.id);
     };
     let zones = telephony.pager.status().borrow().clone();
     zones.iter().find(|one| one.zone == zone.id)?.running.as_ref().map(ZoneEvidence::of)
 }
 
-fn sounding(node: &Node) -> BTreeMap<EffectKey, Proof> {
-    let directory = node.directory();
-    let pages = directory.zones.values().filter_map(|zone| evidence(node, zone));
+fn sounding(api: &ExchangeApi) -> BTreeMap<EffectKey, Proof> {
+    let directory = api.directory();
+    let pages = directory.zones.values().filter_map(|zone| evidence(api, zone));
     pages.map(|page| (page.key, page.proof)).collect()
 }
 
-fn phone(node: &Node, site: &SiteId, number: &Extension) -> Option<bool> {
-    let telephony = telephony(node, site)?;
+fn phone(api: &ExchangeApi, site: &SiteId, number: &Extension) -> Option<bool> {
+    let telephony = telephony(api, site)?;
     let console = |phones: &Softphones| phones.is_ready(number.as_str());
     let ready = telephony.phones.as_ref().is_some_and(console);
     Some(ready || telephony.sip.is_registered(number.as_str()))
 }
 
-fn speakers(node: &Node, zone: &Zone) -> Vec<SpeakerView> {
-    let (telephony, evidence) = (telephony(node, &zone.site), evidence(node, zone));
+fn speakers(api: &ExchangeApi, zone: &Zone) -> Vec<SpeakerView> {
+    let (telephony, evidence) = (telephony(api, &zone.site), evidence(api, zone));
     if telephony.is_none() && evidence.is_none() {
         return Vec::new();
     }
-    let directory = node.directory();
-    let has_line = || trunks::shown(node).iter().any(|line| line.state == "up");
+    let directory = api.directory();
+    let has_line = || trunks::shown(api).iter().any(|line| line.state == "up");
     let views = zone.speakers.iter().enumerate().map(|(at, speaker)| SpeakerView {
         registered: telephony.map(|telephony| match directory.dial_up(&speaker.extension) {
             Some(_) => has_line(),
@@ -108,17 +110,17 @@ fn speakers(node: &Node, zone: &Zone) -> Vec<SpeakerView> {
     views.collect()
 }
 
-fn has_standard_voice(node: &Node, sound: &Sound) -> bool {
-    let state = node.consensus.view().borrow().state.clone();
+fn has_standard_voice(core: &Core, sound: &Sound) -> bool {
+    let state = core.consensus.view().borrow().state.clone();
     let source = state.directory.source(sound);
     source.is_some_and(|source| renderings::has_standard_voice(&state, &source))
 }
 
 /// Ready where every node of the site says that it holds every sound of the
 /// directory as it is now.
-fn sound(node: &Node, site: &SiteId, audio: &AudioId) -> SoundView {
-    let state = node.consensus.view().borrow().state.clone();
-    let said = sounds::staged(node);
+fn sound(core: &Core, site: &SiteId, audio: &AudioId) -> SoundView {
+    let state = core.consensus.view().borrow().state.clone();
+    let said = sounds::staged(core);
     let mut nodes = state.members.values().filter(|member| member.site == *site).peekable();
     let there = nodes.peek().is_some();
     let holds = |member: &Member| {

@@ -39,12 +39,12 @@ const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(200);
 
 /// Where a request comes from.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Source(pub(super) IpAddr);
+pub(crate) struct Source(pub(crate) IpAddr);
 
 impl Source {
     /// What is counted as one: an IPv4 address, an IPv6 /64, whose host may take
     /// any address in it.
-    pub(super) fn network(self) -> IpAddr {
+    pub(crate) fn network(self) -> IpAddr {
         match self.0 {
             IpAddr::V4(_) => self.0,
             IpAddr::V6(v6) => Ipv6Addr::from_bits(v6.to_bits() & !u128::from(u64::MAX)).into(),
@@ -53,15 +53,15 @@ impl Source {
 }
 
 #[derive(Clone)]
-pub(super) struct Server {
+pub(crate) struct Server {
     /// Another one once the certificate was renewed.
-    pub(super) tls: watch::Receiver<TlsAcceptor>,
-    pub(super) app: Router,
-    pub(super) tasks: TaskTracker,
-    pub(super) stop: CancellationToken,
-    pub(super) slots: Arc<ConnectionSlots>,
+    pub(crate) tls: watch::Receiver<TlsAcceptor>,
+    pub(crate) app: Router,
+    pub(crate) tasks: TaskTracker,
+    pub(crate) stop: CancellationToken,
+    pub(crate) slots: Arc<ConnectionSlots>,
     /// As the node's file has them.
-    pub(super) proxies: Arc<[IpAddr]>,
+    pub(crate) proxies: Arc<[IpAddr]>,
 }
 
 /// Whose request a proxy passes on. It adds the sender's address at the end; what stands before is
@@ -83,7 +83,7 @@ fn address(said: &str) -> Option<IpAddr> {
 }
 
 impl Server {
-    pub(super) async fn run(self, listener: TcpListener) {
+    pub(crate) async fn run(self, listener: TcpListener) {
         loop {
             let accepted = tokio::select! {
                 biased;
@@ -173,7 +173,6 @@ mod tests {
 
     use super::*;
     use crate::config::Config;
-    use crate::web::certificate;
 
     async fn asked(mut stream: impl AsyncReadExt + AsyncWriteExt + Unpin, host: &str) -> String {
         let request = format!("GET / HTTP/1.1\r\nHost: {host}\r\nConnection: close\r\n\r\n");
@@ -208,7 +207,8 @@ mod tests {
         let data = std::env::temp_dir().join(format!("weir-typed-{}", std::process::id()));
         let file = format!("name = 'r5'\nsite = 'R5'\ndata = {data:?}\nlisten = '127.0.0.1:1'");
         let config: Config = toml::from_str(&file).unwrap();
-        let (_renewed, tls) = watch::channel(certificate::server(&config).unwrap().into());
+        let (_renewed, tls) =
+            watch::channel(crate::web::certificate::server(&config).unwrap().into());
         let app = Router::new().route("/", get(|| async { "the page" }));
         let (tasks, stop) = (TaskTracker::new(), CancellationToken::new());
         let (slots, proxies) = (Arc::default(), Arc::default());

@@ -16,8 +16,8 @@ use weir_model::id::{PersonId, RecordId, WallMs};
 
 use super::session_token::SessionToken;
 
-pub(super) const SESSION_LIFETIME: Duration = Duration::from_secs(12 * 3600);
-pub(super) const SESSION_IDLE_TIMEOUT: Duration = Duration::from_secs(2 * 3600);
+pub(crate) const SESSION_LIFETIME: Duration = Duration::from_secs(12 * 3600);
+pub(crate) const SESSION_IDLE_TIMEOUT: Duration = Duration::from_secs(2 * 3600);
 /// How long after it was last seen in a call a session is kept from expiring.
 const CALL_GRACE_DURATION: Duration = Duration::from_secs(30);
 const SESSIONS_MAX: usize = 1024;
@@ -35,7 +35,7 @@ pub(crate) struct Session {
     pub(crate) expires: WallMs,
     /// Cancelled when it ends.
     pub(crate) ended: CancellationToken,
-    pub(super) token: SessionToken,
+    pub(crate) token: SessionToken,
     /// At this node, and how long it had left then.
     began: Instant,
     lifetime: Duration,
@@ -70,13 +70,13 @@ pub(crate) struct Sessions {
     tickets: Mutex<VecDeque<(RecordId, WallMs)>>,
 }
 
-pub(super) fn ms(duration: Duration) -> u64 {
+pub(crate) fn ms(duration: Duration) -> u64 {
     u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
 }
 
 /// The session token of a request. Of several the first counts, as the browser
 /// sends the most specific one first.
-pub(super) fn token(headers: &HeaderMap) -> Option<&str> {
+pub(crate) fn token(headers: &HeaderMap) -> Option<&str> {
     let cookies = headers.get_all(header::COOKIE).into_iter();
     let pairs = cookies.filter_map(|one| one.to_str().ok()).flat_map(|all| all.split(';'));
     let mut named = pairs.filter_map(|pair| pair.trim().split_once('='));
@@ -162,7 +162,7 @@ impl Sessions {
     }
 
     /// One that began elsewhere or earlier, if it still stands.
-    pub(super) fn take_over(
+    pub(crate) fn take_over(
         &self,
         token: SessionToken,
         now: WallMs,
@@ -199,14 +199,14 @@ impl Sessions {
     }
 
     /// The session of a token, if it stands at this node; counts as use.
-    pub(super) fn get(&self, token: &SessionToken, state: &State) -> Option<Session> {
+    pub(crate) fn get(&self, token: &SessionToken, state: &State) -> Option<Session> {
         let open = self.open.lock().unwrap_or_else(PoisonError::into_inner).get(&token.id).cloned();
         // Ids are no secret: another node could sign somebody else's.
         open.filter(|session| session.person == token.person && self.still(session, state))
     }
 
     /// `false`: it was used before. It has been part of an address, which browsers remember.
-    pub(super) fn use_up(&self, ticket: &SessionToken) -> bool {
+    pub(crate) fn use_up(&self, ticket: &SessionToken) -> bool {
         let mut used = self.tickets.lock().unwrap_or_else(PoisonError::into_inner);
         let is_new = !used.contains(&(ticket.id, ticket.issued));
         if is_new {
@@ -216,7 +216,7 @@ impl Sessions {
         is_new
     }
 
-    pub(super) fn ids(&self) -> Vec<RecordId> {
+    pub(crate) fn ids(&self) -> Vec<RecordId> {
         self.open.lock().unwrap_or_else(PoisonError::into_inner).keys().copied().collect()
     }
 
@@ -276,7 +276,7 @@ impl Sessions {
         Some(stream)
     }
 
-    pub(super) fn end(&self, id: RecordId) {
+    pub(crate) fn end(&self, id: RecordId) {
         self.remove(&mut self.open.lock().unwrap_or_else(PoisonError::into_inner), id);
     }
 }
@@ -288,7 +288,6 @@ mod tests {
 
     use weir_model::cluster::Phc;
     use weir_model::directory::{Contacts, Directory, Person};
-
     use weir_model::id::{Hash, NodeId};
 
     use super::*;

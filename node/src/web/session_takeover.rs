@@ -22,32 +22,32 @@ const TICKET_LIFETIME_MS: u64 = 30 * 60_000;
 const CLOCK_AHEAD_MAX_MS: u64 = 10 * 60_000;
 
 impl Web {
-    pub(super) fn state(&self) -> State {
-        self.node.consensus.view().borrow().state.clone()
+    pub(crate) fn state(&self) -> State {
+        self.core.consensus.view().borrow().state.clone()
     }
 
-    pub(super) fn write_token(&self, session: &Session, purpose: TokenUse) -> String {
-        let (issued, issuer) = (clock_and_random::wall(), self.node.belonging.node());
+    pub(crate) fn write_token(&self, session: &Session, purpose: TokenUse) -> String {
+        let (issued, issuer) = (clock_and_random::wall(), self.core.membership.node());
         let token = SessionToken { issued, issuer, ..session.token.clone() };
-        token.write(purpose, |message| self.node.identity.sign(message))
+        token.write(purpose, |message| self.core.identity.sign(message))
     }
 
     /// The cookie of a request, if it was signed by a node that is believed here.
-    pub(super) fn token(&self, headers: &HeaderMap) -> Option<SessionToken> {
+    pub(crate) fn token(&self, headers: &HeaderMap) -> Option<SessionToken> {
         SessionToken::read(
             session::token(headers)?,
             TokenUse::Cookie,
-            &self.node.config.site,
+            &self.core.config.site,
             &self.state(),
         )
     }
 
     /// Whose request it is, if anybody's; counts as use.
-    pub(super) async fn session(&self, headers: &HeaderMap) -> Option<Session> {
+    pub(crate) async fn session(&self, headers: &HeaderMap) -> Option<Session> {
         self.session_of(self.token(headers)?, TokenUse::Cookie).await
     }
 
-    pub(super) async fn session_of(
+    pub(crate) async fn session_of(
         &self,
         token: SessionToken,
         purpose: TokenUse,
@@ -62,7 +62,7 @@ impl Web {
             && state.level() >= SEALED_LEVEL
             && is_within(token.issued, session::ms(SESSION_IDLE_TIMEOUT))
             && is_within(token.began, session::ms(SESSION_LIFETIME))
-            && self.node.records.get::<SessionRecord>(token.id).await.is_ok_and(|one| !one.is_ended)
+            && self.core.records.get::<SessionRecord>(token.id).await.is_ok_and(|one| !one.is_ended)
         {
             self.sessions
                 .take_over(token.clone(), now, &state, |person, line| self.holds(person, line));
@@ -71,20 +71,20 @@ impl Web {
     }
 
     /// Here at once, and at other nodes as soon as they hear of it.
-    pub(super) async fn sign_out(&self, session: &Session) {
+    pub(crate) async fn sign_out(&self, session: &Session) {
         self.sessions.end(session.token.id);
         let state = self.state();
         if state.level() >= SEALED_LEVEL {
             let ended = RecordChange::<SessionRecord>::new(session.token.id, SessionEvent::Ended);
             let sites = state.members.values().map(|member| member.site.clone());
-            self.node.records.write_or_log(ended.by(Some(session.person.clone())).to(sites)).await;
+            self.core.records.write_or_log(ended.by(Some(session.person.clone())).to(sites)).await;
         }
     }
 }
 
 /// Ends the sessions whose people have signed out at another node, until the node stops.
-pub(super) async fn follow_sign_outs(web: Arc<Web>) {
-    let Ok(table) = web.node.records.table() else { return };
+pub(crate) async fn follow_sign_outs(web: Arc<Web>) {
+    let Ok(table) = web.core.records.table() else { return };
     let (mut changes, mut seen) = (table.changes(), None);
     while let Some(Ok(())) = web.stop.run_until_cancelled(changes.changed()).await {
         let count = changes.borrow().get(SessionRecord::KIND).copied();

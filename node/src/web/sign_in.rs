@@ -20,7 +20,7 @@ use super::server::Source;
 use super::session::{self, Session};
 use super::session_token::{SessionToken, TokenUse, is_believed};
 use super::state::Web;
-use crate::api::Problem;
+use crate::api::problem::Problem;
 use crate::clock_and_random;
 use crate::password::{Password, Unchecked};
 
@@ -83,8 +83,8 @@ fn line(web: &Web, directory: &Directory, session: &Session) -> Json<SessionLine
         person: session.person.to_string(),
         name: person.map_or_else(|| session.person.to_string(), |person| person.name.clone()),
         roles: person.map(|one| one.roles.iter().map(role).collect()).unwrap_or_default(),
-        node: web.node.config.name.to_string(),
-        site: web.node.config.site.to_string(),
+        node: web.core.config.name.to_string(),
+        site: web.core.config.site.to_string(),
         expires_ms: session.expires.0,
     })
 }
@@ -94,7 +94,7 @@ fn refused(web: &Web, person: &PersonId, source: &Source) -> Problem {
     tracing::warn!(%person, from = %source.0, "a sign-in was refused / 登录被拒绝");
     let (who, from) = (Some(person.to_string()), source.0.to_string());
     let route = (&Method::POST, "/api/v1/session");
-    web.node.extras.access.refused(who, from, route, StatusCode::UNAUTHORIZED);
+    web.core.access.refused(who, from, route, StatusCode::UNAUTHORIZED);
     Problem::sign_in_refused()
 }
 
@@ -112,7 +112,7 @@ pub(crate) async fn sign_in(
     // No name of a person: nobody's, and not worth a place in a table.
     let person: PersonId =
         as_typed(&sign_in.person).parse().map_err(|_| Problem::sign_in_refused())?;
-    let state = web.node.consensus.view().borrow().state.clone();
+    let state = web.core.consensus.view().borrow().state.clone();
     // All spellings share their tries, whether or not there is such a person.
     let throttled = person.as_str().to_ascii_lowercase().parse().unwrap_or_else(|_| person.clone());
     let person = state.directory.person_typed(person);
@@ -121,7 +121,7 @@ pub(crate) async fn sign_in(
     let known = state.directory.people.get(&person);
     let phc = known.and_then(|_| state.passwords.get(&person)).cloned();
     let mark = phc.as_ref().map(Phc::mark);
-    let checked = web.node.passwords.check(sign_in.password, phc).await;
+    let checked = web.core.passwords.check(sign_in.password, phc).await;
     let right = match checked {
         Ok(right) => right,
         Err(error) => {
@@ -143,7 +143,7 @@ pub(crate) async fn sign_in(
         web.sign_out(&before).await;
     }
     let id = RecordId(clock_and_random::mint().map_err(|_| Problem::no_randomness())?);
-    let (began, issuer) = (clock_and_random::wall(), web.node.belonging.node());
+    let (began, issuer) = (clock_and_random::wall(), web.core.membership.node());
     let token = SessionToken { id, person, password: mark, began, issued: began, issuer };
     let session = web.sessions.begin(token, |person, line| web.holds(person, line));
     tracing::info!(person = %session.person, from = %source.0, "signed in / 已登录");
@@ -169,11 +169,11 @@ pub(crate) async fn elsewhere(
     headers: HeaderMap,
 ) -> Response {
     let state = web.state();
-    let own = state.members.get(&web.node.belonging.node());
+    let own = state.members.get(&web.core.membership.node());
     let takes = |other: &Member| {
         own.is_some_and(|own| is_believed(own, &session.person, &other.site, &state))
     };
-    let consoles = web.other_consoles.list(&web.node.sites, takes).await;
+    let consoles = web.other_consoles.list(&web.core.sites, takes).await;
     let is_aged = |token: SessionToken| {
         clock_and_random::wall().since(token.issued) > COOKIE_RENEWAL_INTERVAL_MS
     };
@@ -193,7 +193,7 @@ pub(crate) async fn resume(
     let (state, mut session) = (web.state(), web.session(&headers).await);
     if session.is_none()
         && let Some(token) =
-            SessionToken::read(&ticket, TokenUse::Ticket, &web.node.config.site, &state)
+            SessionToken::read(&ticket, TokenUse::Ticket, &web.core.config.site, &state)
     {
         session = web
             .session_of(token.clone(), TokenUse::Ticket)

@@ -12,54 +12,61 @@ use weir_model::id::{CallId, SiteId};
 use weir_model::intent::Mode;
 use weir_model::journal::Target;
 
+use super::events::{heartbeat, hub};
 use super::mirrored::{MirroredSite, Seen};
 use super::reachability::{Reachability, ReachabilityMonitor};
 use super::screen_sources::ScreenSources;
-use super::view::{annotations, board, calls, conferences, people};
-use crate::node::Node;
-use crate::web::view::annotations::{RunAnnotations, TakenRuns};
-use crate::web::view::board::SiteBoard;
-use crate::web::view::calls::Calls;
-use crate::web::view::conferences::ConferenceLine;
-use crate::web::view::people::SitePeople;
-use crate::web::{events, login_throttle, session};
-use crate::{api, clock_and_random};
+use super::view::annotations::{self, RunAnnotations, TakenRuns};
+use super::view::board::{self, SiteBoard};
+use super::view::calls::{self, Calls};
+use super::view::conferences::ConferenceLine;
+use super::view::people::{self, SitePeople};
+use super::{login_throttle, session};
+use crate::api::conferences;
+use crate::api::state_admin::AdminApi;
+use crate::api::state_exchange::ExchangeApi;
+use crate::api::state_video::VideoApi;
+use crate::clock_and_random;
+use crate::state::Core;
 
 /// Journals not looked through for so long, and no board is known to be fresh.
 const JOURNAL_READ_MAX_AGE: Duration = Duration::from_secs(10);
 
 /// What the parts of the HTTPS side share.
 pub(crate) struct Web {
-    pub(super) node: Arc<Node>,
-    pub(super) sessions: session::Sessions,
-    pub(super) other_consoles: super::other_consoles::OtherConsoles,
-    pub(super) tries: login_throttle::LoginThrottle,
-    pub(super) events: events::EventHub,
-    pub(super) streams: Arc<Semaphore>,
+    pub(crate) core: Arc<Core>,
+    pub(crate) exchange: Arc<ExchangeApi>,
+    pub(crate) video: Arc<VideoApi>,
+    pub(crate) admin: Arc<AdminApi>,
+    pub(crate) sessions: session::Sessions,
+    pub(crate) other_consoles: crate::web::other_consoles::OtherConsoles,
+    pub(crate) tries: login_throttle::LoginThrottle,
+    pub(crate) events: hub::EventHub,
+    pub(crate) streams: Arc<Semaphore>,
     /// The runs of every site, from their journals; `None` until these were
     /// looked through once.
-    pub(super) seen: watch::Sender<Option<Arc<Seen>>>,
+    pub(crate) seen: watch::Sender<Option<Arc<Seen>>>,
     /// When journals were last looked through.
-    pub(super) mirrored: events::TaskHeartbeat,
+    pub(crate) mirrored: heartbeat::TaskHeartbeat,
     /// When streams were last told all that changed.
-    pub(super) looked: events::TaskHeartbeat,
-    pub(super) listening: ReachabilityMonitor,
-    pub(super) wired: ScreenSources,
-    pub(super) tasks: TaskTracker,
-    pub(super) stop: CancellationToken,
+    pub(crate) looked: heartbeat::TaskHeartbeat,
+    pub(crate) listening: ReachabilityMonitor,
+    pub(crate) wired: ScreenSources,
+    pub(crate) tasks: TaskTracker,
+    pub(crate) stop: CancellationToken,
 }
 
 impl Web {
-    pub(super) fn directory(&self) -> Arc<Directory> {
-        self.node.consensus.view().borrow().state.directory.clone()
+    pub(crate) fn directory(&self) -> Arc<Directory> {
+        self.core.consensus.view().borrow().state.directory.clone()
     }
 
     /// The runs and calls of every site; our own as this node's machine has them now, if
     /// it serves the site.
-    pub(super) fn seen_now(&self) -> Seen {
+    pub(crate) fn seen_now(&self) -> Seen {
         let mut seen = self.seen.borrow().as_deref().cloned().unwrap_or_default();
-        let own = seen.entry(self.node.config.site.clone()).or_default();
-        let view = self.node.site.view().borrow().clone();
+        let own = seen.entry(self.core.config.site.clone()).or_default();
+        let view = self.core.site.view().borrow().clone();
         if !view.serves {
             // Our machine rests; the other node's journal tells how things are.
             return seen;
@@ -67,7 +74,7 @@ impl Web {
         let picture = view.picture.clone();
         // Other nodes of this site have journals too; what this one runs counts
         // as its machine has it.
-        own.show(self.node.belonging.node(), &picture);
+        own.show(self.core.membership.node(), &picture);
         own.runs.retain(|run| picture.activations.iter().all(|ours| ours.id != run.id));
         own.runs.extend(picture.activations);
         own.runs.sort_by_key(|run| (run.started, run.id));
@@ -75,7 +82,7 @@ impl Web {
     }
 
     /// What the screen shows as sounding in a zone: the site, and the run.
-    pub(super) fn paging(&self, zone: &str, mode: Mode) -> Option<(String, String)> {
+    pub(crate) fn paging(&self, zone: &str, mode: Mode) -> Option<(String, String)> {
         let directory = self.directory();
         let known = directory.zones.get(zone)?;
         let target = Target::Zone(known.id.clone());
@@ -93,7 +100,7 @@ impl Web {
     }
 
     /// Where an emergency call was missed that nobody has seen yet.
-    pub(super) fn missed_at(&self, call: CallId) -> Option<SiteId> {
+    pub(crate) fn missed_at(&self, call: CallId) -> Option<SiteId> {
         let seen = self.seen_now();
         if calls::seen_calls(&seen).contains_key(&call) {
             return None;
@@ -103,7 +110,7 @@ impl Web {
     }
 
     /// A run of any site, and which one's it is.
-    pub(super) fn run(&self, id: &str) -> Option<(SiteId, ActivationStatus)> {
+    pub(crate) fn run(&self, id: &str) -> Option<(SiteId, ActivationStatus)> {
         let seen = self.seen_now();
         let mut all = seen
             .into_iter()
@@ -111,33 +118,33 @@ impl Web {
         all.find(|(_, run)| run.id.to_string() == id)
     }
 
-    pub(super) fn taken(&self) -> TakenRuns {
+    pub(crate) fn taken(&self) -> TakenRuns {
         annotations::taken(&self.seen_now())
     }
 
-    pub(super) fn calls(&self, seen: &Seen) -> Calls {
+    pub(crate) fn calls(&self, seen: &Seen) -> Calls {
         let here = calls::Viewer {
-            node: self.node.belonging.node(),
-            site: &self.node.config.site,
-            live: api::calls::shown(&self.node),
+            node: self.core.membership.node(),
+            site: &self.core.config.site,
+            live: crate::api::calls::shown(&self.exchange),
             now: clock_and_random::wall(),
-            numbering: self.node.config.numbering(),
+            numbering: self.core.config.numbering(),
         };
         calls::calls(&self.directory(), seen, here)
     }
 
-    pub(super) fn people(&self, seen: &Seen) -> Vec<SitePeople> {
+    pub(crate) fn people(&self, seen: &Seen) -> Vec<SitePeople> {
         people::people(&self.directory(), seen, &self.wired, true)
     }
 
-    pub(super) fn conferences(&self, seen: &Seen) -> Vec<ConferenceLine> {
-        let here = api::conferences::shown(&self.node);
-        conferences::conferences(&self.directory(), seen, here)
+    pub(crate) fn conferences(&self, seen: &Seen) -> Vec<ConferenceLine> {
+        let here = conferences::shown(&self.exchange);
+        crate::web::view::conferences::conferences(&self.directory(), seen, here)
     }
 
     /// One board for every site that there is. One that may be missing something
     /// has no age.
-    pub(super) fn boards(&self, reach: &Reachability) -> Vec<SiteBoard> {
+    pub(crate) fn boards(&self, reach: &Reachability) -> Vec<SiteBoard> {
         let (directory, mut seen) = (self.directory(), self.seen_now());
         for site in directory.sites.keys() {
             seen.entry(site.clone()).or_default();
@@ -145,7 +152,7 @@ impl Web {
         self.boards_of(&seen, reach, annotations::taken(&seen))
     }
 
-    pub(super) fn boards_of(
+    pub(crate) fn boards_of(
         &self,
         seen: &Seen,
         reach: &Reachability,
@@ -157,7 +164,7 @@ impl Web {
         let beside = RunAnnotations { taken, sounding: (self.wired.sounding)(), reports };
         let of = |(site, seen): (_, &MirroredSite)| {
             let age_ms = reach.age_ms(site).filter(|_| fresh && !seen.stale);
-            let known = (&*directory, &*self.node.sounds.versions);
+            let known = (&*directory, &*self.core.sounds.versions);
             board::board(known, (site, age_ms), seen, &beside)
         };
         seen.iter().map(of).collect()

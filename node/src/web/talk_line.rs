@@ -17,9 +17,9 @@ use weir_model::directory::Action;
 use super::phone::{self, SESSION_CHECK_INTERVAL};
 use super::session::Session;
 use super::state::Web;
-use crate::api::Problem;
+use crate::api::problem::Problem;
 use crate::api::talk::talk;
-use crate::talk::ChosenGroup;
+use crate::talk::roster::ChosenGroup;
 
 const GROUPS_MAX: usize = 16;
 const VOLUME_PERCENT_MAX: u8 = 200;
@@ -70,11 +70,11 @@ struct TalkLine {
 impl TalkLine {
     fn is_allowed(&self) -> bool {
         let Self { web, session, .. } = self;
-        let state = web.node.consensus.view().borrow().state.clone();
+        let state = web.core.consensus.view().borrow().state.clone();
         web.console_number(&session.person).as_ref() == Some(&self.number)
             && state
                 .directory
-                .best_role(&session.person, Action::Page, &web.node.config.site)
+                .best_role(&session.person, Action::Page, &web.core.config.site)
                 .is_ok()
             && web.sessions.still(session, &state)
     }
@@ -140,7 +140,7 @@ pub(crate) async fn choose(
              most, at a volume of up to {VOLUME_PERCENT_MAX}"
         )));
     }
-    talk(&web.node)?.choose_groups(&console(&web, &session, &id)?, groups);
+    talk(&web.exchange)?.choose_groups(&console(&web, &session, &id)?, groups);
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -150,7 +150,7 @@ pub(crate) async fn key(
     Path(id): Path<String>,
     Json(TalkKey { press, group, emergency }): Json<TalkKey>,
 ) -> Result<StatusCode, Problem> {
-    match talk(&web.node)?.set_key(&console(&web, &session, &id)?, (press, group, emergency)) {
+    match talk(&web.exchange)?.set_key(&console(&web, &session, &id)?, (press, group, emergency)) {
         true => Ok(StatusCode::NO_CONTENT),
         false => Err(Problem::phone(ActError::NotConnected.to_string())),
     }

@@ -18,10 +18,10 @@ use weir_model::journal::EffectKey;
 
 use super::state::Web;
 use super::view::board;
-use crate::api::Problem;
 use crate::api::decision::author;
 use crate::api::journal::{self, Note};
-use crate::api::plans::{self, IntentProgress, SentIntent};
+use crate::api::problem::Problem;
+use crate::http::intents::{self, IntentProgress, SentIntent};
 use crate::run_owner::RunOwner;
 
 #[derive(Debug, Serialize)]
@@ -37,13 +37,13 @@ pub(crate) async fn take(
     headers: HeaderMap,
 ) -> Result<Json<OwnerLine>, Problem> {
     let (site, run) = web.run(&run).ok_or_else(|| Problem::run_unknown(&run))?;
-    let who = author(&web.node, &headers)?.person.ok_or_else(Problem::not_signed_in)?;
+    let who = author(&web.core, &headers)?.person.ok_or_else(Problem::not_signed_in)?;
     let activation = run.id.to_string();
     if let Some((first, _)) = web.taken().get(&run.id) {
         return Ok(Json(OwnerLine { activation, who: first.to_string() }));
     }
     let text = note(&web.directory(), &site, &run);
-    let Json(noted) = journal::note(State(web.node.clone()), headers, Json(Note { text })).await?;
+    let Json(noted) = journal::write_note(&web.core, &headers, Note { text }).await?;
     noted.id.map(|_| Json(OwnerLine { activation, who: who.to_string() })).ok_or_else(|| {
         Problem::busy(
             "本节点的日志写不进磁盘，其他控制台看不到；请电话告知并手工记下 / this node's journal \
@@ -95,11 +95,11 @@ pub(crate) async fn again(
     headers.remove(COOKIE);
     let mut sending = JoinSet::new();
     for EffectKey { activation, step, target, attempt } in run.tries_again() {
-        let (node, headers, site) = (web.node.clone(), headers.clone(), site.clone());
+        let (node, headers, site) = (web.core.clone(), headers.clone(), site.clone());
         let what =
             (IntentBody::Repeat { activation, step, target }, run.mode, Priority::Evacuation);
         sending.spawn(async move {
-            plans::send(&node, &headers, site, what, (Window::Page.ms(), attempt)).await
+            intents::send(&node, &headers, site, what, (Window::Page.ms(), attempt)).await
         });
     }
     let mut told = TriedAgain::default();

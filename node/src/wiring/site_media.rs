@@ -21,14 +21,14 @@ use crate::config::{Config, SpeechConfig};
 use crate::consensus::{Consensus, Runtime};
 use crate::duty::Duty;
 use crate::effects::camera_pulls::CameraPulls;
-use crate::effects::conferences::NodeConferences;
+use crate::effects::conferences::{self, NodeConferences};
 use crate::effects::drill::{DrillSink, PageExtent, Rehearsal};
 use crate::effects::group_calls::GroupCalls;
 use crate::effects::people::{MESSAGES_MAX, People};
 use crate::effects::siren_box::SirenBox;
 use crate::effects::sms::Gateway;
 use crate::effects::speakers::Speakers;
-use crate::effects::{SiteEffects, ZoneDevices, conferences};
+use crate::effects::{SiteEffects, ZoneDevices};
 use crate::fax::Faxes;
 use crate::membership::indirect_liveness::IndirectLiveness;
 use crate::messages::Messages;
@@ -41,8 +41,9 @@ use crate::sounds::versions::Versions;
 use crate::telephony::drain::Drain;
 use crate::telephony::sites::Sites;
 use crate::telephony::video::NodeVideo;
-use crate::telephony::{self, CallRecords, Telephony, calls, services};
+use crate::telephony::{self, CallRecords, Telephony, calls, lamps, services};
 use crate::water::Water;
+use crate::water::telephone::ReadingsByTelephone;
 
 fn leader(consensus: &Consensus) -> Arc<dyn Fn() -> Option<NodeId> + Send + Sync> {
     let consensus = consensus.clone();
@@ -50,23 +51,23 @@ fn leader(consensus: &Consensus) -> Arc<dyn Fn() -> Option<NodeId> + Send + Sync
 }
 
 /// Everything heard at the site, and the site's own machine.
-pub(super) struct SiteMedia {
-    pub(super) sounds: Arc<Sounds>,
-    pub(super) sites: Sites,
-    pub(super) live: LiveValues,
-    pub(super) telephony: Option<Arc<Telephony>>,
-    pub(super) rooms: NodeConferences,
-    pub(super) pictures: NodeVideo,
-    pub(super) sms: Option<Gateway>,
-    pub(super) site: Site<RocksDisk>,
-    pub(super) passwords: Passwords,
-    pub(super) records: Records,
-    pub(super) recordings: Arc<Recordings>,
-    pub(super) faxes: Faxes,
-    pub(super) broadcasts: Broadcasts,
-    pub(super) duty_room: Duty,
-    pub(super) search: JournalSearch,
-    pub(super) water: Arc<Water>,
+pub(crate) struct SiteMedia {
+    pub(crate) sounds: Arc<Sounds>,
+    pub(crate) sites: Sites,
+    pub(crate) live: LiveValues,
+    pub(crate) telephony: Option<Arc<Telephony>>,
+    pub(crate) rooms: NodeConferences,
+    pub(crate) pictures: NodeVideo,
+    pub(crate) sms: Option<Gateway>,
+    pub(crate) site: Site<RocksDisk>,
+    pub(crate) passwords: Passwords,
+    pub(crate) records: Records,
+    pub(crate) recordings: Arc<Recordings>,
+    pub(crate) faxes: Faxes,
+    pub(crate) broadcasts: Broadcasts,
+    pub(crate) duty_room: Duty,
+    pub(crate) search: JournalSearch,
+    pub(crate) water: Arc<Water>,
 }
 
 fn sites(
@@ -83,9 +84,9 @@ fn sites(
         agreed: consensus.view(),
         duty: duty.clone(),
         holds,
-        pumps: tasks.clone(),
+        tasks: tasks.clone(),
         drain: Drain::default(),
-        hearsay: IndirectLiveness::default(),
+        indirect_liveness: IndirectLiveness::default(),
         leader: leader(consensus),
         began: Instant::now(),
         stop: stop.child_token(),
@@ -109,7 +110,7 @@ async fn sounds(
 type MediaFoundation<'a> =
     (NodeId, &'a Link, RocksDisk, &'a ActiveNodes, Option<site::IsActiveNode>);
 
-pub(super) async fn media(
+pub(crate) async fn media(
     config: &Config,
     (me, link, disk, duty, holds): MediaFoundation<'_>,
     consensus: &Consensus,
@@ -131,12 +132,12 @@ pub(super) async fn media(
         live: &live,
         sounds: &sounds,
         passwords: &passwords,
-        gateway: &gateway,
+        notifier: gateway.clone().map(|gateway| Arc::new(gateway) as _),
         records: &records,
-        faxes: &faxes,
+        faxes: Arc::new(faxes.clone()),
         files: &recordings.files,
         broadcasts: &broadcasts,
-        water: &water,
+        readings: Arc::new(ReadingsByTelephone { water: water.clone(), sounds: sounds.clone() }),
         recorder: &rules::recorder(&recordings, &sounds, tasks, stop),
         tasks,
         stop,
@@ -186,7 +187,7 @@ fn follow_other_sites(
     tasks: &TaskTracker,
     stop: &CancellationToken,
 ) {
-    telephony::lamps::start(telephony, live, sites);
+    lamps::start(telephony, live, sites);
     let voice = (telephony.audio_links.clone(), telephony.between.clone());
     tasks.spawn(sites.clone().watch(voice, telephony.conferences.clone(), stop.clone()));
 }
@@ -313,7 +314,7 @@ fn people(
         recorder: telephony.map(|one| one.callouts.1.clone()),
         gateway,
         agreed: messages.sites.agreed.clone(),
-        tasks: messages.sites.pumps.clone(),
+        tasks: messages.sites.tasks.clone(),
         messages,
         sounds: sounds.clone(),
         turns: Arc::new(Semaphore::new(MESSAGES_MAX)),

@@ -3,21 +3,20 @@
 use weir_media::call::PREEMPTED_CODE;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::{ExtensionKind, StarCode};
-
 use weir_model::journal::{CallEnd, FactBody, LeaveReason};
 
 use super::context::{Context, fallback, message};
 
 impl Context<'_> {
     /// Who answered; through an outside line, who was called by it.
-    pub(super) fn callee(&self, by: &str, dialled: &str) -> String {
+    pub(crate) fn callee(&self, by: &str, dialled: &str) -> String {
         let line = self.directory.extensions.get(by);
         let is_line = line.is_some_and(|line| line.kind == ExtensionKind::Trunk);
         self.caller(if is_line { dialled } else { by })
     }
 
     /// Whose telephone a number is, however it is written; the number itself where nobody's.
-    pub(super) fn caller(&self, number: &str) -> String {
+    pub(crate) fn caller(&self, number: &str) -> String {
         self.owner(number).map_or_else(|| number.to_owned(), |known| known.name.clone())
     }
 }
@@ -31,7 +30,7 @@ pub(crate) fn is_live_page(fact: &FactBody) -> bool {
     StarCode::read(dialled).is_some_and(|code| code.is_page())
 }
 
-pub(super) fn call(fact: &FactBody, about: &Context<'_>) -> BilingualText {
+pub(crate) fn call(fact: &FactBody, about: &Context<'_>) -> BilingualText {
     match fact {
         FactBody::CallAnswered { from, .. } if is_live_page(fact) => {
             let from = about.caller(from);
@@ -127,7 +126,7 @@ fn unanswered(why: &CallEnd) -> BilingualText {
 }
 
 /// Neither of the two hung up.
-pub(super) fn cut_off(why: &CallEnd) -> BilingualText {
+pub(crate) fn cut_off(why: &CallEnd) -> BilingualText {
     match why {
         CallEnd::MediaLost => message("（声音中断）", " (the sound was lost)"),
         CallEnd::Operator { .. } => message("（由控制台结束）", " (ended from a console)"),
@@ -139,7 +138,7 @@ pub(super) fn cut_off(why: &CallEnd) -> BilingualText {
     }
 }
 
-pub(super) fn conference(fact: &FactBody, about: &Context<'_>) -> BilingualText {
+pub(crate) fn conference(fact: &FactBody, about: &Context<'_>) -> BilingualText {
     // Where it is a person of the directory, by name.
     let name = |who: &str| {
         let known = about.directory.people.get(who);

@@ -15,27 +15,27 @@ use weir_model::intent::{
 };
 use weir_model::journal::{Fact, FactBody, Target};
 
+use crate::numbers::leads_outside;
 use crate::sounds::versions::Versions;
-use crate::telephony::calls::leads_outside;
 
 /// Most characters of a recording's text that stand for it.
 const TEXT_MAX: usize = 24;
 
 /// What a sentence needs beside its fact: names, and what the fact is about.
 pub(crate) struct Context<'a> {
-    pub(super) directory: &'a Directory,
+    pub(crate) directory: &'a Directory,
     /// A run's plan is told as it was when it was started.
-    pub(super) versions: &'a Versions,
-    pub(super) numbering: Numbering,
+    pub(crate) versions: &'a Versions,
+    pub(crate) numbering: Numbering,
     /// Runs that are still shown.
-    pub(super) runs: BTreeMap<ActivationId, &'a ActivationStatus>,
+    pub(crate) runs: BTreeMap<ActivationId, &'a ActivationStatus>,
     /// The request for a page says what it plays.
-    pub(super) facts: &'a [Arc<Fact>],
+    pub(crate) facts: &'a [Arc<Fact>],
     /// Whose each telephone is, and each mobile in its one form.
     owners: Arc<OnceLock<[HashMap<String, &'a Person>; 2]>>,
 }
 
-pub(super) fn message(zh: impl Into<String>, en: impl Into<String>) -> BilingualText {
+pub(crate) fn message(zh: impl Into<String>, en: impl Into<String>) -> BilingualText {
     BilingualText { zh: zh.into(), en: en.into() }
 }
 
@@ -83,13 +83,13 @@ impl<'a> Context<'a> {
         known.is_some_and(|one| one.site == *site && !leads_outside(one.kind))
     }
 
-    pub(super) fn site(&self, id: &SiteId) -> BilingualText {
+    pub(crate) fn site(&self, id: &SiteId) -> BilingualText {
         let known = self.directory.sites.get(id);
         let zh = known.map_or(id.as_str(), |site| &site.name_zh);
         message(zh, known.and_then(|site| site.name_en.as_deref()).unwrap_or(id.as_str()))
     }
 
-    pub(super) fn person(&self, id: &PersonId) -> String {
+    pub(crate) fn person(&self, id: &PersonId) -> String {
         self.directory.name_of(id)
     }
 
@@ -128,7 +128,7 @@ impl<'a> Context<'a> {
     }
 
     /// By its plan; by its id where nothing more is known.
-    pub(super) fn run(&self, id: &ActivationId) -> BilingualText {
+    pub(crate) fn run(&self, id: &ActivationId) -> BilingualText {
         match self.launched(id) {
             Some((plan, version, _)) => self.plan(plan, version),
             None => message(format!("执行 {id}"), format!("run {id}")),
@@ -137,7 +137,7 @@ impl<'a> Context<'a> {
 
     /// A run as it was when `fact` was written, or later. What is shown of another site may lag
     /// behind its newest facts; then these tell.
-    pub(super) fn run_by(&self, fact: &Fact, run: &ActivationId) -> Option<ActivationStatus> {
+    pub(crate) fn run_by(&self, fact: &Fact, run: &ActivationId) -> Option<ActivationStatus> {
         let reached = |shown: &&&ActivationStatus| match &fact.body {
             FactBody::StepChanged { step, .. } => {
                 shown.steps.iter().any(|one| one.id == *step && one.state.is_over())
@@ -154,23 +154,23 @@ impl<'a> Context<'a> {
         mirror.site_status().activations.into_iter().find(|one| one.id == *run)
     }
 
-    pub(super) fn zone(&self, id: &str) -> BilingualText {
+    pub(crate) fn zone(&self, id: &str) -> BilingualText {
         match self.directory.zones.get(id) {
             Some(zone) => message(zone.name_zh.clone(), zone.name_en.clone()),
             None => message(id, id),
         }
     }
 
-    pub(super) fn is_talk_group(&self, number: &str) -> bool {
+    pub(crate) fn is_talk_group(&self, number: &str) -> bool {
         self.directory.talk_group(number).is_some()
     }
 
-    pub(super) fn target(&self, target: &Target) -> BilingualText {
+    pub(crate) fn target(&self, target: &Target) -> BilingualText {
         match target {
             Target::Zone(id) => self.zone(id.as_str()),
             Target::Person(person) => message(self.person(person), self.person(person)),
             Target::Conference(number) if self.is_talk_group(number.as_str()) => {
-                let label = crate::talk::journal::talk_label(self.directory, number.as_str());
+                let label = crate::numbers::talk_label(self.directory, number.as_str());
                 message(format!("通话组 {label}"), format!("talk group {label}"))
             }
             Target::Conference(number) => {
@@ -184,7 +184,7 @@ impl<'a> Context<'a> {
         }
     }
 
-    pub(super) fn targets(&self, targets: &[Target]) -> BilingualText {
+    pub(crate) fn targets(&self, targets: &[Target]) -> BilingualText {
         let all: Vec<BilingualText> = targets.iter().map(|target| self.target(target)).collect();
         let join = |word: fn(&BilingualText) -> &str, mark: &str| {
             all.iter().map(word).collect::<Vec<_>>().join(mark)
@@ -201,7 +201,7 @@ impl<'a> Context<'a> {
 
     /// What a step does; a page outside any plan has one step, which pages. Where the plan's words
     /// are gone, the run may still tell the kind.
-    pub(super) fn step(&self, run: &ActivationId, step: &StepId) -> BilingualText {
+    pub(crate) fn step(&self, run: &ActivationId, step: &StepId) -> BilingualText {
         let planned = self.kind(run, step);
         if let Some(StepKind::Confirm(asked)) = &planned {
             let en = format!("question “{}”", asked.question_en);
@@ -228,7 +228,7 @@ impl<'a> Context<'a> {
     }
 
     /// A recording by how its words began at that time.
-    pub(super) fn audio(&self, id: &AudioId, at: WallMs) -> String {
+    pub(crate) fn audio(&self, id: &AudioId, at: WallMs) -> String {
         let then = self.versions.recording(id, at);
         let then = then.as_deref().unwrap_or(self.directory);
         let text = then.audio.get(id).map_or(id.as_str(), |audio| audio.text.as_str());
@@ -241,7 +241,7 @@ impl<'a> Context<'a> {
         short
     }
 
-    pub(super) fn intent(&self, id: &IntentId) -> Option<Intent> {
+    pub(crate) fn intent(&self, id: &IntentId) -> Option<Intent> {
         self.facts.iter().rev().find_map(|fact| {
             let FactBody::IntentReceived { signed } = &fact.body else { return None };
             signed.open().ok().filter(|asked| asked.id == *id)
@@ -249,14 +249,14 @@ impl<'a> Context<'a> {
     }
 
     /// What a page outside any plan plays.
-    pub(super) fn played(&self, intent: &IntentId) -> Option<String> {
+    pub(crate) fn played(&self, intent: &IntentId) -> Option<String> {
         let asked = self.intent(intent)?;
         let IntentBody::Page { audio, .. } = &asked.body else { return None };
         Some(self.audio(audio, asked.issued))
     }
 
     /// What a broadcast says, and where, as the object of a sentence.
-    pub(super) fn broadcast(&self, intent: &Intent, broadcast: &Broadcast) -> BilingualText {
+    pub(crate) fn broadcast(&self, intent: &Intent, broadcast: &Broadcast) -> BilingualText {
         let zones = self.directory.resolve(&broadcast.zones, &intent.home);
         let at = self.targets(&zones.into_iter().map(Target::Zone).collect::<Vec<_>>());
         let words = match &broadcast.sound {
@@ -283,7 +283,7 @@ pub(crate) fn broadcast_name(plan: &PlanId) -> Option<BilingualText> {
 }
 
 /// Goes before whatever is not real.
-pub(super) fn mode(mode: Mode) -> BilingualText {
+pub(crate) fn mode(mode: Mode) -> BilingualText {
     match mode {
         Mode::Real => message("", ""),
         Mode::Drill => message("【演练】", "[drill] "),
@@ -292,7 +292,7 @@ pub(super) fn mode(mode: Mode) -> BilingualText {
 }
 
 /// Each kind is named above; this keeps a mistake there from a panic.
-pub(super) fn fallback(fact: &FactBody) -> BilingualText {
+pub(crate) fn fallback(fact: &FactBody) -> BilingualText {
     let text = format!("{fact:?}");
     message(text.clone(), text)
 }

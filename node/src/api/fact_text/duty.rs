@@ -60,7 +60,7 @@ pub(crate) fn signer_role(role: SignerRole) -> Label {
 }
 
 /// `None`: the fact is about something else.
-pub(super) fn line(fact: &Fact, about: &Context<'_>, who: &BilingualText) -> Option<BilingualText> {
+pub(crate) fn line(fact: &Fact, about: &Context<'_>, who: &BilingualText) -> Option<BilingualText> {
     (RecordEntry::read::<Shift>(fact).map(|entry| shift(&entry, about, who)))
         .or_else(|| RecordEntry::read::<RollCall>(fact).map(|entry| roll_call(&entry, about, who)))
 }

@@ -50,7 +50,7 @@ fn adding(sentence: BilingualText, text: &str) -> BilingualText {
 }
 
 /// `None`: the fact is about something else.
-pub(super) fn line(fact: &Fact, BilingualText { zh, en }: &BilingualText) -> Option<BilingualText> {
+pub(crate) fn line(fact: &Fact, BilingualText { zh, en }: &BilingualText) -> Option<BilingualText> {
     let entry = RecordEntry::read::<Fax>(fact)?;
     let [number, second, third] =
         [0, 1, 2].map(|nth| entry.texts.get(nth).map_or("", String::as_str));

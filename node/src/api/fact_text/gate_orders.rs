@@ -8,7 +8,7 @@ use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::{Directory, Keyword};
 
 use super::context::message;
-use super::site_time;
+use super::duty::site_time;
 
 /// In Chinese and English.
 pub(crate) fn state(state: OrderState) -> (&'static str, &'static str) {
@@ -161,7 +161,7 @@ pub(crate) fn title(number: &str) -> BilingualText {
     message(format!("调度令 {number}").trim_end(), format!("order {number}").trim_end())
 }
 
-pub(super) fn line(entry: &OrderEntry, directory: &Directory) -> BilingualText {
+pub(crate) fn line(entry: &OrderEntry, directory: &Directory) -> BilingualText {
     let (title, step) =
         (title(entry.texts.first().map_or("", String::as_str)), entry_line(entry, directory));
     message(format!("{}：{}", title.zh, step.zh), format!("{}: {}", title.en, step.en))

@@ -11,7 +11,7 @@ use super::context::{Context, message};
 const FRESH_MAX_MS: u64 = 10_000;
 
 /// `None`: the fact is about something else.
-pub(super) fn line(fact: &Fact, about: &Context<'_>, who: &BilingualText) -> Option<BilingualText> {
+pub(crate) fn line(fact: &Fact, about: &Context<'_>, who: &BilingualText) -> Option<BilingualText> {
     let (entry, BilingualText { zh, en }) = (RecordEntry::read::<Incident>(fact)?, who);
     let text = entry.texts.first().map_or("", String::as_str);
     Some(match entry.event {

@@ -41,7 +41,7 @@ fn progress(texts: &[String], count: usize, (zh, en): (&str, &str)) -> Bilingual
 }
 
 /// `None`: the fact is about something else.
-pub(super) fn line(fact: &Fact, about: &Context<'_>, who: &BilingualText) -> Option<BilingualText> {
+pub(crate) fn line(fact: &Fact, about: &Context<'_>, who: &BilingualText) -> Option<BilingualText> {
     let entry = RecordEntry::read::<OutgoingMessage>(fact)?;
     let weir = message("Weir ", "Weir");
     let BilingualText { zh, en } = if entry.who.is_some() { who } else { &weir };

@@ -1,17 +1,17 @@
 //! Facts as sentences that a person reads, in Chinese and English: who did what where, by name.
 //! It says what the fact says and no more: a page that was sent is not a page that was heard.
 
-mod calls;
-mod context;
-mod conversation;
-mod duty;
+pub(crate) mod calls;
+pub(crate) mod context;
+pub(crate) mod conversation;
+pub(crate) mod duty;
 pub(crate) mod faxes;
 pub(crate) mod gate_orders;
-mod incidents;
+pub(crate) mod incidents;
 pub(crate) mod messages;
-mod plans;
-mod records;
-mod recovery;
+pub(crate) mod plans;
+pub(crate) mod records;
+pub(crate) mod recovery;
 pub(crate) mod responses;
 pub(crate) mod talk;
 #[cfg(test)]
@@ -22,14 +22,7 @@ use weir_model::id::{ActivationId, PersonId};
 use weir_model::intent::{IntentBody, IntentStatus, SignedIntent};
 use weir_model::journal::{ErasedTexts, Fact, FactBody, Target};
 
-pub(crate) use calls::is_live_page;
-pub(crate) use context::Context;
-pub(crate) use context::broadcast_name;
-use context::{fallback, message, mode};
-pub(crate) use conversation::conversation_line;
-pub(crate) use duty::{attendance, log_channel, report_topic, signer_role, site_time};
-pub(crate) use plans::{ending, state, why};
-
+use self::context::{Context, fallback, message, mode};
 use crate::run_owner::RunOwner;
 
 /// The run of a fact that does not say itself in which mode it is.

@@ -5,8 +5,7 @@ use weir_dispatch::plan::Unreached;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::{Grade, Keyword, OnTimeout, PAGE_PREFIX, StepKind};
 use weir_model::id::{ActivationId, StepId};
-use weir_model::intent::Mode;
-use weir_model::intent::{AlarmResponse, Broadcast, Intent, IntentBody};
+use weir_model::intent::{AlarmResponse, Broadcast, Intent, IntentBody, Mode};
 use weir_model::journal::{
     ActivationEnd, AttemptReason, EffectKey, EffectResult, Fact, FactBody, Proof, StepState, Target,
 };
@@ -39,7 +38,7 @@ fn short(unreached: &[Unreached]) -> Option<BilingualText> {
     (!all.is_empty()).then(|| message(join(|one| &one.zh, "，"), join(|one| &one.en, ", ")))
 }
 
-pub(super) fn of_run(fact: &Fact, about: &Context<'_>) -> BilingualText {
+pub(crate) fn of_run(fact: &Fact, about: &Context<'_>) -> BilingualText {
     match &fact.body {
         FactBody::ActivationStarted { plan, version, who, mode: of, intent, .. } => {
             let (who, mark) = (about.person(who), mode(*of));
@@ -95,7 +94,7 @@ pub(super) fn of_run(fact: &Fact, about: &Context<'_>) -> BilingualText {
     }
 }
 
-pub(super) fn of_step(fact: &Fact, about: &Context<'_>) -> BilingualText {
+pub(crate) fn of_step(fact: &Fact, about: &Context<'_>) -> BilingualText {
     match &fact.body {
         FactBody::StepOpened { activation, step, targets, elsewhere, .. } => {
             let (what, at) = (about.step(activation, step), about.targets(targets));
@@ -158,7 +157,7 @@ fn unanswered(
     }
 }
 
-pub(super) fn begun(
+pub(crate) fn begun(
     key: &EffectKey,
     why: AttemptReason,
     of: Mode,
@@ -196,7 +195,7 @@ pub(super) fn begun(
     )
 }
 
-pub(super) fn outcome(
+pub(crate) fn outcome(
     key: &EffectKey,
     result: &EffectResult,
     proof: Proof,

@@ -21,7 +21,7 @@ use crate::telephony::hotline::record::{QueueEvent, QueueRecord};
 /// Of a record's id: enough to find it.
 const ID_CHARS: usize = 8;
 
-pub(super) fn record(fact: &Fact, about: &Context<'_>) -> BilingualText {
+pub(crate) fn record(fact: &Fact, about: &Context<'_>) -> BilingualText {
     known(fact, about).unwrap_or_else(|| {
         message(
             "由较新版本写入，请升级本节点以查看",
@@ -41,25 +41,25 @@ fn known(fact: &Fact, about: &Context<'_>) -> Option<BilingualText> {
         .or_else(|| RecordEntry::read::<QueueRecord>(fact).map(|entry| queue(&entry)))
         .or_else(|| RecordEntry::read::<Alarm>(fact).map(|entry| alarm(&entry, about, &who)))
         .or_else(|| RecordEntry::read::<DaySeal>(fact).map(|entry| seal(&entry)))
-        .or_else(|| super::duty::line(fact, about, &who))
+        .or_else(|| crate::api::fact_text::duty::line(fact, about, &who))
         .or_else(|| {
             let entry = RecordEntry::read::<weir_dispatch::drill::DrillFindings>(fact)?;
             let [zh, en] = texts(&entry);
             Some(message(format!("【演练】实战会失败：{zh}"), format!("[drill] would fail: {en}")))
         })
-        .or_else(|| super::recovery::line(fact, &who))
-        .or_else(|| super::faxes::line(fact, &who))
-        .or_else(|| super::talk::line(fact, about, &who))
+        .or_else(|| crate::api::fact_text::recovery::line(fact, &who))
+        .or_else(|| crate::api::fact_text::faxes::line(fact, &who))
+        .or_else(|| crate::api::fact_text::talk::line(fact, about, &who))
         .or_else(|| {
             RecordEntry::read::<SessionRecord>(fact)
                 .map(|_| message(format!("{}退出登录", who.zh), format!("{} signs out", who.en)))
         })
-        .or_else(|| super::incidents::line(fact, about, &who))
-        .or_else(|| super::responses::line(fact, about, &who))
-        .or_else(|| super::messages::line(fact, about, &who))
+        .or_else(|| crate::api::fact_text::incidents::line(fact, about, &who))
+        .or_else(|| crate::api::fact_text::responses::line(fact, about, &who))
+        .or_else(|| crate::api::fact_text::messages::line(fact, about, &who))
         .or_else(|| {
             RecordEntry::read::<GateOrder>(fact)
-                .map(|entry| super::gate_orders::line(&entry, about.directory))
+                .map(|entry| crate::api::fact_text::gate_orders::line(&entry, about.directory))
         })
         .or_else(|| RecordEntry::read::<EmergencyMode>(fact).map(|entry| mode(&entry, about, &who)))
         .or_else(|| {
@@ -167,7 +167,7 @@ fn alarm(
 }
 
 /// What is asked for an alarm, as the object of a sentence.
-pub(super) fn response(response: &AlarmResponse, about: &Context<'_>) -> BilingualText {
+pub(crate) fn response(response: &AlarmResponse, about: &Context<'_>) -> BilingualText {
     match &response.action {
         AlarmAction::Call { roster, text } => {
             message(format!("呼叫 {roster}：{text}"), format!("call {roster}: {text}"))

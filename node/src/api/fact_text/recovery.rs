@@ -7,7 +7,7 @@ use weir_model::record::RecordEntry;
 
 use super::context::message;
 
-pub(super) fn line(fact: &Fact, who: &BilingualText) -> Option<BilingualText> {
+pub(crate) fn line(fact: &Fact, who: &BilingualText) -> Option<BilingualText> {
     let BilingualText { zh, en } = who;
     Some(match RecordEntry::read::<SiteRecovery>(fact)?.event {
         RecoveryEvent::Fetched { loss } => message(

@@ -73,7 +73,7 @@ fn warning(
 }
 
 /// `None`: the fact is about something else.
-pub(super) fn line(fact: &Fact, about: &Context<'_>, who: &BilingualText) -> Option<BilingualText> {
+pub(crate) fn line(fact: &Fact, about: &Context<'_>, who: &BilingualText) -> Option<BilingualText> {
     (RecordEntry::read::<EmergencyResponse>(fact).map(|entry| response(&entry, about, who)))
         .or_else(|| RecordEntry::read::<PublicWarning>(fact).map(|entry| warning(&entry, who)))
 }

@@ -7,8 +7,9 @@ use weir_model::journal::Fact;
 use weir_model::record::RecordEntry;
 
 use super::context::{Context, message};
-use crate::api::kits::{KitEvent, KitRecord};
-use crate::talk::journal::{TalkBurstEvent, TalkBursts, talk_label};
+use crate::numbers::talk_label;
+use crate::records::kits::{KitEvent, KitRecord};
+use crate::records::talk_bursts::{TalkBurstEvent, TalkBursts};
 
 /// In Chinese and English.
 pub(crate) fn call_kind(kind: TalkCallKind) -> (&'static str, &'static str) {
@@ -33,7 +34,7 @@ pub(crate) fn attendance(attendance: TalkAttendance) -> (&'static str, &'static 
     }
 }
 
-pub(super) fn line(fact: &Fact, about: &Context<'_>, who: &BilingualText) -> Option<BilingualText> {
+pub(crate) fn line(fact: &Fact, about: &Context<'_>, who: &BilingualText) -> Option<BilingualText> {
     (RecordEntry::read::<TalkBursts>(fact).map(|entry| turn(&entry, about)))
         .or_else(|| RecordEntry::read::<TalkCall>(fact).map(|entry| call(&entry, about, who)))
         .or_else(|| RecordEntry::read::<KitRecord>(fact).map(|entry| kit(&entry.event, about, who)))

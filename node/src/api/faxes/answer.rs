@@ -6,9 +6,10 @@ use weir_dispatch::fax::{
 };
 use weir_model::id::{RecordId, SiteId};
 
-use crate::api::alarms::SignedBy;
-use crate::api::shifts::{DutyRequest, may_command};
-use crate::telephony::calls::name_of;
+use super::FaxAsker;
+use crate::http::rights::may_command;
+use crate::http::signed_by::SignedBy;
+use crate::numbers::name_of;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -21,7 +22,7 @@ pub(crate) enum FaxAction {
 
 impl FaxAction {
     /// Whether the fax's state leaves room for it, whoever asks.
-    pub(super) fn fits(self, fax: &Fax) -> bool {
+    pub(crate) fn fits(self, fax: &Fax) -> bool {
         use FaxState::{Cancelled, Expired, Failed, Received, Sending, Sent, Unknown, Waiting};
         let Some((heading, state)) = fax.heading.as_ref().zip(fax.state()) else { return false };
         if let FaxDirection::In { .. } = heading.direction {
@@ -101,12 +102,12 @@ fn attempt(attempt: &FaxAttempt) -> FaxAttemptAnswer {
     }
 }
 
-impl DutyRequest<'_> {
+impl FaxAsker<'_> {
     fn fax_actions(&self, fax: &Fax, site: &SiteId) -> Vec<FaxAction> {
         let may_at = |site| {
             self.who.as_ref().is_some_and(|who| may_command(&self.directory, who, site).is_ok())
         };
-        let may_send = || self.node.faxes.is_available() && may_at(&self.node.config.site);
+        let may_send = || self.api.faxes.is_available() && may_at(&self.api.config.site);
         let all = [FaxAction::Handle, FaxAction::Confirm, FaxAction::Cancel, FaxAction::Again];
         let fitting = all.into_iter().filter(|action| action.fits(fax) && may_at(site));
         fitting.filter(|action| *action != FaxAction::Again || may_send()).collect()
@@ -118,7 +119,7 @@ impl DutyRequest<'_> {
     }
 
     /// `None`: its first fact has not come here.
-    pub(in crate::api) fn fax_answer(&self, id: RecordId, fax: &Fax) -> Option<FaxAnswer> {
+    pub(crate) fn fax_answer(&self, id: RecordId, fax: &Fax) -> Option<FaxAnswer> {
         let (heading, state) = fax.heading.as_ref().zip(fax.state())?;
         let (outcome, station_id, outgoing) = match &heading.direction {
             FaxDirection::In { outcome, station_id } => (Some(*outcome), Some(station_id), None),

@@ -18,14 +18,15 @@ use weir_media::fax::FaxJobError;
 use weir_model::directory::PlannedShift;
 use weir_model::id::{RecordId, SiteId, WallMs};
 
-use super::Problem;
-use super::decision::{Shared, key};
-use super::duty_log::limited;
-use super::journal_search::readable_sites;
-use super::shifts::{DutyRequest, conflict, known_site, may_command};
-use crate::fax::{FaxError, OutgoingFax, SUBJECT_CHARS_MAX};
-use crate::node::Node;
-use answer::{FaxAction, FaxAnswer};
+use self::answer::{FaxAction, FaxAnswer};
+use super::decision::key;
+use super::problem::{Problem, conflict};
+use super::state_messages::{MessagesApi, Shared};
+use crate::fax::error::FaxError;
+use crate::fax::{OutgoingFax, SUBJECT_CHARS_MAX};
+use crate::http::input::{known_site, limited};
+use crate::http::rights::{may_command, readable_sites};
+use crate::http::site_asker::SiteAsker;
 
 const LIFETIME_MS: u64 = 2 * 3_600_000;
 const LISTED_USUAL: usize = 100;
@@ -117,13 +118,21 @@ fn unfit() -> Problem {
     )
 }
 
-impl<'a> DutyRequest<'a> {
-    fn here(node: &'a Node, headers: &HeaderMap) -> Result<Self, Problem> {
-        Self::new(node, node.config.site.as_str(), headers)
+/// A request about a site's faxes.
+pub(crate) struct FaxAsker<'a> {
+    pub(crate) api: &'a MessagesApi,
+    pub(crate) asker: SiteAsker,
+}
+
+crate::extends!(FaxAsker<'_>, asker: SiteAsker);
+
+impl<'a> FaxAsker<'a> {
+    fn here(api: &'a MessagesApi, headers: &HeaderMap) -> Result<Self, Problem> {
+        Ok(Self { api, asker: SiteAsker::new(api, api.config.site.as_str(), headers)? })
     }
 
     fn fax_reader(&self) -> impl Fn(&SiteId) -> bool {
-        let journals = readable_sites(self.node, self.who.as_ref()).ok();
+        let journals = readable_sites(self.api, self.who.as_ref()).ok();
         move |site| {
             journals.as_ref().is_some_and(|sites| sites.is_empty() || sites.contains(site))
                 || self
@@ -135,7 +144,7 @@ impl<'a> DutyRequest<'a> {
 
     async fn readable_fax(&self, id: &str) -> Result<(RecordId, Fax, FaxHeading), Problem> {
         let id: RecordId = id.parse().map_err(|_| unknown())?;
-        let fax: Fax = self.node.records.get(id).await?;
+        let fax: Fax = self.api.records.get(id).await?;
         let heading = fax.heading.clone().ok_or_else(unknown)?;
         match self.fax_reader()(&heading.site) {
             true => Ok((id, fax, heading)),
@@ -176,14 +185,14 @@ impl<'a> DutyRequest<'a> {
         most: usize,
         wanted: impl Fn(&Fax, &SiteId) -> bool,
     ) -> Result<(Vec<(RecordId, Fax)>, Option<u64>), Problem> {
-        let listed = self.node.records.table()?.listed::<Fax>(until, LOOKED_AT_MAX + 1).await?;
+        let listed = self.api.records.table()?.listed::<Fax>(until, LOOKED_AT_MAX + 1).await?;
         let (mut found, mut previous) = (Vec::new(), None);
         for (nth, (at, id)) in listed.into_iter().take_while(|(at, _)| *at >= from).enumerate() {
             // A page never ends between two of the same millisecond.
             if (found.len() >= most && previous != Some(at)) || nth == LOOKED_AT_MAX {
                 return Ok((found, Some(at.0)));
             }
-            let fax: Fax = self.node.records.get(id).await?;
+            let fax: Fax = self.api.records.get(id).await?;
             if fax.heading.as_ref().is_some_and(|heading| wanted(&fax, &heading.site)) {
                 found.push((id, fax));
             }
@@ -193,14 +202,14 @@ impl<'a> DutyRequest<'a> {
     }
 
     /// The oldest first.
-    pub(super) async fn faxes_to_attend(
+    pub(crate) async fn faxes_to_attend(
         &self,
         is_wanted: impl Fn(&SiteId) -> bool,
     ) -> Result<Vec<(RecordId, Fax)>, Problem> {
         let from = WallMs(self.now.0.saturating_sub(FAX_LIFETIME_MAX_MS + ATTENTION_DURATION_MS));
         let wanted = |fax: &Fax, site: &SiteId| is_wanted(site) && fax.needs_attention(self.now);
         let (recent, _) = self.listed_faxes((from, WallMs(u64::MAX)), usize::MAX, wanted).await?;
-        let all = recent.into_iter().chain(self.node.faxes.read_open().await?);
+        let all = recent.into_iter().chain(self.api.faxes.read_open().await?);
         let by_time = all.filter_map(|(id, fax)| {
             let at = fax.heading.as_ref().filter(|heading| is_wanted(&heading.site))?.at;
             Some(((at, id), (id, fax)))
@@ -209,7 +218,7 @@ impl<'a> DutyRequest<'a> {
     }
 
     /// For the duty log, the oldest first.
-    pub(super) async fn faxes_of(&self, shift: &PlannedShift) -> Result<Vec<FaxAnswer>, Problem> {
+    pub(crate) async fn faxes_of(&self, shift: &PlannedShift) -> Result<Vec<FaxAnswer>, Problem> {
         if !self.fax_reader()(&self.site) {
             return Ok(Vec::new());
         }
@@ -220,11 +229,11 @@ impl<'a> DutyRequest<'a> {
 }
 
 pub(crate) async fn list(
-    State(node): Shared,
+    State(api): Shared,
     Query(filter): Query<FaxFilter>,
     headers: HeaderMap,
 ) -> Result<Json<FaxesAnswer>, Problem> {
-    let asked = DutyRequest::here(&node, &headers)?;
+    let asked = FaxAsker::here(&api, &headers)?;
     let only = filter.site.map(|site| known_site(&asked.directory, &site)).transpose()?;
     let (may_read, most) =
         (asked.fax_reader(), filter.limit.unwrap_or(LISTED_USUAL).clamp(1, LISTED_MAX));
@@ -241,21 +250,21 @@ pub(crate) async fn list(
     Ok(Json(FaxesAnswer {
         site: asked.site.clone(),
         number: asked.directory.fax_number_of(&asked.site).map(|(number, _)| number),
-        unavailable: node.faxes.own_number().err().map(|error| error.to_string()),
-        may_send: node.faxes.is_available() && asked.writer().is_ok(),
-        receiving: node.faxes.receiving(),
+        unavailable: api.faxes.own_number().err().map(|error| error.to_string()),
+        may_send: api.faxes.is_available() && asked.writer().is_ok(),
+        receiving: api.faxes.receiving(),
         faxes: faxes.iter().filter_map(|(id, fax)| asked.fax_answer(*id, fax)).collect(),
         next_until_ms,
     }))
 }
 
 pub(crate) async fn send(
-    State(node): Shared,
+    State(api): Shared,
     Query(FaxEnvelope { to, subject, expires_ms }): Query<FaxEnvelope>,
     headers: HeaderMap,
     document: Bytes,
 ) -> Result<Json<FaxAnswer>, Problem> {
-    let (asked, id) = (DutyRequest::here(&node, &headers)?, RecordId(key(&headers)?.0));
+    let (asked, id) = (FaxAsker::here(&api, &headers)?, RecordId(key(&headers)?.0));
     let fax = OutgoingFax {
         who: Some(asked.writer()?.clone()),
         to,
@@ -263,30 +272,30 @@ pub(crate) async fn send(
         expires: asked.fax_expiry(expires_ms)?,
         document: document.into(),
     };
-    node.faxes.send(id, fax).await?;
+    api.faxes.send(id, fax).await?;
     asked.shown_fax(id).await
 }
 
 pub(crate) async fn show(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
 ) -> Result<Json<FaxAnswer>, Problem> {
-    DutyRequest::here(&node, &headers)?.shown_fax(id.parse().map_err(|_| unknown())?).await
+    FaxAsker::here(&api, &headers)?.shown_fax(id.parse().map_err(|_| unknown())?).await
 }
 
 pub(crate) async fn pdf(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
 ) -> Result<impl IntoResponse, Problem> {
-    let (id, _, heading) = DutyRequest::here(&node, &headers)?.readable_fax(&id).await?;
+    let (id, _, heading) = FaxAsker::here(&api, &headers)?.readable_fax(&id).await?;
     let none = || {
         conflict(
             "这次来电没有收到任何页面，请对方重发 / that call brought no page; ask for it again",
         )
     };
-    let pdf = node.faxes.pdf_of(&heading.site, heading.document.ok_or_else(none)?).await?;
+    let pdf = api.faxes.pdf_of(&heading.site, heading.document.ok_or_else(none)?).await?;
     let name = format!("inline; filename=\"weir-fax-{id}.pdf\"");
     Ok((
         [(header::CONTENT_TYPE, "application/pdf".to_owned()), (header::CONTENT_DISPOSITION, name)],
@@ -295,12 +304,12 @@ pub(crate) async fn pdf(
 }
 
 pub(crate) async fn again(
-    State(node): Shared,
+    State(api): Shared,
     Path(of): Path<String>,
     headers: HeaderMap,
     Json(FaxRepetition { to, expires_ms }): Json<FaxRepetition>,
 ) -> Result<Json<FaxAnswer>, Problem> {
-    let (asked, id) = (DutyRequest::here(&node, &headers)?, RecordId(key(&headers)?.0));
+    let (asked, id) = (FaxAsker::here(&api, &headers)?, RecordId(key(&headers)?.0));
     let ((of, fax, heading), who) = (asked.writable_fax(&of).await?, Some(asked.writer()?.clone()));
     let document = heading.document.filter(|_| FaxAction::Again.fits(&fax)).ok_or_else(unfit)?;
     let (to, subject, is_outgoing) = match heading.direction {
@@ -310,19 +319,19 @@ pub(crate) async fn again(
     let no_number = "转发收到的传真须填写号码 / to forward a received fax, give the number";
     let texts = [to.ok_or_else(|| Problem::bad_request(no_number))?, subject];
     let terms = (who.clone(), asked.fax_expiry(expires_ms)?);
-    node.faxes.send_again(id, (of, document), terms, texts).await?;
+    api.faxes.send_again(id, (of, document), terms, texts).await?;
     let applies = |fax: &Fax| is_outgoing && id != of && fax.repeated_as.is_none();
-    node.faxes.change(of, applies, (FaxEvent::Repeated { record: id }, who), Vec::new()).await?;
+    api.faxes.change(of, applies, (FaxEvent::Repeated { record: id }, who), Vec::new()).await?;
     asked.shown_fax(id).await
 }
 
 /// The same person's same step again changes nothing.
 async fn remark(
-    (node, headers, id): (&Node, &HeaderMap, &str),
+    (api, headers, id): (&MessagesApi, &HeaderMap, &str),
     (action, event): (FaxAction, FaxEvent),
     texts: Vec<String>,
 ) -> Result<Json<FaxAnswer>, Problem> {
-    let asked = DutyRequest::here(node, headers)?;
+    let asked = FaxAsker::here(api, headers)?;
     let (id, fax, _) = asked.writable_fax(id).await?;
     let done = match action {
         FaxAction::Handle => fax.handled,
@@ -331,24 +340,24 @@ async fn remark(
     };
     let is_done = done.is_some_and(|remark| remark.who == asked.who);
     let step = (event, asked.who.clone());
-    match is_done || node.faxes.change(id, |fax| action.fits(fax), step, texts).await? {
+    match is_done || api.faxes.change(id, |fax| action.fits(fax), step, texts).await? {
         true => asked.shown_fax(id).await,
         false => Err(unfit()),
     }
 }
 
 pub(crate) async fn handle(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
     Json(request): Json<FaxRemarkRequest>,
 ) -> Result<Json<FaxAnswer>, Problem> {
     let texts = vec![limited("note", &request.note, 0, NOTE_CHARS_MAX)?];
-    remark((&node, &headers, &id), (FaxAction::Handle, FaxEvent::Handled), texts).await
+    remark((&api, &headers, &id), (FaxAction::Handle, FaxEvent::Handled), texts).await
 }
 
 pub(crate) async fn confirm(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
     Json(FaxRemarkRequest { with, note }): Json<FaxRemarkRequest>,
@@ -357,16 +366,16 @@ pub(crate) async fn confirm(
         limited("with", &with, 1, NAME_CHARS_MAX)?,
         limited("note", &note, 0, NOTE_CHARS_MAX)?,
     ];
-    remark((&node, &headers, &id), (FaxAction::Confirm, FaxEvent::Confirmed), texts).await
+    remark((&api, &headers, &id), (FaxAction::Confirm, FaxEvent::Confirmed), texts).await
 }
 
 pub(crate) async fn cancel(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
 ) -> Result<Json<FaxAnswer>, Problem> {
-    let asked = DutyRequest::here(&node, &headers)?;
-    node.faxes.cancel(asked.writable_fax(&id).await?.0, asked.who).await;
+    let asked = FaxAsker::here(&api, &headers)?;
+    api.faxes.cancel(asked.writable_fax(&id).await?.0, asked.asker.who).await;
     // One that has ended is given up instead.
-    remark((&node, &headers, &id), (FaxAction::Cancel, FaxEvent::Cancelled), Vec::new()).await
+    remark((&api, &headers, &id), (FaxAction::Cancel, FaxEvent::Cancelled), Vec::new()).await
 }

@@ -7,8 +7,8 @@ use weir_dispatch::gate_order::{
 use weir_model::directory::{Amount, Directory, Element, GateOrderKind};
 use weir_model::id::{PersonId, PlanId, RecordId, SiteId, StationId};
 
-use crate::api::alarms::SignedBy;
 use crate::api::fact_text::gate_orders::{entry_line, summary};
+use crate::http::signed_by::SignedBy;
 
 const UNNUMBERED: &str = "电话调度令 / by telephone";
 
@@ -92,11 +92,11 @@ pub(crate) struct GateOrderAnswer {
 }
 
 /// Who looks at orders, and where.
-pub(super) struct OrderViewer<'a> {
-    pub(super) directory: &'a Directory,
-    pub(super) who: Option<&'a PersonId>,
-    pub(super) here: &'a SiteId,
-    pub(super) open: &'a [(RecordId, GateOrder)],
+pub(crate) struct OrderViewer<'a> {
+    pub(crate) directory: &'a Directory,
+    pub(crate) who: Option<&'a PersonId>,
+    pub(crate) here: &'a SiteId,
+    pub(crate) open: &'a [(RecordId, GateOrder)],
 }
 
 impl From<OrderFigures> for OrderFiguresAnswer {
@@ -157,7 +157,7 @@ impl OrderViewer<'_> {
     }
 
     /// `None`: its words have not come here.
-    pub(super) fn answer(&self, id: RecordId, order: &GateOrder) -> Option<GateOrderAnswer> {
+    pub(crate) fn answer(&self, id: RecordId, order: &GateOrder) -> Option<GateOrderAnswer> {
         let (OrderWording { revision, terms, texts, .. }, (drafted, reviewed)) =
             order.wording().zip(order.authors())?;
         let directory = self.directory;

@@ -11,12 +11,12 @@ use weir_report::{Column, Report, Row};
 
 use super::answer::{GateOrderAnswer, OrderTrailLine, OrderViewer};
 use super::{OrderAsker, unknown};
-use crate::api::Problem;
-use crate::api::alarms::SignedBy;
 use crate::api::decision::Shared;
+use crate::api::fact_text::duty::site_time;
 use crate::api::fact_text::gate_orders::{figures, state};
-use crate::api::fact_text::site_time;
-use crate::api::incident_reports::{DOCX_TYPE, pdf, report_turn};
+use crate::api::problem::Problem;
+use crate::http::documents::{DOCX_TYPE, pdf, report_turn};
+use crate::http::signed_by::SignedBy;
 
 const TIME_FORMAT: &str = "%Y年%-m月%-d日 %H:%M";
 
@@ -137,14 +137,14 @@ pub(crate) fn report(
 }
 
 pub(crate) async fn print(
-    State(node): Shared,
+    State(core): Shared,
     Path(named): Path<String>,
     Query(FormRequest { format }): Query<FormRequest>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let asker = OrderAsker::new(&node, &headers)?;
+    let asker = OrderAsker::new(&core, &headers)?;
     let (id, order) = asker.find(&named).await?;
-    let form = report((id, &order), &asker.directory, &node.config.site).ok_or_else(unknown)?;
+    let form = report((id, &order), &asker.directory, &core.config.site).ok_or_else(unknown)?;
     let turn = report_turn()?;
     let made = tokio::task::spawn_blocking(move || {
         let _turn = turn;

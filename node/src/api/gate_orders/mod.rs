@@ -23,15 +23,15 @@ use weir_model::format::THIRD_LEVEL;
 use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
 use weir_model::record::RecordState;
 
-use super::Problem;
+use self::answer::{GateOrderAnswer, OrderViewer};
+use self::request::{GateOrderRequest, SpokenRequest, not_read_back};
 use super::decision::{Shared, author, key};
-use super::journal_search::readable_sites;
-use super::shifts::{conflict, known_site, may_command};
+use super::problem::{Problem, conflict};
 use crate::clock_and_random;
-use crate::node::Node;
+use crate::http::input::known_site;
+use crate::http::rights::{may_command, readable_sites};
 use crate::records::gate_orders::ORDERS_OPEN_MAX;
-use answer::{GateOrderAnswer, OrderViewer};
-use request::{GateOrderRequest, SpokenRequest, not_read_back};
+use crate::state::Core;
 
 const LISTED_MAX: usize = 100;
 /// How many of the newest orders are searched for a number.
@@ -60,7 +60,7 @@ pub(crate) struct DraftedUntil {
 
 /// A request about orders.
 struct OrderAsker<'a> {
-    node: &'a Node,
+    core: &'a Core,
     directory: Arc<Directory>,
     who: Option<PersonId>,
     /// Empty: all.
@@ -104,10 +104,10 @@ fn bare(number: &str) -> Vec<String> {
 }
 
 impl<'a> OrderAsker<'a> {
-    fn new(node: &'a Node, headers: &HeaderMap) -> Result<Self, Problem> {
-        let who = author(node, headers)?.person;
-        let readable = readable_sites(node, who.as_ref())?;
-        Ok(Self { node, directory: node.directory(), who, readable, now: clock_and_random::wall() })
+    fn new(core: &'a Core, headers: &HeaderMap) -> Result<Self, Problem> {
+        let who = author(core, headers)?.person;
+        let readable = readable_sites(core, who.as_ref())?;
+        Ok(Self { core, directory: core.directory(), who, readable, now: clock_and_random::wall() })
     }
 
     fn person(&self) -> Result<&PersonId, Problem> {
@@ -124,7 +124,7 @@ impl<'a> OrderAsker<'a> {
 
     /// The newest first.
     async fn recent(&self) -> Result<Vec<(RecordId, GateOrder)>, Problem> {
-        let (table, mut all) = (self.node.records.table()?, Vec::new());
+        let (table, mut all) = (self.core.records.table()?, Vec::new());
         for (_, id) in table.listed::<GateOrder>(WallMs(u64::MAX), SEARCHED_MAX).await? {
             all.push((id, table.get(id).await?));
         }
@@ -134,7 +134,7 @@ impl<'a> OrderAsker<'a> {
     /// By its id or its number.
     async fn find(&self, named: &str) -> Result<(RecordId, GateOrder), Problem> {
         let found = match named.parse::<RecordId>() {
-            Ok(id) => Some((id, self.node.records.get(id).await?)),
+            Ok(id) => Some((id, self.core.records.get(id).await?)),
             Err(_) => {
                 let wanted = bare(named);
                 let is_it = |order: &GateOrder| {
@@ -155,14 +155,14 @@ impl<'a> OrderAsker<'a> {
         OrderViewer {
             directory: &self.directory,
             who: self.who.as_ref(),
-            here: &self.node.config.site,
+            here: &self.core.config.site,
             open,
         }
     }
 
     async fn answer(&self, id: RecordId) -> Result<Json<GateOrderAnswer>, Problem> {
         let (order, open) =
-            (self.node.records.get(id).await?, self.node.records.open_orders().await?);
+            (self.core.records.get(id).await?, self.core.records.open_orders().await?);
         let mut answer = self.viewer(&open).answer(id, &order).ok_or_else(unknown)?;
         self.add_local_state(id, &mut answer).await?;
         Ok(Json(answer))
@@ -170,7 +170,7 @@ impl<'a> OrderAsker<'a> {
 
     async fn is_unknown(&self, id: RecordId, order: &GateOrder) -> Result<bool, Problem> {
         let is_in_doubt = order.is_open() && order.issued().is_some();
-        Ok(is_in_doubt && self.node.records.is_unknown::<GateOrder>(id).await?)
+        Ok(is_in_doubt && self.core.records.is_unknown::<GateOrder>(id).await?)
     }
 
     async fn add_local_state(
@@ -178,18 +178,18 @@ impl<'a> OrderAsker<'a> {
         id: RecordId,
         answer: &mut GateOrderAnswer,
     ) -> Result<(), Problem> {
-        if answer.is_open && self.is_unknown(id, &self.node.records.get(id).await?).await? {
+        if answer.is_open && self.is_unknown(id, &self.core.records.get(id).await?).await? {
             answer.is_unknown = true;
             answer.steps.retain(|step| *step == OrderStep::Withdraw);
         }
-        if answer.is_open && answer.to != self.node.config.site {
-            let there: SiteRecovery = self.node.records.get(SiteRecovery::id(&answer.to)).await?;
+        if answer.is_open && answer.to != self.core.config.site {
+            let there: SiteRecovery = self.core.records.get(SiteRecovery::id(&answer.to)).await?;
             answer.is_unknown |= there.is_unknown(id);
             answer.is_withdrawal_cut_off =
-                answer.awaits_withdrawal && !self.node.messages.is_reachable(&answer.to);
+                answer.awaits_withdrawal && !self.core.sites.reaches(&answer.to);
         }
-        if answer.state == OrderState::Issued && !self.node.messages.is_reachable(&answer.to) {
-            let table = self.node.records.table()?;
+        if answer.state == OrderState::Issued && !self.core.sites.reaches(&answer.to) {
+            let table = self.core.records.table()?;
             answer.is_undelivered = table.is_undelivered((GateOrder::KIND, id), &answer.to).await?;
         }
         Ok(())
@@ -202,7 +202,7 @@ impl<'a> OrderAsker<'a> {
         texts: Vec<String>,
     ) -> Result<(), Problem> {
         Ok(self
-            .node
+            .core
             .records
             .change_order((id, &self.directory), self.who.clone(), event, texts)
             .await?)
@@ -213,7 +213,7 @@ impl<'a> OrderAsker<'a> {
             return Ok(None);
         };
         if let Ok(id) = named.parse()
-            && self.node.records.get::<Recording>(id).await?.parts().next().is_some()
+            && self.core.records.get::<Recording>(id).await?.parts().next().is_some()
         {
             return Ok(Some(id));
         }
@@ -231,7 +231,7 @@ impl<'a> OrderAsker<'a> {
         may_command(&self.directory, self.person()?, &terms.to)?;
         terms.is_immediate = request.execute_at_ms.is_none()
             && request.spoken.is_none()
-            && self.node.records.table()?.require_level(THIRD_LEVEL).is_ok();
+            && self.core.records.table()?.require_level(THIRD_LEVEL).is_ok();
         if let Some(named) = request.replaces.as_deref().filter(|named| !named.trim().is_empty()) {
             let (id, earlier) = self.find(named.trim()).await?;
             let wording = earlier.wording().filter(|one| {
@@ -250,7 +250,7 @@ impl<'a> OrderAsker<'a> {
     async fn check_replacement(&self, terms: &OrderTerms, who: &PersonId) -> Result<(), Problem> {
         let Some(id) = terms.replaces else { return Ok(()) };
         let earlier =
-            self.node.records.get::<GateOrder>(id).await?.wording().ok_or_else(unknown)?.terms;
+            self.core.records.get::<GateOrder>(id).await?.wording().ok_or_else(unknown)?.terms;
         let may = self.directory.order_signers(&earlier.from, earlier.scope(false)).contains(who);
         Ok(may.then_some(()).ok_or(OrderRefusal::NoSigner)?)
     }
@@ -259,7 +259,7 @@ impl<'a> OrderAsker<'a> {
     async fn retire(&self, terms: &OrderTerms, by: RecordId) -> Result<(), Problem> {
         let Some(id) = terms.replaces else { return Ok(()) };
         let (earlier, later): (GateOrder, GateOrder) =
-            (self.node.records.get(id).await?, self.node.records.get(by).await?);
+            (self.core.records.get(id).await?, self.core.records.get(by).await?);
         if earlier.withdrawn().or(earlier.reported()).is_some() {
             return Ok(());
         }
@@ -276,7 +276,7 @@ impl<'a> OrderAsker<'a> {
     ) -> Result<(), Problem> {
         let (terms, texts) =
             self.wording(known_site(&self.directory, &spoken.from)?, request).await?;
-        if ![&terms.from, &terms.to].contains(&&self.node.config.site) {
+        if ![&terms.from, &terms.to].contains(&&self.core.config.site) {
             return Err(conflict(
                 "请在发令或接令站点的节点上登记 / write it down at a node of one of its two sites",
             ));
@@ -305,23 +305,23 @@ impl<'a> OrderAsker<'a> {
 }
 
 /// By its id or its number, if the asker may read it.
-pub(super) async fn find(
-    node: &Node,
+pub(crate) async fn find(
+    core: &Core,
     headers: &HeaderMap,
     named: &str,
 ) -> Result<(RecordId, GateOrder), Problem> {
-    OrderAsker::new(node, headers)?.find(named.trim()).await
+    OrderAsker::new(core, headers)?.find(named.trim()).await
 }
 
 pub(crate) async fn list(
-    State(node): Shared,
+    State(core): Shared,
     Query(DraftedUntil { until_ms }): Query<DraftedUntil>,
     headers: HeaderMap,
 ) -> Result<Json<GateOrdersAnswer>, Problem> {
-    let (asker, table) = (OrderAsker::new(&node, &headers)?, node.records.table()?);
+    let (asker, table) = (OrderAsker::new(&core, &headers)?, core.records.table()?);
     let listed =
         table.listed::<GateOrder>(WallMs(until_ms.unwrap_or(u64::MAX)), LISTED_MAX).await?;
-    let open = node.records.open_orders().await?;
+    let open = core.records.open_orders().await?;
     let mut all = if until_ms.is_none() { open.clone() } else { Vec::new() };
     for (_, id) in &listed {
         if all.iter().chain(&open).all(|(known, _)| known != id) {
@@ -343,39 +343,39 @@ pub(crate) async fn list(
     };
     Ok(Json(GateOrdersAnswer {
         orders,
-        site: node.config.site.clone(),
+        site: core.config.site.clone(),
         may_draft_for: asker.directory.sites.keys().filter(may_draft).cloned().collect(),
         older_ms: listed.get(LISTED_MAX - 1).map(|(at, _)| at.0.saturating_sub(1)),
     }))
 }
 
 pub(crate) async fn show(
-    State(node): Shared,
+    State(core): Shared,
     Path(named): Path<String>,
     headers: HeaderMap,
 ) -> Result<Json<GateOrderAnswer>, Problem> {
-    let asker = OrderAsker::new(&node, &headers)?;
+    let asker = OrderAsker::new(&core, &headers)?;
     asker.answer(asker.find(&named).await?.0).await
 }
 
 pub(crate) async fn draft(
-    State(node): Shared,
+    State(core): Shared,
     headers: HeaderMap,
     Json(request): Json<GateOrderRequest>,
 ) -> Result<Json<GateOrderAnswer>, Problem> {
     let (asker, id, _writing) =
-        (OrderAsker::new(&node, &headers)?, RecordId(key(&headers)?.0), lock_writes().await?);
-    let known: GateOrder = node.records.get(id).await?;
+        (OrderAsker::new(&core, &headers)?, RecordId(key(&headers)?.0), lock_writes().await?);
+    let known: GateOrder = core.records.get(id).await?;
     match &request.spoken {
         _ if known.wording().is_some() => _ = asker.find(&id.to_string()).await?,
         Some(spoken) => asker.write_down(id, &request, spoken).await?,
-        None if node.records.open_orders().await?.len() >= ORDERS_OPEN_MAX / 2 => {
+        None if core.records.open_orders().await?.len() >= ORDERS_OPEN_MAX / 2 => {
             return Err(conflict(
                 "未办结的调度令过多，请先办结或作废一些 / too many orders are open; finish or withdraw some first",
             ));
         }
         None => {
-            let (terms, texts) = asker.wording(node.config.site.clone(), &request).await?;
+            let (terms, texts) = asker.wording(core.config.site.clone(), &request).await?;
             asker
                 .write(id, GateOrderEvent::Drafted { revision: 0, terms }, texts.written())
                 .await?;
@@ -386,17 +386,17 @@ pub(crate) async fn draft(
 
 /// A draft that is changed has to be reviewed again.
 pub(crate) async fn change(
-    State(node): Shared,
+    State(core): Shared,
     Path(named): Path<String>,
     headers: HeaderMap,
     Json(request): Json<GateOrderRequest>,
 ) -> Result<Json<GateOrderAnswer>, Problem> {
-    let (asker, _writing) = (OrderAsker::new(&node, &headers)?, lock_writes().await?);
+    let (asker, _writing) = (OrderAsker::new(&core, &headers)?, lock_writes().await?);
     let (id, order) = asker.find(&named).await?;
-    order.check(OrderStep::Edit, (asker.person()?, &node.config.site), &asker.directory)?;
+    order.check(OrderStep::Edit, (asker.person()?, &core.config.site), &asker.directory)?;
     let (known, (mut terms, texts)) = (
         order.wording().ok_or_else(unknown)?,
-        asker.wording(node.config.site.clone(), &request).await?,
+        asker.wording(core.config.site.clone(), &request).await?,
     );
     // A client that sends a draft's time back has not changed it.
     if known.terms.is_immediate

@@ -5,10 +5,8 @@ use weir_dispatch::gate_order::{OrderChannel, OrderFigures, OrderStep, OrderTerm
 use weir_model::directory::{Amount, Directory, GateOrderKind};
 use weir_model::id::{PersonId, SiteId, StationId, WallMs};
 
-use crate::api::Problem;
-use crate::api::duty_log::limited;
-use crate::api::readings::SentValue;
-use crate::api::shifts::known_site;
+use crate::api::problem::Problem;
+use crate::http::input::{SentValue, known_site, limited};
 
 /// How far from now an order may be carried out.
 const TIME_DISTANCE_MAX_MS: u64 = 366 * 86_400_000;
@@ -85,7 +83,7 @@ pub(crate) struct OrderStepRequest {
     pub(crate) figures: SentFigures,
 }
 
-pub(super) fn not_read_back() -> Problem {
+pub(crate) fn not_read_back() -> Problem {
     Problem::bad_request(
         "电话下达的调度令须经复诵；请复诵无误后再登记 / an order by telephone is read back; have it read back, then \
          write it down",
@@ -124,7 +122,7 @@ fn count((zh, key): (&str, &str), sent: Option<&SentValue>) -> Result<Option<u16
 }
 
 impl SentFigures {
-    pub(super) fn read(&self) -> Result<OrderFigures, Problem> {
+    pub(crate) fn read(&self) -> Result<OrderFigures, Problem> {
         Ok(OrderFigures {
             outflow: figure(("出库流量", "outflow"), self.outflow.as_ref(), 0.0..=OUTFLOW_MAX)?,
             level: figure(("水库水位", "level"), self.level.as_ref(), -500.0..=LEVEL_MAX)?,
@@ -136,7 +134,7 @@ impl SentFigures {
 
 impl GateOrderRequest {
     /// All but what it replaces. Together its texts fit into one fact.
-    pub(super) fn read(
+    pub(crate) fn read(
         &self,
         from: SiteId,
         directory: &Directory,

@@ -11,11 +11,10 @@ use weir_model::id::{RecordId, SiteId, WallMs};
 use super::answer::GateOrderAnswer;
 use super::request::{OrderStepRequest, not_read_back};
 use super::{OrderAsker, bare, changed_meanwhile, lock_writes, unknown};
-use crate::api::Problem;
 use crate::api::decision::Shared;
-use crate::api::duty_log::limited;
-use crate::api::fact_text::site_time;
-use crate::api::shifts::conflict;
+use crate::api::fact_text::duty::site_time;
+use crate::api::problem::{Problem, conflict};
+use crate::http::input::limited;
 
 /// People downstream count on the time that an order names.
 const EARLY_MAX_MS: u64 = 600_000;
@@ -44,13 +43,13 @@ impl OrderAsker<'_> {
         };
         let prefix = self.directory.order_policy(from).prefix.unwrap_or_else(name);
         let year = site_time(&self.directory, from, self.now, "%Y");
-        let (head, recovery) = (format!("{prefix}〔{year}〕"), self.node.records.recovery());
+        let (head, recovery) = (format!("{prefix}〔{year}〕"), self.core.records.recovery());
         let words = bare(&head);
         let serials = used.iter().filter_map(|number| {
             number.strip_prefix(words.as_slice())?.first()?.parse::<u32>().ok()
         });
         let last = serials.fold(recovery.record.last_serial(year.parse().unwrap_or(0)), u32::max);
-        let suffix = recovery.number_suffix(self.node.sites.me).map(|node| format!("-{node}"));
+        let suffix = recovery.number_suffix(self.core.sites.me).map(|suffix| format!("-{suffix}"));
         Ok(format!("{head}{}号{}", u64::from(last) + 1, suffix.unwrap_or_default()))
     }
 
@@ -85,7 +84,7 @@ impl OrderAsker<'_> {
             return Err(not_read_back());
         }
         // Or whoever sends an order could sign for it, and nobody at the gate would know of it.
-        if self.node.config.site != *to && (channel == OrderChannel::Console || receiver.is_empty())
+        if self.core.config.site != *to && (channel == OrderChannel::Console || receiver.is_empty())
         {
             return Err(Problem::bad_request(
                 "在执行站点之外登记签收，须写明接令人和下达方式（电话、传真或短信） / away from the site that carries it out, name \
@@ -186,13 +185,13 @@ impl OrderAsker<'_> {
 
     /// Whoever acts on an order has seen this site's alarms about it.
     async fn acknowledge(&self, id: RecordId) -> Result<(), Problem> {
-        for (alarm_id, alarm) in self.node.records.alarms().iter() {
+        for (alarm_id, alarm) in self.core.records.alarms().iter() {
             if alarm
                 .raised
                 .as_ref()
-                .is_some_and(|one| one.cause.order == Some(id) && one.site == self.node.config.site)
+                .is_some_and(|one| one.cause.order == Some(id) && one.site == self.core.config.site)
             {
-                self.node.records.acknowledge(*alarm_id, self.person()?.clone()).await?;
+                self.core.records.acknowledge(*alarm_id, self.person()?.clone()).await?;
             }
         }
         Ok(())
@@ -200,14 +199,14 @@ impl OrderAsker<'_> {
 }
 
 pub(crate) async fn take(
-    State(node): Shared,
+    State(core): Shared,
     Path(named): Path<String>,
     headers: HeaderMap,
     Json(request): Json<OrderStepRequest>,
 ) -> Result<Json<GateOrderAnswer>, Problem> {
-    let (asker, _writing) = (OrderAsker::new(&node, &headers)?, lock_writes().await?);
+    let (asker, _writing) = (OrderAsker::new(&core, &headers)?, lock_writes().await?);
     let (id, order) = asker.find(&named).await?;
-    match order.check(request.step, (asker.person()?, &node.config.site), &asker.directory) {
+    match order.check(request.step, (asker.person()?, &core.config.site), &asker.directory) {
         // A second report may say something else, and must not seem to be on record.
         Err(OrderRefusal::Taken)
             if request.step != OrderStep::Report || is_same_report(&order, &request) => {}

@@ -10,8 +10,8 @@ use weir_model::directory::{Contact, Level, MessageChannel, MessageTopic, Roster
 use weir_model::id::{RecordId, SiteId};
 
 use super::MessageAsker;
-use crate::api::alarms::SignedBy;
-use crate::api::shifts::DutyRequest;
+use crate::http::signed_by::SignedBy;
+use crate::http::site_asker::SiteAsker;
 use crate::messages::wording;
 
 /// After its expiry, for another site's last word to arrive.
@@ -103,20 +103,21 @@ pub(crate) struct MessageChoices {
 
 impl MessageAsker<'_> {
     /// A site that is out of reach may have sent it before it expired.
-    pub(super) fn state(
+    pub(crate) fn state(
         &self,
         composed: &ComposedMessage,
         progress: &DeliveryProgress,
     ) -> DeliveryState {
-        let (status, DutyRequest { node, site, now, .. }) = (&progress.status, &self.duty);
+        let api = self.api;
+        let (status, SiteAsker { site, now, .. }) = (&progress.status, &self.duty);
         let is_unheard = !status.state.is_final()
             && status.holder != *site
             && now.since(composed.terms.expires) > REPORT_TIMEOUT_MS
-            && !node.messages.is_reachable(&status.holder);
+            && !api.sites.reaches(&status.holder);
         if is_unheard { DeliveryState::Unknown } else { status.state }
     }
 
-    pub(super) fn answer(
+    pub(crate) fn answer(
         &self,
         id: RecordId,
         message: &OutgoingMessage,
@@ -165,8 +166,9 @@ impl MessageAsker<'_> {
         })
     }
 
-    pub(super) fn choices(&self) -> MessageChoices {
-        let DutyRequest { node, directory, site, now, .. } = &self.duty;
+    pub(crate) fn choices(&self) -> MessageChoices {
+        let api = self.api;
+        let SiteAsker { directory, site, now, .. } = &self.duty;
         let book = AddressBook { directory, site };
         let by_sms =
             |to, name, count| AddresseeChoice { to, name, channel: MessageChannel::Sms, count };
@@ -204,7 +206,7 @@ impl MessageAsker<'_> {
                 .map(|one| by_sms(format!("person:{}", one.id), one.name.clone(), 1))
                 .collect(),
             templates: templates.collect(),
-            expires_in_s: node.messages.expiry_s,
+            expires_in_s: api.messages.expiry_s,
         }
     }
 }

@@ -5,24 +5,28 @@ pub(crate) mod answer;
 
 use axum::Json;
 use axum::extract::{Path, Query, State};
-use axum::http::{HeaderMap, StatusCode};
+use axum::http::{HeaderMap, StatusCode, header};
+use axum::response::IntoResponse;
 use serde::{Deserialize, Serialize};
 use weir_dispatch::gate_order::GateOrder;
 use weir_dispatch::message::{
     AddressBook, Addressee, ComposedMessage, MessageCause, MessageEvent, OutgoingMessage,
 };
+use weir_dispatch::public_warning::PublicWarning;
 use weir_model::directory::{MessageChannel, MessageTopic};
 use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
 
-use super::decision::{Shared, key};
-use super::duty_log::limited;
-use super::journal_search::readable_sites;
-use super::shifts::{DutyRequest, conflict, may_command};
-use super::{Problem, gate_orders};
+use self::answer::{MessageAnswer, MessageChoices, MessagesAnswer};
+use super::decision::key;
+use super::gate_orders;
+use super::problem::{Problem, conflict};
+use super::state_messages::{MessagesApi, Shared};
+use crate::http::input::limited;
+use crate::http::rights::{may_command, readable_sites};
+use crate::http::site_asker::SiteAsker;
+use crate::messages::cap::CAP_TYPE;
 use crate::messages::wording::{self, SUBJECT_CHARS_MAX, TEXT_CHARS_MAX};
 use crate::messages::{MESSAGES_OPEN_MAX, NewMessage, courier};
-use crate::node::Node;
-use answer::{MessageAnswer, MessageChoices, MessagesAnswer};
 
 const LISTED_MAX: usize = 100;
 /// How many of the newest are searched for those about one record.
@@ -58,7 +62,8 @@ pub(crate) struct MessageFilter {
 
 /// A request about messages.
 struct MessageAsker<'a> {
-    duty: DutyRequest<'a>,
+    api: &'a MessagesApi,
+    duty: SiteAsker,
     /// Empty: all.
     readable: Vec<SiteId>,
 }
@@ -69,14 +74,14 @@ fn unknown() -> Problem {
 }
 
 impl<'a> MessageAsker<'a> {
-    fn new(node: &'a Node, headers: &HeaderMap) -> Result<Self, Problem> {
-        let duty = DutyRequest::new(node, node.config.site.as_str(), headers)?;
-        Ok(Self { readable: readable_sites(node, duty.who.as_ref())?, duty })
+    fn new(api: &'a MessagesApi, headers: &HeaderMap) -> Result<Self, Problem> {
+        let duty = SiteAsker::new(api, api.config.site.as_str(), headers)?;
+        Ok(Self { readable: readable_sites(api, duty.who.as_ref())?, api, duty })
     }
 
     /// Somebody with a role at this site, or at one that reports to it.
     fn sender(&self) -> Result<&PersonId, Problem> {
-        let DutyRequest { directory, site: here, who, .. } = &self.duty;
+        let SiteAsker { directory, site: here, who, .. } = &self.duty;
         let is_below = |site: &&SiteId| directory.chain_of_command(site).contains(here);
         let commands = |who: &&PersonId| {
             directory
@@ -112,18 +117,18 @@ impl<'a> MessageAsker<'a> {
         id: &str,
     ) -> Result<(RecordId, OutgoingMessage, ComposedMessage), Problem> {
         let id = id.trim().parse().map_err(|_| unknown())?;
-        let message = self.duty.node.messages.get(id).await?;
+        let message = self.api.messages.get(id).await?;
         let composed = message.composed().filter(|one| self.may_read(one)).cloned();
         Ok((id, message, composed.ok_or_else(unknown)?))
     }
 
     async fn shown(&self, id: RecordId) -> Result<Json<MessageAnswer>, Problem> {
-        let message = self.duty.node.messages.get(id).await?;
+        let message = self.api.messages.get(id).await?;
         self.answer(id, &message, true).map(Json).ok_or_else(unknown)
     }
 
     async fn compose(&self, id: RecordId, new: NewMessage) -> Result<Json<MessageAnswer>, Problem> {
-        let messages = &self.duty.node.messages;
+        let messages = &self.api.messages;
         if messages.get(id).await?.composed().is_none()
             && messages.open().await?.len() >= MESSAGES_OPEN_MAX / 2
         {
@@ -137,11 +142,11 @@ impl<'a> MessageAsker<'a> {
 
     /// Who has sent a message again to all whom it missed has seen its alarms.
     async fn acknowledge_if_done(&self, id: RecordId) -> Result<(), Problem> {
-        let (node, key) = (self.duty.node, courier::not_sent_key(id));
-        let is_done = courier::missed(&node.messages.get(id).await?).next().is_none();
-        for (alarm_id, alarm) in node.records.alarms().iter().filter(|_| is_done) {
+        let (api, key) = (self.api, courier::not_sent_key(id));
+        let is_done = courier::missed(&api.messages.get(id).await?).next().is_none();
+        for (alarm_id, alarm) in api.records.alarms().iter().filter(|_| is_done) {
             if alarm.raised.as_ref().is_some_and(|one| one.cause.key == key) {
-                node.records.acknowledge(*alarm_id, self.sender()?.clone()).await?;
+                api.records.acknowledge(*alarm_id, self.sender()?.clone()).await?;
             }
         }
         Ok(())
@@ -153,7 +158,7 @@ impl<'a> MessageAsker<'a> {
                 "有效期最长 24 小时，请修改 / a message is tried for up to 24 hours; change the time",
             ));
         }
-        let seconds = asked_s.unwrap_or(self.duty.node.messages.expiry_s);
+        let seconds = asked_s.unwrap_or(self.api.messages.expiry_s);
         Ok(self.duty.now.plus_ms(u64::from(seconds) * 1_000))
     }
 
@@ -173,7 +178,8 @@ impl<'a> MessageAsker<'a> {
         request: MessageRequest,
         headers: &HeaderMap,
     ) -> Result<NewMessage, Problem> {
-        let DutyRequest { node, directory, site, now, .. } = &self.duty;
+        let api = self.api;
+        let SiteAsker { directory, site, now, .. } = &self.duty;
         let who = Some(self.sender()?.clone());
         let template =
             match request.template.as_deref().map(str::trim).filter(|named| !named.is_empty()) {
@@ -204,7 +210,7 @@ impl<'a> MessageAsker<'a> {
         let (mut subject, mut cause) =
             (limited("subject", &request.subject, 0, SUBJECT_CHARS_MAX)?, None);
         if let Some(named) = &request.order {
-            let (id, order) = gate_orders::find(node, headers, named).await?;
+            let (id, order) = gate_orders::find(api, headers, named).await?;
             let words = wording::order(&order, directory).ok_or_else(|| {
                 conflict(
                     "调度令尚未签发，不能发送 / the order is not signed yet, so it cannot be sent",
@@ -235,11 +241,11 @@ impl<'a> MessageAsker<'a> {
 }
 
 pub(crate) async fn list(
-    State(node): Shared,
+    State(api): Shared,
     Query(MessageFilter { until_ms, about }): Query<MessageFilter>,
     headers: HeaderMap,
 ) -> Result<Json<MessagesAnswer>, Problem> {
-    let (asker, table) = (MessageAsker::new(&node, &headers)?, node.records.table()?);
+    let (asker, table) = (MessageAsker::new(&api, &headers)?, api.records.table()?);
     let count = if about.is_some() { SEARCHED_MAX } else { LISTED_MAX };
     let listed =
         table.listed::<OutgoingMessage>(WallMs(until_ms.unwrap_or(u64::MAX)), count).await?;
@@ -257,54 +263,54 @@ pub(crate) async fn list(
 }
 
 pub(crate) async fn choices(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
 ) -> Result<Json<MessageChoices>, Problem> {
-    let asker = MessageAsker::new(&node, &headers)?;
+    let asker = MessageAsker::new(&api, &headers)?;
     asker.sender()?;
     Ok(Json(asker.choices()))
 }
 
 pub(crate) async fn show(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
 ) -> Result<Json<MessageAnswer>, Problem> {
-    MessageAsker::new(&node, &headers)?.shown(id.trim().parse().map_err(|_| unknown())?).await
+    MessageAsker::new(&api, &headers)?.shown(id.trim().parse().map_err(|_| unknown())?).await
 }
 
 pub(crate) async fn send(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
     Json(request): Json<MessageRequest>,
 ) -> Result<Json<MessageAnswer>, Problem> {
-    let (asker, id) = (MessageAsker::new(&node, &headers)?, RecordId(key(&headers)?.0));
+    let (asker, id) = (MessageAsker::new(&api, &headers)?, RecordId(key(&headers)?.0));
     asker.compose(id, asker.new_message(request, &headers).await?).await
 }
 
 pub(crate) async fn cancel(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
 ) -> Result<Json<MessageAnswer>, Problem> {
-    let asker = MessageAsker::new(&node, &headers)?;
+    let asker = MessageAsker::new(&api, &headers)?;
     let (id, message, composed) = asker.find(&id).await?;
     asker.may_change(&composed)?;
     if !message.is_cancelled && !message.is_settled() {
-        node.messages.mark((id, &message), MessageEvent::Cancelled, asker.duty.who.clone()).await?;
+        api.messages.mark((id, &message), MessageEvent::Cancelled, asker.duty.who.clone()).await?;
     }
     asker.shown(id).await
 }
 
 /// As a new message. Whoever may have it already gets it only when named.
 pub(crate) async fn resend(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
     Json(ResendRequest { addressees: named }): Json<ResendRequest>,
 ) -> Result<Json<MessageAnswer>, Problem> {
     use weir_dispatch::message::DeliveryState::{Expired, Failed};
-    let asker = MessageAsker::new(&node, &headers)?;
+    let asker = MessageAsker::new(&api, &headers)?;
     let ((id, message, composed), again) = (asker.find(&id).await?, RecordId(key(&headers)?.0));
     asker.may_change(&composed)?;
     let chosen = message.deliveries().filter(|(nth, _, progress)| match named.is_empty() {
@@ -334,7 +340,21 @@ pub(crate) async fn resend(
     };
     let shown = asker.compose(again, new).await?;
     let resent = MessageEvent::Resent { addressees: indexes, message: again };
-    node.messages.mark((id, &message), resent, asker.duty.who.clone()).await?;
+    api.messages.mark((id, &message), resent, asker.duty.who.clone()).await?;
     asker.acknowledge_if_done(id).await?;
     Ok(shown)
+}
+
+/// The last CAP message about a warning.
+pub(crate) async fn cap(
+    State(api): Shared,
+    Path(id): Path<String>,
+) -> Result<impl IntoResponse, Problem> {
+    let id: RecordId = id.parse().map_err(|_| Problem::nothing_here())?;
+    let lifted = api.records.get::<PublicWarning>(id).await?.lifted;
+    let is_lifted = lifted.is_some_and(|one| one.replaced_by.is_none());
+    let sender = api.config.cap.iter().find_map(|one| one.sender.as_deref());
+    let xml = api.messages.cap(id, is_lifted, sender).await?.ok_or_else(Problem::nothing_here)?;
+    let name = format!("attachment; filename=\"weir-warning-{id}.xml\"");
+    Ok(([(header::CONTENT_TYPE, CAP_TYPE.to_owned()), (header::CONTENT_DISPOSITION, name)], xml))
 }

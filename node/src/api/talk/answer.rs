@@ -8,11 +8,12 @@ use weir_media::talk::{KeyState, TalkStatus};
 use weir_model::directory::{RadioKind, TALK_PRIORITY_MAX};
 use weir_model::id::{PersonId, RecordId, SiteId};
 
-use crate::api::alarms::SignedBy;
 use crate::clock_and_random;
-use crate::talk::journal::talk_name;
+use crate::http::signed_by::SignedBy;
+use crate::numbers::talk_name;
+use crate::talk::Talk;
 use crate::talk::members::MemberState;
-use crate::talk::{Talk, TalkView};
+use crate::talk::view::TalkView;
 
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct SpeakerAnswer {
@@ -104,7 +105,7 @@ pub(crate) struct TalkCallsAnswer {
 
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(crate) struct TalkAnswer {
-    pub(super) may_command: bool,
+    pub(crate) may_command: bool,
     pub(crate) groups: Vec<TalkGroupAnswer>,
     pub(crate) radios: Vec<RadioAnswer>,
     pub(crate) calls: Vec<TalkCallAnswer>,
@@ -171,7 +172,7 @@ impl TalkEventAnswer {
 
 impl TalkGroupAnswer {
     /// `who`: `None` is the administrator.
-    pub(super) fn of(
+    pub(crate) fn of(
         (view, status): (&TalkView, &TalkStatus),
         (number, group): (&str, &ActiveGroup),
         who: Option<&PersonId>,
@@ -211,7 +212,7 @@ impl TalkGroupAnswer {
 }
 
 impl RadioAnswer {
-    pub(super) fn all(talk: &Talk, view: &TalkView) -> Vec<Self> {
+    pub(crate) fn all(talk: &Talk, view: &TalkView) -> Vec<Self> {
         let radios = view.directory.radios().filter_map(|(number, radio)| {
             let status = view.has_radio(number).then(|| talk.radio_status(number));
             Some(Self {
@@ -230,7 +231,7 @@ impl RadioAnswer {
 }
 
 impl TalkCallAnswer {
-    pub(super) fn of(view: &TalkView, id: RecordId, call: &TalkCall) -> Option<Self> {
+    pub(crate) fn of(view: &TalkView, id: RecordId, call: &TalkCall) -> Option<Self> {
         let (order, directory, now) =
             (call.order.as_ref()?, &view.directory, clock_and_random::wall());
         let rung = view.groups.rung_by(directory, call);

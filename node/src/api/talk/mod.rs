@@ -15,16 +15,17 @@ use weir_model::directory::plain_number;
 use weir_model::format::SEALED_LEVEL;
 use weir_model::id::{PersonId, RecordId, WallMs};
 
-use super::Problem;
-use super::decision::{Shared, author, key};
-use super::shifts::may_command;
-use crate::node::Node;
-use crate::talk::calls::{NewTalkCall, TalkError};
-use crate::talk::journal::talk_name;
-use crate::talk::{Talk, TalkView};
-use answer::{
+use self::answer::{
     RadioAnswer, TalkAnswer, TalkCallAnswer, TalkCallsAnswer, TalkGroupAnswer, TalkMemberAnswer,
 };
+use super::decision::{author, key};
+use super::problem::Problem;
+use super::state_exchange::{ExchangeApi, Shared};
+use crate::http::rights::may_command;
+use crate::numbers::talk_name;
+use crate::talk::Talk;
+use crate::talk::calls::{NewTalkCall, TalkError};
+use crate::talk::view::TalkView;
 
 const CALLS_SHOWN_MAX: usize = 100;
 const NAME_CHARS_MAX: usize = 40;
@@ -73,8 +74,8 @@ impl From<TalkError> for Problem {
     }
 }
 
-pub(crate) fn talk(node: &Node) -> Result<&Arc<Talk>, Problem> {
-    node.telephony.as_ref().map(|own| &own.talk).ok_or_else(Problem::no_telephones)
+pub(crate) fn talk(api: &ExchangeApi) -> Result<&Arc<Talk>, Problem> {
+    api.telephony.as_ref().map(|own| &own.talk).ok_or_else(Problem::no_telephones)
 }
 
 fn shown(talk: &Talk, id: RecordId, call: &TalkCall) -> Result<Json<TalkCallAnswer>, Problem> {
@@ -92,11 +93,11 @@ pub(crate) fn group_number(view: &TalkView, typed: &str) -> String {
 
 /// Whoever asks, if he may page here and in each of these that is a group.
 fn commander<'a>(
-    (node, headers): (&Node, &HeaderMap),
+    (api, headers): (&ExchangeApi, &HeaderMap),
     named: impl IntoIterator<Item = &'a String>,
 ) -> Result<PersonId, Problem> {
-    let (who, view) = (author(node, headers)?.person.ok_or_else(Problem::who)?, talk(node)?.view());
-    may_command(&view.directory, &who, &node.config.site)?;
+    let (who, view) = (author(api, headers)?.person.ok_or_else(Problem::who)?, talk(api)?.view());
+    may_command(&view.directory, &who, &api.config.site)?;
     for name in named {
         if view
             .groups
@@ -121,18 +122,18 @@ fn members(talk: &Talk, kind: TalkCallKind, typed: &[String]) -> Result<Vec<Stri
 }
 
 pub(crate) async fn list(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
 ) -> Result<Json<TalkAnswer>, Problem> {
-    let Ok(talk) = talk(&node) else { return Ok(Json(TalkAnswer::default())) };
+    let Ok(talk) = talk(&api) else { return Ok(Json(TalkAnswer::default())) };
     let (view, status) = (talk.view(), talk.thread.status().borrow().clone());
-    let (who, groups) = (author(&node, &headers)?.person, view.groups.groups.iter());
+    let (who, groups) = (author(&api, &headers)?.person, view.groups.groups.iter());
     let group = |(number, group): (&String, _)| {
         TalkGroupAnswer::of((&view, &status), (number, group), who.as_ref())
     };
     let calls = view.groups.calls.iter().rev();
     Ok(Json(TalkAnswer {
-        may_command: commander((&node, &headers), []).is_ok(),
+        may_command: commander((&api, &headers), []).is_ok(),
         groups: groups.map(group).collect(),
         radios: RadioAnswer::all(talk, &view),
         calls: calls.filter_map(|(id, call)| TalkCallAnswer::of(&view, *id, call)).collect(),
@@ -140,11 +141,11 @@ pub(crate) async fn list(
 }
 
 pub(crate) async fn show(
-    State(node): Shared,
+    State(api): Shared,
     Path(number): Path<String>,
     headers: HeaderMap,
 ) -> Result<Json<TalkGroupAnswer>, Problem> {
-    let (talk, who) = (talk(&node)?, author(&node, &headers)?.person);
+    let (talk, who) = (talk(&api)?, author(&api, &headers)?.person);
     let view = talk.view();
     let number = group_number(&view, &number);
     let unknown = || TalkError::NoGroup(number.chars().take(32).collect());
@@ -165,10 +166,10 @@ pub(crate) async fn show(
 }
 
 pub(crate) async fn calls(
-    State(node): Shared,
+    State(api): Shared,
     Query(filter): Query<TalkCallFilter>,
 ) -> Result<Json<TalkCallsAnswer>, Problem> {
-    let (talk, table) = (talk(&node)?, node.records.table()?);
+    let (talk, table) = (talk(&api)?, api.records.table()?);
     let limit = filter.limit.unwrap_or(20).clamp(1, CALLS_SHOWN_MAX);
     let (mut calls, mut seen) = (Vec::new(), BTreeSet::new());
     for (_, id) in table.listed::<TalkCall>(WallMs(u64::MAX), limit).await? {
@@ -180,10 +181,10 @@ pub(crate) async fn calls(
 }
 
 pub(crate) async fn call(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
 ) -> Result<Json<TalkCallAnswer>, Problem> {
-    let (talk, id) = (talk(&node)?, call_id(&id)?);
+    let (talk, id) = (talk(&api)?, call_id(&id)?);
     shown(talk, id, &talk.call(id).await?)
 }
 
@@ -200,12 +201,12 @@ fn duration_ms(request: &TalkCallRequest) -> Result<u64, Problem> {
 }
 
 pub(crate) async fn open(
-    State(node): Shared,
+    State(api): Shared,
     headers: HeaderMap,
     Json(request): Json<TalkCallRequest>,
 ) -> Result<Json<TalkCallAnswer>, Problem> {
-    let (talk, kind, duration_ms) = (talk(&node)?, request.kind, duration_ms(&request)?);
-    if node.consensus.view().borrow().state.level() < SEALED_LEVEL {
+    let (talk, kind, duration_ms) = (talk(&api)?, request.kind, duration_ms(&request)?);
+    if api.consensus.view().borrow().state.level() < SEALED_LEVEL {
         return Err(Problem::not_upgraded(
             "请先执行 weir upgrade finish / run weir upgrade finish first",
         ));
@@ -220,7 +221,7 @@ pub(crate) async fn open(
     let view = talk.view();
     let group = group_number(&view, &request.group.unwrap_or_default());
     let members: BTreeSet<String> = members(talk, kind, &request.members)?.into_iter().collect();
-    let who = commander((&node, &headers), members.iter().chain([&group]))?;
+    let who = commander((&api, &headers), members.iter().chain([&group]))?;
     let in_groups: BTreeSet<_> = view.groups.groups.values().flat_map(|one| one.sites()).collect();
     let is_reached = |site: &&_| {
         kind == TalkCallKind::AllCall && may_command(&view.directory, &who, site).is_ok()
@@ -232,26 +233,26 @@ pub(crate) async fn open(
 }
 
 pub(crate) async fn change(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
     Json(change): Json<MembersChange>,
 ) -> Result<Json<TalkCallAnswer>, Problem> {
-    let (talk, id) = (talk(&node)?, call_id(&id)?);
+    let (talk, id) = (talk(&api)?, call_id(&id)?);
     let order = talk.call(id).await?.order.ok_or(TalkError::NoCall)?;
     let (added, removed) =
         (members(talk, order.kind, &change.add)?, members(talk, order.kind, &change.remove)?);
-    let who = commander((&node, &headers), added.iter().chain([&order.group]))?;
+    let who = commander((&api, &headers), added.iter().chain([&order.group]))?;
     shown(talk, id, &talk.change_members(id, [added, removed], Some(who)).await?)
 }
 
 pub(crate) async fn close(
-    State(node): Shared,
+    State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
 ) -> Result<Json<TalkCallAnswer>, Problem> {
-    let (talk, id) = (talk(&node)?, call_id(&id)?);
+    let (talk, id) = (talk(&api)?, call_id(&id)?);
     let order = talk.call(id).await?.order.ok_or(TalkError::NoCall)?;
-    let who = commander((&node, &headers), [&order.group])?;
+    let who = commander((&api, &headers), [&order.group])?;
     shown(talk, id, &talk.close_call(id, Some(who)).await?)
 }

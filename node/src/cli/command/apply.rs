@@ -3,9 +3,9 @@
 //! unless there is none. It refuses a file without records, and asks before one takes
 //! much away: a file that was cut off looks like that.
 
-mod merge;
-mod recordings;
-mod removals;
+pub(crate) mod merge;
+pub(crate) mod recordings;
+pub(crate) mod removals;
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -18,20 +18,20 @@ use weir_model::directory::{Change, ChangeSet, Directory, Origin, Record, read_e
 use weir_model::format::NEWEST_LEVEL;
 use weir_model::id::Hash;
 
-use super::cluster::show;
-use crate::api::Problem;
-use crate::api::directory::{Edit, Edited};
+use self::removals::Removals;
 use crate::api::drafts::Warnings;
+use crate::api::problem::Problem;
 use crate::api::sounds::SoundsAnswer;
-use crate::cli::ApplyArgs;
 use crate::cli::client::{Client, ClientError};
+use crate::cli::directory::ApplyArgs;
+use crate::cli::output::show;
+use crate::http::directory_edit::{Edit, Edited};
 use crate::messages::outlet_check;
 use crate::sounds::renderings::staged_codecs;
 use crate::{clock_and_random, text_file};
-use removals::Removals;
 
 /// An edit may have many texts spoken first.
-pub(super) const RENDER_TIMEOUT: Duration = Duration::from_secs(300);
+pub(crate) const RENDER_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// Why a file is not applied.
 #[derive(Debug, thiserror::Error)]
@@ -83,7 +83,7 @@ struct ApplySummary {
     warnings: Vec<String>,
 }
 
-pub(super) async fn apply(args: ApplyArgs) -> Result<()> {
+pub(crate) async fn apply(args: ApplyArgs) -> Result<()> {
     let (target, file, dry_run) = (&args.target, args.file.as_path(), args.dry_run);
     let (mut wanted, origin) = parse(file)?;
     let asked = Client::new(target.socket(), &target.asking).get("/api/v1/directory").await;

@@ -20,13 +20,14 @@ use weir_consensus::store::{PackedState, parts};
 use weir_model::codec;
 use weir_model::journal::{Fact, FactId};
 
-use super::cluster::show;
 use super::{daily_backup, restore};
 use crate::api::backup::{AgreedPosition, BackupScope};
 use crate::backup::age::Age;
+use crate::cli::backup::BackupCommand;
 use crate::cli::client::{Client, ClientError};
 use crate::cli::journal_file;
-use crate::cli::{BackupCommand, Target};
+use crate::cli::output::show;
+use crate::cli::target::Target;
 use crate::config::Config;
 use crate::copies::master_keys::MasterKeys;
 use crate::copies::secret_files::SecretFiles;
@@ -42,7 +43,7 @@ const STATE: &str = "state";
 const JOURNAL: &str = "journal-n";
 const SOUND: &str = "sound-";
 
-pub(super) async fn run(command: BackupCommand) -> Result<()> {
+pub(crate) async fn run(command: BackupCommand) -> Result<()> {
     match command {
         BackupCommand::Create { target, file, to } => create(&target, &file, &to).await,
         BackupCommand::Run { target } => daily_backup::run(&target).await,
@@ -91,7 +92,7 @@ async fn create(target: &Target, file: &Path, to: &[String]) -> Result<()> {
 
 /// What a backup holds, for programs and people.
 #[derive(Debug, Serialize)]
-pub(super) struct BackupContents {
+pub(crate) struct BackupContents {
     /// Whose it is, and when it was taken.
     node: String,
     site: String,
@@ -103,7 +104,7 @@ pub(super) struct BackupContents {
 }
 
 impl BackupContents {
-    pub(super) fn new(about: &BackupScope, packed: &PackedState) -> Result<Self> {
+    pub(crate) fn new(about: &BackupScope, packed: &PackedState) -> Result<Self> {
         Ok(Self {
             node: about.node.clone(),
             site: about.site.clone(),
@@ -215,7 +216,7 @@ async fn next_part(
 }
 
 /// Reads all of it; returns whose it is and what was agreed.
-pub(super) async fn check(file: &Path, key: &Path) -> Result<(BackupScope, PackedState)> {
+pub(crate) async fn check(file: &Path, key: &Path) -> Result<(BackupScope, PackedState)> {
     let mut opened = DecryptedBackup::new(file, key).await?;
     let (about, state) = read_all(&mut opened.parts).await?;
     opened.age.ended().await?;
@@ -239,7 +240,7 @@ async fn read_all(
 
 /// Journals, sounds and the keys of copies; the state comes last, when it is known what journals
 /// say.
-pub(super) async fn lay_parts(
+pub(crate) async fn lay_parts(
     (file, key): (&Path, &Path),
     data: &Path,
     disk: &RocksDisk,
@@ -268,9 +269,9 @@ mod tests {
     use weir_consensus::store::{AppliedView, pack};
 
     use super::*;
-    use crate::api::Problem;
-    use crate::cli::Output;
+    use crate::api::problem::Problem;
     use crate::cli::target::Asking;
+    use crate::cli::values::Output;
 
     /// What is written of a node with two sounds, when `second` is said of the other one.
     async fn written(second: fn() -> Response) -> Result<Vec<u8>> {

@@ -1,14 +1,15 @@
 //! `weir call`: who talks with whom at this site, and ending a call.
 
 use anyhow::Result;
+use clap::Subcommand;
 use weir_model::directory::claimed;
 
-use super::cluster::show;
 use crate::api::calls::{CallAnswer, CallOver};
-use crate::cli::CallCommand;
 use crate::cli::client::Client;
+use crate::cli::output::show;
+use crate::cli::target::Target;
 
-pub(super) async fn run(command: CallCommand) -> Result<()> {
+pub(crate) async fn run(command: CallCommand) -> Result<()> {
     match command {
         CallCommand::List { target } => {
             let client = Client::new(&target.socket, &target.asking);
@@ -39,4 +40,20 @@ fn line(call: &CallAnswer) -> String {
         call.by.clone().unwrap_or_else(|| call.rings.join(",")),
         call.state
     )
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum CallCommand {
+    /// Who talks with whom / 当前通话
+    List {
+        #[command(flatten)]
+        target: Target,
+    },
+    /// End a call / 结束通话
+    End {
+        #[command(flatten)]
+        target: Target,
+        /// From `weir call list` / 通话编号
+        id: String,
+    },
 }

@@ -2,13 +2,14 @@
 //! somebody watches at this node.
 
 use anyhow::Result;
+use clap::Subcommand;
 
-use super::cluster::show;
 use crate::api::cameras::{CameraAnswer, CamerasAnswer};
-use crate::cli::CameraCommand;
 use crate::cli::client::Client;
+use crate::cli::output::show;
+use crate::cli::target::Target;
 
-pub(super) async fn run(command: CameraCommand) -> Result<()> {
+pub(crate) async fn run(command: CameraCommand) -> Result<()> {
     let CameraCommand::List { target } = command;
     let client = Client::new(&target.socket, &target.asking);
     let all: CamerasAnswer = client.get("/api/v1/cameras").await?;
@@ -31,4 +32,13 @@ fn line(camera: &CameraAnswer) -> String {
         age.unwrap_or_default(),
         said.unwrap_or_default()
     )
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum CameraCommand {
+    /// Those of the directory; state is of this node's viewers / 目录中的摄像机
+    List {
+        #[command(flatten)]
+        target: Target,
+    },
 }

@@ -1,42 +1,23 @@
 //! Questions about the cluster, and small decisions.
 
 use anyhow::Result;
-use serde::Serialize;
+use clap::Subcommand;
 use serde::de::DeserializeOwned;
 use weir_model::cluster::decision::MemberRole;
 
 use crate::api::board::{BoardEntry, BoardPost, Posted};
-use crate::api::cluster::{LinkEmulation, MintToken, Minted, PeerAnswer, StatusAnswer};
+use crate::api::cluster::{LinkEmulation, MintToken, Minted};
 use crate::cli::client::Client;
+use crate::cli::output::show;
 use crate::cli::target::Target;
-use crate::cli::values::{ConsistencyArg, Output};
-
-/// Prints JSON, or what `text` makes of the answer.
-pub(super) fn show<T: Serialize>(
-    output: Output,
-    answer: &T,
-    text: impl FnOnce(&T) -> String,
-) -> Result<()> {
-    match output {
-        Output::Json => println!("{}", serde_json::to_string(answer)?),
-        Output::Text => println!("{}", text(answer).trim_end()),
-    }
-    Ok(())
-}
-
-/// For commands that write a file and have nothing to tell people.
-pub(super) fn show_saved(output: Output, file: &std::path::Path) {
-    match output {
-        Output::Json => println!("{}", serde_json::json!({ "file": file.to_string_lossy() })),
-        Output::Text => {}
-    }
-}
+use crate::cli::values::{ConsistencyArg, RoleArg};
+use crate::http::status::{PeerAnswer, StatusAnswer};
 
 async fn get<T: DeserializeOwned>(target: &Target, path: &str) -> Result<T> {
     Ok(Client::new(&target.socket, &target.asking).get(path).await?)
 }
 
-pub(super) async fn status(target: &Target) -> Result<()> {
+pub(crate) async fn status(target: &Target) -> Result<()> {
     let status: StatusAnswer = get(target, "/api/v1/status").await?;
     show(target.asking.output, &status, |status| {
         let cut_off = status.majority_in_reach == Some(false) && status.stopped.is_none();
@@ -107,7 +88,7 @@ fn worth(peer: &PeerAnswer) -> String {
     text
 }
 
-pub(super) async fn create_token(
+pub(crate) async fn create_token(
     target: &Target,
     role: MemberRole,
     ttl_s: Option<u64>,
@@ -118,7 +99,7 @@ pub(super) async fn create_token(
 }
 
 /// The way to what was agreed, as new as asked for.
-pub(super) fn read(path: &str, how: ConsistencyArg) -> String {
+pub(crate) fn read(path: &str, how: ConsistencyArg) -> String {
     let how = match how {
         ConsistencyArg::Local => "local",
         ConsistencyArg::Lease => "lease",
@@ -127,7 +108,7 @@ pub(super) fn read(path: &str, how: ConsistencyArg) -> String {
     format!("{path}?consistency={how}")
 }
 
-pub(super) async fn board(target: &Target, how: ConsistencyArg) -> Result<()> {
+pub(crate) async fn board(target: &Target, how: ConsistencyArg) -> Result<()> {
     let lines: Vec<BoardEntry> = get(target, &read("/api/v1/board", how)).await?;
     show(target.asking.output, &lines, |lines| {
         let line = |l: &BoardEntry| {
@@ -138,13 +119,13 @@ pub(super) async fn board(target: &Target, how: ConsistencyArg) -> Result<()> {
     })
 }
 
-pub(super) async fn post(target: &Target, key: String, text: String) -> Result<()> {
+pub(crate) async fn post(target: &Target, key: String, text: String) -> Result<()> {
     let client = Client::new(&target.socket, &target.asking);
     let posted: Posted = client.post("/api/v1/board", &BoardPost { key, text }).await?;
     show(target.asking.output, &posted, |posted| format!("revision {}", posted.revision))
 }
 
-pub(super) async fn shape(target: &Target, cut: bool) -> Result<()> {
+pub(crate) async fn shape(target: &Target, cut: bool) -> Result<()> {
     let client = Client::new(&target.socket, &target.asking);
     let shape: LinkEmulation =
         client.post("/api/v1/link", &LinkEmulation { cut, ..LinkEmulation::default() }).await?;
@@ -155,4 +136,54 @@ pub(super) async fn shape(target: &Target, cut: bool) -> Result<()> {
             "link healed / 链路已恢复".into()
         }
     })
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum TokenCommand {
+    /// Make a token that lets one node join once / 生成加入令牌，用一次即失效
+    Create {
+        #[command(flatten)]
+        target: Target,
+        /// What the node that joins with it may be / 凭它加入的节点可担任的角色
+        #[arg(long, value_enum, default_value = "learner")]
+        role: RoleArg,
+        /// Seconds until it expires; an hour if absent / 多少秒后失效，默认一小时
+        #[arg(long)]
+        ttl: Option<u64>,
+    },
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum BoardCommand {
+    /// Show the board / 查看白板
+    List {
+        #[command(flatten)]
+        target: Target,
+        /// How new it must be; all but local ask the leader / 数据须多新；除 local 外都要询问领导节点
+        #[arg(long, value_enum, default_value = "local")]
+        consistency: ConsistencyArg,
+    },
+    /// Write a line; an empty text wipes it / 写一行，空文字即擦除
+    Set {
+        #[command(flatten)]
+        target: Target,
+        /// The line's name / 行名
+        key: String,
+        /// What it says / 内容
+        text: String,
+    },
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum LinkCommand {
+    /// Cut this node off / 断开本节点
+    Cut {
+        #[command(flatten)]
+        target: Target,
+    },
+    /// Join it again / 恢复连接
+    Heal {
+        #[command(flatten)]
+        target: Target,
+    },
 }

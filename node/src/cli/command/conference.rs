@@ -2,13 +2,14 @@
 
 use anyhow::Result;
 
-use super::cluster::show;
 use crate::api::conference_opening::{OpenAsked, Opened};
 use crate::api::conferences::{ConferenceAnswer, ConferenceMember, OrderAsked, Ordered};
 use crate::cli::client::Client;
-use crate::cli::{ConferenceCommand, OnOff, Target};
+use crate::cli::conference::{ConferenceCommand, OnOff};
+use crate::cli::output::show;
+use crate::cli::target::Target;
 
-pub(super) async fn run(command: ConferenceCommand) -> Result<()> {
+pub(crate) async fn run(command: ConferenceCommand) -> Result<()> {
     use ConferenceCommand as C;
     match command {
         C::List { target } => {

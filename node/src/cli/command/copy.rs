@@ -3,12 +3,12 @@
 use anyhow::Result;
 use chrono::{DateTime, Local};
 
-use super::cluster::show;
 use crate::cli::client::Client;
 use crate::cli::copy::CopyCommand;
+use crate::cli::output::show;
 use crate::copies::report::{CopiesAnswer, FileAnswer};
 
-pub(super) async fn run(CopyCommand::List { target }: CopyCommand) -> Result<()> {
+pub(crate) async fn run(CopyCommand::List { target }: CopyCommand) -> Result<()> {
     let client = Client::new(&target.socket, &target.asking);
     let copies: CopiesAnswer = client.get("/api/v1/copies").await?;
     show(target.asking.output, &copies, text)

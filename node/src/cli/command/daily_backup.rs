@@ -5,22 +5,23 @@ use std::time::Duration;
 use anyhow::{Result, bail, ensure};
 use tokio::time::{Instant, sleep};
 
-use super::cluster::show;
-use crate::backup::{BACKUP_TIMEOUT, BackupStatus, NOT_SET_UP};
-use crate::cli::Target;
+use crate::backup::daily::BACKUP_TIMEOUT;
+use crate::backup::status::{BackupStatus, NOT_SET_UP};
 use crate::cli::client::Client;
+use crate::cli::output::show;
+use crate::cli::target::Target;
 use crate::clock_and_random;
 
 const PATH: &str = "/api/v1/daily-backup";
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
-pub(super) async fn status(target: &Target) -> Result<()> {
+pub(crate) async fn status(target: &Target) -> Result<()> {
     let status: BackupStatus = Client::new(&target.socket, &target.asking).get(PATH).await?;
     show(target.asking.output, &status, in_words)
 }
 
 /// Fails unless the new backup holds everything.
-pub(super) async fn run(target: &Target) -> Result<()> {
+pub(crate) async fn run(target: &Target) -> Result<()> {
     let client = Client::new(&target.socket, &target.asking);
     let mut status: BackupStatus = client.post(PATH, &()).await?;
     // One that was under way comes first.

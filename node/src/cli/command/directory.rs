@@ -6,23 +6,25 @@ use serde_json::json;
 use weir_model::directory::{EntryEdit, EntryFields};
 
 use super::apply::{Mistaken, RENDER_TIMEOUT};
-use super::cluster::show;
-use crate::api::directory::{Edit, Edited};
 use crate::api::directory_history::{HistoryAnswer, RevisionAnswer};
 use crate::api::drafts::{DraftAnswer, DraftRequest};
 use crate::cli::client::Client;
-use crate::cli::{DirectoryCommand, Target, local_time};
+use crate::cli::directory::DirectoryCommand;
+use crate::cli::local_time;
+use crate::cli::output::show;
+use crate::cli::target::Target;
+use crate::http::directory_edit::{Edit, Edited};
 
 /// What became of edits.
 #[derive(Debug, Serialize)]
-pub(super) struct Submitted {
-    pub(super) dry_run: bool,
-    pub(super) version: u64,
-    pub(super) edits: Vec<EntryEdit>,
+pub(crate) struct Submitted {
+    pub(crate) dry_run: bool,
+    pub(crate) version: u64,
+    pub(crate) edits: Vec<EntryEdit>,
 }
 
 impl Submitted {
-    pub(super) fn summary(&self) -> String {
+    pub(crate) fn summary(&self) -> String {
         let (count, version) = (self.edits.len(), self.version);
         match (count, self.dry_run) {
             (0, _) => format!("目录 v{version} 已是如此 / already so (v{version})"),
@@ -36,7 +38,7 @@ impl Submitted {
     }
 }
 
-pub(super) async fn run(command: DirectoryCommand) -> Result<()> {
+pub(crate) async fn run(command: DirectoryCommand) -> Result<()> {
     match command {
         DirectoryCommand::Export { target, file } => {
             download(&target, "/api/v1/directory/export", &file).await
@@ -62,7 +64,7 @@ pub(super) async fn run(command: DirectoryCommand) -> Result<()> {
     }
 }
 
-pub(super) async fn download(target: &Target, path: &str, file: &std::path::Path) -> Result<()> {
+pub(crate) async fn download(target: &Target, path: &str, file: &std::path::Path) -> Result<()> {
     Client::new(&target.socket, &target.asking).download(path, file).await?;
     show(target.asking.output, &json!({ "file": file }), |_| {
         format!("已写入 {0} / wrote {0}", file.display())
@@ -70,7 +72,7 @@ pub(super) async fn download(target: &Target, path: &str, file: &std::path::Path
 }
 
 /// Has the node review the edits, and sends them unless anything speaks against it.
-pub(super) async fn submit(
+pub(crate) async fn submit(
     target: &Target,
     edits: Vec<EntryEdit>,
     note: String,
@@ -99,7 +101,7 @@ pub(super) async fn submit(
 }
 
 /// The entry, and below it each key that changes.
-pub(super) fn edit_lines(edit: &EntryEdit) -> String {
+pub(crate) fn edit_lines(edit: &EntryEdit) -> String {
     let (section, id) = (&edit.key.section, &edit.key.id);
     let (before, after) = match (&edit.before, &edit.after) {
         (Some(before), Some(after)) => (before, after),

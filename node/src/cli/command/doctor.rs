@@ -3,12 +3,12 @@
 use anyhow::{Result, ensure};
 use weir_ops::doctor::{Finding, Severity};
 
-use super::cluster::show;
-use crate::cli::Target;
 use crate::cli::client::Client;
+use crate::cli::output::show;
+use crate::cli::target::Target;
 
 /// Fails when something does not work. What could be better fails nobody's script.
-pub(super) async fn run(target: &Target) -> Result<()> {
+pub(crate) async fn run(target: &Target) -> Result<()> {
     let client = Client::new(&target.socket, &target.asking);
     let found: Vec<Finding> = client.get("/api/v1/doctor").await?;
     let errors = found.iter().filter(|one| one.severity == Severity::Error).count();

@@ -3,18 +3,17 @@
 use anyhow::Result;
 use serde::Serialize;
 
-use super::cluster::show;
-use crate::api::cluster::StatusAnswer;
-use crate::api::duty_log::{
-    AdditionRequest, LogEntryAnswer, LogEntryRequest, ShiftDetail, TextRequest,
-};
-use crate::api::fact_text::{attendance, log_channel, report_topic, signer_role};
+use crate::api::duty_log::{AdditionRequest, LogEntryAnswer, LogEntryRequest, ShiftDetail};
+use crate::api::fact_text::duty::{attendance, log_channel, report_topic, signer_role};
 use crate::api::hand_over::SignatureRequest;
 use crate::api::roll_calls::{RollCallAnswer, RollCallRequest, RollCallsAnswer};
 use crate::api::shifts::{ReplacementRequest, ShiftAnswer, ShiftMemberAnswer, ShiftsAnswer};
 use crate::cli::client::{Client, escaped};
 use crate::cli::duty::{DutyCommand, OneShift};
 use crate::cli::local_time;
+use crate::cli::output::show;
+use crate::http::input::TextRequest;
+use crate::http::status::StatusAnswer;
 
 impl OneShift {
     fn client(&self) -> Client<'_> {
@@ -47,7 +46,7 @@ impl OneShift {
     }
 }
 
-pub(super) async fn run(command: DutyCommand) -> Result<()> {
+pub(crate) async fn run(command: DutyCommand) -> Result<()> {
     match command {
         DutyCommand::List { shift, days } => {
             let from = shift.at.unwrap_or_else(|| crate::clock_and_random::wall().0);
@@ -151,7 +150,7 @@ fn detail(shift: &ShiftDetail) -> String {
         text += &format!("{zh} {en}: {}\n", report.text);
     }
     text.extend(shift.entries.iter().map(entry));
-    text.extend(shift.faxes.iter().map(super::fax::lines));
+    text.extend(shift.faxes.iter().map(crate::cli::command::fax::lines));
     let handed = shift.hand_over.items.iter().flatten().map(|item| ("已移交 handed over", item));
     for (label, item) in shift.open.iter().map(|item| ("未结 open", item)).chain(handed) {
         let other =

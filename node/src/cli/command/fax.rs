@@ -8,15 +8,16 @@ use anyhow::{Context, Result};
 use serde::Serialize;
 use weir_media::fax::FAX_DOCUMENT_MAX_BYTES;
 
-use super::cluster::{show, show_saved};
-use crate::api::Problem;
 use crate::api::fact_text::faxes::state;
 use crate::api::faxes::answer::FaxAnswer;
 use crate::api::faxes::{FaxRemarkRequest, FaxRepetition, FaxesAnswer};
+use crate::api::problem::Problem;
 use crate::cli::client::{Client, ClientError, escaped};
 use crate::cli::fax::{FaxCommand, OneFax};
-use crate::cli::{Target, local_time};
-use crate::fax::FaxError;
+use crate::cli::local_time;
+use crate::cli::output::{show, show_saved};
+use crate::cli::target::Target;
+use crate::fax::error::FaxError;
 
 const FAXES: &str = "/api/v1/faxes";
 /// A document is converted, or fetched from another site, before the node answers.
@@ -56,7 +57,7 @@ fn read_document(file: &Path) -> Result<Vec<u8>> {
     }
 }
 
-pub(super) async fn run(command: FaxCommand) -> Result<()> {
+pub(crate) async fn run(command: FaxCommand) -> Result<()> {
     match command {
         FaxCommand::List { target, open, site, until } => {
             let path = format!(
@@ -102,7 +103,7 @@ fn list(all: &FaxesAnswer) -> String {
     text
 }
 
-pub(super) fn lines(fax: &FaxAnswer) -> String {
+pub(crate) fn lines(fax: &FaxAnswer) -> String {
     let FaxAnswer { id, site, number, name, pages, subject, .. } = fax;
     let (at, (zh, en)) = (local_time::shown(fax.at_ms), state(fax.state));
     let way = if fax.queued.is_some() { "传真发往 fax to" } else { "传真来自 fax from" };

@@ -5,17 +5,18 @@ use std::path::Path;
 use anyhow::{Result, bail};
 use serde_json::{Value, json};
 
-use super::cluster::show;
 use crate::api::fact_text::gate_orders::state;
 use crate::api::gate_orders::GateOrdersAnswer;
 use crate::api::gate_orders::answer::GateOrderAnswer;
 use crate::api::gate_orders::request::{GateOrderRequest, SentFigures, SpokenRequest};
-use crate::api::readings::SentValue;
 use crate::cli::client::{Client, escaped};
 use crate::cli::gate_order::{
     DraftOptions, FigureOptions, GateOrderCommand, NotedOrder, OneOrder, ReadOrder,
 };
-use crate::cli::{Target, local_time};
+use crate::cli::local_time;
+use crate::cli::output::show;
+use crate::cli::target::Target;
+use crate::http::input::SentValue;
 
 const ORDERS: &str = "/api/v1/gate-orders";
 
@@ -90,7 +91,7 @@ async fn draft(options: DraftOptions, spoken: Option<SpokenRequest>) -> Result<(
     show(options.target.asking.output, &client(&options.target).post(ORDERS, &request).await?, line)
 }
 
-pub(super) async fn run(command: GateOrderCommand) -> Result<()> {
+pub(crate) async fn run(command: GateOrderCommand) -> Result<()> {
     match command {
         GateOrderCommand::List { target } => {
             let all: GateOrdersAnswer = client(&target).get(ORDERS).await?;

@@ -13,8 +13,8 @@ use weir_transport::{
     Ca, Identity, IdentityParts, JoinError, SecretKey, Token, TokenError, join as ask_to_join,
 };
 
-use super::cluster::show;
-use crate::cli::Output;
+use crate::cli::output::show;
+use crate::cli::values::Output;
 use crate::clock_and_random;
 use crate::config::{Config, address};
 use crate::folder::{DataFolder, SavedMembership};
@@ -36,8 +36,8 @@ struct NodeMembership {
 /// The token, as the person typed it, is not one.
 #[derive(Debug, thiserror::Error)]
 #[error("{} / {error}", error.zh())]
-pub(super) struct BadToken {
-    pub(super) error: TokenError,
+pub(crate) struct BadToken {
+    pub(crate) error: TokenError,
 }
 
 /// Nobody could reach this node where its file says that it listens.
@@ -48,14 +48,14 @@ pub(super) struct BadToken {
      this machine, so it did not join; write listen = \"{example}\". Behind a NAT, listen is the \
      address here and advertise the one outside"
 )]
-pub(super) struct Unreachable {
+pub(crate) struct Unreachable {
     listen: IpAddr,
     example: SocketAddr,
 }
 
 /// No node let us in.
 #[derive(Debug, thiserror::Error)]
-pub(super) enum NotJoined {
+pub(crate) enum NotJoined {
     /// The cluster's own words are in both languages already.
     #[error("集群拒绝 / the cluster refused: {0}")]
     Denied(String),
@@ -80,7 +80,7 @@ impl From<JoinError> for NotJoined {
 }
 
 impl NotJoined {
-    pub(super) fn exit_code(&self) -> u8 {
+    pub(crate) fn exit_code(&self) -> u8 {
         match self {
             Self::Denied(_)
             | Self::Otherwise(JoinError::WrongCa { .. } | JoinError::Refused { .. }) => 3,
@@ -92,7 +92,7 @@ impl NotJoined {
 }
 
 /// A new authority, and this node's certificate by it.
-pub(super) fn identify(
+pub(crate) fn identify(
     config: &Config,
     (cluster, node): (ClusterId, NodeId),
     key: SecretKey,
@@ -114,7 +114,7 @@ pub(super) fn identify(
     Ok((ca, identity))
 }
 
-pub(super) async fn init(config: &Config, profile: Profile, output: Output) -> Result<()> {
+pub(crate) async fn init(config: &Config, profile: Profile, output: Output) -> Result<()> {
     let folder = DataFolder::new(&config.data);
     folder.must_be_empty()?;
     let listen = config.listen;
@@ -146,7 +146,7 @@ pub(super) async fn init(config: &Config, profile: Profile, output: Output) -> R
     })
 }
 
-pub(super) async fn join(
+pub(crate) async fn join(
     config: &Config,
     token: &str,
     role: MemberRole,
@@ -158,7 +158,7 @@ pub(super) async fn join(
 }
 
 /// Asks the cluster for a membership, and writes nothing.
-pub(super) async fn be_admitted(
+pub(crate) async fn be_admitted(
     config: &Config,
     token: &str,
     role: MemberRole,
@@ -204,7 +204,7 @@ pub(super) async fn be_admitted(
 }
 
 /// Writes a membership into a data folder that has none.
-pub(super) async fn settle(
+pub(crate) async fn settle(
     config: &Config,
     (identity, saved): (&Identity, &SavedMembership),
     output: Output,

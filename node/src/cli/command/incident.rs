@@ -9,15 +9,16 @@ use anyhow::{Context, Result, bail};
 use serde::Serialize;
 use weir_model::directory::Keyword;
 
-use super::cluster::show;
 use super::search;
-use crate::api::duty_log::TextRequest;
 use crate::api::incidents::{
     IncidentAnswer, IncidentRequest, IncidentsAnswer, PictureRequest, TimelineAnswer,
 };
 use crate::cli::client::{Client, escaped};
 use crate::cli::incident::{IncidentCommand, OneIncident};
-use crate::cli::{Target, local_time};
+use crate::cli::local_time;
+use crate::cli::output::show;
+use crate::cli::target::Target;
+use crate::http::input::TextRequest;
 use crate::incidents::bundle;
 
 const INCIDENTS: &str = "/api/v1/incidents";
@@ -83,7 +84,7 @@ impl OneIncident {
     }
 }
 
-pub(super) async fn run(command: IncidentCommand) -> Result<()> {
+pub(crate) async fn run(command: IncidentCommand) -> Result<()> {
     match command {
         IncidentCommand::List { target } => {
             let all: IncidentsAnswer = client(&target).get(INCIDENTS).await?;

@@ -10,13 +10,13 @@ use serde::Serialize;
 use weir_model::codec;
 use weir_model::journal::{Fact, FactId};
 
-use super::cluster::show;
-use crate::api::cluster::StatusAnswer;
-use crate::api::journal::{Erase, Erased, FactAnswer, Note, Noted, Verified};
-use crate::api::plans::JournalCopies;
+use crate::api::journal::{Erase, Erased, FactAnswer, JournalCopies, Note, Noted};
 use crate::cli::client::Client;
-use crate::cli::journal_file;
-use crate::cli::{JournalCommand, OptionalTarget, Target};
+use crate::cli::journal::JournalCommand;
+use crate::cli::journal_file::{self, Verified};
+use crate::cli::output::show;
+use crate::cli::target::{OptionalTarget, Target};
+use crate::http::status::StatusAnswer;
 
 /// The journal is not what was written.
 #[derive(Debug, thiserror::Error)]
@@ -33,10 +33,10 @@ struct ExportSummary {
     records: usize,
 }
 
-pub(super) async fn run(command: JournalCommand) -> Result<()> {
+pub(crate) async fn run(command: JournalCommand) -> Result<()> {
     match command {
         JournalCommand::Tail { target, limit } => tail(&target, limit).await,
-        JournalCommand::Search(args) => super::search::run(args).await,
+        JournalCommand::Search(args) => crate::cli::command::search::run(args).await,
         JournalCommand::Kept { target } => kept(&target).await,
         JournalCommand::Note { target, text } => note(&target, text).await,
         JournalCommand::Erase { target, facts } => erase(&target, facts).await,
@@ -71,7 +71,7 @@ fn sentence(fact: &FactAnswer) -> String {
 }
 
 /// What somebody wrote stands there once.
-pub(super) fn in_both(zh: &str, en: &str) -> String {
+pub(crate) fn in_both(zh: &str, en: &str) -> String {
     match (zh.split_once('：'), en.split_once(": ")) {
         _ if zh == en => zh.to_owned(),
         (Some((zh, text)), Some((en, same))) if text == same => format!("{zh} / {en}: {text}"),
@@ -189,9 +189,9 @@ mod tests {
     use weir_model::journal::{Chain, FactBody};
 
     use super::*;
-    use crate::api::backup::JournalCursor;
-    use crate::cli::Output;
+    use crate::cli::journal_file::JournalCursor;
     use crate::cli::target::Asking;
+    use crate::cli::values::Output;
 
     #[test]
     fn the_newest_lines_are_sentences_and_repeat_nothing() {

@@ -5,16 +5,17 @@ use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, bail, ensure};
+use clap::{Args, Subcommand};
 use weir_model::cluster::decision::MemberRole;
 use weir_model::directory::narrow;
 use weir_model::id::{NodeName, SiteId};
 use weir_transport::Token;
 
-use super::cluster::show;
 use super::identity::{self, BadToken};
 use crate::api::kits::{KitRequest, KitSheet, KitState, KitsAnswer};
 use crate::cli::client::{Client, escaped};
-use crate::cli::talk::{KitCommand, KitJoin, OneKit};
+use crate::cli::output::show;
+use crate::cli::target::{ConfigArg, Printing, Target};
 use crate::clock_and_random;
 use crate::config::{Config, address};
 use crate::folder::DataFolder;
@@ -25,7 +26,7 @@ const FILE_MARK: &str = "# Written by weir kit join. Remove this line to keep yo
 /// Folders of earlier deployments, inside the data folder.
 const EARLIER: &str = "earlier-";
 
-pub(super) async fn run(command: KitCommand) -> Result<()> {
+pub(crate) async fn run(command: KitCommand) -> Result<()> {
     let path = |site: &str| format!("/api/v1/kits/{}", escaped(site));
     match command {
         KitCommand::List(target) => {
@@ -190,4 +191,61 @@ async fn join(asked: KitJoin) -> Result<()> {
         (_, None) => {}
     }
     joined
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct OneKit {
+    #[command(flatten)]
+    pub(crate) target: Target,
+    /// The kit's site / 应急箱的站点
+    pub(crate) site: String,
+}
+
+fn sip_address(typed: &str) -> Result<SocketAddr, String> {
+    let typed = narrow(typed);
+    let address = typed.parse().or_else(|_| typed.parse().map(|ip| SocketAddr::new(ip, 5060)));
+    address.map_err(|_| "应写成 192.168.77.1 / write it like 192.168.77.1".into())
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct KitJoin {
+    #[command(flatten)]
+    pub(crate) config: ConfigArg,
+    /// The kit's site / 应急箱的站点
+    #[arg(long)]
+    pub(crate) site: String,
+    /// Its node's name / 节点名
+    #[arg(long)]
+    pub(crate) name: String,
+    /// Where the kit's devices register; default: this host's address on the uplink /
+    /// 箱内设备注册的地址，默认为本机上联网口的地址
+    #[arg(long, value_name = "IP[:PORT]", value_parser = sip_address)]
+    pub(crate) sip: Option<SocketAddr>,
+    /// The uplink of its satellite terminal / 卫星终端的上行速率
+    #[arg(long, value_name = "KBPS")]
+    pub(crate) satellite_up_kbps: Option<u32>,
+    /// The first of the node's four ports / 节点四个端口中的第一个
+    #[arg(long, default_value_t = 7100)]
+    pub(crate) port: u16,
+    /// The data folder / 数据目录
+    #[arg(long, default_value = "/var/lib/weir")]
+    pub(crate) data: PathBuf,
+    /// The token on the instruction sheet, in quotes / 操作单上的令牌，放在引号内
+    #[arg(long, env = "WEIR_TOKEN", hide_env_values = true, num_args = 1.., required = true)]
+    pub(crate) token: Vec<String>,
+    #[command(flatten)]
+    pub(crate) printing: Printing,
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum KitCommand {
+    /// The kits of the directory / 目录中的应急箱
+    List(Target),
+    /// Make a kit's token and show its instruction sheet; an earlier token stops working /
+    /// 发放应急箱：生成令牌并显示操作单，旧令牌作废
+    Issue(OneKit),
+    /// Remove a kit's node from the cluster and cancel its unused token / 吊销应急箱：将其节点移出集群，未用的令牌作废
+    Revoke(OneKit),
+    /// On the kit: write the node's file and join / 在应急箱上：生成配置并加入集群
+    Join(KitJoin),
 }

@@ -8,7 +8,7 @@ use clap_complete::Shell;
 
 use crate::cli::Args;
 
-pub(super) fn write(folder: &Path) -> Result<()> {
+pub(crate) fn write(folder: &Path) -> Result<()> {
     let command = Args::command();
     std::fs::create_dir_all(folder)
         .and_then(|()| clap_mangen::generate_to(command.clone(), folder))

@@ -4,10 +4,10 @@ use anyhow::Result;
 use clap::Subcommand;
 use weir_model::cluster::decision::MemberRole;
 
-use super::cluster::show;
 use crate::api::cluster::{MemberAnswer, Removed};
 use crate::api::members::{Changed, NewRole, Suggestion};
 use crate::cli::client::Client;
+use crate::cli::output::show;
 use crate::cli::target::Target;
 
 #[derive(Debug, Subcommand)]
@@ -45,7 +45,7 @@ pub(crate) enum MemberCommand {
     },
 }
 
-pub(super) async fn run(command: MemberCommand) -> Result<()> {
+pub(crate) async fn run(command: MemberCommand) -> Result<()> {
     match command {
         MemberCommand::List { target } => list(&target).await,
         MemberCommand::Suggest { target } => suggest(&target).await,

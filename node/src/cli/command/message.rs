@@ -5,13 +5,14 @@ use serde::Serialize;
 use weir_dispatch::message::DeliveryState;
 use weir_model::directory::Keyword;
 
-use super::cluster::show;
 use crate::api::fact_text::messages::{report, state};
 use crate::api::messages::answer::{DeliveryAnswer, MessageAnswer, MessagesAnswer};
 use crate::api::messages::{MessageRequest, ResendRequest};
 use crate::cli::client::{Client, escaped};
+use crate::cli::local_time;
 use crate::cli::message::{MessageCommand, MessageOptions, OneMessage};
-use crate::cli::{Target, local_time};
+use crate::cli::output::show;
+use crate::cli::target::Target;
 
 const MESSAGES: &str = "/api/v1/messages";
 
@@ -29,7 +30,7 @@ impl OneMessage {
     }
 }
 
-pub(super) async fn run(command: MessageCommand) -> Result<()> {
+pub(crate) async fn run(command: MessageCommand) -> Result<()> {
     match command {
         MessageCommand::List { target } => {
             let all: MessagesAnswer = client(&target).get(MESSAGES).await?;

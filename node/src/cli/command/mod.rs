@@ -1,49 +1,49 @@
 //! What each command does. A command prints to standard output what was asked
 //! for and nothing else; everything about the way there goes to standard error.
 
-mod alarm;
-mod apply;
-mod backup;
-mod call;
-mod camera;
-mod check;
-mod cluster;
-mod conference;
-mod copy;
-mod daily_backup;
-mod directory;
-mod doctor;
-mod duty;
-mod fax;
-mod gate_order;
-mod identity;
-mod incident;
-mod journal;
-mod kit;
-mod manual;
+pub(crate) mod alarm;
+pub(crate) mod apply;
+pub(crate) mod backup;
+pub(crate) mod call;
+pub(crate) mod camera;
+pub(crate) mod check;
+pub(crate) mod cluster;
+pub(crate) mod conference;
+pub(crate) mod copy;
+pub(crate) mod daily_backup;
+pub(crate) mod directory;
+pub(crate) mod doctor;
+pub(crate) mod duty;
+pub(crate) mod fax;
+pub(crate) mod gate_order;
+pub(crate) mod identity;
+pub(crate) mod incident;
+pub(crate) mod journal;
+pub(crate) mod kit;
+pub(crate) mod manual;
 pub(crate) mod member;
-mod message;
+pub(crate) mod message;
 pub(crate) mod node;
-mod person;
-mod phone_book;
-mod plan;
-mod queue;
-mod recording;
-mod recovery;
+pub(crate) mod person;
+pub(crate) mod phone_book;
+pub(crate) mod plan;
+pub(crate) mod queue;
+pub(crate) mod recording;
+pub(crate) mod recovery;
 pub(crate) mod rehearse;
-mod rejoin;
-mod response;
-mod restore;
-mod search;
-mod secret;
-mod sound;
-mod talk;
-mod telephone;
-mod trunk;
+pub(crate) mod rejoin;
+pub(crate) mod response;
+pub(crate) mod restore;
+pub(crate) mod search;
+pub(crate) mod secret;
+pub(crate) mod sound;
+pub(crate) mod talk;
+pub(crate) mod telephone;
+pub(crate) mod trunk;
 pub(crate) mod upgrade;
-mod voice;
-mod voicemail;
-mod water;
+pub(crate) mod voice;
+pub(crate) mod voicemail;
+pub(crate) mod water;
 
 use std::path::Path;
 
@@ -52,8 +52,11 @@ use tracing_subscriber::EnvFilter;
 use weir_model::cluster::decision::MemberRole;
 use weir_transport::{CaError, FolderError, IdentityError, KeyError};
 
+use self::check::ConfigCommand;
+use self::cluster::{BoardCommand, LinkCommand, TokenCommand};
 use super::client::ClientError;
-use crate::cli::{Args, BoardCommand, Command, ConfigCommand, LinkCommand, Output, TokenCommand};
+use super::values::Output;
+use super::{Args, Command, secret_input};
 use crate::config::Config;
 use crate::host::log_output::LogOutput;
 use crate::host::ownership::Ownership;
@@ -80,7 +83,7 @@ pub(crate) fn exit_code(error: &anyhow::Error) -> u8 {
             let refused = error.is::<apply::Mistaken>()
                 || error.is::<identity::BadToken>()
                 || error.is::<identity::Unreachable>()
-                || error.is::<person::BadPassword>()
+                || error.is::<secret_input::BadPassword>()
                 || error.is::<rejoin::NotRejoined>()
                 || node::is_refusal(error);
             if refused { 3 } else { 1 }
@@ -175,7 +178,7 @@ pub(crate) fn run(args: Args) -> anyhow::Result<()> {
 fn start_logging() {
     let filter = EnvFilter::try_from_env("WEIR_LOG")
         .unwrap_or_else(|_| EnvFilter::new("info,openraft=error,quinn=warn"));
-    tracing_subscriber::fmt().with_env_filter(filter).with_writer(LogOutput::new()).init();
+    tracing_subscriber::fmt().with_env_filter(filter).with_writer(LogOutput::detect()).init();
 }
 
 async fn join(

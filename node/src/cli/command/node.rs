@@ -11,10 +11,10 @@ use weir_consensus::store::{RecoverError, recover as recover_store};
 use weir_model::cluster::decision::{Member, MemberRole};
 use weir_model::cluster::refusal::BilingualText;
 
-use super::cluster::show;
 use crate::api::drain::Drained;
 use crate::api::members::Replacement;
 use crate::cli::client::Client;
+use crate::cli::output::show;
 use crate::cli::target::{ConfigArg, Printing, Target};
 use crate::cli::values::Output;
 use crate::config::Config;
@@ -104,13 +104,13 @@ struct Alone(u64);
 struct Missed(String);
 
 /// Nothing was done, for a reason that a person can mend.
-pub(super) fn is_refusal(error: &anyhow::Error) -> bool {
+pub(crate) fn is_refusal(error: &anyhow::Error) -> bool {
     let recover = error.downcast_ref::<RecoverError>();
     let kept_out = recover.is_some_and(|error| !matches!(error, RecoverError::Disk(_)));
     kept_out || error.is::<NotSure>() || error.is::<Alone>() || error.is::<Missed>()
 }
 
-pub(super) async fn run(command: NodeCommand) -> Result<()> {
+pub(crate) async fn run(command: NodeCommand) -> Result<()> {
     match command {
         NodeCommand::Drain { target, undo: true, .. } => {
             let client = Client::new(&target.socket, &target.asking);

@@ -12,11 +12,12 @@ use weir_model::cluster::REVISION_NOTE_MAX;
 use weir_phonebook::{Answers, FILE_MAX_BYTES, Import, Question};
 
 use super::apply::{Mistaken, RENDER_TIMEOUT};
-use super::cluster::show;
 use super::directory::{Submitted, download, submit};
 use crate::api::phone_book::ImportRequest;
 use crate::cli::client::Client;
-use crate::cli::{PhoneBookCommand, Target};
+use crate::cli::directory::PhoneBookCommand;
+use crate::cli::output::show;
+use crate::cli::target::Target;
 
 #[derive(Debug, Serialize)]
 struct Imported {
@@ -25,7 +26,7 @@ struct Imported {
     result: Submitted,
 }
 
-pub(super) async fn run(command: PhoneBookCommand) -> Result<()> {
+pub(crate) async fn run(command: PhoneBookCommand) -> Result<()> {
     match command {
         PhoneBookCommand::Import { target, file, answers, apply } => {
             import(&target, &file, &answers, apply).await

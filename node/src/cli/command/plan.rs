@@ -9,17 +9,19 @@ use weir_model::directory::narrow;
 use weir_model::intent::Mode;
 use weir_model::journal::StepState;
 
-use super::cluster::show;
 use crate::api::broadcasts::BroadcastOrder;
-use crate::api::fact_text::{ending, messages, state, why};
+use crate::api::fact_text::messages;
+use crate::api::fact_text::plans::{ending, state, why};
 use crate::api::plan_reports::StepReport;
-use crate::api::plans::{
-    IntentProgress, LaunchBody, LocalRuns, PageOrder, PlanAnswer, RunDetails, RunWords, SentIntent,
-};
+use crate::api::plans::{LaunchBody, LocalRuns, PageOrder, PlanAnswer, RunDetails, RunWords};
 use crate::cli::client::{Client, escaped};
+use crate::cli::local_time;
+use crate::cli::output::show;
 use crate::cli::page::PageArgs;
-use crate::cli::{PlanCommand, RunArgs, Target, YesNo, local_time};
+use crate::cli::plan::{PlanCommand, RunArgs, YesNo};
+use crate::cli::target::Target;
 use crate::clock_and_random;
+use crate::http::intents::{IntentProgress, SentIntent};
 
 const DAY_MS: u64 = 86_400_000;
 
@@ -36,7 +38,7 @@ pub(crate) enum NotDone {
 }
 
 impl NotDone {
-    pub(super) fn exit_code(&self) -> u8 {
+    pub(crate) fn exit_code(&self) -> u8 {
         match self {
             Self::Refused => 3,
             Self::Unknown(_) => 4,
@@ -44,7 +46,7 @@ impl NotDone {
     }
 }
 
-pub(super) async fn run(command: PlanCommand) -> Result<()> {
+pub(crate) async fn run(command: PlanCommand) -> Result<()> {
     match command {
         PlanCommand::List { target } => list(&target).await,
         PlanCommand::Start { target, plan, site, mode, not_after } => {
@@ -92,7 +94,7 @@ pub(super) async fn run(command: PlanCommand) -> Result<()> {
     }
 }
 
-pub(super) async fn page(args: PageArgs) -> Result<()> {
+pub(crate) async fn page(args: PageArgs) -> Result<()> {
     let PageArgs { target, zone, audio, text, priority, repeat, mode, not_after } = args;
     let (zone, mode, not_after_s) = (narrow(&zone), mode.into(), not_after);
     let zones: Vec<String> =
@@ -118,7 +120,7 @@ async fn act(target: &Target, activation: &str, verb: &str, about: RunDetails) -
     send(target, &format!("/api/v1/activations/{activation}/{verb}"), &about).await
 }
 
-pub(super) async fn send(target: &Target, path: &str, body: &impl serde::Serialize) -> Result<()> {
+pub(crate) async fn send(target: &Target, path: &str, body: &impl serde::Serialize) -> Result<()> {
     let sent: SentIntent = Client::new(&target.socket, &target.asking).post(path, body).await?;
     show(target.asking.output, &sent, |sent| {
         format!("{}\nintent 请求号 {}", describe(&sent.how), sent.intent)

@@ -3,12 +3,12 @@
 use anyhow::Result;
 use weir_model::directory::{Keyword, PauseReason, plain_number};
 
-use super::cluster::show;
 use crate::api::queues::{AgentAnswer, AgentChange, AgentState, QueueAnswer, QueuesAnswer};
 use crate::cli::client::{Client, escaped};
+use crate::cli::output::show;
 use crate::cli::queue::{OneAgent, PauseArg, QueueCommand};
 
-pub(super) async fn run(command: QueueCommand) -> Result<()> {
+pub(crate) async fn run(command: QueueCommand) -> Result<()> {
     let (OneAgent { target, number }, change) = match command {
         QueueCommand::List { target } => {
             let all: QueuesAnswer =

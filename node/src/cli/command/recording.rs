@@ -10,15 +10,16 @@ use tokio::time::sleep;
 use weir_media::recording::GapCause;
 use weir_model::id::NodeId;
 
-use super::cluster::{show, show_saved};
-use crate::api::calls::CallRecorded;
-use crate::api::emergency_mode::SwitchChange;
 use crate::api::recordings::{
-    LockChange, NewNote, RecordingAnswer, RecordingState, RecordingsAnswer,
+    CallRecorded, LockChange, NewNote, RecordingAnswer, RecordingState, RecordingsAnswer,
 };
 use crate::cli::client::{Client, escaped};
+use crate::cli::output::{show, show_saved};
 use crate::cli::recording::{OneCall, OneRecording, RecordingCommand};
-use crate::cli::{Output, Target, journal_file, local_time};
+use crate::cli::target::Target;
+use crate::cli::values::Output;
+use crate::cli::{journal_file, local_time};
+use crate::http::input::SwitchChange;
 use crate::recordings::verify;
 
 const RECORDINGS: &str = "/api/v1/call-recordings";
@@ -39,7 +40,7 @@ impl OneRecording {
     }
 }
 
-pub(super) async fn run(command: RecordingCommand) -> Result<()> {
+pub(crate) async fn run(command: RecordingCommand) -> Result<()> {
     match command {
         RecordingCommand::List { target, words, from, until, locked, limit } => {
             let (words, from_ms) = (escaped(&words.join(" ")), from.unwrap_or_default());

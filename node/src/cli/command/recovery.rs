@@ -2,15 +2,15 @@
 
 use anyhow::Result;
 
-use super::cluster::show;
 use crate::api::recovery::{RecoveryAnswer, RecoveryConfirmation};
 use crate::cli::client::Client;
 use crate::cli::local_time;
+use crate::cli::output::show;
 use crate::cli::recovery::RecoveryCommand;
 
 const PATH: &str = "/api/v1/recovery";
 
-pub(super) async fn run(command: RecoveryCommand) -> Result<()> {
+pub(crate) async fn run(command: RecoveryCommand) -> Result<()> {
     let (target, confirmation) = match command {
         RecoveryCommand::Show { target } => (target, None),
         RecoveryCommand::Confirm { target, ids, last_order } => {

@@ -5,9 +5,9 @@ use std::net::IpAddr;
 use anyhow::Result;
 use clap::Subcommand;
 
-use super::cluster::show;
 use crate::api::rehearsal::Rehearse;
 use crate::cli::client::Client;
+use crate::cli::output::show;
 use crate::cli::target::Target;
 use crate::rehearsal::{RehearsedFault, RunningRehearsal};
 
@@ -39,7 +39,7 @@ pub(crate) enum RehearseCommand {
     },
 }
 
-pub(super) async fn run(command: RehearseCommand) -> Result<()> {
+pub(crate) async fn run(command: RehearseCommand) -> Result<()> {
     let (target, rehearse) = match command {
         RehearseCommand::End { target } => {
             let client = Client::new(&target.socket, &target.asking);

@@ -12,13 +12,13 @@ use weir_model::id::{NodeId, NodeName, SiteId};
 use weir_transport::{Identity, Token};
 
 use super::identity::{self, BadToken};
-use crate::cli::Output;
+use crate::cli::values::Output;
 use crate::config::Config;
 use crate::folder::{DataFolder, FolderError, cluster_id};
 
 /// Why the data folder is as it was.
 #[derive(Debug, thiserror::Error)]
-pub(super) enum NotRejoined {
+pub(crate) enum NotRejoined {
     #[error(
         "节点仍在运行，请先 systemctl stop weir / the node is running; run systemctl stop weir first"
     )]
@@ -42,7 +42,7 @@ pub(super) enum NotRejoined {
     UsedId(NodeId, NodeName),
 }
 
-pub(super) async fn run(
+pub(crate) async fn run(
     config: &Config,
     token: &str,
     role: MemberRole,

@@ -4,14 +4,15 @@ use anyhow::Result;
 use serde::Serialize;
 use weir_model::directory::{Keyword, ResponseLevel};
 
-use super::cluster::show;
 use crate::api::public_warnings::{WarningAnswer, WarningRequest, WarningsAnswer};
 use crate::api::responses::{
     AttendanceRequest, DeclarationRequest, ResponseAnswer, ResponsesAnswer, SituationReportRequest,
 };
 use crate::cli::client::{Client, escaped};
+use crate::cli::local_time;
+use crate::cli::output::show;
 use crate::cli::response::{ApprovalOptions, OneResponse, ResponseCommand, WarningCommand};
-use crate::cli::{Target, local_time};
+use crate::cli::target::Target;
 
 const RESPONSES: &str = "/api/v1/responses";
 const WARNINGS: &str = "/api/v1/warnings";
@@ -50,7 +51,7 @@ impl OneResponse {
     }
 }
 
-pub(super) async fn response(command: ResponseCommand) -> Result<()> {
+pub(crate) async fn response(command: ResponseCommand) -> Result<()> {
     match command {
         ResponseCommand::List { target } => {
             let all: ResponsesAnswer = client(&target).get(RESPONSES).await?;
@@ -102,7 +103,7 @@ fn lines(response: &ResponseAnswer) -> String {
     )
 }
 
-pub(super) async fn warning(command: WarningCommand) -> Result<()> {
+pub(crate) async fn warning(command: WarningCommand) -> Result<()> {
     match command {
         WarningCommand::List { target } => {
             let all: WarningsAnswer = client(&target).get(WARNINGS).await?;

@@ -15,16 +15,17 @@ use weir_model::id::Hash;
 use weir_transport::Identity;
 
 use super::backup::{BackupContents, check, lay_parts};
-use super::cluster::show;
 use super::identity::identify;
 use crate::api::backup::BackupScope;
-use crate::backup::SavedBackup;
-use crate::cli::{BackupArgs, Output};
+use crate::backup::saved::SavedBackup;
+use crate::cli::backup::BackupArgs;
+use crate::cli::output::show;
+use crate::cli::values::Output;
 use crate::clock_and_random;
 use crate::config::Config;
+use crate::consensus::Runtime;
 use crate::folder::{DataFolder, SavedMembership};
 use crate::membership::admission::spelt;
-use crate::node::Runtime;
 
 /// A backup that was found whole.
 struct CheckedBackup<'a> {
@@ -72,7 +73,7 @@ struct VerifiedBackup {
     files: Option<usize>,
 }
 
-pub(super) async fn verify(named: &BackupArgs, scratch: &Path, output: Output) -> Result<()> {
+pub(crate) async fn verify(named: &BackupArgs, scratch: &Path, output: Output) -> Result<()> {
     let mut backup = CheckedBackup::open(named).await?;
     let name = Hash::of_file(&clock_and_random::mint()?).short();
     let data = scratch.join(format!("weir-verify-{name}"));
@@ -108,7 +109,7 @@ pub(super) async fn verify(named: &BackupArgs, scratch: &Path, output: Output) -
 }
 
 /// Puts a site's data back for a node that then joins a running cluster.
-pub(super) async fn data(config: &Config, named: &BackupArgs, output: Output) -> Result<()> {
+pub(crate) async fn data(config: &Config, named: &BackupArgs, output: Output) -> Result<()> {
     let folder = DataFolder::new(&config.data);
     folder.must_be_unused()?;
     let backup = CheckedBackup::open(named).await?;
@@ -152,7 +153,7 @@ async fn newest_state(backup: &CheckedBackup<'_>, with: &[PathBuf]) -> Result<Op
 }
 
 /// Begins a cluster whose only member is this node.
-pub(super) async fn cluster(
+pub(crate) async fn cluster(
     config: &Config,
     named: &BackupArgs,
     with: &[PathBuf],

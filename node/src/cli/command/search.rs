@@ -2,14 +2,14 @@
 
 use anyhow::Result;
 
-use super::cluster::show;
 use super::journal::in_both;
 use crate::api::journal_search::{FactLine, LineAnswer, SearchAnswer, SearchCoverage};
 use crate::cli::client::{Client, escaped};
 use crate::cli::journal::SearchArgs;
 use crate::cli::local_time;
+use crate::cli::output::show;
 
-pub(super) async fn run(args: SearchArgs) -> Result<()> {
+pub(crate) async fn run(args: SearchArgs) -> Result<()> {
     let SearchArgs { target, words, person, site, kind, from, until, limit } = args;
     let keys = [
         ("words", Some(words.join(" "))),
@@ -56,7 +56,7 @@ fn line(line: &LineAnswer) -> String {
 }
 
 /// The lines, and what they cannot include.
-pub(super) fn text(lines: &[LineAnswer], coverage: &SearchCoverage) -> String {
+pub(crate) fn text(lines: &[LineAnswer], coverage: &SearchCoverage) -> String {
     let mut text: String = lines.iter().map(line).collect();
     if lines.is_empty() {
         text += "没有找到 / nothing found\n";

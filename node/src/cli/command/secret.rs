@@ -1,15 +1,17 @@
 //! `weir secret`: passwords for devices, shown once to whoever sets them up.
 
 use anyhow::Result;
+use clap::Subcommand;
 
-use super::cluster::show;
-use super::{person, trunk};
+use super::trunk;
 use crate::api::broadcasts::PinRequest;
 use crate::api::secrets::{NewSecret, SecretsRequest};
 use crate::cli::client::{Client, escaped};
-use crate::cli::{SecretCommand, Target};
+use crate::cli::output::show;
+use crate::cli::secret_input;
+use crate::cli::target::Target;
 
-pub(super) async fn run(command: SecretCommand) -> Result<()> {
+pub(crate) async fn run(command: SecretCommand) -> Result<()> {
     match command {
         SecretCommand::Make { target, site, numbers } => {
             make(&target, SecretsRequest { site, numbers }).await
@@ -19,7 +21,7 @@ pub(super) async fn run(command: SecretCommand) -> Result<()> {
 }
 
 async fn pin(target: &Target, number: &str, remove: bool) -> Result<()> {
-    let pin = if remove { String::new() } else { person::of_a_device()? };
+    let pin = if remove { String::new() } else { secret_input::of_a_device()? };
     anyhow::ensure!(
         remove || !pin.is_empty(),
         "PIN 为空，未作更改 / no PIN was given, nothing changed"
@@ -41,4 +43,29 @@ async fn make(target: &Target, wanted: SecretsRequest) -> Result<()> {
             false => made.iter().map(line).collect(),
         }
     })
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum SecretCommand {
+    /// Make passwords; each is shown once / 生成密码，只显示一次
+    Make {
+        #[command(flatten)]
+        target: Target,
+        /// Every device of this site that has none yet / 该站点尚无密码的全部设备
+        #[arg(long, required_unless_present = "number")]
+        site: Option<String>,
+        /// This device, even if it has one already / 指定设备，已有密码也重设
+        #[arg(long = "number", id = "number")]
+        numbers: Vec<String>,
+    },
+    /// Set the PIN of a loudspeaker that is dialled; asks for it / 设置电话接入扬声器的 PIN
+    Pin {
+        #[command(flatten)]
+        target: Target,
+        /// The loudspeaker's extension / 扬声器的分机号
+        number: String,
+        /// It takes no PIN / 该扬声器不需要 PIN
+        #[arg(long)]
+        remove: bool,
+    },
 }

@@ -1,13 +1,14 @@
 //! `weir sound`: what plans play, and where it lies.
 
 use anyhow::Result;
+use clap::Subcommand;
 
-use super::cluster::show;
 use crate::api::sounds::{SoundAnswer, SoundsAnswer};
-use crate::cli::SoundCommand;
 use crate::cli::client::Client;
+use crate::cli::output::show;
+use crate::cli::target::Target;
 
-pub(super) async fn run(command: SoundCommand) -> Result<()> {
+pub(crate) async fn run(command: SoundCommand) -> Result<()> {
     let SoundCommand::List { target } = command;
     let client = Client::new(&target.socket, &target.asking);
     let answer: SoundsAnswer = client.get("/api/v1/sounds").await?;
@@ -46,4 +47,13 @@ fn line(sound: &SoundAnswer) -> String {
     };
     let seconds = f64::from(sound.ms.unwrap_or(0)) / 1000.0;
     format!("{name:<16} {seconds:>5.1} s  {place:<24} {text}{heard}\n")
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum SoundCommand {
+    /// Every sound, and which nodes hold them all / 全部音频及各节点是否齐全
+    List {
+        #[command(flatten)]
+        target: Target,
+    },
 }

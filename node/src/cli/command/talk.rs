@@ -4,13 +4,13 @@ use anyhow::Result;
 use weir_dispatch::talk::TalkCallKind;
 use weir_model::directory::Keyword;
 
-use super::cluster::show;
 use crate::api::fact_text::talk::{attendance, call_kind};
 use crate::api::talk::answer::{TalkAnswer, TalkCallAnswer, TalkCallsAnswer, TalkGroupAnswer};
 use crate::api::talk::{MembersChange, TalkCallRequest};
-use crate::cli::Target;
 use crate::cli::client::{Client, escaped};
+use crate::cli::output::show;
 use crate::cli::talk::{ChangedMembers, NewMembers, OneTalkCall, OneTalkGroup, TalkCommand};
+use crate::cli::target::Target;
 use crate::talk::members::MemberState;
 
 const CALLS: &str = "/api/v1/talk/calls";
@@ -25,7 +25,7 @@ impl OneTalkCall {
     }
 }
 
-pub(super) async fn run(command: TalkCommand) -> Result<()> {
+pub(crate) async fn run(command: TalkCommand) -> Result<()> {
     let request =
         |kind| TalkCallRequest { kind, group: None, name: None, members: Vec::new(), wait_s: None };
     let of_group = |kind, OneTalkGroup { target, group }, wait_s| {

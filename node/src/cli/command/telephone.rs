@@ -2,13 +2,15 @@
 
 use anyhow::{Context, Result};
 
-use super::cluster::show;
 use crate::api::telephones::{TelephoneAnswer, TelephoneSettings, TelephonesAnswer};
 use crate::cli::client::Client;
-use crate::cli::{OnOff, Target, TelephoneCommand, TelephoneSettingArgs};
+use crate::cli::conference::OnOff;
+use crate::cli::output::show;
+use crate::cli::target::Target;
+use crate::cli::telephone::{TelephoneCommand, TelephoneSettingArgs};
 use crate::telephony::number_settings::VoicemailMode;
 
-pub(super) async fn run(command: TelephoneCommand) -> Result<()> {
+pub(crate) async fn run(command: TelephoneCommand) -> Result<()> {
     match command {
         TelephoneCommand::List { target } => {
             let all = list(&target).await?;

@@ -1,17 +1,18 @@
 //! `weir trunk`: lines to other networks, their passwords, and the way back to the old exchange.
 
 use anyhow::Result;
+use clap::Subcommand;
 
-use super::cluster::show;
-use super::person;
-use crate::api::directory::Edited;
 use crate::api::trunks::{
     BackRequest, TrunkAnswer, TrunkPasswordRequest, TrunkPasswordSaved, TrunksAnswer,
 };
 use crate::cli::client::Client;
-use crate::cli::{Target, TrunkCommand};
+use crate::cli::output::show;
+use crate::cli::secret_input;
+use crate::cli::target::Target;
+use crate::http::directory_edit::Edited;
 
-pub(super) async fn run(command: TrunkCommand) -> Result<()> {
+pub(crate) async fn run(command: TrunkCommand) -> Result<()> {
     match command {
         TrunkCommand::List { target } => list(&target).await,
         TrunkCommand::Password { target, number, remove } => {
@@ -47,7 +48,7 @@ fn line(trunk: &TrunkAnswer) -> String {
 }
 
 async fn password(target: &Target, number: &str, remove: bool) -> Result<()> {
-    let password = if remove { String::new() } else { person::of_a_device()? };
+    let password = if remove { String::new() } else { secret_input::of_a_device()? };
     anyhow::ensure!(
         remove || !password.is_empty(),
         "密码为空，未作更改 / no password was given, nothing changed"
@@ -59,7 +60,7 @@ async fn password(target: &Target, number: &str, remove: bool) -> Result<()> {
     show(target.asking.output, &saved, self::saved)
 }
 
-pub(super) fn saved(saved: &TrunkPasswordSaved) -> String {
+pub(crate) fn saved(saved: &TrunkPasswordSaved) -> String {
     match saved.silent.is_empty() {
         true => "已保存 / saved".into(),
         false => {
@@ -82,4 +83,37 @@ async fn turn(target: &Target, number: &str, back: bool) -> Result<()> {
                 .into()
         }
     })
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum TrunkCommand {
+    /// All of the directory; only those of this node show a state / 目录中的外线，仅显示本节点外线的状态
+    List {
+        #[command(flatten)]
+        target: Target,
+    },
+    /// The password of its account with the carrier, from the keyboard or standard input / 账号密码
+    Password {
+        #[command(flatten)]
+        target: Target,
+        /// The line's own number, such as 5290 / 外线在本站的号码，如 5290
+        number: String,
+        /// Remove the password / 删除密码
+        #[arg(long)]
+        remove: bool,
+    },
+    /// Call all its extensions at the old exchange again / 分机全部切回旧交换机
+    Back {
+        #[command(flatten)]
+        target: Target,
+        /// The line to the old exchange / 通往旧交换机的外线
+        number: String,
+    },
+    /// Undo `back`: extensions that are registered here ring here / 撤销 back，已在本系统注册的分机由本系统接通
+    Forward {
+        #[command(flatten)]
+        target: Target,
+        /// The line to the old exchange / 通往旧交换机的外线
+        number: String,
+    },
 }

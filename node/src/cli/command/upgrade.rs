@@ -4,9 +4,9 @@
 use anyhow::Result;
 use clap::Subcommand;
 
-use super::cluster::show;
 use crate::api::upgrade::{FinishUpgrade, MemberLevel, UpgradeAnswer, UpgradeFinished};
 use crate::cli::client::Client;
+use crate::cli::output::show;
 use crate::cli::target::Target;
 
 #[derive(Debug, Subcommand)]
@@ -26,7 +26,7 @@ pub(crate) enum UpgradeCommand {
     },
 }
 
-pub(super) async fn run(command: UpgradeCommand) -> Result<()> {
+pub(crate) async fn run(command: UpgradeCommand) -> Result<()> {
     match command {
         UpgradeCommand::Status { target } => status(&target).await,
         UpgradeCommand::Finish { target, without } => finish(&target, without).await,

@@ -12,7 +12,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::cluster::show;
+use crate::cli::output::show;
 use crate::cli::voice::{VoiceArgs, VoiceCommand};
 use crate::config::Config;
 use crate::text_file;
@@ -53,7 +53,7 @@ struct VoiceSummary {
     setting: SpeechSetting,
 }
 
-pub(super) fn run(command: VoiceCommand) -> Result<()> {
+pub(crate) fn run(command: VoiceCommand) -> Result<()> {
     match command {
         VoiceCommand::Install { config, from, to, voice, args } => {
             // A wrong file is named before the download, not after it.

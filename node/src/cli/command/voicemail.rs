@@ -3,12 +3,12 @@
 use anyhow::{Context, Result};
 use chrono::{DateTime, Local};
 
-use super::cluster::{show, show_saved};
 use crate::api::voicemail::{VoiceMessageAnswer, VoiceMessagesAnswer};
-use crate::cli::VoicemailCommand;
 use crate::cli::client::Client;
+use crate::cli::output::{show, show_saved};
+use crate::cli::voicemail::VoicemailCommand;
 
-pub(super) async fn run(command: VoicemailCommand) -> Result<()> {
+pub(crate) async fn run(command: VoicemailCommand) -> Result<()> {
     match command {
         VoicemailCommand::List { target } => {
             let client = Client::new(&target.socket, &target.asking);

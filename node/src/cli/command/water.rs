@@ -12,20 +12,20 @@ use weir_model::directory::{Keyword, Measure};
 use weir_model::id::SiteId;
 use weir_phonebook::{FILE_MAX_BYTES, ReadError};
 
-use super::cluster::show;
 use crate::api::reading_imports::{
     ImportAnswer, ImportPreview, ImportedReadings, ImportsAnswer, ReadingsFile,
 };
-use crate::api::readings::{
-    AddedReadings, IntakeAnswer, ReadingsRequest, SentBy, SentReading, SentValue,
-};
+use crate::api::readings::{AddedReadings, IntakeAnswer, ReadingsRequest, SentBy, SentReading};
 use crate::api::series::{SealsAnswer, SeriesAnswer};
 use crate::api::stations::{
     LimitAnswer, OutlookAnswer, ReadingAnswer, StationAnswer, StationDetail, StationsAnswer,
 };
 use crate::cli::client::{Client, escaped};
+use crate::cli::local_time;
+use crate::cli::output::show;
+use crate::cli::target::Target;
 use crate::cli::water::{OneStation, ReadingCommand, StationCommand, TimeRange};
-use crate::cli::{Target, local_time};
+use crate::http::input::SentValue;
 use crate::water::ReadingCounts;
 
 /// A file may bring years.
@@ -150,7 +150,7 @@ fn seals(seals: &SealsAnswer) -> String {
         )
 }
 
-pub(super) async fn station(command: StationCommand) -> Result<()> {
+pub(crate) async fn station(command: StationCommand) -> Result<()> {
     match command {
         StationCommand::List { target } => {
             let all: StationsAnswer = client(&target).get("/api/v1/stations").await?;
@@ -283,7 +283,7 @@ fn intake(intake: &IntakeAnswer) -> String {
     text
 }
 
-pub(super) async fn reading(command: ReadingCommand) -> Result<()> {
+pub(crate) async fn reading(command: ReadingCommand) -> Result<()> {
     match command {
         ReadingCommand::List { station, element, times } => {
             let lines = |all: &SeriesAnswer| match all.readings.is_empty() {

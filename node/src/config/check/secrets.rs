@@ -16,7 +16,7 @@ fn is_foreign(c: char) -> bool {
 }
 
 /// What is wrong with the file as a whole is told elsewhere. A password itself is never shown.
-pub(super) fn mistyped(config: &Config) -> Vec<BilingualText> {
+pub(crate) fn mistyped(config: &Config) -> Vec<BilingualText> {
     let file = config.cameras.as_ref().and_then(|cameras| cameras.secrets.as_deref());
     let text = file.and_then(|file| text_file::read(file).ok()).unwrap_or_default();
     let cameras: BTreeMap<String, BTreeMap<String, String>> =

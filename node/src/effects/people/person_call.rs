@@ -77,8 +77,11 @@ impl People {
         let agreed = self.agreed.borrow().state.clone();
         let (clips, is_siren) = match self.sounds.prompt(&agreed, text).await {
             Some(clips) => (clips, false),
-            None => (self.sounds.playable(&agreed, &super::call_back()).await.clips, true),
+            None => (
+                self.sounds.playable(&agreed, &crate::effects::people::call_back()).await.clips,
+                true,
+            ),
         };
-        (super::with_prompt(clips, &BTreeMap::new()), is_siren)
+        (crate::effects::people::with_prompt(clips, &BTreeMap::new()), is_siren)
     }
 }

@@ -14,7 +14,7 @@ use crate::messages::{NewMessage, derived_id, wording};
 
 impl People {
     /// The message that stands for a plan's SMS, and its id.
-    pub(super) fn as_message(&self, order: &EffectOrder) -> Option<(RecordId, NewMessage)> {
+    pub(crate) fn as_message(&self, order: &EffectOrder) -> Option<(RecordId, NewMessage)> {
         let EffectAction::Message { person, to, text, dedupe, not_after } = &order.action else {
             return None;
         };
@@ -32,7 +32,7 @@ impl People {
         Some((derived_id(&[dedupe.as_bytes()]), new))
     }
 
-    pub(super) async fn send_sms(
+    pub(crate) async fn send_sms(
         &self,
         gateway: &Gateway,
         to: &str,

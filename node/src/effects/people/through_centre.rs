@@ -16,7 +16,7 @@ const OUTCOME_TIMEOUT: Duration = Duration::from_secs(540);
 
 impl People {
     /// `None`: no centre has a gateway. While none is in reach, the run itself tries again.
-    pub(super) async fn through_centre(
+    pub(crate) async fn through_centre(
         &self,
         order: &EffectOrder,
         cease: &CancellationToken,
@@ -26,7 +26,7 @@ impl People {
         centres.retain(|site| *site != self.site && messages.sites.peer_of(site).is_some());
         centres.first()?;
         let ended = |result| Some((result, Proof::default()));
-        if !centres.iter().any(|site| messages.is_reachable(site)) {
+        if !centres.iter().any(|site| messages.sites.reaches(site)) {
             return ended(EffectResult::Unreachable { why: "no_centre".into() });
         }
         let (id, new) = self.as_message(order)?;

@@ -6,7 +6,7 @@ use std::time::Duration;
 use serde_json::Value;
 use weir_outlets::{HttpAnswer, SendVerdict};
 
-use crate::config::SmsSuccess;
+use crate::config::sms::SmsSuccess;
 use crate::text_file;
 
 /// As much of the gateway's own words as a fact has room for.
@@ -17,29 +17,29 @@ const LIMIT_WORDS: [&str; 8] =
 
 /// What the node's file takes as success, and as which failure.
 #[derive(Debug, Clone)]
-pub(super) struct Success {
+pub(crate) struct Success {
     field: Option<String>,
     is: Vec<String>,
     too_fast: Option<Vec<String>>,
     blocked: Vec<String>,
 }
 
-pub(super) struct GatewayAnswer {
-    pub(super) verdict: SendVerdict,
-    pub(super) why: String,
-    pub(super) retry_after: Option<Duration>,
+pub(crate) struct GatewayAnswer {
+    pub(crate) verdict: SendVerdict,
+    pub(crate) why: String,
+    pub(crate) retry_after: Option<Duration>,
     /// The code of a refusal that may be a limit.
-    pub(super) unknown_code: Option<String>,
+    pub(crate) unknown_code: Option<String>,
 }
 
 impl GatewayAnswer {
-    pub(super) fn new(verdict: SendVerdict, why: String) -> Self {
+    pub(crate) fn new(verdict: SendVerdict, why: String) -> Self {
         Self { verdict, why, retry_after: None, unknown_code: None }
     }
 }
 
 impl Success {
-    pub(super) fn new(config: &SmsSuccess) -> Self {
+    pub(crate) fn new(config: &SmsSuccess) -> Self {
         Self {
             field: config.field.clone(),
             is: config.is.words(),
@@ -72,7 +72,7 @@ impl Success {
 }
 
 /// What an answer says of a message that was sent.
-pub(super) fn judged(answer: &HttpAnswer, success: Option<&Success>) -> GatewayAnswer {
+pub(crate) fn judged(answer: &HttpAnswer, success: Option<&Success>) -> GatewayAnswer {
     let HttpAnswer { status, body, retry_after } = answer;
     let text = body.as_deref().and_then(text_file::text).unwrap_or_default();
     let (verdict, unknown_code) = match (status.as_u16(), success) {
@@ -89,7 +89,7 @@ pub(super) fn judged(answer: &HttpAnswer, success: Option<&Success>) -> GatewayA
 }
 
 /// Why an answer with a 200 is no confirmation.
-pub(super) fn unconfirmed(body: Option<&[u8]>) -> String {
+pub(crate) fn unconfirmed(body: Option<&[u8]>) -> String {
     let said = words(&body.and_then(text_file::text).unwrap_or_default());
     format!("未确认，[sms] 缺少 success / unconfirmed, since [sms] has no success{said}")
 }

@@ -14,14 +14,14 @@ use super::SmsOutcome;
 use super::answer::{self, GatewayAnswer, Success};
 use super::limits::{LimitCodes, PROBE_DELAYS};
 use super::request::{GatewayRequest, Message, RequestFormat};
-use crate::config::SmsConfig;
+use crate::config::sms::SmsConfig;
 use crate::text_file;
 
-pub(super) struct DescribedGateway {
-    pub(super) endpoint: HttpEndpoint,
+pub(crate) struct DescribedGateway {
+    pub(crate) endpoint: HttpEndpoint,
     token: String,
     /// The `Authorization` header, if one is sent.
-    pub(super) authorization: Option<String>,
+    pub(crate) authorization: Option<String>,
     format: RequestFormat,
     success: Option<Success>,
     has_own_fields: bool,
@@ -29,7 +29,7 @@ pub(super) struct DescribedGateway {
 }
 
 impl DescribedGateway {
-    pub(super) fn open(config: &SmsConfig) -> anyhow::Result<Self> {
+    pub(crate) fn open(config: &SmsConfig) -> anyhow::Result<Self> {
         let endpoint = config.endpoint()?;
         let token = config.token.as_deref().map(text_file::read_secret).transpose();
         let token = token.context("[sms] token")?.unwrap_or_default();
@@ -57,7 +57,7 @@ impl DescribedGateway {
 
     /// Gateways with fields of their own answer errors with a 200 too, so without `success` no
     /// answer of theirs confirms anything.
-    pub(super) fn is_unconfirmed(&self) -> bool {
+    pub(crate) fn is_unconfirmed(&self) -> bool {
         self.success.is_none() && self.has_own_fields
     }
 
@@ -66,7 +66,7 @@ impl DescribedGateway {
     }
 
     /// The caller has waited for its slot.
-    pub(super) async fn send(&self, sms: &SmsText<'_>, key: &str, pace: &Pace) -> SendOutcome {
+    pub(crate) async fn send(&self, sms: &SmsText<'_>, key: &str, pace: &Pace) -> SendOutcome {
         let message = Message { to: sms.to, text: sms.text, key };
         self.codes().begun += 1;
         let mut answer = self.post(message).await;
@@ -120,7 +120,7 @@ impl DescribedGateway {
     }
 
     /// Whether the gateway has a message of this key.
-    pub(super) async fn ask(&self, key: &str) -> SmsOutcome {
+    pub(crate) async fn ask(&self, key: &str) -> SmsOutcome {
         if !self.format.is_default() {
             return SmsOutcome::Unknown("this gateway cannot be asked".into());
         }

@@ -10,29 +10,29 @@ use serde::Serialize;
 use serde_json::{Map, Value};
 use weir_outlets::percent_encoded;
 
-use crate::config::{Charset, Field, Scalar, SmsConfig, SmsFormat};
+use crate::config::sms::{Charset, Field, Scalar, SmsConfig, SmsFormat};
 
 /// One SMS.
 #[derive(Debug, Clone, Copy, Serialize)]
-pub(super) struct Message<'a> {
-    pub(super) to: &'a str,
-    pub(super) text: &'a str,
-    pub(super) key: &'a str,
+pub(crate) struct Message<'a> {
+    pub(crate) to: &'a str,
+    pub(crate) text: &'a str,
+    pub(crate) key: &'a str,
 }
 
 /// What a request needs besides the gateway's address.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct GatewayRequest {
-    pub(super) method: Method,
+pub(crate) struct GatewayRequest {
+    pub(crate) method: Method,
     /// Added to the query of the address.
-    pub(super) query: String,
-    pub(super) content_type: &'static str,
-    pub(super) body: Vec<u8>,
+    pub(crate) query: String,
+    pub(crate) content_type: &'static str,
+    pub(crate) body: Vec<u8>,
 }
 
 /// See the module.
 #[derive(Debug, Clone)]
-pub(super) struct RequestFormat {
+pub(crate) struct RequestFormat {
     format: SmsFormat,
     charset: Charset,
     fields: Arc<[(String, Field)]>,
@@ -43,7 +43,7 @@ const PLACEHOLDERS: [&str; 5] = ["to", "mobile", "text", "key", "token"];
 impl RequestFormat {
     /// # Errors
     /// When no message could be sent so.
-    pub(super) fn new(config: &SmsConfig) -> anyhow::Result<Self> {
+    pub(crate) fn new(config: &SmsConfig) -> anyhow::Result<Self> {
         let fields: Vec<_> = config.fields.clone().into_iter().collect();
         let this = Self { format: config.format, charset: config.charset, fields: fields.into() };
         let whole = (this.has("to") || this.has("mobile")) && this.has("text");
@@ -62,17 +62,17 @@ impl RequestFormat {
     }
 
     /// Whether it is the default interface, which can be asked about a message.
-    pub(super) fn is_default(&self) -> bool {
+    pub(crate) fn is_default(&self) -> bool {
         self.format == SmsFormat::Json && self.fields.is_empty()
     }
 
     /// Whether some field has this placeholder.
-    pub(super) fn has(&self, name: &str) -> bool {
+    pub(crate) fn has(&self, name: &str) -> bool {
         let placeholder = format!("{{{name}}}");
         self.fields.iter().any(|(_, one)| one.contains(&placeholder))
     }
 
-    pub(super) fn request(&self, message: Message<'_>, token: &str) -> GatewayRequest {
+    pub(crate) fn request(&self, message: Message<'_>, token: &str) -> GatewayRequest {
         let Message { to, text, key } = message;
         if self.is_default() {
             // Three texts are always JSON.

@@ -12,7 +12,7 @@ use super::{Plan, RING_TIMEOUT_MS, comes_in, declined, direct, plain};
 const FOLLOWING_MAX: usize = 8;
 
 /// The node answers a live broadcast, and judges it.
-pub(super) fn page(code: &StarCode) -> Route {
+pub(crate) fn page(code: &StarCode) -> Route {
     answered(code.page_number())
 }
 
@@ -25,7 +25,7 @@ fn answered(number: Option<String>) -> Route {
 
 impl Plan<'_> {
     /// One group after the other, and then whoever follows the last.
-    pub(super) fn steps_of_group(&self, from: &str, number: &Extension) -> Vec<Group> {
+    pub(crate) fn steps_of_group(&self, from: &str, number: &Extension) -> Vec<Group> {
         let (mut all, mut next, mut rung) = (Vec::new(), number.clone(), Vec::new());
         while let Some(group) = self.directory.ring_group(next.as_str()) {
             let called = Some(next.to_string());
@@ -57,7 +57,7 @@ impl Plan<'_> {
     }
 
     /// Another site's caller: those of this site ring, as a call between two is led to no third.
-    pub(super) fn lead_into_group(
+    pub(crate) fn lead_into_group(
         &self,
         from: &str,
         number: &Extension,
@@ -74,7 +74,7 @@ impl Plan<'_> {
     }
 
     /// Why nobody is rung.
-    pub(super) fn nobody_in(&self, number: &Extension) -> Declined {
+    pub(crate) fn nobody_in(&self, number: &Extension) -> Declined {
         let group = self.directory.ring_group(number.as_str()).unwrap_or_default();
         match self.is_open(&group) {
             true => declined(
@@ -114,7 +114,7 @@ impl Plan<'_> {
     }
 
     /// What a telephone of the site wants that dials no number. `None`: it does.
-    pub(super) fn star_code(
+    pub(crate) fn star_code(
         &self,
         from: &str,
         dialled: &str,
@@ -167,7 +167,7 @@ impl Plan<'_> {
     }
 
     /// The site of the number that is meant answers, and judges.
-    pub(super) fn supervise(&self, code: &str, number: &str) -> Result<Route, Declined> {
+    pub(crate) fn supervise(&self, code: &str, number: &str) -> Result<Route, Declined> {
         let (at, kind) = match self.route(number) {
             Dialled::Local(_) => (None, GroupKind::Ivr),
             Dialled::Elsewhere { site, .. } => (Some(site), GroupKind::Telephones),
@@ -186,7 +186,7 @@ impl Plan<'_> {
         Ok(Route { groups: vec![group], emergency: false })
     }
 
-    pub(super) fn is_telephone(&self, number: &str) -> bool {
+    pub(crate) fn is_telephone(&self, number: &str) -> bool {
         let kind = self.directory.extensions.get(number).map(|one| one.kind);
         kind.is_some_and(|kind| match kind {
             ExtensionKind::DeskPhone
@@ -260,7 +260,7 @@ impl Plan<'_> {
     }
 
     /// To the dialler's own mailbox, or to another number's to leave a message.
-    pub(super) fn mailbox(&self, number: Option<String>) -> Result<Route, Declined> {
+    pub(crate) fn mailbox(&self, number: Option<String>) -> Result<Route, Declined> {
         let mailbox = match number {
             None => String::new(),
             Some(number) => match self.route(&number) {
@@ -295,7 +295,7 @@ impl Plan<'_> {
 
     /// Where a queue or a menu sends a caller: to a mailbox at any site,
     /// or by the rights of whoever wrote the directory.
-    pub(super) fn lead_from_hotline(&self, dialled: &str) -> Result<Route, Declined> {
+    pub(crate) fn lead_from_hotline(&self, dialled: &str) -> Result<Route, Declined> {
         let Some(StarCode::Voicemail(Some(number))) = StarCode::read(dialled) else {
             return self.lead("", dialled);
         };

@@ -38,7 +38,7 @@ impl Plan<'_> {
     }
 
     /// Each group is rung in addition to those before it, so nobody is rung twice.
-    pub(super) fn shift_first(&self, usual: Route, from: &str) -> Route {
+    pub(crate) fn shift_first(&self, usual: Route, from: &str) -> Route {
         let team = self.activity.on_duty(self.directory, self.now);
         if team.officers.is_empty() {
             return usual;
@@ -76,7 +76,7 @@ impl Plan<'_> {
     }
 
     /// `usual`: its telephones, whoever has the shift.
-    pub(super) fn duty_room(&self, usual: Vec<Extension>, from: &str) -> Vec<Group> {
+    pub(crate) fn duty_room(&self, usual: Vec<Extension>, from: &str) -> Vec<Group> {
         let team = self.activity.on_duty(self.directory, self.now);
         let mut desks = self.desks(&team.officers);
         let others: Vec<_> = usual.into_iter().filter(|one| !desks.contains(one)).collect();

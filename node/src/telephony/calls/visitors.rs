@@ -7,12 +7,12 @@ use weir_model::id::NodeId;
 
 use super::{DUTY_ROOM_RING_TIMEOUT_MS, Plan, declined, plain};
 
-pub(super) const NOT_FROM_HERE: &str = "此功能只能在号码所属站点使用，请在该站点登录 / this works only at the site \
+pub(crate) const NOT_FROM_HERE: &str = "此功能只能在号码所属站点使用，请在该站点登录 / this works only at the site \
                                         that your number belongs to; sign in there";
 
 impl Plan<'_> {
     /// A visitor's number counts as one of this site where its home site is not needed.
-    pub(super) fn route_with_visitors(&self, dialled: &str) -> Dialled {
+    pub(crate) fn route_with_visitors(&self, dialled: &str) -> Dialled {
         let roaming = self.activity.roaming();
         match self.route(dialled) {
             Dialled::Elsewhere { site, number }
@@ -26,7 +26,7 @@ impl Plan<'_> {
 
     /// The home site rings a visitor's console. It is believed about who calls its own number, and
     /// it decides how long that rings. `None`: it is another call.
-    pub(super) fn lead_to_visitor(
+    pub(crate) fn lead_to_visitor(
         &self,
         state: &State,
         node: NodeId,
@@ -49,7 +49,7 @@ impl Plan<'_> {
     }
 
     /// What is set for a number, and its mailbox, are at its home site.
-    pub(super) fn check_visitor_code(&self, from: &str, code: &StarCode) -> Result<(), Declined> {
+    pub(crate) fn check_visitor_code(&self, from: &str, code: &StarCode) -> Result<(), Declined> {
         let is_visitor =
             self.directory.extensions.get(from).is_some_and(|one| one.site != *self.site);
         match code {
@@ -76,8 +76,8 @@ mod tests {
     use weir_model::directory::read;
     use weir_model::format::SEALED_LEVEL;
 
-    use super::super::vouched;
     use super::*;
+    use crate::telephony::calls::vouched;
 
     const DIRECTORY: &str = r#"
         [[site]]

@@ -18,13 +18,13 @@ use weir_model::record::RecordState;
 use super::offering::CallerDisplay;
 use super::record::{OwedCallBack, QueueEvent, QueueRecord};
 use super::{Hotline, OwnTicket, now_ms};
+use crate::numbers::name_of;
 use crate::records::{RecordChange, Records};
-use crate::telephony::calls::name_of;
 
 /// Of all sites whose journals this node keeps.
 const OWED_MAX: usize = 2_000;
 /// Of this site.
-pub(super) const CALL_BACKS_MAX: usize = 500;
+pub(crate) const CALL_BACKS_MAX: usize = 500;
 const LOOK_INTERVAL: Duration = Duration::from_millis(500);
 /// After a day nobody expects it any more.
 const OWED_TIMEOUT_MS: u64 = 24 * 3_600_000;
@@ -38,7 +38,7 @@ const RETRY_DELAY: Duration = Duration::from_secs(30);
 
 impl Hotline {
     /// `None`: that cannot be read now.
-    pub(super) async fn owed(&self) -> Option<Vec<(RecordId, OwedCallBack)>> {
+    pub(crate) async fn owed(&self) -> Option<Vec<(RecordId, OwedCallBack)>> {
         let open = self.records.open_to_act_on::<QueueRecord>(OWED_MAX).await.ok()?;
         let owed = open.into_iter().filter_map(|(id, record)| Some((id, record.owed()?)));
         Some(owed.filter(|(_, owed)| owed.site == self.sites.own).collect())
@@ -93,7 +93,7 @@ impl Hotline {
     }
 }
 
-pub(super) async fn follow(hotline: Arc<Hotline>) {
+pub(crate) async fn follow(hotline: Arc<Hotline>) {
     let (mut running, mut ids) = (FuturesUnordered::new(), BTreeSet::new());
     let (mut turns, mut seen) = (interval(LOOK_INTERVAL), None);
     loop {

@@ -22,28 +22,28 @@ const POLL_INTERVAL: Duration = Duration::from_millis(20);
 const FIND_TIMEOUT: Duration = Duration::from_secs(3);
 /// Longer than anybody is rung.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(200);
-pub(super) const NOBODY: &str =
+pub(crate) const NOBODY: &str =
     "现在无人接听，请稍后再拨。Nobody can take your call now. Please call again later.";
 
 /// Where a caller stands: with this another node goes on.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub(super) struct CallerProgress {
-    pub(super) conversation: ConversationId,
+pub(crate) struct CallerProgress {
+    pub(crate) conversation: ConversationId,
     /// The queue or menu that he is in.
-    pub(super) at: String,
+    pub(crate) at: String,
     /// The queue whose place he holds, and since when.
-    pub(super) place: Option<(String, u64)>,
-    pub(super) skill: Option<String>,
-    pub(super) typed: String,
+    pub(crate) place: Option<(String, u64)>,
+    pub(crate) skill: Option<String>,
+    pub(crate) typed: String,
     /// Where he has been.
-    pub(super) visited: BTreeSet<String>,
+    pub(crate) visited: BTreeSet<String>,
 }
 
 /// His call at the exchange, which changes its id whenever he is connected anew.
 #[derive(Clone)]
-pub(super) struct CallFinder {
-    pub(super) hotline: Arc<Hotline>,
+pub(crate) struct CallFinder {
+    pub(crate) hotline: Arc<Hotline>,
     conversation: ConversationId,
     /// That the node has answered under.
     own: String,
@@ -55,7 +55,7 @@ impl CallFinder {
         calls.find(|call| call.by.as_ref() == Some(&self.own))
     }
 
-    pub(super) async fn find(&self) -> Option<CallView> {
+    pub(crate) async fn find(&self) -> Option<CallView> {
         let until = Instant::now() + FIND_TIMEOUT;
         while self.now().is_none() && Instant::now() < until {
             sleep(POLL_INTERVAL).await;
@@ -82,29 +82,29 @@ impl CallFinder {
 }
 
 /// See the module.
-pub(super) struct HotlineCaller {
-    pub(super) call: CallFinder,
-    pub(super) session: IvrSession,
-    pub(super) progress: CallerProgress,
-    pub(super) from: String,
-    pub(super) from_name: String,
+pub(crate) struct HotlineCaller {
+    pub(crate) call: CallFinder,
+    pub(crate) session: IvrSession,
+    pub(crate) progress: CallerProgress,
+    pub(crate) from: String,
+    pub(crate) from_name: String,
     /// That he has come in by.
-    pub(super) line: Option<String>,
-    pub(super) music: Option<Music>,
+    pub(crate) line: Option<String>,
+    pub(crate) music: Option<Music>,
     /// He was answered by another node, or another life of this one.
-    pub(super) is_resumed: bool,
+    pub(crate) is_resumed: bool,
 }
 
 /// How an attempt ends to give him to somebody else.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Handover {
+pub(crate) enum Handover {
     Connected,
     HungUp,
     /// He is still here.
     Failed,
 }
 
-pub(super) async fn answer(hotline: Arc<Hotline>, call: IvrCall) {
+pub(crate) async fn answer(hotline: Arc<Hotline>, call: IvrCall) {
     let resumed: Option<CallerProgress> =
         call.resume_state().and_then(|progress| serde_json::from_str(progress).ok());
     let is_resumed = resumed.is_some();
@@ -167,7 +167,7 @@ impl HotlineCaller {
         self.say_last(NOBODY).await;
     }
 
-    pub(super) fn save(&self) {
+    pub(crate) fn save(&self) {
         self.session.set_resume_state(serde_json::to_string(&self.progress).unwrap_or_default());
         if let Some(call) = self.call.now() {
             self.call.hotline.exchange.save(call.id);
@@ -175,7 +175,7 @@ impl HotlineCaller {
     }
 
     /// To a number that the node does not answer itself.
-    pub(super) async fn send_on(&mut self, number: &str) -> Handover {
+    pub(crate) async fn send_on(&mut self, number: &str) -> Handover {
         let finder = self.call.clone();
         let sent = async {
             let (call, to) = (finder.find().await?, TransferTarget::Number(number.to_owned()));
@@ -198,7 +198,7 @@ impl HotlineCaller {
     }
 
     /// The exchange has begun to connect him with somebody else.
-    pub(super) async fn hand_over(&mut self, call: CallId) -> Handover {
+    pub(crate) async fn hand_over(&mut self, call: CallId) -> Handover {
         match self.session.wait_for(self.call.is_connected(call)).await {
             Some(true) => Handover::Connected,
             Some(false) => Handover::Failed,
@@ -207,14 +207,14 @@ impl HotlineCaller {
     }
 
     /// The call ends after it.
-    pub(super) async fn say_last(&mut self, text: &str) {
+    pub(crate) async fn say_last(&mut self, text: &str) {
         self.session.set_music(None);
         say(&self.call.hotline, &mut self.session, text).await;
     }
 }
 
 /// What cannot be spoken is left out. A key ends it.
-pub(super) async fn say(hotline: &Hotline, session: &mut IvrSession, text: &str) -> IvrEvent {
+pub(crate) async fn say(hotline: &Hotline, session: &mut IvrSession, text: &str) -> IvrEvent {
     let agreed = hotline.sites.agreed.borrow().state.clone();
     match session.wait_for(hotline.sounds.sentence(&agreed, text.to_owned())).await {
         Some(Some(sentence)) => session.play(&sentence).await,

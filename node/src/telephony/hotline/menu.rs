@@ -8,7 +8,6 @@ use weir_model::directory::{Menu, MenuStep, MenuTarget};
 
 use super::caller::{HotlineCaller, NOBODY, say};
 use crate::clock_and_random;
-use crate::water::telephone::ReadingDialogue;
 
 /// Of one call in one menu, which may go round.
 const STEPS_MAX: usize = 100;
@@ -32,7 +31,7 @@ fn key_of(event: IvrEvent) -> Result<Option<char>, HungUp> {
 
 impl HotlineCaller {
     /// Returns the number that he goes to.
-    pub(super) async fn go_through(&mut self, menu: &Menu) -> Option<String> {
+    pub(crate) async fn go_through(&mut self, menu: &Menu) -> Option<String> {
         self.session.set_music(None);
         let (mut at, mut typed_ahead) = (0, None);
         for _ in 0..STEPS_MAX {
@@ -46,9 +45,7 @@ impl HotlineCaller {
                 MenuTarget::Step(next) => at = next,
                 MenuTarget::Number(number) => return Some(number.to_owned()),
                 MenuTarget::Readings => {
-                    let (hotline, session) = (&self.call.hotline, &mut self.session);
-                    let (water, sounds) = (&*hotline.water, &*hotline.sounds);
-                    ReadingDialogue { water, sounds, session }.read_out(None).await;
+                    self.call.hotline.readings.continue_from_menu(&mut self.session).await;
                     return None;
                 }
                 MenuTarget::HangUp => return None,

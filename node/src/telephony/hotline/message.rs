@@ -50,7 +50,7 @@ weir_model::stored! {
 
 impl HotlineState {
     /// For the tickets of `asker` in the queues of `home`.
-    pub(super) fn advise(&mut self, home: &SiteId, asker: &SiteId) -> Advice {
+    pub(crate) fn advise(&mut self, home: &SiteId, asker: &SiteId) -> Advice {
         let now_ms = now_ms();
         let mut advice = self.site.advise(now_ms, home, asker);
         if self.is_restoring(now_ms) {
@@ -72,7 +72,7 @@ impl HotlineState {
 
 impl Hotline {
     /// `None`: the node that serves that site does not answer.
-    pub(super) async fn ask(
+    pub(crate) async fn ask(
         self: &Arc<Self>,
         site: &SiteId,
         ask: QueueRequest,

@@ -1,16 +1,16 @@
 //! The hotline at this node: callers in its queues and menus, and its agents. The rules are those
 //! of [`weir_media::queue`]; this gives them the time, the telephones and the other sites.
 
-mod call_backs;
-mod caller;
-mod menu;
+pub(crate) mod call_backs;
+pub(crate) mod caller;
+pub(crate) mod menu;
 pub(crate) mod message;
-mod metrics;
-mod offering;
+pub(crate) mod metrics;
+pub(crate) mod offering;
 pub(crate) mod record;
-mod reporting;
-mod restoring;
-mod waiting;
+pub(crate) mod reporting;
+pub(crate) mod restoring;
+pub(crate) mod waiting;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -32,13 +32,14 @@ use super::TelephonyParts;
 use super::number_settings::{NumberSettingsError, NumberSettingsTable};
 use super::sites::Sites;
 use crate::clock_and_random;
+use crate::ports::DialInService;
 use crate::records::Records;
 use crate::sounds::Sounds;
 
 /// In all queues and menus of this node.
 const CALLERS_MAX: usize = 500;
 /// An agent who has dialled a code hears its confirmation for about so long.
-pub(super) const CONFIRMATION_DELAY: Duration = Duration::from_secs(4);
+pub(crate) const CONFIRMATION_DELAY: Duration = Duration::from_secs(4);
 /// Between two looks at whose telephones are registered, which go through all registrations.
 const REGISTRATIONS_INTERVAL_MS: u64 = 500;
 const FULL: &str = "热线繁忙，请稍后再拨 / the hotline is busy; call again later";
@@ -52,7 +53,7 @@ pub(crate) struct Hotline {
     sites: Sites,
     records: Records,
     sounds: Arc<Sounds>,
-    water: Arc<crate::water::Water>,
+    readings: Arc<dyn DialInService>,
     tasks: TaskTracker,
     stop: CancellationToken,
 }
@@ -98,7 +99,7 @@ pub(crate) enum AgentError {
 }
 
 impl Hotline {
-    pub(super) fn start(
+    pub(crate) fn start(
         given: &TelephonyParts<'_>,
         (exchange, dialler, settings): (&Exchange, &Dialler, &NumberSettingsTable),
         calls: mpsc::Receiver<IvrCall>,
@@ -120,7 +121,7 @@ impl Hotline {
             sites: given.sites.clone(),
             records: given.records.clone(),
             sounds: given.sounds.clone(),
-            water: given.water.clone(),
+            readings: given.readings.clone(),
             tasks: given.tasks.clone(),
             stop: given.stop.child_token(),
         });
@@ -202,13 +203,13 @@ impl Hotline {
     }
 
     /// Whether a queue is about to ring this number, or rings it.
-    pub(super) fn is_claimed(&self, number: &str) -> bool {
+    pub(crate) fn is_claimed(&self, number: &str) -> bool {
         let agent = self.state().site.agent(now_ms(), number);
         agent.is_some_and(|agent| agent.status == AgentStatus::Ringing)
     }
 
     /// Another site's call is about to ring a number. Returns the name to show, if it is a queue's.
-    pub(super) fn note_call(&self, number: &str, from: &str) -> Option<String> {
+    pub(crate) fn note_call(&self, number: &str, from: &str) -> Option<String> {
         self.state().site.note_call(number, from)
     }
 

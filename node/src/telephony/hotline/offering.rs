@@ -13,21 +13,21 @@ use super::{Hotline, OwnTicket, now_ms};
 
 /// Who waits, as an agent is shown him.
 #[derive(Debug, Clone)]
-pub(super) struct CallerDisplay {
-    pub(super) from: String,
-    pub(super) name: String,
+pub(crate) struct CallerDisplay {
+    pub(crate) from: String,
+    pub(crate) name: String,
     /// That he has come in by.
-    pub(super) line: Option<String>,
-    pub(super) conversation: ConversationId,
+    pub(crate) line: Option<String>,
+    pub(crate) conversation: ConversationId,
 }
 
 /// Dropped, the agent is released with its outcome.
-pub(super) struct ClaimedAgent {
+pub(crate) struct ClaimedAgent {
     hotline: Arc<Hotline>,
     site: SiteId,
     /// `None`: his site has said no.
     claim: Option<Claim>,
-    pub(super) outcome: RingOutcome,
+    pub(crate) outcome: RingOutcome,
 }
 
 impl Drop for ClaimedAgent {
@@ -42,7 +42,7 @@ impl Drop for ClaimedAgent {
 
 impl OwnTicket {
     /// With how to ring him. `None`: he is not to be had.
-    pub(super) async fn claim(
+    pub(crate) async fn claim(
         &self,
         agent: &str,
         caller: &CallerDisplay,
@@ -88,7 +88,7 @@ impl OwnTicket {
     }
 
     /// The ticket is free for another agent.
-    pub(super) fn fail_offer(&self) {
+    pub(crate) fn fail_offer(&self) {
         self.hotline.state().site.fail_offer(now_ms(), self.id);
     }
 }

@@ -42,34 +42,34 @@ pub(crate) enum QueueEvent {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct OwedCallBack {
     /// Where he called.
-    pub(super) site: SiteId,
-    pub(super) queue: String,
-    pub(super) arrived_ms: u64,
-    pub(super) number: String,
-    pub(super) typed: String,
-    pub(super) skill: Option<String>,
-    pub(super) line: Option<String>,
+    pub(crate) site: SiteId,
+    pub(crate) queue: String,
+    pub(crate) arrived_ms: u64,
+    pub(crate) number: String,
+    pub(crate) typed: String,
+    pub(crate) skill: Option<String>,
+    pub(crate) line: Option<String>,
 }
 
 /// What the figures count of a caller.
 #[derive(Debug)]
-pub(super) struct LeftCaller {
-    pub(super) site: SiteId,
-    pub(super) queue: String,
-    pub(super) fate: CallerFate,
+pub(crate) struct LeftCaller {
+    pub(crate) site: SiteId,
+    pub(crate) queue: String,
+    pub(crate) fate: CallerFate,
     /// `None`: the queue was full.
-    pub(super) waited_ms: Option<u64>,
+    pub(crate) waited_ms: Option<u64>,
 }
 
 #[derive(Debug, Default)]
 pub(crate) struct QueueRecord {
-    pub(super) left: Option<LeftCaller>,
+    pub(crate) left: Option<LeftCaller>,
     call_back: Option<OwedCallBack>,
     is_done: bool,
 }
 
 impl QueueRecord {
-    pub(super) fn owed(self) -> Option<OwedCallBack> {
+    pub(crate) fn owed(self) -> Option<OwedCallBack> {
         self.call_back.filter(|_| !self.is_done)
     }
 }

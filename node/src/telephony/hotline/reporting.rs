@@ -34,11 +34,11 @@ impl HotlineState {
 
 impl Hotline {
     /// The sites that have queues.
-    pub(super) fn homes(&self) -> BTreeSet<SiteId> {
+    pub(crate) fn homes(&self) -> BTreeSet<SiteId> {
         self.state().site.queues().values().filter_map(|queue| queue.site.clone()).collect()
     }
 
-    pub(super) fn is_reachable(&self, site: &SiteId) -> bool {
+    pub(crate) fn is_reachable(&self, site: &SiteId) -> bool {
         self.sites.peer_of(site).is_some_and(|peer| self.sites.is_reachable(peer))
     }
 
@@ -79,7 +79,7 @@ impl Hotline {
     }
 }
 
-pub(super) async fn follow(hotline: Arc<Hotline>) {
+pub(crate) async fn follow(hotline: Arc<Hotline>) {
     let (mut reported, mut asked) = (BTreeMap::new(), FuturesUnordered::new());
     let mut turns = interval(LOOK_INTERVAL);
     turns.set_missed_tick_behavior(MissedTickBehavior::Delay);

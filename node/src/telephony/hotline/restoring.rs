@@ -25,7 +25,7 @@ const RETRY_DELAY: Duration = Duration::from_secs(2);
 
 impl HotlineState {
     /// Whether tickets may still be missing.
-    pub(super) fn is_restoring(&self, now_ms: u64) -> bool {
+    pub(crate) fn is_restoring(&self, now_ms: u64) -> bool {
         let delay_ms = if self.has_call_backs { TICKETS_DELAY_MS } else { CALL_BACKS_TIMEOUT_MS };
         self.serves_since_ms.is_none_or(|since_ms| now_ms.abs_diff(since_ms) < delay_ms)
     }
@@ -49,7 +49,7 @@ async fn restore_figures(hotline: &Hotline, since_ms: u64) -> Result<(), RecordE
     Ok(())
 }
 
-pub(super) async fn follow(hotline: Arc<Hotline>) {
+pub(crate) async fn follow(hotline: Arc<Hotline>) {
     let mut restored = None;
     loop {
         let since_ms = hotline.state().serves_since_ms;

@@ -168,7 +168,7 @@ impl Wait<'_> {
 
 impl HotlineCaller {
     /// Returns the number that he goes to.
-    pub(super) async fn wait_in(&mut self, number: &str, queue: &CallQueue) -> Option<String> {
+    pub(crate) async fn wait_in(&mut self, number: &str, queue: &CallQueue) -> Option<String> {
         let hotline = self.call.hotline.clone();
         let held = self.progress.place.take().filter(|(of, _)| of == number);
         // He has heard its menu meanwhile.
@@ -341,7 +341,7 @@ impl HotlineCaller {
     }
 
     /// He gives up his place, if he holds one. `at_ms`: when; `None`: he never waited.
-    pub(super) fn leave(&mut self, fate: CallerFate, at_ms: Option<u64>, agent: Option<String>) {
+    pub(crate) fn leave(&mut self, fate: CallerFate, at_ms: Option<u64>, agent: Option<String>) {
         let Some((queue, arrived_ms)) = self.progress.place.take() else { return };
         let (hotline, waited_ms) =
             (&self.call.hotline, at_ms.map(|at_ms| at_ms.saturating_sub(arrived_ms)));

@@ -12,22 +12,22 @@ const SITES_MAX: usize = 4;
 
 /// See the module.
 #[derive(Debug, Default)]
-pub(super) struct Leases(BTreeMap<SiteId, (Instant, BTreeSet<String>)>);
+pub(crate) struct Leases(BTreeMap<SiteId, (Instant, BTreeSet<String>)>);
 
 impl Leases {
     /// Replaces all that the site has said before.
-    pub(super) fn renew(&mut self, now: Instant, site: SiteId, numbers: BTreeSet<String>) {
+    pub(crate) fn renew(&mut self, now: Instant, site: SiteId, numbers: BTreeSet<String>) {
         self.0.insert(site, (now, numbers));
         self.0.retain(|_, (at, numbers)| !numbers.is_empty() && !is_expired(*at, now));
     }
 
     /// Each number with a site where it is signed in.
-    pub(super) fn all(&self, now: Instant) -> impl Iterator<Item = (&String, &SiteId)> {
+    pub(crate) fn all(&self, now: Instant) -> impl Iterator<Item = (&String, &SiteId)> {
         let valid = self.0.iter().filter(move |(_, (at, _))| !is_expired(*at, now));
         valid.flat_map(|(site, (_, numbers))| numbers.iter().map(move |number| (number, site)))
     }
 
-    pub(super) fn sites_of(&self, now: Instant, number: &str) -> Vec<SiteId> {
+    pub(crate) fn sites_of(&self, now: Instant, number: &str) -> Vec<SiteId> {
         let of_number = self.all(now).filter(|(one, _)| *one == number);
         of_number.map(|(_, site)| site.clone()).take(SITES_MAX).collect()
     }

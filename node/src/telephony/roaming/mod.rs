@@ -2,7 +2,7 @@
 //! number's home site for a lease and renews it; while that holds, the home site rings the console
 //! beside the number's own telephones. Nothing of it is stored.
 
-mod leases;
+pub(crate) mod leases;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -22,9 +22,9 @@ use weir_model::directory::Action;
 use weir_model::format::SEALED_LEVEL;
 use weir_model::id::{NodeId, PersonId, SiteId};
 
+use self::leases::Leases;
 use super::number_settings::NumberSettingsTable;
 use super::sites::Sites;
-use leases::Leases;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 const RENEWAL_INTERVAL: Duration = Duration::from_secs(10);
@@ -72,7 +72,7 @@ pub(crate) struct Roaming {
 }
 
 impl Roaming {
-    pub(super) fn new(
+    pub(crate) fn new(
         sites: &Sites,
         phones: Option<Softphones>,
         settings: NumberSettingsTable,
@@ -94,7 +94,7 @@ impl Roaming {
     }
 
     /// Whether a console of this node has the number.
-    pub(super) fn is_here(&self, number: &str) -> bool {
+    pub(crate) fn is_here(&self, number: &str) -> bool {
         self.phones.as_ref().is_some_and(|phones| phones.is_ready(number))
     }
 
@@ -105,13 +105,13 @@ impl Roaming {
 
     /// Whether callers of this site ring a visitor's console without going to the home site and
     /// back.
-    pub(super) fn rings_directly(&self, number: &str, home: &SiteId) -> bool {
+    pub(crate) fn rings_directly(&self, number: &str, home: &SiteId) -> bool {
         let needs_home = self.grants.borrow().get(number) == Some(&true);
         self.is_here(number) && !(needs_home && self.is_reachable(home))
     }
 
     /// Where people have signed in, at telephones and at consoles of other sites.
-    pub(super) fn hot_desks(&self) -> HotDeskOf {
+    pub(crate) fn hot_desks(&self) -> HotDeskOf {
         let roaming = self.clone();
         HotDeskOf(Arc::new(move |number| {
             let sites = roaming.leases().sites_of(Instant::now(), number).into_iter();
@@ -123,7 +123,7 @@ impl Roaming {
     }
 
     /// What is set for numbers, with the mobiles of people whose console is on.
-    pub(super) fn settings_for_calls(&self) -> SettingsOf {
+    pub(crate) fn settings_for_calls(&self) -> SettingsOf {
         let (roaming, settings) = (self.clone(), self.settings.for_calls());
         Arc::new(move |number| call::NumberSettings {
             mobile: roaming.mobile(number),
@@ -181,7 +181,7 @@ impl Roaming {
     }
 
     /// Renews the leases of visitors, and journals who of this site has signed in elsewhere.
-    pub(super) async fn run(self, notes: mpsc::Sender<String>) {
+    pub(crate) async fn run(self, notes: mpsc::Sender<String>) {
         let (mut asked, mut asked_at) = (BTreeMap::new(), Instant::now());
         let mut away = BTreeSet::new();
         loop {

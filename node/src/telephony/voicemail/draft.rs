@@ -19,17 +19,17 @@ const SECONDS_MAX: usize = 256;
 
 /// See the module; clones share it.
 #[derive(Clone)]
-pub(super) struct Drafts {
+pub(crate) struct Drafts {
     folder: PathBuf,
     /// Those that somebody is working on.
     open: Arc<Mutex<BTreeSet<String>>>,
 }
 
 /// One of them.
-pub(super) struct Draft {
+pub(crate) struct Draft {
     id: String,
     message: VoiceMessage,
-    pub(super) seconds: mpsc::Sender<Bytes>,
+    pub(crate) seconds: mpsc::Sender<Bytes>,
     /// The whole recording, in A-law.
     written: JoinHandle<io::Result<Vec<u8>>>,
 }
@@ -59,20 +59,20 @@ fn write(
 
 impl Draft {
     /// Nothing more is said.
-    pub(super) async fn finish(self) -> io::Result<(String, VoiceMessage, Vec<u8>)> {
+    pub(crate) async fn finish(self) -> io::Result<(String, VoiceMessage, Vec<u8>)> {
         let Self { id, message, seconds, written, .. } = self;
         drop(seconds);
         let recorded = written.await.map_err(io::Error::other)??;
         Ok((id, message, recorded))
     }
 
-    pub(super) fn id(&self) -> &str {
+    pub(crate) fn id(&self) -> &str {
         &self.id
     }
 }
 
 impl Drafts {
-    pub(super) fn new(folder: PathBuf) -> Self {
+    pub(crate) fn new(folder: PathBuf) -> Self {
         Self { folder, open: Arc::default() }
     }
 
@@ -80,7 +80,7 @@ impl Drafts {
         self.open.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(super) fn begin(&self, message: VoiceMessage) -> Draft {
+    pub(crate) fn begin(&self, message: VoiceMessage) -> Draft {
         // Two that are left in the same millisecond differ by chance.
         let [a, b, c, d, ..] = clock_and_random::mint().unwrap_or_default();
         let random = u32::from_le_bytes([a, b, c, d]);
@@ -93,12 +93,12 @@ impl Drafts {
     }
 
     /// Nobody works on it any more; it stays to be tried again.
-    pub(super) fn leave(&self, id: &str) {
+    pub(crate) fn leave(&self, id: &str) {
         self.open().remove(id);
     }
 
     /// Those that nobody works on: an earlier life of the node, or a full disk, has left them.
-    pub(super) async fn left(&self) -> Vec<(String, VoiceMessage, Vec<u8>)> {
+    pub(crate) async fn left(&self) -> Vec<(String, VoiceMessage, Vec<u8>)> {
         let drafts = self.clone();
         spawn_blocking(move || drafts.read()).await.unwrap_or_default()
     }
@@ -118,7 +118,7 @@ impl Drafts {
     }
 
     /// It is saved, or nobody has spoken.
-    pub(super) async fn remove(&self, id: &str) {
+    pub(crate) async fn remove(&self, id: &str) {
         let files = files(&self.folder, id);
         let removed =
             spawn_blocking(move || files.iter().for_each(|file| _ = fs::remove_file(file)));

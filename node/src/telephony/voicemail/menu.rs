@@ -16,7 +16,7 @@ use weir_model::id::{Extension, WallMs};
 use super::draft::Draft;
 use super::{StoredRecording, VoiceMessage, Voicemail, music};
 use crate::clock_and_random;
-use crate::effects::sms::Gateway;
+use crate::ports::{VoicemailNotice, VoicemailNotifier};
 use crate::sounds::Sounds;
 use crate::telephony::number_settings::{NumberSettingsTable, VoicemailMode};
 use crate::telephony::sites::Sites;
@@ -39,18 +39,18 @@ const KEYS: &str = "重听请按 1，下一条请按 2，删除请按 3，录制
 
 /// See the module.
 #[derive(Clone)]
-pub(super) struct VoicemailMenu {
-    pub(super) voicemail: Voicemail,
-    pub(super) numbers: NumberSettingsTable,
-    pub(super) sites: Sites,
-    pub(super) sounds: Arc<Sounds>,
-    pub(super) agreed: watch::Receiver<Arc<AppliedView>>,
+pub(crate) struct VoicemailMenu {
+    pub(crate) voicemail: Voicemail,
+    pub(crate) numbers: NumberSettingsTable,
+    pub(crate) sites: Sites,
+    pub(crate) sounds: Arc<Sounds>,
+    pub(crate) agreed: watch::Receiver<Arc<AppliedView>>,
     /// `None`: no text messages leave here.
-    pub(super) gateway: Option<Gateway>,
+    pub(crate) notifier: Option<Arc<dyn VoicemailNotifier>>,
     /// For the journal.
-    pub(super) notes: mpsc::Sender<String>,
-    pub(super) tasks: TaskTracker,
-    pub(super) stop: CancellationToken,
+    pub(crate) notes: mpsc::Sender<String>,
+    pub(crate) tasks: TaskTracker,
+    pub(crate) stop: CancellationToken,
 }
 
 /// What its person wants after a message.
@@ -87,7 +87,7 @@ fn ago(now: WallMs, then: WallMs) -> String {
 }
 
 impl VoicemailMenu {
-    pub(super) async fn run(self, mut calls: mpsc::Receiver<IvrCall>) {
+    pub(crate) async fn run(self, mut calls: mpsc::Receiver<IvrCall>) {
         self.tasks.spawn(self.clone().save_drafts());
         let permits = Arc::new(Semaphore::new(CALLERS_MAX));
         while let Some(Some(call)) = self.stop.run_until_cancelled(calls.recv()).await {
@@ -264,8 +264,8 @@ impl VoicemailMenu {
         let directory = self.agreed.borrow().state.directory.clone();
         let owner = directory.extensions.get(mailbox).and_then(|one| one.owner.as_ref());
         let to = owner.and_then(|owner| directory.people.get(owner)?.messaged());
-        let (Some(Contact::Phone(to)), Some(gateway), VoicemailMode::Sms) =
-            (to, self.gateway.clone(), self.numbers.of(mailbox.as_str()).voicemail)
+        let (Some(Contact::Phone(to)), Some(notifier), VoicemailMode::Sms) =
+            (to, self.notifier.clone(), self.numbers.of(mailbox.as_str()).voicemail)
         else {
             return;
         };
@@ -275,15 +275,12 @@ impl VoicemailMenu {
              {seconds} s; dial *12 at your telephone"
         );
         let key = format!("voicemail-{id}");
-        let (own, now) = (&self.sites.own, clock_and_random::wall());
-        let (site, time) = crate::messages::wording::origin(&directory, own, now);
-        let site = site.to_owned();
+        let site = self.sites.own.clone();
         self.tasks.spawn(self.stop.clone().run_until_cancelled_owned(async move {
-            let topic = weir_outlets::SmsTopic::Voicemail;
-            let sms =
-                weir_outlets::SmsText { to: &to, text: &text, topic, site: &site, time: &time };
-            let sent = gateway.send_patiently(&sms, &key).await;
-            tracing::info!(key, ?sent, "a person was told of a voice message");
+            let (directory, site) = (&*directory, &site);
+            notifier
+                .notify(VoicemailNotice { directory, site, mobile: &to, text: &text, key: &key })
+                .await;
         }));
     }
 

@@ -2,9 +2,9 @@
 //! them all, so that they are heard while another one is down. The site's keeper has a copy
 //! (`crate::copies`). It refuses messages for a mailbox that is full.
 
-mod draft;
-mod menu;
-mod wave;
+pub(crate) mod draft;
+pub(crate) mod menu;
+pub(crate) mod wave;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -21,6 +21,8 @@ use weir_media::ivr::IvrCall;
 use weir_media::sip::{MessageCount, Sip};
 use weir_model::id::{Extension, Hash, NodeId, WallMs};
 
+use self::draft::{Draft, Drafts};
+use self::menu::VoicemailMenu;
 use super::TelephonyParts;
 use super::number_settings::NumberSettingsTable;
 use super::owners::{NumberOwner, OwnedEntry};
@@ -28,8 +30,6 @@ use super::site_table::{self, SiteEntries, SiteEntry, SiteTable};
 use super::sites::Sites;
 use crate::clock_and_random;
 use crate::copies::files::{FileKind, SiteFile, SiteFiles};
-use draft::{Draft, Drafts};
-use menu::VoicemailMenu;
 
 /// Of one number, and of the site.
 const MAILBOX_MESSAGES_MAX: usize = 100;
@@ -51,7 +51,7 @@ pub(crate) struct StoredRecording {
 }
 
 impl StoredRecording {
-    pub(super) fn as_file(self) -> SiteFile {
+    pub(crate) fn as_file(self) -> SiteFile {
         SiteFile { kind: FileKind::Voicemail, sha256: self.file, bytes: self.bytes.into() }
     }
 }
@@ -160,7 +160,7 @@ pub(crate) type VoicemailChanges = watch::Receiver<Arc<SiteEntries<VoiceMessage>
 /// See the module; clones share it.
 #[derive(Clone)]
 pub(crate) struct Voicemail {
-    pub(super) table: SiteTable<VoiceMessage>,
+    pub(crate) table: SiteTable<VoiceMessage>,
     files: Arc<SiteFiles>,
     /// `None`: the disk failed at the start.
     recordings: Option<HashedBlobs>,
@@ -170,7 +170,7 @@ pub(crate) struct Voicemail {
 }
 
 impl Voicemail {
-    pub(super) async fn start(
+    pub(crate) async fn start(
         given: &TelephonyParts<'_>,
         numbers: &NumberSettingsTable,
         sip: &Sip,
@@ -192,7 +192,7 @@ impl Voicemail {
     }
 
     /// Answers callers of mailboxes.
-    pub(super) fn serve(
+    pub(crate) fn serve(
         &self,
         given: &TelephonyParts<'_>,
         calls: mpsc::Receiver<IvrCall>,
@@ -204,7 +204,7 @@ impl Voicemail {
             sites: given.sites.clone(),
             sounds: given.sounds.clone(),
             agreed: given.agreed.clone(),
-            gateway: given.gateway.clone(),
+            notifier: given.notifier.clone(),
             notes,
             tasks: given.tasks.clone(),
             stop: given.stop.child_token(),
@@ -275,8 +275,8 @@ impl Voicemail {
         let kept = self.table.merge(new).await;
         kept.map_err(|error| VoicemailError::Disk(error.to_string()))?;
         let (table, sites) = (self.table.clone(), self.sites.clone());
-        let pumps = sites.pumps.clone();
-        pumps.spawn(async move { drop(table.compare(&sites).await) });
+        let tasks = sites.tasks.clone();
+        tasks.spawn(async move { drop(table.compare(&sites).await) });
         Ok(())
     }
 
@@ -394,7 +394,7 @@ impl Voicemail {
     }
 
     /// Every recording that is to be here, with its time.
-    pub(super) fn wanted(&self) -> Vec<(WallMs, StoredRecording)> {
+    pub(crate) fn wanted(&self) -> Vec<(WallMs, StoredRecording)> {
         let entries = self.table.entries();
         let messages = entries.values().filter(|one| !one.removed);
         messages.map(|one| (one.left_ms, one.recording)).chain(self.numbers.greetings()).collect()

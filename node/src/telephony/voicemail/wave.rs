@@ -6,7 +6,7 @@ use weir_media::ivr::{BusyToneDetector, SteadyToneDetector};
 use weir_media::rtp::g711::{A_SILENCE, a_decode};
 use weir_model::directory::Codec;
 
-pub(super) const SAMPLES_PER_MS: usize = 8;
+pub(crate) const SAMPLES_PER_MS: usize = 8;
 const RATE: u32 = 8_000;
 /// WAVE_FORMAT_ALAW.
 const A_LAW_FORMAT: u16 = 6;
@@ -18,7 +18,7 @@ const VOICE_AMPLITUDE_MIN: u16 = 500;
 const PAUSE_SAMPLES: usize = 4_000;
 
 /// Without the tones that an analogue line plays once its caller has hung up.
-pub(super) fn before_line_tone(a_law: &[u8]) -> &[u8] {
+pub(crate) fn before_line_tone(a_law: &[u8]) -> &[u8] {
     let mut detector = BusyToneDetector::default();
     detector.push(a_law.iter().copied().map(a_decode));
     let said = detector.samples_before_tone().and_then(|end| a_law.get(..end)).unwrap_or(a_law);
@@ -29,7 +29,7 @@ pub(super) fn before_line_tone(a_law: &[u8]) -> &[u8] {
 }
 
 /// How long somebody speaks in it.
-pub(super) fn voice_ms(a_law: &[u8]) -> u32 {
+pub(crate) fn voice_ms(a_law: &[u8]) -> u32 {
     let frames = a_law.chunks(FRAME_BYTES).filter(|frame| frame.iter().any(is_loud));
     u32::try_from(frames.count()).unwrap_or(u32::MAX).saturating_mul(FRAME_MS)
 }
@@ -39,7 +39,7 @@ fn is_loud(byte: &u8) -> bool {
 }
 
 /// Without the silence before and behind the words; empty: there are none.
-pub(super) fn spoken(a_law: &[u8]) -> &[u8] {
+pub(crate) fn spoken(a_law: &[u8]) -> &[u8] {
     let (Some(first), Some(last)) =
         (a_law.iter().position(is_loud), a_law.iter().rposition(is_loud))
     else {
@@ -50,7 +50,7 @@ pub(super) fn spoken(a_law: &[u8]) -> &[u8] {
     a_law.get(from..to).unwrap_or_default()
 }
 
-pub(super) fn write(a_law: &[u8]) -> Vec<u8> {
+pub(crate) fn write(a_law: &[u8]) -> Vec<u8> {
     let len = u32::try_from(a_law.len()).unwrap_or(u32::MAX);
     let mut file = Vec::with_capacity(HEADER_BYTES + a_law.len() + 1);
     file.extend(b"RIFF");
@@ -78,7 +78,7 @@ pub(super) fn write(a_law: &[u8]) -> Vec<u8> {
 }
 
 /// `None`: it is no file of ours.
-pub(super) fn clip(file: &[u8]) -> Option<Clip> {
+pub(crate) fn clip(file: &[u8]) -> Option<Clip> {
     let len = file.get(HEADER_BYTES - 4..HEADER_BYTES)?;
     let len = usize::try_from(u32::from_le_bytes(len.try_into().ok()?)).ok()?;
     let mut payload = file.get(HEADER_BYTES..)?.get(..len)?.to_vec();

@@ -107,7 +107,8 @@ pub(crate) async fn obtain(config: &Config) -> Result<PathBuf> {
 }
 
 fn is_due(config: &Config, now: WallMs) -> bool {
-    let chain = super::chain(&config.data.join("https/cert.pem")).unwrap_or_default();
+    let chain =
+        crate::web::certificate::chain(&config.data.join("https/cert.pem")).unwrap_or_default();
     let leaf = chain.first().filter(|leaf| config.tls.is_none() && own::names(leaf, AUTHORITY));
     leaf.is_some_and(|leaf| own::is_untimely(leaf, &chain, now, RENEWAL_REMAINING_MIN))
 }

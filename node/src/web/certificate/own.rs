@@ -37,7 +37,7 @@ const RENEWAL_REMAINING_MIN: Duration = Duration::from_secs(100 * 24 * 3600);
 const CLOCK_MAX_MS: u64 = 7_258_118_400_000;
 
 /// Certificate and key, made or renewed if need be.
-pub(super) fn files(config: &Config, now: WallMs) -> Result<(PathBuf, PathBuf), CertificateError> {
+pub(crate) fn files(config: &Config, now: WallMs) -> Result<(PathBuf, PathBuf), CertificateError> {
     let folder = config.data.join("https");
     let (cert, key) = (folder.join("cert.pem"), folder.join("key.pem"));
     // The certificate is written last: where it stands, its key does too.
@@ -66,13 +66,13 @@ pub(super) fn files(config: &Config, now: WallMs) -> Result<(PathBuf, PathBuf), 
 /// Whether a certificate that this node made has ended, ends soon, or is from tomorrow because the
 /// clock was ahead once. What cannot be read is not due: it is named when it is to be used.
 fn is_due(cert: &Path, name: &str, now: WallMs) -> bool {
-    let Ok(chain) = super::chain(cert) else { return false };
+    let Ok(chain) = crate::web::certificate::chain(cert) else { return false };
     let Some(leaf) = chain.first().filter(|leaf| names(leaf, name)) else { return false };
     is_untimely(leaf, &chain, now, RENEWAL_REMAINING_MIN)
 }
 
 /// Whether it is not valid yet, or not for `remaining` more.
-pub(super) fn is_untimely(
+pub(crate) fn is_untimely(
     leaf: &CertificateDer<'_>,
     chain: &[CertificateDer<'static>],
     now: WallMs,
@@ -85,7 +85,7 @@ pub(super) fn is_untimely(
 }
 
 /// What a browser that trusts `roots` has against a certificate at that time.
-pub(super) fn judged(
+pub(crate) fn judged(
     leaf: &CertificateDer<'_>,
     roots: &[CertificateDer<'static>],
     at: Duration,
@@ -103,11 +103,11 @@ pub(super) fn judged(
 }
 
 /// Whether a text stands in a certificate.
-pub(super) fn names(certificate: &[u8], text: &str) -> bool {
+pub(crate) fn names(certificate: &[u8], text: &str) -> bool {
     certificate.windows(text.len()).any(|part| part == text.as_bytes())
 }
 
-pub(super) fn made_folder(config: &Config) -> Result<PathBuf, CertificateError> {
+pub(crate) fn made_folder(config: &Config) -> Result<PathBuf, CertificateError> {
     let folder = config.data.join("https");
     let made = std::fs::DirBuilder::new().recursive(true).mode(0o700).create(&folder);
     made.map_err(io(&folder)).map(|()| folder)
@@ -126,9 +126,9 @@ fn make(config: &Config, folder: &Path, now: WallMs) -> Result<(), CertificateEr
 }
 
 /// The key in a file, made if there is none.
-pub(super) fn pair(path: &Path) -> Result<KeyPair, CertificateError> {
+pub(crate) fn pair(path: &Path) -> Result<KeyPair, CertificateError> {
     if path.exists() {
-        return Ok(KeyPair::from_pem(&super::read(path)?)?);
+        return Ok(KeyPair::from_pem(&crate::web::certificate::read(path)?)?);
     }
     let pair = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)?;
     write(path, &pair.serialize_pem()).map_err(io(path))?;
@@ -149,20 +149,22 @@ fn authority(
     let own = [config.name.as_str(), "localhost"].map(|name| GeneralSubtree::DnsName(name.into()));
     params.name_constraints =
         Some(NameConstraints { permitted_subtrees: own.into(), excluded_subtrees: Vec::new() });
-    let known = super::chain(&cert).ok().filter(|all| all.iter().any(|one| names(one, &name)));
+    let known = crate::web::certificate::chain(&cert)
+        .ok()
+        .filter(|all| all.iter().any(|one| names(one, &name)));
     if known.is_none() {
         params.serial_number = Some(serial()?);
         let signed = params.self_signed(&pair)?;
         write(&cert, &signed.pem()).map_err(io(&cert))?;
     }
-    Ok((super::read(&cert)?, Issuer::new(params, pair)))
+    Ok((crate::web::certificate::read(&cert)?, Issuer::new(params, pair)))
 }
 
 fn common_name(config: &Config) -> String {
     format!("Weir {}", config.name)
 }
 
-pub(super) fn authority_params(name: &str) -> CertificateParams {
+pub(crate) fn authority_params(name: &str) -> CertificateParams {
     let mut params = CertificateParams::default();
     params.distinguished_name = DistinguishedName::new();
     params.distinguished_name.push(DnType::CommonName, name);
@@ -174,14 +176,14 @@ pub(super) fn authority_params(name: &str) -> CertificateParams {
 }
 
 /// At which browsers may look for this node.
-pub(super) fn addresses(config: &Config) -> Vec<IpAddr> {
+pub(crate) fn addresses(config: &Config) -> Vec<IpAddr> {
     let own = config.advertised().into_iter().chain(config.https).map(|address| address.ip());
     let of_pair = config.pair.iter().flat_map(|pair| [pair.own, pair.address.ip]);
     own.chain(of_pair.map(IpAddr::from)).collect()
 }
 
 /// Without the subject's name.
-pub(super) fn leaf_params(
+pub(crate) fn leaf_params(
     host: Option<&str>,
     addresses: impl IntoIterator<Item = IpAddr>,
     now: WallMs,
@@ -209,7 +211,7 @@ pub(super) fn leaf_params(
 
 /// Sixteen bytes, positive and never the same twice: Firefox refuses two certificates of one issuer
 /// with the same number, also where an authority signs itself again because its file was lost.
-pub(super) fn serial() -> Result<SerialNumber, CertificateError> {
+pub(crate) fn serial() -> Result<SerialNumber, CertificateError> {
     let mut bytes = clock_and_random::mint()?;
     bytes[0] = bytes[0] & 0x3f | 0x40;
     Ok(SerialNumber::from_slice(&bytes))
@@ -221,7 +223,7 @@ fn io(path: &Path) -> impl FnOnce(std::io::Error) -> CertificateError {
 }
 
 /// Readable by the owner only, whole or absent.
-pub(super) fn write(path: &Path, text: &str) -> std::io::Result<()> {
+pub(crate) fn write(path: &Path, text: &str) -> std::io::Result<()> {
     let unfinished = path.with_extension("unfinished");
     let mut open = OpenOptions::new();
     let mut file = open.write(true).create(true).truncate(true).mode(0o600).open(&unfinished)?;
@@ -253,7 +255,7 @@ mod tests {
 
     /// As the node has it on that day.
     fn held(config: &Config, days: u64) -> Vec<CertificateDer<'static>> {
-        super::super::chain(&files(config, after(days)).unwrap().0).unwrap()
+        crate::web::certificate::chain(&files(config, after(days)).unwrap().0).unwrap()
     }
 
     #[test]

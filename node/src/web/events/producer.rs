@@ -11,15 +11,15 @@ use tokio::time::{Instant, sleep, sleep_until};
 use weir_model::journal::FactId;
 
 use super::hub::FIRST_JOURNAL_LINES_MAX;
-use crate::api::fact_text::Context;
+use crate::api::fact_text::context::Context;
 use crate::api::talk::answer::TalkEventAnswer;
 use crate::api::{alarms, cameras, emergency_mode, journal};
 use crate::web::mirrored::Seen;
 use crate::web::reachability::Reachability;
 use crate::web::state::Web;
-use crate::web::view::overview::Overview;
+use crate::web::view::overview::{self, Overview};
 use crate::web::view::people::{self, UnplacedSources};
-use crate::web::view::{overview, zones};
+use crate::web::view::zones;
 
 /// Between two looks.
 const PUBLISH_INTERVAL: Duration = Duration::from_millis(250);
@@ -90,9 +90,9 @@ impl Producer {
 
 pub(crate) async fn produce(web: Arc<Web>) {
     let stop = web.stop.clone();
-    let (mut site, mut agreed) = (web.node.site.view(), web.node.consensus.view());
+    let (mut site, mut agreed) = (web.core.site.view(), web.core.consensus.view());
     let mut seen = web.seen.subscribe();
-    let mut alarms = web.node.records.alarm_changes();
+    let mut alarms = web.core.records.alarm_changes();
     let tasks = web.tasks.clone();
     tasks.spawn(stop.clone().run_until_cancelled_owned(produce_talk(web.clone())));
     let mut producer = Producer::new(web);
@@ -122,7 +122,7 @@ pub(crate) async fn produce(web: Arc<Web>) {
 
 /// Whoever holds a key cannot wait for the next look at everything.
 async fn produce_talk(web: Arc<Web>) {
-    let Some(talk) = web.node.telephony.as_ref().map(|own| &own.talk) else { return };
+    let Some(talk) = web.exchange.telephony.as_ref().map(|own| &own.talk) else { return };
     let mut status = talk.thread.status();
     loop {
         status.mark_unchanged();
@@ -140,11 +140,11 @@ fn json(value: &impl Serialize) -> Option<String> {
 
 impl Producer {
     fn look(&mut self) {
-        let reach = overview::reach(&self.web.node, &self.web.listening);
-        self.overview(&overview::overview(&self.web.node, &reach));
-        self.replace(CAMERAS, "cameras", &cameras::essence(&self.web.node));
-        self.replace(ALARMS, "alarms", &alarms::shown(&self.web.node));
-        self.replace(EMERGENCY_MODE, "emergency_mode", &emergency_mode::shown(&self.web.node));
+        let reach = overview::reach(&self.web.core, &self.web.listening);
+        self.overview(&overview::overview(&self.web.exchange, &reach));
+        self.replace(CAMERAS, "cameras", &cameras::essence(&self.web.video));
+        self.replace(ALARMS, "alarms", &alarms::shown(&self.web.core));
+        self.replace(EMERGENCY_MODE, "emergency_mode", &emergency_mode::shown(&self.web.core));
         // Before that an empty board would say that nothing runs.
         if self.web.seen.borrow().is_some() {
             self.boards(&reach);
@@ -231,14 +231,14 @@ impl Producer {
     }
 
     fn journal(&mut self) {
-        let facts = self.web.node.site.view().borrow().facts.clone();
+        let facts = self.web.core.site.view().borrow().facts.clone();
         let new: Vec<_> = facts.iter().filter(|fact| !self.known.contains(&fact.id)).collect();
         if new.is_empty() {
             return;
         }
         let (directory, seen) = (self.web.directory(), self.web.seen_now());
         let runs = seen.values().flat_map(|site| &site.runs);
-        let node = &self.web.node;
+        let node = &self.web.core;
         let known = (&*directory, &*node.sounds.versions, node.config.numbering());
         let about = Context::new(known, runs, &facts);
         let surplus = new.len().saturating_sub(FIRST_JOURNAL_LINES_MAX);

@@ -21,8 +21,8 @@ use tokio::time::timeout;
 use weir_media::softphone::ConsoleView;
 
 use super::hub::{Event, Opening};
-use crate::api::Problem;
-use crate::api::journal_search::readable_sites;
+use crate::api::problem::Problem;
+use crate::http::rights::readable_sites;
 use crate::telephony::number_settings::NumberSettingsChanges;
 use crate::telephony::roaming::Grants;
 use crate::telephony::voicemail::VoicemailChanges;
@@ -62,7 +62,7 @@ impl HttpBody for StreamBody {
 /// The journal's lines, and the alarms that quote messages, of the sites that a person may read;
 /// `None`: all of `data`.
 fn readable_lines(web: &Web, session: &Session, data: &str) -> Option<String> {
-    let sites = readable_sites(&web.node, Some(&session.person));
+    let sites = readable_sites(&web.core, Some(&session.person));
     if sites.as_ref().is_ok_and(Vec::is_empty) {
         return None;
     }
@@ -175,7 +175,7 @@ async fn run(
             },
             () = line.changed() => line.tell(web, session, feed).await?,
             _ = beat.tick() => {
-                let state = web.node.consensus.view().borrow().state.clone();
+                let state = web.core.consensus.view().borrow().state.clone();
                 if !has_a_role(&session.person, &state) || !web.sessions.still(session, &state) {
                     return Err(StreamEnd::SignedOut);
                 }
@@ -204,7 +204,7 @@ struct PhoneUpdates {
 impl PhoneUpdates {
     fn of(web: &Web, session: &Session) -> Self {
         let view = web.phones().map(|phones| phones.watch(session.person.as_str()));
-        let telephony = web.node.telephony.as_ref();
+        let telephony = web.exchange.telephony.as_ref();
         let messages = telephony.map(|telephony| telephony.voicemail.changes());
         let recordings = telephony.map(|telephony| telephony.exchange.recording_changes());
         let settings = telephony.map(|telephony| telephony.numbers.subscribe());

@@ -38,7 +38,7 @@ pub(crate) fn taken(seen: &Seen) -> TakenRuns {
 
 impl RunAnnotations {
     /// What the carrier says of the SMS that this attempt has sent.
-    pub(super) fn report(&self, key: &EffectKey, one: &AttemptStatus) -> Option<DeliveryReport> {
+    pub(crate) fn report(&self, key: &EffectKey, one: &AttemptStatus) -> Option<DeliveryReport> {
         if self.reports.is_empty() {
             return None;
         }
@@ -47,7 +47,7 @@ impl RunAnnotations {
 
     /// An attempt as it is now. While a page sounds, facts say nothing of its loudspeakers yet;
     /// where no evidence has come they are counted, and none is claimed to have answered.
-    pub(super) fn so_far(
+    pub(crate) fn so_far(
         &self,
         directory: &Directory,
         key: &EffectKey,

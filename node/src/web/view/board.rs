@@ -8,8 +8,7 @@ use weir_dispatch::plan::{
     ActivationStatus, AttemptStatus, PendingLaunch, StepStatus, TargetStatus, Unreached,
 };
 use weir_model::cluster::refusal::BilingualText;
-use weir_model::directory::PAGE_PREFIX;
-use weir_model::directory::{Directory, Keyword, RoleKind, StepKind};
+use weir_model::directory::{Directory, Keyword, PAGE_PREFIX, RoleKind, StepKind};
 use weir_model::id::{IntentId, PersonId, PlanId, SiteId};
 use weir_model::intent::Mode;
 use weir_model::journal::{
@@ -19,7 +18,7 @@ use weir_model::journal::{
 use super::annotations::RunAnnotations;
 use super::plans::{self, Preview, preview};
 use super::roster::{self, RosterProgress};
-use crate::api::fact_text;
+use crate::api::fact_text::context;
 use crate::sounds::versions::{SpokenWords, Versions};
 use crate::web::mirrored::MirroredSite;
 
@@ -203,7 +202,7 @@ pub(crate) fn named(directory: &Directory, id: &PlanId) -> BilingualText {
     if let Some(plan) = directory.plans.get(id) {
         return BilingualText { zh: plan.name_zh.clone(), en: plan.name_en.clone() };
     }
-    if let Some(name) = fact_text::broadcast_name(id) {
+    if let Some(name) = context::broadcast_name(id) {
         return name;
     }
     // Its plan's id is the zone's behind a mark of its own.
@@ -216,7 +215,7 @@ pub(crate) fn named(directory: &Directory, id: &PlanId) -> BilingualText {
     BilingualText { zh: format!("单独广播：{zh}"), en: format!("Page to {en}") }
 }
 
-pub(super) fn person(directory: &Directory, id: &PersonId) -> String {
+pub(crate) fn person(directory: &Directory, id: &PersonId) -> String {
     directory.name_of(id)
 }
 
@@ -422,7 +421,7 @@ fn attempt(directory: &Directory, target: &Target, one: &AttemptStatus) -> Attem
 /// For a single word, such as `no_answer`, the page has a sentence of its own; a sentence in
 /// one language gets its other half.
 fn reason(target: &Target, result: &EffectResult, why: &str) -> String {
-    let both = fact_text::why(target, result).filter(|said| said.zh != said.en);
+    let both = crate::api::fact_text::plans::why(target, result).filter(|said| said.zh != said.en);
     match both {
         Some(said) if why.contains(' ') => said.to_string(),
         _ => why.to_owned(),

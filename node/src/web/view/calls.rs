@@ -13,7 +13,7 @@ use weir_model::journal::CallEnd;
 
 use super::board::person;
 use crate::api::calls::CallAnswer;
-use crate::telephony::calls::leads_outside;
+use crate::numbers::leads_outside;
 use crate::web::mirrored::Seen;
 
 /// How long an ended call stays on the screen.

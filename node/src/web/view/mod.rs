@@ -8,5 +8,5 @@ pub(crate) mod conferences;
 pub(crate) mod overview;
 pub(crate) mod people;
 pub(crate) mod plans;
-mod roster;
+pub(crate) mod roster;
 pub(crate) mod zones;

@@ -8,14 +8,15 @@ use serde::Serialize;
 use weir_consensus::Status;
 use weir_consensus::store::AppliedView;
 use weir_model::cluster::decision::{Member, MemberRole};
+use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::Directory;
 use weir_model::id::SiteId;
 
-use crate::api::cameras::Bilingual;
-use crate::api::cluster::{PathQualityAnswer, measured, quorum};
+use crate::api::state_exchange::ExchangeApi;
 use crate::api::trunks;
 use crate::clock_and_random;
-use crate::node::Node;
+use crate::http::status::{PathQualityAnswer, measured, quorum};
+use crate::state::Core;
 use crate::web::reachability::{Health, LocalMode, Reachability, ReachabilityMonitor, ms};
 
 #[derive(Debug, Clone, Serialize)]
@@ -44,7 +45,7 @@ struct OutsideLine {
     name: String,
     /// `up`, `down` or `unknown`.
     state: String,
-    said: Option<Bilingual>,
+    said: Option<BilingualText>,
 }
 
 #[derive(Debug, Clone, Serialize)]
@@ -82,43 +83,43 @@ struct NodeLine {
 }
 
 /// How other sites are heard now.
-pub(crate) fn reach(node: &Node, listening: &ReachabilityMonitor) -> Reachability {
-    let members = node.consensus.view().borrow().state.members.clone();
-    let me = (node.belonging.node(), &node.config.site);
-    let heard = (node.link.peers(), |peer| node.sites.reported_state(peer));
+pub(crate) fn reach(core: &Core, listening: &ReachabilityMonitor) -> Reachability {
+    let members = core.consensus.view().borrow().state.members.clone();
+    let me = (core.membership.node(), &core.config.site);
+    let heard = (core.link.peers(), |peer| core.sites.reported_state(peer));
     listening.reach(me, &members, (&heard.0, heard.1), (Instant::now(), clock_and_random::wall()))
 }
 
-pub(crate) fn overview(node: &Node, reach: &Reachability) -> Overview {
-    let view = node.consensus.view().borrow().clone();
-    let status = node.consensus.status();
+pub(crate) fn overview(api: &ExchangeApi, reach: &Reachability) -> Overview {
+    let view = api.consensus.view().borrow().clone();
+    let status = api.consensus.status();
     let members = &view.state.members;
     let name = |id| members.get(&id).map_or_else(|| format!("n{}", id.0), |m| m.name.to_string());
     let directory = &view.state.directory;
     let named = directory.sites.keys().chain(members.values().map(|member| &member.site));
-    let sites: BTreeSet<&SiteId> = named.chain([&node.config.site]).collect();
+    let sites: BTreeSet<&SiteId> = named.chain([&api.config.site]).collect();
     Overview {
-        node: node.config.name.to_string(),
-        site: node.config.site.to_string(),
-        cluster: node.belonging.cluster.clone(),
+        node: api.config.name.to_string(),
+        site: api.config.site.to_string(),
+        cluster: api.membership.cluster.clone(),
         version: env!("CARGO_PKG_VERSION").into(),
         directory_version: directory.version,
         leader: status.leader.map(name),
         term: status.term,
-        quorum: quorum(node, &status, &view, |leader| {
+        quorum: quorum(api, &status, &view, |leader| {
             reach.health_of(leader).is_some_and(|health| health < Health::Cut)
         }),
         local_mode: reach.local,
-        unrecorded: node.site.view().borrow().unrecorded,
+        unrecorded: api.site.view().borrow().unrecorded,
         storage_stopped: status.stopped.clone(),
         now_ms: clock_and_random::wall().0,
-        lines: lines(node),
-        sites: sites.into_iter().map(|site| line(node, &view, &status, reach, site)).collect(),
+        lines: lines(api),
+        sites: sites.into_iter().map(|site| line(api, &view, &status, reach, site)).collect(),
     }
 }
 
-fn lines(node: &Node) -> Vec<OutsideLine> {
-    let own = trunks::shown(node).into_iter().filter(|line| line.state != "elsewhere");
+fn lines(api: &ExchangeApi) -> Vec<OutsideLine> {
+    let own = trunks::shown(api).into_iter().filter(|line| line.state != "elsewhere");
     let own = own.map(|line| {
         let trunks::TrunkAnswer { number, name, state, said, .. } = line;
         OutsideLine { number, name, state, said }
@@ -127,7 +128,7 @@ fn lines(node: &Node) -> Vec<OutsideLine> {
 }
 
 fn line(
-    node: &Node,
+    core: &Core,
     view: &AppliedView,
     status: &Status,
     reach: &Reachability,
@@ -135,9 +136,9 @@ fn line(
 ) -> SiteLine {
     use weir_model::directory::Keyword;
     let known = view.state.directory.sites.get(site);
-    let here = *site == node.config.site;
+    let here = *site == core.config.site;
     let members = view.state.members.values().filter(|member| member.site == *site);
-    let nodes: Vec<NodeLine> = members.map(|member| one(node, member, status, reach)).collect();
+    let nodes: Vec<NodeLine> = members.map(|member| one(core, member, status, reach)).collect();
     SiteLine {
         id: site.to_string(),
         name_zh: known.map_or_else(|| site.to_string(), |known| known.name_zh.clone()),
@@ -147,14 +148,14 @@ fn line(
         here,
         health: reach.site(site),
         age_ms: reach.age_ms(site),
-        link: link(&view.state.directory, &node.config.site, site),
+        link: link(&view.state.directory, &core.config.site, site),
         nodes,
     }
 }
 
-fn one(node: &Node, member: &Member, status: &Status, reach: &Reachability) -> NodeLine {
+fn one(core: &Core, member: &Member, status: &Status, reach: &Reachability) -> NodeLine {
     let heard = reach.nodes.get(&member.id);
-    let own = member.id == node.belonging.node();
+    let own = member.id == core.membership.node();
     NodeLine {
         name: member.name.to_string(),
         id: member.id.0,
@@ -163,7 +164,7 @@ fn one(node: &Node, member: &Member, status: &Status, reach: &Reachability) -> N
         connected: own || heard.is_some_and(|heard| heard.connected),
         rtt_ms: heard.and_then(|heard| heard.rtt).map(ms),
         heard_ms_ago: if own { Some(0) } else { heard.and_then(|heard| heard.age).map(ms) },
-        path: measured(node, member.id),
+        path: measured(core, member.id),
         leader: status.leader == Some(member.id),
     }
 }

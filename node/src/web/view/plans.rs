@@ -9,6 +9,7 @@ use weir_model::directory::{
 };
 use weir_model::id::{AudioId, PersonId, SiteId, StepId};
 
+use crate::http::rights::why;
 use crate::web::screen_sources::ScreenSources;
 
 #[derive(Debug, Serialize)]
@@ -39,7 +40,7 @@ struct PlanRights {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub(super) struct Preview {
+pub(crate) struct Preview {
     step: String,
     kind: &'static str,
     text_zh_en: String,
@@ -67,11 +68,6 @@ pub(crate) struct AudioLine {
     level: Option<&'static str>,
     /// Where this person may not page it for real, and why.
     refused: BTreeMap<String, String>,
-}
-
-/// A denial in both languages.
-pub(crate) fn why(denied: &Denied) -> String {
-    format!("{} / {denied}", denied.zh())
 }
 
 /// The same to the person who looks at a plan.
@@ -177,7 +173,7 @@ fn people(directory: &Directory, plan: &Plan, site: &SiteId) -> usize {
 }
 
 /// What a step says; `directory` holds its recordings.
-pub(super) fn preview(directory: &Directory, step: &Step) -> Preview {
+pub(crate) fn preview(directory: &Directory, step: &Step) -> Preview {
     let mut preview = Preview {
         step: step.id.to_string(),
         kind: step.kind.word(),
@@ -228,7 +224,7 @@ pub(super) fn preview(directory: &Directory, step: &Step) -> Preview {
 }
 
 /// What a page outside any plan says.
-pub(super) fn paged(directory: &Directory, step: &StepId, audio: &AudioId) -> Preview {
+pub(crate) fn paged(directory: &Directory, step: &StepId, audio: &AudioId) -> Preview {
     Preview {
         step: step.to_string(),
         kind: "pa.play",

@@ -24,7 +24,7 @@ pub(crate) struct RosterProgress {
 }
 
 /// `planned`: the step as it stands in the version that runs, where that is known.
-pub(super) fn of(planned: Option<&Step>, step: &StepStatus) -> Option<RosterProgress> {
+pub(crate) fn of(planned: Option<&Step>, step: &StepStatus) -> Option<RosterProgress> {
     let persons = || step.targets.iter().filter(|one| matches!(one.target, Target::Person(_)));
     persons().next()?;
     let people: BTreeSet<&PersonId> = persons().filter_map(|one| one.by.as_ref()).collect();

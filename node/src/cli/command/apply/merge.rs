@@ -5,12 +5,12 @@ use weir_model::directory::{Directory, OnConflict, Origin};
 
 use super::Mistaken;
 use crate::api::directory_history::VersionAnswer;
-use crate::cli::OnConflictArg;
 use crate::cli::client::{Client, ClientError};
 use crate::cli::command::directory::edit_lines;
+use crate::cli::directory::OnConflictArg;
 
 /// What the directory is to become.
-pub(super) async fn merged(
+pub(crate) async fn merged(
     client: &Client<'_>,
     (now, file): (&Directory, &Directory),
     origin: &Origin,

@@ -12,7 +12,7 @@ use weir_model::id::Hash;
 use crate::api::sounds::Uploaded;
 use crate::cli::client::Client;
 
-pub(super) fn all(directory: &Directory) -> impl Iterator<Item = &Recording> {
+pub(crate) fn all(directory: &Directory) -> impl Iterator<Item = &Recording> {
     directory.audio.values().filter_map(|audio| audio.recording.as_ref())
 }
 
@@ -39,7 +39,7 @@ fn bytes(path: &Path) -> Result<Option<Vec<u8>>> {
 
 /// Gives a hash to every recording that has none: that of the file, or, where that is not at
 /// hand, what the cluster has under the same name.
-pub(super) fn hash(file: &Path, wanted: &mut Directory, now: &Directory) -> Result<()> {
+pub(crate) fn hash(file: &Path, wanted: &mut Directory, now: &Directory) -> Result<()> {
     for (id, audio) in &mut wanted.audio {
         let Some(recording) = &mut audio.recording else { continue };
         let path = beside(file, recording);
@@ -93,7 +93,7 @@ fn at_hand(file: &Path, recording: &Recording, is_known: bool) -> Result<Option<
     Ok(found.filter(|_| is_right))
 }
 
-pub(super) async fn upload(
+pub(crate) async fn upload(
     client: &Client<'_>,
     file: &Path,
     recording: &Recording,

@@ -16,14 +16,14 @@ const LINE_BYTES: u64 = 64;
 
 /// Records that go, where a kind loses half or its last one.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct Removals {
+pub(crate) struct Removals {
     all: usize,
     /// Of each such kind, how many of how many.
     kinds: Vec<(RecordKind, usize, usize)>,
 }
 
 impl Removals {
-    pub(super) fn of(now: &Directory, changes: &[Change]) -> Option<Self> {
+    pub(crate) fn of(now: &Directory, changes: &[Change]) -> Option<Self> {
         let gone = changes.iter().filter_map(|change| match change {
             Change::Remove(at) => Some(at.kind()),
             Change::Put(_) => None,
@@ -44,7 +44,7 @@ impl Removals {
     }
 
     /// Asks a person; a script is warned, and stopped where much is lost.
-    pub(super) fn confirm(&self) -> Result<()> {
+    pub(crate) fn confirm(&self) -> Result<()> {
         if !self.is_much() && !std::io::stdin().is_terminal() {
             eprintln!("警告 / warning: {self}");
             return Ok(());
