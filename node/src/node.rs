@@ -4,17 +4,16 @@
 use std::sync::Arc;
 
 use axum::extract::State;
-
-use crate::api::state_admin::AdminApi;
-use crate::api::state_backup::BackupApi;
-use crate::api::state_duty::DutyApi;
-use crate::api::state_exchange::ExchangeApi;
-use crate::api::state_incidents::IncidentsApi;
-use crate::api::state_messages::MessagesApi;
-use crate::api::state_recordings::RecordingsApi;
-use crate::api::state_video::VideoApi;
-use crate::api::state_water::WaterApi;
-use crate::state::Core;
+use weir_admin::state::AdminApi;
+use weir_backup::state::BackupApi;
+use weir_cameras::state::VideoApi;
+use weir_core::state::Core;
+use weir_duty::state::DutyApi;
+use weir_exchange::state::ExchangeApi;
+use weir_incidents::state::IncidentsApi;
+use weir_messages::state::MessagesApi;
+use weir_recordings::state::RecordingsApi;
+use weir_water::state::WaterApi;
 
 pub(crate) type Shared = State<Arc<Node>>;
 
@@ -31,4 +30,4 @@ pub(crate) struct Node {
     pub(crate) backup: Arc<BackupApi>,
 }
 
-crate::extends!(Node, core: Core);
+weir_core::extends!(Node, core: Core);

@@ -4,12 +4,12 @@
 use std::sync::Arc;
 
 use tokio::task::spawn_blocking;
+use weir_admin::certificate::expiry;
+use weir_core::clock_and_random;
 use weir_ops::ConditionReading;
 
 use super::doctor;
-use crate::clock_and_random;
 use crate::node::Node;
-use crate::web::certificate::expiry;
 
 pub(crate) async fn reading(node: &Arc<Node>) -> ConditionReading {
     let of = node.clone();

@@ -7,6 +7,16 @@ use axum::Json;
 use axum::extract::State;
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
+use weir_admin::membership::clocks;
+use weir_backup::recovery::faults::identity_shared;
+use weir_core::config::{Config, address};
+use weir_core::numbers;
+use weir_core::sites::indirect_liveness::ReportedState;
+use weir_exchange::api::trunks;
+use weir_exchange::failover::Pairing;
+use weir_http::committed::ms;
+use weir_http::status::quorum;
+use weir_messages::sms::Gateway;
 use weir_model::cluster::decision::{MemberRole, Profile};
 use weir_model::cluster::hubs::stands;
 use weir_model::cluster::refusal::BilingualText;
@@ -16,20 +26,11 @@ use weir_model::id::SiteId;
 use weir_ops::doctor::{
     Device, Disk, Finding, LockedOut, Partner, Silent, Site, Snapshot, Voter, examine,
 };
+use weir_plans::api::sounds::{self, SoundAnswer};
 use weir_transport::{CallError, Refusal};
 
-use super::committed::ms;
-use super::sounds::{self, SoundAnswer};
-use super::trunks;
-use crate::config::{Config, address, check};
-use crate::effects::sms::Gateway;
-use crate::failover::Pairing;
-use crate::http::status::quorum;
-use crate::membership::clocks;
-use crate::membership::indirect_liveness::ReportedState;
+use crate::config_check;
 use crate::node::{Node, Shared};
-use crate::numbers;
-use crate::recovery::faults::identity_shared;
 
 /// By then a node has reached whoever can be reached.
 const STARTUP_DURATION: Duration = Duration::from_secs(10);
@@ -41,7 +42,7 @@ pub(crate) async fn findings(State(node): Shared) -> Json<Vec<Finding>> {
         tokio::join!(
             of_files(&node, until_a_restart),
             // Which files others can read, and which this node cannot.
-            of_files(&node, check::secrets_while_running)
+            of_files(&node, config_check::secrets_while_running)
         )
     };
     let (disk, unanswered, sms_gateway, (file_faults, secret_files)) =
@@ -106,7 +107,7 @@ fn snapshot(node: &Node) -> Snapshot {
         console_numbers_without_sip: console_numbers_without_sip(&node.config, directory),
         recordings_lack_copy: node.recordings.recordings.lacks_second_copy()
             && !node.backup.copies.relies_on(&backup),
-        backup: Some(backup.condition(crate::clock_and_random::wall())),
+        backup: Some(backup.condition(weir_core::clock_and_random::wall())),
         copies: node.backup.copies.snapshot(&backup),
         speakers_without_pin: speakers_without_pin(node, directory),
         disk: None,
@@ -330,7 +331,7 @@ async fn of_files(node: &Node, look: fn(&Config) -> Vec<BilingualText>) -> Vec<(
 
 /// A running node takes up nothing else of its file.
 fn until_a_restart(config: &Config) -> Vec<BilingualText> {
-    let faults = check::while_running(config).into_iter();
+    let faults = config_check::while_running(config).into_iter();
     let to_do = |one: BilingualText| BilingualText {
         zh: format!("{}，然后重启节点", one.zh),
         en: format!("{}, then restart the node", one.en),

@@ -12,6 +12,8 @@ use serde::Deserialize;
 use weir_consensus::{Part, Status};
 use weir_dispatch::alarm::Alarm;
 use weir_dispatch::message::DeliveryState;
+use weir_exchange::telephony::Telephony;
+use weir_http::status::{PathQualityAnswer, measured, quorum};
 use weir_media::paging::PagerCounters;
 use weir_media::sip::{CarrierStatus, LineState, SipCounters};
 use weir_media::softphone::PhoneStats;
@@ -23,9 +25,7 @@ use weir_ops::{
 use weir_transport::PeerStatus;
 
 use super::condition;
-use crate::http::status::{PathQualityAnswer, measured, quorum};
 use crate::node::{Node, Shared};
-use crate::telephony::Telephony;
 
 pub(crate) fn routes() -> Router<Arc<Node>> {
     Router::new()
@@ -156,12 +156,12 @@ fn records(node: &Node) -> RecordsReading {
     let is_ours =
         |alarm: &&Alarm| alarm.raised.as_ref().is_some_and(|one| one.site == node.config.site);
     let ours = || open.iter().map(|(_, alarm)| alarm).filter(is_ours);
-    let team = node.records.on_duty(&node.directory(), crate::clock_and_random::wall());
+    let team = node.records.on_duty(&node.directory(), weir_core::clock_and_random::wall());
     let messages = node.messages.messages.counters.borrow();
     let ends = DeliveryState::ALL.into_iter().filter(|state| state.is_final());
     let ended = |state| {
         (
-            crate::api::fact_text::messages::state(state).1,
+            weir_core::fact_text::messages::state(state).1,
             messages.entered.get(&state).copied().unwrap_or_default(),
         )
     };
@@ -198,13 +198,13 @@ fn records(node: &Node) -> RecordsReading {
 
 /// How long ago the oldest alarm that is not shelved was raised; 0 without one.
 fn oldest_s<'a>(alarms: impl Iterator<Item = &'a Alarm>) -> u64 {
-    let now = crate::clock_and_random::wall();
+    let now = weir_core::clock_and_random::wall();
     let raised = alarms.filter(|one| one.shelved(now).is_none()).flat_map(|one| &one.raised);
     raised.map(|one| now.since(one.at) / 1_000).max().unwrap_or(0)
 }
 
 fn water(node: &Node) -> WaterMetrics {
-    let (book, now) = (node.water.water.book(), crate::clock_and_random::wall());
+    let (book, now) = (node.water.water.book(), weir_core::clock_and_random::wall());
     let held: Vec<_> = book.iter().filter(|(_, station)| node.water.water.holds(station)).collect();
     let state = node.water.water.state();
     let stale = held.iter().filter(|(id, station)| {
@@ -233,7 +233,7 @@ fn water(node: &Node) -> WaterMetrics {
 }
 
 fn sounds(node: &Node) -> SoundsReading {
-    let said = crate::http::sounds::staged(node).get(&node.membership.node()).copied();
+    let said = weir_http::sounds::staged(node).get(&node.membership.node()).copied();
     said.map_or_else(SoundsReading::default, |said| SoundsReading {
         have: u64::from(said.have),
         of: u64::from(said.of),

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use clap::{Command, CommandFactory, Parser};
+use weir_incidents::cli::journal_args::JournalCommand;
 
-use super::journal::JournalCommand;
 use super::{Args, Command as Typed};
 
 /// What neither asks nor answers.

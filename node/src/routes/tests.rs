@@ -15,25 +15,25 @@ fn served(is_it: fn(bool, bool) -> bool) -> Served {
         chosen.map(|route| (route.path.to_owned(), route.method.0.to_owned())).collect()
     }
     let features = [
-        named(crate::api::routes_admin::routes(), is_it),
-        named(crate::api::routes_backup::routes(), is_it),
-        named(crate::api::routes_duty::routes(), is_it),
-        named(crate::api::routes_exchange::routes(), is_it),
-        named(crate::api::routes_incidents::routes(), is_it),
-        named(crate::api::routes_messages::routes(), is_it),
-        named(crate::api::routes_orders::routes(), is_it),
-        named(crate::api::routes_plans::routes(), is_it),
-        named(crate::api::routes_recordings::routes(), is_it),
-        named(crate::api::routes_video::routes(), is_it),
-        named(crate::api::routes_water::routes(), is_it),
-        named(crate::web::routes::routes(), is_it),
+        named(weir_admin::routes::routes(), is_it),
+        named(weir_backup::routes::routes(), is_it),
+        named(weir_duty::routes::routes(), is_it),
+        named(weir_exchange::routes::routes(), is_it),
+        named(weir_incidents::routes::routes(), is_it),
+        named(weir_messages::routes::routes(), is_it),
+        named(weir_orders::routes::routes(), is_it),
+        named(weir_plans::routes::routes(), is_it),
+        named(weir_recordings::routes::routes(), is_it),
+        named(weir_cameras::routes::routes(), is_it),
+        named(weir_water::routes::routes(), is_it),
+        named(weir_web::routes::routes(), is_it),
     ];
     features.into_iter().flatten().collect()
 }
 
 #[test]
 fn the_published_description_names_each_path_and_no_other() {
-    let known: Value = serde_json::from_str(include_str!("../web/openapi.json")).unwrap();
+    let known: Value = serde_json::from_str(include_str!("../../web/src/openapi.json")).unwrap();
     let paths = known["paths"].as_object().unwrap().iter();
     let methods = paths.flat_map(|(path, methods)| {
         let methods = methods.as_object().into_iter().flat_map(Map::keys);

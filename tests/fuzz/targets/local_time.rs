@@ -4,7 +4,7 @@
 use libfuzzer_sys::fuzz_target;
 
 // The node is a program, not a library.
-#[path = "../../../node/src/cli/local_time.rs"]
+#[path = "../../../node/core/src/local_time.rs"]
 mod local_time;
 
 fuzz_target!(|text: &str| {

@@ -18,7 +18,7 @@ use super::rights::{PASSWORD, ROLES, person_with, role_holders};
 use super::{Basin, text};
 
 const TABLE: &str = include_str!("rights.txt");
-const DESCRIPTION: &str = include_str!("../../../../node/src/web/openapi.json");
+const DESCRIPTION: &str = include_str!("../../../../node/web/src/openapi.json");
 const ELSEWHERE: &str = "elsewhere";
 /// One page with a black square.
 const PDF: &str = "%PDF-1.4\n1 0 obj<</Type/Catalog/Pages 2 0 R>>endobj\n\

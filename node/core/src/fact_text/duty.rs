@@ -1,0 +1,176 @@
+//! Shifts, their logs and roll calls as sentences.
+
+use chrono::{DateTime, FixedOffset};
+use weir_dispatch::roll_call::{Attendance, RollCall, RollCallEvent};
+use weir_dispatch::shift::{
+    AdditionKind, LogChannel, ReportTopic, Shift, ShiftChange, ShiftEvent, SignerRole,
+};
+use weir_model::cluster::refusal::BilingualText;
+use weir_model::directory::Directory;
+use weir_model::id::{PersonId, SiteId, WallMs};
+use weir_model::journal::Fact;
+use weir_model::record::RecordEntry;
+
+use super::context::{Context, message};
+
+/// In Chinese and English.
+type Label = (&'static str, &'static str);
+
+pub fn attendance(attendance: Attendance) -> Label {
+    match attendance {
+        Attendance::Waiting => ("等待呼叫", "waiting"),
+        Attendance::Ringing => ("正在呼叫", "ringing"),
+        Attendance::Present => ("在岗", "present"),
+        Attendance::Answered => ("有人应答，未核验身份", "answered, without a code"),
+        Attendance::WrongCode => ("登录码不符", "wrong code"),
+        Attendance::Absent => ("无人应答", "absent"),
+        Attendance::NoTelephone => ("话机离线", "no telephone on line"),
+        Attendance::NotReached => ("站点失联", "site not reached"),
+        Attendance::Unknown => ("结果未知", "unknown"),
+    }
+}
+
+pub fn log_channel(how: LogChannel) -> Label {
+    match how {
+        LogChannel::Telephone => ("电话", "telephone"),
+        LogChannel::Fax => ("传真", "fax"),
+        LogChannel::Document => ("文件", "document"),
+        LogChannel::InPerson => ("当面", "in person"),
+        LogChannel::System => ("系统", "system"),
+    }
+}
+
+pub fn report_topic(topic: ReportTopic) -> Label {
+    match topic {
+        ReportTopic::Weather => ("天气", "weather"),
+        ReportTopic::Rain => ("雨情", "rain"),
+        ReportTopic::Water => ("水情", "water"),
+        ReportTopic::Works => ("工情", "works"),
+        ReportTopic::Dangers => ("险情", "dangers"),
+        ReportTopic::Damage => ("灾情", "damage"),
+    }
+}
+
+pub fn signer_role(role: SignerRole) -> Label {
+    match role {
+        SignerRole::Outgoing => ("交班人", "outgoing officer"),
+        SignerRole::Incoming => ("接班人", "incoming officer"),
+        SignerRole::Leader => ("带班领导", "leader"),
+    }
+}
+
+/// `None`: the fact is about something else.
+pub(crate) fn line(fact: &Fact, about: &Context<'_>, who: &BilingualText) -> Option<BilingualText> {
+    (RecordEntry::read::<Shift>(fact).map(|entry| shift(&entry, about, who)))
+        .or_else(|| RecordEntry::read::<RollCall>(fact).map(|entry| roll_call(&entry, about, who)))
+}
+
+/// By the clock of a site's duty schedule.
+pub fn site_time(directory: &Directory, site: &SiteId, at: WallMs, format: &str) -> String {
+    let schedule = directory.duty_schedule(site).unwrap_or_default();
+    let offset = FixedOffset::east_opt(i32::from(schedule.utc_offset_minutes()) * 60);
+    let at = i64::try_from(at.0).ok().and_then(DateTime::from_timestamp_millis);
+    let local = at.zip(offset).map(|(at, offset)| at.with_timezone(&offset));
+    local.map(|at| at.format(format).to_string()).unwrap_or_default()
+}
+
+fn shift(
+    entry: &RecordEntry<ShiftEvent>,
+    about: &Context<'_>,
+    who: &BilingualText,
+) -> BilingualText {
+    let (site, BilingualText { zh, en }) = (about.site(&entry.event.site), who);
+    let texts: Vec<&str> =
+        entry.texts.iter().map(String::as_str).filter(|one| !one.is_empty()).collect();
+    let text = texts.join(" · ");
+    let starts =
+        || site_time(about.directory, &entry.event.site, entry.event.starts, "%m-%d %H:%M");
+    let (zh, en) = match &entry.event.change {
+        ShiftChange::Staffed { team, .. } => {
+            let names: Vec<String> =
+                team.on_duty().map(|one: &PersonId| about.person(one)).collect();
+            (
+                format!("按值班表当班：{}", names.join("、")),
+                format!("scheduled: {}", names.join(", ")),
+            )
+        }
+        ShiftChange::Replaced { planned, by, .. } if planned == by => {
+            let (name, shift) = (about.person(by), starts());
+            (
+                format!("{zh}撤销替班，{shift} 起的班仍由 {name} 值"),
+                format!("{en} gives {name} the shift of {shift} back"),
+            )
+        }
+        ShiftChange::Replaced { planned, by, .. } => {
+            let (planned, by) = (about.person(planned), about.person(by));
+            let shift = starts();
+            (
+                format!("{zh}安排 {by} 替 {planned} 值 {shift} 起的班"),
+                format!("{en} has {by} stand in for {planned} in the shift of {shift}"),
+            )
+        }
+        ShiftChange::Reported { topic, .. } => {
+            let topic = report_topic(*topic);
+            (format!("{zh}记录{}：{text}", topic.0), format!("{en} reports on {}: {text}", topic.1))
+        }
+        ShiftChange::Logged { how, .. } => {
+            let how = log_channel(*how);
+            (
+                format!("{zh}记值班日志（{}）：{text}", how.0),
+                format!("{en} logs ({}): {text}", how.1),
+            )
+        }
+        ShiftChange::Added { kind, .. } => {
+            let did = match kind {
+                AdditionKind::Correction => ("更正", "corrects"),
+                AdditionKind::Instruction => ("批示", "instructs"),
+                AdditionKind::Result => ("填写办理结果", "notes the result"),
+            };
+            (format!("{zh}{}：{text}", did.0), format!("{en} {}: {text}", did.1))
+        }
+        ShiftChange::Listed { .. } => {
+            let [zh, en] = [0, 1].map(|nth| texts.get(nth).copied().unwrap_or_default());
+            (format!("移交事项：{zh}"), format!("handed over: {en}"))
+        }
+        ShiftChange::Signed { role, .. } => {
+            let role = signer_role(*role);
+            (format!("{}{zh}签字 {text}", role.0), format!("{en} signs as {} {text}", role.1))
+        }
+    };
+    message(
+        format!("{}值班：{}", site.zh, zh.trim_end()),
+        format!("duty at {}: {}", site.en, en.trim_end()),
+    )
+}
+
+fn roll_call(
+    entry: &RecordEntry<RollCallEvent>,
+    about: &Context<'_>,
+    who: &BilingualText,
+) -> BilingualText {
+    let site = about.site(&entry.site);
+    match &entry.event {
+        RollCallEvent::Called { sites } => {
+            let count = sites.len();
+            let by =
+                if entry.who.is_some() { who.clone() } else { message("定时", "the schedule") };
+            message(
+                format!("{}查岗点名，共 {count} 个值班室", by.zh),
+                format!("roll call by {}; duty rooms: {count}", by.en),
+            )
+        }
+        RollCallEvent::Ringing => message(
+            format!("查岗点名：呼叫{}值班室", site.zh),
+            format!("roll call: the duty room of {} is rung", site.en),
+        ),
+        RollCallEvent::Result { attendance: state, person, .. } => {
+            let name = person.as_ref().map(|one| about.person(one) + " ").unwrap_or_default();
+            let (zh, en) = attendance(*state);
+            message(
+                format!("查岗点名：{} {name}{zh}", site.zh),
+                format!("roll call at {}: {name}{en}", site.en),
+            )
+        }
+        RollCallEvent::Closed => message("查岗点名结束", "the roll call is over"),
+    }
+}

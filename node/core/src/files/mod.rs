@@ -1,0 +1,8 @@
+//! A site's files and sealed settings, and their way from node to node.
+
+pub mod allowance;
+pub mod message;
+pub mod older;
+pub mod places;
+pub mod sealed;
+pub mod site_files;

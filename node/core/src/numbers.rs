@@ -1,0 +1,43 @@
+//! What the directory says of a telephone number.
+
+use weir_model::directory::{Directory, ExtensionKind, ExtensionRecord};
+use weir_model::id::{Extension, SiteId};
+
+/// Of a radio, a talk group, or a telephone's owner; empty: it has none.
+pub fn talk_name(directory: &Directory, number: &str) -> String {
+    let name = directory.radio(number).map(|radio| radio.name);
+    let name = name.or_else(|| directory.talk_group(number).map(|group| group.name));
+    name.or_else(|| Some(directory.person_at(number)?.name.clone())).unwrap_or_default()
+}
+
+/// Name and number.
+pub fn talk_label(directory: &Directory, number: &str) -> String {
+    format!("{} {number}", talk_name(directory, number)).trim().to_owned()
+}
+
+pub fn leads_outside(kind: ExtensionKind) -> bool {
+    matches!(kind, ExtensionKind::Trunk | ExtensionKind::Gateway)
+}
+
+/// Whose telephone it is, for the display of the one who is called.
+pub fn name_of(directory: &Directory, number: &str) -> String {
+    if let Some(radio) = directory.radio(number) {
+        return radio.name;
+    }
+    let owner = directory.extensions.get(number).and_then(|one| one.owner.as_ref());
+    let person = owner.and_then(|owner| directory.people.get(owner));
+    person.map(|person| person.name.clone()).unwrap_or_default()
+}
+
+/// Every device of a site: telephones and loudspeakers.
+pub fn devices(directory: &Directory, site: &SiteId) -> Vec<Extension> {
+    // A line that this node reaches itself registers nowhere.
+    let registers = |phone: &&ExtensionRecord| {
+        phone.kind != ExtensionKind::Trunk || directory.trunk(&phone.number).servers.is_empty()
+    };
+    let phones = directory.extensions.values().filter(|phone| phone.site == *site);
+    let phones = phones.filter(registers).map(|phone| phone.number.clone());
+    let speakers = directory.zones_of(site).flat_map(|zone| &zone.speakers);
+    let speakers = speakers.filter(|speaker| directory.dial_up(&speaker.extension).is_none());
+    phones.chain(speakers.map(|speaker| speaker.extension.clone())).collect()
+}

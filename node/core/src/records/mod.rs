@@ -1,0 +1,278 @@
+//! Records at this node: the table, what of it screens show all the time, and the one way to write
+//! an event.
+
+pub mod alarms;
+pub mod delivery;
+pub mod gate_orders;
+pub mod kits;
+pub mod queue_calls;
+pub mod recovery;
+pub(crate) mod responses;
+pub mod runs;
+pub mod sessions;
+pub mod shifts;
+pub mod supervision;
+pub mod talk_bursts;
+pub(crate) mod unrecorded;
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, OnceLock};
+
+use tokio::sync::watch;
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+use weir_consensus::disk::RocksDisk;
+use weir_consensus::site::{InboxFull, RecordError, RecordTable, Site, open_test};
+use weir_dispatch::alarm::Alarm;
+use weir_dispatch::emergency_mode::{EmergencyMode, EmergencyModeEvent};
+use weir_dispatch::recovery::SiteRecovery;
+use weir_dispatch::roll_call::RollCall;
+use weir_dispatch::shift::Shift;
+use weir_media::recording::Recording;
+use weir_model::directory::Directory;
+use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
+use weir_model::journal::{About, RecordEvent};
+use weir_model::record::{RecordHeader, RecordState};
+use weir_ops::OrderAndResponseMetrics;
+
+use self::queue_calls::QueueRecord;
+use crate::clock_and_random;
+use crate::sites::Sites;
+
+/// Open alarms that screens show.
+const ALARMS_MAX: usize = 500;
+/// More than there are sites.
+const MODES_MAX: usize = 4_096;
+
+pub type OpenAlarms = Arc<Vec<(RecordId, Alarm)>>;
+/// The sites at which it is on.
+pub type EmergencyModes = Arc<BTreeMap<SiteId, EmergencyMode>>;
+
+/// An event with all that goes into its fact.
+pub struct RecordChange<R: RecordState> {
+    pub record: RecordId,
+    pub event: R::Event,
+    pub header: RecordHeader,
+    pub texts: Vec<String>,
+    pub about: Option<About>,
+}
+
+impl<R: RecordState> RecordChange<R> {
+    pub fn new(record: RecordId, event: R::Event) -> Self {
+        Self { record, event, header: RecordHeader::default(), texts: Vec::new(), about: None }
+    }
+
+    pub fn by(mut self, who: Option<PersonId>) -> Self {
+        self.header.who = who;
+        self
+    }
+
+    pub fn to(mut self, sites: impl IntoIterator<Item = SiteId>) -> Self {
+        self.header.to.extend(sites);
+        self
+    }
+}
+
+/// See the module; clones share it. Telephones come up before the journal, so it has no table at
+/// first.
+#[derive(Clone)]
+pub struct Records {
+    own: SiteId,
+    table: Arc<OnceLock<RecordTable<RocksDisk>>>,
+    alarms: Arc<watch::Sender<OpenAlarms>>,
+    /// Acknowledged and cleared, but still shelved. A restart forgets them.
+    closed_shelved: Arc<watch::Sender<OpenAlarms>>,
+    unrecorded: Arc<std::sync::Mutex<unrecorded::UnrecordedAlarms>>,
+    /// So that an older list of alarms never replaces a newer one.
+    showing: Arc<tokio::sync::Mutex<()>>,
+    modes: Arc<watch::Sender<EmergencyModes>>,
+    /// The site's current shift and the next, by their starts: calls cannot wait for the disk.
+    shifts: Arc<watch::Sender<BTreeMap<WallMs, Shift>>>,
+    recovery: Arc<watch::Sender<recovery::RecoveryStatus>>,
+    /// As the deadlines were last looked at.
+    pub command: Arc<watch::Sender<OrderAndResponseMetrics>>,
+}
+
+impl Records {
+    pub fn new(own: SiteId) -> Self {
+        let (table, alarms, showing, modes, shifts, recovery, command) = Default::default();
+        let (unrecorded, closed_shelved) = Default::default();
+        Self {
+            own,
+            table,
+            alarms,
+            closed_shelved,
+            unrecorded,
+            showing,
+            modes,
+            shifts,
+            recovery,
+            command,
+        }
+    }
+
+    pub async fn start(
+        &self,
+        (site, sites): (&Site<RocksDisk>, &Sites),
+        tasks: &TaskTracker,
+        stop: &CancellationToken,
+    ) {
+        let kinds = [
+            open_test::<Alarm>(),
+            open_test::<EmergencyMode>(),
+            open_test::<Recording>(),
+            open_test::<QueueRecord>(),
+            open_test::<RollCall>(),
+            open_test::<weir_dispatch::talk::TalkCall>(),
+            open_test::<weir_dispatch::incident::Incident>(),
+            open_test::<weir_dispatch::fax::Fax>(),
+            open_test::<Shift>(),
+            open_test::<weir_dispatch::message::OutgoingMessage>(),
+            open_test::<weir_dispatch::gate_order::GateOrder>(),
+            open_test::<weir_dispatch::response::EmergencyResponse>(),
+        ];
+        let table = RecordTable::new(sites.me, site.clone(), sites.agreed.clone(), &kinds);
+        let search = site.reader().replacement(sites.me).await.ok().flatten();
+        self.recovery.send_modify(|all| all.started = clock_and_random::wall());
+        self.set_restoring(search.filter(|one| !one.is_intact).map(|one| one.began));
+        // There is one for the node's life.
+        let _ = self.table.set(table.clone());
+        self.recall_unrecorded(&site.reader().unrecorded().await).await;
+        self.show_recovery().await;
+        self.show_modes().await;
+        let directory = sites.agreed.borrow().state.directory.clone();
+        self.show_alarms().await;
+        self.load_shifts(&directory).await;
+        tasks.spawn(table.clone().follow(stop.clone()));
+        tasks.spawn(delivery::deliver(table.clone(), sites.clone(), stop.clone()));
+        tasks.spawn(stop.clone().run_until_cancelled_owned(self.clone().record_late()));
+        tasks.spawn(self.clone().show(table, stop.clone()));
+    }
+
+    pub fn table(&self) -> Result<&RecordTable<RocksDisk>, RecordError> {
+        self.table.get().ok_or(RecordError::Busy(InboxFull))
+    }
+
+    pub async fn get<R: RecordState>(&self, record: RecordId) -> Result<R, RecordError> {
+        self.table()?.get(record).await
+    }
+
+    /// Synced on return. The site's own nodes get it with the journal.
+    pub async fn write<R: RecordState>(
+        &self,
+        mut change: RecordChange<R>,
+    ) -> Result<(), RecordError> {
+        change.header.to.retain(|site| *site != self.own);
+        self.write_as_addressed(change).await
+    }
+
+    pub async fn write_as_addressed<R: RecordState>(
+        &self,
+        change: RecordChange<R>,
+    ) -> Result<(), RecordError> {
+        self.append(change, false).await
+    }
+
+    async fn append<R: RecordState>(
+        &self,
+        change: RecordChange<R>,
+        has_happened: bool,
+    ) -> Result<(), RecordError> {
+        let RecordChange { record, event, mut header, texts, about } = change;
+        self.table()?.require_level(R::level(&event))?;
+        header.to.sort();
+        header.to.dedup();
+        let event = RecordEvent::new::<R>(record, header, &event, texts);
+        self.table()?.write(event, about, has_happened).await
+    }
+
+    /// For what goes on whether or not it is written down.
+    pub async fn write_or_log<R: RecordState>(&self, mut change: RecordChange<R>) -> bool {
+        change.header.to.retain(|site| *site != self.own);
+        let written = self.append(change, true).await;
+        if let Err(error) = &written {
+            tracing::warn!(kind = R::KIND, %error, "一条记录未能写入 / a record was not written");
+        }
+        written.is_ok()
+    }
+
+    async fn show(self, table: RecordTable<RocksDisk>, stop: CancellationToken) {
+        let (mut changes, mut shown) = (table.changes(), [None; 3]);
+        loop {
+            let count = |kind| Some(changes.borrow().get(kind).copied());
+            let now = [Alarm::KIND, EmergencyMode::KIND, SiteRecovery::KIND].map(count);
+            let [alarms, modes, recovery] = now;
+            let [alarms_shown, modes_shown, recovery_shown] = std::mem::replace(&mut shown, now);
+            if recovery != recovery_shown {
+                self.show_recovery().await;
+            }
+            if alarms != alarms_shown {
+                self.show_alarms().await;
+            }
+            if modes != modes_shown {
+                self.show_modes().await;
+            }
+            if !matches!(stop.run_until_cancelled(changes.changed()).await, Some(Ok(()))) {
+                return;
+            }
+        }
+    }
+
+    /// What cannot be read stays as it was shown.
+    async fn show_alarms(&self) {
+        let Ok(table) = self.table() else { return };
+        let _alone = self.showing.lock().await;
+        let stored = table.open(None, ALARMS_MAX).await;
+        let mut open = stored.unwrap_or_else(|_| self.alarms().to_vec());
+        self.add_unrecorded(&mut open);
+        self.recovery().filter(&mut open, (table.node(), &self.own));
+        self.keep_closed_shelved(&open).await;
+        self.alarms.send_replace(Arc::new(open));
+    }
+
+    async fn show_modes(&self) {
+        let Ok(table) = self.table() else { return };
+        if let Ok(open) = table.open::<EmergencyMode>(None, MODES_MAX).await {
+            let by_site = open.into_iter().filter_map(|(_, one)| Some((one.site.clone()?, one)));
+            self.modes.send_replace(Arc::new(by_site.collect()));
+        }
+    }
+
+    /// The newest first.
+    pub fn alarms(&self) -> OpenAlarms {
+        self.alarms.borrow().clone()
+    }
+
+    pub fn alarm_changes(&self) -> watch::Receiver<OpenAlarms> {
+        self.alarms.subscribe()
+    }
+
+    pub fn emergency_modes(&self) -> watch::Receiver<EmergencyModes> {
+        self.modes.subscribe()
+    }
+
+    /// Of this node's own site.
+    pub fn is_emergency_mode(&self) -> bool {
+        self.modes.borrow().contains_key(&self.own)
+    }
+
+    /// Another site does so as soon as it hears of it. All are told: any may switch it next.
+    pub async fn set_emergency_mode(
+        &self,
+        (site, directory): (&SiteId, &Directory),
+        on: bool,
+        who: Option<PersonId>,
+    ) -> Result<(), RecordError> {
+        let id = EmergencyMode::id(site);
+        let known: EmergencyMode = self.get(id).await?;
+        // What is known of another site may be old.
+        if known.mode.on != on || *site != self.own {
+            let event =
+                EmergencyModeEvent::Switched { site: site.clone(), mode: known.mode.set(on) };
+            let change = RecordChange::<EmergencyMode>::new(id, event).by(who);
+            self.write(change.to(directory.sites.keys().cloned())).await?;
+            self.show_modes().await;
+        }
+        Ok(())
+    }
+}

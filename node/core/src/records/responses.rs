@@ -1,0 +1,30 @@
+//! Reading the emergency responses that are in force.
+
+use std::collections::BTreeSet;
+
+use weir_consensus::site::RecordError;
+use weir_dispatch::response::EmergencyResponse;
+use weir_model::directory::Directory;
+use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
+
+use super::Records;
+
+/// More than there are sites, for each hazard.
+const RESPONSES_MAX: usize = 4_096;
+
+impl Records {
+    pub async fn responses(&self) -> Result<Vec<(RecordId, EmergencyResponse)>, RecordError> {
+        self.table()?.open(None, RESPONSES_MAX).await
+    }
+
+    /// The site's shift, and those who have come for the response.
+    pub async fn response_staff(
+        &self,
+        response: &EmergencyResponse,
+        (directory, site): (&Directory, &SiteId),
+        now: WallMs,
+    ) -> Result<BTreeSet<PersonId>, RecordError> {
+        let team = self.shift(directory, site, now).await?.team();
+        Ok(team.on_duty().chain(response.present()).cloned().collect())
+    }
+}

@@ -1,0 +1,119 @@
+//! Shifts as the schedule plans them and as their records have changed them.
+
+use std::collections::BTreeMap;
+
+use weir_consensus::site::RecordError;
+use weir_dispatch::shift::{Shift, ShiftChange, ShiftEvent};
+use weir_model::directory::{Directory, DutyTeam, PlannedShift};
+use weir_model::id::{PersonId, SiteId, WallMs};
+
+use super::{RecordChange, Records};
+use crate::clock_and_random;
+
+/// Of all sites whose facts are here, when past shifts are looked for.
+const LISTED_MAX: usize = 50_000;
+
+#[derive(Debug, Clone)]
+pub struct SiteShift {
+    pub site: SiteId,
+    pub planned: PlannedShift,
+    pub record: Shift,
+}
+
+impl SiteShift {
+    pub fn team(&self) -> DutyTeam {
+        self.record.team(&self.planned.team)
+    }
+}
+
+/// A stand-in who has left the directory gives the seat back.
+fn without_strangers(mut record: Shift, directory: &Directory) -> Shift {
+    for (planned, (.., by)) in &mut record.replaced {
+        if !directory.people.contains_key(by) {
+            by.clone_from(planned);
+        }
+    }
+    record
+}
+
+impl Records {
+    /// Who is on duty at this node's site. It never waits.
+    pub fn on_duty(&self, directory: &Directory, now: WallMs) -> DutyTeam {
+        let Some(schedule) = directory.duty_schedule(&self.own) else { return DutyTeam::default() };
+        let planned = schedule.shift_at(now);
+        match self.shifts.borrow().get(&planned.starts) {
+            Some(record) => record.team(&planned.team),
+            None => planned.team,
+        }
+    }
+
+    /// For [`Self::on_duty`]. What cannot be read stays as it was.
+    pub async fn load_shifts(&self, directory: &Directory) {
+        let Some(schedule) = directory.duty_schedule(&self.own) else { return };
+        let (current, mut shifts) = (schedule.shift_at(clock_and_random::wall()), BTreeMap::new());
+        for starts in [current.starts, current.ends] {
+            let Ok(record) = self.get(Shift::id(&self.own, starts)).await else { return };
+            shifts.insert(starts, without_strangers(record, directory));
+        }
+        self.shifts.send_replace(shifts);
+    }
+
+    /// The shift that began at this moment, by whichever schedule, or else the one that it lies in.
+    pub async fn shift(
+        &self,
+        directory: &Directory,
+        site: &SiteId,
+        at: WallMs,
+    ) -> Result<SiteShift, RecordError> {
+        let mut planned = directory.duty_schedule(site).unwrap_or_default().shift_at(at);
+        let mut record: Shift = self.get(Shift::id(site, at)).await?;
+        let is_of_old_schedule = record.of.is_some() && at != planned.starts;
+        if is_of_old_schedule {
+            planned = PlannedShift { starts: at, ends: planned.ends, team: DutyTeam::default() };
+        } else if at != planned.starts {
+            record = self.get(Shift::id(site, planned.starts)).await?;
+        }
+        if let Some((_, ends, team)) = &record.staffed
+            && (is_of_old_schedule || planned.ends <= clock_and_random::wall())
+        {
+            (planned.ends, planned.team) = (*ends, team.clone());
+        }
+        if planned.ends > clock_and_random::wall() {
+            record = without_strangers(record, directory);
+        }
+        Ok(SiteShift { site: site.clone(), planned, record })
+    }
+
+    /// The starts of the site's shifts about which something was written, up to `until`.
+    pub async fn written_shifts(
+        &self,
+        site: &SiteId,
+        until: WallMs,
+    ) -> Result<Vec<WallMs>, RecordError> {
+        let listed = self.table()?.listed::<Shift>(until, LISTED_MAX).await?.into_iter();
+        Ok(listed.filter(|(starts, id)| *id == Shift::id(site, *starts)).map(|one| one.0).collect())
+    }
+
+    /// The shift's site is told, and so are the sites that call its roll.
+    pub async fn change_shift(
+        &self,
+        (directory, shift): (&Directory, &SiteShift),
+        who: Option<&PersonId>,
+        change: ShiftChange,
+        texts: Vec<String>,
+    ) -> Result<(), RecordError> {
+        let (site, starts) = (shift.site.clone(), shift.planned.starts);
+        let is_replacement = matches!(change, ShiftChange::Replaced { .. });
+        let event = ShiftEvent { site: site.clone(), starts, change };
+        let mut change = RecordChange::<Shift>::new(Shift::id(&site, starts), event)
+            .by(who.cloned())
+            .to(directory.duty_supervisors(&site))
+            .to([site]);
+        (change.header.listed, change.texts) = (Some(starts), texts);
+        self.write(change).await?;
+        if is_replacement {
+            self.load_shifts(directory).await;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,360 @@
+//! What a fact is found by: its sentence, its kinds, the people in it, and the order, call or
+//! record that it belongs to.
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+use weir_consensus::site::{Term, folded, text_terms};
+use weir_dispatch::plan::RunFact;
+use weir_model::cluster::refusal::BilingualText;
+use weir_model::directory::{PAGE_PREFIX, StepKind};
+use weir_model::id::{ActivationId, IncidentId, PersonId, RecordId};
+use weir_model::intent::{AlarmResponse, IntentBody};
+use weir_model::journal::{About, Fact, FactBody, RecordEvent, Target};
+
+use crate::fact_text::context::Context;
+use crate::fact_text::{self, calls};
+
+const PROPOSED_EVENTS: [&str; 11] = [
+    "alarm.raised",
+    "fax.received",
+    "emergency_mode.switched",
+    "roll_call.result",
+    "gate_order.signed",
+    "gate_order.spoken",
+    "gate_order.signed_for",
+    "gate_order.reported",
+    "gate_order.withdrawn",
+    "response.declared",
+    "warning.issued",
+];
+
+/// What people search by. The index holds their English labels.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, clap::ValueEnum)]
+#[serde(rename_all = "snake_case")]
+pub enum FactKind {
+    Call,
+    Conference,
+    Page,
+    Plan,
+    Message,
+    Fax,
+    Picture,
+    Recording,
+    Alarm,
+    Note,
+    Duty,
+    Incident,
+    Order,
+    Response,
+    System,
+}
+
+impl FactKind {
+    /// In Chinese and English.
+    pub fn label(self) -> (&'static str, &'static str) {
+        match self {
+            Self::Call => ("通话", "call"),
+            Self::Conference => ("会商", "conference"),
+            Self::Page => ("广播", "page"),
+            Self::Plan => ("预案", "plan"),
+            Self::Message => ("消息", "message"),
+            Self::Fax => ("传真", "fax"),
+            Self::Picture => ("图片", "picture"),
+            Self::Recording => ("录音", "recording"),
+            Self::Alarm => ("告警", "alarm"),
+            Self::Note => ("记录", "note"),
+            Self::Duty => ("值班", "duty"),
+            Self::Incident => ("事件", "incident"),
+            Self::Order => ("调度令", "order"),
+            Self::Response => ("应急响应", "response"),
+            Self::System => ("系统", "system"),
+        }
+    }
+
+    pub(crate) fn term(self) -> Term {
+        Term::tag("kind", self.label().1)
+    }
+}
+
+pub(crate) fn site_term(site: &str) -> Term {
+    Term::tag("site", site)
+}
+
+pub(crate) fn person_term(person: &PersonId) -> Term {
+    Term::tag("person", person.as_str())
+}
+
+pub(crate) fn group_term(group: RecordId) -> Term {
+    Term::tag("group", &group.to_string())
+}
+
+/// Of the facts that the one line of a group is made of.
+pub(crate) fn heading_term(group: RecordId) -> Term {
+    Term::tag("heading", &group.to_string())
+}
+
+pub(crate) fn incident_term(incident: IncidentId) -> Term {
+    Term::tag("incident", &incident.to_string())
+}
+
+/// Of the facts that are proposed for the duty log.
+pub(crate) fn proposed_term() -> Term {
+    Term::tag("log", "proposed")
+}
+
+/// See the module.
+#[derive(Debug, Clone)]
+pub struct DescribedFact {
+    pub fact: Arc<Fact>,
+    pub line: BilingualText,
+    /// The most telling one first.
+    pub kinds: Vec<FactKind>,
+    pub group: Option<RecordId>,
+    people: Vec<PersonId>,
+    is_proposed: bool,
+}
+
+/// The run that a fact is about.
+pub(crate) fn run_of(body: &FactBody) -> Option<ActivationId> {
+    let steered = || {
+        let FactBody::IntentReceived { signed } = body else { return None };
+        match signed.open().ok()?.body {
+            IntentBody::Abort { activation }
+            | IntentBody::Confirm { activation, .. }
+            | IntentBody::Repeat { activation, .. }
+            | IntentBody::StopZone { activation, .. } => Some(activation),
+            _ => None,
+        }
+    };
+    RunFact::of(body).map(|of| of.run).or_else(steered)
+}
+
+/// Facts of one group are shown as one line.
+pub(crate) fn group_of(fact: &Fact) -> Option<RecordId> {
+    let of_record = || match &fact.body {
+        FactBody::IntentJudged { intent, .. } => Some(intent.0),
+        FactBody::Record(event) => ["alarm", "recording", "roll_call", "talk_call"]
+            .contains(&event.record_kind())
+            .then_some(event.record.0),
+        _ => None,
+    };
+    let of_call = || fact.conversation().map(|conversation| conversation.0);
+    run_of(&fact.body).map(|run| run.0).or_else(of_call).or_else(of_record).map(RecordId)
+}
+
+/// How well a fact stands for its group; 0: not at all.
+pub(crate) fn heading_rank(body: &FactBody) -> u8 {
+    match body {
+        FactBody::ActivationStarted { .. } | FactBody::ConferenceOpened { .. } => 4,
+        FactBody::CallEnded { talked_ms: Some(_), .. } => 3,
+        FactBody::CallEnded { .. } => 2,
+        FactBody::CallAnswered { .. } => 1,
+        FactBody::Record(event) => {
+            ["alarm.raised", "roll_call.called", "talk_call.opened", "talk_turn.ended"]
+                .contains(&&*event.kind)
+                .into()
+        }
+        _ => 0,
+    }
+}
+
+/// Whether a fact says how its group has ended.
+pub(crate) fn is_outcome(body: &FactBody) -> bool {
+    match body {
+        FactBody::ActivationEnded { .. } | FactBody::ConferenceEnded { .. } => true,
+        FactBody::Record(event) => ["alarm.acknowledged", "alarm.cleared"].contains(&&*event.kind),
+        _ => false,
+    }
+}
+
+pub(crate) fn begins_recording(body: &FactBody) -> bool {
+    matches!(body, FactBody::Record(event) if event.kind == "recording.begun")
+}
+
+fn numbers(body: &FactBody) -> Vec<&str> {
+    match body {
+        FactBody::CallAnswered { from, dialled, by, .. } => vec![from, dialled, by],
+        FactBody::CallEnded { from, dialled, by, .. } => {
+            [from, dialled].into_iter().chain(by).map(String::as_str).collect()
+        }
+        FactBody::ConferenceJoined { who, .. } | FactBody::ConferenceLeft { who, .. } => vec![who],
+        FactBody::Record(event)
+            if ["recording.begun", "queue.left", "talk_turn.ended"].contains(&&*event.kind) =>
+        {
+            event.texts.iter().map(String::as_str).collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
+fn people(body: &FactBody, about: &Context<'_>) -> Vec<PersonId> {
+    let person = |target: &Target| match target {
+        Target::Person(person) => Some(person.clone()),
+        _ => None,
+    };
+    let mut people: Vec<PersonId> = match body {
+        FactBody::IntentReceived { signed } => {
+            signed.open().map(|one| one.who).into_iter().collect()
+        }
+        FactBody::ActivationStarted { who, .. }
+        | FactBody::ActivationJoined { who, .. }
+        | FactBody::CallSeen { who, .. }
+        | FactBody::PersonCalled { callee: who, .. } => vec![who.clone()],
+        FactBody::MemberCovered { member, by, .. } => vec![member.clone(), by.clone()],
+        FactBody::DutyNote { who, .. } | FactBody::TextsErased { who, .. } => {
+            Vec::from_iter(who.clone())
+        }
+        FactBody::EffectBegun { key, .. } | FactBody::EffectOutcome { key, .. } => {
+            Vec::from_iter(person(&key.target))
+        }
+        FactBody::ConferenceJoined { who, .. } | FactBody::ConferenceLeft { who, .. } => {
+            Vec::from_iter(who.parse().ok())
+        }
+        FactBody::Record(event) => people_of_record(event),
+        _ => Vec::new(),
+    };
+    let owners = numbers(body).into_iter().filter_map(|number| about.owner(number));
+    people.extend(owners.map(|owner| owner.id.clone()));
+    people
+}
+
+/// Events of every kind name people by the same keys.
+fn people_of_record(event: &RecordEvent) -> Vec<PersonId> {
+    let body: serde_json::Value = serde_json::from_slice(&event.body).unwrap_or_default();
+    let named = ["/who", "/event/person", "/event/planned", "/event/by", "/event/team/leader"];
+    let officers = body.pointer("/event/team/officers").and_then(|all| all.as_array());
+    let named =
+        named.iter().filter_map(|key| body.pointer(key)).chain(officers.into_iter().flatten());
+    named.filter_map(|id| id.as_str()?.parse().ok()).collect()
+}
+
+fn kinds_of_run(body: &FactBody, run: &ActivationId, about: &Context<'_>) -> Vec<FactKind> {
+    let step = match body {
+        FactBody::EffectBegun { key, .. }
+        | FactBody::EffectOutcome { key, .. }
+        | FactBody::PersonCalled { key, .. } => Some(&key.step),
+        FactBody::StepOpened { step, .. } | FactBody::StepChanged { step, .. } => Some(step),
+        _ => None,
+    };
+    let of_step = step.and_then(|step| about.kind(run, step)).and_then(|kind| match kind {
+        StepKind::PaPlay(_) | StepKind::PaLive(_) => Some(FactKind::Page),
+        StepKind::CallRoster(_) | StepKind::GroupCall(_) => Some(FactKind::Call),
+        StepKind::Message(_) => Some(FactKind::Message),
+        StepKind::ConferenceOpen(_) => Some(FactKind::Conference),
+        StepKind::VideoPull(_) => Some(FactKind::Picture),
+        StepKind::Delay { .. } | StepKind::Confirm(_) => None,
+    });
+    if about.launched(run).is_some_and(|(plan, ..)| AlarmResponse::is_plan_of_one(plan)) {
+        return vec![FactKind::Alarm];
+    }
+    let is_page =
+        about.launched(run).is_some_and(|(plan, ..)| plan.as_str().starts_with(PAGE_PREFIX));
+    of_step.into_iter().chain([if is_page { FactKind::Page } else { FactKind::Plan }]).collect()
+}
+
+fn kinds(body: &FactBody, about: &Context<'_>) -> Vec<FactKind> {
+    if let Some(run) = run_of(body) {
+        return kinds_of_run(body, &run, about);
+    }
+    vec![match body {
+        _ if calls::is_live_page(body) => FactKind::Page,
+        _ if body.call().is_some() => FactKind::Call,
+        _ if body.conference().is_some() => FactKind::Conference,
+        FactBody::IntentReceived { .. } | FactBody::IntentJudged { .. } => FactKind::Plan,
+        FactBody::DutyNote { .. } => FactKind::Note,
+        FactBody::Record(event) => match event.record_kind() {
+            "alarm" | "emergency_mode" => FactKind::Alarm,
+            "drill" => FactKind::Plan,
+            "gate_order" => FactKind::Order,
+            "response" | "warning" => FactKind::Response,
+            "fax" => FactKind::Fax,
+            "recording" => FactKind::Recording,
+            "message" => FactKind::Message,
+            "queue" | "supervision" | "talk_call" | "talk_turn" => FactKind::Call,
+            "shift" | "roll_call" => FactKind::Duty,
+            "incident" if event.kind == "incident.noted" => FactKind::Note,
+            "incident" if event.kind == "incident.picture" => FactKind::Picture,
+            "incident" => FactKind::Incident,
+            _ => FactKind::System,
+        },
+        _ => FactKind::System,
+    }]
+}
+
+/// Orders, alarms and roll calls; calls for help; calls between the site and elsewhere.
+fn is_proposed(fact: &Fact, about: &Context<'_>) -> bool {
+    match &fact.body {
+        FactBody::CallEnded { emergency: true, .. } | FactBody::ActivationStarted { .. } => true,
+        FactBody::CallEnded { from, by: Some(by), talked_ms: Some(_), .. } => {
+            [from, by].iter().any(|number| !about.is_telephone_of(&fact.site, number))
+        }
+        FactBody::Record(event) => PROPOSED_EVENTS.contains(&&*event.kind),
+        _ => false,
+    }
+}
+
+/// The telephone numbers that a text has in groups, such as `138-1234-5678`, each in one piece.
+fn joined_numbers(text: &str) -> Vec<String> {
+    let is_in_number = |one: char| one.is_ascii_digit() || matches!(one, '-' | ' ');
+    let join = |run: &str| {
+        let digits: String = run.chars().filter(char::is_ascii_digit).collect();
+        (digits.len() > 8 && !run.contains(&digits)).then_some(digits)
+    };
+    folded(text).split(|one| !is_in_number(one)).filter_map(join).collect()
+}
+
+impl DescribedFact {
+    pub fn new(fact: Arc<Fact>, about: &Context<'_>) -> Self {
+        let inherited = fact.body.inherited();
+        let body = inherited.as_ref().map_or(&fact.body, |theirs| &theirs.body);
+        Self {
+            line: fact_text::line(&fact, about),
+            kinds: kinds(body, about),
+            group: group_of(&fact),
+            people: people(body, about),
+            is_proposed: is_proposed(&fact, about),
+            fact,
+        }
+    }
+
+    /// Sentences name people, and somebody may look for the number.
+    fn text(&self) -> String {
+        let joined = joined_numbers(&self.line.zh);
+        [&self.line.zh, &*self.line.en]
+            .into_iter()
+            .chain(joined.iter().map(String::as_str))
+            .chain(numbers(&self.fact.body))
+            .collect::<Vec<_>>()
+            .join("\n")
+    }
+
+    pub(crate) fn tags(&self) -> Vec<Term> {
+        let mut tags = vec![site_term(self.fact.site.as_str())];
+        tags.extend(self.kinds.iter().map(|kind| kind.term()));
+        tags.extend(self.people.iter().map(person_term));
+        tags.extend(self.group.map(group_term));
+        let body = &self.fact.body;
+        let is_summary = heading_rank(body) > 0 || is_outcome(body) || begins_recording(body);
+        tags.extend(self.group.filter(|_| is_summary).map(heading_term));
+        if let Some(About::Incident(incident)) = self.fact.about {
+            tags.push(incident_term(incident));
+        }
+        tags.extend(self.is_proposed.then(proposed_term));
+        tags
+    }
+
+    pub(crate) fn terms(&self) -> Vec<Term> {
+        let mut terms = self.tags();
+        text_terms(&self.text(), &mut terms);
+        terms
+    }
+
+    /// `words`: folded.
+    pub(crate) fn has_words(&self, words: &[String]) -> bool {
+        words.is_empty() || {
+            let text = folded(&self.text());
+            words.iter().all(|word| text.contains(word))
+        }
+    }
+}

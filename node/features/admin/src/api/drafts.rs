@@ -1,0 +1,215 @@
+//! The directory as forms show it: its entries, their schemas, and what a draft of edits would do.
+//! Nothing here changes anything; a draft's changes are sent like any others.
+
+use axum::Json;
+use axum::extract::{Path, State};
+use axum::http::{HeaderMap, header};
+use axum::response::{IntoResponse, Response};
+use serde::{Deserialize, Serialize};
+use weir_core::clock_and_random;
+use weir_core::state::Core;
+use weir_http::decision::{aside, author};
+use weir_http::directory_edit::{Edit, checked};
+use weir_http::problem::Problem;
+use weir_messages::service::outlet_check;
+use weir_model::cluster::State as Agreed;
+use weir_model::cluster::decision::Author;
+use weir_model::directory::{ChangeSet, Draft, EntryEdit, EntryFields, EntryKey};
+use weir_model::id::{PersonId, PlanId};
+
+use crate::state::Shared;
+
+const SCHEMA: &str = include_str!("directory_schema.json");
+
+#[derive(Debug, Serialize)]
+pub(crate) struct ListedEntry {
+    id: String,
+    fields: EntryFields,
+}
+
+#[derive(Debug, Serialize)]
+pub(crate) struct SectionEntries {
+    version: u64,
+    entries: Vec<ListedEntry>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct DraftRequest {
+    pub(crate) edits: Vec<EntryEdit>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct DraftProblem {
+    #[serde(flatten)]
+    pub(crate) key: EntryKey,
+    pub(crate) path: String,
+    pub(crate) code: String,
+    pub(crate) zh: String,
+    pub(crate) en: String,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct DraftAnswer {
+    /// With `changes`, what to send to make it so.
+    pub(crate) based_on: u64,
+    pub(crate) changes: ChangeSet,
+    pub(crate) edits: Vec<EntryEdit>,
+    pub(crate) problems: Vec<DraftProblem>,
+    /// Why it cannot be sent as a whole, or not by this person.
+    pub(crate) refusal: Option<String>,
+    /// Numbers that look mistyped.
+    pub(crate) doubts: Vec<String>,
+    /// What it does that may not be meant.
+    #[serde(default)]
+    pub(crate) warnings: Vec<String>,
+    pub(crate) people: Vec<PersonId>,
+    pub(crate) plans: Vec<PlanId>,
+}
+
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Warnings {
+    pub(crate) warnings: Vec<String>,
+}
+
+pub(crate) async fn schema() -> Response {
+    ([(header::CONTENT_TYPE, "application/json")], SCHEMA).into_response()
+}
+
+pub(crate) async fn entries(
+    State(api): Shared,
+    Path(section): Path<String>,
+) -> Result<Json<SectionEntries>, Problem> {
+    let directory = api.directory();
+    let list = move || {
+        let keys = directory.entry_keys().into_iter().filter(|key| key.section == section);
+        let entry =
+            |key: EntryKey| Some(ListedEntry { fields: directory.entry(&key)?, id: key.id });
+        SectionEntries { version: directory.version, entries: keys.filter_map(entry).collect() }
+    };
+    aside(&api, list).await.map(Json)
+}
+
+pub(crate) async fn review(
+    State(api): Shared,
+    headers: HeaderMap,
+    Json(request): Json<DraftRequest>,
+) -> Result<Json<DraftAnswer>, Problem> {
+    let (who, state) = (author(&api, &headers)?, api.consensus.view().borrow().state.clone());
+    let review = move || reviewed(&state, &who, &request.edits);
+    let mut answer = aside(&api, review).await?;
+    answer.warnings.extend(lacking_outlets(&api, &answer.changes).await);
+    Ok(Json(answer))
+}
+
+async fn lacking_outlets(core: &Core, changes: &ChangeSet) -> Vec<String> {
+    let place = (&*core.directory(), &core.sites.own);
+    let cautions = outlet_check::cautions(&core.live, place, &changes.changes).await;
+    cautions.iter().map(ToString::to_string).collect()
+}
+
+/// Warnings about the recipients in these changes for whom no site has an outlet.
+pub(crate) async fn outlets(State(api): Shared, Json(changes): Json<ChangeSet>) -> Json<Warnings> {
+    Json(Warnings { warnings: lacking_outlets(&api, &changes).await })
+}
+
+fn reviewed(state: &Agreed, who: &Author, edits: &[EntryEdit]) -> DraftAnswer {
+    let directory = &state.directory;
+    let Draft { changes, edits, problems } = directory.draft(edits);
+    let (changes, affected) = (ChangeSet { changes }, directory.affected(&edits));
+    let person = who.person.as_ref();
+    let denied = person.and_then(|who| directory.may_change(who, &changes.changes).err());
+    let (refusal, needs_voter) = match denied {
+        Some(denied) => (Some(format!("{} / {denied}", denied.zh())), None),
+        None if !problems.is_empty() => (None, None),
+        None => {
+            let (based_on, changes) = (directory.version, changes.clone());
+            match checked(state, Edit { based_on, changes, note: String::new() }) {
+                Ok(edit) => (None, edit.needs_voter(state, who.node)),
+                Err(problem) => (Some(problem.detail), None),
+            }
+        }
+    };
+    let problems = problems.into_iter().map(|one| DraftProblem {
+        zh: format!("{}；{}", one.fault.what_zh, one.fault.remedy_zh),
+        en: format!("{}; {}", one.fault.what_en, one.fault.remedy_en),
+        code: one.fault.code.to_string(),
+        key: one.key,
+        path: one.path,
+    });
+    let doubts = directory.doubts(&changes.changes).into_iter().map(|doubt| {
+        let place = format!("{} {}", doubt.person, doubt.number);
+        format!("{place}：{} / {place}: {}", doubt.zh, doubt.en)
+    });
+    let cautions = directory.cautions(&changes.changes, Some(clock_and_random::wall()));
+    let warnings = cautions.iter().filter(|one| !one.is_refused).map(ToString::to_string);
+    DraftAnswer {
+        warnings: warnings.chain(needs_voter).collect(),
+        based_on: directory.version,
+        problems: problems.collect(),
+        doubts: doubts.collect(),
+        people: affected.people.into_iter().collect(),
+        plans: affected.plans.into_iter().collect(),
+        changes,
+        edits,
+        refusal,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::Value;
+    use weir_model::directory::{Directory, read};
+
+    use super::*;
+
+    /// Notes each key and word that a form could not show.
+    fn check(schema: &Value, value: &Value, path: &str, lacking: &mut Vec<String>) {
+        let fits = match (schema["type"].as_str(), value) {
+            (Some("object"), Value::Object(fields)) => {
+                for (key, value) in fields {
+                    let inner = schema["properties"].get(key);
+                    let inner = inner.unwrap_or(&schema["additionalProperties"]);
+                    check(inner, value, &format!("{path}.{key}"), lacking);
+                }
+                true
+            }
+            (Some("array"), Value::Array(items)) => {
+                items.iter().for_each(|item| check(&schema["items"], item, path, lacking));
+                true
+            }
+            (Some("array"), Value::String(word)) => word == "all" && schema["x-all"] == true,
+            (Some("string"), Value::String(_)) => {
+                schema["enum"].as_array().is_none_or(|words| words.contains(value))
+            }
+            (Some("integer"), Value::Number(_)) | (Some("boolean"), Value::Bool(_)) => true,
+            _ => false,
+        };
+        if !fits {
+            lacking.push(format!("{path} = {value}"));
+        }
+    }
+
+    #[test]
+    fn forms_have_a_field_for_every_key_and_none_that_the_directory_does_not_know() {
+        let demo = include_str!("../../../../../ops/deploy/demo/directory.toml");
+        let more =
+            include_str!("../../../../../consensus/model/src/directory/tests/every_section.toml");
+        let directory = read(&format!("{demo}\n{more}")).unwrap();
+        let schemas: Value = serde_json::from_str(SCHEMA).unwrap();
+        let mut lacking = Vec::new();
+        for key in directory.entry_keys().into_iter().filter(|key| key.section != "resource") {
+            let fields = directory.entry(&key).unwrap().into();
+            check(&schemas[&key.section], &fields, &key.section, &mut lacking);
+        }
+        for (section, schema) in schemas.as_object().unwrap() {
+            let keys = schema["properties"].as_object().unwrap().keys();
+            let after = Some(keys.map(|key| (key.clone(), "?".into())).collect());
+            let edit = EntryEdit { key: EntryKey::new(section, "a"), before: None, after };
+            let problems = Directory::default().draft(&[edit]).problems.into_iter();
+            let unknown = problems.filter(|one| one.fault.code.to_string() == "unknown-key");
+            lacking.extend(unknown.map(|one| one.to_string()));
+        }
+        assert_eq!(lacking, [""; 0]);
+    }
+}

@@ -1,0 +1,87 @@
+//! Telephone books: what a file would bring into the directory, and the directory's people as one.
+
+use axum::Json;
+use axum::extract::{Query, State};
+use axum::http::StatusCode;
+use axum::response::Response;
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use serde::{Deserialize, Serialize};
+use weir_core::sheet_worker;
+use weir_http::decision::aside;
+use weir_http::problem::Problem;
+use weir_model::directory::Lang;
+use weir_phonebook::{Answers, FILE_MAX_BYTES, Import, ReadError};
+
+use super::directory::attachment;
+use crate::state::Shared;
+
+const XLSX: &str = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet";
+
+#[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ImportRequest {
+    /// In Base64.
+    pub(crate) file: String,
+    #[serde(default)]
+    pub(crate) answers: Answers,
+}
+
+#[derive(Debug, Clone, Copy, Default, Deserialize)]
+#[serde(rename_all = "lowercase")]
+enum Format {
+    #[default]
+    Xlsx,
+    Csv,
+}
+
+#[derive(Debug, Deserialize)]
+pub(crate) struct ExportQuery {
+    #[serde(default)]
+    format: Format,
+    lang: Option<Lang>,
+}
+
+fn unread(error: ReadError) -> Problem {
+    let title = "通讯录无法读取，未作更改 / the telephone book cannot be read, nothing changed";
+    Problem::new(StatusCode::UNPROCESSABLE_ENTITY, "phone-book-unread", title, error.to_string())
+}
+
+/// Changes nothing: its edits are for a draft.
+pub(crate) async fn import(
+    State(api): Shared,
+    Json(request): Json<ImportRequest>,
+) -> Result<Json<Import>, Problem> {
+    let bytes = STANDARD.decode(&request.file);
+    let bytes =
+        bytes.map_err(|_| Problem::bad_request("file 须为 Base64 / file must be Base64"))?;
+    if bytes.len() > FILE_MAX_BYTES {
+        return Err(unread(ReadError::TooLarge));
+    }
+    let sheets = sheet_worker::read(&api.workbooks, bytes).await;
+    let sheets = sheets.map_err(|error| Problem::busy(error.to_string()))?.map_err(unread)?;
+    let directory = api.directory();
+    let import = move || weir_phonebook::import(&sheets, &request.answers, &directory);
+    aside(&api, import).await.map(Json)
+}
+
+pub(crate) async fn export(
+    State(api): Shared,
+    Query(query): Query<ExportQuery>,
+) -> Result<Response, Problem> {
+    let (directory, lang) = (api.directory(), query.lang.unwrap_or(Lang::ZhCn));
+    let write = move || -> anyhow::Result<Response> {
+        Ok(match query.format {
+            Format::Xlsx => attachment(
+                "phone-book.xlsx",
+                XLSX,
+                weir_phonebook::export_workbook(&directory, lang)?,
+            ),
+            Format::Csv => {
+                let text = weir_phonebook::export_csv(&directory, lang)?;
+                attachment("phone-book.csv", "text/csv; charset=utf-8", text)
+            }
+        })
+    };
+    aside(&api, write).await?.map_err(|error| Problem::internal(error.to_string()))
+}

@@ -1,0 +1,185 @@
+//! Questions about the cluster, and small decisions.
+
+use anyhow::Result;
+use clap::Subcommand;
+use serde::de::DeserializeOwned;
+use weir_http::cli::client::Client;
+use weir_http::cli::output::show;
+use weir_http::cli::target::Target;
+use weir_http::cli::values::{ConsistencyArg, RoleArg};
+use weir_http::status::{PeerAnswer, StatusAnswer};
+use weir_model::cluster::decision::MemberRole;
+
+use crate::api::board::{BoardEntry, BoardPost, Posted};
+use crate::api::cluster::{LinkEmulation, MintToken, Minted};
+
+async fn get<T: DeserializeOwned>(target: &Target, path: &str) -> Result<T> {
+    Ok(Client::new(&target.socket, &target.asking).get(path).await?)
+}
+
+pub async fn status(target: &Target) -> Result<()> {
+    let status: StatusAnswer = get(target, "/api/v1/status").await?;
+    show(target.asking.output, &status, |status| {
+        let cut_off = status.majority_in_reach == Some(false) && status.stopped.is_none();
+        let leader = match cut_off {
+            true => "no majority in reach 与多数节点失联".to_owned(),
+            false => format!("leader 领导 {}", status.leader.as_deref().unwrap_or("none 无")),
+        };
+        let mut text = format!(
+            "{} ({}) {}  {leader}  term {}  applied {}  directory v{}\n",
+            status.node,
+            status.site,
+            status.part,
+            status.term,
+            status.applied,
+            status.directory_version,
+        );
+        if cut_off {
+            text += "本站的呼叫、广播和预案照常；目录、密码、成员和值班白板暂时不能修改，见 weir doctor\n\
+                     calls, pages and plans of this site go on; the directory, passwords, \
+                     members and the duty board cannot change: see weir doctor\n";
+        }
+        text += &match status.age_ms {
+            Some(age) => format!("up to date 数据时效: {}.{} s ago\n", age / 1000, age / 100 % 10),
+            None => "up to date 数据时效: unknown 未知\n".to_owned(),
+        };
+        if let Some(why) = &status.stopped {
+            text += &format!("CONSENSUS STOPPED 共识停止: {why}\n");
+        }
+        if let Some(pair) = &status.pair {
+            let partner = pair.partner.as_deref().unwrap_or("none 无");
+            text +=
+                &format!("pair 双机 {}  epoch {}  partner 对方 {partner}\n", pair.part, pair.epoch);
+        }
+        for peer in &status.peers {
+            let link = match (peer.connected, peer.on_demand) {
+                (true, _) => "up 通",
+                (false, true) => "on demand 按需",
+                (false, false) => "down 断",
+            };
+            let rtt = peer.rtt_ms.map_or("-".into(), |rtt| format!("{rtt} ms"));
+            let heard =
+                peer.heard_ms_ago.map_or("never".into(), |ago| format!("{} s ago", ago / 1000));
+            text += &format!("  {:<12} {link:<6} rtt {rtt:<8} heard {heard}", peer.node);
+            text += &worth(peer);
+            text.push('\n');
+        }
+        text
+    })
+}
+
+/// Loss, rate and ways, as far as they are known.
+fn worth(peer: &PeerAnswer) -> String {
+    let mut text = String::new();
+    if let Some(ppm) = peer.path.loss_ppm {
+        text += &format!("  loss 丢包 {}.{:02} %", ppm / 10_000, ppm / 100 % 100);
+    }
+    if let Some(bps) = peer.path.rate_bps {
+        text += &format!("  rate 速率 {} kbit/s", bps / 1000);
+    }
+    for way in &peer.ways {
+        let state = match (way.used, way.rtt_ms) {
+            (true, _) => "in use 使用中",
+            (false, Some(_)) => "stands by 备用",
+            (false, None) => "down 断",
+        };
+        text += &format!("  {} {state}", way.host);
+    }
+    text
+}
+
+pub async fn create_token(target: &Target, role: MemberRole, ttl_s: Option<u64>) -> Result<()> {
+    let client = Client::new(&target.socket, &target.asking);
+    let minted: Minted = client.post("/api/v1/tokens", &MintToken { role, ttl_s }).await?;
+    show(target.asking.output, &minted, |minted| minted.token.clone())
+}
+
+/// The way to what was agreed, as new as asked for.
+pub(crate) fn read(path: &str, how: ConsistencyArg) -> String {
+    let how = match how {
+        ConsistencyArg::Local => "local",
+        ConsistencyArg::Lease => "lease",
+        ConsistencyArg::Linearizable => "linearizable",
+    };
+    format!("{path}?consistency={how}")
+}
+
+pub async fn board(target: &Target, how: ConsistencyArg) -> Result<()> {
+    let lines: Vec<BoardEntry> = get(target, &read("/api/v1/board", how)).await?;
+    show(target.asking.output, &lines, |lines| {
+        let line = |l: &BoardEntry| {
+            let by = l.line.by.as_deref().unwrap_or("-");
+            format!("{:<20} {}  ({by}, r{})\n", l.key, l.line.text, l.line.revision)
+        };
+        lines.iter().map(line).collect()
+    })
+}
+
+pub async fn post(target: &Target, key: String, text: String) -> Result<()> {
+    let client = Client::new(&target.socket, &target.asking);
+    let posted: Posted = client.post("/api/v1/board", &BoardPost { key, text }).await?;
+    show(target.asking.output, &posted, |posted| format!("revision {}", posted.revision))
+}
+
+pub async fn shape(target: &Target, cut: bool) -> Result<()> {
+    let client = Client::new(&target.socket, &target.asking);
+    let shape: LinkEmulation =
+        client.post("/api/v1/link", &LinkEmulation { cut, ..LinkEmulation::default() }).await?;
+    show(target.asking.output, &shape, |shape| {
+        if shape.cut {
+            "link cut / 链路已断开".into()
+        } else {
+            "link healed / 链路已恢复".into()
+        }
+    })
+}
+
+#[derive(Debug, Subcommand)]
+pub enum TokenCommand {
+    /// Make a token that lets one node join once / 生成加入令牌，用一次即失效
+    Create {
+        #[command(flatten)]
+        target: Target,
+        /// What the node that joins with it may be / 凭它加入的节点可担任的角色
+        #[arg(long, value_enum, default_value = "learner")]
+        role: RoleArg,
+        /// Seconds until it expires; an hour if absent / 多少秒后失效，默认一小时
+        #[arg(long)]
+        ttl: Option<u64>,
+    },
+}
+
+#[derive(Debug, Subcommand)]
+pub enum BoardCommand {
+    /// Show the board / 查看白板
+    List {
+        #[command(flatten)]
+        target: Target,
+        /// How new it must be; all but local ask the leader / 数据须多新；除 local 外都要询问领导节点
+        #[arg(long, value_enum, default_value = "local")]
+        consistency: ConsistencyArg,
+    },
+    /// Write a line; an empty text wipes it / 写一行，空文字即擦除
+    Set {
+        #[command(flatten)]
+        target: Target,
+        /// The line's name / 行名
+        key: String,
+        /// What it says / 内容
+        text: String,
+    },
+}
+
+#[derive(Debug, Subcommand)]
+pub enum LinkCommand {
+    /// Cut this node off / 断开本节点
+    Cut {
+        #[command(flatten)]
+        target: Target,
+    },
+    /// Join it again / 恢复连接
+    Heal {
+        #[command(flatten)]
+        target: Target,
+    },
+}

@@ -1,0 +1,143 @@
+//! `weir directory`: export, history and undo.
+
+use anyhow::Result;
+use serde::Serialize;
+use serde_json::json;
+use weir_core::local_time;
+use weir_http::cli::client::Client;
+use weir_http::cli::output::show;
+use weir_http::cli::target::Target;
+use weir_http::directory_edit::{Edit, Edited};
+use weir_model::directory::{EntryEdit, EntryFields};
+
+use super::apply::{Mistaken, RENDER_TIMEOUT};
+use super::directory_args::DirectoryCommand;
+use crate::api::directory_history::{HistoryAnswer, RevisionAnswer};
+use crate::api::drafts::{DraftAnswer, DraftRequest};
+
+/// What became of edits.
+#[derive(Debug, Serialize)]
+pub(crate) struct Submitted {
+    pub(crate) dry_run: bool,
+    pub(crate) version: u64,
+    pub(crate) edits: Vec<EntryEdit>,
+}
+
+impl Submitted {
+    pub(crate) fn summary(&self) -> String {
+        let (count, version) = (self.edits.len(), self.version);
+        match (count, self.dry_run) {
+            (0, _) => format!("目录 v{version} 已是如此 / already so (v{version})"),
+            (_, true) => {
+                format!("将更改 {count} 个条目（未提交） / {count} entries would change, not sent")
+            }
+            (_, false) => format!(
+                "已更改 {count} 个条目，目录 v{version} / {count} entries changed, now v{version}"
+            ),
+        }
+    }
+}
+
+pub async fn run(command: DirectoryCommand) -> Result<()> {
+    match command {
+        DirectoryCommand::Export { target, file } => {
+            download(&target, "/api/v1/directory/export", &file).await
+        }
+        DirectoryCommand::History { target, until } => {
+            let path = format!("/api/v1/directory/history?until={}", until.unwrap_or(u64::MAX));
+            let history: HistoryAnswer =
+                Client::new(&target.socket, &target.asking).get(&path).await?;
+            show(target.asking.output, &history, history_text)
+        }
+        DirectoryCommand::Undo { target, version, dry_run } => {
+            let path = format!("/api/v1/directory/history/{version}");
+            let revision: RevisionAnswer =
+                Client::new(&target.socket, &target.asking).get(&path).await?;
+            let edits = revision.edits.into_iter().map(EntryEdit::reversed).collect();
+            let done =
+                submit(&target, edits, format!("撤销 v{version} / undo v{version}"), dry_run)
+                    .await?;
+            show(target.asking.output, &done, |done| {
+                done.edits.iter().map(edit_lines).collect::<String>() + &done.summary()
+            })
+        }
+    }
+}
+
+pub(crate) async fn download(target: &Target, path: &str, file: &std::path::Path) -> Result<()> {
+    Client::new(&target.socket, &target.asking).download(path, file).await?;
+    show(target.asking.output, &json!({ "file": file }), |_| {
+        format!("已写入 {0} / wrote {0}", file.display())
+    })
+}
+
+/// Has the node review the edits, and sends them unless anything speaks against it.
+pub(crate) async fn submit(
+    target: &Target,
+    edits: Vec<EntryEdit>,
+    note: String,
+    dry_run: bool,
+) -> Result<Submitted> {
+    let client = Client::patient(&target.socket, &target.asking, RENDER_TIMEOUT);
+    let draft: DraftAnswer =
+        client.post("/api/v1/directory/draft", &DraftRequest { edits }).await?;
+    for one in &draft.problems {
+        eprintln!("{} {} {}: {} / {}", one.key.section, one.key.id, one.path, one.zh, one.en);
+    }
+    if !draft.problems.is_empty() {
+        return Err(Mistaken::Mistakes(draft.problems.len()).into());
+    }
+    if let Some(refusal) = draft.refusal {
+        return Err(Mistaken::Refused(refusal).into());
+    }
+    draft.warnings.iter().for_each(|warning| eprintln!("警告 / warning: {warning}"));
+    let mut version = draft.based_on;
+    if !dry_run && !draft.changes.changes.is_empty() {
+        let edit = Edit { based_on: version, changes: draft.changes, note };
+        let edited: Edited = client.post("/api/v1/directory", &edit).await?;
+        version = edited.version;
+    }
+    Ok(Submitted { dry_run, version, edits: draft.edits })
+}
+
+/// The entry, and below it each key that changes.
+pub(crate) fn edit_lines(edit: &EntryEdit) -> String {
+    let (section, id) = (&edit.key.section, &edit.key.id);
+    let (before, after) = match (&edit.before, &edit.after) {
+        (Some(before), Some(after)) => (before, after),
+        (None, _) => return format!("+ {section} {id}\n"),
+        (_, None) => return format!("- {section} {id}\n"),
+    };
+    let value =
+        |side: &EntryFields, key: &str| side.get(key).map_or("-".to_owned(), ToString::to_string);
+    let keys = edit.changed_keys().into_iter();
+    let keys =
+        keys.map(|key| format!("    {key}: {} → {}\n", value(before, key), value(after, key)));
+    format!("~ {section} {id}\n{}", keys.collect::<String>())
+}
+
+fn history_text(history: &HistoryAnswer) -> String {
+    let mut text = String::new();
+    for one in &history.revisions {
+        let by = one.name.clone().or(one.by.as_ref().map(ToString::to_string));
+        let by = by.unwrap_or_else(|| "本机管理员 / local administrator".to_owned());
+        text += &format!(
+            "v{}  {}  {by} ({})  {}\n",
+            one.version,
+            local_time::shown(one.at_ms),
+            one.node,
+            one.note
+        );
+        text.extend(one.edits.iter().map(edit_lines));
+        if one.count > one.edits.len() {
+            text +=
+                &format!("另有 {0} 个条目 / and {0} more entries\n", one.count - one.edits.len());
+        }
+        text.push('\n');
+    }
+    match history.more_until {
+        Some(until) => text + &format!("更早的更改 / older changes: --until {until}"),
+        None if text.is_empty() => "没有更改记录 / no changes are kept".to_owned(),
+        None => text,
+    }
+}

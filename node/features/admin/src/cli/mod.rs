@@ -1,0 +1,15 @@
+//! This feature's commands: their arguments, and what each does.
+
+pub mod apply;
+pub mod cluster;
+pub mod directory;
+pub mod directory_args;
+pub mod identity;
+pub mod kit;
+pub mod member;
+pub mod node;
+pub mod person;
+pub mod phone_book;
+pub mod rehearse;
+pub mod secret;
+pub mod upgrade;

@@ -1,0 +1,114 @@
+//! `weir phone-book`: import and export. An import shows its whole list, and changes the directory
+//! only with `--apply`.
+
+use std::io::Read;
+use std::path::Path;
+
+use anyhow::{Context, Result};
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use serde::Serialize;
+use weir_http::cli::client::Client;
+use weir_http::cli::output::show;
+use weir_http::cli::target::Target;
+use weir_model::cluster::REVISION_NOTE_MAX;
+use weir_phonebook::{Answers, FILE_MAX_BYTES, Import, Question};
+
+use super::apply::{Mistaken, RENDER_TIMEOUT};
+use super::directory::{Submitted, download, submit};
+use super::directory_args::PhoneBookCommand;
+use crate::api::phone_book::ImportRequest;
+
+#[derive(Debug, Serialize)]
+struct Imported {
+    #[serde(flatten)]
+    import: Import,
+    result: Submitted,
+}
+
+pub async fn run(command: PhoneBookCommand) -> Result<()> {
+    match command {
+        PhoneBookCommand::Import { target, file, answers, apply } => {
+            import(&target, &file, &answers, apply).await
+        }
+        PhoneBookCommand::Export { target, file, english } => {
+            let is_csv = file.extension().is_some_and(|ending| ending.eq_ignore_ascii_case("csv"));
+            let (format, lang) =
+                (if is_csv { "csv" } else { "xlsx" }, if english { "en" } else { "zh-CN" });
+            download(&target, &format!("/api/v1/phone-book?format={format}&lang={lang}"), &file)
+                .await
+        }
+    }
+}
+
+async fn import(target: &Target, file: &Path, answers: &[String], apply: bool) -> Result<()> {
+    let mut bytes = Vec::new();
+    // One byte too many, for the node to refuse.
+    let read = std::fs::File::open(file)
+        .and_then(|file| file.take(FILE_MAX_BYTES as u64 + 1).read_to_end(&mut bytes));
+    read.with_context(|| format!("读不到 {0} / cannot read {0}", file.display()))?;
+    let pair = |text: &String| {
+        let (key, answer) = text.split_once(['=', '＝']).unwrap_or((text, ""));
+        (key.trim().to_owned(), answer.to_owned())
+    };
+    let request =
+        ImportRequest { file: STANDARD.encode(bytes), answers: answers.iter().map(pair).collect() };
+    let client = Client::patient(&target.socket, &target.asking, RENDER_TIMEOUT);
+    let import: Import = client.post("/api/v1/phone-book/import", &request).await?;
+    check_answers(&request.answers, &import.questions)?;
+    let name =
+        file.file_name().unwrap_or_default().to_string_lossy().replace(char::is_control, " ");
+    let note = name.chars().take(REVISION_NOTE_MAX).collect();
+    let result = submit(target, import.edits.clone(), note, !apply).await?;
+    show(target.asking.output, &Imported { import, result }, text)
+}
+
+/// An answer that was not taken must not pass unnoticed.
+fn check_answers(answers: &Answers, questions: &[Question]) -> Result<(), Mistaken> {
+    let is_taken =
+        |key: &String| questions.iter().any(|one| one.key == *key && one.answer.is_some());
+    match answers.iter().find(|(key, _)| !is_taken(key)) {
+        Some((key, answer)) => Err(Mistaken::Refused(format!(
+            "没有问题 {key}，或“{answer}”不是它的答案，未作更改；请去掉此 --answer 查看问题 / there is no question \
+             {key}, or “{answer}” does not answer it; nothing changed. Run it without this \
+             --answer to see the questions"
+        ))),
+        None => Ok(()),
+    }
+}
+
+fn text(Imported { import, result }: &Imported) -> String {
+    let mut lines = Vec::new();
+    for one in &import.people {
+        let edit = result.edits.iter().find(|edit| edit.key.id == one.id);
+        let sign = edit.map_or('=', |edit| if edit.before.is_some() { '~' } else { '+' });
+        let lists =
+            [&one.duties, &one.mobiles, &one.offices].map(|list| list.join(", ")).join("  ");
+        lines
+            .push(format!("{sign} {}  {}  {}  {}  {lists}", one.place, one.id, one.name, one.unit));
+    }
+    for one in &import.skipped {
+        let rows = one.rows.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
+        lines.push(format!(
+            "跳过 {0} 行 / {0} rows skipped: {1} {rows}",
+            one.rows.len(),
+            one.sheet
+        ));
+    }
+    lines.extend(import.remarks.iter().map(|one| format!("{}: {}", one.place, one.text)));
+    for one in import.questions.iter().filter(|one| one.answer.is_none()) {
+        let choices =
+            one.choices.iter().map(|choice| choice.value.as_str()).collect::<Vec<_>>().join("|");
+        let answer =
+            if choices.is_empty() { one.suggestion.as_deref().unwrap_or("…") } else { &choices };
+        lines.push(format!("? {}\n    --answer '{}={answer}'", one.text, one.key));
+    }
+    lines.push(result.summary());
+    if result.dry_run && !result.edits.is_empty() {
+        lines.push(
+            "加 --apply 即写入目录 / add --apply to bring them into the directory".to_owned(),
+        );
+    }
+    // Cells may hold what a terminal would obey.
+    lines.join("\n").replace(|letter: char| letter.is_control() && letter != '\n', " ")
+}

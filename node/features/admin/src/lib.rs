@@ -1,0 +1,9 @@
+//! Members of the cluster, the directory, certificates and upgrades.
+
+pub mod api;
+pub mod certificate;
+pub mod cli;
+pub mod membership;
+pub mod rehearsal;
+pub mod routes;
+pub mod state;

@@ -1,0 +1,8 @@
+//! Who belongs to the cluster, who is in reach, and what a node does for that by itself.
+
+pub mod address_updates;
+pub mod admission;
+pub mod clocks;
+pub mod contact;
+pub mod peers;
+pub mod renewal;

@@ -1,0 +1,204 @@
+//! `weir backup restore` and `verify`, for a backup of either kind. They refuse to write before all
+//! of it was read and checked.
+
+use std::fs::{self, DirBuilder};
+use std::os::unix::fs::DirBuilderExt;
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, Result, ensure};
+use serde::Serialize;
+use weir_admin::cli::identity::identify;
+use weir_admin::membership::admission::spelt;
+use weir_consensus::disk::{Batch, Disk, RocksDisk};
+use weir_consensus::site::{self, Newest};
+use weir_consensus::store::PackedState;
+use weir_core::clock_and_random;
+use weir_core::config::Config;
+use weir_core::consensus::Runtime;
+use weir_core::folder::{DataFolder, SavedMembership};
+use weir_http::cli::output::show;
+use weir_http::cli::values::Output;
+use weir_model::cluster::decision::{Candidate, MemberRole};
+use weir_model::id::Hash;
+use weir_transport::Identity;
+
+use super::backup::{BackupContents, check, lay_parts};
+use super::backup_args::BackupArgs;
+use crate::api::backup::BackupScope;
+use crate::service::saved::SavedBackup;
+
+/// A backup that was found whole.
+struct CheckedBackup<'a> {
+    named: &'a BackupArgs,
+    /// `None`: it is one file.
+    daily: Option<SavedBackup>,
+    about: BackupScope,
+    packed: PackedState,
+}
+
+impl<'a> CheckedBackup<'a> {
+    async fn open(named: &'a BackupArgs) -> Result<Self> {
+        if named.file.is_dir() {
+            let daily = SavedBackup::open(&named.file, &named.key, named.number).await?;
+            let (about, packed) = (daily.about(), daily.state().await?);
+            return Ok(Self { named, daily: Some(daily), about, packed });
+        }
+        ensure!(
+            named.number.is_none(),
+            "--number 只用于每日备份的目录 / --number is for a folder of daily backups only"
+        );
+        let (about, packed) = check(&named.file, &named.key).await?;
+        Ok(Self { named, daily: None, about, packed })
+    }
+
+    /// All but the agreed state, into a data folder and its database.
+    async fn lay(&self, data: &Path, disk: &RocksDisk) -> Result<Newest> {
+        let BackupArgs { file, key, .. } = self.named;
+        match &self.daily {
+            Some(daily) => daily.lay(data, disk).await,
+            None => lay_parts((file, key), data, disk).await,
+        }
+    }
+}
+
+/// What came out of a backup.
+#[derive(Debug, Serialize)]
+struct VerifiedBackup {
+    #[serde(flatten)]
+    contents: BackupContents,
+    /// Only a daily backup has these.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    number: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    files: Option<usize>,
+}
+
+pub(crate) async fn verify(named: &BackupArgs, scratch: &Path, output: Output) -> Result<()> {
+    let mut backup = CheckedBackup::open(named).await?;
+    let name = Hash::of_file(&clock_and_random::mint()?).short();
+    let data = scratch.join(format!("weir-verify-{name}"));
+    DirBuilder::new().mode(0o700).create(&data).with_context(|| {
+        let shown = scratch.display();
+        format!("写不了 {shown}，请用 --scratch 另指目录 / cannot write in {shown}; name another --scratch")
+    })?;
+    let journals = async {
+        let disk = RocksDisk::open(&DataFolder::new(&data).store())?;
+        backup.lay(&data, &disk).await?;
+        anyhow::Ok(site::journals_on(&disk).await?)
+    };
+    let journals = journals.await;
+    let removed = fs::remove_dir_all(&data);
+    backup.about.journals = journals?.into_iter().map(|node| node.0).collect();
+    removed.with_context(|| format!("请删除 {0} / remove {0}", data.display()))?;
+    let CheckedBackup { about, packed, daily, .. } = backup;
+    let (number, files) = daily.map(|daily| (daily.number, daily.file_count())).unzip();
+    let verified =
+        VerifiedBackup { contents: BackupContents::new(&about, &packed)?, number, files };
+    let minutes = clock_and_random::wall().0.saturating_sub(about.taken_ms) / 60_000;
+    let daily = number.zip(files).map(|(number, files)| {
+        format!("第 {number} 次备份，{files} 个文件 / backup {number}, {files} files\n")
+    });
+    show(output, &verified, |verified| {
+        let BackupScope { node, site, version, .. } = &about;
+        let (daily, contents) = (daily.unwrap_or_default(), &verified.contents);
+        format!(
+            "完好 / ok: {node} ({site}), {minutes} 分钟前 / minutes ago, weir {version}\n\
+             {daily}{contents}"
+        )
+    })
+}
+
+/// Puts a site's data back for a node that then joins a running cluster.
+pub(crate) async fn data(config: &Config, named: &BackupArgs, output: Output) -> Result<()> {
+    let folder = DataFolder::new(&config.data);
+    folder.must_be_unused()?;
+    let backup = CheckedBackup::open(named).await?;
+    ensure!(
+        backup.about.site.eq_ignore_ascii_case(config.site.as_str()),
+        "这是站点 {0} 的备份，未恢复；请改用本站节点的备份 / this is a backup of the site {0}, so nothing was \
+         restored; use one of a node of this site",
+        backup.about.site
+    );
+    let disk = RocksDisk::open(&folder.store())?;
+    backup.lay(&config.data, &disk).await?;
+    disk.write_synced(Batch::default()).await?;
+    show(output, &BackupContents::new(&backup.about, &backup.packed)?, |_| {
+        "数据已恢复；请执行 weir join / the data is back; now run weir join".into()
+    })
+}
+
+/// Who a node is from now on, and the state that it begins with.
+#[derive(Debug, Serialize)]
+struct Restored {
+    node: u64,
+    state: String,
+}
+
+/// The newest state among those of the files `with`, each of which is checked.
+async fn newest_state(backup: &CheckedBackup<'_>, with: &[PathBuf]) -> Result<Option<PackedState>> {
+    let cluster = |packed: &PackedState| packed.state.cluster.as_ref().map(|cluster| cluster.id);
+    let mut newest = None::<PackedState>;
+    for file in with {
+        let (_, packed) = check(file, &backup.named.key).await?;
+        ensure!(
+            cluster(&packed) == cluster(&backup.packed),
+            "{0} 是另一个集群的备份；请去掉它 / {0} is a backup of another cluster; leave it out",
+            file.display()
+        );
+        if packed.index > newest.as_ref().unwrap_or(&backup.packed).index {
+            newest = Some(packed);
+        }
+    }
+    Ok(newest)
+}
+
+/// Begins a cluster whose only member is this node.
+pub(crate) async fn cluster(
+    config: &Config,
+    named: &BackupArgs,
+    with: &[PathBuf],
+    output: Output,
+) -> Result<()> {
+    let folder = DataFolder::new(&config.data);
+    folder.must_be_unused()?;
+    let backup = CheckedBackup::open(named).await?;
+    let newer = newest_state(&backup, with).await?;
+    let cluster = backup.packed.state.cluster.clone().context(
+        "备份来自尚未建立的集群 / the backup is of a cluster that was never founded; use another one",
+    )?;
+    let disk = RocksDisk::open(&folder.store())?;
+    let mut newest = backup.lay(&config.data, &disk).await?;
+    for file in with {
+        newest = newest.and(lay_parts((file, &named.key), &config.data, &disk).await?);
+    }
+    let packed = newer.unwrap_or(backup.packed);
+    let site = spelt(&packed.state.directory, config.site.clone());
+    let config = &Config { site, ..config.clone() };
+    let (hash, key) = (packed.state.hash()?, Identity::create_key()?);
+    let only = Candidate {
+        name: config.name.clone(),
+        site: config.site.clone(),
+        role: MemberRole::Voter,
+        addresses: config.advertised(),
+        public_key: key.public().to_spki_der(),
+        satellite: false,
+    };
+    let node = packed.lay::<Runtime, _>(&disk, only, newest).await?.context("no cluster")?;
+    let (ca, identity) = identify(config, (cluster.id, node), key)?;
+    ca.save(&folder.ca())?;
+    identity.save(&folder.identity())?;
+    folder.save(&SavedMembership {
+        cluster: cluster.id.to_string(),
+        node: node.0,
+        profile: cluster.profile,
+        founder: false,
+        members: Vec::new(),
+    })?;
+    show(output, &Restored { node: node.0, state: hash.to_string() }, |_| {
+        format!(
+            "已恢复，本节点为 {node}；请启动它（systemctl start weir，或 weir run）；幸存的节点用 weir join \
+             --keep-data 重新加入 / restored, this node is {node}; now start it (systemctl start weir, \
+             or weir run); nodes that are left join again with weir join --keep-data\nstate {hash}"
+        )
+    })
+}

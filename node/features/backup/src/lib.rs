@@ -1,0 +1,9 @@
+//! Backups, copies at other sites, and a site's recovery.
+
+pub mod api;
+pub mod cli;
+pub mod copies;
+pub mod recovery;
+pub mod routes;
+pub mod service;
+pub mod state;

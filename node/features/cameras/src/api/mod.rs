@@ -1,0 +1,3 @@
+//! The handlers of this feature's routes, and the shapes of their requests and answers.
+
+pub mod cameras;

@@ -1,0 +1,3 @@
+//! This feature's commands: their arguments, and what each does.
+
+pub mod camera;

@@ -1,0 +1,9 @@
+//! Cameras and their viewers.
+
+pub mod api;
+pub mod cli;
+pub mod passwords;
+pub mod pulls;
+pub mod routes;
+pub mod service;
+pub mod state;

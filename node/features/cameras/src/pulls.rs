@@ -1,0 +1,134 @@
+//! A plan's step that wants a camera's picture: it watches until the first comes,
+//! and keeps the camera open for a while. It refuses to call a picture there that
+//! only once was.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use tokio::time::{Instant, MissedTickBehavior, interval};
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+use weir_consensus::site::EffectReport;
+use weir_dispatch::plan::{EffectAction, EffectOrder};
+use weir_media::video::{CameraFaultKind, Watch, WatchState};
+use weir_model::id::CameraId;
+use weir_model::journal::{EffectKey, EffectResult, Proof};
+
+use crate::service::{CameraUnavailable, NodeVideo};
+
+/// How often it is looked whether the picture is there.
+const PICTURE_POLL_INTERVAL: Duration = Duration::from_millis(200);
+/// A still's way over a thin link.
+const STILL_DELAY_MAX_MS: u64 = 15_000;
+/// Between the answer and what the plan does with it.
+const OUTCOME_MARGIN_DELAY: Duration = Duration::from_secs(5);
+
+/// See the module; clones share it.
+#[derive(Clone)]
+pub struct CameraPulls {
+    pub pictures: NodeVideo,
+    pub tasks: TaskTracker,
+    pub stop: CancellationToken,
+    /// Those that a plan waits for, and how it stops waiting.
+    pub live: Arc<Mutex<BTreeMap<EffectKey, CancellationToken>>>,
+}
+
+impl CameraPulls {
+    fn live(&self) -> MutexGuard<'_, BTreeMap<EffectKey, CancellationToken>> {
+        self.live.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Watches a camera; anything else is handed back.
+    pub fn begin(
+        &self,
+        order: EffectOrder,
+        report: EffectReport,
+    ) -> Option<(EffectOrder, EffectReport)> {
+        let EffectAction::Pull { camera, wait_s, hold_s } = &order.action else {
+            return Some((order, report));
+        };
+        let (camera, key) = (camera.clone(), order.key.clone());
+        let [wait, hold] = [*wait_s, *hold_s].map(|s| Duration::from_secs(u64::from(s)));
+        let cease = CancellationToken::new();
+        self.live().insert(key.clone(), cease.clone());
+        let pulls = self.clone();
+        self.tasks.spawn(async move {
+            let ended = tokio::select! {
+                biased;
+                // A node that stops reports nothing: the restarted one calls it unknown.
+                () = pulls.stop.cancelled() => None,
+                () = cease.cancelled() => Some((EffectResult::Ceased, Proof::default())),
+                ended = pulls.pull(&camera, wait, hold) => Some(ended),
+            };
+            pulls.live().remove(&key);
+            if let Some((result, proof)) = ended {
+                report.ended(result, proof).await;
+            }
+        });
+        None
+    }
+
+    /// The plan waits no longer.
+    pub fn stop(&self, key: &EffectKey) {
+        if let Some(cease) = self.live().get(key) {
+            cease.cancel();
+        }
+    }
+
+    async fn pull(
+        &self,
+        camera: &CameraId,
+        wait: Duration,
+        hold: Duration,
+    ) -> (EffectResult, Proof) {
+        let until = Instant::now() + wait;
+        let mut looks = interval(PICTURE_POLL_INTERVAL);
+        looks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        loop {
+            looks.tick().await;
+            let watch = match self.pictures.look(camera, OUTCOME_MARGIN_DELAY) {
+                Ok(watch) => watch,
+                Err(CameraUnavailable::NoCamera) => return none("no_such_camera"),
+                // As many are open as one node shows.
+                Err(_) => return none("no_room"),
+            };
+            let proof = match watch.state() {
+                WatchState::Moving => Proof::moving(),
+                // What moved before the link became thin is no still of now.
+                WatchState::Still { every_ms } if is_there(&watch, every_ms) => Proof::still(),
+                state if Instant::now() >= until => return none(why(&state)),
+                _ => continue,
+            };
+            // It was found a moment ago.
+            let _ = self.pictures.look(camera, hold);
+            return (EffectResult::Done, proof);
+        }
+    }
+}
+
+/// A still may be late by one, and by its way.
+fn is_there(watch: &Watch, every_ms: u64) -> bool {
+    let late_ms = every_ms.saturating_mul(2).saturating_add(STILL_DELAY_MAX_MS);
+    watch.still().is_some_and(|(_, age_ms)| age_ms <= late_ms)
+}
+
+/// No picture came in time: what was known of it last, in the journal's words.
+fn why(state: &WatchState) -> &'static str {
+    match state {
+        WatchState::NoRoom => "no_room",
+        WatchState::NoSuchCamera => "no_such_camera",
+        WatchState::Camera { kind: CameraFaultKind::Unauthorized, .. } => "refused",
+        WatchState::Camera { .. } => "camera",
+        WatchState::Lost { .. } => "lost",
+        WatchState::Connecting
+        | WatchState::NoRoute
+        | WatchState::Refused { .. }
+        | WatchState::Moving
+        | WatchState::Still { .. } => "no_way",
+    }
+}
+
+fn none(why: &str) -> (EffectResult, Proof) {
+    (EffectResult::Unreachable { why: why.to_owned() }, Proof::default())
+}

@@ -1,0 +1,452 @@
+//! The hand-over of a shift (交接班): everything that is open, and the signatures under it. Nobody
+//! signs for an item that he was not shown.
+
+use axum::Json;
+use axum::extract::{Path, State};
+use axum::http::HeaderMap;
+use serde::{Deserialize, Serialize};
+use weir_core::fact_text::context::Context;
+use weir_core::fact_text::duty::{signer_role, site_time};
+use weir_core::fact_text::{faxes, gate_orders, responses};
+use weir_core::numbers::name_of;
+use weir_core::records::shifts::SiteShift;
+use weir_dispatch::alarm::{Alarm, RaisedAlarm};
+use weir_dispatch::gate_order::{GateOrder, OrderState, OrderWording};
+use weir_dispatch::response::ResponseDeclaration;
+use weir_dispatch::shift::{HandedItem, OpenItemKind, Shift, ShiftChange, SignerRole};
+use weir_exchange::api::trunks;
+use weir_http::decision::key;
+use weir_http::input::{TEXT_CHARS_MAX, limited};
+use weir_http::problem::{Problem, conflict};
+use weir_http::signed_by::SignedBy;
+use weir_model::cluster::refusal::BilingualText;
+use weir_model::directory::Element;
+use weir_model::id::{RecordId, SiteId, StationId, WallMs};
+use weir_model::record::RecordState;
+
+use super::duty_log::ShiftDetail;
+use super::shifts::DutyRequest;
+use crate::state::Shared;
+
+/// Shifts of all sites that have an open matter.
+const OPEN_SHIFTS_MAX: usize = 4_096;
+/// Items of one kind that are named; the rest is counted.
+const ITEMS_PER_KIND_MAX: usize = 50;
+const ITEM_CHARS_MAX: usize = 300;
+
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(crate) struct OpenItem {
+    pub(crate) key: String,
+    pub(crate) kind: OpenItemKind,
+    pub(crate) text_zh: String,
+    pub(crate) text_en: String,
+    /// Of a matter: where it was logged.
+    pub(crate) shift_ms: Option<u64>,
+    pub(crate) entry: Option<String>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct SignatureAnswer {
+    pub(crate) role: SignerRole,
+    pub(crate) note: String,
+    pub(crate) written: SignedBy,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct HandOverAnswer {
+    /// What was open at the first signature.
+    pub(crate) items: Option<Vec<OpenItem>>,
+    pub(crate) signatures: Vec<SignatureAnswer>,
+    pub(crate) may_sign: Vec<SignerRole>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct SignatureRequest {
+    pub(crate) role: SignerRole,
+    #[serde(default)]
+    pub(crate) note: String,
+    /// The keys of the items that the signer has seen.
+    #[serde(default)]
+    pub(crate) open: Vec<String>,
+}
+
+fn item(kind: OpenItemKind, id: impl std::fmt::Display, zh: &str, en: &str) -> OpenItem {
+    let [text_zh, text_en] = [zh, en].map(|text| match text.char_indices().nth(ITEM_CHARS_MAX) {
+        Some((end, _)) => format!("{}…", &text[..end]),
+        None => text.to_owned(),
+    });
+    let key = format!("{kind:?}/{id}").to_lowercase();
+    OpenItem { key, kind, text_zh, text_en, shift_ms: None, entry: None }
+}
+
+fn capped(mut items: Vec<OpenItem>) -> Vec<OpenItem> {
+    if let Some(kind) = items.get(ITEMS_PER_KIND_MAX).map(|one| one.kind) {
+        let more = items.split_off(ITEMS_PER_KIND_MAX).len();
+        items.push(item(kind, "more", &format!("另有 {more} 项"), &format!("and {more} more")));
+    }
+    items
+}
+
+/// An alarm, and the lower levels of its station that it stands for.
+struct AlarmLine<'a> {
+    alarm: &'a Alarm,
+    raised: &'a RaisedAlarm,
+    /// The newest of them names the line, so a signer is shown one that came while he read.
+    newest: (WallMs, RecordId),
+    lower_unacknowledged: usize,
+}
+
+impl AlarmLine<'_> {
+    /// An alarm that has ended never stands for one that lasts.
+    fn covers(&self, other: &Self) -> bool {
+        let (own, lower) = (&self.raised.cause, &other.raised.cause);
+        own.station.is_some()
+            && own.station == lower.station
+            && lower.level.is_some()
+            && own.level > lower.level
+            && (self.alarm.cleared().is_none() || other.alarm.cleared().is_some())
+    }
+
+    /// What is unacknowledged comes first, since a long text is cut.
+    fn text(&self) -> BilingualText {
+        let BilingualText { mut zh, mut en } = self.raised.text.clone();
+        if let count @ 1.. = self.lower_unacknowledged {
+            zh = format!("（另有 {count} 条较低级别告警未确认）{zh}");
+            en = format!("({count} more of a lower level not acknowledged) {en}");
+        }
+        if self.alarm.cleared().is_some() && self.raised.cause.gravity().is_some() {
+            zh = format!("（已结束，未确认）{zh}");
+            en = format!("(ended, not acknowledged) {en}");
+        }
+        BilingualText { zh, en }
+    }
+}
+
+/// A site's alarms in their order, with each station's levels folded into the gravest.
+fn alarm_lines<'a>(alarms: &'a [(RecordId, Alarm)], site: &SiteId) -> Vec<AlarmLine<'a>> {
+    let own = alarms.iter().filter_map(|(id, alarm)| {
+        let raised = alarm.raised.as_ref().filter(|raised| raised.site == *site)?;
+        Some(AlarmLine { alarm, raised, newest: (raised.at, *id), lower_unacknowledged: 0 })
+    });
+    let (covered, mut lines): (Vec<_>, Vec<_>) =
+        own.clone().partition(|one| own.clone().any(|other| other.covers(one)));
+    for lower in covered {
+        if let Some(line) = lines.iter_mut().find(|line| line.covers(&lower)) {
+            line.newest = line.newest.max(lower.newest);
+            line.lower_unacknowledged += usize::from(lower.alarm.acknowledged.is_none());
+        }
+    }
+    lines
+}
+
+impl DutyRequest<'_> {
+    /// An alarm's own text has the value at the crossing, which may be hours old.
+    fn newest_level(&self, station: &StationId) -> Option<BilingualText> {
+        let status = self.api.water.state().statuses.get(station)?.clone();
+        let level = status.latest.iter().find(|one| one.element == Element::Level)?;
+        let (at, value) =
+            (site_time(&self.directory, &self.site, level.at, "%m-%d %H:%M"), level.value);
+        let rise = status.rise.map(|rise| format!(" ({rise:+.2} m/h)")).unwrap_or_default();
+        Some(BilingualText {
+            zh: format!("最新可信水位 {value} m{rise}，{at}"),
+            en: format!("newest good level {value} m{rise}, {at}"),
+        })
+    }
+
+    fn open_alarms(&self) -> Vec<OpenItem> {
+        let alarms = self.api.records.alarms();
+        let items = alarm_lines(&alarms, &self.site).into_iter().map(|line| {
+            let BilingualText { mut zh, mut en } = line.text();
+            let station = line.raised.cause.station.as_ref();
+            if let Some(level) = station.and_then(|id| self.newest_level(id)) {
+                (zh, en) = (format!("{zh}；{}", level.zh), format!("{en}; {}", level.en));
+            }
+            item(OpenItemKind::Alarm, line.newest.1, &zh, &en)
+        });
+        items.collect()
+    }
+
+    async fn open_runs(&self) -> Result<Vec<OpenItem>, Problem> {
+        let (api, table, mut items) = (self.api, self.api.records.table()?, Vec::new());
+        for id in table.open_runs(&self.site).await? {
+            let Some(run) = table.run(id).await? else { continue };
+            // A run of a lost node never ends; the recovery lists it.
+            if api.records.recovery().record.doubted_by(RecordId(id.0)).is_some() {
+                continue;
+            }
+            let names = (&*self.directory, &*api.sounds.versions, api.config.numbering());
+            let plan = Context::new(names, [], &[]).plan(&run.plan, run.version);
+            let (zh, en) = (format!("{}正在执行", plan.zh), format!("{} is running", plan.en));
+            items.push(item(OpenItemKind::Run, RecordId(id.0), &zh, &en));
+        }
+        Ok(items)
+    }
+
+    /// Those that the site has drafted or issued, and those issued to it.
+    async fn open_orders(&self) -> Result<Vec<OpenItem>, Problem> {
+        let (table, mut items) = (self.api.records.table()?, Vec::new());
+        for (id, order) in self.api.records.open_orders().await? {
+            let Some(OrderWording { terms, texts, .. }) = order.wording() else { continue };
+            if terms.from != self.site && (terms.to != self.site || order.issued().is_none()) {
+                continue;
+            }
+            let state = if order.state() == OrderState::Issued
+                && !self.api.sites.reaches(&terms.to)
+                && table.is_undelivered((GateOrder::KIND, id), &terms.to).await?
+            {
+                ("未送达，请电话下达", "not delivered; give it by telephone")
+            } else if order.awaits_withdrawal() {
+                ("已作废，作废通知未签收", "withdrawn; the site has not signed for that")
+            } else {
+                gate_orders::state(order.state())
+            };
+            let title = gate_orders::title(&texts.number);
+            let said = gate_orders::summary(&terms, &texts, &self.directory);
+            let zh = format!("{}（{}）：{}", title.zh, state.0, said.zh);
+            let en = format!("{} ({}): {}", title.en, state.1, said.en);
+            items.push(item(OpenItemKind::Order, id, &zh, &en));
+        }
+        Ok(items)
+    }
+
+    async fn open_responses(&self) -> Result<Vec<OpenItem>, Problem> {
+        let items = self.api.records.responses().await?.into_iter().filter_map(|(id, response)| {
+            let (ResponseDeclaration { terms, .. }, level) = response.in_force()?;
+            let BilingualText { mut zh, mut en } = responses::title(terms, &self.directory);
+            if let Some(due) =
+                response.report_due(&self.site, &self.directory.level_measures(&terms.site, level))
+            {
+                let due = site_time(&self.directory, &self.site, due, "%m-%d %H:%M");
+                (zh, en) =
+                    (format!("{zh}，{due} 前须报告"), format!("{en}; a report is due by {due}"));
+            }
+            (terms.site == self.site || terms.sites.contains(&self.site))
+                .then(|| item(OpenItemKind::Response, id, &zh, &en))
+        });
+        Ok(items.collect())
+    }
+
+    /// Those that came in first, since a mailing may fill the list.
+    async fn open_faxes(&self) -> Result<Vec<OpenItem>, Problem> {
+        let mut open = self.faxes().faxes_to_attend(|site| *site == self.site).await?;
+        open.sort_by_key(|(_, fax)| fax.state() != Some(weir_dispatch::fax::FaxState::Received));
+        let items = open.iter().filter_map(|(id, fax)| {
+            faxes::open_item(fax).map(|text| item(OpenItemKind::Fax, id, &text.zh, &text.en))
+        });
+        Ok(items.collect())
+    }
+
+    /// Of this shift and all before it, the oldest first.
+    async fn open_matters(&self) -> Result<Vec<OpenItem>, Problem> {
+        let shifts = self.api.records.table()?.open::<Shift>(None, OPEN_SHIFTS_MAX).await?;
+        let mut items = Vec::new();
+        for (_, shift) in &shifts {
+            let Some((_, starts)) = shift.of.as_ref().filter(|(site, _)| *site == self.site) else {
+                continue;
+            };
+            for (id, entry) in shift.open_matters() {
+                let matter =
+                    item(OpenItemKind::Matter, id, &entry.content.text, &entry.content.text);
+                items.push((
+                    entry.at,
+                    OpenItem { shift_ms: Some(starts.0), entry: Some(id.clone()), ..matter },
+                ));
+            }
+        }
+        items.sort_by_key(|(at, _)| *at);
+        Ok(items.into_iter().map(|(_, item)| item).collect())
+    }
+
+    /// Lines, other sites and missed calls for help: only the site's own node knows of them.
+    fn open_here(&self) -> [Vec<OpenItem>; 3] {
+        let api = self.api;
+        if self.site != api.config.site {
+            return Default::default();
+        }
+        let lines = trunks::shown(&api.exchange)
+            .into_iter()
+            .filter(|line| line.state == "down")
+            .map(|line| {
+                let name = format!("{} {}", line.number, line.name);
+                let name = name.trim_end();
+                item(
+                    OpenItemKind::Line,
+                    &line.number,
+                    &format!("外线 {name} 中断"),
+                    &format!("line {name} is down"),
+                )
+            });
+        let is_lost =
+            |site| api.sites.peer_of(site).is_some_and(|peer| !api.sites.is_reachable(peer));
+        let sites =
+            self.directory.sites.values().filter(|one| one.id != self.site && is_lost(&one.id));
+        let sites = sites.map(|site| {
+            let (zh, en) = (&site.name_zh, site.name_en.as_deref().unwrap_or(site.id.as_str()));
+            item(
+                OpenItemKind::Site,
+                &site.id,
+                &format!("与{zh}失联"),
+                &format!("{en} is unreachable"),
+            )
+        });
+        let missed = api.site.view().borrow().picture.calls.missed.clone();
+        let missed = missed.iter().map(|call| {
+            let from = format!("{} {}", name_of(&self.directory, &call.from), call.from);
+            let (zh, en) = (
+                format!("未接紧急来电：{}", from.trim()),
+                format!("missed call for help from {}", from.trim()),
+            );
+            item(OpenItemKind::MissedCall, call.call, &zh, &en)
+        });
+        [lines.collect(), sites.collect(), missed.collect()]
+    }
+
+    pub(crate) async fn open_items(&self) -> Result<Vec<OpenItem>, Problem> {
+        let is_on = self.api.records.emergency_modes().borrow().contains_key(&self.site);
+        let mode = is_on.then(|| {
+            item(OpenItemKind::EmergencyMode, "on", "战时模式已开启", "emergency mode is on")
+        });
+        let kinds = [
+            Vec::from_iter(mode),
+            self.open_alarms(),
+            self.open_responses().await?,
+            self.open_orders().await?,
+            self.open_runs().await?,
+            self.open_matters().await?,
+            self.open_faxes().await?,
+        ];
+        Ok(kinds.into_iter().chain(self.open_here()).flat_map(capped).collect())
+    }
+
+    pub(crate) fn hand_over(&self, shift: &SiteShift, next: &SiteShift) -> HandOverAnswer {
+        let handed = |one: &HandedItem| OpenItem {
+            key: one.key.clone(),
+            ..item(one.kind, "", &one.zh, &one.en)
+        };
+        let signatures = shift.record.signatures.iter().map(|(role, (text, _))| SignatureAnswer {
+            role: *role,
+            note: text.text.clone(),
+            written: self.written(text).written,
+        });
+        let signer = self.writer().ok().filter(|_| shift.planned.starts <= self.now);
+        let may_sign = signer.map(|who| shift.record.may_sign(who, &shift.team(), &next.team()));
+        HandOverAnswer {
+            items: shift.record.handed_items().map(|items| items.into_iter().map(handed).collect()),
+            signatures: signatures.collect(),
+            may_sign: may_sign.unwrap_or_default(),
+        }
+    }
+
+    /// What is open, if the signer has seen all of it.
+    async fn seen_items(&self, seen: &[String]) -> Result<Vec<OpenItem>, Problem> {
+        let open = self.open_items().await?;
+        if let Some(OpenItem { text_zh, text_en, .. }) =
+            open.iter().find(|one| !seen.contains(&one.key))
+        {
+            return Err(conflict(format!(
+                "有新的未结事项：{text_zh}。请阅读后重新签字 / something more is open: {text_en}. Read it and \
+                 sign again"
+            )));
+        }
+        Ok(open)
+    }
+}
+
+pub(crate) async fn sign(
+    State(api): Shared,
+    Path((site, shift)): Path<(String, String)>,
+    headers: HeaderMap,
+    Json(SignatureRequest { role, note, open }): Json<SignatureRequest>,
+) -> Result<Json<ShiftDetail>, Problem> {
+    let asked = DutyRequest::new(&api, &site, &headers)?;
+    let (shift, note) =
+        (asked.begun_shift(&shift).await?, limited("note", &note, 0, TEXT_CHARS_MAX)?);
+    let signatures = &shift.record.signatures;
+    if signatures.get(&role).is_some_and(|(text, _)| text.who == asked.who) {
+        return asked.detail(&shift).await;
+    }
+    if !asked.hand_over(&shift, &asked.shift_at(shift.planned.ends).await?).may_sign.contains(&role)
+    {
+        let (zh, en) = signer_role(role);
+        return Err(conflict(format!(
+            "您现在不能作为{zh}签字：须是该班次的本人且尚未签过，领导最后签；替班请先登记 / you cannot sign as {en} \
+             now: you must hold that role in the shift and not have signed yet, and the leader \
+             cannot sign first; if you stand in, enter that first"
+        )));
+    }
+    let open = asked.seen_items(&open).await?;
+    let list = match signatures.values().min() {
+        Some((_, list)) => list.clone(),
+        None => {
+            // Not the request's key: a second try may find other items open.
+            let list = key(&HeaderMap::new())?.to_string();
+            for (position, OpenItem { kind, key, text_zh, text_en, .. }) in
+                open.into_iter().enumerate()
+            {
+                let listed = ShiftChange::Listed { list: list.clone(), position, kind, key };
+                asked.write(&shift, listed, vec![text_zh, text_en]).await?;
+            }
+            list
+        }
+    };
+    asked.write(&shift, ShiftChange::Signed { role, list }, vec![note]).await?;
+    asked.detail(&shift).await
+}
+
+#[cfg(test)]
+mod tests {
+    use weir_dispatch::alarm::AlarmCause;
+    use weir_dispatch::alarm::AlarmEvent::{self, Acknowledged, Cleared, Raised};
+    use weir_model::directory::Level::{self, Blue, Orange, Red, Yellow};
+    use weir_model::id::NodeId;
+    use weir_model::record::RecordEntry;
+
+    use super::*;
+
+    /// The key and the text of each line, for alarms that were raised in this order.
+    fn lines(alarms: &[(u8, Level, &[AlarmEvent])]) -> Vec<String> {
+        let site: SiteId = "R3".parse().unwrap();
+        let alarms = alarms.iter().zip(0u8..).map(|(&(station, level, later), nth)| {
+            let station = Some(format!("006231010{station}").parse().unwrap());
+            let cause = AlarmCause { station, level: Some(level), ..AlarmCause::default() };
+            let (mut alarm, at) = (Alarm::default(), WallMs(nth.into()));
+            for event in [Raised { kind: "limit".into(), cause }].iter().chain(later).cloned() {
+                let (who, texts) = ("li".parse().ok(), vec![format!("{level:?}")]);
+                let (node, site) = (NodeId(1), site.clone());
+                alarm.fold(RecordEntry { node, site, at, who, event, texts });
+            }
+            (RecordId([nth; 16]), alarm)
+        });
+        let alarms: Vec<_> = alarms.collect();
+        let lines = alarm_lines(&alarms, &site);
+        lines.iter().map(|line| format!("{} {}", line.newest.1.0[0], line.text().zh)).collect()
+    }
+
+    #[test]
+    fn the_levels_of_a_station_are_one_line_that_counts_the_unacknowledged() {
+        let seen = &[Acknowledged];
+        assert_eq!(lines(&[(1, Blue, seen), (1, Red, &[])]), ["1 Red"]);
+        assert_eq!(
+            lines(&[(1, Blue, &[]), (1, Yellow, &[]), (1, Red, seen), (2, Blue, &[])]),
+            ["2 （另有 2 条较低级别告警未确认）Red", "3 Blue"]
+        );
+    }
+
+    #[test]
+    fn a_level_that_has_ended_hides_none_that_lasts() {
+        assert_eq!(
+            lines(&[(1, Blue, &[]), (1, Orange, &[Cleared]), (1, Red, &[Cleared])]),
+            ["0 Blue", "2 （已结束，未确认）（另有 1 条较低级别告警未确认）Red"]
+        );
+    }
+
+    #[test]
+    fn a_new_lower_level_has_to_be_read_before_signing() {
+        assert_eq!(lines(&[(1, Red, &[])]), ["0 Red"]);
+        assert_eq!(
+            lines(&[(1, Red, &[]), (1, Blue, &[])]),
+            ["1 （另有 1 条较低级别告警未确认）Red"]
+        );
+    }
+}

@@ -1,0 +1,278 @@
+//! Who is on duty when, and standing in for each other. It works at every site by itself.
+
+use std::collections::BTreeSet;
+
+use axum::Json;
+use axum::extract::{Path, Query, State};
+use axum::http::HeaderMap;
+use serde::{Deserialize, Serialize};
+use weir_core::records::shifts::SiteShift;
+use weir_dispatch::shift::ShiftChange;
+use weir_http::problem::{Problem, conflict};
+use weir_http::rights::may_command;
+use weir_http::site_asker::SiteAsker;
+use weir_messages::api::faxes::FaxAsker;
+use weir_model::id::{PersonId, SiteId, WallMs};
+
+use super::duty_log::ShiftDetail;
+use crate::state::{DutyApi, Shared};
+
+const DAY_MS: u64 = 86_400_000;
+const DAYS_MAX: u64 = 62;
+/// How far ahead a shift can be named.
+const AHEAD_MAX_MS: u64 = 800 * DAY_MS;
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct ShiftMemberAnswer {
+    pub(crate) person: PersonId,
+    pub(crate) name: String,
+    /// Whom the schedule names.
+    pub(crate) planned: PersonId,
+    pub(crate) planned_name: String,
+    pub(crate) extension: Option<String>,
+    pub(crate) mobile: Option<String>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct ShiftAnswer {
+    pub(crate) starts_ms: u64,
+    pub(crate) ends_ms: u64,
+    pub(crate) leader: Option<ShiftMemberAnswer>,
+    pub(crate) officers: Vec<ShiftMemberAnswer>,
+    pub(crate) substitutes: Vec<ShiftMemberAnswer>,
+    pub(crate) entry_count: usize,
+    pub(crate) handed_over: bool,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct DutySiteAnswer {
+    pub(crate) site: SiteId,
+    pub(crate) now_ms: u64,
+    pub(crate) utc_offset_minutes: i16,
+    pub(crate) scheduled: bool,
+    pub(crate) may_write: bool,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct ShiftsAnswer {
+    #[serde(flatten)]
+    pub(crate) of: DutySiteAnswer,
+    pub(crate) shifts: Vec<ShiftAnswer>,
+}
+
+#[derive(Debug, Deserialize)]
+pub(crate) struct ShiftRange {
+    from_ms: Option<u64>,
+    days: Option<u64>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ReplacementRequest {
+    pub(crate) planned: PersonId,
+    pub(crate) by: PersonId,
+    /// A shift in which the two change places the other way round.
+    pub(crate) swap_with_ms: Option<u64>,
+}
+
+/// A request about the duty of one site.
+pub(crate) struct DutyRequest<'a> {
+    pub(crate) api: &'a DutyApi,
+    pub(crate) asker: SiteAsker,
+}
+
+weir_core::extends!(DutyRequest<'_>, asker: SiteAsker);
+
+impl<'a> DutyRequest<'a> {
+    pub(crate) fn new(api: &'a DutyApi, site: &str, headers: &HeaderMap) -> Result<Self, Problem> {
+        Ok(Self { api, asker: SiteAsker::new(api, site, headers)? })
+    }
+
+    pub(crate) fn faxes(&self) -> FaxAsker<'_> {
+        FaxAsker { api: &self.api.messages, asker: self.asker.clone() }
+    }
+
+    pub(crate) fn answer(&self) -> DutySiteAnswer {
+        let schedule = self.directory.duty_schedule(&self.site);
+        DutySiteAnswer {
+            site: self.site.clone(),
+            now_ms: self.now.0,
+            scheduled: schedule.as_ref().is_some_and(|one| !one.teams.is_empty()),
+            utc_offset_minutes: schedule.unwrap_or_default().utc_offset_minutes(),
+            may_write: self.writer().is_ok(),
+        }
+    }
+
+    pub(crate) async fn shift_at(&self, at: WallMs) -> Result<SiteShift, Problem> {
+        if at.since(self.now) > AHEAD_MAX_MS {
+            return Err(Problem::bad_request(
+                "时间太远，请核对 / that is too far ahead; check the time",
+            ));
+        }
+        Ok(self.api.records.shift(&self.directory, &self.site, at).await?)
+    }
+
+    /// As a path names it.
+    pub(crate) async fn shift(&self, named: &str) -> Result<SiteShift, Problem> {
+        let at = if named == "now" { Ok(self.now) } else { named.parse().map(WallMs) };
+        let unread =
+            "班次应为 now 或毫秒时间 / give the shift as `now` or as a time in milliseconds";
+        self.shift_at(at.map_err(|_| Problem::bad_request(unread))?).await
+    }
+
+    pub(crate) async fn write(
+        &self,
+        shift: &SiteShift,
+        change: ShiftChange,
+        texts: Vec<String>,
+    ) -> Result<(), Problem> {
+        let (shift, who) = ((&*self.directory, shift), Some(self.writer()?));
+        Ok(self.api.records.change_shift(shift, who, change, texts).await?)
+    }
+
+    pub(crate) fn line(&self, shift: &SiteShift) -> ShiftAnswer {
+        let (planned, team) = (&shift.planned.team, shift.team());
+        let seat = |planned: &PersonId| {
+            let person = shift.record.seated(planned);
+            let contacts = self.directory.people.get(person).map(|one| &one.contacts);
+            ShiftMemberAnswer {
+                person: person.clone(),
+                name: self.name(person),
+                planned: planned.clone(),
+                planned_name: self.name(planned),
+                extension: contacts.and_then(|one| one.extension.as_ref()).map(ToString::to_string),
+                mobile: contacts.and_then(|one| one.mobile.clone()),
+            }
+        };
+        let substitutes = planned.substitutes.iter().map(seat);
+        ShiftAnswer {
+            starts_ms: shift.planned.starts.0,
+            ends_ms: shift.planned.ends.0,
+            leader: planned.leader.as_ref().map(seat),
+            officers: planned.officers.iter().map(seat).collect(),
+            substitutes: substitutes.filter(|one| team.substitutes.contains(&one.person)).collect(),
+            entry_count: shift.record.entries.len(),
+            handed_over: shift.record.is_handed_over(),
+        }
+    }
+
+    /// What gives `by` the seat of `planned`. `None` if `by` has it already.
+    fn replacement(
+        &self,
+        shift: &SiteShift,
+        planned: &PersonId,
+        by: &PersonId,
+    ) -> Result<Option<ShiftChange>, Problem> {
+        let (name, by_name) = (self.name(planned), self.name(by));
+        if !self.directory.people.contains_key(by) {
+            return Err(Problem::person_unknown(by.as_str()));
+        }
+        if shift.planned.ends <= self.now {
+            return Err(conflict(
+                "该班次已结束，请选择其他班次 / that shift is over; choose another",
+            ));
+        }
+        if !shift.planned.team.everybody().any(|one| one == planned) {
+            return Err(conflict(format!(
+                "值班表的该班次中没有 {name}，请核对 / the schedule has no {name} in that shift; check it"
+            )));
+        }
+        if shift.record.seated(planned) == by {
+            return Ok(None);
+        }
+        if shift.team().on_duty().any(|one| one == by) {
+            return Err(conflict(format!(
+                "{by_name} 已在该班次值班，请另选他人 / {by_name} is on duty in that shift already; choose \
+                 somebody else"
+            )));
+        }
+        let signs = shift.planned.team.on_duty().any(|one| one == planned);
+        if signs && by != planned && may_command(&self.directory, by, &self.site).is_err() {
+            return Err(conflict(format!(
+                "{by_name} 在本站没有值班或调度角色，无法写日志和签字交班；请另选他人，或请管理员授予角色 / \
+                 {by_name} has no role at this site, and could neither write the log nor sign the \
+                 hand-over; choose somebody else, or have a role granted"
+            )));
+        }
+        let known = shift.record.replaced.get(planned).map_or(0, |(revision, ..)| *revision);
+        let (planned, by, revision) = (planned.clone(), by.clone(), known.saturating_add(1));
+        Ok(Some(ShiftChange::Replaced { planned, by, revision }))
+    }
+
+    /// What gives `person` the seat that `by` has in the other shift of a swap.
+    fn return_of_swap(
+        &self,
+        other: &SiteShift,
+        person: &PersonId,
+        by: &PersonId,
+    ) -> Result<Option<ShiftChange>, Problem> {
+        let seat_of =
+            |who| other.planned.team.on_duty().find(|seat| other.record.seated(seat) == who);
+        match (seat_of(by), seat_of(person)) {
+            (Some(seat), _) => self.replacement(other, seat, person),
+            // An interrupted request has already done this half.
+            (None, Some(seat)) if seat == by => Ok(None),
+            (None, _) => Err(conflict(format!(
+                "{0} 不在对换的班次值班，请核对 / {0} is not on duty in the other shift; check it",
+                self.name(by)
+            ))),
+        }
+    }
+}
+
+pub(crate) async fn list(
+    State(api): Shared,
+    Path(site): Path<String>,
+    Query(range): Query<ShiftRange>,
+    headers: HeaderMap,
+) -> Result<Json<ShiftsAnswer>, Problem> {
+    let asked = DutyRequest::new(&api, &site, &headers)?;
+    let days = range.days.unwrap_or(7);
+    if !(1..=DAYS_MAX).contains(&days) {
+        return Err(Problem::bad_request(format!(
+            "days 须为 1 至 {DAYS_MAX} / days must be 1 to {DAYS_MAX}"
+        )));
+    }
+    let schedule = asked.directory.duty_schedule(&asked.site).unwrap_or_default();
+    let previous = schedule.shift_at(asked.now).starts.0.saturating_sub(1);
+    let from = asked.shift_at(WallMs(range.from_ms.unwrap_or(previous))).await?.planned.starts;
+    let until = from.plus_ms(days * DAY_MS);
+    let planned = std::iter::successors(Some(from), |starts| Some(schedule.shift_at(*starts).ends));
+    let mut starts: BTreeSet<WallMs> = planned.take_while(|starts| *starts < until).collect();
+    // Those of earlier schedules keep their logs.
+    let written = api.records.written_shifts(&asked.site, until.min(asked.now)).await?;
+    starts.extend(written.into_iter().filter(|starts| (from..until).contains(starts)));
+    let mut shifts = Vec::new();
+    for starts in starts {
+        let shift = api.records.shift(&asked.directory, &asked.site, starts).await?;
+        if schedule.shift_at(starts).starts == starts || !shift.record.entries.is_empty() {
+            shifts.push(asked.line(&shift));
+        }
+    }
+    Ok(Json(ShiftsAnswer { of: asked.answer(), shifts }))
+}
+
+pub(crate) async fn replace(
+    State(api): Shared,
+    Path((site, shift)): Path<(String, String)>,
+    headers: HeaderMap,
+    Json(request): Json<ReplacementRequest>,
+) -> Result<Json<ShiftDetail>, Problem> {
+    let asked = DutyRequest::new(&api, &site, &headers)?;
+    asked.writer()?;
+    let (shift, ReplacementRequest { planned, by, swap_with_ms }) =
+        (asked.shift(&shift).await?, request);
+    let change = asked.replacement(&shift, &planned, &by)?;
+    // A stand-in that is there already may still become a swap.
+    let leaving = if change.is_some() { shift.record.seated(&planned) } else { &planned };
+    if let Some(at) = swap_with_ms.filter(|_| *leaving != by) {
+        let other = asked.shift_at(WallMs(at)).await?;
+        if let Some(back) = asked.return_of_swap(&other, leaving, &by)? {
+            asked.write(&other, back, Vec::new()).await?;
+        }
+    }
+    if let Some(change) = change {
+        asked.write(&shift, change, Vec::new()).await?;
+    }
+    asked.detail(&shift).await
+}

@@ -1,0 +1,5 @@
+//! This feature's commands: their arguments, and what each does.
+
+pub mod alarm;
+pub mod duty;
+pub mod duty_args;

@@ -1,0 +1,8 @@
+//! Alarms, shifts, the duty log and roll calls.
+
+pub mod alarms;
+pub mod api;
+pub mod cli;
+pub mod routes;
+pub mod service;
+pub mod state;

@@ -1,0 +1,23 @@
+//! What this feature's handlers are given: the core, and its own services.
+
+use std::sync::Arc;
+
+use axum::extract::State;
+use weir_core::state::Core;
+use weir_exchange::state::ExchangeApi;
+use weir_messages::state::MessagesApi;
+use weir_water::service::Water;
+
+use crate::service::RollCallCounters;
+
+pub(crate) type Shared = State<Arc<DutyApi>>;
+
+pub struct DutyApi {
+    pub core: Arc<Core>,
+    pub roll_calls: Arc<RollCallCounters>,
+    pub water: Arc<Water>,
+    pub messages: Arc<MessagesApi>,
+    pub exchange: Arc<ExchangeApi>,
+}
+
+weir_core::extends!(DutyApi, core: Core);

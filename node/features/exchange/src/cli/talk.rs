@@ -1,0 +1,170 @@
+//! `weir talk`.
+
+use anyhow::Result;
+use weir_core::fact_text::talk::{attendance, call_kind};
+use weir_dispatch::talk::TalkCallKind;
+use weir_http::cli::client::{Client, escaped};
+use weir_http::cli::output::show;
+use weir_http::cli::target::Target;
+use weir_model::directory::Keyword;
+
+use super::talk_args::{ChangedMembers, NewMembers, OneTalkCall, OneTalkGroup, TalkCommand};
+use crate::api::talk::answer::{TalkAnswer, TalkCallAnswer, TalkCallsAnswer, TalkGroupAnswer};
+use crate::api::talk::{MembersChange, TalkCallRequest};
+use crate::talk::members::MemberState;
+
+const CALLS: &str = "/api/v1/talk/calls";
+
+fn client(target: &Target) -> Client<'_> {
+    Client::new(&target.socket, &target.asking)
+}
+
+impl OneTalkCall {
+    fn path(&self) -> String {
+        format!("{CALLS}/{}", escaped(&self.id))
+    }
+}
+
+pub async fn run(command: TalkCommand) -> Result<()> {
+    let request =
+        |kind| TalkCallRequest { kind, group: None, name: None, members: Vec::new(), wait_s: None };
+    let of_group = |kind, OneTalkGroup { target, group }, wait_s| {
+        (target, TalkCallRequest { group: Some(group), wait_s, ..request(kind) })
+    };
+    let of_members = |kind, NewMembers { target, name, members }| {
+        (target, TalkCallRequest { name, members, ..request(kind) })
+    };
+    let (target, request) = match command {
+        TalkCommand::Call(group) => of_group(TalkCallKind::GroupCall, group, None),
+        TalkCommand::RollCall { group, wait_s } => of_group(TalkCallKind::RollCall, group, wait_s),
+        TalkCommand::AllCall(target) => (target, request(TalkCallKind::AllCall)),
+        TalkCommand::Open(members) => of_members(TalkCallKind::Temporary, members),
+        TalkCommand::Bridge(members) => of_members(TalkCallKind::Bridge, members),
+        TalkCommand::Add(ChangedMembers { call, members }) => {
+            return change(&call, MembersChange { add: members, remove: Vec::new() }).await;
+        }
+        TalkCommand::Remove(ChangedMembers { call, members }) => {
+            return change(&call, MembersChange { add: Vec::new(), remove: members }).await;
+        }
+        TalkCommand::End(call) => {
+            return show(
+                call.target.asking.output,
+                &client(&call.target).delete(&call.path()).await?,
+                call_lines,
+            );
+        }
+        TalkCommand::Report(call) => {
+            return show(
+                call.target.asking.output,
+                &client(&call.target).get(&call.path()).await?,
+                call_lines,
+            );
+        }
+        TalkCommand::Calls(target) => {
+            let all: TalkCallsAnswer = client(&target).get(CALLS).await?;
+            return show(target.asking.output, &all, |all| match all.calls.is_empty() {
+                true => "还没有呼叫 / no calls yet".into(),
+                false => all.calls.iter().map(call_heading).collect(),
+            });
+        }
+        TalkCommand::List(target) => {
+            return show(
+                target.asking.output,
+                &client(&target).get("/api/v1/talk").await?,
+                overview,
+            );
+        }
+        TalkCommand::Show(OneTalkGroup { target, group }) => {
+            let path = format!("/api/v1/talk/groups/{}", escaped(&group));
+            return show(target.asking.output, &client(&target).get(&path).await?, group_lines);
+        }
+    };
+    show(target.asking.output, &client(&target).post(CALLS, &request).await?, call_lines)
+}
+
+async fn change(call: &OneTalkCall, change: MembersChange) -> Result<()> {
+    let changed = client(&call.target).post(&format!("{}/members", call.path()), &change).await?;
+    show(call.target.asking.output, &changed, call_lines)
+}
+
+fn state(state: MemberState) -> &'static str {
+    match state {
+        MemberState::Idle => "未接入 not connected",
+        MemberState::Ringing => "振铃 ringing",
+        MemberState::Listening => "收听 listening",
+        MemberState::Speaking => "讲话 speaking",
+        MemberState::Transmitting => "发射 transmitting",
+        MemberState::NotRegistered => "不在线 offline",
+        MemberState::NoAnswer => "未接听 no answer",
+        MemberState::Busy => "占线 busy",
+        MemberState::Refused => "拒接 refused",
+        MemberState::Left => "已挂机 left",
+        MemberState::Unreachable => "无法联系 unreachable",
+    }
+}
+
+fn cost(fen: Option<u64>) -> String {
+    fen.map(|fen| format!("  ¥{}.{:02}", fen / 100, fen % 100)).unwrap_or_default()
+}
+
+fn group_lines(group: &TalkGroupAnswer) -> String {
+    let mut text = format!("{}  {}  成员 members {}", group.number, group.name, group.member_count);
+    if let Some(bridge) = &group.bridged_to {
+        text += &format!("  已桥接 bridged to {bridge}");
+    }
+    if let Some(floor) = group.floor.as_ref().filter(|floor| floor.is_cut) {
+        text += &format!(
+            "  链路中断，由 {0} 分配话权 / cut off: {0} grants the floor",
+            floor.granted_by
+        );
+    }
+    if let Some(speaker) = group.floor.as_ref().and_then(|floor| floor.speaker.as_ref()) {
+        let mark = if speaker.is_emergency { "紧急 EMERGENCY " } else { "" };
+        text +=
+            &format!("  {mark}讲话 speaking: {} {} {}", speaker.name, speaker.number, speaker.site);
+    }
+    text += "\n";
+    for row in group.members.iter().flatten() {
+        let (state, cost) = (state(row.state), cost(row.cost_fen));
+        text += &format!(
+            "  {}  {}  {}  {state}{cost}  {}\n",
+            row.number, row.site, row.bearer, row.name
+        );
+    }
+    text
+}
+
+fn overview(all: &TalkAnswer) -> String {
+    if all.groups.is_empty() && all.radios.is_empty() {
+        return "目录中没有 [[talk_group]] 或 [[radio]]，或本节点没有 [sip] / the directory has no \
+            [[talk_group]] or [[radio]], or this node has no [sip]".into();
+    }
+    let radios = all.radios.iter().map(|radio| {
+        let (state, cost) = (radio.state.map_or("–", state), cost(radio.cost_fen));
+        let kind = format!("{} {}", radio.kind.zh(), radio.kind);
+        format!("{}  {}  {kind}  {}  {state}{cost}\n", radio.number, radio.name, radio.site)
+    });
+    all.groups
+        .iter()
+        .map(group_lines)
+        .chain(radios)
+        .chain(all.calls.iter().map(call_heading))
+        .collect()
+}
+
+fn call_heading(call: &TalkCallAnswer) -> String {
+    let ((zh, en), by) = (call_kind(call.kind), call.opened.name.as_deref().unwrap_or("预案 plan"));
+    let state = if call.is_open { "进行中 open" } else { "已结束 ended" };
+    format!("{}  {zh} {en}  {} {}  {by}  {state}\n", call.id, call.group, call.name)
+}
+
+fn call_lines(call: &TalkCallAnswer) -> String {
+    let Some(report) = &call.report else {
+        return format!("{}  成员 members: {}", call_heading(call), call.members.join(" "));
+    };
+    let rows = report.iter().map(|row| {
+        let (zh, en) = attendance(row.attendance);
+        format!("  {}  {}  {zh} {en}  {}\n", row.number, row.site, row.name)
+    });
+    [call_heading(call)].into_iter().chain(rows).collect()
+}

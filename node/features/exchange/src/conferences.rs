@@ -1,0 +1,565 @@
+//! Conferences at this node: what a plan's step opens, what they leave in the
+//! journal, and what is said to who is asked for a key. It refuses to ring anybody
+//! of another site itself: that site's node does.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use tokio::sync::{mpsc, watch};
+use tokio::time::{Instant, interval, sleep, timeout_at};
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+use weir_consensus::disk::RocksDisk;
+use weir_consensus::site::{EffectReport, Site};
+use weir_consensus::store::AppliedView;
+use weir_core::sounds::Sounds;
+use weir_dispatch::plan::{EffectAction, EffectOrder};
+use weir_media::audio::Clip;
+use weir_media::call::Dial;
+use weir_media::conference::{
+    AbsenceReason, ConferenceError, ConferenceEventRecord, ConferenceOrder, ConferenceRecord,
+    ConferenceReport as Told, ConferenceView, Conferences, FocusCommand, Invited, MemberState,
+};
+use weir_model::directory::{Attendee, Codec, Contact, Directory, Numbering, join_prompt};
+use weir_model::id::{ActivationId, ConferenceId, PersonId, SiteId};
+use weir_model::journal::{EffectKey, EffectResult, FactBody, LeaveReason, Proof};
+
+/// What a conference reports and nobody has read yet.
+const REPORTS_MAX: usize = 16;
+/// Beyond the time to join: whoever was to report and does not.
+const REPORT_TIMEOUT: Duration = Duration::from_secs(10);
+/// How often a room that was open already is looked into.
+const OPEN_ROOM_POLL_INTERVAL: Duration = Duration::from_millis(500);
+/// For a conference that everybody has left to end, and between two looks at that.
+const ROOM_CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
+const ROOM_CLOSE_POLL_INTERVAL: Duration = Duration::from_millis(50);
+/// Telephones of one person, and lines to those outside.
+const DIALS_MAX: usize = 4;
+/// The rank of a plan's orders: those of people go before.
+const PLAN_RANK: u8 = 0;
+/// Digits of a number that leads out (E.164 has 15 at most).
+const OUTSIDE: std::ops::RangeInclusive<usize> = 5..=15;
+/// Conferences whose plan is remembered.
+const OPENED_MAX: usize = 256;
+
+/// See the module; clones share it.
+#[derive(Clone)]
+pub struct NodeConferences {
+    pub site: SiteId,
+    /// Absent where the node's file has no `[sip]`.
+    pub conferences: Option<Conferences>,
+    pub sounds: Arc<Sounds>,
+    pub agreed: watch::Receiver<Arc<AppliedView>>,
+    pub tasks: TaskTracker,
+    /// Those that a plan waits for, and how it stops waiting.
+    pub live: Arc<Mutex<BTreeMap<EffectKey, CancellationToken>>>,
+    pub opened: OpenedBy,
+}
+
+/// By which plan's run a conference was opened.
+pub type OpenedBy = Arc<Mutex<BTreeMap<ConferenceId, ActivationId>>>;
+
+/// What a plan's step asks for.
+struct ConferenceStep<'a> {
+    conference: ConferenceId,
+    number: &'a str,
+    members: &'a [Attendee],
+    min_join: u32,
+    wait: Duration,
+    confirm: Option<char>,
+}
+
+impl NodeConferences {
+    fn live(&self) -> MutexGuard<'_, BTreeMap<EffectKey, CancellationToken>> {
+        self.live.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Opens a conference; anything else is handed back.
+    pub fn begin(
+        &self,
+        order: EffectOrder,
+        ends_in: Duration,
+        report: EffectReport,
+    ) -> Option<(EffectOrder, EffectReport)> {
+        if !matches!(order.action, EffectAction::Confer { .. }) {
+            return Some((order, report));
+        }
+        let cease = CancellationToken::new();
+        self.live().insert(order.key.clone(), cease.clone());
+        let rooms = self.clone();
+        self.tasks.spawn(async move {
+            let ended = rooms.confer(&order, ends_in, &cease).await;
+            rooms.live().remove(&order.key);
+            // A node that stops reports nothing: the restarted one calls it unknown.
+            if let Some((result, proof)) = ended {
+                report.ended(result, proof).await;
+            }
+        });
+        None
+    }
+
+    /// The plan waits no longer. The conference goes on until people end it.
+    pub fn stop(&self, key: &EffectKey) {
+        if let Some(cease) = self.live().get(key) {
+            cease.cancel();
+        }
+    }
+
+    async fn confer(
+        &self,
+        order: &EffectOrder,
+        ends_in: Duration,
+        cease: &CancellationToken,
+    ) -> Option<(EffectResult, Proof)> {
+        let EffectAction::Confer { conference, number, members, min_join, wait_s, confirm } =
+            &order.action
+        else {
+            return None;
+        };
+        let no_way = |why: String| Some((EffectResult::Unreachable { why }, Proof::default()));
+        let Some(conferences) = &self.conferences else { return no_way("no_way".to_owned()) };
+        let asked = ConferenceStep {
+            conference: *conference,
+            number,
+            members,
+            min_join: *min_join,
+            wait: Duration::from_secs(u64::from(*wait_s)),
+            confirm: confirm.and_then(|key| char::from_digit(u32::from(key), 10)),
+        };
+        self.remember(*conference, order.key.activation);
+        let (told, reports) = mpsc::channel(REPORTS_MAX);
+        let order = tokio::select! {
+            biased;
+            () = cease.cancelled() => return Some((EffectResult::Ceased, Proof::default())),
+            order = self.order(&asked, ends_in) => order,
+        };
+        let opened = self.open(conferences, order, told, asked.confirm).await;
+        match opened {
+            Ok(()) => self.wait(&asked, reports, cease).await,
+            Err(ConferenceError::RoomInUse(_)) => self.join(conferences, &asked, cease).await,
+            Err(error) => no_way(error.to_string()),
+        }
+    }
+
+    /// A conference that everybody has left and nobody has ended makes room. `key` must be
+    /// asked for: so does one that asks for none and is held beyond a cut only.
+    pub async fn open(
+        &self,
+        conferences: &Conferences,
+        order: ConferenceOrder,
+        told: mpsc::Sender<Told>,
+        key: Option<char>,
+    ) -> Result<(), ConferenceError> {
+        let by = Instant::now() + ROOM_CLOSE_TIMEOUT;
+        loop {
+            let opened = conferences.open(order.clone(), told.clone());
+            if !matches!(opened, Err(ConferenceError::RoomInUse(_))) || Instant::now() >= by {
+                return opened;
+            }
+            match self.held_in(conferences, &order.number) {
+                Some(view) if self.is_awaited(&view) || !is_left(&view, key) => {
+                    return opened;
+                }
+                Some(view) => _ = conferences.order(view.conference, FocusCommand::End, u8::MAX),
+                // It begins or ends just now.
+                None => {}
+            }
+            sleep(ROOM_CLOSE_POLL_INTERVAL).await;
+        }
+    }
+
+    /// The site's own conference in this room.
+    fn held_in(&self, conferences: &Conferences, number: &str) -> Option<ConferenceView> {
+        let ours = |view: &ConferenceView| view.number == number && view.root == self.site;
+        conferences.views().into_iter().find(ours)
+    }
+
+    /// Whether a plan's step waits for who joins it.
+    fn is_awaited(&self, view: &ConferenceView) -> bool {
+        let opened = self.opened.lock().unwrap_or_else(PoisonError::into_inner);
+        let by = opened.get(&ConferenceId(view.conference)).copied();
+        drop(opened);
+        by.is_some_and(|by| self.live().keys().any(|key| key.activation == by))
+    }
+
+    fn remember(&self, conference: ConferenceId, by: ActivationId) {
+        let mut opened = self.opened.lock().unwrap_or_else(PoisonError::into_inner);
+        if opened.len() >= OPENED_MAX {
+            opened.pop_first();
+        }
+        opened.insert(conference, by);
+    }
+
+    async fn order(&self, asked: &ConferenceStep<'_>, ends_in: Duration) -> ConferenceOrder {
+        let directory = self.agreed.borrow().state.directory.clone();
+        let members = asked.members.iter().map(|one| invited(&directory, one)).collect();
+        let by_hand = ManualConference {
+            conference: asked.conference,
+            number: asked.number.to_owned(),
+            members,
+            confirm: asked.confirm,
+            ring_within: ends_in,
+        };
+        let min_by_ms = u64::try_from(asked.wait.as_millis()).unwrap_or(u64::MAX);
+        ConferenceOrder { min_join: asked.min_join, min_by_ms, ..self.by_hand(by_hand).await }
+    }
+
+    /// A conference that waits for nobody.
+    pub(crate) async fn by_hand(&self, asked: ManualConference) -> ConferenceOrder {
+        let directory = self.agreed.borrow().state.directory.clone();
+        let clips = match asked.confirm {
+            Some(key) => announcement(self.agreed.clone(), self.sounds.clone(), key).await,
+            None => BTreeMap::new(),
+        };
+        let title = title(&directory, &asked.number);
+        let chair = asked.members.first().map(|one| one.who.clone());
+        ConferenceOrder {
+            room: asked.conference.0,
+            title: title.clone(),
+            members: asked.members,
+            min_join: 0,
+            min_by_ms: 0,
+            chair,
+            confirm: asked.confirm,
+            open: true,
+            ring_within: asked.ring_within,
+            clips,
+            from: asked.number.clone(),
+            from_name: title,
+            number: asked.number,
+        }
+    }
+
+    /// Until as many have joined as were asked for, or not in time.
+    async fn wait(
+        &self,
+        asked: &ConferenceStep<'_>,
+        mut reports: mpsc::Receiver<Told>,
+        cease: &CancellationToken,
+    ) -> Option<(EffectResult, Proof)> {
+        let by = Instant::now() + asked.wait + REPORT_TIMEOUT;
+        let wanted = asked.min_join;
+        loop {
+            let report = tokio::select! {
+                biased;
+                () = cease.cancelled() => return Some((EffectResult::Ceased, Proof::default())),
+                report = timeout_at(by, reports.recv()) => report,
+            };
+            match report {
+                Ok(Some(Told::Reached { joined })) => {
+                    return Some((EffectResult::Done, Proof::joined(joined, wanted)));
+                }
+                Ok(Some(Told::NotReached { joined })) => {
+                    let too_few = EffectResult::too_few(joined, wanted);
+                    return Some((too_few, Proof::joined(joined, wanted)));
+                }
+                Ok(Some(Told::Missing { .. } | Told::Back { .. })) => {}
+                // Ended by people, or the node stops and its next life asks.
+                Ok(None) if self.tasks.is_closed() => return None,
+                Ok(None) | Err(_) => {
+                    let why = "the conference ended before it said who joined".to_owned();
+                    return Some((EffectResult::Unknown { why }, Proof::default()));
+                }
+            }
+        }
+    }
+
+    /// The room is open already: who is missing is rung into it.
+    async fn join(
+        &self,
+        conferences: &Conferences,
+        asked: &ConferenceStep<'_>,
+        cease: &CancellationToken,
+    ) -> Option<(EffectResult, Proof)> {
+        let room = || self.held_in(conferences, asked.number);
+        let Some(view) = room() else {
+            let why = "the room closed while it was asked".to_owned();
+            return Some((EffectResult::Unreachable { why }, Proof::default()));
+        };
+        if asked.confirm.is_some() && view.confirm.is_none() {
+            // A voice-mail would join it.
+            let why = "the room is open without a key".to_owned();
+            return Some((EffectResult::Unreachable { why }, Proof::default()));
+        }
+        let named: BTreeSet<String> =
+            asked.members.iter().map(|one| one.person.to_string()).collect();
+        let there = |who: &str| {
+            let in_it = view.members.iter().filter(|one| one.who == who);
+            in_it.clone().any(|one| matches!(one.state, MemberState::Joined | MemberState::Ringing))
+        };
+        let directory = self.agreed.borrow().state.directory.clone();
+        for one in asked.members.iter().map(|one| invited(&directory, one)) {
+            if !there(&one.who) {
+                conferences.order(view.conference, FocusCommand::Invite(one), PLAN_RANK);
+            }
+        }
+        let (by, wanted) = (Instant::now() + asked.wait, asked.min_join);
+        let mut turns = interval(OPEN_ROOM_POLL_INTERVAL);
+        loop {
+            tokio::select! {
+                biased;
+                () = cease.cancelled() => return Some((EffectResult::Ceased, Proof::default())),
+                _ = turns.tick() => {}
+            }
+            // The node stops, and its next life asks.
+            if self.tasks.is_closed() {
+                return None;
+            }
+            let joined = room().map_or(0, |view| count(&view, &named));
+            if joined >= wanted {
+                return Some((EffectResult::Done, Proof::joined(joined, wanted)));
+            }
+            if Instant::now() >= by {
+                let too_few = EffectResult::too_few(joined, wanted);
+                return Some((too_few, Proof::joined(joined, wanted)));
+            }
+        }
+    }
+}
+
+/// Nobody is in it, nor rung or about to be. Who talks beyond a cut is left alone, unless
+/// nobody could be rung with the key that is to be asked for.
+pub(crate) fn is_left(view: &ConferenceView, confirm: Option<char>) -> bool {
+    let fits = confirm.is_none() || view.confirm.is_some();
+    let there = view.members.iter().filter(|one| fits || !view.missing.contains(&one.site));
+    let awaited =
+        |state| matches!(state, MemberState::Joined | MemberState::Ringing | MemberState::Invited);
+    !there.map(|one| one.state).any(awaited)
+}
+
+/// How many of those named are in it and heard.
+fn count(view: &ConferenceView, named: &BTreeSet<String>) -> u32 {
+    let joined = view.members.iter().filter(|one| {
+        one.state == MemberState::Joined
+            && !view.missing.contains(&one.site)
+            && named.contains(&one.who)
+    });
+    let names: BTreeSet<&str> = joined.map(|one| one.who.as_str()).collect();
+    u32::try_from(names.len()).unwrap_or(u32::MAX)
+}
+
+/// What somebody opens outside any plan.
+#[derive(Clone)]
+pub(crate) struct ManualConference {
+    pub(crate) conference: ConferenceId,
+    pub(crate) number: String,
+    pub(crate) members: Vec<Invited>,
+    pub(crate) confirm: Option<char>,
+    pub(crate) ring_within: Duration,
+}
+
+/// What the screen of a telephone shows.
+pub(crate) fn title(directory: &Directory, number: &str) -> String {
+    let of = |prefix: &str| number.strip_prefix(prefix).is_some_and(|rest| rest.len() == 3);
+    let site = directory.sites.values().find(|site| of(&site.prefix));
+    format!("{}应急会商", site.map(|site| site.name_zh.clone()).unwrap_or_default())
+}
+
+/// How somebody is rung at the own site: every telephone there, and the number
+/// outside through one of the site's lines after the other.
+pub(crate) fn invited(directory: &Directory, attendee: &Attendee) -> Invited {
+    let Attendee { person, site, numbers } = attendee;
+    let dials = dials(directory, site, numbers);
+    Invited { who: person.to_string(), dials, site: site.clone() }
+}
+
+/// Each number has one way before any has a second.
+fn dials(directory: &Directory, site: &SiteId, numbers: &[Contact]) -> Vec<Dial> {
+    let mut dials: Vec<Dial> = Vec::new();
+    for line in 0..DIALS_MAX {
+        for dial in numbers.iter().filter_map(|contact| dial(directory, site, contact, line)) {
+            if !dials.contains(&dial) && dials.len() < DIALS_MAX {
+                dials.push(dial);
+            }
+        }
+    }
+    dials
+}
+
+/// `line`: which of the site's, for a number outside.
+fn dial(directory: &Directory, site: &SiteId, contact: &Contact, line: usize) -> Option<Dial> {
+    match contact {
+        Contact::Extension(number) => {
+            let here = directory.extensions.get(number).is_some_and(|one| one.site == *site);
+            here.then(|| Dial { number: number.to_string(), dial: None, at: None })
+        }
+        Contact::Phone(number) => {
+            let trunk = directory.trunks(site).get(line)?.to_string();
+            Some(Dial { number: trunk, dial: Some(number.clone()), at: None })
+        }
+    }
+}
+
+/// Whoever has a number: of any site, or outside where this site has a trunk.
+pub(crate) fn number(
+    directory: &Directory,
+    site: &SiteId,
+    numbering: &Numbering,
+    named: &str,
+) -> Option<Invited> {
+    let meant = numbering.read(named)?;
+    let (at, contact) = match directory.extensions.get(meant.digits.as_str()) {
+        Some(known) => (known.site.clone(), Contact::Extension(known.number.clone())),
+        None => {
+            // Who is used to telephones writes the 9, too, that leads outside.
+            let behind = meant.digits.strip_prefix('9').and_then(|rest| numbering.read(rest));
+            let behind = behind.filter(|rest| numbering.is_outside(&rest.national));
+            let number = match behind {
+                Some(rest) => rest.national,
+                // As it was written, where that is a number already.
+                None if meant.digits == named => meant.digits,
+                None => meant.national,
+            };
+            let digits = number.strip_prefix('+').unwrap_or(&number);
+            let outside = OUTSIDE.contains(&digits.len())
+                && digits.bytes().all(|digit| digit.is_ascii_digit());
+            (site.clone(), Contact::Phone(outside.then(|| number.clone())?))
+        }
+    };
+    let dials = dials(directory, &at, &[contact]);
+    (!dials.is_empty()).then(|| Invited { who: named.to_owned(), dials, site: at })
+}
+
+/// Whom another site names: a person, or one of this site's own numbers. It has no say in who
+/// is rung outside.
+pub(crate) fn named_elsewhere(
+    directory: &Directory,
+    site: &SiteId,
+    named: &str,
+) -> Option<Invited> {
+    if let Ok(person) = named.parse::<PersonId>()
+        && directory.people.contains_key(&person)
+    {
+        return Some(invited(directory, &directory.attendee(person, site)));
+    }
+    directory.extensions.get(named).filter(|known| known.site == *site)?;
+    number(directory, site, &Numbering::default(), named)
+}
+
+/// What whoever is rung hears until the key is pressed.
+pub(crate) async fn announcement(
+    agreed: watch::Receiver<Arc<AppliedView>>,
+    sounds: Arc<Sounds>,
+    key: char,
+) -> BTreeMap<Codec, Clip> {
+    let Some(key) = key.to_digit(10).and_then(|key| u8::try_from(key).ok()) else {
+        return BTreeMap::new();
+    };
+    let agreed = agreed.borrow().state.clone();
+    sounds.prompt(&agreed, join_prompt(key)).await.unwrap_or_default()
+}
+
+/// Writes down what conferences leave; none waits for the journal.
+pub async fn record(
+    mut news: mpsc::Receiver<ConferenceEventRecord>,
+    site: Site<RocksDisk>,
+    own: SiteId,
+    opened: OpenedBy,
+) {
+    while let Some(one) = news.recv().await {
+        let number = one.number.clone();
+        if let Err(error) = site.record_call(fact(one, &own, &opened), None) {
+            tracing::warn!(
+                number, %error,
+                "日志繁忙，一条会商记录未能写入 / a conference's fact found no room in the journal"
+            );
+        }
+    }
+}
+
+fn fact(news: ConferenceEventRecord, own: &SiteId, opened: &OpenedBy) -> FactBody {
+    let conference = ConferenceId(news.conference);
+    match news.record {
+        ConferenceRecord::Opened { .. } => {
+            let opened = opened.lock().unwrap_or_else(PoisonError::into_inner);
+            let by = opened.get(&conference).copied();
+            FactBody::ConferenceOpened { conference, number: news.number, by }
+        }
+        ConferenceRecord::Joined { who, .. } => {
+            FactBody::ConferenceJoined { conference, who, site: own.clone() }
+        }
+        ConferenceRecord::Left { who, why, .. } => {
+            FactBody::ConferenceLeft { conference, who, why: reason(why) }
+        }
+        ConferenceRecord::Ended { joined, .. } => FactBody::ConferenceEnded { conference, joined },
+    }
+}
+
+fn reason(why: AbsenceReason) -> LeaveReason {
+    match why {
+        AbsenceReason::HungUp => LeaveReason::HungUp,
+        AbsenceReason::Lost => LeaveReason::Lost,
+        AbsenceReason::Removed => LeaveReason::Removed,
+        AbsenceReason::Elsewhere => LeaveReason::Elsewhere,
+        AbsenceReason::Ended => LeaveReason::Ended,
+        AbsenceReason::NodeStopped => LeaveReason::NodeStopped,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use weir_media::conference::MemberView;
+    use weir_model::directory::{ExtensionKind, ExtensionRecord};
+    use weir_model::id::Extension;
+
+    use super::*;
+
+    fn view(confirm: Option<char>, people: &[(&str, MemberState)]) -> ConferenceView {
+        let member = |(site, state): &(&str, MemberState)| MemberView {
+            who: "li".into(),
+            site: SiteId::new(*site).unwrap(),
+            state: *state,
+            muted: false,
+            number: None,
+            asked: false,
+            held: false,
+            speaks: false,
+            level_dbfs: None,
+            silent: false,
+        };
+        ConferenceView {
+            conference: 7,
+            number: "6500".into(),
+            title: String::new(),
+            root: SiteId::new("HQ").unwrap(),
+            orphaned: false,
+            since_unix_ms: 0,
+            locked: false,
+            lecture: false,
+            chair: None,
+            confirm,
+            joined: 0,
+            members: people.iter().map(member).collect(),
+            audio_links: Vec::new(),
+            missing: [SiteId::new("R1").unwrap()].into(),
+        }
+    }
+
+    #[test]
+    fn a_number_outside_has_a_way_through_each_line_of_the_site() {
+        let line = |(number, site): (&str, &str)| {
+            let (number, site) = (Extension::new(number).unwrap(), SiteId::new(site).unwrap());
+            let kind = ExtensionKind::Trunk;
+            (number.clone(), ExtensionRecord { number, site, kind, owner: None })
+        };
+        let lines = [("6091", "HQ"), ("6092", "HQ"), ("7091", "R1")].map(line);
+        let directory = Directory { extensions: lines.into(), ..Directory::default() };
+        let hq = SiteId::new("HQ").unwrap();
+        let ways = number(&directory, &hq, &Numbering::default(), "13900000000").unwrap().dials;
+        let through: Vec<&str> = ways.iter().map(|one| one.number.as_str()).collect();
+        assert_eq!(through, ["6091", "6092"]);
+        assert!(ways.iter().all(|one| one.dial.as_deref() == Some("13900000000")));
+    }
+
+    #[test]
+    fn an_empty_conference_is_left_and_one_beyond_a_cut_only_if_it_asks_for_no_key() {
+        let gone = ("HQ", MemberState::Left);
+        for there in [MemberState::Joined, MemberState::Ringing] {
+            assert!(!is_left(&view(None, &[gone, ("HQ", there)]), Some('1')));
+            assert!(is_left(&view(None, &[gone, ("R1", there)]), Some('1')));
+            assert!(!is_left(&view(Some('1'), &[gone, ("R1", there)]), Some('1')));
+        }
+        assert!(is_left(&view(None, &[gone]), Some('1')) && is_left(&view(None, &[gone]), None));
+    }
+}

@@ -1,0 +1,11 @@
+//! The telephone exchange: calls, conferences, talk groups, live pages and the pair.
+
+pub mod api;
+pub mod broadcast;
+pub mod cli;
+pub mod conferences;
+pub mod failover;
+pub mod routes;
+pub mod state;
+pub mod talk;
+pub mod telephony;

@@ -1,0 +1,254 @@
+//! Searching the journals on this disk. Every answer says whose journals are missing from it.
+
+use std::time::Duration;
+
+use axum::Json;
+use axum::extract::{Path, Query, State};
+use axum::http::HeaderMap;
+use serde::{Deserialize, Serialize};
+use tokio::sync::{Semaphore, SemaphorePermit};
+use tokio::time::timeout;
+use weir_consensus::site::FactPlace;
+use weir_core::search::description::{DescribedFact, FactKind};
+use weir_core::search::lines::{FactFilter, JournalLine};
+use weir_core::state::Core;
+use weir_dispatch::incident::{Incident, IncidentEvent};
+use weir_http::decision::author;
+use weir_http::input::{known_site, limited};
+use weir_http::problem::Problem;
+use weir_http::rights::readable_sites;
+use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
+use weir_model::journal::FactId;
+use weir_model::record::RecordEntry;
+
+use crate::state::Shared;
+
+const WORDS_CHARS_MAX: usize = 200;
+const LINES_MAX: usize = 500;
+const DETAILS_MAX: usize = 2_000;
+/// Then a search answers with what it has, and with where to go on.
+const SEARCH_DURATION: Duration = Duration::from_millis(600);
+const TURN_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// Searches take turns, so that they leave the processors to calls.
+static SEARCHES: Semaphore = Semaphore::const_new(2);
+
+#[derive(Debug, Deserialize)]
+pub(crate) struct SearchRequest {
+    #[serde(default)]
+    words: String,
+    person: Option<PersonId>,
+    site: Option<String>,
+    kind: Option<FactKind>,
+    from_ms: Option<u64>,
+    until_ms: Option<u64>,
+    /// The `next` of an earlier answer.
+    before: Option<String>,
+    limit: Option<usize>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct FactLine {
+    pub(crate) id: String,
+    pub(crate) at_ms: u64,
+    pub(crate) site: SiteId,
+    pub(crate) kind: FactKind,
+    pub(crate) line_zh: String,
+    pub(crate) line_en: String,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct LineAnswer {
+    #[serde(flatten)]
+    pub(crate) heading: FactLine,
+    /// Of an order, a call or an alarm: it has details.
+    pub(crate) group: Option<String>,
+    pub(crate) outcomes: Vec<FactLine>,
+    /// The detail that was searched for, where the heading is not it.
+    pub(crate) found: Option<FactLine>,
+    pub(crate) recording: Option<String>,
+    /// Where its JPEG is.
+    pub(crate) picture: Option<String>,
+}
+
+/// A member's journal that is not here, or may go on beyond what is.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct MissingJournal {
+    pub(crate) node: String,
+    pub(crate) site: SiteId,
+    /// The time of its last fact here. `None`: nothing of it is kept here.
+    pub(crate) until_ms: Option<u64>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct SearchCoverage {
+    pub(crate) missing: Vec<MissingJournal>,
+    /// Facts on this disk that are not in the index yet.
+    pub(crate) unindexed: u64,
+    /// The only sites that the person may search; empty: all.
+    pub(crate) restricted_to: Vec<SiteId>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct SearchAnswer {
+    pub(crate) lines: Vec<LineAnswer>,
+    pub(crate) next: Option<String>,
+    #[serde(flatten)]
+    pub(crate) coverage: SearchCoverage,
+}
+
+#[derive(Debug, Deserialize)]
+pub(crate) struct GroupTime {
+    at_ms: u64,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct DetailsAnswer {
+    pub(crate) facts: Vec<FactLine>,
+    /// Older ones are left out.
+    pub(crate) is_cut: bool,
+}
+
+impl From<&DescribedFact> for FactLine {
+    fn from(DescribedFact { fact, line, kinds, .. }: &DescribedFact) -> Self {
+        Self {
+            id: fact.id.to_string(),
+            at_ms: fact.at.0,
+            site: fact.site.clone(),
+            kind: kinds.first().copied().unwrap_or(FactKind::System),
+            line_zh: line.zh.clone(),
+            line_en: line.en.clone(),
+        }
+    }
+}
+
+impl LineAnswer {
+    /// `readable`: as [`readable_sites`] gives them. A call's other end may lie beyond them.
+    pub(crate) fn new(line: &JournalLine, shows_found: bool, readable: &[SiteId]) -> Self {
+        let may_read =
+            |one: &&DescribedFact| readable.is_empty() || readable.contains(&one.fact.site);
+        let heading = Some(&line.heading).filter(may_read).unwrap_or(&line.found);
+        let outcomes: Vec<_> = line.outcomes.iter().filter(may_read).collect();
+        let is_shown = outcomes.iter().chain([&heading]).any(|one| one.line == line.found.line);
+        let picture = RecordEntry::read::<Incident>(&heading.fact).and_then(|entry| {
+            match (entry.event, heading.fact.about?) {
+                (
+                    IncidentEvent::Picture { sha256, .. },
+                    weir_model::journal::About::Incident(id),
+                ) => Some(format!("/api/v1/incidents/{id}/pictures/{sha256}")),
+                _ => None,
+            }
+        });
+        let group = heading.group.map(|group| group.to_string());
+        Self {
+            heading: heading.into(),
+            outcomes: outcomes.into_iter().map(FactLine::from).collect(),
+            found: (shows_found && !is_shown).then(|| (&line.found).into()),
+            recording: group.clone().filter(|_| line.is_recorded),
+            group,
+            picture,
+        }
+    }
+}
+
+pub(crate) async fn search_turn() -> Result<SemaphorePermit<'static>, Problem> {
+    let turn = timeout(TURN_TIMEOUT, SEARCHES.acquire()).await.ok().and_then(Result::ok);
+    turn.ok_or_else(|| {
+        Problem::busy("检索繁忙，请稍后再试 / too many searches; try again in a moment")
+    })
+}
+
+/// Of the journals of `sites` (empty: all), up to `until`.
+pub(crate) async fn coverage(
+    core: &Core,
+    (sites, restricted_to): (&[SiteId], Vec<SiteId>),
+    until: WallMs,
+) -> Result<SearchCoverage, Problem> {
+    let (heads, unindexed) = core.search.index.coverage().await?;
+    let (state, mut missing) = (core.consensus.view().borrow().state.clone(), Vec::new());
+    let others = state.members.values().filter(|member| member.id != core.membership.node());
+    for member in others.filter(|member| sites.is_empty() || sites.contains(&member.site)) {
+        let (last, mut until_ms) = (heads.iter().filter(|id| id.node == member.id).max(), None);
+        if let Some(last) = last {
+            let is_behind = state.heads.get(&member.id).is_some_and(|agreed| agreed.id > *last);
+            if !is_behind && core.sites.is_reachable(member.id) {
+                continue;
+            }
+            until_ms = core.search.index.fact(*last).await?.map(|fact| fact.at.0);
+        }
+        if until_ms.is_none_or(|last| last < until.0) {
+            missing.push(MissingJournal {
+                node: member.name.to_string(),
+                site: member.site.clone(),
+                until_ms,
+            });
+        }
+    }
+    Ok(SearchCoverage { missing, unindexed, restricted_to })
+}
+
+fn place(text: &str) -> Result<FactPlace, Problem> {
+    let read = text
+        .split_once('-')
+        .and_then(|(at, id)| Some((WallMs(at.parse().ok()?), id.parse::<FactId>().ok()?)));
+    read.ok_or_else(|| {
+        Problem::bad_request(
+            "before 应为上一次答复中的 next / before takes the next of an earlier answer",
+        )
+    })
+}
+
+pub(crate) async fn search(
+    State(api): Shared,
+    Query(request): Query<SearchRequest>,
+    headers: HeaderMap,
+) -> Result<Json<SearchAnswer>, Problem> {
+    let readable = readable_sites(&api, author(&api, &headers)?.person.as_ref())?;
+    let site = request.site.map(|site| known_site(&api.directory(), &site)).transpose()?;
+    if let Some(site) =
+        site.as_ref().filter(|site| !readable.is_empty() && !readable.contains(site))
+    {
+        return Err(Problem::denied(format!(
+            "您无权检索 {site} 的日志，请由管辖该站的人检索 / you may not search the journal of {site}; ask \
+             somebody whose roles reach it"
+        )));
+    }
+    let (from, until) =
+        (WallMs(request.from_ms.unwrap_or(0)), WallMs(request.until_ms.unwrap_or(u64::MAX)));
+    if from > until {
+        return Err(Problem::bad_request(
+            "开始时间晚于结束时间，请核对 / it begins after it ends; check the times",
+        ));
+    }
+    let filter = FactFilter {
+        words: limited("words", &request.words, 0, WORDS_CHARS_MAX)?,
+        person: request.person,
+        sites: site.map_or_else(|| readable.clone(), |site| vec![site]),
+        kinds: Vec::from_iter(request.kind),
+        ..FactFilter::between(from..=until)
+    };
+    let before = request.before.as_deref().map(place).transpose()?;
+    let (count, _turn) = (request.limit.unwrap_or(50).clamp(1, LINES_MAX), search_turn().await?);
+    let (lines, next) = api.search.lines(&filter, before, (count, SEARCH_DURATION)).await?;
+    let shows_found = !filter.words.is_empty() || filter.person.is_some();
+    Ok(Json(SearchAnswer {
+        lines: lines.iter().map(|line| LineAnswer::new(line, shows_found, &readable)).collect(),
+        next: next.map(|(at, id)| format!("{}-{id}", at.0)),
+        coverage: coverage(&api, (&filter.sites, readable), until).await?,
+    }))
+}
+
+pub(crate) async fn details(
+    State(api): Shared,
+    Path(group): Path<String>,
+    Query(GroupTime { at_ms }): Query<GroupTime>,
+    headers: HeaderMap,
+) -> Result<Json<DetailsAnswer>, Problem> {
+    let readable = readable_sites(&api, author(&api, &headers)?.person.as_ref())?;
+    let unknown = "请使用检索结果中的 group / take the group from the answer of a search";
+    let group: RecordId = group.parse().map_err(|_| Problem::bad_request(unknown))?;
+    let _turn = search_turn().await?;
+    let facts = api.search.details((group, WallMs(at_ms)), &readable, DETAILS_MAX).await?;
+    let is_cut = facts.len() == DETAILS_MAX;
+    Ok(Json(DetailsAnswer { facts: facts.iter().map(FactLine::from).collect(), is_cut }))
+}

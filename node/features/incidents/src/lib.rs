@@ -1,0 +1,7 @@
+//! The journal as people read it, and incidents with their reports.
+
+pub mod api;
+pub mod cli;
+pub mod routes;
+mod service;
+pub mod state;

@@ -1,0 +1,4 @@
+//! The handlers of this feature's routes, and the shapes of their requests and answers.
+
+pub mod faxes;
+pub(crate) mod messages;

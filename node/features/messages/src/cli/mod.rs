@@ -1,0 +1,6 @@
+//! This feature's commands: their arguments, and what each does.
+
+pub mod fax;
+pub mod fax_args;
+pub mod message;
+pub mod message_args;

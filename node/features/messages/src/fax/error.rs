@@ -1,0 +1,85 @@
+//! Why a fax is not taken, or its pages cannot be had.
+
+use weir_consensus::blob::BlobError;
+use weir_consensus::site::RecordError;
+use weir_media::fax::{FAX_DOCUMENT_MAX_BYTES, FaxJobError};
+
+use super::WAITING_MAX;
+
+#[derive(Debug, thiserror::Error)]
+pub enum FaxError {
+    #[error(
+        "本站没有传真号码，请在目录中添加 [[fax]] / this site has no fax number; add a [[fax]] to the \
+         directory"
+    )]
+    NoFaxNumber,
+    #[error(
+        "传真需要 SIP，请在本节点的配置中加 [sip] / fax needs SIP; add [sip] to this node's file"
+    )]
+    NoSip,
+    #[error(
+        "{0:?} 不是传真可以发往的号码，请填写外线号码或本站传真机的分机号 / no fax can go to {0:?}; give \
+         an outside number, or the extension of a fax machine at this site"
+    )]
+    BadNumber(String),
+    #[error(
+        "站点之间不能用内部号码发传真，请填写对方的外线号码 / no fax goes between sites by an internal \
+         number; give that site's outside number"
+    )]
+    OtherSite,
+    #[error(
+        "本站没有可拨打该号码的外线，请从有外线的站点发送 / no line of this site calls that number; send \
+         it from a site that has one"
+    )]
+    NoLine,
+    #[error(
+        "本站不发国际及港澳台传真；如需开通，请在 [[fax]] 中写 abroad = true / this site sends no fax \
+         abroad; to allow it, write abroad = true in its [[fax]]"
+    )]
+    Abroad,
+    #[error(
+        "文件为空或超过 {0} MiB，请核对或分几份发送 / the file is empty or larger than {0} MiB; check \
+         it, or send it in parts",
+        FAX_DOCUMENT_MAX_BYTES >> 20
+    )]
+    Size,
+    #[error(
+        "已有 {WAITING_MAX} 份传真等待发送，请稍后再试或取消一些 / {WAITING_MAX} faxes are waiting \
+         already; try again later, or cancel some"
+    )]
+    TooMany,
+    #[error(
+        "正在转换别的文件，请稍后再试 / another document is being converted; try again shortly"
+    )]
+    Busy,
+    #[error(
+        "传真文件在另一节点上，暂时取不到，请稍后再试 / the pages are at another node and cannot be \
+         fetched now; try again later"
+    )]
+    Elsewhere,
+    #[error(
+        "传真文件已因存储上限被删除，或已损坏；请查找纸质件或请对方重发 / the pages were removed to make \
+         room, or are damaged; look for a printed copy, or ask for them again"
+    )]
+    Gone,
+    #[error(
+        "传真文件读写失败（{0}），请检查磁盘 / fax pages cannot be read or written ({0}); check the disk"
+    )]
+    Disk(#[from] std::io::Error),
+    #[error(transparent)]
+    Worker(#[from] FaxJobError),
+    #[error(transparent)]
+    Record(#[from] RecordError),
+}
+
+impl From<BlobError> for FaxError {
+    fn from(error: BlobError) -> Self {
+        match error {
+            BlobError::Missing(_) | BlobError::Corrupt(_) => Self::Gone,
+            BlobError::Incomplete(_) | BlobError::WrongHash(_) => Self::Elsewhere,
+            BlobError::Size(_) => Self::Size,
+            BlobError::Full { .. } => Self::Disk(std::io::ErrorKind::StorageFull.into()),
+            BlobError::Disk(error) => Self::Disk(error),
+        }
+    }
+}

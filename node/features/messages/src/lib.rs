@@ -1,0 +1,9 @@
+//! SMS, e-mail, chats, webhooks and faxes.
+
+pub mod api;
+pub mod cli;
+pub mod fax;
+pub mod routes;
+pub mod service;
+pub mod sms;
+pub mod state;

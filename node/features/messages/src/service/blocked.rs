@@ -1,0 +1,43 @@
+//! The alarm for an outlet that takes nothing until a person has seen to its account.
+
+use weir_core::records::Records;
+use weir_core::records::alarms::NewAlarm;
+use weir_dispatch::alarm::AlarmCause;
+use weir_model::cluster::refusal::BilingualText;
+use weir_model::directory::{Keyword, MessageChannel};
+use weir_outlets::OutletHealth;
+
+use super::Messages;
+
+const KIND: &str = "message_outlet_blocked";
+
+impl Messages {
+    /// Raises it, or clears it once the outlet has taken a message. A restart alone proves nothing.
+    pub(crate) async fn show_health(&self, channel: MessageChannel, health: OutletHealth) {
+        let (key, open) = (format!("{KIND}/{channel}"), self.records.alarms());
+        let lasting = open.iter().find(|(_, alarm)| {
+            let raised = alarm.raised.as_ref().filter(|one| one.site == self.sites.own);
+            alarm.cleared().is_none() && raised.is_some_and(|one| one.cause.key == key)
+        });
+        match (health.blocked, lasting) {
+            (Some(why), None) => {
+                let (zh, en) = why.split_once(" / ").unwrap_or((&why, &why));
+                let text = BilingualText {
+                    zh: format!(
+                        "{}账号被拒，消息在等待（{zh}）；请检查密码、余额和签名，再发一条测试消息",
+                        channel.zh()
+                    ),
+                    en: format!(
+                        "the {channel} account is refused and messages wait ({en}); see to its \
+                         password, balance and signature, then send a test message"
+                    ),
+                };
+                let cause = AlarmCause { key, ..AlarmCause::default() };
+                let new = NewAlarm { kind: KIND, text, cause };
+                self.records.raise_with(Records::new_alarm_id(), new, &self.directory()).await;
+            }
+            (None, Some((id, _))) if health.has_accepted => self.records.clear(*id).await,
+            _ => {}
+        }
+    }
+}

@@ -1,0 +1,165 @@
+//! A gate order on paper: the bureau's form, with all that was done about it below.
+
+use axum::extract::{Path, Query, State};
+use axum::http::{HeaderMap, header};
+use axum::response::{IntoResponse, Response};
+use serde::Deserialize;
+use weir_core::fact_text::duty::site_time;
+use weir_core::fact_text::gate_orders::{figures, state};
+use weir_dispatch::gate_order::{GateOrder, GateOrderEvent};
+use weir_http::decision::Shared;
+use weir_http::documents::{DOCX_TYPE, pdf, report_turn};
+use weir_http::problem::Problem;
+use weir_http::signed_by::SignedBy;
+use weir_model::directory::{Directory, Keyword};
+use weir_model::id::{RecordId, SiteId, WallMs};
+use weir_report::{Column, Report, Row};
+
+use super::answer::{GateOrderAnswer, OrderTrailLine, OrderViewer};
+use super::{OrderAsker, unknown};
+
+const TIME_FORMAT: &str = "%Y年%-m月%-d日 %H:%M";
+
+#[derive(Debug, Clone, Copy, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum FormFormat {
+    Pdf,
+    Docx,
+}
+
+#[derive(Debug, Deserialize)]
+pub(crate) struct FormRequest {
+    format: FormFormat,
+}
+
+struct OrderForm<'a> {
+    directory: &'a Directory,
+    now: WallMs,
+}
+
+impl OrderForm<'_> {
+    fn head(&self, order: &GateOrder, shown: &GateOrderAnswer) -> Option<Vec<(String, String)>> {
+        let time = |at_ms| site_time(self.directory, &shown.from, WallMs(at_ms), TIME_FORMAT);
+        let site = |id: &SiteId| {
+            self.directory.sites.get(id).map_or(id.to_string(), |one| one.name_zh.clone())
+        };
+        let by = |one: Option<&SignedBy>| {
+            one.map(|one| format!("{}　{}", one.by(), time(one.at_ms))).unwrap_or_default()
+        };
+        let receiver =
+            order.signed_for().filter(|one| matches!(one.event, GateOrderEvent::SignedFor { .. }));
+        let receiver = receiver.and_then(|one| {
+            Some(format!(
+                "{}　{}",
+                one.texts.get(1).filter(|name| !name.is_empty())?,
+                time(one.at.0)
+            ))
+        });
+        let (done, after) = match order.reported().map(|one| &one.event) {
+            Some(GateOrderEvent::Reported { done_at, figures: after }) => {
+                (time(done_at.0), figures(*after).zh)
+            }
+            _ => Default::default(),
+        };
+        let period = [order.begun().map(|one| time(one.at.0)).unwrap_or_default(), done];
+        let head = [
+            ("文号", shown.number.clone()),
+            ("调度管理单位", shown.authority.clone()),
+            ("调度执行单位", site(&shown.to)),
+            ("调度对象", shown.object.clone()),
+            ("类别", shown.kind.zh().to_owned()),
+            ("依据", shown.basis.clone()),
+            ("批准文号", shown.approval.clone()),
+            ("执行时间", time(shown.execute_at_ms)),
+            ("调度指标", figures(order.wording()?.terms.figures).zh),
+            ("调度要求", shown.instruction.clone()),
+            ("替代", shown.replaced_number.clone()),
+            ("拟稿", by(Some(&shown.drafted))),
+            ("审核", by(shown.reviewed.as_ref())),
+            ("签发", by(shown.signed.as_ref())),
+            ("抄送", shown.copies.clone()),
+            ("接令人", receiver.unwrap_or_else(|| by(shown.signed_for.as_ref()))),
+            ("下游预警", by(shown.warned.as_ref())),
+            (
+                "执行起止",
+                if period.concat().is_empty() { String::new() } else { period.join(" 至 ") },
+            ),
+            ("执行后", after),
+        ];
+        let is_shown = |(label, value): &(&str, String)| {
+            !value.is_empty() || !["批准文号", "替代"].contains(label)
+        };
+        Some(
+            head.into_iter()
+                .filter(is_shown)
+                .map(|(label, value)| (label.to_owned(), value))
+                .collect(),
+        )
+    }
+
+    /// In Chinese, as bureaus file it.
+    fn form(&self, order: &GateOrder, shown: &GateOrderAnswer) -> Option<Report> {
+        let time = |at_ms| site_time(self.directory, &shown.from, WallMs(at_ms), TIME_FORMAT);
+        let row = |line: &OrderTrailLine| Row {
+            cells: vec![time(line.at_ms).replace(' ', "\n"), line.text_zh.clone()],
+            picture: None,
+        };
+        let mark = match order.issued().is_none() || order.withdrawn().is_some() {
+            true => format!("（{}，不得执行）", state(shown.state).0),
+            false => String::new(),
+        };
+        Some(Report {
+            title: format!("{}调度令{mark}", shown.authority),
+            lang: "zh-CN",
+            head: self.head(order, shown)?,
+            remarks: Vec::new(),
+            columns: [("时间", 22), ("办理经过", 78)]
+                .map(|(title, share)| Column { title: title.into(), share })
+                .into(),
+            rows: shown.trail.iter().map(row).collect(),
+            footer: format!(
+                "打印于 {}（UTC{}）",
+                time(self.now.0),
+                site_time(self.directory, &shown.from, self.now, "%:z")
+            ),
+        })
+    }
+}
+
+/// `None`: nothing of the order is known.
+pub fn report(
+    (id, order): (RecordId, &GateOrder),
+    directory: &Directory,
+    here: &SiteId,
+) -> Option<Report> {
+    let shown = OrderViewer { directory, who: None, here, open: &[] }.answer(id, order)?;
+    OrderForm { directory, now: weir_core::clock_and_random::wall() }.form(order, &shown)
+}
+
+pub(crate) async fn print(
+    State(core): Shared,
+    Path(named): Path<String>,
+    Query(FormRequest { format }): Query<FormRequest>,
+    headers: HeaderMap,
+) -> Result<Response, Problem> {
+    let asker = OrderAsker::new(&core, &headers)?;
+    let (id, order) = asker.find(&named).await?;
+    let form = report((id, &order), &asker.directory, &core.config.site).ok_or_else(unknown)?;
+    let turn = report_turn()?;
+    let made = tokio::task::spawn_blocking(move || {
+        let _turn = turn;
+        Ok::<_, Problem>(match format {
+            FormFormat::Pdf => ("application/pdf", "pdf", pdf(&form)?),
+            FormFormat::Docx => {
+                let file = weir_report::docx(&form)
+                    .map_err(|error| Problem::internal(error.to_string()))?;
+                (DOCX_TYPE, "docx", file)
+            }
+        })
+    });
+    let (kind, extension, file) =
+        made.await.map_err(|error| Problem::internal(error.to_string()))??;
+    let name = format!("attachment; filename=\"weir-order-{id}.{extension}\"");
+    Ok(([(header::CONTENT_TYPE, kind.to_owned()), (header::CONTENT_DISPOSITION, name)], file)
+        .into_response())
+}

@@ -1,0 +1,439 @@
+//! Gate orders (调度令): listing them, drafting them, and writing down those given by telephone.
+
+pub(crate) mod answer;
+pub mod form;
+pub(crate) mod request;
+pub(crate) mod steps;
+
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::{Path, Query, State};
+use axum::http::{HeaderMap, StatusCode};
+use serde::{Deserialize, Serialize};
+use tokio::sync::{Mutex, MutexGuard};
+use weir_consensus::site::folded;
+use weir_core::clock_and_random;
+use weir_core::records::gate_orders::ORDERS_OPEN_MAX;
+use weir_core::state::Core;
+use weir_dispatch::gate_order::{
+    GateOrder, GateOrderEvent, OrderRefusal, OrderState, OrderStep, OrderTerms, OrderTexts,
+};
+use weir_dispatch::recovery::SiteRecovery;
+use weir_http::decision::{Shared, author, key};
+use weir_http::input::known_site;
+use weir_http::problem::{Problem, conflict};
+use weir_http::rights::{may_command, readable_sites};
+use weir_media::recording::Recording;
+use weir_model::directory::Directory;
+use weir_model::format::THIRD_LEVEL;
+use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
+use weir_model::record::RecordState;
+
+use self::answer::{GateOrderAnswer, OrderViewer};
+use self::request::{GateOrderRequest, SpokenRequest, not_read_back};
+
+const LISTED_MAX: usize = 100;
+/// How many of the newest orders are searched for a number.
+const SEARCHED_MAX: usize = 5_000;
+const REVISIONS_MAX: u64 = 100;
+const WRITE_LOCK_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(10);
+
+/// One change at a time, so that no number is given twice and no step is taken twice.
+static WRITING: Mutex<()> = Mutex::const_new(());
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct GateOrdersAnswer {
+    pub(crate) orders: Vec<GateOrderAnswer>,
+    /// The site that issues what is drafted at this node.
+    pub(crate) site: SiteId,
+    /// The sites for which the asker may draft.
+    pub(crate) may_draft_for: Vec<SiteId>,
+    /// Pass it as `until_ms` for older ones.
+    pub(crate) older_ms: Option<u64>,
+}
+
+#[derive(Debug, Deserialize)]
+pub(crate) struct DraftedUntil {
+    until_ms: Option<u64>,
+}
+
+/// A request about orders.
+struct OrderAsker<'a> {
+    core: &'a Core,
+    directory: Arc<Directory>,
+    who: Option<PersonId>,
+    /// Empty: all.
+    readable: Vec<SiteId>,
+    now: WallMs,
+}
+
+async fn lock_writes() -> Result<MutexGuard<'static, ()>, Problem> {
+    let turn = tokio::time::timeout(WRITE_LOCK_TIMEOUT, WRITING.lock()).await;
+    turn.map_err(|_| Problem::busy("节点正忙，请稍后重试 / the node is busy; try again shortly"))
+}
+
+fn unknown() -> Problem {
+    let detail = "本节点没有这份调度令，请核对文号 / this node has no such order; check its number";
+    Problem::new(StatusCode::NOT_FOUND, "order-unknown", "调度令不存在 / no such order", detail)
+}
+
+fn changed_meanwhile() -> Problem {
+    conflict("稿件刚被修改，请重新阅读后再办理 / the draft has been changed; read it again")
+}
+
+fn refused(refusal: OrderRefusal) -> Problem {
+    match refusal.is_permission_denied() {
+        true => Problem::denied(refusal.to_string()),
+        false => conflict(refusal.to_string()),
+    }
+}
+
+/// A number without its brackets and blanks, which people type in many ways.
+fn bare(number: &str) -> Vec<String> {
+    let number = folded(number).replace(['第', '号'], " ");
+    let runs = number.chars().collect::<Vec<_>>();
+    let runs = runs.chunk_by(|one, next| {
+        (one.is_ascii_digit(), one.is_alphanumeric())
+            == (next.is_ascii_digit(), next.is_alphanumeric())
+    });
+    let words = runs.filter(|run| run.iter().all(|one| one.is_alphanumeric()));
+    words.map(|run| run.iter().skip_while(|one| **one == '0').collect()).collect()
+}
+
+impl<'a> OrderAsker<'a> {
+    fn new(core: &'a Core, headers: &HeaderMap) -> Result<Self, Problem> {
+        let who = author(core, headers)?.person;
+        let readable = readable_sites(core, who.as_ref())?;
+        Ok(Self { core, directory: core.directory(), who, readable, now: clock_and_random::wall() })
+    }
+
+    fn person(&self) -> Result<&PersonId, Problem> {
+        self.who.as_ref().ok_or_else(Problem::who)
+    }
+
+    /// The site that carries an order out sees no draft of it.
+    fn may_read(&self, order: &GateOrder) -> bool {
+        let reads = |site: &SiteId| self.readable.is_empty() || self.readable.contains(site);
+        order.wording().is_some_and(|one| {
+            reads(&one.terms.from) || (order.issued().is_some() && reads(&one.terms.to))
+        })
+    }
+
+    /// The newest first.
+    async fn recent(&self) -> Result<Vec<(RecordId, GateOrder)>, Problem> {
+        let (table, mut all) = (self.core.records.table()?, Vec::new());
+        for (_, id) in table.listed::<GateOrder>(WallMs(u64::MAX), SEARCHED_MAX).await? {
+            all.push((id, table.get(id).await?));
+        }
+        Ok(all)
+    }
+
+    /// By its id or its number.
+    async fn find(&self, named: &str) -> Result<(RecordId, GateOrder), Problem> {
+        let found = match named.parse::<RecordId>() {
+            Ok(id) => Some((id, self.core.records.get(id).await?)),
+            Err(_) => {
+                let wanted = bare(named);
+                let is_it = |order: &GateOrder| {
+                    order.wording().is_some_and(|one| bare(&one.texts.number) == wanted)
+                };
+                let all = self
+                    .recent()
+                    .await?
+                    .into_iter()
+                    .filter(|(_, order)| !wanted.is_empty() && is_it(order));
+                all.min_by_key(|(_, order)| order.issued().is_none())
+            }
+        };
+        found.filter(|(_, order)| self.may_read(order)).ok_or_else(unknown)
+    }
+
+    fn viewer<'v>(&'v self, open: &'v [(RecordId, GateOrder)]) -> OrderViewer<'v> {
+        OrderViewer {
+            directory: &self.directory,
+            who: self.who.as_ref(),
+            here: &self.core.config.site,
+            open,
+        }
+    }
+
+    async fn answer(&self, id: RecordId) -> Result<Json<GateOrderAnswer>, Problem> {
+        let (order, open) =
+            (self.core.records.get(id).await?, self.core.records.open_orders().await?);
+        let mut answer = self.viewer(&open).answer(id, &order).ok_or_else(unknown)?;
+        self.add_local_state(id, &mut answer).await?;
+        Ok(Json(answer))
+    }
+
+    async fn is_unknown(&self, id: RecordId, order: &GateOrder) -> Result<bool, Problem> {
+        let is_in_doubt = order.is_open() && order.issued().is_some();
+        Ok(is_in_doubt && self.core.records.is_unknown::<GateOrder>(id).await?)
+    }
+
+    async fn add_local_state(
+        &self,
+        id: RecordId,
+        answer: &mut GateOrderAnswer,
+    ) -> Result<(), Problem> {
+        if answer.is_open && self.is_unknown(id, &self.core.records.get(id).await?).await? {
+            answer.is_unknown = true;
+            answer.steps.retain(|step| *step == OrderStep::Withdraw);
+        }
+        if answer.is_open && answer.to != self.core.config.site {
+            let there: SiteRecovery = self.core.records.get(SiteRecovery::id(&answer.to)).await?;
+            answer.is_unknown |= there.is_unknown(id);
+            answer.is_withdrawal_cut_off =
+                answer.awaits_withdrawal && !self.core.sites.reaches(&answer.to);
+        }
+        if answer.state == OrderState::Issued && !self.core.sites.reaches(&answer.to) {
+            let table = self.core.records.table()?;
+            answer.is_undelivered = table.is_undelivered((GateOrder::KIND, id), &answer.to).await?;
+        }
+        Ok(())
+    }
+
+    async fn write(
+        &self,
+        id: RecordId,
+        event: GateOrderEvent,
+        texts: Vec<String>,
+    ) -> Result<(), Problem> {
+        Ok(self
+            .core
+            .records
+            .change_order((id, &self.directory), self.who.clone(), event, texts)
+            .await?)
+    }
+
+    async fn recording(&self, named: Option<&str>) -> Result<Option<RecordId>, Problem> {
+        let Some(named) = named.map(str::trim).filter(|named| !named.is_empty()) else {
+            return Ok(None);
+        };
+        if let Ok(id) = named.parse()
+            && self.core.records.get::<Recording>(id).await?.parts().next().is_some()
+        {
+            return Ok(Some(id));
+        }
+        Err(Problem::bad_request(
+            "本节点没有这段录音，请从录音列表中选择 / this node has no such recording; choose one from the list",
+        ))
+    }
+
+    async fn wording(
+        &self,
+        from: SiteId,
+        request: &GateOrderRequest,
+    ) -> Result<(OrderTerms, OrderTexts), Problem> {
+        let (mut terms, mut texts) = request.read(from, &self.directory, self.now)?;
+        may_command(&self.directory, self.person()?, &terms.to)?;
+        terms.is_immediate = request.execute_at_ms.is_none()
+            && request.spoken.is_none()
+            && self.core.records.table()?.require_level(THIRD_LEVEL).is_ok();
+        if let Some(named) = request.replaces.as_deref().filter(|named| !named.trim().is_empty()) {
+            let (id, earlier) = self.find(named.trim()).await?;
+            let wording = earlier.wording().filter(|one| {
+                earlier.issued().is_some()
+                    && (&one.terms.from, &one.terms.to) == (&terms.from, &terms.to)
+            });
+            let wording = wording.ok_or_else(|| {
+                conflict("只能替代同一发令站点下达给同一站点的调度令 / it can replace only an order between the same \
+                         two sites")})?;
+            (terms.replaces, texts.replaced_number) = (Some(id), wording.texts.number);
+        }
+        Ok((terms, texts))
+    }
+
+    /// To replace an order is to withdraw it.
+    async fn check_replacement(&self, terms: &OrderTerms, who: &PersonId) -> Result<(), Problem> {
+        let Some(id) = terms.replaces else { return Ok(()) };
+        let earlier =
+            self.core.records.get::<GateOrder>(id).await?.wording().ok_or_else(unknown)?.terms;
+        let may = self.directory.order_signers(&earlier.from, earlier.scope(false)).contains(who);
+        may.then_some(()).ok_or_else(|| refused(OrderRefusal::NoSigner))
+    }
+
+    /// What was carried out stays so.
+    async fn retire(&self, terms: &OrderTerms, by: RecordId) -> Result<(), Problem> {
+        let Some(id) = terms.replaces else { return Ok(()) };
+        let (earlier, later): (GateOrder, GateOrder) =
+            (self.core.records.get(id).await?, self.core.records.get(by).await?);
+        if earlier.withdrawn().or(earlier.reported()).is_some() {
+            return Ok(());
+        }
+        let numbers = [earlier, later]
+            .map(|order| order.wording().map(|one| one.texts.number).unwrap_or_default());
+        self.write(id, GateOrderEvent::Withdrawn { replaced_by: Some(by) }, numbers.into()).await
+    }
+
+    async fn write_down(
+        &self,
+        id: RecordId,
+        request: &GateOrderRequest,
+        spoken: &SpokenRequest,
+    ) -> Result<(), Problem> {
+        let (terms, texts) =
+            self.wording(known_site(&self.directory, &spoken.from)?, request).await?;
+        if ![&terms.from, &terms.to].contains(&&self.core.config.site) {
+            return Err(conflict(
+                "请在发令或接令站点的节点上登记 / write it down at a node of one of its two sites",
+            ));
+        }
+        if !spoken.is_read_back {
+            return Err(not_read_back());
+        }
+        if !self.directory.order_signers(&terms.from, terms.scope(true)).contains(&spoken.speaker) {
+            return Err(Problem::denied(format!(
+                "按签发权限表，{0} 无权电话下达这份调度令，请向有权的人核实 / the table of signers does not let {0} give \
+                 this order by telephone; ask somebody whom it does",
+                self.directory.name_of(&spoken.speaker)
+            )));
+        }
+        self.check_replacement(&terms, &spoken.speaker).await?;
+        let (speaker, recording) =
+            (spoken.speaker.clone(), self.recording(spoken.recording.as_deref()).await?);
+        self.write(
+            id,
+            GateOrderEvent::Spoken { terms: terms.clone(), speaker, recording },
+            texts.written(),
+        )
+        .await?;
+        self.retire(&terms, id).await
+    }
+}
+
+/// By its id or its number, if the asker may read it.
+pub async fn find(
+    core: &Core,
+    headers: &HeaderMap,
+    named: &str,
+) -> Result<(RecordId, GateOrder), Problem> {
+    OrderAsker::new(core, headers)?.find(named.trim()).await
+}
+
+pub(crate) async fn list(
+    State(core): Shared,
+    Query(DraftedUntil { until_ms }): Query<DraftedUntil>,
+    headers: HeaderMap,
+) -> Result<Json<GateOrdersAnswer>, Problem> {
+    let (asker, table) = (OrderAsker::new(&core, &headers)?, core.records.table()?);
+    let listed =
+        table.listed::<GateOrder>(WallMs(until_ms.unwrap_or(u64::MAX)), LISTED_MAX).await?;
+    let open = core.records.open_orders().await?;
+    let mut all = if until_ms.is_none() { open.clone() } else { Vec::new() };
+    for (_, id) in &listed {
+        if all.iter().chain(&open).all(|(known, _)| known != id) {
+            all.push((*id, table.get(*id).await?));
+        }
+    }
+    let readable = all.iter().filter(|(_, order)| asker.may_read(order));
+    let answers: Vec<_> = readable
+        .filter_map(|(id, order)| Some((*id, asker.viewer(&open).answer(*id, order)?)))
+        .collect();
+    let mut orders = Vec::new();
+    for (id, mut answer) in answers {
+        asker.add_local_state(id, &mut answer).await?;
+        orders.push(answer);
+    }
+    orders.sort_by_key(|one| (!one.is_open, std::cmp::Reverse(one.drafted.at_ms)));
+    let may_draft = |site: &&SiteId| {
+        asker.who.as_ref().is_some_and(|who| may_command(&asker.directory, who, site).is_ok())
+    };
+    Ok(Json(GateOrdersAnswer {
+        orders,
+        site: core.config.site.clone(),
+        may_draft_for: asker.directory.sites.keys().filter(may_draft).cloned().collect(),
+        older_ms: listed.get(LISTED_MAX - 1).map(|(at, _)| at.0.saturating_sub(1)),
+    }))
+}
+
+pub(crate) async fn show(
+    State(core): Shared,
+    Path(named): Path<String>,
+    headers: HeaderMap,
+) -> Result<Json<GateOrderAnswer>, Problem> {
+    let asker = OrderAsker::new(&core, &headers)?;
+    asker.answer(asker.find(&named).await?.0).await
+}
+
+pub(crate) async fn draft(
+    State(core): Shared,
+    headers: HeaderMap,
+    Json(request): Json<GateOrderRequest>,
+) -> Result<Json<GateOrderAnswer>, Problem> {
+    let (asker, id, _writing) =
+        (OrderAsker::new(&core, &headers)?, RecordId(key(&headers)?.0), lock_writes().await?);
+    let known: GateOrder = core.records.get(id).await?;
+    match &request.spoken {
+        _ if known.wording().is_some() => _ = asker.find(&id.to_string()).await?,
+        Some(spoken) => asker.write_down(id, &request, spoken).await?,
+        None if core.records.open_orders().await?.len() >= ORDERS_OPEN_MAX / 2 => {
+            return Err(conflict(
+                "未办结的调度令过多，请先办结或作废一些 / too many orders are open; finish or withdraw some first",
+            ));
+        }
+        None => {
+            let (terms, texts) = asker.wording(core.config.site.clone(), &request).await?;
+            asker
+                .write(id, GateOrderEvent::Drafted { revision: 0, terms }, texts.written())
+                .await?;
+        }
+    }
+    asker.answer(id).await
+}
+
+/// A draft that is changed has to be reviewed again.
+pub(crate) async fn change(
+    State(core): Shared,
+    Path(named): Path<String>,
+    headers: HeaderMap,
+    Json(request): Json<GateOrderRequest>,
+) -> Result<Json<GateOrderAnswer>, Problem> {
+    let (asker, _writing) = (OrderAsker::new(&core, &headers)?, lock_writes().await?);
+    let (id, order) = asker.find(&named).await?;
+    order
+        .check(OrderStep::Edit, (asker.person()?, &core.config.site), &asker.directory)
+        .map_err(refused)?;
+    let (known, (mut terms, texts)) = (
+        order.wording().ok_or_else(unknown)?,
+        asker.wording(core.config.site.clone(), &request).await?,
+    );
+    // A client that sends a draft's time back has not changed it.
+    if known.terms.is_immediate
+        && (terms.is_immediate || terms.execute_at == known.terms.execute_at)
+    {
+        (terms.is_immediate, terms.execute_at) = (true, known.terms.execute_at);
+    }
+    if (&terms, &texts) != (&known.terms, &known.texts) {
+        if request.revision != known.revision {
+            return Err(changed_meanwhile());
+        }
+        if known.revision >= REVISIONS_MAX {
+            return Err(conflict(
+                "这份稿件修改次数过多，请另拟一份 / this draft was changed too often; begin another",
+            ));
+        }
+        asker
+            .write(
+                id,
+                GateOrderEvent::Drafted { revision: known.revision + 1, terms },
+                texts.written(),
+            )
+            .await?;
+    }
+    asker.answer(id).await
+}
+
+#[cfg(test)]
+mod tests {
+    use super::bare;
+
+    #[test]
+    fn a_number_is_found_however_its_brackets_are_typed() {
+        for typed in ["青水调[2026]12号", "青水调（２０２６）第 12 号", "青水调2026-012"]
+        {
+            assert_eq!(bare(typed), bare("青水调〔2026〕12号"), "{typed}");
+        }
+        assert_ne!(bare("青水调〔2026〕1号"), bare("青水调〔202〕61号"));
+    }
+}

@@ -1,0 +1,444 @@
+//! Emergency responses (应急响应): declaring, changing and ending them, who is on duty for them, and
+//! the reports that are due.
+
+use axum::Json;
+use axum::extract::{Path, State};
+use axum::http::HeaderMap;
+use serde::{Deserialize, Serialize};
+use weir_core::records::RecordChange;
+use weir_core::state::Core;
+use weir_dispatch::response::{
+    EmergencyResponse, ResponseDeclaration, ResponseEvent, ResponseTerms,
+};
+use weir_http::decision::{Shared, key};
+use weir_http::input::{TEXT_CHARS_MAX, known_site, limited};
+use weir_http::problem::{Problem, conflict};
+use weir_http::rights::{may_command, readable_sites};
+use weir_http::signed_by::SignedBy;
+use weir_http::site_asker::SiteAsker;
+use weir_model::directory::{
+    Action, Directory, Keyword, LevelMeasures, ResponseHazard, ResponseLevel, RoleKind,
+};
+use weir_model::id::{PersonId, PlanId, SiteId};
+
+/// Their ids, and those of the sites that are told, fit into one fact.
+pub(crate) const CONCERNED_SITES_MAX: usize = 64;
+/// Of the history and of the reports.
+const SHOWN_MAX: usize = 50;
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct DeclarationAnswer {
+    /// `None`: it was ended.
+    pub(crate) level: Option<ResponseLevel>,
+    pub(crate) document: String,
+    pub(crate) area: String,
+    pub(crate) approved_by: String,
+    pub(crate) written: SignedBy,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct ConcernedSiteAnswer {
+    pub(crate) site: SiteId,
+    pub(crate) report_due_ms: Option<u64>,
+    pub(crate) may_report: bool,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct SituationReportAnswer {
+    pub(crate) site: SiteId,
+    pub(crate) text: String,
+    pub(crate) written: SignedBy,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct ResponseStaffAnswer {
+    pub(crate) person: PersonId,
+    pub(crate) name: String,
+    pub(crate) is_of_shift: bool,
+}
+
+/// What a level switches on.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct MeasuresAnswer {
+    pub(crate) level: ResponseLevel,
+    pub(crate) approver: RoleKind,
+    pub(crate) rosters: Vec<String>,
+    pub(crate) strength: u32,
+    pub(crate) report_every_min: u32,
+    pub(crate) plans: Vec<PlanId>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct ResponseAnswer {
+    pub(crate) site: SiteId,
+    pub(crate) hazard: ResponseHazard,
+    /// `None`: none is in force.
+    pub(crate) measures: Option<MeasuresAnswer>,
+    pub(crate) since_ms: u64,
+    /// A change names it.
+    pub(crate) revision: u64,
+    pub(crate) sites: Vec<ConcernedSiteAnswer>,
+    pub(crate) staff: Vec<ResponseStaffAnswer>,
+    /// The newest first, as are the reports.
+    pub(crate) history: Vec<DeclarationAnswer>,
+    pub(crate) reports: Vec<SituationReportAnswer>,
+    pub(crate) may_write: bool,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct ResponsesAnswer {
+    /// Those in force anywhere, the gravest first; then this site's that have ended.
+    pub(crate) responses: Vec<ResponseAnswer>,
+    /// This node's, with its levels from Ⅳ up.
+    pub(crate) site: SiteId,
+    pub(crate) levels: Vec<MeasuresAnswer>,
+    /// What the alarms at and under this site call for, if that is more than is in force.
+    pub(crate) proposed: Option<ResponseLevel>,
+    pub(crate) may_write: bool,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct DeclarationRequest {
+    /// `None` ends it.
+    pub(crate) level: Option<ResponseLevel>,
+    pub(crate) approved_by: PersonId,
+    pub(crate) document: String,
+    #[serde(default)]
+    pub(crate) area: String,
+    /// Empty: as they are, or the site and all that report to it.
+    #[serde(default)]
+    pub(crate) sites: Vec<String>,
+    /// If it has another by now, nothing is changed.
+    pub(crate) revision: Option<u64>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct SituationReportRequest {
+    pub(crate) site: String,
+    pub(crate) text: String,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct AttendanceRequest {
+    pub(crate) person: PersonId,
+    pub(crate) is_present: bool,
+}
+
+type ResponsePath = Path<(String, ResponseHazard)>;
+
+impl From<LevelMeasures> for MeasuresAnswer {
+    fn from(measures: LevelMeasures) -> Self {
+        let (approver, LevelMeasures { level, rosters, strength, report_every_min, plans, .. }) =
+            (measures.approver(), measures);
+        let rosters = rosters.iter().map(ToString::to_string).collect();
+        Self { level, approver, rosters, strength, report_every_min, plans }
+    }
+}
+
+/// Sorted, and each once.
+pub(crate) fn concerned_sites(
+    directory: &Directory,
+    named: &[String],
+) -> Result<Vec<SiteId>, Problem> {
+    let mut sites =
+        named.iter().map(|site| known_site(directory, site)).collect::<Result<Vec<_>, _>>()?;
+    sites.sort();
+    sites.dedup();
+    (1..=CONCERNED_SITES_MAX).contains(&sites.len()).then_some(sites).ok_or_else(|| {
+        Problem::bad_request(format!(
+            "请选择 1 至 {CONCERNED_SITES_MAX} 个站点 / choose 1 to {CONCERNED_SITES_MAX} sites"
+        ))
+    })
+}
+
+fn not_in_force() -> Problem {
+    conflict("该应急响应未启动或已终止，请刷新后查看 / no such response is in force; look again")
+}
+
+/// A request about a site's responses or warnings.
+pub(crate) struct ResponseAsker<'a> {
+    pub(crate) core: &'a Core,
+    pub(crate) asker: SiteAsker,
+}
+
+weir_core::extends!(ResponseAsker<'_>, asker: SiteAsker);
+
+impl<'a> ResponseAsker<'a> {
+    pub(crate) fn new(core: &'a Core, site: &str, headers: &HeaderMap) -> Result<Self, Problem> {
+        Ok(Self { core, asker: SiteAsker::new(core, site, headers)? })
+    }
+
+    async fn response(&self, hazard: ResponseHazard) -> Result<EmergencyResponse, Problem> {
+        Ok(self.core.records.get(EmergencyResponse::id(&self.site, hazard)).await?)
+    }
+
+    /// `None`: it was never declared.
+    async fn response_answer(
+        &self,
+        response: &EmergencyResponse,
+    ) -> Result<Option<ResponseAnswer>, Problem> {
+        let Some(ResponseDeclaration { terms, .. }) = response.declarations.last() else {
+            return Ok(None);
+        };
+        let (directory, readable) =
+            (&*self.directory, readable_sites(self.core, self.who.as_ref()));
+        let measures = terms.level.map(|level| directory.level_measures(&terms.site, level));
+        let may =
+            |site| self.who.as_ref().is_some_and(|who| may_command(directory, who, site).is_ok());
+        let concerned = terms.sites.iter().map(|site| ConcernedSiteAnswer {
+            site: site.clone(),
+            report_due_ms: measures
+                .as_ref()
+                .and_then(|one| response.report_due(site, one))
+                .map(|at| at.0),
+            may_report: may(site),
+        });
+        let staff =
+            self.core.records.response_staff(response, (directory, &terms.site), self.now).await?;
+        let staff = staff.into_iter().map(|person| ResponseStaffAnswer {
+            name: self.name(&person),
+            is_of_shift: response.present().all(|one| *one != person),
+            person,
+        });
+        let history =
+            response.declarations.iter().rev().take(SHOWN_MAX).map(|one| DeclarationAnswer {
+                level: one.terms.level,
+                document: one.document.clone(),
+                area: one.area.clone(),
+                approved_by: self.name(&one.terms.approved_by),
+                written: SignedBy::new(directory, one.at, one.who.as_ref()),
+            });
+        let may_read =
+            |site| readable.as_ref().is_ok_and(|all| all.is_empty() || all.contains(site));
+        let reports = response.reports.iter().rev().filter(|one| may_read(&one.site));
+        let reports = reports.take(SHOWN_MAX).map(|one| SituationReportAnswer {
+            site: one.site.clone(),
+            text: one.text.clone(),
+            written: SignedBy::new(directory, one.at, one.who.as_ref()),
+        });
+        Ok(Some(ResponseAnswer {
+            site: terms.site.clone(),
+            hazard: terms.hazard,
+            since_ms: terms.since.0,
+            revision: terms.revision,
+            sites: concerned.collect(),
+            staff: staff.collect(),
+            history: history.collect(),
+            reports: reports.collect(),
+            may_write: may(&terms.site),
+            measures: measures.map(MeasuresAnswer::from),
+        }))
+    }
+
+    /// The site that declares it and the centres above are told, and `more`.
+    async fn change_response(
+        &self,
+        hazard: ResponseHazard,
+        (event, texts): (ResponseEvent, Vec<String>),
+        more: Vec<SiteId>,
+    ) -> Result<(), Problem> {
+        let change = RecordChange::<EmergencyResponse>::new(
+            EmergencyResponse::id(&self.site, hazard),
+            event,
+        );
+        let change =
+            change.by(self.who.clone()).to(self.directory.chain_of_command(&self.site)).to(more);
+        Ok(self.core.records.write(RecordChange { texts, ..change }).await?)
+    }
+
+    async fn shown_response(
+        &self,
+        hazard: ResponseHazard,
+    ) -> Result<Json<ResponseAnswer>, Problem> {
+        self.response_answer(&self.response(hazard).await?)
+            .await?
+            .map(Json)
+            .ok_or_else(not_in_force)
+    }
+
+    fn is_under(&self, site: &SiteId) -> bool {
+        self.directory.chain_of_command(site).contains(&self.site)
+    }
+
+    fn usual_sites(&self, standing: Option<&ResponseDeclaration>) -> Vec<String> {
+        let is_concerned = |site: &&SiteId| {
+            standing.map_or_else(|| self.is_under(site), |one| one.terms.sites.contains(site))
+        };
+        self.directory.sites.keys().filter(is_concerned).map(ToString::to_string).collect()
+    }
+
+    fn proposed_level(&self) -> Option<ResponseLevel> {
+        let alarms = self.core.records.alarms();
+        let of_water = alarms
+            .iter()
+            .filter_map(|(_, alarm)| alarm.active())
+            .filter(|one| one.cause.station.is_some());
+        let gravest = of_water
+            .filter(|one| self.is_under(&one.site))
+            .filter_map(|one| one.cause.level)
+            .max()?;
+        let is_proposed = |level: &ResponseLevel| {
+            self.directory
+                .level_measures(&self.site, *level)
+                .proposed_by
+                .level()
+                .is_some_and(|from| gravest >= from)
+        };
+        ResponseLevel::ALL.iter().copied().rfind(is_proposed)
+    }
+
+    /// Lowering or ending a level takes the approval that declaring it took.
+    fn check_approval(
+        &self,
+        by: &PersonId,
+        levels: [Option<ResponseLevel>; 2],
+    ) -> Result<(), Problem> {
+        levels.into_iter().flatten().try_for_each(|level| {
+            let role = self.directory.level_measures(&self.site, level).approver();
+            self.directory.best_role(by, Action::Confirm(role), &self.site).map(drop).map_err(|_| {
+                Problem::denied(format!(
+                    "{}响应须由{}或更高的角色批准，{name} 不是；请核对批准人 / level {level} takes the approval of a \
+                     {role} or above, which {name} is not; check who approved it",
+                    level.zh(), role.zh(), name = self.name(by)
+                ))
+            })
+        })
+    }
+}
+
+pub(crate) async fn list(
+    State(core): Shared,
+    headers: HeaderMap,
+) -> Result<Json<ResponsesAnswer>, Problem> {
+    let asked = ResponseAsker::new(&core, core.config.site.as_str(), &headers)?;
+    let mut all: Vec<_> = core.records.responses().await?.into_iter().map(|(_, one)| one).collect();
+    for hazard in ResponseHazard::ALL {
+        all.extend(Some(asked.response(*hazard).await?).filter(|one| one.in_force().is_none()));
+    }
+    let mut responses = Vec::new();
+    for response in &all {
+        responses.extend(asked.response_answer(response).await?);
+    }
+    let level = |one: &ResponseAnswer| one.measures.as_ref().map(|measures| measures.level);
+    responses.sort_by_key(|one| std::cmp::Reverse(level(one)));
+    let own = responses
+        .iter()
+        .filter(|one| one.site == asked.site && one.hazard != ResponseHazard::Drought);
+    let proposed =
+        asked.proposed_level().filter(|proposed| own.filter_map(level).all(|one| one < *proposed));
+    let levels = ResponseLevel::ALL
+        .iter()
+        .map(|level| asked.directory.level_measures(&asked.site, *level).into());
+    Ok(Json(ResponsesAnswer {
+        levels: levels.collect(),
+        proposed,
+        may_write: asked.writer().is_ok(),
+        site: asked.asker.site,
+        responses,
+    }))
+}
+
+pub(crate) async fn declare(
+    State(core): Shared,
+    Path((site, hazard)): ResponsePath,
+    headers: HeaderMap,
+    Json(request): Json<DeclarationRequest>,
+) -> Result<Json<ResponseAnswer>, Problem> {
+    let asked = ResponseAsker::new(&core, &site, &headers)?;
+    let DeclarationRequest { level, approved_by, document, area, sites, revision } = request;
+    let (response, directory) = (asked.response(hazard).await?, &*asked.directory);
+    let (last, standing) = (response.declarations.last(), response.in_force().map(|(one, _)| one));
+    asked.writer()?;
+    let sites = if sites.is_empty() { asked.usual_sites(standing) } else { sites };
+    let (sites, document) =
+        (concerned_sites(directory, &sites)?, limited("document", &document, 1, 60)?);
+    let area = Some(limited("area", &area, 0, 200)?).filter(|area| !area.is_empty());
+    let area = area.or(standing.map(|one| one.area.clone())).unwrap_or_default();
+    let is_same = |one: &ResponseDeclaration| {
+        (one.terms.level, &one.document, &one.terms.approved_by) == (level, &document, &approved_by)
+            && (level.is_none() || (&one.terms.sites, &one.area) == (&sites, &area))
+    };
+    if last.is_some_and(is_same) {
+        return asked.shown_response(hazard).await;
+    }
+    if level.is_none() && standing.is_none() {
+        return Err(not_in_force());
+    }
+    if revision.is_some_and(|seen| last.is_some_and(|last| last.terms.revision != seen)) {
+        return Err(conflict(
+            "他人刚调整了该响应，请查看后重新提交 / somebody has just changed this response; look at it and try \
+             again",
+        ));
+    }
+    asked.check_approval(&approved_by, [level, standing.and_then(|one| one.terms.level)])?;
+    sites
+        .iter()
+        .filter(|site| !asked.is_under(site))
+        .try_for_each(|site| may_command(directory, asked.writer()?, site))?;
+    let told =
+        sites.iter().chain(standing.iter().flat_map(|one| &one.terms.sites)).cloned().collect();
+    let (revision, since) = (
+        last.map_or(1, |one| one.terms.revision.saturating_add(1)),
+        standing.map_or(asked.now, |one| one.terms.since),
+    );
+    let terms = ResponseTerms {
+        revision,
+        level,
+        site: asked.site.clone(),
+        hazard,
+        sites,
+        approved_by,
+        since,
+    };
+    asked
+        .change_response(hazard, (ResponseEvent::Declared { terms }, vec![document, area]), told)
+        .await?;
+    asked.shown_response(hazard).await
+}
+
+pub(crate) async fn report(
+    State(core): Shared,
+    Path((site, hazard)): ResponsePath,
+    headers: HeaderMap,
+    Json(request): Json<SituationReportRequest>,
+) -> Result<Json<ResponseAnswer>, Problem> {
+    let (asked, key) = (ResponseAsker::new(&core, &site, &headers)?, key(&headers)?.to_string());
+    let (response, site) =
+        (asked.response(hazard).await?, known_site(&asked.directory, &request.site)?);
+    may_command(&asked.directory, asked.who.as_ref().ok_or_else(Problem::who)?, &site)?;
+    let text = limited("text", &request.text, 1, TEXT_CHARS_MAX)?;
+    response
+        .in_force()
+        .filter(|(one, _)| one.terms.sites.contains(&site))
+        .ok_or_else(not_in_force)?;
+    if response.reports.iter().all(|one| one.key != key) {
+        let told = vec![site.clone()];
+        asked
+            .change_response(hazard, (ResponseEvent::Reported { site, key }, vec![text]), told)
+            .await?;
+    }
+    asked.shown_response(hazard).await
+}
+
+pub(crate) async fn attend(
+    State(core): Shared,
+    Path((site, hazard)): ResponsePath,
+    headers: HeaderMap,
+    Json(AttendanceRequest { person, is_present }): Json<AttendanceRequest>,
+) -> Result<Json<ResponseAnswer>, Problem> {
+    let asked = ResponseAsker::new(&core, &site, &headers)?;
+    asked.writer()?;
+    let response = asked.response(hazard).await?;
+    response.in_force().ok_or_else(not_in_force)?;
+    if is_present && !asked.directory.people.contains_key(&person) {
+        return Err(Problem::person_unknown(person.as_str()));
+    }
+    if response.present().any(|one| *one == person) != is_present {
+        let event = ResponseEvent::Attended { person, is_present };
+        asked.change_response(hazard, (event, Vec::new()), Vec::new()).await?;
+    }
+    asked.shown_response(hazard).await
+}

@@ -1,0 +1,8 @@
+//! This feature's commands: their arguments, and what each does.
+
+pub mod page_args;
+pub mod plan;
+pub mod plan_args;
+pub mod sound;
+pub mod voice;
+pub mod voice_args;

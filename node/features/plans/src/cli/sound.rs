@@ -1,0 +1,59 @@
+//! `weir sound`: what plans play, and where it lies.
+
+use anyhow::Result;
+use clap::Subcommand;
+use weir_http::cli::client::Client;
+use weir_http::cli::output::show;
+use weir_http::cli::target::Target;
+
+use crate::api::sounds::{SoundAnswer, SoundsAnswer};
+
+pub async fn run(command: SoundCommand) -> Result<()> {
+    let SoundCommand::List { target } = command;
+    let client = Client::new(&target.socket, &target.asking);
+    let answer: SoundsAnswer = client.get("/api/v1/sounds").await?;
+    show(target.asking.output, &answer, text)
+}
+
+fn text(answer: &SoundsAnswer) -> String {
+    let mut text: String = answer.sounds.iter().map(line).collect();
+    for (node, said) in &answer.nodes {
+        let mark = if said.have == said.of { "齐 all" } else { "缺 some missing" };
+        text += &format!(
+            "{node:<8} {}/{} {mark} (directory v{})\n",
+            said.have, said.of, said.directory
+        );
+    }
+    if answer.lost > 0 {
+        text += &format!(
+            "{0} 个声音已丢失，请重新 weir apply / {0} sounds are lost; weir apply makes them again\n",
+            answer.lost
+        );
+    }
+    text
+}
+
+fn line(sound: &SoundAnswer) -> String {
+    let (name, text) = (&sound.name, &sound.text);
+    let place = match (&sound.file, sound.here) {
+        (None, _) => "未生成 not rendered".to_owned(),
+        (Some(_), false) => "未到本节点 not here yet".to_owned(),
+        (Some(file), true) => file.chars().take(12).collect(),
+    };
+    let heard = match sound.voice.as_deref() {
+        Some("natural") => "（自然语音 natural）",
+        Some("former") => "（旧版语音，稍后重做 former, soon anew）",
+        _ => "",
+    };
+    let seconds = f64::from(sound.ms.unwrap_or(0)) / 1000.0;
+    format!("{name:<16} {seconds:>5.1} s  {place:<24} {text}{heard}\n")
+}
+
+#[derive(Debug, Subcommand)]
+pub enum SoundCommand {
+    /// Every sound, and which nodes hold them all / 全部音频及各节点是否齐全
+    List {
+        #[command(flatten)]
+        target: Target,
+    },
+}

@@ -1,0 +1,6 @@
+//! Plans and pages: launching them, and carrying their effects out.
+
+pub mod api;
+pub mod cli;
+pub mod effects;
+pub mod routes;

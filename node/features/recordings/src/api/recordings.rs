@@ -1,0 +1,310 @@
+//! Recordings of calls and conferences: finding them, locks and notes. Of those that a person may
+//! not hear he learns nothing.
+
+use std::collections::BTreeSet;
+
+use axum::Json;
+use axum::extract::{Path, Query, State};
+use axum::http::{HeaderMap, StatusCode};
+use serde::{Deserialize, Serialize};
+use weir_core::records::RecordChange;
+use weir_http::decision::author;
+use weir_http::problem::Problem;
+use weir_http::signed_by::SignedBy;
+use weir_media::recording::{Gap, Recording, RecordingEvent, RecordingPart};
+use weir_model::directory::Directory;
+use weir_model::id::{PersonId, RecordId};
+
+use crate::service::search::{RecordingQuery, as_heard_by, hears_all};
+use crate::service::{RecordingError, change};
+use crate::state::{RecordingsApi, Shared};
+
+const NOTE_CHARS_MAX: usize = 500;
+const NOTES_MAX: usize = 100;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum RecordingState {
+    /// Or its node has died, and not come back.
+    Recording,
+    Saved,
+    Removed,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct PartyAnswer {
+    pub(crate) number: String,
+    pub(crate) name: Option<String>,
+    pub(crate) site: String,
+    /// `left` or `right`.
+    pub(crate) side: String,
+    pub(crate) gaps: Vec<Gap>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct PartAnswer {
+    pub(crate) site: String,
+    pub(crate) began_ms: u64,
+    pub(crate) ms: u32,
+    pub(crate) bytes: u64,
+    pub(crate) sha256: Option<String>,
+    pub(crate) state: RecordingState,
+    /// At this node.
+    pub(crate) here: bool,
+    pub(crate) copied_to: Option<String>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct NoteAnswer {
+    #[serde(flatten)]
+    pub(crate) by: SignedBy,
+    pub(crate) text: String,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct ListenerAnswer {
+    #[serde(flatten)]
+    pub(crate) by: SignedBy,
+    pub(crate) exported: bool,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct RecordingAnswer {
+    /// That of its conversation.
+    pub(crate) id: String,
+    pub(crate) began_ms: u64,
+    pub(crate) ms: u64,
+    pub(crate) from: String,
+    pub(crate) dialled: String,
+    pub(crate) state: RecordingState,
+    pub(crate) locked: bool,
+    pub(crate) may_unlock: bool,
+    pub(crate) parties: Vec<PartyAnswer>,
+    pub(crate) parts: Vec<PartAnswer>,
+    pub(crate) notes: Vec<NoteAnswer>,
+    pub(crate) listened: Vec<ListenerAnswer>,
+    /// Parts are on their way here.
+    pub(crate) fetching: bool,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct RecordingsAnswer {
+    pub(crate) recordings: Vec<RecordingAnswer>,
+    /// Asked again with this `until_ms`, there may be more.
+    pub(crate) more_before_ms: Option<u64>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct LockChange {
+    pub(crate) locked: bool,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct NewNote {
+    pub(crate) text: String,
+}
+
+/// A recording, and who asks for it and may hear it.
+pub(crate) struct AskedRecording {
+    pub(crate) id: RecordId,
+    pub(crate) recording: Recording,
+    pub(crate) who: Option<PersonId>,
+}
+
+fn part(recording: &Recording, part: &RecordingPart, here: bool) -> PartAnswer {
+    let (saved, holders) = (part.saved.as_ref(), recording.holders(part));
+    let copy = holders.iter().map(|(site, _)| site).find(|site| **site != part.site);
+    PartAnswer {
+        site: part.site.to_string(),
+        began_ms: part.began.0,
+        ms: saved.map_or(0, |saved| saved.ms),
+        bytes: saved.map_or(0, |saved| saved.bytes),
+        sha256: saved.map(|saved| saved.sha256.to_string()),
+        state: match saved {
+            None => RecordingState::Recording,
+            Some(saved) if !here && (holders.is_empty() || saved.bytes == 0) => {
+                RecordingState::Removed
+            }
+            Some(_) => RecordingState::Saved,
+        },
+        here,
+        copied_to: copy.map(ToString::to_string),
+    }
+}
+
+/// `here`: the numbers of the parts that can be heard.
+pub(crate) fn describe(
+    (id, recording): (RecordId, &Recording),
+    here: &BTreeSet<u32>,
+    directory: &Directory,
+) -> RecordingAnswer {
+    let parts = recording.parts().map(|one| part(recording, one, here.contains(&one.number)));
+    let parts: Vec<PartAnswer> = parts.collect();
+    let is = |state| parts.iter().any(|part| part.state == state);
+    let state = [RecordingState::Recording, RecordingState::Saved].into_iter().find(|one| is(*one));
+    let parties = recording.parties().into_iter().enumerate().map(|(nth, party)| PartyAnswer {
+        number: party.who.number,
+        name: Some(party.who.name).filter(|name| !name.is_empty()),
+        site: party.site.to_string(),
+        side: if nth == 0 { "left" } else { "right" }.into(),
+        gaps: party.gaps,
+    });
+    let notes = recording.notes.iter().map(|note| NoteAnswer {
+        by: SignedBy::new(directory, note.at, note.who.as_ref()),
+        text: note.text.clone(),
+    });
+    let listened = recording.uses.iter().map(|one| ListenerAnswer {
+        by: SignedBy::new(directory, one.at, one.who.as_ref()),
+        exported: one.exported,
+    });
+    let first = recording.parts().next();
+    RecordingAnswer {
+        id: id.to_string(),
+        began_ms: recording.began().0,
+        ms: recording.ms(),
+        from: first.map(|part| part.from.clone()).unwrap_or_default(),
+        dialled: first.map(|part| part.dialled.clone()).unwrap_or_default(),
+        state: state.unwrap_or(RecordingState::Removed),
+        locked: recording.lock.on,
+        may_unlock: false,
+        parties: parties.collect(),
+        parts,
+        notes: notes.collect(),
+        listened: listened.collect(),
+        fetching: false,
+    }
+}
+
+impl AskedRecording {
+    pub(crate) async fn of(
+        api: &RecordingsApi,
+        headers: &HeaderMap,
+        id: &str,
+    ) -> Result<Self, Problem> {
+        let who = author(api, headers)?.person;
+        let id = id.parse().map_err(|_| RecordingError::Unknown)?;
+        let recording = api.records.get(id).await?;
+        let recording = as_heard_by(&api.directory(), who.as_ref(), recording);
+        Ok(Self { id, recording: recording.ok_or(RecordingError::Unknown)?, who })
+    }
+
+    pub(crate) async fn answer(&self, api: &RecordingsApi) -> RecordingAnswer {
+        let Self { id, recording, who } = self;
+        // First, so that what has just arrived is not taken for a failure.
+        let fetching = api.recordings.is_fetching(*id);
+        let (directory, here) = (api.directory(), api.recordings.parts_here(*id, recording).await);
+        let may_unlock = hears_all(&directory, who.as_ref(), recording);
+        RecordingAnswer { may_unlock, fetching, ..describe((*id, recording), &here, &directory) }
+    }
+
+    /// Every site that holds a part is told.
+    async fn change(
+        self,
+        api: &RecordingsApi,
+        event: RecordingEvent,
+        texts: Vec<String>,
+    ) -> Result<Json<RecordingAnswer>, Problem> {
+        let change = change(self.id, event).by(self.who.clone()).to(self.recording.sites());
+        api.records.write(RecordChange { texts, ..change }).await?;
+        let now = as_heard_by(&api.directory(), self.who.as_ref(), api.records.get(self.id).await?);
+        Ok(Json(Self { recording: now.ok_or(RecordingError::Unknown)?, ..self }.answer(api).await))
+    }
+}
+
+pub(crate) async fn search(
+    State(api): Shared,
+    Query(query): Query<RecordingQuery>,
+    headers: HeaderMap,
+) -> Result<Json<RecordingsAnswer>, Problem> {
+    let who = author(&api, &headers)?.person;
+    let numbering = api.config.numbering();
+    let (found, more) = api.recordings.search(&query, &numbering, who.as_ref()).await?;
+    let mut recordings = Vec::new();
+    for (id, recording) in found {
+        recordings.push(AskedRecording { id, recording, who: who.clone() }.answer(&api).await);
+    }
+    Ok(Json(RecordingsAnswer { recordings, more_before_ms: more.map(|at| at.0) }))
+}
+
+pub(crate) async fn show(
+    State(api): Shared,
+    Path(id): Path<String>,
+    headers: HeaderMap,
+) -> Result<Json<RecordingAnswer>, Problem> {
+    Ok(Json(AskedRecording::of(&api, &headers, &id).await?.answer(&api).await))
+}
+
+pub(crate) async fn fetch(
+    State(api): Shared,
+    Path(id): Path<String>,
+    headers: HeaderMap,
+) -> Result<Json<RecordingAnswer>, Problem> {
+    let asked = AskedRecording::of(&api, &headers, &id).await?;
+    api.recordings.fetch_all(asked.id, asked.recording.clone());
+    Ok(Json(asked.answer(&api).await))
+}
+
+pub(crate) async fn lock(
+    State(api): Shared,
+    Path(id): Path<String>,
+    headers: HeaderMap,
+    Json(LockChange { locked }): Json<LockChange>,
+) -> Result<Json<RecordingAnswer>, Problem> {
+    let asked = AskedRecording::of(&api, &headers, &id).await?;
+    if asked.recording.lock.on == locked {
+        return Ok(Json(asked.answer(&api).await));
+    }
+    if !locked && !hears_all(&api.directory(), asked.who.as_ref(), &asked.recording) {
+        return Err(Problem::denied(
+            "只有可收听该站点全部录音的人才能解锁，请找调度员 / only those who hear all recordings of its \
+             site unlock one; ask a dispatcher",
+        ));
+    }
+    let lock = asked.recording.lock.set(locked);
+    asked.change(&api, RecordingEvent::Locked { lock }, Vec::new()).await
+}
+
+pub(crate) async fn note(
+    State(api): Shared,
+    Path(id): Path<String>,
+    headers: HeaderMap,
+    Json(NewNote { text }): Json<NewNote>,
+) -> Result<Json<RecordingAnswer>, Problem> {
+    let (asked, text) = (AskedRecording::of(&api, &headers, &id).await?, text.trim());
+    if !(1..=NOTE_CHARS_MAX).contains(&text.chars().count())
+        || asked.recording.notes.len() >= NOTES_MAX
+    {
+        return Err(Problem::bad_request(format!(
+            "备注须为 1 至 {NOTE_CHARS_MAX} 个字，每段录音最多 {NOTES_MAX} 条 / a note has 1 to \
+             {NOTE_CHARS_MAX} characters, and a recording up to {NOTES_MAX} notes"
+        )));
+    }
+    asked.change(&api, RecordingEvent::Noted, vec![text.to_owned()]).await
+}
+
+impl From<RecordingError> for Problem {
+    fn from(error: RecordingError) -> Self {
+        let (status, name, title) = match error {
+            RecordingError::Record(error) => return error.into(),
+            RecordingError::Unknown => {
+                (StatusCode::NOT_FOUND, "recording-unknown", "录音不存在 / no such recording")
+            }
+            RecordingError::NotHere => {
+                (StatusCode::CONFLICT, "recording-not-here", "录音不在本节点 / not at this node")
+            }
+            RecordingError::Damaged(_) | RecordingError::Disk(_) => {
+                let title = "录音读不出 / the recording cannot be read";
+                (StatusCode::INTERNAL_SERVER_ERROR, "recording-unreadable", title)
+            }
+        };
+        Self::new(status, name, title, error.to_string())
+    }
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub struct CallRecorded {
+    pub id: String,
+    pub recorded: bool,
+}

@@ -1,0 +1,7 @@
+//! Recordings of calls and conferences.
+
+pub mod api;
+pub mod cli;
+pub mod routes;
+pub mod service;
+pub mod state;

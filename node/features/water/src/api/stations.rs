@@ -1,0 +1,450 @@
+//! Stations with their newest readings, where they stand against their limits, and what Weir
+//! estimates from that.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::{Path, Query, State};
+use axum::http::{HeaderMap, StatusCode};
+use serde::{Deserialize, Serialize};
+use weir_core::clock_and_random;
+use weir_dispatch::water::{
+    Mark, Rainfall, Reading, ReadingSource, Series, ThresholdStanding, estimate,
+};
+use weir_http::decision::author;
+use weir_http::problem::{Problem, conflict};
+use weir_http::rights::may_command;
+use weir_http::signed_by::SignedBy;
+use weir_model::directory::{
+    Amount, Directory, Element, Keyword, Level, Measure, Station, StationKind, Threshold,
+    ThresholdKind, same_datum,
+};
+use weir_model::format::THIRD_LEVEL;
+use weir_model::id::{CameraId, PersonId, PlanId, SiteId, StationId, WallMs};
+
+use crate::service::entering::JudgedUnstored;
+use crate::service::monitor::StationStatus;
+use crate::state::{Shared, WaterApi};
+
+const USUAL_RAIN_MINUTES: [u32; 4] = [60, 180, 360, 1_440];
+const OUTLOOK_HOURS: [u32; 4] = [1, 3, 6, 12];
+const RELEASES_MAX: usize = 4;
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct ElementAnswer {
+    element: Element,
+    name_zh: String,
+    name_en: String,
+    unit: String,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct ReadingAnswer {
+    pub(crate) element: Element,
+    pub(crate) at_ms: u64,
+    pub(crate) value: f64,
+    pub(crate) source: ReadingSource,
+    pub(crate) mark: Mark,
+    pub(crate) by: Option<SignedBy>,
+    pub(crate) span_min: u16,
+    pub(crate) is_replaced: bool,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct StationAnswer {
+    pub(crate) id: StationId,
+    pub(crate) name: String,
+    name_en: Option<String>,
+    pub(crate) site: Option<SiteId>,
+    kind: StationKind,
+    datum: String,
+    pub(crate) is_held: bool,
+    pub(crate) stale_after_s: u32,
+    pub(crate) latest: Vec<ReadingAnswer>,
+    pub(crate) suspect: Vec<ReadingAnswer>,
+    pub(crate) alarm: Option<Level>,
+    pub(crate) rise_m_per_h: Option<f64>,
+    may_write: bool,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct StationsAnswer {
+    pub(crate) now_ms: u64,
+    elements: Vec<ElementAnswer>,
+    pub(crate) stations: Vec<StationAnswer>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct LimitAnswer {
+    pub(crate) name_zh: String,
+    pub(crate) name_en: String,
+    pub(crate) measure: Measure,
+    pub(crate) element: Element,
+    pub(crate) period_min: u32,
+    pub(crate) value: f64,
+    below: bool,
+    alarm: Option<Level>,
+    plan: Option<PlanId>,
+    pub(crate) current: Option<f64>,
+    pub(crate) is_exceeded: bool,
+    pub(crate) reached_ms: Option<u64>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct RainAnswer {
+    pub(crate) period_min: u32,
+    pub(crate) mm: Option<f64>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct EstimatesAnswer {
+    pub(crate) freeboard_m: Option<f64>,
+    pub(crate) storage: Option<f64>,
+    pub(crate) inflow: Option<f64>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct StationDetail {
+    #[serde(flatten)]
+    pub(crate) station: StationAnswer,
+    pub(crate) now_ms: u64,
+    elements: Vec<ElementAnswer>,
+    pub(crate) limits: Vec<LimitAnswer>,
+    cameras: Vec<CameraId>,
+    pub(crate) rain: Vec<RainAnswer>,
+    pub(crate) estimates: EstimatesAnswer,
+    pub(crate) forecasts: Vec<ReadingAnswer>,
+}
+
+#[derive(Debug, Deserialize)]
+pub(crate) struct OutlookQuery {
+    releases: String,
+    inflow: Option<String>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct LevelAhead {
+    pub(crate) after_h: u32,
+    pub(crate) level: Option<f64>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct ReleaseOption {
+    pub(crate) release: f64,
+    pub(crate) is_over_safe_release: bool,
+    pub(crate) levels: Vec<LevelAhead>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct OutlookAnswer {
+    from_ms: u64,
+    pub(crate) level: f64,
+    pub(crate) inflow: f64,
+    pub(crate) options: Vec<ReleaseOption>,
+}
+
+impl ReadingAnswer {
+    pub(crate) fn new(directory: &Directory, reading: &Reading) -> Self {
+        let Reading { element, at, span_min, source, value, mark, .. } = *reading;
+        let by = reading.by.as_ref().map(|who| SignedBy::new(directory, at, Some(who)));
+        Self {
+            element,
+            at_ms: at.0,
+            value: value.to_f64(),
+            source,
+            mark,
+            by,
+            span_min,
+            is_replaced: false,
+        }
+    }
+}
+
+/// To a thousandth, as readings are.
+fn rounded(value: f64) -> f64 {
+    Amount::from_f64(value).to_f64()
+}
+
+fn elements() -> Vec<ElementAnswer> {
+    let answer = |one: &Element| ElementAnswer {
+        element: *one,
+        name_zh: one.zh().into(),
+        name_en: one.en().into(),
+        unit: one.unit().into(),
+    };
+    Element::ALL.iter().filter(|one| **one != Element::Status).map(answer).collect()
+}
+
+pub(crate) fn unreadable(error: std::io::Error) -> Problem {
+    match error.kind() {
+        std::io::ErrorKind::QuotaExceeded => conflict(error.to_string()),
+        _ if error.get_ref().is_some_and(|cause| cause.is::<JudgedUnstored>()) => Problem::new(
+            StatusCode::INTERNAL_SERVER_ERROR,
+            "internal",
+            "磁盘故障 / the disk has failed",
+            error.to_string(),
+        ),
+        _ => weir_consensus::site::RecordError::Disk(error).into(),
+    }
+}
+
+pub(crate) fn known(api: &WaterApi, id: &str) -> Result<(StationId, Station), Problem> {
+    let book = api.water.book();
+    book.get_key_value(id).map(|(id, station)| (id.clone(), station.clone())).ok_or_else(|| {
+        let detail = format!(
+            "目录中没有测站 {id:?}；见 weir station list / there is no station {id:?}; \
+                 see weir station list"
+        );
+        Problem::new(
+            StatusCode::NOT_FOUND,
+            "station-unknown",
+            "测站不存在 / no such station",
+            detail,
+        )
+    })
+}
+
+/// Whoever commands at one of its sites enters its readings.
+pub(crate) fn may_write(
+    directory: &Directory,
+    who: &PersonId,
+    station: &Station,
+) -> Result<(), Problem> {
+    station
+        .sites()
+        .map(|site| may_command(directory, who, site))
+        .reduce(Result::or)
+        .unwrap_or(Ok(()))
+}
+
+/// A person can convert a level of another datum. A program cannot, so its level is marked.
+pub(crate) fn datum_mark(
+    api: &WaterApi,
+    station: &Station,
+    reading: &Reading,
+    named: Option<&str>,
+) -> Result<Mark, Problem> {
+    let named = named.map(str::trim).filter(|one| !one.is_empty() && reading.element.is_level());
+    let Some((named, own)) = named.zip(station.datum()).filter(|(one, own)| !same_datum(one, own))
+    else {
+        return Ok(Mark::Good);
+    };
+    if reading.source != ReadingSource::Typed && api.water.format_level() >= THIRD_LEVEL {
+        return Ok(Mark::Datum);
+    }
+    let named: String = named.chars().take(24).collect();
+    Err(conflict(format!(
+        "该水位的基面是 {named}，测站的基面是 {own}；请换算后再录入 / the level is measured from {named}, and the \
+         station's from {own}; convert it first"
+    )))
+}
+
+struct StationViewer<'a> {
+    api: &'a WaterApi,
+    directory: Arc<Directory>,
+    who: Option<PersonId>,
+    levels: BTreeMap<StationId, Level>,
+}
+
+impl<'a> StationViewer<'a> {
+    fn new(api: &'a WaterApi, headers: &HeaderMap) -> Result<Self, Problem> {
+        let mut levels = BTreeMap::new();
+        for cause in
+            api.records.alarms().iter().filter_map(|(_, alarm)| Some(&alarm.active()?.cause))
+        {
+            if let Some((station, level)) = cause.station.clone().zip(cause.level) {
+                levels
+                    .entry(station)
+                    .and_modify(|known| *known = level.max(*known))
+                    .or_insert(level);
+            }
+        }
+        Ok(Self { api, directory: api.directory(), who: author(api, headers)?.person, levels })
+    }
+
+    fn station(&self, id: &StationId, station: &Station, status: &StationStatus) -> StationAnswer {
+        let answers = |all: &[Reading]| {
+            all.iter().map(|one| ReadingAnswer::new(&self.directory, one)).collect()
+        };
+        let is_held = self.api.water.holds(station);
+        StationAnswer {
+            id: id.clone(),
+            name: station.name.clone(),
+            name_en: station.name_en.clone(),
+            site: station.site.clone(),
+            kind: station.kind,
+            datum: station.datum().unwrap_or_default().to_owned(),
+            is_held,
+            stale_after_s: station.stale_after_s,
+            latest: answers(&status.latest),
+            suspect: answers(&status.suspect),
+            alarm: self.levels.get(id).copied(),
+            rise_m_per_h: status.rise.map(rounded),
+            may_write: is_held
+                && self
+                    .who
+                    .as_ref()
+                    .is_some_and(|who| may_write(&self.directory, who, station).is_ok()),
+        }
+    }
+}
+
+pub(crate) async fn list(
+    State(api): Shared,
+    headers: HeaderMap,
+) -> Result<Json<StationsAnswer>, Problem> {
+    let (viewer, book) = (StationViewer::new(&api, &headers)?, api.water.book());
+    let (statuses, nothing) = (api.water.state().statuses.clone(), StationStatus::default());
+    let stations = book.iter().map(|(id, station)| {
+        viewer.station(id, station, statuses.get(id).map_or(&nothing, |one| one))
+    });
+    Ok(Json(StationsAnswer {
+        now_ms: clock_and_random::wall().0,
+        elements: elements(),
+        stations: stations.collect(),
+    }))
+}
+
+fn limit(station: &Station, threshold: &Threshold, series: &Series, now: WallMs) -> LimitAnswer {
+    let standing = ThresholdStanding::new(station, threshold, series, now);
+    let is_ahead = threshold.element() == Element::Level
+        && threshold.measure() == Measure::Value
+        && !standing.is_exceeded;
+    let is_fresh = standing
+        .current
+        .is_some_and(|(at, _)| now.since(at) <= u64::from(station.stale_after_s) * 1_000);
+    LimitAnswer {
+        name_zh: threshold.kind.zh().into(),
+        name_en: threshold.kind.en().into(),
+        measure: threshold.measure(),
+        element: threshold.element(),
+        period_min: threshold.period_minutes(),
+        value: threshold.value.to_f64(),
+        below: threshold.below,
+        alarm: threshold.alarm.level(),
+        plan: threshold.plan.clone(),
+        current: standing.current.map(|(_, value)| value.to_f64()),
+        is_exceeded: standing.is_exceeded,
+        reached_ms: estimate::reached(series, threshold.value)
+            .filter(|_| is_ahead && is_fresh)
+            .map(|at| at.0),
+    }
+}
+
+/// Up to its newest report of rain.
+fn rain(station: &Station, series: &Series) -> Vec<RainAnswer> {
+    let (rain, mut periods) = (Rainfall::new(series), USUAL_RAIN_MINUTES.to_vec());
+    let Some(until) = rain.times().pop() else { return Vec::new() };
+    periods.extend(
+        station
+            .thresholds
+            .iter()
+            .filter(|one| one.measure() == Measure::Sum)
+            .map(Threshold::period_minutes),
+    );
+    periods.sort_unstable();
+    periods.dedup();
+    let sum = |period_min| RainAnswer {
+        period_min,
+        mm: rain.within(period_min, until).map(Amount::to_f64),
+    };
+    periods.into_iter().map(sum).collect()
+}
+
+pub(crate) async fn show(
+    State(api): Shared,
+    Path(id): Path<String>,
+    headers: HeaderMap,
+) -> Result<Json<StationDetail>, Problem> {
+    let (viewer, (id, station), now) =
+        (StationViewer::new(&api, &headers)?, known(&api, &id)?, clock_and_random::wall());
+    let series = api.water.recent(&id, now).await.map_err(unreadable)?;
+    let forecasts =
+        series.elements().filter(|one| one.is_forecast()).flat_map(|one| series.counted(one));
+    let level = series.latest(Element::Level);
+    Ok(Json(StationDetail {
+        station: viewer.station(&id, &station, &StationStatus::new(&series)),
+        now_ms: now.0,
+        elements: elements(),
+        limits: station.thresholds_at(now).map(|one| limit(&station, one, &series, now)).collect(),
+        cameras: station.cameras.clone(),
+        rain: rain(&station, &series),
+        estimates: EstimatesAnswer {
+            freeboard_m: estimate::freeboard(&station, &series).map(Amount::to_f64),
+            storage: level.and_then(|level| estimate::storage(&station, level.value)).map(rounded),
+            inflow: estimate::inflow(&station, &series).map(rounded),
+        },
+        forecasts: forecasts
+            .filter(|one| one.at >= now)
+            .map(|one| ReadingAnswer::new(&viewer.directory, one))
+            .collect(),
+    }))
+}
+
+pub(crate) fn amount(text: &str) -> Result<Amount, Problem> {
+    let shown: String = text.chars().take(24).collect();
+    text.parse().map_err(|error| Problem::bad_request(format!("{shown:?} {error}")))
+}
+
+pub(crate) async fn outlook(
+    State(api): Shared,
+    Path(id): Path<String>,
+    Query(query): Query<OutlookQuery>,
+) -> Result<Json<OutlookAnswer>, Problem> {
+    let ((id, station), now) = (known(&api, &id)?, clock_and_random::wall());
+    let series = api.water.recent(&id, now).await.map_err(unreadable)?;
+    let level = series
+        .latest(Element::Level)
+        .filter(|level| estimate::storage(&station, level.value).is_some());
+    let level = level.ok_or_else(|| {
+        conflict(
+            "须有水位，且库容曲线覆盖该水位；请在测站中填写库容曲线 / it takes a level, and a storage curve that covers it; \
+             give the station one",
+        )
+    })?;
+    // An inflow from long before the level would not belong to it.
+    let reported = series.latest(Element::Inflow);
+    let reported =
+        reported.filter(|one| level.at.since(one.at) <= u64::from(station.stale_after_s) * 1_000);
+    let inflow = query.inflow.as_deref().map(amount).transpose()?.or(reported.map(|one| one.value));
+    let inflow = inflow.map(Amount::to_f64).or_else(|| estimate::inflow(&station, &series));
+    let inflow =
+        inflow.ok_or_else(|| conflict("没有入库流量，请填写 / no inflow is known; give one"))?;
+    let safe = station
+        .thresholds_at(now)
+        .filter(|one| one.kind == ThresholdKind::SafeRelease)
+        .map(|one| one.value)
+        .max();
+    let option = |text: &str| {
+        let release = amount(text)?;
+        let level = |after_h| LevelAhead {
+            after_h,
+            level: estimate::level_after(
+                &station,
+                level.value,
+                (inflow, release.to_f64()),
+                after_h,
+            )
+            .map(rounded),
+        };
+        let is_over_safe_release = safe.is_some_and(|safe| release > safe);
+        Ok(ReleaseOption {
+            release: release.to_f64(),
+            is_over_safe_release,
+            levels: OUTLOOK_HOURS.map(level).into(),
+        })
+    };
+    if query.releases.split(',').count() > RELEASES_MAX {
+        return Err(Problem::bad_request(format!(
+            "最多比较 {RELEASES_MAX} 个泄量 / compare {RELEASES_MAX} releases at most"
+        )));
+    }
+    let options = query.releases.split(',').map(option).collect::<Result<_, Problem>>()?;
+    Ok(Json(OutlookAnswer {
+        from_ms: level.at.0,
+        level: level.value.to_f64(),
+        inflow: rounded(inflow),
+        options,
+    }))
+}

@@ -1,0 +1,7 @@
+//! Gauging stations, readings and their limits.
+
+pub mod api;
+pub mod cli;
+pub mod routes;
+pub mod service;
+pub mod state;

@@ -1,0 +1,126 @@
+//! Checks an edit of the directory, renders its sounds, and proposes it.
+
+use axum::Json;
+use axum::http::{HeaderMap, StatusCode};
+use serde::{Deserialize, Serialize};
+use weir_core::sounds::renderings;
+use weir_core::state::Core;
+use weir_model::cluster::decision::{Decision, Outcome};
+use weir_model::cluster::refusal::Refusal;
+use weir_model::cluster::{RENDERINGS, REVISION_NOTE_MAX, SiteNodes, State as Agreed};
+use weir_model::directory::{ChangeSet, Directory};
+use weir_model::format::THIRD_LEVEL;
+use weir_model::id::NodeId;
+
+use crate::decision::{applied_here, decide};
+use crate::problem::Problem;
+use crate::sounds;
+
+/// As JSON, of an edit or a draft. A draft has each entry twice, before and after.
+pub const EDIT_MAX_BYTES: usize = 32 << 20;
+/// Problems that a refusal lists.
+const PROBLEMS_SHOWN_MAX: usize = 20;
+const VOTERS_ONLY: &str = "本节点不参与表决，而更改涉及其他站点的人员或号码；除非表决节点的 [access] 允许，提交将被拒绝，请在表决节点上提交 / \
+    this node does not vote, and the changes concern people or numbers of other sites; they will \
+    be refused unless [access] at the voters allows them. Make them at a voter";
+const NOT_UPGRADED: &str = "旧程序读不懂其中的新记录；请先执行 weir upgrade finish / older programs \
+    cannot read a new kind of record in it; run weir upgrade finish first";
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Edit {
+    pub based_on: u64,
+    pub changes: ChangeSet,
+    /// Why, for the history.
+    #[serde(default)]
+    pub note: String,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Edited {
+    pub index: u64,
+    pub version: u64,
+    /// Sounds that lie nowhere any more and could not be made again.
+    pub lost: usize,
+}
+
+/// An edit that may be proposed.
+pub struct CheckedEdit {
+    decision: Decision,
+    /// What the directory will be, or why the cluster will refuse.
+    pub wanted: Result<Directory, Refusal>,
+}
+
+fn broken(problems: &[impl ToString]) -> Refusal {
+    let problems = problems.iter().take(PROBLEMS_SHOWN_MAX).map(ToString::to_string).collect();
+    Refusal::DirectoryBroken { problems }
+}
+
+/// All that is held against an edit before it is proposed. Drafts and dry runs ask the same.
+pub fn checked(state: &Agreed, edit: Edit) -> Result<CheckedEdit, Problem> {
+    let Edit { based_on, changes, note } = edit;
+    if note.chars().count() > REVISION_NOTE_MAX || note.contains(char::is_control) {
+        return Err(Problem::bad_request(format!(
+            "说明须为一行，最多 {REVISION_NOTE_MAX} 个字 / a note is one line of up to \
+             {REVISION_NOTE_MAX} characters"
+        )));
+    }
+    if changes.level() > state.level() {
+        return Err(Problem::not_upgraded(NOT_UPGRADED));
+    }
+    if state.level() < THIRD_LEVEL
+        && let Some(key) = changes.third_level_key()
+    {
+        return Err(Problem::not_upgraded(format!(
+            "旧程序会忽略 {key}；请先执行 weir upgrade finish / older programs would ignore {key}; \
+             run weir upgrade finish first"
+        )));
+    }
+    let now = &state.directory;
+    let objections = now.objections(&changes.changes);
+    if !objections.is_empty() {
+        return Err(Problem::refused(&broken(&objections)));
+    }
+    let wanted = match based_on == now.version {
+        true => now.apply(&changes.changes).map_err(|problems| broken(&problems)),
+        false => Err(Refusal::DirectoryMoved { based_on, now: now.version }),
+    };
+    if wanted.as_ref().is_ok_and(|wanted| !renderings::has_room(state, &wanted.sources())) {
+        return Err(Problem::refused(&Refusal::TooManyRenderings { most: RENDERINGS }));
+    }
+    let decision = Decision::to_edit(state.level(), based_on, changes, note).map_err(|error| {
+        let title = "更改太多，未作更改 / too many changes, nothing changed";
+        Problem::new(StatusCode::PAYLOAD_TOO_LARGE, "too-large", title, error.to_string())
+    })?;
+    Ok(CheckedEdit { decision, wanted })
+}
+
+impl CheckedEdit {
+    /// Only a warning, since the leader judges by its own file.
+    pub fn needs_voter(&self, state: &Agreed, from: NodeId) -> Option<String> {
+        let may = state.may_propose(from, &self.decision, SiteNodes::OwnSite);
+        (may == Err(Refusal::VotersOnly)).then(|| VOTERS_ONLY.to_owned())
+    }
+}
+
+pub async fn propose(
+    core: &Core,
+    headers: &HeaderMap,
+    edit: Edit,
+) -> Result<Json<Edited>, Problem> {
+    let state = core.consensus.view().borrow().state.clone();
+    // It takes no turn with imports and drafts, since an edit may be urgent.
+    let edit = tokio::task::spawn_blocking(move || checked(&state, edit)).await;
+    let CheckedEdit { decision, wanted } =
+        edit.map_err(|error| Problem::internal(error.to_string()))??;
+    // The cluster refuses the others, unless it remembers an earlier answer under this key.
+    let lost = match wanted {
+        Ok(wanted) => sounds::prepare(core, headers, &wanted).await?,
+        Err(_) => 0,
+    };
+    match decide(core, headers, decision).await? {
+        (index, Outcome::Directory { version }) => {
+            applied_here(core, index).await;
+            Ok(Json(Edited { index, version, lost }))
+        }
+        (_, other) => Err(Problem::internal(format!("{other:?}"))),
+    }
+}

@@ -1,0 +1,271 @@
+//! Turns a request into a signed intent and sends it to its home site.
+
+use std::time::Duration;
+
+use axum::Json;
+use axum::http::HeaderMap;
+use axum::http::header::COOKIE;
+use serde::{Deserialize, Serialize};
+use weir_consensus::site::{Delivery, Order};
+use weir_core::clock_and_random;
+use weir_core::consensus::Runtime;
+use weir_core::state::Core;
+use weir_model::cluster::refusal::BilingualText;
+use weir_model::codec;
+use weir_model::id::{Hash, IntentId, NodeId, PersonId, SiteId, WallMs};
+use weir_model::intent::{
+    Intent, IntentBody, IntentStatus, Mode, Priority, SignedIntent, WINDOW_MAX_MS, Window,
+    Withdrawal,
+};
+use weir_ops::doctor::apart;
+
+use crate::decision::author;
+use crate::problem::Problem;
+
+/// How long a click waits before it is told "on its way".
+pub const INTENT_ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
+pub const NOT_UPGRADED: &str = "集群尚未完成升级，请先执行 weir upgrade finish / the cluster's upgrade is not finished; run \
+         weir upgrade finish first";
+#[derive(Debug, Serialize, Deserialize)]
+pub struct SentIntent {
+    pub intent: String,
+    #[serde(flatten)]
+    pub how: IntentProgress,
+}
+
+/// How an intent is doing, in words for programs and people.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct IntentProgress {
+    /// `trying`, `judged`, `not-delivered` or `unknown`.
+    pub delivery: String,
+    /// What the home site made of it: `started`, `joined`, `expired`, …
+    pub status: Option<String>,
+    pub activation: Option<String>,
+    pub said: String,
+    /// What arrives later is not carried out; the site goes by its own clock.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub valid_until_ms: Option<u64>,
+    /// While it is on its way: it may be there, and may be heard.
+    #[serde(default)]
+    pub perhaps_arrived: bool,
+    /// Once somebody takes it back: `asked`, `taken-back`, `stopped`, `stands` or `unknown`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub withdrawal: Option<String>,
+}
+
+impl From<Delivery> for IntentProgress {
+    fn from(delivery: Delivery) -> Self {
+        let plain = |word: &str, said: String| Self {
+            delivery: word.into(),
+            status: None,
+            activation: None,
+            said,
+            valid_until_ms: None,
+            perhaps_arrived: false,
+            withdrawal: None,
+        };
+        match delivery {
+            Delivery::Judged(status) => Self {
+                status: Some(status.code().into()),
+                activation: status.activation().map(|id| id.to_string()),
+                ..plain("judged", status.message().to_string())
+            },
+            Delivery::Trying { why, perhaps } => {
+                let why = why.unwrap_or_default();
+                let said = match perhaps {
+                    true => {
+                        "站点尚未答复，可能已送达，继续尝试 / no answer yet; it may be there, still trying"
+                    }
+                    false => "尚未送达，继续尝试 / not there yet, still trying",
+                };
+                Self { perhaps_arrived: perhaps, ..plain("trying", format!("{said}: {why}")) }
+            }
+            Delivery::NotDelivered { why } => plain(
+                "not-delivered",
+                format!("已过时限，未送达，未执行 / its window passed undelivered: {why}"),
+            ),
+            Delivery::Unknown => plain(
+                "unknown",
+                "已过时限，是否送达未知，请核对现场 / its window passed; whether it arrived is \
+                 unknown, check on the spot"
+                    .into(),
+            ),
+            Delivery::Halted { perhaps } => {
+                let said = "正在撤回 / being taken back".into();
+                Self { perhaps_arrived: perhaps, ..plain("trying", said) }
+            }
+        }
+    }
+}
+
+/// An intent's person: intents are always somebody's.
+pub fn person(core: &Core, headers: &HeaderMap) -> Result<PersonId, Problem> {
+    author(core, headers)?.person.ok_or_else(Problem::who)
+}
+
+/// How long a page may be on its way. What nobody would judge for days must not
+/// wait here for days either.
+pub fn window(not_after_s: Option<u64>) -> Result<u64, Problem> {
+    let ms = not_after_s.map_or(Window::Page.ms(), |s| s.saturating_mul(1000));
+    match ms <= WINDOW_MAX_MS {
+        true => Ok(ms),
+        false => Err(Problem::bad_request(
+            "时限超过 24 小时；请缩短 not_after_s / longer than 24 h; choose a shorter not_after_s",
+        )),
+    }
+}
+
+/// The id of an intent, so that one sent twice counts once, through whichever nodes. A browser
+/// mints it with each click, and asks by it what became of the click. Any other key counts
+/// together with what is asked: under one key, two sites get two intents.
+pub(crate) fn intent_id(headers: &HeaderMap, intent: &Intent) -> Result<IntentId, Problem> {
+    let given = headers.get("idempotency-key").and_then(|key| key.to_str().ok());
+    let minted: Option<IntentId> = given.and_then(|key| key.parse().ok());
+    if let Some(click) = minted.filter(|_| headers.contains_key(COOKIE)) {
+        return Ok(click);
+    }
+    let mut asked = Intent {
+        id: IntentId(crate::decision::key(headers)?.0),
+        // What the node adds by itself would be another the next time.
+        via: NodeId::default(),
+        priority: Priority::Routine,
+        issued: WallMs::default(),
+        not_after: WallMs::default(),
+        ..intent.clone()
+    };
+    if let IntentBody::Launch { version, .. } = &mut asked.body {
+        *version = Hash::default();
+    }
+    let bytes = codec::encode(&asked).map_err(|error| Problem::internal(error.to_string()))?;
+    let hash = Hash::of(&[b"intent", &bytes]);
+    Ok(IntentId(hash.0.first_chunk::<16>().copied().unwrap_or_default()))
+}
+
+pub fn sign(core: &Core, intent: &Intent) -> Result<SignedIntent, Problem> {
+    let bytes = codec::encode(intent).map_err(|error| Problem::internal(error.to_string()))?;
+    let signature = core.identity.sign(&bytes).to_vec();
+    Ok(SignedIntent::new(bytes, signature, core.membership.node()))
+}
+
+pub async fn send(
+    core: &Core,
+    headers: &HeaderMap,
+    home: SiteId,
+    what: (IntentBody, Mode, Priority),
+    (window_ms, attempt): (u64, u16),
+) -> Result<Json<SentIntent>, Problem> {
+    let (body, mode, priority) = what;
+    if core.consensus.view().borrow().state.level() < body.level() {
+        return Err(Problem::not_upgraded(NOT_UPGRADED));
+    }
+    let now = clock_and_random::wall();
+    let mut intent = Intent {
+        id: IntentId::default(),
+        home,
+        body,
+        who: person(core, headers)?,
+        via: core.membership.node(),
+        priority,
+        mode,
+        issued: now,
+        not_after: now.plus_ms(window_ms),
+        attempt,
+    };
+    intent.id = intent_id(headers, &intent)?;
+    let signed = sign(core, &intent)?;
+    let (id, sent_as) = (intent.id.to_string(), intent.id);
+    let sent = core.outbox.send::<Runtime>(intent, signed, INTENT_ANSWER_TIMEOUT).await;
+    let delivery = sent.map_err(|full| Problem::busy(full.to_string()))?;
+    let order = core.outbox.order(&sent_as);
+    let how = order.map_or_else(|| delivery.into(), IntentProgress::from);
+    Ok(Json(SentIntent { intent: id, how }))
+}
+
+impl From<Order> for IntentProgress {
+    fn from(order: Order) -> Self {
+        let valid_until_ms = Some(order.intent.not_after.0);
+        let perhaps = matches!(
+            order.delivery,
+            Delivery::Trying { perhaps: true, .. } | Delivery::Halted { perhaps: true }
+        );
+        let clocks = clocks_differ(&order);
+        let how = match (order.withdrawal, clocks) {
+            (Some(withdrawal), _) => withdrawn(withdrawal, perhaps),
+            (None, Some(said)) => {
+                IntentProgress { said: said.to_string(), ..order.delivery.into() }
+            }
+            (None, None) => order.delivery.into(),
+        };
+        Self { valid_until_ms, ..how }
+    }
+}
+
+/// An order that was in time by this node's clock and too late by the site's: to send it again
+/// cannot help.
+fn clocks_differ(order: &Order) -> Option<BilingualText> {
+    let Delivery::Judged(IntentStatus::Expired { judged, .. }) = order.delivery else {
+        return None;
+    };
+    let here = order.judged_here.filter(|here| *here <= order.intent.not_after)?;
+    let (apart_zh, apart) = apart(judged.since(here));
+    let home = &order.intent.home;
+    Some(BilingualText {
+        zh: format!(
+            "站点 {home} 的时钟比本节点快 {apart_zh}，把请求当作过期，未执行；重新启动也没有用。请校准时钟：先用 \
+             timedatectl 看哪一个不准，再启用 chrony。急用时可在命令行加 --not-after 3600"
+        ),
+        en: format!(
+            "the clock of {home} is {apart} ahead of this node's, so the order counted as expired \
+             and nothing was done; to launch it again cannot help. Set the clocks right: \
+             timedatectl shows which one is wrong, chrony keeps it. In need, add --not-after 3600 \
+             on the command line"
+        ),
+    })
+}
+
+/// In words that programs from before withdrawals understand, too.
+fn withdrawn(withdrawal: Withdrawal, perhaps: bool) -> IntentProgress {
+    let how = |word: &str, delivery: Delivery, zh: String, en: String| IntentProgress {
+        withdrawal: Some(word.into()),
+        said: BilingualText { zh, en }.to_string(),
+        ..delivery.into()
+    };
+    match withdrawal {
+        Withdrawal::Asked if perhaps => how(
+            "asked",
+            Delivery::Halted { perhaps },
+            "正在撤回；站点尚未答复，可能已经播出".into(),
+            "being taken back; the site has not answered yet, and it may have been heard".into(),
+        ),
+        Withdrawal::Asked => {
+            how("asked", Delivery::Halted { perhaps }, "正在撤回".into(), "being taken back".into())
+        }
+        Withdrawal::TakenBack => how(
+            "taken-back",
+            Delivery::NotDelivered { why: String::new() },
+            "已撤回：没有执行，也不会再执行".into(),
+            "taken back: nothing was done, and nothing will be".into(),
+        ),
+        Withdrawal::Stopped { activation } => how(
+            "stopped",
+            Delivery::Judged(IntentStatus::Aborted { activation }),
+            "撤回前已送达，现已中止；可能已经播出".into(),
+            "it had arrived and was stopped; it may have been heard".into(),
+        ),
+        Withdrawal::Stands(status) => {
+            let BilingualText { zh, en } = status.message();
+            how(
+                "stands",
+                Delivery::Judged(status),
+                format!("未能撤回，站点答复：{zh}"),
+                format!("not taken back; the site says: {en}"),
+            )
+        }
+        Withdrawal::Unknown => how(
+            "unknown",
+            Delivery::Unknown,
+            "站点一直没有答复：可能已经播出；请核对现场".into(),
+            "the site never answered: it may have been heard; check on the spot".into(),
+        ),
+    }
+}

@@ -1,0 +1,18 @@
+//! What the routes and commands of all features share: problems, rights, intents, the client.
+
+pub mod cli;
+pub mod committed;
+pub mod decision;
+pub mod directory_edit;
+pub mod documents;
+pub mod input;
+pub mod intents;
+pub mod plain_listener;
+pub mod problem;
+pub mod ranges;
+pub mod rights;
+pub mod route;
+pub mod signed_by;
+pub mod site_asker;
+pub mod sounds;
+pub mod status;

@@ -1,0 +1,116 @@
+//! A path of the API: how it is served on the node's own socket, where everybody is the
+//! administrator, and to whom it is open over HTTPS. Both routers are made from the same routes.
+
+use std::sync::Arc;
+
+use axum::Router;
+use axum::extract::{DefaultBodyLimit, Request};
+use axum::handler::Handler;
+use axum::middleware::{Next, from_fn};
+use axum::routing::{MethodFilter, MethodRouter, on};
+use weir_core::state::Core;
+
+use crate::rights::Access;
+
+/// A method as OpenAPI names it, and as the router does.
+pub type Method = (&'static str, MethodFilter);
+
+pub const GET: Method = ("get", MethodFilter::GET);
+pub const POST: Method = ("post", MethodFilter::POST);
+pub const PUT: Method = ("put", MethodFilter::PUT);
+pub const DELETE: Method = ("delete", MethodFilter::DELETE);
+
+/// One path with one method. `S` is the state of its feature; `None` is a side that lacks it.
+pub struct Route<S> {
+    pub method: Method,
+    pub path: &'static str,
+    pub socket: Option<MethodRouter<Arc<S>>>,
+    pub https: Option<(Access<S>, MethodRouter<Arc<S>>)>,
+}
+
+/// A route that has its state, and over HTTPS the check of its right.
+pub struct ServedRoute {
+    pub method: Method,
+    pub path: &'static str,
+    socket: Option<MethodRouter>,
+    pub https: Option<MethodRouter>,
+    /// Whether it is served over HTTPS without a session.
+    pub is_public: bool,
+}
+
+/// The same handler on the socket and over HTTPS.
+pub fn both<S, H, T>(method: Method, path: &'static str, access: Access<S>, handler: H) -> Route<S>
+where
+    S: Send + Sync + 'static,
+    H: Handler<T, Arc<S>>,
+    T: 'static,
+{
+    let handler = on(method.1, handler);
+    Route { method, path, socket: Some(handler.clone()), https: Some((access, handler)) }
+}
+
+/// A route on the node's own socket only.
+pub fn socket<S, H, T>(method: Method, path: &'static str, handler: H) -> Route<S>
+where
+    S: Send + Sync + 'static,
+    H: Handler<T, Arc<S>>,
+    T: 'static,
+{
+    Route { method, path, socket: Some(on(method.1, handler)), https: None }
+}
+
+/// A route over HTTPS only.
+pub fn https<S, H, T>(method: Method, path: &'static str, access: Access<S>, handler: H) -> Route<S>
+where
+    S: Send + Sync + 'static,
+    H: Handler<T, Arc<S>>,
+    T: 'static,
+{
+    Route { method, path, socket: None, https: Some((access, on(method.1, handler))) }
+}
+
+impl<S: Send + Sync + 'static> Route<S> {
+    /// Takes a longer body on the socket than other paths do.
+    pub fn up_to(self, bytes: usize) -> Self {
+        let longer = |handler: MethodRouter<_>| handler.layer(DefaultBodyLimit::max(bytes));
+        Self { socket: self.socket.map(longer), ..self }
+    }
+
+    /// Gives the routes of a feature its state.
+    pub fn serve(routes: Vec<Self>, core: &Arc<Core>, state: &Arc<S>) -> Vec<ServedRoute> {
+        let serve = |route: Self| ServedRoute {
+            method: route.method,
+            path: route.path,
+            is_public: matches!(route.https, Some((Access::Public, _))),
+            socket: route.socket.map(|handler| handler.with_state(state.clone())),
+            https: route.https.map(|(access, handler)| {
+                guarded(handler.with_state(state.clone()), access, core.clone(), state.clone())
+            }),
+        };
+        routes.into_iter().map(serve).collect()
+    }
+}
+
+fn guarded<S: Send + Sync + 'static>(
+    handler: MethodRouter,
+    access: Access<S>,
+    core: Arc<Core>,
+    state: Arc<S>,
+) -> MethodRouter {
+    let Access::Right(right) = access else { return handler };
+    handler.route_layer(from_fn(move |request: Request, next: Next| {
+        let judged = right(request, core.clone(), state.clone());
+        async move {
+            match judged.await {
+                Ok(request) => next.run(request).await,
+                Err(refused) => refused,
+            }
+        }
+    }))
+}
+
+/// The routes that are served on the node's own socket.
+pub fn on_socket(routes: &[ServedRoute]) -> Router {
+    let served = routes.iter().filter_map(|route| Some((route.path, route.socket.clone()?)));
+    served.fold(Router::new(), |all, (path, handler)| all.route(path, handler))
+}

@@ -1,0 +1,26 @@
+//! Who did something and when, as answers show it.
+
+use serde::{Deserialize, Serialize};
+use weir_model::directory::Directory;
+use weir_model::id::{PersonId, WallMs};
+
+/// Who did something, and when.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct SignedBy {
+    pub at_ms: u64,
+    /// `None`: the administrator at the node's own socket.
+    pub who: Option<String>,
+    pub name: Option<String>,
+}
+
+impl SignedBy {
+    pub fn new(directory: &Directory, at: WallMs, who: Option<&PersonId>) -> Self {
+        let name = who.and_then(|who| directory.people.get(who)).map(|one| one.name.clone());
+        Self { at_ms: at.0, who: who.map(ToString::to_string), name }
+    }
+
+    /// For a line of the command line.
+    pub fn by(&self) -> &str {
+        self.name.as_deref().or(self.who.as_deref()).unwrap_or("管理员 administrator")
+    }
+}

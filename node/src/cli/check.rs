@@ -1,0 +1,40 @@
+//! `weir config check`: whether a node could start with its file, and what to mend before.
+
+use std::path::Path;
+
+use anyhow::Result;
+use clap::Subcommand;
+use weir_core::config::Config;
+use weir_http::cli::output::show;
+use weir_http::cli::target::{ConfigArg, Printing};
+use weir_http::cli::values::Output;
+
+use crate::config_check::{self, reader};
+
+/// The file has faults; they have been printed.
+#[derive(Debug, thiserror::Error)]
+#[error("{0} 处需要改正 / {0} to correct")]
+struct Faulty(usize);
+
+pub(crate) fn check(path: &Path, output: Output) -> Result<()> {
+    let config = Config::load(path)?;
+    let faults = config_check::faults(&config).into_iter();
+    let faults = faults.chain(reader::kept_out(path, &config));
+    let faults: Vec<String> = faults.map(|one| one.to_string()).collect();
+    show(output, &faults, |faults| match faults.is_empty() {
+        true => format!("{0} 可用 / {0} can be used", path.display()),
+        false => faults.join("\n"),
+    })?;
+    if faults.is_empty() { Ok(()) } else { Err(Faulty(faults.len()).into()) }
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum ConfigCommand {
+    /// Check it for mistakes, without starting the node / 检查配置
+    Check {
+        #[command(flatten)]
+        config: ConfigArg,
+        #[command(flatten)]
+        printing: Printing,
+    },
+}

@@ -1,7 +1,0 @@
-//! Events to browsers: one task compares and publishes, every stream only
-//! listens.
-
-pub(crate) mod heartbeat;
-pub(crate) mod hub;
-pub(crate) mod producer;
-pub(crate) mod stream;

@@ -1,0 +1,7 @@
+//! Events to browsers: one task compares and publishes, every stream only
+//! listens.
+
+pub mod heartbeat;
+pub(crate) mod hub;
+pub(crate) mod producer;
+pub(crate) mod stream;

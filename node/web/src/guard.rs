@@ -1,0 +1,216 @@
+//! What every request passes before a handler sees it: it is a browser's own
+//! and no other site's, somebody is signed in, its body is whole and short. And
+//! what every answer gets on its way out.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::Router;
+use axum::body::{Body, HttpBody};
+use axum::extract::{DefaultBodyLimit, Request, State};
+use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, header};
+use axum::middleware::{Next, from_fn};
+use axum::response::{IntoResponse, Response};
+use futures_util::StreamExt;
+use http_body_util::{BodyExt, LengthLimitError, Limited};
+use tokio::time::timeout;
+use weir_http::directory_edit::EDIT_MAX_BYTES;
+use weir_http::input::IMPORT_MAX_BYTES;
+use weir_http::problem::Problem;
+
+use crate::connection_slots::ConnectionSlot;
+use crate::server::Source;
+use crate::state::Web;
+
+/// How long a body may take to arrive.
+const BODY_TIMEOUT: Duration = Duration::from_secs(20);
+/// How long the rest of a body that is too long is passed over.
+const REST_TIMEOUT: Duration = Duration::from_secs(3);
+const BODY_BYTES: usize = 64 << 10;
+const READINGS_BYTES: usize = 1 << 20;
+/// Three minutes as a compact disc has them.
+const RECORDING_BYTES: usize = 32 << 20;
+
+const CSP: &str = "default-src 'none'; script-src 'self'; style-src 'self'; \
+                   img-src 'self' data: blob:; connect-src 'self'; font-src 'self'; \
+                   media-src 'self'; \
+                   base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+/// Another site's page must not act in the name of who is signed in here. The
+/// cookie is `SameSite=Strict`; this is the second lock. Programs that send
+/// neither header have no cookie of anybody's either. A browser that says where a
+/// request comes from is believed: a reverse proxy may have changed `Host`.
+fn is_own(method: &Method, headers: &HeaderMap) -> bool {
+    if method.is_safe() {
+        return true;
+    }
+    let text = |name: &str| headers.get(name).map(|value| value.to_str().unwrap_or("?"));
+    if let Some(site) = text("sec-fetch-site") {
+        return site == "same-origin";
+    }
+    let host = text("host").unwrap_or_default();
+    text("origin").is_none_or(|origin| {
+        origin.strip_prefix("https://").is_some_and(|from| from.eq_ignore_ascii_case(host))
+    })
+}
+
+pub(crate) async fn same_origin(request: Request, next: Next) -> Response {
+    if is_own(request.method(), request.headers()) {
+        next.run(request).await
+    } else {
+        Problem::other_origin().into_response()
+    }
+}
+
+/// Lets through who is signed in and holds a role, and writes down for whom.
+pub(crate) async fn signed_in(
+    State(web): State<Arc<Web>>,
+    mut request: Request,
+    next: Next,
+) -> Response {
+    let state = web.core.consensus.view().borrow().state.clone();
+    let Some(session) = web.session(request.headers()).await else {
+        return Problem::not_signed_in().into_response();
+    };
+    let from = request.extensions().get::<Source>().map(|source| source.0.to_string());
+    let from = from.unwrap_or_default();
+    let known = state.directory.people.get(&session.person);
+    if known.is_none_or(|person| person.roles.is_empty()) {
+        let (who, route) = (session.person.to_string(), (request.method(), request.uri().path()));
+        web.core.access.refused(Some(who), from, route, StatusCode::FORBIDDEN);
+        return Problem::no_role(&session.person).into_response();
+    }
+    let Ok(person) = HeaderValue::from_str(session.person.as_str()) else {
+        return Problem::not_signed_in().into_response();
+    };
+    if let Some(slot) = request.extensions().get::<Arc<ConnectionSlot>>() {
+        slot.sign_in();
+    }
+    // Replaces whatever the browser sent: nobody speaks for another.
+    request.headers_mut().insert("weir-as", person);
+    request.extensions_mut().insert(session);
+    web.core.access.around(from, request, next).await
+}
+
+/// Lets no handler wait for a slow body, nor see one that is too long.
+pub(crate) fn whole_bodies<S: Clone + Send + Sync + 'static>(routes: Router<S>) -> Router<S> {
+    // The framework has a limit of its own, which is lower.
+    routes.route_layer(from_fn(whole_body)).route_layer(DefaultBodyLimit::disable())
+}
+
+async fn whole_body(request: Request, next: Next) -> Response {
+    let (parts, mut body) = request.into_parts();
+    let most = match parts.uri.path() {
+        "/api/v1/directory" | "/api/v1/directory/draft" => EDIT_MAX_BYTES,
+        "/api/v1/phone-book/import" | "/api/v1/readings/import" => IMPORT_MAX_BYTES,
+        "/api/v1/readings" => READINGS_BYTES,
+        "/api/v1/faxes" => weir_media::fax::FAX_DOCUMENT_MAX_BYTES,
+        path if path.starts_with("/api/v1/recordings/") => RECORDING_BYTES,
+        _ => BODY_BYTES,
+    };
+    if usize::try_from(body.size_hint().lower()).is_ok_and(|declared| declared <= most) {
+        match timeout(BODY_TIMEOUT, Limited::new(&mut body, most).collect()).await {
+            Ok(Ok(whole)) => {
+                let body = Body::from(whole.to_bytes());
+                return next.run(Request::from_parts(parts, body)).await;
+            }
+            Ok(Err(error)) if error.is::<LengthLimitError>() => {}
+            Ok(Err(_)) => return closing(Problem::body_broken()),
+            Err(_) => return closing(Problem::body_slow()),
+        }
+    }
+    // A browser whose upload breaks off shows no answer. Who asks before sending need not send.
+    if !parts.headers.contains_key(header::EXPECT) {
+        let mut rest = body.into_data_stream();
+        let pass_over = async { while let Some(Ok(_)) = rest.next().await {} };
+        let _still_sending = timeout(REST_TIMEOUT, pass_over).await;
+    }
+    closing(Problem::too_large(most))
+}
+
+/// What is left of the body will not be read.
+fn closing(problem: Problem) -> Response {
+    ([(header::CONNECTION, "close")], problem).into_response()
+}
+
+/// What browsers are told about every answer.
+pub(crate) async fn headers(mut response: Response) -> Response {
+    let headers = response.headers_mut();
+    let fixed = [
+        ("content-security-policy", CSP),
+        ("x-content-type-options", "nosniff"),
+        ("referrer-policy", "no-referrer"),
+        ("cross-origin-opener-policy", "same-origin"),
+        ("cross-origin-resource-policy", "same-origin"),
+    ];
+    for (name, value) in fixed {
+        headers.insert(HeaderName::from_static(name), HeaderValue::from_static(value));
+    }
+    if headers.get(header::CONTENT_TYPE).is_some_and(|kind| kind == "text/event-stream") {
+        // nginx would keep events back until it has a buffer full of them.
+        headers.insert("x-accel-buffering", HeaderValue::from_static("no"));
+    }
+    let no_store = HeaderValue::from_static("no-store");
+    headers.entry(header::CACHE_CONTROL).or_insert(no_store);
+    response
+}
+
+#[cfg(test)]
+mod tests {
+    use axum::Json;
+    use axum::routing::post;
+    use hyper::service::Service;
+    use hyper_util::service::TowerToHyperService;
+
+    use super::*;
+
+    fn may_act(fields: &[(&'static str, &'static str)]) -> bool {
+        let field = |(name, value): &(&'static str, &'static str)| {
+            (HeaderName::from_static(name), HeaderValue::from_static(value))
+        };
+        is_own(&Method::POST, &fields.iter().map(field).collect())
+    }
+
+    #[test]
+    fn the_console_works_behind_a_proxy_that_changes_the_host_and_no_other_page_does() {
+        let (proxied, own) = (("host", "10.3.0.2:8443"), ("origin", "https://desk.example"));
+        assert!(may_act(&[proxied, own, ("sec-fetch-site", "same-origin")]));
+        for site in ["cross-site", "same-site", "none"] {
+            assert!(!may_act(&[proxied, own, ("sec-fetch-site", site)]), "{site}");
+        }
+        // Older browsers name only the page.
+        assert!(may_act(&[("host", "Desk.example"), own]));
+        assert!(!may_act(&[("host", "desk.example"), ("origin", "https://other.example")]));
+        assert!(!may_act(&[("host", "desk.example"), ("origin", "http://desk.example")]));
+    }
+
+    #[tokio::test]
+    async fn an_edit_of_the_directory_may_be_as_long_as_on_the_socket_and_no_longer() {
+        let edit = post(async |Json(edit): Json<String>| edit.len().to_string());
+        let routes = Router::new().route("/api/v1/directory", edit);
+        let app = TowerToHyperService::new(whole_bodies(routes));
+        let answer = async |bytes: usize| {
+            let json = Json("x".repeat(bytes)).into_response();
+            let (head, body) = json.into_parts();
+            let mut request = Request::post("/api/v1/directory").body(body).unwrap();
+            *request.headers_mut() = head.headers;
+            let answer = app.call(request).await.unwrap();
+            let (status, said) = (answer.status(), answer.into_body().collect().await.unwrap());
+            (status, String::from_utf8(said.to_bytes().into()).unwrap())
+        };
+        let long = 31 << 20;
+        assert_eq!(answer(long).await, (StatusCode::OK, long.to_string()));
+        let (status, said) = answer(33 << 20).await;
+        assert_eq!(status, StatusCode::PAYLOAD_TOO_LARGE);
+        assert!(said.contains("分几次提交") && said.contains("send it in parts"), "{said}");
+    }
+
+    #[tokio::test]
+    async fn a_proxy_is_told_to_keep_no_events_back() {
+        let answer = |kind: &'static str| ([(header::CONTENT_TYPE, kind)], "").into_response();
+        let events = headers(answer("text/event-stream")).await;
+        assert_eq!(events.headers()["x-accel-buffering"], "no");
+        let page = headers(answer("text/html")).await;
+        assert!(!page.headers().contains_key("x-accel-buffering"));
+    }
+}

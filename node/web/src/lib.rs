@@ -1,0 +1,35 @@
+//! HTTPS: sessions, the event stream, and what the console shows.
+
+mod acts;
+mod assets;
+mod camera_viewers;
+mod change_stream;
+mod connection_slots;
+pub mod events;
+mod guard;
+mod https_listener;
+mod https_redirect;
+pub mod mirrored;
+mod mirrors;
+mod openapi;
+pub mod other_consoles;
+mod phone;
+mod phone_conference;
+pub mod reachability;
+mod reading;
+mod remote_pages;
+mod rights;
+mod router;
+pub mod routes;
+mod screen_sources;
+mod server;
+pub mod session;
+mod session_takeover;
+mod session_token;
+mod sign_in;
+pub mod start;
+pub mod state;
+mod talk_line;
+mod timeout_stream;
+mod unreached;
+pub mod view;

@@ -1,0 +1,519 @@
+//! The activation board: what each site runs and has run, as its facts tell.
+
+use std::collections::BTreeSet;
+
+use serde::Serialize;
+use weir_core::fact_text::context;
+use weir_core::sounds::versions::{SpokenWords, Versions};
+use weir_dispatch::drill::{DrillFinding, DrillFindings};
+use weir_dispatch::plan::{
+    ActivationStatus, AttemptStatus, PendingLaunch, StepStatus, TargetStatus, Unreached,
+};
+use weir_model::cluster::refusal::BilingualText;
+use weir_model::directory::{Directory, Keyword, PAGE_PREFIX, RoleKind, StepKind};
+use weir_model::id::{IntentId, PersonId, PlanId, SiteId};
+use weir_model::intent::Mode;
+use weir_model::journal::{
+    ActivationEnd, AttemptReason, EffectKey, EffectResult, ImageKind, StepState, Target,
+};
+
+use super::annotations::RunAnnotations;
+use super::plans::{self, Preview, preview};
+use super::roster::{self, RosterProgress};
+use crate::mirrored::MirroredSite;
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub(crate) struct SiteBoard {
+    pub(crate) site: String,
+    /// Since anything was last heard of the site; 0 for our own. `None`: never,
+    /// or there may be more than is shown.
+    pub(crate) age_ms: Option<u64>,
+    pub(crate) activations: Vec<Activation>,
+    /// Half launches. One whose time has passed may still be among them.
+    awaiting: Vec<Awaiting>,
+}
+
+/// A plan that waits for a second person.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+struct Awaiting {
+    intent: String,
+    plan: String,
+    name_zh: String,
+    name_en: String,
+    level: Option<&'static str>,
+    mode: Mode,
+    who: String,
+    name: String,
+    until_ms: u64,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub(crate) struct Activation {
+    id: String,
+    plan: String,
+    name_zh: String,
+    name_en: String,
+    level: &'static str,
+    mode: Mode,
+    launches: Vec<LaunchLine>,
+    started_ms: u64,
+    ended: Option<EndedLine>,
+    /// By which means it reached too few; empty while it runs.
+    unreached: Vec<Unreached>,
+    /// Who sees to those.
+    taken: Option<TakenBy>,
+    /// Its plan or recording has changed since, and what it said is not kept here.
+    words_gone: bool,
+    /// A drill or a test: no device was asked, so no result of a step was measured.
+    simulated: bool,
+    /// What a drill has found that would fail in a real run.
+    would_fail: Vec<DrillFinding>,
+    steps: Vec<Step>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+struct TakenBy {
+    who: String,
+    name: String,
+    at_ms: u64,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+struct LaunchLine {
+    intent: String,
+    who: String,
+    name: String,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+struct EndedLine {
+    how: &'static str,
+    at_ms: u64,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+struct Step {
+    id: String,
+    /// `unknown`: the plan that ran is no longer held here in that version.
+    kind: String,
+    state: StepState,
+    /// What it says in the version that runs; `None`: not known here.
+    said: Option<Preview>,
+    question: Option<QuestionLine>,
+    /// The name of who has answered it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    answered_by: Option<String>,
+    /// While a delay runs or a person is asked.
+    until_ms: Option<u64>,
+    elsewhere: Vec<String>,
+    /// Of a step that reaches people: how many it has reached.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    roster: Option<RosterProgress>,
+    targets: Vec<TargetLine>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+struct QuestionLine {
+    zh: String,
+    en: String,
+    by: &'static str,
+    /// What happens if nobody answers: `proceed` or `abort`; `None`: not known here.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    on_timeout: Option<&'static str>,
+    until_ms: Option<u64>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+struct TargetLine {
+    /// Of a person or a camera, their id: what a repeat names.
+    zone: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    person: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    camera: Option<String>,
+    /// Who acknowledged: that person, or one who stands in.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    by: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    by_name: Option<String>,
+    name_zh: String,
+    name_en: String,
+    state: StepState,
+    attempts: Vec<Attempt>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+struct Attempt {
+    attempt: u16,
+    /// Whom it called.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    callee: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    callee_name: Option<String>,
+    /// By the site's clock; only of people, and where the facts are here.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    began_ms: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ended_ms: Option<u64>,
+    why: &'static str,
+    result: Option<&'static str>,
+    reason: Option<String>,
+    /// How surely it was heard; of a camera, `still` or `moving`.
+    grade: Option<&'static str>,
+    /// What the carrier says of an SMS, once it has.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    report: Option<weir_dispatch::message::DeliveryReport>,
+    reached: u16,
+    of: u16,
+    /// The built-in siren sounded in place of the plan's own sound.
+    siren: bool,
+}
+
+impl SiteBoard {
+    /// The same but for how much its age is.
+    pub(crate) fn essence(&self) -> Self {
+        Self { age_ms: self.age_ms.map(|_| 0), ..self.clone() }
+    }
+}
+
+pub(crate) fn board(
+    (directory, versions): (&Directory, &Versions),
+    (site, age_ms): (&SiteId, Option<u64>),
+    seen: &MirroredSite,
+    beside: &RunAnnotations,
+) -> SiteBoard {
+    let of = |run| activation((directory, &versions.of(run)), run, (seen, beside));
+    let runs = seen.runs.iter().map(of);
+    // What a site's nodes took over from each other stands in both journals; one of them may
+    // not know that it has begun.
+    let launched = seen.runs.iter().flat_map(|run| &run.launches).map(|(intent, _)| *intent);
+    let mut known: BTreeSet<IntentId> = launched.collect();
+    let waiting = seen.awaiting.values().flatten().filter(|one| known.insert(one.intent));
+    SiteBoard {
+        site: site.to_string(),
+        age_ms,
+        activations: runs.collect(),
+        awaiting: waiting.map(|one| awaiting(directory, one)).collect(),
+    }
+}
+
+/// What a run is called: its plan, or the zone that is paged outside any plan.
+pub(crate) fn named(directory: &Directory, id: &PlanId) -> BilingualText {
+    if let Some(plan) = directory.plans.get(id) {
+        return BilingualText { zh: plan.name_zh.clone(), en: plan.name_en.clone() };
+    }
+    if let Some(name) = context::broadcast_name(id) {
+        return name;
+    }
+    // Its plan's id is the zone's behind a mark of its own.
+    let Some(zone) = id.as_str().strip_prefix(PAGE_PREFIX) else {
+        return BilingualText { zh: id.to_string(), en: id.to_string() };
+    };
+    let known = directory.zones.get(zone);
+    let zh = known.map_or(zone, |known| known.name_zh.as_str());
+    let en = known.map_or(zone, |known| known.name_en.as_str());
+    BilingualText { zh: format!("单独广播：{zh}"), en: format!("Page to {en}") }
+}
+
+pub(crate) fn person(directory: &Directory, id: &PersonId) -> String {
+    directory.name_of(id)
+}
+
+fn awaiting(directory: &Directory, one: &PendingLaunch) -> Awaiting {
+    let plan = directory.plans.get(&one.plan);
+    let id = || one.plan.to_string();
+    Awaiting {
+        intent: one.intent.to_string(),
+        plan: id(),
+        name_zh: plan.map_or_else(id, |plan| plan.name_zh.clone()),
+        name_en: plan.map_or_else(id, |plan| plan.name_en.clone()),
+        level: plan.map(|plan| plan.level.word()),
+        mode: one.mode,
+        who: one.who.to_string(),
+        name: person(directory, &one.who),
+        until_ms: one.until.0,
+    }
+}
+
+/// A site's own facts, and what is known beside them.
+type SiteFacts<'a> = (&'a MirroredSite, &'a RunAnnotations);
+
+fn activation(
+    (directory, words): (&Directory, &SpokenWords),
+    run: &ActivationStatus,
+    known: SiteFacts<'_>,
+) -> Activation {
+    // Where its words are gone, its name of today still says which plan it was.
+    let then = words.plan(run).map_or(directory, |_| &*words.directory);
+    let BilingualText { zh: name_zh, en: name_en } = named(then, &run.plan);
+    let launches = run.launches.iter().map(|(intent, who)| LaunchLine {
+        intent: intent.to_string(),
+        who: who.to_string(),
+        name: person(directory, who),
+    });
+    Activation {
+        id: run.id.to_string(),
+        plan: run.plan.to_string(),
+        name_zh,
+        name_en,
+        level: run.level.word(),
+        mode: run.mode,
+        launches: launches.collect(),
+        started_ms: run.started.0,
+        ended: run.ended.as_ref().map(|(how, at)| EndedLine { how: ending(how), at_ms: at.0 }),
+        unreached: run.unreached(),
+        taken: known.1.taken.get(&run.id).map(|(who, at)| TakenBy {
+            who: who.to_string(),
+            name: person(directory, who),
+            at_ms: at.0,
+        }),
+        words_gone: words.gone,
+        simulated: run.mode != Mode::Real,
+        would_fail: known.0.drills.get(&run.id).map(DrillFindings::all).unwrap_or_default(),
+        steps: run.steps.iter().map(|one| step((directory, words), (run, one), known)).collect(),
+    }
+}
+
+fn step(
+    (directory, words): (&Directory, &SpokenWords),
+    (run, step): (&ActivationStatus, &StepStatus),
+    known: SiteFacts<'_>,
+) -> Step {
+    let planned = words.plan(run).and_then(|plan| plan.steps.iter().find(|one| one.id == step.id));
+    let said = match (planned, &words.audio) {
+        (Some(planned), _) => Some(preview(&words.directory, planned)),
+        (None, Some(audio)) => Some(plans::paged(&words.directory, &step.id, audio)),
+        (None, None) => None,
+    };
+    let paged = !step.targets.is_empty() || !step.elsewhere.is_empty();
+    let guessed = if paged { "pa.play" } else { "unknown" };
+    let waiting = step.state == StepState::Waiting;
+    let until = known.0.waits.get(&(run.id, step.id.clone())).filter(|_| waiting);
+    let until_ms = until.map(|until| until.0);
+    Step {
+        id: step.id.to_string(),
+        kind: match (&step.kind, planned) {
+            (Some(kind), _) => kind.clone(),
+            (None, Some(planned)) => planned.kind.word().to_owned(),
+            (None, None) => guessed.to_owned(),
+        },
+        state: step.state,
+        question: match planned {
+            Some(planned) => question(planned, until_ms),
+            None if waiting && words.gone => unknown_question(step, until_ms),
+            None => None,
+        },
+        answered_by: step.answered_by.as_ref().map(|who| person(directory, who)),
+        said,
+        until_ms,
+        elsewhere: step.elsewhere.iter().map(ToString::to_string).collect(),
+        roster: roster::of(planned, step),
+        targets: step
+            .targets
+            .iter()
+            .map(|one| of_target(directory, (run, step, one), known))
+            .collect(),
+    }
+}
+
+fn question(step: &weir_model::directory::Step, until_ms: Option<u64>) -> Option<QuestionLine> {
+    let StepKind::Confirm(confirm) = &step.kind else { return None };
+    Some(QuestionLine {
+        zh: confirm.question_zh.clone(),
+        en: confirm.question_en.clone(),
+        by: confirm.by.word(),
+        on_timeout: Some(confirm.on_timeout.word()),
+        until_ms,
+    })
+}
+
+/// It can be answered all the same: the site goes on by what it asks.
+fn unknown_question(step: &StepStatus, until_ms: Option<u64>) -> Option<QuestionLine> {
+    step.kind.as_deref().filter(|kind| *kind == "confirm")?;
+    Some(QuestionLine {
+        zh: "本节点没有此次执行的问题原文；请向站点核实后回答".into(),
+        en: "This node does not have the question as it is asked; check with the site first".into(),
+        by: RoleKind::SiteDuty.word(),
+        on_timeout: None,
+        until_ms,
+    })
+}
+
+fn of_target(
+    directory: &Directory,
+    (run, step, target): (&ActivationStatus, &StepStatus, &TargetStatus),
+    (seen, beside): SiteFacts<'_>,
+) -> TargetLine {
+    let id = target.target.to_string();
+    let names = match &target.target {
+        Target::Zone(zone) => {
+            directory.zones.get(zone).map(|zone| (zone.name_zh.clone(), zone.name_en.clone()))
+        }
+        Target::Person(person) => {
+            directory.people.get(person).map(|one| (one.name.clone(), one.name.clone()))
+        }
+        Target::Camera(camera) => {
+            directory.cameras.get(camera).map(|one| (one.name.clone(), one.name.clone()))
+        }
+        Target::Conference(number) => Some(match directory.talk_group(number.as_str()) {
+            Some(group) => (
+                format!("通话组 {} {number}", group.name),
+                format!("talk group {} {number}", group.name),
+            ),
+            None => (format!("会商 {number}"), format!("conference {number}")),
+        }),
+    };
+    let (name_zh, name_en) = names.unwrap_or_else(|| (id.clone(), id.clone()));
+    let key = |one: &AttemptStatus| EffectKey {
+        activation: run.id,
+        step: step.id.clone(),
+        target: target.target.clone(),
+        attempt: one.attempt,
+    };
+    let attempts = target.attempts.iter().map(|one| {
+        let times = seen.attempts.get(&key(one));
+        Attempt {
+            began_ms: times.map(|times| times.began.0),
+            ended_ms: times.and_then(|times| times.ended).map(|at| at.0),
+            report: beside.report(&key(one), one),
+            ..attempt(directory, &target.target, &beside.so_far(directory, &key(one), one))
+        }
+    });
+    TargetLine {
+        person: matches!(target.target, Target::Person(_)).then(|| id.clone()),
+        camera: matches!(target.target, Target::Camera(_)).then(|| id.clone()),
+        zone: id,
+        by: target.by.as_ref().map(ToString::to_string),
+        by_name: target.by.as_ref().map(|by| person(directory, by)),
+        name_zh,
+        name_en,
+        state: target.state,
+        attempts: attempts.collect(),
+    }
+}
+
+fn attempt(directory: &Directory, target: &Target, one: &AttemptStatus) -> Attempt {
+    let (result, reason) = one.result.as_ref().map_or((None, None), |result| {
+        let (word, why) = outcome(result);
+        (Some(word), why.map(|why| reason(target, result, why)))
+    });
+    Attempt {
+        attempt: one.attempt,
+        callee: one.callee.as_ref().map(ToString::to_string),
+        callee_name: one.callee.as_ref().map(|callee| person(directory, callee)),
+        began_ms: None,
+        ended_ms: None,
+        why: match one.why {
+            AttemptReason::Plan => "plan",
+            AttemptReason::AfterUnknown => "after-unknown",
+            AttemptReason::Person(_) => "person",
+        },
+        result,
+        reason,
+        grade: one.shown.map(ImageKind::word).or_else(|| one.proof.grade.map(Keyword::word)),
+        report: None,
+        reached: one.proof.reached,
+        of: one.proof.of,
+        siren: one.proof.siren,
+    }
+}
+
+/// For a single word, such as `no_answer`, the page has a sentence of its own; a sentence in
+/// one language gets its other half.
+fn reason(target: &Target, result: &EffectResult, why: &str) -> String {
+    let both = weir_core::fact_text::plans::why(target, result).filter(|said| said.zh != said.en);
+    match both {
+        Some(said) if why.contains(' ') => said.to_string(),
+        _ => why.to_owned(),
+    }
+}
+
+pub(crate) fn outcome(result: &EffectResult) -> (&'static str, Option<&str>) {
+    match result {
+        EffectResult::Done => ("done", None),
+        EffectResult::Failed { why } => ("failed", Some(why)),
+        EffectResult::Unreachable { why } => ("unreachable", Some(why)),
+        EffectResult::Unknown { why } => ("unknown", Some(why)),
+        EffectResult::Ceased => ("ceased", None),
+        EffectResult::NotBegun => ("not-begun", None),
+    }
+}
+
+pub(crate) fn ending(how: &ActivationEnd) -> &'static str {
+    match how {
+        ActivationEnd::Completed => "completed",
+        ActivationEnd::Declined => "declined",
+        ActivationEnd::Unanswered => "unanswered",
+        ActivationEnd::Aborted { .. } => "aborted",
+        ActivationEnd::Superseded { .. } => "superseded",
+        ActivationEnd::PlanGone => "plan-gone",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+    use std::path::Path;
+    use std::sync::Arc;
+
+    use weir_model::directory::Level;
+    use weir_model::id::{ActivationId, Hash, NodeId, WallMs};
+    use weir_model::journal::Proof;
+
+    use super::*;
+
+    #[test]
+    fn a_chinese_reader_is_told_in_chinese_why_a_page_has_no_known_outcome() {
+        let told = |why: &str| {
+            let one = AttemptStatus {
+                attempt: 1,
+                why: AttemptReason::Plan,
+                epoch: 1,
+                callee: None,
+                result: Some(EffectResult::Unknown { why: why.into() }),
+                proof: Proof::default(),
+                shown: None,
+            };
+            let zone = Target::Zone("5401".parse().unwrap());
+            attempt(&Directory::default(), &zone, &one).reason.unwrap()
+        };
+        let stopped = "its node stopped before the outcome";
+        assert_eq!(told(stopped), format!("节点中途停止 / {stopped}"));
+        assert_eq!(told("no_answer"), "no_answer", "a word that the page knows");
+    }
+
+    /// The first person launched at one node, the second one after the other took over.
+    #[test]
+    fn half_a_launch_is_shown_once_and_not_after_the_other_half() {
+        let [waits, began] = [1, 2].map(|id| IntentId([id; 16]));
+        let who = || "lin.guodong".parse::<PersonId>().unwrap();
+        let plan = || "P-40-duty".parse::<PlanId>().unwrap();
+        let half = |intent| PendingLaunch {
+            intent,
+            plan: plan(),
+            mode: Mode::Real,
+            who: who(),
+            until: WallMs(1),
+        };
+        let run = ActivationStatus {
+            id: ActivationId::default(),
+            plan: plan(),
+            version: Hash::of(&[b"plan"]),
+            level: Level::Red,
+            mode: Mode::Real,
+            launches: vec![(began, who())],
+            started: WallMs(0),
+            steps: Vec::new(),
+            ended: None,
+            typed: None,
+        };
+        let first = (NodeId(1), vec![half(waits), half(began)]);
+        let awaiting = BTreeMap::from([first, (NodeId(2), vec![half(waits)])]);
+        let seen = MirroredSite { runs: vec![run], awaiting, ..MirroredSite::default() };
+        let versions = Versions::open(Path::new("/nonexistent"), Arc::default());
+        let (none, beside) = ((&Directory::default(), &versions), RunAnnotations::default());
+        let board = board(none, (&"R3".parse().unwrap(), None), &seen, &beside);
+        let shown: Vec<&str> = board.awaiting.iter().map(|one| one.intent.as_str()).collect();
+        assert_eq!(shown, [waits.to_string()]);
+    }
+}

@@ -1,0 +1,12 @@
+//! What a screen shows, as JSON: copies of what is known, in the words of the
+//! API. Nothing here changes anything or waits for anybody.
+
+pub(crate) mod annotations;
+pub(crate) mod board;
+pub mod calls;
+pub mod conferences;
+pub(crate) mod overview;
+pub mod people;
+pub(crate) mod plans;
+pub(crate) mod roster;
+pub(crate) mod zones;

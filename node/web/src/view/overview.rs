@@ -1,0 +1,200 @@
+//! The cluster as this node sees it: sites, links, who leads, and whether this
+//! site stands alone.
+
+use std::collections::BTreeSet;
+use std::time::Instant;
+
+use serde::Serialize;
+use weir_consensus::Status;
+use weir_consensus::store::AppliedView;
+use weir_core::clock_and_random;
+use weir_core::state::Core;
+use weir_exchange::api::trunks;
+use weir_exchange::state::ExchangeApi;
+use weir_http::status::{PathQualityAnswer, measured, quorum};
+use weir_model::cluster::decision::{Member, MemberRole};
+use weir_model::cluster::refusal::BilingualText;
+use weir_model::directory::Directory;
+use weir_model::id::SiteId;
+
+use crate::reachability::{Health, LocalMode, Reachability, ReachabilityMonitor, ms};
+
+#[derive(Debug, Clone, Serialize)]
+pub(crate) struct Overview {
+    node: String,
+    site: String,
+    cluster: String,
+    version: String,
+    directory_version: u64,
+    leader: Option<String>,
+    term: u64,
+    /// Whether decisions can be taken, as far as this node can tell.
+    quorum: bool,
+    pub(crate) local_mode: LocalMode,
+    unrecorded: bool,
+    storage_stopped: Option<String>,
+    now_ms: u64,
+    /// Outside lines of this node.
+    lines: Vec<OutsideLine>,
+    sites: Vec<SiteLine>,
+}
+
+#[derive(Debug, Clone, Serialize)]
+struct OutsideLine {
+    number: String,
+    name: String,
+    /// `up`, `down` or `unknown`.
+    state: String,
+    said: Option<BilingualText>,
+}
+
+#[derive(Debug, Clone, Serialize)]
+struct SiteLine {
+    id: String,
+    name_zh: String,
+    name_en: Option<String>,
+    class: Option<&'static str>,
+    prefix: String,
+    here: bool,
+    health: Health,
+    age_ms: Option<u64>,
+    link: Option<LinkLine>,
+    nodes: Vec<NodeLine>,
+}
+
+#[derive(Debug, Clone, Serialize)]
+struct LinkLine {
+    kind: &'static str,
+    rtt_ms: u32,
+}
+
+#[derive(Debug, Clone, Serialize)]
+struct NodeLine {
+    name: String,
+    id: u64,
+    role: MemberRole,
+    satellite: bool,
+    connected: bool,
+    rtt_ms: Option<u64>,
+    heard_ms_ago: Option<u64>,
+    #[serde(flatten)]
+    path: PathQualityAnswer,
+    leader: bool,
+}
+
+/// How other sites are heard now.
+pub(crate) fn reach(core: &Core, listening: &ReachabilityMonitor) -> Reachability {
+    let members = core.consensus.view().borrow().state.members.clone();
+    let me = (core.membership.node(), &core.config.site);
+    let heard = (core.link.peers(), |peer| core.sites.reported_state(peer));
+    listening.reach(me, &members, (&heard.0, heard.1), (Instant::now(), clock_and_random::wall()))
+}
+
+pub(crate) fn overview(api: &ExchangeApi, reach: &Reachability) -> Overview {
+    let view = api.consensus.view().borrow().clone();
+    let status = api.consensus.status();
+    let members = &view.state.members;
+    let name = |id| members.get(&id).map_or_else(|| format!("n{}", id.0), |m| m.name.to_string());
+    let directory = &view.state.directory;
+    let named = directory.sites.keys().chain(members.values().map(|member| &member.site));
+    let sites: BTreeSet<&SiteId> = named.chain([&api.config.site]).collect();
+    Overview {
+        node: api.config.name.to_string(),
+        site: api.config.site.to_string(),
+        cluster: api.membership.cluster.clone(),
+        version: env!("CARGO_PKG_VERSION").into(),
+        directory_version: directory.version,
+        leader: status.leader.map(name),
+        term: status.term,
+        quorum: quorum(api, &status, &view, |leader| {
+            reach.health_of(leader).is_some_and(|health| health < Health::Cut)
+        }),
+        local_mode: reach.local,
+        unrecorded: api.site.view().borrow().unrecorded,
+        storage_stopped: status.stopped.clone(),
+        now_ms: clock_and_random::wall().0,
+        lines: lines(api),
+        sites: sites.into_iter().map(|site| line(api, &view, &status, reach, site)).collect(),
+    }
+}
+
+fn lines(api: &ExchangeApi) -> Vec<OutsideLine> {
+    let own = trunks::shown(api).into_iter().filter(|line| line.state != "elsewhere");
+    let own = own.map(|line| {
+        let trunks::TrunkAnswer { number, name, state, said, .. } = line;
+        OutsideLine { number, name, state, said }
+    });
+    own.collect()
+}
+
+fn line(
+    core: &Core,
+    view: &AppliedView,
+    status: &Status,
+    reach: &Reachability,
+    site: &SiteId,
+) -> SiteLine {
+    use weir_model::directory::Keyword;
+    let known = view.state.directory.sites.get(site);
+    let here = *site == core.config.site;
+    let members = view.state.members.values().filter(|member| member.site == *site);
+    let nodes: Vec<NodeLine> = members.map(|member| one(core, member, status, reach)).collect();
+    SiteLine {
+        id: site.to_string(),
+        name_zh: known.map_or_else(|| site.to_string(), |known| known.name_zh.clone()),
+        name_en: known.and_then(|known| known.name_en.clone()),
+        class: known.map(|known| known.class.word()),
+        prefix: known.map(|known| known.prefix.clone()).unwrap_or_default(),
+        here,
+        health: reach.site(site),
+        age_ms: reach.age_ms(site),
+        link: link(&view.state.directory, &core.config.site, site),
+        nodes,
+    }
+}
+
+fn one(core: &Core, member: &Member, status: &Status, reach: &Reachability) -> NodeLine {
+    let heard = reach.nodes.get(&member.id);
+    let own = member.id == core.membership.node();
+    NodeLine {
+        name: member.name.to_string(),
+        id: member.id.0,
+        role: member.role,
+        satellite: member.satellite,
+        connected: own || heard.is_some_and(|heard| heard.connected),
+        rtt_ms: heard.and_then(|heard| heard.rtt).map(ms),
+        heard_ms_ago: if own { Some(0) } else { heard.and_then(|heard| heard.age).map(ms) },
+        path: measured(core, member.id),
+        leader: status.leader == Some(member.id),
+    }
+}
+
+/// The quickest way between two sites that the directory names.
+fn link(directory: &Directory, here: &SiteId, there: &SiteId) -> Option<LinkLine> {
+    use weir_model::directory::Keyword;
+    let links = |from: &SiteId, to: &SiteId| {
+        let to = to.clone();
+        let links = directory.sites.get(from).into_iter().flat_map(|site| &site.links);
+        links.filter(move |link| link.to == to)
+    };
+    let best = links(here, there).chain(links(there, here)).min_by_key(|link| link.rtt_ms)?;
+    Some(LinkLine { kind: best.kind.word(), rtt_ms: best.rtt_ms })
+}
+
+impl Overview {
+    /// The same but for what changes by itself with every moment.
+    pub(crate) fn essence(&self) -> Self {
+        let mut same = self.clone();
+        same.now_ms = 0;
+        same.local_mode.since_ms = same.local_mode.since_ms.map(|_| 0);
+        for site in &mut same.sites {
+            site.age_ms = site.age_ms.map(|_| 0);
+            for node in &mut site.nodes {
+                node.heard_ms_ago = node.heard_ms_ago.map(|_| 0);
+                node.rtt_ms = node.rtt_ms.map(|_| 0);
+                node.path = PathQualityAnswer::default();
+            }
+        }
+        same
+    }
+}

@@ -1,0 +1,276 @@
+//! Plans and sounds as the person who is signed in may use them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::Serialize;
+use weir_http::rights::why;
+use weir_model::cluster::refusal::BilingualText;
+use weir_model::directory::{
+    CallRoster, Denied, Directory, Keyword, Message, Plan, Sound, Step, StepKind, role_names,
+};
+use weir_model::id::{AudioId, PersonId, SiteId, StepId};
+
+use crate::screen_sources::ScreenSources;
+
+#[derive(Debug, Serialize)]
+pub(crate) struct PlanLine {
+    id: String,
+    name_zh: String,
+    name_en: String,
+    level: &'static str,
+    version: u32,
+    steps: usize,
+    two_person: bool,
+    /// Where a launch would page something.
+    sites: Vec<String>,
+    may: BTreeMap<String, PlanRights>,
+    audio_ready: BTreeMap<String, bool>,
+    /// Some of its Chinese is spoken by espeak-ng, and easily misheard.
+    standard_voice: bool,
+    /// How many people a launch calls, writes to or invites there.
+    people: BTreeMap<String, usize>,
+    preview: Vec<Preview>,
+}
+
+#[derive(Debug, Serialize)]
+struct PlanRights {
+    ok: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    why: Option<String>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub(crate) struct Preview {
+    step: String,
+    kind: &'static str,
+    text_zh_en: String,
+    zones: Vec<String>,
+    repeat: Option<u32>,
+    delay_s: Option<u32>,
+    /// Who is called or written to.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    roster: Option<String>,
+    /// Which cameras are watched, as the plan names them.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    cameras: Vec<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    talk_group: Option<String>,
+}
+
+#[derive(Debug, Serialize)]
+pub(crate) struct AudioLine {
+    id: String,
+    lang: &'static str,
+    text: String,
+    ready: bool,
+    ms: Option<u64>,
+    /// Of the plans that play it; `None`: none does.
+    level: Option<&'static str>,
+    /// Where this person may not page it for real, and why.
+    refused: BTreeMap<String, String>,
+}
+
+/// The same to the person who looks at a plan.
+fn may_not_start(denied: &Denied) -> String {
+    match denied {
+        Denied::Role { roles, .. } => {
+            let BilingualText { zh, en } = role_names(roles);
+            format!("您无权启动：须由{zh}启动 / you may not start it: it takes {en}")
+        }
+        Denied::Scope { site, .. } => format!(
+            "您不管辖 {site}：请由管辖该站点的人启动 / your roles do not reach {site}: ask somebody \
+             whose roles do"
+        ),
+        Denied::Unknown(_) => why(denied),
+    }
+}
+
+pub(crate) fn plans(
+    directory: &Directory,
+    person: &PersonId,
+    wired: &ScreenSources,
+) -> Vec<PlanLine> {
+    directory.plans.values().map(|plan| line(directory, plan, person, wired)).collect()
+}
+
+fn line(directory: &Directory, plan: &Plan, person: &PersonId, wired: &ScreenSources) -> PlanLine {
+    let sites: Vec<&SiteId> =
+        directory.sites.keys().filter(|site| pages(directory, plan, site)).collect();
+    let may = |site: &&SiteId| {
+        let may = directory.may_start(person, &plan.id, site);
+        let why = may.as_ref().err().map(may_not_start);
+        (site.to_string(), PlanRights { ok: may.is_ok(), why })
+    };
+    let ready = |site: &&SiteId| {
+        let ready = plan.audio().into_iter().all(|audio| (wired.sound)(site, audio).ready);
+        (site.to_string(), ready)
+    };
+    let mut sounds = plan.steps.iter().filter_map(|step| step.kind.sound());
+    PlanLine {
+        id: plan.id.to_string(),
+        name_zh: plan.name_zh.clone(),
+        name_en: plan.name_en.clone(),
+        level: plan.level.word(),
+        version: plan.version,
+        steps: plan.steps.len(),
+        two_person: plan.two_person,
+        may: sites.iter().map(may).collect(),
+        audio_ready: sites.iter().map(ready).collect(),
+        standard_voice: sounds.any(|sound| (wired.has_standard_voice)(sound)),
+        people: sites
+            .iter()
+            .map(|site| (site.to_string(), people(directory, plan, site)))
+            .collect(),
+        sites: sites.iter().map(ToString::to_string).collect(),
+        preview: plan.steps.iter().map(|step| preview(directory, step)).collect(),
+    }
+}
+
+/// Whether a launch at `site` does anything there: pages a zone of that site,
+/// reaches people, or has cameras to show.
+fn pages(directory: &Directory, plan: &Plan, site: &SiteId) -> bool {
+    plan.steps.iter().any(|step| {
+        let page = match &step.kind {
+            StepKind::PaPlay(page) => page,
+            StepKind::PaLive(live) => &live.page,
+            StepKind::GroupCall(_) => return true,
+            StepKind::CallRoster(CallRoster { roster, .. })
+            | StepKind::Message(Message { roster, .. }) => {
+                return !directory.members(roster, site).is_empty();
+            }
+            StepKind::ConferenceOpen(conference) => {
+                return !directory.invited(conference, site).is_empty();
+            }
+            StepKind::VideoPull(pull) => return !directory.pulled(&pull.cameras, site).is_empty(),
+            StepKind::Delay { .. } | StepKind::Confirm(_) => return false,
+        };
+        let zones = directory.resolve(&page.zones, site);
+        zones.iter().filter_map(|id| directory.zones.get(id)).any(|zone| zone.site == *site)
+    })
+}
+
+/// Whoever is reached by two steps is one person.
+fn people(directory: &Directory, plan: &Plan, site: &SiteId) -> usize {
+    let mut people: BTreeSet<PersonId> = BTreeSet::new();
+    for step in &plan.steps {
+        match &step.kind {
+            StepKind::CallRoster(CallRoster { roster, .. })
+            | StepKind::Message(Message { roster, .. }) => {
+                people.extend(directory.members(roster, site).into_iter().map(|one| one.person));
+            }
+            StepKind::ConferenceOpen(conference) => {
+                people.extend(directory.invited(conference, site));
+            }
+            StepKind::PaPlay(_)
+            | StepKind::Delay { .. }
+            | StepKind::Confirm(_)
+            | StepKind::VideoPull(_)
+            | StepKind::GroupCall(_)
+            | StepKind::PaLive(_) => {}
+        }
+    }
+    people.len()
+}
+
+/// What a step says; `directory` holds its recordings.
+pub(crate) fn preview(directory: &Directory, step: &Step) -> Preview {
+    let mut preview = Preview {
+        step: step.id.to_string(),
+        kind: step.kind.word(),
+        text_zh_en: String::new(),
+        zones: Vec::new(),
+        repeat: None,
+        delay_s: None,
+        roster: None,
+        cameras: Vec::new(),
+        talk_group: None,
+    };
+    match &step.kind {
+        StepKind::PaPlay(page) => {
+            preview.text_zh_en = spoken(directory, &page.sound);
+            preview.zones = page.zones.iter().map(ToString::to_string).collect();
+            preview.repeat = Some(page.repeat);
+        }
+        StepKind::PaLive(live) => {
+            preview.zones = live.page.zones.iter().map(ToString::to_string).collect()
+        }
+        StepKind::GroupCall(call) => {
+            preview.text_zh_en = spoken(directory, &call.sound);
+            (preview.talk_group, preview.repeat) =
+                (Some(call.talk_group.to_string()), Some(call.repeat));
+        }
+        StepKind::Delay { s } => preview.delay_s = Some(*s),
+        StepKind::Confirm(confirm) => {
+            preview.text_zh_en = format!("{} / {}", confirm.question_zh, confirm.question_en);
+        }
+        StepKind::CallRoster(call) => {
+            preview.text_zh_en = spoken(directory, &call.sound);
+            preview.roster = Some(call.roster.to_string());
+        }
+        StepKind::Message(message) => {
+            let english = message.text_en.as_deref().map(|text| format!(" / {text}"));
+            preview.text_zh_en = format!("{}{}", message.text_zh, english.unwrap_or_default());
+            preview.roster = Some(message.roster.to_string());
+        }
+        StepKind::ConferenceOpen(conference) => {
+            let rosters: Vec<_> = conference.rosters.iter().map(ToString::to_string).collect();
+            preview.roster = Some(rosters.join(", "));
+        }
+        StepKind::VideoPull(pull) => {
+            preview.cameras = pull.cameras.iter().map(ToString::to_string).collect();
+        }
+    }
+    preview
+}
+
+/// What a page outside any plan says.
+pub(crate) fn paged(directory: &Directory, step: &StepId, audio: &AudioId) -> Preview {
+    Preview {
+        step: step.to_string(),
+        kind: "pa.play",
+        text_zh_en: spoken(directory, &Sound::Audio(audio.clone())),
+        zones: Vec::new(),
+        repeat: None,
+        delay_s: None,
+        roster: None,
+        cameras: Vec::new(),
+        talk_group: None,
+    }
+}
+
+fn spoken(directory: &Directory, sound: &Sound) -> String {
+    match sound {
+        Sound::Text(text) => text.clone(),
+        Sound::Live => String::new(),
+        Sound::Audio(id) => {
+            directory.audio.get(id).map(|audio| audio.text.clone()).unwrap_or_default()
+        }
+    }
+}
+
+/// As they lie ready at `site`, and as `person` may page them.
+pub(crate) fn audio(
+    directory: &Directory,
+    person: &PersonId,
+    (site, wired): (&SiteId, &ScreenSources),
+) -> Vec<AudioLine> {
+    let played = directory.played();
+    let paged: BTreeSet<&SiteId> = directory.zones.values().map(|zone| &zone.site).collect();
+    let lines = directory.audio.values().map(|audio| {
+        let sight = (wired.sound)(site, &audio.id);
+        let refused = paged.iter().filter_map(|at| {
+            let no = played.may_page(person, &audio.id, at).err()?;
+            Some((at.to_string(), no.message().to_string()))
+        });
+        AudioLine {
+            id: audio.id.to_string(),
+            lang: audio.lang.word(),
+            text: audio.text.clone(),
+            ready: sight.ready,
+            ms: sight.ms,
+            level: played.level(&audio.id).map(Keyword::word),
+            refused: refused.collect(),
+        }
+    });
+    lines.collect()
+}
