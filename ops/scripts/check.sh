@@ -8,7 +8,7 @@ cd "$(dirname "$0")/../.."
 . ops/scripts/say.sh
 
 # Crates that only decide; their tests take seconds.
-pure=(-p weir-model -p weir-dispatch -p weir-media-rules)
+pure=(-p weir-model -p weir-dispatch -p weir-rules -p weir-media-rules)
 
 failed=()
 run() {

@@ -4,14 +4,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use weir_dispatch::drill::DrillFindings;
-use weir_dispatch::message::{DeliveryReport, MessageEvent, OutgoingMessage};
 use weir_dispatch::plan::ActivationStatus;
 use weir_model::directory::Grade;
 use weir_model::id::{ActivationId, CallId, PersonId, RecordId, WallMs};
 use weir_model::intent::Mode;
 use weir_model::journal::{EffectKey, EffectResult, Fact, FactBody, Target};
 use weir_model::record::{RecordEntry, RecordState};
+use weir_rules::drill::DrillFindings;
+use weir_rules::message::{DeliveryReport, MessageEvent, OutgoingMessage};
 
 use crate::run_owner::RunOwner;
 

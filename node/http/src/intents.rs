@@ -24,8 +24,9 @@ use crate::problem::Problem;
 
 /// How long a click waits before it is told "on its way".
 pub const INTENT_ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
-pub const NOT_UPGRADED: &str = "集群尚未完成升级，请先执行 weir upgrade finish / the cluster's upgrade is not finished; run \
-         weir upgrade finish first";
+pub const NOT_UPGRADED: &str = "集群尚未完成升级，请先执行 weir upgrade finish / the cluster's upgrade is \
+     not finished; run weir upgrade finish first";
+
 #[derive(Debug, Serialize, Deserialize)]
 pub struct SentIntent {
     pub intent: String,

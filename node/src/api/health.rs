@@ -11,7 +11,6 @@ use axum::routing::get;
 use serde::Deserialize;
 use weir_consensus::{Part, Status};
 use weir_dispatch::alarm::Alarm;
-use weir_dispatch::message::DeliveryState;
 use weir_exchange::telephony::Telephony;
 use weir_http::status::{PathQualityAnswer, measured, quorum};
 use weir_media::paging::PagerCounters;
@@ -22,6 +21,7 @@ use weir_ops::{
     CarrierReading, ConditionReading, ConsolesReading, Counted, IntersiteReading, MediaReading,
     PeerReading, Reading, RecordsReading, SoundsReading, VideoReading, WaterMetrics,
 };
+use weir_rules::message::DeliveryState;
 use weir_transport::PeerStatus;
 
 use super::condition;

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use weir_core::attempt_times::{Acknowledged, AttemptPeriod, AttemptTimes};
-use weir_dispatch::drill::DrillFindings;
 use weir_dispatch::plan::{
     ActivationStatus, CallsStatus, ConferencesStatus, PendingLaunch, SiteStatus,
 };
 use weir_model::id::{ActivationId, CallId, NodeId, PersonId, SiteId, StepId, WallMs};
 use weir_model::journal::{EffectKey, Target};
+use weir_rules::drill::DrillFindings;
 
 /// What is shown of one site.
 #[derive(Debug, Clone, Default)]

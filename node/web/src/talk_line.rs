@@ -10,12 +10,12 @@ use axum::response::{IntoResponse, Response};
 use axum::{Extension, Json};
 use serde::Deserialize;
 use tokio::time::{sleep, timeout};
-use weir_dispatch::talk::TALK_CODE;
 use weir_exchange::api::talk::talk;
 use weir_exchange::talk::roster::ChosenGroup;
 use weir_http::problem::Problem;
 use weir_media::softphone::{Act, ActError, ConsoleCallState, LineId, Softphones, talk_line_of};
 use weir_model::directory::Action;
+use weir_rules::talk::TALK_CODE;
 
 use crate::phone::{self, SESSION_CHECK_INTERVAL};
 use crate::session::Session;

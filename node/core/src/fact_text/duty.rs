@@ -1,15 +1,15 @@
 //! Shifts, their logs and roll calls as sentences.
 
 use chrono::{DateTime, FixedOffset};
-use weir_dispatch::roll_call::{Attendance, RollCall, RollCallEvent};
-use weir_dispatch::shift::{
-    AdditionKind, LogChannel, ReportTopic, Shift, ShiftChange, ShiftEvent, SignerRole,
-};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::Directory;
 use weir_model::id::{PersonId, SiteId, WallMs};
 use weir_model::journal::Fact;
 use weir_model::record::RecordEntry;
+use weir_rules::roll_call::{Attendance, RollCall, RollCallEvent};
+use weir_rules::shift::{
+    AdditionKind, LogChannel, ReportTopic, Shift, ShiftChange, ShiftEvent, SignerRole,
+};
 
 use super::context::{Context, message};
 

@@ -1,9 +1,9 @@
 //! Faxes as sentences.
 
-use weir_dispatch::fax::{Fax, FaxDirection, FaxEnding, FaxEvent, FaxState, incoming_reason};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::journal::Fact;
 use weir_model::record::RecordEntry;
+use weir_rules::fax::{Fax, FaxDirection, FaxEnding, FaxEvent, FaxState, incoming_reason};
 
 use super::context::message;
 

@@ -1,11 +1,11 @@
 //! Gate orders as sentences.
 
-use weir_dispatch::gate_order::{
+use weir_model::cluster::refusal::BilingualText;
+use weir_model::directory::{Directory, Keyword};
+use weir_rules::gate_order::{
     GateOrderEvent, GateReading, OrderChannel, OrderEntry, OrderFigures, OrderState, OrderTerms,
     OrderTexts,
 };
-use weir_model::cluster::refusal::BilingualText;
-use weir_model::directory::{Directory, Keyword};
 
 use super::context::message;
 use super::duty::site_time;

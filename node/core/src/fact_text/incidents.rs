@@ -1,9 +1,9 @@
 //! What people did to incidents, as sentences.
 
-use weir_dispatch::incident::{Incident, IncidentEvent, ReportFormat};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::journal::{Fact, Target};
 use weir_model::record::RecordEntry;
+use weir_rules::incident::{Incident, IncidentEvent, ReportFormat};
 
 use super::context::{Context, message};
 

@@ -1,9 +1,9 @@
 //! Messages as sentences.
 
-use weir_dispatch::message::{DeliveryReport, DeliveryState, MessageEvent, OutgoingMessage};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::journal::Fact;
 use weir_model::record::RecordEntry;
+use weir_rules::message::{DeliveryReport, DeliveryState, MessageEvent, OutgoingMessage};
 
 use super::context::{Context, message};
 

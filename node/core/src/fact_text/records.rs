@@ -1,8 +1,6 @@
 //! What happened to alarms, recordings, emergency mode, queues and calls of others, as sentences.
 
 use weir_dispatch::alarm::{Alarm, AlarmEvent, AlarmStage};
-use weir_dispatch::emergency_mode::{EmergencyMode, EmergencyModeEvent};
-use weir_dispatch::gate_order::GateOrder;
 use weir_dispatch::water::{DaySeal, DaySealEvent};
 use weir_gauges::civil_time::CivilTime;
 use weir_media::queue::CallerFate;
@@ -12,6 +10,8 @@ use weir_model::directory::Keyword;
 use weir_model::intent::{AlarmAction, AlarmResponse};
 use weir_model::journal::{Fact, FactBody};
 use weir_model::record::RecordEntry;
+use weir_rules::emergency_mode::{EmergencyMode, EmergencyModeEvent};
+use weir_rules::gate_order::GateOrder;
 
 use super::context::{Context, message};
 use crate::records::queue_calls::{QueueEvent, QueueRecord};
@@ -43,7 +43,7 @@ fn known(fact: &Fact, about: &Context<'_>) -> Option<BilingualText> {
         .or_else(|| RecordEntry::read::<DaySeal>(fact).map(|entry| seal(&entry)))
         .or_else(|| crate::fact_text::duty::line(fact, about, &who))
         .or_else(|| {
-            let entry = RecordEntry::read::<weir_dispatch::drill::DrillFindings>(fact)?;
+            let entry = RecordEntry::read::<weir_rules::drill::DrillFindings>(fact)?;
             let [zh, en] = texts(&entry);
             Some(message(format!("【演练】实战会失败：{zh}"), format!("[drill] would fail: {en}")))
         })

@@ -1,11 +1,11 @@
 //! Emergency responses and public warnings as sentences.
 
-use weir_dispatch::public_warning::{PublicWarning, WarningEvent};
-use weir_dispatch::response::{EmergencyResponse, ResponseEvent, ResponseTerms};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::{Directory, Keyword};
 use weir_model::journal::Fact;
 use weir_model::record::RecordEntry;
+use weir_rules::public_warning::{PublicWarning, WarningEvent};
+use weir_rules::response::{EmergencyResponse, ResponseEvent, ResponseTerms};
 
 use super::context::{Context, message};
 

@@ -1,10 +1,10 @@
 //! Turns, talk calls and emergency kits as sentences.
 
-use weir_dispatch::talk::{TalkAttendance, TalkCall, TalkCallEvent, TalkCallKind};
 use weir_media::talk::BurstEnd;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::journal::Fact;
 use weir_model::record::RecordEntry;
+use weir_rules::talk::{TalkAttendance, TalkCall, TalkCallEvent, TalkCallKind};
 
 use super::context::{Context, message};
 use crate::numbers::talk_label;

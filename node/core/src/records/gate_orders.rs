@@ -1,9 +1,9 @@
 //! Writing to gate orders, and reading those that are open.
 
 use weir_consensus::site::RecordError;
-use weir_dispatch::gate_order::{GateOrder, GateOrderEvent};
 use weir_model::directory::Directory;
 use weir_model::id::{PersonId, RecordId};
+use weir_rules::gate_order::{GateOrder, GateOrderEvent};
 
 use super::{RecordChange, Records};
 use crate::clock_and_random;

@@ -24,16 +24,16 @@ use tokio_util::task::TaskTracker;
 use weir_consensus::disk::RocksDisk;
 use weir_consensus::site::{InboxFull, RecordError, RecordTable, Site, open_test};
 use weir_dispatch::alarm::Alarm;
-use weir_dispatch::emergency_mode::{EmergencyMode, EmergencyModeEvent};
 use weir_dispatch::recovery::SiteRecovery;
-use weir_dispatch::roll_call::RollCall;
-use weir_dispatch::shift::Shift;
 use weir_media::recording::Recording;
 use weir_model::directory::Directory;
 use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
 use weir_model::journal::{About, RecordEvent};
 use weir_model::record::{RecordHeader, RecordState};
 use weir_ops::OrderAndResponseMetrics;
+use weir_rules::emergency_mode::{EmergencyMode, EmergencyModeEvent};
+use weir_rules::roll_call::RollCall;
+use weir_rules::shift::Shift;
 
 use self::queue_calls::QueueRecord;
 use crate::clock_and_random;
@@ -123,13 +123,13 @@ impl Records {
             open_test::<Recording>(),
             open_test::<QueueRecord>(),
             open_test::<RollCall>(),
-            open_test::<weir_dispatch::talk::TalkCall>(),
-            open_test::<weir_dispatch::incident::Incident>(),
-            open_test::<weir_dispatch::fax::Fax>(),
+            open_test::<weir_rules::talk::TalkCall>(),
+            open_test::<weir_rules::incident::Incident>(),
+            open_test::<weir_rules::fax::Fax>(),
             open_test::<Shift>(),
-            open_test::<weir_dispatch::message::OutgoingMessage>(),
-            open_test::<weir_dispatch::gate_order::GateOrder>(),
-            open_test::<weir_dispatch::response::EmergencyResponse>(),
+            open_test::<weir_rules::message::OutgoingMessage>(),
+            open_test::<weir_rules::gate_order::GateOrder>(),
+            open_test::<weir_rules::response::EmergencyResponse>(),
         ];
         let table = RecordTable::new(sites.me, site.clone(), sites.agreed.clone(), &kinds);
         let search = site.reader().replacement(sites.me).await.ok().flatten();

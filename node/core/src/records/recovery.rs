@@ -5,16 +5,16 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use weir_consensus::site::RecordError;
 use weir_dispatch::alarm::{Alarm, RaisedAlarm};
-use weir_dispatch::emergency_mode::EmergencyMode;
-use weir_dispatch::gate_order::GateOrder;
-use weir_dispatch::incident::Incident;
-use weir_dispatch::public_warning::PublicWarning;
 use weir_dispatch::recovery::{RecoveryEvent, SiteRecovery};
-use weir_dispatch::response::EmergencyResponse;
-use weir_dispatch::talk::TalkCall;
 use weir_model::directory::Directory;
 use weir_model::id::{NodeId, PersonId, RecordId, SiteId, WallMs};
 use weir_model::record::RecordState;
+use weir_rules::emergency_mode::EmergencyMode;
+use weir_rules::gate_order::GateOrder;
+use weir_rules::incident::Incident;
+use weir_rules::public_warning::PublicWarning;
+use weir_rules::response::EmergencyResponse;
+use weir_rules::talk::TalkCall;
 
 use super::{RecordChange, Records};
 use crate::clock_and_random;

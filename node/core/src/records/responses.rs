@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use weir_consensus::site::RecordError;
-use weir_dispatch::response::EmergencyResponse;
 use weir_model::directory::Directory;
 use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
+use weir_rules::response::EmergencyResponse;
 
 use super::Records;
 

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use weir_consensus::site::RecordError;
-use weir_dispatch::shift::{Shift, ShiftChange, ShiftEvent};
 use weir_model::directory::{Directory, DutyTeam, PlannedShift};
 use weir_model::id::{PersonId, SiteId, WallMs};
+use weir_rules::shift::{Shift, ShiftChange, ShiftEvent};
 
 use super::{RecordChange, Records};
 use crate::clock_and_random;

@@ -6,12 +6,12 @@ use std::ops::RangeInclusive;
 use std::time::{Duration, Instant};
 
 use weir_consensus::site::{FactPlace, FactQuery, RecordError, Term, folded, word_terms};
-use weir_dispatch::incident::Incident;
 use weir_model::codec;
 use weir_model::directory::plain_number;
 use weir_model::id::{IncidentId, PersonId, RecordId, SiteId, WallMs};
 use weir_model::journal::Fact;
 use weir_model::record::RecordState;
+use weir_rules::incident::Incident;
 
 use super::JournalSearch;
 use super::description::{self, DescribedFact, FactKind};

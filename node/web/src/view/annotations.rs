@@ -4,12 +4,12 @@
 use std::collections::BTreeMap;
 
 use weir_core::attempt_times::PlanReports;
-use weir_dispatch::message::DeliveryReport;
 use weir_dispatch::plan::AttemptStatus;
 use weir_model::directory::Directory;
 use weir_model::id::{ActivationId, PersonId, WallMs};
 use weir_model::journal::{EffectKey, Proof, Target};
 use weir_plans::api::plan_reports::message_of;
+use weir_rules::message::DeliveryReport;
 
 use crate::mirrored::Seen;
 

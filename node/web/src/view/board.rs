@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use serde::Serialize;
 use weir_core::fact_text::context;
 use weir_core::sounds::versions::{SpokenWords, Versions};
-use weir_dispatch::drill::{DrillFinding, DrillFindings};
 use weir_dispatch::plan::{
     ActivationStatus, AttemptStatus, PendingLaunch, StepStatus, TargetStatus, Unreached,
 };
@@ -16,6 +15,7 @@ use weir_model::intent::Mode;
 use weir_model::journal::{
     ActivationEnd, AttemptReason, EffectKey, EffectResult, ImageKind, StepState, Target,
 };
+use weir_rules::drill::{DrillFinding, DrillFindings};
 
 use super::annotations::RunAnnotations;
 use super::plans::{self, Preview, preview};
@@ -162,7 +162,7 @@ struct Attempt {
     grade: Option<&'static str>,
     /// What the carrier says of an SMS, once it has.
     #[serde(skip_serializing_if = "Option::is_none")]
-    report: Option<weir_dispatch::message::DeliveryReport>,
+    report: Option<weir_rules::message::DeliveryReport>,
     reached: u16,
     of: u16,
     /// The built-in siren sounded in place of the plan's own sound.

@@ -10,7 +10,6 @@ use weir_core::fact_text::context::Context;
 use weir_core::fact_text::duty::site_time;
 use weir_core::state::Core;
 use weir_core::{clock_and_random, fact_text};
-use weir_dispatch::gate_order::GateOrder;
 use weir_dispatch::recovery::RecoveryEvent;
 use weir_http::decision::author;
 use weir_http::problem::{Problem, conflict};
@@ -20,6 +19,7 @@ use weir_model::id::{RecordId, SiteId};
 use weir_model::journal::{Fact, FactBody};
 use weir_model::record::RecordState;
 use weir_ops::CopyCounts;
+use weir_rules::gate_order::GateOrder;
 
 use crate::state::{BackupApi, Shared};
 

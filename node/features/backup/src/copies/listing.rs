@@ -9,12 +9,12 @@ use weir_consensus::site::RecordError;
 use weir_core::clock_and_random;
 use weir_core::files::site_files::{FAXES_MAX_BYTES, FileKind, SiteFile, lock};
 use weir_core::sites::budget::DAY_MS;
-use weir_dispatch::fax::Fax;
-use weir_dispatch::incident::Incident;
 use weir_media::recording::Recording;
 use weir_model::id::{RecordId, WallMs};
 use weir_model::record::RecordState;
 use weir_recordings::service::transfer::part_file;
+use weir_rules::fax::Fax;
+use weir_rules::incident::Incident;
 
 use super::Copies;
 use super::inventory::DatedFile;

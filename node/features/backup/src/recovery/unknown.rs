@@ -10,20 +10,20 @@ use weir_core::fact_text::duty::site_time;
 use weir_core::records::alarms::NewAlarm;
 use weir_core::records::recovery::{DISK_REPLACED, RUN_KIND};
 use weir_dispatch::alarm::AlarmCause;
-use weir_dispatch::emergency_mode::EmergencyMode;
-use weir_dispatch::fax::{Fax, FaxEvent, FaxState};
-use weir_dispatch::gate_order::GateOrder;
-use weir_dispatch::incident::Incident;
-use weir_dispatch::message::{DeliveryState, OutgoingMessage};
-use weir_dispatch::public_warning::PublicWarning;
 use weir_dispatch::recovery::{DiskLoss, RecoveryEvent};
-use weir_dispatch::response::EmergencyResponse;
-use weir_dispatch::talk::TalkCall;
 use weir_media::recording::{Recording, RecordingEvent, RecordingPart, SavedPart};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::{Hash, RecordId, WallMs};
 use weir_model::record::RecordState;
 use weir_recordings::service::change;
+use weir_rules::emergency_mode::EmergencyMode;
+use weir_rules::fax::{Fax, FaxEvent, FaxState};
+use weir_rules::gate_order::GateOrder;
+use weir_rules::incident::Incident;
+use weir_rules::message::{DeliveryState, OutgoingMessage};
+use weir_rules::public_warning::PublicWarning;
+use weir_rules::response::EmergencyResponse;
+use weir_rules::talk::TalkCall;
 
 use super::RecoveryTask;
 

@@ -12,15 +12,15 @@ use weir_core::records::Records;
 use weir_core::records::alarms::NewAlarm;
 use weir_core::sites::Sites;
 use weir_dispatch::alarm::AlarmCause;
-use weir_dispatch::gate_order::{
-    GateOrder, GateOrderEvent, OrderComparison, OrderConcern, OrderState, OrderWording,
-};
-use weir_dispatch::response::EmergencyResponse;
 use weir_messages::service::courier::NOT_SENT;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::Directory;
 use weir_model::id::{Hash, RecordId, SiteId, WallMs};
 use weir_ops::OrderAndResponseMetrics;
+use weir_rules::gate_order::{
+    GateOrder, GateOrderEvent, OrderComparison, OrderConcern, OrderState, OrderWording,
+};
+use weir_rules::response::EmergencyResponse;
 use weir_water::service::Water;
 
 const LOOK_INTERVAL: Duration = Duration::from_millis(500);

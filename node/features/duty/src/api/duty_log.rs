@@ -8,9 +8,6 @@ use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
 use weir_core::numbers::name_of;
 use weir_core::records::shifts::SiteShift;
-use weir_dispatch::shift::{
-    AdditionKind, AuthoredText, LogChannel, LogEntry, ReportTopic, ShiftChange,
-};
 use weir_http::decision::key;
 use weir_http::input::{TEXT_CHARS_MAX, TextRequest, limited};
 use weir_http::problem::{Problem, conflict};
@@ -18,6 +15,9 @@ use weir_http::rights::readable_sites;
 use weir_http::signed_by::SignedBy;
 use weir_model::id::WallMs;
 use weir_model::journal::{FactBody, FactId};
+use weir_rules::shift::{
+    AdditionKind, AuthoredText, LogChannel, LogEntry, ReportTopic, ShiftChange,
+};
 
 use super::hand_over::{HandOverAnswer, OpenItem};
 use super::shifts::{DutyRequest, DutySiteAnswer, ShiftAnswer};

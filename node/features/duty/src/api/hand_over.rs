@@ -11,9 +11,6 @@ use weir_core::fact_text::{faxes, gate_orders, responses};
 use weir_core::numbers::name_of;
 use weir_core::records::shifts::SiteShift;
 use weir_dispatch::alarm::{Alarm, RaisedAlarm};
-use weir_dispatch::gate_order::{GateOrder, OrderState, OrderWording};
-use weir_dispatch::response::ResponseDeclaration;
-use weir_dispatch::shift::{HandedItem, OpenItemKind, Shift, ShiftChange, SignerRole};
 use weir_exchange::api::trunks;
 use weir_http::decision::key;
 use weir_http::input::{TEXT_CHARS_MAX, limited};
@@ -23,6 +20,9 @@ use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::Element;
 use weir_model::id::{RecordId, SiteId, StationId, WallMs};
 use weir_model::record::RecordState;
+use weir_rules::gate_order::{GateOrder, OrderState, OrderWording};
+use weir_rules::response::ResponseDeclaration;
+use weir_rules::shift::{HandedItem, OpenItemKind, Shift, ShiftChange, SignerRole};
 
 use super::duty_log::ShiftDetail;
 use super::shifts::DutyRequest;
@@ -230,7 +230,7 @@ impl DutyRequest<'_> {
     /// Those that came in first, since a mailing may fill the list.
     async fn open_faxes(&self) -> Result<Vec<OpenItem>, Problem> {
         let mut open = self.faxes().faxes_to_attend(|site| *site == self.site).await?;
-        open.sort_by_key(|(_, fax)| fax.state() != Some(weir_dispatch::fax::FaxState::Received));
+        open.sort_by_key(|(_, fax)| fax.state() != Some(weir_rules::fax::FaxState::Received));
         let items = open.iter().filter_map(|(id, fax)| {
             faxes::open_item(fax).map(|text| item(OpenItemKind::Fax, id, &text.zh, &text.en))
         });

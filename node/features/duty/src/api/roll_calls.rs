@@ -6,7 +6,6 @@ use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
 use weir_core::clock_and_random;
 use weir_core::state::Core;
-use weir_dispatch::roll_call::{Attendance, RollCall};
 use weir_http::decision::{author, key};
 use weir_http::input::known_site;
 use weir_http::problem::Problem;
@@ -14,6 +13,7 @@ use weir_http::rights::may_command;
 use weir_http::signed_by::SignedBy;
 use weir_model::directory::{Directory, ROLL_CALL_SITES_MAX};
 use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
+use weir_rules::roll_call::{Attendance, RollCall};
 
 use crate::service::roll_calls;
 use crate::state::Shared;

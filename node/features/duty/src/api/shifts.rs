@@ -7,12 +7,12 @@ use axum::extract::{Path, Query, State};
 use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
 use weir_core::records::shifts::SiteShift;
-use weir_dispatch::shift::ShiftChange;
 use weir_http::problem::{Problem, conflict};
 use weir_http::rights::may_command;
 use weir_http::site_asker::SiteAsker;
 use weir_messages::api::faxes::FaxAsker;
 use weir_model::id::{PersonId, SiteId, WallMs};
+use weir_rules::shift::ShiftChange;
 
 use super::duty_log::ShiftDetail;
 use crate::state::{DutyApi, Shared};

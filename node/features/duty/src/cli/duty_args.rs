@@ -3,9 +3,9 @@
 use clap::{Args, Subcommand};
 use serde::de::DeserializeOwned;
 use weir_core::local_time;
-use weir_dispatch::shift::{AdditionKind, LogChannel, ReportTopic, SignerRole};
 use weir_http::cli::target::Target;
 use weir_model::id::PersonId;
+use weir_rules::shift::{AdditionKind, LogChannel, ReportTopic, SignerRole};
 
 /// Parses an enum value as the API spells it; the error lists the valid values.
 fn word<T: DeserializeOwned>(text: &str) -> Result<T, String> {

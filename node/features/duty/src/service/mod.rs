@@ -16,13 +16,13 @@ use weir_core::clock_and_random;
 use weir_core::password::Passwords;
 use weir_core::records::Records;
 use weir_core::sites::Sites;
-use weir_dispatch::shift::{Shift, ShiftChange};
 use weir_exchange::telephony::number_settings::NumberSettingsTable;
 use weir_media::callout::CalloutOutcome;
 use weir_model::directory::Directory;
 use weir_model::journal::EffectResult;
 use weir_model::record::RecordState;
 use weir_plans::effects::people::People;
+use weir_rules::shift::{Shift, ShiftChange};
 
 const LOOK_INTERVAL: Duration = Duration::from_millis(500);
 /// How long each telephone rings.

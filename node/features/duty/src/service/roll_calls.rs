@@ -12,14 +12,14 @@ use weir_consensus::site::RecordError;
 use weir_core::clock_and_random;
 use weir_core::password::Password;
 use weir_core::records::{RecordChange, Records};
-use weir_dispatch::roll_call::{
-    Attendance, ROLL_CALL_DURATION_MS, RollCall, RollCallEvent, RollCallOrder,
-};
 use weir_model::directory::{Action, Contact, Directory, Person};
 use weir_model::id::{Extension, PersonId, RecordId, SiteId};
 use weir_model::journal::EffectResult;
 use weir_model::record::RecordState;
 use weir_plans::effects::people::person_call::PersonCall;
+use weir_rules::roll_call::{
+    Attendance, ROLL_CALL_DURATION_MS, RollCall, RollCallEvent, RollCallOrder,
+};
 
 use super::{Duty, LOOK_INTERVAL, RETRY_DELAY, RING_TIMEOUT, is_busy};
 

@@ -2,11 +2,11 @@
 
 use anyhow::Result;
 use weir_core::fact_text::talk::{attendance, call_kind};
-use weir_dispatch::talk::TalkCallKind;
 use weir_http::cli::client::{Client, escaped};
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
 use weir_model::directory::Keyword;
+use weir_rules::talk::TalkCallKind;
 
 use super::talk_args::{ChangedMembers, NewMembers, OneTalkCall, OneTalkGroup, TalkCommand};
 use crate::api::talk::answer::{TalkAnswer, TalkCallAnswer, TalkCallsAnswer, TalkGroupAnswer};

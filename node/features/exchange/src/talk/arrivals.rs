@@ -7,12 +7,12 @@ use std::time::Duration;
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 use weir_core::config::sip::SipConfig;
-use weir_dispatch::talk::TALK_CODE;
 use weir_media::call::{CallerAuthentication, Declined, Origin, RoomCall, RoutingDecision};
 use weir_media::leg::RadioDialler;
 use weir_media::rtp::Ports;
 use weir_media::talk::{OutgoingRadioCall, SavedTalkMember};
 use weir_model::directory::{Keying, Numbering, RadioKind};
+use weir_rules::talk::TALK_CODE;
 
 use super::Talk;
 use super::members::MemberState;

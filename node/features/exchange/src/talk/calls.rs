@@ -7,11 +7,11 @@ use std::time::{Duration, Instant};
 use weir_consensus::site::RecordError;
 use weir_core::clock_and_random;
 use weir_core::records::RecordChange;
-use weir_dispatch::talk::{
-    BridgeRefusal, CALL_MEMBERS_MAX, TalkCall, TalkCallEvent, TalkCallKind, TalkCallOrder,
-};
 use weir_model::directory::{Dialled, Directory, GRANTING_SITES_MAX, SiteClass};
 use weir_model::id::{PersonId, RecordId, SiteId};
+use weir_rules::talk::{
+    BridgeRefusal, CALL_MEMBERS_MAX, TalkCall, TalkCallEvent, TalkCallKind, TalkCallOrder,
+};
 
 use super::view::TalkView;
 use super::{CALLS_MAX, Talk};

@@ -23,7 +23,6 @@ use weir_core::clock_and_random;
 use weir_core::records::Records;
 use weir_core::sites::Sites;
 use weir_core::sounds::Sounds;
-use weir_dispatch::talk::TalkCall;
 use weir_media::call::CallSave;
 use weir_media::intersite::audio::IntersiteAudioThread;
 use weir_media::leg::Dialler;
@@ -31,6 +30,7 @@ use weir_media::talk::{TalkParts, TalkThread};
 use weir_model::directory::Numbering;
 use weir_model::id::{NodeId, RecordId, SiteId};
 use weir_model::record::RecordState;
+use weir_rules::talk::TalkCall;
 use weir_transport::{Admission, Class};
 
 use self::arrivals::TalkWiring;

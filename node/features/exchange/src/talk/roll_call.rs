@@ -8,10 +8,10 @@ use std::time::Duration;
 
 use tokio::time::{Instant, interval_at};
 use tokio_util::sync::DropGuard;
-use weir_dispatch::talk::{TalkAttendance, TalkCall, TalkCallEvent, TalkCallKind, TalkCallOrder};
 use weir_media::talk::Membership;
 use weir_model::directory::Codec;
 use weir_model::id::RecordId;
+use weir_rules::talk::{TalkAttendance, TalkCall, TalkCallEvent, TalkCallKind, TalkCallOrder};
 
 use super::Talk;
 use super::members::MemberState;

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 use std::time::Instant;
 
 use tokio_util::sync::CancellationToken;
-use weir_dispatch::talk::RingCause;
 use weir_media::rtp::mixer::PortCounters;
 use weir_media::talk::{BurstEnd, MemberEnd, Membership, TalkMember, TerminalId, TerminalKind};
 use weir_model::directory::{RadioKind, TalkBy};
 use weir_model::id::{Extension, RecordId, SiteId};
 use weir_ops::RadioMetrics;
+use weir_rules::talk::RingCause;
 
 use super::Talk;
 use super::members::MemberState;

@@ -9,10 +9,10 @@ use tokio::sync::watch;
 use weir_consensus::store::AppliedView;
 use weir_core::clock_and_random;
 use weir_core::sites::Sites;
-use weir_dispatch::talk::{TalkCall, TalkGroups};
 use weir_media::talk::GroupSetup;
 use weir_model::directory::{Directory, TalkGroup};
 use weir_model::id::{RecordId, SiteId};
+use weir_rules::talk::{TalkCall, TalkGroups};
 
 /// The groups, and what they were made of.
 #[derive(Debug, Default)]

@@ -14,13 +14,13 @@ use tokio::time::{Instant, timeout_at};
 use weir_consensus::disk::Limit;
 use weir_consensus::site::RecordError;
 use weir_core::{clock_and_random, journal_file};
-use weir_dispatch::incident::{Incident, IncidentEvent, ReportFormat};
 use weir_http::documents::{DOCX_TYPE, internal, pdf, report_turn};
 use weir_http::problem::Problem;
 use weir_http::signed_by::SignedBy;
 use weir_model::id::{Hash, RecordId};
 use weir_model::journal::FactId;
 use weir_model::record::RecordState;
+use weir_rules::incident::{Incident, IncidentEvent, ReportFormat};
 
 use super::incidents::{AskedIncident, TimelineAnswer};
 use crate::service::bundle::{self, BUNDLE_MAX_BYTES, BundleFiles, BundleManifest, JOURNALS};

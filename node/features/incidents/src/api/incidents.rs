@@ -15,7 +15,6 @@ use weir_core::records::RecordChange;
 use weir_core::search::description::FactKind;
 use weir_core::search::lines::FactFilter;
 use weir_core::state::Core;
-use weir_dispatch::incident::{Incident, IncidentDefinition, IncidentEvent, IncidentExtent};
 use weir_http::decision::{author, key};
 use weir_http::input::{TEXT_CHARS_MAX, TextRequest, known_site, limited};
 use weir_http::problem::{Problem, conflict};
@@ -25,6 +24,7 @@ use weir_media::video::WatchState;
 use weir_model::directory::IncidentKind;
 use weir_model::id::{IncidentId, PersonId, PlanId, RecordId, SiteId, WallMs};
 use weir_model::journal::About;
+use weir_rules::incident::{Incident, IncidentDefinition, IncidentEvent, IncidentExtent};
 
 use super::journal_search::{LineAnswer, SearchCoverage, coverage, search_turn};
 use crate::service::pictures;

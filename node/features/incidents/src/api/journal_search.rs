@@ -12,7 +12,6 @@ use weir_consensus::site::FactPlace;
 use weir_core::search::description::{DescribedFact, FactKind};
 use weir_core::search::lines::{FactFilter, JournalLine};
 use weir_core::state::Core;
-use weir_dispatch::incident::{Incident, IncidentEvent};
 use weir_http::decision::author;
 use weir_http::input::{known_site, limited};
 use weir_http::problem::Problem;
@@ -20,6 +19,7 @@ use weir_http::rights::readable_sites;
 use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
 use weir_model::journal::FactId;
 use weir_model::record::RecordEntry;
+use weir_rules::incident::{Incident, IncidentEvent};
 
 use crate::state::Shared;
 

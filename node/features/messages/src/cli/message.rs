@@ -4,11 +4,11 @@ use anyhow::Result;
 use serde::Serialize;
 use weir_core::fact_text::messages::{report, state};
 use weir_core::local_time;
-use weir_dispatch::message::DeliveryState;
 use weir_http::cli::client::{Client, escaped};
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
 use weir_model::directory::Keyword;
+use weir_rules::message::DeliveryState;
 
 use super::message_args::{MessageCommand, MessageOptions, OneMessage};
 use crate::api::messages::answer::{DeliveryAnswer, MessageAnswer, MessagesAnswer};

@@ -12,9 +12,9 @@ use tokio_util::task::TaskTracker;
 use weir_consensus::blob::BlobError;
 use weir_core::clock_and_random;
 use weir_core::files::site_files::{self, FileKind, SiteFile};
-use weir_dispatch::fax::FaxDocument;
 use weir_media::fax::{DOCUMENT_FILE, FAX_DOCUMENT_MAX_BYTES, FaxJob, FaxPages, FaxWorker};
 use weir_model::id::{Hash, RecordId, SiteId};
+use weir_rules::fax::FaxDocument;
 
 use super::Faxes;
 use super::error::FaxError;

@@ -24,7 +24,6 @@ use weir_core::files::site_files::SiteFiles;
 use weir_core::ports::FaxTerminal;
 use weir_core::records::{RecordChange, Records};
 use weir_core::sites::Sites;
-use weir_dispatch::fax::{FAX_LIFETIME_MAX_MS, Fax, FaxDocument, FaxEvent, FaxState};
 use weir_media::fax::{FaxCalls, FaxJob, FaxJobError, FaxWorker, IncomingFax};
 use weir_media::leg::{Dialler, HotDeskOf};
 use weir_media::rtp::Ports;
@@ -32,6 +31,7 @@ use weir_model::directory::{Directory, FaxNumber, Numbering};
 use weir_model::id::{Hash, PersonId, RecordId, WallMs};
 use weir_model::record::RecordState;
 use weir_ops::FaxMetrics;
+use weir_rules::fax::{FAX_LIFETIME_MAX_MS, Fax, FaxDocument, FaxEvent, FaxState};
 
 use self::error::FaxError;
 

@@ -12,9 +12,9 @@ use tokio::io::AsyncWriteExt;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use weir_core::clock_and_random;
-use weir_dispatch::fax::{Fax, FaxEnding, FaxEvent, FaxOutcome};
 use weir_media::fax::{FaxCallEnd, FaxCalls, FaxJob, FaxProgress, FaxWorker, IncomingFax};
 use weir_model::id::{RecordId, WallMs};
+use weir_rules::fax::{Fax, FaxEnding, FaxEvent, FaxOutcome};
 
 use super::documents::{in_time, make_folder};
 use super::error::FaxError;

@@ -1,9 +1,9 @@
 //! Where a fax can go: through the site's own lines, or to a machine on one of its extensions.
 //! Between sites voice is compressed, which no modem survives.
 
-use weir_dispatch::fax::FaxState;
 use weir_media::call::Dial;
 use weir_model::directory::{Dialled, ExtensionKind, FaxNumber};
+use weir_rules::fax::FaxState;
 
 use super::error::FaxError;
 use super::{Faxes, WAITING_MAX};

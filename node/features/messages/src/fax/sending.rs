@@ -5,11 +5,11 @@ use std::sync::atomic::Ordering;
 use tokio_util::sync::CancellationToken;
 use weir_consensus::site::RecordError;
 use weir_core::clock_and_random;
-use weir_dispatch::fax::{
-    Fax, FaxDocument, FaxEnding, FaxEvent, FaxHeading, FaxOutcome, FaxStep, FaxTransport,
-};
 use weir_media::fax::{FaxCallEnd, FaxDialOrder, FaxJob, FaxProgress, FaxWorker};
 use weir_model::id::RecordId;
+use weir_rules::fax::{
+    Fax, FaxDocument, FaxEnding, FaxEvent, FaxHeading, FaxOutcome, FaxStep, FaxTransport,
+};
 
 use super::error::FaxError;
 use super::{ActiveFax, Faxes, lock, printable, station_id};

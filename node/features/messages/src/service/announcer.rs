@@ -10,16 +10,14 @@ use tokio::time::sleep;
 use weir_consensus::site::RecordError;
 use weir_core::clock_and_random;
 use weir_dispatch::alarm::{Alarm, RaisedAlarm};
-use weir_dispatch::gate_order::{GateOrder, OrderState};
-use weir_dispatch::message::{
-    ADDRESSEES_MAX, AddressBook, Addressee, MessageCause, OutgoingMessage,
-};
-use weir_dispatch::public_warning::{PublicWarning, WarningTerms};
-use weir_dispatch::response::EmergencyResponse;
 use weir_dispatch::water::FALL;
 use weir_model::directory::{Directory, Keyword, Level, MessageTopic, Recipient, ResponseHazard};
 use weir_model::id::{RecordId, SiteId, WallMs};
 use weir_model::record::RecordState;
+use weir_rules::gate_order::{GateOrder, OrderState};
+use weir_rules::message::{ADDRESSEES_MAX, AddressBook, Addressee, MessageCause, OutgoingMessage};
+use weir_rules::public_warning::{PublicWarning, WarningTerms};
+use weir_rules::response::EmergencyResponse;
 
 use super::wording::{self, MessageWords, SUBJECT_CHARS_MAX, WHOLE_CHARS_MAX, shortened};
 use super::{MESSAGES_OPEN_MAX, Messages, NewMessage, courier, derived_id};

@@ -2,10 +2,10 @@
 
 use chrono::{DateTime, FixedOffset};
 use weir_consensus::site::RecordError;
-use weir_dispatch::public_warning::{IssuedWarning, PublicWarning};
 use weir_model::directory::{IncidentKind, Keyword, Level};
 use weir_model::id::{RecordId, SiteId, WallMs};
 use weir_outlets::{CapAlert, CapReference, CapType};
+use weir_rules::public_warning::{IssuedWarning, PublicWarning};
 
 use super::{Messages, wording};
 

@@ -12,12 +12,12 @@ use weir_consensus::site::RecordError;
 use weir_core::clock_and_random;
 use weir_core::records::alarms::NewAlarm;
 use weir_dispatch::alarm::{Alarm, AlarmCause};
-use weir_dispatch::message::{
+use weir_model::id::{RecordId, SiteId, WallMs};
+use weir_model::record::RecordState;
+use weir_rules::message::{
     Addressee, Courier, CourierMove, DeliveryState, MessageEvent, OutgoingMessage, OutletCondition,
     retry_delay_ms,
 };
-use weir_model::id::{RecordId, SiteId, WallMs};
-use weir_model::record::RecordState;
 
 use super::outlets::{OutletName, Outlets, outlet_name};
 use super::sending::{BatchEnd, Parcel};

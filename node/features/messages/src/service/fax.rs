@@ -2,11 +2,11 @@
 //! the message follows that record.
 
 use weir_core::clock_and_random;
-use weir_dispatch::fax::{Fax, FaxState};
-use weir_dispatch::message::{ComposedMessage, DeliveryState};
 use weir_model::id::RecordId;
 use weir_outlets::SendOutcome;
 use weir_report::{Column, Report, Row};
+use weir_rules::fax::{Fax, FaxState};
+use weir_rules::message::{ComposedMessage, DeliveryState};
 
 use super::sending::{Parcel, ParcelUpdate};
 use super::{Messages, derived_id, wording};

@@ -23,12 +23,12 @@ use weir_core::clock_and_random;
 use weir_core::config::Config;
 use weir_core::records::{RecordChange, Records};
 use weir_core::sites::Sites;
-use weir_dispatch::message::{
+use weir_model::directory::{Directory, MessageChannel};
+use weir_model::id::{Hash, PersonId, RecordId, WallMs};
+use weir_rules::message::{
     Addressee, DeliveryState, DeliveryStatus, MessageCause, MessageEvent, MessageTerms,
     OutgoingMessage,
 };
-use weir_model::directory::{Directory, MessageChannel};
-use weir_model::id::{Hash, PersonId, RecordId, WallMs};
 
 pub(crate) const MESSAGES_OPEN_MAX: usize = 2_000;
 const EXPIRY_DELAY_S: u32 = 1_800;

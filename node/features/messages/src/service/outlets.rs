@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use anyhow::anyhow;
 use weir_core::config::Config;
-use weir_dispatch::message::Addressee;
 use weir_model::directory::MessageChannel;
 use weir_outlets::{MailServer, OutletHealth, Robot, Webhook};
+use weir_rules::message::Addressee;
 
 use crate::fax::Faxes;
 use crate::sms::Gateway;

@@ -15,13 +15,13 @@ use weir_core::clock_and_random;
 use weir_core::records::alarms::NewAlarm;
 use weir_core::records::{RecordChange, Records};
 use weir_dispatch::alarm::AlarmCause;
-use weir_dispatch::message::{
-    DeliveryReport, DeliveryState, DeliveryStatus, MessageEvent, OutgoingMessage,
-};
 use weir_model::directory::MessageChannel;
 use weir_model::format::THIRD_LEVEL;
 use weir_model::id::{RecordId, WallMs};
 use weir_outlets::{SmsReceipt, SmsReport};
+use weir_rules::message::{
+    DeliveryReport, DeliveryState, DeliveryStatus, MessageEvent, OutgoingMessage,
+};
 
 use super::courier::{NOT_SENT, not_sent_key};
 use super::report_listener::ReportListener;

@@ -6,14 +6,14 @@ use std::sync::Arc;
 use futures_util::future::join_all;
 use weir_consensus::site::RecordError;
 use weir_core::clock_and_random;
-use weir_dispatch::gate_order::GateOrder;
-use weir_dispatch::message::{ComposedMessage, DeliveryState, DeliveryStatus, OutgoingMessage};
-use weir_dispatch::public_warning::PublicWarning;
-use weir_dispatch::response::EmergencyResponse;
 use weir_model::directory::MessageTopic;
 use weir_model::id::RecordId;
 use weir_orders::api::gate_orders::form;
 use weir_outlets::{Mail, MailServer, SendOutcome, SmsReceipt, SmsText, SmsTopic};
+use weir_rules::gate_order::GateOrder;
+use weir_rules::message::{ComposedMessage, DeliveryState, DeliveryStatus, OutgoingMessage};
+use weir_rules::public_warning::PublicWarning;
+use weir_rules::response::EmergencyResponse;
 
 use super::outlets::Outlet;
 use super::{Messages, cap, wording};

@@ -4,10 +4,10 @@
 use futures_util::future::join_all;
 use weir_core::clock_and_random;
 use weir_core::records::RecordChange;
-use weir_dispatch::message::{DeliveryState, DeliveryStatus, MessageEvent, OutgoingMessage};
 use weir_model::directory::MessageChannel;
 use weir_model::id::RecordId;
 use weir_outlets::{SendOutcome, SmsText, SmsTopic};
+use weir_rules::message::{DeliveryState, DeliveryStatus, MessageEvent, OutgoingMessage};
 
 use super::{Messages, NewMessage, wording};
 use crate::sms::Gateway;

@@ -7,15 +7,15 @@ use serde_json::json;
 use weir_core::fact_text::duty::site_time;
 use weir_core::fact_text::{gate_orders, responses};
 use weir_dispatch::alarm::RaisedAlarm;
-use weir_dispatch::gate_order::{GateOrder, GateOrderEvent, OrderWording};
-use weir_dispatch::message::ComposedMessage;
-use weir_dispatch::public_warning::IssuedWarning;
-use weir_dispatch::response::ResponseDeclaration;
 use weir_http::documents;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::{Directory, Keyword, MessageTemplate};
 use weir_model::id::{SiteId, WallMs};
 use weir_report::Report;
+use weir_rules::gate_order::{GateOrder, GateOrderEvent, OrderWording};
+use weir_rules::message::ComposedMessage;
+use weir_rules::public_warning::IssuedWarning;
+use weir_rules::response::ResponseDeclaration;
 
 pub(crate) const TEXT_CHARS_MAX: usize = 1_000;
 /// Of a text with all that Weir puts around it; with a template it still fits one fact.

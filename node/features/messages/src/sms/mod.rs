@@ -17,13 +17,13 @@ use tokio::sync::RwLock;
 use tokio::time::sleep;
 use weir_core::clock_and_random;
 use weir_core::config::sms::SmsConfig;
-use weir_dispatch::message::retry_delay_ms;
 use weir_model::directory::Directory;
 use weir_model::id::SiteId;
 use weir_outlets::{
     OutletHealth, Pace, RequestStamp, SHORTENED, SendOutcome, SmsProvider, SmsReceipt, SmsText,
     SmsTopic,
 };
+use weir_rules::message::retry_delay_ms;
 
 use self::described::DescribedGateway;
 use crate::service::wording;

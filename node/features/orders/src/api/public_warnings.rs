@@ -6,13 +6,13 @@ use axum::extract::{Path, State};
 use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
 use weir_core::records::RecordChange;
-use weir_dispatch::public_warning::{IssuedWarning, PublicWarning, WarningEvent, WarningTerms};
 use weir_http::decision::{Shared, key};
 use weir_http::input::limited;
 use weir_http::problem::{Problem, conflict};
 use weir_http::signed_by::SignedBy;
 use weir_model::directory::{Action, IncidentKind, Level};
 use weir_model::id::{RecordId, SiteId, WallMs};
+use weir_rules::public_warning::{IssuedWarning, PublicWarning, WarningEvent, WarningTerms};
 
 use super::responses::{ResponseAsker, concerned_sites};
 

@@ -7,9 +7,6 @@ use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
 use weir_core::records::RecordChange;
 use weir_core::state::Core;
-use weir_dispatch::response::{
-    EmergencyResponse, ResponseDeclaration, ResponseEvent, ResponseTerms,
-};
 use weir_http::decision::{Shared, key};
 use weir_http::input::{TEXT_CHARS_MAX, known_site, limited};
 use weir_http::problem::{Problem, conflict};
@@ -20,6 +17,7 @@ use weir_model::directory::{
     Action, Directory, Keyword, LevelMeasures, ResponseHazard, ResponseLevel, RoleKind,
 };
 use weir_model::id::{PersonId, PlanId, SiteId};
+use weir_rules::response::{EmergencyResponse, ResponseDeclaration, ResponseEvent, ResponseTerms};
 
 /// Their ids, and those of the sites that are told, fit into one fact.
 pub(crate) const CONCERNED_SITES_MAX: usize = 64;

@@ -2,10 +2,10 @@
 
 use serde_json::{Value, json};
 use weir_core::state::Core;
-use weir_dispatch::drill::DrillFindings;
 use weir_dispatch::plan::ActivationStatus;
 use weir_model::id::RecordId;
 use weir_model::intent::Mode;
+use weir_rules::drill::DrillFindings;
 
 /// Adds `simulated` and `would_fail` to a run as it is `shown`; `null`: that cannot be read.
 pub(crate) async fn mark(core: &Core, run: &ActivationStatus, shown: &mut Value) {

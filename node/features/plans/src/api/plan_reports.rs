@@ -3,11 +3,11 @@
 
 use serde::{Deserialize, Serialize};
 use weir_core::state::Core;
-use weir_dispatch::message::{DeliveryReport, OutgoingMessage};
 use weir_dispatch::plan::{ActivationStatus, AttemptStatus, dedupe};
 use weir_messages::service::derived_id;
 use weir_model::id::RecordId;
 use weir_model::journal::{AttemptReason, EffectKey, EffectResult};
+use weir_rules::message::{DeliveryReport, OutgoingMessage};
 
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct StepReport {

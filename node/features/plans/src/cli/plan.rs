@@ -243,7 +243,7 @@ fn sms_reports(all: &serde_json::Value) -> String {
 }
 
 fn would_fail(found: &serde_json::Value) -> String {
-    let found: Vec<weir_dispatch::drill::DrillFinding> =
+    let found: Vec<weir_rules::drill::DrillFinding> =
         serde_json::from_value(found.clone()).unwrap_or_default();
     let lines = found.iter();
     lines

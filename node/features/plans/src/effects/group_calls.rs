@@ -12,7 +12,6 @@ use tokio_util::task::TaskTracker;
 use weir_consensus::site::EffectReport;
 use weir_core::sounds::Sounds;
 use weir_dispatch::plan::{EffectAction, EffectOrder};
-use weir_dispatch::talk::TalkCallKind;
 use weir_exchange::talk::Talk;
 use weir_exchange::talk::calls::NewTalkCall;
 use weir_exchange::talk::members::MemberState;
@@ -21,6 +20,7 @@ use weir_model::directory::{COMMAND_TALK_PRIORITY, Codec, GroupCall, Level, TALK
 use weir_model::id::{Hash, RecordId};
 use weir_model::intent::Priority;
 use weir_model::journal::{EffectKey, EffectResult, Proof};
+use weir_rules::talk::TalkCallKind;
 
 const MEMBERS_POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// An announcement that somebody has cut off begins again so often.

@@ -2,13 +2,13 @@
 //! without sending a packet. A drill writes it down.
 
 use weir_core::records::RecordChange;
-use weir_dispatch::drill::{DrillEvent, DrillFindings};
 use weir_dispatch::plan::{EffectAction, EffectOrder};
 use weir_exchange::api::trunks;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::{Contact, Directory, ExtensionKind};
 use weir_model::format::THIRD_LEVEL;
 use weir_model::id::{RecordId, ZoneId};
+use weir_rules::drill::{DrillEvent, DrillFindings};
 
 use super::people::People;
 use super::{NO_DEVICE, NO_LOUDSPEAKERS, ZoneDevices};

@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 use weir_core::clock_and_random;
 use weir_core::numbers::talk_name;
-use weir_dispatch::talk::{ActiveGroup, TalkAttendance, TalkCall, TalkCallKind};
 use weir_http::signed_by::SignedBy;
 use weir_media::talk::{KeyState, TalkStatus};
 use weir_model::directory::{RadioKind, TALK_PRIORITY_MAX};
 use weir_model::id::{PersonId, RecordId, SiteId};
+use weir_rules::talk::{ActiveGroup, TalkAttendance, TalkCall, TalkCallKind};
 
 use crate::talk::Talk;
 use crate::talk::members::MemberState;

@@ -11,13 +11,13 @@ use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
 use weir_core::numbers::talk_name;
-use weir_dispatch::talk::{CALL_MEMBERS_MAX, TalkCall, TalkCallKind};
 use weir_http::decision::{author, key};
 use weir_http::problem::Problem;
 use weir_http::rights::may_command;
 use weir_model::directory::plain_number;
 use weir_model::format::SEALED_LEVEL;
 use weir_model::id::{PersonId, RecordId, WallMs};
+use weir_rules::talk::{CALL_MEMBERS_MAX, TalkCall, TalkCallKind};
 
 use self::answer::{
     RadioAnswer, TalkAnswer, TalkCallAnswer, TalkCallsAnswer, TalkGroupAnswer, TalkMemberAnswer,

@@ -2,12 +2,12 @@
 
 use serde::{Deserialize, Serialize};
 use weir_core::numbers::name_of;
-use weir_dispatch::fax::{
-    Fax, FaxAttempt, FaxDirection, FaxEnding, FaxRemark, FaxState, FaxStep, FaxTransport,
-};
 use weir_http::rights::may_command;
 use weir_http::signed_by::SignedBy;
 use weir_model::id::{RecordId, SiteId};
+use weir_rules::fax::{
+    Fax, FaxAttempt, FaxDirection, FaxEnding, FaxRemark, FaxState, FaxStep, FaxTransport,
+};
 
 use super::FaxAsker;
 

@@ -11,9 +11,6 @@ use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::IntoResponse;
 use serde::{Deserialize, Serialize};
-use weir_dispatch::fax::{
-    ATTENTION_DURATION_MS, FAX_LIFETIME_MAX_MS, Fax, FaxDirection, FaxEvent, FaxHeading,
-};
 use weir_http::decision::key;
 use weir_http::input::{known_site, limited};
 use weir_http::problem::{Problem, conflict};
@@ -22,6 +19,9 @@ use weir_http::site_asker::SiteAsker;
 use weir_media::fax::FaxJobError;
 use weir_model::directory::PlannedShift;
 use weir_model::id::{RecordId, SiteId, WallMs};
+use weir_rules::fax::{
+    ATTENTION_DURATION_MS, FAX_LIFETIME_MAX_MS, Fax, FaxDirection, FaxEvent, FaxHeading,
+};
 
 use self::answer::{FaxAction, FaxAnswer};
 use crate::fax::error::FaxError;

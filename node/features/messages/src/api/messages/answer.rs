@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-use weir_dispatch::message::{
-    AddressBook, ComposedMessage, DeliveryProgress, DeliveryReport, DeliveryState, OutgoingMessage,
-};
 use weir_http::signed_by::SignedBy;
 use weir_http::site_asker::SiteAsker;
 use weir_model::directory::{Contact, Level, MessageChannel, MessageTopic, RosterName};
 use weir_model::id::{RecordId, SiteId};
+use weir_rules::message::{
+    AddressBook, ComposedMessage, DeliveryProgress, DeliveryReport, DeliveryState, OutgoingMessage,
+};
 
 use super::MessageAsker;
 use crate::service::wording;

@@ -8,11 +8,6 @@ use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::IntoResponse;
 use serde::{Deserialize, Serialize};
-use weir_dispatch::gate_order::GateOrder;
-use weir_dispatch::message::{
-    AddressBook, Addressee, ComposedMessage, MessageCause, MessageEvent, OutgoingMessage,
-};
-use weir_dispatch::public_warning::PublicWarning;
 use weir_http::decision::key;
 use weir_http::input::limited;
 use weir_http::problem::{Problem, conflict};
@@ -21,6 +16,11 @@ use weir_http::site_asker::SiteAsker;
 use weir_model::directory::{MessageChannel, MessageTopic};
 use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
 use weir_orders::api::gate_orders;
+use weir_rules::gate_order::GateOrder;
+use weir_rules::message::{
+    AddressBook, Addressee, ComposedMessage, MessageCause, MessageEvent, OutgoingMessage,
+};
+use weir_rules::public_warning::PublicWarning;
 
 use self::answer::{MessageAnswer, MessageChoices, MessagesAnswer};
 use crate::service::cap::CAP_TYPE;
@@ -309,7 +309,7 @@ pub(crate) async fn resend(
     headers: HeaderMap,
     Json(ResendRequest { addressees: named }): Json<ResendRequest>,
 ) -> Result<Json<MessageAnswer>, Problem> {
-    use weir_dispatch::message::DeliveryState::{Expired, Failed};
+    use weir_rules::message::DeliveryState::{Expired, Failed};
     let asker = MessageAsker::new(&api, &headers)?;
     let ((id, message, composed), again) = (asker.find(&id).await?, RecordId(key(&headers)?.0));
     asker.may_change(&composed)?;

@@ -6,7 +6,6 @@ use axum::response::{IntoResponse, Response};
 use serde::Deserialize;
 use weir_core::fact_text::duty::site_time;
 use weir_core::fact_text::gate_orders::{figures, state};
-use weir_dispatch::gate_order::{GateOrder, GateOrderEvent};
 use weir_http::decision::Shared;
 use weir_http::documents::{DOCX_TYPE, pdf, report_turn};
 use weir_http::problem::Problem;
@@ -14,6 +13,7 @@ use weir_http::signed_by::SignedBy;
 use weir_model::directory::{Directory, Keyword};
 use weir_model::id::{RecordId, SiteId, WallMs};
 use weir_report::{Column, Report, Row};
+use weir_rules::gate_order::{GateOrder, GateOrderEvent};
 
 use super::answer::{GateOrderAnswer, OrderTrailLine, OrderViewer};
 use super::{OrderAsker, unknown};

@@ -16,9 +16,6 @@ use weir_consensus::site::folded;
 use weir_core::clock_and_random;
 use weir_core::records::gate_orders::ORDERS_OPEN_MAX;
 use weir_core::state::Core;
-use weir_dispatch::gate_order::{
-    GateOrder, GateOrderEvent, OrderRefusal, OrderState, OrderStep, OrderTerms, OrderTexts,
-};
 use weir_dispatch::recovery::SiteRecovery;
 use weir_http::decision::{Shared, author, key};
 use weir_http::input::known_site;
@@ -29,6 +26,9 @@ use weir_model::directory::Directory;
 use weir_model::format::THIRD_LEVEL;
 use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
 use weir_model::record::RecordState;
+use weir_rules::gate_order::{
+    GateOrder, GateOrderEvent, OrderRefusal, OrderState, OrderStep, OrderTerms, OrderTexts,
+};
 
 use self::answer::{GateOrderAnswer, OrderViewer};
 use self::request::{GateOrderRequest, SpokenRequest, not_read_back};

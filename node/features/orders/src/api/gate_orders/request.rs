@@ -1,11 +1,11 @@
 //! What people send about gate orders, and how it is checked.
 
 use serde::{Deserialize, Serialize};
-use weir_dispatch::gate_order::{OrderChannel, OrderFigures, OrderStep, OrderTerms, OrderTexts};
 use weir_http::input::{SentValue, known_site, limited};
 use weir_http::problem::Problem;
 use weir_model::directory::{Amount, Directory, GateOrderKind};
 use weir_model::id::{PersonId, SiteId, StationId, WallMs};
+use weir_rules::gate_order::{OrderChannel, OrderFigures, OrderStep, OrderTerms, OrderTexts};
 
 /// How far from now an order may be carried out.
 const TIME_DISTANCE_MAX_MS: u64 = 366 * 86_400_000;

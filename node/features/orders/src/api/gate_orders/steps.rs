@@ -4,13 +4,13 @@ use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
 use weir_core::fact_text::duty::site_time;
-use weir_dispatch::gate_order::{
-    GateOrder, GateOrderEvent, OrderChannel, OrderFigures, OrderRefusal, OrderStep, OrderWording,
-};
 use weir_http::decision::Shared;
 use weir_http::input::limited;
 use weir_http::problem::{Problem, conflict};
 use weir_model::id::{RecordId, SiteId, WallMs};
+use weir_rules::gate_order::{
+    GateOrder, GateOrderEvent, OrderChannel, OrderFigures, OrderRefusal, OrderStep, OrderWording,
+};
 
 use super::answer::GateOrderAnswer;
 use super::request::{OrderStepRequest, not_read_back};

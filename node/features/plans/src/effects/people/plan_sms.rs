@@ -1,7 +1,6 @@
 //! A plan's SMS through the site's own gateway.
 
 use weir_core::clock_and_random;
-use weir_dispatch::message::Addressee;
 use weir_dispatch::plan::{EffectAction, EffectOrder};
 use weir_messages::service::{NewMessage, derived_id, wording};
 use weir_messages::sms::{Gateway, SmsOutcome};
@@ -9,6 +8,7 @@ use weir_model::directory::MessageChannel;
 use weir_model::id::RecordId;
 use weir_model::journal::{EffectResult, Proof};
 use weir_outlets::{SmsText, SmsTopic};
+use weir_rules::message::Addressee;
 
 use super::People;
 

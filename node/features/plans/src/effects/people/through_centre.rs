@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
-use weir_dispatch::message::{DeliveryState, MessageEvent, NO_OUTLET};
 use weir_dispatch::plan::EffectOrder;
 use weir_model::journal::{EffectResult, Proof};
+use weir_rules::message::{DeliveryState, MessageEvent, NO_OUTLET};
 
 use super::People;
 

@@ -50,7 +50,7 @@ pub struct Courier<'a> {
 pub fn retry_delay_ms(tries: u32) -> u64 {
     match tries {
         0 => 0,
-        1..=QUICK_TRIES_MAX => crate::plan::message_pause_ms(tries),
+        1..=QUICK_TRIES_MAX => weir_dispatch::plan::message_pause_ms(tries),
         _ => 600_000,
     }
 }

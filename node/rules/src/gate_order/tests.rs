@@ -1,10 +1,10 @@
 //! Orders are judged by what people may do and by when alarms fall due.
 
+use weir_dispatch::water::{Reading, ReadingSource, Series};
 use weir_model::directory::{Directory, OrderPolicy, read};
 use weir_model::id::NodeId;
 
 use super::*;
-use crate::water::{Reading, ReadingSource, Series};
 
 const DIRECTORY: &str = r#"
 site = [

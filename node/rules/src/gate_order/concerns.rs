@@ -1,11 +1,11 @@
 //! What is overdue about an order, and whether the water did as ordered. Each of the two sites runs
 //! its own timers, so a cut link stops none.
 
+use weir_dispatch::water::Series;
 use weir_model::directory::{Amount, Element, OrderPolicy};
 use weir_model::id::{SiteId, WallMs};
 
 use super::{GateOrder, GateOrderEvent, GateReading, OrderFigures, OrderState};
-use crate::water::Series;
 
 /// What is left of a flow behind closed gates, in thousandths of m³/s.
 const LEAK_MAX: i64 = 500;
