@@ -119,7 +119,7 @@ export class Media {
     this.world.changed.add('cameras');
   }
 
-  /** Of a test: a camera comes as stills, freezes, dies, is well again. */
+  /** Lets a test make a camera send stills, freeze, die or recover. */
   turn(id, state, every) {
     const one = this.world.cameras.find((c) => c.id === id);
     if (!one) return;

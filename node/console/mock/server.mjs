@@ -296,7 +296,7 @@ function judge(response, key, siteId, decide) {
   return json(response, 200, { intent: key, ...world.intents.get(key) });
 }
 
-/** Of a site that is cut off: nothing has left this node. */
+/** Withdraws an intent for a site that is cut off, so nothing has left this node. */
 function withdraw(response, id) {
   const how = world.intents.get(id);
   if (!how) return problem(response, 404, 'intent-unknown', '本节点没有发出过此请求 / this node did not send such an intent');
