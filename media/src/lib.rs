@@ -13,8 +13,10 @@ pub mod fax;
 pub mod intersite;
 pub mod ivr;
 pub mod leg;
+pub mod packet;
 pub mod paging;
 pub mod recording;
+mod refusal;
 pub mod rtp;
 #[cfg(test)]
 mod samples;

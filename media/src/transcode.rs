@@ -3,9 +3,9 @@
 
 use weir_model::directory::Codec;
 
-use super::rtp::Format;
 use crate::audio::{Clip, FRAME_BYTES, FRAME_MS};
-use crate::rtp::g711::{a_decode, mu_encode};
+use crate::codec::format::Format;
+use crate::codec::g711::{a_decode, mu_encode};
 
 /// μ-law from A-law (G.711), sample by sample.
 pub fn mu_law_of(a_law: &Clip) -> Clip {

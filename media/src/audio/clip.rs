@@ -1,7 +1,9 @@
 //! A sound in one codec, cut into the frames that packets carry. Refuses half
 //! frames.
 
+use std::collections::BTreeMap;
 use std::fmt;
+use std::sync::Arc;
 
 use bytes::Bytes;
 use weir_model::directory::Codec;
@@ -47,3 +49,6 @@ impl Clip {
         (to <= self.payload.len()).then(|| self.payload.slice(from..to))
     }
 }
+
+/// The same sound in every codec that there is of it.
+pub type Music = Arc<BTreeMap<Codec, Clip>>;

@@ -13,7 +13,7 @@ use weir_model::directory::Codec;
 use super::chime::chime;
 use super::clip::FRAME_MS;
 use crate::codec::VoiceEncoder;
-use crate::rtp::Format;
+use crate::codec::format::Format;
 
 /// See the module; clones share it.
 #[derive(Clone, Default)]

@@ -2,6 +2,7 @@
 //! worker process, staged at every node by its hash, played frame by frame.
 //! Nothing here decodes a foreign format in this process.
 
+mod beep;
 mod chime;
 mod clip;
 mod live;
@@ -21,9 +22,10 @@ mod worker;
 #[cfg(test)]
 mod tests;
 
+pub use beep::beep;
 pub use chime::CHIME_DURATION_MS;
 pub(crate) use chime::chime;
-pub use clip::{Clip, FRAME_BYTES, FRAME_MS};
+pub use clip::{Clip, FRAME_BYTES, FRAME_MS, Music};
 pub(crate) use live::FeedLength;
 pub use live::LiveFeed;
 pub use melody::melody;

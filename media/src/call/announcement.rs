@@ -15,10 +15,10 @@ use weir_media_rules::sip::sdp::{
 };
 use weir_model::directory::Codec;
 
-use super::routing::RoomCall;
 use crate::audio::Clip;
-use crate::leg::{Leg, random_call_id};
-use crate::rtp::{MediaPort, Player, PlayerCounters, PlayerStream, Ports, RandomStart};
+use crate::leg::{Leg, RoomCall, random_call_id};
+use crate::packet::RandomStart;
+use crate::rtp::{MediaPort, Player, PlayerCounters, PlayerStream, Ports};
 
 /// For a telephone to say where it wants its sound, if it has not when it called.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);

@@ -2,20 +2,18 @@
 //! site, until it is known where it leads. It refuses to lead another site's call to
 //! a third one.
 
-use std::net::IpAddr;
-
 use tokio::sync::mpsc;
 use weir_media_rules::call::Route;
 use weir_model::directory::unproven;
-use weir_model::id::{CallId, ConversationId, SiteId};
+use weir_model::id::SiteId;
 
-use super::NODE_STOPPING;
+use super::order::CallOrder;
 use super::parts::CallParts;
-use super::registry::{CallOrder, Outside};
-use super::routing::{CallerAuthentication, Declined, Origin, RoomCall, RoutingDecision};
-use super::task::rejoin::Rejoin;
+use super::routing::{CallerAuthentication, NODE_STOPPING, Origin, RoutingDecision};
+use super::task::caller::{Caller, DeclinedCaller};
 use crate::fax::IncomingFax;
-use crate::leg::Leg;
+use crate::leg::{Leg, RoomCall};
+use crate::refusal::Declined;
 use crate::softphone;
 use crate::{intersite, sip};
 
@@ -36,89 +34,6 @@ pub(super) enum CallArrival {
     Here(Box<sip::IncomingCall>),
     Remote(intersite::IncomingRemoteCall),
     Console(softphone::ConsoleIncoming),
-}
-
-/// A caller who is led to telephones.
-#[derive(Debug)]
-pub(super) struct Caller {
-    pub(super) leg: Leg,
-    /// As it is shown, and can be called.
-    pub(super) from: String,
-    /// The number that the site answers for, where that is another one: a line's.
-    pub(super) trunk_number: Option<String>,
-    pub(super) from_name: String,
-    pub(super) dialled: String,
-    pub(super) offer: String,
-    pub(super) emergency: bool,
-    pub(super) max_forwards: u8,
-    /// As its person knows it; `None`: it is given one.
-    pub(super) id: Option<CallId>,
-    /// Where its signalling comes from; of another site and a console, our own
-    /// ports.
-    pub(super) address: IpAddr,
-    pub(super) route: Route,
-    /// The other site.
-    pub(super) at: Option<SiteId>,
-    /// So many calls outside may this caller have at once, of which this is one.
-    pub(super) outside_max: Option<usize>,
-    /// Whose call outside it is, where another one wanted it.
-    pub(super) charged_to: Option<String>,
-    /// It is on the line already, and part of that conversation.
-    pub(super) rejoin: Option<(Box<Rejoin>, ConversationId)>,
-}
-
-/// Not to be put through; the line is to be refused.
-#[derive(Debug)]
-pub(super) struct DeclinedCaller {
-    pub(super) leg: Leg,
-    /// SDP, if he is to hear why.
-    pub(super) offer: String,
-    pub(super) declined: Declined,
-    /// It has as many calls outside as it may have.
-    pub(super) at_limit: bool,
-}
-
-impl DeclinedCaller {
-    pub(super) fn of_leg(leg: Leg, code: u16, reason: &str) -> Box<Self> {
-        let declined = Declined { code, reason: reason.into() };
-        Box::new(Self { leg, offer: String::new(), declined, at_limit: false })
-    }
-
-    pub(super) fn full(leg: Leg, reason: &str) -> Box<Self> {
-        Self::of_leg(leg, 503, reason)
-    }
-
-    pub(super) fn at_limit(leg: Leg, most: Option<usize>) -> Box<Self> {
-        let most = most.unwrap_or_default();
-        let reason = format!(
-            "本机同时拨打外线已达上限（{most} 路），请先挂断一路 / this telephone has as many calls outside as it \
-             may have ({most}); hang one up first"
-        );
-        let declined = Declined { code: 403, reason };
-        Box::new(Self { leg, offer: String::new(), declined, at_limit: true })
-    }
-}
-
-impl Caller {
-    /// For the caller and the other party: the last RTP sequence number sent to each, and the
-    /// local port that each sends to.
-    pub(super) fn take_media(&mut self) -> ([Option<u16>; 2], [Option<crate::rtp::MediaPort>; 2]) {
-        let rejoin = self.rejoin.as_mut().map(|(rejoin, _)| rejoin);
-        rejoin.map(|one| (one.heard, std::mem::take(&mut one.ports))).unwrap_or_default()
-    }
-
-    /// By which a telephone of this site can be told why it is refused; else empty.
-    pub(super) fn refusal_offer(&self) -> String {
-        let is_telephone = matches!(self.leg, Leg::Sip(_)) && self.trunk_number.is_none();
-        if is_telephone && !self.emergency { self.offer.clone() } else { String::new() }
-    }
-
-    /// What counts towards the calls that this device may have.
-    pub(super) fn own_call_outside(&self) -> Option<Outside> {
-        let from = self.charged_to.as_ref().or(self.trunk_number.as_ref()).unwrap_or(&self.from);
-        let from = from.clone();
-        self.outside_max.map(|max| Outside { from, max })
-    }
 }
 
 impl CallArrival {

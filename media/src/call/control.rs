@@ -8,11 +8,11 @@ use tokio::time::timeout;
 use weir_model::id::{CallId, PersonId};
 
 use super::Exchange;
-use super::registry::{CallOrder, CallView};
-use super::routing::Declined;
-use super::task::recording::RecordingOrder;
+use super::order::{CallOrder, RecordingOrder};
+use super::registry::CallView;
 use crate::audio::Clip;
 use crate::recording::JoinedConversation;
+use crate::refusal::Declined;
 use crate::rtp::relay::{Side, SupervisorLine};
 
 /// How long a call may take to answer: it may be changing.

@@ -7,11 +7,10 @@ use weir_media_rules::queue::{AgentActivity, AgentCall, RingOutcome};
 use weir_model::id::{CallId, ConversationId};
 
 use super::Exchange;
-use super::registry::{CallOrder, CallView};
-use super::routing::Declined;
+use super::order::{CallOrder, OfferOrder, OriginationOrder};
+use super::registry::CallView;
 use super::task::call_back::{CallBackOrder, DialPermit};
-use super::task::offer::OfferOrder;
-use super::task::origination::OriginationOrder;
+use crate::refusal::Declined;
 
 impl Exchange {
     pub fn calls_in(&self, conversation: ConversationId) -> Vec<CallView> {

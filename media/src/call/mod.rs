@@ -10,10 +10,12 @@ mod control;
 mod hotline;
 mod lamps;
 mod legs;
+mod order;
+mod parted;
 mod parts;
 mod record;
 mod registry;
-pub(crate) mod routing;
+mod routing;
 mod saved;
 mod settings;
 mod task;
@@ -32,14 +34,15 @@ pub use weir_media_rules::call::{Dial, Group, GroupKind, Route};
 use weir_model::directory::{EMERGENCY, StarCode};
 use weir_model::id::{CallId, PersonId};
 
+pub use crate::refusal::RefusedCall;
 pub use announcement::Announcer;
-pub use record::{CallEventRecord, PREEMPTED_CODE, RefusedCall};
+pub use order::OriginationOrder;
+pub use order::TransferTarget;
+pub use record::{CallEventRecord, PREEMPTED_CODE};
 pub use registry::{CallState, CallView};
 pub use saved::{CallSave, SavedCall};
 pub use settings::{NumberSettings, RefusalPrompts, SettingsOf, WaitingMusic};
 pub use task::call_back::DialPermit;
-pub use task::origination::OriginationOrder;
-pub use task::transfer::TransferTarget;
 
 use super::intersite;
 use super::leg::Dialler;
@@ -48,17 +51,20 @@ use crate::recording::CallRecorder;
 use crate::rtp::relay::Relay;
 use crate::rtp::relay::peer::RelayEvent;
 use crate::sip::IncomingCall;
-use arrival::{CallArrival, DeclinedCaller};
+use arrival::CallArrival;
 use parts::CallParts;
-use registry::{CallOrder, CallRegistry};
+use registry::CallRegistry;
 use task::CallTask;
 use task::call_back::CallBackOrder;
-use task::transfer::PartingRequest;
 
+use crate::conference::ConferenceInlet;
+pub use crate::leg::RoomCall;
+pub use crate::refusal::Declined;
+use order::{CallOrder, Merge, PartingRequest};
 use parts::RelaySubscribers;
-pub use routing::{
-    CallerAuthentication, Declined, NameOf, Origin, RoomCall, Router, RoutingDecision,
-};
+pub use routing::{CallerAuthentication, NameOf, Origin, Router, RoutingDecision};
+use routing::{NODE_STOPPING, unconnected};
+use task::caller::DeclinedCaller;
 
 /// How long neither side of a call may be heard, unless whoever starts this knows better.
 pub const SILENCE_MAX: Duration = Duration::from_millis(SILENCE_MAX_MS);
@@ -71,11 +77,6 @@ const TRANSFER_TIMEOUT: Duration = Duration::from_secs(20);
 const CALL_BACK_ORDERS_MAX: usize = 32;
 /// How long a busy call may take to hear that its sound is gone.
 const MEDIA_LOST_TIMEOUT: Duration = Duration::from_millis(500);
-
-const NODE_STOPPING: &str =
-    "本节点正在停止，请稍后重拨 / this node is stopping; dial again in a moment";
-const NOBODY_TALKS: &str = "通话已结束或尚未接通，请接通后再转接 / nobody talks in this call; transfer it once \
-                            it is answered";
 
 /// What an exchange is made of.
 pub struct ExchangeParts {
@@ -209,8 +210,7 @@ impl Exchange {
         by: &str,
         to: TransferTarget,
     ) -> Result<(), Declined> {
-        let gone = || Declined { code: 480, reason: NOBODY_TALKS.into() };
-        let orders = self.registry.orders(call).ok_or_else(gone)?;
+        let orders = self.registry.orders(call).ok_or_else(unconnected)?;
         let (reply, judged) = oneshot::channel();
         let by = by.to_owned();
         let order = CallOrder::Part(Box::new(PartingRequest::Transfer { by, to, reply }));
@@ -219,7 +219,29 @@ impl Exchange {
             judged.await.ok()
         };
         let judged = tokio::time::timeout(TRANSFER_TIMEOUT, judged).await;
-        judged.ok().flatten().unwrap_or_else(|| Err(gone()))
+        judged.ok().flatten().unwrap_or_else(|| Err(unconnected()))
+    }
+
+    /// Whoever has the number `by` in a call moves the other party into a conference. Returns when
+    /// that party is in it.
+    ///
+    /// # Errors
+    /// When nobody talks in the call, or the conference does not take the party.
+    pub async fn merge(
+        &self,
+        call: CallId,
+        by: &str,
+        conference: ConferenceInlet,
+    ) -> Result<(), Declined> {
+        let (reply, merged) = oneshot::channel();
+        let request =
+            PartingRequest::Merge { by: by.to_owned(), merge: Merge { conference, reply } };
+        let merged = async {
+            self.registry.orders(call)?.send(CallOrder::Part(Box::new(request))).await.ok()?;
+            merged.await.ok()
+        };
+        let merged = tokio::time::timeout(TRANSFER_TIMEOUT, merged).await;
+        merged.ok().flatten().unwrap_or_else(|| Err(unconnected()))
     }
 
     /// Whoever has this number is called once the one is free whom he has called in vain. Returns

@@ -10,13 +10,14 @@ use tokio_util::task::TaskTracker;
 use weir_media_rules::call::silence;
 
 use super::announcement::Announcer;
-use super::record::{CallEventRecord, RefusedCall};
+use super::record::CallEventRecord;
 use super::registry::CallRegistry;
-use super::routing::{NameOf, RoomCall, Router};
+use super::routing::{NameOf, Router};
 use super::settings::{RefusalPrompts, SettingsOf, WaitingMusic};
 use crate::call::saved::CallSave;
-use crate::leg::{Dialler, Leg};
+use crate::leg::{Dialler, Leg, RoomCall};
 use crate::recording::CallRecorder;
+use crate::refusal::RefusedCall;
 use crate::rtp::relay::peer::RelayEvent;
 use crate::rtp::relay::{Relay, RelayError, RelaySession};
 use crate::softphone::ConsoleTexts;

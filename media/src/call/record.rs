@@ -28,19 +28,6 @@ pub struct CallEventRecord {
     pub unacceptable: Option<SdpError>,
 }
 
-/// A telephone of this site whose call was led nowhere, with what it was told.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct RefusedCall {
-    pub from: String,
-    pub dialled: String,
-    /// 403: it has no right to call there.
-    pub code: u16,
-    /// Chinese and English.
-    pub reason: String,
-    /// It has as many calls outside as it may have.
-    pub at_limit: bool,
-}
-
 impl CallEventRecord {
     /// What the fact has no room for: why the telephones had nothing to say to each other.
     pub fn note(&self) -> Option<String> {

@@ -5,17 +5,12 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
-use tokio::sync::{mpsc, oneshot, watch};
+use tokio::sync::{mpsc, watch};
 use weir_media_rules::call;
 use weir_media_rules::queue::CallEnding;
 use weir_model::id::{CallId, ConversationId, PersonId, SiteId};
 
-use super::routing::{Declined, RoomCall};
-use super::task::offer::OfferOrder;
-use super::task::recording::RecordingOrder;
-use super::task::transfer::PartingRequest;
-use crate::audio::Clip;
-use crate::rtp::relay::{Side, SupervisorLine};
+use super::order::CallOrder;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CallState {
@@ -72,24 +67,6 @@ struct CallEntry {
     known_as: Option<CallId>,
     /// Who has left it, and how.
     ending: Option<(call::Side, CallEnding)>,
-}
-
-/// What somebody else wants of a call.
-#[derive(Debug)]
-pub(super) enum CallOrder {
-    End(Option<PersonId>),
-    /// The same, and its people are told that an urgent call takes their channel.
-    Preempt(Option<PersonId>),
-    Part(Box<PartingRequest>),
-    /// Somebody takes it who was not rung.
-    PickUp(Box<RoomCall>),
-    Record(RecordingOrder),
-    /// These sides hear it once; in A-law.
-    Notify(Vec<Side>, Clip),
-    Supervise(oneshot::Sender<Result<SupervisorLine, Declined>>),
-    Offer(Box<OfferOrder>),
-    /// A leg stands otherwise than it was saved.
-    Save,
 }
 
 /// A call that has a certain leg.

@@ -1,12 +1,16 @@
 //! Who calls, and where the router says that it leads.
 
-use std::net::IpAddr;
 use std::sync::Arc;
 
 use weir_media_rules::call::Route;
-use weir_model::id::{CallId, NodeId, SiteId};
+use weir_model::id::{NodeId, SiteId};
 
-use crate::leg::Leg;
+use crate::refusal::Declined;
+
+pub(super) const NODE_STOPPING: &str =
+    "本节点正在停止，请稍后重拨 / this node is stopping; dial again in a moment";
+const NOBODY_TALKS: &str = "通话已结束或尚未接通，请接通后再转接 / nobody talks in this call; transfer it once \
+                            it is answered";
 
 /// Who calls.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -68,32 +72,12 @@ pub enum RoutingDecision {
     TalkGroup { number: String, from: Option<String> },
 }
 
-/// A caller, unanswered, for whom no telephone is rung.
-#[derive(Debug)]
-pub struct RoomCall {
-    /// As a person at a console knows it.
-    pub id: Option<CallId>,
-    pub number: String,
-    /// The caller's, as it has proven, or as its own site says.
-    pub from: String,
-    /// SDP; empty: none came, and the answer has to offer.
-    pub offer: String,
-    /// Where its signalling comes from.
-    pub address: IpAddr,
-    pub leg: Leg,
-}
-
-/// Why a call leads nowhere.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Declined {
-    /// As the caller is answered.
-    pub code: u16,
-    /// For a person: Chinese and English, with what to do.
-    pub reason: String,
-}
-
 /// Whose number it is; empty: nobody's.
 pub type NameOf = Arc<dyn Fn(&str) -> String + Send + Sync>;
 
 /// Asked with who calls and the number dialled.
 pub type Router = Arc<dyn Fn(Origin<'_>, &str) -> Result<RoutingDecision, Declined> + Send + Sync>;
+
+pub(super) fn unconnected() -> Declined {
+    Declined { code: 480, reason: NOBODY_TALKS.into() }
+}

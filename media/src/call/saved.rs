@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use weir_media_rules::call::{Bridge, LegId};
 use weir_model::id::{CallId, ConversationId, SiteId};
 
-use super::task::connecting::SavedTransfer;
+use super::parted::Parted;
 use crate::leg::SavedLeg;
 
 /// A call as it stands.
@@ -84,6 +84,36 @@ pub enum CallSave {
     /// Takes the place of what was told of it before.
     Talks(Box<SavedCall>),
     /// The same, of somebody in a talk group.
-    TalkMember(Box<crate::talk::SavedTalkMember>),
+    TalkMember(Box<crate::leg::SavedTalkMember>),
     Over(CallId),
+}
+
+/// What follows when an attempt fails.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(super) struct Fallback {
+    /// Who has sent the other one on, and his site, when that is another one.
+    pub(super) sender: Option<(String, Option<SiteId>)>,
+    /// Where the other one is parked.
+    pub(super) place: Option<String>,
+    pub(super) recalls_left: usize,
+    /// This attempt is to the sender.
+    pub(super) is_recall: bool,
+}
+
+/// Somebody who waits while another one is rung for him, or is parked.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(super) struct SavedTransfer {
+    pub(super) who: Parted,
+    pub(super) fallback: Fallback,
+}
+
+impl SavedTransfer {
+    /// Who has sent the other one on.
+    pub(super) fn sender(&self) -> Option<&str> {
+        self.fallback.sender.as_ref().map(|(number, _)| number.as_str())
+    }
+
+    pub(super) fn is_parked(&self) -> bool {
+        self.fallback.place.is_some() && !self.fallback.is_recall
+    }
 }

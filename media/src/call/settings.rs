@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use futures_util::future::BoxFuture;
 
-use crate::rtp::relay::Music;
+use crate::audio::Music;
 
 /// Where calls to a number go instead, and whether its person wants any.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -4,24 +4,25 @@
 
 mod begin;
 pub(super) mod call_back;
-pub(super) mod connecting;
+pub(super) mod caller;
+mod connecting;
 mod keys;
-pub(super) mod merge;
-pub(super) mod offer;
-pub(super) mod origination;
+mod merge;
+mod offer;
+mod origination;
 mod party;
 mod pickup;
 mod placing;
 mod preemption;
-pub(super) mod recording;
+mod recording;
 mod redirect;
 mod refusal;
-pub(super) mod rejoin;
+mod rejoin;
 mod remote_transfer;
 mod ringback;
 mod supervision;
 mod takeover;
-pub(super) mod transfer;
+mod transfer;
 mod waiting;
 mod watch;
 
@@ -50,13 +51,14 @@ use weir_model::id::{CallId, ConversationId, PersonId};
 use super::legs::{CallLegs, CallReport};
 use super::parts::stop_listening;
 use super::record::{CallEventRecord, PREEMPTED_CODE};
-use super::registry::{CallOrder, CallState};
+use super::registry::CallState;
 
 use crate::rtp::is_own_address;
 use crate::rtp::relay;
 use crate::rtp::relay::peer::RelayEvent;
 use crate::rtp::relay::{RelaySession, SupervisorHearers};
 
+use super::order::{CallOrder, PartingRequest};
 use super::parts::CallParts;
 use super::parts::ms;
 use crate::recording::rules_changed;
@@ -65,7 +67,6 @@ use recording::CallRecording;
 use redirect::Redirects;
 use rejoin::Rejoin;
 use remote_transfer::RemoteTransfer;
-use transfer::PartingRequest;
 use waiting::Waiting;
 
 /// How long the task sleeps when nothing is due.

@@ -6,7 +6,6 @@
 pub(crate) mod offer;
 pub(crate) mod person;
 mod recording;
-pub(crate) mod telephones;
 #[cfg(test)]
 mod tests;
 

@@ -21,14 +21,14 @@ use weir_model::id::ConversationId;
 
 use super::CalloutOrder;
 use super::offer::{EVENT_PAYLOAD_TYPE, offer};
-use super::telephones::Telephones;
-use crate::leg::{DialOrder, Dialler, random_call_id};
+use crate::codec::format::Format;
+use crate::leg::{DialOrder, Dialler, Telephones, random_call_id};
+use crate::packet::RandomStart;
 use crate::recording::ActivePart;
 use crate::rtp::sdp;
 use crate::rtp::sdp::SpeakerAnswer;
 use crate::rtp::{
-    Format, MediaPort, Player, PlayerCounters, PlayerEvent, PlayerStream, PlayingStream, Ports,
-    RandomStart,
+    MediaPort, Player, PlayerCounters, PlayerEvent, PlayerStream, PlayingStream, Ports,
 };
 use crate::sip::ReinvitePolicy;
 

@@ -40,7 +40,7 @@ impl CalloutRecording {
 
     /// Any notice is a tone before the announcement: a warning waits for no sentence.
     pub(super) fn with_notice(&self, clip: Clip) -> Clip {
-        let tones = crate::ivr::beep();
+        let tones = crate::audio::beep();
         let wanted = self.recorder.rules.notice() != RecordingNotice::None;
         let tone = tones.get(&clip.codec).filter(|_| wanted);
         let joined = tone.map(|tone| [&tone.payload[..], &clip.payload[..]].concat());

@@ -8,9 +8,8 @@ use tokio::time::timeout;
 
 use super::*;
 use crate::audio::siren;
-use crate::sip::{
-    Account, Accounts, Algorithm, SavedBinding, Sip, SipConfig, SipLimits, Transport,
-};
+use crate::sip::transport::hop::Transport;
+use crate::sip::{Account, Accounts, Algorithm, SavedBinding, Sip, SipConfig, SipLimits};
 
 const NUMBER: &str = "5001";
 const WITHIN: Duration = Duration::from_secs(60);

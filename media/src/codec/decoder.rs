@@ -14,13 +14,15 @@ use weir_model::directory::Codec;
 
 use super::conceal::{FRAME_SAMPLES as NARROW, LossConcealer};
 use super::encoder::PACKING_INTERVAL_MS;
+use super::format::Format;
 use super::keys::KeyPlayer;
 use super::laws;
 use super::libopus::{CodecError, FRAME_SAMPLES, Frames, OpusDecoder, OpusEncoder, OpusPacket};
 use super::path::{SitePath, TelephoneAudio};
 use super::resample::Downsampler;
 use super::stretch::TimeStretcher;
-use crate::rtp::{Format, RandomStart, packet};
+use crate::packet;
+use crate::packet::RandomStart;
 
 /// Towards a telephone that speaks Opus, on its own network.
 const LOCAL_BPS: i32 = 24_000;

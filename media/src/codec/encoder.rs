@@ -8,12 +8,13 @@ use weir_media_rules::intersite::audio::{AudioFrame, Body, KeyPress, opus_steps}
 use weir_model::directory::Codec;
 
 use super::conceal::{FRAME_SAMPLES as NARROW, LossConcealer};
+use super::format::Format;
+use super::g711::{a_decode, mu_decode};
 use super::keys::{Event, KeyReader};
 use super::libopus::{CodecError, FRAME_SAMPLES, Frames, OpusDecoder, OpusEncoder, OpusPacket};
 use super::path::{SitePath, TelephoneAudio};
 use super::resample::Upsampler;
-use crate::rtp::g711::{a_decode, mu_decode};
-use crate::rtp::{Format, packet};
+use crate::packet;
 
 /// Over a satellite everything of a peer is packed once in so long.
 pub const PACKING_INTERVAL_MS: u64 = 60;

@@ -4,7 +4,7 @@ use weir_media_rules::intersite::audio;
 use weir_model::directory::Codec;
 
 use super::conceal::FRAME_SAMPLES;
-use crate::rtp::g711::{a_decode, a_encode, mu_decode, mu_encode};
+use super::g711::{a_decode, a_encode, mu_decode, mu_encode};
 
 /// 20 ms in the telephone's law as samples; `None` when it speaks neither.
 pub(super) fn decoded(codec: Codec, plain: &[u8]) -> Option<[i16; FRAME_SAMPLES]> {

@@ -8,6 +8,8 @@ pub mod conceal;
 mod decoder;
 mod effort;
 mod encoder;
+pub(crate) mod format;
+pub mod g711;
 mod keys;
 mod laws;
 pub mod libopus;

@@ -7,9 +7,9 @@ use audio_codec::Encoder as _;
 use audio_codec::g722::{G722Decoder, G722Encoder};
 use weir_media_rules::sip::sdp::PayloadKind;
 
+use super::g711;
 use super::libopus::{Frames, OpusDecoder, OpusEncoder, OpusPacket};
 use super::resample::{Downsampler, Upsampler};
-use crate::rtp::g711;
 
 const OPUS_BITRATE_BPS: i32 = 24_000;
 

@@ -6,7 +6,7 @@ use super::calls::read_offer;
 use super::legs::ConferenceLeg;
 use super::parts::Guest;
 use super::task::ConferenceTask;
-use crate::call::routing::RoomCall;
+use crate::leg::RoomCall;
 
 const LOCKED: &str = "会商已锁定，请联系发起人 / the conference is locked; ask whoever called it";
 const REMOVED: &str = "您已被移出本会商，请联系发起人 / you were removed from this conference; ask \

@@ -20,9 +20,9 @@ use super::sound;
 use super::task::ConferenceTask;
 use crate::leg::{DialOrder, Leg, random_call_id};
 use crate::rtp::mixer;
-use crate::rtp::mixer::Prompt;
 use crate::rtp::mixer::config::MixerError;
 use crate::rtp::mixer::event::ParticipantKind;
+use crate::rtp::mixer::{Prompt, negotiation};
 use crate::sip::ReinvitePolicy;
 
 /// For the announcement, before anybody is rung who is to hear it.
@@ -49,7 +49,7 @@ impl ConferenceTask {
         input.mute(true);
         let at = input.address().ok_or(MixerError::Stopped)?;
         let writer = SdpWriter::new(session(tag), at);
-        let offered = sound::offered(&writer);
+        let offered = negotiation::offered(&writer);
         Ok(OfferedInput { mixer_input: Arc::new(input), tag, writer, offered })
     }
 
@@ -141,7 +141,7 @@ impl ConferenceTask {
             return leg.call.reinvite(leg.input.writer.write(&leg.input.offered)).await;
         }
         let offer = leg.offer.take();
-        let agreed = offer.as_ref().and_then(|offer| sound::agreed(&offer.audio));
+        let agreed = offer.as_ref().and_then(|offer| negotiation::agreed(&offer.audio));
         let text = match (&offer, agreed) {
             (Some(offer), Some(agreed)) => {
                 leg.input.writer.follow_offer(offer);
@@ -330,7 +330,7 @@ impl ConferenceTask {
             // All stays as it is.
             Err(error) => return leg.call.refuse_media(error).await,
         };
-        let agreed = session.as_ref().and_then(|session| sound::agreed(&session.audio));
+        let agreed = session.as_ref().and_then(|session| negotiation::agreed(&session.audio));
         let (Some(session), Some(agreed)) = (session, agreed) else {
             leg.waits = true;
             let text = leg.input.writer.write(&leg.input.offered);
@@ -391,7 +391,7 @@ pub(super) fn read_offer(sdp: &str) -> Result<Option<Session>, SdpError> {
         return Ok(None);
     }
     let session = sdp::read(sdp)?;
-    match sound::agreed(&session.audio) {
+    match negotiation::agreed(&session.audio) {
         Some(_) => Ok(Some(session)),
         None => Err(SdpError::NotMixed),
     }

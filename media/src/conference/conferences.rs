@@ -13,7 +13,6 @@ use weir_media_rules::conference::{
 };
 use weir_model::id::{NodeId, SiteId};
 
-use super::RoomCall;
 use super::parts::ConferenceError;
 use super::site_conferences::{
     ConferenceLifetime, ConferenceMessage, ConferencePlan, ConferenceTaskParts, MixerSubscribers,
@@ -21,7 +20,8 @@ use super::site_conferences::{
 };
 use super::task::ConferenceTask;
 use super::wire::{ConferenceAnswer, ConferenceRequest, OpenBranch};
-use crate::call::RefusedCall;
+use crate::leg::RoomCall;
+use crate::refusal::RefusedCall;
 use crate::rtp::mixer;
 
 /// What one conference is told and has not taken yet.

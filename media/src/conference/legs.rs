@@ -15,10 +15,9 @@ use weir_media_rules::dtmf::{Collector, DtmfMethod};
 use weir_media_rules::leg::LegEvent;
 use weir_media_rules::sip::sdp::{Audio, SdpWriter, Session};
 
-use super::sound;
 use crate::leg::Leg;
 use crate::rtp::is_own_address;
-use crate::rtp::mixer::MixerInput;
+use crate::rtp::mixer::{MixerInput, negotiation};
 
 /// A place in the room that telephones are told of.
 #[derive(Debug, Clone)]
@@ -87,7 +86,7 @@ impl ConferenceLeg {
     pub(super) fn set_target(&mut self, theirs: &Audio) -> bool {
         // It may have moved.
         self.at = self.call.peer();
-        let Some(target) = sound::set_target(theirs, self.at) else { return false };
+        let Some(target) = negotiation::set_target(theirs, self.at) else { return false };
         self.is_on_hold = !target.is_receiving;
         (self.theirs, self.give_back) = (Some(theirs.clone()), None);
         let ours = self.input.mixer_input.address().map(|address| address.ip());

@@ -45,11 +45,10 @@ pub use moved::ConferenceInlet;
 pub(crate) use moved::MovedParty;
 pub use registry::{AudioLinkView, ConferenceView, MemberView};
 
-use super::call::RefusedCall;
 use crate::audio::Clip;
-use crate::call::routing::RoomCall;
 use crate::intersite::audio::IntersiteAudioThread;
-use crate::leg::Dialler;
+use crate::leg::{Dialler, RoomCall};
+use crate::refusal::RefusedCall;
 use crate::rtp::mixer;
 use crate::rtp::mixer::Mixer;
 pub use parts::{

@@ -11,9 +11,9 @@ use weir_media_rules::conference::{ConferenceInput, LegId, MemberState};
 
 use super::legs::{ConferenceLeg, OfferedInput};
 use super::site_conferences::ConferenceMessage;
-use super::sound;
 use super::task::ConferenceTask;
 use crate::leg::Leg;
+use crate::rtp::mixer::negotiation;
 
 /// A re-INVITE that nobody answers has failed by then (RFC 3261 timer B).
 const MOVE_TIMEOUT: Duration = Duration::from_secs(40);
@@ -58,7 +58,7 @@ impl ConferenceTask {
         input.deafen(true);
         input.mute(true);
         let writer = staying.writer_at(at);
-        let offered = sound::offered(&writer);
+        let offered = negotiation::offered(&writer);
         let input = OfferedInput { mixer_input: Arc::new(input), tag, writer, offered };
         let peer = call.peer();
         let mut leg = ConferenceLeg::new(call, peer, &number, input);

@@ -16,7 +16,8 @@ use super::task::ConferenceTask;
 use super::wire::ConferenceRequest;
 use crate::audio::{FRAME_BYTES, FRAME_MS};
 use crate::recording::{ActivePart, CallRecorder, NewPart, PartyText, RecordingSubject};
-use crate::rtp::mixer::{MixerFrame, ParticipantKind};
+use crate::rtp::local_participant::MixerFrame;
+use crate::rtp::mixer::ParticipantKind;
 
 const FRAME_DURATION: Duration = Duration::from_millis(FRAME_MS as u64);
 /// Up to so many sites all learn of each other's parts. Of more, only the root does.

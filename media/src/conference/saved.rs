@@ -9,8 +9,8 @@ use weir_media_rules::conference::{Focus, Invited, LegId};
 use weir_media_rules::sip::sdp::{Audio, SdpWriter};
 use weir_model::id::{ConferenceId, SiteId};
 
-use super::sound;
 use crate::intersite::SavedRemoteCall;
+use crate::rtp::mixer::negotiation;
 use crate::sip::SavedSipCall;
 
 /// Nobody stays longer on a line on which nothing is heard.
@@ -59,7 +59,7 @@ impl SavedConference {
         let writers = self.legs.iter().map(|leg| &leg.writer);
         let writers = writers.chain(self.remote_legs.iter().map(|leg| &leg.writer));
         let channels = self.remote_legs.iter().map(|leg| leg.call.port);
-        writers.map(|writer| sound::offered(writer).rtp.port()).chain(channels)
+        writers.map(|writer| negotiation::offered(writer).rtp.port()).chain(channels)
     }
 
     pub(super) fn people(&self) -> usize {

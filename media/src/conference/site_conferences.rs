@@ -23,9 +23,9 @@ use super::registry::ConferenceRegistry;
 use super::saved::ConferenceSave;
 use super::wire::{ConferenceAnswer, ConferenceRequest};
 use crate::audio::Clip;
-use crate::call::{RefusedCall, RoomCall};
 use crate::intersite::audio::IntersiteAudioThread;
-use crate::leg::{Dialler, Leg};
+use crate::leg::{Dialler, Leg, RoomCall};
+use crate::refusal::RefusedCall;
 use crate::rtp::mixer;
 use crate::rtp::mixer::{Mixer, Room};
 

@@ -15,12 +15,11 @@ use weir_model::id::ConferenceId;
 use super::legs::{ConferenceLeg, OfferedInput};
 use super::saved::{ConferenceSave, SavedConference, SavedConferenceLeg, unix_ms};
 use super::site_conferences::{ConferenceLifetime, ConferenceTaskParts, SiteConferences};
-use super::sound;
 use super::task::ConferenceTask;
 use crate::leg::{PORT_POLL_INTERVAL, SavedLeg};
 use crate::rtp::mixer::config::MixerError;
 use crate::rtp::mixer::event::ParticipantKind;
-use crate::rtp::mixer::{MixerInput, Room};
+use crate::rtp::mixer::{MixerInput, Room, negotiation};
 
 /// A conference of many is long; more often than this nobody is told of it.
 const SAVE_INTERVAL_MIN: Duration = Duration::from_millis(100);
@@ -122,7 +121,7 @@ impl ConferenceTask {
         input.mute(true);
         // It hears of that when it is asked how it stands.
         input.address().into_iter().for_each(|address| writer.move_to(address.ip()));
-        let offered = sound::offered(&writer);
+        let offered = negotiation::offered(&writer);
         let place = OfferedInput { mixer_input: Arc::new(input), tag, writer, offered };
         let mut leg = ConferenceLeg::new(call, at, &number, place);
         leg.set_target(&theirs);

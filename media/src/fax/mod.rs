@@ -18,8 +18,7 @@ use weir_media_rules::leg::{Dial, LegEvent};
 
 pub use worker::FaxWorker;
 
-use crate::callout::telephones::Telephones;
-use crate::leg::{DialOrder, Dialler, Leg, random_call_id};
+use crate::leg::{DialOrder, Dialler, Leg, Telephones, random_call_id};
 use crate::rtp::Ports;
 use crate::sip::ReinvitePolicy;
 use call::FaxCall;

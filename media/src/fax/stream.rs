@@ -9,10 +9,12 @@ use weir_media_rules::fax::{
 use weir_media_rules::sip::sdp::PayloadKind;
 
 use crate::callout::person::first;
+use crate::codec::g711;
+use crate::packet;
+use crate::packet::{RandomStart, RtpPacket};
 use crate::rtp::media_port::PortKind;
-use crate::rtp::packet::{self, RtpPacket};
 use crate::rtp::relay::source::PeerSource;
-use crate::rtp::{MediaPort, Ports, RandomStart, g711, is_own_address};
+use crate::rtp::{MediaPort, Ports, is_own_address};
 
 /// Read in one tick: what a stall of a second leaves.
 const DATAGRAMS_PER_TICK_MAX: usize = 128;

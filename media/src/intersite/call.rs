@@ -20,6 +20,9 @@ use crate::intersite::audio::commands::AudioChannelError;
 const HANG_UP_TIMEOUT: Duration = Duration::from_secs(4);
 /// How long a call may take to say how it stands.
 const STATUS_TIMEOUT: Duration = Duration::from_secs(1);
+pub(crate) const REFER_STATUS_TYPE: &str = "application/vnd.weir.refer-status";
+/// What a console is told in place of 200 when the other party has gone into a conference.
+pub(crate) const MERGED_STATUS: u16 = 202;
 
 /// Wants to know how a call stands.
 pub(crate) type StatusRequest = oneshot::Sender<SavedRemoteCall>;

@@ -34,9 +34,10 @@ use weir_model::id::{NodeId, SiteId};
 pub use call::{
     IncomingRemoteCall, OutgoingRemoteCall, RemoteCall, RemoteCallError, SavedRemoteCall,
 };
+pub(crate) use call::{MERGED_STATUS, REFER_STATUS_TYPE};
 
-use crate::call::routing::Declined;
 use crate::codec::SitePath;
+use crate::refusal::Declined;
 use audio::{AudioChannel, IntersiteAudioThread};
 use registry::{RemoteCallEntry, RemoteCallRegistry, ResumedStream};
 pub use stream::{Admit, IntersiteStream, NodeOfSite, OpenWire, SiteOf};

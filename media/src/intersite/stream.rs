@@ -7,7 +7,7 @@ use futures_util::future::BoxFuture;
 use tokio::sync::mpsc;
 use weir_model::id::{NodeId, SiteId};
 
-use crate::call::routing::Declined;
+use crate::refusal::Declined;
 
 /// One stream; dropping it closes it.
 #[derive(Debug)]

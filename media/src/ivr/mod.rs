@@ -4,114 +4,34 @@
 
 mod port;
 mod recording;
-mod saved;
 
 use std::collections::VecDeque;
 use std::pin::pin;
 
 use bytes::Bytes;
 use tokio::sync::mpsc;
-use tokio::time::{Duration, Instant, sleep, timeout_at};
+use tokio::time::{Duration, Instant};
 use weir_media_rules::dtmf::{self, Collector, DtmfMethod};
 use weir_media_rules::intersite::{
     AudioCapabilities, AudioEndpoint, Path, RemoteLegCommand, RemoteLegEvent,
 };
-use weir_media_rules::leg::NotPlaced;
 use weir_media_rules::sip::sdp::{Direction, PayloadKind, Session};
 use weir_model::directory::Codec;
-use weir_model::id::CallId;
 
-use crate::intersite::RemoteCall;
-use crate::leg::{DialOrder, Leg, PORT_POLL_INTERVAL, random_call_id};
-use crate::rtp::mixer::LocalParticipant;
-use crate::rtp::relay::Music;
-use crate::rtp::{MediaPort, Ports};
+use crate::audio::Music;
+pub use crate::audio::beep;
+pub use crate::leg::{IvrCall, IvrDialler};
+use crate::leg::{IvrSlot, SavedIvrCall, random_session_id};
+use crate::rtp::MediaPort;
+use crate::rtp::local_participant::LocalParticipant;
 use port::IvrPort;
-pub use port::beep;
-pub use saved::IvrSlot;
-pub(crate) use saved::SavedIvrCall;
 pub use weir_media_rules::busy_tone::BusyToneDetector;
 pub use weir_media_rules::steady_tone::SteadyToneDetector;
 
-/// Commands and events of one call that were not looked at yet.
-const QUEUE_MAX: usize = 16;
 /// Keys that are kept while the session waits for something else.
 const PRESSED_MAX: usize = 32;
-const ADOPT_TIMEOUT: Duration = Duration::from_secs(1);
 /// The voice is recorded in the telephone's own codec, or nearly.
 const PATH: Path = Path { same: false, wide: false };
-
-/// Where calls go that the node answers.
-#[derive(Debug, Clone)]
-pub struct IvrDialler {
-    pub ports: Ports,
-    pub calls: mpsc::Sender<IvrCall>,
-}
-
-impl IvrDialler {
-    pub(crate) fn dial(&self, order: DialOrder) -> Result<Leg, NotPlaced> {
-        let DialOrder { id, dial, from, from_name, offer, fallback_offer, .. } = order;
-        let offers = [Some(offer), fallback_offer].into_iter().flatten().collect();
-        let (leg, call) = self.ends(id, (dial.number, from));
-        self.calls.try_send(IvrCall { from_name, offers, ..call }).map_err(|_| NotPlaced::Full)?;
-        Ok(leg)
-    }
-
-    /// The host may take until `deadline` to close the port of a process that was killed.
-    pub(crate) async fn adopt(
-        &self,
-        saved: SavedIvrCall,
-        deadline: Instant,
-    ) -> Result<Leg, String> {
-        let port = loop {
-            match self.ports.reopen(saved.port) {
-                Err(_) if Instant::now() < deadline => sleep(PORT_POLL_INTERVAL).await,
-                opened => break opened.map_err(|error| error.to_string())?,
-            }
-        };
-        let (leg, call) = self.ends(saved.call, (saved.to.clone(), saved.from.clone()));
-        // Its call may be saved again before anybody holds it.
-        call.slot.change(|slot| *slot = Some(saved.clone()));
-        let sent = self.calls.send(IvrCall { resumed: Some(Box::new((saved, port))), ..call });
-        match timeout_at(Instant::now() + ADOPT_TIMEOUT, sent).await {
-            Ok(Ok(())) => Ok(leg),
-            _ => Err("nobody takes calls that the node has answered".into()),
-        }
-    }
-
-    fn ends(&self, call: CallId, (to, from): (String, String)) -> (Leg, IvrCall) {
-        let ((events, told), (orders, commands)) =
-            (mpsc::channel(QUEUE_MAX), mpsc::channel(QUEUE_MAX));
-        let ((status, _), slot) = (mpsc::channel(1), IvrSlot::default());
-        let leg = RemoteCall::new(id(), self.ports.address(), told, orders, status);
-        let (from_name, offers, resumed) = Default::default();
-        let (leg, ports) = (Leg::Ivr(leg, slot.clone()), self.ports.clone());
-        (leg, IvrCall { call, to, from, from_name, offers, ports, events, commands, slot, resumed })
-    }
-}
-
-fn id() -> u64 {
-    let [a, b, c, d, ..] = random_call_id().0;
-    u64::from(u32::from_be_bytes([a, b, c, d]) >> 1)
-}
-
-/// A call that rings. Dropped, it is refused.
-#[derive(Debug)]
-pub struct IvrCall {
-    /// Of which this is the side that is called.
-    pub call: CallId,
-    pub to: String,
-    pub from: String,
-    pub from_name: String,
-    /// SDP, the better one first.
-    offers: Vec<String>,
-    ports: Ports,
-    events: mpsc::Sender<RemoteLegEvent>,
-    commands: mpsc::Receiver<RemoteLegCommand>,
-    slot: IvrSlot,
-    /// It was answered in other hands.
-    resumed: Option<Box<(SavedIvrCall, MediaPort)>>,
-}
 
 /// What ends a sound, or a recording.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -166,7 +86,7 @@ impl IvrCall {
             self.refuse(503, "线路已满，请稍后再拨 / all lines are taken; try again later");
             return None;
         };
-        let mut endpoint = AudioEndpoint::new(id(), port.address(), PATH);
+        let mut endpoint = AudioEndpoint::new(random_session_id(), port.address(), PATH);
         let agreed = self.offers.iter().find_map(|offer| {
             let session = narrow(endpoint.read_offer(offer).ok()?.0);
             endpoint.answer(&session, &capabilities())

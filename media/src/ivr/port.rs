@@ -1,7 +1,6 @@
 //! The sound of a call that the node has answered: a frame every 20 ms, silence where nothing is
 //! played, and what the caller says and presses.
 
-use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -13,15 +12,16 @@ use weir_media_rules::sip::sdp::PayloadKind;
 use weir_model::directory::Codec;
 
 use super::recording::Recorder;
-use crate::audio::{Clip, FRAME_BYTES, FRAME_MS, tone_450_hz};
+use crate::audio::{Clip, FRAME_BYTES, FRAME_MS, Music};
+use crate::codec::format::Format;
+use crate::codec::g711;
 use crate::intersite::audio;
+use crate::packet;
+use crate::packet::{RandomStart, RtpPacket};
+use crate::rtp::MediaPort;
 use crate::rtp::dtmf::{DtmfDetector, kind_of};
+use crate::rtp::local_participant::{LocalParticipant, MixerFrame};
 use crate::rtp::media_port::PortKind;
-use crate::rtp::mixer::{LocalParticipant, MixerFrame};
-use crate::rtp::packet::{self, RtpPacket};
-use crate::rtp::relay::Music;
-use crate::rtp::{Format, MediaPort, RandomStart, g711};
-use crate::transcode::mu_law_of;
 
 const FRAME_DURATION: Duration = Duration::from_millis(FRAME_MS as u64);
 /// After a longer stall, frames are skipped instead of sent in a burst.
@@ -29,17 +29,6 @@ const BURST_MAX: Duration = Duration::from_millis(160);
 /// 300 ms.
 const LEAD_IN_FRAMES: u32 = 15;
 const DATAGRAMS_PER_STEP_MAX: usize = 16;
-/// 400 ms.
-const BEEP_SAMPLES: usize = 3_200;
-
-/// What says that one may speak.
-pub fn beep() -> Music {
-    let samples = tone_450_hz().take(BEEP_SAMPLES).map(g711::a_encode);
-    let clip = Clip::new(Codec::Pcma, samples.collect());
-    let clips =
-        clip.into_iter().flat_map(|clip| [(Codec::Pcmu, mu_law_of(&clip)), (Codec::Pcma, clip)]);
-    Arc::new(clips.collect())
-}
 
 /// See the module.
 #[derive(Debug)]

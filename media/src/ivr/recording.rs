@@ -7,8 +7,8 @@ use weir_media_rules::sip::sdp::PayloadKind;
 use weir_media_rules::steady_tone::SteadyToneDetector;
 
 use super::{IvrEvent, RecordingLimits};
-use crate::rtp::g711::{A_SILENCE, a_decode, a_encode, mu_decode};
-use crate::rtp::packet::RtpPacket;
+use crate::codec::g711::{A_SILENCE, a_decode, a_encode, mu_decode};
+use crate::packet::RtpPacket;
 
 /// Samples of a second, and of a millisecond.
 const RATE: usize = 8_000;

@@ -11,9 +11,9 @@ use weir_media_rules::leg::{Dial, NotPlaced};
 use weir_model::directory::AutoAnswer;
 use weir_model::id::{CallId, ConversationId, SiteId};
 
+use super::ivr_call::IvrDialler;
 use super::{Leg, RadioDialler};
 use crate::intersite::{IntersiteCalls, OutgoingRemoteCall, RemoteCallError};
-use crate::ivr::IvrDialler;
 use crate::sip::{CallError, Diversion, OutgoingCall, ReinvitePolicy, Sip};
 use crate::softphone::{Ring, Softphones};
 

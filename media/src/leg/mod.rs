@@ -3,8 +3,13 @@
 //! calls and those who write them down.
 
 mod dial;
+mod ivr_call;
+mod ivr_slot;
 mod radio;
+mod room_call;
 mod saved;
+mod talk_media;
+mod telephones;
 
 use std::net::IpAddr;
 
@@ -16,10 +21,18 @@ use weir_model::id::{CallId, ConversationId};
 
 pub(crate) use dial::DialOrder;
 pub use dial::{Dialler, HotDesk, HotDeskOf, LineAdmission, LineRequest};
-pub use radio::RadioDialler;
+pub(crate) use ivr_call::random_session_id;
+pub use ivr_call::{IvrCall, IvrDialler};
+pub use ivr_slot::IvrSlot;
+pub(crate) use ivr_slot::SavedIvrCall;
+pub use radio::{OutgoingRadioCall, RadioDialler};
+pub use room_call::RoomCall;
+pub use saved::SavedTalkMember;
 pub(crate) use saved::{PORT_POLL_INTERVAL, SavedLeg};
+pub(crate) use talk_media::TalkMedia;
+pub(crate) use telephones::Telephones;
 
-use crate::intersite::{self, RemoteCall};
+use crate::intersite::{self, REFER_STATUS_TYPE, RemoteCall};
 use crate::sip::{CallEvent, Ending, ReplacedDialog, SipCall};
 
 /// See the module. Dropped, it is hung up, or refused.
@@ -29,7 +42,7 @@ pub enum Leg {
     Remote(RemoteCall),
     Console(RemoteCall),
     /// The node itself, as a mailbox.
-    Ivr(RemoteCall, crate::ivr::IvrSlot),
+    Ivr(RemoteCall, IvrSlot),
     /// Either end of a call between the exchange and the talk groups, which key the radio.
     Radio(RemoteCall),
 }
@@ -45,9 +58,6 @@ pub(crate) struct Referral {
 /// passes through the first any more: the number, and how it goes. A node that does not know it
 /// hands it to a telephone, which does not either.
 const REFER_TYPE: &str = "application/vnd.weir.refer";
-pub(crate) const REFER_STATUS_TYPE: &str = "application/vnd.weir.refer-status";
-/// What a console is told in place of 200 when the other party has gone into a conference.
-pub(crate) const MERGED_STATUS: u16 = 202;
 /// How one site asks the other to record its party: `1`, or `0` for no longer. The conversation
 /// id follows the `1`, unless the other site has named it itself.
 const RECORD_TYPE: &str = "application/vnd.weir.record";

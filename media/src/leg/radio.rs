@@ -12,11 +12,11 @@ use tokio_util::task::TaskTracker;
 use weir_media_rules::intersite::{CloseReason, RemoteLegCommand, RemoteLegEvent};
 use weir_media_rules::leg::NotPlaced;
 
+use super::room_call::RoomCall;
+use super::talk_media::{TalkMedia, has_g711};
 use super::{DialOrder, Leg};
-use crate::call::RoomCall;
 use crate::intersite::RemoteCall;
-use crate::rtp::Ports;
-use crate::talk::{OutgoingRadioCall, has_g711};
+use crate::rtp::{MediaPort, Ports};
 
 /// Commands and events of one leg that were not looked at yet.
 const QUEUE_MAX: usize = 16;
@@ -118,5 +118,23 @@ async fn join((mut of_caller, to_caller): LegEnds, (mut of_radio, to_radio): Leg
         if to.try_send(event).is_err() || is_last {
             return;
         }
+    }
+}
+
+/// See the module.
+pub struct OutgoingRadioCall {
+    /// From the radio, to what it has dialled.
+    pub radio: RoomCall,
+    pub(crate) called: Leg,
+    pub(crate) media: TalkMedia,
+    pub(crate) port: MediaPort,
+}
+
+impl OutgoingRadioCall {
+    /// `called` leads to the exchange, which is to be given the offer that is returned.
+    fn new(radio: RoomCall, called: Leg, port: MediaPort) -> (Self, String) {
+        let mut media = TalkMedia::new(port.address());
+        let offer = media.offer();
+        (Self { radio, called, media, port }, offer)
     }
 }

@@ -4,12 +4,13 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, sleep};
-use weir_model::id::ConversationId;
+use weir_model::id::{CallId, ConversationId};
 
+use super::ivr_slot::SavedIvrCall;
+use super::talk_media::TalkMedia;
 use super::{Dialler, Leg};
 use crate::intersite::audio::commands::AudioChannelError;
 use crate::intersite::{RemoteCallError, SavedRemoteCall};
-use crate::ivr::SavedIvrCall;
 use crate::sip::SavedSipCall;
 
 /// While the host closes the ports of a process that was killed.
@@ -90,5 +91,25 @@ impl Leg {
             Self::Radio(_) => Some(SavedLeg::Radio),
             Self::Console(_) => None,
         }
+    }
+}
+
+/// See the module.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct SavedTalkMember {
+    pub id: CallId,
+    /// The member's number.
+    pub talk_member: String,
+    /// The group that it has dialled. `None`: it was rung.
+    pub dialled: Option<String>,
+    pub(crate) leg: SavedLeg,
+    pub(crate) media: TalkMedia,
+    /// How often it has changed hands.
+    pub(crate) hands: u64,
+}
+
+impl SavedTalkMember {
+    pub fn port(&self) -> u16 {
+        self.media.writer.address().port()
     }
 }

@@ -27,10 +27,11 @@ use super::saved::SavedPages;
 use super::stale::StalePages;
 use crate::audio::{CHIME_DURATION_MS, FeedLength};
 use crate::callout;
+use crate::packet::RandomStart;
 use crate::rtp;
 use crate::rtp::sdp;
 use crate::rtp::sdp::SpeakerAnswer;
-use crate::rtp::{MediaPort, Player, PlayerStream, PlayingStream, Ports, Preamble, RandomStart};
+use crate::rtp::{MediaPort, Player, PlayerStream, PlayingStream, Ports, Preamble};
 use crate::sip::{DialogNote, OutgoingCall, ReinvitePolicy};
 
 /// How long the task sleeps when nothing is due.

@@ -14,8 +14,7 @@ use weir_model::id::{ConversationId, SiteId};
 
 use crate::audio::LiveFeed;
 use crate::callout::person::first;
-use crate::callout::telephones::Telephones;
-use crate::leg::{DialOrder, Dialler, random_call_id};
+use crate::leg::{DialOrder, Dialler, Telephones, random_call_id};
 use crate::rtp::{MediaPort, Player, PlayerStream, TrackSound, sdp};
 use crate::sip::ReinvitePolicy;
 

@@ -17,8 +17,7 @@ pub use mixdown::Mixdown;
 pub(crate) use tap::{ActivePart, TapSlot};
 pub use tap::{PartBuffer, Tap};
 
-use crate::audio::Clip;
-use crate::rtp::relay::Music;
+use crate::audio::{Clip, Music};
 
 /// Between two tones that say that it is still recorded.
 pub(crate) const NOTICE_TONE_INTERVAL: Duration = Duration::from_secs(15);
@@ -113,7 +112,7 @@ impl CallRecorder {
                 Some(sentence) => sentence.await,
                 None => None,
             };
-            spoken.unwrap_or_else(crate::ivr::beep).get(&Codec::Pcma).cloned()
+            spoken.unwrap_or_else(crate::audio::beep).get(&Codec::Pcma).cloned()
         }))
     }
 }

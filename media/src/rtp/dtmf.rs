@@ -7,7 +7,7 @@ use weir_media_rules::dtmf::{DtmfMethod, event};
 use weir_media_rules::sip::sdp::PayloadKind;
 
 use super::law::Law;
-use super::packet::RtpPacket;
+use crate::packet::RtpPacket;
 
 /// Sound that was not sent or was lost counts as silence; no more of it is put
 /// in than ends any tone.

@@ -4,7 +4,7 @@ use std::sync::LazyLock;
 
 use weir_media_rules::sip::sdp::PayloadKind;
 
-use super::g711;
+use crate::codec::g711;
 
 /// Of a sample's sixteen bits, A-law looks at thirteen, µ-law at fourteen.
 const A_SHIFT: u32 = 3;

@@ -65,9 +65,10 @@ impl ListenerSocket {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::packet;
+    use crate::packet::RtpPacket;
     use crate::rtp::Ports;
     use crate::rtp::media_port::PortKind;
-    use crate::rtp::packet::{self, RtpPacket};
 
     const VOICE: u8 = 8;
     const KEY: u8 = 101;

@@ -3,13 +3,12 @@
 //! called, and what is played, is decided elsewhere.
 
 pub(crate) mod dtmf;
-mod format;
-pub mod g711;
+mod jitter;
 mod law;
 mod listener_socket;
+pub(crate) mod local_participant;
 pub(crate) mod media_port;
 pub mod mixer;
-pub mod packet;
 mod player;
 mod ports;
 mod preamble;
@@ -20,10 +19,12 @@ pub mod sdp;
 mod tests;
 mod track;
 
-pub use format::{FRAME_MS, Format};
+pub use crate::codec::format::{FRAME_MS, Format};
+pub use crate::codec::g711;
+pub use crate::packet::RandomStart;
 pub use media_port::MediaPort;
 pub use player::{Player, PlayerCounters, PlayerEvent, PlayerFull, PlayerStream, PlayingStream};
 pub(crate) use ports::is_own_address;
 pub use ports::{Ports, PortsError, ReservedPorts};
 pub(crate) use preamble::Preamble;
-pub use track::{RandomStart, TrackSound};
+pub use track::TrackSound;

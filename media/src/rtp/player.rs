@@ -17,11 +17,13 @@ use weir_media_rules::dtmf::DtmfMethod;
 use weir_media_rules::sip::sdp::PayloadKind;
 
 use super::dtmf::{DtmfDetector, kind_of};
-use super::format::FRAME_MS;
 use super::media_port::{MediaPort, PortKind};
 use super::relay::source::PeerSource;
-use super::track::{RandomStart, Track, TrackSound};
-use super::{packet, rtcp};
+use super::rtcp;
+use super::track::{Track, TrackSound};
+use crate::codec::format::FRAME_MS;
+use crate::packet;
+use crate::packet::RandomStart;
 use crate::recording::{Tap, TapSlot};
 
 const FRAME_DURATION: Duration = Duration::from_millis(FRAME_MS as u64);

@@ -9,9 +9,9 @@ use weir_media_rules::dtmf::{code, tone};
 use weir_media_rules::paging::VoiceFrame;
 use weir_model::directory::Codec;
 
-use super::format::{FRAME_MS, Format};
 use crate::audio::chime;
 use crate::codec::VoiceEncoder;
+use crate::codec::format::{FRAME_MS, Format};
 
 /// A key sounds 160 ms, and 140 ms follow: mobile networks swallow quicker ones.
 const KEY_FRAMES: u16 = 8;

@@ -8,7 +8,7 @@ use std::net::{IpAddr, SocketAddr};
 
 use weir_model::directory::Codec;
 
-use super::format::{FRAME_MS, Format};
+use crate::codec::format::{FRAME_MS, Format};
 
 /// Longest answer that is looked at, in bytes.
 pub const ANSWER_MAX_BYTES: usize = 16 << 10;

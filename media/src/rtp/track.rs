@@ -6,25 +6,17 @@ use bytes::Bytes;
 use weir_media_rules::paging::REPEAT_DELAY_MS;
 use weir_model::directory::Codec;
 
-use super::format::{FRAME_MS, Format};
-use super::packet::RtpPacket;
 use super::preamble::{Preamble, PreambleFrame};
 use super::rtcp::{ReportBlock, SenderReport};
 use crate::audio::{Clip, LiveFeed};
+use crate::codec::format::{FRAME_MS, Format};
+use crate::packet::{RandomStart, RtpPacket};
 
 /// The silence between two repetitions, in frames.
 const PAUSE_FRAMES: u64 = REPEAT_DELAY_MS / FRAME_MS as u64;
 /// How far past the first packet a report must be to prove reception: half a
 /// second of sound, which no device acknowledges that has hung at the start.
 const PACKETS_TO_PROVE_RECEPTION: u16 = 25;
-
-/// Random beginnings (RFC 3550 §5.1), never the same for two calls.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct RandomStart {
-    pub ssrc: u32,
-    pub seq: u16,
-    pub timestamp: u32,
-}
 
 /// What a stream plays.
 #[derive(Debug)]

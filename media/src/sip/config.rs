@@ -8,8 +8,8 @@ use std::sync::Arc;
 
 use sha2::{Digest, Sha256};
 use weir_media_rules::sip::digest::{Algorithm, RealmError};
+use weir_model::directory::{Numbering, Trunk};
 
-use super::carrier::CarrierConfig;
 use super::remote_lamp::RemoteLamps;
 
 /// What a site's SIP node is told.
@@ -175,4 +175,18 @@ pub enum SipStartError {
     Realm(#[from] RealmError),
     #[error("系统未能给出随机数：{0} / the system gave no random bytes: {0}")]
     Random(String),
+}
+
+/// A line, and the password that this site's nodes have for it.
+#[derive(Clone, PartialEq, Eq)]
+pub struct CarrierConfig {
+    pub trunk: Trunk,
+    pub numbering: Numbering,
+    pub password: Option<String>,
+}
+
+impl fmt::Debug for CarrierConfig {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "CarrierConfig({})", self.trunk.name)
+    }
 }

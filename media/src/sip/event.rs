@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 
 use serde::{Deserialize, Serialize};
 
-use crate::sip::registrar::saved::Transport;
+use super::transport::hop::Transport;
 
 /// What happens to a call, in order. `Refused`, `NoAnswer` and `Ended` are last. What is large and
 /// rare is boxed: each leg's queue has room for dozens.

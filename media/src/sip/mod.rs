@@ -12,7 +12,6 @@ mod clock;
 mod config;
 mod counters;
 mod dialog;
-mod emergency;
 mod event;
 mod hub;
 mod message;
@@ -38,7 +37,8 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
 pub use call::{IncomingCall, SipCall};
-pub use carrier::{CarrierConfig, CarrierStatus};
+pub use carrier::CarrierStatus;
+pub use config::CarrierConfig;
 pub use event::{CallEvent, DialogNote, Ending, ReplacedDialog, StaleDialogOutcome};
 pub use outgoing::{
     CallError, Diversion, DiversionCause, MessageError, OutgoingCall, ReinvitePolicy,
@@ -52,8 +52,9 @@ pub use config::{
 };
 pub use counters::SipCounters;
 pub use dialog::takeover::SavedSipCall;
-pub use registrar::saved::{SavedBinding, Transport};
+pub use registrar::saved::SavedBinding;
 pub use remote_lamp::{RemoteLamp, RemoteLamps};
+pub use transport::hop::Transport;
 
 use crate::bind;
 use call::HubCommand;
@@ -90,6 +91,9 @@ pub struct Sip {
 }
 
 impl Sip {
+    /// Longest text of a message, in bytes.
+    pub const MESSAGE_BYTES: usize = hub::commands::MESSAGE_BYTES_MAX;
+
     /// Opens the sockets and serves until `stop`; then calls under way are hung
     /// up, which takes a second at most. Calls that telephones make are put into
     /// `arrivals`; when it is full they are answered 503.
@@ -153,7 +157,7 @@ impl Sip {
             commands: commands.downgrade(),
             incoming_calls,
         };
-        tasks.spawn(carrier::resolve::follow(hosts, commands.downgrade(), stop.clone()));
+        tasks.spawn(hub::lookups::follow(hosts, commands.downgrade(), stop.clone()));
         let (hub, shut) = (Hub::new(parts, saved), shut.drop_guard());
         tasks.spawn(async move {
             hub.run(taken, ordered, stop).await;

@@ -16,7 +16,9 @@ use crate::codec::{
     CodecError, Decoder, EncodedItem, Encoder, KeyPlayer, SitePath, TelephoneAudio,
 };
 use crate::intersite::audio::wire::{ArrivedPacket, AudioPort};
-use crate::rtp::{MediaPort, RandomStart, packet};
+use crate::packet;
+use crate::packet::RandomStart;
+use crate::rtp::MediaPort;
 
 /// Steps of Opus' RTP clock in a millisecond and in 20 (RFC 7587 §4.1).
 const STEPS_PER_MS: u64 = 48;

@@ -17,7 +17,8 @@ use tokio::sync::watch;
 use super::action::{ActError, LineError, LineId};
 use super::stats::SoftphoneCounters;
 use crate::codec::TelephoneAudio;
-use crate::rtp::{MediaPort, RandomStart};
+use crate::packet::RandomStart;
+use crate::rtp::MediaPort;
 use crate::thread::ThreadRestarts;
 use crate::webrtc::offer::Opened;
 

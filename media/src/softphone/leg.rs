@@ -14,7 +14,7 @@ use weir_media_rules::sip::sdp::{Audio, Direction, PayloadKind, SdpError, Sessio
 use weir_model::directory::Codec;
 
 use super::texts::ConsoleTexts;
-use crate::leg::{MERGED_STATUS, REFER_STATUS_TYPE};
+use crate::intersite::{MERGED_STATUS, REFER_STATUS_TYPE};
 
 /// For the far side to agree to a hold.
 const HOLD_TIMEOUT_MS: u64 = 20_000;

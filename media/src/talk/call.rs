@@ -1,23 +1,16 @@
 //! The call of one terminal: how it is rung or answered, and its offers and answers (RFC 3264).
 //! Like a conference it speaks G.711 only.
 
-use std::net::{IpAddr, SocketAddr};
+use std::net::SocketAddr;
 use std::time::Duration;
 
-use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, timeout_at};
 use tokio_util::task::TaskTracker;
 use weir_media_rules::dtmf;
 use weir_media_rules::leg::{Dial, LegEvent, NotPlaced};
-use weir_media_rules::sip::sdp::{self, Audio, SdpError, SdpWriter};
 
-use crate::callout::telephones::Telephones;
-use crate::conference::sound;
-use crate::leg::{DialOrder, Dialler, Leg, random_call_id};
-use crate::rtp::is_own_address;
-use crate::rtp::mixer::RelayPeer;
+use crate::leg::{DialOrder, Dialler, Leg, TalkMedia, Telephones, random_call_id};
 use crate::sip::ReinvitePolicy;
-use crate::webrtc::random::random_u64;
 
 /// The other site and SIP give up later than we do.
 const ANSWER_MARGIN_DELAY: Duration = Duration::from_secs(5);
@@ -52,59 +45,9 @@ pub(super) enum CallChange {
     Ended { is_lost: bool },
 }
 
-/// What was agreed on.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-pub(super) struct TalkMedia {
-    pub(super) writer: SdpWriter,
-    /// `None`: it called without an offer, and has not answered ours.
-    theirs: Option<Audio>,
-    signals_from: IpAddr,
-}
-
 pub(super) struct TalkCallLeg {
     pub(super) leg: Leg,
     pub(super) media: TalkMedia,
-}
-
-pub(crate) fn has_g711(offer: &str) -> bool {
-    sdp::read(offer).is_ok_and(|session| sound::agreed(&session.audio).is_some())
-}
-
-impl TalkMedia {
-    pub(super) fn new(at: SocketAddr) -> Self {
-        // Old telephones read the session's id into 31 bits.
-        Self { writer: SdpWriter::new(random_u64() >> 33, at), theirs: None, signals_from: at.ip() }
-    }
-
-    pub(super) fn offer(&mut self) -> String {
-        self.writer.write(&sound::offered(&self.writer))
-    }
-
-    fn take_answer(&mut self, answer: &str) -> bool {
-        let session = sdp::read_answer(answer, &sound::offered(&self.writer));
-        session.map(|session| self.theirs = Some(session.audio)).is_ok()
-    }
-
-    /// Our own offer, where theirs is empty.
-    fn answer(&mut self, offer: &str) -> Result<String, SdpError> {
-        if offer.trim().is_empty() {
-            return Ok(self.offer());
-        }
-        let session = sdp::read(offer)?;
-        let agreed = sound::agreed(&session.audio).ok_or(SdpError::NotMixed)?;
-        self.writer.follow_offer(&session);
-        self.theirs = Some(session.audio);
-        Ok(self.writer.write(&agreed))
-    }
-
-    /// Where its sound is, and whether it takes keys as events.
-    pub(super) fn target(&self) -> (Option<RelayPeer>, bool) {
-        let (theirs, ours) = (self.theirs.as_ref(), self.writer.address().ip());
-        let target = theirs.and_then(|theirs| sound::set_target(theirs, self.signals_from));
-        let lies = |one: &RelayPeer| is_own_address(one.rtp.ip(), ours, Some(self.signals_from));
-        let has_events = |theirs: &Audio| theirs.formats.iter().any(|one| !one.kind.is_voice());
-        (target.filter(|target| !lies(target)), theirs.is_some_and(has_events))
-    }
 }
 
 impl TalkCallLeg {

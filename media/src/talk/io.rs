@@ -14,12 +14,12 @@ use weir_model::directory::Codec;
 use weir_model::id::{ConversationId, NodeId, SiteId};
 
 use super::TalkShared;
-use crate::codec::TelephoneAudio;
+use crate::codec::{TelephoneAudio, g711};
 use crate::intersite::audio::AudioChannel;
+use crate::packet::RtpPacket;
 use crate::recording::{ActivePart, CallRecorder, NewPart, PartyText, RecordingSubject};
-use crate::rtp::g711;
-use crate::rtp::mixer::{FramePort, LocalParticipant, MixerFrame, TickContext};
-use crate::rtp::packet::RtpPacket;
+use crate::rtp::local_participant::{LocalParticipant, MixerFrame};
+use crate::rtp::mixer::{FramePort, TickContext};
 
 const LINK_FRAMES_MAX: usize = 16;
 const LINK_AUDIO: TelephoneAudio =

@@ -4,7 +4,6 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use serde::{Deserialize, Serialize};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, interval_at, sleep, timeout};
 use tokio_util::sync::CancellationToken;
@@ -12,11 +11,12 @@ use weir_media_rules::dtmf::{Collector, DtmfMethod};
 use weir_media_rules::talk::TerminalId;
 use weir_model::id::CallId;
 
-use super::call::{CallChange, RingFailure, TalkCallLeg, TalkDial, TalkMedia};
+use super::call::{CallChange, RingFailure, TalkCallLeg, TalkDial};
 use super::io::TerminalPort;
 use super::{TalkStatus, TalkThread, TerminalGuard};
-use crate::call::{CallSave, Declined, RoomCall};
-use crate::leg::{Dialler, PORT_POLL_INTERVAL, SavedLeg, random_call_id};
+use crate::call::CallSave;
+use crate::leg::{Dialler, PORT_POLL_INTERVAL, RoomCall, SavedTalkMember, random_call_id};
+use crate::refusal::Declined;
 use crate::rtp::MediaPort;
 use crate::rtp::mixer::{FramePort, PortCounters};
 
@@ -35,26 +35,6 @@ pub enum MemberEnd {
     Lost,
     /// It was told to end.
     Released,
-}
-
-/// See the module.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-pub struct SavedTalkMember {
-    pub id: CallId,
-    /// The member's number.
-    pub talk_member: String,
-    /// The group that it has dialled. `None`: it was rung.
-    pub dialled: Option<String>,
-    leg: SavedLeg,
-    media: TalkMedia,
-    /// How often it has changed hands.
-    hands: u64,
-}
-
-impl SavedTalkMember {
-    pub fn port(&self) -> u16 {
-        self.media.writer.address().port()
-    }
 }
 
 /// See the module. Dropped, it is hung up.

@@ -28,19 +28,20 @@ use weir_model::codec;
 use weir_model::directory::RadioKind;
 use weir_model::id::SiteId;
 
-pub(crate) use call::has_g711;
+pub use crate::leg::OutgoingRadioCall;
+pub use crate::leg::SavedTalkMember;
 pub use call::{RingFailure, TalkDial};
-pub use member::{MemberEnd, SavedTalkMember, TalkMember};
-pub use outgoing::OutgoingRadioCall;
+pub use member::{MemberEnd, TalkMember};
 pub use speaker::LiveSpeakerFailure;
 
 use crate::audio::Clip;
 use crate::call::CallSave;
+use crate::codec::g711;
 use crate::conference::{Ask, PeerOf};
 use crate::intersite::audio::IntersiteAudioThread;
 use crate::leg::Dialler;
 use crate::recording::CallRecorder;
-use crate::rtp::{Ports, g711};
+use crate::rtp::Ports;
 use crate::thread;
 use worker::{TalkCommands, TalkWorker};
 

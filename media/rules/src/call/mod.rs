@@ -6,6 +6,7 @@
 
 mod context;
 mod convert;
+mod elsewhere;
 mod established;
 mod failure;
 mod order;

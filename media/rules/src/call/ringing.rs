@@ -2,8 +2,6 @@
 //! other, all devices of a group at once. Refuses to let two devices answer, and
 //! to leave any ringing that was not chosen.
 
-mod elsewhere;
-
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
@@ -30,12 +28,12 @@ const RING_MIN_MS: u64 = 1_000;
 pub(super) struct Ringing {
     /// What every callee is offered, in our words and as it was said.
     offer: String,
-    offered: Audio,
+    pub(super) offered: Audio,
     /// The caller came without an offer.
     offers_late: bool,
     /// A callee as it stands before it said anything.
-    blank: Party,
-    next_group: usize,
+    pub(super) blank: Party,
+    pub(super) next_group: usize,
     group_ends_ms: u64,
     /// When the first group was rung, the last time.
     round_began_ms: u64,
@@ -43,8 +41,8 @@ pub(super) struct Ringing {
     pause_ends_ms: Option<u64>,
     #[serde(rename = "last_place")]
     last_dial: u32,
-    placing: BTreeMap<DialId, Dial>,
-    forks: BTreeMap<LegId, Fork>,
+    pub(super) placing: BTreeMap<DialId, Dial>,
+    pub(super) forks: BTreeMap<LegId, Fork>,
     /// The one whose early media the caller hears.
     early: Option<(LegId, Party)>,
     /// It was told last that it rings, not of sound.
@@ -57,8 +55,8 @@ pub(super) struct Ringing {
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
-struct Fork {
-    number: String,
+pub(super) struct Fork {
+    pub(super) number: String,
     /// It said 180; at a 183 there may be nobody.
     rang: bool,
     /// Through a line: whom it calls.
@@ -183,7 +181,7 @@ impl Ringing {
     }
 
     /// Rings the next group, if nobody is left of this one and there is time.
-    fn go_on(mut self, shared: &mut CallContext) -> CallState {
+    pub(super) fn go_on(mut self, shared: &mut CallContext) -> CallState {
         if shared.now_ms >= self.gives_up_ms(shared) {
             self.dismiss(shared);
             let failure = better(self.best, LegFailure::Silent);
@@ -216,7 +214,7 @@ impl Ringing {
         CallState::Ringing(Box::new(self))
     }
 
-    fn ring(&mut self, shared: &mut CallContext, group: Group) {
+    pub(super) fn ring(&mut self, shared: &mut CallContext, group: Group) {
         let left_ms = self.gives_up_ms(shared).saturating_sub(shared.now_ms);
         let ring_ms = group.ring_ms.max(RING_MIN_MS).min(left_ms);
         self.group_ends_ms = shared.after(ring_ms);
@@ -248,7 +246,7 @@ impl Ringing {
     }
 
     /// What a telephone is offered that refuses all the caller has.
-    fn instead(&self) -> Option<Audio> {
+    pub(super) fn instead(&self) -> Option<Audio> {
         // Without an offer there was nothing to refuse.
         let own = (!self.offers_late).then(|| self.blank.writer.own_audio())?;
         instead_of(&self.offered, &own)
@@ -442,7 +440,7 @@ impl Ringing {
         self.failed(shared, Some(failure))
     }
 
-    fn remove_fork(&mut self, shared: &mut CallContext, leg: LegId) {
+    pub(super) fn remove_fork(&mut self, shared: &mut CallContext, leg: LegId) {
         self.forks.remove(&leg);
         if self.early.as_ref().is_some_and(|(early_media, _)| *early_media == leg) {
             self.drop_early_media(shared);
@@ -525,7 +523,7 @@ impl Ringing {
         self.answered_by(shared, (leg, number), callee)
     }
 
-    fn answered_by(
+    pub(super) fn answered_by(
         mut self,
         shared: &mut CallContext,
         (leg, number): (LegId, String),

@@ -9,12 +9,12 @@ use tokio::time::Instant;
 use weir_media_rules::call::silence::SilenceMonitor;
 use weir_media_rules::call::{Addresses, Bridge, CallLimits, CallStatus, GroupKind, Ids, Route};
 
+use super::caller::{Caller, DeclinedCaller};
 use super::recording::CallRecording;
 use super::redirect::Redirects;
 use super::rejoin::Rejoin;
 use super::waiting::Waiting;
 use super::{CallTask, ORDERS_MAX};
-use crate::call::arrival::{Caller, DeclinedCaller};
 use crate::call::legs::CallLegs;
 use crate::call::parts::{CallParts, ms, stop_listening};
 use crate::call::registry::{CallState, CallView, has_room};

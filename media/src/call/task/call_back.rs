@@ -11,12 +11,13 @@ use weir_media_rules::call_back::CallBacks;
 use weir_media_rules::queue::RingOutcome;
 
 use super::connecting::{Transfer, TransferAttempt};
-use super::origination::{MAX_FORWARDS, Origination, OriginationOrder};
-use super::recording::RecordedBy;
-use super::transfer::PartedLeg;
+use super::origination::{MAX_FORWARDS, Origination};
+use crate::call::order::OriginationOrder;
+use crate::call::parted::{PartedLeg, RecordedBy};
 use crate::call::parts::{CallParts, ms};
-use crate::call::routing::{CallerAuthentication, Declined, Origin, RoutingDecision};
+use crate::call::routing::{CallerAuthentication, Origin, RoutingDecision};
 use crate::leg::random_call_id;
+use crate::refusal::Declined;
 
 /// How long whoever wanted it is rung.
 const RING_TIMEOUT: Duration = Duration::from_secs(30);

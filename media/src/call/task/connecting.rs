@@ -3,7 +3,6 @@
 
 use std::time::Duration;
 
-use serde::{Deserialize, Serialize};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout_at};
 use tokio_util::sync::CancellationToken;
@@ -12,10 +11,11 @@ use weir_media_rules::sip::reason::Reason;
 use weir_model::id::SiteId;
 
 use super::CallTask;
+use super::caller::Caller;
 use super::rejoin::{Rejoin, TransferReport};
-use super::transfer::{Parted, PartedLeg};
-use crate::call::arrival::Caller;
+use crate::call::parted::PartedLeg;
 use crate::call::parts::CallParts;
+use crate::call::saved::{Fallback, SavedTransfer};
 use crate::leg::Leg;
 
 /// How long a telephone has to hang up by itself once it has heard that all went well.
@@ -84,18 +84,6 @@ fn is_parked(route: &Route) -> bool {
     route.groups.first().is_some_and(|group| group.kind == GroupKind::Parked)
 }
 
-/// What follows when an attempt fails.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-struct Fallback {
-    /// Who has sent the other one on, and his site, when that is another one.
-    sender: Option<(String, Option<SiteId>)>,
-    /// Where the other one is parked.
-    place: Option<String>,
-    recalls_left: usize,
-    /// This attempt is to the sender.
-    is_recall: bool,
-}
-
 impl Fallback {
     /// `back`: the sender, who is still on the line.
     fn next(&mut self, back: Option<TransferAttempt>) -> Option<TransferAttempt> {
@@ -108,24 +96,6 @@ impl Fallback {
         self.is_recall = !self.is_recall;
         self.recalls_left -= usize::from(self.is_recall);
         Some(next)
-    }
-}
-
-/// Somebody who waits while another one is rung for him, or is parked.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-pub(in crate::call) struct SavedTransfer {
-    who: Parted,
-    fallback: Fallback,
-}
-
-impl SavedTransfer {
-    /// Who has sent the other one on.
-    pub(super) fn sender(&self) -> Option<&str> {
-        self.fallback.sender.as_ref().map(|(number, _)| number.as_str())
-    }
-
-    pub(super) fn is_parked(&self) -> bool {
-        self.fallback.place.is_some() && !self.fallback.is_recall
     }
 }
 

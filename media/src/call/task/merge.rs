@@ -1,53 +1,21 @@
 //! Somebody at a console moves the other party of a call into a conference. That party stays on
 //! the line; if the conference does not take it, the two talk on.
 
-use tokio::sync::oneshot;
-use weir_model::id::CallId;
-
 use super::CallTask;
 use super::connecting::{Transfer, TransferAttempt, say_goodbye};
-use super::transfer::{PartedLeg, Parting, PartingRequest, PartingTarget, unconnected};
-use crate::call::registry::CallOrder;
-use crate::call::{Declined, Exchange, TRANSFER_TIMEOUT};
-use crate::conference::{ConferenceInlet, MovedParty};
-use crate::leg::MERGED_STATUS;
+use super::transfer::{Parting, PartingTarget};
+use crate::call::order::Merge;
+use crate::call::parted::PartedLeg;
+use crate::call::routing::unconnected;
+use crate::conference::MovedParty;
+use crate::intersite::MERGED_STATUS;
+use crate::refusal::Declined;
 
 const NO_PERSON: &str = "语音信箱、队列和菜单不能并入会商，请等有人接听 / a mailbox, a queue or a menu cannot \
                          be merged; wait until somebody answers";
 const NOT_TAKEN: &str = "对方未能并入会商，原通话继续：请解除会商锁定，或检查对方话机是否支持 G.711 / the \
                          conference did not take this party, and the call goes on; unlock the \
                          conference, or check that the telephone has G.711";
-
-/// See the module.
-#[derive(Debug)]
-pub(in crate::call) struct Merge {
-    conference: ConferenceInlet,
-    reply: oneshot::Sender<Result<(), Declined>>,
-}
-
-impl Exchange {
-    /// Whoever has the number `by` in a call moves the other party into a conference. Returns when
-    /// that party is in it.
-    ///
-    /// # Errors
-    /// When nobody talks in the call, or the conference does not take the party.
-    pub async fn merge(
-        &self,
-        call: CallId,
-        by: &str,
-        conference: ConferenceInlet,
-    ) -> Result<(), Declined> {
-        let (reply, merged) = oneshot::channel();
-        let request =
-            PartingRequest::Merge { by: by.to_owned(), merge: Merge { conference, reply } };
-        let merged = async {
-            self.registry.orders(call)?.send(CallOrder::Part(Box::new(request))).await.ok()?;
-            merged.await.ok()
-        };
-        let merged = tokio::time::timeout(TRANSFER_TIMEOUT, merged).await;
-        merged.ok().flatten().unwrap_or_else(|| Err(unconnected()))
-    }
-}
 
 impl CallTask {
     pub(super) fn judge_merge(&self, by: &str, merge: Merge) -> Option<Parting> {

@@ -5,17 +5,8 @@ use tokio::sync::oneshot;
 use weir_media_rules::queue::RingOutcome;
 
 use super::CallTask;
-use super::origination::{Origination, OriginationEvent, OriginationOrder};
-use super::transfer::PartingRequest;
-
-#[derive(Debug)]
-pub(in crate::call) struct OfferOrder {
-    pub(in crate::call) agent: OriginationOrder,
-    /// What their call counts as dialled.
-    pub(in crate::call) queue: String,
-    /// Dropped, it is withdrawn.
-    pub(in crate::call) reply: oneshot::Sender<RingOutcome>,
-}
+use super::origination::{Origination, OriginationEvent};
+use crate::call::order::{OfferOrder, PartingRequest};
 
 pub(super) struct RunningOffer {
     pub(super) origination: Origination,

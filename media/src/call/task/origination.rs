@@ -8,33 +8,18 @@ use weir_media_rules::call::{Dial, StayingParty};
 use weir_media_rules::leg::{LegEvent, NotPlaced};
 use weir_media_rules::queue::RingOutcome;
 use weir_media_rules::sip::sdp::{Audio, SdpWriter, read_answer};
-use weir_model::id::{CallId, ConversationId, SiteId};
+use weir_model::id::CallId;
 
-use super::recording::RecordedBy;
-use super::transfer::{Parted, PartedLeg};
+use crate::call::order::OriginationOrder;
+use crate::call::parted::{Parted, PartedLeg, RecordedBy};
 use crate::call::parts::CallParts;
-use crate::callout::telephones::Telephones;
-use crate::leg::{DialOrder, Leg, SavedLeg, random_call_id};
+use crate::leg::{DialOrder, Leg, SavedLeg, Telephones, random_call_id};
 use crate::rtp::MediaPort;
 use crate::sip::ReinvitePolicy;
 
 pub(super) const MAX_FORWARDS: u8 = 70;
 /// The other site gives up later than this one.
 const ANSWER_MARGIN_DELAY: Duration = Duration::from_secs(5);
-
-/// Who is rung, and what he is shown.
-#[derive(Debug, Clone)]
-pub struct OriginationOrder {
-    pub number: String,
-    /// His site, when that is another one.
-    pub at: Option<SiteId>,
-    pub from: String,
-    pub from_name: String,
-    /// The line of this site that `from` is reached by.
-    pub line: Option<String>,
-    pub conversation: ConversationId,
-    pub ring_timeout: Duration,
-}
 
 /// Dropped, it rings no more.
 pub(super) struct Origination {

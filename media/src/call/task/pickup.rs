@@ -3,7 +3,7 @@
 use weir_media_rules::call::{CallInput, CallSide};
 
 use super::CallTask;
-use crate::call::routing::RoomCall;
+use crate::leg::RoomCall;
 
 impl CallTask {
     pub(super) async fn pick_up(&mut self, call: RoomCall) -> Option<CallInput> {

@@ -4,22 +4,22 @@
 
 use std::time::Duration;
 
-use serde::{Deserialize, Serialize};
 use tokio::sync::oneshot;
 use tokio::time::{Instant, sleep_until};
 use weir_media_rules::call::{CallStatus, Side};
 use weir_model::directory::{Codec, RecordingNotice, StarCode};
-use weir_model::id::SiteId;
 
 use super::CallTask;
 use super::waiting::relay_side;
 use crate::audio::Clip;
-use crate::call::routing::Declined;
+use crate::call::order::RecordingOrder;
+use crate::call::parted::RecordedBy;
 use crate::leg::RecordRequest;
 use crate::recording::{
     ActivePart, CallRecorder, JoinedConversation, NOTICE_TONE_INTERVAL, NewPart, PartyText,
     RecordingSubject,
 };
+use crate::refusal::Declined;
 
 /// Between `*` and `1`.
 const KEY_TIMEOUT: Duration = Duration::from_secs(2);
@@ -34,45 +34,11 @@ const ANSWERED_BY_NODE: &str = "语音信箱、语音菜单和排队不录音，
 const CANNOT: &str = "本节点现在不能录音，请查看告警，或执行 weir upgrade finish / this node \
      cannot record now; look at the alarms, or run weir upgrade finish";
 
-#[derive(Debug)]
-pub(in crate::call) enum RecordingOrder {
-    Ask {
-        on: bool,
-        reply: oneshot::Sender<Result<(), Declined>>,
-    },
-    /// The caller speaks into another conversation, and is recorded as part of it; or no longer.
-    Join(Option<JoinedConversation>),
-}
-
 /// What is due of the notice.
 #[derive(Debug)]
 pub(super) enum NoticeStep {
     Play(Option<Clip>),
     Again,
-}
-
-/// Why somebody is recorded. It goes with him when he is transferred or parked.
-#[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
-pub(super) struct RecordedBy {
-    rule: bool,
-    request: bool,
-}
-
-impl RecordedBy {
-    /// Of an agent who calls back for a queue: the call itself does not name the queue.
-    pub(super) fn of_queue(
-        recorder: Option<&CallRecorder>,
-        queue: String,
-        agent_at: Option<SiteId>,
-    ) -> Self {
-        let sites = agent_at.into_iter().collect();
-        let subject = RecordingSubject { named: vec![queue], sites, ..RecordingSubject::default() };
-        Self { rule: recorder.is_some_and(|one| one.rules.wants(&subject)), request: false }
-    }
-
-    pub(super) fn or(self, other: Self) -> Self {
-        Self { rule: self.rule || other.rule, request: self.request || other.request }
-    }
 }
 
 /// See the module.
@@ -298,7 +264,7 @@ impl CallTask {
         let by_key = || self.parts.recorder.as_ref().is_some_and(|one| one.rules.by_key());
         if digit == '1' && star.is_some() && is_own && by_key() {
             let on = !self.recording.is_asked;
-            let tone = crate::ivr::beep().get(&Codec::Pcma).cloned();
+            let tone = crate::audio::beep().get(&Codec::Pcma).cloned();
             if let (Ok(()), Some(tone)) = (self.ask_recording(on), tone) {
                 self.relay.notify(relay_side(side), tone);
             }

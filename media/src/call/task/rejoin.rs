@@ -8,10 +8,9 @@ use weir_media_rules::call::{
 };
 
 use super::CallTask;
-use super::connecting::SavedTransfer;
-use super::recording::RecordedBy;
 use super::ringback::ringback;
-use super::transfer::{Parted, PartedLeg};
+use crate::call::parted::{Parted, PartedLeg, RecordedBy};
+use crate::call::saved::SavedTransfer;
 use crate::leg::Leg;
 use crate::rtp::{MediaPort, relay};
 

@@ -5,9 +5,8 @@ use std::sync::{Arc, LazyLock};
 
 use weir_model::directory::Codec;
 
-use crate::audio::{Clip, tone_450_hz};
-use crate::rtp::g711;
-use crate::rtp::relay::Music;
+use crate::audio::{Clip, Music, tone_450_hz};
+use crate::codec::g711;
 
 /// At 8 kHz.
 const TONE_SAMPLES: usize = 8_000;

@@ -4,7 +4,7 @@
 use tokio::sync::oneshot;
 
 use super::CallTask;
-use crate::call::routing::Declined;
+use crate::refusal::Declined;
 use crate::rtp::relay::{SupervisorHearers, SupervisorLine};
 
 const SUPERVISED: &str =

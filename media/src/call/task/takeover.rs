@@ -16,7 +16,7 @@ use weir_media_rules::call::{
 };
 
 use super::super::legs::CallLegs;
-use super::connecting::{SavedTransfer, Transfer};
+use super::connecting::Transfer;
 use super::recording::CallRecording;
 use super::redirect::Redirects;
 use super::ringback::ringback;
@@ -26,7 +26,7 @@ use crate::call::parts::{CallParts, ms};
 use crate::call::parts::{listen_to, stop_listening};
 use crate::call::record::CallEventRecord;
 use crate::call::registry::{CallView, Outside};
-use crate::call::saved::{CallSave, SavedCall};
+use crate::call::saved::{CallSave, SavedCall, SavedTransfer};
 use crate::leg::{Leg, PORT_POLL_INTERVAL};
 use crate::rtp::relay::config::RelayError;
 use crate::rtp::relay::peer::{RelayEvent, Side};

@@ -4,66 +4,26 @@
 
 use std::time::Duration;
 
-use serde::{Deserialize, Serialize};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, timeout_at};
 use tokio_util::sync::CancellationToken;
-use weir_media_rules::call::{CallEndReason, CallRecord, CallSide, Route, Side, StayingParty};
+use weir_media_rules::call::{CallEndReason, CallRecord, CallSide, Route, Side};
 use weir_media_rules::queue::CallEnding;
 use weir_model::directory::StarCode;
-use weir_model::id::{CallId, ConversationId, SiteId};
 
 use super::CallTask;
 use super::connecting::{RECALL_TIMEOUT_MS, Transfer, TransferAttempt, parked, say_goodbye};
-use super::merge::Merge;
-use super::recording::RecordedBy;
-use crate::call::NOBODY_TALKS;
-use crate::call::registry::CallOrder;
-use crate::call::routing::{CallerAuthentication, Declined, Origin, RoutingDecision};
+use crate::call::order::{CallOrder, Merge, PartingRequest, Talker, TransferTarget};
+use crate::call::parted::{Parted, PartedLeg};
+use crate::call::routing::{CallerAuthentication, Origin, RoutingDecision, unconnected};
 use crate::leg::{Leg, Referral};
-use crate::rtp::{MediaPort, relay};
+use crate::refusal::Declined;
+use crate::rtp::relay;
 
 /// How long another call's task may take to let its far side go: it may be changing.
 const GIVE_UP_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a call that rings may take to end.
 const END_TIMEOUT: Duration = Duration::from_secs(1);
-
-/// What is wanted of a call whose people talk.
-#[derive(Debug)]
-pub(in crate::call) enum PartingRequest {
-    /// A telephone sends the other side on.
-    Refer { leg: CallSide, referral: Referral },
-    /// Another call wants whom this one talks to.
-    GiveUp { talker: Talker, reply: oneshot::Sender<PartedLeg> },
-    /// Whoever has this number sends the other side on, from a console.
-    Transfer { by: String, to: TransferTarget, reply: oneshot::Sender<Result<(), Declined>> },
-    /// Whoever has this number moves the other side into a conference, from a console.
-    Merge { by: String, merge: Merge },
-    /// An agent has answered, and takes the node's place.
-    Serve { agent: Box<PartedLeg>, queue: String },
-}
-
-/// Somebody who has two calls.
-#[derive(Debug, Clone)]
-pub(in crate::call) enum Talker {
-    /// By the leg of the call that is asked.
-    Telephone(u64),
-    /// By the number of a console.
-    Number(String),
-    /// By his number; a dispatcher takes his place.
-    Replaced(String),
-}
-
-/// Where somebody is sent on to.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum TransferTarget {
-    Number(String),
-    /// To whom the same person talks to in this one.
-    Call(CallId),
-    /// Nobody is sent on: the person leaves whom he talks to, and takes the place of this number
-    /// in that call.
-    InPlaceOf(CallId, String),
-}
 
 /// Who leaves this call, and where the other one goes.
 #[derive(Debug)]
@@ -95,40 +55,8 @@ pub(super) enum PartingTarget {
     Conference(Merge),
 }
 
-/// Somebody on the line, taken out of a call.
-#[derive(Debug)]
-pub(in crate::call) struct PartedLeg {
-    pub(super) leg: Leg,
-    pub(super) who: Parted,
-    /// Where he sends his sound.
-    pub(super) port: Option<MediaPort>,
-}
-
-#[derive(Debug, Clone, Serialize, Deserialize)]
-pub(super) struct Parted {
-    pub(super) staying: StayingParty,
-    /// The last number of the packets that it heard.
-    pub(super) seq: u16,
-    /// As it is shown and can be called.
-    pub(super) number: String,
-    pub(super) name: String,
-    /// The line that it is reached by.
-    pub(super) line: Option<String>,
-    /// Its site, when that is another one.
-    pub(super) at: Option<SiteId>,
-    /// As its person knows the call.
-    pub(super) known_as: Option<CallId>,
-    pub(super) conversation: ConversationId,
-    #[serde(default)]
-    pub(super) recorded: RecordedBy,
-}
-
 fn declined(code: u16, reason: &str) -> Declined {
     Declined { code, reason: reason.into() }
-}
-
-pub(super) fn unconnected() -> Declined {
-    declined(480, NOBODY_TALKS)
 }
 
 fn unknown() -> Declined {

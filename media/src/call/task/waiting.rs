@@ -4,7 +4,8 @@ use tokio::sync::oneshot;
 use weir_media_rules::call::Side;
 
 use super::CallTask;
-use crate::rtp::relay::{self, Music};
+use crate::audio::Music;
+use crate::rtp::relay;
 
 /// Who waits, and the music that was asked for.
 #[derive(Debug, Default)]

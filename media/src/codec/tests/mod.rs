@@ -13,9 +13,9 @@ use weir_media_rules::intersite::audio::{
 };
 use weir_model::directory::Codec;
 
+use super::g711::{a_decode, a_encode};
 use super::*;
-use crate::rtp::g711::{a_decode, a_encode};
-use crate::rtp::{RandomStart, packet};
+use crate::packet::RandomStart;
 
 pub(super) const SATELLITE: SitePath = SitePath::Satellite { bitrate_bps: 8_000 };
 pub(super) const PCMA: TelephoneAudio =

@@ -53,7 +53,7 @@ fn announcement() -> BTreeMap<Codec, Clip> {
         let at = f64::from(n) / 8_000.0;
         (phone::LOUD * (std::f64::consts::TAU * ASKING * at).sin()) as i16
     };
-    let bytes: Vec<u8> = (0..16_000).map(|n| crate::rtp::g711::a_encode(sample(n))).collect();
+    let bytes: Vec<u8> = (0..16_000).map(|n| crate::codec::g711::a_encode(sample(n))).collect();
     [(Codec::Pcma, Clip::new(Codec::Pcma, bytes.into()).unwrap())].into()
 }
 

@@ -13,7 +13,8 @@ use tokio::sync::mpsc;
 use tokio::time::{MissedTickBehavior, interval};
 use tokio_util::task::TaskTracker;
 
-use crate::rtp::{g711, packet};
+use crate::codec::g711;
+use crate::packet;
 
 pub(super) const LOUD: f64 = 6_000.0;
 /// What is listened to: the last 300 ms.

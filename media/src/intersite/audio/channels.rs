@@ -14,7 +14,8 @@ use super::wire::{ArrivedPacket, AudioPort};
 use crate::codec::{
     CodecError, Decoder, EncodedItem, Encoder, PACKING_INTERVAL_MS, SitePath, TelephoneAudio,
 };
-use crate::rtp::{RandomStart, packet};
+use crate::packet;
+use crate::packet::RandomStart;
 
 /// Datagrams of one port in one turn: a flood on one starves no other.
 const DATAGRAMS_PER_READ_MAX: usize = 8;

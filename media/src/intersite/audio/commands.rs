@@ -19,7 +19,8 @@ use super::channels::{ChannelEnd, JoinCommand, NewChannel};
 use super::stats::{AudioCounters, ms};
 
 use crate::codec::SitePath;
-use crate::rtp::{PortsError, RandomStart};
+use crate::packet::RandomStart;
+use crate::rtp::PortsError;
 use crate::thread::ThreadRestarts;
 
 /// A channel is not given out again for so long: its frames may be under way.

@@ -11,7 +11,7 @@ use super::commands::AudioCommandQueue;
 
 use super::stats::{ChannelCounters, ChannelStats};
 use crate::codec::TelephoneAudio;
-use crate::rtp::RandomStart;
+use crate::packet::RandomStart;
 
 /// Dropping it closes its ports, or its end of the line.
 #[derive(Debug)]

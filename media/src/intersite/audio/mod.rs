@@ -30,7 +30,7 @@ pub use handle::AudioChannel;
 pub use stats::{ChannelStats, IntersiteAudioStats};
 
 use crate::codec::SitePath;
-use crate::rtp::mixer::LocalParticipant;
+use crate::rtp::local_participant::LocalParticipant;
 use crate::rtp::{MediaPort, Ports};
 use crate::thread;
 use channels::{ChannelEnd, NewChannel};

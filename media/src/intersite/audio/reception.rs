@@ -1,7 +1,7 @@
 //! How well the telephone's packets reach our port, as its reports need it (RFC
 //! 3550 §6.4.1, A.3 and A.8). It judges nothing.
 
-use crate::rtp::packet::RtpPacket;
+use crate::packet::RtpPacket;
 use crate::rtp::rtcp::ReportBlock;
 
 /// A number further off than this is a new beginning.

@@ -4,11 +4,10 @@
 
 use weir_media_rules::sip::sdp::PayloadKind;
 
-use crate::rtp::RandomStart;
-use crate::rtp::g711::{A_SILENCE, a_encode, mu_decode};
-use crate::rtp::mixer::{LocalParticipant, MixerFrame};
-use crate::rtp::packet;
-use crate::rtp::packet::RtpPacket;
+use crate::codec::g711::{A_SILENCE, a_encode, mu_decode};
+use crate::packet;
+use crate::packet::{RandomStart, RtpPacket};
+use crate::rtp::local_participant::{LocalParticipant, MixerFrame};
 
 const FRAME_SAMPLES: usize = 160;
 const FRAME_STEPS: u32 = 160;

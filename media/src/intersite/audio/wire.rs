@@ -9,9 +9,9 @@ use std::net::{SocketAddr, UdpSocket};
 use weir_model::directory::Codec;
 
 use super::reception::Reception;
+use crate::packet;
+use crate::packet::RtpPacket;
 use crate::rtp::media_port::{MediaPort, PortKind, is_local, rtcp_address};
-use crate::rtp::packet;
-use crate::rtp::packet::RtpPacket;
 use crate::rtp::rtcp;
 
 /// The longest that is taken: what an Ethernet carries. One more byte shows that

@@ -22,7 +22,7 @@ use super::stats::ms;
 use super::stats::{AudioCounters, add, set};
 use super::wire::DATAGRAM_MAX;
 use crate::codec::{EncodedItem, EncodingEffort};
-use crate::rtp::RandomStart;
+use crate::packet::RandomStart;
 
 /// Between two looks at the ports.
 const PORT_POLL_INTERVAL_MS: u64 = 5;

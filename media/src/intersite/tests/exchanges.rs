@@ -6,9 +6,9 @@ use tokio::sync::watch;
 
 use super::device::{Device, Hash, field, ha1};
 use super::*;
-use crate::call::routing::{Origin, RoomCall, RoutingDecision};
+use crate::call::routing::{Origin, RoutingDecision};
 use crate::call::{CallEventRecord, Dial, Exchange, ExchangeParts, Group, Route};
-use crate::leg::{Dialler, HotDeskOf, Leg};
+use crate::leg::{Dialler, HotDeskOf, Leg, RoomCall};
 use crate::rtp::relay::Relay;
 use crate::rtp::relay::config::RelayConfig;
 use crate::sip::{Account, Accounts, Algorithm, Sip, SipConfig, SipLimits};

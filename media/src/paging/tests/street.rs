@@ -8,11 +8,12 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use tokio::time::{Duration, timeout};
 use weir_model::directory::Codec;
 
+use crate::codec::format::Format;
+use crate::packet;
 use crate::paging::{PhoneCall, SpeakerPhones};
-use crate::rtp::{Format, packet, rtcp};
-use crate::sip::{
-    CallError, CallEvent, DialogNote, Ending, OutgoingCall, StaleDialogOutcome, Transport,
-};
+use crate::rtp::rtcp;
+use crate::sip::transport::hop::Transport;
+use crate::sip::{CallError, CallEvent, DialogNote, Ending, OutgoingCall, StaleDialogOutcome};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Habit {

@@ -10,7 +10,8 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 
 use super::*;
-use crate::sip::{Account, Accounts, SavedBinding, Sip, SipConfig, SipLimits, Transport};
+use crate::sip::transport::hop::Transport;
+use crate::sip::{Account, Accounts, SavedBinding, Sip, SipConfig, SipLimits};
 
 /// Answers every INVITE at once; writes down the methods that came.
 struct TextHorn {

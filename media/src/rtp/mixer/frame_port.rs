@@ -9,11 +9,11 @@ use weir_media_rules::paging::VoiceFrame;
 use weir_media_rules::talk::{SILENCE, TalkOutput, tones};
 
 use super::event::ParticipantKind;
-use super::jitter::{FRAME_SAMPLES, MixerJitterBuffer};
 use super::network_participant::{NetworkParticipant, TickContext};
 use super::room::random_start;
 use super::stats::{InputShared, InputStats, MixerCounters};
 use crate::rtp::MediaPort;
+use crate::rtp::jitter::{FRAME_SAMPLES, MixerJitterBuffer};
 use crate::rtp::relay::peer::RelayPeer;
 
 /// After a gap this long the time stamps count for nothing: some radio gateways stop their clock

@@ -1,7 +1,7 @@
 //! The sum of a room at one tick. Everybody hears it without himself; those who
 //! are not in it hear the same, which is encoded once for each codec.
 
-use super::jitter::FRAME_SAMPLES;
+use crate::rtp::jitter::FRAME_SAMPLES;
 use crate::rtp::law::Law;
 
 #[derive(Debug)]

@@ -9,17 +9,19 @@ use rustix::net::SendFlags;
 use weir_media_rules::dtmf::DtmfMethod;
 
 use super::event::ParticipantKind;
-use super::jitter::{FRAME_SAMPLES, MixerJitterBuffer, PutOutcome};
 use super::stats::{InputShared, MixerCounters, add};
+use crate::packet;
+use crate::packet::RandomStart;
 use crate::rtp::dtmf::{DtmfDetector, kind_of};
+use crate::rtp::jitter::{FRAME_SAMPLES, MixerJitterBuffer, PutOutcome};
 use crate::rtp::law::Law;
 use crate::rtp::listener_socket::ListenerSocket;
 use crate::rtp::media_port::{MediaPort, PortKind, rtcp_address};
 use crate::rtp::relay::direction::PacketHead;
 use crate::rtp::relay::peer::RelayPeer;
 use crate::rtp::relay::source::PeerSource;
+use crate::rtp::rtcp;
 use crate::rtp::rtcp::SenderReport;
-use crate::rtp::{RandomStart, packet, rtcp};
 
 /// Most datagrams of one socket at a tick.
 const DATAGRAMS_PER_TICK_MAX: usize = 16;

@@ -5,12 +5,12 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use super::event::ParticipantKind;
-use super::jitter::{FRAME_SAMPLES, MixerJitterBuffer};
-use super::local_participant::{LocalParticipantEnd, MixerFrame};
 use super::mix::Mix;
 use super::network_participant::{NetworkParticipant, TickContext};
 use super::prompt::Prompt;
 use super::stats::{InputShared, MixerCounters, add};
+use crate::rtp::jitter::{FRAME_SAMPLES, MixerJitterBuffer};
+use crate::rtp::local_participant::{LocalParticipantEnd, MixerFrame};
 use crate::rtp::relay::peer::RelayPeer;
 
 /// Below -50 dBFS nobody speaks: the noise of many lines is kept out of the sum.

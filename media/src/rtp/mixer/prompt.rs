@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use super::jitter::FRAME_SAMPLES;
+use crate::rtp::jitter::FRAME_SAMPLES;
 
 /// Between two repetitions: a second.
 const PAUSE_FRAMES: usize = 50;

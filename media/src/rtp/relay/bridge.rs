@@ -10,16 +10,18 @@ use weir_media_rules::sip::sdp::PayloadKind;
 
 use super::direction::{PacketHead, RelayDirection};
 use super::dtmf_sender::{DtmfSender, PressedKey};
-use super::music::{Music, MusicPlayer};
+use super::music::MusicPlayer;
 use super::overlay::{Overlay, OverlayCommand};
 use super::peer::{RelayEvent, RelayPeer, Side};
 use super::reports;
 use super::source::PeerSource;
 use super::stats::{SideCounters, add};
 use super::transcoder::{Transcoder, TranscoderLimit, transcoded_pair};
+use crate::audio::Music;
+use crate::packet;
+use crate::packet::RandomStart;
 use crate::rtp::dtmf::{DtmfDetector, kind_of};
 use crate::rtp::media_port::PortKind;
-use crate::rtp::{RandomStart, packet};
 
 /// Comfort noise (RFC 3389): agreed on or not, many send it.
 const COMFORT_NOISE: u8 = 13;

@@ -14,10 +14,10 @@ use rustix::event::{EventfdFlags, eventfd};
 use super::bridge::RelayBridge;
 use super::config::RelayError;
 use super::dtmf_sender::PressedKey;
-use super::music::Music;
 use super::overlay::OverlayCommand;
 use super::peer::{RelayPeer, Side};
 use super::stats::RelayCounters;
+use crate::audio::Music;
 use crate::rtp::media_port::{LocalArrivals, MediaPort, PortKind};
 use crate::thread::ThreadRestarts;
 

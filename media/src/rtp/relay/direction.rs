@@ -6,7 +6,8 @@
 
 use std::net::SocketAddr;
 
-use crate::rtp::{RandomStart, packet};
+use crate::packet;
+use crate::packet::RandomStart;
 
 /// A sequence number further off than this begins anew.
 const SEQUENCE_JUMP_MAX: i16 = 3_000;

@@ -10,7 +10,7 @@ use weir_media_rules::intersite::audio::RemoteKeyPress;
 use weir_media_rules::sip::sdp::PayloadKind;
 
 use crate::codec::KeyPlayer;
-use crate::rtp::g711::{a_encode, mu_encode};
+use crate::codec::g711::{a_encode, mu_encode};
 
 /// Of an RTP packet without anything that may be left out.
 const HEADER_BYTES: usize = 12;

@@ -27,8 +27,8 @@ use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
+pub use crate::audio::Music;
 pub use dtmf_sender::PressedKey;
-pub use music::Music;
 pub use overlay::{SupervisorHearers, SupervisorLine};
 pub use session::RelaySession;
 pub use stats::{RelayStats, SessionStats, SideStats};

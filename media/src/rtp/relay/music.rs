@@ -2,17 +2,11 @@
 //! side. It refuses to play in a codec that the waiting telephone does not take, and then it is
 //! silent.
 
-use std::collections::BTreeMap;
-use std::sync::Arc;
-
 use weir_media_rules::sip::sdp::PayloadKind;
 use weir_model::directory::Codec;
 
-use crate::audio::{Clip, FRAME_BYTES};
-use crate::rtp::packet::RtpPacket;
-
-/// The same sound in every codec that there is of it.
-pub type Music = Arc<BTreeMap<Codec, Clip>>;
+use crate::audio::{FRAME_BYTES, Music};
+use crate::packet::RtpPacket;
 
 /// Of another source than any telephone: whoever hears it is told by new numbers.
 const SSRC: u32 = 1;

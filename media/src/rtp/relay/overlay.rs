@@ -9,12 +9,12 @@ use weir_media_rules::sip::sdp::PayloadKind;
 
 use super::peer::Side;
 use crate::audio::Clip;
+use crate::codec::g711::a_decode;
 use crate::codec::{VoiceDecoder, VoiceEncoder};
-use crate::rtp::g711::a_decode;
-use crate::rtp::mixer::jitter::{FRAME_SAMPLES, MixerJitterBuffer};
-use crate::rtp::mixer::local_participant::{self, LocalParticipantEnd};
-use crate::rtp::mixer::{LocalParticipant, MixerFrame};
-use crate::rtp::packet::RtpPacket;
+use crate::packet::RtpPacket;
+use crate::rtp::jitter::{FRAME_SAMPLES, MixerJitterBuffer};
+use crate::rtp::local_participant;
+use crate::rtp::local_participant::{LocalParticipant, LocalParticipantEnd, MixerFrame};
 
 /// Unlike that of music: whoever hears it is told by new numbers.
 const SSRC: u32 = 2;

@@ -10,13 +10,12 @@ use super::bridge::RelayBridge;
 use super::commands::RelayCommandQueue;
 use super::config::RelayError;
 use super::dtmf_sender::PressedKey;
-use super::music::Music;
 use super::overlay::{OverlayCommand, SupervisorEnd, SupervisorLine};
 use super::peer::{RelayPeer, Side};
 use super::stats::{SessionStats, SideCounters};
-use crate::audio::Clip;
+use crate::audio::{Clip, Music};
+use crate::packet::RandomStart;
 use crate::recording::Tap;
-use crate::rtp::RandomStart;
 use crate::rtp::media_port::{MediaPort, WeakMediaPort};
 
 /// Dropping it closes the sockets and ends the relaying.

@@ -13,7 +13,8 @@ use weir_model::directory::Codec;
 
 use super::peer::Side;
 use crate::codec::{CodecError, Decoder, EncodedItem, Encoder, SitePath, TelephoneAudio};
-use crate::rtp::{RandomStart, packet};
+use crate::packet;
+use crate::packet::RandomStart;
 
 /// Calls that are converted at once: each takes up to a hundredth of a core.
 const TRANSCODERS_MAX: u32 = 32;

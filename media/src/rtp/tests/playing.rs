@@ -14,7 +14,7 @@ use weir_model::directory::Codec;
 use super::super::rtcp;
 use super::super::track::Track;
 use super::*;
-use crate::rtp::packet;
+use crate::packet;
 
 const HERE: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 const PATIENCE: Duration = Duration::from_secs(60);

@@ -3,9 +3,10 @@
 use proptest::prelude::*;
 use weir_model::directory::Codec;
 
+use super::super::rtcp;
 use super::super::sdp::{AnswerError, answer, offer};
-use super::super::{g711, rtcp};
-use crate::rtp::packet;
+use crate::codec::g711;
+use crate::packet;
 
 #[test]
 fn every_byte_of_g711_survives_a_round() {

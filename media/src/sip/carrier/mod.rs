@@ -9,33 +9,18 @@ pub(crate) mod request;
 pub(crate) mod resolve;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 
 use weir_media_rules::sip::carrier::{CarrierLine, LineState, REGISTRATION_MAX_S};
 use weir_media_rules::sip::digest::Login;
-use weir_model::directory::{AddressRange, Numbering, Trunk, TrunkTransport};
+use weir_model::directory::{AddressRange, Trunk, TrunkTransport};
 
+use super::config::CarrierConfig;
 use super::dialog::client_digest::ClientDigest;
 use super::dialog::request_writer::{ContactTarget, LineNames, RequestWriter};
-use super::registrar::saved::Transport;
-use super::transport::hop::Hop;
+use super::transport::hop::{Hop, Transport};
 use resolve::{ServerAddresses, ServerName};
-
-/// A line, and the password that this site's nodes have for it.
-#[derive(Clone, PartialEq, Eq)]
-pub struct CarrierConfig {
-    pub trunk: Trunk,
-    pub numbering: Numbering,
-    pub password: Option<String>,
-}
-
-impl fmt::Debug for CarrierConfig {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "CarrierConfig({})", self.trunk.name)
-    }
-}
 
 /// How a line stands.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -3,8 +3,9 @@
 
 use weir_model::directory::{TrunkFormat, TrunkIdentity, claimed};
 
+use super::LineToCarrier;
 use super::attempt::LineAttempt;
-use super::{CarrierConfig, LineToCarrier};
+use crate::sip::config::CarrierConfig;
 use crate::sip::dialog::request_writer::{LineNames, escaped_user, quoted};
 use crate::sip::outgoing::{Diversion, OutgoingCall};
 

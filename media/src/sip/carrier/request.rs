@@ -3,11 +3,11 @@
 
 use weir_media_rules::sip::registrar::Source;
 
-use super::{CarrierConfig, Carriers, LineToCarrier};
-use crate::sip::hub::incoming_call::dialled_number;
+use super::{Carriers, LineToCarrier};
+use crate::sip::config::CarrierConfig;
 use crate::sip::message::SipRequest;
 use crate::sip::message::head::{Address, Name};
-use crate::sip::message::uri::Uri;
+use crate::sip::message::uri::{Uri, dialled_number};
 use crate::sip::registrar::request_server::RequestServer;
 
 /// Whom the network calls: after a forwarding, To still names who was called first (RFC 7315 §4.2).

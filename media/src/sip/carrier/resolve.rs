@@ -7,19 +7,13 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use tokio::net::lookup_host;
-use tokio::sync::{mpsc, watch};
-use tokio::time::{sleep, timeout};
-use tokio_util::sync::CancellationToken;
+use tokio::time::timeout;
 use weir_media_rules::sip::srv::{self, SrvRecord};
 use weir_model::directory::{Keyword, Trunk, host_and_port};
 
 use super::dns;
-use crate::sip::call::HubCommand;
 
 const LOOKUP_TIMEOUT: Duration = Duration::from_secs(5);
-/// Between two lookups, and after one that failed.
-const LOOKUP_INTERVAL: Duration = Duration::from_secs(300);
-const LOOKUP_RETRY_DELAY: Duration = Duration::from_secs(15);
 
 /// An entry of a line's `servers`, with all that its lookup depends on.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -71,7 +65,7 @@ impl ServerName {
     }
 
     /// The host's own addresses come last, for a carrier whose SRV records lead nowhere.
-    async fn look_up(&self, known: Option<&Lookup>, seed: u64) -> Lookup {
+    pub(crate) async fn look_up(&self, known: Option<&Lookup>, seed: u64) -> Lookup {
         let (services, own) =
             tokio::join!(self.services(), self.addresses_of(&self.host, self.port));
         let is_answered = services.is_some();
@@ -92,44 +86,9 @@ impl ServerName {
 }
 
 #[derive(Debug)]
-struct Lookup {
+pub(crate) struct Lookup {
     services: Vec<SrvRecord>,
-    addresses: Vec<SocketAddr>,
+    pub(crate) addresses: Vec<SocketAddr>,
     /// Otherwise it is soon repeated.
-    is_complete: bool,
-}
-
-/// Tells the hub until it is gone, or `stop`.
-pub(crate) async fn follow(
-    mut names: watch::Receiver<BTreeSet<ServerName>>,
-    hub: mpsc::WeakSender<HubCommand>,
-    stop: CancellationToken,
-) {
-    // Without random bytes all nodes draw alike, which only shares the load less well.
-    let seed = getrandom::u64().unwrap_or_default();
-    let mut known: BTreeMap<ServerName, Lookup> = BTreeMap::new();
-    loop {
-        let wanted = names.borrow_and_update().clone();
-        let found = join_all(wanted.iter().map(|name| name.look_up(known.get(name), seed)));
-        let Some(found) = stop.run_until_cancelled(found).await else { return };
-        known = wanted.into_iter().zip(found).collect();
-        let pause = match known.values().all(|one| one.is_complete) {
-            true => LOOKUP_INTERVAL,
-            false => LOOKUP_RETRY_DELAY,
-        };
-        let found = known.iter().filter(|(_, one)| !one.addresses.is_empty());
-        let addresses: ServerAddresses =
-            found.map(|(name, one)| (name.clone(), one.addresses.clone())).collect();
-        if !addresses.is_empty() {
-            let Some(hub) = hub.upgrade() else { return };
-            if hub.send(HubCommand::Resolved { addresses }).await.is_err() {
-                return;
-            }
-        }
-        tokio::select! {
-            () = stop.cancelled() => return,
-            changed = names.changed() => if changed.is_err() { return },
-            () = sleep(pause), if !known.is_empty() => {}
-        }
-    }
+    pub(crate) is_complete: bool,
 }

@@ -469,7 +469,8 @@ impl IncomingLeg {
         let mut answer = SipResponse::new(200, "OK")
             .with("Contact", self.writer.contact())
             .with("Allow", ALLOW)
-            .with_session(&session, sdp.clone());
+            .with_lines(session.response_headers())
+            .with_sdp(sdp.clone());
         answer.headers.extend(self.writer.party.clone());
         let terms = DialogTerms {
             reinvites: ReinvitePolicy::Ask,

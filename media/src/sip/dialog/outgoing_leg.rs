@@ -21,11 +21,11 @@ use crate::sip::message::SDP;
 use crate::sip::message::response::SipResponse;
 use crate::sip::message::{Method, Response, SipRequest};
 use crate::sip::outgoing::ReinvitePolicy;
-use crate::sip::registrar::saved::Transport;
 use crate::sip::transaction::client::{ClientTransactions, Purpose, TRANSACTION_TIMEOUT_MS};
 use crate::sip::transaction::output::RequestOrigin;
 use crate::sip::transaction::output::SipOutput;
 use crate::sip::transaction::response_cache::TransactionKey;
+use crate::sip::transport::hop::Transport;
 
 /// A device that has not even said 100 by then is not there. Its INVITE was sent three times.
 const FIRST_RESPONSE_TIMEOUT_MS: u64 = 3_000;

@@ -5,10 +5,10 @@
 use super::Dialog;
 use super::request_writer::RequestParts;
 use crate::sip::event::{CallEvent, ReplacedDialog};
-use crate::sip::hub::incoming_call::{dialled_number, unescaped};
 use crate::sip::message::SipRequest;
 use crate::sip::message::head::{Address, Name};
 use crate::sip::message::response::{SipResponse, phrase};
+use crate::sip::message::uri::{dialled_number, unescaped};
 use crate::sip::transaction::client::Purpose;
 
 const SIPFRAG: &str = "message/sipfrag;version=2.0";

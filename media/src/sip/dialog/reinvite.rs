@@ -326,7 +326,8 @@ impl Dialog {
         let answer = SipResponse::new(200, "OK")
             .with("Contact", self.writer.contact())
             .with("Allow", ALLOW)
-            .with_session(&self.terms.session, sdp.clone());
+            .with_lines(self.terms.session.response_headers())
+            .with_sdp(sdp.clone());
         self.terms.local_sdp = sdp;
         self.answer_reinvite(now_ms, answer);
         if is_update {

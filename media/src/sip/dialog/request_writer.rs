@@ -16,7 +16,7 @@ use crate::sip::message::head::{Address, Name};
 use crate::sip::message::is_safe_uri;
 use crate::sip::message::response::{AGENT, ALLOW};
 use crate::sip::outgoing::OutgoingCall;
-use crate::sip::registrar::saved::Transport;
+use crate::sip::transport::hop::Transport;
 
 /// Longest display name, in characters.
 const DISPLAY_NAME_CHARS_MAX: usize = 128;

@@ -6,7 +6,6 @@
 use serde::{Deserialize, Serialize};
 
 use super::incoming_leg::SavedIncomingLeg;
-use super::legs::RemoteCaller;
 use super::outgoing_leg::SavedOutgoingLeg;
 use super::request_writer::RequestWriter;
 use super::sip_leg::SipLeg;
@@ -69,4 +68,11 @@ impl SavedStage {
             Self::Incoming(saved) => &saved.setup.writer,
         }
     }
+}
+
+/// The far side of an incoming call.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(crate) struct RemoteCaller {
+    pub(crate) number: String,
+    pub(crate) tag: String,
 }

@@ -85,6 +85,6 @@ impl Dialog {
         self.terms.session.refresh_by_request(now_ms, &request.head);
         self.peer.refresh_target(&request.head);
         let answer = SipResponse::new(200, "OK").with("Contact", self.writer.contact());
-        Some(answer.with_session(&self.terms.session, String::new()))
+        Some(answer.with_lines(self.terms.session.response_headers()).with_sdp(String::new()))
     }
 }

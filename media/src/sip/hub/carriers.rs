@@ -17,8 +17,7 @@ use crate::sip::dialog::route_set;
 use crate::sip::message::Response;
 use crate::sip::message::head::{Address, Name, parameter, split};
 use crate::sip::message::uri::Uri;
-use crate::sip::registrar::saved::Transport;
-use crate::sip::transport::hop::Hop;
+use crate::sip::transport::hop::{Hop, Transport};
 use crate::sip::transport::outbound::SipTransport;
 
 /// What its own entry in the answer's Contact says (§10.2.4), else Expires.

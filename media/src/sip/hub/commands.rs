@@ -9,8 +9,7 @@ use weir_media_rules::sip::reason::Reason;
 use weir_media_rules::sip::registrar::{Binding, Transport as Over};
 use weir_model::directory::{AutoAnswer, Keyword, claimed};
 
-use super::super::Sip;
-use super::{EVENTS_MAX, Hub, TEXT_BYTES_MAX};
+use super::{EVENTS_MAX, Hub};
 use crate::sip::call::HubCommand;
 use crate::sip::call::SipCall;
 use crate::sip::dialog::leg_command::LegCommand;
@@ -23,11 +22,10 @@ use crate::sip::dialog::stale::StaleDialog;
 use crate::sip::dialog::text_message::OutgoingMessage;
 use crate::sip::dialog::text_message::TextMessage;
 use crate::sip::event::{CallEvent, DialogNote, StaleDialogOutcome};
-use crate::sip::message::head::BODY_BYTES_MAX;
+use crate::sip::message::head::{BODY_BYTES_MAX, TEXT_BYTES_MAX};
 use crate::sip::outgoing::{CallError, MessageError, OutgoingCall, ReinvitePolicy};
 use crate::sip::registrar::ping::PingAction;
-use crate::sip::registrar::saved::Transport;
-use crate::sip::transport::hop::Hop;
+use crate::sip::transport::hop::{Hop, Transport};
 use crate::sip::transport::outbound::{SipTransport, saved_transport};
 
 /// Contacts of one number that are called at once.
@@ -36,6 +34,8 @@ pub(crate) const FORK_MAX: usize = 4;
 const EMERGENCY_LEGS_MAX: usize = 4_096;
 /// Most dialogs of an earlier life being ended at once.
 const STALE_DIALOGS_MAX: usize = 1_024;
+/// Longest text of a message, in bytes (RFC 3428 §8: what fits a datagram).
+pub(crate) const MESSAGE_BYTES_MAX: usize = 1_200;
 /// Most messages under way.
 const MESSAGES_MAX: usize = 256;
 
@@ -45,11 +45,6 @@ pub(crate) struct LegDraft {
     pub(crate) hop: Hop,
     pub(crate) writer: RequestWriter,
     pub(crate) headers: Vec<String>,
-}
-
-impl Sip {
-    /// Longest text of a message, in bytes (RFC 3428 §8: what fits a datagram).
-    pub const MESSAGE_BYTES: usize = 1_200;
 }
 
 impl Hub {
@@ -241,7 +236,7 @@ impl Hub {
     ) -> Result<(), (TextReply, MessageError)> {
         let TextMessage { to, from, from_name, body } = text;
         let long = [&to, &from, &from_name].iter().any(|text| text.len() > TEXT_BYTES_MAX);
-        if long || body.len() > Sip::MESSAGE_BYTES {
+        if long || body.len() > MESSAGE_BYTES_MAX {
             return Err((reply, MessageError::TooLarge));
         }
         if self.messages.len() >= MESSAGES_MAX {

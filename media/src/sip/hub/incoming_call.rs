@@ -7,21 +7,21 @@ use std::sync::atomic::AtomicBool;
 use tokio::sync::mpsc;
 use weir_media_rules::sip::registrar::{Binding, Source, Transport as Over};
 
-use super::{EVENTS_MAX, Hub, TEXT_BYTES_MAX};
+use super::emergency::CallerIdentity;
+use super::{EVENTS_MAX, Hub};
 use crate::sip::call::{IncomingCall, SipCall};
 use crate::sip::dialog::incoming_leg::{IncomingLeg, IncomingSetup};
-use crate::sip::dialog::legs::RemoteCaller;
 use crate::sip::dialog::request_writer::{ContactTarget, RequestWriter, canonical};
 use crate::sip::dialog::server_error_retry;
 use crate::sip::dialog::session_timer::{SESSION_INTERVAL_MIN_S, is_interval_too_small};
 use crate::sip::dialog::sip_leg::SipLeg;
-use crate::sip::emergency::CallerIdentity;
+use crate::sip::dialog::takeover::RemoteCaller;
 use crate::sip::message::SipRequest;
 use crate::sip::message::contact_uri;
 use crate::sip::message::head::Name;
 use crate::sip::message::multipart::{ACCEPT, description};
 use crate::sip::message::response::SipResponse;
-use crate::sip::message::uri::Uri;
+use crate::sip::message::uri::dialled_number;
 use crate::sip::registrar::request_server::RegistrarContext;
 use crate::sip::transaction::output::RequestOrigin;
 use crate::sip::transport::outbound::{request_address, saved_transport};
@@ -232,31 +232,4 @@ fn check_invite(request: &SipRequest, emergency: bool) -> Result<(String, String
 fn max_forwards(request: &SipRequest) -> u8 {
     let value = request.head.only(Name::MaxForwards);
     value.and_then(|text| text.trim().parse().ok()).unwrap_or(70)
-}
-
-/// The number in a Request-URI, unescaped and without parameters.
-pub(crate) fn dialled_number(uri: &str) -> Option<String> {
-    let uri = Uri::read(uri)?;
-    let number = unescaped(uri.number()?.split(';').next()?)?;
-    let fits = !number.is_empty() && number.len() <= TEXT_BYTES_MAX;
-    (fits && !number.chars().any(char::is_control)).then_some(number)
-}
-
-/// Without `%` escapes (§19.1.2).
-pub(crate) fn unescaped(written: &str) -> Option<String> {
-    let mut bytes = written.bytes();
-    let mut out = Vec::new();
-    while let Some(byte) = bytes.next() {
-        if byte != b'%' {
-            out.push(byte);
-            continue;
-        }
-        let (high, low) = (hex(bytes.next()?)?, hex(bytes.next()?)?);
-        out.push(high * 16 + low);
-    }
-    String::from_utf8(out).ok()
-}
-
-fn hex(digit: u8) -> Option<u8> {
-    char::from(digit).to_digit(16).and_then(|value| u8::try_from(value).ok())
 }

@@ -7,11 +7,11 @@ use weir_media_rules::sip::lamp::{LampPackage, LampState, MessageCount};
 use weir_media_rules::sip::registrar::Source;
 
 use super::Hub;
-use super::incoming_call::dialled_number;
 use crate::sip::dialog::lamp_watch::{LampRequest, LampWatch, SavedLampWatch};
 use crate::sip::dialog::request_writer::{ContactTarget, RequestWriter, canonical};
 use crate::sip::message::head::Name;
 use crate::sip::message::response::SipResponse;
+use crate::sip::message::uri::dialled_number;
 use crate::sip::message::{Response, SipRequest, contact_uri};
 use crate::sip::registrar::request_server::RegistrarContext;
 use crate::sip::remote_lamp::RemoteLamp;

@@ -4,10 +4,12 @@
 
 pub(crate) mod carriers;
 pub(crate) mod commands;
+mod emergency;
 pub(crate) mod incoming_call;
-pub(crate) mod input;
 pub(crate) mod lamps;
+pub(crate) mod legs;
 pub(crate) mod line_calls;
+pub(crate) mod lookups;
 pub(crate) mod receive;
 pub(crate) mod reconnect;
 pub(crate) mod stray;
@@ -21,6 +23,7 @@ use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep_until, timeout_at};
 use tokio_util::sync::CancellationToken;
 
+use legs::{OpenInvite, SipLegs};
 use weir_media_rules::sip::lamp::{LampState, MessageCount};
 use weir_media_rules::sip::registrar::{BindingView, Contact, Source, Transport as Over};
 
@@ -32,7 +35,6 @@ use super::counters::SipMetrics;
 use super::event::CallEvent;
 
 use super::rng::SipRng;
-use crate::sip::dialog::legs::{OpenInvite, SipLegs};
 
 use crate::sip::dialog::sip_leg::SipLeg;
 use crate::sip::dialog::stale::StaleDialog;
@@ -42,14 +44,15 @@ use crate::sip::transaction::output::SipOutput;
 use crate::sip::dialog::text_message::OutgoingMessage;
 use crate::sip::registrar::ping::{Pings, Registered};
 use crate::sip::registrar::request_server::RequestServer;
-use crate::sip::registrar::saved::{SavedBinding, Transport};
+use crate::sip::registrar::saved::SavedBinding;
 use crate::sip::transaction::response_cache::ResponseCache;
 
 use super::call::HubCommand;
 use super::clock::SteadyClock;
+use super::transport::hop::Transport;
+use super::transport::input::HubMessage;
 use crate::sip::dialog::text_message::OutgoingMessages;
 use crate::sip::transport::outbound::{SipTransport, is_behind_nat, saved_transport};
-use input::HubMessage;
 use lamps::LampWatches;
 use line_calls::WaitingCall;
 
@@ -68,8 +71,6 @@ const ACK_WAIT_TIMEOUT: Duration = Duration::from_millis(500);
 /// Calls that are over, per call that may be under way; they only acknowledge
 /// late answers.
 const ENDED_LEGS_PER_CALL: usize = 4;
-/// Longest number or name.
-pub(super) const TEXT_BYTES_MAX: usize = 256;
 
 /// What a hub is made of.
 pub(super) struct HubParts {

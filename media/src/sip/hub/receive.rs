@@ -5,7 +5,6 @@
 use weir_media_rules::sip::registrar::Source;
 
 use super::Hub;
-use super::input::HubInput;
 use crate::sip::counters::SipMetrics;
 use crate::sip::event::Ending;
 use crate::sip::message::head::{Name, parameter, split};
@@ -15,6 +14,7 @@ use crate::sip::outgoing::MessageError;
 use crate::sip::registrar::request_server::RegistrarContext;
 use crate::sip::transaction::output::RequestOrigin;
 use crate::sip::transaction::response_cache::TransactionKey;
+use crate::sip::transport::input::HubInput;
 use crate::sip::transport::outbound::{SipTransport, request_address};
 
 /// What a request may require of us (RFC 3261 §8.2.2.3).

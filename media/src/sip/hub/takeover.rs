@@ -14,11 +14,10 @@ use crate::sip::dialog::takeover::{SavedSipCall, SavedStage};
 use crate::sip::event::DialogNote;
 use crate::sip::hub::{EVENTS_MAX, Hub};
 use crate::sip::outgoing::CallError;
-use crate::sip::registrar::saved::Transport;
 use crate::sip::transaction::output::RequestOrigin;
 use crate::sip::transaction::output::SipOutput;
 use crate::sip::transaction::response_cache::TransactionKey;
-use crate::sip::transport::hop::Hop;
+use crate::sip::transport::hop::{Hop, Transport};
 use crate::sip::transport::outbound::SipTransport;
 
 /// Of each epoch; the node before may have sent some more than we know of.

@@ -82,6 +82,8 @@ const NAMES: [(&str, &str, Name); 30] = [
     ("Via", "v", Name::Via),
     ("WWW-Authenticate", "", Name::WwwAuthenticate),
 ];
+/// Longest number or name.
+pub(crate) const TEXT_BYTES_MAX: usize = 256;
 
 impl Name {
     fn read(name: &[u8]) -> Self {

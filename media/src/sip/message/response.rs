@@ -9,7 +9,6 @@ use weir_media_rules::sip::sdp::SdpError;
 
 use super::SipRequest;
 use super::head::{Name, parts};
-use crate::sip::dialog::session_timer::SessionTimer;
 use crate::sip::message::SDP;
 
 /// The methods that a request to this node may have.
@@ -77,11 +76,11 @@ impl SipResponse {
         self
     }
 
-    /// A session description, and how long the session lives without a word.
+    /// Adds whole header lines.
     #[must_use]
-    pub(crate) fn with_session(mut self, session: &SessionTimer, sdp: String) -> Self {
-        self.headers.extend(session.response_headers());
-        self.with_sdp(sdp)
+    pub(crate) fn with_lines(mut self, lines: impl IntoIterator<Item = String>) -> Self {
+        self.headers.extend(lines);
+        self
     }
 
     #[must_use]

@@ -5,6 +5,8 @@ use std::borrow::Cow;
 
 use rsipstack::sip::{Host, HostWithPort, Scheme, parse_uri};
 
+use super::head::TEXT_BYTES_MAX;
+
 /// Longest URI looked at, in bytes.
 const URI_BYTES_MAX: usize = 512;
 
@@ -119,4 +121,31 @@ fn host_and_port(at: &HostWithPort) -> Option<(String, Option<u16>)> {
             fits.then(|| (name.0.to_ascii_lowercase(), port))
         }
     }
+}
+
+/// The number in a Request-URI, unescaped and without parameters.
+pub(crate) fn dialled_number(uri: &str) -> Option<String> {
+    let uri = Uri::read(uri)?;
+    let number = unescaped(uri.number()?.split(';').next()?)?;
+    let fits = !number.is_empty() && number.len() <= TEXT_BYTES_MAX;
+    (fits && !number.chars().any(char::is_control)).then_some(number)
+}
+
+/// Without `%` escapes (§19.1.2).
+pub(crate) fn unescaped(written: &str) -> Option<String> {
+    let mut bytes = written.bytes();
+    let mut out = Vec::new();
+    while let Some(byte) = bytes.next() {
+        if byte != b'%' {
+            out.push(byte);
+            continue;
+        }
+        let (high, low) = (hex(bytes.next()?)?, hex(bytes.next()?)?);
+        out.push(high * 16 + low);
+    }
+    String::from_utf8(out).ok()
+}
+
+fn hex(digit: u8) -> Option<u8> {
+    char::from(digit).to_digit(16).and_then(|value| u8::try_from(value).ok())
 }

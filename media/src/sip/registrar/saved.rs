@@ -6,24 +6,7 @@ use std::net::SocketAddr;
 use serde::{Deserialize, Serialize};
 
 use crate::sip::dialog::lamp_watch::SavedLampWatch;
-
-/// What a device speaks over.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Transport {
-    Udp,
-    Tcp,
-}
-
-impl Transport {
-    /// As a Via names it.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Udp => "UDP",
-            Self::Tcp => "TCP",
-        }
-    }
-}
+use crate::sip::transport::hop::Transport;
 
 /// One place where a number is reached.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,7 +2,7 @@
 //! Refuses to go on for longer than a transaction lives.
 
 use super::output::SipOutput;
-use crate::sip::registrar::saved::Transport;
+use crate::sip::transport::hop::Transport;
 
 /// RFC 3261 §17.1.1.1: the round trip we assume, and the slowest repetition.
 pub(crate) const T1_MS: u64 = 500;

@@ -14,9 +14,9 @@ use tokio_util::task::TaskTracker;
 use weir_media_rules::sip::registrar::{Source, Transport};
 
 use super::hop::Flow;
+use super::input::HubInput;
 use super::listen::{ListenerContext, TcpConnection, WRITES_MAX, keep_alive};
 use super::throttle::SharedThrottle;
-use crate::sip::hub::input::HubInput;
 
 /// How long a telephone may take to accept a connection.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);

@@ -18,11 +18,11 @@ use weir_media_rules::sip::registrar::{Source, Transport};
 
 use super::frame::{Framed, Framer};
 use super::hop::Flow;
+use super::input::{HubInput, HubMessage};
 use super::throttle::{SharedThrottle, Throttle, ThrottleKey};
 use crate::sip::clock::SteadyClock;
 use crate::sip::config::SipLimits;
 use crate::sip::counters::SipMetrics;
-use crate::sip::hub::input::{HubInput, HubMessage};
 use crate::sip::message::Message;
 
 /// Most sources whose rate is watched one by one.

@@ -3,6 +3,7 @@
 pub(crate) mod connect;
 pub(crate) mod frame;
 pub(crate) mod hop;
+pub(crate) mod input;
 pub(crate) mod listen;
 pub(crate) mod outbound;
 pub(crate) mod throttle;

@@ -12,13 +12,12 @@ use tokio::net::UdpSocket;
 use weir_media_rules::sip::registrar::{Binding, Source, Transport as Over};
 
 use super::connect::TcpConnector;
-use super::hop::{Flow, Hop};
+use super::hop::{Flow, Hop, Transport};
 use crate::sip::counters::SipMetrics;
 use crate::sip::message::contact_uri;
 use crate::sip::message::head::Name;
 use crate::sip::message::uri::Uri;
 use crate::sip::message::{SipRequest, Via};
-use crate::sip::registrar::saved::Transport;
 
 /// Most connections that we opened ourselves and that stand.
 const OUTBOUND_FLOWS_MAX: usize = 512;

@@ -7,11 +7,12 @@ use md5::{Digest, Md5};
 use sha2::Sha256;
 
 use super::*;
-use crate::call::routing::{Declined, RoutingDecision};
+use crate::call::routing::RoutingDecision;
 use crate::call::{
     CallEventRecord, CallState, CallView, Dial, Exchange, ExchangeParts, Group, Route,
 };
 use crate::leg::{Dialler, HotDeskOf};
+use crate::refusal::Declined;
 use crate::rtp::relay::Relay;
 use crate::rtp::relay::config::RelayConfig;
 use crate::sip::{Account, Accounts, Algorithm, Sip, SipConfig, SipLimits};

@@ -9,8 +9,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 use super::browser::LOUD;
 use super::*;
 use crate::codec::libopus::{FRAME_SAMPLES, OpusPacket};
-use crate::codec::{Frames, OpusEncoder};
-use crate::rtp::{g711, packet};
+use crate::codec::{Frames, OpusEncoder, g711};
+use crate::packet;
 
 /// An RTP packet that came.
 #[derive(Debug, Clone)]

@@ -3,8 +3,9 @@
 use weir_media_rules::sip::sdp::PayloadKind;
 
 use super::*;
+use crate::rtp::local_participant::{LocalParticipant, MixerFrame};
 use crate::rtp::mixer::event::ParticipantKind;
-use crate::rtp::mixer::{LocalParticipant, Mixer, MixerFrame, MixerInput, Room};
+use crate::rtp::mixer::{Mixer, MixerInput, Room};
 
 struct Place {
     room: Room,

@@ -1,7 +1,7 @@
 //! What calls cost, in bytes on the wire and in work.
 
 use super::*;
-use crate::rtp::g711::a_encode;
+use crate::codec::g711::a_encode;
 
 /// Something like speech: a buzz whose pitch and loudness move, with no silence.
 fn speech(n: u64, who: u64) -> i16 {

@@ -1,7 +1,7 @@
 //! How many there may be, and that nothing stays behind.
 
 use super::*;
-use crate::rtp::mixer::LocalParticipant;
+use crate::rtp::local_participant::LocalParticipant;
 
 fn line() -> LocalParticipant {
     let (to_room, _) = mpsc::channel(1);

@@ -22,8 +22,8 @@ use weir_model::directory::Codec;
 
 use super::*;
 use crate::codec::TelephoneAudio;
-use crate::rtp::g711::{a_decode, a_encode, mu_decode, mu_encode};
-use crate::rtp::packet;
+use crate::codec::g711::{a_decode, a_encode, mu_decode, mu_encode};
+use crate::packet;
 
 pub(super) const NODES: [NodeId; 2] = [NodeId(1), NodeId(2)];
 pub(super) const SATELLITE: SitePath = SitePath::Satellite { bitrate_bps: 8_000 };

@@ -15,10 +15,12 @@ use std::time::Duration;
 
 use weir_media_rules::sip::sdp::PayloadKind;
 
-use super::jitter::FRAME_SAMPLES;
 use super::ticks::TICK_INTERVAL;
 use super::*;
-use crate::rtp::{g711, packet, rtcp};
+use crate::codec::g711;
+use crate::packet;
+use crate::rtp::jitter::FRAME_SAMPLES;
+use crate::rtp::rtcp;
 
 const HOST: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 const FRAME_STEPS: u32 = 160;

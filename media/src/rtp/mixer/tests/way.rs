@@ -2,8 +2,8 @@
 
 use proptest::prelude::*;
 
-use super::super::jitter::{MixerJitterBuffer, PutOutcome};
 use super::*;
+use crate::rtp::jitter::{MixerJitterBuffer, PutOutcome};
 
 fn frame(value: i16) -> impl ExactSizeIterator<Item = i16> {
     std::iter::repeat_n(value, FRAME_SAMPLES)

@@ -5,8 +5,7 @@ use std::f64::consts::TAU;
 use super::super::transcoder::TranscoderLimit;
 use super::*;
 use crate::codec::libopus::{FRAME_SAMPLES, OpusPacket};
-use crate::codec::{Frames, OpusDecoder, OpusEncoder};
-use crate::rtp::g711;
+use crate::codec::{Frames, OpusDecoder, OpusEncoder, g711};
 
 const HZ: f64 = 440.0;
 const PACKETS: u16 = 60;

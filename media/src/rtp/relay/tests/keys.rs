@@ -5,7 +5,7 @@ use std::f32::consts::TAU;
 use weir_media_rules::dtmf::{DtmfFormat, DtmfMethod};
 
 use super::*;
-use crate::rtp::g711;
+use crate::codec::g711;
 
 const KEY: Sound = Sound { payload_type: 101, payload: &[5, 10, 0, 160], ..SOUND };
 

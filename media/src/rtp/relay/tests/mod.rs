@@ -17,8 +17,9 @@ use weir_media_rules::sip::sdp::PayloadKind;
 use super::bridge::{DatagramAction, RelayBridge};
 use super::stats::SideCounters;
 use super::*;
+use crate::packet;
+use crate::packet::RandomStart;
 use crate::rtp::media_port::PortKind;
-use crate::rtp::{RandomStart, packet};
 
 /// Begin shortly before their numbers wrap.
 pub(super) const FIRSTS: [RandomStart; 2] = [

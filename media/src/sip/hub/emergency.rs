@@ -5,11 +5,10 @@
 
 use weir_media_rules::sip::registrar::Source;
 
-use super::hub::Hub;
-use super::message::{Method, SipRequest};
-use crate::sip::hub::incoming_call::dialled_number;
+use super::Hub;
 use crate::sip::message::head::{Address, Name, display_name, parts};
-use crate::sip::message::uri::Uri;
+use crate::sip::message::uri::{Uri, dialled_number};
+use crate::sip::message::{Method, SipRequest};
 use crate::sip::transport::throttle::origin;
 
 /// Emergency calls that one telephone, or one address without a password, makes at once.

@@ -5,12 +5,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
-use serde::{Deserialize, Serialize};
 use tokio::sync::{mpsc, oneshot, watch};
 use weir_media_rules::sip::registrar::Source;
 
-use super::sip_leg::SipLeg;
 use crate::sip::carrier::attempt::LineAttempt;
+use crate::sip::dialog::sip_leg::SipLeg;
+use crate::sip::dialog::takeover::RemoteCaller;
 use crate::sip::event::CallEvent;
 use crate::sip::message::{Response, SipRequest};
 use crate::sip::transaction::response_cache::TransactionKey;
@@ -59,13 +59,6 @@ impl LiveLeg {
             None => self.leg.called_number(),
         }
     }
-}
-
-/// The far side of an incoming call.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-pub(crate) struct RemoteCaller {
-    pub(crate) number: String,
-    pub(crate) tag: String,
 }
 
 /// An INVITE that has no final answer.

@@ -10,13 +10,13 @@ use weir_model::id::CallId;
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) struct SavedIvrCall {
     pub(crate) port: u16,
-    pub(super) call: CallId,
-    pub(super) to: String,
-    pub(super) from: String,
-    pub(super) endpoint: AudioEndpoint,
-    pub(super) audio: NegotiatedAudio,
+    pub(crate) call: CallId,
+    pub(crate) to: String,
+    pub(crate) from: String,
+    pub(crate) endpoint: AudioEndpoint,
+    pub(crate) audio: NegotiatedAudio,
     #[serde(rename = "memo")]
-    pub(super) resume_state: Option<String>,
+    pub(crate) resume_state: Option<String>,
 }
 
 /// Where a session shows its leg how it stands.
@@ -24,7 +24,7 @@ pub(crate) struct SavedIvrCall {
 pub struct IvrSlot(Arc<Mutex<Option<SavedIvrCall>>>);
 
 impl IvrSlot {
-    pub(super) fn change(&self, change: impl FnOnce(&mut Option<SavedIvrCall>)) {
+    pub(crate) fn change(&self, change: impl FnOnce(&mut Option<SavedIvrCall>)) {
         change(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner));
     }
 

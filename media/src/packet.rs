@@ -58,3 +58,11 @@ pub fn parse(datagram: &[u8]) -> Option<RtpPacket<'_>> {
         payload,
     })
 }
+
+/// Random beginnings (RFC 3550 §5.1), never the same for two calls.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct RandomStart {
+    pub ssrc: u32,
+    pub seq: u16,
+    pub timestamp: u32,
+}

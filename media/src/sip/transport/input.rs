@@ -3,8 +3,8 @@
 use tokio::sync::OwnedSemaphorePermit;
 use weir_media_rules::sip::registrar::Source;
 
+use super::hop::Flow;
 use crate::sip::message::Message;
-use crate::sip::transport::hop::Flow;
 
 /// What comes off the wire.
 #[derive(Debug)]

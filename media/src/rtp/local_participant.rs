@@ -6,7 +6,7 @@ use tokio::sync::mpsc;
 use weir_media_rules::sip::sdp::PayloadKind;
 
 use super::jitter::{FRAME_SAMPLES, MixerJitterBuffer};
-use crate::rtp::law::Law;
+use super::law::Law;
 
 /// Frames that may wait in each direction: 200 ms.
 const FRAMES_WAITING_MAX: usize = 10;
@@ -47,14 +47,14 @@ pub struct LocalParticipant {
 
 /// The inner end.
 #[derive(Debug)]
-pub(in crate::rtp) struct LocalParticipantEnd {
+pub(super) struct LocalParticipantEnd {
     from_participant: mpsc::Receiver<MixerFrame>,
     to_participant: mpsc::Sender<MixerFrame>,
     law: Option<Law>,
 }
 
 /// `wants`: what comes out; samples if it is none of G.711's two.
-pub(in crate::rtp) fn pair(wants: Option<PayloadKind>) -> (LocalParticipant, LocalParticipantEnd) {
+pub(super) fn pair(wants: Option<PayloadKind>) -> (LocalParticipant, LocalParticipantEnd) {
     let (to_room, from_participant) = mpsc::channel(FRAMES_WAITING_MAX);
     let (to_participant, from_room) = mpsc::channel(FRAMES_WAITING_MAX);
     let law = wants.and_then(Law::of);
@@ -70,7 +70,7 @@ impl LocalParticipantEnd {
     }
 
     /// How many frames came since the last tick, and how many found no room.
-    pub(in crate::rtp) fn receive(&mut self, jitter: &mut MixerJitterBuffer) -> (u64, u64) {
+    pub(super) fn receive(&mut self, jitter: &mut MixerJitterBuffer) -> (u64, u64) {
         let (mut received, mut lost) = (0, 0);
         for _ in 0..FRAMES_WAITING_MAX {
             let Ok(frame) = self.from_participant.try_recv() else { break };
@@ -82,12 +82,12 @@ impl LocalParticipantEnd {
     }
 
     /// Whether its owner is gone.
-    pub(in crate::rtp) fn is_closed(&self) -> bool {
+    pub(super) fn is_closed(&self) -> bool {
         self.to_participant.is_closed()
     }
 
     /// `false`: its owner is not reading.
-    pub(in crate::rtp) fn send(&self, frame: MixerFrame) -> bool {
+    pub(super) fn send(&self, frame: MixerFrame) -> bool {
         self.to_participant.try_send(frame).is_ok()
     }
 }

@@ -9,7 +9,7 @@ use tokio_util::task::TaskTracker;
 use weir_media_rules::leg::{LegEvent, NotPlaced};
 use weir_media_rules::sip::reason::Reason;
 
-use crate::leg::{DialOrder, Dialler, Leg};
+use super::{DialOrder, Dialler, Leg};
 
 /// See the module.
 pub(crate) struct Telephones {

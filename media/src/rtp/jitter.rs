@@ -4,7 +4,7 @@
 //! a quarter of a second. What is missing is silence: it conceals nothing.
 
 /// Samples of one tick: 20 ms at 8 kHz.
-pub(in crate::rtp) const FRAME_SAMPLES: usize = 160;
+pub(super) const FRAME_SAMPLES: usize = 160;
 const FRAME_STEPS: u32 = 160;
 /// How long a sample usually waits.
 const TARGET_STEPS: u32 = 320;
@@ -19,7 +19,7 @@ const WINDOW_TICKS: u8 = 100;
 
 /// What became of a packet.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(in crate::rtp) enum PutOutcome {
+pub(super) enum PutOutcome {
     Buffered,
     /// Its time, or a part of it, was over.
     Late,
@@ -27,7 +27,7 @@ pub(in crate::rtp) enum PutOutcome {
 
 /// See the module.
 #[derive(Debug)]
-pub(in crate::rtp) struct MixerJitterBuffer {
+pub(super) struct MixerJitterBuffer {
     /// Nothing but silence outside of what is to be played.
     ring: Box<[i16; RING_SAMPLES]>,
     ssrc: u32,
@@ -79,7 +79,7 @@ impl MixerJitterBuffer {
     }
 
     /// Sound that begins at `timestamp`.
-    pub(in crate::rtp) fn put(
+    pub(super) fn put(
         &mut self,
         ssrc: u32,
         timestamp: u32,
@@ -122,7 +122,7 @@ impl MixerJitterBuffer {
     }
 
     /// Whether it holds as much as it does when a packet has come as expected.
-    pub(in crate::rtp) fn has_enough(&self) -> bool {
+    pub(super) fn has_enough(&self) -> bool {
         let enough = (self.target_steps + FRAME_STEPS).cast_signed();
         self.cursor.is_some_and(|cursor| ahead(self.end, cursor) >= enough)
     }
@@ -144,7 +144,7 @@ impl MixerJitterBuffer {
 
     /// Sound that has no time of its own goes on where the last ended. `false`:
     /// there was no room for it.
-    pub(in crate::rtp) fn append(&mut self, samples: &[i16; FRAME_SAMPLES]) -> bool {
+    pub(super) fn append(&mut self, samples: &[i16; FRAME_SAMPLES]) -> bool {
         let cursor = self.cursor.unwrap_or(0);
         let waiting = ahead(self.end, cursor);
         let at = if self.cursor.is_none() || waiting <= 0 {
@@ -160,7 +160,7 @@ impl MixerJitterBuffer {
     }
 
     /// What is due now; `false`: nothing is kept, and `frame` is silence.
-    pub(in crate::rtp) fn take(&mut self, frame: &mut [i16; FRAME_SAMPLES]) -> bool {
+    pub(super) fn take(&mut self, frame: &mut [i16; FRAME_SAMPLES]) -> bool {
         let Some(cursor) = self.cursor else {
             frame.fill(0);
             return false;
@@ -196,7 +196,7 @@ impl MixerJitterBuffer {
     }
 
     /// What should have been played meanwhile is too late.
-    pub(in crate::rtp) fn skip(&mut self, frames: u32) {
+    pub(super) fn skip(&mut self, frames: u32) {
         if let Some(cursor) = self.cursor {
             self.cursor = Some(self.leave_out(cursor, frames));
         }

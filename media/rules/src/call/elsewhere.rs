@@ -1,10 +1,11 @@
 //! Others ring in somebody's place, or somebody takes the call who was not rung. It refuses to
 //! stop anybody else from ringing for that.
 
-use super::{CallState, Ringing};
-use crate::call::context::CallContext;
-use crate::call::order::{CallOutput, CallSide, Group, RedirectedFrom};
-use crate::call::pickup::Pickup;
+use super::CallState;
+use super::context::CallContext;
+use super::order::{CallOutput, CallSide, Group, RedirectedFrom};
+use super::pickup::Pickup;
+use super::ringing::Ringing;
 use crate::leg::LegId;
 use crate::sip::sdp::SdpError;
 
