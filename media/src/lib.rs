@@ -1,12 +1,9 @@
-//! Media of a site: SIP devices, RTP and the sounds that pages play. It decides
-//! nothing about plans; it carries out what it is ordered and says what was
-//! seen of it.
+//! Voice at a site: calls, conferences, talk groups and pages, with their RTP and their sounds.
+//! It decides nothing about plans: it carries out orders and reports what happened.
 
 pub mod audio;
-mod bind;
 pub mod call;
 pub mod callout;
-pub mod camera;
 pub mod codec;
 pub mod conference;
 pub mod fax;
@@ -21,15 +18,12 @@ pub mod rtp;
 #[cfg(test)]
 mod samples;
 pub mod secret;
-pub mod sip;
 pub mod softphone;
 pub mod talk;
-mod thread;
 pub mod transcode;
-pub mod video;
-pub mod webrtc;
-mod worker_env;
 
 pub use weir_media_rules::failover;
 pub use weir_media_rules::paging::{LIVE_MAX_MS, PageStatus, SpeakerState, VoiceFrame, is_quiet};
 pub use weir_media_rules::queue;
+pub use weir_sip as sip;
+pub use weir_video::{self as video, camera, webrtc};

@@ -69,7 +69,7 @@ case ${1:-} in
 timing)
     filter='test(/^(between|calls|face|floods|links|page|pair|people|pictures|reads)::/)
         and not test(/^(calls::changeover|between::radio)::/)
-        or package(weir-transport) or package(weir-media)' kills=5
+        or package(weir-transport) or package(/^weir-(media|media-host|sip|video)$/)' kills=5
     ;;
 cluster) filter='test(/^failover::/)' kills=20 ;;
 island) filter='test(/^island::/)' kills=5 ;;

@@ -51,7 +51,7 @@ fi
     else
         cargo build -p weir-tests --features bench --bin bench --bin subject --locked --release
     fi
-    [[ $1 != video ]] || cargo build -p weir-media --example viewer_cost --locked --release
+    [[ $1 != video ]] || cargo build -p weir-video --example viewer_cost --locked --release
     "${alone[@]}" ip link set lo up || not_started \
         "本机不允许新建网络命名空间，请以 root 运行" \
         "this machine gives out no network namespace; run this as root"

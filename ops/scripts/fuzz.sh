@@ -25,7 +25,8 @@ proptests() {
 # More cases for those that do not say how many; new dice in every round for all.
 throw_dice() {
     local first round again
-    local crates=(-p weir-model -p weir-dispatch -p weir-rules -p weir-media-rules -p weir-transport -p weir-consensus -p weir-media)
+    local crates=(-p weir-model -p weir-dispatch -p weir-media-rules -p weir-transport -p weir-consensus
+        -p weir-media -p weir-sip -p weir-video -p weir-rules)
     local run=(cargo nextest run --locked --cargo-profile weir)
     first=${PROPTEST_RNG_SEED:-$(od -An -N4 -tu4 /dev/urandom | tr -d ' ')}
     bash ops/scripts/toolchain.sh test

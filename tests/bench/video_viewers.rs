@@ -1,5 +1,5 @@
 //! How many browsers one core shows a picture of 1 Mbit/s: the example `viewer_cost`
-//! of weir-media, in which 50 of them watch over loopback. It counts the processor
+//! of weir-video, in which 50 of them watch over loopback. It counts the processor
 //! time of the viewers' thread alone, so load and server are told apart by thread.
 
 use anyhow::{Context, Result};

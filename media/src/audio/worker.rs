@@ -15,10 +15,9 @@ use tokio::process::{Child, ChildStderr, ChildStdin, ChildStdout, Command};
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
+use weir_media_host::worker_env;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::Codec;
-
-use crate::worker_env;
 
 /// Longest line of either side, in bytes.
 const LINE_MAX: u64 = 16 * 1024;

@@ -12,10 +12,10 @@ use super::parts::CallParts;
 use super::routing::{CallerAuthentication, NODE_STOPPING, Origin, RoutingDecision};
 use super::task::caller::{Caller, DeclinedCaller};
 use crate::fax::IncomingFax;
+use crate::intersite;
 use crate::leg::{Leg, RoomCall};
 use crate::refusal::Declined;
 use crate::softphone;
-use crate::{intersite, sip};
 
 /// What a call begins with (RFC 3261 §8.1.1.6).
 const MAX_FORWARDS: u8 = 70;
@@ -31,7 +31,7 @@ fn is_number(name: &str) -> bool {
 /// See the module.
 #[derive(Debug)]
 pub(super) enum CallArrival {
-    Here(Box<sip::IncomingCall>),
+    Here(Box<weir_sip::IncomingCall>),
     Remote(intersite::IncomingRemoteCall),
     Console(softphone::ConsoleIncoming),
 }
@@ -206,7 +206,7 @@ impl CallArrival {
                 "这是传真号码，请用传真机拨打 / this is a fax number; dial it from a fax machine";
             return Err(self.turned(488, words));
         };
-        let sip::IncomingCall { from: device, caller_id, offer, call, .. } = *incoming;
+        let weir_sip::IncomingCall { from: device, caller_id, offer, call, .. } = *incoming;
         let from = caller_id.unwrap_or_else(|| device.clone());
         let fax = IncomingFax { number, from, device, offer, leg: Leg::Sip(call) };
         parts.faxes.try_send(fax).map_err(|refused| {

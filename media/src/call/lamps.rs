@@ -7,10 +7,10 @@ use tokio::sync::watch;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 use weir_media_rules::sip::lamp::LampState;
+use weir_sip::Sip;
 
 use super::Exchange;
 use super::registry::{CallRegistry, CallState, CallView};
-use crate::sip::Sip;
 
 /// Changes that come together are told together.
 const LAMP_INTERVAL: Duration = Duration::from_millis(100);

@@ -33,6 +33,7 @@ use weir_media_rules::call::silence::SILENCE_MAX_MS;
 pub use weir_media_rules::call::{Dial, Group, GroupKind, Route};
 use weir_model::directory::{EMERGENCY, StarCode};
 use weir_model::id::{CallId, PersonId};
+use weir_sip::IncomingCall;
 
 pub use crate::refusal::RefusedCall;
 pub use announcement::Announcer;
@@ -50,7 +51,6 @@ use super::softphone;
 use crate::recording::CallRecorder;
 use crate::rtp::relay::Relay;
 use crate::rtp::relay::peer::RelayEvent;
-use crate::sip::IncomingCall;
 use arrival::CallArrival;
 use parts::CallParts;
 use registry::CallRegistry;

@@ -18,6 +18,7 @@ use weir_media_rules::leg::{Dial, LegEvent};
 use weir_media_rules::sip::sdp::PayloadKind;
 use weir_model::directory::Codec;
 use weir_model::id::ConversationId;
+use weir_sip::ReinvitePolicy;
 
 use super::CalloutOrder;
 use super::offer::{EVENT_PAYLOAD_TYPE, offer};
@@ -30,7 +31,6 @@ use crate::rtp::sdp::SpeakerAnswer;
 use crate::rtp::{
     MediaPort, Player, PlayerCounters, PlayerEvent, PlayerStream, PlayingStream, Ports,
 };
-use crate::sip::ReinvitePolicy;
 
 /// Keys that nobody took yet: more than anybody presses in a moment.
 const KEYS_WAITING_MAX: usize = 16;

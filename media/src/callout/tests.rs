@@ -5,11 +5,11 @@ use std::net::SocketAddr;
 use tokio::net::UdpSocket;
 use tokio::sync::{mpsc, watch};
 use tokio::time::timeout;
+use weir_sip::transport::hop::Transport;
+use weir_sip::{Account, Accounts, Algorithm, SavedBinding, Sip, SipConfig, SipLimits};
 
 use super::*;
 use crate::audio::siren;
-use crate::sip::transport::hop::Transport;
-use crate::sip::{Account, Accounts, Algorithm, SavedBinding, Sip, SipConfig, SipLimits};
 
 const NUMBER: &str = "5001";
 const WITHIN: Duration = Duration::from_secs(60);

@@ -13,6 +13,7 @@ use weir_media_rules::sip::reason::Reason;
 use weir_media_rules::sip::sdp;
 use weir_media_rules::sip::sdp::{SdpError, SdpWriter, Session};
 use weir_model::id::{ConferenceId, SiteId};
+use weir_sip::ReinvitePolicy;
 
 use super::legs::{ConferenceLeg, OfferedInput, Placing};
 use super::site_conferences::ConferenceMessage;
@@ -23,7 +24,6 @@ use crate::rtp::mixer;
 use crate::rtp::mixer::config::MixerError;
 use crate::rtp::mixer::event::ParticipantKind;
 use crate::rtp::mixer::{Prompt, negotiation};
-use crate::sip::ReinvitePolicy;
 
 /// For the announcement, before anybody is rung who is to hear it.
 const PROMPT_TIMEOUT: Duration = Duration::from_secs(16);

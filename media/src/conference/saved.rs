@@ -8,10 +8,10 @@ use serde::{Deserialize, Serialize};
 use weir_media_rules::conference::{Focus, Invited, LegId};
 use weir_media_rules::sip::sdp::{Audio, SdpWriter};
 use weir_model::id::{ConferenceId, SiteId};
+use weir_sip::SavedSipCall;
 
 use crate::intersite::SavedRemoteCall;
 use crate::rtp::mixer::negotiation;
-use crate::sip::SavedSipCall;
 
 /// Nobody stays longer on a line on which nothing is heard.
 const SILENT_MEMBER_TIMEOUT: Duration = Duration::from_secs(60);

@@ -15,12 +15,12 @@ pub use weir_media_rules::fax::{
     FaxPages, FaxProgress,
 };
 use weir_media_rules::leg::{Dial, LegEvent};
+use weir_sip::ReinvitePolicy;
 
 pub use worker::FaxWorker;
 
 use crate::leg::{DialOrder, Dialler, Leg, Telephones, random_call_id};
 use crate::rtp::Ports;
-use crate::sip::ReinvitePolicy;
 use call::FaxCall;
 use stream::FaxStream;
 

@@ -10,11 +10,11 @@ use tokio::time::timeout;
 use weir_media_rules::leg::{Dial, NotPlaced};
 use weir_model::directory::AutoAnswer;
 use weir_model::id::{CallId, ConversationId, SiteId};
+use weir_sip::{CallError, Diversion, OutgoingCall, ReinvitePolicy, Sip};
 
 use super::ivr_call::IvrDialler;
 use super::{Leg, RadioDialler};
 use crate::intersite::{IntersiteCalls, OutgoingRemoteCall, RemoteCallError};
-use crate::sip::{CallError, Diversion, OutgoingCall, ReinvitePolicy, Sip};
 use crate::softphone::{Ring, Softphones};
 
 /// How long SIP may take to say whether a call is on its way.

@@ -18,6 +18,7 @@ use weir_media_rules::leg::LegEvent;
 use weir_media_rules::sip::reason::Reason;
 use weir_media_rules::sip::sdp::SdpError;
 use weir_model::id::{CallId, ConversationId};
+use weir_sip::{CallEvent, Ending, ReplacedDialog, SipCall};
 
 pub(crate) use dial::DialOrder;
 pub use dial::{Dialler, HotDesk, HotDeskOf, LineAdmission, LineRequest};
@@ -33,7 +34,6 @@ pub(crate) use talk_media::TalkMedia;
 pub(crate) use telephones::Telephones;
 
 use crate::intersite::{self, REFER_STATUS_TYPE, RemoteCall};
-use crate::sip::{CallEvent, Ending, ReplacedDialog, SipCall};
 
 /// See the module. Dropped, it is hung up, or refused.
 #[derive(Debug)]

@@ -5,13 +5,13 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, sleep};
 use weir_model::id::{CallId, ConversationId};
+use weir_sip::SavedSipCall;
 
 use super::ivr_slot::SavedIvrCall;
 use super::talk_media::TalkMedia;
 use super::{Dialler, Leg};
 use crate::intersite::audio::commands::AudioChannelError;
 use crate::intersite::{RemoteCallError, SavedRemoteCall};
-use crate::sip::SavedSipCall;
 
 /// While the host closes the ports of a process that was killed.
 pub(crate) const PORT_POLL_INTERVAL: Duration = Duration::from_millis(5);

@@ -3,11 +3,11 @@
 use std::net::{IpAddr, SocketAddr};
 
 use serde::{Deserialize, Serialize};
+use weir_media_host::random::random_u64;
 use weir_media_rules::sip::sdp::{self, Audio, SdpError, SdpWriter};
 
 use crate::rtp::is_own_address;
 use crate::rtp::mixer::{RelayPeer, negotiation};
-use crate::webrtc::random::random_u64;
 
 /// What was agreed on.
 #[derive(Debug, Clone, Serialize, Deserialize)]

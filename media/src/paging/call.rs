@@ -11,6 +11,7 @@ use tokio_util::sync::CancellationToken;
 use weir_media_rules::paging::{CallId, PagingEvent};
 use weir_model::directory::Codec;
 use weir_model::journal::EffectKey;
+use weir_sip::{CallError, CallEvent, OutgoingCall};
 
 use super::phones::{PhoneCall, SpeakerPhones};
 use super::saved::SavedPages;
@@ -18,7 +19,6 @@ use crate::audio::FeedLength;
 use crate::rtp::MediaPort;
 use crate::rtp::sdp;
 use crate::rtp::sdp::SpeakerAnswer;
-use crate::sip::{CallError, CallEvent, OutgoingCall};
 
 /// Longer than any rule waits: the rules hang up first.
 pub(super) const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);

@@ -17,6 +17,7 @@ use weir_media_rules::paging::{
 use weir_model::directory::{AutoAnswer, Speaker};
 use weir_model::id::Extension;
 use weir_model::journal::{EffectKey, EffectResult, Proof};
+use weir_sip::{DialogNote, OutgoingCall, ReinvitePolicy};
 
 use super::PageOutcome;
 use super::call::{ANSWER_TIMEOUT, Carrier, DIAL_UP_ANSWER_TIMEOUT, DriverInput};
@@ -32,7 +33,6 @@ use crate::rtp;
 use crate::rtp::sdp;
 use crate::rtp::sdp::SpeakerAnswer;
 use crate::rtp::{MediaPort, Player, PlayerStream, PlayingStream, Ports, Preamble};
-use crate::sip::{DialogNote, OutgoingCall, ReinvitePolicy};
 
 /// How long the task sleeps when nothing is due.
 const IDLE_INTERVAL: Duration = Duration::from_secs(60);

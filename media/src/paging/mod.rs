@@ -23,13 +23,13 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_media_rules::paging::ZoneStatus;
 use weir_model::journal::{EffectKey, EffectResult, Proof};
+use weir_sip::DialogNote;
 
 pub use config::{DialUpRoute, PageOrder, PagerConfig, PagerError, RandomFill};
 pub use counters::PagerCounters;
 pub use phones::{PhoneCall, SpeakerPhones};
 pub use remote_voice::RemoteVoice;
 
-use crate::sip::DialogNote;
 use counters::PagerMetrics;
 use driver::{Driver, PagerCommand};
 use saved::SavedPages;

@@ -3,9 +3,7 @@
 
 use std::net::IpAddr;
 
-use crate::sip::{
-    CallError, CallEvent, DialogNote, OutgoingCall, Sip, SipCall, StaleDialogOutcome,
-};
+use weir_sip::{CallError, CallEvent, DialogNote, OutgoingCall, Sip, SipCall, StaleDialogOutcome};
 
 /// Whoever can call a loudspeaker.
 pub trait SpeakerPhones: Clone + Send + Sync + 'static {

@@ -11,12 +11,12 @@ use tokio_util::task::TaskTracker;
 use weir_media_rules::leg::{Dial, LegEvent};
 use weir_model::directory::Codec;
 use weir_model::id::{ConversationId, SiteId};
+use weir_sip::ReinvitePolicy;
 
 use crate::audio::LiveFeed;
 use crate::callout::person::first;
 use crate::leg::{DialOrder, Dialler, Telephones, random_call_id};
 use crate::rtp::{MediaPort, Player, PlayerStream, TrackSound, sdp};
-use crate::sip::ReinvitePolicy;
 
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
 /// The other site's jitter buffer plays out before the call ends.

@@ -11,9 +11,9 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 use tokio_util::task::TaskTracker;
+use weir_sip::DialogNote;
 
 use super::counters::{PagerMetrics, one};
-use crate::sip::DialogNote;
 
 const VERSION: u32 = 1;
 /// Longest file that is read, in bytes.

@@ -10,11 +10,11 @@ use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
+use weir_sip::DialogNote;
 
 use super::counters::{PagerMetrics, one};
 use super::phones::SpeakerPhones;
 use super::saved::SavedPages;
-use crate::sip::DialogNote;
 
 /// After 2 s, 4 s … 64 s: two minutes, longer than any device reboots.
 const ROUNDS_MAX: u32 = 7;
@@ -66,7 +66,7 @@ impl<P: SpeakerPhones> StalePages<P> {
             let phones = self.phones.clone();
             asked.spawn(async move {
                 let ended = timeout(END_DIALOG_TIMEOUT, phones.end_stale(&note)).await;
-                (id, ended.is_ok_and(crate::sip::StaleDialogOutcome::is_over))
+                (id, ended.is_ok_and(weir_sip::StaleDialogOutcome::is_over))
             });
         }
         while let Some(answer) = asked.join_next().await {

@@ -6,10 +6,10 @@ use std::str::FromStr;
 
 use weir_model::directory::Numbering;
 use weir_model::id::CallId;
+use weir_video::webrtc::offer::OfferError;
 
 use crate::intersite::RemoteCall;
 use crate::rtp::PortsError;
-use crate::webrtc::offer::OfferError;
 
 /// Longest number that is dialled, and most keys in one order.
 const NUMBER_MAX: usize = 32;

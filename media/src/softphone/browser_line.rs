@@ -9,10 +9,10 @@ use str0m::Input;
 use str0m::media::{Mid, Pt};
 use str0m::rtp::{RtpWrite, SeqNo};
 use tokio::sync::watch;
+use weir_video::webrtc::session::{PathQuality, SessionEvents, WebrtcSession, WebrtcSocket};
 
 use super::browser_audio::BrowserPacket;
 use super::commands::{BrowserConnection, NewLine};
-use crate::webrtc::session::{PathQuality, SessionEvents, WebrtcSession, WebrtcSocket};
 
 /// Steps of Opus' RTP clock in a millisecond, and in 20.
 const STEPS_PER_MS: u128 = 48;

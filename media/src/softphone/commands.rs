@@ -13,14 +13,14 @@ use std::{io, mem};
 
 use rustix::event::{EventfdFlags, eventfd};
 use tokio::sync::watch;
+use weir_media_host::thread::ThreadRestarts;
+use weir_video::webrtc::offer::Opened;
 
 use super::action::{ActError, LineError, LineId};
 use super::stats::SoftphoneCounters;
 use crate::codec::TelephoneAudio;
 use crate::packet::RandomStart;
 use crate::rtp::MediaPort;
-use crate::thread::ThreadRestarts;
-use crate::webrtc::offer::Opened;
 
 /// Commands that were not read yet.
 const COMMANDS_WAITING_MAX: usize = 4_096;

@@ -10,6 +10,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::CancellationToken;
+use weir_media_host::random::random_u64;
 use weir_media_rules::intersite::{CloseReason, RemoteLegCommand, RemoteLegEvent as CallEvent};
 use weir_model::id::CallId;
 
@@ -21,7 +22,6 @@ use super::leg::{ConsoleLeg, ConsoleLegOutput, ConsoleLegState, WrongState};
 use super::ports::SoftphonePorts;
 use super::view::{ConsoleCallState, ConsoleCallView, ConsoleView};
 use crate::intersite::TaskChannels;
-use crate::webrtc::random::random_u64;
 
 /// Calls that have ended and are still shown.
 const ENDED_MAX: usize = 16;

@@ -4,8 +4,8 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use crate::webrtc::session::PathQuality;
-use crate::webrtc::stats::Traffic;
+use weir_video::webrtc::session::PathQuality;
+use weir_video::webrtc::stats::Traffic;
 
 /// For metrics; `lines` and `calls` are those of now, the rest are sums.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]

@@ -10,6 +10,12 @@ use std::time::{Duration, Instant};
 
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use str0m::rtp::RtpPacket;
+use weir_media_host::random::random_u32;
+use weir_media_host::thread::SupervisedThread;
+use weir_video::webrtc::demultiplexer;
+use weir_video::webrtc::demultiplexer::{Demultiplexer, NextDatagram};
+use weir_video::webrtc::session::{SessionEvents, WebrtcSocket};
+use weir_video::webrtc::stats::add;
 
 use super::action::LineId;
 use super::browser_audio::TICK_MS;
@@ -20,12 +26,6 @@ use super::commands::{
     BrowserConnection, CallAudioPort, NewLine, SoftphoneCommand, SoftphoneCommandQueue,
 };
 use crate::intersite::audio::wire::DATAGRAM_MAX;
-use crate::thread::SupervisedThread;
-use crate::webrtc::demultiplexer;
-use crate::webrtc::demultiplexer::{Demultiplexer, NextDatagram};
-use crate::webrtc::random::random_u32;
-use crate::webrtc::session::{SessionEvents, WebrtcSocket};
-use crate::webrtc::stats::add;
 
 /// Between two looks at the relay's side, while somebody talks.
 const RELAY_POLL_INTERVAL_MS: u64 = 5;
@@ -68,7 +68,7 @@ impl SoftphoneWorker {
             wire,
             limits,
             lines: BTreeMap::new(),
-            demultiplexer: Demultiplexer::new(),
+            demultiplexer: Demultiplexer::default(),
             strands: BTreeMap::new(),
             tick_ms: None,
             looked: now,
@@ -264,7 +264,7 @@ impl SupervisedThread for SoftphoneWorker {
     fn live(&mut self) {
         while !self.queue.is_stopped() {
             #[cfg(test)]
-            self.queue.restarts.look();
+            self.queue.restarts.panic_if_tripped();
             self.wait();
             let now = Instant::now();
             for command in self.queue.read() {
@@ -293,7 +293,7 @@ impl SupervisedThread for SoftphoneWorker {
         self.strands.clear();
         let gone = self.queue.give_up();
         self.lines.clear();
-        self.demultiplexer = Demultiplexer::new();
+        self.demultiplexer = Demultiplexer::default();
         self.tick_ms = None;
         add(&self.queue.counters.failed, u64::try_from(gone).unwrap_or(u64::MAX));
     }

@@ -8,9 +8,9 @@ use tokio::time::{Instant, timeout_at};
 use tokio_util::task::TaskTracker;
 use weir_media_rules::dtmf;
 use weir_media_rules::leg::{Dial, LegEvent, NotPlaced};
+use weir_sip::ReinvitePolicy;
 
 use crate::leg::{DialOrder, Dialler, Leg, TalkMedia, Telephones, random_call_id};
-use crate::sip::ReinvitePolicy;
 
 /// The other site and SIP give up later than we do.
 const ANSWER_MARGIN_DELAY: Duration = Duration::from_secs(5);

@@ -19,6 +19,7 @@ use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
+use weir_media_host::thread;
 use weir_media_rules::paging::VoiceFrame;
 pub use weir_media_rules::talk::{
     BurstEnd, EndedBurst, FloorStatus, GroupSetup, KeyState, Membership, TalkEvent, TalkMessage,
@@ -42,7 +43,6 @@ use crate::intersite::audio::IntersiteAudioThread;
 use crate::leg::Dialler;
 use crate::recording::CallRecorder;
 use crate::rtp::Ports;
-use crate::thread;
 use worker::{TalkCommands, TalkWorker};
 
 const COMMAND_TIMEOUT: Duration = Duration::from_secs(2);

@@ -8,14 +8,14 @@ use std::thread::Thread;
 use std::time::{Duration, Instant};
 
 use tokio::sync::oneshot;
+use weir_media_host::random::random_u64;
+use weir_media_host::thread::{SupervisedThread, ThreadRestarts};
 use weir_media_rules::talk::{GroupSetup, TICK_MS, TalkEvent, TalkMessage, TalkSite, TerminalId};
 use weir_model::codec;
 use weir_model::id::SiteId;
 
 use super::io::TalkSockets;
 use super::{TalkShared, TalkStatus};
-use crate::thread::{SupervisedThread, ThreadRestarts};
-use crate::webrtc::random::random_u64;
 
 /// Of commands that come from outside: keys and messages.
 const COMMANDS_MAX: usize = 8_192;

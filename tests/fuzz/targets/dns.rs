@@ -4,5 +4,5 @@
 use libfuzzer_sys::fuzz_target;
 
 fuzz_target!(|bytes: &[u8]| {
-    weir_media::sip::trial::dns_response(bytes);
+    weir_sip::trial::dns_response(bytes);
 });

@@ -7,5 +7,5 @@ use libfuzzer_sys::fuzz_target;
 
 fuzz_target!(|input: (u16, &[u8])| {
     let (cut, bytes) = input;
-    weir_media::sip::trial::any_bytes(bytes, usize::from(cut));
+    weir_sip::trial::any_bytes(bytes, usize::from(cut));
 });

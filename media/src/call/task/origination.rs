@@ -9,13 +9,13 @@ use weir_media_rules::leg::{LegEvent, NotPlaced};
 use weir_media_rules::queue::RingOutcome;
 use weir_media_rules::sip::sdp::{Audio, SdpWriter, read_answer};
 use weir_model::id::CallId;
+use weir_sip::ReinvitePolicy;
 
 use crate::call::order::OriginationOrder;
 use crate::call::parted::{Parted, PartedLeg, RecordedBy};
 use crate::call::parts::CallParts;
 use crate::leg::{DialOrder, Leg, SavedLeg, Telephones, random_call_id};
 use crate::rtp::MediaPort;
-use crate::sip::ReinvitePolicy;
 
 pub(super) const MAX_FORWARDS: u8 = 70;
 /// The other site gives up later than this one.

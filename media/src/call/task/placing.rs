@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use weir_media_rules::call::{CallInput, Dial, DialId, GroupKind, LegId, NotPlaced};
+use weir_sip::ReinvitePolicy;
 
 use super::CallTask;
 use crate::leg::DialOrder;
-use crate::sip::ReinvitePolicy;
 
 /// The bridge gives up first.
 const ANSWER_MARGIN_DELAY: Duration = Duration::from_secs(5);

@@ -10,12 +10,12 @@ use weir_media_rules::call::{
 
 use tokio::time::Instant;
 use weir_model::directory::StarCode;
+use weir_sip::{Diversion, DiversionCause};
 
 use super::CallTask;
 use crate::call::registry::Outside;
 use crate::call::routing::{CallerAuthentication, Origin, RoutingDecision};
 use crate::leg::Leg;
-use crate::sip::{Diversion, DiversionCause};
 
 /// Forwardings of one call.
 const FORWARDED_MAX: usize = 5;

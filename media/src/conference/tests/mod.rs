@@ -16,15 +16,15 @@ use md5::{Digest as _, Md5};
 use sha2::Sha256;
 use tokio::runtime::Handle;
 use weir_media_rules::conference::Dial;
+use weir_sip::{
+    Account, Accounts, Algorithm, IncomingCall, SavedBinding, Sip, SipConfig, SipLimits,
+};
 use wire::ConferenceRequest;
 
 use super::*;
 use crate::leg::Leg;
 use crate::rtp::Ports;
 use crate::rtp::mixer::config::MixerConfig;
-use crate::sip::{
-    Account, Accounts, Algorithm, IncomingCall, SavedBinding, Sip, SipConfig, SipLimits,
-};
 use phone::{Mood, Phone};
 
 /// Only ends a hang.

@@ -12,6 +12,7 @@ use std::time::Instant;
 
 use rustix::event::epoll::{self, EventData, EventFlags};
 use rustix::event::{EventfdFlags, eventfd};
+use weir_media_host::thread::ThreadRestarts;
 use weir_model::id::NodeId;
 
 use super::arrivals::DatagramInbox;
@@ -21,7 +22,6 @@ use super::stats::{AudioCounters, ms};
 use crate::codec::SitePath;
 use crate::packet::RandomStart;
 use crate::rtp::PortsError;
-use crate::thread::ThreadRestarts;
 
 /// A channel is not given out again for so long: its frames may be under way.
 const CHANNEL_REUSE_DELAY_MS: u64 = 10_000;

@@ -24,6 +24,7 @@ use bytes::Bytes;
 use tokio::runtime::Handle;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
+use weir_media_host::thread;
 use weir_model::id::NodeId;
 
 pub use handle::AudioChannel;
@@ -32,7 +33,6 @@ pub use stats::{ChannelStats, IntersiteAudioStats};
 use crate::codec::SitePath;
 use crate::rtp::local_participant::LocalParticipant;
 use crate::rtp::{MediaPort, Ports};
-use crate::thread;
 use channels::{ChannelEnd, NewChannel};
 use commands::AudioCommandQueue;
 use room_audio::RoomAudio;

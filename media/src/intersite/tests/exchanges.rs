@@ -3,6 +3,7 @@
 use std::net::SocketAddr;
 
 use tokio::sync::watch;
+use weir_sip::{Account, Accounts, Algorithm, Sip, SipConfig, SipLimits};
 
 use super::device::{Device, Hash, field, ha1};
 use super::*;
@@ -11,7 +12,6 @@ use crate::call::{CallEventRecord, Dial, Exchange, ExchangeParts, Group, Route};
 use crate::leg::{Dialler, HotDeskOf, Leg, RoomCall};
 use crate::rtp::relay::Relay;
 use crate::rtp::relay::config::RelayConfig;
-use crate::sip::{Account, Accounts, Algorithm, Sip, SipConfig, SipLimits};
 
 /// More than a busy machine needs to begin to talk.
 const SILENCE: Duration = Duration::from_secs(2);

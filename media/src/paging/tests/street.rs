@@ -7,13 +7,13 @@ use std::sync::{Arc, Mutex, MutexGuard};
 
 use tokio::time::{Duration, timeout};
 use weir_model::directory::Codec;
+use weir_sip::transport::hop::Transport;
+use weir_sip::{CallError, CallEvent, DialogNote, Ending, OutgoingCall, StaleDialogOutcome};
 
 use crate::codec::format::Format;
 use crate::packet;
 use crate::paging::{PhoneCall, SpeakerPhones};
 use crate::rtp::rtcp;
-use crate::sip::transport::hop::Transport;
-use crate::sip::{CallError, CallEvent, DialogNote, Ending, OutgoingCall, StaleDialogOutcome};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Habit {

@@ -8,10 +8,10 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use tokio::net::UdpSocket;
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
+use weir_sip::transport::hop::Transport;
+use weir_sip::{Account, Accounts, SavedBinding, Sip, SipConfig, SipLimits};
 
 use super::*;
-use crate::sip::transport::hop::Transport;
-use crate::sip::{Account, Accounts, SavedBinding, Sip, SipConfig, SipLimits};
 
 /// Answers every INVITE at once; writes down the methods that came.
 struct TextHorn {
@@ -93,7 +93,7 @@ async fn a_page_over_real_sip_calls_plays_and_hangs_up() {
         listen,
         advertise: None,
         realm: "weir".into(),
-        algorithms: crate::sip::Algorithm::ALL.to_vec(),
+        algorithms: weir_sip::Algorithm::ALL.to_vec(),
         emergency: Vec::new(),
         limits: SipLimits::default(),
     };

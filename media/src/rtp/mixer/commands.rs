@@ -7,12 +7,13 @@ use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 use std::thread::Thread;
 
+use weir_media_host::thread::ThreadRestarts;
+
 use super::config::MixerError;
 use super::participant::Participant;
 use super::prompt::Prompt;
 use super::stats::MixerCounters;
 use crate::rtp::relay::peer::RelayPeer;
-use crate::thread::ThreadRestarts;
 
 /// Which room of a thread; given out again when nobody holds it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -26,6 +26,7 @@ use std::time::Instant;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
+use weir_media_host::thread;
 
 pub use super::local_participant::{LocalParticipant, MixerFrame};
 pub(crate) use frame_port::FramePort;
@@ -38,7 +39,6 @@ pub use stats::{InputStats, MixerStats};
 pub use crate::rtp::relay::peer::RelayPeer;
 
 use super::ports::Ports;
-use crate::thread;
 use commands::MixerCommandQueue;
 pub use config::{MixerConfig, MixerError};
 pub use event::{MixerEvent, ParticipantKind};

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tokio::sync::mpsc;
+use weir_media_host::thread::{SupervisedThread, notify_reliably};
 
 use super::commands::{InputIndex, MixerCommandQueue, RoomIndex};
 use super::config::MixerConfig;
@@ -16,7 +17,6 @@ use super::network_participant::TickContext;
 use super::participant::Participant;
 use super::stats::add;
 use super::ticks::TickClock;
-use crate::thread::{SupervisedThread, notify_reliably};
 
 /// How often silences are looked for, in ticks.
 const SILENCE_CHECK_TICKS: u32 = 50;
@@ -170,7 +170,7 @@ impl SupervisedThread for MixerWorker {
     fn live(&mut self) {
         while !self.queue.is_stopped() {
             #[cfg(test)]
-            self.queue.restarts.look();
+            self.queue.restarts.panic_if_tripped();
             self.step(self.began.elapsed());
             if self.rooms.is_empty() {
                 self.clock.reset();

@@ -10,6 +10,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use rustix::event::epoll::{self, EventData, EventFlags};
 use rustix::event::{EventfdFlags, eventfd};
+use weir_media_host::thread::ThreadRestarts;
 
 use super::bridge::RelayBridge;
 use super::config::RelayError;
@@ -19,7 +20,6 @@ use super::peer::{RelayPeer, Side};
 use super::stats::RelayCounters;
 use crate::audio::Music;
 use crate::rtp::media_port::{LocalArrivals, MediaPort, PortKind};
-use crate::thread::ThreadRestarts;
 
 /// The bell among a worker's sockets, and what tells of datagrams from this process.
 pub(super) const WAKER_TOKEN: u64 = u64::MAX;

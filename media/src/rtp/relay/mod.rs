@@ -26,6 +26,7 @@ use std::time::Instant;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
+use weir_media_host::thread;
 
 pub use crate::audio::Music;
 pub use dtmf_sender::PressedKey;
@@ -35,7 +36,6 @@ pub use stats::{RelayStats, SessionStats, SideStats};
 
 use super::media_port::MediaPort;
 use super::ports::{Ports, PortsError};
-use crate::thread;
 use commands::RelayCommandQueue;
 pub use config::{RelayConfig, RelayError};
 pub use peer::{RelayEvent, RelayPeer, Side};

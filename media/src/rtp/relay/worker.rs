@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 use rustix::buffer::spare_capacity;
 use rustix::event::{PollFd, PollFlags, Timespec, epoll, poll};
 use tokio::sync::mpsc;
+use weir_media_host::thread::{SupervisedThread, notify_reliably};
 
 use super::bridge::{DatagramAction, RelayBridge};
 use super::commands::{LOCAL_TOKEN, RelayCommandQueue, WAKER_TOKEN, parse_token, token};
@@ -18,7 +19,6 @@ use super::peer::{RelayEvent, Side};
 use super::stats::add;
 use super::transcoder::TranscoderLimit;
 use crate::rtp::media_port::{MediaPort, PortKind};
-use crate::thread::{SupervisedThread, notify_reliably};
 
 /// Sockets told of at once.
 const EPOLL_EVENTS_MAX: usize = 512;
@@ -340,7 +340,7 @@ impl SupervisedThread for RelayWorker {
         let mut events = Vec::with_capacity(EPOLL_EVENTS_MAX);
         while !self.queue.is_stopped() {
             #[cfg(test)]
-            self.queue.restarts.look();
+            self.queue.restarts.panic_if_tripped();
             if self.load.high {
                 let mut bell = [PollFd::new(&self.queue.waker, PollFlags::IN)];
                 // Whoever rings is not kept waiting.

@@ -12,11 +12,11 @@ use str0m::media::{Direction, MediaKind, Mid, Pt};
 use str0m::net::{Protocol, Receive};
 use str0m::rtp::{RtpWrite, SeqNo};
 use str0m::{Candidate, Event, Input, Output, Rtc};
+use weir_video::webrtc::session::is_stun;
 
 use super::*;
 use crate::codec::libopus::{FRAME_SAMPLES, OpusPacket, RATE_HZ};
 use crate::codec::{Frames, OpusDecoder, OpusEncoder};
-use crate::webrtc::session::is_stun;
 
 const FRAME: Duration = Duration::from_millis(20);
 pub(crate) const LOUD: f64 = 6_000.0;

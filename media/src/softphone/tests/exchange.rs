@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use md5::{Digest, Md5};
 use sha2::Sha256;
+use weir_sip::{Account, Accounts, Algorithm, Sip, SipConfig, SipLimits};
 
 use super::*;
 use crate::call::routing::RoutingDecision;
@@ -15,7 +16,6 @@ use crate::leg::{Dialler, HotDeskOf};
 use crate::refusal::Declined;
 use crate::rtp::relay::Relay;
 use crate::rtp::relay::config::RelayConfig;
-use crate::sip::{Account, Accounts, Algorithm, Sip, SipConfig, SipLimits};
 use phone::{Mood, Phone};
 
 #[expect(dead_code, clippy::duplicate_mod, reason = "conferences want more of it")]

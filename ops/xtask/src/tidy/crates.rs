@@ -18,14 +18,14 @@ const DOORS: [(&str, &[&str]); 9] = [
     ("quinn*", &["weir-transport"]),
     ("gstreamer*", &["weir-gstreamer"]),
     ("opus", &["weir-media"]),
-    ("str0m*", &["weir-media"]),
+    ("str0m*", &["weir-media", "weir-video"]),
     ("openssl*", &[]),
     ("axum*", &["weir"]),
 ];
 
 /// Each crate of ours and those of ours it may name; `*` is all of them. As
 /// drawn in docs/en/architecture.md.
-const LAYERS: [(&str, &[&str]); 18] = [
+const LAYERS: [(&str, &[&str]); 21] = [
     ("weir-model", &[]),
     ("weir-dispatch", &["weir-model"]),
     ("weir-transport", &["weir-model"]),
@@ -39,7 +39,10 @@ const LAYERS: [(&str, &[&str]); 18] = [
     ("weir-confine", &[]),
     ("weir-fax", &["weir-confine", "weir-media-rules"]),
     ("weir-gstreamer", &["weir-confine", "weir-model"]),
-    ("weir-media", &["weir-gstreamer", "weir-media-rules", "weir-model"]),
+    ("weir-media-host", &[]),
+    ("weir-sip", &["weir-media-host", "weir-media-rules", "weir-model"]),
+    ("weir-video", &["weir-media-host", "weir-media-rules", "weir-model"]),
+    ("weir-media", &["weir-gstreamer", "weir-media-*", "weir-model", "weir-sip", "weir-video"]),
     (
         "weir",
         &[
@@ -54,7 +57,9 @@ const LAYERS: [(&str, &[&str]); 18] = [
             "weir-outlets",
             "weir-phonebook",
             "weir-report",
+            "weir-sip",
             "weir-transport",
+            "weir-video",
         ],
     ),
     ("weir-simulation", &["*"]),
@@ -76,9 +81,6 @@ const IMPURE: [&str; 9] = [
     "mio",
     "socket2",
 ];
-
-/// Every test binary links the world once more.
-const TEST_BINARIES: usize = 10;
 
 pub(crate) fn check(tree: &Tree, graph: &Metadata, found: &mut Vec<Finding>) -> Result<()> {
     for package in graph.workspace_packages() {
@@ -211,20 +213,21 @@ fn shipped_dependencies(node: &Node) -> impl Iterator<Item = &PackageId> {
     shipped.map(|dep| &dep.pkg)
 }
 
+/// Each integration-test binary links the whole product, so the stories share one.
 fn test_binaries(graph: &Metadata, found: &mut Vec<Finding>) {
     let packages = graph.workspace_packages();
     let tested = packages.iter().flat_map(|package| {
-        let targets = package.targets.iter().filter(|target| target.test);
+        let targets = package.targets.iter().filter(|target| target.is_test());
         targets.map(|target| format!("{}/{}", package.name, target.name))
     });
     let tested: Vec<String> = tested.collect();
-    if tested.len() > TEST_BINARIES {
+    if tested.len() > 1 {
         found.push(Finding {
             path: "Cargo.toml".into(),
             line: 1,
             rule: Rule::TestBinaries,
-            what: format!("{} test binaries: {}", tested.len(), tested.join(", ")),
-            remedy: "make them modules of one binary; `test = false` where nothing is tested",
+            what: format!("{} integration-test binaries: {}", tested.len(), tested.join(", ")),
+            remedy: "make them modules of tests/stories, or unit tests of their crate",
         });
     }
 }

@@ -155,7 +155,7 @@ fn files() -> Vec<(String, String)> {
         "//! A story.\nfn f() { tokio::time::sleep(1) }\n#[ignore]\n".into(),
     ));
     let owned = files.into_iter().map(|(path, text)| (path.to_owned(), text));
-    let stories = (2..=7).map(|n| (format!("tests/tests/t{n}.rs"), "//! A story.\n".to_owned()));
+    let stories = [("tests/tests/t2.rs".to_owned(), "//! A story.\n".to_owned())];
     let place = |path| format!("extra/src/{path}");
     let imports = IMPORTS.map(|(path, code)| (place(path), format!("//! Imports.\n{code}\n")));
     let riddles = RIDDLES.map(|(path, lines)| (place(path), lines.join("\n")));

@@ -1,0 +1,350 @@
+//! SIP of a site's node: registrations and calls come in, calls and texts go out.
+//! Refuses strangers, queues without an end, and to tell an unknown number from
+//! a wrong password.
+//!
+//! Sockets → [`transport`] cuts, bounds and reads → the hub's queue → the hub
+//! decides with pure parts (registrar, dialogs) → bytes go out through [`transport`]. Nothing
+//! here waits for a slow peer.
+
+mod call;
+mod carrier;
+mod clock;
+mod config;
+mod counters;
+mod dialog;
+mod event;
+mod hub;
+mod message;
+mod outgoing;
+mod registrar;
+mod remote_lamp;
+mod rng;
+mod transaction;
+mod transport;
+#[doc(hidden)]
+pub mod trial;
+
+#[cfg(test)]
+mod tests;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+use tokio::net::{TcpListener, UdpSocket};
+use tokio::sync::{Semaphore, mpsc, oneshot, watch};
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+use weir_media_host::bind;
+
+pub use call::{IncomingCall, SipCall};
+pub use carrier::CarrierStatus;
+pub use config::CarrierConfig;
+pub use event::{CallEvent, DialogNote, Ending, ReplacedDialog, StaleDialogOutcome};
+pub use outgoing::{
+    CallError, Diversion, DiversionCause, MessageError, OutgoingCall, ReinvitePolicy,
+};
+pub use weir_media_rules::sip::carrier::{LineFault, LineState};
+pub use weir_media_rules::sip::digest::Algorithm;
+pub use weir_media_rules::sip::lamp::{LampState, MessageCount};
+
+pub use config::{
+    Account, Accounts, Emergency, SipConfig, SipLimits, SipStartError, UnansweredChallenge,
+};
+pub use counters::SipCounters;
+pub use dialog::takeover::SavedSipCall;
+pub use registrar::saved::SavedBinding;
+pub use remote_lamp::{RemoteLamp, RemoteLamps};
+pub use transport::hop::Transport;
+
+use call::HubCommand;
+use clock::SteadyClock;
+use counters::SipMetrics;
+use dialog::text_message::TextMessage;
+use hub::{Hub, HubParts};
+use registrar::request_server::RequestServer;
+use rng::SipRng;
+use transport::connect::TcpConnector;
+use transport::listen::ListenerContext;
+use transport::outbound::SipTransport;
+
+/// Messages read and not yet looked at; further datagrams are dropped, further
+/// connections wait.
+const INPUTS_MAX: usize = 1_024;
+/// Most of them that came over connections, so that whoever fills those keeps no
+/// loudspeaker's datagram out.
+const TCP_INPUTS_MAX: usize = INPUTS_MAX / 2;
+/// Orders not yet taken; whoever has one more waits.
+const COMMANDS_MAX: usize = 256;
+/// How often a free port is looked for that is free over UDP and TCP.
+const PORT_TRIES_MAX: usize = 16;
+
+/// A site's SIP node; clones share it.
+#[derive(Debug, Clone)]
+pub struct Sip {
+    local: SocketAddr,
+    commands: mpsc::Sender<HubCommand>,
+    bindings: watch::Receiver<Arc<Vec<SavedBinding>>>,
+    carriers: watch::Receiver<Arc<Vec<CarrierStatus>>>,
+    metrics: Arc<SipMetrics>,
+    clock: SteadyClock,
+}
+
+impl Sip {
+    /// Longest text of a message, in bytes.
+    pub const MESSAGE_BYTES: usize = hub::commands::MESSAGE_BYTES_MAX;
+
+    /// Opens the sockets and serves until `stop`; then calls under way are hung
+    /// up, which takes a second at most. Calls that telephones make are put into
+    /// `arrivals`; when it is full they are answered 503.
+    ///
+    /// # Errors
+    /// When an address is taken, or the realm cannot be used.
+    pub async fn start(
+        config: SipConfig,
+        accounts: watch::Receiver<Arc<Accounts>>,
+        saved: Vec<SavedBinding>,
+        incoming_calls: mpsc::Sender<IncomingCall>,
+        tasks: &TaskTracker,
+        stop: CancellationToken,
+    ) -> Result<Self, SipStartError> {
+        let server = RequestServer::new(&config)?;
+        let mut seed = [0; 32];
+        getrandom::fill(&mut seed).map_err(|error| SipStartError::Random(error.to_string()))?;
+        let (udp, tcp, local) = open(config.listen)?;
+        // From here on the hub sends without waiting, which needs to be known.
+        udp.writable().await.map_err(|source| SipStartError::Bind {
+            transport: "UDP",
+            address: local,
+            source,
+        })?;
+        let (udp, metrics, clock) =
+            (Arc::new(udp), Arc::new(SipMetrics::default()), SteadyClock::new());
+        let (inputs, taken) = mpsc::channel(INPUTS_MAX);
+        let (commands, ordered) = mpsc::channel(COMMANDS_MAX);
+        let (publish, bindings) = watch::channel(Arc::default());
+        let (carriers_in, carriers) = watch::channel(Arc::default());
+        let (carrier_hosts, hosts) = watch::channel(BTreeSet::new());
+        // The doors close after the last BYE was answered.
+        let shut = CancellationToken::new();
+        let context = ListenerContext {
+            hub: inputs,
+            permits: Arc::new(Semaphore::new(TCP_INPUTS_MAX)),
+            metrics: metrics.clone(),
+            limits: config.limits.clone(),
+            clock,
+            stop: shut.clone(),
+        };
+        let transport = SipTransport {
+            udp: udp.clone(),
+            local,
+            advertise: config.advertise,
+            flows: BTreeMap::new(),
+            connector: TcpConnector::new(context.clone(), tasks.clone()),
+            outbound_flows: BTreeMap::new(),
+            metrics: metrics.clone(),
+        };
+        let parts = HubParts {
+            config,
+            clock,
+            server,
+            rng: SipRng::new(seed),
+            transport,
+            accounts,
+            bindings: publish,
+            carriers: carriers_in,
+            carrier_hosts,
+            commands: commands.downgrade(),
+            incoming_calls,
+        };
+        tasks.spawn(hub::lookups::follow(hosts, commands.downgrade(), stop.clone()));
+        let (hub, shut) = (Hub::new(parts, saved), shut.drop_guard());
+        tasks.spawn(async move {
+            hub.run(taken, ordered, stop).await;
+            drop(shut);
+        });
+        tasks.spawn(transport::listen::datagrams(context.clone(), udp));
+        tasks.spawn(transport::listen::connections(context, tcp, tasks.clone()));
+        tracing::info!(%local, "SIP is open");
+        Ok(Self { local, commands, bindings, carriers, metrics, clock })
+    }
+
+    /// Where it listens, with the port that was really taken.
+    pub fn local(&self) -> SocketAddr {
+        self.local
+    }
+
+    /// All live registrations, as they change (at most ten times a second).
+    pub fn bindings(&self) -> watch::Receiver<Arc<Vec<SavedBinding>>> {
+        self.bindings.clone()
+    }
+
+    /// How the lines to other networks stand that this node reaches itself.
+    pub fn carriers(&self) -> watch::Receiver<Arc<Vec<CarrierStatus>>> {
+        self.carriers.clone()
+    }
+
+    /// Milliseconds since 1970 by the clock of [`SavedBinding`]'s times.
+    pub fn now_ms(&self) -> u64 {
+        self.clock.now_ms()
+    }
+
+    /// Whether a call to `number` could be sent now, as far as
+    /// [`bindings`](Self::bindings) tells.
+    pub fn is_registered(&self, number: &str) -> bool {
+        let now_ms = self.clock.now_ms();
+        self.bindings.borrow().iter().any(|binding| {
+            binding.number == number && binding.reachable && binding.expires_unix_ms > now_ms
+        })
+    }
+
+    /// Calls a registered number.
+    ///
+    /// # Errors
+    /// When nothing was sent; see [`CallError`].
+    pub async fn call(&self, call: OutgoingCall) -> Result<SipCall, CallError> {
+        let (reply, made) = oneshot::channel();
+        let order = HubCommand::Call { call: Box::new(call), reply };
+        self.commands.send(order).await.map_err(|_| CallError::Stopped)?;
+        made.await.unwrap_or(Err(CallError::Stopped))
+    }
+
+    /// Calls every reachable contact of a registered number, four at most, each
+    /// as a call of its own.
+    ///
+    /// # Errors
+    /// When nothing was sent; see [`CallError`].
+    pub async fn call_all(&self, call: OutgoingCall) -> Result<Vec<SipCall>, CallError> {
+        let (reply, made) = oneshot::channel();
+        let order = HubCommand::CallAll { call: Box::new(call), reply };
+        self.commands.send(order).await.map_err(|_| CallError::Stopped)?;
+        made.await.unwrap_or(Err(CallError::Stopped))
+    }
+
+    /// Sends a text to the number's best contact. Returns the final status code,
+    /// whatever it is, after 32 seconds at most.
+    ///
+    /// # Errors
+    /// When it was not sent, or no answer came; see [`MessageError`].
+    pub async fn message(
+        &self,
+        to: &str,
+        from: &str,
+        from_name: &str,
+        text: &str,
+    ) -> Result<u16, MessageError> {
+        let (reply, answered) = oneshot::channel();
+        let message = TextMessage {
+            to: to.into(),
+            from: from.into(),
+            from_name: from_name.into(),
+            body: text.into(),
+        };
+        let order = HubCommand::Message { message: Box::new(message), reply };
+        self.commands.send(order).await.map_err(|_| MessageError::Stopped)?;
+        answered.await.unwrap_or(Err(MessageError::Stopped))
+    }
+
+    /// Ends a dialog that an earlier life of this node left behind. Waits two
+    /// seconds at most.
+    pub async fn end_stale(&self, note: &DialogNote) -> StaleDialogOutcome {
+        let (reply, ended) = oneshot::channel();
+        let order = HubCommand::EndStale { dialog: Box::new(note.clone()), reply };
+        if self.commands.send(order).await.is_err() {
+            return StaleDialogOutcome::Unreachable;
+        }
+        ended.await.unwrap_or(StaleDialogOutcome::Unreachable)
+    }
+
+    /// Which telephones ring or are busy, for those who watch them.
+    pub async fn set_lamps(&self, lamps: BTreeMap<String, LampState>) {
+        // A node that stops has no lamps.
+        let _ = self.commands.send(HubCommand::Lamps { lamps }).await;
+    }
+
+    /// A [`RemoteLamp`] may have changed.
+    pub async fn refresh_lamps(&self) {
+        // A node that stops has no lamps.
+        let _ = self.commands.send(HubCommand::RefreshLamps).await;
+    }
+
+    /// Calls on a line at this moment, both ways.
+    pub async fn calls_on(&self, line: &str) -> usize {
+        let (reply, calls) = oneshot::channel();
+        // A node that stops has none.
+        let _ = self.commands.send(HubCommand::CallsOn { line: line.to_owned(), reply }).await;
+        calls.await.unwrap_or_default()
+    }
+
+    /// Message counts of the mailboxes, for message waiting indication (RFC 3842).
+    pub async fn set_message_counts(&self, mailboxes: BTreeMap<String, MessageCount>) {
+        // A node that stops has no lamps.
+        let _ = self.commands.send(HubCommand::Mailboxes { mailboxes }).await;
+    }
+
+    /// Takes over the registrations of the node that had this address before, as far as
+    /// nothing later was heard here.
+    pub async fn restore(&self, saved: Vec<SavedBinding>) {
+        // A node that stops needs none.
+        let _ = self.commands.send(HubCommand::Restore { saved }).await;
+    }
+
+    /// Goes on with a call of the node that had this address before. Its far side is told
+    /// nothing; requests to it begin above all that the other may have sent.
+    ///
+    /// # Errors
+    /// When there is no way to it, or no room; the call is lost then.
+    pub async fn adopt(&self, saved: SavedSipCall, epoch: u64) -> Result<SipCall, CallError> {
+        let (reply, taken) = oneshot::channel();
+        let order = HubCommand::Adopt { saved: Box::new(saved), epoch, reply };
+        self.commands.send(order).await.map_err(|_| CallError::Stopped)?;
+        taken.await.unwrap_or(Err(CallError::Stopped))
+    }
+
+    /// Numbers of this site whose telephones were asked for their password within the last hour
+    /// and gave a wrong one, or, again and again, none.
+    pub async fn unanswered(&self) -> Vec<UnansweredChallenge> {
+        let (reply, named) = oneshot::channel();
+        // A node that stops names none.
+        let _ = self.commands.send(HubCommand::Unanswered { reply }).await;
+        named.await.unwrap_or_default()
+    }
+
+    pub fn counters(&self) -> SipCounters {
+        self.metrics.read()
+    }
+}
+
+/// One port over UDP and TCP.
+fn open(listen: SocketAddr) -> Result<(UdpSocket, TcpListener, SocketAddr), SipStartError> {
+    let refused = |transport: &'static str, address: SocketAddr| {
+        move |source| SipStartError::Bind { transport, address, source }
+    };
+    let mut tries = 0;
+    loop {
+        tries += 1;
+        let udp = bind::udp(listen).and_then(|udp| {
+            udp.set_nonblocking(true)?;
+            UdpSocket::from_std(udp)
+        });
+        let udp = udp.map_err(refused("UDP", listen))?;
+        let local = udp.local_addr().map_err(refused("UDP", listen))?;
+        let tcp = bind::tcp(local).and_then(|tcp| {
+            tcp.set_nonblocking(true)?;
+            TcpListener::from_std(tcp)
+        });
+        match tcp {
+            Ok(tcp) => {
+                // A page of many zones answers all at once.
+                let room = socket2::SockRef::from(&udp).set_recv_buffer_size(1 << 20);
+                if let Err(error) = room {
+                    tracing::debug!(%error, "the SIP socket keeps its small buffer");
+                }
+                return Ok((udp, tcp, local));
+            }
+            // The port was free over UDP only: another one, if any would do.
+            Err(_) if listen.port() == 0 && tries < PORT_TRIES_MAX => {}
+            Err(source) => return Err(refused("TCP", local)(source)),
+        }
+    }
+}

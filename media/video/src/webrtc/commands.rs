@@ -1,0 +1,253 @@
+//! Letters to the thread that serves viewers. Whatever waits here is bounded by
+//! number and by bytes; what does not fit is lost at once and its picture marked,
+//! because what follows builds on it. Nobody waits, and a lock is held for a push
+//! or a swap only.
+
+use std::collections::{BTreeSet, VecDeque};
+use std::fmt;
+use std::io;
+use std::mem;
+use std::os::fd::OwnedFd;
+use std::str::FromStr;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use rustix::event::{EventfdFlags, eventfd};
+use weir_media_host::thread::ThreadRestarts;
+
+use super::offer::OfferError;
+use super::offer::Opened;
+use super::pack::PackedFrame;
+use super::picture::PictureShared;
+use super::stats::{ViewerCounters, add};
+
+/// Frames of all pictures that wait, and their bytes.
+const FRAMES_MAX: usize = 1_024;
+const FRAME_BYTES_MAX: usize = 16_000_000;
+
+/// A frame on its way.
+pub(crate) struct QueuedFrame {
+    pub(crate) picture: Arc<PictureShared>,
+    /// `None`: only tells that something is missing.
+    pub(crate) frame: Option<Arc<PackedFrame>>,
+    /// Something before it is missing.
+    pub(crate) gap: bool,
+}
+
+impl Drop for QueuedFrame {
+    /// Shown or lost, it does not wait any more.
+    fn drop(&mut self) {
+        self.picture.taken();
+    }
+}
+
+/// A viewer whose offer was answered.
+pub(crate) struct NewViewer {
+    pub(crate) id: ViewerId,
+    pub(crate) picture: Arc<PictureShared>,
+    pub(crate) opened: Box<Opened>,
+}
+
+#[derive(Default)]
+pub(crate) struct ViewerQueue {
+    pub(crate) parcels: VecDeque<QueuedFrame>,
+    pub(crate) newcomers: Vec<NewViewer>,
+    pub(crate) ended: Vec<ViewerId>,
+}
+
+#[derive(Default)]
+struct ViewerCommands {
+    commands: ViewerQueue,
+    bytes: usize,
+    /// Whoever is here or on the way.
+    present: BTreeSet<ViewerId>,
+    stopped: bool,
+}
+
+/// See the module.
+pub(crate) struct ViewerCommandQueue {
+    inside: Mutex<ViewerCommands>,
+    pub(crate) bell: OwnedFd,
+    pub(crate) counters: ViewerCounters,
+    pub(crate) restarts: ThreadRestarts,
+    stop: AtomicBool,
+    viewers_max: usize,
+}
+
+impl ViewerCommandQueue {
+    pub(crate) fn new(viewers_max: usize) -> io::Result<Self> {
+        Ok(Self {
+            inside: Mutex::default(),
+            bell: eventfd(0, EventfdFlags::CLOEXEC | EventfdFlags::NONBLOCK)?,
+            counters: ViewerCounters::default(),
+            restarts: ThreadRestarts::default(),
+            stop: AtomicBool::new(false),
+            viewers_max,
+        })
+    }
+
+    fn inside(&self) -> MutexGuard<'_, ViewerCommands> {
+        // Nothing in here is ever half done.
+        self.inside.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn ring(&self) {
+        // A full counter means that it rings already.
+        let _ = rustix::io::write(&self.bell, &1_u64.to_ne_bytes());
+    }
+
+    /// `false`: it was lost.
+    pub(crate) fn frame(&self, parcel: QueuedFrame) -> bool {
+        let bytes = parcel.frame.as_ref().map_or(0, |frame| frame.bytes);
+        let mut inside = self.inside();
+        let full = inside.commands.parcels.len() >= FRAMES_MAX
+            || inside.bytes.saturating_add(bytes) > FRAME_BYTES_MAX;
+        if full || inside.stopped {
+            return false;
+        }
+        inside.bytes += bytes;
+        inside.commands.parcels.push_back(parcel);
+        drop(inside);
+        self.ring();
+        true
+    }
+
+    /// Whether one more viewer would be let in.
+    pub(crate) fn has_room(&self) -> Result<(), OfferError> {
+        let inside = self.inside();
+        if inside.stopped {
+            Err(OfferError::Stopped)
+        } else if inside.present.len() >= self.viewers_max {
+            Err(OfferError::Full(self.viewers_max))
+        } else {
+            Ok(())
+        }
+    }
+
+    pub(crate) fn admit(&self, newcomer: NewViewer) -> Result<(), OfferError> {
+        self.has_room()?;
+        let mut inside = self.inside();
+        // Others may have come between the question and this.
+        if inside.present.len() >= self.viewers_max || !inside.present.insert(newcomer.id) {
+            return Err(OfferError::Full(self.viewers_max));
+        }
+        inside.commands.newcomers.push(newcomer);
+        drop(inside);
+        self.ring();
+        Ok(())
+    }
+
+    /// Whether there was such a viewer.
+    pub(crate) fn end(&self, id: ViewerId) -> bool {
+        let mut inside = self.inside();
+        if !inside.present.remove(&id) {
+            return false;
+        }
+        inside.commands.ended.push(id);
+        drop(inside);
+        self.ring();
+        true
+    }
+
+    pub(crate) fn has(&self, id: ViewerId) -> bool {
+        self.inside().present.contains(&id)
+    }
+
+    /// It went by itself.
+    pub(crate) fn gone(&self, id: ViewerId) {
+        self.inside().present.remove(&id);
+    }
+
+    pub(crate) fn viewers(&self) -> usize {
+        self.inside().present.len()
+    }
+
+    /// What was written since the last time.
+    pub(crate) fn read(&self) -> ViewerQueue {
+        let mut count = [0; 8];
+        let _ = rustix::io::read(&self.bell, &mut count);
+        let mut inside = self.inside();
+        inside.bytes = 0;
+        mem::take(&mut inside.commands)
+    }
+
+    pub(crate) fn stop(&self) {
+        self.stop.store(true, Ordering::Release);
+        self.ring();
+    }
+
+    pub(crate) fn is_stopped(&self) -> bool {
+        self.stop.load(Ordering::Acquire)
+    }
+
+    /// No letter is read any more.
+    pub(crate) fn close(&self) {
+        self.inside().stopped = true;
+        self.give_up();
+    }
+
+    /// Whoever was here or on the way is gone; how many that were.
+    pub(crate) fn give_up(&self) -> usize {
+        let mut inside = self.inside();
+        let gone = mem::take(&mut inside.present).len();
+        let commands = mem::take(&mut inside.commands);
+        inside.bytes = 0;
+        drop(inside);
+        add(&self.counters.unshown, u64::try_from(commands.parcels.len()).unwrap_or(0));
+        gone
+    }
+}
+
+/// How viewers name their session afterwards: 16 hexadecimal digits.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct ViewerId(pub(super) u64);
+
+impl fmt::Display for ViewerId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{:016x}", self.0)
+    }
+}
+
+impl FromStr for ViewerId {
+    type Err = NoViewerId;
+
+    fn from_str(text: &str) -> Result<Self, NoViewerId> {
+        if text.len() != 16 || !text.bytes().all(|byte| byte.is_ascii_hexdigit()) {
+            return Err(NoViewerId);
+        }
+        u64::from_str_radix(text, 16).map(Self).map_err(|_| NoViewerId)
+    }
+}
+
+/// Larger numbers than the default's are taken for the default's.
+#[derive(Debug, Clone, Copy)]
+pub struct ViewerLimits {
+    pub viewers: usize,
+    pub pictures: usize,
+    /// Who is not connected by then is removed.
+    pub connect: Duration,
+    /// Who says nothing for so long is removed.
+    pub silence: Duration,
+}
+
+impl Default for ViewerLimits {
+    fn default() -> Self {
+        Self {
+            viewers: VIEWERS_MAX,
+            pictures: PICTURES_MAX,
+            connect: Duration::from_secs(15),
+            silence: Duration::from_secs(20),
+        }
+    }
+}
+
+/// More than this no node serves.
+pub(super) const VIEWERS_MAX: usize = 512;
+
+pub(super) const PICTURES_MAX: usize = 64;
+
+/// Not what an id looks like.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[error("不是观看会话的编号 / this is no viewer's id")]
+pub struct NoViewerId;

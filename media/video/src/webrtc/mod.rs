@@ -1,0 +1,258 @@
+//! Viewers in browsers: WHEP (draft-ietf-wish-whep) over WebRTC. One thread owns
+//! every viewer's session and the one UDP port that all of them use; an access unit
+//! is packetized once, however many watch. Sources come and go without a viewer
+//! noticing more than a still picture. It decodes nothing, transcodes nothing and
+//! takes nothing from browsers; the HTTP routes are not here, nor who may watch.
+
+mod commands;
+pub mod demultiplexer;
+pub mod offer;
+mod pack;
+mod picture;
+pub mod session;
+mod stage;
+pub mod stats;
+#[cfg(test)]
+mod tests;
+mod viewer;
+mod worker;
+
+use std::collections::BTreeMap;
+
+use std::net::{IpAddr, SocketAddr};
+
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::time::{Duration, Instant};
+
+use tokio::sync::Semaphore;
+use tokio::time::timeout;
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+use weir_media_host::random::random_u64;
+use weir_media_host::thread;
+
+pub use picture::LivePicture;
+pub use stats::ViewerStats;
+
+use commands::{NewViewer, ViewerCommandQueue};
+use offer::{AnswerTerms, OfferedMedia};
+use picture::PictureShared;
+use session::WebrtcSocket;
+use stats::add;
+use worker::ViewerWorker;
+
+pub use commands::NoViewerId;
+use commands::{PICTURES_MAX, VIEWERS_MAX};
+pub use commands::{ViewerId, ViewerLimits};
+pub use offer::OfferError;
+
+const NAME_MAX: usize = 128;
+/// Offers that are answered at once, and how long one waits for its turn.
+const OFFERS_MAX: usize = 4;
+const OFFER_TIMEOUT: Duration = Duration::from_secs(5);
+/// Assured forwarding 41 (RFC 4594 §4.3), as bits of the TOS byte.
+const ASSURED_FORWARDING_TOS: u32 = 0x88;
+/// Key frames leave in bursts; the host may grant less.
+const BUFFER_BYTES: usize = 4 << 20;
+
+#[derive(Debug, thiserror::Error)]
+pub enum WebrtcStartError {
+    #[error(
+        "没有浏览器能连接的地址，请在节点文件中写明 / \
+         there is no address that browsers could reach; name one in the node's file"
+    )]
+    NoAddress,
+    #[error(
+        "无法生成 WebRTC 证书，请检查系统的 OpenSSL / \
+         no certificate could be made for WebRTC; look at the host's OpenSSL"
+    )]
+    Certificate,
+    #[error(
+        "无法使用视频端口 {0}，请检查是否被占用 / \
+         the port for viewers, {0}, cannot be used; see whether another program has it: {1}"
+    )]
+    Host(SocketAddr, std::io::Error),
+}
+
+#[derive(Debug, thiserror::Error)]
+pub enum PictureError {
+    #[error(
+        "画面名称无效（1 至 {NAME_MAX} 字节）/ \
+         a picture's name has 1 to {NAME_MAX} bytes; give it another"
+    )]
+    Name,
+    #[error(
+        "画面数已达上限（{0}），请先关闭一些 / \
+         there are as many pictures as this node shows ({0}); close some first"
+    )]
+    Full(usize),
+}
+
+/// What a viewer is told.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ViewerAnswer {
+    pub id: ViewerId,
+    pub sdp: String,
+}
+
+struct ViewersShared {
+    queue: Arc<ViewerCommandQueue>,
+    terms: AnswerTerms,
+    pictures: Mutex<BTreeMap<String, Weak<PictureShared>>>,
+    next_picture: AtomicU64,
+    permits: Semaphore,
+    limits: ViewerLimits,
+}
+
+/// Clones share it.
+#[derive(Clone)]
+pub struct Viewers {
+    inside: Arc<ViewersShared>,
+    local: SocketAddr,
+}
+
+impl Viewers {
+    /// Serves on the UDP port of `listen`, which browsers are told to reach at
+    /// `advertise`; where that is empty, at the address of `listen`. The thread
+    /// ends with `stop`, and `tasks` waits for it.
+    ///
+    /// # Errors
+    /// When the port is not to be had, or nobody could reach it.
+    pub fn start(
+        listen: SocketAddr,
+        advertise: &[IpAddr],
+        limits: ViewerLimits,
+        tasks: &TaskTracker,
+        stop: CancellationToken,
+    ) -> Result<Self, WebrtcStartError> {
+        let failed = |error| WebrtcStartError::Host(listen, error);
+        let limits = ViewerLimits {
+            viewers: limits.viewers.min(VIEWERS_MAX),
+            pictures: limits.pictures.min(PICTURES_MAX),
+            ..limits
+        };
+        let crypto = Arc::new(str0m::crypto::from_feature_flags());
+        let certificate = crypto.dtls_provider.generate_certificate();
+        let certificate = certificate.ok_or(WebrtcStartError::Certificate)?;
+        let socket =
+            demultiplexer::open(listen, ASSURED_FORWARDING_TOS, BUFFER_BYTES).map_err(failed)?;
+        let local = socket.local_addr().map_err(failed)?;
+        let candidates = demultiplexer::candidates(local, advertise);
+        let here = *candidates.first().ok_or(WebrtcStartError::NoAddress)?;
+        let queue = Arc::new(ViewerCommandQueue::new(limits.viewers).map_err(failed)?);
+        let traffic = queue.counters.traffic.clone();
+        let wire = WebrtcSocket { socket, six: local.is_ipv6(), here, traffic };
+        let worker = ViewerWorker::new(queue.clone(), wire, limits, Instant::now());
+        let lives = queue.clone();
+        let thread = std::thread::Builder::new()
+            .name("weir-viewers".into())
+            .spawn(move || thread::run("viewers", &lives.restarts, worker))
+            .map_err(failed)?;
+        let stopping = queue.clone();
+        tasks.spawn(async move {
+            stop.cancelled().await;
+            stopping.stop();
+            let joined = tokio::task::spawn_blocking(move || thread.join());
+            if !matches!(joined.await, Ok(Ok(()))) {
+                tracing::error!("the viewers' thread has failed / 画面转发线程异常退出");
+            }
+        });
+        let terms = AnswerTerms { crypto, certificate, candidates };
+        let inside = ViewersShared {
+            queue,
+            terms,
+            pictures: Mutex::default(),
+            next_picture: AtomicU64::new(0),
+            permits: Semaphore::new(OFFERS_MAX),
+            limits,
+        };
+        Ok(Self { inside: Arc::new(inside), local })
+    }
+
+    /// Where the port is.
+    pub fn local(&self) -> SocketAddr {
+        self.local
+    }
+
+    fn pictures(&self) -> MutexGuard<'_, BTreeMap<String, Weak<PictureShared>>> {
+        // Nothing in here is ever half done.
+        self.inside.pictures.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The picture of that name; a new one, if there is none. It is there as long
+    /// as somebody holds it or watches it.
+    ///
+    /// # Errors
+    /// When the name is none, or there are too many.
+    pub fn picture(&self, name: &str) -> Result<LivePicture, PictureError> {
+        if name.is_empty() || name.len() > NAME_MAX {
+            return Err(PictureError::Name);
+        }
+        let mut pictures = self.pictures();
+        if let Some(shared) = pictures.get(name).and_then(Weak::upgrade) {
+            return Ok(LivePicture { shared });
+        }
+        pictures.retain(|_, shared| shared.strong_count() > 0);
+        if pictures.len() >= self.inside.limits.pictures {
+            return Err(PictureError::Full(self.inside.limits.pictures));
+        }
+        let id = self.inside.next_picture.fetch_add(1, Ordering::Relaxed);
+        let shared = Arc::new(PictureShared::new(id, self.inside.queue.clone()));
+        pictures.insert(name.to_owned(), Arc::downgrade(&shared));
+        Ok(LivePicture { shared })
+    }
+
+    /// Answers a browser that wants to watch `picture`.
+    ///
+    /// # Errors
+    /// What is wrong with the offer, or why nobody else can watch now.
+    pub async fn offer(&self, picture: &str, sdp: String) -> Result<ViewerAnswer, OfferError> {
+        let answer = self.answer(picture, sdp).await;
+        let counters = &self.inside.queue.counters;
+        add(if answer.is_ok() { &counters.answered } else { &counters.refused }, 1);
+        answer
+    }
+
+    async fn answer(&self, name: &str, sdp: String) -> Result<ViewerAnswer, OfferError> {
+        let inside = &self.inside;
+        if sdp.len() > offer::OFFER_MAX {
+            return Err(OfferError::TooLong);
+        }
+        let picture = self.pictures().get(name).and_then(Weak::upgrade);
+        let picture = picture.ok_or_else(|| OfferError::NoPicture(name.to_owned()))?;
+        inside.queue.has_room()?;
+        let turn = timeout(OFFER_TIMEOUT, inside.permits.acquire()).await;
+        let Ok(Ok(_turn)) = turn else { return Err(OfferError::Busy) };
+        let terms = inside.terms.clone();
+        // A stranger's text is read where it holds nobody up and breaks nothing.
+        let reading = tokio::task::spawn_blocking(move || {
+            offer::answer(&terms, OfferedMedia::Pictures, &sdp, Instant::now())
+        });
+        let opened = reading.await.map_err(|error| OfferError::Broken(error.to_string()))??;
+        let (id, sdp) = (ViewerId(random_u64()), opened.answer.clone());
+        inside.queue.admit(NewViewer { id, picture, opened: Box::new(opened) })?;
+        Ok(ViewerAnswer { id, sdp })
+    }
+
+    /// Whether it is here, or on the way.
+    pub fn has(&self, id: ViewerId) -> bool {
+        self.inside.queue.has(id)
+    }
+
+    /// `false`: there is no such viewer, or not any more.
+    pub fn end(&self, id: ViewerId) -> bool {
+        self.inside.queue.end(id)
+    }
+
+    pub fn stats(&self) -> ViewerStats {
+        let count = |number: usize| u64::try_from(number).unwrap_or(u64::MAX);
+        let pictures = self.pictures().values().filter(|shared| shared.strong_count() > 0).count();
+        ViewerStats {
+            viewers: count(self.inside.queue.viewers()),
+            pictures: count(pictures),
+            deaths: self.inside.queue.restarts.deaths(),
+            ..self.inside.queue.counters.read()
+        }
+    }
+}

@@ -1,0 +1,273 @@
+//! One browser's WebRTC session, whatever it carries: its bytes in, its bytes out,
+//! when it is to be looked at again. What breaks in here ends this session and no
+//! other.
+
+use std::net::{SocketAddr, UdpSocket};
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use str0m::net::{Protocol, Receive};
+use str0m::rtp::RtpPacket;
+use str0m::{Event, Input, Output, Rtc, RtcError};
+
+use super::stats::{Traffic, add};
+
+/// What one input may lead to: the longest frame and a second's worth of resends.
+/// Beyond that somebody plays with us.
+const OUTPUTS_MAX: usize = 8_000;
+/// A session whose time-out is due at once is not asked again before this.
+pub(crate) const POLL_INTERVAL_MIN: Duration = Duration::from_millis(1);
+/// Addresses of one browser that are remembered; they try several, and a NAT may
+/// give it a new one now and then.
+pub(crate) const ADDRESSES_MAX: usize = 8;
+
+/// The socket, and what is counted of it.
+pub struct WebrtcSocket {
+    pub socket: UdpSocket,
+    pub six: bool,
+    /// What browsers think they talk to.
+    pub here: SocketAddr,
+    pub traffic: Arc<Traffic>,
+}
+
+impl WebrtcSocket {
+    fn send(&self, datagram: &[u8], to: SocketAddr) {
+        let to = match to {
+            SocketAddr::V4(four) if self.six => {
+                SocketAddr::new(four.ip().to_ipv6_mapped().into(), four.port())
+            }
+            to => to,
+        };
+        match self.socket.send_to(datagram, to) {
+            Ok(sent) => {
+                add(&self.traffic.packets, 1);
+                add(&self.traffic.bytes, u64::try_from(sent).unwrap_or(0));
+            }
+            // Also when its queue is full: late packets help nobody.
+            Err(_) => add(&self.traffic.unsent, 1),
+        }
+    }
+}
+
+/// What became of an input.
+#[derive(Debug, Default)]
+pub struct SessionEvents {
+    pub connected: bool,
+    pub(crate) wants_key: bool,
+    /// The browser has left.
+    pub left: bool,
+    /// The session broke.
+    pub failed: bool,
+    /// What the browser sent, where anything of it was agreed on.
+    pub rtp: Vec<RtpPacket>,
+    /// What was measured of the way, where that is asked for.
+    pub measured: PathQuality,
+    /// Where more than STUN was sent.
+    towards: Option<SocketAddr>,
+}
+
+/// Of the way to a browser, where it is known: both sides tell in RTCP.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct PathQuality {
+    pub rtt: Option<Duration>,
+    /// Parts of one, and steps of the RTP clock: of what comes from it.
+    pub lost_from: Option<f32>,
+    pub jitter_from: Option<u32>,
+    /// The same of what it is sent.
+    pub lost_to: Option<f32>,
+    pub jitter_to: Option<u32>,
+}
+
+impl PathQuality {
+    /// What is not new stays.
+    pub fn update(&mut self, newer: &Self) {
+        self.rtt = newer.rtt.or(self.rtt);
+        self.lost_from = newer.lost_from.or(self.lost_from);
+        self.jitter_from = newer.jitter_from.or(self.jitter_from);
+        self.lost_to = newer.lost_to.or(self.lost_to);
+        self.jitter_to = newer.jitter_to.or(self.jitter_to);
+    }
+
+    fn handle_event(&mut self, event: &Event) {
+        let newer = match event {
+            Event::PeerStats(all) => {
+                Self { rtt: all.rtt, lost_from: all.ingress_loss_fraction, ..Self::default() }
+            }
+            Event::MediaIngressStats(from) => {
+                Self { jitter_from: Some(from.jitter), ..Self::default() }
+            }
+            Event::MediaEgressStats(to) => Self {
+                rtt: to.rtt,
+                lost_to: to.loss,
+                jitter_to: to.remote.as_ref().map(|remote| remote.jitter),
+                ..Self::default()
+            },
+            _ => return,
+        };
+        self.update(&newer);
+    }
+}
+
+/// See the module.
+pub struct WebrtcSession {
+    pub ufrag: String,
+    /// Whoever was heard longest ago comes first.
+    pub(crate) addresses: Vec<SocketAddr>,
+    /// The one that was agreed on.
+    towards: Option<SocketAddr>,
+    /// When it is to be looked at again.
+    pub due: Instant,
+    rtc: Rtc,
+    connected: bool,
+    joined: Instant,
+    last_received: Instant,
+}
+
+/// By its first byte (RFC 7983 §7).
+pub fn is_stun(datagram: &[u8]) -> bool {
+    matches!(datagram.first(), Some(0..=3))
+}
+
+/// Its outputs, until it waits for something.
+fn settle(
+    rtc: &mut Rtc,
+    now: Instant,
+    wire: &WebrtcSocket,
+    events: &mut SessionEvents,
+) -> Result<Instant, RtcError> {
+    let mut again = true;
+    for _ in 0..OUTPUTS_MAX {
+        match rtc.poll_output()? {
+            Output::Transmit(datagram) => {
+                if !is_stun(&datagram.contents) {
+                    events.towards = Some(datagram.destination);
+                }
+                wire.send(&datagram.contents, datagram.destination);
+            }
+            Output::Event(Event::Connected) => events.connected = true,
+            Output::Event(Event::KeyframeRequest(_)) => events.wants_key = true,
+            Output::Event(Event::Closed) => events.left = true,
+            Output::Event(Event::RtpPacket(packet)) => events.rtp.push(packet),
+            // States are read off its silence.
+            Output::Event(event) => events.measured.handle_event(&event),
+            Output::Timeout(due) if due <= now && again => {
+                again = false;
+                rtc.handle_input(Input::Timeout(now))?;
+            }
+            Output::Timeout(due) => return Ok(due.max(now + POLL_INTERVAL_MIN)),
+        }
+    }
+    events.failed = true;
+    Ok(now + POLL_INTERVAL_MIN)
+}
+
+impl WebrtcSession {
+    pub fn new(rtc: Rtc, ufrag: String, now: Instant) -> Self {
+        Self {
+            ufrag,
+            addresses: Vec::new(),
+            towards: None,
+            due: now,
+            rtc,
+            connected: false,
+            joined: now,
+            last_received: now,
+        }
+    }
+
+    pub fn connected(&self) -> bool {
+        self.connected
+    }
+
+    /// Whether it did not connect in time, or says nothing any more.
+    pub fn expired(&self, now: Instant, connect: Duration, silence: Duration) -> bool {
+        let since = |then: Instant| now.saturating_duration_since(then);
+        if self.connected {
+            since(self.last_received) > silence
+        } else {
+            since(self.joined) > connect
+        }
+    }
+
+    /// Does something to the session and all that follows from it.
+    pub fn run(
+        &mut self,
+        now: Instant,
+        wire: &WebrtcSocket,
+        act: impl FnOnce(&mut Rtc) -> Result<(), RtcError>,
+    ) -> SessionEvents {
+        let mut events = SessionEvents::default();
+        let rtc = &mut self.rtc;
+        // Its library meets a stranger's bytes on a thread that serves everybody.
+        let due = catch_unwind(AssertUnwindSafe(|| {
+            if act(rtc).is_err() {
+                // One bad datagram need not be the browser's own.
+                add(&wire.traffic.broken, 1);
+            }
+            settle(rtc, now, wire, &mut events)
+        }));
+        match due {
+            Ok(Ok(due)) => self.due = due,
+            Ok(Err(_)) | Err(_) => events.failed = true,
+        }
+        events.left |= !self.rtc.is_alive();
+        self.connected |= events.connected;
+        self.towards = events.towards.or(self.towards);
+        events
+    }
+
+    pub fn tick(&mut self, now: Instant, wire: &WebrtcSocket) -> SessionEvents {
+        self.run(now, wire, |rtc| rtc.handle_input(Input::Timeout(now)))
+    }
+
+    /// And whether it was this browser's: time goes on either way.
+    pub fn receive(
+        &mut self,
+        now: Instant,
+        wire: &WebrtcSocket,
+        from: SocketAddr,
+        datagram: &[u8],
+    ) -> (bool, SessionEvents) {
+        let here = wire.here;
+        let mut accepted = false;
+        let events = self.run(now, wire, |rtc| {
+            let receive = Receive::new(Protocol::Udp, from, here, datagram)?;
+            let input = Input::Receive(now, receive);
+            accepted = rtc.accepts(&input);
+            if accepted { rtc.handle_input(input) } else { Ok(()) }
+        });
+        if accepted {
+            self.last_received = now;
+        }
+        (accepted, events)
+    }
+
+    /// A datagram of its own came from there. Returns the address that is forgotten
+    /// for it: that from which nothing came for longest, but never the one that was
+    /// agreed on.
+    pub(crate) fn met(&mut self, from: SocketAddr) -> Option<SocketAddr> {
+        if self.addresses.last() == Some(&from) {
+            return None;
+        }
+        let index = |is: &dyn Fn(&SocketAddr) -> bool| self.addresses.iter().position(is);
+        let forgotten = match index(&|one| *one == from) {
+            Some(at) => {
+                self.addresses.remove(at);
+                None
+            }
+            None if self.addresses.len() < ADDRESSES_MAX => None,
+            None => {
+                let oldest = index(&|one| Some(*one) != self.towards);
+                oldest.map(|at| self.addresses.remove(at))
+            }
+        };
+        self.addresses.push(from);
+        forgotten
+    }
+
+    /// Says goodbye, so that its browser need not find out.
+    pub fn close(&mut self, now: Instant, wire: &WebrtcSocket) {
+        self.run(now, wire, Rtc::close);
+    }
+}

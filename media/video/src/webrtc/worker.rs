@@ -1,0 +1,290 @@
+//! The thread that owns all viewers and their one socket. It sleeps until there
+//! is a datagram, a letter or something due. A datagram finds its viewer by its
+//! source; STUN by the name that it carries, and only STUN that proves to know our
+//! password makes a source known. To anything else it does not answer at all.
+
+use std::collections::HashMap;
+use std::sync::{Arc, Weak};
+use std::time::{Duration, Instant};
+
+use rustix::event::{PollFd, PollFlags, Timespec, poll};
+use weir_media_host::random::random_u32;
+use weir_media_host::thread::SupervisedThread;
+
+use super::commands::{NewViewer, QueuedFrame, ViewerCommandQueue, ViewerQueue};
+use super::commands::{ViewerId, ViewerLimits};
+use super::demultiplexer;
+use super::demultiplexer::{Demultiplexer, NextDatagram};
+use super::picture::PictureShared;
+use super::session::{SessionEvents, WebrtcSocket};
+use super::stage::PictureBuffer;
+use super::stats::add;
+use super::viewer::BrowserViewer;
+
+/// How often the silent are looked for.
+const SILENCE_CHECK_INTERVAL: Duration = Duration::from_millis(500);
+
+/// A picture and who watches it.
+struct ShownPicture {
+    picture: Weak<PictureShared>,
+    buffer: PictureBuffer,
+    watchers: Vec<ViewerId>,
+}
+
+/// See the module.
+pub(crate) struct ViewerWorker {
+    queue: Arc<ViewerCommandQueue>,
+    wire: WebrtcSocket,
+    limits: ViewerLimits,
+    viewers: HashMap<ViewerId, BrowserViewer>,
+    demultiplexer: Demultiplexer<ViewerId>,
+    pictures: HashMap<u64, ShownPicture>,
+    looked: Instant,
+}
+
+/// Why a viewer goes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum ViewerEnd {
+    Left,
+    Expired,
+    Failed,
+}
+
+/// A picture is known from its first viewer or its first frame on.
+fn shown<'a>(
+    pictures: &'a mut HashMap<u64, ShownPicture>,
+    picture: &Arc<PictureShared>,
+) -> &'a mut ShownPicture {
+    pictures.entry(picture.id).or_insert_with(|| ShownPicture {
+        picture: Arc::downgrade(picture),
+        buffer: PictureBuffer::new(random_u32()),
+        watchers: Vec::new(),
+    })
+}
+
+impl ViewerWorker {
+    pub(crate) fn new(
+        queue: Arc<ViewerCommandQueue>,
+        wire: WebrtcSocket,
+        limits: ViewerLimits,
+        now: Instant,
+    ) -> Self {
+        Self {
+            queue,
+            wire,
+            limits,
+            viewers: HashMap::new(),
+            demultiplexer: Demultiplexer::default(),
+            pictures: HashMap::new(),
+            looked: now,
+        }
+    }
+
+    fn wait(&self) {
+        let due = self.viewers.values().map(|viewer| viewer.session.due);
+        let asks = self.pictures.values().filter_map(|shown| shown.buffer.asks_at());
+        let next = due.chain(asks).chain([self.looked + SILENCE_CHECK_INTERVAL]).min();
+        let timeout =
+            next.map_or(SILENCE_CHECK_INTERVAL, |at| at.saturating_duration_since(Instant::now()));
+        let timeout = Timespec {
+            tv_sec: i64::try_from(timeout.as_secs()).unwrap_or(1),
+            tv_nsec: i64::from(timeout.subsec_nanos()),
+        };
+        let mut both = [
+            PollFd::new(&self.queue.bell, PollFlags::IN),
+            PollFd::new(&self.wire.socket, PollFlags::IN),
+        ];
+        // Interrupted, it comes back here at once.
+        let _ = poll(&mut both, Some(&timeout));
+    }
+
+    fn handle_commands(&mut self, now: Instant, commands: ViewerQueue) {
+        for newcomer in commands.newcomers {
+            self.welcome(now, newcomer);
+        }
+        for id in commands.ended {
+            if let Some(viewer) = self.viewers.get_mut(&id) {
+                viewer.session.close(now, &self.wire);
+                self.remove(id, ViewerEnd::Left);
+            }
+        }
+        for parcel in commands.parcels {
+            self.parcel(now, parcel);
+        }
+    }
+
+    fn welcome(&mut self, now: Instant, newcomer: NewViewer) {
+        let [first, second, ..] = random_u32().to_be_bytes();
+        let viewer = BrowserViewer::new(newcomer, u16::from_be_bytes([first, second]), now);
+        shown(&mut self.pictures, &viewer.picture).watchers.push(viewer.id);
+        self.demultiplexer.enter(&viewer.session, viewer.id);
+        self.viewers.insert(viewer.id, viewer);
+    }
+
+    fn parcel(&mut self, now: Instant, mut parcel: QueuedFrame) {
+        let shown = shown(&mut self.pictures, &parcel.picture);
+        if parcel.gap {
+            shown.buffer.forget();
+            for id in &shown.watchers {
+                if let Some(viewer) = self.viewers.get_mut(id) {
+                    viewer.wait();
+                }
+            }
+        }
+        let frame = parcel.frame.take().map(|frame| (shown.buffer.show(now, &frame), frame));
+        let mut events = Vec::new();
+        for id in &shown.watchers {
+            let Some(viewer) = self.viewers.get_mut(id) else { continue };
+            if let Some((ticks, frame)) = &frame {
+                events.push((*id, viewer.show(now, &self.wire, frame, *ticks)));
+            }
+            if viewer.waits() {
+                shown.buffer.want_key();
+            }
+        }
+        for (id, events) in events {
+            self.heed(now, id, &events);
+        }
+    }
+
+    fn datagrams(&mut self, now: Instant) {
+        let mut buffer = demultiplexer::BUFFER;
+        for _ in 0..demultiplexer::DATAGRAMS_PER_READ_MAX {
+            let (call, length) = match self.demultiplexer.next(&self.wire, &mut buffer) {
+                NextDatagram::Nothing => return,
+                NextDatagram::Nobody => continue,
+                NextDatagram::Of(call, length) => (call, length),
+            };
+            let Some(viewer) = self.viewers.get_mut(&call.id) else { continue };
+            let datagram = buffer.get(..length).unwrap_or_default();
+            let (accepted, events) = viewer.receive(now, &self.wire, call.from, datagram);
+            self.demultiplexer.answered(&self.wire, &call, &mut viewer.session, accepted);
+            self.heed(now, call.id, &events);
+        }
+    }
+
+    fn due(&mut self, now: Instant) {
+        let due = self.viewers.values().filter(|viewer| viewer.session.due <= now);
+        let due: Vec<ViewerId> = due.map(|viewer| viewer.id).collect();
+        for id in due {
+            let Some(viewer) = self.viewers.get_mut(&id) else { continue };
+            let shown = self.pictures.get_mut(&viewer.picture.id);
+            let events = match shown.filter(|_| viewer.is_catching_up()) {
+                Some(shown) => viewer.catch_up(now, &self.wire, &mut shown.buffer),
+                None => viewer.tick(now, &self.wire),
+            };
+            self.heed(now, id, &events);
+        }
+    }
+
+    fn heed(&mut self, now: Instant, id: ViewerId, events: &SessionEvents) {
+        if events.failed || events.left {
+            return self
+                .remove(id, if events.failed { ViewerEnd::Failed } else { ViewerEnd::Left });
+        }
+        let Some(viewer) = self.viewers.get_mut(&id) else { return };
+        let Some(shown) = self.pictures.get_mut(&viewer.picture.id) else { return };
+        if events.wants_key {
+            shown.buffer.want_key();
+        }
+        if events.connected {
+            add(&self.queue.counters.connected, 1);
+            viewer.begin(now, &mut shown.buffer);
+            self.count(id);
+        }
+    }
+
+    /// Tells the picture of `id` how many watch it.
+    fn count(&self, id: ViewerId) {
+        let Some(viewer) = self.viewers.get(&id) else { return };
+        let Some(shown) = self.pictures.get(&viewer.picture.id) else { return };
+        let watchers = shown.watchers.iter().filter_map(|id| self.viewers.get(id));
+        viewer.picture.set_viewers(watchers.filter(|viewer| viewer.session.connected()).count());
+    }
+
+    fn remove(&mut self, id: ViewerId, why: ViewerEnd) {
+        let counters = &self.queue.counters;
+        match why {
+            ViewerEnd::Left => {}
+            ViewerEnd::Expired => add(&counters.expired, 1),
+            ViewerEnd::Failed => add(&counters.failed, 1),
+        }
+        if let Some(viewer) = self.viewers.get(&id) {
+            if let Some(shown) = self.pictures.get_mut(&viewer.picture.id) {
+                shown.watchers.retain(|watcher| *watcher != id);
+            }
+            self.count(id);
+        }
+        if let Some(viewer) = self.viewers.remove(&id) {
+            self.demultiplexer.leave(&viewer.session, id);
+        }
+        self.queue.gone(id);
+    }
+
+    fn look(&mut self, now: Instant) {
+        let (connect, silence) = (self.limits.connect, self.limits.silence);
+        let gone =
+            self.viewers.values().filter(|viewer| viewer.session.expired(now, connect, silence));
+        let gone: Vec<ViewerId> = gone.map(|viewer| viewer.id).collect();
+        for id in gone {
+            self.remove(id, ViewerEnd::Expired);
+        }
+        self.pictures.retain(|_, shown| shown.picture.strong_count() > 0);
+    }
+
+    /// Tells pictures that a key frame is wanted.
+    fn ask(&mut self, now: Instant) {
+        for shown in self.pictures.values_mut() {
+            if let Some(picture) = shown.picture.upgrade()
+                && shown.buffer.ask(now)
+            {
+                picture.ask_for_key();
+                add(&self.queue.counters.keys_asked, 1);
+            }
+        }
+    }
+}
+
+impl SupervisedThread for ViewerWorker {
+    fn live(&mut self) {
+        while !self.queue.is_stopped() {
+            #[cfg(test)]
+            self.queue.restarts.panic_if_tripped();
+            self.wait();
+            let now = Instant::now();
+            let commands = self.queue.read();
+            self.handle_commands(now, commands);
+            self.datagrams(now);
+            self.due(now);
+            if now.saturating_duration_since(self.looked) >= SILENCE_CHECK_INTERVAL {
+                self.looked = now;
+                self.look(now);
+            }
+            self.ask(now);
+        }
+    }
+
+    fn is_stopped(&self) -> bool {
+        self.queue.is_stopped()
+    }
+
+    /// Browsers are told, and come again by themselves.
+    fn give_up(&mut self) {
+        let now = Instant::now();
+        self.viewers.values_mut().for_each(|viewer| viewer.session.close(now, &self.wire));
+        for shown in self.pictures.values() {
+            shown.picture.upgrade().inspect(|picture| picture.set_viewers(0));
+        }
+        self.viewers.clear();
+        self.pictures.clear();
+        self.demultiplexer = Demultiplexer::default();
+        let gone = self.queue.give_up();
+        add(&self.queue.counters.failed, u64::try_from(gone).unwrap_or(u64::MAX));
+    }
+
+    fn end(&mut self) {
+        let now = Instant::now();
+        self.viewers.values_mut().for_each(|viewer| viewer.session.close(now, &self.wire));
+        self.queue.close();
+    }
+}
