@@ -18,7 +18,8 @@ const CHINESE_SUPPORT: [(&str, &str); 2] = [
     ("/usr/share/poppler/cMap/Adobe-GB1", "poppler-data"),
     ("/usr/share/fonts/truetype/wqy/wqy-microhei.ttc", "fonts-wqy-microhei"),
 ];
-/// Of a rendered page's longer side, whatever its size on paper: half as fine again as a fax.
+/// Pixels along a rendered page's longer side, whatever its paper size: 1.5 times a fax's
+/// resolution.
 const RENDERED_PIXELS: usize = 3_438;
 /// Readers look for a PDF's first line within so many bytes.
 const PDF_START_MAX_BYTES: usize = 1_024;

@@ -43,18 +43,21 @@ impl ImagePdf {
     /// `describe` says how the data is coded.
     pub(crate) fn page(
         &mut self,
-        (size, dpi): ([u32; 2], [u32; 2]),
+        size: [u32; 2],
+        dpi: [u32; 2],
         data: &[u8],
         describe: impl FnOnce(&mut ImageXObject<'_>),
     ) {
-        self.windows((size, dpi), (size[1], &[0]), data, describe);
+        self.windows(size, dpi, size[1], &[0], data, describe);
     }
 
     /// An image over several pages, each of which shows `rows` of its rows from one of `tops` on.
     pub(crate) fn windows(
         &mut self,
-        (size, dpi): ([u32; 2], [u32; 2]),
-        (rows, tops): (u32, &[u32]),
+        size: [u32; 2],
+        dpi: [u32; 2],
+        rows: u32,
+        tops: &[u32],
         data: &[u8],
         describe: impl FnOnce(&mut ImageXObject<'_>),
     ) {
@@ -90,7 +93,7 @@ impl ImagePdf {
 pub(crate) fn write(pages: &[CodedPage]) -> Vec<u8> {
     let mut pdf = ImagePdf::new();
     for CodedPage { size, dpi, data } in pages {
-        pdf.page((*size, *dpi), data, |image| {
+        pdf.page(*size, *dpi, data, |image| {
             image.bits_per_component(1).color_space().device_gray();
             image.filter(Filter::CcittFaxDecode);
             image.decode_parms().k(-1).columns(size[0].cast_signed()).rows(size[1].cast_signed());

@@ -63,7 +63,7 @@ pub(crate) fn of_jpeg(file: &[u8]) -> Result<Vec<u8>, FaxJobError> {
     let frame = jpeg_frame(file).filter(|(_, components)| matches!(components, 1 | 3));
     let ((size, components), mut pdf) = (frame.ok_or(FaxJobError::Unreadable)?, ImagePdf::new());
     let (rows, tops) = cuts(checked(size)?)?;
-    pdf.windows((size, DPI), (rows, &tops), file, |image| {
+    pdf.windows(size, DPI, rows, &tops, file, |image| {
         let space = image.bits_per_component(8).color_space();
         if components == 1 {
             space.device_gray()
@@ -132,7 +132,7 @@ pub(crate) fn of_png(file: &[u8]) -> Result<Vec<u8>, FaxJobError> {
         _ => return Err(FaxJobError::Unreadable),
     };
     let (rows, tops) = cuts(size)?;
-    pdf.windows((size, DPI), (rows, &tops), &chunks.data, |image| {
+    pdf.windows(size, DPI, rows, &tops, &chunks.data, |image| {
         let space = image.bits_per_component(bits.into()).color_space();
         match (kind, to_gray) {
             (_, Some(function)) => {

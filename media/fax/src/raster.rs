@@ -78,7 +78,7 @@ impl GrayImage {
         let (columns, margin) = (spans(image.width, across), (ROW_PIXELS - across) / 2);
         let (mut grays, mut sums) = (Vec::with_capacity(across * down), vec![0; image.width + 1]);
         for (top, bottom) in spans(image.height, down) {
-            // Of the rows that this one covers, the sum of everything left of each column.
+            // For each column, sum all pixels to its left in the source rows that this row covers.
             sums.fill(0);
             for row in image.pixels[top * image.width..bottom * image.width].chunks(image.width) {
                 let mut so_far = 0;

@@ -31,9 +31,9 @@ const FEED_SAMPLES: usize = 1_600;
 /// Every sample of the first sound in the file: mono, [`WIDEBAND_HZ`].
 pub(crate) fn decode(path: &Path) -> Result<Vec<f32>, RenderFailure> {
     let samples = decode_by(path, Reading::Pulled)?;
-    // Of a WAV with an odd number of bytes, wavparse 1.22 makes nothing at all
-    // when it may pull; pushed, it reads every byte. Others need to pull, as a
-    // file whose table of contents stands at its end.
+    // In pull mode, wavparse 1.22 decodes nothing from a WAV with an odd number of bytes; in push
+    // mode it reads them all. Other files need pull mode, such as those with their index at the
+    // end.
     if samples.is_empty() { decode_by(path, Reading::Pushed) } else { Ok(samples) }
 }
 
@@ -63,7 +63,7 @@ fn decode_by(path: &Path, reading: Reading) -> Result<Vec<f32>, RenderFailure> {
     decoder.connect_pad_added(move |_, pad| {
         let caps = pad.current_caps().unwrap_or_else(|| pad.query_caps(None));
         let sound = caps.structure(0).is_some_and(|first| first.name() == "audio/x-raw");
-        // Of several sounds the first; a picture on the cover leads nowhere.
+        // Only the first audio stream is linked; cover art is ignored.
         if sound && !entry.is_linked() {
             let _ = pad.link(&entry);
         }

@@ -81,7 +81,7 @@ pub(crate) fn read_line(input: &mut impl BufRead) -> io::Result<Line> {
 #[derive(Debug, Serialize)]
 pub(crate) struct RenderResult {
     pub(crate) ms: u32,
-    /// Of what was made; where rates differ, the one farther from the target.
+    /// The output's loudness. With several sample rates, the value farthest from the target.
     pub(crate) loudness_lufs: f64,
     pub(crate) true_peak_dbtp: f64,
 }

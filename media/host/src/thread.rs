@@ -52,11 +52,11 @@ pub trait SupervisedThread {
     /// Drops all that it carried, and tells whose that was.
     fn give_up(&mut self);
 
-    /// Its last words.
+    /// Cleans up before the thread exits.
     fn end(&mut self);
 }
 
-/// Lives until it is asked to end.
+/// Runs a thread until it is stopped, and restarts it whenever it fails.
 pub fn run(name: &str, restarts: &ThreadRestarts, mut life: impl SupervisedThread) {
     let mut pause = RESTART_DELAY;
     loop {
@@ -76,7 +76,7 @@ pub fn run(name: &str, restarts: &ThreadRestarts, mut life: impl SupervisedThrea
         pause = if began.elapsed() >= STABLE_DURATION { RESTART_DELAY } else { pause };
         // What is half done must not keep the rest from ending.
         let _half_done = catch_unwind(AssertUnwindSafe(|| life.give_up()));
-        // Letters wake it, and it does not hurry for them.
+        // Commands wake it, and it does not hurry for them.
         let until = Instant::now() + pause;
         while !life.is_stopped() && Instant::now() < until {
             std::thread::park_timeout(until.saturating_duration_since(Instant::now()));
@@ -86,7 +86,7 @@ pub fn run(name: &str, restarts: &ThreadRestarts, mut life: impl SupervisedThrea
     let _half_done = catch_unwind(AssertUnwindSafe(|| life.end()));
 }
 
-/// Puts words into a queue that may be full for a while; how many nobody took.
+/// Sends events to a queue that may be full for a while. Returns how many were not delivered.
 pub fn notify_reliably<T>(
     queue: &tokio::sync::mpsc::Sender<T>,
     words: impl IntoIterator<Item = T>,
@@ -106,7 +106,7 @@ pub fn notify_reliably<T>(
     words.into_iter().map(|word| u64::from(!told(word))).sum()
 }
 
-/// Of a thread that cannot begin anew: says so if it ends unasked.
+/// Runs a thread that cannot be restarted, and reports it if it ends unexpectedly.
 pub fn once(
     name: &str,
     restarts: &ThreadRestarts,

@@ -11,13 +11,13 @@ pub(crate) const FRAME_SAMPLES: usize = 160;
 const SINGLE_HZ: RangeInclusive<u16> = 380..=500;
 const SINGLE_STEP_HZ: usize = 10;
 const PAIR_HZ: [u16; 2] = [480, 620];
-/// Of a frame's power, in the tone.
+/// The share of a frame's power that must lie in the tone.
 const POWER_SHARE_MIN: f32 = 0.8;
 /// As a mean square: -50 dBFS.
 pub(crate) const POWER_MIN: f32 = 10_000.0;
 /// A pause is quieter than the tone by 10 dB.
 const PAUSE_POWER_SHARE_MAX: f32 = 0.1;
-/// Of a burst and of a pause: 160 to 800 ms.
+/// How long a burst or a pause may last: 160 to 800 ms.
 const LENGTH_FRAMES: RangeInclusive<usize> = 8..=40;
 const LENGTH_ERROR_FRAMES_MAX: usize = 3;
 /// Lost packets do not end a burst.

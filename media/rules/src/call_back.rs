@@ -29,7 +29,7 @@ pub struct CallBacks {
 impl CallBacks {
     /// In the place of any other. `has_talked`: `to` has used its telephone since. Whether there is
     /// room for it.
-    pub fn add(&mut self, now_ms: u64, (from, to): (&str, &str), has_talked: bool) -> bool {
+    pub fn add(&mut self, now_ms: u64, from: &str, to: &str, has_talked: bool) -> bool {
         if self.waiting.len() >= WAITING_MAX && !self.waiting.contains_key(from) {
             return false;
         }
@@ -106,7 +106,7 @@ mod tests {
     #[test]
     fn who_wanted_it_is_called_once_both_have_been_free_for_a_moment() {
         let mut call_backs = CallBacks::default();
-        assert!(call_backs.add(0, ("5101", "5102"), false));
+        assert!(call_backs.add(0, "5101", "5102", false));
         assert!(call_backs.take_due(0, |one| one == "5102").is_empty());
         assert_eq!(call_backs.next_ms(), Some(WAIT_MAX_MS));
         assert!(call_backs.take_due(1_000, |_| false).is_empty());
@@ -124,7 +124,7 @@ mod tests {
     #[test]
     fn who_did_not_answer_is_called_when_he_has_used_his_telephone() {
         let mut call_backs = CallBacks::default();
-        call_backs.add(0, ("5101", "5102"), false);
+        call_backs.add(0, "5101", "5102", false);
         assert!(call_backs.take_due(60_000, |_| false).is_empty());
         assert!(call_backs.take_due(70_000, |one| one == "5102").is_empty());
         assert!(call_backs.take_due(80_000, |_| false).is_empty());
@@ -134,10 +134,10 @@ mod tests {
     #[test]
     fn who_has_used_his_telephone_meanwhile_is_called_at_once_unless_both_have_talked() {
         let mut call_backs = CallBacks::default();
-        call_backs.add(0, ("5101", "5102"), true);
+        call_backs.add(0, "5101", "5102", true);
         call_backs.take_due(0, |_| false);
         assert_eq!(call_backs.take_due(FREE_MIN_MS, |_| false), [pair("5101", "5102")]);
-        call_backs.add(0, ("5101", "5102"), true);
+        call_backs.add(0, "5101", "5102", true);
         call_backs.forget_connected(|a, b| (a, b) == ("5101", "5102"));
         assert_eq!(call_backs.next_ms(), None);
     }
@@ -145,15 +145,15 @@ mod tests {
     #[test]
     fn two_who_wait_for_one_are_called_one_after_the_other_and_nobody_waits_for_ever() {
         let mut call_backs = CallBacks::default();
-        call_backs.add(0, ("5101", "5109"), false);
-        call_backs.add(0, ("5102", "5109"), false);
+        call_backs.add(0, "5101", "5109", false);
+        call_backs.add(0, "5102", "5109", false);
         call_backs.take_due(0, |one| one == "5109");
         call_backs.take_due(1, |_| false);
         assert_eq!(call_backs.take_due(FREE_MIN_MS + 1, |_| false), [pair("5101", "5109")]);
         assert!(call_backs.take_due(FREE_MIN_MS + 2, |_| false).is_empty(), "5101 is rung still");
         let later_ms = 2 * FREE_MIN_MS + 1 + NEXT_DELAY_MS;
         assert_eq!(call_backs.take_due(later_ms, |_| false), [pair("5102", "5109")]);
-        call_backs.add(0, ("5103", "5109"), false);
+        call_backs.add(0, "5103", "5109", false);
         assert!(call_backs.take_due(WAIT_MAX_MS, |_| false).is_empty());
         assert_eq!(call_backs.next_ms(), None);
     }
@@ -170,7 +170,7 @@ mod tests {
                 now_ms += later_ms;
                 match step {
                     0 if a != b => {
-                        call_backs.add(now_ms, (&a, &b), false);
+                        call_backs.add(now_ms, &a, &b, false);
                         wanted.insert(a, b);
                     }
                     1 => _ = busy.insert(a),

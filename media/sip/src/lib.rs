@@ -125,7 +125,7 @@ impl Sip {
         let (publish, bindings) = watch::channel(Arc::default());
         let (carriers_in, carriers) = watch::channel(Arc::default());
         let (carrier_hosts, hosts) = watch::channel(BTreeSet::new());
-        // The doors close after the last BYE was answered.
+        // The sockets close after the last BYE was answered.
         let shut = CancellationToken::new();
         let context = ListenerContext {
             hub: inputs,

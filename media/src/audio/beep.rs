@@ -13,7 +13,7 @@ use crate::transcode::mu_law_of;
 /// 400 ms.
 const BEEP_SAMPLES: usize = 3_200;
 
-/// What says that one may speak.
+/// A short tone that invites the caller to speak.
 pub fn beep() -> Music {
     let samples = tone_450_hz().take(BEEP_SAMPLES).map(g711::a_encode);
     let clip = Clip::new(Codec::Pcma, samples.collect());

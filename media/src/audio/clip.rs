@@ -10,8 +10,8 @@ use weir_model::directory::Codec;
 
 /// What one packet plays, in milliseconds.
 pub const FRAME_MS: u32 = 20;
-/// Of G.711 (8 bits at 8 kHz) as of G.722 (64 kbit/s) alike. G.722's RTP clock
-/// says 8 kHz too, by an old mistake that stays (RFC 3551 §4.5.2).
+/// The frame size of both G.711 and G.722 (64 kbit/s). G.722's RTP clock is also 8 kHz, by a
+/// historical mistake (RFC 3551 §4.5.2).
 pub const FRAME_BYTES: usize = 160;
 
 /// RTP payload, frames back to back.

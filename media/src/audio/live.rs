@@ -15,7 +15,7 @@ use super::clip::FRAME_MS;
 use crate::codec::VoiceEncoder;
 use crate::codec::format::Format;
 
-/// See the module; clones share it.
+/// Live speech that all loudspeakers of a site play in step. Clones share it.
 #[derive(Clone, Default)]
 pub struct LiveFeed {
     state: Arc<Mutex<FeedState>>,
@@ -45,7 +45,7 @@ struct FeedState {
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct FeedLength {
     pub(crate) ms: u64,
-    /// Of these, not played yet.
+    /// The part of `ms` that is not played yet.
     pub(crate) left_ms: u64,
 }
 

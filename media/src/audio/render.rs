@@ -156,7 +156,7 @@ struct RenderJob {
     reply: oneshot::Sender<Result<Rendered, RenderError>>,
 }
 
-/// See the module. Clones share one worker.
+/// Turns texts and recordings into staged sounds. Clones share one worker process.
 #[derive(Debug, Clone)]
 pub struct Renderer {
     jobs: mpsc::Sender<RenderJob>,

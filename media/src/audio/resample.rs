@@ -5,7 +5,7 @@ use super::speech::Speech;
 
 /// Half the filter's length, in samples of the lower rate.
 const REACH: f64 = 16.0;
-/// Of the lower rate's half, what passes.
+/// The passband, as a fraction of the lower Nyquist frequency.
 const PASS: f64 = 0.94;
 
 #[expect(

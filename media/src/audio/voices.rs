@@ -41,7 +41,7 @@ impl EspeakNg {
     }
 }
 
-/// Of Chinese without a mark, espeak-ng 1.51 speaks 199 characters and leaves out the rest.
+/// espeak-ng 1.51 cuts off unpunctuated Chinese after 199 characters.
 const SENTENCE_CHARS_MAX: usize = 120;
 
 /// With a comma where nobody wrote a mark for so long.

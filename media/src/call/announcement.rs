@@ -27,7 +27,7 @@ const LEAD_IN_DELAY: Duration = Duration::from_millis(300);
 /// After the last word, for the telephone's own delay.
 const END_DELAY: Duration = Duration::from_millis(400);
 
-/// See the module.
+/// Speaks one sentence to a caller, then ends the call.
 #[derive(Debug, Clone)]
 pub struct Announcer {
     pub ports: Ports,
@@ -74,8 +74,10 @@ impl Announcer {
     /// shows the code and nobody pays for an answered call.
     pub(super) async fn refuse(
         &self,
-        (mut leg, offer): (Leg, String),
-        (code, reason): (u16, &str),
+        mut leg: Leg,
+        offer: String,
+        code: u16,
+        reason: &str,
         clips: &BTreeMap<Codec, Clip>,
     ) {
         if let Ok(port) = self.ports.pair()

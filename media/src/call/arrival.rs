@@ -28,7 +28,7 @@ fn is_number(name: &str) -> bool {
     digits.len() >= CALLER_ID_MIN && digits.bytes().all(|byte| byte.is_ascii_digit())
 }
 
-/// See the module.
+/// An incoming call that is not routed yet.
 #[derive(Debug)]
 pub(super) enum CallArrival {
     Here(Box<weir_sip::IncomingCall>),

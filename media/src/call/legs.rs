@@ -22,7 +22,6 @@ pub(super) enum CallReport {
     Redirect(String),
 }
 
-/// See the module.
 #[derive(Debug)]
 pub(super) struct CallLegs {
     caller: Option<Leg>,

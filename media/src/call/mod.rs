@@ -281,12 +281,15 @@ struct CallSources {
 async fn resume(
     saved: Vec<SavedCall>,
     parts: &CallParts,
-    (tasks, stop): (&TaskTracker, &CancellationToken),
+    tasks: &TaskTracker,
+    stop: &CancellationToken,
 ) {
     let deadline = Instant::now() + PORT_RELEASE_TIMEOUT;
     for (nth, saved) in (1..).zip(saved) {
-        let place = (parts.next_relay_id(), nth);
-        if let Some(task) = CallTask::resume(parts.clone(), saved, place, (deadline, stop)).await {
+        let relay_id = parts.next_relay_id();
+        if let Some(task) =
+            CallTask::resume(parts.clone(), saved, relay_id, nth, deadline, stop).await
+        {
             tasks.spawn(task::start(task, stop.clone()));
         }
     }
@@ -299,13 +302,13 @@ async fn take(
     tasks: TaskTracker,
     stop: CancellationToken,
 ) {
-    resume(saved, &parts, (&tasks, &stop)).await;
+    resume(saved, &parts, &tasks, &stop).await;
     loop {
         let arrival = tokio::select! {
             biased;
             () = stop.cancelled() => return,
             Some(saved) = coming.inherited.recv() => {
-                resume(saved, &parts, (&tasks, &stop)).await;
+                resume(saved, &parts, &tasks, &stop).await;
                 continue;
             }
             incoming = coming.arrivals.recv() => match incoming {
@@ -328,7 +331,7 @@ async fn take(
             match begun {
                 Ok(Some(task)) => task::start(task, stop).await,
                 Ok(None) => {}
-                Err(turned) => decline(&parts, *turned, (from, dialled), refused).await,
+                Err(turned) => decline(&parts, *turned, from, dialled, refused).await,
             }
         });
     }
@@ -356,7 +359,8 @@ fn is_for_help(dialled: &str) -> bool {
 async fn decline(
     parts: &CallParts,
     turned: DeclinedCaller,
-    (from, dialled): (String, String),
+    from: String,
+    dialled: String,
     refused: Option<mpsc::Sender<RefusedCall>>,
 ) {
     let DeclinedCaller { leg, offer, declined: Declined { code, reason }, at_limit } = turned;
@@ -370,7 +374,7 @@ async fn decline(
     }
     let offer = if is_proven { offer } else { String::new() };
     // The leg lives on until its refusal was acknowledged.
-    parts.refuse_aloud(&from, (leg, offer), (code, &reason)).await;
+    parts.refuse_aloud(&from, leg, offer, code, &reason).await;
 }
 
 /// Hands each call what was heard of it. A call that does not listen loses it.

@@ -70,7 +70,7 @@ pub enum TransferTarget {
     InPlaceOf(CallId, String),
 }
 
-/// See the module.
+/// A request to move a call's other party into a conference.
 #[derive(Debug)]
 pub(super) struct Merge {
     pub(super) conference: ConferenceInlet,

@@ -44,7 +44,7 @@ pub(super) struct RecordedBy {
 }
 
 impl RecordedBy {
-    /// Of an agent who calls back for a queue: the call itself does not name the queue.
+    /// Applies a queue's recording rules to a call back, which does not name the queue itself.
     pub(super) fn of_queue(
         recorder: Option<&CallRecorder>,
         queue: String,

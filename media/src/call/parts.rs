@@ -92,8 +92,10 @@ impl CallParts {
     pub(super) async fn refuse_aloud(
         &self,
         from: &str,
-        (leg, offer): (Leg, String),
-        (code, reason): (u16, &str),
+        leg: Leg,
+        offer: String,
+        code: u16,
+        reason: &str,
     ) {
         let text = ConsoleTexts::of_refusal(code, reason).spoken();
         let clips = match offer.is_empty() {
@@ -101,7 +103,7 @@ impl CallParts {
             false => (self.refusal_prompts)(from, text).await,
         };
         match clips {
-            Some(clips) => self.announcer.refuse((leg, offer), (code, reason), &clips).await,
+            Some(clips) => self.announcer.refuse(leg, offer, code, reason, &clips).await,
             None => leg.refuse(code, reason).await,
         }
     }

@@ -16,7 +16,7 @@ const NUMBER_MAX_BYTES: usize = 32;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CallEventRecord {
     pub call: CallId,
-    /// That it belongs to, unless it began with this call.
+    /// The conversation that it belongs to, unless that began with this call.
     pub conversation: Option<ConversationId>,
     pub from: String,
     pub dialled: String,

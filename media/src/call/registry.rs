@@ -127,7 +127,8 @@ impl CallRegistry {
     pub(super) fn open(
         &self,
         view: CallView,
-        (orders, relay_id): (mpsc::Sender<CallOrder>, u64),
+        orders: mpsc::Sender<CallOrder>,
+        relay_id: u64,
         outside: Option<Outside>,
     ) -> bool {
         let mut entries = self.entries();
@@ -384,7 +385,7 @@ mod tests {
                 recorded: false,
             };
             let outside = max.map(|max| Outside { from: from.into(), max });
-            registry.open(view, (mpsc::channel(1).0, u64::from(id.0[0])), outside)
+            registry.open(view, mpsc::channel(1).0, u64::from(id.0[0]), outside)
         };
         assert!(opens(1, "5101", Some(2)) && opens(2, "5101", Some(2)));
         assert!(!opens(3, "5101", Some(2)), "a third call outside begins");

@@ -13,8 +13,9 @@ use crate::leg::SavedLeg;
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct SavedCall {
     pub id: CallId,
-    /// How often it has changed hands.
-    pub(super) hands: u64,
+    /// How many restarts and failovers it has survived.
+    #[serde(rename = "hands")]
+    pub(super) takeovers: u64,
     pub(super) bridge: Bridge,
     /// The bridge's own time.
     pub(super) at_ms: u64,
@@ -25,7 +26,7 @@ pub struct SavedCall {
     pub(super) max_forwards: u8,
     pub(super) outside: bool,
     pub(super) since_unix_ms: u64,
-    /// Of the relay, towards each side.
+    /// The relay's port towards each side.
     pub(super) ports: [u16; 2],
     pub(super) caller: SavedLeg,
     /// The other site, where it leads to one.
@@ -38,16 +39,16 @@ pub struct SavedCall {
     /// What is dialled behind lines.
     #[serde(default)]
     pub(super) outside_numbers: Vec<(LegId, String)>,
-    /// That it belongs to, unless it began with this call.
+    /// The conversation that it belongs to, unless that began with this call.
     #[serde(default)]
     pub(super) conversation: Option<ConversationId>,
-    /// Somebody has asked for that.
+    /// Somebody has asked for a recording.
     #[serde(default)]
     pub(super) recorded: bool,
     /// An agent's telephones, which ring for its caller.
     #[serde(default)]
     pub(super) summoned: Vec<SavedLeg>,
-    /// That its caller has come in by.
+    /// The outside line that the caller came in by.
     #[serde(default)]
     pub(super) line: Option<String>,
     /// The numbers of the last packets that each side has heard.
@@ -70,7 +71,7 @@ impl SavedCall {
         }
     }
 
-    /// Of every pair that it goes on at.
+    /// The RTP ports that the call needs in order to resume.
     pub fn ports(&self) -> impl Iterator<Item = u16> {
         let callees = self.callees.iter().filter_map(|(_, _, line)| line.as_ref());
         let trunks = callees.chain([&self.caller]).chain(&self.summoned).filter_map(SavedLeg::port);
@@ -78,7 +79,7 @@ impl SavedCall {
     }
 }
 
-/// What whoever keeps calls is told.
+/// A change to the calls that are saved for a restart or a failover.
 #[derive(Debug)]
 pub enum CallSave {
     /// Takes the place of what was told of it before.

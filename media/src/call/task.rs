@@ -75,7 +75,7 @@ const IDLE_INTERVAL: Duration = Duration::from_secs(60);
 /// Orders of others that it has not taken.
 const ORDERS_MAX: usize = 4;
 
-/// See the module.
+/// Drives one call: feeds events to its bridge and carries out the outputs.
 pub(super) struct CallTask {
     parts: CallParts,
     id: CallId,
@@ -116,8 +116,8 @@ pub(super) struct CallTask {
     unacceptable: Option<SdpError>,
     keys: BTreeMap<Side, Collector>,
     shown: CallStatus,
-    /// How often it has changed hands.
-    hands: u64,
+    /// How many restarts and failovers it has survived.
+    takeovers: u64,
     /// Whoever keeps calls has to be told, and was told.
     needs_save: bool,
     is_saved: bool,
@@ -132,7 +132,7 @@ pub(super) struct CallTask {
     /// When both are asked how they stand.
     refresh_at: Option<Instant>,
     recording: CallRecording,
-    /// Of whoever has supervised it last.
+    /// Who hears the most recent supervisor.
     supervisor: Option<SupervisorHearers>,
     /// An agent is being rung for its caller.
     offer: Option<Box<offer::RunningOffer>>,
@@ -390,7 +390,7 @@ impl CallTask {
         };
         match output {
             CallOutput::Dial { id, dial, offer, fallback_offer, ring_ms, kind } => {
-                return Some(self.call((id, kind), &dial, (offer, fallback_offer), ring_ms).await);
+                return Some(self.call(id, kind, &dial, offer, fallback_offer, ring_ms).await);
             }
             CallOutput::Ring { code, sdp } => {
                 if sdp.is_some() {

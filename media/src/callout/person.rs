@@ -67,7 +67,7 @@ pub(super) async fn call(
             return CalloutOutcome::Unreachable;
         }
     };
-    let mut person = Person::new((order, conversation), offered, pair, tasks.clone());
+    let mut person = Person::new(order, conversation, offered, pair, tasks.clone());
     let outcome = person.run(&mut telephones, cease).await;
     // The sound stops before the call does.
     drop(person);
@@ -132,7 +132,8 @@ impl Drop for Person {
 
 impl Person {
     fn new(
-        (order, conversation): (CalloutOrder, ConversationId),
+        order: CalloutOrder,
+        conversation: ConversationId,
         offered: Vec<Codec>,
         pair: MediaPort,
         tasks: TaskTracker,

@@ -8,11 +8,11 @@ use super::CalloutOrder;
 use crate::audio::Clip;
 use crate::recording::{ActivePart, CallRecorder, NewPart, PartyText};
 
-/// See the module.
+/// What is needed to record a call-out.
 #[derive(Debug, Clone)]
 pub struct CalloutRecording {
     pub recorder: CallRecorder,
-    /// Of the person who is rung.
+    /// The name of the person who is rung.
     pub name: String,
 }
 

@@ -7,7 +7,7 @@ pub const FRAME_SAMPLES: usize = 160;
 /// Made-up pieces one after the other.
 const CONCEALED_FRAMES_MAX: u8 = 3;
 
-/// See the module. A piece is 20 ms in `N` samples.
+/// Conceals lost frames by repeating the last pitch period. A frame is 20 ms in `N` samples.
 #[derive(Debug, Clone)]
 pub struct LossConcealer<const N: usize> {
     /// A piece, and the longest pitch period.

@@ -62,7 +62,7 @@ enum Sound {
     Nothing,
 }
 
-/// See the module.
+/// Turns frames from another site into RTP for the local telephone.
 #[derive(Debug)]
 pub struct Decoder {
     telephone: TelephoneAudio,

@@ -14,10 +14,10 @@ const CALM_MEASUREMENTS_MIN: u32 = 500;
 /// Each measurement counts a sixteenth.
 const SMOOTH: u64 = 16;
 
-/// See the module. One for all calls of a node.
+/// Adapts the encoder's complexity to one CPU budget for all calls of a node.
 #[derive(Debug, Clone)]
 pub struct EncodingEffort {
-    /// Of one core, in thousandths.
+    /// The budget, in thousandths of one core.
     share: u64,
     ns_per_piece: u64,
     complexity: u8,

@@ -45,7 +45,7 @@ pub struct EncoderCounters {
     pub keys: u64,
     /// Late, or twice.
     pub late: u64,
-    /// Of a type that was not agreed on.
+    /// Packets with a payload type that was not negotiated.
     pub strange: u64,
     /// Not what its codec makes, or too long.
     pub broken: u64,
@@ -57,7 +57,7 @@ pub struct EncoderCounters {
 #[derive(Debug, Clone, Copy)]
 struct TelephoneClock {
     ssrc: u32,
-    /// Of the packet that is expected.
+    /// The RTP timestamp expected next.
     timestamp: u32,
     last_packet_ms: u64,
 }
@@ -101,7 +101,7 @@ impl Coder {
     }
 }
 
-/// See the module.
+/// Turns a telephone's RTP into frames for another site.
 #[derive(Debug)]
 pub struct Encoder {
     channel: u16,

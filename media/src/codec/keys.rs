@@ -67,7 +67,7 @@ impl KeyReader {
                 last.press = KeyPress { channel, end, held_steps, ..last.press };
                 return news.then_some(last.press);
             }
-            // Of a key before; a telephone's clock does not run backwards by less.
+            // This packet belongs to an earlier key; a clock reset would jump back farther.
             if last.ssrc == event.ssrc && ahead.wrapping_neg() < event.frame_steps * 250 {
                 return None;
             }

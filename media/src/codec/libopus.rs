@@ -68,7 +68,7 @@ pub enum OpusPacket {
     Silence,
 }
 
-/// See the module.
+/// Encodes mono speech at 16 kHz with libopus.
 #[derive(Debug)]
 pub struct OpusEncoder {
     opus: opus::Encoder,
@@ -140,7 +140,7 @@ impl OpusEncoder {
     }
 }
 
-/// See the module.
+/// Decodes Opus to mono speech at 16 kHz.
 #[derive(Debug)]
 pub struct OpusDecoder {
     opus: opus::Decoder,

@@ -37,6 +37,6 @@ impl SitePath {
 pub struct TelephoneAudio {
     pub codec: Codec,
     pub payload_type: u8,
-    /// Of telephone-event (RFC 4733), where it has one.
+    /// The payload type of telephone-event (RFC 4733), if negotiated.
     pub event_type: Option<u8>,
 }

@@ -9,7 +9,7 @@ use super::conceal::{History, join};
 /// sound wait for the longest pitch period. More, and a seam is heard.
 const NEARER: f64 = 0.05;
 
-/// See the module. A piece is 20 ms in `N` samples.
+/// Lengthens or shortens audio without changing its pitch. A frame is 20 ms in `N` samples.
 #[derive(Debug, Clone)]
 pub(super) struct TimeStretcher<const N: usize> {
     history: History,

@@ -103,7 +103,7 @@ impl ConferenceTask {
                 () = ceased.cancelled() => Err(NotPlaced::Unreachable),
                 placed = placed => placed,
             };
-            // Calls that nobody waits for any more are hung up with the letter.
+            // Calls that nobody waits for any more are hung up when the message is dropped.
             let _over = own.send(ConferenceMessage::Placed(id, placed)).await;
         });
         None
@@ -193,7 +193,7 @@ impl ConferenceTask {
         self.legs.remove(leg)
     }
 
-    /// Of no use to us; the focus hears the same as of one that refused.
+    /// Gives up an unusable leg, and reports it to the focus as refused.
     fn fails(&mut self, leg: LegId) -> Vec<ConferenceInput> {
         if !self.give_back(leg) {
             self.hang_up(leg, Some(Reason::NotAcceptable));

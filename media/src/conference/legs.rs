@@ -112,7 +112,7 @@ impl ConferenceLeg {
     }
 }
 
-/// See the module.
+/// A conference's legs at this site.
 #[derive(Debug, Default)]
 pub(super) struct ConferenceLegs {
     by_id: BTreeMap<LegId, ConferenceLeg>,

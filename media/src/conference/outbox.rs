@@ -47,7 +47,7 @@ pub(super) enum AnswerMeaning {
     Nothing,
 }
 
-/// See the module.
+/// The conference messages that still have to be sent to one other site.
 #[derive(Debug, Default)]
 pub(super) struct SiteOutbox {
     pub(super) up: bool,

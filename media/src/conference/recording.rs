@@ -23,7 +23,7 @@ const FRAME_DURATION: Duration = Duration::from_millis(FRAME_MS as u64);
 /// Up to so many sites all learn of each other's parts. Of more, only the root does.
 const TOLD_SITES_MAX: usize = 8;
 
-/// See the module.
+/// Records each local participant of a conference as a part of its own.
 #[derive(Debug)]
 pub(super) struct ConferenceRecording {
     is_wanted: bool,

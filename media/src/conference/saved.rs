@@ -25,7 +25,7 @@ pub(super) struct ConferenceDetails {
     pub(super) root: SiteId,
     pub(super) from: String,
     pub(super) from_name: String,
-    /// Of all sites, at the root.
+    /// The invited members; the root knows those of all sites.
     pub(super) members: Vec<Invited>,
     pub(super) chair: Option<String>,
     pub(super) confirm: Option<char>,
@@ -43,8 +43,9 @@ pub struct SavedConference {
     /// By the clock of its task, and of the node.
     pub(super) at_ms: u64,
     pub(super) at_unix_ms: u64,
-    /// How often it has changed hands.
-    pub(super) hands: u64,
+    /// How many restarts and failovers it has survived.
+    #[serde(rename = "hands")]
+    pub(super) takeovers: u64,
     /// Other sites that have been told to take part.
     pub(super) opened: BTreeSet<SiteId>,
     pub(super) legs: Vec<SavedConferenceLeg<SavedSipCall>>,
@@ -54,7 +55,7 @@ pub struct SavedConference {
 }
 
 impl SavedConference {
-    /// Of every seat that goes on, and of what other sites send to.
+    /// The RTP ports that local and remote participants need in order to resume.
     pub fn ports(&self) -> impl Iterator<Item = u16> {
         let writers = self.legs.iter().map(|leg| &leg.writer);
         let writers = writers.chain(self.remote_legs.iter().map(|leg| &leg.writer));

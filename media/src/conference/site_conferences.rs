@@ -31,11 +31,11 @@ use crate::rtp::mixer::{Mixer, Room};
 
 /// Conferences that are over, but for sites that were not told yet.
 const LINGERING_MAX: usize = 256;
-/// Of other sites at once, and of these of one.
+/// The most conferences that all other sites together may hold here at once.
 const REMOTE_CONFERENCES_MAX: usize = 32;
 const CONFERENCES_PER_REMOTE_SITE_MAX: usize = 8;
 
-/// See the module.
+/// The state that all conferences of a site share.
 pub(super) struct SiteConferences {
     pub(super) site: SiteId,
     pub(super) dialler: Dialler,
@@ -71,7 +71,7 @@ pub(super) struct ConferencePlan {
     pub(super) title: String,
     pub(super) from: String,
     pub(super) from_name: String,
-    /// Of all sites, as far as this one knows them.
+    /// The invited members of all sites, as far as this site knows them.
     pub(super) members: Vec<Invited>,
     pub(super) ring_within: Duration,
     pub(super) clips: BTreeMap<Codec, Clip>,

@@ -63,7 +63,7 @@ impl SiteConferences {
             };
             go_on.insert(saved.id());
             let people = u32::try_from(saved.people()).unwrap_or(u32::MAX);
-            self.tasks.spawn(self.clone().resume(saved, parts, life, (asks_at, deadline)));
+            self.tasks.spawn(self.clone().resume(saved, parts, life, asks_at, deadline));
             asks_at += REINVITE_INTERVAL * people;
         }
         go_on
@@ -74,11 +74,13 @@ impl SiteConferences {
         saved: SavedConference,
         parts: ConferenceTaskParts,
         life: ConferenceLifetime,
-        (asks_at, deadline): (Instant, Instant),
+        asks_at: Instant,
+        deadline: Instant,
     ) {
-        let SavedConference { about, focus, at_ms, hands, opened, legs, remote_legs, .. } = saved;
+        let SavedConference { about, focus, at_ms, takeovers, opened, legs, remote_legs, .. } =
+            saved;
         let mut task = ConferenceTask::of(self.clone(), about, focus, BTreeMap::new(), parts);
-        (task.before_ms, task.hands, task.asks_at) = (at_ms, hands + 1, asks_at);
+        (task.before_ms, task.takeovers, task.asks_at) = (at_ms, takeovers + 1, asks_at);
         for (site, post) in &mut task.outboxes {
             post.took_part = opened.contains(site);
         }
@@ -114,7 +116,7 @@ impl ConferenceTask {
         let (tag, port) = (self.tag(), writer.address().port());
         let input = open_again(&self.room, tag, port, deadline).await;
         // Without a seat, too: one that is dropped is hung up.
-        let call = call.adopt(&self.conferences.dialler, self.hands, deadline).await;
+        let call = call.adopt(&self.conferences.dialler, self.takeovers, deadline).await;
         let call = call.map_err(AbsenceCause::Call)?;
         let input = input?;
         input.deafen(true);
@@ -202,7 +204,7 @@ impl ConferenceTask {
             focus: self.focus.clone(),
             at_ms: self.now_ms(),
             at_unix_ms: unix_ms(),
-            hands: self.hands,
+            takeovers: self.takeovers,
             opened: opened.map(|(site, _)| site.clone()).collect(),
             legs,
             remote_legs,

@@ -38,7 +38,7 @@ pub(super) const ROOT_CHECK_INTERVAL: Duration = Duration::from_secs(60);
 /// How long the task sleeps when nothing is due.
 const IDLE_INTERVAL: Duration = Duration::from_secs(60);
 
-/// See the module.
+/// Drives one conference: feeds events to its focus and carries out the outputs.
 pub(super) struct ConferenceTask {
     pub(super) conferences: Arc<SiteConferences>,
     pub(super) about: ConferenceDetails,
@@ -62,7 +62,7 @@ pub(super) struct ConferenceTask {
     began: Instant,
     /// How long it lasted in other hands, and how often it has changed them.
     pub(super) before_ms: u64,
-    pub(super) hands: u64,
+    pub(super) takeovers: u64,
     /// Whoever keeps it has to be told, and when it was told last.
     pub(super) needs_save: bool,
     pub(super) saved_at: Option<Instant>,
@@ -146,7 +146,7 @@ impl ConferenceTask {
             reports: None,
             began,
             before_ms: 0,
-            hands: 0,
+            takeovers: 0,
             needs_save: true,
             saved_at: None,
             unasked: Vec::new(),

@@ -15,7 +15,7 @@ use weir_model::stored;
 
 /// Longest name, number or title, in bytes.
 const TEXT_MAX: usize = 256;
-/// Of one picture: the root tells a branch of all other sites' people.
+/// The most members in one update, in which the root lists those of all other sites.
 const SEEN_MAX: usize = 4_096;
 /// Names that may be mute or removed.
 const NAMED_MAX: usize = 1_024;
@@ -114,7 +114,7 @@ pub(super) struct ConferenceStatus {
     missing: BTreeSet<SiteId>,
 }
 
-/// Of a member.
+/// A member's state as it is sent between sites.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 enum MemberStatus {
     Invited,

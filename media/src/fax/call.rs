@@ -41,7 +41,7 @@ pub(super) struct FaxCall<'w> {
     /// For the modem's next step.
     inputs: Vec<ModemInput>,
     progress: FaxProgress,
-    /// Of the modem, once it runs.
+    /// Whether the modem uses T.38; `None` until it runs.
     is_t38: Option<bool>,
     /// Whether the first ACK has yet to come.
     awaits_ack: bool,
@@ -55,7 +55,8 @@ pub(super) struct FaxCall<'w> {
 impl<'w> FaxCall<'w> {
     pub(super) fn new(
         leg: Leg,
-        (stream, session): (FaxStream, FaxSession),
+        stream: FaxStream,
+        session: FaxSession,
         worker: &'w mut FaxWorker,
         is_sender: bool,
     ) -> Self {

@@ -104,7 +104,7 @@ impl FaxCalls {
                 return FaxCallEnd::Refused { code: error.code() };
             }
         }
-        FaxCall::new(leg, (stream, session), worker, false).run(stop, &self.tasks).await
+        FaxCall::new(leg, stream, session, worker, false).run(stop, &self.tasks).await
     }
 
     /// Returns when the call is over; `stop` ends it. The worker's job is to send.
@@ -153,6 +153,6 @@ impl FaxCalls {
             tracing::info!(%error, "a fax call was answered with no media that carry a fax");
             return FaxCallEnd::Answered { is_t38: false, progress: FaxProgress::default() };
         }
-        FaxCall::new(leg, (stream, session), worker, true).run(stop, &self.tasks).await
+        FaxCall::new(leg, stream, session, worker, true).run(stop, &self.tasks).await
     }
 }

@@ -18,7 +18,7 @@ use crate::rtp::{MediaPort, Ports, is_own_address};
 
 /// Read in one tick: what a stall of a second leaves.
 const DATAGRAMS_PER_TICK_MAX: usize = 128;
-/// Of a packet that no later one repeats, such as the end of a signal.
+/// The most copies sent of a packet that no later one repeats, such as the end of a signal.
 const COPIES_MAX: u8 = 4;
 
 pub(super) struct FaxStream {

@@ -17,7 +17,7 @@ use weir_media_rules::fax::{
 
 /// Address space, of which the program and its libraries take a good part.
 const MEMORY_MAX_BYTES: u64 = 2 << 30;
-/// Of the processor, for a conversion: it ends a renderer whose worker was killed.
+/// The CPU time limit for a conversion. It ends a renderer whose worker was killed.
 const PROCESSOR_MAX_S: u32 = 120;
 const CONVERT_TIMEOUT: Duration = Duration::from_secs(80);
 const JOB_TIMEOUT: Duration = Duration::from_secs(20);
@@ -49,7 +49,7 @@ impl FaxWorker {
             _ => failed(error),
         })?;
         let within = if *job == FaxJob::Convert { CONVERT_TIMEOUT } else { JOB_TIMEOUT };
-        match worker.ask::<Result<_, _>>(job, (within, FAX_FRAME_MAX_BYTES)).await {
+        match worker.ask::<Result<_, _>>(job, within, FAX_FRAME_MAX_BYTES).await {
             Ok(answer) => Ok((worker, answer?)),
             Err(error) if *job == FaxJob::Convert => {
                 tracing::info!(%error, "a document ended the process that converts it");
@@ -78,13 +78,14 @@ impl FaxWorker {
     }
 
     pub(super) async fn step(&mut self, inputs: &[ModemInput]) -> io::Result<ModemOutput> {
-        self.ask(&inputs, (STEP_TIMEOUT, STEP_MAX_BYTES)).await
+        self.ask(&inputs, STEP_TIMEOUT, STEP_MAX_BYTES).await
     }
 
     async fn ask<T: DeserializeOwned>(
         &mut self,
         message: &impl Serialize,
-        (within, most_bytes): (Duration, usize),
+        within: Duration,
+        most_bytes: usize,
     ) -> io::Result<T> {
         let message = postcard::to_allocvec(message).map_err(io::Error::other)?;
         let length = u32::try_from(message.len()).map_err(io::Error::other)?;

@@ -87,7 +87,7 @@ pub enum RemoteCallError {
     Stopped,
 }
 
-/// See the module.
+/// A handle to a call with another site or a console. Dropping it hangs up or refuses the call.
 pub struct RemoteCall {
     id: u64,
     /// The one that began at the other site.
@@ -201,7 +201,7 @@ impl RemoteCall {
     }
 }
 
-/// See the module.
+/// What is needed to resume a call between sites after a restart or a failover.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct SavedRemoteCall {
     pub(crate) site: SiteId,

@@ -193,7 +193,7 @@ impl IntersiteCalls {
             ..self.remote_site(call.site, peer)
         };
         let (ends, made) = TaskChannels::new(entry.id(), at.ip());
-        let task = RemoteCallTask::new(leg, audio_link, ends, remote_site, (call.emergency, 0));
+        let task = RemoteCallTask::new(leg, audio_link, ends, remote_site, call.emergency, 0);
         self.spawn(task, entry, admitted);
         Ok(made)
     }
@@ -233,14 +233,14 @@ impl IntersiteCalls {
             MessageBody::Setup(setup) => {
                 // It comes again when the stream was lost before we were heard.
                 if let Some(left) = self.shared.registry.resume(&site, setup.call, resumed) {
-                    self.take((from, site), setup, left.wire);
+                    self.take(from, site, setup, left.wire);
                 }
             }
             _ => tracing::warn!(%from, "a call from another site begins with no first word"),
         }
     }
 
-    fn take(&self, (from, site): (NodeId, SiteId), setup: IntersiteSetup, wire: IntersiteStream) {
+    fn take(&self, from: NodeId, site: SiteId, setup: IntersiteSetup, wire: IntersiteStream) {
         let full = "本站跨站通话已满，请稍后再拨 / all lines between the sites are taken; try again \
                     later";
         let shared = &self.shared;
@@ -298,7 +298,7 @@ impl IntersiteCalls {
                     return Err(Box::new((wire, Declined { code: 503, reason: words.into() })));
                 }
                 let remote_site = RemoteSite { wire: Some(wire), ..remote_site };
-                let task = RemoteCallTask::new(leg, audio_link, ends, remote_site, (false, 0));
+                let task = RemoteCallTask::new(leg, audio_link, ends, remote_site, false, 0);
                 self.spawn(task, entry, admitted);
                 Ok(())
             }

@@ -51,7 +51,8 @@ impl IntersiteCalls {
             audio_link,
             ends,
             remote_site,
-            (emergency, at_ms),
+            emergency,
+            at_ms,
         );
         self.spawn(task, entry, admitted);
         Ok(call)

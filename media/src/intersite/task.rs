@@ -71,7 +71,7 @@ pub(super) struct RemoteSite {
     pub(super) wire: Option<IntersiteStream>,
 }
 
-/// See the module.
+/// Drives one call between sites, and owns its stream and audio channel.
 pub(super) struct RemoteCallTask {
     leg: RemoteLeg,
     audio_link: AudioChannel,
@@ -97,7 +97,8 @@ impl RemoteCallTask {
         audio_link: AudioChannel,
         ends: TaskChannels,
         site: RemoteSite,
-        (emergency, before_ms): (bool, u64),
+        emergency: bool,
+        before_ms: u64,
     ) -> Self {
         Self {
             leg,
@@ -157,7 +158,8 @@ impl RemoteCallTask {
                     if matches!(output, RemoteLegOutput::Over) {
                         return self.leave().await;
                     }
-                    // Of several only the first counts: the machine knows by then.
+                    // Only the first follow-up input counts; it tells the machine all that it
+                    // needs.
                     next = next.or(self.carry_out(output));
                 }
             }

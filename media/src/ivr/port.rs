@@ -30,7 +30,7 @@ const BURST_MAX: Duration = Duration::from_millis(160);
 const LEAD_IN_FRAMES: u32 = 15;
 const DATAGRAMS_PER_STEP_MAX: usize = 16;
 
-/// See the module.
+/// Sends and receives the RTP of a call that the node has answered.
 #[derive(Debug)]
 pub(super) struct IvrPort {
     port: MediaPort,

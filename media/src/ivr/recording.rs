@@ -20,7 +20,7 @@ const JUMP_SAMPLES_MAX: usize = 10 * RATE;
 /// Quieter is a room in which nobody speaks.
 const VOICE_AMPLITUDE_MIN: u16 = 500;
 
-/// See the module.
+/// Collects a caller's speech in A-law, and fills gaps with silence.
 #[derive(Debug)]
 pub(super) struct Recorder {
     limits: RecordingLimits,

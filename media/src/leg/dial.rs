@@ -23,7 +23,7 @@ const PLACE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Where somebody has signed in, away from the own telephone.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum HotDesk {
-    /// Of this site, by its number.
+    /// The number of a telephone at this site.
     Telephone(String),
     /// A console of that site.
     Site(SiteId),
@@ -63,7 +63,7 @@ pub trait LineAdmission: fmt::Debug + Send + Sync {
     fn admit(&self, request: LineRequest) -> BoxFuture<'_, Option<Box<dyn Send>>>;
 }
 
-/// See the module. Clones are the same.
+/// Places calls to telephones, consoles, radios and other sites. Clones share their state.
 #[derive(Debug, Clone)]
 pub struct Dialler {
     pub sip: Sip,

@@ -27,7 +27,7 @@ impl IvrDialler {
     pub(crate) fn dial(&self, order: DialOrder) -> Result<Leg, NotPlaced> {
         let DialOrder { id, dial, from, from_name, offer, fallback_offer, .. } = order;
         let offers = [Some(offer), fallback_offer].into_iter().flatten().collect();
-        let (leg, call) = self.ends(id, (dial.number, from));
+        let (leg, call) = self.ends(id, dial.number, from);
         self.calls.try_send(IvrCall { from_name, offers, ..call }).map_err(|_| NotPlaced::Full)?;
         Ok(leg)
     }
@@ -44,7 +44,7 @@ impl IvrDialler {
                 opened => break opened.map_err(|error| error.to_string())?,
             }
         };
-        let (leg, call) = self.ends(saved.call, (saved.to.clone(), saved.from.clone()));
+        let (leg, call) = self.ends(saved.call, saved.to.clone(), saved.from.clone());
         // Its call may be saved again before anybody holds it.
         call.slot.change(|slot| *slot = Some(saved.clone()));
         let sent = self.calls.send(IvrCall { resumed: Some(Box::new((saved, port))), ..call });
@@ -54,7 +54,7 @@ impl IvrDialler {
         }
     }
 
-    fn ends(&self, call: CallId, (to, from): (String, String)) -> (Leg, IvrCall) {
+    fn ends(&self, call: CallId, to: String, from: String) -> (Leg, IvrCall) {
         let ((events, told), (orders, commands)) =
             (mpsc::channel(QUEUE_MAX), mpsc::channel(QUEUE_MAX));
         let ((status, _), slot) = (mpsc::channel(1), IvrSlot::default());
@@ -73,7 +73,7 @@ pub(crate) fn random_session_id() -> u64 {
 /// A call that rings. Dropped, it is refused.
 #[derive(Debug)]
 pub struct IvrCall {
-    /// Of which this is the side that is called.
+    /// The call in which the node is the callee.
     pub call: CallId,
     pub to: String,
     pub from: String,
@@ -84,6 +84,6 @@ pub struct IvrCall {
     pub(crate) events: mpsc::Sender<RemoteLegEvent>,
     pub(crate) commands: mpsc::Receiver<RemoteLegCommand>,
     pub(crate) slot: IvrSlot,
-    /// It was answered in other hands.
+    /// Set if the call was answered before a restart or a failover.
     pub(crate) resumed: Option<Box<(SavedIvrCall, MediaPort)>>,
 }

@@ -35,7 +35,7 @@ pub(crate) use telephones::Telephones;
 
 use crate::intersite::{self, REFER_STATUS_TYPE, RemoteCall};
 
-/// See the module. Dropped, it is hung up, or refused.
+/// One party's connection to a call or conference. Dropping it hangs up or refuses the call.
 #[derive(Debug)]
 pub enum Leg {
     Sip(SipCall),

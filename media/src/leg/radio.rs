@@ -24,7 +24,7 @@ const QUEUE_MAX: usize = 16;
 /// The radio with a transmitter that calls through a device, showing a caller ID.
 type KeyedRadioOf = Arc<dyn Fn(&str, Option<&str>) -> Option<String> + Send + Sync>;
 
-/// See the module.
+/// Leads calls to and from radios through the talk groups.
 #[derive(Clone)]
 pub struct RadioDialler {
     pub is_radio: Arc<dyn Fn(&str) -> bool + Send + Sync>,
@@ -32,7 +32,7 @@ pub struct RadioDialler {
     pub calls: mpsc::Sender<RoomCall>,
     pub outgoing: mpsc::Sender<OutgoingRadioCall>,
     pub ports: Ports,
-    /// Of this node's ports.
+    /// The address of this node's RTP ports.
     pub address: IpAddr,
     pub tasks: TaskTracker,
 }
@@ -121,7 +121,7 @@ async fn join((mut of_caller, to_caller): LegEnds, (mut of_radio, to_radio): Leg
     }
 }
 
-/// See the module.
+/// A call from a radio, which the talk groups connect with the called party.
 pub struct OutgoingRadioCall {
     /// From the radio, to what it has dialled.
     pub radio: RoomCall,

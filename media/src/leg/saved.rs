@@ -16,7 +16,7 @@ use crate::intersite::{RemoteCallError, SavedRemoteCall};
 /// While the host closes the ports of a process that was killed.
 pub(crate) const PORT_POLL_INTERVAL: Duration = Duration::from_millis(5);
 
-/// See the module. A console's ends with its node.
+/// A leg as it is saved for a restart or a failover. A console's leg is never saved.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) enum SavedLeg {
     Sip(Box<SavedSipCall>),
@@ -28,7 +28,7 @@ pub(crate) enum SavedLeg {
 }
 
 impl SavedLeg {
-    /// That it is bound to, if any.
+    /// The local port that the leg is bound to, if any.
     pub(crate) fn port(&self) -> Option<u16> {
         match self {
             Self::Remote(saved) => Some(saved.port),
@@ -44,17 +44,17 @@ impl SavedLeg {
         }
     }
 
-    /// Goes on with it. It has changed hands `hands` times; the host may take until `deadline`
+    /// Goes on with it. It was taken over `takeovers` times; the host may take until `deadline`
     /// to close what a process that was killed had open.
     pub(crate) async fn adopt(
         self,
         dialler: &Dialler,
-        hands: u64,
+        takeovers: u64,
         deadline: Instant,
     ) -> Result<Leg, String> {
         let saved = match self {
             Self::Sip(saved) => {
-                let call = dialler.sip.adopt(*saved, hands).await;
+                let call = dialler.sip.adopt(*saved, takeovers).await;
                 return call.map(Leg::Sip).map_err(|error| error.to_string());
             }
             Self::Ivr(saved) => {
@@ -94,7 +94,7 @@ impl Leg {
     }
 }
 
-/// See the module.
+/// What is needed to resume a talk group member's call after a restart or a failover.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct SavedTalkMember {
     pub id: CallId,
@@ -104,8 +104,9 @@ pub struct SavedTalkMember {
     pub dialled: Option<String>,
     pub(crate) leg: SavedLeg,
     pub(crate) media: TalkMedia,
-    /// How often it has changed hands.
-    pub(crate) hands: u64,
+    /// How many restarts and failovers it has survived.
+    #[serde(rename = "hands")]
+    pub(crate) takeovers: u64,
 }
 
 impl SavedTalkMember {

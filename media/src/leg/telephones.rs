@@ -11,7 +11,7 @@ use weir_media_rules::sip::reason::Reason;
 
 use super::{DialOrder, Dialler, Leg};
 
-/// See the module.
+/// All of one person's devices, rung together. The first to answer wins.
 pub(crate) struct Telephones {
     rung: Vec<Leg>,
     /// For those that are let go.

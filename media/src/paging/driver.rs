@@ -114,7 +114,8 @@ impl<P: SpeakerPhones> Driver<P> {
         phones: P,
         config: PagerConfig,
         random: RandomFill,
-        (notes, stale): (SavedPages, StalePages<P>),
+        notes: SavedPages,
+        stale: StalePages<P>,
         metrics: Arc<PagerMetrics>,
         tasks: &TaskTracker,
     ) -> Result<(Self, Pictures), PagerError> {

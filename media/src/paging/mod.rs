@@ -78,7 +78,7 @@ impl Pager {
         let (open_calls, stale) =
             (notes.changes(), stale::StalePages { left: BTreeMap::new(), ..parts });
         let (driver, status) =
-            Driver::new(phones, config, random, (notes, stale), metrics.clone(), tasks)?;
+            Driver::new(phones, config, random, notes, stale, metrics.clone(), tasks)?;
         tasks.spawn(driver.run(inbox, stop));
         Ok(Self { commands, status, cleared, open_calls, metrics, tasks: tasks.clone() })
     }

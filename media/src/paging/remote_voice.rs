@@ -23,7 +23,7 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
 const TAIL_DURATION: Duration = Duration::from_millis(800);
 const CODECS: [Codec; 1] = [Codec::Pcma];
 
-/// See the module.
+/// A call that carries live speech to another site's loudspeakers.
 #[derive(Debug)]
 pub struct RemoteVoice {
     pub site: SiteId,

@@ -12,7 +12,7 @@ use crate::codec::VoiceDecoder;
 /// Decoders begin so much earlier, to have settled.
 const RUN_UP_DURATION_MS: u64 = 300;
 
-/// See the module.
+/// Mixes a stretch of a recording's parts into two channels.
 #[derive(Debug)]
 pub struct Mixdown {
     /// From the beginning of the recording.

@@ -71,7 +71,7 @@ pub struct JoinedConversation {
     pub is_whisper: bool,
 }
 
-/// See the module; clones are the same.
+/// The handle by which calls and conferences start recordings. Clones share their state.
 #[derive(Clone)]
 pub struct CallRecorder {
     pub rules: Arc<dyn RecordingRules>,

@@ -34,7 +34,7 @@ impl PartBuffer {
     }
 }
 
-/// Of one party.
+/// Copies one party's packets into a recording.
 #[derive(Debug, Clone)]
 pub struct Tap {
     buffer: Arc<PartBuffer>,

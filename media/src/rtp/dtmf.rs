@@ -13,7 +13,7 @@ use crate::packet::RtpPacket;
 /// in than ends any tone.
 const SILENCE_STEPS_MAX: u32 = 800;
 
-/// See the module.
+/// Detects one sender's DTMF keys, as RFC 4733 events or as tones.
 #[derive(Debug, Default)]
 pub(crate) struct DtmfDetector {
     events: event::DtmfReader,

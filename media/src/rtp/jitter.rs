@@ -25,7 +25,7 @@ pub(super) enum PutOutcome {
     Late,
 }
 
-/// See the module.
+/// The jitter buffer for one participant whose audio is mixed.
 #[derive(Debug)]
 pub(super) struct MixerJitterBuffer {
     /// Nothing but silence outside of what is to be played.
@@ -113,7 +113,7 @@ impl MixerJitterBuffer {
         put
     }
 
-    /// Of so many samples from `timestamp` on: up to the end of the ring, and from its beginning.
+    /// The ring's slots for `length` samples from `timestamp` on, split where the ring wraps.
     fn slots(&mut self, timestamp: u32, length: u32) -> [&mut [i16]; 2] {
         let length = usize::try_from(length.min(RING_STEPS)).unwrap_or(0);
         let (before, from) = self.ring.split_at_mut(ring_index(timestamp));

@@ -6,7 +6,7 @@ use weir_media_rules::sip::sdp::PayloadKind;
 
 use crate::codec::g711;
 
-/// Of a sample's sixteen bits, A-law looks at thirteen, µ-law at fourteen.
+/// A-law uses the top 13 bits of a sample, µ-law the top 14.
 const A_SHIFT: u32 = 3;
 const MU_SHIFT: u32 = 2;
 

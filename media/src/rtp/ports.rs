@@ -66,7 +66,7 @@ impl ReservedPorts {
 #[derive(Debug, Clone)]
 pub struct Ports {
     address: IpAddr,
-    /// Of the first even port, and how many pairs there are.
+    /// The first even port of the range.
     first: u16,
     pairs: u32,
     next: Arc<AtomicU32>,
@@ -99,7 +99,7 @@ impl Ports {
         Self { reserved: spared.clone(), ..self }
     }
 
-    /// Of every pair.
+    /// The IP address of all port pairs.
     pub(crate) fn address(&self) -> IpAddr {
         self.address
     }

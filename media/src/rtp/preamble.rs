@@ -35,7 +35,7 @@ pub(super) enum PreambleFrame {
     },
 }
 
-/// See the module.
+/// The PIN and the chime that are sent once before a page.
 pub(crate) struct Preamble {
     format: Format,
     encoder: VoiceEncoder,

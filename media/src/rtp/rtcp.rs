@@ -27,7 +27,7 @@ pub struct SenderReport {
 /// What one receiver says of one sender.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct ReportBlock {
-    /// Of the sender that is reported on.
+    /// The source that this block reports on.
     pub ssrc: u32,
     pub fraction_lost: u8,
     /// Signed, 24 bits.

@@ -55,7 +55,7 @@ enum TrackPosition {
     End,
 }
 
-/// See the module.
+/// Produces one outgoing RTP stream, and evaluates the receiver's reports on it.
 #[derive(Debug)]
 pub(super) struct Track {
     sound: TrackSound,
@@ -117,10 +117,10 @@ impl Track {
         if let Some(frame) = self.sound.preamble.as_mut().and_then(|one| one.frames.pop_front()) {
             match frame {
                 PreambleFrame::Sound(payload) => {
-                    self.write((self.marker, self.payload_type, 0), &payload, into)
+                    self.write(self.marker, self.payload_type, 0, &payload, into)
                 }
                 PreambleFrame::Event { payload_type, payload, age } => {
-                    self.write((age == 0, payload_type, age), &payload, into)
+                    self.write(age == 0, payload_type, age, &payload, into)
                 }
             }
             self.timestamp = self.timestamp.wrapping_add(self.format.frame_steps);
@@ -132,7 +132,7 @@ impl Track {
             TrackPosition::End => None,
         };
         match &payload {
-            Some(payload) => self.write((self.marker, self.payload_type, 0), payload, into),
+            Some(payload) => self.write(self.marker, self.payload_type, 0, payload, into),
             None => self.marker = true,
         }
         self.advance();
@@ -157,7 +157,9 @@ impl Track {
     /// `age`: by how many frames its timestamp lies back.
     fn write(
         &mut self,
-        (marker, payload_type, age): (bool, u8, u16),
+        marker: bool,
+        payload_type: u8,
+        age: u16,
         payload: &[u8],
         into: &mut Vec<u8>,
     ) {

@@ -15,7 +15,7 @@ use crate::rtp::PortsError;
 const NUMBER_MAX: usize = 32;
 const KEYS_MAX: usize = 32;
 
-/// See the module.
+/// What a person asks the console's telephone to do.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Act {
     Call {
@@ -65,7 +65,7 @@ pub struct ConsoleIncoming {
     /// The person's own number.
     pub from: String,
     pub to: String,
-    /// Of the calls that are parked where `to` leads, only this one is wanted.
+    /// Selects one of the calls that are parked at `to`.
     pub parked: Option<CallId>,
     /// SDP.
     pub offer: String,

@@ -54,7 +54,7 @@ struct PacketRewriter {
     floor: u64,
     keys: KeyPlayer,
     sounding: bool,
-    /// Of the relay's packets: number and time of the last.
+    /// The sequence number and timestamp of the relay's last packet.
     last: Option<(u16, u32)>,
     /// The number that follows one far behind.
     anew: Option<u16>,
@@ -63,7 +63,7 @@ struct PacketRewriter {
 struct TranscodedAudio {
     encoder: Encoder,
     decoder: Decoder,
-    /// Of the frame before, and its time.
+    /// The previous frame's number and time.
     last: Option<(u16, u32)>,
 }
 
@@ -77,7 +77,7 @@ struct JoinedAudio {
     path: AudioPath,
 }
 
-/// See the module.
+/// Carries one call's audio between the relay and a browser.
 pub(super) struct BrowserAudio {
     wire: AudioPort,
     first: RandomStart,
@@ -251,7 +251,7 @@ impl BrowserAudio {
                     coding.decoder.tick(now_ms, &mut self.packet)
                 }
                 AudioPath::Pass(passing) => match joined.telephone.event_type {
-                    Some(event_type) => passing.key((event_type, ssrc), now, &mut self.packet),
+                    Some(event_type) => passing.key(event_type, ssrc, now, &mut self.packet),
                     None => false,
                 },
             };
@@ -297,7 +297,7 @@ impl PacketRewriter {
     }
 
     /// The next packet of a key that sounds.
-    fn key(&mut self, (payload_type, ssrc): (u8, u32), now: u32, into: &mut Vec<u8>) -> bool {
+    fn key(&mut self, payload_type: u8, ssrc: u32, now: u32, into: &mut Vec<u8>) -> bool {
         let told = self.keys.tick(now, FRAME_STEPS);
         self.sounding = told.is_some();
         let Some(told) = told else { return false };

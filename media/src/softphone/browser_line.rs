@@ -25,14 +25,14 @@ const LOST_MAX: u16 = 100;
 /// What was sent last.
 #[derive(Debug, Clone, Copy)]
 struct LastSent {
-    /// Of which call.
+    /// The call that the packet belonged to.
     call: u64,
     /// On that call's clock.
     timestamp: u32,
     at: Instant,
 }
 
-/// See the module.
+/// A browser's WebRTC session, with RTP numbering that continues across calls.
 pub(super) struct BrowserLine {
     pub(super) session: WebrtcSession,
     pub(super) connection: watch::Sender<BrowserConnection>,

@@ -1,4 +1,4 @@
-//! Letters to the thread that carries the sound of consoles. They are read in
+//! Commands to the thread that carries the sound of consoles. They are read in
 //! order. What waits is bounded, except for what makes an end of something, which
 //! is said once of each. Nobody waits, and a lock is held for a push or a swap
 //! only.
@@ -85,9 +85,9 @@ struct SoftphoneCommands {
     stopped: bool,
 }
 
-/// See the module.
+/// Commands to the thread that carries the consoles' audio.
 pub(super) struct SoftphoneCommandQueue {
-    inside: Mutex<SoftphoneCommands>,
+    pending: Mutex<SoftphoneCommands>,
     pub(super) bell: OwnedFd,
     pub(super) counters: SoftphoneCounters,
     pub(super) restarts: ThreadRestarts,
@@ -100,7 +100,7 @@ pub(super) struct SoftphoneCommandQueue {
 impl SoftphoneCommandQueue {
     pub(super) fn new(lines_max: usize, audio_ids_max: usize) -> io::Result<Self> {
         Ok(Self {
-            inside: Mutex::default(),
+            pending: Mutex::default(),
             bell: eventfd(0, EventfdFlags::CLOEXEC | EventfdFlags::NONBLOCK)?,
             counters: SoftphoneCounters::default(),
             restarts: ThreadRestarts::default(),
@@ -115,9 +115,9 @@ impl SoftphoneCommandQueue {
         u64::try_from(self.began.elapsed().as_millis()).unwrap_or(u64::MAX)
     }
 
-    fn inside(&self) -> MutexGuard<'_, SoftphoneCommands> {
+    fn pending(&self) -> MutexGuard<'_, SoftphoneCommands> {
         // Nothing in here is ever half done.
-        self.inside.lock().unwrap_or_else(PoisonError::into_inner)
+        self.pending.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn ring(&self) {
@@ -125,87 +125,87 @@ impl SoftphoneCommandQueue {
         let _ = rustix::io::write(&self.bell, &1_u64.to_ne_bytes());
     }
 
-    /// Of old and new browsers of the same people there are more than of people,
-    /// for a moment.
+    /// Admits a browser. Lines may briefly outnumber people while a new browser replaces an old
+    /// one.
     pub(super) fn admit(&self, newcomer: NewLine) -> Result<(), LineError> {
-        let mut inside = self.inside();
-        if inside.stopped {
+        let mut pending = self.pending();
+        if pending.stopped {
             return Err(LineError::Stopped);
         }
-        if inside.lines.len() >= self.lines_max || !inside.lines.insert(newcomer.id) {
+        if pending.lines.len() >= self.lines_max || !pending.lines.insert(newcomer.id) {
             return Err(LineError::Busy);
         }
-        inside.commands.push_back(SoftphoneCommand::Welcome(newcomer));
-        drop(inside);
+        pending.commands.push_back(SoftphoneCommand::Welcome(newcomer));
+        drop(pending);
         self.ring();
         Ok(())
     }
 
     pub(super) fn end(&self, line: LineId) {
-        let mut inside = self.inside();
-        if inside.lines.remove(&line) {
-            inside.commands.push_back(SoftphoneCommand::End(line));
-            drop(inside);
+        let mut pending = self.pending();
+        if pending.lines.remove(&line) {
+            pending.commands.push_back(SoftphoneCommand::End(line));
+            drop(pending);
             self.ring();
         }
     }
 
     /// It went by itself.
     pub(super) fn gone(&self, line: LineId) {
-        self.inside().lines.remove(&line);
+        self.pending().lines.remove(&line);
     }
 
     pub(super) fn open(&self, pair: MediaPort, first: RandomStart) -> Result<u64, ActError> {
-        let mut inside = self.inside();
-        if inside.stopped {
+        let mut pending = self.pending();
+        if pending.stopped {
             return Err(ActError::Stopped);
         }
-        if inside.audio_ids.len() >= self.audio_ids_max {
+        if pending.audio_ids.len() >= self.audio_ids_max {
             return Err(ActError::Full);
         }
-        inside.last += 1;
-        let audio_id = inside.last;
-        inside.audio_ids.insert(audio_id);
-        inside.commands.push_back(SoftphoneCommand::Open { audio_id, pair, first });
-        drop(inside);
+        pending.last += 1;
+        let audio_id = pending.last;
+        pending.audio_ids.insert(audio_id);
+        pending.commands.push_back(SoftphoneCommand::Open { audio_id, pair, first });
+        drop(pending);
         self.ring();
         Ok(audio_id)
     }
 
     pub(super) fn close(&self, audio_id: u64) {
-        let mut inside = self.inside();
-        if inside.audio_ids.remove(&audio_id) {
-            inside.commands.push_back(SoftphoneCommand::Close { audio_id });
-            drop(inside);
+        let mut pending = self.pending();
+        if pending.audio_ids.remove(&audio_id) {
+            pending.commands.push_back(SoftphoneCommand::Close { audio_id });
+            drop(pending);
             self.ring();
         }
     }
 
     /// An order that is lost when nobody reads any more.
     pub(super) fn order(&self, command: SoftphoneCommand) {
-        let mut inside = self.inside();
-        if inside.stopped || inside.commands.len() >= COMMANDS_WAITING_MAX {
+        let mut pending = self.pending();
+        if pending.stopped || pending.commands.len() >= COMMANDS_WAITING_MAX {
             return;
         }
-        inside.commands.push_back(command);
-        drop(inside);
+        pending.commands.push_back(command);
+        drop(pending);
         self.ring();
     }
 
     /// Whether the thread still has this call's sound, or will.
     pub(super) fn has(&self, audio_id: u64) -> bool {
-        self.inside().audio_ids.contains(&audio_id)
+        self.pending().audio_ids.contains(&audio_id)
     }
 
     pub(super) fn audio_ids(&self) -> usize {
-        self.inside().audio_ids.len()
+        self.pending().audio_ids.len()
     }
 
     /// What was written since the last time.
     pub(super) fn read(&self) -> VecDeque<SoftphoneCommand> {
         let mut count = [0; 8];
         let _ = rustix::io::read(&self.bell, &mut count);
-        mem::take(&mut self.inside().commands)
+        mem::take(&mut self.pending().commands)
     }
 
     pub(super) fn stop(&self) {
@@ -217,19 +217,19 @@ impl SoftphoneCommandQueue {
         self.stop.load(Ordering::Acquire)
     }
 
-    /// No letter is read any more; those that are here close their ports.
+    /// No command is read any more; those that are here close their ports.
     pub(super) fn shut(&self) {
-        self.inside().stopped = true;
+        self.pending().stopped = true;
         self.give_up();
     }
 
     /// Whatever was here or on the way is gone; how many lines that were.
     pub(super) fn give_up(&self) -> usize {
-        let mut inside = self.inside();
-        let gone = mem::take(&mut inside.lines).len();
-        inside.audio_ids.clear();
-        let commands = mem::take(&mut inside.commands);
-        drop(inside);
+        let mut pending = self.pending();
+        let gone = mem::take(&mut pending.lines).len();
+        pending.audio_ids.clear();
+        let commands = mem::take(&mut pending.commands);
+        drop(pending);
         // Browsers that wait in there learn it by this.
         drop(commands);
         gone

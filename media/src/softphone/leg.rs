@@ -55,7 +55,7 @@ struct PendingHold {
     until_ms: u64,
 }
 
-/// See the module.
+/// The state machine of one call at a console.
 #[derive(Debug)]
 pub(super) struct ConsoleLeg {
     pub(super) out: bool,

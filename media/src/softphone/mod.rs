@@ -127,7 +127,7 @@ struct SoftphonesShared {
 /// A handle; clones share the lines.
 #[derive(Clone)]
 pub struct Softphones {
-    inside: Arc<SoftphonesShared>,
+    shared: Arc<SoftphonesShared>,
     local: SocketAddr,
 }
 
@@ -201,7 +201,7 @@ impl Softphones {
                 tracing::error!("the consoles' thread has failed / 控制台通话线程异常退出");
             }
         });
-        let inside = SoftphonesShared {
+        let shared = SoftphonesShared {
             queue,
             ports,
             terms: AnswerTerms { crypto, certificate, candidates },
@@ -214,7 +214,7 @@ impl Softphones {
             runtime: Handle::current(),
             stop,
         };
-        Ok(Self { inside: Arc::new(inside), local })
+        Ok(Self { shared: Arc::new(shared), local })
     }
 
     /// Where the port is.
@@ -235,18 +235,18 @@ impl Softphones {
         sdp: String,
     ) -> Result<LineAnswer, LineError> {
         let answer = self.answer(person, number, sdp).await;
-        let counters = &self.inside.queue.counters;
+        let counters = &self.shared.queue.counters;
         add(if answer.is_ok() { &counters.answered } else { &counters.refused }, 1);
         answer
     }
 
     fn has_room(&self, person: &str) -> Result<(), LineError> {
-        let (inside, registry) = (&self.inside, self.inside.registry());
-        if inside.stop.is_cancelled() {
+        let (shared, registry) = (&self.shared, self.shared.registry());
+        if shared.stop.is_cancelled() {
             return Err(LineError::Stopped);
         }
-        if registry.desks.len() >= inside.limits.lines && !registry.desks.contains_key(person) {
-            return Err(LineError::Full(inside.limits.lines));
+        if registry.desks.len() >= shared.limits.lines && !registry.desks.contains_key(person) {
+            return Err(LineError::Full(shared.limits.lines));
         }
         Ok(())
     }
@@ -257,14 +257,14 @@ impl Softphones {
         number: &str,
         sdp: String,
     ) -> Result<LineAnswer, LineError> {
-        let inside = &self.inside;
+        let shared = &self.shared;
         if sdp.len() > offer::OFFER_MAX {
             return Err(OfferError::TooLong.into());
         }
         self.has_room(person)?;
-        let turn = timeout(OFFER_TIMEOUT, inside.permits.acquire()).await;
+        let turn = timeout(OFFER_TIMEOUT, shared.permits.acquire()).await;
         let Ok(Ok(_turn)) = turn else { return Err(LineError::Busy) };
-        let terms = inside.terms.clone();
+        let terms = shared.terms.clone();
         // A stranger's text is read where it holds nobody up and breaks nothing.
         let reading = tokio::task::spawn_blocking(move || {
             offer::answer(&terms, OfferedMedia::Voice, &sdp, Instant::now())
@@ -272,14 +272,14 @@ impl Softphones {
         let opened = reading.await.map_err(|error| OfferError::Broken(error.to_string()))??;
         let (id, sdp) = (LineId(random_u64()), opened.answer.clone());
         let (connection, connects) = watch::channel(BrowserConnection::Waiting);
-        inside.queue.admit(NewLine { id, opened: Box::new(opened), connection })?;
+        shared.queue.admit(NewLine { id, opened: Box::new(opened), connection })?;
         let seated = self.connect_person(
             person,
             number,
             ConsoleCommand::Line { id, number: number.into(), connection: connects },
         );
         if let Err(error) = seated {
-            inside.queue.end(id);
+            shared.queue.end(id);
             return Err(error);
         }
         Ok(LineAnswer { id, sdp })
@@ -293,8 +293,8 @@ impl Softphones {
         line: ConsoleCommand,
     ) -> Result<(), LineError> {
         self.has_room(person)?;
-        let inside = &self.inside;
-        let mut registry = inside.registry();
+        let shared = &self.shared;
+        let mut registry = shared.registry();
         let line = match registry.desks.get_mut(person) {
             Some(session) => match session.orders.try_send(line) {
                 Ok(()) => {
@@ -315,12 +315,12 @@ impl Softphones {
             .desks
             .insert(person.to_owned(), SessionHandle { number: number.to_owned(), orders });
         let session = ConsoleSession::new(self.clone(), person.to_owned(), ordered, view);
-        inside.tasks.spawn_on(session.run(inside.stop.clone()), &inside.runtime);
+        shared.tasks.spawn_on(session.run(shared.stop.clone()), &shared.runtime);
         Ok(())
     }
 
     fn session_of(&self, person: &str) -> Option<mpsc::Sender<ConsoleCommand>> {
-        self.inside.registry().desks.get(person).map(|session| session.orders.clone())
+        self.shared.registry().desks.get(person).map(|session| session.orders.clone())
     }
 
     /// Ends a line and its calls, if it is still that person's.
@@ -351,18 +351,18 @@ impl Softphones {
 
     /// What the screens of a person are to show of their line.
     pub fn watch(&self, person: &str) -> watch::Receiver<ConsoleView> {
-        self.inside.registry().view(person).subscribe()
+        self.shared.registry().view(person).subscribe()
     }
 
     /// The same as it is now; nothing, of whom there is nothing to show.
     pub fn seen(&self, person: &str) -> ConsoleView {
-        let registry = self.inside.registry();
+        let registry = self.shared.registry();
         registry.views.get(person).map(|view| view.borrow().clone()).unwrap_or_default()
     }
 
     /// Whether a console of that number would ring.
     pub fn is_ready(&self, number: &str) -> bool {
-        let registry = self.inside.registry();
+        let registry = self.shared.registry();
         let mut desks = registry.telephones().filter(|(_, session)| session.number == number);
         desks.any(|(person, _)| {
             registry.views.get(person).is_some_and(|view| view.borrow().connected)
@@ -371,7 +371,7 @@ impl Softphones {
 
     /// The numbers whose consoles would ring.
     pub fn ready_numbers(&self) -> BTreeSet<String> {
-        let registry = self.inside.registry();
+        let registry = self.shared.registry();
         let is_connected =
             |person| registry.views.get(person).is_some_and(|view| view.borrow().connected);
         let ready = registry.telephones().filter(|(person, _)| is_connected(*person));
@@ -381,8 +381,8 @@ impl Softphones {
     /// Rings every console of that number: a leg of each. None of who makes the
     /// call.
     pub fn ring(&self, ring: &Ring) -> Vec<RemoteCall> {
-        let inside = &self.inside;
-        let registry = inside.registry();
+        let shared = &self.shared;
+        let registry = shared.registry();
         let mut calls = Vec::new();
         for (person, session) in
             registry.telephones().filter(|(_, session)| session.number == ring.to)
@@ -402,18 +402,18 @@ impl Softphones {
     }
 
     fn ends(&self) -> (TaskChannels, RemoteCall) {
-        let inside = &self.inside;
-        let id = inside.calls.fetch_add(1, Ordering::Relaxed);
-        TaskChannels::new(id, inside.ports.address())
+        let shared = &self.shared;
+        let id = shared.calls.fetch_add(1, Ordering::Relaxed);
+        TaskChannels::new(id, shared.ports.address())
     }
 
     pub fn stats(&self) -> PhoneStats {
         let count = |number: usize| u64::try_from(number).unwrap_or(u64::MAX);
         PhoneStats {
-            lines: count(self.inside.registry().desks.len()),
-            calls: count(self.inside.queue.audio_ids()),
-            deaths: self.inside.queue.restarts.deaths(),
-            ..self.inside.queue.counters.read()
+            lines: count(self.shared.registry().desks.len()),
+            calls: count(self.shared.queue.audio_ids()),
+            deaths: self.shared.queue.restarts.deaths(),
+            ..self.shared.queue.counters.read()
         }
     }
 }

@@ -69,7 +69,7 @@ struct ConsoleCall {
     ended_ms: Option<u64>,
 }
 
-/// See the module.
+/// The task that drives one person's calls at a console.
 pub(super) struct ConsoleSession {
     phones: Softphones,
     person: String,
@@ -250,7 +250,7 @@ impl ConsoleSession {
 
     /// `false`: somebody came meanwhile.
     fn leave(&mut self) -> bool {
-        let mut book = self.phones.inside.registry();
+        let mut book = self.phones.shared.registry();
         if !self.orders.is_empty() {
             return false;
         }
@@ -260,7 +260,7 @@ impl ConsoleSession {
     }
 
     fn next_ms(&self) -> Option<u64> {
-        let limits = &self.phones.inside.limits;
+        let limits = &self.phones.shared.limits;
         let gone = self.gone_ms.map(|at_ms| at_ms.saturating_add(ms(limits.waits)));
         let legs = self.calls.iter().filter_map(|held| held.leg.next_ms());
         let ended = self.calls.iter().filter_map(|held| held.ended_ms);
@@ -269,7 +269,7 @@ impl ConsoleSession {
     }
 
     fn due(&mut self) {
-        let (now_ms, limits) = (self.now_ms(), self.phones.inside.limits);
+        let (now_ms, limits) = (self.now_ms(), self.phones.shared.limits);
         for held in &mut self.calls {
             held.leg.tick(now_ms);
         }
@@ -300,16 +300,16 @@ impl ConsoleSession {
     /// Calls go on at this one.
     fn take_over(&mut self, line: ConsoleLine) {
         if let Some(before) = self.line.replace(line) {
-            self.phones.inside.queue.end(before.id);
+            self.phones.shared.queue.end(before.id);
         }
         self.gone_ms = None;
     }
 
     /// A further browser of the same person.
     fn arrived(&mut self, line: ConsoleLine) {
-        // Of several on their way, the newest is the one that is wanted.
+        // A newer pending connection replaces the older one.
         if let Some(before) = self.coming.take() {
-            self.phones.inside.queue.end(before.id);
+            self.phones.shared.queue.end(before.id);
         }
         if self.line.as_ref().is_some_and(|line| line.is(BrowserConnection::Connected)) {
             self.coming = Some(line);
@@ -323,9 +323,9 @@ impl ConsoleSession {
     fn leaves(&mut self, line: LineId) {
         let theirs = |ours: &mut ConsoleLine| ours.id == line;
         if self.coming.take_if(theirs).is_some() {
-            self.phones.inside.queue.end(line);
+            self.phones.shared.queue.end(line);
         } else if self.line.take_if(theirs).is_some() {
-            self.phones.inside.queue.end(line);
+            self.phones.shared.queue.end(line);
             match self.coming.take() {
                 Some(line) => self.take_over(line),
                 None => {
@@ -338,7 +338,7 @@ impl ConsoleSession {
     }
 
     fn settle(&mut self) {
-        let (now_ms, stopping) = (self.now_ms(), self.phones.inside.stop.is_cancelled());
+        let (now_ms, stopping) = (self.now_ms(), self.phones.shared.stop.is_cancelled());
         for held in &mut self.calls {
             if !stopping && held.ports.as_ref().is_some_and(SoftphonePorts::is_lost) {
                 held.leg.lose(CloseReason::Fault);
@@ -417,8 +417,8 @@ impl ConsoleSession {
         if self.is_full() {
             return refuse(486, "the console has as many calls as it may".into());
         }
-        let inside = &self.phones.inside;
-        let audio_id = match SoftphonePorts::open(&inside.ports, &inside.queue) {
+        let shared = &self.phones.shared;
+        let audio_id = match SoftphonePorts::open(&shared.ports, &shared.queue) {
             Ok(audio_id) => audio_id,
             Err(error) => return refuse(503, error.to_string()),
         };
@@ -489,15 +489,15 @@ impl ConsoleSession {
         if self.is_full() {
             return Err(ActError::Full);
         }
-        let inside = &self.phones.inside;
-        let audio_id = SoftphonePorts::open(&inside.ports, &inside.queue)?;
+        let shared = &self.phones.shared;
+        let audio_id = SoftphonePorts::open(&shared.ports, &shared.queue)?;
         let id = CallId((u128::from(random_u64()) << 64 | u128::from(random_u64())).to_be_bytes());
         let (leg, offer) = ConsoleLeg::dials(random_u64() >> 33, audio_id.address())
             .map_err(|error| ActError::Host(error.to_string()))?;
         let (ends, call) = self.phones.ends();
         let from = self.number.clone();
         let incoming = ConsoleIncoming { id, from, to, parked, offer, call };
-        inside.arrivals.try_send(incoming).map_err(|_| ActError::Full)?;
+        shared.arrivals.try_send(incoming).map_err(|_| ActError::Full)?;
         self.hold_others(id);
         self.calls.push(ConsoleCall {
             id,

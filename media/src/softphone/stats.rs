@@ -39,8 +39,8 @@ pub struct PhoneStats {
     pub broken: u64,
     /// How often the thread failed and began anew.
     pub deaths: u64,
-    /// Of the line that has the worst of each now, as RTCP tells: there and back,
-    /// then what comes from browsers and what goes to them.
+    /// The worst round-trip time that RTCP currently reports for any line. Loss and jitter are
+    /// likewise the worst of all lines.
     pub rtt_us: u64,
     pub jitter_from_us: u64,
     pub jitter_to_us: u64,

@@ -1,6 +1,6 @@
 //! Why a call of a console ended, in both languages, for the person at it.
 
-/// See the module.
+/// Why a console's call ended, in both languages.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ConsoleTexts {
     pub zh: String,

@@ -5,7 +5,7 @@ use weir_model::id::CallId;
 use super::action::LineId;
 use super::texts::ConsoleTexts;
 
-/// See the module.
+/// The whole state of a person's line, as the console shows it.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ConsoleView {
     /// `None`: no browser is this person's telephone.

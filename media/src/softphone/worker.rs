@@ -1,5 +1,5 @@
 //! The thread that carries all sound of consoles. It sleeps until there is a
-//! datagram of a browser, a letter or something due; while a call talks it looks
+//! datagram of a browser, a command or something due; while a call talks it looks
 //! at the relay's side every 5 ms, and every 20 ms, by an absolute clock, lets
 //! telephones hear what browsers said. It refuses to make up for more than a short
 //! stall.
@@ -35,7 +35,7 @@ const CATCH_UP_TICKS_MAX: u64 = 5;
 /// How often the silent are looked for.
 const SILENCE_CHECK_INTERVAL: Duration = Duration::from_millis(500);
 
-/// See the module.
+/// The thread that carries the audio of all consoles.
 pub(super) struct SoftphoneWorker {
     queue: Arc<SoftphoneCommandQueue>,
     wire: WebrtcSocket,
@@ -43,7 +43,7 @@ pub(super) struct SoftphoneWorker {
     lines: BTreeMap<LineId, BrowserLine>,
     demultiplexer: Demultiplexer<LineId>,
     strands: BTreeMap<u64, BrowserAudio>,
-    /// Of calls that talk; `None`: there is none.
+    /// When audio is next due; `None` while no call is connected.
     tick_ms: Option<u64>,
     looked: Instant,
 }

@@ -52,13 +52,14 @@ pub(super) struct TalkCallLeg {
 
 impl TalkCallLeg {
     pub(super) async fn ring(
-        (dialler, tasks): (&Dialler, &TaskTracker),
+        dialler: &Dialler,
+        tasks: &TaskTracker,
         order: &TalkDial,
         at: SocketAddr,
     ) -> Result<Self, RingFailure> {
         let mut failure = RingFailure::Unreachable;
         for dial in &order.dials {
-            match Self::ring_one((dialler, tasks), (order, dial.clone()), at).await {
+            match Self::ring_one(dialler, tasks, order, dial.clone(), at).await {
                 Err(next @ (RingFailure::NotRegistered | RingFailure::Unreachable)) => {
                     failure = next
                 }
@@ -69,8 +70,10 @@ impl TalkCallLeg {
     }
 
     async fn ring_one(
-        (dialler, tasks): (&Dialler, &TaskTracker),
-        (order, dial): (&TalkDial, Dial),
+        dialler: &Dialler,
+        tasks: &TaskTracker,
+        order: &TalkDial,
+        dial: Dial,
         at: SocketAddr,
     ) -> Result<Self, RingFailure> {
         let id = random_call_id();

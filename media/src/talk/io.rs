@@ -48,7 +48,7 @@ struct GroupLink {
 pub(super) struct SpeakerPart {
     /// `None`: no rule wants it.
     part: Option<ActivePart>,
-    /// Of the newest frame, and that frame's own time, which counts on in whole frames.
+    /// When the newest frame arrived. `frame_ms` is its media time, which advances by whole frames.
     last_ms: u64,
     frame_ms: u64,
 }
@@ -95,7 +95,7 @@ impl SpeakerPart {
     }
 }
 
-/// See the module.
+/// The ports, audio channels and recordings that the talk group rules use.
 pub(super) struct TalkSockets {
     shared: Arc<TalkShared>,
     pub(super) context: TickContext,

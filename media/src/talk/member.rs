@@ -37,7 +37,7 @@ pub enum MemberEnd {
     Released,
 }
 
-/// See the module. Dropped, it is hung up.
+/// A talk group member's call. Dropping it hangs up.
 pub struct TalkMember {
     terminal: TerminalGuard,
     call: TalkCallLeg,
@@ -71,7 +71,7 @@ impl TalkThread {
         let (parts, tasks) = (&self.0.parts, &self.0.tasks);
         let port = parts.ports.pair().map_err(|_| RingFailure::Unreachable)?;
         let dialler = Dialler { radios: None, ..parts.dialler.clone() };
-        let call = TalkCallLeg::ring((&dialler, tasks), order, port.address()).await?;
+        let call = TalkCallLeg::ring(&dialler, tasks, order, port.address()).await?;
         self.seat(call, port).ok_or(RingFailure::Unreachable)
     }
 
@@ -110,9 +110,9 @@ impl TalkThread {
                 opened => break opened.ok(),
             }
         };
-        let (hands, mut media) = (saved.hands + 1, saved.media);
+        let (takeovers, mut media) = (saved.takeovers + 1, saved.media);
         // Without a port too: a leg that is dropped is hung up.
-        let leg = saved.leg.adopt(&parts.dialler, hands, deadline).await.ok();
+        let leg = saved.leg.adopt(&parts.dialler, takeovers, deadline).await.ok();
         let Some((leg, port)) = leg.zip(port) else {
             self.forget(id);
             return None;
@@ -122,7 +122,7 @@ impl TalkThread {
         media.writer.skip_versions();
         leg.reinvite(media.offer()).await;
         let member = self.seat(TalkCallLeg { leg, media }, port)?;
-        Some(TalkMember { saved_as: (id, hands), ..member })
+        Some(TalkMember { saved_as: (id, takeovers), ..member })
     }
 
     fn forget(&self, id: CallId) {
@@ -140,9 +140,9 @@ impl TalkMember {
     async fn save(&self, (number, dialled): (&str, Option<&str>)) {
         let Some(saves) = &self.saves else { return };
         let Some(leg) = self.call.leg.saved(false).await else { return };
-        let ((id, hands), media) = (self.saved_as, self.call.media.clone());
+        let ((id, takeovers), media) = (self.saved_as, self.call.media.clone());
         let (talk_member, dialled) = (number.to_owned(), dialled.map(str::to_owned));
-        let saved = SavedTalkMember { id, talk_member, dialled, leg, media, hands };
+        let saved = SavedTalkMember { id, talk_member, dialled, leg, media, takeovers };
         // It is saved again with its next change.
         let _ = saves.try_send(CallSave::TalkMember(Box::new(saved)));
     }

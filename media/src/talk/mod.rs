@@ -87,7 +87,7 @@ struct TalkShared {
     tasks: TaskTracker,
 }
 
-/// Of a clip in A-law.
+/// Decodes an A-law clip into frames.
 fn frames(clip: &Clip) -> Vec<VoiceFrame> {
     let frames = clip.payload.as_chunks().0.iter();
     frames.map(|frame| frame.map(g711::a_decode)).collect()
@@ -166,7 +166,7 @@ impl TalkThread {
             let has_keys =
                 matches!(&kind, TerminalKind::Radio(radio) if radio.emergency_dtmf.is_some());
             terminal.port.always_detect_tones(has_keys);
-            worker.site.set_terminal(worker.now_ms, (id, &number, kind), memberships);
+            worker.site.set_terminal(worker.now_ms, id, &number, kind, memberships);
         });
     }
 
@@ -204,7 +204,7 @@ impl TalkThread {
         let (reply, replied) = oneshot::channel();
         self.0.commands.push(move |worker| {
             let TalkWorker { site, io, now_ms, .. } = worker;
-            site.handle_message(*now_ms, (&from, &message), io);
+            site.handle_message(*now_ms, &from, &message, io);
             let _nobody_waits = reply.send(site.reply(*now_ms, &from, io));
         });
         let reply = timeout(COMMAND_TIMEOUT, replied).await.ok().and_then(Result::ok);

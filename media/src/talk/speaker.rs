@@ -103,7 +103,7 @@ impl TalkThread {
         let (parts, tasks) = (&self.0.parts, &self.0.tasks);
         let no_port = LiveSpeakerFailure::NotReached(RingFailure::Unreachable);
         let port = parts.ports.pair().map_err(|_| no_port)?;
-        let call = TalkCallLeg::ring((&parts.dialler, tasks), order, port.address()).await;
+        let call = TalkCallLeg::ring(&parts.dialler, tasks, order, port.address()).await;
         let call = call.map_err(LiveSpeakerFailure::NotReached)?;
         let (mut port, (target, takes_events)) =
             (FramePort::new(port).map_err(|_| no_port)?, call.media.target());

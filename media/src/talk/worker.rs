@@ -17,7 +17,7 @@ use weir_model::id::SiteId;
 use super::io::TalkSockets;
 use super::{TalkShared, TalkStatus};
 
-/// Of commands that come from outside: keys and messages.
+/// The most external commands, such as keys and messages, that may wait.
 const COMMANDS_MAX: usize = 8_192;
 /// A stall is made up for while the telephones' buffers can bear it.
 const CATCH_UP_MS_MAX: u64 = 160;
@@ -67,7 +67,7 @@ impl TalkCommands {
     }
 }
 
-/// See the module.
+/// The thread that runs all talk groups of a site.
 pub(super) struct TalkWorker {
     shared: Arc<TalkShared>,
     pub(super) site: TalkSite,
@@ -165,7 +165,7 @@ impl TalkWorker {
             let reply = asked.await.ok().and_then(|body| codec::decode::<TalkMessage>(&body).ok());
             shared.commands.push(move |worker| match reply {
                 Some(reply) => {
-                    worker.site.handle_message(worker.now_ms, (&to, &reply), &mut worker.io)
+                    worker.site.handle_message(worker.now_ms, &to, &reply, &mut worker.io)
                 }
                 None => worker.site.handle_failure(&to),
             });

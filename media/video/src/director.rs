@@ -229,9 +229,9 @@ impl Director {
     ) -> VideoAnswer {
         self.out.stats.asked += 1;
         let answer = match request {
-            VideoRequest::Watch { camera, stream, dished } => {
+            VideoRequest::Watch { camera, stream, behind_satellite } => {
                 let dish = (self.context.dish)(from);
-                self.open(now_ms, &camera, Asker { peer: from, stream, dish, dished })
+                self.open(now_ms, &camera, Asker { peer: from, stream, dish, behind_satellite })
             }
             VideoRequest::Renew { camera, stream } => self.renew(now_ms, from, &camera, stream),
             VideoRequest::Leave { camera, stream } => {
@@ -304,7 +304,7 @@ impl Director {
         feed.outlets.retain(|outlet| outlet.asker.peer != asker.peer);
         let crosses = |o: &PeerFeed| asker.dish.is_some() && o.asker.dish == asker.dish;
         if let Some(relay) = feed.outlets.iter().find(|o| crosses(o)) {
-            if asker.dished || !relay.asker.dished {
+            if asker.behind_satellite || !relay.asker.behind_satellite {
                 return Some(VideoAnswer::Follow { node: relay.asker.peer });
             }
             // From behind a dish it would cross that one again to everybody else.

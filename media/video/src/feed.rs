@@ -134,8 +134,8 @@ impl CameraFeed {
             }
             FeedSource::Away(intake) => {
                 let way = |node: NodeId| {
-                    let dished = (context.dish)(node).as_ref() == Some(&context.site);
-                    RemotePath { dished, spent: dished && (context.spent)() }
+                    let behind_satellite = (context.dish)(node).as_ref() == Some(&context.site);
+                    RemotePath { behind_satellite, spent: behind_satellite && (context.spent)() }
                 };
                 intake.survey(now_ms, way, out);
             }

@@ -235,7 +235,7 @@ mod tests {
         });
         let still = Rung::Still { every_ms: 8_000, bytes: 20_000 };
         let outlets = [Rung::Medium { bps: 400_000 }, still].map(|rung| {
-            let asker = Asker { peer: NodeId(2), stream: 1, dish: None, dished: false };
+            let asker = Asker { peer: NodeId(2), stream: 1, dish: None, behind_satellite: false };
             let mut outlet = PeerFeed::new(0, asker, 400_000);
             outlet.rung = rung;
             outlet

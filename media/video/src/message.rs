@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::{CameraId, NodeId};
 
-/// Of the asking side: it is renewed so often, and ends so long after the last time.
+/// How often a watching node renews its lease on a stream.
 pub const RENEW_INTERVAL_MS: u64 = 3_000;
 pub const LEASE_DURATION_MS: u64 = 10_000;
 /// Words of one language in an answer.
@@ -19,7 +19,7 @@ pub enum VideoRequest {
         stream: u16,
         /// The asking site's own way out is a satellite: it is a poor place to
         /// serve others from.
-        dished: bool,
+        behind_satellite: bool,
     },
     Renew {
         camera: CameraId,

@@ -15,8 +15,8 @@ const RATE_MAX_BPS: u64 = 50_000_000;
 const STILL_BACKLOG_MAX_MS: u64 = 3_000;
 /// A still may take so long to send.
 const STILL_SEND_DURATION_MAX_MS: u64 = 60_000;
-/// Of the past, what is sent in so long is sent to who comes late: the other side gives
-/// a block up after 900 ms.
+/// A late viewer gets only as much backlog as can be sent in this time, because the receiver gives
+/// up a block after 900 ms.
 const CATCH_UP_DURATION_MAX_MS: u64 = 500;
 /// So a key frame may take no longer either, beside what its block began with: that is
 /// more over a dish.
@@ -31,7 +31,7 @@ pub(super) struct Asker {
     /// Whose dish the way there crosses.
     pub(super) dish: Option<SiteId>,
     /// Its own way out is that dish.
-    pub(super) dished: bool,
+    pub(super) behind_satellite: bool,
 }
 
 #[derive(Debug)]
@@ -188,7 +188,7 @@ mod tests {
 
     #[test]
     fn a_camera_whose_key_frames_no_block_holds_is_made_smaller() {
-        let asker = Asker { peer: NodeId(2), stream: 1, dish: None, dished: false };
+        let asker = Asker { peer: NodeId(2), stream: 1, dish: None, behind_satellite: false };
         let mut outlet = PeerFeed::new(0, asker, 10_000_000);
         assert!(outlet.choose(0, Some(0)));
         assert_eq!(outlet.rung, Rung::Passthrough);
@@ -202,7 +202,7 @@ mod tests {
     /// that follows.
     #[test]
     fn a_camera_whose_key_frames_take_too_long_is_made_smaller() {
-        let asker = Asker { peer: NodeId(2), stream: 1, dish: None, dished: false };
+        let asker = Asker { peer: NodeId(2), stream: 1, dish: None, behind_satellite: false };
         let mut outlet = PeerFeed::new(0, asker, 40_000_000);
         assert!(outlet.choose(0, Some(0)));
         let key = VideoUnit { kind: UnitKind::Key, at_ms: 40, bytes: vec![1; 300_000] };

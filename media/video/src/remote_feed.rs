@@ -18,8 +18,8 @@ const RETRY_DELAY_MS: u64 = 1_000;
 const MOVING_PICTURE_TIMEOUT_MS: u64 = 5_000;
 /// From node to node at most.
 const HOPS_MAX: u8 = 3;
-/// Of others who take it from here: their wishes cross the link this seldom, and
-/// less and less where no key frame helps for long. All pay for each of them.
+/// The shortest and longest interval at which other nodes' key frame requests cross the link. It
+/// grows while key frames do not help, since each costs all viewers bandwidth.
 const KEY_FRAME_INTERVAL_MS: (u64, u64) = (2_000, 60_000);
 const KEY_FRAME_HELP_WINDOW_MS: u64 = 20_000;
 
@@ -44,7 +44,7 @@ struct FeedRequest {
 /// carried today what it may.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct RemotePath {
-    pub(super) dished: bool,
+    pub(super) behind_satellite: bool,
     pub(super) spent: bool,
 }
 
@@ -167,13 +167,13 @@ impl RemoteFeed {
             _ => {
                 let (node, stream) = (self.follow.unwrap_or(self.node), out.stream());
                 self.drop_held(out);
-                let dished = way(node).dished;
+                let behind_satellite = way(node).behind_satellite;
                 let receiver = Receiver::new(stream, ReceiverConfig::default());
                 // What is sent may be here before the answer is.
                 let held =
                     IntakeStream { node, stream, receiver, granted: false, last_packet_ms: now_ms };
                 self.intake = Some(held);
-                (node, VideoRequest::Watch { camera, stream, dished })
+                (node, VideoRequest::Watch { camera, stream, behind_satellite })
             }
         };
         let id = out.request(to, request);

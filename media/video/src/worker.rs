@@ -29,7 +29,7 @@ const TICK_INTERVAL: Duration = Duration::from_millis(10);
 const IDLE_TICK_INTERVAL: Duration = Duration::from_millis(100);
 /// How long another node may think.
 const PEER_ANSWER_TIMEOUT: Duration = Duration::from_secs(4);
-/// Letters read before the next tick is due.
+/// Commands read before the next tick is due.
 const MESSAGES_PER_BATCH_MAX: usize = 1_024;
 
 #[derive(Debug)]
@@ -186,7 +186,7 @@ impl DirectorWorker {
         }
     }
 
-    /// Puts a question to another node; the answer comes as a letter.
+    /// Puts a question to another node; the answer comes as a command.
     fn put(&self, id: u64, to: NodeId, request: &VideoRequest) {
         let Ok(question) = codec::encode(request) else { return };
         let asking = (self.ask)(to, question.into());

@@ -39,7 +39,7 @@ pub(super) struct FrameTime {
 #[derive(Serialize)]
 pub(super) struct Report<'a> {
     pub(super) state: &'static str,
-    /// Of which session the pictures are.
+    /// The camera session that the pictures belong to.
     pub(super) session: u32,
     /// They are made anew, for they are not in the order in which they are shown.
     pub(super) reordered: bool,

@@ -36,7 +36,7 @@ struct ReencoderRun {
     shown: bool,
 }
 
-/// See the module.
+/// Re-encodes a camera's video while browsers cannot show the original.
 #[derive(Default)]
 pub(super) struct Reencoder {
     running: Option<ReencoderRun>,

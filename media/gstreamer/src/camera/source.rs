@@ -17,7 +17,7 @@ const SECOND_NS: i64 = 1_000_000_000;
 const CLOCK_JUMP_MIN_NS: u64 = 5_000_000_000;
 /// What is counted from is taken anew so often: RTP's clock goes round within hours.
 const CLOCK_REBASE_INTERVAL_NS: i64 = 60 * SECOND_NS;
-/// Of how late a packet is, so much is taken for a camera whose clock is slow.
+/// A packet's lateness, divided by this, is attributed to a slow camera clock.
 const SLOW_PART: u64 = 8_192;
 
 /// Tells by our clock when a picture was taken: packets come late, never early, so the quickest

@@ -75,6 +75,6 @@ impl Ringing {
             }
         };
         shared.push(CallOutput::AnswerPickup { leg, sdp: answer });
-        self.answered_by(shared, (leg, number), callee)
+        self.answered_by(shared, leg, number, callee)
     }
 }

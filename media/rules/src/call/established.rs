@@ -284,7 +284,7 @@ impl Talking {
                 };
                 return Some(Over { why, left: Some(side) });
             }
-            // Of the time before the answer.
+            // These events matter only before the answer.
             LegEvent::Trying | LegEvent::Ringing { .. } | LegEvent::Answered { .. } => {}
         }
         None

@@ -15,7 +15,7 @@ pub enum CallSide {
     Callee(LegId),
 }
 
-/// Of the relay: A faces the caller, B the callee.
+/// A side of the relay: A faces the caller, B the callee.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Side {
     A,

@@ -4,7 +4,7 @@
 use super::party::Party;
 use crate::sip::sdp::{Audio, SdpError, agree, read};
 
-/// See the module.
+/// The outcome of matching the caller's offer with that of the telephone that picks up.
 pub(super) struct Pickup {
     pub(super) callee: Party,
     /// To his INVITE.

@@ -479,9 +479,7 @@ impl Ringing {
         let callee = self.early.as_ref().map_or(&self.blank, |(_, callee)| callee).clone();
         let early = if self.offers_late { None } else { self.read(callee, sdp) };
         match early {
-            Some((session, callee)) => {
-                self.handle_early_media(shared, leg, (session, callee), rang)
-            }
+            Some((session, callee)) => self.handle_early_media(shared, leg, session, callee, rang),
             None if rang => self.notify_ringing(shared),
             None => {}
         }
@@ -491,7 +489,8 @@ impl Ringing {
         &mut self,
         shared: &mut CallContext,
         leg: LegId,
-        (session, callee): (Session, Party),
+        session: Session,
+        callee: Party,
         rang: bool,
     ) {
         let audio = audible_to(shared.caller.description(), callee.description(), &session.audio);
@@ -520,13 +519,14 @@ impl Ringing {
         let Some(Fork { number, .. }) = self.forks.remove(&leg) else {
             return CallState::Ringing(Box::new(self));
         };
-        self.answered_by(shared, (leg, number), callee)
+        self.answered_by(shared, leg, number, callee)
     }
 
     pub(super) fn answered_by(
         mut self,
         shared: &mut CallContext,
-        (leg, number): (LegId, String),
+        leg: LegId,
+        number: String,
         callee: Party,
     ) -> CallState {
         let talking = Talking::begin(shared, leg, number.clone(), callee, self.offers_late);

@@ -36,7 +36,7 @@ pub enum SilenceAction {
     Dead,
 }
 
-/// See the module. It counts anew whenever the call changes hands.
+/// Decides when a silent call is dead. Its timer restarts after a takeover.
 #[derive(Debug, Clone, Copy)]
 pub struct SilenceMonitor {
     max_ms: u64,

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::{Bridge, CallSide, CallState, Dial, RelayTarget, Side};
 use crate::sip::sdp::{Audio, Direction, PayloadKind, SdpError, SdpWriter, agree, own_audio, read};
 
-/// See the module.
+/// The SDP state of a party that stays on the line during a transfer.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct StayingParty {
     /// As if it called.

@@ -133,7 +133,7 @@ enum CalloutState {
     Over,
 }
 
-/// See the module.
+/// The state machine that rings one person and repeats an announcement until it is acknowledged.
 #[derive(Debug, Clone)]
 pub struct Callout {
     rules: CalloutRules,
@@ -174,9 +174,9 @@ impl Callout {
 
     pub fn step(&mut self, now_ms: u64, input: CalloutInput) -> Vec<CalloutOutput> {
         match self.state {
-            CalloutState::Rings { since_ms, rang } => self.rings(now_ms, (since_ms, rang), input),
+            CalloutState::Rings { since_ms, rang } => self.rings(now_ms, since_ms, rang, input),
             CalloutState::Speaks { rang_ms, since_ms, wrong } => {
-                self.speaks(now_ms, (rang_ms, since_ms, wrong), input)
+                self.speaks(now_ms, rang_ms, since_ms, wrong, input)
             }
             CalloutState::Over => Vec::new(),
         }
@@ -185,7 +185,8 @@ impl Callout {
     fn rings(
         &mut self,
         now_ms: u64,
-        (since_ms, rang): (u64, bool),
+        since_ms: u64,
+        rang: bool,
         input: CalloutInput,
     ) -> Vec<CalloutOutput> {
         let rang_ms = now_ms.saturating_sub(since_ms);
@@ -229,7 +230,9 @@ impl Callout {
     fn speaks(
         &mut self,
         now_ms: u64,
-        (rang_ms, since_ms, wrong): (u64, u64, u8),
+        rang_ms: u64,
+        since_ms: u64,
+        wrong: u8,
         input: CalloutInput,
     ) -> Vec<CalloutOutput> {
         let spoke_ms = now_ms.saturating_sub(since_ms);

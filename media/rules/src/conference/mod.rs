@@ -45,7 +45,7 @@ enum ConferencePhase {
     Over,
 }
 
-/// See the module. Written down, it is what another life goes on with.
+/// The state machine of one conference at one site. It is serialized to survive a restart.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Focus {
     room: u64,

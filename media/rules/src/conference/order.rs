@@ -136,8 +136,7 @@ pub enum ConferenceInput {
         leg: LegId,
         event: MemberEvent,
     },
-    /// Of an operator or the chair; the higher rank wins where two sites that
-    /// were cut off ordered different things.
+    /// An operator's or the chair's command. After a partition, the higher rank wins a conflict.
     Order {
         order: FocusCommand,
         rank: u8,
@@ -320,7 +319,7 @@ pub enum AbsenceReason {
     NodeStopped,
 }
 
-/// Of a member, as people see it.
+/// A member's state as it is shown to people.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum MemberState {
     Invited,

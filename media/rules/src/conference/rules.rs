@@ -10,12 +10,12 @@ use weir_model::id::SiteId;
 /// Names that may be mute or removed.
 const NAMED_MAX: usize = 1_024;
 
-/// See the module.
+/// The conference-wide settings, of which every site keeps a copy.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ConferenceRules {
     /// One more with every order.
     pub epoch: u64,
-    /// Of who gave the last order, and where.
+    /// The rank of the last command's author.
     pub rank: u8,
     pub site: SiteId,
     pub locked: bool,
@@ -74,7 +74,7 @@ impl ConferenceRules {
         let epoch = self.epoch.max(remote.epoch).saturating_add(1);
         let ours = (self.rank.max(ours), self.epoch);
         let theirs = (remote.rank, remote.epoch);
-        // Of equals, the site that comes first: the same whoever tells.
+        // A tie goes to the site that sorts first, so all sites reach the same result.
         if theirs > ours || (theirs == ours && remote.site < self.site) {
             *self = remote;
         }

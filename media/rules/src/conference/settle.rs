@@ -141,7 +141,7 @@ impl Focus {
         let (now_ms, limits) = (self.now_ms, self.limits);
         for (site, link) in &mut self.links {
             let wanted = lives && link.up && (any || !asks);
-            link.maintain_audio_link(now_ms, (site, asks, wanted), &limits, &mut self.out);
+            link.maintain_audio_link(now_ms, site, asks, wanted, &limits, &mut self.out);
         }
     }
 

@@ -59,7 +59,7 @@ pub(super) struct BranchLink {
     pub(super) members: BTreeMap<(String, SiteId), MemberState>,
     #[serde(skip)]
     pub(super) missing: BTreeSet<SiteId>,
-    /// Of the root: up to which of the site's orders it has judged.
+    /// At the root: the last of this site's commands that was decided.
     pub(super) judged: u64,
     #[serde(skip)]
     last_sent: Option<ConferenceSnapshot>,
@@ -152,7 +152,9 @@ impl BranchLink {
     pub(super) fn maintain_audio_link(
         &mut self,
         now_ms: u64,
-        (site, asks, wanted): (&SiteId, bool, bool),
+        site: &SiteId,
+        asks: bool,
+        wanted: bool,
         limits: &ConferenceLimits,
         out: &mut Vec<ConferenceOutput>,
     ) {

@@ -15,15 +15,15 @@ const HITS_MIN: u32 = 4;
 /// six; a pause of 40 ms spoils at least nine.
 const MISSES_MAX: u32 = 8;
 
-/// Of each tone, as an amplitude of 16-bit samples: about -33 dBm0.
+/// The lowest level of each tone, as a 16-bit amplitude: about -33 dBm0.
 const LEVEL_MIN: f32 = 500.0;
 /// The lower tone may be louder by 8 dB, the higher by 6, as powers.
 const LOW_TWIST_MAX: f32 = 6.31;
 const HIGH_TWIST_MAX: f32 = 3.98;
 /// Above every other tone of its group by 8 dB.
 const GROUP_RATIO_MIN: f32 = 6.31;
-/// Of the window's whole power in the two tones, what they lose by being off
-/// their frequency added: noise may be 8 dB below them.
+/// The share of the window's power that must lie in the two tones, corrected for frequency
+/// deviation. It admits noise 8 dB below them.
 const POWER_SHARE_MIN: f32 = 0.85;
 /// How far a tone may be off its frequency, seen by how its phase turns from
 /// window to window. Q.24 wants 1.5 % heard.

@@ -82,7 +82,7 @@ impl PairRole {
 /// What the two tell each other.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Heartbeat {
-    /// Of the process: random, and never another's.
+    /// A random id that is unique to this run of the process.
     pub life: u64,
     pub number: u64,
     /// The last number heard of the other.
@@ -124,8 +124,8 @@ pub enum FailoverInput {
     /// Every [`HEARTBEAT_INTERVAL_MS`].
     Tick,
     Beat(Heartbeat),
-    /// Of a partner with a newer program, whose part this one does not know: it says only whether
-    /// the partner serves.
+    /// A heartbeat from a newer program with an unknown role. It tells only whether the partner
+    /// serves.
     NewerBeat(Heartbeat),
     /// The gateway, a switch or another device of the site's network answers us.
     Witness,
@@ -160,7 +160,7 @@ pub enum FailoverOutput {
 /// One node's half of a pair.
 #[derive(Debug, Clone)]
 pub struct Pair {
-    /// Of the two, whose epochs are odd, and who begins when neither serves.
+    /// Whether this is the node that has the odd epochs and starts when neither serves.
     first: bool,
     post: PairPlacement,
     life: u64,
@@ -443,8 +443,8 @@ impl Pair {
             self.send_heartbeat(now_ms);
         }
         let right = |claim: ServiceClaim, doubts: bool, first: bool| {
-            // Of two with the same witness, who slept was followed; and who took over
-            // without one came later.
+            // With equal witnesses, a node that was suspended yields to its successor. Otherwise
+            // the earlier epoch wins.
             (claim.witnessed, !doubts, Reverse(claim.epoch), first)
         };
         let ours = right(self.claim, self.doubt.is_some(), self.first);

@@ -9,9 +9,9 @@ use super::FaxProgress;
 /// In the worker's folder: what it is to convert or send.
 pub const DOCUMENT_FILE: &str = "document";
 pub const FAX_DOCUMENT_MAX_BYTES: usize = 16 << 20;
-/// Of a fax that goes out.
+/// The most pages in an outgoing fax.
 pub const FAX_PAGES_MAX: u32 = 50;
-/// Of one message, and of any file that the worker writes.
+/// The size limit for one message, and for any file that the worker writes.
 pub const FAX_FRAME_MAX_BYTES: usize = 64 << 20;
 /// 20 ms.
 pub const TICK_SAMPLES: usize = 160;
@@ -104,7 +104,7 @@ pub enum ModemInput {
 pub struct ModemOutput {
     /// [`TICK_SAMPLES`] for each tick of a call over G.711.
     pub samples: Vec<i16>,
-    /// Of T.38, each with how often it is to be sent.
+    /// T.38 packets, each with the number of copies to send.
     pub packets: Vec<(Vec<u8>, u8)>,
     pub progress: FaxProgress,
 }

@@ -38,7 +38,7 @@ impl Path {
 pub struct Telephone {
     pub codec: Codec,
     pub payload_type: u8,
-    /// Of telephone-event (RFC 4733), where it has one.
+    /// The payload type of telephone-event (RFC 4733), if negotiated.
     pub event_type: Option<u8>,
 }
 

@@ -46,7 +46,7 @@ pub enum RemoteLegInput {
     /// its way.
     Opened,
     NotOpened,
-    /// Of the newest stream.
+    /// A message from the newest stream.
     Frame(IntersiteMessage),
     /// What cannot be read came on it.
     Garbage,

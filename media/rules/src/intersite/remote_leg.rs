@@ -49,7 +49,7 @@ pub(super) struct PendingChange {
     pub(super) until_ms: u64,
 }
 
-/// See the module.
+/// The state machine for one end of a call between sites.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct RemoteLeg {
     pub(super) role: RemoteLegRole,
@@ -98,7 +98,7 @@ pub struct OutgoingSetup {
     pub dialled: String,
     pub emergency: bool,
     pub max_forwards: u8,
-    /// Of our bridge.
+    /// The local bridge's SDP offer.
     pub offer: String,
     /// The number that the other end's frames are to carry.
     pub channel: u16,

@@ -218,7 +218,7 @@ impl RemoteLeg {
                 self.notify(RemoteLegEvent::Refused { code: 480, reason: why.reason().into() });
                 self.over();
             }
-            // Of a call that is answered, or of the stream.
+            // These messages concern an answered call or the stream itself.
             MessageBody::Confirmed
             | MessageBody::Change(_)
             | MessageBody::Agree(_)
@@ -275,7 +275,7 @@ impl RemoteLeg {
                 self.notify(RemoteLegEvent::Ended { why });
                 self.over();
             }
-            // Of the time before the answer, or of the stream.
+            // These messages concern an unanswered call or the stream itself.
             MessageBody::Confirmed
             | MessageBody::Ring { .. }
             | MessageBody::Early(_)

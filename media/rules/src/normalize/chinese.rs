@@ -20,7 +20,7 @@ pub(super) fn write(
                 Shape::Number(upper) => Some(upper),
                 _ => None,
             });
-            return measured((minus, lower, upper), context);
+            return measured(minus, lower, upper, context);
         }
         Shape::Date(year, month, day) => date(year, *month, *day, context),
         Shape::Clock(hour, minute, second) => clock(*hour, *minute, *second),
@@ -43,10 +43,7 @@ pub(super) fn write(
     }
 }
 
-fn measured(
-    (minus, lower, upper): (bool, &Number, Option<&Number>),
-    context: &Context<'_>,
-) -> String {
+fn measured(minus: bool, lower: &Number, upper: Option<&Number>, context: &Context<'_>) -> String {
     let mut said = number(lower, context);
     if let Some(upper) = upper {
         said = format!("{said}到{}", number(upper, context));

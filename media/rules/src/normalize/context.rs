@@ -58,7 +58,7 @@ pub(super) enum NumberReading {
     Dialled,
 }
 
-/// See the module.
+/// The text around a number, which decides how the number is read aloud.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Context<'t> {
     before: &'t [char],

@@ -33,12 +33,12 @@ pub struct Loudspeaker {
 pub struct Page {
     pub key: EffectKey,
     pub zone: ZoneId,
-    /// Of two with one number, the first counts.
+    /// If two loudspeakers have the same number, the first counts.
     pub speakers: Vec<Loudspeaker>,
     pub priority: Priority,
     /// How many times it is played; 0 counts as once.
     pub repeat: u32,
-    /// Of live speech: the longest that it may be.
+    /// The clip's duration; for live speech, its upper limit.
     pub clip_ms: u32,
     /// Played once, before the first time.
     pub chime_ms: u32,
@@ -49,7 +49,7 @@ pub struct Page {
     pub window_ends_ms: u64,
 }
 
-/// Of two pages the higher one takes the zone.
+/// When two pages compete for a zone, the higher rank wins.
 pub(super) type Rank = (Priority, u8);
 
 impl Page {

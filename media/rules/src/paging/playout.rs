@@ -23,7 +23,7 @@ pub fn is_quiet(frame: &VoiceFrame) -> bool {
     frame.iter().map(|sample| u32::from(sample.unsigned_abs())).sum::<u32>() < QUIET_LEVEL * 160
 }
 
-/// See the module.
+/// Buffers live speech for loudspeakers, and catches up by shortening pauses.
 #[derive(Debug, Default)]
 pub struct Playout {
     waiting: VecDeque<VoiceFrame>,

@@ -44,7 +44,7 @@ pub(super) struct Timing {
     /// From an answer to the first repetition.
     pub(super) lead_ms: u64,
     pub(super) is_live: bool,
-    /// Of live speech that has ended: what was still to be played then.
+    /// How much live speech was still unplayed when it ended.
     left_ms: Option<u64>,
     is_dial_up: bool,
 }

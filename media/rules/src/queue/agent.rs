@@ -134,13 +134,13 @@ pub(super) struct Agent {
     rests_until_ms: u64,
     status: AgentStatus,
     since_ms: u64,
-    /// Of the time before he was claimed last.
+    /// When the agent became free before the latest claim.
     free_since_ms: u64,
     claimed_ms: Option<u64>,
     looked_ms: u64,
     /// Until then he counts as staff though nothing would ring.
     registered_until_ms: u64,
-    /// Of today.
+    /// Today's calls.
     pub(super) calls: u32,
     pub(super) time: AgentTime,
 }

@@ -26,7 +26,8 @@ pub(super) fn advise(
     queues: &Queues,
     reports: &[(SiteId, QueueReport)],
     asker: &SiteId,
-    (now_ms, turns): (u64, &mut Turns),
+    now_ms: u64,
+    turns: &mut Turns,
 ) -> Advice {
     let (mut agents, mut tickets) = (AgentsByNumber::new(), Vec::new());
     let mut figures: BTreeMap<&str, QueueFigures> = BTreeMap::new();

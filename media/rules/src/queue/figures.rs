@@ -24,14 +24,14 @@ pub struct QueueFigures {
     pub answered: u64,
     pub answered_in_time: u64,
     pub abandoned: u64,
-    /// Of those that abandoned.
+    /// The abandoned calls that waited only briefly.
     pub abandoned_short: u64,
     pub overflowed: u64,
     pub call_backs: u64,
     pub turned_away: u64,
-    /// Of those sent elsewhere or turned away: the queue was full.
+    /// The calls that overflowed or were turned away because the queue was full.
     pub never_queued: u64,
-    /// Of all these callers.
+    /// The total waiting time of all counted callers.
     pub waited_ms: u64,
     /// Calls that agents have finished, wrap-up and all.
     pub handled: u64,

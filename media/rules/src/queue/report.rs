@@ -33,7 +33,7 @@ pub struct AgentReport {
     pub for_ms: u64,
     /// `None`: never.
     pub claimed_ago_ms: Option<u64>,
-    /// Of today; so is `time`.
+    /// Today's calls. `time` also covers today only.
     pub calls: u32,
     pub time: AgentTime,
 }
@@ -44,7 +44,7 @@ pub struct QueueReport {
     /// By queue.
     pub tickets: BTreeMap<String, Vec<TicketReport>>,
     pub agents: Vec<AgentReport>,
-    /// Of today, by queue.
+    /// Today's figures by queue.
     pub figures: BTreeMap<String, QueueFigures>,
 }
 

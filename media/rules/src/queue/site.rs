@@ -12,7 +12,7 @@ use super::assign::{Turns, advise};
 use super::figures::{AgentTime, CallerFate, QueueFigures};
 use super::report::{Advice, AgentReport, QueueOverview, QueueReport, TicketId, TicketReport};
 
-/// Of all queues, call backs too.
+/// The most tickets in all queues together, call backs included.
 const TICKETS_MAX: usize = 1_000;
 /// A site with callers reports twice a second. After so long without a report its callers lose
 /// their turn, and without an answer it advises itself.
@@ -57,7 +57,7 @@ struct ReceivedReport {
     delay_ms: Option<u64>,
 }
 
-/// See the module. Times are milliseconds of Unix time.
+/// One site's tickets and agents, with other sites' reports. Times are Unix milliseconds.
 #[derive(Debug)]
 pub struct QueueSite {
     own: SiteId,
@@ -70,7 +70,7 @@ pub struct QueueSite {
     turns: BTreeMap<SiteId, Turns>,
     day: u64,
     today: BTreeMap<String, QueueFigures>,
-    /// Of today's callers before this node began to serve.
+    /// Today's figures from before this node began to serve.
     restored: BTreeMap<String, QueueFigures>,
     total: BTreeMap<String, QueueFigures>,
     total_time: AgentTime,
@@ -230,7 +230,7 @@ impl QueueSite {
         agent.is_some_and(|agent| agent.claim(now_ms, claim, ring_ms, wrap_up_ms))
     }
 
-    /// Of an agent whom another site has just claimed.
+    /// Sets the caller shown to an agent whom another site has just claimed.
     pub fn set_label(&mut self, agent: &str, label: CallerLabel) {
         if let Some(agent) = self.agents.get_mut(agent) {
             agent.set_label(label);
@@ -330,7 +330,7 @@ impl QueueSite {
         staffed.map(|(site, _)| site.clone()).collect()
     }
 
-    /// Of the queues of `home`, as they stand now.
+    /// The current reports about the queues of `home`.
     fn known(&self, now_ms: u64, home: &SiteId) -> Vec<(SiteId, QueueReport)> {
         let others = self.reports.iter().filter(|_| *home == self.own);
         let others = others.map(|(site, ReceivedReport { report, at_ms, delay_ms })| {
@@ -351,7 +351,7 @@ impl QueueSite {
     /// cut off, and the agents of this one serve its callers.
     pub fn advise(&mut self, now_ms: u64, home: &SiteId, asker: &SiteId) -> Advice {
         let known = self.known(now_ms, home);
-        advise(&self.queues, &known, asker, (now_ms, self.turns.entry(home.clone()).or_default()))
+        advise(&self.queues, &known, asker, now_ms, self.turns.entry(home.clone()).or_default())
     }
 
     /// The queues of `home`, as far as they are known here.

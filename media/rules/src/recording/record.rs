@@ -21,7 +21,7 @@ pub struct SavedPart {
     pub bytes: u64,
     pub ms: u32,
     pub is_wide: bool,
-    /// Of each party.
+    /// The gaps in each party's audio.
     pub gaps: Vec<Vec<Gap>>,
     /// The site that is to fetch a second copy.
     pub copy_to: Option<SiteId>,
@@ -141,7 +141,7 @@ pub struct RecordedParty {
     supervises: bool,
 }
 
-/// See the module.
+/// A conversation's recording, assembled from its facts.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Recording {
     parts: BTreeMap<(WallMs, SiteId, u32), RecordingPart>,

@@ -9,7 +9,7 @@ use crate::sip::sdp::PayloadKind;
 const GAP_MIN_MS: u32 = 200;
 /// In silence Opus sends a packet every 400 ms; and no telephone begins at once.
 const SPARSE_GAP_MIN_MS: u32 = 450;
-/// Of one party, so that they fit a fact; the last one then covers all that follow.
+/// The most gaps listed per party, so that they fit a fact. The last covers all later ones.
 const GAPS_MAX: usize = 16;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -39,7 +39,7 @@ struct PartySurvey {
     gaps: Vec<Gap>,
 }
 
-/// See the module.
+/// Finds a part's duration and gaps without decoding its audio.
 #[derive(Debug, Clone, Default)]
 pub struct PartSurvey {
     parties: [PartySurvey; PARTIES_MAX],
@@ -91,7 +91,7 @@ impl PartSurvey {
         self.is_wide
     }
 
-    /// Of each party.
+    /// The gaps in each party's audio.
     pub fn gaps(&self) -> Vec<Vec<Gap>> {
         self.parties.iter().map(|party| party.gaps.clone()).collect()
     }

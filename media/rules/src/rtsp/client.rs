@@ -10,7 +10,7 @@ use super::track::{self, Stream, Track};
 use super::uri::{self, appended, without_login};
 use crate::sip::digest::{Algorithm, AuthScheme, Login, LoginChallenge};
 
-/// Of a session whose camera does not say (RFC 2326 §12.37).
+/// The session timeout if the camera names none (RFC 2326 §12.37).
 const SESSION_TIMEOUT_MS: u64 = 60_000;
 /// Between two reports of what came.
 const REPORT_INTERVAL_MS: u64 = 5_000;
@@ -49,7 +49,7 @@ struct PendingRequest {
     repeats: u8,
 }
 
-/// See the module.
+/// The state machine of one RTSP session with a camera.
 #[derive(Debug)]
 pub struct RtspClient {
     url: String,

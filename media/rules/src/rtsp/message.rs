@@ -22,7 +22,7 @@ const BEGINNINGS: [&[u8]; 7] = [
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum RtspItem {
-    /// Of that channel.
+    /// An interleaved packet with its channel number.
     Packet(u8, Vec<u8>),
     Answer(Answer),
     /// The camera wants something.
@@ -51,7 +51,7 @@ impl Answer {
     }
 }
 
-/// See the module.
+/// Splits an RTSP byte stream into responses, requests and packets.
 #[derive(Debug, Default)]
 pub(super) struct Splitter {
     bytes: Vec<u8>,

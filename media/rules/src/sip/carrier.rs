@@ -102,7 +102,7 @@ struct Question {
     interval_ms: u64,
 }
 
-/// See the module.
+/// Tracks whether an outside line works, by REGISTER or OPTIONS.
 #[derive(Debug)]
 pub struct CarrierLine {
     registers: bool,

@@ -2,7 +2,7 @@
 //! cancelled without a reason shows a missed call, as it should: refuses to give one
 //! where somebody called in vain.
 
-/// See the module.
+/// Why a call is released, as sent in the Reason header (RFC 3326).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Reason {
     /// Another telephone answered: this one has missed nothing.
@@ -26,7 +26,7 @@ impl Reason {
         if matches!(code, 486 | 600) { Self::Busy } else { Self::Unreached }
     }
 
-    /// Of the header field. Gateways know the causes of Q.850 by their numbers.
+    /// The header's value. Gateways know the causes of Q.850 by their numbers.
     pub fn value(self) -> &'static str {
         match self {
             Self::CompletedElsewhere => "SIP;cause=200;text=\"Call completed elsewhere\"",

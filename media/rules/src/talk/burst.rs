@@ -31,7 +31,7 @@ impl From<VoiceFrame> for QueuedFrame {
 #[derive(Debug)]
 pub(super) struct SpeechQueue {
     frames: VecDeque<QueuedFrame>,
-    /// Of the pause that is being played.
+    /// How long the pause being played has lasted.
     pause_ticks: usize,
 }
 
@@ -64,7 +64,7 @@ impl SpeechQueue {
     }
 }
 
-/// See the module.
+/// One speaker's request for the floor, with the speech that is not played yet.
 #[derive(Debug)]
 pub(super) struct TalkBurst {
     pub(super) request: FloorRequest,

@@ -71,7 +71,7 @@ impl Neighbour {
     }
 }
 
-/// See the module.
+/// One talk group at one site: its floor and its place in the tree of sites.
 #[derive(Debug)]
 pub(super) struct GroupState {
     name: String,
@@ -85,7 +85,7 @@ pub(super) struct GroupState {
     waits_until_ms: u64,
     /// The newest, when it began and when somebody had the floor last.
     conversation: Option<(ConversationId, u64, u64)>,
-    /// Of the last holder.
+    /// The rank of the floor's last holder.
     rank: FloorRank,
     /// The site whose voice is played, and when it was more than a pause.
     playing: Option<(SiteId, u64)>,
@@ -188,7 +188,8 @@ impl GroupState {
     pub(super) fn update_site(
         &mut self,
         now_ms: u64,
-        (site, said): (&SiteId, &SharedGroups),
+        site: &SiteId,
+        said: &SharedGroups,
         io: &mut impl TalkIo,
     ) {
         let is_above = self.above().any(|above| above == site);

@@ -38,7 +38,7 @@ impl SharedGroups {
     }
 }
 
-/// See the module.
+/// The whole state of the talk groups that two sites share.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TalkMessage {
     /// Random, and new with each start of the sender's node.

@@ -29,7 +29,7 @@ const TELEPHONE_ECHO_DELAY_MS: u32 = 400;
 const TELEPHONE_ATTACK_DURATION_MS: u32 = 60;
 const TELEPHONE_HANG_DURATION_MS: u32 = 700;
 
-/// See the module.
+/// Detects speech at a voice-keyed terminal, and buffers its onset.
 #[derive(Debug)]
 pub(super) struct Microphone {
     reception: Reception,
@@ -49,7 +49,7 @@ pub(super) struct Microphone {
     empty_ticks: usize,
     /// Counts down while there is no signal.
     tail_window_left: usize,
-    /// Of the present signal, without its pauses.
+    /// The current signal's duration without its pauses.
     sound_ticks: usize,
 }
 

@@ -12,10 +12,10 @@ const RETRY_INTERVAL_MS: u64 = 2_000;
 const SLOW_RETRY_INTERVAL_MS: u64 = 10_000;
 const SLOW_RETRY_DELAY_MS: u64 = 60_000;
 
-/// See the module.
+/// Schedules messages to another site, and detects when that site is cut off.
 #[derive(Debug, Default)]
 pub(super) struct TalkPeer {
-    /// Of its newest message.
+    /// Identifies the newest message from this peer.
     newest: Option<(u64, u64)>,
     /// What it was told last, and when.
     told: SharedGroups,
@@ -50,7 +50,8 @@ impl TalkPeer {
         &self,
         now_ms: u64,
         groups: &SharedGroups,
-        (is_probed, has_speaker): (bool, bool),
+        is_probed: bool,
+        has_speaker: bool,
     ) -> bool {
         let is_silent = self.is_silent(now_ms);
         let interval_ms = match self.unanswered_since_ms {

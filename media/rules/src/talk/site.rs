@@ -15,7 +15,7 @@ use crate::paging::VoiceFrame;
 /// Between two looks at time-outs and refreshes.
 const PEER_CHECK_INTERVAL_MS: u64 = 100;
 
-/// Of a console or a radio.
+/// The displayed state of a console or a radio.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TerminalStatus {
     pub number: String,
@@ -26,7 +26,7 @@ pub struct TerminalStatus {
     pub transmitted_ms: u64,
 }
 
-/// See the module.
+/// The state machine for all terminals and talk groups of one site.
 #[derive(Debug)]
 pub struct TalkSite {
     site: SiteId,
@@ -119,7 +119,9 @@ impl TalkSite {
     pub fn set_terminal(
         &mut self,
         now_ms: u64,
-        (id, number, kind): (TerminalId, &str, TerminalKind),
+        id: TerminalId,
+        number: &str,
+        kind: TerminalKind,
         memberships: Vec<Membership>,
     ) {
         let new = || Terminal::new(id, number.to_owned(), None);
@@ -225,7 +227,7 @@ impl TalkSite {
         let silent = self.peers.iter().filter(|(_, peer)| peer.is_silent(now_ms));
         for (site, _) in silent {
             for group in self.groups.values_mut() {
-                group.update_site(now_ms, (site, &SharedGroups::default()), io);
+                group.update_site(now_ms, site, &SharedGroups::default(), io);
             }
         }
         self.groups.retain(|name, group| {
@@ -259,7 +261,7 @@ impl TalkSite {
             let peer = self.peers.entry(site.clone()).or_default();
             if shared.is_empty() && peer.is_done(now_ms) {
                 self.peers.remove(&site);
-            } else if peer.is_due(now_ms, &shared, (is_probed, has_speaker)) {
+            } else if peer.is_due(now_ms, &shared, is_probed, has_speaker) {
                 peer.note_told(now_ms, &shared, false);
                 let message = self.message(shared);
                 self.events.push(TalkEvent::Send(site, message));
@@ -271,7 +273,8 @@ impl TalkSite {
     pub fn handle_message(
         &mut self,
         now_ms: u64,
-        (from, message): (&SiteId, &TalkMessage),
+        from: &SiteId,
+        message: &TalkMessage,
         io: &mut impl TalkIo,
     ) {
         if *from == self.site || !self.peers.entry(from.clone()).or_default().accept(message) {
@@ -281,7 +284,7 @@ impl TalkSite {
             self.open_group(now_ms, &asked.group);
         }
         for group in self.groups.values_mut() {
-            group.update_site(now_ms, (from, &message.groups), io);
+            group.update_site(now_ms, from, &message.groups, io);
         }
         self.arrange(now_ms, io);
         self.grant(now_ms);
@@ -304,7 +307,7 @@ impl TalkSite {
         self.groups.values().map(GroupState::status).collect()
     }
 
-    /// Of consoles and radios.
+    /// The status of every console and radio.
     pub fn terminals(&self) -> impl Iterator<Item = (TerminalId, TerminalStatus)> {
         let is_shown = |one: &Terminal| !matches!(one.kind, None | Some(TerminalKind::Telephone));
         self.terminals.iter().filter(move |(_, one)| is_shown(one)).map(|(id, terminal)| {

@@ -105,7 +105,7 @@ pub(super) enum SoundKind {
     Background,
 }
 
-/// See the module.
+/// Tells speech from noise and echo.
 #[derive(Debug)]
 pub(super) struct SpeechDetector {
     threshold_dbfs: f32,

@@ -88,7 +88,7 @@ pub(super) struct GroupPart {
     heard_ms: Option<u64>,
 }
 
-/// See the module.
+/// A talk group's endpoint: its floor requests and what it hears.
 #[derive(Debug)]
 pub(super) struct Terminal {
     id: TerminalId,
@@ -110,7 +110,7 @@ pub(super) struct Terminal {
     has_word: bool,
     recent_keys: String,
     notice: VecDeque<VoiceFrame>,
-    /// Of the other end of its call, tick by tick.
+    /// DTMF keys from the other end of the call, tick by tick.
     passed_keys: VecDeque<(char, u8)>,
 }
 

@@ -29,7 +29,7 @@ enum Signal {
     Key(char, u8),
 }
 
-/// See the module.
+/// Decides what a radio gateway is sent during a burst; between bursts it gets nothing.
 #[derive(Debug, Default)]
 pub(super) struct Transmitter {
     queue: VecDeque<Signal>,
@@ -88,7 +88,8 @@ impl Transmitter {
         &mut self,
         now_ms: u64,
         radio: &Radio,
-        (has_turn, frame): (bool, Option<&VoiceFrame>),
+        has_turn: bool,
+        frame: Option<&VoiceFrame>,
     ) -> TalkOutput<'_> {
         let is_word = frame.is_some_and(|frame| !is_pause(frame));
         // A gateway that listens for sound lets go in a long pause, and needs a new lead-in.

@@ -36,15 +36,15 @@ const MEDIUM_KEPT_BPS: u64 = 140_000;
 const MEDIUM_MAX_BPS: u64 = 900_000;
 pub(super) const SMALL_MIN_BPS: u64 = 60_000;
 const STILL_MIN_BPS: u64 = 4_000;
-/// Of so many bytes at most; where the way is thin, of as many as are on it for so long:
-/// one that takes longer comes late, and a loss costs all of it.
+/// The largest still picture. On a slow link it shrinks to what one interval carries, because a
+/// larger one would arrive late and a single loss would ruin it.
 const STILL_BYTES: u64 = 20_000;
 const STILL_INTERVAL_MAX_MS: u64 = 8_000;
 const STILL_INTERVAL_MIN_MS: u64 = 2_000;
 /// Before it goes up.
 const STEP_UP_DELAY_MS: u64 = 10_000;
 
-/// See the module.
+/// Chooses the video quality that fits the available bit rate.
 #[derive(Debug, Clone)]
 pub struct Ladder {
     now: Rung,

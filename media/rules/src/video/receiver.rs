@@ -68,7 +68,7 @@ struct Block {
     tried: usize,
 }
 
-/// See the module.
+/// Reassembles video units from datagrams, and gives up blocks that come too late.
 #[derive(Debug)]
 pub struct Receiver {
     stream: u16,
@@ -77,7 +77,7 @@ pub struct Receiver {
     /// The block that is passed on now; `None` before the first.
     now: Option<u32>,
     newest: Option<u16>,
-    /// Of the last 64 sequence numbers, those that came; bit 0 is the newest.
+    /// A bitmap of the last 64 sequence numbers received; bit 0 is the newest.
     seen: u64,
     needs_key: bool,
     needs_key_of_others: bool,

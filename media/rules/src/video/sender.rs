@@ -69,7 +69,7 @@ struct QueuedSymbol {
     due_ms: u64,
 }
 
-/// See the module.
+/// Turns video units into paced datagrams with repair symbols.
 #[derive(Debug)]
 pub struct Sender {
     stream: u16,

@@ -54,7 +54,8 @@ impl LineAttempt {
         now_ms: u64,
         carrier: &LineToCarrier,
         call: &OutgoingCall,
-        (line, dial): (&str, &str),
+        line: &str,
+        dial: &str,
     ) -> Self {
         let within_ms = u64::try_from(call.answer_within.as_millis()).unwrap_or(u64::MAX);
         let servers = carrier.addresses.len().max(1);

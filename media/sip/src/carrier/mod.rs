@@ -48,9 +48,9 @@ pub(crate) struct LineToCarrier {
     /// What the registrar wants calls to pass through (RFC 3608).
     pub(crate) service_route: Vec<String>,
     pub(crate) line: CarrierLine,
-    /// Of its registration; each call has its own.
+    /// The registration's digest state; each call has its own.
     pub(crate) digest: Option<Arc<ClientDigest>>,
-    /// Of all questions: a registration keeps its Call-ID (§10.2).
+    /// Writes all REGISTER and OPTIONS requests, so that the Call-ID stays the same (§10.2).
     pub(crate) writer: Option<RequestWriter>,
     pub(crate) cseq: u32,
     /// For how long it asks to be registered.
@@ -229,7 +229,8 @@ impl Carriers {
     pub(crate) fn update(
         &mut self,
         now_ms: u64,
-        (now, rest): (&BTreeMap<String, CarrierConfig>, bool),
+        now: &BTreeMap<String, CarrierConfig>,
+        rest: bool,
         is_v4: bool,
     ) -> (BTreeSet<ServerName>, Vec<LineToCarrier>) {
         let (mut before, mut gone) = (std::mem::take(&mut self.by_number), Vec::new());

@@ -58,7 +58,7 @@ impl Carriers {
         if bound.iter().any(|one| one.source.address.ip() == ip) {
             return None;
         }
-        // Of several with one carrier it is the one that is called.
+        // If several lines share a carrier, the called number selects the line.
         let called = [dialled_number(&request.uri), called_party(request)];
         // The Request-URI counts first: To may name a line that has forwarded the call.
         let meant = called.iter().flatten().find_map(|called| {

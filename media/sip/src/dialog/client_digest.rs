@@ -26,7 +26,7 @@ struct DigestState {
     invite: Option<String>,
 }
 
-/// See the module.
+/// Answers a carrier's digest challenges for one call or registration.
 #[derive(Debug)]
 pub(crate) struct ClientDigest {
     login: Login,

@@ -67,7 +67,7 @@ enum IncomingState {
     Terminated(ServerTransaction),
 }
 
-/// See the module.
+/// The state machine of an incoming SIP call.
 #[derive(Debug)]
 pub(crate) struct IncomingLeg {
     writer: RequestWriter,

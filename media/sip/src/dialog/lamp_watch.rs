@@ -46,7 +46,7 @@ impl PartialEq for SavedLampWatch {
 
 impl Eq for SavedLampWatch {}
 
-/// See the module.
+/// A telephone's subscription to a busy lamp or a message lamp (RFC 6665).
 #[derive(Debug)]
 pub(crate) struct LampWatch {
     /// Who watches whom.
@@ -58,7 +58,7 @@ pub(crate) struct LampWatch {
     writer: RequestWriter,
     peer: DialogPeer,
     pub(crate) package: LampPackage,
-    /// Of the Event header, where the telephone has given it one.
+    /// The `id` parameter of the Event header, if there is one.
     id: Option<String>,
     remote_cseq: u32,
     cseq: u32,
@@ -115,7 +115,8 @@ impl LampWatch {
 
     /// Goes on with a subscription of another life or node. `local`: our address from now on.
     pub(crate) fn resume(
-        (asked, begins_ms): (LampRequest, u64),
+        asked: LampRequest,
+        begins_ms: u64,
         saved: SavedLampWatch,
         branch_prefix: String,
         local: SocketAddr,

@@ -180,7 +180,7 @@ pub(crate) enum DialogState {
     },
 }
 
-/// See the module.
+/// The state machine of an established SIP dialog.
 #[derive(Debug)]
 pub(crate) struct Dialog {
     pub(crate) writer: RequestWriter,
@@ -348,7 +348,7 @@ impl Dialog {
         if served == Some(TimedOutRequest::Unacknowledged) {
             let why = "对方未确认应答 / the far side never acknowledged our answer";
             match self.state {
-                DialogState::Confirmed => self.end_lost(now_ms, (Ending::Lost, why)),
+                DialogState::Confirmed => self.end_lost(now_ms, Ending::Lost, why),
                 DialogState::ByeAfterAck => self.send_bye(now_ms),
                 DialogState::ByeSent | DialogState::Terminated { .. } => {}
             }
@@ -359,7 +359,7 @@ impl Dialog {
         }
         if self.state == DialogState::Confirmed && self.terms.session.expires_ms() <= now_ms {
             let why = "会话定时器到期，对方没有音讯 / the session timer ran out";
-            self.end_lost(now_ms, (Ending::Lost, why));
+            self.end_lost(now_ms, Ending::Lost, why);
         }
         self.send_due_invite(now_ms);
         std::mem::take(&mut self.outputs)
@@ -395,7 +395,7 @@ impl Dialog {
     }
 
     /// The far side is lost to us, but perhaps not we to it.
-    pub(crate) fn end_lost(&mut self, now_ms: u64, (ending, why): (Ending, &str)) {
+    pub(crate) fn end_lost(&mut self, now_ms: u64, ending: Ending, why: &str) {
         self.notify(CallEvent::Ended { ending, reason: why.into() });
         self.answer_reinvite(now_ms, SipResponse::new(487, "Request Terminated"));
         self.send_bye(now_ms);
@@ -570,7 +570,7 @@ pub(crate) fn answer_other_method(method: Method) -> SipResponse {
     }
 }
 
-/// Of a 500 that means *later*: from nought to ten seconds (§14.2).
+/// A 500 response that asks for a retry in zero to ten seconds (§14.2).
 pub(crate) fn server_error_retry(random: u64) -> SipResponse {
     SipResponse::new(500, "Server Internal Error").with("Retry-After", random % 11)
 }

@@ -77,15 +77,15 @@ pub(crate) struct SavedOutgoingLeg {
     #[serde(rename = "script")]
     pub(crate) writer: RequestWriter,
     plan: InvitePlan,
-    /// Of the last provisional answer.
+    /// The status code of the last provisional response.
     code: u16,
-    /// Of the INVITE, by which its answers are known.
+    /// The INVITE's Via branch, by which its responses are matched.
     pub(crate) branch: String,
     cseq: u32,
     min_se_s: u32,
 }
 
-/// See the module.
+/// The state machine of an outgoing SIP call.
 #[derive(Debug)]
 pub(crate) struct OutgoingLeg {
     writer: RequestWriter,

@@ -18,7 +18,7 @@ const SUBSCRIPTION_MAX_S: u32 = 240;
 /// A REFER whose outcome is not told yet.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct OpenReferral {
-    /// Of the second one in a dialog, and of all after it.
+    /// The Event id, which every REFER after a dialog's first one needs.
     id: Option<u32>,
     /// It wants to hear nothing (RFC 4488).
     is_quiet: bool,

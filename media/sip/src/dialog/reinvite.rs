@@ -206,7 +206,7 @@ impl Dialog {
             }
             408 | 481 => {
                 let why = "对方已不在通话中 / the far side is no longer in the call";
-                self.end_lost(now_ms, (Ending::Forgotten, why));
+                self.end_lost(now_ms, Ending::Forgotten, why);
             }
             _ if invite.refresh => self.terms.session.postpone(now_ms),
             code => self.notify(CallEvent::ReinviteRejected { code }),
@@ -229,7 +229,7 @@ impl Dialog {
         self.client_invite = None;
         if self.state == DialogState::Confirmed {
             let why = "对方没有应答 / the far side did not answer";
-            self.end_lost(now_ms, (Ending::Lost, why));
+            self.end_lost(now_ms, Ending::Lost, why);
         }
     }
 

@@ -21,7 +21,7 @@ enum Refresher {
     Them,
 }
 
-/// See the module.
+/// Tracks when a session must be refreshed and when it expires (RFC 4028).
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) struct SessionTimer {
     interval_s: u32,
@@ -33,7 +33,7 @@ pub(crate) struct SessionTimer {
     peer_supports_timer: bool,
     refresh_ms: u64,
     expires_ms: u64,
-    /// Of a fax, which is never saved.
+    /// Refreshes are put off during a fax. Fax calls are never saved.
     #[serde(skip)]
     is_deferred: bool,
 }

@@ -93,7 +93,7 @@ impl Hub {
         let now_ms = self.parts.clock.now_ms();
         let (lines, is_v4) = (self.accounts.clone(), self.is_v4());
         let (hosts, gone) =
-            self.carriers.update(now_ms, (&lines.carriers, lines.carriers_rest), is_v4);
+            self.carriers.update(now_ms, &lines.carriers, lines.carriers_rest, is_v4);
         for (hop, bytes) in gone.into_iter().filter_map(LineToCarrier::unregister) {
             self.parts.transport.send(hop, bytes);
         }

@@ -120,7 +120,7 @@ impl Hub {
             return Err(CallError::TooLarge);
         }
         if let Some((line, dial)) = self.line_of_call(call) {
-            match self.call_on_line(call, (&line, &dial)) {
+            match self.call_on_line(call, &line, &dial) {
                 // The other exchange is away, and its telephone perhaps registered here.
                 Err(error) if line != call.to => {
                     tracing::info!(to = call.to, %error, "not reached through the other exchange");

@@ -60,7 +60,7 @@ impl Hub {
             Err(_) if emergency => self.emergency_caller(now_ms, source, request),
             Err(answer) => return Some(answer),
         };
-        let refused = self.accept_call(now_ms, source, request, origin, (caller, emergency)).err();
+        let refused = self.accept_call(now_ms, source, request, origin, caller, emergency).err();
         if let Some(answer) = &refused {
             self.metrics.calls_in_refused.increment();
             tracing::debug!(source = %source.address, code = answer.code, "a call was refused");
@@ -97,7 +97,7 @@ impl Hub {
             let Source { address, transport, .. } = one.source;
             transport == Over::Udp && address.ip() == source.address.ip()
         };
-        // Of several behind one NAT it is the one with this Contact.
+        // If several devices are behind one NAT, the Contact tells them apart.
         let another = |one: &&Binding| one.contact.uri().split(';').next() != permit;
         let caller_source = bound.into_iter().filter(there).min_by_key(another);
         caller_source.map_or(source, |one| one.source)
@@ -109,7 +109,8 @@ impl Hub {
         source: Source,
         request: &SipRequest,
         origin: RequestOrigin,
-        (whose, emergency): (CallerIdentity, bool),
+        whose: CallerIdentity,
+        emergency: bool,
     ) -> Result<(), SipResponse> {
         let (to, offer) = check_invite(request, emergency)?;
         let (limits, from) = (self.parts.config.limits.clone(), whose.number.clone());

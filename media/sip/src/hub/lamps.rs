@@ -178,7 +178,7 @@ impl Hub {
             let (watch_id, local) =
                 (self.next_id(), self.parts.transport.local_towards(saved.address));
             let prefix = self.branch_prefix(watch_id);
-            let watch = LampWatch::resume((asked, begins_ms), saved, prefix, local);
+            let watch = LampWatch::resume(asked, begins_ms, saved, prefix, local);
             self.lamp_watches.insert(watch_id, watch);
             self.lamps_ms = now_ms;
         }
@@ -190,7 +190,7 @@ impl Hub {
         self.accounts.by_number.contains_key(parked_by)
     }
 
-    fn lamp_state(&self, now_ms: u64, (package, number): (LampPackage, &str)) -> LampState {
+    fn lamp_state(&self, now_ms: u64, package: LampPackage, number: &str) -> LampState {
         if package == LampPackage::MessageSummary {
             return LampState::Messages(self.mailboxes.get(number).copied().unwrap_or_default());
         }
@@ -208,7 +208,7 @@ impl Hub {
     pub(crate) fn tick_lamps(&mut self, now_ms: u64) {
         let mut due = Vec::new();
         for (id, watch) in &self.lamp_watches {
-            let here = || self.lamp_state(now_ms, (watch.package, &watch.number));
+            let here = || self.lamp_state(now_ms, watch.package, &watch.number);
             due.push((*id, watch.remote.as_ref().map_or_else(here, RemoteLamp::state)));
         }
         for (id, state) in due {

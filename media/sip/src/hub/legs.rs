@@ -42,7 +42,7 @@ pub(crate) struct LiveLeg {
     is_unfinished: bool,
 }
 
-/// What a leg is to the limits, until nobody rings or talks on it any more.
+/// How a leg counts towards the call limits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum LimitClass {
     Ordinary,

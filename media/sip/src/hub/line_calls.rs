@@ -65,7 +65,8 @@ impl Hub {
     pub(crate) fn call_on_line(
         &mut self,
         call: &OutgoingCall,
-        (number, dial): (&str, &str),
+        number: &str,
+        dial: &str,
     ) -> Result<SipCall, CallError> {
         let unreachable = || CallError::Unreachable(number.to_owned());
         if !call.emergency && !self.has_line_channel(number) {
@@ -81,7 +82,7 @@ impl Hub {
         if matches!(carrier.line.state(), LineState::Down(_)) && (another || !call.emergency) {
             return Err(unreachable());
         }
-        let attempt = LineAttempt::new(self.parts.clock.now_ms(), carrier, call, (number, dial));
+        let attempt = LineAttempt::new(self.parts.clock.now_ms(), carrier, call, number, dial);
         let id = self.next_id();
         let draft = self.line_draft(id, &attempt).ok_or_else(unreachable)?;
         let made = self.start_leg(call, id, draft)?;

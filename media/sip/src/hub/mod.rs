@@ -1,6 +1,6 @@
 //! One task that owns what the node knows of SIP: the desk, the calls, the
-//! connections. Everything else sends it letters, through queues with an end.
-//! Refuses to wait for anyone: it decides, sends, and takes the next letter.
+//! connections. Everything else sends it commands, through queues with an end.
+//! Refuses to wait for anyone: it decides, sends, and takes the next command.
 
 pub(crate) mod carriers;
 pub(crate) mod commands;

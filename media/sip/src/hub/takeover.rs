@@ -20,7 +20,7 @@ use crate::transaction::response_cache::TransactionKey;
 use crate::transport::hop::{Hop, Transport};
 use crate::transport::outbound::SipTransport;
 
-/// Of each epoch; the node before may have sent some more than we know of.
+/// How far CSeq advances per takeover: the previous node may have sent more than it saved.
 const CSEQ_STEP: u32 = 100_000;
 
 /// §8.1.1.5: below 2^31.

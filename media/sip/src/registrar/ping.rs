@@ -41,7 +41,7 @@ struct Device {
     behind_nat: bool,
     /// It is asked nothing more until it registers again.
     is_ignored: bool,
-    /// Of the question that is out: under which number, since when, how often said.
+    /// The unanswered OPTIONS request: its id, its start time and how often it was sent.
     pending: Option<(u64, u64, u32)>,
     /// Whether it ever answered, and how often it did not.
     has_answered: bool,
@@ -49,7 +49,7 @@ struct Device {
     silent: bool,
 }
 
-/// See the module.
+/// Probes registered devices with OPTIONS to learn which still answer.
 #[derive(Debug, Default)]
 pub(crate) struct Pings {
     devices: BTreeMap<Target, Device>,

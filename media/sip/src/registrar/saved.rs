@@ -27,9 +27,8 @@ pub struct SavedBinding {
     /// Milliseconds since 1970, by this node's clock.
     pub refreshed_unix_ms: u64,
     pub expires_unix_ms: u64,
-    /// Of the password it was made with, see [`super::super::Account`]; so that one from
-    /// before a new password is not taken over. `None`: kept by a version that
-    /// did not write it, and taken over.
+    /// A fingerprint of the [`crate::Account`]'s password, so that a binding is not restored after
+    /// the password has changed. A binding without one is restored.
     #[serde(default)]
     pub mark: Option<[u8; 4]>,
     /// What that clock said when this was told to another node, or written for another

@@ -4,7 +4,7 @@ use futures_util::FutureExt;
 use tokio::sync::Semaphore;
 
 use super::device::{Device, Hash};
-use super::hub::input::{HubInput, HubMessage};
+use super::transport::input::{HubInput, HubMessage};
 use super::*;
 
 #[tokio::test]

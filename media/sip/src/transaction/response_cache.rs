@@ -35,7 +35,7 @@ fn fingerprint(fields: &[&[u8]]) -> Fingerprint {
 pub(crate) struct TransactionKey {
     source: IpAddr,
     method: Method,
-    /// Of branch, sent-by, Call-ID and CSeq.
+    /// A hash of branch, sent-by, Call-ID and CSeq.
     fields: Fingerprint,
 }
 

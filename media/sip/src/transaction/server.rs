@@ -30,7 +30,7 @@ enum ServerInviteState {
     Terminated,
 }
 
-/// See the module.
+/// The server transaction of an INVITE, or of an UPDATE whose response takes time.
 #[derive(Debug)]
 pub(crate) struct ServerTransaction {
     request: Box<SipRequest>,

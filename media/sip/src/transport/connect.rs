@@ -23,7 +23,7 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 /// Connections that we opened are numbered from here on.
 const FIRST_OUTBOUND_FLOW: u64 = 1 << 63;
 
-/// See the module.
+/// Opens outgoing TCP connections without blocking the hub.
 #[derive(Debug)]
 pub(crate) struct TcpConnector {
     context: ListenerContext,
@@ -62,8 +62,7 @@ impl TcpConnector {
                 return;
             }
             let source = Source { address: to, transport: Transport::Tcp, flow: Some(flow) };
-            let line =
-                TcpConnection::new(context, stream, source, throttle, (writes, authenticated));
+            let line = TcpConnection::new(context, stream, source, throttle, writes, authenticated);
             line.run(CancellationToken::new()).await;
         });
         (flow, handle)

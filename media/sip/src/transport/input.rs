@@ -24,7 +24,7 @@ pub(crate) enum HubInput {
     },
 }
 
-/// One of them in the queue.
+/// An input in the hub's queue.
 #[derive(Debug)]
 pub(crate) struct HubMessage {
     pub(crate) input: HubInput,

@@ -214,7 +214,7 @@ async fn connection(
         sent = context.forward(HubInput::Opened { flow, handle }) => if sent.is_none() { return },
         () = leave.cancelled() => return,
     }
-    TcpConnection::new(context, stream, source, throttle, (writes, authenticated)).run(leave).await;
+    TcpConnection::new(context, stream, source, throttle, writes, authenticated).run(leave).await;
 }
 
 /// Dead peers are noticed within about two minutes.
@@ -247,7 +247,8 @@ impl TcpConnection {
         stream: TcpStream,
         source: Source,
         throttle: SharedThrottle,
-        (writes, authenticated): (mpsc::Receiver<Vec<u8>>, Arc<AtomicBool>),
+        writes: mpsc::Receiver<Vec<u8>>,
+        authenticated: Arc<AtomicBool>,
     ) -> Self {
         let framer = Framer::default();
         Self {

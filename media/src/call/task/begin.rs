@@ -46,9 +46,9 @@ impl CallTask {
         };
         let (id, waiting) = (view.id, Waiting::new(!view.rings.is_empty()));
         let (rejoin, conversation) = caller.rejoin.unzip();
-        let bridge = bridge(route, offer, (&relay, ids(&id.0)), rejoin.as_deref());
+        let bridge = bridge(route, offer, &relay, ids(&id.0), rejoin.as_deref());
         let (orders_in, orders) = mpsc::channel(ORDERS_MAX);
-        if !parts.registry.open(view, (orders_in, relay_id), own) {
+        if !parts.registry.open(view, orders_in, relay_id, own) {
             stop_listening(&parts.subscribers, relay_id);
             return Err(DeclinedCaller::at_limit(leg, caller.outside_max));
         }
@@ -86,7 +86,7 @@ impl CallTask {
             unacceptable: None,
             keys: BTreeMap::new(),
             shown: CallStatus::Ringing,
-            hands: 0,
+            takeovers: 0,
             needs_save: false,
             is_saved: false,
             save_at: None,
@@ -109,7 +109,8 @@ fn parked_at(route: &Route) -> Vec<String> {
 fn bridge(
     route: Route,
     offer: String,
-    (relay, ids): (&RelaySession, Ids),
+    relay: &RelaySession,
+    ids: Ids,
     rejoin: Option<&Rejoin>,
 ) -> Bridge {
     let ours = Addresses { a: relay.address(relay::Side::A), b: relay.address(relay::Side::B) };

@@ -69,7 +69,7 @@ pub(in crate::call) async fn follow(
         for (from, to) in call_backs.take_due(now_ms, |number| parts.registry.is_busy(number)) {
             let (parts, stop) = (parts.clone(), stop.clone());
             let tasks = parts.tasks.clone();
-            tasks.spawn(async move { connect(parts, (from, to), stop).await });
+            tasks.spawn(async move { connect(parts, from, to, stop).await });
         }
         let next = call_backs.next_ms().map(|next_ms| began + Duration::from_millis(next_ms));
         tokio::select! {
@@ -78,11 +78,11 @@ pub(in crate::call) async fn follow(
             order = orders.recv() => match order {
                 Some(CallBackOrder::Wait { from, reply }) => {
                     // Whoever asked and is gone hears nothing.
-                    let _ = reply.send(wait_for(&parts, &mut call_backs, (now_ms, &from)));
+                    let _ = reply.send(wait_for(&parts, &mut call_backs, now_ms, &from));
                 }
                 Some(CallBackOrder::Forget { from }) => _ = call_backs.remove(&from),
                 Some(CallBackOrder::Serve(agent, queue, reply)) => {
-                    parts.tasks.spawn(serve(parts.clone(), (*agent, queue), reply, stop.clone()));
+                    parts.tasks.spawn(serve(parts.clone(), *agent, queue, reply, stop.clone()));
                 }
                 None => return,
             },
@@ -99,7 +99,8 @@ fn declined(code: u16, reason: &str) -> Declined {
 fn wait_for(
     parts: &CallParts,
     call_backs: &mut CallBacks,
-    (now_ms, from): (u64, &str),
+    now_ms: u64,
+    from: &str,
 ) -> Result<String, Declined> {
     let (failed, to) = parts.registry.last_unreached(from).ok_or_else(|| {
         declined(
@@ -112,7 +113,7 @@ fn wait_for(
         return Err(declined(403, ONLY_TELEPHONES));
     }
     let has_talked = parts.registry.last_talked(&to).is_some_and(|(at, _)| at > failed);
-    match call_backs.add(now_ms, (from, &to), has_talked) {
+    match call_backs.add(now_ms, from, &to, has_talked) {
         true => Ok(attempt.to),
         false => Err(declined(
             503,
@@ -134,7 +135,7 @@ fn lead(parts: &CallParts, from: &str, to: &str) -> Result<(TransferAttempt, Gro
     }
 }
 
-async fn connect(parts: CallParts, (from, to): (String, String), stop: CancellationToken) {
+async fn connect(parts: CallParts, from: String, to: String, stop: CancellationToken) {
     let attempt = match lead(&parts, &from, &to) {
         Ok((attempt, _)) => attempt,
         Err(Declined { reason, .. }) => {
@@ -167,7 +168,8 @@ async fn ring(parts: &CallParts, order: OriginationOrder) -> Result<PartedLeg, R
 /// The caller is dialled by the agent's rights.
 async fn serve(
     parts: CallParts,
-    (agent, queue): (OriginationOrder, String),
+    agent: OriginationOrder,
+    queue: String,
     reply: AgentReply,
     stop: CancellationToken,
 ) {

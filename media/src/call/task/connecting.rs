@@ -120,7 +120,8 @@ impl Transfer {
         let place = first.place();
         let recalls_left = if place.is_some() { PARKED_RECALLS_MAX } else { 1 };
         self.try_in_turn(
-            (stays, goes),
+            stays,
+            goes,
             first,
             Fallback { sender, place, recalls_left, is_recall: false },
         )
@@ -129,12 +130,13 @@ impl Transfer {
 
     async fn try_in_turn(
         self,
-        (mut stays, mut goes): (PartedLeg, Option<PartedLeg>),
+        mut stays: PartedLeg,
+        mut goes: Option<PartedLeg>,
         mut target: TransferAttempt,
         mut fallback: Fallback,
     ) {
         loop {
-            let (leg, code) = match self.attempt(stays, &mut goes, (target, &fallback)).await {
+            let (leg, code) = match self.attempt(stays, &mut goes, target, &fallback).await {
                 Ok(()) => return,
                 Err(failed) => failed,
             };
@@ -154,13 +156,13 @@ impl Transfer {
     /// it fails, he is rung. Returns what its call needs.
     pub(super) fn resume(self, saved: SavedTransfer) -> Rejoin {
         let (news, told) = mpsc::channel(NEWS_MAX);
-        let mut rejoin = Rejoin::new((saved.who.clone(), None), None, news);
+        let mut rejoin = Rejoin::new(saved.who.clone(), None, None, news);
         let mut fallback = saved.fallback.clone();
         rejoin.transfer = Some(saved);
         self.parts.tasks.clone().spawn(async move {
             let Err((stays, _)) = follow(told, &mut None).await else { return };
             match fallback.next(None) {
-                Some(next) => self.try_in_turn((stays, None), next, fallback).await,
+                Some(next) => self.try_in_turn(stays, None, next, fallback).await,
                 None => stays.leg.release(None).await,
             }
         });
@@ -172,13 +174,14 @@ impl Transfer {
         &self,
         stays: PartedLeg,
         goes: &mut Option<PartedLeg>,
-        (target, fallback): (TransferAttempt, &Fallback),
+        target: TransferAttempt,
+        fallback: &Fallback,
     ) -> Result<(), (PartedLeg, u16)> {
         let (news, told) = mpsc::channel(NEWS_MAX);
         let PartedLeg { leg, who, port } = stays;
         let callee = target.party.as_ref().map(|one| one.who.clone());
         let saved = || SavedTransfer { who: who.clone(), fallback: fallback.clone() };
-        let mut rejoin = Rejoin::new((who.clone(), port), target.party, news);
+        let mut rejoin = Rejoin::new(who.clone(), port, target.party, news);
         rejoin.transfer = callee.is_none().then(saved);
         let is_parked = is_parked(&target.route);
         let callee_at = callee.as_ref().and_then(|one| one.at.clone());

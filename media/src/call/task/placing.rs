@@ -15,9 +15,11 @@ impl CallTask {
     /// Rings a number, or whom its person wants called instead.
     pub(super) async fn call(
         &mut self,
-        (place, kind): (DialId, GroupKind),
+        place: DialId,
+        kind: GroupKind,
         dial: &Dial,
-        (offer, fallback_offer): (String, Option<String>),
+        offer: String,
+        fallback_offer: Option<String>,
         ring_ms: u64,
     ) -> CallInput {
         let is_person = kind == GroupKind::Person && dial.at.is_none();
@@ -29,7 +31,7 @@ impl CallTask {
             return CallInput::NotPlaced { dial: place, why: NotPlaced::DoNotDisturb };
         }
         let fallback_offer = fallback_offer.filter(|_| self.parts.relay.may_transcode());
-        let input = self.dial((place, kind), dial, (offer, fallback_offer), ring_ms).await;
+        let input = self.dial(place, kind, dial, offer, fallback_offer, ring_ms).await;
         match person {
             Some(number) => self.person_not_placed(number, input),
             None => input,
@@ -38,9 +40,11 @@ impl CallTask {
 
     async fn dial(
         &mut self,
-        (place, kind): (DialId, GroupKind),
+        place: DialId,
+        kind: GroupKind,
         dial: &Dial,
-        (offer, fallback_offer): (String, Option<String>),
+        offer: String,
+        fallback_offer: Option<String>,
         ring_ms: u64,
     ) -> CallInput {
         let (from, from_name) = match (&dial.at, &self.trunk_number) {

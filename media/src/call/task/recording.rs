@@ -41,7 +41,7 @@ pub(super) enum NoticeStep {
     Again,
 }
 
-/// See the module.
+/// Whether and why a call is recorded at this site.
 #[derive(Debug, Default)]
 pub(super) struct CallRecording {
     /// With the sides that it taps.
@@ -163,7 +163,7 @@ impl CallTask {
         self.parts.registry.set_recorded(self.id, part.is_some());
         (self.recording.notice, self.recording.tone_at) = (None, None);
         // Who goes on in other hands has heard it.
-        let is_known = self.hands > 0 && recorder.rules.notice() == RecordingNotice::Sentence;
+        let is_known = self.takeovers > 0 && recorder.rules.notice() == RecordingNotice::Sentence;
         if self.recording.active.is_some() && self.recording.joined.is_none() && !is_known {
             self.ask_for_notice(recorder);
         }

@@ -38,7 +38,7 @@ impl CallTask {
         }
         let (parts, from) = (self.parts.clone(), self.from.clone());
         self.parts.tasks.spawn(async move {
-            parts.refuse_aloud(&from, (caller, offer), (code, reason)).await;
+            parts.refuse_aloud(&from, caller, offer, code, reason).await;
         });
     }
 

@@ -35,7 +35,7 @@ enum RejoinStage {
     Connected,
 }
 
-/// See the module.
+/// The state of connecting parties who are already on the line, by re-INVITE.
 #[derive(Debug)]
 pub(in crate::call) struct Rejoin {
     /// As the bridge knows it.
@@ -62,7 +62,8 @@ pub(in crate::call) struct Rejoin {
 
 impl Rejoin {
     pub(super) fn new(
-        (who, port): (Parted, Option<MediaPort>),
+        who: Parted,
+        port: Option<MediaPort>,
         callee: Option<PartedLeg>,
         news: mpsc::Sender<TransferReport>,
     ) -> Self {

@@ -92,7 +92,7 @@ impl CallTask {
         };
         Some(SavedCall {
             id: self.id,
-            hands: self.hands,
+            takeovers: self.takeovers,
             bridge: self.bridge.clone(),
             at_ms: self.now_ms(),
             from: self.from.clone(),
@@ -123,22 +123,24 @@ impl CallTask {
     pub(in super::super) async fn resume(
         parts: CallParts,
         saved: SavedCall,
-        (lane_id, nth): (u64, u32),
-        (deadline, stop): (Instant, &CancellationToken),
+        lane_id: u64,
+        nth: u32,
+        deadline: Instant,
+        stop: &CancellationToken,
     ) -> Option<Self> {
-        let hands = saved.hands + 1;
+        let takeovers = saved.takeovers + 1;
         // All first: one that is dropped is hung up.
-        let caller = saved.caller.clone().adopt(&parts.dialler, hands, deadline).await;
+        let caller = saved.caller.clone().adopt(&parts.dialler, takeovers, deadline).await;
         // Before the caller is offered to anybody else.
         for agent in saved.summoned.clone() {
-            if let Ok(agent) = agent.adopt(&parts.dialler, hands, deadline).await {
+            if let Ok(agent) = agent.adopt(&parts.dialler, takeovers, deadline).await {
                 parts.tasks.spawn(agent.release(None));
             }
         }
         let (mut callees, mut why) = (BTreeMap::new(), Vec::new());
         for (leg, number, callee) in saved.callees.clone() {
             let Some(callee) = callee else { continue };
-            match callee.adopt(&parts.dialler, hands, deadline).await {
+            match callee.adopt(&parts.dialler, takeovers, deadline).await {
                 Ok(callee) => drop(callees.insert(leg, (callee, number))),
                 Err(error) => why.push(error),
             }
@@ -149,7 +151,7 @@ impl CallTask {
             (Ok(caller), true, Ok(relay_id)) => {
                 let legs = CallLegs::resume(caller, callees, saved.outside());
                 let transfer = saved.transfer.clone();
-                let mut task = Self::go_on(parts, saved, legs, (lane_id, relay_id, heard), nth);
+                let mut task = Self::go_on(parts, saved, legs, lane_id, relay_id, heard, nth);
                 task.resume_transfer(transfer, stop.clone());
                 Some(task)
             }
@@ -186,14 +188,16 @@ impl CallTask {
         parts: CallParts,
         mut saved: SavedCall,
         legs: CallLegs,
-        (relay_id, relay, relay_events): (u64, RelaySession, mpsc::Receiver<RelayEvent>),
+        relay_id: u64,
+        relay: RelaySession,
+        relay_events: mpsc::Receiver<RelayEvent>,
         nth: u32,
     ) -> Self {
         let (orders_in, orders) = mpsc::channel(ORDERS_MAX);
         // Consoles' calls are not kept: the caller is a telephone.
         let own = saved.outside && !saved.emergency;
         let own = own.then(|| Outside { from: saved.from.clone(), max: usize::MAX });
-        parts.registry.open(view(&saved), (orders_in, relay_id), own);
+        parts.registry.open(view(&saved), orders_in, relay_id, own);
         parts.registry.set_legs(saved.id, legs.sip_ids());
         let talks = saved.bridge.by().is_some();
         let moves = saved.bridge.move_to(relay.address(Side::A).ip());
@@ -232,7 +236,7 @@ impl CallTask {
             preemption: None,
             unacceptable: None,
             keys: BTreeMap::new(),
-            hands: saved.hands + 1,
+            takeovers: saved.takeovers + 1,
             needs_save: true,
             is_saved: true,
             save_at: None,

@@ -78,7 +78,7 @@ pub(super) fn share_of(hz: f64, sound: &[i16]) -> u64 {
 pub(super) struct Road {
     pub(super) delay_ms: u64,
     pub(super) loss_ppm: u64,
-    /// Of a million datagrams so many begin a burst of three.
+    /// Datagrams per million that begin a burst of three losses.
     pub(super) bursts_ppm: u64,
     pub(super) copies: Copies,
 }
@@ -94,7 +94,7 @@ pub(super) struct AudioLink {
     under_way: BTreeMap<u64, Vec<Vec<u8>>>,
     dice: u64,
     burst: u32,
-    /// Of datagrams with IP, UDP and QUIC.
+    /// Bytes sent, including IP, UDP and QUIC overhead.
     pub(super) wire_bytes: u64,
     pub(super) now_ms: u64,
     pub(super) heard: Vec<Vec<Vec<u8>>>,

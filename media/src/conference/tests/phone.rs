@@ -85,7 +85,7 @@ struct Line {
     sound: SocketAddr,
     /// Where it says that it hears.
     says: &'static str,
-    /// Of its registrations.
+    /// The Call-ID of its registrations.
     call_id: String,
     state: State,
     dialog: Option<Dialog>,
@@ -212,7 +212,7 @@ impl Phone {
     }
 }
 
-/// Of one tone among others (Goertzel).
+/// The amplitude at one frequency (Goertzel).
 fn amplitude(samples: &[i16], hz: f64) -> f64 {
     let step = 2.0 * (TAU * hz / 8_000.0).cos();
     let (mut last, mut before) = (0.0, 0.0);
@@ -410,7 +410,7 @@ impl Line {
             "ACK" => {}
             "BYE" => {
                 self.answer(message, "200 OK", "").await;
-                // Of the call before, it may come after the next INVITE.
+                // This message may belong to the previous call, even after the next INVITE.
                 let call_id = field(message, "Call-ID");
                 if self.dialog.as_ref().is_none_or(|dialog| dialog.call_id == call_id) {
                     self.over();

@@ -10,7 +10,7 @@ use weir_model::id::NodeId;
 
 use super::stats::{AudioCounters, add};
 
-/// Of one peer: more than arrives in 100 ms on the busiest link.
+/// The backlog allowed per peer: more than arrives in 100 ms on the busiest link.
 const DATAGRAMS_WAITING_MAX: usize = 256;
 
 /// What came, from whom and when.
@@ -21,7 +21,7 @@ pub(super) struct ArrivedDatagram {
     pub(super) datagram: Bytes,
 }
 
-/// See the module.
+/// Received datagrams, with arrival times, that wait for the audio thread.
 #[derive(Debug, Default)]
 pub(super) struct DatagramInbox {
     boxes: Mutex<BTreeMap<NodeId, VecDeque<(u64, Bytes)>>>,

@@ -57,7 +57,7 @@ struct JoinedChannel {
     seen: JitterCounters,
 }
 
-/// See the module.
+/// The channels that the audio thread carries.
 #[derive(Debug)]
 pub(super) struct CarriedChannels {
     pub(super) peer: NodeId,
@@ -199,7 +199,7 @@ impl CarriedChannels {
         let mut packets = 0;
         for _ in 0..ROOM_FRAMES_MAX {
             let kind = self.joined.as_ref().map_or(0, |one| one.join.telephone.payload_type);
-            let said = line.hear(context.now_ms, (kind, self.first), context.packet);
+            let said = line.hear(context.now_ms, kind, self.first, context.packet);
             let Some(said) = said else { break };
             set(&self.shared.last_audio_ms, context.now_ms.saturating_add(1));
             let Some(joined) = &mut self.joined else { continue };

@@ -1,4 +1,4 @@
-//! Letters from handles to the thread, and the numbers that are given out. The
+//! Commands from handles to the thread, and the numbers that are given out. The
 //! newest order of each kind replaces the one before, so there are never more than
 //! channels; a lock is taken by who writes and, when the bell rings, by the thread.
 
@@ -103,7 +103,7 @@ pub(super) struct PendingCommands {
     pub(super) paths: Vec<(NodeId, SitePath)>,
 }
 
-/// See the module.
+/// Commands from channel handles to the audio thread.
 #[derive(Debug)]
 pub(super) struct AudioCommandQueue {
     commands: Mutex<ChannelCommands>,
@@ -198,7 +198,7 @@ impl AudioCommandQueue {
             return Err(AudioChannelError::Stopped);
         }
         if let ChannelEnd::Wire(wire) = &opening.end {
-            // Until the thread has read this letter, packets wait in the socket.
+            // Until the thread has read this command, packets wait in the socket.
             let token = EventData::new_u64(u64::from(channel));
             let added = epoll::add(&self.epoll, wire.socket(), token, EventFlags::IN);
             added.map_err(io::Error::from)?;
@@ -217,7 +217,7 @@ impl AudioCommandQueue {
     }
 
     /// Another node is at the other end.
-    pub(super) fn moved(&self, channel: u16, (from, to): (NodeId, NodeId), first: RandomStart) {
+    pub(super) fn moved(&self, channel: u16, from: NodeId, to: NodeId, first: RandomStart) {
         let mut commands = self.pending();
         if commands.stopped {
             return;
@@ -300,7 +300,7 @@ impl AudioCommandQueue {
         commands
     }
 
-    /// No letter is read any more; those that are here close their sockets.
+    /// No command is read any more; those that are here close their sockets.
     pub(super) fn end(&self) {
         let mut commands = self.pending();
         commands.stopped = true;

@@ -61,7 +61,7 @@ impl AudioChannel {
     /// When the host gives no random bytes; then it stays as it is.
     pub fn moved(&mut self, peer: NodeId) -> std::io::Result<()> {
         let first = first()?;
-        self.queue.moved(self.channel, (std::mem::replace(&mut self.peer, peer), peer), first);
+        self.queue.moved(self.channel, std::mem::replace(&mut self.peer, peer), peer, first);
         Ok(())
     }
 

@@ -12,7 +12,7 @@ use crate::codec::{EncodedItem, PACKING_INTERVAL_MS, SitePath};
 /// Without channels it is forgotten after so long.
 const IDLE_TIMEOUT_MS: u64 = 60_000;
 
-/// See the module.
+/// The bundling state that all channels to one peer share.
 #[derive(Debug)]
 pub(super) struct AudioPeer {
     packer: Packer,

@@ -21,7 +21,7 @@ struct ReceivedStream {
     jitter: u32,
 }
 
-/// See the module.
+/// Loss and jitter statistics for RTCP receiver reports.
 #[derive(Debug, Default)]
 pub(super) struct Reception {
     stream: Option<ReceivedStream>,

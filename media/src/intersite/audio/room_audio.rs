@@ -20,11 +20,11 @@ const ASTRAY_STEPS: u64 = 5;
 /// The other value of A-law next to none.
 const A_SILENCE_BELOW: u8 = 0x55;
 
-/// See the module.
+/// Converts between a conference room's frames and RTP.
 #[derive(Debug)]
 pub(super) struct RoomAudio {
     line: LocalParticipant,
-    /// Of the next frame, in 20 ms of our clock.
+    /// When the next frame is due, in 20 ms steps of the local clock.
     step: Option<u64>,
     silent: u32,
     seq: u16,
@@ -60,7 +60,8 @@ impl RoomAudio {
     pub(super) fn hear(
         &mut self,
         now_ms: u64,
-        (payload_type, first): (u8, RandomStart),
+        payload_type: u8,
+        first: RandomStart,
         into: &mut Vec<u8>,
     ) -> Option<RoomOutput> {
         let frame = self.line.from_room.try_recv().ok()?;
@@ -113,7 +114,7 @@ mod tests {
         let mut hear = |n: u64, loud: bool| {
             let sample = if loud { 900 } else { 0 };
             room.try_send(MixerFrame::Linear([sample; FRAME_SAMPLES])).unwrap();
-            line.hear(n * TICK_MS, (8, FIRST), &mut into).unwrap()
+            line.hear(n * TICK_MS, 8, FIRST, &mut into).unwrap()
         };
         let said: Vec<_> = (0..100).map(|n| hear(n, n == 0 || n == 99)).collect();
         let fell = said.iter().position(|said| *said == RoomOutput::FellSilent).unwrap();

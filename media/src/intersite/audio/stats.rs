@@ -3,7 +3,6 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-/// Of one channel.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct ChannelStats {
     /// Since the peer's last frame or key; `None`: there was none. Who says
@@ -42,7 +41,7 @@ pub struct IntersiteAudioStats {
     pub peers: u64,
     /// Peers to which every frame goes twice now.
     pub doubled: u64,
-    /// Of the peer that loses most now, as it reports.
+    /// The highest loss that any peer currently reports.
     pub loss_ppm: u64,
     /// What the codec may do now, 0 to 8.
     pub complexity: u64,
@@ -72,7 +71,7 @@ pub struct IntersiteAudioStats {
     pub ticks: u64,
     /// Ticks that were left out because the thread came too late.
     pub skipped: u64,
-    /// Of work, and of time since the beginning.
+    /// The time that the thread has spent working.
     pub busy_us: u64,
     pub age_ms: u64,
     /// Whether the thread has failed: nothing is carried any more.
@@ -91,7 +90,7 @@ fn of(counter: &AtomicU64) -> u64 {
     counter.load(Ordering::Relaxed)
 }
 
-/// Of one channel; times are milliseconds of the thread's clock, plus one.
+/// One channel's counters. Times are milliseconds of the thread's clock, plus one.
 #[derive(Debug, Default)]
 pub(super) struct ChannelCounters {
     pub(super) last_packet_ms: AtomicU64,
@@ -136,7 +135,7 @@ impl ChannelCounters {
     }
 }
 
-/// Of all channels.
+/// Counters for all channels together.
 #[derive(Debug, Default)]
 pub(super) struct AudioCounters {
     pub(super) peers: AtomicU64,

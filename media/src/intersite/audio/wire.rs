@@ -21,7 +21,7 @@ const REPORT_INTERVAL_MS: u64 = 5_000;
 /// RTCP of 5 s, and more.
 const REPORTS_MAX: usize = 16;
 
-/// See the module.
+/// A port pair through which a channel or a console appears to the relay as a telephone.
 #[derive(Debug)]
 pub(crate) struct AudioPort {
     port: MediaPort,

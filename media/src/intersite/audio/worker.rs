@@ -41,7 +41,7 @@ struct CodingCost {
     took: Duration,
 }
 
-/// See the module.
+/// The thread that carries all audio channels between sites.
 pub(super) struct AudioWorker {
     queue: Arc<AudioCommandQueue>,
     send: SendDatagram,
@@ -51,7 +51,7 @@ pub(super) struct AudioWorker {
     coding: CodingCost,
     /// `None`: nobody is there.
     tick_ms: Option<u64>,
-    /// Of the peers that there ever were: phases are dealt in turn.
+    /// How many peers were ever added; their sending phases are assigned in turn.
     dealt: u64,
     random: u32,
     datagram: Box<[u8; DATAGRAM_MAX + 1]>,
@@ -245,7 +245,7 @@ impl AudioWorker {
 
     fn listen_to(&mut self, now_ms: u64, channel: u16) {
         let Self { queue, peers, carried, datagram, packet, out, coding, .. } = self;
-        // Its letter may not be read yet.
+        // Its command may not be read yet.
         let Some(entry) = carried.get_mut(&channel) else { return };
         let Some(peer) = peers.get_mut(&entry.peer) else { return };
         let counters = &queue.counters;

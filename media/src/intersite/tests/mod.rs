@@ -1,9 +1,8 @@
 //! Two sites in one process, joined by streams that can be cut.
 
 mod calls;
-#[path = "../../sip/tests/device.rs"]
+#[path = "../../../sip/src/tests/device.rs"]
 #[expect(dead_code, reason = "other stories use the rest")]
-#[expect(clippy::duplicate_mod, reason = "one telephone, for the stories of SIP and for these")]
 mod device;
 mod exchanges;
 mod floods;

@@ -25,7 +25,7 @@ use crate::audio::Clip;
 use crate::rtp::ReservedPorts;
 use street::{Habit, Street};
 
-/// Of simulated time.
+/// How long a test waits, in simulated time.
 const PATIENCE: Duration = Duration::from_secs(600);
 
 fn key(n: u8) -> EffectKey {

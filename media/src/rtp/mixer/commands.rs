@@ -1,4 +1,4 @@
-//! Letters from handles to their thread. The newest order of each kind replaces
+//! Commands from handles to their thread. The newest order of each kind replaces
 //! the one before, so there are never more than seats; the thread takes the lock
 //! only at a tick before which somebody has written.
 
@@ -230,7 +230,7 @@ impl MixerCommandQueue {
         commands.owners.values().map(|owner| owner.room).collect()
     }
 
-    /// No letter is read any more; those that are here close their sockets.
+    /// No command is read any more; those that are here close their sockets.
     pub(super) fn end(&self) {
         let mut commands = self.pending();
         commands.stopped = true;

@@ -32,7 +32,7 @@ impl PortCounters {
     }
 }
 
-/// See the module.
+/// An RTP port that its owner reads and writes one frame at a time.
 #[derive(Debug)]
 pub(crate) struct FramePort {
     wire: NetworkParticipant,

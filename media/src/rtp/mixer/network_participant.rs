@@ -32,13 +32,13 @@ const DATAGRAM_BYTES_MAX: usize = 1_500;
 const HEADER_BYTES: usize = 12;
 /// Comfort noise (RFC 3389): silence, agreed on or not.
 const COMFORT_NOISE: u8 = 13;
-/// Of keys that are sent, in dB below full level.
+/// The volume of outgoing DTMF events, in dB below full level.
 const EVENT_VOLUME: u8 = 10;
 /// Sender's reports, and looking for the receiver's, in ticks.
 const REPORT_TICKS: u64 = 250;
 const RECEIVER_REPORT_TICKS: u64 = 25;
 
-/// See the module.
+/// A participant that sends and receives RTP on a port pair.
 #[derive(Debug)]
 pub(super) struct NetworkParticipant {
     pair: MediaPort,
@@ -49,7 +49,7 @@ pub(super) struct NetworkParticipant {
     sends: Option<(u8, Law)>,
     rtp: PeerSource,
     rtcp: PeerSource,
-    /// Of the last sound that was believed.
+    /// The header of the last accepted audio packet.
     last: Option<PacketHead>,
     dtmf: DtmfDetector,
     /// Tones are listened for even where events were agreed on.
@@ -225,7 +225,7 @@ impl NetworkParticipant {
             } else if let Some(packet) = packet::parse(datagram) {
                 self.rtp.latch(from, now_ms);
                 self.last = Some(PacketHead::of(&packet));
-                self.sound((&packet, datagram), part, jitter, keys, shared);
+                self.sound(&packet, datagram, part, jitter, keys, shared);
             } else {
                 count(&shared.malformed, &counters.malformed);
                 continue;
@@ -244,7 +244,8 @@ impl NetworkParticipant {
 
     fn sound(
         &mut self,
-        (packet, datagram): (&packet::RtpPacket<'_>, &[u8]),
+        packet: &packet::RtpPacket<'_>,
+        datagram: &[u8],
         part: ParticipantKind,
         jitter: &mut MixerJitterBuffer,
         keys: &mut Vec<(char, DtmfMethod)>,

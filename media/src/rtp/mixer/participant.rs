@@ -26,7 +26,7 @@ pub(super) enum ParticipantPort {
     Local(LocalParticipantEnd),
 }
 
-/// See the module.
+/// The mixer thread's state for one participant.
 #[derive(Debug)]
 pub(super) struct Participant {
     pub(super) id: u64,

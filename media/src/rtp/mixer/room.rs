@@ -1,5 +1,5 @@
 //! The handles on a room and on a seat in it. They tell their thread what to do
-//! by letters and shared flags, and never wait for an answer.
+//! by commands and shared flags, and never wait for an answer.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -100,7 +100,7 @@ impl Room {
     /// # Errors
     /// When the room or the mixer is full, no port is free, or it has stopped.
     pub fn add(&self, id: u64, kind: ParticipantKind) -> Result<MixerInput, MixerError> {
-        self.add_with_ports((id, kind), None, || self.ports.pair())
+        self.add_with_ports(id, kind, None, || self.ports.pair())
     }
 
     /// The same for a person who was sent packets up to the number `seq` in a call.
@@ -108,7 +108,7 @@ impl Room {
     /// # Errors
     /// As above.
     pub fn add_continued(&self, id: u64, seq: u16) -> Result<MixerInput, MixerError> {
-        self.add_with_ports((id, ParticipantKind::Person), Some(seq), || self.ports.pair())
+        self.add_with_ports(id, ParticipantKind::Person, Some(seq), || self.ports.pair())
     }
 
     /// The same for one whom another life of this node has given this port: it goes on
@@ -122,12 +122,13 @@ impl Room {
         kind: ParticipantKind,
         port: u16,
     ) -> Result<MixerInput, MixerError> {
-        self.add_with_ports((id, kind), None, || self.ports.reopen(port))
+        self.add_with_ports(id, kind, None, || self.ports.reopen(port))
     }
 
     fn add_with_ports(
         &self,
-        (id, kind): (u64, ParticipantKind),
+        id: u64,
+        kind: ParticipantKind,
         seq: Option<u16>,
         pair: impl FnOnce() -> Result<MediaPort, PortsError>,
     ) -> Result<MixerInput, MixerError> {

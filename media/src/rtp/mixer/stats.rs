@@ -6,12 +6,12 @@ use std::time::Duration;
 
 use crate::recording::TapSlot;
 
-/// Of one participant.
+/// Statistics about what one participant sends.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct InputStats {
     /// Packets with sound or keys that were taken.
     pub packets: u64,
-    /// Of these, too late to be heard whole.
+    /// Packets that came too late to be played in full.
     pub late: u64,
     /// Since the last packet or report; `None`: there was none.
     pub last_packet_ago: Option<Duration>,
@@ -22,7 +22,7 @@ pub struct InputStats {
     pub unknown_sources: u64,
     /// Neither RTP nor RTCP.
     pub malformed: u64,
-    /// Of payload types that are not mixed.
+    /// Packets with a payload type that is not mixed.
     pub unknown_payloads: u64,
     /// As the far end last reported of what we send: 256ths, and RTP steps.
     pub remote_lost: u8,
@@ -105,7 +105,7 @@ impl InputShared {
     }
 }
 
-/// Of one thread.
+/// The counters of one mixer thread.
 #[derive(Debug, Default)]
 pub(super) struct MixerCounters {
     pub(super) ticks: AtomicU64,

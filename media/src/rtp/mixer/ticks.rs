@@ -5,7 +5,7 @@ use std::time::Duration;
 
 pub(super) const TICK_INTERVAL: Duration = Duration::from_millis(20);
 
-/// See the module.
+/// Schedules a tick every 20 ms without drift, and skips missed ticks.
 #[derive(Debug, Default)]
 pub(super) struct TickClock {
     next: Option<Duration>,

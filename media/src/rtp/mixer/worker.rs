@@ -26,7 +26,7 @@ struct MixerRoom {
     participants: Vec<(InputIndex, Box<Participant>)>,
 }
 
-/// See the module.
+/// The state of one mixer thread.
 pub(super) struct MixerWorker {
     queue: Arc<MixerCommandQueue>,
     rooms: BTreeMap<RoomIndex, MixerRoom>,

@@ -29,8 +29,17 @@ const COMFORT_NOISE: u8 = 13;
 /// Where music comes from: no telephone can be there.
 const MUSIC_SOURCE: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::UNSPECIFIED), 0);
 
-/// Of an RTP packet that we wrote.
+/// The header size of the RTP packets that the relay writes.
 const RTP_HEADER_BYTES: usize = 12;
+
+/// When and where a datagram arrived, and who sent it.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct DatagramArrival {
+    pub(super) now_ms: u64,
+    pub(super) side: Side,
+    pub(super) port: PortKind,
+    pub(super) from: SocketAddr,
+}
 
 /// What becomes of a datagram.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -56,7 +65,7 @@ struct RelayHalf {
     target: Option<RelayPeer>,
     rtp: PeerSource,
     rtcp: PeerSource,
-    /// Of what this side says to the other.
+    /// The stream from this side to the other.
     direction: RelayDirection,
     dtmf: DtmfDetector,
     clock_khz: u32,
@@ -73,7 +82,7 @@ struct RelayHalf {
     spoken: Option<PayloadKind>,
 }
 
-/// See the module.
+/// Decides how each datagram of a relayed call is rewritten and where it goes.
 #[derive(Debug)]
 pub(super) struct RelayBridge {
     call: u64,
@@ -171,7 +180,8 @@ impl RelayHalf {
     fn play_overlay(
         &self,
         now_ms: u64,
-        (side, overlay): (Side, &mut Overlay),
+        side: Side,
+        overlay: &mut Overlay,
         direction: &mut RelayDirection,
         into: &mut Vec<u8>,
     ) -> Option<SocketAddr> {
@@ -246,7 +256,7 @@ impl RelayBridge {
         self.overlay.get_or_insert_default().obey(command);
     }
 
-    /// Of `ticks` before this one nothing was heard.
+    /// Accounts for `ticks` missed ticks, in which nothing was played.
     pub(super) fn skip_ticks(&mut self, from_ms: u64, ticks: u64) {
         if let Some(conversion) = &mut self.transcoder {
             conversion.skip_ticks(from_ms, ticks);
@@ -274,12 +284,7 @@ impl RelayBridge {
         if let Some(overlay) = self.overlay.as_deref_mut()
             && overlay.is_heard_by(side.other())
         {
-            return hears.play_overlay(
-                now_ms,
-                (side.other(), overlay),
-                &mut speaks.direction,
-                into,
-            );
+            return hears.play_overlay(now_ms, side.other(), overlay, &mut speaks.direction, into);
         }
         if hears.music.is_some() {
             return hears.play_music(now_ms, &mut speaks.direction, into);
@@ -310,17 +315,15 @@ impl RelayBridge {
         }
     }
 
-    /// A datagram that came to `port` of `side`. What is heard in it goes to
-    /// `heard`, what RTCP becomes to `report`.
+    /// Decides what becomes of a datagram. Keys go to `events`, translated RTCP to `report`.
     pub(super) fn handle_datagram(
         &mut self,
-        now_ms: u64,
-        (side, port): (Side, PortKind),
-        from: SocketAddr,
+        arrival: DatagramArrival,
         datagram: &mut [u8],
         report: &mut Vec<u8>,
         events: &mut Vec<RelayEvent>,
     ) -> DatagramAction {
+        let DatagramArrival { now_ms, side, port, from } = arrival;
         let [a, b] = &mut self.halves;
         let [of_a, of_b] = &*self.counters;
         let (speaks, hears, counters) = match side {
@@ -341,10 +344,13 @@ impl RelayBridge {
             let tell = |digit, method| {
                 events.push(RelayEvent::Digit { call: self.call, side, digit, method })
             };
-            let stages = (side, self.transcoder.as_deref_mut(), self.overlay.as_deref_mut());
-            handle_rtp((now_ms, from), datagram, (speaks, hears), stages, counters, tell)
+            let stages = AudioStages {
+                transcoder: self.transcoder.as_deref_mut(),
+                overlay: self.overlay.as_deref_mut(),
+            };
+            handle_rtp(arrival, datagram, speaks, hears, stages, counters, tell)
         } else {
-            handle_rtcp(now_ms, (port, from), datagram, (speaks, hears), counters, report)
+            handle_rtcp(arrival, datagram, speaks, hears, counters, report)
         };
         match fate {
             DatagramAction::UnknownSource => add(&counters.unknown_sources, 1),
@@ -371,11 +377,18 @@ impl RelayBridge {
     }
 }
 
+/// The optional processing that a call's audio passes through.
+struct AudioStages<'a> {
+    transcoder: Option<&'a mut Transcoder>,
+    overlay: Option<&'a mut Overlay>,
+}
+
 fn handle_rtp(
-    (now_ms, from): (u64, SocketAddr),
+    DatagramArrival { now_ms, side, from, .. }: DatagramArrival,
     datagram: &mut [u8],
-    (speaks, hears): (&mut RelayHalf, &mut RelayHalf),
-    (side, conversion, overlay): (Side, Option<&mut Transcoder>, Option<&mut Overlay>),
+    speaks: &mut RelayHalf,
+    hears: &mut RelayHalf,
+    AudioStages { transcoder, overlay }: AudioStages<'_>,
     counters: &SideCounters,
     tell: impl FnMut(char, weir_media_rules::dtmf::DtmfMethod),
 ) -> DatagramAction {
@@ -385,7 +398,7 @@ fn handle_rtp(
     counters.set_last_packet(now_ms);
     // A sender uses its receiver's numbers (RFC 3264 §5.1), or so it should.
     let number = packet.payload_type;
-    let kind = match conversion {
+    let kind = match transcoder {
         // Each was told its own numbers.
         Some(_) => speaks.kind(number),
         None => hears.kind(number).or_else(|| speaks.kind(number)),
@@ -412,11 +425,11 @@ fn handle_rtp(
         }
         overlay.is_heard_by(side.other())
     });
-    if let Some(conversion) = conversion {
+    if let Some(transcoder) = transcoder {
         let Some(kind) = kind.filter(|_| hears.is_receiving()) else {
             return DatagramAction::Discarded;
         };
-        conversion.handle_packet(now_ms, side, kind, &packet);
+        transcoder.handle_packet(now_ms, side, kind, &packet);
         return DatagramAction::Transcoded;
     }
     if hears.music.is_some() || is_mixed {
@@ -436,10 +449,10 @@ fn handle_rtp(
 }
 
 fn handle_rtcp(
-    now_ms: u64,
-    (port, from): (PortKind, SocketAddr),
+    DatagramArrival { now_ms, port, from, .. }: DatagramArrival,
     datagram: &[u8],
-    (speaks, hears): (&mut RelayHalf, &mut RelayHalf),
+    speaks: &mut RelayHalf,
+    hears: &mut RelayHalf,
     counters: &SideCounters,
     report: &mut Vec<u8>,
 ) -> DatagramAction {

@@ -1,4 +1,4 @@
-//! Letters from lanes to their worker. The newest order of each kind replaces the
+//! Commands from lanes to their worker. The newest order of each kind replaces the
 //! one before, so there are never more than lanes; a lock is taken by who writes
 //! and, when the bell rings, by the worker: never for a packet.
 
@@ -141,7 +141,7 @@ impl RelayCommandQueue {
             }
             None => return Err(RelayError::Full(self.sessions_max)),
         };
-        // Until the worker has read this letter, packets wait in their sockets.
+        // Until the worker has read this command, packets wait in their sockets.
         if let Err(error) = self.watch(slot, &pairs) {
             commands.free.push(slot);
             return Err(RelayError::Host(error));
@@ -278,7 +278,7 @@ impl RelayCommandQueue {
         commands.owners.values().map(|owner| owner.call).collect()
     }
 
-    /// No letter is read any more; those that are here close their sockets.
+    /// No command is read any more; those that are here close their sockets.
     pub(super) fn end(&self) {
         let mut commands = self.pending();
         commands.stopped = true;

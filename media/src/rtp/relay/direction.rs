@@ -56,7 +56,7 @@ impl PacketHead {
     }
 }
 
-/// See the module.
+/// Rewrites one direction's RTP to a single SSRC with continuous numbering.
 #[derive(Debug)]
 pub(super) struct RelayDirection {
     ssrc: u32,
@@ -183,8 +183,8 @@ impl RelayDirection {
         }
     }
 
-    /// Of the present speaker: its SSRC, and the number that it gave to what we
-    /// sent as `highest`. `None` when that is not of its making.
+    /// Maps our sequence number `highest` back to the current source's SSRC and number. Returns
+    /// `None` if that packet came from another source.
     pub(super) fn to_source_numbers(&self, highest: u32) -> Option<(u32, u32)> {
         let speaker = self.source?;
         let seq = low(highest).wrapping_sub(speaker.seq_offset);

@@ -12,7 +12,7 @@ use weir_media_rules::sip::sdp::PayloadKind;
 use crate::codec::KeyPlayer;
 use crate::codec::g711::{a_encode, mu_encode};
 
-/// Of an RTP packet without anything that may be left out.
+/// The size of an RTP header without optional fields.
 const HEADER_BYTES: usize = 12;
 const EVENT_BYTES: usize = 4;
 /// A key lasts at least so long, however short it was (ITU-T Q.24 wants 40 ms), and at most.
@@ -22,7 +22,7 @@ const STEP_MS: u32 = 20;
 const PAUSE_SAMPLES: u32 = 800;
 /// Waiting to be heard.
 const KEYS_WAITING_MAX: usize = 32;
-/// Of each tone, as an amplitude of 16-bit samples: about -9 dBm0.
+/// The level of each tone, as a 16-bit amplitude: about -9 dBm0.
 const LEVEL: f32 = 8_000.0;
 const RATE: f32 = 8_000.0;
 

@@ -79,8 +79,13 @@ impl Relay {
         let (mut queues, transcoders) = (Vec::new(), TranscoderLimit::default());
         for number in 0..workers {
             let queue = Arc::new(RelayCommandQueue::new(share)?);
-            let outputs = (events.clone(), transcoders.clone());
-            let worker = RelayWorker::new(queue.clone(), config, started, outputs);
+            let worker = RelayWorker::new(
+                queue.clone(),
+                config,
+                started,
+                events.clone(),
+                transcoders.clone(),
+            );
             let lives = queue.clone();
             let thread = std::thread::Builder::new()
                 .name(format!("weir-relay-{number}"))

@@ -8,7 +8,7 @@ use weir_model::directory::Codec;
 use crate::audio::{FRAME_BYTES, Music};
 use crate::packet::RtpPacket;
 
-/// Of another source than any telephone: whoever hears it is told by new numbers.
+/// Music has an SSRC of its own, so that the relay treats it as a new source.
 const SSRC: u32 = 1;
 
 /// Towards one side.

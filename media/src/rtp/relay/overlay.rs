@@ -85,7 +85,7 @@ struct OverlaySide {
     timestamp: u32,
 }
 
-/// See the module.
+/// Mixes a notice or a supervisor's voice into a relayed call.
 #[derive(Debug, Default)]
 pub(super) struct Overlay {
     sides: [OverlaySide; 2],

@@ -107,7 +107,7 @@ fn sender_report(
     let ntp = part.body.get(4..12)?;
     let blocks = part.body.get(24..)?;
     let sent = from_sender.sent();
-    // Of a sender that nothing was passed of, only what it received is told.
+    // If none of this sender's packets was relayed, only its reception blocks are passed on.
     let Some(timestamp) = from_sender.to_relay_timestamp(ssrc, timestamp) else {
         return report(RECEIVER_REPORT, part.count, sent.ssrc, &[], blocks, to_sender, out);
     };

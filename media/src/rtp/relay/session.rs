@@ -1,4 +1,4 @@
-//! The handle on one lane. It tells its worker what to do by letters and never
+//! The handle on one lane. It tells its worker what to do by commands and never
 //! waits for an answer.
 
 use std::net::SocketAddr;
@@ -25,7 +25,7 @@ pub struct RelaySession {
     addresses: [SocketAddr; 2],
     ports: [WeakMediaPort; 2],
     counters: Arc<[SideCounters; 2]>,
-    /// Of the first packets from A and from B, as the other side hears them.
+    /// The first sequence numbers of the relayed streams from A and from B.
     first_seqs: [u16; 2],
     queue: Arc<RelayCommandQueue>,
     started: Instant,

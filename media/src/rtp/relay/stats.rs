@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use crate::recording::TapSlot;
 
-/// Of what one side sent to us.
+/// Statistics about what one side has sent to the relay.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct SideStats {
     /// RTP that was taken, also while nobody was to hear it.
@@ -20,7 +20,7 @@ pub struct SideStats {
     pub unknown_sources: u64,
     /// Neither RTP nor RTCP, or with lengths that do not hold.
     pub malformed: u64,
-    /// Of payload types that were not agreed on.
+    /// Packets with a payload type that was not negotiated.
     pub unknown_payloads: u64,
 }
 
@@ -95,7 +95,7 @@ impl SideCounters {
     }
 }
 
-/// Of one worker.
+/// The counters of one relay thread.
 #[derive(Debug, Default)]
 pub(super) struct RelayCounters {
     pub(super) forwarded: AtomicU64,

@@ -88,7 +88,7 @@ struct TranscoderDirection {
     decoder: Decoder,
 }
 
-/// See the module.
+/// Converts between Opus and G.711 in both directions of a call.
 #[derive(Debug)]
 pub(super) struct Transcoder {
     telephones: [TelephoneAudio; 2],
@@ -129,7 +129,7 @@ impl TranscoderDirection {
         }
     }
 
-    /// Of the two laws of G.711 a telephone may use either.
+    /// Follows a telephone that switches between A-law and µ-law.
     fn set_law(&mut self, kind: PayloadKind, payload_type: u8) {
         let codec = match kind {
             PayloadKind::Pcma => Codec::Pcma,

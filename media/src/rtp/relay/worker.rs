@@ -12,7 +12,7 @@ use rustix::event::{PollFd, PollFlags, Timespec, epoll, poll};
 use tokio::sync::mpsc;
 use weir_media_host::thread::{SupervisedThread, notify_reliably};
 
-use super::bridge::{DatagramAction, RelayBridge};
+use super::bridge::{DatagramAction, DatagramArrival, RelayBridge};
 use super::commands::{LOCAL_TOKEN, RelayCommandQueue, WAKER_TOKEN, parse_token, token};
 use super::config::RelayConfig;
 use super::peer::{RelayEvent, Side};
@@ -55,7 +55,7 @@ impl RelaySlot {
     }
 }
 
-/// See the module.
+/// The state of one relay thread.
 pub(super) struct RelayWorker {
     queue: Arc<RelayCommandQueue>,
     slots: Vec<Option<Box<RelaySlot>>>,
@@ -108,7 +108,8 @@ impl RelayWorker {
         queue: Arc<RelayCommandQueue>,
         config: RelayConfig,
         began: Instant,
-        (events, transcoders): (mpsc::Sender<RelayEvent>, TranscoderLimit),
+        events: mpsc::Sender<RelayEvent>,
+        transcoders: TranscoderLimit,
     ) -> Self {
         Self {
             queue,
@@ -177,10 +178,10 @@ impl RelayWorker {
     /// One datagram of one socket.
     fn receive(&mut self, now_ms: u64, token: u64) -> u32 {
         let (slot, side, port) = parse_token(token);
-        // Its letter is not read yet.
+        // Its command is not read yet.
         let Some(Some(entry)) = self.slots.get(slot) else { return 0 };
         let received = entry.port(side).receive_remote(port, &mut self.datagram[..]);
-        received.map_or(0, |received| self.pass(now_ms, (slot, side, port), received))
+        received.map_or(0, |received| self.pass(now_ms, slot, side, port, received))
     }
 
     /// What other parts of this process have sent.
@@ -194,7 +195,7 @@ impl RelayWorker {
                 let Some(Some(entry)) = self.slots.get(slot) else { break };
                 let received = entry.port(side).receive_local(port, &mut self.datagram[..]);
                 let Some(received) = received else { break };
-                packets += self.pass(now_ms, (slot, side, port), received);
+                packets += self.pass(now_ms, slot, side, port, received);
             }
             // It is told again only after it was empty.
             if let Some(Some(entry)) = self.slots.get(slot)
@@ -211,7 +212,9 @@ impl RelayWorker {
     fn pass(
         &mut self,
         now_ms: u64,
-        (slot, side, port): (usize, Side, PortKind),
+        slot: usize,
+        side: Side,
+        port: PortKind,
         (length, from): (usize, SocketAddr),
     ) -> u32 {
         let Some(Some(slot)) = self.slots.get_mut(slot) else { return 0 };
@@ -229,23 +232,23 @@ impl RelayWorker {
             }
         };
         let (report, events) = (&mut self.report, &mut self.pending_events);
-        let sent =
-            match bridge.handle_datagram(now_ms, (side, port), from, datagram, report, events) {
-                DatagramAction::ForwardRtp(to) => {
-                    bridge.note_sent(side, datagram);
-                    there.send(PortKind::Rtp, datagram, to)
-                }
-                DatagramAction::ForwardKey(to, length) => {
-                    bridge.note_sent(side, datagram);
-                    there.send(PortKind::Rtp, datagram.get(..length).unwrap_or_default(), to)
-                }
-                DatagramAction::ForwardRtcp(to) => there.send(PortKind::Rtcp, report, to),
-                DatagramAction::Discarded => return one(&counters.discarded),
-                DatagramAction::Transcoded => return one(&counters.forwarded),
-                DatagramAction::UnknownSource => return one(&counters.unknown_sources),
-                DatagramAction::Malformed => return one(&counters.malformed),
-                DatagramAction::UnknownPayload => return one(&counters.unknown_payloads),
-            };
+        let arrival = DatagramArrival { now_ms, side, port, from };
+        let sent = match bridge.handle_datagram(arrival, datagram, report, events) {
+            DatagramAction::ForwardRtp(to) => {
+                bridge.note_sent(side, datagram);
+                there.send(PortKind::Rtp, datagram, to)
+            }
+            DatagramAction::ForwardKey(to, length) => {
+                bridge.note_sent(side, datagram);
+                there.send(PortKind::Rtp, datagram.get(..length).unwrap_or_default(), to)
+            }
+            DatagramAction::ForwardRtcp(to) => there.send(PortKind::Rtcp, report, to),
+            DatagramAction::Discarded => return one(&counters.discarded),
+            DatagramAction::Transcoded => return one(&counters.forwarded),
+            DatagramAction::UnknownSource => return one(&counters.unknown_sources),
+            DatagramAction::Malformed => return one(&counters.malformed),
+            DatagramAction::UnknownPayload => return one(&counters.unknown_payloads),
+        };
         one(if sent { &counters.forwarded } else { &counters.send_errors })
     }
 

@@ -77,7 +77,7 @@ fn only_a_report_on_our_sound_proves_reception() {
         highest_seq: 0x0001_0000 | u32::from(FIRST.seq.wrapping_add(past_first)),
         ..rtcp::ReportBlock::default()
     };
-    // Of another stream, of none, hung at the start, ahead of what was sent.
+    // A report proves nothing if it names another stream or none, is stuck, or runs ahead.
     assert!(!sent(100).proves_reception(&on(0xbad, 50)));
     assert!(!sent(100).proves_reception(&rtcp::ReportBlock::default()));
     assert!(!sent(100).proves_reception(&on(FIRST.ssrc, 24)));

@@ -227,7 +227,7 @@ fn a_thread_that_fails_ends_its_calls_and_takes_the_next_line() {
     let telephone = Telephone::new(false, 440.0);
     let mut call = bench.answered((PERSON, line), 1, &telephone, "8 101");
     until("it is heard", || telephone.hears(660.0));
-    bench.phones.inside.queue.restarts.trip();
+    bench.phones.shared.queue.restarts.trip();
     let event = bench.next(&mut call);
     assert!(matches!(event, CallEvent::Ended { why: CloseReason::Fault }), "{event:?}");
     until("the browser is told", || old.seen(|seen| seen.closed));

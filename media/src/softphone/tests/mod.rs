@@ -42,7 +42,7 @@ impl Ear {
         self.heard.drain(..old);
     }
 
-    /// Of one tone among others (Goertzel); none before enough was heard.
+    /// The level at one frequency (Goertzel), or zero until enough was heard.
     pub(crate) fn level(&self, hz: f64) -> f64 {
         if self.rate_hz == 0.0 || self.heard.len() < (self.rate_hz * 0.29) as usize {
             return 0.0;

@@ -39,7 +39,7 @@ pub(crate) struct Telephone {
     pub(crate) address: SocketAddr,
 }
 
-/// Of an `m=audio` line.
+/// The port in the `m=audio` line.
 pub(crate) fn port(sdp: &str) -> u16 {
     let line = sdp.lines().find(|line| line.starts_with("m=audio ")).unwrap();
     line.split(' ').nth(1).unwrap().parse().unwrap()

@@ -61,7 +61,7 @@ struct RungRequest {
     rung: CameraRung,
 }
 
-/// See the module. Clones share the camera; it ends with the last of them.
+/// A handle to a local camera and its worker, which stop when the last clone is dropped.
 #[derive(Debug, Clone)]
 pub struct Camera {
     frames: Arc<CameraStage>,

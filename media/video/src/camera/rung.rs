@@ -4,7 +4,7 @@
 
 use serde::Serialize;
 
-/// See the module.
+/// The quality wanted from a camera, from its own stream down to occasional stills.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(tag = "kind", rename_all = "lowercase")]
 pub enum CameraRung {

@@ -3,7 +3,7 @@
 
 use weir_model::cluster::refusal::BilingualText;
 
-/// See the module.
+/// Whether a camera works, and if not, why.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum CameraState {
     /// The camera is being asked for its picture.

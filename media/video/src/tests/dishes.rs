@@ -101,8 +101,11 @@ fn one_node_sends_so_many_streams_and_no_more() {
     let mut world = World::new(6);
     let dam = &mut world.machines.get_mut(&DAM).unwrap().director;
     let mut ask = |peer: u64| {
-        let request =
-            super::super::VideoRequest::Watch { camera: gates(), stream: 1, dished: false };
+        let request = super::super::VideoRequest::Watch {
+            camera: gates(),
+            stream: 1,
+            behind_satellite: false,
+        };
         // None of them is known to be behind a dish.
         dam.handle_request(10, NodeId(peer), request)
     };
@@ -112,8 +115,11 @@ fn one_node_sends_so_many_streams_and_no_more() {
     assert_eq!(follow.count(), 39);
     let centre = &mut world.machines.get_mut(&CENTRE).unwrap().director;
     let sent = (100..140).filter(|peer| {
-        let request =
-            super::super::VideoRequest::Watch { camera: gates(), stream: 1, dished: false };
+        let request = super::super::VideoRequest::Watch {
+            camera: gates(),
+            stream: 1,
+            behind_satellite: false,
+        };
         let answer = centre.handle_request(10, NodeId(*peer), request);
         matches!(answer, super::super::VideoAnswer::Sent { .. })
     });

@@ -14,13 +14,13 @@ fn camera() -> impl Strategy<Value = CameraId> {
 }
 
 fn request() -> impl Strategy<Value = VideoRequest> {
-    (camera(), any::<u16>(), any::<bool>(), 0..3).prop_map(|(camera, stream, dished, kind)| {
-        match kind {
-            0 => VideoRequest::Watch { camera, stream, dished },
+    (camera(), any::<u16>(), any::<bool>(), 0..3).prop_map(
+        |(camera, stream, behind_satellite, kind)| match kind {
+            0 => VideoRequest::Watch { camera, stream, behind_satellite },
             1 => VideoRequest::Renew { camera, stream },
             _ => VideoRequest::Leave { camera, stream },
-        }
-    })
+        },
+    )
 }
 
 fn answer() -> impl Strategy<Value = VideoAnswer> {

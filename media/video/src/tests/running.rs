@@ -14,7 +14,7 @@ use super::super::camera_view::{CameraView, OpenCameraView, ViewSink};
 use super::super::{CameraSource, VideoParts, Videos, WatchState};
 use super::*;
 use crate::camera::WorkerProgram;
-use crate::camera::tests::{worker, FakeCamera};
+use crate::camera::tests::{FakeCamera, worker};
 
 type Nodes = Arc<OnceLock<BTreeMap<NodeId, Videos>>>;
 
@@ -131,9 +131,6 @@ async fn frames_arrive_in_order_and_everything_ends_when_it_is_told_to() {
     drop((all, nodes));
     while within(units.next()).await.is_some() {}
 }
-
-
-
 
 /// The worker process and the camera program, a node that drives it and one that
 /// watches.

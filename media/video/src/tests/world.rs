@@ -42,7 +42,7 @@ impl Dice {
 #[derive(Default)]
 pub(super) struct Facts {
     pub(super) cameras: BTreeMap<CameraId, CameraSource>,
-    /// Of the way between two nodes; elsewhere there is plenty.
+    /// The bandwidth between two nodes; other pairs have plenty.
     pub(super) budgets: BTreeMap<(NodeId, NodeId), u64>,
     /// Whose dish has carried today what it may.
     pub(super) spent: Vec<NodeId>,

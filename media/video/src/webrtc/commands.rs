@@ -1,4 +1,4 @@
-//! Letters to the thread that serves viewers. Whatever waits here is bounded by
+//! Commands to the thread that serves viewers. Whatever waits here is bounded by
 //! number and by bytes; what does not fit is lost at once and its picture marked,
 //! because what follows builds on it. Nobody waits, and a lock is held for a push
 //! or a swap only.
@@ -65,9 +65,9 @@ struct ViewerCommands {
     stopped: bool,
 }
 
-/// See the module.
+/// Commands to the thread that serves viewers, bounded in number and bytes.
 pub(crate) struct ViewerCommandQueue {
-    inside: Mutex<ViewerCommands>,
+    pending: Mutex<ViewerCommands>,
     pub(crate) bell: OwnedFd,
     pub(crate) counters: ViewerCounters,
     pub(crate) restarts: ThreadRestarts,
@@ -78,7 +78,7 @@ pub(crate) struct ViewerCommandQueue {
 impl ViewerCommandQueue {
     pub(crate) fn new(viewers_max: usize) -> io::Result<Self> {
         Ok(Self {
-            inside: Mutex::default(),
+            pending: Mutex::default(),
             bell: eventfd(0, EventfdFlags::CLOEXEC | EventfdFlags::NONBLOCK)?,
             counters: ViewerCounters::default(),
             restarts: ThreadRestarts::default(),
@@ -87,9 +87,9 @@ impl ViewerCommandQueue {
         })
     }
 
-    fn inside(&self) -> MutexGuard<'_, ViewerCommands> {
+    fn pending(&self) -> MutexGuard<'_, ViewerCommands> {
         // Nothing in here is ever half done.
-        self.inside.lock().unwrap_or_else(PoisonError::into_inner)
+        self.pending.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn ring(&self) {
@@ -100,25 +100,25 @@ impl ViewerCommandQueue {
     /// `false`: it was lost.
     pub(crate) fn frame(&self, parcel: QueuedFrame) -> bool {
         let bytes = parcel.frame.as_ref().map_or(0, |frame| frame.bytes);
-        let mut inside = self.inside();
-        let full = inside.commands.parcels.len() >= FRAMES_MAX
-            || inside.bytes.saturating_add(bytes) > FRAME_BYTES_MAX;
-        if full || inside.stopped {
+        let mut pending = self.pending();
+        let full = pending.commands.parcels.len() >= FRAMES_MAX
+            || pending.bytes.saturating_add(bytes) > FRAME_BYTES_MAX;
+        if full || pending.stopped {
             return false;
         }
-        inside.bytes += bytes;
-        inside.commands.parcels.push_back(parcel);
-        drop(inside);
+        pending.bytes += bytes;
+        pending.commands.parcels.push_back(parcel);
+        drop(pending);
         self.ring();
         true
     }
 
     /// Whether one more viewer would be let in.
     pub(crate) fn has_room(&self) -> Result<(), OfferError> {
-        let inside = self.inside();
-        if inside.stopped {
+        let pending = self.pending();
+        if pending.stopped {
             Err(OfferError::Stopped)
-        } else if inside.present.len() >= self.viewers_max {
+        } else if pending.present.len() >= self.viewers_max {
             Err(OfferError::Full(self.viewers_max))
         } else {
             Ok(())
@@ -127,49 +127,49 @@ impl ViewerCommandQueue {
 
     pub(crate) fn admit(&self, newcomer: NewViewer) -> Result<(), OfferError> {
         self.has_room()?;
-        let mut inside = self.inside();
+        let mut pending = self.pending();
         // Others may have come between the question and this.
-        if inside.present.len() >= self.viewers_max || !inside.present.insert(newcomer.id) {
+        if pending.present.len() >= self.viewers_max || !pending.present.insert(newcomer.id) {
             return Err(OfferError::Full(self.viewers_max));
         }
-        inside.commands.newcomers.push(newcomer);
-        drop(inside);
+        pending.commands.newcomers.push(newcomer);
+        drop(pending);
         self.ring();
         Ok(())
     }
 
     /// Whether there was such a viewer.
     pub(crate) fn end(&self, id: ViewerId) -> bool {
-        let mut inside = self.inside();
-        if !inside.present.remove(&id) {
+        let mut pending = self.pending();
+        if !pending.present.remove(&id) {
             return false;
         }
-        inside.commands.ended.push(id);
-        drop(inside);
+        pending.commands.ended.push(id);
+        drop(pending);
         self.ring();
         true
     }
 
     pub(crate) fn has(&self, id: ViewerId) -> bool {
-        self.inside().present.contains(&id)
+        self.pending().present.contains(&id)
     }
 
     /// It went by itself.
     pub(crate) fn gone(&self, id: ViewerId) {
-        self.inside().present.remove(&id);
+        self.pending().present.remove(&id);
     }
 
     pub(crate) fn viewers(&self) -> usize {
-        self.inside().present.len()
+        self.pending().present.len()
     }
 
     /// What was written since the last time.
     pub(crate) fn read(&self) -> ViewerQueue {
         let mut count = [0; 8];
         let _ = rustix::io::read(&self.bell, &mut count);
-        let mut inside = self.inside();
-        inside.bytes = 0;
-        mem::take(&mut inside.commands)
+        let mut pending = self.pending();
+        pending.bytes = 0;
+        mem::take(&mut pending.commands)
     }
 
     pub(crate) fn stop(&self) {
@@ -181,19 +181,19 @@ impl ViewerCommandQueue {
         self.stop.load(Ordering::Acquire)
     }
 
-    /// No letter is read any more.
+    /// No command is read any more.
     pub(crate) fn close(&self) {
-        self.inside().stopped = true;
+        self.pending().stopped = true;
         self.give_up();
     }
 
     /// Whoever was here or on the way is gone; how many that were.
     pub(crate) fn give_up(&self) -> usize {
-        let mut inside = self.inside();
-        let gone = mem::take(&mut inside.present).len();
-        let commands = mem::take(&mut inside.commands);
-        inside.bytes = 0;
-        drop(inside);
+        let mut pending = self.pending();
+        let gone = mem::take(&mut pending.present).len();
+        let commands = mem::take(&mut pending.commands);
+        pending.bytes = 0;
+        drop(pending);
         add(&self.counters.unshown, u64::try_from(commands.parcels.len()).unwrap_or(0));
         gone
     }

@@ -21,7 +21,7 @@ const DATAGRAM_MAX: usize = 2_000;
 pub type Buffer = [u8; DATAGRAM_MAX + 1];
 pub const BUFFER: Buffer = [0; DATAGRAM_MAX + 1];
 
-/// See the module.
+/// Assigns the datagrams on a shared port to their WebRTC sessions.
 pub struct Demultiplexer<Id> {
     by_ufrag: HashMap<String, Id>,
     by_address: HashMap<SocketAddr, Id>,

@@ -108,7 +108,7 @@ struct ViewersShared {
 /// Clones share it.
 #[derive(Clone)]
 pub struct Viewers {
-    inside: Arc<ViewersShared>,
+    shared: Arc<ViewersShared>,
     local: SocketAddr,
 }
 
@@ -159,7 +159,7 @@ impl Viewers {
             }
         });
         let terms = AnswerTerms { crypto, certificate, candidates };
-        let inside = ViewersShared {
+        let shared = ViewersShared {
             queue,
             terms,
             pictures: Mutex::default(),
@@ -167,7 +167,7 @@ impl Viewers {
             permits: Semaphore::new(OFFERS_MAX),
             limits,
         };
-        Ok(Self { inside: Arc::new(inside), local })
+        Ok(Self { shared: Arc::new(shared), local })
     }
 
     /// Where the port is.
@@ -177,7 +177,7 @@ impl Viewers {
 
     fn pictures(&self) -> MutexGuard<'_, BTreeMap<String, Weak<PictureShared>>> {
         // Nothing in here is ever half done.
-        self.inside.pictures.lock().unwrap_or_else(PoisonError::into_inner)
+        self.shared.pictures.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// The picture of that name; a new one, if there is none. It is there as long
@@ -194,11 +194,11 @@ impl Viewers {
             return Ok(LivePicture { shared });
         }
         pictures.retain(|_, shared| shared.strong_count() > 0);
-        if pictures.len() >= self.inside.limits.pictures {
-            return Err(PictureError::Full(self.inside.limits.pictures));
+        if pictures.len() >= self.shared.limits.pictures {
+            return Err(PictureError::Full(self.shared.limits.pictures));
         }
-        let id = self.inside.next_picture.fetch_add(1, Ordering::Relaxed);
-        let shared = Arc::new(PictureShared::new(id, self.inside.queue.clone()));
+        let id = self.shared.next_picture.fetch_add(1, Ordering::Relaxed);
+        let shared = Arc::new(PictureShared::new(id, self.shared.queue.clone()));
         pictures.insert(name.to_owned(), Arc::downgrade(&shared));
         Ok(LivePicture { shared })
     }
@@ -209,50 +209,50 @@ impl Viewers {
     /// What is wrong with the offer, or why nobody else can watch now.
     pub async fn offer(&self, picture: &str, sdp: String) -> Result<ViewerAnswer, OfferError> {
         let answer = self.answer(picture, sdp).await;
-        let counters = &self.inside.queue.counters;
+        let counters = &self.shared.queue.counters;
         add(if answer.is_ok() { &counters.answered } else { &counters.refused }, 1);
         answer
     }
 
     async fn answer(&self, name: &str, sdp: String) -> Result<ViewerAnswer, OfferError> {
-        let inside = &self.inside;
+        let shared = &self.shared;
         if sdp.len() > offer::OFFER_MAX {
             return Err(OfferError::TooLong);
         }
         let picture = self.pictures().get(name).and_then(Weak::upgrade);
         let picture = picture.ok_or_else(|| OfferError::NoPicture(name.to_owned()))?;
-        inside.queue.has_room()?;
-        let turn = timeout(OFFER_TIMEOUT, inside.permits.acquire()).await;
+        shared.queue.has_room()?;
+        let turn = timeout(OFFER_TIMEOUT, shared.permits.acquire()).await;
         let Ok(Ok(_turn)) = turn else { return Err(OfferError::Busy) };
-        let terms = inside.terms.clone();
+        let terms = shared.terms.clone();
         // A stranger's text is read where it holds nobody up and breaks nothing.
         let reading = tokio::task::spawn_blocking(move || {
             offer::answer(&terms, OfferedMedia::Pictures, &sdp, Instant::now())
         });
         let opened = reading.await.map_err(|error| OfferError::Broken(error.to_string()))??;
         let (id, sdp) = (ViewerId(random_u64()), opened.answer.clone());
-        inside.queue.admit(NewViewer { id, picture, opened: Box::new(opened) })?;
+        shared.queue.admit(NewViewer { id, picture, opened: Box::new(opened) })?;
         Ok(ViewerAnswer { id, sdp })
     }
 
     /// Whether it is here, or on the way.
     pub fn has(&self, id: ViewerId) -> bool {
-        self.inside.queue.has(id)
+        self.shared.queue.has(id)
     }
 
     /// `false`: there is no such viewer, or not any more.
     pub fn end(&self, id: ViewerId) -> bool {
-        self.inside.queue.end(id)
+        self.shared.queue.end(id)
     }
 
     pub fn stats(&self) -> ViewerStats {
         let count = |number: usize| u64::try_from(number).unwrap_or(u64::MAX);
         let pictures = self.pictures().values().filter(|shared| shared.strong_count() > 0).count();
         ViewerStats {
-            viewers: count(self.inside.queue.viewers()),
+            viewers: count(self.shared.queue.viewers()),
             pictures: count(pictures),
-            deaths: self.inside.queue.restarts.deaths(),
-            ..self.inside.queue.counters.read()
+            deaths: self.shared.queue.restarts.deaths(),
+            ..self.shared.queue.counters.read()
         }
     }
 }

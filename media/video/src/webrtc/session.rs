@@ -67,7 +67,7 @@ pub struct SessionEvents {
     towards: Option<SocketAddr>,
 }
 
-/// Of the way to a browser, where it is known: both sides tell in RTCP.
+/// Round-trip time, loss and jitter towards a browser, as far as RTCP has reported them.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct PathQuality {
     pub rtt: Option<Duration>,
@@ -109,7 +109,7 @@ impl PathQuality {
     }
 }
 
-/// See the module.
+/// One browser's WebRTC session, for video or voice.
 pub struct WebrtcSession {
     pub ufrag: String,
     /// Whoever was heard longest ago comes first.

@@ -85,7 +85,7 @@ pub(crate) enum NextPacket<'a> {
     Gone,
 }
 
-/// See the module.
+/// The newest key frame and all frames since, for viewers who join late.
 #[derive(Debug)]
 pub(crate) struct PictureBuffer {
     clock: ForwardClock,

@@ -51,7 +51,7 @@ pub(crate) struct ViewerCounters {
     pub(crate) traffic: Arc<Traffic>,
 }
 
-/// Of one port, whatever is carried there.
+/// The packet counters of one WebRTC port.
 #[derive(Debug, Default)]
 pub struct Traffic {
     pub packets: AtomicU64,

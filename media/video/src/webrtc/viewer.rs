@@ -31,7 +31,7 @@ enum ViewerProgress {
     Live,
 }
 
-/// See the module.
+/// One viewer's WebRTC session and position in the stream.
 pub(crate) struct BrowserViewer {
     pub(crate) id: ViewerId,
     pub(crate) picture: Arc<PictureShared>,

@@ -1,5 +1,5 @@
 //! The thread that owns all viewers and their one socket. It sleeps until there
-//! is a datagram, a letter or something due. A datagram finds its viewer by its
+//! is a datagram, a command or something due. A datagram finds its viewer by its
 //! source; STUN by the name that it carries, and only STUN that proves to know our
 //! password makes a source known. To anything else it does not answer at all.
 
@@ -31,7 +31,7 @@ struct ShownPicture {
     watchers: Vec<ViewerId>,
 }
 
-/// See the module.
+/// The thread that serves all viewers over one socket.
 pub(crate) struct ViewerWorker {
     queue: Arc<ViewerCommandQueue>,
     wire: WebrtcSocket,

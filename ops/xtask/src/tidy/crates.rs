@@ -11,7 +11,7 @@ use super::tree::Tree;
 
 /// A dependency and the only crates that may name it. A name that ends in `*`
 /// stands for all that begin so.
-const DOORS: [(&str, &[&str]); 9] = [
+const DOORS: [(&str, &[&str]); 8] = [
     ("openraft*", &["weir-consensus", "weir-simulation"]),
     ("rocksdb", &["weir-consensus"]),
     ("librocksdb-sys", &["weir-consensus"]),
@@ -20,7 +20,6 @@ const DOORS: [(&str, &[&str]); 9] = [
     ("opus", &["weir-media"]),
     ("str0m*", &["weir-media", "weir-video"]),
     ("openssl*", &[]),
-    ("axum*", &["weir"]),
 ];
 
 /// Each crate of ours and those of ours it may name; `*` is all of them. As
@@ -43,33 +42,40 @@ const LAYERS: [(&str, &[&str]); 21] = [
     ("weir-sip", &["weir-media-host", "weir-media-rules", "weir-model"]),
     ("weir-video", &["weir-media-host", "weir-media-rules", "weir-model"]),
     ("weir-media", &["weir-gstreamer", "weir-media-*", "weir-model", "weir-sip", "weir-video"]),
-    (
-        "weir",
-        &[
-            "weir-consensus",
-            "weir-dispatch",
-            "weir-fax",
-            "weir-gauges",
-            "weir-gstreamer",
-            "weir-media*",
-            "weir-model",
-            "weir-ops",
-            "weir-outlets",
-            "weir-phonebook",
-            "weir-report",
-            "weir-sip",
-            "weir-transport",
-            "weir-video",
-        ],
-    ),
+    ("weir-rules", &["weir-dispatch", "weir-model"]),
     ("weir-simulation", &["*"]),
     ("weir-tests", &["*"]),
     // Fakes that shared our code would share our mistakes.
     ("weir-fakes", &[]),
 ];
 
+/// The folders of the program's own crates, lowest first. Each may name those before it, and the
+/// product's crates in `LAYERS`. Only they speak HTTP.
+const PROGRAM: [&str; 5] = ["node/core", "node/http", "node/features", "node/web", "node"];
+
+/// The features that build on others. A feature that is not listed names none.
+const FEATURE_ARROWS: [(&str, &[&str]); 7] = [
+    ("weir-exchange", &["weir-recordings"]),
+    ("weir-messages", &["weir-orders"]),
+    ("weir-incidents", &["weir-cameras"]),
+    ("weir-plans", &["weir-cameras", "weir-exchange", "weir-messages"]),
+    (
+        "weir-duty",
+        &[
+            "weir-cameras",
+            "weir-exchange",
+            "weir-messages",
+            "weir-orders",
+            "weir-plans",
+            "weir-water",
+        ],
+    ),
+    ("weir-admin", &["weir-exchange", "weir-messages", "weir-plans"]),
+    ("weir-backup", &["weir-admin", "weir-exchange", "weir-messages", "weir-recordings"]),
+];
+
 /// Crates that only decide, and what they may not reach by any path.
-const PURE: [&str; 3] = ["weir-model", "weir-dispatch", "weir-media-rules"];
+const PURE: [&str; 4] = ["weir-rules", "weir-model", "weir-dispatch", "weir-media-rules"];
 const IMPURE: [&str; 9] = [
     "tokio*",
     "quinn*",
@@ -86,7 +92,10 @@ pub(crate) fn check(tree: &Tree, graph: &Metadata, found: &mut Vec<Finding>) -> 
     for package in graph.workspace_packages() {
         let manifest = Manifest { path: tree.relative(package.manifest_path.as_std_path()), tree };
         doors(package, &manifest, found);
-        layers(package, &manifest, found);
+        match program_layer(&manifest.path) {
+            Some(layer) => program_layers(package, layer, &manifest, found),
+            None => layers(package, &manifest, found),
+        }
         lints(&manifest, found);
         if PURE.contains(&package.name.as_str()) {
             pure_dependencies(package, &manifest, graph, found)?;
@@ -122,6 +131,10 @@ fn fits(pattern: &str, name: &str) -> bool {
 fn doors(package: &Package, manifest: &Manifest<'_>, found: &mut Vec<Finding>) {
     let named: BTreeSet<&str> = package.dependencies.iter().map(|d| d.name.as_str()).collect();
     for name in named {
+        if fits("axum*", name) && program_layer(&manifest.path).is_none() {
+            let what = format!("{} names {name}, as only crates in {PROGRAM:?} may", package.name);
+            found.push(manifest.finding(name, Rule::Door, what, "leave HTTP to a feature"));
+        }
         let door = DOORS.iter().find(|(pattern, _)| fits(pattern, name));
         if let Some((_, owners)) = door
             && !owners.contains(&package.name.as_str())
@@ -135,6 +148,37 @@ fn doors(package: &Package, manifest: &Manifest<'_>, found: &mut Vec<Finding>) {
 
 fn is_ours(name: &str) -> bool {
     name == "weir" || name.starts_with("weir-")
+}
+
+/// The place in `PROGRAM` of the crate with this manifest or folder.
+fn program_layer(path: &str) -> Option<usize> {
+    let folder = match path.starts_with("node/features/") {
+        true => "node/features",
+        false => path.trim_end_matches("/Cargo.toml"),
+    };
+    PROGRAM.iter().position(|one| *one == folder)
+}
+
+fn program_layers(
+    package: &Package,
+    layer: usize,
+    manifest: &Manifest<'_>,
+    found: &mut Vec<Finding>,
+) {
+    let arrows = FEATURE_ARROWS.iter().find(|(name, _)| *name == package.name.as_str());
+    for named in package.dependencies.iter().filter(|one| is_ours(&one.name)) {
+        let (name, Some(folder)) = (named.name.as_str(), &named.path) else { continue };
+        let folder = manifest.tree.relative(folder.as_std_path());
+        let is_below = match program_layer(&folder) {
+            Some(other) => other < layer || arrows.is_some_and(|(_, to)| to.contains(&name)),
+            None => !folder.starts_with("tests"),
+        };
+        if !is_below {
+            let what = format!("{} names {name}, which does not lie below it", package.name);
+            let remedy = "move what both need down, or hand it over as a trait of core's `ports`";
+            found.push(manifest.finding(name, Rule::Layer, what, remedy));
+        }
+    }
 }
 
 fn layers(package: &Package, manifest: &Manifest<'_>, found: &mut Vec<Finding>) {

@@ -44,7 +44,7 @@ struct Manner {
     pause: usize,
     low: f32,
     high: f32,
-    /// Of each frequency.
+    /// The deviation of both frequencies.
     off: f32,
     noise: f32,
 }

@@ -48,7 +48,7 @@ struct Node {
     holds: bool,
 }
 
-/// See the module.
+/// A simulated network with two nodes and a gateway.
 pub(super) struct Lan {
     now_ms: u64,
     dice: u64,

@@ -28,7 +28,7 @@ struct Sample {
     transit_ms: i64,
 }
 
-/// See the module.
+/// Estimates from arrival jitter how long playout must be delayed.
 #[derive(Debug, Clone)]
 pub(super) struct Delays {
     least_ms: u64,

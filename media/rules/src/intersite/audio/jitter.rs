@@ -117,7 +117,7 @@ enum PlayoutState {
     },
 }
 
-/// See the module. One for each call and direction.
+/// The adaptive jitter buffer for one direction of one call.
 #[derive(Debug, Clone)]
 pub struct PlayoutBuffer<T> {
     delays: Delays,

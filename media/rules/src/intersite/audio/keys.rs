@@ -28,7 +28,7 @@ struct LastKey {
     ended: bool,
 }
 
-/// See the module.
+/// Orders a channel's DTMF keys and drops their duplicates.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Keys {
     last: Option<LastKey>,

@@ -62,7 +62,7 @@ impl Default for PackerConfig {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct PackerCounters {
     pub bundles: u64,
-    /// Of bundles, without what carries them.
+    /// Bundle bytes, without transport overhead.
     pub bytes: u64,
     pub frames: u64,
     pub copies: u64,
@@ -96,14 +96,14 @@ struct Telling {
     repeats_left: u8,
 }
 
-/// See the module. One for each peer and link.
+/// Packs the frames of all calls to one peer, over one link, into bundles.
 #[derive(Debug, Clone)]
 pub struct Packer {
     config: PackerConfig,
     seq: u16,
     frames: VecDeque<QueuedCopy<AudioFrame>>,
     copies: VecDeque<Copy>,
-    /// Of this tick, until it is known which bundles carry it.
+    /// This tick's frames, until they are assigned to bundles.
     fresh: Vec<Copy>,
     keys: Vec<Telling>,
     report: Option<BundleReport>,

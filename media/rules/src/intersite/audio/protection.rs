@@ -22,7 +22,7 @@ const SCALE: u64 = 1_024;
 /// More than one, though the first has begun to fade.
 const LOST_BUNDLES_MIN: u64 = SCALE * 3 / 2;
 
-/// See the module.
+/// Decides from reported losses whether frames are sent twice.
 #[derive(Debug, Clone, Default)]
 pub struct Protection {
     expected: u64,

@@ -121,7 +121,7 @@ struct Interval {
     late: u16,
 }
 
-/// See the module. One for each peer and link.
+/// Unpacks the bundles from one peer over one link, and measures their loss.
 #[derive(Debug, Clone, Default)]
 pub struct Unpacker {
     bundles: Option<ReceivedWindow>,

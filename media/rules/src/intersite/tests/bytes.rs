@@ -77,7 +77,7 @@ proptest! {
         }
     }
 
-    /// Of every record one byte is another.
+    /// One byte of each record is corrupted.
     #[test]
     fn a_changed_byte_does_no_harm(at in 0..64_usize, value: u8) {
         let body = MessageBody::Setup(setup());

@@ -143,7 +143,7 @@ enum Post {
 struct Letter {
     at_ms: u64,
     to: usize,
-    /// Of this stream.
+    /// The stream that carries it.
     stream: u32,
     post: Post,
 }

@@ -37,7 +37,7 @@ struct DigestClient {
     accepted: Option<Algorithm>,
 }
 
-/// See the module.
+/// Remembers which digest algorithms each client can answer.
 #[derive(Debug, Default)]
 pub(super) struct DigestClients {
     known: BTreeMap<Key, DigestClient>,

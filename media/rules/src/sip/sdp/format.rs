@@ -61,7 +61,7 @@ pub(super) fn number(text: &str) -> Option<u32> {
 pub struct Format {
     pub payload_type: u8,
     pub kind: PayloadKind,
-    /// Of RTP timestamps.
+    /// The RTP clock rate.
     pub clock_hz: u32,
     /// As it was said, or as RFC 3551 has it.
     pub rtpmap: String,

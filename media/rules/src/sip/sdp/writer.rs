@@ -29,7 +29,7 @@ pub struct SdpWriter {
     address: SocketAddr,
     #[serde(rename = "slots")]
     media_lines: Vec<MediaLine>,
-    /// Of what was written last.
+    /// The version of the description written last.
     version: u64,
     /// All but the `o=` line of it.
     last: Option<String>,

@@ -87,7 +87,7 @@ impl Terminal {
         if let (Some(transmitter), Some(TerminalKind::Radio(radio))) =
             (&mut self.transmitter, &self.kind)
         {
-            return io.send(self.id, transmitter.tick(now_ms, radio, (group.is_some(), frame)));
+            return io.send(self.id, transmitter.tick(now_ms, radio, group.is_some(), frame));
         }
         if let Some((digit, nth)) = self.next_passed_key(groups) {
             return io.send(self.id, TalkOutput::Key { digit, nth });

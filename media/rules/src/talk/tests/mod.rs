@@ -141,7 +141,7 @@ impl Network {
     fn connect(&mut self, at: &str, who: u64, kind: TerminalKind, groups: Vec<Membership>) {
         self.homes.insert(who, site(at));
         let (now_ms, number) = (self.now_ms, who.to_string());
-        self.home(who).0.set_terminal(now_ms, (TerminalId(who), &number, kind), groups);
+        self.home(who).0.set_terminal(now_ms, TerminalId(who), &number, kind, groups);
     }
 
     fn telephone(&mut self, at: &str, who: u64, priority: u8) {
@@ -241,7 +241,7 @@ impl Network {
                 io.links.entry((group, from)).and_modify(|link| link.push_back(frame));
             }
             Packet::Message { bytes, is_reply } => {
-                talk.handle_message(self.now_ms, (&from, &codec::decode(&bytes).unwrap()), io);
+                talk.handle_message(self.now_ms, &from, &codec::decode(&bytes).unwrap(), io);
                 if !is_reply {
                     let bytes = codec::encode(&talk.reply(self.now_ms, &from, io)).unwrap();
                     self.post(to, from, Packet::Message { bytes, is_reply: true });

@@ -33,7 +33,7 @@ fn hostile_datagrams_are_counted_and_do_nothing() {
         one.received(NODES[1], Bytes::from_iter(noise));
     }
     one.received(NODES[1], Bytes::from(vec![80; DATAGRAM_MAX + SOUND_MAX]));
-    // Of a call that is another peer's, and of none.
+    // Bundles arrive for another peer's call and for a call that does not exist.
     one.received(NodeId(3), bundle(channel, 1));
     one.received(NODES[1], bundle(channel.wrapping_add(1_000), 2));
     // Open, but not joined.

@@ -202,7 +202,7 @@ impl Phone {
     }
 }
 
-/// Of one tone among others (Goertzel).
+/// The amplitude at one frequency (Goertzel).
 fn amplitude(samples: &[i16], hz: f64) -> f64 {
     let step = 2.0 * (TAU * hz / 8_000.0).cos();
     let (mut last, mut before) = (0.0, 0.0);

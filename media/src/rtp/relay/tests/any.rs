@@ -3,6 +3,7 @@
 use proptest::prelude::*;
 
 use super::*;
+use crate::rtp::relay::bridge::DatagramArrival;
 
 fn datagram() -> impl Strategy<Value = Vec<u8>> {
     let rtp = (any::<[u8; 12]>(), prop::collection::vec(any::<u8>(), 0..60)).prop_map(
@@ -40,7 +41,8 @@ proptest! {
             let mut bytes = sent.clone();
             let (report, heard) = (&mut bench.report, &mut bench.heard);
             let from = address(from);
-            match bench.join.handle_datagram(now, (side, port), from, &mut bytes, report, heard) {
+let arrival = DatagramArrival { now_ms: now, side, port, from };
+            match bench.join.handle_datagram(arrival, &mut bytes, report, heard) {
                 DatagramAction::ForwardRtp(_) => {
                     let (before, after) =
                         (packet::parse(&sent).unwrap(), packet::parse(&bytes).unwrap());

@@ -20,6 +20,7 @@ use super::*;
 use crate::packet;
 use crate::packet::RandomStart;
 use crate::rtp::media_port::PortKind;
+use crate::rtp::relay::bridge::DatagramArrival;
 
 /// Begin shortly before their numbers wrap.
 pub(super) const FIRSTS: [RandomStart; 2] = [
@@ -111,7 +112,9 @@ impl Bench {
         bytes: &mut [u8],
     ) -> DatagramAction {
         let (report, heard) = (&mut self.report, &mut self.heard);
-        self.join.handle_datagram(at, (side, PortKind::Rtp), address(from), bytes, report, heard)
+        let arrival =
+            DatagramArrival { now_ms: at, side, port: PortKind::Rtp, from: address(from) };
+        self.join.handle_datagram(arrival, bytes, report, heard)
     }
 
     pub(super) fn reports(
@@ -122,14 +125,9 @@ impl Bench {
         bytes: &[u8],
     ) -> DatagramAction {
         let (report, heard) = (&mut self.report, &mut self.heard);
-        self.join.handle_datagram(
-            at,
-            (side, PortKind::Rtcp),
-            address(from),
-            &mut bytes.to_vec(),
-            report,
-            heard,
-        )
+        let arrival =
+            DatagramArrival { now_ms: at, side, port: PortKind::Rtcp, from: address(from) };
+        self.join.handle_datagram(arrival, &mut bytes.to_vec(), report, heard)
     }
 
     /// A packet that must go on: where to, and as what.

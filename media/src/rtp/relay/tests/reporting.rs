@@ -67,7 +67,7 @@ fn a_receivers_report_comes_back_in_the_senders_own_numbers() {
         [ReportBlock { ssrc: 7, highest_seq: 1_009, ..block }]
     );
     assert_eq!(words(&bench.report)[1], 0xbbbb_0002);
-    // Of another stream, or of packets that this speaker has not sent.
+    // These reports concern another stream, or packets that this speaker has not sent.
     for (ssrc, highest_seq) in [(0xaaaa_0009, 7), (0xaaaa_0001, 0xfffd), (0xaaaa_0001, 8)] {
         let strange = receiver(70, &ReportBlock { ssrc, highest_seq, ..block });
         bench.reports(200, Side::B, B_RTCP, &strange);

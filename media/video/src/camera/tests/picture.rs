@@ -13,8 +13,10 @@ fn kinds(bytes: &[u8]) -> Vec<u8> {
 /// A camera that tells its parameter sets once, behind a digest, as most do.
 #[tokio::test(flavor = "multi_thread")]
 async fn the_camera_s_picture_arrives_whole_and_in_time() {
-    let fake =
-        FakeCamera::start(0, &["--user", "site", "--password", "water-4711", "--digest", "--sets-once"]);
+    let fake = FakeCamera::start(
+        0,
+        &["--user", "site", "--password", "water-4711", "--digest", "--sets-once"],
+    );
     let node = Node::new();
     let camera = node.camera(fake.port);
     let units = units(&mut camera.subscribe(), 1, 30).await;

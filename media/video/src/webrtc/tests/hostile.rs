@@ -103,7 +103,7 @@ fn a_thread_that_fails_sends_its_viewers_away_and_serves_the_next() {
     let bench = Bench::new();
     let picture = bench.viewers.picture("dam").unwrap();
     let mut browser = bench.browser("dam");
-    bench.viewers.inside.queue.restarts.trip();
+    bench.viewers.shared.queue.restarts.trip();
     for at_ms in 0..200 {
         picture.push(&key(at_ms, 3_000, 1));
     }

@@ -178,7 +178,7 @@ fn a_link_without_room_is_never_doubled() {
     assert!(packer.doubles());
 }
 
-/// Of 60 bundles, five are lost, one comes out of order, one comes twice.
+/// Among 60 bundles, five are lost, one is reordered and one is duplicated.
 #[test]
 fn a_report_counts_what_the_link_lost() {
     let mut unpacker = Unpacker::default();

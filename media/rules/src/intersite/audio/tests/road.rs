@@ -14,7 +14,7 @@ pub(super) struct Road {
     pub(super) stall: Option<(u64, u64)>,
     /// Datagrams lost of a million, each alone.
     pub(super) loss_ppm: u64,
-    /// Of a million datagrams so many begin a burst of three.
+    /// Datagrams per million that begin a burst of three losses.
     pub(super) bursts_ppm: u64,
     /// Steps in a frame.
     pub(super) steps: u8,
@@ -54,7 +54,7 @@ pub(super) struct Heard {
 }
 
 impl Heard {
-    /// Of ten thousand steps so many were made up.
+    /// Concealed steps per ten thousand.
     pub(super) fn concealed_bp(&self) -> u64 {
         let JitterCounters { sounded, concealed, stretched, missing, .. } = self.counters;
         let made_up = concealed + stretched + missing;
