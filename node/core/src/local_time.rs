@@ -1,8 +1,9 @@
-//! Times on the command line, where the person is. The year comes first, however the rest is
-//! written; a date that begins with the day or the month is refused, not guessed.
+//! Times as people write and read them. On the command line they are local to the person, and the
+//! year comes first; a date that begins with the day or the month is refused, not guessed.
 
-use chrono::{DateTime, Local, NaiveDate, NaiveDateTime, TimeDelta};
-use weir_model::directory::narrow;
+use chrono::{DateTime, FixedOffset, Local, NaiveDate, NaiveDateTime, TimeDelta};
+use weir_model::directory::{Directory, narrow};
+use weir_model::id::{SiteId, WallMs};
 
 /// Its first millisecond, and how many it covers: a day, a minute or a second.
 fn read(text: &str) -> Option<(NaiveDateTime, TimeDelta)> {
@@ -48,6 +49,15 @@ pub fn shown(unix_ms: u64) -> String {
     let at = i64::try_from(unix_ms).ok().and_then(DateTime::from_timestamp_millis);
     at.map(|at| at.with_timezone(&Local).format("%Y-%m-%d %H:%M:%S").to_string())
         .unwrap_or_default()
+}
+
+/// Formats a time by the clock of a site's duty schedule.
+pub fn site_time(directory: &Directory, site: &SiteId, at: WallMs, format: &str) -> String {
+    let schedule = directory.duty_schedule(site).unwrap_or_default();
+    let offset = FixedOffset::east_opt(i32::from(schedule.utc_offset_minutes()) * 60);
+    let at = i64::try_from(at.0).ok().and_then(DateTime::from_timestamp_millis);
+    let local = at.zip(offset).map(|(at, offset)| at.with_timezone(&offset));
+    local.map(|at| at.format(format).to_string()).unwrap_or_default()
 }
 
 #[cfg(test)]

@@ -161,7 +161,7 @@ fn records(node: &Node) -> RecordsReading {
     let ends = DeliveryState::ALL.into_iter().filter(|state| state.is_final());
     let ended = |state| {
         (
-            weir_core::fact_text::messages::state(state).1,
+            weir_messages::records::messages::state(state).1,
             messages.entered.get(&state).copied().unwrap_or_default(),
         )
     };

@@ -17,6 +17,7 @@ mod phone;
 mod phone_conference;
 pub mod reachability;
 mod reading;
+pub mod records;
 mod remote_pages;
 mod rights;
 mod router;

@@ -7,12 +7,12 @@ use std::sync::Arc;
 use axum::http::HeaderMap;
 use weir_core::clock_and_random;
 use weir_core::records::RecordChange;
-use weir_core::records::sessions::{SessionEvent, SessionRecord};
 use weir_model::cluster::State;
 use weir_model::format::SEALED_LEVEL;
 use weir_model::id::WallMs;
 use weir_model::record::RecordState;
 
+use crate::records::{SessionEvent, SessionRecord};
 use crate::session::{self, SESSION_IDLE_TIMEOUT, SESSION_LIFETIME, Session};
 use crate::session_token::{SessionToken, TokenUse};
 use crate::state::Web;

@@ -31,22 +31,46 @@ pub struct Context<'a> {
     pub runs: BTreeMap<ActivationId, &'a ActivationStatus>,
     /// The request for a page says what it plays.
     pub facts: &'a [Arc<Fact>],
+    pub(super) records: &'a dyn RecordSentences,
     /// Whose each telephone is, and each mobile in its one form.
     owners: Arc<OnceLock<[HashMap<String, &'a Person>; 2]>>,
 }
 
-pub(crate) fn message(zh: impl Into<String>, en: impl Into<String>) -> BilingualText {
+/// What the sentence of any record's event may name.
+pub struct EventNames {
+    /// Who did it, ready to begin a sentence.
+    pub who: BilingualText,
+    /// The beginning of the record's id.
+    pub record: String,
+}
+
+/// The sentences of the kinds of record that this program knows.
+pub(crate) trait RecordSentences: Sync {
+    fn line(&self, fact: &Fact, about: &Context<'_>, names: &EventNames) -> Option<BilingualText>;
+}
+
+pub fn message(zh: impl Into<String>, en: impl Into<String>) -> BilingualText {
     BilingualText { zh: zh.into(), en: en.into() }
 }
 
 impl<'a> Context<'a> {
-    pub fn new(
-        (directory, versions, numbering): (&'a Directory, &'a Versions, Numbering),
+    pub(crate) fn new(
+        directory: &'a Directory,
+        versions: &'a Versions,
+        numbering: Numbering,
+        records: &'a dyn RecordSentences,
+    ) -> Self {
+        let (runs, facts, owners) = Default::default();
+        Self { directory, versions, numbering, runs, facts, records, owners }
+    }
+
+    /// Adds the runs and facts that a sentence may refer to.
+    pub fn knowing(
+        self,
         runs: impl IntoIterator<Item = &'a ActivationStatus>,
         facts: &'a [Arc<Fact>],
     ) -> Self {
-        let runs = runs.into_iter().map(|run| (run.id, run)).collect();
-        Self { directory, versions, numbering, runs, facts, owners: Arc::default() }
+        Self { runs: runs.into_iter().map(|run| (run.id, run)).collect(), facts, ..self }
     }
 
     /// The same names, for the facts of one run.

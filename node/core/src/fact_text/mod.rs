@@ -4,16 +4,10 @@
 pub(crate) mod calls;
 pub mod context;
 pub(crate) mod conversation;
-pub mod duty;
-pub mod faxes;
 pub mod gate_orders;
-mod incidents;
-pub mod messages;
 pub mod plans;
-pub(crate) mod records;
-pub(crate) mod recovery;
+pub mod records;
 pub mod responses;
-pub mod talk;
 #[cfg(test)]
 mod tests;
 

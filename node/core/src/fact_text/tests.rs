@@ -13,10 +13,19 @@ use weir_model::journal::{
     ActivationEnd, AttemptReason, CallEnd, Chain, EffectKey, EffectResult, Proof, StepState,
 };
 
+use super::context::{EventNames, RecordSentences};
 use super::*;
 use crate::sounds::versions::Versions;
 
 const NOW: WallMs = WallMs(1_784_000_000_000);
+
+struct NoRecords;
+
+impl RecordSentences for NoRecords {
+    fn line(&self, _: &Fact, _: &Context<'_>, _: &EventNames) -> Option<BilingualText> {
+        None
+    }
+}
 
 fn person(id: &str, name: &str, extension: &str) -> Person {
     let contacts = Contacts { extension: extension.parse().ok(), ..Contacts::default() };
@@ -84,7 +93,8 @@ fn read_later(
     for body in bodies {
         facts.push(Arc::new(chain.next(body, NOW, 0, &[]).unwrap().fact));
     }
-    let about = Context::new((directory, versions, Numbering::default()), [], &facts);
+    let about =
+        Context::new(directory, versions, Numbering::default(), &NoRecords).knowing([], &facts);
     facts.iter().skip(1).map(|fact| line(fact, &about).zh).collect()
 }
 
@@ -321,7 +331,7 @@ fn conversation(directory: &Directory, calls: &[(&str, u64, Option<u64>)]) -> Op
 
 fn english_line(directory: &Directory, facts: &[Fact]) -> Option<String> {
     let versions = Versions::open(Path::new("/nonexistent"), Arc::new(directory.clone()));
-    let about = Context::new((directory, &versions, Numbering::default()), [], &[]);
+    let about = Context::new(directory, &versions, Numbering::default(), &NoRecords);
     conversation_line(&facts.iter().collect::<Vec<_>>(), &about).map(|line| line.en)
 }
 

@@ -2,17 +2,16 @@
 //! an event.
 
 pub mod alarms;
+pub mod catalogue;
 pub mod delivery;
 pub mod gate_orders;
-pub mod kits;
-pub mod queue_calls;
+pub mod kind;
+mod own_kinds;
 pub mod recovery;
 pub(crate) mod responses;
 pub mod runs;
-pub mod sessions;
+pub mod searched;
 pub mod shifts;
-pub mod supervision;
-pub mod talk_bursts;
 pub(crate) mod unrecorded;
 
 use std::collections::BTreeMap;
@@ -22,20 +21,19 @@ use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_consensus::disk::RocksDisk;
-use weir_consensus::site::{InboxFull, RecordError, RecordTable, Site, open_test};
+use weir_consensus::site::{InboxFull, RecordError, RecordTable, Site};
 use weir_dispatch::alarm::Alarm;
 use weir_dispatch::recovery::SiteRecovery;
-use weir_media::recording::Recording;
 use weir_model::directory::Directory;
 use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
 use weir_model::journal::{About, RecordEvent};
 use weir_model::record::{RecordHeader, RecordState};
 use weir_ops::OrderAndResponseMetrics;
 use weir_rules::emergency_mode::{EmergencyMode, EmergencyModeEvent};
-use weir_rules::roll_call::RollCall;
 use weir_rules::shift::Shift;
 
-use self::queue_calls::QueueRecord;
+use self::catalogue::{Catalogue, DeclarationError};
+use self::kind::RecordKind;
 use crate::clock_and_random;
 use crate::sites::Sites;
 
@@ -78,6 +76,7 @@ impl<R: RecordState> RecordChange<R> {
 #[derive(Clone)]
 pub struct Records {
     own: SiteId,
+    pub(crate) catalogue: Catalogue,
     table: Arc<OnceLock<RecordTable<RocksDisk>>>,
     alarms: Arc<watch::Sender<OpenAlarms>>,
     /// Acknowledged and cleared, but still shelved. A restart forgets them.
@@ -94,11 +93,14 @@ pub struct Records {
 }
 
 impl Records {
-    pub fn new(own: SiteId) -> Self {
+    /// Takes the `RECORDS` of each feature. No other kind can be written.
+    pub fn new(own: SiteId, features: &[&[RecordKind]]) -> Result<Self, DeclarationError> {
+        let catalogue = Catalogue::new(&[own_kinds::RECORDS, &features.concat()].concat())?;
         let (table, alarms, showing, modes, shifts, recovery, command) = Default::default();
         let (unrecorded, closed_shelved) = Default::default();
-        Self {
+        Ok(Self {
             own,
+            catalogue,
             table,
             alarms,
             closed_shelved,
@@ -108,7 +110,7 @@ impl Records {
             shifts,
             recovery,
             command,
-        }
+        })
     }
 
     pub async fn start(
@@ -117,20 +119,8 @@ impl Records {
         tasks: &TaskTracker,
         stop: &CancellationToken,
     ) {
-        let kinds = [
-            open_test::<Alarm>(),
-            open_test::<EmergencyMode>(),
-            open_test::<Recording>(),
-            open_test::<QueueRecord>(),
-            open_test::<RollCall>(),
-            open_test::<weir_rules::talk::TalkCall>(),
-            open_test::<weir_rules::incident::Incident>(),
-            open_test::<weir_rules::fax::Fax>(),
-            open_test::<Shift>(),
-            open_test::<weir_rules::message::OutgoingMessage>(),
-            open_test::<weir_rules::gate_order::GateOrder>(),
-            open_test::<weir_rules::response::EmergencyResponse>(),
-        ];
+        let kinds: Vec<_> =
+            self.catalogue.all().iter().filter_map(|kind| kind.open_test()).collect();
         let table = RecordTable::new(sites.me, site.clone(), sites.agreed.clone(), &kinds);
         let search = site.reader().replacement(sites.me).await.ok().flatten();
         self.recovery.send_modify(|all| all.started = clock_and_random::wall());
@@ -179,6 +169,7 @@ impl Records {
         has_happened: bool,
     ) -> Result<(), RecordError> {
         let RecordChange { record, event, mut header, texts, about } = change;
+        self.catalogue.require(R::KIND)?;
         self.table()?.require_level(R::level(&event))?;
         header.to.sort();
         header.to.dedup();

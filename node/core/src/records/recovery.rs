@@ -9,12 +9,6 @@ use weir_dispatch::recovery::{RecoveryEvent, SiteRecovery};
 use weir_model::directory::Directory;
 use weir_model::id::{NodeId, PersonId, RecordId, SiteId, WallMs};
 use weir_model::record::RecordState;
-use weir_rules::emergency_mode::EmergencyMode;
-use weir_rules::gate_order::GateOrder;
-use weir_rules::incident::Incident;
-use weir_rules::public_warning::PublicWarning;
-use weir_rules::response::EmergencyResponse;
-use weir_rules::talk::TalkCall;
 
 use super::{RecordChange, Records};
 use crate::clock_and_random;
@@ -24,7 +18,7 @@ pub const DISK_REPLACED: &str = "disk_replaced";
 /// How long something new waits for the earlier alarms that may stand for it already.
 const RESTORING_DELAY_MS: u64 = 30_000;
 /// What the record table calls runs of plans.
-pub const RUN_KIND: &str = "run";
+const RUN_KIND: &str = "run";
 
 #[derive(Debug, Clone, Default)]
 pub struct RecoveryStatus {
@@ -196,17 +190,25 @@ impl Records {
         let (record, now, mut all) = (self.recovery().record, clock_and_random::wall(), Vec::new());
         let doubted: Vec<_> = record.unknown().map(|(id, kind)| (id, kind.to_owned())).collect();
         for (id, kind) in doubted {
-            let is_open = match kind.as_str() {
-                GateOrder::KIND => self.get::<GateOrder>(id).await?.is_open(),
-                EmergencyResponse::KIND => self.get::<EmergencyResponse>(id).await?.is_open(),
-                EmergencyMode::KIND => self.get::<EmergencyMode>(id).await?.is_open(),
-                Incident::KIND => self.get::<Incident>(id).await?.is_open(),
-                TalkCall::KIND => self.get::<TalkCall>(id).await?.running(now).is_some(),
-                PublicWarning::KIND => self.get::<PublicWarning>(id).await?.is_in_force(now),
-                _ => true,
+            let has_lapsed = match self.catalogue.named(&kind) {
+                Some(declared) => declared.has_lapsed(self.table()?, id, now).await?,
+                None => false,
             };
-            all.extend(is_open.then_some((id, kind)));
+            all.extend((!has_lapsed).then_some((id, kind)));
         }
+        Ok(all)
+    }
+
+    /// The site's records and runs that only a person can say something about after a lost disk,
+    /// each with its kind.
+    pub async fn to_confirm(&self) -> Result<Vec<(&'static str, RecordId)>, RecordError> {
+        let (table, now, mut all) = (self.table()?, clock_and_random::wall(), Vec::new());
+        for kind in self.catalogue.all() {
+            let ids = kind.to_confirm(table, &self.own, now).await?;
+            all.extend(ids.into_iter().map(|id| (kind.name(), id)));
+        }
+        let runs = table.open_runs(&self.own).await?;
+        all.extend(runs.into_iter().map(|run| (RUN_KIND, RecordId(run.0))));
         Ok(all)
     }
 }

@@ -3,7 +3,6 @@
 
 use std::sync::Arc;
 
-use serde::{Deserialize, Serialize};
 use weir_consensus::site::{Term, folded, text_terms};
 use weir_dispatch::plan::RunFact;
 use weir_model::cluster::refusal::BilingualText;
@@ -14,68 +13,8 @@ use weir_model::journal::{About, Fact, FactBody, RecordEvent, Target};
 
 use crate::fact_text::context::Context;
 use crate::fact_text::{self, calls};
-
-const PROPOSED_EVENTS: [&str; 11] = [
-    "alarm.raised",
-    "fax.received",
-    "emergency_mode.switched",
-    "roll_call.result",
-    "gate_order.signed",
-    "gate_order.spoken",
-    "gate_order.signed_for",
-    "gate_order.reported",
-    "gate_order.withdrawn",
-    "response.declared",
-    "warning.issued",
-];
-
-/// What people search by. The index holds their English labels.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, clap::ValueEnum)]
-#[serde(rename_all = "snake_case")]
-pub enum FactKind {
-    Call,
-    Conference,
-    Page,
-    Plan,
-    Message,
-    Fax,
-    Picture,
-    Recording,
-    Alarm,
-    Note,
-    Duty,
-    Incident,
-    Order,
-    Response,
-    System,
-}
-
-impl FactKind {
-    /// In Chinese and English.
-    pub fn label(self) -> (&'static str, &'static str) {
-        match self {
-            Self::Call => ("通话", "call"),
-            Self::Conference => ("会商", "conference"),
-            Self::Page => ("广播", "page"),
-            Self::Plan => ("预案", "plan"),
-            Self::Message => ("消息", "message"),
-            Self::Fax => ("传真", "fax"),
-            Self::Picture => ("图片", "picture"),
-            Self::Recording => ("录音", "recording"),
-            Self::Alarm => ("告警", "alarm"),
-            Self::Note => ("记录", "note"),
-            Self::Duty => ("值班", "duty"),
-            Self::Incident => ("事件", "incident"),
-            Self::Order => ("调度令", "order"),
-            Self::Response => ("应急响应", "response"),
-            Self::System => ("系统", "system"),
-        }
-    }
-
-    pub(crate) fn term(self) -> Term {
-        Term::tag("kind", self.label().1)
-    }
-}
+use crate::records::catalogue::Catalogue;
+use crate::records::searched::{EventRole, FactKind};
 
 pub(crate) fn site_term(site: &str) -> Term {
     Term::tag("site", site)
@@ -112,6 +51,7 @@ pub struct DescribedFact {
     pub kinds: Vec<FactKind>,
     pub group: Option<RecordId>,
     people: Vec<PersonId>,
+    roles: &'static [EventRole],
     is_proposed: bool,
 }
 
@@ -131,64 +71,31 @@ pub(crate) fn run_of(body: &FactBody) -> Option<ActivationId> {
 }
 
 /// Facts of one group are shown as one line.
-pub(crate) fn group_of(fact: &Fact) -> Option<RecordId> {
+pub(crate) fn group_of(fact: &Fact, catalogue: &Catalogue) -> Option<RecordId> {
     let of_record = || match &fact.body {
         FactBody::IntentJudged { intent, .. } => Some(intent.0),
-        FactBody::Record(event) => ["alarm", "recording", "roll_call", "talk_call"]
-            .contains(&event.record_kind())
-            .then_some(event.record.0),
+        FactBody::Record(event) => catalogue.is_one_line(&fact.body).then_some(event.record.0),
         _ => None,
     };
     let of_call = || fact.conversation().map(|conversation| conversation.0);
     run_of(&fact.body).map(|run| run.0).or_else(of_call).or_else(of_record).map(RecordId)
 }
 
-/// How well a fact stands for its group; 0: not at all.
-pub(crate) fn heading_rank(body: &FactBody) -> u8 {
-    match body {
-        FactBody::ActivationStarted { .. } | FactBody::ConferenceOpened { .. } => 4,
-        FactBody::CallEnded { talked_ms: Some(_), .. } => 3,
-        FactBody::CallEnded { .. } => 2,
-        FactBody::CallAnswered { .. } => 1,
-        FactBody::Record(event) => {
-            ["alarm.raised", "roll_call.called", "talk_call.opened", "talk_turn.ended"]
-                .contains(&&*event.kind)
-                .into()
-        }
-        _ => 0,
-    }
-}
-
-/// Whether a fact says how its group has ended.
-pub(crate) fn is_outcome(body: &FactBody) -> bool {
-    match body {
-        FactBody::ActivationEnded { .. } | FactBody::ConferenceEnded { .. } => true,
-        FactBody::Record(event) => ["alarm.acknowledged", "alarm.cleared"].contains(&&*event.kind),
-        _ => false,
-    }
-}
-
-pub(crate) fn begins_recording(body: &FactBody) -> bool {
-    matches!(body, FactBody::Record(event) if event.kind == "recording.begun")
-}
-
-fn numbers(body: &FactBody) -> Vec<&str> {
+fn numbers<'a>(body: &'a FactBody, roles: &[EventRole]) -> Vec<&'a str> {
     match body {
         FactBody::CallAnswered { from, dialled, by, .. } => vec![from, dialled, by],
         FactBody::CallEnded { from, dialled, by, .. } => {
             [from, dialled].into_iter().chain(by).map(String::as_str).collect()
         }
         FactBody::ConferenceJoined { who, .. } | FactBody::ConferenceLeft { who, .. } => vec![who],
-        FactBody::Record(event)
-            if ["recording.begun", "queue.left", "talk_turn.ended"].contains(&&*event.kind) =>
-        {
+        FactBody::Record(event) if roles.contains(&EventRole::Numbers) => {
             event.texts.iter().map(String::as_str).collect()
         }
         _ => Vec::new(),
     }
 }
 
-fn people(body: &FactBody, about: &Context<'_>) -> Vec<PersonId> {
+fn people(body: &FactBody, roles: &[EventRole], about: &Context<'_>) -> Vec<PersonId> {
     let person = |target: &Target| match target {
         Target::Person(person) => Some(person.clone()),
         _ => None,
@@ -214,7 +121,7 @@ fn people(body: &FactBody, about: &Context<'_>) -> Vec<PersonId> {
         FactBody::Record(event) => people_of_record(event),
         _ => Vec::new(),
     };
-    let owners = numbers(body).into_iter().filter_map(|number| about.owner(number));
+    let owners = numbers(body, roles).into_iter().filter_map(|number| about.owner(number));
     people.extend(owners.map(|owner| owner.id.clone()));
     people
 }
@@ -253,7 +160,7 @@ fn kinds_of_run(body: &FactBody, run: &ActivationId, about: &Context<'_>) -> Vec
     of_step.into_iter().chain([if is_page { FactKind::Page } else { FactKind::Plan }]).collect()
 }
 
-fn kinds(body: &FactBody, about: &Context<'_>) -> Vec<FactKind> {
+fn kinds(body: &FactBody, catalogue: &Catalogue, about: &Context<'_>) -> Vec<FactKind> {
     if let Some(run) = run_of(body) {
         return kinds_of_run(body, &run, about);
     }
@@ -263,34 +170,18 @@ fn kinds(body: &FactBody, about: &Context<'_>) -> Vec<FactKind> {
         _ if body.conference().is_some() => FactKind::Conference,
         FactBody::IntentReceived { .. } | FactBody::IntentJudged { .. } => FactKind::Plan,
         FactBody::DutyNote { .. } => FactKind::Note,
-        FactBody::Record(event) => match event.record_kind() {
-            "alarm" | "emergency_mode" => FactKind::Alarm,
-            "drill" => FactKind::Plan,
-            "gate_order" => FactKind::Order,
-            "response" | "warning" => FactKind::Response,
-            "fax" => FactKind::Fax,
-            "recording" => FactKind::Recording,
-            "message" => FactKind::Message,
-            "queue" | "supervision" | "talk_call" | "talk_turn" => FactKind::Call,
-            "shift" | "roll_call" => FactKind::Duty,
-            "incident" if event.kind == "incident.noted" => FactKind::Note,
-            "incident" if event.kind == "incident.picture" => FactKind::Picture,
-            "incident" => FactKind::Incident,
-            _ => FactKind::System,
-        },
-        _ => FactKind::System,
+        _ => catalogue.category(body).unwrap_or(FactKind::System),
     }]
 }
 
 /// Orders, alarms and roll calls; calls for help; calls between the site and elsewhere.
-fn is_proposed(fact: &Fact, about: &Context<'_>) -> bool {
+fn is_proposed(fact: &Fact, roles: &[EventRole], about: &Context<'_>) -> bool {
     match &fact.body {
         FactBody::CallEnded { emergency: true, .. } | FactBody::ActivationStarted { .. } => true,
         FactBody::CallEnded { from, by: Some(by), talked_ms: Some(_), .. } => {
             [from, by].iter().any(|number| !about.is_telephone_of(&fact.site, number))
         }
-        FactBody::Record(event) => PROPOSED_EVENTS.contains(&&*event.kind),
-        _ => false,
+        _ => roles.contains(&EventRole::DutyLog),
     }
 }
 
@@ -305,17 +196,42 @@ fn joined_numbers(text: &str) -> Vec<String> {
 }
 
 impl DescribedFact {
-    pub fn new(fact: Arc<Fact>, about: &Context<'_>) -> Self {
+    pub(crate) fn new(fact: Arc<Fact>, catalogue: &Catalogue, about: &Context<'_>) -> Self {
+        let roles = catalogue.roles(&fact.body);
         let inherited = fact.body.inherited();
         let body = inherited.as_ref().map_or(&fact.body, |theirs| &theirs.body);
         Self {
             line: fact_text::line(&fact, about),
-            kinds: kinds(body, about),
-            group: group_of(&fact),
-            people: people(body, about),
-            is_proposed: is_proposed(&fact, about),
+            kinds: kinds(body, catalogue, about),
+            group: group_of(&fact, catalogue),
+            people: people(body, catalogue.roles(body), about),
+            roles,
+            is_proposed: is_proposed(&fact, roles, about),
             fact,
         }
+    }
+
+    /// How well the fact stands for its group; 0: not at all.
+    pub(crate) fn heading_rank(&self) -> u8 {
+        match self.fact.body {
+            FactBody::ActivationStarted { .. } | FactBody::ConferenceOpened { .. } => 4,
+            FactBody::CallEnded { talked_ms: Some(_), .. } => 3,
+            FactBody::CallEnded { .. } => 2,
+            FactBody::CallAnswered { .. } => 1,
+            _ => self.roles.contains(&EventRole::Heading).into(),
+        }
+    }
+
+    /// Whether the fact says how its group has ended.
+    pub(crate) fn is_outcome(&self) -> bool {
+        match self.fact.body {
+            FactBody::ActivationEnded { .. } | FactBody::ConferenceEnded { .. } => true,
+            _ => self.roles.contains(&EventRole::Outcome),
+        }
+    }
+
+    pub(crate) fn begins_recording(&self) -> bool {
+        self.roles.contains(&EventRole::BeginsRecording)
     }
 
     /// Sentences name people, and somebody may look for the number.
@@ -324,7 +240,7 @@ impl DescribedFact {
         [&self.line.zh, &*self.line.en]
             .into_iter()
             .chain(joined.iter().map(String::as_str))
-            .chain(numbers(&self.fact.body))
+            .chain(numbers(&self.fact.body, self.roles))
             .collect::<Vec<_>>()
             .join("\n")
     }
@@ -334,8 +250,7 @@ impl DescribedFact {
         tags.extend(self.kinds.iter().map(|kind| kind.term()));
         tags.extend(self.people.iter().map(person_term));
         tags.extend(self.group.map(group_term));
-        let body = &self.fact.body;
-        let is_summary = heading_rank(body) > 0 || is_outcome(body) || begins_recording(body);
+        let is_summary = self.heading_rank() > 0 || self.is_outcome() || self.begins_recording();
         tags.extend(self.group.filter(|_| is_summary).map(heading_term));
         if let Some(About::Incident(incident)) = self.fact.about {
             tags.push(incident_term(incident));

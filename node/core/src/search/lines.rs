@@ -11,12 +11,12 @@ use weir_model::directory::plain_number;
 use weir_model::id::{IncidentId, PersonId, RecordId, SiteId, WallMs};
 use weir_model::journal::Fact;
 use weir_model::record::RecordState;
-use weir_rules::incident::Incident;
 
 use super::JournalSearch;
-use super::description::{self, DescribedFact, FactKind};
+use super::description::{self, DescribedFact};
 use crate::fact_text::context::Context;
 use crate::fact_text::conversation::conversation_line;
+use crate::records::searched::FactKind;
 
 /// The longest time between facts of one group.
 const GROUP_SPAN_MAX_MS: u64 = 2 * 86_400_000;
@@ -107,8 +107,7 @@ fn whole_conversation(
 ) -> Option<DescribedFact> {
     let told = facts.iter().filter(|one| sites.is_empty() || sites.contains(&one.fact.site));
     let line = conversation_line(&told.clone().map(|one| &*one.fact).collect::<Vec<_>>(), names)?;
-    let mut heading =
-        told.rev().max_by_key(|one| description::heading_rank(&one.fact.body))?.clone();
+    let mut heading = told.rev().max_by_key(|one| one.heading_rank())?.clone();
     heading.line = line;
     Some(heading)
 }
@@ -142,7 +141,8 @@ impl JournalSearch {
                 if before.is_none_or(|before| place < before) {
                     reached = Some(place);
                     let is_new = |fact: &Fact| {
-                        description::group_of(fact).is_none_or(|of| !groups.contains(&of))
+                        description::group_of(fact, &self.catalogue)
+                            .is_none_or(|of| !groups.contains(&of))
                     };
                     batch.extend(self.index.fact(place.1).await?.filter(is_new));
                 }
@@ -171,9 +171,12 @@ impl JournalSearch {
         Ok((lines, reached.filter(|_| !is_over)))
     }
 
-    /// What was written into an incident, also at sites whose journals this node does not keep.
-    pub async fn lines_of(&self, id: IncidentId) -> Result<Vec<JournalLine>, RecordError> {
-        let facts = self.table.fact_bytes(Incident::KIND, RecordId(id.0)).await?;
+    /// What was written into a record, also at sites whose journals this node does not keep.
+    pub async fn lines_of<R: RecordState>(
+        &self,
+        id: RecordId,
+    ) -> Result<Vec<JournalLine>, RecordError> {
+        let facts = self.table.fact_bytes(R::KIND, id).await?;
         let facts = facts.iter().filter_map(|bytes| codec::decode::<Fact>(bytes).ok());
         let mut facts: Vec<Fact> = facts.collect();
         facts.sort_by_key(|fact| std::cmp::Reverse((fact.at, fact.id)));
@@ -206,18 +209,16 @@ impl JournalSearch {
             }
         }
         let directory = self.agreed.borrow().state.directory.clone();
-        let names = Context::new((&directory, &self.versions, self.numbering.clone()), [], &[]);
+        let names = self.names(&directory);
         let line = |found: DescribedFact| {
             let mut facts =
                 found.group.and_then(|group| summaries.remove(&group)).unwrap_or_default();
-            let rank = |fact: &&DescribedFact| description::heading_rank(&fact.fact.body);
+            let rank = |fact: &&DescribedFact| fact.heading_rank();
             let heading = facts.iter().rev().filter(|fact| rank(fact) > 0).max_by_key(rank);
             let whole = whole_conversation(&facts, sites, &names);
             let heading = whole.unwrap_or_else(|| heading.unwrap_or(&found).clone());
-            let is_recorded = facts.iter().any(|one| description::begins_recording(&one.fact.body));
-            facts.retain(|one| {
-                description::is_outcome(&one.fact.body) && one.fact.id != heading.fact.id
-            });
+            let is_recorded = facts.iter().any(DescribedFact::begins_recording);
+            facts.retain(|one| one.is_outcome() && one.fact.id != heading.fact.id);
             JournalLine { heading, found, outcomes: facts, is_recorded }
         };
         let mut lines: Vec<JournalLine> = found.into_iter().map(line).collect();

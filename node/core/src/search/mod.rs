@@ -15,7 +15,7 @@ use tokio_util::task::TaskTracker;
 use weir_consensus::disk::RocksDisk;
 use weir_consensus::site::{Describe, FactIndex, FactQuery, RecordError, RecordTable, Term};
 use weir_consensus::store::AppliedView;
-use weir_model::directory::Numbering;
+use weir_model::directory::{Directory, Numbering};
 use weir_model::id::{SiteId, WallMs};
 use weir_model::journal::Fact;
 
@@ -23,6 +23,7 @@ use self::description::DescribedFact;
 use crate::config::Config;
 use crate::fact_text::context::Context;
 use crate::records::Records;
+use crate::records::catalogue::Catalogue;
 use crate::sites::Sites;
 use crate::sounds::Sounds;
 use crate::sounds::versions::Versions;
@@ -35,6 +36,7 @@ pub struct JournalSearch {
     agreed: watch::Receiver<Arc<AppliedView>>,
     versions: Arc<Versions>,
     numbering: Numbering,
+    catalogue: Catalogue,
 }
 
 impl JournalSearch {
@@ -50,6 +52,7 @@ impl JournalSearch {
             agreed: sites.agreed.clone(),
             versions: sounds.versions.clone(),
             numbering: config.numbering(),
+            catalogue: records.catalogue.clone(),
         };
         let describer = search.clone();
         let describe: Describe = Arc::new(move |facts| {
@@ -58,6 +61,11 @@ impl JournalSearch {
         });
         tasks.spawn(search.index.clone().follow(describe, stop.clone()));
         Ok(search)
+    }
+
+    /// What a sentence about a fact needs, with the names that `directory` gives.
+    pub fn names<'a>(&'a self, directory: &'a Directory) -> Context<'a> {
+        Context::new(directory, &self.versions, self.numbering.clone(), &self.catalogue)
     }
 
     /// `then` runs off the threads that carry calls, as the describing does.
@@ -76,12 +84,17 @@ impl JournalSearch {
         }
         let directory = self.agreed.borrow().state.directory.clone();
         let (versions, numbering) = (self.versions.clone(), self.numbering.clone());
+        let catalogue = self.catalogue.clone();
         let described = spawn_blocking(move || {
-            let names = Context::new((&directory, &versions, numbering), [], &[]);
+            let names = Context::new(&directory, &versions, numbering, &catalogue);
             let describe = |fact: Fact| {
                 let run = description::run_of(&fact.body).and_then(|run| runs.get(&run));
                 let about = run.map(|facts| names.of_run(facts));
-                then(DescribedFact::new(Arc::new(fact), about.as_ref().unwrap_or(&names)))
+                then(DescribedFact::new(
+                    Arc::new(fact),
+                    &catalogue,
+                    about.as_ref().unwrap_or(&names),
+                ))
             };
             facts.into_iter().map(describe).collect()
         });

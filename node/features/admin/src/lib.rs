@@ -4,6 +4,7 @@ pub mod api;
 pub mod certificate;
 pub mod cli;
 pub mod membership;
+pub mod records;
 pub mod rehearsal;
 pub mod routes;
 pub mod state;

@@ -3,11 +3,23 @@
 use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
+use weir_core::clock_and_random;
+use weir_core::fact_text::context::{Context, EventNames, message};
+use weir_core::records::kind::{AfterLostDisk, Declaration, RecordKind};
+use weir_core::records::searched::{FactKind, Searched};
 use weir_model::cluster::State as Agreed;
+use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::{Hash, RecordId, SiteId, WallMs};
 use weir_model::record::{RecordEntry, RecordState};
 
-use crate::clock_and_random;
+pub const RECORDS: &[RecordKind] = &[&KIT];
+
+const KIT: Declaration<KitRecord> = Declaration {
+    lists_open: false,
+    sentence: kit,
+    searched: Searched::under(FactKind::System),
+    after_lost_disk: AfterLostDisk::Stands,
+};
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(tag = "what", rename_all = "snake_case")]
@@ -54,4 +66,20 @@ impl KitRecord {
         let valid = known.filter(move |(_, token)| token.used_by.is_none() && token.expires > now);
         valid.map(|(hash, token)| (hash, token.expires))
     }
+}
+
+fn kit(
+    entry: &RecordEntry<KitEvent>,
+    about: &Context<'_>,
+    EventNames { who, .. }: &EventNames,
+) -> BilingualText {
+    let (site, zh, en) = match &entry.event {
+        KitEvent::Issued { site, .. } => (site, "发放", "issues"),
+        KitEvent::Revoked { site } => (site, "吊销", "revokes"),
+    };
+    let name = about.site(site);
+    message(
+        format!("{}{zh}应急箱：{}", who.zh, name.zh),
+        format!("{} {en} the emergency kit {}", who.en, name.en),
+    )
 }

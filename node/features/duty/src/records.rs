@@ -1,17 +1,36 @@
-//! Shifts, their logs and roll calls as sentences.
+//! Shifts, their logs and roll calls in the journal.
 
-use chrono::{DateTime, FixedOffset};
+use weir_core::fact_text::context::{Context, EventNames, message};
+use weir_core::local_time::site_time;
+use weir_core::records::kind::{AfterLostDisk, Declaration, RecordKind};
+use weir_core::records::searched::{EventRole, FactKind, Searched};
 use weir_model::cluster::refusal::BilingualText;
-use weir_model::directory::Directory;
-use weir_model::id::{PersonId, SiteId, WallMs};
-use weir_model::journal::Fact;
+use weir_model::id::PersonId;
 use weir_model::record::RecordEntry;
 use weir_rules::roll_call::{Attendance, RollCall, RollCallEvent};
 use weir_rules::shift::{
     AdditionKind, LogChannel, ReportTopic, Shift, ShiftChange, ShiftEvent, SignerRole,
 };
 
-use super::context::{Context, message};
+pub const RECORDS: &[RecordKind] = &[&SHIFT, &ROLL_CALL];
+
+const SHIFT: Declaration<Shift> = Declaration {
+    lists_open: true,
+    sentence: shift,
+    searched: Searched::under(FactKind::Duty),
+    after_lost_disk: AfterLostDisk::Stands,
+};
+
+const ROLL_CALL: Declaration<RollCall> = Declaration {
+    lists_open: true,
+    sentence: roll_call,
+    searched: Searched {
+        category: FactKind::Duty,
+        is_one_line: true,
+        events: &[("called", &[EventRole::Heading]), ("result", &[EventRole::DutyLog])],
+    },
+    after_lost_disk: AfterLostDisk::Stands,
+};
 
 /// In Chinese and English.
 type Label = (&'static str, &'static str);
@@ -59,25 +78,10 @@ pub fn signer_role(role: SignerRole) -> Label {
     }
 }
 
-/// `None`: the fact is about something else.
-pub(crate) fn line(fact: &Fact, about: &Context<'_>, who: &BilingualText) -> Option<BilingualText> {
-    (RecordEntry::read::<Shift>(fact).map(|entry| shift(&entry, about, who)))
-        .or_else(|| RecordEntry::read::<RollCall>(fact).map(|entry| roll_call(&entry, about, who)))
-}
-
-/// By the clock of a site's duty schedule.
-pub fn site_time(directory: &Directory, site: &SiteId, at: WallMs, format: &str) -> String {
-    let schedule = directory.duty_schedule(site).unwrap_or_default();
-    let offset = FixedOffset::east_opt(i32::from(schedule.utc_offset_minutes()) * 60);
-    let at = i64::try_from(at.0).ok().and_then(DateTime::from_timestamp_millis);
-    let local = at.zip(offset).map(|(at, offset)| at.with_timezone(&offset));
-    local.map(|at| at.format(format).to_string()).unwrap_or_default()
-}
-
 fn shift(
     entry: &RecordEntry<ShiftEvent>,
     about: &Context<'_>,
-    who: &BilingualText,
+    EventNames { who, .. }: &EventNames,
 ) -> BilingualText {
     let (site, BilingualText { zh, en }) = (about.site(&entry.event.site), who);
     let texts: Vec<&str> =
@@ -146,7 +150,7 @@ fn shift(
 fn roll_call(
     entry: &RecordEntry<RollCallEvent>,
     about: &Context<'_>,
-    who: &BilingualText,
+    EventNames { who, .. }: &EventNames,
 ) -> BilingualText {
     let site = about.site(&entry.site);
     match &entry.event {

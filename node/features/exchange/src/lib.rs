@@ -5,6 +5,7 @@ pub mod broadcast;
 pub mod cli;
 pub mod conferences;
 pub mod failover;
+pub mod records;
 pub mod routes;
 pub mod state;
 pub mod talk;

@@ -2,4 +2,5 @@
 
 pub mod api;
 pub mod cli;
+pub mod records;
 pub mod routes;

@@ -3,4 +3,5 @@
 pub mod api;
 pub mod cli;
 pub mod effects;
+pub mod records;
 pub mod routes;

@@ -9,7 +9,6 @@ use std::time::Duration;
 use serde::Serialize;
 use tokio::time::{Instant, sleep, sleep_until};
 use weir_cameras::api::cameras;
-use weir_core::fact_text::context::Context;
 use weir_duty::api::{alarms, emergency_mode};
 use weir_exchange::api::talk::answer::TalkEventAnswer;
 use weir_incidents::api::journal;
@@ -240,9 +239,7 @@ impl Producer {
         }
         let (directory, seen) = (self.web.directory(), self.web.seen_now());
         let runs = seen.values().flat_map(|site| &site.runs);
-        let node = &self.web.core;
-        let known = (&*directory, &*node.sounds.versions, node.config.numbering());
-        let about = Context::new(known, runs, &facts);
+        let about = self.web.core.search.names(&directory).knowing(runs, &facts);
         let surplus = new.len().saturating_sub(FIRST_JOURNAL_LINES_MAX);
         let lines = new.iter().skip(surplus);
         let lines = lines.filter_map(|fact| json(&journal::answer(fact, &about)));

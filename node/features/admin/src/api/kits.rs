@@ -9,7 +9,6 @@ use axum::http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
 use weir_core::numbers::devices;
 use weir_core::records::RecordChange;
-use weir_core::records::kits::{KitEvent, KitRecord};
 use weir_core::state::Core;
 use weir_http::decision::{applied_here, author, decide};
 use weir_http::problem::Problem;
@@ -21,6 +20,7 @@ use weir_transport::Token;
 use super::cluster::{MintToken, mint_for};
 use super::members;
 use super::secrets::{self, SecretsRequest};
+use crate::records::{KitEvent, KitRecord};
 use crate::state::Shared;
 
 /// A kit is on the road for a while before it is set up.

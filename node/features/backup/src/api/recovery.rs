@@ -6,8 +6,7 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
-use weir_core::fact_text::context::Context;
-use weir_core::fact_text::duty::site_time;
+use weir_core::local_time::site_time;
 use weir_core::state::Core;
 use weir_core::{clock_and_random, fact_text};
 use weir_dispatch::recovery::RecoveryEvent;
@@ -114,8 +113,7 @@ async fn item(core: &Core, id: RecordId, kind: String) -> Result<Option<UnknownI
     };
     let Some(last) = facts.last() else { return Ok(None) };
     let directory = core.directory();
-    let names = (&*directory, &*core.sounds.versions, core.config.numbering());
-    let about = Context::new(names, [], &facts);
+    let about = core.search.names(&directory).knowing([], &facts);
     let text = fact_text::line(facts.iter().rfind(names_it).unwrap_or(last), &about);
     let (id, at_ms) = (id.to_string(), last.at.0);
     Ok(Some(UnknownItem { id, kind, at_ms, text_zh: text.zh, text_en: text.en }))

@@ -5,10 +5,9 @@ use std::time::Duration;
 
 use tokio::time::timeout;
 use weir_consensus::site::RecordError;
-use weir_core::clock_and_random;
-use weir_core::fact_text::duty::site_time;
+use weir_core::local_time::site_time;
 use weir_core::records::alarms::NewAlarm;
-use weir_core::records::recovery::{DISK_REPLACED, RUN_KIND};
+use weir_core::records::recovery::DISK_REPLACED;
 use weir_dispatch::alarm::AlarmCause;
 use weir_dispatch::recovery::{DiskLoss, RecoveryEvent};
 use weir_media::recording::{Recording, RecordingEvent, RecordingPart, SavedPart};
@@ -16,19 +15,13 @@ use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::{Hash, RecordId, WallMs};
 use weir_model::record::RecordState;
 use weir_recordings::service::change;
-use weir_rules::emergency_mode::EmergencyMode;
 use weir_rules::fax::{Fax, FaxEvent, FaxState};
-use weir_rules::gate_order::GateOrder;
-use weir_rules::incident::Incident;
 use weir_rules::message::{DeliveryState, OutgoingMessage};
-use weir_rules::public_warning::PublicWarning;
-use weir_rules::response::EmergencyResponse;
-use weir_rules::talk::TalkCall;
 
 use super::RecoveryTask;
 
-/// Of each kind.
-const OPEN_MAX: usize = 1_000;
+/// How many of the newest recordings are examined.
+const RECORDINGS_MAX: usize = 1_000;
 /// Another site that was cut off for longer may lack what the lost node had not delivered.
 const REDELIVERY_WINDOW_MS: u64 = 7 * 86_400_000;
 const READ_TIMEOUT: Duration = Duration::from_secs(10);
@@ -44,7 +37,8 @@ impl RecoveryTask {
         let _ = timeout(READ_TIMEOUT, table.caught_up()).await;
         let (loss, directory) = (DiskLoss { node, began, end }, self.messages.directory());
         self.give_up_sending(began, end.at).await?;
-        let (mut open, unsaved) = (self.open_here().await?, self.unsaved_recordings().await?);
+        let (mut open, unsaved) =
+            (self.records.to_confirm().await?, self.unsaved_recordings().await?);
         open.extend(unsaved.iter().map(|(id, _)| (Recording::KIND, *id)));
         for (kind, record) in open {
             let is_new = self.records.recovery().record.doubted_by(record) != Some(node);
@@ -82,42 +76,6 @@ impl RecoveryTask {
         self.records.change_recovery(RecoveryEvent::Fetched { loss }, None, &directory).await
     }
 
-    async fn open<R: RecordState>(
-        &self,
-        is_ours: impl Fn(&R) -> bool,
-    ) -> Result<Vec<(&'static str, RecordId)>, RecordError> {
-        let open = self.records.table()?.open::<R>(None, OPEN_MAX).await?;
-        Ok(open.iter().filter(|(_, one)| is_ours(one)).map(|(id, _)| (R::KIND, *id)).collect())
-    }
-
-    /// The records that only a person can say something about, each with its kind.
-    async fn open_here(&self) -> Result<Vec<(&'static str, RecordId)>, RecordError> {
-        let (table, own, now) = (self.records.table()?, &self.sites.own, clock_and_random::wall());
-        let order = |one: &GateOrder| {
-            let terms = one.wording().filter(|_| one.issued().is_some()).map(|one| one.terms);
-            terms.is_some_and(|terms| terms.from == *own || terms.to == *own)
-        };
-        let response = |one: &EmergencyResponse| {
-            one.in_force().is_some_and(|(declared, _)| declared.terms.site == *own)
-        };
-        let mode = |one: &EmergencyMode| one.site.as_ref() == Some(own);
-        let incident = |one: &Incident| one.opened.as_ref().is_some_and(|one| one.1 == *own);
-        let talk = |one: &TalkCall| one.running(now).is_some_and(|call| call.site == *own);
-        let mut all = self.open(order).await?;
-        all.extend(self.open(response).await?);
-        all.extend(self.open(mode).await?);
-        all.extend(self.open(incident).await?);
-        all.extend(self.open(talk).await?);
-        for (_, id) in table.listed::<PublicWarning>(WallMs(u64::MAX), OPEN_MAX).await? {
-            let warning: PublicWarning = table.get(id).await?;
-            if warning.is_in_force(now) && warning.issued.is_some_and(|one| one.site == *own) {
-                all.push((PublicWarning::KIND, id));
-            }
-        }
-        all.extend(table.open_runs(own).await?.into_iter().map(|run| (RUN_KIND, RecordId(run.0))));
-        Ok(all)
-    }
-
     fn is_lost(&self, part: &RecordingPart) -> bool {
         part.saved.is_none() && part.site == self.sites.own && part.node < self.sites.me
     }
@@ -125,7 +83,7 @@ impl RecoveryTask {
     /// Those that the lost node was still making.
     async fn unsaved_recordings(&self) -> Result<Vec<(RecordId, Recording)>, RecordError> {
         let (table, mut all) = (self.records.table()?, Vec::new());
-        for (_, id) in table.listed::<Recording>(WallMs(u64::MAX), OPEN_MAX).await? {
+        for (_, id) in table.listed::<Recording>(WallMs(u64::MAX), RECORDINGS_MAX).await? {
             let recording: Recording = table.get(id).await?;
             if recording.parts().any(|part| self.is_lost(part)) {
                 all.push((id, recording));

@@ -5,9 +5,8 @@ use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
-use weir_core::fact_text::context::Context;
-use weir_core::fact_text::duty::{signer_role, site_time};
-use weir_core::fact_text::{faxes, gate_orders, responses};
+use weir_core::fact_text::{gate_orders, responses};
+use weir_core::local_time::site_time;
 use weir_core::numbers::name_of;
 use weir_core::records::shifts::SiteShift;
 use weir_dispatch::alarm::{Alarm, RaisedAlarm};
@@ -16,6 +15,7 @@ use weir_http::decision::key;
 use weir_http::input::{TEXT_CHARS_MAX, limited};
 use weir_http::problem::{Problem, conflict};
 use weir_http::signed_by::SignedBy;
+use weir_messages::records::faxes;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::Element;
 use weir_model::id::{RecordId, SiteId, StationId, WallMs};
@@ -26,6 +26,7 @@ use weir_rules::shift::{HandedItem, OpenItemKind, Shift, ShiftChange, SignerRole
 
 use super::duty_log::ShiftDetail;
 use super::shifts::DutyRequest;
+use crate::records::signer_role;
 use crate::state::Shared;
 
 /// Shifts of all sites that have an open matter.
@@ -175,8 +176,7 @@ impl DutyRequest<'_> {
             if api.records.recovery().record.doubted_by(RecordId(id.0)).is_some() {
                 continue;
             }
-            let names = (&*self.directory, &*api.sounds.versions, api.config.numbering());
-            let plan = Context::new(names, [], &[]).plan(&run.plan, run.version);
+            let plan = api.search.names(&self.directory).plan(&run.plan, run.version);
             let (zh, en) = (format!("{}正在执行", plan.zh), format!("{} is running", plan.en));
             items.push(item(OpenItemKind::Run, RecordId(id.0), &zh, &en));
         }

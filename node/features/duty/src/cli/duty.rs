@@ -2,7 +2,6 @@
 
 use anyhow::Result;
 use serde::Serialize;
-use weir_core::fact_text::duty::{attendance, log_channel, report_topic, signer_role};
 use weir_core::local_time;
 use weir_http::cli::client::{Client, escaped};
 use weir_http::cli::output::show;
@@ -14,6 +13,7 @@ use crate::api::duty_log::{AdditionRequest, LogEntryAnswer, LogEntryRequest, Shi
 use crate::api::hand_over::SignatureRequest;
 use crate::api::roll_calls::{RollCallAnswer, RollCallRequest, RollCallsAnswer};
 use crate::api::shifts::{ReplacementRequest, ShiftAnswer, ShiftMemberAnswer, ShiftsAnswer};
+use crate::records::{attendance, log_channel, report_topic, signer_role};
 
 impl OneShift {
     fn client(&self) -> Client<'_> {

@@ -1,7 +1,6 @@
 //! `weir talk`.
 
 use anyhow::Result;
-use weir_core::fact_text::talk::{attendance, call_kind};
 use weir_http::cli::client::{Client, escaped};
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
@@ -11,6 +10,7 @@ use weir_rules::talk::TalkCallKind;
 use super::talk_args::{ChangedMembers, NewMembers, OneTalkCall, OneTalkGroup, TalkCommand};
 use crate::api::talk::answer::{TalkAnswer, TalkCallAnswer, TalkCallsAnswer, TalkGroupAnswer};
 use crate::api::talk::{MembersChange, TalkCallRequest};
+use crate::records::talk::{attendance, call_kind};
 use crate::talk::members::MemberState;
 
 const CALLS: &str = "/api/v1/talk/calls";

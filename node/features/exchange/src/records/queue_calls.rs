@@ -1,9 +1,26 @@
 //! What became of a caller in a queue, in the journal. It is open while a call back is owed.
 
 use serde::{Deserialize, Serialize};
+use weir_core::fact_text::context::{Context, EventNames, message};
+use weir_core::fact_text::records::texts;
+use weir_core::records::kind::{AfterLostDisk, Declaration};
+use weir_core::records::searched::{EventRole, FactKind, Searched};
 use weir_media::queue::CallerFate;
+use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::SiteId;
 use weir_model::record::{RecordEntry, RecordState};
+
+pub(super) const QUEUE: Declaration<QueueRecord> = Declaration {
+    lists_open: true,
+    sentence: queue,
+    searched: Searched {
+        category: FactKind::Call,
+        is_one_line: false,
+        events: &[("left", &[EventRole::Numbers])],
+    },
+    // The hotline gives up the call backs that were owed.
+    after_lost_disk: AfterLostDisk::Stands,
+};
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "what", rename_all = "snake_case")]
@@ -106,5 +123,36 @@ impl RecordState for QueueRecord {
 
     fn is_open(&self) -> bool {
         self.call_back.is_some() && !self.is_done
+    }
+}
+
+fn queue(entry: &RecordEntry<QueueEvent>, _: &Context<'_>, _: &EventNames) -> BilingualText {
+    let [from, _] = texts(entry);
+    match &entry.event {
+        QueueEvent::Left { queue, fate, waited_ms, agent, .. } => {
+            let (seconds, agent) = (waited_ms / 1_000, agent.as_deref().unwrap_or_default());
+            let (zh, en) = match fate {
+                CallerFate::Answered => {
+                    (&*format!("由 {agent} 接听"), &*format!("is answered by {agent}"))
+                }
+                CallerFate::Abandoned => ("挂机", "hangs up"),
+                CallerFate::Overflowed => ("转往别处", "is sent elsewhere"),
+                CallerFate::CallBack => ("登记回呼", "asks to be called back"),
+                CallerFate::TurnedAway => ("未能排队", "is turned away"),
+            };
+            message(
+                format!("队列 {queue}：{from} 等待 {seconds} 秒后{zh}"),
+                format!("queue {queue}: {from} {en} after {seconds} s"),
+            )
+        }
+        QueueEvent::CalledBack { agent } => message(
+            format!("坐席 {agent} 回呼来电者"),
+            format!("agent {agent} calls a caller back"),
+        ),
+        QueueEvent::CallBackDropped => message("一次回呼未能进行", "a call back is not made"),
+        QueueEvent::AgentPaused { queue, agent } => message(
+            format!("队列 {queue}：坐席 {agent} 连续未应答，已置为小休"),
+            format!("queue {queue}: agent {agent} does not answer, and is paused"),
+        ),
     }
 }

@@ -1,15 +1,26 @@
-//! Turns, talk calls and emergency kits as sentences.
+//! Talk calls in the journal.
 
-use weir_media::talk::BurstEnd;
+use weir_core::fact_text::context::{Context, EventNames, message};
+use weir_core::numbers::talk_label;
+use weir_core::records::kind::{AfterLostDisk, Declaration};
+use weir_core::records::searched::{EventRole, FactKind, Searched};
 use weir_model::cluster::refusal::BilingualText;
-use weir_model::journal::Fact;
 use weir_model::record::RecordEntry;
 use weir_rules::talk::{TalkAttendance, TalkCall, TalkCallEvent, TalkCallKind};
 
-use super::context::{Context, message};
-use crate::numbers::talk_label;
-use crate::records::kits::{KitEvent, KitRecord};
-use crate::records::talk_bursts::{TalkBurstEvent, TalkBursts};
+pub(super) const TALK_CALL: Declaration<TalkCall> = Declaration {
+    lists_open: true,
+    sentence: call,
+    searched: Searched {
+        category: FactKind::Call,
+        is_one_line: true,
+        events: &[("opened", &[EventRole::Heading])],
+    },
+    after_lost_disk: AfterLostDisk::Confirm {
+        lasts: |one, now| one.running(now).is_some(),
+        concerns: |one, site, now| one.running(now).is_some_and(|call| call.site == *site),
+    },
+};
 
 /// In Chinese and English.
 pub fn call_kind(kind: TalkCallKind) -> (&'static str, &'static str) {
@@ -34,38 +45,14 @@ pub fn attendance(attendance: TalkAttendance) -> (&'static str, &'static str) {
     }
 }
 
-pub(crate) fn line(fact: &Fact, about: &Context<'_>, who: &BilingualText) -> Option<BilingualText> {
-    (RecordEntry::read::<TalkBursts>(fact).map(|entry| turn(&entry, about)))
-        .or_else(|| RecordEntry::read::<TalkCall>(fact).map(|entry| call(&entry, about, who)))
-        .or_else(|| RecordEntry::read::<KitRecord>(fact).map(|entry| kit(&entry.event, about, who)))
-}
-
-fn labels(about: &Context<'_>, numbers: &[String]) -> Vec<String> {
+pub(super) fn labels(about: &Context<'_>, numbers: &[String]) -> Vec<String> {
     numbers.iter().map(|number| talk_label(about.directory, number)).collect()
-}
-
-fn turn(entry: &RecordEntry<TalkBurstEvent>, about: &Context<'_>) -> BilingualText {
-    let TalkBurstEvent::Ended { ms, end, is_emergency } = entry.event;
-    let (named, seconds) = (labels(about, &entry.texts), ms.div_ceil(1_000));
-    let [speaker, group] = [0, 1].map(|nth| named.get(nth).map_or("", String::as_str));
-    let (zh, en) =
-        if speaker.is_empty() { ("语音通知", "an announcement") } else { (speaker, speaker) };
-    let (zh_end, en_end) = match end {
-        BurstEnd::Released | BurstEnd::Left => ("", ""),
-        BurstEnd::Preempted => ("，话权被抢占", ", and is pre-empted"),
-        BurstEnd::TimedOut => ("，到达时限", ", up to the time limit"),
-    };
-    let (zh_mark, en_mark) = if is_emergency { ("紧急：", "emergency: ") } else { ("", "") };
-    message(
-        format!("{zh_mark}{zh} 在通话组 {group} 讲话 {seconds} 秒{zh_end}"),
-        format!("{en_mark}{en} speaks in talk group {group} for {seconds} s{en_end}"),
-    )
 }
 
 fn call(
     entry: &RecordEntry<TalkCallEvent>,
     about: &Context<'_>,
-    who: &BilingualText,
+    EventNames { who, .. }: &EventNames,
 ) -> BilingualText {
     let by_itself = message("系统", "the system");
     let BilingualText { zh, en } = if entry.who.is_some() { who } else { &by_itself };
@@ -99,16 +86,4 @@ fn call(
             message(format!("{zh}结束对讲呼叫"), format!("{en} ends a talk call"))
         }
     }
-}
-
-fn kit(event: &KitEvent, about: &Context<'_>, who: &BilingualText) -> BilingualText {
-    let (site, zh, en) = match event {
-        KitEvent::Issued { site, .. } => (site, "发放", "issues"),
-        KitEvent::Revoked { site } => (site, "吊销", "revokes"),
-    };
-    let name = about.site(site);
-    message(
-        format!("{}{zh}应急箱：{}", who.zh, name.zh),
-        format!("{} {en} the emergency kit {}", who.en, name.en),
-    )
 }

@@ -7,7 +7,6 @@ use tokio::sync::mpsc;
 use tokio::time::{MissedTickBehavior, interval};
 use weir_core::numbers::talk_label;
 use weir_core::records::alarms::NewAlarm;
-use weir_core::records::talk_bursts::{TalkBurstEvent, TalkBursts};
 use weir_core::records::{RecordChange, Records};
 use weir_dispatch::alarm::{Alarm, AlarmCause};
 use weir_media::talk::{EndedBurst, TalkEvent};
@@ -17,6 +16,7 @@ use weir_model::id::RecordId;
 use weir_model::journal::About;
 
 use super::Talk;
+use crate::records::talk_bursts::{TalkBurstEvent, TalkBursts};
 
 const EMERGENCY: &str = "talk_emergency";
 const EMERGENCY_CHECK_INTERVAL: Duration = Duration::from_secs(2);

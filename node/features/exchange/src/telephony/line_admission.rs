@@ -12,7 +12,6 @@ use tokio::sync::Mutex;
 use tokio::time::{sleep, timeout};
 use weir_core::ports::FaxTerminal;
 use weir_core::records::Records;
-use weir_core::records::supervision::SupervisionEvent;
 use weir_core::sites::Sites;
 use weir_media::call::{CallState, CallView, Declined};
 use weir_media::intersite::Admit;
@@ -24,6 +23,7 @@ use weir_rules::emergency_mode::{LineVerdict, commands, judge_line};
 use weir_transport::Admission;
 
 use super::activity::TelephoneActivity;
+use crate::records::supervision::SupervisionEvent;
 
 /// For the far side to agree that a call is over; then the urgent one is tried all the same.
 const RELEASE_TIMEOUT: Duration = Duration::from_secs(2);

@@ -5,7 +5,6 @@
 use std::sync::Arc;
 
 use weir_core::records::Records;
-use weir_core::records::supervision::SupervisionEvent;
 use weir_core::sites::Sites;
 use weir_core::sounds::Sounds;
 use weir_media::call::{CallView, Exchange};
@@ -15,6 +14,7 @@ use weir_model::directory::{SupervisionGrant, SupervisionVerb};
 use weir_model::id::PersonId;
 
 use super::supervision::announce;
+use crate::records::supervision::SupervisionEvent;
 
 /// Stands in the journal where the supervisor's number would.
 const SOURCE: &str = "API";

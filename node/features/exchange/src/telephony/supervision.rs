@@ -7,7 +7,6 @@ use std::time::Duration;
 
 use tokio::time::{sleep, timeout};
 use weir_core::records::Records;
-use weir_core::records::supervision::SupervisionEvent;
 use weir_core::sites::Sites;
 use weir_core::sounds::Sounds;
 use weir_media::call::{CallState, CallView, Declined, Exchange, TransferTarget};
@@ -16,6 +15,8 @@ use weir_media::recording::JoinedConversation;
 use weir_media::rtp::relay::{Music, Side, SupervisorHearers};
 use weir_model::directory::{Codec, StarCode, SupervisionGrant, SupervisionVerb};
 use weir_model::id::CallId;
+
+use crate::records::supervision::SupervisionEvent;
 
 /// An order does not wait longer for its sentence; a tone stands in.
 const SENTENCE_TIMEOUT: Duration = Duration::from_secs(2);

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use weir_cameras::api::cameras;
 use weir_core::clock_and_random;
 use weir_core::records::RecordChange;
-use weir_core::search::description::FactKind;
+use weir_core::records::searched::FactKind;
 use weir_core::search::lines::FactFilter;
 use weir_core::state::Core;
 use weir_http::decision::{author, key};
@@ -221,7 +221,7 @@ impl<'a> AskedIncident<'a> {
         };
         let (added, more) = search.lines(&added, None, limits).await?;
         lines.extend(added);
-        lines.extend(search.lines_of(self.id).await?);
+        lines.extend(search.lines_of::<Incident>(RecordId(self.id.0)).await?);
         lines.sort_by_key(|line| (line.heading.fact.at, line.heading.fact.id));
         lines.dedup_by_key(|line| line.heading.fact.id);
         let is_whole = self.sites.len() == self.defined.extent.sites.len();

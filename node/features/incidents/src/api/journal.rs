@@ -84,11 +84,7 @@ pub(crate) async fn tail(
     let readable = readable_sites(&api, author(&api, &headers)?.person.as_ref())?;
     let view = api.site.view().borrow().clone();
     let directory = api.consensus.view().borrow().state.directory.clone();
-    let about = context::Context::new(
-        (&directory, &api.sounds.versions, api.config.numbering()),
-        &view.picture.activations,
-        &view.facts,
-    );
+    let about = api.search.names(&directory).knowing(&view.picture.activations, &view.facts);
     let facts = view.facts.iter().filter(|one| readable.is_empty() || readable.contains(&one.site));
     let older = facts.clone().count().saturating_sub(tail.limit.unwrap_or(50));
     Ok(Json(facts.skip(older).map(|fact| answer(fact, &about)).collect()))

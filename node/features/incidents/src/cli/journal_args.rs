@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use weir_core::local_time;
-use weir_core::search::description::FactKind;
+use weir_core::records::searched::FactKind;
 use weir_http::cli::target::{OptionalTarget, Target};
 
 #[derive(Debug, Args)]

@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use anyhow::{Context, Result};
 use serde::Serialize;
-use weir_core::fact_text::faxes::state;
 use weir_core::local_time;
 use weir_http::cli::client::{Client, ClientError, escaped};
 use weir_http::cli::output::{show, show_saved};
@@ -18,6 +17,7 @@ use super::fax_args::{FaxCommand, OneFax};
 use crate::api::faxes::answer::FaxAnswer;
 use crate::api::faxes::{FaxRemarkRequest, FaxRepetition, FaxesAnswer};
 use crate::fax::error::FaxError;
+use crate::records::faxes::state;
 
 const FAXES: &str = "/api/v1/faxes";
 /// A document is converted, or fetched from another site, before the node answers.

@@ -2,7 +2,6 @@
 
 use anyhow::Result;
 use serde::Serialize;
-use weir_core::fact_text::messages::{report, state};
 use weir_core::local_time;
 use weir_http::cli::client::{Client, escaped};
 use weir_http::cli::output::show;
@@ -13,6 +12,7 @@ use weir_rules::message::DeliveryState;
 use super::message_args::{MessageCommand, MessageOptions, OneMessage};
 use crate::api::messages::answer::{DeliveryAnswer, MessageAnswer, MessagesAnswer};
 use crate::api::messages::{MessageRequest, ResendRequest};
+use crate::records::messages::{report, state};
 
 const MESSAGES: &str = "/api/v1/messages";
 

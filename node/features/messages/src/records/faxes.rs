@@ -1,11 +1,23 @@
-//! Faxes as sentences.
+//! Faxes in the journal.
 
+use weir_core::fact_text::context::{Context, EventNames, message};
+use weir_core::records::kind::{AfterLostDisk, Declaration};
+use weir_core::records::searched::{EventRole, FactKind, Searched};
 use weir_model::cluster::refusal::BilingualText;
-use weir_model::journal::Fact;
 use weir_model::record::RecordEntry;
 use weir_rules::fax::{Fax, FaxDirection, FaxEnding, FaxEvent, FaxState, incoming_reason};
 
-use super::context::message;
+pub(super) const FAX: Declaration<Fax> = Declaration {
+    lists_open: true,
+    sentence: line,
+    searched: Searched {
+        category: FactKind::Fax,
+        is_one_line: false,
+        events: &[("received", &[EventRole::DutyLog])],
+    },
+    // The recovery ends a fax that waited as unknown.
+    after_lost_disk: AfterLostDisk::Stands,
+};
 
 /// In Chinese and English.
 pub fn state(state: FaxState) -> (&'static str, &'static str) {
@@ -49,9 +61,8 @@ fn adding(sentence: BilingualText, text: &str) -> BilingualText {
     }
 }
 
-/// `None`: the fact is about something else.
-pub(crate) fn line(fact: &Fact, BilingualText { zh, en }: &BilingualText) -> Option<BilingualText> {
-    let entry = RecordEntry::read::<Fax>(fact)?;
+fn line(entry: &RecordEntry<FaxEvent>, _: &Context<'_>, names: &EventNames) -> BilingualText {
+    let BilingualText { zh, en } = &names.who;
     let [number, second, third] =
         [0, 1, 2].map(|nth| entry.texts.get(nth).map_or("", String::as_str));
     let (fax_zh, fax_en) = (format!("发往 {number} 的传真"), format!("the fax to {number}"));
@@ -118,5 +129,5 @@ pub(crate) fn line(fact: &Fact, BilingualText { zh, en }: &BilingualText) -> Opt
             second,
         ),
     };
-    Some(adding(message(zh, en), rest))
+    adding(message(zh, en), rest)
 }

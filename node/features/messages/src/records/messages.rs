@@ -1,11 +1,19 @@
-//! Messages as sentences.
+//! Messages in the journal.
 
+use weir_core::fact_text::context::{Context, EventNames, message};
+use weir_core::records::kind::{AfterLostDisk, Declaration};
+use weir_core::records::searched::{FactKind, Searched};
 use weir_model::cluster::refusal::BilingualText;
-use weir_model::journal::Fact;
 use weir_model::record::RecordEntry;
 use weir_rules::message::{DeliveryReport, DeliveryState, MessageEvent, OutgoingMessage};
 
-use super::context::{Context, message};
+pub(super) const MESSAGE: Declaration<OutgoingMessage> = Declaration {
+    lists_open: true,
+    sentence: line,
+    searched: Searched::under(FactKind::Message),
+    // The recovery ends a delivery that waited as unknown.
+    after_lost_disk: AfterLostDisk::Stands,
+};
 
 /// In Chinese and English.
 pub fn state(state: DeliveryState) -> (&'static str, &'static str) {
@@ -40,13 +48,15 @@ fn progress(texts: &[String], count: usize, (zh, en): (&str, &str)) -> Bilingual
     )
 }
 
-/// `None`: the fact is about something else.
-pub(crate) fn line(fact: &Fact, about: &Context<'_>, who: &BilingualText) -> Option<BilingualText> {
-    let entry = RecordEntry::read::<OutgoingMessage>(fact)?;
+fn line(
+    entry: &RecordEntry<MessageEvent>,
+    about: &Context<'_>,
+    EventNames { who, .. }: &EventNames,
+) -> BilingualText {
     let weir = message("Weir ", "Weir");
     let BilingualText { zh, en } = if entry.who.is_some() { who } else { &weir };
     let [first, second] = [0, 1].map(|nth| entry.texts.get(nth).map_or("", String::as_str));
-    Some(match &entry.event {
+    match &entry.event {
         MessageEvent::Addressed { .. } => {
             let all: Vec<_> =
                 entry.texts.chunks(2).map(|one| one.join(" ").trim().to_owned()).collect();
@@ -89,5 +99,5 @@ pub(crate) fn line(fact: &Fact, about: &Context<'_>, who: &BilingualText) -> Opt
         MessageEvent::Closed => {
             message(format!("消息处理完毕：{first}"), format!("a message is finished: {first}"))
         }
-    })
+    }
 }

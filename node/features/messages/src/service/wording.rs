@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use chrono::{DateTime, SecondsFormat};
 use serde_json::json;
-use weir_core::fact_text::duty::site_time;
 use weir_core::fact_text::{gate_orders, responses};
+use weir_core::local_time::site_time;
 use weir_dispatch::alarm::RaisedAlarm;
 use weir_http::documents;
 use weir_model::cluster::refusal::BilingualText;

@@ -3,7 +3,6 @@
 use anyhow::Result;
 use chrono::{DateTime, Local};
 use serde_json::json;
-use weir_core::fact_text::messages;
 use weir_core::fact_text::plans::{ending, state, why};
 use weir_core::{clock_and_random, local_time};
 use weir_dispatch::plan::{ActivationStatus, Unreached};
@@ -12,6 +11,7 @@ use weir_http::cli::client::{Client, escaped};
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
 use weir_http::intents::{IntentProgress, SentIntent};
+use weir_messages::records::messages;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::narrow;
 use weir_model::intent::Mode;

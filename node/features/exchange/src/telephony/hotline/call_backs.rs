@@ -10,7 +10,6 @@ use futures_util::stream::FuturesUnordered;
 use tokio::time::{Instant, interval, sleep, timeout};
 use weir_consensus::site::RecordError;
 use weir_core::numbers::name_of;
-use weir_core::records::queue_calls::{OwedCallBack, QueueEvent, QueueRecord};
 use weir_core::records::{RecordChange, Records};
 use weir_media::queue::{RingOutcome, Ticket};
 use weir_model::cluster::refusal::BilingualText;
@@ -20,6 +19,7 @@ use weir_model::record::RecordState;
 
 use super::offering::CallerDisplay;
 use super::{Hotline, OwnTicket, now_ms};
+use crate::records::queue_calls::{OwedCallBack, QueueEvent, QueueRecord};
 
 /// Of all sites whose journals this node keeps.
 const OWED_MAX: usize = 2_000;

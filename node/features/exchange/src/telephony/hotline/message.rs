@@ -9,7 +9,6 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use weir_core::clock_and_random;
 use weir_core::records::RecordChange;
-use weir_core::records::queue_calls::{QueueEvent, QueueRecord};
 use weir_media::queue::{Advice, CallerLabel, Claim, QueueOverview, QueueReport, RingOutcome};
 use weir_model::codec;
 use weir_model::directory::{AgentChoice, PauseReason};
@@ -17,6 +16,7 @@ use weir_model::id::{NodeId, RecordId, SiteId};
 use weir_transport::{Class, Urgency};
 
 use super::{Hotline, HotlineState, now_ms};
+use crate::records::queue_calls::{QueueEvent, QueueRecord};
 
 /// Over a satellite, once lost.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(4);

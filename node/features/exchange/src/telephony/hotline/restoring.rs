@@ -6,11 +6,11 @@ use std::time::Duration;
 
 use tokio::time::sleep;
 use weir_consensus::site::RecordError;
-use weir_core::records::queue_calls::QueueRecord;
 use weir_media::queue::day_began_ms;
 use weir_model::id::WallMs;
 
 use super::{Hotline, HotlineState, now_ms};
+use crate::records::queue_calls::QueueRecord;
 
 /// Calls are resumed one by one, and another site first waits for its last report to time out.
 const TICKETS_DELAY_MS: u64 = 5_000;

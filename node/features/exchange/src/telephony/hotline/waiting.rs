@@ -8,7 +8,6 @@ use tokio::sync::watch;
 use tokio::time::{Instant, timeout};
 use weir_core::clock_and_random;
 use weir_core::records::RecordChange;
-use weir_core::records::queue_calls::{QueueEvent, QueueRecord};
 use weir_media::ivr::{IvrEvent, IvrSession};
 use weir_media::queue::{CallerFate, RingOutcome, Ticket, TicketAdvice};
 use weir_model::directory::{CallQueue, StarCode};
@@ -20,6 +19,7 @@ use super::call_backs::CALL_BACKS_MAX;
 use super::caller::{CallFinder, Handover, HotlineCaller, NOBODY, say};
 use super::offering::CallerDisplay;
 use super::{Hotline, OwnTicket, now_ms};
+use crate::records::queue_calls::{QueueEvent, QueueRecord};
 
 /// The queue's site answers within this, or counts as cut off.
 const ADVICE_TIMEOUT: Duration = Duration::from_secs(5);

@@ -1,13 +1,15 @@
 //! A gate order as the API shows it.
 
 use serde::{Deserialize, Serialize};
-use weir_core::fact_text::gate_orders::{entry_line, summary};
+use weir_core::fact_text::gate_orders::summary;
 use weir_http::signed_by::SignedBy;
 use weir_model::directory::{Amount, Directory, Element, GateOrderKind};
 use weir_model::id::{PersonId, PlanId, RecordId, SiteId, StationId};
 use weir_rules::gate_order::{
     GateOrder, GateOrderEvent, OrderFigures, OrderStamp, OrderState, OrderStep, OrderWording,
 };
+
+use crate::records::gate_orders::entry_line;
 
 const UNNUMBERED: &str = "电话调度令 / by telephone";
 

@@ -3,7 +3,7 @@
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
-use weir_core::fact_text::duty::site_time;
+use weir_core::local_time::site_time;
 use weir_http::decision::Shared;
 use weir_http::input::limited;
 use weir_http::problem::{Problem, conflict};
