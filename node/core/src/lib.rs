@@ -4,6 +4,8 @@ pub mod attempt_times;
 pub mod clock_and_random;
 pub mod config;
 pub mod consensus;
+pub mod endpoint;
+pub mod endpoints;
 pub mod fact_text;
 pub mod files;
 pub mod folder;

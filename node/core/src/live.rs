@@ -36,7 +36,7 @@ pub fn start(sites: &Sites) -> LiveValues {
 }
 
 /// Empty: the watcher asks again later.
-pub async fn answer(live: &LiveValues, sites: &Sites, from: NodeId, body: &[u8]) -> Bytes {
+pub(crate) async fn answer(live: &LiveValues, sites: &Sites, from: NodeId, body: &[u8]) -> Bytes {
     match sites.has_devices() && sites.site_of(from).is_some() {
         true => live.answer(from, body).await,
         false => Bytes::new(),

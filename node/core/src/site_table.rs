@@ -9,16 +9,16 @@ use std::str::FromStr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::Bytes;
 use futures_util::future::join_all;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::sync::{Mutex, watch};
 use tokio::task::spawn_blocking;
-use weir_model::codec::{self, Stored};
+use weir_model::codec::Stored;
 use weir_model::id::{Hash, NodeId, WallMs};
 use weir_transport::{Class, Urgency};
 
+use crate::endpoint::{CallOptions, Endpoint, RequestError, Served, call};
 use crate::files::sealed::{Setting, SettingContent, SettingVersion};
 use crate::host::private_file;
 use crate::sites::Sites;
@@ -28,11 +28,11 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(6);
 
 /// One entry. What was taken away stays as an entry that says so.
 pub trait SiteEntry:
-    Clone + PartialEq + Serialize + DeserializeOwned + Send + Sync + 'static
+    Clone + PartialEq + Serialize + DeserializeOwned + Served + Send + Sync + 'static
 {
     type Key: Clone + Ord + Display + FromStr + Serialize + DeserializeOwned + Send + Sync;
     /// What the nodes tell each other.
-    type Message: Stored + From<SiteEntries<Self>> + Into<SiteEntries<Self>> + Send;
+    type Message: Stored + From<SiteEntries<Self>> + Into<SiteEntries<Self>> + Send + Sync;
     /// In the node's data folder.
     const FILE: &'static str;
 
@@ -51,6 +51,14 @@ pub trait SiteEntry:
     fn version(&self) -> SettingVersion {
         SettingVersion { is_final: self.is_final(), set_ms: self.set_ms() }
     }
+}
+
+/// Each table is an endpoint: a node sends its entries, and the reply has the other node's.
+impl<T: SiteEntry> Endpoint for T {
+    type Request = T::Message;
+    type Reply = T::Message;
+    const OPTIONS: CallOptions =
+        CallOptions::new(Class::Control, Urgency::Ordinary, ANSWER_TIMEOUT);
 }
 
 pub type SiteEntries<T> = BTreeMap<<T as SiteEntry>::Key, T>;
@@ -163,41 +171,38 @@ impl<T: SiteEntry> SiteTable<T> {
     }
 
     /// Another node of the site says what it has, and hears what this one has.
-    pub async fn answer(&self, sites: &Sites, from: NodeId, body: &[u8]) -> Bytes {
+    pub async fn answer(
+        &self,
+        sites: &Sites,
+        from: NodeId,
+        told: T::Message,
+    ) -> Option<T::Message> {
         if sites.site_of(from).as_ref() != Some(&sites.own) {
             tracing::warn!(%from, "a node of another site asked for what is this site's alone");
-            return Bytes::new();
+            return None;
         }
-        let Ok(told) = codec::decode::<T::Message>(body) else { return Bytes::new() };
         if let Err(error) = self.merge(told.into()).await {
             tracing::warn!(%error, file = T::FILE, "what another node knows was not kept");
-            return Bytes::new();
+            return None;
         }
-        self.message()
+        Some(self.message())
     }
 
-    fn message(&self) -> Bytes {
-        let message = T::Message::from(SiteEntries::<T>::clone(&self.entries()));
-        codec::encode(&message).map(Bytes::from).unwrap_or_default()
+    fn message(&self) -> T::Message {
+        T::Message::from(SiteEntries::<T>::clone(&self.entries()))
     }
 
     /// Tells the site's other nodes and hears from them. Returns the names of those that did not
     /// answer.
     pub async fn compare(&self, sites: &Sites) -> Vec<String> {
-        let (body, others) = (self.message(), sites.others_here());
-        if body.is_empty() {
-            return Vec::new();
-        }
-        let asked = others.iter().map(|other| {
-            let (ordinary, body) = (Urgency::Ordinary, body.clone());
-            sites.link.call(other.id, Class::Control, ordinary, body, ANSWER_TIMEOUT)
-        });
+        let (message, others) = (self.message(), sites.others_here());
+        let asked = others.iter().map(|other| call::<T>(&sites.link, other.id, &message));
         let mut silent = Vec::new();
         for (other, answer) in others.iter().zip(join_all(asked).await) {
-            let told = answer.ok().and_then(|body| codec::decode::<T::Message>(&body).ok());
-            let taken = match told {
-                Some(told) => self.merge(told.into()).await.is_ok(),
-                None => false,
+            let taken = match answer {
+                Ok(told) => self.merge(told.into()).await.is_ok(),
+                Err(RequestError::Encode(_)) => return Vec::new(),
+                Err(_) => false,
             };
             if !taken {
                 silent.push(other.name.to_string());

@@ -29,8 +29,9 @@ use weir_consensus::site::{self, ActiveNodes, IntentGate, Outbox, Site};
 use weir_consensus::store::{self, AppliedView};
 use weir_consensus::{ProposalRequest, Settings, replace_silent_voters};
 use weir_core::clock_and_random;
-use weir_core::config::{Config, SpeechConfig, address, console_url};
+use weir_core::config::{Config, SpeechConfig, address};
 use weir_core::consensus::{Consensus, Runtime};
+use weir_core::endpoint::Registry;
 use weir_core::folder::{DataFolder, SavedMembership, cluster_id};
 use weir_core::host::access_log::AccessLog;
 use weir_core::host::{secret_files, service, storage};
@@ -63,7 +64,7 @@ use weir_water::state::WaterApi;
 use weir_web::start::{self, ShownFeatures};
 
 use self::site_media::{SiteMedia, media};
-use crate::inbound::{Inbound, Receivers};
+use crate::inbound::Inbound;
 use crate::node::Node;
 use crate::{api, config_check, routes};
 
@@ -144,7 +145,7 @@ fn maintain(node: &Node, tasks: &TaskTracker, stop: &CancellationToken) {
     let (me, is_satellite) = (node.membership.node(), config.satellite.is_some());
     let own = (config.site.clone(), node.membership.clone());
     tasks.spawn(follow_members(consensus.clone(), link.clone(), own, stop.clone()));
-    tasks.spawn(renewal::keep(certificates(node), stop.clone()));
+    tasks.spawn(renewal::keep(Certificates::of(node), stop.clone()));
     let here = config.advertised();
     tasks.spawn(announce_addresses(consensus.clone(), me, here, stop.clone()));
     tasks.spawn(contact::seek(node.sites.clone(), is_satellite, stop.clone()));
@@ -171,36 +172,16 @@ fn maintain(node: &Node, tasks: &TaskTracker, stop: &CancellationToken) {
     tasks.spawn(node.gate.clone().fetch_lost(stop.clone()));
 }
 
-fn certificates(node: &Node) -> Certificates {
-    Certificates {
-        consensus: node.consensus.clone(),
-        membership: node.membership.clone(),
-        identity: node.identity.clone(),
-        ca: node.ca.clone(),
-        link: node.link.clone(),
-        folder: DataFolder::new(&node.config.data),
-        life: node.config.certificate_life(),
-    }
-}
-
-fn receivers(node: &Node) -> Receivers {
-    Receivers {
-        consensus: node.consensus.clone(),
-        gate: node.gate.clone(),
-        certificates: certificates(node),
-        sites: node.sites.clone(),
-        sounds: node.sounds.clone(),
-        telephony: node.exchange.telephony.clone(),
-        video: node.video.video.clone(),
-        recordings: node.recordings.recordings.clone(),
-        copies: node.backup.copies.clone(),
-        console: console_url::ConsoleUrl::of(&node.config),
-        live: node.live.clone(),
-        failed_disks: node.backup.failed_disks.clone(),
-        water: node.water.water.clone(),
-        budget: node.budget.clone(),
-        pair: node.exchange.pair.clone(),
-    }
+fn endpoints(node: &Node) -> Registry {
+    let mut registry = Registry::default();
+    weir_core::endpoints::endpoints(&node.core, &mut registry);
+    weir_cameras::endpoints::endpoints(&node.video, &mut registry);
+    weir_water::endpoints::endpoints(&node.water, &mut registry);
+    weir_exchange::endpoints::endpoints(&node.exchange, &mut registry);
+    weir_admin::endpoints::endpoints(&node.admin, &mut registry);
+    weir_backup::endpoints::endpoints(&node.backup, &mut registry);
+    weir_web::endpoints::endpoints(&node.core, &mut registry);
+    registry
 }
 
 fn pair_parts(node: &Node) -> PairParts {
@@ -409,7 +390,7 @@ async fn take_up(
     tasks: &TaskTracker,
     stop: &CancellationToken,
 ) -> anyhow::Result<()> {
-    inbound.serve(receivers(node));
+    inbound.serve(endpoints(node))?;
     let sender = Arc::new(OrderSender {
         me: node.membership.node(),
         identity: node.identity.clone(),

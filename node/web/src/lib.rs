@@ -5,6 +5,7 @@ mod assets;
 mod camera_viewers;
 mod change_stream;
 mod connection_slots;
+pub mod endpoints;
 pub mod events;
 mod guard;
 mod https_listener;

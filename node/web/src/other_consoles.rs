@@ -5,13 +5,12 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use bytes::Bytes;
 use futures_util::future::join_all;
 use serde::{Deserialize, Serialize};
 use weir_core::config::console_url::ConsoleUrl;
+use weir_core::endpoint::{CallOptions, call};
 use weir_core::sites::Sites;
 use weir_model::cluster::decision::{Member, MemberRole};
-use weir_model::codec;
 use weir_model::format::SEALED_LEVEL;
 use weir_model::id::{NodeId, NodeName, SiteId};
 use weir_transport::{Class, Urgency};
@@ -23,16 +22,16 @@ const ASK_INTERVAL: Duration = Duration::from_secs(3_600);
 /// As a question it has no URL.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub struct ConsoleMessage {
-    url: Option<String>,
+    pub(crate) url: Option<String>,
 }
 
 weir_model::stored! {
     ConsoleMessage, 93, 256, "address of a console";
 }
 
-pub fn answer(own: Option<&ConsoleUrl>) -> Bytes {
-    let url = own.map(|url| url.0.clone());
-    codec::encode(&ConsoleMessage { url }).map(Bytes::from).unwrap_or_default()
+weir_core::endpoint! {
+    pub(crate) ConsoleEndpoint: ConsoleMessage => ConsoleMessage,
+        CallOptions::new(Class::Control, Urgency::Ordinary, ANSWER_TIMEOUT);
 }
 
 #[derive(Debug, Serialize)]
@@ -52,14 +51,8 @@ impl OtherConsoles {
         let known = all().get(&node).cloned();
         if known.as_ref().is_none_or(|(asked, _)| asked.elapsed() > ASK_INTERVAL)
             && sites.hears(node)
-            && let asked = sites.link.call(
-                node,
-                Class::Control,
-                Urgency::Ordinary,
-                answer(None),
-                ANSWER_TIMEOUT,
-            )
-            && let Ok(Ok(ConsoleMessage { url })) = asked.await.map(|said| codec::decode(&said))
+            && let Ok(ConsoleMessage { url }) =
+                call::<ConsoleEndpoint>(&sites.link, node, &ConsoleMessage::default()).await
         {
             let url = url.and_then(|url| ConsoleUrl::try_from(url).ok());
             all().insert(node, (Instant::now(), url.clone()));

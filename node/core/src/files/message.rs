@@ -8,8 +8,10 @@ use weir_model::codec;
 use weir_model::id::{Hash, NodeId, SiteId};
 use weir_transport::{Class, Urgency};
 
+use super::older::{BlobPiece, PIECE_OPTIONS};
 use super::sealed::{SealedSetting, SettingId, SettingVersion};
 use super::site_files::{FetchReason, SiteFile};
+use crate::endpoint::{CallOptions, Endpoint, Served, call_with};
 use crate::sites::Sites;
 
 /// A keeper works on one file for so long, and goes on with it when it is asked again.
@@ -65,14 +67,24 @@ weir_model::stored! {
     CopyReply, 108, 4 << 20, "reply about copies";
 }
 
+crate::endpoint! {
+    CopyEndpoint: CopyRequest => CopyReply,
+        CallOptions::new(Class::Control, Urgency::Ordinary, SHORT_ANSWER_TIMEOUT);
+    /// Takes [`CopyRequest::Piece`] only.
+    pub(crate) PieceEndpoint: CopyRequest => BlobPiece, PIECE_OPTIONS;
+}
+
+// The two share a kind, so the backup feature answers both with one raw handler.
+impl Served for CopyEndpoint {}
+impl Served for PieceEndpoint {}
+
 /// `None`: the node did not answer, or refused.
 pub async fn ask(sites: &Sites, node: NodeId, request: &CopyRequest) -> Option<CopyReply> {
-    let body = codec::encode(request).ok()?;
     let is_long =
         matches!(request, CopyRequest::Take(_) | CopyRequest::Versions | CopyRequest::Get(_));
-    let (class, urgency, timeout) = match is_long || body.len() > SHORT_REQUEST_MAX_BYTES {
-        true => (Class::Bulk, Urgency::Bulk, BULK_ANSWER_TIMEOUT),
-        false => (Class::Control, Urgency::Ordinary, SHORT_ANSWER_TIMEOUT),
+    let options = match is_long || codec::encode(request).ok()?.len() > SHORT_REQUEST_MAX_BYTES {
+        true => CallOptions::new(Class::Bulk, Urgency::Bulk, BULK_ANSWER_TIMEOUT),
+        false => CopyEndpoint::OPTIONS,
     };
-    codec::decode(&sites.link.call(node, class, urgency, body.into(), timeout).await.ok()?).ok()
+    Some(call_with::<CopyEndpoint>(&sites.link, node, request, options).await.ok()?.reply)
 }

@@ -1,8 +1,18 @@
 //! Requests for files as nodes make them below format level 3.
 
+use std::time::Duration;
+
 use serde::{Deserialize, Serialize};
 use weir_consensus::blob::BlobId;
 use weir_model::id::Hash;
+use weir_transport::{Class, Urgency};
+
+use crate::endpoint::CallOptions;
+
+/// For three pieces that share what others leave of 64 kbit/s.
+const PIECE_TIMEOUT: Duration = Duration::from_secs(180);
+pub(crate) const PIECE_OPTIONS: CallOptions =
+    CallOptions::new(Class::Bulk, Urgency::Bulk, PIECE_TIMEOUT);
 
 /// How a part is asked for before format level 3.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize)]
@@ -42,4 +52,10 @@ pub struct StillRequest {
 
 weir_model::stored! {
     StillRequest, 92, 128, "request for an incident's picture";
+}
+
+crate::endpoint! {
+    pub(crate) BlobEndpoint: BlobRequest => BlobPiece, PIECE_OPTIONS;
+    pub(crate) FaxPdfEndpoint: FaxPdfRequest => BlobPiece, PIECE_OPTIONS;
+    pub(crate) StillEndpoint: StillRequest => BlobPiece, PIECE_OPTIONS;
 }

@@ -10,15 +10,17 @@ use std::time::Duration;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use weir_consensus::blob::{BlobError, BlobId, BlobName, BlobStore, FetchClaim, HashedBlobs};
-use weir_model::codec::{self, Stored};
 use weir_model::id::{Hash, NodeId, SiteId};
-use weir_transport::{Class, Urgency};
 
 use super::allowance::AllowanceMeter;
-use super::message::CopyRequest;
-use super::older::{BlobPiece, BlobRequest, FaxPdfRequest, StillRequest};
+use super::message::{CopyRequest, PieceEndpoint};
+use super::older::{
+    BlobEndpoint, BlobPiece, BlobRequest, FaxPdfEndpoint, FaxPdfRequest, PIECE_OPTIONS,
+    StillEndpoint, StillRequest,
+};
 use super::places::CopyPlaces;
 use crate::clock_and_random::wall;
+use crate::endpoint::{CallOptions, call_with};
 use crate::host::storage::disk_room;
 use crate::sites::{Sites, budget};
 use crate::sounds::staging;
@@ -26,8 +28,6 @@ use crate::sounds::staging;
 /// A second of a slow satellite.
 const SATELLITE_PIECE_BYTES: usize = 16 << 10;
 pub const PIECE_BYTES: usize = 96 << 10;
-/// For three pieces that share what others leave of 64 kbit/s.
-const PIECE_TIMEOUT: Duration = Duration::from_secs(180);
 /// While a person waits for a page or a picture.
 const WAITED_PIECE_TIMEOUT: Duration = Duration::from_secs(20);
 pub const FAXES_MAX_BYTES: u64 = 4 << 30;
@@ -302,22 +302,30 @@ impl SiteFiles {
         if !self.pays(fetch, node, file.bytes.saturating_sub(offset).min(most as u64)).await {
             return None;
         }
-        let sha256 = file.sha256;
-        let body = match file.kind {
-            _ if self.places().is_upgraded => {
-                codec::encode(&CopyRequest::Piece { owner: owner.clone(), file, offset, reason })
-            }
-            FileKind::Recording(blob) => codec::encode(&BlobRequest { blob, offset }),
-            FileKind::Fax => codec::encode(&FaxPdfRequest { sha256, offset }),
-            FileKind::Picture => codec::encode(&StillRequest { sha256, offset }),
-            FileKind::Voicemail => return None,
-        };
         let is_waited =
             reason == FetchReason::Person && !matches!(file.kind, FileKind::Recording(_));
-        let timeout = if is_waited { WAITED_PIECE_TIMEOUT } else { PIECE_TIMEOUT };
-        let answer =
-            self.sites.link.call(node, Class::Bulk, Urgency::Bulk, body.ok()?.into(), timeout);
-        Some(codec::decode::<BlobPiece>(&answer.await.ok()?).ok()?.bytes)
+        let timeout = if is_waited { WAITED_PIECE_TIMEOUT } else { PIECE_OPTIONS.timeout };
+        let options = CallOptions { timeout, ..PIECE_OPTIONS };
+        let (link, sha256) = (&self.sites.link, file.sha256);
+        let piece = match file.kind {
+            _ if self.places().is_upgraded => {
+                let request = CopyRequest::Piece { owner: owner.clone(), file, offset, reason };
+                call_with::<PieceEndpoint>(link, node, &request, options).await
+            }
+            FileKind::Recording(blob) => {
+                call_with::<BlobEndpoint>(link, node, &BlobRequest { blob, offset }, options).await
+            }
+            FileKind::Fax => {
+                call_with::<FaxPdfEndpoint>(link, node, &FaxPdfRequest { sha256, offset }, options)
+                    .await
+            }
+            FileKind::Picture => {
+                call_with::<StillEndpoint>(link, node, &StillRequest { sha256, offset }, options)
+                    .await
+            }
+            FileKind::Voicemail => return None,
+        };
+        Some(piece.ok()?.reply.bytes)
     }
 
     /// Voicemail is given only to the nodes of its own site and of that site's keeper.
@@ -347,22 +355,18 @@ impl SiteFiles {
         self.pays(fetch, from, piece.len() as u64).await.then_some(piece)
     }
 
-    pub async fn answer_piece(&self, from: NodeId, fetch: FileFetch<'_>, offset: u64) -> Bytes {
-        let bytes = self.read_piece(from, fetch, offset).await.unwrap_or_default();
-        codec::encode(&BlobPiece { bytes }).map(Bytes::from).unwrap_or_default()
+    pub async fn answer_piece(&self, from: NodeId, fetch: FileFetch<'_>, offset: u64) -> BlobPiece {
+        BlobPiece { bytes: self.read_piece(from, fetch, offset).await.unwrap_or_default() }
     }
 
     /// Answers the requests that nodes send before format level 3, one for each kind of file.
-    pub async fn answer_older(&self, from: NodeId, body: &[u8]) -> Bytes {
-        let asked = match body.first().copied() {
-            Some(BlobRequest::KIND) => codec::decode::<BlobRequest>(body)
-                .map(|one| (FileKind::Recording(one.blob), Hash::default(), one.offset)),
-            Some(FaxPdfRequest::KIND) => codec::decode::<FaxPdfRequest>(body)
-                .map(|one| (FileKind::Fax, one.sha256, one.offset)),
-            _ => codec::decode::<StillRequest>(body)
-                .map(|one| (FileKind::Picture, one.sha256, one.offset)),
-        };
-        let Ok((kind, sha256, offset)) = asked else { return Bytes::new() };
+    pub(crate) async fn answer_older(
+        &self,
+        from: NodeId,
+        kind: FileKind,
+        sha256: Hash,
+        offset: u64,
+    ) -> BlobPiece {
         let file = SiteFile { kind, sha256, bytes: 0 };
         let fetch = FileFetch { file, owner: &self.sites.own, reason: FetchReason::Person };
         self.answer_piece(from, fetch, offset).await

@@ -3,19 +3,18 @@
 
 use std::time::Duration;
 
-use bytes::Bytes;
 use futures_util::{StreamExt, stream};
 use serde::{Deserialize, Serialize};
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 use weir_consensus::disk::RocksDisk;
 use weir_consensus::site::{RecordError, RecordTable};
-use weir_model::codec;
 use weir_model::id::NodeId;
 use weir_model::record::RecordState;
 use weir_transport::{Class, Urgency};
 
 use super::{RecordChange, Records};
+use crate::endpoint::{CallOptions, call};
 use crate::sites::Sites;
 
 /// In one message: each may have 13 KiB.
@@ -37,6 +36,11 @@ pub struct RecordDelivery {
 
 weir_model::stored! {
     RecordDelivery, 79, 256 << 10, "facts of records";
+}
+
+crate::endpoint! {
+    pub(crate) DeliveryEndpoint: RecordDelivery => RecordDelivery,
+        CallOptions::new(Class::Control, Urgency::Ordinary, ANSWER_TIMEOUT);
 }
 
 impl Records {
@@ -73,17 +77,17 @@ impl Records {
     }
 }
 
-/// Empty: they were not taken.
-pub async fn answer(records: &Records, from: NodeId, body: &[u8]) -> Bytes {
-    let (Ok(table), Ok(RecordDelivery { facts })) = (records.table(), codec::decode(body)) else {
-        return Bytes::new();
-    };
-    for fact in facts {
-        if table.receive(from, fact).await.is_err() {
-            return Bytes::new();
-        }
+/// Returns `None` unless all facts were taken.
+pub(crate) async fn answer(
+    records: &Records,
+    from: NodeId,
+    delivery: RecordDelivery,
+) -> Option<RecordDelivery> {
+    let table = records.table().ok()?;
+    for fact in delivery.facts {
+        table.receive(from, fact).await.ok()?;
     }
-    codec::encode(&RecordDelivery::default()).map(Bytes::from).unwrap_or_default()
+    Some(RecordDelivery::default())
 }
 
 /// Until `stop`.
@@ -124,11 +128,10 @@ async fn deliver_some(
     }
     if sites.site_of(node).is_some() {
         let facts = waiting.iter().map(|fact| fact.bytes.clone()).collect();
-        let body = codec::encode(&RecordDelivery { facts }).ok();
-        let Some(body) = body.filter(|_| sites.is_reachable(node)) else { return Ok(false) };
-        let asked =
-            sites.link.call(node, Class::Control, Urgency::Ordinary, body.into(), ANSWER_TIMEOUT);
-        if !asked.await.is_ok_and(|answer| codec::decode::<RecordDelivery>(&answer).is_ok()) {
+        let delivery = RecordDelivery { facts };
+        if !sites.is_reachable(node)
+            || call::<DeliveryEndpoint>(&sites.link, node, &delivery).await.is_err()
+        {
             return Ok(false);
         }
     }

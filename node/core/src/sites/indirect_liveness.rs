@@ -7,16 +7,15 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::{Arc, PoisonError, RwLock};
 use std::time::{Duration, Instant};
 
-use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 use weir_model::cluster::hubs::{hubs, stands};
-use weir_model::codec;
 use weir_model::id::{NodeId, SiteId};
 use weir_transport::{Class, Urgency};
 
 use super::Sites;
+use crate::endpoint::{CallOptions, Endpoint, RequestError, call_with};
 
 const LIVENESS_POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// How long a hub waits for a change before it says that there is none.
@@ -41,7 +40,7 @@ pub struct LivenessQuery {
 
 #[derive(Serialize, Deserialize)]
 #[cfg_attr(test, derive(Debug))]
-struct LivenessAnswer {
+pub(crate) struct LivenessAnswer {
     version: u64,
     heard: BTreeSet<NodeId>,
     /// Which node serves a site, since which epoch: the site's own nodes tell only those
@@ -52,6 +51,11 @@ struct LivenessAnswer {
 weir_model::stored! {
     LivenessQuery, 74, 32, "question whom a hub hears";
     LivenessAnswer, 75, 64 << 10, "whom a hub hears";
+}
+
+crate::endpoint! {
+    pub(crate) LivenessEndpoint: LivenessQuery => LivenessAnswer,
+        CallOptions::new(Class::Control, Urgency::Ordinary, QUERY_TIMEOUT);
 }
 
 /// What a hub says of one node.
@@ -137,13 +141,13 @@ pub async fn follow(sites: Sites, stop: CancellationToken) {
                 None => (HUB_HOLD_TIMEOUT, LIVENESS_POLL_INTERVAL),
             };
             let before = known.filter(|(of, _)| *of == hub).map(|(_, version)| version);
-            match ask(&sites, hub, before, hold + QUERY_TIMEOUT).await {
+            match ask(&sites, hub, before, hold).await {
                 Ok(answer) => {
                     (known, failed) = (Some((hub, answer.version)), 0);
                     note(&sites, hub, answer, others).await;
                 }
                 Err(error) => {
-                    tracing::debug!(%hub, error, "a hub did not say whom it hears");
+                    tracing::debug!(%hub, %error, "a hub did not say whom it hears");
                     (known, failed) = (None, failed.saturating_add(1));
                 }
             }
@@ -167,7 +171,7 @@ async fn note(
     let misses = sites.agreed.borrow().state.members.keys().any(|node| !heard.contains(node));
     if misses
         && let Some(other) = others.next()
-        && let Ok(more) = ask(sites, other, None, QUERY_TIMEOUT).await
+        && let Ok(more) = ask(sites, other, None, Duration::ZERO).await
     {
         heard.extend(more.heard);
         serves.extend(more.serves);
@@ -182,20 +186,21 @@ async fn ask(
     sites: &Sites,
     hub: NodeId,
     known: Option<u64>,
-    wait: Duration,
-) -> Result<LivenessAnswer, String> {
-    let body = codec::encode(&LivenessQuery { known }).map_err(|error| error.to_string())?;
-    let asked = sites.link.call(hub, Class::Control, Urgency::Ordinary, body.into(), wait);
-    let answer = asked.await.map_err(|error| error.to_string())?;
-    codec::decode(&answer).map_err(|error| error.to_string())
+    hold: Duration,
+) -> Result<LivenessAnswer, RequestError> {
+    let (query, options) = (LivenessQuery { known }, LivenessEndpoint::OPTIONS.held_for(hold));
+    Ok(call_with::<LivenessEndpoint>(&sites.link, hub, &query, options).await?.reply)
 }
 
 /// Answers a member, at once if it does not know yet how things are. Who has just begun has
 /// heard few, and says nothing.
-pub async fn answer(sites: &Sites, from: NodeId, body: &[u8]) -> Bytes {
-    let Ok(LivenessQuery { known }) = codec::decode(body) else { return Bytes::new() };
+pub(crate) async fn answer(
+    sites: &Sites,
+    from: NodeId,
+    LivenessQuery { known }: LivenessQuery,
+) -> Option<LivenessAnswer> {
     if sites.began.elapsed() < HUB_STARTUP_DURATION {
-        return Bytes::new();
+        return None;
     }
     let hold =
         if sites.dish(from).is_some() { SATELLITE_HUB_HOLD_TIMEOUT } else { HUB_HOLD_TIMEOUT };
@@ -209,8 +214,7 @@ pub async fn answer(sites: &Sites, from: NodeId, body: &[u8]) -> Bytes {
         (&heard, &serves).hash(&mut hasher);
         let version = hasher.finish();
         if known != Some(version) || Instant::now() >= until || sites.stop.is_cancelled() {
-            let answer = codec::encode(&LivenessAnswer { version, heard, serves });
-            return answer.map(Bytes::from).unwrap_or_default();
+            return Some(LivenessAnswer { version, heard, serves });
         }
         let _stopped = sites.stop.run_until_cancelled(sleep(LIVENESS_POLL_INTERVAL)).await;
     }
@@ -218,6 +222,8 @@ pub async fn answer(sites: &Sites, from: NodeId, body: &[u8]) -> Bytes {
 
 #[cfg(test)]
 mod tests {
+    use weir_model::codec;
+
     use super::*;
 
     #[test]

@@ -31,6 +31,7 @@ use weir_transport::{Admission, AdmissionClass, Class, Link, Urgency};
 
 use self::drain::Drain;
 use self::indirect_liveness::{IndirectLiveness, ReportedState};
+use crate::endpoint::CallOptions;
 
 /// What a satellite carries of one call each way, in Opus.
 const SATELLITE_VOICE_BPS: i32 = 8_000;
@@ -43,6 +44,9 @@ const CALL_BPS: u64 = 90_000;
 const STREAM_OPEN_TIMEOUT: Duration = Duration::from_secs(5);
 /// An answer from another site's node, over a satellite and once lost.
 const SITE_ANSWER_TIMEOUT: Duration = Duration::from_secs(4);
+/// How telephony asks the node that serves another site.
+pub const SITE_CALL_OPTIONS: CallOptions =
+    CallOptions::new(Class::Control, Urgency::Orange, SITE_ANSWER_TIMEOUT);
 const GREETING_POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// Within so long each silent node behind a dish is spoken to, and on the ground everybody.
 const GREETING_INTERVAL: Duration = Duration::from_secs(15);
@@ -185,13 +189,8 @@ impl Sites {
                 let Some(peer) = sites.peer_of(&site) else {
                     return Err(format!("站点 {site} 没有节点 / site {site} has no node"));
                 };
-                let asked = sites.link.call(
-                    peer,
-                    Class::Control,
-                    Urgency::Orange,
-                    body,
-                    SITE_ANSWER_TIMEOUT,
-                );
+                let CallOptions { class, urgency, timeout } = SITE_CALL_OPTIONS;
+                let asked = sites.link.call(peer, class, urgency, body, timeout);
                 asked.await.map_err(|error| error.to_string())
             })
         })

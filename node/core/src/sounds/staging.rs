@@ -7,7 +7,6 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 use tokio::task::spawn_blocking;
@@ -18,12 +17,12 @@ use weir_consensus::disk::RocksDisk;
 use weir_consensus::site::Site;
 use weir_consensus::store::AppliedView;
 use weir_model::cluster::Rendering;
-use weir_model::codec;
 use weir_model::id::{Hash, NodeId};
 use weir_transport::{Class, Link, Urgency};
 
 use super::Sounds;
 use super::renderings::{self, staged_codecs};
+use crate::endpoint::{CallOptions, Served, call};
 
 /// Sent at a time: a second of a slow satellite.
 const CHUNK_BYTES: usize = 16 << 10;
@@ -52,10 +51,18 @@ weir_model::stored! {
     SoundPiece, 63, 128 << 10, "sound piece";
 }
 
+crate::endpoint! {
+    pub SoundEndpoint: SoundRequest => SoundPiece,
+        CallOptions::new(Class::Bulk, Urgency::Bulk, CHUNK_TIMEOUT);
+}
+
+// The exchange registers the handler, because voicemail is fetched in the same way.
+impl Served for SoundEndpoint {}
+
 /// Answers another node, from the first of these that has the file.
-pub async fn answer(stores: &[&HashedBlobs], body: &[u8]) -> Bytes {
+pub async fn answer(stores: &[&HashedBlobs], request: Option<SoundRequest>) -> SoundPiece {
     let mut piece = SoundPiece { bytes: None };
-    if let Ok(SoundRequest { file, offset }) = codec::decode::<SoundRequest>(body) {
+    if let Some(SoundRequest { file, offset }) = request {
         for store in stores {
             // The whole is verified with its first piece, so that no link carries a damaged one.
             if piece.bytes.is_none() && (offset > 0 || store.get(file).await.is_ok()) {
@@ -64,7 +71,7 @@ pub async fn answer(stores: &[&HashedBlobs], body: &[u8]) -> Bytes {
             }
         }
     }
-    codec::encode(&piece).map(Bytes::from).unwrap_or_default()
+    piece
 }
 
 /// Follows what is agreed on until the node stops.
@@ -176,7 +183,5 @@ pub(crate) async fn fetch(
 }
 
 async fn piece(link: &Link, from: NodeId, request: SoundRequest) -> Option<Vec<u8>> {
-    let request = codec::encode(&request).ok()?.into();
-    let answer = link.call(from, Class::Bulk, Urgency::Bulk, request, CHUNK_TIMEOUT).await.ok()?;
-    codec::decode::<SoundPiece>(&answer).ok()?.bytes
+    call::<SoundEndpoint>(link, from, &request).await.ok()?.bytes
 }

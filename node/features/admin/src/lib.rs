@@ -3,6 +3,7 @@
 pub mod api;
 pub mod certificate;
 pub mod cli;
+pub mod endpoints;
 pub mod membership;
 pub mod records;
 pub mod rehearsal;

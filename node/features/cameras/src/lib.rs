@@ -2,6 +2,7 @@
 
 pub mod api;
 pub mod cli;
+pub mod endpoints;
 pub mod passwords;
 pub mod pulls;
 pub mod routes;

@@ -4,6 +4,7 @@ pub mod api;
 pub mod broadcast;
 pub mod cli;
 pub mod conferences;
+pub mod endpoints;
 pub mod failover;
 pub mod records;
 pub mod routes;

@@ -2,6 +2,7 @@
 
 pub mod api;
 pub mod cli;
+pub mod endpoints;
 pub mod records;
 pub mod routes;
 pub mod service;

@@ -11,7 +11,9 @@ use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 use weir_core::clock_and_random;
 use weir_core::consensus::Consensus;
+use weir_core::endpoint::{CallOptions, call};
 use weir_core::folder::{DataFolder, SavedMembership};
+use weir_core::state::Core;
 use weir_model::cluster::decision::{Member, MemberRole};
 use weir_model::codec;
 use weir_model::format::SEALED_LEVEL;
@@ -42,7 +44,7 @@ pub enum RenewalRequest {
 
 #[derive(Serialize, Deserialize)]
 #[cfg_attr(test, derive(Debug))]
-enum RenewalAnswer {
+pub(crate) enum RenewalAnswer {
     Certificate(Vec<u8>),
     CaKey(Vec<u8>),
     Console(ConsoleCertificate),
@@ -51,6 +53,11 @@ enum RenewalAnswer {
 weir_model::stored! {
     RenewalRequest, 72, 1 << 10, "renewal request";
     RenewalAnswer, 73, 16 << 10, "renewal answer";
+}
+
+weir_core::endpoint! {
+    pub(crate) RenewalEndpoint: RenewalRequest => RenewalAnswer,
+        CallOptions::new(Class::Control, Urgency::Ordinary, RENEWAL_TIMEOUT);
 }
 
 /// What letting nodes in and renewing certificates, others' and this node's own, take.
@@ -64,6 +71,20 @@ pub struct Certificates {
     pub folder: DataFolder,
     /// How long each is good for.
     pub life: Duration,
+}
+
+impl Certificates {
+    pub fn of(core: &Core) -> Self {
+        Self {
+            consensus: core.consensus.clone(),
+            membership: core.membership.clone(),
+            identity: core.identity.clone(),
+            ca: core.ca.clone(),
+            link: core.link.clone(),
+            folder: DataFolder::new(&core.config.data),
+            life: core.config.certificate_life(),
+        }
+    }
 }
 
 fn signed(cluster: ClusterId, node: NodeId) -> Vec<u8> {
@@ -103,7 +124,11 @@ fn issue_console(
 ///
 /// # Errors
 /// What the one who asks is told.
-pub fn answer(own: &Certificates, from: Option<NodeId>, body: &[u8]) -> Result<Bytes, String> {
+pub(crate) fn answer(
+    own: &Certificates,
+    from: Option<NodeId>,
+    body: &[u8],
+) -> Result<Bytes, String> {
     let removed = "该节点已被移除；请用新令牌加入 / the node was removed; join it with a new token";
     let plea: RenewalRequest = codec::decode(body).map_err(|error| error.to_string())?;
     let ca = own.ca.get().ok_or("本节点没有 CA 密钥 / this node holds no CA key")?;
@@ -238,17 +263,12 @@ async fn fetch_ca(own: &Certificates) -> Result<(), String> {
     if member(own).is_none_or(|member| member.role != MemberRole::Voter) {
         return Ok(());
     }
-    let body = codec::encode(&RenewalRequest::CaKey).map_err(|error| error.to_string())?;
     let mut why = "there is no other voter".to_owned();
     for voter in voters(own) {
-        let asked = Bytes::from(body.clone());
-        let called =
-            own.link.call(voter.id, Class::Control, Urgency::Ordinary, asked, RENEWAL_TIMEOUT);
-        let granted = called.await.map_err(|error| error.to_string());
-        match granted.and_then(|bytes| codec::decode(&bytes).map_err(|error| error.to_string())) {
+        match call::<RenewalEndpoint>(&own.link, voter.id, &RenewalRequest::CaKey).await {
             Ok(RenewalAnswer::CaKey(key)) => return adopt(own, &key),
             Ok(_) => {}
-            Err(error) => why = error,
+            Err(error) => why = error.to_string(),
         }
     }
     Err(why)

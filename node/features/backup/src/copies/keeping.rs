@@ -11,6 +11,7 @@ use bytes::Bytes;
 use tokio::task::spawn_blocking;
 use tokio::time::{sleep, timeout};
 use weir_consensus::blob::BlobError;
+use weir_core::endpoint::Reply;
 use weir_core::files::message::{CopyReply, CopyRequest, TAKE_DURATION};
 use weir_core::files::sealed::{SealedSetting, SealedSettings, SettingId, SiteKey, digest};
 use weir_core::files::site_files::{FileFetch, FileKind, SiteFile, make_room};
@@ -35,7 +36,7 @@ const FORMER_COPIES_RETENTION: Duration = Duration::from_secs(7 * 24 * 3_600);
 
 impl Copies {
     /// Answers another node; empty if it refuses. `ca` is set on voters.
-    pub async fn answer(&self, from: NodeId, body: &[u8], ca: &OnceLock<Ca>) -> Bytes {
+    pub(crate) async fn answer(&self, from: NodeId, body: &[u8], ca: &OnceLock<Ca>) -> Bytes {
         let asked = codec::decode::<CopyRequest>(body).ok().zip(self.sites.site_of(from));
         let Some((request, site)) = asked.filter(|_| self.files.places().is_upgraded) else {
             return Bytes::new();
@@ -43,7 +44,7 @@ impl Copies {
         let reply = match request {
             CopyRequest::Piece { owner, file, offset, reason } => {
                 let fetch = FileFetch { file, owner: &owner, reason };
-                return self.files.answer_piece(from, fetch, offset).await;
+                return self.files.answer_piece(from, fetch, offset).await.to_body();
             }
             CopyRequest::Has(files) if files.len() > ASKED_FILES_MAX => None,
             CopyRequest::Has(files) => self.files.has(&site, &files).await.map(CopyReply::Has),
@@ -71,7 +72,7 @@ impl Copies {
                 kept.inspect_err(|error| not_kept(&site, error)).ok().map(|()| CopyReply::Done)
             }
         };
-        reply.and_then(|reply| codec::encode(&reply).ok()).map(Bytes::from).unwrap_or_default()
+        reply.map(|reply| reply.to_body()).unwrap_or_default()
     }
 
     /// A damaged file counts as empty, so that its site sends everything again.

@@ -6,12 +6,12 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use bytes::Bytes;
 use futures_util::future::join_all;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep};
 use weir_consensus::site::SiteView;
+use weir_core::endpoint::{CallOptions, NoReply, call};
 use weir_core::records::Records;
 use weir_core::records::alarms::NewAlarm;
 use weir_core::records::recovery::DISK_REPLACED;
@@ -19,7 +19,6 @@ use weir_core::sites::Sites;
 use weir_dispatch::alarm::AlarmCause;
 use weir_model::cluster::decision::MemberRole;
 use weir_model::cluster::refusal::BilingualText;
-use weir_model::codec;
 use weir_model::format::THIRD_LEVEL;
 use weir_model::id::NodeId;
 use weir_transport::{Class, Urgency};
@@ -40,14 +39,18 @@ weir_model::stored! {
     DiskFailureReport, 123, 16, "report of a failed disk";
 }
 
+weir_core::endpoint! {
+    pub(crate) DiskFailureEndpoint: DiskFailureReport => NoReply,
+        CallOptions::new(Class::Control, Urgency::Ordinary, ANSWER_TIMEOUT);
+}
+
 /// When each member last reported a failed disk; clones share it.
 #[derive(Clone, Default)]
 pub struct FailedDisks(Arc<Mutex<BTreeMap<NodeId, Instant>>>);
 
 impl FailedDisks {
-    pub fn answer(&self, from: NodeId) -> Bytes {
+    pub(crate) fn note(&self, from: NodeId) {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).insert(from, Instant::now());
-        Bytes::new()
     }
 
     fn recent(&self) -> Vec<NodeId> {
@@ -103,11 +106,9 @@ impl JournalWatch {
                     || (above.len() == 1 && one.role == MemberRole::Voter);
                 is_told && one.id != self.sites.me && self.sites.is_reachable(one.id)
             });
-            let body = Bytes::from(codec::encode(&DiskFailureReport {}).unwrap_or_default());
             let (link, mut calls) = (&self.sites.link, Vec::new());
             for one in told {
-                let (class, urgency) = (Class::Control, Urgency::Ordinary);
-                calls.push(link.call(one.id, class, urgency, body.clone(), ANSWER_TIMEOUT));
+                calls.push(call::<DiskFailureEndpoint>(link, one.id, &DiskFailureReport {}));
             }
             // A report that is lost is followed by the next.
             tokio::join!(join_all(calls), sleep(REPORT_INTERVAL));

@@ -8,9 +8,9 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::Bytes;
 use tokio::time::{Instant, sleep};
 use weir_consensus::site::{EarlierReply, EarlierRequest, Keeper, RecordError, Replacement};
+use weir_core::endpoint::{CallOptions, call};
 use weir_core::records::Records;
 use weir_core::sites::Sites;
 use weir_exchange::telephony::hotline::Hotline;
@@ -18,7 +18,6 @@ use weir_messages::fax::Faxes;
 use weir_messages::service::Messages;
 use weir_model::cluster::State;
 use weir_model::cluster::decision::{Member, MemberRole};
-use weir_model::codec;
 use weir_model::format::THIRD_LEVEL;
 use weir_model::id::{NodeId, WallMs};
 use weir_transport::{Class, Urgency};
@@ -52,9 +51,7 @@ struct LinkedKeeper<'a> {
 
 impl Keeper for LinkedKeeper<'_> {
     async fn ask(&self, request: EarlierRequest) -> Option<EarlierReply> {
-        let (link, body) = (&self.task.sites.link, codec::encode(&request).ok()?.into());
-        let answer = link.call(self.node, Class::Control, Urgency::Bulk, body, ANSWER_TIMEOUT);
-        codec::decode(&answer.await.ok()?).ok()
+        call::<EarlierEndpoint>(&self.task.sites.link, self.node, &request).await.ok()
     }
 
     fn announce(&self) {
@@ -64,13 +61,9 @@ impl Keeper for LinkedKeeper<'_> {
     }
 }
 
-/// Empty: the other node asks again.
-pub async fn answer(records: &Records, from: NodeId, body: &[u8]) -> Bytes {
-    let (Ok(table), Ok(request)) = (records.table(), codec::decode(body)) else {
-        return Bytes::new();
-    };
-    let reply = table.answer_earlier(from, request).await;
-    reply.and_then(|reply| codec::encode(&reply).ok()).map(Bytes::from).unwrap_or_default()
+weir_core::endpoint! {
+    pub(crate) EarlierEndpoint: EarlierRequest => EarlierReply,
+        CallOptions::new(Class::Control, Urgency::Bulk, ANSWER_TIMEOUT);
 }
 
 impl RecoveryTask {

@@ -12,6 +12,7 @@ use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 use weir_consensus::site::{SiteRequest, SiteResponse};
+use weir_core::endpoint::{CallOptions, Served, call};
 use weir_core::sites;
 use weir_media::failover::{HandoverMessage, PairRole, ServiceClaim};
 use weir_media::sip::SavedBinding;
@@ -205,11 +206,17 @@ fn is_cut_off(partner: &PairPartner, claim: ServiceClaim) -> bool {
         && claims.any(|(site, _, serves)| site == sites.own && serves == partner.id)
 }
 
+weir_core::endpoint! {
+    ServesEndpoint: SiteRequest => SiteResponse,
+        CallOptions::new(Class::Control, Urgency::EmergencyPage, SITE_ANSWER_TIMEOUT);
+}
+
+// The core hands every `SiteRequest` to the intent gate.
+impl Served for ServesEndpoint {}
+
 async fn tell(link: &Link, to: NodeId, epoch: u64) -> bool {
-    let Ok(body) = codec::encode(&SiteRequest::Serves { epoch }) else { return false };
-    let (class, urgency) = (Class::Control, Urgency::EmergencyPage);
-    let answer = link.call(to, class, urgency, body.into(), SITE_ANSWER_TIMEOUT).await;
-    answer.is_ok_and(|body| codec::decode(&body) == Ok(SiteResponse::Noted))
+    let reply = call::<ServesEndpoint>(link, to, &SiteRequest::Serves { epoch }).await;
+    matches!(reply, Ok(SiteResponse::Noted))
 }
 
 #[cfg(test)]

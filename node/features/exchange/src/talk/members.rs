@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use bytes::Bytes;
 use futures_util::{StreamExt, stream};
 use serde::{Deserialize, Serialize};
+use weir_core::endpoint::call;
+use weir_core::sites::SITE_CALL_OPTIONS;
 use weir_media::talk::{BurstEnd, TalkStatus, TerminalId};
-use weir_model::codec;
 use weir_model::directory::{Directory, Keyword, RadioKind};
 use weir_model::id::SiteId;
 use weir_ops::{RadioMetrics, TalkMetrics};
@@ -57,13 +57,17 @@ pub struct MembersRequest {
 }
 
 #[derive(Debug, Serialize, Deserialize)]
-struct MembersReply {
+pub(crate) struct MembersReply {
     members: Vec<MemberStatus>,
 }
 
 weir_model::stored! {
     MembersRequest, 101, 128, "request for a talk group's members";
     MembersReply, 102, 256 << 10, "members of a talk group";
+}
+
+weir_core::endpoint! {
+    pub(crate) MembersEndpoint: MembersRequest => MembersReply, SITE_CALL_OPTIONS;
 }
 
 impl MemberStatus {
@@ -141,20 +145,17 @@ impl Talk {
         off_line.chain(on_line).collect::<BTreeMap<_, _>>().into_values().collect()
     }
 
-    pub fn answer_members(&self, body: &[u8]) -> Bytes {
-        let Ok(MembersRequest { group }) = codec::decode(body) else { return Bytes::new() };
-        let reply = MembersReply { members: self.own_members(&group) };
-        codec::encode(&reply).map(Bytes::from).unwrap_or_default()
+    pub(crate) fn answer_members(&self, request: &MembersRequest) -> MembersReply {
+        MembersReply { members: self.own_members(&request.group) }
     }
 
     async fn members_at(&self, site: &SiteId, group: &str) -> Option<Vec<MemberStatus>> {
         if *site == self.sites.own {
             return Some(self.own_members(group));
         }
-        self.sites.peer_of(site).filter(|peer| self.sites.is_reachable(*peer))?;
-        let body = codec::encode(&MembersRequest { group: group.to_owned() }).ok()?;
-        let reply = (self.sites.asker())(site.clone(), body.into()).await.ok()?;
-        codec::decode::<MembersReply>(&reply).ok().map(|reply| reply.members)
+        let peer = self.sites.peer_of(site).filter(|peer| self.sites.is_reachable(*peer))?;
+        let request = MembersRequest { group: group.to_owned() };
+        Some(call::<MembersEndpoint>(&self.sites.link, peer, &request).await.ok()?.members)
     }
 
     /// Of all sites, by number. Those of a site that does not answer are unreachable.
@@ -251,6 +252,8 @@ impl Talk {
 
 #[cfg(test)]
 mod tests {
+    use weir_model::codec;
+
     use super::*;
 
     #[test]

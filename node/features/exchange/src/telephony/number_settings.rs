@@ -6,7 +6,6 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use bytes::Bytes;
 use clap::ValueEnum;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
@@ -19,7 +18,7 @@ use weir_core::sites::Sites;
 use weir_media::call;
 use weir_model::cluster::Phc;
 use weir_model::directory::{AgentChoice, ForwardWhen, StarCode};
-use weir_model::id::{Extension, Hash, NodeId, WallMs};
+use weir_model::id::{Extension, Hash, WallMs};
 
 use super::TelephonyParts;
 use super::owners::{NumberOwner, OwnedEntry};
@@ -354,10 +353,6 @@ impl NumberSettingsTable {
             one.signed_in_at.as_ref().is_some_and(|desk| desk.as_str() == telephone)
         });
         here.max_by_key(|(_, one)| one.set_ms).map(|(number, _)| number.clone())
-    }
-
-    pub async fn answer(&self, sites: &Sites, from: NodeId, body: &[u8]) -> Bytes {
-        self.table.answer(sites, from, body).await
     }
 
     /// The site's other nodes are told at once, and ask by themselves if they were off.

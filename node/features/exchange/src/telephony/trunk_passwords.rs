@@ -6,7 +6,6 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 use tokio::time::sleep;
@@ -14,7 +13,7 @@ use tokio_util::sync::CancellationToken;
 use weir_core::clock_and_random;
 use weir_core::site_table::{SiteEntries, SiteEntry, SiteTable};
 use weir_core::sites::Sites;
-use weir_model::id::{Extension, NodeId, WallMs};
+use weir_model::id::{Extension, WallMs};
 
 use super::TelephonyParts;
 
@@ -119,10 +118,6 @@ impl TrunkPasswords {
 
     pub fn subscribe(&self) -> watch::Receiver<Arc<SiteEntries<TrunkPassword>>> {
         self.0.subscribe()
-    }
-
-    pub async fn answer(&self, sites: &Sites, from: NodeId, body: &[u8]) -> Bytes {
-        self.0.answer(sites, from, body).await
     }
 
     async fn keep(&self, number: Extension, one: TrunkPassword) -> Result<(), TrunkPasswordError> {

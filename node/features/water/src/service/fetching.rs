@@ -7,15 +7,14 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::Bytes;
 use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::sleep;
 use weir_consensus::series::Arrival;
 use weir_consensus::series::changes::{SeriesReader, SeriesReply, SeriesRequest};
 use weir_core::clock_and_random;
+use weir_core::endpoint::{CallOptions, Endpoint, SizedReply, call_with};
 use weir_core::sites::budget::Budget;
 use weir_dispatch::water::{Day, Series};
-use weir_model::codec;
 use weir_model::id::{NodeId, SiteId, StationId};
 use weir_transport::{Class, Urgency};
 
@@ -48,14 +47,22 @@ pub(crate) fn has_room(water: &Water, budget: &Budget, node: NodeId) -> bool {
     water.sites.dish(node).is_none() || budget.today().is_none_or(|(most, used)| used < most)
 }
 
-/// Empty: the other node asks again later.
-pub async fn answer(water: &Water, budget: &Budget, from: NodeId, body: &[u8]) -> Bytes {
-    let (Some(site), Ok(request)) = (water.sites.site_of(from), codec::decode(body)) else {
-        return Bytes::new();
-    };
+weir_core::endpoint! {
+    pub(crate) SeriesEndpoint: SeriesRequest => SeriesReply,
+        CallOptions::new(Class::Control, Urgency::Bulk, ANSWER_TIMEOUT);
+}
+
+/// After `None` the other node asks again later.
+pub(crate) async fn answer(
+    water: &Water,
+    budget: &Budget,
+    from: NodeId,
+    request: SeriesRequest,
+) -> Option<SeriesReply> {
+    let site = water.sites.site_of(from)?;
     // Without knowing what the other site is, its cursor would pass readings that it is owed.
     if !water.directory().sites.contains_key(&site) {
-        return Bytes::new();
+        return None;
     }
     let keeps_all = site == water.sites.own || water.directory().is_centre(&site);
     let wants = |id: &StationId| {
@@ -66,8 +73,7 @@ pub async fn answer(water: &Water, budget: &Budget, from: NodeId, body: &[u8]) -
         if keeps_all { Day(0) } else { Day::of(clock_and_random::wall()).plus(-JUDGED_DAYS) };
     let takes_backlog = has_room(water, budget, from);
     let reader = SeriesReader { node: from, wants: &wants, from_day, takes_backlog };
-    let reply = water.store.changes(request, &reader, hold(water, from)).await;
-    reply.ok().and_then(|reply| codec::encode(&reply).ok()).map(Bytes::from).unwrap_or_default()
+    water.store.changes(request, &reader, hold(water, from)).await.ok()
 }
 
 /// The nodes in reach that this one fetches from.
@@ -137,9 +143,9 @@ async fn follow(water: Arc<Water>, node: NodeId) {
 
 /// Returns the length of the reply.
 async fn fetch(water: &Water, node: NodeId, request: &mut SeriesRequest) -> anyhow::Result<usize> {
-    let (body, within) = (codec::encode(request)?.into(), hold(water, node) + ANSWER_TIMEOUT);
-    let body = water.sites.link.call(node, Class::Control, Urgency::Bulk, body, within).await?;
-    let SeriesReply { reached, newest, blocks } = codec::decode(&body)?;
+    let options = SeriesEndpoint::OPTIONS.held_for(hold(water, node));
+    let SizedReply { reply: SeriesReply { reached, newest, blocks }, bytes } =
+        call_with::<SeriesEndpoint>(&water.sites.link, node, request, options).await?;
     let (book, mut failed) = (water.book(), None);
     // A reading and its correction are stored together, and so are judged together.
     let mut days = BTreeMap::<_, BTreeSet<_>>::new();
@@ -169,5 +175,5 @@ async fn fetch(water: &Water, node: NodeId, request: &mut SeriesRequest) -> anyh
         }
     }
     *request = SeriesRequest { after: reached, newest };
-    Ok(body.len())
+    Ok(bytes)
 }

@@ -6,12 +6,11 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::Bytes;
 use tokio::time::sleep;
 use weir_consensus::series::history::{HISTORY_END, HistoryReply, HistoryRequest};
+use weir_core::endpoint::{CallOptions, Endpoint, SizedReply, call_with};
 use weir_core::sites::budget::Budget;
 use weir_dispatch::water::DaySeal;
-use weir_model::codec;
 use weir_model::id::{NodeId, SiteId};
 use weir_transport::{Class, Urgency};
 
@@ -23,22 +22,27 @@ const REQUEST_DELAY: Duration = Duration::from_millis(50);
 /// After a centre has had no room for it.
 const PUT_OFF_DELAY: Duration = Duration::from_secs(30);
 
-/// Empty: the other node asks again later.
-pub async fn answer(water: &Water, budget: &Budget, from: NodeId, body: &[u8]) -> Bytes {
-    let (Some(site), Ok(request)) =
-        (water.sites.site_of(from), codec::decode::<HistoryRequest>(body))
-    else {
-        return Bytes::new();
-    };
+weir_core::endpoint! {
+    pub(crate) HistoryEndpoint: HistoryRequest => HistoryReply,
+        CallOptions::new(Class::Control, Urgency::Bulk, ANSWER_TIMEOUT.saturating_mul(3));
+}
+
+/// After `None` the other node asks again later.
+pub(crate) async fn answer(
+    water: &Water,
+    budget: &Budget,
+    from: NodeId,
+    request: HistoryRequest,
+) -> Option<HistoryReply> {
+    let site = water.sites.site_of(from)?;
     let is_its = water
         .book()
         .get(&request.station)
         .is_some_and(|station| station.sites().any(|one| *one == site));
     if !is_its || water.records.is_restoring() || !has_room(water, budget, from) {
-        return Bytes::new();
+        return None;
     }
-    let reply = water.store.history(&request).await;
-    reply.ok().and_then(|reply| codec::encode(&reply).ok()).map(Bytes::from).unwrap_or_default()
+    water.store.history(&request).await.ok()
 }
 
 /// The centres that keep this site's readings, the one that it reports to first.
@@ -91,13 +95,12 @@ async fn fetch(water: &Water) -> anyhow::Result<Duration> {
     };
     let node_of = |site: &SiteId| sites.peer_of(site).filter(|node| sites.is_reachable(*node));
     let Some(node) = centres(water).iter().find_map(node_of) else { return Ok(RETRY_DELAY) };
-    let body = codec::encode(&request)?.into();
-    let body =
-        sites.link.call(node, Class::Control, Urgency::Bulk, body, ANSWER_TIMEOUT * 3).await?;
-    if body.is_empty() {
-        return Ok(PUT_OFF_DELAY);
-    }
-    let (HistoryReply { days }, station) = (codec::decode(&body)?, &request.station);
+    let asked = call_with::<HistoryEndpoint>(&sites.link, node, &request, HistoryEndpoint::OPTIONS);
+    let SizedReply { reply, bytes } = match asked.await {
+        Err(error) if error.is_declined() => return Ok(PUT_OFF_DELAY),
+        answer => answer?,
+    };
+    let (HistoryReply { days }, station) = (reply, &request.station);
     let mut is_changed = false;
     for (day, block) in &days {
         // A day that came back with less than its seal covers is to show as differing.
@@ -114,6 +117,6 @@ async fn fetch(water: &Water) -> anyhow::Result<Duration> {
     }
     let oldest = days.iter().map(|(day, _)| *day).filter(|day| *day < request.before).min();
     water.store.save_history_before(station, oldest.unwrap_or(HISTORY_END)).await?;
-    let over_satellite = Duration::from_millis(2 * body.len() as u64 / SATELLITE_BYTES_PER_MS);
+    let over_satellite = Duration::from_millis(2 * bytes as u64 / SATELLITE_BYTES_PER_MS);
     Ok(REQUEST_DELAY + sites.dish(node).map_or(Duration::ZERO, |_| over_satellite))
 }

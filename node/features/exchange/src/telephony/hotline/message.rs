@@ -5,12 +5,11 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use weir_core::clock_and_random;
+use weir_core::endpoint::{CallOptions, call};
 use weir_core::records::RecordChange;
 use weir_media::queue::{Advice, CallerLabel, Claim, QueueOverview, QueueReport, RingOutcome};
-use weir_model::codec;
 use weir_model::directory::{AgentChoice, PauseReason};
 use weir_model::id::{NodeId, RecordId, SiteId};
 use weir_transport::{Class, Urgency};
@@ -48,6 +47,11 @@ weir_model::stored! {
     QueueReply, 85, 1 << 20, "answer about queues";
 }
 
+weir_core::endpoint! {
+    pub(crate) QueueEndpoint: QueueRequest => QueueReply,
+        CallOptions::new(Class::Control, Urgency::Ordinary, ANSWER_TIMEOUT);
+}
+
 impl HotlineState {
     /// For the tickets of `asker` in the queues of `home`.
     pub(crate) fn advise(&mut self, home: &SiteId, asker: &SiteId) -> Advice {
@@ -77,16 +81,12 @@ impl Hotline {
             return Some(self.reply(site, ask));
         }
         let peer = self.sites.peer_of(site).filter(|peer| *peer != self.sites.me)?;
-        let body = codec::encode(&ask).ok()?.into();
-        let asked =
-            self.sites.link.call(peer, Class::Control, Urgency::Ordinary, body, ANSWER_TIMEOUT);
-        codec::decode(&asked.await.ok()?).ok()
+        call::<QueueEndpoint>(&self.sites.link, peer, &ask).await.ok()
     }
 
-    pub fn answer(self: &Arc<Self>, from: NodeId, body: &[u8]) -> Bytes {
-        let site = self.sites.site_of(from).filter(|_| self.sites.has_devices());
-        let reply = site.zip(codec::decode(body).ok()).map(|(site, ask)| self.reply(&site, ask));
-        reply.and_then(|reply| codec::encode(&reply).ok()).map(Bytes::from).unwrap_or_default()
+    pub(crate) fn answer(self: &Arc<Self>, from: NodeId, ask: QueueRequest) -> Option<QueueReply> {
+        let site = self.sites.site_of(from).filter(|_| self.sites.has_devices())?;
+        Some(self.reply(&site, ask))
     }
 
     fn reply(self: &Arc<Self>, from: &SiteId, ask: QueueRequest) -> QueueReply {

@@ -8,17 +8,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use bytes::Bytes;
 use futures_util::future::join_all;
 use serde::{Deserialize, Serialize};
 use tokio::sync::{mpsc, watch};
 use tokio::time::sleep;
-use weir_core::sites::Sites;
+use weir_core::endpoint;
+use weir_core::sites::{SITE_CALL_OPTIONS, Sites};
 use weir_media::call::{self, SettingsOf};
 use weir_media::leg::{HotDesk, HotDeskOf};
 use weir_media::softphone::Softphones;
 use weir_model::cluster::State;
-use weir_model::codec;
 use weir_model::directory::Action;
 use weir_model::format::SEALED_LEVEL;
 use weir_model::id::{NodeId, PersonId, SiteId};
@@ -45,6 +44,10 @@ pub(crate) struct RoamingReply {
 weir_model::stored! {
     RoamingRequest, 86, 4 << 10, "request for leases on numbers";
     RoamingReply, 87, 4 << 10, "leases on numbers";
+}
+
+endpoint! {
+    pub(crate) RoamingEndpoint: RoamingRequest => RoamingReply, SITE_CALL_OPTIONS;
 }
 
 /// By number: whether its person has set anything that only the home site carries out.
@@ -136,23 +139,20 @@ impl Roaming {
         Some((directory.person_at(number)?.contacts.mobile.clone()?, after))
     }
 
-    /// Empty: the other site asks again.
-    pub fn answer(&self, from: NodeId, body: &[u8]) -> Bytes {
-        let site = self.sites.site_of(from).filter(|_| self.sites.has_devices());
-        let Some((site, RoamingRequest { numbers })) = site.zip(codec::decode(body).ok()) else {
-            return Bytes::new();
-        };
+    /// After `None` the other site asks again.
+    pub(crate) fn answer(&self, from: NodeId, request: RoamingRequest) -> Option<RoamingReply> {
+        let site = self.sites.site_of(from).filter(|_| self.sites.has_devices())?;
         let state = self.sites.agreed.borrow().state.clone();
         let is_granted = |number: &String| {
             let home = state.directory.extensions.get(number.as_str()).map(|one| &one.site);
             home == Some(&self.sites.own) && visitor(&state, number, &site).is_some()
         };
         let numbers: BTreeSet<String> =
-            numbers.into_iter().take(NUMBERS_MAX).filter(is_granted).collect();
+            request.numbers.into_iter().take(NUMBERS_MAX).filter(is_granted).collect();
         let grant = |number: &String| (number.clone(), self.settings.of(number).redirects_calls());
         let reply = RoamingReply { granted: numbers.iter().map(grant).collect() };
         self.leases().renew(Instant::now(), site, numbers);
-        codec::encode(&reply).map(Bytes::from).unwrap_or_default()
+        Some(reply)
     }
 
     /// The numbers of other sites whose consoles are on here, by home site.
@@ -169,10 +169,10 @@ impl Roaming {
     }
 
     async fn ask(&self, home: SiteId, numbers: BTreeSet<String>) -> Option<Grants> {
-        let body = codec::encode(&RoamingRequest { numbers: numbers.clone() }).ok()?;
-        let reply = (self.sites.asker())(home, body.into()).await.ok()?;
-        let RoamingReply { mut granted } = codec::decode(&reply).ok()?;
-        granted.retain(|number, _| numbers.contains(number));
+        let (peer, request) = (self.sites.peer_of(&home)?, RoamingRequest { numbers });
+        let RoamingReply { mut granted } =
+            endpoint::call::<RoamingEndpoint>(&self.sites.link, peer, &request).await.ok()?;
+        granted.retain(|number, _| request.numbers.contains(number));
         Some(granted)
     }
 
@@ -229,6 +229,8 @@ impl Roaming {
 
 #[cfg(test)]
 mod tests {
+    use weir_model::codec;
+
     use super::*;
 
     #[test]

@@ -23,7 +23,7 @@ use weir_core::site_table::{self, SiteEntries, SiteEntry, SiteTable};
 use weir_core::sites::Sites;
 use weir_media::ivr::IvrCall;
 use weir_media::sip::{MessageCount, Sip};
-use weir_model::id::{Extension, Hash, NodeId, WallMs};
+use weir_model::id::{Extension, Hash, WallMs};
 
 use self::draft::{Draft, Drafts};
 use self::menu::VoicemailMenu;
@@ -215,10 +215,6 @@ impl Voicemail {
     /// What the site's other nodes may fetch before format level 3.
     pub fn recordings(&self) -> Option<&HashedBlobs> {
         self.recordings.as_ref()
-    }
-
-    pub async fn answer(&self, sites: &Sites, from: NodeId, body: &[u8]) -> Bytes {
-        self.table.answer(sites, from, body).await
     }
 
     /// Of one mailbox, or of all: those that nobody has heard first, then the newest.

@@ -1,0 +1,17 @@
+//! Handlers for the video requests and video datagrams of other nodes.
+
+use std::sync::Arc;
+
+use weir_core::endpoint::Registry;
+use weir_media::video::VideoRequest;
+use weir_model::codec::Stored;
+use weir_transport::Class;
+
+use crate::state::VideoApi;
+
+pub fn endpoints(api: &Arc<VideoApi>, registry: &mut Registry) {
+    registry.raw_request(VideoRequest::KIND, api, |api, from, body| async move {
+        api.video.videos.handle_request(from, &body).await
+    });
+    registry.datagram(Class::Video, api, |api, from, body| api.video.videos.received(from, body));
+}
