@@ -5,8 +5,7 @@ use std::net::SocketAddr;
 use tokio::net::UdpSocket;
 use tokio::sync::{mpsc, watch};
 use tokio::time::timeout;
-use weir_sip::transport::hop::Transport;
-use weir_sip::{Account, Accounts, Algorithm, SavedBinding, Sip, SipConfig, SipLimits};
+use weir_sip::{Account, Accounts, Algorithm, SavedBinding, Sip, SipConfig, SipLimits, Transport};
 
 use super::*;
 use crate::audio::siren;

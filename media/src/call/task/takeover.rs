@@ -194,10 +194,7 @@ impl CallTask {
         nth: u32,
     ) -> Self {
         let (orders_in, orders) = mpsc::channel(ORDERS_MAX);
-        // Consoles' calls are not kept: the caller is a telephone.
-        let own = saved.outside && !saved.emergency;
-        let own = own.then(|| Outside { from: saved.from.clone(), max: usize::MAX });
-        parts.registry.open(view(&saved), orders_in, relay_id, own);
+        parts.registry.open(view(&saved), orders_in, relay_id, own_call_outside(&saved));
         parts.registry.set_legs(saved.id, legs.sip_ids());
         let talks = saved.bridge.by().is_some();
         let moves = saved.bridge.move_to(relay.address(Side::A).ip());
@@ -326,6 +323,12 @@ fn lost(parts: &CallParts, saved: SavedCall) {
         // Kept for nothing until the next life looks at it.
         let _ = saves.try_send(CallSave::Over(call));
     }
+}
+
+/// Consoles' calls are not saved, so an outside call always counts against a telephone.
+fn own_call_outside(saved: &SavedCall) -> Option<Outside> {
+    let counts = saved.outside && !saved.emergency;
+    counts.then(|| Outside { from: saved.from.clone(), max: usize::MAX })
 }
 
 /// As screens saw it.

@@ -15,7 +15,7 @@ use weir_model::directory::Codec;
 
 use super::g711::{a_decode, a_encode};
 use super::*;
-use crate::packet::RandomStart;
+use crate::packet::{self, RandomStart};
 
 pub(super) const SATELLITE: SitePath = SitePath::Satellite { bitrate_bps: 8_000 };
 pub(super) const PCMA: TelephoneAudio =

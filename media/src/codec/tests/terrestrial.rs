@@ -59,7 +59,7 @@ fn the_two_laws_meet() {
     }
     let heard = audio_link.heard[0].iter().flat_map(|datagram| {
         let payload = packet::parse(datagram).unwrap().payload.to_vec();
-        payload.into_iter().map(crate::codec::g711::mu_decode)
+        payload.into_iter().map(g711::mu_decode)
     });
     let sound: Vec<i16> = heard.collect();
     assert!(share_of(440.0, &sound[3_200..12_800]) > 990);

@@ -7,8 +7,9 @@ use weir_sip::{Account, Accounts, Algorithm, Sip, SipConfig, SipLimits};
 
 use super::device::{Device, Hash, field, ha1};
 use super::*;
-use crate::call::routing::{Origin, RoutingDecision};
-use crate::call::{CallEventRecord, Dial, Exchange, ExchangeParts, Group, Route};
+use crate::call::{
+    CallEventRecord, Dial, Exchange, ExchangeParts, Group, Origin, Route, RoutingDecision,
+};
 use crate::leg::{Dialler, HotDeskOf, Leg, RoomCall};
 use crate::rtp::relay::Relay;
 use crate::rtp::relay::config::RelayConfig;

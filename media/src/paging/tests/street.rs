@@ -7,8 +7,9 @@ use std::sync::{Arc, Mutex, MutexGuard};
 
 use tokio::time::{Duration, timeout};
 use weir_model::directory::Codec;
-use weir_sip::transport::hop::Transport;
-use weir_sip::{CallError, CallEvent, DialogNote, Ending, OutgoingCall, StaleDialogOutcome};
+use weir_sip::{
+    CallError, CallEvent, DialogNote, Ending, OutgoingCall, StaleDialogOutcome, Transport,
+};
 
 use crate::codec::format::Format;
 use crate::packet;

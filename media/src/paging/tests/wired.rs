@@ -8,8 +8,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use tokio::net::UdpSocket;
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
-use weir_sip::transport::hop::Transport;
-use weir_sip::{Account, Accounts, SavedBinding, Sip, SipConfig, SipLimits};
+use weir_sip::{Account, Accounts, SavedBinding, Sip, SipConfig, SipLimits, Transport};
 
 use super::*;
 

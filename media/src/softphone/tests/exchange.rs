@@ -8,9 +8,9 @@ use sha2::Sha256;
 use weir_sip::{Account, Accounts, Algorithm, Sip, SipConfig, SipLimits};
 
 use super::*;
-use crate::call::routing::RoutingDecision;
 use crate::call::{
     CallEventRecord, CallState, CallView, Dial, Exchange, ExchangeParts, Group, Route,
+    RoutingDecision,
 };
 use crate::leg::{Dialler, HotDeskOf};
 use crate::refusal::Declined;
