@@ -37,7 +37,7 @@ pub(crate) fn self_test() -> Result<()> {
 }
 
 /// What must be found, and where.
-const PLANTED: [(Rule, &str); 38] = [
+const PLANTED: [(Rule, &str); 40] = [
     (Rule::BannedCrate, "Cargo.lock:4"),
     (Rule::Licence, "Cargo.lock:4"),
     (Rule::Licence, "Cargo.lock:8"),
@@ -59,6 +59,8 @@ const PLANTED: [(Rule, &str); 38] = [
     (Rule::Opening, "consensus/model/src/utils.rs:1"),
     (Rule::ModuleName, "consensus/model/src/utils.rs:1"),
     (Rule::Layer, "extra/Cargo.toml:2"),
+    (Rule::Layer, "node/core/Cargo.toml:8"),
+    (Rule::Layer, "node/features/boats/Cargo.toml:9"),
     (Rule::TypeName, "extra/src/second.rs:2"),
     (Rule::MisleadingWord, "extra/src/third.rs:2"),
     (Rule::TimeConstant, "extra/src/third.rs:4"),
@@ -109,7 +111,7 @@ const MIT: &str = "license = \"MIT OR GPL-3.0-only\"";
 
 /// Folder, name, licence and dependencies. The foreign ones play crates that
 /// would come from a registry.
-const CRATES: [Crate; 11] = [
+const CRATES: [Crate; 14] = [
     ("consensus/model", "weir-model", MIT, &[("toml", "../../foreign/toml")]),
     (
         "consensus/transport",
@@ -119,6 +121,14 @@ const CRATES: [Crate; 11] = [
     ),
     ("ops", "weir-ops", MIT, &[("weir-model", "../consensus/model")]),
     ("extra", "weir-extra", MIT, &[]),
+    ("node/core", "weir-core", MIT, &[("weir-pumps", "../features/pumps")]),
+    ("node/features/pumps", "weir-pumps", MIT, &[("weir-ops", "../../../ops")]),
+    (
+        "node/features/boats",
+        "weir-boats",
+        MIT,
+        &[("weir-core", "../../core"), ("weir-pumps", "../pumps")],
+    ),
     ("tests", "weir-tests", MIT, &[("weir-model", "../consensus/model")]),
     ("tests/fakes", "weir-fakes", MIT, &[("weir-model", "../../consensus/model")]),
     ("foreign/toml", "toml", "license = \"MIT/Unheard-Of\"", &[("tokio", "../tokio")]),
@@ -210,7 +220,8 @@ const RIDDLES: [(&str, &[&str]); 3] = [
 
 const WORKSPACE: &str = r#"[workspace]
 resolver = "3"
-members = ["consensus/transport", "consensus/model", "extra", "ops", "tests", "tests/fakes"]
+members = ["node/features/*",
+    "consensus/transport", "consensus/model", "extra", "ops", "tests", "tests/fakes"]
 exclude = ["foreign"]
 
 [workspace.lints.rust]
