@@ -27,3 +27,4 @@ pub mod sites;
 pub mod sounds;
 pub mod state;
 pub mod text_file;
+pub mod wakeup;

@@ -22,6 +22,7 @@ use weir_core::search::JournalSearch;
 use weir_core::sites::Sites;
 use weir_core::sites::drain::Drain;
 use weir_core::sites::indirect_liveness::IndirectLiveness;
+use weir_core::sites::serving::LastServing;
 use weir_core::sounds::Sounds;
 use weir_core::sounds::versions::Versions;
 use weir_dispatch::plan::EffectAction;
@@ -76,7 +77,7 @@ fn sites(
     tasks: &TaskTracker,
     stop: &CancellationToken,
 ) -> Sites {
-    Sites {
+    let sites = Sites {
         me,
         own: config.site.clone(),
         link: link.clone(),
@@ -84,12 +85,15 @@ fn sites(
         duty: duty.clone(),
         holds,
         tasks: tasks.clone(),
+        last_serving: LastServing::default(),
         drain: Drain::default(),
         indirect_liveness: IndirectLiveness::default(),
         leader: leader(consensus),
         began: Instant::now(),
         stop: stop.child_token(),
-    }
+    };
+    tasks.spawn(stop.clone().run_until_cancelled_owned(sites.clone().sample_serving()));
+    sites
 }
 
 async fn sounds(

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::time::sleep;
+use weir_core::wakeup::Wakeup;
 use weir_exchange::broadcast::evidence::KEY_PREFIX;
 use weir_model::id::SiteId;
 use weir_model::intent::Mode;
@@ -24,11 +24,14 @@ fn sounds(site: &MirroredSite) -> bool {
 
 pub(crate) async fn watch(web: Arc<Web>) {
     let mut watches = BTreeMap::new();
-    while web.stop.run_until_cancelled(sleep(LOOK_INTERVAL)).await.is_some() {
+    let mut wakeup = Wakeup::new(LOOK_INTERVAL).on(web.seen.subscribe());
+    while web.stop.run_until_cancelled(wakeup.wait()).await.is_some() {
         let is_shown = web.streams.available_permits() < EVENT_STREAMS_MAX;
-        let seen = web.seen.borrow().clone().filter(|_| is_shown).unwrap_or_default();
+        let seen = web.seen.borrow().clone().unwrap_or_default();
+        // Consoles open and close without a word.
+        wakeup.again_if(seen.values().any(sounds));
         let sounding: BTreeSet<&SiteId> =
-            seen.iter().filter(|(_, site)| sounds(site)).map(|(id, _)| id).collect();
+            seen.iter().filter(|(_, site)| is_shown && sounds(site)).map(|(id, _)| id).collect();
         watches.retain(|site, _| sounding.contains(site));
         for site in sounding {
             watches.entry(site.clone()).or_insert_with(|| web.core.live.watch(site, KEY_PREFIX));

@@ -15,9 +15,11 @@ pub mod shifts;
 pub(crate) mod unrecorded;
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
+use std::time::Duration;
 
-use tokio::sync::watch;
+use futures_util::{FutureExt, StreamExt};
+use tokio::sync::{SetOnce, watch};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_consensus::disk::RocksDisk;
@@ -36,6 +38,7 @@ use self::catalogue::{Catalogue, DeclarationError};
 use self::kind::RecordKind;
 use crate::clock_and_random;
 use crate::sites::Sites;
+use crate::wakeup::{self, Wakeup};
 
 /// Open alarms that screens show.
 const ALARMS_MAX: usize = 500;
@@ -77,7 +80,7 @@ impl<R: RecordState> RecordChange<R> {
 pub struct Records {
     own: SiteId,
     pub(crate) catalogue: Catalogue,
-    table: Arc<OnceLock<RecordTable<RocksDisk>>>,
+    table: Arc<SetOnce<RecordTable<RocksDisk>>>,
     alarms: Arc<watch::Sender<OpenAlarms>>,
     /// Acknowledged and cleared, but still shelved. A restart forgets them.
     closed_shelved: Arc<watch::Sender<OpenAlarms>>,
@@ -141,6 +144,19 @@ impl Records {
 
     pub fn table(&self) -> Result<&RecordTable<RocksDisk>, RecordError> {
         self.table.get().ok_or(RecordError::Busy(InboxFull))
+    }
+
+    /// Wakes as [`Sites::wakeup`] does, when the table opens, and when a record, the list of open
+    /// alarms or the site's recovery changes.
+    pub fn wakeup(&self, sites: &Sites, interval: Duration) -> Wakeup {
+        let table = self.table.clone();
+        let written = async move {
+            let mut changes = table.wait().await.changes();
+            changes.mark_changed();
+            wakeup::changes(changes)
+        };
+        let shown = sites.wakeup(interval).on(self.alarm_changes()).on(self.recovery.subscribe());
+        shown.on_each(written.flatten_stream().boxed())
     }
 
     pub async fn get<R: RecordState>(&self, record: RecordId) -> Result<R, RecordError> {

@@ -16,6 +16,7 @@ use weir_transport::{Class, Urgency};
 
 use super::Sites;
 use crate::endpoint::{CallOptions, Endpoint, RequestError, call_with};
+use crate::wakeup::next_tick;
 
 const LIVENESS_POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// How long a hub waits for a change before it says that there is none.
@@ -127,13 +128,15 @@ fn tellers(sites: &Sites) -> Vec<NodeId> {
 pub async fn follow(sites: Sites, stop: CancellationToken) {
     let mut known: Option<(NodeId, u64)> = None;
     let mut failed: u32 = 0;
+    let mut wakeup = sites.wakeup(LIVENESS_POLL_INTERVAL);
     loop {
         let next = async {
             let tellers = tellers(&sites);
             // Whoever did not answer is not asked first again.
             let turn = usize::try_from(failed).unwrap_or(0) % tellers.len().max(1);
             let Some(hub) = tellers.get(turn).copied() else {
-                return sleep(LIVENESS_POLL_INTERVAL).await;
+                wakeup.again_if(sites.has_peers());
+                return wakeup.wait().await;
             };
             let others = tellers.iter().copied().filter(|node| *node != hub);
             let (hold, apart) = match sites.dish(hub) {
@@ -216,7 +219,7 @@ pub(crate) async fn answer(
         if known != Some(version) || Instant::now() >= until || sites.stop.is_cancelled() {
             return Some(LivenessAnswer { version, heard, serves });
         }
-        let _stopped = sites.stop.run_until_cancelled(sleep(LIVENESS_POLL_INTERVAL)).await;
+        let _stopped = sites.stop.run_until_cancelled(next_tick(LIVENESS_POLL_INTERVAL)).await;
     }
 }
 

@@ -5,6 +5,7 @@
 pub mod budget;
 pub mod drain;
 pub mod indirect_liveness;
+pub mod serving;
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
@@ -13,7 +14,6 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use tokio::sync::watch;
-use tokio::time::{MissedTickBehavior, interval};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_consensus::net::QuicTransport;
@@ -31,6 +31,7 @@ use weir_transport::{Admission, AdmissionClass, Class, Link, Urgency};
 
 use self::drain::Drain;
 use self::indirect_liveness::{IndirectLiveness, ReportedState};
+use self::serving::LastServing;
 use crate::endpoint::CallOptions;
 
 /// What a satellite carries of one call each way, in Opus.
@@ -72,6 +73,7 @@ pub struct Sites {
     pub tasks: TaskTracker,
     /// Of a pair: whether devices are this node's at this moment.
     pub holds: Option<IsActiveNode>,
+    pub last_serving: LastServing,
     pub drain: Drain,
     pub indirect_liveness: IndirectLiveness,
     /// Who leads, as far as this node knows.
@@ -92,10 +94,10 @@ impl Sites {
 
     /// Whether the site's devices, and its lines, are this node's at this moment.
     pub fn has_devices(&self) -> bool {
-        match &self.holds {
+        self.last_serving.note(match &self.holds {
             Some(holds) => holds(),
             None => self.peer_of(&self.own).is_none_or(|node| node == self.me),
-        }
+        })
     }
 
     /// The other nodes of this node's site.
@@ -209,13 +211,8 @@ impl Sites {
         let mut rooms: BTreeMap<NodeId, (u64, Admission)> = BTreeMap::new();
         let mut greeting =
             EmergencyGreeting { near_at: Instant::now(), far_at: Instant::now(), far: 0 };
-        let mut turns = interval(GREETING_POLL_INTERVAL);
-        turns.set_missed_tick_behavior(MissedTickBehavior::Delay);
-        loop {
-            tokio::select! {
-                () = stop.cancelled() => return,
-                _ = turns.tick() => {}
-            }
+        let mut wakeup = self.wakeup(GREETING_POLL_INTERVAL);
+        while !stop.is_cancelled() {
             self.update_paths(&audio_links);
             let members = self.agreed.borrow().state.members.clone();
             greeting.turn(&self, &members);
@@ -237,6 +234,8 @@ impl Sites {
                     conferences.linked(&site, up);
                 }
             }
+            wakeup.again_if(self.has_peers());
+            stop.run_until_cancelled(wakeup.wait()).await;
         }
     }
 

@@ -9,12 +9,12 @@ use std::time::{Duration, Instant};
 use anyhow::Context;
 use tokio::sync::watch;
 use tokio::task::spawn_blocking;
-use tokio::time::{MissedTickBehavior, interval};
 use tokio_util::sync::{CancellationToken, DropGuard};
 use tokio_util::task::TaskTracker;
 use weir_consensus::store::AppliedView;
 use weir_core::config::Config;
 use weir_core::sites::Sites;
+use weir_core::wakeup::next_tick;
 use weir_media::camera::WorkerProgram;
 use weir_media::video::{
     AskNode, CameraSource, SendVideoDatagram, VideoParts, VideoStats, Videos, Watch, WatchState,
@@ -166,13 +166,7 @@ impl NodeVideo {
 
     /// Closes what nobody looks at any more.
     async fn tidy(self) {
-        let mut turns = interval(CLEANUP_INTERVAL);
-        turns.set_missed_tick_behavior(MissedTickBehavior::Delay);
-        loop {
-            tokio::select! {
-                () = self.stop.cancelled() => break,
-                _ = turns.tick() => {}
-            }
+        while self.stop.run_until_cancelled(next_tick(CLEANUP_INTERVAL)).await.is_some() {
             let now = Instant::now();
             self.open().retain(|_, open| {
                 now < open.until || open.picture.as_ref().is_some_and(|one| one.viewers() > 0)
@@ -183,13 +177,7 @@ impl NodeVideo {
 
     /// Takes up passwords of the site's cameras when somebody saves them.
     async fn follow(self, own: SiteId, passwords: CameraPasswords) {
-        let mut turns = interval(PASSWORD_CHECK_INTERVAL);
-        turns.set_missed_tick_behavior(MissedTickBehavior::Delay);
-        loop {
-            tokio::select! {
-                () = self.stop.cancelled() => return,
-                _ = turns.tick() => {}
-            }
+        while !self.stop.is_cancelled() {
             let view = self.agreed.borrow().clone();
             let cameras = view.state.directory.cameras.values();
             let cameras = cameras.filter(|camera| camera.site == own);
@@ -199,6 +187,7 @@ impl NodeVideo {
             if let Ok(true) = spawn_blocking(move || passwords.reload(&cameras)).await {
                 self.videos.passwords_saved();
             }
+            self.stop.run_until_cancelled(next_tick(PASSWORD_CHECK_INTERVAL)).await;
         }
     }
 

@@ -9,6 +9,7 @@ use std::time::Duration;
 use serde::Serialize;
 use tokio::time::{Instant, sleep, sleep_until};
 use weir_cameras::api::cameras;
+use weir_core::wakeup::next_tick;
 use weir_duty::api::{alarms, emergency_mode};
 use weir_exchange::api::talk::answer::TalkEventAnswer;
 use weir_incidents::api::journal;
@@ -130,8 +131,13 @@ async fn produce_talk(web: Arc<Web>) {
         if let Some(data) = json(&TalkEventAnswer::of(talk)) {
             web.events.replace(TALK, "", "talk", data);
         }
-        sleep(TALK_INTERVAL).await;
-        let _due = tokio::time::timeout(PUBLISH_INTERVAL, status.changed()).await;
+        let published = Instant::now();
+        // The groups announce no change of their own.
+        tokio::select! {
+            Ok(()) = status.changed() => {}
+            () = next_tick(PUBLISH_INTERVAL) => {}
+        }
+        sleep_until(published + TALK_INTERVAL).await;
     }
 }
 

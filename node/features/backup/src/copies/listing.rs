@@ -9,6 +9,7 @@ use weir_consensus::site::RecordError;
 use weir_core::clock_and_random;
 use weir_core::files::site_files::{FAXES_MAX_BYTES, FileKind, SiteFile, lock};
 use weir_core::sites::budget::DAY_MS;
+use weir_core::wakeup::Wakeup;
 use weir_media::recording::Recording;
 use weir_model::id::{RecordId, WallMs};
 use weir_model::record::RecordState;
@@ -48,6 +49,15 @@ struct SourceCursor {
     pauses_until: Instant,
 }
 
+impl SourceCursor {
+    fn whole_look_due(&self, count: u64) -> Instant {
+        match self.all_read {
+            Some((read, at)) if read == count => self.pauses_until.max(at + WHOLE_LOOK_INTERVAL),
+            _ => self.pauses_until,
+        }
+    }
+}
+
 impl FileSource {
     /// The kind of its records, and that of their files.
     fn kinds(self) -> (&'static str, &'static str) {
@@ -68,6 +78,10 @@ impl Copies {
             .map(|source| SourceCursor { source, newest_read: None, all_read: None, pauses_until });
         let mut voicemail = self.tables.as_ref().map(|tables| (tables, tables.changes()));
         let mut voicemail_due = Instant::now();
+        let mut wakeup = Wakeup::new(LOOK_INTERVAL).on(changes.clone());
+        if let Some((_, changes)) = &voicemail {
+            wakeup = changes.add_to(wakeup);
+        }
         loop {
             let began = Instant::now();
             if let Some((tables, changes)) = &mut voicemail
@@ -80,19 +94,21 @@ impl Copies {
                 let count = changes.borrow().get(cursor.source.kinds().0).copied().unwrap_or(0);
                 if let Err(error) = self.look(cursor, count).await {
                     tracing::debug!(%error, "the site's files could not be listed");
+                    wakeup.again();
                 }
+                wakeup.at(cursor.whole_look_due(count));
             }
-            sleep(LOOK_INTERVAL.max((began.elapsed() * PAUSE_FACTOR).min(LOOK_INTERVAL * 20)))
-                .await;
+            if voicemail.is_some() {
+                wakeup.at(voicemail_due);
+            }
+            let pause = (began.elapsed() * PAUSE_FACTOR).min(LOOK_INTERVAL * 20);
+            tokio::join!(sleep(pause), wakeup.wait());
         }
     }
 
     async fn look(&self, cursor: &mut SourceCursor, count: u64) -> Result<(), RecordError> {
         let began = Instant::now();
-        let is_stale = cursor
-            .all_read
-            .is_none_or(|(read, at)| read != count || at.elapsed() >= WHOLE_LOOK_INTERVAL);
-        let reads_all = is_stale && began >= cursor.pauses_until;
+        let reads_all = began >= cursor.whole_look_due(count);
         if !reads_all && cursor.newest_read == Some(count) {
             return Ok(());
         }

@@ -11,6 +11,7 @@ use tokio::task::spawn_blocking;
 use tokio::time::sleep;
 use weir_core::files::sealed::MasterKey;
 use weir_core::host::private_file;
+use weir_core::wakeup::next_tick;
 use weir_transport::Ca;
 
 use super::Copies;
@@ -63,7 +64,8 @@ impl Copies {
     pub(crate) async fn save_master_key(&self, ca: &OnceLock<Ca>) {
         loop {
             let Some(ca) = ca.get().filter(|_| self.files.places().is_upgraded) else {
-                sleep(LOOK_INTERVAL).await;
+                // Nothing announces that the cluster's key has arrived.
+                next_tick(LOOK_INTERVAL).await;
                 continue;
             };
             let (keys, key) = (self.master_keys.clone(), MasterKey::derive(ca.secret_pkcs8()));

@@ -7,7 +7,6 @@ use std::sync::OnceLock;
 use std::time::{Duration, Instant};
 
 use tokio::task::spawn_blocking;
-use tokio::time::sleep;
 use weir_core::clock_and_random;
 use weir_core::files::message::{CopyReply, CopyRequest, ask};
 use weir_core::files::sealed::{
@@ -81,6 +80,10 @@ impl Copies {
         let mut changes = self.tables.as_ref().map(|tables| tables.changes());
         let mut keepers: BTreeMap<NodeId, KeeperCursor> = BTreeMap::new();
         let (mut key, mut files, mut files_at) = (None, Vec::new(), Instant::now());
+        let mut wakeup = self.sites.wakeup(LOOK_INTERVAL);
+        if let Some(changes) = &changes {
+            wakeup = changes.add_to(wakeup);
+        }
         loop {
             let mut has_changed = changes.as_mut().is_some_and(|changes| changes.take());
             if Instant::now() >= files_at {
@@ -123,7 +126,13 @@ impl Copies {
             if is_news {
                 self.count_single(&files, key.as_ref(), &keepers);
             }
-            sleep(LOOK_INTERVAL).await;
+            wakeup.at(files_at);
+            for keeper in keepers.values() {
+                wakeup.at(keeper.next_at);
+                // One that is still due is out of reach, and its return can only be sampled.
+                wakeup.again_if(keeper.is_due(Instant::now()));
+            }
+            wakeup.wait().await;
         }
     }
 

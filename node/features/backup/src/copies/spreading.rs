@@ -3,7 +3,6 @@
 
 use std::time::{Duration, Instant};
 
-use tokio::time::timeout;
 use weir_core::clock_and_random;
 use weir_core::files::message::{CopyReply, CopyRequest, ask};
 use weir_core::files::site_files::{PIECE_BYTES, lock};
@@ -27,6 +26,7 @@ impl Copies {
     pub(crate) async fn spread(&self, place: CopyPlace) {
         let (mut listed, mut known, mut known_at) = (self.listed.subscribe(), None, Instant::now());
         let mut compared = Vec::new();
+        let mut wakeup = self.sites.wakeup(ROUND_INTERVAL);
         loop {
             listed.mark_unchanged();
             let places = self.files.places();
@@ -41,6 +41,8 @@ impl Copies {
                 (known, known_at) = (way, Instant::now());
                 lock(&self.inventory).doubt(place, known_at);
             }
+            // Nodes come into reach, and retries and allowances fall due, without a word.
+            wakeup.again_if(!nodes.is_empty());
             nodes.retain(|node| self.sites.is_reachable(*node));
             // A partner that is new, or was away, need not wait for the next comparison.
             if let Some(tables) = &self.tables
@@ -51,7 +53,10 @@ impl Copies {
                 tables.compare(&self.sites).await;
             }
             if nodes.is_empty() || !self.round(place, &nodes, allowance).await {
-                let _nothing_new = timeout(ROUND_INTERVAL, listed.changed()).await;
+                tokio::select! {
+                    Ok(()) = listed.changed() => {}
+                    () = wakeup.wait() => {}
+                }
             }
         }
     }

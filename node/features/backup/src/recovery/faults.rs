@@ -94,10 +94,11 @@ impl JournalWatch {
 
     /// To the site's other node and the centres above; headquarters tells the voters.
     async fn report(&self) {
+        let mut wakeup = self.sites.wakeup(LOOK_INTERVAL).on(self.own_site.clone());
         loop {
             let state = self.sites.agreed.borrow().state.clone();
             if !self.own_site.borrow().unrecorded || state.level() < THIRD_LEVEL {
-                sleep(LOOK_INTERVAL).await;
+                wakeup.wait().await;
                 continue;
             }
             let above = state.directory.chain_of_command(&self.sites.own);
@@ -117,16 +118,20 @@ impl JournalWatch {
 
     async fn alarm(&self) {
         let (started, mut has_told_of_identity) = (Instant::now(), false);
+        let mut wakeup = self.records.wakeup(&self.sites, LOOK_INTERVAL).on(self.own_site.clone());
         loop {
-            sleep(LOOK_INTERVAL).await;
+            wakeup.wait().await;
             let is_rolled_back = self.own_site.borrow().is_rolled_back;
             if is_rolled_back && !has_told_of_identity {
                 let text = identity_shared(&self.name_of(self.sites.me));
                 has_told_of_identity =
                     self.raise(IDENTITY_SHARED, IDENTITY_SHARED.into(), text).await;
+                wakeup.again_if(!has_told_of_identity);
             }
             if self.sites.has_devices() {
                 self.look(started.elapsed() > REPORT_TIMEOUT).await;
+                // The reports of peers are sampled, because it is their silence that ends an alarm.
+                wakeup.again_if(self.sites.has_peers() || !self.records.alarms().is_empty());
             }
         }
     }

@@ -4,7 +4,6 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::time::sleep;
 use weir_consensus::site::RecordError;
 use weir_core::clock_and_random;
 use weir_core::fact_text::{gate_orders, responses};
@@ -110,22 +109,31 @@ fn order_metrics(
 impl DeadlineWatch {
     pub async fn run(self) {
         let mut in_force = Vec::new();
+        let mut wakeup = self.records.wakeup(&self.sites, LOOK_INTERVAL);
         loop {
-            sleep(LOOK_INTERVAL).await;
-            if self.sites.has_devices()
-                && let Err(error) = self.look(&mut in_force).await
-            {
-                tracing::debug!(%error, "the deadlines were not read");
+            wakeup.wait().await;
+            if !self.sites.has_devices() {
+                continue;
+            }
+            match self.look(&mut in_force).await {
+                // What is open falls due by the wall clock, and is compared with readings.
+                Ok(is_any_open) => wakeup.again_if(is_any_open),
+                Err(error) => {
+                    tracing::debug!(%error, "the deadlines were not read");
+                    wakeup.again();
+                }
             }
         }
     }
 
-    /// `in_force`: the responses as they were at the last look.
-    async fn look(&self, in_force: &mut Vec<RecordId>) -> Result<(), RecordError> {
+    /// `in_force`: the responses as they were at the last look. Returns whether any order, response
+    /// or alarm is open.
+    async fn look(&self, in_force: &mut Vec<RecordId>) -> Result<bool, RecordError> {
         let (directory, now) =
             (self.sites.agreed.borrow().state.directory.clone(), clock_and_random::wall());
         let (orders, responses) =
             (self.records.open_orders().await?, self.records.responses().await?);
+        let is_any_open = !orders.is_empty() || !responses.is_empty();
         let levels = responses.iter().filter_map(|(_, one)| Some(one.in_force()?.1));
         let response_grade = levels.max().map_or(0, |level| level as u64 + 1);
         let counted = order_metrics(&orders, &self.sites.own, &directory, now);
@@ -168,7 +176,7 @@ impl DeadlineWatch {
             id[..8].copy_from_slice(&(!since.0).to_be_bytes());
             self.records.raise_with(RecordId(id), alarm, &directory).await;
         }
-        Ok(())
+        Ok(is_any_open || !self.records.alarms().is_empty())
     }
 
     async fn compare(

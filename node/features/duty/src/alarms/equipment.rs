@@ -57,6 +57,7 @@ impl EquipmentWatch {
 
     /// Cameras are open only while somebody looks, so each is opened now and then.
     async fn try_cameras(&self) {
+        let mut wakeup = self.sites.wakeup(LOOK_INTERVAL);
         loop {
             let (directory, policy) = self.policy();
             let is_watched = policy.watch.contains(&Watched::Cameras) && self.sites.has_devices();
@@ -72,7 +73,10 @@ impl EquipmentWatch {
                     .insert(camera.id.clone(), is_blind);
             }
             let pause = Duration::from_secs(u64::from(policy.fault_after_s) / 2);
-            sleep(if is_watched { pause.max(LOOK_INTERVAL) } else { LOOK_INTERVAL }).await;
+            match is_watched {
+                true => sleep(pause.max(LOOK_INTERVAL)).await,
+                false => wakeup.wait().await,
+            }
         }
     }
 
@@ -154,14 +158,19 @@ impl EquipmentWatch {
     }
 
     async fn follow_faults(&self) {
-        let (mut failing, mut serves_since) = (BTreeMap::<String, Instant>::new(), Instant::now());
+        let (mut failing, mut serves_since) =
+            (BTreeMap::<String, Instant>::new(), Some(Instant::now()));
+        let mut wakeup = self.records.wakeup(&self.sites, LOOK_INTERVAL);
         loop {
-            sleep(LOOK_INTERVAL).await;
+            wakeup.wait().await;
             let (directory, policy) = self.policy();
             if !self.sites.has_devices() {
-                (failing, serves_since) = (BTreeMap::new(), Instant::now());
+                (failing, serves_since) = (BTreeMap::new(), None);
                 continue;
             }
+            let serves_since = *serves_since.get_or_insert_with(Instant::now);
+            // Registrations run out and nodes fall silent without a word.
+            wakeup.again_if(!policy.watch.is_empty());
             let delay = Duration::from_secs(policy.fault_after_s.into());
             let watched: BTreeSet<Watched> = policy.watch.into_iter().collect();
             let faults: Vec<_> =
@@ -173,6 +182,7 @@ impl EquipmentWatch {
                 let own = alarm
                     .active()
                     .filter(|one| one.site == self.sites.own && KINDS.contains(&&*one.kind));
+                wakeup.again_if(own.is_some());
                 match own.map(|raised| &raised.cause.key) {
                     // Right after a start, cameras and lines have not been tried yet.
                     Some(key) if !is_failing(key) && serves_since.elapsed() >= delay => {
@@ -183,6 +193,7 @@ impl EquipmentWatch {
             }
             for alarm in faults {
                 let since = failing.entry(alarm.cause.key.clone()).or_insert_with(Instant::now);
+                wakeup.at(*since + delay);
                 let is_due = alarm.kind == MISSED || since.elapsed() >= delay;
                 if is_due
                     && active.len() < ALARMS_MAX

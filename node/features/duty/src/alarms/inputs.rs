@@ -3,7 +3,6 @@
 
 use std::time::Duration;
 
-use tokio::time::sleep;
 use weir_core::records::Records;
 use weir_core::sites::Sites;
 
@@ -12,8 +11,9 @@ pub(crate) const INPUT: &str = "input";
 const LOOK_INTERVAL: Duration = Duration::from_secs(1);
 
 pub async fn clear_removed(records: Records, sites: Sites) {
+    let mut wakeup = records.wakeup(&sites, LOOK_INTERVAL);
     loop {
-        sleep(LOOK_INTERVAL).await;
+        wakeup.wait().await;
         let (alarms, own) = (records.alarms(), &sites.own);
         let directory = sites.agreed.borrow().state.directory.clone();
         // A node that has just joined has no directory yet.
@@ -32,7 +32,11 @@ pub async fn clear_removed(records: Records, sites: Sites) {
                 records.merge(*id).await;
             } else if alarm.active().is_some() && (is_removed || recovery.is_outdated(raised)) {
                 records.clear(*id).await;
+            } else {
+                continue;
             }
+            // The write may have failed.
+            wakeup.again();
         }
     }
 }

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 use weir_consensus::site::Delivery;
 use weir_core::clock_and_random;
 use weir_core::records::Records;
@@ -47,12 +47,23 @@ fn acknowledger(run: &ActivationStatus) -> Option<&PersonId> {
 impl AlarmResponder {
     pub async fn run(self) {
         let mut started: Vec<(ActivationId, Instant)> = Vec::new();
+        let mut wakeup =
+            self.records.wakeup(&self.sites, LOOK_INTERVAL).on(self.sender.own_site.clone());
         loop {
-            sleep(LOOK_INTERVAL).await;
+            wakeup.wait().await;
             if self.sites.has_devices() {
                 self.look(&mut started).await;
+                wakeup.again_if(self.has_work());
             }
         }
+    }
+
+    /// An open alarm escalates by the wall clock, and an intent may have to be sent again, also one
+    /// that stops the call for an alarm that is over.
+    fn has_work(&self) -> bool {
+        let view = self.sender.own_site.borrow().clone();
+        let mut running = view.picture.activations.iter().filter(|run| run.ended.is_none());
+        !self.records.alarms().is_empty() || running.any(|run| run.plan.as_str() == ALARM_CALL_PLAN)
     }
 
     async fn look(&self, started: &mut Vec<(ActivationId, Instant)>) {

@@ -4,7 +4,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use tokio::time::sleep;
 use weir_core::records::Records;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::{Directory, SiteClass};
@@ -82,14 +81,16 @@ impl Duty {
     pub(crate) async fn watch_other_sites(&self) {
         // Since when each has been silent, and whether its alarm was raised.
         let mut lost: BTreeMap<SiteId, (Instant, bool)> = BTreeMap::new();
+        let mut wakeup = self.records.wakeup(&self.sites, LOOK_INTERVAL);
         loop {
-            sleep(LOOK_INTERVAL).await;
+            wakeup.wait().await;
             if !self.sites.has_devices() || self.sites.agreed.borrow().state.level() < SEALED_LEVEL
             {
                 lost.clear();
                 continue;
             }
             let ((silent, alarming), active) = (self.silent_sites(), self.lost_site_alarms());
+            wakeup.again_if(self.sites.has_peers() || !active.is_empty());
             let is_about = |id: &RecordId, site: &SiteId| id.0.ends_with(&mark(site));
             for id in active.iter().filter(|id| !silent.iter().any(|site| is_about(id, site))) {
                 self.records.clear(*id).await;
@@ -98,6 +99,7 @@ impl Duty {
             for site in alarming {
                 let (since, is_raised) =
                     lost.entry(site.clone()).or_insert((Instant::now(), false));
+                wakeup.at(*since + LOST_DELAY);
                 if since.elapsed() >= LOST_DELAY
                     && !std::mem::replace(is_raised, true)
                     && !active.iter().any(|id| is_about(id, &site))

@@ -8,7 +8,6 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 use std::time::Duration;
 
-use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_consensus::site::RecordError;
@@ -76,10 +75,12 @@ impl Duty {
 
     async fn follow_shifts(&self) {
         let mut seen = None;
+        let mut wakeup = self.records.wakeup(&self.sites, LOOK_INTERVAL);
         loop {
             let directory = self.directory();
             if let Some(schedule) = directory.duty_schedule(&self.sites.own) {
                 let planned = schedule.shift_at(clock_and_random::wall());
+                wakeup.when_clock_leaves(planned.starts..planned.ends);
                 let changes = (self.changes_of(Shift::KIND), directory.version);
                 let now = Some((planned, changes, self.sites.has_devices()));
                 if now != seen {
@@ -90,7 +91,7 @@ impl Duty {
                     seen = now;
                 }
             }
-            sleep(LOOK_INTERVAL).await;
+            wakeup.wait().await;
         }
     }
 

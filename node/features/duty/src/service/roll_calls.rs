@@ -6,14 +6,14 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use tokio::sync::mpsc;
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use weir_consensus::site::RecordError;
 use weir_core::clock_and_random;
 use weir_core::password::Password;
 use weir_core::records::{RecordChange, Records};
 use weir_model::directory::{Action, Contact, Directory, Person};
-use weir_model::id::{Extension, PersonId, RecordId, SiteId};
+use weir_model::id::{Extension, PersonId, RecordId, SiteId, WallMs};
 use weir_model::journal::EffectResult;
 use weir_model::record::RecordState;
 use weir_plans::effects::people::person_call::PersonCall;
@@ -23,6 +23,7 @@ use weir_rules::roll_call::{
 
 use super::{Duty, LOOK_INTERVAL, RETRY_DELAY, RING_TIMEOUT, is_busy};
 
+const MINUTE_MS: u64 = 60_000;
 const OPEN_MAX: usize = 256;
 const TELEPHONES_MAX: usize = 3;
 /// How many times each telephone is tried.
@@ -63,10 +64,14 @@ impl Duty {
 
     async fn call_by_schedule(&self) {
         let mut called = None;
+        let mut wakeup = self.sites.wakeup(LOOK_INTERVAL);
         loop {
-            sleep(LOOK_INTERVAL).await;
+            wakeup.wait().await;
             let (own, now) = (&self.sites.own, clock_and_random::wall());
             let Some(schedule) = self.directory().duty_schedule(own) else { continue };
+            // A schedule names whole minutes.
+            let minute = WallMs(now.0 - now.0 % MINUTE_MS);
+            wakeup.when_clock_leaves(minute..minute.plus_ms(MINUTE_MS));
             // A node that was down at the time makes up for it only while it would still run.
             let due =
                 schedule.last_roll_call(now).filter(|due| now.since(*due) < ROLL_CALL_DURATION_MS);
@@ -82,8 +87,9 @@ impl Duty {
 
     async fn answer_roll_calls(&self, stop: &CancellationToken) {
         let (mut seen, mut open, mut handled) = (None, Vec::new(), BTreeSet::new());
+        let mut wakeup = self.records.wakeup(&self.sites, LOOK_INTERVAL);
         loop {
-            sleep(LOOK_INTERVAL).await;
+            wakeup.wait().await;
             let changes = Some(self.changes_of(RollCall::KIND));
             if changes != seen
                 && let Ok(read) = self.records.open_to_act_on::<RollCall>(OPEN_MAX).await
@@ -91,6 +97,8 @@ impl Duty {
                 (seen, open) = (changes, read);
                 handled.retain(|(id, _)| open.iter().any(|(open, _)| open == id));
             }
+            // A roll call ends by the wall clock.
+            wakeup.again_if(changes != seen || !open.is_empty());
             for (id, roll_call) in open.iter().filter(|_| self.sites.has_devices()) {
                 let Some(order) = &roll_call.order else { continue };
                 let is_over = roll_call.is_over(clock_and_random::wall());

@@ -16,7 +16,6 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use tokio::sync::{Notify, mpsc};
-use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_core::clock_and_random;
@@ -145,6 +144,7 @@ impl Talk {
     async fn run(self: Arc<Self>) {
         let (mut written, mut links) = (None, TalkLinks::default());
         let mut directory = self.view().directory.clone();
+        let mut wakeup = self.records.wakeup(&self.sites, LOOK_INTERVAL).on(self.thread.status());
         loop {
             let changed = self.changes.notified();
             let (view, now, now_written) =
@@ -164,8 +164,21 @@ impl Talk {
                 self.reconcile();
                 self.close_quiet();
             }
-            let _due = timeout(LOOK_INTERVAL, changed).await;
+            wakeup.again_if(self.is_in_use());
+            tokio::select! {
+                () = changed => {}
+                () = wakeup.wait() => {}
+            }
         }
+    }
+
+    /// Whether there are links, time limits or members to look after.
+    fn is_in_use(&self) -> bool {
+        let view = self.view();
+        !view.groups.groups.is_empty()
+            || !view.groups.calls.is_empty()
+            || !view.radios.is_empty()
+            || !self.roster().connected.is_empty()
     }
 }
 

@@ -6,7 +6,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::sync::watch;
-use tokio::time::{MissedTickBehavior, interval};
 use tokio_util::sync::CancellationToken;
 use weir_consensus::live::LiveValues;
 use weir_consensus::store::AppliedView;
@@ -20,8 +19,8 @@ use weir_model::id::{Extension, SiteId};
 use super::lamps;
 use super::trunk_passwords::TrunkPasswords;
 
-/// How often it is looked which node has the site's lines.
-const ROLE_POLL_INTERVAL: Duration = Duration::from_millis(500);
+/// A new password, or a new part in the pair, is taken up within this time.
+const LOOK_INTERVAL: Duration = Duration::from_millis(500);
 
 /// See the module.
 pub(crate) struct AccountSource {
@@ -66,8 +65,8 @@ impl AccountSource {
         stop: CancellationToken,
     ) {
         let (mut known, mut typed) = (AccountTables::default(), self.passwords.subscribe());
-        let (mut rest, mut every) = (admit.borrow().carriers_rest, interval(ROLE_POLL_INTERVAL));
-        every.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        let mut rest = admit.borrow().carriers_rest;
+        let mut wakeup = self.sites.wakeup(LOOK_INTERVAL).on(typed.clone());
         loop {
             let state = agreed.borrow_and_update().state.clone();
             let is_new = typed.has_changed().unwrap_or_default() | known.is_new(&state);
@@ -80,7 +79,7 @@ impl AccountSource {
             tokio::select! {
                 () = stop.cancelled() => return,
                 changed = agreed.changed() => if changed.is_err() { return },
-                _ = every.tick() => {}
+                () = wakeup.wait() => {}
             }
         }
     }

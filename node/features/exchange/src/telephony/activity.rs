@@ -6,9 +6,9 @@ use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use tokio::sync::mpsc;
-use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 use weir_core::records::Records;
+use weir_core::wakeup::next_tick;
 use weir_media::call::Exchange;
 use weir_media::conference::Conferences;
 use weir_media::ivr::IvrCall;
@@ -116,7 +116,8 @@ async fn follow_conferences(
     site: SiteId,
     stop: CancellationToken,
 ) {
-    while stop.run_until_cancelled(sleep(CONFERENCE_LOOK_INTERVAL)).await.is_some() {
+    // Conferences announce no change of their members.
+    while stop.run_until_cancelled(next_tick(CONFERENCE_LOOK_INTERVAL)).await.is_some() {
         let members = conferences.views().into_iter().flat_map(|one| one.members);
         let here = members.filter(|member| member.site == site);
         let numbers: BTreeSet<String> =

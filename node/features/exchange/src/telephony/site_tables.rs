@@ -7,6 +7,7 @@ use weir_core::files::sealed::{Setting, SettingContent};
 use weir_core::files::site_files::SiteFile;
 use weir_core::site_table::SiteEntries;
 use weir_core::sites::Sites;
+use weir_core::wakeup::Wakeup;
 use weir_model::id::WallMs;
 
 use super::Telephony;
@@ -28,6 +29,11 @@ pub struct SiteTableChanges {
 }
 
 impl SiteTableChanges {
+    /// Adds the tables to what wakes a loop.
+    pub fn add_to(&self, wakeup: Wakeup) -> Wakeup {
+        wakeup.on(self.numbers.clone()).on(self.passwords.clone()).on(self.voicemail.clone())
+    }
+
     /// Whether any table has changed since the last call.
     pub fn take(&mut self) -> bool {
         let numbers = self.numbers.borrow_and_update().has_changed();

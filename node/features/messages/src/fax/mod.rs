@@ -280,6 +280,7 @@ impl Faxes {
 
     async fn follow_records(&self) {
         let mut seen = None;
+        let mut wakeup = self.records.wakeup(&self.sites, LOOK_INTERVAL);
         loop {
             let table = self.records.table().ok();
             let changes =
@@ -297,12 +298,15 @@ impl Faxes {
                 tracing::warn!(%error, "传真暂停发送 / no fax is sent for now");
                 sleep(REPAIR_INTERVAL).await;
             }
-            sleep(LOOK_INTERVAL).await;
+            // An open fax waits for its time and for a free line.
+            wakeup.again_if(changes != seen || !self.open.borrow().is_empty());
+            wakeup.wait().await;
         }
     }
 
     async fn maintain(&self) {
         let mut repair_at = Instant::now();
+        let mut wakeup = self.sites.wakeup(LOOK_INTERVAL);
         loop {
             let is_due = repair_at <= Instant::now();
             let needs_probe =
@@ -316,7 +320,8 @@ impl Faxes {
                 self.store_left_over().await;
                 repair_at = Instant::now() + REPAIR_INTERVAL;
             }
-            sleep(LOOK_INTERVAL).await;
+            wakeup.at(repair_at);
+            wakeup.wait().await;
         }
     }
 

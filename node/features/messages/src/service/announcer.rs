@@ -6,7 +6,6 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use tokio::time::sleep;
 use weir_consensus::site::RecordError;
 use weir_core::clock_and_random;
 use weir_dispatch::alarm::{Alarm, RaisedAlarm};
@@ -90,13 +89,17 @@ impl MessageAnnouncer {
 
     pub async fn run(mut self) {
         self.messages.caught_up().await;
+        let mut wakeup = self.messages.records.wakeup(&self.messages.sites, LOOK_INTERVAL);
         loop {
-            sleep(LOOK_INTERVAL).await;
+            wakeup.wait().await;
             if self.messages.sites.has_devices()
                 && let Err(error) = self.look().await
             {
                 tracing::debug!(%error, "nothing was announced");
+                wakeup.again();
             }
+            // Alarms are gathered, repeated and brought back from shelving by the wall clock.
+            wakeup.again_if(!self.messages.records.alarms().is_empty());
         }
     }
 

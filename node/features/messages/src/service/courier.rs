@@ -7,10 +7,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::task::{Id, JoinSet};
-use tokio::time::{Instant, timeout};
+use tokio::time::Instant;
 use weir_consensus::site::RecordError;
 use weir_core::clock_and_random;
 use weir_core::records::alarms::NewAlarm;
+use weir_core::wakeup::Wakeup;
 use weir_dispatch::alarm::{Alarm, AlarmCause};
 use weir_model::id::{RecordId, SiteId, WallMs};
 use weir_model::record::RecordState;
@@ -74,10 +75,11 @@ impl OutletUse {
     }
 }
 
-/// Notes the batches that end, until one has an outcome or the interval is over.
+/// Notes the batches that end, until one has an outcome or it is time to look.
 async fn wait_for_next_look(
     batches: &mut JoinSet<BatchEnd>,
     uses: &mut BTreeMap<OutletName, OutletUse>,
+    wakeup: &mut Wakeup,
 ) {
     loop {
         let next = async {
@@ -86,7 +88,11 @@ async fn wait_for_next_look(
                 None => std::future::pending().await,
             }
         };
-        let Ok((task, end)) = timeout(LOOK_INTERVAL, next).await else { return };
+        let (task, end) = tokio::select! {
+            biased;
+            ended = next => ended,
+            () = wakeup.wait() => return,
+        };
         uses.values_mut().for_each(|one| one.note_end(task, end));
         // Looking at once would ask about a fax without pause for as long as it takes.
         if end != BatchEnd::Pending {
@@ -113,14 +119,25 @@ impl MessageCourier {
 
     pub async fn run(mut self) {
         self.messages.caught_up().await;
+        let mut wakeup = self.messages.records.wakeup(&self.messages.sites, LOOK_INTERVAL);
         loop {
-            wait_for_next_look(&mut self.batches, &mut self.uses).await;
+            wait_for_next_look(&mut self.batches, &mut self.uses, &mut wakeup).await;
             if self.messages.sites.has_devices()
                 && let Err(error) = self.look().await
             {
                 tracing::debug!(%error, "the messages were not read");
+                wakeup.again();
             }
+            // An open message depends on the time, on its outlet and on which sites are heard.
+            wakeup.again_if(!self.open.1.is_empty() || self.has_accounts());
         }
+    }
+
+    /// Plans send through the same accounts, so one may be refused while no message is open.
+    fn has_accounts(&self) -> bool {
+        self.outlets
+            .names()
+            .any(|name| self.outlets.get(name).is_some_and(|one| one.health().is_some()))
     }
 
     fn free_idle_outlets(&mut self) {
@@ -286,7 +303,8 @@ mod tests {
         for end in [BatchEnd::Pending, BatchEnd::Taken, BatchEnd::NotTaken] {
             let (mut batches, began) = (JoinSet::new(), Instant::now());
             batches.spawn(async move { end });
-            wait_for_next_look(&mut batches, &mut BTreeMap::new()).await;
+            let mut wakeup = Wakeup::new(LOOK_INTERVAL);
+            wait_for_next_look(&mut batches, &mut BTreeMap::new(), &mut wakeup).await;
             assert_eq!(began.elapsed() >= LOOK_INTERVAL, end == BatchEnd::Pending, "{end:?}");
         }
     }

@@ -112,6 +112,7 @@ fn sources(water: &Water) -> BTreeSet<NodeId> {
 
 pub(crate) async fn run(water: Arc<Water>) {
     let (mut tasks, mut running) = (JoinSet::new(), BTreeMap::<NodeId, AbortHandle>::new());
+    let mut wakeup = water.records.wakeup(&water.sites, SOURCES_INTERVAL);
     loop {
         let wanted = sources(&water);
         running.extract_if(.., |node, _| !wanted.contains(node)).for_each(|(_, task)| task.abort());
@@ -119,7 +120,8 @@ pub(crate) async fn run(water: Arc<Water>) {
             running.entry(node).or_insert_with(|| tasks.spawn(follow(water.clone(), node)));
         }
         while tasks.try_join_next().is_some() {}
-        sleep(SOURCES_INTERVAL).await;
+        wakeup.again_if(water.sites.has_peers() && !water.book().is_empty());
+        wakeup.wait().await;
     }
 }
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
-use tokio::time::{Instant, interval, sleep, timeout};
+use tokio::time::{Instant, sleep, timeout};
 use weir_consensus::site::RecordError;
 use weir_core::numbers::name_of;
 use weir_core::records::{RecordChange, Records};
@@ -92,14 +92,16 @@ impl Hotline {
 
 pub(crate) async fn follow(hotline: Arc<Hotline>) {
     let (mut running, mut ids) = (FuturesUnordered::new(), BTreeSet::new());
-    let (mut turns, mut seen) = (interval(LOOK_INTERVAL), None);
+    let mut wakeup = hotline.records.wakeup(&hotline.sites, LOOK_INTERVAL);
+    let mut seen = None;
     loop {
         tokio::select! {
             Some(id) = running.next() => {
                 ids.remove(&id);
                 seen = None;
+                wakeup.again();
             }
-            _ = turns.tick() => {
+            () = wakeup.wait() => {
                 let table = hotline.records.table().ok().filter(|_| hotline.sites.has_devices());
                 let changes = table.map(|table| table.changes());
                 let now = changes.map(|all| all.borrow().get(QueueRecord::KIND).copied());
@@ -108,6 +110,7 @@ pub(crate) async fn follow(hotline: Arc<Hotline>) {
                 }
                 let Some(owed) = hotline.owed().await else {
                     seen = None;
+                    wakeup.again();
                     continue;
                 };
                 for (id, owed) in owed {

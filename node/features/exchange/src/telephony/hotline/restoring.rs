@@ -51,8 +51,9 @@ async fn restore_figures(hotline: &Hotline, since_ms: u64) -> Result<(), RecordE
 
 pub(crate) async fn follow(hotline: Arc<Hotline>) {
     let mut restored = None;
+    let mut wakeup = hotline.sites.wakeup(LOOK_INTERVAL);
     loop {
-        let since_ms = hotline.state().serves_since_ms;
+        let since_ms = hotline.look().serves_since_ms;
         let due = since_ms.map(|since_ms| (since_ms, now_ms() > since_ms + LAST_FACTS_DELAY_MS));
         if let Some((since_ms, _)) = due.filter(|_| due != restored) {
             // A disk that fails says so elsewhere.
@@ -61,6 +62,8 @@ pub(crate) async fn follow(hotline: Arc<Hotline>) {
                 Err(_) => sleep(RETRY_DELAY).await,
             }
         }
-        sleep(LOOK_INTERVAL).await;
+        // The figures are final once they were read with the last facts.
+        wakeup.again_if(since_ms.is_some_and(|since_ms| restored != Some((since_ms, true))));
+        wakeup.wait().await;
     }
 }

@@ -11,9 +11,9 @@ use std::time::{Duration, Instant};
 use futures_util::future::join_all;
 use serde::{Deserialize, Serialize};
 use tokio::sync::{mpsc, watch};
-use tokio::time::sleep;
 use weir_core::endpoint;
 use weir_core::sites::{SITE_CALL_OPTIONS, Sites};
+use weir_core::wakeup::next_tick;
 use weir_media::call::{self, SettingsOf};
 use weir_media::leg::{HotDesk, HotDeskOf};
 use weir_media::softphone::Softphones;
@@ -181,7 +181,8 @@ impl Roaming {
         let (mut asked, mut asked_at) = (BTreeMap::new(), Instant::now());
         let mut away = BTreeSet::new();
         loop {
-            sleep(POLL_INTERVAL).await;
+            // Leases run out, and consoles become ready, without a word.
+            next_tick(POLL_INTERVAL).await;
             away = self.note_changes(&away, &notes);
             let visitors = self.visitors();
             if visitors == asked && asked_at.elapsed() < RENEWAL_INTERVAL {
