@@ -20,7 +20,7 @@ const OUTSIDE: char = '9';
 /// Digits behind it.
 const OUTSIDE_DIGITS: core::ops::RangeInclusive<usize> = 3..=20;
 
-/// See the module.
+/// Where a number that is dialled at a site leads.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Dialled {
     /// Rung group after group, each together; no group is empty. There is none

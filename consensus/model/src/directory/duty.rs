@@ -16,7 +16,7 @@ use crate::id::{PersonId, SiteId, WallMs};
 pub const ROLL_CALL_SITES_MAX: usize = 32;
 /// A month of two shifts a day.
 const TEAMS_MAX: usize = 62;
-/// Of the officers of a team, and of its substitutes.
+/// Most officers in a team, and most substitutes.
 const PEOPLE_MAX: usize = 4;
 const TIMES_MAX: usize = 12;
 const MINUTE_DURATION_MS: i64 = 60_000;

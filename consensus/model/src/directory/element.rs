@@ -12,7 +12,7 @@ words! {
         Inflow = "inflow", "入库流量";
         Outflow = "outflow", "出库流量";
         Storage = "storage", "蓄水量";
-        /// Of the minutes before the reading.
+        /// The rain that fell in the minutes before the reading.
         Rain = "rain", "雨量";
         /// Since 08:00.
         RainToday = "rain_today", "当日雨量";

@@ -15,7 +15,7 @@ use super::{AlarmLevel, Keyword, Level, RosterName};
 use crate::id::SiteId;
 
 const SITES_MAX: usize = 256;
-/// Of the part before the `@` (RFC 5321 §4.5.3.1.1).
+/// Longest part of an e-mail address before the `@` (RFC 5321 §4.5.3.1.1).
 const MAILBOX_BYTES_MAX: usize = 64;
 const OUTLET_NAME_CHARS_MAX: usize = 32;
 const PLACEHOLDERS: [&str; 3] = ["{site}", "{time}", "{text}"];

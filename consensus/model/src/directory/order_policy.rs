@@ -54,7 +54,7 @@ pub struct OrderScope<'a> {
 pub struct OrderPolicy {
     /// 调度管理单位; the site's name by default.
     pub authority: Option<String>,
-    /// Of its numbers: 青水调 gives 青水调〔2026〕1号.
+    /// How the numbers of its orders begin: 青水调 gives 青水调〔2026〕1号.
     pub prefix: Option<String>,
     /// Whether somebody other than its author must read a draft before it is signed.
     pub review: bool,

@@ -41,13 +41,13 @@ impl From<RosterName> for String {
     }
 }
 
-/// Of how many an acknowledgement is wanted.
+/// How many people must acknowledge.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Need {
-    /// Of every member, or of one who stands in for them.
+    /// Every member must acknowledge, in person or through a substitute.
     #[serde(rename = "all")]
     All,
-    /// Of so many different people; then the rest is left in peace.
+    /// This many different people must acknowledge; then no others are called.
     #[serde(rename = "count")]
     Count(u32),
 }

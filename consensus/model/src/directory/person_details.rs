@@ -12,7 +12,7 @@ use super::resource_body::ResourceBody;
 use crate::id::PersonId;
 
 const DUTIES_MAX: usize = 8;
-/// Of other mobiles, and of office numbers.
+/// Most further mobiles that a person can have, and most office numbers.
 const NUMBERS_MAX: usize = 4;
 /// Most numbers at which somebody is called, one after the other.
 const CALLED_MAX: usize = 4;

@@ -17,7 +17,7 @@ use crate::id::{Extension, SiteId};
 
 const AGENTS_MAX: usize = 200;
 const SKILLS_MAX: usize = 16;
-/// Of one queue, at one site.
+/// Most callers who can wait in one queue at one site.
 const CALLERS_MAX: u32 = 250;
 
 words! {

@@ -58,7 +58,7 @@ pub struct RecordingPolicy {
     /// Roles that hear all recordings of the site; everybody hears his own.
     pub listeners: Vec<RoleKind>,
     pub keep_days: u32,
-    /// Of the disk that holds the data folder.
+    /// The share that recordings may take of the disk that holds the data folder.
     pub disk_percent: u32,
     /// The site that keeps a second copy.
     pub copy_to: Option<SiteId>,

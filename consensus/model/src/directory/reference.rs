@@ -22,7 +22,7 @@ words! {
         Camera = "camera", "摄像机";
         Audio = "audio", "音频";
         Plan = "plan", "预案";
-        /// Of a function that came later.
+        /// A record with a JSON body, which a node keeps even if it does not know its kind.
         Resource = "resource", "扩展记录";
     }
 }

@@ -11,12 +11,12 @@ use crate::id::{AudioId, ResourceName, SiteId};
 pub const JOURNAL_SITES_MAX: usize = 4;
 const COPY_MB_PER_DAY_MAX: u32 = 1_000_000;
 
-/// See the module.
+/// A directory record with a JSON body, which a node keeps even if it does not know its kind.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Resource {
     /// Kind and id, such as `site/R3`.
     pub name: ResourceName,
-    /// Of `body`; each kind counts its own.
+    /// The version of `body`; each kind counts its own.
     pub version: u16,
     /// A JSON object.
     pub body: String,

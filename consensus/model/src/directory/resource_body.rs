@@ -11,12 +11,12 @@ use super::record::Directory;
 use super::resource::Resource;
 use crate::id::ResourceName;
 
-/// Of every body. Keys may be added without raising it.
+/// The version of every body. Keys may be added without raising it.
 pub(super) const BODY_VERSION: u16 = 1;
 
-/// See the module.
+/// The typed content of a [`Resource`] whose kind this program knows.
 pub(super) trait ResourceBody: Serialize + DeserializeOwned {
-    /// Of the resource, and the name of the section.
+    /// The kind of the resource, which is also the name of its section.
     const KIND: &'static str;
 
     /// `known`: the directory with this record in it.

@@ -41,7 +41,7 @@ impl Voice {
     }
 }
 
-/// See the module.
+/// What a sound is made from: a text to speak, or a recording.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Source {
     Spoken {

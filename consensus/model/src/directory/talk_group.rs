@@ -13,9 +13,9 @@ use super::resource_body::ResourceBody;
 use crate::id::{Extension, SiteId};
 
 pub const TALK_PRIORITY_MAX: u8 = 9;
-/// Of radios, and of people without a role.
+/// The talk priority of radios, and of people without a role.
 pub const USUAL_TALK_PRIORITY: u8 = 3;
-/// Of a site's duty officer, the lowest role that commands.
+/// The talk priority of a site's duty officer, the lowest role that commands.
 pub const COMMAND_TALK_PRIORITY: u8 = 5;
 /// Sites that may grant the floor of one group.
 pub const GRANTING_SITES_MAX: usize = 8;
@@ -126,7 +126,7 @@ impl Directory {
         self.resources_of()
     }
 
-    /// Of a number for which its group names none.
+    /// The talk priority of a number for which its group names none.
     pub fn talk_priority(&self, number: &str) -> u8 {
         if let Some(radio) = self.radio(number) {
             return u8::try_from(radio.priority).unwrap_or(TALK_PRIORITY_MAX);

@@ -108,7 +108,7 @@ pub struct Trunk {
     pub other_numbers: Option<String>,
     /// Calls at once, both ways together.
     pub calls_max: u32,
-    /// Of these, so many are kept from office calls in emergency mode; `None`: a quarter.
+    /// How many of `calls_max` are kept from office calls in emergency mode; `None`: a quarter.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reserved: Option<u32>,
     /// Cheaper lines are taken first.

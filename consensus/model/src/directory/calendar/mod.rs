@@ -14,7 +14,7 @@ use crate::id::WallMs;
 use text::{day_of_year, days, hours, utc_offset};
 
 const ENTRIES_MAX: usize = 64;
-/// Of the whole country.
+/// The offset from UTC that all of China uses.
 pub(super) const CHINA: &str = "+08:00";
 
 /// Kind `calendar`, under its id. Days and hours are as somebody wrote them.
