@@ -3,8 +3,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::calendar::text::{days, minute, utc_offset};
 use super::calendar::{CHINA, check_utc_offset};
+use super::calendar_text::{days, minute, utc_offset};
 use super::fault::{Findings, fault};
 use super::record::Directory;
 use super::reference::RecordRef;

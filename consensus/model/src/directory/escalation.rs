@@ -10,8 +10,7 @@ use super::reference::RecordRef;
 use super::resource_body::ResourceBody;
 use super::threshold::AlarmLevel;
 use super::{CONFERENCE_JOIN_TIMEOUT_S, ConferenceOpen, Keyword, Level, RosterName, SiteClass};
-use crate::id::{CameraId, PersonId, PlanId, SiteId};
-use crate::intent::ALARM_ACTOR;
+use crate::id::{ALARM_ACTOR, CameraId, PersonId, PlanId, SiteId};
 
 const ROSTERS_MAX: usize = 8;
 const CAMERAS_MAX: usize = 8;

@@ -4,8 +4,8 @@ use serde::{Deserialize, Serialize};
 use time::OffsetDateTime;
 
 use super::amount::Amount;
-use super::calendar::text::utc_offset;
 use super::calendar::{CHINA, check_utc_offset};
+use super::calendar_text::utc_offset;
 use super::datum::same_datum;
 use super::fault::{Findings, fault};
 use super::keyword::words;

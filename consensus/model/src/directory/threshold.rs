@@ -4,7 +4,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::amount::Amount;
-use super::calendar::text::day_of_year;
+use super::calendar_text::day_of_year;
 use super::element::Element;
 use super::fault::{Findings, fault};
 use super::keyword::words;

@@ -4,8 +4,6 @@
 //! says which calls a line takes and what numbers mean on it; it knows neither whether the line
 //! works nor its password.
 
-mod check;
-
 use core::net::{IpAddr, Ipv4Addr, SocketAddrV4};
 use core::str::FromStr;
 
@@ -208,7 +206,7 @@ pub fn host_and_port(server: &str) -> Option<(String, u16)> {
 }
 
 /// `5100-5199`, or one number.
-fn range(text: &str) -> Option<(&str, &str)> {
+pub(super) fn range(text: &str) -> Option<(&str, &str)> {
     let (first, last) = text.split_once('-').unwrap_or((text, text));
     let (first, last) = (first.trim(), last.trim());
     let fits = is_number(first) && is_number(last) && first.len() == last.len() && first <= last;
@@ -216,7 +214,7 @@ fn range(text: &str) -> Option<(&str, &str)> {
 }
 
 /// `first` and so many further, with as many digits.
-fn further(first: &str, by: u64) -> Option<String> {
+pub(super) fn further(first: &str, by: u64) -> Option<String> {
     let width = first.len();
     let number = first.parse::<u64>().ok()?.checked_add(by)?;
     Some(format!("{number:0width$}")).filter(|number| number.len() == width)

@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 
 use time::{Date, Month, UtcOffset, Weekday};
 
-use crate::directory::number::narrow;
+use super::number::narrow;
 
 /// Longest run of days.
 const DAYS_MAX: i64 = 366;
@@ -50,7 +50,7 @@ fn date(year: i32, month: u8, day: u8) -> Option<Date> {
 }
 
 /// `+08:00`.
-pub(in crate::directory) fn utc_offset(text: &str) -> Option<UtcOffset> {
+pub(super) fn utc_offset(text: &str) -> Option<UtcOffset> {
     let (sign, rest) = match text.strip_prefix('-') {
         Some(rest) => (-1, rest),
         None => (1, text.strip_prefix('+')?),
@@ -60,7 +60,7 @@ pub(in crate::directory) fn utc_offset(text: &str) -> Option<UtcOffset> {
 }
 
 /// `2026-10-01`, `2026/10/1 - 10/7`, `2026年10月1日至7日`. The year comes first.
-pub(in crate::directory) fn days(text: &str) -> Option<RangeInclusive<Date>> {
+pub(super) fn days(text: &str) -> Option<RangeInclusive<Date>> {
     let text = narrow(text);
     let numbers = numbers(&text)?;
     let year = |text: &str| text.parse().ok().filter(|_| text.len() == 4);
@@ -79,7 +79,7 @@ pub(in crate::directory) fn days(text: &str) -> Option<RangeInclusive<Date>> {
 }
 
 /// `05-01`, `5月1日`: the month comes first.
-pub(in crate::directory) fn day_of_year(text: &str) -> Option<(u8, u8)> {
+pub(super) fn day_of_year(text: &str) -> Option<(u8, u8)> {
     let text = narrow(text);
     let [month, day] = *numbers(&text)?.as_slice() else { return None };
     let (month, day) = (month.parse().ok()?, day.parse().ok()?);
@@ -121,7 +121,7 @@ fn weekdays(text: &str) -> Option<[bool; 7]> {
     Some(days)
 }
 
-pub(in crate::directory) fn minute(text: &str) -> Option<u16> {
+pub(super) fn minute(text: &str) -> Option<u16> {
     let (hour, minute) = text.trim().split_once(':')?;
     let is_number = |part: &str| !part.is_empty() && part.bytes().all(|one| one.is_ascii_digit());
     let (hour, minute): (u16, u16) = match is_number(hour) && minute.len() == 2 {

@@ -2,31 +2,31 @@
 //! edit alike, whatever its version, so what was valid once stays valid there; new rules are held
 //! here, against the records that somebody is about to change, before the edit is proposed.
 
-use super::Change;
-use super::calendar::Calendar;
-use super::dial_up::DialUp;
-use super::duty::DutySchedule;
-use super::escalation::{AlarmInput, EscalationPolicy};
-use super::fault::{Findings, Problem, fault};
-use super::fax_number::FaxNumber;
-use super::menu::Menu;
-use super::person_details::PersonDetails;
-use super::plan::StepKind;
-use super::queue::CallQueue;
-use super::record::{Directory, Record};
-use super::recording_policy::RecordingPolicy;
-use super::reference::RecordRef;
-use super::resource::{Resource, SiteSettings};
-use super::resource_body::{BODY_VERSION, ResourceBody};
-use super::ring_group::RingGroup;
-use super::sound::Sound;
-use super::spoken::check_braces;
-use super::station::Station;
-use super::supervision::SupervisionRule;
-use super::trunk::Trunk;
-use super::{ExtensionKind, ExtensionRecord};
-use super::{Kit, Radio, TalkGroup};
-use super::{MessageTemplate, OrderPolicy, Recipient, ResponsePolicy};
+use crate::directory::Change;
+use crate::directory::calendar::Calendar;
+use crate::directory::dial_up::DialUp;
+use crate::directory::duty::DutySchedule;
+use crate::directory::escalation::{AlarmInput, EscalationPolicy};
+use crate::directory::fault::{Findings, Problem, fault};
+use crate::directory::fax_number::FaxNumber;
+use crate::directory::menu::Menu;
+use crate::directory::person_details::PersonDetails;
+use crate::directory::plan::StepKind;
+use crate::directory::queue::CallQueue;
+use crate::directory::record::{Directory, Record};
+use crate::directory::recording_policy::RecordingPolicy;
+use crate::directory::reference::RecordRef;
+use crate::directory::resource::{Resource, SiteSettings};
+use crate::directory::resource_body::{BODY_VERSION, ResourceBody};
+use crate::directory::ring_group::RingGroup;
+use crate::directory::sound::Sound;
+use crate::directory::spoken::check_braces;
+use crate::directory::station::Station;
+use crate::directory::supervision::SupervisionRule;
+use crate::directory::trunk::Trunk;
+use crate::directory::{ExtensionKind, ExtensionRecord};
+use crate::directory::{Kit, Radio, TalkGroup};
+use crate::directory::{MessageTemplate, OrderPolicy, Recipient, ResponsePolicy};
 use crate::id::{AudioId, SiteId};
 
 impl Directory {

@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::entry::EntryFields;
-use super::record::Directory;
+use crate::directory::record::Directory;
 
 /// In the order of the file; any other follows.
 const SECTIONS: [&str; 9] =

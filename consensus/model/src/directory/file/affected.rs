@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use serde_json::Value;
 
 use super::draft::EntryEdit;
-use super::record::Directory;
-use super::{Plan, RosterName, StepKind};
+use crate::directory::record::Directory;
+use crate::directory::{Plan, RosterName, StepKind};
 use crate::id::{PersonId, PlanId, SiteId};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -1,10 +1,10 @@
 //! What is wrong with a line as somebody wrote it.
 
-use super::{AddressRange, Trunk, further, host_and_port, range};
-use crate::directory::Fault;
-use crate::directory::fault::{Findings, fault};
-use crate::directory::number::plain;
-use crate::directory::numbering::is_number;
+use super::Fault;
+use super::fault::{Findings, fault};
+use super::number::plain;
+use super::numbering::is_number;
+use super::trunk::{AddressRange, Trunk, further, host_and_port, range};
 
 const SERVERS_MAX: usize = 8;
 const PEERS_MAX: usize = 64;
@@ -17,7 +17,7 @@ const CALLS_MAX: u32 = 1_000;
 const AUTH_USER_BYTES_MAX: usize = 256;
 
 impl Trunk {
-    pub(in crate::directory) fn check(&self, found: &mut Findings<'_>) {
+    pub(super) fn check(&self, found: &mut Findings<'_>) {
         if !self.name.is_empty() {
             found.label("name", &self.name);
         }

@@ -5,13 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-use super::change::Change;
 use super::entry::{EntryFields, EntryKey};
-use super::fault::{Fault, Problem, fault};
-use super::limits::PROBLEMS_MAX;
 use super::read::read_entry;
-use super::record::Directory;
-use super::reference::RecordRef;
+use crate::directory::change::Change;
+use crate::directory::fault::{Fault, Problem, fault};
+use crate::directory::limits::PROBLEMS_MAX;
+use crate::directory::record::Directory;
+use crate::directory::reference::RecordRef;
 
 /// One entry before and after.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

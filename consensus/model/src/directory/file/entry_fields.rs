@@ -4,26 +4,26 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-use super::calendar::Calendar;
-use super::dial_up::DialUp;
-use super::duty::DutySchedule;
 use super::entry::EntryFields;
-use super::escalation::{AlarmInput, EscalationPolicy};
-use super::fax_number::FaxNumber;
-use super::menu::Menu;
-use super::person_details::PersonDetails;
-use super::queue::CallQueue;
-use super::record::Record;
-use super::recording_policy::RecordingPolicy;
-use super::resource::{Resource, SiteSettings};
-use super::resource_body::{BODY_VERSION, ResourceBody};
-use super::ring_group::RingGroup;
-use super::station::Station;
-use super::supervision::SupervisionRule;
-use super::trunk::Trunk;
-use super::{Kit, Radio, TalkGroup};
-use super::{MessageTemplate, OrderPolicy, Recipient, ResponsePolicy};
-use super::{Need, Person, Plan, Scope, Sound, Step, StepKind, Zone};
+use crate::directory::calendar::Calendar;
+use crate::directory::dial_up::DialUp;
+use crate::directory::duty::DutySchedule;
+use crate::directory::escalation::{AlarmInput, EscalationPolicy};
+use crate::directory::fax_number::FaxNumber;
+use crate::directory::menu::Menu;
+use crate::directory::person_details::PersonDetails;
+use crate::directory::queue::CallQueue;
+use crate::directory::record::Record;
+use crate::directory::recording_policy::RecordingPolicy;
+use crate::directory::resource::{Resource, SiteSettings};
+use crate::directory::resource_body::{BODY_VERSION, ResourceBody};
+use crate::directory::ring_group::RingGroup;
+use crate::directory::station::Station;
+use crate::directory::supervision::SupervisionRule;
+use crate::directory::trunk::Trunk;
+use crate::directory::{Kit, Radio, TalkGroup};
+use crate::directory::{MessageTemplate, OrderPolicy, Recipient, ResponsePolicy};
+use crate::directory::{Need, Person, Plan, Scope, Sound, Step, StepKind, Zone};
 
 pub(super) fn record_fields(record: &Record) -> EntryFields {
     let mut fields = match record {

@@ -2,16 +2,14 @@
 //! season. It refuses days and hours that it cannot read, and knows no clock: the time is an
 //! argument.
 
-pub(super) mod text;
-
 use serde::{Deserialize, Serialize};
 use time::{Date, OffsetDateTime, Weekday};
 
+use super::calendar_text::{day_of_year, days, hours, utc_offset};
 use super::fault::{Findings, fault};
 use super::record::Directory;
 use super::resource_body::ResourceBody;
 use crate::id::WallMs;
-use text::{day_of_year, days, hours, utc_offset};
 
 const ENTRIES_MAX: usize = 64;
 /// The offset from UTC that all of China uses.

@@ -5,15 +5,15 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use super::ExtensionKind;
 use super::entry_fields::{body_fields, record_fields};
-use super::keyword::Keyword;
-use super::person_details::PersonDetails;
-use super::record::{Directory, Record};
-use super::reference::{RecordKind, RecordRef};
-use super::resource::{Resource, SiteSettings};
-use super::resource_body::ResourceBody;
-use super::trunk::Trunk;
+use crate::directory::ExtensionKind;
+use crate::directory::keyword::Keyword;
+use crate::directory::person_details::PersonDetails;
+use crate::directory::record::{Directory, Record};
+use crate::directory::reference::{RecordKind, RecordRef};
+use crate::directory::resource::{Resource, SiteSettings};
+use crate::directory::resource_body::ResourceBody;
+use crate::directory::trunk::Trunk;
 
 /// The keys of an entry as in a directory file, without those that go without saying.
 pub type EntryFields = serde_json::Map<String, serde_json::Value>;
