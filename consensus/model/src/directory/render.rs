@@ -8,7 +8,10 @@ use serde::Serialize;
 
 use super::keyword::Keyword;
 use super::record::{Directory, Record};
-use super::{Change, Contacts, Plan, Roster, StepKind, Zone};
+use super::{
+    AudioFile, Camera, Change, Contacts, ExtensionRecord, Person, Plan, Roster, Site, StepKind,
+    Zone,
+};
 
 /// One line of a dry run: `+` added, `~` changed, `-` removed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -182,7 +185,7 @@ fn people(roster: &Roster) -> Vec<&str> {
     roster.members.iter().map(|one| one.person.as_str()).collect()
 }
 
-fn contacts(old: &Contacts, new: &Contacts) -> Option<String> {
+fn changed_contacts(old: &Contacts, new: &Contacts) -> Option<String> {
     let parts = [
         moved_or_none("extension", old.extension.as_ref(), new.extension.as_ref()),
         moved_or_none("mobile", old.mobile.as_ref(), new.mobile.as_ref()),
@@ -217,59 +220,83 @@ fn settings(old: &str, new: &str) -> Vec<Option<String>> {
     keys.into_iter().map(part).collect()
 }
 
-/// The keys of a directory file that differ; of what is short, how.
+/// The keys of a directory file that differ, with both values where they are short. The patterns
+/// name every field, so that a new one cannot be left out.
 fn changed(before: &Record, after: &Record) -> Vec<String> {
     let parts = match (before, after) {
-        (Record::Site(one), Record::Site(two)) => vec![
-            moved("name_zh", &one.name_zh, &two.name_zh),
-            moved_or_none("name_en", one.name_en.as_ref(), two.name_en.as_ref()),
-            moved("prefix", &one.prefix, &two.prefix),
-            moved("class", &one.class, &two.class),
-            differs("links", &one.links, &two.links),
-            differs("nodes", &one.nodes, &two.nodes),
+        (
+            Record::Site(Site { id: _, name_zh, name_en, prefix, class, links, nodes }),
+            Record::Site(two),
+        ) => vec![
+            moved("name_zh", name_zh, &two.name_zh),
+            moved_or_none("name_en", name_en.as_ref(), two.name_en.as_ref()),
+            moved("prefix", prefix, &two.prefix),
+            moved("class", class, &two.class),
+            differs("links", links, &two.links),
+            differs("nodes", nodes, &two.nodes),
         ],
-        (Record::Person(one), Record::Person(two)) => vec![
-            moved("name", &one.name, &two.name),
-            differs("roles", &one.roles, &two.roles),
-            moved("rank", &one.rank, &two.rank),
-            contacts(&one.contacts, &two.contacts),
-        ],
-        (Record::Extension(one), Record::Extension(two)) => vec![
-            moved("site", &one.site, &two.site),
-            moved("kind", &one.kind, &two.kind),
-            moved_or_none("owner", one.owner.as_ref(), two.owner.as_ref()),
-        ],
-        (Record::Zone(one), Record::Zone(two)) => {
+        (Record::Person(Person { id: _, name, roles, rank, contacts }), Record::Person(two)) => {
             vec![
-                moved("site", &one.site, &two.site),
-                moved("name_zh", &one.name_zh, &two.name_zh),
-                moved("name_en", &one.name_en, &two.name_en),
-                listed("speakers", one.speakers == two.speakers, &numbers(one), &numbers(two)),
+                moved("name", name, &two.name),
+                differs("roles", roles, &two.roles),
+                moved("rank", rank, &two.rank),
+                changed_contacts(contacts, &two.contacts),
             ]
         }
-        (Record::Roster(one), Record::Roster(two)) => {
+        (
+            Record::Extension(ExtensionRecord { number: _, site, kind, owner }),
+            Record::Extension(two),
+        ) => vec![
+            moved("site", site, &two.site),
+            moved("kind", kind, &two.kind),
+            moved_or_none("owner", owner.as_ref(), two.owner.as_ref()),
+        ],
+        (
+            Record::Zone(one @ Zone { id: _, site, name_zh, name_en, speakers }),
+            Record::Zone(two),
+        ) => {
             vec![
-                moved_or_none("site", one.site.as_ref(), two.site.as_ref()),
-                listed("members", one.members == two.members, &people(one), &people(two)),
+                moved("site", site, &two.site),
+                moved("name_zh", name_zh, &two.name_zh),
+                moved("name_en", name_en, &two.name_en),
+                listed("speakers", speakers == &two.speakers, &numbers(one), &numbers(two)),
             ]
         }
-        (Record::Camera(one), Record::Camera(two)) => vec![
-            moved("site", &one.site, &two.site),
-            moved("name", &one.name, &two.name),
-            moved("url", &one.url, &two.url),
+        (Record::Roster(one @ Roster { id: _, site, members }), Record::Roster(two)) => {
+            vec![
+                moved_or_none("site", site.as_ref(), two.site.as_ref()),
+                listed("members", members == &two.members, &people(one), &people(two)),
+            ]
+        }
+        (Record::Camera(Camera { id: _, site, name, url }), Record::Camera(two)) => vec![
+            moved("site", site, &two.site),
+            moved("name", name, &two.name),
+            moved("url", url, &two.url),
         ],
-        (Record::Audio(one), Record::Audio(two)) => vec![
-            moved("lang", &one.lang, &two.lang),
-            differs("text", &one.text, &two.text),
-            differs("recording", &one.recording, &two.recording),
+        (Record::Audio(AudioFile { id: _, lang, text, recording }), Record::Audio(two)) => vec![
+            moved("lang", lang, &two.lang),
+            differs("text", text, &two.text),
+            differs("recording", recording, &two.recording),
         ],
-        (Record::Plan(one), Record::Plan(two)) => vec![
-            moved("name_zh", &one.name_zh, &two.name_zh),
-            moved("name_en", &one.name_en, &two.name_en),
-            moved("level", &one.level, &two.level),
-            differs("authority", &one.authority, &two.authority),
-            moved("two_person", &one.two_person, &two.two_person),
-            differs("step", &one.steps, &two.steps),
+        (
+            Record::Plan(Plan {
+                id: _,
+                name_zh,
+                name_en,
+                level,
+                authority,
+                two_person,
+                steps,
+                version: _,
+            }),
+            Record::Plan(two),
+        ) => vec![
+            moved("name_zh", name_zh, &two.name_zh),
+            moved("name_en", name_en, &two.name_en),
+            moved("level", level, &two.level),
+            differs("authority", authority, &two.authority),
+            moved("two_person", two_person, &two.two_person),
+            differs("step", steps, &two.steps),
         ],
         (Record::Resource(one), Record::Resource(two)) => settings(&one.body, &two.body),
         // A reference names one kind only.

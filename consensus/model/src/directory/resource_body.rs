@@ -14,8 +14,12 @@ use crate::id::ResourceName;
 /// The version of every body. Keys may be added without raising it.
 pub(super) const BODY_VERSION: u16 = 1;
 
+/// Only the list of sections implements this, so that a body without a section does not compile.
+#[diagnostic::on_unimplemented(note = "add it to `sections!` in directory/sections/list.rs")]
+pub(super) trait HasSection {}
+
 /// The typed content of a [`Resource`] whose kind this program knows.
-pub(super) trait ResourceBody: Serialize + DeserializeOwned {
+pub(super) trait ResourceBody: HasSection + Serialize + DeserializeOwned {
     /// The kind of the resource, which is also the name of its section.
     const KIND: &'static str;
 

@@ -5,10 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-use super::entry::{EntryFields, EntryKey};
+use super::entry::EntryKey;
 use super::read::read_entry;
 use crate::directory::change::Change;
 use crate::directory::fault::{Fault, Problem, fault};
+use crate::directory::fields::EntryFields;
 use crate::directory::limits::PROBLEMS_MAX;
 use crate::directory::record::Directory;
 use crate::directory::reference::RecordRef;

@@ -5,18 +5,16 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use super::entry_fields::{body_fields, record_fields};
 use crate::directory::ExtensionKind;
+use crate::directory::fields::EntryFields;
 use crate::directory::keyword::Keyword;
 use crate::directory::person_details::PersonDetails;
 use crate::directory::record::{Directory, Record};
 use crate::directory::reference::{RecordKind, RecordRef};
 use crate::directory::resource::{Resource, SiteSettings};
 use crate::directory::resource_body::ResourceBody;
+use crate::directory::sections::{body_fields, record_fields};
 use crate::directory::trunk::Trunk;
-
-/// The keys of an entry as in a directory file, without those that go without saying.
-pub type EntryFields = serde_json::Map<String, serde_json::Value>;
 
 /// Names an entry.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::entry::EntryFields;
+use crate::directory::fields::EntryFields;
 use crate::directory::record::Directory;
 
 /// In the order of the file; any other follows.

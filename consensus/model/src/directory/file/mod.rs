@@ -3,7 +3,9 @@
 pub(super) mod affected;
 pub(super) mod draft;
 pub(super) mod entry;
-mod entry_fields;
 pub(super) mod export;
+mod lines;
 mod proposed;
 pub(super) mod read;
+mod syntax;
+pub(super) mod typed;

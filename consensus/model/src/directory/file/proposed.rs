@@ -3,30 +3,18 @@
 //! here, against the records that somebody is about to change, before the edit is proposed.
 
 use crate::directory::Change;
-use crate::directory::calendar::Calendar;
-use crate::directory::dial_up::DialUp;
-use crate::directory::duty::DutySchedule;
-use crate::directory::escalation::{AlarmInput, EscalationPolicy};
 use crate::directory::fault::{Findings, Problem, fault};
-use crate::directory::fax_number::FaxNumber;
-use crate::directory::menu::Menu;
 use crate::directory::person_details::PersonDetails;
 use crate::directory::plan::StepKind;
-use crate::directory::queue::CallQueue;
 use crate::directory::record::{Directory, Record};
-use crate::directory::recording_policy::RecordingPolicy;
 use crate::directory::reference::RecordRef;
 use crate::directory::resource::{Resource, SiteSettings};
-use crate::directory::resource_body::{BODY_VERSION, ResourceBody};
-use crate::directory::ring_group::RingGroup;
+use crate::directory::resource_body::ResourceBody;
+use crate::directory::sections::body_check;
 use crate::directory::sound::Sound;
 use crate::directory::spoken::check_braces;
-use crate::directory::station::Station;
-use crate::directory::supervision::SupervisionRule;
 use crate::directory::trunk::Trunk;
 use crate::directory::{ExtensionKind, ExtensionRecord};
-use crate::directory::{Kit, Radio, TalkGroup};
-use crate::directory::{MessageTemplate, OrderPolicy, Recipient, ResponsePolicy};
 use crate::id::{AudioId, SiteId};
 
 impl Directory {
@@ -70,7 +58,7 @@ impl Directory {
                 let at = RecordRef::Extension(line.number.clone());
                 self.trunk(&line.number).check(&mut Findings::new(at, &mut problems));
             }
-            if let Some(check) = resource.body_check() {
+            if let Some(check) = body_check(resource) {
                 let at = match self.people.get(id).filter(|_| kind == PersonDetails::KIND) {
                     Some(person) => RecordRef::Person(person.id.clone()),
                     None => RecordRef::Resource(resource.name.clone()),
@@ -114,7 +102,7 @@ impl Resource {
         if self.name.kind() == Trunk::KIND && self.version == Trunk::VERSION {
             return self.check_trunk(known, changes, found);
         }
-        if let Some(check) = self.body_check() {
+        if let Some(check) = body_check(self) {
             return check(self, next, found);
         }
         if self.name.kind() != SiteSettings::KIND || self.version != SiteSettings::VERSION {
@@ -158,51 +146,6 @@ impl Resource {
             known.audio.contains_key(sound) || changes.iter().any(put)
         };
         settings.check(self.name.id(), (comes, has_sound), found);
-    }
-
-    /// How it is checked against a directory that holds it, if it is of a kind with a section.
-    pub(super) fn body_check(&self) -> Option<fn(&Self, &Directory, &mut Findings<'_>)> {
-        match self.name.kind() {
-            _ if self.version != BODY_VERSION => None,
-            Calendar::KIND => Some(Self::check_as::<Calendar>),
-            DutySchedule::KIND => Some(Self::check_as::<DutySchedule>),
-            Station::KIND => Some(Self::check_as::<Station>),
-            EscalationPolicy::KIND => Some(Self::check_as::<EscalationPolicy>),
-            AlarmInput::KIND => Some(Self::check_as::<AlarmInput>),
-            ResponsePolicy::KIND => Some(Self::check_as::<ResponsePolicy>),
-            OrderPolicy::KIND => Some(Self::check_as::<OrderPolicy>),
-            Recipient::KIND => Some(Self::check_as::<Recipient>),
-            MessageTemplate::KIND => Some(Self::check_as::<MessageTemplate>),
-            RingGroup::KIND => Some(Self::check_as::<RingGroup>),
-            CallQueue::KIND => Some(Self::check_as::<CallQueue>),
-            PersonDetails::KIND => Some(Self::check_as::<PersonDetails>),
-            Menu::KIND => Some(Self::check_as::<Menu>),
-            FaxNumber::KIND => Some(Self::check_as::<FaxNumber>),
-            Radio::KIND => Some(Self::check_as::<Radio>),
-            TalkGroup::KIND => Some(Self::check_as::<TalkGroup>),
-            Kit::KIND => Some(Self::check_as::<Kit>),
-            DialUp::KIND => Some(Self::check_as::<DialUp>),
-            RecordingPolicy::KIND => Some(Self::check_as::<RecordingPolicy>),
-            SupervisionRule::KIND => Some(Self::check_as::<SupervisionRule>),
-            _ => None,
-        }
-    }
-
-    fn check_as<T: ResourceBody>(&self, known: &Directory, found: &mut Findings<'_>) {
-        let word = T::KIND;
-        match serde_json::from_str::<T>(&self.body) {
-            Ok(body) => body.check(self.name.id(), known, found),
-            Err(error) => {
-                let fault = fault!(
-                    BadValue,
-                    "内容无法解读：{error}",
-                    "the body cannot be read: {error}",
-                    "在目录文件中写成 [[{word}]]",
-                    "write it as [[{word}]] in a directory file",
-                );
-                found.add("body", fault);
-            }
-        }
     }
 
     fn check_trunk(&self, known: &Directory, changes: &[Change], found: &mut Findings<'_>) {

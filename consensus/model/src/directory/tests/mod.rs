@@ -6,6 +6,7 @@ mod changes;
 mod dial;
 mod drafts;
 mod duty;
+mod forms;
 mod hostile;
 mod numbers;
 mod reading;

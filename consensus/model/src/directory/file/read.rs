@@ -2,54 +2,23 @@
 //! at once, each with its line and its remedy. It touches no disk: it is handed
 //! the text. A mistake is named once; what merely follows from it is not.
 
-mod command;
-mod duty;
-mod fields;
-mod lines;
-mod messaging;
-mod nearest;
-mod plans;
-mod records;
-mod syntax;
-mod talk;
-mod telephony;
-mod typed;
-mod water;
-
 use std::collections::BTreeMap;
 use std::fmt;
 
 use serde::Serialize;
 use toml::de::{DeTable, DeValue};
 
-use super::entry::EntryFields;
 use super::export::{Origin, entry_text};
-use crate::directory::calendar::Calendar;
+use super::lines::Lines;
+use super::syntax::{self, Recovered};
 use crate::directory::check::check_record;
-use crate::directory::dial_up::DialUp;
-use crate::directory::duty::DutySchedule;
-use crate::directory::escalation::{AlarmInput, EscalationPolicy};
 use crate::directory::fault::{Fault, FaultCode, Problem, fault};
-use crate::directory::fax_number::FaxNumber;
+use crate::directory::fields::{self, EntryFields, Fields, Reader, Syntax, TEXT};
 use crate::directory::keyword::Keyword;
 use crate::directory::limits::{FILE_MAX_BYTES, MISTAKES_MAX};
-use crate::directory::menu::Menu;
-use crate::directory::queue::CallQueue;
 use crate::directory::record::{Directory, Record};
-use crate::directory::recording_policy::RecordingPolicy;
 use crate::directory::reference::{RecordKind, RecordRef};
-use crate::directory::resource::Resource;
-use crate::directory::resource_body::ResourceBody;
-use crate::directory::ring_group::RingGroup;
-use crate::directory::station::Station;
-use crate::directory::supervision::SupervisionRule;
-use crate::directory::trunk::Trunk;
-use crate::directory::{Kit, Radio, TalkGroup};
-use crate::directory::{MessageTemplate, OrderPolicy, Recipient, ResponsePolicy};
-use fields::{Fields, Reader};
-use lines::Lines;
-use syntax::Recovered;
-pub use typed::mistyped;
+use crate::directory::sections::{EntryRecords, SECTIONS, Section};
 
 /// One mistake in a directory file.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -147,72 +116,6 @@ fn mistakes(lines: &Lines<'_>, mut faults: Vec<(usize, Fault)>, beyond: usize) -
     placed.collect()
 }
 
-/// What a section of the file holds.
-#[derive(Debug, Clone, Copy)]
-enum Section {
-    Records(RecordKind),
-    /// Each is an extension, and how it is reached.
-    Trunks,
-    Resources(&'static ResourceSection),
-}
-
-/// One whose records are kept as resources.
-#[derive(Debug)]
-struct ResourceSection {
-    word: &'static str,
-    zh: &'static str,
-    read: fn(&mut Reader, &Fields<'_>, &str) -> Option<Resource>,
-}
-
-const RESOURCE_SECTIONS: &[ResourceSection] = &[
-    ResourceSection { word: RingGroup::KIND, zh: "振铃组", read: records::ring_group },
-    ResourceSection { word: Calendar::KIND, zh: "日历", read: records::calendar },
-    ResourceSection { word: DutySchedule::KIND, zh: "值班表", read: duty::schedule },
-    ResourceSection { word: Station::KIND, zh: "测站", read: water::station },
-    ResourceSection { word: EscalationPolicy::KIND, zh: "告警处置", read: water::escalation },
-    ResourceSection { word: AlarmInput::KIND, zh: "告警输入", read: water::alarm_input },
-    ResourceSection { word: ResponsePolicy::KIND, zh: "应急响应", read: command::response },
-    ResourceSection { word: OrderPolicy::KIND, zh: "调度令规则", read: command::order_policy },
-    ResourceSection { word: Recipient::KIND, zh: "收件方", read: messaging::recipient },
-    ResourceSection { word: MessageTemplate::KIND, zh: "消息模板", read: messaging::template },
-    ResourceSection { word: CallQueue::KIND, zh: "队列", read: telephony::queue },
-    ResourceSection { word: Menu::KIND, zh: "语音菜单", read: telephony::menu },
-    ResourceSection { word: FaxNumber::KIND, zh: "传真号码", read: telephony::fax },
-    ResourceSection { word: Radio::KIND, zh: "电台", read: talk::radio },
-    ResourceSection { word: TalkGroup::KIND, zh: "通话组", read: talk::group },
-    ResourceSection { word: Kit::KIND, zh: "应急箱", read: talk::kit },
-    ResourceSection {
-        word: DialUp::KIND, zh: "电话接入的扬声器", read: telephony::dial_up
-    },
-    ResourceSection { word: RecordingPolicy::KIND, zh: "录音策略", read: telephony::recording },
-    ResourceSection {
-        word: SupervisionRule::KIND, zh: "调度权限", read: telephony::supervision
-    },
-];
-
-impl Section {
-    fn all() -> impl Iterator<Item = Self> {
-        let records = RecordKind::ALL.iter().copied().map(Self::Records);
-        records.chain([Self::Trunks]).chain(RESOURCE_SECTIONS.iter().map(Self::Resources))
-    }
-
-    fn word(self) -> &'static str {
-        match self {
-            Self::Records(kind) => kind.word(),
-            Self::Trunks => Trunk::KIND,
-            Self::Resources(section) => section.word,
-        }
-    }
-
-    fn zh(self) -> &'static str {
-        match self {
-            Self::Records(kind) => kind.zh(),
-            Self::Trunks => "外线",
-            Self::Resources(section) => section.zh,
-        }
-    }
-}
-
 /// A record of the file: where it stands, and what has been said about it.
 struct FileRecord<'t> {
     fields: Fields<'t>,
@@ -243,10 +146,10 @@ impl<'f, 't> Gathering<'f, 't> {
     }
 
     fn gather(mut self, root: &'t DeTable<'t>) -> Self {
-        let top = Fields { table: root, span: 0..0, path: String::new() };
-        let cluster = self.read.maybe_text(&top, "cluster");
-        if self.read.maybe(&top, "version").is_some() {
-            let version = self.read.number(&top, "version", 0).into();
+        let cluster =
+            root.get("cluster").and_then(|name| TEXT.read(&mut self.read, name, "cluster"));
+        if let Some(version) = root.get("version") {
+            let version = self.read.as_number(version, "version").unwrap_or(0).into();
             self.origin = Some(Origin { cluster, version });
         }
         self.collect(root, &["cluster", "version"]);
@@ -259,13 +162,13 @@ impl<'f, 't> Gathering<'f, 't> {
     fn collect(&mut self, root: &'t DeTable<'t>, other_keys: &[&str]) {
         let root = Fields { table: root, span: 0..0, path: String::new() };
         let mut sections = other_keys.to_vec();
-        for section in Section::all() {
-            sections.push(section.word());
+        for section in SECTIONS.iter() {
+            sections.push(section.word);
         }
-        self.read.only(&root, &sections);
-        let mut found: Vec<(Section, Fields<'t>)> = Vec::new();
-        for section in Section::all() {
-            let Some((key, value)) = root.table.get_key_value(section.word()) else { continue };
+        self.read.only_named(&root, &sections);
+        let mut found: Vec<(&Section, Fields<'t>)> = Vec::new();
+        for section in SECTIONS.iter() {
+            let Some((key, value)) = root.table.get_key_value(section.word) else { continue };
             match records_of(value.get_ref()) {
                 Some(records) => found.extend(records.into_iter().map(|one| (section, one))),
                 None => self.faults.push((key.span().start, not_a_section(section))),
@@ -280,59 +183,25 @@ impl<'f, 't> Gathering<'f, 't> {
     }
 
     /// Reads one record that ends before byte `end`.
-    fn record(&mut self, section: Section, fields: Fields<'t>, end: usize) {
+    fn record(&mut self, section: &Section, fields: Fields<'t>, end: usize) {
         let from = self.lines.line_of(fields.span.start);
         let to = self.lines.line_of(end);
         let damaged =
             self.recovered.hopeless || self.recovered.lost.range(from..=to).next().is_some();
-        self.read.begin(damaged);
-        let stand_in = format!("line-{}", from + 1);
-        let (read, at) = (&mut self.read, &fields);
-        let kind = match section {
-            Section::Records(kind) => kind,
-            Section::Trunks => {
-                let line = records::trunk(read, at, &stand_in);
-                let settled = self.read.settled();
-                if let Some((line, settings)) = line {
-                    // Of two with one number the first counts, in both its parts.
-                    if !self.written.contains_key(&RecordRef::Extension(line.number.clone())) {
-                        self.directory.put_record(Record::Resource(settings));
-                    }
-                    self.keep(FileRecord { fields, settled }, Some(Record::Extension(line)));
-                }
-                return;
-            }
-            Section::Resources(section) => {
-                let resource = (section.read)(read, at, &stand_in).map(Record::Resource);
-                let settled = self.read.settled();
-                return self.keep(FileRecord { fields, settled }, resource);
-            }
-        };
-        let record = match kind {
-            RecordKind::Site => records::site(read, at, &stand_in).map(Record::Site),
-            RecordKind::Person => records::person(read, at, &stand_in).map(Record::Person),
-            RecordKind::Extension => records::extension(read, at, &stand_in).map(Record::Extension),
-            RecordKind::Zone => records::zone(read, at, &stand_in).map(Record::Zone),
-            RecordKind::Roster => records::roster(read, at, &stand_in).map(Record::Roster),
-            RecordKind::Camera => records::camera(read, at, &stand_in).map(Record::Camera),
-            RecordKind::Audio => records::audio(read, at, &stand_in).map(Record::Audio),
-            RecordKind::Plan => plans::plan(read, at, &stand_in).map(Record::Plan),
-            RecordKind::Resource => records::resource(read, at, &stand_in).map(Record::Resource),
-        };
-        let settings = match &record {
-            Some(Record::Site(site)) => records::site_settings(read, at, &site.id),
-            Some(Record::Person(person)) => records::person_details(read, at, &person.id),
-            _ => None,
-        };
-        if let Some(settings) = settings {
+        self.read.begin(damaged, format!("line-{}", from + 1));
+        let records = section.read(&mut self.read, &fields);
+        let settled = self.read.settled();
+        let Some(EntryRecords { main, settings }) = records else { return };
+        // When two lines share a number, the first one's settings count.
+        let is_second_line =
+            matches!(main, Record::Extension(_)) && self.written.contains_key(&main.reference());
+        if let Some(settings) = settings.filter(|_| !is_second_line) {
             self.directory.put_record(Record::Resource(settings));
         }
-        let settled = self.read.settled();
-        self.keep(FileRecord { fields, settled }, record);
+        self.keep(FileRecord { fields, settled }, main);
     }
 
-    fn keep(&mut self, written: FileRecord<'t>, record: Option<Record>) {
-        let Some(record) = record else { return };
+    fn keep(&mut self, written: FileRecord<'t>, record: Record) {
         let reference = record.reference();
         if let Some(first) = self.written.get(&reference) {
             self.twice(&reference, first.fields.span.start, &written, &record);
@@ -448,8 +317,8 @@ fn records_of<'t>(section: &'t DeValue<'t>) -> Option<Vec<Fields<'t>>> {
     section.as_array()?.iter().map(one).collect()
 }
 
-fn not_a_section(section: Section) -> Fault {
-    let (zh, en) = (section.zh(), section.word());
+fn not_a_section(section: &Section) -> Fault {
+    let (zh, en) = (section.zh, section.word);
     fault!(
         WrongType,
         "{zh}不是逐条写的",

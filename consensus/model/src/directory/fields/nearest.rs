@@ -4,7 +4,7 @@
 /// Longer words are not compared.
 const COMPARED_MAX: usize = 48;
 
-pub(super) fn nearest<'w>(word: &str, known: impl IntoIterator<Item = &'w str>) -> Option<&'w str> {
+pub(crate) fn nearest<'w>(word: &str, known: impl IntoIterator<Item = &'w str>) -> Option<&'w str> {
     if word.len() > COMPARED_MAX {
         return None;
     }
