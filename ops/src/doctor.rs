@@ -11,12 +11,12 @@ mod sms;
 mod snapshot;
 mod voice;
 
-use finding::{error, few, warning};
+use finding::few;
 
 pub use backup::BACKUP_AGE_MAX_S;
 pub use cluster::{CLOCK_DIFFERENCE_MAX_MS, apart};
 pub use copies::{CopiesSnapshot, CopyObstacle};
-pub use finding::{Code, Finding, Severity};
+pub use finding::{Code, Finding, Severity, error, warning};
 pub use recovery::RecoverySnapshot;
 pub use snapshot::{Clock, Device, Disk, LockedOut, Partner, Silent, Site, Snapshot, Voter};
 
@@ -48,6 +48,7 @@ pub fn examine(seen: &Snapshot) -> Vec<Finding> {
     }));
     found.extend(storage(seen));
     found.extend(seen.backup.iter().flat_map(backup::examine));
+    found.extend_from_slice(&seen.declared);
     found.sort_by_key(|one| one.severity);
     found
 }

@@ -6,6 +6,7 @@ mod condition;
 mod copies;
 pub mod doctor;
 mod fax;
+mod feature_metric;
 mod media;
 mod metrics;
 mod queues;
@@ -17,6 +18,7 @@ pub use backup::BackupCondition;
 pub use condition::ConditionReading;
 pub use copies::{CopyCounts, CopyMetrics};
 pub use fax::FaxMetrics;
+pub use feature_metric::FeatureMetric;
 pub use media::{
     CarrierReading, ConsolesReading, Counted, IntersiteReading, MediaReading, SoundsReading,
     VideoReading,

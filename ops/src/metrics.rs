@@ -68,6 +68,8 @@ pub struct Reading {
     pub talk: crate::TalkMetrics,
     pub water: WaterMetrics,
     pub queues: QueuesReading,
+    /// The metrics that features declare themselves.
+    pub declared: Vec<crate::FeatureMetric>,
 }
 
 fn whole(value: u64) -> i64 {
@@ -96,6 +98,7 @@ pub fn render(reading: &Reading) -> Result<String, prometheus::Error> {
     if let Some(reading) = &reading.media {
         media::media(&registry, reading)?;
     }
+    reading.declared.iter().try_for_each(|metric| metric.register(&registry))?;
     let mut text = Vec::new();
     TextEncoder::new().encode(&registry.gather(), &mut text)?;
     Ok(String::from_utf8_lossy(&text).into_owned())

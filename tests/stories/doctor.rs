@@ -244,7 +244,7 @@ fn is_found_alone((harm, severity, code, named): Fault) {
     harm(&mut site);
     let found = examine(&site);
     let [one] = found.as_slice() else { panic!("{code:?} expected, found {found:?}") };
-    assert_eq!((one.severity, one.code), (severity, code), "{one:?}");
+    assert_eq!((one.severity, one.code.clone()), (severity, code), "{one:?}");
     assert!(one.zh.contains(named) && one.en.contains(named), "{named} in {one:?}");
     assert!(one.zh.contains('；') && one.en.contains("; "), "no remedy: {one:?}");
 }
@@ -252,7 +252,7 @@ fn is_found_alone((harm, severity, code, named): Fault) {
 #[test]
 fn every_fault_is_found_alone_and_a_site_without_any_hears_nothing() {
     assert_eq!(examine(&well()), []);
-    FAULTS.iter().copied().for_each(is_found_alone);
+    FAULTS.iter().cloned().for_each(is_found_alone);
 }
 
 #[test]
@@ -309,6 +309,19 @@ fn espeak_and_a_console_without_webrtc_are_warnings_with_their_remedy() {
 }
 
 #[test]
+fn a_finding_that_a_feature_declares_is_ranked_and_printed_like_any_other() -> Result<()> {
+    let mut site = well();
+    site.voters.truncate(1);
+    site.declared.push(weir_ops::doctor::error(Declared("sandbags-low".into()), "不足", "too few"));
+    let found = examine(&site);
+    let printed = serde_json::to_value(&found)?;
+    assert_eq!(printed[0]["code"], "sandbags-low");
+    assert_eq!(printed[1]["code"], "too-few-voters");
+    assert_eq!(serde_json::from_value::<Vec<weir_ops::doctor::Finding>>(printed)?, found);
+    Ok(())
+}
+
+#[test]
 fn what_a_node_does_not_know_is_not_held_against_anybody() {
     let mut standby = well();
     standby.devices.iter_mut().for_each(|device| device.registered = None);
@@ -324,7 +337,7 @@ fn all_are_counted_a_few_are_named_and_what_does_not_work_comes_first() {
     let horn = Device { registered: Some(false), ..site.devices[0].clone() };
     site.devices = (5411..5418).map(|n| Device { number: n.to_string(), ..horn.clone() }).collect();
     let found = examine(&site);
-    let codes: Vec<Code> = found.iter().map(|one| one.code).collect();
+    let codes: Vec<Code> = found.iter().map(|one| one.code.clone()).collect();
     assert_eq!(codes, [NotRegistered, TooFewVoters]);
     assert!(found[0].en.contains("7 (5411, 5412, 5413, 5414, 5415 …)"), "{:?}", found[0]);
 }
@@ -336,7 +349,7 @@ fn a_backup_that_is_not_set_up_has_failed_or_is_old_is_warned_of() {
         let backup = Some(BackupCondition { is_configured, age_s, bytes: 1, fault });
         let found = examine(&Snapshot { backup, ..well() });
         assert!(found.iter().all(|one| one.severity == Warning), "{found:?}");
-        found.iter().map(|one| one.code).collect::<Vec<_>>()
+        found.iter().map(|one| one.code.clone()).collect::<Vec<_>>()
     };
     assert_eq!(found(true, Some(25), None), []);
     assert_eq!(found(false, None, None), [NoBackup]);

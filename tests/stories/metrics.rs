@@ -7,8 +7,8 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 use weir_ops::{
-    CarrierReading, ConditionReading, ConsolesReading, IntersiteReading, MediaReading, PeerReading,
-    QueueReading, QueuesReading, Reading, VideoReading, render,
+    CarrierReading, ConditionReading, ConsolesReading, FeatureMetric, IntersiteReading,
+    MediaReading, PeerReading, QueueReading, QueuesReading, Reading, VideoReading, render,
 };
 use weir_tests::capability;
 use weir_tests::cluster::Cluster;
@@ -146,5 +146,18 @@ async fn every_alert_fires() -> Result<()> {
             ensure!(told.contains(&format!("# TYPE {name} ")), "{named}: no node tells {name}");
         }
     }
+    Ok(())
+}
+
+#[test]
+fn a_metric_that_a_feature_declares_is_scraped_unless_its_name_is_taken() -> Result<()> {
+    let scraped = |declared| render(&Reading { declared, ..Reading::default() });
+    let gauge = |name| FeatureMetric::Gauge { name, help: "In stock.", value: 7 };
+    let (name, counts) = ("weir_sandbags_moved_total", vec![("out", 2)]);
+    let counter = FeatureMetric::Counter { name, help: "Moved.", label: "way", counts };
+    let text = scraped(vec![gauge("weir_sandbags"), counter])?;
+    ensure!(text.contains("\nweir_sandbags 7\n"), "{text}");
+    ensure!(text.contains("\nweir_sandbags_moved_total{way=\"out\"} 2\n"), "{text}");
+    ensure!(scraped(vec![gauge("weir_members")]).is_err());
     Ok(())
 }

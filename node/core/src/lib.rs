@@ -26,5 +26,6 @@ pub mod site_table;
 pub mod sites;
 pub mod sounds;
 pub mod state;
+pub mod tasks;
 pub mod text_file;
 pub mod wakeup;

@@ -15,7 +15,7 @@ pub enum Severity {
 }
 
 /// Stable words for programs.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Code {
     ConsensusStopped,
@@ -65,6 +65,9 @@ pub enum Code {
     NotListening,
     SecretFile,
     RecordingsNotCopied,
+    /// A code that a feature declares itself, such as `sandbags-low`.
+    #[serde(untagged)]
+    Declared(String),
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -76,11 +79,13 @@ pub struct Finding {
     pub en: String,
 }
 
-pub(super) fn error(code: Code, zh: impl Into<String>, en: impl Into<String>) -> Finding {
+/// A finding about something that does not work now.
+pub fn error(code: Code, zh: impl Into<String>, en: impl Into<String>) -> Finding {
     Finding { severity: Severity::Error, code, zh: zh.into(), en: en.into() }
 }
 
-pub(super) fn warning(code: Code, zh: impl Into<String>, en: impl Into<String>) -> Finding {
+/// A finding about something that works, but not as well as it should.
+pub fn warning(code: Code, zh: impl Into<String>, en: impl Into<String>) -> Finding {
     Finding { severity: Severity::Warning, ..error(code, zh, en) }
 }
 

@@ -92,6 +92,8 @@ pub struct Snapshot {
     pub plans_without_template: Vec<String>,
     /// What a metered uplink may carry a day, and has carried today, in bytes.
     pub uplink: Option<(u64, u64)>,
+    /// The findings that features have judged and worded themselves.
+    pub declared: Vec<super::Finding>,
 }
 
 #[derive(Debug, Clone)]
