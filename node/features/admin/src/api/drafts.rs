@@ -3,7 +3,7 @@
 
 use axum::Json;
 use axum::extract::{Path, State};
-use axum::http::{HeaderMap, header};
+use axum::http::HeaderMap;
 use axum::response::{IntoResponse, Response};
 use serde::{Deserialize, Serialize};
 use weir_core::clock_and_random;
@@ -18,8 +18,6 @@ use weir_model::directory::{ChangeSet, Draft, EntryEdit, EntryFields, EntryKey};
 use weir_model::id::{PersonId, PlanId};
 
 use crate::state::Shared;
-
-const SCHEMA: &str = include_str!("directory_schema.json");
 
 #[derive(Debug, Serialize)]
 pub(crate) struct ListedEntry {
@@ -73,7 +71,7 @@ pub(crate) struct Warnings {
 }
 
 pub(crate) async fn schema() -> Response {
-    ([(header::CONTENT_TYPE, "application/json")], SCHEMA).into_response()
+    Json(weir_model::directory::schema()).into_response()
 }
 
 pub(crate) async fn entries(
@@ -196,7 +194,7 @@ mod tests {
         let more =
             include_str!("../../../../../consensus/model/src/directory/tests/every_section.toml");
         let directory = read(&format!("{demo}\n{more}")).unwrap();
-        let schemas: Value = serde_json::from_str(SCHEMA).unwrap();
+        let schemas = serde_json::to_value(weir_model::directory::schema()).unwrap();
         let mut lacking = Vec::new();
         for key in directory.entry_keys().into_iter().filter(|key| key.section != "resource") {
             let fields = directory.entry(&key).unwrap().into();
