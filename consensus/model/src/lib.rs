@@ -7,7 +7,7 @@
 #[cfg(all(feature = "planted", not(debug_assertions)))]
 compile_error!("bugs planted on purpose have no place in a release build");
 
-mod bilingual;
+pub mod bilingual;
 pub mod cluster;
 pub mod codec;
 pub mod directory;
@@ -22,3 +22,5 @@ pub mod record;
 #[cfg(test)]
 mod samples;
 pub mod sheet;
+
+pub use self::bilingual::Text;
