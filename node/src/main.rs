@@ -3,8 +3,8 @@
 mod api;
 mod cli;
 mod config_check;
+mod features;
 mod inbound;
-mod node;
 mod routes;
 #[cfg(test)]
 mod samples;

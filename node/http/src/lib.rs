@@ -5,6 +5,7 @@ pub mod committed;
 pub mod decision;
 pub mod directory_edit;
 pub mod documents;
+pub mod feature;
 pub mod input;
 pub mod intents;
 pub mod plain_listener;

@@ -2,7 +2,6 @@
 //! administrator; on the metrics address only counters and health are served.
 //! It refuses with RFC 9457 problems that say what to do next.
 
-mod condition;
 pub(crate) mod doctor;
 mod health;
 
@@ -20,10 +19,11 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_core::config::address::unable;
 use weir_core::host::local_socket::LocalSocket;
+use weir_core::state::Core;
 use weir_http::plain_listener::answer_scrapes;
 use weir_http::problem::{self, everywhere};
 
-use crate::node::{Node, Shared};
+use crate::features::Node;
 
 /// Longest request body, unless its route takes more.
 const BODY_BYTES: usize = 4 << 20;
@@ -37,17 +37,17 @@ pub(crate) fn local(routes: Router, node: Arc<Node>) -> Router {
         .fallback(problem::not_found)
         .layer(DefaultBodyLimit::max(BODY_BYTES))
         .layer(map_response(everywhere))
-        .layer(from_fn_with_state(node.clone(), noted))
-        .merge(health::routes().with_state(node))
+        .layer(from_fn_with_state(node.core.clone(), noted))
+        .merge(health::routes(node))
 }
 
 /// On the socket everybody is the administrator, who takes data away and names whom he likes.
-async fn noted(State(node): Shared, request: Request, next: Next) -> Response {
-    node.access.around("weir.sock".into(), request, next).await
+async fn noted(State(core): State<Arc<Core>>, request: Request, next: Next) -> Response {
+    core.access.around("weir.sock".into(), request, next).await
 }
 
 fn public(node: Arc<Node>) -> Router {
-    health::routes().fallback(problem::not_found).with_state(node)
+    health::routes(node).fallback(problem::not_found)
 }
 
 /// Starts to answer, with `local` on the node's own socket; returns once that listens. The address
@@ -58,7 +58,7 @@ pub(crate) async fn serve(
     tasks: &TaskTracker,
     stop: &CancellationToken,
 ) -> anyhow::Result<()> {
-    match LocalSocket::listen(&node.config.socket()) {
+    match LocalSocket::listen(&node.core.config.socket()) {
         Ok(listener) => {
             let stopped = stop.clone();
             tasks.spawn(async move {
@@ -74,19 +74,19 @@ pub(crate) async fn serve(
             });
         }
         // Sirens and browsers do without.
-        Err(error) if node.consensus.status().stopped.is_some() => tracing::error!(
+        Err(error) if node.core.consensus.status().stopped.is_some() => tracing::error!(
             "{error:#}；weir 命令暂不可用，控制台照常 / the commands of weir do not work, the console does"
         ),
         Err(error) => return Err(error),
     }
-    if let Some(address) = node.config.metrics {
+    if let Some(address) = node.core.config.metrics {
         let bound = TcpListener::bind(address).await;
         let (app, tasks, stop) = (public(node.clone()), tasks.clone(), stop.clone());
         tasks.clone().spawn(async move {
             let why = bound.as_ref().err().map(|error| unable("metrics", address, error));
-            node.closed.note("metrics", why);
+            node.core.closed.note("metrics", why);
             if let Some(listener) = listening(address, bound, &stop).await {
-                node.closed.note("metrics", None);
+                node.core.closed.note("metrics", None);
                 answer_scrapes(listener, app, tasks, stop).await;
             }
         });

@@ -5,30 +5,29 @@ use std::collections::BTreeSet;
 use serde_json::{Map, Value};
 
 use super::*;
+use crate::features::RouteVisitor;
 
 type Served = BTreeSet<(String, String)>;
 
-/// `is_it` is told whether a route is served on the socket, and over HTTPS.
-fn served(is_it: fn(bool, bool) -> bool) -> Served {
-    fn named<S>(routes: Vec<Route<S>>, is_it: fn(bool, bool) -> bool) -> Served {
+struct Selection {
+    /// It is told whether a route is served on the socket, and over HTTPS.
+    is_it: fn(bool, bool) -> bool,
+    served: Served,
+}
+
+impl RouteVisitor for Selection {
+    fn visit<S: Send + Sync + 'static>(&mut self, routes: Vec<Route<S>>) {
+        let is_it = self.is_it;
         let chosen = routes.iter().filter(|one| is_it(one.socket.is_some(), one.https.is_some()));
-        chosen.map(|route| (route.path.to_owned(), route.method.0.to_owned())).collect()
+        self.served.extend(chosen.map(|route| (route.path.to_owned(), route.method.0.to_owned())));
     }
-    let features = [
-        named(weir_admin::routes::routes(), is_it),
-        named(weir_backup::routes::routes(), is_it),
-        named(weir_duty::routes::routes(), is_it),
-        named(weir_exchange::routes::routes(), is_it),
-        named(weir_incidents::routes::routes(), is_it),
-        named(weir_messages::routes::routes(), is_it),
-        named(weir_orders::routes::routes(), is_it),
-        named(weir_plans::routes::routes(), is_it),
-        named(weir_recordings::routes::routes(), is_it),
-        named(weir_cameras::routes::routes(), is_it),
-        named(weir_water::routes::routes(), is_it),
-        named(weir_web::routes::routes(), is_it),
-    ];
-    features.into_iter().flatten().collect()
+}
+
+fn served(is_it: fn(bool, bool) -> bool) -> Served {
+    let mut selection = Selection { is_it, served: Served::new() };
+    Node::visit_routes(&mut selection);
+    selection.visit(weir_web::routes::routes());
+    selection.served
 }
 
 #[test]

@@ -7,6 +7,7 @@ mod change_stream;
 mod connection_slots;
 pub mod endpoints;
 pub mod events;
+pub mod feature;
 mod guard;
 mod https_listener;
 mod https_redirect;

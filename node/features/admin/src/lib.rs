@@ -4,6 +4,8 @@ pub mod api;
 pub mod certificate;
 pub mod cli;
 pub mod endpoints;
+pub mod feature;
+mod findings;
 pub mod membership;
 pub mod records;
 pub mod rehearsal;

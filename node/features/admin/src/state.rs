@@ -25,3 +25,22 @@ pub struct AdminApi {
 }
 
 weir_core::extends!(AdminApi, core: Core);
+
+impl AdminApi {
+    pub fn new(
+        core: &Arc<Core>,
+        exchange: &Arc<ExchangeApi>,
+        shaper: Option<ShaperControl>,
+    ) -> Self {
+        let Core { config, link, site, sites, .. } = &**core;
+        let rehearsals =
+            Rehearsals::new(config.name.clone(), link.clone(), site.clone(), sites.tasks.clone());
+        Self {
+            core: core.clone(),
+            exchange: exchange.clone(),
+            rehearsals: Arc::new(rehearsals),
+            shaper,
+            followers: Arc::new(Semaphore::new(FOLLOWERS_MAX)),
+        }
+    }
+}

@@ -4,6 +4,7 @@ pub mod api;
 pub mod cli;
 pub mod copies;
 pub mod endpoints;
+pub mod feature;
 pub mod recovery;
 pub mod routes;
 pub mod service;

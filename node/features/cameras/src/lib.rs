@@ -3,6 +3,7 @@
 pub mod api;
 pub mod cli;
 pub mod endpoints;
+pub mod feature;
 pub mod passwords;
 pub mod pulls;
 pub mod routes;

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use axum::extract::State;
+use weir_cameras::service::NodeVideo;
 use weir_core::state::Core;
 use weir_exchange::state::ExchangeApi;
 use weir_messages::state::MessagesApi;
@@ -15,6 +16,7 @@ pub(crate) type Shared = State<Arc<DutyApi>>;
 pub struct DutyApi {
     pub core: Arc<Core>,
     pub roll_calls: Arc<RollCallCounters>,
+    pub video: NodeVideo,
     pub water: Arc<Water>,
     pub messages: Arc<MessagesApi>,
     pub exchange: Arc<ExchangeApi>,

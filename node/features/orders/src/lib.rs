@@ -2,5 +2,6 @@
 
 pub mod api;
 pub mod cli;
+pub mod feature;
 pub mod records;
 pub mod routes;

@@ -3,5 +3,6 @@
 pub mod api;
 pub mod cli;
 pub mod effects;
+pub mod feature;
 pub mod records;
 pub mod routes;

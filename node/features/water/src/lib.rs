@@ -3,6 +3,7 @@
 pub mod api;
 pub mod cli;
 pub mod endpoints;
+pub mod feature;
 pub mod records;
 pub mod routes;
 pub mod service;

@@ -4,5 +4,6 @@ pub mod address_updates;
 pub mod admission;
 pub mod clocks;
 pub mod contact;
+pub mod founding;
 pub mod peers;
 pub mod renewal;

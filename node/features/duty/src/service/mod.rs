@@ -15,6 +15,7 @@ use weir_core::clock_and_random;
 use weir_core::password::Passwords;
 use weir_core::records::Records;
 use weir_core::sites::Sites;
+use weir_exchange::setup::ExchangeServices;
 use weir_exchange::telephony::number_settings::NumberSettingsTable;
 use weir_media::callout::CalloutOutcome;
 use weir_model::directory::Directory;
@@ -53,6 +54,17 @@ pub struct Duty {
 }
 
 impl Duty {
+    pub fn new(people: &People, exchange: &ExchangeServices, passwords: &Passwords) -> Self {
+        Self {
+            records: people.messages.records.clone(),
+            sites: people.messages.sites.clone(),
+            people: people.clone(),
+            numbers: exchange.telephony.as_ref().map(|one| one.numbers.clone()),
+            passwords: passwords.clone(),
+            counters: Arc::default(),
+        }
+    }
+
     pub fn start(&self, tasks: &TaskTracker, stop: &CancellationToken) {
         let (duty, stop) = (self.clone(), stop.clone());
         tasks.spawn(async move {

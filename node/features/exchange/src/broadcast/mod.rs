@@ -17,6 +17,7 @@ use weir_consensus::net::QuicTransport;
 use weir_consensus::site::{Delivery, Outbox, SiteView};
 use weir_core::clock_and_random;
 use weir_core::consensus::Runtime;
+use weir_core::state::Core;
 use weir_dispatch::plan::ActivationStatus;
 use weir_model::codec;
 use weir_model::id::{NodeId, PersonId};
@@ -42,6 +43,15 @@ pub struct OrderSender {
 }
 
 impl OrderSender {
+    pub fn of(core: &Core) -> Self {
+        Self {
+            me: core.membership.node(),
+            identity: core.identity.clone(),
+            outbox: core.outbox.clone(),
+            own_site: core.site.view(),
+        }
+    }
+
     /// `None`: too many are on their way.
     pub async fn send(&self, intent: Intent) -> Option<Delivery> {
         let bytes = codec::encode(&intent).ok()?;

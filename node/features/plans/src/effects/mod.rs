@@ -12,6 +12,7 @@ pub mod planted;
 pub mod readiness;
 mod recording;
 mod repeats;
+pub mod setup;
 pub mod siren_box;
 pub mod speakers;
 

@@ -51,7 +51,9 @@ pub struct Speakers {
 
 impl Speakers {
     pub fn new(
-        (telephony, feeds, numbering): (&Telephony, LiveFeeds, Numbering),
+        telephony: &Telephony,
+        feeds: LiveFeeds,
+        numbering: Numbering,
         sounds: Arc<Sounds>,
         agreed: watch::Receiver<Arc<AppliedView>>,
         tasks: TaskTracker,

@@ -1,0 +1,76 @@
+//! What this crate gives the program: records, routes, endpoints, tasks, metrics and findings.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::task::spawn_blocking;
+use weir_consensus::replace_silent_voters;
+use weir_core::clock_and_random;
+use weir_core::endpoint::Registry;
+use weir_core::records::kind::RecordKind;
+use weir_core::state::Core;
+use weir_core::tasks::Tasks;
+use weir_http::feature::Feature;
+use weir_http::route::Route;
+use weir_ops::Reading;
+use weir_ops::doctor::Snapshot;
+
+use crate::certificate::expiry;
+use crate::membership::address_updates::announce_addresses;
+use crate::membership::peers::follow_members;
+use crate::membership::renewal::{self, Certificates};
+use crate::membership::{clocks, contact};
+use crate::state::AdminApi;
+
+pub struct AdminFeature;
+
+impl Feature for AdminFeature {
+    type State = AdminApi;
+
+    const RECORDS: &'static [RecordKind] = crate::records::RECORDS;
+
+    fn routes() -> Vec<Route<AdminApi>> {
+        crate::routes::routes()
+    }
+
+    fn endpoints(api: &Arc<AdminApi>, registry: &mut Registry) {
+        crate::endpoints::endpoints(api, registry);
+    }
+
+    fn start(_: &Arc<AdminApi>, _: &Tasks) {}
+
+    fn maintain(api: &Arc<AdminApi>, tasks: &Tasks) {
+        let Core { config, consensus, link, sites, membership, .. } = &*api.core;
+        let own = (config.site.clone(), membership.clone());
+        tasks.spawn(|stop| follow_members(consensus.clone(), link.clone(), own, stop));
+        tasks.spawn(|stop| renewal::keep(Certificates::of(&api.core), stop));
+        let (me, addresses) = (membership.node(), config.advertised());
+        tasks.spawn(|stop| announce_addresses(consensus.clone(), me, addresses, stop));
+        tasks.spawn(|stop| contact::seek(sites.clone(), config.satellite.is_some(), stop));
+        tasks.spawn(|stop| clocks::send_times(consensus.clone(), sites.clone(), stop));
+        let usual_ms = weir_consensus::timing(membership.profile).stabilise_ms;
+        let silence_ms =
+            config.stabilise_s.map_or(usual_ms, |seconds| seconds.saturating_mul(1000));
+        let silence = Duration::from_millis(silence_ms);
+        tasks.spawn(|stop| replace_silent_voters(consensus.clone(), silence, stop));
+    }
+
+    async fn metrics(api: &AdminApi, reading: &mut Reading) {
+        let core = api.core.clone();
+        let read = spawn_blocking(move || certificates(&core));
+        reading.condition.certificates = read.await.unwrap_or_default();
+    }
+
+    async fn findings(api: &AdminApi, seen: &mut Snapshot) {
+        crate::findings::observe(api, seen);
+    }
+}
+
+/// When the certificates end that other nodes and browsers see. It reads files.
+fn certificates(core: &Core) -> Vec<(&'static str, u64)> {
+    let now = clock_and_random::wall();
+    let cluster = expiry::last_good(now, |at| core.identity.is_valid_at(at));
+    let https = core.config.https.and_then(|_| expiry::https(&core.config, now));
+    let https = https.map(|ends| ("https", ends));
+    [("cluster", cluster)].into_iter().chain(https).collect()
+}

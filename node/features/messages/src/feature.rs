@@ -1,0 +1,89 @@
+//! What this crate gives the program: records, routes, endpoints, tasks, metrics and findings.
+
+use std::sync::Arc;
+
+use weir_core::endpoint::Registry;
+use weir_core::records::kind::RecordKind;
+use weir_core::tasks::Tasks;
+use weir_http::feature::Feature;
+use weir_http::route::Route;
+use weir_model::directory::{Directory, Keyword, MessageChannel, StepKind};
+use weir_model::id::SiteId;
+use weir_ops::Reading;
+use weir_ops::doctor::Snapshot;
+use weir_rules::message::DeliveryState;
+
+use crate::service::announcer::MessageAnnouncer;
+use crate::service::courier::MessageCourier;
+use crate::service::outlets::Outlets;
+use crate::service::{outlet_check, reports};
+use crate::sms::Gateway;
+use crate::state::MessagesApi;
+
+pub struct MessagesFeature;
+
+impl Feature for MessagesFeature {
+    type State = MessagesApi;
+
+    const RECORDS: &'static [RecordKind] = crate::records::RECORDS;
+
+    fn routes() -> Vec<Route<MessagesApi>> {
+        crate::routes::routes()
+    }
+
+    fn endpoints(_: &Arc<MessagesApi>, _: &mut Registry) {}
+
+    fn start(api: &Arc<MessagesApi>, tasks: &Tasks) {
+        api.faxes.start();
+        let outlets = Outlets::start(&api.config, api.sms.clone(), api.faxes.clone());
+        outlet_check::publish(&api.live, &outlets);
+        tasks.spawn_until_stopped(MessageCourier::new(api.messages.clone(), outlets).run());
+        reports::start(api, &tasks.tracker, &tasks.stop);
+        let announcer = MessageAnnouncer::new(api.messages.clone(), api.sms.clone());
+        tasks.spawn_until_stopped(announcer.run());
+    }
+
+    fn maintain(_: &Arc<MessagesApi>, _: &Tasks) {}
+
+    async fn metrics(api: &MessagesApi, reading: &mut Reading) {
+        reading.fax = api.faxes.metrics();
+        let messages = api.messages.counters.borrow();
+        let ends = DeliveryState::ALL.into_iter().filter(|state| state.is_final());
+        let ended = |state| {
+            (
+                crate::records::messages::state(state).1,
+                messages.entered.get(&state).copied().unwrap_or_default(),
+            )
+        };
+        let failed = |channel: &MessageChannel| {
+            (channel.word(), messages.failures.get(channel).copied().unwrap_or_default())
+        };
+        let records = &mut reading.records;
+        records.messages_waiting = messages.waiting;
+        records.messages_oldest_waiting_s = messages.oldest_waiting_ms / 1_000;
+        records.message_outlets_blocked = messages.blocked_outlets;
+        records.messages_failed = MessageChannel::ALL.iter().map(failed).collect();
+        records.messages = ends.map(ended).collect();
+    }
+
+    async fn findings(api: &MessagesApi, seen: &mut Snapshot) {
+        seen.fax_fault = api.faxes.fault();
+        let Some(gateway) = &api.sms else { return };
+        seen.sms_gateway = gateway.is_there().await.err().map(|error| error.to_string());
+        seen.sms_refused = gateway.last_refusal();
+        seen.sms_reports_refused = gateway.reports_refusal();
+        seen.plans_without_template =
+            plans_without_template(gateway, &api.directory(), &api.config.site);
+    }
+}
+
+/// This node may send the texts of any site that has no gateway of its own.
+fn plans_without_template(gateway: &Gateway, directory: &Directory, site: &SiteId) -> Vec<String> {
+    let is_unfit = |kind: &StepKind| {
+        matches!(kind, StepKind::Message(message)
+            if gateway.plan_shortfall((directory, site), &message.text(directory, site)).is_some())
+    };
+    let plans = directory.plans.values();
+    let unfit = plans.filter(|plan| plan.steps.iter().any(|step| is_unfit(&step.kind)));
+    unfit.map(|plan| plan.id.to_string()).collect()
+}

@@ -1,0 +1,54 @@
+//! What this crate gives the program: records, routes, endpoints, tasks, metrics and findings.
+
+use std::sync::Arc;
+
+use weir_core::endpoint::Registry;
+use weir_core::records::kind::RecordKind;
+use weir_core::state::Core;
+use weir_core::tasks::Tasks;
+use weir_http::feature::Feature;
+use weir_http::route::Route;
+use weir_model::cluster::RENDERINGS;
+use weir_ops::doctor::Snapshot;
+use weir_ops::{Reading, SoundsReading};
+
+use crate::api::sounds::{self, SoundAnswer};
+
+pub struct PlansFeature;
+
+impl Feature for PlansFeature {
+    type State = Core;
+
+    const RECORDS: &'static [RecordKind] = crate::records::RECORDS;
+
+    fn routes() -> Vec<Route<Core>> {
+        crate::routes::routes()
+    }
+
+    fn endpoints(_: &Arc<Core>, _: &mut Registry) {}
+
+    fn start(_: &Arc<Core>, _: &Tasks) {}
+
+    fn maintain(_: &Arc<Core>, _: &Tasks) {}
+
+    async fn metrics(core: &Core, reading: &mut Reading) {
+        let site = core.site.view().borrow().clone();
+        let running = site.picture.activations.iter().filter(|run| run.ended.is_none());
+        reading.activations_running = running.count() as u64;
+        if let Some(staged) = weir_http::sounds::staged(core).get(&core.membership.node()) {
+            reading.sounds = SoundsReading { have: staged.have.into(), of: staged.of.into() };
+        }
+    }
+
+    async fn findings(core: &Core, seen: &mut Snapshot) {
+        let sounds = sounds::shown(core).sounds;
+        let named = |is_it: fn(&SoundAnswer) -> bool| -> Vec<String> {
+            sounds.iter().filter(|one| is_it(one)).map(|one| one.name.clone()).collect()
+        };
+        seen.missing_sounds = named(|sound| !sound.here);
+        seen.standard_voice_sounds = named(SoundAnswer::has_standard_voice);
+        seen.sounds = Some((RENDERINGS, core.directory().sources().len()));
+        seen.voice = core.sounds.voice.get();
+        seen.has_natural_voice = core.config.speech.is_some();
+    }
+}

@@ -1,0 +1,77 @@
+//! The one list of features. The kinds of record, both routers, the answers to other nodes, the
+//! background tasks, `/metrics` and `weir doctor` all follow from it.
+
+mod node;
+
+use std::sync::Arc;
+
+use weir_admin::feature::AdminFeature;
+use weir_admin::state::AdminApi;
+use weir_backup::feature::BackupFeature;
+use weir_backup::state::BackupApi;
+use weir_cameras::feature::CamerasFeature;
+use weir_cameras::service::NodeVideo;
+use weir_cameras::state::VideoApi;
+use weir_core::state::Core;
+use weir_duty::feature::DutyFeature;
+use weir_duty::service::RollCallCounters;
+use weir_duty::state::DutyApi;
+use weir_exchange::feature::ExchangeFeature;
+use weir_exchange::setup::ExchangeServices;
+use weir_exchange::state::ExchangeApi;
+use weir_http::feature::Feature;
+use weir_incidents::feature::IncidentsFeature;
+use weir_incidents::state::IncidentsApi;
+use weir_messages::feature::MessagesFeature;
+use weir_messages::state::{MessageServices, MessagesApi};
+use weir_orders::feature::OrdersFeature;
+use weir_plans::feature::PlansFeature;
+use weir_recordings::feature::RecordingsFeature;
+use weir_recordings::service::Recordings;
+use weir_recordings::state::RecordingsApi;
+use weir_transport::ShaperControl;
+use weir_water::feature::WaterFeature;
+use weir_water::service::Water;
+use weir_water::state::WaterApi;
+use weir_web::feature::WebFeature;
+
+#[cfg(test)]
+pub(crate) use self::node::RouteVisitor;
+
+// Each entry is `name: feature = its state`. A state may use those above it, and features start
+// in this order.
+node::of_features! {
+    |core, services|
+    recordings: RecordingsFeature =
+        RecordingsApi { core: core.clone(), recordings: services.recordings },
+    cameras: CamerasFeature = VideoApi { core: core.clone(), video: services.video },
+    exchange: ExchangeFeature = ExchangeApi::new(core, services.exchange),
+    water: WaterFeature = WaterApi { core: core.clone(), water: services.water },
+    orders: OrdersFeature = core.clone(),
+    messages: MessagesFeature = MessagesApi::new(core, services.messages),
+    plans: PlansFeature = core.clone(),
+    incidents: IncidentsFeature = IncidentsApi { core: core.clone(), video: cameras.video.clone() },
+    duty: DutyFeature = DutyApi {
+        core: core.clone(),
+        roll_calls: services.roll_calls,
+        video: cameras.video.clone(),
+        water: water.water.clone(),
+        messages: messages.clone(),
+        exchange: exchange.clone(),
+    },
+    admin: AdminFeature = AdminApi::new(core, &exchange, services.shaper),
+    backup: BackupFeature = BackupApi::new(core, &recordings.recordings, &exchange, &messages),
+    web: WebFeature = core.clone(),
+}
+
+/// The services that start before the core is whole, because telephones or the site's effects use
+/// them. Any other service is made by its feature's state.
+pub(crate) struct Services {
+    pub(crate) recordings: Arc<Recordings>,
+    pub(crate) video: NodeVideo,
+    pub(crate) exchange: ExchangeServices,
+    pub(crate) water: Arc<Water>,
+    pub(crate) messages: MessageServices,
+    pub(crate) roll_calls: Arc<RollCallCounters>,
+    pub(crate) shaper: Option<ShaperControl>,
+}
