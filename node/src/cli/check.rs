@@ -16,7 +16,12 @@ use crate::config_check::{self, reader};
 #[error("{0} 处需要改正 / {0} to correct")]
 struct Faulty(usize);
 
-pub(crate) fn check(path: &Path, output: Output) -> Result<()> {
+pub(super) fn run(command: ConfigCommand) -> Result<()> {
+    let ConfigCommand::Check { config, printing } = command;
+    check(&config.config, printing.output)
+}
+
+fn check(path: &Path, output: Output) -> Result<()> {
     let config = Config::load(path)?;
     let faults = config_check::faults(&config).into_iter();
     let faults = faults.chain(reader::kept_out(path, &config));

@@ -1,15 +1,17 @@
 //! Man pages and completions as the command line is now, for whoever makes a package.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result};
-use clap::CommandFactory;
 use clap_complete::Shell;
 
-use super::Args;
+#[derive(Debug, clap::Args)]
+pub(crate) struct ManualArgs {
+    /// Where they go / 写入的目录
+    pub(super) folder: PathBuf,
+}
 
-pub(crate) fn write(folder: &Path) -> Result<()> {
-    let command = Args::command();
+pub(crate) fn write(command: &clap::Command, folder: &Path) -> Result<()> {
     std::fs::create_dir_all(folder)
         .and_then(|()| clap_mangen::generate_to(command.clone(), folder))
         .with_context(|| folder.display().to_string())?;

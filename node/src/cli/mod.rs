@@ -4,45 +4,45 @@ pub(crate) mod check;
 pub(crate) mod doctor;
 mod manual;
 pub(crate) mod run;
+mod setup;
 #[cfg(test)]
 mod tests;
 
-use std::path::PathBuf;
-
-use clap::{Parser, Subcommand};
-use weir_admin::cli::cluster::{BoardCommand, LinkCommand, TokenCommand};
+use clap::{CommandFactory, Parser, Subcommand};
+use weir_admin::cli::cluster::{self, BoardCommand, LinkCommand, TokenCommand};
 use weir_admin::cli::directory_args::{ApplyArgs, DirectoryCommand, PhoneBookCommand};
-use weir_admin::cli::kit;
-use weir_admin::cli::member::MemberCommand;
-use weir_admin::cli::node::NodeCommand;
-use weir_admin::cli::person::PersonCommand;
-use weir_admin::cli::rehearse::RehearseCommand;
-use weir_admin::cli::secret::SecretCommand;
-use weir_admin::cli::upgrade::UpgradeCommand;
+use weir_admin::cli::member::{self, MemberCommand};
+use weir_admin::cli::node::{self, NodeCommand};
+use weir_admin::cli::person::{self, PersonCommand};
+use weir_admin::cli::rehearse::{self, RehearseCommand};
+use weir_admin::cli::secret::{self, SecretCommand};
+use weir_admin::cli::upgrade::{self, UpgradeCommand};
+use weir_admin::cli::{apply, directory, kit, phone_book};
 use weir_backup::cli::backup_args::BackupCommand;
-use weir_backup::cli::{copy_args, recovery_args};
-use weir_cameras::cli::camera::CameraCommand;
-use weir_duty::cli::alarm::{AlarmCommand, EmergencyCommand};
-use weir_duty::cli::duty_args;
-use weir_exchange::cli::call::CallCommand;
+use weir_backup::cli::{backup, copy, copy_args, recovery, recovery_args};
+use weir_cameras::cli::camera::{self, CameraCommand};
+use weir_duty::cli::alarm::{self, AlarmCommand, EmergencyCommand};
+use weir_duty::cli::{duty, duty_args};
+use weir_exchange::cli::call::{self, CallCommand};
 use weir_exchange::cli::conference_args::ConferenceCommand;
 use weir_exchange::cli::telephone_args::TelephoneCommand;
-use weir_exchange::cli::trunk::TrunkCommand;
+use weir_exchange::cli::trunk::{self, TrunkCommand};
 use weir_exchange::cli::voicemail_args::VoicemailCommand;
-use weir_exchange::cli::{queue_args, talk_args};
-use weir_http::cli::target::{ConfigArg, Printing, Target};
-use weir_http::cli::values::{ProfileArg, RoleArg};
-use weir_incidents::cli::incident_args;
+use weir_exchange::cli::{conference, queue, queue_args, talk, talk_args, telephone, voicemail};
+use weir_http::cli::target::{ConfigArg, Target};
 use weir_incidents::cli::journal_args::JournalCommand;
-use weir_messages::cli::{fax_args, message_args};
-use weir_orders::cli::{gate_order_args, response_args};
+use weir_incidents::cli::{incident, incident_args, journal};
+use weir_messages::cli::{fax, fax_args, message, message_args};
+use weir_orders::cli::{gate_order, gate_order_args, response, response_args};
 use weir_plans::cli::plan_args::PlanCommand;
-use weir_plans::cli::sound::SoundCommand;
-use weir_plans::cli::{page_args, voice_args};
+use weir_plans::cli::sound::{self, SoundCommand};
+use weir_plans::cli::{page_args, plan, voice, voice_args};
+use weir_recordings::cli::recording;
 use weir_recordings::cli::recording_args::RecordingCommand;
-use weir_water::cli::water_args;
+use weir_water::cli::{water, water_args};
 
 use self::check::ConfigCommand;
+use self::run::ask;
 
 /// Weir 堰: dispatch for flood command / 防汛指挥调度集群
 #[derive(Debug, Parser)]
@@ -52,193 +52,181 @@ pub(crate) struct Args {
     pub(crate) command: Command,
 }
 
-#[derive(Debug, Subcommand)]
-pub(crate) enum Command {
+/// Declares the commands. Each entry is a variant for `clap` and, after the arrow, what it does.
+macro_rules! commands {
+    (
+        #[$derive:meta] enum $name:ident;
+        $($(#[$($attribute:tt)*])* $variant:ident $(($args:ident: $type:ty))? => $run:expr,)*
+    ) => {
+        #[$derive]
+        pub(crate) enum $name {
+            $($(#[$($attribute)*])* $variant $(($type))?,)*
+        }
+
+        impl $name {
+            pub(crate) fn run(self) -> anyhow::Result<()> {
+                match self {
+                    $(Self::$variant $(($args))? => $run,)*
+                }
+            }
+        }
+    };
+}
+
+// `weir --help` lists them in this order.
+commands! {
+    #[derive(Debug, Subcommand)]
+    enum Command;
+
     /// Found a cluster: this node becomes its first voter / 建立集群
-    Init {
-        #[command(flatten)]
-        config: ConfigArg,
-        /// Timing: lan up to 20 ms between voters, wan up to 100 ms / 投票节点间时延，lan 20 毫秒内，wan
-        /// 100 毫秒内
-        #[arg(long, value_enum, default_value = "wan")]
-        profile: ProfileArg,
-        #[command(flatten)]
-        printing: Printing,
-    },
+    Init(args: setup::InitArgs) => ask(setup::init(args)),
     /// Join a cluster with a token / 用令牌加入集群
-    Join {
-        #[command(flatten)]
-        config: ConfigArg,
-        /// From `weir token create` / 令牌
-        #[arg(long, env = "WEIR_TOKEN", hide_env_values = true)]
-        token: String,
-        /// voter only where the token allows it, and on a terrestrial link / 投票节点或学习节点
-        #[arg(long, value_enum, default_value = "learner")]
-        role: RoleArg,
-        /// Join again after a restore, with all that the stopped node has stored
-        /// / 集群恢复后重新加入，保留本节点的全部数据
-        #[arg(long)]
-        keep_data: bool,
-        #[command(flatten)]
-        printing: Printing,
-    },
+    Join(args: setup::JoinArgs) => ask(setup::join(args)),
     /// The node's file / 节点配置文件
     #[command(subcommand)]
-    Config(ConfigCommand),
+    Config(args: ConfigCommand) => ask(async { check::run(args) }),
     /// Run this node / 运行本节点
-    Run {
-        #[command(flatten)]
-        config: ConfigArg,
-    },
+    Run(args: ConfigArg) => run::node(&args.config),
     /// Decodes audio for this node, in a process of its own / 音视频进程
     #[command(hide = true)]
-    MediaWorker,
+    MediaWorker => run::media_worker(),
     /// Opens a workbook for this node, in a process of its own / 工作簿进程
     #[command(hide = true)]
-    SheetWorker,
+    SheetWorker => weir_core::sheet_worker::run(),
     /// Runs a fax for this node, in a process of its own / 传真进程
     #[command(hide = true)]
-    FaxWorker,
+    FaxWorker => Ok(weir_fax::run()?),
     /// Runs an ODBC driver for this node, in a process of its own / ODBC 进程
     #[command(hide = true)]
-    OdbcWorker,
+    OdbcWorker => Ok(weir_gauges::sl323::run_odbc_worker()?),
     /// Writes man pages and completions into a folder, for packages / 生成手册页与补全
     #[command(hide = true)]
-    Manual {
-        /// Where they go / 写入的目录
-        folder: PathBuf,
-    },
+    Manual(args: manual::ManualArgs) => manual::write(&Args::command(), &args.folder),
     /// How the cluster looks from this node / 查看状态
-    Status {
-        #[command(flatten)]
-        target: Target,
-    },
+    Status(args: Target) => ask(cluster::status(&args)),
     /// What is wrong with this node and its site, and what to do / 体检
     ///
     /// Exit code 1: something does not work. Warnings alone leave it at 0.
-    Doctor {
-        #[command(flatten)]
-        target: Target,
-    },
+    Doctor(args: Target) => ask(doctor::run(&args)),
     /// One-time tokens for nodes that join / 加入令牌
     #[command(subcommand)]
-    Token(TokenCommand),
+    Token(args: TokenCommand) => ask(cluster::token(args)),
     /// Nodes of the cluster / 节点成员
     #[command(subcommand)]
-    Member(MemberCommand),
+    Member(args: MemberCommand) => ask(member::run(args)),
     /// Stop a node, replace it, or recover a cluster / 节点停机、更换与恢复
     #[command(subcommand)]
-    Node(NodeCommand),
+    Node(args: NodeCommand) => ask(node::run(args)),
     /// Which nodes run a new program, and using its data format / 集群升级
     #[command(subcommand)]
-    Upgrade(UpgradeCommand),
+    Upgrade(args: UpgradeCommand) => ask(upgrade::run(args)),
     /// Bring the directory to what a file says / 按文件更新目录
-    Apply(ApplyArgs),
+    Apply(args: ApplyArgs) => ask(apply::apply(args)),
     /// The directory as a file, and who changed it / 目录的导出与历史
     #[command(subcommand)]
-    Directory(DirectoryCommand),
+    Directory(args: DirectoryCommand) => ask(directory::run(args)),
     /// People from and to Excel or CSV / 通讯录的导入与导出
     #[command(subcommand)]
-    PhoneBook(PhoneBookCommand),
+    PhoneBook(args: PhoneBookCommand) => ask(phone_book::run(args)),
     /// Passwords of people who sign in / 人员密码
     #[command(subcommand)]
-    Person(PersonCommand),
+    Person(args: PersonCommand) => ask(person::run(args)),
     /// The duty board / 值班白板
     #[command(subcommand)]
-    Board(BoardCommand),
+    Board(args: BoardCommand) => ask(cluster::board(args)),
     /// Plans: launch, look, answer, stop / 预案
     #[command(subcommand)]
-    Plan(PlanCommand),
+    Plan(args: PlanCommand) => ask(plan::run(args)),
     /// Play a recording or a text in zones of one site, outside any plan / 单独广播
-    Page(page_args::PageArgs),
+    Page(args: page_args::PageArgs) => ask(plan::page(args)),
     /// Calls of this site / 通话
     #[command(subcommand)]
-    Call(CallCommand),
+    Call(args: CallCommand) => ask(call::run(args)),
     /// Conferences of this site / 会商
     #[command(subcommand)]
-    Conference(ConferenceCommand),
+    Conference(args: ConferenceCommand) => ask(conference::run(args)),
     /// Cameras and their state / 摄像机
     #[command(subcommand)]
-    Camera(CameraCommand),
+    Camera(args: CameraCommand) => ask(camera::run(args)),
     /// Telephones of this site, and where their calls go / 话机与呼叫转移
     #[command(subcommand)]
-    Telephone(TelephoneCommand),
+    Telephone(args: TelephoneCommand) => ask(telephone::run(args)),
     /// Messages that callers have left at this site / 语音信箱中的留言
     #[command(subcommand)]
-    Voicemail(VoicemailCommand),
+    Voicemail(args: VoicemailCommand) => ask(voicemail::run(args)),
     /// Copies of this site's settings, recordings, voicemail, faxes and pictures / 本站数据的副本
     #[command(subcommand)]
-    Copy(copy_args::CopyCommand),
+    Copy(args: copy_args::CopyCommand) => ask(copy::run(args)),
     /// Faxes that the site sends and receives / 收发传真
     #[command(subcommand)]
-    Fax(fax_args::FaxCommand),
+    Fax(args: fax_args::FaxCommand) => ask(fax::run(args)),
     /// Talk groups, radios and bridges / 通话组、电台与桥接
     #[command(subcommand)]
-    Talk(talk_args::TalkCommand),
+    Talk(args: talk_args::TalkCommand) => ask(talk::run(args)),
     /// Emergency kits: a node, a radio gateway and a camera in a case / 应急箱
     #[command(subcommand)]
-    Kit(kit::KitCommand),
+    Kit(args: kit::KitCommand) => ask(kit::run(args)),
     /// Queues of the hotline, and their agents / 热线队列与坐席
     #[command(subcommand)]
-    Queue(queue_args::QueueCommand),
+    Queue(args: queue_args::QueueCommand) => ask(queue::run(args)),
     /// Recordings of calls and conferences / 通话与会商录音
     #[command(subcommand)]
-    Recording(RecordingCommand),
+    Recording(args: RecordingCommand) => ask(recording::run(args)),
     /// What is wrong, until somebody has seen it / 告警
     #[command(subcommand)]
-    Alarm(AlarmCommand),
+    Alarm(args: AlarmCommand) => ask(alarm::alarm(args)),
     /// Shifts, the duty log, hand-overs and roll calls / 值班、值班日志、交接班与查岗点名
     #[command(subcommand)]
-    Duty(duty_args::DutyCommand),
+    Duty(args: duty_args::DutyCommand) => ask(duty::run(args)),
     /// What a site has back after a lost disk / 更换磁盘后的恢复与核实
     #[command(subcommand)]
-    Recovery(recovery_args::RecoveryCommand),
+    Recovery(args: recovery_args::RecoveryCommand) => ask(recovery::run(args)),
     /// Emergency mode of a site / 战时模式
     #[command(subcommand)]
-    Emergency(EmergencyCommand),
+    Emergency(args: EmergencyCommand) => ask(alarm::emergency(args)),
     /// Lines to carriers and other exchanges / 外线
     #[command(subcommand)]
-    Trunk(TrunkCommand),
+    Trunk(args: TrunkCommand) => ask(trunk::run(args)),
     /// Passwords of telephones and loudspeakers / 设备密码
     #[command(subcommand)]
-    Secret(SecretCommand),
+    Secret(args: SecretCommand) => ask(secret::run(args)),
     /// Sounds that plans play, and which nodes have them / 音频
     #[command(subcommand)]
-    Sound(SoundCommand),
+    Sound(args: SoundCommand) => ask(sound::run(args)),
     /// The natural voice that speaks texts instead of espeak-ng / 自然语音
     #[command(subcommand)]
-    Voice(voice_args::VoiceCommand),
+    Voice(args: voice_args::VoiceCommand) => ask(async { voice::run(args) }),
     /// What happened, and proof of it / 日志
     #[command(subcommand)]
-    Journal(JournalCommand),
+    Journal(args: JournalCommand) => ask(journal::run(args)),
     /// Incidents, their timelines and reports / 事件、时间线与报告
     #[command(subcommand)]
-    Incident(incident_args::IncidentCommand),
+    Incident(args: incident_args::IncidentCommand) => ask(incident::run(args)),
     /// Gauging stations, their limits and estimates / 测站、限值与估算
     #[command(subcommand)]
-    Station(water_args::StationCommand),
+    Station(args: water_args::StationCommand) => ask(water::station(args)),
     /// Water levels, flows and rain / 水位、流量与雨量数据
     #[command(subcommand)]
-    Reading(water_args::ReadingCommand),
+    Reading(args: water_args::ReadingCommand) => ask(water::reading(args)),
     /// Gate orders, from the draft to the report / 调度令
     #[command(subcommand)]
-    Order(gate_order_args::GateOrderCommand),
+    Order(args: gate_order_args::GateOrderCommand) => ask(gate_order::run(args)),
     /// Levels of emergency response / 应急响应
     #[command(subcommand)]
-    Response(response_args::ResponseCommand),
+    Response(args: response_args::ResponseCommand) => ask(response::response(args)),
     /// Public warnings / 预警
     #[command(subcommand)]
-    Warning(response_args::WarningCommand),
+    Warning(args: response_args::WarningCommand) => ask(response::warning(args)),
     /// SMS, e-mail, group chats, webhooks, and texts or orders by fax / 短信、邮件等消息
     #[command(subcommand)]
-    Message(message_args::MessageCommand),
+    Message(args: message_args::MessageCommand) => ask(message::run(args)),
     /// All that this node keeps, in one encrypted file / 备份与恢复
     #[command(subcommand)]
-    Backup(BackupCommand),
+    Backup(args: BackupCommand) => ask(backup::run(args)),
     /// A fault on purpose, marked as a drill and over by itself / 故障演练
     #[command(subcommand)]
-    Rehearse(RehearseCommand),
+    Rehearse(args: RehearseCommand) => ask(rehearse::run(args)),
     /// Drills on the emulated link / 链路演练
     #[command(subcommand)]
-    Link(LinkCommand),
+    Link(args: LinkCommand) => ask(cluster::link(args)),
 }

@@ -54,7 +54,7 @@ fn every_command_that_answers_can_answer_in_json() {
 #[test]
 fn every_command_asks_the_node_of_this_machine_unless_told_otherwise() {
     let asked = |typed: &[&str]| match Args::parse_from(typed).command {
-        Typed::Status { target } => target.socket,
+        Typed::Status(target) => target.socket,
         Typed::Apply(apply) => apply.target.socket().to_owned(),
         Typed::Journal(JournalCommand::Verify { target, .. }) => target.socket().to_owned(),
         other => panic!("{other:?}"),

@@ -88,7 +88,12 @@ fn worth(peer: &PeerAnswer) -> String {
     text
 }
 
-pub async fn create_token(target: &Target, role: MemberRole, ttl_s: Option<u64>) -> Result<()> {
+pub async fn token(command: TokenCommand) -> Result<()> {
+    let TokenCommand::Create { target, role, ttl } = command;
+    create_token(&target, role.into(), ttl).await
+}
+
+async fn create_token(target: &Target, role: MemberRole, ttl_s: Option<u64>) -> Result<()> {
     let client = Client::new(&target.socket, &target.asking);
     let minted: Minted = client.post("/api/v1/tokens", &MintToken { role, ttl_s }).await?;
     show(target.asking.output, &minted, |minted| minted.token.clone())
@@ -104,7 +109,14 @@ pub(crate) fn read(path: &str, how: ConsistencyArg) -> String {
     format!("{path}?consistency={how}")
 }
 
-pub async fn board(target: &Target, how: ConsistencyArg) -> Result<()> {
+pub async fn board(command: BoardCommand) -> Result<()> {
+    match command {
+        BoardCommand::List { target, consistency } => show_board(&target, consistency).await,
+        BoardCommand::Set { target, key, text } => post(&target, key, text).await,
+    }
+}
+
+async fn show_board(target: &Target, how: ConsistencyArg) -> Result<()> {
     let lines: Vec<BoardEntry> = get(target, &read("/api/v1/board", how)).await?;
     show(target.asking.output, &lines, |lines| {
         let line = |l: &BoardEntry| {
@@ -115,13 +127,20 @@ pub async fn board(target: &Target, how: ConsistencyArg) -> Result<()> {
     })
 }
 
-pub async fn post(target: &Target, key: String, text: String) -> Result<()> {
+async fn post(target: &Target, key: String, text: String) -> Result<()> {
     let client = Client::new(&target.socket, &target.asking);
     let posted: Posted = client.post("/api/v1/board", &BoardPost { key, text }).await?;
     show(target.asking.output, &posted, |posted| format!("revision {}", posted.revision))
 }
 
-pub async fn shape(target: &Target, cut: bool) -> Result<()> {
+pub async fn link(command: LinkCommand) -> Result<()> {
+    match command {
+        LinkCommand::Cut { target } => shape(&target, true).await,
+        LinkCommand::Heal { target } => shape(&target, false).await,
+    }
+}
+
+async fn shape(target: &Target, cut: bool) -> Result<()> {
     let client = Client::new(&target.socket, &target.asking);
     let shape: LinkEmulation =
         client.post("/api/v1/link", &LinkEmulation { cut, ..LinkEmulation::default() }).await?;
