@@ -3,7 +3,7 @@
 
 use record_samples::{check, check_json, read_json};
 use weir_admin::membership::admission::{JoinAsk, JoinGrant};
-use weir_backup::api::backup::BackupScope;
+use weir_backup::service::scope::BackupScope;
 use weir_core::files::older::{BlobPiece, BlobRequest};
 use weir_core::folder::SavedMembership;
 use weir_core::records::delivery::RecordDelivery;

@@ -9,7 +9,7 @@ use std::time::Instant;
 use tokio::sync::{Semaphore, watch};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
-use weir_admin::certificate::cluster;
+use weir_admin::membership::console_certificate;
 use weir_admin::state::AdminApi;
 use weir_cameras::state::VideoApi;
 use weir_core::state::Core;
@@ -88,7 +88,7 @@ pub async fn serve(
         tokio::select! {
                     () = server.run(listener) => {}
                     () = https_listener::renew(&api.config, &renewed) => {}
-        () = cluster::renew(&api.config) => {}
+        () = console_certificate::renew(&api.config) => {}
                 }
     });
     Ok(())

@@ -7,5 +7,6 @@ pub mod endpoints;
 pub mod feature;
 pub mod recovery;
 pub mod routes;
+mod secret_files;
 pub mod service;
 pub mod state;

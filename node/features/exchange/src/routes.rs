@@ -10,6 +10,7 @@ use crate::api::{
     voicemail,
 };
 use crate::state::ExchangeApi;
+use crate::telephony::number_settings;
 
 pub fn routes() -> Vec<Route<ExchangeApi>> {
     call_routes().into_iter().chain(group_routes()).collect()
@@ -29,7 +30,7 @@ fn call_routes() -> Vec<Route<ExchangeApi>> {
         both(
             PUT,
             "/api/v1/telephones/{number}",
-            needs(rights::set_telephone::<telephones::TelephoneSettings>),
+            needs(rights::set_telephone::<number_settings::TelephoneSettings>),
             telephones::set,
         ),
         // The handlers tell people of their own messages only.

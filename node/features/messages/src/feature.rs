@@ -38,7 +38,13 @@ impl Feature for MessagesFeature {
         let outlets = Outlets::start(&api.config, api.sms.clone(), api.faxes.clone());
         outlet_check::publish(&api.live, &outlets);
         tasks.spawn_until_stopped(MessageCourier::new(api.messages.clone(), outlets).run());
-        reports::start(api, &tasks.tracker, &tasks.stop);
+        reports::start(
+            &api.core,
+            api.messages.clone(),
+            api.sms.clone(),
+            &tasks.tracker,
+            &tasks.stop,
+        );
         let announcer = MessageAnnouncer::new(api.messages.clone(), api.sms.clone());
         tasks.spawn_until_stopped(announcer.run());
     }

@@ -3,7 +3,6 @@
 //! so each voter derives the same P-256 key from the CA's secret. Nodes never trust that key.
 
 use std::net::IpAddr;
-use std::path::PathBuf;
 use std::time::Duration;
 
 use anyhow::{Context, Result};
@@ -11,22 +10,16 @@ use p256::SecretKey;
 use p256::pkcs8::EncodePrivateKey;
 use rcgen::{DnType, Issuer, KeyPair, PKCS_ECDSA_P256_SHA256, PublicKeyData, SignatureAlgorithm};
 use serde::{Deserialize, Serialize};
-use tokio::task::spawn_blocking;
-use tokio::time::sleep;
-use weir_core::clock_and_random;
 use weir_core::config::Config;
-use weir_core::folder::DataFolder;
 use weir_model::id::{Hash, NodeName, WallMs};
-use weir_transport::{Ca, Identity};
+use weir_transport::Ca;
 
 use super::own;
-use crate::membership::{address_updates, renewal};
 
 const AUTHORITY: &str = "Weir consoles";
 pub(crate) const ADDRESSES_MAX: usize = 16;
 /// A site may be cut off for months.
 const RENEWAL_REMAINING_MIN: Duration = Duration::from_secs(400 * 24 * 3600);
-const RENEWAL_CHECK_INTERVAL: Duration = Duration::from_secs(6 * 3600);
 
 /// What a node wants certified.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -49,8 +42,8 @@ impl PublicKeyData for ConsoleKey {
 /// As PEM.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) struct ConsoleCertificate {
-    leaf: String,
-    authority: String,
+    pub(crate) leaf: String,
+    pub(crate) authority: String,
 }
 
 fn authority_key(ca: &Ca) -> Result<KeyPair> {
@@ -83,47 +76,10 @@ pub(crate) fn issue(
     Ok(ConsoleCertificate { leaf: leaf.pem(), authority: root.pem() })
 }
 
-/// Replaces the node's certificate, whether or not the node runs; returns where the authority's
-/// lies. A node that is no voter asks one.
-pub(crate) async fn obtain(config: &Config) -> Result<PathBuf> {
-    let (folder, https) = (DataFolder::new(&config.data), own::made_folder(config)?);
-    let key = own::pair(&https.join("key.pem"))?;
-    let key = ConsoleKey { point: key.der_bytes().to_vec(), addresses: own::addresses(config) };
-    let (saved, identity) = (folder.load()?, Identity::load(&folder.identity())?);
-    let ConsoleCertificate { leaf, authority } = match address_updates::load_ca(&folder)?.get() {
-        Some(ca) => issue(ca, identity.name(), &key, clock_and_random::wall())?,
-        None => renewal::ask_for_console(&identity, saved.members(), key)
-            .await
-            .map_err(anyhow::Error::msg)?,
-    };
-    let write = move || {
-        own::write(&https.join("authority.pem"), &authority)?;
-        own::write(&https.join("cert.pem"), &(leaf + &authority))?;
-        std::io::Result::Ok(https.join("authority.pem"))
-    };
-    spawn_blocking(write)
-        .await?
-        .context("HTTPS 证书无法写入 / the certificate for HTTPS cannot be written")
-}
-
-fn is_due(config: &Config, now: WallMs) -> bool {
+pub(crate) fn is_due(config: &Config, now: WallMs) -> bool {
     let chain = crate::certificate::chain(&config.data.join("https/cert.pem")).unwrap_or_default();
     let leaf = chain.first().filter(|leaf| config.tls.is_none() && own::names(leaf, AUTHORITY));
     leaf.is_some_and(|leaf| own::is_untimely(leaf, &chain, now, RENEWAL_REMAINING_MIN))
-}
-
-/// Renews a certificate of this authority, and leaves any other alone. It never returns.
-pub async fn renew(config: &Config) {
-    loop {
-        if is_due(config, clock_and_random::wall())
-            && let Err(error) = obtain(config).await
-        {
-            tracing::warn!(
-                "HTTPS 证书未能更新 / the console's certificate was not renewed: {error:#}"
-            );
-        }
-        sleep(RENEWAL_CHECK_INTERVAL).await;
-    }
 }
 
 #[cfg(test)]

@@ -18,8 +18,8 @@ use weir_transport::{
     Ca, Identity, IdentityParts, JoinError, SecretKey, Token, TokenError, join as ask_to_join,
 };
 
-use crate::certificate::cluster;
 use crate::membership::admission::{JoinAsk, JoinGrant};
+use crate::membership::console_certificate;
 
 /// How long one try to join may take, and how many there are while the answer is lost.
 const JOIN_TIMEOUT: Duration = Duration::from_secs(30);
@@ -222,11 +222,11 @@ async fn certify_console(config: &Config) {
     if config.https.is_none() || config.tls.is_some() {
         return;
     }
-    let mut obtained = cluster::obtain(config).await;
+    let mut obtained = console_certificate::obtain(config).await;
     if obtained.is_err() {
         // The voter that was asked may not know of the new member yet.
         tokio::time::sleep(CONSOLE_RETRY_DELAY).await;
-        obtained = cluster::obtain(config).await;
+        obtained = console_certificate::obtain(config).await;
     }
     if let Err(error) = obtained {
         eprintln!(

@@ -126,7 +126,7 @@ pub async fn run(command: NodeCommand) -> Result<()> {
                 "请先从配置中删去 [tls] / remove [tls] from the node's file first"
             );
             let _given_back = Ownership::of(&config.data);
-            let authority = crate::certificate::cluster::obtain(&config).await?;
+            let authority = crate::membership::console_certificate::obtain(&config).await?;
             let authority = authority.to_string_lossy();
             show(printing.output, &serde_json::json!({ "authority": authority }), |_| {
                 format!("证书已更换，请让浏览器信任 / replaced; let browsers trust {authority}")

@@ -3,6 +3,7 @@
 pub mod address_updates;
 pub mod admission;
 pub mod clocks;
+pub mod console_certificate;
 pub mod contact;
 pub mod founding;
 pub mod peers;

@@ -9,30 +9,14 @@ use serde::{Deserialize, Serialize};
 use weir_consensus::disk::Limit;
 use weir_consensus::store;
 use weir_core::clock_and_random;
-use weir_core::files::sealed::MasterKey;
 use weir_core::journal_file::{self, JournalCursor};
 use weir_http::problem::Problem;
 use weir_model::id::{Hash, Incarnation, NodeId};
 use weir_model::journal::FactId;
 
+use crate::service::scope::BackupScope;
 use crate::service::status::{BackupStatus, NOT_SET_UP};
 use crate::state::Shared;
-
-/// Whose backup it is, and what belongs to it beside the state.
-#[derive(Debug, Serialize, Deserialize)]
-pub struct BackupScope {
-    pub node: String,
-    pub site: String,
-    pub version: String,
-    pub(crate) taken_ms: u64,
-    /// Nodes whose journals are kept here.
-    pub(crate) journals: Vec<u64>,
-    /// SHA-256 of each sound file.
-    pub sounds: Vec<String>,
-    /// What opens the sealed settings that other nodes keep; only voters have any.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub(crate) master_keys: Vec<MasterKey>,
-}
 
 pub(crate) async fn holding(State(api): Shared) -> Result<Json<BackupScope>, Problem> {
     let owners = api.site.reader().owners().await;

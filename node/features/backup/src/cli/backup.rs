@@ -29,10 +29,11 @@ use weir_model::journal::{Fact, FactId};
 
 use super::backup_args::BackupCommand;
 use super::{daily_backup, restore};
-use crate::api::backup::{AgreedPosition, BackupScope};
+use crate::api::backup::AgreedPosition;
 use crate::copies::master_keys::MasterKeys;
-use crate::copies::secret_files::SecretFiles;
+use crate::secret_files::SecretFiles;
 use crate::service::age::Age;
+use crate::service::scope::BackupScope;
 
 /// How long the node may take for one part.
 const PART_TIMEOUT: Duration = Duration::from_secs(300);

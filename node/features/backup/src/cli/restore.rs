@@ -24,8 +24,8 @@ use weir_transport::Identity;
 
 use super::backup::{BackupContents, check, lay_parts};
 use super::backup_args::BackupArgs;
-use crate::api::backup::BackupScope;
 use crate::service::saved::SavedBackup;
+use crate::service::scope::BackupScope;
 
 /// A backup that was found whole.
 struct CheckedBackup<'a> {

@@ -9,7 +9,6 @@ mod listing;
 pub(crate) mod master_keys;
 pub(crate) mod opened;
 pub(crate) mod report;
-pub(crate) mod secret_files;
 pub(crate) mod settings;
 mod spreading;
 
@@ -27,8 +26,8 @@ use weir_transport::Ca;
 
 use self::inventory::{CopyPlace, Inventory};
 use self::master_keys::MasterKeys;
-use self::secret_files::SecretFiles;
 use self::settings::SettingsStatus;
+use crate::secret_files::SecretFiles;
 
 /// The copies of this node's site, and those that it keeps for other sites.
 pub struct Copies {

@@ -9,5 +9,6 @@ pub(crate) mod files;
 pub(crate) mod format;
 mod packer;
 pub(crate) mod saved;
+pub mod scope;
 pub mod status;
 mod taking;

@@ -15,8 +15,8 @@ use weir_model::id::Hash;
 
 use super::destination::{Destination, paths_in, sync_folder};
 use super::format::{Manifest, Pack, chunk_id};
+use super::scope::BackupScope;
 use super::{age, chunks, files};
-use crate::api::backup::BackupScope;
 
 const MISFIT: &str = "备份的索引与内容不符；请用 --number 换用另一次备份 / the backup is damaged: its index \
                       does not fit its contents; use another one, with --number";

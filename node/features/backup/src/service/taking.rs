@@ -21,7 +21,7 @@ use super::files::FileList;
 use super::format::{Manifest, Pack};
 use super::packer::{PackTarget, Packer, must_go_on};
 use super::status::BackupReport;
-use crate::copies::secret_files::SecretFiles;
+use crate::secret_files::SecretFiles;
 
 /// How many damaged or unread files a report names.
 const NAMED_MAX: usize = 10;

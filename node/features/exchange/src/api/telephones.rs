@@ -14,46 +14,10 @@ use weir_model::id::Extension;
 
 use crate::state::{ExchangeApi, Shared};
 use crate::telephony::Telephony;
-use crate::telephony::number_settings::{NumberSettings, VoicemailMode};
+use crate::telephony::number_settings::TelephoneSettings;
 use crate::telephony::services::{
     do_not_disturb_words, forwarding_words, may_forward, voicemail_words,
 };
-
-/// Where calls to a number go instead, and whether it wants any. Absent: nowhere.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields, default)]
-pub(crate) struct TelephoneSettings {
-    pub(crate) always: Option<String>,
-    pub(crate) busy: Option<String>,
-    pub(crate) no_answer: Option<String>,
-    /// It rings for so long before `no_answer` is called.
-    pub(crate) no_answer_s: u32,
-    pub(crate) do_not_disturb: bool,
-    /// Whether callers who reach nobody may leave a message.
-    pub(crate) voicemail: VoicemailMode,
-    /// Whether its person's mobile rings too when his console has rung for ten seconds.
-    pub(crate) mobile_rings: bool,
-}
-
-impl Default for TelephoneSettings {
-    fn default() -> Self {
-        (&NumberSettings::default()).into()
-    }
-}
-
-impl From<&NumberSettings> for TelephoneSettings {
-    fn from(settings: &NumberSettings) -> Self {
-        Self {
-            always: settings.always.clone(),
-            busy: settings.busy.clone(),
-            no_answer: settings.no_answer.clone(),
-            no_answer_s: settings.no_answer_s,
-            do_not_disturb: settings.do_not_disturb,
-            voicemail: settings.voicemail,
-            mobile_rings: settings.mobile_rings,
-        }
-    }
-}
 
 /// One telephone, as `weir telephone list` prints it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

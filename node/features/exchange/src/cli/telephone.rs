@@ -7,8 +7,8 @@ use weir_http::cli::target::Target;
 
 use super::conference_args::OnOff;
 use super::telephone_args::{TelephoneCommand, TelephoneSettingArgs};
-use crate::api::telephones::{TelephoneAnswer, TelephoneSettings, TelephonesAnswer};
-use crate::telephony::number_settings::VoicemailMode;
+use crate::api::telephones::{TelephoneAnswer, TelephonesAnswer};
+use crate::telephony::number_settings::{TelephoneSettings, VoicemailMode};
 
 pub async fn run(command: TelephoneCommand) -> Result<()> {
     match command {

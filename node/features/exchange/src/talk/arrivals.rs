@@ -14,12 +14,11 @@ use weir_media::talk::{OutgoingRadioCall, SavedTalkMember};
 use weir_model::directory::{Keying, Numbering, RadioKind};
 use weir_rules::talk::TALK_CODE;
 
-use super::Talk;
 use super::members::MemberState;
 use super::ringing::RING_TIMEOUT;
 use super::roster::MemberOrigin;
 use super::view::{SharedTalkView, TalkView};
-use crate::telephony::TelephonyParts;
+use super::{Talk, TalkSetup};
 
 const WAITING_CALLS_MAX: usize = 256;
 /// A little longer than the radio is rung.
@@ -49,7 +48,7 @@ pub struct TalkWiring {
 
 /// How the exchange reaches radios, and they the exchange.
 pub(crate) fn radios(
-    given: &TelephonyParts<'_>,
+    given: &TalkSetup<'_>,
     ours: &SipConfig,
     ports: Ports,
     view: SharedTalkView,

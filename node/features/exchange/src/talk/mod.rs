@@ -19,12 +19,14 @@ use tokio::sync::{Notify, mpsc};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_core::clock_and_random;
+use weir_core::config::Config;
 use weir_core::records::Records;
 use weir_core::sites::Sites;
 use weir_core::sounds::Sounds;
 use weir_media::call::CallSave;
 use weir_media::intersite::audio::IntersiteAudioThread;
 use weir_media::leg::Dialler;
+use weir_media::recording::CallRecorder;
 use weir_media::talk::{TalkParts, TalkThread};
 use weir_model::directory::Numbering;
 use weir_model::id::{NodeId, RecordId, SiteId};
@@ -35,7 +37,6 @@ use weir_transport::{Admission, Class};
 use self::arrivals::TalkWiring;
 use self::roster::TalkRoster;
 use self::view::{SharedTalkView, TalkView};
-use crate::telephony::TelephonyParts;
 
 /// Between two looks at links, time limits and who may be rung again.
 const LOOK_INTERVAL: Duration = Duration::from_millis(250);
@@ -62,9 +63,20 @@ pub struct Talk {
     stop: CancellationToken,
 }
 
+/// What talk groups need of the node when they start.
+pub(crate) struct TalkSetup<'a> {
+    pub(crate) config: &'a Config,
+    pub(crate) sites: &'a Sites,
+    pub(crate) sounds: &'a Arc<Sounds>,
+    pub(crate) records: &'a Records,
+    pub(crate) recorder: &'a CallRecorder,
+    pub(crate) tasks: &'a TaskTracker,
+    pub(crate) stop: &'a CancellationToken,
+}
+
 impl Talk {
-    pub fn start(
-        given: &TelephonyParts<'_>,
+    pub(crate) fn start(
+        given: &TalkSetup<'_>,
         (dialler, audio_links, saves): (&Dialler, &IntersiteAudioThread, &mpsc::Sender<CallSave>),
         wiring: TalkWiring,
     ) -> std::io::Result<Arc<Self>> {

@@ -23,7 +23,6 @@ use weir_model::id::{Extension, Hash, WallMs};
 use super::TelephonyParts;
 use super::owners::{NumberOwner, OwnedEntry};
 use super::voicemail::StoredRecording;
-use crate::api::telephones::TelephoneSettings;
 
 /// How long a telephone rings in vain before its calls go on, where nothing is said.
 const NO_ANSWER_TIMEOUT_S: u32 = 20;
@@ -390,6 +389,42 @@ impl NumberSettingsTable {
             if stop.run_until_cancelled(sleep(COMPARE_INTERVAL)).await.is_none() {
                 return;
             }
+        }
+    }
+}
+
+/// Where calls to a number go instead, and whether it wants any. Absent: nowhere.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub(crate) struct TelephoneSettings {
+    pub(crate) always: Option<String>,
+    pub(crate) busy: Option<String>,
+    pub(crate) no_answer: Option<String>,
+    /// It rings for so long before `no_answer` is called.
+    pub(crate) no_answer_s: u32,
+    pub(crate) do_not_disturb: bool,
+    /// Whether callers who reach nobody may leave a message.
+    pub(crate) voicemail: VoicemailMode,
+    /// Whether its person's mobile rings too when his console has rung for ten seconds.
+    pub(crate) mobile_rings: bool,
+}
+
+impl Default for TelephoneSettings {
+    fn default() -> Self {
+        (&NumberSettings::default()).into()
+    }
+}
+
+impl From<&NumberSettings> for TelephoneSettings {
+    fn from(settings: &NumberSettings) -> Self {
+        Self {
+            always: settings.always.clone(),
+            busy: settings.busy.clone(),
+            no_answer: settings.no_answer.clone(),
+            no_answer_s: settings.no_answer_s,
+            do_not_disturb: settings.do_not_disturb,
+            voicemail: settings.voicemail,
+            mobile_rings: settings.mobile_rings,
         }
     }
 }

@@ -18,9 +18,8 @@ use weir_model::cluster::State;
 use weir_model::directory::{Action, Directory, ExtensionKind, ExtensionRecord};
 use weir_model::id::{CallId, PersonId, SiteId};
 
-use super::number_settings::NumberSettingsTable;
+use super::number_settings::{NumberSettingsTable, TelephoneSettings};
 use super::{Telephony, roaming};
-use crate::api::telephones::TelephoneSettings;
 
 /// See the module.
 pub(crate) fn start(

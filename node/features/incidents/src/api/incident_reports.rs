@@ -22,10 +22,11 @@ use weir_model::journal::FactId;
 use weir_model::record::RecordState;
 use weir_rules::incident::{Incident, IncidentEvent, ReportFormat};
 
-use super::incidents::{AskedIncident, TimelineAnswer};
+use super::incidents::AskedIncident;
 use crate::service::bundle::{self, BUNDLE_MAX_BYTES, BundleFiles, BundleManifest, JOURNALS};
 use crate::service::pictures;
 use crate::service::report::ReportContext;
+use crate::service::timeline::TimelineAnswer;
 use crate::state::Shared;
 
 /// For all pictures that lie at other nodes. The report names those that have not come.

@@ -1,6 +1,5 @@
 //! Incidents: opening and closing them, their notes and pictures, and their one timeline.
 
-use std::collections::BTreeSet;
 use std::time::Duration;
 
 use axum::Json;
@@ -22,12 +21,13 @@ use weir_http::rights::{may_command, readable_sites};
 use weir_http::signed_by::SignedBy;
 use weir_media::video::WatchState;
 use weir_model::directory::IncidentKind;
-use weir_model::id::{IncidentId, PersonId, PlanId, RecordId, SiteId, WallMs};
+use weir_model::id::{IncidentId, PersonId, RecordId, SiteId, WallMs};
 use weir_model::journal::About;
 use weir_rules::incident::{Incident, IncidentDefinition, IncidentEvent, IncidentExtent};
 
-use super::journal_search::{LineAnswer, SearchCoverage, coverage, search_turn};
+use super::journal_search::{coverage, search_turn};
 use crate::service::pictures;
+use crate::service::timeline::{IncidentAnswer, LineAnswer, TimelineAnswer};
 use crate::state::{IncidentsApi, Shared};
 
 /// Their ids fit into one fact.
@@ -58,35 +58,8 @@ pub(crate) struct IncidentRequest {
 }
 
 #[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct IncidentAnswer {
-    pub(crate) id: String,
-    pub(crate) title: String,
-    pub(crate) sites: Vec<SiteId>,
-    pub(crate) from_ms: u64,
-    pub(crate) until_ms: Option<u64>,
-    pub(crate) revision: u64,
-    pub(crate) kind: Option<IncidentKind>,
-    /// Those that go with its kind at any of its sites.
-    pub(crate) plans: BTreeSet<PlanId>,
-    pub(crate) opened: Option<SignedBy>,
-    pub(crate) may_write: bool,
-}
-
-#[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct IncidentsAnswer {
     pub(crate) incidents: Vec<IncidentAnswer>,
-}
-
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct TimelineAnswer {
-    #[serde(flatten)]
-    pub(crate) incident: IncidentAnswer,
-    /// The oldest first.
-    pub(crate) lines: Vec<LineAnswer>,
-    /// Older lines are left out.
-    pub(crate) is_cut: bool,
-    #[serde(flatten)]
-    pub(crate) coverage: SearchCoverage,
 }
 
 #[derive(Debug, Deserialize)]

@@ -10,8 +10,7 @@ use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::time::timeout;
 use weir_consensus::site::FactPlace;
 use weir_core::records::searched::FactKind;
-use weir_core::search::description::DescribedFact;
-use weir_core::search::lines::{FactFilter, JournalLine};
+use weir_core::search::lines::FactFilter;
 use weir_core::state::Core;
 use weir_http::decision::author;
 use weir_http::input::{known_site, limited};
@@ -19,9 +18,8 @@ use weir_http::problem::Problem;
 use weir_http::rights::readable_sites;
 use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
 use weir_model::journal::FactId;
-use weir_model::record::RecordEntry;
-use weir_rules::incident::{Incident, IncidentEvent};
 
+use crate::service::timeline::{FactLine, LineAnswer, MissingJournal, SearchCoverage};
 use crate::state::Shared;
 
 const WORDS_CHARS_MAX: usize = 200;
@@ -49,48 +47,6 @@ pub(crate) struct SearchRequest {
 }
 
 #[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct FactLine {
-    pub(crate) id: String,
-    pub(crate) at_ms: u64,
-    pub(crate) site: SiteId,
-    pub(crate) kind: FactKind,
-    pub(crate) line_zh: String,
-    pub(crate) line_en: String,
-}
-
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct LineAnswer {
-    #[serde(flatten)]
-    pub(crate) heading: FactLine,
-    /// Of an order, a call or an alarm: it has details.
-    pub(crate) group: Option<String>,
-    pub(crate) outcomes: Vec<FactLine>,
-    /// The detail that was searched for, where the heading is not it.
-    pub(crate) found: Option<FactLine>,
-    pub(crate) recording: Option<String>,
-    /// Where its JPEG is.
-    pub(crate) picture: Option<String>,
-}
-
-/// A member's journal that is not here, or may go on beyond what is.
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct MissingJournal {
-    pub(crate) node: String,
-    pub(crate) site: SiteId,
-    /// The time of its last fact here. `None`: nothing of it is kept here.
-    pub(crate) until_ms: Option<u64>,
-}
-
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct SearchCoverage {
-    pub(crate) missing: Vec<MissingJournal>,
-    /// Facts on this disk that are not in the index yet.
-    pub(crate) unindexed: u64,
-    /// The only sites that the person may search; empty: all.
-    pub(crate) restricted_to: Vec<SiteId>,
-}
-
-#[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct SearchAnswer {
     pub(crate) lines: Vec<LineAnswer>,
     pub(crate) next: Option<String>,
@@ -108,48 +64,6 @@ pub(crate) struct DetailsAnswer {
     pub(crate) facts: Vec<FactLine>,
     /// Older ones are left out.
     pub(crate) is_cut: bool,
-}
-
-impl From<&DescribedFact> for FactLine {
-    fn from(DescribedFact { fact, line, kinds, .. }: &DescribedFact) -> Self {
-        Self {
-            id: fact.id.to_string(),
-            at_ms: fact.at.0,
-            site: fact.site.clone(),
-            kind: kinds.first().copied().unwrap_or(FactKind::System),
-            line_zh: line.zh.clone(),
-            line_en: line.en.clone(),
-        }
-    }
-}
-
-impl LineAnswer {
-    /// `readable`: as [`readable_sites`] gives them. A call's other end may lie beyond them.
-    pub(crate) fn new(line: &JournalLine, shows_found: bool, readable: &[SiteId]) -> Self {
-        let may_read =
-            |one: &&DescribedFact| readable.is_empty() || readable.contains(&one.fact.site);
-        let heading = Some(&line.heading).filter(may_read).unwrap_or(&line.found);
-        let outcomes: Vec<_> = line.outcomes.iter().filter(may_read).collect();
-        let is_shown = outcomes.iter().chain([&heading]).any(|one| one.line == line.found.line);
-        let picture = RecordEntry::read::<Incident>(&heading.fact).and_then(|entry| {
-            match (entry.event, heading.fact.about?) {
-                (
-                    IncidentEvent::Picture { sha256, .. },
-                    weir_model::journal::About::Incident(id),
-                ) => Some(format!("/api/v1/incidents/{id}/pictures/{sha256}")),
-                _ => None,
-            }
-        });
-        let group = heading.group.map(|group| group.to_string());
-        Self {
-            heading: heading.into(),
-            outcomes: outcomes.into_iter().map(FactLine::from).collect(),
-            found: (shows_found && !is_shown).then(|| (&line.found).into()),
-            recording: group.clone().filter(|_| line.is_recorded),
-            group,
-            picture,
-        }
-    }
 }
 
 pub(crate) async fn search_turn() -> Result<SemaphorePermit<'static>, Problem> {

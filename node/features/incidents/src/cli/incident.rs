@@ -16,10 +16,9 @@ use weir_model::directory::Keyword;
 
 use super::incident_args::{IncidentCommand, OneIncident};
 use super::search;
-use crate::api::incidents::{
-    IncidentAnswer, IncidentRequest, IncidentsAnswer, PictureRequest, TimelineAnswer,
-};
+use crate::api::incidents::{IncidentRequest, IncidentsAnswer, PictureRequest};
 use crate::service::bundle;
+use crate::service::timeline::{IncidentAnswer, TimelineAnswer};
 
 const INCIDENTS: &str = "/api/v1/incidents";
 /// Pictures may have to cross a satellite first.

@@ -7,7 +7,8 @@ use weir_http::cli::output::show;
 
 use super::journal::in_both;
 use super::journal_args::SearchArgs;
-use crate::api::journal_search::{FactLine, LineAnswer, SearchAnswer, SearchCoverage};
+use crate::api::journal_search::SearchAnswer;
+use crate::service::timeline::{FactLine, LineAnswer, SearchCoverage};
 
 pub(crate) async fn run(args: SearchArgs) -> Result<()> {
     let SearchArgs { target, words, person, site, kind, from, until, limit } = args;

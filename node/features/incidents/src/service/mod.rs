@@ -3,3 +3,4 @@
 pub(crate) mod bundle;
 pub(crate) mod pictures;
 pub(crate) mod report;
+pub(crate) mod timeline;

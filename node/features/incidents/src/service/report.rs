@@ -8,8 +8,7 @@ use weir_model::directory::{Directory, Keyword};
 use weir_model::id::{SiteId, WallMs};
 use weir_report::{Column, Report, Row};
 
-use crate::api::incidents::TimelineAnswer;
-use crate::api::journal_search::{FactLine, LineAnswer};
+use super::timeline::{FactLine, LineAnswer, TimelineAnswer};
 
 /// Who makes a report, where and when.
 pub(crate) struct ReportContext<'a> {

@@ -20,7 +20,7 @@ use weir_rules::response::EmergencyResponse;
 
 use super::wording::{self, MessageWords, SUBJECT_CHARS_MAX, WHOLE_CHARS_MAX, shortened};
 use super::{MESSAGES_OPEN_MAX, Messages, NewMessage, courier, derived_id};
-use crate::sms::Gateway;
+use crate::sms::{Gateway, template};
 
 const LOOK_INTERVAL: Duration = Duration::from_millis(500);
 /// Gauges that trip together are one flood and one message.
@@ -285,7 +285,7 @@ impl MessageAnnouncer {
                 cause: MessageCause { topic, records, level, is_end: false, revision: now.0 },
                 at: now,
                 audience: Default::default(),
-                words: wording::alarms(&lines, wording::site_name(directory, own)),
+                words: wording::alarms(&lines, template::site_name(directory, own)),
             };
             // A failed disk does not say what was sent before this start.
             let is_news = alarms.iter().any(|one| one.since >= self.started);

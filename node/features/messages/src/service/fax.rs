@@ -12,6 +12,7 @@ use super::sending::{Parcel, ParcelUpdate};
 use super::{Messages, derived_id, wording};
 use crate::fax::error::FaxError;
 use crate::fax::{Faxes, OutgoingFax};
+use crate::sms::template;
 
 fn fax_id(parcel: &Parcel) -> RecordId {
     derived_id(&[b"fax", parcel.key().as_bytes()])
@@ -28,7 +29,7 @@ impl Messages {
             remarks: Vec::new(),
             columns: vec![Column { title: "内容".into(), share: 1 }],
             rows: vec![Row { cells: vec![text], picture: None }],
-            footer: wording::site_name(&directory, &composed.site).to_owned(),
+            footer: template::site_name(&directory, &composed.site).to_owned(),
         }
     }
 

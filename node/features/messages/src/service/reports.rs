@@ -14,6 +14,7 @@ use weir_consensus::site::RecordError;
 use weir_core::clock_and_random;
 use weir_core::records::alarms::NewAlarm;
 use weir_core::records::{RecordChange, Records};
+use weir_core::state::Core;
 use weir_dispatch::alarm::AlarmCause;
 use weir_model::directory::MessageChannel;
 use weir_model::format::THIRD_LEVEL;
@@ -27,7 +28,6 @@ use super::courier::{NOT_SENT, not_sent_key};
 use super::report_listener::ReportListener;
 use super::{MESSAGES_OPEN_MAX, Messages, NAMED_MAX, NewMessage, wording};
 use crate::sms::{Gateway, ID_SEPARATOR, request_stamp};
-use crate::state::MessagesApi;
 
 const REPORTS_AWAITED_MAX: usize = 10_000;
 const LOOK_INTERVAL: Duration = Duration::from_secs(1);
@@ -306,18 +306,23 @@ impl ReportCollector {
 }
 
 /// Starts to collect reports, where a provider sends the node's SMS.
-pub fn start(api: &Arc<MessagesApi>, tasks: &TaskTracker, stop: &CancellationToken) {
-    let Some(gateway) = api.sms.clone() else { return };
+pub fn start(
+    core: &Arc<Core>,
+    messages: Messages,
+    sms: Option<Gateway>,
+    tasks: &TaskTracker,
+    stop: &CancellationToken,
+) {
+    let Some(gateway) = sms else { return };
     let Some(kind) = gateway.provider().map(|provider| provider.kind) else { return };
     let (posted, taken) = mpsc::channel(REPORTS_AWAITED_MAX);
-    let messages = api.messages.clone();
     let collector = ReportCollector { messages, gateway, posted: taken, held: Vec::new() };
     tasks.spawn(stop.clone().run_until_cancelled_owned(collector.run()));
-    if let Some(config) = api.config.sms.as_ref().and_then(|sms| sms.reports.as_ref())
+    if let Some(config) = core.config.sms.as_ref().and_then(|sms| sms.reports.as_ref())
         && let Ok(secret) = config.secret()
     {
         let listener = ReportListener { address: config.listen, secret, kind, posted };
-        let listens = listener.run(api.core.clone(), tasks.clone(), stop.clone());
+        let listens = listener.run(core.clone(), tasks.clone(), stop.clone());
         tasks.spawn(stop.clone().run_until_cancelled_owned(listens));
     }
 }

@@ -17,7 +17,7 @@ use weir_rules::response::EmergencyResponse;
 
 use super::outlets::Outlet;
 use super::{Messages, cap, wording};
-use crate::sms::{Gateway, SmsOutcome};
+use crate::sms::{Gateway, SmsOutcome, template};
 
 const INTERRUPTED: &str =
     "发送途中节点停止，请电话确认 / the node stopped while sending; ask by telephone";
@@ -206,7 +206,7 @@ impl Messages {
         };
         let (directory, key) = (self.directory(), parcel.key());
         let text = wording::short(composed, &directory, clock_and_random::wall());
-        let (site, time) = wording::origin(&directory, &composed.site, composed.at);
+        let (site, time) = template::origin(&directory, &composed.site, composed.at);
         let (to, topic) = (parcel.address(), sms_topic(composed));
         let mut sms = SmsText { to, text: &text, topic, site, time: &time };
         // The note that it is late must not keep it out of its template.
@@ -317,7 +317,7 @@ impl Messages {
         );
         let mail = Mail {
             id: &parcel.key(),
-            sender_name: wording::site_name(&directory, &composed.site),
+            sender_name: template::site_name(&directory, &composed.site),
             to: parcel.address(),
             written_ms: composed.at.0,
             subject: &subject,

@@ -9,8 +9,8 @@ use weir_model::id::RecordId;
 use weir_outlets::{SendOutcome, SmsText, SmsTopic};
 use weir_rules::message::{DeliveryState, DeliveryStatus, MessageEvent, OutgoingMessage};
 
-use super::{Messages, NewMessage, wording};
-use crate::sms::Gateway;
+use super::{Messages, NewMessage};
+use crate::sms::{Gateway, template};
 
 impl Messages {
     /// Addressees of other channels are left for a message after the disk is mended.
@@ -25,7 +25,7 @@ impl Messages {
             return;
         }
         let (directory, own, text) = (self.directory(), &self.sites.own, new.text.as_str());
-        let (site, time) = wording::origin(&directory, own, clock_and_random::wall());
+        let (site, time) = template::origin(&directory, own, clock_and_random::wall());
         let sms = SmsText { to: "", text, topic: SmsTopic::Alarm, site, time: &time };
         let mut each = Vec::new();
         for (nth, addressee) in new.addressees.iter().enumerate() {

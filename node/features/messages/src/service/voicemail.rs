@@ -5,13 +5,12 @@ use weir_core::clock_and_random;
 use weir_core::ports::{VoicemailNotice, VoicemailNotifier};
 use weir_outlets::{SmsText, SmsTopic};
 
-use super::wording;
-use crate::sms::Gateway;
+use crate::sms::{Gateway, template};
 
 impl VoicemailNotifier for Gateway {
     fn notify<'a>(&'a self, notice: VoicemailNotice<'a>) -> BoxFuture<'a, ()> {
         let VoicemailNotice { directory, site, mobile, text, key } = notice;
-        let (site, time) = wording::origin(directory, site, clock_and_random::wall());
+        let (site, time) = template::origin(directory, site, clock_and_random::wall());
         Box::pin(async move {
             let sms = SmsText { to: mobile, text, topic: SmsTopic::Voicemail, site, time: &time };
             let sent = self.send_patiently(&sms, key).await;

@@ -17,6 +17,8 @@ use weir_rules::message::ComposedMessage;
 use weir_rules::public_warning::IssuedWarning;
 use weir_rules::response::ResponseDeclaration;
 
+use crate::sms::template::{TIME_FORMAT, origin, site_name};
+
 pub(crate) const TEXT_CHARS_MAX: usize = 1_000;
 /// Of a text with all that Weir puts around it; with a template it still fits one fact.
 pub(crate) const WHOLE_CHARS_MAX: usize = 1_500;
@@ -25,7 +27,6 @@ const HEADLINE_CHARS_MAX: usize = 30;
 /// Further alarms are only counted: a longer SMS comes in too many pieces.
 const ALARMS_CHARS_MAX: usize = 300;
 const MISSED_MAX: usize = 5;
-const TIME_FORMAT: &str = "%-m月%-d日%H:%M";
 
 /// A subject and a text.
 pub(crate) type MessageWords = (String, String);
@@ -35,15 +36,6 @@ pub(crate) fn shortened(text: &str, most: usize) -> String {
         true => text.to_owned(),
         false => text.chars().take(most.saturating_sub(1)).chain(['…']).collect(),
     }
-}
-
-pub(crate) fn site_name<'a>(directory: &'a Directory, site: &'a SiteId) -> &'a str {
-    directory.sites.get(site).map_or(site.as_str(), |site| &site.name_zh)
-}
-
-/// A site's name and the time there, as a template has them.
-pub fn origin<'a>(directory: &'a Directory, site: &'a SiteId, at: WallMs) -> (&'a str, String) {
-    (site_name(directory, site), site_time(directory, site, at, TIME_FORMAT))
 }
 
 pub(crate) fn beginning(text: &str) -> String {

@@ -7,6 +7,7 @@ pub(crate) mod answer;
 mod described;
 mod limits;
 pub(crate) mod request;
+pub mod template;
 #[cfg(test)]
 mod tests;
 
@@ -26,7 +27,6 @@ use weir_outlets::{
 use weir_rules::message::retry_delay_ms;
 
 use self::described::DescribedGateway;
-use crate::service::wording;
 
 /// From a refusal of the account until the next try: a balance is soon topped up.
 const BLOCKED_DELAY: Duration = Duration::from_secs(60);
@@ -174,7 +174,7 @@ impl Gateway {
         (directory, site): (&Directory, &SiteId),
         text: &str,
     ) -> Option<String> {
-        let (site, time) = wording::origin(directory, site, clock_and_random::wall());
+        let (site, time) = template::origin(directory, site, clock_and_random::wall());
         let sms = SmsText { to: "", text, topic: SmsTopic::Plan, site, time: &time };
         self.provider()?.shortfall(&sms)
     }

@@ -1,8 +1,6 @@
 //! Recordings of calls and conferences: finding them, locks and notes. Of those that a person may
 //! not hear he learns nothing.
 
-use std::collections::BTreeSet;
-
 use axum::Json;
 use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, StatusCode};
@@ -10,82 +8,16 @@ use serde::{Deserialize, Serialize};
 use weir_core::records::RecordChange;
 use weir_http::decision::author;
 use weir_http::problem::Problem;
-use weir_http::signed_by::SignedBy;
-use weir_media::recording::{Gap, Recording, RecordingEvent, RecordingPart};
-use weir_model::directory::Directory;
+use weir_media::recording::{Recording, RecordingEvent};
 use weir_model::id::{PersonId, RecordId};
 
+use crate::service::description::{RecordingAnswer, describe};
 use crate::service::search::{RecordingQuery, as_heard_by, hears_all};
 use crate::service::{RecordingError, change};
 use crate::state::{RecordingsApi, Shared};
 
 const NOTE_CHARS_MAX: usize = 500;
 const NOTES_MAX: usize = 100;
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub(crate) enum RecordingState {
-    /// Or its node has died, and not come back.
-    Recording,
-    Saved,
-    Removed,
-}
-
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct PartyAnswer {
-    pub(crate) number: String,
-    pub(crate) name: Option<String>,
-    pub(crate) site: String,
-    /// `left` or `right`.
-    pub(crate) side: String,
-    pub(crate) gaps: Vec<Gap>,
-}
-
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct PartAnswer {
-    pub(crate) site: String,
-    pub(crate) began_ms: u64,
-    pub(crate) ms: u32,
-    pub(crate) bytes: u64,
-    pub(crate) sha256: Option<String>,
-    pub(crate) state: RecordingState,
-    /// At this node.
-    pub(crate) here: bool,
-    pub(crate) copied_to: Option<String>,
-}
-
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct NoteAnswer {
-    #[serde(flatten)]
-    pub(crate) by: SignedBy,
-    pub(crate) text: String,
-}
-
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct ListenerAnswer {
-    #[serde(flatten)]
-    pub(crate) by: SignedBy,
-    pub(crate) exported: bool,
-}
-
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct RecordingAnswer {
-    /// That of its conversation.
-    pub(crate) id: String,
-    pub(crate) began_ms: u64,
-    pub(crate) ms: u64,
-    pub(crate) from: String,
-    pub(crate) dialled: String,
-    pub(crate) state: RecordingState,
-    pub(crate) locked: bool,
-    pub(crate) may_unlock: bool,
-    pub(crate) parties: Vec<PartyAnswer>,
-    pub(crate) parts: Vec<PartAnswer>,
-    pub(crate) notes: Vec<NoteAnswer>,
-    pub(crate) listened: Vec<ListenerAnswer>,
-    /// Parts are on their way here.
-    pub(crate) fetching: bool,
-}
 
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct RecordingsAnswer {
@@ -111,70 +43,6 @@ pub(crate) struct AskedRecording {
     pub(crate) id: RecordId,
     pub(crate) recording: Recording,
     pub(crate) who: Option<PersonId>,
-}
-
-fn part(recording: &Recording, part: &RecordingPart, here: bool) -> PartAnswer {
-    let (saved, holders) = (part.saved.as_ref(), recording.holders(part));
-    let copy = holders.iter().map(|(site, _)| site).find(|site| **site != part.site);
-    PartAnswer {
-        site: part.site.to_string(),
-        began_ms: part.began.0,
-        ms: saved.map_or(0, |saved| saved.ms),
-        bytes: saved.map_or(0, |saved| saved.bytes),
-        sha256: saved.map(|saved| saved.sha256.to_string()),
-        state: match saved {
-            None => RecordingState::Recording,
-            Some(saved) if !here && (holders.is_empty() || saved.bytes == 0) => {
-                RecordingState::Removed
-            }
-            Some(_) => RecordingState::Saved,
-        },
-        here,
-        copied_to: copy.map(ToString::to_string),
-    }
-}
-
-/// `here`: the numbers of the parts that can be heard.
-pub(crate) fn describe(
-    (id, recording): (RecordId, &Recording),
-    here: &BTreeSet<u32>,
-    directory: &Directory,
-) -> RecordingAnswer {
-    let parts = recording.parts().map(|one| part(recording, one, here.contains(&one.number)));
-    let parts: Vec<PartAnswer> = parts.collect();
-    let is = |state| parts.iter().any(|part| part.state == state);
-    let state = [RecordingState::Recording, RecordingState::Saved].into_iter().find(|one| is(*one));
-    let parties = recording.parties().into_iter().enumerate().map(|(nth, party)| PartyAnswer {
-        number: party.who.number,
-        name: Some(party.who.name).filter(|name| !name.is_empty()),
-        site: party.site.to_string(),
-        side: if nth == 0 { "left" } else { "right" }.into(),
-        gaps: party.gaps,
-    });
-    let notes = recording.notes.iter().map(|note| NoteAnswer {
-        by: SignedBy::new(directory, note.at, note.who.as_ref()),
-        text: note.text.clone(),
-    });
-    let listened = recording.uses.iter().map(|one| ListenerAnswer {
-        by: SignedBy::new(directory, one.at, one.who.as_ref()),
-        exported: one.exported,
-    });
-    let first = recording.parts().next();
-    RecordingAnswer {
-        id: id.to_string(),
-        began_ms: recording.began().0,
-        ms: recording.ms(),
-        from: first.map(|part| part.from.clone()).unwrap_or_default(),
-        dialled: first.map(|part| part.dialled.clone()).unwrap_or_default(),
-        state: state.unwrap_or(RecordingState::Removed),
-        locked: recording.lock.on,
-        may_unlock: false,
-        parties: parties.collect(),
-        parts,
-        notes: notes.collect(),
-        listened: listened.collect(),
-        fetching: false,
-    }
 }
 
 impl AskedRecording {

@@ -17,9 +17,8 @@ use weir_media::recording::GapCause;
 use weir_model::id::NodeId;
 
 use super::recording_args::{OneCall, OneRecording, RecordingCommand};
-use crate::api::recordings::{
-    CallRecorded, LockChange, NewNote, RecordingAnswer, RecordingState, RecordingsAnswer,
-};
+use crate::api::recordings::{CallRecorded, LockChange, NewNote, RecordingsAnswer};
+use crate::service::description::{RecordingAnswer, RecordingState};
 use crate::service::verify;
 
 const RECORDINGS: &str = "/api/v1/call-recordings";

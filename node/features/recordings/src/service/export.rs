@@ -11,8 +11,8 @@ use weir_media::recording::Recording;
 use weir_model::directory::Directory;
 use weir_model::id::{Hash, RecordId};
 
+use super::description::describe;
 use super::playback::Playback;
-use crate::api::recordings::describe;
 
 pub(crate) const MANIFEST: &str = "recording.json";
 pub(crate) const SOUND: &str = "recording.wav";

@@ -1,6 +1,7 @@
 //! Recordings at this node: their parts lie in blobs, and all that is known of them in records. A
 //! call never waits for any of it.
 
+pub(crate) mod description;
 pub(crate) mod export;
 pub(crate) mod playback;
 mod retention;

@@ -2,7 +2,8 @@
 
 use weir_core::clock_and_random;
 use weir_dispatch::plan::{EffectAction, EffectOrder};
-use weir_messages::service::{NewMessage, derived_id, wording};
+use weir_messages::service::{NewMessage, derived_id};
+use weir_messages::sms::template;
 use weir_messages::sms::{Gateway, SmsOutcome};
 use weir_model::directory::MessageChannel;
 use weir_model::id::RecordId;
@@ -40,7 +41,7 @@ impl People {
     ) -> Option<(EffectResult, Proof)> {
         let EffectAction::Message { text, dedupe, .. } = &order.action else { return None };
         let directory = self.messages.directory();
-        let (site, time) = wording::origin(&directory, &self.site, clock_and_random::wall());
+        let (site, time) = template::origin(&directory, &self.site, clock_and_random::wall());
         let sms = SmsText { to, text, topic: SmsTopic::Plan, site, time: &time };
         let (sent, receipt) = gateway.send(&sms, dedupe).await;
         if let Some(receipt) = receipt

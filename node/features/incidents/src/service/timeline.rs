@@ -1,0 +1,124 @@
+//! Lines of the journal and the timeline of an incident, as answers and reports show them.
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+use weir_core::records::searched::FactKind;
+use weir_core::search::description::DescribedFact;
+use weir_core::search::lines::JournalLine;
+use weir_http::signed_by::SignedBy;
+use weir_model::directory::IncidentKind;
+use weir_model::id::{PlanId, SiteId};
+use weir_model::record::RecordEntry;
+use weir_rules::incident::{Incident, IncidentEvent};
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct FactLine {
+    pub(crate) id: String,
+    pub(crate) at_ms: u64,
+    pub(crate) site: SiteId,
+    pub(crate) kind: FactKind,
+    pub(crate) line_zh: String,
+    pub(crate) line_en: String,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct LineAnswer {
+    #[serde(flatten)]
+    pub(crate) heading: FactLine,
+    /// Of an order, a call or an alarm: it has details.
+    pub(crate) group: Option<String>,
+    pub(crate) outcomes: Vec<FactLine>,
+    /// The detail that was searched for, where the heading is not it.
+    pub(crate) found: Option<FactLine>,
+    pub(crate) recording: Option<String>,
+    /// Where its JPEG is.
+    pub(crate) picture: Option<String>,
+}
+
+/// A member's journal that is not here, or may go on beyond what is.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct MissingJournal {
+    pub(crate) node: String,
+    pub(crate) site: SiteId,
+    /// The time of its last fact here. `None`: nothing of it is kept here.
+    pub(crate) until_ms: Option<u64>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct SearchCoverage {
+    pub(crate) missing: Vec<MissingJournal>,
+    /// Facts on this disk that are not in the index yet.
+    pub(crate) unindexed: u64,
+    /// The only sites that the person may search; empty: all.
+    pub(crate) restricted_to: Vec<SiteId>,
+}
+
+impl From<&DescribedFact> for FactLine {
+    fn from(DescribedFact { fact, line, kinds, .. }: &DescribedFact) -> Self {
+        Self {
+            id: fact.id.to_string(),
+            at_ms: fact.at.0,
+            site: fact.site.clone(),
+            kind: kinds.first().copied().unwrap_or(FactKind::System),
+            line_zh: line.zh.clone(),
+            line_en: line.en.clone(),
+        }
+    }
+}
+
+impl LineAnswer {
+    /// `readable`: as [`readable_sites`] gives them. A call's other end may lie beyond them.
+    pub(crate) fn new(line: &JournalLine, shows_found: bool, readable: &[SiteId]) -> Self {
+        let may_read =
+            |one: &&DescribedFact| readable.is_empty() || readable.contains(&one.fact.site);
+        let heading = Some(&line.heading).filter(may_read).unwrap_or(&line.found);
+        let outcomes: Vec<_> = line.outcomes.iter().filter(may_read).collect();
+        let is_shown = outcomes.iter().chain([&heading]).any(|one| one.line == line.found.line);
+        let picture = RecordEntry::read::<Incident>(&heading.fact).and_then(|entry| {
+            match (entry.event, heading.fact.about?) {
+                (
+                    IncidentEvent::Picture { sha256, .. },
+                    weir_model::journal::About::Incident(id),
+                ) => Some(format!("/api/v1/incidents/{id}/pictures/{sha256}")),
+                _ => None,
+            }
+        });
+        let group = heading.group.map(|group| group.to_string());
+        Self {
+            heading: heading.into(),
+            outcomes: outcomes.into_iter().map(FactLine::from).collect(),
+            found: (shows_found && !is_shown).then(|| (&line.found).into()),
+            recording: group.clone().filter(|_| line.is_recorded),
+            group,
+            picture,
+        }
+    }
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct IncidentAnswer {
+    pub(crate) id: String,
+    pub(crate) title: String,
+    pub(crate) sites: Vec<SiteId>,
+    pub(crate) from_ms: u64,
+    pub(crate) until_ms: Option<u64>,
+    pub(crate) revision: u64,
+    pub(crate) kind: Option<IncidentKind>,
+    /// Those that go with its kind at any of its sites.
+    pub(crate) plans: BTreeSet<PlanId>,
+    pub(crate) opened: Option<SignedBy>,
+    pub(crate) may_write: bool,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct TimelineAnswer {
+    #[serde(flatten)]
+    pub(crate) incident: IncidentAnswer,
+    /// The oldest first.
+    pub(crate) lines: Vec<LineAnswer>,
+    /// Older lines are left out.
+    pub(crate) is_cut: bool,
+    #[serde(flatten)]
+    pub(crate) coverage: SearchCoverage,
+}
