@@ -1,7 +1,7 @@
 //! Text normalization: numbers, units, dates, times and telephone numbers written out as people
 //! say them, in Chinese and in English, before any voice speaks. A voice that is left alone with
-//! them drops a decimal point or a zero. The rules stand in `docs/zh/configure.md`; where a text
-//! can mean two things, it gets the reading that can do no harm. It refuses to drop a digit.
+//! them drops a decimal point or a zero. The rules stand in `docs/zh/reference/speech.md`; where a
+//! text can mean two things, it gets the reading that can do no harm. It refuses to drop a digit.
 
 mod chinese;
 mod context;
