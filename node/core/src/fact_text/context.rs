@@ -84,7 +84,7 @@ impl<'a> Context<'a> {
         let [telephones, mobiles] = self.owners.get_or_init(|| {
             let (directory, mut telephones, mut mobiles) =
                 (self.directory, HashMap::new(), HashMap::new());
-            // Of several the first counts, and an owner before who is only reached there.
+            // The first person wins, and an owner wins over somebody who is only reached there.
             for person in directory.people.values().rev() {
                 let contacts = &person.contacts;
                 telephones.extend(contacts.extension.as_ref().map(|one| (one.to_string(), person)));

@@ -74,8 +74,8 @@ impl<R: RecordState> RecordChange<R> {
     }
 }
 
-/// See the module; clones share it. Telephones come up before the journal, so it has no table at
-/// first.
+/// Reads and writes this node's records; clones share them. Telephones come up before the journal,
+/// so it has no table at first.
 #[derive(Clone)]
 pub struct Records {
     own: SiteId,
@@ -258,7 +258,7 @@ impl Records {
         self.modes.subscribe()
     }
 
-    /// Of this node's own site.
+    /// Whether emergency mode is on at this node's site.
     pub fn is_emergency_mode(&self) -> bool {
         self.modes.borrow().contains_key(&self.own)
     }

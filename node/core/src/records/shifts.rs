@@ -10,7 +10,7 @@ use weir_rules::shift::{Shift, ShiftChange, ShiftEvent};
 use super::{RecordChange, Records};
 use crate::clock_and_random;
 
-/// Of all sites whose facts are here, when past shifts are looked for.
+/// How many shifts of all sites are read when past shifts are looked for.
 const LISTED_MAX: usize = 50_000;
 
 #[derive(Debug, Clone)]

@@ -28,7 +28,7 @@ pub(crate) fn group_term(group: RecordId) -> Term {
     Term::tag("group", &group.to_string())
 }
 
-/// Of the facts that the one line of a group is made of.
+/// Tags the facts that the one line of a group is made of.
 pub(crate) fn heading_term(group: RecordId) -> Term {
     Term::tag("heading", &group.to_string())
 }
@@ -37,12 +37,12 @@ pub(crate) fn incident_term(incident: IncidentId) -> Term {
     Term::tag("incident", &incident.to_string())
 }
 
-/// Of the facts that are proposed for the duty log.
+/// Tags the facts that are proposed for the duty log.
 pub(crate) fn proposed_term() -> Term {
     Term::tag("log", "proposed")
 }
 
-/// See the module.
+/// A fact with its sentence and all that it is found by.
 #[derive(Debug, Clone)]
 pub struct DescribedFact {
     pub fact: Arc<Fact>,

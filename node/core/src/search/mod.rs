@@ -28,7 +28,7 @@ use crate::sites::Sites;
 use crate::sounds::Sounds;
 use crate::sounds::versions::Versions;
 
-/// See the module; clones share it.
+/// The search over the journals on this disk; clones share its index.
 #[derive(Clone)]
 pub struct JournalSearch {
     pub index: FactIndex<RocksDisk>,
