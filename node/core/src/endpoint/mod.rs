@@ -72,8 +72,8 @@ impl CallOptions {
     }
 
     /// Extends the timeout by the time for which the other node may hold a long poll.
-    pub const fn held_for(self, hold: Duration) -> Self {
-        Self { timeout: self.timeout.saturating_add(hold), ..self }
+    pub const fn held_for(self, hold_timeout: Duration) -> Self {
+        Self { timeout: self.timeout.saturating_add(hold_timeout), ..self }
     }
 }
 

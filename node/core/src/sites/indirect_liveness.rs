@@ -189,9 +189,10 @@ async fn ask(
     sites: &Sites,
     hub: NodeId,
     known: Option<u64>,
-    hold: Duration,
+    hold_timeout: Duration,
 ) -> Result<LivenessAnswer, RequestError> {
-    let (query, options) = (LivenessQuery { known }, LivenessEndpoint::OPTIONS.held_for(hold));
+    let (query, options) =
+        (LivenessQuery { known }, LivenessEndpoint::OPTIONS.held_for(hold_timeout));
     Ok(call_with::<LivenessEndpoint>(&sites.link, hub, &query, options).await?.reply)
 }
 
