@@ -23,9 +23,9 @@ groups:
           summary: "{{ $labels.instance }} 没有领导节点 / {{ $labels.instance }} knows no leader"
           description: >-
             无法更改目录和成员；各站的广播和通话照常。请用 weir status 查看，恢复投票节点和链路；
-            多数节点永久损毁时见手册 operate.md。/
+            多数节点永久损毁时见手册 administer/recovery.md。/
             Directory and members cannot be changed; sites go on paging and calling. See weir status
-            and bring back voters and links; if most are lost for good, see operate.md in the manual.
+            and bring back voters and links; if most are lost for good, see administer/recovery.md in the manual.
 
       - alert: WeirConsensusStopped
         expr: weir_raft_stopped == 1
@@ -323,8 +323,8 @@ groups:
         annotations:
           summary: "没有任何节点做每日备份 / no node makes a daily backup"
           description: >-
-            请在节点配置文件中写入 [backup]，见 docs/zh/operate.md。/
-            Write [backup] into the nodes' files, as docs/en/operate.md says.
+            请在节点配置文件中写入 [backup]，见 docs/zh/administer/backup.md。/
+            Write [backup] into the nodes' files, as docs/en/administer/backup.md says.
 
       - alert: WeirBackupFailed
         expr: weir_backup_failed == 1

@@ -10,9 +10,9 @@ pub(super) fn examine(backup: &BackupCondition) -> Vec<Finding> {
     if !backup.is_configured {
         return vec![warning(
             Code::NoBackup,
-            "本节点没有每日备份；请按 docs/zh/operate.md 在配置文件中写入 [backup]，然后重启节点",
-            "this node makes no daily backup; write [backup] into its file as docs/en/operate.md \
-             says, then restart the node",
+            "本节点没有每日备份；请按 docs/zh/administer/backup.md 在配置文件中写入 [backup]，然后重启节点",
+            "this node makes no daily backup; write [backup] into its file as \
+             docs/en/administer/backup.md says, then restart the node",
         )];
     }
     let failed = backup.fault.as_deref().map(|why| {

@@ -41,19 +41,19 @@ pub(super) fn cut_off(seen: &Snapshot) -> Finding {
         return error(
             Code::NoMajority,
             "本节点加入后还没有联系上其他节点；请检查网络，以及两个方向的防火墙（UDP，listen 端口起共四个），见 \
-             docs/zh/install.md 的“防火墙”",
+             docs/zh/reference/firewall.md",
             "the node has joined and has not reached the others yet; check the network and the \
-             firewall, both ways (UDP, the port of listen and the next three), see Firewall in \
-             docs/en/install.md",
+             firewall, both ways (UDP, the port of listen and the next three), see \
+             docs/en/reference/firewall.md",
         );
     }
     error(
         Code::NoMajority,
         "没有领导节点，或联系不上多数投票节点，无法做出决定；请恢复节点或链路，见 weir status；若多数节点已永久损毁，见 \
-         docs/zh/operate.md",
+         docs/zh/administer/recovery.md",
         "no leader or no majority is in reach, so nothing can be decided; bring back the voters \
          and the links to them, see weir status; if most are lost for good, see \
-         docs/en/operate.md",
+         docs/en/administer/recovery.md",
     )
 }
 
@@ -62,11 +62,12 @@ fn foreign(address: &str) -> (String, String) {
     (
         format!(
             "本机没有 listen 所写的地址 {address}，其他节点连不上；请用 ip address 查看并改正，然后重启节点，见 \
-             docs/zh/configure.md"
+             docs/zh/reference/node-file.md"
         ),
         format!(
             "this machine has no address {address}, which listen names, so no other node reaches \
-             it; see ip address, correct it and restart the node, see docs/en/configure.md"
+             it; see ip address, correct it and restart the node, see \
+             docs/en/reference/node-file.md"
         ),
     )
 }

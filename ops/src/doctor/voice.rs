@@ -11,11 +11,11 @@ fn failing(why: &str) -> Finding {
     warning(
         Code::NaturalVoice,
         format!(
-            "[speech] 中的语音程序不能用，目前由 espeak-ng 朗读：{why}；请按 docs/zh/configure.md 检查"
+            "[speech] 中的语音程序不能用，目前由 espeak-ng 朗读：{why}；请按 docs/zh/administer/voice.md 检查"
         ),
         format!(
             "the speech program in [speech] fails, and espeak-ng speaks instead: {why}; check it \
-             as docs/en/configure.md says"
+             as docs/en/administer/voice.md says"
         ),
     )
 }

@@ -43,8 +43,8 @@ pub enum ConfigError {
     #[error(transparent)]
     Read(Unread),
     #[error(
-        "没有 {0}；请按 docs/zh/install.md 编写，或用 -c 指明 / there is no {0}; write it as \
-         docs/en/install.md says, or name it with -c"
+        "没有 {0}；请按 docs/zh/start/install.md 编写，或用 -c 指明 / there is no {0}; write it as \
+         docs/en/start/install.md says, or name it with -c"
     )]
     Missing(PathBuf),
     #[error(

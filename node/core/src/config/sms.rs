@@ -1,5 +1,5 @@
 //! `[sms]`: where messages leave, how they are written, and what the gateway says when it has
-//! taken one. Without more than a `url` it speaks the interface of docs/en/sms.md.
+//! taken one. Without more than a `url` it speaks the interface of docs/en/administer/sms.md.
 
 use std::collections::BTreeMap;
 use std::num::NonZeroU32;

@@ -60,7 +60,8 @@ pub enum NodeCommand {
     },
     /// Go on when most voters are lost for good / 多数投票节点永久丢失时恢复
     ///
-    /// Run it on the voter that is left, while it is stopped. See docs/en/operate.md.
+    /// Run it on the voter that is left, while it is stopped.
+    /// See docs/en/administer/recovery.md.
     Recover {
         #[command(flatten)]
         config: ConfigArg,

@@ -1,5 +1,5 @@
-//! A site comes back after a lost disk (docs/en/operate.md): its new node fetches the earlier
-//! journals, and says what is unknown. Calls, pages and new records never wait for that.
+//! A site comes back after a lost disk (docs/en/administer/recovery.md): its new node fetches the
+//! earlier journals, and says what is unknown. Calls, pages and new records never wait for that.
 
 pub mod faults;
 pub(crate) mod unknown;

@@ -1,4 +1,5 @@
-//! Messages at this node: writing them down, and the tasks that send them (docs/en/messages.md).
+//! Messages at this node: writing them down, and the tasks that send them
+//! (docs/en/use/messages.md).
 
 pub mod announcer;
 pub(crate) mod blocked;

@@ -1,7 +1,7 @@
 //! The site's way out for SMS, shared by plans, messages and voicemail: one of four providers, or a
-//! gateway that the node's file describes (docs/en/sms.md). All of them are paced together. When an
-//! answer was lost, the message is not sent again: the gateway is asked about it by its key where
-//! it supports that, and otherwise its outcome stays unknown.
+//! gateway that the node's file describes (docs/en/administer/sms.md). All of them are paced
+//! together. When an answer was lost, the message is not sent again: the gateway is asked about it
+//! by its key where it supports that, and otherwise its outcome stays unknown.
 
 pub(crate) mod answer;
 mod described;
