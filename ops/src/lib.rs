@@ -11,6 +11,7 @@ mod media;
 mod metrics;
 mod queues;
 mod records;
+mod sample;
 mod talk;
 mod water;
 
@@ -26,5 +27,6 @@ pub use media::{
 pub use metrics::{CONTENT_TYPE, PeerReading, Reading, render};
 pub use queues::{QueueReading, QueuesReading};
 pub use records::RecordsReading;
+pub use sample::sample_reading;
 pub use talk::{RadioMetrics, TalkMetrics};
 pub use water::{OrderAndResponseMetrics, WaterMetrics};

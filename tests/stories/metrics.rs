@@ -6,10 +6,7 @@ use anyhow::{Context, Result, ensure};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
-use weir_ops::{
-    CarrierReading, ConditionReading, ConsolesReading, FeatureMetric, IntersiteReading,
-    MediaReading, PeerReading, QueueReading, QueuesReading, Reading, VideoReading, render,
-};
+use weir_ops::{FeatureMetric, Reading, render, sample_reading};
 use weir_tests::capability;
 use weir_tests::cluster::Cluster;
 use weir_tests::program::run;
@@ -48,6 +45,10 @@ async fn promtool_finds_nothing_to_say_about_a_running_node() -> Result<()> {
     ] {
         ensure!(text.lines().any(|line| line == series), "no {series} in {text}");
     }
+    let sample = render(&sample_reading())?;
+    for metric in text.lines().filter(|line| line.starts_with("# TYPE ")) {
+        ensure!(sample.contains(metric), "ops/src/sample.rs, and so the manual, lacks {metric}");
+    }
     let file = cluster.folder().join("metrics.txt");
     std::fs::write(&file, text)?;
     let judge = "exec \"$0\" check metrics < \"$1\"";
@@ -85,60 +86,7 @@ async fn every_alert_fires() -> Result<()> {
     for (word, name) in [("check", "alerts.yml"), ("test", "alerts.test.yml")] {
         run(&promtool, [word, "rules", &file(name)]).await?.ended_with(0)?;
     }
-    let reading = Reading {
-        peers: vec![PeerReading {
-            rtt_seconds: Some(0.0),
-            loss_ratio: Some(0.0),
-            ..PeerReading::default()
-        }],
-        age_seconds: Some(0.0),
-        uplink_budget: Some((2, 1)),
-        pictures: VideoReading {
-            bytes: vec![("sent", 0)],
-            blocks: vec![("lost", 0)],
-            ..VideoReading::default()
-        },
-        media: Some(MediaReading {
-            calls: vec![("in_barred", 0)],
-            pages: vec![("failed", 0)],
-            refused: vec![("rate", 0)],
-            carriers: vec![CarrierReading::default()],
-            between: IntersiteReading {
-                frames: vec![("missing", 0)],
-                ..IntersiteReading::default()
-            },
-            consoles: Some(ConsolesReading {
-                jitter_seconds: vec![("from", 0.0)],
-                loss_ratio: vec![("from", 0.0)],
-                ..ConsolesReading::default()
-            }),
-            ..MediaReading::default()
-        }),
-        deaths: vec![("video", 0)],
-        records: weir_ops::RecordsReading {
-            messages_failed: vec![("sms", 0)],
-            ..Default::default()
-        },
-        water: weir_ops::WaterMetrics {
-            alarms: vec![("station_silent", 0)],
-            database_up: Some(true),
-            ..Default::default()
-        },
-        talk: weir_ops::TalkMetrics {
-            radios: vec![weir_ops::RadioMetrics { is_connected: Some(true), ..Default::default() }],
-            ..Default::default()
-        },
-        queues: QueuesReading { queues: vec![QueueReading::default()], ..QueuesReading::default() },
-        condition: ConditionReading {
-            disk: Some((1, 2)),
-            certificates: vec![("https", 1)],
-            unregistered: vec![("loudspeaker", 1)],
-            backup: weir_ops::BackupCondition { age_s: Some(1), ..Default::default() },
-            clock_s: 1,
-        },
-        ..Reading::default()
-    };
-    let told = render(&reading)?;
+    let told = render(&sample_reading())?;
     for named in ["alerts.yml", "grafana/cluster.json", "grafana/media.json"] {
         let rules = std::fs::read_to_string(file(named))?;
         let words = rules.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
