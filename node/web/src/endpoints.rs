@@ -9,7 +9,7 @@ use weir_core::state::Core;
 
 use crate::other_consoles::{ConsoleEndpoint, ConsoleMessage};
 
-pub fn endpoints(core: &Arc<Core>, registry: &mut Registry) {
+pub(crate) fn endpoints(core: &Arc<Core>, registry: &mut Registry) {
     let url = Arc::new(ConsoleUrl::of(&core.config).map(|url| url.0));
     registry.lenient_request(served!(ConsoleEndpoint), &url, |url, _, _| async move {
         Some(ConsoleMessage { url: Option::clone(&url) })

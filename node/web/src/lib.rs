@@ -5,7 +5,7 @@ mod assets;
 mod camera_viewers;
 mod change_stream;
 mod connection_slots;
-pub mod endpoints;
+mod endpoints;
 pub mod events;
 pub mod feature;
 mod guard;

@@ -11,7 +11,7 @@ use crate::membership::admission;
 use crate::membership::renewal::{self, Certificates, RenewalEndpoint, RenewalRequest};
 use crate::state::AdminApi;
 
-pub fn endpoints(api: &Arc<AdminApi>, registry: &mut Registry) {
+pub(crate) fn endpoints(api: &Arc<AdminApi>, registry: &mut Registry) {
     let own = Arc::new(Certificates::of(api));
     // The handler is raw because a refusal is sent as plain text in place of the reply.
     let _ = served!(RenewalEndpoint);

@@ -3,7 +3,7 @@
 pub mod api;
 pub mod certificate;
 pub mod cli;
-pub mod endpoints;
+mod endpoints;
 pub mod feature;
 mod findings;
 pub mod membership;

@@ -11,7 +11,7 @@ use crate::recovery::EarlierEndpoint;
 use crate::recovery::faults::DiskFailureEndpoint;
 use crate::state::BackupApi;
 
-pub fn endpoints(api: &Arc<BackupApi>, registry: &mut Registry) {
+pub(crate) fn endpoints(api: &Arc<BackupApi>, registry: &mut Registry) {
     registry.request(served!(EarlierEndpoint), api, |api, from, request| async move {
         let table = api.records.table().ok()?;
         table.answer_earlier(from, request).await

@@ -3,7 +3,7 @@
 pub mod api;
 pub mod cli;
 pub mod copies;
-pub mod endpoints;
+mod endpoints;
 pub mod feature;
 pub mod recovery;
 pub mod routes;

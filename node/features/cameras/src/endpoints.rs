@@ -9,7 +9,7 @@ use weir_transport::Class;
 
 use crate::state::VideoApi;
 
-pub fn endpoints(api: &Arc<VideoApi>, registry: &mut Registry) {
+pub(crate) fn endpoints(api: &Arc<VideoApi>, registry: &mut Registry) {
     registry.raw_request(VideoRequest::KIND, api, |api, from, body| async move {
         api.video.videos.handle_request(from, &body).await
     });

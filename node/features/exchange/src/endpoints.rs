@@ -27,7 +27,7 @@ use crate::telephony::roaming::RoamingEndpoint;
 use crate::telephony::trunk_passwords::TrunkPassword;
 use crate::telephony::voicemail::VoiceMessage;
 
-pub fn endpoints(api: &Arc<ExchangeApi>, registry: &mut Registry) {
+pub(crate) fn endpoints(api: &Arc<ExchangeApi>, registry: &mut Registry) {
     calls(api, registry);
     talk_groups(api, registry);
     site_data(api, registry);

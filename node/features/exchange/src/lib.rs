@@ -4,7 +4,7 @@ pub mod api;
 pub mod broadcast;
 pub mod cli;
 pub mod conferences;
-pub mod endpoints;
+mod endpoints;
 pub mod failover;
 pub mod feature;
 mod findings;

@@ -9,7 +9,7 @@ use crate::service::fetching::{self, SeriesEndpoint};
 use crate::service::history::{self, HistoryEndpoint};
 use crate::state::WaterApi;
 
-pub fn endpoints(api: &Arc<WaterApi>, registry: &mut Registry) {
+pub(crate) fn endpoints(api: &Arc<WaterApi>, registry: &mut Registry) {
     registry.request(served!(SeriesEndpoint), api, |api, from, request| async move {
         fetching::answer(&api.water, &api.budget, from, request).await
     });

@@ -2,7 +2,7 @@
 
 pub mod api;
 pub mod cli;
-pub mod endpoints;
+mod endpoints;
 pub mod feature;
 pub mod records;
 pub mod routes;
