@@ -19,13 +19,14 @@ use weir_media::leg::Dialler;
 use weir_model::directory::{AgentChoice, ForwardWhen, StarCode};
 use weir_model::id::Extension;
 
+use super::TelephonyParts;
 use super::activity::TelephoneActivity;
 use super::answering::Answering;
+use super::groundwork::INCOMING_CALLS_MAX;
 use super::hot_desking::HotDesking;
 use super::hotline::{CONFIRMATION_DELAY, choice_words};
 use super::number_settings::{NumberSettingsTable, VoicemailMode};
 use super::voicemail::Voicemail;
-use super::{INCOMING_CALLS_MAX, TelephonyParts};
 
 /// Callers who are answered at once.
 const ANSWERED_MAX: usize = 16;
