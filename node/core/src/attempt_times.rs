@@ -44,7 +44,6 @@ pub struct Acknowledged {
     pub run: ActivationId,
 }
 
-/// See the module.
 #[derive(Debug, Clone, Default)]
 pub struct AttemptTimes {
     pub attempts: BTreeMap<EffectKey, AttemptPeriod>,

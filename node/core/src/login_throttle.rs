@@ -89,7 +89,6 @@ struct Tables {
     networks: FailureTable<IpAddr>,
 }
 
-/// See the module.
 #[derive(Debug)]
 pub struct LoginThrottle(Mutex<Tables>);
 

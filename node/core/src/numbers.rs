@@ -3,7 +3,7 @@
 use weir_model::directory::{Directory, ExtensionKind, ExtensionRecord};
 use weir_model::id::{Extension, SiteId};
 
-/// Of a radio, a talk group, or a telephone's owner; empty: it has none.
+/// The name of a radio, a talk group or a telephone's owner; empty if there is none.
 pub fn talk_name(directory: &Directory, number: &str) -> String {
     let name = directory.radio(number).map(|radio| radio.name);
     let name = name.or_else(|| directory.talk_group(number).map(|group| group.name));

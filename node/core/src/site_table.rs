@@ -63,7 +63,7 @@ impl<T: SiteEntry> Endpoint for T {
 
 pub type SiteEntries<T> = BTreeMap<<T as SiteEntry>::Key, T>;
 
-/// See the module; clones share it.
+/// Clones share the same state.
 pub struct SiteTable<T: SiteEntry> {
     file: PathBuf,
     /// What was written before could be read.

@@ -29,7 +29,6 @@ struct ConsistencyQuery {
     consistency: Consistency,
 }
 
-/// See the module.
 pub struct CommittedState {
     pub view: Arc<AppliedView>,
     age: Option<Duration>,

@@ -16,7 +16,6 @@ const ANONYMOUS_MAX: usize = 128;
 /// Connections of people with a session; further ones count as anonymous.
 const SIGNED_IN_MAX: usize = 192;
 
-/// See the module.
 #[derive(Debug, Default)]
 pub(crate) struct ConnectionSlots(Mutex<Slots>);
 
@@ -66,7 +65,7 @@ impl ConnectionSlots {
 }
 
 impl Slots {
-    /// Of the network that holds most, the one that has been idle for longest.
+    /// The connection that has been idle longest in the network that holds the most.
     fn most_expendable(&self) -> Option<u64> {
         let mut counts: HashMap<IpAddr, usize> = HashMap::new();
         for one in self.anonymous.values() {

@@ -6,7 +6,7 @@ use std::net::Ipv6Addr;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, copy, sink};
 use tokio::net::TcpStream;
 
-/// Of a request's head; a browser's is shorter.
+/// Longest request head; a browser's is shorter.
 const HEAD_BYTES: usize = 8 << 10;
 /// What is still taken after the answer, so that the answer arrives.
 const REST_BYTES: u64 = 64 << 10;

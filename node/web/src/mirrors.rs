@@ -84,9 +84,9 @@ struct JournalMirrors {
     mirrors: BTreeMap<NodeId, Followed>,
     /// Whose journals cannot be read on.
     stale: BTreeSet<NodeId>,
-    /// Of whom that was said once.
+    /// Nodes for which the warning was already logged.
     warned: BTreeSet<NodeId>,
-    /// Of the directory when runs were last looked through for missing plans.
+    /// The directory's version when runs were last searched for missing plans.
     directory: u64,
     /// Who served each site at the last look: that one's journal counts.
     claims: Vec<(SiteId, u64, NodeId)>,

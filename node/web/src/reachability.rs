@@ -101,7 +101,6 @@ pub(crate) struct Reachability {
     pub(crate) local: LocalMode,
 }
 
-/// See the module.
 #[derive(Debug)]
 pub struct ReachabilityMonitor {
     started: Instant,

@@ -37,7 +37,6 @@ pub(crate) struct SoundView {
 type Lookup<A, B, T> = Box<dyn Fn(&A, &B) -> T + Send + Sync>;
 type SpeakersOf = dyn Fn(&Zone) -> Vec<SpeakerView> + Send + Sync;
 
-/// See the module.
 pub(crate) struct ScreenSources {
     /// In the order of the zone; empty: not known here.
     pub(crate) speakers: Box<SpeakersOf>,

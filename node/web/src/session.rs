@@ -23,7 +23,7 @@ const CALL_GRACE_DURATION: Duration = Duration::from_secs(30);
 const SESSIONS_MAX: usize = 1024;
 /// Ended sessions that are remembered, so that their tokens do not bring them back.
 const ENDED_MAX: usize = 4 * SESSIONS_MAX;
-/// Of one person; a further one displaces the oldest that nobody would miss.
+/// Most sessions of one person; a further one displaces the oldest that is not in use.
 const SESSIONS_PER_PERSON_MAX: usize = 16;
 /// Streams of one session; a further one closes the oldest.
 const STREAMS_PER_SESSION_MAX: usize = 4;
@@ -61,7 +61,6 @@ pub enum SessionUse {
     Call,
 }
 
-/// See the module.
 #[derive(Debug, Default)]
 pub(crate) struct Sessions {
     open: Mutex<HashMap<RecordId, Session>>,
@@ -234,7 +233,7 @@ impl Sessions {
     pub(crate) fn rings(&self, session: &Session, line: LineId) {
         let mut open = self.open.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(one) = open.get_mut(&session.token.id) {
-            // Of its windows, those that may still be telephones.
+            // Keeps only the session's newest lines, which may still be in use.
             let gone = one.lines.len().saturating_sub(LINES_MAX - 1);
             one.lines.drain(..gone);
             one.lines.push(line);

@@ -9,7 +9,6 @@ use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::time::{Instant, Sleep, sleep};
 
-/// See the module.
 #[derive(Debug)]
 pub(crate) struct TimeoutStream<S> {
     stream: S,

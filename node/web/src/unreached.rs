@@ -74,7 +74,7 @@ fn note(directory: &Directory, site: &SiteId, run: &ActivationStatus) -> String 
 pub(crate) struct TriedAgain {
     /// How many are tried once more, or may be: their order is on its way.
     asked: usize,
-    /// Of these, for how many the site has not answered yet.
+    /// How many of the new attempts the site has not answered yet.
     on_its_way: usize,
     /// How many are not, and why the first of them is not.
     refused: usize,

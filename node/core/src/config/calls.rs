@@ -26,7 +26,6 @@ pub(crate) enum Guests {
     Everyone,
 }
 
-/// See the module.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct CallsConfig {

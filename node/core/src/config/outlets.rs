@@ -49,10 +49,10 @@ pub struct EndpointConfig {
     url_file: Option<PathBuf>,
     secret_file: Option<PathBuf>,
     ca: Option<PathBuf>,
-    /// Of a robot.
+    /// The chat service, if this endpoint is a robot.
     kind: Option<RobotKind>,
     keyword: Option<String>,
-    /// Of CAP; absent: made of the cluster's id.
+    /// The sender that CAP messages name; derived from the cluster's id by default.
     pub sender: Option<String>,
 }
 

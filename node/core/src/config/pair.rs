@@ -5,7 +5,6 @@ use std::net::Ipv4Addr;
 use serde::Deserialize;
 use weir_media::failover::{PairPlacement, ServiceAddress};
 
-/// See the module.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct PairConfig {
@@ -20,7 +19,7 @@ pub struct PairConfig {
     /// Devices of the site's network that answer pings, such as its gateway and a switch:
     /// whom none of them answers may be the one that is cut off.
     pub witnesses: Vec<Ipv4Addr>,
-    /// Of `own` and `partner` the one that stands at another site, if one does.
+    /// Whichever of `own` and `partner` stands at another site, if one does.
     pub guardian: Option<Ipv4Addr>,
 }
 

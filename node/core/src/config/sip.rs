@@ -8,7 +8,6 @@ use weir_media::rtp::{Ports, PortsError};
 use weir_media::sip::Algorithm;
 use weir_model::directory::Numbering;
 
-/// See the module.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SipConfig {

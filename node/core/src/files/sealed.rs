@@ -18,7 +18,7 @@ const BATCH_BYTES: usize = 256 << 10;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct SettingId(u64);
 
-/// Of two versions of an entry the greater counts: a final one, else the later.
+/// Orders the versions of a setting: a final one wins, otherwise the later one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct SettingVersion {
     pub is_final: bool,

@@ -20,7 +20,7 @@ use tokio_util::task::TaskTracker;
 
 use crate::clock_and_random;
 
-/// Of the file that is written; the one before is kept beside it.
+/// Size at which the log is rotated. One older file is kept.
 const FILE_BYTES: u64 = 4 << 20;
 /// Lines that may wait for the disk.
 const WAITING_MAX: usize = 256;
@@ -51,7 +51,7 @@ struct AccessLine<'a> {
     entry: &'a Entry,
 }
 
-/// See the module; clones write to the same file.
+/// Clones write to the same file.
 #[derive(Debug, Clone)]
 pub struct AccessLog(mpsc::Sender<Entry>);
 

@@ -21,7 +21,7 @@ use crate::folder::DataFolder;
 const OTHERS: u32 = 0o007;
 const READ: u32 = 0o004;
 const PASS: u32 = 0o001;
-/// Of a key of the node's own nobody else may have anything.
+/// Permission bits that a private key must not have.
 const NOT_THE_OWNER: u32 = 0o077;
 /// Files are saved anew while the node runs, and programs that renew certificates have a mode of
 /// their own for them.

@@ -22,7 +22,7 @@ const UNSAVED_BUDGET_PART: u64 = 1_000;
 /// IP and UDP, of every packet.
 const HEADERS_BYTES: u64 = 28;
 
-/// Of the one dish that this process may have.
+/// Whether today's budget of the node's satellite link is used up.
 static SPENT: AtomicBool = AtomicBool::new(false);
 
 /// Whether it has carried today what it may.
@@ -43,7 +43,6 @@ impl SavedUse {
     }
 }
 
-/// See the module.
 #[derive(Debug, Default)]
 pub struct Budget {
     bytes: OnceLock<u64>,

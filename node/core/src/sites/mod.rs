@@ -62,7 +62,7 @@ const HUB_SILENCE_TIMEOUT: Duration = Duration::from_secs(8);
 const GROUND_SILENCE_TIMEOUT: Duration = Duration::from_secs(3);
 const SATELLITE_SILENCE_TIMEOUT: Duration = Duration::from_secs(14);
 
-/// See the module; clones share it.
+/// Clones share the same state.
 #[derive(Clone)]
 pub struct Sites {
     pub me: NodeId,
@@ -71,7 +71,7 @@ pub struct Sites {
     pub agreed: watch::Receiver<Arc<AppliedView>>,
     pub duty: ActiveNodes,
     pub tasks: TaskTracker,
-    /// Of a pair: whether devices are this node's at this moment.
+    /// In a pair, tells whether this node drives the site's devices now.
     pub holds: Option<IsActiveNode>,
     pub last_serving: LastServing,
     pub drain: Drain,

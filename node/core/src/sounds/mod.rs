@@ -50,7 +50,6 @@ const PROMPT_TIMEOUT: Duration = Duration::from_secs(10);
 
 type Clips = BTreeMap<Codec, Clip>;
 
-/// See the module.
 pub struct Sounds {
     /// Whose they are.
     me: NodeId,
@@ -62,7 +61,7 @@ pub struct Sounds {
     /// What plans said before they were edited.
     pub versions: Arc<Versions>,
     pub earlier: Arc<EarlierSounds>,
-    /// Of the natural voice.
+    /// The last fault of the natural voice.
     pub voice: VoiceFault,
     /// Played to who waits, where the site has nothing of its own.
     melody: OnceCell<Music>,

@@ -17,7 +17,7 @@ const SENTENCES_MAX: usize = 100;
 /// How long one waits for those before it: then nobody would wait for the sentence.
 const TURN_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// See the module; the latest first.
+/// Sentences that were already rendered, the latest first.
 pub(crate) struct Sentences {
     spoken: Mutex<VecDeque<(String, Music)>>,
     /// One at a time: announcements and emergency conferences need the voice, too.

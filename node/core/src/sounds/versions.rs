@@ -43,7 +43,7 @@ struct SavedVersion<D> {
 pub struct SpokenWords {
     /// Holds the plan that runs, or the recording; nothing once that is gone.
     pub directory: Arc<Directory>,
-    /// Of a page outside any plan.
+    /// The sound that a page outside any plan plays.
     pub audio: Option<AudioId>,
     pub gone: bool,
 }
@@ -68,7 +68,6 @@ impl SpokenWords {
     }
 }
 
-/// See the module.
 pub struct Versions {
     folder: PathBuf,
     known: Mutex<RunVersions>,

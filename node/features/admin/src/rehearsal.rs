@@ -38,12 +38,11 @@ pub enum RehearsedFault {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct RunningRehearsal {
     pub fault: RehearsedFault,
-    /// Of a link: only what goes by this address.
+    /// Limits a cut to the traffic through this address.
     pub host: Option<IpAddr>,
     pub until_ms: u64,
 }
 
-/// See the module.
 pub struct Rehearsals {
     name: NodeName,
     link: Link,

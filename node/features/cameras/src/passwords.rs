@@ -69,7 +69,7 @@ struct PasswordFileState {
     was_refused: bool,
 }
 
-/// See the module; clones share it.
+/// Clones share the same state.
 #[derive(Clone)]
 pub(crate) struct CameraPasswords {
     file: Option<PathBuf>,

@@ -24,7 +24,7 @@ const STILL_DELAY_MAX_MS: u64 = 15_000;
 /// Between the answer and what the plan does with it.
 const OUTCOME_MARGIN_DELAY: Duration = Duration::from_secs(5);
 
-/// See the module; clones share it.
+/// Clones share the same state.
 #[derive(Clone)]
 pub struct CameraPulls {
     pub pictures: NodeVideo,

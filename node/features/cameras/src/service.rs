@@ -37,7 +37,7 @@ const CLEANUP_INTERVAL: Duration = Duration::from_secs(1);
 const PEER_ANSWER_TIMEOUT: Duration = Duration::from_secs(4);
 /// Pictures to a node on the ground.
 const GROUND_BPS: u64 = 40_000_000;
-/// Of what the uplink has left, pictures take so much: key frames come at once.
+/// Share of the free uplink that video may use; the rest absorbs key frames.
 const UPLINK_PERCENT_MAX: u64 = 90;
 /// A still now and then is always tried: it leaves after all that is more urgent.
 const STILL_BPS: u64 = 8_000;
@@ -81,7 +81,7 @@ pub enum CameraUnavailable {
     Offer(OfferError),
 }
 
-/// See the module; clones share it.
+/// Clones share the same state.
 #[derive(Clone)]
 pub struct NodeVideo {
     pub videos: Videos,

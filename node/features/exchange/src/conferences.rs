@@ -43,7 +43,7 @@ const OUTSIDE: std::ops::RangeInclusive<usize> = 5..=15;
 /// Conferences whose plan is remembered.
 const OPENED_MAX: usize = 256;
 
-/// See the module; clones share it.
+/// Clones share the same state.
 #[derive(Clone)]
 pub struct NodeConferences {
     pub site: SiteId,

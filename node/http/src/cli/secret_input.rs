@@ -21,7 +21,7 @@ pub enum BadPassword {
     Missing,
 }
 
-/// Of something else than a person: typed once, or piped.
+/// Reads a device's password, typed once or piped.
 pub fn of_a_device() -> Result<String> {
     if !std::io::stdin().is_terminal() {
         return Ok(line()?);

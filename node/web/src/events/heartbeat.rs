@@ -4,7 +4,6 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
-/// See the module.
 #[derive(Debug)]
 pub struct TaskHeartbeat {
     since: Instant,

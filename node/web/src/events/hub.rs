@@ -46,7 +46,6 @@ struct TopicHistory {
     lines: VecDeque<String>,
 }
 
-/// See the module.
 #[derive(Debug)]
 pub(crate) struct EventHub {
     /// Another one each time the node starts.

@@ -16,7 +16,6 @@ use crate::mirrored::Seen;
 /// Who took charge of which run, and when.
 pub(crate) type TakenRuns = BTreeMap<ActivationId, (PersonId, WallMs)>;
 
-/// See the module.
 #[derive(Debug, Default)]
 pub(crate) struct RunAnnotations {
     pub(crate) taken: TakenRuns,

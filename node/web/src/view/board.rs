@@ -106,7 +106,7 @@ struct Step {
     /// While a delay runs or a person is asked.
     until_ms: Option<u64>,
     elsewhere: Vec<String>,
-    /// Of a step that reaches people: how many it has reached.
+    /// For a step that calls people, how many it has reached.
     #[serde(skip_serializing_if = "Option::is_none")]
     roster: Option<RosterProgress>,
     targets: Vec<TargetLine>,
@@ -125,7 +125,7 @@ struct QuestionLine {
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 struct TargetLine {
-    /// Of a person or a camera, their id: what a repeat names.
+    /// The id that a repeat names: a zone's, a person's or a camera's.
     zone: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     person: Option<String>,

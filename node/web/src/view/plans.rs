@@ -64,7 +64,7 @@ pub(crate) struct AudioLine {
     text: String,
     ready: bool,
     ms: Option<u64>,
-    /// Of the plans that play it; `None`: none does.
+    /// The level of the plans that play this sound; `None` if no plan does.
     level: Option<&'static str>,
     /// Where this person may not page it for real, and why.
     refused: BTreeMap<String, String>,

@@ -1,4 +1,4 @@
-//! Of a step that reaches people: how many it has reached, and how many it wants.
+//! How many people a step has reached, and how many it must reach.
 
 use std::collections::BTreeSet;
 

@@ -13,7 +13,7 @@ use weir_model::id::{ClusterId, PersonId};
 use crate::state::Shared;
 
 const PAGE_REVISIONS: usize = 20;
-/// Of each revision in a list.
+/// Most edits that a list shows for one revision.
 const EDITS_SHOWN_MAX: usize = 20;
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -21,7 +21,7 @@ pub(crate) struct RevisionAnswer {
     pub(crate) version: u64,
     pub(crate) at_ms: u64,
     pub(crate) by: Option<PersonId>,
-    /// Of that person, while the directory has one.
+    /// The author's name, while the directory still has that person.
     pub(crate) name: Option<String>,
     pub(crate) node: String,
     pub(crate) note: String,

@@ -85,7 +85,7 @@ async fn waits(api: &AdminApi) -> Vec<BilingualText> {
         wait(format!("还有 {calls} 路通话"), format!("calls under way: {calls}"));
     }
     let own = &api.config.site;
-    // Of a conference of another site, those that are in it here.
+    // For a conference of another site, only the participants here count.
     let held = |room: &ConferenceView| {
         let here = room.root == *own || room.members.iter().any(|one| one.number.is_some());
         here && room.joined > 0

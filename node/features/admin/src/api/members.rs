@@ -41,7 +41,7 @@ async fn ask(core: &Core, id: NodeId) -> Option<Bytes> {
     core.link.call(id, Class::Control, Urgency::Ordinary, body, patience).await.ok()
 }
 
-/// Of these nodes, those that could vote now. One may live, answer, and never vote again.
+/// The given nodes that could vote now. A node may live, answer, and never vote again.
 pub(crate) async fn taking_part(
     core: &Core,
     asked: impl Iterator<Item = NodeId>,

@@ -86,7 +86,7 @@ pub(crate) struct LostSpan {
 pub(crate) struct UnknownItem {
     pub(crate) id: String,
     pub(crate) kind: String,
-    /// Of the last that is known of it.
+    /// When the last known event of the item happened.
     pub(crate) at_ms: u64,
     pub(crate) text_zh: String,
     pub(crate) text_en: String,

@@ -18,7 +18,7 @@ const FILTER_TIMEOUT: Duration = Duration::from_secs(300);
 /// What it says of an error is a line or two.
 const ERROR_TEXT_BYTES: u64 = 4 << 10;
 
-/// See the module. It ends with this.
+/// A running `age` process, which ends when this is dropped.
 pub(crate) struct Age(Child);
 
 impl Age {

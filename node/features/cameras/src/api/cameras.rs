@@ -30,7 +30,7 @@ pub struct CameraAnswer {
     pub said: Option<BilingualText>,
     /// Between two stills.
     pub(crate) every_ms: Option<u64>,
-    /// Of the last picture that came.
+    /// Age of the last picture that arrived.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub age_ms: Option<u64>,
     /// Whether there is one.

@@ -25,10 +25,9 @@ use weir_water::service::Water;
 const LOOK_INTERVAL: Duration = Duration::from_millis(500);
 /// It is news, and over once somebody has seen it.
 const DECLARED: &str = "response_declared";
-/// Of an order's words in an alarm.
+/// Longest summary of an order that an alarm quotes.
 const SUMMARY_CHARS_MAX: usize = 200;
 
-/// See the module.
 pub struct DeadlineWatch {
     pub records: Records,
     pub sites: Sites,

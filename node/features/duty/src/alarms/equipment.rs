@@ -28,14 +28,13 @@ const ALARMS_MAX: usize = 50;
 const KINDS: [&str; 5] = ["speakers_lost", "line_down", "camera_lost", "node_lost", MISSED];
 const MISSED: &str = "emergency_missed";
 
-/// See the module.
 pub struct EquipmentWatch {
     pub records: Records,
     pub sites: Sites,
     pub sip: Option<Sip>,
     pub pictures: NodeVideo,
     pub own_site: watch::Receiver<Arc<SiteView>>,
-    /// Of each camera that was tried, whether it showed nothing.
+    /// For each camera that was tried, whether it showed nothing.
     pub blind: Mutex<BTreeMap<CameraId, bool>>,
 }
 

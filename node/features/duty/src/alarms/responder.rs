@@ -29,7 +29,6 @@ const SHOW_TIMEOUT: Duration = Duration::from_secs(5);
 /// At one look.
 const INTENTS_PER_POLL_MAX: usize = 8;
 
-/// See the module.
 pub struct AlarmResponder {
     pub records: Records,
     pub sites: Sites,

@@ -41,7 +41,7 @@ pub(crate) struct OpenItem {
     pub(crate) kind: OpenItemKind,
     pub(crate) text_zh: String,
     pub(crate) text_en: String,
-    /// Of a matter: where it was logged.
+    /// For an open matter, the start of the shift in which it was logged.
     pub(crate) shift_ms: Option<u64>,
     pub(crate) entry: Option<String>,
 }
@@ -237,7 +237,7 @@ impl DutyRequest<'_> {
         Ok(items.collect())
     }
 
-    /// Of this shift and all before it, the oldest first.
+    /// Open matters of this shift and all before it, the oldest first.
     async fn open_matters(&self) -> Result<Vec<OpenItem>, Problem> {
         let shifts = self.api.records.table()?.open::<Shift>(None, OPEN_SHIFTS_MAX).await?;
         let mut items = Vec::new();

@@ -19,7 +19,7 @@ use crate::service::roll_calls;
 use crate::state::Shared;
 
 const SHOWN_MAX: usize = 100;
-/// Of all sites, that are looked through for those of one.
+/// Most roll calls, of all sites, that are searched for those of one site.
 const LISTED_MAX: usize = 1_000;
 
 #[derive(Debug, Serialize, Deserialize)]

@@ -41,7 +41,7 @@ pub struct RollCallCounters {
     pub missed: AtomicU64,
 }
 
-/// See the module; clones share it.
+/// Clones share the same state.
 #[derive(Clone)]
 pub struct Duty {
     pub records: Records,

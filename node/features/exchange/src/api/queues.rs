@@ -19,7 +19,7 @@ use crate::telephony::softphone::number_of;
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct QueuesAnswer {
     pub(crate) queues: Vec<QueueAnswer>,
-    /// Of who asks, if that is an agent of this site.
+    /// The asker's own state, if the asker is an agent of this site.
     pub(crate) own: Option<AgentState>,
 }
 
@@ -63,7 +63,7 @@ pub(crate) struct AgentAnswer {
     pub(crate) occupancy: Option<f64>,
 }
 
-/// Of today, but for the first two.
+/// A queue's figures. The first two are current, the others count today.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct FiguresAnswer {
     pub(crate) waiting: usize,

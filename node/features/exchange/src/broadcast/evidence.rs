@@ -55,7 +55,7 @@ impl ZoneEvidence {
         codec::decode(&live.get(site, &format!("{KEY_PREFIX}{zone}"))?.bytes).ok()
     }
 
-    /// Of the zone's loudspeaker at this index.
+    /// The state of the zone's loudspeaker at this index.
     pub fn state(&self, at: usize) -> Option<&'static str> {
         let byte = self.states.get(at / 2)?;
         STATES.get(usize::from(byte >> (at % 2 * 4) & 0xf)).copied()

@@ -61,7 +61,7 @@ impl OrderSender {
     }
 }
 
-/// See the module; clones share it.
+/// Clones share the same state.
 #[derive(Clone, Default)]
 pub struct Broadcasts {
     pub feeds: LiveFeeds,

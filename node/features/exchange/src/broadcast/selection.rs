@@ -28,7 +28,6 @@ pub(crate) struct SitePart {
     pub(crate) broadcast: Broadcast,
 }
 
-/// See the module.
 #[derive(Debug, Clone)]
 pub(crate) struct Selection {
     pub(crate) who: PersonId,

@@ -39,7 +39,7 @@ fn forward(before: Option<String>, asked: Option<String>) -> Option<String> {
 async fn set(target: &Target, number: &str, asked: TelephoneSettingArgs) -> Result<()> {
     let all = list(target).await?;
     let known = all.telephones.into_iter().find(|one| one.number == number);
-    // Of a number that is not here the node says what to do.
+    // For an unknown number, the node's refusal says what to do.
     let before = known.map(|one| one.settings).unwrap_or_default();
     let settings = TelephoneSettings {
         always: forward(before.always, asked.always),

@@ -34,7 +34,7 @@ pub(crate) struct Heartbeats {
     partner: SocketAddr,
     /// Who beats there, and when it did last.
     heard: watch::Sender<LastHeartbeat>,
-    /// Of the partner: the life that speaks now, when it did last, and those before it.
+    /// The partner's current incarnation, and when it was last heard.
     life: Option<(u64, Instant)>,
     ended: VecDeque<u64>,
 }

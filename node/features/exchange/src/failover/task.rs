@@ -27,7 +27,7 @@ pub(crate) const ORDERS: usize = 32;
 pub(crate) struct Task {
     /// Where the epochs are kept that this node has seen.
     pub(crate) claim_file: PathBuf,
-    /// Of the two, who begins when neither serves.
+    /// Whether this node takes over when neither serves.
     pub(crate) first: bool,
     pub(crate) placement: PairPlacement,
     pub(crate) witnesses: Vec<Ipv4Addr>,

@@ -46,7 +46,7 @@ pub struct MemberStatus {
     pub number: String,
     pub state: MemberState,
     pub is_console: bool,
-    /// Of the call that runs.
+    /// Cost of the current call so far.
     pub(crate) cost_fen: Option<u64>,
     pub(crate) late_packets: Option<u64>,
 }
@@ -121,7 +121,7 @@ impl TalkRoster {
 }
 
 impl Talk {
-    /// Of a radio of this site.
+    /// The status of a radio at this site.
     pub(crate) fn radio_status(&self, number: &str) -> MemberStatus {
         let (roster, status) = (self.roster(), self.thread.status().borrow().clone());
         let connected = roster.of(number).last();
@@ -158,7 +158,7 @@ impl Talk {
         Some(call::<MembersEndpoint>(&self.sites.link, peer, &request).await.ok()?.members)
     }
 
-    /// Of all sites, by number. Those of a site that does not answer are unreachable.
+    /// Members at all sites, by number. Those of a silent site are shown as unreachable.
     pub async fn members(&self, name: &str) -> Vec<(SiteId, MemberStatus)> {
         let view = self.view();
         let Some(group) = view.groups.groups.get(name) else { return Vec::new() };

@@ -44,7 +44,6 @@ const EVENTS_MAX: usize = 1_024;
 /// Open talk calls that are read.
 const CALLS_MAX: usize = 256;
 
-/// See the module.
 pub struct Talk {
     pub thread: TalkThread,
     pub sites: Sites,
@@ -52,7 +51,7 @@ pub struct Talk {
     sounds: Arc<Sounds>,
     numbering: Numbering,
     view: SharedTalkView,
-    /// Of the view whose groups the thread has.
+    /// Revision of the view whose groups were last given to the talk thread.
     told_revision: Mutex<u64>,
     /// So that an older view never replaces a newer one, and calls are judged one at a time.
     refreshing: tokio::sync::Mutex<()>,

@@ -25,7 +25,6 @@ const QUESTION_INTERVAL: Duration = Duration::from_secs(20);
 /// In one fact.
 const NUMBERS_MAX: usize = 256;
 
-/// See the module.
 pub(crate) struct LocalRollCall {
     order: TalkCallOrder,
     /// The best that was seen of each of this site's members.

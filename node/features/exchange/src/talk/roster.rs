@@ -66,7 +66,6 @@ pub(crate) struct RingAttempt {
     pub(crate) _ringing: Option<tokio_util::sync::DropGuard>,
 }
 
-/// See the module.
 #[derive(Default)]
 pub(crate) struct TalkRoster {
     pub(crate) connected: BTreeMap<TerminalId, ConnectedMember>,
@@ -78,13 +77,13 @@ pub(crate) struct TalkRoster {
     pub(crate) roll_calls: BTreeMap<RecordId, LocalRollCall>,
     /// By group call, when somebody spoke last.
     pub(crate) spoken_at: BTreeMap<RecordId, Instant>,
-    /// Of the view that everybody is placed by.
+    /// Revision of the view by which members are placed.
     pub(crate) revision: u64,
     /// Members of another life that are not back yet.
     pub(crate) resuming: usize,
     pub(crate) turns: BTreeMap<BurstEnd, u64>,
     pub(crate) denied: u64,
-    /// Of calls that are over.
+    /// Each radio's totals over the calls that have ended.
     pub(crate) radio_totals: BTreeMap<String, RadioMetrics>,
 }
 

@@ -22,7 +22,6 @@ use super::trunk_passwords::TrunkPasswords;
 /// A new password, or a new part in the pair, is taken up within this time.
 const LOOK_INTERVAL: Duration = Duration::from_millis(500);
 
-/// See the module.
 pub(crate) struct AccountSource {
     pub(crate) site: SiteId,
     pub(crate) numbering: Numbering,

@@ -26,7 +26,6 @@ const READINGS_MAX: usize = 32;
 const TAKER_TIMEOUT: Duration = Duration::from_millis(500);
 const BUSY: &str = "本站繁忙，请稍后再拨 / this site is busy; dial again in a moment";
 
-/// See the module.
 pub(crate) struct Answering {
     pub(crate) mailboxes: mpsc::Sender<IvrCall>,
     pub(crate) hotline: mpsc::Sender<IvrCall>,

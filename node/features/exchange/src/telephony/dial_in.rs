@@ -24,7 +24,6 @@ const EMPTY_ROOM_TIMEOUT: Duration = Duration::from_secs(60);
 /// How often it is looked into.
 const EMPTY_ROOM_CHECK_INTERVAL: Duration = Duration::from_secs(5);
 
-/// See the module.
 pub(crate) struct DialIns {
     pub(crate) site: SiteId,
     pub(crate) agreed: watch::Receiver<Arc<AppliedView>>,

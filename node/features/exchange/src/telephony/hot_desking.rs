@@ -21,7 +21,7 @@ const WAIT_MAX: Duration = Duration::from_secs(15 * 60);
 /// In Chinese and English.
 type Words = (String, String);
 
-/// See the module; clones share it.
+/// Clones share the same state.
 #[derive(Clone)]
 pub(crate) struct HotDesking {
     settings: NumberSettingsTable,

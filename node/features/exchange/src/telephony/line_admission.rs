@@ -29,7 +29,6 @@ use crate::records::supervision::SupervisionEvent;
 const RELEASE_TIMEOUT: Duration = Duration::from_secs(2);
 const RELEASE_POLL_INTERVAL: Duration = Duration::from_millis(20);
 
-/// See the module.
 pub(crate) struct EmergencyLines {
     pub(crate) records: Records,
     pub(crate) faxes: Arc<dyn FaxTerminal>,
@@ -46,7 +45,7 @@ impl fmt::Debug for EmergencyLines {
     }
 }
 
-/// Of the lowest rank; among equals one that still rings, then the newest.
+/// The call of the lowest rank; among equals one that still rings, then the newest.
 fn lowest_office_call(
     directory: &Directory,
     calls: impl Iterator<Item = CallView>,

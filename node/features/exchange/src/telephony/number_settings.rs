@@ -48,7 +48,7 @@ pub enum VoicemailMode {
     Off,
 }
 
-/// Of one number. Absent: as if nothing was ever set.
+/// The settings of one number. A number without an entry has the defaults.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct NumberSettings {
@@ -248,7 +248,7 @@ fn check(number: &Extension, settings: &NumberSettings) -> Result<(), NumberSett
 
 pub type NumberSettingsChanges = watch::Receiver<Arc<SiteEntries<NumberSettings>>>;
 
-/// See the module; clones share it.
+/// Clones share the same state.
 #[derive(Clone)]
 pub struct NumberSettingsTable {
     pub table: SiteTable<NumberSettings>,

@@ -22,7 +22,7 @@ const ALARM_DURATION: Duration = Duration::from_secs(3_600);
 /// Devices that are remembered.
 const DEVICES_MAX: usize = 1_024;
 
-/// See the module; clones share it.
+/// Clones share the same state.
 #[derive(Debug, Clone, Default)]
 pub struct Refusals(Arc<Mutex<RefusedDevices>>);
 

@@ -19,7 +19,6 @@ use crate::records::supervision::SupervisionEvent;
 /// Stands in the journal where the supervisor's number would.
 const SOURCE: &str = "API";
 
-/// See the module.
 pub(crate) struct CallRelease {
     pub(crate) exchange: Exchange,
     pub(crate) records: Records,

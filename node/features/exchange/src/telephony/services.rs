@@ -34,7 +34,6 @@ const ANSWERED_MAX: usize = 16;
 const NO_CODE: &str =
     "没有这个功能码，请核对后重拨 / there is no such service code; check it and dial again";
 
-/// See the module.
 #[derive(Clone)]
 pub(crate) struct Services {
     settings: NumberSettingsTable,

@@ -21,7 +21,6 @@ use weir_model::id::{CallId, PersonId, SiteId};
 use super::number_settings::{NumberSettingsTable, TelephoneSettings};
 use super::{Telephony, roaming};
 
-/// See the module.
 pub(crate) fn start(
     config: &WebrtcConfig,
     ports: Ports,
@@ -49,7 +48,7 @@ pub(crate) fn number_of<'a>(
     telephones(directory, person).find(|one| one.site == *site).map(|one| one.number.as_str())
 }
 
-/// Of every site, the one that the person is reached by first.
+/// The person's telephones at every site, the preferred one first.
 fn telephones<'a>(
     directory: &'a Directory,
     person: &PersonId,
@@ -90,7 +89,7 @@ pub struct PhoneLine<'a> {
     number: Option<&'a str>,
     /// Whether the person has the right to turn the telephone on here.
     may_call: bool,
-    /// Of a number that was brought from another site.
+    /// The home site of a roaming number.
     home: Option<HomeSite<'a>>,
     connected: bool,
     /// Messages in the mailbox that nobody has heard.
@@ -189,7 +188,7 @@ fn call_line(directory: &Directory, call: &ConsoleCallView, recorded: bool) -> C
     }
 }
 
-/// Of whom no node knows a line.
+/// The line that is shown to a person for whom no node knows one.
 pub fn none() -> PhoneLine<'static> {
     PhoneLine {
         line: None,

@@ -88,7 +88,7 @@ pub enum TrunkPasswordError {
     File(PathBuf, std::io::Error),
 }
 
-/// See the module; clones share it.
+/// Clones share the same state.
 #[derive(Clone)]
 pub struct TrunkPasswords(pub SiteTable<TrunkPassword>);
 

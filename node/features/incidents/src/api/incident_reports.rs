@@ -64,7 +64,7 @@ impl AskedIncident<'_> {
         pictures
     }
 
-    /// Of each journal, all from its first fact in the incident's time to its last.
+    /// Each journal's facts from its first to its last within the incident's time.
     async fn journals(&self) -> Result<BundleFiles, Problem> {
         let mut matches = self.api.search.index.matches(&self.filter().query()).await?;
         let (mut stretches, mut count) = (BTreeMap::new(), 0);

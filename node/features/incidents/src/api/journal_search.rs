@@ -73,7 +73,7 @@ pub(crate) async fn search_turn() -> Result<SemaphorePermit<'static>, Problem> {
     })
 }
 
-/// Of the journals of `sites` (empty: all), up to `until`.
+/// How completely this node holds the journals of `sites` (empty: all), up to `until`.
 pub(crate) async fn coverage(
     core: &Core,
     (sites, restricted_to): (&[SiteId], Vec<SiteId>),

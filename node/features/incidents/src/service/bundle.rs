@@ -17,7 +17,7 @@ const SIGNATURE: &str = "manifest.sig";
 pub(crate) const JOURNALS: &str = "journals/";
 /// Prefixed to the signed bytes, so that the signature is valid for no other purpose.
 const PURPOSE: &[u8] = b"weir incident bundle 1\n";
-/// Of all files together.
+/// Largest total size of a bundle's files.
 pub(crate) const BUNDLE_MAX_BYTES: usize = 256 << 20;
 const FILES_MAX: usize = 4_096;
 

@@ -26,7 +26,7 @@ pub(crate) struct FactLine {
 pub(crate) struct LineAnswer {
     #[serde(flatten)]
     pub(crate) heading: FactLine,
-    /// Of an order, a call or an alarm: it has details.
+    /// Set for an order, a call or an alarm; it leads to the details.
     pub(crate) group: Option<String>,
     pub(crate) outcomes: Vec<FactLine>,
     /// The detail that was searched for, where the heading is not it.

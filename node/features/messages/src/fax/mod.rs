@@ -35,9 +35,9 @@ use weir_rules::fax::{FAX_LIFETIME_MAX_MS, Fax, FaxDocument, FaxEvent, FaxState}
 
 use self::error::FaxError;
 
-/// Of one site.
+/// Most faxes that may wait at one site.
 const WAITING_MAX: usize = 1_000;
-/// Of all sites whose faxes are known here.
+/// Most open faxes that are read, across all sites.
 const OPEN_MAX: usize = 20_000;
 pub(crate) const SUBJECT_CHARS_MAX: usize = 200;
 /// Calls that have come in and were not looked at yet.
@@ -98,7 +98,7 @@ pub struct FaxMachine {
     counters: FaxCounters,
 }
 
-/// See the module; clones share it.
+/// Clones share the same state.
 #[derive(Clone)]
 pub struct Faxes(Arc<FaxMachine>);
 
@@ -270,7 +270,7 @@ impl Faxes {
         self.records.write(change).await
     }
 
-    /// Of all sites that are known here.
+    /// Open faxes of all sites that are known here.
     ///
     /// # Errors
     /// When the disk fails.

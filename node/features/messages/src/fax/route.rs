@@ -8,7 +8,7 @@ use weir_rules::fax::FaxState;
 use super::error::FaxError;
 use super::{Faxes, WAITING_MAX};
 
-/// Of what somebody typed, in a message.
+/// Longest input quoted in an error.
 const QUOTED_CHARS_MAX: usize = 40;
 
 fn bad_number(to: &str) -> FaxError {

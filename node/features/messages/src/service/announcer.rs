@@ -27,7 +27,7 @@ const LOOK_INTERVAL: Duration = Duration::from_millis(500);
 const GATHER_DELAY_MS: u64 = 5_000;
 /// A contact that flaps is announced no more often.
 const REPEAT_INTERVAL_MS: u64 = 600_000;
-/// Of each kind of record.
+/// How many of the newest records of each kind are examined.
 const NEWEST_MAX: usize = 200;
 const ALARMS_PER_MESSAGE_MAX: usize = 40;
 
@@ -40,7 +40,6 @@ struct Announcement {
     words: MessageWords,
 }
 
-/// See the module.
 pub struct MessageAnnouncer {
     messages: Messages,
     gateway: Option<Gateway>,

@@ -101,7 +101,6 @@ async fn wait_for_next_look(
     }
 }
 
-/// See the module.
 pub struct MessageCourier {
     messages: Messages,
     outlets: Outlets,

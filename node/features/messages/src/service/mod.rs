@@ -50,7 +50,7 @@ pub struct NewMessage {
     pub is_of_plan: bool,
 }
 
-/// Of the addressees for which this node was the holder.
+/// Counts the deliveries for which this node was responsible.
 #[derive(Debug, Clone, Default)]
 pub struct MessageCounters {
     pub waiting: u64,
@@ -62,7 +62,7 @@ pub struct MessageCounters {
     pub entered: BTreeMap<DeliveryState, u64>,
 }
 
-/// See the module; clones share it.
+/// Clones share the same state.
 #[derive(Clone)]
 pub struct Messages {
     pub records: Records,

@@ -20,7 +20,7 @@ use weir_rules::response::ResponseDeclaration;
 use crate::sms::template::{TIME_FORMAT, origin, site_name};
 
 pub(crate) const TEXT_CHARS_MAX: usize = 1_000;
-/// Of a text with all that Weir puts around it; with a template it still fits one fact.
+/// Longest text, including what Weir adds; with a template it still fits one fact.
 pub(crate) const WHOLE_CHARS_MAX: usize = 1_500;
 pub(crate) const SUBJECT_CHARS_MAX: usize = 100;
 const HEADLINE_CHARS_MAX: usize = 30;

@@ -107,7 +107,7 @@ fn words(answer: &str) -> String {
         "desc",
     ];
     let named = NAMES.iter().find_map(|name| value(answer, name).filter(|said| !said.is_empty()));
-    // Of a page for people only the status is of use.
+    // An HTML page says nothing useful beyond its status.
     let text = answer.trim();
     let is_page = text.starts_with("<!") || text.starts_with("<html");
     let said = named.unwrap_or_else(|| if is_page { "" } else { text }.to_owned());

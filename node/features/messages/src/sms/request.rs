@@ -29,7 +29,6 @@ pub(crate) struct GatewayRequest {
     pub(crate) body: Vec<u8>,
 }
 
-/// See the module.
 #[derive(Debug, Clone)]
 pub(crate) struct RequestFormat {
     format: SmsFormat,

@@ -21,7 +21,7 @@ use weir_rules::response::{EmergencyResponse, ResponseDeclaration, ResponseEvent
 
 /// Their ids, and those of the sites that are told, fit into one fact.
 pub(crate) const CONCERNED_SITES_MAX: usize = 64;
-/// Of the history and of the reports.
+/// Most entries shown in a response's history, and in its reports.
 const SHOWN_MAX: usize = 50;
 
 #[derive(Debug, Serialize, Deserialize)]

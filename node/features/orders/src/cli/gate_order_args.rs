@@ -101,7 +101,7 @@ pub struct CallOptions {
     /// Whoever took it has read it back / 已复诵
     #[arg(long)]
     pub(crate) read_back: bool,
-    /// Of the call, from `weir recording list` / 通话录音编号
+    /// The call's recording, from `weir recording list` / 通话录音编号
     #[arg(long)]
     pub recording: Option<String>,
 }

@@ -36,7 +36,6 @@ type DrillFuture<T> = std::pin::Pin<Box<dyn Future<Output = T> + Send>>;
 /// Tries everything short of the devices.
 pub type Rehearsal = dyn Fn(EffectOrder) -> DrillFuture<PageExtent> + Send + Sync;
 
-/// See the module.
 pub struct DrillSink {
     path: PathBuf,
     rehearsal: Box<Rehearsal>,

@@ -30,7 +30,6 @@ const NO_TELEPHONES: &str = "本节点没有 [sip]，不能组呼 / this node ha
 const NOT_PLAYED: &str = "通话组一直有人讲话，通知未能播完；请口头通知 / somebody kept the floor, and the \
     announcement was not played to its end; say it yourself";
 
-/// See the module.
 #[derive(Clone)]
 pub struct GroupCalls {
     pub talk: Option<Arc<Talk>>,

@@ -29,7 +29,7 @@ pub(crate) struct SharedSpeaker {
 
 type StepAttempt = (ActivationId, StepId, u16);
 
-/// See the module; clones share it.
+/// Clones share the same state.
 #[derive(Clone)]
 pub(crate) struct LiveSpeakers {
     pub(crate) talk: Arc<Talk>,

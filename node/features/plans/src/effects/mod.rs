@@ -45,7 +45,6 @@ pub enum ZoneDevices {
     None,
 }
 
-/// See the module.
 pub struct SiteEffects {
     pub devices: ZoneDevices,
     pub people: People,

@@ -50,7 +50,7 @@ const BUSY_TIMEOUT: Duration = Duration::from_secs(10);
 /// A telephone takes a text or says why not within this time.
 const TEXT_TIMEOUT: Duration = Duration::from_secs(36);
 
-/// See the module; clones share it.
+/// Clones share the same state.
 #[derive(Clone)]
 pub struct People {
     pub site: SiteId,

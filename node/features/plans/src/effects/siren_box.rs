@@ -28,7 +28,7 @@ const ORDERS_WAITING_MAX: usize = 256;
 /// Most sirens that are known to sound; of more, nobody reads in the journal that they were
 /// stopped.
 const SOUNDING_SIRENS_MAX: usize = 1_024;
-/// Of a sound that is not rendered yet: as long as the built-in siren.
+/// Assumed length of a sound that is not rendered yet: that of the built-in siren.
 const SIREN_DURATION_MS: u32 = 4_000;
 
 /// What the box answers.
@@ -43,7 +43,6 @@ type Waiting = Mutex<BTreeMap<String, oneshot::Sender<SirenBoxReply>>>;
 /// What should sound now, and how its task is told that it was stopped.
 type Sounding = Mutex<BTreeMap<EffectKey, CancellationToken>>;
 
-/// See the module.
 pub struct SirenBox {
     socket: Arc<UdpSocket>,
     address: SocketAddr,

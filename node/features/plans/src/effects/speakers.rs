@@ -33,7 +33,6 @@ const RECORDING_MISSING: &str = "录音尚未到达本站或已损坏，未播�
 const NO_VOICE: &str = "喊话的声音没有到达本站，未播出；请重试，或改用文字广播 / the voice did not reach this site \
                         and nothing was played; try again, or type it";
 
-/// See the module.
 #[derive(Clone)]
 pub struct Speakers {
     pager: Pager,

@@ -80,7 +80,6 @@ pub struct RecordingCounters {
     pub incomplete: AtomicU64,
 }
 
-/// See the module.
 pub struct Recordings {
     data: PathBuf,
     store: BlobStore,

@@ -20,7 +20,7 @@ const WINDOW_MS: u64 = 5_000;
 const DURATION_MAX_MS: u64 = 18 * 3_600_000;
 /// Each takes a file descriptor.
 const PARTS_MAX: usize = 256;
-/// Of a waveform; of a long recording each looks at its first half second only.
+/// Most peaks in a waveform. In a long recording each samples half a second only.
 const PEAKS_MAX: u64 = 600;
 const PEAK_WINDOW_MS: u64 = 500;
 const PEAK_STEP_MS: u64 = 20;
@@ -31,12 +31,12 @@ pub(crate) struct PartLayout {
     pub(crate) sha256: Hash,
     pub(crate) offset_ms: u64,
     pub(crate) ms: u64,
-    /// Of each party.
+    /// For each party, whether it is heard on the left channel.
     pub(crate) is_left: [bool; PARTIES_MAX],
     pub(crate) is_wide: bool,
 }
 
-/// See the module. Every call waits for the disk.
+/// A recording as one WAV file. Its methods block on the disk.
 #[derive(Debug)]
 pub(crate) struct Playback {
     pub(crate) parts: Vec<(PartLayout, BlobReader)>,
@@ -144,7 +144,7 @@ pub(crate) fn layouts(id: RecordId, recording: &Recording) -> Vec<(BlobId, PartL
 }
 
 impl Recordings {
-    /// Of the parts that are here. `verified`: each is first held against its hash.
+    /// Plays the parts that are on this disk. With `verified`, their hashes are checked first.
     pub(crate) async fn playback(
         &self,
         (id, recording): (RecordId, &Recording),

@@ -21,7 +21,7 @@ struct Sweep {
     now: WallMs,
     used: u64,
     allowed: u64,
-    /// Of the first that went for its age.
+    /// The time of the first recording that was removed for its age.
     first_aged: Option<WallMs>,
 }
 

@@ -20,7 +20,7 @@ use super::{Recordings, blob_id, change};
 /// Kinds of alarms.
 pub(crate) const NO_SOUND: &str = "recording_no_sound";
 pub(crate) const NO_ROOM: &str = "recording_no_room";
-/// Of a name that a caller shows.
+/// Longest display name of a caller that is stored.
 const NAME_CHARS_MAX: usize = 64;
 const ALARMS_MAX: usize = 500;
 

@@ -20,7 +20,7 @@ use weir_model::record::{RecordEntry, RecordState};
 use super::export::{FACTS, MANIFEST, SOUND, manifest, part_name};
 use super::playback::{Playback, layouts};
 
-/// Of the description, and of the facts.
+/// Largest description, and largest file of facts, in an archive.
 const TEXT_MAX_BYTES: u64 = 64 << 20;
 const FILES_MAX: usize = 1_024;
 /// Another build of libopus rounds differently.

@@ -82,7 +82,7 @@ pub(crate) struct ImportPreview {
     #[serde(flatten)]
     pub(crate) counts: ReadingCounts,
     pub(crate) replaced: usize,
-    /// Of many, those that replace another or are marked come first.
+    /// Where there are many values, those that replace another or are marked come first.
     pub(crate) values: Vec<ImportedValue>,
     pub(crate) alarms: Vec<ImportAlarm>,
     pub(crate) remarks: Vec<ImportRemark>,

@@ -18,7 +18,7 @@ const HOUR_DURATION_MS: u64 = 3_600_000;
 const DAY_MS: u64 = 24 * HOUR_DURATION_MS;
 const SERIES_DAYS_MAX: u64 = 32;
 const SUMMARY_DAYS_MAX: u64 = 3_660;
-/// Of all stations together.
+/// Most summaries in one answer, for all stations together.
 const SUMMARIES_MAX: u64 = 1_000_000;
 
 #[derive(Debug, Deserialize)]
@@ -34,7 +34,7 @@ pub(crate) struct SeriesQuery {
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct SeriesAnswer {
     pub(crate) readings: Vec<ReadingAnswer>,
-    /// Of rain: the end of each hour, and its millimetres.
+    /// For rain, the end of each hour and its millimetres.
     pub(crate) hours: Vec<(u64, f64)>,
 }
 

@@ -82,10 +82,10 @@ pub enum ReadingCommand {
         /// When it was read; now by default / 观测时间，默认现在
         #[arg(long, value_parser = local_time::from_ms)]
         at: Option<u64>,
-        /// Of rain: the minutes in which it fell / 雨量的时段，分钟
+        /// The minutes in which the rain fell / 雨量的时段，分钟
         #[arg(long, default_value_t = 0)]
         minutes: u16,
-        /// Of a level: what it is measured from; the station's by default / 水位的基面，默认同测站
+        /// What a level is measured from; the station's datum by default / 水位的基面，默认同测站
         #[arg(long)]
         datum: Option<String>,
         /// It is right, although it is far from the other readings / 虽与其他数据相差很大，确认属实

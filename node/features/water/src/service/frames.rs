@@ -51,7 +51,6 @@ pub(crate) struct ReceiverState {
     pub(crate) passwords: Option<StationPasswords>,
 }
 
-/// See the module.
 pub(crate) struct FrameReceiver {
     pub(crate) water: Arc<Water>,
     pub(crate) frames_per_minute: f64,

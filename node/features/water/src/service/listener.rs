@@ -33,7 +33,7 @@ const WRITE_TIMEOUT: Duration = Duration::from_secs(10);
 const JUNK_DELAY: Duration = Duration::from_millis(50);
 const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(200);
 const LISTEN_RETRY_DELAY: Duration = Duration::from_secs(10);
-/// Of reading the passwords anew, and of saving remarks.
+/// How often passwords are read again and remarks are saved.
 const FILES_INTERVAL: Duration = Duration::from_secs(5);
 
 pub(crate) async fn run(water: Arc<Water>, address: SocketAddr, config: GaugesConfig) {

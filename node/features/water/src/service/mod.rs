@@ -47,7 +47,7 @@ pub type StationBook = BTreeMap<StationId, Station>;
 pub struct ReadingCounts {
     pub added: usize,
     pub known: usize,
-    /// Of those that were added.
+    /// How many of the added readings were marked.
     pub marked: usize,
 }
 
@@ -65,7 +65,6 @@ pub struct WaterState {
     pub marked: u64,
 }
 
-/// See the module.
 pub struct Water {
     pub store: SeriesStore<RocksDisk>,
     sites: Sites,

@@ -12,7 +12,7 @@ use weir_model::id::StationId;
 const FILE_MAX_BYTES: u64 = 1 << 20;
 const ALL_OTHERS: &str = "*";
 
-/// See the module. It admits no station that it has no password for.
+/// The passwords of stations. A station without one is not admitted.
 #[derive(Default)]
 pub struct StationPasswords(BTreeMap<String, u16>);
 

@@ -121,7 +121,6 @@ impl FrameRemark {
     }
 }
 
-/// See the module.
 #[derive(Debug, Default)]
 pub struct Remarks {
     pub counts: BTreeMap<FrameFate, u64>,

@@ -35,7 +35,6 @@ const NOT_STORED: &str = "未记录，请用其他方式报告。It is not recor
 const NOBODYS: &str =
     "本话机不属于任何人，不能录入水位 / this telephone is nobody's, so it enters no readings";
 
-/// See the module.
 pub(crate) struct ReadingDialogue<'a> {
     pub(crate) water: &'a Water,
     pub(crate) sounds: &'a Sounds,
@@ -149,7 +148,7 @@ impl ReadingDialogue<'_> {
                 .filter(|(id, station)| [id.as_str(), station.code(id.as_str())].contains(&&*keys));
             let mut found: Vec<_> = by_dial.chain(by_code).collect();
             found.dedup_by_key(|(id, _)| *id);
-            // Of several with one number, that of the caller's own site is meant.
+            // Where stations share a number, the one at the caller's own site is meant.
             if found.len() > 1 {
                 found.retain(|(_, station)| self.water.receives(station));
             }

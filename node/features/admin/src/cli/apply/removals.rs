@@ -18,7 +18,7 @@ const LINE_BYTES: u64 = 64;
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Removals {
     all: usize,
-    /// Of each such kind, how many of how many.
+    /// For each kind, how many entries are removed and how many there were.
     kinds: Vec<(RecordKind, usize, usize)>,
 }
 

@@ -21,9 +21,9 @@ use super::offering::CallerDisplay;
 use super::{Hotline, OwnTicket, now_ms};
 use crate::records::queue_calls::{OwedCallBack, QueueEvent, QueueRecord};
 
-/// Of all sites whose journals this node keeps.
+/// Most open call-backs that are read, across all sites whose journals are kept here.
 const OWED_MAX: usize = 2_000;
-/// Of this site.
+/// Most call-backs that this site may owe.
 pub(crate) const CALL_BACKS_MAX: usize = 500;
 const LOOK_INTERVAL: Duration = Duration::from_millis(500);
 /// After a day nobody expects it any more.

@@ -81,7 +81,6 @@ impl CallFinder {
     }
 }
 
-/// See the module.
 pub(crate) struct HotlineCaller {
     pub(crate) call: CallFinder,
     pub(crate) session: IvrSession,

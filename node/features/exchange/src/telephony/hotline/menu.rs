@@ -9,7 +9,7 @@ use weir_model::directory::{Menu, MenuStep, MenuTarget};
 
 use super::caller::{HotlineCaller, NOBODY, say};
 
-/// Of one call in one menu, which may go round.
+/// Most steps that one call takes in a menu, which may contain loops.
 const STEPS_MAX: usize = 100;
 const ASKED_MAX: usize = 2;
 const KEY_TIMEOUT: Duration = Duration::from_secs(5);

@@ -43,7 +43,6 @@ pub(crate) const CONFIRMATION_DELAY: Duration = Duration::from_secs(4);
 const REGISTRATIONS_INTERVAL_MS: u64 = 500;
 const FULL: &str = "热线繁忙，请稍后再拨 / the hotline is busy; call again later";
 
-/// See the module.
 pub struct Hotline {
     state: Mutex<HotlineState>,
     exchange: Exchange,

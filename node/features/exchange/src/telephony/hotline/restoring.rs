@@ -18,7 +18,7 @@ const TICKETS_DELAY_MS: u64 = 5_000;
 const CALL_BACKS_TIMEOUT_MS: u64 = 15_000;
 /// By then the last facts of the node before are in the table.
 const LAST_FACTS_DELAY_MS: u64 = 15_000;
-/// Of all sites whose journals this node keeps.
+/// Most open callers that are read, across all sites whose journals are kept here.
 const CALLERS_MAX: usize = 100_000;
 const LOOK_INTERVAL: Duration = Duration::from_millis(500);
 const RETRY_DELAY: Duration = Duration::from_secs(2);

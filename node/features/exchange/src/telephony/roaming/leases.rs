@@ -10,7 +10,6 @@ const LEASE_TIMEOUT: Duration = Duration::from_secs(35);
 /// Sites that ring for one number.
 const SITES_MAX: usize = 4;
 
-/// See the module.
 #[derive(Debug, Default)]
 pub(crate) struct Leases(BTreeMap<SiteId, (Instant, BTreeSet<String>)>);
 

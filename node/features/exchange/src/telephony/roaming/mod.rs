@@ -62,7 +62,7 @@ pub(crate) fn visitor<'a>(state: &'a State, number: &str, site: &SiteId) -> Opti
     (is_brought && may && state.level() >= SEALED_LEVEL).then_some(person)
 }
 
-/// See the module; clones share it.
+/// Clones share the same state.
 #[derive(Clone)]
 pub struct Roaming {
     sites: Sites,

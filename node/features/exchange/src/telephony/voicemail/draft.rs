@@ -17,7 +17,7 @@ use super::VoiceMessage;
 /// Seconds that may wait for the disk: more than a message has.
 const SECONDS_MAX: usize = 256;
 
-/// See the module; clones share it.
+/// Clones share the same state.
 #[derive(Clone)]
 pub(crate) struct Drafts {
     folder: PathBuf,

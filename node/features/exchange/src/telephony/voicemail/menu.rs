@@ -37,7 +37,6 @@ const KEYS: &str = "重听请按 1，下一条请按 2，删除请按 3，录制
                     1, for the next message press 2, to delete it press 3, to record your greeting \
                     press 0, to end press hash.";
 
-/// See the module.
 #[derive(Clone)]
 pub(crate) struct VoicemailMenu {
     pub(crate) voicemail: Voicemail,

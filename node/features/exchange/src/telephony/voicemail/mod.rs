@@ -31,7 +31,7 @@ use super::TelephonyParts;
 use super::number_settings::NumberSettingsTable;
 use super::owners::{NumberOwner, OwnedEntry};
 
-/// Of one number, and of the site.
+/// Most messages in one mailbox.
 const MAILBOX_MESSAGES_MAX: usize = 100;
 const MESSAGES_MAX: usize = 1_000;
 /// Removed ones that the nodes remember, however long ago: a node or a keeper that was out of reach
@@ -157,7 +157,7 @@ pub enum VoicemailError {
 /// Holds the newest list, and wakes with each change.
 pub type VoicemailChanges = watch::Receiver<Arc<SiteEntries<VoiceMessage>>>;
 
-/// See the module; clones share it.
+/// Clones share the same state.
 #[derive(Clone)]
 pub struct Voicemail {
     pub table: SiteTable<VoiceMessage>,
@@ -217,7 +217,7 @@ impl Voicemail {
         self.recordings.as_ref()
     }
 
-    /// Of one mailbox, or of all: those that nobody has heard first, then the newest.
+    /// Messages of one mailbox or of all: unheard ones first, then the newest.
     pub fn messages(&self, mailbox: Option<&str>) -> Vec<(String, VoiceMessage)> {
         let entries = self.table.entries();
         let wanted = entries.iter().filter(|(_, one)| {

@@ -31,7 +31,7 @@ use crate::state::{MessagesApi, Shared};
 const LIFETIME_MS: u64 = 2 * 3_600_000;
 const LISTED_USUAL: usize = 100;
 const LISTED_MAX: usize = 500;
-/// Of all sites, when those of one site or time are looked for.
+/// Most faxes, of all sites, that are searched for those of one site or time.
 const LOOKED_AT_MAX: usize = 5_000;
 const NOTE_CHARS_MAX: usize = 500;
 const NAME_CHARS_MAX: usize = 100;

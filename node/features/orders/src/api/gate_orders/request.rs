@@ -53,7 +53,7 @@ pub(crate) struct GateOrderRequest {
     pub(crate) replaces: Option<String>,
     /// With it, it is no draft but an order that was given on the telephone.
     pub(crate) spoken: Option<SpokenRequest>,
-    /// Of the draft that is changed.
+    /// The revision of the draft that this request changes.
     pub(crate) revision: u64,
 }
 
