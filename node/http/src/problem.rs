@@ -10,6 +10,7 @@ use weir_consensus::site::RecordError;
 use weir_consensus::{ProposeError, ReadError};
 use weir_model::cluster::refusal::{BilingualText, Refusal};
 use weir_model::directory::NotPaged;
+use weir_rules::refusal::{RefusalKind, RuleRefusal};
 
 const KIND: &str = "application/problem+json";
 /// What the framework says of a refusal is a line.
@@ -47,6 +48,16 @@ impl Problem {
     pub fn refused(refusal: &Refusal) -> Self {
         let title = "已拒绝，未作更改 / refused, nothing changed";
         Self::new(StatusCode::CONFLICT, refusal.code(), title, refusal.to_string())
+    }
+
+    /// What a rule of `weir_rules` has refused.
+    pub fn against_rule(refusal: impl RuleRefusal) -> Self {
+        match refusal.kind() {
+            RefusalKind::Invalid => Self::bad_request(refusal.to_string()),
+            RefusalKind::Denied => Self::denied(refusal.to_string()),
+            RefusalKind::Conflict => conflict(refusal.to_string()),
+            RefusalKind::UnknownPerson(person) => Self::person_unknown(person.as_str()),
+        }
     }
 
     pub(crate) fn undecided(error: &ProposeError) -> Self {

@@ -4,9 +4,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
-use weir_model::directory::IncidentKind;
+use weir_model::directory::{Action, Denied, Directory, IncidentKind};
 use weir_model::id::{CameraId, Hash, PersonId, SiteId, WallMs};
 use weir_model::record::{RecordEntry, RecordState};
+
+use crate::refusal::{RefusalKind, RuleRefusal};
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct IncidentExtent {
@@ -75,6 +77,71 @@ pub struct Incident {
     pub pictures: BTreeMap<Hash, (u64, SiteId)>,
 }
 
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum IncidentRefusal {
+    #[error("结束时间早于开始时间，请核对 / it ends before it begins; check the times")]
+    EndsBeforeStart,
+    #[error(
+        "他人刚修改了该事件，请查看后重新保存 / somebody has just changed this incident; look at it \
+         and save again"
+    )]
+    ChangedMeanwhile,
+    #[error("{} / {}", .0.zh(), .0)]
+    Denied(Denied),
+}
+
+impl RuleRefusal for IncidentRefusal {
+    fn kind(&self) -> RefusalKind {
+        match self {
+            Self::EndsBeforeStart => RefusalKind::Invalid,
+            Self::ChangedMeanwhile => RefusalKind::Conflict,
+            Self::Denied(_) => RefusalKind::Denied,
+        }
+    }
+}
+
+impl IncidentExtent {
+    /// This extent with no time in the future, if `who` may put it in the place of `known`.
+    pub fn checked(
+        self,
+        known: Option<&Self>,
+        directory: &Directory,
+        who: &PersonId,
+        now: WallMs,
+    ) -> Result<Self, IncidentRefusal> {
+        let before = known.into_iter().flat_map(|known| &known.sites);
+        let before = before.filter(|site| directory.sites.contains_key(*site));
+        for site in self.sites.iter().chain(before) {
+            directory.best_role(who, Action::Page, site).map_err(IncidentRefusal::Denied)?;
+        }
+        // A browser's clock may be ahead.
+        let (from, until) = (self.from.min(now), self.until.map(|until| until.min(now)));
+        if until.is_some_and(|until| until < from) {
+            return Err(IncidentRefusal::EndsBeforeStart);
+        }
+        Ok(Self { from, until, ..self })
+    }
+}
+
+impl IncidentDefinition {
+    /// The next definition, by somebody who has read the revision `seen`. `None`: nothing changes.
+    pub fn revise(
+        &self,
+        title: &str,
+        extent: IncidentExtent,
+        seen: Option<u64>,
+    ) -> Result<Option<IncidentEvent>, IncidentRefusal> {
+        if title == self.title && extent == self.extent {
+            return Ok(None);
+        }
+        if seen.is_some_and(|seen| seen != self.revision) {
+            return Err(IncidentRefusal::ChangedMeanwhile);
+        }
+        let (revision, was_closed) = (self.revision.saturating_add(1), self.extent.until.is_some());
+        Ok(Some(IncidentEvent::Defined { extent, revision, was_closed }))
+    }
+}
+
 impl RecordState for Incident {
     const KIND: &'static str = "incident";
     type Event = IncidentEvent;
@@ -101,5 +168,44 @@ impl RecordState for Incident {
 
     fn is_open(&self) -> bool {
         self.definition.as_ref().is_some_and(|defined| defined.extent.until.is_none())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::{directory, id};
+
+    fn extent(site: &str, until: u64) -> IncidentExtent {
+        let (from, until) = (WallMs(5), Some(WallMs(until)));
+        IncidentExtent { sites: vec![id(site)], from, until, kind: None }
+    }
+
+    #[test]
+    fn an_incident_ends_between_its_start_and_now() {
+        let ended = |at| extent("R3", at).checked(None, &directory(), &id("li"), WallMs(9));
+        assert_eq!(ended(99), Ok(extent("R3", 9)));
+        assert_eq!(ended(4), Err(IncidentRefusal::EndsBeforeStart));
+    }
+
+    #[test]
+    fn taking_a_site_out_needs_a_role_there_unless_it_was_removed() {
+        let without = |site| {
+            extent("R3", 9).checked(Some(&extent(site, 9)), &directory(), &id("li"), WallMs(9))
+        };
+        assert!(matches!(without("HQ"), Err(IncidentRefusal::Denied(_))));
+        assert!(without("R9").is_ok());
+    }
+
+    #[test]
+    fn an_incident_is_changed_only_from_its_last_revision() {
+        let (at, title) = (WallMs(0), "flood".into());
+        let known = IncidentDefinition { revision: 2, at, title, extent: extent("R3", 9) };
+        let revise = |title, seen| known.revise(title, extent("R3", 9), Some(seen));
+        assert_eq!(revise("flood", 1), Ok(None));
+        assert_eq!(revise("storm", 1), Err(IncidentRefusal::ChangedMeanwhile));
+        let next =
+            IncidentEvent::Defined { extent: extent("R3", 9), revision: 3, was_closed: true };
+        assert_eq!(revise("storm", 2), Ok(Some(next)));
     }
 }

@@ -8,7 +8,10 @@ pub mod gate_order;
 pub mod incident;
 pub mod message;
 pub mod public_warning;
+pub mod refusal;
 pub mod response;
 pub mod roll_call;
 pub mod shift;
 pub mod talk;
+#[cfg(test)]
+mod testing;

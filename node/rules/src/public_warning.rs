@@ -2,9 +2,13 @@
 //! It is neither an alarm nor a response level, and a named person issues it.
 
 use serde::{Deserialize, Serialize};
-use weir_model::directory::{IncidentKind, Level};
+use weir_model::directory::{Action, Denied, Directory, IncidentKind, Level};
 use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
 use weir_model::record::{RecordEntry, RecordState};
+
+use crate::refusal::{RefusalKind, RuleRefusal};
+
+const LASTS_MAX_MS: u64 = 31 * 86_400_000;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WarningTerms {
@@ -59,7 +63,66 @@ pub struct PublicWarning {
     pub lifted: Option<LiftedWarning>,
 }
 
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum WarningRefusal {
+    #[error(
+        "预警分蓝、黄、橙、红四级，请选择其一 / a warning is blue, yellow, orange or red; choose one"
+    )]
+    NoColour,
+    #[error(
+        "有效期须在今后 31 天以内，请核对 / it must end within the next 31 days; check the time"
+    )]
+    BadEnd,
+    #[error(
+        "要变更的预警已不再有效，请刷新后重新发布 / the warning to be replaced is not in force; look again, and issue \
+         a new one"
+    )]
+    NotInForce,
+    #[error("{} / {}", .0.zh(), .0)]
+    Denied(Denied),
+}
+
+impl RuleRefusal for WarningRefusal {
+    fn kind(&self) -> RefusalKind {
+        match self {
+            Self::NoColour | Self::BadEnd => RefusalKind::Invalid,
+            Self::NotInForce => RefusalKind::Conflict,
+            Self::Denied(_) => RefusalKind::Denied,
+        }
+    }
+}
+
+impl WarningTerms {
+    pub fn check(&self, now: WallMs) -> Result<(), WarningRefusal> {
+        if self.level == Level::Clear {
+            return Err(WarningRefusal::NoColour);
+        }
+        let ends_in_time = (1..=LASTS_MAX_MS).contains(&self.until.since(now));
+        ends_in_time.then_some(()).ok_or(WarningRefusal::BadEnd)
+    }
+
+    /// Issuing, replacing or lifting a warning takes the right to start a plan of its colour at
+    /// each of its sites. The site `here` stands for one that was removed.
+    pub fn check_right(
+        &self,
+        directory: &Directory,
+        who: &PersonId,
+        here: &SiteId,
+    ) -> Result<(), WarningRefusal> {
+        let action = Action::StartPlan(self.level);
+        self.sites.iter().try_for_each(|site| {
+            let site = if directory.sites.contains_key(site) { site } else { here };
+            directory.best_role(who, action, site).map(drop).map_err(WarningRefusal::Denied)
+        })
+    }
+}
+
 impl PublicWarning {
+    /// The warning as it was issued, while another can take its place or it can be lifted.
+    pub fn standing(&self, now: WallMs) -> Result<&IssuedWarning, WarningRefusal> {
+        self.issued.as_ref().filter(|_| self.is_in_force(now)).ok_or(WarningRefusal::NotInForce)
+    }
+
     pub fn is_in_force(&self, now: WallMs) -> bool {
         self.lifted.is_none() && self.issued.as_ref().is_some_and(|one| now < one.terms.until)
     }
@@ -90,5 +153,47 @@ impl RecordState for PublicWarning {
     /// It runs out by itself, so it is listed under its end instead.
     fn is_open(&self) -> bool {
         false
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use weir_model::directory::Keyword;
+
+    use super::*;
+    use crate::testing::{add, directory, id};
+
+    fn terms(level: Level, site: &str) -> WarningTerms {
+        let (kind, until) = (IncidentKind::ALL[0], WallMs(LASTS_MAX_MS + 1));
+        WarningTerms { kind, level, sites: vec![id(site)], until, replaces: None }
+    }
+
+    #[test]
+    fn a_warning_has_a_colour_and_ends_within_a_month() {
+        let blue = terms(Level::Blue, "R3");
+        assert_eq!(blue.check(WallMs(1)), Ok(()));
+        assert_eq!(blue.check(WallMs(0)), Err(WarningRefusal::BadEnd));
+        assert_eq!(blue.check(blue.until), Err(WarningRefusal::BadEnd));
+        assert_eq!(terms(Level::Clear, "R3").check(WallMs(0)), Err(WarningRefusal::NoColour));
+    }
+
+    #[test]
+    fn a_warning_takes_a_right_at_its_site_or_here_if_that_was_removed() {
+        let may = |who, site| {
+            terms(Level::Blue, site).check_right(&directory(), &id(who), &id("R3")).is_ok()
+        };
+        assert!(may("lin", "HQ") && may("lin", "R9"));
+        assert!(!may("li", "HQ"));
+    }
+
+    #[test]
+    fn only_a_warning_in_force_is_replaced() {
+        let (mut warning, terms) = (PublicWarning::default(), terms(Level::Blue, "R3"));
+        let WarningTerms { kind, level, until, .. } = terms;
+        add(&mut warning, WarningEvent::Issued { terms }, &[]);
+        assert!(warning.standing(WallMs(1)).is_ok());
+        assert_eq!(warning.standing(until), Err(WarningRefusal::NotInForce));
+        add(&mut warning, WarningEvent::Lifted { kind, level, replaced_by: None }, &[]);
+        assert_eq!(warning.standing(WallMs(1)), Err(WarningRefusal::NotInForce));
     }
 }

@@ -5,26 +5,13 @@ use std::collections::BTreeMap;
 use weir_consensus::site::RecordError;
 use weir_model::directory::{Directory, DutyTeam, PlannedShift};
 use weir_model::id::{PersonId, SiteId, WallMs};
-use weir_rules::shift::{Shift, ShiftChange, ShiftEvent};
+use weir_rules::shift::{Shift, ShiftChange, ShiftEvent, SiteShift};
 
 use super::{RecordChange, Records};
 use crate::clock_and_random;
 
 /// How many shifts of all sites are read when past shifts are looked for.
 const LISTED_MAX: usize = 50_000;
-
-#[derive(Debug, Clone)]
-pub struct SiteShift {
-    pub site: SiteId,
-    pub planned: PlannedShift,
-    pub record: Shift,
-}
-
-impl SiteShift {
-    pub fn team(&self) -> DutyTeam {
-        self.record.team(&self.planned.team)
-    }
-}
 
 /// A stand-in who has left the directory gives the seat back.
 fn without_strangers(mut record: Shift, directory: &Directory) -> Shift {

@@ -3,6 +3,11 @@
 //! it out needs no other.
 
 mod concerns;
+mod drafting;
+mod execution;
+mod numbering;
+mod refusal;
+mod replacement;
 mod steps;
 #[cfg(test)]
 mod tests;
@@ -13,7 +18,9 @@ use weir_model::id::{PersonId, RecordId, SiteId, StationId, WallMs};
 use weir_model::record::{RecordEntry, RecordState};
 
 pub use concerns::{OrderComparison, OrderConcern};
-pub use steps::{OrderRefusal, OrderStep};
+pub use numbering::{NumberSeries, find_by_number};
+pub use refusal::OrderRefusal;
+pub use steps::OrderStep;
 
 /// What is ordered, or what came of it.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 use weir_model::directory::{Action, Directory};
 use weir_model::id::{PersonId, SiteId};
 
-use super::{GateOrder, OrderState};
+use super::{GateOrder, OrderRefusal, OrderState};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -19,41 +19,6 @@ pub enum OrderStep {
     Report,
     Close,
     Withdraw,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub enum OrderRefusal {
-    #[error("该步骤已经完成 / that step has been taken")]
-    Taken,
-    #[error(
-        "调度令现在的状态不允许这一步，请刷新后查看 / the order is not at that step; look at it again"
-    )]
-    OutOfTurn,
-    #[error("请在发令站点的节点上办理 / do this at a node of the site that issues it")]
-    Elsewhere,
-    #[error(
-        "您在执行站点没有调度或值班角色，请交他人办理 / you have no role at the site that carries it out; ask somebody \
-         who has"
-    )]
-    NoRole,
-    #[error(
-        "拟稿人不能审核自己的稿件，请另找一人 / nobody reviews their own draft; ask somebody else"
-    )]
-    OwnDraft,
-    #[error("尚未审核，请先请人审核 / it has not been reviewed; have it reviewed first")]
-    Unreviewed,
-    #[error(
-        "按签发权限表，您不能签发或作废这份调度令，请交有权签发的人 / the table of signers does not name you for this order; \
-         ask somebody whom it names"
-    )]
-    NoSigner,
-}
-
-impl OrderRefusal {
-    /// Whether the step is refused because of who asks.
-    pub fn is_permission_denied(self) -> bool {
-        matches!(self, Self::NoRole | Self::OwnDraft | Self::NoSigner)
-    }
 }
 
 impl OrderStep {

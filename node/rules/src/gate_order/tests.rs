@@ -5,19 +5,8 @@ use weir_model::directory::{Directory, OrderPolicy, read};
 use weir_model::id::NodeId;
 
 use super::*;
+use crate::testing::{DIRECTORY, add, id};
 
-const DIRECTORY: &str = r#"
-site = [
-  { id = "HQ", name_zh = "总部", prefix = "1", class = "headquarters", nodes = ["hq1"] },
-  { id = "R3", name_zh = "三号库", prefix = "5", class = "reservoir", nodes = ["r3"] },
-]
-person = [
-  { id = "lin", name = "林", roles = [{ role = "commander", sites = "all" }] },
-  { id = "zhao", name = "赵", roles = [{ role = "chief_dispatcher", sites = "all" }] },
-  { id = "chen", name = "陈", roles = [{ role = "dispatcher", sites = "all" }] },
-  { id = "li", name = "李", roles = [{ role = "site_duty", sites = ["R3"] }] },
-]
-"#;
 const TABLE: &str = r#"
 [[order_policy]]
 site = "HQ"
@@ -28,7 +17,7 @@ fn amount(value: i64) -> Amount {
     Amount::from_thousandths(value * 1_000)
 }
 
-fn terms(outflow: i64) -> OrderTerms {
+pub(super) fn terms(outflow: i64) -> OrderTerms {
     OrderTerms {
         from: "HQ".parse().unwrap(),
         to: "R3".parse().unwrap(),
@@ -55,6 +44,27 @@ fn signed_at(site: &str) -> GateOrder {
         GateOrderEvent::Signed { terms: terms(210), drafted, reviewed: None },
     );
     order
+}
+
+/// An order with a number, of which one fact is known.
+fn numbered(number: &str, event: GateOrderEvent) -> GateOrder {
+    let mut order = GateOrder::default();
+    add(&mut order, event, &[number]);
+    order
+}
+
+pub(super) fn drafted(number: &str) -> GateOrder {
+    numbered(number, GateOrderEvent::Drafted { revision: 0, terms: terms(210) })
+}
+
+pub(super) fn signed(number: &str) -> GateOrder {
+    let drafted = OrderStamp { at: WallMs(0), who: None };
+    numbered(number, GateOrderEvent::Signed { terms: terms(210), drafted, reviewed: None })
+}
+
+pub(super) fn spoken(number: &str) -> GateOrder {
+    let (terms, speaker) = (terms(210), id("lin"));
+    numbered(number, GateOrderEvent::Spoken { terms, speaker, recording: None })
 }
 
 fn sign_for(order: &mut GateOrder, second: u64, of_withdrawal: bool) {

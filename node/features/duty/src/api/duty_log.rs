@@ -7,7 +7,6 @@ use axum::extract::{Path, State};
 use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
 use weir_core::numbers::name_of;
-use weir_core::records::shifts::SiteShift;
 use weir_http::decision::key;
 use weir_http::input::{TEXT_CHARS_MAX, TextRequest, limited};
 use weir_http::problem::{Problem, conflict};
@@ -16,7 +15,7 @@ use weir_http::signed_by::SignedBy;
 use weir_model::id::WallMs;
 use weir_model::journal::{FactBody, FactId};
 use weir_rules::shift::{
-    AdditionKind, AuthoredText, LogChannel, LogEntry, ReportTopic, ShiftChange,
+    AdditionKind, AuthoredText, LogChannel, LogEntry, ReportTopic, ShiftChange, SiteShift,
 };
 
 use super::hand_over::{HandOverAnswer, OpenItem};
@@ -25,8 +24,6 @@ use crate::state::Shared;
 
 const NAME_CHARS_MAX: usize = 100;
 const PROPOSAL_CHARS_MAX: usize = 300;
-/// Entries and additions of one shift.
-const LINES_MAX: usize = 2_000;
 const PROPOSED_MAX: usize = 100;
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -227,16 +224,6 @@ impl DutyRequest<'_> {
     }
 }
 
-fn check_room(shift: &SiteShift) -> Result<(), Problem> {
-    match shift.record.entries.len() + shift.record.additions.len() < LINES_MAX {
-        true => Ok(()),
-        false => Err(conflict(format!(
-            "本班日志已满 {LINES_MAX} 条，请改用日志备注 / this log is full at {LINES_MAX} lines; write a \
-             note in the journal"
-        ))),
-    }
-}
-
 pub(crate) async fn show(
     State(api): Shared,
     Path((site, shift)): Path<(String, String)>,
@@ -264,7 +251,7 @@ pub(crate) async fn write(
     let source =
         source.map_err(|no| Problem::bad_request(no.to_string()))?.map(|id| id.to_string());
     if !shift.record.entries.contains_key(&entry) {
-        check_room(&shift)?;
+        shift.record.check_room().map_err(Problem::against_rule)?;
         // A browser's clock may be ahead.
         let at = request.at_ms.map_or(asked.now, WallMs).min(asked.now);
         let logged =
@@ -283,18 +270,9 @@ pub(crate) async fn add(
     let asked = DutyRequest::new(&api, &site, &headers)?;
     let (shift, addition) = (asked.begun_shift(&shift).await?, key(&headers)?.to_string());
     let text = limited("text", &text, 1, TEXT_CHARS_MAX)?;
-    if !shift.record.entries.contains_key(&entry) {
-        return Err(conflict(
-            "该班次没有这条日志，请核对班次 / that shift has no such entry; check the shift",
-        ));
-    }
-    if !shift.record.additions.contains_key(&(entry.clone(), addition.clone())) {
-        // A matter can be closed even in a full log.
-        if kind != AdditionKind::Result || !shift.record.open_matters().any(|(id, _)| *id == entry)
-        {
-            check_room(&shift)?;
-        }
-        asked.write(&shift, ShiftChange::Added { entry, addition, kind }, vec![text]).await?;
+    let added = shift.record.addition(entry, addition, kind).map_err(Problem::against_rule)?;
+    if let Some(added) = added {
+        asked.write(&shift, added, vec![text]).await?;
     }
     asked.detail(&shift).await
 }

@@ -6,13 +6,11 @@ use axum::Json;
 use axum::extract::{Path, Query, State};
 use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
-use weir_core::records::shifts::SiteShift;
-use weir_http::problem::{Problem, conflict};
-use weir_http::rights::may_command;
+use weir_http::problem::Problem;
 use weir_http::site_asker::SiteAsker;
 use weir_messages::api::faxes::FaxAsker;
 use weir_model::id::{PersonId, SiteId, WallMs};
-use weir_rules::shift::ShiftChange;
+use weir_rules::shift::{ShiftChange, SiteShift};
 
 use super::duty_log::ShiftDetail;
 use crate::state::{DutyApi, Shared};
@@ -155,69 +153,6 @@ impl<'a> DutyRequest<'a> {
             handed_over: shift.record.is_handed_over(),
         }
     }
-
-    /// What gives `by` the seat of `planned`. `None` if `by` has it already.
-    fn replacement(
-        &self,
-        shift: &SiteShift,
-        planned: &PersonId,
-        by: &PersonId,
-    ) -> Result<Option<ShiftChange>, Problem> {
-        let (name, by_name) = (self.name(planned), self.name(by));
-        if !self.directory.people.contains_key(by) {
-            return Err(Problem::person_unknown(by.as_str()));
-        }
-        if shift.planned.ends <= self.now {
-            return Err(conflict(
-                "该班次已结束，请选择其他班次 / that shift is over; choose another",
-            ));
-        }
-        if !shift.planned.team.everybody().any(|one| one == planned) {
-            return Err(conflict(format!(
-                "值班表的该班次中没有 {name}，请核对 / the schedule has no {name} in that shift; check it"
-            )));
-        }
-        if shift.record.seated(planned) == by {
-            return Ok(None);
-        }
-        if shift.team().on_duty().any(|one| one == by) {
-            return Err(conflict(format!(
-                "{by_name} 已在该班次值班，请另选他人 / {by_name} is on duty in that shift already; choose \
-                 somebody else"
-            )));
-        }
-        let signs = shift.planned.team.on_duty().any(|one| one == planned);
-        if signs && by != planned && may_command(&self.directory, by, &self.site).is_err() {
-            return Err(conflict(format!(
-                "{by_name} 在本站没有值班或调度角色，无法写日志和签字交班；请另选他人，或请管理员授予角色 / \
-                 {by_name} has no role at this site, and could neither write the log nor sign the \
-                 hand-over; choose somebody else, or have a role granted"
-            )));
-        }
-        let known = shift.record.replaced.get(planned).map_or(0, |(revision, ..)| *revision);
-        let (planned, by, revision) = (planned.clone(), by.clone(), known.saturating_add(1));
-        Ok(Some(ShiftChange::Replaced { planned, by, revision }))
-    }
-
-    /// What gives `person` the seat that `by` has in the other shift of a swap.
-    fn return_of_swap(
-        &self,
-        other: &SiteShift,
-        person: &PersonId,
-        by: &PersonId,
-    ) -> Result<Option<ShiftChange>, Problem> {
-        let seat_of =
-            |who| other.planned.team.on_duty().find(|seat| other.record.seated(seat) == who);
-        match (seat_of(by), seat_of(person)) {
-            (Some(seat), _) => self.replacement(other, seat, person),
-            // An interrupted request has already done this half.
-            (None, Some(seat)) if seat == by => Ok(None),
-            (None, _) => Err(conflict(format!(
-                "{0} 不在对换的班次值班，请核对 / {0} is not on duty in the other shift; check it",
-                self.name(by)
-            ))),
-        }
-    }
 }
 
 pub(crate) async fn list(
@@ -262,12 +197,12 @@ pub(crate) async fn replace(
     asked.writer()?;
     let (shift, ReplacementRequest { planned, by, swap_with_ms }) =
         (asked.shift(&shift).await?, request);
-    let change = asked.replacement(&shift, &planned, &by)?;
-    // A stand-in that is there already may still become a swap.
-    let leaving = if change.is_some() { shift.record.seated(&planned) } else { &planned };
-    if let Some(at) = swap_with_ms.filter(|_| *leaving != by) {
+    let (directory, now) = (&*asked.directory, asked.now);
+    let change = shift.stand_in(&planned, &by, directory, now).map_err(Problem::against_rule)?;
+    if let Some((at, leaving)) = swap_with_ms.zip(shift.swapped_out(&planned, &by)) {
         let other = asked.shift_at(WallMs(at)).await?;
-        if let Some(back) = asked.return_of_swap(&other, leaving, &by)? {
+        let back = other.return_of_swap(leaving, &by, directory, now);
+        if let Some(back) = back.map_err(Problem::against_rule)? {
             asked.write(&other, back, Vec::new()).await?;
         }
     }

@@ -226,26 +226,13 @@ fn extent(
             "请选择 1 至 {SITES_MAX} 个站点 / choose 1 to {SITES_MAX} sites"
         )));
     }
-    let before = known
-        .into_iter()
-        .flat_map(|known| &known.sites)
-        .filter(|site| directory.sites.contains_key(*site));
-    sites.iter().chain(before).try_for_each(|site| may_command(&directory, who, site))?;
-    // A browser's clock may be ahead.
-    let from =
-        request.from_ms.map(WallMs).or(known.map(|known| known.from)).unwrap_or(now).min(now);
-    let until = request.until_ms.map(|until| WallMs(until).min(now));
-    if until.is_some_and(|until| until < from) {
-        return Err(Problem::bad_request(
-            "结束时间早于开始时间，请核对 / it ends before it begins; check the times",
-        ));
-    }
-    Ok(IncidentExtent {
+    let extent = IncidentExtent {
         sites,
-        from,
-        until,
+        from: request.from_ms.map(WallMs).or(known.map(|known| known.from)).unwrap_or(now),
+        until: request.until_ms.map(WallMs),
         kind: request.kind.or(known.and_then(|known| known.kind)),
-    })
+    };
+    extent.checked(known, &directory, who, now).map_err(Problem::against_rule)
 }
 
 pub(crate) async fn list(
@@ -304,29 +291,10 @@ pub(crate) async fn change(
     let (who, known) = (asked.who.as_ref().ok_or_else(Problem::who)?, &asked.defined);
     let title = limited("title", &request.title, 1, TITLE_CHARS_MAX)?;
     let extent = extent(&api, who, &request, Some(&known.extent))?;
-    if (&title, &extent) != (&known.title, &known.extent) {
-        if request.revision.is_some_and(|seen| seen != known.revision) {
-            return Err(conflict(
-                "他人刚修改了该事件，请查看后重新保存 / somebody has just changed this incident; look at it \
-                 and save again",
-            ));
-        }
-        let (to, revision) =
-            ([asked.told(), extent.sites.clone()].concat(), known.revision.saturating_add(1));
-        write(
-            &api,
-            (asked.id, asked.who.clone()),
-            (
-                IncidentEvent::Defined {
-                    extent,
-                    revision,
-                    was_closed: known.extent.until.is_some(),
-                },
-                vec![title],
-            ),
-            to,
-        )
-        .await?;
+    let to = [asked.told(), extent.sites.clone()].concat();
+    let revised = known.revise(&title, extent, request.revision).map_err(Problem::against_rule)?;
+    if let Some(event) = revised {
+        write(&api, (asked.id, asked.who.clone()), (event, vec![title]), to).await?;
     }
     Ok(Json(AskedIncident::of(&api, &id, &headers).await?.answer()))
 }

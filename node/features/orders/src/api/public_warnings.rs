@@ -8,16 +8,17 @@ use serde::{Deserialize, Serialize};
 use weir_core::records::RecordChange;
 use weir_http::decision::{Shared, key};
 use weir_http::input::limited;
-use weir_http::problem::{Problem, conflict};
+use weir_http::problem::Problem;
 use weir_http::signed_by::SignedBy;
-use weir_model::directory::{Action, IncidentKind, Level};
+use weir_model::directory::{IncidentKind, Level};
 use weir_model::id::{RecordId, SiteId, WallMs};
-use weir_rules::public_warning::{IssuedWarning, PublicWarning, WarningEvent, WarningTerms};
+use weir_rules::public_warning::{
+    IssuedWarning, PublicWarning, WarningEvent, WarningRefusal, WarningTerms,
+};
 
 use super::responses::{ResponseAsker, concerned_sites};
 
 const LISTED_MAX: usize = 200;
-const LASTS_MAX_MS: u64 = 31 * 86_400_000;
 
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -56,26 +57,10 @@ pub(crate) struct WarningsAnswer {
     pub(crate) warnings: Vec<WarningAnswer>,
 }
 
-fn not_in_force() -> Problem {
-    conflict(
-        "要变更的预警已不再有效，请刷新后重新发布 / the warning to be replaced is not in force; look again, and issue \
-         a new one",
-    )
-}
-
 impl ResponseAsker<'_> {
     fn may_warn(&self, terms: &WarningTerms) -> Result<(), Problem> {
         let who = self.who.as_ref().ok_or_else(Problem::who)?;
-        // This site stands for one that was removed.
-        let known = terms
-            .sites
-            .iter()
-            .map(|site| if self.directory.sites.contains_key(site) { site } else { &self.site });
-        let mut rights =
-            known.map(|site| self.directory.best_role(who, Action::StartPlan(terms.level), site));
-        rights
-            .try_for_each(|right| right.map(drop))
-            .map_err(|no| Problem::denied(format!("{} / {no}", no.zh())))
+        terms.check_right(&self.directory, who, &self.site).map_err(Problem::against_rule)
     }
 
     async fn warning(&self, id: RecordId) -> Result<WarningAnswer, Problem> {
@@ -133,9 +118,7 @@ impl ResponseAsker<'_> {
         replaced_by: Option<RecordId>,
     ) -> Result<(), Problem> {
         let warning: PublicWarning = self.core.records.get(id).await?;
-        let Some(IssuedWarning { terms, area, .. }) =
-            warning.issued.as_ref().filter(|_| warning.is_in_force(self.now))
-        else {
+        let Ok(IssuedWarning { terms, area, .. }) = warning.standing(self.now) else {
             return Ok(());
         };
         let lifted = WarningEvent::Lifted { kind: terms.kind, level: terms.level, replaced_by };
@@ -144,10 +127,7 @@ impl ResponseAsker<'_> {
 
     async fn check_replaced(&self, id: RecordId) -> Result<(), Problem> {
         let earlier: PublicWarning = self.core.records.get(id).await?;
-        match earlier.issued.as_ref().filter(|_| earlier.is_in_force(self.now)) {
-            Some(issued) => self.may_warn(&issued.terms),
-            None => Err(not_in_force()),
-        }
+        self.may_warn(&earlier.standing(self.now).map_err(Problem::against_rule)?.terms)
     }
 }
 
@@ -183,18 +163,12 @@ pub(crate) async fn issue(
         level,
         sites: concerned_sites(&asked.directory, &sites)?,
         until: WallMs(until_ms),
-        replaces: replaces.map(|id| id.trim().parse()).transpose().map_err(|_| not_in_force())?,
+        replaces: replaces
+            .map(|id| id.trim().parse())
+            .transpose()
+            .map_err(|_| Problem::against_rule(WarningRefusal::NotInForce))?,
     };
-    if level == Level::Clear {
-        return Err(Problem::bad_request(
-            "预警分蓝、黄、橙、红四级，请选择其一 / a warning is blue, yellow, orange or red; choose one",
-        ));
-    }
-    if !(1..=LASTS_MAX_MS).contains(&terms.until.since(asked.now)) {
-        return Err(Problem::bad_request(
-            "有效期须在今后 31 天以内，请核对 / it must end within the next 31 days; check the time",
-        ));
-    }
+    terms.check(asked.now).map_err(Problem::against_rule)?;
     let texts = vec![
         limited("authority", &authority, 1, 100)?,
         limited("area", &area, 1, 200)?,

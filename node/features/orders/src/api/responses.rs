@@ -9,15 +9,18 @@ use weir_core::records::RecordChange;
 use weir_core::state::Core;
 use weir_http::decision::{Shared, key};
 use weir_http::input::{TEXT_CHARS_MAX, known_site, limited};
-use weir_http::problem::{Problem, conflict};
+use weir_http::problem::Problem;
 use weir_http::rights::{may_command, readable_sites};
 use weir_http::signed_by::SignedBy;
 use weir_http::site_asker::SiteAsker;
 use weir_model::directory::{
-    Action, Directory, Keyword, LevelMeasures, ResponseHazard, ResponseLevel, RoleKind,
+    Directory, Keyword, LevelMeasures, ResponseHazard, ResponseLevel, RoleKind,
 };
 use weir_model::id::{PersonId, PlanId, SiteId};
-use weir_rules::response::{EmergencyResponse, ResponseDeclaration, ResponseEvent, ResponseTerms};
+use weir_rules::response::{
+    EmergencyResponse, ResponseChange, ResponseDeclaration, ResponseEvent, ResponseRefusal,
+    proposed_level,
+};
 
 /// Their ids, and those of the sites that are told, fit into one fact.
 pub(crate) const CONCERNED_SITES_MAX: usize = 64;
@@ -153,7 +156,7 @@ pub(crate) fn concerned_sites(
 }
 
 fn not_in_force() -> Problem {
-    conflict("该应急响应未启动或已终止，请刷新后查看 / no such response is in force; look again")
+    Problem::against_rule(ResponseRefusal::NotInForce)
 }
 
 /// A request about a site's responses or warnings.
@@ -256,55 +259,6 @@ impl<'a> ResponseAsker<'a> {
             .map(Json)
             .ok_or_else(not_in_force)
     }
-
-    fn is_under(&self, site: &SiteId) -> bool {
-        self.directory.chain_of_command(site).contains(&self.site)
-    }
-
-    fn usual_sites(&self, standing: Option<&ResponseDeclaration>) -> Vec<String> {
-        let is_concerned = |site: &&SiteId| {
-            standing.map_or_else(|| self.is_under(site), |one| one.terms.sites.contains(site))
-        };
-        self.directory.sites.keys().filter(is_concerned).map(ToString::to_string).collect()
-    }
-
-    fn proposed_level(&self) -> Option<ResponseLevel> {
-        let alarms = self.core.records.alarms();
-        let of_water = alarms
-            .iter()
-            .filter_map(|(_, alarm)| alarm.active())
-            .filter(|one| one.cause.station.is_some());
-        let gravest = of_water
-            .filter(|one| self.is_under(&one.site))
-            .filter_map(|one| one.cause.level)
-            .max()?;
-        let is_proposed = |level: &ResponseLevel| {
-            self.directory
-                .level_measures(&self.site, *level)
-                .proposed_by
-                .level()
-                .is_some_and(|from| gravest >= from)
-        };
-        ResponseLevel::ALL.iter().copied().rfind(is_proposed)
-    }
-
-    /// Lowering or ending a level takes the approval that declaring it took.
-    fn check_approval(
-        &self,
-        by: &PersonId,
-        levels: [Option<ResponseLevel>; 2],
-    ) -> Result<(), Problem> {
-        levels.into_iter().flatten().try_for_each(|level| {
-            let role = self.directory.level_measures(&self.site, level).approver();
-            self.directory.best_role(by, Action::Confirm(role), &self.site).map(drop).map_err(|_| {
-                Problem::denied(format!(
-                    "{}响应须由{}或更高的角色批准，{name} 不是；请核对批准人 / level {level} takes the approval of a \
-                     {role} or above, which {name} is not; check who approved it",
-                    level.zh(), role.zh(), name = self.name(by)
-                ))
-            })
-        })
-    }
 }
 
 pub(crate) async fn list(
@@ -325,8 +279,8 @@ pub(crate) async fn list(
     let own = responses
         .iter()
         .filter(|one| one.site == asked.site && one.hazard != ResponseHazard::Drought);
-    let proposed =
-        asked.proposed_level().filter(|proposed| own.filter_map(level).all(|one| one < *proposed));
+    let proposed = proposed_level(&asked.directory, &asked.site, &core.records.alarms())
+        .filter(|proposed| own.filter_map(level).all(|one| one < *proposed));
     let levels = ResponseLevel::ALL
         .iter()
         .map(|level| asked.directory.level_measures(&asked.site, *level).into());
@@ -348,52 +302,31 @@ pub(crate) async fn declare(
     let asked = ResponseAsker::new(&core, &site, &headers)?;
     let DeclarationRequest { level, approved_by, document, area, sites, revision } = request;
     let (response, directory) = (asked.response(hazard).await?, &*asked.directory);
-    let (last, standing) = (response.declarations.last(), response.in_force().map(|(one, _)| one));
-    asked.writer()?;
-    let sites = if sites.is_empty() { asked.usual_sites(standing) } else { sites };
-    let (sites, document) =
-        (concerned_sites(directory, &sites)?, limited("document", &document, 1, 60)?);
-    let area = Some(limited("area", &area, 0, 200)?).filter(|area| !area.is_empty());
-    let area = area.or(standing.map(|one| one.area.clone())).unwrap_or_default();
-    let is_same = |one: &ResponseDeclaration| {
-        (one.terms.level, &one.document, &one.terms.approved_by) == (level, &document, &approved_by)
-            && (level.is_none() || (&one.terms.sites, &one.area) == (&sites, &area))
+    let who = asked.writer()?;
+    let sites = match sites.is_empty() {
+        true => {
+            response.usual_sites(directory, &asked.site).iter().map(SiteId::to_string).collect()
+        }
+        false => sites,
     };
-    if last.is_some_and(is_same) {
-        return asked.shown_response(hazard).await;
-    }
-    if level.is_none() && standing.is_none() {
-        return Err(not_in_force());
-    }
-    if revision.is_some_and(|seen| last.is_some_and(|last| last.terms.revision != seen)) {
-        return Err(conflict(
-            "他人刚调整了该响应，请查看后重新提交 / somebody has just changed this response; look at it and try \
-             again",
-        ));
-    }
-    asked.check_approval(&approved_by, [level, standing.and_then(|one| one.terms.level)])?;
-    sites
-        .iter()
-        .filter(|site| !asked.is_under(site))
-        .try_for_each(|site| may_command(directory, asked.writer()?, site))?;
-    let told =
-        sites.iter().chain(standing.iter().flat_map(|one| &one.terms.sites)).cloned().collect();
-    let (revision, since) = (
-        last.map_or(1, |one| one.terms.revision.saturating_add(1)),
-        standing.map_or(asked.now, |one| one.terms.since),
-    );
-    let terms = ResponseTerms {
-        revision,
-        level,
+    let change = ResponseChange {
         site: asked.site.clone(),
         hazard,
-        sites,
+        level,
         approved_by,
-        since,
+        sites: concerned_sites(directory, &sites)?,
+        document: limited("document", &document, 1, 60)?,
+        area: limited("area", &area, 0, 200)?,
+        seen_revision: revision,
     };
-    asked
-        .change_response(hazard, (ResponseEvent::Declared { terms }, vec![document, area]), told)
-        .await?;
+    let declared =
+        response.declare(change, directory, who, asked.now).map_err(Problem::against_rule)?;
+    if let Some(ResponseDeclaration { terms, document, area, .. }) = declared {
+        let before = response.in_force().map(|(standing, _)| standing.terms.sites.as_slice());
+        let told = [terms.sites.as_slice(), before.unwrap_or_default()].concat();
+        let event = ResponseEvent::Declared { terms };
+        asked.change_response(hazard, (event, vec![document, area]), told).await?;
+    }
     asked.shown_response(hazard).await
 }
 

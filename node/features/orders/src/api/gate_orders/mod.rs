@@ -12,7 +12,6 @@ use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
 use tokio::sync::{Mutex, MutexGuard};
-use weir_consensus::site::folded;
 use weir_core::clock_and_random;
 use weir_core::records::gate_orders::ORDERS_OPEN_MAX;
 use weir_core::state::Core;
@@ -27,16 +26,15 @@ use weir_model::format::THIRD_LEVEL;
 use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
 use weir_model::record::RecordState;
 use weir_rules::gate_order::{
-    GateOrder, GateOrderEvent, OrderRefusal, OrderState, OrderStep, OrderTerms, OrderTexts,
+    GateOrder, GateOrderEvent, OrderState, OrderStep, OrderTerms, OrderTexts, find_by_number,
 };
 
 use self::answer::{GateOrderAnswer, OrderViewer};
-use self::request::{GateOrderRequest, SpokenRequest, not_read_back};
+use self::request::{GateOrderRequest, SpokenRequest};
 
 const LISTED_MAX: usize = 100;
 /// How many of the newest orders are searched for a number.
 const SEARCHED_MAX: usize = 5_000;
-const REVISIONS_MAX: u64 = 100;
 const WRITE_LOCK_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(10);
 
 /// One change at a time, so that no number is given twice and no step is taken twice.
@@ -78,29 +76,6 @@ fn unknown() -> Problem {
     Problem::new(StatusCode::NOT_FOUND, "order-unknown", "调度令不存在 / no such order", detail)
 }
 
-fn changed_meanwhile() -> Problem {
-    conflict("稿件刚被修改，请重新阅读后再办理 / the draft has been changed; read it again")
-}
-
-fn refused(refusal: OrderRefusal) -> Problem {
-    match refusal.is_permission_denied() {
-        true => Problem::denied(refusal.to_string()),
-        false => conflict(refusal.to_string()),
-    }
-}
-
-/// A number without its brackets and blanks, which people type in many ways.
-fn bare(number: &str) -> Vec<String> {
-    let number = folded(number).replace(['第', '号'], " ");
-    let runs = number.chars().collect::<Vec<_>>();
-    let runs = runs.chunk_by(|one, next| {
-        (one.is_ascii_digit(), one.is_alphanumeric())
-            == (next.is_ascii_digit(), next.is_alphanumeric())
-    });
-    let words = runs.filter(|run| run.iter().all(|one| one.is_alphanumeric()));
-    words.map(|run| run.iter().skip_while(|one| **one == '0').collect()).collect()
-}
-
 impl<'a> OrderAsker<'a> {
     fn new(core: &'a Core, headers: &HeaderMap) -> Result<Self, Problem> {
         let who = author(core, headers)?.person;
@@ -133,18 +108,7 @@ impl<'a> OrderAsker<'a> {
     async fn find(&self, named: &str) -> Result<(RecordId, GateOrder), Problem> {
         let found = match named.parse::<RecordId>() {
             Ok(id) => Some((id, self.core.records.get(id).await?)),
-            Err(_) => {
-                let wanted = bare(named);
-                let is_it = |order: &GateOrder| {
-                    order.wording().is_some_and(|one| bare(&one.texts.number) == wanted)
-                };
-                let all = self
-                    .recent()
-                    .await?
-                    .into_iter()
-                    .filter(|(_, order)| !wanted.is_empty() && is_it(order));
-                all.min_by_key(|(_, order)| order.issued().is_none())
-            }
+            Err(_) => find_by_number(self.recent().await?, named),
         };
         found.filter(|(_, order)| self.may_read(order)).ok_or_else(unknown)
     }
@@ -232,38 +196,26 @@ impl<'a> OrderAsker<'a> {
             && self.core.records.table()?.require_level(THIRD_LEVEL).is_ok();
         if let Some(named) = request.replaces.as_deref().filter(|named| !named.trim().is_empty()) {
             let (id, earlier) = self.find(named.trim()).await?;
-            let wording = earlier.wording().filter(|one| {
-                earlier.issued().is_some()
-                    && (&one.terms.from, &one.terms.to) == (&terms.from, &terms.to)
-            });
-            let wording = wording.ok_or_else(|| {
-                conflict("只能替代同一发令站点下达给同一站点的调度令 / it can replace only an order between the same \
-                         two sites")})?;
-            (terms.replaces, texts.replaced_number) = (Some(id), wording.texts.number);
+            texts.replaced_number =
+                earlier.replaced_number(&terms).map_err(Problem::against_rule)?;
+            terms.replaces = Some(id);
         }
         Ok((terms, texts))
     }
 
-    /// To replace an order is to withdraw it.
     async fn check_replacement(&self, terms: &OrderTerms, who: &PersonId) -> Result<(), Problem> {
         let Some(id) = terms.replaces else { return Ok(()) };
         let earlier =
             self.core.records.get::<GateOrder>(id).await?.wording().ok_or_else(unknown)?.terms;
-        let may = self.directory.order_signers(&earlier.from, earlier.scope(false)).contains(who);
-        may.then_some(()).ok_or_else(|| refused(OrderRefusal::NoSigner))
+        earlier.check_replacer(&self.directory, who).map_err(Problem::against_rule)
     }
 
-    /// What was carried out stays so.
     async fn retire(&self, terms: &OrderTerms, by: RecordId) -> Result<(), Problem> {
         let Some(id) = terms.replaces else { return Ok(()) };
         let (earlier, later): (GateOrder, GateOrder) =
             (self.core.records.get(id).await?, self.core.records.get(by).await?);
-        if earlier.withdrawn().or(earlier.reported()).is_some() {
-            return Ok(());
-        }
-        let numbers = [earlier, later]
-            .map(|order| order.wording().map(|one| one.texts.number).unwrap_or_default());
-        self.write(id, GateOrderEvent::Withdrawn { replaced_by: Some(by) }, numbers.into()).await
+        let Some((event, numbers)) = earlier.retirement(by, &later) else { return Ok(()) };
+        self.write(id, event, numbers).await
     }
 
     async fn write_down(
@@ -274,21 +226,10 @@ impl<'a> OrderAsker<'a> {
     ) -> Result<(), Problem> {
         let (terms, texts) =
             self.wording(known_site(&self.directory, &spoken.from)?, request).await?;
-        if ![&terms.from, &terms.to].contains(&&self.core.config.site) {
-            return Err(conflict(
-                "请在发令或接令站点的节点上登记 / write it down at a node of one of its two sites",
-            ));
-        }
-        if !spoken.is_read_back {
-            return Err(not_read_back());
-        }
-        if !self.directory.order_signers(&terms.from, terms.scope(true)).contains(&spoken.speaker) {
-            return Err(Problem::denied(format!(
-                "按签发权限表，{0} 无权电话下达这份调度令，请向有权的人核实 / the table of signers does not let {0} give \
-                 this order by telephone; ask somebody whom it does",
-                self.directory.name_of(&spoken.speaker)
-            )));
-        }
+        let here = &self.core.config.site;
+        terms
+            .check_spoken(&self.directory, here, &spoken.speaker, spoken.is_read_back)
+            .map_err(Problem::against_rule)?;
         self.check_replacement(&terms, &spoken.speaker).await?;
         let (speaker, recording) =
             (spoken.speaker.clone(), self.recording(spoken.recording.as_deref()).await?);
@@ -393,47 +334,14 @@ pub(crate) async fn change(
     let (id, order) = asker.find(&named).await?;
     order
         .check(OrderStep::Edit, (asker.person()?, &core.config.site), &asker.directory)
-        .map_err(refused)?;
-    let (known, (mut terms, texts)) = (
+        .map_err(Problem::against_rule)?;
+    let (known, (terms, texts)) = (
         order.wording().ok_or_else(unknown)?,
         asker.wording(core.config.site.clone(), &request).await?,
     );
-    // A client that sends a draft's time back has not changed it.
-    if known.terms.is_immediate
-        && (terms.is_immediate || terms.execute_at == known.terms.execute_at)
-    {
-        (terms.is_immediate, terms.execute_at) = (true, known.terms.execute_at);
-    }
-    if (&terms, &texts) != (&known.terms, &known.texts) {
-        if request.revision != known.revision {
-            return Err(changed_meanwhile());
-        }
-        if known.revision >= REVISIONS_MAX {
-            return Err(conflict(
-                "这份稿件修改次数过多，请另拟一份 / this draft was changed too often; begin another",
-            ));
-        }
-        asker
-            .write(
-                id,
-                GateOrderEvent::Drafted { revision: known.revision + 1, terms },
-                texts.written(),
-            )
-            .await?;
+    let revised = known.revise(terms, &texts, request.revision).map_err(Problem::against_rule)?;
+    if let Some(event) = revised {
+        asker.write(id, event, texts.written()).await?;
     }
     asker.answer(id).await
-}
-
-#[cfg(test)]
-mod tests {
-    use super::bare;
-
-    #[test]
-    fn a_number_is_found_however_its_brackets_are_typed() {
-        for typed in ["青水调[2026]12号", "青水调（２０２６）第 12 号", "青水调2026-012"]
-        {
-            assert_eq!(bare(typed), bare("青水调〔2026〕12号"), "{typed}");
-        }
-        assert_ne!(bare("青水调〔2026〕1号"), bare("青水调〔202〕61号"));
-    }
 }

@@ -7,8 +7,6 @@ use weir_model::directory::{Amount, Directory, GateOrderKind};
 use weir_model::id::{PersonId, SiteId, StationId, WallMs};
 use weir_rules::gate_order::{OrderChannel, OrderFigures, OrderStep, OrderTerms, OrderTexts};
 
-/// How far from now an order may be carried out.
-const TIME_DISTANCE_MAX_MS: u64 = 366 * 86_400_000;
 const OUTFLOW_MAX: f64 = 200_000.0;
 const LEVEL_MAX: f64 = 9_000.0;
 const COUNT_MAX: f64 = 999.0;
@@ -82,13 +80,6 @@ pub(crate) struct OrderStepRequest {
     pub(crate) figures: SentFigures,
 }
 
-pub(crate) fn not_read_back() -> Problem {
-    Problem::bad_request(
-        "电话下达的调度令须经复诵；请复诵无误后再登记 / an order by telephone is read back; have it read back, then \
-         write it down",
-    )
-}
-
 fn figure(
     (zh, key): (&str, &str),
     sent: Option<&SentValue>,
@@ -156,40 +147,18 @@ impl GateOrderRequest {
             authority: directory.order_policy(&from).authority.unwrap_or_else(|| name(&from)),
             replaced_number: String::new(),
         };
-        let is_elsewhere = |id: &StationId| {
-            directory.station(id.as_str()).is_none_or(|one| !one.sites().any(|site| *site == to))
+        let terms = OrderTerms {
+            from,
+            to,
+            kind,
+            execute_at,
+            is_immediate: false,
+            figures,
+            station: self.station.clone(),
+            needs_warning: self.needs_warning,
+            replaces: None,
         };
-        Err(Problem::bad_request(match kind {
-            _ if figures == OrderFigures::default() && texts.instruction.is_empty() => {
-                "请填写出库流量、水位、开闸孔数、机组台数或调度要求 / give an outflow, a level, gates, turbines or an \
-                 instruction"
-            }
-            GateOrderKind::Diversion if texts.approval.is_empty() => {
-                "分洪须经政府批准，请填写批准文号 / only a government orders a diversion; give the number of its \
-                 approval"
-            }
-            _ if execute_at.0.abs_diff(now.0) > TIME_DISTANCE_MAX_MS => {
-                "执行时间距今超过一年，请核对 / the time is more than a year from now; check it"
-            }
-            _ if self.station.as_ref().is_some_and(is_elsewhere) => {
-                "执行站点不接收该测站的数据，请另选测站 / the site that carries it out has no such station; choose \
-                 another"
-            }
-            _ => {
-                let (station, needs_warning) = (self.station.clone(), self.needs_warning);
-                let terms = OrderTerms {
-                    from,
-                    to,
-                    kind,
-                    execute_at,
-                    is_immediate: false,
-                    figures,
-                    station,
-                    needs_warning,
-                    replaces: None,
-                };
-                return Ok((terms, texts));
-            }
-        }))
+        terms.check(&texts, directory, now).map_err(Problem::against_rule)?;
+        Ok((terms, texts))
     }
 }

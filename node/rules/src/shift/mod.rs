@@ -1,6 +1,11 @@
 //! One shift of a site as a record: who stood in for whom, its duty log, and its hand-over. Nothing
 //! in it is overwritten; corrections are appended. It is open while a matter is followed up.
 
+mod duty_log;
+mod hand_over;
+mod refusal;
+mod stand_in;
+
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
@@ -8,6 +13,10 @@ use serde::{Deserialize, Serialize};
 use weir_model::directory::DutyTeam;
 use weir_model::id::{Hash, PersonId, RecordId, SiteId, WallMs};
 use weir_model::record::{RecordEntry, RecordState};
+
+pub use hand_over::{AlarmLine, alarm_lines};
+pub use refusal::ShiftRefusal;
+pub use stand_in::SiteShift;
 
 /// The head of a duty log: 天气, 雨情, 水情, 工情, 险情, 灾情.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

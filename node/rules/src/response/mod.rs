@@ -2,12 +2,16 @@
 //! through all its changes of level. Of two changes that did not know of each other, the graver
 //! stands.
 
+mod declaring;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 use weir_model::directory::{Keyword, LevelMeasures, ResponseHazard, ResponseLevel};
 use weir_model::id::{Hash, PersonId, RecordId, SiteId, WallMs};
 use weir_model::record::{RecordEntry, RecordState};
+
+pub use declaring::{ResponseChange, ResponseRefusal, proposed_level};
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct ResponseTerms {

@@ -1,0 +1,114 @@
+//! The alarms in a hand-over (交接班): one line for a station, however many levels it has crossed.
+
+use weir_dispatch::alarm::{Alarm, RaisedAlarm};
+use weir_model::cluster::refusal::BilingualText;
+use weir_model::id::{RecordId, SiteId, WallMs};
+
+/// An alarm, and the lower levels of its station that it stands for.
+pub struct AlarmLine<'a> {
+    alarm: &'a Alarm,
+    pub raised: &'a RaisedAlarm,
+    /// The newest of them names the line, so a signer is shown one that came while he read.
+    pub newest: (WallMs, RecordId),
+    lower_unacknowledged: usize,
+}
+
+impl AlarmLine<'_> {
+    /// An alarm that has ended never stands for one that lasts.
+    fn covers(&self, other: &Self) -> bool {
+        let (own, lower) = (&self.raised.cause, &other.raised.cause);
+        own.station.is_some()
+            && own.station == lower.station
+            && lower.level.is_some()
+            && own.level > lower.level
+            && (self.alarm.cleared().is_none() || other.alarm.cleared().is_some())
+    }
+
+    /// What is unacknowledged comes first, since a long text is cut.
+    pub fn text(&self) -> BilingualText {
+        let BilingualText { mut zh, mut en } = self.raised.text.clone();
+        if let count @ 1.. = self.lower_unacknowledged {
+            zh = format!("（另有 {count} 条较低级别告警未确认）{zh}");
+            en = format!("({count} more of a lower level not acknowledged) {en}");
+        }
+        if self.alarm.cleared().is_some() && self.raised.cause.gravity().is_some() {
+            zh = format!("（已结束，未确认）{zh}");
+            en = format!("(ended, not acknowledged) {en}");
+        }
+        BilingualText { zh, en }
+    }
+}
+
+/// A site's alarms in their order, with each station's levels folded into the gravest.
+pub fn alarm_lines<'a>(alarms: &'a [(RecordId, Alarm)], site: &SiteId) -> Vec<AlarmLine<'a>> {
+    let own = alarms.iter().filter_map(|(id, alarm)| {
+        let raised = alarm.raised.as_ref().filter(|raised| raised.site == *site)?;
+        Some(AlarmLine { alarm, raised, newest: (raised.at, *id), lower_unacknowledged: 0 })
+    });
+    let (covered, mut lines): (Vec<_>, Vec<_>) =
+        own.clone().partition(|one| own.clone().any(|other| other.covers(one)));
+    for lower in covered {
+        if let Some(line) = lines.iter_mut().find(|line| line.covers(&lower)) {
+            line.newest = line.newest.max(lower.newest);
+            line.lower_unacknowledged += usize::from(lower.alarm.acknowledged.is_none());
+        }
+    }
+    lines
+}
+
+#[cfg(test)]
+mod tests {
+    use weir_dispatch::alarm::AlarmCause;
+    use weir_dispatch::alarm::AlarmEvent::{self, Acknowledged, Cleared, Raised};
+    use weir_model::directory::Level::{self, Blue, Orange, Red, Yellow};
+    use weir_model::id::NodeId;
+    use weir_model::record::{RecordEntry, RecordState};
+
+    use super::*;
+
+    /// The key and the text of each line, for alarms that were raised in this order.
+    fn lines(alarms: &[(u8, Level, &[AlarmEvent])]) -> Vec<String> {
+        let site: SiteId = "R3".parse().unwrap();
+        let alarms = alarms.iter().zip(0u8..).map(|(&(station, level, later), nth)| {
+            let station = Some(format!("006231010{station}").parse().unwrap());
+            let cause = AlarmCause { station, level: Some(level), ..AlarmCause::default() };
+            let (mut alarm, at) = (Alarm::default(), WallMs(nth.into()));
+            for event in [Raised { kind: "limit".into(), cause }].iter().chain(later).cloned() {
+                let (who, texts) = ("li".parse().ok(), vec![format!("{level:?}")]);
+                let (node, site) = (NodeId(1), site.clone());
+                alarm.fold(RecordEntry { node, site, at, who, event, texts });
+            }
+            (RecordId([nth; 16]), alarm)
+        });
+        let alarms: Vec<_> = alarms.collect();
+        let lines = alarm_lines(&alarms, &site);
+        lines.iter().map(|line| format!("{} {}", line.newest.1.0[0], line.text().zh)).collect()
+    }
+
+    #[test]
+    fn the_levels_of_a_station_are_one_line_that_counts_the_unacknowledged() {
+        let seen = &[Acknowledged];
+        assert_eq!(lines(&[(1, Blue, seen), (1, Red, &[])]), ["1 Red"]);
+        assert_eq!(
+            lines(&[(1, Blue, &[]), (1, Yellow, &[]), (1, Red, seen), (2, Blue, &[])]),
+            ["2 （另有 2 条较低级别告警未确认）Red", "3 Blue"]
+        );
+    }
+
+    #[test]
+    fn a_level_that_has_ended_hides_none_that_lasts() {
+        assert_eq!(
+            lines(&[(1, Blue, &[]), (1, Orange, &[Cleared]), (1, Red, &[Cleared])]),
+            ["0 Blue", "2 （已结束，未确认）（另有 1 条较低级别告警未确认）Red"]
+        );
+    }
+
+    #[test]
+    fn a_new_lower_level_has_to_be_read_before_signing() {
+        assert_eq!(lines(&[(1, Red, &[])]), ["0 Red"]);
+        assert_eq!(
+            lines(&[(1, Red, &[]), (1, Blue, &[])]),
+            ["1 （另有 1 条较低级别告警未确认）Red"]
+        );
+    }
+}
