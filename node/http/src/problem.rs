@@ -8,7 +8,7 @@ use axum::response::{IntoResponse, Response};
 use serde::{Deserialize, Serialize};
 use weir_consensus::site::RecordError;
 use weir_consensus::{ProposeError, ReadError};
-use weir_model::cluster::refusal::{BilingualText, Refusal};
+use weir_model::cluster::refusal::Refusal;
 use weir_model::directory::NotPaged;
 use weir_rules::refusal::{RefusalKind, RuleRefusal};
 
@@ -105,11 +105,6 @@ impl Problem {
         Self::new(StatusCode::FORBIDDEN, "who", "须有具名人员 / a named person is needed", detail)
     }
 
-    pub fn plan_unknown(plan: &impl std::fmt::Display) -> Self {
-        let detail = format!("没有预案 {plan}；见 weir plan list / no plan {plan}; see plan list");
-        Self::new(StatusCode::NOT_FOUND, "plan-unknown", "预案不存在 / no such plan", detail)
-    }
-
     pub fn zone_unknown(zone: &impl std::fmt::Display) -> Self {
         let detail = format!("没有广播区 {zone}；请刷新后重选 / no zone {zone}; reload and choose");
         Self::new(StatusCode::NOT_FOUND, "zone-unknown", "广播区不存在 / no such zone", detail)
@@ -119,49 +114,6 @@ impl Problem {
         let detail =
             format!("没有执行号 {id}；请刷新执行面板 / there is no run {id}; reload the board");
         Self::new(StatusCode::NOT_FOUND, "activation-unknown", "没有这次执行 / no such run", detail)
-    }
-
-    /// Nobody is tried once more.
-    pub fn not_again(why: impl Into<String>) -> Self {
-        Self::new(StatusCode::CONFLICT, "not-again", "未再联系 / nobody is tried again", why)
-    }
-
-    pub fn trunk_unknown(number: &str) -> Self {
-        let detail = format!(
-            "目录中没有外线 {number}；见 weir trunk list / no line {number}; see trunk list"
-        );
-        Self::new(StatusCode::NOT_FOUND, "trunk-unknown", "外线不存在 / no such line", detail)
-    }
-
-    pub fn telephone_unknown(number: &str) -> Self {
-        let detail = format!(
-            "目录中没有话机 {number}；见 weir telephone list / no telephone {number}; see weir telephone \
-             list"
-        );
-        Self::new(
-            StatusCode::NOT_FOUND,
-            "telephone-unknown",
-            "话机不存在 / no such telephone",
-            detail,
-        )
-    }
-
-    pub fn not_forwarded(why: &str) -> Self {
-        let title = "设置未更改 / the settings were not changed";
-        Self::new(StatusCode::CONFLICT, "telephone-settings", title, why.to_owned())
-    }
-
-    pub fn voice_message(is_unknown: bool, why: String) -> Self {
-        match is_unknown {
-            true => {
-                let title = "留言不存在 / no such message";
-                Self::new(StatusCode::NOT_FOUND, "voice-message-unknown", title, why)
-            }
-            false => {
-                let title = "语音信箱出错 / voicemail failed";
-                Self::new(StatusCode::SERVICE_UNAVAILABLE, "voicemail", title, why)
-            }
-        }
     }
 
     pub fn call_unknown(id: &str) -> Self {
@@ -181,94 +133,15 @@ impl Problem {
         Self::new(StatusCode::NOT_FOUND, "conference-unknown", title, detail)
     }
 
-    pub fn nobody_to_invite(named: &str) -> Self {
-        let detail = format!(
-            "{named} 不是目录中的人员或分机，本站也没有中继可以外呼；请核对号码 / {named} is no person and \
-             no number of the directory, and this site has no trunk to call out; check the number"
-        );
-        Self::new(StatusCode::BAD_REQUEST, "nobody-to-invite", "无法邀请 / cannot invite", detail)
-    }
-
-    pub fn conference(error: &impl std::fmt::Display) -> Self {
-        let title = "会商未召集 / the conference was not opened";
-        Self::new(StatusCode::CONFLICT, "conference", title, error.to_string())
-    }
-
-    pub fn camera_unknown(camera: &str) -> Self {
-        let detail = format!(
-            "目录中没有摄像机 {camera}；请刷新后重选 / the directory has no camera {camera}; reload and \
-             choose"
-        );
-        let title = "摄像机不存在 / no such camera";
-        Self::new(StatusCode::NOT_FOUND, "camera-unknown", title, detail)
-    }
-
-    pub fn viewer_unknown(viewer: &str) -> Self {
-        let detail =
-            format!("没有观看会话 {viewer}，可能已结束 / no viewer {viewer}; it may be over");
-        Self::new(StatusCode::NOT_FOUND, "viewer-unknown", "会话不存在 / no such viewer", detail)
-    }
-
-    pub fn no_still(camera: &str) -> Self {
-        let detail = format!(
-            "摄像机 {camera} 暂无静止画面；链路带宽不足时才有，动态画面请用 WHEP / camera {camera} has no \
-             still yet: there are some while the link is thin; moving pictures come by WHEP"
-        );
-        Self::new(StatusCode::NOT_FOUND, "no-still", "暂无静止画面 / no still", detail)
-    }
-
-    pub fn no_pictures() -> Self {
-        let detail = "本节点不向浏览器提供画面；请在配置中加 [webrtc] / this node shows no pictures; \
-                      give it [webrtc]";
-        Self::new(StatusCode::CONFLICT, "no-pictures", "不提供画面 / no pictures", detail)
-    }
-
-    pub fn no_telephones() -> Self {
-        let detail =
-            "本节点未接电话；请在配置中加 [sip] / this node has no telephones; give it [sip]";
-        Self::new(StatusCode::CONFLICT, "no-telephones", "未接电话 / no telephones", detail)
-    }
-
-    pub fn no_console_phones() -> Self {
-        let detail = "本节点不提供控制台话机；请在配置中加 [sip] 和 [webrtc]，或连接另一节点 / this \
-                      node serves no console telephones; give it [sip] and [webrtc], or use \
-                      another node";
-        let title = "没有控制台话机 / no console telephones";
-        Self::new(StatusCode::SERVICE_UNAVAILABLE, "no-console-phones", title, detail)
-    }
-
-    pub fn no_extension(person: &impl std::fmt::Display) -> Self {
-        let detail = format!(
-            "{person} 没有可在本站使用的分机；请管理员在目录中登记，或登录所在站点的节点 / {person} has no \
-             extension to use here; have one entered in the directory, or sign in at your own site"
-        );
-        Self::new(StatusCode::CONFLICT, "no-extension", "没有分机 / no extension", detail)
-    }
-
-    pub fn line_unknown(detail: impl Into<String>) -> Self {
-        Self::new(StatusCode::NOT_FOUND, "line-unknown", "线路不存在 / no such line", detail)
-    }
-
     /// An order that the call's, or the line's, state does not allow.
     pub fn phone(detail: impl Into<String>) -> Self {
         Self::new(StatusCode::CONFLICT, "phone", "现在不行 / not now", detail)
-    }
-
-    pub fn not_sdp() -> Self {
-        let detail = "请以 application/sdp 发送会话描述 / send the offer as application/sdp";
-        let title = "类型不符 / content type";
-        Self::new(StatusCode::UNSUPPORTED_MEDIA_TYPE, "content-type", title, detail)
     }
 
     /// A recording or a text that cannot become a sound.
     pub fn sound(name: &str, detail: impl Into<String>) -> Self {
         let title = "音频未能就绪，未作更改 / a sound could not be made, nothing changed";
         Self::new(StatusCode::UNPROCESSABLE_ENTITY, name, title, detail)
-    }
-
-    pub fn intent_unknown() -> Self {
-        let detail = "本节点没有发出过此请求 / this node did not send such an intent";
-        Self::new(StatusCode::NOT_FOUND, "intent-unknown", "请求不存在 / no such intent", detail)
     }
 
     pub fn busy(detail: impl Into<String>) -> Self {
@@ -281,17 +154,6 @@ impl Problem {
         Self::new(StatusCode::INTERNAL_SERVER_ERROR, "no-randomness", "内部错误 / internal", detail)
     }
 
-    pub fn no_ca() -> Self {
-        let detail = "本节点没有 CA 密钥；请在投票节点上执行 / this node holds no CA key; run this \
-                      on a voter";
-        Self::new(StatusCode::CONFLICT, "no-ca", "无法签发 / cannot issue", detail)
-    }
-
-    /// What the nodes, as they are now, do not allow.
-    pub fn member(name: &str, detail: impl Into<String>) -> Self {
-        Self::new(StatusCode::CONFLICT, name, "未作更改 / nothing changed", detail)
-    }
-
     /// What is asked for needs a format that the cluster does not write yet.
     pub fn not_upgraded(detail: impl Into<String>) -> Self {
         let title = "升级尚未完成 / the upgrade is not finished";
@@ -300,17 +162,6 @@ impl Problem {
 
     pub fn bad_request(detail: impl Into<String>) -> Self {
         Self::new(StatusCode::BAD_REQUEST, "bad-request", "请求有误 / bad request", detail)
-    }
-
-    pub fn no_emulation() -> Self {
-        let detail = "配置中没有 [emulate] / the configuration has no [emulate] section";
-        Self::new(StatusCode::CONFLICT, "no-emulation", "无链路模拟 / no emulated link", detail)
-    }
-
-    pub fn rehearsed() -> Self {
-        let detail = "已有演练在进行；请等它结束，或用 weir rehearse end 提前恢复 / a rehearsal runs already; \
-                      wait for its end, or weir rehearse end";
-        Self::new(StatusCode::CONFLICT, "rehearsed", "演练进行中 / rehearsing", detail)
     }
 
     pub fn denied(why: impl Into<String>) -> Self {
@@ -323,52 +174,9 @@ impl Problem {
         Self::new(StatusCode::FORBIDDEN, "through-plan", title, why.message().to_string())
     }
 
-    /// The plan is not what the person saw.
-    pub fn plan_changed(said: &BilingualText) -> Self {
-        let title = "预案已改动，未启动 / the plan has changed, not started";
-        Self::new(StatusCode::CONFLICT, "plan-changed", title, said.to_string())
-    }
-
-    pub fn nothing_plays(zone: &str) -> Self {
-        let detail = format!(
-            "{zone} 现在没有这种模式的广播；请刷新 / nothing of that mode plays in {zone}; reload"
-        );
-        Self::new(StatusCode::CONFLICT, "nothing-plays", "没有广播 / nothing plays", detail)
-    }
-
     pub fn not_signed_in() -> Self {
         let detail = "请登录 / sign in: POST /api/v1/session";
         Self::new(StatusCode::UNAUTHORIZED, "not-signed-in", "未登录 / not signed in", detail)
-    }
-
-    pub fn sign_in_refused() -> Self {
-        let detail = "人员或密码不对；忘记密码请管理员用 weir person passwd 重设 / wrong person \
-                      or password; an administrator sets a new one with weir person passwd";
-        Self::new(StatusCode::UNAUTHORIZED, "sign-in-refused", "登录被拒绝 / refused", detail)
-    }
-
-    pub fn no_role(person: &impl std::fmt::Display) -> Self {
-        let detail = format!(
-            "{person} 在目录中没有角色；请管理员授予 / {person} holds no role in the directory; \
-             an administrator may grant one"
-        );
-        Self::new(StatusCode::FORBIDDEN, "denied", "没有权限 / not permitted", detail)
-    }
-
-    pub fn too_many_tries(wait_s: u64) -> Self {
-        let detail =
-            format!("尝试过多，请 {wait_s} 秒后再试 / too many tries; try again in {wait_s} s");
-        let title = "请稍后再试 / wait";
-        let problem = Self::new(StatusCode::TOO_MANY_REQUESTS, "too-many-tries", title, detail);
-        Self { retry_after_s: Some(wait_s), ..problem }
-    }
-
-    pub fn other_origin() -> Self {
-        let detail = "请求来自其他网页或未加密的网址，未执行；请用 https:// 打开控制台，反向代理也须提供 HTTPS / \
-                      the request came from another site's page, or from one without https; \
-                      nothing was done. Open the console by https://, which a reverse proxy must \
-                      offer, too";
-        Self::new(StatusCode::FORBIDDEN, "other-origin", "来源不符 / other origin", detail)
     }
 
     pub fn streams_full() -> Self {
@@ -379,11 +187,6 @@ impl Problem {
         Self { retry_after_s: Some(10), ..problem }
     }
 
-    pub fn no_line(key: &str) -> Self {
-        let detail = format!("白板上没有 {key}；见 weir board list / the board has no line {key}");
-        Self::new(StatusCode::NOT_FOUND, "line-unwritten", "没有这一行 / no such line", detail)
-    }
-
     /// A read that the cluster could not vouch for.
     pub(crate) fn unread(error: &ReadError) -> Self {
         let (name, title) = match error {
@@ -392,16 +195,6 @@ impl Problem {
         };
         let problem = Self::new(StatusCode::SERVICE_UNAVAILABLE, name, title, error.to_string());
         Self { retry_after_s: Some(1), ..problem }
-    }
-
-    /// Whoever was away for too long reads everything anew.
-    pub fn compacted(oldest: u64) -> Self {
-        let detail = format!(
-            "修订 {oldest} 及以前的变化已不保留；请重新读取全部内容，再从其 Weir-Revision 续订 / changes \
-             up to revision {oldest} are not kept any more; read everything anew, and follow from \
-             the Weir-Revision of that answer"
-        );
-        Self::new(StatusCode::GONE, "compacted", "变化已不保留 / not kept any more", detail)
     }
 
     pub fn too_large(most: usize) -> Self {
@@ -420,12 +213,6 @@ impl Problem {
     pub fn body_slow() -> Self {
         let detail = "请求到达过慢；请重发 / the body came too slowly; send it again";
         Self::new(StatusCode::REQUEST_TIMEOUT, "too-slow", "请求超时 / timed out", detail)
-    }
-
-    pub fn password_length() -> Self {
-        let detail =
-            "密码须为 8 个字符以上、512 字节以内 / a password takes 8 characters to 512 bytes";
-        Self::new(StatusCode::BAD_REQUEST, "password-length", "密码长度不符 / length", detail)
     }
 
     pub fn nothing_here() -> Self {

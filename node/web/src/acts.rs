@@ -13,6 +13,7 @@ use weir_model::id::CallId;
 use weir_model::intent::Mode;
 use weir_plans::api::plans::{self, RunDetails};
 
+use crate::problems;
 use crate::state::Web;
 
 #[derive(Debug, Deserialize)]
@@ -28,7 +29,7 @@ pub(crate) async fn stop(
     headers: HeaderMap,
     Json(stop): Json<StopZone>,
 ) -> Result<Json<SentIntent>, Problem> {
-    let run = web.paging(&zone, stop.mode).ok_or_else(|| Problem::nothing_plays(&zone))?;
+    let run = web.paging(&zone, stop.mode).ok_or_else(|| problems::nothing_plays(&zone))?;
     let (site, activation) = run;
     let about = RunDetails { mode: stop.mode, ..RunDetails::of(site) };
     plans::abort(State(web.core.clone()), Path(activation), headers, Json(about)).await

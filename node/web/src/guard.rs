@@ -19,6 +19,7 @@ use weir_http::input::IMPORT_MAX_BYTES;
 use weir_http::problem::Problem;
 
 use crate::connection_slots::ConnectionSlot;
+use crate::problems;
 use crate::server::Source;
 use crate::state::Web;
 
@@ -58,7 +59,7 @@ pub(crate) async fn same_origin(request: Request, next: Next) -> Response {
     if is_own(request.method(), request.headers()) {
         next.run(request).await
     } else {
-        Problem::other_origin().into_response()
+        problems::other_origin().into_response()
     }
 }
 
@@ -78,7 +79,7 @@ pub(crate) async fn signed_in(
     if known.is_none_or(|person| person.roles.is_empty()) {
         let (who, route) = (session.person.to_string(), (request.method(), request.uri().path()));
         web.core.access.refused(Some(who), from, route, StatusCode::FORBIDDEN);
-        return Problem::no_role(&session.person).into_response();
+        return problems::no_role(&session.person).into_response();
     }
     let Ok(person) = HeaderValue::from_str(session.person.as_str()) else {
         return Problem::not_signed_in().into_response();

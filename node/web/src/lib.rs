@@ -17,6 +17,7 @@ mod openapi;
 pub mod other_consoles;
 mod phone;
 mod phone_conference;
+mod problems;
 pub mod reachability;
 mod reading;
 pub mod records;

@@ -22,6 +22,7 @@ use weir_media::softphone::{
 use weir_model::directory::{Action, StarCode};
 use weir_model::id::{CallId, PersonId};
 
+use crate::problems;
 use crate::session::{Session, SessionUse};
 use crate::state::Web;
 
@@ -118,7 +119,7 @@ pub(crate) fn offer_refused(error: &LineError) -> Problem {
 pub(crate) fn act_refused(error: &ActError, call: &str) -> Problem {
     let said = error.to_string();
     match error {
-        ActError::NoLine => Problem::line_unknown(said),
+        ActError::NoLine => problems::line_unknown(said),
         ActError::NoCall => Problem::call_unknown(call),
         ActError::NotConnected | ActError::NotNow => Problem::phone(said),
         ActError::Number | ActError::Keys => Problem::bad_request(said),
@@ -139,11 +140,11 @@ pub(crate) fn admit_offer<'a>(
     let kind = headers.get(header::CONTENT_TYPE).and_then(|kind| kind.to_str().ok());
     let kind = kind.and_then(|kind| kind.split(';').next()).unwrap_or_default();
     if !kind.trim().eq_ignore_ascii_case(SDP) {
-        return Err(Problem::not_sdp());
+        return Err(problems::not_sdp());
     }
-    let phones = web.phones().ok_or_else(Problem::no_console_phones)?;
+    let phones = web.phones().ok_or_else(problems::no_console_phones)?;
     let number = web.console_number(&session.person);
-    let number = number.ok_or_else(|| Problem::no_extension(&session.person))?;
+    let number = number.ok_or_else(|| problems::no_extension(&session.person))?;
     if !web.core.site.serves() {
         // It may any moment; the page tries again.
         return Err(Problem::busy(
@@ -219,8 +220,8 @@ async fn guard(
 
 /// The line of the path, and who serves it: a line takes orders of its own person only.
 pub(crate) fn line<'a>(web: &'a Web, id: &str) -> Result<(&'a Softphones, LineId), Problem> {
-    let phones = web.phones().ok_or_else(Problem::no_console_phones)?;
-    let id = id.parse().map_err(|_| Problem::line_unknown(ActError::NoLine.to_string()))?;
+    let phones = web.phones().ok_or_else(problems::no_console_phones)?;
+    let id = id.parse().map_err(|_| problems::line_unknown(ActError::NoLine.to_string()))?;
     Ok((phones, id))
 }
 
@@ -238,11 +239,12 @@ impl<'a> OwnLine<'a> {
         let (phones, id) = line(web, id)?;
         let view = phones.seen(session.person.as_str());
         if view.line != Some(id) {
-            return Err(Problem::line_unknown(ActError::NoLine.to_string()));
+            return Err(problems::line_unknown(ActError::NoLine.to_string()));
         }
         let number = web.console_number(&session.person);
-        let number = number.ok_or_else(|| Problem::no_extension(&session.person))?;
-        let telephony = web.exchange.telephony.as_deref().ok_or_else(Problem::no_console_phones)?;
+        let number = number.ok_or_else(|| problems::no_extension(&session.person))?;
+        let telephony =
+            web.exchange.telephony.as_deref().ok_or_else(problems::no_console_phones)?;
         Ok(Self { telephony, phones, id, number, calls: view.calls })
     }
 

@@ -19,6 +19,7 @@ use weir_model::directory::{Directory, Role, narrow};
 use weir_model::id::{PersonId, RecordId};
 
 use crate::other_consoles::OtherConsole;
+use crate::problems;
 use crate::server::Source;
 use crate::session::{self, Session};
 use crate::session_token::{SessionToken, TokenUse, is_believed};
@@ -95,7 +96,7 @@ fn refused(web: &Web, person: &PersonId, source: &Source) -> Problem {
     let (who, from) = (Some(person.to_string()), source.0.to_string());
     let route = (&Method::POST, "/api/v1/session");
     web.core.access.refused(who, from, route, StatusCode::UNAUTHORIZED);
-    Problem::sign_in_refused()
+    problems::sign_in_refused()
 }
 
 /// A person's name as a Chinese keyboard or a clipboard gives it.
@@ -111,13 +112,13 @@ pub(crate) async fn sign_in(
 ) -> Result<Response, Problem> {
     // No name of a person: nobody's, and not worth a place in a table.
     let person: PersonId =
-        as_typed(&sign_in.person).parse().map_err(|_| Problem::sign_in_refused())?;
+        as_typed(&sign_in.person).parse().map_err(|_| problems::sign_in_refused())?;
     let state = web.core.consensus.view().borrow().state.clone();
     // All spellings share their tries, whether or not there is such a person.
     let throttled = person.as_str().to_ascii_lowercase().parse().unwrap_or_else(|_| person.clone());
     let person = state.directory.person_typed(person);
     let begun = web.tries.begin(&throttled, source.network(), Instant::now());
-    let one_try = begun.map_err(|wait| Problem::too_many_tries(wait.as_secs() + 1))?;
+    let one_try = begun.map_err(|wait| problems::too_many_tries(wait.as_secs() + 1))?;
     let known = state.directory.people.get(&person);
     let phc = known.and_then(|_| state.passwords.get(&person)).cloned();
     let mark = phc.as_ref().map(Phc::mark);
@@ -137,7 +138,7 @@ pub(crate) async fn sign_in(
     };
     web.tries.right(one_try);
     if known.roles.is_empty() {
-        return Err(Problem::no_role(&person));
+        return Err(problems::no_role(&person));
     }
     if let Some(before) = web.session(&headers).await {
         web.sign_out(&before).await;

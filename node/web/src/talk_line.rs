@@ -18,6 +18,7 @@ use weir_model::directory::Action;
 use weir_rules::talk::TALK_CODE;
 
 use crate::phone::{self, SESSION_CHECK_INTERVAL};
+use crate::problems;
 use crate::session::Session;
 use crate::state::Web;
 
@@ -114,7 +115,7 @@ fn console(web: &Web, session: &Session, id: &str) -> Result<String, Problem> {
     let number = web
         .console_number(&session.person)
         .filter(|_| [view.line, view.coming].contains(&Some(id)));
-    number.ok_or_else(|| Problem::line_unknown(ActError::NoLine.to_string()))
+    number.ok_or_else(|| problems::line_unknown(ActError::NoLine.to_string()))
 }
 
 pub(crate) async fn close(

@@ -21,6 +21,7 @@ use weir_model::id::SiteId;
 use weir_model::intent::{IntentBody, Priority, Window};
 use weir_model::journal::EffectKey;
 
+use crate::problems;
 use crate::state::Web;
 use crate::view::board;
 
@@ -110,8 +111,8 @@ pub(crate) async fn again(
         }
     }
     match told.why {
-        Some(why) if told.asked == 0 => Err(Problem::not_again(why)),
-        None if told.asked == 0 => Err(Problem::not_again(
+        Some(why) if told.asked == 0 => Err(problems::not_again(why)),
+        None if told.asked == 0 => Err(problems::not_again(
             "已无未接通的人，请看执行面板 / nobody is left who was not reached; see the board",
         )),
         _ => Ok(Json(told)),

@@ -7,6 +7,7 @@ mod endpoints;
 pub mod feature;
 mod findings;
 pub mod membership;
+mod problems;
 pub mod records;
 pub mod rehearsal;
 pub mod routes;

@@ -5,6 +5,7 @@ pub mod cli;
 mod endpoints;
 pub mod feature;
 pub mod passwords;
+mod problems;
 pub mod pulls;
 pub mod routes;
 pub mod service;

@@ -9,6 +9,7 @@ pub mod failover;
 pub mod feature;
 mod findings;
 mod metrics;
+mod problems;
 pub mod records;
 pub mod routes;
 pub mod setup;

@@ -4,5 +4,6 @@ pub mod api;
 pub mod cli;
 pub mod effects;
 pub mod feature;
+mod problems;
 pub mod records;
 pub mod routes;

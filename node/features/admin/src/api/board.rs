@@ -13,6 +13,7 @@ use weir_http::problem::Problem;
 use weir_model::cluster::BoardLine;
 use weir_model::cluster::decision::{Decision, Outcome};
 
+use crate::problems;
 use crate::state::Shared;
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -69,7 +70,7 @@ pub(crate) async fn show(
     agreed: CommittedState,
     Path(key): Path<String>,
 ) -> Result<Response, Problem> {
-    let line = agreed.view.state.board.get(key.as_str()).ok_or_else(|| Problem::no_line(&key))?;
+    let line = agreed.view.state.board.get(key.as_str()).ok_or_else(|| problems::no_line(&key))?;
     Ok(agreed.answer(&BoardEntry { line: (&**line).into(), key }))
 }
 

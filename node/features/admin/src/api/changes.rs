@@ -23,6 +23,7 @@ use weir_http::problem::Problem;
 use weir_model::cluster::decision::MemberRole;
 use weir_model::cluster::{Event, EventKind};
 
+use crate::problems;
 use crate::state::{AdminApi, Shared};
 
 /// Where nothing happens, a bookmark comes this often.
@@ -127,7 +128,7 @@ pub async fn open(
     let events = api.consensus.events();
     // Said before the stream begins, where a program sees it.
     match events.after(after).await {
-        Err(EventsError::Compacted { oldest }) => return Err(Problem::compacted(oldest)),
+        Err(EventsError::Compacted { oldest }) => return Err(problems::compacted(oldest)),
         Err(error @ (EventsError::Unwritten | EventsError::Disk(_))) => {
             return Err(Problem::internal(error.to_string()));
         }

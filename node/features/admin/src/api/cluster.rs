@@ -21,6 +21,7 @@ use weir_model::cluster::decision::{Decision, Member, MemberRole};
 use weir_transport::{ShaperParams, Token};
 
 use super::members;
+use crate::problems;
 use crate::state::Shared;
 
 /// How long a token may wait to be used, unless said otherwise.
@@ -165,7 +166,7 @@ pub(crate) async fn mint_for(
     headers: &HeaderMap,
     mint: MintToken,
 ) -> Result<Minted, Problem> {
-    let ca = core.ca.get().ok_or_else(Problem::no_ca)?;
+    let ca = core.ca.get().ok_or_else(problems::no_ca)?;
     let ttl_s = mint.ttl_s.unwrap_or(TOKEN_TTL_S);
     if ttl_s == 0 || ttl_s > TOKEN_TTL_MAX_S {
         let most = TOKEN_TTL_MAX_S;
@@ -224,7 +225,7 @@ pub(crate) async fn shape(
     State(api): Shared,
     Json(shape): Json<LinkEmulation>,
 ) -> Result<Json<LinkEmulation>, Problem> {
-    let control = api.shaper.as_ref().ok_or_else(Problem::no_emulation)?;
+    let control = api.shaper.as_ref().ok_or_else(problems::no_emulation)?;
     control.set(shape.of(control.params()));
     tracing::warn!(?shape, "the emulated link was changed / 模拟链路已更改");
     Ok(Json(shape))

@@ -20,6 +20,7 @@ use weir_transport::Token;
 use super::cluster::{MintToken, mint_for};
 use super::members;
 use super::secrets::{self, SecretsRequest};
+use crate::problems;
 use crate::records::{KitEvent, KitRecord};
 use crate::state::Shared;
 
@@ -175,7 +176,7 @@ pub(crate) async fn issue(
     if api.sites.peer_of(&site.id).is_some() {
         let detail = "该应急箱已在集群中；如要重新发放，请先吊销 / this kit is in the cluster; revoke it \
             before you issue it again";
-        return Err(Problem::member("kit-in-use", detail));
+        return Err(problems::member("kit-in-use", detail));
     }
     let record = api.records.get(KitRecord::id(&site.id)).await?;
     let mint = MintToken { role: MemberRole::Learner, ttl_s: request.ttl_s.or(Some(TOKEN_TTL_S)) };

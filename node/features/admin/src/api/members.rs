@@ -21,6 +21,7 @@ use weir_model::id::NodeId;
 use weir_transport::{Class, Urgency};
 
 use super::cluster::{MintToken, mint_for};
+use crate::problems;
 use crate::state::Shared;
 
 /// How long a node may take to say that it is there, on the ground and behind a dish.
@@ -79,7 +80,7 @@ pub(crate) async fn spare(core: &Core, id: NodeId) -> Result<(), Problem> {
         return Ok(());
     }
     let all = left.len();
-    Err(Problem::member(
+    Err(problems::member(
         "voters-needed",
         format!(
             "没有它，{all} 个投票节点中只有 {well} 个应答，集群将无法决策；请先恢复或换下无应答的节点（weir \
@@ -96,7 +97,7 @@ async fn worthy(core: &Core, member: &Member) -> Result<(), Problem> {
     let advice = voters::suggest(&state, &heard).into_iter().find(|one| one.node == member.id);
     match advice.map(|one| one.why) {
         Some(RoleReason::Satellite) => Err(Problem::refused(&Refusal::SatelliteVoter)),
-        Some(RoleReason::Silent | RoleReason::Irreplaceable) => Err(Problem::member(
+        Some(RoleReason::Silent | RoleReason::Irreplaceable) => Err(problems::member(
             "node-silent",
             format!(
                 "{0} 没有应答，或不参与决策；请先启动它或恢复链路，再提升；它的 weir status 会说明原因 / {0} \
@@ -155,7 +156,7 @@ pub(crate) async fn replace(
             "{name} 仍在应答；若确要替换，请先停止它 / {name} still answers; if it is to be replaced, \
              stop it first"
         );
-        return Err(Problem::member("node-answers", detail));
+        return Err(problems::member("node-answers", detail));
     }
     spare(&api, member.id).await?;
     // Two decisions cannot share the key of the request.

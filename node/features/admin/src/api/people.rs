@@ -11,6 +11,7 @@ use weir_http::problem::Problem;
 use weir_model::cluster::decision::{Decision, Outcome};
 use weir_model::id::PersonId;
 
+use crate::problems;
 use crate::state::Shared;
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -36,7 +37,7 @@ pub(crate) async fn set_password(
         return Err(unknown());
     }
     if !new.password.is_long_enough() {
-        return Err(Problem::password_length());
+        return Err(problems::password_length());
     }
     let phc = api.passwords.hash(new.password).await.map_err(|error| match error {
         Unchecked::Busy => Problem::busy(error.to_string()),

@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use weir_http::decision::author;
 use weir_http::problem::Problem;
 
+use crate::problems;
 use crate::rehearsal::{CUT_MAX_S, RehearsedFault, RunningRehearsal, STANDSTILL_MAX_S};
 use crate::state::Shared;
 
@@ -40,7 +41,7 @@ pub(crate) async fn begin(
     let what = (fault, host, Duration::from_secs(for_s));
     // It goes on when whoever asked has left: what began is ended by the same task.
     let begun = api.sites.tasks.spawn(api.rehearsals.clone().begin(who, what)).await;
-    begun.ok().flatten().map(Json).ok_or_else(Problem::rehearsed)
+    begun.ok().flatten().map(Json).ok_or_else(problems::rehearsed)
 }
 
 /// Ends one early; a node that stands still hears nobody.

@@ -14,6 +14,7 @@ use weir_http::problem::Problem;
 use weir_model::cluster::decision::{Decision, Member, Outcome};
 use weir_model::format::NEWEST_LEVEL;
 
+use crate::problems;
 use crate::state::Shared;
 
 /// How long a member may take to say what it reads, on the ground and behind a dish.
@@ -110,7 +111,7 @@ fn leader_is_older(leader: &Member) -> Problem {
          program; upgrade and restart it first",
         leader.name
     );
-    Problem::member("leader-older", detail)
+    problems::member("leader-older", detail)
 }
 
 fn not_ready(left: &[&(Member, Option<u8>)]) -> Problem {
@@ -122,7 +123,7 @@ fn not_ready(left: &[&(Member, Option<u8>)]) -> Problem {
     let without: Vec<String> =
         left.iter().map(|(member, _)| format!("--without {}", member.name)).collect();
     let (older, silent, without) = (names(false), names(true), without.join(" "));
-    Problem::member(
+    problems::member(
         "members-not-upgraded",
         format!(
             "程序较旧：{older}；无应答：{silent}。请先升级它们；或执行 weir upgrade finish \

@@ -12,6 +12,7 @@ use weir_media::webrtc::{OfferError, ViewerAnswer};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::CameraId;
 
+use crate::problems;
 use crate::service::{CameraStatus, CameraUnavailable, Still};
 use crate::state::{Shared, VideoApi};
 
@@ -97,8 +98,8 @@ pub fn essence(api: &VideoApi) -> Vec<CameraAnswer> {
 
 pub fn unseen(camera: &str, why: CameraUnavailable) -> Problem {
     match why {
-        CameraUnavailable::NoCamera => Problem::camera_unknown(camera),
-        CameraUnavailable::NoBrowsers => Problem::no_pictures(),
+        CameraUnavailable::NoCamera => problems::camera_unknown(camera),
+        CameraUnavailable::NoBrowsers => problems::no_pictures(),
         CameraUnavailable::Picture(full) => Problem::busy(full.to_string()),
         CameraUnavailable::Offer(error) => match error {
             OfferError::Full(_) | OfferError::Busy | OfferError::Stopped => {
@@ -116,7 +117,7 @@ pub fn unseen(camera: &str, why: CameraUnavailable) -> Problem {
 }
 
 pub fn named(camera: &str) -> Result<CameraId, Problem> {
-    camera.parse().map_err(|_| Problem::camera_unknown(camera))
+    camera.parse().map_err(|_| problems::camera_unknown(camera))
 }
 
 pub(crate) async fn list(State(api): Shared) -> Json<CamerasAnswer> {
@@ -162,7 +163,7 @@ pub(crate) async fn leave(
     Path(viewer): Path<String>,
 ) -> Result<StatusCode, Problem> {
     let ended = viewer.parse().is_ok_and(|viewer| api.video.end(viewer));
-    if ended { Ok(StatusCode::OK) } else { Err(Problem::viewer_unknown(&viewer)) }
+    if ended { Ok(StatusCode::OK) } else { Err(problems::viewer_unknown(&viewer)) }
 }
 
 /// The last still, and how old it is.
@@ -172,7 +173,7 @@ pub(crate) async fn still(
 ) -> Result<Response, Problem> {
     let id = named(&camera)?;
     let still = api.video.still(&id).map_err(|why| unseen(&camera, why))?;
-    let Still { jpeg, age_ms } = still.ok_or_else(|| Problem::no_still(&camera))?;
+    let Still { jpeg, age_ms } = still.ok_or_else(|| problems::no_still(&camera))?;
     let headers = [
         (header::CONTENT_TYPE, HeaderValue::from_static("image/jpeg")),
         (header::CACHE_CONTROL, HeaderValue::from_static("no-store")),

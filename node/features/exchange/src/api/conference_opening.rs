@@ -18,6 +18,7 @@ use weir_model::id::{ConferenceId, PersonId, SiteId};
 
 use super::conferences::invited;
 use crate::conferences::ManualConference;
+use crate::problems;
 use crate::state::{ExchangeApi, Shared};
 use crate::telephony::dial_in::end_when_left;
 
@@ -93,7 +94,7 @@ pub async fn convene(
 ) -> Result<(ConferenceId, String), Problem> {
     let directory = api.consensus.view().borrow().state.directory.clone();
     let wanted = read(api, &directory, &asked)?;
-    let Some(telephony) = &api.telephony else { return Err(Problem::no_telephones()) };
+    let Some(telephony) = &api.telephony else { return Err(problems::no_telephones()) };
     let conferences = &telephony.conferences;
     let (told, _unread) = mpsc::channel(REPORTS_MAX);
     let order_in = async |number: String| {
@@ -119,7 +120,7 @@ pub async fn convene(
             api.sites.tasks.spawn(end_when_left(conferences.clone(), room, stop));
         }
     }
-    opened.map_err(|error| Problem::conference(&error))?;
+    opened.map_err(|error| problems::conference(&error))?;
     if by.is_some() {
         let note = format!("发起会商 {number} / opened conference {number}");
         // People are rung already, and a slow disk must not hold up whoever has called them.

@@ -14,8 +14,8 @@ use weir_media::conference::{
 use weir_model::directory::Directory;
 use weir_model::id::{ConferenceId, PersonId, SiteId};
 
-use crate::conferences;
 use crate::state::{ExchangeApi, Shared};
+use crate::{conferences, problems};
 
 /// The rank of whoever has the node's own socket.
 const ADMIN_RANK: u8 = u8::MAX;
@@ -238,5 +238,5 @@ pub(crate) fn invited(
         return Ok(conferences::invited(directory, &directory.attendee(person, site)));
     }
     let invited = conferences::number(directory, site, &config.numbering(), named);
-    invited.ok_or_else(|| Problem::nobody_to_invite(named))
+    invited.ok_or_else(|| problems::nobody_to_invite(named))
 }

@@ -12,6 +12,7 @@ use weir_http::problem::Problem;
 use weir_model::directory::{ExtensionKind, ExtensionRecord, ForwardWhen, plain_number};
 use weir_model::id::Extension;
 
+use crate::problems;
 use crate::state::{ExchangeApi, Shared};
 use crate::telephony::Telephony;
 use crate::telephony::number_settings::TelephoneSettings;
@@ -74,7 +75,7 @@ fn own<'n>(
 ) -> Result<(&'n Telephony, ExtensionRecord), Problem> {
     let directory = api.consensus.view().borrow().state.directory.clone();
     let known = directory.extensions.get(number).filter(|one| rings(one)).cloned();
-    let known = known.ok_or_else(|| Problem::telephone_unknown(number))?;
+    let known = known.ok_or_else(|| problems::telephone_unknown(number))?;
     let here = api.telephony.as_deref().filter(|_| known.site == api.config.site);
     let elsewhere = || {
         Problem::bad_request(format!(
@@ -130,13 +131,13 @@ pub(crate) async fn set(
     for (_, to) in forwards.into_iter().filter(|(old, new)| old != new) {
         if let Some(to) = to {
             may_forward(&telephony.router, &number, to)
-                .map_err(|declined| Problem::not_forwarded(&declined.reason))?;
+                .map_err(|declined| problems::not_forwarded(&declined.reason))?;
         }
     }
     let settings = before.with(&new);
     let number: Extension = known.number.clone();
     let kept = telephony.numbers.set(&api.sites, &number, settings).await;
-    kept.map_err(|error| Problem::not_forwarded(&error.to_string()))?;
+    kept.map_err(|error| problems::not_forwarded(&error.to_string()))?;
     for (zh, en) in changes(&old, &new) {
         // The setting holds though the journal is busy.
         if let Err(error) = api.site.note(who.clone(), format!("{number}：{zh} / {en}")).await {

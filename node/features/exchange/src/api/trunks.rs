@@ -12,6 +12,7 @@ use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::{Change, ChangeSet, Directory, ExtensionRecord, Record, Trunk};
 use weir_model::id::Extension;
 
+use crate::problems;
 use crate::state::{ExchangeApi, Shared};
 use crate::telephony::Telephony;
 
@@ -128,7 +129,7 @@ pub(crate) async fn list(State(api): Shared) -> Json<TrunksAnswer> {
 }
 
 fn named(directory: &Directory, number: &str) -> Result<(Extension, Trunk), Problem> {
-    let unknown = || Problem::trunk_unknown(number);
+    let unknown = || problems::trunk_unknown(number);
     let number: Extension = number.parse().map_err(|_| unknown())?;
     let line = directory.extensions.get(&number).ok_or_else(unknown)?;
     let all = directory.trunks_of(&line.site);

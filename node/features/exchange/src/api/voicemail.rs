@@ -11,6 +11,7 @@ use weir_http::decision::author;
 use weir_http::problem::Problem;
 use weir_http::ranges::wave_in_ranges;
 
+use crate::problems;
 use crate::state::{ExchangeApi, Shared};
 use crate::telephony::softphone;
 use crate::telephony::voicemail::{VoiceMessage, Voicemail, VoicemailError};
@@ -61,7 +62,7 @@ fn may_hear(core: &Core, headers: &HeaderMap, mailbox: &str) -> Result<bool, Pro
 }
 
 fn voicemail(api: &ExchangeApi) -> Result<&Voicemail, Problem> {
-    let telephony = api.telephony.as_deref().ok_or_else(Problem::no_telephones)?;
+    let telephony = api.telephony.as_deref().ok_or_else(problems::no_telephones)?;
     Ok(&telephony.voicemail)
 }
 
@@ -129,6 +130,6 @@ pub(crate) async fn remove(
 
 impl From<VoicemailError> for Problem {
     fn from(error: VoicemailError) -> Self {
-        Self::voice_message(matches!(error, VoicemailError::Unknown), error.to_string())
+        problems::voice_message(matches!(error, VoicemailError::Unknown), error.to_string())
     }
 }

@@ -15,6 +15,8 @@ use weir_http::problem::Problem;
 use weir_model::id::{ActivationId, IntentId};
 use weir_model::intent::{Intent, IntentBody, IntentStatus, Priority};
 
+use crate::problems;
+
 /// How long a site is asked to stop what may have arrived: as long as a page may sound.
 const ABORT_TIMEOUT_MS: u64 = 30 * 60_000;
 
@@ -23,7 +25,7 @@ pub(crate) async fn delivery(
     Path(intent): Path<String>,
 ) -> Result<Json<IntentProgress>, Problem> {
     let id: IntentId = parse("intent", &intent)?;
-    let order = core.outbox.order(&id).ok_or_else(Problem::intent_unknown)?;
+    let order = core.outbox.order(&id).ok_or_else(problems::intent_unknown)?;
     Ok(Json(order.into()))
 }
 
@@ -34,7 +36,7 @@ pub(crate) async fn withdraw(
 ) -> Result<Json<IntentProgress>, Problem> {
     let id: IntentId = parse("intent", &intent)?;
     let who = person(&core, &headers)?;
-    let order = core.outbox.order(&id).ok_or_else(Problem::intent_unknown)?;
+    let order = core.outbox.order(&id).ok_or_else(problems::intent_unknown)?;
     let directory = core.consensus.view().borrow().state.directory.clone();
     may_take_back(&directory, &who, &order.intent)
         .map_err(|no| Problem::denied(no.message().to_string()))?;
@@ -59,8 +61,8 @@ pub(crate) async fn withdraw(
     let (block, abort) = (sign(&core, &abort(id))?, sign(&core, &abort(IntentId(own)))?);
     let aborts = Aborts { block, abort, not_after };
     let withdrawal = core.outbox.withdraw::<Runtime>(&id, aborts, INTENT_ANSWER_TIMEOUT).await;
-    withdrawal.ok_or_else(Problem::intent_unknown)?;
-    let order = core.outbox.order(&id).ok_or_else(Problem::intent_unknown)?;
+    withdrawal.ok_or_else(problems::intent_unknown)?;
+    let order = core.outbox.order(&id).ok_or_else(problems::intent_unknown)?;
     Ok(Json(order.into()))
 }
 

@@ -20,6 +20,7 @@ use weir_model::intent::{IntentBody, Mode, Priority, Window};
 use weir_model::journal::Target;
 
 use super::plan_changes;
+use crate::problems;
 
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct PlanAnswer {
@@ -65,14 +66,18 @@ pub(crate) async fn launch(
     let plan: PlanId = parse("plan", &plan)?;
     let site: SiteId = parse("site", &launch.site)?;
     let directory = core.consensus.view().borrow().state.directory.clone();
-    let known = directory.plans.get(&plan).ok_or_else(|| Problem::plan_unknown(&plan))?;
+    let known = directory.plans.get(&plan).ok_or_else(|| problems::plan_unknown(&plan))?;
     let priority = Priority::of(known.level);
     if let Some(seen) = launch.version.filter(|seen| *seen != known.version) {
         let was = core.sounds.versions.numbered(&plan, seen);
-        return Err(Problem::plan_changed(&plan_changes::since(&plan, was.as_deref(), &directory)));
+        return Err(problems::plan_changed(&plan_changes::since(
+            &plan,
+            was.as_deref(),
+            &directory,
+        )));
     }
     let version =
-        directory.plan_hash(&plan).ok().flatten().ok_or_else(|| Problem::plan_unknown(&plan))?;
+        directory.plan_hash(&plan).ok().flatten().ok_or_else(|| problems::plan_unknown(&plan))?;
     let window_ms = window(launch.not_after_s)?;
     let body = IntentBody::Launch { plan, version };
     send(&core, &headers, site, (body, launch.mode, priority), (window_ms, 1)).await

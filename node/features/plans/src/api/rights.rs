@@ -4,11 +4,11 @@ use axum::Json;
 use axum::extract::Path;
 use weir_core::state::Core;
 use weir_http::input::parse;
-use weir_http::problem::Problem;
 use weir_http::rights::{Asker, RightResult, denied};
 use weir_model::directory::{Action, RoleKind, StepKind};
 
 use super::plans::{LaunchBody, RunDetails};
+use crate::problems;
 
 pub(crate) fn launch(
     asker: &Asker<'_, Core>,
@@ -16,7 +16,7 @@ pub(crate) fn launch(
 ) -> RightResult {
     let (id, site) = (parse("plan", &plan)?, parse("site", &launch.site)?);
     if !asker.directory.plans.contains_key(&id) {
-        return Err(Problem::plan_unknown(&id));
+        return Err(problems::plan_unknown(&id));
     }
     asker.directory.may_start(&asker.person, &id, &site).map(drop).map_err(|no| denied(&no))
 }

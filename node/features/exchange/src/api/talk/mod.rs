@@ -22,6 +22,7 @@ use weir_rules::talk::{CALL_MEMBERS_MAX, TalkCall, TalkCallKind};
 use self::answer::{
     RadioAnswer, TalkAnswer, TalkCallAnswer, TalkCallsAnswer, TalkGroupAnswer, TalkMemberAnswer,
 };
+use crate::problems;
 use crate::state::{ExchangeApi, Shared};
 use crate::talk::Talk;
 use crate::talk::calls::{NewTalkCall, TalkError};
@@ -75,7 +76,7 @@ impl From<TalkError> for Problem {
 }
 
 pub fn talk(api: &ExchangeApi) -> Result<&Arc<Talk>, Problem> {
-    api.telephony.as_ref().map(|own| &own.talk).ok_or_else(Problem::no_telephones)
+    api.telephony.as_ref().map(|own| &own.talk).ok_or_else(problems::no_telephones)
 }
 
 fn shown(talk: &Talk, id: RecordId, call: &TalkCall) -> Result<Json<TalkCallAnswer>, Problem> {
