@@ -3,6 +3,7 @@
 // which nobody can say whether it arrived. It never repeats a request by itself.
 
 import type { Problem } from '../contract';
+import { prefs } from './prefs.svelte';
 
 /** The node answered, and said no. */
 export class Refused extends Error {
@@ -90,7 +91,9 @@ async function reach<T>(
   try {
     const { signal } = cut;
     const plain = { signal, cache: 'no-store' as const, credentials: 'same-origin' as const };
-    response = await fetch(path, { ...plain, ...init });
+    const headers = new Headers(init.headers);
+    headers.set('weir-language', prefs.lang);
+    response = await fetch(path, { ...plain, ...init, headers });
     if (response.ok) return { response, read: await read(response) };
     refusal = await response.text();
   } catch (error) {
