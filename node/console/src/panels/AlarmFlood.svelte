@@ -22,8 +22,10 @@
   let unfolded = $state(false);
   const open = $derived(alarms.filter(needsAttention));
   const level = $derived(ALARM_LEVELS.filter((one) => alarms.some((a) => a.level === one)).at(-1));
+  /** An alarm that has ended never stands for one that lasts. */
+  const shown = $derived(alarms.find((one) => one.cleared_ms === null) ?? alarms[0]);
   /** Beside the text of one alarm, the badge is read as that alarm's. */
-  const shownLevel = $derived(unfolded ? level : alarms[0].level);
+  const shownLevel = $derived(unfolded ? level : shown.level);
 
   /** An alarm that is refused, such as one of another site, does not hold up the rest. */
   async function acknowledge(all: Alarm[]) {
@@ -38,7 +40,7 @@
   }
 </script>
 
-<li data-testid="flood-{alarms[0].flood}" data-level={level} data-acknowledged={open.length === 0}>
+<li data-testid="flood-{shown.flood}" data-level={level} data-acknowledged={open.length === 0}>
   <div class="head">
     <button
       type="button" aria-expanded={unfolded} onclick={() => (unfolded = !unfolded)}
@@ -48,14 +50,14 @@
       {t('alarms.flood', { n: alarms.length })}
     </button>
     {#if shownLevel}<LevelBadge level={shownLevel} />{/if}
-    <b class="grow">{#if !unfolded}{alarmText(alarms[0])} …{/if}</b>
-    {#if !unfolded && alarms[0].cleared_ms !== null}
-      <b class="num small">{t('alarms.cleared', { at: moment(alarms[0].cleared_ms, clock.node) })}</b>
+    <b class="grow">{#if !unfolded}{alarmText(shown)} …{/if}</b>
+    {#if !unfolded && shown.cleared_ms !== null}
+      <b class="num small">{t('alarms.cleared', { at: moment(shown.cleared_ms, clock.node) })}</b>
     {/if}
-    {#if !unfolded && alarms[0].station}
-      {#key alarms[0].station}<AlarmReading station={alarms[0].station} />{/key}
+    {#if !unfolded && shown.station}
+      {#key shown.station}<AlarmReading station={shown.station} />{/key}
     {/if}
-    {#if !unfolded}<AlarmOffers alarm={alarms[0]} {actions} />{/if}
+    {#if !unfolded}<AlarmOffers alarm={shown} {actions} />{/if}
     {#if open.length > 0}
       <button
         type="button" aria-disabled={requester.busy} data-testid="flood-acknowledge"

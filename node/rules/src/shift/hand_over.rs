@@ -4,23 +4,28 @@ use weir_dispatch::alarm::{Alarm, RaisedAlarm};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::{RecordId, SiteId, WallMs};
 
-/// An alarm, and the lower levels of its station that it stands for.
+/// An alarm, and the lower levels and ended crossings of its station that it stands for.
 pub struct AlarmLine<'a> {
     alarm: &'a Alarm,
     pub raised: &'a RaisedAlarm,
     /// The newest of them names the line, so a signer is shown one that came while he read.
     pub newest: (WallMs, RecordId),
     lower_unacknowledged: usize,
+    repeats_unacknowledged: usize,
 }
 
 impl AlarmLine<'_> {
     /// An alarm that has ended never stands for one that lasts.
     fn covers(&self, other: &Self) -> bool {
         let (own, lower) = (&self.raised.cause, &other.raised.cause);
+        let is_repeat = own.level == lower.level
+            && self.raised.kind == other.raised.kind
+            && other.alarm.cleared().is_some()
+            && (self.alarm.cleared().is_none() || self.newest > other.newest);
         own.station.is_some()
             && own.station == lower.station
             && lower.level.is_some()
-            && own.level > lower.level
+            && (own.level > lower.level || is_repeat)
             && (self.alarm.cleared().is_none() || other.alarm.cleared().is_some())
     }
 
@@ -31,9 +36,15 @@ impl AlarmLine<'_> {
             zh = format!("（另有 {count} 条较低级别告警未确认）{zh}");
             en = format!("({count} more of a lower level not acknowledged) {en}");
         }
+        if let count @ 1.. = self.repeats_unacknowledged {
+            zh = format!("（同级别另有 {count} 次未确认）{zh}");
+            en = format!("({count} more of this level not acknowledged) {en}");
+        }
         if self.alarm.cleared().is_some() && self.raised.cause.gravity().is_some() {
             zh = format!("（已结束，未确认）{zh}");
             en = format!("(ended, not acknowledged) {en}");
+        } else if self.alarm.acknowledged.is_none() {
+            (zh, en) = (format!("（未确认）{zh}"), format!("(not acknowledged) {en}"));
         }
         BilingualText { zh, en }
     }
@@ -43,14 +54,24 @@ impl AlarmLine<'_> {
 pub fn alarm_lines<'a>(alarms: &'a [(RecordId, Alarm)], site: &SiteId) -> Vec<AlarmLine<'a>> {
     let own = alarms.iter().filter_map(|(id, alarm)| {
         let raised = alarm.raised.as_ref().filter(|raised| raised.site == *site)?;
-        Some(AlarmLine { alarm, raised, newest: (raised.at, *id), lower_unacknowledged: 0 })
+        Some(AlarmLine {
+            alarm,
+            raised,
+            newest: (raised.at, *id),
+            lower_unacknowledged: 0,
+            repeats_unacknowledged: 0,
+        })
     });
     let (covered, mut lines): (Vec<_>, Vec<_>) =
         own.clone().partition(|one| own.clone().any(|other| other.covers(one)));
     for lower in covered {
         if let Some(line) = lines.iter_mut().find(|line| line.covers(&lower)) {
             line.newest = line.newest.max(lower.newest);
-            line.lower_unacknowledged += usize::from(lower.alarm.acknowledged.is_none());
+            let count = match line.raised.cause.level == lower.raised.cause.level {
+                true => &mut line.repeats_unacknowledged,
+                false => &mut line.lower_unacknowledged,
+            };
+            *count += usize::from(lower.alarm.acknowledged.is_none());
         }
     }
     lines
@@ -88,10 +109,10 @@ mod tests {
     #[test]
     fn the_levels_of_a_station_are_one_line_that_counts_the_unacknowledged() {
         let seen = &[Acknowledged];
-        assert_eq!(lines(&[(1, Blue, seen), (1, Red, &[])]), ["1 Red"]);
+        assert_eq!(lines(&[(1, Blue, seen), (1, Red, &[])]), ["1 （未确认）Red"]);
         assert_eq!(
             lines(&[(1, Blue, &[]), (1, Yellow, &[]), (1, Red, seen), (2, Blue, &[])]),
-            ["2 （另有 2 条较低级别告警未确认）Red", "3 Blue"]
+            ["2 （另有 2 条较低级别告警未确认）Red", "3 （未确认）Blue"]
         );
     }
 
@@ -99,16 +120,26 @@ mod tests {
     fn a_level_that_has_ended_hides_none_that_lasts() {
         assert_eq!(
             lines(&[(1, Blue, &[]), (1, Orange, &[Cleared]), (1, Red, &[Cleared])]),
-            ["0 Blue", "2 （已结束，未确认）（另有 1 条较低级别告警未确认）Red"]
+            ["0 （未确认）Blue", "2 （已结束，未确认）（另有 1 条较低级别告警未确认）Red"]
         );
     }
 
     #[test]
+    fn a_level_that_was_crossed_three_times_is_one_line() {
+        let ended = (1, Orange, &[Cleared][..]);
+        assert_eq!(
+            lines(&[ended, ended, (1, Orange, &[])]),
+            ["2 （未确认）（同级别另有 2 次未确认）Orange"]
+        );
+        assert_eq!(lines(&[ended; 3]), ["2 （已结束，未确认）（同级别另有 2 次未确认）Orange"]);
+    }
+
+    #[test]
     fn a_new_lower_level_has_to_be_read_before_signing() {
-        assert_eq!(lines(&[(1, Red, &[])]), ["0 Red"]);
+        assert_eq!(lines(&[(1, Red, &[])]), ["0 （未确认）Red"]);
         assert_eq!(
             lines(&[(1, Red, &[]), (1, Blue, &[])]),
-            ["1 （另有 1 条较低级别告警未确认）Red"]
+            ["1 （未确认）（另有 1 条较低级别告警未确认）Red"]
         );
     }
 }
