@@ -300,6 +300,27 @@ async function aFoldedGroupIsOver(page, set) {
   await says(group, '青龙水库', '已恢复');
 }
 
+/** The ended alarm is the more pressing, since nobody has acknowledged it. */
+async function anEndedAlarmHidesNone(page, set) {
+  await set('trip=2&clear=a3');
+  await page.evaluate(() => fetch('/api/v1/alarms/a4/acknowledge', { method: 'POST' }));
+  const group = page.getByTestId('flood-f2');
+  await group.getByTestId('flood-unfold').click();
+  await says(group, '周铁柱');
+  await group.getByTestId('flood-unfold').click();
+  must(!(await group.innerText()).includes('已恢复'), 'an acknowledged alarm that lasts is called over');
+}
+
+async function aLongHandOverBeginsAtItsTop(page, set) {
+  await set('alarms=30');
+  await page.evaluate(() => { location.hash = '#/duty/hand-over'; });
+  await page.getByTestId('signature-outgoing').getByRole('button').click();
+  const dialog = page.locator('dialog[open]');
+  const item = await dialog.getByTestId('open-item').first().boundingBox();
+  const head = await dialog.locator('header').boundingBox();
+  must(item.y >= head.y + head.height, 'the first item is scrolled out of sight');
+}
+
 /** Nobody may take a log that is withheld for an empty one. */
 async function aWithheldLogSaysSo(page) {
   for (const part of ['log', 'hand-over']) {
@@ -373,8 +394,10 @@ try {
   await set('quiet=on&many=on', 'reset');
   await page.reload();
   await step('a folded group that is over', aFoldedGroupIsOver);
+  await step('an ended alarm in a lasting group', anEndedAlarmHidesNone);
   await step('a withheld log', aWithheldLogSaysSo);
   await step('a withdrawal to a site that is cut off', aWithdrawalIsCutOff);
+  await step('a long hand-over', aLongHandOverBeginsAtItsTop);
 } finally {
   await browser.close();
 }

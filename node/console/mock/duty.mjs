@@ -101,7 +101,7 @@ function sound(one, range) {
 }
 
 /** A site without a schedule. Its empty log is withheld from the officers of other sites. */
-function shifts({ path: [, site, , which], sites = [site] }) {
+function shifts({ path: [, site, , which], sites = [site] }, alarms) {
   const now_ms = Date.now();
   const day = (starts_ms) => ({
     starts_ms, ends_ms: starts_ms + DAY_MS, leader: null, officers: [], substitutes: [],
@@ -111,7 +111,10 @@ function shifts({ path: [, site, , which], sites = [site] }) {
   const head = { site, now_ms, utc_offset_minutes: 480, may_write: false, scheduled: false };
   return which === undefined ? { ...head, shifts: [today] } : {
     ...head, ...today, next: day(today.ends_ms), is_withheld: !sites.includes(site), reports: {},
-    entries: [], proposed: [], open: [], hand_over: { items: null, signatures: [], may_sign: [] },
+    entries: [], proposed: [], hand_over: { items: null, signatures: [], may_sign: ['outgoing'] },
+    open: alarms.map(({ id, text_zh, text_en }) => ({
+      key: `alarm/${id}`, kind: 'alarm', text_zh, text_en, shift_ms: null, entry: null,
+    })),
   };
 }
 
@@ -161,7 +164,7 @@ export class Duty {
     if (about === 'supervision') return ok({ verbs: VERBS[asked.role] });
     if (about === 'emergency-mode') return ok({ sites: this.sites });
     if (about === 'sites' && what === 'emergency-mode') return this.#switchMode(id, asked);
-    if (about === 'sites' && what === 'shifts') return ok(shifts(asked));
+    if (about === 'sites' && what === 'shifts') return ok(shifts(asked, this.alarms));
     if (about === 'alarms' && what === 'shelve') return this.#shelve(id, asked);
     if (about === 'alarms') return id === undefined ? ok({ alarms: this.alarms }) : this.#acknowledge(id, asked);
     if (about === 'call-recordings') return id === undefined ? this.#search(asked) : this.#recording(id, what, asked);

@@ -28,7 +28,8 @@
     const before = document.activeElement;
     dialog.showModal();
     const first = dialog.querySelector<HTMLElement>('[data-first]');
-    first?.focus();
+    // A long dialog is read from its top.
+    first?.focus({ preventScroll: true });
     return () => {
       if (dialog.open) dialog.close();
       if (before instanceof HTMLElement && before.isConnected) before.focus();
