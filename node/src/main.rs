@@ -6,8 +6,6 @@ mod config_check;
 mod features;
 mod inbound;
 mod routes;
-#[cfg(test)]
-mod samples;
 mod wiring;
 
 use std::process::ExitCode;

@@ -20,6 +20,8 @@ pub mod ports;
 pub mod records;
 pub mod run_owner;
 pub mod runtime_state;
+#[cfg(test)]
+mod samples;
 pub mod search;
 pub mod sheet_worker;
 pub mod site_table;

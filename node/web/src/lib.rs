@@ -25,6 +25,8 @@ mod remote_pages;
 mod rights;
 mod router;
 pub mod routes;
+#[cfg(test)]
+mod samples;
 mod screen_sources;
 mod server;
 pub mod session;

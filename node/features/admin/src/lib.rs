@@ -11,4 +11,6 @@ mod problems;
 pub mod records;
 pub mod rehearsal;
 pub mod routes;
+#[cfg(test)]
+mod samples;
 pub mod state;

@@ -7,6 +7,8 @@ mod endpoints;
 pub mod feature;
 pub mod recovery;
 pub mod routes;
+#[cfg(test)]
+mod samples;
 mod secret_files;
 pub mod service;
 pub mod state;

@@ -12,6 +12,8 @@ mod metrics;
 mod problems;
 pub mod records;
 pub mod routes;
+#[cfg(test)]
+mod samples;
 pub mod setup;
 pub mod state;
 pub mod talk;
