@@ -25,5 +25,3 @@ pub mod transcode;
 pub use weir_media_rules::failover;
 pub use weir_media_rules::paging::{LIVE_MAX_MS, PageStatus, SpeakerState, VoiceFrame, is_quiet};
 pub use weir_media_rules::queue;
-pub use weir_sip as sip;
-pub use weir_video::{self as video, camera, webrtc};

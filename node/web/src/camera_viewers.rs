@@ -12,7 +12,7 @@ use axum::response::Response;
 use tokio::time::{Instant, MissedTickBehavior, interval_at};
 use weir_cameras::api::cameras;
 use weir_http::problem::Problem;
-use weir_media::webrtc::ViewerId;
+use weir_video::webrtc::ViewerId;
 
 use crate::session::{Session, has_a_role};
 use crate::state::Web;

@@ -110,7 +110,7 @@ impl Web {
 pub(crate) fn offer_refused(error: &LineError) -> Problem {
     let said = error.to_string();
     match error {
-        LineError::Offer(weir_media::webrtc::OfferError::TooLong) => Problem::too_large(64 << 10),
+        LineError::Offer(weir_video::webrtc::OfferError::TooLong) => Problem::too_large(64 << 10),
         LineError::Offer(_) => Problem::bad_request(said),
         LineError::Full(_) | LineError::Busy | LineError::Stopped => Problem::busy(said),
     }

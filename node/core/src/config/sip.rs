@@ -5,8 +5,8 @@ use std::net::{IpAddr, SocketAddr};
 use anyhow::Context;
 use serde::Deserialize;
 use weir_media::rtp::{Ports, PortsError};
-use weir_media::sip::Algorithm;
 use weir_model::directory::Numbering;
+use weir_sip::Algorithm;
 
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]

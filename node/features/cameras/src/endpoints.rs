@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use weir_core::endpoint::Registry;
-use weir_media::video::VideoRequest;
 use weir_model::codec::Stored;
 use weir_transport::Class;
+use weir_video::VideoRequest;
 
 use crate::state::VideoApi;
 

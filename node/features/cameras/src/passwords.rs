@@ -12,8 +12,8 @@ use anyhow::Context;
 use serde::{Deserialize, Serialize};
 use weir_core::config::Config;
 use weir_core::text_file;
-use weir_media::camera::host_of;
 use weir_model::id::{CameraId, Hash};
+use weir_video::camera::host_of;
 
 /// Longest file that is read.
 const FILE_BYTES: u64 = 1 << 20;

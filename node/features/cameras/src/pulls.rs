@@ -11,9 +11,9 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_consensus::site::EffectReport;
 use weir_dispatch::plan::{EffectAction, EffectOrder};
-use weir_media::video::{CameraFaultKind, Watch, WatchState};
 use weir_model::id::CameraId;
 use weir_model::journal::{EffectKey, EffectResult, Proof};
+use weir_video::{CameraFaultKind, Watch, WatchState};
 
 use crate::service::{CameraUnavailable, NodeVideo};
 

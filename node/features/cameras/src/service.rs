@@ -15,18 +15,18 @@ use weir_consensus::store::AppliedView;
 use weir_core::config::Config;
 use weir_core::sites::Sites;
 use weir_core::wakeup::next_tick;
-use weir_media::camera::WorkerProgram;
-use weir_media::video::{
-    AskNode, CameraSource, SendVideoDatagram, VideoParts, VideoStats, Videos, Watch, WatchState,
-};
-use weir_media::webrtc::{
-    LivePicture, OfferError, PictureError, ViewerAnswer, ViewerId, ViewerLimits, ViewerStats,
-    Viewers,
-};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::Camera;
 use weir_model::id::{CameraId, NodeId, SiteId};
 use weir_transport::{Admission, AdmissionClass, Class, Urgency};
+use weir_video::camera::WorkerProgram;
+use weir_video::webrtc::{
+    LivePicture, OfferError, PictureError, ViewerAnswer, ViewerId, ViewerLimits, ViewerStats,
+    Viewers,
+};
+use weir_video::{
+    AskNode, CameraSource, SendVideoDatagram, VideoParts, VideoStats, Videos, Watch, WatchState,
+};
 
 use crate::passwords::{CameraLogin, CameraPasswords};
 
@@ -276,7 +276,7 @@ impl NodeVideo {
         within: Duration,
     ) -> Result<Option<(Vec<u8>, u64)>, CameraUnavailable> {
         let watch = self.look(camera, VIEWER_TIMEOUT)?;
-        let taken = tokio::time::timeout(within, weir_media::video::snapshot(&watch, &self.worker));
+        let taken = tokio::time::timeout(within, weir_video::snapshot(&watch, &self.worker));
         Ok(taken.await.ok().flatten())
     }
 
@@ -318,7 +318,7 @@ fn sources(
     agreed: watch::Receiver<Arc<AppliedView>>,
     own: SiteId,
     passwords: CameraPasswords,
-) -> weir_media::video::CameraOf {
+) -> weir_video::CameraOf {
     Arc::new(move |camera| {
         let view = agreed.borrow();
         let known = view.state.directory.cameras.get(camera)?;

@@ -1,9 +1,9 @@
 //! The metrics of telephones, loudspeakers, lines and the threads that carry voice.
 
 use weir_media::paging::PagerCounters;
-use weir_media::sip::{CarrierStatus, LineState, SipCounters};
 use weir_media::softphone::PhoneStats;
 use weir_ops::{CarrierReading, ConsolesReading, Counted, IntersiteReading, MediaReading, Reading};
+use weir_sip::{CarrierStatus, LineState, SipCounters};
 
 use crate::findings;
 use crate::state::ExchangeApi;

@@ -7,10 +7,10 @@ use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use serde::{Deserialize, Serialize};
 use weir_http::problem::Problem;
-use weir_media::video::WatchState;
-use weir_media::webrtc::{OfferError, ViewerAnswer};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::CameraId;
+use weir_video::WatchState;
+use weir_video::webrtc::{OfferError, ViewerAnswer};
 
 use crate::problems;
 use crate::service::{CameraStatus, CameraUnavailable, Still};

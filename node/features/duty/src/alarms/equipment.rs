@@ -14,10 +14,10 @@ use weir_core::records::Records;
 use weir_core::records::alarms::NewAlarm;
 use weir_core::sites::Sites;
 use weir_dispatch::alarm::AlarmCause;
-use weir_media::sip::{LineState, Sip};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::{Directory, EscalationPolicy, Level, Watched};
 use weir_model::id::CameraId;
+use weir_sip::{LineState, Sip};
 
 const LOOK_INTERVAL: Duration = Duration::from_secs(1);
 const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(15);

@@ -7,10 +7,10 @@ use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
 use weir_http::directory_edit::{self, Edit, Edited};
 use weir_http::problem::Problem;
-use weir_media::sip::{CarrierStatus, LineState};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::{Change, ChangeSet, Directory, ExtensionRecord, Record, Trunk};
 use weir_model::id::Extension;
+use weir_sip::{CarrierStatus, LineState};
 
 use crate::problems;
 use crate::state::{ExchangeApi, Shared};

@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 
 use weir_media::conference::SavedConference;
 use weir_media::failover::HandoverMessage;
-use weir_media::sip::{DialogNote, SavedBinding};
 use weir_model::id::{CallId, ConferenceId};
+use weir_sip::{DialogNote, SavedBinding};
 
 use crate::telephony::saved::SavedCalls;
 

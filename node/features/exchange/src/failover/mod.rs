@@ -25,8 +25,8 @@ use weir_core::config::Config;
 use weir_core::config::pair::PairConfig;
 use weir_media::call::CallState;
 use weir_media::failover::{HandoverMessage, PairRole, ServiceClaim};
-use weir_media::sip::SavedBinding;
 use weir_model::cluster::decision::Member;
+use weir_sip::SavedBinding;
 
 use self::handover::HandoverState;
 use self::parts::{Lease, PairPartner, PairParts};

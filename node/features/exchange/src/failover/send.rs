@@ -15,9 +15,9 @@ use weir_consensus::site::{SiteRequest, SiteResponse};
 use weir_core::endpoint::{CallOptions, Served, call};
 use weir_core::sites;
 use weir_media::failover::{HandoverMessage, PairRole, ServiceClaim};
-use weir_media::sip::SavedBinding;
 use weir_model::codec;
 use weir_model::id::{CallId, ConferenceId, NodeId};
+use weir_sip::SavedBinding;
 use weir_transport::{Class, Link, Urgency};
 
 use super::parts::{PairPartner, PairParts};
@@ -221,7 +221,7 @@ async fn tell(link: &Link, to: NodeId, epoch: u64) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use weir_media::sip::Transport;
+    use weir_sip::Transport;
 
     use super::*;
 

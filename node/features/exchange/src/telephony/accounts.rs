@@ -11,10 +11,10 @@ use weir_consensus::live::LiveValues;
 use weir_consensus::store::AppliedView;
 use weir_core::numbers::{self, devices};
 use weir_core::sites::Sites;
-use weir_media::sip::{Account, Accounts, CarrierConfig, Emergency};
 use weir_model::cluster::{SipSecret, State};
 use weir_model::directory::{Directory, Numbering};
 use weir_model::id::{Extension, SiteId};
+use weir_sip::{Account, Accounts, CarrierConfig, Emergency};
 
 use super::lamps;
 use super::trunk_passwords::TrunkPasswords;

@@ -9,7 +9,7 @@ use tokio::io::AsyncWriteExt;
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
-use weir_media::sip::SavedBinding;
+use weir_sip::SavedBinding;
 
 /// Registrations are written down at most so often.
 const WRITE_INTERVAL: Duration = Duration::from_secs(1);

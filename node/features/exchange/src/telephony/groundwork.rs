@@ -18,10 +18,10 @@ use weir_media::ivr::{IvrCall, IvrDialler};
 use weir_media::leg::Dialler;
 use weir_media::paging::{Pager, PagerConfig, RandomFill};
 use weir_media::rtp::{Ports, ReservedPorts};
-use weir_media::sip::{IncomingCall, Sip};
 use weir_media::softphone::{ConsoleIncoming as FromConsole, Softphones};
 use weir_model::format::THIRD_LEVEL;
 use weir_model::id::CallId;
+use weir_sip::{IncomingCall, Sip};
 
 use super::activity::TelephoneActivity;
 use super::line_admission::EmergencyLines;

@@ -9,9 +9,9 @@ use tokio::time::sleep;
 use weir_consensus::live::{LiveScope, LiveValues};
 use weir_core::sites::Sites;
 use weir_media::call::Exchange;
-use weir_media::sip::{LampState, RemoteLamp, RemoteLamps, Sip};
 use weir_model::directory::Directory;
 use weir_model::id::SiteId;
+use weir_sip::{LampState, RemoteLamp, RemoteLamps, Sip};
 
 use super::Telephony;
 

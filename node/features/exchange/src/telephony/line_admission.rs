@@ -16,10 +16,10 @@ use weir_core::sites::Sites;
 use weir_media::call::{CallState, CallView, Declined};
 use weir_media::intersite::Admit;
 use weir_media::leg::{LineAdmission, LineRequest};
-use weir_media::sip::Sip;
 use weir_model::directory::{Directory, LOWEST_RANK};
 use weir_model::id::{Extension, NodeId};
 use weir_rules::emergency_mode::{LineVerdict, commands, judge_line};
+use weir_sip::Sip;
 use weir_transport::Admission;
 
 use super::activity::TelephoneActivity;

@@ -54,9 +54,9 @@ use weir_media::recording::CallRecorder;
 use weir_media::rtp::ReservedPorts;
 use weir_media::rtp::mixer::Mixer;
 use weir_media::rtp::relay::Relay;
-use weir_media::sip::Sip;
 use weir_media::softphone::Softphones;
 use weir_model::id::{CallId, ConferenceId};
+use weir_sip::Sip;
 
 use self::hotline::Hotline;
 use self::number_settings::NumberSettingsTable;

@@ -8,8 +8,8 @@ use tokio::sync::{mpsc, watch};
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 use weir_media::secret::REALM;
-use weir_media::sip::{IncomingCall, Sip, SipConfig, SipLimits};
 use weir_model::directory::EMERGENCY;
+use weir_sip::{IncomingCall, Sip, SipConfig, SipLimits};
 
 use super::trunk_passwords::TrunkPasswords;
 use super::{GOODBYE_POLL_INTERVAL, TelephonyParts, accounts, bindings, is_in_use};

@@ -19,11 +19,11 @@ use weir_http::input::{TEXT_CHARS_MAX, TextRequest, known_site, limited};
 use weir_http::problem::{Problem, conflict};
 use weir_http::rights::{may_command, readable_sites};
 use weir_http::signed_by::SignedBy;
-use weir_media::video::WatchState;
 use weir_model::directory::IncidentKind;
 use weir_model::id::{IncidentId, PersonId, RecordId, SiteId, WallMs};
 use weir_model::journal::About;
 use weir_rules::incident::{Incident, IncidentDefinition, IncidentEvent, IncidentExtent};
+use weir_video::WatchState;
 
 use super::journal_search::{coverage, search_turn};
 use crate::service::pictures;

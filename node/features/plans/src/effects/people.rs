@@ -23,13 +23,13 @@ use weir_dispatch::plan::{EffectAction, EffectOrder, dedupe};
 use weir_media::audio::Clip;
 use weir_media::callout::{CalloutEnd, CalloutOutcome, Callouts};
 use weir_media::recording::CallRecorder;
-use weir_media::sip::{MessageError, Sip};
 use weir_media::transcode::silence_of;
 use weir_messages::service::Messages;
 use weir_messages::sms::{Gateway, SmsOutcome};
 use weir_model::directory::{Codec, Contact, Directory, Person, Sound, ack_prompt, call_back};
 use weir_model::id::{Extension, Hash, SiteId};
 use weir_model::journal::{EffectKey, EffectResult, Proof, Target};
+use weir_sip::{MessageError, Sip};
 
 use self::person_call::PersonCall;
 

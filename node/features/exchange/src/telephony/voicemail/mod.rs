@@ -22,8 +22,8 @@ use weir_core::files::site_files::{FileKind, SiteFile, SiteFiles};
 use weir_core::site_table::{self, SiteEntries, SiteEntry, SiteTable};
 use weir_core::sites::Sites;
 use weir_media::ivr::IvrCall;
-use weir_media::sip::{MessageCount, Sip};
 use weir_model::id::{Extension, Hash, WallMs};
+use weir_sip::{MessageCount, Sip};
 
 use self::draft::{Draft, Drafts};
 use self::menu::VoicemailMenu;
