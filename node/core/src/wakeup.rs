@@ -139,7 +139,7 @@ impl Wakeup {
 mod tests {
     use std::sync::atomic::{AtomicU64, Ordering};
 
-    use tokio::time::{sleep, timeout};
+    use tokio::time::{advance, timeout};
 
     use super::*;
 
@@ -149,7 +149,7 @@ mod tests {
 
     /// A loop with one input, right after a sweep.
     async fn idle_loop() -> (watch::Sender<()>, Wakeup) {
-        sleep_until(*FIRST_TICK).await;
+        advance(FIRST_TICK.duration_since(Instant::now())).await;
         let (input, changes) = watch::channel(());
         let mut wakeup = Wakeup::new(INTERVAL).on(changes);
         assert!(wakes_after(&mut wakeup, INTERVAL).await);
@@ -178,7 +178,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_change_during_a_wait_is_answered_at_the_next_tick() {
         let (input, mut wakeup) = idle_loop().await;
-        let change = sleep(INTERVAL * 9 / 2).map(|()| input.send_replace(()));
+        let change = advance(INTERVAL * 9 / 2).map(|()| input.send_replace(()));
         assert!(tokio::join!(wakes_after(&mut wakeup, INTERVAL * 5), change).0);
     }
 
@@ -216,7 +216,7 @@ mod tests {
         let (_input, mut wakeup) = idle_loop().await;
         wakeup.again();
         wakeup.again_if(false);
-        let later = sleep(INTERVAL / 3).then(|()| next_tick(INTERVAL));
+        let later = advance(INTERVAL / 3).then(|()| next_tick(INTERVAL));
         let now = |()| Instant::now();
         let (one, other) = tokio::join!(wakeup.wait().map(now), later.map(now));
         assert_eq!(one, other);

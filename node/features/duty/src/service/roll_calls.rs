@@ -23,7 +23,7 @@ use weir_rules::roll_call::{
 
 use super::{Duty, LOOK_INTERVAL, RETRY_DELAY, RING_TIMEOUT, is_busy};
 
-const MINUTE_MS: u64 = 60_000;
+const MINUTE_DURATION_MS: u64 = 60_000;
 const OPEN_MAX: usize = 256;
 const TELEPHONES_MAX: usize = 3;
 /// How many times each telephone is tried.
@@ -70,8 +70,8 @@ impl Duty {
             let (own, now) = (&self.sites.own, clock_and_random::wall());
             let Some(schedule) = self.directory().duty_schedule(own) else { continue };
             // A schedule names whole minutes.
-            let minute = WallMs(now.0 - now.0 % MINUTE_MS);
-            wakeup.when_clock_leaves(minute..minute.plus_ms(MINUTE_MS));
+            let minute = WallMs(now.0 - now.0 % MINUTE_DURATION_MS);
+            wakeup.when_clock_leaves(minute..minute.plus_ms(MINUTE_DURATION_MS));
             // A node that was down at the time makes up for it only while it would still run.
             let due =
                 schedule.last_roll_call(now).filter(|due| now.since(*due) < ROLL_CALL_DURATION_MS);
