@@ -39,7 +39,7 @@ mod tests {
         let (first, separate) = RoleKind::ALL.split_at(5);
         let names: Vec<&str> = first.iter().map(|role| role.zh()).collect();
         let heading = format!("| | {} |", names.join(" | "));
-        let manual = include_str!("../../../docs/zh/administer/security.md");
+        let manual = include_str!("../../../docs/zh/reference/rights.md");
         assert!(manual.contains(&heading), "the manual does not say {heading}");
         for role in separate {
             let name = format!("{} `{role}`", role.zh());
