@@ -18,6 +18,7 @@ use weir_model::cluster::stamp::Stamp;
 use weir_model::codec::{self, Stored};
 use weir_model::format::{self, FIRST_LEVEL, NEWEST_LEVEL};
 use weir_model::id::{NodeId, RequestKey, WallMs};
+use weir_model::text;
 
 use crate::clocks::Clocks;
 use crate::crash;
@@ -54,18 +55,18 @@ pub type WallClock = Arc<dyn Fn() -> WallMs + Send + Sync>;
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ProposeError {
     /// It may have been decided or may still be; ask again with the same key.
-    #[error(
-        "结果未知：请用同一请求号 {key} 重试 / the outcome is unknown: ask again with the same \
-         key {key}"
-    )]
+    #[error("{}", text!(
+        "结果未知：请用同一请求号 {key} 重试",
+        "the outcome is unknown: ask again with the same key {key}"
+    ))]
     Unknown { key: RequestKey },
     /// It surely was not proposed.
-    #[error(
-        "没有可达的领导节点，未提交；本地呼叫、广播、预案不受影响 / no leader in reach, nothing \
-         proposed; calls, pages and plans go on"
-    )]
+    #[error("{}", text!(
+        "没有可达的领导节点，未提交；本地呼叫、广播、预案不受影响",
+        "no leader in reach, nothing proposed; calls, pages and plans go on"
+    ))]
     NoLeader,
-    #[error("请求过大 / the request is too large: {0}")]
+    #[error("{}", text!([("请求过大", "the request is too large"), ": {error}"], error = .0))]
     TooLarge(#[from] codec::DecodeError),
 }
 

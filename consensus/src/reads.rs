@@ -11,6 +11,7 @@ use std::time::Duration;
 use openraft::async_runtime::WatchReceiver;
 use tokio::time::{Instant, sleep, timeout_at};
 use tokio_util::sync::CancellationToken;
+use weir_model::text;
 
 use crate::cluster::Consensus;
 use crate::consistency::Consistency;
@@ -29,15 +30,15 @@ const READ_INDEX_TIMEOUT: Duration = Duration::from_secs(4);
 /// Why there is no answer but the local one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum ReadError {
-    #[error(
-        "没有多数节点可以确认；本节点现有的内容可用 consistency=local 读取 / no majority in reach to \
-         confirm it; consistency=local reads what this node has"
-    )]
+    #[error("{}", text!(
+        "没有多数节点可以确认；本节点现有的内容可用 consistency=local 读取",
+        "no majority in reach to confirm it; consistency=local reads what this node has"
+    ))]
     Unconfirmed,
-    #[error(
-        "本节点尚未赶上最新内容；请稍后再试，或用 consistency=local / this node has not caught up; try \
-         again, or read with consistency=local"
-    )]
+    #[error("{}", text!(
+        "本节点尚未赶上最新内容；请稍后再试，或用 consistency=local",
+        "this node has not caught up; try again, or read with consistency=local"
+    ))]
     Behind,
 }
 

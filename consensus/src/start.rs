@@ -10,6 +10,7 @@ use tokio_util::sync::CancellationToken;
 use weir_model::cluster::SiteNodes;
 use weir_model::cluster::decision::Profile;
 use weir_model::id::NodeId;
+use weir_model::text;
 
 use crate::clocks::Clocks;
 use crate::cluster::{Consensus, Inner, WallClock};
@@ -33,11 +34,17 @@ pub struct Settings {
 /// Why a node cannot take part.
 #[derive(Debug, thiserror::Error)]
 pub enum StartError {
-    #[error("数据无法读取 / what the disk holds cannot be read: {0}")]
+    #[error("{}", text!(
+        [("数据无法读取", "what the disk holds cannot be read"), ": {error}"],
+        error = .0
+    ))]
     Store(#[from] io::Error),
-    #[error("时序配置无效 / the timing profile is invalid: {0}")]
+    #[error("{}", text!(
+        [("时序配置无效", "the timing profile is invalid"), ": {error}"],
+        error = .0
+    ))]
     Profile(#[from] openraft::ConfigError),
-    #[error("共识无法启动 / consensus did not start: {0}")]
+    #[error("{}", text!([("共识无法启动", "consensus did not start"), ": {what}"], what = .0))]
     Raft(String),
 }
 

@@ -12,6 +12,7 @@ mod snapshot;
 mod voice;
 
 use finding::few;
+use weir_model::bilingual::halves;
 
 pub use backup::BACKUP_AGE_MAX_S;
 pub use cluster::{CLOCK_DIFFERENCE_MAX_MS, apart};
@@ -38,12 +39,12 @@ pub fn examine(seen: &Snapshot) -> Vec<Finding> {
     found.extend(seen.dead_lines.iter().map(dead_line));
     found.extend(seen.lost_numbers.iter().map(lost_number));
     found.extend(seen.fax_fault.as_deref().map(|why| {
-        let (zh, en) = why.split_once(" / ").unwrap_or((why, why));
+        let (zh, en) = halves(why);
         error(Code::FaxUnavailable, zh, en)
     }));
     found.extend(copies::examine(seen));
     found.extend(seen.database_fault.as_deref().map(|why| {
-        let (zh, en) = why.split_once(" / ").unwrap_or((why, why));
+        let (zh, en) = halves(why);
         warning(Code::HydrologicalDatabase, zh, en)
     }));
     found.extend(storage(seen));
@@ -243,7 +244,7 @@ fn lost_number((line, number): &(String, String)) -> Finding {
 }
 
 fn refused((number, words): &(String, String)) -> Finding {
-    let (why_zh, why) = words.split_once(" / ").unwrap_or((words, words));
+    let (why_zh, why) = halves(words);
     warning(
         Code::CallsRefused,
         format!(

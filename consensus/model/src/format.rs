@@ -5,6 +5,8 @@
 //! moment that a person has raised the cluster to it, and not before: until then every member
 //! may run the older program again.
 
+use crate::text;
+
 /// What the first release wrote.
 pub const FIRST_LEVEL: u8 = 1;
 /// The newest that this program reads and writes.
@@ -20,10 +22,12 @@ pub const THIRD_LEVEL: u8 = 3;
 
 /// What a person is told at a node that the cluster has left behind.
 pub fn upgrade_needed(level: u8) -> String {
-    format!(
-        "集群已使用第 {level} 级数据格式，本节点的程序只认识到第 {NEWEST_LEVEL} 级；请升级本节点的 weir。在此之前，通话、\
-         广播和预案照常，但本节点不参与决策，目录保持原样 / the cluster writes format level {level}, and the \
-         program of this node reads up to {NEWEST_LEVEL}: upgrade this node. Until then calls, \
-         pages and plans go on, but nothing is decided here, and the directory stays as it is"
+    text!(
+        "集群已使用第 {level} 级数据格式，本节点的程序只认识到第 {NEWEST_LEVEL} 级；\
+         请升级本节点的 weir。在此之前，通话、广播和预案照常，但本节点不参与决策，目录保持原样",
+        "the cluster writes format level {level}, and the program of this node reads up to \
+         {NEWEST_LEVEL}: upgrade this node. Until then calls, pages and plans go on, but nothing \
+         is decided here, and the directory stays as it is"
     )
+    .to_string()
 }

@@ -18,6 +18,7 @@ use rocksdb::{
 use rustix::fs::{FlockOperation, fcntl_lock};
 use rustix::io::Errno;
 use tokio::sync::{mpsc, oneshot};
+use weir_model::{Text, text};
 
 use super::not_writable::NotWritable;
 use super::reserve::{Reserve, give_all_back};
@@ -34,13 +35,27 @@ const UNFINISHED: &str = ".unfinished";
 /// Why the storage folder cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum OpenError {
-    #[error("打不开数据目录 {folder} / cannot open the data folder {folder}: {source}")]
+    #[error("{}", text!(
+        [("打不开数据目录 {folder}", "cannot open the data folder {folder}"), ": {source}"],
+        folder = .folder.display()
+    ))]
     Folder { folder: PathBuf, source: io::Error },
-    #[error("{folder} 中的数据库已损坏 / the database in {folder} is damaged: {reason}")]
+    #[error("{}", text!(
+        [("{folder} 中的数据库已损坏", "the database in {folder} is damaged"), ": {reason}"],
+        folder = .folder.display(),
+        reason = Text::read(.reason)
+    ))]
     Damaged { folder: PathBuf, reason: String },
-    #[error("不能写入 {folder} / cannot write to {folder}: {why}")]
+    #[error("{}", text!(
+        [("不能写入 {folder}", "cannot write to {folder}"), ": {why}"],
+        folder = .folder.display()
+    ))]
     Unwritable { folder: PathBuf, why: NotWritable },
-    #[error("打不开 {folder} 中的数据库 / cannot open the database in {folder}: {reason}")]
+    #[error("{}", text!(
+        [("打不开 {folder} 中的数据库", "cannot open the database in {folder}"), ": {reason}"],
+        folder = .folder.display(),
+        reason = Text::read(.reason)
+    ))]
     Database { folder: PathBuf, reason: String },
 }
 
@@ -260,7 +275,9 @@ impl RocksDisk {
 
     fn closed(&self) -> io::Error {
         let why = self.0.failed.get().map_or("it was closed", String::as_str);
-        let text = format!("存储已停止，请排除故障后重启 / storage has stopped, mend it: {why}");
+        let text =
+            text!([("存储已停止，请排除故障后重启", "storage has stopped, mend it"), ": {why}"])
+                .to_string();
         io::Error::new(io::ErrorKind::BrokenPipe, text)
     }
 }

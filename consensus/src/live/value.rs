@@ -1,5 +1,7 @@
 //! One live value as a node holds it, and the bounds of all of them.
 
+use weir_model::text;
+
 use super::message::SentValue;
 
 pub(super) const KEY_BYTES_MAX: usize = 64;
@@ -19,15 +21,16 @@ pub enum LiveScope {
 /// Why a value was not put.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum LiveError {
-    #[error(
-        "实时值过长，键最多 {KEY_BYTES_MAX} 字节，值最多 {VALUE_BYTES_MAX} 字节；请缩短 / a live value is too \
-         long; shorten its key to {KEY_BYTES_MAX} bytes and its value to {VALUE_BYTES_MAX}"
-    )]
+    #[error("{}", text!(
+        "实时值过长，键最多 {KEY_BYTES_MAX} 字节，值最多 {VALUE_BYTES_MAX} 字节；请缩短",
+        "a live value is too long; shorten its key to {KEY_BYTES_MAX} bytes and its value to \
+         {VALUE_BYTES_MAX}"
+    ))]
     TooLong,
-    #[error(
-        "本站的实时值已达 {VALUES_MAX} 个；请把部分设备分到其他站点 / this site has {VALUES_MAX} live values \
-         already; move some devices to another site"
-    )]
+    #[error("{}", text!(
+        "本站的实时值已达 {VALUES_MAX} 个；请把部分设备分到其他站点",
+        "this site has {VALUES_MAX} live values already; move some devices to another site"
+    ))]
     Full,
 }
 

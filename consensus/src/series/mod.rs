@@ -24,6 +24,7 @@ use weir_model::id::{Hash, NodeId, StationId};
 use crate::disk::{Batch, Disk, Family, Limit, Pair};
 use changes::{RecentChange, SeriesCursor};
 use unstored::UnstoredReadings;
+use weir_model::text;
 
 const DISK_TIMEOUT: Duration = Duration::from_secs(10);
 /// Most readings of one station in a day, which is room for every element each minute.
@@ -84,10 +85,11 @@ fn by_day(mut readings: Vec<Reading>) -> BTreeMap<Day, Vec<Reading>> {
 }
 
 fn too_many(station: &StationId) -> io::Error {
-    let text = format!(
-        "测站 {station} 一天最多保存 {DAY_READINGS_MAX} 个数值，请降低上报频率 / station {station} keeps \
-         {DAY_READINGS_MAX} values a day at most; let it report less often"
-    );
+    let text = text!(
+        "测站 {station} 一天最多保存 {DAY_READINGS_MAX} 个数值，请降低上报频率",
+        "station {station} keeps {DAY_READINGS_MAX} values a day at most; let it report less often"
+    )
+    .to_string();
     io::Error::new(io::ErrorKind::QuotaExceeded, text)
 }
 

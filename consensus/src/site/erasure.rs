@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use std::io;
 
 use tokio::sync::oneshot;
-use weir_model::codec;
 use weir_model::id::{Hash, NodeId, PersonId, SiteId};
 use weir_model::journal::{ErasedTexts, Fact, FactBody, FactId, without_texts};
+use weir_model::{both, codec, text};
 
 use super::driver::{Driver, Site};
 use super::effects::Effects;
@@ -24,25 +24,32 @@ const PAGE: Limit = Limit { count: 1024, bytes: 1 << 20 };
 /// Why nothing was erased.
 #[derive(Debug, thiserror::Error)]
 pub enum EraseError {
-    #[error("没有 {0} 号日志；请核对编号 / there is no fact {0} here; check its number")]
+    #[error("{}", text!(
+        "没有 {id} 号日志；请核对编号",
+        "there is no fact {id} here; check its number",
+        id = .0
+    ))]
     Unknown(FactId),
-    #[error(
-        "{fact} 属于站点 {site}；请在该站点的节点上执行 / {fact} is of site {site}; ask a node there"
-    )]
+    #[error("{}", text!(
+        "{fact} 属于站点 {site}；请在该站点的节点上执行",
+        "{fact} is of site {site}; ask a node there"
+    ))]
     OtherSite { fact: FactId, site: SiteId },
-    #[error(
-        "{0} 写于集群升级之前，或没有可删除的内容 / {0} was written before the cluster was upgraded, or has no \
-         text to erase"
-    )]
+    #[error("{}", text!(
+        "{id} 写于集群升级之前，或没有可删除的内容",
+        "{id} was written before the cluster was upgraded, or has no text to erase",
+        id = .0
+    ))]
     NothingToErase(FactId),
-    #[error(
-        "一次可删除 1 至 {ERASED_AT_ONCE_MAX} 条 / name 1 to {ERASED_AT_ONCE_MAX} facts at a time"
-    )]
+    #[error("{}", text!(
+        "一次可删除 1 至 {ERASED_AT_ONCE_MAX} 条",
+        "name 1 to {ERASED_AT_ONCE_MAX} facts at a time"
+    ))]
     Count,
-    #[error(
-        "日志磁盘故障，未全部删除；请排除故障后重试 / the journal's disk has failed and not all is erased; mend \
-         it, then try again"
-    )]
+    #[error("{}", text!(
+        "日志磁盘故障，未全部删除；请排除故障后重试",
+        "the journal's disk has failed and not all is erased; mend it, then try again"
+    ))]
     Unrecorded,
     #[error(transparent)]
     Busy(#[from] InboxFull),
@@ -147,7 +154,7 @@ impl<D: Disk> Reader<D> {
 }
 
 fn no_answer() -> io::Error {
-    io::Error::new(io::ErrorKind::TimedOut, "磁盘无响应 / the disk does not answer")
+    io::Error::new(io::ErrorKind::TimedOut, both!("磁盘无响应", "the disk does not answer"))
 }
 
 impl<D: Disk, E: Effects> Driver<D, E> {

@@ -8,12 +8,13 @@ use weir_model::intent::{IntentStatus, Signature, SignedIntent};
 use weir_model::journal::{
     About, EffectKey, EffectResult, ErasedTexts, Fact, FactBody, FactId, Head, Proof, RecordEvent,
 };
+use weir_model::{both, text};
 
 use super::resumed_calls::ResumedCalls;
 
 /// The site has more to do than it can hold; the sender tries again.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[error("本站任务已满，请稍后重试 / the site is busy; try again shortly")]
+#[error("{}", text!("本站任务已满，请稍后重试", "the site is busy; try again shortly"))]
 pub struct InboxFull;
 
 /// How far another node's journal is kept here now.
@@ -27,7 +28,7 @@ pub(super) struct ReplicatedHead {
 impl ReplicatedHead {
     /// The disk does not answer; the shipper tries again.
     pub(super) fn late() -> Self {
-        let why = "磁盘无响应 / the disk does not answer";
+        let why = both!("磁盘无响应", "the disk does not answer");
         Self { head: None, refused: Some(why.into()) }
     }
 }

@@ -13,6 +13,7 @@ use weir_model::journal::{
     Chain, ChainError, CorruptionKind, Fact, FactBody, FactId, Head, MergePosition, NOTE_MAX_BYTES,
     NewFact, WrittenFact, verify, verify_newest,
 };
+use weir_model::text;
 
 use super::replacement::Replacement;
 use super::unwritten_facts::UnwrittenFacts;
@@ -27,11 +28,17 @@ const LATE_DISK_TIMEOUT: Duration = Duration::from_millis(500);
 /// Why the journal cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum JournalError {
-    #[error("日志读写失败 / the journal cannot be read or written: {0}")]
+    #[error("{}", text!(
+        [("日志读写失败", "the journal cannot be read or written"), ": {error}"],
+        error = .0
+    ))]
     Disk(#[from] io::Error),
-    #[error("日志记录有误 / the journal cannot hold this fact: {0}")]
+    #[error("{}", text!(
+        [("日志记录有误", "the journal cannot hold this fact"), ": {error}"],
+        error = .0
+    ))]
     Chain(#[from] ChainError),
-    #[error("日志记录无法解读 / a fact cannot be read: {0}")]
+    #[error("{}", text!([("日志记录无法解读", "a fact cannot be read"), ": {error}"], error = .0))]
     Decode(#[from] DecodeError),
 }
 
@@ -263,11 +270,15 @@ async fn set_aside<D: Disk>(disk: &D, records: &[Pair]) -> io::Result<()> {
 /// What the journal itself says of it, to everybody.
 fn lost(after: Option<&Head>, why: &str) -> String {
     let after = after.map_or("-".into(), |head| head.id.to_string());
-    let mut text = format!(
-        "本节点的日志曾损坏，{after} 之后可能有缺失，其他站点保存的仍在；请检查磁盘 / this node's journal was \
-         damaged; some of it after {after} may be missing but for what other sites keep; check the \
-         disk ({why})"
-    );
+    let mut text = text!([
+        (
+            "本节点的日志曾损坏，{after} 之后可能有缺失，其他站点保存的仍在；请检查磁盘",
+            "this node's journal was damaged; some of it after {after} may be missing but for \
+             what other sites keep; check the disk"
+        ),
+        " ({why})"
+    ])
+    .to_string();
     while text.len() > NOTE_MAX_BYTES {
         text.pop();
     }

@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use tokio::sync::watch;
 use weir_model::cluster::Event;
+use weir_model::text;
 
 use super::machine::AppliedView;
 use super::wire::{decode, encode};
@@ -89,9 +90,10 @@ pub enum EventsError {
     #[error("events up to revision {oldest} are not kept any more")]
     Compacted { oldest: u64 },
     /// The disk took no more before it had them.
-    #[error(
-        "最新事件未能写盘，请改问其他节点 / the newest events did not reach the disk; ask another node"
-    )]
+    #[error("{}", text!(
+        "最新事件未能写盘，请改问其他节点",
+        "the newest events did not reach the disk; ask another node"
+    ))]
     Unwritten,
     #[error(transparent)]
     Disk(#[from] io::Error),

@@ -6,8 +6,8 @@ use std::io;
 
 use serde::{Deserialize, Serialize};
 use tokio::io::{AsyncRead, AsyncReadExt};
-use weir_model::codec;
 use weir_model::id::Hash;
+use weir_model::{Text, codec, text};
 
 /// How a backup begins; then come parts, each behind its [`head`].
 pub const FIRST_LINE: &[u8] = b"weir backup 1\n";
@@ -32,17 +32,22 @@ weir_model::stored! {
 /// Why a backup is of no use.
 #[derive(Debug, thiserror::Error)]
 pub enum DamagedBackup {
-    #[error("这不是 weir 的备份，请核对文件 / this is no backup of weir; check which file it is")]
+    #[error("{}", text!(
+        "这不是 weir 的备份，请核对文件",
+        "this is no backup of weir; check which file it is"
+    ))]
     NotOurs,
-    #[error(
-        "备份在 {part} 部分已损坏，请换用另一份备份（{why}） / the backup is damaged in its part {part}; \
-         use another one ({why})"
-    )]
+    #[error("{}", text!(
+        "备份在 {part} 部分已损坏，请换用另一份备份（{why}）",
+        "the backup is damaged in its part {part}; use another one ({why})",
+        why = Text::read(.why)
+    ))]
     Part { part: String, why: String },
-    #[error(
-        "备份在 {after} 部分之后损坏或中断，请换用另一份备份（{why}） / the backup is damaged or cut off \
-         after its part {after}; use another one ({why})"
-    )]
+    #[error("{}", text!(
+        "备份在 {after} 部分之后损坏或中断，请换用另一份备份（{why}）",
+        "the backup is damaged or cut off after its part {after}; use another one ({why})",
+        why = Text::read(.why)
+    ))]
     After { after: String, why: String },
 }
 

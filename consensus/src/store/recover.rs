@@ -9,6 +9,7 @@ use openraft::storage::{RaftLogReader, RaftLogStorage, RaftStateMachine};
 use weir_model::cluster::decision::{Author, Decision, Member, MemberRole, Proposal};
 use weir_model::cluster::refusal::Refusal;
 use weir_model::id::{Hash, NodeId, RequestKey};
+use weir_model::text;
 
 use super::wire::{Ballot, SnapshotHead, Voters};
 use super::{LogStore, Machine, snapshot};
@@ -27,26 +28,36 @@ pub(super) const DAMAGED: &[u8] = b"damaged";
 /// Why nothing was changed.
 #[derive(Debug, thiserror::Error)]
 pub enum RecoverError {
-    #[error("数据无法读写 / the disk cannot be read or written: {0}")]
+    #[error("{}", text!(
+        [("数据无法读写", "the disk cannot be read or written"), ": {error}"],
+        error = .0
+    ))]
     Disk(#[from] io::Error),
-    #[error(
-        "本节点不投票，不能由它恢复；请在剩下的投票节点上执行；若一个也不剩，请用 weir init 重建集群，再 \
-         weir apply 目录 / this node does not vote; run this on a voter that is left; if there is \
-         none, found the cluster anew with weir init and weir apply its directory"
-    )]
+    #[error("{}", text!(
+        "本节点不投票，不能由它恢复；请在剩下的投票节点上执行；若一个也不剩，请用 weir init \
+         重建集群，再 weir apply 目录",
+        "this node does not vote; run this on a voter that is left; if there is none, found the \
+         cluster anew with weir init and weir apply its directory"
+    ))]
     Learner,
-    #[error("没有投票节点 {0}；请核对名字 / there is no voter {0}; check the name")]
+    #[error("{}", text!(
+        "没有投票节点 {what}；请核对名字",
+        "there is no voter {what}; check the name",
+        what = .0
+    ))]
     Unknown(String),
-    #[error(
-        "{left} / {all} 个投票节点仍在，已是多数，无需恢复；请启动它们。数据库曾损坏的节点算作丢失，不要写入 \
-         --keep / {left} of {all} voters are left, a majority: nothing to recover, start them. One \
-         whose database was damaged counts as lost: leave it out of --keep"
-    )]
+    #[error("{}", text!(
+        "{left} / {all} 个投票节点仍在，已是多数，无需恢复；请启动它们。\
+         数据库曾损坏的节点算作丢失，不要写入 --keep",
+        "{left} of {all} voters are left, a majority: nothing to recover, start them. One whose \
+         database was damaged counts as lost: leave it out of --keep"
+    ))]
     Majority { left: usize, all: usize },
-    #[error(
-        "本节点的数据库曾损坏，缺少一些决定；请改在 {0} 上执行 / this node's database was damaged and \
-         lacks some decisions; run this on {0} instead"
-    )]
+    #[error("{}", text!(
+        "本节点的数据库曾损坏，缺少一些决定；请改在 {what} 上执行",
+        "this node's database was damaged and lacks some decisions; run this on {what} instead",
+        what = .0
+    ))]
     Damaged(String),
     #[error(transparent)]
     Refused(#[from] Refusal),

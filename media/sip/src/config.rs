@@ -9,6 +9,7 @@ use std::sync::Arc;
 use sha2::{Digest, Sha256};
 use weir_media_rules::sip::digest::{Algorithm, RealmError};
 use weir_model::directory::{Numbering, Trunk};
+use weir_model::text;
 
 use super::remote_lamp::RemoteLamps;
 
@@ -165,15 +166,23 @@ pub struct UnansweredChallenge {
 /// Why a SIP node did not start.
 #[derive(Debug, thiserror::Error)]
 pub enum SipStartError {
-    #[error(
-        "无法监听 SIP {transport} 地址 {address}（{source}）；请检查地址与端口是否被占用 / \
-         cannot listen for SIP over {transport} on {address} ({source}); check the address and \
+    #[error("{}", text!(
+        "无法监听 SIP {transport} 地址 {address}（{source}）；请检查地址与端口是否被占用",
+        "cannot listen for SIP over {transport} on {address} ({source}); check the address and \
          whether another program has the port"
-    )]
+    ))]
     Bind { transport: &'static str, address: SocketAddr, source: std::io::Error },
-    #[error("SIP 域（realm）无效：{0}；请修改配置 / the SIP realm cannot be used: {0}; change it")]
+    #[error("{}", text!(
+        "SIP 域（realm）无效：{error}；请修改配置",
+        "the SIP realm cannot be used: {error}; change it",
+        error = .0
+    ))]
     Realm(#[from] RealmError),
-    #[error("系统未能给出随机数：{0} / the system gave no random bytes: {0}")]
+    #[error("{}", text!(
+        "系统未能给出随机数：{what}",
+        "the system gave no random bytes: {what}",
+        what = .0
+    ))]
     Random(String),
 }
 

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 use weir_model::directory::AutoAnswer;
+use weir_model::text;
 
 /// A call to one number.
 #[derive(Debug, Clone)]
@@ -74,38 +75,52 @@ pub enum ReinvitePolicy {
 /// Why a message was not sent, or nobody knows whether it came.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum MessageError {
-    #[error("号码未注册；请检查设备是否通电联网 / not registered; check its power and network")]
+    #[error("{}", text!(
+        "号码未注册；请检查设备是否通电联网",
+        "not registered; check its power and network"
+    ))]
     NotRegistered,
-    #[error("连接已断开，须等设备重新连接 / the connection is lost; it must come back by itself")]
+    #[error("{}", text!(
+        "连接已断开，须等设备重新连接",
+        "the connection is lost; it must come back by itself"
+    ))]
     Unreachable,
-    #[error("短信发送过多；请稍后再试 / too many messages under way; try again later")]
+    #[error("{}", text!(
+        "短信发送过多；请稍后再试",
+        "too many messages under way; try again later"
+    ))]
     TooMany,
-    #[error("短信过长；请分条发送 / the message is too long; send it in parts")]
+    #[error("{}", text!("短信过长；请分条发送", "the message is too long; send it in parts"))]
     TooLarge,
-    #[error("设备未应答，是否收到无从得知 / no answer; whether it came is not known")]
+    #[error("{}", text!("设备未应答，是否收到无从得知", "no answer; whether it came is not known"))]
     Timeout,
-    #[error("SIP 正在停止 / SIP is stopping")]
+    #[error("{}", text!("SIP 正在停止", "SIP is stopping"))]
     Stopped,
 }
 
 /// Why a call was not even begun.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CallError {
-    #[error(
-        "号码 {0} 未注册；请检查设备是否通电联网 / {0} is not registered; check its power and network"
-    )]
+    #[error("{}", text!(
+        "号码 {what} 未注册；请检查设备是否通电联网",
+        "{what} is not registered; check its power and network",
+        what = .0
+    ))]
     NotRegistered(String),
-    #[error(
-        "号码 {0} 的连接已断开，须等设备重新连接 / the connection to {0} is lost; it must come back \
-         by itself"
-    )]
+    #[error("{}", text!(
+        "号码 {what} 的连接已断开，须等设备重新连接",
+        "the connection to {what} is lost; it must come back by itself",
+        what = .0
+    ))]
     Unreachable(String),
-    #[error(
-        "同时通话已达上限 {0}；请稍后再试 / {0} calls are under way, the most; try again later"
-    )]
+    #[error("{}", text!(
+        "同时通话已达上限 {number}；请稍后再试",
+        "{number} calls are under way, the most; try again later",
+        number = .0
+    ))]
     TooMany(usize),
-    #[error("呼叫内容过大 / the call's offer or name is too large")]
+    #[error("{}", text!("呼叫内容过大", "the call's offer or name is too large"))]
     TooLarge,
-    #[error("SIP 正在停止 / SIP is stopping")]
+    #[error("{}", text!("SIP 正在停止", "SIP is stopping"))]
     Stopped,
 }

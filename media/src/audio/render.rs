@@ -22,6 +22,7 @@ use tokio_util::task::TaskTracker;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::{Codec, Keyword, Lang};
 use weir_model::id::Hash;
+use weir_model::text;
 
 use super::clip::{Clip, FRAME_BYTES, FRAME_MS};
 use super::speech::{self, Speech, TtsEngine, TtsError};
@@ -101,10 +102,11 @@ impl Default for RendererLimits {
 }
 
 #[derive(Debug, thiserror::Error)]
-#[error(
-    "音频工作目录 {path} 不可用（{source}）；请检查磁盘 / the renderer's folder {path} cannot be \
-    used ({source}); check the disk"
-)]
+#[error("{}", text!(
+    "音频工作目录 {path} 不可用（{source}）；请检查磁盘",
+    "the renderer's folder {path} cannot be used ({source}); check the disk",
+    path = .path.display()
+))]
 pub struct RenderStartError {
     path: PathBuf,
     source: io::Error,
@@ -118,33 +120,45 @@ pub enum RenderError {
     Refused { code: String, said: BilingualText },
     #[error(transparent)]
     Speech(#[from] TtsError),
-    #[error(
-        "媒体进程无法启动（{0}）；请运行 make setup / \
-         the media worker does not start ({0}); run make setup"
-    )]
+    #[error("{}", text!(
+        "媒体进程无法启动（{error}）；请运行 make setup",
+        "the media worker does not start ({error}); run make setup",
+        error = .0
+    ))]
     Start(io::Error),
-    #[error(
-        "媒体进程中途退出（{0}）；请重试，若同一文件反复如此，请另存为 WAV / \
-         the media worker ended midway ({0}); try again, and save the file as WAV if it recurs"
-    )]
+    #[error("{}", text!(
+        "媒体进程中途退出（{error}）；请重试，若同一文件反复如此，请另存为 WAV",
+        "the media worker ended midway ({error}); try again, and save the file as WAV if it recurs",
+        error = .0
+    ))]
     Crashed(io::Error),
-    #[error(
-        "媒体进程的回答无法识别（{0}）；请重试 / \
-         the media worker's answer makes no sense ({0}); try again"
-    )]
+    #[error("{}", text!(
+        "媒体进程的回答无法识别（{what}）；请重试",
+        "the media worker's answer makes no sense ({what}); try again",
+        what = .0
+    ))]
     Garbage(String),
-    #[error(
-        "音频处理超过 {0} 秒，已终止；请换用较短的录音 / \
-        rendering took more than {0} s and was ended; use a shorter recording"
-    )]
+    #[error("{}", text!(
+        "音频处理超过 {number} 秒，已终止；请换用较短的录音",
+        "rendering took more than {number} s and was ended; use a shorter recording",
+        number = .0
+    ))]
     Late(u64),
-    #[error("音频处理排队已满；请稍后重试 / too many sounds wait to be rendered; try again soon")]
+    #[error("{}", text!(
+        "音频处理排队已满；请稍后重试",
+        "too many sounds wait to be rendered; try again soon"
+    ))]
     Busy,
-    #[error("本节点正在停止；请在其他节点操作 / this node is stopping; use another one")]
+    #[error("{}", text!(
+        "本节点正在停止；请在其他节点操作",
+        "this node is stopping; use another one"
+    ))]
     Stopped,
-    #[error(
-        "音频工作目录不可用（{0}）；请检查磁盘 / the renderer's folder fails ({0}); check the disk"
-    )]
+    #[error("{}", text!(
+        "音频工作目录不可用（{error}）；请检查磁盘",
+        "the renderer's folder fails ({error}); check the disk",
+        error = .0
+    ))]
     Scratch(#[from] io::Error),
     #[error(transparent)]
     Staged(#[from] StagedError),

@@ -5,6 +5,7 @@
 use futures_util::future::BoxFuture;
 use weir_media_rules::normalize::spoken_form;
 use weir_model::directory::Lang;
+use weir_model::text;
 
 use super::resample::resampled;
 use super::script::{self, LanguageRun};
@@ -25,29 +26,35 @@ pub struct Speech {
 
 #[derive(Debug, thiserror::Error)]
 pub enum TtsError {
-    #[error("没有可朗读的文字；请填写文字 / nothing in the text can be spoken; write some words")]
+    #[error("{}", text!(
+        "没有可朗读的文字；请填写文字",
+        "nothing in the text can be spoken; write some words"
+    ))]
     Nothing,
-    #[error(
-        "文字 {0} 字节，最多 {TEXT_MAX_BYTES}；请缩短 / \
-         a text of {0} bytes, {TEXT_MAX_BYTES} at most; make it shorter"
-    )]
+    #[error("{}", text!(
+        "文字 {number} 字节，最多 {TEXT_MAX_BYTES}；请缩短",
+        "a text of {number} bytes, {TEXT_MAX_BYTES} at most; make it shorter",
+        number = .0
+    ))]
     TooLong(usize),
-    #[error(
-        "语音合成程序 {program} 无法启动（{why}）；请安装它 / \
-         the speech program {program} does not start ({why}); install it"
-    )]
+    #[error("{}", text!(
+        "语音合成程序 {program} 无法启动（{why}）；请安装它",
+        "the speech program {program} does not start ({why}); install it"
+    ))]
     Start { program: String, why: std::io::Error },
-    #[error(
-        "语音合成失败（{0}）；请检查语音合成程序及其语音数据 / \
-         speaking failed ({0}); check the speech program and its voices"
-    )]
+    #[error("{}", text!(
+        "语音合成失败（{what}）；请检查语音合成程序及其语音数据",
+        "speaking failed ({what}); check the speech program and its voices",
+        what = .0
+    ))]
     Failed(String),
-    #[error(
-        "语音合成 {0} 秒未完成，已终止；请缩短文字后重试 / \
-         speaking took more than {0} s and was ended; try a shorter text"
-    )]
+    #[error("{}", text!(
+        "语音合成 {number} 秒未完成，已终止；请缩短文字后重试",
+        "speaking took more than {number} s and was ended; try a shorter text",
+        number = .0
+    ))]
     Late(u64),
-    #[error("语音合成输出过长；请缩短文字 / too much speech; make the text shorter")]
+    #[error("{}", text!("语音合成输出过长；请缩短文字", "too much speech; make the text shorter"))]
     TooMuch,
 }
 

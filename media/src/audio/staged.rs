@@ -17,6 +17,7 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use weir_model::directory::Codec;
+use weir_model::text;
 
 use super::clip::{Clip, FRAME_BYTES, FRAME_MS};
 
@@ -42,19 +43,24 @@ pub struct Staged {
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum StagedError {
-    #[error("不是音频暂存文件；请重新生成 / not a staged sound; render it again")]
+    #[error("{}", text!("不是音频暂存文件；请重新生成", "not a staged sound; render it again"))]
     Foreign,
-    #[error(
-        "音频暂存文件版本 {0} 较新；请升级本节点 / \
-         a staged sound of version {0}; upgrade this node"
-    )]
+    #[error("{}", text!(
+        "音频暂存文件版本 {number} 较新；请升级本节点",
+        "a staged sound of version {number}; upgrade this node",
+        number = .0
+    ))]
     Newer(u8),
-    #[error("音频暂存文件不完整；请重新生成 / a staged sound without its end; render it again")]
+    #[error("{}", text!(
+        "音频暂存文件不完整；请重新生成",
+        "a staged sound without its end; render it again"
+    ))]
     Truncated,
-    #[error(
-        "音频暂存文件内容有误（{0}）；请重新生成 / \
-         a staged sound is wrong in its {0}; render it again"
-    )]
+    #[error("{}", text!(
+        "音频暂存文件内容有误（{what}）；请重新生成",
+        "a staged sound is wrong in its {what}; render it again",
+        what = .0
+    ))]
     Wrong(&'static str),
 }
 

@@ -4,6 +4,7 @@
 
 use tokio::sync::mpsc;
 use weir_media_rules::call::Route;
+use weir_model::both;
 use weir_model::directory::unproven;
 use weir_model::id::SiteId;
 
@@ -107,7 +108,7 @@ impl CallArrival {
         };
         match led {
             RoutingDecision::Room { number } => {
-                let absent = "本节点不承载会商 / this node holds no conferences";
+                let absent = both!("本节点不承载会商", "this node holds no conferences");
                 self.hand_over(&parts.rooms, number, absent).map(|()| None)
             }
             RoutingDecision::Service { code } => {
@@ -122,12 +123,15 @@ impl CallArrival {
             }
             RoutingDecision::Fax { number } => self.hand_to_fax(parts, number).map(|()| None),
             RoutingDecision::PickUp { numbers } => {
-                let words = "没有可代接的来电 / no call rings there that could be picked up";
+                let words =
+                    both!("没有可代接的来电", "no call rings there that could be picked up");
                 self.pick_up(parts, &numbers, words).map(|()| None)
             }
             RoutingDecision::Park { place } => {
-                let words = "该处没有停泊的通话，请拨 *7 加停泊者的号码 / no call is parked there; dial *7 and the \
-                             number that parked it";
+                let words = both!(
+                    "该处没有停泊的通话，请拨 *7 加停泊者的号码",
+                    "no call is parked there; dial *7 and the number that parked it"
+                );
                 self.pick_up(parts, &[place], words).map(|()| None)
             }
             RoutingDecision::Call { route, from_name, at, caller_id, outside_max } => {
@@ -192,7 +196,10 @@ impl CallArrival {
             let (call, reason) = match error {
                 mpsc::error::TrySendError::Full(call) => (
                     call,
-                    "同时拨入的人过多，请稍后再拨 / too many callers at once; try again later",
+                    both!(
+                        "同时拨入的人过多，请稍后再拨",
+                        "too many callers at once; try again later"
+                    ),
                 ),
                 mpsc::error::TrySendError::Closed(call) => (call, absent),
             };
@@ -202,15 +209,17 @@ impl CallArrival {
 
     fn hand_to_fax(self, parts: &CallParts, number: String) -> Result<(), Box<DeclinedCaller>> {
         let Self::Here(incoming) = self else {
-            let words =
-                "这是传真号码，请用传真机拨打 / this is a fax number; dial it from a fax machine";
+            let words = both!(
+                "这是传真号码，请用传真机拨打",
+                "this is a fax number; dial it from a fax machine"
+            );
             return Err(self.turned(488, words));
         };
         let weir_sip::IncomingCall { from: device, caller_id, offer, call, .. } = *incoming;
         let from = caller_id.unwrap_or_else(|| device.clone());
         let fax = IncomingFax { number, from, device, offer, leg: Leg::Sip(call) };
         parts.faxes.try_send(fax).map_err(|refused| {
-            let words = "传真占线，请稍后再发 / the fax is busy; try again later";
+            let words = both!("传真占线，请稍后再发", "the fax is busy; try again later");
             DeclinedCaller::of_leg(refused.into_inner().leg, 486, words)
         })
     }
@@ -248,16 +257,19 @@ impl CallArrival {
         let (goes_on, stays) =
             (dials.clone().any(|dial| dial.at.is_some()), dials.any(|dial| dial.at.is_none()));
         match self {
-            Self::Remote(_) if goes_on => {
-                Some((482, "跨站来话不能再转第三站 / a call between two sites is led to no third"))
-            }
+            Self::Remote(_) if goes_on => Some((
+                482,
+                both!("跨站来话不能再转第三站", "a call between two sites is led to no third"),
+            )),
             Self::Here(_) | Self::Console(_)
                 if goes_on && !stays && parts.dialler.intersite.is_none() =>
             {
                 Some((
                     480,
-                    "本节点尚不能跨站通话，请改用电台或外线 / this node does not call between sites; use \
-                 the radio or an outside line",
+                    both!(
+                        "本节点尚不能跨站通话，请改用电台或外线",
+                        "this node does not call between sites; use the radio or an outside line"
+                    ),
                 ))
             }
             Self::Here(_) | Self::Remote(_) | Self::Console(_) => None,

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use tokio::sync::{oneshot, watch};
 use tokio::time::timeout;
+use weir_model::both;
 use weir_model::id::{CallId, PersonId};
 
 use super::Exchange;
@@ -17,7 +18,7 @@ use crate::rtp::relay::{Side, SupervisorLine};
 
 /// How long a call may take to answer: it may be changing.
 const ORDER_TIMEOUT: Duration = Duration::from_secs(5);
-const OVER: &str = "通话已结束，请刷新 / the call is over; reload";
+const OVER: &str = both!("通话已结束，请刷新", "the call is over; reload");
 
 impl Exchange {
     /// By its own id, or as a person at a console knows it.

@@ -3,14 +3,17 @@
 use std::sync::Arc;
 
 use weir_media_rules::call::Route;
+use weir_model::both;
 use weir_model::id::{NodeId, SiteId};
 
 use crate::refusal::Declined;
 
 pub(super) const NODE_STOPPING: &str =
-    "本节点正在停止，请稍后重拨 / this node is stopping; dial again in a moment";
-const NOBODY_TALKS: &str = "通话已结束或尚未接通，请接通后再转接 / nobody talks in this call; transfer it once \
-                            it is answered";
+    both!("本节点正在停止，请稍后重拨", "this node is stopping; dial again in a moment");
+const NOBODY_TALKS: &str = both!(
+    "通话已结束或尚未接通，请接通后再转接",
+    "nobody talks in this call; transfer it once it is answered"
+);
 
 /// Who calls.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -4,6 +4,7 @@
 
 use opus::{Application, Bandwidth, Bitrate, Channels, Signal};
 use thiserror::Error;
+use weir_model::text;
 
 /// Samples of 20 ms at 16 kHz.
 pub const FRAME_SAMPLES: usize = 320;
@@ -22,18 +23,19 @@ const BITRATES: core::ops::RangeInclusive<i32> = 6_000..=64_000;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
 pub enum CodecError {
-    #[error(
-        "Opus 编解码器无法启动（检查 libopus 是否安装） / Opus does not start; is libopus installed?"
-    )]
+    #[error("{}", text!(
+        "Opus 编解码器无法启动（检查 libopus 是否安装）",
+        "Opus does not start; is libopus installed?"
+    ))]
     Start,
-    #[error(
-        "卫星链路不传 G.722，请与话机协商 G.711 / \
-         a thin link carries no G.722; negotiate G.711 with the telephone"
-    )]
+    #[error("{}", text!(
+        "卫星链路不传 G.722，请与话机协商 G.711",
+        "a thin link carries no G.722; negotiate G.711 with the telephone"
+    ))]
     G722,
-    #[error("音频无法编码 / the sound cannot be encoded")]
+    #[error("{}", text!("音频无法编码", "the sound cannot be encoded"))]
     Encode,
-    #[error("音频无法解码 / the sound cannot be decoded")]
+    #[error("{}", text!("音频无法解码", "the sound cannot be decoded"))]
     Decode,
 }
 

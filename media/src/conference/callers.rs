@@ -1,6 +1,7 @@
 //! Callers who dial into a conference: let in, or refused with the reason.
 
 use weir_media_rules::conference::{ConferenceInput, LegId, MemberState};
+use weir_model::both;
 
 use super::calls::read_offer;
 use super::legs::ConferenceLeg;
@@ -8,20 +9,25 @@ use super::parts::Guest;
 use super::task::ConferenceTask;
 use crate::leg::RoomCall;
 
-const LOCKED: &str = "会商已锁定，请联系发起人 / the conference is locked; ask whoever called it";
-const REMOVED: &str = "您已被移出本会商，请联系发起人 / you were removed from this conference; ask \
-                       whoever called it";
+const LOCKED: &str =
+    both!("会商已锁定，请联系发起人", "the conference is locked; ask whoever called it");
+const REMOVED: &str = both!(
+    "您已被移出本会商，请联系发起人",
+    "you were removed from this conference; ask whoever called it"
+);
 
 /// What a caller is told who is not let in.
 fn words(code: u16) -> &'static str {
     match code {
         403 => {
-            "您未受邀参加本会商，请让与会者邀请您 / you are not invited to this conference; ask \
-             somebody in it to invite you"
+            both!(
+                "您未受邀参加本会商，请让与会者邀请您",
+                "you are not invited to this conference; ask somebody in it to invite you"
+            )
         }
-        486 => "会商人数已满，请稍后再拨 / the conference is full; try again later",
-        480 => "会商已结束 / the conference has ended",
-        _ => "暂时无法加入会商，请稍后再拨 / you cannot join now; try again later",
+        486 => both!("会商人数已满，请稍后再拨", "the conference is full; try again later"),
+        480 => both!("会商已结束", "the conference has ended"),
+        _ => both!("暂时无法加入会商，请稍后再拨", "you cannot join now; try again later"),
     }
 }
 

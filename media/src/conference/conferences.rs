@@ -12,6 +12,7 @@ use weir_media_rules::conference::{
     ConferenceInput, ConferenceLimits, ConferenceSetup, FocusCommand, Invited, TreePosition,
 };
 use weir_model::id::{NodeId, SiteId};
+use weir_model::text;
 
 use super::parts::ConferenceError;
 use super::site_conferences::{
@@ -207,7 +208,7 @@ impl SiteConferences {
             Some(messages) => match messages.try_send(message) {
                 Ok(()) => return,
                 Err(TrySendError::Full(message) | TrySendError::Closed(message)) => {
-                    (message, (503, "会商忙，请稍后再拨 / busy; try again".to_owned()))
+                    (message, (503, text!("会商忙，请稍后再拨", "busy; try again").to_string()))
                 }
             },
             None => (message, self.no_such_room(&number)),
@@ -230,15 +231,19 @@ impl SiteConferences {
         match (self.room_at)(number).filter(|site| *site != self.site) {
             Some(site) => (
                 480,
-                format!(
-                    "该会商由 {site} 站发起，本站未参加，请让 {site} 站呼叫您 / the room is at \
-                     {site} and not joined here; have {site} call you"
-                ),
+                text!(
+                    "该会商由 {site} 站发起，本站未参加，请让 {site} 站呼叫您",
+                    "the room is at {site} and not joined here; have {site} call you"
+                )
+                .to_string(),
             ),
             None => (
                 404,
-                "该号码没有正在进行的会商，请核对号码 / no conference is open in this room; check the number"
-                    .into(),
+                text!(
+                    "该号码没有正在进行的会商，请核对号码",
+                    "no conference is open in this room; check the number"
+                )
+                .to_string(),
             ),
         }
     }

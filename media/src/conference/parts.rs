@@ -8,6 +8,7 @@ use futures_util::future::BoxFuture;
 use weir_media_rules::conference::{ConferenceRecord, Invited, MEMBERS_MAX, SITES_MAX};
 use weir_model::directory::Codec;
 use weir_model::id::{NodeId, SiteId};
+use weir_model::text;
 
 use crate::audio::Clip;
 use crate::rtp::mixer;
@@ -56,22 +57,31 @@ pub struct ConferenceEventRecord {
 /// Why a conference was not opened.
 #[derive(Debug, thiserror::Error)]
 pub enum ConferenceError {
-    #[error(
-        "会商已达上限（{CONFERENCES_MAX} 个），请先结束一个 / {CONFERENCES_MAX} conferences are \
-         under way, the most; end one first"
-    )]
+    #[error("{}", text!(
+        "会商已达上限（{CONFERENCES_MAX} 个），请先结束一个",
+        "{CONFERENCES_MAX} conferences are under way, the most; end one first"
+    ))]
     TooMany,
-    #[error("会商 {0} 已经开始 / conference {0} has been opened already")]
+    #[error("{}", text!(
+        "会商 {number} 已经开始",
+        "conference {number} has been opened already",
+        number = .0
+    ))]
     Exists(u64),
-    #[error("会商室 {0} 正在使用，请换一个 / room {0} is in use; take another")]
+    #[error("{}", text!(
+        "会商室 {what} 正在使用，请换一个",
+        "room {what} is in use; take another",
+        what = .0
+    ))]
     RoomInUse(String),
-    #[error(
-        "与会者过多（每站最多 {MEMBERS_MAX} 人，最多 {SITES_MAX} 个站点），请减少名单 / too many \
-         members: {MEMBERS_MAX} of a site and {SITES_MAX} sites are the most; shorten the rosters"
-    )]
+    #[error("{}", text!(
+        "与会者过多（每站最多 {MEMBERS_MAX} 人，最多 {SITES_MAX} 个站点），请减少名单",
+        "too many members: {MEMBERS_MAX} of a site and {SITES_MAX} sites are the most; shorten \
+         the rosters"
+    ))]
     TooLarge,
     #[error(transparent)]
     Mixer(#[from] mixer::MixerError),
-    #[error("节点正在停止 / the node is stopping")]
+    #[error("{}", text!("节点正在停止", "the node is stopping"))]
     Stopped,
 }

@@ -23,10 +23,11 @@ use crate::leg::{DialOrder, Dialler, Leg, Telephones, random_call_id};
 use crate::rtp::Ports;
 use call::FaxCall;
 use stream::FaxStream;
+use weir_model::both;
 
 /// Machines that share a line with a telephone answer late.
 const RING_TIMEOUT: Duration = Duration::from_secs(60);
-const NO_PORTS: &str = "线路已满，请稍后再拨 / all lines are taken; try again later";
+const NO_PORTS: &str = both!("线路已满，请稍后再拨", "all lines are taken; try again later");
 
 /// A call to a fax number, not yet answered. Dropped, it is refused.
 #[derive(Debug)]

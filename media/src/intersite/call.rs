@@ -13,6 +13,7 @@ use weir_media_rules::intersite::RemoteLegCommand;
 use weir_media_rules::intersite::RemoteLegEvent;
 use weir_media_rules::sip::reason::Reason;
 use weir_model::id::{ConversationId, NodeId, SiteId};
+use weir_model::text;
 
 use crate::intersite::audio::commands::AudioChannelError;
 
@@ -66,24 +67,30 @@ pub struct IncomingRemoteCall {
 /// Why a call to another site was not even begun.
 #[derive(Debug, thiserror::Error)]
 pub enum RemoteCallError {
-    #[error(
-        "站点 {0} 没有可用的节点，请检查其节点是否已加入 / site {0} has no node; see whether one has \
-         joined"
-    )]
+    #[error("{}", text!(
+        "站点 {id} 没有可用的节点，请检查其节点是否已加入",
+        "site {id} has no node; see whether one has joined",
+        id = .0
+    ))]
     NoPeer(SiteId),
-    #[error(
-        "跨站通话已达上限，请稍后再拨 / as many calls between sites as there may be; try again later"
-    )]
+    #[error("{}", text!(
+        "跨站通话已达上限，请稍后再拨",
+        "as many calls between sites as there may be; try again later"
+    ))]
     TooMany,
     #[error(transparent)]
     AudioLink(#[from] AudioChannelError),
-    #[error(
-        "站间话音通道没有媒体地址，请检查 [sip] rtp / the audio link has no address for sound; see [sip] rtp"
-    )]
+    #[error("{}", text!(
+        "站间话音通道没有媒体地址，请检查 [sip] rtp",
+        "the audio link has no address for sound; see [sip] rtp"
+    ))]
     Silent,
-    #[error("没有随机数来源，请检查系统 / the host gives no random bytes: {0}")]
+    #[error("{}", text!(
+        [("没有随机数来源，请检查系统", "the host gives no random bytes"), ": {what}"],
+        what = .0
+    ))]
     Random(String),
-    #[error("正在停止 / the node stops")]
+    #[error("{}", text!("正在停止", "the node stops"))]
     Stopped,
 }
 

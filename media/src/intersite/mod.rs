@@ -43,6 +43,7 @@ use registry::{RemoteCallEntry, RemoteCallRegistry, ResumedStream};
 pub use stream::{Admit, IntersiteStream, NodeOfSite, OpenWire, SiteOf};
 pub(crate) use task::TaskChannels;
 use task::{RemoteCallTask, RemoteSite};
+use weir_model::both;
 
 /// How long a refusal waits for the other end to have read it.
 const REFUSAL_READ_TIMEOUT: Duration = Duration::from_secs(2);
@@ -241,11 +242,13 @@ impl IntersiteCalls {
     }
 
     fn take(&self, from: NodeId, site: SiteId, setup: IntersiteSetup, wire: IntersiteStream) {
-        let full = "本站跨站通话已满，请稍后再拨 / all lines between the sites are taken; try again \
-                    later";
+        let full = both!(
+            "本站跨站通话已满，请稍后再拨",
+            "all lines between the sites are taken; try again later"
+        );
         let shared = &self.shared;
         if shared.stop.is_cancelled() {
-            return send_last(&wire, &RemoteLeg::refusal(503, "正在停止 / the node stops"));
+            return send_last(&wire, &RemoteLeg::refusal(503, both!("正在停止", "the node stops")));
         }
         let Some((entry, wires)) = shared.registry.is_called(&site, setup.call, false) else {
             tracing::warn!(%from, "too many calls of one peer");
@@ -293,8 +296,10 @@ impl IntersiteCalls {
                     call,
                 };
                 if self.shared.arrivals.try_send(incoming).is_err() {
-                    let words =
-                        "本站来话过多，请稍后再拨 / too many calls at once; try again later";
+                    let words = both!(
+                        "本站来话过多，请稍后再拨",
+                        "too many calls at once; try again later"
+                    );
                     return Err(Box::new((wire, Declined { code: 503, reason: words.into() })));
                 }
                 let remote_site = RemoteSite { wire: Some(wire), ..remote_site };
@@ -309,7 +314,7 @@ impl IntersiteCalls {
     fn make(&self, from: NodeId, setup: &IntersiteSetup) -> Result<PreparedLeg, Declined> {
         let declined = |code, reason: String| Declined { code, reason };
         if setup.max_forwards == 0 {
-            let reason = "呼叫转接过多 / the call was passed on too often";
+            let reason = both!("呼叫转接过多", "the call was passed on too often");
             return Err(declined(483, reason.into()));
         }
         let parts = &self.shared.parts;

@@ -27,6 +27,7 @@ use crate::rtp::local_participant::LocalParticipant;
 use port::IvrPort;
 pub use weir_media_rules::busy_tone::BusyToneDetector;
 pub use weir_media_rules::steady_tone::SteadyToneDetector;
+use weir_model::both;
 
 /// Keys that are kept while the session waits for something else.
 const PRESSED_MAX: usize = 32;
@@ -83,7 +84,7 @@ impl IvrCall {
             return self.into_session(saved, port);
         }
         let Ok(port) = self.ports.pair() else {
-            self.refuse(503, "线路已满，请稍后再拨 / all lines are taken; try again later");
+            self.refuse(503, both!("线路已满，请稍后再拨", "all lines are taken; try again later"));
             return None;
         };
         let mut endpoint = AudioEndpoint::new(random_session_id(), port.address(), PATH);
@@ -94,7 +95,7 @@ impl IvrCall {
         let Some((sdp, audio)) = agreed else {
             self.refuse(
                 488,
-                "话机没有 G.711 编码，请检查设置 / the telephone lacks G.711; set it up",
+                both!("话机没有 G.711 编码，请检查设置", "the telephone lacks G.711; set it up"),
             );
             return None;
         };

@@ -9,6 +9,7 @@ use tokio::sync::mpsc;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 use weir_media_rules::paging::{CallId, PagingEvent};
+use weir_model::both;
 use weir_model::directory::Codec;
 use weir_model::journal::EffectKey;
 use weir_sip::{CallError, CallEvent, OutgoingCall};
@@ -27,9 +28,11 @@ pub(super) const DIAL_UP_ANSWER_TIMEOUT: Duration = Duration::from_secs(70);
 const PLACE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// What the log says.
-const UNCALLED: &str = "一台扬声器未能呼叫 / a loudspeaker could not be called";
-const UNPLAYABLE: &str = "扬声器的应答无法使用，请检查它的编码设置 / a loudspeaker's answer is of no \
-                          use; check its codecs";
+const UNCALLED: &str = both!("一台扬声器未能呼叫", "a loudspeaker could not be called");
+const UNPLAYABLE: &str = both!(
+    "扬声器的应答无法使用，请检查它的编码设置",
+    "a loudspeaker's answer is of no use; check its codecs"
+);
 
 /// What the driver hears.
 #[derive(Debug)]

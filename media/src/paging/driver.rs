@@ -14,6 +14,7 @@ use weir_media_rules::paging::{
     CALLS_MAX, CallId, Loudspeaker, Page, Paging, PagingEvent, PagingInput, PagingOutput,
     ZoneStatus,
 };
+use weir_model::both;
 use weir_model::directory::{AutoAnswer, Speaker};
 use weir_model::id::Extension;
 use weir_model::journal::{EffectKey, EffectResult, Proof};
@@ -202,7 +203,8 @@ impl<P: SpeakerPhones> Driver<P> {
 
     fn known(&self, key: &EffectKey) -> Option<PageOutcome> {
         if self.pages.contains_key(key) {
-            let why = "广播仍在进行，请等待其结果 / the page is under way; wait for its report";
+            let why =
+                both!("广播仍在进行，请等待其结果", "the page is under way; wait for its report");
             return Some((EffectResult::Unknown { why: why.into() }, Proof::default()));
         }
         let reply = self.outcomes.iter().find(|(known, _)| known == key);
@@ -213,7 +215,7 @@ impl<P: SpeakerPhones> Driver<P> {
         if self.paging.knows(&order.key) {
             // The first order decides, and tells who gave it.
             let _nobody_waits = done.send(self.known(&order.key).unwrap_or_else(|| {
-                let why = "同一广播已执行过 / this page was carried out before";
+                let why = both!("同一广播已执行过", "this page was carried out before");
                 (EffectResult::Unknown { why: why.into() }, Proof::default())
             }));
             return;

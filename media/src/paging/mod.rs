@@ -33,6 +33,7 @@ pub use remote_voice::RemoteVoice;
 use counters::PagerMetrics;
 use driver::{Driver, PagerCommand};
 use saved::SavedPages;
+use weir_model::both;
 
 /// Orders that may wait for the task, which never waits itself.
 const COMMANDS_MAX: usize = 1_024;
@@ -107,8 +108,10 @@ impl Pager {
             self.commands.try_send(command).err().map(mpsc::error::TrySendError::into_inner);
         if let Some(PagerCommand::Page { order, done }) = refused {
             let of = u16::try_from(order.speakers.len()).unwrap_or(u16::MAX);
-            let why = "广播指令过多或本机正在停止，未开始；请稍后重试 / \
-                       too many pages at once, or this node is stopping; try again later";
+            let why = both!(
+                "广播指令过多或本机正在停止，未开始；请稍后重试",
+                "too many pages at once, or this node is stopping; try again later"
+            );
             let result = EffectResult::Failed { why: why.into() };
             let _nobody_waits =
                 done.send((result, Proof { grade: None, reached: 0, of, siren: false }));
@@ -138,8 +141,10 @@ impl Pager {
         let sent = self.commands.send(PagerCommand::Outcome { key, reply }).await;
         let known = if sent.is_ok() { said.await.ok().flatten() } else { None };
         known.unwrap_or_else(|| {
-            let why = "站点节点重启前的广播，是否播出无从得知 / \
-                       begun before the site's node restarted; whether it sounded is not known";
+            let why = both!(
+                "站点节点重启前的广播，是否播出无从得知",
+                "begun before the site's node restarted; whether it sounded is not known"
+            );
             (EffectResult::Unknown { why: why.into() }, Proof::default())
         })
     }

@@ -15,6 +15,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_media_rules::dtmf::DtmfMethod;
 use weir_media_rules::sip::sdp::PayloadKind;
+use weir_model::text;
 
 use super::dtmf::{DtmfDetector, kind_of};
 use super::media_port::{MediaPort, PortKind};
@@ -98,7 +99,10 @@ impl PlayerCounters {
 
 /// More streams are waiting than a node may have calls.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[error("播放任务已满或已停止 / the player is full or has stopped; this call is ended")]
+#[error("{}", text!(
+    "播放任务已满或已停止",
+    "the player is full or has stopped; this call is ended"
+))]
 pub struct PlayerFull;
 
 /// As long as it is held, the stream plays.

@@ -9,6 +9,8 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
+use weir_model::text;
+
 use super::media_port::MediaPort;
 
 /// Whoever goes on with calls has asked for all of their ports by then.
@@ -16,20 +18,26 @@ const RESERVED_PORTS_TIMEOUT: Duration = Duration::from_secs(20);
 
 #[derive(Debug, thiserror::Error)]
 pub enum PortsError {
-    #[error(
-        "RTP 地址 {0} 不是一个具体地址，请在节点文件中写明 / \
-         {0} is no address to send RTP from; name one in the node's file"
-    )]
+    #[error("{}", text!(
+        "RTP 地址 {address} 不是一个具体地址，请在节点文件中写明",
+        "{address} is no address to send RTP from; name one in the node's file",
+        address = .0
+    ))]
     Address(IpAddr),
-    #[error(
-        "端口范围 {first}–{last} 不足一对 / \
-         the range {first}-{last} holds no pair of ports; widen it in the node's file"
-    )]
+    #[error("{}", text!(
+        "端口范围 {first}–{last} 不足一对",
+        "the range {first}-{last} holds no pair of ports; widen it in the node's file"
+    ))]
     Range { first: u16, last: u16 },
-    #[error(
-        "没有空闲的 RTP 端口（{first}–{last}），请放宽范围 / \
-         no RTP port is free ({first}-{last}); widen the range: {last_error}"
-    )]
+    #[error("{}", text!(
+        [
+            (
+                "没有空闲的 RTP 端口（{first}–{last}），请放宽范围",
+                "no RTP port is free ({first}-{last}); widen the range"
+            ),
+            ": {last_error}"
+        ]
+    ))]
     Used { first: u16, last: u16, last_error: std::io::Error },
 }
 

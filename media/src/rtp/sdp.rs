@@ -7,6 +7,7 @@ use std::fmt::Write as _;
 use std::net::{IpAddr, SocketAddr};
 
 use weir_model::directory::Codec;
+use weir_model::text;
 
 use crate::codec::format::{FRAME_MS, Format};
 
@@ -54,17 +55,29 @@ pub struct SpeakerAnswer {
 /// Why an answer is of no use.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum AnswerError {
-    #[error("应答过长，请检查设备 / the answer is too long; check the device")]
+    #[error("{}", text!("应答过长，请检查设备", "the answer is too long; check the device"))]
     TooLong,
-    #[error("应答中没有音频，请检查设备 / the answer has no audio; check the device")]
+    #[error("{}", text!("应答中没有音频，请检查设备", "the answer has no audio; check the device"))]
     NoAudio,
-    #[error("设备拒收音频，请检查其设置 / the device declines the audio; check its settings")]
+    #[error("{}", text!(
+        "设备拒收音频，请检查其设置",
+        "the device declines the audio; check its settings"
+    ))]
     Declined,
-    #[error("设备要求加密音频 / the device wants encrypted audio; switch SRTP off there")]
+    #[error("{}", text!(
+        "设备要求加密音频",
+        "the device wants encrypted audio; switch SRTP off there"
+    ))]
     Encrypted,
-    #[error("应答未给出可用地址 / the answer names no usable address; check the device's network")]
+    #[error("{}", text!(
+        "应答未给出可用地址",
+        "the answer names no usable address; check the device's network"
+    ))]
     NoAddress,
-    #[error("没有共同的编码，请核对设备档案 / no codec in common; correct the speaker's profile")]
+    #[error("{}", text!(
+        "没有共同的编码，请核对设备档案",
+        "no codec in common; correct the speaker's profile"
+    ))]
     NoCodec,
 }
 

@@ -6,6 +6,7 @@ use std::str::FromStr;
 
 use weir_model::directory::Numbering;
 use weir_model::id::CallId;
+use weir_model::text;
 use weir_video::webrtc::offer::OfferError;
 
 use crate::intersite::RemoteCall;
@@ -90,49 +91,59 @@ pub struct Ring {
 pub enum LineError {
     #[error(transparent)]
     Offer(#[from] OfferError),
-    #[error(
-        "控制台话机已达上限（{0}），请先断开一些 / as many consoles as this node serves ({0}) are \
-         telephones; disconnect some first"
-    )]
+    #[error("{}", text!(
+        "控制台话机已达上限（{number}），请先断开一些",
+        "as many consoles as this node serves ({number}) are telephones; disconnect some first",
+        number = .0
+    ))]
     Full(usize),
-    #[error("节点正忙，请稍后再试 / too many connect at once; try again in a moment")]
+    #[error("{}", text!("节点正忙，请稍后再试", "too many connect at once; try again in a moment"))]
     Busy,
-    #[error(
-        "控制台话机服务已停止，请检查节点是否正在关闭 / consoles are not served any more; see \
-         whether the node is shutting down"
-    )]
+    #[error("{}", text!(
+        "控制台话机服务已停止，请检查节点是否正在关闭",
+        "consoles are not served any more; see whether the node is shutting down"
+    ))]
     Stopped,
 }
 
 #[derive(Debug, thiserror::Error)]
 pub enum ActError {
-    #[error(
-        "没有这条话机线路，可能已在别处接管，请重新连接 / there is no such line; it may have been \
-         taken over elsewhere: connect again"
-    )]
+    #[error("{}", text!(
+        "没有这条话机线路，可能已在别处接管，请重新连接",
+        "there is no such line; it may have been taken over elsewhere: connect again"
+    ))]
     NoLine,
-    #[error("控制台话机尚未接通，请稍候 / the line is not connected; wait a moment")]
+    #[error("{}", text!("控制台话机尚未接通，请稍候", "the line is not connected; wait a moment"))]
     NotConnected,
-    #[error("这条线路上没有该通话 / there is no such call on this line")]
+    #[error("{}", text!("这条线路上没有该通话", "there is no such call on this line"))]
     NoCall,
-    #[error("通话当前状态不允许此操作 / the call is not in a state for that")]
+    #[error("{}", text!("通话当前状态不允许此操作", "the call is not in a state for that"))]
     NotNow,
     #[error("号码无效（0-9、*、#，最多 {NUMBER_MAX} 位）/ this is no number (0-9, *, #)")]
     Number,
     #[error("按键无效（0-9、*、#，最多 {KEYS_MAX} 个）/ these are no keys (0-9, *, #)")]
     Keys,
-    #[error("通话数已达上限，请先结束一些 / as many calls as there may be; end some first")]
+    #[error("{}", text!(
+        "通话数已达上限，请先结束一些",
+        "as many calls as there may be; end some first"
+    ))]
     Full,
     #[error(transparent)]
     Ports(#[from] PortsError),
-    #[error("系统资源不足，请检查主机 / the host gives no more; look at it: {0}")]
+    #[error("{}", text!(
+        [("系统资源不足，请检查主机", "the host gives no more; look at it"), ": {what}"],
+        what = .0
+    ))]
     Host(String),
-    #[error(
-        "服务已停止，请检查节点是否正在关闭 / consoles are not served any more; see whether the \
-         node is shutting down"
-    )]
+    #[error("{}", text!(
+        "服务已停止，请检查节点是否正在关闭",
+        "consoles are not served any more; see whether the node is shutting down"
+    ))]
     Stopped,
-    #[error("节点未及时响应，请查看通话列表 / the node did not answer in time; look at the calls")]
+    #[error("{}", text!(
+        "节点未及时响应，请查看通话列表",
+        "the node did not answer in time; look at the calls"
+    ))]
     Late,
 }
 
@@ -148,7 +159,7 @@ impl fmt::Display for LineId {
 
 /// Not what an id looks like.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[error("不是控制台话机的编号 / this is no line's id")]
+#[error("{}", text!("不是控制台话机的编号", "this is no line's id"))]
 pub struct NoLineId;
 
 impl FromStr for LineId {

@@ -1,5 +1,8 @@
 //! Why a call of a console ended, in both languages, for the person at it.
 
+use weir_model::bilingual::{halves, is_glued};
+use weir_model::both;
+
 /// Why a console's call ended, in both languages.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ConsoleTexts {
@@ -8,8 +11,10 @@ pub struct ConsoleTexts {
 }
 
 impl ConsoleTexts {
-    pub(crate) const PREEMPTED: &str =
-        "线路已让给优先呼叫，请稍后再拨 / an urgent call has taken the line; call again later";
+    pub(crate) const PREEMPTED: &str = both!(
+        "线路已让给优先呼叫，请稍后再拨",
+        "an urgent call has taken the line; call again later"
+    );
 
     pub(crate) fn preempted() -> Self {
         Self::of_refusal(503, Self::PREEMPTED)
@@ -59,9 +64,8 @@ impl ConsoleTexts {
 
     /// What the one who refused said, where it is in both languages.
     pub(crate) fn of_refusal(code: u16, reason: &str) -> Self {
-        if let Some((zh, en)) = reason.split_once(" / ")
-            && !zh.is_ascii()
-        {
+        let (zh, en) = halves(reason);
+        if is_glued(reason) && !zh.is_ascii() {
             return Self::new(zh.trim(), en.trim());
         }
         match code {

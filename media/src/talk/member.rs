@@ -9,6 +9,7 @@ use tokio::time::{Instant, interval_at, sleep, timeout};
 use tokio_util::sync::CancellationToken;
 use weir_media_rules::dtmf::{Collector, DtmfMethod};
 use weir_media_rules::talk::TerminalId;
+use weir_model::both;
 use weir_model::id::CallId;
 
 use super::call::{CallChange, RingFailure, TalkCallLeg, TalkDial};
@@ -26,7 +27,7 @@ const SILENT_CHECK_INTERVAL: Duration = Duration::from_secs(10);
 const ADOPT_TIMEOUT: Duration = Duration::from_secs(2);
 /// For a transmitter to send what it is behind with, and to be unkeyed.
 const LAST_WORDS_TIMEOUT: Duration = Duration::from_secs(3);
-const NO_PORTS: &str = "线路已满，请稍后再拨 / all lines are taken; try again later";
+const NO_PORTS: &str = both!("线路已满，请稍后再拨", "all lines are taken; try again later");
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MemberEnd {

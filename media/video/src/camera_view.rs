@@ -198,9 +198,7 @@ pub(super) fn real(
         let camera = match Camera::start(config, &tasks, &stop) {
             Ok(camera) => camera,
             Err(error) => {
-                let error = error.to_string();
-                let (zh, en) = error.split_once(" / ").unwrap_or((&error, &error));
-                let said = BilingualText { zh: zh.into(), en: en.into() };
+                let said = BilingualText::read(&error.to_string());
                 sink.report(trouble(CameraFaultKind::Unreachable, &said));
                 return Box::new(NoCameraView);
             }

@@ -37,8 +37,8 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_media_host::thread;
 use weir_media_rules::video::DATAGRAM_MAX;
-use weir_model::codec;
 use weir_model::id::{CameraId, NodeId, SiteId};
+use weir_model::{codec, text};
 
 pub use context::{AskNode, CameraOf, SendVideoDatagram, VideoPeerOf};
 pub use message::{
@@ -92,10 +92,16 @@ pub struct VideoParts {
 
 #[derive(Debug, thiserror::Error)]
 pub enum VideoError {
-    #[error(
-        "系统资源不足，无法处理画面，请检查线程数上限 / \
-         the host gives no thread for pictures; look at its limit of threads: {0}"
-    )]
+    #[error("{}", text!(
+        [
+            (
+                "系统资源不足，无法处理画面，请检查线程数上限",
+                "the host gives no thread for pictures; look at its limit of threads"
+            ),
+            ": {error}"
+        ],
+        error = .0
+    ))]
     Host(#[from] std::io::Error),
 }
 

@@ -1,5 +1,7 @@
 //! What is wrong with the daily backup. The node works without one, so all of it is a warning.
 
+use weir_model::bilingual::halves;
+
 use super::finding::{Code, Finding, warning};
 use crate::BackupCondition;
 
@@ -16,7 +18,7 @@ pub(super) fn examine(backup: &BackupCondition) -> Vec<Finding> {
         )];
     }
     let failed = backup.fault.as_deref().map(|why| {
-        let (zh, en) = why.split_once(" / ").unwrap_or((why, why));
+        let (zh, en) = halves(why);
         warning(Code::BackupFailed, format!("每日备份：{zh}"), format!("the daily backup: {en}"))
     });
     let old = match backup.age_s {

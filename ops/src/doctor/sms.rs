@@ -1,11 +1,9 @@
 //! Whether SMS leave, and whether anybody learns what became of them.
 
+use weir_model::bilingual::halves;
+
 use super::finding::{few, warning};
 use super::{Code, Finding, Snapshot};
-
-fn both(why: &str) -> (&str, &str) {
-    why.split_once(" / ").unwrap_or((why, why))
-}
 
 pub(super) fn findings(seen: &Snapshot) -> Vec<Finding> {
     let gateway = seen.sms_gateway.iter().map(|why| {
@@ -14,13 +12,13 @@ pub(super) fn findings(seen: &Snapshot) -> Vec<Finding> {
             format!("the SMS gateway does not answer, no message leaves; see to [sms] url ({why})"),
         )
     });
-    let refused = seen.sms_refused.as_deref().map(both).map(|(zh, en)| {
+    let refused = seen.sms_refused.as_deref().map(halves).map(|(zh, en)| {
         (
             format!("最近一条短信未被短信网关接受；请按其答复处理：{zh}"),
             format!("the SMS gateway did not take the last message; see to what it says: {en}"),
         )
     });
-    let unreported = seen.sms_reports_refused.as_deref().map(both).map(|(zh, en)| {
+    let unreported = seen.sms_reports_refused.as_deref().map(halves).map(|(zh, en)| {
         (
             format!("查不到短信回执，未送达的短信无人知晓；请给账号授予查询权限：{zh}"),
             format!(

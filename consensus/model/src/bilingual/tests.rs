@@ -2,9 +2,9 @@
 
 use super::Language::{Chinese, English};
 use super::{BilingualText, Language, Text, render};
-use crate::text;
+use crate::{const_text, text};
 
-const FULL: Text = text!(const "磁盘已满", "the disk is full");
+const FULL: Text = const_text!("磁盘已满", "the disk is full");
 
 fn forms(text: &Text) -> [&str; 3] {
     [None, Some(Chinese), Some(English)].map(|language| text.in_language(language))

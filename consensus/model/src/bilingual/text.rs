@@ -17,13 +17,9 @@ use super::language::{Language, render, rendering};
 /// text!([("无法写入", "cannot write"), " {path}: {error}"]);
 /// // Where both are shown, this one begins with English.
 /// text!([(en = "ready", zh = "就绪")]);
-/// const BUSY: Text = text!(const "繁忙", "busy");
 /// ```
 #[macro_export]
 macro_rules! text {
-    (const $zh:literal, $en:literal $(,)?) => {
-        $crate::Text::constant(&[concat!($zh, " / ", $en), $zh, $en])
-    };
     (@part ($zh:literal, $en:literal $(,)?)) => {
         $crate::bilingual::TextPart::Pair { zh: format_args!($zh), en: format_args!($en) }
     };
@@ -40,6 +36,23 @@ macro_rules! text {
     };
     ($zh:literal, $en:literal $(, $name:ident = $value:expr)* $(,)?) => {
         $crate::text!([($zh, $en)] $(, $name = $value)*)
+    };
+}
+
+/// Makes a [`Text`] without arguments, for a constant.
+#[macro_export]
+macro_rules! const_text {
+    ($zh:literal, $en:literal $(,)?) => {
+        $crate::Text::constant(&[$crate::both!($zh, $en), $zh, $en])
+    };
+}
+
+/// Makes the `&'static str` of a text that is stored or sent before its reader is known, such as
+/// a reason in the journal or a SIP warning. [`Text::read`] takes it apart for that reader.
+#[macro_export]
+macro_rules! both {
+    ($zh:literal, $en:literal $(,)?) => {
+        concat!($zh, " / ", $en)
     };
 }
 

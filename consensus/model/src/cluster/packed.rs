@@ -9,13 +9,14 @@ use super::refusal::Refusal;
 use crate::codec::{self, DecodeError, Stored};
 use crate::directory::ChangeSet;
 use crate::format::{FIRST_LEVEL, THIRD_LEVEL};
+use crate::{both, text};
 
 /// Shorter changes are not worth compressing.
 const PLAIN_MAX_BYTES: usize = 16 << 10;
 /// What a proposal has room for beside its author and its note.
 const CARRIED_MAX_BYTES: usize = Proposal::MAX_BYTES - (4 << 10);
 const DAMAGED: &str =
-    "压缩的更改已损坏；请重新提交 / the compressed changes are damaged; send them again";
+    both!("压缩的更改已损坏；请重新提交", "the compressed changes are damaged; send them again");
 
 /// An encoded change set of level 3 or lower, compressed with DEFLATE (RFC 1951).
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -23,13 +24,14 @@ pub struct PackedChanges(Vec<u8>);
 
 /// Why one decision cannot hold a change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[error(
-    "更改有 {bytes} 字节，一次最多 {most} 字节；请至少分 {parts} 次提交{zh} / the changes are {bytes} bytes, \
-     and {most} are taken at once; make them in {parts} parts or more{en}",
+#[error("{}", text!(
+    "更改有 {bytes} 字节，一次最多 {most} 字节；请至少分 {parts} 次提交{zh}",
+    "the changes are {bytes} bytes, and {most} are taken at once; make them in {parts} parts or \
+     more{en}",
     parts = .bytes.div_ceil(*.most),
     zh = if *.needs_upgrade { "，或先执行 weir upgrade finish" } else { "" },
     en = if *.needs_upgrade { ", or run weir upgrade finish first" } else { "" }
-)]
+))]
 pub struct ChangeTooLarge {
     bytes: usize,
     most: usize,

@@ -8,11 +8,14 @@ use super::decision::Decision;
 use super::member::MemberRole;
 use super::refusal::Refusal;
 use super::state::State;
+use crate::both;
 use crate::directory::{Change, Endpoint, Person, Record, RecordRef, Scope};
 use crate::id::{NodeId, SiteId};
 
-const NOT_UPGRADED: &str = "集群尚未完成升级，旧程序读不懂这种记录；请先执行 weir upgrade finish / older programs cannot \
-     read such a record; run weir upgrade finish first";
+const NOT_UPGRADED: &str = both!(
+    "集群尚未完成升级，旧程序读不懂这种记录；请先执行 weir upgrade finish",
+    "older programs cannot read such a record; run weir upgrade finish first"
+);
 
 /// For whom a node that does not vote may decide who signs in, and with what.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]

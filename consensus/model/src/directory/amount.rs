@@ -6,6 +6,7 @@ use std::str::FromStr;
 use serde::{Deserialize, Serialize};
 
 use super::number::narrow;
+use crate::text;
 
 /// No sum or difference of a day's amounts overflows.
 const THOUSANDTHS_MAX: i64 = 1_000_000_000_000;
@@ -18,14 +19,14 @@ pub struct Amount(i64);
 /// Why a text is no amount.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum AmountError {
-    #[error("不是数值，请写成 73.41 的形式 / it is no number; write it like 73.41")]
+    #[error("{}", text!("不是数值，请写成 73.41 的形式", "it is no number; write it like 73.41"))]
     NoNumber,
-    #[error(
-        "无法确定逗号是小数点还是千分位，请用小数点，不写千分位 / the comma may mark decimals or thousands; use a \
-         point, and no separators"
-    )]
+    #[error("{}", text!(
+        "无法确定逗号是小数点还是千分位，请用小数点，不写千分位",
+        "the comma may mark decimals or thousands; use a point, and no separators"
+    ))]
     Comma,
-    #[error("数值过大，请核对 / the number is too large; check it")]
+    #[error("{}", text!("数值过大，请核对", "the number is too large; check it"))]
     TooLarge,
 }
 

@@ -16,6 +16,7 @@ use super::reference::RecordRef;
 use super::resource_body::ResourceBody;
 use super::zone::ZoneName;
 use crate::id::{SiteId, WallMs};
+use crate::text;
 
 /// A month of two shifts a day.
 const SHIFTS_AHEAD: usize = 62;
@@ -41,7 +42,7 @@ impl fmt::Display for Caution {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (id, fault) = (self.problem.at.id(), &self.problem.fault);
         let Fault { what_zh, what_en, remedy_zh, remedy_en, .. } = fault;
-        write!(f, "{id}：{what_zh}；{remedy_zh} / {id}: {what_en}; {remedy_en}")
+        write!(f, "{}", text!("{id}：{what_zh}；{remedy_zh}", "{id}: {what_en}; {remedy_en}"))
     }
 }
 

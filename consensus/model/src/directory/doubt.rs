@@ -8,6 +8,7 @@ use super::numbering::EMERGENCY;
 use super::person::Person;
 use super::record::{Directory, Record};
 use crate::id::PersonId;
+use crate::text;
 
 /// An international number without its plus (ITU-T E.164 §6.2.1), and the shortest in use.
 const INTERNATIONAL_DIGITS: std::ops::RangeInclusive<usize> = 7..=15;
@@ -26,7 +27,7 @@ pub struct Doubt {
 impl fmt::Display for Doubt {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { person, key, number, zh, en } = self;
-        write!(f, "{person} {key} {number}：{zh} / {en}")
+        write!(f, "{}", text!(["{person} {key} {number}：", ("{zh}", "{en}")]))
     }
 }
 

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::keyword::{Keyword, words};
 use super::limits::{LABEL_MAX_BYTES, TEXT_MAX_BYTES};
 use super::reference::RecordRef;
+use crate::text;
 
 words! {
     /// Tells faults apart for scripts; the words are for people.
@@ -50,7 +51,17 @@ pub struct Fault {
 
 impl fmt::Display for Fault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}; {}. / {}；{}。", self.what_en, self.remedy_en, self.what_zh, self.remedy_zh)
+        write!(
+            f,
+            "{}",
+            text!(
+                [(en = "{what_en}; {remedy_en}.", zh = "{what_zh}；{remedy_zh}。")],
+                what_en = self.what_en,
+                remedy_en = self.remedy_en,
+                what_zh = self.what_zh,
+                remedy_zh = self.remedy_zh
+            )
+        )
     }
 }
 

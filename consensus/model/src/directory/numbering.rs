@@ -7,6 +7,7 @@ use core::net::IpAddr;
 use std::fmt;
 
 use super::number::plain;
+use crate::text;
 
 /// Emergency numbers of this country: general, police, fire, ambulance, traffic police.
 pub const EMERGENCY: [&str; 5] = ["112", "110", "119", "120", "122"];
@@ -34,15 +35,17 @@ pub struct Numbering {
 /// Why a site's country or area code cannot be used.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum NumberingError {
-    #[error(
-        "国家代码 {0:?} 无效，请写 1 到 3 位数字，如 \"86\" / {0:?} is no country code; write 1 to 3 \
-         digits, such as \"86\""
-    )]
+    #[error("{}", text!(
+        "国家代码 {what:?} 无效，请写 1 到 3 位数字，如 \"86\"",
+        "{what:?} is no country code; write 1 to 3 digits, such as \"86\"",
+        what = .0
+    ))]
     Country(String),
-    #[error(
-        "区号 {0:?} 无效，请写 2 到 5 位数字，如 \"0716\" / {0:?} is no area code; write 2 to 5 digits, \
-         such as \"0716\""
-    )]
+    #[error("{}", text!(
+        "区号 {what:?} 无效，请写 2 到 5 位数字，如 \"0716\"",
+        "{what:?} is no area code; write 2 to 5 digits, such as \"0716\"",
+        what = .0
+    ))]
     Area(String),
 }
 

@@ -6,6 +6,7 @@ use std::str::FromStr;
 use serde::{Deserialize, Serialize};
 
 use crate::id::{Hash, Incarnation, NodeId};
+use crate::text;
 
 /// Names a fact.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -24,7 +25,11 @@ impl fmt::Display for FactId {
 
 /// Why a text names no fact.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("{0:?} 不是日志编号，例如 n4.1.17 / {0:?} is no fact's number, such as n4.1.17")]
+#[error("{}", text!(
+    "{what:?} 不是日志编号，例如 n4.1.17",
+    "{what:?} is no fact's number, such as n4.1.17",
+    what = .0
+))]
 pub struct FactIdError(String);
 
 impl FromStr for FactId {

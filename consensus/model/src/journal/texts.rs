@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::fact::Fact;
 use super::sealed::{Salt, SealedTexts};
 use super::{About, FactBody};
+use crate::both;
 use crate::codec::{DecodeError, Stored};
 use crate::id::{CallId, Hash};
 
@@ -16,7 +17,7 @@ pub const TEXTS_MAX_BYTES: usize = 8 << 10;
 /// Longest line that a person writes where texts are sealed, in bytes.
 pub const LONG_NOTE_MAX_BYTES: usize = 6_000;
 /// What stands where a text was.
-pub const ERASED: &str = "已删除 / erased";
+pub const ERASED: &str = both!("已删除", "erased");
 /// At the end of a record: how long the block of texts before it is, big-endian.
 const LENGTH_BYTES: usize = 4;
 /// The first version of a fact's record that has such a block. Every later one has it too.

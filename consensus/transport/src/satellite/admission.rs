@@ -5,6 +5,8 @@
 
 use std::collections::BTreeMap;
 
+use weir_model::text;
+
 /// The share of a path's rate that is always left for control traffic.
 const CONTROL_PERCENT: u64 = 15;
 /// How much of the control share a slower path may lack before a reservation is over the budget,
@@ -40,11 +42,11 @@ impl AdmissionClass {
 
 /// The uplink has no room for it now.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[error(
-    "卫星上行链路只剩 {room_bps} bit/s,需要 {asked_bps};请结束其他通话或降低画面质量后重试 / \
-     the satellite uplink has {room_bps} bit/s left of the {asked_bps} needed; \
-     end another call or lower a picture and try again"
-)]
+#[error("{}", text!(
+    "卫星上行链路只剩 {room_bps} bit/s,需要 {asked_bps};请结束其他通话或降低画面质量后重试",
+    "the satellite uplink has {room_bps} bit/s left of the {asked_bps} needed; end another call \
+     or lower a picture and try again"
+))]
 pub struct NotAdmitted {
     pub asked_bps: u64,
     pub room_bps: u64,

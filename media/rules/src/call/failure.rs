@@ -3,6 +3,7 @@
 //! challenge, a redirection, a time-out on the way.
 
 use serde::{Deserialize, Serialize};
+use weir_model::both;
 
 use super::record::CallEndReason;
 use crate::leg::NotPlaced;
@@ -83,30 +84,42 @@ pub(super) fn better(best: Option<LegFailure>, next: LegFailure) -> LegFailure {
 /// What a person is told of a final refusal.
 pub(super) fn reason(code: u16) -> &'static str {
     match code {
-        403 => "不允许拨打该号码 / this number may not be called",
-        404 => "没有这个号码，请核对 / Not Found: there is no such number; check it",
-        410 => "该号码已停用，请核对 / this number is out of use; check it",
+        403 => both!("不允许拨打该号码", "this number may not be called"),
+        404 => both!("没有这个号码，请核对", "Not Found: there is no such number; check it"),
+        410 => both!("该号码已停用，请核对", "this number is out of use; check it"),
         480 => {
-            "无人接听或暂时无法接通，请稍后再拨 / Temporarily Unavailable: nobody answered, or the \
-             telephone cannot be reached; try again later"
+            both!(
+                "无人接听或暂时无法接通，请稍后再拨",
+                "Temporarily Unavailable: nobody answered, or the telephone cannot be reached; \
+                 try again later"
+            )
         }
-        484 => "号码不完整，请核对后重拨 / digits are missing; check the number and dial again",
-        486 | 600 => "对方忙，请稍后再拨 / the other side is busy; try again later",
+        484 => {
+            both!("号码不完整，请核对后重拨", "digits are missing; check the number and dial again")
+        }
+        486 | 600 => both!("对方忙，请稍后再拨", "the other side is busy; try again later"),
         500 => {
-            "对方设备出错，请再拨一次或改拨别的号码 / Server Internal Error: the other end failed; dial \
-             again, or another number"
+            both!(
+                "对方设备出错，请再拨一次或改拨别的号码",
+                "Server Internal Error: the other end failed; dial again, or another number"
+            )
         }
         503 => {
-            "线路已满，请稍后再拨或先结束别的通话 / Service Unavailable: all lines are taken; try again \
-             later, or end another call first"
+            both!(
+                "线路已满，请稍后再拨或先结束别的通话",
+                "Service Unavailable: all lines are taken; try again later, or end another call \
+                 first"
+            )
         }
-        603 => "对方拒接 / the other side refused",
-        604 => "没有这个号码，请核对 / there is no such number anywhere; check it",
+        603 => both!("对方拒接", "the other side refused"),
+        604 => both!("没有这个号码，请核对", "there is no such number anywhere; check it"),
         606 => {
-            "与对方没有共同的语音编码，请检查话机设置 / there is no codec in common; look at the \
-             telephone's settings"
+            both!(
+                "与对方没有共同的语音编码，请检查话机设置",
+                "there is no codec in common; look at the telephone's settings"
+            )
         }
-        _ => "呼叫失败，请稍后再拨 / the call failed; try again later",
+        _ => both!("呼叫失败，请稍后再拨", "the call failed; try again later"),
     }
 }
 

@@ -8,6 +8,7 @@ use core::str::FromStr;
 use serde::{Deserialize, Serialize};
 use weir_model::codec::{self, Stored};
 use weir_model::id::{CallId, ConferenceId, NodeId, SiteId};
+use weir_model::text;
 
 use super::{Heartbeat, PairRole, ServiceClaim};
 
@@ -94,10 +95,11 @@ pub struct ServiceAddress {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error(
-    "{0} 应为带前缀的 IPv4 地址，如 10.3.0.10/24 / {0} is no IPv4 address with its prefix, such as \
-     10.3.0.10/24"
-)]
+#[error("{}", text!(
+    "{what} 应为带前缀的 IPv4 地址，如 10.3.0.10/24",
+    "{what} is no IPv4 address with its prefix, such as 10.3.0.10/24",
+    what = .0
+))]
 pub struct NoAddress(String);
 
 impl FromStr for ServiceAddress {

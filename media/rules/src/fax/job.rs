@@ -3,6 +3,7 @@
 //! with one [`ModemOutput`]. Both are the same program, so the form has no version.
 
 use serde::{Deserialize, Serialize};
+use weir_model::text;
 
 use super::FaxProgress;
 
@@ -42,38 +43,42 @@ pub struct FaxPages {
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum FaxJobError {
-    #[error(
-        "本机缺少传真所需的 {0}，请执行 apt install {0} / fax needs {0}, which this machine lacks; \
-         run apt install {0}"
-    )]
+    #[error("{}", text!(
+        "本机缺少传真所需的 {what}，请执行 apt install {what}",
+        "fax needs {what}, which this machine lacks; run apt install {what}",
+        what = .0
+    ))]
     NotInstalled(String),
-    #[error(
-        "只能发送 PDF、TIFF、PNG 或 JPEG 文件，请先另存为 PDF / only PDF, TIFF, PNG and JPEG can be \
-         faxed; save the document as PDF"
-    )]
+    #[error("{}", text!(
+        "只能发送 PDF、TIFF、PNG 或 JPEG 文件，请先另存为 PDF",
+        "only PDF, TIFF, PNG and JPEG can be faxed; save the document as PDF"
+    ))]
     UnknownFormat,
-    #[error(
-        "文件已损坏、有密码或过于复杂，请重新导出为 PDF / the file is damaged, has a password or is \
-         too complex; export it as PDF again"
-    )]
+    #[error("{}", text!(
+        "文件已损坏、有密码或过于复杂，请重新导出为 PDF",
+        "the file is damaged, has a password or is too complex; export it as PDF again"
+    ))]
     Unreadable,
-    #[error(
-        "一份传真最多 {FAX_PAGES_MAX} 页，请分几份发送 / a fax has at most {FAX_PAGES_MAX} pages; \
-         send it in parts"
-    )]
+    #[error("{}", text!(
+        "一份传真最多 {FAX_PAGES_MAX} 页，请分几份发送",
+        "a fax has at most {FAX_PAGES_MAX} pages; send it in parts"
+    ))]
     TooManyPages,
-    #[error(
-        "图片超过 5000 万像素，请缩小后再发 / the picture has more than 50 million pixels; make it \
-         smaller"
-    )]
+    #[error("{}", text!(
+        "图片超过 5000 万像素，请缩小后再发",
+        "the picture has more than 50 million pixels; make it smaller"
+    ))]
     TooManyPixels,
-    #[error(
-        "转为黑白后每页都是空白，请核对文件 / every page is blank in black and white; check the file"
-    )]
+    #[error("{}", text!(
+        "转为黑白后每页都是空白，请核对文件",
+        "every page is blank in black and white; check the file"
+    ))]
     Blank,
-    #[error(
-        "传真进程出错（{0}），请查看节点日志 / the fax process failed ({0}); see the node's log"
-    )]
+    #[error("{}", text!(
+        "传真进程出错（{what}），请查看节点日志",
+        "the fax process failed ({what}); see the node's log",
+        what = .0
+    ))]
     Failed(String),
 }
 

@@ -3,6 +3,7 @@
 use std::fmt;
 
 use weir_model::cluster::refusal::BilingualText;
+use weir_model::text;
 
 use super::order::Loudspeaker;
 
@@ -107,36 +108,46 @@ fn naming(all: &[(&Loudspeaker, SpeakerFailure)], named: usize, of: usize) -> St
         ),
         false => ("检查设备", "check them"),
     };
-    format!(
-        "{of} 只扬声器中 {count} 只失败：{zh}{}；请{see_zh}或派人通知 / \
-         {count} of {of} speakers failed: {en}{}; {see} or send someone",
-        more.0, more.1
+    text!(
+        "{of} 只扬声器中 {count} 只失败：{zh}{more_zh}；请{see_zh}或派人通知",
+        "{count} of {of} speakers failed: {en}{more_en}; {see} or send someone",
+        more_zh = more.0,
+        more_en = more.1
     )
+    .to_string()
 }
 
 pub(super) fn pre_empted() -> String {
-    "被更紧急的广播打断；需要时请重新播放 / \
-     a more urgent page took its place; repeat it if needed"
-        .into()
+    text!(
+        "被更紧急的广播打断；需要时请重新播放",
+        "a more urgent page took its place; repeat it if needed"
+    )
+    .to_string()
 }
 
 pub(super) fn zone_busy() -> String {
-    "该广播区正在播放其他广播，喊话未播出；请提高优先级，或先停播 / another page holds the zone and \
-     nothing was played; choose a higher priority, or stop that page first"
-        .into()
+    text!(
+        "该广播区正在播放其他广播，喊话未播出；请提高优先级，或先停播",
+        "another page holds the zone and nothing was played; choose a higher priority, or stop \
+         that page first"
+    )
+    .to_string()
 }
 
 pub(super) fn queue_full(most: usize) -> String {
-    format!(
-        "已有 {most} 个广播，未开始；请稍后重试 / \
-         {most} pages are under way, not begun; try again later"
+    text!(
+        "已有 {most} 个广播，未开始；请稍后重试",
+        "{most} pages are under way, not begun; try again later"
     )
+    .to_string()
 }
 
 pub(super) fn no_speakers() -> String {
-    "该区域没有扬声器，未播放；请在目录中添加 / \
-     the zone has no speakers, nothing was played; add them to the directory"
-        .into()
+    text!(
+        "该区域没有扬声器，未播放；请在目录中添加",
+        "the zone has no speakers, nothing was played; add them to the directory"
+    )
+    .to_string()
 }
 
 /// Long ids must not make a fact too long for its record.

@@ -4,6 +4,8 @@
 
 use core::fmt;
 
+use weir_model::{both, text};
+
 /// How long one server may take to answer, and how often it is asked meanwhile (RFC 3261
 /// §17.1.2: 500 ms, then twice as long).
 const SERVER_TIMEOUT_MS: u64 = 5_000;
@@ -41,25 +43,29 @@ pub enum LineFault {
 impl fmt::Display for LineFault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::NoAddress => f.write_str(
-                "找不到服务器的地址，请检查 servers 和 DNS / no address is known for its servers; see to \
-                 `servers` and to DNS",
-            ),
-            Self::Silent => f.write_str(
-                "服务器无应答，请检查线路和防火墙 / no server answers; see to the network and the firewall",
-            ),
-            Self::NoPassword => f.write_str(
-                "对方要求密码，请执行 weir trunk password / the other side asks for a password; run \
-                 weir trunk password",
-            ),
-            Self::WrongPassword => f.write_str(
-                "账号或密码不对，请核对后执行 weir trunk password / its account or password is wrong; \
-                 check them and run weir trunk password",
-            ),
+            Self::NoAddress => f.write_str(both!(
+                "找不到服务器的地址，请检查 servers 和 DNS",
+                "no address is known for its servers; see to `servers` and to DNS"
+            )),
+            Self::Silent => f.write_str(both!(
+                "服务器无应答，请检查线路和防火墙",
+                "no server answers; see to the network and the firewall"
+            )),
+            Self::NoPassword => f.write_str(both!(
+                "对方要求密码，请执行 weir trunk password",
+                "the other side asks for a password; run weir trunk password"
+            )),
+            Self::WrongPassword => f.write_str(both!(
+                "账号或密码不对，请核对后执行 weir trunk password",
+                "its account or password is wrong; check them and run weir trunk password"
+            )),
             Self::Refused { code } => write!(
                 f,
-                "对方拒绝（{code}），请联系运营商或检查对方交换机 / the other side refuses ({code}); ask the \
-                 carrier, or check the other exchange"
+                "{}",
+                text!(
+                    "对方拒绝（{code}），请联系运营商或检查对方交换机",
+                    "the other side refuses ({code}); ask the carrier, or check the other exchange"
+                )
             ),
         }
     }

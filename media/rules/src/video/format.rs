@@ -10,6 +10,8 @@
 //! `symbols` is how many make up the block, 0 as long as that is not known. Only
 //! a block's last own symbol may be short; the rest of it is zeros.
 
+use weir_model::text;
+
 /// Kind of record, among all that cross the wire.
 pub const KIND: u8 = 81;
 pub const VERSION: u8 = 1;
@@ -61,13 +63,17 @@ pub enum VideoDatagram {
 /// Why a datagram is no piece of a picture.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum VideoDatagramError {
-    #[error("不是图像数据 / no picture: kind {0}")]
+    #[error("{}", text!([("不是图像数据", "no picture: kind"), " {number}"], number = .0))]
     Kind(u8),
-    #[error("图像数据版本 {0} 不识别，请升级 / picture version {0} is not known; upgrade")]
+    #[error("{}", text!(
+        "图像数据版本 {number} 不识别，请升级",
+        "picture version {number} is not known; upgrade",
+        number = .0
+    ))]
     Version(u8),
-    #[error("图像数据残缺 / a picture's datagram is cut short")]
+    #[error("{}", text!("图像数据残缺", "a picture's datagram is cut short"))]
     Short,
-    #[error("图像数据有误 / a picture's datagram contradicts itself")]
+    #[error("{}", text!("图像数据有误", "a picture's datagram contradicts itself"))]
     Wrong,
 }
 

@@ -7,6 +7,7 @@ use std::net::SocketAddr;
 use serde::{Deserialize, Serialize};
 use weir_media_rules::sip::reason::Reason;
 use weir_media_rules::sip::sdp::{SdpError, raise_version};
+use weir_model::both;
 
 use super::leg_command::LegCommand;
 use super::reliable::ReliableResponses;
@@ -231,7 +232,7 @@ impl IncomingLeg {
     pub(crate) fn tick(&mut self, now_ms: u64) -> Vec<SipOutput> {
         match &mut self.state {
             IncomingState::Ringing { until_ms, .. } if *until_ms <= now_ms => {
-                let why = "180 秒内无人应答 / nobody answered for 180 seconds";
+                let why = both!("180 秒内无人应答", "nobody answered for 180 seconds");
                 self.refuse_invite(
                     now_ms,
                     SipResponse::new(480, "Temporarily Unavailable"),
@@ -284,7 +285,7 @@ impl IncomingLeg {
             IncomingState::Ringing { transaction, .. } => {
                 let unanswered = transaction.abandon();
                 self.outputs.extend(unanswered);
-                let why = "连接已断开 / the connection was lost";
+                let why = both!("连接已断开", "the connection was lost");
                 let why = Some((Ending::Lost, why));
                 self.refuse_invite(now_ms, SipResponse::new(487, "Request Terminated"), why);
             }
@@ -350,7 +351,7 @@ impl IncomingLeg {
         self.remote_cseq = request.cseq;
         match request.method {
             Method::Bye => {
-                let why = "对方在应答前挂断 / the caller hung up before the answer";
+                let why = both!("对方在应答前挂断", "the caller hung up before the answer");
                 let why = Some((Ending::HungUp, why));
                 self.refuse_invite(now_ms, SipResponse::new(487, "Request Terminated"), why);
                 SipResponse::new(200, "OK")
@@ -393,7 +394,7 @@ impl IncomingLeg {
     ) -> Vec<SipOutput> {
         match &mut self.state {
             IncomingState::Ringing { transaction, .. } if transaction.matches(invite) => {
-                let why = "对方在应答前取消 / the caller gave up before the answer";
+                let why = both!("对方在应答前取消", "the caller gave up before the answer");
                 self.refuse_invite(
                     now_ms,
                     SipResponse::new(487, "Request Terminated"),

@@ -44,6 +44,7 @@ use refer::OpenReferral;
 use reinvite::{ClientInvite, QueuedInvite};
 use request_writer::{RequestParts, RequestWriter, reason_header};
 use session_timer::SessionTimer;
+use weir_model::{both, text};
 
 /// Most Route headers.
 const ROUTE_MAX: usize = 8;
@@ -346,7 +347,7 @@ impl Dialog {
         let served =
             self.server_invite.as_mut().map(|served| served.tick(now_ms, &mut self.outputs));
         if served == Some(TimedOutRequest::Unacknowledged) {
-            let why = "对方未确认应答 / the far side never acknowledged our answer";
+            let why = both!("对方未确认应答", "the far side never acknowledged our answer");
             match self.state {
                 DialogState::Confirmed => self.end_lost(now_ms, Ending::Lost, why),
                 DialogState::ByeAfterAck => self.send_bye(now_ms),
@@ -358,7 +359,7 @@ impl Dialog {
             self.answer_reinvite(now_ms, SipResponse::new(488, "Not Acceptable Here"));
         }
         if self.state == DialogState::Confirmed && self.terms.session.expires_ms() <= now_ms {
-            let why = "会话定时器到期，对方没有音讯 / the session timer ran out";
+            let why = both!("会话定时器到期，对方没有音讯", "the session timer ran out");
             self.end_lost(now_ms, Ending::Lost, why);
         }
         self.send_due_invite(now_ms);
@@ -383,7 +384,7 @@ impl Dialog {
     pub(crate) fn handle_connection_loss(&mut self, now_ms: u64) -> Vec<SipOutput> {
         self.transactions.clear();
         if self.state == DialogState::Confirmed {
-            let reason = "连接已断开 / the connection was lost".to_owned();
+            let reason = text!("连接已断开", "the connection was lost").to_string();
             self.notify(CallEvent::Ended { ending: Ending::Lost, reason });
         }
         let unanswered = self.server_invite.as_mut().and_then(ServerTransaction::abandon);
@@ -515,7 +516,7 @@ impl Dialog {
         match request.method {
             Method::Bye => {
                 if self.state == DialogState::Confirmed {
-                    let reason = "对方挂断 / the far side hung up".to_owned();
+                    let reason = text!("对方挂断", "the far side hung up").to_string();
                     self.notify(CallEvent::Ended { ending: Ending::HungUp, reason });
                 }
                 if self.state != DialogState::ByeSent {

@@ -10,6 +10,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use weir_media_rules::sip::reason::Reason;
+use weir_model::text;
 
 use super::Dialog;
 use super::early_dialogs::EarlyDialogs;
@@ -344,7 +345,7 @@ impl OutgoingLeg {
         match &mut self.state {
             OutgoingState::Established(dialog) => return dialog.handle_connection_loss(now_ms),
             OutgoingState::Calling { .. } => {
-                let reason = "连接已断开 / the connection was lost".to_owned();
+                let reason = text!("连接已断开", "the connection was lost").to_string();
                 self.notify(CallEvent::Ended { ending: Ending::Lost, reason });
                 self.terminate(now_ms);
             }

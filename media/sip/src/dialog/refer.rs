@@ -2,6 +2,8 @@
 //! in another call (RFC 3891, 5589), and is told how that goes. It refuses a second one while the
 //! first is under way.
 
+use weir_model::both;
+
 use super::Dialog;
 use super::request_writer::RequestParts;
 use crate::event::{CallEvent, ReplacedDialog};
@@ -47,7 +49,7 @@ impl Dialog {
             return SipResponse::new(491, "Request Pending");
         }
         let Some((to, replaces)) = refer_to(request) else {
-            let words = "转接目标无法识别 / the transfer's target cannot be read";
+            let words = both!("转接目标无法识别", "the transfer's target cannot be read");
             return SipResponse::new(400, "Bad Refer-To").with_warning(words);
         };
         let refer_sub = request.head.only(Name::ReferSub);

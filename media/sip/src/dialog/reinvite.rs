@@ -3,6 +3,8 @@
 //! refuses to have two under way at once, and to agree to a change that nobody
 //! was asked about.
 
+use weir_model::both;
+
 use super::request_writer::RequestParts;
 use super::session_timer::{SESSION_INTERVAL_MIN_S, is_interval_too_small};
 use super::{Dialog, DialogState, server_error_retry};
@@ -205,7 +207,7 @@ impl Dialog {
                 self.retry_reinvite(invite, now_ms.saturating_add(wait_ms.max(1)), false);
             }
             408 | 481 => {
-                let why = "对方已不在通话中 / the far side is no longer in the call";
+                let why = both!("对方已不在通话中", "the far side is no longer in the call");
                 self.end_lost(now_ms, Ending::Forgotten, why);
             }
             _ if invite.refresh => self.terms.session.postpone(now_ms),
@@ -228,7 +230,7 @@ impl Dialog {
     pub(crate) fn handle_invite_timeout(&mut self, now_ms: u64) {
         self.client_invite = None;
         if self.state == DialogState::Confirmed {
-            let why = "对方没有应答 / the far side did not answer";
+            let why = both!("对方没有应答", "the far side did not answer");
             self.end_lost(now_ms, Ending::Lost, why);
         }
     }

@@ -4,6 +4,7 @@
 //! Refuses a fourth such call of one caller: places for help are there for all.
 
 use weir_media_rules::sip::registrar::Source;
+use weir_model::text;
 
 use super::Hub;
 use crate::message::head::{Address, Name, display_name, parts};
@@ -108,7 +109,7 @@ impl Hub {
             digits.len() >= CALLER_ID_CHARS_MIN && plain && *number != caller.number
         };
         let from = request.head.first(Name::From);
-        let withheld = "号码隐藏 / number withheld".to_owned();
+        let withheld = text!("号码隐藏", "number withheld").to_string();
         if is_withheld(request) {
             return (None, withheld);
         }

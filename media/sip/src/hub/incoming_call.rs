@@ -6,6 +6,7 @@ use std::sync::atomic::AtomicBool;
 
 use tokio::sync::mpsc;
 use weir_media_rules::sip::registrar::{Binding, Source, Transport as Over};
+use weir_model::both;
 
 use super::emergency::CallerIdentity;
 use super::{EVENTS_MAX, Hub};
@@ -183,7 +184,7 @@ impl Hub {
     ) -> Result<(), SipResponse> {
         if !emergency && !self.has_line_channel(&caller.number) {
             self.metrics.calls_in_too_many.increment();
-            let words = "该外线通话已满 / this line has as many calls as it may have";
+            let words = both!("该外线通话已满", "this line has as many calls as it may have");
             return Err(SipResponse::new(486, "Busy Here").with_warning(words));
         }
         let most = self.parts.config.limits.calls_per_number;
@@ -191,13 +192,16 @@ impl Hub {
             if !self.has_emergency_calls_max(caller, key) {
                 return Ok(());
             }
-            "您的紧急呼叫已在振铃，请等待应答 / your emergency calls ring already; wait for an answer"
+            both!(
+                "您的紧急呼叫已在振铃，请等待应答",
+                "your emergency calls ring already; wait for an answer"
+            )
         } else {
             let is_line = self.accounts.trunks.contains(&caller.number);
             if is_line || self.legs.active_of_number(key) < most {
                 return Ok(());
             }
-            "该号码同时呼出的通话已达上限 / this number makes too many calls at once"
+            both!("该号码同时呼出的通话已达上限", "this number makes too many calls at once")
         };
         self.metrics.calls_in_too_many.increment();
         Err(SipResponse::new(486, "Busy Here").with_warning(words))
@@ -224,7 +228,8 @@ fn check_invite(request: &SipRequest, emergency: bool) -> Result<(String, String
         }
     };
     let to = dialled_number(&request.uri).ok_or_else(|| {
-        let words = "被叫号码为空或无法识别 / the number dialled is empty or cannot be read";
+        let words =
+            both!("被叫号码为空或无法识别", "the number dialled is empty or cannot be read");
         SipResponse::new(484, "Address Incomplete").with_warning(words)
     })?;
     Ok((to, offer))

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use weir_media_rules::sip::lamp::{LampPackage, LampState, MessageCount};
 use weir_media_rules::sip::registrar::Source;
+use weir_model::both;
 
 use super::Hub;
 use crate::dialog::lamp_watch::{LampRequest, LampWatch, SavedLampWatch};
@@ -84,12 +85,15 @@ impl Hub {
             return SipResponse::new(489, "Bad Event").with("Allow-Events", known);
         };
         let Some((number, remote)) = self.watched(&watcher, package, request) else {
-            let words = "没有这个分机，请核对 / there is no such extension; check the number";
+            let words =
+                both!("没有这个分机，请核对", "there is no such extension; check the number");
             return SipResponse::new(404, "Not Found").with_warning(words);
         };
         if !self.make_room_for_watch((&watcher, &number, package, hop)) {
-            let words =
-                "监视的话机过多，请减少指示灯 / too many telephones are watched; use fewer lamps";
+            let words = both!(
+                "监视的话机过多，请减少指示灯",
+                "too many telephones are watched; use fewer lamps"
+            );
             return SipResponse::new(503, "Service Unavailable").with_warning(words);
         }
         let Some(transport) = saved_transport(device.transport) else {

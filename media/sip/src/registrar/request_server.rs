@@ -11,6 +11,7 @@ use weir_media_rules::sip::registrar::{
     Aor, Binding, BindingChange, BindingView, Contact, ContactElement, Register, RegisterOutcome,
     Registrar, RegistrarLimits, Source,
 };
+use weir_model::{both, text};
 
 use crate::config::{Accounts, SipConfig, SipStartError, UnansweredChallenge};
 use crate::counters::SipMetrics;
@@ -233,7 +234,8 @@ impl RequestServer {
     ) -> (SipResponse, bool) {
         let Some(aor) = self.claimed_aor(request) else {
             context.metrics.refused_register.increment();
-            let text = "To 中没有号码；请检查话机账号设置 / To names no number; check the account";
+            let text =
+                both!("To 中没有号码；请检查话机账号设置", "To names no number; check the account");
             return (SipResponse::new(404, "Not Found").with_warning(text), false);
         };
         let register = match read_register(request_address(source, request), request, aor, user) {
@@ -342,10 +344,10 @@ fn read_register(
         let contact = Address::read(element);
         let bad = |words: &str| SipResponse::new(400, "Bad Contact").with_warning(words);
         let Some(address) = contact else {
-            return Err(bad("Contact 无法识别；请检查话机固件 / Contact cannot be read"));
+            return Err(bad(both!("Contact 无法识别；请检查话机固件", "Contact cannot be read")));
         };
         let contact = Contact::new(&address.uri)
-            .map_err(|error| bad(&format!("Contact：{} / Contact: {error}", error.zh())))?;
+            .map_err(|error| bad(&text!("Contact：{zh}", "Contact: {error}", zh = error.zh())))?;
         let expires_s = address.parameter("expires").and_then(|text| text.parse().ok());
         let q_permille = address.parameter("q").and_then(|q| permille(&q)).unwrap_or(1000);
         contacts.push(ContactElement::One { contact, expires_s, q_permille });

@@ -8,6 +8,7 @@ use tokio::sync::mpsc;
 use tokio::time::Instant;
 use weir_media_rules::call::silence::SilenceMonitor;
 use weir_media_rules::call::{Addresses, Bridge, CallLimits, CallStatus, GroupKind, Ids, Route};
+use weir_model::both;
 
 use super::caller::{Caller, DeclinedCaller};
 use super::recording::CallRecording;
@@ -24,7 +25,7 @@ use crate::rtp::relay::{self, RelaySession};
 /// A leg waits twenty seconds for its owner to answer a change.
 const CHANGE_TIMEOUT_MS: u64 = 15_000;
 const NO_LINE_FREE: &str =
-    "本站通话已满，请稍后再拨 / all lines of this site are taken; try again later";
+    both!("本站通话已满，请稍后再拨", "all lines of this site are taken; try again later");
 
 impl CallTask {
     /// Makes room for the call.

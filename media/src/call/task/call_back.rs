@@ -9,6 +9,7 @@ use tokio_util::sync::CancellationToken;
 use weir_media_rules::call::GroupKind;
 use weir_media_rules::call_back::CallBacks;
 use weir_media_rules::queue::RingOutcome;
+use weir_model::both;
 
 use super::connecting::{Transfer, TransferAttempt};
 use super::origination::{MAX_FORWARDS, Origination};
@@ -21,8 +22,10 @@ use crate::refusal::Declined;
 
 /// How long whoever wanted it is rung.
 const RING_TIMEOUT: Duration = Duration::from_secs(30);
-const ONLY_TELEPHONES: &str = "只能等待本站话机空闲，请稍后重拨该号码 / only telephones of this site can be waited \
-                               for; dial that number again later";
+const ONLY_TELEPHONES: &str = both!(
+    "只能等待本站话机空闲，请稍后重拨该号码",
+    "only telephones of this site can be waited for; dial that number again later"
+);
 /// For a call back to be written down as made.
 const PERMIT_TIMEOUT: Duration = Duration::from_secs(10);
 const IDLE_INTERVAL: Duration = Duration::from_secs(3_600);
@@ -105,7 +108,10 @@ fn wait_for(
     let (failed, to) = parts.registry.last_unreached(from).ok_or_else(|| {
         declined(
             404,
-            "本机没有未接通的呼叫，请先拨号 / no call of yours has failed; dial the number first",
+            both!(
+                "本机没有未接通的呼叫，请先拨号",
+                "no call of yours has failed; dial the number first"
+            ),
         )
     })?;
     let (attempt, kind) = lead(parts, from, &to)?;
@@ -117,7 +123,7 @@ fn wait_for(
         true => Ok(attempt.to),
         false => Err(declined(
             503,
-            "等待回叫的人过多，请稍后再试 / too many wait already; try again later",
+            both!("等待回叫的人过多，请稍后再试", "too many wait already; try again later"),
         )),
     }
 }

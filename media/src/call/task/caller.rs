@@ -4,6 +4,7 @@ use std::net::IpAddr;
 
 use weir_media_rules::call::Route;
 use weir_model::id::{CallId, ConversationId, SiteId};
+use weir_model::text;
 
 use super::rejoin::Rejoin;
 use crate::call::registry::Outside;
@@ -62,10 +63,11 @@ impl DeclinedCaller {
 
     pub(in crate::call) fn at_limit(leg: Leg, most: Option<usize>) -> Box<Self> {
         let most = most.unwrap_or_default();
-        let reason = format!(
-            "本机同时拨打外线已达上限（{most} 路），请先挂断一路 / this telephone has as many calls outside as it \
-             may have ({most}); hang one up first"
-        );
+        let reason = text!(
+            "本机同时拨打外线已达上限（{most} 路），请先挂断一路",
+            "this telephone has as many calls outside as it may have ({most}); hang one up first"
+        )
+        .to_string();
         let declined = Declined { code: 403, reason };
         Box::new(Self { leg, offer: String::new(), declined, at_limit: true })
     }

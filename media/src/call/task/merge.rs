@@ -1,6 +1,8 @@
 //! Somebody at a console moves the other party of a call into a conference. That party stays on
 //! the line; if the conference does not take it, the two talk on.
 
+use weir_model::both;
+
 use super::CallTask;
 use super::connecting::{Transfer, TransferAttempt, say_goodbye};
 use super::transfer::{Parting, PartingTarget};
@@ -11,11 +13,15 @@ use crate::conference::MovedParty;
 use crate::intersite::MERGED_STATUS;
 use crate::refusal::Declined;
 
-const NO_PERSON: &str = "语音信箱、队列和菜单不能并入会商，请等有人接听 / a mailbox, a queue or a menu cannot \
-                         be merged; wait until somebody answers";
-const NOT_TAKEN: &str = "对方未能并入会商，原通话继续：请解除会商锁定，或检查对方话机是否支持 G.711 / the \
-                         conference did not take this party, and the call goes on; unlock the \
-                         conference, or check that the telephone has G.711";
+const NO_PERSON: &str = both!(
+    "语音信箱、队列和菜单不能并入会商，请等有人接听",
+    "a mailbox, a queue or a menu cannot be merged; wait until somebody answers"
+);
+const NOT_TAKEN: &str = both!(
+    "对方未能并入会商，原通话继续：请解除会商锁定，或检查对方话机是否支持 G.711",
+    "the conference did not take this party, and the call goes on; unlock the conference, or \
+     check that the telephone has G.711"
+);
 
 impl CallTask {
     pub(super) fn judge_merge(&self, by: &str, merge: Merge) -> Option<Parting> {

@@ -1,6 +1,7 @@
 //! Somebody who was not rung takes the call. It refuses whoever comes too late.
 
 use weir_media_rules::call::{CallInput, CallSide};
+use weir_model::both;
 
 use super::CallTask;
 use crate::leg::RoomCall;
@@ -9,7 +10,7 @@ impl CallTask {
     pub(super) async fn pick_up(&mut self, call: RoomCall) -> Option<CallInput> {
         let RoomCall { id, from, offer, leg, .. } = call;
         if self.bridge.by().is_some() || self.legs.get(CallSide::Caller).is_none() {
-            let reason = "来电已被接听或已挂断 / the call was answered already, or is over";
+            let reason = both!("来电已被接听或已挂断", "the call was answered already, or is over");
             self.parts.tasks.spawn(async move { leg.refuse(404, reason).await });
             return None;
         }

@@ -7,6 +7,7 @@ use std::time::Duration;
 use tokio::sync::oneshot;
 use tokio::time::{Instant, sleep_until};
 use weir_media_rules::call::{CallStatus, Side};
+use weir_model::both;
 use weir_model::directory::{Codec, RecordingNotice, StarCode};
 
 use super::CallTask;
@@ -23,16 +24,26 @@ use crate::refusal::Declined;
 
 /// Between `*` and `1`.
 const KEY_TIMEOUT: Duration = Duration::from_secs(2);
-const BY_RULE: &str = "此通话按规定录音，不能停止 / this call is recorded by a rule, or at the \
-     other site's wish; that cannot be stopped";
-const NOBODY_TALKS: &str =
-    "通话尚未接通，请接通后再录音 / nobody talks in this call; record it once it is answered";
-const SUPERVISES: &str = "介入的通话不单独录音，请给被介入的通话录音 / a supervising call is not recorded \
-     by itself; record the call that is supervised";
-const ANSWERED_BY_NODE: &str = "语音信箱、语音菜单和排队不录音，请在有人接听后再录音 / mailboxes, menus and \
-     queues are not recorded; record the call once a person has answered";
-const CANNOT: &str = "本节点现在不能录音，请查看告警，或执行 weir upgrade finish / this node \
-     cannot record now; look at the alarms, or run weir upgrade finish";
+const BY_RULE: &str = both!(
+    "此通话按规定录音，不能停止",
+    "this call is recorded by a rule, or at the other site's wish; that cannot be stopped"
+);
+const NOBODY_TALKS: &str = both!(
+    "通话尚未接通，请接通后再录音",
+    "nobody talks in this call; record it once it is answered"
+);
+const SUPERVISES: &str = both!(
+    "介入的通话不单独录音，请给被介入的通话录音",
+    "a supervising call is not recorded by itself; record the call that is supervised"
+);
+const ANSWERED_BY_NODE: &str = both!(
+    "语音信箱、语音菜单和排队不录音，请在有人接听后再录音",
+    "mailboxes, menus and queues are not recorded; record the call once a person has answered"
+);
+const CANNOT: &str = both!(
+    "本节点现在不能录音，请查看告警，或执行 weir upgrade finish",
+    "this node cannot record now; look at the alarms, or run weir upgrade finish"
+);
 
 /// What is due of the notice.
 #[derive(Debug)]

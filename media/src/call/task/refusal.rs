@@ -2,6 +2,7 @@
 
 use weir_media_rules::call::CallSide;
 use weir_media_rules::sip::sdp::SdpError;
+use weir_model::both;
 use weir_model::directory::StarCode;
 
 use super::CallTask;
@@ -14,16 +15,18 @@ fn supervision_reason(dialled: &str, code: u16) -> Option<&'static str> {
         return None;
     }
     match code {
-        403 => Some(
-            "您无权介入此通话，如有需要请联系管理员 / you may not supervise this call; ask the \
-             administrator",
-        ),
-        404 => Some(
-            "该号码现在没有通话，请直接拨打 / nobody talks at this number now; call it directly",
-        ),
-        486 => Some(
-            "这是您自己的通话，或已有人介入 / this is your own call, or somebody supervises it already",
-        ),
+        403 => Some(both!(
+            "您无权介入此通话，如有需要请联系管理员",
+            "you may not supervise this call; ask the administrator"
+        )),
+        404 => Some(both!(
+            "该号码现在没有通话，请直接拨打",
+            "nobody talks at this number now; call it directly"
+        )),
+        486 => Some(both!(
+            "这是您自己的通话，或已有人介入",
+            "this is your own call, or somebody supervises it already"
+        )),
         _ => None,
     }
 }

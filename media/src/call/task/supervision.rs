@@ -2,13 +2,16 @@
 //! refuses a second one.
 
 use tokio::sync::oneshot;
+use weir_model::both;
 
 use super::CallTask;
 use crate::refusal::Declined;
 use crate::rtp::relay::{SupervisorHearers, SupervisorLine};
 
-const SUPERVISED: &str =
-    "已有人在监听此通话，请稍后再试 / somebody supervises this call already; try again later";
+const SUPERVISED: &str = both!(
+    "已有人在监听此通话，请稍后再试",
+    "somebody supervises this call already; try again later"
+);
 
 impl CallTask {
     pub(super) fn let_supervise(

@@ -9,6 +9,7 @@ use tokio::time::{Instant, timeout_at};
 use tokio_util::sync::CancellationToken;
 use weir_media_rules::call::{CallEndReason, CallRecord, CallSide, Route, Side};
 use weir_media_rules::queue::CallEnding;
+use weir_model::both;
 use weir_model::directory::StarCode;
 
 use super::CallTask;
@@ -62,7 +63,10 @@ fn declined(code: u16, reason: &str) -> Declined {
 fn unknown() -> Declined {
     declined(
         481,
-        "要接通的另一路通话已结束，请重新呼叫对方 / the other call is over; call that number again",
+        both!(
+            "要接通的另一路通话已结束，请重新呼叫对方",
+            "the other call is over; call that number again"
+        ),
     )
 }
 
@@ -245,7 +249,7 @@ impl CallTask {
         if line.is_some() {
             return Err(declined(
                 403,
-                "外线上的对方不能发起转接 / the party outside cannot transfer a call",
+                both!("外线上的对方不能发起转接", "the party outside cannot transfer a call"),
             ));
         }
         let judged = match self.legs.is_remote(leaves) {
@@ -283,24 +287,33 @@ impl CallTask {
             }
             RoutingDecision::Fax { .. } => Err(declined(
                 488,
-                "不能转接到传真号码，请对方直接拨打 / nobody is transferred to a fax number; have them dial it",
+                both!(
+                    "不能转接到传真号码，请对方直接拨打",
+                    "nobody is transferred to a fax number; have them dial it"
+                ),
             )),
             RoutingDecision::TalkGroup { .. } => Err(declined(
                 488,
-                "不能转入通话组，请把对方加入组呼或桥接 / nobody is transferred into a talk group; add them to a \
-                 group call or a bridge",
+                both!(
+                    "不能转入通话组，请把对方加入组呼或桥接",
+                    "nobody is transferred into a talk group; add them to a group call or a bridge"
+                ),
             )),
             RoutingDecision::Room { .. } => Err(declined(
                 488,
-                "不能转入会商，请在会商中邀请对方 / nobody is transferred into a conference; invite them \
-                 from there",
+                both!(
+                    "不能转入会商，请在会商中邀请对方",
+                    "nobody is transferred into a conference; invite them from there"
+                ),
             )),
             RoutingDecision::Call { .. }
             | RoutingDecision::PickUp { .. }
             | RoutingDecision::Service { .. } => Err(declined(
                 488,
-                "不能转接到功能码，请转接到号码 / nobody is transferred to a service code; transfer to a \
-                 number",
+                both!(
+                    "不能转接到功能码，请转接到号码",
+                    "nobody is transferred to a service code; transfer to a number"
+                ),
             )),
         }
     }

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use weir_media_rules::intersite::audio::{AudioFrame, JitterCounters, RemoteKeyPress};
 use weir_model::directory::Codec;
 use weir_model::id::NodeId;
+use weir_model::text;
 
 use super::room_audio::{RoomAudio, RoomOutput};
 use super::stats::{AudioCounters, ChannelCounters, add, set};
@@ -81,7 +82,7 @@ pub(super) struct CarryContext<'a> {
 pub(super) enum JoinRefused {
     #[error(transparent)]
     Codec(#[from] CodecError),
-    #[error("会商只用 G.711 A 律 / a conference speaks PCMA only")]
+    #[error("{}", text!("会商只用 G.711 A 律", "a conference speaks PCMA only"))]
     Line,
 }
 

@@ -14,6 +14,7 @@ use rustix::event::epoll::{self, EventData, EventFlags};
 use rustix::event::{EventfdFlags, eventfd};
 use weir_media_host::thread::ThreadRestarts;
 use weir_model::id::NodeId;
+use weir_model::text;
 
 use super::arrivals::DatagramInbox;
 use super::channels::{ChannelEnd, JoinCommand, NewChannel};
@@ -319,32 +320,43 @@ pub const PEER_CHANNELS_MAX: u32 = 256;
 
 #[derive(Debug, thiserror::Error)]
 pub enum AudioChannelError {
-    #[error(
-        "站点间通话数已达上限（{0}），请稍后再拨 / \
-         as many calls to other sites as this node carries ({0}) are under way; try again later"
-    )]
+    #[error("{}", text!(
+        "站点间通话数已达上限（{number}），请稍后再拨",
+        "as many calls to other sites as this node carries ({number}) are under way; try again \
+         later",
+        number = .0
+    ))]
     Full(u32),
-    #[error(
-        "到该站点的通话数已达上限（{0}），请稍后再拨 / \
-         as many calls as go to that site ({0}) are under way; try again later"
-    )]
+    #[error("{}", text!(
+        "到该站点的通话数已达上限（{number}），请稍后再拨",
+        "as many calls as go to that site ({number}) are under way; try again later",
+        number = .0
+    ))]
     PeerFull(u32),
-    #[error(
-        "该通话原有的通道 {0} 已被占用，无法接续 / the call's channel {0} is taken, so it cannot go on"
-    )]
+    #[error("{}", text!(
+        "该通话原有的通道 {number} 已被占用，无法接续",
+        "the call's channel {number} is taken, so it cannot go on",
+        number = .0
+    ))]
     Taken(u16),
     #[error(transparent)]
     Ports(#[from] PortsError),
-    #[error(
-        "站点间语音已停止，请检查节点是否正在关闭 / \
-         voice between sites has stopped; see whether the node is shutting down"
-    )]
+    #[error("{}", text!(
+        "站点间语音已停止，请检查节点是否正在关闭",
+        "voice between sites has stopped; see whether the node is shutting down"
+    ))]
     Stopped,
-    #[error(
-        "系统资源不足，无法传送站点间语音，请检查线程与文件句柄上限 / \
-         the host gives no more for voice between sites; \
-         look at its limits of threads and open files: {0}"
-    )]
+    #[error("{}", text!(
+        [
+            (
+                "系统资源不足，无法传送站点间语音，请检查线程与文件句柄上限",
+                "the host gives no more for voice between sites; look at its limits of threads \
+                 and open files"
+            ),
+            ": {error}"
+        ],
+        error = .0
+    ))]
     Host(#[from] io::Error),
 }
 

@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use weir_model::text;
+
 use crate::rtp::ports::PortsError;
 
 #[derive(Debug, Clone, Copy)]
@@ -31,31 +33,40 @@ impl Default for MixerConfig {
 
 #[derive(Debug, thiserror::Error)]
 pub enum MixerError {
-    #[error(
-        "会商数已达上限（{0}），请先结束一个 / \
-         as many conferences as this node mixes ({0}) are under way; end one first"
-    )]
+    #[error("{}", text!(
+        "会商数已达上限（{number}），请先结束一个",
+        "as many conferences as this node mixes ({number}) are under way; end one first",
+        number = .0
+    ))]
     Rooms(u32),
-    #[error(
-        "会商总人数已达上限（{0}），请稍后再加入 / \
-         as many people as this node mixes ({0}) are in conferences; try again later"
-    )]
+    #[error("{}", text!(
+        "会商总人数已达上限（{number}），请稍后再加入",
+        "as many people as this node mixes ({number}) are in conferences; try again later",
+        number = .0
+    ))]
     Inputs(u32),
-    #[error(
-        "会商人数已满（{0} 人），请先移除一人 / \
-         the conference is full ({0} people); remove somebody first"
-    )]
+    #[error("{}", text!(
+        "会商人数已满（{number} 人），请先移除一人",
+        "the conference is full ({number} people); remove somebody first",
+        number = .0
+    ))]
     RoomFull(u32),
     #[error(transparent)]
     Ports(#[from] PortsError),
-    #[error(
-        "混音已停止，请检查节点是否正在关闭 / \
-         the mixer has stopped; see whether the node is shutting down"
-    )]
+    #[error("{}", text!(
+        "混音已停止，请检查节点是否正在关闭",
+        "the mixer has stopped; see whether the node is shutting down"
+    ))]
     Stopped,
-    #[error(
-        "系统资源不足，无法混音，请检查线程与文件句柄上限 / \
-         the host gives no more for mixing; look at its limits of threads and open files: {0}"
-    )]
+    #[error("{}", text!(
+        [
+            (
+                "系统资源不足，无法混音，请检查线程与文件句柄上限",
+                "the host gives no more for mixing; look at its limits of threads and open files"
+            ),
+            ": {error}"
+        ],
+        error = .0
+    ))]
     Host(#[from] std::io::Error),
 }

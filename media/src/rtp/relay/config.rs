@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use weir_model::text;
+
 use crate::rtp::ports::PortsError;
 
 #[derive(Debug, Clone, Copy)]
@@ -30,21 +32,28 @@ impl Default for RelayConfig {
 
 #[derive(Debug, thiserror::Error)]
 pub enum RelayError {
-    #[error(
-        "通话数已达上限（{0}），请稍后再拨 / \
-         as many calls as this node carries ({0}) are under way; try again later"
-    )]
+    #[error("{}", text!(
+        "通话数已达上限（{number}），请稍后再拨",
+        "as many calls as this node carries ({number}) are under way; try again later",
+        number = .0
+    ))]
     Full(u32),
     #[error(transparent)]
     Ports(#[from] PortsError),
-    #[error(
-        "媒体转发已停止，请检查节点是否正在关闭 / \
-         the relay has stopped; see whether the node is shutting down"
-    )]
+    #[error("{}", text!(
+        "媒体转发已停止，请检查节点是否正在关闭",
+        "the relay has stopped; see whether the node is shutting down"
+    ))]
     Stopped,
-    #[error(
-        "系统资源不足，无法转发通话媒体，请检查文件句柄上限 / \
-         the host gives no more for relaying calls; look at its limit of open files: {0}"
-    )]
+    #[error("{}", text!(
+        [
+            (
+                "系统资源不足，无法转发通话媒体，请检查文件句柄上限",
+                "the host gives no more for relaying calls; look at its limit of open files"
+            ),
+            ": {error}"
+        ],
+        error = .0
+    ))]
     Host(#[from] std::io::Error),
 }

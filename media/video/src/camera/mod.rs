@@ -38,6 +38,7 @@ pub use rung::CameraRung;
 use stage::CameraStage;
 pub use stage::{CameraSubscriber, Unit, UnitKind};
 pub use state::{CameraState, Status};
+use weir_model::text;
 
 /// Before a worker is started that follows one that lived shorter than this.
 const WORKER_RESTART_DELAY: Duration = Duration::from_millis(800);
@@ -46,11 +47,11 @@ const REQUESTS_REMEMBERED_MAX: u32 = 16;
 
 #[derive(Debug, thiserror::Error)]
 pub enum CameraError {
-    #[error(
-        "摄像机地址无效；应为 rtsp://主机/路径（不支持 rtsps），用户名和密码另填 / not a camera's \
-         address; write rtsp://host/path (rtsps is not supported), and name and password apart \
-         from it"
-    )]
+    #[error("{}", text!(
+        "摄像机地址无效；应为 rtsp://主机/路径（不支持 rtsps），用户名和密码另填",
+        "not a camera's address; write rtsp://host/path (rtsps is not supported), and name and \
+         password apart from it"
+    ))]
     Url,
 }
 

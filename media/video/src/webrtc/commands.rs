@@ -15,6 +15,7 @@ use std::time::Duration;
 
 use rustix::event::{EventfdFlags, eventfd};
 use weir_media_host::thread::ThreadRestarts;
+use weir_model::text;
 
 use super::offer::OfferError;
 use super::offer::Opened;
@@ -249,5 +250,5 @@ pub(super) const PICTURES_MAX: usize = 64;
 
 /// Not what an id looks like.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[error("不是观看会话的编号 / this is no viewer's id")]
+#[error("{}", text!("不是观看会话的编号", "this is no viewer's id"))]
 pub struct NoViewerId;

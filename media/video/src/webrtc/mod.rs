@@ -46,6 +46,7 @@ pub use commands::NoViewerId;
 use commands::{PICTURES_MAX, VIEWERS_MAX};
 pub use commands::{ViewerId, ViewerLimits};
 pub use offer::OfferError;
+use weir_model::text;
 
 const NAME_MAX: usize = 128;
 /// Offers that are answered at once, and how long one waits for its turn.
@@ -58,20 +59,28 @@ const BUFFER_BYTES: usize = 4 << 20;
 
 #[derive(Debug, thiserror::Error)]
 pub enum WebrtcStartError {
-    #[error(
-        "没有浏览器能连接的地址，请在节点文件中写明 / \
-         there is no address that browsers could reach; name one in the node's file"
-    )]
+    #[error("{}", text!(
+        "没有浏览器能连接的地址，请在节点文件中写明",
+        "there is no address that browsers could reach; name one in the node's file"
+    ))]
     NoAddress,
-    #[error(
-        "无法生成 WebRTC 证书，请检查系统的 OpenSSL / \
-         no certificate could be made for WebRTC; look at the host's OpenSSL"
-    )]
+    #[error("{}", text!(
+        "无法生成 WebRTC 证书，请检查系统的 OpenSSL",
+        "no certificate could be made for WebRTC; look at the host's OpenSSL"
+    ))]
     Certificate,
-    #[error(
-        "无法使用视频端口 {0}，请检查是否被占用 / \
-         the port for viewers, {0}, cannot be used; see whether another program has it: {1}"
-    )]
+    #[error("{}", text!(
+        [
+            (
+                "无法使用视频端口 {address}，请检查是否被占用",
+                "the port for viewers, {address}, cannot be used; see whether another program has \
+                 it"
+            ),
+            ": {error}"
+        ],
+        address = .0,
+        error = .1
+    ))]
     Host(SocketAddr, std::io::Error),
 }
 
@@ -82,10 +91,11 @@ pub enum PictureError {
          a picture's name has 1 to {NAME_MAX} bytes; give it another"
     )]
     Name,
-    #[error(
-        "画面数已达上限（{0}），请先关闭一些 / \
-         there are as many pictures as this node shows ({0}); close some first"
-    )]
+    #[error("{}", text!(
+        "画面数已达上限（{number}），请先关闭一些",
+        "there are as many pictures as this node shows ({number}); close some first",
+        number = .0
+    ))]
     Full(usize),
 }
 

@@ -15,6 +15,7 @@ use str0m::format::{Codec, CodecConfig, CodecSpec, FormatParams, PayloadParams};
 use str0m::media::{Direction, Frequency, MediaKind, Mid, Pt};
 use str0m::rtp::Extension;
 use str0m::{Candidate, Rtc};
+use weir_model::text;
 
 /// Longest offer; a browser's with every codec there is has some 10 kB.
 pub const OFFER_MAX: usize = 64 << 10;
@@ -268,47 +269,64 @@ pub fn answer(
 
 #[derive(Debug, thiserror::Error)]
 pub enum OfferError {
-    #[error("没有画面 {0}，请刷新页面 / there is no picture {0}; load the page again")]
+    #[error("{}", text!(
+        "没有画面 {what}，请刷新页面",
+        "there is no picture {what}; load the page again",
+        what = .0
+    ))]
     NoPicture(String),
-    #[error("会话描述过长，请换用其他浏览器 / the offer is longer than 64 kB; use another browser")]
+    #[error("{}", text!(
+        "会话描述过长，请换用其他浏览器",
+        "the offer is longer than 64 kB; use another browser"
+    ))]
     TooLong,
-    #[error(
-        "无法读懂浏览器的会话描述，请刷新页面 / \
-         the browser's offer cannot be read; load the page again: {0}"
-    )]
+    #[error("{}", text!(
+        [
+            (
+                "无法读懂浏览器的会话描述，请刷新页面",
+                "the browser's offer cannot be read; load the page again"
+            ),
+            ": {what}"
+        ],
+        what = .0
+    ))]
     Broken(String),
-    #[error(
-        "会话描述不接收视频，请刷新页面 / \
-         the offer does not ask for video (a=recvonly); load the page again"
-    )]
+    #[error("{}", text!(
+        "会话描述不接收视频，请刷新页面",
+        "the offer does not ask for video (a=recvonly); load the page again"
+    ))]
     NoVideo,
-    #[error(
-        "此浏览器没有 H.264，无法显示画面；Firefox 须先从互联网下载它，内网请用 Chrome 或 Edge / \
-         this browser has no H.264 (42e01f, packetization-mode=1) to show pictures; Firefox must \
+    #[error("{}", text!(
+        "此浏览器没有 H.264，无法显示画面；Firefox 须先从互联网下载它，内网请用 Chrome 或 Edge",
+        "this browser has no H.264 (42e01f, packetization-mode=1) to show pictures; Firefox must \
          first download it from the internet: without that use Chrome, Edge or Safari"
-    )]
+    ))]
     NoH264,
-    #[error(
-        "会话描述不含双向语音，请允许使用麦克风后刷新页面 / \
-         the offer has no sound both ways (a=sendrecv); allow the microphone, then load the page \
+    #[error("{}", text!(
+        "会话描述不含双向语音，请允许使用麦克风后刷新页面",
+        "the offer has no sound both ways (a=sendrecv); allow the microphone, then load the page \
          again"
-    )]
+    ))]
     NoAudio,
-    #[error(
-        "浏览器不支持 Opus 语音，请换用 Chrome、Edge、Firefox 或 Safari / \
-         the browser offers no Opus; use Chrome, Edge, Firefox or Safari"
-    )]
+    #[error("{}", text!(
+        "浏览器不支持 Opus 语音，请换用 Chrome、Edge、Firefox 或 Safari",
+        "the browser offers no Opus; use Chrome, Edge, Firefox or Safari"
+    ))]
     NoOpus,
-    #[error(
-        "观看人数已达上限（{0}），请稍后再试 / \
-         as many viewers as this node serves ({0}) are watching; try again later"
-    )]
+    #[error("{}", text!(
+        "观看人数已达上限（{number}），请稍后再试",
+        "as many viewers as this node serves ({number}) are watching; try again later",
+        number = .0
+    ))]
     Full(usize),
-    #[error("节点正忙，请稍后再试 / too many are beginning to watch; try again in a moment")]
+    #[error("{}", text!(
+        "节点正忙，请稍后再试",
+        "too many are beginning to watch; try again in a moment"
+    ))]
     Busy,
-    #[error(
-        "视频服务已停止，请检查节点是否正在关闭 / \
-         viewers are not served any more; see whether the node is shutting down"
-    )]
+    #[error("{}", text!(
+        "视频服务已停止，请检查节点是否正在关闭",
+        "viewers are not served any more; see whether the node is shutting down"
+    ))]
     Stopped,
 }

@@ -9,6 +9,7 @@ use serde_json::{Value as Json, json};
 use super::field::Syntax;
 use super::reader::{Reader, Value};
 use super::schema::Schema;
+use crate::Text;
 use crate::directory::amount::Amount;
 use crate::directory::keyword::Keyword;
 use crate::directory::number::{narrow, plain};

@@ -5,6 +5,7 @@ use super::choices::{
     SUPERVISION_TARGETS, SUPERVISION_VERBS,
 };
 use super::section::{CALLED, Form, Section, section};
+use crate::Text;
 use crate::directory::fields::*;
 use crate::directory::number::plain;
 use crate::directory::shared_number::is_dialable;

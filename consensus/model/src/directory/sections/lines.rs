@@ -2,6 +2,7 @@
 
 use super::choices::{EXTENSION_KINDS, IDENTITY_HEADERS, NUMBER_FORMATS, TRANSPORTS};
 use super::section::{CALLED, EntryRecords, Form, Section, section};
+use crate::Text;
 use crate::directory::fields::*;
 use crate::directory::number::{narrow, plain};
 use crate::directory::{

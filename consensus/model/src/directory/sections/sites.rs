@@ -2,6 +2,7 @@
 
 use super::choices::{LINK_KINDS, SITE_CLASSES};
 use super::section::{EntryRecords, Form, Section, section};
+use crate::Text;
 use crate::directory::fields::*;
 use crate::directory::{
     Camera, Kit, LinkKind, Record, RecordKind, Site, SiteClass, SiteLink, SiteSettings,

@@ -2,6 +2,7 @@
 
 use super::choices::{FLOOR_REQUESTS, KEYINGS, RADIO_KINDS, RECEPTIONS, SELCALL_TONES};
 use super::section::{Form, Section, section};
+use crate::Text;
 use crate::directory::fields::*;
 use crate::directory::number::{narrow, plain};
 use crate::directory::{Radio, Reception, TalkGroup};

@@ -1,43 +1,60 @@
 //! Why a description is of no use, in words for people and as a SIP status.
 
+use weir_model::bilingual::halves;
+use weir_model::text;
+
 /// In the order of how near it came to being of use.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, thiserror::Error)]
 pub enum SdpError {
-    #[error(
-        "媒体描述无法识别，请检查话机固件 / the media description is unreadable; check the \
-         phone's firmware"
-    )]
+    #[error("{}", text!(
+        "媒体描述无法识别，请检查话机固件",
+        "the media description is unreadable; check the phone's firmware"
+    ))]
     Unparsable,
-    #[error("媒体描述过长，请检查话机设置 / the media description is too long; check the phone")]
+    #[error("{}", text!(
+        "媒体描述过长，请检查话机设置",
+        "the media description is too long; check the phone"
+    ))]
     TooLong,
-    #[error(
-        "媒体描述中的媒体过多，请减少话机的媒体种类 / too many media; have the phone offer fewer"
-    )]
+    #[error("{}", text!(
+        "媒体描述中的媒体过多，请减少话机的媒体种类",
+        "too many media; have the phone offer fewer"
+    ))]
     TooManyMedia,
-    #[error("没有音频，请检查话机设置 / there is no audio; check the phone's settings")]
+    #[error("{}", text!(
+        "没有音频，请检查话机设置",
+        "there is no audio; check the phone's settings"
+    ))]
     NoAudio,
-    #[error("对方拒收音频，请检查其设置 / the phone declines the audio; check its settings")]
+    #[error("{}", text!(
+        "对方拒收音频，请检查其设置",
+        "the phone declines the audio; check its settings"
+    ))]
     Declined,
-    #[error("话机要求加密音频，请关闭 SRTP / the phone wants encrypted audio; switch SRTP off")]
+    #[error("{}", text!(
+        "话机要求加密音频，请关闭 SRTP",
+        "the phone wants encrypted audio; switch SRTP off"
+    ))]
     Encrypted,
-    #[error(
-        "没有共同的编码，请在话机上启用 G.711、G.722 或 Opus / no codec in common; enable G.711, \
-         G.722 or Opus on the phone"
-    )]
+    #[error("{}", text!(
+        "没有共同的编码，请在话机上启用 G.711、G.722 或 Opus",
+        "no codec in common; enable G.711, G.722 or Opus on the phone"
+    ))]
     NoFormat,
-    #[error(
-        "会商只使用 G.711 编码，请在话机上启用 / conferences use G.711 only; enable it on the phone"
-    )]
+    #[error("{}", text!(
+        "会商只使用 G.711 编码，请在话机上启用",
+        "conferences use G.711 only; enable it on the phone"
+    ))]
     NotMixed,
-    #[error(
-        "未给出可用的媒体地址，请检查话机网络设置 / no usable media address; check the phone's \
-         network settings"
-    )]
+    #[error("{}", text!(
+        "未给出可用的媒体地址，请检查话机网络设置",
+        "no usable media address; check the phone's network settings"
+    ))]
     NoAddress,
-    #[error(
-        "媒体地址是主机名，请让话机填写 IP 地址 / the media address is a host name; have the phone \
-         send an IP address"
-    )]
+    #[error("{}", text!(
+        "媒体地址是主机名，请让话机填写 IP 地址",
+        "the media address is a host name; have the phone send an IP address"
+    ))]
     HostName,
 }
 
@@ -71,7 +88,6 @@ impl SdpError {
 
     /// Its words in ASCII: not every telephone reads more in a header field.
     pub fn ascii(self) -> String {
-        let words = self.to_string();
-        words.rsplit(" / ").next().unwrap_or_default().to_owned()
+        halves(&self.to_string()).1.to_owned()
     }
 }
