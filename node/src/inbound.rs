@@ -7,6 +7,7 @@ use bytes::Bytes;
 use tokio_util::task::TaskTracker;
 use weir_consensus::net::QuicTransport;
 use weir_core::endpoint::{DuplicateHandler, Handlers, Registry};
+use weir_model::both;
 use weir_model::id::NodeId;
 use weir_transport::{Class, FrameStream, Handler, JoinAnswer, JoinRequest};
 
@@ -57,7 +58,8 @@ impl Handler for Inbound {
     fn join(&self, request: JoinRequest) -> BoxFuture<Result<JoinAnswer, String>> {
         let answer = self.handlers.get().and_then(|handlers| handlers.join(request.body));
         Box::pin(async move {
-            let answer = answer.ok_or("节点正在启动，请稍后重试 / starting, try again shortly")?;
+            let answer =
+                answer.ok_or(both!("节点正在启动，请稍后重试", "starting, try again shortly"))?;
             Ok(JoinAnswer { body: answer.await? })
         })
     }

@@ -395,6 +395,16 @@ async fn a_zone_with_only_one_node_behind_it_is_named_before_the_water_rises() -
     ensure!(lines[0].contains("ERROR") && lines[0].contains("[sip]"), "{lines:?}");
     ensure!(lines[lines.len() - 1].starts_with("1 故障 errors, "), "{lines:?}");
 
+    // A person who names a language reads answers and the node's refusals in that one alone.
+    let shown = cluster.ask("r3", &["doctor", "--lang", "en"]).await?.ended_with(1)?;
+    ensure!(shown.out.contains("[sip]") && !shown.out.contains(lines[0]), "{}", shown.out);
+    ensure!(shown.err.trim() == "weir: mend the errors first", "{}", shown.err);
+    let refused = cluster
+        .ask("r3", &["board", "set", "a", "b", "--as", "nobody", "--lang", "zh"])
+        .await?
+        .ended_with(3)?;
+    ensure!(!refused.err.is_ascii() && !refused.err.contains(" / "), "{}", refused.err);
+
     cluster.node("r3")?.kill()?;
     cluster.ask("r3", &["doctor"]).await?.ended_with(5)?.said(&["no node answers", "weir run"])?;
     cluster.end()

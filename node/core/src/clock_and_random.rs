@@ -2,11 +2,15 @@
 //! both as arguments.
 
 use weir_model::id::RequestKey;
+use weir_model::text;
 pub use weir_transport::wall;
 
 /// The host's random source failed.
 #[derive(Debug, thiserror::Error)]
-#[error("系统随机数不可用，请检查主机 / the system gives no randomness; check the host")]
+#[error("{}", text!(
+    "系统随机数不可用，请检查主机",
+    "the system gives no randomness; check the host"
+))]
 pub struct NoRandomSource;
 
 /// # Errors

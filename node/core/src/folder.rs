@@ -11,42 +11,58 @@ use rustix::io::Errno;
 use serde::{Deserialize, Serialize};
 use weir_model::cluster::decision::{Member, MemberRole, Profile};
 use weir_model::id::{ClusterId, NodeId, NodeName, SiteId};
+use weir_model::{Text, text};
 
 /// Why the folder is of no use.
 #[derive(Debug, thiserror::Error)]
 pub enum FolderError {
-    #[error(
-        "{0} 尚无节点身份；请先执行 weir init 或 weir join / no node lives in {0}; run weir init or \
-         weir join first"
-    )]
+    #[error("{}", text!(
+        "{path} 尚无节点身份；请先执行 weir init 或 weir join",
+        "no node lives in {path}; run weir init or weir join first",
+        path = .0.display()
+    ))]
     Empty(PathBuf),
-    #[error(
-        "{0} 已有节点身份；换一个目录，或直接 weir run；集群已从备份恢复时，用 weir join --keep-data / a \
-         node lives in {0} already; choose another folder, or weir run; after the cluster was \
-         restored from a backup, use weir join --keep-data"
-    )]
+    #[error("{}", text!(
+        "{path} 已有节点身份；换一个目录，或直接 weir run；集群已从备份恢复时，用 weir join \
+         --keep-data",
+        "a node lives in {path} already; choose another folder, or weir run; after the cluster \
+         was restored from a backup, use weir join --keep-data",
+        path = .0.display()
+    ))]
     Taken(PathBuf),
-    #[error(
-        "{0} 中有不属于任何节点的数据，可能是中断的恢复留下的；确认无用后删除它，再试一次 / {0} holds data \
-         of no node, perhaps of a restore that was cut off; remove it if nobody needs it, and try \
-         again"
-    )]
+    #[error("{}", text!(
+        "{path} 中有不属于任何节点的数据，可能是中断的恢复留下的；确认无用后删除它，再试一次",
+        "{path} holds data of no node, perhaps of a restore that was cut off; remove it if nobody \
+         needs it, and try again",
+        path = .0.display()
+    ))]
     Leftover(PathBuf),
-    #[error(
-        "运行 weir 的用户不能读取 {path}；请以 root 执行 chown -R weir:weir {folder}；/home 和 /root 对系统服务不可见，\
-         数据目录不能放在其中 / the user that runs weir may not read {path}; as root, run chown -R \
-         weir:weir {folder}; the service sees nothing below /home and /root, so keep data elsewhere"
-    )]
+    #[error("{}", text!(
+        "运行 weir 的用户不能读取 {path}；请以 root 执行 chown -R weir:weir {folder}；/home 和 \
+         /root 对系统服务不可见，数据目录不能放在其中",
+        "the user that runs weir may not read {path}; as root, run chown -R weir:weir {folder}; \
+         the service sees nothing below /home and /root, so keep data elsewhere",
+        path = .path.display(),
+        folder = .folder.display()
+    ))]
     Forbidden { path: PathBuf, folder: PathBuf },
-    #[error("{path} 读写失败 / {path} cannot be read or written: {source}")]
+    #[error("{}", text!(
+        [("{path} 读写失败", "{path} cannot be read or written"), ": {source}"],
+        path = .path.display()
+    ))]
     Io { path: PathBuf, source: std::io::Error },
-    #[error("{path} 已损坏 / {path} is damaged: {reason}")]
+    #[error("{}", text!(
+        [("{path} 已损坏", "{path} is damaged"), ": {reason}"],
+        path = .path.display(),
+        reason = Text::read(.reason)
+    ))]
     Damaged { path: PathBuf, reason: String },
-    #[error(
-        "身份证书属于 {found}，而本目录属于 {expected}；请恢复原来的 identity 目录，或让节点重新加入 / \
-         the certificate belongs to {found}, this folder to {expected}; put the right identity \
+    #[error("{}", text!(
+        "身份证书属于 {found}，而本目录属于 {expected}；请恢复原来的 identity 目录，\
+         或让节点重新加入",
+        "the certificate belongs to {found}, this folder to {expected}; put the right identity \
          folder back, or join the node anew"
-    )]
+    ))]
     OtherIdentity { expected: NodeId, found: NodeId },
 }
 

@@ -2,17 +2,20 @@
 //! with its length in front. It verifies offline, without a cluster.
 
 use serde::{Deserialize, Serialize};
-use weir_model::codec;
 use weir_model::journal::{Fact, Head, verify};
+use weir_model::{codec, text};
 
 const FIRST_LINE: &[u8] = b"weir journal 1\n";
 
 /// Why a file is not an exported journal.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum FileError {
-    #[error("不是 weir 导出的日志 / not a journal exported by weir")]
+    #[error("{}", text!("不是 weir 导出的日志", "not a journal exported by weir"))]
     NotOurs,
-    #[error("文件在第 {position} 条记录中断 / the file ends inside record {position}")]
+    #[error("{}", text!(
+        "文件在第 {position} 条记录中断",
+        "the file ends inside record {position}"
+    ))]
     Cut { position: usize },
 }
 

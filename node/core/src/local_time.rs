@@ -4,6 +4,7 @@
 use chrono::{DateTime, FixedOffset, Local, NaiveDate, NaiveDateTime, TimeDelta};
 use weir_model::directory::{Directory, narrow};
 use weir_model::id::{SiteId, WallMs};
+use weir_model::text;
 
 /// Its first millisecond, and how many it covers: a day, a minute or a second.
 fn read(text: &str) -> Option<(NaiveDateTime, TimeDelta)> {
@@ -32,8 +33,9 @@ fn read(text: &str) -> Option<(NaiveDateTime, TimeDelta)> {
 fn unix_ms(text: &str, pick: fn(NaiveDateTime, TimeDelta) -> NaiveDateTime) -> Result<u64, String> {
     let at =
         read(text).and_then(|(at, covers)| pick(at, covers).and_local_timezone(Local).earliest());
-    at.and_then(|at| u64::try_from(at.timestamp_millis()).ok())
-        .ok_or_else(|| "请先写年份 / write the year first: 2026-07-31, \"2026-07-31 08:00\"".into())
+    at.and_then(|at| u64::try_from(at.timestamp_millis()).ok()).ok_or_else(|| {
+        text!("请先写年份", "write the year first: 2026-07-31, \"2026-07-31 08:00\"").to_string()
+    })
 }
 
 pub fn from_ms(text: &str) -> Result<u64, String> {

@@ -12,6 +12,7 @@ use argon2::{Argon2, Params, PasswordHasher, PasswordVerifier};
 use serde::{Deserialize, Serialize};
 use tokio::sync::Semaphore;
 use weir_model::cluster::Phc;
+use weir_model::text;
 
 use crate::clock_and_random;
 
@@ -54,9 +55,15 @@ impl Password {
 /// Why there is no answer.
 #[derive(Debug, thiserror::Error)]
 pub enum Unchecked {
-    #[error("登录请求过多，请稍后重试 / too many sign-ins at once; try again shortly")]
+    #[error("{}", text!(
+        "登录请求过多，请稍后重试",
+        "too many sign-ins at once; try again shortly"
+    ))]
     Busy,
-    #[error("无法计算密码散列 / the password could not be hashed: {0}")]
+    #[error("{}", text!(
+        [("无法计算密码散列", "the password could not be hashed"), ": {what}"],
+        what = .0
+    ))]
     Failed(String),
 }
 

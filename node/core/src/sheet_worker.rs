@@ -10,6 +10,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::process::Command;
 use tokio::sync::Semaphore;
 use tokio::time::timeout;
+use weir_model::text;
 use weir_phonebook::{FILE_MAX_BYTES, ReadError, Sheet, is_workbook, read_text, read_workbook};
 
 use crate::text_file;
@@ -35,8 +36,10 @@ pub fn run() -> Result<()> {
 /// When no worker can be started, or others have kept it busy for too long.
 pub async fn read(turns: &Semaphore, bytes: Vec<u8>) -> Result<Sheets> {
     let turn = timeout(READ_TIMEOUT, turns.acquire()).await;
-    let _turn =
-        turn.context("正在读取别的文件，请稍后再试 / another file is being read; try again")??;
+    let _turn = turn.context(text!(
+        "正在读取别的文件，请稍后再试",
+        "another file is being read; try again"
+    ))??;
     if !is_workbook(&bytes) {
         let read = move || read_text(&text_file::text(&bytes).ok_or(ReadError::Encoding)?);
         return Ok(tokio::task::spawn_blocking(read).await?);
@@ -48,10 +51,10 @@ pub async fn read(turns: &Semaphore, bytes: Vec<u8>) -> Result<Sheets> {
     command.arg(format!("/proc/{}/exe", std::process::id())).arg("sheet-worker");
     command.env_clear().envs(libraries.into_iter().flatten()).kill_on_drop(true);
     command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null());
-    let mut worker = command.spawn().context(
-        "无法启动 prlimit，请安装 util-linux；或改用 CSV / cannot start prlimit; install util-linux, or \
-         use CSV",
-    )?;
+    let mut worker = command.spawn().context(text!(
+        "无法启动 prlimit，请安装 util-linux；或改用 CSV",
+        "cannot start prlimit; install util-linux, or use CSV"
+    ))?;
     let (input, output) = (worker.stdin.take(), worker.stdout.take());
     let ask = async {
         input?.write_all(&bytes).await.ok()?;

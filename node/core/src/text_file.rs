@@ -7,23 +7,28 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use encoding_rs::{Encoding, GB18030, UTF_16BE, UTF_16LE};
+use weir_model::text;
 
 /// Why there is no text.
 #[derive(Debug, thiserror::Error)]
 pub enum Unread {
-    #[error("读不到 {path}：{why} / cannot read {path}: {why}", path = .path.display())]
+    #[error("{}", text!(
+        "读不到 {path}：{why}",
+        "cannot read {path}: {why}",
+        path = .path.display()
+    ))]
     Io { path: PathBuf, why: io::Error },
-    #[error(
-        "{path} 第 {line} 行不是 UTF-8 文本，请另存为 UTF-8 / line {line} of {path} is not UTF-8 text; \
-         save the file as UTF-8",
+    #[error("{}", text!(
+        "{path} 第 {line} 行不是 UTF-8 文本，请另存为 UTF-8",
+        "line {line} of {path} is not UTF-8 text; save the file as UTF-8",
         path = .path.display()
-    )]
+    ))]
     Encoding { path: PathBuf, line: usize },
-    #[error(
-        "{path} 是 Excel、Word 之类的文件；这里要用纯文本文件 / {path} is a workbook or document, as of \
-         Excel or Word; a plain text file is needed here",
+    #[error("{}", text!(
+        "{path} 是 Excel、Word 之类的文件；这里要用纯文本文件",
+        "{path} is a workbook or document, as of Excel or Word; a plain text file is needed here",
         path = .path.display()
-    )]
+    ))]
     Office { path: PathBuf },
 }
 

@@ -15,6 +15,7 @@ use serde::{Deserialize, Serialize};
 use weir_consensus::Consistency;
 use weir_consensus::store::AppliedView;
 use weir_core::state::Core;
+use weir_model::text;
 
 use crate::problem::Problem;
 
@@ -38,12 +39,13 @@ impl<S: Deref<Target = Core> + Send + Sync> FromRequestParts<Arc<S>> for Committ
     type Rejection = Problem;
 
     async fn from_request_parts(parts: &mut Parts, core: &Arc<S>) -> Result<Self, Problem> {
-        let Query(ConsistencyQuery { consistency }) = Query::try_from_uri(&parts.uri).map_err(|_| {
-            Problem::bad_request(
-                "consistency 只能是 local、lease 或 linearizable / consistency is local, lease or \
-                 linearizable",
-            )
-        })?;
+        let Query(ConsistencyQuery { consistency }) =
+            Query::try_from_uri(&parts.uri).map_err(|_| {
+                Problem::bad_request(text!(
+                    "consistency 只能是 local、lease 或 linearizable",
+                    "consistency is local, lease or linearizable"
+                ))
+            })?;
         let read = core.consensus.read(consistency, CONSISTENT_READ_TIMEOUT).await;
         let view = read.map_err(|error| Problem::unread(&error))?;
         Ok(Self { view, age: core.consensus.age() })

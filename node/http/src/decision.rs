@@ -12,6 +12,7 @@ use weir_core::clock_and_random;
 use weir_core::state::Core;
 use weir_model::cluster::decision::{Author, Decision, Outcome};
 use weir_model::id::{Hash, PersonId, RequestKey};
+use weir_model::text;
 
 use crate::problem::Problem;
 
@@ -101,9 +102,10 @@ pub async fn aside<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> Result<T, Problem> {
     let turn = timeout(TURN_TIMEOUT, core.directory_work.clone().acquire_owned()).await;
-    let busy =
-        || Problem::busy("本节点正忙，请稍后再试 / this node is busy; try again in a moment");
+    let busy = || {
+        Problem::busy(text!("本节点正忙，请稍后再试", "this node is busy; try again in a moment"))
+    };
     let turn = turn.ok().and_then(Result::ok).ok_or_else(busy)?;
     let done = tokio::task::spawn_blocking(move || (work(), turn).0).await;
-    done.map_err(|error| Problem::internal(error.to_string()))
+    done.map_err(Problem::internal)
 }

@@ -11,6 +11,7 @@ use weir_model::cluster::{RENDERINGS, REVISION_NOTE_MAX, SiteNodes, State as Agr
 use weir_model::directory::{ChangeSet, Directory};
 use weir_model::format::THIRD_LEVEL;
 use weir_model::id::NodeId;
+use weir_model::{Text, both, const_text, text};
 
 use crate::decision::{applied_here, decide};
 use crate::problem::Problem;
@@ -20,11 +21,16 @@ use crate::sounds;
 pub const EDIT_MAX_BYTES: usize = 32 << 20;
 /// Problems that a refusal lists.
 const PROBLEMS_SHOWN_MAX: usize = 20;
-const VOTERS_ONLY: &str = "本节点不参与表决，而更改涉及其他站点的人员或号码；除非表决节点的 [access] 允许，提交将被拒绝，请在表决节点上提交 / \
-    this node does not vote, and the changes concern people or numbers of other sites; they will \
-    be refused unless [access] at the voters allows them. Make them at a voter";
-const NOT_UPGRADED: &str = "旧程序读不懂其中的新记录；请先执行 weir upgrade finish / older programs \
-    cannot read a new kind of record in it; run weir upgrade finish first";
+const VOTERS_ONLY: &str = both!(
+    "本节点不参与表决，而更改涉及其他站点的人员或号码；除非表决节点的 [access] 允许，\
+     提交将被拒绝，请在表决节点上提交",
+    "this node does not vote, and the changes concern people or numbers of other sites; they will \
+     be refused unless [access] at the voters allows them. Make them at a voter"
+);
+const NOT_UPGRADED: Text = const_text!(
+    "旧程序读不懂其中的新记录；请先执行 weir upgrade finish",
+    "older programs cannot read a new kind of record in it; run weir upgrade finish first"
+);
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Edit {
     pub based_on: u64,
@@ -58,9 +64,9 @@ fn broken(problems: &[impl ToString]) -> Refusal {
 pub fn checked(state: &Agreed, edit: Edit) -> Result<CheckedEdit, Problem> {
     let Edit { based_on, changes, note } = edit;
     if note.chars().count() > REVISION_NOTE_MAX || note.contains(char::is_control) {
-        return Err(Problem::bad_request(format!(
-            "说明须为一行，最多 {REVISION_NOTE_MAX} 个字 / a note is one line of up to \
-             {REVISION_NOTE_MAX} characters"
+        return Err(Problem::bad_request(text!(
+            "说明须为一行，最多 {REVISION_NOTE_MAX} 个字",
+            "a note is one line of up to {REVISION_NOTE_MAX} characters"
         )));
     }
     if changes.level() > state.level() {
@@ -69,9 +75,9 @@ pub fn checked(state: &Agreed, edit: Edit) -> Result<CheckedEdit, Problem> {
     if state.level() < THIRD_LEVEL
         && let Some(key) = changes.third_level_key()
     {
-        return Err(Problem::not_upgraded(format!(
-            "旧程序会忽略 {key}；请先执行 weir upgrade finish / older programs would ignore {key}; \
-             run weir upgrade finish first"
+        return Err(Problem::not_upgraded(text!(
+            "旧程序会忽略 {key}；请先执行 weir upgrade finish",
+            "older programs would ignore {key}; run weir upgrade finish first"
         )));
     }
     let now = &state.directory;
@@ -87,8 +93,8 @@ pub fn checked(state: &Agreed, edit: Edit) -> Result<CheckedEdit, Problem> {
         return Err(Problem::refused(&Refusal::TooManyRenderings { most: RENDERINGS }));
     }
     let decision = Decision::to_edit(state.level(), based_on, changes, note).map_err(|error| {
-        let title = "更改太多，未作更改 / too many changes, nothing changed";
-        Problem::new(StatusCode::PAYLOAD_TOO_LARGE, "too-large", title, error.to_string())
+        let title = text!("更改太多，未作更改", "too many changes, nothing changed");
+        Problem::new(StatusCode::PAYLOAD_TOO_LARGE, "too-large", title, error)
     })?;
     Ok(CheckedEdit { decision, wanted })
 }
@@ -109,8 +115,7 @@ pub async fn propose(
     let state = core.consensus.view().borrow().state.clone();
     // It takes no turn with imports and drafts, since an edit may be urgent.
     let edit = tokio::task::spawn_blocking(move || checked(&state, edit)).await;
-    let CheckedEdit { decision, wanted } =
-        edit.map_err(|error| Problem::internal(error.to_string()))??;
+    let CheckedEdit { decision, wanted } = edit.map_err(Problem::internal)??;
     // The cluster refuses the others, unless it remembers an earlier answer under this key.
     let lost = match wanted {
         Ok(wanted) => sounds::prepare(core, headers, &wanted).await?,

@@ -3,14 +3,16 @@
 use serde::{Deserialize, Serialize};
 use weir_model::directory::Directory;
 use weir_model::id::SiteId;
+use weir_model::text;
 use weir_phonebook::FILE_MAX_BYTES;
 
 use crate::problem::Problem;
 
 pub fn known_site(directory: &Directory, site: &str) -> Result<SiteId, Problem> {
     directory.sites.get(site).map(|site| site.id.clone()).ok_or_else(|| {
-        Problem::bad_request(format!(
-            "目录中没有站点 {site:?}，请核对 / the directory has no site {site:?}; check the name"
+        Problem::bad_request(text!(
+            "目录中没有站点 {site:?}，请核对",
+            "the directory has no site {site:?}; check the name"
         ))
     })
 }
@@ -50,15 +52,15 @@ pub fn limited(key: &str, text: &str, least: usize, most: usize) -> Result<Strin
             ("authority", "发布单位"),
         ];
         let zh = labels.iter().find(|(known, _)| *known == key).map_or("内容", |(_, zh)| zh);
-        Problem::bad_request(format!(
-            "{zh}须为 {least} 至 {most} 个字，现有 {count} 个 / {key} takes {least} to {most} \
-             characters and has {count}"
+        Problem::bad_request(text!(
+            "{zh}须为 {least} 至 {most} 个字，现有 {count} 个",
+            "{key} takes {least} to {most} characters and has {count}"
         ))
     })
 }
 
 pub fn parse<T: std::str::FromStr>(what: &str, text: &str) -> Result<T, Problem> {
-    let bad = || Problem::bad_request(format!("{what} {text:?} 无效 / is not a {what}"));
+    let bad = || Problem::bad_request(text!(["{what} {text:?} ", ("无效", "is not a {what}")]));
     text.parse().map_err(|_| bad())
 }
 

@@ -11,12 +11,12 @@ use weir_core::clock_and_random;
 use weir_core::consensus::Runtime;
 use weir_core::state::Core;
 use weir_model::cluster::refusal::BilingualText;
-use weir_model::codec;
 use weir_model::id::{Hash, IntentId, NodeId, PersonId, SiteId, WallMs};
 use weir_model::intent::{
     Intent, IntentBody, IntentStatus, Mode, Priority, SignedIntent, WINDOW_MAX_MS, Window,
     Withdrawal,
 };
+use weir_model::{Text, both, codec, const_text, text};
 use weir_ops::doctor::apart;
 
 use crate::decision::author;
@@ -24,8 +24,10 @@ use crate::problem::Problem;
 
 /// How long a click waits before it is told "on its way".
 pub const INTENT_ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
-pub const NOT_UPGRADED: &str = "集群尚未完成升级，请先执行 weir upgrade finish / the cluster's upgrade is \
-     not finished; run weir upgrade finish first";
+pub const NOT_UPGRADED: Text = const_text!(
+    "集群尚未完成升级，请先执行 weir upgrade finish",
+    "the cluster's upgrade is not finished; run weir upgrade finish first"
+);
 
 #[derive(Debug, Serialize, Deserialize)]
 pub struct SentIntent {
@@ -75,24 +77,30 @@ impl From<Delivery> for IntentProgress {
                 let why = why.unwrap_or_default();
                 let said = match perhaps {
                     true => {
-                        "站点尚未答复，可能已送达，继续尝试 / no answer yet; it may be there, still trying"
+                        both!(
+                            "站点尚未答复，可能已送达，继续尝试",
+                            "no answer yet; it may be there, still trying"
+                        )
                     }
-                    false => "尚未送达，继续尝试 / not there yet, still trying",
+                    false => both!("尚未送达，继续尝试", "not there yet, still trying"),
                 };
                 Self { perhaps_arrived: perhaps, ..plain("trying", format!("{said}: {why}")) }
             }
             Delivery::NotDelivered { why } => plain(
                 "not-delivered",
-                format!("已过时限，未送达，未执行 / its window passed undelivered: {why}"),
+                text!([("已过时限，未送达，未执行", "its window passed undelivered"), ": {why}"])
+                    .to_string(),
             ),
             Delivery::Unknown => plain(
                 "unknown",
-                "已过时限，是否送达未知，请核对现场 / its window passed; whether it arrived is \
-                 unknown, check on the spot"
-                    .into(),
+                text!(
+                    "已过时限，是否送达未知，请核对现场",
+                    "its window passed; whether it arrived is unknown, check on the spot"
+                )
+                .to_string(),
             ),
             Delivery::Halted { perhaps } => {
-                let said = "正在撤回 / being taken back".into();
+                let said = text!("正在撤回", "being taken back").to_string();
                 Self { perhaps_arrived: perhaps, ..plain("trying", said) }
             }
         }
@@ -110,9 +118,10 @@ pub fn window(not_after_s: Option<u64>) -> Result<u64, Problem> {
     let ms = not_after_s.map_or(Window::Page.ms(), |s| s.saturating_mul(1000));
     match ms <= WINDOW_MAX_MS {
         true => Ok(ms),
-        false => Err(Problem::bad_request(
-            "时限超过 24 小时；请缩短 not_after_s / longer than 24 h; choose a shorter not_after_s",
-        )),
+        false => Err(Problem::bad_request(text!(
+            "时限超过 24 小时；请缩短 not_after_s",
+            "longer than 24 h; choose a shorter not_after_s"
+        ))),
     }
 }
 
@@ -137,13 +146,13 @@ pub(crate) fn intent_id(headers: &HeaderMap, intent: &Intent) -> Result<IntentId
     if let IntentBody::Launch { version, .. } = &mut asked.body {
         *version = Hash::default();
     }
-    let bytes = codec::encode(&asked).map_err(|error| Problem::internal(error.to_string()))?;
+    let bytes = codec::encode(&asked).map_err(Problem::internal)?;
     let hash = Hash::of(&[b"intent", &bytes]);
     Ok(IntentId(hash.0.first_chunk::<16>().copied().unwrap_or_default()))
 }
 
 pub fn sign(core: &Core, intent: &Intent) -> Result<SignedIntent, Problem> {
-    let bytes = codec::encode(intent).map_err(|error| Problem::internal(error.to_string()))?;
+    let bytes = codec::encode(intent).map_err(Problem::internal)?;
     let signature = core.identity.sign(&bytes).to_vec();
     Ok(SignedIntent::new(bytes, signature, core.membership.node()))
 }
@@ -176,7 +185,7 @@ pub async fn send(
     let signed = sign(core, &intent)?;
     let (id, sent_as) = (intent.id.to_string(), intent.id);
     let sent = core.outbox.send::<Runtime>(intent, signed, INTENT_ANSWER_TIMEOUT).await;
-    let delivery = sent.map_err(|full| Problem::busy(full.to_string()))?;
+    let delivery = sent.map_err(Problem::busy)?;
     let order = core.outbox.order(&sent_as);
     let how = order.map_or_else(|| delivery.into(), IntentProgress::from);
     Ok(Json(SentIntent { intent: id, how }))

@@ -10,6 +10,7 @@ pub mod input;
 pub mod intents;
 pub mod plain_listener;
 pub mod problem;
+pub mod problem_layer;
 pub mod ranges;
 pub mod rights;
 pub mod route;

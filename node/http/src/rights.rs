@@ -14,6 +14,7 @@ use weir_core::config::access::Allowed;
 use weir_core::state::Core;
 use weir_model::directory::{Action, Denied, Directory, RoleKind, Scope, SiteClass};
 use weir_model::id::{PersonId, SiteId};
+use weir_model::text;
 
 use crate::decision::author;
 use crate::problem::Problem;
@@ -90,7 +91,7 @@ pub fn denied(denied: &Denied) -> Problem {
 
 /// A denial in both languages.
 pub fn why(denied: &Denied) -> String {
-    format!("{} / {denied}", denied.zh())
+    text!("{zh}", "{denied}", zh = denied.zh()).to_string()
 }
 
 /// To page a zone without a plan, and to stop what pages it.
@@ -151,7 +152,7 @@ pub fn may_take_journal(
 /// For what a person writes at a site.
 pub fn may_command(directory: &Directory, who: &PersonId, site: &SiteId) -> Result<(), Problem> {
     let role = directory.best_role(who, Action::Page, site);
-    role.map(drop).map_err(|no| Problem::denied(format!("{} / {no}", no.zh())))
+    role.map(drop).map_err(|no| Problem::denied(text!("{zh}", "{no}", zh = no.zh())))
 }
 
 /// The sites whose journals the person may take away. Empty: all.
@@ -163,7 +164,7 @@ pub fn readable_sites(core: &Core, who: Option<&PersonId>) -> Result<Vec<SiteId>
     let may_read = |site: &&SiteId| may_take_journal(&directory, who, Some(site)).is_ok();
     let sites: Vec<SiteId> = directory.sites.keys().filter(may_read).cloned().collect();
     match sites.is_empty() {
-        true => Err(Problem::denied(format!("{} / {denied}", denied.zh()))),
+        true => Err(Problem::denied(text!("{zh}", "{denied}", zh = denied.zh()))),
         false => Ok(sites),
     }
 }

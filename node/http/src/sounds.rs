@@ -11,6 +11,7 @@ use weir_model::cluster::Rendering;
 use weir_model::cluster::decision::Decision;
 use weir_model::directory::{Directory, Source, Voice};
 use weir_model::id::{Hash, NodeId};
+use weir_model::text;
 
 use crate::decision::decide;
 use crate::problem::Problem;
@@ -83,7 +84,7 @@ pub(crate) async fn prepare(
                 let mut files = wanted.audio.values().filter_map(|audio| audio.recording.as_ref());
                 let file = files.find(|one| one.sha256.to_string() == what);
                 let what = file.map_or(what, |one| one.path.clone());
-                let words = format!("“{what}”：{why} / \"{what}\": {why}");
+                let words = text!("“{what}”：{why}", "\"{what}\": {why}");
                 return Err(Problem::sound("sound-refused", words));
             }
         }

@@ -5,6 +5,7 @@ use std::io::Cursor;
 use calamine::{Data, ExcelDateTime, ExcelDateTimeType, Reader, SheetVisible, Sheets};
 use serde::{Deserialize, Serialize};
 use weir_model::sheet::{CellAt, Sheet};
+use weir_model::text;
 
 pub const FILE_MAX_BYTES: usize = 8 << 20;
 /// Most rows in all sheets together.
@@ -21,33 +22,38 @@ const DATE_DAYS_MIN: i64 = 20_000;
 /// Why there are no sheets.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error, Serialize, Deserialize)]
 pub enum ReadError {
-    #[error(
-        "文件过大：最多 8 MiB、{SHEETS_MAX} 个工作表、{ROWS_MAX} 行、{COLUMNS_MAX} 列，每格 {CELL_MAX_BYTES} \
-         字节；请分成几份 / the file is too large: 8 MiB, {SHEETS_MAX} sheets, {ROWS_MAX} rows, \
-         {COLUMNS_MAX} columns and {CELL_MAX_BYTES} bytes a cell are the most; split it"
-    )]
+    #[error("{}", text!(
+        "文件过大：最多 8 MiB、{SHEETS_MAX} 个工作表、{ROWS_MAX} 行、{COLUMNS_MAX} 列，每格 \
+         {CELL_MAX_BYTES} 字节；请分成几份",
+        "the file is too large: 8 MiB, {SHEETS_MAX} sheets, {ROWS_MAX} rows, {COLUMNS_MAX} \
+         columns and {CELL_MAX_BYTES} bytes a cell are the most; split it"
+    ))]
     TooLarge,
-    #[error("工作簿设有密码；请去掉密码后另存 / the workbook has a password; save it without one")]
+    #[error("{}", text!(
+        "工作簿设有密码；请去掉密码后另存",
+        "the workbook has a password; save it without one"
+    ))]
     Password,
-    #[error(
-        "这不是工作簿，或已损坏；请用 Excel 或 WPS 另存为 xlsx / this is no workbook, or a damaged one; \
-         save it as xlsx in Excel or WPS"
-    )]
+    #[error("{}", text!(
+        "这不是工作簿，或已损坏；请用 Excel 或 WPS 另存为 xlsx",
+        "this is no workbook, or a damaged one; save it as xlsx in Excel or WPS"
+    ))]
     Damaged,
-    #[error(
-        "工作簿展开后过大，或已损坏；请只把名单复制到新工作簿再导入 / the workbook is too large once unpacked, or \
-         damaged; copy only the list into a new workbook"
-    )]
+    #[error("{}", text!(
+        "工作簿展开后过大，或已损坏；请只把名单复制到新工作簿再导入",
+        "the workbook is too large once unpacked, or damaged; copy only the list into a new \
+         workbook"
+    ))]
     Unopened,
-    #[error(
-        "这是网页或 XML，不是表格文件；请用 Excel 或 WPS 打开后另存为 xlsx / this is a web page or XML, not \
-         a table; open it in Excel or WPS and save it as xlsx"
-    )]
+    #[error("{}", text!(
+        "这是网页或 XML，不是表格文件；请用 Excel 或 WPS 打开后另存为 xlsx",
+        "this is a web page or XML, not a table; open it in Excel or WPS and save it as xlsx"
+    ))]
     Markup,
-    #[error(
-        "无法确定文件的编码；请另存为 xlsx 或 UTF-8 / the encoding of the file is not clear; save it as \
-         xlsx or UTF-8"
-    )]
+    #[error("{}", text!(
+        "无法确定文件的编码；请另存为 xlsx 或 UTF-8",
+        "the encoding of the file is not clear; save it as xlsx or UTF-8"
+    ))]
     Encoding,
 }
 

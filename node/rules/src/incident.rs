@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use weir_model::directory::{Action, Denied, Directory, IncidentKind};
 use weir_model::id::{CameraId, Hash, PersonId, SiteId, WallMs};
 use weir_model::record::{RecordEntry, RecordState};
+use weir_model::text;
 
 use crate::refusal::{RefusalKind, RuleRefusal};
 
@@ -79,14 +80,17 @@ pub struct Incident {
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum IncidentRefusal {
-    #[error("结束时间早于开始时间，请核对 / it ends before it begins; check the times")]
+    #[error("{}", text!(
+        "结束时间早于开始时间，请核对",
+        "it ends before it begins; check the times"
+    ))]
     EndsBeforeStart,
-    #[error(
-        "他人刚修改了该事件，请查看后重新保存 / somebody has just changed this incident; look at it \
-         and save again"
-    )]
+    #[error("{}", text!(
+        "他人刚修改了该事件，请查看后重新保存",
+        "somebody has just changed this incident; look at it and save again"
+    ))]
     ChangedMeanwhile,
-    #[error("{} / {}", .0.zh(), .0)]
+    #[error("{}", text!("{zh}", "{error}", zh = .0.zh(), error = .0))]
     Denied(Denied),
 }
 

@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use weir_model::directory::{Action, Denied, Directory, IncidentKind, Level};
 use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
 use weir_model::record::{RecordEntry, RecordState};
+use weir_model::text;
 
 use crate::refusal::{RefusalKind, RuleRefusal};
 
@@ -65,20 +66,22 @@ pub struct PublicWarning {
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum WarningRefusal {
-    #[error(
-        "预警分蓝、黄、橙、红四级，请选择其一 / a warning is blue, yellow, orange or red; choose one"
-    )]
+    #[error("{}", text!(
+        "预警分蓝、黄、橙、红四级，请选择其一",
+        "a warning is blue, yellow, orange or red; choose one"
+    ))]
     NoColour,
-    #[error(
-        "有效期须在今后 31 天以内，请核对 / it must end within the next 31 days; check the time"
-    )]
+    #[error("{}", text!(
+        "有效期须在今后 31 天以内，请核对",
+        "it must end within the next 31 days; check the time"
+    ))]
     BadEnd,
-    #[error(
-        "要变更的预警已不再有效，请刷新后重新发布 / the warning to be replaced is not in force; look again, and issue \
-         a new one"
-    )]
+    #[error("{}", text!(
+        "要变更的预警已不再有效，请刷新后重新发布",
+        "the warning to be replaced is not in force; look again, and issue a new one"
+    ))]
     NotInForce,
-    #[error("{} / {}", .0.zh(), .0)]
+    #[error("{}", text!("{zh}", "{error}", zh = .0.zh(), error = .0))]
     Denied(Denied),
 }
 

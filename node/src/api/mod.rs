@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use axum::Router;
 use axum::extract::{DefaultBodyLimit, Request, State};
-use axum::middleware::{Next, from_fn_with_state, map_response};
+use axum::middleware::{Next, from_fn, from_fn_with_state};
 use axum::response::Response;
 use tokio::net::TcpListener;
 use tokio::time::sleep;
@@ -21,7 +21,8 @@ use weir_core::config::address::unable;
 use weir_core::host::local_socket::LocalSocket;
 use weir_core::state::Core;
 use weir_http::plain_listener::answer_scrapes;
-use weir_http::problem::{self, everywhere};
+use weir_http::problem;
+use weir_http::problem_layer::everywhere;
 
 use crate::features::Node;
 
@@ -36,7 +37,7 @@ pub(crate) fn local(routes: Router, node: Arc<Node>) -> Router {
     routes
         .fallback(problem::not_found)
         .layer(DefaultBodyLimit::max(BODY_BYTES))
-        .layer(map_response(everywhere))
+        .layer(from_fn(everywhere))
         .layer(from_fn_with_state(node.core.clone(), noted))
         .merge(health::routes(node))
 }

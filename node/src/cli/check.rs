@@ -8,12 +8,14 @@ use weir_core::config::Config;
 use weir_http::cli::output::show;
 use weir_http::cli::target::{ConfigArg, Printing};
 use weir_http::cli::values::Output;
+use weir_http::tr;
+use weir_model::{Text, text};
 
 use crate::config_check::{self, reader};
 
 /// The file has faults; they have been printed.
 #[derive(Debug, thiserror::Error)]
-#[error("{0} 处需要改正 / {0} to correct")]
+#[error("{}", text!("{number} 处需要改正", "{number} to correct", number = .0))]
 struct Faulty(usize);
 
 pub(super) fn run(command: ConfigCommand) -> Result<()> {
@@ -25,10 +27,10 @@ fn check(path: &Path, output: Output) -> Result<()> {
     let config = Config::load(path)?;
     let faults = config_check::faults(&config).into_iter();
     let faults = faults.chain(reader::kept_out(path, &config));
-    let faults: Vec<String> = faults.map(|one| one.to_string()).collect();
+    let faults: Vec<Text> = faults.map(Text::of).collect();
     show(output, &faults, |faults| match faults.is_empty() {
-        true => format!("{0} 可用 / {0} can be used", path.display()),
-        false => faults.join("\n"),
+        true => tr!("{path} 可用", "{path} can be used", path = path.display()),
+        false => faults.iter().map(|fault| format!("{fault}\n")).collect(),
     })?;
     if faults.is_empty() { Ok(()) } else { Err(Faulty(faults.len()).into()) }
 }

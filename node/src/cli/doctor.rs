@@ -4,6 +4,8 @@ use anyhow::{Result, ensure};
 use weir_http::cli::client::Client;
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
+use weir_http::tr;
+use weir_model::text;
 use weir_ops::doctor::{Finding, Severity};
 
 /// Fails when something does not work. What could be better fails nobody's script.
@@ -16,7 +18,7 @@ pub(crate) async fn run(target: &Target) -> Result<()> {
         let lines: String = found.iter().map(line).collect();
         format!("{lines}{errors} 故障 errors, {warnings} 警告 warnings")
     })?;
-    ensure!(errors == 0, "请先排除故障 / mend the errors first");
+    ensure!(errors == 0, text!("请先排除故障", "mend the errors first"));
     Ok(())
 }
 
@@ -25,5 +27,5 @@ fn line(finding: &Finding) -> String {
         Severity::Error => "故障 ERROR  ",
         Severity::Warning => "警告 warning",
     };
-    format!("{severity}  {} / {}\n", finding.zh, finding.en)
+    tr!(["{severity}  ", ("{zh}", "{en}"), "\n"], zh = finding.zh, en = finding.en)
 }

@@ -2,6 +2,7 @@
 
 pub(crate) mod check;
 pub(crate) mod doctor;
+pub(crate) mod language;
 mod manual;
 pub(crate) mod run;
 mod setup;
@@ -46,7 +47,7 @@ use self::run::ask;
 
 /// Weir 堰: dispatch for flood command / 防汛指挥调度集群
 #[derive(Debug, Parser)]
-#[command(version)]
+#[command(version, arg = language::option())]
 pub(crate) struct Args {
     #[command(subcommand)]
     pub(crate) command: Command,
@@ -229,4 +230,18 @@ commands! {
     /// Drills on the emulated link / 链路演练
     #[command(subcommand)]
     Link(args: LinkCommand) => ask(cluster::link(args)),
+}
+
+impl Command {
+    /// Whether its errors go to a log, which is always in both languages.
+    pub(crate) fn is_service(&self) -> bool {
+        matches!(
+            self,
+            Self::Run(_)
+                | Self::MediaWorker
+                | Self::SheetWorker
+                | Self::FaxWorker
+                | Self::OdbcWorker
+        )
+    }
 }

@@ -13,6 +13,9 @@ use weir_core::host::log_output::LogOutput;
 use weir_core::host::ownership::Ownership;
 use weir_http::cli::client::ClientError;
 use weir_http::cli::secret_input;
+use weir_http::tr;
+use weir_model::bilingual::Language;
+use weir_model::{Text, text};
 use weir_plans::cli::plan;
 use weir_transport::{CaError, FolderError, IdentityError, KeyError};
 
@@ -47,7 +50,7 @@ pub(crate) fn exit_code(error: &anyhow::Error) -> u8 {
 }
 
 /// In both languages: those of the link say Chinese apart.
-fn in_both(error: &(dyn std::error::Error + 'static)) -> String {
+fn in_both(error: &(dyn std::error::Error + 'static)) -> Text {
     let zh = if let Some(error) = error.downcast_ref::<FolderError>() {
         error.zh()
     } else if let Some(error) = error.downcast_ref::<IdentityError>() {
@@ -57,15 +60,20 @@ fn in_both(error: &(dyn std::error::Error + 'static)) -> String {
     } else if let Some(error) = error.downcast_ref::<KeyError>() {
         error.zh().to_owned()
     } else {
-        return error.to_string();
+        return Text::of(error);
     };
-    format!("{zh} / {error}")
+    text!("{zh}", "{error}")
 }
 
 /// The error and its causes, each said once.
-pub(crate) fn story(error: &anyhow::Error) -> String {
+pub(crate) fn story(error: &anyhow::Error, language: Option<Language>) -> String {
     let mut story = String::new();
-    for part in error.chain().map(in_both) {
+    for cause in error.chain() {
+        let part = match cause.downcast_ref() {
+            // The node has chosen the language already.
+            Some(ClientError::Problem(_)) => cause.to_string(),
+            _ => in_both(cause).in_language(language).to_owned(),
+        };
         if !story.contains(&part) {
             story += if story.is_empty() { "" } else { ": " };
             story += &part;
@@ -84,7 +92,10 @@ fn end_with_the_reader() {
             if why.contains("Broken pipe") {
                 std::process::exit(0);
             }
-            eprintln!("weir: 输出未能写完 / the output could not be written: {why}");
+            eprintln!(
+                "{}",
+                tr!(["weir: ", ("输出未能写完", "the output could not be written"), ": {why}"])
+            );
             std::process::exit(1);
         }
         otherwise(panic);
@@ -102,7 +113,7 @@ fn block_on(command: Pin<Box<dyn Future<Output = anyhow::Result<()>> + '_>>) -> 
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()
-        .context("无法启动异步运行时 / cannot start the async runtime")?;
+        .context(text!("无法启动异步运行时", "cannot start the async runtime"))?;
     runtime.block_on(command)
 }
 
@@ -117,7 +128,7 @@ pub(super) fn node(file: &Path) -> anyhow::Result<()> {
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .enable_all()
         .build()
-        .context("无法启动异步运行时 / cannot start the async runtime")?;
+        .context(text!("无法启动异步运行时", "cannot start the async runtime"))?;
     let _given_back = Ownership::of(&config.data);
     runtime.block_on(crate::wiring::run(config))
 }

@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 
 use clap::{Command, CommandFactory, Parser};
 use weir_incidents::cli::journal_args::JournalCommand;
+use weir_model::bilingual::Language;
 
+use super::language::{named, translated};
 use super::{Args, Command as Typed};
 
 /// What neither asks nor answers.
@@ -64,4 +66,23 @@ fn every_command_asks_the_node_of_this_machine_unless_told_otherwise() {
     assert_eq!(asked(&["weir", "journal", "verify"]), usual);
     let named = asked(&["weir", "apply", "-f", "directory.toml", "-s", "r3/weir.sock"]);
     assert_eq!(named.to_str(), Some("r3/weir.sock"));
+}
+
+#[test]
+fn help_is_in_the_language_that_is_named() {
+    let help = |language| {
+        let asked = ["weir", "call", "end", "--lang", Language::tag(language), "--help"];
+        translated(Args::command(), language).try_get_matches_from(asked).unwrap_err().to_string()
+    };
+    let (zh, en) = (help(Language::Chinese), help(Language::English));
+    assert!(zh.contains("结束通话") && zh.contains("通话编号") && !zh.contains(" / "), "{zh}");
+    assert!(en.contains("End a call") && en.is_ascii(), "{en}");
+}
+
+#[test]
+fn the_language_is_named_anywhere_among_the_options() {
+    let of = |typed: &str| named(typed.split(' ').map(str::to_owned));
+    assert_eq!(of("weir --lang zh status").as_deref(), Some("zh"));
+    assert_eq!(of("weir status --help --lang=en").as_deref(), Some("en"));
+    assert_eq!(of("weir board set -- --lang en"), None);
 }

@@ -22,6 +22,7 @@ use weir_core::host::secret_files;
 use weir_exchange::failover;
 use weir_messages::service::outlets::Outlets;
 use weir_messages::sms::Gateway;
+use weir_model::bilingual::halves;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::WallMs;
 use weir_transport::Identity;
@@ -109,7 +110,7 @@ fn addresses(config: &Config) -> Vec<BilingualText> {
 
 /// In both languages already, as `中文 / English`.
 fn both(key: &str, why: &str) -> BilingualText {
-    let (zh, en) = why.split_once(" / ").unwrap_or((why, why));
+    let (zh, en) = halves(why);
     // Some reasons name it themselves.
     let named = |text: &str, mark: &str| match text.starts_with(key) {
         true => text.to_owned(),

@@ -17,6 +17,7 @@ use weir_core::folder::{DataFolder, SavedMembership};
 use weir_core::host::storage;
 use weir_core::tasks::Tasks;
 use weir_model::id::NodeId;
+use weir_model::text;
 use weir_transport::{BindError, Ca, Identity, Link, LinkConfig, ShaperControl};
 
 use crate::inbound::Inbound;
@@ -83,7 +84,7 @@ fn bind(
         BindError::Socket { addr, source } => {
             anyhow::anyhow!("{}", address::unable("listen", *addr, source))
         }
-        other => anyhow::anyhow!("listen：{} / {other}", other.zh()),
+        other => anyhow::anyhow!(text!("listen：{zh}", "{other}", zh = other.zh())),
     })?;
     Ok((link, shaper))
 }

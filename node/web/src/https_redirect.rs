@@ -5,6 +5,7 @@ use std::net::Ipv6Addr;
 
 use tokio::io::{AsyncReadExt, AsyncWriteExt, copy, sink};
 use tokio::net::TcpStream;
+use weir_model::both;
 
 /// Longest request head; a browser's is shorter.
 const HEAD_BYTES: usize = 8 << 10;
@@ -39,7 +40,7 @@ fn answer(head: &[u8]) -> String {
             ("307 Temporary Redirect", location, "")
         }
         None => {
-            let body = "请在地址前写 https:// / write https:// before the address\n";
+            let body = both!("请在地址前写 https://", "write https:// before the address\n");
             ("400 Bad Request", "Content-Type: text/plain; charset=utf-8\r\n".to_owned(), body)
         }
     };

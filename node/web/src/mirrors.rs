@@ -12,10 +12,10 @@ use weir_consensus::disk::Limit;
 use weir_core::attempt_times::AttemptTimes;
 use weir_core::state::Core;
 use weir_dispatch::plan::{ActivationStatus, Mirror};
-use weir_model::codec;
 use weir_model::directory::Directory;
 use weir_model::id::{NodeId, SiteId};
 use weir_model::journal::{CallEnd, Fact, FactId};
+use weir_model::{codec, text};
 
 use crate::mirrored::{MirroredSite, Seen};
 use crate::state::Web;
@@ -40,11 +40,14 @@ struct Followed {
 /// Why a journal cannot be read on.
 #[derive(Debug, thiserror::Error)]
 enum JournalUnreadable {
-    #[error("磁盘读取失败 / the disk cannot be read: {0}")]
+    #[error("{}", text!([("磁盘读取失败", "the disk cannot be read"), ": {error}"], error = .0))]
     Disk(#[from] std::io::Error),
-    #[error("事实属于其他版本或已损坏 / a fact is of another version or damaged: {0}")]
+    #[error("{}", text!(
+        [("事实属于其他版本或已损坏", "a fact is of another version or damaged"), ": {error}"],
+        error = .0
+    ))]
     Fact(#[from] codec::DecodeError),
-    #[error("事实不在其应在之处 / facts are not where they belong")]
+    #[error("{}", text!("事实不在其应在之处", "facts are not where they belong"))]
     Misplaced,
 }
 

@@ -21,6 +21,7 @@ use weir_media::softphone::{
 };
 use weir_model::directory::{Action, StarCode};
 use weir_model::id::{CallId, PersonId};
+use weir_model::text;
 
 use crate::problems;
 use crate::session::{Session, SessionUse};
@@ -108,26 +109,24 @@ impl Web {
 }
 
 pub(crate) fn offer_refused(error: &LineError) -> Problem {
-    let said = error.to_string();
     match error {
         LineError::Offer(weir_video::webrtc::OfferError::TooLong) => Problem::too_large(64 << 10),
-        LineError::Offer(_) => Problem::bad_request(said),
-        LineError::Full(_) | LineError::Busy | LineError::Stopped => Problem::busy(said),
+        LineError::Offer(_) => Problem::bad_request(error),
+        LineError::Full(_) | LineError::Busy | LineError::Stopped => Problem::busy(error),
     }
 }
 
 pub(crate) fn act_refused(error: &ActError, call: &str) -> Problem {
-    let said = error.to_string();
     match error {
         ActError::NoLine => problems::line_unknown(said),
         ActError::NoCall => Problem::call_unknown(call),
-        ActError::NotConnected | ActError::NotNow => Problem::phone(said),
-        ActError::Number | ActError::Keys => Problem::bad_request(said),
+        ActError::NotConnected | ActError::NotNow => Problem::phone(error),
+        ActError::Number | ActError::Keys => Problem::bad_request(error),
         ActError::Full
         | ActError::Ports(_)
         | ActError::Host(_)
         | ActError::Stopped
-        | ActError::Late => Problem::busy(said),
+        | ActError::Late => Problem::busy(error),
     }
 }
 
@@ -147,10 +146,10 @@ pub(crate) fn admit_offer<'a>(
     let number = number.ok_or_else(|| problems::no_extension(&session.person))?;
     if !web.core.site.serves() {
         // It may any moment; the page tries again.
-        return Err(Problem::busy(
-            "本节点备用，来电不会在此振铃；请登录本站另一节点 / this node stands by and nothing \
-             rings here; sign in at the site's other node",
-        ));
+        return Err(Problem::busy(text!(
+            "本节点备用，来电不会在此振铃；请登录本站另一节点",
+            "this node stands by and nothing rings here; sign in at the site's other node"
+        )));
     }
     Ok((phones, number))
 }
@@ -347,10 +346,10 @@ pub(crate) async fn transfer(
         (Some(to), None) => TransferTarget::Number(to),
         (None, Some(with)) => TransferTarget::Call(line.call(&with)?.id),
         _ => {
-            return Err(Problem::bad_request(
-                "请写明 to（号码）或 with（另一路通话）之一 / name either `to`, a number, or `with`, \
-                 another call",
-            ));
+            return Err(Problem::bad_request(text!(
+                "请写明 to（号码）或 with（另一路通话）之一",
+                "name either `to`, a number, or `with`, another call"
+            )));
         }
     };
     match line.telephony.exchange.transfer(this, &line.number, target).await {
@@ -373,10 +372,10 @@ pub(crate) async fn retrieve(
         is_place && view.state == CallState::Ringing
     });
     let view = view.ok_or_else(|| {
-        Problem::phone(
-            "该通话已被取回或已挂断，请查看通话列表 / this call is not parked any more; look at the list of \
-             calls",
-        )
+        Problem::phone(text!(
+            "该通话已被取回或已挂断，请查看通话列表",
+            "this call is not parked any more; look at the list of calls"
+        ))
     })?;
     let retrieve = |parked| Act::Retrieve { place: view.dialled, parked, with: view.from };
     act(&web, &session, (&id, &call), retrieve).await

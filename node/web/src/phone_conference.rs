@@ -14,15 +14,20 @@ use weir_media::conference::{Conferences, FocusCommand};
 use weir_media::softphone::{Act, ConsoleCallView};
 use weir_model::directory::{Action, Directory};
 use weir_model::id::{ConferenceId, PersonId};
+use weir_model::{Text, const_text};
 
 use crate::phone::{OwnLine, act_refused};
 use crate::session::Session;
 use crate::state::Web;
 
-const ONE_CONFERENCE: &str = "进行中的会商只能并入通话，不能并入另一会商；加人请用“邀请” / only calls are merged \
-                              into a conference that goes on; add people with Invite";
-const ELSEWHERE: &str = "该会商在其他站点，不能并入通话；请在该站点邀请对方 / this conference is at another site \
-                         and takes no call from here; have the person invited there";
+const ONE_CONFERENCE: Text = const_text!(
+    "进行中的会商只能并入通话，不能并入另一会商；加人请用“邀请”",
+    "only calls are merged into a conference that goes on; add people with Invite"
+);
+const ELSEWHERE: Text = const_text!(
+    "该会商在其他站点，不能并入通话；请在该站点邀请对方",
+    "this conference is at another site and takes no call from here; have the person invited there"
+);
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]

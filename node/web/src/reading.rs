@@ -13,6 +13,7 @@ use weir_core::records::runs::StoredRunsQuery;
 use weir_http::problem::Problem;
 use weir_model::id::RecordId;
 use weir_model::intent::Mode;
+use weir_model::text;
 
 use crate::mirrored::Seen;
 use crate::session::Session;
@@ -96,7 +97,10 @@ async fn in_turn<T: Send + 'static>(
 ) -> Result<Json<T>, Problem> {
     let turn = timeout(READ_SLOT_TIMEOUT, PLANS.acquire()).await.ok().and_then(Result::ok);
     let turn = turn.ok_or_else(|| {
-        Problem::busy("读取预案的人太多，请稍后重试 / too many read the plans; try again shortly")
+        Problem::busy(text!(
+            "读取预案的人太多，请稍后重试",
+            "too many read the plans; try again shortly"
+        ))
     })?;
     // Not on the threads that carry calls and sirens.
     let read = spawn_blocking(move || {
@@ -104,5 +108,5 @@ async fn in_turn<T: Send + 'static>(
         let _turn = turn;
         read()
     });
-    read.await.map(Json).map_err(|error| Problem::internal(error.to_string()))
+    read.await.map(Json).map_err(Problem::internal)
 }

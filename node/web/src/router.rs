@@ -9,8 +9,10 @@ use axum::http::header;
 use axum::middleware::{from_fn, from_fn_with_state, map_response};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
-use weir_http::problem::{Problem, everywhere};
+use weir_http::problem::Problem;
+use weir_http::problem_layer::everywhere;
 use weir_http::route::{Route, ServedRoute};
+use weir_model::text;
 
 use crate::routes::routes;
 use crate::state::Web;
@@ -24,7 +26,7 @@ pub(crate) fn over_https(web: &Arc<Web>, mut all: Vec<ServedRoute>) -> anyhow::R
     all.extend(Route::serve(routes(), &web.core, web));
     let served = all.iter().filter(|route| route.https.is_some());
     let document = openapi::document(served.map(|route| (route.path, route.method.0)))
-        .context("openapi.json 已损坏 / openapi.json is damaged")?;
+        .context(text!("openapi.json 已损坏", "openapi.json is damaged"))?;
     let describe = get(move || {
         let kind = (header::CONTENT_TYPE, "application/json");
         let answer = ([kind], document.clone()).into_response();
@@ -45,7 +47,7 @@ pub(crate) fn over_https(web: &Arc<Web>, mut all: Vec<ServedRoute>) -> anyhow::R
         .route("/api/v1/openapi.json", describe)
         .fallback(fallback)
         .layer(from_fn(guard::same_origin))
-        .layer(map_response(everywhere))
+        .layer(from_fn(everywhere))
         .layer(map_response(guard::headers)))
 }
 

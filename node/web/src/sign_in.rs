@@ -128,8 +128,8 @@ pub(crate) async fn sign_in(
         Err(error) => {
             web.tries.unknown(one_try);
             return Err(match error {
-                Unchecked::Busy => Problem::busy(error.to_string()),
-                Unchecked::Failed(_) => Problem::internal(error.to_string()),
+                Unchecked::Busy => Problem::busy(error),
+                Unchecked::Failed(_) => Problem::internal(error),
             });
         }
     };

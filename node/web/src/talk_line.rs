@@ -15,6 +15,7 @@ use weir_exchange::talk::roster::ChosenGroup;
 use weir_http::problem::Problem;
 use weir_media::softphone::{Act, ActError, ConsoleCallState, LineId, Softphones, talk_line_of};
 use weir_model::directory::Action;
+use weir_model::text;
 use weir_rules::talk::TALK_CODE;
 
 use crate::phone::{self, SESSION_CHECK_INTERVAL};
@@ -136,9 +137,9 @@ pub(crate) async fn choose(
     Json(ChosenGroups { groups }): Json<ChosenGroups>,
 ) -> Result<StatusCode, Problem> {
     if groups.len() > GROUPS_MAX || groups.iter().any(|one| one.volume > VOLUME_PERCENT_MAX) {
-        return Err(Problem::bad_request(format!(
-            "最多同时收听 {GROUPS_MAX} 个组，音量最大 {VOLUME_PERCENT_MAX} / listen to {GROUPS_MAX} groups at \
-             most, at a volume of up to {VOLUME_PERCENT_MAX}"
+        return Err(Problem::bad_request(text!(
+            "最多同时收听 {GROUPS_MAX} 个组，音量最大 {VOLUME_PERCENT_MAX}",
+            "listen to {GROUPS_MAX} groups at most, at a volume of up to {VOLUME_PERCENT_MAX}"
         )));
     }
     talk(&web.exchange)?.choose_groups(&console(&web, &session, &id)?, groups);

@@ -20,6 +20,7 @@ use weir_model::directory::Directory;
 use weir_model::id::SiteId;
 use weir_model::intent::{IntentBody, Priority, Window};
 use weir_model::journal::EffectKey;
+use weir_model::text;
 
 use crate::problems;
 use crate::state::Web;
@@ -46,10 +47,11 @@ pub(crate) async fn take(
     let text = note(&web.directory(), &site, &run);
     let Json(noted) = journal::write_note(&web.core, &headers, Note { text }).await?;
     noted.id.map(|_| Json(OwnerLine { activation, who: who.to_string() })).ok_or_else(|| {
-        Problem::busy(
-            "本节点的日志写不进磁盘，其他控制台看不到；请电话告知并手工记下 / this node's journal \
-             cannot reach its disk, so other consoles do not see it; tell them by telephone",
-        )
+        Problem::busy(text!(
+            "本节点的日志写不进磁盘，其他控制台看不到；请电话告知并手工记下",
+            "this node's journal cannot reach its disk, so other consoles do not see it; tell \
+             them by telephone"
+        ))
     })
 }
 
@@ -105,16 +107,17 @@ pub(crate) async fn again(
     }
     let mut told = TriedAgain::default();
     while let Some(sent) = sending.join_next().await {
-        match sent.map_err(|error| Problem::internal(error.to_string()))? {
+        match sent.map_err(Problem::internal)? {
             Ok(Json(SentIntent { how, .. })) => told.takes(how),
-            Err(problem) => told.refuses(problem.detail),
+            Err(problem) => told.refuses(problem.detail.into()),
         }
     }
     match told.why {
         Some(why) if told.asked == 0 => Err(problems::not_again(why)),
-        None if told.asked == 0 => Err(problems::not_again(
-            "已无未接通的人，请看执行面板 / nobody is left who was not reached; see the board",
-        )),
+        None if told.asked == 0 => Err(problems::not_again(text!(
+            "已无未接通的人，请看执行面板",
+            "nobody is left who was not reached; see the board"
+        ))),
         _ => Ok(Json(told)),
     }
 }

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Result, bail, ensure};
 use serde::Deserialize;
+use weir_model::text;
 
 const USUAL_KEEP: usize = 14;
 
@@ -33,21 +34,26 @@ impl BackupConfig {
         };
         ensure!(
             !self.public_keys.is_empty() && self.public_keys.iter().all(is_public),
-            "public_keys 应为 age-keygen 显示的公钥（age1…），不是私钥；请改正，然后重启节点 / public_keys \
-             takes the public keys that age-keygen prints (age1…), never a secret one; correct it, \
-             then restart the node"
+            text!(
+                "public_keys 应为 age-keygen 显示的公钥（age1…），不是私钥；请改正，然后重启节点",
+                "public_keys takes the public keys that age-keygen prints (age1…), never a secret \
+                 one; correct it, then restart the node"
+            )
         );
         let shown = self.folder.display();
         let Some(folder) = self.folder.canonicalize().ok().filter(|folder| folder.is_dir()) else {
-            bail!(
-                "找不到备份目录 {shown}；请挂载其磁盘，或建立该目录并交给 weir 用户 / the folder {shown} is \
-                 missing; mount its disk, or make it and give it to the user weir"
-            );
+            bail!(text!(
+                "找不到备份目录 {shown}；请挂载其磁盘，或建立该目录并交给 weir 用户",
+                "the folder {shown} is missing; mount its disk, or make it and give it to the \
+                 user weir"
+            ));
         };
         ensure!(
             !data.canonicalize().is_ok_and(|data| folder.starts_with(data)),
-            "备份目录 {shown} 在数据目录之内；请改用另一块磁盘上的目录 / the folder {shown} lies inside the \
-             data folder; choose one on another disk"
+            text!(
+                "备份目录 {shown} 在数据目录之内；请改用另一块磁盘上的目录",
+                "the folder {shown} lies inside the data folder; choose one on another disk"
+            )
         );
         Ok(())
     }

@@ -3,6 +3,7 @@
 use std::net::SocketAddr;
 
 use serde::{Deserialize, Serialize};
+use weir_model::both;
 
 use super::Config;
 
@@ -23,7 +24,7 @@ impl TryFrom<String> for ConsoleUrl {
             .filter(|host| !host.is_empty() && host.bytes().all(is_plain));
         let host = host.filter(|_| url.len() <= URL_BYTES_MAX);
         host.map(|_| Self(url.to_owned()))
-            .ok_or("写成 https://主机:端口 / write it as https://HOST:PORT")
+            .ok_or(both!("写成 https://主机:端口", "write it as https://HOST:PORT"))
     }
 }
 

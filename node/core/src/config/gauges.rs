@@ -7,6 +7,7 @@ use std::path::PathBuf;
 use anyhow::{Context, ensure};
 use serde::Deserialize;
 use weir_gauges::sl323::{DatabaseKind, Login};
+use weir_model::text;
 
 use crate::text_file;
 
@@ -61,16 +62,26 @@ impl DatabaseConfig {
                     && self.port.is_none()
                     && self.database.is_none()
                     && self.ca.is_none(),
-                "用 ODBC 时，请把 host、port、database 和 ca 写在 /etc/odbc.ini 的数据源中 / with ODBC, put \
-                 host, port, database and ca into the data source in /etc/odbc.ini"
+                text!(
+                    "用 ODBC 时，请把 host、port、database 和 ca 写在 /etc/odbc.ini 的数据源中",
+                    "with ODBC, put host, port, database and ca into the data source in \
+                     /etc/odbc.ini"
+                )
             );
-            return self.dsn.clone().context(
-                "请用 dsn 写明 /etc/odbc.ini 中的数据源 / name a data source of /etc/odbc.ini as dsn",
-            );
+            return self.dsn.clone().context(text!(
+                "请用 dsn 写明 /etc/odbc.ini 中的数据源",
+                "name a data source of /etc/odbc.ini as dsn"
+            ));
         }
-        ensure!(self.dsn.is_none(), "写了 dsn 就须写 kind = \"odbc\" / dsn needs kind = \"odbc\"");
+        ensure!(
+            self.dsn.is_none(),
+            text!("写了 dsn 就须写 kind = \"odbc\"", "dsn needs kind = \"odbc\"")
+        );
         let name = self.host.as_ref().and(self.database.clone());
-        name.context("请写明数据库的 host 和 database / give the database's host and database")
+        name.context(text!(
+            "请写明数据库的 host 和 database",
+            "give the database's host and database"
+        ))
     }
 
     /// Its files are read anew each time.

@@ -28,6 +28,7 @@ use weir_media::audio::NaturalVoice;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::{Lang, Numbering};
 use weir_model::id::{NodeName, SiteId};
+use weir_model::text;
 use weir_transport::{Satellite, ShaperParams};
 
 use self::calls::CallsConfig;
@@ -42,20 +43,31 @@ use crate::text_file::{self, Unread};
 pub enum ConfigError {
     #[error(transparent)]
     Read(Unread),
-    #[error(
-        "没有 {0}；请按 docs/zh/start/install.md 编写，或用 -c 指明 / there is no {0}; write it as \
-         docs/en/start/install.md says, or name it with -c"
-    )]
+    #[error("{}", text!(
+        "没有 {path}；请按 docs/zh/start/install.md 编写，或用 -c 指明",
+        "there is no {path}; write it as docs/en/start/install.md says, or name it with -c",
+        path = .0.display()
+    ))]
     Missing(PathBuf),
-    #[error(
-        "无权读取 {0}；请以 root 执行 weir config check，按其提示修改权限 / {0} may not be read; run weir \
-         config check as root, which names the command to mend that"
-    )]
+    #[error("{}", text!(
+        "无权读取 {path}；请以 root 执行 weir config check，按其提示修改权限",
+        "{path} may not be read; run weir config check as root, which names the command to mend \
+         that",
+        path = .0.display()
+    ))]
     Denied(PathBuf),
-    #[error(
-        "配置文件 {path} 有误，{}，请改正后重试 / {path} is wrong{}, mend it and try again:\n{source}",
-        .said.zh, .said.en
-    )]
+    #[error("{}", text!(
+        [
+            (
+                "配置文件 {path} 有误，{zh}，请改正后重试",
+                "{path} is wrong{en}, mend it and try again:"
+            ),
+            "\n{source}"
+        ],
+        zh = .said.zh,
+        en = .said.en,
+        path = .path.display()
+    ))]
     Parse { path: PathBuf, said: BilingualText, source: Box<toml::de::Error> },
 }
 

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, bail, ensure};
 use serde::Deserialize;
 use weir_model::directory::narrow;
+use weir_model::text;
 use weir_outlets::{
     CapAlert, HttpEndpoint, MailSecurity, MailServer, MailSettings, OutletError, Robot, RobotKind,
     Webhook,
@@ -60,7 +61,7 @@ pub(crate) fn secret(key: &'static str, file: Option<&Path>) -> anyhow::Result<O
     let secret = file.map(text_file::read_secret).transpose().context(key)?;
     ensure!(
         secret.as_ref().is_none_or(|one| one.lines().count() == 1),
-        "{key} 文件应正好有一行 / the file of {key} must hold exactly one line"
+        text!("{key} 文件应正好有一行", "the file of {key} must hold exactly one line")
     );
     Ok(secret)
 }
@@ -79,7 +80,10 @@ impl MailConfig {
             (self.security.unwrap_or(usual), narrow(&self.host).trim().to_owned());
         ensure!(
             !host.contains('/') && host.matches(':').count() != 1,
-            "host 只写主机名，端口写在 port 中 / host is only the name; the port goes into port"
+            text!(
+                "host 只写主机名，端口写在 port 中",
+                "host is only the name; the port goes into port"
+            )
         );
         let port = self.port.unwrap_or(match security {
             MailSecurity::Tls => 465,
@@ -91,7 +95,7 @@ impl MailConfig {
         let password = secret("password_file", self.password_file.as_deref())?;
         ensure!(
             password.is_some() || self.user.is_none(),
-            "写了 user 就须写 password_file / user needs a password_file"
+            text!("写了 user 就须写 password_file", "user needs a password_file")
         );
         let login = password.map(|password| (self.user.clone().unwrap_or(from.clone()), password));
         let authorities = authorities(self.ca.as_deref())?;
@@ -104,7 +108,7 @@ impl EndpointConfig {
         let url = match (&self.url, secret("url_file", self.url_file.as_deref())?) {
             (Some(url), None) => url.trim().to_owned(),
             (None, Some(url)) => url,
-            _ => bail!("url 和 url_file 须写且只写其一 / write either url or url_file"),
+            _ => bail!(text!("url 和 url_file 须写且只写其一", "write either url or url_file")),
         };
         let endpoint = HttpEndpoint::new(&url, authorities(self.ca.as_deref())?.as_deref())?;
         ensure!(matches!(endpoint.url().scheme_str(), Some("http" | "https")), OutletError::Url);
@@ -112,9 +116,10 @@ impl EndpointConfig {
     }
 
     pub fn robot(&self) -> anyhow::Result<Robot> {
-        let kind = self.kind.context(
-            "缺少 kind：dingtalk、wecom 或 feishu / kind is missing: dingtalk, wecom or feishu",
-        )?;
+        let kind = self.kind.context(text!(
+            "缺少 kind：dingtalk、wecom 或 feishu",
+            "kind is missing: dingtalk, wecom or feishu"
+        ))?;
         let (endpoint, secret) = self.endpoint()?;
         Ok(Robot::new(kind, endpoint, secret, self.keyword.as_deref().unwrap_or_default().trim()))
     }
@@ -122,11 +127,11 @@ impl EndpointConfig {
     pub fn webhook(&self) -> anyhow::Result<Webhook> {
         ensure!(
             self.kind.is_none() && self.keyword.is_none(),
-            "kind 和 keyword 只用于 [[robot]] / kind and keyword belong to [[robot]]"
+            text!("kind 和 keyword 只用于 [[robot]]", "kind and keyword belong to [[robot]]")
         );
         ensure!(
             self.sender.as_deref().is_none_or(CapAlert::is_sender),
-            "sender 不能含空格、逗号、< 或 & / sender may hold no blank, comma, < or &"
+            text!("sender 不能含空格、逗号、< 或 &", "sender may hold no blank, comma, < or &")
         );
         let (endpoint, secret) = self.endpoint()?;
         Ok(Webhook::new(endpoint, secret)?)

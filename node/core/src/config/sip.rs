@@ -6,6 +6,7 @@ use anyhow::Context;
 use serde::Deserialize;
 use weir_media::rtp::{Ports, PortsError};
 use weir_model::directory::Numbering;
+use weir_model::text;
 use weir_sip::Algorithm;
 
 #[derive(Debug, Clone, Deserialize)]
@@ -47,9 +48,9 @@ impl SipConfig {
         }
         let known = |name: &String| {
             Algorithm::named(name).with_context(|| {
-                format!(
-                    "[sip] digest：没有算法 {name}，可写 SHA-256、MD5 / no algorithm {name}; there are \
-                     SHA-256 and MD5"
+                text!(
+                    "[sip] digest：没有算法 {name}，可写 SHA-256、MD5",
+                    "no algorithm {name}; there are SHA-256 and MD5"
                 )
             })
         };
@@ -60,10 +61,10 @@ impl SipConfig {
     pub fn advertised(&self) -> anyhow::Result<Option<IpAddr>> {
         let fits = |ip: &IpAddr| ip.is_ipv4() == self.listen.is_ipv4() && !ip.is_unspecified();
         match self.advertise {
-            Some(ip) if !fits(&ip) => anyhow::bail!(
-                "[sip] advertise：{ip} 不能代替 listen，须为同类（IPv4 或 IPv6）的具体地址 / {ip} cannot \
-                 stand in for listen; write one address of the same kind, IPv4 or IPv6"
-            ),
+            Some(ip) if !fits(&ip) => anyhow::bail!(text!(
+                "[sip] advertise：{ip} 不能代替 listen，须为同类（IPv4 或 IPv6）的具体地址",
+                "{ip} cannot stand in for listen; write one address of the same kind, IPv4 or IPv6"
+            )),
             advertise => Ok(advertise),
         }
     }

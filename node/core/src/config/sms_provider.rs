@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use anyhow::{Context, bail, ensure};
 use serde::Deserialize;
+use weir_model::text;
 use weir_outlets::{HttpEndpoint, OutletError, SmsAccount, SmsProvider, SmsProviderKind};
 
 use super::outlets::secret;
@@ -32,8 +33,11 @@ impl SmsReportsConfig {
         ensure!(
             secret.len() >= REPORT_SECRET_CHARS_MIN
                 && secret.chars().all(|c| c.is_ascii_alphanumeric()),
-            "[sms.reports] 的密钥须为 16 位以上的字母和数字，可用 openssl rand -hex 16 生成 / the secret of \
-             [sms.reports] has 16 or more letters and digits; openssl rand -hex 16 makes one"
+            text!(
+                "[sms.reports] 的密钥须为 16 位以上的字母和数字，可用 openssl rand -hex 16 生成",
+                "the secret of [sms.reports] has 16 or more letters and digits; openssl rand -hex \
+                 16 makes one"
+            )
         );
         Ok(secret)
     }
@@ -88,15 +92,17 @@ impl SmsConfig {
         let missing = missing.map(|(key, _)| *key).collect::<Vec<_>>().join(", ");
         ensure!(
             missing.is_empty(),
-            "[sms] 缺少 {missing}，请补上 / [sms] lacks {missing}; add that"
+            text!("[sms] 缺少 {missing}，请补上", "[sms] lacks {missing}; add that")
         );
         let given = keys.iter().filter(|(_, is_given)| *is_given).map(|(key, _)| *key);
         let stray = given.filter(|key| !is_in(needed, key) && !is_in(allowed, key));
         let stray = stray.collect::<Vec<_>>().join(", ");
         ensure!(
             stray.is_empty(),
-            "[sms] 的 {stray} 与 provider 不符，请删去或改正 provider / {stray} in [sms] does not go \
-             with its provider; remove that, or correct provider"
+            text!(
+                "[sms] 的 {stray} 与 provider 不符，请删去或改正 provider",
+                "{stray} in [sms] does not go with its provider; remove that, or correct provider"
+            )
         );
         Ok(())
     }
@@ -120,8 +126,10 @@ impl SmsConfig {
         ensure!(matches!(endpoint.url().scheme_str(), Some("http" | "https")), OutletError::Url);
         ensure!(
             kind != SmsProviderKind::Mas || endpoint.url().path().ends_with("submit"),
-            "云MAS 的 url 应以 /sms/submit、/sms/norsubmit 或 /sms/tmpsubmit 结尾 / the url of 云MAS \
-             ends in /sms/submit, /sms/norsubmit or /sms/tmpsubmit"
+            text!(
+                "云MAS 的 url 应以 /sms/submit、/sms/norsubmit 或 /sms/tmpsubmit 结尾",
+                "the url of 云MAS ends in /sms/submit, /sms/norsubmit or /sms/tmpsubmit"
+            )
         );
         let provider = SmsProvider { kind, endpoint, account, templates };
         if let Some(fault) = provider.template_fault() {

@@ -2,6 +2,7 @@
 //! it reaches. What the ids are stands in the record itself.
 
 use weir_dispatch::plan::Unreached;
+use weir_model::bilingual::halves;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::{Grade, Keyword, OnTimeout, PAGE_PREFIX, StepKind};
 use weir_model::id::{ActivationId, StepId};
@@ -291,8 +292,8 @@ pub fn why(target: &Target, result: &EffectResult) -> Option<BilingualText> {
 
 /// What a device or a gateway said is one language's, or both with a stroke between them.
 fn both(text: &str) -> BilingualText {
-    match text.split_once(" / ") {
-        Some((zh, en)) if !zh.is_ascii() => message(zh, en),
+    match halves(text) {
+        (zh, en) if !zh.is_ascii() => message(zh, en),
         _ => message(text, text),
     }
 }

@@ -11,6 +11,7 @@ use std::path::{Path, PathBuf};
 use anyhow::Context;
 use tokio::net::unix::{SocketAddr, UCred};
 use tokio::net::{UnixListener, UnixStream};
+use weir_model::text;
 
 /// The node's end.
 pub struct LocalSocket {
@@ -68,7 +69,7 @@ impl LocalSocket {
             return Ok(Self { listener, owner });
         }
         let shown = socket.display();
-        Err(error).with_context(|| format!("不能监听 {shown} / cannot listen on {shown}"))
+        Err(error).with_context(|| text!("不能监听 {shown}", "cannot listen on {shown}"))
     }
 }
 

@@ -5,6 +5,8 @@ use std::os::unix::fs::{MetadataExt, lchown};
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
+use weir_model::text;
+
 /// As whom the service runs where nobody has said otherwise by giving it a folder.
 const SERVICE: &str = "weir";
 const USERS: &str = "/etc/passwd";
@@ -37,11 +39,20 @@ impl Drop for Ownership {
         let Some(owner) = self.owner else { return };
         if let Err(error) = give(&self.top, owner) {
             eprintln!(
-                "{0} 未能全部交给用户 {1}，请执行 chown -R {1}:{2} {0} / not all of {0} belongs to user \
-                 {1} now; run chown -R {1}:{2} {0} ({error})",
-                self.top.display(),
-                owner.0,
-                owner.1
+                "{}",
+                text!(
+                    [
+                        (
+                            "{top} 未能全部交给用户 {user}，请执行 chown -R {user}:{group} {top}",
+                            "not all of {top} belongs to user {user} now; run chown -R \
+                             {user}:{group} {top}"
+                        ),
+                        " ({error})"
+                    ],
+                    top = self.top.display(),
+                    user = owner.0,
+                    group = owner.1
+                )
             );
         }
     }

@@ -11,8 +11,8 @@ use weir_consensus::disk::{NotWritable, RocksDisk};
 use weir_consensus::net::QuicTransport;
 use weir_consensus::store::{self, OpenedDisk, Unwritable};
 use weir_model::cluster::refusal::BilingualText;
-use weir_model::format;
 use weir_model::id::NodeName;
+use weir_model::{format, text};
 
 use super::clock;
 use crate::consensus::Consensus;
@@ -62,22 +62,25 @@ pub async fn take_part(
 
 fn unrecorded(why: NotWritable) -> String {
     let BilingualText { zh, en } = why.message();
-    format!(
-        "{zh}，然后重启 weir。在此之前，通话、广播和预案照常，但不作记录、不参与决策，目录保持原样 / {en}, then \
-         restart weir. Until then calls, pages and plans go on, but nothing is recorded or decided \
-         here, and the directory stays as it is"
+    text!(
+        "{zh}，然后重启 weir。在此之前，通话、广播和预案照常，但不作记录、不参与决策，目录保持原样",
+        "{en}, then restart weir. Until then calls, pages and plans go on, but nothing is \
+         recorded or decided here, and the directory stays as it is"
     )
+    .to_string()
 }
 
 fn no_part(name: &NodeName, why: &str) -> String {
-    format!(
-        "本节点的数据库曾损坏（{why}），不再参与决策；请检查磁盘，在其他节点执行 \
-         weir member remove {name}，再让本节点从空数据目录 weir join；若没有其他投票节点，停止本节点，执行 \
-         weir node recover，或用较新的备份 weir backup restore / this node's database was damaged \
-         ({why}), it takes no part in decisions any more; check the disk, run weir member remove \
-         {name} on another node, then weir join from an empty data folder; if no other voter is \
-         left, stop this node and run weir node recover, or weir backup restore with a newer backup"
+    text!(
+        "本节点的数据库曾损坏（{why}），不再参与决策；请检查磁盘，在其他节点执行 weir member \
+         remove {name}，再让本节点从空数据目录 weir join；若没有其他投票节点，停止本节点，执行 \
+         weir node recover，或用较新的备份 weir backup restore",
+        "this node's database was damaged ({why}), it takes no part in decisions any more; check \
+         the disk, run weir member remove {name} on another node, then weir join from an empty \
+         data folder; if no other voter is left, stop this node and run weir node recover, or \
+         weir backup restore with a newer backup"
     )
+    .to_string()
 }
 
 /// A call takes four sockets, a database many files.

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use weir_media::call::{Declined, RoutingDecision};
+use weir_model::text;
 
 /// Clones share it.
 #[derive(Debug, Clone, Default)]
@@ -40,9 +41,11 @@ impl Drain {
         }
         Err(Declined {
             code: 503,
-            reason: "本节点即将停机，请稍后再拨；紧急号码仍可用 / this node is about to stop; call again \
-                    in a while; emergency numbers work"
-                .into(),
+            reason: text!(
+                "本节点即将停机，请稍后再拨；紧急号码仍可用",
+                "this node is about to stop; call again in a while; emergency numbers work"
+            )
+            .to_string(),
         })
     }
 }

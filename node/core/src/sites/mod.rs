@@ -27,6 +27,7 @@ use weir_media::intersite::{IntersiteCalls, IntersiteStream, OpenWire, SiteOf};
 use weir_model::cluster::decision::Member;
 use weir_model::cluster::hubs::{hubs, stands};
 use weir_model::id::{NodeId, SiteId};
+use weir_model::text;
 use weir_transport::{Admission, AdmissionClass, Class, Link, Urgency};
 
 use self::drain::Drain;
@@ -189,7 +190,9 @@ impl Sites {
             let sites = sites.clone();
             Box::pin(async move {
                 let Some(peer) = sites.peer_of(&site) else {
-                    return Err(format!("站点 {site} 没有节点 / site {site} has no node"));
+                    return Err(
+                        text!("站点 {site} 没有节点", "site {site} has no node").to_string()
+                    );
                 };
                 let CallOptions { class, urgency, timeout } = SITE_CALL_OPTIONS;
                 let asked = sites.link.call(peer, class, urgency, body, timeout);

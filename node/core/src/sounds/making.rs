@@ -4,14 +4,17 @@ use std::collections::BTreeSet;
 
 use weir_consensus::blob::BlobError;
 use weir_media::audio::{self, Speech};
+use weir_model::both;
 use weir_model::cluster::Rendering;
 use weir_model::directory::{Codec, Keyword, Lang, Source};
 
 use super::Sounds;
 
 /// Recordings are kept only where they were uploaded.
-const NO_RECORDING: &str = "本节点没有这份录音；请把它放在目录文件旁边，再执行 weir apply / the recording \
-                            is not here; put it beside the directory file and apply that again";
+const NO_RECORDING: &str = both!(
+    "本节点没有这份录音；请把它放在目录文件旁边，再执行 weir apply",
+    "the recording is not here; put it beside the directory file and apply that again"
+);
 
 /// In the voice that every node has, or from its recording. The error is what, and why not.
 pub async fn make(

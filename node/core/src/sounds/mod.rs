@@ -33,6 +33,7 @@ use weir_media::transcode::mu_law_of;
 use weir_model::cluster::State;
 use weir_model::directory::{self, Codec, Lang, Sound};
 use weir_model::id::{AudioId, Hash, NodeId, SiteId};
+use weir_model::{both, text};
 
 use self::earlier::EarlierSounds;
 use self::renderings::staged_codecs;
@@ -97,7 +98,7 @@ impl Sounds {
         let library = HashedBlobs::open(folder.to_owned(), LIBRARY_BYTES).await?;
         let config = RendererConfig {
             program: std::env::current_exe()
-                .context("找不到 weir 程序本身 / cannot find the weir program itself")?,
+                .context(text!("找不到 weir 程序本身", "cannot find the weir program itself"))?,
             args: vec!["media-worker".into()],
             scratch: folder.join("scratch"),
             limits: RendererLimits::default(),
@@ -137,7 +138,7 @@ impl Sounds {
     pub async fn playable(&self, agreed: &State, sound: &Sound) -> Playable {
         let staged =
             timeout(SOUND_READ_TIMEOUT, self.staged(agreed, agreed.directory.source(sound))).await;
-        let late = || Err("磁盘无响应 / the disk hangs".to_owned());
+        let late = || Err(text!("磁盘无响应", "the disk hangs").to_string());
         match staged.unwrap_or_else(|_| late()) {
             Ok(playable) => playable,
             Err(why) => {
@@ -166,7 +167,7 @@ impl Sounds {
                 Err(error) => error.to_string(),
             },
             Ok(Err(error)) => error.to_string(),
-            Err(_) => "超时 / it took too long".to_owned(),
+            Err(_) => text!("超时", "it took too long").to_string(),
         };
         tracing::error!(?sound, why, "a prompt is not heard / 提示音未能播放");
         None
@@ -218,8 +219,8 @@ impl Sounds {
         agreed: &State,
         source: Option<directory::Source>,
     ) -> Result<Playable, String> {
-        let source = source.ok_or("目录中没有 / not in the directory")?;
-        let mut why = "尚未生成 / not rendered".to_owned();
+        let source = source.ok_or(both!("目录中没有", "not in the directory"))?;
+        let mut why = text!("尚未生成", "not rendered").to_string();
         // A better one may still be on its way.
         let codecs = staged_codecs(&agreed.directory);
         let all = renderings::choices(agreed, &source, &codecs).into_iter().map(|one| one.file);
@@ -250,7 +251,7 @@ impl Sounds {
         let staged = parse(&file).map_err(|error| error.to_string())?;
         let clips = with_mu_law(staged.clips);
         match clips.is_empty() {
-            true => Err("没有可用的编码 / no codec in it".into()),
+            true => Err(text!("没有可用的编码", "no codec in it").to_string()),
             false => Ok(clips),
         }
     }

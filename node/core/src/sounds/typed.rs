@@ -8,6 +8,7 @@ use weir_media::audio::{RenderSource, parse, speak};
 use weir_model::cluster::State;
 use weir_model::directory::{Codec, Lang};
 use weir_model::id::Hash;
+use weir_model::text;
 
 use super::renderings::staged_codecs;
 use super::{Clips, Playable, Sounds, with_mu_law};
@@ -23,8 +24,10 @@ impl Sounds {
         let shared = self.shared(Hash::of(&[b"typed", text.as_bytes()]));
         let spoken =
             timeout(TYPED_TIMEOUT, shared.get_or_try_init(|| self.speak_now(agreed, text))).await;
-        let late =
-            |_| "语音合成超时，未播出；请重试 / speaking it took too long; try again".to_owned();
+        let late = |_| {
+            text!("语音合成超时，未播出；请重试", "speaking it took too long; try again")
+                .to_string()
+        };
         let clips = spoken.map_err(late)??.clone();
         Ok(Playable { clips, is_siren: false, _shared: Some(shared) })
     }

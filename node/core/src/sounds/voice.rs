@@ -15,6 +15,7 @@ use weir_model::cluster::decision::{Author, Decision, MemberRole};
 use weir_model::cluster::{Rendering, State};
 use weir_model::directory::{Lang, Source, Voice};
 use weir_model::id::{Hash, NodeId};
+use weir_model::text;
 
 use super::renderings::{self, staged_codecs};
 use super::{Sounds, making};
@@ -155,6 +156,6 @@ async fn stage(
         .propose(wish, VOICE_PROPOSAL_TIMEOUT)
         .await?
         .result
-        .context("合成的声音未获确认 / the sound was not agreed on")?;
+        .context(text!("合成的声音未获确认", "the sound was not agreed on"))?;
     Ok(())
 }

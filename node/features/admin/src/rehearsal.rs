@@ -17,6 +17,7 @@ use weir_consensus::disk::RocksDisk;
 use weir_consensus::site::Site;
 use weir_core::clock_and_random;
 use weir_model::id::{NodeName, PersonId};
+use weir_model::text;
 use weir_transport::{Cut, Link};
 
 /// Longest cut, and longest standstill, in seconds.
@@ -112,7 +113,7 @@ impl Rehearsals {
             }
             self.end();
             let name = &self.name;
-            self.say(who, &format!("演练结束：{name} 恢复正常 / DRILL over: {name} is as before"))
+            self.say(who, &text!("演练结束：{name} 恢复正常", "DRILL over: {name} is as before"))
                 .await;
         });
         Some(running)
@@ -132,16 +133,21 @@ impl Rehearsals {
 fn announced(name: &NodeName, running: &RunningRehearsal, time: Duration) -> String {
     let seconds = time.as_secs();
     match (running.fault, running.host) {
-        (RehearsedFault::Link, None) => format!(
-            "演练：{name} 的链路断开 {seconds} 秒 / DRILL: the links of {name} are cut for {seconds} s"
-        ),
-        (RehearsedFault::Link, Some(host)) => format!(
-            "演练：{name} 经 {host} 的链路断开 {seconds} 秒 / DRILL: the link of {name} by {host} is \
-             cut for {seconds} s"
-        ),
-        (RehearsedFault::Node, _) => format!(
-            "演练：{name} 停止响应 {seconds} 秒 / DRILL: {name} stands still for {seconds} s"
-        ),
+        (RehearsedFault::Link, None) => text!(
+            "演练：{name} 的链路断开 {seconds} 秒",
+            "DRILL: the links of {name} are cut for {seconds} s"
+        )
+        .to_string(),
+        (RehearsedFault::Link, Some(host)) => text!(
+            "演练：{name} 经 {host} 的链路断开 {seconds} 秒",
+            "DRILL: the link of {name} by {host} is cut for {seconds} s"
+        )
+        .to_string(),
+        (RehearsedFault::Node, _) => text!(
+            "演练：{name} 停止响应 {seconds} 秒",
+            "DRILL: {name} stands still for {seconds} s"
+        )
+        .to_string(),
     }
 }
 

@@ -12,6 +12,7 @@ use weir_core::files::sealed::{Setting, SettingContent, SettingVersion};
 use weir_core::host::private_file;
 use weir_core::host::secret_files::password_files;
 use weir_model::id::{Hash, WallMs};
+use weir_model::text;
 
 const RETURNED_FOLDER: &str = "returned";
 const TABLE: &str = "files";
@@ -70,16 +71,23 @@ impl SecretFiles {
         for path in self.paths.iter().filter(|path| path.symlink_metadata().is_err()) {
             let (stand_in, to) = (self.stand_in(path), path.display());
             if !stand_in.is_file() {
-                left.push(format!(
-                    "备份中没有 {to}；若节点启动后也未能从其他站点取回，请手工放回 / the backup lacks {to}; \
-                     unless the running node gets it back from another site, put it there by hand"
-                ));
+                left.push(
+                    text!(
+                        "备份中没有 {to}；若节点启动后也未能从其他站点取回，请手工放回",
+                        "the backup lacks {to}; unless the running node gets it back from another \
+                         site, put it there by hand"
+                    )
+                    .to_string(),
+                );
             } else if let Err(error) = copy_with_owner(&stand_in, path) {
                 let command = format!("cp -p '{}' '{to}'", stand_in.display());
-                left.push(format!(
-                    "写不了 {to}；请以 root 执行 {command} / cannot write {to} ({error}); as root, run \
-                     {command}"
-                ));
+                left.push(
+                    text!(
+                        "写不了 {to}；请以 root 执行 {command}",
+                        "cannot write {to} ({error}); as root, run {command}"
+                    )
+                    .to_string(),
+                );
             }
         }
         let _named_above = self.waiting();

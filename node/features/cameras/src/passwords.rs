@@ -13,6 +13,7 @@ use serde::{Deserialize, Serialize};
 use weir_core::config::Config;
 use weir_core::text_file;
 use weir_model::id::{CameraId, Hash};
+use weir_model::text;
 use weir_video::camera::host_of;
 
 /// Longest file that is read.
@@ -238,10 +239,13 @@ fn read(path: &Path) -> anyhow::Result<Entries> {
     let shown = path.display();
     let length = std::fs::metadata(path).map(|file| file.len());
     let length =
-        length.with_context(|| format!("读不到摄像机凭据 {shown} / cannot read {shown}"))?;
+        length.with_context(|| text!("读不到摄像机凭据 {shown}", "cannot read {shown}"))?;
     anyhow::ensure!(
         length <= FILE_BYTES,
-        "摄像机凭据文件 {shown} 超过 1 MiB，请检查路径 / {shown} is longer than 1 MiB; check the path"
+        text!(
+            "摄像机凭据文件 {shown} 超过 1 MiB，请检查路径",
+            "{shown} is longer than 1 MiB; check the path"
+        )
     );
     let text = text_file::read(path)?;
     let parsed: Result<Entries, toml::de::Error> = toml::from_str(&text);
@@ -259,9 +263,10 @@ fn read(path: &Path) -> anyhow::Result<Entries> {
                 "write a table [ID] a camera with user and password, and host where you like",
             ),
         };
-        anyhow::anyhow!(
-            "摄像机凭据文件 {shown} 第 {line} 行有误；{zh} / {shown} is wrong at line {line}; {en}"
-        )
+        anyhow::anyhow!(text!(
+            "摄像机凭据文件 {shown} 第 {line} 行有误；{zh}",
+            "{shown} is wrong at line {line}; {en}"
+        ))
     })
 }
 

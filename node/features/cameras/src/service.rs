@@ -18,6 +18,7 @@ use weir_core::wakeup::next_tick;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::Camera;
 use weir_model::id::{CameraId, NodeId, SiteId};
+use weir_model::text;
 use weir_transport::{Admission, AdmissionClass, Class, Urgency};
 use weir_video::camera::WorkerProgram;
 use weir_video::webrtc::{
@@ -120,8 +121,10 @@ impl NodeVideo {
             dish: dishes(sites),
             spent: Arc::new(weir_core::sites::budget::is_spent),
             worker: WorkerProgram {
-                program: std::env::current_exe()
-                    .context("找不到 weir 程序本身 / cannot find the weir program itself")?,
+                program: std::env::current_exe().context(text!(
+                    "找不到 weir 程序本身",
+                    "cannot find the weir program itself"
+                ))?,
                 args: vec!["media-worker".into()],
                 folder,
                 memory_mib: Some(WORKER_MIB),

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use tokio_postgres::error::SqlState;
+use weir_model::{Text, text};
 
 /// Most rows that one query returns.
 pub(super) const ROWS_MAX: usize = 100_000;
@@ -39,36 +40,69 @@ pub struct Login {
 
 #[derive(Debug, thiserror::Error)]
 pub enum DatabaseError {
-    #[error(
-        "连不上水情数据库，请检查地址和网络 / the hydrological database cannot be reached; check its address and \
-         the network: {0}"
-    )]
+    #[error("{}", text!(
+        [
+            (
+                "连不上水情数据库，请检查地址和网络",
+                "the hydrological database cannot be reached; check its address and the network"
+            ),
+            ": {what}"
+        ],
+        what = .0
+    ))]
     Unreachable(String),
-    #[error(
-        "水情数据库拒绝了请求，请检查账号和读权限 / the hydrological database refuses; check the login and its right \
-         to read: {0}"
-    )]
+    #[error("{}", text!(
+        [
+            (
+                "水情数据库拒绝了请求，请检查账号和读权限",
+                "the hydrological database refuses; check the login and its right to read"
+            ),
+            ": {what}"
+        ],
+        what = .0
+    ))]
     Refused(String),
-    #[error(
-        "水情数据库繁忙或表被锁定，数据将延迟；请联系其管理员 / the hydrological database is busy or a table is \
-         locked, so values are late; ask its administrator: {0}"
-    )]
+    #[error("{}", text!(
+        [
+            (
+                "水情数据库繁忙或表被锁定，数据将延迟；请联系其管理员",
+                "the hydrological database is busy or a table is locked, so values are late; ask \
+                 its administrator"
+            ),
+            ": {what}"
+        ],
+        what = .0
+    ))]
     Busy(String),
-    #[error(
-        "水情数据库不允许读取 {tables}，其中的数据未入库；请为该账号授予 SELECT 权限 / the hydrological database \
-         does not let {tables} be read, so their values are missing; grant the login SELECT on \
-         them: {why}"
-    )]
+    #[error("{}", text!(
+        [
+            (
+                "水情数据库不允许读取 {tables}，其中的数据未入库；请为该账号授予 SELECT 权限",
+                "the hydrological database does not let {tables} be read, so their values are \
+                 missing; grant the login SELECT on them"
+            ),
+            ": {why}"
+        ],
+        why = Text::read(.why)
+    ))]
     TablesRefused { tables: String, why: String },
-    #[error(
-        "数据库中没有 ST_RSVR_R、ST_RIVER_R、ST_PPTN_R 等表，请检查 database 和 schema / the database has no \
-         ST_RSVR_R, ST_RIVER_R, ST_PPTN_R or the like; check database and schema"
-    )]
+    #[error("{}", text!(
+        "数据库中没有 ST_RSVR_R、ST_RIVER_R、ST_PPTN_R 等表，请检查 database 和 schema",
+        "the database has no ST_RSVR_R, ST_RIVER_R, ST_PPTN_R or the like; check database and \
+         schema"
+    ))]
     Missing,
-    #[error(
-        "ODBC 驱动无法工作，请检查 dsn、/etc/odbc.ini 和驱动的安装 / the ODBC driver does not work; check dsn, \
-         /etc/odbc.ini and how the driver is installed: {0}"
-    )]
+    #[error("{}", text!(
+        [
+            (
+                "ODBC 驱动无法工作，请检查 dsn、/etc/odbc.ini 和驱动的安装",
+                "the ODBC driver does not work; check dsn, /etc/odbc.ini and how the driver is \
+                 installed"
+            ),
+            ": {what}"
+        ],
+        what = .0
+    ))]
     Driver(String),
 }
 

@@ -3,6 +3,7 @@
 
 use weir_model::directory::{Element, Keyword, Station, same_datum};
 use weir_model::id::StationId;
+use weir_model::text;
 
 use super::datum;
 use super::heading::{KeyColumn, Quantity};
@@ -156,10 +157,12 @@ impl<'r, 'a> SheetReader<'r, 'a> {
         };
         match named.iter().filter(|one| same_datum(one, own)).count() {
             0 => {
-                return Err(format!(
-                    "水位的基面是 {all}，测站 {station} 的基面是 {own}；请换算后再导入 / the level is measured from \
-                     {all}, and those of station {station} from {own}; convert it first"
-                ));
+                return Err(text!(
+                    "水位的基面是 {all}，测站 {station} 的基面是 {own}；请换算后再导入",
+                    "the level is measured from {all}, and those of station {station} from {own}; \
+                     convert it first"
+                )
+                .to_string());
             }
             same if same < named.len() => {
                 let zh = format!("表中提到几个基面（{all}），按测站的 {own} 读取");
@@ -187,8 +190,10 @@ impl<'r, 'a> SheetReader<'r, 'a> {
             return Ok(());
         }
         let text = shown(text);
-        Err(format!(
-            "“{text}”省略了整米数，请写出完整的水位 / “{text}” lacks its whole metres; write the level in full"
-        ))
+        Err(text!(
+            "“{text}”省略了整米数，请写出完整的水位",
+            "“{text}” lacks its whole metres; write the level in full"
+        )
+        .to_string())
     }
 }

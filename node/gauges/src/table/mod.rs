@@ -29,6 +29,7 @@ use rain_span::OpenSpans;
 pub use remark::TableRemark;
 use section::SheetReader;
 use stations::StationNames;
+use weir_model::text;
 
 const MISTAKES_MAX: usize = 5;
 
@@ -70,17 +71,24 @@ pub struct TableReadings {
 
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TableError {
-    #[error(
-        "没有找到表头：须有“时间”列和至少一个要素列，如“水位”“雨量” / no headings were found: a column time and one \
-         of an element, such as level or rain, are needed{}",
-        not_understood(.0)
-    )]
+    #[error("{}", text!(
+        [
+            (
+                "没有找到表头：须有“时间”列和至少一个要素列，如“水位”“雨量”",
+                "no headings were found: a column time and one of an element, such as level or \
+                 rain, are needed"
+            ),
+            "{not_understood}"
+        ],
+        not_understood = not_understood(.0)
+    ))]
     NoHeadings(BTreeSet<String>),
-    #[error(
-        "日雨量只写了日期：它是当日 8 时起的 24 小时（starts），还是到当日 8 时止的（ends）？请用 --rain-day 指明 / a \
-         day's rain has only a date: does its day start or end at 08:00 of that date? Say \
+    #[error("{}", text!(
+        "日雨量只写了日期：它是当日 8 时起的 24 小时（starts），还是到当日 8 时止的（ends）？请用 \
+         --rain-day 指明",
+        "a day's rain has only a date: does its day start or end at 08:00 of that date? Say \
          --rain-day starts or --rain-day ends"
-    )]
+    ))]
     RainDay,
     #[error("{}", .0.join("\n"))]
     Rows(Vec<String>),
@@ -90,7 +98,11 @@ fn not_understood(headings: &BTreeSet<String>) -> String {
     let headings: Vec<&str> = headings.iter().map(String::as_str).take(20).collect();
     match headings.is_empty() {
         true => String::new(),
-        false => format!("\n未识别的列 / columns not understood: {}", headings.join(", ")),
+        false => text!(
+            ["\n", ("未识别的列", "columns not understood"), ": {headings}"],
+            headings = headings.join(", ")
+        )
+        .to_string(),
     }
 }
 

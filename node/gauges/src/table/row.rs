@@ -6,6 +6,7 @@ use weir_dispatch::water::{Reading, ReadingSource};
 use weir_model::directory::{Amount, AmountError, Element};
 use weir_model::id::{StationId, WallMs};
 use weir_model::sheet::{CellAt, place};
+use weir_model::text;
 
 use super::TableValue;
 use super::heading::{KeyColumn, Quantity, ValueHeading};
@@ -30,9 +31,11 @@ pub(super) struct ValueCell<'v, 'a> {
 
 fn no_station(name: &str) -> String {
     let name = shown(name);
-    format!(
-        "测站 {name} 不存在或重名，请用测站编号 / there is no station {name}, or several; use its id"
+    text!(
+        "测站 {name} 不存在或重名，请用测站编号",
+        "there is no station {name}, or several; use its id"
     )
+    .to_string()
 }
 
 impl<'r, 'a> SheetReader<'r, 'a> {
@@ -84,9 +87,11 @@ impl<'r, 'a> SheetReader<'r, 'a> {
             && cells.len() > layout.columns.len()
             && layout.blocks.iter().flat_map(|block| &block.values).any(is_split);
         match is_shifted {
-            true => Err("此行的格数多于表头，数值中可能有逗号；请去掉它 / the row has more cells than headings; if a \
-                number has a comma, remove it"
-                .into()),
+            true => Err(text!(
+                "此行的格数多于表头，数值中可能有逗号；请去掉它",
+                "the row has more cells than headings; if a number has a comma, remove it"
+            )
+            .to_string()),
             false => Ok(()),
         }
     }
@@ -137,10 +142,11 @@ impl<'r, 'a> SheetReader<'r, 'a> {
         let mut all = first.transpose()?.into_iter().chain(others).chain(cell.heading.station);
         if let Some(station) = all.next() {
             return match all.find(|other| *other != station) {
-                Some(other) => Err(format!(
-                    "此行同时指向测站 {station} 和 {other}，请改正 / the row names both station {station} and \
-                     {other}; correct it"
-                )),
+                Some(other) => Err(text!(
+                    "此行同时指向测站 {station} 和 {other}，请改正",
+                    "the row names both station {station} and {other}; correct it"
+                )
+                .to_string()),
                 None => Ok(station),
             };
         }
@@ -166,10 +172,11 @@ impl<'r, 'a> SheetReader<'r, 'a> {
             }
             (Some(TitleStation::Unknown(name)), _) => Err(no_station(name)),
             (None, Some(station)) => Ok(station),
-            (None, None) => Err(
-                "缺少测站，请指明是哪个测站 / the station is missing; say which station it is of"
-                    .into(),
-            ),
+            (None, None) => Err(text!(
+                "缺少测站，请指明是哪个测站",
+                "the station is missing; say which station it is of"
+            )
+            .to_string()),
         }
     }
 
@@ -353,11 +360,13 @@ impl<'r, 'a> SheetReader<'r, 'a> {
             }
             Entry::Occupied(slot) => {
                 let (first, there) = slot.get();
-                return Err(format!(
-                    "{here} 的 {value} 与 {there} 的 {first} 是同一测站、要素和时间，请改正或删去一个 / {value} in \
-                     {here} and {first} in {there} are of the same station, element and time; \
-                     correct or remove one"
-                ));
+                return Err(text!(
+                    "{here} 的 {value} 与 {there} 的 {first} 是同一测站、要素和时间，\
+                     请改正或删去一个",
+                    "{value} in {here} and {first} in {there} are of the same station, element \
+                     and time; correct or remove one"
+                )
+                .to_string());
             }
         }
         let reading =

@@ -3,6 +3,7 @@
 use weir_model::directory::{Element, Station};
 use weir_model::id::{StationId, WallMs};
 use weir_model::sheet::CellAt;
+use weir_model::text;
 
 use super::RainDay;
 use super::heading::{KeyColumn, Quantity};
@@ -43,10 +44,11 @@ pub(super) struct PreviousTime {
 
 fn no_time(text: &str) -> String {
     let text = shown(text.trim());
-    format!(
-        "“{text}”不是时间，请先写年份，用 24 小时制 / “{text}” is no time; write it like 2026-07-19 20:00, the \
-         year first"
+    text!(
+        "“{text}”不是时间，请先写年份，用 24 小时制",
+        "“{text}” is no time; write it like 2026-07-19 20:00, the year first"
     )
+    .to_string()
 }
 
 fn is_of_hours((_, key): &(usize, KeyColumn)) -> bool {
@@ -57,9 +59,11 @@ impl RowTime {
     fn add(&mut self, more: Period) -> Result<(), String> {
         if !self.period.end.agrees(more.end) && more.start.is_none() {
             let text = shown(self.text.trim());
-            return Err(format!(
-                "“{text}”是两个不同的时间，请只保留一个 / “{text}” are two different times; keep one"
-            ));
+            return Err(text!(
+                "“{text}”是两个不同的时间，请只保留一个",
+                "“{text}” are two different times; keep one"
+            )
+            .to_string());
         }
         let Period { start, end } = self.period;
         self.period = match more.start {
@@ -190,9 +194,12 @@ impl<'a> SheetReader<'_, 'a> {
             _ => u64::MAX,
         };
         if before.is_some_and(|before| before.at.since(at) > back_max_ms) {
-            return Err("时间比前一个早，可能已是次日、次月或次年；请写出完整日期 / the time is earlier than the one \
-                before, and may be of the next day, month or year; write its whole date"
-                .into());
+            return Err(text!(
+                "时间比前一个早，可能已是次日、次月或次年；请写出完整日期",
+                "the time is earlier than the one before, and may be of the next day, month or \
+                 year; write its whole date"
+            )
+            .to_string());
         }
         if before.is_some_and(|before| before.has_advanced && before.date == date && at < before.at)
         {
@@ -279,10 +286,12 @@ impl<'a> SheetReader<'_, 'a> {
             || (time.lacks_hour && self.has_hours && end.hour.is_none())
         {
             let text = shown(time.text.trim());
-            return Err(format!(
-                "时间“{text}”不完整，请在此行或标题中写出年、月、日和时刻 / the time “{text}” is not complete; write \
-                 its year, month, day and hour in the row or in the title"
-            ));
+            return Err(text!(
+                "时间“{text}”不完整，请在此行或标题中写出年、月、日和时刻",
+                "the time “{text}” is not complete; write its year, month, day and hour in the \
+                 row or in the title"
+            )
+            .to_string());
         }
         let read = match start {
             Some(start) => stamp::span(start, end, offset_s),

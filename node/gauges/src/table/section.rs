@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use weir_model::directory::Element;
 use weir_model::id::StationId;
 use weir_model::sheet::{CellAt, Grid};
+use weir_model::text;
 
 use super::heading::KeyColumn;
 use super::layout::{ColumnRole, HeadingFinder, Layout};
@@ -251,9 +252,11 @@ impl<'r, 'a> SheetReader<'r, 'a> {
             cell.lines().skip(1).any(|line| line.matches([',', ';', '\t']).count() >= 2)
         }) && self.grid.sheet.name.is_empty()
         {
-            return Err("有一个引号没有闭合，后面的行成了一格；请删去它 / a quotation mark is not closed, so the rows \
-                behind it became one cell; remove it"
-                .into());
+            return Err(text!(
+                "有一个引号没有闭合，后面的行成了一格；请删去它",
+                "a quotation mark is not closed, so the rows behind it became one cell; remove it"
+            )
+            .to_string());
         }
         let has_numbers =
             cells.iter().any(|(_, cell)| is_number(cell) && self.file.names.get(cell).is_none());
@@ -328,10 +331,11 @@ fn check_columns(layout: &Layout<'_>) -> Result<(), String> {
                 return Err(unknown_unit(&text));
             }
             if seen.contains(&(one.quantity, one.station, one.time)) {
-                return Err(format!(
-                    "“{text}”与另一列是同一要素，请只保留一列 / “{text}” and another column are the same element; \
-                     keep one"
-                ));
+                return Err(text!(
+                    "“{text}”与另一列是同一要素，请只保留一列",
+                    "“{text}” and another column are the same element; keep one"
+                )
+                .to_string());
             }
             seen.push((one.quantity, one.station, one.time));
         }
@@ -340,8 +344,9 @@ fn check_columns(layout: &Layout<'_>) -> Result<(), String> {
 }
 
 pub(super) fn unknown_unit(text: &str) -> String {
-    format!(
-        "不认识“{text}”的单位，请换算后改正表头 / the unit of “{text}” is not known; convert it and correct the \
-         heading"
+    text!(
+        "不认识“{text}”的单位，请换算后改正表头",
+        "the unit of “{text}” is not known; convert it and correct the heading"
     )
+    .to_string()
 }

@@ -1,6 +1,7 @@
 //! The number in a cell, without what offices write around it.
 
 use weir_model::directory::{Amount, AmountError, narrow};
+use weir_model::text;
 
 use super::unit::{plain, unit};
 
@@ -73,9 +74,12 @@ impl NumberStyle {
     pub(super) fn read(self, cell: &str, is_often_large: bool) -> Result<CellNumber, String> {
         let (digits, unit) = split(cell);
         if self.has_decimal_commas && !digits.contains(',') && decimals(&digits, '.') == Some(3) {
-            return Err("表中另有以逗号作小数点的数，无法确定这个点的含义，请统一写法 / other numbers have a decimal \
-                comma, so this point may mark thousands; write all alike"
-                .into());
+            return Err(text!(
+                "表中另有以逗号作小数点的数，无法确定这个点的含义，请统一写法",
+                "other numbers have a decimal comma, so this point may mark thousands; write all \
+                 alike"
+            )
+            .to_string());
         }
         let takes_thousands =
             !self.has_decimal_commas && (self.has_decimal_points || is_often_large);

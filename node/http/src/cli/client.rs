@@ -15,9 +15,12 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::time::timeout;
 use weir_core::host::local_socket;
+use weir_model::text;
 
+use super::output::language;
 use super::target::Asking;
 use crate::problem::Problem;
+use crate::problem_layer::LANGUAGE_HEADER;
 
 /// How long a request may take: longer than the node takes to decide.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(15);
@@ -25,22 +28,37 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(15);
 /// Why there is no answer.
 #[derive(Debug, thiserror::Error)]
 pub enum ClientError {
-    #[error(
-        "{path} 上没有节点应答；请启动它（systemctl start weir，或 weir run），或用 -s 指明其套接字 / no node \
-         answers at {path}; start it (systemctl start weir, or weir run), or name its socket with \
-         -s ({source})"
-    )]
+    #[error("{}", text!(
+        [
+            (
+                "{path} 上没有节点应答；请启动它（systemctl start weir，或 weir run），或用 -s \
+                 指明其套接字",
+                "no node answers at {path}; start it (systemctl start weir, or weir run), or name \
+                 its socket with -s"
+            ),
+            " ({source})"
+        ],
+        path = .path.display()
+    ))]
     NoNode { path: PathBuf, source: std::io::Error },
-    #[error(
-        "无权使用 {path}；请以 root 身份执行，如 sudo weir … / you may not use {path}; run this as root, \
-         as in sudo weir …"
-    )]
+    #[error("{}", text!(
+        "无权使用 {path}；请以 root 身份执行，如 sudo weir …",
+        "you may not use {path}; run this as root, as in sudo weir …",
+        path = .path.display()
+    ))]
     Forbidden { path: PathBuf },
-    #[error("{}: {}", .0.title, .0.detail)]
+    #[error("{}: {}", .0.title.both(), .0.detail.both())]
     Problem(Box<Problem>),
-    #[error("节点的答复无法读取 / the node's answer cannot be read: {0}")]
+    #[error("{}", text!(
+        [("节点的答复无法读取", "the node's answer cannot be read"), ": {what}"],
+        what = .0
+    ))]
     Answer(String),
-    #[error("{0:?} 内无答复，结果未知 / no answer within {0:?}; outcome unknown")]
+    #[error("{}", text!(
+        "{duration:?} 内无答复，结果未知",
+        "no answer within {duration:?}; outcome unknown",
+        duration = .0
+    ))]
     Silent(Duration),
 }
 
@@ -131,7 +149,7 @@ impl<'a> Client<'a> {
 
     /// A body of any length, into a file that is there only when all of it has come.
     pub async fn download(&self, path: &str, to: &Path) -> anyhow::Result<()> {
-        let cannot = || format!("无法写入 / cannot write {}", to.display());
+        let cannot = || text!([("无法写入", "cannot write"), " {to}"], to = to.display());
         let partial = to.with_added_extension("part");
         let mut options = std::fs::OpenOptions::new();
         let options = options.write(true).create(true).truncate(true).mode(0o600);
@@ -207,6 +225,9 @@ impl<'a> Client<'a> {
         let mut request = Request::builder().method(method).uri(path).header("host", "weir");
         if let Some(person) = &self.asking.person {
             request = request.header("weir-as", person);
+        }
+        if let Some(language) = language() {
+            request = request.header(LANGUAGE_HEADER, language.tag());
         }
         if let Some(key) = &self.asking.idempotency_key {
             request = request.header("idempotency-key", key);

@@ -1,9 +1,39 @@
-//! Prints a command's answer as text or as JSON.
+//! Prints a command's answer as text in its user's language, or as JSON.
+
+use std::fmt::Display;
+use std::sync::OnceLock;
 
 use anyhow::Result;
 use serde::Serialize;
+use weir_model::Text;
+use weir_model::bilingual::{Language, render};
 
 use super::values::Output;
+
+static LANGUAGE: OnceLock<Language> = OnceLock::new();
+
+/// Sets the language of the person at the command line. Only the first choice counts.
+pub fn choose_language(language: Language) {
+    LANGUAGE.get_or_init(|| language);
+}
+
+pub fn language() -> Option<Language> {
+    LANGUAGE.get().copied()
+}
+
+/// A text, an error or a string from the node, as the person at the command line reads it.
+pub fn localized(text: impl Display) -> String {
+    Text::of(text).in_language(language()).to_owned()
+}
+
+/// Takes what [`weir_model::text!`] takes, and makes a string in the language of the person at the
+/// command line. It is for printing, never for a request or a file.
+#[macro_export]
+macro_rules! tr {
+    ($($text:tt)+) => {
+        $crate::cli::output::localized(::weir_model::text!($($text)+))
+    };
+}
 
 /// Prints JSON, or what `text` makes of the answer.
 pub fn show<T: Serialize>(
@@ -13,7 +43,7 @@ pub fn show<T: Serialize>(
 ) -> Result<()> {
     match output {
         Output::Json => println!("{}", serde_json::to_string(answer)?),
-        Output::Text => println!("{}", text(answer).trim_end()),
+        Output::Text => println!("{}", render(language(), || text(answer)).trim_end()),
     }
     Ok(())
 }

@@ -5,19 +5,27 @@ use std::io::{BufRead, IsTerminal, Read, Write};
 use anyhow::{Context, Result};
 use rustix::termios::{LocalModes, OptionalActions, Termios, tcgetattr, tcsetattr};
 use weir_core::password::Password;
+use weir_model::{Text, const_text, text};
+
+use crate::tr;
 
 /// Standard input is not read further than this for a password.
 const LINE_MAX_BYTES: u64 = 4096;
-const NOT_HIDDEN: &str =
-    "无法隐藏输入的密码，请在终端中执行 / cannot hide what is typed; run this on a terminal";
+const NOT_HIDDEN: Text = const_text!(
+    "无法隐藏输入的密码，请在终端中执行",
+    "cannot hide what is typed; run this on a terminal"
+);
 /// What was typed cannot be a password.
 #[derive(Debug, thiserror::Error)]
 pub enum BadPassword {
-    #[error("密码须为 8 个字符以上、512 字节以内 / a password takes 8 characters to 512 bytes")]
+    #[error("{}", text!(
+        "密码须为 8 个字符以上、512 字节以内",
+        "a password takes 8 characters to 512 bytes"
+    ))]
     Length,
-    #[error("两次输入不一致，未作更改 / the two do not match, nothing changed")]
+    #[error("{}", text!("两次输入不一致，未作更改", "the two do not match, nothing changed"))]
     Mismatch,
-    #[error("没有读到密码，未作更改 / no password was given, nothing changed")]
+    #[error("{}", text!("没有读到密码，未作更改", "no password was given, nothing changed"))]
     Missing,
 }
 
@@ -27,7 +35,7 @@ pub fn of_a_device() -> Result<String> {
         return Ok(line()?);
     }
     let _quiet = HiddenInput::begin().context(NOT_HIDDEN)?;
-    asked("密码 / password: ")
+    asked(&tr!([("密码", "password"), ": "]))
 }
 
 pub fn line() -> Result<String, std::io::Error> {
@@ -41,11 +49,11 @@ pub fn line() -> Result<String, std::io::Error> {
 
 pub fn typed_twice() -> Result<Password> {
     let _quiet = HiddenInput::begin().context(NOT_HIDDEN)?;
-    let first = Password::new(asked("密码 / password: ")?);
+    let first = Password::new(asked(&tr!([("密码", "password"), ": "]))?);
     if !first.is_long_enough() {
         return Err(BadPassword::Length.into());
     }
-    let second = Password::new(asked("再输一次 / once more: ")?);
+    let second = Password::new(asked(&tr!([("再输一次", "once more"), ": "]))?);
     if first.matches(&second) { Ok(first) } else { Err(BadPassword::Mismatch.into()) }
 }
 

@@ -4,6 +4,8 @@ use clap::ValueEnum;
 use weir_model::cluster::decision::{MemberRole, Profile};
 use weir_model::intent::Mode;
 
+use crate::tr;
+
 #[derive(Debug, Clone, Copy, ValueEnum)]
 pub enum ModeArg {
     Real,
@@ -69,6 +71,6 @@ pub fn keyword<W: weir_model::directory::Keyword>(text: &str) -> Result<W, Strin
     let known = W::ALL.iter().find(|one| one.word().eq_ignore_ascii_case(text) || one.zh() == text);
     known.copied().ok_or_else(|| {
         let words: Vec<&str> = W::ALL.iter().map(|one| one.word()).collect();
-        format!("可用的值 / use one of: {}", words.join(", "))
+        tr!([("可用的值", "use one of"), ": {words}"], words = words.join(", "))
     })
 }

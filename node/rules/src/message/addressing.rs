@@ -4,6 +4,7 @@ use weir_model::directory::{
     Contact, Directory, Keyword, MessageChannel, Person, Recipient, RosterName, narrow,
 };
 use weir_model::id::SiteId;
+use weir_model::text;
 
 /// Most addressees of one message.
 pub const ADDRESSEES_MAX: usize = 1_000;
@@ -21,22 +22,27 @@ pub struct Addressee {
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum AddressError {
-    #[error(
-        "{0:?} 不是收件方、名单、人员、号码或邮箱，请核对 / {0:?} is no recipient, roster, person, \
-         number or e-mail address; check it"
-    )]
+    #[error("{}", text!(
+        "{what:?} 不是收件方、名单、人员、号码或邮箱，请核对",
+        "{what:?} is no recipient, roster, person, number or e-mail address; check it",
+        what = .0
+    ))]
     Unknown(String),
-    #[error(
-        "有多个 {0:?}，请写明 recipient:、roster: 或 person: 和编号 / there are several {0:?}; write \
-         recipient:, roster: or person: and the id"
-    )]
+    #[error("{}", text!(
+        "有多个 {what:?}，请写明 recipient:、roster: 或 person: 和编号",
+        "there are several {what:?}; write recipient:, roster: or person: and the id",
+        what = .0
+    ))]
     Ambiguous(String),
-    #[error("没有收件人，请至少选择一个 / it goes to nobody; name at least one addressee")]
+    #[error("{}", text!(
+        "没有收件人，请至少选择一个",
+        "it goes to nobody; name at least one addressee"
+    ))]
     Nobody,
-    #[error(
-        "收件人超过 {ADDRESSEES_MAX} 个，请分批发送 / it has more than {ADDRESSEES_MAX} addressees; \
-         send it in parts"
-    )]
+    #[error("{}", text!(
+        "收件人超过 {ADDRESSEES_MAX} 个，请分批发送",
+        "it has more than {ADDRESSEES_MAX} addressees; send it in parts"
+    ))]
     TooMany,
 }
 

@@ -1,16 +1,21 @@
 //! What a site does next about one addressee: send, wait, hand the message to another site, or
 //! give it up.
 
+use weir_model::both;
 use weir_model::id::{SiteId, WallMs};
 
 use super::{Addressee, DeliveryProgress, DeliveryState, DeliveryStatus, MessageTerms};
 
-pub const NO_OUTLET: &str = "本站和上级站点都没有配置这种发送方式，请联系管理员 / neither this site \
-    nor a centre above it is set up to send this; ask an administrator";
-const NO_NUMBER: &str = "目录中没有此人的手机号，请改用电话通知 / the directory has no mobile number; telephone \
-         instead";
+pub const NO_OUTLET: &str = both!(
+    "本站和上级站点都没有配置这种发送方式，请联系管理员",
+    "neither this site nor a centre above it is set up to send this; ask an administrator"
+);
+const NO_NUMBER: &str = both!(
+    "目录中没有此人的手机号，请改用电话通知",
+    "the directory has no mobile number; telephone instead"
+);
 const HOLDER_LOST: &str =
-    "负责发送的站点一直没有消息 / the site that was to send it never reported";
+    both!("负责发送的站点一直没有消息", "the site that was to send it never reported");
 /// After its expiry, for the holder to say what became of a message.
 const HOLDER_TIMEOUT_MS: u64 = 7 * 86_400_000;
 /// So many tries are at most a minute apart, and later ones ten.

@@ -5,6 +5,7 @@ use weir_model::directory::{
     Action, Denied, Directory, Keyword, ResponseHazard, ResponseLevel, RoleKind,
 };
 use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
+use weir_model::text;
 
 use super::{EmergencyResponse, ResponseDeclaration, ResponseTerms};
 use crate::refusal::{RefusalKind, RuleRefusal, person_name};
@@ -27,20 +28,25 @@ pub struct ResponseChange {
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ResponseRefusal {
-    #[error("该应急响应未启动或已终止，请刷新后查看 / no such response is in force; look again")]
+    #[error("{}", text!(
+        "该应急响应未启动或已终止，请刷新后查看",
+        "no such response is in force; look again"
+    ))]
     NotInForce,
-    #[error(
-        "他人刚调整了该响应，请查看后重新提交 / somebody has just changed this response; look at it and try \
-         again"
-    )]
+    #[error("{}", text!(
+        "他人刚调整了该响应，请查看后重新提交",
+        "somebody has just changed this response; look at it and try again"
+    ))]
     ChangedMeanwhile,
-    #[error(
-        "{}响应须由{}或更高的角色批准，{name} 不是；请核对批准人 / level {level} takes the approval of a \
-         {role} or above, which {name} is not; check who approved it",
-        .level.zh(), .role.zh()
-    )]
+    #[error("{}", text!(
+        "{zh}响应须由{role_zh}或更高的角色批准，{name} 不是；请核对批准人",
+        "level {level} takes the approval of a {role} or above, which {name} is not; check who \
+         approved it",
+        zh = .level.zh(),
+        role_zh = .role.zh()
+    ))]
     NotApproved { level: ResponseLevel, role: RoleKind, name: String },
-    #[error("{} / {}", .0.zh(), .0)]
+    #[error("{}", text!("{zh}", "{error}", zh = .0.zh(), error = .0))]
     Denied(Denied),
 }
 

@@ -1,38 +1,48 @@
 //! Why a shift or its duty log is not changed.
 
 use weir_model::id::PersonId;
+use weir_model::text;
 
 use crate::refusal::{RefusalKind, RuleRefusal};
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ShiftRefusal {
-    #[error("目录中没有人员 {0} / the directory has no person {0}")]
+    #[error("{}", text!("目录中没有人员 {id}", "the directory has no person {id}", id = .0))]
     UnknownPerson(PersonId),
-    #[error("该班次已结束，请选择其他班次 / that shift is over; choose another")]
+    #[error("{}", text!("该班次已结束，请选择其他班次", "that shift is over; choose another"))]
     Over,
-    #[error(
-        "值班表的该班次中没有 {name}，请核对 / the schedule has no {name} in that shift; check it"
-    )]
+    #[error("{}", text!(
+        "值班表的该班次中没有 {name}，请核对",
+        "the schedule has no {name} in that shift; check it"
+    ))]
     NotPlanned { name: String },
-    #[error(
-        "{by_name} 已在该班次值班，请另选他人 / {by_name} is on duty in that shift already; choose \
-         somebody else"
-    )]
+    #[error("{}", text!(
+        "{by_name} 已在该班次值班，请另选他人",
+        "{by_name} is on duty in that shift already; choose somebody else"
+    ))]
     OnDuty { by_name: String },
-    #[error(
-        "{by_name} 在本站没有值班或调度角色，无法写日志和签字交班；请另选他人，或请管理员授予角色 / \
-         {by_name} has no role at this site, and could neither write the log nor sign the \
+    #[error("{}", text!(
+        "{by_name} 在本站没有值班或调度角色，无法写日志和签字交班；请另选他人，或请管理员授予角色",
+        "{by_name} has no role at this site, and could neither write the log nor sign the \
          hand-over; choose somebody else, or have a role granted"
-    )]
+    ))]
     NoRole { by_name: String },
-    #[error("{0} 不在对换的班次值班，请核对 / {0} is not on duty in the other shift; check it")]
+    #[error("{}", text!(
+        "{what} 不在对换的班次值班，请核对",
+        "{what} is not on duty in the other shift; check it",
+        what = .0
+    ))]
     NotInOtherShift(String),
-    #[error(
-        "本班日志已满 {0} 条，请改用日志备注 / this log is full at {0} lines; write a \
-         note in the journal"
-    )]
+    #[error("{}", text!(
+        "本班日志已满 {number} 条，请改用日志备注",
+        "this log is full at {number} lines; write a note in the journal",
+        number = .0
+    ))]
     LogFull(usize),
-    #[error("该班次没有这条日志，请核对班次 / that shift has no such entry; check the shift")]
+    #[error("{}", text!(
+        "该班次没有这条日志，请核对班次",
+        "that shift has no such entry; check the shift"
+    ))]
     UnknownEntry,
 }
 

@@ -9,6 +9,7 @@ use weir_model::directory::{
 };
 use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
 use weir_model::record::Switch;
+use weir_model::text;
 
 use super::call::{TalkCall, TalkCallKind, TalkCallOrder};
 
@@ -76,20 +77,25 @@ pub struct RingCause {
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum BridgeRefusal {
-    #[error(
-        "{member} 已在桥接 {bridge} 中，再桥接一次会形成环路；请把成员加入该桥接，或先结束它 / {member} is in \
-         bridge {bridge} already, and a second one would make a loop; add to that bridge, or end it"
-    )]
+    #[error("{}", text!(
+        "{member} 已在桥接 {bridge} 中，再桥接一次会形成环路；请把成员加入该桥接，或先结束它",
+        "{member} is in bridge {bridge} already, and a second one would make a loop; add to that \
+         bridge, or end it"
+    ))]
     Bridged { member: String, bridge: String },
-    #[error(
-        "这些成员都已在通话组 {0} 中，不必桥接；请对该组发起组呼 / all of them are in talk group {0} \
-         already; call that group instead"
-    )]
+    #[error("{}", text!(
+        "这些成员都已在通话组 {what} 中，不必桥接；请对该组发起组呼",
+        "all of them are in talk group {what} already; call that group instead",
+        what = .0
+    ))]
     Joined(String),
-    #[error(
-        "电台 {0} 和 {1} 在同一信道，会形成环路；请只保留一部 / the radios {0} and {1} are on one \
-         channel and would make a loop; keep one of them"
-    )]
+    #[error("{}", text!(
+        "电台 {what} 和 {other_what} 在同一信道，会形成环路；请只保留一部",
+        "the radios {what} and {other_what} are on one channel and would make a loop; keep one of \
+         them",
+        what = .0,
+        other_what = .1
+    ))]
     SameChannel(String, String),
 }
 

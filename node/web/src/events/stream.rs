@@ -24,6 +24,7 @@ use weir_exchange::telephony::voicemail::VoicemailChanges;
 use weir_http::problem::Problem;
 use weir_http::rights::readable_sites;
 use weir_media::softphone::ConsoleView;
+use weir_model::text;
 
 use super::hub::{Event, Opening};
 use crate::session::{Session, has_a_role};
@@ -111,8 +112,10 @@ pub(crate) async fn stream(
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     if !web.looked.is_within(STALE_BOARD_TIMEOUT) {
-        let detail = "本节点的显示已停滞；请连接另一节点，并重启此节点 / what this node shows stands \
-                      still; use another node, and restart this one";
+        let detail = text!(
+            "本节点的显示已停滞；请连接另一节点，并重启此节点",
+            "what this node shows stands still; use another node, and restart this one"
+        );
         return Err(Problem::busy(detail));
     }
     let told = web.sessions.listen(&session).ok_or_else(Problem::not_signed_in)?;

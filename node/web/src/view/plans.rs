@@ -9,6 +9,7 @@ use weir_model::directory::{
     CallRoster, Denied, Directory, Keyword, Message, Plan, Sound, Step, StepKind, role_names,
 };
 use weir_model::id::{AudioId, PersonId, SiteId, StepId};
+use weir_model::text;
 
 use crate::screen_sources::ScreenSources;
 
@@ -75,12 +76,13 @@ fn may_not_start(denied: &Denied) -> String {
     match denied {
         Denied::Role { roles, .. } => {
             let BilingualText { zh, en } = role_names(roles);
-            format!("您无权启动：须由{zh}启动 / you may not start it: it takes {en}")
+            text!("您无权启动：须由{zh}启动", "you may not start it: it takes {en}").to_string()
         }
-        Denied::Scope { site, .. } => format!(
-            "您不管辖 {site}：请由管辖该站点的人启动 / your roles do not reach {site}: ask somebody \
-             whose roles do"
-        ),
+        Denied::Scope { site, .. } => text!(
+            "您不管辖 {site}：请由管辖该站点的人启动",
+            "your roles do not reach {site}: ask somebody whose roles do"
+        )
+        .to_string(),
         Denied::Unknown(_) => why(denied),
     }
 }
@@ -201,7 +203,13 @@ pub(crate) fn preview(directory: &Directory, step: &Step) -> Preview {
         }
         StepKind::Delay { s } => preview.delay_s = Some(*s),
         StepKind::Confirm(confirm) => {
-            preview.text_zh_en = format!("{} / {}", confirm.question_zh, confirm.question_en);
+            preview.text_zh_en = text!(
+                "{question_zh}",
+                "{question_en}",
+                question_zh = confirm.question_zh,
+                question_en = confirm.question_en
+            )
+            .to_string();
         }
         StepKind::CallRoster(call) => {
             preview.text_zh_en = spoken(directory, &call.sound);

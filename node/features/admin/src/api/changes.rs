@@ -22,6 +22,7 @@ use weir_consensus::store::{AppliedView, Events, EventsError};
 use weir_http::problem::Problem;
 use weir_model::cluster::decision::MemberRole;
 use weir_model::cluster::{Event, EventKind};
+use weir_model::text;
 
 use crate::problems;
 use crate::state::{AdminApi, Shared};
@@ -118,7 +119,9 @@ pub async fn open(
     let view = api.consensus.view();
     let last = headers.get("last-event-id").map(|id| {
         let id = id.to_str().ok().and_then(|id| id.parse().ok());
-        id.ok_or_else(|| Problem::bad_request("Last-Event-ID 应为修订号 / it is a revision"))
+        id.ok_or_else(|| {
+            Problem::bad_request(text!("Last-Event-ID 应为修订号", "it is a revision"))
+        })
     });
     let after = match (last.transpose()?, from.after) {
         (Some(last), _) => last,
@@ -130,7 +133,7 @@ pub async fn open(
     match events.after(after).await {
         Err(EventsError::Compacted { oldest }) => return Err(problems::compacted(oldest)),
         Err(error @ (EventsError::Unwritten | EventsError::Disk(_))) => {
-            return Err(Problem::internal(error.to_string()));
+            return Err(Problem::internal(error));
         }
         Ok(_) => {}
     }

@@ -18,6 +18,7 @@ use weir_http::status::{
     PairAnswer, PeerAnswer, StatusAnswer, measured, quorum, reaches_majority, way,
 };
 use weir_model::cluster::decision::{Decision, Member, MemberRole};
+use weir_model::text;
 use weir_transport::{ShaperParams, Token};
 
 use super::members;
@@ -170,7 +171,7 @@ pub(crate) async fn mint_for(
     let ttl_s = mint.ttl_s.unwrap_or(TOKEN_TTL_S);
     if ttl_s == 0 || ttl_s > TOKEN_TTL_MAX_S {
         let most = TOKEN_TTL_MAX_S;
-        let detail = format!("令牌有效期须为 1 至 {most} 秒 / a token lives 1 to {most} seconds");
+        let detail = text!("令牌有效期须为 1 至 {most} 秒", "a token lives 1 to {most} seconds");
         return Err(Problem::bad_request(detail));
     }
     // Judged by the time that was agreed on, which may be ahead of this host's.
@@ -183,7 +184,7 @@ pub(crate) async fn mint_for(
     addresses.extend(voters.flat_map(|voter| voter.addresses.iter().copied()));
     addresses.truncate(weir_transport::TOKEN_ADDRESSES_MAX);
     let token = Token::create(ca.cluster(), ca.fingerprint(), addresses, expires)
-        .map_err(|error| Problem::internal(error.to_string()))?;
+        .map_err(Problem::internal)?;
     let decision =
         Decision::MintToken { secret_hash: token.secret_hash(), role: mint.role, expires };
     // The secret is new each time, so no answer to an earlier request is its.

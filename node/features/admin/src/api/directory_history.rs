@@ -9,6 +9,7 @@ use weir_http::problem::Problem;
 use weir_model::cluster::{REVISIONS_MAX, Revision, State as Agreed};
 use weir_model::directory::{Directory, EntryEdit};
 use weir_model::id::{ClusterId, PersonId};
+use weir_model::text;
 
 use crate::state::Shared;
 
@@ -71,12 +72,18 @@ fn answer(
 }
 
 fn not_kept(version: u64) -> Problem {
-    let detail = format!(
-        "历史中没有目录 v{version}：只保留 weir upgrade finish 之后最近的至多 {REVISIONS_MAX} 次更改 / the \
-         history does not have v{version}: it keeps up to {REVISIONS_MAX} of the newest changes \
-         since weir upgrade finish"
+    let detail = text!(
+        "历史中没有目录 v{version}：只保留 weir upgrade finish 之后最近的至多 {REVISIONS_MAX} \
+         次更改",
+        "the history does not have v{version}: it keeps up to {REVISIONS_MAX} of the newest \
+         changes since weir upgrade finish"
     );
-    Problem::new(StatusCode::NOT_FOUND, "version-unknown", "没有此版本 / no such version", detail)
+    Problem::new(
+        StatusCode::NOT_FOUND,
+        "version-unknown",
+        text!("没有此版本", "no such version"),
+        detail,
+    )
 }
 
 pub(crate) async fn list(

@@ -16,6 +16,7 @@ use weir_model::cluster::State as Agreed;
 use weir_model::cluster::decision::Author;
 use weir_model::directory::{ChangeSet, Draft, EntryEdit, EntryFields, EntryKey};
 use weir_model::id::{PersonId, PlanId};
+use weir_model::text;
 
 use crate::state::Shared;
 
@@ -118,13 +119,13 @@ fn reviewed(state: &Agreed, who: &Author, edits: &[EntryEdit]) -> DraftAnswer {
     let person = who.person.as_ref();
     let denied = person.and_then(|who| directory.may_change(who, &changes.changes).err());
     let (refusal, needs_voter) = match denied {
-        Some(denied) => (Some(format!("{} / {denied}", denied.zh())), None),
+        Some(denied) => (Some(text!("{zh}", "{denied}", zh = denied.zh()).to_string()), None),
         None if !problems.is_empty() => (None, None),
         None => {
             let (based_on, changes) = (directory.version, changes.clone());
             match checked(state, Edit { based_on, changes, note: String::new() }) {
                 Ok(edit) => (None, edit.needs_voter(state, who.node)),
-                Err(problem) => (Some(problem.detail), None),
+                Err(problem) => (Some(problem.detail.into()), None),
             }
         }
     };
@@ -137,7 +138,7 @@ fn reviewed(state: &Agreed, who: &Author, edits: &[EntryEdit]) -> DraftAnswer {
     });
     let doubts = directory.doubts(&changes.changes).into_iter().map(|doubt| {
         let place = format!("{} {}", doubt.person, doubt.number);
-        format!("{place}：{} / {place}: {}", doubt.zh, doubt.en)
+        text!("{place}：{zh}", "{place}: {en}", zh = doubt.zh, en = doubt.en).to_string()
     });
     let cautions = directory.cautions(&changes.changes, Some(clock_and_random::wall()));
     let warnings = cautions.iter().filter(|one| !one.is_refused).map(ToString::to_string);

@@ -15,6 +15,7 @@ use weir_http::problem::Problem;
 use weir_model::cluster::decision::{Decision, MemberRole};
 use weir_model::directory::{Action, Directory, Kit, Site};
 use weir_model::id::{NodeName, SiteId, WallMs};
+use weir_model::text;
 use weir_transport::Token;
 
 use super::cluster::{MintToken, mint_for};
@@ -96,9 +97,16 @@ fn find<'d>(
         Some((site, site.nodes.first()?, kit))
     });
     found.ok_or_else(|| {
-        let detail = "目录中没有这个应急箱，见 weir kit list / the directory has no such kit; see weir kit \
-                 list";
-        Problem::new(StatusCode::NOT_FOUND, "kit-unknown", "应急箱不存在 / no such kit", detail)
+        let detail = text!(
+            "目录中没有这个应急箱，见 weir kit list",
+            "the directory has no such kit; see weir kit list"
+        );
+        Problem::new(
+            StatusCode::NOT_FOUND,
+            "kit-unknown",
+            text!("应急箱不存在", "no such kit"),
+            detail,
+        )
     })
 }
 
@@ -174,15 +182,16 @@ pub(crate) async fn issue(
     let directory = api.directory();
     let (site, name, kit) = find(&directory, &site)?;
     if api.sites.peer_of(&site.id).is_some() {
-        let detail = "该应急箱已在集群中；如要重新发放，请先吊销 / this kit is in the cluster; revoke it \
-            before you issue it again";
+        let detail = text!(
+            "该应急箱已在集群中；如要重新发放，请先吊销",
+            "this kit is in the cluster; revoke it before you issue it again"
+        );
         return Err(problems::member("kit-in-use", detail));
     }
     let record = api.records.get(KitRecord::id(&site.id)).await?;
     let mint = MintToken { role: MemberRole::Learner, ttl_s: request.ttl_s.or(Some(TOKEN_TTL_S)) };
     let minted = mint_for(&api, &headers, mint).await?;
-    let token =
-        minted.token.parse::<Token>().map_err(|error| Problem::internal(error.to_string()))?;
+    let token = minted.token.parse::<Token>().map_err(Problem::internal)?;
     let issued = KitEvent::Issued { site: site.id.clone(), token: token.secret_hash() };
     write(&api, &headers, &site.id, issued).await?;
     spend_tokens(&api, &headers, &record).await?;

@@ -18,6 +18,7 @@ use weir_model::cluster::decision::{Decision, Member, MemberRole};
 use weir_model::cluster::refusal::{BilingualText, Refusal};
 use weir_model::cluster::voters::{self, RoleReason};
 use weir_model::id::NodeId;
+use weir_model::text;
 use weir_transport::{Class, Urgency};
 
 use super::cluster::{MintToken, mint_for};
@@ -61,8 +62,9 @@ pub(crate) async fn taking_part(
 pub(crate) fn named(core: &Core, name: &str) -> Result<Member, Problem> {
     let view = core.consensus.view().borrow().clone();
     view.state.member_named(name).cloned().ok_or_else(|| {
-        let detail = format!(
-            "没有节点 {name}，见 weir member list / there is no node {name}; see weir member list"
+        let detail = text!(
+            "没有节点 {name}，见 weir member list",
+            "there is no node {name}; see weir member list"
         );
         Problem::bad_request(detail)
     })
@@ -82,10 +84,11 @@ pub(crate) async fn spare(core: &Core, id: NodeId) -> Result<(), Problem> {
     let all = left.len();
     Err(problems::member(
         "voters-needed",
-        format!(
-            "没有它，{all} 个投票节点中只有 {well} 个应答，集群将无法决策；请先恢复或换下无应答的节点（weir \
-             member suggest） / without it only {well} of {all} voters answer, and nothing could be \
-             decided; first mend or demote those that do not (weir member suggest)"
+        text!(
+            "没有它，{all} 个投票节点中只有 {well} 个应答，集群将无法决策；\
+             请先恢复或换下无应答的节点（weir member suggest）",
+            "without it only {well} of {all} voters answer, and nothing could be decided; first \
+             mend or demote those that do not (weir member suggest)"
         ),
     ))
 }
@@ -99,11 +102,12 @@ async fn worthy(core: &Core, member: &Member) -> Result<(), Problem> {
         Some(RoleReason::Satellite) => Err(Problem::refused(&Refusal::SatelliteVoter)),
         Some(RoleReason::Silent | RoleReason::Irreplaceable) => Err(problems::member(
             "node-silent",
-            format!(
-                "{0} 没有应答，或不参与决策；请先启动它或恢复链路，再提升；它的 weir status 会说明原因 / {0} \
-                 does not answer, or takes no part in decisions; start it or mend its link, then \
-                 promote it; weir status there says more",
-                member.name
+            text!(
+                "{name} 没有应答，或不参与决策；请先启动它或恢复链路，再提升；它的 weir status \
+                 会说明原因",
+                "{name} does not answer, or takes no part in decisions; start it or mend its \
+                 link, then promote it; weir status there says more",
+                name = member.name
             ),
         )),
         _ => Ok(()),
@@ -152,9 +156,9 @@ pub(crate) async fn replace(
 ) -> Result<Json<Replacement>, Problem> {
     let member = named(&api, &name)?;
     if member.id == api.membership.node() || ask(&api, member.id).await.is_some() {
-        let detail = format!(
-            "{name} 仍在应答；若确要替换，请先停止它 / {name} still answers; if it is to be replaced, \
-             stop it first"
+        let detail = text!(
+            "{name} 仍在应答；若确要替换，请先停止它",
+            "{name} still answers; if it is to be replaced, stop it first"
         );
         return Err(problems::member("node-answers", detail));
     }

@@ -40,8 +40,8 @@ pub(crate) async fn set_password(
         return Err(problems::password_length());
     }
     let phc = api.passwords.hash(new.password).await.map_err(|error| match error {
-        Unchecked::Busy => Problem::busy(error.to_string()),
-        Unchecked::Failed(_) => Problem::internal(error.to_string()),
+        Unchecked::Busy => Problem::busy(error),
+        Unchecked::Failed(_) => Problem::internal(error),
     })?;
     match decide(&api, &headers, Decision::SetPassword { person: id, phc }).await? {
         (index, Outcome::PasswordSet) => {

@@ -11,6 +11,7 @@ use weir_core::sheet_worker;
 use weir_http::decision::aside;
 use weir_http::problem::Problem;
 use weir_model::directory::Lang;
+use weir_model::text;
 use weir_phonebook::{Answers, FILE_MAX_BYTES, Import, ReadError};
 
 use super::directory::attachment;
@@ -43,8 +44,9 @@ pub(crate) struct ExportQuery {
 }
 
 fn unread(error: ReadError) -> Problem {
-    let title = "通讯录无法读取，未作更改 / the telephone book cannot be read, nothing changed";
-    Problem::new(StatusCode::UNPROCESSABLE_ENTITY, "phone-book-unread", title, error.to_string())
+    let title =
+        text!("通讯录无法读取，未作更改", "the telephone book cannot be read, nothing changed");
+    Problem::new(StatusCode::UNPROCESSABLE_ENTITY, "phone-book-unread", title, error)
 }
 
 /// Changes nothing: its edits are for a draft.
@@ -53,13 +55,13 @@ pub(crate) async fn import(
     Json(request): Json<ImportRequest>,
 ) -> Result<Json<Import>, Problem> {
     let bytes = STANDARD.decode(&request.file);
-    let bytes =
-        bytes.map_err(|_| Problem::bad_request("file 须为 Base64 / file must be Base64"))?;
+    let bytes = bytes
+        .map_err(|_| Problem::bad_request(text!("file 须为 Base64", "file must be Base64")))?;
     if bytes.len() > FILE_MAX_BYTES {
         return Err(unread(ReadError::TooLarge));
     }
     let sheets = sheet_worker::read(&api.workbooks, bytes).await;
-    let sheets = sheets.map_err(|error| Problem::busy(error.to_string()))?.map_err(unread)?;
+    let sheets = sheets.map_err(Problem::busy)?.map_err(unread)?;
     let directory = api.directory();
     let import = move || weir_phonebook::import(&sheets, &request.answers, &directory);
     aside(&api, import).await.map(Json)
@@ -83,5 +85,5 @@ pub(crate) async fn export(
             }
         })
     };
-    aside(&api, write).await?.map_err(|error| Problem::internal(error.to_string()))
+    aside(&api, write).await?.map_err(Problem::internal)
 }

@@ -9,6 +9,7 @@ use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
 use weir_http::decision::author;
 use weir_http::problem::Problem;
+use weir_model::text;
 
 use crate::problems;
 use crate::rehearsal::{CUT_MAX_S, RehearsedFault, RunningRehearsal, STANDSTILL_MAX_S};
@@ -34,7 +35,7 @@ pub(crate) async fn begin(
 ) -> Result<Json<RunningRehearsal>, Problem> {
     let most = if fault == RehearsedFault::Link { CUT_MAX_S } else { STANDSTILL_MAX_S };
     if for_s == 0 || for_s > most {
-        let detail = format!("时长须为 1 至 {most} 秒 / it lasts 1 to {most} seconds");
+        let detail = text!("时长须为 1 至 {most} 秒", "it lasts 1 to {most} seconds");
         return Err(Problem::bad_request(detail));
     }
     let who = author(&api, &headers)?.person;

@@ -16,6 +16,7 @@ use weir_model::cluster::decision::Decision;
 use weir_model::cluster::{SECRETS_AT_ONCE, SipSecret, State as Agreed};
 use weir_model::directory::Endpoint;
 use weir_model::id::{Extension, SiteId};
+use weir_model::text;
 
 use crate::state::Shared;
 
@@ -68,8 +69,9 @@ pub(crate) async fn make(
 
 fn choose(agreed: &Agreed, wanted: &SecretsRequest) -> Result<BTreeSet<Extension>, Problem> {
     let bad = |what: &str| {
-        Problem::bad_request(format!(
-            "{what} 不是目录中的设备号码或站点 / {what} is no device's number or site of the directory"
+        Problem::bad_request(text!(
+            "{what} 不是目录中的设备号码或站点",
+            "{what} is no device's number or site of the directory"
         ))
     };
     let directory = &agreed.directory;

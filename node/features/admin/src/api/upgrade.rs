@@ -13,6 +13,7 @@ use weir_http::decision::decide;
 use weir_http::problem::Problem;
 use weir_model::cluster::decision::{Decision, Member, Outcome};
 use weir_model::format::NEWEST_LEVEL;
+use weir_model::text;
 
 use crate::problems;
 use crate::state::Shared;
@@ -106,10 +107,10 @@ pub(crate) async fn finish(
 }
 
 fn leader_is_older(leader: &Member) -> Problem {
-    let detail = format!(
-        "{0} 正在领导集群，而它的程序较旧；请先升级并重启它 / {0} leads the cluster and runs an older \
-         program; upgrade and restart it first",
-        leader.name
+    let detail = text!(
+        "{name} 正在领导集群，而它的程序较旧；请先升级并重启它",
+        "{name} leads the cluster and runs an older program; upgrade and restart it first",
+        name = leader.name
     );
     problems::member("leader-older", detail)
 }
@@ -125,11 +126,12 @@ fn not_ready(left: &[&(Member, Option<u8>)]) -> Problem {
     let (older, silent, without) = (names(false), names(true), without.join(" "));
     problems::member(
         "members-not-upgraded",
-        format!(
+        text!(
             "程序较旧：{older}；无应答：{silent}。请先升级它们；或执行 weir upgrade finish \
-             {without}：它们仍可通话和广播，但在升级之前不参与决策 / older: {older}; no answer: {silent}. \
-             Upgrade them first; or run weir upgrade finish {without}: they go on telephoning and \
-             paging, and take no part in decisions until they are upgraded"
+             {without}：它们仍可通话和广播，但在升级之前不参与决策",
+            "older: {older}; no answer: {silent}. Upgrade them first; or run weir upgrade finish \
+             {without}: they go on telephoning and paging, and take no part in decisions until \
+             they are upgraded"
         ),
     )
 }

@@ -12,6 +12,7 @@ use rcgen::{DnType, Issuer, KeyPair, PKCS_ECDSA_P256_SHA256, PublicKeyData, Sign
 use serde::{Deserialize, Serialize};
 use weir_core::config::Config;
 use weir_model::id::{Hash, NodeName, WallMs};
+use weir_model::text;
 use weir_transport::Ca;
 
 use super::own;
@@ -51,7 +52,7 @@ fn authority_key(ca: &Ca) -> Result<KeyPair> {
     // Below the order of the curve.
     secret[0] &= 0x7f;
     let key = SecretKey::from_slice(&secret).ok().and_then(|key| key.to_pkcs8_der().ok());
-    let key = key.context("CA 密钥不可用 / the CA's key cannot be used")?;
+    let key = key.context(text!("CA 密钥不可用", "the CA's key cannot be used"))?;
     Ok(KeyPair::try_from(key.as_bytes())?)
 }
 

@@ -16,22 +16,39 @@ use rustls::version::{TLS12, TLS13};
 use weir_core::config::Config;
 use weir_core::{clock_and_random, text_file};
 use weir_model::id::WallMs;
+use weir_model::{Text, text};
 
 /// Why browsers cannot be served.
 #[derive(Debug, thiserror::Error)]
 pub enum CertificateError {
-    #[error("{path} 读写失败 / {path} cannot be read or written: {source}")]
+    #[error("{}", text!(
+        [("{path} 读写失败", "{path} cannot be read or written"), ": {source}"],
+        path = .path.display()
+    ))]
     Io { path: PathBuf, source: std::io::Error },
-    #[error(
-        "{path} 不是 PEM 证书或私钥，请换文件 / {path} holds no PEM certificate or key, name \
-         another file: {why}"
-    )]
+    #[error("{}", text!(
+        [
+            (
+                "{path} 不是 PEM 证书或私钥，请换文件",
+                "{path} holds no PEM certificate or key, name another file"
+            ),
+            ": {why}"
+        ],
+        path = .path.display(),
+        why = Text::read(.why)
+    ))]
     Pem { path: PathBuf, why: String },
-    #[error("无法生成 HTTPS 证书 / cannot make a certificate for HTTPS: {0}")]
+    #[error("{}", text!(
+        [("无法生成 HTTPS 证书", "cannot make a certificate for HTTPS"), ": {error}"],
+        error = .0
+    ))]
     Make(#[from] rcgen::Error),
     #[error(transparent)]
     Dice(#[from] clock_and_random::NoRandomSource),
-    #[error("证书与私钥不可用 / the certificate and its key cannot be used: {0}")]
+    #[error("{}", text!(
+        [("证书与私钥不可用", "the certificate and its key cannot be used"), ": {error}"],
+        error = .0
+    ))]
     Tls(#[from] rustls::Error),
 }
 

@@ -16,14 +16,16 @@ use serde::Serialize;
 use weir_core::sounds::renderings::staged_codecs;
 use weir_core::{clock_and_random, text_file};
 use weir_http::cli::client::{Client, ClientError};
-use weir_http::cli::output::show;
+use weir_http::cli::output::{localized, show};
 use weir_http::directory_edit::{Edit, Edited};
 use weir_http::problem::Problem;
+use weir_http::tr;
 use weir_messages::service::outlet_check;
 use weir_model::cluster::decision::Decision;
 use weir_model::directory::{Change, ChangeSet, Directory, Origin, Record, read_export};
 use weir_model::format::NEWEST_LEVEL;
 use weir_model::id::Hash;
+use weir_model::text;
 use weir_plans::api::sounds::SoundsAnswer;
 
 use self::removals::Removals;
@@ -37,34 +39,51 @@ pub(crate) const RENDER_TIMEOUT: Duration = Duration::from_secs(300);
 #[derive(Debug, thiserror::Error)]
 pub enum Mistaken {
     /// They have been printed.
-    #[error("{0} 处错误，未作更改 / {0} mistakes, nothing changed")]
+    #[error("{}", text!(
+        "{number} 处错误，未作更改",
+        "{number} mistakes, nothing changed",
+        number = .0
+    ))]
     Mistakes(usize),
-    #[error(
-        "{0} 中没有任何记录，未作更改；请检查文件是否完整 / {0} holds no record, nothing changed; see \
-         whether the file is whole"
-    )]
+    #[error("{}", text!(
+        "{what} 中没有任何记录，未作更改；请检查文件是否完整",
+        "{what} holds no record, nothing changed; see whether the file is whole",
+        what = .0
+    ))]
     Empty(String),
-    #[error(
-        "未确认删除 {0} 条记录，未作更改；如确要删除，请重新执行并输入 {0} / nobody confirmed {0} \
-         removals, nothing changed; if they are meant, run it again and type {0}"
-    )]
+    #[error("{}", text!(
+        "未确认删除 {number} 条记录，未作更改；如确要删除，请重新执行并输入 {number}",
+        "nobody confirmed {number} removals, nothing changed; if they are meant, run it again and \
+         type {number}",
+        number = .0
+    ))]
     Unconfirmed(usize),
-    #[error(
-        "{size}\n{file} 未提交；请先去掉一部分记录提交，再提交完整文件 / {file} was not applied; apply it \
-         without some of its records first, then whole"
-    )]
+    #[error("{}", text!(
+        [
+            "{size}\n",
+            (
+                "{file} 未提交；请先去掉一部分记录提交，再提交完整文件",
+                "{file} was not applied; apply it without some of its records first, then whole"
+            )
+        ]
+    ))]
     TooMuch { file: String, size: String },
-    #[error(
-        "{0} 个条目在文件和集群中都改过，未作更改；请加 --on-conflict file 或 --on-conflict cluster / {0} \
-         entries changed both in the file and in the cluster, nothing changed; add --on-conflict \
-         file or --on-conflict cluster"
-    )]
+    #[error("{}", text!(
+        "{number} 个条目在文件和集群中都改过，未作更改；请加 --on-conflict file 或 --on-conflict \
+         cluster",
+        "{number} entries changed both in the file and in the cluster, nothing changed; add \
+         --on-conflict file or --on-conflict cluster",
+        number = .0
+    ))]
     Conflicts(usize),
-    #[error(
-        "此文件导出自别的集群，或其版本 v{0} 已不在历史中，未作更改；请重新导出，或删去 version 一行以替换整个目录 / \
-         the file was exported from another cluster, or the history does not have its v{0}; \
-         nothing changed. Export again, or remove the line `version` to replace the whole directory"
-    )]
+    #[error("{}", text!(
+        "此文件导出自别的集群，或其版本 v{number} 已不在历史中，未作更改；请重新导出，或删去 \
+         version 一行以替换整个目录",
+        "the file was exported from another cluster, or the history does not have its v{number}; \
+         nothing changed. Export again, or remove the line `version` to replace the whole \
+         directory",
+        number = .0
+    ))]
     UnknownOrigin(u64),
     /// In the node's words.
     #[error("{0}")]
@@ -91,8 +110,12 @@ pub async fn apply(args: ApplyArgs) -> Result<()> {
         // A file can be checked where no node runs, and by who may not ask one.
         Err(ClientError::NoNode { source, .. }) if dry_run && !target.is_named() => {
             eprintln!(
-                "未能询问本机节点（{source}），与空目录比较 / no node of this machine could be asked \
-                 ({source}): compared with an empty directory"
+                "{}",
+                tr!(
+                    "未能询问本机节点（{source}），与空目录比较",
+                    "no node of this machine could be asked ({source}): compared with an empty \
+                     directory"
+                )
             );
             Directory::default()
         }
@@ -121,7 +144,9 @@ pub async fn apply(args: ApplyArgs) -> Result<()> {
     fits(file, &edit.changes)?;
     if dry_run {
         shown.warnings.extend(check(&client, &edit).await?.into_iter().inspect(|one| warn(one)));
-        removals.iter().for_each(|removals| eprintln!("警告 / warning: {removals}"));
+        removals
+            .iter()
+            .for_each(|removals| eprintln!("{}", tr!([("警告", "warning"), ": {removals}"])));
         return show(target.asking.output, &shown, text);
     }
     if let Some(removals) = removals {
@@ -143,9 +168,12 @@ pub async fn apply(args: ApplyArgs) -> Result<()> {
         shown.version = edited.version;
         if edited.lost > 0 {
             eprintln!(
-                "仍有 {0} 个声音丢失；录音须放在目录文件旁边 / {0} sounds are still lost; \
-                 recordings must lie beside the directory file",
-                edited.lost
+                "{}",
+                tr!(
+                    "仍有 {lost} 个声音丢失；录音须放在目录文件旁边",
+                    "{lost} sounds are still lost; recordings must lie beside the directory file",
+                    lost = edited.lost
+                )
             );
         }
     }
@@ -153,7 +181,7 @@ pub async fn apply(args: ApplyArgs) -> Result<()> {
 }
 
 fn warn(warning: &str) {
-    eprintln!("警告 / warning: {warning}");
+    eprintln!("{}", tr!([("警告", "warning"), ": {warning}"]));
 }
 
 async fn warnings(client: &Client<'_>, now: &Directory, changes: &[Change]) -> Vec<String> {
@@ -202,14 +230,20 @@ fn text(shown: &ApplySummary) -> String {
         text.push('\n');
     }
     for doubt in &shown.doubts {
-        text += &format!("请核对号码 / check this number: {doubt}\n");
+        text += &tr!([("请核对号码", "check this number"), ": {doubt}\n"]);
     }
     let count = shown.changes.len();
     text + &match (count, shown.dry_run) {
-        (0, _) => format!("目录 v{0} 已是如此 / already so (v{0})", shown.version),
-        (_, true) => format!("将有 {count} 处更改（未提交） / {count} changes, not sent"),
+        (0, _) => {
+            tr!("目录 v{version} 已是如此", "already so (v{version})", version = shown.version)
+        }
+        (_, true) => tr!("将有 {count} 处更改（未提交）", "{count} changes, not sent"),
         (_, false) => {
-            format!("{count} 处更改，目录 v{0} / {count} changes, now v{0}", shown.version)
+            tr!(
+                "{count} 处更改，目录 v{version}",
+                "{count} changes, now v{version}",
+                version = shown.version
+            )
         }
     }
 }
@@ -218,7 +252,7 @@ fn parse(file: &Path) -> Result<(Directory, Option<Origin>)> {
     let source = text_file::read(file)?;
     let (wanted, origin) = read_export(&source).map_err(|mistakes| {
         for mistake in &mistakes {
-            eprintln!("{}: {mistake}", file.display());
+            eprintln!("{}: {}", file.display(), localized(mistake));
         }
         Mistaken::Mistakes(mistakes.len())
     })?;

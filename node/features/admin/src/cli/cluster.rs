@@ -8,6 +8,7 @@ use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
 use weir_http::cli::values::{ConsistencyArg, RoleArg};
 use weir_http::status::{PeerAnswer, StatusAnswer};
+use weir_http::tr;
 use weir_model::cluster::decision::MemberRole;
 
 use crate::api::board::{BoardEntry, BoardPost, Posted};
@@ -146,9 +147,9 @@ async fn shape(target: &Target, cut: bool) -> Result<()> {
         client.post("/api/v1/link", &LinkEmulation { cut, ..LinkEmulation::default() }).await?;
     show(target.asking.output, &shape, |shape| {
         if shape.cut {
-            "link cut / 链路已断开".into()
+            tr!([(en = "link cut", zh = "链路已断开")])
         } else {
-            "link healed / 链路已恢复".into()
+            tr!([(en = "link healed", zh = "链路已恢复")])
         }
     })
 }

@@ -5,10 +5,12 @@ use serde::Serialize;
 use serde_json::json;
 use weir_core::local_time;
 use weir_http::cli::client::Client;
-use weir_http::cli::output::show;
+use weir_http::cli::output::{localized, show};
 use weir_http::cli::target::Target;
 use weir_http::directory_edit::{Edit, Edited};
+use weir_http::tr;
 use weir_model::directory::{EntryEdit, EntryFields};
+use weir_model::text;
 
 use super::apply::{Mistaken, RENDER_TIMEOUT};
 use super::directory_args::DirectoryCommand;
@@ -27,12 +29,13 @@ impl Submitted {
     pub(crate) fn summary(&self) -> String {
         let (count, version) = (self.edits.len(), self.version);
         match (count, self.dry_run) {
-            (0, _) => format!("目录 v{version} 已是如此 / already so (v{version})"),
+            (0, _) => tr!("目录 v{version} 已是如此", "already so (v{version})"),
             (_, true) => {
-                format!("将更改 {count} 个条目（未提交） / {count} entries would change, not sent")
+                tr!("将更改 {count} 个条目（未提交）", "{count} entries would change, not sent")
             }
-            (_, false) => format!(
-                "已更改 {count} 个条目，目录 v{version} / {count} entries changed, now v{version}"
+            (_, false) => tr!(
+                "已更改 {count} 个条目，目录 v{version}",
+                "{count} entries changed, now v{version}"
             ),
         }
     }
@@ -54,9 +57,13 @@ pub async fn run(command: DirectoryCommand) -> Result<()> {
             let revision: RevisionAnswer =
                 Client::new(&target.socket, &target.asking).get(&path).await?;
             let edits = revision.edits.into_iter().map(EntryEdit::reversed).collect();
-            let done =
-                submit(&target, edits, format!("撤销 v{version} / undo v{version}"), dry_run)
-                    .await?;
+            let done = submit(
+                &target,
+                edits,
+                text!("撤销 v{version}", "undo v{version}").to_string(),
+                dry_run,
+            )
+            .await?;
             show(target.asking.output, &done, |done| {
                 done.edits.iter().map(edit_lines).collect::<String>() + &done.summary()
             })
@@ -67,7 +74,7 @@ pub async fn run(command: DirectoryCommand) -> Result<()> {
 pub(crate) async fn download(target: &Target, path: &str, file: &std::path::Path) -> Result<()> {
     Client::new(&target.socket, &target.asking).download(path, file).await?;
     show(target.asking.output, &json!({ "file": file }), |_| {
-        format!("已写入 {0} / wrote {0}", file.display())
+        tr!("已写入 {file}", "wrote {file}", file = file.display())
     })
 }
 
@@ -82,7 +89,17 @@ pub(crate) async fn submit(
     let draft: DraftAnswer =
         client.post("/api/v1/directory/draft", &DraftRequest { edits }).await?;
     for one in &draft.problems {
-        eprintln!("{} {} {}: {} / {}", one.key.section, one.key.id, one.path, one.zh, one.en);
+        eprintln!(
+            "{}",
+            tr!(
+                ["{section} {id} {path}: ", ("{zh}", "{en}")],
+                section = one.key.section,
+                id = one.key.id,
+                path = one.path,
+                zh = one.zh,
+                en = one.en
+            )
+        );
     }
     if !draft.problems.is_empty() {
         return Err(Mistaken::Mistakes(draft.problems.len()).into());
@@ -90,7 +107,11 @@ pub(crate) async fn submit(
     if let Some(refusal) = draft.refusal {
         return Err(Mistaken::Refused(refusal).into());
     }
-    draft.warnings.iter().for_each(|warning| eprintln!("警告 / warning: {warning}"));
+    draft
+        .warnings
+        .iter()
+        .map(localized)
+        .for_each(|warning| eprintln!("{}", tr!([("警告", "warning"), ": {warning}"])));
     let mut version = draft.based_on;
     if !dry_run && !draft.changes.changes.is_empty() {
         let edit = Edit { based_on: version, changes: draft.changes, note };
@@ -120,7 +141,7 @@ fn history_text(history: &HistoryAnswer) -> String {
     let mut text = String::new();
     for one in &history.revisions {
         let by = one.name.clone().or(one.by.as_ref().map(ToString::to_string));
-        let by = by.unwrap_or_else(|| "本机管理员 / local administrator".to_owned());
+        let by = by.unwrap_or_else(|| tr!("本机管理员", "local administrator"));
         text += &format!(
             "v{}  {}  {by} ({})  {}\n",
             one.version,
@@ -130,14 +151,16 @@ fn history_text(history: &HistoryAnswer) -> String {
         );
         text.extend(one.edits.iter().map(edit_lines));
         if one.count > one.edits.len() {
-            text +=
-                &format!("另有 {0} 个条目 / and {0} more entries\n", one.count - one.edits.len());
+            text += &tr!(
+                [("另有 {count} 个条目", "and {count} more entries"), "\n"],
+                count = one.count - one.edits.len()
+            );
         }
         text.push('\n');
     }
     match history.more_until {
-        Some(until) => text + &format!("更早的更改 / older changes: --until {until}"),
-        None if text.is_empty() => "没有更改记录 / no changes are kept".to_owned(),
+        Some(until) => text + &tr!([("更早的更改", "older changes"), ": --until {until}"]),
+        None if text.is_empty() => tr!("没有更改记录", "no changes are kept"),
         None => text,
     }
 }

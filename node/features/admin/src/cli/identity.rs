@@ -9,11 +9,12 @@ use serde::Serialize;
 use weir_core::clock_and_random;
 use weir_core::config::{Config, address};
 use weir_core::folder::{DataFolder, SavedMembership};
-use weir_http::cli::output::show;
+use weir_http::cli::output::{localized, show};
 use weir_http::cli::values::Output;
+use weir_http::tr;
 use weir_model::cluster::decision::{Candidate, MemberRole, Profile};
-use weir_model::codec;
 use weir_model::id::{ClusterId, NodeId};
+use weir_model::{codec, text};
 use weir_transport::{
     Ca, Identity, IdentityParts, JoinError, SecretKey, Token, TokenError, join as ask_to_join,
 };
@@ -35,19 +36,20 @@ struct NodeMembership {
 
 /// The token, as the person typed it, is not one.
 #[derive(Debug, thiserror::Error)]
-#[error("{} / {error}", error.zh())]
+#[error("{}", text!("{zh}", "{error}", zh = error.zh()))]
 pub struct BadToken {
     pub error: TokenError,
 }
 
 /// Nobody could reach this node where its file says that it listens.
 #[derive(Debug, thiserror::Error)]
-#[error(
-    "listen 所写的 {listen} 不是其他节点能连到的本机地址，未加入；请改为 listen = \"{example}\"。在 NAT 之后时，\
-     listen 写本机地址，advertise 写外部地址 / listen names {listen}, where no other node reaches \
-     this machine, so it did not join; write listen = \"{example}\". Behind a NAT, listen is the \
-     address here and advertise the one outside"
-)]
+#[error("{}", text!(
+    "listen 所写的 {listen} 不是其他节点能连到的本机地址，未加入；请改为 listen = \"{example}\"。\
+     在 NAT 之后时，listen 写本机地址，advertise 写外部地址",
+    "listen names {listen}, where no other node reaches this machine, so it did not join; write \
+     listen = \"{example}\". Behind a NAT, listen is the address here and advertise the one \
+     outside"
+))]
 pub struct Unreachable {
     listen: IpAddr,
     example: SocketAddr,
@@ -57,16 +59,23 @@ pub struct Unreachable {
 #[derive(Debug, thiserror::Error)]
 pub enum NotJoined {
     /// The cluster's own words are in both languages already.
-    #[error("集群拒绝 / the cluster refused: {0}")]
+    #[error("{}", text!([("集群拒绝", "the cluster refused"), ": {what}"], what = .0))]
     Denied(String),
-    #[error(
-        "{} / {}。若随后提示令牌已用，请先 weir member remove 本节点名，再用新令牌加入 / should it then say \
-         that the token was used, remove this node's name with weir member remove and use a new \
-         token",
-        .0.zh(), .0
-    )]
+    #[error("{}", text!(
+        [
+            ("{zh}", "{error}"),
+            "。",
+            (
+                "若随后提示令牌已用，请先 weir member remove 本节点名，再用新令牌加入",
+                "should it then say that the token was used, remove this node's name with weir \
+                 member remove and use a new token"
+            )
+        ],
+        zh = .0.zh(),
+        error = .0
+    ))]
     Unknown(JoinError),
-    #[error("{} / {}", .0.zh(), .0)]
+    #[error("{}", text!("{zh}", "{error}", zh = .0.zh(), error = .0))]
     Otherwise(JoinError),
 }
 
@@ -120,10 +129,10 @@ pub async fn init(config: &Config, profile: Profile, output: Output) -> Result<(
     let listen = config.listen;
     if !address::is_here(listen.ip()) {
         // It may be prepared for the place where it goes.
-        eprintln!("{}", address::lacking("listen", listen));
+        eprintln!("{}", localized(address::lacking("listen", listen)));
     }
     if !config.names_an_address() {
-        eprintln!("{}", address::unnamed(listen));
+        eprintln!("{}", localized(address::unnamed(listen)));
     }
     let cluster = ClusterId(clock_and_random::mint()?);
     let node = NodeId(1);
@@ -139,9 +148,9 @@ pub async fn init(config: &Config, profile: Profile, output: Output) -> Result<(
     })?;
     certify_console(config).await;
     show(output, &NodeMembership { cluster: cluster.to_string(), node: node.0 }, |_| {
-        format!(
-            "集群 {cluster} 已建立；请启动本节点（systemctl start weir，或 weir run） / cluster {cluster} founded; \
-             now start this node (systemctl start weir, or weir run)"
+        tr!(
+            "集群 {cluster} 已建立；请启动本节点（systemctl start weir，或 weir run）",
+            "cluster {cluster} founded; now start this node (systemctl start weir, or weir run)"
         )
     })
 }
@@ -209,10 +218,10 @@ pub async fn settle(
     folder.save(saved)?;
     certify_console(config).await;
     show(output, &NodeMembership { cluster: saved.cluster.clone(), node: saved.node }, |_| {
-        format!(
-            "已加入为 {0}；请启动本节点（systemctl start weir，或 weir run） / joined as {0}; now start this node \
-             (systemctl start weir, or weir run)",
-            saved.node()
+        tr!(
+            "已加入为 {node}；请启动本节点（systemctl start weir，或 weir run）",
+            "joined as {node}; now start this node (systemctl start weir, or weir run)",
+            node = saved.node()
         )
     })
 }
@@ -230,8 +239,15 @@ async fn certify_console(config: &Config) {
     }
     if let Err(error) = obtained {
         eprintln!(
-            "控制台暂用本节点自签的证书，以后可执行 weir node certificate / the console has a certificate of \
- this node's own until you run weir node certificate ({error:#})"
+            "{}",
+            tr!([
+                (
+                    "控制台暂用本节点自签的证书，以后可执行 weir node certificate",
+                    "the console has a certificate of this node's own until you run weir node \
+                     certificate"
+                ),
+                " ({error:#})"
+            ])
         );
     }
 }
@@ -256,14 +272,20 @@ async fn ask_each(token: &Token, body: &Bytes) -> Result<Bytes, JoinError> {
     for at in &token.addresses {
         if let Err(error) = address::towards(*at) {
             eprintln!(
-                "本机没有通往 {at} 的网络（{error}）；请检查网线和网关 / no way leads from here to {at} \
-                 ({error}); check cable and gateway"
+                "{}",
+                tr!(
+                    "本机没有通往 {at} 的网络（{error}）；请检查网线和网关",
+                    "no way leads from here to {at} ({error}); check cable and gateway"
+                )
             );
             tried.push(at.to_string());
             continue;
         }
         let most_s = JOIN_TIMEOUT.as_secs();
-        eprintln!("正在联系 {at}，最多 {most_s} 秒 / asking {at}, for {most_s} s at most");
+        eprintln!(
+            "{}",
+            tr!("正在联系 {at}，最多 {most_s} 秒", "asking {at}, for {most_s} s at most")
+        );
         let one = Token { addresses: vec![*at], ..token.clone() };
         match ask_to_join(&one, body.clone(), JOIN_TIMEOUT).await {
             Err(JoinError::NoAnswer { tried: how }) => tried.push(how),

@@ -13,9 +13,11 @@ use weir_core::host::ownership::Ownership;
 use weir_http::cli::client::{Client, escaped};
 use weir_http::cli::output::show;
 use weir_http::cli::target::{ConfigArg, Printing, Target};
+use weir_http::tr;
 use weir_model::cluster::decision::MemberRole;
 use weir_model::directory::narrow;
 use weir_model::id::{NodeName, SiteId};
+use weir_model::text;
 use weir_transport::Token;
 
 use super::identity::{self, BadToken};
@@ -62,7 +64,7 @@ fn lines(all: &KitsAnswer) -> String {
         format!("{}  {state}  {}\n", kit.site, kit.name)
     };
     match all.kits.is_empty() {
-        true => "目录中没有 [[kit]] / the directory has no [[kit]]".into(),
+        true => tr!("目录中没有 [[kit]]", "the directory has no [[kit]]"),
         false => all.kits.iter().map(line).collect(),
     }
 }
@@ -83,23 +85,42 @@ fn page(page: &KitSheet) -> String {
     let groups = groups.join(", ");
     [
         format!("应急箱 emergency kit  {site}  {name}\n"),
-        "1. 接好电源、天线和上联网线，开机 / connect power, antennas and the uplink, and switch on".into(),
-        format!("2. 以 root 输入；令牌只能用一次，{hours} 小时内有效 / type as root; the token works once, for \
-                 {hours} h"),
+        tr!([
+            "1. ",
+            (
+                "接好电源、天线和上联网线，开机",
+                "connect power, antennas and the uplink, and switch on"
+            )
+        ]),
+        tr!([
+            "2. ",
+            (
+                "以 root 输入；令牌只能用一次，{hours} 小时内有效",
+                "type as root; the token works once, for {hours} h"
+            )
+        ]),
         format!("     {command}\n     systemctl enable weir && systemctl restart weir"),
-        format!("3. 设备向 {registrar} 注册 / devices register at {registrar}\n{accounts}"),
-        format!("4. 用 weir talk list 检查，再用电台试呼 / check with weir talk list, then by radio: \
-                 {groups}"),
-        "   不通时执行 weir doctor / if that fails, run weir doctor".into(),
+        tr!([
+            "3. ",
+            ("设备向 {registrar} 注册", "devices register at {registrar}"),
+            "\n{accounts}"
+        ]),
+        tr!([
+            "4. ",
+            ("用 weir talk list 检查，再用电台试呼", "check with weir talk list, then by radio"),
+            ": {groups}"
+        ]),
+        tr!(["   ", ("不通时执行 weir doctor", "if that fails, run weir doctor")]),
     ]
     .join("\n")
 }
 
 fn node_file(asked: &KitJoin, (site, name): (&SiteId, &NodeName), token: &Token) -> Result<String> {
-    let own = token.addresses.iter().find_map(|at| address::towards(*at).ok()).context(
-        "本机没有通往集群的网络，未加入；请检查上联网线和卫星终端 / this host has no route to the cluster, \
-         so nothing was done; check the uplink's cable and the satellite terminal",
-    )?;
+    let own = token.addresses.iter().find_map(|at| address::towards(*at).ok()).context(text!(
+        "本机没有通往集群的网络，未加入；请检查上联网线和卫星终端",
+        "this host has no route to the cluster, so nothing was done; check the uplink's cable and \
+         the satellite terminal"
+    ))?;
     let (listen, sip) =
         (SocketAddr::new(own, asked.port), asked.sip.unwrap_or(SocketAddr::new(own, 5060)));
     let [https, webrtc] = [8443, 7500].map(|port| SocketAddr::new(sip.ip(), port));
@@ -132,9 +153,10 @@ fn set_aside(config: &Config) -> Result<Option<PathBuf>> {
     let aside = config.data.join(format!("{EARLIER}{}", clock_and_random::wall().0));
     std::fs::create_dir(&aside).and_then(|()| move_contents(&config.data, &aside)).with_context(
         || {
-            format!(
-                "无法移开 {0} 中的旧数据 / cannot move the old data in {0} aside",
-                config.data.display()
+            tr!(
+                "无法移开 {data} 中的旧数据",
+                "cannot move the old data in {data} aside",
+                data = config.data.display()
             )
         },
     )?;
@@ -149,14 +171,17 @@ fn write_file(asked: &KitJoin, token: &Token) -> Result<Config> {
     if let Some(known) = before.as_ref().and_then(|_| Config::load(path).ok()) {
         ensure!(
             known.name == name,
-            "{shown} 是节点 {0} 的配置，未加入；请在应急箱上执行 / {shown} belongs to the node {0}, so nothing \
-             was done; run this on the kit",
-            known.name
+            text!(
+                "{shown} 是节点 {name} 的配置，未加入；请在应急箱上执行",
+                "{shown} belongs to the node {name}, so nothing was done; run this on the kit",
+                name = known.name
+            )
         );
         if UnixStream::connect(known.socket()).is_ok() {
-            bail!(
-                "节点仍在运行，请先 systemctl stop weir / the node is running; run systemctl stop weir first"
-            );
+            bail!(text!(
+                "节点仍在运行，请先 systemctl stop weir",
+                "the node is running; run systemctl stop weir first"
+            ));
         }
     }
     if before.is_none_or(|text| text.starts_with(FILE_MARK)) {
@@ -166,7 +191,7 @@ fn write_file(asked: &KitJoin, token: &Token) -> Result<Config> {
             .map_or(Ok(()), std::fs::create_dir_all)
             .and_then(|()| std::fs::write(path, text));
         written.with_context(|| {
-            format!("无法写入 {shown}，请以 root 执行 / cannot write {shown}; run this as root")
+            text!("无法写入 {shown}，请以 root 执行", "cannot write {shown}; run this as root")
         })?;
     }
     Ok(Config::load(path)?)
@@ -181,8 +206,12 @@ async fn join(asked: KitJoin) -> Result<()> {
     match (&joined, aside) {
         (Ok(()), Some(aside)) => {
             eprintln!(
-                "上次使用的数据留在 {0} / the last deployment's data is kept in {0}",
-                aside.display()
+                "{}",
+                tr!(
+                    "上次使用的数据留在 {aside}",
+                    "the last deployment's data is kept in {aside}",
+                    aside = aside.display()
+                )
             );
         }
         (Err(_), Some(aside)) => {
@@ -204,7 +233,7 @@ pub struct OneKit {
 fn sip_address(typed: &str) -> Result<SocketAddr, String> {
     let typed = narrow(typed);
     let address = typed.parse().or_else(|_| typed.parse().map(|ip| SocketAddr::new(ip, 5060)));
-    address.map_err(|_| "应写成 192.168.77.1 / write it like 192.168.77.1".into())
+    address.map_err(|_| tr!("应写成 192.168.77.1", "write it like 192.168.77.1"))
 }
 
 #[derive(Debug, Args)]

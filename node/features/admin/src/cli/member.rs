@@ -5,6 +5,7 @@ use clap::Subcommand;
 use weir_http::cli::client::Client;
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
+use weir_http::tr;
 use weir_model::cluster::decision::MemberRole;
 
 use crate::api::cluster::{MemberAnswer, Removed};
@@ -109,8 +110,10 @@ async fn set_role(target: &Target, name: &str, role: MemberRole) -> Result<()> {
     let path = format!("/api/v1/members/{name}/role");
     let changed: Changed = client.put_json(&path, &NewRole { role }).await?;
     show(target.asking.output, &changed, |_| match role {
-        MemberRole::Voter => format!("{name} 追平后即投票 / votes as soon as it has caught up"),
-        MemberRole::Learner => format!("{name} 不再投票 / no longer votes"),
+        MemberRole::Voter => {
+            tr!(["{name} ", ("追平后即投票", "votes as soon as it has caught up")])
+        }
+        MemberRole::Learner => tr!(["{name} ", ("不再投票", "no longer votes")]),
     })
 }
 
@@ -118,10 +121,11 @@ async fn remove(target: &Target, name: &str) -> Result<()> {
     let path = format!("/api/v1/members/{name}");
     let removed: Removed = Client::new(&target.socket, &target.asking).delete(&path).await?;
     show(target.asking.output, &removed, |removed| match removed.votes {
-        false => format!("{name} removed / 已移除"),
-        true => format!(
-            "{name} 已移除，但其投票仍计入；请勿立即关机，稍后用 weir member list 确认 / {name} removed, but \
-             its vote still counts: do not switch it off before weir member list says otherwise"
+        false => tr!(["{name} ", (en = "removed", zh = "已移除")]),
+        true => tr!(
+            "{name} 已移除，但其投票仍计入；请勿立即关机，稍后用 weir member list 确认",
+            "{name} removed, but its vote still counts: do not switch it off before weir member \
+             list says otherwise"
         ),
     })
 }

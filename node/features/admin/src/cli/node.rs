@@ -12,11 +12,13 @@ use weir_core::config::Config;
 use weir_core::folder::DataFolder;
 use weir_core::host::ownership::Ownership;
 use weir_http::cli::client::Client;
-use weir_http::cli::output::show;
+use weir_http::cli::output::{localized, show};
 use weir_http::cli::target::{ConfigArg, Printing, Target};
 use weir_http::cli::values::Output;
+use weir_http::tr;
 use weir_model::cluster::decision::{Member, MemberRole};
 use weir_model::cluster::refusal::BilingualText;
+use weir_model::text;
 
 use crate::api::drain::Drained;
 use crate::api::members::Replacement;
@@ -78,30 +80,34 @@ pub enum NodeCommand {
 
 /// Nobody said that the others are gone.
 #[derive(Debug, thiserror::Error)]
-#[error(
-    "未作更改。若 {0} 确已损毁或永不再启动，请加 --i-know-the-others-are-gone 重新执行 / nothing changed. If \
-     {0} are destroyed or will never be started again, repeat this with \
-     --i-know-the-others-are-gone"
-)]
+#[error("{}", text!(
+    "未作更改。若 {what} 确已损毁或永不再启动，请加 --i-know-the-others-are-gone 重新执行",
+    "nothing changed. If {what} are destroyed or will never be started again, repeat this with \
+     --i-know-the-others-are-gone",
+    what = .0
+))]
 struct NotSure(String);
 
 /// Nobody else votes, and what was decided since the copy is lost.
 #[derive(Debug, thiserror::Error)]
-#[error(
-    "未作更改。本节点将凭第 {0} 条及之前的决定重新参与决策，其后的决定会丢失；若有较新的备份，请用 weir backup \
-     restore，否则请加 --i-know-the-others-are-gone 重新执行 / nothing changed. This node would take \
-     part again with every decision up to {0}; later ones are lost. If a backup is newer, use weir \
-     backup restore; otherwise repeat this with --i-know-the-others-are-gone"
-)]
+#[error("{}", text!(
+    "未作更改。本节点将凭第 {number} 条及之前的决定重新参与决策，其后的决定会丢失；\
+     若有较新的备份，请用 weir backup restore，否则请加 --i-know-the-others-are-gone 重新执行",
+    "nothing changed. This node would take part again with every decision up to {number}; later \
+     ones are lost. If a backup is newer, use weir backup restore; otherwise repeat this with \
+     --i-know-the-others-are-gone",
+    number = .0
+))]
 struct Alone(u64);
 
 /// The node would be missed.
 #[derive(Debug, thiserror::Error)]
-#[error(
-    "还不宜停机：{0}。本节点仍不接新呼叫、不参选领导；继续等待请再次执行，放弃请加 --undo / not yet safe to stop: \
-     {0}. It begins no new calls and does not stand for leader: repeat this to wait on, or take it \
-     back with --undo"
-)]
+#[error("{}", text!(
+    "还不宜停机：{what}。本节点仍不接新呼叫、不参选领导；继续等待请再次执行，放弃请加 --undo",
+    "not yet safe to stop: {what}. It begins no new calls and does not stand for leader: repeat \
+     this to wait on, or take it back with --undo",
+    what = .0
+))]
 struct Missed(String);
 
 /// Nothing was done, for a reason that a person can mend.
@@ -116,7 +122,7 @@ pub async fn run(command: NodeCommand) -> Result<()> {
         NodeCommand::Drain { target, undo: true, .. } => {
             let client = Client::new(&target.socket, &target.asking);
             let answer: Drained = client.delete("/api/v1/drain").await?;
-            show(target.asking.output, &answer, |_| "恢复正常 / goes on as before".into())
+            show(target.asking.output, &answer, |_| tr!("恢复正常", "goes on as before"))
         }
         NodeCommand::Drain { target, wait, .. } => drain(&target, wait).await,
         NodeCommand::Replace { target, name } => replace(&target, &name).await,
@@ -124,13 +130,16 @@ pub async fn run(command: NodeCommand) -> Result<()> {
             let config = Config::load(&config.config)?;
             anyhow::ensure!(
                 config.tls.is_none(),
-                "请先从配置中删去 [tls] / remove [tls] from the node's file first"
+                text!("请先从配置中删去 [tls]", "remove [tls] from the node's file first")
             );
             let _given_back = Ownership::of(&config.data);
             let authority = crate::membership::console_certificate::obtain(&config).await?;
             let authority = authority.to_string_lossy();
             show(printing.output, &serde_json::json!({ "authority": authority }), |_| {
-                format!("证书已更换，请让浏览器信任 / replaced; let browsers trust {authority}")
+                tr!([
+                    ("证书已更换，请让浏览器信任", "replaced; let browsers trust"),
+                    " {authority}"
+                ])
             })
         }
         NodeCommand::Recover { config, keep, sure, printing } => {
@@ -149,8 +158,10 @@ async fn drain(target: &Target, wait_s: u64) -> Result<()> {
         let answer: Drained = client.post("/api/v1/drain", &()).await?;
         if answer.safe {
             return show(target.asking.output, &answer, |_| {
-                "现在可以停机；启动后恢复正常 / safe to stop now; once started it is as before"
-                    .into()
+                tr!(
+                    "现在可以停机；启动后恢复正常",
+                    "safe to stop now; once started it is as before"
+                )
             });
         }
         let waits: Vec<String> = answer.waits.iter().map(BilingualText::to_string).collect();
@@ -159,7 +170,7 @@ async fn drain(target: &Target, wait_s: u64) -> Result<()> {
             return Err(Missed(waits).into());
         }
         if told != waits {
-            eprintln!("{waits}");
+            eprintln!("{}", localized(&waits));
             told = waits;
         }
         sleep(POLL_INTERVAL).await;
@@ -191,17 +202,19 @@ async fn recover(config: &Config, keep: &[String], sure: bool, output: Output) -
 fn recovered(done: &Recovered) -> String {
     let (stay, gone, last) = (done.stay.join(", "), done.gone.join(", "), done.last);
     match gone.is_empty() {
-        true => format!(
-            "{stay} 重新参与决策，保留至第 {last} 条决定；请启动它（systemctl start weir，或 weir run） / \
-             {stay} takes part again, with every decision up to {last}; now start it (systemctl \
+        true => tr!(
+            "{stay} 重新参与决策，保留至第 {last} 条决定；请启动它（systemctl start weir，或 weir \
+             run）",
+            "{stay} takes part again, with every decision up to {last}; now start it (systemctl \
              start weir, or weir run)"
         ),
-        false => format!(
-            "{stay} 继续，保留至第 {last} 条决定；{gone} 已除名，不得再启动。请启动本节点（systemctl \
-             start weir，或 weir run），再用 weir token create --role voter 补足投票节点 / {stay} go on \
-             with every decision up to {last}; {gone} are no members any more and must not be \
-             started. Now start this node (systemctl start weir, or weir run), then let new voters \
-             join with weir token create --role voter"
+        false => tr!(
+            "{stay} 继续，保留至第 {last} 条决定；{gone} 已除名，不得再启动。\
+             请启动本节点（systemctl start weir，或 weir run），再用 weir token create --role \
+             voter 补足投票节点",
+            "{stay} go on with every decision up to {last}; {gone} are no members any more and \
+             must not be started. Now start this node (systemctl start weir, or weir run), then \
+             let new voters join with weir token create --role voter"
         ),
     }
 }
@@ -215,9 +228,15 @@ async fn replace(target: &Target, name: &str) -> Result<()> {
         MemberRole::Learner => "learner",
     };
     eprintln!(
-        "旧密钥已作废；放回原节点配置，在新磁盘上用此令牌执行 / the old key is void; put the node's file back \
-         and, with this token, run on the new disk:\n  weir join --role {role} --token TOKEN && \
-         systemctl start weir"
+        "{}",
+        tr!([
+            (
+                "旧密钥已作废；放回原节点配置，在新磁盘上用此令牌执行",
+                "the old key is void; put the node's file back and, with this token, run on the \
+                 new disk:"
+            ),
+            "\n  weir join --role {role} --token TOKEN && systemctl start weir"
+        ])
     );
     show(target.asking.output, &answer, |answer| answer.token.clone())
 }

@@ -11,6 +11,7 @@ use weir_http::cli::client::Client;
 use weir_http::cli::output::show;
 use weir_http::cli::secret_input::{BadPassword, line, typed_twice};
 use weir_http::cli::target::Target;
+use weir_http::tr;
 
 use crate::api::people::{NewPassword, PasswordSet};
 
@@ -30,9 +31,9 @@ async fn passwd(target: &Target, person: &str) -> Result<()> {
     let path = format!("/api/v1/people/{person}/password");
     let set: PasswordSet = client.post(&path, &NewPassword { password }).await?;
     show(target.asking.output, &set, |_| {
-        format!(
-            "{person} 的密码已设定；此前的登录已失效 / password of {person} set; signed-in \
-                 sessions of theirs have ended"
+        tr!(
+            "{person} 的密码已设定；此前的登录已失效",
+            "password of {person} set; signed-in sessions of theirs have ended"
         )
     })
 }

@@ -11,7 +11,9 @@ use serde::Serialize;
 use weir_http::cli::client::Client;
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
+use weir_http::tr;
 use weir_model::cluster::REVISION_NOTE_MAX;
+use weir_model::text;
 use weir_phonebook::{Answers, FILE_MAX_BYTES, Import, Question};
 
 use super::apply::{Mistaken, RENDER_TIMEOUT};
@@ -46,7 +48,7 @@ async fn import(target: &Target, file: &Path, answers: &[String], apply: bool) -
     // One byte too many, for the node to refuse.
     let read = std::fs::File::open(file)
         .and_then(|file| file.take(FILE_MAX_BYTES as u64 + 1).read_to_end(&mut bytes));
-    read.with_context(|| format!("读不到 {0} / cannot read {0}", file.display()))?;
+    read.with_context(|| text!("读不到 {file}", "cannot read {file}", file = file.display()))?;
     let pair = |text: &String| {
         let (key, answer) = text.split_once(['=', '＝']).unwrap_or((text, ""));
         (key.trim().to_owned(), answer.to_owned())
@@ -68,10 +70,10 @@ fn check_answers(answers: &Answers, questions: &[Question]) -> Result<(), Mistak
     let is_taken =
         |key: &String| questions.iter().any(|one| one.key == *key && one.answer.is_some());
     match answers.iter().find(|(key, _)| !is_taken(key)) {
-        Some((key, answer)) => Err(Mistaken::Refused(format!(
-            "没有问题 {key}，或“{answer}”不是它的答案，未作更改；请去掉此 --answer 查看问题 / there is no question \
-             {key}, or “{answer}” does not answer it; nothing changed. Run it without this \
-             --answer to see the questions"
+        Some((key, answer)) => Err(Mistaken::Refused(tr!(
+            "没有问题 {key}，或“{answer}”不是它的答案，未作更改；请去掉此 --answer 查看问题",
+            "there is no question {key}, or “{answer}” does not answer it; nothing changed. Run \
+             it without this --answer to see the questions"
         ))),
         None => Ok(()),
     }
@@ -89,10 +91,10 @@ fn text(Imported { import, result }: &Imported) -> String {
     }
     for one in &import.skipped {
         let rows = one.rows.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
-        lines.push(format!(
-            "跳过 {0} 行 / {0} rows skipped: {1} {rows}",
-            one.rows.len(),
-            one.sheet
+        lines.push(tr!(
+            [("跳过 {count} 行", "{count} rows skipped"), ": {sheet} {rows}"],
+            count = one.rows.len(),
+            sheet = one.sheet
         ));
     }
     lines.extend(import.remarks.iter().map(|one| format!("{}: {}", one.place, one.text)));
@@ -105,9 +107,7 @@ fn text(Imported { import, result }: &Imported) -> String {
     }
     lines.push(result.summary());
     if result.dry_run && !result.edits.is_empty() {
-        lines.push(
-            "加 --apply 即写入目录 / add --apply to bring them into the directory".to_owned(),
-        );
+        lines.push(tr!("加 --apply 即写入目录", "add --apply to bring them into the directory"));
     }
     // Cells may hold what a terminal would obey.
     lines.join("\n").replace(|letter: char| letter.is_control() && letter != '\n', " ")

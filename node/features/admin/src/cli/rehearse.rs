@@ -7,6 +7,7 @@ use clap::Subcommand;
 use weir_http::cli::client::Client;
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
+use weir_http::tr;
 
 use crate::api::rehearsal::Rehearse;
 use crate::rehearsal::{RehearsedFault, RunningRehearsal};
@@ -45,8 +46,8 @@ pub async fn run(command: RehearseCommand) -> Result<()> {
             let client = Client::new(&target.socket, &target.asking);
             let ended: bool = client.delete("/api/v1/rehearsal").await?;
             return show(target.asking.output, &ended, |ended| match ended {
-                true => "正在恢复 / ending".into(),
-                false => "没有进行中的演练 / nothing is rehearsed".into(),
+                true => tr!("正在恢复", "ending"),
+                false => tr!("没有进行中的演练", "nothing is rehearsed"),
             });
         }
         RehearseCommand::Link { target, seconds, host } => {
@@ -59,9 +60,10 @@ pub async fn run(command: RehearseCommand) -> Result<()> {
     let client = Client::new(&target.socket, &target.asking);
     let running: RunningRehearsal = client.post("/api/v1/rehearsal", &rehearse).await?;
     show(target.asking.output, &running, |_| {
-        format!(
-            "演练已开始，{0} 秒后自动恢复 / begun; as before in {0} s by itself",
-            rehearse.for_s
+        tr!(
+            "演练已开始，{for_s} 秒后自动恢复",
+            "begun; as before in {for_s} s by itself",
+            for_s = rehearse.for_s
         )
     })
 }

@@ -8,6 +8,8 @@ use weir_http::cli::client::{Client, escaped};
 use weir_http::cli::output::show;
 use weir_http::cli::secret_input;
 use weir_http::cli::target::Target;
+use weir_http::tr;
+use weir_model::text;
 
 use crate::api::secrets::{NewSecret, SecretsRequest};
 
@@ -24,7 +26,7 @@ async fn pin(target: &Target, number: &str, remove: bool) -> Result<()> {
     let pin = if remove { String::new() } else { secret_input::of_a_device()? };
     anyhow::ensure!(
         remove || !pin.is_empty(),
-        "PIN 为空，未作更改 / no PIN was given, nothing changed"
+        text!("PIN 为空，未作更改", "no PIN was given, nothing changed")
     );
     let client = Client::new(&target.socket, &target.asking);
     let path = format!("/api/v1/speakers/{}/pin", escaped(number));
@@ -37,9 +39,10 @@ async fn make(target: &Target, wanted: SecretsRequest) -> Result<()> {
     show(target.asking.output, &made, |made| {
         let line = |one: &NewSecret| format!("{:<8} {}\n", one.number, one.password);
         match made.is_empty() {
-            true => "全部设备已有密码；重设请写明号码 / every device has one; name the numbers to \
-                     renew"
-                .to_owned(),
+            true => tr!(
+                "全部设备已有密码；重设请写明号码",
+                "every device has one; name the numbers to renew"
+            ),
             false => made.iter().map(line).collect(),
         }
     })

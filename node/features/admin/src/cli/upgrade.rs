@@ -6,6 +6,7 @@ use clap::Subcommand;
 use weir_http::cli::client::Client;
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
+use weir_http::tr;
 
 use crate::api::upgrade::{FinishUpgrade, MemberLevel, UpgradeAnswer, UpgradeFinished};
 
@@ -40,20 +41,23 @@ async fn status(target: &Target) -> Result<()> {
         let UpgradeAnswer { level, newest, members } = answer;
         let line = |one: &MemberLevel| {
             let state = match one.reads {
-                None => "no answer / 无应答".to_owned(),
-                Some(reads) if reads < *newest => "older program / 程序较旧".to_owned(),
-                Some(_) => "ready / 就绪".to_owned(),
+                None => tr!([(en = "no answer", zh = "无应答")]),
+                Some(reads) if reads < *newest => tr!([(en = "older program", zh = "程序较旧")]),
+                Some(_) => tr!([(en = "ready", zh = "就绪")]),
             };
             format!("{:<12} {:<8} {state}\n", one.name, one.site)
         };
         let members: String = members.iter().map(line).collect();
         let next = match level < newest {
-            true => "全部就绪后执行 weir upgrade finish / once all are ready: weir upgrade finish",
-            false => "无需操作 / nothing to do",
+            true => {
+                tr!("全部就绪后执行 weir upgrade finish", "once all are ready: weir upgrade finish")
+            }
+            false => tr!("无需操作", "nothing to do"),
         };
-        format!(
-            "format {level} of {newest} / 数据格式第 {level} 级，共 {newest} 级\n{members}{next}\n"
-        )
+        tr!([
+            (en = "format {level} of {newest}", zh = "数据格式第 {level} 级，共 {newest} 级"),
+            "\n{members}{next}\n"
+        ])
     })
 }
 
@@ -63,6 +67,6 @@ async fn finish(target: &Target, without: Vec<String>) -> Result<()> {
     let finished: UpgradeFinished = client.post("/api/v1/upgrade", &wanted).await?;
     show(target.asking.output, &finished, |finished| {
         let level = finished.level;
-        format!("数据格式现为第 {level} 级 / the cluster writes format {level} from now on\n")
+        tr!([("数据格式现为第 {level} 级", "the cluster writes format {level} from now on"), "\n"])
     })
 }

@@ -14,6 +14,7 @@ use weir_model::cluster::decision::{Author, Candidate, Decision, Member, Outcome
 use weir_model::codec::{self, Stored};
 use weir_model::directory::Directory;
 use weir_model::id::{ClusterId, Hash, NodeId, RequestKey, SiteId};
+use weir_model::text;
 use weir_transport::{Admit, Ca, Denied, PublicKey, Token, TokenError};
 
 use super::renewal::Certificates;
@@ -83,16 +84,20 @@ impl Stored for JoinGrant {
 /// Answers a newcomer: with what it gets, or what its person is told.
 pub async fn answer(certificates: &Certificates, body: &[u8]) -> Result<Bytes, String> {
     let mut ask: JoinAsk = codec::decode(body).map_err(|error| error.to_string())?;
-    let token: Token =
-        ask.token.parse().map_err(|error: TokenError| format!("{} / {error}", error.zh()))?;
+    let token: Token = ask
+        .token
+        .parse()
+        .map_err(|error: TokenError| text!("{zh}", "{error}", zh = error.zh()).to_string())?;
     let Certificates { consensus, membership, ca, .. } = certificates;
     let Some(ca) = ca.get() else {
-        return Err("本节点不能签发证书，请用投票节点的令牌 / this node holds no CA key; use a \
-                    token made on a voter"
-            .into());
+        return Err(text!(
+            "本节点不能签发证书，请用投票节点的令牌",
+            "this node holds no CA key; use a token made on a voter"
+        )
+        .to_string());
     };
     if token.cluster != ca.cluster() {
-        return Err("令牌属于另一个集群 / the token is another cluster's".into());
+        return Err(text!("令牌属于另一个集群", "the token is another cluster's").to_string());
     }
     let key = named_by(&ask);
     let directory = consensus.view().borrow().state.directory.clone();
@@ -108,7 +113,7 @@ pub async fn answer(certificates: &Certificates, body: &[u8]) -> Result<Bytes, S
     let answer = consensus.propose(wish, JOIN_TIMEOUT).await.map_err(|error| error.to_string())?;
     let id = match answer.result {
         Ok(Outcome::Joined { node }) => node,
-        Ok(_) => return Err("意外的答复 / an unexpected answer; report this".into()),
+        Ok(_) => return Err(text!("意外的答复", "an unexpected answer; report this").to_string()),
         Err(refusal) => return Err(refusal.to_string()),
     };
     tracing::info!(node = %id, name = %ask.candidate.name, "a node joined / 节点加入");
@@ -125,7 +130,7 @@ fn grant(
     let valid = (clock_and_random::wall(), certificates.life);
     let certificate_der = ca
         .issue(id, &candidate.name, &candidate.site, &candidate.public_key, valid)
-        .map_err(|error| format!("{} / {error}", error.zh()))?;
+        .map_err(|error| text!("{zh}", "{error}", zh = error.zh()).to_string())?;
     let state = certificates.consensus.view().borrow().state.clone();
     Ok(JoinGrant {
         node: id,

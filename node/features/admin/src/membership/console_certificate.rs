@@ -10,6 +10,7 @@ use tokio::time::sleep;
 use weir_core::clock_and_random;
 use weir_core::config::Config;
 use weir_core::folder::DataFolder;
+use weir_model::text;
 use weir_transport::Identity;
 
 use super::{address_updates, renewal};
@@ -37,7 +38,7 @@ pub(crate) async fn obtain(config: &Config) -> Result<PathBuf> {
     };
     spawn_blocking(write)
         .await?
-        .context("HTTPS 证书无法写入 / the certificate for HTTPS cannot be written")
+        .context(text!("HTTPS 证书无法写入", "the certificate for HTTPS cannot be written"))
 }
 
 /// Renews a certificate of this authority, and leaves any other alone. It never returns.

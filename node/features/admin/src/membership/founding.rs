@@ -8,7 +8,7 @@ use weir_core::clock_and_random;
 use weir_core::folder::cluster_id;
 use weir_core::state::Core;
 use weir_model::cluster::decision::{Author, Candidate, Decision, MemberRole};
-use weir_model::format;
+use weir_model::{format, text};
 
 /// How long founding may take before the node gives up.
 const FOUNDING_TIMEOUT: Duration = Duration::from_secs(10);
@@ -23,7 +23,7 @@ pub async fn found(core: &Core) -> anyhow::Result<()> {
         return Ok(());
     }
     let cluster = cluster_id(&core.membership)
-        .context("cluster.json 中没有集群 / cluster.json names no cluster")?;
+        .context(text!("cluster.json 中没有集群", "cluster.json names no cluster"))?;
     let first = Candidate {
         name: core.config.name.clone(),
         site: core.config.site.clone(),

@@ -15,9 +15,9 @@ use weir_core::endpoint::{CallOptions, call};
 use weir_core::folder::{DataFolder, SavedMembership};
 use weir_core::state::Core;
 use weir_model::cluster::decision::{Member, MemberRole};
-use weir_model::codec;
 use weir_model::format::SEALED_LEVEL;
 use weir_model::id::{ClusterId, NodeId, WallMs};
+use weir_model::{both, codec, text};
 use weir_transport::{Ca, Class, Identity, Link, PublicKey, Token, Urgency, join};
 
 use crate::certificate::cluster::{self, ConsoleCertificate, ConsoleKey};
@@ -110,7 +110,9 @@ fn issue_console(
 ) -> Result<ConsoleCertificate, String> {
     let state = own.consensus.view().borrow().state.clone();
     if state.level() < SEALED_LEVEL {
-        return Err("请先执行 weir upgrade finish / run weir upgrade finish first".into());
+        return Err(
+            text!("请先执行 weir upgrade finish", "run weir upgrade finish first").to_string()
+        );
     }
     key.addresses.retain(|ip| {
         let mut others = state.members.values().filter(|one| one.site != member.site);
@@ -129,9 +131,10 @@ pub(crate) fn answer(
     from: Option<NodeId>,
     body: &[u8],
 ) -> Result<Bytes, String> {
-    let removed = "该节点已被移除；请用新令牌加入 / the node was removed; join it with a new token";
+    let removed =
+        both!("该节点已被移除；请用新令牌加入", "the node was removed; join it with a new token");
     let plea: RenewalRequest = codec::decode(body).map_err(|error| error.to_string())?;
-    let ca = own.ca.get().ok_or("本节点没有 CA 密钥 / this node holds no CA key")?;
+    let ca = own.ca.get().ok_or(both!("本节点没有 CA 密钥", "this node holds no CA key"))?;
     let members = own.consensus.view().borrow().state.members.clone();
     let granted = match plea {
         RenewalRequest::Renew { node: id, signature } => {
@@ -148,7 +151,7 @@ pub(crate) fn answer(
         RenewalRequest::CaKey => {
             let voter =
                 from.and_then(|id| members.get(&id)).filter(|one| one.role == MemberRole::Voter);
-            voter.ok_or("只交给投票节点 / for voters only")?;
+            voter.ok_or(both!("只交给投票节点", "for voters only"))?;
             RenewalAnswer::CaKey(ca.secret_pkcs8().to_vec())
         }
     };

@@ -13,6 +13,7 @@ use weir_core::journal_file::{self, JournalCursor};
 use weir_http::problem::Problem;
 use weir_model::id::{Hash, Incarnation, NodeId};
 use weir_model::journal::FactId;
+use weir_model::text;
 
 use crate::service::scope::BackupScope;
 use crate::service::status::{BackupStatus, NOT_SET_UP};
@@ -20,7 +21,7 @@ use crate::state::Shared;
 
 pub(crate) async fn holding(State(api): Shared) -> Result<Json<BackupScope>, Problem> {
     let owners = api.site.reader().owners().await;
-    let owners = owners.map_err(|error| Problem::internal(error.to_string()))?;
+    let owners = owners.map_err(Problem::internal)?;
     let sounds: Vec<Hash> = api.sounds.library.hashes();
     Ok(Json(BackupScope {
         node: api.config.name.to_string(),
@@ -38,7 +39,7 @@ pub(crate) async fn state(State(api): Shared) -> Result<Bytes, Problem> {
     let view = api.consensus.view().borrow().clone();
     // Read after the state: none of its entries is of a later term.
     let term = api.consensus.status().term;
-    store::pack(&view, term).map_err(|error| Problem::internal(error.to_string()))
+    store::pack(&view, term).map_err(Problem::internal)
 }
 
 pub(crate) async fn sound(
@@ -46,10 +47,10 @@ pub(crate) async fn sound(
     Path(sha256): Path<String>,
 ) -> Result<Bytes, Problem> {
     let hash: Hash = sha256.parse().map_err(|_| {
-        Problem::bad_request("音频以 SHA-256 命名 / a sound is named by its SHA-256")
+        Problem::bad_request(text!("音频以 SHA-256 命名", "a sound is named by its SHA-256"))
     })?;
     let bytes = api.sounds.library.get(hash).await;
-    bytes.map_err(|error| Problem::sound("sound-unread", error.to_string()))
+    bytes.map_err(|error| Problem::sound("sound-unread", error))
 }
 
 /// Most of a journal that is fetched at once: it may be of any length.
@@ -67,7 +68,7 @@ pub(crate) async fn journal(
         seq,
     });
     let records = api.site.reader().page(NodeId(of), after, JOURNAL).await;
-    let records = records.map_err(|error| Problem::internal(error.to_string()))?;
+    let records = records.map_err(Problem::internal)?;
     Ok(journal_file::write(&records).into())
 }
 
@@ -89,6 +90,6 @@ pub(crate) struct AgreedPosition {
 
 pub(crate) async fn agreed(State(api): Shared) -> Result<Json<AgreedPosition>, Problem> {
     let view = api.consensus.view().borrow().clone();
-    let hash = view.state.hash().map_err(|error| Problem::internal(error.to_string()))?;
+    let hash = view.state.hash().map_err(Problem::internal)?;
     Ok(Json(AgreedPosition { applied: view.applied, hash: hash.to_string() }))
 }

@@ -13,10 +13,10 @@ use weir_dispatch::recovery::RecoveryEvent;
 use weir_http::decision::author;
 use weir_http::problem::{Problem, conflict};
 use weir_http::rights::{may_command, readable_sites};
-use weir_model::codec;
 use weir_model::id::{RecordId, SiteId};
 use weir_model::journal::{Fact, FactBody};
 use weir_model::record::RecordState;
+use weir_model::{codec, text};
 use weir_ops::CopyCounts;
 use weir_rules::gate_order::GateOrder;
 
@@ -151,8 +151,9 @@ pub(crate) async fn show(
 /// gate cannot wait for a link.
 async fn confirmation(core: &Core, named: &str) -> Result<Vec<RecoveryEvent>, Problem> {
     let not_listed = || {
-        Problem::bad_request(format!(
-            "{named:?} 不在待核实的事项中，请核对 / {named:?} is not among what is unknown; check it"
+        Problem::bad_request(text!(
+            "{named:?} 不在待核实的事项中，请核对",
+            "{named:?} is not among what is unknown; check it"
         ))
     };
     let record: RecordId = named.trim().parse().map_err(|_| not_listed())?;
@@ -170,16 +171,18 @@ async fn confirmation(core: &Core, named: &str) -> Result<Vec<RecoveryEvent>, Pr
 
 fn numbered(core: &Core, serial: u32) -> Result<RecoveryEvent, Problem> {
     if serial > SERIAL_MAX {
-        return Err(Problem::bad_request(format!(
-            "序号最大为 {SERIAL_MAX}，请核对 / a serial number is at most {SERIAL_MAX}; check it"
+        return Err(Problem::bad_request(text!(
+            "序号最大为 {SERIAL_MAX}，请核对",
+            "a serial number is at most {SERIAL_MAX}; check it"
         )));
     }
     let status = core.records.recovery();
     let loss = status.record.loss.filter(|_| status.restoring.is_none()).ok_or_else(|| {
-        conflict(
-            "本站没有更换过磁盘，或记录尚未取回，现在无需确认文号 / the site has lost no disk, or its records \
-             are not back yet; there is no number to confirm now",
-        )
+        conflict(text!(
+            "本站没有更换过磁盘，或记录尚未取回，现在无需确认文号",
+            "the site has lost no disk, or its records are not back yet; there is no number to \
+             confirm now"
+        ))
     })?;
     let year = site_time(&core.directory(), &core.config.site, clock_and_random::wall(), "%Y");
     Ok(RecoveryEvent::Numbered { node: loss.node, year: year.parse().unwrap_or_default(), serial })
@@ -195,8 +198,9 @@ pub(crate) async fn confirm(
         (author(&api, &headers)?.person.ok_or_else(Problem::who)?, api.directory());
     may_command(&directory, &who, &api.config.site)?;
     if wanted.records.len() > CONFIRMED_MAX {
-        return Err(Problem::bad_request(format!(
-            "一次最多确认 {CONFIRMED_MAX} 项 / at most {CONFIRMED_MAX} are confirmed at once"
+        return Err(Problem::bad_request(text!(
+            "一次最多确认 {CONFIRMED_MAX} 项",
+            "at most {CONFIRMED_MAX} are confirmed at once"
         )));
     }
     let mut events = Vec::new();

@@ -22,10 +22,11 @@ use weir_core::host::ownership::Ownership;
 use weir_core::journal_file;
 use weir_core::sounds::LIBRARY_BYTES;
 use weir_http::cli::client::{Client, ClientError};
-use weir_http::cli::output::show;
+use weir_http::cli::output::{localized, show};
 use weir_http::cli::target::Target;
-use weir_model::codec;
+use weir_http::tr;
 use weir_model::journal::{Fact, FactId};
+use weir_model::{codec, text};
 
 use super::backup_args::BackupCommand;
 use super::{daily_backup, restore};
@@ -62,7 +63,10 @@ pub async fn run(command: BackupCommand) -> Result<()> {
             }
             // Files with passwords get the owner that the data folder has after this.
             drop(given_back);
-            SecretFiles::new(&config).put_in_place().iter().for_each(|left| eprintln!("{left}"));
+            SecretFiles::new(&config)
+                .put_in_place()
+                .iter()
+                .for_each(|left| eprintln!("{}", localized(left)));
             Ok(())
         }
         BackupCommand::Hash { target } => hash(&target).await,
@@ -79,7 +83,11 @@ async fn hash(target: &Target) -> Result<()> {
 
 async fn create(target: &Target, file: &Path, to: &[String]) -> Result<()> {
     if file.exists() {
-        bail!("{0} 已存在，请换一个文件名 / {0} exists; choose another name", file.display());
+        bail!(text!(
+            "{file} 已存在，请换一个文件名",
+            "{file} exists; choose another name",
+            file = file.display()
+        ));
     }
     // Under another name until it is whole: nobody should trust half a backup.
     let unfinished = PathBuf::from(format!("{}.unfinished", file.display()));
@@ -123,7 +131,11 @@ impl fmt::Display for BackupContents {
         let Self { journals, sounds, state, .. } = self;
         write!(
             f,
-            "{journals} 份日志，{sounds} 个音频 / {journals} journals, {sounds} sounds\nstate {state}"
+            "{}",
+            text!([
+                ("{journals} 份日志，{sounds} 个音频", "{journals} journals, {sounds} sounds"),
+                "\nstate {state}"
+            ])
         )
     }
 }
@@ -132,7 +144,8 @@ impl fmt::Display for BackupContents {
 async fn seal(target: &Target, path: &Path, to: &[String]) -> Result<BackupContents> {
     let mut open = OpenOptions::new();
     let out = open.write(true).create(true).truncate(true).mode(0o600).open(path);
-    let out = out.with_context(|| format!("写不了 {0} / cannot write {0}", path.display()))?;
+    let out =
+        out.with_context(|| text!("写不了 {path}", "cannot write {path}", path = path.display()))?;
     let (mut age, mut input) = Age::encrypting(to, out.try_clone()?)?;
     let filled = fill(target, &mut input).await;
     drop(input);
@@ -179,7 +192,7 @@ async fn fill(target: &Target, to: &mut (impl AsyncWrite + Unpin)) -> Result<Bac
             // The node cannot read this one. What it was made of is in the state: it can be
             // made again.
             Err(error @ ClientError::Problem(_)) => {
-                eprintln!("不含此音频 / without this sound: {error}");
+                eprintln!("{}", tr!([("不含此音频", "without this sound"), ": {error}"]));
             }
             Err(error) => return Err(error.into()),
         }
@@ -221,7 +234,7 @@ pub(crate) async fn check(file: &Path, key: &Path) -> Result<(BackupScope, Packe
     let mut opened = DecryptedBackup::new(file, key).await?;
     let (about, state) = read_all(&mut opened.parts).await?;
     opened.age.ended().await?;
-    about.zip(state).context("备份中没有状态 / the backup holds no state; use another one")
+    about.zip(state).context(text!("备份中没有状态", "the backup holds no state; use another one"))
 }
 
 /// The sounds are those that are there, not those that were to be copied.

@@ -6,8 +6,10 @@ use anyhow::{Result, bail, ensure};
 use tokio::time::{Instant, sleep};
 use weir_core::clock_and_random;
 use weir_http::cli::client::Client;
-use weir_http::cli::output::show;
+use weir_http::cli::output::{localized, show};
 use weir_http::cli::target::Target;
+use weir_http::tr;
+use weir_model::text;
 
 use crate::service::daily::BACKUP_TIMEOUT;
 use crate::service::status::{BackupStatus, NOT_SET_UP};
@@ -29,8 +31,10 @@ pub(crate) async fn run(target: &Target) -> Result<()> {
     while status.answered < asked {
         ensure!(
             status.asked >= asked && Instant::now() < until,
-            "节点已重启，或备份迟迟不结束；请查看 weir backup status / the node has restarted, or the \
-             backup does not end; see weir backup status"
+            text!(
+                "节点已重启，或备份迟迟不结束；请查看 weir backup status",
+                "the node has restarted, or the backup does not end; see weir backup status"
+            )
         );
         sleep(POLL_INTERVAL).await;
         status = client.get(PATH).await?;
@@ -40,35 +44,43 @@ pub(crate) async fn run(target: &Target) -> Result<()> {
     }
     show(target.asking.output, &status, in_words)?;
     let is_whole = status.last_good.is_some_and(|last| last.unread.is_empty());
-    ensure!(is_whole, "备份不完整 / the backup lacks files");
+    ensure!(is_whole, text!("备份不完整", "the backup lacks files"));
     Ok(())
 }
 
 fn in_words(status: &BackupStatus) -> String {
     if !status.configured {
-        return NOT_SET_UP.into();
+        return localized(NOT_SET_UP);
     }
     let mut lines = Vec::new();
     match &status.last_good {
-        None => lines.push("尚无成功的备份 / there is no good backup yet".to_owned()),
+        None => lines.push(tr!("尚无成功的备份", "there is no good backup yet")),
         Some(last) => {
             let minutes = clock_and_random::wall().0.saturating_sub(last.taken_ms) / 60_000;
             let [all, new] = [last.bytes, last.copied_bytes].map(|bytes| bytes.div_ceil(1_000));
             let (number, files) = (last.number, last.files);
-            lines.push(format!(
-                "第 {number} 次备份，{minutes} 分钟前：数据库和 {files} 个文件，共 {all} kB，新复制 {new} kB / \
-                 backup {number}, {minutes} minutes ago: the database and {files} files, {all} kB, \
-                 of which {new} kB were copied\n{}",
-                last.folder
+            lines.push(tr!(
+                [
+                    (
+                        "第 {number} 次备份，{minutes} 分钟前：数据库和 {files} 个文件，共 {all} \
+                         kB，新复制 {new} kB",
+                        "backup {number}, {minutes} minutes ago: the database and {files} files, \
+                         {all} kB, of which {new} kB were copied"
+                    ),
+                    "\n{folder}"
+                ],
+                folder = last.folder
             ));
             if last.on_data_disk {
-                let said = "备份与数据在同一块磁盘上，会一同丢失 / it lies on the data's own disk, and \
-                            would be lost with it";
-                lines.push(said.into());
+                let said = tr!(
+                    "备份与数据在同一块磁盘上，会一同丢失",
+                    "it lies on the data's own disk, and would be lost with it"
+                );
+                lines.push(said);
             }
         }
     }
-    lines.extend(status.fault());
-    lines.extend(status.running.then(|| "正在备份 / a backup is under way".to_owned()));
+    lines.extend(status.fault().map(localized));
+    lines.extend(status.running.then(|| tr!("正在备份", "a backup is under way")));
     lines.join("\n")
 }

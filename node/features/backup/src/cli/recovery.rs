@@ -4,6 +4,7 @@ use anyhow::Result;
 use weir_core::local_time;
 use weir_http::cli::client::Client;
 use weir_http::cli::output::show;
+use weir_http::tr;
 
 use super::recovery_args::RecoveryCommand;
 use crate::api::recovery::{RecoveryAnswer, RecoveryConfirmation};
@@ -28,7 +29,7 @@ pub async fn run(command: RecoveryCommand) -> Result<()> {
 fn text(now: &RecoveryAnswer) -> String {
     let mut lines = Vec::new();
     if now.is_restoring {
-        lines.push("正在取回本站此前的记录 / the site's earlier records are being fetched".into());
+        lines.push(tr!("正在取回本站此前的记录", "the site's earlier records are being fetched"));
     }
     lines.extend(now.lost.iter().map(|lost| {
         let [from, until] = [lost.from_ms, lost.until_ms].map(local_time::shown);
@@ -36,16 +37,21 @@ fn text(now: &RecoveryAnswer) -> String {
     }));
     lines.extend(now.unknown.iter().map(|one| {
         let at = local_time::shown(one.at_ms);
-        format!("{}  {at}  待核实 unknown\n  {} / {}", one.id, one.text_zh, one.text_en)
+        tr!(
+            ["{id}  {at}  待核实 unknown\n  ", ("{text_zh}", "{text_en}")],
+            id = one.id,
+            text_zh = one.text_zh,
+            text_en = one.text_en
+        )
     }));
     lines.extend(now.number_suffix.iter().map(|suffix| {
-        format!(
-            "调度令文号暂加后缀 {suffix}，请用 --last-order 确认最后的序号 / numbers of gate orders end in \
-             {suffix} until --last-order confirms the last one given"
+        tr!(
+            "调度令文号暂加后缀 {suffix}，请用 --last-order 确认最后的序号",
+            "numbers of gate orders end in {suffix} until --last-order confirms the last one given"
         )
     }));
     if lines.is_empty() {
-        lines.push("本站没有丢失过磁盘 / this site has lost no disk".into());
+        lines.push(tr!("本站没有丢失过磁盘", "this site has lost no disk"));
     }
     lines.join("\n")
 }

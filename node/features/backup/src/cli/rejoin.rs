@@ -13,31 +13,38 @@ use weir_core::folder::{DataFolder, FolderError, cluster_id};
 use weir_http::cli::values::Output;
 use weir_model::cluster::decision::MemberRole;
 use weir_model::id::{NodeId, NodeName, SiteId};
+use weir_model::text;
 use weir_transport::{Identity, Token};
 
 /// Why the data folder is as it was.
 #[derive(Debug, thiserror::Error)]
 pub enum NotRejoined {
-    #[error(
-        "节点仍在运行，请先 systemctl stop weir / the node is running; run systemctl stop weir first"
-    )]
+    #[error("{}", text!(
+        "节点仍在运行，请先 systemctl stop weir",
+        "the node is running; run systemctl stop weir first"
+    ))]
     Running,
-    #[error(
-        "令牌属于另一个集群，未作更改；请使用由本集群的备份恢复的节点所发的令牌 / the token is another \
-         cluster's, so nothing was changed; use one of the node that was restored from this \
-         cluster's backup"
-    )]
+    #[error("{}", text!(
+        "令牌属于另一个集群，未作更改；请使用由本集群的备份恢复的节点所发的令牌",
+        "the token is another cluster's, so nothing was changed; use one of the node that was \
+         restored from this cluster's backup"
+    ))]
     OtherCluster,
-    #[error(
-        "这些数据属于站点 {0}，未作更改；请把配置中的 site 改回 {0} / this data belongs to the site {0}, so \
-         nothing was changed; write that as site into the node's file"
-    )]
+    #[error("{}", text!(
+        "这些数据属于站点 {id}，未作更改；请把配置中的 site 改回 {id}",
+        "this data belongs to the site {id}, so nothing was changed; write that as site into the \
+         node's file",
+        id = .0
+    ))]
     OtherSite(SiteId),
-    #[error(
-        "集群给出的编号 {0} 以前用过，数据未作更改；请执行 weir member remove {1}，再用新令牌加入 / the \
-         cluster gave out the id {0}, which was used before, so the data is unchanged; run weir \
-         member remove {1}, and join with a new token"
-    )]
+    #[error("{}", text!(
+        "集群给出的编号 {id} 以前用过，数据未作更改；请执行 weir member remove {name}，\
+         再用新令牌加入",
+        "the cluster gave out the id {id}, which was used before, so the data is unchanged; run \
+         weir member remove {name}, and join with a new token",
+        id = .0,
+        name = .1
+    ))]
     UsedId(NodeId, NodeName),
 }
 

@@ -18,8 +18,10 @@ use weir_core::consensus::Runtime;
 use weir_core::folder::{DataFolder, SavedMembership};
 use weir_http::cli::output::show;
 use weir_http::cli::values::Output;
+use weir_http::tr;
 use weir_model::cluster::decision::{Candidate, MemberRole};
 use weir_model::id::Hash;
+use weir_model::text;
 use weir_transport::Identity;
 
 use super::backup::{BackupContents, check, lay_parts};
@@ -45,7 +47,10 @@ impl<'a> CheckedBackup<'a> {
         }
         ensure!(
             named.number.is_none(),
-            "--number 只用于每日备份的目录 / --number is for a folder of daily backups only"
+            text!(
+                "--number 只用于每日备份的目录",
+                "--number is for a folder of daily backups only"
+            )
         );
         let (about, packed) = check(&named.file, &named.key).await?;
         Ok(Self { named, daily: None, about, packed })
@@ -79,7 +84,10 @@ pub(crate) async fn verify(named: &BackupArgs, scratch: &Path, output: Output) -
     let data = scratch.join(format!("weir-verify-{name}"));
     DirBuilder::new().mode(0o700).create(&data).with_context(|| {
         let shown = scratch.display();
-        format!("写不了 {shown}，请用 --scratch 另指目录 / cannot write in {shown}; name another --scratch")
+        text!(
+            "写不了 {shown}，请用 --scratch 另指目录",
+            "cannot write in {shown}; name another --scratch"
+        )
     })?;
     let journals = async {
         let disk = RocksDisk::open(&DataFolder::new(&data).store())?;
@@ -89,22 +97,24 @@ pub(crate) async fn verify(named: &BackupArgs, scratch: &Path, output: Output) -
     let journals = journals.await;
     let removed = fs::remove_dir_all(&data);
     backup.about.journals = journals?.into_iter().map(|node| node.0).collect();
-    removed.with_context(|| format!("请删除 {0} / remove {0}", data.display()))?;
+    removed.with_context(|| text!("请删除 {data}", "remove {data}", data = data.display()))?;
     let CheckedBackup { about, packed, daily, .. } = backup;
     let (number, files) = daily.map(|daily| (daily.number, daily.file_count())).unzip();
     let verified =
         VerifiedBackup { contents: BackupContents::new(&about, &packed)?, number, files };
     let minutes = clock_and_random::wall().0.saturating_sub(about.taken_ms) / 60_000;
     let daily = number.zip(files).map(|(number, files)| {
-        format!("第 {number} 次备份，{files} 个文件 / backup {number}, {files} files\n")
+        tr!([("第 {number} 次备份，{files} 个文件", "backup {number}, {files} files"), "\n"])
     });
     show(output, &verified, |verified| {
         let BackupScope { node, site, version, .. } = &about;
         let (daily, contents) = (daily.unwrap_or_default(), &verified.contents);
-        format!(
-            "完好 / ok: {node} ({site}), {minutes} 分钟前 / minutes ago, weir {version}\n\
-             {daily}{contents}"
-        )
+        tr!([
+            ("完好", "ok"),
+            ": {node} ({site}), {minutes} ",
+            ("分钟前", "minutes ago"),
+            ", weir {version}\n{daily}{contents}"
+        ])
     })
 }
 
@@ -115,15 +125,18 @@ pub(crate) async fn data(config: &Config, named: &BackupArgs, output: Output) ->
     let backup = CheckedBackup::open(named).await?;
     ensure!(
         backup.about.site.eq_ignore_ascii_case(config.site.as_str()),
-        "这是站点 {0} 的备份，未恢复；请改用本站节点的备份 / this is a backup of the site {0}, so nothing was \
-         restored; use one of a node of this site",
-        backup.about.site
+        text!(
+            "这是站点 {site} 的备份，未恢复；请改用本站节点的备份",
+            "this is a backup of the site {site}, so nothing was restored; use one of a node of \
+             this site",
+            site = backup.about.site
+        )
     );
     let disk = RocksDisk::open(&folder.store())?;
     backup.lay(&config.data, &disk).await?;
     disk.write_synced(Batch::default()).await?;
     show(output, &BackupContents::new(&backup.about, &backup.packed)?, |_| {
-        "数据已恢复；请执行 weir join / the data is back; now run weir join".into()
+        tr!("数据已恢复；请执行 weir join", "the data is back; now run weir join")
     })
 }
 
@@ -142,8 +155,11 @@ async fn newest_state(backup: &CheckedBackup<'_>, with: &[PathBuf]) -> Result<Op
         let (_, packed) = check(file, &backup.named.key).await?;
         ensure!(
             cluster(&packed) == cluster(&backup.packed),
-            "{0} 是另一个集群的备份；请去掉它 / {0} is a backup of another cluster; leave it out",
-            file.display()
+            text!(
+                "{file} 是另一个集群的备份；请去掉它",
+                "{file} is a backup of another cluster; leave it out",
+                file = file.display()
+            )
         );
         if packed.index > newest.as_ref().unwrap_or(&backup.packed).index {
             newest = Some(packed);
@@ -163,9 +179,10 @@ pub(crate) async fn cluster(
     folder.must_be_unused()?;
     let backup = CheckedBackup::open(named).await?;
     let newer = newest_state(&backup, with).await?;
-    let cluster = backup.packed.state.cluster.clone().context(
-        "备份来自尚未建立的集群 / the backup is of a cluster that was never founded; use another one",
-    )?;
+    let cluster = backup.packed.state.cluster.clone().context(text!(
+        "备份来自尚未建立的集群",
+        "the backup is of a cluster that was never founded; use another one"
+    ))?;
     let disk = RocksDisk::open(&folder.store())?;
     let mut newest = backup.lay(&config.data, &disk).await?;
     for file in with {
@@ -195,10 +212,14 @@ pub(crate) async fn cluster(
         members: Vec::new(),
     })?;
     show(output, &Restored { node: node.0, state: hash.to_string() }, |_| {
-        format!(
-            "已恢复，本节点为 {node}；请启动它（systemctl start weir，或 weir run）；幸存的节点用 weir join \
-             --keep-data 重新加入 / restored, this node is {node}; now start it (systemctl start weir, \
-             or weir run); nodes that are left join again with weir join --keep-data\nstate {hash}"
-        )
+        tr!([
+            (
+                "已恢复，本节点为 {node}；请启动它（systemctl start weir，或 weir run）；\
+                 幸存的节点用 weir join --keep-data 重新加入",
+                "restored, this node is {node}; now start it (systemctl start weir, or weir run); \
+                 nodes that are left join again with weir join --keep-data"
+            ),
+            "\nstate {hash}"
+        ])
     })
 }

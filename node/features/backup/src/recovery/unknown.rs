@@ -11,6 +11,7 @@ use weir_core::records::recovery::DISK_REPLACED;
 use weir_dispatch::alarm::AlarmCause;
 use weir_dispatch::recovery::{DiskLoss, RecoveryEvent};
 use weir_media::recording::{Recording, RecordingEvent, RecordingPart, SavedPart};
+use weir_model::both;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::{Hash, RecordId, WallMs};
 use weir_model::record::RecordState;
@@ -25,8 +26,11 @@ const RECORDINGS_MAX: usize = 1_000;
 /// Another site that was cut off for longer may lack what the lost node had not delivered.
 const REDELIVERY_WINDOW_MS: u64 = 7 * 86_400_000;
 const READ_TIMEOUT: Duration = Duration::from_secs(10);
-const MAY_HAVE_LEFT: &str = "本站更换过磁盘，原节点可能已经发出；请向对方核实后再重发 / the site's disk was \
-    replaced, and the lost node may have sent it; ask before you send it again";
+const MAY_HAVE_LEFT: &str = both!(
+    "本站更换过磁盘，原节点可能已经发出；请向对方核实后再重发",
+    "the site's disk was replaced, and the lost node may have sent it; ask before you send it \
+     again"
+);
 
 impl RecoveryTask {
     /// The same again changes nothing.

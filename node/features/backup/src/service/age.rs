@@ -10,6 +10,7 @@ use anyhow::{Context, Result, bail};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::process::{Child, ChildStdin, ChildStdout, Command};
 use tokio::time::timeout;
+use weir_model::text;
 
 /// How long it may take to end once nothing goes in or comes out.
 const EXIT_TIMEOUT: Duration = Duration::from_secs(60);
@@ -50,14 +51,15 @@ impl Age {
             }
             self.0.wait().await
         };
-        let ended =
-            timeout(EXIT_TIMEOUT, ending).await.context("age 没有结束 / age does not end")??;
+        let ended = timeout(EXIT_TIMEOUT, ending)
+            .await
+            .context(text!("age 没有结束", "age does not end"))??;
         if !ended.success() {
             let said = said.lines().next().unwrap_or_default();
-            bail!(
-                "age 未能完成，请核对密钥和文件：{said} / age failed; check that the key is the right one \
-                 and the file is whole: {said}"
-            );
+            bail!(text!(
+                "age 未能完成，请核对密钥和文件：{said}",
+                "age failed; check that the key is the right one and the file is whole: {said}"
+            ));
         }
         Ok(())
     }
@@ -93,7 +95,7 @@ async fn filter(mut command: Command, bytes: &[u8]) -> Result<Vec<u8>> {
     let write = async move { input.write_all(bytes).await };
     let both = async { tokio::join!(write, output.read_to_end(&mut out)) };
     let (written, read) =
-        timeout(FILTER_TIMEOUT, both).await.context("age 没有结束 / age does not end")?;
+        timeout(FILTER_TIMEOUT, both).await.context(text!("age 没有结束", "age does not end"))?;
     // If it ended early, its own reason says more than the pipe that broke.
     Age(age).ended().await?;
     written.and(read)?;
@@ -101,8 +103,8 @@ async fn filter(mut command: Command, bytes: &[u8]) -> Result<Vec<u8>> {
 }
 
 fn start(command: &mut Command) -> Result<Child> {
-    command.stderr(Stdio::piped()).kill_on_drop(true).spawn().context(
-        "无法运行 age，请先安装：apt-get install age / cannot run the program age; install it first: \
-         apt-get install age",
-    )
+    command.stderr(Stdio::piped()).kill_on_drop(true).spawn().context(text!(
+        "无法运行 age，请先安装：apt-get install age",
+        "cannot run the program age; install it first: apt-get install age"
+    ))
 }

@@ -21,6 +21,7 @@ use weir_core::config::Config;
 use weir_core::config::backup::BackupConfig;
 use weir_core::consensus::Consensus;
 use weir_model::id::{Hash, NodeId};
+use weir_model::{both, text};
 
 use super::files::STATUS_FILE;
 use super::status::{BackupReport, BackupStatus};
@@ -132,8 +133,10 @@ impl DailyBackup {
             Ok(outcome) => self.note(asked, outcome.unwrap_or_else(|gone| Err(gone.to_string()))),
             Err(_) => {
                 give_up.cancel();
-                let why = "备份 20 小时仍未完成；请检查备份盘 / a backup took more than 20 hours; check \
-                           its disk";
+                let why = both!(
+                    "备份 20 小时仍未完成；请检查备份盘",
+                    "a backup took more than 20 hours; check its disk"
+                );
                 self.note(asked, Err(why.into()));
                 // A thread that a disk holds cannot be ended, and must not get a second beside it.
                 let _ended = stop.run_until_cancelled(ended).await;
@@ -148,10 +151,10 @@ impl DailyBackup {
         stop: CancellationToken,
     ) -> Result<BackupJob> {
         let view = consensus.view().borrow().clone();
-        let cluster = view.state.cluster.as_ref().context(
-            "本节点尚未收到集群的数据；请查看 weir status / this node has not heard from its cluster yet; \
-             see weir status",
-        )?;
+        let cluster = view.state.cluster.as_ref().context(text!(
+            "本节点尚未收到集群的数据；请查看 weir status",
+            "this node has not heard from its cluster yet; see weir status"
+        ))?;
         // A node that takes this one's name must never prune its backups, so the ids are in it.
         let cluster: String = cluster.id.to_string().chars().take(8).collect();
         let name = format!("{}-{me}-{cluster}", self.config.name);

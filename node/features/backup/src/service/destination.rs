@@ -11,6 +11,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, Result, anyhow, ensure};
 use rustix::fs::{Advice, fadvise};
 use weir_model::id::Hash;
+use weir_model::{Text, text};
 
 use super::format::{BackupIndex, FORMAT};
 
@@ -23,10 +24,12 @@ const FILE_MAX_BYTES: u64 = 1 << 30;
 
 /// A file that is not what its name says.
 #[derive(Debug, thiserror::Error)]
-#[error(
-    "备份文件 {path} 已损坏或缺失（{why}）；请用 --number 换用另一次备份 / the backup is damaged in its \
-     file {path} ({why}); use another one, with --number"
-)]
+#[error("{}", text!(
+    "备份文件 {path} 已损坏或缺失（{why}）；请用 --number 换用另一次备份",
+    "the backup is damaged in its file {path} ({why}); use another one, with --number",
+    path = .path.display(),
+    why = Text::read(.why)
+))]
 pub(crate) struct DamagedFile {
     pub(crate) path: PathBuf,
     why: String,
@@ -70,9 +73,10 @@ impl Destination {
     /// [`DamagedFile`], or it is of a later release.
     pub(crate) fn index(&self, name: IndexName) -> Result<BackupIndex> {
         let index = serde_json::from_slice(&read_checked(self.index_path(name), name.1)?).ok();
-        index.filter(|index: &BackupIndex| index.format == FORMAT).context(
-            "这份备份由更新的 weir 写成；请先升级 / this backup was written by a newer weir; upgrade first",
-        )
+        index.filter(|index: &BackupIndex| index.format == FORMAT).context(text!(
+            "这份备份由更新的 weir 写成；请先升级",
+            "this backup was written by a newer weir; upgrade first"
+        ))
     }
 
     pub(crate) fn pack(&self, file: Hash) -> Result<Vec<u8>, DamagedFile> {
@@ -111,9 +115,11 @@ impl Destination {
         write().map_err(|error| self.unusable(&error))?;
         ensure!(
             read_checked(path.to_owned(), hash).is_ok(),
-            "{0} 写入后读回不符；请更换备份盘 / {0} reads back otherwise than it was written; replace the \
-             backup's disk",
-            path.display()
+            text!(
+                "{path} 写入后读回不符；请更换备份盘",
+                "{path} reads back otherwise than it was written; replace the backup's disk",
+                path = path.display()
+            )
         );
         Ok(())
     }
@@ -166,7 +172,7 @@ impl Destination {
             ),
             _ => ("无法读写；请检查其磁盘", "cannot be read or written; check its disk"),
         };
-        anyhow!("{0} {zh} / {0} {en} ({error})", self.0.display())
+        anyhow!(text!([("{path} {zh}", "{path} {en}"), " ({error})"], path = self.0.display()))
     }
 }
 

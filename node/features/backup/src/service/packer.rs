@@ -6,6 +6,7 @@ use anyhow::{Result, ensure};
 use tokio::runtime::Runtime;
 use tokio_util::sync::CancellationToken;
 use weir_model::id::Hash;
+use weir_model::text;
 
 use super::age;
 use super::destination::Destination;
@@ -43,7 +44,7 @@ pub(crate) struct Packer<'a> {
 }
 
 pub(crate) fn must_go_on(stop: &CancellationToken) -> Result<()> {
-    ensure!(!stop.is_cancelled(), "备份已中止 / the backup was stopped");
+    ensure!(!stop.is_cancelled(), text!("备份已中止", "the backup was stopped"));
     Ok(())
 }
 

@@ -12,14 +12,17 @@ use weir_consensus::disk::RocksDisk;
 use weir_consensus::site::{self, Newest};
 use weir_consensus::store::PackedState;
 use weir_model::id::Hash;
+use weir_model::{Text, const_text, text};
 
 use super::destination::{Destination, paths_in, sync_folder};
 use super::format::{Manifest, Pack, chunk_id};
 use super::scope::BackupScope;
 use super::{age, chunks, files};
 
-const MISFIT: &str = "备份的索引与内容不符；请用 --number 换用另一次备份 / the backup is damaged: its index \
-                      does not fit its contents; use another one, with --number";
+const MISFIT: Text = const_text!(
+    "备份的索引与内容不符；请用 --number 换用另一次备份",
+    "the backup is damaged: its index does not fit its contents; use another one, with --number"
+);
 
 pub(crate) struct SavedBackup {
     destination: Destination,
@@ -36,19 +39,22 @@ fn find(folder: &Path) -> Result<Destination> {
         return Ok(named);
     }
     let shown = folder.display();
-    let below =
-        paths_in(folder).with_context(|| format!("读不了 {shown} / cannot read {shown}"))?;
+    let below = paths_in(folder).with_context(|| text!("读不了 {shown}", "cannot read {shown}"))?;
     let mut below: Vec<_> =
         below.into_iter().map(Destination).filter(Destination::has_backups).collect();
     if below.len() > 1 {
         let names: BTreeSet<_> = below.iter().map(|one| one.0.display().to_string()).collect();
         let names = Vec::from_iter(names).join("\n");
-        bail!(
-            "这里有多个节点的备份，请指明其一 / several nodes have backups here; name one:\n{names}"
-        );
+        bail!(text!([
+            ("这里有多个节点的备份，请指明其一", "several nodes have backups here; name one:"),
+            "\n{names}"
+        ]));
     }
     below.pop().with_context(|| {
-        format!("{shown} 中没有备份，请核对目录 / there is no backup in {shown}; check which folder it is")
+        text!(
+            "{shown} 中没有备份，请核对目录",
+            "there is no backup in {shown}; check which folder it is"
+        )
     })
 }
 
@@ -60,7 +66,7 @@ impl SavedBackup {
         let name = all.iter().rfind(|(one, _)| number.is_none_or(|number| number == *one));
         let name = *name.with_context(|| {
             let numbers: Vec<u64> = all.iter().map(|(number, _)| *number).collect();
-            format!("没有这一次备份，现有 {numbers:?} / there is no such backup, only {numbers:?}")
+            text!("没有这一次备份，现有 {numbers:?}", "there is no such backup, only {numbers:?}")
         })?;
         let index = destination.index(name)?;
         let manifest = age::decrypt(key, &destination.pack(index.manifest)?).await?;
@@ -168,10 +174,11 @@ impl SavedBackup {
     }
 }
 
-fn unwritten(path: &Path) -> String {
-    format!(
-        "写不了 {0}，请检查磁盘空间 / cannot write {0}; check the room on its disk",
-        path.display()
+fn unwritten(path: &Path) -> Text {
+    text!(
+        "写不了 {path}，请检查磁盘空间",
+        "cannot write {path}; check the room on its disk",
+        path = path.display()
     )
 }
 

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use weir_model::id::WallMs;
+use weir_model::{Text, const_text, text};
 use weir_ops::BackupCondition;
 use weir_ops::doctor::BACKUP_AGE_MAX_S;
 
@@ -9,8 +10,10 @@ const BACKUP_INTERVAL_MS: u64 = 24 * 3_600_000;
 /// A clock that is corrected by less than this costs no backup.
 const CLOCK_STEP_MAX_MS: u64 = 3_600_000;
 
-pub(crate) const NOT_SET_UP: &str = "本节点没有每日备份；请在配置文件中写入 [backup]，然后重启节点 / this \
-    node makes no daily backup; write [backup] into its file, then restart the node";
+pub(crate) const NOT_SET_UP: Text = const_text!(
+    "本节点没有每日备份；请在配置文件中写入 [backup]，然后重启节点",
+    "this node makes no daily backup; write [backup] into its file, then restart the node"
+);
 
 /// A backup that was written and read back.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -84,7 +87,8 @@ impl BackupStatus {
             (zh, en)
         });
         let (zh, en): (Vec<_>, Vec<_>) = unread.into_iter().chain(damaged).unzip();
-        let found = (!zh.is_empty()).then(|| format!("{} / {}", zh.join("。"), en.join(". ")));
+        let found = (!zh.is_empty())
+            .then(|| text!("{zh}", "{en}", zh = zh.join("。"), en = en.join(". ")).to_string());
         found.or_else(|| last.unpruned.clone())
     }
 

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use weir_http::problem::Problem;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::CameraId;
+use weir_model::text;
 use weir_video::WatchState;
 use weir_video::webrtc::{OfferError, ViewerAnswer};
 
@@ -100,18 +101,16 @@ pub fn unseen(camera: &str, why: CameraUnavailable) -> Problem {
     match why {
         CameraUnavailable::NoCamera => problems::camera_unknown(camera),
         CameraUnavailable::NoBrowsers => problems::no_pictures(),
-        CameraUnavailable::Picture(full) => Problem::busy(full.to_string()),
+        CameraUnavailable::Picture(full) => Problem::busy(full),
         CameraUnavailable::Offer(error) => match error {
-            OfferError::Full(_) | OfferError::Busy | OfferError::Stopped => {
-                Problem::busy(error.to_string())
-            }
-            OfferError::NoPicture(_) => Problem::busy(error.to_string()),
+            OfferError::Full(_) | OfferError::Busy | OfferError::Stopped => Problem::busy(error),
+            OfferError::NoPicture(_) => Problem::busy(error),
             OfferError::TooLong
             | OfferError::Broken(_)
             | OfferError::NoVideo
             | OfferError::NoAudio
             | OfferError::NoOpus
-            | OfferError::NoH264 => Problem::bad_request(error.to_string()),
+            | OfferError::NoH264 => Problem::bad_request(error),
         },
     }
 }
@@ -133,9 +132,10 @@ pub async fn answered(
 ) -> Result<ViewerAnswer, Problem> {
     let kind = headers.get(header::CONTENT_TYPE).and_then(|kind| kind.to_str().ok());
     if kind.is_none_or(|kind| !kind.starts_with(SDP)) {
-        return Err(Problem::bad_request(
-            "请求体应为 application/sdp / the body must be application/sdp",
-        ));
+        return Err(Problem::bad_request(text!(
+            "请求体应为 application/sdp",
+            "the body must be application/sdp"
+        )));
     }
     let id = named(camera)?;
     api.video.offer(&id, offer).await.map_err(|why| unseen(camera, why))

@@ -6,6 +6,7 @@ use clap::Subcommand;
 use weir_http::cli::client::Client;
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
+use weir_http::tr;
 
 use crate::api::cameras::{CameraAnswer, CamerasAnswer};
 
@@ -14,14 +15,14 @@ pub async fn run(command: CameraCommand) -> Result<()> {
     let client = Client::new(&target.socket, &target.asking);
     let all: CamerasAnswer = client.get("/api/v1/cameras").await?;
     show(target.asking.output, &all, |all| match all.cameras.is_empty() {
-        true => "目录中没有摄像机 / the directory has no cameras".into(),
+        true => tr!("目录中没有摄像机", "the directory has no cameras"),
         false => all.cameras.iter().map(line).collect(),
     })
 }
 
 fn line(camera: &CameraAnswer) -> String {
     let age = camera.age_ms.map(|ms| format!(" {}.{} s", ms / 1_000, ms % 1_000 / 100));
-    let said = camera.said.as_ref().map(|said| format!("  {} / {}", said.zh, said.en));
+    let said = camera.said.as_ref().map(|said| format!("  {said}"));
     format!(
         "{:<20} {:<6} {:<12} {:>3} {}{}{}\n",
         camera.id,

@@ -24,6 +24,7 @@ use weir_http::signed_by::SignedBy;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::{Directory, Level};
 use weir_model::id::{CameraId, PlanId, RecordId, StationId};
+use weir_model::text;
 
 use crate::alarms::inputs::INPUT;
 use crate::service::lost_sites::{CUT_OFF, SITE_LOST};
@@ -177,9 +178,16 @@ pub(crate) async fn list(
 }
 
 fn unknown() -> Problem {
-    let detail =
-        "没有这条告警，请刷新；见 weir alarm list / there is no such alarm; see weir alarm list";
-    Problem::new(StatusCode::NOT_FOUND, "alarm-unknown", "告警不存在 / no such alarm", detail)
+    let detail = text!(
+        "没有这条告警，请刷新；见 weir alarm list",
+        "there is no such alarm; see weir alarm list"
+    );
+    Problem::new(
+        StatusCode::NOT_FOUND,
+        "alarm-unknown",
+        text!("告警不存在", "no such alarm"),
+        detail,
+    )
 }
 
 pub(crate) async fn acknowledge(
@@ -207,9 +215,9 @@ pub(crate) async fn shelve(
     let raised = known.raised.ok_or_else(unknown)?;
     may_command(&directory, &who, raised.cause.home.as_ref().unwrap_or(&raised.site))?;
     if minutes > SHELVED_MINUTES_MAX {
-        return Err(Problem::bad_request(format!(
-            "最多搁置 {SHELVED_MINUTES_MAX} 分钟，请缩短 / an alarm is shelved for {SHELVED_MINUTES_MAX} \
-             minutes at most; choose less"
+        return Err(Problem::bad_request(text!(
+            "最多搁置 {SHELVED_MINUTES_MAX} 分钟，请缩短",
+            "an alarm is shelved for {SHELVED_MINUTES_MAX} minutes at most; choose less"
         )));
     }
     let reason = limited("reason", &reason, (minutes > 0).into(), REASON_CHARS_MAX)?;
@@ -228,14 +236,14 @@ pub(crate) async fn set_input(
     let (directory, own) = (api.directory(), &api.config.site);
     let Some(input) = directory.alarm_input(&id).filter(|input| input.site.as_ref() == Some(own))
     else {
-        let detail = format!(
-            "本站点没有告警输入 {id:?}；请核对，或发往其所在站点的节点 / this site has no alarm input {id:?}; check it, \
-             or send it to a node of its site"
+        let detail = text!(
+            "本站点没有告警输入 {id:?}；请核对，或发往其所在站点的节点",
+            "this site has no alarm input {id:?}; check it, or send it to a node of its site"
         );
         return Err(Problem::new(
             StatusCode::NOT_FOUND,
             "alarm-input-unknown",
-            "输入不存在 / no such input",
+            text!("输入不存在", "no such input"),
             detail,
         ));
     };

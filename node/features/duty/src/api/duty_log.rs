@@ -14,6 +14,7 @@ use weir_http::rights::readable_sites;
 use weir_http::signed_by::SignedBy;
 use weir_model::id::WallMs;
 use weir_model::journal::{FactBody, FactId};
+use weir_model::text;
 use weir_rules::shift::{
     AdditionKind, AuthoredText, LogChannel, LogEntry, ReportTopic, ShiftChange, SiteShift,
 };
@@ -121,9 +122,10 @@ impl DutyRequest<'_> {
         let shift = self.shift(named).await?;
         match shift.planned.starts <= self.now {
             true => Ok(shift),
-            false => Err(conflict(
-                "该班次尚未开始，请写入当前班次 / that shift has not begun; use the current one",
-            )),
+            false => Err(conflict(text!(
+                "该班次尚未开始，请写入当前班次",
+                "that shift has not begun; use the current one"
+            ))),
         }
     }
 
@@ -248,8 +250,7 @@ pub(crate) async fn write(
         limited("handler", &request.handler, 0, NAME_CHARS_MAX)?,
     ];
     let source = request.source.as_deref().map(str::parse::<FactId>).transpose();
-    let source =
-        source.map_err(|no| Problem::bad_request(no.to_string()))?.map(|id| id.to_string());
+    let source = source.map_err(Problem::bad_request)?.map(|id| id.to_string());
     if !shift.record.entries.contains_key(&entry) {
         shift.record.check_room().map_err(Problem::against_rule)?;
         // A browser's clock may be ahead.

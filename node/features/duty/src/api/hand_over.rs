@@ -18,6 +18,7 @@ use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::Element;
 use weir_model::id::{RecordId, StationId};
 use weir_model::record::RecordState;
+use weir_model::text;
 use weir_rules::gate_order::{GateOrder, OrderState, OrderWording};
 use weir_rules::response::ResponseDeclaration;
 use weir_rules::shift::{
@@ -292,9 +293,9 @@ impl DutyRequest<'_> {
         if let Some(OpenItem { text_zh, text_en, .. }) =
             open.iter().find(|one| !seen.contains(&one.key))
         {
-            return Err(conflict(format!(
-                "有新的未结事项：{text_zh}。请阅读后重新签字 / something more is open: {text_en}. Read it and \
-                 sign again"
+            return Err(conflict(text!(
+                "有新的未结事项：{text_zh}。请阅读后重新签字",
+                "something more is open: {text_en}. Read it and sign again"
             )));
         }
         Ok(open)
@@ -317,10 +318,10 @@ pub(crate) async fn sign(
     if !asked.hand_over(&shift, &asked.shift_at(shift.planned.ends).await?).may_sign.contains(&role)
     {
         let (zh, en) = signer_role(role);
-        return Err(conflict(format!(
-            "您现在不能作为{zh}签字：须是该班次的本人且尚未签过，领导最后签；替班请先登记 / you cannot sign as {en} \
-             now: you must hold that role in the shift and not have signed yet, and the leader \
-             cannot sign first; if you stand in, enter that first"
+        return Err(conflict(text!(
+            "您现在不能作为{zh}签字：须是该班次的本人且尚未签过，领导最后签；替班请先登记",
+            "you cannot sign as {en} now: you must hold that role in the shift and not have \
+             signed yet, and the leader cannot sign first; if you stand in, enter that first"
         )));
     }
     let open = asked.seen_items(&open).await?;

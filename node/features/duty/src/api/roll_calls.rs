@@ -13,6 +13,7 @@ use weir_http::rights::may_command;
 use weir_http::signed_by::SignedBy;
 use weir_model::directory::{Directory, ROLL_CALL_SITES_MAX};
 use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
+use weir_model::text;
 use weir_rules::roll_call::{Attendance, RollCall};
 
 use crate::service::roll_calls;
@@ -152,9 +153,9 @@ pub(crate) async fn call(
     }
     let sites = if sites.is_empty() { usual } else { sites };
     if !(1..=ROLL_CALL_SITES_MAX).contains(&sites.len()) {
-        return Err(Problem::bad_request(format!(
-            "一次点名 1 至 {ROLL_CALL_SITES_MAX} 个站点，请指定站点 / a roll call takes 1 to \
-             {ROLL_CALL_SITES_MAX} sites; name them"
+        return Err(Problem::bad_request(text!(
+            "一次点名 1 至 {ROLL_CALL_SITES_MAX} 个站点，请指定站点",
+            "a roll call takes 1 to {ROLL_CALL_SITES_MAX} sites; name them"
         )));
     }
     let id = RecordId(key(&headers)?.0);

@@ -10,6 +10,7 @@ use weir_http::problem::Problem;
 use weir_http::site_asker::SiteAsker;
 use weir_messages::api::faxes::FaxAsker;
 use weir_model::id::{PersonId, SiteId, WallMs};
+use weir_model::text;
 use weir_rules::shift::{ShiftChange, SiteShift};
 
 use super::duty_log::ShiftDetail;
@@ -103,9 +104,10 @@ impl<'a> DutyRequest<'a> {
 
     pub(crate) async fn shift_at(&self, at: WallMs) -> Result<SiteShift, Problem> {
         if at.since(self.now) > AHEAD_MAX_MS {
-            return Err(Problem::bad_request(
-                "时间太远，请核对 / that is too far ahead; check the time",
-            ));
+            return Err(Problem::bad_request(text!(
+                "时间太远，请核对",
+                "that is too far ahead; check the time"
+            )));
         }
         Ok(self.api.records.shift(&self.directory, &self.site, at).await?)
     }
@@ -113,8 +115,10 @@ impl<'a> DutyRequest<'a> {
     /// As a path names it.
     pub(crate) async fn shift(&self, named: &str) -> Result<SiteShift, Problem> {
         let at = if named == "now" { Ok(self.now) } else { named.parse().map(WallMs) };
-        let unread =
-            "班次应为 now 或毫秒时间 / give the shift as `now` or as a time in milliseconds";
+        let unread = text!(
+            "班次应为 now 或毫秒时间",
+            "give the shift as `now` or as a time in milliseconds"
+        );
         self.shift_at(at.map_err(|_| Problem::bad_request(unread))?).await
     }
 
@@ -164,8 +168,9 @@ pub(crate) async fn list(
     let asked = DutyRequest::new(&api, &site, &headers)?;
     let days = range.days.unwrap_or(7);
     if !(1..=DAYS_MAX).contains(&days) {
-        return Err(Problem::bad_request(format!(
-            "days 须为 1 至 {DAYS_MAX} / days must be 1 to {DAYS_MAX}"
+        return Err(Problem::bad_request(text!(
+            "days 须为 1 至 {DAYS_MAX}",
+            "days must be 1 to {DAYS_MAX}"
         )));
     }
     let schedule = asked.directory.duty_schedule(&asked.site).unwrap_or_default();

@@ -7,6 +7,7 @@ use weir_http::cli::client::{Client, escaped};
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
 use weir_http::input::SwitchChange;
+use weir_http::tr;
 use weir_model::directory::Keyword;
 
 use crate::api::alarms::{AlarmAnswer, AlarmsAnswer, InputState, ShelveRequest};
@@ -18,7 +19,7 @@ pub async fn alarm(command: AlarmCommand) -> Result<()> {
             let client = Client::new(&target.socket, &target.asking);
             let all: AlarmsAnswer = client.get("/api/v1/alarms").await?;
             show(target.asking.output, &all, |all| match all.alarms.is_empty() {
-                true => "没有告警 / no alarms".into(),
+                true => tr!("没有告警", "no alarms"),
                 false => all.alarms.iter().map(line).collect(),
             })
         }
@@ -74,7 +75,7 @@ fn line(alarm: &AlarmAnswer) -> String {
             .as_ref()
             .map(|one| format!("  搁置至 shelved until {}", local_time::shown(one.until_ms))),
     );
-    format!("{text}\n  {text_zh} / {text_en}\n")
+    tr!(["{text}\n  ", ("{text_zh}", "{text_en}"), "\n"])
 }
 
 pub async fn emergency(command: EmergencyCommand) -> Result<()> {
@@ -97,7 +98,7 @@ pub async fn emergency(command: EmergencyCommand) -> Result<()> {
         format!("{}  战时模式 emergency mode  {since}  {by}\n", one.site)
     };
     show(target.asking.output, &now, |now| match now.sites.is_empty() {
-        true => "没有站点处于战时模式 / no site is in emergency mode".into(),
+        true => tr!("没有站点处于战时模式", "no site is in emergency mode"),
         false => now.sites.iter().map(line).collect(),
     })
 }

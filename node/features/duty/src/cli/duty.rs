@@ -7,6 +7,7 @@ use weir_http::cli::client::{Client, escaped};
 use weir_http::cli::output::show;
 use weir_http::input::TextRequest;
 use weir_http::status::StatusAnswer;
+use weir_http::tr;
 
 use super::duty_args::{DutyCommand, OneShift};
 use crate::api::duty_log::{AdditionRequest, LogEntryAnswer, LogEntryRequest, ShiftDetail};
@@ -54,7 +55,7 @@ pub async fn run(command: DutyCommand) -> Result<()> {
             let all: ShiftsAnswer = shift.client().get(&path).await?;
             show(shift.target.asking.output, &all, |all| match all.of.scheduled {
                 true => all.shifts.iter().map(line).collect(),
-                false => "请先在目录中添加 [[duty]] / add a [[duty]] to the directory".into(),
+                false => tr!("请先在目录中添加 [[duty]]", "add a [[duty]] to the directory"),
             })
         }
         DutyCommand::Show(shift) => shift.print(&shift.get().await?),
@@ -98,7 +99,7 @@ pub async fn run(command: DutyCommand) -> Result<()> {
             let all: RollCallsAnswer =
                 Client::new(&target.socket, &target.asking).get("/api/v1/roll-calls").await?;
             show(target.asking.output, &all, |all| match all.roll_calls.is_empty() {
-                true => "尚未点名 / no roll call yet".into(),
+                true => tr!("尚未点名", "no roll call yet"),
                 false => all.roll_calls.iter().map(table).collect(),
             })
         }
@@ -143,7 +144,7 @@ fn entry(entry: &LogEntryAnswer) -> String {
 fn detail(shift: &ShiftDetail) -> String {
     let mut text = format!("{}  {}", shift.of.site, line(&shift.shift));
     if shift.is_withheld {
-        text += "无权查看该站的值班日志 / you may not read this site's duty log\n";
+        text += &tr!([("无权查看该站的值班日志", "you may not read this site's duty log"), "\n"]);
     }
     for (topic, report) in &shift.reports {
         let (zh, en) = report_topic(*topic);
@@ -171,7 +172,7 @@ fn table(roll_call: &RollCallAnswer) -> String {
         format!("{}  {}  {by}\n", local_time::shown(roll_call.called.at_ms), roll_call.site);
     for row in &roll_call.rows {
         let ((zh, en), name) = (attendance(row.state), row.name.as_deref().unwrap_or_default());
-        text += &format!("  {}  {zh} / {en}  {name}\n", row.site);
+        text += &tr!(["  {site}  ", ("{zh}", "{en}"), "  {name}\n"], site = row.site);
     }
     text
 }

@@ -12,6 +12,7 @@ use weir_http::problem::Problem;
 use weir_model::directory::{Endpoint, Level, Sound, StarCode, narrow};
 use weir_model::id::Extension;
 use weir_model::intent::{IntentBody, IntentRefusal, Mode, Priority};
+use weir_model::text;
 
 use super::trunks::TrunkPasswordSaved;
 use crate::broadcast::selection::{Selection, SelectionError, SitePart};
@@ -85,12 +86,10 @@ fn select(
     let (who, agreed) = (person(core, headers)?, core.consensus.view().borrow().state.clone());
     Selection::new(&agreed, &who, zones, what).map_err(|error| match &error {
         SelectionError::Zone(zone) => Problem::zone_unknown(zone),
-        SelectionError::NotUpgraded => Problem::not_upgraded(error.to_string()),
+        SelectionError::NotUpgraded => Problem::not_upgraded(error),
         SelectionError::Random => Problem::no_randomness(),
-        SelectionError::Refused(IntentRefusal::Denied(_)) => Problem::denied(error.to_string()),
-        SelectionError::Sites | SelectionError::Refused(_) => {
-            Problem::bad_request(error.to_string())
-        }
+        SelectionError::Refused(IntentRefusal::Denied(_)) => Problem::denied(error),
+        SelectionError::Sites | SelectionError::Refused(_) => Problem::bad_request(error),
     })
 }
 
@@ -104,17 +103,19 @@ pub(crate) async fn order(
         (Some(text), None) => Sound::Text(text.split_whitespace().collect::<Vec<_>>().join(" ")),
         (None, Some(audio)) => Sound::Audio(parse("audio", &audio)?),
         _ => {
-            return Err(Problem::bad_request(
-                "text 和 audio 须填且只填一个 / give either text or audio",
-            ));
+            return Err(Problem::bad_request(text!(
+                "text 和 audio 须填且只填一个",
+                "give either text or audio"
+            )));
         }
     };
     let what = (sound, order.repeat.unwrap_or(1), order.priority.into());
     let Selection { who, parts, .. } = select(&api, &headers, &order.zones, what)?;
     let Ok([SitePart { site, broadcast, .. }]) = <[SitePart; 1]>::try_from(parts) else {
-        return Err(Problem::bad_request(
-            "这些广播区分属多个站点，请每个站点各发一次 / these zones are of several sites; send one order for each",
-        ));
+        return Err(Problem::bad_request(text!(
+            "这些广播区分属多个站点，请每个站点各发一次",
+            "these zones are of several sites; send one order for each"
+        )));
     };
     if let (Mode::Real, Sound::Audio(audio)) = (order.mode, &broadcast.sound) {
         api.directory()
@@ -148,21 +149,22 @@ pub(crate) async fn set_pin(
     let is_here = directory.endpoint(&speaker).map(Endpoint::site) == Some(&api.config.site);
     let is_dialled = is_here && directory.dial_up(&speaker).is_some();
     let Some(telephony) = api.telephony.as_ref().filter(|_| is_dialled) else {
-        return Err(Problem::bad_request(format!(
-            "{speaker} 不是本站以 [[dial_up]] 接入的扬声器，请在其所在站点的节点上执行 / {speaker} is no \
-             [[dial_up]] loudspeaker of this site; run this at a node of its own site"
+        return Err(Problem::bad_request(text!(
+            "{speaker} 不是本站以 [[dial_up]] 接入的扬声器，请在其所在站点的节点上执行",
+            "{speaker} is no [[dial_up]] loudspeaker of this site; run this at a node of its own \
+             site"
         )));
     };
     let pin: String = narrow(&request.pin).chars().filter(|key| *key != ' ').collect();
     if pin.len() > PIN_KEYS_MAX
         || !pin.chars().all(|key| key.is_ascii_digit() || "*#,".contains(key))
     {
-        return Err(Problem::bad_request(format!(
-            "PIN 最多 {PIN_KEYS_MAX} 位，只能含数字、*、# 和表示停顿一秒的逗号 / a PIN has up to \
-             {PIN_KEYS_MAX} digits, *, # and commas, which are pauses of a second"
+        return Err(Problem::bad_request(text!(
+            "PIN 最多 {PIN_KEYS_MAX} 位，只能含数字、*、# 和表示停顿一秒的逗号",
+            "a PIN has up to {PIN_KEYS_MAX} digits, *, # and commas, which are pauses of a second"
         )));
     }
     let saved = telephony.trunk_passwords.set(&api.sites, speaker, pin).await;
-    let silent = saved.map_err(|error| Problem::bad_request(error.to_string()))?;
+    let silent = saved.map_err(Problem::bad_request)?;
     Ok(Json(TrunkPasswordSaved { silent }))
 }

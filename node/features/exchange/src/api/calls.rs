@@ -108,7 +108,7 @@ pub(crate) async fn end(
         sites: api.sites.clone(),
         sounds: api.sounds.clone(),
     };
-    release.end(call, who).await.map_err(|why| Problem::denied(why.to_string()))?;
+    release.end(call, who).await.map_err(Problem::denied)?;
     Ok(Json(CallOver { id }))
 }
 

@@ -15,6 +15,7 @@ use weir_http::problem::Problem;
 use weir_media::conference::{ConferenceError, Invited};
 use weir_model::directory::{Directory, StepKind, is_room};
 use weir_model::id::{ConferenceId, PersonId, SiteId};
+use weir_model::text;
 
 use super::conferences::invited;
 use crate::conferences::ManualConference;
@@ -48,12 +49,8 @@ pub(crate) struct Opened {
     pub(crate) number: String,
 }
 
-fn bad(words: &str) -> Problem {
-    Problem::bad_request(words.to_owned())
-}
-
 pub fn member_count() -> Problem {
-    bad("请给出 1 至 64 人 / name 1 to 64 people")
+    Problem::bad_request(text!("请给出 1 至 64 人", "name 1 to 64 people"))
 }
 
 pub(crate) async fn open(
@@ -122,7 +119,7 @@ pub async fn convene(
     }
     opened.map_err(|error| problems::conference(&error))?;
     if by.is_some() {
-        let note = format!("发起会商 {number} / opened conference {number}");
+        let note = text!("发起会商 {number}", "opened conference {number}").to_string();
         // People are rung already, and a slow disk must not hold up whoever has called them.
         let site = api.site.clone();
         api.sites.tasks.spawn(async move {
@@ -141,19 +138,22 @@ fn read(
     asked: &OpenAsked,
 ) -> Result<ManualConference, Problem> {
     if asked.room.as_deref().is_some_and(|room| !is_room(room)) {
-        return Err(bad("会商室号为 500 至 599 / a room is 500 to 599"));
+        return Err(Problem::bad_request(text!("会商室号为 500 至 599", "a room is 500 to 599")));
     }
     if asked.members.len() > MEMBERS_MAX {
         return Err(member_count());
     }
     let confirm = match asked.confirm {
         Some(key @ 0..=9) => char::from_digit(u32::from(key), 10),
-        Some(_) => return Err(bad("按键为 0 至 9 / the key is 0 to 9")),
+        Some(_) => return Err(Problem::bad_request(text!("按键为 0 至 9", "the key is 0 to 9"))),
         None => None,
     };
     let site = &core.config.site;
     if !directory.sites.contains_key(site) {
-        return Err(bad("本站不在目录中 / this site is not in the directory"));
+        return Err(Problem::bad_request(text!(
+            "本站不在目录中",
+            "this site is not in the directory"
+        )));
     }
     let number = asked.room.as_ref().and_then(|room| directory.room_number(site, room));
     let named = asked.members.iter().map(|named| invited(directory, &core.config, named));

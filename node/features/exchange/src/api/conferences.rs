@@ -13,6 +13,7 @@ use weir_media::conference::{
 };
 use weir_model::directory::Directory;
 use weir_model::id::{ConferenceId, PersonId, SiteId};
+use weir_model::{both, text};
 
 use crate::state::{ExchangeApi, Shared};
 use crate::{conferences, problems};
@@ -200,7 +201,7 @@ fn read(
 ) -> Result<FocusCommand, Problem> {
     let who = || {
         asked.who.clone().ok_or_else(|| {
-            let words = "请说明是谁 / say who it is about";
+            let words = both!("请说明是谁", "say who it is about");
             Problem::bad_request(words.to_owned())
         })
     };
@@ -214,9 +215,10 @@ fn read(
         "invite" => FocusCommand::Invite(invited(directory, config, &who()?)?),
         "end" => FocusCommand::End,
         other => {
-            let words = format!(
-                "没有操作 {other:?}；可用 mute、mute-all、lecture、lock、remove、redial、invite、end / \
-                 no order {other:?}; there are mute, mute-all, lecture, lock, remove, redial, \
+            let words = text!(
+                "没有操作 {other:?}；可用 mute、mute-all、lecture、lock、remove、redial、invite、\
+                 end",
+                "no order {other:?}; there are mute, mute-all, lecture, lock, remove, redial, \
                  invite, end"
             );
             return Err(Problem::bad_request(words));

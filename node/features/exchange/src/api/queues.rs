@@ -11,6 +11,7 @@ use weir_http::problem::Problem;
 use weir_media::queue::{AgentReport, AgentStatus, QueueOverview};
 use weir_model::directory::{AgentChoice, CallQueue, Directory, PauseReason};
 use weir_model::id::Extension;
+use weir_model::text;
 
 use crate::state::{ExchangeApi, Shared};
 use crate::telephony::hotline::{AgentError, choice_words};
@@ -210,7 +211,7 @@ pub(crate) async fn set(
     Json(change): Json<AgentChange>,
 ) -> Result<Json<AgentState>, Problem> {
     let who = author(&api, &headers)?.person;
-    let refused = |error: AgentError| Problem::bad_request(error.to_string());
+    let refused = |error: AgentError| Problem::bad_request(error);
     let no_agent = || refused(AgentError::NoAgent(number.clone()));
     let hotline = &api.telephony.as_ref().ok_or_else(no_agent)?.hotline;
     let choice = match change {
@@ -221,7 +222,9 @@ pub(crate) async fn set(
     hotline.choose(&number, choice, Duration::ZERO).await.map_err(refused)?;
     let (zh, en) = choice_words(choice);
     // The choice holds though the journal is busy.
-    if let Err(error) = api.site.note(who, format!("{number}：{zh} / {en}")).await {
+    if let Err(error) =
+        api.site.note(who, text!(["{number}：", ("{zh}", "{en}")]).to_string()).await
+    {
         tracing::warn!(%error, "日志繁忙，一次设置未能记录 / a setting found no room in the journal");
     }
     Ok(Json(AgentState::from(&hotline.agent(&number).ok_or_else(no_agent)?)))

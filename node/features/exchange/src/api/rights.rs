@@ -5,6 +5,7 @@ use axum::extract::Path;
 use weir_http::problem::Problem;
 use weir_http::rights::{Asker, RightResult};
 use weir_model::directory::Action;
+use weir_model::text;
 
 use super::conferences::{self, OrderAsked};
 use crate::state::ExchangeApi;
@@ -32,7 +33,7 @@ pub(crate) fn record_call(asker: &Asker<'_, ExchangeApi>, Path(id): Path<String>
     let may = [&call.from].into_iter().chain(&call.by).any(is_own)
         || asker.directory.hears_recordings(&asker.person, &api.config.site);
     may.then_some(()).ok_or_else(|| {
-        Problem::denied("您只能给自己的通话录音 / you may record your own calls only")
+        Problem::denied(text!("您只能给自己的通话录音", "you may record your own calls only"))
     })
 }
 

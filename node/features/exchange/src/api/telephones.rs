@@ -11,6 +11,7 @@ use weir_http::decision::author;
 use weir_http::problem::Problem;
 use weir_model::directory::{ExtensionKind, ExtensionRecord, ForwardWhen, plain_number};
 use weir_model::id::Extension;
+use weir_model::text;
 
 use crate::problems;
 use crate::state::{ExchangeApi, Shared};
@@ -78,9 +79,9 @@ fn own<'n>(
     let known = known.ok_or_else(|| problems::telephone_unknown(number))?;
     let here = api.telephony.as_deref().filter(|_| known.site == api.config.site);
     let elsewhere = || {
-        Problem::bad_request(format!(
-            "{number} 是 {site} 的话机，请在该站点设置 / {number} is a telephone of {site}; set it at a \
-             node there",
+        Problem::bad_request(text!(
+            "{number} 是 {site} 的话机，请在该站点设置",
+            "{number} is a telephone of {site}; set it at a node there",
             site = known.site
         ))
     };
@@ -137,10 +138,12 @@ pub(crate) async fn set(
     let settings = before.with(&new);
     let number: Extension = known.number.clone();
     let kept = telephony.numbers.set(&api.sites, &number, settings).await;
-    kept.map_err(|error| problems::not_forwarded(&error.to_string()))?;
+    kept.map_err(problems::not_forwarded)?;
     for (zh, en) in changes(&old, &new) {
         // The setting holds though the journal is busy.
-        if let Err(error) = api.site.note(who.clone(), format!("{number}：{zh} / {en}")).await {
+        if let Err(error) =
+            api.site.note(who.clone(), text!(["{number}：", ("{zh}", "{en}")]).to_string()).await
+        {
             tracing::warn!(%error, "日志繁忙，一次设置未能记录 / a setting found no room in the journal");
         }
     }

@@ -10,6 +10,7 @@ use weir_http::problem::Problem;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::{Change, ChangeSet, Directory, ExtensionRecord, Record, Trunk};
 use weir_model::id::Extension;
+use weir_model::text;
 use weir_sip::{CarrierStatus, LineState};
 
 use crate::problems;
@@ -70,9 +71,7 @@ fn word(state: LineState) -> &'static str {
 /// Why a line is down.
 pub fn fault(state: LineState) -> Option<BilingualText> {
     let LineState::Down(fault) = state else { return None };
-    let said = fault.to_string();
-    let (zh, en) = said.split_once(" / ").unwrap_or((&said, &said));
-    Some(BilingualText { zh: zh.into(), en: en.into() })
+    Some(BilingualText::read(&fault.to_string()))
 }
 
 fn answer(
@@ -147,20 +146,20 @@ pub(crate) async fn set_password(
     let site = directory.extensions.get(&number).map(|line| line.site.clone());
     let telephony = api.telephony.as_ref().filter(|_| site.as_ref() == Some(&api.config.site));
     let Some(telephony) = telephony else {
-        return Err(Problem::bad_request(format!(
-            "线路 {number} 属于其他站点，请在该站点的节点上执行 / {number} is a line of another site; run \
-             this at one of that site's nodes"
+        return Err(Problem::bad_request(text!(
+            "线路 {number} 属于其他站点，请在该站点的节点上执行",
+            "{number} is a line of another site; run this at one of that site's nodes"
         )));
     };
     if trunk.account.is_none() {
-        return Err(Problem::bad_request(format!(
-            "线路 {number} 没有 account，无须密码；向本站注册的网关用 weir secret make / {number} has \
-             no `account` and needs no password; a gateway that registers here gets one from weir \
-             secret make"
+        return Err(Problem::bad_request(text!(
+            "线路 {number} 没有 account，无须密码；向本站注册的网关用 weir secret make",
+            "{number} has no `account` and needs no password; a gateway that registers here gets \
+             one from weir secret make"
         )));
     }
     let saved = telephony.trunk_passwords.set(&api.sites, number, request.password).await;
-    let silent = saved.map_err(|error| Problem::bad_request(error.to_string()))?;
+    let silent = saved.map_err(Problem::bad_request)?;
     Ok(Json(TrunkPasswordSaved { silent }))
 }
 
@@ -174,9 +173,9 @@ pub(crate) async fn set_back(
     let directory = api.consensus.view().borrow().state.directory.clone();
     let (number, trunk) = named(&directory, &number)?;
     if !trunk.is_exchange() {
-        return Err(Problem::bad_request(format!(
-            "线路 {number} 没有填 extensions，不通往其他交换机 / {number} has no `extensions`, so it does not \
-             lead to another exchange"
+        return Err(Problem::bad_request(text!(
+            "线路 {number} 没有填 extensions，不通往其他交换机",
+            "{number} has no `extensions`, so it does not lead to another exchange"
         )));
     }
     let changed = Trunk { back: request.back, ..trunk }.resource(&number);

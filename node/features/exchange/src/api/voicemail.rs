@@ -130,6 +130,6 @@ pub(crate) async fn remove(
 
 impl From<VoicemailError> for Problem {
     fn from(error: VoicemailError) -> Self {
-        problems::voice_message(matches!(error, VoicemailError::Unknown), error.to_string())
+        problems::voice_message(matches!(error, VoicemailError::Unknown), error)
     }
 }

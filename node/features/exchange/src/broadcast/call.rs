@@ -20,6 +20,7 @@ use weir_media::paging::RemoteVoice;
 use weir_media::recording::{CallRecorder, JoinedConversation, RecordingSubject};
 use weir_media::rtp::mixer::{LocalParticipant, MixerFrame};
 use weir_media::{LIVE_MAX_MS, VoiceFrame, is_quiet};
+use weir_model::both;
 use weir_model::directory::{Level, Sound, StarCode};
 use weir_model::id::{ConversationId, PersonId};
 
@@ -36,10 +37,14 @@ const WORD_FRAMES: usize = 3;
 const BEFORE_WORD_FRAMES: usize = 12;
 const FRAMES_WAITING_MAX: usize = 64;
 
-const NOBODYS: &str = "本话机不属于任何人，不能喊话；请用本人的话机或控制台 / this telephone is nobody's and \
-                       pages no zone; use your own, or the console";
-const STALE: &str =
-    "所选广播区已失效，请重新按下喊话 / this choice of zones has expired; press the key again";
+const NOBODYS: &str = both!(
+    "本话机不属于任何人，不能喊话；请用本人的话机或控制台",
+    "this telephone is nobody's and pages no zone; use your own, or the console"
+);
+const STALE: &str = both!(
+    "所选广播区已失效，请重新按下喊话",
+    "this choice of zones has expired; press the key again"
+);
 const UNHEARD: &str = "没有听到声音，未广播，请检查话筒。Nothing was heard, so nothing was paged.";
 const NOT_PLAYING: &str =
     "喇叭没有在播放，喊话已结束。No loudspeaker is playing. The page has ended.";

@@ -12,6 +12,7 @@ use weir_model::directory::{Level, Sound};
 use weir_model::format::SEALED_LEVEL;
 use weir_model::id::{IntentId, PersonId, SiteId, ZoneId};
 use weir_model::intent::{Broadcast, IntentRefusal};
+use weir_model::text;
 
 use super::feeds::voice_key;
 
@@ -37,13 +38,23 @@ pub(crate) struct Selection {
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum SelectionError {
-    #[error("没有广播区 {0}，请核对 / there is no zone {0}; check it")]
+    #[error("{}", text!(
+        "没有广播区 {what}，请核对",
+        "there is no zone {what}; check it",
+        what = .0
+    ))]
     Zone(String),
-    #[error("请选择 1 至 {SITES_MAX} 个站点的广播区 / choose zones of 1 to {SITES_MAX} sites")]
+    #[error("{}", text!(
+        "请选择 1 至 {SITES_MAX} 个站点的广播区",
+        "choose zones of 1 to {SITES_MAX} sites"
+    ))]
     Sites,
     #[error("{NOT_UPGRADED}")]
     NotUpgraded,
-    #[error("本机无法生成随机数，请检查系统 / this machine gives no random numbers; check it")]
+    #[error("{}", text!(
+        "本机无法生成随机数，请检查系统",
+        "this machine gives no random numbers; check it"
+    ))]
     Random,
     #[error("{0}")]
     Refused(IntentRefusal),

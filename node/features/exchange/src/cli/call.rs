@@ -5,6 +5,7 @@ use clap::Subcommand;
 use weir_http::cli::client::Client;
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
+use weir_http::tr;
 use weir_model::directory::claimed;
 
 use crate::api::calls::{CallAnswer, CallOver};
@@ -15,14 +16,16 @@ pub async fn run(command: CallCommand) -> Result<()> {
             let client = Client::new(&target.socket, &target.asking);
             let calls: Vec<CallAnswer> = client.get("/api/v1/calls").await?;
             show(target.asking.output, &calls, |calls| match calls.is_empty() {
-                true => "没有通话 / no calls".into(),
+                true => tr!("没有通话", "no calls"),
                 false => calls.iter().map(line).collect(),
             })
         }
         CallCommand::End { target, id } => {
             let client = Client::new(&target.socket, &target.asking);
             let over: CallOver = client.delete(&format!("/api/v1/calls/{id}")).await?;
-            show(target.asking.output, &over, |over| format!("{} 已结束 / ended", over.id))
+            show(target.asking.output, &over, |over| {
+                tr!(["{id} ", ("已结束", "ended")], id = over.id)
+            })
         }
     }
 }

@@ -4,6 +4,7 @@ use anyhow::Result;
 use weir_http::cli::client::Client;
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
+use weir_http::tr;
 
 use super::conference_args::{ConferenceCommand, OnOff};
 use crate::api::conference_opening::{OpenAsked, Opened};
@@ -16,7 +17,7 @@ pub async fn run(command: ConferenceCommand) -> Result<()> {
             let client = Client::new(&target.socket, &target.asking);
             let all: Vec<ConferenceAnswer> = client.get("/api/v1/conferences").await?;
             show(target.asking.output, &all, |all| match all.is_empty() {
-                true => "没有会商 / no conferences".into(),
+                true => tr!("没有会商", "no conferences"),
                 false => all.iter().map(head).collect(),
             })
         }
@@ -33,7 +34,7 @@ pub async fn run(command: ConferenceCommand) -> Result<()> {
                 OpenAsked { room: Some(room).filter(|room| room != "free"), members, confirm };
             let opened: Opened = client.post("/api/v1/conferences", &asked).await?;
             show(target.asking.output, &opened, |one| {
-                format!("{} 已召集 / opened {}", one.id, one.number)
+                tr!(["{id} ", ("已召集", "opened"), " {number}"], id = one.id, number = one.number)
             })
         }
         C::Mute { target, room, who } => order(&target, &room, "mute", who, true).await,
@@ -62,7 +63,7 @@ async fn order(
     let word = if word == "mute" && who.is_none() { "mute-all" } else { word };
     let asked = OrderAsked { order: word.into(), who, on };
     let done: Ordered = client.post(&format!("/api/v1/conferences/{room}/orders"), &asked).await?;
-    show(target.asking.output, &done, |one| format!("{} 已下达 / ordered", one.id))
+    show(target.asking.output, &done, |one| tr!(["{id} ", ("已下达", "ordered")], id = one.id))
 }
 
 fn head(one: &ConferenceAnswer) -> String {

@@ -3,6 +3,7 @@
 use anyhow::Result;
 use weir_http::cli::client::{Client, escaped};
 use weir_http::cli::output::show;
+use weir_http::tr;
 use weir_model::directory::{Keyword, PauseReason, plain_number};
 
 use super::queue_args::{OneAgent, PauseArg, QueueCommand};
@@ -14,7 +15,7 @@ pub async fn run(command: QueueCommand) -> Result<()> {
             let all: QueuesAnswer =
                 Client::new(&target.socket, &target.asking).get("/api/v1/queues").await?;
             return show(target.asking.output, &all, |all| match all.queues.is_empty() {
-                true => "目录中没有 [[queue]] / the directory has no [[queue]]".into(),
+                true => tr!("目录中没有 [[queue]]", "the directory has no [[queue]]"),
                 false => all.queues.iter().map(lines).collect(),
             });
         }
@@ -61,7 +62,11 @@ fn lines(queue: &QueueAnswer) -> String {
     let QueueAnswer { number, name, site, target_s, figures, .. } = queue;
     let mut text = format!("{number}  {name}  {site}\n");
     if !queue.is_whole {
-        text += "  联系不上该站点，只显示本站 / its site is out of reach; this site only\n";
+        text += &tr!([
+            "  ",
+            ("联系不上该站点，只显示本站", "its site is out of reach; this site only"),
+            "\n"
+        ]);
     }
     text += &format!(
         "  排队 waiting {}  最久 longest {} s\n  今日 today: 接听 answered {}  {target_s} 秒内 in time {}  \

@@ -4,6 +4,7 @@ use anyhow::Result;
 use weir_http::cli::client::{Client, escaped};
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
+use weir_http::tr;
 use weir_model::directory::Keyword;
 use weir_rules::talk::TalkCallKind;
 
@@ -63,7 +64,7 @@ pub async fn run(command: TalkCommand) -> Result<()> {
         TalkCommand::Calls(target) => {
             let all: TalkCallsAnswer = client(&target).get(CALLS).await?;
             return show(target.asking.output, &all, |all| match all.calls.is_empty() {
-                true => "还没有呼叫 / no calls yet".into(),
+                true => tr!("还没有呼叫", "no calls yet"),
                 false => all.calls.iter().map(call_heading).collect(),
             });
         }
@@ -113,9 +114,12 @@ fn group_lines(group: &TalkGroupAnswer) -> String {
         text += &format!("  已桥接 bridged to {bridge}");
     }
     if let Some(floor) = group.floor.as_ref().filter(|floor| floor.is_cut) {
-        text += &format!(
-            "  链路中断，由 {0} 分配话权 / cut off: {0} grants the floor",
-            floor.granted_by
+        text += &tr!(
+            [
+                "  ",
+                ("链路中断，由 {granted_by} 分配话权", "cut off: {granted_by} grants the floor")
+            ],
+            granted_by = floor.granted_by
         );
     }
     if let Some(speaker) = group.floor.as_ref().and_then(|floor| floor.speaker.as_ref()) {
@@ -136,8 +140,10 @@ fn group_lines(group: &TalkGroupAnswer) -> String {
 
 fn overview(all: &TalkAnswer) -> String {
     if all.groups.is_empty() && all.radios.is_empty() {
-        return "目录中没有 [[talk_group]] 或 [[radio]]，或本节点没有 [sip] / the directory has no \
-            [[talk_group]] or [[radio]], or this node has no [sip]".into();
+        return tr!(
+            "目录中没有 [[talk_group]] 或 [[radio]]，或本节点没有 [sip]",
+            "the directory has no [[talk_group]] or [[radio]], or this node has no [sip]"
+        );
     }
     let radios = all.radios.iter().map(|radio| {
         let (state, cost) = (radio.state.map_or("–", state), cost(radio.cost_fen));

@@ -4,6 +4,8 @@ use anyhow::{Context, Result};
 use weir_http::cli::client::Client;
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
+use weir_http::tr;
+use weir_model::text;
 
 use super::conference_args::OnOff;
 use super::telephone_args::{TelephoneCommand, TelephoneSettingArgs};
@@ -15,7 +17,7 @@ pub async fn run(command: TelephoneCommand) -> Result<()> {
         TelephoneCommand::List { target } => {
             let all = list(&target).await?;
             show(target.asking.output, &all, |all| match all.telephones.is_empty() {
-                true => "本站没有话机 / this site has no telephones".into(),
+                true => tr!("本站没有话机", "this site has no telephones"),
                 false => all.telephones.iter().map(line).collect(),
             })
         }
@@ -54,8 +56,10 @@ async fn set(target: &Target, number: &str, asked: TelephoneSettingArgs) -> Resu
     };
     let client = Client::new(&target.socket, &target.asking);
     let path = format!("/api/v1/telephones/{number}");
-    let now: TelephoneAnswer =
-        client.put_json(&path, &settings).await.context("未作更改 / nothing was changed")?;
+    let now: TelephoneAnswer = client
+        .put_json(&path, &settings)
+        .await
+        .context(text!("未作更改", "nothing was changed"))?;
     show(target.asking.output, &now, line)
 }
 

@@ -7,6 +7,8 @@ use weir_http::cli::output::show;
 use weir_http::cli::secret_input;
 use weir_http::cli::target::Target;
 use weir_http::directory_edit::Edited;
+use weir_http::tr;
+use weir_model::text;
 
 use crate::api::trunks::{
     BackRequest, TrunkAnswer, TrunkPasswordRequest, TrunkPasswordSaved, TrunksAnswer,
@@ -27,14 +29,18 @@ async fn list(target: &Target) -> Result<()> {
     let client = Client::new(&target.socket, &target.asking);
     let all: TrunksAnswer = client.get("/api/v1/trunks").await?;
     show(target.asking.output, &all, |all| match all.trunks.is_empty() {
-        true => "目录中没有外线 / the directory has no lines outside".into(),
+        true => tr!("目录中没有外线", "the directory has no lines outside"),
         false => all.trunks.iter().map(line).collect(),
     })
 }
 
 fn line(trunk: &TrunkAnswer) -> String {
-    let back = if trunk.back { "  ← 已切回 / back at the old exchange" } else { "" };
-    let said = trunk.said.as_ref().map(|said| format!("  {} / {}", said.zh, said.en));
+    let back = if trunk.back {
+        tr!(["  ", ("← 已切回", "back at the old exchange")])
+    } else {
+        String::new()
+    };
+    let said = trunk.said.as_ref().map(|said| format!("  {said}"));
     format!(
         "{:<8} {:<6} {:<9} {:>3}/{:<3} {}{back}{}\n",
         trunk.number,
@@ -51,7 +57,7 @@ async fn password(target: &Target, number: &str, remove: bool) -> Result<()> {
     let password = if remove { String::new() } else { secret_input::of_a_device()? };
     anyhow::ensure!(
         remove || !password.is_empty(),
-        "密码为空，未作更改 / no password was given, nothing changed"
+        text!("密码为空，未作更改", "no password was given, nothing changed")
     );
     let client = Client::new(&target.socket, &target.asking);
     let request = TrunkPasswordRequest { password };
@@ -62,10 +68,10 @@ async fn password(target: &Target, number: &str, remove: bool) -> Result<()> {
 
 pub fn saved(saved: &TrunkPasswordSaved) -> String {
     match saved.silent.is_empty() {
-        true => "已保存 / saved".into(),
+        true => tr!("已保存", "saved"),
         false => {
             let silent = saved.silent.join(", ");
-            format!("已保存；{silent} 联通后自动获取 / saved; {silent} will get it when reachable")
+            tr!("已保存；{silent} 联通后自动获取", "saved; {silent} will get it when reachable")
         }
     }
 }
@@ -76,11 +82,13 @@ async fn turn(target: &Target, number: &str, back: bool) -> Result<()> {
         client.put_json(&format!("/api/v1/trunks/{number}/back"), &BackRequest { back }).await?;
     show(target.asking.output, &edited, |_| match back {
         true => {
-            "其分机均改由旧交换机接通 / its numbers are called at the old exchange again".into()
+            tr!("其分机均改由旧交换机接通", "its numbers are called at the old exchange again")
         }
         false => {
-            "已在本系统注册的分机由本系统接通 / extensions that are registered here ring here again"
-                .into()
+            tr!(
+                "已在本系统注册的分机由本系统接通",
+                "extensions that are registered here ring here again"
+            )
         }
     })
 }

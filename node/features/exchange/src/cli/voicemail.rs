@@ -4,6 +4,8 @@ use anyhow::{Context, Result};
 use chrono::{DateTime, Local};
 use weir_http::cli::client::Client;
 use weir_http::cli::output::{show, show_saved};
+use weir_http::tr;
+use weir_model::text;
 
 use super::voicemail_args::VoicemailCommand;
 use crate::api::voicemail::{VoiceMessageAnswer, VoiceMessagesAnswer};
@@ -14,15 +16,16 @@ pub async fn run(command: VoicemailCommand) -> Result<()> {
             let client = Client::new(&target.socket, &target.asking);
             let all: VoiceMessagesAnswer = client.get("/api/v1/voicemail").await?;
             show(target.asking.output, &all, |all| match all.messages.is_empty() {
-                true => "没有留言 / no messages".into(),
+                true => tr!("没有留言", "no messages"),
                 false => all.messages.iter().map(line).collect(),
             })
         }
         VoicemailCommand::Save { target, id, file } => {
             let client = Client::new(&target.socket, &target.asking);
             let sound = client.bytes(&format!("/api/v1/voicemail/{id}/sound")).await?;
-            std::fs::write(&file, sound)
-                .with_context(|| format!("无法写入 / cannot write {}", file.display()))?;
+            std::fs::write(&file, sound).with_context(|| {
+                text!([("无法写入", "cannot write"), " {file}"], file = file.display())
+            })?;
             show_saved(target.asking.output, &file);
             Ok(())
         }
@@ -30,7 +33,9 @@ pub async fn run(command: VoicemailCommand) -> Result<()> {
             let client = Client::new(&target.socket, &target.asking);
             let removed: VoiceMessageAnswer =
                 client.delete(&format!("/api/v1/voicemail/{id}")).await?;
-            show(target.asking.output, &removed, |one| format!("已删除 / removed {}", line(one)))
+            show(target.asking.output, &removed, |one| {
+                tr!([("已删除", "removed"), " {line}"], line = line(one))
+            })
         }
     }
 }

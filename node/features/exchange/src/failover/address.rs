@@ -11,14 +11,17 @@ use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::process::{Child, Command};
 use tokio::time::timeout;
 use weir_core::config::pair::PairConfig;
+use weir_model::{both, text};
 
 /// Lets sockets wait at an address that is the other node's now.
 const NONLOCAL: &str = "/proc/sys/net/ipv4/ip_nonlocal_bind";
-const NO_RIGHT: &str = "[pair] 需要移动地址的权限：在 /etc/systemd/system/weir.service.d/pair.conf \
-     的 [Service] 下写入 AmbientCapabilities=CAP_NET_ADMIN CAP_NET_RAW，再执行 \
-     systemctl daemon-reload / [pair] needs the right to move the address: write \
-     AmbientCapabilities=CAP_NET_ADMIN CAP_NET_RAW under [Service] in \
-     /etc/systemd/system/weir.service.d/pair.conf, then systemctl daemon-reload";
+const NO_RIGHT: &str = both!(
+    "[pair] 需要移动地址的权限：在 /etc/systemd/system/weir.service.d/pair.conf 的 [Service] \
+     下写入 AmbientCapabilities=CAP_NET_ADMIN CAP_NET_RAW，再执行 systemctl daemon-reload",
+    "[pair] needs the right to move the address: write AmbientCapabilities=CAP_NET_ADMIN \
+     CAP_NET_RAW under [Service] in /etc/systemd/system/weir.service.d/pair.conf, then systemctl \
+     daemon-reload"
+);
 /// `$0` is the address with its prefix, `$1` the interface. A service manager that stops
 /// the whole group must not leave the address behind.
 const HOLD: &str = r#"trap '' TERM INT HUP
@@ -54,7 +57,7 @@ pub(crate) async fn ready(pair: &PairConfig) -> anyhow::Result<()> {
         [("ip", "iproute2"), ("ping", "iputils-ping"), ("arping", "iputils-arping")]
     {
         run(program, &["-V"]).await.with_context(|| {
-            format!("缺少 {program}，请安装 {package} / {program} is missing; install {package}")
+            text!("缺少 {program}，请安装 {package}", "{program} is missing; install {package}")
         })?;
     }
     // Changes nothing, but only whoever may move addresses is allowed to do it.
@@ -71,8 +74,10 @@ pub(crate) async fn ready(pair: &PairConfig) -> anyhow::Result<()> {
     let here = ip(&["-o", "address", "show", "dev", interface, "to", &own]).await?;
     ensure!(
         !here.trim().is_empty(),
-        "网络接口 {interface} 上没有本机地址 {own}，见 [pair] / {own} is no address of the interface \
-         {interface}; [pair] names both"
+        text!(
+            "网络接口 {interface} 上没有本机地址 {own}，见 [pair]",
+            "{own} is no address of the interface {interface}; [pair] names both"
+        )
     );
     // What a life before may have left, if the host lost power or killed everything.
     let _mostly_not_there = run("ip", &["address", "delete", &address, "dev", interface]).await?;
@@ -97,8 +102,11 @@ impl ServiceAddressGuard {
             .context("no answer")??;
         ensure!(
             line.trim() == "held",
-            "本机无法占用地址 {0} / the host refuses the address {0}",
-            pair.address
+            text!(
+                "本机无法占用地址 {address}",
+                "the host refuses the address {address}",
+                address = pair.address
+            )
         );
         Ok(Self(child))
     }

@@ -26,6 +26,7 @@ use weir_core::config::pair::PairConfig;
 use weir_media::call::CallState;
 use weir_media::failover::{HandoverMessage, PairRole, ServiceClaim};
 use weir_model::cluster::decision::Member;
+use weir_model::text;
 use weir_sip::SavedBinding;
 
 use self::handover::HandoverState;
@@ -73,27 +74,37 @@ pub fn check(config: &Config) -> anyhow::Result<()> {
     let sip = config.sip.as_ref().map(|sip| sip.listen.ip());
     ensure!(
         sip == Some(IpAddr::V4(pair.address.ip)),
-        "[pair] 的 address 须与 [sip] 的 listen 相同 / [pair] address and [sip] listen must be the same \
-         address; telephones find the site there"
+        text!(
+            "[pair] 的 address 须与 [sip] 的 listen 相同",
+            "[pair] address and [sip] listen must be the same address; telephones find the site \
+             there"
+        )
     );
     let here = [pair.own, pair.partner, pair.address.ip];
     let distinct = here[0] != here[1] && !here[..2].contains(&here[2]);
     ensure!(
         distinct && !pair.witnesses.is_empty(),
-        "[pair] 需要三个不同的地址 own、partner、address，以及至少一个 witnesses（如网关） / \
-         [pair] needs three different addresses, own, partner and address, and at least one of \
-         witnesses, such as the gateway"
+        text!(
+            "[pair] 需要三个不同的地址 own、partner、address，以及至少一个 witnesses（如网关）",
+            "[pair] needs three different addresses, own, partner and address, and at least one \
+             of witnesses, such as the gateway"
+        )
     );
     ensure!(
         pair.guardian.is_none_or(|guardian| here[..2].contains(&guardian)),
-        "[pair] 的 guardian 应为 own 或 partner 之一，即位于其他站点的那个节点 / [pair] guardian must \
-         be own or partner: whichever of the two nodes stands at another site"
+        text!(
+            "[pair] 的 guardian 应为 own 或 partner 之一，即位于其他站点的那个节点",
+            "[pair] guardian must be own or partner: whichever of the two nodes stands at another \
+             site"
+        )
     );
     ensure!(
         pair.guardian.is_none() || config.satellite.is_none(),
-        "卫星站点不能有 guardian：两个节点的心跳每天需要数百 MB；请在本站点增设第二个节点 / \
-         a site behind a satellite cannot have a guardian: their beats would cost hundreds of \
-         MB a day; give the site a second node of its own"
+        text!(
+            "卫星站点不能有 guardian：两个节点的心跳每天需要数百 MB；请在本站点增设第二个节点",
+            "a site behind a satellite cannot have a guardian: their beats would cost hundreds of \
+             MB a day; give the site a second node of its own"
+        )
     );
     Ok(())
 }

@@ -11,6 +11,7 @@ use weir_media::call::{CallerAuthentication, Declined, Origin, RoomCall, Routing
 use weir_media::leg::RadioDialler;
 use weir_media::rtp::Ports;
 use weir_media::talk::{OutgoingRadioCall, SavedTalkMember};
+use weir_model::both;
 use weir_model::directory::{Keying, Numbering, RadioKind};
 use weir_rules::talk::TALK_CODE;
 
@@ -23,11 +24,15 @@ use super::{Talk, TalkSetup};
 const WAITING_CALLS_MAX: usize = 256;
 /// A little longer than the radio is rung.
 const RADIO_TIMEOUT: Duration = RING_TIMEOUT.saturating_add(Duration::from_secs(2));
-const NO_MEMBER: &str = "本机不是该通话组的成员，请联系调度员 / this telephone is not a member of that talk \
-    group; ask a dispatcher";
-const ENDED: &str = "该临时组或桥接已结束 / that temporary group or bridge has ended";
-const RADIO_OFFLINE: &str = "电台网关未连接，请检查其电源和注册 / the radio's gateway is not connected; \
-    check its power and registration";
+const NO_MEMBER: &str = both!(
+    "本机不是该通话组的成员，请联系调度员",
+    "this telephone is not a member of that talk group; ask a dispatcher"
+);
+const ENDED: &str = both!("该临时组或桥接已结束", "that temporary group or bridge has ended");
+const RADIO_OFFLINE: &str = both!(
+    "电台网关未连接，请检查其电源和注册",
+    "the radio's gateway is not connected; check its power and registration"
+);
 
 fn declined(code: u16, reason: &str) -> Declined {
     Declined { code, reason: reason.into() }

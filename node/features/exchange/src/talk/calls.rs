@@ -9,6 +9,7 @@ use weir_core::clock_and_random;
 use weir_core::records::RecordChange;
 use weir_model::directory::{Dialled, Directory, GRANTING_SITES_MAX, SiteClass};
 use weir_model::id::{PersonId, RecordId, SiteId};
+use weir_model::text;
 use weir_rules::talk::{
     BridgeRefusal, CALL_MEMBERS_MAX, TalkCall, TalkCallEvent, TalkCallKind, TalkCallOrder,
 };
@@ -25,24 +26,33 @@ const OPEN_CALLS_MAX: usize = CALLS_MAX / 4;
 
 #[derive(Debug, thiserror::Error)]
 pub enum TalkError {
-    #[error("没有通话组 {0}，请核对号码 / there is no talk group {0}; check the number")]
+    #[error("{}", text!(
+        "没有通话组 {what}，请核对号码",
+        "there is no talk group {what}; check the number",
+        what = .0
+    ))]
     NoGroup(String),
-    #[error(
-        "没有这次呼叫，或已结束；请刷新页面，或查看 weir talk calls / there is no such talk call, or it has ended; \
-         reload the page, or see weir talk calls"
-    )]
+    #[error("{}", text!(
+        "没有这次呼叫，或已结束；请刷新页面，或查看 weir talk calls",
+        "there is no such talk call, or it has ended; reload the page, or see weir talk calls"
+    ))]
     NoCall,
-    #[error(
-        "{0} 不是话机、电台或本站能拨打的外线号码；通话组只能加入桥接 / {0} is no telephone, radio or number \
-         outside that this site can call; a talk group can only be part of a bridge"
-    )]
+    #[error("{}", text!(
+        "{what} 不是话机、电台或本站能拨打的外线号码；通话组只能加入桥接",
+        "{what} is no telephone, radio or number outside that this site can call; a talk group \
+         can only be part of a bridge",
+        what = .0
+    ))]
     NoMember(String),
-    #[error("请选择 2 至 {CALL_MEMBERS_MAX} 个成员 / choose 2 to {CALL_MEMBERS_MAX} members")]
+    #[error("{}", text!(
+        "请选择 2 至 {CALL_MEMBERS_MAX} 个成员",
+        "choose 2 to {CALL_MEMBERS_MAX} members"
+    ))]
     MemberCount,
-    #[error(
-        "已有 {OPEN_CALLS_MAX} 个组呼、临时组和桥接，请先结束一些 / {OPEN_CALLS_MAX} talk calls are \
-         open; end some first"
-    )]
+    #[error("{}", text!(
+        "已有 {OPEN_CALLS_MAX} 个组呼、临时组和桥接，请先结束一些",
+        "{OPEN_CALLS_MAX} talk calls are open; end some first"
+    ))]
     Full,
     #[error(transparent)]
     Loop(#[from] BridgeRefusal),

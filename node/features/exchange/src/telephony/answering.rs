@@ -13,6 +13,7 @@ use weir_core::sounds::Sounds;
 use weir_media::ivr::IvrCall;
 use weir_media::leg::Dialler;
 use weir_media::recording::CallRecorder;
+use weir_model::both;
 use weir_model::directory::StarCode;
 
 use super::activity::TelephoneActivity;
@@ -24,7 +25,7 @@ const SUPERVISORS_MAX: usize = 32;
 const BROADCASTS_MAX: usize = 32;
 const READINGS_MAX: usize = 32;
 const TAKER_TIMEOUT: Duration = Duration::from_millis(500);
-const BUSY: &str = "本站繁忙，请稍后再拨 / this site is busy; dial again in a moment";
+const BUSY: &str = both!("本站繁忙，请稍后再拨", "this site is busy; dial again in a moment");
 
 pub(crate) struct Answering {
     pub(crate) mailboxes: mpsc::Sender<IvrCall>,

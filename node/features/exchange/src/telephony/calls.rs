@@ -28,6 +28,7 @@ use weir_model::directory::{
     Dialled, Directory, EMERGENCY, ExtensionKind, Numbering, StarCode, Trunk,
 };
 use weir_model::id::{Extension, NodeId, SiteId, WallMs};
+use weir_model::{both, text};
 
 use super::activity::TelephoneActivity;
 use super::refused::Refusals;
@@ -42,9 +43,11 @@ const EMERGENCY_GROUP_TIMEOUT_MS: u64 = 12_000;
 /// Telephones that an emergency call begins to ring at once.
 const EMERGENCY_PHONES_AT_ONCE_MAX: usize = 16;
 const TALK_GROUP_NOT_FROM_HERE: &str =
-    "通话组只能由成员直接拨打 / a talk group is dialled directly, by its members";
-const FAX_NOT_FROM_HERE: &str = "传真号码只能在其所在站点直接拨打，请改拨其外线号码 / a fax number is dialled \
-                                 directly, at its own site; use its outside number";
+    both!("通话组只能由成员直接拨打", "a talk group is dialled directly, by its members");
+const FAX_NOT_FROM_HERE: &str = both!(
+    "传真号码只能在其所在站点直接拨打，请改拨其外线号码",
+    "a fax number is dialled directly, at its own site; use its outside number"
+);
 
 /// Asks the directory as it is agreed on at the moment of each call. A room is entered here
 /// where this site takes part, else at its own site.
@@ -144,8 +147,10 @@ fn vouched(
     let refused = || {
         declined(
             403,
-            "主叫号码不属于来话站点，请核对通讯录 / the caller's number is not of the site that it \
-             comes from; check the directory",
+            both!(
+                "主叫号码不属于来话站点，请核对通讯录",
+                "the caller's number is not of the site that it comes from; check the directory"
+            ),
         )
     };
     let at = state.members.get(&node).map(|member| &member.site).filter(|at| *at != site);
@@ -194,8 +199,10 @@ impl Plan<'_> {
         match self.route(dialled) {
             Dialled::Room { .. } if comes_in(self.directory, from) => Err(declined(
                 403,
-                "外线不能拨入会商，请让与会者呼叫您 / conferences cannot be dialled from outside; \
-                 have somebody in it call you",
+                both!(
+                    "外线不能拨入会商，请让与会者呼叫您",
+                    "conferences cannot be dialled from outside; have somebody in it call you"
+                ),
             )),
             Dialled::Room { site, number } => Ok(Some((site, number.to_string()))),
             _ => Ok(None),
@@ -258,12 +265,18 @@ impl Plan<'_> {
                 return Ok(Some(calls_max));
             }
             Outside::National => {
-                "本机只能拨打国内号码，不能拨打国际及港澳台号码；如需开通请联系管理员 / this telephone \
-                 calls numbers of this country only; ask the administrator for calls abroad"
+                both!(
+                    "本机只能拨打国内号码，不能拨打国际及港澳台号码；如需开通请联系管理员",
+                    "this telephone calls numbers of this country only; ask the administrator for \
+                     calls abroad"
+                )
             }
             Outside::None => {
-                "本机不能拨打外线，紧急号码除外；如需开通请联系管理员 / this telephone calls no numbers \
-                 outside but emergencies; ask the administrator for more"
+                both!(
+                    "本机不能拨打外线，紧急号码除外；如需开通请联系管理员",
+                    "this telephone calls no numbers outside but emergencies; ask the \
+                     administrator for more"
+                )
             }
         };
         Err(declined(403, words))
@@ -272,7 +285,7 @@ impl Plan<'_> {
     /// What the display of whoever is called says of the caller.
     fn shown_name(&self, origin: Origin<'_>, caller: &str, label: Option<String>) -> String {
         match self.claims_inside(origin) {
-            true => format!("外线自称 {caller} / from outside, claims to be {caller}"),
+            true => text!("外线自称 {caller}", "from outside, claims to be {caller}").to_string(),
             false => label.unwrap_or_else(|| self.name_of(caller)),
         }
     }
@@ -310,10 +323,12 @@ impl Plan<'_> {
         let others = trunk.other_numbers.clone();
         // A gateway that registers here is told as ever that it is led outside no more.
         if others.is_none() && !trunk.servers.is_empty() {
-            let words = format!(
-                "号码 {called} 未分配给任何分机，请在 [[trunk]] 中填写 numbers 或 other_numbers / nobody has the \
-                 number {called}; add it to `numbers`, or set `other_numbers`, in its [[trunk]]"
-            );
+            let words = text!(
+                "号码 {called} 未分配给任何分机，请在 [[trunk]] 中填写 numbers 或 other_numbers",
+                "nobody has the number {called}; add it to `numbers`, or set `other_numbers`, in \
+                 its [[trunk]]"
+            )
+            .to_string();
             return Err(declined(404, &words));
         }
         Ok(others)
@@ -326,8 +341,11 @@ impl Plan<'_> {
             Dialled::Outside { number, .. } if is_emergency(&number) => self.for_help(&number),
             _ => Err(declined(
                 403,
-                "话机未通过验证，只能拨紧急号码，请检查账号和密码 / this telephone has shown no \
-                 password and reaches emergency numbers only; check its account",
+                both!(
+                    "话机未通过验证，只能拨紧急号码，请检查账号和密码",
+                    "this telephone has shown no password and reaches emergency numbers only; \
+                     check its account"
+                ),
             )),
         }
     }
@@ -350,7 +368,10 @@ impl Plan<'_> {
         match self.route(dialled) {
             Dialled::Local(number) if is_way_out(self.directory, number.as_str()) => Err(declined(
                 403,
-                "跨站来话只能拨本站话机 / another site's caller reaches telephones of this site only",
+                both!(
+                    "跨站来话只能拨本站话机",
+                    "another site's caller reaches telephones of this site only"
+                ),
             )),
             // A queue's caller is not forwarded with its agent's own calls.
             Dialled::Local(number) if is_claimed(number.as_str()) => Ok(Route {
@@ -366,8 +387,10 @@ impl Plan<'_> {
             Dialled::RingGroup(number) => self.lead_into_group(from, &number),
             Dialled::Elsewhere { .. } => Err(declined(
                 482,
-                "该号码不在本站，请核对通讯录版本 / the number is not of this site; compare the \
-                 directories of both",
+                both!(
+                    "该号码不在本站，请核对通讯录版本",
+                    "the number is not of this site; compare the directories of both"
+                ),
             )),
             // Its own site has no line that works, or none that takes this number.
             Dialled::Outside { number, trunks } if !comes_in(self.directory, from) => {
@@ -376,8 +399,11 @@ impl Plan<'_> {
                 if trunks.is_empty() {
                     return Err(declined(
                         403,
-                        "本站外线不供其他站点使用，请从有外线的站点拨打 / the lines of this site are not for other \
-                         sites; call from a site that has its own",
+                        both!(
+                            "本站外线不供其他站点使用，请从有外线的站点拨打",
+                            "the lines of this site are not for other sites; call from a site \
+                             that has its own"
+                        ),
                     ));
                 }
                 let groups = through(&trunks, &number, RING_TIMEOUT_MS).collect();
@@ -388,7 +414,10 @@ impl Plan<'_> {
             | Dialled::Room { .. }
             | Dialled::Zone(_) => Err(declined(
                 403,
-                "跨站来话只能拨本站话机 / another site's caller reaches telephones of this site only",
+                both!(
+                    "跨站来话只能拨本站话机",
+                    "another site's caller reaches telephones of this site only"
+                ),
             )),
         }
     }
@@ -403,13 +432,13 @@ impl Plan<'_> {
                 if groups.iter().all(|group| group.numbers.is_empty()) {
                     return Err(declined(
                         486,
-                        "值班室只有本机，无人可呼 / nobody but you is in the duty room",
+                        both!("值班室只有本机，无人可呼", "nobody but you is in the duty room"),
                     ));
                 }
                 groups
             }
             Dialled::Local(number) if number.as_str() == from => {
-                return Err(declined(486, "您拨的是本机号码 / this is your own number"));
+                return Err(declined(486, both!("您拨的是本机号码", "this is your own number")));
             }
             Dialled::Local(number) => {
                 let group = Group::new(vec![direct(&number)], RING_TIMEOUT_MS);
@@ -448,9 +477,11 @@ impl Plan<'_> {
             Dialled::Fax { .. } => return Err(declined(403, FAX_NOT_FROM_HERE)),
             Dialled::TalkGroup(_) => return Err(declined(403, TALK_GROUP_NOT_FROM_HERE)),
             Dialled::Zone(zone) => {
-                let words = format!(
-                    "{zone} 是广播区，请用本人的话机或控制台 / {zone} is a zone; use your own telephone"
-                );
+                let words = text!(
+                    "{zone} 是广播区，请用本人的话机或控制台",
+                    "{zone} is a zone; use your own telephone"
+                )
+                .to_string();
                 return Err(declined(403, &words));
             }
             // The router has led to rooms of this site before.
@@ -459,7 +490,10 @@ impl Plan<'_> {
         let groups: Vec<Group> =
             groups.into_iter().filter(|group| !group.numbers.is_empty()).collect();
         match groups.is_empty() {
-            true => Err(declined(404, "没有这个号码，请核对 / there is no such number; check it")),
+            true => Err(declined(
+                404,
+                both!("没有这个号码，请核对", "there is no such number; check it"),
+            )),
             false => Ok(Route { groups, emergency: false }),
         }
     }
@@ -476,7 +510,7 @@ impl Plan<'_> {
         if self.line(from).is_some_and(|line| !line.is_exchange()) {
             return Err(declined(
                 403,
-                "外线来话不能再拨外线 / a call from outside is not led outside again",
+                both!("外线来话不能再拨外线", "a call from outside is not led outside again"),
             ));
         }
         trunks.retain(|line| line.as_str() != from);
@@ -494,13 +528,17 @@ impl Plan<'_> {
         Err(match self.directory.trunks(self.site).is_empty() {
             true => declined(
                 480,
-                "本站没有外线，请改用手机，或从有外线的站点拨打 / this site has no line outside; use a \
-                 mobile, or call from a site that has one",
+                both!(
+                    "本站没有外线，请改用手机，或从有外线的站点拨打",
+                    "this site has no line outside; use a mobile, or call from a site that has one"
+                ),
             ),
             false => declined(
                 403,
-                "本站外线不能拨打该号码，如需开通请联系管理员 / no line of this site calls this number; \
-                 ask the administrator if it should",
+                both!(
+                    "本站外线不能拨打该号码，如需开通请联系管理员",
+                    "no line of this site calls this number; ask the administrator if it should"
+                ),
             ),
         })
     }

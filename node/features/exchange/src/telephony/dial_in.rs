@@ -14,6 +14,7 @@ use weir_consensus::store::AppliedView;
 use weir_core::config::calls::CallsConfig;
 use weir_media::call::{RefusedCall, RoomCall};
 use weir_media::conference::{ConferenceError, ConferenceOrder, Conferences, Guest};
+use weir_model::both;
 use weir_model::directory::{Action, Directory};
 use weir_model::id::{PersonId, SiteId};
 
@@ -72,8 +73,11 @@ impl DialIns {
             return Ok(());
         }
         if !may_open(&directory, &self.site, &call.from) {
-            let words = "会商尚未开始，本话机无权发起，请联系值班人员 / no conference is open in this room, \
-                         and this telephone may not open one; ask somebody on duty";
+            let words = both!(
+                "会商尚未开始，本话机无权发起，请联系值班人员",
+                "no conference is open in this room, and this telephone may not open one; ask \
+                 somebody on duty"
+            );
             return Err((403, words.into()));
         }
         let mut dice = [0; 8];

@@ -19,6 +19,7 @@ use weir_media::leg::Dialler;
 use weir_media::paging::{Pager, PagerConfig, RandomFill};
 use weir_media::rtp::{Ports, ReservedPorts};
 use weir_media::softphone::{ConsoleIncoming as FromConsole, Softphones};
+use weir_model::both;
 use weir_model::format::THIRD_LEVEL;
 use weir_model::id::CallId;
 use weir_sip::{IncomingCall, Sip};
@@ -41,7 +42,7 @@ pub(super) const INCOMING_CALLS_MAX: usize = 128;
 const SAVES_MAX: usize = 1_024;
 /// What voice needs and does not get.
 pub(super) const PORTS: &str =
-    "无法打开语音端口，请检查 [sip] rtp / cannot open the ports of voice; see to [sip] rtp";
+    both!("无法打开语音端口，请检查 [sip] rtp", "cannot open the ports of voice; see to [sip] rtp");
 /// What there is before anybody is called.
 pub(super) struct Groundwork {
     pub(super) dialler: Dialler,

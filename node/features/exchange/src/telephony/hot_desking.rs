@@ -9,6 +9,7 @@ use weir_core::login_throttle::FailureTable;
 use weir_core::password::{Password, Passwords};
 use weir_core::sites::Sites;
 use weir_media::call::Declined;
+use weir_model::both;
 use weir_model::id::Extension;
 
 use super::number_settings::{NumberSettings, NumberSettingsTable};
@@ -62,7 +63,8 @@ impl HotDesking {
         {
             let mut tries = self.tries.lock().unwrap_or_else(PoisonError::into_inner);
             if !tries.wait(telephone, now).is_zero() {
-                let words = "错误次数过多，请稍后再试 / too many wrong codes; try again later";
+                let words =
+                    both!("错误次数过多，请稍后再试", "too many wrong codes; try again later");
                 return Err(declined(403, words));
             }
             // Until it has proved right.
@@ -75,8 +77,10 @@ impl HotDesking {
         let Some(number) = number else {
             return Err(declined(
                 403,
-                "分机号或登录码不对；登录码在自己的话机上拨 *10* 设置 / number or code is wrong; the code is set \
-                 with *10* at one's own telephone",
+                both!(
+                    "分机号或登录码不对；登录码在自己的话机上拨 *10* 设置",
+                    "number or code is wrong; the code is set with *10* at one's own telephone"
+                ),
             ));
         };
         // Wrong ones before it still count: somebody may guess at others with one code of his own.
@@ -113,7 +117,7 @@ impl HotDesking {
     ) -> Result<Words, Declined> {
         let is_odd = |code: &String| !CODE_DIGITS.contains(&code.len());
         if code.as_ref().is_some_and(is_odd) {
-            let words = "登录码应为 4 至 12 位数字 / a code has 4 to 12 digits";
+            let words = both!("登录码应为 4 至 12 位数字", "a code has 4 to 12 digits");
             return Err(declined(484, words));
         }
         let sign_in = match code {

@@ -19,6 +19,7 @@ use weir_media::call;
 use weir_model::cluster::Phc;
 use weir_model::directory::{AgentChoice, ForwardWhen, StarCode};
 use weir_model::id::{Extension, Hash, WallMs};
+use weir_model::{both, text};
 
 use super::TelephonyParts;
 use super::owners::{NumberOwner, OwnedEntry};
@@ -211,19 +212,31 @@ impl NumberSettings {
 /// Why settings were not kept; nothing has changed.
 #[derive(Debug, thiserror::Error)]
 pub enum NumberSettingsError {
-    #[error(
-        "{0} 不能作为转移目标，请填写电话号码 / calls cannot be forwarded to {0}; name a telephone \
-         number"
-    )]
+    #[error("{}", text!(
+        "{what} 不能作为转移目标，请填写电话号码",
+        "calls cannot be forwarded to {what}; name a telephone number",
+        what = .0
+    ))]
     NoNumber(String),
-    #[error("{0} 不能转移到自身 / {0} cannot be forwarded to itself")]
+    #[error("{}", text!(
+        "{extension} 不能转移到自身",
+        "{extension} cannot be forwarded to itself",
+        extension = .0
+    ))]
     ToItself(Extension),
-    #[error(
-        "无应答时长应为 {min} 到 {max} 秒 / it may ring for {min} to {max} seconds before calls go on",
-        min = NO_ANSWER_TIMEOUTS.start(), max = NO_ANSWER_TIMEOUTS.end()
-    )]
+    #[error("{}", text!(
+        "无应答时长应为 {min} 到 {max} 秒",
+        "it may ring for {min} to {max} seconds before calls go on",
+        min = NO_ANSWER_TIMEOUTS.start(),
+        max = NO_ANSWER_TIMEOUTS.end()
+    ))]
     Patience,
-    #[error("无法写入 {0}：{1}；请检查磁盘 / cannot write {0}: {1}; see to the disk")]
+    #[error("{}", text!(
+        "无法写入 {path}：{error}；请检查磁盘",
+        "cannot write {path}: {error}; see to the disk",
+        path = .0.display(),
+        error = .1
+    ))]
     File(PathBuf, std::io::Error),
 }
 
@@ -282,7 +295,7 @@ impl ChangedFields {
 
 impl NumberSettingsTable {
     pub fn start(given: &TelephonyParts<'_>) -> Self {
-        let remedy = "请重新设置呼叫转移 / set forwarding again where it is needed";
+        let remedy = both!("请重新设置呼叫转移", "set forwarding again where it is needed");
         let table = SiteTable::open(&given.config.data, remedy);
         let settings = Self { table, begun_blank: Arc::default() };
         let (sites, stop) = (given.sites.clone(), given.stop.clone());

@@ -10,6 +10,7 @@ use tokio::sync::mpsc;
 use weir_consensus::disk::RocksDisk;
 use weir_consensus::site::Site;
 use weir_media::call::RefusedCall;
+use weir_model::text;
 
 /// Refusals of one device are counted over this time, and leave two lines in the journal at most.
 const COUNT_INTERVAL: Duration = Duration::from_secs(600);
@@ -73,11 +74,12 @@ impl RefusedDevices {
         let device = self.device(now, from);
         device.abroad += 1;
         if device.abroad >= CALLS_ABROAD_MIN {
-            let words = format!(
-                "十分钟内拨打国际号码 {times} 次，最近为 {called} / {times} calls abroad within ten \
-                 minutes, {called} the last",
+            let words = text!(
+                "十分钟内拨打国际号码 {times} 次，最近为 {called}",
+                "{times} calls abroad within ten minutes, {called} the last",
                 times = device.abroad
-            );
+            )
+            .to_string();
             if device.abroad == CALLS_ABROAD_MIN {
                 tracing::warn!("{from}：{words}");
             }
@@ -103,11 +105,17 @@ impl RefusedDevices {
         }
         match device.times {
             1 => Some(format!("{from} → {dialled}: {reason}")),
-            REFUSALS_MIN => Some(format!(
-                "{from} 十分钟内 {REFUSALS_MIN} 次呼叫被拒，其密码可能已泄露 / {from} was refused \
-                 {REFUSALS_MIN} calls within ten minutes; somebody else may know its password \
-                 ({dialled}: {reason})"
-            )),
+            REFUSALS_MIN => Some(
+                text!([
+                    (
+                        "{from} 十分钟内 {REFUSALS_MIN} 次呼叫被拒，其密码可能已泄露",
+                        "{from} was refused {REFUSALS_MIN} calls within ten minutes; somebody \
+                         else may know its password"
+                    ),
+                    " ({dialled}: {reason})"
+                ])
+                .to_string(),
+            ),
             _ => None,
         }
     }

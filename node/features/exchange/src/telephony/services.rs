@@ -18,6 +18,7 @@ use weir_media::ivr::IvrCall;
 use weir_media::leg::Dialler;
 use weir_model::directory::{AgentChoice, ForwardWhen, StarCode};
 use weir_model::id::Extension;
+use weir_model::{both, text};
 
 use super::TelephonyParts;
 use super::activity::TelephoneActivity;
@@ -32,7 +33,7 @@ use super::voicemail::Voicemail;
 const ANSWERED_MAX: usize = 16;
 
 const NO_CODE: &str =
-    "没有这个功能码，请核对后重拨 / there is no such service code; check it and dial again";
+    both!("没有这个功能码，请核对后重拨", "there is no such service code; check it and dial again");
 
 #[derive(Clone)]
 pub(crate) struct Services {
@@ -89,7 +90,7 @@ fn declined(code: u16, reason: &str) -> Declined {
 }
 
 fn starting() -> Declined {
-    declined(503, "本节点正在启动，请稍后再试 / this node is starting; try again shortly")
+    declined(503, both!("本节点正在启动，请稍后再试", "this node is starting; try again shortly"))
 }
 
 impl Services {
@@ -133,7 +134,8 @@ impl Services {
                 },
             };
             let Ok(permit) = permits.clone().try_acquire_owned() else {
-                let busy = "本站繁忙，请稍后再拨 / this site is busy; dial again in a moment";
+                let busy =
+                    both!("本站繁忙，请稍后再拨", "this site is busy; dial again in a moment");
                 self.tasks.spawn(async move { call.leg.refuse(503, busy).await });
                 continue;
             };
@@ -160,7 +162,7 @@ impl Services {
         match self.sounds.sentence(&agreed, format!("{zh}{en}")).await {
             Some(clips) => self.announcer.announce(call, &clips).await,
             // It is done all the same; the telephone shows it.
-            None => call.leg.refuse(480, &format!("{zh} / {en}")).await,
+            None => call.leg.refuse(480, &text!("{zh}", "{en}")).await,
         }
     }
 
@@ -178,7 +180,11 @@ impl Services {
             code => self.set(&number, code).await?,
         };
         // A full queue is in the log.
-        if self.notes.try_send(format!("{from}：{} / {}", words.0, words.1)).is_err() {
+        if self
+            .notes
+            .try_send(text!(["{from}：", ("{zh}", "{en}")], zh = words.0, en = words.1).to_string())
+            .is_err()
+        {
             tracing::warn!(
                 from,
                 "日志繁忙，一次设置未能记录 / a setting found no room in the journal"
@@ -289,9 +295,11 @@ pub(crate) fn may_forward(router: &Router, from: &str, to: &str) -> Result<(), D
         RoutingDecision::Call { route, .. } if !route.emergency && !route.needs_rights() => Ok(()),
         _ => Err(Declined {
             code: 403,
-            reason: "来话只能转移到电话号码，不能转移到紧急号码或会商 / calls are forwarded to \
-                     telephones only, not to emergency numbers or conferences"
-                .into(),
+            reason: text!(
+                "来话只能转移到电话号码，不能转移到紧急号码或会商",
+                "calls are forwarded to telephones only, not to emergency numbers or conferences"
+            )
+            .to_string(),
         }),
     }
 }

@@ -17,6 +17,7 @@ use weir_media::softphone::{
 use weir_model::cluster::State;
 use weir_model::directory::{Action, Directory, ExtensionKind, ExtensionRecord};
 use weir_model::id::{CallId, PersonId, SiteId};
+use weir_model::text;
 
 use super::number_settings::{NumberSettingsTable, TelephoneSettings};
 use super::{Telephony, roaming};
@@ -28,10 +29,10 @@ pub(crate) fn start(
     tasks: &TaskTracker,
     stop: CancellationToken,
 ) -> anyhow::Result<Softphones> {
-    let listen = config.phones().context(
-        "[webrtc] listen：控制台话机用其后一个端口，请换小一些的端口 / the console's telephone takes \
-         the port after it; choose a lower one",
-    )?;
+    let listen = config.phones().context(text!(
+        "[webrtc] listen：控制台话机用其后一个端口，请换小一些的端口",
+        "the console's telephone takes the port after it; choose a lower one"
+    ))?;
     let advertise = config.advertise.clone();
     let parts =
         PhoneParts { listen, advertise, ports, arrivals, limits: SoftphoneLimits::default() };

@@ -13,6 +13,8 @@ use weir_media::call::{CallState, CallView, Declined, Exchange, TransferTarget};
 use weir_media::ivr::{self, IvrCall, IvrEvent, IvrSession};
 use weir_media::recording::JoinedConversation;
 use weir_media::rtp::relay::{Music, Side, SupervisorHearers};
+use weir_model::bilingual::{halves, is_glued};
+use weir_model::both;
 use weir_model::directory::{Codec, StarCode, SupervisionGrant, SupervisionVerb};
 use weir_model::id::CallId;
 
@@ -24,10 +26,12 @@ const SENTENCE_TIMEOUT: Duration = Duration::from_secs(2);
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
 const ANSWER_POLL_INTERVAL: Duration = Duration::from_millis(10);
 const NOBODY_TALKS: &str =
-    "该号码现在没有通话，请直接拨打 / nobody talks at this number now; call it directly";
-const OWN_CALL: &str = "这是您自己的通话 / this is your own call";
-const UNRECORDED: &str = "日志无法写入，现在不能监听；请检查磁盘 / nobody listens while the \
-     journal cannot be written; check the disk";
+    both!("该号码现在没有通话，请直接拨打", "nobody talks at this number now; call it directly");
+const OWN_CALL: &str = both!("这是您自己的通话", "this is your own call");
+const UNRECORDED: &str = both!(
+    "日志无法写入，现在不能监听；请检查磁盘",
+    "nobody listens while the journal cannot be written; check the disk"
+);
 
 fn announcement(verb: SupervisionVerb) -> &'static str {
     match verb {
@@ -203,7 +207,7 @@ impl SupervisorCall {
     async fn release(&self, session: &mut IvrSession, talk: &CallView) {
         let directory = self.sites.agreed.borrow().state.directory.clone();
         self.exchange.end(talk.id, directory.person_at(&self.from).map(|person| person.id.clone()));
-        self.say(session, "通话已强拆 / the call is released").await;
+        self.say(session, both!("通话已强拆", "the call is released")).await;
     }
 
     async fn take_over(&self, session: &mut IvrSession, talk: &CallView) {
@@ -226,7 +230,8 @@ impl SupervisorCall {
 
     /// `words`: Chinese and English, as they are shown.
     async fn say(&self, session: &mut IvrSession, words: &str) {
-        let text = words.replacen(" / ", "。", 1);
+        let (zh, en) = halves(words);
+        let text = if is_glued(words) { format!("{zh}。{en}") } else { words.to_owned() };
         if let Some(spoken) = session.wait_for(sentence(&self.sites, &self.sounds, &text)).await {
             session.play_until_key(&spoken).await;
         }

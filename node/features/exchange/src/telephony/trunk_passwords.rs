@@ -14,6 +14,7 @@ use weir_core::clock_and_random;
 use weir_core::site_table::{SiteEntries, SiteEntry, SiteTable};
 use weir_core::sites::Sites;
 use weir_model::id::{Extension, WallMs};
+use weir_model::{both, text};
 
 use super::TelephonyParts;
 
@@ -73,18 +74,24 @@ fn is_usable(password: &str) -> bool {
 /// Why a password was not kept.
 #[derive(Debug, thiserror::Error)]
 pub enum TrunkPasswordError {
-    #[error(
-        "密码超过 {PASSWORD_BYTES_MAX} 字节或含控制字符，请核对 / the password is longer than \
-         {PASSWORD_BYTES_MAX} bytes or has control characters; check it"
-    )]
+    #[error("{}", text!(
+        "密码超过 {PASSWORD_BYTES_MAX} 字节或含控制字符，请核对",
+        "the password is longer than {PASSWORD_BYTES_MAX} bytes or has control characters; check \
+         it"
+    ))]
     Unusable,
-    #[error(
-        "本站外线密码已达 {PASSWORDS_MAX} 个，请用 weir trunk password 号码 --remove 删除不用的 / this site \
-         already has {PASSWORDS_MAX} trunk passwords; remove one with weir trunk password NUMBER \
-         --remove"
-    )]
+    #[error("{}", text!(
+        "本站外线密码已达 {PASSWORDS_MAX} 个，请用 weir trunk password 号码 --remove 删除不用的",
+        "this site already has {PASSWORDS_MAX} trunk passwords; remove one with weir trunk \
+         password NUMBER --remove"
+    ))]
     TooMany,
-    #[error("无法写入 {0}：{1}；请检查磁盘 / cannot write {0}: {1}; see to the disk")]
+    #[error("{}", text!(
+        "无法写入 {path}：{error}；请检查磁盘",
+        "cannot write {path}: {error}; see to the disk",
+        path = .0.display(),
+        error = .1
+    ))]
     File(PathBuf, std::io::Error),
 }
 
@@ -102,7 +109,7 @@ impl TrunkPasswords {
     }
 
     fn open(data: &Path) -> Self {
-        let remedy = "请重新执行 weir trunk password / run weir trunk password again";
+        let remedy = both!("请重新执行 weir trunk password", "run weir trunk password again");
         Self(SiteTable::open(data, remedy))
     }
 

@@ -20,6 +20,7 @@ use weir_http::signed_by::SignedBy;
 use weir_model::id::{Hash, RecordId};
 use weir_model::journal::FactId;
 use weir_model::record::RecordState;
+use weir_model::text;
 use weir_rules::incident::{Incident, IncidentEvent, ReportFormat};
 
 use super::incidents::AskedIncident;
@@ -44,10 +45,11 @@ pub(crate) struct ReportRequest {
 }
 
 fn too_large() -> Problem {
-    Problem::bad_request(
-        "这段时间的日志和图片超过 256 MiB，请缩短起止时间，或用 weir journal export / its journals and pictures \
-         exceed 256 MiB; choose a shorter time, or use weir journal export",
-    )
+    Problem::bad_request(text!(
+        "这段时间的日志和图片超过 256 MiB，请缩短起止时间，或用 weir journal export",
+        "its journals and pictures exceed 256 MiB; choose a shorter time, or use weir journal \
+         export"
+    ))
 }
 
 impl AskedIncident<'_> {

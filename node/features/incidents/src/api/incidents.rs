@@ -22,6 +22,7 @@ use weir_http::signed_by::SignedBy;
 use weir_model::directory::IncidentKind;
 use weir_model::id::{IncidentId, PersonId, RecordId, SiteId, WallMs};
 use weir_model::journal::About;
+use weir_model::text;
 use weir_rules::incident::{Incident, IncidentDefinition, IncidentEvent, IncidentExtent};
 use weir_video::WatchState;
 
@@ -85,8 +86,14 @@ pub(crate) struct AskedIncident<'a> {
 }
 
 fn unknown() -> Problem {
-    let detail = "本节点没有这个事件，请刷新列表 / this node has no such incident; reload the list";
-    Problem::new(StatusCode::NOT_FOUND, "incident-unknown", "事件不存在 / no such incident", detail)
+    let detail =
+        text!("本节点没有这个事件，请刷新列表", "this node has no such incident; reload the list");
+    Problem::new(
+        StatusCode::NOT_FOUND,
+        "incident-unknown",
+        text!("事件不存在", "no such incident"),
+        detail,
+    )
 }
 
 async fn write(
@@ -222,8 +229,9 @@ fn extent(
     sites.sort();
     sites.dedup();
     if !(1..=SITES_MAX).contains(&sites.len()) {
-        return Err(Problem::bad_request(format!(
-            "请选择 1 至 {SITES_MAX} 个站点 / choose 1 to {SITES_MAX} sites"
+        return Err(Problem::bad_request(text!(
+            "请选择 1 至 {SITES_MAX} 个站点",
+            "choose 1 to {SITES_MAX} sites"
         )));
     }
     let extent = IncidentExtent {
@@ -308,8 +316,9 @@ pub(crate) async fn show(
 }
 
 fn full(most: usize, (zh, en): (&str, &str)) -> Problem {
-    conflict(format!(
-        "该事件已有 {most} {zh}，请另建事件 / this incident has {most} {en}; open another"
+    conflict(text!(
+        "该事件已有 {most} {zh}，请另建事件",
+        "this incident has {most} {en}; open another"
     ))
 }
 
@@ -346,9 +355,11 @@ pub(crate) async fn add_picture(
     let (jpeg, age_ms) = taken.map_err(|why| cameras::unseen(&named, why))?.ok_or_else(|| {
         let shown = api.video.shown().into_iter().find(|one| one.camera.id == camera);
         let why = shown.and_then(|one| one.state).unwrap_or(WatchState::Connecting).message();
-        conflict(format!(
-            "未能截取画面（摄像机：{}），请稍后再试 / no picture was taken (the camera: {}); try again shortly",
-            why.zh, why.en
+        conflict(text!(
+            "未能截取画面（摄像机：{zh}），请稍后再试",
+            "no picture was taken (the camera: {en}); try again shortly",
+            zh = why.zh,
+            en = why.en
         ))
     })?;
     let (bytes, sha256) = (jpeg.len() as u64, pictures::put(&api.files, jpeg.into()).await?);
@@ -375,6 +386,6 @@ pub(crate) async fn picture(
 
 impl From<pictures::PictureError> for Problem {
     fn from(error: pictures::PictureError) -> Self {
-        Self::busy(error.to_string())
+        Self::busy(error)
     }
 }

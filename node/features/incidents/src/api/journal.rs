@@ -22,10 +22,10 @@ use weir_core::state::Core;
 use weir_http::decision::author;
 use weir_http::problem::Problem;
 use weir_http::rights::readable_sites;
-use weir_model::codec;
 use weir_model::format::SEALED_LEVEL;
 use weir_model::id::NodeId;
 use weir_model::journal::{Fact, FactId, LONG_NOTE_MAX_BYTES, NOTE_MAX_BYTES};
+use weir_model::{codec, text};
 
 use crate::state::Shared;
 
@@ -108,10 +108,10 @@ static VERIFIES: Semaphore = Semaphore::const_new(1);
 
 fn turn(turns: &'static Semaphore) -> Result<SemaphorePermit<'static>, Problem> {
     turns.try_acquire().map_err(|_| {
-        Problem::busy(
-            "另一份日志正在导出或校验，请稍后重试 / another journal is being exported or verified; \
-             try again shortly",
-        )
+        Problem::busy(text!(
+            "另一份日志正在导出或校验，请稍后重试",
+            "another journal is being exported or verified; try again shortly"
+        ))
     })
 }
 
@@ -161,18 +161,18 @@ async fn records(core: &Core, of: NodeId) -> Result<Vec<Vec<u8>>, Problem> {
     let limit = Limit { count: 1024, bytes: 1 << 20 };
     loop {
         let page = core.site.reader().page(of, after, limit).await;
-        let page = page.map_err(|error| Problem::internal(error.to_string()))?;
+        let page = page.map_err(Problem::internal)?;
         let Some(last) = page.last() else { return Ok(all) };
-        let last: Fact =
-            codec::decode(last).map_err(|error| Problem::internal(error.to_string()))?;
+        let last: Fact = codec::decode(last).map_err(Problem::internal)?;
         after = Some(last.id);
         size += page.iter().map(Vec::len).sum::<usize>();
         if size > EXPORT_BYTES {
-            return Err(Problem::busy(
-                "日志过大，节点无法一次处理；请用 weir journal export 导出，再用 weir journal verify 校验该\
-                 文件 / the journal is too large for the node to take at once; write it to a file \
-                 with weir journal export, and give that to weir journal verify",
-            ));
+            return Err(Problem::busy(text!(
+                "日志过大，节点无法一次处理；请用 weir journal export 导出，再用 weir journal \
+                 verify 校验该文件",
+                "the journal is too large for the node to take at once; write it to a file with \
+                 weir journal export, and give that to weir journal verify"
+            )));
         }
         all.extend(page);
     }
@@ -192,7 +192,7 @@ pub(crate) async fn verify(
         let _turn = turn;
         journal_file::check(of.0, &records, agreed.as_ref())
     });
-    checked.await.map(Json).map_err(|error| Problem::internal(error.to_string()))
+    checked.await.map(Json).map_err(Problem::internal)
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -222,12 +222,12 @@ pub async fn write_note(
     let sealed = core.consensus.view().borrow().state.level() >= SEALED_LEVEL;
     let most = if sealed { LONG_NOTE_MAX_BYTES } else { NOTE_MAX_BYTES };
     if note.text.is_empty() || note.text.len() > most {
-        let detail = format!("内容须为 1 至 {most} 字节 / a note takes 1 to {most} bytes");
+        let detail = text!("内容须为 1 至 {most} 字节", "a note takes 1 to {most} bytes");
         return Err(Problem::bad_request(detail));
     }
     let who = author(core, headers)?.person;
     let noted = core.site.note(who, note.text).await;
-    let head = noted.map_err(|full| Problem::busy(full.to_string()))?;
+    let head = noted.map_err(Problem::busy)?;
     Ok(Json(Noted { id: head.map(|head| head.id.to_string()) }))
 }
 
@@ -250,20 +250,20 @@ pub(crate) async fn erase(
     Json(erase): Json<Erase>,
 ) -> Result<Json<Erased>, Problem> {
     if api.consensus.view().borrow().state.level() < SEALED_LEVEL {
-        return Err(Problem::not_upgraded(
-            "集群尚未完成升级，还不能删除；请先执行 weir upgrade finish / the cluster's upgrade is not finished, and \
-             until then nothing can be erased; run weir upgrade finish",
-        ));
+        return Err(Problem::not_upgraded(text!(
+            "集群尚未完成升级，还不能删除；请先执行 weir upgrade finish",
+            "the cluster's upgrade is not finished, and until then nothing can be erased; run \
+             weir upgrade finish"
+        )));
     }
-    let read =
-        |id: &String| id.parse::<FactId>().map_err(|no| Problem::bad_request(no.to_string()));
+    let read = |id: &String| id.parse::<FactId>().map_err(Problem::bad_request);
     let facts = erase.facts.iter().map(read).collect::<Result<Vec<_>, _>>()?;
     let who = author(&api, &headers)?.person;
     let erased = api.site.erase(&api.config.site, who, &facts).await;
     let erased = erased.map_err(|error| match error {
-        EraseError::Busy(_) => Problem::busy(error.to_string()),
-        EraseError::Journal(_) | EraseError::Unrecorded => Problem::internal(error.to_string()),
-        _ => Problem::bad_request(error.to_string()),
+        EraseError::Busy(_) => Problem::busy(error),
+        EraseError::Journal(_) | EraseError::Unrecorded => Problem::internal(error),
+        _ => Problem::bad_request(error),
     })?;
     Ok(Json(Erased { erased }))
 }

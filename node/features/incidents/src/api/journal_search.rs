@@ -18,6 +18,7 @@ use weir_http::problem::Problem;
 use weir_http::rights::readable_sites;
 use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
 use weir_model::journal::FactId;
+use weir_model::text;
 
 use crate::service::timeline::{FactLine, LineAnswer, MissingJournal, SearchCoverage};
 use crate::state::Shared;
@@ -69,7 +70,7 @@ pub(crate) struct DetailsAnswer {
 pub(crate) async fn search_turn() -> Result<SemaphorePermit<'static>, Problem> {
     let turn = timeout(TURN_TIMEOUT, SEARCHES.acquire()).await.ok().and_then(Result::ok);
     turn.ok_or_else(|| {
-        Problem::busy("检索繁忙，请稍后再试 / too many searches; try again in a moment")
+        Problem::busy(text!("检索繁忙，请稍后再试", "too many searches; try again in a moment"))
     })
 }
 
@@ -107,9 +108,10 @@ fn place(text: &str) -> Result<FactPlace, Problem> {
         .split_once('-')
         .and_then(|(at, id)| Some((WallMs(at.parse().ok()?), id.parse::<FactId>().ok()?)));
     read.ok_or_else(|| {
-        Problem::bad_request(
-            "before 应为上一次答复中的 next / before takes the next of an earlier answer",
-        )
+        Problem::bad_request(text!(
+            "before 应为上一次答复中的 next",
+            "before takes the next of an earlier answer"
+        ))
     })
 }
 
@@ -123,17 +125,18 @@ pub(crate) async fn search(
     if let Some(site) =
         site.as_ref().filter(|site| !readable.is_empty() && !readable.contains(site))
     {
-        return Err(Problem::denied(format!(
-            "您无权检索 {site} 的日志，请由管辖该站的人检索 / you may not search the journal of {site}; ask \
-             somebody whose roles reach it"
+        return Err(Problem::denied(text!(
+            "您无权检索 {site} 的日志，请由管辖该站的人检索",
+            "you may not search the journal of {site}; ask somebody whose roles reach it"
         )));
     }
     let (from, until) =
         (WallMs(request.from_ms.unwrap_or(0)), WallMs(request.until_ms.unwrap_or(u64::MAX)));
     if from > until {
-        return Err(Problem::bad_request(
-            "开始时间晚于结束时间，请核对 / it begins after it ends; check the times",
-        ));
+        return Err(Problem::bad_request(text!(
+            "开始时间晚于结束时间，请核对",
+            "it begins after it ends; check the times"
+        )));
     }
     let filter = FactFilter {
         words: limited("words", &request.words, 0, WORDS_CHARS_MAX)?,
@@ -160,7 +163,7 @@ pub(crate) async fn details(
     headers: HeaderMap,
 ) -> Result<Json<DetailsAnswer>, Problem> {
     let readable = readable_sites(&api, author(&api, &headers)?.person.as_ref())?;
-    let unknown = "请使用检索结果中的 group / take the group from the answer of a search";
+    let unknown = text!("请使用检索结果中的 group", "take the group from the answer of a search");
     let group: RecordId = group.parse().map_err(|_| Problem::bad_request(unknown))?;
     let _turn = search_turn().await?;
     let facts = api.search.details((group, WallMs(at_ms)), &readable, DETAILS_MAX).await?;

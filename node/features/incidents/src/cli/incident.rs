@@ -12,7 +12,9 @@ use weir_http::cli::client::{Client, escaped};
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
 use weir_http::input::TextRequest;
+use weir_http::tr;
 use weir_model::directory::Keyword;
+use weir_model::text;
 
 use super::incident_args::{IncidentCommand, OneIncident};
 use super::search;
@@ -68,9 +70,10 @@ impl OneIncident {
         let format = match extension.as_str() {
             "pdf" | "docx" => extension.as_str(),
             "tar" => "bundle",
-            _ => bail!(
-                "文件名须以 .pdf、.docx 或 .tar 结尾 / the file's name must end in .pdf, .docx or .tar"
-            ),
+            _ => bail!(text!(
+                "文件名须以 .pdf、.docx 或 .tar 结尾",
+                "the file's name must end in .pdf, .docx or .tar"
+            )),
         };
         let lang = if is_english { "en" } else { "zh-CN" };
         client(&self.target)
@@ -78,7 +81,7 @@ impl OneIncident {
             .await?;
         let written = serde_json::json!({ "file": file.to_string_lossy() });
         show(self.target.asking.output, &written, |_| {
-            format!("已写入 / written: {}", file.display())
+            tr!([("已写入", "written"), ": {file}"], file = file.display())
         })
     }
 }
@@ -88,7 +91,7 @@ pub async fn run(command: IncidentCommand) -> Result<()> {
         IncidentCommand::List { target } => {
             let all: IncidentsAnswer = client(&target).get(INCIDENTS).await?;
             show(target.asking.output, &all, |all| match all.incidents.is_empty() {
-                true => "没有事件 / no incidents".into(),
+                true => tr!("没有事件", "no incidents"),
                 false => all.incidents.iter().map(line).collect(),
             })
         }
@@ -107,11 +110,11 @@ pub async fn run(command: IncidentCommand) -> Result<()> {
             let timeline: TimelineAnswer = client(&incident.target).get(&incident.path("")).await?;
             show(incident.target.asking.output, &timeline, |shown| {
                 let cut = if shown.is_cut {
-                    "! 较早的记录未列出 / older lines are left out\n"
+                    tr!(["! ", ("较早的记录未列出", "older lines are left out"), "\n"])
                 } else {
-                    ""
+                    String::new()
                 };
-                line(&shown.incident) + cut + &search::text(&shown.lines, &shown.coverage)
+                line(&shown.incident) + &cut + &search::text(&shown.lines, &shown.coverage)
             })
         }
         IncidentCommand::Note { incident, text } => {
@@ -125,19 +128,23 @@ pub async fn run(command: IncidentCommand) -> Result<()> {
             incident.export(&file, english).await
         }
         IncidentCommand::Verify { file, key, printing } => {
-            let opened = File::open(&file)
-                .with_context(|| format!("读不到 {0} / cannot read {0}", file.display()))?;
+            let opened = File::open(&file).with_context(|| {
+                text!("读不到 {file}", "cannot read {file}", file = file.display())
+            })?;
             let manifest = bundle::verify(BufReader::new(opened), key)?;
             show(printing.output, &manifest, |manifest| {
                 let (count, node, made) =
                     (manifest.files.len(), &manifest.node, local_time::shown(manifest.made.0));
                 let signer = match key {
-                    Some(_) => "公钥相符 / the key matches --key".to_owned(),
+                    Some(_) => tr!("公钥相符", "the key matches --key"),
                     None => {
-                        format!("请用 --key 核对公钥 / check it with --key: {}", manifest.key)
+                        tr!(
+                            [("请用 --key 核对公钥", "check it with --key"), ": {key}"],
+                            key = manifest.key
+                        )
                     }
                 };
-                format!("{count} 个文件完好 / files are intact; {node}, {made}\n{signer}")
+                tr!(["{count} ", ("个文件完好", "files are intact"), "; {node}, {made}\n{signer}"])
             })
         }
     }

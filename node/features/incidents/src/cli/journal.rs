@@ -12,20 +12,24 @@ use weir_http::cli::client::Client;
 use weir_http::cli::output::show;
 use weir_http::cli::target::{OptionalTarget, Target};
 use weir_http::status::StatusAnswer;
-use weir_model::codec;
+use weir_http::tr;
 use weir_model::journal::{Fact, FactId};
+use weir_model::{codec, text};
 
 use super::journal_args::JournalCommand;
 use crate::api::journal::{Erase, Erased, FactAnswer, JournalCopies, Note, Noted};
 
 /// The journal is not what was written.
 #[derive(Debug, thiserror::Error)]
-#[error("日志校验失败 / the journal does not verify: {0}")]
+#[error("{}", text!([("日志校验失败", "the journal does not verify"), ": {what}"], what = .0))]
 pub(crate) struct DoesNotVerify(String);
 
 /// The note stands nowhere.
 #[derive(Debug, thiserror::Error)]
-#[error("日志磁盘故障，请另行记录 / the journal's disk has failed; write it down elsewhere")]
+#[error("{}", text!(
+    "日志磁盘故障，请另行记录",
+    "the journal's disk has failed; write it down elsewhere"
+))]
 struct NotNoted;
 
 #[derive(Debug, Serialize)]
@@ -74,8 +78,8 @@ fn sentence(fact: &FactAnswer) -> String {
 pub(crate) fn in_both(zh: &str, en: &str) -> String {
     match (zh.split_once('：'), en.split_once(": ")) {
         _ if zh == en => zh.to_owned(),
-        (Some((zh, text)), Some((en, same))) if text == same => format!("{zh} / {en}: {text}"),
-        _ => format!("{zh} / {en}"),
+        (Some((zh, text)), Some((en, same))) if text == same => tr!([("{zh}", "{en}"), ": {text}"]),
+        _ => tr!("{zh}", "{en}"),
     }
 }
 
@@ -84,10 +88,10 @@ async fn kept(target: &Target) -> Result<()> {
         Client::new(&target.socket, &target.asking).get("/api/v1/kept").await?;
     show(target.asking.output, &kept, |kept| {
         let copies = match kept.kept.as_str() {
-            "KeptHere" => "仅在本站 / at this site only",
-            "KeptAtTwo" => "两个站点各有一份 / at two sites",
-            "KeptAtThree" => "三个站点各有一份 / at three sites",
-            _ => "尚未保存 / not kept yet",
+            "KeptHere" => tr!("仅在本站", "at this site only"),
+            "KeptAtTwo" => tr!("两个站点各有一份", "at two sites"),
+            "KeptAtThree" => tr!("三个站点各有一份", "at three sites"),
+            _ => tr!("尚未保存", "not kept yet"),
         };
         let mut text = format!("{} {}  {copies}", kept.head, kept.kept);
         if kept.unrecorded {
@@ -104,7 +108,7 @@ async fn note(target: &Target, text: String) -> Result<()> {
     let client = Client::new(&target.socket, &target.asking);
     let noted: Noted = client.post("/api/v1/journal", &Note { text }).await?;
     show(target.asking.output, &noted, |noted| match &noted.id {
-        Some(id) => format!("{id} kept here / 已记录"),
+        Some(id) => tr!(["{id} ", (en = "kept here", zh = "已记录")]),
         None => "UNRECORDED 未记录".into(),
     })?;
     noted.id.map(drop).ok_or_else(|| NotNoted.into())
@@ -114,9 +118,10 @@ async fn erase(target: &Target, facts: Vec<String>) -> Result<()> {
     let client = Client::new(&target.socket, &target.asking);
     let erased: Erased = client.post("/api/v1/journal/erase", &Erase { facts }).await?;
     show(target.asking.output, &erased, |erased| {
-        format!(
-            "已删除 {0} 条中的文字和号码 / texts and numbers of {0} facts erased",
-            erased.erased
+        tr!(
+            "已删除 {erased} 条中的文字和号码",
+            "texts and numbers of {erased} facts erased",
+            erased = erased.erased
         )
     })
 }
@@ -134,7 +139,7 @@ fn told(target: &OptionalTarget, verified: &Verified) -> Result<()> {
 
 fn verify_file(target: &OptionalTarget, file: &Path) -> Result<()> {
     let bytes = std::fs::read(file)
-        .with_context(|| format!("读不到 {0} / cannot read {0}", file.display()))?;
+        .with_context(|| text!("读不到 {file}", "cannot read {file}", file = file.display()))?;
     let records = journal_file::read(&bytes)?;
     told(target, &journal_file::check(journal_file::owner(&records), &records, None))
 }
@@ -151,8 +156,10 @@ async fn export(target: &Target, file: &Path, node: Option<u64>) -> Result<()> {
     let copied = copy(target, &unfinished, node).await;
     let records = copied.inspect_err(|_| drop(std::fs::remove_file(&unfinished)))?;
     std::fs::rename(&unfinished, file)
-        .with_context(|| format!("写不了 {0} / cannot write {0}", file.display()))?;
-    show(target.asking.output, &ExportSummary { records }, |_| format!("{records} records / 条"))
+        .with_context(|| text!("写不了 {file}", "cannot write {file}", file = file.display()))?;
+    show(target.asking.output, &ExportSummary { records }, |_| {
+        tr!(["{records} ", (en = "records", zh = "条")])
+    })
 }
 
 /// Part by part, as a backup takes it: no journal is too long for that. Returns how many
@@ -163,7 +170,7 @@ async fn copy(target: &Target, to: &Path, node: Option<u64>) -> Result<usize> {
         Some(node) => node,
         None => client.get::<StatusAnswer>("/api/v1/status").await?.id,
     };
-    let cannot = || format!("写不了 {0} / cannot write {0}", to.display());
+    let cannot = || text!("写不了 {to}", "cannot write {to}", to = to.display());
     let mut out = File::create(to).with_context(cannot)?;
     // Every part begins with the first line, the file has it once.
     let first = journal_file::write(&[]);

@@ -4,6 +4,7 @@ use anyhow::Result;
 use weir_core::local_time;
 use weir_http::cli::client::{Client, escaped};
 use weir_http::cli::output::show;
+use weir_http::tr;
 
 use super::journal::in_both;
 use super::journal_args::SearchArgs;
@@ -60,23 +61,34 @@ fn line(line: &LineAnswer) -> String {
 pub(crate) fn text(lines: &[LineAnswer], coverage: &SearchCoverage) -> String {
     let mut text: String = lines.iter().map(line).collect();
     if lines.is_empty() {
-        text += "没有找到 / nothing found\n";
+        text += &tr!([("没有找到", "nothing found"), "\n"]);
     }
     for journal in &coverage.missing {
         let (site, node) = (&journal.site, &journal.node);
         text += &match journal.until_ms.map(local_time::shown) {
             Some(until) => {
-                format!("! {site} {node}: 日志只到 / its journal is here only up to {until}\n")
+                tr!([
+                    "! {site} {node}: ",
+                    ("日志只到", "its journal is here only up to"),
+                    " {until}\n"
+                ])
             }
-            None => format!("! {site} {node}: 本节点没有其日志 / its journal is not kept here\n"),
+            None => tr!([
+                "! {site} {node}: ",
+                ("本节点没有其日志", "its journal is not kept here"),
+                "\n"
+            ]),
         };
     }
     if let count @ 1.. = coverage.unindexed {
-        text += &format!("! {count} 条尚未编入索引 / facts are not indexed yet\n");
+        text += &tr!(["! {count} ", ("条尚未编入索引", "facts are not indexed yet"), "\n"]);
     }
     if !coverage.restricted_to.is_empty() {
         let sites: Vec<&str> = coverage.restricted_to.iter().map(|site| site.as_str()).collect();
-        text += &format!("! 按权限只含 / your rights cover only: {}\n", sites.join(", "));
+        text += &tr!(
+            ["! ", ("按权限只含", "your rights cover only"), ": {sites}\n"],
+            sites = sites.join(", ")
+        );
     }
     text
 }

@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use weir_core::journal_file;
 use weir_model::id::{Hash, WallMs};
 use weir_model::journal::verify_newest;
+use weir_model::text;
 use weir_transport::PublicKey;
 
 const MANIFEST: &str = "manifest.json";
@@ -35,20 +36,33 @@ pub(crate) struct BundleManifest {
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum BundleFault {
-    #[error(
-        "不是 weir 导出的证据包，或文件不完整（{0}）；请重新导出 / this is not a bundle exported by weir, \
-         or it is cut short ({0}); export it again"
-    )]
+    #[error("{}", text!(
+        "不是 weir 导出的证据包，或文件不完整（{error}）；请重新导出",
+        "this is not a bundle exported by weir, or it is cut short ({error}); export it again",
+        error = .0
+    ))]
     Unreadable(#[from] io::Error),
-    #[error("证据包中缺少 {0} / {0} is missing from the bundle")]
+    #[error("{}", text!("证据包中缺少 {what}", "{what} is missing from the bundle", what = .0))]
     Missing(String),
-    #[error("{0} 不属于该证据包 / {0} does not belong to the bundle")]
+    #[error("{}", text!(
+        "{what} 不属于该证据包",
+        "{what} does not belong to the bundle",
+        what = .0
+    ))]
     Added(String),
-    #[error("{0} 被改动 / {0} was changed")]
+    #[error("{}", text!("{what} 被改动", "{what} was changed", what = .0))]
     Changed(String),
-    #[error("{0} 被改动 / {0} was changed: {1}")]
+    #[error("{}", text!(
+        [("{what} 被改动", "{what} was changed"), ": {other_what}"],
+        what = .0,
+        other_what = .1
+    ))]
     Broken(String, String),
-    #[error("签名用的是另一把密钥 {0} / it is signed with another key, {0}")]
+    #[error("{}", text!(
+        "签名用的是另一把密钥 {hash}",
+        "it is signed with another key, {hash}",
+        hash = .0
+    ))]
     OtherKey(Hash),
 }
 

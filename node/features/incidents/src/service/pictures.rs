@@ -5,19 +5,22 @@ use bytes::Bytes;
 use weir_consensus::blob::BlobError;
 use weir_core::files::site_files::{FileKind, SiteFile, SiteFiles};
 use weir_model::id::{Hash, SiteId};
+use weir_model::text;
 
 const PICTURE_MAX_BYTES: u64 = 4 << 20;
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum PictureError {
-    #[error(
-        "图片在另一节点上，暂时取不到，请稍后再试 / the picture is at another node and cannot be fetched now; \
-         try again later"
-    )]
+    #[error("{}", text!(
+        "图片在另一节点上，暂时取不到，请稍后再试",
+        "the picture is at another node and cannot be fetched now; try again later"
+    ))]
     Elsewhere,
-    #[error(
-        "图片读写失败（{0}），请检查磁盘 / a picture cannot be read or written ({0}); check the disk"
-    )]
+    #[error("{}", text!(
+        "图片读写失败（{error}），请检查磁盘",
+        "a picture cannot be read or written ({error}); check the disk",
+        error = .0
+    ))]
     Disk(#[from] BlobError),
 }
 

@@ -8,10 +8,12 @@ use anyhow::{Context, Result};
 use serde::Serialize;
 use weir_core::local_time;
 use weir_http::cli::client::{Client, ClientError, escaped};
-use weir_http::cli::output::{show, show_saved};
+use weir_http::cli::output::{localized, show, show_saved};
 use weir_http::cli::target::Target;
 use weir_http::problem::Problem;
+use weir_http::tr;
 use weir_media::fax::FAX_DOCUMENT_MAX_BYTES;
+use weir_model::text;
 
 use super::fax_args::{FaxCommand, OneFax};
 use crate::api::faxes::answer::FaxAnswer;
@@ -50,7 +52,7 @@ fn read_document(file: &Path) -> Result<Vec<u8>> {
     let mut document = Vec::new();
     std::fs::File::open(file)
         .and_then(|file| file.take(FAX_DOCUMENT_MAX_BYTES as u64 + 1).read_to_end(&mut document))
-        .with_context(|| format!("无法读取 / cannot read {}", file.display()))?;
+        .with_context(|| text!([("无法读取", "cannot read"), " {file}"], file = file.display()))?;
     match document.len() <= FAX_DOCUMENT_MAX_BYTES {
         true => Ok(document),
         false => Err(ClientError::Problem(Box::new(Problem::from(FaxError::Size))).into()),
@@ -96,10 +98,14 @@ pub async fn run(command: FaxCommand) -> Result<()> {
 }
 
 fn list(all: &FaxesAnswer) -> String {
-    let mut text: String = all.unavailable.iter().map(|why| format!("! {why}\n")).collect();
+    let mut text: String =
+        all.unavailable.iter().map(localized).map(|why| format!("! {why}\n")).collect();
     text.extend(all.faxes.iter().map(lines));
-    text.extend(all.faxes.is_empty().then_some("没有传真 / no faxes\n"));
-    text.extend(all.next_until_ms.map(|_| "更早的传真请用 --until / use --until for older ones\n"));
+    text.extend(all.faxes.is_empty().then(|| tr!([("没有传真", "no faxes"), "\n"])));
+    text.extend(
+        all.next_until_ms
+            .map(|_| tr!([("更早的传真请用 --until", "use --until for older ones"), "\n"])),
+    );
     text
 }
 
@@ -111,7 +117,7 @@ pub fn lines(fax: &FaxAnswer) -> String {
     let head =
         format!("{id}  {at}  {site}  {way} {}  {pages} 页 p.  {zh} {en}  {subject}", far.trim());
     let mut text = format!("{}\n", head.trim_end());
-    text.extend(fax.reason.iter().map(|why| format!("  {why}\n")));
+    text.extend(fax.reason.iter().map(localized).map(|why| format!("  {why}\n")));
     let next = fax.next_attempt_ms.filter(|_| !fax.attempts.is_empty());
     text.extend(next.map(|at| format!("  下次拨号 next attempt: {}\n", local_time::shown(at))));
     for (label, remark) in [("承办 handler", &fax.handled), ("电话确认 confirmed", &fax.confirmed)]
@@ -136,10 +142,13 @@ fn detail(fax: &FaxAnswer) -> String {
         facts.into_iter().filter_map(|(label, value)| Some(format!("  {label}: {}\n", value?))),
     );
     for (nth, attempt) in (1..).zip(&fax.attempts) {
-        let usual =
-            if attempt.ending.is_some() { "已发出 / sent" } else { "正在发送 / sending" };
+        let usual = if attempt.ending.is_some() {
+            tr!("已发出", "sent")
+        } else {
+            tr!("正在发送", "sending")
+        };
         let (at, how) =
-            (local_time::shown(attempt.at_ms), attempt.reason.as_deref().unwrap_or(usual));
+            (local_time::shown(attempt.at_ms), attempt.reason.as_ref().map_or(usual, localized));
         text += &format!("  {nth}. {at}  {how}\n");
     }
     text

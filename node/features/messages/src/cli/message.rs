@@ -6,6 +6,7 @@ use weir_core::local_time;
 use weir_http::cli::client::{Client, escaped};
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
+use weir_http::tr;
 use weir_model::directory::Keyword;
 use weir_rules::message::DeliveryState;
 
@@ -35,7 +36,7 @@ pub async fn run(command: MessageCommand) -> Result<()> {
         MessageCommand::List { target } => {
             let all: MessagesAnswer = client(&target).get(MESSAGES).await?;
             show(target.asking.output, &all, |all| match all.messages.is_empty() {
-                true => "没有消息 / no messages".into(),
+                true => tr!("没有消息", "no messages"),
                 false => all.messages.iter().map(line).collect(),
             })
         }

@@ -3,68 +3,76 @@
 use weir_consensus::blob::BlobError;
 use weir_consensus::site::RecordError;
 use weir_media::fax::{FAX_DOCUMENT_MAX_BYTES, FaxJobError};
+use weir_model::text;
 
 use super::WAITING_MAX;
 
 #[derive(Debug, thiserror::Error)]
 pub enum FaxError {
-    #[error(
-        "本站没有传真号码，请在目录中添加 [[fax]] / this site has no fax number; add a [[fax]] to the \
-         directory"
-    )]
+    #[error("{}", text!(
+        "本站没有传真号码，请在目录中添加 [[fax]]",
+        "this site has no fax number; add a [[fax]] to the directory"
+    ))]
     NoFaxNumber,
-    #[error(
-        "传真需要 SIP，请在本节点的配置中加 [sip] / fax needs SIP; add [sip] to this node's file"
-    )]
+    #[error("{}", text!(
+        "传真需要 SIP，请在本节点的配置中加 [sip]",
+        "fax needs SIP; add [sip] to this node's file"
+    ))]
     NoSip,
-    #[error(
-        "{0:?} 不是传真可以发往的号码，请填写外线号码或本站传真机的分机号 / no fax can go to {0:?}; give \
-         an outside number, or the extension of a fax machine at this site"
-    )]
+    #[error("{}", text!(
+        "{what:?} 不是传真可以发往的号码，请填写外线号码或本站传真机的分机号",
+        "no fax can go to {what:?}; give an outside number, or the extension of a fax machine at \
+         this site",
+        what = .0
+    ))]
     BadNumber(String),
-    #[error(
-        "站点之间不能用内部号码发传真，请填写对方的外线号码 / no fax goes between sites by an internal \
-         number; give that site's outside number"
-    )]
+    #[error("{}", text!(
+        "站点之间不能用内部号码发传真，请填写对方的外线号码",
+        "no fax goes between sites by an internal number; give that site's outside number"
+    ))]
     OtherSite,
-    #[error(
-        "本站没有可拨打该号码的外线，请从有外线的站点发送 / no line of this site calls that number; send \
-         it from a site that has one"
-    )]
+    #[error("{}", text!(
+        "本站没有可拨打该号码的外线，请从有外线的站点发送",
+        "no line of this site calls that number; send it from a site that has one"
+    ))]
     NoLine,
-    #[error(
-        "本站不发国际及港澳台传真；如需开通，请在 [[fax]] 中写 abroad = true / this site sends no fax \
-         abroad; to allow it, write abroad = true in its [[fax]]"
-    )]
+    #[error("{}", text!(
+        "本站不发国际及港澳台传真；如需开通，请在 [[fax]] 中写 abroad = true",
+        "this site sends no fax abroad; to allow it, write abroad = true in its [[fax]]"
+    ))]
     Abroad,
-    #[error(
-        "文件为空或超过 {0} MiB，请核对或分几份发送 / the file is empty or larger than {0} MiB; check \
-         it, or send it in parts",
-        FAX_DOCUMENT_MAX_BYTES >> 20
-    )]
+    #[error("{}", text!(
+        "文件为空或超过 {most} MiB，请核对或分几份发送",
+        "the file is empty or larger than {most} MiB; check it, or send it in parts",
+        most = FAX_DOCUMENT_MAX_BYTES >> 20
+    ))]
     Size,
-    #[error(
-        "已有 {WAITING_MAX} 份传真等待发送，请稍后再试或取消一些 / {WAITING_MAX} faxes are waiting \
-         already; try again later, or cancel some"
-    )]
+    #[error("{}", text!(
+        "已有 {WAITING_MAX} 份传真等待发送，请稍后再试或取消一些",
+        "{WAITING_MAX} faxes are waiting already; try again later, or cancel some"
+    ))]
     TooMany,
-    #[error(
-        "正在转换别的文件，请稍后再试 / another document is being converted; try again shortly"
-    )]
+    #[error("{}", text!(
+        "正在转换别的文件，请稍后再试",
+        "another document is being converted; try again shortly"
+    ))]
     Busy,
-    #[error(
-        "传真文件在另一节点上，暂时取不到，请稍后再试 / the pages are at another node and cannot be \
-         fetched now; try again later"
-    )]
+    #[error("{}", text!(
+        "传真文件在另一节点上，暂时取不到，请稍后再试",
+        "the pages are at another node and cannot be fetched now; try again later"
+    ))]
     Elsewhere,
-    #[error(
-        "传真文件已因存储上限被删除，或已损坏；请查找纸质件或请对方重发 / the pages were removed to make \
-         room, or are damaged; look for a printed copy, or ask for them again"
-    )]
+    #[error("{}", text!(
+        "传真文件已因存储上限被删除，或已损坏；请查找纸质件或请对方重发",
+        "the pages were removed to make room, or are damaged; look for a printed copy, or ask for \
+         them again"
+    ))]
     Gone,
-    #[error(
-        "传真文件读写失败（{0}），请检查磁盘 / fax pages cannot be read or written ({0}); check the disk"
-    )]
+    #[error("{}", text!(
+        "传真文件读写失败（{error}），请检查磁盘",
+        "fax pages cannot be read or written ({error}); check the disk",
+        error = .0
+    ))]
     Disk(#[from] std::io::Error),
     #[error(transparent)]
     Worker(#[from] FaxJobError),

@@ -13,6 +13,7 @@ use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use weir_core::clock_and_random;
 use weir_media::fax::{FaxCallEnd, FaxCalls, FaxJob, FaxProgress, FaxWorker, IncomingFax};
+use weir_model::both;
 use weir_model::id::{RecordId, WallMs};
 use weir_rules::fax::{Fax, FaxEnding, FaxEvent, FaxOutcome};
 
@@ -52,7 +53,7 @@ impl Faxes {
             let id = clock_and_random::mint().ok().filter(|_| self.receiving() < CALLS_MAX);
             let Some(id) = id.map(RecordId) else {
                 incoming
-                    .refuse(486, "传真占线，请稍后再发 / the fax is busy; try again later")
+                    .refuse(486, both!("传真占线，请稍后再发", "the fax is busy; try again later"))
                     .await;
                 continue;
             };
@@ -117,7 +118,10 @@ impl Faxes {
                 return incoming
                     .refuse(
                         503,
-                        "传真暂不可用，请稍后再发 / the fax is out of order; try again later",
+                        both!(
+                            "传真暂不可用，请稍后再发",
+                            "the fax is out of order; try again later"
+                        ),
                     )
                     .await;
             }

@@ -3,6 +3,7 @@
 use weir_core::records::Records;
 use weir_core::records::alarms::NewAlarm;
 use weir_dispatch::alarm::AlarmCause;
+use weir_model::bilingual::halves;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::{Keyword, MessageChannel};
 use weir_outlets::OutletHealth;
@@ -21,7 +22,7 @@ impl Messages {
         });
         match (health.blocked, lasting) {
             (Some(why), None) => {
-                let (zh, en) = why.split_once(" / ").unwrap_or((&why, &why));
+                let (zh, en) = halves(&why);
                 let text = BilingualText {
                     zh: format!(
                         "{}账号被拒，消息在等待（{zh}）；请检查密码、余额和签名，再发一条测试消息",

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use anyhow::anyhow;
 use weir_core::config::Config;
 use weir_model::directory::MessageChannel;
+use weir_model::text;
 use weir_outlets::{MailServer, OutletHealth, Robot, Webhook};
 use weir_rules::message::Addressee;
 
@@ -78,8 +79,10 @@ impl Outlets {
         {
             let name = channel.address(&one.name).map(|name| (channel, name));
             let name = name.filter(|name| !outlets.0.contains_key(name)).ok_or_else(|| {
-                anyhow!("name 不能重复，最多 32 个字，不含空格 / each name is used once, and has up to 32 \
-                         letters and no blank")
+                anyhow!(text!(
+                    "name 不能重复，最多 32 个字，不含空格",
+                    "each name is used once, and has up to 32 letters and no blank"
+                ))
             });
             let outlet = match channel {
                 MessageChannel::Robot => one.robot().map(Outlet::Robot),

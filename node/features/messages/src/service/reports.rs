@@ -19,6 +19,7 @@ use weir_dispatch::alarm::AlarmCause;
 use weir_model::directory::MessageChannel;
 use weir_model::format::THIRD_LEVEL;
 use weir_model::id::{RecordId, WallMs};
+use weir_model::text;
 use weir_outlets::{SmsReceipt, SmsReport};
 use weir_rules::message::{
     DeliveryReport, DeliveryState, DeliveryStatus, MessageEvent, OutgoingMessage,
@@ -196,11 +197,11 @@ impl Messages {
         let names: Vec<&str> = named.map(|one| one.label()).collect();
         let reason = match report {
             DeliveryReport::Delivered => String::new(),
-            DeliveryReport::Undelivered => {
-                format!(
-                    "运营商回执：未送达（{code}） / the carrier reports it as not delivered: {code}"
-                )
-            }
+            DeliveryReport::Undelivered => text!(
+                "运营商回执：未送达（{code}）",
+                "the carrier reports it as not delivered: {code}"
+            )
+            .to_string(),
         };
         // Before the report: after a crash between the two, a report is asked for again.
         if let Some(text) = wording::not_sent(composed, &names)

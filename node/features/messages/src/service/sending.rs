@@ -6,8 +6,10 @@ use std::sync::Arc;
 use futures_util::future::join_all;
 use weir_consensus::site::RecordError;
 use weir_core::clock_and_random;
+use weir_model::bilingual::is_glued;
 use weir_model::directory::MessageTopic;
 use weir_model::id::RecordId;
+use weir_model::{both, text};
 use weir_orders::api::gate_orders::form;
 use weir_outlets::{Mail, MailServer, SendOutcome, SmsReceipt, SmsText, SmsTopic};
 use weir_rules::gate_order::GateOrder;
@@ -20,11 +22,11 @@ use super::{Messages, cap, wording};
 use crate::sms::{Gateway, SmsOutcome, template};
 
 const INTERRUPTED: &str =
-    "发送途中节点停止，请电话确认 / the node stopped while sending; ask by telephone";
+    both!("发送途中节点停止，请电话确认", "the node stopped while sending; ask by telephone");
 const SUPERSEDED: &str =
-    "所涉预警、响应或调度令已不再有效 / its warning, response or order no longer stands";
+    both!("所涉预警、响应或调度令已不再有效", "its warning, response or order no longer stands");
 const NOT_HERE: &str =
-    "所涉预警或调度令尚未传到本站 / its warning or order has not reached this site";
+    both!("所涉预警或调度令尚未传到本站", "its warning or order has not reached this site");
 
 /// One addressee of one message.
 pub struct Parcel {
@@ -68,9 +70,9 @@ impl Parcel {
 
 impl From<SmsOutcome> for SendOutcome {
     fn from(outcome: SmsOutcome) -> Self {
-        let said = |why: String| match why.contains(" / ") {
+        let said = |why: String| match is_glued(&why) {
             true => why,
-            false => format!("短信网关：{why} / SMS gateway: {why}"),
+            false => text!("短信网关：{why}", "SMS gateway: {why}").to_string(),
         };
         match outcome {
             SmsOutcome::Accepted => Self::Accepted,
@@ -78,7 +80,8 @@ impl From<SmsOutcome> for SendOutcome {
             SmsOutcome::NotTaken(why) => Self::NotTaken(said(why)),
             SmsOutcome::Unknown(why) => Self::Unknown(said(why)),
             SmsOutcome::NeverCame => Self::NotTaken(
-                "网关没有收到这条短信 / the gateway did not receive this message".into(),
+                text!("网关没有收到这条短信", "the gateway did not receive this message")
+                    .to_string(),
             ),
         }
     }

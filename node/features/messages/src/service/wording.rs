@@ -118,7 +118,7 @@ pub(crate) fn cloud_event(id: &str, composed: &ComposedMessage) -> String {
 
 pub(crate) async fn pdf(report: Report) -> Result<Vec<u8>, String> {
     let made = tokio::task::spawn_blocking(move || documents::pdf(&report)).await;
-    made.map_err(|error| error.to_string())?.map_err(|problem| problem.detail)
+    made.map_err(|error| error.to_string())?.map_err(|problem| problem.detail.into())
 }
 
 /// `alarms`: the gravest first, each with whether it is over.

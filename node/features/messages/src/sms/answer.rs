@@ -6,6 +6,7 @@ use std::time::Duration;
 use serde_json::Value;
 use weir_core::config::sms::SmsSuccess;
 use weir_core::text_file;
+use weir_model::text;
 use weir_outlets::{HttpAnswer, SendVerdict};
 
 /// As much of the gateway's own words as a fact has room for.
@@ -90,7 +91,8 @@ pub(crate) fn judged(answer: &HttpAnswer, success: Option<&Success>) -> GatewayA
 /// Why an answer with a 200 is no confirmation.
 pub(crate) fn unconfirmed(body: Option<&[u8]>) -> String {
     let said = words(&body.and_then(text_file::text).unwrap_or_default());
-    format!("未确认，[sms] 缺少 success / unconfirmed, since [sms] has no success{said}")
+    text!([("未确认，[sms] 缺少 success", "unconfirmed, since [sms] has no success"), "{said}"])
+        .to_string()
 }
 
 /// What stands beside a status, in the gateway's own words.

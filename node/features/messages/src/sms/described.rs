@@ -8,6 +8,7 @@ use hyper::{Method, Request, StatusCode, header};
 use tokio::time::sleep;
 use weir_core::config::sms::SmsConfig;
 use weir_core::text_file;
+use weir_model::text;
 use weir_outlets::{
     HttpAnswer, HttpEndpoint, HttpFailure, Pace, SendOutcome, SendVerdict, SmsText, percent_encoded,
 };
@@ -37,7 +38,10 @@ impl DescribedGateway {
         let plain = |c: char| c.is_ascii_graphic() || c == ' ';
         anyhow::ensure!(
             if format.has("token") { !token.contains('\n') } else { token.chars().all(plain) },
-            "[sms] token 文件应只有一行令牌 / the file of [sms] token must hold one line, the token"
+            text!(
+                "[sms] token 文件应只有一行令牌",
+                "the file of [sms] token must hold one line, the token"
+            )
         );
         let authorization = match endpoint.basic() {
             Some(basic) if token.is_empty() => Some(basic),

@@ -20,6 +20,7 @@ use weir_core::clock_and_random;
 use weir_core::config::sms::SmsConfig;
 use weir_model::directory::Directory;
 use weir_model::id::SiteId;
+use weir_model::text;
 use weir_outlets::{
     OutletHealth, Pace, RequestStamp, SHORTENED, SendOutcome, SmsProvider, SmsReceipt, SmsText,
     SmsTopic,
@@ -150,19 +151,22 @@ impl Gateway {
     pub fn shortcoming(&self) -> Option<String> {
         match &*self.service {
             SmsService::Described(gateway) => gateway.is_unconfirmed().then(|| {
-                "有 fields 而没有 success，每条短信都会记为未确认；请写明网关成功时的答复 / it has fields and no \
-                 success, so every message stays unconfirmed; say what the gateway answers when \
-                 it takes one"
-                    .to_owned()
+                text!(
+                    "有 fields 而没有 success，每条短信都会记为未确认；请写明网关成功时的答复",
+                    "it has fields and no success, so every message stays unconfirmed; say what \
+                     the gateway answers when it takes one"
+                )
+                .to_string()
             }),
             SmsService::Provider(provider) => {
                 let topics = provider.topics_without_template();
                 let words = topics.iter().map(|one| one.word()).collect::<Vec<_>>().join(", ");
                 (!topics.is_empty()).then(|| {
-                    format!(
-                        "没有用于 {words} 的模板，这些短信发不出去；请添加 [[sms.template]] / no template is \
-                         for {words}, so no such SMS leaves; add a [[sms.template]]"
+                    text!(
+                        "没有用于 {words} 的模板，这些短信发不出去；请添加 [[sms.template]]",
+                        "no template is for {words}, so no such SMS leaves; add a [[sms.template]]"
                     )
+                    .to_string()
                 })
             }
         }
@@ -219,10 +223,11 @@ impl Gateway {
                 (SmsOutcome::Accepted, receipt) => ids.push(receipt.unwrap_or_default().id),
                 failed if sent == 0 => return failed,
                 _ => {
-                    let why = format!(
-                        "分 {count} 条发送，只有前 {sent} 条确已发出 / only {sent} of its {count} parts \
-                         are known to have left"
-                    );
+                    let why = text!(
+                        "分 {count} 条发送，只有前 {sent} 条确已发出",
+                        "only {sent} of its {count} parts are known to have left"
+                    )
+                    .to_string();
                     return (SmsOutcome::Unknown(why), None);
                 }
             }

@@ -9,6 +9,7 @@ use hyper::Method;
 use serde::Serialize;
 use serde_json::{Map, Value};
 use weir_core::config::sms::{Charset, Field, Scalar, SmsConfig, SmsFormat};
+use weir_model::text;
 use weir_outlets::percent_encoded;
 
 /// One SMS.
@@ -47,14 +48,18 @@ impl RequestFormat {
         let whole = (this.has("to") || this.has("mobile")) && this.has("text");
         anyhow::ensure!(
             this.fields.is_empty() || whole,
-            "[sms] fields 须含号码 {{to}} 或 {{mobile}}，以及正文 {{text}} / [sms] fields must name the \
-             number, {{to}} or {{mobile}}, and the text, {{text}}"
+            text!(
+                "[sms] fields 须含号码 {{to}} 或 {{mobile}}，以及正文 {{text}}",
+                "[sms] fields must name the number, {{to}} or {{mobile}}, and the text, {{text}}"
+            )
         );
         let flat = this.fields.iter().all(|(_, one)| matches!(one, Field::One(_)));
         anyhow::ensure!(
             flat || this.format == SmsFormat::Json,
-            "[sms] fields 中的列表和表只能用于 format = \"json\" / lists and tables in [sms] fields need \
-             format = \"json\""
+            text!(
+                "[sms] fields 中的列表和表只能用于 format = \"json\"",
+                "lists and tables in [sms] fields need format = \"json\""
+            )
         );
         Ok(this)
     }

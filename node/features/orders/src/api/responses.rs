@@ -17,6 +17,7 @@ use weir_model::directory::{
     Directory, Keyword, LevelMeasures, ResponseHazard, ResponseLevel, RoleKind,
 };
 use weir_model::id::{PersonId, PlanId, SiteId};
+use weir_model::text;
 use weir_rules::response::{
     EmergencyResponse, ResponseChange, ResponseDeclaration, ResponseEvent, ResponseRefusal,
     proposed_level,
@@ -149,8 +150,9 @@ pub(crate) fn concerned_sites(
     sites.sort();
     sites.dedup();
     (1..=CONCERNED_SITES_MAX).contains(&sites.len()).then_some(sites).ok_or_else(|| {
-        Problem::bad_request(format!(
-            "请选择 1 至 {CONCERNED_SITES_MAX} 个站点 / choose 1 to {CONCERNED_SITES_MAX} sites"
+        Problem::bad_request(text!(
+            "请选择 1 至 {CONCERNED_SITES_MAX} 个站点",
+            "choose 1 to {CONCERNED_SITES_MAX} sites"
         ))
     })
 }

@@ -10,6 +10,8 @@ use weir_http::cli::client::{Client, escaped};
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
 use weir_http::input::SentValue;
+use weir_http::tr;
+use weir_model::text;
 
 use super::gate_order_args::{
     DraftOptions, FigureOptions, GateOrderCommand, NotedOrder, OneOrder, ReadOrder,
@@ -48,12 +50,15 @@ impl OneOrder {
     async fn print(&self, file: &Path) -> Result<()> {
         let format = file.extension().unwrap_or_default().to_string_lossy().to_lowercase();
         if !["pdf", "docx"].contains(&format.as_str()) {
-            bail!("文件名须以 .pdf 或 .docx 结尾 / the file's name must end in .pdf or .docx");
+            bail!(text!(
+                "文件名须以 .pdf 或 .docx 结尾",
+                "the file's name must end in .pdf or .docx"
+            ));
         }
         client(&self.target).download(&self.path(&format!("/form?format={format}")), file).await?;
         let written = json!({ "file": file.to_string_lossy() });
         show(self.target.asking.output, &written, |_| {
-            format!("已写入 / written: {}", file.display())
+            tr!([("已写入", "written"), ": {file}"], file = file.display())
         })
     }
 }
@@ -96,7 +101,7 @@ pub async fn run(command: GateOrderCommand) -> Result<()> {
         GateOrderCommand::List { target } => {
             let all: GateOrdersAnswer = client(&target).get(ORDERS).await?;
             show(target.asking.output, &all, |all| match all.orders.is_empty() {
-                true => "没有调度令 / no orders".into(),
+                true => tr!("没有调度令", "no orders"),
                 false => all.orders.iter().map(line).collect(),
             })
         }
@@ -169,7 +174,12 @@ fn details(order: &GateOrderAnswer) -> String {
         .filter(|(_, value)| !value.is_empty())
         .map(|(label, value)| format!("{label}: {value}\n"));
     let trail = order.trail.iter().map(|one| {
-        format!("{}  {} / {}\n", local_time::shown(one.at_ms), one.text_zh, one.text_en)
+        tr!(
+            ["{at}  ", ("{text_zh}", "{text_en}"), "\n"],
+            at = local_time::shown(one.at_ms),
+            text_zh = one.text_zh,
+            text_en = one.text_en
+        )
     });
     [line(order)].into_iter().chain(fields).chain(trail).collect()
 }

@@ -6,6 +6,7 @@ use weir_core::local_time;
 use weir_http::cli::client::{Client, escaped};
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
+use weir_http::tr;
 use weir_model::directory::{Keyword, ResponseLevel};
 
 use super::response_args::{ApprovalOptions, OneResponse, ResponseCommand, WarningCommand};
@@ -57,11 +58,14 @@ pub async fn response(command: ResponseCommand) -> Result<()> {
             let all: ResponsesAnswer = client(&target).get(RESPONSES).await?;
             show(target.asking.output, &all, |all| {
                 let proposed = all.proposed.map(|level| {
-                    format!("! 建议启动{}响应 / level {level} is proposed\n", level.zh())
+                    tr!(
+                        ["! ", ("建议启动{zh}响应", "level {level} is proposed"), "\n"],
+                        zh = level.zh()
+                    )
                 });
                 let text: String =
                     proposed.into_iter().chain(all.responses.iter().map(lines)).collect();
-                if text.is_empty() { "没有应急响应 / no responses".into() } else { text }
+                if text.is_empty() { tr!("没有应急响应", "no responses") } else { text }
             })
         }
         ResponseCommand::Declare { response, level, approval, area, sites } => {
@@ -108,7 +112,7 @@ pub async fn warning(command: WarningCommand) -> Result<()> {
         WarningCommand::List { target } => {
             let all: WarningsAnswer = client(&target).get(WARNINGS).await?;
             show(target.asking.output, &all, |all| match all.warnings.is_empty() {
-                true => "没有预警 / no warnings".into(),
+                true => tr!("没有预警", "no warnings"),
                 false => all.warnings.iter().map(warning_line).collect(),
             })
         }
@@ -143,7 +147,7 @@ pub async fn warning(command: WarningCommand) -> Result<()> {
             client(&target).download(&format!("{WARNINGS}/{}/cap", escaped(&id)), &file).await?;
             let written = serde_json::json!({ "file": file.to_string_lossy() });
             show(target.asking.output, &written, |_| {
-                format!("已写入 / written: {}", file.display())
+                tr!([("已写入", "written"), ": {file}"], file = file.display())
             })
         }
         WarningCommand::Lift { target, id } => {

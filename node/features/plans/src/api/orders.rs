@@ -38,8 +38,7 @@ pub(crate) async fn withdraw(
     let who = person(&core, &headers)?;
     let order = core.outbox.order(&id).ok_or_else(problems::intent_unknown)?;
     let directory = core.consensus.view().borrow().state.directory.clone();
-    may_take_back(&directory, &who, &order.intent)
-        .map_err(|no| Problem::denied(no.message().to_string()))?;
+    may_take_back(&directory, &who, &order.intent).map_err(|no| Problem::denied(no.message()))?;
     let now = clock_and_random::wall();
     let not_after = order.intent.not_after.max(now.plus_ms(ABORT_TIMEOUT_MS));
     let run = match &order.delivery {

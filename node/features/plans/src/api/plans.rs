@@ -18,6 +18,7 @@ use weir_http::problem::Problem;
 use weir_model::id::{ActivationId, AudioId, PlanId, SiteId, StepId, ZoneId};
 use weir_model::intent::{IntentBody, Mode, Priority, Window};
 use weir_model::journal::Target;
+use weir_model::text;
 
 use super::plan_changes;
 use crate::problems;
@@ -167,7 +168,7 @@ async fn act(
 }
 
 fn required<T>(value: Option<T>, name: &str) -> Result<T, Problem> {
-    value.ok_or_else(|| Problem::bad_request(format!("缺少 {name} / {name} is missing; give it")))
+    value.ok_or_else(|| Problem::bad_request(text!("缺少 {name}", "{name} is missing; give it")))
 }
 
 fn step(about: &RunDetails) -> Result<StepId, Problem> {

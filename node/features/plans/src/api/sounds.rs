@@ -16,6 +16,7 @@ use weir_http::sounds::{NodeSounds, lost, staged};
 use weir_model::cluster::Rendering;
 use weir_model::directory::{Directory, Keyword, Sound, Source, Voice};
 use weir_model::id::{Hash, NodeId};
+use weir_model::text;
 
 /// A recording's bytes, named by their hash; sent before the directory that
 /// names it.
@@ -29,11 +30,11 @@ pub(crate) async fn upload(
         .library
         .put(body)
         .await
-        .map_err(|error| Problem::sound("recording-refused", error.to_string()))?;
+        .map_err(|error| Problem::sound("recording-refused", error))?;
     if hash.to_string() != sha256 {
-        return Err(Problem::bad_request(format!(
-            "内容的哈希是 {hash}，不是 {sha256}；请重新上传 / the content's hash is {hash}, not \
-             {sha256}; upload it again"
+        return Err(Problem::bad_request(text!(
+            "内容的哈希是 {hash}，不是 {sha256}；请重新上传",
+            "the content's hash is {hash}, not {sha256}; upload it again"
         )));
     }
     Ok(Json(Uploaded { sha256 }))

@@ -8,14 +8,16 @@ use weir_core::{clock_and_random, local_time};
 use weir_dispatch::plan::{ActivationStatus, Unreached};
 use weir_exchange::api::broadcasts::BroadcastOrder;
 use weir_http::cli::client::{Client, escaped};
-use weir_http::cli::output::show;
+use weir_http::cli::output::{localized, show};
 use weir_http::cli::target::Target;
 use weir_http::intents::{IntentProgress, SentIntent};
+use weir_http::tr;
 use weir_messages::records::messages;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::narrow;
 use weir_model::intent::Mode;
 use weir_model::journal::StepState;
+use weir_model::text;
 
 use super::page_args::PageArgs;
 use super::plan_args::{PlanCommand, RunArgs, YesNo};
@@ -27,12 +29,13 @@ const DAY_MS: u64 = 86_400_000;
 /// What was ordered did not come about. What is known of it has been printed.
 #[derive(Debug, thiserror::Error)]
 pub enum NotDone {
-    #[error("未执行 / it was not carried out")]
+    #[error("{}", text!("未执行", "it was not carried out"))]
     Refused,
-    #[error(
-        "结果未知，请用 weir plan delivery {0} 查询，并核对现场 / outcome unknown; ask weir plan \
-         delivery {0}, and check on the spot"
-    )]
+    #[error("{}", text!(
+        "结果未知，请用 weir plan delivery {what} 查询，并核对现场",
+        "outcome unknown; ask weir plan delivery {what}, and check on the spot",
+        what = .0
+    ))]
     Unknown(String),
 }
 
@@ -131,14 +134,20 @@ pub(crate) async fn send(target: &Target, path: &str, body: &impl serde::Seriali
 fn describe(how: &IntentProgress) -> String {
     let valid = how.valid_until_ms.filter(|_| how.delivery == "trying");
     let left_ms = valid.and_then(|until| until.checked_sub(clock_and_random::wall().0));
-    let (Some(until), Some(left_ms)) = (valid, left_ms) else { return how.said.clone() };
+    let (Some(until), Some(left_ms)) = (valid, left_ms) else { return localized(&how.said) };
     let at = i64::try_from(until).ok().and_then(DateTime::from_timestamp_millis);
     let at = at.map(|at| at.with_timezone(&Local).format("%H:%M:%S").to_string());
     let (at, left) = (at.unwrap_or_default(), left(left_ms));
-    format!(
-        "{}\n有效至 {at}（还有 {left}），此前送达仍会执行；以站点时钟为准 / valid until {at} ({left} left): it \
-         is carried out if it arrives before, by the site's clock",
-        how.said
+    tr!(
+        [
+            "{said}\n",
+            (
+                "有效至 {at}（还有 {left}），此前送达仍会执行；以站点时钟为准",
+                "valid until {at} ({left} left): it is carried out if it arrives before, by the \
+                 site's clock"
+            )
+        ],
+        said = localized(&how.said)
     )
 }
 
@@ -189,15 +198,19 @@ async fn status(target: &Target, query: &str) -> Result<()> {
         if all.is_empty() {
             let none = match query.is_empty() {
                 true => {
-                    "近一天没有执行过预案，更早的请加 --until / no plan has run in the last day; \
-                     --until lists earlier runs"
+                    tr!(
+                        "近一天没有执行过预案，更早的请加 --until",
+                        "no plan has run in the last day; --until lists earlier runs"
+                    )
                 }
                 false => {
-                    "本节点的日志中没有符合条件的执行，请检查 --site 和 --until / no run in this node's \
-                     journals matches; check --site and --until"
+                    tr!(
+                        "本节点的日志中没有符合条件的执行，请检查 --site 和 --until",
+                        "no run in this node's journals matches; check --site and --until"
+                    )
                 }
             };
-            return none.into();
+            return none;
         }
         all.join("\n")
     };
@@ -247,7 +260,13 @@ fn would_fail(found: &serde_json::Value) -> String {
         serde_json::from_value(found.clone()).unwrap_or_default();
     let lines = found.iter();
     lines
-        .map(|one| format!("  实战会失败 would fail: {} / {}\n", one.text_zh, one.text_en))
+        .map(|one| {
+            tr!(
+                ["  ", ("实战会失败 would fail: {text_zh}", "{text_en}"), "\n"],
+                text_zh = one.text_zh,
+                text_en = one.text_en
+            )
+        })
         .collect()
 }
 
@@ -259,11 +278,24 @@ fn activation(run: &ActivationStatus, words: Option<&RunWords>) -> String {
     };
     let mut text = format!("{} {} {mode}  {}\n", run.id, run.plan, how(run));
     if run.mode != Mode::Real {
-        text += "  以下结果都是模拟的，未发往任何设备 / these results are simulated; no device was asked\n";
+        text += &tr!([
+            "  ",
+            (
+                "以下结果都是模拟的，未发往任何设备",
+                "these results are simulated; no device was asked"
+            ),
+            "\n"
+        ]);
     }
     if words.is_some_and(|words| words.gone) {
-        text += "  预案或录音后来已改动，此次的原文不在本节点 / changed since; what this run said is not \
-                 kept here\n";
+        text += &tr!([
+            "  ",
+            (
+                "预案或录音后来已改动，此次的原文不在本节点",
+                "changed since; what this run said is not kept here"
+            ),
+            "\n"
+        ]);
     }
     for step in &run.steps {
         let said = words.and_then(|words| words.steps.get(step.id.as_str()));
@@ -288,7 +320,11 @@ fn how(run: &ActivationStatus) -> String {
     let is_lost = run.steps.iter().all(|step| step.state.is_over())
         && run.steps.iter().any(|step| step.state == StepState::Unknown);
     let Some((how, _)) = &run.ended else {
-        return if is_lost { "结果不明 / end unknown" } else { "执行中 / running" }.into();
+        return if is_lost {
+            tr!("结果不明", "end unknown")
+        } else {
+            tr!("执行中", "running")
+        };
     };
     let unreached: Vec<BilingualText> = run.unreached().iter().map(Unreached::message).collect();
     let join = |word: fn(&BilingualText) -> &str| {
@@ -297,9 +333,11 @@ fn how(run: &ActivationStatus) -> String {
     match unreached.is_empty() {
         true => {
             let BilingualText { zh, en } = ending(how);
-            format!("已结束 · {zh} / ended · {en}")
+            tr!("已结束 · {zh}", "ended · {en}")
         }
-        false => format!("已结束 · {} / ended · {}", join(|one| &one.zh), join(|one| &one.en)),
+        false => {
+            tr!("已结束 · {zh}", "ended · {en}", zh = join(|one| &one.zh), en = join(|one| &one.en))
+        }
     }
 }
 

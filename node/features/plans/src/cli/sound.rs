@@ -5,6 +5,7 @@ use clap::Subcommand;
 use weir_http::cli::client::Client;
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
+use weir_http::tr;
 
 use crate::api::sounds::{SoundAnswer, SoundsAnswer};
 
@@ -25,9 +26,15 @@ fn text(answer: &SoundsAnswer) -> String {
         );
     }
     if answer.lost > 0 {
-        text += &format!(
-            "{0} 个声音已丢失，请重新 weir apply / {0} sounds are lost; weir apply makes them again\n",
-            answer.lost
+        text += &tr!(
+            [
+                (
+                    "{lost} 个声音已丢失，请重新 weir apply",
+                    "{lost} sounds are lost; weir apply makes them again"
+                ),
+                "\n"
+            ],
+            lost = answer.lost
         );
     }
     text

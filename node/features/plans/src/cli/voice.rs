@@ -14,6 +14,8 @@ use serde_json::{Value, json};
 use weir_core::config::Config;
 use weir_core::text_file;
 use weir_http::cli::output::show;
+use weir_http::tr;
+use weir_model::text;
 
 use super::voice_args::{VoiceArgs, VoiceCommand};
 
@@ -61,9 +63,10 @@ pub fn run(command: VoiceCommand) -> Result<()> {
             let (from, to) = (from.map(absolute).transpose()?, absolute(to)?);
             let (from, to) = (serde_json::to_value(from)?, serde_json::to_value(to)?);
             let request = json!({ "install": true, "from": from, "to": to, "voice": voice });
-            let installed: InstalledVoice = ask_installer(&args, request).context(
-                "语音未安装，一切保持原样 / the voice is not installed, and nothing has changed",
-            )?;
+            let installed: InstalledVoice = ask_installer(&args, request).context(text!(
+                "语音未安装，一切保持原样",
+                "the voice is not installed, and nothing has changed"
+            ))?;
             let setting = set_speech(&config.config, &installed.program);
             let summary = VoiceSummary { installed, config: config.config, setting };
             show(args.printing.output, &summary, next_steps)
@@ -72,10 +75,10 @@ pub fn run(command: VoiceCommand) -> Result<()> {
             let to = serde_json::to_value(absolute(folder)?)?;
             let fetched = ask_installer(&args, json!({ "install": false, "to": to }))?;
             show(args.printing.output, &fetched, |FetchedVoice { folder, .. }| {
-                format!(
-                    "已下载并校验；请在节点上执行 / downloaded and checked; on the node, run:\n\
-                     weir voice install --from '{folder}'"
-                )
+                tr!([
+                    ("已下载并校验；请在节点上执行", "downloaded and checked; on the node, run:"),
+                    "\nweir voice install --from '{folder}'"
+                ])
             })
         }
     }
@@ -88,9 +91,9 @@ fn ask_installer<T: DeserializeOwned>(args: &VoiceArgs, mut request: Value) -> R
     request["script"] = SPEAKER.into();
     let python = args.python.display();
     let cannot = || {
-        format!(
-            "{python} 未能运行安装程序；请执行 apt-get install python3-venv / {python} did not run the \
-             installer; run apt-get install python3-venv"
+        text!(
+            "{python} 未能运行安装程序；请执行 apt-get install python3-venv",
+            "{python} did not run the installer; run apt-get install python3-venv"
         )
     };
     let mut installer = Command::new(&args.python)
@@ -140,24 +143,33 @@ fn next_steps(summary: &VoiceSummary) -> String {
     let (InstalledVoice { program, voice }, file) = (&summary.installed, summary.config.display());
     let step = match summary.setting {
         SpeechSetting::Added => {
-            format!(
-                "已写入 {file}；请在空闲时重启节点 / {file} names it now; restart the idle node:"
-            )
+            tr!("已写入 {file}；请在空闲时重启节点", "{file} names it now; restart the idle node:")
         }
-        SpeechSetting::AlreadySet => format!(
-            "{file} 已在使用它；此前已由自然语音朗读的文字，修改后才会重读。节点若尚未使用自然语音，请重启 / \
-             {file} names it already; a text that a natural voice has spoken stays until it is \
+        SpeechSetting::AlreadySet => tr!(
+            "{file} 已在使用它；此前已由自然语音朗读的文字，修改后才会重读。\
+             节点若尚未使用自然语音，请重启",
+            "{file} names it already; a text that a natural voice has spoken stays until it is \
              edited. If the node does not use it yet, restart it:"
         ),
-        SpeechSetting::ToBeWritten => format!(
-            "{file} 未改动；请把其中的 [speech] 写成如下两行，然后重启节点 / {file} is unchanged; make its \
-             [speech] these two lines, then restart the node:\n{}",
-            speech_table(program).trim_end()
+        SpeechSetting::ToBeWritten => tr!(
+            [
+                (
+                    "{file} 未改动；请把其中的 [speech] 写成如下两行，然后重启节点",
+                    "{file} is unchanged; make its [speech] these two lines, then restart the \
+                     node:"
+                ),
+                "\n{speech_table}"
+            ],
+            speech_table = speech_table(program).trim_end()
         ),
     };
-    format!(
-        "已安装自然语音 {voice} / the natural voice {voice} is installed\n{step}\n{RESTART}\n\
-         此后 espeak-ng 朗读过的文字会自动重读，进度见 weir sound list / texts that espeak-ng has \
-         spoken are then spoken anew; weir sound list shows how far that is"
-    )
+    tr!([
+        ("已安装自然语音 {voice}", "the natural voice {voice} is installed"),
+        "\n{step}\n{RESTART}\n",
+        (
+            "此后 espeak-ng 朗读过的文字会自动重读，进度见 weir sound list",
+            "texts that espeak-ng has spoken are then spoken anew; weir sound list shows how far \
+             that is"
+        )
+    ])
 }

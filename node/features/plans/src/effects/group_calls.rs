@@ -16,6 +16,7 @@ use weir_exchange::talk::Talk;
 use weir_exchange::talk::calls::NewTalkCall;
 use weir_exchange::talk::members::MemberState;
 use weir_media::talk::Membership;
+use weir_model::both;
 use weir_model::directory::{COMMAND_TALK_PRIORITY, Codec, GroupCall, Level, TALK_PRIORITY_MAX};
 use weir_model::id::{Hash, RecordId};
 use weir_model::intent::Priority;
@@ -25,10 +26,14 @@ use weir_rules::talk::TalkCallKind;
 const MEMBERS_POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// An announcement that somebody has cut off begins again so often.
 const INTERRUPTIONS_MAX: u32 = 2;
-const NO_TELEPHONES: &str = "本节点没有 [sip]，不能组呼 / this node has no [sip] section, so it cannot make \
-         a group call; add one to its configuration";
-const NOT_PLAYED: &str = "通话组一直有人讲话，通知未能播完；请口头通知 / somebody kept the floor, and the \
-    announcement was not played to its end; say it yourself";
+const NO_TELEPHONES: &str = both!(
+    "本节点没有 [sip]，不能组呼",
+    "this node has no [sip] section, so it cannot make a group call; add one to its configuration"
+);
+const NOT_PLAYED: &str = both!(
+    "通话组一直有人讲话，通知未能播完；请口头通知",
+    "somebody kept the floor, and the announcement was not played to its end; say it yourself"
+);
 
 #[derive(Clone)]
 pub struct GroupCalls {

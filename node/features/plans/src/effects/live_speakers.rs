@@ -15,10 +15,13 @@ use weir_media::talk::{LiveSpeakerFailure, TalkDial};
 use weir_model::directory::{Codec, Directory};
 use weir_model::id::{ActivationId, ConversationId, StepId};
 use weir_model::journal::{EffectKey, Target};
+use weir_model::{both, text};
 
 const PROMPT: &str = "请在提示音后喊话，挂机结束。Speak to the loudspeakers after the tone.";
-const NO_SPEAKER: &str = "启动预案的人没有话机，未喊话；请在步骤中写明 speaker / whoever started the plan has no \
-    telephone, so nothing was paged; name a `speaker` in the step";
+const NO_SPEAKER: &str = both!(
+    "启动预案的人没有话机，未喊话；请在步骤中写明 speaker",
+    "whoever started the plan has no telephone, so nothing was paged; name a `speaker` in the step"
+);
 
 /// One step's call.
 pub(crate) struct SharedSpeaker {
@@ -105,14 +108,18 @@ impl LiveSpeakers {
             prompt.iter().flatten().filter_map(|one| one.get(&Codec::Pcma).cloned()).collect();
         let call = (&order, ConversationId(key.activation.0));
         talk.thread.ring_speaker(call, &prompt, hang_up).await.map_err(|failure| match failure {
-            LiveSpeakerFailure::NotReached(_) => format!(
-                "喊话人 {number} 未接听，未播出；请重试，或改用文字广播 / the speaker {number} did not \
-                 answer, and nothing was played; try again, or type it"
-            ),
-            LiveSpeakerFailure::SaidNothing => format!(
-                "没有听到 {number} 讲话，未播出；请检查话筒后重试 / nothing was heard from {number}, and \
-                 nothing was played; check the microphone and try again"
-            ),
+            LiveSpeakerFailure::NotReached(_) => text!(
+                "喊话人 {number} 未接听，未播出；请重试，或改用文字广播",
+                "the speaker {number} did not answer, and nothing was played; try again, or type \
+                 it"
+            )
+            .to_string(),
+            LiveSpeakerFailure::SaidNothing => text!(
+                "没有听到 {number} 讲话，未播出；请检查话筒后重试",
+                "nothing was heard from {number}, and nothing was played; check the microphone \
+                 and try again"
+            )
+            .to_string(),
         })
     }
 }

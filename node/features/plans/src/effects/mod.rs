@@ -23,6 +23,7 @@ use weir_cameras::pulls::CameraPulls;
 use weir_consensus::site::{EffectReport, Effects};
 use weir_dispatch::plan::{EffectAction, EffectOrder};
 use weir_exchange::conferences::NodeConferences;
+use weir_model::both;
 use weir_model::intent::Mode;
 use weir_model::journal::{EffectKey, Target};
 
@@ -32,10 +33,14 @@ use self::people::People;
 use self::siren_box::SirenBox;
 use self::speakers::Speakers;
 
-const NO_DEVICE: &str = "本节点未接设备；请在配置中加 [sip] 或 relay / this node drives no device; give it [sip] \
-                         or relay in its file";
-const NO_LOUDSPEAKERS: &str = "本站只有警报器，不能播放语音；请启动预案 / this site has a siren, which says no \
-                               words; start a plan";
+const NO_DEVICE: &str = both!(
+    "本节点未接设备；请在配置中加 [sip] 或 relay",
+    "this node drives no device; give it [sip] or relay in its file"
+);
+const NO_LOUDSPEAKERS: &str = both!(
+    "本站只有警报器，不能播放语音；请启动预案",
+    "this site has a siren, which says no words; start a plan"
+);
 
 /// What drives this site's zones.
 pub enum ZoneDevices {

@@ -23,11 +23,6 @@ pub struct Readiness {
     has_siren_box: bool,
 }
 
-fn text(both: &str) -> BilingualText {
-    let (zh, en) = both.split_once(" / ").unwrap_or((both, both));
-    BilingualText { zh: zh.into(), en: en.into() }
-}
-
 impl Readiness {
     pub fn new(people: People, devices: &ZoneDevices) -> Self {
         let has_speakers = matches!(devices, ZoneDevices::Speakers(_));
@@ -53,7 +48,12 @@ impl Readiness {
         action: &EffectAction,
         is_siren: bool,
     ) -> Option<BilingualText> {
-        let no_sound = || is_siren.then(|| text("录音未就绪 / its sound is not ready"));
+        let no_sound = || {
+            is_siren.then(|| BilingualText {
+                zh: "录音未就绪".into(),
+                en: "its sound is not ready".into(),
+            })
+        };
         let person = |id| [directory.name_of(id), directory.name_of(id)];
         let ([zh, en], why) = match action {
             EffectAction::Page { zone, is_broadcast, .. } => {
@@ -101,10 +101,10 @@ impl Readiness {
         is_broadcast: bool,
     ) -> Option<BilingualText> {
         if self.has_siren_box {
-            return is_broadcast.then(|| text(NO_LOUDSPEAKERS));
+            return is_broadcast.then(|| BilingualText::read(NO_LOUDSPEAKERS));
         }
         if !self.has_speakers {
-            return Some(text(NO_DEVICE));
+            return Some(BilingualText::read(NO_DEVICE));
         }
         let all = &directory.zones.get(zone)?.speakers;
         let off =
@@ -116,7 +116,10 @@ impl Readiness {
         let (count, of) = (off.len(), all.len());
         let named = off.into_iter().take(NAMED_MAX).collect::<Vec<_>>().join(", ");
         match (count, of) {
-            (_, 0) => Some(text("没有扬声器 / it has no loudspeaker")),
+            (_, 0) => Some(BilingualText {
+                zh: "没有扬声器".into(),
+                en: "it has no loudspeaker".into(),
+            }),
             (0, _) => None,
             _ => Some(BilingualText {
                 zh: format!("{of} 只扬声器中 {count} 只不在线（{named}）"),
@@ -133,8 +136,9 @@ impl Readiness {
             }
             Contact::Phone(_) => self.has_line(directory),
         };
-        (!numbers.iter().any(is_way)).then(|| {
-            text("话机不在线，也没有可用的外线 / no telephone and no outside line reaches them now")
+        (!numbers.iter().any(is_way)).then(|| BilingualText {
+            zh: "话机不在线，也没有可用的外线".into(),
+            en: "no telephone and no outside line reaches them now".into(),
         })
     }
 
@@ -148,17 +152,19 @@ impl Readiness {
         let has_centre =
             || above.iter().skip(1).any(|site| self.people.messages.sites.reaches(site));
         match to {
-            Contact::Extension(number) => (!self.is_on_line(directory, number.as_str()))
-                .then(|| text("话机不在线 / the telephone is off line")),
+            Contact::Extension(number) => {
+                (!self.is_on_line(directory, number.as_str())).then(|| BilingualText {
+                    zh: "话机不在线".into(),
+                    en: "the telephone is off line".into(),
+                })
+            }
             Contact::Phone(_) => match &self.people.gateway {
-                Some(gateway) => {
-                    Some(text(&gateway.plan_shortfall((directory, &self.people.site), words)?))
-                }
-                None => (!has_centre()).then(|| {
-                    text(
-                        "本站没有短信网关，也连不上上级站点 / the site has no SMS gateway, and no centre is \
-                         in reach",
-                    )
+                Some(gateway) => Some(BilingualText::read(
+                    &gateway.plan_shortfall((directory, &self.people.site), words)?,
+                )),
+                None => (!has_centre()).then(|| BilingualText {
+                    zh: "本站没有短信网关，也连不上上级站点".into(),
+                    en: "the site has no SMS gateway, and no centre is in reach".into(),
                 }),
             },
         }

@@ -14,6 +14,7 @@ use weir_core::tasks::Tasks;
 use weir_dispatch::plan::EffectAction;
 use weir_exchange::setup::ExchangeServices;
 use weir_messages::state::MessageServices;
+use weir_model::text;
 
 use super::drill::{DrillSink, PageExtent, Rehearsal};
 use super::group_calls::GroupCalls;
@@ -74,7 +75,8 @@ impl EffectParts<'_> {
             (None, Some(address)) => {
                 let siren_box = SirenBox::start(address, tracker, stop).await;
                 ZoneDevices::SirenBox(
-                    siren_box.context("relay：无法打开套接字 / relay: cannot open a socket")?,
+                    siren_box
+                        .context(text!("relay：无法打开套接字", "relay: cannot open a socket"))?,
                 )
             }
             (None, None) => ZoneDevices::None,

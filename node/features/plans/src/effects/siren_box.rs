@@ -18,6 +18,7 @@ use weir_dispatch::plan::{EffectAction, EffectOrder};
 use weir_model::cluster::State;
 use weir_model::directory::{Grade, Sound};
 use weir_model::journal::{EffectKey, EffectResult, Proof};
+use weir_model::text;
 
 use super::repeats::times;
 
@@ -213,7 +214,7 @@ fn answered() -> (EffectResult, Proof) {
 }
 
 fn silent() -> (EffectResult, Proof) {
-    let why = "the siren box did not answer / 警报器控制盒无应答".to_owned();
+    let why = text!([(en = "the siren box did not answer", zh = "警报器控制盒无应答")]).to_string();
     (
         EffectResult::Unknown { why },
         Proof { grade: Some(Grade::Sent), reached: 1, of: 1, siren: false },

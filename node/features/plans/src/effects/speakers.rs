@@ -19,6 +19,7 @@ use weir_exchange::telephony::Telephony;
 use weir_exchange::telephony::trunk_passwords::TrunkPasswords;
 use weir_media::audio::LiveFeed;
 use weir_media::paging::{DialUpRoute, PageOrder, Pager};
+use weir_model::both;
 use weir_model::cluster::State;
 use weir_model::directory::{Codec, Directory, Numbering, Sound, Speaker, Zone};
 use weir_model::id::{Extension, Hash};
@@ -27,11 +28,15 @@ use weir_model::journal::{EffectKey, EffectResult, Proof};
 use super::live_speakers::{LiveSpeakers, SharedSpeaker};
 use super::repeats::times;
 
-const RECORDING_MISSING: &str = "录音尚未到达本站或已损坏，未播出；请改用文字广播 / the recording is \
-    missing or damaged here, and nothing was played; type it instead";
+const RECORDING_MISSING: &str = both!(
+    "录音尚未到达本站或已损坏，未播出；请改用文字广播",
+    "the recording is missing or damaged here, and nothing was played; type it instead"
+);
 
-const NO_VOICE: &str = "喊话的声音没有到达本站，未播出；请重试，或改用文字广播 / the voice did not reach this site \
-                        and nothing was played; try again, or type it";
+const NO_VOICE: &str = both!(
+    "喊话的声音没有到达本站，未播出；请重试，或改用文字广播",
+    "the voice did not reach this site and nothing was played; try again, or type it"
+);
 
 #[derive(Clone)]
 pub struct Speakers {

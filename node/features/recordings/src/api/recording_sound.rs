@@ -18,6 +18,7 @@ use tokio::sync::{Semaphore, mpsc};
 use tokio::task::spawn_blocking;
 use weir_http::problem::Problem;
 use weir_http::ranges::byte_range;
+use weir_model::text;
 
 use super::recordings::AskedRecording;
 use crate::service::{RecordingError, export};
@@ -127,7 +128,10 @@ pub(crate) async fn export(
 ) -> Result<Response, Problem> {
     let asked = AskedRecording::of(&api, &headers, &id).await?;
     let turn = EXPORTS.try_acquire().map_err(|_| {
-        Problem::busy("另一段录音正在导出，请稍后重试 / another recording is being exported; try again shortly")
+        Problem::busy(text!(
+            "另一段录音正在导出，请稍后重试",
+            "another recording is being exported; try again shortly"
+        ))
     })?;
     let id = asked.id;
     let (recording, facts) = api.recordings.facts_to_export((id, &asked.recording)).await?;

@@ -10,6 +10,7 @@ use weir_http::decision::author;
 use weir_http::problem::Problem;
 use weir_media::recording::{Recording, RecordingEvent};
 use weir_model::id::{PersonId, RecordId};
+use weir_model::text;
 
 use crate::service::description::{RecordingAnswer, describe};
 use crate::service::search::{RecordingQuery, as_heard_by, hears_all};
@@ -125,10 +126,10 @@ pub(crate) async fn lock(
         return Ok(Json(asked.answer(&api).await));
     }
     if !locked && !hears_all(&api.directory(), asked.who.as_ref(), &asked.recording) {
-        return Err(Problem::denied(
-            "只有可收听该站点全部录音的人才能解锁，请找调度员 / only those who hear all recordings of its \
-             site unlock one; ask a dispatcher",
-        ));
+        return Err(Problem::denied(text!(
+            "只有可收听该站点全部录音的人才能解锁，请找调度员",
+            "only those who hear all recordings of its site unlock one; ask a dispatcher"
+        )));
     }
     let lock = asked.recording.lock.set(locked);
     asked.change(&api, RecordingEvent::Locked { lock }, Vec::new()).await
@@ -144,9 +145,9 @@ pub(crate) async fn note(
     if !(1..=NOTE_CHARS_MAX).contains(&text.chars().count())
         || asked.recording.notes.len() >= NOTES_MAX
     {
-        return Err(Problem::bad_request(format!(
-            "备注须为 1 至 {NOTE_CHARS_MAX} 个字，每段录音最多 {NOTES_MAX} 条 / a note has 1 to \
-             {NOTE_CHARS_MAX} characters, and a recording up to {NOTES_MAX} notes"
+        return Err(Problem::bad_request(text!(
+            "备注须为 1 至 {NOTE_CHARS_MAX} 个字，每段录音最多 {NOTES_MAX} 条",
+            "a note has 1 to {NOTE_CHARS_MAX} characters, and a recording up to {NOTES_MAX} notes"
         )));
     }
     asked.change(&api, RecordingEvent::Noted, vec![text.to_owned()]).await
@@ -156,18 +157,22 @@ impl From<RecordingError> for Problem {
     fn from(error: RecordingError) -> Self {
         let (status, name, title) = match error {
             RecordingError::Record(error) => return error.into(),
-            RecordingError::Unknown => {
-                (StatusCode::NOT_FOUND, "recording-unknown", "录音不存在 / no such recording")
-            }
-            RecordingError::NotHere => {
-                (StatusCode::CONFLICT, "recording-not-here", "录音不在本节点 / not at this node")
-            }
+            RecordingError::Unknown => (
+                StatusCode::NOT_FOUND,
+                "recording-unknown",
+                text!("录音不存在", "no such recording"),
+            ),
+            RecordingError::NotHere => (
+                StatusCode::CONFLICT,
+                "recording-not-here",
+                text!("录音不在本节点", "not at this node"),
+            ),
             RecordingError::Damaged(_) | RecordingError::Disk(_) => {
-                let title = "录音读不出 / the recording cannot be read";
+                let title = text!("录音读不出", "the recording cannot be read");
                 (StatusCode::INTERNAL_SERVER_ERROR, "recording-unreadable", title)
             }
         };
-        Self::new(status, name, title, error.to_string())
+        Self::new(status, name, title, error)
     }
 }
 

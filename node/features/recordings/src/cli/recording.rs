@@ -13,8 +13,10 @@ use weir_http::cli::output::{show, show_saved};
 use weir_http::cli::target::Target;
 use weir_http::cli::values::Output;
 use weir_http::input::SwitchChange;
+use weir_http::tr;
 use weir_media::recording::GapCause;
 use weir_model::id::NodeId;
+use weir_model::text;
 
 use super::recording_args::{OneCall, OneRecording, RecordingCommand};
 use crate::api::recordings::{CallRecorded, LockChange, NewNote, RecordingsAnswer};
@@ -82,12 +84,14 @@ async fn list(target: &Target, path: &str, until_ms: u64, limit: usize) -> Resul
         all.recordings.truncate(limit);
     }
     show(target.asking.output, &all, |all| {
-        let more = all
-            .more_before_ms
-            .map(|_| "可能还有更早的，请加大 --limit / there may be older ones; raise --limit");
+        let more = all.more_before_ms.map(|_| {
+            tr!("可能还有更早的，请加大 --limit", "there may be older ones; raise --limit")
+        });
         match all.recordings.is_empty() {
-            true => "没有录音 / no recordings".into(),
-            false => all.recordings.iter().map(line).collect::<String>() + more.unwrap_or_default(),
+            true => tr!("没有录音", "no recordings"),
+            false => {
+                all.recordings.iter().map(line).collect::<String>() + &more.unwrap_or_default()
+            }
         }
     })
 }
@@ -100,9 +104,9 @@ async fn switch(OneCall { target, call }: &OneCall, on: bool) -> Result<()> {
     let path = format!("/api/v1/calls/{}/recording", escaped(call));
     let now: CallRecorded = client(target).put_json(&path, &SwitchChange { on }).await?;
     let words = if on {
-        "正在录音 / is recorded"
+        tr!("正在录音", "is recorded")
     } else {
-        "录音已停止 / is not recorded any more"
+        tr!("录音已停止", "is not recorded any more")
     };
     show(target.asking.output, &now, |now| format!("{} {words}", now.id))
 }
@@ -119,8 +123,15 @@ async fn fetch(one: &OneRecording) -> Result<RecordingAnswer> {
     {
         let site = &part.site;
         eprintln!(
-            "weir: 缺少 {site} 的一段：通话未结束、链路不通，或卫星当日流量已用完 / a part of {site} is missing: the \
-             call goes on, its node is out of reach, or today's satellite budget is spent"
+            "{}",
+            tr!([
+                "weir: ",
+                (
+                    "缺少 {site} 的一段：通话未结束、链路不通，或卫星当日流量已用完",
+                    "a part of {site} is missing: the call goes on, its node is out of reach, or \
+                     today's satellite budget is spent"
+                )
+            ])
         );
     }
     Ok(now)
@@ -154,9 +165,9 @@ fn details(one: &RecordingAnswer) -> String {
         let _ = writeln!(text, "  {:<5}  {} {name} @{}", party.side, party.number, party.site);
         for gap in &party.gaps {
             let why = match gap.why {
-                GapCause::Held => "保持或静音 / on hold or muted",
-                GapCause::NoSound => "未收到声音 / no sound came",
-                GapCause::NotRecorded => "未能录下 / not recorded",
+                GapCause::Held => tr!("保持或静音", "on hold or muted"),
+                GapCause::NoSound => tr!("未收到声音", "no sound came"),
+                GapCause::NotRecorded => tr!("未能录下", "not recorded"),
             };
             let (from, length) = (clock(gap.from_ms.into()), clock(gap.ms.into()));
             let _ = writeln!(text, "         缺口 gap {from} + {length}  {why}");
@@ -187,7 +198,7 @@ fn details(one: &RecordingAnswer) -> String {
 /// Whose journal it is, and its records, if it verifies.
 fn journal(path: &Path) -> Result<(NodeId, Vec<Vec<u8>>)> {
     let bytes = std::fs::read(path)
-        .with_context(|| format!("无法读取 / cannot read {}", path.display()))?;
+        .with_context(|| text!([("无法读取", "cannot read"), " {path}"], path = path.display()))?;
     let records = journal_file::read(&bytes)?;
     let node = journal_file::owner(&records);
     if let Some(broken) = journal_file::check(node, &records, None).broken {
@@ -207,15 +218,26 @@ fn verify(file: &Path, journals: &[PathBuf], output: Output) -> Result<()> {
     show(output, &check, |check| {
         let mut text: String = check.parts.iter().map(|part| format!("{part}\n")).collect();
         for part in &check.removed {
-            let _ = writeln!(text, "导出前已删除 / removed before the export: {part}");
+            let _ = writeln!(
+                text,
+                "{}",
+                text!([("导出前已删除", "removed before the export"), ": {part}"])
+            );
         }
         for note in &check.later {
-            let _ = writeln!(text, "导出后的备注 / noted after the export: {note}");
+            let _ = writeln!(
+                text,
+                "{}",
+                text!([("导出后的备注", "noted after the export"), ": {note}"])
+            );
         }
-        text + match check.in_journal {
-            true => "完好，且与日志一致 / intact, and as the journal says",
+        text + &match check.in_journal {
+            true => tr!("完好，且与日志一致", "intact, and as the journal says"),
             false => {
-                "完好；用 --journal 可与日志核对 / intact; --journal compares it with the journal"
+                tr!(
+                    "完好；用 --journal 可与日志核对",
+                    "intact; --journal compares it with the journal"
+                )
             }
         }
     })

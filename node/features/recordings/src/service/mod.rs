@@ -28,11 +28,11 @@ use weir_core::files::site_files::SiteFiles;
 use weir_core::records::{RecordChange, Records};
 use weir_core::sites::Sites;
 use weir_media::recording::{NewPart, PartBuffer, Recording, RecordingEvent, RecordingPart};
-use weir_model::codec;
 use weir_model::directory::{Directory, RecordingPolicy};
 use weir_model::id::{ConversationId, PersonId, RecordId, SiteId};
 use weir_model::journal::About;
 use weir_model::record::{RecordEntry, RecordState};
+use weir_model::{codec, text};
 
 /// Parts that have begun and were not taken up yet: as many as there may be calls.
 const NEW_PARTS_MAX: usize = 2_048;
@@ -44,24 +44,30 @@ pub type NewParts = mpsc::Receiver<(NewPart, Arc<PartBuffer>)>;
 /// Why a recording cannot be had.
 #[derive(Debug, thiserror::Error)]
 pub enum RecordingError {
-    #[error(
-        "没有这段录音，或您无权收听；请重新查找 / there is no such recording, or it is not for you; \
-         search again"
-    )]
+    #[error("{}", text!(
+        "没有这段录音，或您无权收听；请重新查找",
+        "there is no such recording, or it is not for you; search again"
+    ))]
     Unknown,
-    #[error(
-        "本节点没有这段录音的声音：通话尚未结束、录音已删除，或须先从其他站点取回（weir recording fetch） / no \
-         sound of this recording is at this node: the call goes on, it was removed, or it has to \
-         be fetched from another site first (weir recording fetch)"
-    )]
+    #[error("{}", text!(
+        "本节点没有这段录音的声音：通话尚未结束、录音已删除，或须先从其他站点取回（weir recording \
+         fetch）",
+        "no sound of this recording is at this node: the call goes on, it was removed, or it has \
+         to be fetched from another site first (weir recording fetch)"
+    ))]
     NotHere,
-    #[error(
-        "录音文件在第 {0} 秒之后损坏，已改名为 .bad；请检查磁盘，如有副本请取回 / a file of this recording is \
-         damaged after {0} s and was renamed to .bad; check the disk, and fetch its copy if there \
-         is one"
-    )]
+    #[error("{}", text!(
+        "录音文件在第 {number} 秒之后损坏，已改名为 .bad；请检查磁盘，如有副本请取回",
+        "a file of this recording is damaged after {number} s and was renamed to .bad; check the \
+         disk, and fetch its copy if there is one",
+        number = .0
+    ))]
     Damaged(u32),
-    #[error("录音读写失败（{0}），请检查磁盘 / a recording cannot be read ({0}); check the disk")]
+    #[error("{}", text!(
+        "录音读写失败（{error}），请检查磁盘",
+        "a recording cannot be read ({error}); check the disk",
+        error = .0
+    ))]
     Disk(#[from] io::Error),
     #[error(transparent)]
     Record(#[from] RecordError),

@@ -12,10 +12,10 @@ use serde_json::Value;
 use weir_consensus::blob::BlobReader;
 use weir_core::{journal_file, local_time};
 use weir_media::recording::{Recording, RecordingEvent, RecordingPart};
-use weir_model::codec;
 use weir_model::id::{Hash, NodeId, RecordId};
 use weir_model::journal::{Fact, FactBody, FactId};
 use weir_model::record::{RecordEntry, RecordState};
+use weir_model::{codec, text};
 
 use super::export::{FACTS, MANIFEST, SOUND, manifest, part_name};
 use super::playback::{Playback, layouts};
@@ -29,36 +29,57 @@ const OPUS_TOLERANCE: u16 = 64;
 /// One thing that is wrong with an exported file.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum ExportFault {
-    #[error(
-        "不是 weir 导出的录音，或文件不完整（{0}）；请重新导出 / this is no recording that weir has \
-         exported, or it is cut short ({0}); export it again"
-    )]
+    #[error("{}", text!(
+        "不是 weir 导出的录音，或文件不完整（{error}）；请重新导出",
+        "this is no recording that weir has exported, or it is cut short ({error}); export it \
+         again",
+        error = .0
+    ))]
     Unreadable(#[from] io::Error),
-    #[error("文件中缺少 {0}；请重新导出 / {0} is missing from the file; export it again")]
+    #[error("{}", text!(
+        "文件中缺少 {what}；请重新导出",
+        "{what} is missing from the file; export it again",
+        what = .0
+    ))]
     Missing(String),
-    #[error(
-        "{0} 被改动：从第 {1} 字节、第 {2} 秒起不符 / {0} was changed: it differs from byte {1} on, \
-         after {2} s"
-    )]
+    #[error("{}", text!(
+        "{what} 被改动：从第 {number} 字节、第 {other_number} 秒起不符",
+        "{what} was changed: it differs from byte {number} on, after {other_number} s",
+        what = .0,
+        number = .1,
+        other_number = .2
+    ))]
     Changed(String, u64, u64),
-    #[error("{FACTS} 被改动：第 {0} 条事实不符 / {FACTS} was changed: fact {0} does not fit")]
+    #[error("{}", text!(
+        "{FACTS} 被改动：第 {number} 条事实不符",
+        "{FACTS} was changed: fact {number} does not fit",
+        number = .0
+    ))]
     FactChanged(usize),
-    #[error(
-        "缺少片段 {0}；请在通话结束、各站点可达后重新导出 / the part {0} was left out; export again once \
-         the call has ended and its sites are in reach"
-    )]
+    #[error("{}", text!(
+        "缺少片段 {what}；请在通话结束、各站点可达后重新导出",
+        "the part {what} was left out; export again once the call has ended and its sites are in \
+         reach",
+        what = .0
+    ))]
     PartLeftOut(String),
-    #[error(
-        "{MANIFEST} 被改动：{place} 写着 {found}，事实为 {true_value} / {MANIFEST} was changed: \
-         {place} says {found}, the facts say {true_value}"
-    )]
+    #[error("{}", text!(
+        "{MANIFEST} 被改动：{place} 写着 {found}，事实为 {true_value}",
+        "{MANIFEST} was changed: {place} says {found}, the facts say {true_value}"
+    ))]
     Differs { place: String, found: Value, true_value: Value },
-    #[error(
-        "所给日志中没有事实 {0}；若已给出该节点的日志，则它不是当时记下的 / no journal that was given holds \
-         the fact {0}; if that node's was given, this is not what was written then"
-    )]
+    #[error("{}", text!(
+        "所给日志中没有事实 {what}；若已给出该节点的日志，则它不是当时记下的",
+        "no journal that was given holds the fact {what}; if that node's was given, this is not \
+         what was written then",
+        what = .0
+    ))]
     NotInJournal(String),
-    #[error("文件中少了日志里的事实 {0} / the journal's fact {0} was left out")]
+    #[error("{}", text!(
+        "文件中少了日志里的事实 {what}",
+        "the journal's fact {what} was left out",
+        what = .0
+    ))]
     FactLeftOut(String),
 }
 

@@ -17,6 +17,7 @@ use weir_http::problem::Problem;
 use weir_http::signed_by::SignedBy;
 use weir_model::directory::{Directory, Element, Level};
 use weir_model::id::{PersonId, PlanId, StationId, WallMs};
+use weir_model::{both, text};
 use weir_phonebook::{FILE_MAX_BYTES, ReadError};
 
 use super::readings::check;
@@ -131,7 +132,7 @@ pub(crate) struct ImportsAnswer {
 
 impl ImportReceipt {
     fn bytes(&self) -> Result<Vec<u8>, Problem> {
-        serde_json::to_vec(self).map_err(|error| Problem::internal(error.to_string()))
+        serde_json::to_vec(self).map_err(Problem::internal)
     }
 
     fn answer(self, id: u64, directory: &Directory) -> ImportAnswer {
@@ -150,8 +151,8 @@ impl ImportReceipt {
 }
 
 fn refused(code: &'static str, error: impl std::fmt::Display) -> Problem {
-    let title = "文件无法读取，未导入 / the file cannot be read, nothing was imported";
-    Problem::new(StatusCode::UNPROCESSABLE_ENTITY, code, title, error.to_string())
+    let title = text!("文件无法读取，未导入", "the file cannot be read, nothing was imported");
+    Problem::new(StatusCode::UNPROCESSABLE_ENTITY, code, title, error)
 }
 
 fn unread(error: impl std::fmt::Display) -> Problem {
@@ -162,12 +163,12 @@ async fn read_file(api: &WaterApi, request: &ReadingsFile) -> Result<TableReadin
     let only = request.station.as_ref().map(|id| known(api, id)).transpose()?.map(|(id, _)| id);
     let bytes = STANDARD
         .decode(&request.file)
-        .map_err(|_| Problem::bad_request("file 须为 Base64 / file must be Base64"))?;
+        .map_err(|_| Problem::bad_request(text!("file 须为 Base64", "file must be Base64")))?;
     if bytes.len() > FILE_MAX_BYTES {
         return Err(unread(ReadError::TooLarge));
     }
     let sheets = sheet_worker::read(&api.workbooks, bytes).await;
-    let sheets = sheets.map_err(|error| Problem::busy(error.to_string()))?.map_err(unread)?;
+    let sheets = sheets.map_err(Problem::busy)?.map_err(unread)?;
     let rain_day = request.rain_day.map(|choice| match choice {
         RainDayChoice::Starts => RainDay::Starts,
         RainDayChoice::Ends => RainDay::Ends,
@@ -288,9 +289,11 @@ pub(crate) async fn withdraw(
         (author(&api, &headers)?.person, api.directory(), api.water.book());
     let found = receipts(&api).await?.into_iter().find(|(number, _)| number.to_string() == id);
     let (number, mut receipt) = found.ok_or_else(|| {
-        let detail = "本节点没有这次导入；请在导入它的节点上查看 weir reading imports / this node has no such import; \
-            see weir reading imports at the node that took the file";
-        let title = "导入不存在 / no such import";
+        let detail = both!(
+            "本节点没有这次导入；请在导入它的节点上查看 weir reading imports",
+            "this node has no such import; see weir reading imports at the node that took the file"
+        );
+        let title = text!("导入不存在", "no such import");
         Problem::new(StatusCode::NOT_FOUND, "import-unknown", title, detail.to_owned())
     })?;
     for station in receipt.stations.iter().filter_map(|id| book.get(id)) {

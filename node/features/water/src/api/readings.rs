@@ -17,6 +17,7 @@ use weir_http::input::SentValue;
 use weir_http::problem::{Problem, conflict};
 use weir_model::directory::{Action, Amount, Element, Keyword};
 use weir_model::id::{PersonId, StationId, WallMs};
+use weir_model::{Text, const_text, text};
 
 use super::stations::{amount, known, may_write, unreadable};
 use crate::service::database::DatabaseStatus;
@@ -27,9 +28,11 @@ const READINGS_MAX: usize = 5_000;
 /// 1975: an earlier time was given in seconds.
 const TIME_MIN_MS: u64 = 157_766_400_000;
 /// No span is guessed: a sender may leave dry hours out, and a span too long would hide a storm.
-const NO_SPAN: &str = "雨量未写时段，已全部计入每个雨量指标，可能误报；请用 --minutes 或 span_min 写明 / the rain has \
-    no span, so all of it counts for every limit and an alarm may be false; give --minutes or \
-    span_min";
+const NO_SPAN: Text = const_text!(
+    "雨量未写时段，已全部计入每个雨量指标，可能误报；请用 --minutes 或 span_min 写明",
+    "the rain has no span, so all of it counts for every limit and an alarm may be false; give \
+     --minutes or span_min"
+);
 
 type ByStation = BTreeMap<StationId, Vec<Reading>>;
 
@@ -107,17 +110,18 @@ pub(crate) fn check(
         let (_, station) = known(api, id.as_str())?;
         who.map_or(Ok(()), |who| may_write(&directory, who, &station))?;
         if !api.water.holds(&station) {
-            return Err(conflict(format!(
-                "本节点不保存 {id} 的数据；请在其所在站点或中心录入 / this node does not keep the readings of {id}; \
-                 enter them at its site or at a centre"
+            return Err(conflict(text!(
+                "本节点不保存 {id} 的数据；请在其所在站点或中心录入",
+                "this node does not keep the readings of {id}; enter them at its site or at a \
+                 centre"
             )));
         }
         for reading in readings {
             if !api.water.can_keep(reading.element) {
                 let element = reading.element;
-                return Err(Problem::not_upgraded(format!(
-                    "{element} 须在升级完成后才能保存；请执行 weir upgrade finish / {element} is kept only \
-                     once the upgrade is finished; run weir upgrade finish"
+                return Err(Problem::not_upgraded(text!(
+                    "{element} 须在升级完成后才能保存；请执行 weir upgrade finish",
+                    "{element} is kept only once the upgrade is finished; run weir upgrade finish"
                 )));
             }
             let forecast_ms = u64::from(FORECAST_DAYS_MAX) * 86_400_000;
@@ -125,9 +129,9 @@ pub(crate) fn check(
                 if reading.element.is_forecast() { forecast_ms } else { AHEAD_MAX_MS };
             if reading.at.0 < TIME_MIN_MS || reading.at.since(now) > ahead_max_ms {
                 let at = CivilTime::of(reading.at, station.utc_offset_seconds());
-                return Err(Problem::bad_request(format!(
-                    "{id} 的时间 {at} 在将来或过早，请核对 / the time {at} of {id} lies ahead or too far back; \
-                     check it"
+                return Err(Problem::bad_request(text!(
+                    "{id} 的时间 {at} 在将来或过早，请核对",
+                    "the time {at} of {id} lies ahead or too far back; check it"
                 )));
             }
             reading.by = who.cloned();
@@ -155,15 +159,22 @@ async fn check_typed(
     let ((_, station), Reading { element, value, .. }) = (known(api, id.as_str())?, reading);
     let (zh, en, unit) = (element.zh(), element.en(), element.unit());
     match api.water.mark_of((id, &station), reading).await.map_err(unreadable)? {
-        Mark::Range => Err(Problem::bad_request(format!(
-            "{zh}不可能是 {value} {unit}，请核对 / no {en} can be {value} {unit}; check it"
+        Mark::Range => Err(Problem::bad_request(text!(
+            "{zh}不可能是 {value} {unit}，请核对",
+            "no {en} can be {value} {unit}; check it"
         ))),
         Mark::Jump if !is_confirmed => {
-            let detail = format!(
-                "{zh} {value} {unit} 与该站的其他数据相差很大；请核对，属实则确认后再提交 / {en} {value} {unit} is far \
-                 from the station's other readings; check it, and confirm it if it is right"
+            let detail = text!(
+                "{zh} {value} {unit} 与该站的其他数据相差很大；请核对，属实则确认后再提交",
+                "{en} {value} {unit} is far from the station's other readings; check it, and \
+                 confirm it if it is right"
             );
-            Err(Problem::new(StatusCode::CONFLICT, "implausible", "未保存 / not stored", detail))
+            Err(Problem::new(
+                StatusCode::CONFLICT,
+                "implausible",
+                text!("未保存", "not stored"),
+                detail,
+            ))
         }
         _ => Ok(()),
     }
@@ -179,8 +190,9 @@ pub(crate) async fn add(
         return Err(Problem::who());
     }
     if request.readings.len() > READINGS_MAX {
-        return Err(Problem::bad_request(format!(
-            "一次最多 {READINGS_MAX} 个数值 / send {READINGS_MAX} values at most at a time"
+        return Err(Problem::bad_request(text!(
+            "一次最多 {READINGS_MAX} 个数值",
+            "send {READINGS_MAX} values at most at a time"
         )));
     }
     let source = if is_typed { ReadingSource::Typed } else { ReadingSource::Http };

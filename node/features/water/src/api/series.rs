@@ -10,6 +10,7 @@ use weir_dispatch::water::{Day, DaySeal, Rainfall};
 use weir_http::problem::Problem;
 use weir_model::directory::Element;
 use weir_model::id::{Hash, StationId, WallMs};
+use weir_model::text;
 
 use super::stations::{ReadingAnswer, known, unreadable};
 use crate::state::Shared;
@@ -73,9 +74,9 @@ impl SeriesQuery {
         match until.checked_sub(from).filter(|ms| *ms <= days_max * DAY_MS && until < u64::MAX / 2)
         {
             Some(_) => Ok((WallMs(from), WallMs(until))),
-            None => Err(Problem::bad_request(format!(
-                "时间范围须从早到晚，最长 {days_max} 天 / the time must run forwards, for {days_max} days at \
-                 most"
+            None => Err(Problem::bad_request(text!(
+                "时间范围须从早到晚，最长 {days_max} 天",
+                "the time must run forwards, for {days_max} days at most"
             ))),
         }
     }

@@ -22,6 +22,7 @@ use weir_model::directory::{
 };
 use weir_model::format::THIRD_LEVEL;
 use weir_model::id::{CameraId, PersonId, PlanId, SiteId, StationId, WallMs};
+use weir_model::text;
 
 use crate::service::entering::JudgedUnstored;
 use crate::service::monitor::StationStatus;
@@ -178,12 +179,12 @@ fn elements() -> Vec<ElementAnswer> {
 
 pub(crate) fn unreadable(error: std::io::Error) -> Problem {
     match error.kind() {
-        std::io::ErrorKind::QuotaExceeded => conflict(error.to_string()),
+        std::io::ErrorKind::QuotaExceeded => conflict(error),
         _ if error.get_ref().is_some_and(|cause| cause.is::<JudgedUnstored>()) => Problem::new(
             StatusCode::INTERNAL_SERVER_ERROR,
             "internal",
-            "磁盘故障 / the disk has failed",
-            error.to_string(),
+            text!("磁盘故障", "the disk has failed"),
+            error,
         ),
         _ => weir_consensus::site::RecordError::Disk(error).into(),
     }
@@ -192,14 +193,14 @@ pub(crate) fn unreadable(error: std::io::Error) -> Problem {
 pub(crate) fn known(api: &WaterApi, id: &str) -> Result<(StationId, Station), Problem> {
     let book = api.water.book();
     book.get_key_value(id).map(|(id, station)| (id.clone(), station.clone())).ok_or_else(|| {
-        let detail = format!(
-            "目录中没有测站 {id:?}；见 weir station list / there is no station {id:?}; \
-                 see weir station list"
+        let detail = text!(
+            "目录中没有测站 {id:?}；见 weir station list",
+            "there is no station {id:?}; see weir station list"
         );
         Problem::new(
             StatusCode::NOT_FOUND,
             "station-unknown",
-            "测站不存在 / no such station",
+            text!("测站不存在", "no such station"),
             detail,
         )
     })
@@ -234,9 +235,9 @@ pub(crate) fn datum_mark(
         return Ok(Mark::Datum);
     }
     let named: String = named.chars().take(24).collect();
-    Err(conflict(format!(
-        "该水位的基面是 {named}，测站的基面是 {own}；请换算后再录入 / the level is measured from {named}, and the \
-         station's from {own}; convert it first"
+    Err(conflict(text!(
+        "该水位的基面是 {named}，测站的基面是 {own}；请换算后再录入",
+        "the level is measured from {named}, and the station's from {own}; convert it first"
     )))
 }
 
@@ -398,10 +399,10 @@ pub(crate) async fn outlook(
         .latest(Element::Level)
         .filter(|level| estimate::storage(&station, level.value).is_some());
     let level = level.ok_or_else(|| {
-        conflict(
-            "须有水位，且库容曲线覆盖该水位；请在测站中填写库容曲线 / it takes a level, and a storage curve that covers it; \
-             give the station one",
-        )
+        conflict(text!(
+            "须有水位，且库容曲线覆盖该水位；请在测站中填写库容曲线",
+            "it takes a level, and a storage curve that covers it; give the station one"
+        ))
     })?;
     // An inflow from long before the level would not belong to it.
     let reported = series.latest(Element::Inflow);
@@ -409,8 +410,8 @@ pub(crate) async fn outlook(
         reported.filter(|one| level.at.since(one.at) <= u64::from(station.stale_after_s) * 1_000);
     let inflow = query.inflow.as_deref().map(amount).transpose()?.or(reported.map(|one| one.value));
     let inflow = inflow.map(Amount::to_f64).or_else(|| estimate::inflow(&station, &series));
-    let inflow =
-        inflow.ok_or_else(|| conflict("没有入库流量，请填写 / no inflow is known; give one"))?;
+    let inflow = inflow
+        .ok_or_else(|| conflict(text!("没有入库流量，请填写", "no inflow is known; give one")))?;
     let safe = station
         .thresholds_at(now)
         .filter(|one| one.kind == ThresholdKind::SafeRelease)
@@ -436,8 +437,9 @@ pub(crate) async fn outlook(
         })
     };
     if query.releases.split(',').count() > RELEASES_MAX {
-        return Err(Problem::bad_request(format!(
-            "最多比较 {RELEASES_MAX} 个泄量 / compare {RELEASES_MAX} releases at most"
+        return Err(Problem::bad_request(text!(
+            "最多比较 {RELEASES_MAX} 个泄量",
+            "compare {RELEASES_MAX} releases at most"
         )));
     }
     let options = query.releases.split(',').map(option).collect::<Result<_, Problem>>()?;

@@ -13,8 +13,10 @@ use weir_http::cli::client::{Client, escaped};
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
 use weir_http::input::SentValue;
+use weir_http::tr;
 use weir_model::directory::{Keyword, Measure};
 use weir_model::id::SiteId;
+use weir_model::text;
 use weir_phonebook::{FILE_MAX_BYTES, ReadError};
 
 use super::water_args::{OneStation, ReadingCommand, StationCommand, TimeRange};
@@ -71,10 +73,14 @@ fn station_lines(station: &StationAnswer, now_ms: u64) -> String {
     let site = station.site.as_ref().map_or("", SiteId::as_str);
     let mut text = format!("{}  {}  {site}", station.id, station.name);
     text.extend(station.alarm.map(|level| format!("  {}告警 {level} alarm", level.zh())));
-    text += match (station.is_held, station.latest.is_empty()) {
-        (false, _) => "  数据在其站点和中心 / its readings are at its site and the centres\n",
-        (true, true) => "  暂无数据 / no readings\n",
-        (true, false) => "\n",
+    text += &match (station.is_held, station.latest.is_empty()) {
+        (false, _) => tr!([
+            "  ",
+            ("数据在其站点和中心", "its readings are at its site and the centres"),
+            "\n"
+        ]),
+        (true, true) => tr!(["  ", ("暂无数据", "no readings"), "\n"]),
+        (true, false) => "\n".to_owned(),
     };
     for reading in station.latest.iter().chain(&station.suspect) {
         let age_s = now_ms.saturating_sub(reading.at_ms) / 1_000;
@@ -98,11 +104,10 @@ fn limit_line(limit: &LimitAnswer) -> String {
 fn detail(detail: &StationDetail) -> String {
     let mut text = station_lines(&detail.station, detail.now_ms);
     text.extend(detail.limits.iter().map(limit_line));
-    text.extend(
-        detail.rain.iter().filter_map(|one| {
-            Some(format!("  雨量 rain  {} mm / {} min\n", one.mm?, one.period_min))
-        }),
-    );
+    text.extend(detail.rain.iter().filter_map(|one| {
+        let rate = format!("{} mm / {} min", one.mm?, one.period_min);
+        Some(format!("  雨量 rain  {rate}\n"))
+    }));
     let estimates = [
         ("涨率 rise", detail.station.rise_m_per_h, "m/h"),
         ("距坝顶 freeboard", detail.estimates.freeboard_m, "m"),
@@ -144,9 +149,9 @@ fn seals(seals: &SealsAnswer) -> String {
         .map(|day| format!("{}  与封存不符 differs\n", local_time::shown(day.from_ms)));
     let [intact, unsealed] = ["intact", "unsealed"].map(|state| of(state).count());
     differing.collect::<String>()
-        + &format!(
-            "{intact} 天完好，{unsealed} 天在本节点没有封存记录 / days intact: {intact}; without a seal here: \
-             {unsealed}"
+        + &tr!(
+            "{intact} 天完好，{unsealed} 天在本节点没有封存记录",
+            "days intact: {intact}; without a seal here: {unsealed}"
         )
 }
 
@@ -155,7 +160,7 @@ pub async fn station(command: StationCommand) -> Result<()> {
         StationCommand::List { target } => {
             let all: StationsAnswer = client(&target).get("/api/v1/stations").await?;
             show(target.asking.output, &all, |all| match all.stations.is_empty() {
-                true => "目录中没有测站 / the directory has no stations".into(),
+                true => tr!("目录中没有测站", "the directory has no stations"),
                 false => all.stations.iter().map(|one| station_lines(one, all.now_ms)).collect(),
             })
         }
@@ -174,8 +179,11 @@ pub async fn station(command: StationCommand) -> Result<()> {
             let checked = station.show(&format!("/seals?{}", times.query()), seals).await?;
             ensure!(
                 checked.days.iter().all(|day| day.state != "differs"),
-                "有数据与封存不符；刚补报的数据稍后会重新封存，否则请与中心的副本比较 / some days differ from their seals. \
-                 Late readings are sealed again shortly; otherwise compare with a centre's copy"
+                text!(
+                    "有数据与封存不符；刚补报的数据稍后会重新封存，否则请与中心的副本比较",
+                    "some days differ from their seals. Late readings are sealed again shortly; \
+                     otherwise compare with a centre's copy"
+                )
             );
             Ok(())
         }
@@ -184,8 +192,9 @@ pub async fn station(command: StationCommand) -> Result<()> {
 
 fn counts(counts: &ReadingCounts) -> String {
     let ReadingCounts { added, known, marked } = counts;
-    format!(
-        "新增 {added}，已有 {known}，可疑 {marked} / added {added}, known {known}, marked {marked}"
+    tr!(
+        "新增 {added}，已有 {known}，可疑 {marked}",
+        "added {added}, known {known}, marked {marked}"
     )
 }
 
@@ -205,16 +214,22 @@ fn preview(preview: &ImportPreview, found: usize) -> String {
         text.push('\n');
     }
     let more = found.saturating_sub(preview.values.len());
-    text.extend((more > 0).then(|| format!("另有 {more} 个数值 / and {more} more values\n")));
+    text.extend((more > 0).then(|| tr!([("另有 {more} 个数值", "and {more} more values"), "\n"])));
     for one in &preview.remarks {
-        text += &format!("{}: {} / {}\n", one.place, one.text_zh, one.text_en);
+        text += &tr!(
+            ["{place}: ", ("{text_zh}", "{text_en}"), "\n"],
+            place = one.place,
+            text_zh = one.text_zh,
+            text_en = one.text_en
+        );
     }
     for one in &preview.alarms {
         let (zh, en) = one.level.map_or(("", ""), |level| (level.zh(), level.word()));
         let plan = one.plan.as_ref().map(|plan| format!("  预案 plan {plan}")).unwrap_or_default();
-        text += &format!(
-            "引发{zh}告警 raises an alarm {en}: {} / {}{plan}\n",
-            one.text_zh, one.text_en
+        text += &tr!(
+            ["引发{zh}告警 raises an alarm {en}: ", ("{text_zh}", "{text_en}"), "{plan}\n"],
+            text_zh = one.text_zh,
+            text_en = one.text_en
         );
     }
     text
@@ -239,32 +254,40 @@ fn imported(file: &ImportedReadings, is_dry_run: bool) -> String {
         [file.from_ms, file.until_ms].map(|at| at.map(local_time::shown).unwrap_or_default());
     let (found, stations) = (file.found, file.stations.len());
     let elements: Vec<&str> = file.elements.iter().map(|one| one.word()).collect();
-    let mut text = format!(
-        "{stations} 个测站，{found} 个数值 / stations: {stations}, values: {found} ({})  {from} – \
-         {until}\n",
-        elements.join(", ")
+    let mut text = tr!(
+        [
+            ("{stations} 个测站，{found} 个数值", "stations: {stations}, values: {found}"),
+            " ({elements})  {from} – {until}\n"
+        ],
+        elements = elements.join(", ")
     );
-    text.extend(
-        (!file.ignored.is_empty())
-            .then(|| format!("未识别的列 / columns not understood: {}\n", file.ignored.join(", "))),
-    );
+    text.extend((!file.ignored.is_empty()).then(|| {
+        tr!(
+            [("未识别的列", "columns not understood"), ": {ignored}\n"],
+            ignored = file.ignored.join(", ")
+        )
+    }));
     text = preview(&file.preview, found) + &text + &counts(&file.preview.counts);
     let replaced = file.preview.replaced;
     text.extend(
         (replaced > 0)
-            .then(|| format!("\n取代 {replaced} 个现有数值 / values replaced: {replaced}")),
+            .then(|| tr!(["\n", ("取代 {replaced} 个现有数值", "values replaced: {replaced}")])),
     );
     text.extend(
-        file.import.map(|id| format!("\n如需撤回 / to take it back: weir reading withdraw {id}")),
+        file.import
+            .map(|id| tr!(["\n", ("如需撤回", "to take it back"), ": weir reading withdraw {id}"])),
     );
-    text + if is_dry_run { "\n仅预览，未导入 / a preview; nothing was stored" } else { "" }
+    text.extend(
+        is_dry_run.then(|| tr!(["\n", ("仅预览，未导入", "a preview; nothing was stored")])),
+    );
+    text
 }
 
 fn read_file(path: &Path) -> Result<String> {
     let mut bytes = Vec::new();
     let read = std::fs::File::open(path)
         .and_then(|file| file.take(FILE_MAX_BYTES as u64 + 1).read_to_end(&mut bytes));
-    read.with_context(|| format!("读不到 / cannot read {}", path.display()))?;
+    read.with_context(|| text!([("读不到", "cannot read"), " {path}"], path = path.display()))?;
     ensure!(bytes.len() <= FILE_MAX_BYTES, ReadError::TooLarge);
     Ok(STANDARD.encode(bytes))
 }
@@ -278,7 +301,13 @@ fn intake(intake: &IntakeAnswer) -> String {
     }
     text.extend(intake.remarks.iter().map(|one| {
         let (at, station) = (local_time::shown(one.at_ms), one.station.as_deref().unwrap_or("-"));
-        format!("{at}  {}  {station}  {} / {}\n  {}\n", one.from, one.text_zh, one.text_en, one.raw)
+        tr!(
+            ["{at}  {from}  {station}  ", ("{text_zh}", "{text_en}"), "\n  {raw}\n"],
+            from = one.from,
+            text_zh = one.text_zh,
+            text_en = one.text_en,
+            raw = one.raw
+        )
     }));
     text
 }
@@ -287,7 +316,7 @@ pub async fn reading(command: ReadingCommand) -> Result<()> {
     match command {
         ReadingCommand::List { station, element, times } => {
             let lines = |all: &SeriesAnswer| match all.readings.is_empty() {
-                true => "这段时间没有数据 / no readings in that time".into(),
+                true => tr!("这段时间没有数据", "no readings in that time"),
                 false => all.readings.iter().map(|one| reading_line(one) + "\n").collect(),
             };
             station
@@ -333,7 +362,7 @@ pub async fn reading(command: ReadingCommand) -> Result<()> {
         ReadingCommand::Imports { target } => {
             let all: ImportsAnswer = client(&target).get("/api/v1/readings/imports").await?;
             show(target.asking.output, &all, |all| match all.imports.is_empty() {
-                true => "本节点没有导入记录 / this node has imported nothing".into(),
+                true => tr!("本节点没有导入记录", "this node has imported nothing"),
                 false => all.imports.iter().map(import_line).collect(),
             })
         }

@@ -8,6 +8,7 @@ use weir_consensus::series::whole::{Receipt, STATION_DAYS_MAX, StationReadings, 
 use weir_dispatch::water::{AlarmVerdict, Day, Reading, Series, StationAlarm, judge};
 use weir_model::directory::Station;
 use weir_model::id::{StationId, WallMs};
+use weir_model::text;
 
 use super::{ReadingCounts, Water, marked};
 
@@ -16,11 +17,11 @@ const JUDGED_DAYS: i32 = 3;
 
 /// The disk did not take what a person entered.
 #[derive(Debug, thiserror::Error)]
-#[error(
-    "数值未能保存，但照常判断告警，重启后可能补存；请另做纸面记录，原因见 weir status / the values are not \
-     stored, but raise their alarms and may be stored after a restart; note them on paper, and see \
-     weir status"
-)]
+#[error("{}", text!(
+    "数值未能保存，但照常判断告警，重启后可能补存；请另做纸面记录，原因见 weir status",
+    "the values are not stored, but raise their alarms and may be stored after a restart; note \
+     them on paper, and see weir status"
+))]
 pub(crate) struct JudgedUnstored;
 
 /// What would become of one reading.
@@ -59,10 +60,12 @@ impl Water {
         let (days, book, mut rehearsal) =
             (all.values().map(days).sum::<usize>(), self.book(), RehearsedReadings::new());
         if days > STATION_DAYS_MAX {
-            let text = format!(
-                "各测站合计 {days} 天，一次最多 {STATION_DAYS_MAX} 天，请分成几份 / the stations have {days} days \
-                 together, and {STATION_DAYS_MAX} are the most at a time; split it"
-            );
+            let text = text!(
+                "各测站合计 {days} 天，一次最多 {STATION_DAYS_MAX} 天，请分成几份",
+                "the stations have {days} days together, and {STATION_DAYS_MAX} are the most at a \
+                 time; split it"
+            )
+            .to_string();
             return Err(io::Error::new(io::ErrorKind::QuotaExceeded, text));
         }
         for (id, readings) in all {

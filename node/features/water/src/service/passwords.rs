@@ -8,6 +8,7 @@ use anyhow::{Context, ensure};
 use weir_core::text_file;
 use weir_model::directory::narrow;
 use weir_model::id::StationId;
+use weir_model::text;
 
 const FILE_MAX_BYTES: u64 = 1 << 20;
 const ALL_OTHERS: &str = "*";
@@ -23,13 +24,15 @@ impl StationPasswords {
         let is_short = !std::fs::metadata(path).is_ok_and(|file| file.len() > FILE_MAX_BYTES);
         ensure!(
             is_short,
-            "{shown} 超过 1 MiB，请检查路径 / {shown} is longer than 1 MiB; check the path"
+            text!("{shown} 超过 1 MiB，请检查路径", "{shown} is longer than 1 MiB; check the path")
         );
         let wrong = |what: &str| {
-            format!(
-                "{shown} 有误{what}；每行写 测站编号 = \"1A2B\"（四位十六进制） / {shown} is wrong{what}; write \
-                 STATION = \"1A2B\" on each line, with four hexadecimal digits"
+            text!(
+                "{shown} 有误{what}；每行写 测站编号 = \"1A2B\"（四位十六进制）",
+                "{shown} is wrong{what}; write STATION = \"1A2B\" on each line, with four \
+                 hexadecimal digits"
             )
+            .to_string()
         };
         let table = toml::from_str::<BTreeMap<String, String>>(&text_file::read(path)?).ok();
         let password = |(station, text): (String, String)| {

@@ -11,6 +11,7 @@ use weir_core::sounds::Sounds;
 use weir_dispatch::water::{Mark, Reading, ReadingSource};
 use weir_gauges::civil_time::CivilTime;
 use weir_media::ivr::{IvrCall, IvrEvent, IvrSession};
+use weir_model::both;
 use weir_model::directory::{Action, Amount, Element, Keyword, StarCode, Station};
 use weir_model::id::{PersonId, StationId, WallMs};
 
@@ -32,8 +33,10 @@ const NOT_ALLOWED: &str = "您无权录入该站的数据。You may not enter re
 const NOT_A_LEVEL: &str = "这不是水位。That is no level.";
 const STORED: &str = "已记录。It is recorded.";
 const NOT_STORED: &str = "未记录，请用其他方式报告。It is not recorded. Report it by other means.";
-const NOBODYS: &str =
-    "本话机不属于任何人，不能录入水位 / this telephone is nobody's, so it enters no readings";
+const NOBODYS: &str = both!(
+    "本话机不属于任何人，不能录入水位",
+    "this telephone is nobody's, so it enters no readings"
+);
 
 pub(crate) struct ReadingDialogue<'a> {
     pub(crate) water: &'a Water,

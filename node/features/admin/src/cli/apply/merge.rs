@@ -2,6 +2,8 @@
 
 use anyhow::Result;
 use weir_http::cli::client::{Client, ClientError};
+use weir_http::cli::output::localized;
+use weir_http::tr;
 use weir_model::directory::{Directory, OnConflict, Origin};
 
 use super::Mistaken;
@@ -32,20 +34,31 @@ pub(crate) async fn merged(
     let merged = now.merge(&base, file, choice);
     if base.version < now.version {
         eprintln!(
-            "文件导出自 v{0}，现为 v{1}；其间的更改保留 / the file is of v{0} and the directory at v{1}; \
-             changes in between stay",
-            base.version, now.version
+            "{}",
+            tr!(
+                "文件导出自 v{version}，现为 v{now_version}；其间的更改保留",
+                "the file is of v{version} and the directory at v{now_version}; changes in \
+                 between stay",
+                version = base.version,
+                now_version = now.version
+            )
         );
     }
     for conflict in &merged.conflicts {
-        eprint!("冲突（集群 → 文件） / conflict (cluster → file): {}", edit_lines(conflict));
+        eprint!(
+            "{}",
+            tr!(
+                [("冲突（集群 → 文件）", "conflict (cluster → file)"), ": {edit_lines}"],
+                edit_lines = edit_lines(conflict)
+            )
+        );
     }
     if on_conflict.is_none() && !merged.conflicts.is_empty() {
         return Err(Mistaken::Conflicts(merged.conflicts.len()).into());
     }
     // Each side may be right by itself, and both together wrong.
     let problems = now.draft_of(&merged.wanted).problems;
-    problems.iter().for_each(|problem| eprintln!("{problem}"));
+    problems.iter().for_each(|problem| eprintln!("{}", localized(problem)));
     match problems.len() {
         0 => Ok(merged.wanted),
         count => Err(Mistaken::Mistakes(count).into()),

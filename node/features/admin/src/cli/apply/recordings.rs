@@ -7,8 +7,10 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, Result, ensure};
 use weir_consensus::blob::HASHED_MAX_BYTES;
 use weir_http::cli::client::Client;
+use weir_http::tr;
 use weir_model::directory::{AudioFile, Directory, Recording};
 use weir_model::id::Hash;
+use weir_model::text;
 use weir_plans::api::sounds::Uploaded;
 
 pub(crate) fn all(directory: &Directory) -> impl Iterator<Item = &Recording> {
@@ -21,7 +23,7 @@ fn beside(file: &Path, recording: &Recording) -> PathBuf {
 
 /// `None`: it does not lie there.
 fn bytes(path: &Path) -> Result<Option<Vec<u8>>> {
-    let cannot = || format!("读不到录音 {0} / cannot read {0}", path.display());
+    let cannot = || text!("读不到录音 {path}", "cannot read {path}", path = path.display());
     let length = match std::fs::metadata(path) {
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
         about => about.with_context(cannot)?.len(),
@@ -29,9 +31,11 @@ fn bytes(path: &Path) -> Result<Option<Vec<u8>>> {
     let most = HASHED_MAX_BYTES as u64;
     ensure!(
         length <= most,
-        "录音 {0} 有 {length} 字节，最多 {most} 字节；请转成单声道或 FLAC / {0} is {length} bytes long, \
-         more than the {most} allowed; make it mono or FLAC",
-        path.display()
+        text!(
+            "录音 {path} 有 {length} 字节，最多 {most} 字节；请转成单声道或 FLAC",
+            "{path} is {length} bytes long, more than the {most} allowed; make it mono or FLAC",
+            path = path.display()
+        )
     );
     std::fs::read(path).map(Some).with_context(cannot)
 }
@@ -50,10 +54,11 @@ pub(crate) fn hash(file: &Path, wanted: &mut Directory, now: &Directory) -> Resu
         recording.sha256 = match (bytes(&path)?, known) {
             (Some(bytes), _) => Hash::of_file(&bytes),
             (None, Some(known)) if known.path == recording.path => known.sha256,
-            (None, _) => anyhow::bail!(
-                "没有录音 {0}；请把它放在目录文件旁边 / there is no {0}; put it beside the directory file",
-                path.display()
-            ),
+            (None, _) => anyhow::bail!(text!(
+                "没有录音 {path}；请把它放在目录文件旁边",
+                "there is no {path}; put it beside the directory file",
+                path = path.display()
+            )),
         };
     }
     Ok(())
@@ -65,10 +70,14 @@ fn warn_if_replaced(path: &Path, recording: &Recording, known: Option<&Recording
     let found = bytes(path).ok().flatten().filter(|_| is_known);
     if found.is_some_and(|bytes| Hash::of_file(&bytes) != recording.sha256) {
         eprintln!(
-            "警告：录音 {0} 已换，但目录文件中的 sha256 仍是原录音的，播放的也是原录音；删去 sha256 即用新录音 / \
-             warning: {0} is another recording now, but its sha256 is that of the old one, which \
-             goes on playing; remove the sha256 to use the new one",
-            path.display()
+            "{}",
+            tr!(
+                "警告：录音 {path} 已换，但目录文件中的 sha256 仍是原录音的，播放的也是原录音；\
+                 删去 sha256 即用新录音",
+                "warning: {path} is another recording now, but its sha256 is that of the old one, \
+                 which goes on playing; remove the sha256 to use the new one",
+                path = path.display()
+            )
         );
     }
 }
@@ -78,16 +87,20 @@ fn warn_if_replaced(path: &Path, recording: &Recording, known: Option<&Recording
 fn at_hand(file: &Path, recording: &Recording, is_known: bool) -> Result<Option<Vec<u8>>> {
     let path = beside(file, recording);
     let found = match bytes(&path) {
-        Ok(None) if !is_known => anyhow::bail!("没有录音 {0} / there is no {0}", path.display()),
+        Ok(None) if !is_known => {
+            anyhow::bail!(text!("没有录音 {path}", "there is no {path}", path = path.display()))
+        }
         Err(error) if !is_known => return Err(error),
         found => found.ok().flatten(),
     };
     let is_right = found.as_ref().is_none_or(|bytes| Hash::of_file(bytes) == recording.sha256);
     ensure!(
         is_right || is_known,
-        "录音 {0} 与目录文件中的 sha256 不符；请删去 sha256，由 weir 计算 / {0} is not what its sha256 \
-         says; remove the sha256, weir finds it out",
-        path.display()
+        text!(
+            "录音 {path} 与目录文件中的 sha256 不符；请删去 sha256，由 weir 计算",
+            "{path} is not what its sha256 says; remove the sha256, weir finds it out",
+            path = path.display()
+        )
     );
     Ok(found.filter(|_| is_right))
 }
@@ -103,7 +116,7 @@ pub(crate) async fn upload(
         let Uploaded { .. } = client
             .put(&path, bytes.into())
             .await
-            .with_context(|| format!("录音 {0} / recording {0}", recording.path))?;
+            .with_context(|| text!("录音 {path}", "recording {path}", path = recording.path))?;
     }
     Ok(())
 }

@@ -5,7 +5,9 @@ use std::fmt;
 use std::io::{BufRead, IsTerminal, Read};
 
 use anyhow::Result;
+use weir_http::tr;
 use weir_model::directory::{Change, Directory, Keyword, RecordKind};
+use weir_model::text;
 
 use super::Mistaken;
 
@@ -46,12 +48,17 @@ impl Removals {
     /// Asks a person; a script is warned, and stopped where much is lost.
     pub(crate) fn confirm(&self) -> Result<()> {
         if !self.is_much() && !std::io::stdin().is_terminal() {
-            eprintln!("警告 / warning: {self}");
+            eprintln!("{}", tr!([("警告", "warning"), ": {self}"]));
             return Ok(());
         }
         let count = self.all;
         eprint!(
-            "{self}\n详见 --dry-run；确认请输入 {count} / see --dry-run; to go on, type {count}: "
+            "{}",
+            tr!([
+                "{self}\n",
+                ("详见 --dry-run；确认请输入 {count}", "see --dry-run; to go on, type {count}"),
+                ": "
+            ])
         );
         let mut typed = String::new();
         std::io::stdin().lock().take(LINE_BYTES).read_line(&mut typed)?;
@@ -73,9 +80,12 @@ impl fmt::Display for Removals {
         let (zh, en) = (named(Keyword::zh, "、"), named(Keyword::word, ", "));
         write!(
             f,
-            "此文件将删除 {0} 条记录（{zh}），请检查文件是否完整 / this file removes {0} records ({en}); see \
-             whether it is whole",
-            self.all
+            "{}",
+            text!(
+                "此文件将删除 {all} 条记录（{zh}），请检查文件是否完整",
+                "this file removes {all} records ({en}); see whether it is whole",
+                all = self.all
+            )
         )
     }
 }

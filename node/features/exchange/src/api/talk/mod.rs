@@ -17,6 +17,7 @@ use weir_http::rights::may_command;
 use weir_model::directory::plain_number;
 use weir_model::format::SEALED_LEVEL;
 use weir_model::id::{PersonId, RecordId, WallMs};
+use weir_model::text;
 use weir_rules::talk::{CALL_MEMBERS_MAX, TalkCall, TalkCallKind};
 
 use self::answer::{
@@ -60,18 +61,18 @@ impl From<TalkError> for Problem {
         let (status, name, title) = match error {
             TalkError::Record(error) => return error.into(),
             TalkError::NoMember(_) | TalkError::MemberCount => {
-                return Self::bad_request(error.to_string());
+                return Self::bad_request(error);
             }
             TalkError::NoGroup(_) | TalkError::NoCall => (
                 StatusCode::NOT_FOUND,
                 "talk-unknown",
-                "通话组或对讲呼叫不存在 / no such talk group or talk call",
+                text!("通话组或对讲呼叫不存在", "no such talk group or talk call"),
             ),
             TalkError::Full | TalkError::Loop(_) => {
-                (StatusCode::CONFLICT, "talk-refused", "未能建立 / not opened")
+                (StatusCode::CONFLICT, "talk-refused", text!("未能建立", "not opened"))
             }
         };
-        Self::new(status, name, title, error.to_string())
+        Self::new(status, name, title, error)
     }
 }
 
@@ -106,9 +107,9 @@ fn commander<'a>(
             .get(name)
             .is_some_and(|one| !one.is_commanded_by(&view.directory, &who))
         {
-            return Err(Problem::denied(format!(
-                "通话组 {name} 不在您管辖的站点，请由其调度员操作 / talk group {name} is at none of your \
-                 sites; ask one of its dispatchers"
+            return Err(Problem::denied(text!(
+                "通话组 {name} 不在您管辖的站点，请由其调度员操作",
+                "talk group {name} is at none of your sites; ask one of its dispatchers"
             )));
         }
     }
@@ -194,9 +195,10 @@ fn duration_ms(request: &TalkCallRequest) -> Result<u64, Problem> {
         (TalkCallKind::RollCall, s) if ROLL_CALL_DURATION_S.contains(&s) => {
             Ok(u64::from(s) * 1_000)
         }
-        (TalkCallKind::RollCall, _) => {
-            Err(Problem::bad_request("点名等待 10 至 600 秒 / a roll call waits 10 to 600 seconds"))
-        }
+        (TalkCallKind::RollCall, _) => Err(Problem::bad_request(text!(
+            "点名等待 10 至 600 秒",
+            "a roll call waits 10 to 600 seconds"
+        ))),
         (kind, _) => Ok(kind.duration_max_ms()),
     }
 }
@@ -208,15 +210,16 @@ pub(crate) async fn open(
 ) -> Result<Json<TalkCallAnswer>, Problem> {
     let (talk, kind, duration_ms) = (talk(&api)?, request.kind, duration_ms(&request)?);
     if api.consensus.view().borrow().state.level() < SEALED_LEVEL {
-        return Err(Problem::not_upgraded(
-            "请先执行 weir upgrade finish / run weir upgrade finish first",
-        ));
+        return Err(Problem::not_upgraded(text!(
+            "请先执行 weir upgrade finish",
+            "run weir upgrade finish first"
+        )));
     }
     let name = request.name.unwrap_or_default().trim().to_owned();
     if name.chars().count() > NAME_CHARS_MAX || name.chars().any(char::is_control) {
-        return Err(Problem::bad_request(format!(
-            "名称最多 {NAME_CHARS_MAX} 个字，不能换行 / a name is one line of {NAME_CHARS_MAX} characters at \
-             most"
+        return Err(Problem::bad_request(text!(
+            "名称最多 {NAME_CHARS_MAX} 个字，不能换行",
+            "a name is one line of {NAME_CHARS_MAX} characters at most"
         )));
     }
     let view = talk.view();

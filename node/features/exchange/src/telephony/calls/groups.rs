@@ -1,6 +1,7 @@
 //! Ring groups, and what a star code takes or parks: which telephones of the site are meant.
 
 use weir_media::call::{Declined, Dial, Group, GroupKind, Route, RoutingDecision};
+use weir_model::both;
 use weir_model::directory::{
     Dialled, ExtensionKind, LOWEST_RANK, Person, RingGroup, RingOrder, StarCode, narrow,
 };
@@ -79,11 +80,17 @@ impl Plan<'_> {
         match self.is_open(&group) {
             true => declined(
                 480,
-                "该组暂时无人可接，请稍后再拨 / nobody in this group takes calls now; try again later",
+                both!(
+                    "该组暂时无人可接，请稍后再拨",
+                    "nobody in this group takes calls now; try again later"
+                ),
             ),
             false => declined(
                 480,
-                "该组现在不接来电，请在工作时间再拨 / this group is closed now; call in its hours",
+                both!(
+                    "该组现在不接来电，请在工作时间再拨",
+                    "this group is closed now; call in its hours"
+                ),
             ),
         }
     }
@@ -132,7 +139,7 @@ impl Plan<'_> {
         if !self.is_telephone(from) {
             return Err(declined(
                 403,
-                "功能码只供话机使用 / service codes are for telephones of people",
+                both!("功能码只供话机使用", "service codes are for telephones of people"),
             ));
         }
         self.check_visitor_code(from, &code)?;
@@ -174,8 +181,10 @@ impl Plan<'_> {
             _ => {
                 return Err(declined(
                     404,
-                    "功能码之后应为正在通话的分机号，请核对 / behind the code belongs the extension that \
-                     talks; check it",
+                    both!(
+                        "功能码之后应为正在通话的分机号，请核对",
+                        "behind the code belongs the extension that talks; check it"
+                    ),
                 ));
             }
         };
@@ -207,13 +216,19 @@ impl Plan<'_> {
             Dialled::Elsewhere { .. } => {
                 return Err(declined(
                     403,
-                    "只能代接本站来电 / only calls to telephones of this site are picked up",
+                    both!(
+                        "只能代接本站来电",
+                        "only calls to telephones of this site are picked up"
+                    ),
                 ));
             }
             _ => Vec::new(),
         };
         match numbers.is_empty() {
-            true => Err(declined(404, "没有这个号码，请核对 / there is no such number; check it")),
+            true => Err(declined(
+                404,
+                both!("没有这个号码，请核对", "there is no such number; check it"),
+            )),
             false => Ok(numbers.iter().map(ToString::to_string).collect()),
         }
     }
@@ -231,8 +246,10 @@ impl Plan<'_> {
         match numbers.is_empty() {
             true => Err(declined(
                 403,
-                "不能代接级别更高者的来电，除非同在一个振铃组 / calls for somebody of higher rank are picked \
-                 up only within a ring group",
+                both!(
+                    "不能代接级别更高者的来电，除非同在一个振铃组",
+                    "calls for somebody of higher rank are picked up only within a ring group"
+                ),
             )),
             false => Ok(numbers),
         }
@@ -252,8 +269,10 @@ impl Plan<'_> {
         if groups.is_empty() {
             return Err(declined(
                 404,
-                "本机不在任何振铃组中，请拨 *8 加对方号码 / this telephone is in no ring group; dial *8 and \
-                 the number that rings",
+                both!(
+                    "本机不在任何振铃组中，请拨 *8 加对方号码",
+                    "this telephone is in no ring group; dial *8 and the number that rings"
+                ),
             ));
         }
         Ok(groups.iter().flatten().map(ToString::to_string).collect())
@@ -270,15 +289,19 @@ impl Plan<'_> {
                 Dialled::Local(_) => {
                     return Err(declined(
                         403,
-                        "该号码没有开通语音信箱，请直接拨打该号码 / this number has no voicemail; call the \
-                         number itself",
+                        both!(
+                            "该号码没有开通语音信箱，请直接拨打该号码",
+                            "this number has no voicemail; call the number itself"
+                        ),
                     ));
                 }
                 _ => {
                     return Err(declined(
                         403,
-                        "只能给本站话机留言，请直接拨该号码 / messages are left for telephones of this site; \
-                         call the number itself",
+                        both!(
+                            "只能给本站话机留言，请直接拨该号码",
+                            "messages are left for telephones of this site; call the number itself"
+                        ),
                     ));
                 }
             },
@@ -313,8 +336,10 @@ impl Plan<'_> {
         let Dialled::Local(_) = self.route(number) else {
             return Err(declined(
                 403,
-                "只能对讲本站话机，请直接拨号 / the intercom reaches telephones of this site only; dial \
-                 the number itself",
+                both!(
+                    "只能对讲本站话机，请直接拨号",
+                    "the intercom reaches telephones of this site only; dial the number itself"
+                ),
             ));
         };
         let mut route = self.lead(from, number)?;

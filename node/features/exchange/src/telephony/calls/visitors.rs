@@ -1,14 +1,17 @@
 //! Where calls lead that concern somebody who has brought his number to a console of this site.
 
 use weir_media::call::{Declined, Route, RoutingDecision};
+use weir_model::both;
 use weir_model::cluster::State;
 use weir_model::directory::{Dialled, StarCode};
 use weir_model::id::NodeId;
 
 use super::{DUTY_ROOM_RING_TIMEOUT_MS, Plan, declined, plain};
 
-pub(crate) const NOT_FROM_HERE: &str = "此功能只能在号码所属站点使用，请在该站点登录 / this works only at the site \
-                                        that your number belongs to; sign in there";
+pub(crate) const NOT_FROM_HERE: &str = both!(
+    "此功能只能在号码所属站点使用，请在该站点登录",
+    "this works only at the site that your number belongs to; sign in there"
+);
 
 impl Plan<'_> {
     /// A visitor's number counts as one of this site where its home site is not needed.

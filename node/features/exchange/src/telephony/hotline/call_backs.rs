@@ -12,10 +12,12 @@ use weir_consensus::site::RecordError;
 use weir_core::numbers::name_of;
 use weir_core::records::{RecordChange, Records};
 use weir_media::queue::{RingOutcome, Ticket};
+use weir_model::bilingual::halves;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::{ConversationId, RecordId, WallMs};
 use weir_model::journal::About;
 use weir_model::record::RecordState;
+use weir_model::{both, text};
 
 use super::offering::CallerDisplay;
 use super::{Hotline, OwnTicket, now_ms};
@@ -52,8 +54,10 @@ impl Hotline {
                 continue;
             };
             if table.is_inherited((QueueRecord::KIND, id), began).await? {
-                let why = "本站更换过磁盘，不确定是否已回呼 / the site's disk was replaced, and it is \
-                           unknown whether the call was made";
+                let why = both!(
+                    "本站更换过磁盘，不确定是否已回呼",
+                    "the site's disk was replaced, and it is unknown whether the call was made"
+                );
                 self.ask_for_call_by_hand(&owed, why).await;
                 let dropped = RecordChange::<QueueRecord>::new(id, QueueEvent::CallBackDropped);
                 self.records.write(dropped).await?;
@@ -80,7 +84,7 @@ impl Hotline {
 
     async fn ask_for_call_by_hand(&self, owed: &OwedCallBack, why: &str) {
         let (OwedCallBack { number, queue, .. }, alarm) = (owed, Records::new_alarm_id());
-        let (zh, en) = why.split_once(" / ").unwrap_or((why, why));
+        let (zh, en) = halves(why);
         let text = BilingualText {
             zh: format!("队列 {queue} 未能回呼 {number}，请人工回电：{zh}"),
             en: format!("queue {queue} has not reached {number}; call back by hand: {en}"),
@@ -140,7 +144,7 @@ async fn make(hotline: &Arc<Hotline>, id: RecordId, owed: OwedCallBack) {
         }
         let is_late = now_ms().saturating_sub(arrived_ms) > OWED_TIMEOUT_MS;
         let Some(ticket) = ticket.as_mut().filter(|_| !is_late) else {
-            break Some("一直没有坐席 / no agent was there for it".to_owned());
+            break Some(text!("一直没有坐席", "no agent was there for it").to_string());
         };
         // He may still be hearing that he will be called.
         let is_on_the_line = hotline.exchange.is_busy(&owed.number);
@@ -168,7 +172,7 @@ async fn make(hotline: &Arc<Hotline>, id: RecordId, owed: OwedCallBack) {
     drop(ticket);
     let Some(why) = why else {
         if !hotline.is_reached(ConversationId(id.0)).await {
-            hotline.ask_for_call_by_hand(&owed, "对方忙或未接 / busy, or no answer").await;
+            hotline.ask_for_call_by_hand(&owed, both!("对方忙或未接", "busy, or no answer")).await;
         }
         return;
     };

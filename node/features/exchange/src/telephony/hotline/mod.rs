@@ -31,6 +31,7 @@ use weir_media::queue::{
 };
 use weir_model::directory::{AgentChoice, Directory, Keyword};
 use weir_model::id::Extension;
+use weir_model::{both, text};
 
 use super::TelephonyParts;
 use super::number_settings::{NumberSettingsError, NumberSettingsTable};
@@ -41,7 +42,7 @@ const CALLERS_MAX: usize = 500;
 pub(crate) const CONFIRMATION_DELAY: Duration = Duration::from_secs(4);
 /// Between two looks at whose telephones are registered, which go through all registrations.
 const REGISTRATIONS_INTERVAL_MS: u64 = 500;
-const FULL: &str = "热线繁忙，请稍后再拨 / the hotline is busy; call again later";
+const FULL: &str = both!("热线繁忙，请稍后再拨", "the hotline is busy; call again later");
 
 pub struct Hotline {
     state: Mutex<HotlineState>,
@@ -87,10 +88,12 @@ pub(crate) fn choice_words(choice: AgentChoice) -> (String, String) {
 
 #[derive(Debug, thiserror::Error)]
 pub enum AgentError {
-    #[error(
-        "{0} 不是本站的坐席，请在 [[queue]] 的 agents 中添加，或到其所在站点设置 / {0} is no agent at this \
-         site; add it to `agents` of a [[queue]], or set it at its own site"
-    )]
+    #[error("{}", text!(
+        "{what} 不是本站的坐席，请在 [[queue]] 的 agents 中添加，或到其所在站点设置",
+        "{what} is no agent at this site; add it to `agents` of a [[queue]], or set it at its own \
+         site",
+        what = .0
+    ))]
     NoAgent(String),
     #[error(transparent)]
     NotKept(#[from] NumberSettingsError),

@@ -21,6 +21,7 @@ use weir_model::cluster::State;
 use weir_model::directory::Action;
 use weir_model::format::SEALED_LEVEL;
 use weir_model::id::{NodeId, PersonId, SiteId};
+use weir_model::text;
 
 use self::leases::Leases;
 use super::number_settings::NumberSettingsTable;
@@ -208,12 +209,18 @@ impl Roaming {
         let owned = |(number, site): (&String, &SiteId)| (number.clone(), site.clone());
         let now: BTreeSet<_> = self.leases().all(Instant::now()).map(owned).collect();
         let came = now.difference(before).map(|(number, site)| {
-            format!("{number}：已在 {site} 站的控制台登录。 / Signed in at a console of {site}.")
+            text!([
+                "{number}：",
+                ("已在 {site} 站的控制台登录。", "Signed in at a console of {site}.")
+            ])
+            .to_string()
         });
         let left = before.difference(&now).map(|(number, site)| {
-            format!(
-                "{number}：不再在 {site} 站的控制台振铃。 / No longer rings at a console of {site}."
-            )
+            text!([
+                "{number}：",
+                ("不再在 {site} 站的控制台振铃。", "No longer rings at a console of {site}.")
+            ])
+            .to_string()
         });
         for note in came.chain(left) {
             if let Err(full) = notes.try_send(note) {

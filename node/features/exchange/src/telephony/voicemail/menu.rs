@@ -16,6 +16,7 @@ use weir_media::ivr::{IvrCall, IvrEvent, IvrSession, RecordingLimits, beep};
 use weir_media::rtp::relay::Music;
 use weir_model::directory::{Contact, StarCode};
 use weir_model::id::{Extension, WallMs};
+use weir_model::{both, text};
 
 use super::draft::Draft;
 use super::{StoredRecording, VoiceMessage, Voicemail, music};
@@ -93,7 +94,7 @@ impl VoicemailMenu {
             let Ok(permit) = permits.clone().try_acquire_owned() else {
                 call.refuse(
                     486,
-                    "语音信箱繁忙，请稍后再拨 / the mailboxes are busy; call again later",
+                    both!("语音信箱繁忙，请稍后再拨", "the mailboxes are busy; call again later"),
                 );
                 continue;
             };
@@ -138,7 +139,7 @@ impl VoicemailMenu {
             _ => {
                 call.refuse(
                     404,
-                    "没有这个信箱，请核对号码 / there is no such mailbox; check the number",
+                    both!("没有这个信箱，请核对号码", "there is no such mailbox; check the number"),
                 );
                 None
             }
@@ -244,9 +245,11 @@ impl VoicemailMenu {
         let Some(message) = saved else { return Ok(false) };
         let VoiceMessage { mailbox, from, recording, .. } = &message;
         let seconds = recording.ms.div_ceil(1_000);
-        let note = format!(
-            "{from} 给 {mailbox} 留言 {seconds} 秒 / {from} left a message of {seconds} s for {mailbox}"
-        );
+        let note = text!(
+            "{from} 给 {mailbox} 留言 {seconds} 秒",
+            "{from} left a message of {seconds} s for {mailbox}"
+        )
+        .to_string();
         if self.notes.try_send(note).is_err() {
             tracing::warn!(
                 id,
@@ -269,10 +272,11 @@ impl VoicemailMenu {
             return;
         };
         let seconds = recording.ms.div_ceil(1_000);
-        let text = format!(
-            "{from_name}{from} 给您留言 {seconds} 秒，请在话机上拨 *12 收听 / {from} left you a message of \
-             {seconds} s; dial *12 at your telephone"
-        );
+        let text = text!(
+            "{from_name}{from} 给您留言 {seconds} 秒，请在话机上拨 *12 收听",
+            "{from} left you a message of {seconds} s; dial *12 at your telephone"
+        )
+        .to_string();
         let key = format!("voicemail-{id}");
         let site = self.sites.own.clone();
         self.tasks.spawn(self.stop.clone().run_until_cancelled_owned(async move {

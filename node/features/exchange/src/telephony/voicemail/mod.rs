@@ -23,6 +23,7 @@ use weir_core::site_table::{self, SiteEntries, SiteEntry, SiteTable};
 use weir_core::sites::Sites;
 use weir_media::ivr::IvrCall;
 use weir_model::id::{Extension, Hash, WallMs};
+use weir_model::{both, text};
 use weir_sip::{MessageCount, Sip};
 
 use self::draft::{Draft, Drafts};
@@ -136,19 +137,28 @@ impl OwnedEntry for VoiceMessage {
 /// Why a message was not kept, or cannot be heard.
 #[derive(Debug, thiserror::Error)]
 pub enum VoicemailError {
-    #[error("没有这条留言，可能已删除 / there is no such message; perhaps it was removed")]
+    #[error("{}", text!(
+        "没有这条留言，可能已删除",
+        "there is no such message; perhaps it was removed"
+    ))]
     Unknown,
-    #[error(
-        "数据目录中的 voicemail 文件夹打不开，请检查磁盘后重启节点 / the folder voicemail in the data \
-         folder cannot be opened; check the disk, then restart the node"
-    )]
+    #[error("{}", text!(
+        "数据目录中的 voicemail 文件夹打不开，请检查磁盘后重启节点",
+        "the folder voicemail in the data folder cannot be opened; check the disk, then restart \
+         the node"
+    ))]
     NoFolder,
-    #[error("留言无法写入：{0}；请检查磁盘 / a message cannot be written: {0}; check the disk")]
+    #[error("{}", text!(
+        "留言无法写入：{what}；请检查磁盘",
+        "a message cannot be written: {what}; check the disk",
+        what = .0
+    ))]
     Disk(String),
-    #[error(
-        "这条留言的声音不在本节点，暂时取不到；请稍后再试，或查看 weir copy list / the sound of this message is \
-         not at this node and cannot be fetched now; try again later, or see weir copy list"
-    )]
+    #[error("{}", text!(
+        "这条留言的声音不在本节点，暂时取不到；请稍后再试，或查看 weir copy list",
+        "the sound of this message is not at this node and cannot be fetched now; try again \
+         later, or see weir copy list"
+    ))]
     Elsewhere,
     #[error("{0}")]
     Sound(String),
@@ -181,8 +191,10 @@ impl Voicemail {
         let recordings = opened
             .inspect_err(|error| tracing::error!(%error, "语音信箱不可用 / there is no voicemail"))
             .ok();
-        let remedy = "留言列表丢失，录音仍在 voicemail 文件夹 / the list of messages is lost; the \
-                      recordings are still in the folder voicemail";
+        let remedy = both!(
+            "留言列表丢失，录音仍在 voicemail 文件夹",
+            "the list of messages is lost; the recordings are still in the folder voicemail"
+        );
         let (numbers, sites) = (numbers.clone(), given.sites.clone());
         let table = SiteTable::open(data, remedy);
         let voicemail = Self { table, files, recordings, drafts, numbers, sites };

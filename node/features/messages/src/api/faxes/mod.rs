@@ -19,6 +19,7 @@ use weir_http::site_asker::SiteAsker;
 use weir_media::fax::FaxJobError;
 use weir_model::directory::PlannedShift;
 use weir_model::id::{RecordId, SiteId, WallMs};
+use weir_model::text;
 use weir_rules::fax::{
     ATTENTION_DURATION_MS, FAX_LIFETIME_MAX_MS, Fax, FaxDirection, FaxEvent, FaxHeading,
 };
@@ -101,21 +102,23 @@ impl From<FaxError> for Problem {
                 (StatusCode::UNPROCESSABLE_ENTITY, "fax-document")
             }
         };
-        Self::new(status, name, "传真操作未完成 / nothing was done with the fax", error.to_string())
+        Self::new(status, name, text!("传真操作未完成", "nothing was done with the fax"), error)
     }
 }
 
 fn unknown() -> Problem {
-    let detail =
-        "本节点没有这份传真；见 weir fax list / this node has no such fax; see weir fax list";
-    Problem::new(StatusCode::NOT_FOUND, "fax-unknown", "传真不存在 / no such fax", detail)
+    let detail = text!(
+        "本节点没有这份传真；见 weir fax list",
+        "this node has no such fax; see weir fax list"
+    );
+    Problem::new(StatusCode::NOT_FOUND, "fax-unknown", text!("传真不存在", "no such fax"), detail)
 }
 
 fn unfit() -> Problem {
-    conflict(
-        "这份传真现在的状态不能这样操作，或已有人办理；请刷新后查看 / that does not fit the fax as it is now, \
-         or somebody has done it already; look at it again",
-    )
+    conflict(text!(
+        "这份传真现在的状态不能这样操作，或已有人办理；请刷新后查看",
+        "that does not fit the fax as it is now, or somebody has done it already; look at it again"
+    ))
 }
 
 /// A request about a site's faxes.
@@ -148,10 +151,10 @@ impl<'a> FaxAsker<'a> {
         let heading = fax.heading.clone().ok_or_else(unknown)?;
         match self.fax_reader()(&heading.site) {
             true => Ok((id, fax, heading)),
-            false => Err(Problem::denied(
-                "您的角色不及于该传真所在的站点，请向该站值班人员查询 / your roles do not reach the site of \
-                 this fax; ask its duty officer",
-            )),
+            false => Err(Problem::denied(text!(
+                "您的角色不及于该传真所在的站点，请向该站值班人员查询",
+                "your roles do not reach the site of this fax; ask its duty officer"
+            ))),
         }
     }
 
@@ -170,10 +173,10 @@ impl<'a> FaxAsker<'a> {
         let expires = asked_ms.map_or(self.now.plus_ms(LIFETIME_MS), WallMs);
         (1..=FAX_LIFETIME_MAX_MS).contains(&expires.since(self.now)).then_some(expires).ok_or_else(
             || {
-                Problem::bad_request(
-                    "发送期限须在今后 7 天以内，请核对 / it must expire within the next 7 days; \
-                     check the time",
-                )
+                Problem::bad_request(text!(
+                    "发送期限须在今后 7 天以内，请核对",
+                    "it must expire within the next 7 days; check the time"
+                ))
             },
         )
     }
@@ -291,9 +294,10 @@ pub(crate) async fn pdf(
 ) -> Result<impl IntoResponse, Problem> {
     let (id, _, heading) = FaxAsker::here(&api, &headers)?.readable_fax(&id).await?;
     let none = || {
-        conflict(
-            "这次来电没有收到任何页面，请对方重发 / that call brought no page; ask for it again",
-        )
+        conflict(text!(
+            "这次来电没有收到任何页面，请对方重发",
+            "that call brought no page; ask for it again"
+        ))
     };
     let pdf = api.faxes.pdf_of(&heading.site, heading.document.ok_or_else(none)?).await?;
     let name = format!("inline; filename=\"weir-fax-{id}.pdf\"");
@@ -316,7 +320,7 @@ pub(crate) async fn again(
         FaxDirection::Out { subject, .. } => (to.or(Some(heading.number)), subject, true),
         FaxDirection::In { .. } => (to, String::new(), false),
     };
-    let no_number = "转发收到的传真须填写号码 / to forward a received fax, give the number";
+    let no_number = text!("转发收到的传真须填写号码", "to forward a received fax, give the number");
     let texts = [to.ok_or_else(|| Problem::bad_request(no_number))?, subject];
     let terms = (who.clone(), asked.fax_expiry(expires_ms)?);
     api.faxes.send_again(id, (of, document), terms, texts).await?;

@@ -15,6 +15,7 @@ use weir_http::rights::{may_command, readable_sites};
 use weir_http::site_asker::SiteAsker;
 use weir_model::directory::{MessageChannel, MessageTopic};
 use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
+use weir_model::text;
 use weir_orders::api::gate_orders;
 use weir_rules::gate_order::GateOrder;
 use weir_rules::message::{
@@ -69,8 +70,14 @@ struct MessageAsker<'a> {
 }
 
 fn unknown() -> Problem {
-    let detail = "本节点没有这条消息，请核对编号 / this node has no such message; check its id";
-    Problem::new(StatusCode::NOT_FOUND, "message-unknown", "消息不存在 / no such message", detail)
+    let detail =
+        text!("本节点没有这条消息，请核对编号", "this node has no such message; check its id");
+    Problem::new(
+        StatusCode::NOT_FOUND,
+        "message-unknown",
+        text!("消息不存在", "no such message"),
+        detail,
+    )
 }
 
 impl<'a> MessageAsker<'a> {
@@ -132,9 +139,10 @@ impl<'a> MessageAsker<'a> {
         if messages.get(id).await?.composed().is_none()
             && messages.open().await?.len() >= MESSAGES_OPEN_MAX / 2
         {
-            return Err(conflict(
-                "等待发送的消息过多，请先取消一些 / too many messages are waiting; cancel some first",
-            ));
+            return Err(conflict(text!(
+                "等待发送的消息过多，请先取消一些",
+                "too many messages are waiting; cancel some first"
+            )));
         }
         messages.compose(id, new).await?;
         self.shown(id).await
@@ -154,9 +162,10 @@ impl<'a> MessageAsker<'a> {
 
     fn expiry(&self, asked_s: Option<u32>) -> Result<WallMs, Problem> {
         if asked_s.is_some_and(|seconds| !(1..=EXPIRY_S_MAX).contains(&seconds)) {
-            return Err(Problem::bad_request(
-                "有效期最长 24 小时，请修改 / a message is tried for up to 24 hours; change the time",
-            ));
+            return Err(Problem::bad_request(text!(
+                "有效期最长 24 小时，请修改",
+                "a message is tried for up to 24 hours; change the time"
+            )));
         }
         let seconds = asked_s.unwrap_or(self.api.messages.expiry_s);
         Ok(self.duty.now.plus_ms(u64::from(seconds) * 1_000))
@@ -164,10 +173,11 @@ impl<'a> MessageAsker<'a> {
 
     fn addressees(&self, typed: &[String]) -> Result<Vec<Addressee>, Problem> {
         let book = AddressBook { directory: &self.duty.directory, site: &self.duty.site };
-        let all = book.resolve(typed).map_err(|error| Problem::bad_request(error.to_string()))?;
+        let all = book.resolve(typed).map_err(Problem::bad_request)?;
         match all.iter().find(|one| one.channel == MessageChannel::Cap) {
-            Some(Addressee { name, .. }) => Err(Problem::bad_request(format!(
-                "{name} 只接收 CAP 预警，请改为发布预警 / {name} takes only warnings in CAP; issue a warning"
+            Some(Addressee { name, .. }) => Err(Problem::bad_request(text!(
+                "{name} 只接收 CAP 预警，请改为发布预警",
+                "{name} takes only warnings in CAP; issue a warning"
             ))),
             None => Ok(all),
         }
@@ -188,10 +198,10 @@ impl<'a> MessageAsker<'a> {
                         .message_templates()
                         .find(|(id, one)| *id == named || one.name == named);
                     Some(found.ok_or_else(|| {
-                        Problem::bad_request(
-                            "目录中没有这个模板，请核对 / the directory has \
-                    no such template; check its id",
-                        )
+                        Problem::bad_request(text!(
+                            "目录中没有这个模板，请核对",
+                            "the directory has no such template; check its id"
+                        ))
                     })?)
                 }
                 None => directory.message_templates().find(|(_, one)| {
@@ -200,10 +210,10 @@ impl<'a> MessageAsker<'a> {
             };
         let takes_text = template.as_ref().is_none_or(|(_, one)| one.takes_text());
         if !takes_text && (request.order.is_some() || !request.text.trim().is_empty()) {
-            return Err(Problem::bad_request(
-                "这个模板的文字是固定的，请去掉内容或换一个模板 / this template has no place for a text; leave it out, \
-                 or choose another",
-            ));
+            return Err(Problem::bad_request(text!(
+                "这个模板的文字是固定的，请去掉内容或换一个模板",
+                "this template has no place for a text; leave it out, or choose another"
+            )));
         }
         let least = usize::from(takes_text && request.order.is_none());
         let mut text = limited("text", &request.text.replace("\r\n", "\n"), least, TEXT_CHARS_MAX)?;
@@ -212,9 +222,10 @@ impl<'a> MessageAsker<'a> {
         if let Some(named) = &request.order {
             let (id, order) = gate_orders::find(api, headers, named).await?;
             let words = wording::order(&order, directory).ok_or_else(|| {
-                conflict(
-                    "调度令尚未签发，不能发送 / the order is not signed yet, so it cannot be sent",
-                )
+                conflict(text!(
+                    "调度令尚未签发，不能发送",
+                    "the order is not signed yet, so it cannot be sent"
+                ))
             })?;
             subject = wording::shortened(&words.0, SUBJECT_CHARS_MAX);
             text = wording::shortened(&(words.1 + &text), wording::WHOLE_CHARS_MAX);
@@ -322,10 +333,11 @@ pub(crate) async fn resend(
     let (indexes, addressees): (Vec<_>, Vec<_>) =
         chosen.map(|(nth, addressee, _)| (nth, book.corrected(addressee))).unzip();
     if addressees.is_empty() {
-        return Err(conflict(
-            "没有需要重发的收件人：已重发过的不再重发，结果不明的须逐个指定 / there is nobody to send it to again: that was done \
-             already, or their outcome is unknown and they must be named",
-        ));
+        return Err(conflict(text!(
+            "没有需要重发的收件人：已重发过的不再重发，结果不明的须逐个指定",
+            "there is nobody to send it to again: that was done already, or their outcome is \
+             unknown and they must be named"
+        )));
     }
     let text = wording::short(&composed, &asker.duty.directory, asker.duty.now);
     let new = NewMessage {

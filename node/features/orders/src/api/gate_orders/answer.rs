@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 use weir_core::fact_text::gate_orders::summary;
 use weir_http::signed_by::SignedBy;
+use weir_model::both;
 use weir_model::directory::{Amount, Directory, Element, GateOrderKind};
 use weir_model::id::{PersonId, PlanId, RecordId, SiteId, StationId};
 use weir_rules::gate_order::{
@@ -11,7 +12,7 @@ use weir_rules::gate_order::{
 
 use crate::records::gate_orders::entry_line;
 
-const UNNUMBERED: &str = "电话调度令 / by telephone";
+const UNNUMBERED: &str = both!("电话调度令", "by telephone");
 
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct OrderFiguresAnswer {

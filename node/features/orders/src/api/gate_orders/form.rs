@@ -151,14 +151,12 @@ pub(crate) async fn print(
         Ok::<_, Problem>(match format {
             FormFormat::Pdf => ("application/pdf", "pdf", pdf(&form)?),
             FormFormat::Docx => {
-                let file = weir_report::docx(&form)
-                    .map_err(|error| Problem::internal(error.to_string()))?;
+                let file = weir_report::docx(&form).map_err(Problem::internal)?;
                 (DOCX_TYPE, "docx", file)
             }
         })
     });
-    let (kind, extension, file) =
-        made.await.map_err(|error| Problem::internal(error.to_string()))??;
+    let (kind, extension, file) = made.await.map_err(Problem::internal)??;
     let name = format!("attachment; filename=\"weir-order-{id}.{extension}\"");
     Ok(([(header::CONTENT_TYPE, kind.to_owned()), (header::CONTENT_DISPOSITION, name)], file)
         .into_response())

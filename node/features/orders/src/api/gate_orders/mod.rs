@@ -25,6 +25,7 @@ use weir_model::directory::Directory;
 use weir_model::format::THIRD_LEVEL;
 use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
 use weir_model::record::RecordState;
+use weir_model::text;
 use weir_rules::gate_order::{
     GateOrder, GateOrderEvent, OrderState, OrderStep, OrderTerms, OrderTexts, find_by_number,
 };
@@ -68,12 +69,20 @@ struct OrderAsker<'a> {
 
 async fn lock_writes() -> Result<MutexGuard<'static, ()>, Problem> {
     let turn = tokio::time::timeout(WRITE_LOCK_TIMEOUT, WRITING.lock()).await;
-    turn.map_err(|_| Problem::busy("节点正忙，请稍后重试 / the node is busy; try again shortly"))
+    turn.map_err(|_| {
+        Problem::busy(text!("节点正忙，请稍后重试", "the node is busy; try again shortly"))
+    })
 }
 
 fn unknown() -> Problem {
-    let detail = "本节点没有这份调度令，请核对文号 / this node has no such order; check its number";
-    Problem::new(StatusCode::NOT_FOUND, "order-unknown", "调度令不存在 / no such order", detail)
+    let detail =
+        text!("本节点没有这份调度令，请核对文号", "this node has no such order; check its number");
+    Problem::new(
+        StatusCode::NOT_FOUND,
+        "order-unknown",
+        text!("调度令不存在", "no such order"),
+        detail,
+    )
 }
 
 impl<'a> OrderAsker<'a> {
@@ -179,9 +188,10 @@ impl<'a> OrderAsker<'a> {
         {
             return Ok(Some(id));
         }
-        Err(Problem::bad_request(
-            "本节点没有这段录音，请从录音列表中选择 / this node has no such recording; choose one from the list",
-        ))
+        Err(Problem::bad_request(text!(
+            "本节点没有这段录音，请从录音列表中选择",
+            "this node has no such recording; choose one from the list"
+        )))
     }
 
     async fn wording(
@@ -309,9 +319,10 @@ pub(crate) async fn draft(
         _ if known.wording().is_some() => _ = asker.find(&id.to_string()).await?,
         Some(spoken) => asker.write_down(id, &request, spoken).await?,
         None if core.records.open_orders().await?.len() >= ORDERS_OPEN_MAX / 2 => {
-            return Err(conflict(
-                "未办结的调度令过多，请先办结或作废一些 / too many orders are open; finish or withdraw some first",
-            ));
+            return Err(conflict(text!(
+                "未办结的调度令过多，请先办结或作废一些",
+                "too many orders are open; finish or withdraw some first"
+            )));
         }
         None => {
             let (terms, texts) = asker.wording(core.config.site.clone(), &request).await?;

@@ -5,6 +5,7 @@ use weir_http::input::{SentValue, known_site, limited};
 use weir_http::problem::Problem;
 use weir_model::directory::{Amount, Directory, GateOrderKind};
 use weir_model::id::{PersonId, SiteId, StationId, WallMs};
+use weir_model::text;
 use weir_rules::gate_order::{OrderChannel, OrderFigures, OrderStep, OrderTerms, OrderTexts};
 
 const OUTFLOW_MAX: f64 = 200_000.0;
@@ -95,8 +96,9 @@ fn figure(
     };
     let (least, most) = (range.start(), range.end());
     range.contains(&amount.to_f64()).then_some(Some(amount)).ok_or_else(|| {
-        Problem::bad_request(format!(
-            "{zh}须在 {least} 至 {most} 之间 / {key} must be from {least} to {most}"
+        Problem::bad_request(text!(
+            "{zh}须在 {least} 至 {most} 之间",
+            "{key} must be from {least} to {most}"
         ))
     })
 }
@@ -108,7 +110,7 @@ fn count((zh, key): (&str, &str), sent: Option<&SentValue>) -> Result<Option<u16
         .filter(|_| amount.thousandths() % 1_000 == 0);
     whole
         .map(Some)
-        .ok_or_else(|| Problem::bad_request(format!("{zh}须为整数 / {key} must be a whole number")))
+        .ok_or_else(|| Problem::bad_request(text!("{zh}须为整数", "{key} must be a whole number")))
 }
 
 impl SentFigures {

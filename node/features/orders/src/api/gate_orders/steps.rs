@@ -8,6 +8,7 @@ use weir_http::decision::Shared;
 use weir_http::input::limited;
 use weir_http::problem::{Problem, conflict};
 use weir_model::id::{RecordId, SiteId, WallMs};
+use weir_model::text;
 use weir_rules::gate_order::{
     GateOrder, GateOrderEvent, NumberSeries, OrderRefusal, OrderStep, OrderWording,
 };
@@ -129,11 +130,12 @@ pub(crate) async fn take(
         checked => {
             checked.map_err(Problem::against_rule)?;
             if request.step != OrderStep::Withdraw && asker.is_unknown(id, &order).await? {
-                return Err(conflict(format!(
-                    "本站更换过磁盘，这份调度令可能已经执行；请先核实闸门和纸面记录，再确认（weir recovery confirm \
-                     {id}） / the site's disk was replaced, and this order may have been carried \
-                     out; check the gate and the paper log, then confirm it (weir recovery \
-                     confirm {id})"
+                return Err(conflict(text!(
+                    "本站更换过磁盘，这份调度令可能已经执行；请先核实闸门和纸面记录，再确认（weir \
+                     recovery confirm {id}）",
+                    "the site's disk was replaced, and this order may have been carried out; \
+                     check the gate and the paper log, then confirm it (weir recovery confirm \
+                     {id})"
                 )));
             }
             asker.take(id, &order, &request).await?;
