@@ -14,6 +14,7 @@ mod names;
 mod purity;
 mod self_test;
 mod sizes;
+mod texts;
 mod tree;
 mod types;
 mod words;
@@ -45,6 +46,7 @@ pub(crate) fn findings(root: &Path, lock: Lock) -> Result<Vec<Finding>> {
     sizes::check(&tree, &mut found);
     names::check(&tree, &mut found);
     types::check(&tree, &mut found);
+    texts::check(&tree, &mut found);
     words::check(&tree, &mut found);
     comments::check(&tree, &mut found);
     circles::check(&tree, &mut found);

@@ -22,17 +22,28 @@ impl Span {
 /// The source with every character of a comment or literal turned into a
 /// space, line by line as before.
 pub(crate) fn mask(source: &str) -> String {
-    let mut masker = Masker { chars: source.chars().collect(), at: 0, out: String::new() };
+    read(source).out
+}
+
+/// Every string literal that is not raw, with the offset at which it stands in the masked source.
+pub(crate) fn strings(source: &str) -> Vec<(usize, String)> {
+    read(source).strings
+}
+
+fn read(source: &str) -> Masker {
+    let mut masker = Masker { chars: source.chars().collect(), ..Masker::default() };
     while masker.at < masker.chars.len() {
         masker.step();
     }
-    masker.out
+    masker
 }
 
+#[derive(Default)]
 struct Masker {
     chars: Vec<char>,
     at: usize,
     out: String,
+    strings: Vec<(usize, String)>,
 }
 
 impl Masker {
@@ -91,10 +102,12 @@ impl Masker {
     }
 
     fn string(&mut self) {
+        let (offset, first) = (self.out.len(), self.at);
         self.blank(1);
         while let Some(c) = self.peek(0) {
             self.blank(if c == '\\' { 2 } else { 1 });
             if c == '"' {
+                self.strings.push((offset, self.chars[first..self.at].iter().collect()));
                 return;
             }
         }

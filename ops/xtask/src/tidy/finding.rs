@@ -14,6 +14,7 @@ pub(crate) enum Rule {
     MisleadingWord,
     TimeConstant,
     Comment,
+    GluedText,
     FileCircle,
     FolderCircle,
     MachinePath,

@@ -37,7 +37,7 @@ pub(crate) fn self_test() -> Result<()> {
 }
 
 /// What must be found, and where.
-const PLANTED: [(Rule, &str); 40] = [
+const PLANTED: [(Rule, &str); 41] = [
     (Rule::BannedCrate, "Cargo.lock:4"),
     (Rule::Licence, "Cargo.lock:4"),
     (Rule::Licence, "Cargo.lock:8"),
@@ -74,6 +74,7 @@ const PLANTED: [(Rule, &str); 40] = [
     (Rule::Comment, "extra/src/riddles.ts:1"),
     (Rule::Comment, "extra/src/riddles.ts:2"),
     (Rule::Comment, "extra/src/Riddles.svelte:1"),
+    (Rule::GluedText, "extra/src/glued.rs:2"),
     (Rule::Sleep, "ops/src/lib.rs:5"),
     (Rule::Sleep, "tests/tests/t1.rs:2"),
     (Rule::Ignored, "tests/tests/t1.rs:3"),
@@ -155,6 +156,7 @@ fn files() -> Vec<(String, String)> {
         ("consensus/transport/src/made.rs", format!("// @generated\n{}", "// x\n".repeat(600))),
         ("extra/src/first.rs", "//! One.\npub(crate) struct Seen;\nenum Way {}\n".to_owned()),
         ("extra/src/second.rs", format!("//! Two.\nenum Seen {{}}\n{TESTED_WAY}")),
+        ("extra/src/glued.rs", GLUED.to_owned()),
         ("extra/src/third.rs", WORDS.to_owned()),
         ("ops/src/lib.rs", SLEEPER.to_owned()),
         ("ignored/utils.rs", "no opening".to_owned()),
@@ -275,6 +277,14 @@ mod name { pub fn sleep() { } }
 fn utils() {}
 mod helpers { }
 "##;
+
+const GLUED: &str = r#"//! One glued text, and what only looks like "一个 / one".
+fn f() { refuse(code(), "繁忙 / \
+    busy") }
+fn g() { warn!(n = f(), "繁忙 / busy"); text!("已用 1 / 2", "1 of 2"); show("mm / h") }
+#[cfg(test)]
+mod tests { const SAID: &str = "繁忙 / busy"; }
+"#;
 
 const SLEEPER: &str = "//! Sleeps where it may, and once where it may not.
 fn f() { sleep(1) }
