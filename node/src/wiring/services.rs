@@ -29,7 +29,7 @@ use weir_core::tasks::Tasks;
 use weir_duty::service::Duty;
 use weir_exchange::broadcast::Broadcasts;
 use weir_exchange::setup::ExchangeServices;
-use weir_exchange::telephony::TelephonyParts;
+use weir_exchange::telephony::parts::TelephonyParts;
 use weir_messages::state::MessageServices;
 use weir_plans::effects::setup::EffectParts;
 use weir_plans::effects::{SiteEffects, planted};

@@ -15,7 +15,8 @@ use crate::conferences::{self, NodeConferences};
 use crate::failover::PreparedPair;
 use crate::failover::parts::PairParts;
 use crate::state::ExchangeApi;
-use crate::telephony::{self, CallRecords, Telephony, TelephonyParts, calls, lamps, services};
+use crate::telephony::parts::TelephonyParts;
+use crate::telephony::{CallRecords, Telephony, calls, lamps, services, startup};
 
 /// The services of the exchange that exist before the core does.
 pub struct ExchangeServices {
@@ -30,7 +31,7 @@ pub struct ExchangeServices {
 impl ExchangeServices {
     pub async fn start(parts: TelephonyParts<'_>) -> anyhow::Result<Self> {
         let TelephonyParts { sites, sounds, broadcasts, tasks, .. } = parts;
-        let (telephony, backlog) = telephony::start(parts).await?.unzip();
+        let (telephony, backlog) = startup::start(parts).await?.unzip();
         let rooms = NodeConferences {
             site: sites.own.clone(),
             conferences: telephony.as_ref().map(|one| one.conferences.clone()),

@@ -9,11 +9,12 @@ use weir_http::cli::output::{localized, show};
 use weir_http::cli::target::Target;
 use weir_http::directory_edit::{Edit, Edited};
 use weir_http::tr;
-use weir_model::directory::{EntryEdit, EntryFields};
+use weir_model::directory::EntryEdit;
 use weir_model::text;
 
 use super::apply::{Mistaken, RENDER_TIMEOUT};
 use super::directory_args::DirectoryCommand;
+use super::edit_text::edit_lines;
 use crate::api::directory_history::{HistoryAnswer, RevisionAnswer};
 use crate::api::drafts::{DraftAnswer, DraftRequest};
 
@@ -119,22 +120,6 @@ pub(crate) async fn submit(
         version = edited.version;
     }
     Ok(Submitted { dry_run, version, edits: draft.edits })
-}
-
-/// The entry, and below it each key that changes.
-pub(crate) fn edit_lines(edit: &EntryEdit) -> String {
-    let (section, id) = (&edit.key.section, &edit.key.id);
-    let (before, after) = match (&edit.before, &edit.after) {
-        (Some(before), Some(after)) => (before, after),
-        (None, _) => return format!("+ {section} {id}\n"),
-        (_, None) => return format!("- {section} {id}\n"),
-    };
-    let value =
-        |side: &EntryFields, key: &str| side.get(key).map_or("-".to_owned(), ToString::to_string);
-    let keys = edit.changed_keys().into_iter();
-    let keys =
-        keys.map(|key| format!("    {key}: {} → {}\n", value(before, key), value(after, key)));
-    format!("~ {section} {id}\n{}", keys.collect::<String>())
 }
 
 fn history_text(history: &HistoryAnswer) -> String {

@@ -4,6 +4,7 @@ pub mod apply;
 pub mod cluster;
 pub mod directory;
 pub mod directory_args;
+pub(crate) mod edit_text;
 pub mod identity;
 pub mod kit;
 pub mod member;

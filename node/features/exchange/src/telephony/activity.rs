@@ -16,9 +16,9 @@ use weir_media::leg::Dialler;
 use weir_model::directory::{Directory, DutyTeam};
 use weir_model::id::{SiteId, WallMs};
 
-use super::TelephonyParts;
 use super::hotline::Hotline;
 use super::number_settings::{NumberSettingsTable, VoicemailMode};
+use super::parts::TelephonyParts;
 use super::roaming::Roaming;
 use crate::talk::Talk;
 use crate::talk::view::SharedTalkView;

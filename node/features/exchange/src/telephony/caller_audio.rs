@@ -10,7 +10,7 @@ use tokio::time::timeout;
 use weir_media::call::{RefusalPrompts, WaitingMusic};
 use weir_model::directory::{Directory, ExtensionKind};
 
-use super::TelephonyParts;
+use super::parts::TelephonyParts;
 
 /// Sentences that are spoken at once; a storm of refused calls leaves time for announcements.
 const PROMPT_RENDERS_MAX: usize = 2;

@@ -31,8 +31,9 @@ use weir_model::id::{Extension, NodeId, SiteId, WallMs};
 use weir_model::{both, text};
 
 use super::activity::TelephoneActivity;
+use super::parts::TelephonyParts;
 use super::refused::Refusals;
-use super::{TelephonyParts, roaming};
+use super::roaming;
 
 /// How long a telephone rings before its caller hears that nobody answers.
 const RING_TIMEOUT_MS: u64 = 60_000;

@@ -14,7 +14,9 @@ pub mod hotline;
 pub mod lamps;
 mod line_admission;
 pub mod number_settings;
+mod owner_changes;
 mod owners;
+pub mod parts;
 pub mod refused;
 pub(crate) mod release;
 pub mod roaming;
@@ -23,7 +25,8 @@ pub mod services;
 mod sip_server;
 pub mod site_tables;
 pub mod softphone;
-mod startup;
+pub(crate) mod startup;
+pub mod stored_recording;
 mod supervision;
 pub mod trunk_passwords;
 pub mod voicemail;
@@ -33,17 +36,7 @@ use std::time::Duration;
 
 use tokio::sync::{mpsc, watch};
 use tokio::time::sleep;
-use tokio_util::sync::CancellationToken;
-use tokio_util::task::TaskTracker;
-use weir_consensus::live::LiveValues;
 use weir_consensus::site::ResumedCalls;
-use weir_consensus::store::AppliedView;
-use weir_core::config::Config;
-use weir_core::password::Passwords;
-use weir_core::ports::{DialInService, FaxTerminal, VoicemailNotifier};
-use weir_core::records::Records;
-use weir_core::sites::Sites;
-use weir_core::sounds::Sounds;
 use weir_media::call::{CallEventRecord, Exchange, RefusedCall, Router, SavedCall};
 use weir_media::callout::Callouts;
 use weir_media::conference::{ConferenceEventRecord, Conferences, SavedConference};
@@ -63,10 +56,8 @@ use self::number_settings::NumberSettingsTable;
 use self::refused::Refusals;
 use self::roaming::Roaming;
 use self::saved::{SavedCalls, SavedStates};
-pub use self::startup::start;
 use self::trunk_passwords::TrunkPasswords;
 use self::voicemail::Voicemail;
-use crate::broadcast::Broadcasts;
 use crate::talk::Talk;
 
 /// For telephones to hear that their call is over, and between two looks at that.
@@ -119,26 +110,6 @@ pub struct CallRecords {
     pub refused: (Refusals, mpsc::Receiver<RefusedCall>),
     /// What telephones have set.
     pub notes: mpsc::Receiver<String>,
-}
-
-/// What telephony is given.
-pub struct TelephonyParts<'a> {
-    pub config: &'a Config,
-    pub agreed: watch::Receiver<Arc<AppliedView>>,
-    pub sites: &'a Sites,
-    pub live: &'a LiveValues,
-    pub sounds: &'a Arc<Sounds>,
-    pub passwords: &'a Passwords,
-    /// `None`: no text messages leave here.
-    pub notifier: Option<Arc<dyn VoicemailNotifier>>,
-    pub records: &'a Records,
-    pub faxes: Arc<dyn FaxTerminal>,
-    pub files: &'a Arc<weir_core::files::site_files::SiteFiles>,
-    pub recorder: &'a CallRecorder,
-    pub broadcasts: &'a Broadcasts,
-    pub readings: Arc<dyn DialInService>,
-    pub tasks: &'a TaskTracker,
-    pub stop: &'a CancellationToken,
 }
 
 impl Telephony {

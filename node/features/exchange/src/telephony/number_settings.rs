@@ -21,9 +21,9 @@ use weir_model::directory::{AgentChoice, ForwardWhen, StarCode};
 use weir_model::id::{Extension, Hash, WallMs};
 use weir_model::{both, text};
 
-use super::TelephonyParts;
 use super::owners::{NumberOwner, OwnedEntry};
-use super::voicemail::StoredRecording;
+use super::parts::TelephonyParts;
+use super::stored_recording::StoredRecording;
 
 /// How long a telephone rings in vain before its calls go on, where nothing is said.
 const NO_ANSWER_TIMEOUT_S: u32 = 20;

@@ -3,14 +3,9 @@
 //! that gets its copies back, comes to the same end.
 
 use serde::{Deserialize, Serialize};
-use tokio_util::sync::CancellationToken;
-use weir_core::site_table::{SiteEntries, SiteEntry, SiteTable};
-use weir_core::sites::Sites;
+use weir_core::site_table::{SiteEntries, SiteEntry};
 use weir_model::directory::Directory;
 use weir_model::id::{Extension, PersonId};
-
-use super::number_settings::NumberSettingsTable;
-use super::voicemail::Voicemail;
 
 /// Whose a number was, at a version of the directory.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -42,7 +37,10 @@ pub(crate) trait OwnedEntry: SiteEntry {
     fn ended(&self) -> Self;
 }
 
-fn changes<T: OwnedEntry>(entries: &SiteEntries<T>, directory: &Directory) -> SiteEntries<T> {
+pub(super) fn changes<T: OwnedEntry>(
+    entries: &SiteEntries<T>,
+    directory: &Directory,
+) -> SiteEntries<T> {
     let changed = |(key, entry): (&T::Key, &T)| {
         let changed = match entry.owner(key)? {
             (number, None) => entry.owned_by(NumberOwner::of(directory, number)?),
@@ -51,37 +49,4 @@ fn changes<T: OwnedEntry>(entries: &SiteEntries<T>, directory: &Directory) -> Si
         Some((key.clone(), changed))
     };
     entries.iter().filter_map(changed).collect()
-}
-
-async fn settle<T: OwnedEntry>(table: &SiteTable<T>, directory: &Directory) {
-    if let Err(error) = table.merge(changes(&table.entries(), directory)).await {
-        tracing::warn!(%error, file = T::FILE, "a number's change of owner is not written yet");
-    }
-}
-
-pub(crate) async fn follow(
-    numbers: NumberSettingsTable,
-    voicemail: Voicemail,
-    sites: Sites,
-    stop: CancellationToken,
-) {
-    let (mut settings, mut messages) = (numbers.subscribe(), voicemail.changes());
-    let mut agreed = sites.agreed.clone();
-    loop {
-        settings.mark_unchanged();
-        messages.mark_unchanged();
-        let directory = agreed.borrow().state.directory.clone();
-        settle(&voicemail.table, &directory).await;
-        settle(&numbers.table, &directory).await;
-        let edited = async {
-            agreed.wait_for(|view| view.state.directory.version != directory.version).await.is_ok()
-        };
-        tokio::select! {
-            () = stop.cancelled() => return,
-            goes_on = edited => if !goes_on { return },
-            // Both live as long as this does.
-            _ = settings.changed() => {}
-            _ = messages.changed() => {}
-        }
-    }
 }

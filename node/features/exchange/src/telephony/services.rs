@@ -20,13 +20,13 @@ use weir_model::directory::{AgentChoice, ForwardWhen, StarCode};
 use weir_model::id::Extension;
 use weir_model::{both, text};
 
-use super::TelephonyParts;
 use super::activity::TelephoneActivity;
 use super::answering::Answering;
 use super::groundwork::INCOMING_CALLS_MAX;
 use super::hot_desking::HotDesking;
 use super::hotline::{CONFIRMATION_DELAY, choice_words};
 use super::number_settings::{NumberSettingsTable, VoicemailMode};
+use super::parts::TelephonyParts;
 use super::voicemail::Voicemail;
 
 /// Callers who are answered at once.
@@ -261,7 +261,7 @@ pub(crate) async fn start(
     }
     let voicemail = Voicemail::start(given, numbers, &dialler.sip).await;
     let (sites, stop) = (given.sites.clone(), given.stop.clone());
-    given.tasks.spawn(crate::telephony::owners::follow(
+    given.tasks.spawn(crate::telephony::owner_changes::follow(
         numbers.clone(),
         voicemail.clone(),
         sites,

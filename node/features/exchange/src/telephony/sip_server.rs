@@ -11,8 +11,9 @@ use weir_media::secret::REALM;
 use weir_model::directory::EMERGENCY;
 use weir_sip::{IncomingCall, Sip, SipConfig, SipLimits};
 
+use super::parts::TelephonyParts;
 use super::trunk_passwords::TrunkPasswords;
-use super::{GOODBYE_POLL_INTERVAL, TelephonyParts, accounts, bindings, is_in_use};
+use super::{GOODBYE_POLL_INTERVAL, accounts, bindings, is_in_use};
 
 /// How long SIP stays open for hanging up when the node stops, if anybody is on the line.
 const HANG_UP_TIMEOUT: Duration = Duration::from_millis(1_500);

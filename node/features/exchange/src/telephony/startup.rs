@@ -21,11 +21,11 @@ use weir_media::rtp::relay::{Relay, RelayConfig, RelayEvent};
 
 use super::dial_in::{DialIns, guest};
 use super::groundwork::{Groundwork, INCOMING_CALLS_MAX, PORTS, groundwork, keeper};
+use super::parts::TelephonyParts;
 use super::refused::Refusals;
 use super::saved::SavedCalls;
 use super::{
-    CallRecords, SavedConferences, Telephony, TelephonyParts, VoiceThreads, caller_audio, calls,
-    services,
+    CallRecords, SavedConferences, Telephony, VoiceThreads, caller_audio, calls, services,
 };
 use crate::conferences;
 use crate::talk::Talk;
@@ -35,7 +35,9 @@ const MEDIA_EVENTS_MAX: usize = 1_024;
 /// What calls leave for a journal that is busy.
 const RECORDS_MAX: usize = 4_096;
 /// `None`: this node's file says nothing of SIP.
-pub async fn start(given: TelephonyParts<'_>) -> anyhow::Result<Option<(Telephony, CallRecords)>> {
+pub(crate) async fn start(
+    given: TelephonyParts<'_>,
+) -> anyhow::Result<Option<(Telephony, CallRecords)>> {
     let Some(ours) = &given.config.sip else { return Ok(None) };
     let (tasks, stop, groundwork) = (given.tasks, given.stop, groundwork(&given, ours).await?);
     let Groundwork { dialler, audio_links, numbers, trunk_passwords, spared, .. } = groundwork;

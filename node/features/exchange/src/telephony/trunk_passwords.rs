@@ -16,7 +16,7 @@ use weir_core::sites::Sites;
 use weir_model::id::{Extension, WallMs};
 use weir_model::{both, text};
 
-use super::TelephonyParts;
+use super::parts::TelephonyParts;
 
 /// Longest password.
 const PASSWORD_BYTES_MAX: usize = 128;

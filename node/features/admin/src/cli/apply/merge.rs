@@ -8,8 +8,8 @@ use weir_model::directory::{Directory, OnConflict, Origin};
 
 use super::Mistaken;
 use crate::api::directory_history::VersionAnswer;
-use crate::cli::directory::edit_lines;
 use crate::cli::directory_args::OnConflictArg;
+use crate::cli::edit_text::edit_lines;
 
 /// What the directory is to become.
 pub(crate) async fn merged(

@@ -33,8 +33,8 @@ use weir_model::directory::{AgentChoice, Directory, Keyword};
 use weir_model::id::Extension;
 use weir_model::{both, text};
 
-use super::TelephonyParts;
 use super::number_settings::{NumberSettingsError, NumberSettingsTable};
+use super::parts::TelephonyParts;
 
 /// In all queues and menus of this node.
 const CALLERS_MAX: usize = 500;

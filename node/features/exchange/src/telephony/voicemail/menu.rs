@@ -19,8 +19,9 @@ use weir_model::id::{Extension, WallMs};
 use weir_model::{both, text};
 
 use super::draft::Draft;
-use super::{StoredRecording, VoiceMessage, Voicemail, music};
+use super::{VoiceMessage, Voicemail, music};
 use crate::telephony::number_settings::{NumberSettingsTable, VoicemailMode};
+use crate::telephony::stored_recording::StoredRecording;
 
 /// Interrupted messages are looked for so often.
 const DRAFT_RETRY_INTERVAL: Duration = Duration::from_secs(60);

@@ -18,7 +18,7 @@ use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 use weir_consensus::blob::HashedBlobs;
 use weir_core::clock_and_random;
-use weir_core::files::site_files::{FileKind, SiteFile, SiteFiles};
+use weir_core::files::site_files::{FileKind, SiteFiles};
 use weir_core::site_table::{self, SiteEntries, SiteEntry, SiteTable};
 use weir_core::sites::Sites;
 use weir_media::ivr::IvrCall;
@@ -28,9 +28,10 @@ use weir_sip::{MessageCount, Sip};
 
 use self::draft::{Draft, Drafts};
 use self::menu::VoicemailMenu;
-use super::TelephonyParts;
 use super::number_settings::NumberSettingsTable;
 use super::owners::{NumberOwner, OwnedEntry};
+use super::parts::TelephonyParts;
+use super::stored_recording::StoredRecording;
 
 /// Most messages in one mailbox.
 const MAILBOX_MESSAGES_MAX: usize = 100;
@@ -42,20 +43,6 @@ const REMOVED_MAX: usize = 1_000;
 const COMPARE_INTERVAL: Duration = Duration::from_secs(60);
 /// Shorter recordings are clicks on the line, not speech.
 const VOICE_MIN_MS: u32 = 300;
-
-/// Somebody's voice in a file of its own, known by its hash.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct StoredRecording {
-    pub file: Hash,
-    pub bytes: u32,
-    pub ms: u32,
-}
-
-impl StoredRecording {
-    pub(crate) fn as_file(self) -> SiteFile {
-        SiteFile { kind: FileKind::Voicemail, sha256: self.file, bytes: self.bytes.into() }
-    }
-}
 
 /// One message. After it was removed its entry stays, so that no other node brings it
 /// back.
