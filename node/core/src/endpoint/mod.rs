@@ -72,7 +72,7 @@ impl CallOptions {
     }
 
     /// Extends the timeout by the time for which the other node may hold a long poll.
-    pub const fn held_for(self, hold_timeout: Duration) -> Self {
+    pub fn held_for(self, hold_timeout: Duration) -> Self {
         Self { timeout: self.timeout.saturating_add(hold_timeout), ..self }
     }
 }
