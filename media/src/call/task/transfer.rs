@@ -25,6 +25,22 @@ use crate::rtp::relay;
 const GIVE_UP_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a call that rings may take to end.
 const END_TIMEOUT: Duration = Duration::from_secs(1);
+const NOT_TO_FAX: &str = both!(
+    "不能转接到传真号码，请对方直接拨打",
+    "nobody is transferred to a fax number; have them dial it"
+);
+const NOT_TO_TALK_GROUP: &str = both!(
+    "不能转入通话组，请把对方加入组呼或桥接",
+    "nobody is transferred into a talk group; add them to a group call or a bridge"
+);
+const NOT_TO_CONFERENCE: &str = both!(
+    "不能转入会商，请在会商中邀请对方",
+    "nobody is transferred into a conference; invite them from there"
+);
+const NOT_TO_SERVICE: &str = both!(
+    "不能转接到功能码，请转接到号码",
+    "nobody is transferred to a service code; transfer to a number"
+);
 
 /// Who leaves this call, and where the other one goes.
 #[derive(Debug)]
@@ -285,36 +301,12 @@ impl CallTask {
                 let (route, outside_max) = (parked(&place), None);
                 Ok(PartingTarget::Number { to: place, route, outside_max, charged_to })
             }
-            RoutingDecision::Fax { .. } => Err(declined(
-                488,
-                both!(
-                    "不能转接到传真号码，请对方直接拨打",
-                    "nobody is transferred to a fax number; have them dial it"
-                ),
-            )),
-            RoutingDecision::TalkGroup { .. } => Err(declined(
-                488,
-                both!(
-                    "不能转入通话组，请把对方加入组呼或桥接",
-                    "nobody is transferred into a talk group; add them to a group call or a bridge"
-                ),
-            )),
-            RoutingDecision::Room { .. } => Err(declined(
-                488,
-                both!(
-                    "不能转入会商，请在会商中邀请对方",
-                    "nobody is transferred into a conference; invite them from there"
-                ),
-            )),
+            RoutingDecision::Fax { .. } => Err(declined(488, NOT_TO_FAX)),
+            RoutingDecision::TalkGroup { .. } => Err(declined(488, NOT_TO_TALK_GROUP)),
+            RoutingDecision::Room { .. } => Err(declined(488, NOT_TO_CONFERENCE)),
             RoutingDecision::Call { .. }
             | RoutingDecision::PickUp { .. }
-            | RoutingDecision::Service { .. } => Err(declined(
-                488,
-                both!(
-                    "不能转接到功能码，请转接到号码",
-                    "nobody is transferred to a service code; transfer to a number"
-                ),
-            )),
+            | RoutingDecision::Service { .. } => Err(declined(488, NOT_TO_SERVICE)),
         }
     }
 

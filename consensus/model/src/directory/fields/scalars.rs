@@ -9,7 +9,6 @@ use serde_json::{Value as Json, json};
 use super::field::Syntax;
 use super::reader::{Reader, Value};
 use super::schema::Schema;
-use crate::Text;
 use crate::directory::amount::Amount;
 use crate::directory::keyword::Keyword;
 use crate::directory::number::{narrow, plain};
@@ -20,24 +19,24 @@ use crate::id::Extension;
 pub(super) const NOBODY: &str = "unknown";
 
 /// A text, normalised by the function.
-pub(crate) struct Text(pub(crate) fn(&str) -> String);
+pub(crate) struct Normalized(pub(crate) fn(&str) -> String);
 
 /// A text that is kept as it is written.
-pub(crate) const TEXT: Text = Text(str::to_owned);
+pub(crate) const TEXT: Normalized = Normalized(str::to_owned);
 /// A short text that means the same on any keyboard.
-pub(crate) const SHORT_TEXT: Text = Text(short);
+pub(crate) const SHORT_TEXT: Normalized = Normalized(short);
 /// A telephone number, however it is written.
-pub(crate) const DIALLED: Text = Text(plain);
+pub(crate) const DIALLED: Normalized = Normalized(plain);
 /// A text that people hear or are sent: a Chinese keyboard writes `{minutes}` with braces of its
 /// own, and they mean the same.
-pub(crate) const ANNOUNCED: Text = Text(half_width_braces);
+pub(crate) const ANNOUNCED: Normalized = Normalized(half_width_braces);
 
 /// The text in half-width characters, without blanks around it.
 pub(crate) fn short(text: &str) -> String {
     narrow(text).trim().to_owned()
 }
 
-impl Syntax<String> for Text {
+impl Syntax<String> for Normalized {
     fn read(&self, read: &mut Reader, value: &Value<'_>, path: &str) -> Option<String> {
         read.as_text(value, path).map(self.0)
     }

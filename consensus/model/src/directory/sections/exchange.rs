@@ -5,7 +5,6 @@ use super::choices::{
     SUPERVISION_TARGETS, SUPERVISION_VERBS,
 };
 use super::section::{CALLED, Form, Section, section};
-use crate::Text;
 use crate::directory::fields::*;
 use crate::directory::number::plain;
 use crate::directory::shared_number::is_dialable;
@@ -16,7 +15,8 @@ use crate::directory::{
 use crate::id::{AudioId, Extension, RosterId, SiteId};
 
 /// A name, or a number however it is written.
-const TARGET: Text = Text(|text| if is_dialable(text) { plain(text) } else { short(text) });
+const TARGET: Normalized =
+    Normalized(|text| if is_dialable(text) { plain(text) } else { short(text) });
 /// The numbers of a ring group; a malformed one is left out.
 const MEMBERS: OneOrMore<Extension> = OneOrMore(|text| Extension::new(plain(&short(text))).ok());
 

@@ -2,7 +2,6 @@
 
 use super::choices::{EXTENSION_KINDS, IDENTITY_HEADERS, NUMBER_FORMATS, TRANSPORTS};
 use super::section::{CALLED, EntryRecords, Form, Section, section};
-use crate::Text;
 use crate::directory::fields::*;
 use crate::directory::number::{narrow, plain};
 use crate::directory::{
@@ -81,7 +80,7 @@ table! {
             => "前转来话显示本线路号码", "Forwarded calls show the line's number";
         identity: Usual(IDENTITY_HEADERS) => "主叫号码写在", "Header of the caller";
         format: Usual(NUMBER_FORMATS) => "号码格式", "Format of numbers";
-        prefix: Usual(Text(narrow)) => "出局字冠", "Dialled before every number";
+        prefix: Usual(Normalized(narrow)) => "出局字冠", "Dialled before every number";
         other_numbers: Optional(DIALLED) => "其他来话转到", "Other calls go to", refers(CALLED);
         calls_max: Usual(Whole) => "同时通话上限", "Most calls at once", hide_default();
         reserved: Optional(StandIn(Whole, 0)) => "战时保留路数", "Reserved in emergency mode";
@@ -103,7 +102,7 @@ table! {
 }
 
 /// A number as it is printed, or a name with its domain.
-const ACCOUNT: Text = Text(|text| {
+const ACCOUNT: Normalized = Normalized(|text| {
     let text = narrow(text);
     let is_number = |c: char| c.is_ascii_digit() || matches!(c, '+' | '-' | '(' | ')' | ' ');
     if text.chars().all(is_number) { plain(&text) } else { text.trim().to_owned() }
@@ -123,4 +122,5 @@ section! {
 }
 
 /// A fax station's id has blanks where a printed number has dashes and brackets.
-const FAX_STATION_ID: Text = Text(|id| narrow(id).replace(['-', '(', ')'], " ").trim().to_owned());
+const FAX_STATION_ID: Normalized =
+    Normalized(|id| narrow(id).replace(['-', '(', ')'], " ").trim().to_owned());

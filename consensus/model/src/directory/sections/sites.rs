@@ -2,7 +2,6 @@
 
 use super::choices::{LINK_KINDS, SITE_CLASSES};
 use super::section::{EntryRecords, Form, Section, section};
-use crate::Text;
 use crate::directory::fields::*;
 use crate::directory::{
     Camera, Kit, LinkKind, Record, RecordKind, Site, SiteClass, SiteLink, SiteSettings,
@@ -100,4 +99,4 @@ section! {
 }
 
 /// An IP address, whose dots a Chinese keyboard writes as full stops.
-const ADDRESS: Text = Text(|typed| short(typed).replace('。', "."));
+const ADDRESS: Normalized = Normalized(|typed| short(typed).replace('。', "."));

@@ -2,14 +2,14 @@
 
 use super::choices::{FLOOR_REQUESTS, KEYINGS, RADIO_KINDS, RECEPTIONS, SELCALL_TONES};
 use super::section::{Form, Section, section};
-use crate::Text;
 use crate::directory::fields::*;
 use crate::directory::number::{narrow, plain};
 use crate::directory::{Radio, Reception, TalkGroup};
 use crate::id::Extension;
 
 /// Keys of a telephone, however they are typed.
-const DTMF: Text = Text(|keys| narrow(keys).replace([' ', '-'], "").to_ascii_uppercase());
+const DTMF: Normalized =
+    Normalized(|keys| narrow(keys).replace([' ', '-'], "").to_ascii_uppercase());
 
 section! {
     "电台", "Radios", place 230, columns ["name", "kind", "channel", "through"];
