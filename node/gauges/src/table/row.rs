@@ -328,11 +328,8 @@ impl<'r, 'a> SheetReader<'r, 'a> {
             return Ok(());
         }
         let Some((quantity, unit)) = self.quantity(cell)? else {
-            self.remarks.left_out(
-                at,
-                "不知道是什么要素，未导入",
-                "left out: its element is not known",
-            );
+            let (zh, en) = ("不知道是什么要素，未导入", "left out: its element is not known");
+            self.remarks.left_out(at, zh, en);
             return Ok(());
         };
         if self.is_no_reading(cell, quantity.element) {

@@ -105,22 +105,7 @@ struct ApplySummary {
 pub async fn apply(args: ApplyArgs) -> Result<()> {
     let (target, file, dry_run) = (&args.target, args.file.as_path(), args.dry_run);
     let (mut wanted, origin) = parse(file)?;
-    let asked = Client::new(target.socket(), &target.asking).get("/api/v1/directory").await;
-    let now: Directory = match asked {
-        // A file can be checked where no node runs, and by who may not ask one.
-        Err(ClientError::NoNode { source, .. }) if dry_run && !target.is_named() => {
-            eprintln!(
-                "{}",
-                tr!(
-                    "未能询问本机节点（{source}），与空目录比较",
-                    "no node of this machine could be asked ({source}): compared with an empty \
-                     directory"
-                )
-            );
-            Directory::default()
-        }
-        asked => asked?,
-    };
+    let now = current(&args).await?;
     recordings::hash(file, &mut wanted, &now)?;
     // There is nothing to merge with in a new cluster, or where no node could be asked.
     if let Some(origin) = origin.filter(|_| now.version > 0) {
@@ -133,7 +118,7 @@ pub async fn apply(args: ApplyArgs) -> Result<()> {
     let doubts = now.doubts(&changes).iter().map(ToString::to_string).collect();
     let (compared_with, version) = (now.version, now.version);
     let warnings = warnings(&Client::new(target.socket(), &target.asking), &now, &changes).await;
-    warnings.iter().for_each(|one| warn(one));
+    warnings.iter().for_each(warn);
     let mut shown =
         ApplySummary { compared_with, dry_run, version, changes: lines, doubts, warnings };
     let removals = Removals::of(&now, &changes);
@@ -143,10 +128,8 @@ pub async fn apply(args: ApplyArgs) -> Result<()> {
     let client = Client::patient(target.socket(), &target.asking, RENDER_TIMEOUT);
     fits(file, &edit.changes)?;
     if dry_run {
-        shown.warnings.extend(check(&client, &edit).await?.into_iter().inspect(|one| warn(one)));
-        removals
-            .iter()
-            .for_each(|removals| eprintln!("{}", tr!([("警告", "warning"), ": {removals}"])));
+        shown.warnings.extend(check(&client, &edit).await?.into_iter().inspect(warn));
+        removals.iter().for_each(warn);
         return show(target.asking.output, &shown, text);
     }
     if let Some(removals) = removals {
@@ -180,7 +163,29 @@ pub async fn apply(args: ApplyArgs) -> Result<()> {
     show(target.asking.output, &shown, text)
 }
 
-fn warn(warning: &str) {
+/// The directory that the file is compared with.
+async fn current(args: &ApplyArgs) -> Result<Directory> {
+    let (target, dry_run) = (&args.target, args.dry_run);
+    let asked = Client::new(target.socket(), &target.asking).get("/api/v1/directory").await;
+    match asked {
+        // A file can be checked where no node runs, and by who may not ask one.
+        Err(ClientError::NoNode { source, .. }) if dry_run && !target.is_named() => {
+            eprintln!(
+                "{}",
+                tr!(
+                    "未能询问本机节点（{source}），与空目录比较",
+                    "no node of this machine could be asked ({source}): compared with an empty \
+                     directory"
+                )
+            );
+            Ok(Directory::default())
+        }
+        asked => Ok(asked?),
+    }
+}
+
+fn warn(warning: &impl std::fmt::Display) {
+    let warning = localized(warning);
     eprintln!("{}", tr!([("警告", "warning"), ": {warning}"]));
 }
 
@@ -230,7 +235,8 @@ fn text(shown: &ApplySummary) -> String {
         text.push('\n');
     }
     for doubt in &shown.doubts {
-        text += &tr!([("请核对号码", "check this number"), ": {doubt}\n"]);
+        text +=
+            &tr!([("请核对号码", "check this number"), ": {doubt}\n"], doubt = localized(doubt));
     }
     let count = shown.changes.len();
     text + &match (count, shown.dry_run) {

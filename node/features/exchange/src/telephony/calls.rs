@@ -1,9 +1,10 @@
-//! Where a number leads, by this node's copy of the directory, and what a call
-//! leaves in the journal. It refuses to ring another site's telephones itself, to
+//! Where a number leads, by this node's copy of the directory.
+//! It refuses to ring another site's telephones itself, to
 //! believe a site about numbers that are not its own, and to lead another site's
 //! caller anywhere but to telephones of this one and lines that it shares.
 
 pub(crate) mod groups;
+mod journal;
 mod shift;
 #[cfg(test)]
 mod tests;
@@ -11,16 +12,13 @@ pub(crate) mod visitors;
 
 use std::sync::Arc;
 
-use tokio::sync::mpsc;
-use weir_consensus::disk::RocksDisk;
-use weir_consensus::site::Site;
 use weir_core::clock_and_random;
 use weir_core::config::calls::{CallsConfig, Outside};
 use weir_core::numbers::{leads_outside, name_of};
 use weir_core::sites::Sites;
 use weir_media::call::{
-    CallEventRecord, CallerAuthentication, Declined, Dial, Group, GroupKind, NameOf, Origin, Route,
-    Router, RoutingDecision,
+    CallerAuthentication, Declined, Dial, Group, GroupKind, NameOf, Origin, Route, Router,
+    RoutingDecision,
 };
 use weir_media::conference::Conferences;
 use weir_model::cluster::State;
@@ -30,6 +28,7 @@ use weir_model::directory::{
 use weir_model::id::{Extension, NodeId, SiteId, WallMs};
 use weir_model::{both, text};
 
+pub use self::journal::record;
 use super::activity::TelephoneActivity;
 use super::parts::TelephonyParts;
 use super::refused::Refusals;
@@ -49,6 +48,8 @@ const FAX_NOT_FROM_HERE: &str = both!(
     "传真号码只能在其所在站点直接拨打，请改拨其外线号码",
     "a fax number is dialled directly, at its own site; use its outside number"
 );
+const ALONE_ON_DUTY: &str = both!("值班室只有本机，无人可呼", "nobody but you is in the duty room");
+const NO_SUCH_NUMBER: &str = both!("没有这个号码，请核对", "there is no such number; check it");
 
 /// Asks the directory as it is agreed on at the moment of each call. A room is entered here
 /// where this site takes part, else at its own site.
@@ -431,10 +432,7 @@ impl Plan<'_> {
             Dialled::DutyRoom { numbers } => {
                 let groups = self.duty_room(numbers, from);
                 if groups.iter().all(|group| group.numbers.is_empty()) {
-                    return Err(declined(
-                        486,
-                        both!("值班室只有本机，无人可呼", "nobody but you is in the duty room"),
-                    ));
+                    return Err(declined(486, ALONE_ON_DUTY));
                 }
                 groups
             }
@@ -491,10 +489,7 @@ impl Plan<'_> {
         let groups: Vec<Group> =
             groups.into_iter().filter(|group| !group.numbers.is_empty()).collect();
         match groups.is_empty() {
-            true => Err(declined(
-                404,
-                both!("没有这个号码，请核对", "there is no such number; check it"),
-            )),
+            true => Err(declined(404, NO_SUCH_NUMBER)),
             false => Ok(Route { groups, emergency: false }),
         }
     }
@@ -592,29 +587,4 @@ fn is_way_out(directory: &Directory, number: &str) -> bool {
 
 fn direct(number: &Extension) -> Dial {
     Dial { number: number.to_string(), dial: None, at: None }
-}
-
-/// Writes down what calls leave; a call never waits for the journal. What finds
-/// no room there is in the log.
-pub async fn record(mut news: mpsc::Receiver<CallEventRecord>, site: Site<RocksDisk>) {
-    let _writer = site.call_writer();
-    while let Some(one) = news.recv().await {
-        let call = one.call;
-        let (note, conversation) = (one.note(), one.conversation);
-        if let Err(error) = site.record_call(one.fact(), conversation) {
-            tracing::warn!(
-                %call, %error,
-                "日志繁忙，一次通话未能记录 / a call's fact found no room in the journal"
-            );
-        }
-        if let Some(note) = note
-            && let Err(error) = site.note(None, note).await
-        {
-            tracing::warn!(
-                %call, %error,
-                "日志繁忙，呼叫被拒的原因未能记录 / why a call was refused found no room in the \
-                 journal"
-            );
-        }
-    }
 }
