@@ -14,6 +14,7 @@ use weir_model::journal::{
 };
 
 use super::context::{EventNames, RecordSentences};
+use super::conversation::conversation_line;
 use super::*;
 use crate::sounds::versions::Versions;
 
