@@ -216,7 +216,7 @@ pub(crate) async fn add(
         }
     }
     let lacks_span = |one: &Reading| one.element == Element::Rain && one.span_min == 0;
-    let warning = all.values().flatten().any(lacks_span).then(|| NO_SPAN.to_owned());
+    let warning = all.values().flatten().any(lacks_span).then(|| NO_SPAN.into());
     Ok(Json(AddedReadings { counts: store(&api, all, is_typed).await?, warning }))
 }
 
