@@ -118,7 +118,7 @@ pub(crate) fn offer_refused(error: &LineError) -> Problem {
 
 pub(crate) fn act_refused(error: &ActError, call: &str) -> Problem {
     match error {
-        ActError::NoLine => problems::line_unknown(said),
+        ActError::NoLine => problems::line_unknown(error),
         ActError::NoCall => Problem::call_unknown(call),
         ActError::NotConnected | ActError::NotNow => Problem::phone(error),
         ActError::Number | ActError::Keys => Problem::bad_request(error),

@@ -13,7 +13,7 @@ use weir_media::conference::{
 };
 use weir_model::directory::Directory;
 use weir_model::id::{ConferenceId, PersonId, SiteId};
-use weir_model::{both, text};
+use weir_model::text;
 
 use crate::state::{ExchangeApi, Shared};
 use crate::{conferences, problems};
@@ -201,8 +201,8 @@ fn read(
 ) -> Result<FocusCommand, Problem> {
     let who = || {
         asked.who.clone().ok_or_else(|| {
-            let words = both!("请说明是谁", "say who it is about");
-            Problem::bad_request(words.to_owned())
+            let words = text!("请说明是谁", "say who it is about");
+            Problem::bad_request(words)
         })
     };
     Ok(match asked.order.as_str() {

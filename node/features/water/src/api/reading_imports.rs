@@ -17,7 +17,7 @@ use weir_http::problem::Problem;
 use weir_http::signed_by::SignedBy;
 use weir_model::directory::{Directory, Element, Level};
 use weir_model::id::{PersonId, PlanId, StationId, WallMs};
-use weir_model::{both, text};
+use weir_model::text;
 use weir_phonebook::{FILE_MAX_BYTES, ReadError};
 
 use super::readings::check;
@@ -289,12 +289,12 @@ pub(crate) async fn withdraw(
         (author(&api, &headers)?.person, api.directory(), api.water.book());
     let found = receipts(&api).await?.into_iter().find(|(number, _)| number.to_string() == id);
     let (number, mut receipt) = found.ok_or_else(|| {
-        let detail = both!(
+        let detail = text!(
             "本节点没有这次导入；请在导入它的节点上查看 weir reading imports",
             "this node has no such import; see weir reading imports at the node that took the file"
         );
         let title = text!("导入不存在", "no such import");
-        Problem::new(StatusCode::NOT_FOUND, "import-unknown", title, detail.to_owned())
+        Problem::new(StatusCode::NOT_FOUND, "import-unknown", title, detail)
     })?;
     for station in receipt.stations.iter().filter_map(|id| book.get(id)) {
         who.as_ref().map_or(Ok(()), |who| may_write(&directory, who, station))?;
