@@ -12,6 +12,7 @@ mod text;
 
 use std::fmt;
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 pub use self::glued::{halves, is_glued};
@@ -19,7 +20,7 @@ pub use self::language::{Language, render};
 pub use self::text::{Text, TextPart};
 
 /// A text as it stands in records and answers that have a field for each language.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct BilingualText {
     pub zh: String,
     pub en: String,

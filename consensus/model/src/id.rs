@@ -50,6 +50,8 @@ macro_rules! names {
         #[serde(try_from = "String", into = "String")]
         pub struct $name(String);
 
+        $crate::json_schema!($name, is_named: false, $crate::json_schema::name());
+
         impl $name {
             /// # Errors
             /// When `text` is not a name (see [`NameError`]).
@@ -213,6 +215,8 @@ macro_rules! minted {
         $(#[$doc])*
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
         pub struct $name(pub [u8; 16]);
+
+        $crate::json_schema!($name, is_named: false, $crate::json_schema::hexadecimal(16));
 
         impl Serialize for $name {
             fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {

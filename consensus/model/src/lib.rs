@@ -16,6 +16,7 @@ pub mod format;
 pub mod id;
 pub mod intent;
 pub mod journal;
+pub mod json_schema;
 #[cfg(feature = "planted")]
 pub mod planted;
 pub mod record;

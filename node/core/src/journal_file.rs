@@ -1,6 +1,7 @@
 //! An exported journal: a line of text that says what it is, then every record
 //! with its length in front. It verifies offline, without a cluster.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_model::journal::{Fact, Head, verify};
 use weir_model::{codec, text};
@@ -59,7 +60,7 @@ pub fn owner(records: &[Vec<u8>]) -> u64 {
     first.map_or(0, |fact| fact.id.node.0)
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Verified {
     pub node: u64,
     pub records: usize,

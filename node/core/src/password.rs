@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use argon2::password_hash::{PasswordHash, SaltString};
 use argon2::{Argon2, Params, PasswordHasher, PasswordVerifier};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tokio::sync::Semaphore;
 use weir_model::cluster::Phc;
@@ -28,7 +29,7 @@ const PASSWORD_CHECK_TIMEOUT: Duration = Duration::from_secs(10);
 const MOST_COST: (u32, u32, u32) = (256 << 10, 16, 4);
 
 /// A password as somebody typed it.
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize, JsonSchema)]
 pub struct Password(String);
 
 /// Logs never show it.

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_model::directory::narrow;
 use weir_model::sheet::{CellAt, Grid, Sheet, place};
@@ -16,7 +17,7 @@ const ASIDES: [&str; 9] = ["注", "备注", "说明", "填表", "制表", "审�
 const TOTALS: [&str; 5] = ["合计", "共计", "总计", "小计", "total"];
 
 /// Somebody as the file has them.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Listing {
     /// The cell of the name.
     pub place: String,

@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use weir_model::directory::{Directory, EntryEdit, EntryKey, Person};
@@ -19,7 +20,7 @@ const SAME_PERSON: Offer<'_> = ("same", "同一个人", "The same person");
 const OTHER_PERSON: Offer<'_> = ("other", "另一个人", "Another person");
 
 /// What a file would bring.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct Import {
     pub people: Vec<Listing>,
     pub questions: Vec<Question>,

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_model::cluster::refusal::BilingualText;
 
@@ -9,7 +10,7 @@ use weir_model::cluster::refusal::BilingualText;
 pub type Answers = BTreeMap<String, String>;
 
 /// What cannot be known from the file. Its text says what happens without an answer.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Question {
     /// Its place, and after a `/` its kind where a place may have several.
     pub key: String,
@@ -22,14 +23,14 @@ pub struct Question {
     pub answer: Option<String>,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Choice {
     pub value: String,
     pub text: BilingualText,
 }
 
 /// Something that was repaired or left out.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Remark {
     /// As spreadsheets name a cell, a column or a sheet: `市局!E4`.
     pub place: String,
@@ -37,7 +38,7 @@ pub struct Remark {
 }
 
 /// Rows of a sheet that name nobody: titles, headings, notes, totals, vacant posts.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Skipped {
     pub sheet: String,
     /// From 1.

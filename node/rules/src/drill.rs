@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::format::THIRD_LEVEL;
@@ -17,7 +18,7 @@ pub enum DrillEvent {
     WouldFail { step: StepId, target: String },
 }
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DrillFinding {
     pub step: StepId,
     pub target: String,

@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_model::directory::{Action, Denied, Directory, IncidentKind};
 use weir_model::id::{CameraId, Hash, PersonId, SiteId, WallMs};
@@ -21,7 +22,7 @@ pub struct IncidentExtent {
     pub kind: Option<IncidentKind>,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum ReportFormat {
     Pdf,

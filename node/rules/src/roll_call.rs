@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_model::id::{Hash, PersonId, RecordId, SiteId, WallMs};
 use weir_model::record::{RecordEntry, RecordState};
@@ -13,7 +14,9 @@ pub const ROLL_CALL_DURATION_MS: u64 = 5 * 60_000;
 const RESULT_TIMEOUT_MS: u64 = 2 * 60_000;
 
 /// A duty room's status in a roll call.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "snake_case")]
 pub enum Attendance {
     Waiting,

@@ -4,6 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::journal::{ActivationEnd, EffectKey, StepState, Target};
@@ -11,7 +12,9 @@ use weir_model::journal::{ActivationEnd, EffectKey, StepState, Target};
 use super::status::{ActivationStatus, StepStatus, TargetStatus};
 
 /// By what a step reaches people.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "lowercase")]
 pub enum ContactMethod {
     Call,
@@ -21,7 +24,7 @@ pub enum ContactMethod {
 }
 
 /// Too few were reached by one means.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Unreached {
     pub means: ContactMethod,
     /// People, or zones, or conferences. 0: each of them was, and still they are fewer than the

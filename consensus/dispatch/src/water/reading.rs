@@ -1,5 +1,6 @@
 //! One value of one element at one time, with where it came from.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_model::directory::{Amount, Element};
 use weir_model::id::{PersonId, WallMs};
@@ -7,7 +8,9 @@ use weir_model::id::{PersonId, WallMs};
 const DAY_MS: u64 = 86_400_000;
 
 /// Where a reading came from. When two readings have the same time, the later variant wins.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "snake_case")]
 pub enum ReadingSource {
     /// Its own SL 651 frames.
@@ -34,7 +37,9 @@ impl ReadingSource {
 }
 
 /// Only good readings give an alarm its colour or end one; the others are kept and shown.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "snake_case")]
 pub enum Mark {
     Good,

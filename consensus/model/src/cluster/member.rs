@@ -1,13 +1,14 @@
 //! Members of the cluster, and what a node says of itself to become one.
 
 use core::net::SocketAddr;
+use schemars::JsonSchema;
 
 use serde::{Deserialize, Serialize};
 
 use crate::id::{NodeId, NodeName, SiteId};
 
 /// How quickly the cluster notices a dead leader; fixed when it is founded.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Profile {
     /// Voters within 20 ms of each other (round trip, p99).
@@ -17,7 +18,7 @@ pub enum Profile {
 }
 
 /// What a member does in elections.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum MemberRole {
     Voter,

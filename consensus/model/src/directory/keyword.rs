@@ -44,6 +44,8 @@ macro_rules! words {
             }
         }
 
+        $crate::json_schema!($name, is_named: true, $crate::json_schema::one_of(&[$($word),+]));
+
         impl std::fmt::Display for $name {
             fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
                 f.write_str($crate::directory::keyword::Keyword::word(*self))

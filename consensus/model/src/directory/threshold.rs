@@ -1,6 +1,7 @@
 //! A station's limits, such as 汛限水位: what is compared with which value in which season, and
 //! which alarm it raises.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::amount::Amount;
@@ -78,7 +79,7 @@ impl ThresholdKind {
 }
 
 /// What of an element is compared with a threshold.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Measure {
     Value,

@@ -11,6 +11,7 @@ mod status;
 #[cfg(test)]
 mod tests;
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 pub use alarm::{ALARM_CALL_PLAN, ALARM_CONFERENCE_PLAN, AlarmAction, AlarmResponse};
@@ -75,7 +76,9 @@ impl Window {
 }
 
 /// Whether it is meant. There is no default: whoever launches says which.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "lowercase")]
 pub enum Mode {
     Real,

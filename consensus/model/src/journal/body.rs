@@ -2,6 +2,7 @@
 //! the wall-clock stamps that a restart needs; a body never holds an outcome
 //! that nobody saw.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::call::{clip, clip_number};
@@ -19,7 +20,9 @@ use crate::intent::{IntentStatus, Mode, SignedIntent};
 pub const NOTE_MAX_BYTES: usize = 512;
 
 /// How a step, or one target of it, stands.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "lowercase")]
 pub enum StepState {
     Pending,

@@ -1,5 +1,6 @@
 //! What a part holds, by its entries alone: how long it is, and where a party's sound is missing.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::track::{PARTIES_MAX, TrackContent, TrackEntry, read_track_entries};
@@ -12,7 +13,7 @@ const SPARSE_GAP_MIN_MS: u32 = 450;
 /// The most gaps listed per party, so that they fit a fact. The last covers all later ones.
 const GAPS_MAX: usize = 16;
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum GapCause {
     /// On hold, or muted.
@@ -24,7 +25,7 @@ pub enum GapCause {
     NotRecorded,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Gap {
     pub from_ms: u32,
     pub ms: u32,

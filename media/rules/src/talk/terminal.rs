@@ -4,6 +4,7 @@ mod listening;
 
 use std::collections::{BTreeMap, VecDeque};
 
+use schemars::JsonSchema;
 use serde::Serialize;
 use weir_model::directory::{Radio, RadioKind, Reception};
 use weir_model::id::SiteId;
@@ -38,7 +39,7 @@ const RECENT_KEYS_MAX: usize = 8;
 pub(super) type GroupStates = BTreeMap<String, GroupState>;
 
 /// What the person at a key is shown.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum KeyState {
     #[default]

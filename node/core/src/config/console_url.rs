@@ -2,6 +2,7 @@
 
 use std::net::SocketAddr;
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_model::both;
 
@@ -9,7 +10,7 @@ use super::Config;
 
 const URL_BYTES_MAX: usize = 200;
 /// `https://HOST` or `https://HOST:PORT`, and nothing else: it becomes a link at other nodes.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(try_from = "String")]
 pub struct ConsoleUrl(pub String);
 

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use schemars::JsonSchema;
 use serde::Deserialize;
 use weir_consensus::site::RecordError;
 use weir_dispatch::plan::ActivationStatus;
@@ -14,7 +15,7 @@ use crate::state::Core;
 const PAGE_RUNS: usize = 20;
 
 /// Which runs are asked for. Without any key, those that are in memory.
-#[derive(Debug, Default, PartialEq, Eq, Deserialize)]
+#[derive(Debug, Default, PartialEq, Eq, Deserialize, JsonSchema)]
 #[serde(default)]
 pub struct StoredRunsQuery {
     /// Only this one.

@@ -1,5 +1,6 @@
 //! What a kind of record tells the search about its facts.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_consensus::site::Term;
 
@@ -37,7 +38,9 @@ pub enum EventRole {
 }
 
 /// What people search by. The index holds their English labels.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, clap::ValueEnum)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, clap::ValueEnum, JsonSchema,
+)]
 #[serde(rename_all = "snake_case")]
 pub enum FactKind {
     Call,

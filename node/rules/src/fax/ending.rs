@@ -1,10 +1,13 @@
 //! How a fax call ended, and what that means for another try.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_model::cluster::refusal::BilingualText;
 
 /// If two facts give different endings for one call, the variant listed first wins.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "snake_case")]
 pub enum FaxEnding {
     /// The receiver confirmed every page.

@@ -7,6 +7,7 @@ mod tests;
 
 use std::collections::BTreeMap;
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::{Hash, NodeId, PersonId, RecordId, SiteId, WallMs};
@@ -27,7 +28,9 @@ const RARE_RETRY_DELAY_MS: u64 = 1_800_000;
 /// A person may be picking up, who is not to be rung all night.
 const NO_FAX_ATTEMPTS_MAX: usize = 3;
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "snake_case")]
 pub enum FaxState {
     Waiting,
@@ -40,7 +43,9 @@ pub enum FaxState {
     Received,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "snake_case")]
 pub enum FaxTransport {
     G711,

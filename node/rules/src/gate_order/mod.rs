@@ -12,6 +12,7 @@ mod steps;
 #[cfg(test)]
 mod tests;
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_model::directory::{Amount, Element, GateOrderKind, OrderScope};
 use weir_model::id::{PersonId, RecordId, SiteId, StationId, WallMs};
@@ -98,7 +99,7 @@ pub struct OrderStamp {
     pub who: Option<PersonId>,
 }
 
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum OrderChannel {
     #[default]
@@ -172,7 +173,7 @@ pub struct OrderWording {
     pub stamp: OrderStamp,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum OrderState {
     Draft,

@@ -1,12 +1,13 @@
 //! Who may do what to an order, and when.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_model::directory::{Action, Directory};
 use weir_model::id::{PersonId, SiteId};
 
 use super::{GateOrder, OrderRefusal, OrderState};
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum OrderStep {
     Edit,

@@ -9,6 +9,7 @@ mod tests;
 
 use std::collections::BTreeMap;
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_model::directory::{Level, MessageChannel, MessageTopic};
 use weir_model::format::{SEALED_LEVEL, THIRD_LEVEL};
@@ -46,7 +47,9 @@ pub struct MessageTerms {
     pub is_of_plan: bool,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "snake_case")]
 pub enum DeliveryState {
     Waiting,
@@ -62,7 +65,9 @@ pub enum DeliveryState {
 }
 
 /// What the carrier says of an SMS that was sent. Of two reports the lesser stands.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "snake_case")]
 pub enum DeliveryReport {
     Undelivered,

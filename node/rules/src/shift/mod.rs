@@ -8,6 +8,7 @@ mod stand_in;
 
 use std::collections::BTreeMap;
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use weir_model::directory::DutyTeam;
@@ -19,7 +20,9 @@ pub use refusal::ShiftRefusal;
 pub use stand_in::SiteShift;
 
 /// The head of a duty log: 天气, 雨情, 水情, 工情, 险情, 灾情.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "snake_case")]
 pub enum ReportTopic {
     Weather,
@@ -31,7 +34,9 @@ pub enum ReportTopic {
 }
 
 /// How the matter of a log entry came in or went out.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "snake_case")]
 pub enum LogChannel {
     Telephone,
@@ -41,7 +46,9 @@ pub enum LogChannel {
     System,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "snake_case")]
 pub enum AdditionKind {
     Correction,
@@ -52,7 +59,9 @@ pub enum AdditionKind {
 }
 
 /// 交班人, 接班人, 带班领导.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "snake_case")]
 pub enum SignerRole {
     Outgoing,
@@ -60,7 +69,9 @@ pub enum SignerRole {
     Leader,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "snake_case")]
 pub enum OpenItemKind {
     Alarm,

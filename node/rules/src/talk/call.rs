@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
 use weir_model::record::{RecordEntry, RecordState, Switch};
@@ -14,7 +15,9 @@ pub const CALL_MEMBERS_MAX: usize = 48;
 /// After a roll call, for the other sites' reports to arrive.
 const REPORT_TIMEOUT_MS: u64 = 5_000;
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "snake_case")]
 pub enum TalkCallKind {
     GroupCall,
@@ -42,7 +45,9 @@ impl TalkCallKind {
 }
 
 /// A member in a roll call, the best first.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "snake_case")]
 pub enum TalkAttendance {
     /// It has pressed 1, or spoken.

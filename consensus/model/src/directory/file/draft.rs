@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::entry::EntryKey;
@@ -15,7 +16,7 @@ use crate::directory::record::Directory;
 use crate::directory::reference::RecordRef;
 
 /// One entry before and after.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct EntryEdit {
     #[serde(flatten)]
     pub key: EntryKey,

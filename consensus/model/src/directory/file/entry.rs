@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::directory::ExtensionKind;
@@ -17,7 +18,7 @@ use crate::directory::sections::{body_fields, record_fields};
 use crate::directory::trunk::Trunk;
 
 /// Names an entry.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 pub struct EntryKey {
     pub section: String,
     pub id: String,
