@@ -1,6 +1,10 @@
 //! The routes of all features, each with its own state.
 
 #[cfg(test)]
+mod openapi;
+#[cfg(test)]
+mod schemas;
+#[cfg(test)]
 mod tests;
 
 use std::sync::Arc;

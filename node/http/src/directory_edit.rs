@@ -2,6 +2,7 @@
 
 use axum::Json;
 use axum::http::{HeaderMap, StatusCode};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::sounds::renderings;
 use weir_core::state::Core;
@@ -31,7 +32,7 @@ const NOT_UPGRADED: Text = const_text!(
     "旧程序读不懂其中的新记录；请先执行 weir upgrade finish",
     "older programs cannot read a new kind of record in it; run weir upgrade finish first"
 );
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Edit {
     pub based_on: u64,
     pub changes: ChangeSet,
@@ -40,7 +41,7 @@ pub struct Edit {
     pub note: String,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Edited {
     pub index: u64,
     pub version: u64,

@@ -1,5 +1,6 @@
 //! Values that many requests carry, and their checks.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_model::directory::Directory;
 use weir_model::id::SiteId;
@@ -19,7 +20,7 @@ pub fn known_site(directory: &Directory, site: &str) -> Result<SiteId, Problem> 
 
 /// In characters. All texts of an entry fit into one fact.
 pub const TEXT_CHARS_MAX: usize = 1_500;
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct TextRequest {
     pub text: String,
@@ -64,7 +65,7 @@ pub fn parse<T: std::str::FromStr>(what: &str, text: &str) -> Result<T, Problem>
     text.parse().map_err(|_| bad())
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(untagged)]
 pub enum SentValue {
     Number(f64),
@@ -72,7 +73,7 @@ pub enum SentValue {
     Text(String),
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SwitchChange {
     pub on: bool,

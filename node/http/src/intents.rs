@@ -5,6 +5,7 @@ use std::time::Duration;
 use axum::Json;
 use axum::http::HeaderMap;
 use axum::http::header::COOKIE;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_consensus::site::{Delivery, Order};
 use weir_core::clock_and_random;
@@ -16,6 +17,7 @@ use weir_model::intent::{
     Intent, IntentBody, IntentStatus, Mode, Priority, SignedIntent, WINDOW_MAX_MS, Window,
     Withdrawal,
 };
+use weir_model::vocabulary;
 use weir_model::{Text, both, codec, const_text, text};
 use weir_ops::doctor::apart;
 
@@ -29,7 +31,8 @@ pub const NOT_UPGRADED: Text = const_text!(
     "the cluster's upgrade is not finished; run weir upgrade finish first"
 );
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "Sent")]
 pub struct SentIntent {
     pub intent: String,
     #[serde(flatten)]
@@ -37,9 +40,11 @@ pub struct SentIntent {
 }
 
 /// How an intent is doing, in words for programs and people.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "How")]
 pub struct IntentProgress {
     /// `trying`, `judged`, `not-delivered` or `unknown`.
+    #[schemars(with = "IntentDelivery")]
     pub delivery: String,
     /// What the home site made of it: `started`, `joined`, `expired`, …
     pub status: Option<String>,
@@ -47,14 +52,20 @@ pub struct IntentProgress {
     pub said: String,
     /// What arrives later is not carried out; the site goes by its own clock.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "u64")]
     pub valid_until_ms: Option<u64>,
     /// While it is on its way: it may be there, and may be heard.
     #[serde(default)]
     pub perhaps_arrived: bool,
     /// Once somebody takes it back: `asked`, `taken-back`, `stopped`, `stands` or `unknown`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "IntentWithdrawal")]
     pub withdrawal: Option<String>,
 }
+
+vocabulary!(IntentDelivery: "trying" "judged" "not-delivered" "unknown");
+
+vocabulary!(IntentWithdrawal: "asked" "taken-back" "stopped" "stands" "unknown");
 
 impl From<Delivery> for IntentProgress {
     fn from(delivery: Delivery) -> Self {

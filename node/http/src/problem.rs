@@ -6,6 +6,7 @@ use std::fmt::Display;
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::{Extension, Json};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_consensus::site::RecordError;
 use weir_consensus::{ProposeError, ReadError};
@@ -17,19 +18,22 @@ use weir_rules::refusal::{RefusalKind, RuleRefusal};
 pub(crate) const KIND: &str = "application/problem+json";
 
 /// RFC 9457 §3.1, with the text in Chinese and English.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Problem {
     /// `urn:weir:problem:` and a stable name.
     #[serde(rename = "type")]
     pub kind: String,
     pub status: u16,
     pub title: Text,
+    /// What happened, and what to do next.
     pub detail: Text,
     /// The key to ask again with, where the outcome is unknown.
     #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(with = "String")]
     pub idempotency_key: Option<String>,
     /// Also said as `Retry-After`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(with = "u64")]
     pub retry_after_s: Option<u64>,
 }
 

@@ -1,6 +1,11 @@
 //! A path of the API: how it is served on the node's own socket, where everybody is the
-//! administrator, and to whom it is open over HTTPS. Both routers are made from the same routes.
+//! administrator, and to whom it is open over HTTPS. Both routers are made from the same routes,
+//! and so is the API's description.
 
+pub mod operation;
+pub mod signature;
+
+use std::marker::PhantomData;
 use std::sync::Arc;
 
 use axum::Router;
@@ -10,6 +15,8 @@ use axum::middleware::{Next, from_fn};
 use axum::routing::{MethodFilter, MethodRouter, on};
 use weir_core::state::Core;
 
+use self::operation::{Operation, Undescribed};
+use self::signature::{RequestPart, Signature};
 use crate::rights::Access;
 
 /// A method as OpenAPI names it, and as the router does.
@@ -26,6 +33,8 @@ pub struct Route<S> {
     pub path: &'static str,
     pub socket: Option<MethodRouter<Arc<S>>>,
     pub https: Option<(Access<S>, MethodRouter<Arc<S>>)>,
+    /// Empty for a route on the socket only.
+    pub operation: Operation,
 }
 
 /// A route that has its state, and over HTTPS the check of its right.
@@ -39,14 +48,20 @@ pub struct ServedRoute {
 }
 
 /// The same handler on the socket and over HTTPS.
-pub fn both<S, H, T>(method: Method, path: &'static str, access: Access<S>, handler: H) -> Route<S>
+pub fn both<S, H, T, A>(
+    method: Method,
+    path: &'static str,
+    access: Access<S>,
+    handler: H,
+) -> Undescribed<S, <H as Signature<A>>::Output>
 where
     S: Send + Sync + 'static,
-    H: Handler<T, Arc<S>>,
+    H: Handler<T, Arc<S>> + Signature<A>,
     T: 'static,
 {
     let handler = on(method.1, handler);
-    Route { method, path, socket: Some(handler.clone()), https: Some((access, handler)) }
+    let route = Route::new(method, path, Some(handler.clone()));
+    Undescribed(route.over_https(access, handler, H::READS), PhantomData)
 }
 
 /// A route on the node's own socket only.
@@ -56,20 +71,41 @@ where
     H: Handler<T, Arc<S>>,
     T: 'static,
 {
-    Route { method, path, socket: Some(on(method.1, handler)), https: None }
+    Route::new(method, path, Some(on(method.1, handler)))
 }
 
 /// A route over HTTPS only.
-pub fn https<S, H, T>(method: Method, path: &'static str, access: Access<S>, handler: H) -> Route<S>
+pub fn https<S, H, T, A>(
+    method: Method,
+    path: &'static str,
+    access: Access<S>,
+    handler: H,
+) -> Undescribed<S, <H as Signature<A>>::Output>
 where
     S: Send + Sync + 'static,
-    H: Handler<T, Arc<S>>,
+    H: Handler<T, Arc<S>> + Signature<A>,
     T: 'static,
 {
-    Route { method, path, socket: None, https: Some((access, on(method.1, handler))) }
+    let route = Route::new(method, path, None);
+    Undescribed(route.over_https(access, on(method.1, handler), H::READS), PhantomData)
 }
 
 impl<S: Send + Sync + 'static> Route<S> {
+    fn new(method: Method, path: &'static str, socket: Option<MethodRouter<Arc<S>>>) -> Self {
+        Self { method, path, socket, https: None, operation: Operation::default() }
+    }
+
+    fn over_https(
+        mut self,
+        access: Access<S>,
+        handler: MethodRouter<Arc<S>>,
+        reads: &'static [RequestPart],
+    ) -> Self {
+        self.https = Some((access, handler));
+        self.operation.reads = reads;
+        self
+    }
+
     /// Takes a longer body on the socket than other paths do.
     pub fn up_to(self, bytes: usize) -> Self {
         let longer = |handler: MethodRouter<_>| handler.layer(DefaultBodyLimit::max(bytes));

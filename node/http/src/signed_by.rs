@@ -1,11 +1,13 @@
 //! Who did something and when, as answers show it.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_model::directory::Directory;
 use weir_model::id::{PersonId, WallMs};
 
 /// Who did something, and when.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "WrittenBy")]
 pub struct SignedBy {
     pub at_ms: u64,
     /// `None`: the administrator at the node's own socket.

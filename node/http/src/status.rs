@@ -2,6 +2,7 @@
 
 use std::net::IpAddr;
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_consensus::store::AppliedView;
 use weir_consensus::{Part, Status};
@@ -12,7 +13,7 @@ use weir_transport::PathStatus;
 
 use crate::committed::ms;
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub struct StatusAnswer {
     pub node: String,
     /// With which it signs what it exports.
@@ -28,6 +29,7 @@ pub struct StatusAnswer {
     pub leader: Option<String>,
     /// Without one nothing is decided, and `leader` says nothing.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "bool")]
     pub majority_in_reach: Option<bool>,
     pub term: u64,
     pub last_log: u64,
@@ -45,7 +47,7 @@ pub struct StatusAnswer {
     pub peers: Vec<PeerAnswer>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub struct PairAnswer {
     /// `serving`, `standby`, `waiting` or `leaving`.
     pub part: String,
@@ -53,7 +55,7 @@ pub struct PairAnswer {
     pub partner: Option<String>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub struct PeerAnswer {
     pub node: String,
     pub id: u64,
@@ -74,7 +76,7 @@ pub struct PeerAnswer {
 }
 
 /// What the way to another node is worth, as far as it was measured.
-#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
 pub struct PathQualityAnswer {
     /// Packets of a million that never arrived, of this connection.
     pub loss_ppm: Option<u32>,
@@ -82,7 +84,7 @@ pub struct PathQualityAnswer {
     pub rate_bps: Option<u64>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub struct PathAnswer {
     pub host: IpAddr,
     /// Absent: nothing stands there.

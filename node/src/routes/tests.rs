@@ -39,9 +39,29 @@ fn the_published_description_names_each_path_and_no_other() {
         let methods = methods.filter(|method| *method != "parameters");
         methods.map(|method| (path.clone(), method.clone()))
     });
-    let mut described: Served = methods.collect();
-    described.remove(&("/api/v1/openapi.json".to_owned(), "get".to_owned()));
+    let described: Served = methods.collect();
     assert_eq!(described, served(|_, https| https));
+}
+
+/// With `WEIR_WRITE_OPENAPI=FILE`, as `make api` sets it, this writes the description instead.
+#[test]
+fn the_published_description_is_what_the_routes_say() {
+    let mut description = openapi::Description::default();
+    Node::visit_routes(&mut description);
+    description.visit(weir_web::routes::routes());
+    let generated = description.into_text();
+    if let Some(file) = std::env::var_os("WEIR_WRITE_OPENAPI") {
+        return std::fs::write(file, generated).unwrap();
+    }
+    let published = include_str!("../../web/src/openapi.json");
+    let new = generated.lines().find(|line| !published.contains(line)).unwrap_or_default();
+    assert!(generated == published, "openapi.json is stale; run make api\n{new}");
+
+    // Where two types have one name, `schemars` numbers them in the order of the routes.
+    let document: Value = serde_json::from_str(published).unwrap();
+    for name in document["components"]["schemas"].as_object().unwrap().keys() {
+        assert!(!name.ends_with('2'), "{name} needs a name of its own: #[schemars(rename = …)]");
+    }
 }
 
 #[test]

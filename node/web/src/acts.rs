@@ -5,6 +5,7 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
+use schemars::JsonSchema;
 use serde::Deserialize;
 use weir_exchange::api::calls::{self, CallNoted};
 use weir_http::intents::SentIntent;
@@ -16,7 +17,7 @@ use weir_plans::api::plans::{self, RunDetails};
 use crate::problems;
 use crate::state::Web;
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 pub(crate) struct StopZone {
     mode: Mode,
 }

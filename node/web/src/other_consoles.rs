@@ -6,6 +6,7 @@ use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use futures_util::future::join_all;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::config::console_url::ConsoleUrl;
 use weir_core::endpoint::{CallOptions, call};
@@ -34,7 +35,7 @@ weir_core::endpoint! {
         CallOptions::new(Class::Control, Urgency::Ordinary, ANSWER_TIMEOUT);
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub(crate) struct OtherConsole {
     node: NodeName,
     site: SiteId,

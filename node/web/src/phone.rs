@@ -9,8 +9,9 @@ use std::time::Duration;
 
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, StatusCode, header};
-use axum::response::{IntoResponse, Response};
+use axum::response::{IntoResponse, NoContent, Response};
 use axum::{Extension, Json};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tokio::time::{MissedTickBehavior, interval_at};
 use weir_exchange::telephony::{Telephony, softphone};
@@ -31,40 +32,48 @@ use crate::state::Web;
 pub(crate) const SESSION_CHECK_INTERVAL: Duration = Duration::from_secs(10);
 pub(crate) const SDP: &str = "application/sdp";
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 pub(crate) struct To {
+    /// 0-9, * and #, 32 at most, after a + if need be.
     to: String,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 pub(crate) struct Which {
+    /// Its id in the list of calls.
     call: String,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 pub(crate) struct Hold {
+    /// 32 hex digits.
     call: String,
     hold: bool,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 pub(crate) struct Digits {
+    /// 32 hex digits.
     call: String,
+    /// 0-9, * and #, 32 at most.
     digits: String,
 }
 
 /// To a number, or to whom the person talks to in another call.
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 pub(crate) struct SendOn {
+    /// 32 hex digits.
     call: String,
+    /// The number to transfer the call to.
     #[serde(default)]
     to: Option<String>,
+    /// Another call to connect it with.
     #[serde(default)]
     with: Option<String>,
 }
 
 /// What became of it is told by the event stream.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub(crate) struct PhoneActed {
     call: String,
 }
@@ -274,10 +283,10 @@ pub(crate) async fn close(
     State(web): State<Arc<Web>>,
     Extension(session): Extension<Session>,
     Path(id): Path<String>,
-) -> Result<StatusCode, Problem> {
+) -> Result<NoContent, Problem> {
     let (phones, id) = line(&web, &id)?;
     phones.end(session.person.as_str(), id).await;
-    Ok(StatusCode::NO_CONTENT)
+    Ok(NoContent)
 }
 
 /// An order to one call of a line; `call` names it as the person did.

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use axum::extract::{Path, State};
 use axum::{Extension, Json};
 use futures_util::future::join_all;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_exchange::api::conference_opening::{OpenAsked, convene, member_count};
 use weir_http::problem::Problem;
@@ -29,7 +30,7 @@ const ELSEWHERE: Text = const_text!(
     "this conference is at another site and takes no call from here; have the person invited there"
 );
 
-#[derive(Debug, Default, Deserialize)]
+#[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct Confer {
     /// People or numbers that are rung.
@@ -38,7 +39,7 @@ pub(crate) struct Confer {
     calls: Vec<String>,
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub(crate) struct Conferred {
     id: String,
     number: String,

@@ -11,6 +11,7 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
+use schemars::JsonSchema;
 use serde::Serialize;
 use weir_core::sites::indirect_liveness::ReportedState;
 use weir_model::cluster::decision::Member;
@@ -64,7 +65,7 @@ impl Flow {
 }
 
 /// Ordered from the best.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum Health {
     Ok,
@@ -85,7 +86,7 @@ pub(crate) struct NodeReachability {
     silent: Health,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
 pub(crate) struct LocalMode {
     pub(crate) on: bool,
     pub(crate) since_ms: Option<u64>,

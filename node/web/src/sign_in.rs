@@ -7,8 +7,9 @@ use std::time::Instant;
 
 use axum::extract::State;
 use axum::http::{HeaderMap, HeaderName, Method, StatusCode, header};
-use axum::response::{IntoResponse, Response};
+use axum::response::NoContent;
 use axum::{Extension, Json};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::clock_and_random;
 use weir_core::password::{Password, Unchecked};
@@ -17,6 +18,7 @@ use weir_model::cluster::Phc;
 use weir_model::cluster::decision::Member;
 use weir_model::directory::{Directory, Role, narrow};
 use weir_model::id::{PersonId, RecordId};
+use weir_model::vocabulary;
 
 use crate::other_consoles::OtherConsole;
 use crate::problems;
@@ -28,26 +30,28 @@ use crate::state::Web;
 /// A cookie that is older than two hours brings no session back.
 const COOKIE_RENEWAL_INTERVAL_MS: u64 = 10 * 60_000;
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 pub(crate) struct SignIn {
     person: String,
+    #[schemars(length(min = 8, max = 512))]
     password: Password,
 }
 
 /// No `Debug`: a ticket must not reach a log.
-#[derive(Deserialize)]
+#[derive(Deserialize, JsonSchema)]
 pub(crate) struct Resume {
     ticket: String,
 }
 
-#[derive(Serialize)]
-struct Elsewhere {
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct Elsewhere {
     ticket: String,
     consoles: Vec<OtherConsole>,
 }
 
-#[derive(Debug, Serialize)]
-struct SessionLine {
+#[derive(Debug, Serialize, JsonSchema)]
+#[schemars(rename = "Session")]
+pub(crate) struct SessionLine {
     person: String,
     name: String,
     roles: Vec<RoleLine>,
@@ -56,16 +60,16 @@ struct SessionLine {
     expires_ms: u64,
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 struct RoleLine {
     role: weir_model::directory::RoleKind,
     sites: SitesLine,
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 #[serde(untagged)]
 enum SitesLine {
-    All(&'static str),
+    All(#[schemars(with = "AllSites")] &'static str),
     These(Vec<String>),
 }
 
@@ -77,6 +81,10 @@ fn role(held: &Role) -> RoleLine {
     };
     RoleLine { role: held.role, sites }
 }
+
+type SetCookie = [(HeaderName, String); 1];
+
+vocabulary!(AllSites: "all");
 
 fn line(web: &Web, directory: &Directory, session: &Session) -> Json<SessionLine> {
     let person = directory.people.get(&session.person);
@@ -109,7 +117,7 @@ pub(crate) async fn sign_in(
     Extension(source): Extension<Source>,
     headers: HeaderMap,
     Json(sign_in): Json<SignIn>,
-) -> Result<Response, Problem> {
+) -> Result<(SetCookie, Json<SessionLine>), Problem> {
     // No name of a person: nobody's, and not worth a place in a table.
     let person: PersonId =
         as_typed(&sign_in.person).parse().map_err(|_| problems::sign_in_refused())?;
@@ -148,19 +156,19 @@ pub(crate) async fn sign_in(
     let token = SessionToken { id, person, password: mark, began, issued: began, issuer };
     let session = web.sessions.begin(token, |person, line| web.holds(person, line));
     tracing::info!(person = %session.person, from = %source.0, "signed in / 已登录");
-    Ok((cookie(&web, &session), line(&web, &state.directory, &session)).into_response())
+    Ok((cookie(&web, &session), line(&web, &state.directory, &session)))
 }
 
-fn cookie(web: &Web, session: &Session) -> [(HeaderName, String); 1] {
+fn cookie(web: &Web, session: &Session) -> SetCookie {
     [(header::SET_COOKIE, session::cookie(Some(&web.write_token(session, TokenUse::Cookie))))]
 }
 
 pub(crate) async fn show(
     State(web): State<Arc<Web>>,
     headers: HeaderMap,
-) -> Result<Response, Problem> {
+) -> Result<Json<SessionLine>, Problem> {
     let session = web.session(&headers).await.ok_or_else(Problem::not_signed_in)?;
-    Ok(line(&web, &web.directory(), &session).into_response())
+    Ok(line(&web, &web.directory(), &session))
 }
 
 /// Where else the session can go on, and with what. It also renews a cookie that has aged.
@@ -168,7 +176,7 @@ pub(crate) async fn elsewhere(
     State(web): State<Arc<Web>>,
     Extension(session): Extension<Session>,
     headers: HeaderMap,
-) -> Response {
+) -> (Option<SetCookie>, Json<Elsewhere>) {
     let state = web.state();
     let own = state.members.get(&web.core.membership.node());
     let takes = |other: &Member| {
@@ -181,7 +189,7 @@ pub(crate) async fn elsewhere(
     // Somebody else may have signed in at this browser meanwhile.
     let renews = web.token(&headers).is_some_and(is_aged) && !session.ended.is_cancelled();
     let ticket = web.write_token(&session, TokenUse::Ticket);
-    (renews.then(|| cookie(&web, &session)), Json(Elsewhere { ticket, consoles })).into_response()
+    (renews.then(|| cookie(&web, &session)), Json(Elsewhere { ticket, consoles }))
 }
 
 /// Goes on with a session of another node. A link cannot replace one that the browser has here.
@@ -190,7 +198,7 @@ pub(crate) async fn resume(
     Extension(source): Extension<Source>,
     headers: HeaderMap,
     Json(Resume { ticket }): Json<Resume>,
-) -> Result<Response, Problem> {
+) -> Result<(SetCookie, Json<SessionLine>), Problem> {
     let (state, mut session) = (web.state(), web.session(&headers).await);
     if session.is_none()
         && let Some(token) =
@@ -203,14 +211,17 @@ pub(crate) async fn resume(
     }
     let session = session.ok_or_else(Problem::not_signed_in)?;
     tracing::info!(person = %session.person, from = %source.0, "goes on here / 转到本节点");
-    Ok((cookie(&web, &session), line(&web, &state.directory, &session)).into_response())
+    Ok((cookie(&web, &session), line(&web, &state.directory, &session)))
 }
 
 /// Signing out twice is signing out.
-pub(crate) async fn sign_out(State(web): State<Arc<Web>>, headers: HeaderMap) -> Response {
+pub(crate) async fn sign_out(
+    State(web): State<Arc<Web>>,
+    headers: HeaderMap,
+) -> (SetCookie, NoContent) {
     if let Some(session) = web.session(&headers).await {
         web.sign_out(&session).await;
         tracing::info!(person = %session.person, "signed out / 已退出");
     }
-    (StatusCode::NO_CONTENT, [(header::SET_COOKIE, session::cookie(None))]).into_response()
+    ([(header::SET_COOKIE, session::cookie(None))], NoContent)
 }

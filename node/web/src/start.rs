@@ -70,7 +70,7 @@ pub async fn serve(
     tasks.spawn(remote_pages::watch(web.clone()));
     tasks.spawn(producer::produce(web.clone()));
     tasks.spawn(session_takeover::follow_sign_outs(web.clone()));
-    let (app, tasks, stop) = (router::over_https(&web, routes)?, tasks.clone(), stop.clone());
+    let (app, tasks, stop) = (router::over_https(&web, routes), tasks.clone(), stop.clone());
     tasks.clone().spawn(async move {
         let place = (&api.config, address);
         let closed = door.as_ref().err().and_then(|error| error.downcast_ref::<BilingualText>());

@@ -6,8 +6,9 @@ use std::time::Duration;
 
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, StatusCode, header};
-use axum::response::{IntoResponse, Response};
+use axum::response::{IntoResponse, NoContent, Response};
 use axum::{Extension, Json};
+use schemars::JsonSchema;
 use serde::Deserialize;
 use tokio::time::{sleep, timeout};
 use weir_exchange::api::talk::talk;
@@ -27,13 +28,14 @@ const GROUPS_MAX: usize = 16;
 const VOLUME_PERCENT_MAX: u8 = 200;
 const REDIAL_DELAY: Duration = Duration::from_secs(1);
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct ChosenGroups {
+    #[schemars(length(max = "GROUPS_MAX"))]
     groups: Vec<ChosenGroup>,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct TalkKey {
     /// Grows with each press.
@@ -123,10 +125,10 @@ pub(crate) async fn close(
     State(web): State<Arc<Web>>,
     Extension(session): Extension<Session>,
     Path(id): Path<String>,
-) -> Result<StatusCode, Problem> {
+) -> Result<NoContent, Problem> {
     let (phones, id) = phone::line(&web, &id)?;
     phones.end(&talk_line_of(session.person.as_str()), id).await;
-    Ok(StatusCode::NO_CONTENT)
+    Ok(NoContent)
 }
 
 /// A group that the person may not join is passed over.
@@ -135,7 +137,7 @@ pub(crate) async fn choose(
     Extension(session): Extension<Session>,
     Path(id): Path<String>,
     Json(ChosenGroups { groups }): Json<ChosenGroups>,
-) -> Result<StatusCode, Problem> {
+) -> Result<NoContent, Problem> {
     if groups.len() > GROUPS_MAX || groups.iter().any(|one| one.volume > VOLUME_PERCENT_MAX) {
         return Err(Problem::bad_request(text!(
             "最多同时收听 {GROUPS_MAX} 个组，音量最大 {VOLUME_PERCENT_MAX}",
@@ -143,7 +145,7 @@ pub(crate) async fn choose(
         )));
     }
     talk(&web.exchange)?.choose_groups(&console(&web, &session, &id)?, groups);
-    Ok(StatusCode::NO_CONTENT)
+    Ok(NoContent)
 }
 
 pub(crate) async fn key(
@@ -151,9 +153,9 @@ pub(crate) async fn key(
     Extension(session): Extension<Session>,
     Path(id): Path<String>,
     Json(TalkKey { press, group, emergency }): Json<TalkKey>,
-) -> Result<StatusCode, Problem> {
+) -> Result<NoContent, Problem> {
     match talk(&web.exchange)?.set_key(&console(&web, &session, &id)?, (press, group, emergency)) {
-        true => Ok(StatusCode::NO_CONTENT),
+        true => Ok(NoContent),
         false => Err(Problem::phone(ActError::NotConnected.to_string())),
     }
 }

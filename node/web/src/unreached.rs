@@ -7,6 +7,7 @@ use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
 use axum::http::header::COOKIE;
+use schemars::JsonSchema;
 use serde::Serialize;
 use tokio::task::JoinSet;
 use weir_core::run_owner::RunOwner;
@@ -26,7 +27,7 @@ use crate::problems;
 use crate::state::Web;
 use crate::view::board;
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub(crate) struct OwnerLine {
     activation: String,
     who: String,
@@ -73,7 +74,7 @@ fn note(directory: &Directory, site: &SiteId, run: &ActivationStatus) -> String 
     taken(long).or_else(|| taken(short)).unwrap_or_default()
 }
 
-#[derive(Debug, Default, Serialize)]
+#[derive(Debug, Default, Serialize, JsonSchema)]
 pub(crate) struct TriedAgain {
     /// How many are tried once more, or may be: their order is on its way.
     asked: usize,
@@ -81,7 +82,9 @@ pub(crate) struct TriedAgain {
     on_its_way: usize,
     /// How many are not, and why the first of them is not.
     refused: usize,
+    /// The reason for the first refusal.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(default, with = "String")]
     why: Option<String>,
 }
 

@@ -12,13 +12,22 @@ use crate::api::{
 use crate::state::AdminApi;
 
 pub fn routes() -> Vec<Route<AdminApi>> {
-    cluster_routes().into_iter().chain(directory_routes()).collect()
+    let groups = [
+        cluster_routes(),
+        directory_routes(),
+        board_routes(),
+        draft_routes(),
+        phone_book_and_kit_routes(),
+    ];
+    groups.into_iter().flatten().collect()
 }
 
 fn cluster_routes() -> Vec<Route<AdminApi>> {
     vec![
-        both(GET, "/api/v1/status", Access::SignedIn, cluster::status),
-        both(GET, "/api/v1/members", Access::SignedIn, cluster::members),
+        both(GET, "/api/v1/status", Access::SignedIn, cluster::status)
+            .summary("节点状态", "this node's consensus"),
+        both(GET, "/api/v1/members", Access::SignedIn, cluster::members)
+            .summary("节点成员", "nodes of the cluster"),
         socket(DELETE, "/api/v1/members/{name}", cluster::remove),
         socket(PUT, "/api/v1/members/{name}/role", members::set_role),
         socket(POST, "/api/v1/members/{name}/replacement", members::replace),
@@ -37,46 +46,94 @@ fn cluster_routes() -> Vec<Route<AdminApi>> {
 
 fn directory_routes() -> Vec<Route<AdminApi>> {
     vec![
-        both(GET, "/api/v1/directory", Access::SignedIn, directory::show),
+        both(GET, "/api/v1/directory", Access::SignedIn, directory::show)
+            .summary("目录", "the directory"),
         both(POST, "/api/v1/directory", needs(rights::edit_directory), directory::edit)
+            .summary("改目录", "a change set, based on a version")
+            .idempotent()
             .up_to(EDIT_MAX_BYTES),
         socket(POST, "/api/v1/directory/check", directory::check).up_to(EDIT_MAX_BYTES),
-        both(GET, "/api/v1/board", Access::SignedIn, board::list),
-        both(POST, "/api/v1/board", needs(rights::write_board), board::set),
-        both(GET, "/api/v1/board/{key}", Access::SignedIn, board::show),
+    ]
+}
+
+fn board_routes() -> Vec<Route<AdminApi>> {
+    vec![
+        both(GET, "/api/v1/board", Access::SignedIn, board::list)
+            .summary("值班白板", "the duty board"),
+        both(POST, "/api/v1/board", needs(rights::write_board), board::set)
+            .summary("写白板", "write a line; empty wipes it")
+            .idempotent()
+            .status(200, "done, or on its way"),
+        both(GET, "/api/v1/board/{key}", Access::SignedIn, board::show)
+            .summary("白板的一行", "one line of the duty board")
+            .status(404, "there is no such line"),
         // Over HTTPS the stream ends with the session.
         socket(GET, "/api/v1/changes", changes::follow),
-        both(POST, "/api/v1/secrets", needs(configure), secrets::make),
+        both(POST, "/api/v1/secrets", needs(configure), secrets::make)
+            .summary("生成设备密码", "make passwords of devices, shown once"),
         both(
             POST,
             "/api/v1/people/{person}/password",
             needs(rights::set_passwords),
             people::set_password,
-        ),
-        both(GET, "/api/v1/directory/schema", Access::SignedIn, drafts::schema),
-        both(GET, "/api/v1/directory/entries/{section}", needs(administer), drafts::entries),
+        )
+        .summary("设定密码", "set a person's password"),
+    ]
+}
+
+fn draft_routes() -> Vec<Route<AdminApi>> {
+    vec![
+        both(GET, "/api/v1/directory/schema", Access::SignedIn, drafts::schema)
+            .answers(200, &["application/json"])
+            .summary("表单结构", "a JSON Schema for the entries of each section"),
+        both(GET, "/api/v1/directory/entries/{section}", needs(administer), drafts::entries)
+            .summary("目录条目", "the entries of one section, with the keys of a directory file"),
         both(POST, "/api/v1/directory/draft", needs(administer), drafts::review)
+            .summary("审阅草稿", "what edits would do; changes nothing")
             .up_to(EDIT_MAX_BYTES),
-        both(POST, "/api/v1/directory/outlets", needs(administer), drafts::outlets),
-        both(GET, "/api/v1/directory/export", needs(administer), directory::export),
-        both(GET, "/api/v1/directory/history", needs(administer), directory_history::list),
+        both(POST, "/api/v1/directory/outlets", needs(administer), drafts::outlets).summary(
+            "核对收件方",
+            "warn of recipients in these changes for whom no site has an outlet; changes \
+             nothing",
+        ),
+        both(GET, "/api/v1/directory/export", needs(administer), directory::export)
+            .answers(200, &["application/toml"])
+            .summary("导出目录", "the directory as a file with its version"),
+        both(GET, "/api/v1/directory/history", needs(administer), directory_history::list)
+            .summary("目录历史", "who changed what, the newest first"),
         both(
             GET,
             "/api/v1/directory/history/{version}",
             needs(administer),
             directory_history::show,
-        ),
+        )
+        .summary("一次更改", "one change with all its edits"),
         both(
             GET,
             "/api/v1/directory/versions/{version}",
             needs(administer),
             directory_history::version,
-        ),
-        both(GET, "/api/v1/phone-book", Access::SignedIn, phone_book::export),
+        )
+        .summary("历史版本", "the directory as it was"),
+    ]
+}
+
+fn phone_book_and_kit_routes() -> Vec<Route<AdminApi>> {
+    vec![
+        both(GET, "/api/v1/phone-book", Access::SignedIn, phone_book::export)
+            .answers(200, &[phone_book::XLSX, "text/csv"])
+            .summary("导出通讯录", "everybody as a workbook or as CSV"),
         both(POST, "/api/v1/phone-book/import", needs(configure), phone_book::import)
+            .summary("读取通讯录", "whom a file would bring, and its questions; changes nothing")
             .up_to(IMPORT_MAX_BYTES),
-        both(GET, "/api/v1/kits", Access::SignedIn, kits::list),
-        both(POST, "/api/v1/kits/{site}/token", needs(configure), kits::issue),
-        both(DELETE, "/api/v1/kits/{site}", needs(configure), kits::revoke),
+        both(GET, "/api/v1/kits", Access::SignedIn, kits::list).summary("应急箱", "emergency kits"),
+        both(POST, "/api/v1/kits/{site}/token", needs(configure), kits::issue)
+            .summary("发放应急箱", "issue a kit: its token and what its instruction sheet says")
+            .idempotent(),
+        both(DELETE, "/api/v1/kits/{site}", needs(configure), kits::revoke).summary(
+            "吊销应急箱",
+            "revoke a kit: its node is removed from the cluster and an unused token stops \
+             working",
+        ),
     ]
 }

@@ -9,8 +9,14 @@ use crate::state::BackupApi;
 pub fn routes() -> Vec<Route<BackupApi>> {
     vec![
         socket(GET, "/api/v1/copies", copies::list),
-        both(GET, "/api/v1/recovery", Access::SignedIn, recovery::show),
-        both(POST, "/api/v1/recovery", Access::SignedIn, recovery::confirm),
+        both(GET, "/api/v1/recovery", Access::SignedIn, recovery::show).summary(
+            "更换磁盘后的恢复",
+            "what this site has back after a lost disk, what is lost and what is unknown",
+        ),
+        both(POST, "/api/v1/recovery", Access::SignedIn, recovery::confirm).summary(
+            "确认已核实",
+            "confirm unknown records, and the last serial number of a gate order",
+        ),
         socket(GET, "/api/v1/state", backup::agreed),
         socket(GET, "/api/v1/backup", backup::holding),
         socket(GET, "/api/v1/backup/state", backup::state),

@@ -3,5 +3,6 @@
 
 pub mod heartbeat;
 pub(crate) mod hub;
+pub(crate) mod kinds;
 pub(crate) mod producer;
 pub(crate) mod stream;

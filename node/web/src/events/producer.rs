@@ -16,9 +16,11 @@ use weir_incidents::api::journal;
 use weir_model::journal::FactId;
 
 use super::hub::FIRST_JOURNAL_LINES_MAX;
+use super::kinds::EventData;
 use crate::mirrored::Seen;
 use crate::reachability::Reachability;
 use crate::state::Web;
+use crate::view::board::SiteBoard;
 use crate::view::overview::{self, Overview};
 use crate::view::people::{self, UnplacedSources};
 use crate::view::zones;
@@ -129,7 +131,7 @@ async fn produce_talk(web: Arc<Web>) {
     loop {
         status.mark_unchanged();
         if let Some(data) = json(&TalkEventAnswer::of(talk)) {
-            web.events.replace(TALK, "", "talk", data);
+            web.events.replace(TALK, "", TalkEventAnswer::EVENT, data);
         }
         let published = Instant::now();
         // The groups announce no change of their own.
@@ -149,30 +151,30 @@ impl Producer {
     fn look(&mut self) {
         let reach = overview::reach(&self.web.core, &self.web.listening);
         self.overview(&overview::overview(&self.web.exchange, &reach));
-        self.replace(CAMERAS, "cameras", &cameras::essence(&self.web.video));
-        self.replace(ALARMS, "alarms", &alarms::shown(&self.web.core));
-        self.replace(EMERGENCY_MODE, "emergency_mode", &emergency_mode::shown(&self.web.core));
+        self.replace(CAMERAS, &cameras::essence(&self.web.video));
+        self.replace(ALARMS, &alarms::shown(&self.web.core));
+        self.replace(EMERGENCY_MODE, &emergency_mode::shown(&self.web.core));
         // Before that an empty board would say that nothing runs.
         if self.web.seen.borrow().is_some() {
             self.boards(&reach);
             let seen = self.web.seen_now();
             self.zones(&seen);
-            self.replace(CALLS, "calls", &self.web.calls(&seen));
-            self.replace(CONFERENCES, "conferences", &self.web.conferences(&seen));
+            self.replace(CALLS, &self.web.calls(&seen));
+            self.replace(CONFERENCES, &self.web.conferences(&seen));
             self.people(&seen);
         }
         self.journal();
     }
 
-    fn replace(&self, rank: u8, name: &'static str, value: &impl Serialize) {
+    fn replace<T: EventData + Serialize>(&self, rank: u8, value: &T) {
         if let Some(data) = json(value) {
-            self.web.events.replace(rank, "", name, data);
+            self.web.events.replace(rank, "", T::EVENT, data);
         }
     }
 
     fn zones(&self, seen: &Seen) {
         let directory = self.web.directory();
-        self.replace(ZONES, "zones", &zones::zones(&directory, seen, &self.web.wired));
+        self.replace(ZONES, &zones::zones(&directory, seen, &self.web.wired));
     }
 
     /// One event a site, so that one telephone's registration tells of no other
@@ -193,12 +195,12 @@ impl Producer {
         for one in people::people(&directory, seen, &self.web.wired, with_unplaced) {
             let Some(data) = json(&one) else { continue };
             before.remove(&one.site);
-            self.web.events.replace(PEOPLE, &one.site, "people", data);
+            self.web.events.replace(PEOPLE, &one.site, people::SitePeople::EVENT, data);
             self.people.insert(one.site);
         }
         for site in before {
             let empty = serde_json::json!({"site": site, "people": []});
-            self.web.events.forget(PEOPLE, &site, "people", empty.to_string());
+            self.web.events.forget(PEOPLE, &site, people::SitePeople::EVENT, empty.to_string());
         }
     }
 
@@ -209,7 +211,7 @@ impl Producer {
             None => true,
         };
         if due {
-            self.web.events.replace(OVERVIEW, "", "overview", data);
+            self.web.events.replace(OVERVIEW, "", Overview::EVENT, data);
             self.overview = Some((essence, Instant::now()));
         }
     }
@@ -225,7 +227,7 @@ impl Producer {
                 Some(last) if !last.is_due(&essence, now) => last,
                 Some(_) | None => {
                     let bytes = data.len();
-                    self.web.events.replace(SITE, &site, "site", data);
+                    self.web.events.replace(SITE, &site, SiteBoard::EVENT, data);
                     Published::new(essence, bytes, now)
                 }
             };
@@ -233,7 +235,7 @@ impl Producer {
         }
         for site in before.into_keys() {
             let empty = serde_json::json!({"site": site, "age_ms": null, "activations": []});
-            self.web.events.forget(SITE, &site, "site", empty.to_string());
+            self.web.events.forget(SITE, &site, SiteBoard::EVENT, empty.to_string());
         }
     }
 

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use schemars::JsonSchema;
 use serde::Serialize;
 use weir_core::fact_text::context;
 use weir_core::sounds::versions::{SpokenWords, Versions};
@@ -15,6 +16,7 @@ use weir_model::intent::Mode;
 use weir_model::journal::{
     ActivationEnd, AttemptReason, EffectKey, EffectResult, ImageKind, StepState, Target,
 };
+use weir_model::vocabulary;
 use weir_rules::drill::{DrillFinding, DrillFindings};
 
 use super::annotations::RunAnnotations;
@@ -22,7 +24,7 @@ use super::plans::{self, Preview, preview};
 use super::roster::{self, RosterProgress};
 use crate::mirrored::MirroredSite;
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 pub(crate) struct SiteBoard {
     pub(crate) site: String,
     /// Since anything was last heard of the site; 0 for our own. `None`: never,
@@ -34,25 +36,28 @@ pub(crate) struct SiteBoard {
 }
 
 /// A plan that waits for a second person.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 struct Awaiting {
     intent: String,
     plan: String,
     name_zh: String,
     name_en: String,
+    #[schemars(with = "Option<Level>")]
     level: Option<&'static str>,
     mode: Mode,
     who: String,
     name: String,
+    /// This time may have passed.
     until_ms: u64,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 pub(crate) struct Activation {
     id: String,
     plan: String,
     name_zh: String,
     name_en: String,
+    #[schemars(with = "Level")]
     level: &'static str,
     mode: Mode,
     launches: Vec<LaunchLine>,
@@ -71,30 +76,34 @@ pub(crate) struct Activation {
     steps: Vec<Step>,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 struct TakenBy {
     who: String,
     name: String,
     at_ms: u64,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 struct LaunchLine {
     intent: String,
     who: String,
     name: String,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 struct EndedLine {
+    #[schemars(with = "RunEnding")]
     how: &'static str,
     at_ms: u64,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+vocabulary!(RunEnding: "completed" "declined" "unanswered" "aborted" "superseded" "plan-gone");
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 struct Step {
     id: String,
     /// `unknown`: the plan that ran is no longer held here in that version.
+    #[schemars(with = "StepKindWord")]
     kind: String,
     state: StepState,
     /// What it says in the version that runs; `None`: not known here.
@@ -102,39 +111,51 @@ struct Step {
     question: Option<QuestionLine>,
     /// The name of who has answered it.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(default, with = "String")]
     answered_by: Option<String>,
     /// While a delay runs or a person is asked.
     until_ms: Option<u64>,
     elsewhere: Vec<String>,
     /// For a step that calls people, how many it has reached.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(default, with = "RosterProgress")]
     roster: Option<RosterProgress>,
     targets: Vec<TargetLine>,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+vocabulary! {
+    pub(super) StepKindWord: "pa.play" "delay" "confirm" "call.roster" "message" "conference.open"
+    "group.call" "pa.live" "video.pull" "unknown"
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 struct QuestionLine {
     zh: String,
     en: String,
     by: &'static str,
     /// What happens if nobody answers: `proceed` or `abort`; `None`: not known here.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(default, with = "weir_model::directory::OnTimeout")]
     on_timeout: Option<&'static str>,
     until_ms: Option<u64>,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 struct TargetLine {
     /// The id that a repeat names: a zone's, a person's or a camera's.
     zone: String,
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(default, with = "String")]
     person: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(default, with = "String")]
     camera: Option<String>,
     /// Who acknowledged: that person, or one who stands in.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(default, with = "String")]
     by: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(default, with = "String")]
     by_name: Option<String>,
     name_zh: String,
     name_en: String,
@@ -142,32 +163,46 @@ struct TargetLine {
     attempts: Vec<Attempt>,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 struct Attempt {
     attempt: u16,
     /// Whom it called.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(default, with = "String")]
     callee: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(default, with = "String")]
     callee_name: Option<String>,
     /// By the site's clock; only of people, and where the facts are here.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(default, with = "u64")]
     began_ms: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(default, with = "u64")]
     ended_ms: Option<u64>,
+    #[schemars(with = "AttemptCause")]
     why: &'static str,
+    #[schemars(with = "Option<AttemptResult>")]
     result: Option<&'static str>,
     reason: Option<String>,
     /// How surely it was heard; of a camera, `still` or `moving`.
+    #[schemars(with = "Option<AttemptGrade>")]
     grade: Option<&'static str>,
     /// What the carrier says of an SMS, once it has.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(default, with = "weir_rules::message::DeliveryReport")]
     report: Option<weir_rules::message::DeliveryReport>,
     reached: u16,
     of: u16,
     /// The built-in siren sounded in place of the plan's own sound.
     siren: bool,
 }
+
+vocabulary!(AttemptCause: "plan" "after-unknown" "person");
+
+vocabulary!(AttemptResult: "done" "failed" "unreachable" "unknown" "ceased" "not-begun");
+
+vocabulary!(AttemptGrade: "sent" "answered" "receiving" "powered" "heard" "still" "moving");
 
 impl SiteBoard {
     /// The same but for how much its age is.

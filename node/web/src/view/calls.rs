@@ -4,6 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use schemars::JsonSchema;
 use serde::Serialize;
 use weir_core::numbers::leads_outside;
 use weir_dispatch::plan::{EndedCall, LiveCall};
@@ -12,6 +13,7 @@ use weir_media::call::PREEMPTED_CODE;
 use weir_model::directory::{Dialled, Directory, Numbering, StarCode, Trunk, claimed};
 use weir_model::id::{CallId, Extension, NodeId, PersonId, SiteId, WallMs};
 use weir_model::journal::CallEnd;
+use weir_model::vocabulary;
 
 use super::board::person;
 use crate::mirrored::Seen;
@@ -23,7 +25,7 @@ const MISSED_CALL_MAX_AGE_MS: u64 = 12 * 3_600_000;
 const LIVE_MAX: usize = 200;
 const ENDED_MAX: usize = 100;
 
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct Calls {
     /// Emergencies first, then the newest.
     live: Vec<CallLine>,
@@ -36,7 +38,7 @@ pub struct Calls {
     ended: Vec<CallLine>,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 struct CallLine {
     id: String,
     site: String,
@@ -53,12 +55,14 @@ struct CallLine {
     by: Option<String>,
     by_name: Option<String>,
     /// `line`, `mailbox` or `hotline` (a queue or a menu), where `by` is no telephone.
+    #[schemars(with = "Option<AnswererKind>")]
     by_kind: Option<&'static str>,
     /// The telephone of the call's own site that was called and did not take it.
     missed_by: Option<String>,
     /// Who is rung; known at the call's own node only.
     rings: Vec<String>,
     /// `ringing`, `talked`, `held` or `ended`.
+    #[schemars(with = "CallLineState")]
     state: String,
     /// When it began or was answered; of an ended one, when it ended.
     at_ms: u64,
@@ -70,7 +74,11 @@ struct CallLine {
     seen: Option<SeenBy>,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+vocabulary!(AnswererKind: "line" "mailbox" "hotline");
+
+vocabulary!(CallLineState: "ringing" "talked" "held" "ended");
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 struct SeenBy {
     who: String,
     name: String,

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use schemars::JsonSchema;
 use serde::Serialize;
 use weir_dispatch::plan::LiveConference;
 use weir_exchange::api::conferences::{ConferenceAnswer, ConferenceMember};
@@ -11,7 +12,8 @@ use weir_model::id::SiteId;
 
 use crate::mirrored::Seen;
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
+#[schemars(rename = "Conference")]
 pub struct ConferenceLine {
     id: String,
     number: String,
@@ -30,11 +32,12 @@ pub struct ConferenceLine {
     members_more: u32,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 struct MemberLine {
     who: String,
     name: String,
     site: String,
+    #[schemars(with = "weir_exchange::api::conferences::ConferenceMemberState")]
     state: String,
     mute: bool,
     speaks: bool,

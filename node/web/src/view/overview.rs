@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 use std::time::Instant;
 
+use schemars::JsonSchema;
 use serde::Serialize;
 use weir_consensus::Status;
 use weir_consensus::store::AppliedView;
@@ -16,10 +17,11 @@ use weir_model::cluster::decision::{Member, MemberRole};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::Directory;
 use weir_model::id::SiteId;
+use weir_model::vocabulary;
 
 use crate::reachability::{Health, LocalMode, Reachability, ReachabilityMonitor, ms};
 
-#[derive(Debug, Clone, Serialize)]
+#[derive(Debug, Clone, Serialize, JsonSchema)]
 pub(crate) struct Overview {
     node: String,
     site: String,
@@ -39,16 +41,20 @@ pub(crate) struct Overview {
     sites: Vec<SiteLine>,
 }
 
-#[derive(Debug, Clone, Serialize)]
+#[derive(Debug, Clone, Serialize, JsonSchema)]
 struct OutsideLine {
     number: String,
     name: String,
     /// `up`, `down` or `unknown`.
+    #[schemars(with = "OutsideLineState")]
     state: String,
     said: Option<BilingualText>,
 }
 
-#[derive(Debug, Clone, Serialize)]
+vocabulary!(OutsideLineState: "up" "down" "unknown");
+
+#[derive(Debug, Clone, Serialize, JsonSchema)]
+#[schemars(rename = "Site")]
 struct SiteLine {
     id: String,
     name_zh: String,
@@ -56,19 +62,21 @@ struct SiteLine {
     class: Option<&'static str>,
     prefix: String,
     here: bool,
+    /// `suspect` without `age_ms` means that the site was never heard directly.
     health: Health,
     age_ms: Option<u64>,
     link: Option<LinkLine>,
     nodes: Vec<NodeLine>,
 }
 
-#[derive(Debug, Clone, Serialize)]
+#[derive(Debug, Clone, Serialize, JsonSchema)]
 struct LinkLine {
+    #[schemars(with = "weir_model::directory::LinkKind")]
     kind: &'static str,
     rtt_ms: u32,
 }
 
-#[derive(Debug, Clone, Serialize)]
+#[derive(Debug, Clone, Serialize, JsonSchema)]
 struct NodeLine {
     name: String,
     id: u64,

@@ -4,6 +4,7 @@
 
 use std::collections::BTreeMap;
 
+use schemars::JsonSchema;
 use serde::Serialize;
 use weir_core::attempt_times::Acknowledged;
 use weir_model::directory::{Directory, Keyword, Person, Scope};
@@ -13,13 +14,14 @@ use crate::mirrored::Seen;
 use crate::screen_sources::ScreenSources;
 
 /// Everybody at one site; `site` is empty for those whom no site's telephones reach.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct SitePeople {
+    /// Empty for people of no site.
     pub site: String,
     people: Vec<PersonLine>,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 struct PersonLine {
     id: String,
     name: String,
@@ -29,25 +31,28 @@ struct PersonLine {
     extension: Option<String>,
     mobile: Option<String>,
     #[serde(skip_serializing_if = "String::is_empty")]
+    #[schemars(default)]
     unit: String,
     #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schemars(default)]
     duties: Vec<String>,
     /// Further mobiles, then office numbers.
     #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schemars(default)]
     other_numbers: Vec<String>,
     /// `None`: no telephone, or not known here.
     registered: Option<bool>,
     acknowledged: Option<AckLine>,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 struct PersonRole {
     role: &'static str,
     /// `None`: everywhere.
     sites: Option<Vec<String>>,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 struct AckLine {
     at_ms: u64,
     /// Which site's call it was.

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use schemars::JsonSchema;
 use serde::Serialize;
 use weir_http::rights::why;
 use weir_model::cluster::refusal::BilingualText;
@@ -13,11 +14,13 @@ use weir_model::text;
 
 use crate::screen_sources::ScreenSources;
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
+#[schemars(rename = "Plan")]
 pub(crate) struct PlanLine {
     id: String,
     name_zh: String,
     name_en: String,
+    #[schemars(with = "weir_model::directory::Level")]
     level: &'static str,
     version: u32,
     steps: usize,
@@ -33,16 +36,18 @@ pub(crate) struct PlanLine {
     preview: Vec<Preview>,
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 struct PlanRights {
     ok: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(default, with = "String")]
     why: Option<String>,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 pub(crate) struct Preview {
     step: String,
+    #[schemars(with = "super::board::StepKindWord")]
     kind: &'static str,
     text_zh_en: String,
     zones: Vec<String>,
@@ -50,15 +55,19 @@ pub(crate) struct Preview {
     delay_s: Option<u32>,
     /// Who is called or written to.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(default, with = "String")]
     roster: Option<String>,
     /// Which cameras are watched, as the plan names them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schemars(default)]
     cameras: Vec<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(default, with = "String")]
     talk_group: Option<String>,
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
+#[schemars(rename = "Audio")]
 pub(crate) struct AudioLine {
     id: String,
     lang: &'static str,
@@ -66,6 +75,7 @@ pub(crate) struct AudioLine {
     ready: bool,
     ms: Option<u64>,
     /// The level of the plans that play this sound; `None` if no plan does.
+    #[schemars(with = "Option<weir_model::directory::Level>")]
     level: Option<&'static str>,
     /// Where this person may not page it for real, and why.
     refused: BTreeMap<String, String>,

@@ -2,13 +2,15 @@
 
 use std::collections::BTreeSet;
 
+use schemars::JsonSchema;
 use serde::Serialize;
 use weir_dispatch::plan::{StepStatus, TargetStatus};
 use weir_model::directory::{CallRoster, Need, Step, StepKind};
 use weir_model::id::PersonId;
 use weir_model::journal::{StepState, Target};
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
+#[schemars(rename = "Roster")]
 pub(crate) struct RosterProgress {
     /// Members who acknowledged, or for whom somebody did; of a message, whose
     /// message was accepted.

@@ -2,16 +2,19 @@
 //! do is known at their own site only, and there only once somebody registers
 //! them; until then the answer is `null`, never "fine".
 
+use schemars::JsonSchema;
 use serde::Serialize;
 use weir_model::directory::{Directory, Keyword};
 use weir_model::id::ZoneId;
 use weir_model::intent::Mode;
 use weir_model::journal::{StepState, Target};
+use weir_model::vocabulary;
 
 use crate::mirrored::{MirroredSite, Seen};
 use crate::screen_sources::ScreenSources;
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
+#[schemars(rename = "Zone")]
 pub(crate) struct ZoneLine {
     id: String,
     site: String,
@@ -23,23 +26,27 @@ pub(crate) struct ZoneLine {
     speakers: Vec<SpeakerLine>,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 struct Page {
     activation: String,
     plan: String,
+    #[schemars(with = "weir_model::directory::Level")]
     level: &'static str,
     mode: Mode,
     since_ms: u64,
     state: StepState,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 struct SpeakerLine {
     id: String,
     extension: String,
     registered: Option<bool>,
+    #[schemars(with = "Option<SpeakerLineState>")]
     state: Option<&'static str>,
 }
+
+vocabulary!(SpeakerLineState: "idle" "calling" "ringing" "answered" "playing" "receiving" "failed");
 
 pub(crate) fn zones(directory: &Directory, seen: &Seen, wired: &ScreenSources) -> Vec<ZoneLine> {
     let lines = directory.zones.values().map(|zone| {

@@ -5,9 +5,9 @@
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
-use axum::response::Response;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use weir_http::committed::CommittedState;
+use weir_http::committed::{Committed, CommittedState};
 use weir_http::decision::decide;
 use weir_http::problem::Problem;
 use weir_model::cluster::BoardLine;
@@ -16,27 +16,27 @@ use weir_model::cluster::decision::{Decision, Outcome};
 use crate::problems;
 use crate::state::Shared;
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct BoardPost {
     pub(crate) key: String,
     /// Empty wipes the line.
     pub(crate) text: String,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct Posted {
     pub(crate) index: u64,
     pub(crate) revision: u64,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct BoardEntry {
     pub(crate) key: String,
     #[serde(flatten)]
     pub(crate) line: BoardLineAnswer,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct BoardLineAnswer {
     pub(crate) text: String,
     pub(crate) revision: u64,
@@ -57,7 +57,7 @@ impl From<&BoardLine> for BoardLineAnswer {
     }
 }
 
-pub(crate) async fn list(agreed: CommittedState) -> Response {
+pub(crate) async fn list(agreed: CommittedState) -> Committed<Vec<BoardEntry>> {
     let board = agreed.view.state.board.iter();
     let lines: Vec<BoardEntry> = board
         .map(|(key, line)| BoardEntry { key: key.to_string(), line: (&**line).into() })
@@ -69,7 +69,7 @@ pub(crate) async fn list(agreed: CommittedState) -> Response {
 pub(crate) async fn show(
     agreed: CommittedState,
     Path(key): Path<String>,
-) -> Result<Response, Problem> {
+) -> Result<Committed<BoardEntry>, Problem> {
     let line = agreed.view.state.board.get(key.as_str()).ok_or_else(|| problems::no_line(&key))?;
     Ok(agreed.answer(&BoardEntry { line: (&**line).into(), key }))
 }

@@ -13,6 +13,7 @@ use axum::extract::{Query, State};
 use axum::http::{HeaderMap, header};
 use axum::response::{IntoResponse, Response};
 use futures_util::stream;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tokio::sync::{OwnedSemaphorePermit, watch};
 use tokio::time::{Instant, sleep_until};
@@ -31,13 +32,27 @@ use crate::state::{AdminApi, Shared};
 const BOOKMARK_INTERVAL: Duration = Duration::from_secs(10);
 const RETRY: &str = "retry: 1000\n\n";
 
-#[derive(Debug, Default, Deserialize)]
+#[derive(Debug, Default, Deserialize, JsonSchema)]
 pub struct Since {
+    /// The revision to go on from; Last-Event-ID goes first; without either, from now on.
     after: Option<u64>,
 }
 
+/// The data of each event of `/api/v1/changes`, by the event's name.
+#[derive(JsonSchema)]
+#[expect(dead_code, reason = "only its schema is used")]
+pub struct ChangeEvents {
+    change: ChangeEvent<'static>,
+    bookmark: Bookmark,
+}
+
+#[derive(Debug, Serialize, JsonSchema)]
+struct Bookmark {
+    revision: u64,
+}
+
 /// An event as programs read it.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 struct ChangeEvent<'a> {
     revision: u64,
     at_ms: u64,
@@ -45,7 +60,7 @@ struct ChangeEvent<'a> {
     changes: Vec<Change<'a>>,
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 #[serde(tag = "kind", rename_all = "kebab-case")]
 enum Change<'a> {
     Line { key: &'a str, text: &'a str, revision: u64 },
@@ -83,7 +98,8 @@ fn piece(event: &Event) -> String {
 }
 
 fn bookmark(revision: u64) -> String {
-    format!("id: {revision}\nevent: bookmark\ndata: {{\"revision\":{revision}}}\n\n")
+    let data = serde_json::to_string(&Bookmark { revision }).unwrap_or_default();
+    format!("id: {revision}\nevent: bookmark\ndata: {data}\n\n")
 }
 
 /// Until when somebody may follow; cancelled in turn when he goes.

@@ -6,12 +6,12 @@ use std::time::Duration;
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
-use axum::response::Response;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tokio::time::timeout;
 use weir_core::clock_and_random;
 use weir_core::state::Core;
-use weir_http::committed::{CommittedState, ms};
+use weir_http::committed::{Committed, CommittedState, ms};
 use weir_http::decision::decide;
 use weir_http::problem::Problem;
 use weir_http::status::{
@@ -93,7 +93,7 @@ pub(crate) async fn status(State(api): Shared) -> Json<StatusAnswer> {
     })
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct MemberAnswer {
     pub(crate) name: String,
     pub(crate) id: u64,
@@ -105,7 +105,7 @@ pub(crate) struct MemberAnswer {
     pub(crate) addresses: Vec<String>,
 }
 
-pub(crate) async fn members(agreed: CommittedState) -> Response {
+pub(crate) async fn members(agreed: CommittedState) -> Committed<Vec<MemberAnswer>> {
     let view = &agreed.view;
     let answer = |member: &Member| MemberAnswer {
         name: member.name.to_string(),

@@ -4,16 +4,17 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::{HeaderMap, header};
 use axum::response::{IntoResponse, Response};
-use weir_http::committed::CommittedState;
+use weir_http::committed::{Committed, CommittedState};
 use weir_http::decision::{aside, author};
 use weir_http::directory_edit::{self, Edit, Edited, checked};
 use weir_http::problem::Problem;
+use weir_model::directory::Directory;
 
 use super::drafts::Warnings;
 use crate::state::Shared;
 
-pub(crate) async fn show(agreed: CommittedState) -> Response {
-    agreed.answer(&agreed.view.state.directory)
+pub(crate) async fn show(agreed: CommittedState) -> Committed<Directory> {
+    agreed.answer::<Directory>(&agreed.view.state.directory)
 }
 
 /// As a directory file that names its version.

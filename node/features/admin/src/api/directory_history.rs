@@ -3,6 +3,7 @@
 use axum::Json;
 use axum::extract::{Path, Query, State};
 use axum::http::StatusCode;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_http::decision::aside;
 use weir_http::problem::Problem;
@@ -17,7 +18,8 @@ const PAGE_REVISIONS: usize = 20;
 /// Most edits that a list shows for one revision.
 const EDITS_SHOWN_MAX: usize = 20;
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "Revision")]
 pub(crate) struct RevisionAnswer {
     pub(crate) version: u64,
     pub(crate) at_ms: u64,
@@ -31,7 +33,7 @@ pub(crate) struct RevisionAnswer {
     pub(crate) edits: Vec<EntryEdit>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct HistoryAnswer {
     /// The newest first.
     pub(crate) revisions: Vec<RevisionAnswer>,
@@ -39,12 +41,12 @@ pub(crate) struct HistoryAnswer {
     pub(crate) more_until: Option<u64>,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 pub(crate) struct HistoryQuery {
     until: Option<u64>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct VersionAnswer {
     pub(crate) cluster: Option<ClusterId>,
     pub(crate) directory: Directory,

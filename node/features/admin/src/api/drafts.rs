@@ -5,6 +5,7 @@ use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
 use axum::response::{IntoResponse, Response};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::clock_and_random;
 use weir_core::state::Core;
@@ -20,25 +21,25 @@ use weir_model::text;
 
 use crate::state::Shared;
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub(crate) struct ListedEntry {
     id: String,
     fields: EntryFields,
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub(crate) struct SectionEntries {
     version: u64,
     entries: Vec<ListedEntry>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct DraftRequest {
     pub(crate) edits: Vec<EntryEdit>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct DraftProblem {
     #[serde(flatten)]
     pub(crate) key: EntryKey,
@@ -48,10 +49,11 @@ pub(crate) struct DraftProblem {
     pub(crate) en: String,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct DraftAnswer {
     /// With `changes`, what to send to make it so.
     pub(crate) based_on: u64,
+    /// For POST /api/v1/directory, if there is no problem and no refusal.
     pub(crate) changes: ChangeSet,
     pub(crate) edits: Vec<EntryEdit>,
     pub(crate) problems: Vec<DraftProblem>,
@@ -66,7 +68,7 @@ pub(crate) struct DraftAnswer {
     pub(crate) plans: Vec<PlanId>,
 }
 
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Debug, Default, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct Warnings {
     pub(crate) warnings: Vec<String>,
 }

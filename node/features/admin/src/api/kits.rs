@@ -6,6 +6,8 @@ use std::collections::BTreeSet;
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, StatusCode};
+use axum::response::NoContent;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::numbers::devices;
 use weir_core::records::RecordChange;
@@ -28,7 +30,7 @@ use crate::state::Shared;
 /// A kit is on the road for a while before it is set up.
 const TOKEN_TTL_S: u64 = 24 * 3600;
 
-#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum KitState {
     Packed,
@@ -37,7 +39,8 @@ pub(crate) enum KitState {
     Offline,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "Kit")]
 pub(crate) struct KitAnswer {
     pub(crate) site: SiteId,
     pub(crate) name: String,
@@ -46,39 +49,42 @@ pub(crate) struct KitAnswer {
     token_expires_ms: Option<u64>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct KitsAnswer {
     may_manage: bool,
     pub(crate) kits: Vec<KitAnswer>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct KitRequest {
     pub(crate) ttl_s: Option<u64>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct KitAccount {
     pub(crate) number: String,
     /// `None`: the device has it already.
     pub(crate) password: Option<String>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct NamedNumber {
     pub(crate) number: String,
     pub(crate) name: String,
 }
 
 /// What stands on its page. Shown once.
-#[derive(Serialize, Deserialize)]
+#[derive(Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "KitToken")]
 pub(crate) struct KitSheet {
     pub(crate) site: SiteId,
     pub(crate) name: String,
     node: NodeName,
+    /// It is shown only once.
     token: String,
     pub(crate) expires_ms: u64,
+    /// What to type on the kit.
     pub(crate) command: String,
     pub(crate) address: Option<String>,
     pub(crate) accounts: Vec<KitAccount>,
@@ -230,7 +236,7 @@ pub(crate) async fn revoke(
     State(api): Shared,
     Path(site): Path<String>,
     mut headers: HeaderMap,
-) -> Result<StatusCode, Problem> {
+) -> Result<NoContent, Problem> {
     // These are several decisions, and repeating any of them does no harm.
     headers.remove("idempotency-key");
     let site = find(&api.directory(), &site)?.0.id.clone();
@@ -247,5 +253,5 @@ pub(crate) async fn revoke(
         applied_here(&api, index).await;
     }
     write(&api, &headers, &site, KitEvent::Revoked { site: site.clone() }).await?;
-    Ok(StatusCode::NO_CONTENT)
+    Ok(NoContent)
 }

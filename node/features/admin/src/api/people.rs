@@ -4,6 +4,7 @@
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::password::{Password, Unchecked};
 use weir_http::decision::{applied_here, decide};
@@ -14,12 +15,12 @@ use weir_model::id::PersonId;
 use crate::problems;
 use crate::state::Shared;
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct NewPassword {
     pub(crate) password: Password,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct PasswordSet {
     pub(crate) index: u64,
 }

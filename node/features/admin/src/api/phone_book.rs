@@ -6,6 +6,7 @@ use axum::http::StatusCode;
 use axum::response::Response;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::sheet_worker;
 use weir_http::decision::aside;
@@ -17,9 +18,9 @@ use weir_phonebook::{Answers, FILE_MAX_BYTES, Import, ReadError};
 use super::directory::attachment;
 use crate::state::Shared;
 
-const XLSX: &str = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet";
+pub(crate) const XLSX: &str = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet";
 
-#[derive(Serialize, Deserialize)]
+#[derive(Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct ImportRequest {
     /// In Base64.
@@ -28,7 +29,7 @@ pub(crate) struct ImportRequest {
     pub(crate) answers: Answers,
 }
 
-#[derive(Debug, Clone, Copy, Default, Deserialize)]
+#[derive(Debug, Clone, Copy, Default, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 enum Format {
     #[default]
@@ -36,7 +37,7 @@ enum Format {
     Csv,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 pub(crate) struct ExportQuery {
     #[serde(default)]
     format: Format,

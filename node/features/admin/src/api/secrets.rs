@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use axum::Json;
 use axum::extract::State;
 use axum::http::HeaderMap;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::clock_and_random;
 use weir_core::numbers::devices;
@@ -21,7 +22,7 @@ use weir_model::text;
 use crate::state::Shared;
 
 /// Which numbers get a new password.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct SecretsRequest {
     /// Every device of the site that has none yet.
@@ -32,7 +33,7 @@ pub(crate) struct SecretsRequest {
 }
 
 /// What a device is set up with. Shown once.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct NewSecret {
     pub(crate) number: String,
     pub(crate) password: String,

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::State;
 use axum::http::HeaderMap;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::local_time::site_time;
 use weir_core::state::Core;
@@ -26,7 +27,8 @@ const SERIAL_MAX: u32 = 99_999;
 /// In one request.
 const CONFIRMED_MAX: usize = 1_000;
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "Recovery")]
 pub(crate) struct RecoveryAnswer {
     pub(crate) site: SiteId,
     /// Earlier journals are being fetched.
@@ -37,12 +39,13 @@ pub(crate) struct RecoveryAnswer {
     /// What the numbers of gate orders end in until the last one given is confirmed.
     pub(crate) number_suffix: Option<String>,
     pub(crate) may_confirm: bool,
+    /// What a lost disk would cost this node now.
     #[serde(default)]
     pub(crate) safety: DataSafety,
 }
 
 /// What a lost disk would cost this node now.
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Debug, Default, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct DataSafety {
     /// Files and settings that no other node has.
     pub(crate) single_copies: u64,
@@ -74,7 +77,7 @@ fn safety(api: &BackupApi) -> DataSafety {
 }
 
 /// What the site did in this time is in no journal.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct LostSpan {
     /// The last fact that another site had.
     pub(crate) after: String,
@@ -82,7 +85,7 @@ pub(crate) struct LostSpan {
     pub(crate) until_ms: u64,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct UnknownItem {
     pub(crate) id: String,
     pub(crate) kind: String,
@@ -92,7 +95,7 @@ pub(crate) struct UnknownItem {
     pub(crate) text_en: String,
 }
 
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct RecoveryConfirmation {
     pub(crate) records: Vec<String>,

@@ -5,11 +5,13 @@ use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_http::problem::Problem;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::CameraId;
 use weir_model::text;
+use weir_model::vocabulary;
 use weir_video::WatchState;
 use weir_video::webrtc::{OfferError, ViewerAnswer};
 
@@ -21,19 +23,22 @@ const SDP: &str = "application/sdp";
 const AGE: HeaderName = HeaderName::from_static("x-weir-age-ms");
 
 /// One camera, as `weir camera list` prints it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "Camera")]
 pub struct CameraAnswer {
     pub id: String,
     pub site: String,
     pub name: String,
     /// `idle` (nobody watches it at this node), `connecting`, `moving`, `still`,
     /// `no_room`, `lost`, `camera`, `refused`, `no_way` or `no_such_camera`.
+    #[schemars(with = "CameraStateWord")]
     pub state: String,
     pub said: Option<BilingualText>,
     /// Between two stills.
     pub(crate) every_ms: Option<u64>,
     /// Age of the last picture that arrived.
     #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(with = "u64")]
     pub age_ms: Option<u64>,
     /// Whether there is one.
     pub still: bool,
@@ -41,7 +46,12 @@ pub struct CameraAnswer {
     pub viewers: u32,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+vocabulary! {
+    CameraStateWord: "idle" "connecting" "moving" "still" "no_room" "lost" "camera" "refused"
+    "no_way" "no_such_camera"
+}
+
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct CamerasAnswer {
     pub(crate) cameras: Vec<CameraAnswer>,
 }
@@ -158,12 +168,9 @@ pub fn created(answer: ViewerAnswer) -> Response {
 }
 
 /// A viewer goes.
-pub(crate) async fn leave(
-    State(api): Shared,
-    Path(viewer): Path<String>,
-) -> Result<StatusCode, Problem> {
+pub(crate) async fn leave(State(api): Shared, Path(viewer): Path<String>) -> Result<(), Problem> {
     let ended = viewer.parse().is_ok_and(|viewer| api.video.end(viewer));
-    if ended { Ok(StatusCode::OK) } else { Err(problems::viewer_unknown(&viewer)) }
+    if ended { Ok(()) } else { Err(problems::viewer_unknown(&viewer)) }
 }
 
 /// The last still, and how old it is.

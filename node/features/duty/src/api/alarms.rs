@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, StatusCode};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tokio::sync::Mutex;
 use weir_consensus::site::RecordError;
@@ -36,7 +37,8 @@ const REASON_CHARS_MAX: usize = 200;
 /// A contact that bounces raises one alarm.
 static INPUTS: Mutex<()> = Mutex::const_new(());
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "Alarm")]
 pub struct AlarmAnswer {
     pub id: String,
     pub site: String,
@@ -50,7 +52,7 @@ pub struct AlarmAnswer {
     pub more: AlarmDetails,
 }
 
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 pub struct AlarmDetails {
     pub level: Option<Level>,
@@ -74,7 +76,7 @@ pub struct AlarmDetails {
     pub called: bool,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub struct ShelvingAnswer {
     #[serde(flatten)]
     pub by: SignedBy,
@@ -82,7 +84,7 @@ pub struct ShelvingAnswer {
     pub reason: String,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct ShelveRequest {
     /// 0 brings it back.
@@ -91,7 +93,7 @@ pub(crate) struct ShelveRequest {
     pub(crate) reason: String,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct InputState {
     pub(crate) active: bool,
@@ -99,7 +101,7 @@ pub(crate) struct InputState {
 
 /// Those that are not yet both acknowledged and cleared, the newest first; then those that are
 /// both, but still shelved.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub struct AlarmsAnswer {
     pub alarms: Vec<AlarmAnswer>,
 }

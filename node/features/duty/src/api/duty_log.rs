@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::numbers::name_of;
 use weir_http::decision::key;
@@ -27,20 +28,21 @@ const NAME_CHARS_MAX: usize = 100;
 const PROPOSAL_CHARS_MAX: usize = 300;
 const PROPOSED_MAX: usize = 100;
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct WrittenText {
     pub(crate) text: String,
     pub(crate) written: SignedBy,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct AdditionAnswer {
     pub(crate) kind: AdditionKind,
     #[serde(flatten)]
     pub(crate) text: WrittenText,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "LogEntry")]
 pub(crate) struct LogEntryAnswer {
     pub(crate) id: String,
     pub(crate) at_ms: u64,
@@ -55,7 +57,7 @@ pub(crate) struct LogEntryAnswer {
     pub(crate) additions: Vec<AdditionAnswer>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct ProposedLine {
     /// The fact that it is made of.
     pub(crate) source: String,
@@ -66,7 +68,7 @@ pub(crate) struct ProposedLine {
     pub(crate) content_en: String,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct ShiftDetail {
     #[serde(flatten)]
     pub(crate) of: DutySiteAnswer,
@@ -85,7 +87,7 @@ pub(crate) struct ShiftDetail {
     pub(crate) hand_over: HandOverAnswer,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct LogEntryRequest {
     /// `None`: now.
@@ -103,7 +105,7 @@ pub(crate) struct LogEntryRequest {
     pub(crate) source: Option<String>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct AdditionRequest {
     pub(crate) kind: AdditionKind,

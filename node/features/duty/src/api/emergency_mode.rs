@@ -3,6 +3,7 @@
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::state::Core;
 use weir_http::decision::author;
@@ -13,7 +14,7 @@ use weir_model::directory::SupervisionVerb;
 
 use crate::state::Shared;
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub struct EmergencySite {
     pub site: String,
     pub since_ms: u64,
@@ -22,12 +23,13 @@ pub struct EmergencySite {
 }
 
 /// The sites at which it is on, as far as this node knows.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "EmergencyMode")]
 pub struct EmergencyModeAnswer {
     pub sites: Vec<EmergencySite>,
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub(crate) struct SupervisionAnswer {
     verbs: Vec<SupervisionVerb>,
 }

@@ -4,6 +4,7 @@
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::fact_text::{gate_orders, responses};
 use weir_core::local_time::site_time;
@@ -36,7 +37,7 @@ const OPEN_SHIFTS_MAX: usize = 4_096;
 const ITEMS_PER_KIND_MAX: usize = 50;
 const ITEM_CHARS_MAX: usize = 300;
 
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct OpenItem {
     pub(crate) key: String,
     pub(crate) kind: OpenItemKind,
@@ -47,14 +48,14 @@ pub(crate) struct OpenItem {
     pub(crate) entry: Option<String>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct SignatureAnswer {
     pub(crate) role: SignerRole,
     pub(crate) note: String,
     pub(crate) written: SignedBy,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct HandOverAnswer {
     /// What was open at the first signature.
     pub(crate) items: Option<Vec<OpenItem>>,
@@ -62,7 +63,7 @@ pub(crate) struct HandOverAnswer {
     pub(crate) may_sign: Vec<SignerRole>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct SignatureRequest {
     pub(crate) role: SignerRole,

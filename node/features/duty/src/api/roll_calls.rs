@@ -3,6 +3,7 @@
 use axum::Json;
 use axum::extract::{Query, State};
 use axum::http::HeaderMap;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::clock_and_random;
 use weir_core::state::Core;
@@ -23,7 +24,7 @@ const SHOWN_MAX: usize = 100;
 /// Most roll calls, of all sites, that are searched for those of one site.
 const LISTED_MAX: usize = 1_000;
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct RollCallRow {
     pub(crate) site: SiteId,
     pub(crate) state: Attendance,
@@ -33,7 +34,8 @@ pub(crate) struct RollCallRow {
     pub(crate) at_ms: Option<u64>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "RollCall")]
 pub(crate) struct RollCallAnswer {
     pub(crate) id: String,
     pub(crate) site: SiteId,
@@ -43,20 +45,20 @@ pub(crate) struct RollCallAnswer {
     pub(crate) rows: Vec<RollCallRow>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct RollCallsAnswer {
     pub(crate) may_call: bool,
     pub(crate) roll_calls: Vec<RollCallAnswer>,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 pub(crate) struct RollCallFilter {
     site: Option<String>,
     until_ms: Option<u64>,
     limit: Option<usize>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct RollCallRequest {
     /// Empty: those of the schedule, or else all that the person may call.

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use axum::Json;
 use axum::extract::{Path, Query, State};
 use axum::http::HeaderMap;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_http::problem::Problem;
 use weir_http::site_asker::SiteAsker;
@@ -21,7 +22,8 @@ const DAYS_MAX: u64 = 62;
 /// How far ahead a shift can be named.
 const AHEAD_MAX_MS: u64 = 800 * DAY_MS;
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "ShiftMember")]
 pub(crate) struct ShiftMemberAnswer {
     pub(crate) person: PersonId,
     pub(crate) name: String,
@@ -32,7 +34,8 @@ pub(crate) struct ShiftMemberAnswer {
     pub(crate) mobile: Option<String>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "Shift")]
 pub(crate) struct ShiftAnswer {
     pub(crate) starts_ms: u64,
     pub(crate) ends_ms: u64,
@@ -43,7 +46,7 @@ pub(crate) struct ShiftAnswer {
     pub(crate) handed_over: bool,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct DutySiteAnswer {
     pub(crate) site: SiteId,
     pub(crate) now_ms: u64,
@@ -52,20 +55,20 @@ pub(crate) struct DutySiteAnswer {
     pub(crate) may_write: bool,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct ShiftsAnswer {
     #[serde(flatten)]
     pub(crate) of: DutySiteAnswer,
     pub(crate) shifts: Vec<ShiftAnswer>,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 pub(crate) struct ShiftRange {
     from_ms: Option<u64>,
     days: Option<u64>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct ReplacementRequest {
     pub(crate) planned: PersonId,

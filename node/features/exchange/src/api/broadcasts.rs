@@ -4,6 +4,7 @@
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::state::Core;
 use weir_http::input::parse;
@@ -21,7 +22,7 @@ use crate::state::Shared;
 const PIN_KEYS_MAX: usize = 32;
 
 /// That of a yellow, an orange or a red plan.
-#[derive(Debug, Clone, Copy, Default, Serialize, Deserialize, clap::ValueEnum)]
+#[derive(Debug, Clone, Copy, Default, Serialize, Deserialize, clap::ValueEnum, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum BroadcastPriority {
     #[default]
@@ -41,28 +42,31 @@ impl From<BroadcastPriority> for Level {
 }
 
 /// Either `text` or `audio`. Mandatory mode; there is no default.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct BroadcastOrder {
     pub zones: Vec<String>,
+    /// Up to 200 characters; either this or audio.
     pub text: Option<String>,
     pub audio: Option<String>,
     pub repeat: Option<u32>,
+    /// As a yellow, an orange or a red plan, and with the right to start one. Default: notice.
     #[serde(default)]
     pub priority: BroadcastPriority,
     pub mode: Mode,
     pub not_after_s: Option<u64>,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct LiveOrder {
     zones: Vec<String>,
+    /// As a yellow, an orange or a red plan, and with the right to start one. Default: notice.
     #[serde(default)]
     priority: BroadcastPriority,
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub(crate) struct LivePrepared {
     /// What this person's telephone dials, once and within a minute.
     dial: String,
@@ -71,7 +75,7 @@ pub(crate) struct LivePrepared {
 }
 
 /// Empty: there is none any more.
-#[derive(Serialize, Deserialize)]
+#[derive(Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct PinRequest {
     pub pin: String,

@@ -3,6 +3,7 @@
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::state::Core;
 use weir_http::decision::author;
@@ -11,13 +12,15 @@ use weir_http::intents::{self, SentIntent};
 use weir_http::problem::Problem;
 use weir_model::id::{CallId, SiteId};
 use weir_model::intent::{IntentBody, Mode, Priority, SEEN_WINDOW_MS};
+use weir_model::vocabulary;
 use weir_recordings::api::recordings::CallRecorded;
 
 use crate::state::{ExchangeApi, Shared};
 use crate::telephony::release::CallRelease;
 
 /// One call, as `weir call list` prints it.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "NodeCall")]
 pub struct CallAnswer {
     pub id: String,
     /// The number that digest accepted.
@@ -28,6 +31,7 @@ pub struct CallAnswer {
     /// Who is rung, until somebody answers.
     pub rings: Vec<String>,
     /// `ringing`, `talked` or `held`.
+    #[schemars(with = "NodeCallState")]
     pub state: String,
     /// Since 1970, when it began.
     pub since_ms: u64,
@@ -41,13 +45,15 @@ pub struct CallAnswer {
     pub recorded: bool,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+vocabulary!(NodeCallState: "ringing" "talked" "held");
+
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct CallOver {
     pub(crate) id: String,
 }
 
 /// What the call's site made of it, or that it is still on its way there.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub struct CallNoted {
     pub id: String,
     #[serde(flatten)]

@@ -7,6 +7,7 @@ use std::time::Duration;
 use axum::Json;
 use axum::extract::State;
 use axum::http::HeaderMap;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tokio::sync::mpsc;
 use weir_core::state::Core;
@@ -30,19 +31,20 @@ const MEMBERS_MAX: usize = 64;
 /// A site that hears of it later rings nobody.
 const LATE_OPENING_MAX: Duration = Duration::from_secs(300);
 
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct OpenAsked {
     /// Three digits, 500 to 599. `None`: a free one.
     #[serde(default)]
     pub room: Option<String>,
+    /// People of the directory or numbers, 64 at most.
     pub members: Vec<String>,
     /// The key that whoever is rung joins with.
     #[serde(default)]
     pub confirm: Option<u8>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct Opened {
     pub(crate) id: String,
     /// What people dial.

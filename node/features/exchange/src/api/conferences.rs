@@ -4,6 +4,7 @@
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::config::Config;
 use weir_http::decision::author;
@@ -14,6 +15,7 @@ use weir_media::conference::{
 use weir_model::directory::Directory;
 use weir_model::id::{ConferenceId, PersonId, SiteId};
 use weir_model::text;
+use weir_model::vocabulary;
 
 use crate::state::{ExchangeApi, Shared};
 use crate::{conferences, problems};
@@ -22,7 +24,8 @@ use crate::{conferences, problems};
 const ADMIN_RANK: u8 = u8::MAX;
 
 /// One conference, as `weir conference show` prints it.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "NodeConference")]
 pub struct ConferenceAnswer {
     pub id: String,
     /// What people dial.
@@ -41,13 +44,14 @@ pub struct ConferenceAnswer {
     pub members: Vec<ConferenceMember>,
 }
 
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct ConferenceMember {
     /// A person of the directory, or the number that called in.
     pub who: String,
     pub site: String,
     /// `invited`, `ringing`, `joined`, `left`, `refused`, `no-answer`, `busy`,
     /// `unreachable`, `removed` or `elsewhere`.
+    #[schemars(with = "ConferenceMemberState")]
     pub state: String,
     pub muted: bool,
     pub speaks: bool,
@@ -55,11 +59,17 @@ pub struct ConferenceMember {
     pub(crate) level_dbfs: Option<f32>,
 }
 
+vocabulary! {
+    pub ConferenceMemberState: "invited" "ringing" "joined" "left" "refused" "no-answer" "busy"
+    "unreachable" "removed" "elsewhere"
+}
+
 /// An order, as `weir conference` sends it.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct OrderAsked {
     /// `mute`, `mute-all`, `lecture`, `lock`, `remove`, `invite`, `redial` or `end`.
+    #[schemars(with = "ConferenceVerb")]
     pub(crate) order: String,
     /// Whom it is about, where it is about somebody.
     #[serde(default)]
@@ -69,11 +79,13 @@ pub(crate) struct OrderAsked {
     pub(crate) on: bool,
 }
 
+vocabulary!(ConferenceVerb: "mute" "mute-all" "lecture" "lock" "remove" "invite" "redial" "end");
+
 fn yes() -> bool {
     true
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct Ordered {
     pub(crate) id: String,
 }

@@ -5,6 +5,7 @@ use std::time::Duration;
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_http::decision::author;
 use weir_http::problem::Problem;
@@ -12,19 +13,21 @@ use weir_media::queue::{AgentReport, AgentStatus, QueueOverview};
 use weir_model::directory::{AgentChoice, CallQueue, Directory, PauseReason};
 use weir_model::id::Extension;
 use weir_model::text;
+use weir_model::vocabulary;
 
 use crate::state::{ExchangeApi, Shared};
 use crate::telephony::hotline::{AgentError, choice_words};
 use crate::telephony::softphone::number_of;
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct QueuesAnswer {
     pub(crate) queues: Vec<QueueAnswer>,
     /// The asker's own state, if the asker is an agent of this site.
     pub(crate) own: Option<AgentState>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "Queue")]
 pub(crate) struct QueueAnswer {
     pub(crate) number: String,
     pub(crate) name: String,
@@ -37,7 +40,7 @@ pub(crate) struct QueueAnswer {
     pub(crate) figures: FiguresAnswer,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct CallerAnswer {
     site: String,
     waited_ms: u64,
@@ -46,15 +49,21 @@ pub(crate) struct CallerAnswer {
     agent: Option<String>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct AgentState {
     pub(crate) number: String,
+    #[schemars(with = "AgentStatusWord")]
     pub(crate) status: String,
     pub(crate) reason: Option<PauseReason>,
     pub(crate) for_ms: u64,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+vocabulary! {
+    AgentStatusWord: "signed_out" "free" "ringing" "talking" "wrap_up" "paused" "busy"
+    "unavailable" "unknown"
+}
+
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct AgentAnswer {
     #[serde(flatten)]
     pub(crate) state: AgentState,
@@ -65,7 +74,7 @@ pub(crate) struct AgentAnswer {
 }
 
 /// A queue's figures. The first two are current, the others count today.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct FiguresAnswer {
     pub(crate) waiting: usize,
     pub(crate) longest_wait_ms: u64,
@@ -88,7 +97,7 @@ pub(crate) struct FiguresAnswer {
 }
 
 /// A choice that only a later version knows must not sign anybody out.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(tag = "choice", rename_all = "snake_case", deny_unknown_fields)]
 pub(crate) enum AgentChange {
     Ready,

@@ -5,6 +5,7 @@
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::state::Core;
 use weir_http::decision::author;
@@ -22,7 +23,8 @@ use crate::telephony::services::{
 };
 
 /// One telephone, as `weir telephone list` prints it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "Telephone")]
 pub(crate) struct TelephoneAnswer {
     pub(crate) number: String,
     /// Whose it is.
@@ -35,7 +37,7 @@ pub(crate) struct TelephoneAnswer {
     pub(crate) settings: TelephoneSettings,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct TelephonesAnswer {
     pub(crate) telephones: Vec<TelephoneAnswer>,
 }

@@ -4,6 +4,7 @@
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_http::directory_edit::{self, Edit, Edited};
 use weir_http::problem::Problem;
@@ -11,6 +12,7 @@ use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::{Change, ChangeSet, Directory, ExtensionRecord, Record, Trunk};
 use weir_model::id::Extension;
 use weir_model::text;
+use weir_model::vocabulary;
 use weir_sip::{CarrierStatus, LineState};
 
 use crate::problems;
@@ -18,15 +20,18 @@ use crate::state::{ExchangeApi, Shared};
 use crate::telephony::Telephony;
 
 /// One line, as `weir trunk list` prints it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "Trunk")]
 pub struct TrunkAnswer {
     pub number: String,
     pub site: String,
     pub name: String,
     /// `up`, `down`, `unknown` (nothing was heard yet), or `elsewhere`: another node has it.
+    #[schemars(with = "TrunkStateWord")]
     pub state: String,
     /// Why it is down.
     pub said: Option<BilingualText>,
+    /// Unix time.
     pub since_ms: Option<u64>,
     pub calls: u64,
     pub calls_max: u32,
@@ -36,25 +41,27 @@ pub struct TrunkAnswer {
     pub back: bool,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+vocabulary!(TrunkStateWord: "up" "down" "unknown" "elsewhere");
+
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct TrunksAnswer {
     pub(crate) trunks: Vec<TrunkAnswer>,
 }
 
 /// Empty: there is none any more.
-#[derive(Serialize, Deserialize)]
+#[derive(Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct TrunkPasswordRequest {
     pub(crate) password: String,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub struct TrunkPasswordSaved {
     /// Nodes of the site that learn it later.
     pub silent: Vec<String>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct BackRequest {
     pub(crate) back: bool,

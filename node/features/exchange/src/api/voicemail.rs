@@ -5,6 +5,7 @@ use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
 use axum::response::IntoResponse;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::state::Core;
 use weir_http::decision::author;
@@ -17,7 +18,8 @@ use crate::telephony::softphone;
 use crate::telephony::voicemail::{VoiceMessage, Voicemail, VoicemailError};
 
 /// One message, as `weir voicemail list` prints it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "VoiceMessage")]
 pub(crate) struct VoiceMessageAnswer {
     pub(crate) id: String,
     /// The number that it was left for.
@@ -30,12 +32,12 @@ pub(crate) struct VoiceMessageAnswer {
     pub(crate) heard: bool,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct VoiceMessagesAnswer {
     pub(crate) messages: Vec<VoiceMessageAnswer>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct VoiceMessageChange {
     pub(crate) heard: bool,

@@ -9,7 +9,9 @@ use weir_model::directory::Keyword;
 use weir_rules::talk::TalkCallKind;
 
 use super::talk_args::{ChangedMembers, NewMembers, OneTalkCall, OneTalkGroup, TalkCommand};
-use crate::api::talk::answer::{TalkAnswer, TalkCallAnswer, TalkCallsAnswer, TalkGroupAnswer};
+use crate::api::talk::answer::{
+    TalkAnswer, TalkCallAnswer, TalkCallsAnswer, TalkGroupAnswer, TalkGroupDetail,
+};
 use crate::api::talk::{MembersChange, TalkCallRequest};
 use crate::records::talk::{attendance, call_kind};
 use crate::talk::members::MemberState;
@@ -108,7 +110,7 @@ fn cost(fen: Option<u64>) -> String {
     fen.map(|fen| format!("  ¥{}.{:02}", fen / 100, fen % 100)).unwrap_or_default()
 }
 
-fn group_lines(group: &TalkGroupAnswer) -> String {
+fn group_heading(group: &TalkGroupAnswer) -> String {
     let mut text = format!("{}  {}  成员 members {}", group.number, group.name, group.member_count);
     if let Some(bridge) = &group.bridged_to {
         text += &format!("  已桥接 bridged to {bridge}");
@@ -127,8 +129,12 @@ fn group_lines(group: &TalkGroupAnswer) -> String {
         text +=
             &format!("  {mark}讲话 speaking: {} {} {}", speaker.name, speaker.number, speaker.site);
     }
-    text += "\n";
-    for row in group.members.iter().flatten() {
+    text + "\n"
+}
+
+fn group_lines(detail: &TalkGroupDetail) -> String {
+    let mut text = group_heading(&detail.group);
+    for row in &detail.members {
         let (state, cost) = (state(row.state), cost(row.cost_fen));
         text += &format!(
             "  {}  {}  {}  {state}{cost}  {}\n",
@@ -152,7 +158,7 @@ fn overview(all: &TalkAnswer) -> String {
     });
     all.groups
         .iter()
-        .map(group_lines)
+        .map(group_heading)
         .chain(radios)
         .chain(all.calls.iter().map(call_heading))
         .collect()

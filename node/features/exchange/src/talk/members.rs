@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use futures_util::{StreamExt, stream};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::endpoint::call;
 use weir_core::sites::SITE_CALL_OPTIONS;
@@ -18,8 +19,9 @@ use super::view::TalkView;
 
 const SITES_AT_ONCE_MAX: usize = 32;
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
+#[schemars(rename = "TalkMemberState")]
 pub enum MemberState {
     Idle,
     Ringing,

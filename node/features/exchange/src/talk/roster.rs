@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Instant;
 
+use schemars::JsonSchema;
 use tokio_util::sync::CancellationToken;
 use weir_media::rtp::mixer::PortCounters;
 use weir_media::talk::{BurstEnd, MemberEnd, Membership, TalkMember, TerminalId, TerminalKind};
@@ -29,11 +30,12 @@ pub enum MemberOrigin {
 }
 
 /// A group that a console listens to.
-#[derive(Debug, Clone, serde::Deserialize)]
+#[derive(Debug, Clone, serde::Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ChosenGroup {
     pub number: String,
     /// In per cent.
+    #[schemars(range(max = 200))]
     pub volume: u8,
 }
 

@@ -7,6 +7,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use clap::ValueEnum;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 use tokio::time::sleep;
@@ -37,7 +38,9 @@ const NUMBER_BYTES_MAX: usize = 32;
 const COMPARE_INTERVAL: Duration = Duration::from_secs(300);
 
 /// Whether callers who reach nobody may leave a message.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ValueEnum)]
+#[derive(
+    Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ValueEnum, JsonSchema,
+)]
 #[serde(rename_all = "lowercase")]
 pub enum VoicemailMode {
     On,
@@ -407,14 +410,17 @@ impl NumberSettingsTable {
 }
 
 /// Where calls to a number go instead, and whether it wants any. Absent: nowhere.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub(crate) struct TelephoneSettings {
+    /// All calls go to this number.
     pub(crate) always: Option<String>,
     pub(crate) busy: Option<String>,
     pub(crate) no_answer: Option<String>,
     /// It rings for so long before `no_answer` is called.
+    #[schemars(range(min = 5, max = 50))]
     pub(crate) no_answer_s: u32,
+    /// Calls to the number itself do not ring; emergencies, plans and the duty room do.
     pub(crate) do_not_disturb: bool,
     /// Whether callers who reach nobody may leave a message.
     pub(crate) voicemail: VoicemailMode,

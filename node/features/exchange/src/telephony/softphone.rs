@@ -3,6 +3,7 @@
 //! his own site ([`super::roaming`]).
 
 use anyhow::Context;
+use schemars::JsonSchema;
 use serde::Serialize;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
@@ -18,6 +19,7 @@ use weir_model::cluster::State;
 use weir_model::directory::{Action, Directory, ExtensionKind, ExtensionRecord};
 use weir_model::id::{CallId, PersonId, SiteId};
 use weir_model::text;
+use weir_model::vocabulary;
 
 use super::number_settings::{NumberSettingsTable, TelephoneSettings};
 use super::{Telephony, roaming};
@@ -82,7 +84,8 @@ pub(crate) fn has_number(
 }
 
 /// As the person's screens get it, whole each time.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
+#[schemars(rename = "Phone")]
 pub struct PhoneLine<'a> {
     /// `None`: no browser is this person's telephone.
     line: Option<String>,
@@ -96,6 +99,7 @@ pub struct PhoneLine<'a> {
     /// Messages in the mailbox that nobody has heard.
     new_messages: usize,
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(default, with = "TelephoneSettings")]
     settings: Option<TelephoneSettings>,
     calls: Vec<ConsoleCallLine>,
 }
@@ -108,22 +112,26 @@ impl PhoneLine<'_> {
     }
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 struct HomeSite<'a> {
     site: &'a str,
     /// It has agreed to ring this console.
     rings_here: bool,
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 struct ConsoleCallLine {
     call: String,
+    #[schemars(with = "PhoneCallDirection")]
     direction: &'static str,
     with: String,
     name: String,
     /// `dialling`, `ringing`, `talking`, `held` or `ended`.
+    #[schemars(with = "PhoneCallState")]
     state: &'static str,
+    /// Sound comes before the answer.
     early: bool,
+    /// The other side holds.
     held_there: bool,
     why: Option<EndReason>,
     emergency: bool,
@@ -133,7 +141,11 @@ struct ConsoleCallLine {
     recorded: bool,
 }
 
-#[derive(Debug, Serialize)]
+vocabulary!(PhoneCallDirection: "in" "out");
+
+vocabulary!(PhoneCallState: "dialling" "ringing" "talking" "held" "ended");
+
+#[derive(Debug, Serialize, JsonSchema)]
 struct EndReason {
     zh: String,
     en: String,

@@ -8,6 +8,7 @@ use axum::body::Bytes;
 use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, header};
 use axum::response::{IntoResponse, Response};
+use schemars::JsonSchema;
 use serde::Deserialize;
 use tokio::task::spawn_blocking;
 use tokio::time::{Instant, timeout_at};
@@ -37,10 +38,11 @@ const PAGE_FACTS: usize = 1_024;
 /// A lower bound on the size of a fact.
 const FACT_MIN_BYTES: usize = 64;
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 pub(crate) struct ReportRequest {
     format: ReportFormat,
     #[serde(default)]
+    #[schemars(with = "weir_model::directory::Lang")]
     lang: String,
 }
 

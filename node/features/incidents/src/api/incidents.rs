@@ -7,6 +7,7 @@ use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use clap::ValueEnum;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_cameras::api::cameras;
 use weir_core::clock_and_random;
@@ -42,7 +43,7 @@ const TIMELINE_DURATION: Duration = Duration::from_secs(5);
 /// For a camera that nobody looks at to give its first picture.
 const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(8);
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct IncidentRequest {
     pub(crate) title: String,
@@ -58,17 +59,17 @@ pub(crate) struct IncidentRequest {
     pub(crate) revision: Option<u64>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct IncidentsAnswer {
     pub(crate) incidents: Vec<IncidentAnswer>,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 pub(crate) struct OpenedUntil {
     until_ms: Option<u64>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct PictureRequest {
     pub(crate) camera: String,

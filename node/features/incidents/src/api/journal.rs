@@ -11,6 +11,7 @@ use axum::extract::{Query, State};
 use axum::http::{HeaderMap, header};
 use axum::response::IntoResponse;
 use hyper::body::{Frame, SizeHint};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::task::spawn_blocking;
@@ -29,12 +30,13 @@ use weir_model::{codec, text};
 
 use crate::state::Shared;
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 pub struct Tail {
     limit: Option<usize>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "FactLine")]
 pub struct FactAnswer {
     pub id: String,
     pub node: u64,
@@ -46,6 +48,7 @@ pub struct FactAnswer {
     pub body: serde_json::Value,
     /// The same for all calls that people are led through, at every site.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "String")]
     pub(crate) conversation: Option<String>,
     /// The same as one readable sentence.
     #[serde(default)]
@@ -90,7 +93,7 @@ pub(crate) async fn tail(
     Ok(Json(facts.skip(older).map(|fact| answer(fact, &about)).collect()))
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 pub struct Export {
     pub node: Option<u64>,
 }
@@ -195,12 +198,13 @@ pub(crate) async fn verify(
     checked.await.map(Json).map_err(Problem::internal)
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Note {
+    /// Up to 6,000 bytes; 512 before the upgrade is finished.
     pub text: String,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Noted {
     /// `None`: the journal's disk has failed; it was not recorded.
     pub id: Option<String>,
@@ -231,13 +235,14 @@ pub async fn write_note(
     Ok(Json(Noted { id: head.map(|head| head.id.to_string()) }))
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Erase {
     /// Such as `n4.1.17`.
+    #[schemars(length(min = 1, max = 64))]
     pub facts: Vec<String>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct Erased {
     /// With what the site's other node had taken over of them.
     pub(crate) erased: usize,
@@ -269,7 +274,7 @@ pub(crate) async fn erase(
 }
 
 /// What this node knows of every site, from the facts that reached it.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct JournalCopies {
     pub(crate) head: String,
     pub(crate) kept: String,

@@ -5,6 +5,7 @@ use std::time::Duration;
 use axum::Json;
 use axum::extract::{Path, Query, State};
 use axum::http::HeaderMap;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::time::timeout;
@@ -33,7 +34,7 @@ const TURN_TIMEOUT: Duration = Duration::from_secs(10);
 /// Searches take turns, so that they leave the processors to calls.
 static SEARCHES: Semaphore = Semaphore::const_new(2);
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 pub(crate) struct SearchRequest {
     #[serde(default)]
     words: String,
@@ -47,7 +48,7 @@ pub(crate) struct SearchRequest {
     limit: Option<usize>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct SearchAnswer {
     pub(crate) lines: Vec<LineAnswer>,
     pub(crate) next: Option<String>,
@@ -55,12 +56,12 @@ pub(crate) struct SearchAnswer {
     pub(crate) coverage: SearchCoverage,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 pub(crate) struct GroupTime {
     at_ms: u64,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct DetailsAnswer {
     pub(crate) facts: Vec<FactLine>,
     /// Older ones are left out.

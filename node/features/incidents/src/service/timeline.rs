@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::records::searched::FactKind;
 use weir_core::search::description::DescribedFact;
@@ -12,7 +13,8 @@ use weir_model::id::{PlanId, SiteId};
 use weir_model::record::RecordEntry;
 use weir_rules::incident::{Incident, IncidentEvent};
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "SearchFact")]
 pub(crate) struct FactLine {
     pub(crate) id: String,
     pub(crate) at_ms: u64,
@@ -22,7 +24,8 @@ pub(crate) struct FactLine {
     pub(crate) line_en: String,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "SearchLine")]
 pub(crate) struct LineAnswer {
     #[serde(flatten)]
     pub(crate) heading: FactLine,
@@ -37,7 +40,7 @@ pub(crate) struct LineAnswer {
 }
 
 /// A member's journal that is not here, or may go on beyond what is.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct MissingJournal {
     pub(crate) node: String,
     pub(crate) site: SiteId,
@@ -45,7 +48,7 @@ pub(crate) struct MissingJournal {
     pub(crate) until_ms: Option<u64>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct SearchCoverage {
     pub(crate) missing: Vec<MissingJournal>,
     /// Facts on this disk that are not in the index yet.
@@ -96,7 +99,8 @@ impl LineAnswer {
     }
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "Incident")]
 pub(crate) struct IncidentAnswer {
     pub(crate) id: String,
     pub(crate) title: String,
@@ -111,7 +115,7 @@ pub(crate) struct IncidentAnswer {
     pub(crate) may_write: bool,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct TimelineAnswer {
     #[serde(flatten)]
     pub(crate) incident: IncidentAnswer,

@@ -4,6 +4,7 @@
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::records::RecordChange;
 use weir_http::decision::{Shared, key};
@@ -20,7 +21,7 @@ use super::responses::{ResponseAsker, concerned_sites};
 
 const LISTED_MAX: usize = 200;
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct WarningRequest {
     pub(crate) kind: IncidentKind,
@@ -34,7 +35,8 @@ pub(crate) struct WarningRequest {
     pub(crate) replaces: Option<String>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "PublicWarning")]
 pub(crate) struct WarningAnswer {
     pub(crate) id: String,
     pub(crate) kind: IncidentKind,
@@ -46,12 +48,13 @@ pub(crate) struct WarningAnswer {
     pub(crate) text: String,
     pub(crate) issued: SignedBy,
     pub(crate) lifted: Option<SignedBy>,
+    /// The warning that took its place.
     pub(crate) replaced_by: Option<String>,
     pub(crate) is_in_force: bool,
     pub(crate) may_lift: bool,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct WarningsAnswer {
     /// Those in force first.
     pub(crate) warnings: Vec<WarningAnswer>,

@@ -4,6 +4,7 @@
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::records::RecordChange;
 use weir_core::state::Core;
@@ -28,7 +29,7 @@ pub(crate) const CONCERNED_SITES_MAX: usize = 64;
 /// Most entries shown in a response's history, and in its reports.
 const SHOWN_MAX: usize = 50;
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct DeclarationAnswer {
     /// `None`: it was ended.
     pub(crate) level: Option<ResponseLevel>,
@@ -38,21 +39,21 @@ pub(crate) struct DeclarationAnswer {
     pub(crate) written: SignedBy,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct ConcernedSiteAnswer {
     pub(crate) site: SiteId,
     pub(crate) report_due_ms: Option<u64>,
     pub(crate) may_report: bool,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct SituationReportAnswer {
     pub(crate) site: SiteId,
     pub(crate) text: String,
     pub(crate) written: SignedBy,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct ResponseStaffAnswer {
     pub(crate) person: PersonId,
     pub(crate) name: String,
@@ -60,7 +61,8 @@ pub(crate) struct ResponseStaffAnswer {
 }
 
 /// What a level switches on.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "ResponseMeasures")]
 pub(crate) struct MeasuresAnswer {
     pub(crate) level: ResponseLevel,
     pub(crate) approver: RoleKind,
@@ -70,7 +72,8 @@ pub(crate) struct MeasuresAnswer {
     pub(crate) plans: Vec<PlanId>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "EmergencyResponse")]
 pub(crate) struct ResponseAnswer {
     pub(crate) site: SiteId,
     pub(crate) hazard: ResponseHazard,
@@ -87,7 +90,7 @@ pub(crate) struct ResponseAnswer {
     pub(crate) may_write: bool,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct ResponsesAnswer {
     /// Those in force anywhere, the gravest first; then this site's that have ended.
     pub(crate) responses: Vec<ResponseAnswer>,
@@ -99,7 +102,7 @@ pub(crate) struct ResponsesAnswer {
     pub(crate) may_write: bool,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct DeclarationRequest {
     /// `None` ends it.
@@ -115,14 +118,14 @@ pub(crate) struct DeclarationRequest {
     pub(crate) revision: Option<u64>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct SituationReportRequest {
     pub(crate) site: String,
     pub(crate) text: String,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct AttendanceRequest {
     pub(crate) person: PersonId,

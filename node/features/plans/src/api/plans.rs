@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use axum::Json;
 use axum::extract::{Path, Query, State};
 use axum::http::HeaderMap;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::records::runs::StoredRunsQuery;
 use weir_core::state::Core;
@@ -23,11 +24,13 @@ use weir_model::text;
 use super::plan_changes;
 use crate::problems;
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "NodePlan")]
 pub(crate) struct PlanAnswer {
     pub(crate) id: String,
     pub(crate) name_zh: String,
     pub(crate) name_en: String,
+    #[schemars(with = "weir_model::directory::Level")]
     pub(crate) level: String,
     pub(crate) version: u32,
     pub(crate) steps: usize,
@@ -47,7 +50,7 @@ pub(crate) async fn list(State(core): Shared) -> Json<Vec<PlanAnswer>> {
 }
 
 /// Mandatory mode; there is no default.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct LaunchBody {
     pub(crate) site: String,
     pub(crate) mode: Mode,
@@ -85,7 +88,7 @@ pub(crate) async fn launch(
 }
 
 /// A page outside any plan. Mandatory mode; there is no default.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct PageOrder {
     pub(crate) audio: String,
     pub(crate) repeat: u32,
@@ -114,7 +117,7 @@ pub(crate) async fn page(
 }
 
 /// About a run: which site's, and which mode it was launched in.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub struct RunDetails {
     pub site: String,
     pub mode: Mode,

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use axum::Json;
 use axum::body::Bytes;
 use axum::extract::{Path, State};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::sounds::renderings::{self, staged_codecs};
 use weir_core::state::Core;
@@ -40,7 +41,7 @@ pub(crate) async fn upload(
     Ok(Json(Uploaded { sha256 }))
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Uploaded {
     pub sha256: String,
 }

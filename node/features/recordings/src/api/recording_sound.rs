@@ -12,6 +12,7 @@ use axum::extract::{Path, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use futures_util::stream;
+use schemars::JsonSchema;
 use serde::Serialize;
 use tokio::runtime::Handle;
 use tokio::sync::{Semaphore, mpsc};
@@ -32,7 +33,7 @@ const READER_TIMEOUT: Duration = Duration::from_secs(30);
 static EXPORTS: Semaphore = Semaphore::const_new(1);
 static DECODERS: Semaphore = Semaphore::const_new(2);
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub(crate) struct WaveformAnswer {
     ms: u64,
     left: Vec<u8>,

@@ -4,6 +4,7 @@
 use axum::Json;
 use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, StatusCode};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::records::RecordChange;
 use weir_http::decision::author;
@@ -20,22 +21,23 @@ use crate::state::{RecordingsApi, Shared};
 const NOTE_CHARS_MAX: usize = 500;
 const NOTES_MAX: usize = 100;
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct RecordingsAnswer {
     pub(crate) recordings: Vec<RecordingAnswer>,
     /// Asked again with this `until_ms`, there may be more.
     pub(crate) more_before_ms: Option<u64>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct LockChange {
     pub(crate) locked: bool,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewNote {
+    #[schemars(length(max = "NOTE_CHARS_MAX"))]
     pub(crate) text: String,
 }
 
@@ -176,7 +178,7 @@ impl From<RecordingError> for Problem {
     }
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub struct CallRecorded {
     pub id: String,
     pub recorded: bool,

@@ -2,13 +2,15 @@
 
 use std::collections::BTreeSet;
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_http::signed_by::SignedBy;
 use weir_media::recording::{Gap, Recording, RecordingPart};
 use weir_model::directory::Directory;
 use weir_model::id::RecordId;
+use weir_model::vocabulary;
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum RecordingState {
     /// Or its node has died, and not come back.
@@ -17,17 +19,20 @@ pub(crate) enum RecordingState {
     Removed,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct PartyAnswer {
     pub(crate) number: String,
     pub(crate) name: Option<String>,
     pub(crate) site: String,
     /// `left` or `right`.
+    #[schemars(with = "StereoSide")]
     pub(crate) side: String,
     pub(crate) gaps: Vec<Gap>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+vocabulary!(StereoSide: "left" "right");
+
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct PartAnswer {
     pub(crate) site: String,
     pub(crate) began_ms: u64,
@@ -40,21 +45,22 @@ pub(crate) struct PartAnswer {
     pub(crate) copied_to: Option<String>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct NoteAnswer {
     #[serde(flatten)]
     pub(crate) by: SignedBy,
     pub(crate) text: String,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct ListenerAnswer {
     #[serde(flatten)]
     pub(crate) by: SignedBy,
     pub(crate) exported: bool,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "CallRecording")]
 pub(crate) struct RecordingAnswer {
     /// That of its conversation.
     pub(crate) id: String,

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use schemars::JsonSchema;
 use serde::Deserialize;
 use weir_media::recording::{PartyText, Recording};
 use weir_model::directory::{Directory, Numbering, narrow, plain_number};
@@ -16,7 +17,7 @@ const WORDS_MAX: usize = 8;
 /// A shorter number has no code of country or area that could be written in another way.
 const PUBLIC_NUMBER_MIN: usize = 7;
 
-#[derive(Debug, Default, Deserialize)]
+#[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
 pub struct RecordingQuery {
     /// Each must stand in a number, a name or a note.

@@ -7,6 +7,7 @@ use axum::extract::{Path, State};
 use axum::http::{HeaderMap, StatusCode};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_consensus::series::whole::Receipt;
 use weir_core::{clock_and_random, sheet_worker};
@@ -29,14 +30,14 @@ use crate::state::{Shared, WaterApi};
 const VALUES_SHOWN_MAX: usize = 500;
 const NAME_CHARS_MAX: usize = 100;
 
-#[derive(Debug, Clone, Copy, Serialize, Deserialize, clap::ValueEnum)]
+#[derive(Debug, Clone, Copy, Serialize, Deserialize, clap::ValueEnum, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum RainDayChoice {
     Starts,
     Ends,
 }
 
-#[derive(Serialize, Deserialize)]
+#[derive(Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct ReadingsFile {
     /// In Base64.
@@ -51,7 +52,7 @@ pub(crate) struct ReadingsFile {
     pub(crate) name: String,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct ImportedValue {
     pub(crate) station: StationId,
     #[serde(flatten)]
@@ -60,7 +61,7 @@ pub(crate) struct ImportedValue {
     pub(crate) replaces: Option<ReadingAnswer>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct ImportAlarm {
     station: StationId,
     pub(crate) level: Option<Level>,
@@ -69,7 +70,7 @@ pub(crate) struct ImportAlarm {
     pub(crate) text_en: String,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct ImportRemark {
     pub(crate) place: String,
     is_left_out: bool,
@@ -78,7 +79,7 @@ pub(crate) struct ImportRemark {
 }
 
 /// What an import does, the same in a dry run.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct ImportPreview {
     #[serde(flatten)]
     pub(crate) counts: ReadingCounts,
@@ -89,7 +90,7 @@ pub(crate) struct ImportPreview {
     pub(crate) remarks: Vec<ImportRemark>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct ImportedReadings {
     /// All 0 in a dry run.
     #[serde(flatten)]
@@ -115,7 +116,7 @@ struct ImportReceipt {
     added: usize,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct ImportAnswer {
     pub(crate) id: u64,
     pub(crate) name: String,
@@ -125,7 +126,7 @@ pub(crate) struct ImportAnswer {
     pub(crate) added: usize,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct ImportsAnswer {
     pub(crate) imports: Vec<ImportAnswer>,
 }

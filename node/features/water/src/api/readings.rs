@@ -7,6 +7,7 @@ use std::net::SocketAddr;
 use axum::Json;
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_consensus::series::whole::Receipt;
 use weir_core::clock_and_random;
@@ -36,7 +37,7 @@ const NO_SPAN: Text = const_text!(
 
 type ByStation = BTreeMap<StationId, Vec<Reading>>;
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct SentReading {
     pub(crate) station: String,
@@ -51,7 +52,7 @@ pub(crate) struct SentReading {
     pub(crate) datum: Option<String>,
 }
 
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum SentBy {
     /// A program: what is implausible is marked.
@@ -61,7 +62,7 @@ pub(crate) enum SentBy {
     Typed,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct ReadingsRequest {
     #[serde(default)]
@@ -71,16 +72,17 @@ pub(crate) struct ReadingsRequest {
     pub(crate) readings: Vec<SentReading>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct AddedReadings {
     #[serde(flatten)]
     pub(crate) counts: ReadingCounts,
     /// In Chinese and English.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "String")]
     pub(crate) warning: Option<String>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct RemarkAnswer {
     pub(crate) at_ms: u64,
     pub(crate) from: SocketAddr,
@@ -92,7 +94,7 @@ pub(crate) struct RemarkAnswer {
     pub(crate) raw: String,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct IntakeAnswer {
     pub(crate) listen: Option<SocketAddr>,
     pub(crate) database: Option<DatabaseStatus>,

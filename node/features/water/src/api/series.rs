@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use axum::Json;
 use axum::extract::{Path, Query, State};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::clock_and_random;
 use weir_dispatch::water::{Day, DaySeal, Rainfall};
@@ -11,6 +12,7 @@ use weir_http::problem::Problem;
 use weir_model::directory::Element;
 use weir_model::id::{Hash, StationId, WallMs};
 use weir_model::text;
+use weir_model::vocabulary;
 
 use super::stations::{ReadingAnswer, known, unreadable};
 use crate::state::Shared;
@@ -22,7 +24,7 @@ const SUMMARY_DAYS_MAX: u64 = 3_660;
 /// Most summaries in one answer, for all stations together.
 const SUMMARIES_MAX: u64 = 1_000_000;
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 pub(crate) struct SeriesQuery {
     /// `None`: the level.
     element: Option<Element>,
@@ -32,34 +34,37 @@ pub(crate) struct SeriesQuery {
     stations: Option<String>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct SeriesAnswer {
     pub(crate) readings: Vec<ReadingAnswer>,
     /// For rain, the end of each hour and its millimetres.
     pub(crate) hours: Vec<(u64, f64)>,
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub(crate) struct StationDays {
     station: StationId,
     /// The start of each, its least and its most.
     days: Vec<(u64, f64, f64)>,
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub(crate) struct DaysAnswer {
     stations: Vec<StationDays>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct SealAnswer {
     pub(crate) from_ms: u64,
     pub(crate) sha256: Hash,
     /// `intact`; `differs` from every seal that is known here; `unsealed`.
+    #[schemars(with = "SealState")]
     pub(crate) state: String,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+vocabulary!(SealState: "intact" "differs" "unsealed");
+
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct SealsAnswer {
     pub(crate) days: Vec<SealAnswer>,
 }

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, StatusCode};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::clock_and_random;
 use weir_dispatch::water::{
@@ -32,7 +33,7 @@ const USUAL_RAIN_MINUTES: [u32; 4] = [60, 180, 360, 1_440];
 const OUTLOOK_HOURS: [u32; 4] = [1, 3, 6, 12];
 const RELEASES_MAX: usize = 4;
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct ElementAnswer {
     element: Element,
     name_zh: String,
@@ -40,7 +41,8 @@ pub(crate) struct ElementAnswer {
     unit: String,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "Reading")]
 pub(crate) struct ReadingAnswer {
     pub(crate) element: Element,
     pub(crate) at_ms: u64,
@@ -52,7 +54,8 @@ pub(crate) struct ReadingAnswer {
     pub(crate) is_replaced: bool,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "Station")]
 pub(crate) struct StationAnswer {
     pub(crate) id: StationId,
     pub(crate) name: String,
@@ -69,14 +72,14 @@ pub(crate) struct StationAnswer {
     may_write: bool,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct StationsAnswer {
     pub(crate) now_ms: u64,
     elements: Vec<ElementAnswer>,
     pub(crate) stations: Vec<StationAnswer>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct LimitAnswer {
     pub(crate) name_zh: String,
     pub(crate) name_en: String,
@@ -92,20 +95,20 @@ pub(crate) struct LimitAnswer {
     pub(crate) reached_ms: Option<u64>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct RainAnswer {
     pub(crate) period_min: u32,
     pub(crate) mm: Option<f64>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct EstimatesAnswer {
     pub(crate) freeboard_m: Option<f64>,
     pub(crate) storage: Option<f64>,
     pub(crate) inflow: Option<f64>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct StationDetail {
     #[serde(flatten)]
     pub(crate) station: StationAnswer,
@@ -118,26 +121,26 @@ pub(crate) struct StationDetail {
     pub(crate) forecasts: Vec<ReadingAnswer>,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 pub(crate) struct OutlookQuery {
     releases: String,
     inflow: Option<String>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct LevelAhead {
     pub(crate) after_h: u32,
     pub(crate) level: Option<f64>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct ReleaseOption {
     pub(crate) release: f64,
     pub(crate) is_over_safe_release: bool,
     pub(crate) levels: Vec<LevelAhead>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct OutlookAnswer {
     from_ms: u64,
     pub(crate) level: f64,

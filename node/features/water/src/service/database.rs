@@ -9,6 +9,7 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::time::Duration;
 
+use schemars::JsonSchema;
 use tokio::time::{Instant, sleep};
 use weir_core::clock_and_random;
 use weir_core::config::gauges::DatabaseConfig;
@@ -28,7 +29,7 @@ const FILE_REOPEN_INTERVAL: Duration = Duration::from_secs(60);
 /// In one query.
 const STATIONS_MAX: usize = 20;
 
-#[derive(Debug, Clone, Default, serde::Serialize, serde::Deserialize)]
+#[derive(Debug, Clone, Default, serde::Serialize, serde::Deserialize, JsonSchema)]
 pub struct DatabaseStatus {
     /// When it was last read through.
     pub(crate) read_ms: Option<u64>,

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::clock_and_random;
 use weir_core::numbers::talk_name;
@@ -9,60 +10,81 @@ use weir_http::signed_by::SignedBy;
 use weir_media::talk::{KeyState, TalkStatus};
 use weir_model::directory::{RadioKind, TALK_PRIORITY_MAX};
 use weir_model::id::{PersonId, RecordId, SiteId};
+use weir_model::vocabulary;
 use weir_rules::talk::{ActiveGroup, TalkAttendance, TalkCall, TalkCallKind};
 
 use crate::talk::Talk;
 use crate::talk::members::MemberState;
 use crate::talk::view::TalkView;
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct SpeakerAnswer {
     /// Empty: an announcement.
     pub(crate) number: String,
     pub(crate) name: String,
     pub(crate) site: SiteId,
+    #[schemars(range(min = 1, max = "TALK_PRIORITY_MAX"))]
     priority: u8,
     pub(crate) is_emergency: bool,
     since_ms: u64,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "TalkFloor")]
 pub(crate) struct FloorAnswer {
     group: String,
+    /// The site that grants the floor.
     pub(crate) granted_by: SiteId,
+    /// Not granted by the first of the group's sites.
     pub(crate) is_cut: bool,
     pub(crate) speaker: Option<SpeakerAnswer>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "TalkGroup")]
 pub(crate) struct TalkGroupAnswer {
     pub(crate) number: String,
     pub(crate) name: String,
+    #[schemars(with = "TalkGroupKind")]
     kind: String,
     sites: Vec<SiteId>,
     pub(crate) member_count: usize,
     talk_time_max_s: u32,
     may_listen: bool,
+    /// The bridge in which a fixed group is merged; its own number stays in use.
     pub(crate) bridged_to: Option<String>,
+    /// The id of an open call on it.
     call: Option<String>,
+    /// `None`: nobody of this site is in it.
     pub(crate) floor: Option<FloorAnswer>,
-    /// Only where one group is asked for.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) members: Option<Vec<TalkMemberAnswer>>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+pub(crate) struct TalkGroupDetail {
+    #[serde(flatten)]
+    pub(crate) group: TalkGroupAnswer,
+    pub(crate) members: Vec<TalkMemberAnswer>,
+}
+
+vocabulary!(TalkGroupKind: "fixed" "temporary" "bridge" "all_call");
+
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "TalkMember")]
 pub(crate) struct TalkMemberAnswer {
     pub(crate) number: String,
     pub(crate) name: String,
     pub(crate) site: SiteId,
+    #[schemars(with = "TalkBearer")]
     pub(crate) bearer: String,
     pub(crate) state: MemberState,
     pub(crate) cost_fen: Option<u64>,
     pub(crate) late_packets: Option<u64>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+vocabulary!(TalkBearer: "telephone" "console" "outside" "two_way" "short_wave" "satellite");
+
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "Radio")]
 pub(crate) struct RadioAnswer {
     pub(crate) number: String,
     pub(crate) name: String,
@@ -72,10 +94,11 @@ pub(crate) struct RadioAnswer {
     /// `None`: it is another site's.
     pub(crate) state: Option<MemberState>,
     fen_per_minute: u32,
+    /// What the running call has cost so far.
     pub(crate) cost_fen: Option<u64>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct AttendanceAnswer {
     pub(crate) number: String,
     pub(crate) name: String,
@@ -84,7 +107,8 @@ pub(crate) struct AttendanceAnswer {
     at_ms: Option<u64>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "TalkCall")]
 pub(crate) struct TalkCallAnswer {
     pub(crate) id: String,
     pub(crate) kind: TalkCallKind,
@@ -95,15 +119,16 @@ pub(crate) struct TalkCallAnswer {
     until_ms: u64,
     pub(crate) is_open: bool,
     pub(crate) members: Vec<String>,
+    /// Who has answered a roll call.
     pub(crate) report: Option<Vec<AttendanceAnswer>>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct TalkCallsAnswer {
     pub(crate) calls: Vec<TalkCallAnswer>,
 }
 
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Debug, Default, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct TalkAnswer {
     pub(crate) may_command: bool,
     pub(crate) groups: Vec<TalkGroupAnswer>,
@@ -111,8 +136,9 @@ pub(crate) struct TalkAnswer {
     pub(crate) calls: Vec<TalkCallAnswer>,
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 struct TalkLineAnswer {
+    /// The console's number.
     number: String,
     press: u64,
     group: Option<String>,
@@ -120,8 +146,10 @@ struct TalkLineAnswer {
 }
 
 /// The event `talk`.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
+#[schemars(rename = "TalkEvent")]
 pub struct TalkEventAnswer {
+    /// Changes when groups or calls do: read /api/v1/talk again.
     revision: String,
     floors: Vec<FloorAnswer>,
     lines: Vec<TalkLineAnswer>,
@@ -206,7 +234,6 @@ impl TalkGroupAnswer {
                 .rfind(|(_, call)| is_of_it(call))
                 .map(|(id, _)| id.to_string()),
             floor: floor(view, status, number),
-            members: None,
         }
     }
 }

@@ -9,6 +9,7 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, StatusCode};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::numbers::talk_name;
 use weir_http::decision::{author, key};
@@ -21,7 +22,8 @@ use weir_model::text;
 use weir_rules::talk::{CALL_MEMBERS_MAX, TalkCall, TalkCallKind};
 
 use self::answer::{
-    RadioAnswer, TalkAnswer, TalkCallAnswer, TalkCallsAnswer, TalkGroupAnswer, TalkMemberAnswer,
+    RadioAnswer, TalkAnswer, TalkCallAnswer, TalkCallsAnswer, TalkGroupAnswer, TalkGroupDetail,
+    TalkMemberAnswer,
 };
 use crate::problems;
 use crate::state::{ExchangeApi, Shared};
@@ -33,25 +35,30 @@ const CALLS_SHOWN_MAX: usize = 100;
 const NAME_CHARS_MAX: usize = 40;
 const ROLL_CALL_DURATION_S: std::ops::RangeInclusive<u32> = 10..=600;
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct TalkCallRequest {
     pub(crate) kind: TalkCallKind,
+    /// For group_call and roll_call.
     pub(crate) group: Option<String>,
     pub(crate) name: Option<String>,
+    /// Numbers, for temporary and bridge.
     #[serde(default)]
+    #[schemars(length(min = 2, max = "CALL_MEMBERS_MAX"))]
     pub(crate) members: Vec<String>,
+    /// For roll_call.
+    #[schemars(range(min = 10, max = 600))]
     pub(crate) wait_s: Option<u32>,
 }
 
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct MembersChange {
     pub(crate) add: Vec<String>,
     pub(crate) remove: Vec<String>,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 pub(crate) struct TalkCallFilter {
     limit: Option<usize>,
 }
@@ -146,7 +153,7 @@ pub(crate) async fn show(
     State(api): Shared,
     Path(number): Path<String>,
     headers: HeaderMap,
-) -> Result<Json<TalkGroupAnswer>, Problem> {
+) -> Result<Json<TalkGroupDetail>, Problem> {
     let (talk, who) = (talk(&api)?, author(&api, &headers)?.person);
     let view = talk.view();
     let number = group_number(&view, &number);
@@ -162,9 +169,8 @@ pub(crate) async fn show(
         late_packets: member.late_packets,
     });
     let status = talk.thread.status().borrow().clone();
-    let mut answer = TalkGroupAnswer::of((&view, &status), (&number, group), who.as_ref());
-    answer.members = Some(rows.collect());
-    Ok(Json(answer))
+    let group = TalkGroupAnswer::of((&view, &status), (&number, group), who.as_ref());
+    Ok(Json(TalkGroupDetail { group, members: rows.collect() }))
 }
 
 pub(crate) async fn calls(

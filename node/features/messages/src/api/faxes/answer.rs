@@ -1,17 +1,19 @@
 //! A fax as the API shows it.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::numbers::name_of;
 use weir_http::rights::may_command;
 use weir_http::signed_by::SignedBy;
 use weir_model::id::{RecordId, SiteId};
+use weir_model::vocabulary;
 use weir_rules::fax::{
     Fax, FaxAttempt, FaxDirection, FaxEnding, FaxRemark, FaxState, FaxStep, FaxTransport,
 };
 
 use super::FaxAsker;
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum FaxAction {
     Handle,
@@ -40,7 +42,7 @@ impl FaxAction {
     }
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub struct FaxAttemptAnswer {
     pub at_ms: u64,
     pub ended_ms: Option<u64>,
@@ -50,18 +52,20 @@ pub struct FaxAttemptAnswer {
     pub transport: Option<FaxTransport>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub struct FaxRemarkAnswer {
     pub with: String,
     pub note: String,
     pub written: SignedBy,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "Fax")]
 pub struct FaxAnswer {
     pub id: String,
     pub site: SiteId,
     /// `in` or `out`.
+    #[schemars(with = "FaxDirectionWord")]
     pub(crate) direction: String,
     pub state: FaxState,
     pub reason: Option<String>,
@@ -88,6 +92,8 @@ pub struct FaxAnswer {
     pub(crate) needs_attention: bool,
     pub may: Vec<FaxAction>,
 }
+
+vocabulary!(FaxDirectionWord: "in" "out");
 
 fn attempt(attempt: &FaxAttempt) -> FaxAttemptAnswer {
     let outcome = attempt.end.as_ref().map(|(outcome, ..)| *outcome);

@@ -10,6 +10,7 @@ use axum::body::Bytes;
 use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::IntoResponse;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_http::decision::key;
 use weir_http::input::{known_site, limited};
@@ -37,7 +38,7 @@ const LOOKED_AT_MAX: usize = 5_000;
 const NOTE_CHARS_MAX: usize = 500;
 const NAME_CHARS_MAX: usize = 100;
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct FaxesAnswer {
     pub(crate) site: SiteId,
     pub(crate) number: Option<String>,
@@ -48,7 +49,7 @@ pub(crate) struct FaxesAnswer {
     pub(crate) next_until_ms: Option<u64>,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct FaxFilter {
     site: Option<String>,
@@ -58,7 +59,7 @@ pub(crate) struct FaxFilter {
     limit: Option<usize>,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct FaxEnvelope {
     to: String,
@@ -67,14 +68,14 @@ pub(crate) struct FaxEnvelope {
     expires_ms: Option<u64>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct FaxRepetition {
     pub(crate) to: Option<String>,
     pub(crate) expires_ms: Option<u64>,
 }
 
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub(crate) struct FaxRemarkRequest {
     pub(crate) with: String,

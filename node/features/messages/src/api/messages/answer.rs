@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_http::signed_by::SignedBy;
 use weir_http::site_asker::SiteAsker;
@@ -17,12 +18,15 @@ use crate::service::wording;
 /// After its expiry, for another site's last word to arrive.
 const REPORT_TIMEOUT_MS: u64 = 10_000;
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "MessageDelivery")]
 pub(crate) struct DeliveryAnswer {
     pub(crate) index: usize,
     pub(crate) channel: MessageChannel,
     pub(crate) name: String,
     pub(crate) address: String,
+    /// `sent`: the gateway, server or machine has taken it. `unknown`: it may have left, so it is
+    /// not sent again unasked.
     pub(crate) state: DeliveryState,
     /// What the carrier says of an SMS, once it has.
     #[serde(default)]
@@ -37,7 +41,8 @@ pub(crate) struct DeliveryAnswer {
     pub(crate) resent_as: Option<String>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "Message")]
 pub(crate) struct MessageAnswer {
     pub(crate) id: String,
     pub(crate) site: SiteId,
@@ -63,7 +68,7 @@ pub(crate) struct MessageAnswer {
     pub(crate) addressees: Vec<DeliveryAnswer>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct MessagesAnswer {
     /// The newest first.
     pub(crate) messages: Vec<MessageAnswer>,
@@ -72,7 +77,7 @@ pub(crate) struct MessagesAnswer {
     pub(crate) may_send: bool,
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub(crate) struct AddresseeChoice {
     /// As `to` takes it.
     to: String,
@@ -82,7 +87,7 @@ pub(crate) struct AddresseeChoice {
     count: usize,
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub(crate) struct TemplateChoice {
     id: String,
     name: String,
@@ -91,7 +96,7 @@ pub(crate) struct TemplateChoice {
     topic: Option<MessageTopic>,
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub(crate) struct MessageChoices {
     recipients: Vec<AddresseeChoice>,
     rosters: Vec<AddresseeChoice>,

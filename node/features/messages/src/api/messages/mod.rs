@@ -7,6 +7,7 @@ use axum::Json;
 use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::IntoResponse;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_http::decision::key;
 use weir_http::input::limited;
@@ -35,26 +36,33 @@ const SEARCHED_MAX: usize = 2_000;
 const EXPIRY_S_MAX: u32 = 86_400;
 const CLOCKS_APART_MAX_MS: u64 = 3_600_000;
 
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct MessageRequest {
+    /// Each is the id or name of a recipient, roster or person, a mobile number or an e-mail
+    /// address; recipient:, roster:, person: or fax: before it says which. Up to 1,000 addressees.
     pub(crate) to: Vec<String>,
+    #[schemars(length(max = "SUBJECT_CHARS_MAX"))]
     pub(crate) subject: String,
+    /// Required unless there is an order, or a template without {text}.
+    #[schemars(length(max = "TEXT_CHARS_MAX"))]
     pub(crate) text: String,
+    /// Its id or name.
     pub(crate) template: Option<String>,
     /// A gate order's id or number: the message is that order, and `text` a note after it.
     pub(crate) order: Option<String>,
+    #[schemars(range(min = 1, max = "EXPIRY_S_MAX"))]
     pub(crate) expires_in_s: Option<u32>,
 }
 
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct ResendRequest {
     /// By their `index`. Empty: all for whom it failed or expired.
     pub(crate) addressees: Vec<usize>,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 pub(crate) struct MessageFilter {
     until_ms: Option<u64>,
     /// The id of an order, a warning or an alarm.

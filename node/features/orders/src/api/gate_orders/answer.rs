@@ -1,5 +1,6 @@
 //! A gate order as the API shows it.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::fact_text::gate_orders::summary;
 use weir_http::signed_by::SignedBy;
@@ -14,7 +15,8 @@ use crate::records::gate_orders::entry_line;
 
 const UNNUMBERED: &str = both!("电话调度令", "by telephone");
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "OrderFigures")]
 pub(crate) struct OrderFiguresAnswer {
     pub(crate) outflow: Option<f64>,
     pub(crate) level: Option<f64>,
@@ -22,14 +24,14 @@ pub(crate) struct OrderFiguresAnswer {
     pub(crate) turbines: Option<u16>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct GateReadingAnswer {
     pub(crate) element: Element,
     pub(crate) value: f64,
     pub(crate) at_ms: u64,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct OrderTrailLine {
     pub(crate) at_ms: u64,
     pub(crate) text_zh: String,
@@ -37,7 +39,8 @@ pub(crate) struct OrderTrailLine {
     pub(crate) recording: Option<String>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "GateOrder")]
 pub(crate) struct GateOrderAnswer {
     pub(crate) id: String,
     /// Empty until it is signed, unless somebody gave one.

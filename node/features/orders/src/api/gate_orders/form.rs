@@ -3,6 +3,7 @@
 use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, header};
 use axum::response::{IntoResponse, Response};
+use schemars::JsonSchema;
 use serde::Deserialize;
 use weir_core::fact_text::gate_orders::{figures, state};
 use weir_core::local_time::site_time;
@@ -20,14 +21,14 @@ use super::{OrderAsker, unknown};
 
 const TIME_FORMAT: &str = "%Y年%-m月%-d日 %H:%M";
 
-#[derive(Debug, Clone, Copy, Deserialize)]
+#[derive(Debug, Clone, Copy, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 enum FormFormat {
     Pdf,
     Docx,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 pub(crate) struct FormRequest {
     format: FormFormat,
 }

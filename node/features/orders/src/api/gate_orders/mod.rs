@@ -10,6 +10,7 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, StatusCode};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tokio::sync::{Mutex, MutexGuard};
 use weir_core::clock_and_random;
@@ -41,7 +42,7 @@ const WRITE_LOCK_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(1
 /// One change at a time, so that no number is given twice and no step is taken twice.
 static WRITING: Mutex<()> = Mutex::const_new(());
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct GateOrdersAnswer {
     pub(crate) orders: Vec<GateOrderAnswer>,
     /// The site that issues what is drafted at this node.
@@ -52,7 +53,7 @@ pub(crate) struct GateOrdersAnswer {
     pub(crate) older_ms: Option<u64>,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 pub(crate) struct DraftedUntil {
     until_ms: Option<u64>,
 }

@@ -1,5 +1,6 @@
 //! What people send about gate orders, and how it is checked.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_http::input::{SentValue, known_site, limited};
 use weir_http::problem::Problem;
@@ -12,8 +13,9 @@ const OUTFLOW_MAX: f64 = 200_000.0;
 const LEVEL_MAX: f64 = 9_000.0;
 const COUNT_MAX: f64 = 999.0;
 
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
+#[schemars(rename = "SentOrderFigures")]
 pub(crate) struct SentFigures {
     pub(crate) outflow: Option<SentValue>,
     pub(crate) level: Option<SentValue>,
@@ -21,7 +23,7 @@ pub(crate) struct SentFigures {
     pub(crate) turbines: Option<SentValue>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct SpokenRequest {
     /// The site that gave it.
@@ -31,8 +33,9 @@ pub(crate) struct SpokenRequest {
     pub(crate) recording: Option<String>,
 }
 
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
+#[schemars(rename = "GateOrderDraft")]
 pub(crate) struct GateOrderRequest {
     pub(crate) to: String,
     pub(crate) kind: Option<GateOrderKind>,
@@ -56,7 +59,7 @@ pub(crate) struct GateOrderRequest {
     pub(crate) revision: u64,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct OrderStepRequest {
     pub(crate) step: OrderStep,
