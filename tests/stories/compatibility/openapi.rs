@@ -3,7 +3,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use anyhow::Result;
 use serde_json::{Value, json};
+
+use super::{LEVEL_1, LEVEL_2, Release, nothing_lost};
 
 /// Schemas within schemas; a deeper one would lead back to itself.
 const DEPTH: usize = 16;
@@ -41,11 +44,71 @@ impl<'a> Side<'a> {
         (properties, required)
     }
 
+    /// What a value can be that fits any of `schemas`, however the document spells that.
+    fn outline(&self, schemas: &[&'a Value]) -> Outline<'a> {
+        let (mut outline, mut open) = (Outline::default(), schemas.to_vec());
+        while let Some(schema) = open.pop().map(|one| self.resolve(one)) {
+            if let Some(choices) = schema["oneOf"].as_array().or(schema["anyOf"].as_array()) {
+                open.extend(choices);
+                continue;
+            }
+            let listed: Vec<_> = words(&schema["enum"]).chain(schema["const"].as_str()).collect();
+            let mut types: Vec<_> = words(&schema["type"]).collect();
+            if types.is_empty() {
+                types.push(if listed.is_empty() { ANY } else { "string" });
+                types.extend(list(&schema["enum"]).contains(&Value::Null).then_some("null"));
+            }
+            if listed.is_empty() && (types.contains(&"string") || types.contains(&ANY)) {
+                outline.words.insert(ANY);
+            }
+            if types.contains(&"object") || types.contains(&ANY) {
+                let (properties, required) = self.properties(schema);
+                for (name, one) in properties {
+                    outline.properties.entry(name).or_default().push(one);
+                }
+                let so_far = outline.required.get_or_insert_with(|| required.clone());
+                so_far.retain(|name| required.contains(name));
+            }
+            let inner = [&schema["items"], &schema["additionalProperties"]];
+            outline.items.extend(inner.into_iter().filter(|one| one.is_object()));
+            outline.items.extend(list(&schema["prefixItems"]));
+            outline.is_constant |= schema["const"].is_string();
+            outline.words.extend(listed);
+            outline.types.extend(types);
+        }
+        if schemas.is_empty() {
+            outline.types.insert(ANY);
+        }
+        outline
+    }
+
     fn parameters(&self, path: &'a Value, method: &str) -> Vec<&'a Value> {
         let both = [&path["parameters"], &path[method]["parameters"]];
         let all = both.into_iter().filter_map(Value::as_array).flatten();
         all.map(|one| self.resolve(one)).collect()
     }
+}
+
+/// Stands for every type, or for every word.
+const ANY: &str = "*";
+
+#[derive(Default)]
+struct Outline<'a> {
+    types: BTreeSet<&'a str>,
+    words: BTreeSet<&'a str>,
+    is_constant: bool,
+    properties: BTreeMap<&'a str, Vec<&'a Value>>,
+    /// What each of the objects requires.
+    required: Option<BTreeSet<&'a str>>,
+    items: Vec<&'a Value>,
+}
+
+fn list(value: &Value) -> &[Value] {
+    value.as_array().map_or(&[], Vec::as_slice)
+}
+
+fn quoted(words: &BTreeSet<&str>) -> String {
+    format!("{:?}", Vec::from_iter(words.iter().copied()).join(" "))
 }
 
 /// A word or a list of them.
@@ -60,8 +123,16 @@ struct Judge<'a> {
     lost: Vec<String>,
 }
 
+/// What `release` promised and `new` does not, except where the release misdescribed itself.
+pub(super) fn lost_since(release: Release, new: &Value) -> Result<Vec<String>> {
+    let mut lost = lost(&serde_json::from_str(&release.text("openapi.json")?)?, new);
+    let misdescribed = release.text("../misdescribed.txt")?;
+    lost.retain(|one| !misdescribed.lines().any(|line| line == one));
+    Ok(lost)
+}
+
 /// What the old document promised and the new one does not.
-pub(super) fn lost(old: &Value, new: &Value) -> Vec<String> {
+fn lost(old: &Value, new: &Value) -> Vec<String> {
     let mut judge = Judge { old: Side(old), new: Side(new), lost: Vec::new() };
     for (path, methods) in old["paths"].as_object().into_iter().flatten() {
         for method in methods.as_object().into_iter().flatten().map(|(method, _)| method) {
@@ -87,7 +158,7 @@ impl<'a> Judge<'a> {
                 None => self.lost.push(format!("{at}: parameter {} is gone", old["name"])),
                 Some(new) => {
                     let at = format!("{at} {}", old["name"]);
-                    self.schema((&old["schema"], &new["schema"]), Way::Sent, &at, DEPTH);
+                    self.schema(&[&old["schema"]], &[&new["schema"]], Way::Sent, &at, DEPTH);
                 }
             }
         }
@@ -115,46 +186,39 @@ impl<'a> Judge<'a> {
         for (kind, old) in old["content"].as_object().into_iter().flatten() {
             match &new["content"][kind] {
                 Value::Null => self.lost.push(format!("{at}: {kind} is gone")),
-                new => self.schema((&old["schema"], &new["schema"]), way, at, DEPTH),
+                new => self.schema(&[&old["schema"]], &[&new["schema"]], way, at, DEPTH),
             }
         }
     }
 
-    fn schema(&mut self, (old, new): (&'a Value, &'a Value), way: Way, at: &str, depth: usize) {
-        let (old, new) = (self.old.resolve(old), self.new.resolve(new));
+    fn schema(&mut self, old: &[&'a Value], new: &[&'a Value], way: Way, at: &str, depth: usize) {
+        let (old, new) = (self.old.outline(old), self.new.outline(new));
         let Some(depth) = depth.checked_sub(1) else { return };
         // What is taken may grow; what is told may be narrower, and choose among more words.
-        let (given, taken) = if way == Way::Sent { (old, new) } else { (new, old) };
-        let known = |key: &str| words(&taken[key]).next().is_some();
-        let within = |key: &str| {
-            let taken: BTreeSet<_> = words(&taken[key]).collect();
-            let mut given = words(&given[key]).peekable();
-            given.peek().is_some() && given.all(|one| taken.contains(one))
-        };
-        if (known("type") && !within("type")) || old["oneOf"] != new["oneOf"] {
-            self.lost.push(format!("{at}: {} became {}", old["type"], new["type"]));
+        let (given, taken) = if way == Way::Sent { (&old, &new) } else { (&new, &old) };
+        let takes = |kind: &str| taken.types.contains(kind);
+        let fits = |kind: &&str| takes(ANY) || takes(kind) || *kind == "integer" && takes("number");
+        let has_words = taken.words.contains(ANY) || given.words.is_subset(&taken.words);
+        if !given.types.iter().all(fits) {
+            self.lost.push(format!("{at}: {} became {}", quoted(&old.types), quoted(&new.types)));
+        } else if (way == Way::Sent || old.is_constant) && !has_words {
+            self.lost.push(format!("{at}: {} became {}", quoted(&old.words), quoted(&new.words)));
         }
-        if way == Way::Sent && known("enum") && !within("enum") {
-            self.lost.push(format!("{at}: {} became {}", old["enum"], new["enum"]));
+        if !old.items.is_empty() {
+            self.schema(&old.items, &new.items, way, &format!("{at}[]"), depth);
         }
-        self.object((old, new), way, at, depth);
-        for part in ["items", "additionalProperties"] {
-            if old[part].is_object() {
-                self.schema((&old[part], &new[part]), way, &format!("{at}[]"), depth);
-            }
-        }
+        self.object(old, new, way, at, depth);
     }
 
-    fn object(&mut self, (old, new): (&'a Value, &'a Value), way: Way, at: &str, depth: usize) {
-        let (before, needed_before) = self.old.properties(old);
-        let (now, needed) = self.new.properties(new);
-        for (name, old) in before {
+    fn object(&mut self, old: Outline<'a>, new: Outline<'a>, way: Way, at: &str, depth: usize) {
+        for (name, before) in &old.properties {
             let at = format!("{at}.{name}");
-            match now.get(name) {
+            match new.properties.get(name) {
                 None => self.lost.push(format!("{at} is gone")),
-                Some(new) => self.schema((old, new), way, &at, depth),
+                Some(now) => self.schema(before, now, way, &at, depth),
             }
         }
+        let [needed_before, needed] = [old.required, new.required].map(Option::unwrap_or_default);
         let (strict, free, what) = match way {
             Way::Sent => (needed, needed_before, "must be sent"),
             Way::Told => (needed_before, needed, "may be missing"),
@@ -163,6 +227,12 @@ impl<'a> Judge<'a> {
             self.lost.push(format!("{at}.{name} {what}"));
         }
     }
+}
+
+#[test]
+fn the_committed_description_keeps_what_both_releases_promised() -> Result<()> {
+    let new = serde_json::from_str(&LEVEL_1.text("../../../node/web/src/openapi.json")?)?;
+    nothing_lost("the API", &[lost_since(LEVEL_1, &new)?, lost_since(LEVEL_2, &new)?].concat())
 }
 
 #[test]
@@ -198,6 +268,12 @@ fn a_promise_that_is_broken_is_seen() {
         ),
         (&format!("{post}/responses"), "200", json!(null), "answers 200 no more"),
         ("/line", "properties", json!({}), "200.at is gone"),
+        (
+            "/line/properties/at",
+            "anyOf",
+            json!([{ "type": "integer" }, { "type": "null" }]),
+            "became \"integer null\"",
+        ),
         ("/line", "required", json!([]), "200.at may be missing"),
         ("/line/properties/at", "type", json!("string"), "\"integer\" became \"string\""),
     ] {

@@ -119,8 +119,7 @@ async fn metrics(release: Release, port: u16) -> Result<Vec<String>> {
 async fn described(release: Release, port: u16, certificate: &Path) -> Result<Vec<String>> {
     let browser = Browser::open((LOOPBACK, port).into(), certificate)?;
     let page = browser.ask(Method::GET, "/api/v1/openapi.json", String::new()).await?;
-    let old = serde_json::from_str(&release.text("openapi.json")?)?;
-    Ok(openapi::lost(&old, &serde_json::from_slice(&page.body)?))
+    openapi::lost_since(release, &serde_json::from_slice(&page.body)?)
 }
 
 /// What no longer answers as the release did.
