@@ -290,3 +290,93 @@ fn withdrawn(withdrawal: Withdrawal, perhaps: bool) -> IntentProgress {
         ),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use axum::http::{HeaderName, HeaderValue};
+    use weir_model::id::ActivationId;
+
+    use super::*;
+
+    fn under(key: &str) -> HeaderMap {
+        let name = HeaderName::from_static("idempotency-key");
+        HeaderMap::from_iter([(name, HeaderValue::from_str(key).unwrap())])
+    }
+
+    /// A launch as a node stamps it.
+    fn launch(site: &str, who: &str, stamp: u8) -> Intent {
+        let plan = "P-38".parse().unwrap();
+        let issued = WallMs(u64::from(stamp));
+        Intent {
+            id: IntentId::default(),
+            home: site.parse().unwrap(),
+            body: IntentBody::Launch { plan, version: Hash([stamp; 32]) },
+            who: who.parse().unwrap(),
+            via: NodeId(u64::from(stamp)),
+            priority: Priority::Evacuation,
+            mode: Mode::Real,
+            issued,
+            not_after: issued.plus_ms(1_000),
+            attempt: 1,
+        }
+    }
+
+    #[test]
+    fn one_key_is_one_intent_for_one_request_and_another_for_another() {
+        let id = |intent: &Intent| intent_id(&under("evac-0712"), intent).unwrap();
+        let first = id(&launch("R3", "li", 1));
+        assert_eq!(id(&launch("R3", "li", 2)), first, "sent again through another node");
+        assert_ne!(id(&launch("R5", "li", 1)), first, "another site");
+        assert_ne!(id(&launch("R3", "wang", 1)), first, "the second of two people");
+        let drill = Intent { mode: Mode::Drill, ..launch("R3", "li", 1) };
+        assert_ne!(id(&drill), first);
+    }
+
+    #[test]
+    fn a_browser_finds_its_click_under_the_id_that_it_minted() {
+        let click = IntentId([0xa7; 16]);
+        let mut headers = under(&click.to_string());
+        let asked = launch("R3", "li", 1);
+        assert_ne!(intent_id(&headers, &asked).unwrap(), click, "a script may use it again");
+        headers.insert(COOKIE, HeaderValue::from_static("weir-session=x"));
+        assert_eq!(intent_id(&headers, &asked).unwrap(), click);
+    }
+
+    /// An order to R3, good until second 120: what both clocks showed when it was judged.
+    fn said(site_s: u64, here_s: u64) -> String {
+        let (judged, not_after) = (WallMs(site_s * 1_000), WallMs(120_000));
+        let intent = Intent {
+            id: IntentId([7; 16]),
+            home: "R3".parse().unwrap(),
+            body: IntentBody::Abort { activation: ActivationId([1; 16]) },
+            who: "li".parse().unwrap(),
+            via: NodeId(1),
+            priority: Priority::Alert,
+            mode: Mode::Real,
+            issued: WallMs(0),
+            not_after,
+            attempt: 1,
+        };
+        let how = IntentProgress::from(Order {
+            intent: Arc::new(intent),
+            delivery: Delivery::Judged(IntentStatus::Expired { not_after, judged }),
+            withdrawal: None,
+            judged_here: Some(WallMs(here_s * 1_000)),
+        });
+        assert_eq!(how.status.as_deref(), Some("expired"));
+        how.said
+    }
+
+    #[test]
+    fn an_order_that_a_fast_clock_refuses_names_the_clock_and_not_another_try() {
+        let fast = said(181, 1);
+        for words in ["R3 的时钟比本节点快 3 分钟", "clock of R3 is 3 min ahead", "timedatectl"]
+        {
+            assert!(fast.contains(words), "{words} in {fast}");
+        }
+        let late = said(123, 123);
+        assert!(late.contains("3 s too late") && late.contains("launch again"), "{late}");
+    }
+}
