@@ -11,7 +11,7 @@ help:
 	    'make setup       准备本机          what this machine needs: packages, tools, RocksDB' \
 	    'make check       检查              format, house rules, lints, pure tests' \
 	    'make test        全部测试          set-up, check, every test; as root (WEIR_SKIP=wan leaves wan out)' \
-	    'make test-FEATURE 单项测试         tests with that word in their name, built incrementally' \
+	    'make test-FEATURE 单项测试         the tests of one crate, built incrementally; STORIES=1 adds its stories' \
 	    'make demo        演示              five nodes on this machine' \
 	    'make package     软件包            Debian packages, and a folder to install them from offline' \
 	    'make console     控制台            builds the console' \

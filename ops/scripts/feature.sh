@@ -1,7 +1,10 @@
 #!/usr/bin/env bash
-# The tests of one feature, for whoever edits it: feature.sh water runs every test with that word in
-# its module path or its crate's name. Our own crates are built incrementally (.cargo/edit.toml), so
-# tests that judge sound or load may fail here and pass in `make test`.
+# The tests of one feature, while it is edited.
+#   feature.sh water   the tests of the crate weir-water. Only that crate is built, incrementally,
+#                      over what `make test` has built.
+#   STORIES=1, or a word that names no crate: every test with that word in its module path, stories
+#                      too. All our crates are built incrementally (.cargo/edit.toml), so tests that
+#                      judge sound or load may fail here and pass in `make test`.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . ops/scripts/say.sh
@@ -11,6 +14,15 @@ feature=${1//-/_}
     "give one word, as in make test-water"
 
 bash ops/scripts/setup.sh test
+crate=weir-${feature//_/-}
+if [[ -z ${STORIES:-} ]] && grep -q "^$crate = { path" Cargo.toml; then
+    own=profile.weir.package.$crate
+    # The other packages are named so that dependencies keep the features that they were built with.
+    exec cargo nextest run --locked --cargo-profile weir --no-tests fail --lib \
+        --config "$own.opt-level=0" --config "$own.incremental=true" \
+        --config "$own.codegen-units=256" -p "$crate" -p weir -p weir-tests -p xtask \
+        -E "package(=$crate)"
+fi
 edit=(--config .cargo/edit.toml --workspace --locked)
 cargo build "${edit[@]}" --profile weir --lib --bins --tests --examples
 exec cargo nextest run "${edit[@]}" --cargo-profile weir --no-tests fail \
