@@ -42,7 +42,7 @@ struct Awaiting {
     plan: String,
     name_zh: String,
     name_en: String,
-    #[schemars(with = "Option<Level>")]
+    #[schemars(with = "Option<weir_model::directory::Level>")]
     level: Option<&'static str>,
     mode: Mode,
     who: String,
@@ -57,7 +57,7 @@ pub(crate) struct Activation {
     plan: String,
     name_zh: String,
     name_en: String,
-    #[schemars(with = "Level")]
+    #[schemars(with = "weir_model::directory::Level")]
     level: &'static str,
     mode: Mode,
     launches: Vec<LaunchLine>,
