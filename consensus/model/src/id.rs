@@ -127,6 +127,10 @@ names! {
     StepGroup;
     /// A step of a plan, such as `s1`.
     StepId;
+    /// The API token of a program, such as `gauge-import`.
+    ApiTokenName;
+    /// A part of the API, named by the first segment after `/api/v1/`, such as `readings`.
+    ApiArea;
 }
 
 /// A record of the directory whose kind came after the first release: kind and id, such as

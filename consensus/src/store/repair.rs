@@ -200,6 +200,7 @@ fn same(old: &State, new: &State) -> bool {
         && Arc::ptr_eq(&old.secrets, &new.secrets)
         && Arc::ptr_eq(&old.renderings, &new.renderings)
         && Arc::ptr_eq(&old.passwords, &new.passwords)
+        && Arc::ptr_eq(&old.api_tokens, &new.api_tokens)
         && Arc::ptr_eq(&old.members, &new.members)
         && Arc::ptr_eq(&old.board, &new.board)
         && Arc::ptr_eq(&old.tokens, &new.tokens)

@@ -110,6 +110,10 @@ impl State {
             Decision::Secrets { secrets } => self.set_secrets(secrets, touched),
             Decision::Stage { renderings } => self.stage(renderings, touched),
             Decision::SetPassword { person, phc } => self.set_password(person, phc, touched),
+            Decision::IssueApiToken { name, grant } => {
+                self.issue_api_token(name, grant, proposal, touched)
+            }
+            Decision::RevokeApiToken { name } => self.revoke_api_token(name, touched),
             Decision::SetRoles { roles } => self.set_roles(roles, touched),
             Decision::RaiseLevel { level } => {
                 // A founder raises the level before anybody can join or apply a directory.
@@ -275,6 +279,7 @@ impl State {
         touched.extend(raised.map(|plan| RecordKey::Directory(RecordRef::Plan(plan.id.clone()))));
         let version = edited.version;
         self.directory = Arc::new(edited);
+        self.forget_api_tokens_of_removed(touched);
         Ok(Outcome::Directory { version })
     }
 
@@ -390,6 +395,9 @@ impl State {
             }
             RecordKey::Password(person) => {
                 self.passwords.get(person).cloned().map(StateRecord::Password)
+            }
+            RecordKey::ApiToken(name) => {
+                self.api_tokens.get(name).cloned().map(StateRecord::ApiToken)
             }
         }
     }

@@ -22,6 +22,7 @@ fn was_decided(key: &RecordKey) -> bool {
         | RecordKey::Replaced(..)
         | RecordKey::Secret(_)
         | RecordKey::Rendering(_)
+        | RecordKey::ApiToken(_)
         | RecordKey::Password(_) => true,
         RecordKey::Cluster
         | RecordKey::Clock
@@ -37,7 +38,7 @@ fn was_decided(key: &RecordKey) -> bool {
 }
 
 impl State {
-    /// The *state hash*: over the directory, the duty board, passwords and sounds. Equal at
+    /// The *state hash*: over the directory, the duty board, credentials and sounds. Equal at
     /// every node that has applied the same, and after a restore.
     ///
     /// # Errors
@@ -55,7 +56,7 @@ impl State {
     }
 
     /// The cluster goes on with `only` as its one member, under an id above `above` and all
-    /// that were ever given out; open tokens are void. `None`: there never was a cluster.
+    /// that were ever given out; join tokens are void. `None`: there never was a cluster.
     pub fn go_on_with(&mut self, only: Candidate, above: NodeId) -> Option<NodeId> {
         let cluster = self.cluster.as_mut()?;
         let id = NodeId(cluster.next_node.max(above.0.saturating_add(1)));

@@ -5,12 +5,13 @@ use core::net::SocketAddr;
 
 use serde::{Deserialize, Serialize};
 
+use super::api_tokens::ApiGrant;
 use super::refusal::Refusal;
 use super::{PackedChanges, Phc, Rendering, SipSecret};
 use crate::codec::{self, Stored};
 use crate::directory::ChangeSet;
 use crate::format::{FIRST_LEVEL, NEWEST_LEVEL, THIRD_LEVEL};
-use crate::id::{ClusterId, Extension, Hash, NodeId, PersonId, RequestKey, WallMs};
+use crate::id::{ApiTokenName, ClusterId, Extension, Hash, NodeId, PersonId, RequestKey, WallMs};
 use crate::journal::Head;
 
 pub use super::member::{Candidate, Member, MemberRole, Profile};
@@ -89,6 +90,14 @@ pub enum Decision {
         changes: PackedChanges,
         note: String,
     },
+    /// Lets a program use the API for a person.
+    IssueApiToken {
+        name: ApiTokenName,
+        grant: ApiGrant,
+    },
+    RevokeApiToken {
+        name: ApiTokenName,
+    },
 }
 
 impl Decision {
@@ -109,7 +118,9 @@ impl Decision {
             | Self::Heads { .. }
             | Self::Secrets { .. }
             | Self::Stage { .. }
-            | Self::SetPassword { .. } => false,
+            | Self::SetPassword { .. }
+            | Self::IssueApiToken { .. }
+            | Self::RevokeApiToken { .. } => false,
         }
     }
 }
@@ -121,7 +132,9 @@ impl Decision {
             Self::RaiseLevel { level } => (*level).max(FIRST_LEVEL + 1),
             Self::EditDirectory { changes, .. } => changes.level(),
             Self::ReviseDirectory { changes, .. } => changes.level().max(FIRST_LEVEL + 1),
-            Self::RevisePacked { .. } => THIRD_LEVEL,
+            Self::RevisePacked { .. }
+            | Self::IssueApiToken { .. }
+            | Self::RevokeApiToken { .. } => THIRD_LEVEL,
             _ => FIRST_LEVEL,
         }
     }
@@ -178,6 +191,8 @@ pub enum Outcome {
     PasswordSet,
     RolesSet,
     Level { level: u8 },
+    ApiTokenIssued,
+    ApiTokenRevoked,
 }
 
 /// What the proposer is told.
@@ -192,6 +207,9 @@ impl Answer {
     pub(super) fn level(&self) -> u8 {
         match self.result {
             Ok(Outcome::Level { .. }) => FIRST_LEVEL + 1,
+            Ok(Outcome::ApiTokenIssued | Outcome::ApiTokenRevoked) | Err(Refusal::ApiToken(_)) => {
+                THIRD_LEVEL
+            }
             _ => FIRST_LEVEL,
         }
     }

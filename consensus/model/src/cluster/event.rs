@@ -90,6 +90,7 @@ impl State {
             | RecordKey::Answer(_)
             | RecordKey::Secret(_)
             | RecordKey::Rendering(_)
+            | RecordKey::ApiToken(_)
             | RecordKey::Password(_) => None,
         }
     }

@@ -5,6 +5,7 @@
 //! other nodes at the leader.
 
 mod answers;
+pub mod api_tokens;
 mod apply;
 mod backup;
 mod credentials;

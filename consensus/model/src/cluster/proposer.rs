@@ -10,7 +10,7 @@ use super::refusal::Refusal;
 use super::state::State;
 use crate::both;
 use crate::directory::{Change, Endpoint, Person, Record, RecordRef, Scope};
-use crate::id::{NodeId, SiteId};
+use crate::id::{NodeId, PersonId, SiteId};
 
 const NOT_UPGRADED: &str = both!(
     "集群尚未完成升级，旧程序读不懂这种记录；请先执行 weir upgrade finish",
@@ -52,8 +52,12 @@ impl State {
             _ if trusted => true,
             Decision::SetPassword { person, .. } => {
                 // One that nobody knows is refused when it is applied, and by name.
-                let known = self.directory.people.get(person);
-                known.is_none_or(|known| !known.roles.is_empty() && self.is_of(known, site))
+                !self.directory.people.contains_key(person) || self.serves_only(person, site)
+            }
+            Decision::IssueApiToken { grant, .. } => self.serves_only(&grant.person, site),
+            Decision::RevokeApiToken { name } => {
+                let known = self.api_tokens.get(name);
+                known.is_none_or(|token| self.serves_only(&token.grant.person, site))
             }
             Decision::Secrets { secrets } => {
                 let known = self.directory.endpoints();
@@ -71,6 +75,12 @@ impl State {
             _ => true,
         };
         if may { Ok(()) } else { Err(Refusal::VotersOnly) }
+    }
+
+    /// Whether a person has a role at this site, and belongs to no other.
+    fn serves_only(&self, person: &PersonId, site: Option<&SiteId>) -> bool {
+        let known = self.directory.people.get(person);
+        known.is_some_and(|known| !known.roles.is_empty() && self.is_of(known, site))
     }
 
     /// Whether a person belongs to no other site than this.
@@ -133,7 +143,7 @@ mod tests {
     use crate::cluster::decision::Member;
     use crate::cluster::{Phc, SipSecret};
     use crate::directory::{ChangeSet, read};
-    use crate::id::{Hash, Incarnation, NodeName, PersonId};
+    use crate::id::{Hash, Incarnation, NodeName};
     use crate::journal::{FactId, Head};
 
     const DEMO: &str = include_str!("../../../../ops/deploy/demo/directory.toml");

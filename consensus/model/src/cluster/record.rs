@@ -6,13 +6,14 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::answers::StoredAnswer;
+use super::api_tokens::ApiToken;
 use super::member::Member;
 use super::state::{BoardLine, Cluster, State, TokenState};
 use super::{Answers, Phc, Rendering, Revision, SipSecret};
 use crate::codec::{self, DecodeError, Stored};
 use crate::directory;
 use crate::format::{FIRST_LEVEL, NEWEST_LEVEL, THIRD_LEVEL};
-use crate::id::{Extension, Hash, NodeId, PersonId, RequestKey, WallMs};
+use crate::id::{ApiTokenName, Extension, Hash, NodeId, PersonId, RequestKey, WallMs};
 use crate::journal::Head;
 
 /// Where a record is kept. The order of the variants is part of the format.
@@ -37,6 +38,7 @@ pub enum RecordKey {
     /// What stood there before that version.
     Replaced(u64, directory::RecordRef),
     RecordsByDefault,
+    ApiToken(ApiTokenName),
 }
 
 impl Stored for RecordKey {
@@ -48,7 +50,7 @@ impl Stored for RecordKey {
     fn version(&self) -> u8 {
         match self {
             Self::Level | Self::Revision(_) | Self::Replaced(..) => FIRST_LEVEL + 1,
-            Self::RecordsByDefault => THIRD_LEVEL,
+            Self::RecordsByDefault | Self::ApiToken(_) => THIRD_LEVEL,
             Self::Directory(reference) => reference.level(),
             _ => FIRST_LEVEL,
         }
@@ -79,6 +81,7 @@ pub enum StateRecord {
     Revision(Revision),
     Replaced(Option<directory::Record>),
     RecordsByDefault,
+    ApiToken(ApiToken),
 }
 
 impl Stored for StateRecord {
@@ -90,7 +93,7 @@ impl Stored for StateRecord {
     fn version(&self) -> u8 {
         match self {
             Self::Level(_) | Self::Revision(_) | Self::Replaced(_) => FIRST_LEVEL + 1,
-            Self::RecordsByDefault => THIRD_LEVEL,
+            Self::RecordsByDefault | Self::ApiToken(_) => THIRD_LEVEL,
             Self::Answer(given) => given.answer.level(),
             Self::Directory(record) => record.level(),
             _ => FIRST_LEVEL,
@@ -127,6 +130,7 @@ impl State {
         keys.extend(self.board.keys().map(|name| RecordKey::Board(name.to_string())));
         keys.extend(self.heads.keys().map(|&node| RecordKey::Head(node)));
         keys.extend(self.passwords.keys().map(|person| RecordKey::Password(person.clone())));
+        keys.extend(self.api_tokens.keys().cloned().map(RecordKey::ApiToken));
         keys.extend(
             self.directory.records().map(|record| RecordKey::Directory(record.reference())),
         );
@@ -223,6 +227,9 @@ impl State {
             }
             (RecordKey::Password(person), StateRecord::Password(phc)) => {
                 Arc::make_mut(&mut self.passwords).insert(person, phc);
+            }
+            (RecordKey::ApiToken(name), StateRecord::ApiToken(token)) => {
+                Arc::make_mut(&mut self.api_tokens).insert(name, token);
             }
             (RecordKey::Directory(_), StateRecord::Directory(record)) => {
                 Arc::make_mut(&mut self.directory).put_record(record);

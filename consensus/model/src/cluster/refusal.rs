@@ -6,6 +6,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+use super::api_tokens::ApiTokenRefusal;
 use super::member::MemberRole;
 use crate::id::{ClusterId, Extension, NodeId, NodeName, PersonId, WallMs};
 
@@ -92,6 +93,7 @@ pub enum Refusal {
     },
     /// Nobody could decide anything any more.
     LastVoter,
+    ApiToken(ApiTokenRefusal),
 }
 
 impl Refusal {
@@ -123,6 +125,7 @@ impl Refusal {
             Self::PasswordForm => "password-form",
             Self::PasswordsFull { .. } => "passwords-full",
             Self::LastVoter => "last-voter",
+            Self::ApiToken(refusal) => refusal.code(),
         }
     }
 
@@ -154,6 +157,7 @@ impl Refusal {
             Self::PersonUnknown { .. } | Self::PasswordForm | Self::PasswordsFull { .. } => {
                 self.password_message()
             }
+            Self::ApiToken(refusal) => refusal.message(),
         };
         BilingualText { zh, en }
     }

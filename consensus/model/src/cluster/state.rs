@@ -5,13 +5,14 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use super::api_tokens::ApiToken;
 use super::credentials::{Phc, SipSecret};
 use super::history::History;
 use super::member::{Member, MemberRole, Profile};
 use super::rendering::Rendering;
 use crate::directory::Directory;
 use crate::format::FIRST_LEVEL;
-use crate::id::{ClusterId, Extension, Hash, NodeId, PersonId, WallMs};
+use crate::id::{ApiTokenName, ClusterId, Extension, Hash, NodeId, PersonId, WallMs};
 use crate::journal::Head;
 
 /// The cluster as it was founded, and the next free id.
@@ -61,6 +62,7 @@ pub struct State {
     /// By the hash of what is to be heard (`directory::Source::hash`).
     pub renderings: Arc<BTreeMap<Hash, Rendering>>,
     pub passwords: Arc<BTreeMap<PersonId, Phc>>,
+    pub api_tokens: Arc<BTreeMap<ApiTokenName, ApiToken>>,
     /// Where in the log the newest removal of a member stands; 0: nobody was removed.
     pub removed_at: u64,
     /// The format level that a person raised the cluster to; 0: nobody did.
