@@ -15,7 +15,8 @@
   import Section from './Section.svelte';
   import { w } from './words';
 
-  let { section }: { section: string } = $props();
+  let { route }: { route: { section: string } } = $props();
+  const section = $derived(route.section);
   let failure = $state.raw<unknown>(null);
   let reviewing = $state(false);
   const made = $derived(directory.made);

@@ -10,7 +10,8 @@
   import SiteDuty, { PARTS } from './SiteDuty.svelte';
   import { w } from './words';
 
-  let { part: asked }: { part: string } = $props();
+  let { route }: { route: { part: string } } = $props();
+  const asked = $derived(route.part);
   const own = session.who?.site ?? '';
   let site = $state(own);
   const part = $derived(PARTS.find((one) => one === asked) ?? 'schedule');

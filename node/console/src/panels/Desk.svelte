@@ -2,8 +2,10 @@
      what runs first. -->
 <script lang="ts">
   import { tick, untrack } from 'svelte';
+  import { pageAt, type PageRoute } from '../pages';
   import Icon from '../parts/Icon.svelte';
   import Guard from '../parts/Guard.svelte';
+  import LazyPanel from '../parts/LazyPanel.svelte';
   import { typing } from '../parts/arrows';
   import { catalogue } from '../state/catalogue.svelte';
   import { clicks } from '../state/clicks.svelte';
@@ -19,17 +21,13 @@
   import { siteName } from '../state/acts';
   import { called } from '../words/ended';
   import { t, type Key } from '../words/i18n.svelte';
-  import Administration from './Administration.svelte';
   import AgentBar from './AgentBar.svelte';
   import AttentionSound from './AttentionSound.svelte';
   import Banners from './Banners.svelte';
   import Calls from './Calls.svelte';
   import ClickTray from './ClickTray.svelte';
   import Conferences from './Conferences.svelte';
-  import Duty from './Duty.svelte';
   import Journal from './Journal.svelte';
-  import Messages from './Messages.svelte';
-  import Orders from './Orders.svelte';
   import People from './People.svelte';
   import PhoneBar from './PhoneBar.svelte';
   import Pictures from './Pictures.svelte';
@@ -37,18 +35,14 @@
   import Plans from './Plans.svelte';
   import Queues from './Queues.svelte';
   import Recordings from './Recordings.svelte';
-  import Response from './Response.svelte';
   import RunDetail from './RunDetail.svelte';
   import Runs from './Runs.svelte';
-  import Search from './Search.svelte';
   import Shortcuts from './Shortcuts.svelte';
   import SiteDetail from './SiteDetail.svelte';
   import SiteStrip from './SiteStrip.svelte';
-  import Talk from './Talk.svelte';
   import TalkLoader from './TalkLoader.svelte';
   import TopBar from './TopBar.svelte';
   import Views from './Views.svelte';
-  import Water from './Water.svelte';
   import ZoneDetail from './ZoneDetail.svelte';
   import Zones from './Zones.svelte';
 
@@ -68,11 +62,6 @@
     pictures: link.pictures,
   };
 
-  /** Views that take the room of the side columns too. */
-  const WHOLE = [
-    'admin', 'duty', 'search', 'incidents', 'water', 'water-intake', 'orders', 'response',
-    'messages', 'faxes', 'talk',
-  ];
   /** Where `/` leads; in other views, to the filter of the plans. */
   const FILTERS: Record<string, string> = {
     people: 'people-filter', search: 'search-words', water: 'station-filter',
@@ -87,6 +76,7 @@
   let help = $state(false);
   let later: ReturnType<typeof setTimeout> | undefined;
   const route = $derived(where.route);
+  const page = $derived(pageAt(route.at));
   /** What runs and is not what the middle shows. */
   const meanwhile = $derived(
     live.running.filter(({ run }) => route.at !== 'run' || run.id !== route.run),
@@ -175,7 +165,7 @@
       await tick();
       id = 'detail-title';
     }
-    if (id === 'runs-title' ? route.at !== 'board' : WHOLE.includes(parse(location.hash).at)) {
+    if (id === 'runs-title' ? route.at !== 'board' : pageAt(parse(location.hash).at)) {
       // The view changes with the event, and takes the focus a moment later.
       const moved = new Promise((done) => addEventListener('hashchange', done, { once: true }));
       const isThere = location.hash === link.board;
@@ -251,7 +241,7 @@
   <Guard><Pinned /></Guard>
   <Guard><AttentionSound /></Guard>
   <Guard><SiteStrip /></Guard>
-  <main class:whole={WHOLE.includes(route.at)}>
+  <main class:whole={page !== undefined}>
     <h1 class="sr">{t('app.title')}</h1>
     <div class="middle" id="middle" tabindex="-1">
       <Guard><Views /></Guard>
@@ -276,14 +266,10 @@
           {:else if route.at === 'pictures'}<Pictures site={route.site} />
           {:else if route.at === 'recordings'}<Recordings />
           {:else if route.at === 'queues'}<Queues />
-          {:else if route.at === 'duty'}<Duty part={route.part} />
-          {:else if route.at === 'search' || route.at === 'incidents'}<Search {route} />
-          {:else if route.at === 'water' || route.at === 'water-intake'}<Water {route} />
-          {:else if route.at === 'orders'}<Orders {route} />
-          {:else if route.at === 'response'}<Response />
-          {:else if route.at === 'messages' || route.at === 'faxes'}<Messages {route} />
-          {:else if route.at === 'talk'}<Talk {route} />
-          {:else if route.at === 'admin'}<Administration section={route.section} />
+          {:else if page}
+            <LazyPanel name={page.at[0]} words={page.words} code={page.load()}>
+              {#snippet children(View)}<View route={route as PageRoute} />{/snippet}
+            </LazyPanel>
           {:else}<Runs />{/if}
         </Guard>
       {/key}

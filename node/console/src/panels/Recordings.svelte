@@ -5,7 +5,8 @@
 </script>
 
 <LazyPanel
-  name="recordings" advice={t('recordings.notLoadedWhat')} code={import('./RecordingList.svelte')}
+  name="recordings" words={(key) => t(`recordings.${key}`)}
+  advice={t('recordings.notLoadedWhat')} code={import('./RecordingList.svelte')}
 >
   {#snippet children(RecordingList)}<RecordingList />{/snippet}
 </LazyPanel>

@@ -1,17 +1,14 @@
 <!-- What the middle shows: what runs, calls, conferences, pictures, people, recordings,
-     queues, radio, water, orders, response, messages, search, duty. -->
+     queues, and the features' pages. -->
 <script lang="ts">
+  import { pageAt, PAGES, type PageRoute } from '../pages';
   import Icon, { type IconName } from '../parts/Icon.svelte';
   import { live } from '../state/live.svelte';
   import { queues } from '../state/queues.svelte';
   import { link, where, type Route } from '../state/route.svelte';
-  import { session } from '../state/session.svelte';
   import { t, type Key } from '../words/i18n.svelte';
 
-  type Other =
-    | 'journal' | 'water' | 'water-intake' | 'search' | 'incidents' | 'duty' | 'admin' | 'site'
-    | 'zone' | 'run' | 'orders' | 'response' | 'messages' | 'faxes' | 'talk';
-  type At = Exclude<Route['at'], Other>;
+  type At = Exclude<Route['at'], PageRoute['at'] | 'journal' | 'site' | 'zone' | 'run'>;
   const VIEWS: [At, IconName, Key][] = [
     ['board', 'list', 'runs.title'],
     ['calls', 'phone', 'calls.title'],
@@ -21,7 +18,6 @@
     ['recordings', 'record', 'recordings.title'],
     ['queues', 'headset', 'queues.title'],
   ];
-  const COMMAND_VIEWS = [['orders', 'list'], ['response', 'wave']] as const;
   const views = $derived(VIEWS.filter(([at]) => at !== 'queues' || queues.exist));
 
   const counts: Record<At, number | null> = $derived({
@@ -51,52 +47,14 @@
       {/if}
     </a>
   {/each}
-  <a
-    class="button small" href={link.talk('groups')} data-testid="view-talk"
-    aria-current={where.route.at === 'talk' ? 'page' : undefined}
-  >
-    <Icon name="mast" size={14} />{t('talk.title')}
-  </a>
-  <a
-    class="button small" href={link.water} data-testid="view-water"
-    aria-current={['water', 'water-intake'].includes(where.route.at) ? 'page' : undefined}
-  >
-    <Icon name="water" size={14} />{t('water.title')}
-  </a>
-  {#each COMMAND_VIEWS as [at, icon] (at)}
+  {#each PAGES.filter((page) => page.isOffered?.() ?? true) as page (page)}
     <a
-      class="button small" href={link[at]} data-testid="view-{at}"
-      aria-current={where.route.at === at ? 'page' : undefined}
+      class="button small" href={page.href} data-testid="view-{page.at[0]}"
+      aria-current={pageAt(where.route.at) === page ? 'page' : undefined}
     >
-      <Icon name={icon} size={14} />{t(`${at}.title`)}
+      <Icon name={page.icon} size={14} />{page.words('title')}
     </a>
   {/each}
-  <a
-    class="button small" href={link.messages} data-testid="view-messages"
-    aria-current={['messages', 'faxes'].includes(where.route.at) ? 'page' : undefined}
-  >
-    <Icon name="mail" size={14} />{t('messages.title')}
-  </a>
-  <a
-    class="button small" href={link.search} data-testid="view-search"
-    aria-current={['search', 'incidents'].includes(where.route.at) ? 'page' : undefined}
-  >
-    <Icon name="search" size={14} />{t('search.title')}
-  </a>
-  <a
-    class="button small" href={link.duty('schedule')} data-testid="view-duty"
-    aria-current={where.route.at === 'duty' ? 'page' : undefined}
-  >
-    <Icon name="clock" size={14} />{t('duty.title')}
-  </a>
-  {#if session.holdsEverywhere('commander', 'admin', 'system_admin', 'security_admin', 'auditor')}
-    <a
-      class="button small" href={link.admin('person')} data-testid="view-admin"
-      aria-current={where.route.at === 'admin' ? 'page' : undefined}
-    >
-      <Icon name="gear" size={14} />{t('admin.title')}
-    </a>
-  {/if}
 </nav>
 
 <style>

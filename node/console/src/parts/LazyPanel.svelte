@@ -6,27 +6,26 @@
   import Empty from './Empty.svelte';
 
   interface Props {
-    name:
-      | 'admin' | 'duty' | 'messages' | 'orders' | 'recordings' | 'response' | 'search' | 'talk'
-      | 'water';
+    name: string;
+    words: (key: 'title' | 'notLoaded') => string;
     /** What to do if it cannot be loaded. */
     advice?: string;
     code: Promise<{ default: View }>;
     children: Snippet<[View]>;
   }
-  let { name, advice, code, children }: Props = $props();
+  let { name, words, advice, code, children }: Props = $props();
 </script>
 
 <section class="panel" aria-labelledby="detail-title" data-testid={name}>
   <div class="panel-head">
-    <h2 id="detail-title" tabindex="-1">{t(`${name}.title`)}</h2>
+    <h2 id="detail-title" tabindex="-1">{words('title')}</h2>
   </div>
   {#await code}
     <Empty title={t('app.loading')} icon="dots" testid="{name}-loading" />
   {:then loaded}
     {@render children(loaded.default)}
   {:catch}
-    <Empty title={t(`${name}.notLoaded`)} text={advice} icon="broken" testid="{name}-not-loaded">
+    <Empty title={words('notLoaded')} text={advice} icon="broken" testid="{name}-not-loaded">
       <button type="button" onclick={() => location.reload()}>{t('recordings.reload')}</button>
     </Empty>
   {/await}

@@ -1,10 +1,8 @@
 // Where the page is, in its hash: `#/`, `#/journal`, `#/site/R5`, `#/zone/5403`,
 // `#/run/R3/ID`, `#/calls`, `#/conferences`, `#/people`, `#/pictures`, `#/recordings`,
-// `#/queues`, `#/duty/log`, `#/search?words=…`, `#/incidents`, `#/incidents/ID`,
-// `#/water`, `#/water/STATION`, `#/water-intake`, `#/orders`, `#/orders/ID`, `#/response`,
-// `#/messages`, `#/messages/ID`, `#/faxes`, `#/faxes/ID`, `#/talk/radios`, `#/talk/calls/ID`,
-// `#/admin/person`.
-// An unknown hash is the board.
+// `#/queues`, `#/search?words=…`, and the addresses in `pages.ts`. An unknown hash is the board.
+
+import { pageRoute, type PageRoute } from '../pages';
 
 export type Route =
   | { at: 'board' }
@@ -15,25 +13,13 @@ export type Route =
   | { at: 'pictures'; site?: string }
   | { at: 'recordings' }
   | { at: 'queues' }
-  | { at: 'duty'; part: string }
-  /** Without a query, the last search of this tab. */
-  | { at: 'search'; query: string | null }
-  | { at: 'incidents'; incident: string | null }
-  | { at: 'water'; station: string | null }
-  | { at: 'water-intake' }
-  /** An order is named by its id or its number. */
-  | { at: 'orders'; order: string | null }
-  | { at: 'response' }
-  | { at: 'messages' | 'faxes'; id: string | null }
-  | { at: 'talk'; part: string; call: string | null }
-  | { at: 'admin'; section: string }
+  | PageRoute
   | { at: 'site'; site: string }
   | { at: 'zone'; zone: string }
   | { at: 'run'; site: string; run: string };
 
 const PLAIN = [
-  'journal', 'calls', 'conferences', 'people', 'pictures', 'recordings', 'queues', 'water-intake',
-  'response',
+  'journal', 'calls', 'conferences', 'people', 'pictures', 'recordings', 'queues',
 ] as const;
 
 export function parse(hash: string): Route {
@@ -43,17 +29,10 @@ export function parse(hash: string): Route {
   if ((at === 'people' || at === 'pictures') && one) return { at, site: one };
   const plain = PLAIN.find((one) => one === at);
   if (plain !== undefined) return { at: plain };
-  if (at === 'duty') return { at, part: one || 'schedule' };
-  if (at === 'incidents') return { at, incident: one || null };
-  if (at === 'water') return { at, station: one || null };
-  if (at === 'orders') return { at, order: one || null };
-  if (at === 'messages' || at === 'faxes') return { at, id: one || null };
-  if (at === 'talk') return { at, part: one || 'groups', call: two || null };
-  if (at === 'admin') return { at, section: one || 'person' };
   if (at === 'site' && one) return { at, site: one };
   if (at === 'zone' && one) return { at, zone: one };
   if (at === 'run' && one && two) return { at, site: one, run: two };
-  return { at: 'board' };
+  return pageRoute(at, one, two) ?? { at: 'board' };
 }
 
 function decoded(part: string): string {
