@@ -5,6 +5,8 @@ mod cli;
 mod config_check;
 mod features;
 mod inbound;
+#[cfg(test)]
+mod reference;
 mod routes;
 mod wiring;
 
