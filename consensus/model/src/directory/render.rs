@@ -220,21 +220,35 @@ fn settings(old: &str, new: &str) -> Vec<Option<String>> {
     keys.into_iter().map(part).collect()
 }
 
+fn changed_site(one: &Site, two: &Site) -> Vec<Option<String>> {
+    let Site { id: _, name_zh, name_en, prefix, class, links, nodes } = one;
+    vec![
+        moved("name_zh", name_zh, &two.name_zh),
+        moved_or_none("name_en", name_en.as_ref(), two.name_en.as_ref()),
+        moved("prefix", prefix, &two.prefix),
+        moved("class", class, &two.class),
+        differs("links", links, &two.links),
+        differs("nodes", nodes, &two.nodes),
+    ]
+}
+
+fn changed_plan(one: &Plan, two: &Plan) -> Vec<Option<String>> {
+    let Plan { id: _, name_zh, name_en, level, authority, two_person, steps, version: _ } = one;
+    vec![
+        moved("name_zh", name_zh, &two.name_zh),
+        moved("name_en", name_en, &two.name_en),
+        moved("level", level, &two.level),
+        differs("authority", authority, &two.authority),
+        moved("two_person", two_person, &two.two_person),
+        differs("step", steps, &two.steps),
+    ]
+}
+
 /// The keys of a directory file that differ, with both values where they are short. The patterns
 /// name every field, so that a new one cannot be left out.
 fn changed(before: &Record, after: &Record) -> Vec<String> {
     let parts = match (before, after) {
-        (
-            Record::Site(Site { id: _, name_zh, name_en, prefix, class, links, nodes }),
-            Record::Site(two),
-        ) => vec![
-            moved("name_zh", name_zh, &two.name_zh),
-            moved_or_none("name_en", name_en.as_ref(), two.name_en.as_ref()),
-            moved("prefix", prefix, &two.prefix),
-            moved("class", class, &two.class),
-            differs("links", links, &two.links),
-            differs("nodes", nodes, &two.nodes),
-        ],
+        (Record::Site(one), Record::Site(two)) => changed_site(one, two),
         (Record::Person(Person { id: _, name, roles, rank, contacts }), Record::Person(two)) => {
             vec![
                 moved("name", name, &two.name),
@@ -278,26 +292,7 @@ fn changed(before: &Record, after: &Record) -> Vec<String> {
             differs("text", text, &two.text),
             differs("recording", recording, &two.recording),
         ],
-        (
-            Record::Plan(Plan {
-                id: _,
-                name_zh,
-                name_en,
-                level,
-                authority,
-                two_person,
-                steps,
-                version: _,
-            }),
-            Record::Plan(two),
-        ) => vec![
-            moved("name_zh", name_zh, &two.name_zh),
-            moved("name_en", name_en, &two.name_en),
-            moved("level", level, &two.level),
-            differs("authority", authority, &two.authority),
-            moved("two_person", two_person, &two.two_person),
-            differs("step", steps, &two.steps),
-        ],
+        (Record::Plan(one), Record::Plan(two)) => changed_plan(one, two),
         (Record::Resource(one), Record::Resource(two)) => settings(&one.body, &two.body),
         // A reference names one kind only.
         (Record::Site(_) | Record::Person(_) | Record::Extension(_) | Record::Zone(_), _)
