@@ -55,7 +55,7 @@ impl<R: Runtime, D: Disk, T: Transport> Consensus<R, D, T> {
     /// When the disk cannot be read or holds what is not ours.
     pub async fn start(settings: Settings, disk: D, transport: T) -> Result<Self, StartError> {
         let (machine, view) = Machine::open(disk.clone()).await?;
-        Self::run(settings, (machine, view), (disk.clone(), disk), transport).await
+        Self::run(settings, machine, view, disk.clone(), disk, transport).await
     }
 
     /// For a node whose disk takes no write, as `why` says: it shows what was `agreed` and
@@ -66,21 +66,24 @@ impl<R: Runtime, D: Disk, T: Transport> Consensus<R, D, T> {
     pub async fn start_read_only(
         settings: Settings,
         agreed: Arc<AppliedView>,
-        (disk, empty): (D, D),
+        disk: D,
+        empty: D,
         transport: T,
         why: &str,
     ) -> Result<Self, StartError> {
         let (machine, _of_nothing) = Machine::open(empty.clone()).await?;
         let (_nothing_follows, view) = watch::channel(agreed);
-        let consensus = Self::run(settings, (machine, view), (disk, empty), transport).await?;
+        let consensus = Self::run(settings, machine, view, disk, empty, transport).await?;
         consensus.give_up(why).await;
         Ok(consensus)
     }
 
     async fn run(
         settings: Settings,
-        (machine, view): (Machine<D>, watch::Receiver<Arc<AppliedView>>),
-        (disk, log): (D, D),
+        machine: Machine<D>,
+        view: watch::Receiver<Arc<AppliedView>>,
+        disk: D,
+        log: D,
         transport: T,
     ) -> Result<Self, StartError> {
         let Settings { node, profile, wall, site_nodes } = settings;

@@ -38,14 +38,15 @@ pub(crate) fn condition(
     registry.register(Box::new(clock))?;
     let name = "weir_certificate_expiry_timestamp_seconds";
     let help = "When the certificate ends, as a Unix time; 0 once it has.";
-    gauge_by_word(registry, (name, help), "certificate", &reading.certificates)?;
+    gauge_by_word(registry, name, help, "certificate", &reading.certificates)?;
     let help = "Devices of the site that have a password and are not registered.";
-    gauge_by_word(registry, ("weir_devices_unregistered", help), "kind", &reading.unregistered)
+    gauge_by_word(registry, "weir_devices_unregistered", help, "kind", &reading.unregistered)
 }
 
 fn gauge_by_word(
     registry: &Registry,
-    (name, help): (&str, &str),
+    name: &str,
+    help: &str,
     label: &str,
     values: &[(&'static str, u64)],
 ) -> Result<(), prometheus::Error> {

@@ -84,7 +84,7 @@ pub struct ConsolesReading {
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct VideoReading {
     /// Cameras that are watched here or sent on.
-    pub pictures: u64,
+    pub feeds: u64,
     /// Views of the site's own cameras that are open.
     pub cameras: u64,
     pub streams_in: u64,
@@ -205,28 +205,25 @@ fn between(registry: &Registry, between: &IntersiteReading) -> Result<(), promet
     by_word(registry, "weir_trunk_bytes_total", help, "direction", &between.bytes)
 }
 
-pub(crate) fn pictures(
-    registry: &Registry,
-    pictures: &VideoReading,
-) -> Result<(), prometheus::Error> {
-    gauge(registry, "weir_pictures", "Cameras watched here or sent on.", pictures.pictures)?;
+pub(crate) fn video(registry: &Registry, video: &VideoReading) -> Result<(), prometheus::Error> {
+    gauge(registry, "weir_pictures", "Cameras watched here or sent on.", video.feeds)?;
     let help = "Views of the site's own cameras that are open.";
-    gauge(registry, "weir_camera_views", help, pictures.cameras)?;
+    gauge(registry, "weir_camera_views", help, video.cameras)?;
     let help = "Pictures that come from other nodes.";
-    gauge(registry, "weir_picture_streams_in", help, pictures.streams_in)?;
+    gauge(registry, "weir_picture_streams_in", help, video.streams_in)?;
     let help = "Pictures that go to other nodes.";
-    gauge(registry, "weir_picture_streams_out", help, pictures.streams_out)?;
-    gauge(registry, "weir_picture_viewers", "Browsers that watch.", pictures.viewers)?;
+    gauge(registry, "weir_picture_streams_out", help, video.streams_out)?;
+    gauge(registry, "weir_picture_viewers", "Browsers that watch.", video.viewers)?;
     let help = "Datagrams of pictures between nodes.";
-    by_word(registry, "weir_picture_datagrams_total", help, "fate", &pictures.datagrams)?;
+    by_word(registry, "weir_picture_datagrams_total", help, "fate", &video.datagrams)?;
     let help = "Pictures between nodes, in bytes.";
-    by_word(registry, "weir_picture_bytes_total", help, "direction", &pictures.bytes)?;
+    by_word(registry, "weir_picture_bytes_total", help, "direction", &video.bytes)?;
     let help = "Blocks of pictures that arrived with gaps.";
-    by_word(registry, "weir_picture_blocks_total", help, "fate", &pictures.blocks)?;
+    by_word(registry, "weir_picture_blocks_total", help, "fate", &video.blocks)?;
     let help = "How often a picture became larger or smaller.";
-    count(registry, "weir_picture_rung_changes_total", help, pictures.rung_changes)?;
+    count(registry, "weir_picture_rung_changes_total", help, video.rung_changes)?;
     let help = "Key frames asked of cameras.";
-    count(registry, "weir_picture_keys_asked_total", help, pictures.keys_asked)
+    count(registry, "weir_picture_keys_asked_total", help, video.keys_asked)
 }
 
 pub(crate) fn gauge(

@@ -58,7 +58,7 @@ pub struct Reading {
     pub sounds: SoundsReading,
     /// `None`: this node has no telephony.
     pub media: Option<MediaReading>,
-    pub pictures: VideoReading,
+    pub video: VideoReading,
     /// Threads of sound and pictures that failed, by what they did.
     pub deaths: Vec<Counted>,
     pub condition: ConditionReading,
@@ -86,7 +86,7 @@ pub fn render(reading: &Reading) -> Result<String, prometheus::Error> {
     proposals(&registry, reading)?;
     links(&registry, &reading.peers)?;
     media::sounds(&registry, reading.sounds)?;
-    media::pictures(&registry, &reading.pictures)?;
+    media::video(&registry, &reading.video)?;
     media::deaths(&registry, &reading.deaths)?;
     condition::condition(&registry, &reading.condition)?;
     records::records(&registry, &reading.records)?;

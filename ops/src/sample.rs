@@ -29,7 +29,7 @@ pub fn sample_reading() -> Reading {
         age_seconds: Some(0.0),
         uplink_budget: Some((2, 1)),
         media: Some(media()),
-        pictures: VideoReading {
+        video: VideoReading {
             datagrams: series(),
             bytes: series(),
             blocks: series(),

@@ -17,7 +17,8 @@ impl Browser {
     pub(crate) async fn sign_in(
         to: SocketAddr,
         certificate: &Path,
-        (person, password): (&str, &str),
+        person: &str,
+        password: &str,
     ) -> Result<Self> {
         let mut browser = weir_tests::browser::Browser::open(to, certificate)?;
         browser.sign_in(person, password).await?;

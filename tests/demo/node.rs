@@ -128,7 +128,7 @@ impl Node {
     /// Signs a person in over HTTPS, as a browser does.
     pub(crate) async fn sign_in(&self, person: &str, password: &str) -> Result<Browser> {
         let certificate = self.data.join("https/cert.pem");
-        Browser::sign_in(self.place.at(HTTPS), &certificate, (person, password)).await
+        Browser::sign_in(self.place.at(HTTPS), &certificate, person, password).await
     }
 
     /// Its dish is emulated from its next start on.

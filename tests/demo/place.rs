@@ -88,20 +88,20 @@ pub(crate) struct Zone {
     pub(crate) profile: &'static str,
 }
 
-const fn zone(id: &'static str, node: usize, (first, count): (u16, u16)) -> Zone {
+const fn zone(id: &'static str, node: usize, first: u16, count: u16) -> Zone {
     let profile = if node == R4 { "column" } else { "horn-rtcp" };
     Zone { id, node, first, count, profile }
 }
 
 /// Every zone of a site that has a node here.
 pub(crate) const ZONES: [Zone; 7] = [
-    zone("5401", R3, (5411, 4)),
-    zone("5402", R3, (5431, 4)),
-    zone("5403", R3, (5451, 9)),
-    zone("6401", R4, (6411, 4)),
-    zone("6403", R4, (6451, 6)),
-    zone("7401", R5, (7411, 2)),
-    zone("7403", R5, (7451, 5)),
+    zone("5401", R3, 5411, 4),
+    zone("5402", R3, 5431, 4),
+    zone("5403", R3, 5451, 9),
+    zone("6401", R4, 6411, 4),
+    zone("6403", R4, 6451, 6),
+    zone("7401", R5, 7411, 2),
+    zone("7403", R5, 7451, 5),
 ];
 
 impl Zone {

@@ -25,18 +25,20 @@ pub(crate) struct Site {
 }
 
 const fn ground(
-    (node, id): (&'static str, &'static str),
+    node: &'static str,
+    id: &'static str,
     prefix: u8,
     role: &'static str,
-    (delay_ms, kbps): (u32, u32),
+    delay_ms: u32,
+    kbps: u32,
 ) -> Site {
     Site { node, id, prefix, role, satellite: false, delay_ms, kbps }
 }
 
-pub(crate) const HQ: Site = ground(("hq1", "HQ"), 1, "voter", (1, 100_000));
-pub(crate) const RC: Site = ground(("rc1", "RC"), 2, "voter", (1, 100_000));
-pub(crate) const R3: Site = ground(("r3", "R3"), 5, "voter", (6, 16_000));
-pub(crate) const R1: Site = ground(("r1", "R1"), 3, "learner", (3, 100_000));
+pub(crate) const HQ: Site = ground("hq1", "HQ", 1, "voter", 1, 100_000);
+pub(crate) const RC: Site = ground("rc1", "RC", 2, "voter", 1, 100_000);
+pub(crate) const R3: Site = ground("r3", "R3", 5, "voter", 6, 16_000);
+pub(crate) const R1: Site = ground("r1", "R1", 3, "learner", 3, 100_000);
 pub(crate) const R5: Site = Site {
     node: "r5",
     id: "R5",

@@ -54,7 +54,7 @@ impl Cast {
         // Their mobiles ring beside their desks, and stay in their pockets: whichever
         // is answered first is the one that is in the conference.
         let trunk = night.trunk(TRUNK_R3, &[Does::NeverAnswers {}])?;
-        let r3 = night.gather(&R3, "duty", (&duty, &[trunk]), &tones()).await?;
+        let r3 = night.gather(&R3, "duty", &duty, &[trunk], &tones()).await?;
         let mut dispatchers = Vec::new();
         for (_, number, hz) in DISPATCHERS {
             let deaf = night.breaks("absent-member") && number == DISPATCHERS[1].1;
@@ -62,12 +62,12 @@ impl Cast {
             let person = night.person(number, &[does])?;
             dispatchers.push(person.with_lines(2).speaking(hz));
         }
-        let rc = night.gather(&RC, "dispatch", (&dispatchers, &[]), &tones()).await?;
+        let rc = night.gather(&RC, "dispatch", &dispatchers, &[], &tones()).await?;
         let heads = async |site: Site, number: &str| {
             let away = night.breaks("absent-heads");
             let does = if away { Does::NeverAnswers {} } else { presses.clone() };
             let trunk = night.trunk(number, &[does])?;
-            night.gather(&site, "heads", (&[], &[trunk]), &[]).await
+            night.gather(&site, "heads", &[], &[trunk], &[]).await
         };
         let r5 = heads(R5, TRUNK_R5).await?;
         let r1 = if night.quick { None } else { Some(heads(R1, TRUNK_R1).await?) };
@@ -80,7 +80,8 @@ pub(crate) async fn talk(
     night: &Night,
     name: &str,
     speakers: [Speaker; 2],
-    (from, to): (Site, Site),
+    from: Site,
+    to: Site,
 ) -> Result<Pair> {
     let [(_, caller, caller_hz), (_, callee, callee_hz)] = speakers;
     let answers = Does::Answers { after_ms: 200, stays_ms: None };
@@ -93,18 +94,12 @@ pub(crate) async fn talk(
     } else {
         Some(
             night
-                .gather(
-                    &to,
-                    &format!("{name}-called"),
-                    (std::slice::from_ref(&called), &[]),
-                    &tones,
-                )
+                .gather(&to, &format!("{name}-called"), std::slice::from_ref(&called), &[], &tones)
                 .await?,
         )
     };
     let people = if from == to { vec![called, calls] } else { vec![calls] };
-    let caller_there =
-        night.gather(&from, &format!("{name}-calls"), (&people, &[]), &tones).await?;
+    let caller_there = night.gather(&from, &format!("{name}-calls"), &people, &[], &tones).await?;
     let pair = Pair { speakers, caller: caller_there, callee: callee_there };
     made(&pair.caller, caller, "is answered", PATIENCE, |call| call.answered_ms.is_some()).await?;
     all_hear(&pair.people(), "both hear each other", PATIENCE, &each_other(&speakers)).await?;
@@ -113,21 +108,21 @@ pub(crate) async fn talk(
 
 /// Two at R5 begin to talk.
 pub(crate) async fn local_call(night: &Night, name: &str) -> Result<Pair> {
-    talk(night, name, LOCAL, (R5, R5)).await
+    talk(night, name, LOCAL, R5, R5).await
 }
 
 /// Two at R1, where nothing falls, begin to talk.
 pub(crate) async fn call_elsewhere(night: &Night, name: &str) -> Result<Pair> {
-    talk(night, name, ELSEWHERE, (R1, R1)).await
+    talk(night, name, ELSEWHERE, R1, R1).await
 }
 
 /// Somebody at a centre and R5 begin to talk over the satellite.
 pub(crate) async fn call_over_the_dish(night: &Night, name: &str, at: &Site) -> Result<Pair> {
     let speakers = OVER_DISH.iter().find(|(site, _)| site == at).context("nobody there")?.1;
-    talk(night, name, speakers, (*at, R5)).await
+    talk(night, name, speakers, *at, R5).await
 }
 
 /// The region and R3 begin to talk.
 pub(crate) async fn call_on_the_ground(night: &Night, name: &str) -> Result<Pair> {
-    talk(night, name, STANDING, (RC, R3)).await
+    talk(night, name, STANDING, RC, R3).await
 }

@@ -54,7 +54,8 @@ pub(crate) async fn all_hear(
 pub(crate) fn longest_gap(
     people: &[&People],
     expected: &BTreeMap<String, BTreeSet<u32>>,
-    (from_ms, to_ms): (u64, u64),
+    from_ms: u64,
+    to_ms: u64,
 ) -> Result<u64> {
     let talks = talks(people)?;
     let mut longest = 0;
@@ -101,7 +102,7 @@ pub(crate) async fn went_on(
     let expected = each_other(speakers);
     let hear = all_hear(people, "they still hear each other", PATIENCE, &expected).await;
     if told.seen(hear, name, |()| "they still hear each other".to_owned()).is_some() {
-        let gap = longest_gap(people, &expected, (from_ms, to_ms))?;
+        let gap = longest_gap(people, &expected, from_ms, to_ms)?;
         let seconds = (to_ms - from_ms) / 1_000;
         let figure = format!("longest gap {gap} ms in {seconds} s (asked {GAP_MS})");
         told.timing(gap <= GAP_MS, &format!("{name} without a gap"), figure);

@@ -333,7 +333,8 @@ impl Night {
         &self,
         site: &Site,
         name: &str,
-        (people, trunks): (&[Person], &[Trunk]),
+        people: &[Person],
+        trunks: &[Trunk],
         tones: &[u32],
     ) -> Result<People> {
         let folder = self.folder(&format!("{}-{name}", site.node));

@@ -37,7 +37,7 @@ async fn look(
     over: &AtomicBool,
 ) -> Result<()> {
     let at = site.ports().https;
-    let browser = Browser::sign_in(at, &certificate, (COMMANDER, password)).await?;
+    let browser = Browser::sign_in(at, &certificate, COMMANDER, password).await?;
     let mut ticks = tokio::time::interval(EVERY);
     while !over.load(Ordering::Relaxed) {
         ticks.tick().await;

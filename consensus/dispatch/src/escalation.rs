@@ -308,7 +308,7 @@ mod tests {
     }
 
     impl Night {
-        fn write(&mut self, id: RecordId, (site, second): (&str, u64), event: AlarmEvent) {
+        fn write(&mut self, id: RecordId, site: &str, second: u64, event: AlarmEvent) {
             if self.alarms.iter().all(|(known, _)| *known != id) {
                 self.alarms.push((id, Alarm::default()));
             }
@@ -329,7 +329,8 @@ mod tests {
             };
             self.write(
                 RecordId([nth; 16]),
-                ("R3", second),
+                "R3",
+                second,
                 AlarmEvent::Raised { kind: "reading".into(), cause },
             );
         }
@@ -363,7 +364,8 @@ mod tests {
                 for alarm in alarms {
                     self.write(
                         alarm,
-                        (site, second),
+                        site,
+                        second,
                         AlarmEvent::Escalated { stage, run: Some(run) },
                     );
                 }
@@ -403,7 +405,7 @@ mod tests {
         let day = unanswered(&mut night, "R3", 10..1_440);
         assert!(day.windows(2).all(|pair| pair[1].0 - pair[0].0 <= 10), "{day:?}");
         assert!(day.last().unwrap().0 >= 1_430 && day.len() < 300, "{day:?}");
-        night.write(RecordId([1; 16]), ("R3", 86_400), AlarmEvent::Cleared);
+        night.write(RecordId([1; 16]), "R3", 86_400, AlarmEvent::Cleared);
         assert_eq!(unanswered(&mut night, "R3", 1_440..1_500), []);
     }
 
@@ -429,7 +431,7 @@ mod tests {
         let mut night = Night::default();
         let cause = AlarmCause { station: "s".parse().ok(), ..AlarmCause::default() };
         let raised = AlarmEvent::Raised { kind: "station_silent".into(), cause };
-        night.write(RecordId([1; 16]), ("HQ", 0), raised);
+        night.write(RecordId([1; 16]), "HQ", 0, raised);
         assert_eq!(night.orders("HQ", 60), [(AlarmStage::Call(0), 1)]);
     }
 
@@ -442,7 +444,7 @@ mod tests {
             let heard = night.alarms.iter().filter(|(_, alarm)| was_spoken(&night.said, alarm));
             let heard: Vec<u8> = heard.map(|(id, _)| id.0[0]).collect();
             for nth in &heard {
-                night.write(RecordId([*nth; 16]), ("R3", second), AlarmEvent::Acknowledged);
+                night.write(RecordId([*nth; 16]), "R3", second, AlarmEvent::Acknowledged);
             }
             night.running.clear();
             heard
@@ -472,14 +474,10 @@ mod tests {
     fn a_shelved_alarm_rings_again_after_its_end_and_an_acknowledged_one_never() {
         let mut night = Night::default();
         night.raise(1, 0, Level::Yellow, None);
-        night.write(
-            RecordId([1; 16]),
-            ("R3", 10),
-            AlarmEvent::Shelved { until: WallMs(7_200_000) },
-        );
+        night.write(RecordId([1; 16]), "R3", 10, AlarmEvent::Shelved { until: WallMs(7_200_000) });
         assert_eq!(night.orders("R3", 7_199), []);
         assert_eq!(night.orders("R3", 7_260), [(AlarmStage::Call(0), 1)]);
-        night.write(RecordId([1; 16]), ("HQ", 7_270), AlarmEvent::Acknowledged);
+        night.write(RecordId([1; 16]), "HQ", 7_270, AlarmEvent::Acknowledged);
         assert_eq!(night.orders("R3", 9_000), []);
     }
 }

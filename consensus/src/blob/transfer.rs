@@ -93,7 +93,8 @@ impl<N: BlobName> FetchClaim<N> {
     /// When a piece does not come, there is no room, the disk fails, or the hash is another.
     pub async fn fetch<F: Future<Output = Option<Vec<u8>>>>(
         &self,
-        (hash, bytes): (Hash, u64),
+        hash: Hash,
+        bytes: u64,
         piece_bytes: usize,
         piece: impl Fn(u64) -> F,
     ) -> Result<(), BlobError> {

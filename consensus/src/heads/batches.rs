@@ -77,7 +77,7 @@ impl<R: Runtime, D: Disk, T: Transport> Consensus<R, D, T> {
             return self.propose_head(head).await;
         }
         let Some(leadership) = self.leadership() else { return };
-        if reports.is_due(self.0.started.elapsed(), (&head, known), leadership)
+        if reports.is_due(self.0.started.elapsed(), &head, known, leadership)
             && self.is_taken(leadership.leader, head).await
         {
             reports.taken();

@@ -34,7 +34,8 @@ impl HeadReports {
     pub(crate) fn is_due(
         &mut self,
         now: Duration,
-        (head, agreed): (&Head, Option<&Head>),
+        head: &Head,
+        agreed: Option<&Head>,
         leader: Leadership,
     ) -> bool {
         let is_missing = |head: &Head| agreed.is_none_or(|agreed| is_further(head, agreed));

@@ -111,7 +111,7 @@ impl Play {
                 FactId { node: *node, incarnation: Incarnation(site.incarnation), seq: site.facts };
             let head = Head { id, hash: Hash::of(&[&site.facts.to_be_bytes()]) };
             let known = self.state.heads.get(node);
-            if site.reports.is_due(now, (&head, known), self.leadership) {
+            if site.reports.is_due(now, &head, known, self.leadership) {
                 self.reports += 1;
                 self.queue.put(head);
                 site.reports.taken();

@@ -93,7 +93,7 @@ impl LiveValues {
         scope: LiveScope,
         ttl: Option<Duration>,
     ) -> Result<(), LiveError> {
-        self.state().own.put(self.now_ms(), (key, bytes), scope, ttl.map(ms))?;
+        self.state().own.put(self.now_ms(), key, bytes, scope, ttl.map(ms))?;
         self.0.own_changes.send_replace(());
         Ok(())
     }

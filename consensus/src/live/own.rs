@@ -41,7 +41,8 @@ impl OwnValues {
     pub(super) fn put(
         &mut self,
         now_ms: u64,
-        (key, bytes): (&str, &[u8]),
+        key: &str,
+        bytes: &[u8],
         scope: LiveScope,
         ttl_ms: Option<u64>,
     ) -> Result<(), LiveError> {

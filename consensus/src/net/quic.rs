@@ -15,7 +15,7 @@ use super::transport::{MessageClass, Pipe, SendError, Transport};
 #[derive(Clone)]
 pub struct QuicTransport {
     link: Link,
-    pumps: TaskTracker,
+    tasks: TaskTracker,
     is_satellite: Arc<dyn Fn(NodeId) -> bool + Send + Sync>,
 }
 
@@ -36,22 +36,22 @@ fn send_error(error: CallError) -> SendError {
 }
 
 impl QuicTransport {
-    /// The pumps between streams and pipes are tracked in `pumps`; they end
+    /// The tasks that copy between streams and pipes are tracked in `tasks`; they end
     /// with their stream.
     pub fn new(
         link: Link,
-        pumps: TaskTracker,
+        tasks: TaskTracker,
         is_satellite: Arc<dyn Fn(NodeId) -> bool + Send + Sync>,
     ) -> Self {
-        Self { link, pumps, is_satellite }
+        Self { link, tasks, is_satellite }
     }
 
     /// A pipe over a stream, whichever side opened it.
-    pub fn pipe(pumps: &TaskTracker, stream: FrameStream) -> Pipe {
+    pub fn pipe(tasks: &TaskTracker, stream: FrameStream) -> Pipe {
         let (here, there) = Pipe::pair();
         let (mut sender, mut receiver) = stream.split();
         let Pipe { outgoing, mut incoming } = there;
-        pumps.spawn(async move {
+        tasks.spawn(async move {
             while let Some(frame) = incoming.recv().await {
                 if sender.send(frame).await.is_err() {
                     return;
@@ -60,7 +60,7 @@ impl QuicTransport {
             // The peer may have gone first; then there is nothing to finish.
             let _ = sender.finish().await;
         });
-        pumps.spawn(async move {
+        tasks.spawn(async move {
             loop {
                 // Whoever held the pipe may drop it while nothing arrives.
                 let frame = tokio::select! {
@@ -98,7 +98,7 @@ impl Transport for QuicTransport {
     ) -> Result<Pipe, SendError> {
         let (class, urgency) = class(lane);
         let opened = self.link.open(to, class, urgency, first, timeout).await;
-        Ok(Self::pipe(&self.pumps, opened.map_err(send_error)?))
+        Ok(Self::pipe(&self.tasks, opened.map_err(send_error)?))
     }
 
     fn is_satellite(&self, to: NodeId) -> bool {

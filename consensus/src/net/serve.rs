@@ -107,7 +107,7 @@ impl<R: Runtime, D: Disk> Server<R, D> {
         match codec::decode::<Opening>(first) {
             Ok(Opening::Append) => self.append_pipe(from, pipe).await,
             Ok(Opening::Snapshot { vote, head, bytes, chunks }) => {
-                self.snapshot_pipe(from, pipe, vote, head, (bytes, chunks)).await;
+                self.snapshot_pipe(from, pipe, vote, head, bytes, chunks).await;
             }
             Err(error) => tracing::warn!(%from, %error, "a pipe was refused"),
         }
@@ -137,7 +137,8 @@ impl<R: Runtime, D: Disk> Server<R, D> {
         mut pipe: Pipe,
         vote: Ballot,
         head: SnapshotHead,
-        (bytes, chunks): (u64, Vec<Hash>),
+        bytes: u64,
+        chunks: Vec<Hash>,
     ) {
         let outcome = match speaks_for_itself(from, vote) {
             Ok(()) => self.receive(&mut pipe, vote, head, bytes, &chunks).await,

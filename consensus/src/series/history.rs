@@ -77,9 +77,11 @@ impl<D: Disk> SeriesStore<D> {
     /// When the disk fails, or the day is full.
     pub async fn restore_day(
         &self,
-        (station, day): (&StationId, Day),
+        station: &StationId,
+        day: Day,
         block: &ReadingBlock,
-        (node, seals): (NodeId, bool),
+        node: NodeId,
+        seals: bool,
     ) -> io::Result<bool> {
         let (mut state, mut batch) = (self.state.lock().await, Batch::default());
         let mut series = self.stored_series(station, day.plus(-1)..=day.plus(1)).await?;
@@ -88,7 +90,7 @@ impl<D: Disk> SeriesStore<D> {
             return Ok(false);
         }
         let arrival = Arrival { from: Some(node), seals };
-        self.stage_day((&mut state, &mut batch), (station, day), &series, &arrival).await?;
+        self.stage_day(&mut state, &mut batch, station, day, &series, &arrival).await?;
         let change = state.position.change;
         if ReadingBlock::new(series.all().iter().filter(|one| Day::of(one.at) == day)) == *block {
             batch.put(Family::Journal, keys::origin(node, change), []);

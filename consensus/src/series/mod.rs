@@ -217,7 +217,7 @@ impl<D: Disk> SeriesStore<D> {
             let new: Vec<Reading> = room.filter_map(|one| take(&mut series, one)).collect();
             if !new.is_empty() {
                 let mut batch = Batch::default();
-                self.stage_day((&mut state, &mut batch), (station, day), &series, arrival).await?;
+                self.stage_day(&mut state, &mut batch, station, day, &series, arrival).await?;
                 self.write_staged(&mut state, batch).await?;
                 let change = state.position.change;
                 state.note(change, station, &new, arrival.from);
@@ -230,8 +230,10 @@ impl<D: Disk> SeriesStore<D> {
 
     async fn stage_day(
         &self,
-        (state, batch): (&mut StoreState, &mut Batch),
-        (station, day): (&StationId, Day),
+        state: &mut StoreState,
+        batch: &mut Batch,
+        station: &StationId,
+        day: Day,
         series: &Series,
         arrival: &Arrival,
     ) -> io::Result<()> {

@@ -132,7 +132,7 @@ async fn a_new_disk_gets_all_days_the_newest_first_and_sends_none_back() {
         let reply = centre.history(&HistoryRequest { station: station(), before }).await.unwrap();
         let Some((oldest, _)) = reply.days.last() else { break };
         for (day, block) in &reply.days {
-            assert!(site.restore_day((&station(), *day), block, (NodeId(1), false)).await.unwrap());
+            assert!(site.restore_day(&station(), *day, block, NodeId(1), false).await.unwrap());
             days.push(*day);
         }
         site.save_history_before(&station(), *oldest).await.unwrap();

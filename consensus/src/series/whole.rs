@@ -109,8 +109,7 @@ impl<D: Disk> SeriesStore<D> {
                 let new: Vec<Reading> =
                     readings.into_iter().filter_map(|one| series.merge(one)).collect();
                 if !new.is_empty() {
-                    self.stage_day((&mut state, &mut batch), (station, day), &series, &arrival)
-                        .await?;
+                    self.stage_day(&mut state, &mut batch, station, day, &series, &arrival).await?;
                     changes.push((state.position.change, station, day, new));
                 }
             }

@@ -104,7 +104,7 @@ impl<D: Disk> Journal<D> {
         let mut told = Batch::default();
         told.delete(Family::Journal, ANEW);
         if before == 0 {
-            Replacement::begin(&journal.disk, (writer.node, writer.at), &mut told).await?;
+            Replacement::begin(&journal.disk, writer.node, writer.at, &mut told).await?;
         }
         journal.disk.write(told).await?;
         facts.extend(written.into_iter().map(|one| one.fact));

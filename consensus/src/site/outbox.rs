@@ -177,7 +177,7 @@ impl<D: Disk, T: Transport> Outbox<D, T> {
             tokio::select! {
                 biased;
                 () = outbox.stop.cancelled() => {}
-                () = outbox.deliver(&intent, signed, (&tell, &halt, &judged_here)) => {}
+                () = outbox.deliver(&intent, signed, &tell, &halt, &judged_here) => {}
             }
         }));
         Ok(delivery)
@@ -187,11 +187,9 @@ impl<D: Disk, T: Transport> Outbox<D, T> {
         &self,
         intent: &Intent,
         signed: SignedIntent,
-        (tell, halt, judged_here): (
-            &watch::Sender<Delivery>,
-            &CancellationToken,
-            &OnceLock<WallMs>,
-        ),
+        tell: &watch::Sender<Delivery>,
+        halt: &CancellationToken,
+        judged_here: &OnceLock<WallMs>,
     ) {
         let mut perhaps = false;
         while !halt.is_cancelled() {

@@ -34,7 +34,8 @@ impl Replacement {
     /// Adds the row of a node whose journal begins now to `batch`.
     pub(super) async fn begin<D: Disk>(
         disk: &D,
-        (node, began): (NodeId, WallMs),
+        node: NodeId,
+        began: WallMs,
         batch: &mut Batch,
     ) -> io::Result<()> {
         let is_intact = disk.get(Family::Meta, SURVIVOR_ROW.to_vec()).await?.is_some();

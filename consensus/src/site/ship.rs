@@ -129,7 +129,8 @@ impl<D: Disk> Site<D> {
                         me,
                         (id, site),
                         transport.clone(),
-                        (most, token.clone()),
+                        most,
+                        token.clone(),
                     );
                     // Owned by its token, which ends with the destination.
                     drop(R::spawn(shipping));
@@ -149,7 +150,8 @@ impl<D: Disk> Site<D> {
         me: NodeId,
         to: (NodeId, SiteId),
         transport: T,
-        (most, stop): (Duration, CancellationToken),
+        most: Duration,
+        stop: CancellationToken,
     ) {
         let (mut wait, mut class, mut bulk_works) = (SHIP_RETRY_DELAY, MessageClass::Control, true);
         loop {
@@ -157,7 +159,7 @@ impl<D: Disk> Site<D> {
             tokio::select! {
                 biased;
                 () = stop.cancelled() => return,
-                ended = self.session(me, &to, &transport, (class, bulk_works)) => {
+                ended = self.session(me, &to, &transport, class, bulk_works) => {
                     if let Err(why) = ended {
                         tracing::debug!(to = %to.0, %why, "a shipping session ended");
                         if let Ended::ChangeClass(other) = why {
@@ -186,7 +188,8 @@ impl<D: Disk> Site<D> {
         me: NodeId,
         (to, site): &(NodeId, SiteId),
         transport: &T,
-        (class, bulk_works): (MessageClass, bool),
+        class: MessageClass,
+        bulk_works: bool,
     ) -> Result<(), Ended> {
         let mut view = self.view();
         let opening = ShipOpening { head: view.borrow().head.clone() };

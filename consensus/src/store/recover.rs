@@ -88,7 +88,7 @@ pub async fn recover<D: Disk>(
     let term = apply_all(&mut machine, &mut log).await?;
     let last = machine.applied.as_ref().map_or(0, |id| id.index());
     let damaged = disk.get(Family::Meta, DAMAGED.to_vec()).await?.is_some();
-    let recovery = judge(&machine, me, keep, (last, damaged))?;
+    let recovery = judge(&machine, me, keep, last, damaged)?;
     if let Some(whole) = recovery.stay.iter().find(|one| damaged && one.id != me) {
         return Err(RecoverError::Damaged(whole.name.to_string()));
     }
@@ -147,7 +147,8 @@ fn judge<D: Disk>(
     machine: &Machine<D>,
     me: NodeId,
     keep: &[String],
-    (last, damaged): (u64, bool),
+    last: u64,
+    damaged: bool,
 ) -> Result<Recovery, RecoverError> {
     let members = &machine.state.members;
     let voters: Vec<&Member> =

@@ -42,8 +42,12 @@ impl ConferenceTask {
         let offer = match read_offer(&offer) {
             Ok(offer) => offer,
             Err(error) => {
-                let why = (error.code(), &*error.to_string());
-                self.conferences.report_refused(&from, &self.about.number, why);
+                self.conferences.report_refused(
+                    &from,
+                    &self.about.number,
+                    error.code(),
+                    &error.to_string(),
+                );
                 call.refuse_media(error).await;
                 return None;
             }
@@ -52,7 +56,7 @@ impl ConferenceTask {
             Ok(place) => place,
             Err(error) => {
                 let reason = error.to_string();
-                self.conferences.report_refused(&from, &self.about.number, (503, &reason));
+                self.conferences.report_refused(&from, &self.about.number, 503, &reason);
                 call.refuse(503, &reason).await;
                 return None;
             }
@@ -100,7 +104,7 @@ impl ConferenceTask {
         self.leg_members.remove(&leg);
         if let Some(leg) = self.legs.remove(leg) {
             let reason = self.why_not(code, &leg.number);
-            self.conferences.report_refused(&leg.number, &self.about.number, (code, reason));
+            self.conferences.report_refused(&leg.number, &self.about.number, code, reason);
             leg.call.refuse(code, reason).await;
         }
     }

@@ -214,13 +214,13 @@ impl SiteConferences {
             None => (message, self.no_such_room(&number)),
         };
         if let ConferenceMessage::CallIn(incoming) = message {
-            self.report_refused(&incoming.from, &number, (code, &reason));
+            self.report_refused(&incoming.from, &number, code, &reason);
             incoming.leg.refuse(code, &reason).await;
         }
     }
 
     /// Whoever keeps an eye on the site's telephones hears of it.
-    pub(super) fn report_refused(&self, from: &str, room: &str, (code, reason): (u16, &str)) {
+    pub(super) fn report_refused(&self, from: &str, room: &str, code: u16, reason: &str) {
         tracing::info!(from, room, code, why = reason, "not let into a room");
         let (from, dialled, reason) = (from.into(), room.into(), reason.into());
         let _full =

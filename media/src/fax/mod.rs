@@ -86,7 +86,8 @@ impl FaxCalls {
     pub async fn receive(
         &self,
         incoming: IncomingFax,
-        (worker, allows_t38): (&mut FaxWorker, bool),
+        worker: &mut FaxWorker,
+        allows_t38: bool,
         stop: &CancellationToken,
     ) -> FaxCallEnd {
         let IncomingFax { offer, leg, .. } = incoming;

@@ -124,7 +124,7 @@ impl<P: SpeakerPhones> Driver<P> {
         let (call_events, events) = mpsc::channel(CALLS_MAX);
         // Two for each call, so that none is ever dropped.
         let (player_events, played) = mpsc::channel(CALLS_MAX * 2);
-        let (status, pictures) = watch::channel(Arc::default());
+        let (status, statuses) = watch::channel(Arc::default());
         let driver = Self {
             phones,
             ports,
@@ -145,7 +145,7 @@ impl<P: SpeakerPhones> Driver<P> {
             player_events,
             status,
         };
-        Ok((driver, pictures))
+        Ok((driver, statuses))
     }
 
     pub(super) async fn run(

@@ -154,7 +154,9 @@ impl TalkThread {
 
     pub fn set_terminal(
         &self,
-        (id, number, kind): (TerminalId, String, TerminalKind),
+        id: TerminalId,
+        number: String,
+        kind: TerminalKind,
         memberships: Vec<Membership>,
     ) {
         self.0.commands.push_always(move |worker| {

@@ -96,7 +96,8 @@ impl TalkThread {
     /// When he did not answer, or said nothing.
     pub async fn ring_speaker(
         &self,
-        (order, conversation): (&TalkDial, ConversationId),
+        order: &TalkDial,
+        conversation: ConversationId,
         prompt: &[Clip],
         hang_up: CancellationToken,
     ) -> Result<LiveFeed, LiveSpeakerFailure> {

@@ -385,7 +385,7 @@ impl Director {
     pub(super) fn stats(&self) -> VideoStats {
         let number = |count: usize| u64::try_from(count).unwrap_or(u64::MAX);
         let mut stats = VideoStats {
-            pictures: number(self.feeds.len()),
+            feeds: number(self.feeds.len()),
             streams_out: number(self.outlets().count()),
             ..self.out.stats
         };

@@ -6,7 +6,7 @@ use weir_media_rules::video::ReceiverCounters;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct VideoStats {
     /// Cameras that are watched here or sent on, now.
-    pub pictures: u64,
+    pub feeds: u64,
     /// Views of cameras that are open at this node's site, now.
     pub cameras: u64,
     pub streams_in: u64,

@@ -173,7 +173,8 @@ pub async fn send(
     headers: &HeaderMap,
     home: SiteId,
     what: (IntentBody, Mode, Priority),
-    (window_ms, attempt): (u64, u16),
+    window_ms: u64,
+    attempt: u16,
 ) -> Result<Json<SentIntent>, Problem> {
     let (body, mode, priority) = what;
     if core.consensus.view().borrow().state.level() < body.level() {

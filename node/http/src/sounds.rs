@@ -72,8 +72,14 @@ pub(crate) async fn prepare(
         let is_recorded = matches!(before.get(&of), Some(Source::Recording { .. }));
         match making::make(&core.sounds, &source, &codecs).await {
             Ok(one) => {
-                let voice = (&source, Voice::Standard);
-                made.extend(renderings::entries(&agreed, voice, &one, count, serves));
+                made.extend(renderings::entries(
+                    &agreed,
+                    &source,
+                    Voice::Standard,
+                    &one,
+                    count,
+                    serves,
+                ));
             }
             // Its recording is lost too, or lies elsewhere; or what an older version spoke plays
             // on. That must keep nobody from changing the rest of the directory.

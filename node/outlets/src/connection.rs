@@ -99,7 +99,8 @@ impl ServerCertVerifier for PinOrChain {
 impl Host {
     /// `authorities`: PEM, trusted in place of the machine's.
     pub(crate) fn new(
-        (name, port): (&str, u16),
+        name: &str,
+        port: u16,
         is_secure: bool,
         authorities: Option<&str>,
     ) -> Result<Self, OutletError> {
@@ -142,7 +143,7 @@ mod tests {
         let key = PrivateKeyDer::try_from(key.serialize_der()).unwrap();
         let server = server.with_single_cert(vec![shown.der().clone()], key).unwrap();
         let (near, far) = tokio::io::duplex(1 << 16);
-        let host = Host::new(("mail.test", 465), true, Some(ca)).unwrap();
+        let host = Host::new("mail.test", 465, true, Some(ca)).unwrap();
         let accept = tokio_rustls::TlsAcceptor::from(Arc::new(server)).accept(far);
         tokio::join!(host.secure(Box::new(near)), accept).0.is_ok()
     }
@@ -165,6 +166,6 @@ mod tests {
 
     #[test]
     fn an_ipv6_address_loses_the_brackets_of_its_url() {
-        assert_eq!(Host::new(("[::1]", 80), false, None).unwrap().name, "::1");
+        assert_eq!(Host::new("[::1]", 80, false, None).unwrap().name, "::1");
     }
 }

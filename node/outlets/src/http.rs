@@ -95,7 +95,7 @@ impl HttpEndpoint {
         let url: Uri = url.parse().map_err(|_| OutletError::Url)?;
         let is_secure = url.scheme_str() == Some("https");
         let port = url.port_u16().unwrap_or(if is_secure { 443 } else { 80 });
-        let host = Host::new((url.host().ok_or(OutletError::Url)?, port), is_secure, authorities)?;
+        let host = Host::new(url.host().ok_or(OutletError::Url)?, port, is_secure, authorities)?;
         Ok(Self { url, host })
     }
 

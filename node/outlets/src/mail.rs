@@ -147,8 +147,7 @@ impl MailServer {
     /// When the sender or the certificates cannot be used.
     pub fn new(settings: MailSettings) -> Result<Self, OutletError> {
         let MailSettings { host, port, security, authorities, from, login } = settings;
-        let host =
-            Host::new((&host, port), security != MailSecurity::None, authorities.as_deref())?;
+        let host = Host::new(&host, port, security != MailSecurity::None, authorities.as_deref())?;
         let from = from.parse().map_err(|_| OutletError::Sender)?;
         Ok(Self { host, security, from, login, pace: Pace::new(Duration::ZERO, LOGIN_RETRY_DELAY) })
     }

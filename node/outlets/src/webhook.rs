@@ -25,12 +25,7 @@ impl Webhook {
         Ok(Self { endpoint, key, secrets })
     }
 
-    pub async fn send(
-        &self,
-        id: &str,
-        (content_type, body): (&str, &str),
-        now_s: u64,
-    ) -> SendOutcome {
+    pub async fn send(&self, id: &str, content_type: &str, body: &str, now_s: u64) -> SendOutcome {
         let mut request = self.endpoint.post("", content_type);
         request = request.header("webhook-id", id).header("webhook-timestamp", now_s);
         if let Some(key) = &self.key {

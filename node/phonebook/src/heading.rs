@@ -207,7 +207,7 @@ fn ask(place: String, title: &str, cells: &[&str], report: &mut Report<'_>) -> O
             "What is the column “{title}”, with “{example}” in it? Without an answer it is left out"
         ),
     );
-    let chosen = report.choose(place, text, (&CHOICES.map(|(offer, _)| offer), suggestion))?;
+    let chosen = report.choose(place, text, &CHOICES.map(|(offer, _)| offer), suggestion)?;
     CHOICES.iter().find(|((value, ..), _)| *value == chosen).map(|(_, column)| *column)
 }
 

@@ -128,7 +128,7 @@ impl Table<'_, '_> {
             return Vec::new();
         }
         let role = self.layout.blocks.iter().flatten().find(|(at, _)| *at == column);
-        if is_alone && !self.is_entry((column, at), first, role.map(|(_, role)| *role)) {
+        if is_alone && !self.is_entry(column, at, first, role.map(|(_, role)| *role)) {
             return Vec::new();
         }
         let (blocks, row) = (self.layout.blocks.clone(), self.with_repeats(at, row));
@@ -160,12 +160,7 @@ impl Table<'_, '_> {
     }
 
     /// Whether the only cell of a row is part of somebody's entry; otherwise it may name a unit.
-    fn is_entry(
-        &mut self,
-        (column, row): (usize, usize),
-        cell: &str,
-        role: Option<Column>,
-    ) -> bool {
+    fn is_entry(&mut self, column: usize, row: usize, cell: &str, role: Option<Column>) -> bool {
         let place = place(&self.sheet.name, column, Some(row));
         let unit = if has_number(cell) { name::clean(cell).0 } else { cell.to_owned() };
         match role {
@@ -181,7 +176,7 @@ impl Table<'_, '_> {
                     ),
                 );
                 let offers = [("person", "人名", "A person"), ("unit", "单位", "A unit")];
-                match self.report.choose(format!("{place}/line"), text, (&offers, None)) {
+                match self.report.choose(format!("{place}/line"), text, &offers, None) {
                     Some("person") => return true,
                     answer => self.begin_section(if answer.is_some() { &unit } else { "" }),
                 }
@@ -246,7 +241,7 @@ impl Table<'_, '_> {
         let duties = cells(Column::Duty).flat_map(|cell| cell.split([';', '；', '\n']));
         extend_new(&mut listing.duties, duties.map(label));
         for (column, kind) in numbers {
-            self.numbers(&mut listing, (column, at), cell(column), kind);
+            self.numbers(&mut listing, column, at, cell(column), kind);
         }
         Some(listing)
     }
@@ -266,7 +261,7 @@ impl Table<'_, '_> {
                      Without an answer the row is skipped"
                 ),
             );
-            let answer = self.report.ask(place.to_owned(), (text, None), |_| true);
+            let answer = self.report.ask(place.to_owned(), text, None, |_| true);
             cell = answer.filter(|answer| !answer.trim().is_empty())?.to_owned();
         }
         let (name, aside) = name::clean(&label(&cell));
@@ -281,7 +276,8 @@ impl Table<'_, '_> {
     fn numbers(
         &mut self,
         listing: &mut Listing,
-        (column, row): (usize, usize),
+        column: usize,
+        row: usize,
         cell: &str,
         kind: Kind,
     ) {
@@ -297,7 +293,7 @@ impl Table<'_, '_> {
                 ),
             );
             let is_clear = |answer: &str| read_numbers(answer, kind).doubts.is_empty();
-            match self.report.ask(place.clone(), (text, suggestion(cell, kind)), is_clear) {
+            match self.report.ask(place.clone(), text, suggestion(cell, kind), is_clear) {
                 Some(answer) => numbers = read_numbers(answer, kind),
                 None => listing.lacks_number = true,
             }

@@ -113,7 +113,7 @@ fn merged(rows: Vec<Listing>, report: &mut Report<'_>) -> Vec<Listing> {
                 ),
             );
             let offers = [SAME_PERSON, OTHER_PERSON];
-            let answer = report.choose(format!("{}/row", row.place), text, (&offers, None));
+            let answer = report.choose(format!("{}/row", row.place), text, &offers, None);
             (answer == Some("same")).then_some(colleague)
         });
         let Some(same) = same else {
@@ -172,7 +172,7 @@ fn check_ids(people: &mut [Listing], known: &BTreeMap<String, Listing>, report: 
                     ),
                 );
                 let offers = [SAME_PERSON, OTHER_PERSON];
-                report.choose(format!("{}/id", one.place), text, (&offers, None)) == Some("same")
+                report.choose(format!("{}/id", one.place), text, &offers, None) == Some("same")
             }
             Some(_) | None => true,
         };
@@ -223,7 +223,7 @@ fn identify(people: &mut [Listing], known: &BTreeMap<String, Listing>, report: &
                  Is it the same person? Without an answer one more is added"
             ),
         );
-        let answer = report.choose(format!("{}/person", one.place), text, (&offers, None));
+        let answer = report.choose(format!("{}/person", one.place), text, &offers, None);
         if let Some(at) = namesakes.iter().position(|known| Some(known.id.as_str()) == answer) {
             one.id.clone_from(&namesakes.remove(at).id);
         }
@@ -245,7 +245,7 @@ fn settle_room(one: &mut Listing, known: Option<&Listing>, report: &mut Report<'
         ),
     );
     let offers = [("room", "房间", "A room"), ("person", "个人", "A person"), SKIP];
-    let answer = report.choose(format!("{}/room", one.place), text, (&offers, Some("room")));
+    let answer = report.choose(format!("{}/room", one.place), text, &offers, Some("room"));
     one.room = answer != Some("person");
     answer != Some(SKIP.0)
 }
@@ -301,7 +301,7 @@ fn settle_shared_mobiles(
                 ),
             );
             let offers = [("keep", "保留", "Keep it"), SKIP];
-            let answer = report.choose(format!("{place}/{number}"), text, (&offers, None));
+            let answer = report.choose(format!("{place}/{number}"), text, &offers, None);
             answer.map_or(had.is_none(), |answer| answer == "keep")
         });
     }

@@ -75,7 +75,8 @@ impl<'a> Report<'a> {
         &mut self,
         key: String,
         text: BilingualText,
-        (offers, suggestion): (&[Offer<'_>], Option<&str>),
+        offers: &[Offer<'_>],
+        suggestion: Option<&str>,
     ) -> Option<&'a str> {
         let choice =
             |(value, zh, en): &Offer<'_>| Choice { value: (*value).into(), text: say(*zh, *en) };
@@ -97,7 +98,8 @@ impl<'a> Report<'a> {
     pub(crate) fn ask(
         &mut self,
         key: String,
-        (text, suggestion): (BilingualText, Option<String>),
+        text: BilingualText,
+        suggestion: Option<String>,
         is_good: impl Fn(&str) -> bool,
     ) -> Option<&'a str> {
         let answer = self.answers.get(&key).map(String::as_str).filter(|answer| is_good(answer));

@@ -27,7 +27,7 @@ pub fn pdf(report: &Report, font: &[u8]) -> Result<Vec<u8>, ReportError> {
     let mut writer = Writer { file: Pdf::new(), next_id: Ref::new(1), codes: BTreeMap::new() };
     let [catalog, info, tree, font_id] = writer.ids();
     let pages = layout::pages(report, &font)?;
-    let pages = pages.iter().map(|blocks| writer.page(blocks, tree, (&font, font_id)));
+    let pages = pages.iter().map(|blocks| writer.page(blocks, tree, &font, font_id));
     let pages = pages.collect::<Result<Vec<Ref>, _>>()?;
     writer.embed(&font, font_id)?;
 
@@ -66,7 +66,8 @@ impl Writer {
         &mut self,
         blocks: &[Block<'_>],
         tree: Ref,
-        (face, font): (&Font<'_>, Ref),
+        face: &Font<'_>,
+        font: Ref,
     ) -> Result<Ref, ReportError> {
         let mut content = Content::new();
         let mut pictures = Vec::new();
@@ -84,7 +85,7 @@ impl Writer {
                         Ok((run.iter().all(|one| face.is_raised(*one)), self.encode(run)?))
                     });
                     let runs = runs.collect::<Result<Vec<_>, ReportError>>()?;
-                    show(&mut content, &runs, (left, baseline), *size, *ink);
+                    show(&mut content, &runs, left, baseline, *size, *ink);
                 }
                 Shape::Picture(picture) => {
                     let name = format!("P{}", pictures.len());
@@ -179,7 +180,7 @@ impl Writer {
 }
 
 /// `runs`: codes of letters, and whether they are raised.
-fn show(content: &mut Content, runs: &[(bool, Vec<u8>)], (x, y): (f32, f32), size: f32, ink: Ink) {
+fn show(content: &mut Content, runs: &[(bool, Vec<u8>)], x: f32, y: f32, size: f32, ink: Ink) {
     if ink == Ink::Title {
         let [red, green, blue] = RED;
         content.set_fill_rgb(red, green, blue).set_stroke_rgb(red, green, blue);

@@ -64,7 +64,8 @@ pub enum LineVerdict {
 pub fn judge_line(
     is_urgent: bool,
     in_use: u32,
-    (calls_max, reserved): (u32, Option<u32>),
+    calls_max: u32,
+    reserved: Option<u32>,
 ) -> LineVerdict {
     let for_office = calls_max.saturating_sub(reserved.unwrap_or(calls_max / 4));
     match is_urgent {
@@ -82,13 +83,13 @@ mod tests {
 
     #[test]
     fn office_calls_leave_a_quarter_and_urgent_ones_take_any() {
-        let verdicts = |is_urgent| [5, 6, 8].map(|in_use| judge_line(is_urgent, in_use, (8, None)));
+        let verdicts = |is_urgent| [5, 6, 8].map(|in_use| judge_line(is_urgent, in_use, 8, None));
         assert_eq!(
             verdicts(false),
             [LineVerdict::Free, LineVerdict::Reserved, LineVerdict::Reserved]
         );
         assert_eq!(verdicts(true), [LineVerdict::Free, LineVerdict::Free, LineVerdict::Preempts]);
-        assert_eq!(judge_line(false, 7, (8, Some(0))), LineVerdict::Free);
+        assert_eq!(judge_line(false, 7, 8, Some(0)), LineVerdict::Free);
     }
 
     #[test]

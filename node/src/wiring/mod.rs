@@ -108,15 +108,22 @@ fn maintain(core: &Core, tasks: &Tasks) {
     let Core { config, consensus, link, sounds, .. } = core;
     tasks.spawn(|stop| indirect_liveness::follow(core.sites.clone(), stop));
     if let Some(megabytes) = config.satellite.as_ref().and_then(|path| path.budget_mb_per_day) {
-        let most = (config.uplink_use(), u64::from(megabytes) * 1_000_000);
-        tasks.spawn(|stop| core.budget.clone().keep(most, link.clone(), stop));
+        tasks.spawn(|stop| {
+            core.budget.clone().keep(
+                config.uplink_use(),
+                u64::from(megabytes) * 1_000_000,
+                link.clone(),
+                stop,
+            )
+        });
     }
     let (own, is_satellite) = (consensus.clone(), config.satellite.is_some());
     tasks.spawn(|stop| async move { own.know_age(is_satellite, stop).await });
     let natural = config.speech.as_ref().map(SpeechConfig::voice);
     tasks.spawn(|stop| voice::follow(sounds.clone(), consensus.clone(), natural, stop));
-    let exchange = (link.clone(), core.site.clone());
-    tasks.spawn(|stop| staging::follow(sounds.clone(), exchange, consensus.view(), stop));
+    tasks.spawn(|stop| {
+        staging::follow(sounds.clone(), link.clone(), core.site.clone(), consensus.view(), stop)
+    });
     tasks.spawn(|stop| core.gate.clone().fetch_lost(stop));
 }
 

@@ -79,7 +79,7 @@ pub(super) async fn start(
     let duty = Duty::new(&effects.people, &exchange, passwords);
     let site = base.start_site(effects, &exchange, tasks).await?;
 
-    records.start((&site, sites), tracker, stop).await;
+    records.start(&site, sites, tracker, stop).await;
     recordings.start(begun, tracker, stop);
     duty.start(tracker, stop);
     exchange.record_calls(&site, tasks);
@@ -104,7 +104,7 @@ impl Base {
         let versions = Arc::new(Versions::open(&config.data, directory));
         tasks.spawn(|stop| versions.clone().follow(consensus.view(), stop));
         let natural = config.speech.as_ref().map(SpeechConfig::voice);
-        let sounds = Sounds::open(me, (&config.sounds(), natural), versions, tracker, stop).await?;
+        let sounds = Sounds::open(me, &config.sounds(), natural, versions, tracker, stop).await?;
         let sites = Sites {
             me,
             own: config.site.clone(),
@@ -188,7 +188,7 @@ impl Base {
         let Tasks { tracker, stop } = tasks;
         let Self { member, sounds, sites, live, records, passwords } = self;
         let search =
-            JournalSearch::start((&member.config, &records, &sites, &sounds), tracker, stop)?;
+            JournalSearch::start(&member.config, &records, &sites, &sounds, tracker, stop)?;
         let (transport, view) = (member.transport.clone(), member.consensus.view());
         let duty = sites.duty.clone();
         let gate = IntentGate::new(sites.me, site.clone(), transport, view, duty.clone());

@@ -45,5 +45,5 @@ pub(crate) async fn seen_call(
     let unknown = || Problem::call_unknown(&call);
     let id: CallId = call.parse().map_err(|_| unknown())?;
     let site = web.missed_at(id).ok_or_else(unknown)?;
-    calls::seen(&web.core, &headers, (site, id)).await.map(Json)
+    calls::seen(&web.core, &headers, site, id).await.map(Json)
 }

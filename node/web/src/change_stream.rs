@@ -24,5 +24,5 @@ pub(crate) async fn follow(
         let view = web.core.consensus.view().borrow().clone();
         has_a_role(&session.person, &view.state) && web.sessions.still(&session, &view.state)
     };
-    changes::open(&admin, (&from, &headers), FollowPermit { ended, still: Box::new(still) }).await
+    changes::open(&admin, &from, &headers, FollowPermit { ended, still: Box::new(still) }).await
 }

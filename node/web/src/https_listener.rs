@@ -41,7 +41,8 @@ impl HttpsListener {
     /// The door once it is open, after a `first` try. `None`: the node stops.
     pub(crate) async fn opened(
         first: anyhow::Result<Self>,
-        (config, address): (&Config, SocketAddr),
+        config: &Config,
+        address: SocketAddr,
         stop: &CancellationToken,
     ) -> Option<Self> {
         let (mut door, mut said) = (first, String::new());
@@ -138,12 +139,12 @@ mod tests {
         assert!(first.is_err());
         drop(held);
         let stop = CancellationToken::new();
-        let door = HttpsListener::opened(first, (&config, address), &stop).await.unwrap();
+        let door = HttpsListener::opened(first, &config, address, &stop).await.unwrap();
         assert_eq!(door.listener.local_addr().unwrap(), address);
 
         let again = HttpsListener::open(&config, address).await;
         stop.cancel();
-        assert!(HttpsListener::opened(again, (&config, address), &stop).await.is_none());
+        assert!(HttpsListener::opened(again, &config, address, &stop).await.is_none());
         std::fs::remove_dir_all(&data).unwrap();
     }
 }

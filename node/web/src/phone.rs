@@ -176,19 +176,13 @@ pub(crate) async fn open(
     tracing::info!(person = %session.person, number, line = %answer.id, "a console's line");
     let place = format!("/api/v1/phone/{}", answer.id);
     web.sessions.rings(&session, answer.id);
-    let whose = (session, number);
-    web.tasks.spawn(guard(web.clone(), phones.clone(), whose, answer.id));
+    web.tasks.spawn(guard(web.clone(), phones.clone(), session, number, answer.id));
     let said = [(header::CONTENT_TYPE, SDP.to_owned()), (header::LOCATION, place)];
     Ok((StatusCode::CREATED, said, answer.sdp).into_response())
 }
 
 /// Ends the line with its session; until then, sees that both still stand.
-async fn guard(
-    web: Arc<Web>,
-    phones: Softphones,
-    (session, number): (Session, String),
-    line: LineId,
-) {
+async fn guard(web: Arc<Web>, phones: Softphones, session: Session, number: String, line: LineId) {
     let person = session.person.as_str();
     let mut view = phones.watch(person);
     let mut every =
@@ -293,7 +287,8 @@ pub(crate) async fn close(
 async fn act(
     web: &Web,
     session: &Session,
-    (id, call): (&str, &str),
+    id: &str,
+    call: &str,
     act: impl FnOnce(CallId) -> Act,
 ) -> Done {
     let (phones, id) = line(web, id)?;
@@ -321,7 +316,7 @@ pub(crate) async fn answer(
     Path(line): Path<String>,
     Json(Which { call }): Json<Which>,
 ) -> Done {
-    act(&web, &session, (&line, &call), Act::Answer).await
+    act(&web, &session, &line, &call, Act::Answer).await
 }
 
 pub(crate) async fn hang_up(
@@ -330,7 +325,7 @@ pub(crate) async fn hang_up(
     Path(line): Path<String>,
     Json(Which { call }): Json<Which>,
 ) -> Done {
-    act(&web, &session, (&line, &call), Act::HangUp).await
+    act(&web, &session, &line, &call, Act::HangUp).await
 }
 
 pub(crate) async fn hold(
@@ -339,7 +334,7 @@ pub(crate) async fn hold(
     Path(line): Path<String>,
     Json(Hold { call, hold }): Json<Hold>,
 ) -> Done {
-    act(&web, &session, (&line, &call), |id| Act::Hold(id, hold)).await
+    act(&web, &session, &line, &call, |id| Act::Hold(id, hold)).await
 }
 
 /// The person's own call leaves the line as soon as it is known where the other one is led.
@@ -387,7 +382,7 @@ pub(crate) async fn retrieve(
         ))
     })?;
     let retrieve = |parked| Act::Retrieve { place: view.dialled, parked, with: view.from };
-    act(&web, &session, (&id, &call), retrieve).await
+    act(&web, &session, &id, &call, retrieve).await
 }
 
 pub(crate) async fn digits(
@@ -396,5 +391,5 @@ pub(crate) async fn digits(
     Path(line): Path<String>,
     Json(Digits { call, digits }): Json<Digits>,
 ) -> Done {
-    act(&web, &session, (&line, &call), |id| Act::Press(id, digits)).await
+    act(&web, &session, &line, &call, |id| Act::Press(id, digits)).await
 }

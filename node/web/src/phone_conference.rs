@@ -49,7 +49,8 @@ pub(crate) struct Conferred {
 
 /// The conference that a call is with, if the person may bring others into it.
 fn joined(
-    (directory, conferences): (&Directory, &Conferences),
+    directory: &Directory,
+    conferences: &Conferences,
     person: &PersonId,
     call: &ConsoleCallView,
 ) -> Result<(ConferenceId, String), Problem> {
@@ -80,7 +81,7 @@ pub(crate) async fn confer(
             let asked = OpenAsked { room: None, members, confirm: None };
             convene(&web.exchange, Some(session.person.clone()), asked, Some(&line.number)).await?
         }
-        [room] if rings_nobody => joined((&directory, conferences), &session.person, room)?,
+        [room] if rings_nobody => joined(&directory, conferences, &session.person, room)?,
         _ => return Err(Problem::phone(ONE_CONFERENCE)),
     };
     let inlet = conferences.inlet(id.0).ok_or_else(|| Problem::conference_unknown(&number))?;

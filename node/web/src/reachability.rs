@@ -132,6 +132,13 @@ fn health(age: Duration, patience: SilenceLimits) -> Health {
     }
 }
 
+/// The node that judges reachability, and the members that it knows.
+pub(crate) struct Viewpoint<'a> {
+    pub(crate) me: NodeId,
+    pub(crate) own_site: &'a SiteId,
+    pub(crate) members: &'a BTreeMap<NodeId, Member>,
+}
+
 impl ReachabilityMonitor {
     pub fn new(now: Instant) -> Self {
         Self { started: now, alone_since: Mutex::new(None), flows: Mutex::default() }
@@ -139,11 +146,13 @@ impl ReachabilityMonitor {
 
     pub(crate) fn reach(
         &self,
-        (me, own_site): (NodeId, &SiteId),
-        members: &BTreeMap<NodeId, Member>,
-        (peers, told): (&[PeerStatus], impl Fn(NodeId) -> Option<ReportedState>),
-        (now, wall): (Instant, WallMs),
+        viewpoint: Viewpoint<'_>,
+        peers: &[PeerStatus],
+        told: impl Fn(NodeId) -> Option<ReportedState>,
+        now: Instant,
+        wall: WallMs,
     ) -> Reachability {
+        let Viewpoint { me, own_site, members } = viewpoint;
         let own_dish = members.get(&me).is_some_and(|member| member.satellite);
         let (mut nodes, mut sites) = (BTreeMap::new(), BTreeMap::new());
         let mut ages: BTreeMap<SiteId, u64> = BTreeMap::from([(own_site.clone(), 0)]);
@@ -181,7 +190,7 @@ impl ReachabilityMonitor {
             others.iter_mut().for_each(|(silent, _)| *silent = Health::Suspect.max(*silent));
         }
         sites.insert(own_site.clone(), Health::Ok);
-        let local = self.local(&others, (now, wall));
+        let local = self.local(&others, now, wall);
         if local.on {
             // Whom nobody here ever spoke to is out of reach now as well.
             let elsewhere = sites.iter_mut().filter(|(site, _)| *site != own_site);
@@ -225,7 +234,8 @@ impl ReachabilityMonitor {
     fn local(
         &self,
         others: &[(Health, Option<Duration>)],
-        (now, wall): (Instant, WallMs),
+        now: Instant,
+        wall: WallMs,
     ) -> LocalMode {
         let best = others.iter().map(|(silent, _)| *silent).min();
         let on = best == Some(Health::Cut);
@@ -299,7 +309,8 @@ mod tests {
         for (silent, health) in [(1, Health::Ok), (9, Health::Suspect), (20, Health::Cut)] {
             let told = |_| Some(ReportedState::Heard(Duration::from_secs(silent)));
             let listening = ReachabilityMonitor::new(now);
-            let reach = listening.reach((NodeId(1), &own), &members, (&[], told), (now, WallMs(0)));
+            let viewpoint = Viewpoint { me: NodeId(1), own_site: &own, members: &members };
+            let reach = listening.reach(viewpoint, &[], told, now, WallMs(0));
             let far = "R3".parse().unwrap();
             assert_eq!((reach.site(&far), reach.age_ms(&far)), (health, Some(silent * 1_000)));
         }

@@ -86,8 +86,7 @@ pub(crate) async fn audio(
     Extension(session): Extension<Session>,
 ) -> Result<Json<Vec<AudioLine>>, Problem> {
     in_turn(move || {
-        let here = (&web.core.config.site, &web.wired);
-        plans::audio(&web.directory(), &session.person, here)
+        plans::audio(&web.directory(), &session.person, &web.core.config.site, &web.wired)
     })
     .await
 }

@@ -72,10 +72,10 @@ pub async fn serve(
     tasks.spawn(session_takeover::follow_sign_outs(web.clone()));
     let (app, tasks, stop) = (router::over_https(&web, routes), tasks.clone(), stop.clone());
     tasks.clone().spawn(async move {
-        let place = (&api.config, address);
         let closed = door.as_ref().err().and_then(|error| error.downcast_ref::<BilingualText>());
         api.closed.note("https", closed.cloned());
-        let Some(HttpsListener { listener, tls }) = HttpsListener::opened(door, place, &stop).await
+        let Some(HttpsListener { listener, tls }) =
+            HttpsListener::opened(door, &api.config, address, &stop).await
         else {
             return;
         };

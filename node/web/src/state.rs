@@ -165,7 +165,7 @@ impl Web {
         let of = |(site, seen): (_, &MirroredSite)| {
             let age_ms = reach.age_ms(site).filter(|_| fresh && !seen.stale);
             let known = (&*directory, &*self.core.sounds.versions);
-            board::board(known, (site, age_ms), seen, &beside)
+            board::board(known, site, age_ms, seen, &beside)
         };
         seen.iter().map(of).collect()
     }

@@ -154,7 +154,7 @@ pub(crate) async fn key(
     Path(id): Path<String>,
     Json(TalkKey { press, group, emergency }): Json<TalkKey>,
 ) -> Result<NoContent, Problem> {
-    match talk(&web.exchange)?.set_key(&console(&web, &session, &id)?, (press, group, emergency)) {
+    match talk(&web.exchange)?.set_key(&console(&web, &session, &id)?, press, group, emergency) {
         true => Ok(NoContent),
         false => Err(Problem::phone(ActError::NotConnected.to_string())),
     }

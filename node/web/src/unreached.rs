@@ -105,7 +105,7 @@ pub(crate) async fn again(
         let what =
             (IntentBody::Repeat { activation, step, target }, run.mode, Priority::Evacuation);
         sending.spawn(async move {
-            intents::send(&node, &headers, site, what, (Window::Page.ms(), attempt)).await
+            intents::send(&node, &headers, site, what, Window::Page.ms(), attempt).await
         });
     }
     let mut told = TriedAgain::default();

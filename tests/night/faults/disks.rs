@@ -197,7 +197,7 @@ pub(super) async fn run(quick: bool, report: &Report) -> Result<()> {
     let mut ground = Ground::open().await?;
     let often = |times: u32| if quick { 1 } else { times };
     power(&mut ground, often(5), report).await?;
-    disks(&mut ground, (often(2), often(3)), report).await?;
+    disks(&mut ground, often(2), often(3), report).await?;
     clocks(&mut ground, report).await?;
     memory(&mut ground, report).await?;
     members(&mut ground, report).await?;
@@ -226,7 +226,7 @@ async fn power(ground: &mut Ground, times: u32, report: &Report) -> Result<()> {
     Ok(())
 }
 
-async fn disks(ground: &mut Ground, (full, failed): (u32, u32), report: &Report) -> Result<()> {
+async fn disks(ground: &mut Ground, full: u32, failed: u32, report: &Report) -> Result<()> {
     let mut times = Vec::new();
     for _ in 0..full {
         let leader = ground.leader().await?;

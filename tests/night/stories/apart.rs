@@ -177,12 +177,12 @@ async fn goes_on_alone(night: &Night, cast: &Cast, told: &Told<'_>) -> Result<(P
     let took = call.answered_ms.unwrap_or(u64::MAX) - call.dialled_ms;
     let figure = format!("answered {took} ms after it was dialled (asked {ANSWERED_MS})");
     told.timing(took <= ANSWERED_MS, "a call within R5", figure);
-    heads(night, told, &run, (TRUNK_R5, &cast.r5)).await?;
+    heads(night, told, &run, TRUNK_R5, &cast.r5).await?;
     Ok((pair, run))
 }
 
 /// The click from the centre that nobody can hear any more.
-async fn expires(night: &Night, told: &Told<'_>, (centre, sent): (&Site, &Value)) -> Result<()> {
+async fn expires(night: &Night, told: &Told<'_>, centre: &Site, sent: &Value) -> Result<()> {
     let intent = sent["intent"].as_str().context("no intent")?;
     let (door, path) = (night.door(centre)?, format!("/api/v1/intents/{intent}"));
     let how = eventually_every(LOOK, "the late click is given up", PATIENCE, async || {
@@ -259,7 +259,9 @@ async fn nothing_twice(night: &Night, told: &Told<'_>, run: &Run) -> Result<()> 
 async fn fails_towards_warning(
     night: &Night,
     told: &Told<'_>,
-    (centre, clear, warning): (&Site, Value, &Run),
+    centre: &Site,
+    clear: Value,
+    warning: &Run,
 ) -> Result<()> {
     if night.breaks("warning-stopped") {
         night.stop(&R5, warning, DUTY_R5).await?;
@@ -296,7 +298,8 @@ pub(super) async fn tell(
     night: &Night,
     cast: &Cast,
     told: &Told<'_>,
-    (centres, keeper): (&[Site], &Site),
+    centres: &[Site],
+    keeper: &Site,
 ) -> Result<()> {
     let centre = centres.first().context("no centre")?;
     let screens = Screens::at(night, centres).await?;
@@ -330,7 +333,7 @@ pub(super) async fn tell(
     );
     let ((local, warning), late, clear) = (alone?, late?.1, clear?.1);
     knows(told, screens.certain(cut_ms).await, &flows);
-    expires(night, told, (centre, &late)).await?;
+    expires(night, told, centre, &late).await?;
     let bytes = traffic(night)?.values().sum::<u64>() - before;
     told.judge(bytes == 0, "nothing crossed meanwhile", format!("{bytes} bytes (asked 0)"));
     drop(over_dish);
@@ -339,7 +342,7 @@ pub(super) async fn tell(
     }
     merged(night, told, keeper).await?;
     nothing_twice(night, told, &warning).await?;
-    fails_towards_warning(night, told, (centre, clear, &warning)).await?;
+    fails_towards_warning(night, told, centre, clear, &warning).await?;
     late_click_undone(night, told).await?;
     let talked_ms = local.caller.made_once_by(LOCAL[0].1)?.answered_ms.context("no talk")?;
     let (talk, between) = ((&*local.people(), &LOCAL[..]), (talked_ms + 1_500, wall_ms()?));

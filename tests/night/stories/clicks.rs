@@ -17,7 +17,8 @@ const SATELLITE_MS: u64 = 300 + 400;
 async fn clicks(
     night: &Night,
     told: &Told<'_>,
-    (at, site): (&Site, &Site),
+    at: &Site,
+    site: &Site,
     count: usize,
 ) -> Result<Vec<(u64, u64)>> {
     let (mut seen, mut starts) = (Vec::new(), 0);
@@ -61,7 +62,7 @@ pub(super) async fn ground(night: &Night, told: &Told<'_>) -> Result<()> {
         let late = |way: Way| Way { delay_ms: way.delay_ms + 600, ..way };
         night.wan.set(R3.node, late(up), late(down))?;
     }
-    let seen = clicks(night, told, (&HQ, &R3), count).await;
+    let seen = clicks(night, told, &HQ, &R3, count).await;
     let (up, down) = R3.ways();
     night.wan.set(R3.node, up, down)?;
     line(told, &seen?, "to first audio at R3, clicked at HQ", LAN_MS);
@@ -76,7 +77,7 @@ pub(super) async fn dish(night: &Night, told: &Told<'_>) -> Result<()> {
         let late = |way: Way| Way { delay_ms: way.delay_ms + 400, ..way };
         night.wan.set(R5.node, late(up), late(down))?;
     }
-    let seen = clicks(night, told, (&HQ, &R5), count).await;
+    let seen = clicks(night, told, &HQ, &R5, count).await;
     let (up, down) = R5.ways();
     night.wan.set(R5.node, up, down)?;
     line(told, &seen?, "to first audio at R5 over the satellite", SATELLITE_MS);

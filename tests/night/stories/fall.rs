@@ -153,7 +153,8 @@ pub(super) async fn headquarters_lost(
     night: &Night,
     cast: &Cast,
     told: &Told<'_>,
-    (Standing { pair, handsets }, others): (Standing, &[Site]),
+    Standing { pair, handsets }: Standing,
+    others: &[Site],
 ) -> Result<()> {
     let before = delivered(night, 0)?.len();
     if night.breaks("frozen-camera") {
@@ -175,7 +176,7 @@ pub(super) async fn headquarters_lost(
     let together = told.seen(together, "R3's conference is complete without it", |()| {
         format!("{} ms after the click", together_ms - clicked_ms)
     });
-    whole(night, cast, told, (&run, before), others).await?;
+    whole(night, cast, told, &run, before, others).await?;
     // The region's chief takes over what headquarters had not come to.
     let next = night.launch(&RC, Click::real("P-37-page").by(CHIEF), &R1).await?;
     let after = night.all_sound(&next, PATIENCE).await;

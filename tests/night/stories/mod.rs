@@ -129,7 +129,7 @@ async fn whole(night: &Night, cast: &Cast, report: &Report, only: &[String]) {
     if wanted("headquarters") {
         told(report, "headquarters", async |told| {
             let standing = Standing::begin(night).await?;
-            fall::headquarters_lost(night, cast, told, (standing, &[R1, R5])).await?;
+            fall::headquarters_lost(night, cast, told, standing, &[R1, R5]).await?;
             fall::bring_back(night, &[HQ]).await
         })
         .await;
@@ -138,7 +138,7 @@ async fn whole(night: &Night, cast: &Cast, report: &Report, only: &[String]) {
         told(report, "two-voters", async |told| fall::two_voters_lost(night, told).await).await;
     }
     if wanted("cut") {
-        told(report, "cut", async |told| apart::tell(night, cast, told, (&[HQ, RC], &HQ)).await)
+        told(report, "cut", async |told| apart::tell(night, cast, told, &[HQ, RC], &HQ).await)
             .await;
     }
     if wanted("narrow") {
@@ -165,7 +165,7 @@ async fn short(night: &Night, cast: &Cast, report: &Report) {
         let _ = fell.send(());
         told(report, "headquarters", async |told| {
             let standing = Standing::begin(night).await?;
-            fall::headquarters_lost(night, cast, told, (standing, &[R1])).await
+            fall::headquarters_lost(night, cast, told, standing, &[R1]).await
         })
         .await;
         report.note("headquarters was lost");
@@ -173,7 +173,7 @@ async fn short(night: &Night, cast: &Cast, report: &Report) {
         report.note("R3 drilled");
     };
     let dish = async {
-        told(report, "cut", async |told| apart::tell(night, cast, told, (&[R1], &RC)).await).await;
+        told(report, "cut", async |told| apart::tell(night, cast, told, &[R1], &RC).await).await;
         report.note("R5 was cut off");
         // The region falls no more.
         let _ = fallen.await;

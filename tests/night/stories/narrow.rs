@@ -30,7 +30,7 @@ const AGE_MS: u64 = 2_000;
 const SOUNDS_MS: u64 = 10_000;
 
 /// What each missed of the other between two moments.
-fn missing(pair: &Pair, (from_ms, to_ms): (u64, u64)) -> Result<[f64; 2]> {
+fn missing(pair: &Pair, from_ms: u64, to_ms: u64) -> Result<[f64; 2]> {
     let talks = talks(&pair.people())?;
     let one = |number: &str, hz: u32| {
         let talk = talks.get(number).with_context(|| format!("{number} heard nothing"))?;
@@ -79,7 +79,8 @@ fn offered(night: &Night) -> Result<(u64, u64)> {
 async fn moves(
     night: &Night,
     told: &Told<'_>,
-    (at, viewer): (&str, &mut Viewer<'_>),
+    at: &str,
+    viewer: &mut Viewer<'_>,
     pair: &Pair,
 ) -> Result<()> {
     let from_ms = wall_ms()?;
@@ -143,8 +144,10 @@ async fn step(
     night: &Night,
     told: &Told<'_>,
     kbps: u32,
-    (at, pair): (&Site, &Pair),
-    (looker, viewer): (&Looker, &mut Viewer<'_>),
+    at: &Site,
+    pair: &Pair,
+    looker: &Looker,
+    viewer: &mut Viewer<'_>,
 ) -> Result<()> {
     let (up, down) = R5.ways();
     let rate = if night.breaks("choked") { 8 } else { kbps };
@@ -163,7 +166,7 @@ async fn step(
     // They talk while the first stills are under way.
     let (seen, talked) = tokio::join!(
         shown(night, told, kbps, viewer),
-        talk_goes_on(night, told, kbps, (stepped_ms, pair))
+        talk_goes_on(night, told, kbps, stepped_ms, pair)
     );
     seen.and(talked)?;
     let name = format!("a page from {} at {kbps} kbit/s, 15 % loss", at.id);
@@ -179,7 +182,8 @@ async fn talk_goes_on(
     night: &Night,
     told: &Told<'_>,
     kbps: u32,
-    (stepped_ms, pair): (u64, &Pair),
+    stepped_ms: u64,
+    pair: &Pair,
 ) -> Result<()> {
     // It takes a few round trips until both ends know.
     let from_ms = stepped_ms + SETTLES_MS;
@@ -198,8 +202,8 @@ async fn talk_goes_on(
     let figure = format!("R5 offers {offers} kbit/s, {} packets find it full", after.1 - before.1);
     let name = format!("R5 keeps within the link's {kbps} kbit/s");
     told.timing(offers <= u64::from(kbps), &name, figure);
-    let [here, there] = missing(pair, (from_ms, until_ms))?;
-    let [early, early_there] = missing(pair, (stepped_ms, from_ms))?;
+    let [here, there] = missing(pair, from_ms, until_ms)?;
+    let [early, early_there] = missing(pair, stepped_ms, from_ms)?;
     let percent = |share: f64| format!("{:.1} %", share * 100.0);
     let figure = format!(
         "missing {} at the centre, {} at R5 (asked {}); in the first {SETTLES_MS} ms {} and {}",
@@ -222,11 +226,11 @@ pub(super) async fn tell(night: &Night, told: &Told<'_>, at: &Site) -> Result<()
     opened?;
     let looker = Looker::at(night, at, CAMERA_R5)?;
     let mut viewer = screen.watch(CAMERA_R5).await?;
-    moves(night, told, (at.id, &mut viewer), &pair).await?;
+    moves(night, told, at.id, &mut viewer, &pair).await?;
     // What a short night leaves out, `make accept-main-job` plays.
     let steps: &[u32] = if night.quick { &[128] } else { &[128, 64] };
     for &kbps in steps {
-        step(night, told, kbps, (at, &pair), (&looker, &mut viewer)).await?;
+        step(night, told, kbps, at, &pair, &looker, &mut viewer).await?;
     }
     let (up, down) = R5.ways();
     night.wan.set(R5.node, up, down)?;

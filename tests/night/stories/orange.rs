@@ -116,7 +116,7 @@ pub(super) async fn tell(night: &Night, cast: &Cast, told: &Told<'_>) -> Result<
         format!("{FRAMES} pictures by their counter, first after {first} ms, all after {all}")
     });
     viewer.leave().await?;
-    whole(night, cast, told, (&run, before), &[R1, R5]).await?;
+    whole(night, cast, told, &run, before, &[R1, R5]).await?;
     told.seen(together, "conference complete", |()| {
         format!("4 of 4 hear the other three, {joined_ms} ms after the click")
     });
@@ -165,7 +165,8 @@ pub(super) async fn whole(
     night: &Night,
     cast: &Cast,
     told: &Told<'_>,
-    (run, before): (&Run, usize),
+    run: &Run,
+    before: usize,
     others: &[Site],
 ) -> Result<()> {
     pulled(night, told, run).await?;

@@ -39,7 +39,8 @@ pub(super) async fn heads(
     night: &Night,
     told: &Told<'_>,
     run: &Run,
-    (trunk, people): (&str, &People),
+    trunk: &str,
+    people: &People,
 ) -> Result<()> {
     let step = night.done(run, "s2").await;
     let calls = people.calls_through(trunk)?.into_iter();
@@ -70,7 +71,7 @@ pub(super) async fn tell(night: &Night, cast: &Cast, told: &Told<'_>) -> Result<
         format!("{} sound, the last {last} ms after the click", after.len())
     });
     let people = cast.r1.as_ref().context("R1 has no village heads")?;
-    heads(night, told, &run, (TRUNK_R1, people)).await?;
+    heads(night, told, &run, TRUNK_R1, people).await?;
     let (well, figure) = once(night, &run)?;
     told.judge(well, "every loudspeaker of R1 once", figure);
     let messages = delivered(night, before)?.len();

@@ -188,8 +188,8 @@ fn fail(world: &Arc<World>, node: NodeId, down_ms: u64) {
             let consensus = world.consensus(node);
             consensus.is_some_and(|(now, _)| now.status().stopped.is_some())
         };
-        let failed = comes_true(&world, (node, life), failed).await;
-        let stopped = failed && comes_true(&world, (node, life), stopped).await;
+        let failed = comes_true(&world, node, life, failed).await;
+        let stopped = failed && comes_true(&world, node, life, stopped).await;
         if world.life(node) == Some(life) {
             if failed && !stopped {
                 world.found("who cannot write stops", format!("{node} goes on"));
@@ -201,7 +201,7 @@ fn fail(world: &Arc<World>, node: NodeId, down_ms: u64) {
 
 /// Whether something comes true in this life of a node, in seconds during which
 /// its process ran.
-async fn comes_true(world: &World, (node, life): (NodeId, u64), what: impl Fn() -> bool) -> bool {
+async fn comes_true(world: &World, node: NodeId, life: u64, what: impl Fn() -> bool) -> bool {
     let mut left = STOPS;
     while !what() && !left.is_zero() && world.life(node) == Some(life) {
         sleep(LOOK).await;

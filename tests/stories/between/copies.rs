@@ -34,7 +34,7 @@ async fn record_a_call(sites: &mut Sites) -> Result<()> {
     let people = sites.gather("people", &cast, &[]).await?;
     talk(&people, &[DISPATCHER, CALLED], 1_500).await?;
     people.hang_up().await?;
-    found(sites, (&R3, DISPATCHER.1), "the call is saved", is_saved(1)).await.map(drop)
+    found(sites, &R3, DISPATCHER.1, "the call is saved", is_saved(1)).await.map(drop)
 }
 
 /// The id of the only message that a node lists, and its sound.
@@ -93,7 +93,7 @@ async fn single(sites: &mut Sites, node: &str, kinds: &[&str]) -> Result<()> {
 
 async fn holds_the_recording(sites: &mut Sites, site: &super::Site) -> Result<Value> {
     let is_here = |one: &Value| is_saved(1)(one) && parts(one)[0]["here"] == true;
-    found(sites, (site, DISPATCHER.1), "the recording lies here", is_here).await
+    found(sites, site, DISPATCHER.1, "the recording lies here", is_here).await
 }
 
 async fn md5(text: &str) -> Result<String> {

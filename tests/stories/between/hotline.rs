@@ -37,7 +37,8 @@ fn telephones(numbers: &[String]) -> String {
 
 async fn queue_shows(
     sites: &mut Sites,
-    (site, what): (&Site, &str),
+    site: &Site,
+    what: &str,
     patience: Duration,
     fits: impl Fn(&Value) -> bool,
 ) -> Result<Value> {
@@ -107,13 +108,13 @@ async fn callers_of_three_sites_are_served_once_and_in_order() -> Result<()> {
     }
     let people = sites.gather("people", &cast, &[]).await?;
     let all_wait = |queue: &Value| queue["figures"]["waiting"] == count;
-    queue_shows(&mut sites, (&HQ, "all wait"), PATIENCE * 3, all_wait).await?;
+    queue_shows(&mut sites, &HQ, "all wait", PATIENCE * 3, all_wait).await?;
     for agent in &agents {
         sites.json(site_of(agent).node, &["queue", "ready", agent]).await?;
     }
     let patience = PATIENCE * 3 + Duration::from_millis(2 * talk_ms * (count / staff) as u64);
     let is_done = |queue: &Value| queue["figures"]["handled"] == count;
-    let queue = queue_shows(&mut sites, (&R3, "all are served"), patience, is_done).await?;
+    let queue = queue_shows(&mut sites, &R3, "all are served", patience, is_done).await?;
     let figures = &queue["figures"];
     eprintln!("hotline: {figures}");
     let is_counted =
@@ -135,10 +136,10 @@ async fn a_cut_site_serves_its_own_callers_and_others_reach_the_mailbox() -> Res
     sites.json(HQ.node, &["telephone", "set", "1102", "--voicemail", "on"]).await?;
     sites.json(R5.node, &["queue", "ready", agent.1]).await?;
     let shows = |status: &'static str| move |queue: &Value| queue["agents"][0]["status"] == status;
-    queue_shows(&mut sites, (&HQ, "his telephone is off"), PATIENCE, shows("unavailable")).await?;
+    queue_shows(&mut sites, &HQ, "his telephone is off", PATIENCE, shows("unavailable")).await?;
     let cast = [sites.person(agent.1, ANSWERS)?.speaking(agent.2)];
     let staff = sites.gather("agent", &cast, &[caller.2]).await?;
-    queue_shows(&mut sites, (&HQ, "the agent is free"), PATIENCE, shows("free")).await?;
+    queue_shows(&mut sites, &HQ, "the agent is free", PATIENCE, shows("free")).await?;
     sites.cluster.ask(R5.node, &["link", "cut"]).await?.ended_with(0)?;
     let cast = [sites.person(caller.1, &[])?.speaking(caller.2).dialling(Dials::to(QUEUE))];
     let people = sites.gather("cut", &cast, &[agent.2]).await?;
@@ -146,10 +147,10 @@ async fn a_cut_site_serves_its_own_callers_and_others_reach_the_mailbox() -> Res
         let tones = [(own.1.to_owned(), [other.2].into())].into();
         all_hear(listeners, "caller and agent talk", PATIENCE, &tones).await?;
     }
-    let there = queue_shows(&mut sites, (&R5, "he talks"), PATIENCE, shows("talking")).await?;
+    let there = queue_shows(&mut sites, &R5, "he talks", PATIENCE, shows("talking")).await?;
     ensure!(there["is_whole"] == false && there["figures"]["answered"] == 1, "{there}");
 
-    queue_shows(&mut sites, (&HQ, "nobody is known"), PATIENCE, shows("unknown")).await?;
+    queue_shows(&mut sites, &HQ, "nobody is known", PATIENCE, shows("unknown")).await?;
     let cast = [sites.person("5101", &[])?.speaking(1_000).dialling(Dials::to(QUEUE))];
     let _other = sites.gather("other", &cast, &[]).await?;
     eventually_every(LOOK, "the caller speaks to the mailbox", PATIENCE, async || {
@@ -161,7 +162,7 @@ async fn a_cut_site_serves_its_own_callers_and_others_reach_the_mailbox() -> Res
     sites.cluster.ask(R5.node, &["link", "heal"]).await?.ended_with(0)?;
     let is_summed =
         |queue: &Value| queue["figures"]["answered"] == 1 && queue["figures"]["overflowed"] == 1;
-    queue_shows(&mut sites, (&HQ, "both are counted"), PATIENCE * 2, is_summed).await?;
+    queue_shows(&mut sites, &HQ, "both are counted", PATIENCE * 2, is_summed).await?;
     sites.end()
 }
 
@@ -199,7 +200,7 @@ async fn agents_of_another_site_are_shown_the_caller_are_paused_and_call_back() 
         caller.press(key)?;
     }
     let is_paused = |queue: &Value| queue["agents"][0]["reason"] == "no_answer";
-    queue_shows(&mut sites, (&HQ, "who refuses is paused"), PATIENCE, is_paused).await?;
+    queue_shows(&mut sites, &HQ, "who refuses is paused", PATIENCE, is_paused).await?;
     let offers = agents.calls_to("1101")?;
     let is_shown = |call: &Call| call.invite.from_name == format!("{NAME} 318");
     ensure!(offers.len() == 2 && offers.iter().all(is_shown), "{offers:?}");

@@ -45,7 +45,8 @@ async fn listened(people: &People, numbers: &[&str]) -> Result<()> {
 /// `kill -9`, and the next life.
 async fn dies(
     sites: &mut Sites,
-    (site, two): (Site, &[Speaker]),
+    site: Site,
+    two: &[Speaker],
     people: &People,
     expected: &BTreeMap<String, BTreeSet<u32>>,
 ) -> Result<()> {
@@ -89,8 +90,8 @@ async fn a_conference_outlives_the_process_that_holds_it() -> Result<()> {
     all_hear(&people, "one is mute", TOGETHER, &but_one).await?;
     let before = shown(&mut sites).await?;
 
-    dies(&mut sites, (HQ, &FIVE[..2]), &people, &but_one).await?;
-    dies(&mut sites, (RC, &FIVE[3..]), &people, &but_one).await?;
+    dies(&mut sites, HQ, &FIVE[..2], &people, &but_one).await?;
+    dies(&mut sites, RC, &FIVE[3..], &people, &but_one).await?;
     joined(&mut sites, &FIVE).await?;
     let after = shown(&mut sites).await?;
     ensure!(after["id"] == before["id"], "it was {before}, and is {after}");

@@ -28,7 +28,8 @@ pub(super) const ANSWERS: &[Does] = &[Does::Answers { after_ms: 0, stays_ms: Non
 /// The only recording that a site finds by these words, once it fits.
 pub(super) async fn found(
     sites: &mut Sites,
-    (site, words): (&Site, &str),
+    site: &Site,
+    words: &str,
     what: &str,
     fits: impl Fn(&Value) -> bool,
 ) -> Result<Value> {
@@ -140,7 +141,7 @@ async fn is_locked_through_a_cut(sites: &mut Sites, id: &str) -> Result<()> {
     sites.json(HQ.node, &["recording", "note", id, "开闸 3 号孔", "--as", COMMANDER]).await?;
     sites.cluster.node(R3.node)?.start().await?;
     let is_known = |one: &Value| one["locked"] == true && one["listened"][0]["who"] == COMMANDER;
-    found(sites, (&R3, "开闸"), "the lock, the note and the export are known", is_known).await?;
+    found(sites, &R3, "开闸", "the lock, the note and the export are known", is_known).await?;
     // Who neither took part nor dispatches finds nothing.
     for (person, count) in [("r3.b", 0), (CALLER.0, 1)] {
         let list = sites.json(R3.node, &["recording", "list", "--as", person]).await?;
@@ -164,7 +165,7 @@ async fn a_call_is_recorded_at_both_sites_and_outlives_a_node() -> Result<()> {
     talk(&people, &[CALLER, CALLED], 3_000).await?;
     people.hang_up().await?;
 
-    let recording = found(&mut sites, (&HQ, "r3.a"), "three parts are saved", is_saved(3)).await?;
+    let recording = found(&mut sites, &HQ, "r3.a", "three parts are saved", is_saved(3)).await?;
     let at_r3: Vec<&Value> = parts(&recording).iter().filter(|one| one["site"] == R3.id).collect();
     let number = |value: &Value| value.as_u64().unwrap_or_default();
     let ends_ms = number(&at_r3[0]["began_ms"]) + number(&at_r3[0]["ms"]);
@@ -182,7 +183,7 @@ async fn a_call_is_recorded_at_both_sites_and_outlives_a_node() -> Result<()> {
         let mut of_r3 = parts(one).iter().filter(|part| part["site"] == R3.id);
         of_r3.all(|part| part["copied_to"] == RC.id && part["here"] == true)
     };
-    found(&mut sites, (&RC, CALLER.1), "its copies have come", is_copied).await?;
+    found(&mut sites, &RC, CALLER.1, "its copies have come", is_copied).await?;
     let exported = export(&mut sites, &HQ, &recording).await?;
     let ([left, stray], [astray, right]) =
         (exported.seconds_of(CALLER.2), exported.seconds_of(CALLED.2));
@@ -236,7 +237,7 @@ async fn a_call_is_recorded_on_request_and_a_conference_by_its_room() -> Result<
     sites.json(R3.node, &["conference", "end", "5500"]).await?;
 
     for (words, speakers) in [(two[0].1, two), ("5500", room)] {
-        let recording = found(&mut sites, (&R3, words), "both are saved", is_saved(2)).await?;
+        let recording = found(&mut sites, &R3, words, "both are saved", is_saved(2)).await?;
         let exported = export(&mut sites, &R3, &recording).await?;
         let heard: BTreeMap<_, _> = speakers.map(|one| (one.1, exported.seconds_of(one.2))).into();
         let is_once = |[left, right]: &[f64; 2]| left.max(*right) >= 1.5 && left.min(*right) == 0.0;
@@ -282,7 +283,7 @@ async fn a_conference_that_one_number_has_recorded_has_the_members_of_all_sites(
     talk(&people, &room, 2_500).await?;
     sites.json(HQ.node, &["conference", "end", "1500"]).await?;
 
-    let recording = found(&mut sites, (&R3, "1500"), "all are saved", is_saved(3)).await?;
+    let recording = found(&mut sites, &R3, "1500", "all are saved", is_saved(3)).await?;
     let exported = export(&mut sites, &R3, &recording).await?;
     let heard: BTreeMap<_, _> = room.map(|one| (one.1, seconds_in_mix(&exported, one.2))).into();
     ensure!(heard.values().all(|seconds| *seconds >= 1.5), "{heard:?}");

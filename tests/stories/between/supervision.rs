@@ -167,7 +167,7 @@ async fn a_dispatcher_listens_speaks_and_takes_over_as_far_as_he_may() -> Result
     let said = ["(5102) may not listen to", "allowed to whisper in the call of 5103, unannounced"];
     journal_says(&mut sites, &R3, &[said[0], said[1], "allowed to take over"]).await?;
     // The call, the whisper, the barge-in, and both sites after he has taken over.
-    let recording = found(&mut sites, (&R3, "陈静"), "his words are recorded", is_saved(5)).await?;
+    let recording = found(&mut sites, &R3, "陈静", "his words are recorded", is_saved(5)).await?;
     let exported = export(&mut sites, &R3, &recording).await?;
     ensure!(exported.seconds_of(CALLER.2)[0] >= 2.0, "the caller is not alone on the left");
     let file = sites.folder("of-caller.tar");

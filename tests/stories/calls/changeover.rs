@@ -46,7 +46,7 @@ impl Office {
             let ((here, users), (there, _)) =
                 (&self.floors[self.at[from]], &self.floors[self.at[to]]);
             let number = self.numbers[to].as_str();
-            let called = here.call((&users[from], number), (there, number)).await;
+            let called = here.call(&users[from], number, there, number).await;
             called.with_context(|| {
                 format!("call {}, with telephones at {:?}", self.calls, self.at)
             })?;
@@ -103,7 +103,7 @@ async fn twenty_telephones_move_from_the_old_exchange_and_back() -> Result<()> {
     site.json(&["trunk", "back", "5291"]).await?;
     office.register(TELEPHONES - 1, 0).await?;
     let [(there, _), (here, users)] = &office.floors;
-    here.call((&users[TELEPHONES - 1], "5112"), (there, "5112")).await?;
+    here.call(&users[TELEPHONES - 1], "5112", there, "5112").await?;
     office.through_old.push(["5120".into(), "5112".into()]);
     for nth in 10..TELEPHONES {
         office.call_around(nth).await?;
@@ -144,10 +144,10 @@ async fn a_carrier_that_wants_a_password_sees_the_numbers_that_it_gave() -> Resu
     far.phones.register(std::slice::from_ref(&mobile), 1).await?;
     near.phones.register(std::slice::from_ref(&desk), 1).await?;
 
-    near.call((&desk, MOBILE), (&far, MOBILE)).await?;
-    far.call((&mobile, "051688123402"), (&near, "5102")).await?;
+    near.call(&desk, MOBILE, &far, MOBILE).await?;
+    far.call(&mobile, "051688123402", &near, "5102").await?;
     site.json(&["queue", "ready", "5102"]).await?;
-    far.call((&mobile, "051688123499"), (&near, "5102")).await?;
+    far.call(&mobile, "051688123499", &near, "5102").await?;
     let calls = carrier.calls()?;
     ensure!(calls.len() == 3 && calls[0][1..] == [MOBILE, "051688123402"], "it saw {calls:?}");
     let journal = site.json(&["journal", "tail", "--limit", "100"]).await?.to_string();

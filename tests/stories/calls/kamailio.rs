@@ -144,8 +144,10 @@ impl Floor {
     /// The call comes about at `there`, and each hears a fifth of a second of the other's tone.
     pub(super) async fn call(
         &self,
-        (user, dialled): (&User, &str),
-        (there, number): (&Self, &str),
+        user: &User,
+        dialled: &str,
+        there: &Self,
+        number: &str,
     ) -> Result<()> {
         let post = |floor: &Self, number: &str| {
             floor.posts.get(number).cloned().context("no such telephone")

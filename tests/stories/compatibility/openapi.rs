@@ -137,7 +137,7 @@ fn lost(old: &Value, new: &Value) -> Vec<String> {
     for (path, methods) in old["paths"].as_object().into_iter().flatten() {
         for method in methods.as_object().into_iter().flatten().map(|(method, _)| method) {
             if method != "parameters" {
-                judge.route((methods, &new["paths"][path]), method, &format!("{method} {path}"));
+                judge.route(methods, &new["paths"][path], method, &format!("{method} {path}"));
             }
         }
     }
@@ -145,7 +145,7 @@ fn lost(old: &Value, new: &Value) -> Vec<String> {
 }
 
 impl<'a> Judge<'a> {
-    fn route(&mut self, (old, new): (&'a Value, &'a Value), method: &str, at: &str) {
+    fn route(&mut self, old: &'a Value, new: &'a Value, method: &str, at: &str) {
         if new[method].is_null() {
             return self.lost.push(format!("{at} is gone"));
         }
@@ -168,17 +168,17 @@ impl<'a> Judge<'a> {
             }
         }
         let (old, new) = (&old[method], &new[method]);
-        self.content((&old["requestBody"], &new["requestBody"]), Way::Sent, at);
+        self.content(&old["requestBody"], &new["requestBody"], Way::Sent, at);
         for (status, old) in old["responses"].as_object().into_iter().flatten() {
             match &new["responses"][status] {
                 Value::Null => self.lost.push(format!("{at} answers {status} no more")),
-                new => self.content((old, new), Way::Told, &format!("{at} {status}")),
+                new => self.content(old, new, Way::Told, &format!("{at} {status}")),
             }
         }
     }
 
     /// The body of a request or of an answer.
-    fn content(&mut self, (old, new): (&'a Value, &'a Value), way: Way, at: &str) {
+    fn content(&mut self, old: &'a Value, new: &'a Value, way: Way, at: &str) {
         let (old, new) = (self.old.resolve(old), self.new.resolve(new));
         if way == Way::Sent && new["required"] == true && old["required"] != true {
             self.lost.push(format!("{at}: a body must be sent"));

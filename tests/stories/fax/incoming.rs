@@ -28,7 +28,7 @@ async fn comes(
         "{ended} {fax}"
     );
     ensure!(fax["number"] == from && (fax["transport"] == "t38") == ended["t38"], "{ended} {fax}");
-    office.holds(&fax, (&pages, rows_per_inch), 1).await?;
+    office.holds(&fax, &pages, rows_per_inch, 1).await?;
     if habits.contains(&"--back-to-audio") {
         ensure!(machine.events("accepted")?.last().is_some_and(|last| last["t38"] == false));
     }
@@ -84,7 +84,7 @@ async fn keeps_the_first_page(office: &mut Office, pages: &[Bitmap]) -> Result<(
     let fax = office.arrived(1).await?;
     let says_so = fax["reason"].as_str().is_some_and(|why| why.contains("broke off after"));
     ensure!(fax["state"] == "received" && fax["is_complete"] == false && says_so, "{fax}");
-    office.holds(&fax, (&pages[..1], 196), 1).await
+    office.holds(&fax, &pages[..1], 196, 1).await
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -26,7 +26,7 @@ async fn one_comes_into_the_duty_log_while_another_goes_out() -> Result<()> {
     ensure!(ended["ok"] == true && ended["station_id"] == STATION_ID, "{ended}");
     ensure!(fax["number"] == COUNTY && fax["station_id"] == COUNTY, "{fax}");
     ensure!(fax["is_complete"] == true && fax["transport"] == "t38", "{fax}");
-    office.holds(&fax, (&page, 196), 1).await?;
+    office.holds(&fax, &page, 196, 1).await?;
     office.delivered(&out, &machine.says("ended", 0).await?, &[4]).await?;
 
     let (shift, came) = (office.shift().await?, id(&fax)?);

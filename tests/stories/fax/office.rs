@@ -202,7 +202,8 @@ impl Office {
     pub(super) async fn holds(
         &mut self,
         fax: &Value,
-        (pages, rows_per_inch): (&[Bitmap], u32),
+        pages: &[Bitmap],
+        rows_per_inch: u32,
         first_seed: usize,
     ) -> Result<()> {
         let pdf = self.saved(&id(fax)?).await?;

@@ -112,7 +112,7 @@ pub(super) async fn seen_by_one_and_by_many<'a>(
     let different = advance(&viewer.frames)?;
     ensure!(different > 1, "the picture stands still");
     match alone {
-        Some(Alone { from_ms, .. }) => all_the_while(camera, viewer, (from_ms, until_ms)),
+        Some(Alone { from_ms, .. }) => all_the_while(camera, viewer, from_ms, until_ms),
         None => Ok(()),
     }
 }
@@ -133,11 +133,7 @@ async fn alone(basin: &Basin, viewer: &mut Viewer<'_>) -> Result<Alone> {
 }
 
 /// How many pictures of its rung somebody saw between two moments, and how late.
-fn all_the_while(
-    camera: &Camera,
-    viewer: &Viewer<'_>,
-    (from_ms, until_ms): (u64, u64),
-) -> Result<()> {
+fn all_the_while(camera: &Camera, viewer: &Viewer<'_>, from_ms: u64, until_ms: u64) -> Result<()> {
     let frames = viewer.between(from_ms, until_ms);
     let different = advance(&frames)?;
     let expected = usize::try_from(RUNG_FPS * (until_ms - from_ms) / 1_000)?;

@@ -33,7 +33,7 @@ impl PlanEngine {
             return Err(unreadable("only alarms order this").into());
         }
         let start =
-            |plan| self.start_page(now, directory, intent, (plan, Hash::default(), response.level));
+            |plan| self.start_page(now, directory, intent, plan, Hash::default(), response.level);
         match &response.action {
             AlarmAction::Call { .. } => start(ALARM_CALL_PLAN),
             AlarmAction::Conference(_) => start(ALARM_CONFERENCE_PLAN),

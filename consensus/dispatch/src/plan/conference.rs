@@ -7,16 +7,12 @@
 use weir_model::directory::{ConferenceOpen, Directory, StepKind};
 use weir_model::id::{ConferenceId, Extension};
 use weir_model::intent::Priority;
-use weir_model::journal::{
-    AttemptReason, EffectKey, EffectResult, FactBody, Proof, StepState, Target,
-};
+use weir_model::journal::{EffectKey, EffectResult, FactBody, Proof, StepState, Target};
 
-use super::activation::Activation;
-use super::clock::{Clock, Mono};
+use super::clock::Clock;
 use super::engine::PlanEngine;
-use super::moves::{Move, key_of, pass_since};
+use super::moves::{DueAttempt, Move, key_of, pass_since};
 use super::order::{EffectAction, EffectOrder};
-use super::step::{StepRun, TargetRun};
 
 impl PlanEngine {
     /// The room as a target; none when the directory knows this site no more.
@@ -30,13 +26,12 @@ impl PlanEngine {
         &self,
         now: Clock,
         directory: &Directory,
-        run: &Activation,
-        step: &StepRun,
-        (number, one): (&Extension, &TargetRun),
-        (why, until): (AttemptReason, Mono),
+        number: &Extension,
+        due: DueAttempt<'_>,
     ) -> Move {
+        let DueAttempt { run, step, progress, why, until } = due;
         let target = Target::Conference(number.clone());
-        let key = key_of(run, step, &target, one.attempts.saturating_add(1));
+        let key = key_of(run, step, &target, progress.attempts.saturating_add(1));
         let (epoch, mode, ends) = (self.epoch, run.mode, now.wall_of(until));
         let begun = FactBody::EffectBegun { key: key.clone(), epoch, why, mode, until: ends };
         let action = match &step.kind {

@@ -64,10 +64,10 @@ impl PlanEngine {
                 });
             }
             FactBody::Confirmed { activation, step, answer, intent, since } => {
-                self.confirmed(now.mono_of(*since), (*activation, step), *answer, *intent);
+                self.confirmed(now.mono_of(*since), *activation, step, *answer, *intent);
             }
             FactBody::StepChanged { activation, step, state, since } => {
-                self.step_over((*activation, step), *state, now.mono_of(*since));
+                self.step_over(*activation, step, *state, now.mono_of(*since));
             }
             FactBody::EffectBegun { .. }
             | FactBody::EffectOutcome { .. }
@@ -247,12 +247,13 @@ impl PlanEngine {
     fn confirmed(
         &mut self,
         since: super::clock::Mono,
-        (activation, step): (ActivationId, &StepId),
+        activation: ActivationId,
+        step: &StepId,
         answer: Option<bool>,
         intent: Option<IntentId>,
     ) {
         let state = if answer.is_some() { StepState::Done } else { StepState::Expired };
-        self.step_over((activation, step), state, since);
+        self.step_over(activation, step, state, since);
         if let (Some(intent), Some(yes)) = (intent, answer) {
             let status = IntentStatus::Confirmed { activation, step: step.clone(), yes };
             self.answered(intent, status);
@@ -273,7 +274,8 @@ impl PlanEngine {
 
     fn step_over(
         &mut self,
-        (activation, step): (ActivationId, &StepId),
+        activation: ActivationId,
+        step: &StepId,
         state: StepState,
         since: super::clock::Mono,
     ) {

@@ -165,12 +165,10 @@ impl PlanEngine {
                 })
             }
             IntentBody::Repeat { activation, step, target } => {
-                let key = self.repeat(directory, intent, (*activation, step, target))?;
+                let key = self.repeat(directory, intent, *activation, step, target)?;
                 Err(IntentStatus::Repeats { key })
             }
-            IntentBody::Page { zone, audio, .. } => {
-                self.page(now, directory, intent, (zone, audio))
-            }
+            IntentBody::Page { zone, audio, .. } => self.page(now, directory, intent, zone, audio),
             IntentBody::Broadcast(broadcast) => self.broadcast(now, directory, intent, broadcast),
             IntentBody::StopZone { activation, zone } => {
                 self.stop_zone(directory, intent, *activation, zone)
@@ -323,7 +321,7 @@ impl PlanEngine {
         // It takes the word of everyone who launched it, not of the first.
         let mut launched = run.launches.iter().map(|launch| &launch.who);
         let stands = launched
-            .find(|by| stands_against(directory, &self.site, &intent.who, (run.nature(), by)));
+            .find(|by| stands_against(directory, &self.site, &intent.who, run.nature(), by));
         Err(match stands {
             Some(by) => IntentStatus::Outranked { activation, by: by.clone() },
             None => IntentStatus::Aborted { activation },
@@ -374,7 +372,9 @@ impl PlanEngine {
         &self,
         directory: &Directory,
         intent: &Intent,
-        (activation, id, target): (ActivationId, &StepId, &Target),
+        activation: ActivationId,
+        id: &StepId,
+        target: &Target,
     ) -> Result<EffectKey, IntentRefusal> {
         let run = self.repeatable(activation, intent.mode)?;
         self.may_begin(directory, intent, run)?;

@@ -34,6 +34,16 @@ pub(super) enum Move {
     Overdue(EffectKey),
 }
 
+/// The next attempt at one target of a step.
+pub(super) struct DueAttempt<'a> {
+    pub(super) run: &'a Activation,
+    pub(super) step: &'a StepRun,
+    pub(super) progress: &'a TargetRun,
+    pub(super) why: AttemptReason,
+    /// When the window for the attempt ends.
+    pub(super) until: Mono,
+}
+
 impl PlanEngine {
     pub(super) fn reconcile(&mut self, turn: &mut EngineContext<'_>) {
         while let Some(next) = self.next_move(turn.now, turn.directory) {
@@ -331,8 +341,8 @@ impl PlanEngine {
         step: &StepRun,
         (target, one): (&Target, &TargetRun),
     ) -> Option<Move> {
-        let confer = |number, when| self.confer(now, directory, run, step, (number, one), when);
-        let pull = |camera, when| self.pull(now, run, step, (camera, one), when);
+        let due = |why, until| DueAttempt { run, step, progress: one, why, until };
+        let repeated = |until| due(AttemptReason::AfterUnknown, until);
         match one.phase {
             TargetPhase::Over(_) => None,
             TargetPhase::InFlight { overdue, .. } => (now.mono >= overdue)
@@ -347,9 +357,11 @@ impl PlanEngine {
                 Some(pass_since(now, run, step, target, state, until))
             }
             TargetPhase::Due { why, until } => match target {
-                Target::Zone(zone) => self.order(now, run, step, (zone, one), why, until),
-                Target::Conference(number) => Some(confer(number, (why, until))),
-                Target::Camera(camera) => Some(pull(camera, (why, until))),
+                Target::Zone(zone) => self.order(now, zone, due(why, until)),
+                Target::Conference(number) => {
+                    Some(self.confer(now, directory, number, due(why, until)))
+                }
+                Target::Camera(camera) => Some(self.pull(now, camera, due(why, until))),
                 // All of a step's people are weighed against each other.
                 Target::Person(_) => None,
             },
@@ -360,14 +372,12 @@ impl PlanEngine {
             }
             TargetPhase::Asked { asked, .. } if now.mono < asked => None,
             TargetPhase::Asked { until, .. } => match target {
-                Target::Zone(zone) => {
-                    self.order(now, run, step, (zone, one), AttemptReason::AfterUnknown, until)
-                }
+                Target::Zone(zone) => self.order(now, zone, repeated(until)),
                 Target::Conference(number) if self.reopens() => {
-                    Some(confer(number, (AttemptReason::AfterUnknown, until)))
+                    Some(self.confer(now, directory, number, repeated(until)))
                 }
                 Target::Camera(camera) if self.pulls_again() => {
-                    Some(pull(camera, (AttemptReason::AfterUnknown, until)))
+                    Some(self.pull(now, camera, repeated(until)))
                 }
                 Target::Person(_) | Target::Conference(_) | Target::Camera(_) => {
                     Some(pass_since(now, run, step, target, StepState::Unknown, until))
@@ -376,20 +386,13 @@ impl PlanEngine {
         }
     }
 
-    fn order(
-        &self,
-        now: Clock,
-        run: &Activation,
-        step: &StepRun,
-        (zone, one): (&ZoneId, &TargetRun),
-        why: AttemptReason,
-        until: Mono,
-    ) -> Option<Move> {
+    fn order(&self, now: Clock, zone: &ZoneId, due: DueAttempt<'_>) -> Option<Move> {
+        let DueAttempt { run, step, progress, why, until } = due;
         let target = &Target::Zone(zone.clone());
         let Some(page) = step.kind.as_ref().and_then(StepKind::page) else {
             return Some(pass_since(now, run, step, target, StepState::Superseded, now.mono));
         };
-        let key = key_of(run, step, target, one.attempts.saturating_add(1));
+        let key = key_of(run, step, target, progress.attempts.saturating_add(1));
         let (epoch, mode) = (self.epoch, run.mode);
         let begun =
             FactBody::EffectBegun { key: key.clone(), epoch, why, mode, until: now.wall_of(until) };

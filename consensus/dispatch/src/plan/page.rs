@@ -27,7 +27,8 @@ impl PlanEngine {
         now: WallMs,
         directory: &Directory,
         intent: &Intent,
-        (zone, audio): (&ZoneId, &AudioId),
+        zone: &ZoneId,
+        audio: &AudioId,
     ) -> Result<FactBody, IntentStatus> {
         let zone_unknown = || IntentRefusal::ZoneUnknown { zone: zone.clone() };
         if !is_ours(directory, &self.site, zone) {
@@ -39,7 +40,7 @@ impl PlanEngine {
         let source = directory.source(&Sound::Audio(audio.clone()));
         let source = source.ok_or(IntentRefusal::AudioUnknown { audio: audio.clone() })?;
         let plan = format!("{PAGE_PREFIX}{zone}");
-        self.start_page(now, directory, intent, (&plan, source.hash(), PAGE_LEVEL))
+        self.start_page(now, directory, intent, &plan, source.hash(), PAGE_LEVEL)
     }
 
     pub(super) fn broadcast(
@@ -51,8 +52,14 @@ impl PlanEngine {
     ) -> Result<FactBody, IntentStatus> {
         broadcast.check(directory, &intent.who, &self.site)?;
         let version = directory.source(&broadcast.sound).map(|source| source.hash());
-        let run = (broadcast.plan(), version.unwrap_or_default(), broadcast.level());
-        self.start_page(now, directory, intent, run)
+        self.start_page(
+            now,
+            directory,
+            intent,
+            broadcast.plan(),
+            version.unwrap_or_default(),
+            broadcast.level(),
+        )
     }
 
     pub(super) fn start_page(
@@ -60,7 +67,9 @@ impl PlanEngine {
         now: WallMs,
         directory: &Directory,
         intent: &Intent,
-        (plan, version, level): (&str, Hash, Level),
+        plan: &str,
+        version: Hash,
+        level: Level,
     ) -> Result<FactBody, IntentStatus> {
         // A drill or a test sounds nowhere, so that anybody may try any recording.
         if let (Mode::Real, Some(PaPlay { sound: Sound::Audio(audio), .. })) =

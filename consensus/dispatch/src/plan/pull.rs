@@ -6,14 +6,13 @@
 use weir_model::directory::{Directory, StepKind, VideoPull};
 use weir_model::id::CameraId;
 use weir_model::intent::Priority;
-use weir_model::journal::{AttemptReason, FactBody, StepState, Target};
+use weir_model::journal::{FactBody, StepState, Target};
 
-use super::activation::Activation;
-use super::clock::{Clock, Mono};
+use super::clock::Clock;
 use super::engine::PlanEngine;
-use super::moves::{Move, key_of, pass_since};
+use super::moves::{DueAttempt, Move, key_of, pass_since};
 use super::order::{EffectAction, EffectOrder};
-use super::step::{StepRun, TargetRun};
+use super::step::TargetRun;
 
 impl PlanEngine {
     /// The cameras as targets, wherever they stand: they are watched from here.
@@ -21,19 +20,13 @@ impl PlanEngine {
         directory.pulled(&pull.cameras, &self.site).into_iter().map(Target::Camera).collect()
     }
 
-    pub(super) fn pull(
-        &self,
-        now: Clock,
-        run: &Activation,
-        step: &StepRun,
-        (camera, one): (&CameraId, &TargetRun),
-        (why, until): (AttemptReason, Mono),
-    ) -> Move {
+    pub(super) fn pull(&self, now: Clock, camera: &CameraId, due: DueAttempt<'_>) -> Move {
+        let DueAttempt { run, step, progress, why, until } = due;
         let target = Target::Camera(camera.clone());
         let Some(StepKind::VideoPull(asked)) = &step.kind else {
             return pass_since(now, run, step, &target, StepState::Superseded, now.mono);
         };
-        let key = key_of(run, step, &target, self.next_pull(one));
+        let key = key_of(run, step, &target, self.next_pull(progress));
         let (epoch, mode, ends) = (self.epoch, run.mode, now.wall_of(until));
         let begun = FactBody::EffectBegun { key: key.clone(), epoch, why, mode, until: ends };
         let (camera, wait_s, hold_s) = (camera.clone(), asked.wait_s, asked.hold_s);

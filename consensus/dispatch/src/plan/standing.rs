@@ -15,7 +15,8 @@ pub(super) fn stands_against(
     directory: &Directory,
     site: &SiteId,
     who: &PersonId,
-    (nature, by): (OrderEffect, &PersonId),
+    nature: OrderEffect,
+    by: &PersonId,
 ) -> bool {
     let claim = |nature, who| OrderClaim { nature, standing: standing(directory, who, site), who };
     !outranks(&claim(OrderEffect::Abort, who), &claim(nature, by))
@@ -48,8 +49,7 @@ pub fn may_take_back(
         | IntentBody::CallSeen { .. } => None,
     };
     let stands = level.is_none_or(|level| {
-        let ordered = (OrderEffect::of(level, order.mode), &order.who);
-        stands_against(directory, &order.home, who, ordered)
+        stands_against(directory, &order.home, who, OrderEffect::of(level, order.mode), &order.who)
     });
     match stands {
         true => Err(IntentStatus::Outranked {

@@ -39,10 +39,7 @@ impl StationJudge<'_> {
         }
         let (key, text) =
             (format!("{DOUBTED}/{}", threshold.key()), to_be_verified(text, mark.label()));
-        StationAlarm {
-            at_stake: Some(level),
-            ..StationAlarm::new(DOUBTED, key, (since, seen), text)
-        }
+        StationAlarm { at_stake: Some(level), ..StationAlarm::new(DOUBTED, key, since, seen, text) }
     }
 
     /// The alarm for a limit that would be exceeded if the newest readings were believed.

@@ -56,7 +56,7 @@ impl StationJudge<'_> {
             self.station.name_en(),
             element.en()
         );
-        let alarm = StationAlarm::new(SUSPECT, key, (first.at, last.at), BilingualText { zh, en });
+        let alarm = StationAlarm::new(SUSPECT, key, first.at, last.at, BilingualText { zh, en });
         Some(AlarmVerdict::Raise(alarm))
     }
 
@@ -79,7 +79,7 @@ impl StationJudge<'_> {
             ),
         };
         let text = to_be_verified(text, ("无法与限值比较", "no limit can be compared with it"));
-        let alarm = StationAlarm::new(DATUM, key, (first.at, last.at), text);
+        let alarm = StationAlarm::new(DATUM, key, first.at, last.at, text);
         Some(AlarmVerdict::Raise(StationAlarm { at_stake, ..alarm }))
     }
 
@@ -105,7 +105,7 @@ impl StationJudge<'_> {
             self.station.name_en()
         );
         let text = BilingualText { zh, en };
-        Some(AlarmVerdict::Raise(StationAlarm::new(CLOCK, CLOCK.into(), (since, seen), text)))
+        Some(AlarmVerdict::Raise(StationAlarm::new(CLOCK, CLOCK.into(), since, seen, text)))
     }
 
     fn fault(&self, (bit, zh, en): (u8, &str, &str)) -> Option<AlarmVerdict> {
@@ -118,7 +118,7 @@ impl StationJudge<'_> {
                 let zh = format!("{}报告{zh}，请安排检修", self.station.name);
                 let en = format!("{} reports {en}; have it repaired", self.station.name_en());
                 let text = BilingualText { zh, en };
-                Some(AlarmVerdict::Raise(StationAlarm::new(FAULT, key, (first.at, last.at), text)))
+                Some(AlarmVerdict::Raise(StationAlarm::new(FAULT, key, first.at, last.at, text)))
             }
             (None, true) => Some(AlarmVerdict::Clear(key)),
             _ => None,

@@ -77,7 +77,8 @@ pub fn inflow(station: &Station, series: &Series) -> Option<f64> {
 pub fn level_after(
     station: &Station,
     level: Amount,
-    (inflow, release): (f64, f64),
+    inflow: f64,
+    release: f64,
     hours: u32,
 ) -> Option<f64> {
     let gained = (inflow - release) * f64::from(hours) * 3_600.0 / CUBIC_METRES_PER_UNIT;

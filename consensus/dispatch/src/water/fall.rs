@@ -48,7 +48,7 @@ impl StationJudge<'_> {
             at_stake: Some(gravest.map_or(Level::Blue, |(level, _)| *level)),
             is_late: is_over || self.is_late(last.at),
             past: is_over.then(|| drops.iter().map(|(_, to)| to.at).collect()),
-            ..StationAlarm::new(FALL, FALL.into(), (first.at, last.at), to_be_verified(text, why))
+            ..StationAlarm::new(FALL, FALL.into(), first.at, last.at, to_be_verified(text, why))
         })
     }
 

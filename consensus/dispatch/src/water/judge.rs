@@ -82,7 +82,7 @@ impl StationJudge<'_> {
             plan: threshold.plan.clone(),
             is_stale,
             is_late: is_over || self.is_late(seen),
-            ..StationAlarm::new(READING, threshold.key(), (since, seen), text)
+            ..StationAlarm::new(READING, threshold.key(), since, seen, text)
         })
     }
 

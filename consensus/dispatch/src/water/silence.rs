@@ -117,7 +117,7 @@ impl SilenceWatch {
         );
         let since = self.newest.unwrap_or(watched).plus_ms(allowed_ms);
         let text = BilingualText { zh, en };
-        Some(AlarmVerdict::Raise(StationAlarm::new(SILENT, SILENT.into(), (since, now), text)))
+        Some(AlarmVerdict::Raise(StationAlarm::new(SILENT, SILENT.into(), since, now, text)))
     }
 
     fn is_heard(&self, station: &Station, now: WallMs) -> bool {
@@ -154,7 +154,7 @@ impl SilenceWatch {
         );
         let (key, since) =
             (format!("{ELEMENT_SILENT}/{element}"), heard.unwrap_or(watched).plus_ms(allowed_ms));
-        Some(StationAlarm::new(ELEMENT_SILENT, key, (since, now), BilingualText { zh, en }))
+        Some(StationAlarm::new(ELEMENT_SILENT, key, since, now, BilingualText { zh, en }))
     }
 
     fn lost_rising(&self, station: &Station, is_open: bool, now: WallMs) -> Option<AlarmVerdict> {
@@ -179,7 +179,7 @@ impl SilenceWatch {
             station.name_en()
         );
         let alarm =
-            StationAlarm::new(LOST_RISING, LOST_RISING.into(), (at, now), BilingualText { zh, en });
+            StationAlarm::new(LOST_RISING, LOST_RISING.into(), at, now, BilingualText { zh, en });
         Some(AlarmVerdict::Raise(StationAlarm { at_stake: Some(at_stake), ..alarm }))
     }
 

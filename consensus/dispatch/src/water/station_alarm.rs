@@ -57,7 +57,8 @@ impl StationAlarm {
     pub(super) fn new(
         kind: &'static str,
         key: String,
-        (since, seen): (WallMs, WallMs),
+        since: WallMs,
+        seen: WallMs,
         text: BilingualText,
     ) -> Self {
         let (level, at_stake, plan, past, is_stale, is_late) = Default::default();
@@ -128,12 +129,7 @@ impl StationAlarm {
     }
 
     /// `own`: the site that raises it. `format`: the cluster's format level.
-    pub fn cause(
-        &self,
-        (id, station): (&StationId, &Station),
-        own: &SiteId,
-        format: u8,
-    ) -> AlarmCause {
+    pub fn cause(&self, id: &StationId, station: &Station, own: &SiteId, format: u8) -> AlarmCause {
         AlarmCause {
             key: self.key.clone(),
             station: Some(id.clone()),

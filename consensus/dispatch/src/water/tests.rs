@@ -270,7 +270,7 @@ fn estimates_match_a_calculation_by_hand() {
     // 0.9 m are 1.8 million cubic metres, or 500 a second for an hour.
     assert!(is_near(estimate::inflow(&station, &series), 700.0));
     let after =
-        |hours| estimate::level_after(&station, Amount::from_f64(72.9), (700.0, 200.0), hours);
+        |hours| estimate::level_after(&station, Amount::from_f64(72.9), 700.0, 200.0, hours);
     assert!(is_near(after(3), 74.0 + 3.2 / 3.0) && after(9).is_none());
 }
 

@@ -85,7 +85,7 @@ impl State {
         match &proposal.decision {
             Decision::Found { .. } => Err(Refusal::NotFounded),
             Decision::MintToken { secret_hash, role, expires } => {
-                self.mint(*secret_hash, (*role, *expires), touched)
+                self.mint(*secret_hash, *role, *expires, touched)
             }
             Decision::Join { secret_hash, candidate } => self.join(secret_hash, candidate, touched),
             Decision::RemoveMember { node } => self.remove(*node, touched),
@@ -100,10 +100,10 @@ impl State {
                 self.edit_directory(*based_on, changes, touched)
             }
             Decision::ReviseDirectory { based_on, changes, note } => {
-                self.revise_directory(*based_on, (changes, note), proposal, touched)
+                self.revise_directory(*based_on, changes, note, proposal, touched)
             }
             Decision::RevisePacked { based_on, changes, note } => {
-                self.revise_directory(*based_on, (&changes.unpack()?, note), proposal, touched)
+                self.revise_directory(*based_on, &changes.unpack()?, note, proposal, touched)
             }
             Decision::Post { key, text } => self.post(key, text, proposal, touched),
             Decision::Heads { heads } => self.advance(heads, touched),
@@ -151,7 +151,8 @@ impl State {
     fn mint(
         &mut self,
         secret_hash: Hash,
-        (role, expires): (MemberRole, WallMs),
+        role: MemberRole,
+        expires: WallMs,
         touched: &mut Touched,
     ) -> Result<Outcome, Refusal> {
         let now = self.now;
@@ -286,14 +287,15 @@ impl State {
     fn revise_directory(
         &mut self,
         based_on: u64,
-        (changes, note): (&ChangeSet, &str),
+        changes: &ChangeSet,
+        note: &str,
         proposal: &Proposal,
         touched: &mut Touched,
     ) -> Result<Outcome, Refusal> {
         let before = self.directory.clone();
         let outcome = self.edit_directory(based_on, changes, touched)?;
         self.forget_passwords_of_removed(&before, touched);
-        self.note_revision(&before, (changes, note), proposal, touched);
+        self.note_revision(&before, changes, note, proposal, touched);
         Ok(outcome)
     }
 

@@ -70,7 +70,8 @@ impl State {
     pub(super) fn note_revision(
         &mut self,
         before: &Directory,
-        (changes, note): (&ChangeSet, &str),
+        changes: &ChangeSet,
+        note: &str,
         proposal: &Proposal,
         touched: &mut Touched,
     ) {

@@ -35,7 +35,7 @@ impl ResourceBody for FaxNumber {
 
     fn check(&self, number: &str, known: &Directory, found: &mut Findings<'_>) {
         let Some(site) = &self.site else { return found.some("site", 0) };
-        known.check_shared_number::<Self>((number, &self.name), site, found);
+        known.check_shared_number::<Self>(number, &self.name, site, found);
         let is_sent = |letter: char| letter.is_ascii_digit() || matches!(letter, '+' | ' ');
         let fits = |id: &&String| id.len() <= STATION_ID_CHARS_MAX && id.chars().all(is_sent);
         if let Some(id) = self.station_id.as_ref().filter(|id| !fits(id)) {

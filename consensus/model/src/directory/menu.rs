@@ -97,7 +97,7 @@ impl Menu {
             found.unknown(path("play"), RecordRef::Audio(sound.clone()));
         }
         found.range(path("collect"), step.collect, 0, DIGITS_MAX);
-        known.check_hours((&path(""), step.calendar.as_deref()), step.closed.is_some(), found);
+        known.check_hours(&path(""), step.calendar.as_deref(), step.closed.is_some(), found);
         if step.calendar.is_some() && step.closed.is_none() {
             found.some(path("closed"), 0);
         }
@@ -161,7 +161,7 @@ impl ResourceBody for Menu {
 
     fn check(&self, number: &str, known: &Directory, found: &mut Findings<'_>) {
         let Some(site) = &self.site else { return found.some("site", 0) };
-        known.check_shared_number::<Self>((number, &self.name), site, found);
+        known.check_shared_number::<Self>(number, &self.name, site, found);
         found.some("step", self.steps.len());
         found.at_most("step", self.steps.len(), STEPS_MAX);
         for (at, step) in self.steps.iter().enumerate().take(STEPS_MAX) {

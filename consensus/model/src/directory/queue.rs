@@ -130,7 +130,7 @@ impl ResourceBody for CallQueue {
 
     fn check(&self, number: &str, known: &Directory, found: &mut Findings<'_>) {
         let Some(site) = &self.site else { return found.some("site", 0) };
-        known.check_shared_number::<Self>((number, &self.name), site, found);
+        known.check_shared_number::<Self>(number, &self.name, site, found);
         check_telephones("agents", &self.agents, known, found);
         self.check_skills(known, found);
         found.range("skill_wait_s", self.skill_wait_s, 0, 3_600);
@@ -147,7 +147,7 @@ impl ResourceBody for CallQueue {
             found.text("say", text);
         }
         self.check_overflow(number, known, found);
-        known.check_hours(("", self.calendar.as_deref()), self.closed.is_some(), found);
+        known.check_hours("", self.calendar.as_deref(), self.closed.is_some(), found);
     }
 }
 

@@ -205,7 +205,7 @@ impl Radio {
             return found.add(key, fault);
         };
         if self.through.is_some() {
-            known.check_shared_number::<Self>((number, ""), &device.site, found);
+            known.check_shared_number::<Self>(number, "", &device.site, found);
         }
         let is_dialled = |dial: &String| is_dialable(dial) || dial.parse::<u8>().is_ok();
         if self.through.is_some() != self.dial.is_some() || !self.dial.iter().all(is_dialled) {

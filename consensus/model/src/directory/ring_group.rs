@@ -66,7 +66,7 @@ impl ResourceBody for RingGroup {
 
     fn check(&self, number: &str, known: &Directory, found: &mut Findings<'_>) {
         let Some(site) = &self.site else { return found.some("site", 0) };
-        known.check_shared_number::<Self>((number, &self.name), site, found);
+        known.check_shared_number::<Self>(number, &self.name, site, found);
         self.check_members(site, known, found);
         found.range("ring_s", self.ring_s, 5, 120);
         self.check_time(found);
@@ -124,7 +124,7 @@ impl RingGroup {
         for (key, next) in [("then", &self.then), ("closed", &self.closed)] {
             check_follower(key, next.as_deref(), number, found);
         }
-        known.check_hours(("", self.calendar.as_deref()), self.closed.is_some(), found);
+        known.check_hours("", self.calendar.as_deref(), self.closed.is_some(), found);
     }
 }
 

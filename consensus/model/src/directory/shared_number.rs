@@ -58,7 +58,8 @@ impl Directory {
 
     pub(super) fn check_shared_number<T: ResourceBody>(
         &self,
-        (number, name): (&str, &str),
+        number: &str,
+        name: &str,
         site: &SiteId,
         found: &mut Findings<'_>,
     ) {
@@ -79,7 +80,8 @@ impl Directory {
     /// `path`: before the keys `calendar` and `closed`.
     pub(super) fn check_hours(
         &self,
-        (path, calendar): (&str, Option<&str>),
+        path: &str,
+        calendar: Option<&str>,
         has_closed: bool,
         found: &mut Findings<'_>,
     ) {

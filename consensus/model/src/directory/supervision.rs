@@ -139,7 +139,8 @@ impl Directory {
     pub fn may_supervise(
         &self,
         person: Option<&Person>,
-        (verb, site): (SupervisionVerb, &SiteId),
+        verb: SupervisionVerb,
+        site: &SiteId,
         parties: &[&str],
     ) -> Result<SupervisionGrant, BilingualText> {
         let (zh, en) = (verb.zh(), verb.en());

@@ -66,7 +66,7 @@ impl ResourceBody for TalkGroup {
     fn check(&self, number: &str, known: &Directory, found: &mut Findings<'_>) {
         let Some(first) = self.sites.first() else { return found.some("sites", 0) };
         if known.sites.contains_key(first) {
-            known.check_shared_number::<Self>((number, &self.name), first, found);
+            known.check_shared_number::<Self>(number, &self.name, first, found);
         }
         found.at_most("sites", self.sites.len(), GRANTING_SITES_MAX);
         for (at, site) in self.sites.iter().enumerate() {

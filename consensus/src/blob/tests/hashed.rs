@@ -27,7 +27,8 @@ fn names(folder: &TempDir) -> Vec<String> {
 async fn fetch(
     claim: &FetchClaim<Hash>,
     sound: &[u8],
-    (given, cut_at): (usize, usize),
+    given: usize,
+    cut_at: usize,
 ) -> (Result<(), BlobError>, Vec<usize>) {
     let asked = RefCell::new(Vec::new());
     let piece = |offset| {
@@ -35,7 +36,7 @@ async fn fetch(
         asked.borrow_mut().push(offset);
         ready((offset < cut_at).then(|| sound[offset..].iter().take(given).copied().collect()))
     };
-    (claim.fetch((claim.name(), sound.len() as u64), 100, piece).await, asked.take())
+    (claim.fetch(claim.name(), sound.len() as u64, 100, piece).await, asked.take())
 }
 
 #[tokio::test]
@@ -87,11 +88,11 @@ async fn a_transfer_goes_on_after_a_restart_with_pieces_of_any_length() {
     for given in [100, 70, 130] {
         let (folder, hash) = (TempDir::new().unwrap(), Hash::of_file(&sound(950)));
         let claim = open(&folder).await.claim(hash).unwrap();
-        let (cut, _) = fetch(&claim, &sound(950), (100, 400)).await;
+        let (cut, _) = fetch(&claim, &sound(950), 100, 400).await;
         assert!(matches!(cut, Err(BlobError::Incomplete(_))));
         assert_eq!(names(&folder), [format!("{hash}.part")]);
         let store = open(&folder).await;
-        let (whole, asked) = fetch(&store.claim(hash).unwrap(), &sound(950), (given, 950)).await;
+        let (whole, asked) = fetch(&store.claim(hash).unwrap(), &sound(950), given, 950).await;
         whole.unwrap();
         assert_eq!((asked[0], store.hashes()), (400, vec![hash]));
         assert_eq!(store.get(hash).await.unwrap(), sound(950));
@@ -104,9 +105,9 @@ async fn what_arrives_with_another_hash_is_dropped_and_begun_anew() {
     let store = open(&folder).await;
     let claim = store.claim(Hash::of_file(&sound(950))).unwrap();
     assert!(store.claim(claim.name()).is_none());
-    assert!(matches!(fetch(&claim, &[0; 950], (100, 950)).await.0, Err(BlobError::WrongHash(_))));
+    assert!(matches!(fetch(&claim, &[0; 950], 100, 950).await.0, Err(BlobError::WrongHash(_))));
     assert!(names(&folder).is_empty());
-    fetch(&claim, &sound(950), (100, 950)).await.0.unwrap();
+    fetch(&claim, &sound(950), 100, 950).await.0.unwrap();
 }
 
 #[tokio::test]
@@ -114,7 +115,7 @@ async fn a_transfer_has_its_room_and_makes_way_once_it_is_given_up() {
     let folder = TempDir::new().unwrap();
     let store = open(&folder).await;
     let claim = store.claim(Hash::of_file(&sound(900))).unwrap();
-    assert!(fetch(&claim, &sound(900), (100, 400)).await.0.is_err());
+    assert!(fetch(&claim, &sound(900), 100, 400).await.0.is_err());
     assert!(matches!(store.put(sound(200)).await, Err(BlobError::Full { used: 900, .. })));
     drop(claim);
     store.put(sound(200)).await.unwrap();

@@ -58,7 +58,7 @@ async fn a_copy_is_taken_only_with_the_right_hash() {
     let copies = BlobStore::new(there.path().to_owned());
     for (claimed, is_taken) in [(Hash([0; 32]), false), (hash, true)] {
         let piece = |offset| std::future::ready(store.piece(ID, offset, 50).ok());
-        let fetched = copies.claim(ID).unwrap().fetch((claimed, 112), 50, piece).await;
+        let fetched = copies.claim(ID).unwrap().fetch(claimed, 112, 50, piece).await;
         assert_eq!((fetched.is_ok(), copies.has(ID)), (is_taken, is_taken));
     }
 }

@@ -292,7 +292,8 @@ impl<D: Disk> RecordTable<D> {
     /// When the disk fails.
     pub async fn is_undelivered(
         &self,
-        (kind, record): (&str, RecordId),
+        kind: &str,
+        record: RecordId,
         site: &weir_model::id::SiteId,
     ) -> Result<bool, RecordError> {
         let members = self.agreed.borrow().state.members.clone();

@@ -74,8 +74,8 @@ pub(crate) fn endpoints(
             }
         };
         let socket = MeteredSocket::new(socket, traffic_class(class), uplinks.clone());
-        let answering = (tls, Side::Answering);
-        let server = server_config(config, class, config.satellite.as_ref(), None, answering)?;
+        let server =
+            server_config(config, class, config.satellite.as_ref(), None, tls, Side::Answering)?;
         let endpoint = Endpoint::new_with_abstract_socket(
             EndpointConfig::default(),
             Some(server),
@@ -96,7 +96,8 @@ pub(crate) fn server_config(
     class: Class,
     satellite: Option<&Satellite>,
     uplink: Option<Arc<Uplink>>,
-    (tls, side): (&Arc<QuicServerConfig>, Side),
+    tls: &Arc<QuicServerConfig>,
+    side: Side,
 ) -> Result<ServerConfig, BindError> {
     let mut server = ServerConfig::with_crypto(tls.clone());
     server

@@ -90,7 +90,7 @@ pub(crate) fn stand_by(inner: &Arc<Inner>, peer: &Arc<Peer>, host: IpAddr, way: 
     let (tasks, class) = (inner.tasks.clone(), Class::Control);
     tasks.spawn(async move {
         let dialled = tokio::select! {
-            dialled = dial_one(&inner, &peer, class, (base, side)) => dialled,
+            dialled = dial_one(&inner, &peer, class, base, side) => dialled,
             () = inner.draining.cancelled() => return,
         };
         match dialled {
@@ -113,7 +113,7 @@ async fn dial(inner: &Inner, peer: &Peer, class: Class) -> Result<Arc<LiveConnec
         let Some(addr) = class_addr(base, class) else {
             continue;
         };
-        match dial_one(inner, peer, class, (addr, Side::Dialling)).await {
+        match dial_one(inner, peer, class, addr, Side::Dialling).await {
             Ok(live) => {
                 peer.prefer(base);
                 return Ok(live);
@@ -139,7 +139,8 @@ async fn dial_one(
     inner: &Inner,
     peer: &Peer,
     class: Class,
-    (addr, side): (SocketAddr, Side),
+    addr: SocketAddr,
+    side: Side,
 ) -> Result<Arc<LiveConnection>, CallError> {
     let satellite = peer.route().satellite.or_else(|| inner.config.satellite.clone());
     let patience = inner.config.times(class, satellite.as_ref()).connect_timeout;
@@ -162,7 +163,7 @@ async fn dial_one(
         let connection = connecting
             .await
             .map_err(|error| connect_error(addr, &error, dial_tls.verifier.take_verdict()))?;
-        greet(inner, peer, (class, side), connection)
+        greet(inner, peer, class, side, connection)
             .await
             .map_err(|error| connect_error(addr, &error, None))?
             .map_err(|reason| CallError::Refused { reason })
@@ -174,7 +175,8 @@ async fn dial_one(
 async fn greet(
     inner: &Inner,
     peer: &Peer,
-    (class, side): (Class, Side),
+    class: Class,
+    side: Side,
     connection: Connection,
 ) -> Result<Result<Arc<LiveConnection>, Refusal>, ConnectionError> {
     let guard = CloseUnlessUsed::new(connection.clone());
@@ -210,8 +212,8 @@ async fn greet(
     guard.keep();
     let boot = u64::from_be_bytes(boot);
     let ends = (None, connection.remote_address().ip());
-    let way = (paths::number(&[], &peer.hosts(), ends), side == Side::StandingBy);
-    Ok(Ok(LiveConnection::new(connection, dialler, true, boot, key, way)))
+    let way = paths::number(&[], &peer.hosts(), ends);
+    Ok(Ok(LiveConnection::new(connection, dialler, true, boot, key, way, side == Side::StandingBy)))
 }
 
 /// A dial that is given up leaves nothing half open.

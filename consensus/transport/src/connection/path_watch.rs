@@ -74,7 +74,7 @@ pub(crate) fn look(inner: &Arc<Inner>, peer: &Arc<Peer>, now: Instant) {
             inner.tasks.spawn(ask(live.clone()));
         }
     }
-    stand_by(inner, peer, (&hosts, &all), now);
+    stand_by(inner, peer, &hosts, &all, now);
 }
 
 /// Everything that went one way goes another from now on.
@@ -97,7 +97,8 @@ fn leave(peer: &Peer, way: usize, to: usize) {
 fn stand_by(
     inner: &Arc<Inner>,
     peer: &Arc<Peer>,
-    (hosts, all): (&[IpAddr], &[Arc<LiveConnection>]),
+    hosts: &[IpAddr],
+    all: &[Arc<LiveConnection>],
     now: Instant,
 ) {
     if all.is_empty() {
@@ -118,7 +119,7 @@ fn stand_by(
     };
     for (way, host) in hosts.iter().enumerate().filter(|_| hosts.len() > 1) {
         let there = all.iter().any(|live| live.way == way);
-        if peer.is_missing(way, there, now, (first, PATH_RETRY_INTERVAL)) {
+        if peer.is_missing(way, there, now, first, PATH_RETRY_INTERVAL) {
             dial::stand_by(inner, peer, *host, way);
         }
     }

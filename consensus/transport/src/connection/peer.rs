@@ -99,7 +99,8 @@ impl Peer {
         way: usize,
         there: bool,
         now: Instant,
-        (first, again): (Duration, Duration),
+        first: Duration,
+        again: Duration,
     ) -> bool {
         let mut ways = self.lock_ways();
         if there {

@@ -76,7 +76,8 @@ impl LiveConnection {
         dialled_here: bool,
         boot: u64,
         key: crate::PublicKey,
-        (way, stands_by): (usize, bool),
+        way: usize,
+        stands_by: bool,
     ) -> Arc<Self> {
         Arc::new(Self {
             connection,

@@ -70,7 +70,7 @@ async fn welcome_one(inner: Arc<Inner>, class: Class, incoming: Incoming) {
     let tls = &inner.server_tls;
     let other = class == Class::Control && inner.way_of(incoming.local_ip(), remote) > 0;
     let side = if other { Side::AnsweringOther } else { Side::Answering };
-    let config = bind::server_config(&inner.config, class, satellite.as_ref(), uplink, (tls, side));
+    let config = bind::server_config(&inner.config, class, satellite.as_ref(), uplink, tls, side);
     // Refused by dropping it: the time-outs were valid when the link was bound.
     let Ok(config) = config else {
         return;
@@ -158,8 +158,7 @@ async fn greet(
     let dialler = if smaller { Dialler::SmallerId } else { Dialler::GreaterId };
     let ends = (connection.local_ip(), connection.remote_address().ip());
     let way = paths::number(&inner.config.hosts, &peer.hosts(), ends);
-    let way = (way, false);
-    let live = LiveConnection::new(connection.clone(), dialler, false, hello.boot, key, way);
+    let live = LiveConnection::new(connection.clone(), dialler, false, hello.boot, key, way, false);
     peer.end_other_lives(hello.boot);
     // In the lane before the welcome: once welcomed, the peer may expect us to
     // reach it.

@@ -192,7 +192,8 @@ impl Pair {
     /// `claim` is what was written down last; `first` is true at one of the two.
     pub fn new(
         now_ms: u64,
-        (first, post): (bool, PairPlacement),
+        first: bool,
+        post: PairPlacement,
         life: u64,
         claim: ServiceClaim,
     ) -> Self {

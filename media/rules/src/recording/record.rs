@@ -90,7 +90,7 @@ pub struct PartyText {
     pub name: String,
 }
 
-pub fn begun_texts((from, dialled): (&str, &str), parties: &[PartyText]) -> Vec<String> {
+pub fn begun_texts(from: &str, dialled: &str, parties: &[PartyText]) -> Vec<String> {
     let parties = parties.iter().flat_map(|party| [party.number.as_str(), &party.name]);
     [from, dialled].into_iter().chain(parties).map(str::to_owned).collect()
 }

@@ -104,7 +104,7 @@ fn part(site: &str, part: u32, began: u64, ms: u32, who: &str) -> [RecordEntry<R
         entry(
             site,
             RecordingEvent::Begun { part, began, is_whisper: false },
-            begun_texts(("5101", "1001"), &[who]),
+            begun_texts("5101", "1001", &[who]),
         ),
         entry(site, RecordingEvent::Saved { part, began, saved }, Vec::new()),
     ]

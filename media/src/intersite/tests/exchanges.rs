@@ -58,14 +58,22 @@ fn router(me: &'static str) -> crate::call::Router {
     })
 }
 
+struct HouseSettings {
+    /// Whether calls may leave for other sites.
+    far: bool,
+    silence_max: Duration,
+}
+
 async fn house(
     me: &'static str,
     numbers: &[&str],
     town: &mut Town,
     range: std::ops::RangeInclusive<u16>,
-    (tasks, stop): (&TaskTracker, &CancellationToken),
-    (far, silence_max): (bool, Duration),
+    tasks: &TaskTracker,
+    stop: &CancellationToken,
+    settings: HouseSettings,
 ) -> House {
+    let HouseSettings { far, silence_max } = settings;
     let account = |number: &&str| {
         let (md5, sha256) = ha1(number, "weir", &format!("secret-{number}"));
         ((*number).to_owned(), Account { md5, sha256 })
@@ -146,12 +154,14 @@ impl Country {
 
     async fn with(first: u16, far: bool, silence_max: Duration) -> Self {
         let mut land = Land::new(first);
-        let both = (&land.tasks.clone(), &land.stop.clone());
+        let (tasks, stop) = (&land.tasks.clone(), &land.stop.clone());
         let range = first + 2_400..=first + 2_499;
+        let settings = HouseSettings { far, silence_max };
         let here =
-            house("R1", &["5001", "5002"], &mut land.here, range, both, (far, silence_max)).await;
+            house("R1", &["5001", "5002"], &mut land.here, range, tasks, stop, settings).await;
         let range = first + 2_500..=first + 2_599;
-        let there = house("R2", &["6001"], &mut land.there, range, both, (true, silence_max)).await;
+        let settings = HouseSettings { far: true, silence_max };
+        let there = house("R2", &["6001"], &mut land.there, range, tasks, stop, settings).await;
         let a = Device::udp(here.sip.local(), "5001").await;
         let mut b = Device::udp(there.sip.local(), "6001").await;
         b.register_well().await;

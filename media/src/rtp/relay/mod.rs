@@ -167,7 +167,7 @@ impl Relay {
         if self.sessions() >= shared.sessions_max {
             return Err(RelayError::Full(shared.sessions_max));
         }
-        let opened = RelaySession::open((call, heard), pairs()?, queue, shared.started);
+        let opened = RelaySession::open(call, heard, pairs()?, queue, shared.started);
         opened.map_err(|error| match error {
             RelayError::Full(_) => RelayError::Full(shared.sessions_max),
             error => error,

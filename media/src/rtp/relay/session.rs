@@ -49,7 +49,8 @@ fn random_starts() -> std::io::Result<[RandomStart; 2]> {
 
 impl RelaySession {
     pub(super) fn open(
-        (call, [heard_by_a, heard_by_b]): (u64, [Option<u16>; 2]),
+        call: u64,
+        [heard_by_a, heard_by_b]: [Option<u16>; 2],
         pairs: [MediaPort; 2],
         queue: &Arc<RelayCommandQueue>,
         started: Instant,

@@ -142,12 +142,13 @@ impl Bench {
         ear: Option<Vec<(u8, PayloadKind)>>,
     ) -> PlayingStream {
         let rtp_to = self.rtp.local_addr().unwrap();
-        self.play_to((rtp_to, None), ports, frames, times, ear)
+        self.play_to(rtp_to, None, ports, frames, times, ear)
     }
 
     fn play_to(
         &self,
-        (rtp_to, nat_address): (SocketAddr, Option<IpAddr>),
+        rtp_to: SocketAddr,
+        nat_address: Option<IpAddr>,
         ports: MediaPort,
         frames: u8,
         times: u32,
@@ -294,8 +295,8 @@ async fn a_device_behind_a_nat_is_played_to_where_it_speaks_from() {
     let bench = Bench::new();
     let ports = pair();
     let here = ports.address();
-    let said = (SocketAddr::from(([127, 0, 0, 77], 4_000)), Some(HERE));
-    let _sounding = bench.play_to(said, ports, 250, 9, None);
+    let _sounding =
+        bench.play_to(SocketAddr::from(([127, 0, 0, 77], 4_000)), Some(HERE), ports, 250, 9, None);
     let mut sound = Vec::new();
     packet::RtpPacket {
         marker: false,

@@ -100,7 +100,7 @@ fn calls_go_on_at_a_new_line_of_the_same_person() {
     let bench = Bench::new();
     let (mut old, line) = bench.console(PERSON, 660.0);
     let telephone = Telephone::new(false, 440.0);
-    let _call = bench.answered((PERSON, line), 1, &telephone, "8 101");
+    let _call = bench.answered(PERSON, line, 1, &telephone, "8 101");
     until("it is heard", || telephone.hears(660.0));
     let (new, newer) = bench.console(PERSON, 770.0);
     until("the new one talks", || telephone.hears(770.0) && new.hears(440.0));
@@ -122,7 +122,7 @@ fn a_second_window_that_never_connects_takes_nothing_away() {
     let bench = Bench::with(SoftphoneLimits { connect, ..SoftphoneLimits::default() });
     let (old, line) = bench.console(PERSON, 660.0);
     let telephone = Telephone::new(false, 440.0);
-    let _call = bench.answered((PERSON, line), 1, &telephone, "8 101");
+    let _call = bench.answered(PERSON, line, 1, &telephone, "8 101");
     until("it is heard", || telephone.hears(660.0));
     let blocked = bench.offer(PERSON, &Offering::new().offer).unwrap();
     until("it is on its way", || bench.view(PERSON).coming == Some(blocked.id));
@@ -152,7 +152,7 @@ fn who_turns_off_one_window_talks_on_at_the_one_that_was_coming() {
     let bench = Bench::new();
     let (_old, line) = bench.console(PERSON, 660.0);
     let telephone = Telephone::new(false, 440.0);
-    let _call = bench.answered((PERSON, line), 1, &telephone, "8 101");
+    let _call = bench.answered(PERSON, line, 1, &telephone, "8 101");
     let offering = Offering::new();
     let answer = bench.offer(PERSON, &offering.offer).unwrap();
     until("it is on its way", || bench.view(PERSON).coming == Some(answer.id));
@@ -168,7 +168,7 @@ fn who_leaves_in_a_call_and_does_not_come_back_ends_it() {
     let bench = Bench::with(quick());
     let (mut browser, line) = bench.console(PERSON, 660.0);
     let telephone = Telephone::new(false, 440.0);
-    let mut call = bench.answered((PERSON, line), 1, &telephone, "8 101");
+    let mut call = bench.answered(PERSON, line, 1, &telephone, "8 101");
     browser.close();
     until("it is no line any more", || bench.view(PERSON).line.is_none());
     let event = bench.next(&mut call);
@@ -181,7 +181,7 @@ fn who_falls_silent_is_removed() {
     let bench = Bench::with(quick());
     let (browser, line) = bench.console(PERSON, 660.0);
     let telephone = Telephone::new(false, 440.0);
-    let mut call = bench.answered((PERSON, line), 1, &telephone, "8 101");
+    let mut call = bench.answered(PERSON, line, 1, &telephone, "8 101");
     browser.die();
     let event = bench.next(&mut call);
     assert!(matches!(event, CallEvent::Ended { why: CloseReason::Lost }));
@@ -195,7 +195,7 @@ fn a_console_at_its_twentieth_address_is_still_heard() {
     let bench = Bench::new();
     let (browser, line) = bench.console(PERSON, 660.0);
     let telephone = Telephone::new(false, 440.0);
-    let _call = bench.answered((PERSON, line), 1, &telephone, "8 101");
+    let _call = bench.answered(PERSON, line, 1, &telephone, "8 101");
     until("it is heard", || telephone.hears(660.0));
     browser.roam();
     until("it has moved", || browser.seen(|seen| seen.moved));
@@ -210,7 +210,7 @@ fn the_way_to_a_console_is_measured_while_it_is_there() {
     let bench = Bench::new();
     let (mut browser, line) = bench.console(PERSON, 660.0);
     let telephone = Telephone::new(false, 440.0);
-    let _call = bench.answered((PERSON, line), 1, &telephone, "8 101");
+    let _call = bench.answered(PERSON, line, 1, &telephone, "8 101");
     until("it is measured", || bench.phones.stats().rtt_us > 0);
     let stats = bench.phones.stats();
     assert!(stats.rtt_us < 5_000_000 && stats.lost_to_ppm <= 1_000_000, "{stats:?}");
@@ -225,7 +225,7 @@ fn a_thread_that_fails_ends_its_calls_and_takes_the_next_line() {
     let bench = Bench::new();
     let (old, line) = bench.console(PERSON, 660.0);
     let telephone = Telephone::new(false, 440.0);
-    let mut call = bench.answered((PERSON, line), 1, &telephone, "8 101");
+    let mut call = bench.answered(PERSON, line, 1, &telephone, "8 101");
     until("it is heard", || telephone.hears(660.0));
     bench.phones.shared.queue.restarts.trip();
     let event = bench.next(&mut call);
@@ -240,7 +240,7 @@ fn a_thread_that_fails_ends_its_calls_and_takes_the_next_line() {
     });
     let (browser, line) = bench.console(PERSON, 770.0);
     let telephone = Telephone::new(false, 440.0);
-    let _call = bench.answered((PERSON, line), 2, &telephone, "8 101");
+    let _call = bench.answered(PERSON, line, 2, &telephone, "8 101");
     until("both hear each other", || telephone.hears(770.0) && browser.hears(440.0));
 }
 
@@ -250,7 +250,7 @@ fn garbage_on_the_port_disturbs_nobody() {
     let bench = Bench::new();
     let (browser, line) = bench.console(PERSON, 660.0);
     let telephone = Telephone::new(false, 440.0);
-    let _call = bench.answered((PERSON, line), 1, &telephone, "8 101");
+    let _call = bench.answered(PERSON, line, 1, &telephone, "8 101");
     until("it is heard", || telephone.hears(660.0));
     let stranger = UdpSocket::bind((HERE, 0)).unwrap();
     let port = bench.phones.local();

@@ -151,7 +151,8 @@ impl Bench {
     /// A call that rings and is answered.
     pub(crate) fn answered(
         &self,
-        (person, line): (&str, LineId),
+        person: &str,
+        line: LineId,
         n: u8,
         telephone: &Telephone,
         formats: &str,

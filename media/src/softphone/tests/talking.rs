@@ -69,7 +69,7 @@ fn keys_are_heard_once_each_whatever_the_telephone_speaks() {
     let (_browser, line) = bench.console(PERSON, 660.0);
     for (n, opus, formats, event_type) in [(1, false, "8 101", 101), (2, true, "96 102", 102)] {
         let telephone = Telephone::new(opus, 440.0);
-        let mut call = bench.answered((PERSON, line), n, &telephone, formats);
+        let mut call = bench.answered(PERSON, line, n, &telephone, formats);
         until("it is heard", || telephone.hears(660.0));
         let id = CallId([n; 16]);
         bench.act(PERSON, line, Act::Press(id, "11#0".into())).unwrap();
@@ -89,7 +89,7 @@ fn keys_are_heard_once_each_whatever_the_telephone_speaks() {
     }
     // One that knows no events is told by INFO.
     let telephone = Telephone::new(false, 440.0);
-    let mut call = bench.answered((PERSON, line), 3, &telephone, "8");
+    let mut call = bench.answered(PERSON, line, 3, &telephone, "8");
     bench.act(PERSON, line, Act::Press(CallId([3; 16]), "7".into())).unwrap();
     let CallEvent::Info { content_type, body } = bench.next(&mut call) else { panic!("no INFO") };
     assert_eq!(content_type, "application/dtmf-relay");
@@ -101,7 +101,7 @@ fn a_held_call_is_told_so_and_says_nothing_until_it_goes_on() {
     let bench = Bench::new();
     let (browser, line) = bench.console(PERSON, 660.0);
     let telephone = Telephone::new(false, 440.0);
-    let mut call = bench.answered((PERSON, line), 1, &telephone, "8 101");
+    let mut call = bench.answered(PERSON, line, 1, &telephone, "8 101");
     let id = CallId([1; 16]);
     until("both hear each other", || telephone.hears(660.0) && browser.hears(440.0));
     let clock = || telephone.heard(|heard| heard.got.last().map(|got| got.timestamp));
@@ -145,7 +145,7 @@ fn who_is_held_for_long_is_heard_again() {
     let bench = Bench::new();
     let (browser, line) = bench.console(PERSON, 660.0);
     let telephone = Telephone::new(true, 440.0);
-    let _call = bench.answered((PERSON, line), 1, &telephone, "96 102");
+    let _call = bench.answered(PERSON, line, 1, &telephone, "96 102");
     let id = CallId([1; 16]);
     until("it is heard", || browser.hears(440.0));
     bench.act(PERSON, line, Act::Hold(id, true)).unwrap();
@@ -165,9 +165,9 @@ fn who_answers_another_call_holds_the_first() {
     let bench = Bench::new();
     let (browser, line) = bench.console(PERSON, 660.0);
     let (first, second) = (Telephone::new(false, 440.0), Telephone::new(true, 880.0));
-    let mut held = bench.answered((PERSON, line), 1, &first, "8 101");
+    let mut held = bench.answered(PERSON, line, 1, &first, "8 101");
     until("the first is heard", || browser.hears(440.0) && first.hears(660.0));
-    let _talks = bench.answered((PERSON, line), 2, &second, "96 102");
+    let _talks = bench.answered(PERSON, line, 2, &second, "96 102");
     let CallEvent::Reinvite { sdp } = bench.next(&mut held) else { panic!("no change") };
     bench.runtime.block_on(held.accept_reinvite(first.sdp("8 101", "recvonly")));
     assert!(sdp.contains("a=sendonly"), "{sdp}");

@@ -156,5 +156,5 @@ fn a_camera_that_found_no_room_opens_by_itself_once_there_is() {
     assert!(refused(again.state(world.now_ms)));
     drop((again, wall.pop()));
     world.run(30_000);
-    assert_eq!(world.machines[&CENTRE].director.stats().pictures, 63);
+    assert_eq!(world.machines[&CENTRE].director.stats().feeds, 63);
 }

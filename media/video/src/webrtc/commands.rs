@@ -225,7 +225,7 @@ impl FromStr for ViewerId {
 #[derive(Debug, Clone, Copy)]
 pub struct ViewerLimits {
     pub viewers: usize,
-    pub pictures: usize,
+    pub feeds: usize,
     /// Who is not connected by then is removed.
     pub connect: Duration,
     /// Who says nothing for so long is removed.
@@ -236,7 +236,7 @@ impl Default for ViewerLimits {
     fn default() -> Self {
         Self {
             viewers: VIEWERS_MAX,
-            pictures: PICTURES_MAX,
+            feeds: PICTURES_MAX,
             connect: Duration::from_secs(15),
             silence: Duration::from_secs(20),
         }

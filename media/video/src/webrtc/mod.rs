@@ -109,7 +109,7 @@ pub struct ViewerAnswer {
 struct ViewersShared {
     queue: Arc<ViewerCommandQueue>,
     terms: AnswerTerms,
-    pictures: Mutex<BTreeMap<String, Weak<PictureShared>>>,
+    feeds: Mutex<BTreeMap<String, Weak<PictureShared>>>,
     next_picture: AtomicU64,
     permits: Semaphore,
     limits: ViewerLimits,
@@ -139,7 +139,7 @@ impl Viewers {
         let failed = |error| WebrtcStartError::Host(listen, error);
         let limits = ViewerLimits {
             viewers: limits.viewers.min(VIEWERS_MAX),
-            pictures: limits.pictures.min(PICTURES_MAX),
+            feeds: limits.feeds.min(PICTURES_MAX),
             ..limits
         };
         let crypto = Arc::new(str0m::crypto::from_feature_flags());
@@ -172,7 +172,7 @@ impl Viewers {
         let shared = ViewersShared {
             queue,
             terms,
-            pictures: Mutex::default(),
+            feeds: Mutex::default(),
             next_picture: AtomicU64::new(0),
             permits: Semaphore::new(OFFERS_MAX),
             limits,
@@ -185,9 +185,9 @@ impl Viewers {
         self.local
     }
 
-    fn pictures(&self) -> MutexGuard<'_, BTreeMap<String, Weak<PictureShared>>> {
+    fn feeds(&self) -> MutexGuard<'_, BTreeMap<String, Weak<PictureShared>>> {
         // Nothing in here is ever half done.
-        self.shared.pictures.lock().unwrap_or_else(PoisonError::into_inner)
+        self.shared.feeds.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// The picture of that name; a new one, if there is none. It is there as long
@@ -199,17 +199,17 @@ impl Viewers {
         if name.is_empty() || name.len() > NAME_MAX {
             return Err(PictureError::Name);
         }
-        let mut pictures = self.pictures();
-        if let Some(shared) = pictures.get(name).and_then(Weak::upgrade) {
+        let mut feeds = self.feeds();
+        if let Some(shared) = feeds.get(name).and_then(Weak::upgrade) {
             return Ok(LivePicture { shared });
         }
-        pictures.retain(|_, shared| shared.strong_count() > 0);
-        if pictures.len() >= self.shared.limits.pictures {
-            return Err(PictureError::Full(self.shared.limits.pictures));
+        feeds.retain(|_, shared| shared.strong_count() > 0);
+        if feeds.len() >= self.shared.limits.feeds {
+            return Err(PictureError::Full(self.shared.limits.feeds));
         }
         let id = self.shared.next_picture.fetch_add(1, Ordering::Relaxed);
         let shared = Arc::new(PictureShared::new(id, self.shared.queue.clone()));
-        pictures.insert(name.to_owned(), Arc::downgrade(&shared));
+        feeds.insert(name.to_owned(), Arc::downgrade(&shared));
         Ok(LivePicture { shared })
     }
 
@@ -229,7 +229,7 @@ impl Viewers {
         if sdp.len() > offer::OFFER_MAX {
             return Err(OfferError::TooLong);
         }
-        let picture = self.pictures().get(name).and_then(Weak::upgrade);
+        let picture = self.feeds().get(name).and_then(Weak::upgrade);
         let picture = picture.ok_or_else(|| OfferError::NoPicture(name.to_owned()))?;
         shared.queue.has_room()?;
         let turn = timeout(OFFER_TIMEOUT, shared.permits.acquire()).await;
@@ -257,10 +257,10 @@ impl Viewers {
 
     pub fn stats(&self) -> ViewerStats {
         let count = |number: usize| u64::try_from(number).unwrap_or(u64::MAX);
-        let pictures = self.pictures().values().filter(|shared| shared.strong_count() > 0).count();
+        let feeds = self.feeds().values().filter(|shared| shared.strong_count() > 0).count();
         ViewerStats {
             viewers: count(self.shared.queue.viewers()),
-            pictures: count(pictures),
+            feeds: count(feeds),
             deaths: self.shared.queue.restarts.deaths(),
             ..self.shared.queue.counters.read()
         }

@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct ViewerStats {
     pub viewers: u64,
-    pub pictures: u64,
+    pub feeds: u64,
     /// Offers that were answered.
     pub answered: u64,
     /// Offers that were not.
@@ -70,7 +70,7 @@ impl ViewerCounters {
         let of = |counter: &AtomicU64| counter.load(Ordering::Relaxed);
         ViewerStats {
             viewers: 0,
-            pictures: 0,
+            feeds: 0,
             answered: of(&self.answered),
             refused: of(&self.refused),
             connected: of(&self.connected),

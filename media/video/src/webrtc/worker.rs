@@ -38,7 +38,7 @@ pub(crate) struct ViewerWorker {
     limits: ViewerLimits,
     viewers: HashMap<ViewerId, BrowserViewer>,
     demultiplexer: Demultiplexer<ViewerId>,
-    pictures: HashMap<u64, ShownPicture>,
+    feeds: HashMap<u64, ShownPicture>,
     looked: Instant,
 }
 
@@ -52,10 +52,10 @@ enum ViewerEnd {
 
 /// A picture is known from its first viewer or its first frame on.
 fn shown<'a>(
-    pictures: &'a mut HashMap<u64, ShownPicture>,
+    feeds: &'a mut HashMap<u64, ShownPicture>,
     picture: &Arc<PictureShared>,
 ) -> &'a mut ShownPicture {
-    pictures.entry(picture.id).or_insert_with(|| ShownPicture {
+    feeds.entry(picture.id).or_insert_with(|| ShownPicture {
         picture: Arc::downgrade(picture),
         buffer: PictureBuffer::new(random_u32()),
         watchers: Vec::new(),
@@ -75,14 +75,14 @@ impl ViewerWorker {
             limits,
             viewers: HashMap::new(),
             demultiplexer: Demultiplexer::default(),
-            pictures: HashMap::new(),
+            feeds: HashMap::new(),
             looked: now,
         }
     }
 
     fn wait(&self) {
         let due = self.viewers.values().map(|viewer| viewer.session.due);
-        let asks = self.pictures.values().filter_map(|shown| shown.buffer.asks_at());
+        let asks = self.feeds.values().filter_map(|shown| shown.buffer.asks_at());
         let next = due.chain(asks).chain([self.looked + SILENCE_CHECK_INTERVAL]).min();
         let timeout =
             next.map_or(SILENCE_CHECK_INTERVAL, |at| at.saturating_duration_since(Instant::now()));
@@ -116,13 +116,13 @@ impl ViewerWorker {
     fn welcome(&mut self, now: Instant, newcomer: NewViewer) {
         let [first, second, ..] = random_u32().to_be_bytes();
         let viewer = BrowserViewer::new(newcomer, u16::from_be_bytes([first, second]), now);
-        shown(&mut self.pictures, &viewer.picture).watchers.push(viewer.id);
+        shown(&mut self.feeds, &viewer.picture).watchers.push(viewer.id);
         self.demultiplexer.enter(&viewer.session, viewer.id);
         self.viewers.insert(viewer.id, viewer);
     }
 
     fn parcel(&mut self, now: Instant, mut parcel: QueuedFrame) {
-        let shown = shown(&mut self.pictures, &parcel.picture);
+        let shown = shown(&mut self.feeds, &parcel.picture);
         if parcel.gap {
             shown.buffer.forget();
             for id in &shown.watchers {
@@ -168,7 +168,7 @@ impl ViewerWorker {
         let due: Vec<ViewerId> = due.map(|viewer| viewer.id).collect();
         for id in due {
             let Some(viewer) = self.viewers.get_mut(&id) else { continue };
-            let shown = self.pictures.get_mut(&viewer.picture.id);
+            let shown = self.feeds.get_mut(&viewer.picture.id);
             let events = match shown.filter(|_| viewer.is_catching_up()) {
                 Some(shown) => viewer.catch_up(now, &self.wire, &mut shown.buffer),
                 None => viewer.tick(now, &self.wire),
@@ -183,7 +183,7 @@ impl ViewerWorker {
                 .remove(id, if events.failed { ViewerEnd::Failed } else { ViewerEnd::Left });
         }
         let Some(viewer) = self.viewers.get_mut(&id) else { return };
-        let Some(shown) = self.pictures.get_mut(&viewer.picture.id) else { return };
+        let Some(shown) = self.feeds.get_mut(&viewer.picture.id) else { return };
         if events.wants_key {
             shown.buffer.want_key();
         }
@@ -197,7 +197,7 @@ impl ViewerWorker {
     /// Tells the picture of `id` how many watch it.
     fn count(&self, id: ViewerId) {
         let Some(viewer) = self.viewers.get(&id) else { return };
-        let Some(shown) = self.pictures.get(&viewer.picture.id) else { return };
+        let Some(shown) = self.feeds.get(&viewer.picture.id) else { return };
         let watchers = shown.watchers.iter().filter_map(|id| self.viewers.get(id));
         viewer.picture.set_viewers(watchers.filter(|viewer| viewer.session.connected()).count());
     }
@@ -210,7 +210,7 @@ impl ViewerWorker {
             ViewerEnd::Failed => add(&counters.failed, 1),
         }
         if let Some(viewer) = self.viewers.get(&id) {
-            if let Some(shown) = self.pictures.get_mut(&viewer.picture.id) {
+            if let Some(shown) = self.feeds.get_mut(&viewer.picture.id) {
                 shown.watchers.retain(|watcher| *watcher != id);
             }
             self.count(id);
@@ -229,12 +229,12 @@ impl ViewerWorker {
         for id in gone {
             self.remove(id, ViewerEnd::Expired);
         }
-        self.pictures.retain(|_, shown| shown.picture.strong_count() > 0);
+        self.feeds.retain(|_, shown| shown.picture.strong_count() > 0);
     }
 
     /// Tells pictures that a key frame is wanted.
     fn ask(&mut self, now: Instant) {
-        for shown in self.pictures.values_mut() {
+        for shown in self.feeds.values_mut() {
             if let Some(picture) = shown.picture.upgrade()
                 && shown.buffer.ask(now)
             {
@@ -272,11 +272,11 @@ impl SupervisedThread for ViewerWorker {
     fn give_up(&mut self) {
         let now = Instant::now();
         self.viewers.values_mut().for_each(|viewer| viewer.session.close(now, &self.wire));
-        for shown in self.pictures.values() {
+        for shown in self.feeds.values() {
             shown.picture.upgrade().inspect(|picture| picture.set_viewers(0));
         }
         self.viewers.clear();
-        self.pictures.clear();
+        self.feeds.clear();
         self.demultiplexer = Demultiplexer::default();
         let gone = self.queue.give_up();
         add(&self.queue.counters.failed, u64::try_from(gone).unwrap_or(u64::MAX));

@@ -80,14 +80,11 @@ fn directory() -> Directory {
 /// The journal of R3's node after these, and each as a Chinese reader sees it.
 fn read(directory: &Directory, bodies: Vec<FactBody>) -> Vec<String> {
     let versions = Versions::open(Path::new("/nonexistent"), Arc::new(directory.clone()));
-    read_later((directory, &versions), bodies)
+    read_later(directory, &versions, bodies)
 }
 
 /// The same after the directory was edited.
-fn read_later(
-    (directory, versions): (&Directory, &Versions),
-    bodies: Vec<FactBody>,
-) -> Vec<String> {
+fn read_later(directory: &Directory, versions: &Versions, bodies: Vec<FactBody>) -> Vec<String> {
     let site = || "R3".parse().unwrap();
     let (mut chain, began) = Chain::begin(site(), NodeId(3), Incarnation(1), None, NOW, 0).unwrap();
     let mut facts = vec![Arc::new(began.fact)];
@@ -279,7 +276,7 @@ fn a_run_is_told_by_the_name_that_its_plan_had_when_it_was_started() {
     let now = after.plan_hash(&id).unwrap().unwrap();
     let runs = [(version, run), (now, IntentId([10; 16]))];
     let runs = runs.map(|(version, intent)| started("P-38", version, intent));
-    let lines = read_later((&after, &versions), runs.into());
+    let lines = read_later(&after, &versions, runs.into());
     std::fs::remove_dir_all(&data).unwrap();
     assert_eq!(lines, ["林国栋 启动“红色预警”（实战）", "林国栋 启动“超标准洪水预警”（实战）"]);
 }

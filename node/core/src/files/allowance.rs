@@ -22,20 +22,15 @@ impl AllowanceMeter {
 
     /// Whether so many bytes may still go today.
     pub async fn has_left(&self, allowance: CopyAllowance, bytes: u64, now: WallMs) -> bool {
-        self.count(allowance, (bytes, false), now).await
+        self.count(allowance, bytes, false, now).await
     }
 
     /// The same, and counts them if they may.
     pub async fn spend(&self, allowance: CopyAllowance, bytes: u64, now: WallMs) -> bool {
-        self.count(allowance, (bytes, true), now).await
+        self.count(allowance, bytes, true, now).await
     }
 
-    async fn count(
-        &self,
-        allowance: CopyAllowance,
-        (bytes, spends): (u64, bool),
-        now: WallMs,
-    ) -> bool {
+    async fn count(&self, allowance: CopyAllowance, bytes: u64, spends: bool, now: WallMs) -> bool {
         let CopyAllowance::BytesPerDay(most) = allowance else {
             return allowance == CopyAllowance::Unlimited;
         };

@@ -246,8 +246,14 @@ impl SiteFiles {
         }
         let store = self.store_of(owner, file.kind).await?;
         if file.kind == FileKind::Voicemail && !self.places().is_upgraded {
-            let sound = (file.sha256, u32::try_from(file.bytes).unwrap_or(u32::MAX));
-            return Ok(staging::fetch((&store, &self.sites.link), nodes.to_vec(), sound).await);
+            return Ok(staging::fetch(
+                &store,
+                &self.sites.link,
+                nodes.to_vec(),
+                file.sha256,
+                u32::try_from(file.bytes).unwrap_or(u32::MAX),
+            )
+            .await);
         }
         let Some(claim) = store.claim(file.sha256) else { return Ok(false) };
         self.fetch_claimed(&claim, fetch, nodes).await
@@ -262,8 +268,8 @@ impl SiteFiles {
     ) -> Result<bool, BlobError> {
         for &node in nodes {
             let Some(most) = self.piece_bytes(node) else { continue };
-            let piece = |offset| self.piece(node, fetch, (offset, most));
-            match claim.fetch((fetch.file.sha256, fetch.file.bytes), most, piece).await {
+            let piece = |offset| self.piece(node, fetch, offset, most);
+            match claim.fetch(fetch.file.sha256, fetch.file.bytes, most, piece).await {
                 Ok(()) => return Ok(true),
                 Err(BlobError::Incomplete(_)) => {}
                 Err(error @ BlobError::WrongHash(_)) => {
@@ -295,7 +301,8 @@ impl SiteFiles {
         &self,
         node: NodeId,
         fetch: FileFetch<'_>,
-        (offset, most): (u64, usize),
+        offset: u64,
+        most: usize,
     ) -> Option<Vec<u8>> {
         let FileFetch { file, owner, reason } = fetch;
         self.piece_bytes(node)?;

@@ -37,8 +37,15 @@ pub async fn take_part(
         Some(Unwritable { why, agreed }) => {
             let why = unrecorded(why);
             tracing::error!("{why}");
-            let disks = (disk.clone(), RocksDisk::in_memory()?);
-            Consensus::start_read_only(settings, agreed, disks, transport, &why).await?
+            Consensus::start_read_only(
+                settings,
+                agreed,
+                disk.clone(),
+                RocksDisk::in_memory()?,
+                transport,
+                &why,
+            )
+            .await?
         }
         None => Consensus::start(settings, disk.clone(), transport).await?,
     };

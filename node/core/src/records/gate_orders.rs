@@ -18,7 +18,8 @@ impl Records {
     /// From when it is issued, both its sites and the centres above them are sent each fact.
     pub async fn change_order(
         &self,
-        (id, directory): (RecordId, &Directory),
+        id: RecordId,
+        directory: &Directory,
         who: Option<PersonId>,
         event: GateOrderEvent,
         texts: Vec<String>,

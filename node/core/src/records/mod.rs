@@ -118,7 +118,8 @@ impl Records {
 
     pub async fn start(
         &self,
-        (site, sites): (&Site<RocksDisk>, &Sites),
+        site: &Site<RocksDisk>,
+        sites: &Sites,
         tasks: &TaskTracker,
         stop: &CancellationToken,
     ) {
@@ -266,7 +267,8 @@ impl Records {
     /// Another site does so as soon as it hears of it. All are told: any may switch it next.
     pub async fn set_emergency_mode(
         &self,
-        (site, directory): (&SiteId, &Directory),
+        site: &SiteId,
+        directory: &Directory,
         on: bool,
         who: Option<PersonId>,
     ) -> Result<(), RecordError> {

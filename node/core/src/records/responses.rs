@@ -21,7 +21,8 @@ impl Records {
     pub async fn response_staff(
         &self,
         response: &EmergencyResponse,
-        (directory, site): (&Directory, &SiteId),
+        directory: &Directory,
+        site: &SiteId,
         now: WallMs,
     ) -> Result<BTreeSet<PersonId>, RecordError> {
         let team = self.shift(directory, site, now).await?.team();

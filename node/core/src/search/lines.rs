@@ -229,7 +229,8 @@ impl JournalSearch {
     /// The newest `count` facts of a group that has one at `at`, the oldest of them first.
     pub async fn details(
         &self,
-        (group, at): (RecordId, WallMs),
+        group: RecordId,
+        at: WallMs,
         sites: &[SiteId],
         count: usize,
     ) -> Result<Vec<DescribedFact>, RecordError> {

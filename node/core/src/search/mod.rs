@@ -41,7 +41,10 @@ pub struct JournalSearch {
 
 impl JournalSearch {
     pub fn start(
-        (config, records, sites, sounds): (&Config, &Records, &Sites, &Sounds),
+        config: &Config,
+        records: &Records,
+        sites: &Sites,
+        sounds: &Sounds,
         tasks: &TaskTracker,
         stop: &CancellationToken,
     ) -> Result<Self, RecordError> {

@@ -58,7 +58,8 @@ impl Budget {
     /// Counts until stopped.
     pub async fn keep(
         self: Arc<Self>,
-        (file, most): (PathBuf, u64),
+        file: PathBuf,
+        most: u64,
         link: Link,
         stop: CancellationToken,
     ) {

@@ -238,19 +238,19 @@ mod tests {
 
     #[test]
     fn a_word_counts_while_its_giver_is_heard_and_knows_since_when_one_is_silent() {
-        let (hearsay, began) = (IndirectLiveness::default(), Instant::now());
+        let (liveness, began) = (IndirectLiveness::default(), Instant::now());
         let [hub, other, near, far] = [1, 2, 3, 4].map(NodeId);
         let at = |s: u64| began + Duration::from_secs(s);
         let word =
-            |node, age: u64, s: u64| hearsay.of(node, |_| Some(Duration::from_secs(age)), at(s));
+            |node, age: u64, s: u64| liveness.of(node, |_| Some(Duration::from_secs(age)), at(s));
         assert_eq!(word(far, 0, 0), None, "nobody has said anything");
-        hearsay.note(hub, BTreeSet::from([hub, near, far]), at(1));
+        liveness.note(hub, BTreeSet::from([hub, near, far]), at(1));
         let heard = Some(ReportedState::Heard(Duration::from_secs(1)));
         assert_eq!(word(far, 1, 2), heard);
-        hearsay.note(hub, BTreeSet::from([hub, near]), at(3));
+        liveness.note(hub, BTreeSet::from([hub, near]), at(3));
         assert_eq!(word(far, 1, 10), Some(ReportedState::Silent(Some(Duration::from_secs(7)))));
         assert_eq!(word(near, 30, 10), None, "whoever said so is silent");
-        hearsay.note(other, BTreeSet::from([other, far]), at(11));
+        liveness.note(other, BTreeSet::from([other, far]), at(11));
         assert_eq!(word(far, 1, 12), heard, "the one that stands by hears it");
         assert_eq!(word(NodeId(9), 1, 12), Some(ReportedState::Silent(None)));
     }

@@ -205,7 +205,8 @@ impl Sites {
     /// are heard; until `stop`.
     pub async fn watch(
         self,
-        (audio_links, between): (IntersiteAudioThread, IntersiteCalls),
+        audio_links: IntersiteAudioThread,
+        between: IntersiteCalls,
         conferences: Conferences,
         stop: CancellationToken,
     ) {

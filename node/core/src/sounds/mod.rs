@@ -90,7 +90,8 @@ impl Playable {
 impl Sounds {
     pub async fn open(
         me: NodeId,
-        (folder, natural): (&Path, Option<NaturalVoice>),
+        folder: &Path,
+        natural: Option<NaturalVoice>,
         versions: Arc<Versions>,
         tasks: &TaskTracker,
         stop: &CancellationToken,
@@ -280,8 +281,7 @@ mod tests {
         let folder = std::env::temp_dir().join(format!("weir-sounds-{}", std::process::id()));
         let (tasks, stop) = (TaskTracker::new(), CancellationToken::new());
         let versions = Arc::new(Versions::open(&folder, Arc::default()));
-        let sounds =
-            Sounds::open(NodeId(1), (&folder, None), versions, &tasks, &stop).await.unwrap();
+        let sounds = Sounds::open(NodeId(1), &folder, None, versions, &tasks, &stop).await.unwrap();
         let file = pack(-1_600, &[siren(Codec::Pcma).unwrap()]).unwrap();
         let file = sounds.library.put(file).await.unwrap();
         let sound = Sound::Text("请转移。".into());

@@ -95,7 +95,8 @@ pub fn is_spoken(
 /// that the directory plays, leave room for one rendering of each.
 pub fn entries(
     agreed: &State,
-    (source, voice): (&Source, Voice),
+    source: &Source,
+    voice: Voice,
     rendering: &Rendering,
     sources: usize,
     serves: impl Fn(&Rendering) -> bool,
@@ -169,7 +170,7 @@ mod tests {
         assert!(!is_spoken(&before, &source(), Voice::Standard, |_| true), "it is made again");
 
         let new = made(2, Codec::Pcma);
-        let staged = entries(&before, (&source(), Voice::Standard), &new, 1, |_| true);
+        let staged = entries(&before, &source(), Voice::Standard, &new, 1, |_| true);
         let keys: Vec<Hash> = staged.iter().map(|(key, _)| *key).collect();
         assert_eq!(keys, [source().rendering(Voice::Standard)], "the old one stays");
         let after = agreed(&[old, (Voice::Standard, new)]);
@@ -181,7 +182,7 @@ mod tests {
     #[test]
     fn a_new_text_is_found_by_nodes_of_an_older_version_too() {
         let (agreed, made) = (State::default(), made(1, Codec::Pcma));
-        let staged = entries(&agreed, (&source(), Voice::Standard), &made, 1, |_| true);
+        let staged = entries(&agreed, &source(), Voice::Standard, &made, 1, |_| true);
         assert!(staged.iter().any(|(key, _)| *key == source().hash()), "where they look");
     }
 
@@ -216,7 +217,7 @@ mod tests {
                 let serves = |one: &Rendering| covers(one, &codecs);
                 assert!(!is_spoken(&agreed, &text(n), voice, serves));
                 let new = made(2, Codec::Pcma);
-                let staged = entries(&agreed, (&text(n), voice), &new, RENDERINGS, serves);
+                let staged = entries(&agreed, &text(n), voice, &new, RENDERINGS, serves);
                 table = Arc::unwrap_or_clone(agreed.renderings);
                 table.extend(staged);
             }

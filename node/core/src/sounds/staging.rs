@@ -77,7 +77,8 @@ pub async fn answer(stores: &[&HashedBlobs], request: Option<SoundRequest>) -> S
 /// Follows what is agreed on until the node stops.
 pub async fn follow(
     sounds: Arc<Sounds>,
-    (link, site): (Link, Site<RocksDisk>),
+    link: Link,
+    site: Site<RocksDisk>,
     mut view: watch::Receiver<Arc<AppliedView>>,
     stop: CancellationToken,
 ) {
@@ -113,7 +114,7 @@ pub async fn follow(
         }
         let fetched = tokio::select! {
             () = stop.cancelled() => return,
-            fetched = fetch_all((&sounds.library, &link), &missing) => fetched,
+            fetched = fetch_all(&sounds.library, &link, &missing) => fetched,
         };
         if fetched > 0 {
             continue;
@@ -142,11 +143,11 @@ pub async fn follow(
 
 /// How many arrived whole. Of each sound the best rendering is wanted; another will do where
 /// nothing could be played.
-async fn fetch_all((store, link): (&HashedBlobs, &Link), missing: &[Vec<Rendering>]) -> usize {
+async fn fetch_all(store: &HashedBlobs, link: &Link, missing: &[Vec<Rendering>]) -> usize {
     let mut arrived = 0;
     for renderings in missing {
         for rendering in renderings {
-            if fetch((store, link), holders(link, rendering.by), (rendering.file, rendering.bytes))
+            if fetch(store, link, holders(link, rendering.by), rendering.file, rendering.bytes)
                 .await
             {
                 arrived += 1;
@@ -167,14 +168,16 @@ fn holders(link: &Link, by: NodeId) -> Vec<NodeId> {
 
 /// A file of so many bytes, from the first of these nodes that has it. Whether it has arrived.
 pub(crate) async fn fetch(
-    (store, link): (&HashedBlobs, &Link),
+    store: &HashedBlobs,
+    link: &Link,
     nodes: Vec<NodeId>,
-    (file, bytes): (Hash, u32),
+    file: Hash,
+    bytes: u32,
 ) -> bool {
     let Some(claim) = store.claim(file) else { return false };
     for from in nodes {
         let piece = |offset| piece(link, from, SoundRequest { file, offset });
-        match claim.fetch((file, bytes.into()), CHUNK_BYTES, piece).await {
+        match claim.fetch(file, bytes.into(), CHUNK_BYTES, piece).await {
             Ok(()) => return true,
             Err(why) => tracing::debug!(%from, file = %file.short(), %why, "no sound yet"),
         }

@@ -59,14 +59,14 @@ pub async fn follow(
         failed.retain(|of, at| wanted.contains_key(of) && at.elapsed() < VOICE_RETRY_DELAY);
         let first = wanted.into_iter().find(|(of, _)| !failed.contains_key(of));
         let Some((of, (source, voice))) = first.filter(|_| idle >= turn) else { continue };
-        let made = speak_again(&sounds, &agreed, &source, (voice, natural));
+        let made = speak_again(&sounds, &agreed, &source, voice, natural);
         let Some(made) = stop.run_until_cancelled(made).await else { return };
         let staged = match (made, voice) {
             (Ok(made), _) => {
                 if voice == Voice::Natural && failed.is_empty() {
                     sounds.voice.set(None);
                 }
-                let staged = stage((&sounds, &consensus), &agreed, (&source, voice), &made);
+                let staged = stage(&sounds, &consensus, &agreed, &source, voice, &made);
                 let Some(staged) = stop.run_until_cancelled(staged).await else { return };
                 staged
             }
@@ -125,7 +125,8 @@ async fn speak_again(
     sounds: &Sounds,
     agreed: &State,
     source: &Source,
-    (voice, natural): (Voice, Option<&NaturalVoice>),
+    voice: Voice,
+    natural: Option<&NaturalVoice>,
 ) -> anyhow::Result<Rendering> {
     let codecs = staged_codecs(&agreed.directory);
     match (source, natural) {
@@ -138,15 +139,17 @@ async fn speak_again(
 }
 
 async fn stage(
-    (sounds, consensus): (&Sounds, &Consensus),
+    sounds: &Sounds,
+    consensus: &Consensus,
     agreed: &State,
-    (source, voice): (&Source, Voice),
+    source: &Source,
+    voice: Voice,
     made: &Rendering,
 ) -> anyhow::Result<()> {
     let codecs = staged_codecs(&agreed.directory);
     let serves = |one: &Rendering| renderings::covers(one, &codecs);
     let sources = agreed.directory.sources().len();
-    let renderings = renderings::entries(agreed, (source, voice), made, sources, serves);
+    let renderings = renderings::entries(agreed, source, voice, made, sources, serves);
     let wish = ProposalRequest {
         key: clock_and_random::request_key()?,
         author: Author { node: sounds.me, person: None },

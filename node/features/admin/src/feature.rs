@@ -41,8 +41,15 @@ impl Feature for AdminFeature {
 
     fn maintain(api: &Arc<AdminApi>, tasks: &Tasks) {
         let Core { config, consensus, link, sites, membership, .. } = &*api.core;
-        let own = (config.site.clone(), membership.clone());
-        tasks.spawn(|stop| follow_members(consensus.clone(), link.clone(), own, stop));
+        tasks.spawn(|stop| {
+            follow_members(
+                consensus.clone(),
+                link.clone(),
+                config.site.clone(),
+                membership.clone(),
+                stop,
+            )
+        });
         tasks.spawn(|stop| renewal::keep(Certificates::of(&api.core), stop));
         let (me, addresses) = (membership.node(), config.advertised());
         tasks.spawn(|stop| announce_addresses(consensus.clone(), me, addresses, stop));

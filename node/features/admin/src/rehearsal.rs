@@ -87,7 +87,9 @@ impl Rehearsals {
     pub async fn begin(
         self: Arc<Self>,
         who: Option<PersonId>,
-        (fault, host, time): (RehearsedFault, Option<IpAddr>, Duration),
+        fault: RehearsedFault,
+        host: Option<IpAddr>,
+        time: Duration,
     ) -> Option<RunningRehearsal> {
         let until_ms =
             clock_and_random::wall().plus_ms(u64::try_from(time.as_millis()).unwrap_or(0)).0;

@@ -34,8 +34,8 @@ impl Feature for CamerasFeature {
     async fn metrics(api: &VideoApi, reading: &mut Reading) {
         let (videos, viewers) = api.video.stats();
         reading.deaths.extend([("video", videos.deaths), ("viewers", viewers.deaths)]);
-        reading.pictures = VideoReading {
-            pictures: videos.pictures,
+        reading.video = VideoReading {
+            feeds: videos.feeds,
             cameras: videos.cameras,
             streams_in: videos.streams_in,
             streams_out: videos.streams_out,

@@ -27,7 +27,7 @@ const OUTCOME_MARGIN_DELAY: Duration = Duration::from_secs(5);
 /// Clones share the same state.
 #[derive(Clone)]
 pub struct CameraPulls {
-    pub pictures: NodeVideo,
+    pub video: NodeVideo,
     pub tasks: TaskTracker,
     pub stop: CancellationToken,
     /// Those that a plan waits for, and how it stops waiting.
@@ -87,7 +87,7 @@ impl CameraPulls {
         looks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
             looks.tick().await;
-            let watch = match self.pictures.look(camera, OUTCOME_MARGIN_DELAY) {
+            let watch = match self.video.look(camera, OUTCOME_MARGIN_DELAY) {
                 Ok(watch) => watch,
                 Err(CameraUnavailable::NoCamera) => return none("no_such_camera"),
                 // As many are open as one node shows.
@@ -101,7 +101,7 @@ impl CameraPulls {
                 _ => continue,
             };
             // It was found a moment ago.
-            let _ = self.pictures.look(camera, hold);
+            let _ = self.video.look(camera, hold);
             return (EffectResult::Done, proof);
         }
     }

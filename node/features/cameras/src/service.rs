@@ -145,7 +145,7 @@ impl NodeVideo {
             let (listen, advertise) = (webrtc.listen, &webrtc.advertise);
             Viewers::start(listen, advertise, ViewerLimits::default(), tasks, stop.clone())
         });
-        let pictures = Self {
+        let video = Self {
             videos: started,
             worker,
             viewers: viewers.transpose()?,
@@ -154,9 +154,9 @@ impl NodeVideo {
             tasks: tasks.clone(),
             stop: stop.clone(),
         };
-        tasks.spawn(pictures.clone().tidy());
-        tasks.spawn(pictures.clone().follow(sites.own.clone(), passwords));
-        Ok(pictures)
+        tasks.spawn(video.clone().tidy());
+        tasks.spawn(video.clone().follow(sites.own.clone(), passwords));
+        Ok(video)
     }
 
     fn open(&self) -> MutexGuard<'_, BTreeMap<CameraId, OpenCamera>> {

@@ -38,7 +38,7 @@ impl Feature for DutyFeature {
             records: api.records.clone(),
             sites: api.sites.clone(),
             sip: api.exchange.telephony.as_ref().map(|own| own.sip.clone()),
-            pictures: api.video.clone(),
+            video: api.video.clone(),
             own_site: api.site.view(),
             blind: Default::default(),
         };

@@ -64,8 +64,14 @@ impl ExchangeServices {
     pub fn follow_other_sites(&self, live: &LiveValues, sites: &Sites, tasks: &Tasks) {
         let Some(telephony) = &self.telephony else { return };
         lamps::start(telephony, live, sites);
-        let voice = (telephony.audio_links.clone(), telephony.between.clone());
-        tasks.spawn(|stop| sites.clone().watch(voice, telephony.conferences.clone(), stop));
+        tasks.spawn(|stop| {
+            sites.clone().watch(
+                telephony.audio_links.clone(),
+                telephony.between.clone(),
+                telephony.conferences.clone(),
+                stop,
+            )
+        });
     }
 }
 

@@ -87,7 +87,7 @@ impl Feature for MessagesFeature {
 fn plans_without_template(gateway: &Gateway, directory: &Directory, site: &SiteId) -> Vec<String> {
     let is_unfit = |kind: &StepKind| {
         matches!(kind, StepKind::Message(message)
-            if gateway.plan_shortfall((directory, site), &message.text(directory, site)).is_some())
+            if gateway.plan_shortfall(directory, site, &message.text(directory, site)).is_some())
     };
     let plans = directory.plans.values();
     let unfit = plans.filter(|plan| plan.steps.iter().any(|step| is_unfit(&step.kind)));

@@ -286,7 +286,8 @@ impl Database {
     pub async fn readings(
         &mut self,
         codes: &[&str],
-        (from, until): (WallMs, WallMs),
+        from: WallMs,
+        until: WallMs,
         spans: &mut RainSpans,
     ) -> Result<DatabaseReadings, DatabaseError> {
         // Nothing else gets into a query.

@@ -32,9 +32,11 @@ fn number(bytes: &[u8], decimals: u8) -> Option<Amount> {
 /// The `nth` value of an element. `maker`: the second byte of a maker's own identifier.
 fn take(
     reader: &mut ReportReader,
-    (id, maker): (u8, Option<u8>),
+    id: u8,
+    maker: Option<u8>,
     nth: usize,
-    (bytes, decimals): (&[u8], u8),
+    bytes: &[u8],
+    decimals: u8,
 ) -> Option<()> {
     let name = || maker.map_or_else(|| name_of(id), |own| format!("FF{}", name_of(own)));
     match (id, number(bytes, decimals)) {
@@ -78,7 +80,7 @@ pub(super) fn read(reader: &mut ReportReader, mut rest: &[u8]) -> Option<()> {
                 let values = rest.split_off(..all)?.chunks_exact(length.max(1));
                 let is_cut = !values.remainder().is_empty() || (length == 0 && all > 0);
                 for (nth, bytes) in values.enumerate().filter(|_| length > 0) {
-                    take(reader, (id, maker), nth, (bytes, shape & 7))?;
+                    take(reader, id, maker, nth, bytes, shape & 7)?;
                 }
                 if is_cut {
                     return None;

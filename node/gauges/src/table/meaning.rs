@@ -178,7 +178,8 @@ impl<'r, 'a> SheetReader<'r, 'a> {
     pub(super) fn check_whole_level(
         &self,
         cell: ValueCell<'_, 'a>,
-        (station, element): (&StationId, Element),
+        station: &StationId,
+        element: Element,
     ) -> Result<(), String> {
         let text = self.grid.text(cell.at);
         if !text.starts_with(['.', '．']) {

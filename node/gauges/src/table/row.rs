@@ -338,7 +338,7 @@ impl<'r, 'a> SheetReader<'r, 'a> {
         let (station, quantity) = (self.station(cell)?, self.narrowed(cell, quantity));
         if quantity.element.is_level() {
             self.check_datum(cell, station)?;
-            self.check_whole_level(cell, (station, quantity.element))?;
+            self.check_whole_level(cell, station, quantity.element)?;
         }
         let value = self.amount(cell, quantity.element, unit)?;
         let Some((Quantity { element, span_min }, time)) = self.time(cell, station, quantity)?

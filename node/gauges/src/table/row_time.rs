@@ -176,7 +176,8 @@ impl<'a> SheetReader<'_, 'a> {
     fn check_order(
         &mut self,
         cell: CellAt,
-        (station, quantity): (&'a StationId, Quantity),
+        station: &'a StationId,
+        quantity: Quantity,
         time: &RowTime,
         at: WallMs,
     ) -> Result<(), String> {
@@ -298,7 +299,7 @@ impl<'a> SheetReader<'_, 'a> {
             None => end.wall(offset_s).map(|at| (at, 0)),
         };
         let (at, span_min) = read.ok_or_else(|| no_time(&time.text))?;
-        self.check_order(cell.at, (station, quantity), &time, at)?;
+        self.check_order(cell.at, station, quantity, &time, at)?;
         let is_sum = matches!(quantity.element, Element::Rain | Element::RainTotal);
         if is_sum {
             self.remark_on_rain_time(cell, Period { start, end });

@@ -130,7 +130,7 @@ impl<'r, 'a> SheetReader<'r, 'a> {
             let next = found.as_ref().map_or(row + 1, |found| found.body);
             let end = layouts.keys().next().copied().unwrap_or(sheet.rows.len());
             let done = match found {
-                Some(found) => self.begin_section(found, (row, end)).map(|found| layout = found),
+                Some(found) => self.begin_section(found, row, end).map(|found| layout = found),
                 None => self.row(row, &mut layout),
             };
             if let Err(why) = done {
@@ -150,7 +150,8 @@ impl<'r, 'a> SheetReader<'r, 'a> {
     fn begin_section(
         &mut self,
         mut layout: Layout<'a>,
-        (top, end): (usize, usize),
+        top: usize,
+        end: usize,
     ) -> Result<Option<Layout<'a>>, String> {
         let keys = || layout.blocks.iter().flat_map(|block| &block.keys);
         let names_element = keys().any(|(_, key)| *key == KeyColumn::Element);

@@ -29,7 +29,8 @@ const CODES: [(SendVerdict, &str); 5] = [
 fn signed(
     account: &SmsAccount,
     host: &str,
-    (action, fields): (&str, &[(&str, &str)]),
+    action: &str,
+    fields: &[(&str, &str)],
     stamp: RequestStamp,
 ) -> SignedRequest {
     let (query, body_hash) = (form(fields), sha256(""));
@@ -73,7 +74,7 @@ pub(super) fn send(
         ("TemplateCode", filled.id),
         ("TemplateParam", &variables),
     ];
-    signed(account, host, ("SendSms", &fields), stamp)
+    signed(account, host, "SendSms", &fields, stamp)
 }
 
 pub(super) fn answer(json: &Value) -> CodedAnswer {
@@ -84,7 +85,8 @@ pub(super) fn answer(json: &Value) -> CodedAnswer {
 pub(super) fn pull(
     account: &SmsAccount,
     host: &str,
-    (to, id): (&str, &str),
+    to: &str,
+    id: &str,
     sent_ms: u64,
     stamp: RequestStamp,
 ) -> SignedRequest {
@@ -96,7 +98,7 @@ pub(super) fn pull(
         ("PhoneNumber", national(to)),
         ("SendDate", &day),
     ];
-    signed(account, host, ("QuerySendDetails", &fields), stamp)
+    signed(account, host, "QuerySendDetails", &fields, stamp)
 }
 
 /// `SendStatus` is 1 while the report is awaited, 2 for failed and 3 for delivered.

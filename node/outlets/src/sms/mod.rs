@@ -313,13 +313,14 @@ impl SmsProvider {
     /// With the provider's words, when it refuses the question.
     pub async fn pull(
         &self,
-        (to, id): (&str, &str),
+        to: &str,
+        id: &str,
         sent_ms: u64,
         stamp: RequestStamp,
     ) -> Result<Option<SmsReport>, String> {
         let (account, host) = (&self.account, self.endpoint.host());
         let request = match self.kind {
-            SmsProviderKind::Aliyun => aliyun::pull(account, host, (to, id), sent_ms, stamp),
+            SmsProviderKind::Aliyun => aliyun::pull(account, host, to, id, sent_ms, stamp),
             SmsProviderKind::Tencent => tencent::pull(account, host, to, sent_ms, stamp),
             SmsProviderKind::Mas | SmsProviderKind::Huawei => return Ok(None),
         };

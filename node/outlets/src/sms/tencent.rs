@@ -34,7 +34,8 @@ const CODES: [(SendVerdict, &str); 5] = [
 fn signed(
     account: &SmsAccount,
     host: &str,
-    (action, body): (&str, &Value),
+    action: &str,
+    body: &Value,
     stamp: RequestStamp,
 ) -> SignedRequest {
     let (body, now_s, day) = (body.to_string(), stamp.now_ms / 1_000, utc(stamp.now_ms, "%F"));
@@ -75,7 +76,7 @@ pub(super) fn send(
         "TemplateId": filled.id,
         "TemplateParamSet": filled.values(),
     });
-    signed(account, host, ("SendSms", &body), stamp)
+    signed(account, host, "SendSms", &body, stamp)
 }
 
 /// An error of the whole request stands in another place than that of one number.
@@ -101,7 +102,7 @@ pub(super) fn pull(
         "PhoneNumber": international(to),
         "SmsSdkAppId": account.sender,
     });
-    signed(account, host, ("PullSmsSendStatusByPhoneNumber", &body), stamp)
+    signed(account, host, "PullSmsSendStatusByPhoneNumber", &body, stamp)
 }
 
 pub(super) fn report(json: &Value, id: &str) -> Option<SmsReport> {

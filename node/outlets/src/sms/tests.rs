@@ -52,7 +52,7 @@ fn signatures_equal_those_of_the_makers_libraries() {
     let body: Value = serde_json::from_slice(&body).unwrap();
     assert_eq!(body["mac"], "2bd04f43155c4c819f08b469d1846531");
     assert_eq!(request.target, "/sms/tmpsubmit");
-    let asked = aliyun::pull(&account, HOST, (TO, "1^0"), STAMP.now_ms, STAMP).target;
+    let asked = aliyun::pull(&account, HOST, TO, "1^0", STAMP.now_ms, STAMP).target;
     assert!(asked.contains("BizId=1%5E0") && asked.ends_with("SendDate=20260721"), "{asked}");
 }
 

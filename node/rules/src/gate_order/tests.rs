@@ -31,7 +31,7 @@ pub(super) fn terms(outflow: i64) -> OrderTerms {
     }
 }
 
-fn write(order: &mut GateOrder, (site, who, second): (&str, &str, u64), event: GateOrderEvent) {
+fn write(order: &mut GateOrder, site: &str, who: &str, second: u64, event: GateOrderEvent) {
     let (site, who, at) = (site.parse().unwrap(), who.parse().ok(), WallMs(second * 1_000));
     order.fold(RecordEntry { node: NodeId(1), site, at, who, event, texts: Vec::new() });
 }
@@ -40,7 +40,9 @@ fn signed_at(site: &str) -> GateOrder {
     let (mut order, drafted) = (GateOrder::default(), OrderStamp { at: WallMs(0), who: None });
     write(
         &mut order,
-        (site, "lin", 10),
+        site,
+        "lin",
+        10,
         GateOrderEvent::Signed { terms: terms(210), drafted, reviewed: None },
     );
     order
@@ -73,7 +75,7 @@ fn sign_for(order: &mut GateOrder, second: u64, of_withdrawal: bool) {
         recording: None,
         of_withdrawal,
     };
-    write(order, ("R3", "li", second), event);
+    write(order, "R3", "li", second, event);
 }
 
 fn concerns(order: &GateOrder, site: &str, second: u64) -> Vec<OrderConcern> {
@@ -86,7 +88,7 @@ fn concerns(order: &GateOrder, site: &str, second: u64) -> Vec<OrderConcern> {
 fn what_was_done_before_the_withdrawal_came_is_still_reported() {
     let (mut order, directory) = (signed_at("HQ"), read(DIRECTORY).unwrap());
     sign_for(&mut order, 20, false);
-    write(&mut order, ("HQ", "lin", 30), GateOrderEvent::Withdrawn { replaced_by: None });
+    write(&mut order, "HQ", "lin", 30, GateOrderEvent::Withdrawn { replaced_by: None });
     let officer = (&"li".parse().unwrap(), &"R3".parse().unwrap());
     assert_eq!(order.check(OrderStep::Report, officer, &directory), Ok(()));
     assert_eq!(order.check(OrderStep::Begin, officer, &directory), Err(OrderRefusal::OutOfTurn));
@@ -99,24 +101,16 @@ fn a_draft_is_reviewed_by_another_and_signed_by_whom_the_table_names() {
         order.check(step, (&who.parse().unwrap(), &"HQ".parse().unwrap()), directory).err()
     };
     let mut order = GateOrder::default();
-    write(
-        &mut order,
-        ("HQ", "chen", 1),
-        GateOrderEvent::Drafted { revision: 0, terms: terms(210) },
-    );
+    write(&mut order, "HQ", "chen", 1, GateOrderEvent::Drafted { revision: 0, terms: terms(210) });
     assert_eq!(check(&order, OrderStep::SignFor, "li", &usual), Some(OrderRefusal::OutOfTurn));
     assert_eq!(check(&order, OrderStep::Review, "chen", &usual), Some(OrderRefusal::OwnDraft));
     assert_eq!(check(&order, OrderStep::Sign, "lin", &usual), Some(OrderRefusal::Unreviewed));
-    write(&mut order, ("HQ", "zhao", 2), GateOrderEvent::Reviewed { revision: 0 });
+    write(&mut order, "HQ", "zhao", 2, GateOrderEvent::Reviewed { revision: 0 });
     assert_eq!(check(&order, OrderStep::Sign, "chen", &usual), Some(OrderRefusal::NoSigner));
     assert_eq!(check(&order, OrderStep::Sign, "zhao", &usual), None);
     assert_eq!(check(&order, OrderStep::Sign, "zhao", &table), Some(OrderRefusal::NoSigner));
     assert_eq!(check(&order, OrderStep::Sign, "lin", &table), None);
-    write(
-        &mut order,
-        ("HQ", "chen", 3),
-        GateOrderEvent::Drafted { revision: 1, terms: terms(150) },
-    );
+    write(&mut order, "HQ", "chen", 3, GateOrderEvent::Drafted { revision: 1, terms: terms(150) });
     assert_eq!(check(&order, OrderStep::Sign, "zhao", &table), Some(OrderRefusal::Unreviewed));
     let speakers =
         |directory: &Directory| directory.order_signers(&terms(1).from, terms(1).scope(true));
@@ -138,7 +132,7 @@ fn each_side_has_its_own_timers() {
     sign_for(&mut order, 700, false);
     assert_eq!((concerns(&order, "HQ", 2_799), concerns(&order, "R3", 2_799)), (vec![], vec![]));
     assert_eq!(concerns(&order, "R3", 2_800), [OrderConcern::NotReported]);
-    write(&mut order, ("HQ", "lin", 3_000), GateOrderEvent::Withdrawn { replaced_by: None });
+    write(&mut order, "HQ", "lin", 3_000, GateOrderEvent::Withdrawn { replaced_by: None });
     assert_eq!(concerns(&order, "R3", 3_000), [OrderConcern::Withdrawn]);
     assert_eq!(concerns(&order, "HQ", 3_600), [OrderConcern::WithdrawalNotSignedFor]);
     sign_for(&mut order, 3_700, true);
@@ -151,7 +145,9 @@ fn a_report_is_compared_with_the_first_reading_after_it() {
         let (mut order, figures) = (signed_at("HQ"), terms(reported).figures);
         write(
             &mut order,
-            ("R3", "li", 1_100),
+            "R3",
+            "li",
+            1_100,
             GateOrderEvent::Reported { done_at: WallMs(1_050_000), figures },
         );
         let reading = |(second, value): &(u64, i64)| {

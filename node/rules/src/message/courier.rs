@@ -91,8 +91,10 @@ impl Courier<'_> {
 
     pub fn next(
         &self,
-        (terms, is_cancelled): (&MessageTerms, bool),
-        (addressee, progress): (&Addressee, &DeliveryProgress),
+        terms: &MessageTerms,
+        is_cancelled: bool,
+        addressee: &Addressee,
+        progress: &DeliveryProgress,
         outlet: OutletCondition,
     ) -> Option<CourierMove> {
         use DeliveryState::{Cancelled, Expired, Failed, Sending, Unknown};

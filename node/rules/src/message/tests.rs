@@ -53,8 +53,13 @@ fn play(
             let is_reachable = |other: &SiteId| ![id, other.as_str()].contains(&cut_off);
             let courier =
                 Courier { site: &site(id), now: WallMs(now), is_reachable: &is_reachable };
-            let terms = (&message.composed().unwrap().terms, message.is_cancelled);
-            match courier.next(terms, (addressee, &progress), outlet) {
+            match courier.next(
+                &message.composed().unwrap().terms,
+                message.is_cancelled,
+                addressee,
+                &progress,
+                outlet,
+            ) {
                 Some(CourierMove::RecordStatus(status, reason)) => {
                     let event = MessageEvent::Progressed { addressees: vec![0], status };
                     facts.push(entry(now, event, &[&reason]));

@@ -134,7 +134,7 @@ impl TalkGroups {
         calls.sort_by_key(|(id, call)| (call.order.as_ref().map(|order| order.at), *id));
         for (id, call) in &calls {
             if let Some(order) = &call.order {
-                all.add_call(directory, (*id, call), order);
+                all.add_call(directory, *id, call, order);
             }
         }
         Self { calls, ..all }
@@ -143,7 +143,8 @@ impl TalkGroups {
     fn add_call(
         &mut self,
         directory: &Directory,
-        (id, call): (RecordId, &TalkCall),
+        id: RecordId,
+        call: &TalkCall,
         order: &TalkCallOrder,
     ) {
         let rung = self.rung_by(directory, call);
@@ -264,7 +265,8 @@ impl TalkGroups {
     pub fn judge_joining(
         &self,
         directory: &Directory,
-        (own, kind): (&str, TalkCallKind),
+        own: &str,
+        kind: TalkCallKind,
         named: &BTreeSet<String>,
     ) -> Result<(), BridgeRefusal> {
         let members = named.iter().flat_map(|one| match self.groups.get(one) {

@@ -88,7 +88,7 @@ fn nobody_is_joined_twice() {
         during(vec![opened(TalkCallKind::Bridge, "*44000001", &["5101", "5191"])]);
     let judge = |named: [&str; 2]| {
         let named = named.map(String::from).into();
-        groups.judge_joining(&directory, ("*44000002", TalkCallKind::Bridge), &named)
+        groups.judge_joining(&directory, "*44000002", TalkCallKind::Bridge, &named)
     };
     assert!(matches!(judge(["5191", "1190"]), Err(BridgeRefusal::Bridged { .. })));
     assert!(matches!(judge(["1700", "5191"]), Err(BridgeRefusal::SameChannel(..))));

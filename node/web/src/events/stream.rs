@@ -79,7 +79,7 @@ fn readable_lines(web: &Web, session: &Session, data: &str) -> Option<String> {
     Some(event.to_string())
 }
 
-fn piece((web, session): (&Web, &Session), event: &Event, id: Option<&str>) -> String {
+fn piece(web: &Web, session: &Session, event: &Event, id: Option<&str>) -> String {
     let id = id.map(|id| format!("id: {id}\n")).unwrap_or_default();
     let own = matches!(event.name, "journal" | "alarms")
         .then(|| readable_lines(web, session, &event.data));
@@ -101,7 +101,7 @@ fn beginning(web: &Web, session: &Session, opening: &Opening) -> Vec<String> {
             false => (at == last).then_some(opening.number),
         };
         let id = number.map(|number| web.events.id(number));
-        pieces.push(piece((web, session), event, id.as_deref()));
+        pieces.push(piece(web, session, event, id.as_deref()));
     }
     pieces
 }
@@ -171,7 +171,7 @@ async fn run(
             event = opening.coming.recv() => match event {
                 Ok(event) => {
                     let id = web.events.id(event.number);
-                    send(feed, piece((web, session), &event, Some(&id))).await?;
+                    send(feed, piece(web, session, &event, Some(&id))).await?;
                 }
                 Err(RecvError::Lagged(_)) => return Err(StreamEnd::Behind),
                 Err(RecvError::Closed) => return Err(StreamEnd::Gone),

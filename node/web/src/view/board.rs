@@ -213,11 +213,12 @@ impl SiteBoard {
 
 pub(crate) fn board(
     (directory, versions): (&Directory, &Versions),
-    (site, age_ms): (&SiteId, Option<u64>),
+    site: &SiteId,
+    age_ms: Option<u64>,
     seen: &MirroredSite,
     beside: &RunAnnotations,
 ) -> SiteBoard {
-    let of = |run| activation((directory, &versions.of(run)), run, (seen, beside));
+    let of = |run| activation(directory, &versions.of(run), run, (seen, beside));
     let runs = seen.runs.iter().map(of);
     // What a site's nodes took over from each other stands in both journals; one of them may
     // not know that it has begun.
@@ -274,7 +275,8 @@ fn awaiting(directory: &Directory, one: &PendingLaunch) -> Awaiting {
 type SiteFacts<'a> = (&'a MirroredSite, &'a RunAnnotations);
 
 fn activation(
-    (directory, words): (&Directory, &SpokenWords),
+    directory: &Directory,
+    words: &SpokenWords,
     run: &ActivationStatus,
     known: SiteFacts<'_>,
 ) -> Activation {
@@ -305,13 +307,15 @@ fn activation(
         words_gone: words.gone,
         simulated: run.mode != Mode::Real,
         would_fail: known.0.drills.get(&run.id).map(DrillFindings::all).unwrap_or_default(),
-        steps: run.steps.iter().map(|one| step((directory, words), (run, one), known)).collect(),
+        steps: run.steps.iter().map(|one| step(directory, words, run, one, known)).collect(),
     }
 }
 
 fn step(
-    (directory, words): (&Directory, &SpokenWords),
-    (run, step): (&ActivationStatus, &StepStatus),
+    directory: &Directory,
+    words: &SpokenWords,
+    run: &ActivationStatus,
+    step: &StepStatus,
     known: SiteFacts<'_>,
 ) -> Step {
     let planned = words.plan(run).and_then(|plan| plan.steps.iter().find(|one| one.id == step.id));
@@ -346,7 +350,7 @@ fn step(
         targets: step
             .targets
             .iter()
-            .map(|one| of_target(directory, (run, step, one), known))
+            .map(|one| of_target(directory, run, step, one, known))
             .collect(),
     }
 }
@@ -376,7 +380,9 @@ fn unknown_question(step: &StepStatus, until_ms: Option<u64>) -> Option<Question
 
 fn of_target(
     directory: &Directory,
-    (run, step, target): (&ActivationStatus, &StepStatus, &TargetStatus),
+    run: &ActivationStatus,
+    step: &StepStatus,
+    target: &TargetStatus,
     (seen, beside): SiteFacts<'_>,
 ) -> TargetLine {
     let id = target.target.to_string();
@@ -547,7 +553,7 @@ mod tests {
         let seen = MirroredSite { runs: vec![run], awaiting, ..MirroredSite::default() };
         let versions = Versions::open(Path::new("/nonexistent"), Arc::default());
         let (none, beside) = ((&Directory::default(), &versions), RunAnnotations::default());
-        let board = board(none, (&"R3".parse().unwrap(), None), &seen, &beside);
+        let board = board(none, &"R3".parse().unwrap(), None, &seen, &beside);
         let shown: Vec<&str> = board.awaiting.iter().map(|one| one.intent.as_str()).collect();
         assert_eq!(shown, [waits.to_string()]);
     }

@@ -186,7 +186,6 @@ pub(crate) fn seen_calls(seen: &Seen) -> SeenCalls {
 pub(crate) fn calls(directory: &Directory, seen: &Seen, here: Viewer<'_>) -> Calls {
     let known = seen_calls(seen);
     let names = Names::of(directory, here.numbering);
-    let both = (directory, &names);
     let own = here.live.into_iter().map(|call| held(&names, (here.site, here.node, true), call));
     let mut all = Calls { live: own.collect(), ..Calls::default() };
     for (site, node, of) in seen
@@ -198,7 +197,7 @@ pub(crate) fn calls(directory: &Directory, seen: &Seen, here: Viewer<'_>) -> Cal
             all.live.extend(of.live.iter().map(|call| live(&names, at, call)));
         }
         let unseen = of.missed.iter().filter(|call| !known.contains_key(&call.call));
-        all.missed.extend(unseen.map(|call| ended(both, at, call, &known)));
+        all.missed.extend(unseen.map(|call| ended(directory, &names, at, call, &known)));
         all.missed_more = all.missed_more.saturating_add(of.missed_more);
         // One that was handed over goes on.
         let over = of.ended.iter().filter(|call| call.why != CallEnd::HandedOver);
@@ -207,7 +206,7 @@ pub(crate) fn calls(directory: &Directory, seen: &Seen, here: Viewer<'_>) -> Cal
             Some(_) | None => MISSED_CALL_MAX_AGE_MS,
         };
         let late = over.filter(|call| here.now.since(call.at) < stays_ms(call));
-        all.ended.extend(late.map(|call| ended(both, at, call, &known)));
+        all.ended.extend(late.map(|call| ended(directory, &names, at, call, &known)));
     }
     // What a site's nodes took over from each other stands in both journals.
     for lines in [&mut all.live, &mut all.missed, &mut all.ended] {
@@ -283,7 +282,8 @@ fn held(names: &Names<'_>, at: At<'_>, call: CallAnswer) -> CallLine {
 }
 
 fn ended(
-    (directory, names): (&Directory, &Names<'_>),
+    directory: &Directory,
+    names: &Names<'_>,
     at: At<'_>,
     call: &EndedCall,
     known: &SeenCalls,

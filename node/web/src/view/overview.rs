@@ -19,7 +19,7 @@ use weir_model::directory::Directory;
 use weir_model::id::SiteId;
 use weir_model::vocabulary;
 
-use crate::reachability::{Health, LocalMode, Reachability, ReachabilityMonitor, ms};
+use crate::reachability::{Health, LocalMode, Reachability, ReachabilityMonitor, Viewpoint, ms};
 
 #[derive(Debug, Clone, Serialize, JsonSchema)]
 pub(crate) struct Overview {
@@ -93,9 +93,10 @@ struct NodeLine {
 /// How other sites are heard now.
 pub(crate) fn reach(core: &Core, listening: &ReachabilityMonitor) -> Reachability {
     let members = core.consensus.view().borrow().state.members.clone();
-    let me = (core.membership.node(), &core.config.site);
-    let heard = (core.link.peers(), |peer| core.sites.reported_state(peer));
-    listening.reach(me, &members, (&heard.0, heard.1), (Instant::now(), clock_and_random::wall()))
+    let viewpoint =
+        Viewpoint { me: core.membership.node(), own_site: &core.config.site, members: &members };
+    let told = |peer| core.sites.reported_state(peer);
+    listening.reach(viewpoint, &core.link.peers(), told, Instant::now(), clock_and_random::wall())
 }
 
 pub(crate) fn overview(api: &ExchangeApi, reach: &Reachability) -> Overview {

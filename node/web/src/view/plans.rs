@@ -270,7 +270,8 @@ fn spoken(directory: &Directory, sound: &Sound) -> String {
 pub(crate) fn audio(
     directory: &Directory,
     person: &PersonId,
-    (site, wired): (&SiteId, &ScreenSources),
+    site: &SiteId,
+    wired: &ScreenSources,
 ) -> Vec<AudioLine> {
     let played = directory.played();
     let paged: BTreeSet<&SiteId> = directory.zones.values().map(|zone| &zone.site).collect();

@@ -116,7 +116,7 @@ impl Line {
             (true, false) => Wiring::Terminal,
             (true, true) => Wiring::Gateway,
         };
-        let machine = Machinery::new(wiring, (&self.file, called.is_some()), number, !no_ecm)?;
+        let machine = Machinery::new(wiring, &self.file, called.is_some(), number, !no_ecm)?;
         self.connected = Some((to, is_t38, machine));
         (self.sent, self.expected, self.history) = Default::default();
         Ok(())

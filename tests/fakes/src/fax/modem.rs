@@ -83,7 +83,8 @@ pub(crate) struct Standing {
 impl Machinery {
     pub(crate) fn new(
         wiring: Wiring,
-        (file, sends): (&Path, bool),
+        file: &Path,
+        sends: bool,
         id: &str,
         ecm: bool,
     ) -> Result<Self> {

@@ -69,7 +69,7 @@ fn header<'t>(text: &'t str, name: &str) -> Option<&'t str> {
 }
 
 impl Liar<'_> {
-    fn write(&self, method: &str, cseq: u32, to: &str, (more, body): (&str, &str)) -> String {
+    fn write(&self, method: &str, cseq: u32, to: &str, more: &str, body: &str) -> String {
         let Self { wish, here, calls, .. } = self;
         let (server, number) = (wish.to, &wish.account.0);
         format!(
@@ -122,27 +122,27 @@ impl Liar<'_> {
         self.calls += 1;
         let to = format!("<sip:{}@{}>", self.wish.callee, self.wish.to);
         let kind = "Content-Type: application/sdp\r\n";
-        let Some(first) = self.ask(&self.write("INVITE", 1, &to, (kind, lie)), tally)? else {
+        let Some(first) = self.ask(&self.write("INVITE", 1, &to, kind, lie), tally)? else {
             return Ok(());
         };
         let acknowledged = header(&first, "to").unwrap_or(&to).to_owned();
         self.socket
-            .send_to(self.write("ACK", 1, &acknowledged, ("", "")).as_bytes(), self.wish.to)?;
+            .send_to(self.write("ACK", 1, &acknowledged, "", "").as_bytes(), self.wish.to)?;
         if !first.starts_with("SIP/2.0 401") {
             tally.answered(&format!("{name}: {}", first.get(8..11).unwrap_or_default()));
             return Ok(());
         }
         let more = self.credentials(&first)? + kind;
-        let Some(second) = self.ask(&self.write("INVITE", 2, &to, (&more, lie)), tally)? else {
+        let Some(second) = self.ask(&self.write("INVITE", 2, &to, &more, lie), tally)? else {
             tally.answered(&format!("{name}: silence"));
             return Ok(());
         };
         tally.answered(&format!("{name}: {}", second.get(8..11).unwrap_or_default()));
         let answered = header(&second, "to").unwrap_or(&to).to_owned();
-        self.socket.send_to(self.write("ACK", 2, &answered, ("", "")).as_bytes(), self.wish.to)?;
+        self.socket.send_to(self.write("ACK", 2, &answered, "", "").as_bytes(), self.wish.to)?;
         if second.starts_with("SIP/2.0 200") {
             std::thread::park_timeout(STAYS);
-            self.ask(&self.write("BYE", 3, &answered, ("", "")), tally)?;
+            self.ask(&self.write("BYE", 3, &answered, "", ""), tally)?;
         }
         Ok(())
     }

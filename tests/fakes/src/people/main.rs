@@ -160,8 +160,9 @@ async fn main() -> anyhow::Result<()> {
     let accounts = config.accounts(&ledger)?;
     let (lacking, _) = watch::channel(accounts.len());
     for account in accounts {
-        let ends = (&tasks, &stop, &parted);
-        phones.push(Phone::new(account, config.seed, &audio, &lacking, ends).await?);
+        phones.push(
+            Phone::new(account, config.seed, &audio, &lacking, &tasks, &stop, &parted).await?,
+        );
     }
     println!("ready: {}", phones.len());
     for phone in phones {

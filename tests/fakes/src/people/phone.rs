@@ -125,7 +125,9 @@ impl Phone {
         seed: u64,
         folder: &Path,
         lacking: &watch::Sender<usize>,
-        (tasks, stop, parted): (&TaskTracker, &CancellationToken, &CancellationToken),
+        tasks: &TaskTracker,
+        stop: &CancellationToken,
+        parted: &CancellationToken,
     ) -> anyhow::Result<Self> {
         let seat = account.seat()?;
         let socket = UdpSocket::bind(seat)

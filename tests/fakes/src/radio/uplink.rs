@@ -175,7 +175,7 @@ impl Uplink {
             has_audio = is_receiving || (is_continuous && !has_key);
             if has_audio {
                 let payload = g711::encode(peer.codec, &samples).unwrap_or_default();
-                self.send(peer, (peer.payload_type, self.has_paused), self.timestamp, &payload);
+                self.send(peer, peer.payload_type, self.has_paused, self.timestamp, &payload);
             }
         }
         self.has_paused = !has_audio;
@@ -205,13 +205,13 @@ impl Uplink {
         let [high, low] = (key.frames * FRAME_SAMPLES as u16).to_be_bytes();
         let payload = [key.code, u8::from(is_end) << 7 | 10, high, low];
         for _ in 0..if is_end { 3 } else { 1 } {
-            self.send(peer, (payload_type, key.frames == 1), key.timestamp, &payload);
+            self.send(peer, payload_type, key.frames == 1, key.timestamp, &payload);
         }
         self.key = Some(key).filter(|_| !is_end);
         true
     }
 
-    fn send(&mut self, peer: &Offer, (kind, marker): (u8, bool), timestamp: u32, payload: &[u8]) {
+    fn send(&mut self, peer: &Offer, kind: u8, marker: bool, timestamp: u32, payload: &[u8]) {
         self.sequence = self.sequence.wrapping_add(1);
         let mut bytes = vec![0x80, kind | u8::from(marker) << 7];
         bytes.extend(self.sequence.to_be_bytes());

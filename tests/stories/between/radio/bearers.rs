@@ -135,7 +135,7 @@ fn selcall(events: &[RadioEvent]) -> String {
 /// The only recording that names this number has a whole turn of each speaker.
 async fn is_recorded(net: &mut Net, number: &str, speakers: &[&str]) -> Result<()> {
     let is_saved = |one: &Value| one["state"] == "saved";
-    let recording = found(&mut net.sites, (&HQ, number), "it is saved", is_saved).await?;
+    let recording = found(&mut net.sites, &HQ, number, "it is saved", is_saved).await?;
     let exported = export(&mut net.sites, &HQ, &recording).await?;
     let heard = [exported.left, exported.right].map(|wave| {
         let step = usize::try_from(wave.rate / 8_000).unwrap_or(1);

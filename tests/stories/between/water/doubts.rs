@@ -108,7 +108,7 @@ async fn a_doubted_level_rings_without_a_plan_and_a_late_flood_rings_though_it_i
     };
     basin.until(&R3, &["alarm", "list"], is_red).await?;
 
-    basin.is_refused(&R3, ("li", "reading add late level 72 --datum 1985"), "convert it").await?;
+    basin.is_refused(&R3, "li", "reading add late level 72 --datum 1985", "convert it").await?;
     let other = json!({ "station": "late", "element": "level", "value": 74, "datum": "1985" });
     basin.sites.cluster.node(R3.node)?.api().add_readings(&[other]).await?;
     let is_asked = |shown: &Value| {

@@ -147,8 +147,8 @@ async fn a_warning_is_issued_lowered_and_lifted(
 }
 
 async fn one_text_takes_every_channel(basin: &mut Basin, outside: &Receivers) -> Result<()> {
-    basin.is_refused(&HQ, ("drafter", "message send 水情 --to 无此人"), "is no recipient").await?;
-    basin.is_refused(&HQ, ("head", "message send 水情 --to hook"), "not permitted").await?;
+    basin.is_refused(&HQ, "drafter", "message send 水情 --to 无此人", "is no recipient").await?;
+    basin.is_refused(&HQ, "head", "message send 水情 --to hook", "not permitted").await?;
     let to = "--to dingtalk --to wecom --to feishu --to hook --to duty@example.org --to \
              nobody@example.org --to wu";
     let id = basin.send(&HQ, &format!("send .青峰水库泄洪 --subject 泄洪通知 {to}")).await?;
@@ -167,7 +167,7 @@ async fn one_text_takes_every_channel(basin: &mut Basin, outside: &Receivers) ->
     basin.until(&HQ, &["alarm", "list"], is_seen).await?;
     basin.until_message(&HQ, &again, json!({ "failed": 2 })).await?;
     basin
-        .is_refused(&HQ, ("chief", &format!("message resend {id}")), "nobody to send it to again")
+        .is_refused(&HQ, "chief", &format!("message resend {id}"), "nobody to send it to again")
         .await
 }
 

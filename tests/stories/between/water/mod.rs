@@ -99,12 +99,7 @@ impl Basin {
         self.sites.json(site.node, &words).await
     }
 
-    async fn is_refused(
-        &mut self,
-        site: &Site,
-        (who, line): (&str, &str),
-        why: &str,
-    ) -> Result<()> {
+    async fn is_refused(&mut self, site: &Site, who: &str, line: &str, why: &str) -> Result<()> {
         let said = self.run(site, who, line).await.map_err(|error| format!("{error:#}"));
         ensure!(said.as_ref().is_err_and(|said| said.contains(why)), "{line}: {said:?}");
         Ok(())

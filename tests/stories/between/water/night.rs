@@ -251,7 +251,8 @@ async fn every_alarm_was_raised_and_cleared_once(
 
 async fn carry_out(
     basin: &mut Basin,
-    (site, officer): (&Site, &str),
+    site: &Site,
+    officer: &str,
     order: &str,
     outflow: f64,
 ) -> Result<()> {
@@ -267,14 +268,14 @@ async fn carry_out(
 async fn happen(basin: &mut Basin, people: &People, step: usize) -> Result<()> {
     if step == ORDER_STEP {
         let order = basin.issue("R3 --outflow 210 --warn").await?;
-        carry_out(basin, (&R3, "li"), &order, 210.0).await?;
+        carry_out(basin, &R3, "li", &order, 210.0).await?;
     } else if step == CUT.start {
         basin.link("cut").await?;
     } else if step == CUT.end {
         let order = basin.issue("R5 --outflow 90 --warn").await?;
         the_cut_site_alarms_by_itself(basin, people).await?;
         basin.link("heal").await?;
-        carry_out(basin, (&R5, "wu"), &order, 90.0).await?;
+        carry_out(basin, &R5, "wu", &order, 90.0).await?;
     }
     Ok(())
 }

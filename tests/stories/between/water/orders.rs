@@ -59,9 +59,9 @@ impl Basin {
 }
 
 async fn nothing_leaves_unsigned(basin: &mut Basin) -> Result<String> {
-    basin.is_refused(&HQ, ("drafter", "order draft R5"), "give an outflow").await?;
+    basin.is_refused(&HQ, "drafter", "order draft R5", "give an outflow").await?;
     let diversion = "order draft R5 --kind 分洪蓄滞洪 --gates 2";
-    basin.is_refused(&HQ, ("drafter", diversion), "only a government").await?;
+    basin.is_refused(&HQ, "drafter", diversion, "only a government").await?;
     let draft =
         format!("order draft R5 --outflow ２１０ --station {STATION} --warn --basis 入库流量上涨");
     let id = text(&basin.run(&HQ, "drafter", &draft).await?["id"])?;
@@ -72,15 +72,15 @@ async fn nothing_leaves_unsigned(basin: &mut Basin) -> Result<String> {
         ("drafter", "sign-for", "not at that step"),
     ];
     for (who, step, why) in refused {
-        basin.is_refused(&HQ, (who, &format!("order {step} {id}")), why).await?;
+        basin.is_refused(&HQ, who, &format!("order {step} {id}"), why).await?;
     }
     basin.run(&HQ, "chief", &format!("order review {id}")).await?;
     basin
-        .is_refused(&HQ, ("chief", &format!("message send --order {id} --to wu")), "not signed yet")
+        .is_refused(&HQ, "chief", &format!("message send --order {id} --to wu"), "not signed yet")
         .await?;
-    basin.is_refused(&R5, ("wu", &format!("order show {id}")), "no such order").await?;
+    basin.is_refused(&R5, "wu", &format!("order show {id}"), "no such order").await?;
     basin
-        .is_refused(&HQ, (COMMANDER, &format!("order sign {id} --revision 1")), "read it again")
+        .is_refused(&HQ, COMMANDER, &format!("order sign {id} --revision 1"), "read it again")
         .await?;
     Ok(id)
 }
@@ -141,14 +141,12 @@ async fn an_order_rings_its_site_and_is_compared_with_the_gate() -> Result<()> {
     people.pressed("7111", 1, PATIENCE).await?;
     basin.until_alarms(&HQ, &["order_not_signed_for"]).await?;
     until_unsigned(&mut basin, 1).await?;
-    basin.is_refused(&HQ, ("drafter", &format!("order sign-for {id}")), "name who took it").await?;
+    basin.is_refused(&HQ, "drafter", &format!("order sign-for {id}"), "name who took it").await?;
     let number = format!("青水调[{year}]1号");
     basin.run(&R5, "wu", &format!("order sign-for {number}")).await?;
     basin.until_alarms(&HQ, &[]).await?;
     until_unsigned(&mut basin, 0).await?;
-    basin
-        .is_refused(&R5, ("wu", &format!("order begin {number}")), "no warning downstream")
-        .await?;
+    basin.is_refused(&R5, "wu", &format!("order begin {number}"), "no warning downstream").await?;
     for step in ["warn", "begin"] {
         basin.run(&R5, "wu", &format!("order {step} {number}")).await?;
     }
@@ -181,10 +179,8 @@ async fn a_cut_site_takes_an_order_by_telephone_and_the_written_one_follows() ->
     basin.link("cut").await?;
     let stale = basin.issue("R5 --outflow 150").await?;
     let spoken = format!("order spoken R5 --from HQ --outflow 300 --replaces {first} --speaker");
-    basin.is_refused(&R5, ("wu", &format!("{spoken} {COMMANDER}")), "read back").await?;
-    basin
-        .is_refused(&R5, ("wu", &format!("{spoken} chief --read-back")), "table of signers")
-        .await?;
+    basin.is_refused(&R5, "wu", &format!("{spoken} {COMMANDER}"), "read back").await?;
+    basin.is_refused(&R5, "wu", &format!("{spoken} chief --read-back"), "table of signers").await?;
     let id =
         text(&basin.run(&R5, "wu", &format!("{spoken} {COMMANDER} --read-back")).await?["id"])?;
     basin.until_alarms(&R5, &[]).await?;
@@ -209,7 +205,7 @@ async fn a_cut_site_takes_an_order_by_telephone_and_the_written_one_follows() ->
     basin.until(&HQ, &show, |one| one["is_withdrawal_cut_off"] == false).await?;
     basin.until_alarms(&R5, &["order_withdrawn"]).await?;
     let sign_for = format!("order sign-for {stale}");
-    basin.is_refused(&R5, ("wu", &sign_for), "has been withdrawn").await?;
+    basin.is_refused(&R5, "wu", &sign_for, "has been withdrawn").await?;
     basin.run(&R5, "wu", &format!("{sign_for} --withdrawal")).await?;
     basin.until(&HQ, &["duty", "show"], |shift| !is_handed_over(shift)).await?;
     basin.run(&R5, "wu", &format!("order report {id} --outflow 300")).await?;

@@ -52,7 +52,7 @@ async fn a_warning_and_an_incident(basin: &mut Basin) -> Result<()> {
             "warning issue 山洪 {level} 立即转移 --site R3 --area 上湾村 --authority 县水利局 --until {tomorrow}"
         )
     };
-    basin.is_refused(&HQ, ("drafter", &issue("red")), "a chief dispatcher").await?;
+    basin.is_refused(&HQ, "drafter", &issue("red"), "a chief dispatcher").await?;
     let id = text(&basin.run(&HQ, "drafter", &issue("orange")).await?["id"])?;
     basin
         .until(&R3, &["warning", "list"], |shown| shown["warnings"][0]["is_in_force"] == true)
@@ -83,8 +83,8 @@ async fn an_alarm_proposes_a_level_and_a_person_declares_it() -> Result<()> {
     let declare = |level, by| {
         format!("response declare HQ {level} --document 青汛〔2026〕7号 --approved-by {by}")
     };
-    basin.is_refused(&HQ, ("drafter", &declare("III", "drafter")), "takes the approval").await?;
-    basin.is_refused(&HQ, ("drafter", &declare("II", "chief")), "takes the approval").await?;
+    basin.is_refused(&HQ, "drafter", &declare("III", "drafter"), "takes the approval").await?;
+    basin.is_refused(&HQ, "drafter", &declare("II", "chief"), "takes the approval").await?;
     let declared = basin.run(&HQ, "drafter", &declare("Ⅲ级", "chief")).await?;
     ensure!(declared == basin.run(&HQ, "drafter", &declare("III", "chief")).await?, "{declared}");
     basin.until_alarms(&R3, &["response_declared"]).await?;
@@ -113,7 +113,7 @@ async fn an_alarm_proposes_a_level_and_a_person_declares_it() -> Result<()> {
     );
     a_warning_and_an_incident(&mut basin).await?;
     let end = format!("response end HQ --document 青汛〔2026〕8号 --approved-by {COMMANDER}");
-    basin.is_refused(&R3, ("li", &end), "not permitted").await?;
+    basin.is_refused(&R3, "li", &end, "not permitted").await?;
     basin.run(&HQ, "drafter", &end).await?;
     let is_told = |shown: &serde_json::Value| {
         super::list(&shown["alarms"]).iter().any(|one| one["kind"] == "response_ended")

@@ -83,7 +83,7 @@ impl Post {
         };
         let known = alarm.forerunners(&self.id).into_iter().filter_map(find).collect();
         let id = alarm.record(&self.id, &known, now)?;
-        let cause = alarm.cause((&self.id, &self.station), &self.site, NEWEST_LEVEL);
+        let cause = alarm.cause(&self.id, &self.station, &self.site, NEWEST_LEVEL);
         let texts = vec![alarm.text.zh.clone(), alarm.text.en.clone()];
         self.write(id, now, AlarmEvent::Raised { kind: alarm.kind.into(), cause }, texts);
         Some(id)

@@ -34,7 +34,7 @@ impl Directory {
             if !known.is_some_and(|known| known.same_content(record)) {
                 let found = &mut Findings::new(record.reference(), &mut problems);
                 match record {
-                    Record::Resource(one) => one.check_proposed((self, &next), changes, found),
+                    Record::Resource(one) => one.check_proposed(self, &next, changes, found),
                     _ => check(record, found),
                 }
             }
@@ -95,7 +95,8 @@ impl Resource {
     /// What speaks against proposing it: what the kinds of this program refuse.
     fn check_proposed(
         &self,
-        (known, next): (&Directory, &Directory),
+        known: &Directory,
+        next: &Directory,
         changes: &[Change],
         found: &mut Findings<'_>,
     ) {

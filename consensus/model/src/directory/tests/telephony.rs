@@ -107,7 +107,8 @@ fn the_table_says_who_does_what_to_whom() {
             );
             let may = directory.may_supervise(
                 person,
-                (*verb, &site.parse().unwrap()),
+                *verb,
+                &site.parse().unwrap(),
                 &[&parties[0], &parties[1]],
             );
             allowed

@@ -93,7 +93,7 @@ impl Lan {
 
     fn of(seed: u64, posts: [PairPlacement; 2]) -> Self {
         let node = |first: bool, post: PairPlacement, life: u64| Node {
-            pair: Pair::new(0, (first, post), life, ServiceClaim::default()),
+            pair: Pair::new(0, first, post, life, ServiceClaim::default()),
             written: ServiceClaim::default(),
             running: true,
             crashed: false,
@@ -177,7 +177,7 @@ impl Lan {
         if one.crashed {
             let forgets = planted == Some(Planted::ForgetsEpoch);
             let written = if forgets { ServiceClaim::default() } else { one.written };
-            one.pair = Pair::new(now_ms, (node == 0, self.posts[node]), life, written);
+            one.pair = Pair::new(now_ms, node == 0, self.posts[node], life, written);
             (one.crashed, one.holds) = (false, false);
             one.inbox.clear();
         }

@@ -194,7 +194,7 @@ async fn units(viewer: &mut CameraSubscriber, order: u32, count: usize) -> Vec<A
 /// Decoded pictures, each as bytes of grey.
 struct Seen {
     width: usize,
-    pictures: Vec<Vec<u8>>,
+    frames: Vec<Vec<u8>>,
 }
 
 fn seen(units: &[Arc<Unit>]) -> Seen {
@@ -225,7 +225,7 @@ fn seen(units: &[Arc<Unit>]) -> Seen {
     let pixels = grey.len() / units.len();
     // The camera's own shape: 16 to 9.
     let width = (1..200).map(|by| by * 16).find(|width| width * width / 16 * 9 == pixels).unwrap();
-    Seen { width, pictures: grey.chunks(pixels).map(<[u8]>::to_vec).collect() }
+    Seen { width, frames: grey.chunks(pixels).map(<[u8]>::to_vec).collect() }
 }
 
 impl Seen {
@@ -240,7 +240,7 @@ impl Seen {
             assert_eq!(bits[2..18].iter().sum::<u64>() % 4, bits[18] * 2 + bits[19]);
             bits[2..18].iter().fold(0, |number, bit| number * 2 + bit)
         };
-        self.pictures.iter().map(number).collect()
+        self.frames.iter().map(number).collect()
     }
 }
 

@@ -17,7 +17,7 @@ fn a_browser_sees_every_access_unit_in_order() {
     let times: Vec<u32> = browser.units().iter().map(|(time, _)| *time).collect();
     assert!(times.windows(2).all(|two| two[1].wrapping_sub(two[0]) == 40 * 90));
     let stats = bench.viewers.stats();
-    assert_eq!((stats.viewers, stats.pictures, stats.connected, stats.frames), (1, 1, 1, 61));
+    assert_eq!((stats.viewers, stats.feeds, stats.connected, stats.frames), (1, 1, 1, 61));
     assert_eq!(picture.viewers(), 1);
 }
 
@@ -152,7 +152,7 @@ fn who_falls_silent_or_never_connects_is_removed() {
 
 #[test]
 fn there_are_no_more_viewers_and_pictures_than_there_may_be() {
-    let bench = Bench::with(ViewerLimits { viewers: 1, pictures: 2, ..ViewerLimits::default() });
+    let bench = Bench::with(ViewerLimits { viewers: 1, feeds: 2, ..ViewerLimits::default() });
     let dam = bench.viewers.picture("dam").unwrap();
     let gate = bench.viewers.picture("gate").unwrap();
     let refused = bench.viewers.picture("weir").err().unwrap().to_string();

@@ -122,13 +122,14 @@ pub(crate) async fn follow(
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let leave = FollowPermit { ended: CancellationToken::new(), still: Box::new(|| true) };
-    open(&api, (&from, &headers), leave).await
+    open(&api, &from, &headers, leave).await
 }
 
 /// Begins a stream after `Last-Event-ID`, after `?after=`, or now.
 pub async fn open(
     api: &Arc<AdminApi>,
-    (from, headers): (&Since, &HeaderMap),
+    from: &Since,
+    headers: &HeaderMap,
     leave: FollowPermit,
 ) -> Result<Response, Problem> {
     let place = api.followers.clone().try_acquire_owned().map_err(|_| Problem::streams_full())?;

@@ -104,8 +104,9 @@ pub(crate) async fn review(
 }
 
 async fn lacking_outlets(core: &Core, changes: &ChangeSet) -> Vec<String> {
-    let place = (&*core.directory(), &core.sites.own);
-    let cautions = outlet_check::cautions(&core.live, place, &changes.changes).await;
+    let cautions =
+        outlet_check::cautions(&core.live, &core.directory(), &core.sites.own, &changes.changes)
+            .await;
     cautions.iter().map(ToString::to_string).collect()
 }
 

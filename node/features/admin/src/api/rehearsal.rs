@@ -39,9 +39,12 @@ pub(crate) async fn begin(
         return Err(Problem::bad_request(detail));
     }
     let who = author(&api, &headers)?.person;
-    let what = (fault, host, Duration::from_secs(for_s));
     // It goes on when whoever asked has left: what began is ended by the same task.
-    let begun = api.sites.tasks.spawn(api.rehearsals.clone().begin(who, what)).await;
+    let begun = api
+        .sites
+        .tasks
+        .spawn(api.rehearsals.clone().begin(who, fault, host, Duration::from_secs(for_s)))
+        .await;
     begun.ok().flatten().map(Json).ok_or_else(problems::rehearsed)
 }
 

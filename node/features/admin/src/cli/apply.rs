@@ -110,7 +110,7 @@ pub async fn apply(args: ApplyArgs) -> Result<()> {
     // There is nothing to merge with in a new cluster, or where no node could be asked.
     if let Some(origin) = origin.filter(|_| now.version > 0) {
         let client = Client::new(target.socket(), &target.asking);
-        wanted = merge::merged(&client, (&now, &wanted), &origin, args.on_conflict).await?;
+        wanted = merge::merged(&client, &now, &wanted, &origin, args.on_conflict).await?;
     }
     let changes = now.diff(&wanted);
     let lines: Vec<String> =

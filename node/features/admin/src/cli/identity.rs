@@ -103,7 +103,8 @@ impl NotJoined {
 /// A new authority, and this node's certificate by it.
 pub fn identify(
     config: &Config,
-    (cluster, node): (ClusterId, NodeId),
+    cluster: ClusterId,
+    node: NodeId,
     key: SecretKey,
 ) -> Result<(Ca, Identity)> {
     let now = clock_and_random::wall();
@@ -136,7 +137,7 @@ pub async fn init(config: &Config, profile: Profile, output: Output) -> Result<(
     }
     let cluster = ClusterId(clock_and_random::mint()?);
     let node = NodeId(1);
-    let (ca, identity) = identify(config, (cluster, node), Identity::create_key()?)?;
+    let (ca, identity) = identify(config, cluster, node, Identity::create_key()?)?;
     ca.save(&folder.ca())?;
     identity.save(&folder.identity())?;
     folder.save(&SavedMembership {
@@ -158,7 +159,7 @@ pub async fn init(config: &Config, profile: Profile, output: Output) -> Result<(
 pub async fn join(config: &Config, token: &str, role: MemberRole, output: Output) -> Result<()> {
     DataFolder::new(&config.data).must_be_empty()?;
     let (identity, saved) = be_admitted(config, token, role).await?;
-    settle(config, (&identity, &saved), output).await
+    settle(config, &identity, &saved, output).await
 }
 
 /// Asks the cluster for a membership, and writes nothing.
@@ -210,7 +211,8 @@ pub async fn be_admitted(
 /// Writes a membership into a data folder that has none.
 pub async fn settle(
     config: &Config,
-    (identity, saved): (&Identity, &SavedMembership),
+    identity: &Identity,
+    saved: &SavedMembership,
     output: Output,
 ) -> Result<()> {
     let folder = DataFolder::new(&config.data);

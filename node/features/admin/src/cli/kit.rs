@@ -115,7 +115,7 @@ fn page(page: &KitSheet) -> String {
     .join("\n")
 }
 
-fn node_file(asked: &KitJoin, (site, name): (&SiteId, &NodeName), token: &Token) -> Result<String> {
+fn node_file(asked: &KitJoin, site: &SiteId, name: &NodeName, token: &Token) -> Result<String> {
     let own = token.addresses.iter().find_map(|at| address::towards(*at).ok()).context(text!(
         "本机没有通往集群的网络，未加入；请检查上联网线和卫星终端",
         "this host has no route to the cluster, so nothing was done; check the uplink's cable and \
@@ -185,7 +185,7 @@ fn write_file(asked: &KitJoin, token: &Token) -> Result<Config> {
         }
     }
     if before.is_none_or(|text| text.starts_with(FILE_MARK)) {
-        let text = node_file(asked, (&site, &name), token)?;
+        let text = node_file(asked, &site, &name, token)?;
         let written = path
             .parent()
             .map_or(Ok(()), std::fs::create_dir_all)

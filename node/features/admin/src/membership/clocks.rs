@@ -36,10 +36,7 @@ pub async fn send_times(consensus: Consensus, sites: Sites, stop: CancellationTo
             due.clear();
         }
         before = now;
-        if stop
-            .run_until_cancelled(send_time_to_all((&consensus, &sites), &mut due))
-            .await
-            .is_none()
+        if stop.run_until_cancelled(send_time_to_all(&consensus, &sites, &mut due)).await.is_none()
         {
             return;
         }
@@ -58,7 +55,7 @@ pub async fn send_times(consensus: Consensus, sites: Sites, stop: CancellationTo
     }
 }
 
-async fn send_time_to_all((consensus, sites): (&Consensus, &Sites), due: &mut Due) {
+async fn send_time_to_all(consensus: &Consensus, sites: &Sites, due: &mut Due) {
     for peer in sites.link.peers().into_iter().filter(|peer| peer.connected) {
         let known = due.get(&peer.node).filter(|(boot, _)| *boot == peer.boot);
         if known.is_some_and(|(_, at)| Instant::now() < *at) {

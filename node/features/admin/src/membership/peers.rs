@@ -64,7 +64,8 @@ fn dish_bps(directory: &Directory, from: &SiteId, to: &SiteId) -> Option<u64> {
 pub async fn follow_members(
     consensus: Consensus,
     link: Link,
-    (site, membership): (SiteId, SavedMembership),
+    site: SiteId,
+    membership: SavedMembership,
     stop: CancellationToken,
 ) {
     let mut view = consensus.view();

@@ -255,7 +255,8 @@ async fn read_all(
 /// Journals, sounds and the keys of copies; the state comes last, when it is known what journals
 /// say.
 pub(crate) async fn lay_parts(
-    (file, key): (&Path, &Path),
+    file: &Path,
+    key: &Path,
     data: &Path,
     disk: &RocksDisk,
 ) -> Result<Newest> {

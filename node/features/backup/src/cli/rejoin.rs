@@ -71,5 +71,5 @@ pub async fn run(config: &Config, token: &str, role: MemberRole, output: Output)
     folder.forget_membership()?;
     store::forget_membership(&disk, before.is_some()).await?;
     folder.remove_keys()?;
-    identity::settle(config, (&identity, &saved), output).await
+    identity::settle(config, &identity, &saved, output).await
 }

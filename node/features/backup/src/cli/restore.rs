@@ -61,7 +61,7 @@ impl<'a> CheckedBackup<'a> {
         let BackupArgs { file, key, .. } = self.named;
         match &self.daily {
             Some(daily) => daily.lay(data, disk).await,
-            None => lay_parts((file, key), data, disk).await,
+            None => lay_parts(file, key, data, disk).await,
         }
     }
 }
@@ -186,7 +186,7 @@ pub(crate) async fn cluster(
     let disk = RocksDisk::open(&folder.store())?;
     let mut newest = backup.lay(&config.data, &disk).await?;
     for file in with {
-        newest = newest.and(lay_parts((file, &named.key), &config.data, &disk).await?);
+        newest = newest.and(lay_parts(file, &named.key, &config.data, &disk).await?);
     }
     let packed = newer.unwrap_or(backup.packed);
     let site = spelt(&packed.state.directory, config.site.clone());
@@ -201,7 +201,7 @@ pub(crate) async fn cluster(
         satellite: false,
     };
     let node = packed.lay::<Runtime, _>(&disk, only, newest).await?.context("no cluster")?;
-    let (ca, identity) = identify(config, (cluster.id, node), key)?;
+    let (ca, identity) = identify(config, cluster.id, node, key)?;
     ca.save(&folder.ca())?;
     identity.save(&folder.identity())?;
     folder.save(&SavedMembership {

@@ -91,7 +91,8 @@ impl Inventory {
     /// Up to `most` files for which this step is due, the newest first.
     pub(crate) fn due(
         &self,
-        (place, step): (CopyPlace, CopyStep),
+        place: CopyPlace,
+        step: CopyStep,
         most: usize,
         now: Instant,
     ) -> Vec<DatedFile> {
@@ -129,12 +130,7 @@ impl Inventory {
     }
 
     /// A file was fetched or sent, or else is looked at again after a delay that grows.
-    pub(crate) fn moved(
-        &mut self,
-        place: CopyPlace,
-        (file, is_done): (DatedFile, bool),
-        now: Instant,
-    ) {
+    pub(crate) fn moved(&mut self, place: CopyPlace, file: DatedFile, is_done: bool, now: Instant) {
         let Some(state) = self.0.get_mut(&file) else { return };
         if !is_done {
             return state.places[place as usize].postpone(now);
@@ -191,16 +187,16 @@ mod tests {
     fn the_newest_is_sent_first_and_a_new_keeper_is_sent_everything_again() {
         let (mut files, now) = (Inventory::default(), Instant::now());
         files.list([(fax(1), true), (fax(2), true)], now);
-        for file in files.due((Keeper, Ask), 9, now) {
+        for file in files.due(Keeper, Ask, 9, now) {
             files.answered(Keeper, (file, false), now);
         }
-        assert_eq!(files.due((Keeper, Send), 1, now), [fax(2)]);
-        files.moved(Keeper, (fax(2), true), now);
+        assert_eq!(files.due(Keeper, Send, 1, now), [fax(2)]);
+        files.moved(Keeper, fax(2), true, now);
         assert_eq!(files.single(AT_ONCE, now), [fax(1)]);
         files.doubt(Keeper, now);
         assert_eq!(files.single(AT_ONCE, now), [fax(2), fax(1)]);
         files.keep_only("fax", &[fax(1)].into());
-        assert_eq!(files.due((Keeper, Ask), 9, now), [fax(1)]);
+        assert_eq!(files.due(Keeper, Ask, 9, now), [fax(1)]);
     }
 
     #[test]
@@ -210,8 +206,8 @@ mod tests {
         files.answered(Partner, (fax(1), true), now);
         files.answered(Partner, (fax(2), false), now);
         assert_eq!(files.missing(AT_ONCE, now), [(fax(2), false), (fax(1), true)]);
-        assert_eq!(files.due((Partner, Fetch), 9, now), [fax(1)]);
-        files.moved(Partner, (fax(1), true), now);
+        assert_eq!(files.due(Partner, Fetch, 9, now), [fax(1)]);
+        files.moved(Partner, fax(1), true, now);
         assert_eq!(files.missing(AT_ONCE, now), [(fax(2), false)]);
         assert_eq!(files.single(AT_ONCE, now), []);
     }
@@ -221,7 +217,7 @@ mod tests {
         let (mut files, began) = (Inventory::default(), Instant::now());
         files.list([(fax(1), false)], began);
         let asked = (0..86_400).map(|second| began + Duration::from_secs(second)).filter(|now| {
-            let is_due = !files.due((Keeper, Ask), 1, *now).is_empty();
+            let is_due = !files.due(Keeper, Ask, 1, *now).is_empty();
             if is_due {
                 files.answered(Keeper, (fax(1), false), *now);
             }

@@ -121,7 +121,7 @@ impl Copies {
             return false;
         }
         let taken = match file.kind {
-            FileKind::Recording(blob) => self.take_part(site, &[from], (blob.record, file)).await,
+            FileKind::Recording(blob) => self.take_part(site, &[from], blob.record, file).await,
             FileKind::Voicemail => self.take_voice(site, from, file).await,
             FileKind::Fax | FileKind::Picture => self.take_document(site, from, file).await,
         };
@@ -162,7 +162,8 @@ impl Copies {
         &self,
         site: &SiteId,
         nodes: &[NodeId],
-        (id, file): (RecordId, SiteFile),
+        id: RecordId,
+        file: SiteFile,
     ) -> Result<bool, BlobError> {
         let (records, own) = (&self.recordings.records, &self.sites.own);
         let recording: Recording = records.get(id).await.map_err(io::Error::other)?;
@@ -195,8 +196,7 @@ impl Copies {
                         continue;
                     }
                     let nodes = self.files.nodes_of(std::slice::from_ref(&part.site));
-                    let taken =
-                        self.take_part(&part.site, &nodes, (*id, part_file(*id, part))).await;
+                    let taken = self.take_part(&part.site, &nodes, *id, part_file(*id, part)).await;
                     taken.err().iter().for_each(|error| not_kept(&part.site, error));
                 }
             }

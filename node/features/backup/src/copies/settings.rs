@@ -107,7 +107,7 @@ impl Copies {
                     key = self.site_key(ca).await;
                 }
                 let exchanged = match &key {
-                    Some(key) => self.exchange((node, keeper), key, (&files, is_new)).await,
+                    Some(key) => self.exchange(node, keeper, key, &files, is_new).await,
                     None => None,
                 };
                 let is_free =
@@ -213,9 +213,11 @@ impl Copies {
     /// `None`: the keeper did not answer, or this disk did not take what it gave.
     async fn exchange(
         &self,
-        (node, keeper): (NodeId, &mut KeeperCursor),
+        node: NodeId,
+        keeper: &mut KeeperCursor,
         key: &SiteKey,
-        (files, is_new): (&[Setting], bool),
+        files: &[Setting],
+        is_new: bool,
     ) -> Option<()> {
         let own = self.own_settings(files).into_iter();
         let own: SettingVersions = own.map(|one| (key.id(&one.content), one.version)).collect();

@@ -63,7 +63,7 @@ impl Copies {
 
     /// Whether more may be due at once.
     async fn round(&self, place: CopyPlace, nodes: &[NodeId], allowance: CopyAllowance) -> bool {
-        let due = |step, most| lock(&self.inventory).due((place, step), most, Instant::now());
+        let due = |step, most| lock(&self.inventory).due(place, step, most, Instant::now());
         let unknown = due(CopyStep::Ask, ASKED_FILES_MAX);
         let (bytes, mut is_busy) = (unknown.len() as u64 * ASKED_FILE_BYTES, false);
         if bytes > 0 && self.files.meter.spend(allowance, bytes, clock_and_random::wall()).await {
@@ -80,7 +80,7 @@ impl Copies {
                     break;
                 }
                 let is_done = !is_passive && self.carry(step, file, nodes).await;
-                lock(&self.inventory).moved(place, (file, is_done), Instant::now());
+                lock(&self.inventory).moved(place, file, is_done, Instant::now());
                 is_busy |= is_done;
             }
         }
@@ -103,7 +103,7 @@ impl Copies {
             Some(found) => {
                 files.into_iter().zip(found).for_each(|one| inventory.answered(place, one, now))
             }
-            None => files.into_iter().for_each(|file| inventory.moved(place, (file, false), now)),
+            None => files.into_iter().for_each(|file| inventory.moved(place, file, false, now)),
         }
     }
 

@@ -121,7 +121,7 @@ impl RecoveryTask {
                     (nth, one.status.next_revision(DeliveryState::Unknown), MAY_HAVE_LEFT.into())
                 });
                 let unknown: Vec<_> = unknown.collect();
-                self.messages.progress((id, &message), unknown).await?;
+                self.messages.progress(id, &message, unknown).await?;
             }
         }
         for (id, fax) in self.faxes.read_open().await? {
@@ -132,7 +132,7 @@ impl RecoveryTask {
                     fax.attempts.keys().next_back().map_or(1, |last| last.saturating_add(1));
                 let waits = |fax: &Fax| fax.state() == Some(FaxState::Waiting);
                 let event = FaxEvent::Dialled { attempt };
-                self.faxes.change(id, waits, (event, None), Vec::new()).await?;
+                self.faxes.change(id, waits, event, None, Vec::new()).await?;
             }
         }
         match &self.hotline {

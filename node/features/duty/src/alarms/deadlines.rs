@@ -148,11 +148,11 @@ impl DeadlineWatch {
             if recovery.restoring.is_some() && self.records.is_unknown::<GateOrder>(id).await? {
                 continue;
             }
-            self.compare((id, &order), &directory, now).await;
-            due.extend(self.of_order((id, &order), &directory, now));
+            self.compare(id, &order, &directory, now).await;
+            due.extend(self.of_order(id, &order, &directory, now));
         }
         for (id, response) in responses {
-            due.extend(self.of_response((id, &response), &directory, now).await?);
+            due.extend(self.of_response(id, &response, &directory, now).await?);
         }
         for (id, alarm) in self.records.alarms().iter() {
             let Some(raised) = alarm.active().filter(|one| one.site == self.sites.own) else {
@@ -178,12 +178,7 @@ impl DeadlineWatch {
         Ok(is_any_open || !self.records.alarms().is_empty())
     }
 
-    async fn compare(
-        &self,
-        (id, order): (RecordId, &GateOrder),
-        directory: &Directory,
-        now: WallMs,
-    ) {
+    async fn compare(&self, id: RecordId, order: &GateOrder, directory: &Directory, now: WallMs) {
         let is_due = order.reported().is_some() && order.compared().is_none();
         let Some(OrderWording { terms, texts, .. }) =
             order.wording().filter(|one| is_due && one.terms.to == self.sites.own)
@@ -201,7 +196,7 @@ impl DeadlineWatch {
         };
         let event = GateOrderEvent::Compared { readings, deviates };
         if let Err(error) =
-            self.records.change_order((id, directory), None, event, vec![texts.number]).await
+            self.records.change_order(id, directory, None, event, vec![texts.number]).await
         {
             tracing::warn!(%error, "调度令的对照结果未能记录 / an order's comparison was not recorded");
         }
@@ -209,7 +204,8 @@ impl DeadlineWatch {
 
     fn of_order(
         &self,
-        (id, order): (RecordId, &GateOrder),
+        id: RecordId,
+        order: &GateOrder,
         directory: &Directory,
         now: WallMs,
     ) -> Vec<DueAlarm> {
@@ -259,7 +255,8 @@ impl DeadlineWatch {
 
     async fn of_response(
         &self,
-        (id, response): (RecordId, &EmergencyResponse),
+        id: RecordId,
+        response: &EmergencyResponse,
         directory: &Directory,
         now: WallMs,
     ) -> Result<Vec<DueAlarm>, RecordError> {
@@ -284,7 +281,7 @@ impl DeadlineWatch {
         }
         let strength = measures.strength as usize;
         if terms.site == *own
-            && self.records.response_staff(response, (directory, own), now).await?.len() < strength
+            && self.records.response_staff(response, directory, own, now).await?.len() < strength
         {
             let zh = format!("{zh}须有 {strength} 人在岗，人数不足；请通知到岗并登记");
             let en =

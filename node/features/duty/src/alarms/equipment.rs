@@ -32,7 +32,7 @@ pub struct EquipmentWatch {
     pub records: Records,
     pub sites: Sites,
     pub sip: Option<Sip>,
-    pub pictures: NodeVideo,
+    pub video: NodeVideo,
     pub own_site: watch::Receiver<Arc<SiteView>>,
     /// For each camera that was tried, whether it showed nothing.
     pub blind: Mutex<BTreeMap<CameraId, bool>>,
@@ -63,7 +63,7 @@ impl EquipmentWatch {
             for camera in
                 directory.cameras.values().filter(|one| is_watched && one.site == self.sites.own)
             {
-                let picture = self.pictures.snapshot(&camera.id, SNAPSHOT_TIMEOUT).await;
+                let picture = self.video.snapshot(&camera.id, SNAPSHOT_TIMEOUT).await;
                 let is_blind =
                     !matches!(picture, Ok(Some((_, age_ms))) if age_ms < PICTURE_AGE_MAX_MS);
                 self.blind

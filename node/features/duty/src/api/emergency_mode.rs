@@ -56,7 +56,7 @@ pub(crate) async fn set(
 ) -> Result<Json<EmergencyModeAnswer>, Problem> {
     let site = weir_http::input::known_site(&api.directory(), &site)?;
     let who = author(&api, &headers)?.person;
-    api.records.set_emergency_mode((&site, &api.directory()), on, who).await?;
+    api.records.set_emergency_mode(&site, &api.directory(), on, who).await?;
     Ok(Json(shown(&api)))
 }
 

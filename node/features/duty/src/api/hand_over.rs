@@ -143,7 +143,7 @@ impl DutyRequest<'_> {
             }
             let state = if order.state() == OrderState::Issued
                 && !self.api.sites.reaches(&terms.to)
-                && table.is_undelivered((GateOrder::KIND, id), &terms.to).await?
+                && table.is_undelivered(GateOrder::KIND, id, &terms.to).await?
             {
                 ("未送达，请电话下达", "not delivered; give it by telephone")
             } else if order.awaits_withdrawal() {

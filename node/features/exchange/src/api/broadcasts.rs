@@ -129,7 +129,7 @@ pub(crate) async fn order(
     }
     let priority = Priority::of(broadcast.level());
     let what = (IntentBody::Broadcast(broadcast), order.mode, priority);
-    send(&api, &headers, site, what, (window(order.not_after_s)?, 1)).await
+    send(&api, &headers, site, what, window(order.not_after_s)?, 1).await
 }
 
 /// Nothing sounds until the person's telephone has dialled, and the person speaks.

@@ -88,10 +88,11 @@ pub fn shown(api: &ExchangeApi) -> Vec<CallAnswer> {
 pub async fn seen(
     core: &Core,
     headers: &HeaderMap,
-    (site, call): (SiteId, CallId),
+    site: SiteId,
+    call: CallId,
 ) -> Result<CallNoted, Problem> {
     let what = (IntentBody::CallSeen { call }, Mode::Real, Priority::Routine);
-    let Json(sent) = intents::send(core, headers, site, what, (SEEN_WINDOW_MS, 1)).await?;
+    let Json(sent) = intents::send(core, headers, site, what, SEEN_WINDOW_MS, 1).await?;
     Ok(CallNoted { id: call.to_string(), sent })
 }
 

@@ -18,7 +18,7 @@ pub(crate) fn set_telephone<B>(
     (Path(number), _): (Path<String>, Json<B>),
 ) -> RightResult {
     let (directory, site) = (&asker.directory, &asker.core.config.site);
-    let is_own = softphone::has_number(directory, site, (&asker.person, &number));
+    let is_own = softphone::has_number(directory, site, &asker.person, &number);
     if is_own { Ok(()) } else { asker.may(Action::Page, site) }
 }
 

@@ -60,7 +60,7 @@ fn answer((id, message): (String, VoiceMessage)) -> VoiceMessageAnswer {
 fn may_hear(core: &Core, headers: &HeaderMap, mailbox: &str) -> Result<bool, Problem> {
     let Some(person) = author(core, headers)?.person else { return Ok(true) };
     let directory = core.consensus.view().borrow().state.directory.clone();
-    Ok(softphone::has_number(&directory, &core.config.site, (&person, mailbox)))
+    Ok(softphone::has_number(&directory, &core.config.site, &person, mailbox))
 }
 
 fn voicemail(api: &ExchangeApi) -> Result<&Voicemail, Problem> {

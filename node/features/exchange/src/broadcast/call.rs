@@ -144,8 +144,10 @@ impl BroadcastCall {
         let all_over = CancellationToken::new();
         let sites = async {
             let parts = selection.parts.iter().zip(&feeds);
-            let caller = (&selection.who, from.as_str(), conversation);
-            join_all(parts.map(|(part, feed)| self.play_at(part, feed, caller))).await;
+            join_all(parts.map(|(part, feed)| {
+                self.play_at(part, feed, &selection.who, from.as_str(), conversation)
+            }))
+            .await;
             all_over.cancel();
         };
         let speaking = async {
@@ -162,7 +164,9 @@ impl BroadcastCall {
         &self,
         part: &SitePart,
         feed: &LiveFeed,
-        (who, from, conversation): (&PersonId, &str, ConversationId),
+        who: &PersonId,
+        from: &str,
+        conversation: ConversationId,
     ) -> Option<()> {
         let (key, ordered) = (voice_key(part.intent.0), self.broadcasts.order(who, part));
         if part.site == self.sites.own {

@@ -58,7 +58,8 @@ pub(crate) struct ServiceSwitch {
 impl ServiceSwitch {
     pub(crate) fn new(
         (parts, partner): (Arc<PairParts>, PairPartner),
-        (config, lease): (PairConfig, Arc<Lease>),
+        config: PairConfig,
+        lease: Arc<Lease>,
         estate: Arc<Mutex<HandoverState>>,
         tasks: TaskTracker,
     ) -> Self {

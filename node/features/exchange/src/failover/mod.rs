@@ -155,7 +155,7 @@ impl PreparedPair {
         let (config, tracker) = (self.config.clone(), tasks.clone());
         let (held, lease) = (estate.clone(), self.lease.clone());
         let both = (parts.clone(), partner.clone());
-        let devices = devices::ServiceSwitch::new(both.clone(), (config, lease), held, tracker);
+        let devices = devices::ServiceSwitch::new(both.clone(), config, lease, held, tracker);
         tasks.spawn(devices.run(ordered));
         let (tell, told) = watch::channel(false);
         tasks.spawn(send::send_to_partner(both.clone(), shown.clone(), tell, stop.clone()));
@@ -172,7 +172,7 @@ impl PreparedPair {
             lease: self.lease,
             returns: returns.clone(),
         };
-        tasks.spawn(task.run((beats, claim), (show, orders), leaves, stop.clone()));
+        tasks.spawn(task.run(beats, claim, show, orders, leaves, stop.clone()));
         Ok(Pairing { parts, partner, shown, told, estate, registered, leave, returns })
     }
 }

@@ -80,8 +80,10 @@ fn life() -> u64 {
 impl Task {
     pub(crate) async fn run(
         self,
-        (mut beats, claim): (Heartbeats, ServiceClaim),
-        (shown, orders): (PartSender, mpsc::Sender<ServiceOrder>),
+        mut beats: Heartbeats,
+        claim: ServiceClaim,
+        shown: PartSender,
+        orders: mpsc::Sender<ServiceOrder>,
         mut leaves: mpsc::Receiver<()>,
         stop: CancellationToken,
     ) {

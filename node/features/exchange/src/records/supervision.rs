@@ -55,7 +55,8 @@ impl RecordState for SupervisionRecord {
 impl SupervisionEvent {
     pub fn change(
         self,
-        (by, of): (&str, &str),
+        by: &str,
+        of: &str,
         conversation: Option<ConversationId>,
     ) -> RecordChange<SupervisionRecord> {
         let id = RecordId(clock_and_random::mint().unwrap_or_default());

@@ -82,7 +82,8 @@ pub(crate) fn radios(
 
 /// Where a telephone of this site is led that dials a talk group. `None`: it dials something else.
 pub(crate) fn route(
-    (view, numbering): (&TalkView, &Numbering),
+    view: &TalkView,
+    numbering: &Numbering,
     origin: Origin<'_>,
     dialled: &str,
 ) -> Result<Option<RoutingDecision>, Declined> {

@@ -138,8 +138,10 @@ impl Talk {
 
     async fn write(
         &self,
-        (id, order): (RecordId, &TalkCallOrder),
-        (event, texts): (TalkCallEvent, Vec<String>),
+        id: RecordId,
+        order: &TalkCallOrder,
+        event: TalkCallEvent,
+        texts: Vec<String>,
         who: Option<PersonId>,
     ) -> Result<(), RecordError> {
         let listed = matches!(event, TalkCallEvent::Opened { .. }).then_some(order.at);
@@ -159,7 +161,7 @@ impl Talk {
     ) {
         let talk = self.clone();
         self.spawn(async move {
-            if let Err(error) = talk.write((id, &order), (event, texts), None).await {
+            if let Err(error) = talk.write(id, &order, event, texts, None).await {
                 tracing::warn!(%error, "组呼的一条记录未能写入 / a talk call's fact was not written");
             }
         });
@@ -174,8 +176,7 @@ impl Talk {
     ) -> Result<(), RecordError> {
         let TalkCallOrder { kind, group, name, sites, until, members, who, .. } = order.clone();
         let texts = [name].into_iter().chain(members).chain(more.iter().cloned()).collect();
-        self.write((id, order), (TalkCallEvent::Opened { kind, group, sites, until }, texts), who)
-            .await
+        self.write(id, order, TalkCallEvent::Opened { kind, group, sites, until }, texts, who).await
     }
 
     fn judge(&self, id: RecordId, new: NewTalkCall) -> Result<TalkCallOrder, TalkError> {
@@ -201,7 +202,7 @@ impl Talk {
             if !(2..=CALL_MEMBERS_MAX).contains(&members.len()) {
                 return Err(TalkError::MemberCount);
             }
-            view.groups.judge_joining(directory, (&group, kind), &members)?;
+            view.groups.judge_joining(directory, &group, kind, &members)?;
             sites.truncate(GRANTING_SITES_MAX);
         }
         let (at, site, members) = (clock_and_random::wall(), own.clone(), Vec::from_iter(members));
@@ -229,8 +230,14 @@ impl Talk {
                 let is_replaced =
                     |one: &&TalkCallOrder| (one.kind, &one.group) == (order.kind, &order.group);
                 if let Some(replaced) = call.order.as_ref().filter(is_replaced) {
-                    let closed = (TalkCallEvent::Closed, Vec::new());
-                    self.write((*earlier, replaced), closed, order.who.clone()).await?;
+                    self.write(
+                        *earlier,
+                        replaced,
+                        TalkCallEvent::Closed,
+                        Vec::new(),
+                        order.who.clone(),
+                    )
+                    .await?;
                 }
             }
             self.refresh().await;
@@ -256,7 +263,7 @@ impl Talk {
         // Those of a fixed group count too.
         named.extend((!order.kind.makes_group()).then(|| order.group.clone()));
         if !added.is_empty() {
-            view.groups.judge_joining(&view.directory, (&order.group, order.kind), &named)?;
+            view.groups.judge_joining(&view.directory, &order.group, order.kind, &named)?;
         }
         let changed: Vec<String> = call.changes.keys().cloned().collect();
         let told = view.sites_concerned(order, &changed);
@@ -271,7 +278,7 @@ impl Talk {
             .chain(removed.into_iter().map(|one| (one, false)));
         for (member, is_in) in changes {
             let is_in = call.changes.get(&member).copied().unwrap_or_default().set(is_in);
-            self.write((id, order), (TalkCallEvent::Member { is_in }, vec![member]), who.clone())
+            self.write(id, order, TalkCallEvent::Member { is_in }, vec![member], who.clone())
                 .await?;
         }
         self.refresh().await;
@@ -288,7 +295,7 @@ impl Talk {
         let call = self.call(id).await?;
         let order = call.order.as_ref().ok_or(TalkError::NoCall)?;
         if call.closed_at.is_none() {
-            self.write((id, order), (TalkCallEvent::Closed, Vec::new()), who).await?;
+            self.write(id, order, TalkCallEvent::Closed, Vec::new(), who).await?;
             self.refresh().await;
         }
         self.call(id).await

@@ -93,7 +93,7 @@ impl ConnectedMember {
         Some(radio.cost_fen(u64::try_from(self.since.elapsed().as_millis()).ok()?.max(1)))
     }
 
-    fn status(&self, id: TerminalId, (view, status): (&TalkView, &TalkStatus)) -> MemberStatus {
+    fn status(&self, id: TerminalId, view: &TalkView, status: &TalkStatus) -> MemberStatus {
         let mut speakers = status.floors.iter().filter_map(|floor| floor.speaker.as_ref());
         let state = match status.terminals.get(&id) {
             _ if speakers.any(|(speaker, _)| speaker.number == self.number) => {
@@ -127,7 +127,7 @@ impl Talk {
     pub(crate) fn radio_status(&self, number: &str) -> MemberStatus {
         let (roster, status) = (self.roster(), self.thread.status().borrow().clone());
         let connected = roster.of(number).last();
-        let connected = connected.map(|(id, one)| one.status(*id, (&self.view(), &status)));
+        let connected = connected.map(|(id, one)| one.status(*id, &self.view(), &status));
         connected.unwrap_or_else(|| MemberStatus::off_line(number, roster.line_state(number)))
     }
 
@@ -143,7 +143,7 @@ impl Talk {
         });
         let on_line = (roster.connected.iter())
             .filter(|(_, one)| one.groups.iter().any(|group| group == effective))
-            .map(|(id, one)| (&one.number, one.status(*id, (&view, &status))));
+            .map(|(id, one)| (&one.number, one.status(*id, &view, &status)));
         off_line.chain(on_line).collect::<BTreeMap<_, _>>().into_values().collect()
     }
 
@@ -191,7 +191,8 @@ impl Talk {
     pub(crate) fn radio_metrics(
         &self,
         total: RadioMetrics,
-        (id, call): (TerminalId, &ConnectedMember),
+        id: TerminalId,
+        call: &ConnectedMember,
         view: &TalkView,
     ) -> RadioMetrics {
         let sent_ms =
@@ -210,14 +211,14 @@ impl Talk {
         let mut members: BTreeMap<&str, u64> =
             bearers.chain(["telephone", "console", "outside"]).map(|word| (word, 0)).collect();
         for (id, one) in &roster.connected {
-            let status = one.status(*id, (&view, &TalkStatus::default()));
+            let status = one.status(*id, &view, &TalkStatus::default());
             *members.entry(status.bearer(&view.directory)).or_default() += 1;
         }
         let radios = view.radios.iter().map(|number| {
             let total = roster.radio_totals.get(number).cloned().unwrap_or_default();
             let total = roster
                 .of(number)
-                .fold(total, |sum, (id, one)| self.radio_metrics(sum, (*id, one), &view));
+                .fold(total, |sum, (id, one)| self.radio_metrics(sum, *id, one, &view));
             RadioMetrics {
                 number: number.clone(),
                 is_connected: is_permanent(&view, number)

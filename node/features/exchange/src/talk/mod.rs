@@ -76,7 +76,9 @@ pub(crate) struct TalkSetup<'a> {
 impl Talk {
     pub(crate) fn start(
         given: &TalkSetup<'_>,
-        (dialler, audio_links, saves): (&Dialler, &IntersiteAudioThread, &mpsc::Sender<CallSave>),
+        dialler: &Dialler,
+        audio_links: &IntersiteAudioThread,
+        saves: &mpsc::Sender<CallSave>,
         wiring: TalkWiring,
     ) -> std::io::Result<Arc<Self>> {
         let TalkWiring { ports, arrivals, view } = wiring;

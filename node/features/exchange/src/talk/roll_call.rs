@@ -81,7 +81,7 @@ impl Talk {
             let is_roll_call = |order: &&TalkCallOrder| order.kind == TalkCallKind::RollCall;
             let Some(order) = call.order.as_ref().filter(is_roll_call) else { continue };
             let mut local = before.remove(id).unwrap_or_else(|| self.begin_roll_call(order));
-            self.follow_roll_call(&mut local, (*id, call), (&roster, &view));
+            self.follow_roll_call(&mut local, *id, call, &roster, &view);
             self.report(*id, &mut local, false);
             roster.roll_calls.insert(*id, local);
         }
@@ -91,8 +91,10 @@ impl Talk {
     fn follow_roll_call(
         self: &Arc<Self>,
         local: &mut LocalRollCall,
-        (id, call): (RecordId, &TalkCall),
-        (roster, view): (&TalkRoster, &TalkView),
+        id: RecordId,
+        call: &TalkCall,
+        roster: &TalkRoster,
+        view: &TalkView,
     ) {
         let members = view.groups.rung_by(&view.directory, call);
         for (number, _) in members.iter().filter(|(_, site)| **site == self.sites.own) {

@@ -183,7 +183,7 @@ impl Talk {
             }
             (one.is_placed, one.groups) =
                 (true, memberships.iter().map(|one| one.group.clone()).collect());
-            self.thread.set_terminal((id, one.number.clone(), kind), memberships);
+            self.thread.set_terminal(id, one.number.clone(), kind, memberships);
         }
     }
 
@@ -240,7 +240,7 @@ impl Talk {
         };
         if view.has_radio(&gone.number) {
             let total = roster.radio_totals.remove(&gone.number).unwrap_or_default();
-            let total = self.radio_metrics(total, (id, &gone), &view);
+            let total = self.radio_metrics(total, id, &gone, &view);
             roster.radio_totals.insert(gone.number.clone(), total);
         }
         if roster.of(&gone.number).next().is_some() {
@@ -263,7 +263,9 @@ impl Talk {
     pub fn set_key(
         &self,
         console: &str,
-        (press, group, is_emergency): (u64, Option<String>, bool),
+        press: u64,
+        group: Option<String>,
+        is_emergency: bool,
     ) -> bool {
         let (roster, view) = (self.roster(), self.view());
         let group = group.map(|group| view.groups.effective(&group).to_owned());

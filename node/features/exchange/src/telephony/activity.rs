@@ -5,14 +5,11 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
-use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use weir_core::records::Records;
 use weir_core::wakeup::next_tick;
 use weir_media::call::Exchange;
 use weir_media::conference::Conferences;
-use weir_media::ivr::IvrCall;
-use weir_media::leg::Dialler;
 use weir_model::directory::{Directory, DutyTeam};
 use weir_model::id::{SiteId, WallMs};
 
@@ -63,16 +60,16 @@ impl TelephoneActivity {
     pub(crate) fn start(
         &self,
         given: &TelephonyParts<'_>,
-        (exchange, dialler, settings): (&Exchange, &Dialler, &NumberSettingsTable),
-        (conferences, talk): (&Conferences, &Arc<Talk>),
-        hotline_calls: mpsc::Receiver<IvrCall>,
+        exchange: &Exchange,
+        conferences: &Conferences,
+        talk: &Arc<Talk>,
+        hotline: Arc<Hotline>,
     ) -> Arc<Hotline> {
-        let hotline = Hotline::start(given, (exchange, dialler, settings), hotline_calls);
         // There is one for the node's life.
         let _ = self.exchange.set(exchange.clone());
         let (exchange, conferences) = (exchange.clone(), conferences.clone());
         let (site, stop) = (given.config.site.clone(), given.stop.child_token());
-        given.tasks.spawn(follow_conferences((conferences, talk.clone()), exchange, site, stop));
+        given.tasks.spawn(follow_conferences(conferences, talk.clone(), exchange, site, stop));
         self.hotline.get_or_init(|| hotline).clone()
     }
 
@@ -111,7 +108,8 @@ impl TelephoneActivity {
 
 /// Whoever talks in a conference or a talk group of the site is busy for callers, until `stop`.
 async fn follow_conferences(
-    (conferences, talk): (Conferences, Arc<Talk>),
+    conferences: Conferences,
+    talk: Arc<Talk>,
     exchange: Exchange,
     site: SiteId,
     stop: CancellationToken,

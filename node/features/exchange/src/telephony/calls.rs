@@ -57,7 +57,8 @@ pub(crate) fn router(
     given: &TelephonyParts<'_>,
     numbering: Numbering,
     conferences: &Conferences,
-    (refusals, activity): (&Refusals, &TelephoneActivity),
+    refusals: &Refusals,
+    activity: &TelephoneActivity,
 ) -> Router {
     let (conferences, refusals, activity) =
         (conferences.clone(), refusals.clone(), activity.clone());
@@ -221,7 +222,8 @@ impl Plan<'_> {
         let inside = self.line(number).and_then(|line| line.inside(self.numbering, dialled));
         let view = self.activity.talk_view.current();
         let group = crate::talk::arrivals::route(
-            (&view, self.numbering),
+            &view,
+            self.numbering,
             origin,
             inside.as_deref().unwrap_or(dialled),
         )?;

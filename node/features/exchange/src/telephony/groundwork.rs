@@ -111,7 +111,7 @@ pub(super) async fn groundwork(
     let dialler = Dialler { sip, phones, intersite, ivr, radios, hot_desks, lines };
     let (keeper, talks) = keeper(config.calls(), tasks);
     Ok(Groundwork {
-        talk: Talk::start(&for_talk, (&dialler, &audio_links, &keeper), wiring).context(PORTS)?,
+        talk: Talk::start(&for_talk, &dialler, &audio_links, &keeper, wiring).context(PORTS)?,
         callouts: Callouts::start(dialler.clone(), ports()?, tasks, stop.child_token()),
         keeper,
         talks,

@@ -81,7 +81,7 @@ impl EmergencyLines {
         let Some(lowest) = lowest.filter(|lowest| exchange.preempt(lowest.id, who.clone())) else {
             return false;
         };
-        let change = event.change((from, &lowest.from), Some(lowest.conversation)).by(who);
+        let change = event.change(from, &lowest.from, Some(lowest.conversation)).by(who);
         let records = self.records.clone();
         self.sites.tasks.spawn(async move { records.write_or_log(change).await });
         true
@@ -155,7 +155,7 @@ impl LineAdmission for EmergencyLines {
             let (trunk, in_use) = (directory.trunk(&line), self.in_use(&request.line).await);
             let is_urgent =
                 request.is_urgent || directory.person_at(&request.from).is_some_and(commands);
-            match judge_line(is_urgent, in_use, (trunk.calls_max, trunk.reserved)) {
+            match judge_line(is_urgent, in_use, trunk.calls_max, trunk.reserved) {
                 LineVerdict::Free => {}
                 LineVerdict::Reserved => return None,
                 LineVerdict::Preempts => self.preempt_line(&request, in_use).await,

@@ -49,14 +49,14 @@ impl CallRelease {
         }
         let parties: Vec<&str> = talking().chain(&call.rings).map(String::as_str).collect();
         let judged = who.as_ref().map_or(Ok(SupervisionGrant { is_announced: false }), |who| {
-            directory.may_supervise(directory.people.get(who), (verb, &self.sites.own), &parties)
+            directory.may_supervise(directory.people.get(who), verb, &self.sites.own, &parties)
         });
         let announced = call.by.is_some() && judged.as_ref().is_ok_and(|grant| grant.is_announced);
         let event = match judged {
             Ok(_) => SupervisionEvent::Used { verb, announced },
             Err(_) => SupervisionEvent::Refused { verb },
         };
-        let change = event.change((SOURCE, &call.from), Some(call.conversation));
+        let change = event.change(SOURCE, &call.from, Some(call.conversation));
         // A failed disk stops no order.
         self.records.write_or_log(change.by(who.clone())).await;
         judged?;
@@ -66,8 +66,15 @@ impl CallRelease {
         }
         let (tasks, stop) = (self.sites.tasks.clone(), self.sites.stop.clone());
         tasks.spawn(stop.run_until_cancelled_owned(async move {
-            let told = (call.id, vec![Side::A, Side::B]);
-            announce(&self.exchange, (&self.sites, &self.sounds), verb, told).await;
+            announce(
+                &self.exchange,
+                &self.sites,
+                &self.sounds,
+                verb,
+                call.id,
+                vec![Side::A, Side::B],
+            )
+            .await;
             self.exchange.end(call.id, who);
         }));
         Ok(())

@@ -183,14 +183,15 @@ pub(crate) async fn keep<K: Ord + Copy + Display, T: Into<SaveMessage<K>>>(
         }
         over.cancel();
     };
-    tokio::join!(show, write_all(&folder, files, (&ended, &over)));
+    tokio::join!(show, write_all(&folder, files, &ended, &over));
 }
 
 /// Makes the files what is shown, once more when it is `over`.
 async fn write_all<K: Ord + Copy + Display>(
     folder: &Path,
     mut shown: watch::Receiver<SavedStates<K>>,
-    (ended, over): (&Mutex<Vec<K>>, &CancellationToken),
+    ended: &Mutex<Vec<K>>,
+    over: &CancellationToken,
 ) {
     if let Err(error) = tokio::fs::create_dir_all(folder).await {
         tracing::warn!(

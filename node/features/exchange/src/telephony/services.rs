@@ -97,9 +97,11 @@ impl Services {
     /// Where callers are sent whom it answers. `notes`: for the journal.
     fn start(
         given: &TelephonyParts<'_>,
-        (settings, activity): (&NumberSettingsTable, &TelephoneActivity),
+        settings: &NumberSettingsTable,
+        activity: &TelephoneActivity,
         router: &Router,
-        (announcer, notes): (Announcer, mpsc::Sender<String>),
+        announcer: Announcer,
+        notes: mpsc::Sender<String>,
     ) -> mpsc::Sender<RoomCall> {
         let (come, calls) = mpsc::channel(INCOMING_CALLS_MAX);
         let (tasks, stop) = (given.tasks.clone(), given.stop.child_token());
@@ -250,9 +252,12 @@ impl Services {
 /// and callers of queues and menus.
 pub(crate) async fn start(
     given: &TelephonyParts<'_>,
-    (numbers, activity): (&NumberSettingsTable, &TelephoneActivity),
+    numbers: &NumberSettingsTable,
+    activity: &TelephoneActivity,
     router: &Router,
-    (announcer, ivr_calls, dialler): (&Announcer, mpsc::Receiver<IvrCall>, &Dialler),
+    announcer: &Announcer,
+    ivr_calls: mpsc::Receiver<IvrCall>,
+    dialler: &Dialler,
 ) -> (Voicemail, mpsc::Sender<RoomCall>, mpsc::Receiver<String>, mpsc::Receiver<IvrCall>) {
     let (hotline, for_hotline) = mpsc::channel(INCOMING_CALLS_MAX);
     let (notes, told) = mpsc::channel(INCOMING_CALLS_MAX);
@@ -284,8 +289,12 @@ pub(crate) async fn start(
         stop: given.stop.child_token(),
     };
     given.tasks.spawn(answering.run(ivr_calls));
-    let own = (announcer.clone(), notes);
-    (voicemail, Services::start(given, (numbers, activity), router, own), told, for_hotline)
+    (
+        voicemail,
+        Services::start(given, numbers, activity, router, announcer.clone(), notes),
+        told,
+        for_hotline,
+    )
 }
 
 /// Whoever may not call a number does not have others called there.

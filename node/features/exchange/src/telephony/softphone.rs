@@ -77,7 +77,8 @@ pub fn console_number<'a>(state: &'a State, site: &SiteId, person: &PersonId) ->
 pub(crate) fn has_number(
     directory: &Directory,
     site: &SiteId,
-    (person, number): (&PersonId, &str),
+    person: &PersonId,
+    number: &str,
 ) -> bool {
     let owner = directory.extensions.get(number).and_then(|one| one.owner.as_ref());
     owner == Some(person) || number_of(directory, site, person) == Some(number)

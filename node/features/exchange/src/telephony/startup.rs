@@ -21,6 +21,7 @@ use weir_media::rtp::relay::{Relay, RelayConfig, RelayEvent};
 
 use super::dial_in::{DialIns, guest};
 use super::groundwork::{Groundwork, INCOMING_CALLS_MAX, PORTS, groundwork, keeper};
+use super::hotline::Hotline;
 use super::parts::TelephonyParts;
 use super::refused::Refusals;
 use super::saved::SavedCalls;
@@ -44,15 +45,23 @@ pub(crate) async fn start(
     let ports = || anyhow::Ok(ours.ports().context(PORTS)?.with_reserved(&spared));
     let ((let_in, rooms), (refuses, refused)) = (arrivals(), arrivals());
     let (conferences, gathered, mixer, held) =
-        conferences(&given, &dialler, &audio_links, ports()?, (rooms, refuses.clone()))?;
+        conferences(&given, &dialler, &audio_links, ports()?, rooms, refuses.clone())?;
     let (relay, relay_events) = relay(ports()?, tasks, stop)?;
     let ((records, told), refusals) = (mpsc::channel(RECORDS_MAX), Refusals::default());
     let Groundwork { activity, talk, talk_groups, callouts, keeper, talks, .. } = groundwork;
     let (saved, resumed) = resumed(groundwork.saved, &conferences, &talk);
-    let router = calls::router(&given, ours.numbering()?, &conferences, (&refusals, &activity));
+    let router = calls::router(&given, ours.numbering()?, &conferences, &refusals, &activity);
     let announcer = Announcer { ports: ports()?, tasks: tasks.clone(), stop: stop.child_token() };
-    let (own, known) = ((&announcer, groundwork.ivr_calls, &dialler), (&numbers, &activity));
-    let (voicemail, services, notes, queued) = services::start(&given, known, &router, own).await;
+    let (voicemail, services, notes, queued) = services::start(
+        &given,
+        &numbers,
+        &activity,
+        &router,
+        &announcer,
+        groundwork.ivr_calls,
+        &dialler,
+    )
+    .await;
     let parts = ExchangeParts {
         dialler: dialler.clone(),
         relay: relay.clone(),
@@ -78,8 +87,9 @@ pub(crate) async fn start(
         silence_max: SILENCE_MAX,
     };
     let exchange = Exchange::start(parts, tasks, stop.child_token());
-    let (calls, refused) = ((&exchange, &dialler, &numbers), (refusals.clone(), refused));
-    let hotline = activity.start(&given, calls, (&conferences, &talk), queued);
+    let refused = (refusals.clone(), refused);
+    let hotline = Hotline::start(&given, &exchange, &dialler, &numbers, queued);
+    let hotline = activity.start(&given, &exchange, &conferences, &talk, hotline);
     let telephony = Telephony {
         sip: dialler.sip,
         pager: groundwork.pager,
@@ -164,7 +174,8 @@ fn conferences(
     dialler: &Dialler,
     audio_links: &IntersiteAudioThread,
     ports: Ports,
-    (rooms, refused): (mpsc::Receiver<RoomCall>, mpsc::Sender<RefusedCall>),
+    rooms: mpsc::Receiver<RoomCall>,
+    refused: mpsc::Sender<RefusedCall>,
 ) -> anyhow::Result<(Conferences, mpsc::Receiver<ConferenceEventRecord>, Mixer, SavedConferences)> {
     let TelephonyParts { config, agreed, sites, sounds, tasks, stop, .. } = given;
     let (mixes, mixer_events) = mpsc::channel(MEDIA_EVENTS_MAX);

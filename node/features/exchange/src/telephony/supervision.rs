@@ -51,9 +51,11 @@ async fn sentence(sites: &Sites, sounds: &Arc<Sounds>, text: &str) -> Music {
 /// Tells these sides of a call. If the call ends for one of them, returns when they have heard it.
 pub(crate) async fn announce(
     exchange: &Exchange,
-    (sites, sounds): (&Sites, &Arc<Sounds>),
+    sites: &Sites,
+    sounds: &Arc<Sounds>,
     verb: SupervisionVerb,
-    (call, told): (CallId, Vec<Side>),
+    call: CallId,
+    told: Vec<Side>,
 ) {
     let ends = matches!(verb, SupervisionVerb::TakeOver | SupervisionVerb::Release);
     if let Some(clip) = sentence(sites, sounds, announcement(verb)).await.get(&Codec::Pcma) {
@@ -98,7 +100,7 @@ impl SupervisorCall {
         let (hearers, mut next) = (hearers.unwrap_or_default(), Some((verb, grant)));
         loop {
             if let Some(allowed) = next.take()
-                && !self.carry_out(&mut session, allowed, (talk, &hearers)).await
+                && !self.carry_out(&mut session, allowed, talk, &hearers).await
             {
                 return;
             }
@@ -140,7 +142,7 @@ impl SupervisorCall {
         if parties.contains(&&*self.from) {
             return Err(declined(486, OWN_CALL));
         }
-        match directory.may_supervise(person, (verb, &self.sites.own), &parties) {
+        match directory.may_supervise(person, verb, &self.sites.own, &parties) {
             Ok(grant) => Ok((talk.ok_or_else(|| declined(404, NOBODY_TALKS))?, grant)),
             Err(why) => {
                 self.write(SupervisionEvent::Refused { verb }, talk).await;
@@ -152,7 +154,7 @@ impl SupervisorCall {
     async fn write(&self, event: SupervisionEvent, talk: Option<&CallView>) -> bool {
         let directory = self.sites.agreed.borrow().state.directory.clone();
         let who = directory.person_at(&self.from).map(|person| person.id.clone());
-        let change = event.change((&self.from, &self.target), talk.map(|talk| talk.conversation));
+        let change = event.change(&self.from, &self.target, talk.map(|talk| talk.conversation));
         self.records.write_or_log(change.by(who)).await
     }
 
@@ -176,7 +178,8 @@ impl SupervisorCall {
         &self,
         session: &mut IvrSession,
         (verb, grant): (SupervisionVerb, SupervisionGrant),
-        (talk, hearers): (&CallView, &SupervisorHearers),
+        talk: &CallView,
+        hearers: &SupervisorHearers,
     ) -> bool {
         let meant = if talk.from == self.target { Side::A } else { Side::B };
         let told = match verb {
@@ -192,8 +195,7 @@ impl SupervisorCall {
             hearers.set(side, speaks && told.contains(&side));
         }
         let ends = matches!(verb, SupervisionVerb::TakeOver | SupervisionVerb::Release);
-        let announced =
-            announce(&self.exchange, (&self.sites, &self.sounds), verb, (talk.id, told));
+        let announced = announce(&self.exchange, &self.sites, &self.sounds, verb, talk.id, told);
         // Who has ordered a release need not stay for it.
         let has_left = grant.is_announced && session.wait_for(announced).await.is_none();
         match verb {

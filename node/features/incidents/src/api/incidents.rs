@@ -99,8 +99,10 @@ fn unknown() -> Problem {
 
 async fn write(
     core: &Core,
-    (id, who): (IncidentId, Option<PersonId>),
-    (event, texts): (IncidentEvent, Vec<String>),
+    id: IncidentId,
+    who: Option<PersonId>,
+    event: IncidentEvent,
+    texts: Vec<String>,
     to: Vec<SiteId>,
 ) -> Result<(), Problem> {
     let opens = matches!(event, IncidentEvent::Defined { revision: 0, .. });
@@ -114,7 +116,8 @@ impl<'a> AskedIncident<'a> {
     fn new(
         api: &'a IncidentsApi,
         who: Option<PersonId>,
-        (id, record): (IncidentId, Incident),
+        id: IncidentId,
+        record: Incident,
     ) -> Result<Self, Problem> {
         let (defined, readable) =
             (record.definition.clone().ok_or_else(unknown)?, readable_sites(api, who.as_ref())?);
@@ -131,7 +134,7 @@ impl<'a> AskedIncident<'a> {
         headers: &HeaderMap,
     ) -> Result<Self, Problem> {
         let id: IncidentId = id.parse().map_err(|_| unknown())?;
-        Self::new(api, author(api, headers)?.person, (id, api.records.get(RecordId(id.0)).await?))
+        Self::new(api, author(api, headers)?.person, id, api.records.get(RecordId(id.0)).await?)
     }
 
     /// Whoever commands at one of its sites adds to it.
@@ -152,7 +155,7 @@ impl<'a> AskedIncident<'a> {
         event: IncidentEvent,
         texts: Vec<String>,
     ) -> Result<(), Problem> {
-        write(self.api, (self.id, self.who.clone()), (event, texts), self.told()).await
+        write(self.api, self.id, self.who.clone(), event, texts, self.told()).await
     }
 
     fn answer(&self) -> IncidentAnswer {
@@ -212,7 +215,7 @@ impl<'a> AskedIncident<'a> {
             incident: self.answer(),
             lines: lines.iter().map(|line| LineAnswer::new(line, false, &readable)).collect(),
             is_cut: next.or(more).is_some(),
-            coverage: coverage(self.api, (&self.sites, restricted_to), *filter.times.end()).await?,
+            coverage: coverage(self.api, &self.sites, restricted_to, *filter.times.end()).await?,
         })
     }
 }
@@ -260,7 +263,7 @@ pub(crate) async fn list(
     }
     let readable = all
         .into_iter()
-        .flat_map(|(id, record)| AskedIncident::new(&api, who.clone(), (IncidentId(id.0), record)));
+        .flat_map(|(id, record)| AskedIncident::new(&api, who.clone(), IncidentId(id.0), record));
     let mut incidents: Vec<IncidentAnswer> = readable.map(|one| one.answer()).collect();
     incidents.sort_by_key(|one| (one.until_ms.is_some(), std::cmp::Reverse(one.from_ms)));
     Ok(Json(IncidentsAnswer { incidents }))
@@ -281,8 +284,10 @@ pub(crate) async fn open(
         let to = extent.sites.clone();
         write(
             &api,
-            (id, Some(who)),
-            (IncidentEvent::Defined { extent, revision: 0, was_closed: false }, vec![title]),
+            id,
+            Some(who),
+            IncidentEvent::Defined { extent, revision: 0, was_closed: false },
+            vec![title],
             to,
         )
         .await?;
@@ -303,7 +308,7 @@ pub(crate) async fn change(
     let to = [asked.told(), extent.sites.clone()].concat();
     let revised = known.revise(&title, extent, request.revision).map_err(Problem::against_rule)?;
     if let Some(event) = revised {
-        write(&api, (asked.id, asked.who.clone()), (event, vec![title]), to).await?;
+        write(&api, asked.id, asked.who.clone(), event, vec![title], to).await?;
     }
     Ok(Json(AskedIncident::of(&api, &id, &headers).await?.answer()))
 }
@@ -316,7 +321,7 @@ pub(crate) async fn show(
     AskedIncident::of(&api, &id, &headers).await?.timeline().await.map(Json)
 }
 
-fn full(most: usize, (zh, en): (&str, &str)) -> Problem {
+fn full(most: usize, zh: &str, en: &str) -> Problem {
     conflict(text!(
         "该事件已有 {most} {zh}，请另建事件",
         "this incident has {most} {en}; open another"
@@ -333,7 +338,7 @@ pub(crate) async fn note(
     asked.check_writer()?;
     let text = limited("text", &text, 1, TEXT_CHARS_MAX)?;
     if asked.record.notes.len() >= NOTES_MAX {
-        return Err(full(NOTES_MAX, ("条备注", "notes")));
+        return Err(full(NOTES_MAX, "条备注", "notes"));
     }
     if !asked.record.notes.contains(&key) {
         asked.write(IncidentEvent::Noted { key }, vec![text]).await?;
@@ -350,7 +355,7 @@ pub(crate) async fn add_picture(
     let (asked, camera) = (AskedIncident::of(&api, &id, &headers).await?, cameras::named(&named)?);
     asked.check_writer()?;
     if asked.record.pictures.len() >= PICTURES_MAX {
-        return Err(full(PICTURES_MAX, ("张图片", "pictures")));
+        return Err(full(PICTURES_MAX, "张图片", "pictures"));
     }
     let taken = api.video.snapshot(&camera, SNAPSHOT_TIMEOUT).await;
     let (jpeg, age_ms) = taken.map_err(|why| cameras::unseen(&named, why))?.ok_or_else(|| {

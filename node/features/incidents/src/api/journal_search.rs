@@ -78,7 +78,8 @@ pub(crate) async fn search_turn() -> Result<SemaphorePermit<'static>, Problem> {
 /// How completely this node holds the journals of `sites` (empty: all), up to `until`.
 pub(crate) async fn coverage(
     core: &Core,
-    (sites, restricted_to): (&[SiteId], Vec<SiteId>),
+    sites: &[SiteId],
+    restricted_to: Vec<SiteId>,
     until: WallMs,
 ) -> Result<SearchCoverage, Problem> {
     let (heads, unindexed) = core.search.index.coverage().await?;
@@ -153,7 +154,7 @@ pub(crate) async fn search(
     Ok(Json(SearchAnswer {
         lines: lines.iter().map(|line| LineAnswer::new(line, shows_found, &readable)).collect(),
         next: next.map(|(at, id)| format!("{}-{id}", at.0)),
-        coverage: coverage(&api, (&filter.sites, readable), until).await?,
+        coverage: coverage(&api, &filter.sites, readable, until).await?,
     }))
 }
 
@@ -167,7 +168,7 @@ pub(crate) async fn details(
     let unknown = text!("请使用检索结果中的 group", "take the group from the answer of a search");
     let group: RecordId = group.parse().map_err(|_| Problem::bad_request(unknown))?;
     let _turn = search_turn().await?;
-    let facts = api.search.details((group, WallMs(at_ms)), &readable, DETAILS_MAX).await?;
+    let facts = api.search.details(group, WallMs(at_ms), &readable, DETAILS_MAX).await?;
     let is_cut = facts.len() == DETAILS_MAX;
     Ok(Json(DetailsAnswer { facts: facts.iter().map(FactLine::from).collect(), is_cut }))
 }

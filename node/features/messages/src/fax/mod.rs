@@ -198,8 +198,10 @@ impl Faxes {
     pub(crate) async fn send_again(
         &self,
         id: RecordId,
-        (of, document): (RecordId, FaxDocument),
-        (who, expires): (Option<PersonId>, WallMs),
+        of: RecordId,
+        document: FaxDocument,
+        who: Option<PersonId>,
+        expires: WallMs,
         [to, subject]: [String; 2],
     ) -> Result<(), FaxError> {
         let to = self.check_destination(&to)?;
@@ -219,7 +221,7 @@ impl Faxes {
         let _alone = self.deciding.lock().await;
         if self.records.get::<Fax>(id).await?.heading.is_none() {
             let texts = vec![to, subject.chars().take(SUBJECT_CHARS_MAX).collect()];
-            self.write_first((id, clock_and_random::wall()), queued, who, texts).await?;
+            self.write_first(id, clock_and_random::wall(), queued, who, texts).await?;
         }
         Ok(())
     }
@@ -229,7 +231,7 @@ impl Faxes {
         let is_open =
             |fax: &Fax| matches!(fax.state(), Some(FaxState::Waiting | FaxState::Sending));
         let applies = |fax: &Fax| is_open(fax) && fax.cancelled.is_none();
-        if let Err(error) = self.change(id, applies, (FaxEvent::Cancelled, who), Vec::new()).await {
+        if let Err(error) = self.change(id, applies, FaxEvent::Cancelled, who, Vec::new()).await {
             tracing::warn!(%id, %error, "传真未能取消 / a fax was not cancelled");
         }
     }
@@ -243,7 +245,8 @@ impl Faxes {
         &self,
         id: RecordId,
         applies: impl FnOnce(&Fax) -> bool,
-        (event, who): (FaxEvent, Option<PersonId>),
+        event: FaxEvent,
+        who: Option<PersonId>,
         texts: Vec<String>,
     ) -> Result<bool, RecordError> {
         let _alone = self.deciding.lock().await;
@@ -259,7 +262,8 @@ impl Faxes {
 
     async fn write_first(
         &self,
-        (id, at): (RecordId, WallMs),
+        id: RecordId,
+        at: WallMs,
         event: FaxEvent,
         who: Option<PersonId>,
         texts: Vec<String>,

@@ -68,7 +68,7 @@ impl Faxes {
             };
             lock(&self.active).insert(id, active);
             self.sites.tasks.spawn(async move {
-                faxes.receive(id, (&calls, incoming), &stop).await;
+                faxes.receive(id, &calls, incoming, &stop).await;
                 lock(&faxes.active).remove(&id);
             });
         }
@@ -94,7 +94,8 @@ impl Faxes {
     async fn receive(
         &self,
         id: RecordId,
-        (calls, incoming): (&FaxCalls, IncomingFax),
+        calls: &FaxCalls,
+        incoming: IncomingFax,
         stop: &CancellationToken,
     ) {
         let outcome = FaxOutcome { ending: FaxEnding::Interrupted, pages: 0, transport: None };
@@ -128,7 +129,7 @@ impl Faxes {
         };
         note.outcome.ending = FaxEnding::NoFax;
         if let FaxCallEnd::Answered { is_t38, progress } =
-            calls.receive(incoming, (&mut worker, allows_t38), stop).await
+            calls.receive(incoming, &mut worker, allows_t38, stop).await
         {
             let (ending, transport) = (ending(&progress), transport(is_t38));
             note.outcome = FaxOutcome { ending, pages: progress.pages, transport };
@@ -178,7 +179,7 @@ impl Faxes {
                 0 => FaxEvent::Missed { began, outcome },
                 _ => FaxEvent::Received { began, document: self.store(pages).await?, outcome },
             };
-            self.write_first((id, began), event, None, vec![from, station_id]).await?;
+            self.write_first(id, began, event, None, vec![from, station_id]).await?;
             let is_whole = ending == FaxEnding::Complete;
             let counter =
                 if is_whole { &self.counters.received } else { &self.counters.incomplete };

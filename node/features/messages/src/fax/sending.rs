@@ -68,7 +68,7 @@ impl Faxes {
         if let Some(attempt) = fax.running_attempt() {
             let lost = FaxEvent::Ended { attempt, outcome: unanswered(FaxEnding::Interrupted) };
             let applies = |fax: &Fax| fax.running_attempt() == Some(attempt);
-            return self.change(id, applies, (lost, None), Vec::new()).await.map(drop);
+            return self.change(id, applies, lost, None, Vec::new()).await.map(drop);
         }
         let now = clock_and_random::wall();
         let due = |fax: &Fax| fax.due(now).filter(|(at, _)| *at <= now).map(|(_, step)| step);
@@ -82,11 +82,12 @@ impl Faxes {
             FaxStep::Dial { attempt } => FaxEvent::Dialled { attempt },
             FaxStep::Expire => FaxEvent::Expired,
         };
-        let is_written = self.change(id, |fax| due(fax) == Some(step), (event, None), Vec::new());
+        let is_written = self.change(id, |fax| due(fax) == Some(step), event, None, Vec::new());
         if let (true, FaxStep::Dial { attempt }) = (is_written.await?, step) {
             let (stop, device) = (self.sites.stop.child_token(), String::new());
             let call = self.clone().attempt(
-                (id, attempt),
+                id,
+                attempt,
                 (number.clone(), document),
                 fax.may_try_t38(),
                 stop.clone(),
@@ -109,7 +110,8 @@ impl Faxes {
 
     async fn attempt(
         self,
-        (id, attempt): (RecordId, u32),
+        id: RecordId,
+        attempt: u32,
         fax: (String, FaxDocument),
         may_try_t38: bool,
         stop: CancellationToken,
@@ -140,8 +142,10 @@ impl Faxes {
         let is_sent = outcome.ending == FaxEnding::Complete;
         let counter = if is_sent { &self.counters.sent } else { &self.counters.unsent };
         counter.fetch_add(1, Ordering::Relaxed);
-        let ended = (FaxEvent::Ended { attempt, outcome }, None);
-        if let Err(error) = self.change(id, |_| true, ended, vec![station_id]).await {
+        if let Err(error) = self
+            .change(id, |_| true, FaxEvent::Ended { attempt, outcome }, None, vec![station_id])
+            .await
+        {
             tracing::warn!(%id, %error, ?outcome, "传真结果未能记录 / how a fax ended was not recorded");
         }
         lock(&self.active).remove(&id);

@@ -155,7 +155,7 @@ impl MessageAnnouncer {
             directory.message_templates().find(|(_, one)| one.topic == Some(cause.topic));
         let text = shortened(&text, WHOLE_CHARS_MAX);
         let filled =
-            template.as_ref().map(|(_, one)| wording::filled(one, (directory, own), at, &text));
+            template.as_ref().map(|(_, one)| wording::filled(one, directory, own, at, &text));
         let records: Vec<u8> = cause.records.iter().flat_map(|id| id.0).collect();
         for (part, some) in addressees.chunks(ADDRESSEES_MAX).enumerate() {
             let which = format!("{own}/{}/{}/{}/{part}", cause.topic, cause.is_end, cause.revision);

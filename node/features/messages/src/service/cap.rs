@@ -58,7 +58,8 @@ impl Messages {
 
     fn cap_alert(
         &self,
-        (id, issued): (RecordId, &IssuedWarning),
+        id: RecordId,
+        issued: &IssuedWarning,
         lifted: Option<WallMs>,
         references: Vec<CapReference>,
     ) -> Option<CapAlert> {
@@ -108,7 +109,7 @@ impl Messages {
         let references = chain.iter().filter_map(reference).collect();
         let cluster = self.sites.agreed.borrow().state.cluster.as_ref().map(|one| one.id);
         let usual = cluster.map(|id| format!("weir-{id}")).unwrap_or_default();
-        let alert = self.cap_alert((id, &issued), lifted, references);
+        let alert = self.cap_alert(id, &issued, lifted, references);
         Ok(alert.map(|alert| alert.xml(sender.unwrap_or(&usual))))
     }
 }

@@ -199,9 +199,14 @@ impl MessageCourier {
                 if !status.state.is_final() && status.holder == *courier.site {
                     (waiting, oldest_ms) = (waiting + 1, now.since(composed.at).max(oldest_ms));
                 }
-                let terms = (&composed.terms, message.is_cancelled);
                 let condition = self.condition(&name, (*id, nth));
-                match courier.next(terms, (addressee, &progress), condition) {
+                match courier.next(
+                    &composed.terms,
+                    message.is_cancelled,
+                    addressee,
+                    &progress,
+                    condition,
+                ) {
                     Some(CourierMove::RecordStatus(status, reason)) => {
                         notes.push((nth, status, reason))
                     }
@@ -219,11 +224,11 @@ impl MessageCourier {
                     None => {}
                 }
             }
-            messages.progress((*id, message), notes).await?;
+            messages.progress(*id, message, notes).await?;
             if composed.site == *courier.site {
-                self.raise_for_missed((*id, message), now).await?;
+                self.raise_for_missed(*id, message, now).await?;
                 if message.is_settled() {
-                    messages.mark((*id, message), MessageEvent::Closed, None).await?;
+                    messages.mark(*id, message, MessageEvent::Closed, None).await?;
                 }
             }
         }
@@ -250,7 +255,8 @@ impl MessageCourier {
     /// at the end for those that failed later.
     async fn raise_for_missed(
         &self,
-        (id, message): (RecordId, &OutgoingMessage),
+        id: RecordId,
+        message: &OutgoingMessage,
         now: WallMs,
     ) -> Result<(), RecordError> {
         let Some(composed) = message.composed().filter(|one| !one.terms.is_of_plan) else {

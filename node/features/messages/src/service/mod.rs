@@ -162,7 +162,8 @@ impl Messages {
     /// `Resent`, `Cancelled` or `Closed`.
     pub async fn mark(
         &self,
-        (id, message): (RecordId, &OutgoingMessage),
+        id: RecordId,
+        message: &OutgoingMessage,
         event: MessageEvent,
         who: Option<PersonId>,
     ) -> Result<(), RecordError> {
@@ -174,7 +175,8 @@ impl Messages {
     /// Addressees with the same update share a fact.
     pub async fn progress(
         &self,
-        (id, message): (RecordId, &OutgoingMessage),
+        id: RecordId,
+        message: &OutgoingMessage,
         updates: impl IntoIterator<Item = (usize, DeliveryStatus, String)>,
     ) -> Result<(), RecordError> {
         let Some(composed) = message.composed() else { return Ok(()) };

@@ -72,7 +72,8 @@ fn no_outlet(id: &str, channel: MessageChannel, unknown: usize) -> Fault {
 /// About the recipients that these changes bring. `own`: this node's site.
 pub async fn cautions(
     live: &LiveValues,
-    (directory, own): (&Directory, &SiteId),
+    directory: &Directory,
+    own: &SiteId,
     changes: &[Change],
 ) -> Vec<Caution> {
     let mut missing: Vec<_> = changes

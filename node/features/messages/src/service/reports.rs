@@ -123,7 +123,8 @@ impl Messages {
     /// Writes down the ids that the provider has given for these addressees.
     pub(crate) async fn note_receipts(
         &self,
-        (id, message): (RecordId, &OutgoingMessage),
+        id: RecordId,
+        message: &OutgoingMessage,
         mut receipts: Vec<(usize, String)>,
     ) -> Result<(), RecordError> {
         receipts.retain(|(_, receipt)| !receipt.is_empty());
@@ -164,7 +165,7 @@ impl Messages {
         let sent = sent.to(self.directory().chain_of_command(&self.sites.own));
         self.write(RecordChange { texts, ..sent }).await?;
         self.compose(id, new).await?;
-        self.note_receipts((id, &self.get(id).await?), vec![(0, receipt.id)]).await
+        self.note_receipts(id, &self.get(id).await?, vec![(0, receipt.id)]).await
     }
 
     /// After a start or a takeover.
@@ -188,7 +189,8 @@ impl Messages {
     async fn note_report(
         &self,
         id: RecordId,
-        (report, code): (DeliveryReport, &str),
+        report: DeliveryReport,
+        code: &str,
         addressees: Vec<usize>,
     ) -> Result<(), RecordError> {
         let message = self.get(id).await?;
@@ -265,7 +267,7 @@ impl ReportCollector {
             }
         });
         let Some(provider) = provider else { return };
-        let asked = due.iter().map(|(to, id, at)| provider.pull((to, id), *at, request_stamp()));
+        let asked = due.iter().map(|(to, id, at)| provider.pull(to, id, *at, request_stamp()));
         for answer in join_all(asked).await {
             self.gateway.note_reports_refusal(answer.as_ref().err().cloned());
             self.held.extend(answer.ok().flatten().map(|report| (Instant::now(), report)));
@@ -298,7 +300,7 @@ impl ReportCollector {
             }
         });
         for ((id, report, code), group) in groups {
-            self.messages.note_report(id, (report, &code), group.keys().copied().collect()).await?;
+            self.messages.note_report(id, report, &code, group.keys().copied().collect()).await?;
             let ids = group.values().flat_map(|receipt| receipt.split(ID_SEPARATOR));
             self.messages.awaited.send_modify(|all| ids.for_each(|id| _ = all.remove(id)));
         }

@@ -112,7 +112,7 @@ impl Messages {
             all.push((parcel.nth, parcel.status.next_revision(state), reason));
         }
         for (id, (message, updates)) in by_message {
-            self.progress((id, message), updates).await?;
+            self.progress(id, message, updates).await?;
         }
         Ok(())
     }
@@ -190,7 +190,7 @@ impl Messages {
             all.push((parcel.nth, receipt.id));
         }
         for (id, (message, receipts)) in by_message {
-            self.note_receipts((id, message), receipts).await?;
+            self.note_receipts(id, message, receipts).await?;
         }
         if let Outlet::Robot(robot) = outlet {
             robot.ready().await;
@@ -271,17 +271,13 @@ impl Messages {
             Outlet::Fax(faxes) => self.queue_fax(faxes, parcel, composed).await.err()?,
             Outlet::Webhook(hook) => {
                 let body = wording::cloud_event(&key, composed);
-                hook.send(
-                    &key,
-                    ("application/cloudevents+json; charset=utf-8", &body),
-                    now.0 / 1_000,
-                )
-                .await
+                hook.send(&key, "application/cloudevents+json; charset=utf-8", &body, now.0 / 1_000)
+                    .await
             }
             Outlet::Cap(hook, sender) => {
                 let (id, is_end) = about(composed, MessageTopic::Warning)?;
                 match self.cap(id, is_end, sender.as_deref()).await {
-                    Ok(Some(xml)) => hook.send(&key, (cap::CAP_TYPE, &xml), now.0 / 1_000).await,
+                    Ok(Some(xml)) => hook.send(&key, cap::CAP_TYPE, &xml, now.0 / 1_000).await,
                     Ok(None) | Err(_) => SendOutcome::NotTaken(NOT_HERE.into()),
                 }
             }

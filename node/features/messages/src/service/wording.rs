@@ -51,7 +51,8 @@ pub(crate) fn headline(composed: &ComposedMessage) -> String {
 
 pub(crate) fn filled(
     template: &MessageTemplate,
-    (directory, site): (&Directory, &SiteId),
+    directory: &Directory,
+    site: &SiteId,
     at: WallMs,
     text: &str,
 ) -> String {

@@ -175,7 +175,8 @@ impl Gateway {
     /// Why not all of a plan's text would leave, in Chinese and English.
     pub fn plan_shortfall(
         &self,
-        (directory, site): (&Directory, &SiteId),
+        directory: &Directory,
+        site: &SiteId,
         text: &str,
     ) -> Option<String> {
         let (site, time) = template::origin(directory, site, clock_and_random::wall());

@@ -98,7 +98,8 @@ impl ResponseAsker<'_> {
 
     async fn change_warning(
         &self,
-        (id, terms): (RecordId, &WarningTerms),
+        id: RecordId,
+        terms: &WarningTerms,
         event: WarningEvent,
         texts: Vec<String>,
     ) -> Result<(), Problem> {
@@ -125,7 +126,7 @@ impl ResponseAsker<'_> {
             return Ok(());
         };
         let lifted = WarningEvent::Lifted { kind: terms.kind, level: terms.level, replaced_by };
-        self.change_warning((id, terms), lifted, vec![area.clone()]).await
+        self.change_warning(id, terms, lifted, vec![area.clone()]).await
     }
 
     async fn check_replaced(&self, id: RecordId) -> Result<(), Problem> {
@@ -182,7 +183,7 @@ pub(crate) async fn issue(
             asked.check_replaced(earlier).await?;
         }
         asked
-            .change_warning((id, &terms), WarningEvent::Issued { terms: terms.clone() }, texts)
+            .change_warning(id, &terms, WarningEvent::Issued { terms: terms.clone() }, texts)
             .await?;
     }
     if let Some(earlier) =

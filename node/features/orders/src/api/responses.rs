@@ -203,7 +203,7 @@ impl<'a> ResponseAsker<'a> {
             may_report: may(site),
         });
         let staff =
-            self.core.records.response_staff(response, (directory, &terms.site), self.now).await?;
+            self.core.records.response_staff(response, directory, &terms.site, self.now).await?;
         let staff = staff.into_iter().map(|person| ResponseStaffAnswer {
             name: self.name(&person),
             is_of_shift: response.present().all(|one| *one != person),
@@ -243,7 +243,8 @@ impl<'a> ResponseAsker<'a> {
     async fn change_response(
         &self,
         hazard: ResponseHazard,
-        (event, texts): (ResponseEvent, Vec<String>),
+        event: ResponseEvent,
+        texts: Vec<String>,
         more: Vec<SiteId>,
     ) -> Result<(), Problem> {
         let change = RecordChange::<EmergencyResponse>::new(
@@ -330,7 +331,7 @@ pub(crate) async fn declare(
         let before = response.in_force().map(|(standing, _)| standing.terms.sites.as_slice());
         let told = [terms.sites.as_slice(), before.unwrap_or_default()].concat();
         let event = ResponseEvent::Declared { terms };
-        asked.change_response(hazard, (event, vec![document, area]), told).await?;
+        asked.change_response(hazard, event, vec![document, area], told).await?;
     }
     asked.shown_response(hazard).await
 }
@@ -353,7 +354,7 @@ pub(crate) async fn report(
     if response.reports.iter().all(|one| one.key != key) {
         let told = vec![site.clone()];
         asked
-            .change_response(hazard, (ResponseEvent::Reported { site, key }, vec![text]), told)
+            .change_response(hazard, ResponseEvent::Reported { site, key }, vec![text], told)
             .await?;
     }
     asked.shown_response(hazard).await
@@ -374,7 +375,7 @@ pub(crate) async fn attend(
     }
     if response.present().any(|one| *one == person) != is_present {
         let event = ResponseEvent::Attended { person, is_present };
-        asked.change_response(hazard, (event, Vec::new()), Vec::new()).await?;
+        asked.change_response(hazard, event, Vec::new(), Vec::new()).await?;
     }
     asked.shown_response(hazard).await
 }

@@ -52,7 +52,8 @@ fn compared(readings: &[GateReading], deviates: bool) -> BilingualText {
 
 fn signed_for(
     who: &str,
-    (channel, of_withdrawal): (OrderChannel, bool),
+    channel: OrderChannel,
+    of_withdrawal: bool,
     receiver: &str,
 ) -> BilingualText {
     let how = match channel {
@@ -107,7 +108,7 @@ pub(crate) fn entry_line(entry: &OrderEntry, directory: &Directory) -> Bilingual
             )
         }
         GateOrderEvent::SignedFor { channel, of_withdrawal, .. } => {
-            signed_for(&who, (*channel, *of_withdrawal), note)
+            signed_for(&who, *channel, *of_withdrawal, note)
         }
         GateOrderEvent::Warned => did("完成下游预警", "has warned downstream", noted),
         GateOrderEvent::Begun => did("开始执行", "begins to carry it out", noted),

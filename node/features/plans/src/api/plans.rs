@@ -84,7 +84,7 @@ pub(crate) async fn launch(
         directory.plan_hash(&plan).ok().flatten().ok_or_else(|| problems::plan_unknown(&plan))?;
     let window_ms = window(launch.not_after_s)?;
     let body = IntentBody::Launch { plan, version };
-    send(&core, &headers, site, (body, launch.mode, priority), (window_ms, 1)).await
+    send(&core, &headers, site, (body, launch.mode, priority), window_ms, 1).await
 }
 
 /// A page outside any plan. Mandatory mode; there is no default.
@@ -113,7 +113,7 @@ pub(crate) async fn page(
     }
     let window_ms = window(order.not_after_s)?;
     let body = IntentBody::Page { zone, audio, repeat: order.repeat };
-    send(&core, &headers, home, (body, order.mode, Priority::Notice), (window_ms, 1)).await
+    send(&core, &headers, home, (body, order.mode, Priority::Notice), window_ms, 1).await
 }
 
 /// About a run: which site's, and which mode it was launched in.
@@ -167,7 +167,7 @@ async fn act(
 ) -> ActResult {
     let (body, attempt) = body(parse("activation", &activation)?, &about)?;
     let what = (body, about.mode, priority);
-    send(&node, &headers, parse("site", &about.site)?, what, (Window::Page.ms(), attempt)).await
+    send(&node, &headers, parse("site", &about.site)?, what, Window::Page.ms(), attempt).await
 }
 
 fn required<T>(value: Option<T>, name: &str) -> Result<T, Problem> {

@@ -106,8 +106,11 @@ impl LiveSpeakers {
             [self.sounds.sentence(&agreed, PROMPT.into()).await, Some(weir_media::ivr::beep())];
         let prompt: Vec<_> =
             prompt.iter().flatten().filter_map(|one| one.get(&Codec::Pcma).cloned()).collect();
-        let call = (&order, ConversationId(key.activation.0));
-        talk.thread.ring_speaker(call, &prompt, hang_up).await.map_err(|failure| match failure {
+        talk.thread
+            .ring_speaker(&order, ConversationId(key.activation.0), &prompt, hang_up)
+            .await
+            .map_err(|failure| {
+                match failure {
             LiveSpeakerFailure::NotReached(_) => text!(
                 "喊话人 {number} 未接听，未播出；请重试，或改用文字广播",
                 "the speaker {number} did not answer, and nothing was played; try again, or type \
@@ -120,6 +123,7 @@ impl LiveSpeakers {
                  and try again"
             )
             .to_string(),
-        })
+        }
+            })
     }
 }

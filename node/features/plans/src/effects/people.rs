@@ -172,7 +172,7 @@ impl People {
             return Some(no_way());
         }
         let directory = self.agreed.borrow().state.directory.clone();
-        let (clips, is_siren) = self.announcement((order.version, sound), *ack).await;
+        let (clips, is_siren) = self.announcement(order.version, sound, *ack).await;
         let call = PersonCall {
             numbers,
             clips,
@@ -214,7 +214,8 @@ impl People {
     /// What is said, and then which key to press; whether it is the siren.
     async fn announcement(
         &self,
-        (version, sound): (Hash, &Sound),
+        version: Hash,
+        sound: &Sound,
         ack: u8,
     ) -> (BTreeMap<Codec, Clip>, bool) {
         let agreed = self.agreed.borrow().state.clone();

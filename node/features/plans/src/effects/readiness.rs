@@ -159,9 +159,11 @@ impl Readiness {
                 })
             }
             Contact::Phone(_) => match &self.people.gateway {
-                Some(gateway) => Some(BilingualText::read(
-                    &gateway.plan_shortfall((directory, &self.people.site), words)?,
-                )),
+                Some(gateway) => Some(BilingualText::read(&gateway.plan_shortfall(
+                    directory,
+                    &self.people.site,
+                    words,
+                )?)),
                 None => (!has_centre()).then(|| BilingualText {
                     zh: "本站没有短信网关，也连不上上级站点".into(),
                     en: "the site has no SMS gateway, and no centre is in reach".into(),

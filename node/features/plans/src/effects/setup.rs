@@ -40,7 +40,7 @@ impl EffectParts<'_> {
         let Tasks { tracker, stop } = self.tasks;
         let (devices, people) = (self.devices().await?, self.people());
         let pulls = CameraPulls {
-            pictures: self.video.clone(),
+            video: self.video.clone(),
             tasks: tracker.clone(),
             stop: stop.clone(),
             live: Arc::default(),

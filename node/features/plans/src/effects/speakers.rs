@@ -110,7 +110,7 @@ impl Speakers {
         let agreed = self.agreed.borrow().state.clone();
         let call = self.live_speakers.join(&order.key);
         let found =
-            cease.run_until_cancelled(self.sound(&agreed, (&order, &call), (&sound, is_broadcast)));
+            cease.run_until_cancelled(self.sound(&agreed, &order, &call, &sound, is_broadcast));
         let Some(found) = found.await else {
             return Some((EffectResult::Ceased, Proof::default()));
         };
@@ -169,8 +169,10 @@ impl Speakers {
     async fn sound(
         &self,
         agreed: &State,
-        (order, call): (&EffectOrder, &SharedSpeaker),
-        (sound, is_broadcast): (&Sound, bool),
+        order: &EffectOrder,
+        call: &SharedSpeaker,
+        sound: &Sound,
+        is_broadcast: bool,
     ) -> Result<(Playable, Option<LiveFeed>), String> {
         if *sound != Sound::Live {
             return Ok((self.playable(agreed, order.version, (sound, is_broadcast)).await?, None));

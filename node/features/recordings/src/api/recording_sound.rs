@@ -53,7 +53,7 @@ pub(crate) async fn waveform(
     headers: HeaderMap,
 ) -> Result<Json<WaveformAnswer>, Problem> {
     let asked = AskedRecording::of(&api, &headers, &id).await?;
-    let playback = api.recordings.playback((asked.id, &asked.recording), true).await?;
+    let playback = api.recordings.playback(asked.id, &asked.recording, true).await?;
     let ms = playback.ms;
     let [left, right] = decoded(move || playback.peaks()).await.map_err(RecordingError::from)?;
     Ok(Json(WaveformAnswer { ms, left, right }))
@@ -65,7 +65,7 @@ pub(crate) async fn sound(
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let asked = AskedRecording::of(&api, &headers, &id).await?;
-    let playback = Arc::new(api.recordings.playback((asked.id, &asked.recording), false).await?);
+    let playback = Arc::new(api.recordings.playback(asked.id, &asked.recording, false).await?);
     let bytes = playback.bytes();
     let range =
         headers.get(header::RANGE).and_then(|range| byte_range(range.to_str().ok()?, bytes));
@@ -74,7 +74,7 @@ pub(crate) async fn sound(
         let whole = [(header::CONTENT_RANGE, format!("bytes */{bytes}"))];
         return Ok((StatusCode::RANGE_NOT_SATISFIABLE, whole).into_response());
     }
-    api.recordings.note_use((asked.id, &asked.recording), asked.who, false).await;
+    api.recordings.note_use(asked.id, &asked.recording, asked.who, false).await;
     let pieces = stream::try_unfold(start, move |offset| {
         let playback = playback.clone();
         async move {
@@ -135,15 +135,15 @@ pub(crate) async fn export(
         ))
     })?;
     let id = asked.id;
-    let (recording, facts) = api.recordings.facts_to_export((id, &asked.recording)).await?;
-    let playback = api.recordings.playback((id, &recording), true).await?;
-    api.recordings.note_use((asked.id, &asked.recording), asked.who, true).await;
+    let (recording, facts) = api.recordings.facts_to_export(id, &asked.recording).await?;
+    let playback = api.recordings.playback(id, &recording, true).await?;
+    api.recordings.note_use(asked.id, &asked.recording, asked.who, true).await;
     let (pieces, mut written) = mpsc::channel(4);
     let writer = BodyWriter(Handle::current(), pieces);
     api.sites.tasks.spawn_blocking(move || {
         let _turn = turn;
         let to = BufWriter::with_capacity(EXPORT_PIECE_BYTES, &writer);
-        if let Err(error) = export::write(&playback, (id, &recording), &facts, to) {
+        if let Err(error) = export::write(&playback, id, &recording, &facts, to) {
             // The connection breaks off, so that half a file is not taken for a whole one.
             let _gone = writer.send(Err(error));
         }

@@ -67,7 +67,7 @@ impl AskedRecording {
         let fetching = api.recordings.is_fetching(*id);
         let (directory, here) = (api.directory(), api.recordings.parts_here(*id, recording).await);
         let may_unlock = hears_all(&directory, who.as_ref(), recording);
-        RecordingAnswer { may_unlock, fetching, ..describe((*id, recording), &here, &directory) }
+        RecordingAnswer { may_unlock, fetching, ..describe(*id, recording, &here, &directory) }
     }
 
     /// Every site that holds a part is told.

@@ -102,7 +102,8 @@ fn part(recording: &Recording, part: &RecordingPart, here: bool) -> PartAnswer {
 
 /// `here`: the numbers of the parts that can be heard.
 pub(crate) fn describe(
-    (id, recording): (RecordId, &Recording),
+    id: RecordId,
+    recording: &Recording,
     here: &BTreeSet<u32>,
     directory: &Directory,
 ) -> RecordingAnswer {

@@ -23,13 +23,13 @@ pub(crate) fn part_name(hash: Hash) -> String {
 }
 
 /// Says nothing that the facts and the parts do not: people who wrote notes go by their ids.
-pub(crate) fn manifest((id, recording): (RecordId, &Recording), playback: &Playback) -> Value {
+pub(crate) fn manifest(id: RecordId, recording: &Recording, playback: &Playback) -> Value {
     let parts: Vec<_> = playback.parts.iter().map(|(part, _)| part).collect();
     let here = recording.parts().filter(|part| {
         part.saved.as_ref().is_some_and(|saved| parts.iter().any(|one| one.sha256 == saved.sha256))
     });
     let here: BTreeSet<u32> = here.map(|part| part.number).collect();
-    let recording = describe((id, recording), &here, &Directory::default());
+    let recording = describe(id, recording, &here, &Directory::default());
     json!({ "recording": recording, "ms": playback.ms, "parts": parts })
 }
 
@@ -57,7 +57,8 @@ fn chunks(read: impl Fn(u64) -> io::Result<Vec<u8>>) -> impl Read {
 /// `facts`: those that the recording is the sum of.
 pub(crate) fn write(
     playback: &Playback,
-    (id, recording): (RecordId, &Recording),
+    id: RecordId,
+    recording: &Recording,
     facts: &[Vec<u8>],
     to: impl Write,
 ) -> io::Result<()> {
@@ -69,7 +70,7 @@ pub(crate) fn write(
         header.set_mtime(recording.began().0 / 1_000);
         archive.append_data(&mut header, name, content)
     };
-    let manifest = serde_json::to_vec_pretty(&manifest((id, recording), playback))?;
+    let manifest = serde_json::to_vec_pretty(&manifest(id, recording, playback))?;
     for (name, content) in [(MANIFEST, manifest), (FACTS, journal_file::write(facts))] {
         append(name, content.len() as u64, &mut &content[..])?;
     }

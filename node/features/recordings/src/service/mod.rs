@@ -179,7 +179,8 @@ impl Recordings {
     /// The facts of a recording for an export, and their sum. Only the parts of `shown` are in it.
     pub(crate) async fn facts_to_export(
         &self,
-        (id, shown): (RecordId, &Recording),
+        id: RecordId,
+        shown: &Recording,
     ) -> Result<(Recording, Vec<Vec<u8>>), RecordingError> {
         let is_shown = |number| shown.parts().any(|part| part.number == number);
         let (mut recording, mut facts) = (Recording::default(), Vec::new());
@@ -197,7 +198,8 @@ impl Recordings {
     /// Writes down who is given its sound. A journal that fails keeps nobody from hearing an order.
     pub async fn note_use(
         &self,
-        (id, recording): (RecordId, &Recording),
+        id: RecordId,
+        recording: &Recording,
         who: Option<PersonId>,
         exported: bool,
     ) {

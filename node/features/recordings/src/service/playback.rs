@@ -147,7 +147,8 @@ impl Recordings {
     /// Plays the parts that are on this disk. With `verified`, their hashes are checked first.
     pub(crate) async fn playback(
         &self,
-        (id, recording): (RecordId, &Recording),
+        id: RecordId,
+        recording: &Recording,
         verified: bool,
     ) -> Result<Playback, RecordingError> {
         let (layouts, ms) = (layouts(id, recording), recording.ms());

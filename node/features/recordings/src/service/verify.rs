@@ -185,7 +185,7 @@ pub(crate) fn verify(
     let playback = Playback::new(parts, recording.ms());
     check.faults.extend(compare_sound(&playback, &file, place(SOUND)?).err());
     let found = serde_json::from_slice(&text(MANIFEST)?).map_err(io::Error::from)?;
-    check.compare("", &found, &manifest((id, &recording), &playback));
+    check.compare("", &found, &manifest(id, &recording, &playback));
     if !journals.is_empty() {
         check.compare_with_journals(journals, id, &facts);
     }

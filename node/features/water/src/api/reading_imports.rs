@@ -191,8 +191,7 @@ async fn preview(
     let (directory, now, mut alarms) = (api.directory(), clock_and_random::wall(), Vec::new());
     for (id, rehearsed) in rehearsal {
         let (_, station) = known(api, id.as_str())?;
-        let raised =
-            api.water.alarms_of((id, &station), rehearsed, now).await.map_err(unreadable)?;
+        let raised = api.water.alarms_of(id, &station, rehearsed, now).await.map_err(unreadable)?;
         alarms.extend(raised.into_iter().map(|one| ImportAlarm {
             station: id.clone(),
             level: one.level,

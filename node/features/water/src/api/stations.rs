@@ -424,13 +424,8 @@ pub(crate) async fn outlook(
         let release = amount(text)?;
         let level = |after_h| LevelAhead {
             after_h,
-            level: estimate::level_after(
-                &station,
-                level.value,
-                (inflow, release.to_f64()),
-                after_h,
-            )
-            .map(rounded),
+            level: estimate::level_after(&station, level.value, inflow, release.to_f64(), after_h)
+                .map(rounded),
         };
         let is_over_safe_release = safe.is_some_and(|safe| release > safe);
         Ok(ReleaseOption {

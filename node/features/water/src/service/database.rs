@@ -126,7 +126,7 @@ impl DatabaseReader {
             let until = now.plus_ms(AHEAD_MAX_MS);
             let codes: Vec<&str> =
                 stations.iter().map(|(id, station)| station.code(id.as_str())).collect();
-            let read = database.readings(&codes, (back(window_ms), until), &mut self.spans).await?;
+            let read = database.readings(&codes, back(window_ms), until, &mut self.spans).await?;
             let mut by_code: BTreeMap<String, Vec<Reading>> = BTreeMap::new();
             for (code, reading) in read.readings {
                 by_code.entry(code).or_default().push(reading);

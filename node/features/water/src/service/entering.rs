@@ -87,7 +87,8 @@ impl Water {
     /// The alarms that the station's readings would raise with these, and do not without them.
     pub(crate) async fn alarms_of(
         &self,
-        (id, station): (&StationId, &Station),
+        id: &StationId,
+        station: &Station,
         rehearsed: &[Rehearsed],
         now: WallMs,
     ) -> io::Result<Vec<StationAlarm>> {

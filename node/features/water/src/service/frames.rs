@@ -74,11 +74,12 @@ impl FrameReceiver {
     pub(crate) fn note(
         &self,
         fate: FrameFate,
-        (from, station): (SocketAddr, Option<&str>),
+        from: SocketAddr,
+        station: Option<&str>,
         raw: &[u8],
     ) {
         let now = clock_and_random::wall();
-        self.water.state().remarks.note(vec![(fate, None)], now, (from, station), raw);
+        self.water.state().remarks.note(vec![(fate, None)], now, from, station, raw);
     }
 
     pub(crate) fn station<'a>(
@@ -138,7 +139,7 @@ impl FrameReceiver {
                 Some(AdmittedFrame { frame, station, message, from, raw: raw.to_vec() })
             }
             Err(fate) => {
-                self.note(fate, (from, Some(&frame.station.to_string())), raw);
+                self.note(fate, from, Some(&frame.station.to_string()), raw);
                 None
             }
         }
@@ -151,7 +152,7 @@ impl FrameReceiver {
         let Some(station) = book.get(&id) else { return Vec::new() };
         let now = || CivilTime::of(clock_and_random::wall(), station.utc_offset_seconds());
         let (report, clock) = match message {
-            Assembled::Whole(body) => self.read((&id, station), &frame, &body),
+            Assembled::Whole(body) => self.read(&id, station, &frame, &body),
             Assembled::Missing(packet, first) => {
                 return vec![frame.ask_again(Report::read(&frame, &first).serial, now(), packet)];
             }
@@ -167,7 +168,7 @@ impl FrameReceiver {
         let is_unanswered =
             matches!(findings.first(), Some((FrameFate::KeepAlive | FrameFate::NotStored, _)));
         let at = clock_and_random::wall();
-        self.water.state().remarks.note(findings, at, (from, Some(id.as_str())), &raw);
+        self.water.state().remarks.note(findings, at, from, Some(id.as_str()), &raw);
         let sets_clock = station.set_clock && clock != ClockVerdict::Right && frame.is_last;
         match is_unanswered {
             true => Vec::new(),
@@ -181,7 +182,8 @@ impl FrameReceiver {
     /// Only a frame with values says anything about the station's clock.
     fn read(
         &self,
-        (id, station): (&StationId, &Station),
+        id: &StationId,
+        station: &Station,
         frame: &Frame,
         body: &[u8],
     ) -> (Report, ClockVerdict) {

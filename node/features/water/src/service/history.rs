@@ -106,7 +106,7 @@ async fn fetch(water: &Water) -> anyhow::Result<Duration> {
         // A day that came back with less than its seal covers is to show as differing.
         let seals =
             water.records.get::<DaySeal>(DaySeal::id(station, *day)).await?.hashes.is_empty();
-        match water.store.restore_day((station, *day), block, (node, seals)).await {
+        match water.store.restore_day(station, *day, block, node, seals).await {
             Ok(is_new) => is_changed |= is_new,
             Err(error) if error.kind() == io::ErrorKind::QuotaExceeded => {}
             Err(error) => return Err(error.into()),

@@ -120,12 +120,12 @@ fn admit_all(
                 } else {
                     FrameFate::Length
                 };
-                receiver.note(fate, (from, Some(&station.to_string())), &rest[place.clone()]);
+                receiver.note(fate, from, Some(&station.to_string()), &rest[place.clone()]);
                 (at, noted) = (at + place.start + 1, at + place.end);
             }
             Found::Nothing(length) => {
                 if length > 0 && at + length > noted {
-                    receiver.note(FrameFate::Junk, (from, None), &rest[..length]);
+                    receiver.note(FrameFate::Junk, from, None, &rest[..length]);
                 }
                 bytes.drain(..at + length);
                 return admitted;

@@ -199,7 +199,7 @@ impl StationMonitor {
         }
         let Some(record) = alarm.record(id, &known, clock_and_random::wall()) else { return true };
         let format = self.water.format_level();
-        let mut cause = alarm.cause((id, station), &sites.own, format);
+        let mut cause = alarm.cause(id, station, &sites.own, format);
         // The lost node may have started the plan for the same water.
         cause.is_stale |= records.is_restoring();
         let new = NewAlarm { kind: alarm.kind, text: alarm.text.clone(), cause };

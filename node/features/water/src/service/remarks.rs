@@ -134,7 +134,8 @@ impl Remarks {
         &mut self,
         findings: Vec<FrameFinding>,
         at: WallMs,
-        (from, station): (SocketAddr, Option<&str>),
+        from: SocketAddr,
+        station: Option<&str>,
         raw: &[u8],
     ) {
         if let Some((fate, _)) = findings.first() {

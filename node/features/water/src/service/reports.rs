@@ -32,7 +32,8 @@ fn finding(fate: FrameFate, [zh, en]: [&str; 2]) -> FrameFinding {
 fn reading(
     station: &Station,
     observation: &Observation,
-    (clock, sent): (ClockVerdict, Option<CivilTime>),
+    clock: ClockVerdict,
+    sent: Option<CivilTime>,
     now: WallMs,
 ) -> Reading {
     let Observation { element, at, span_min, value, .. } = *observation;
@@ -88,7 +89,7 @@ impl FrameReceiver {
             is_base_assumed |= placed.is_assumed;
             let all = placed.levels.iter().chain(&own);
             let readings: Vec<Reading> =
-                all.map(|one| reading(station.1, one, (clock, sent), now)).collect();
+                all.map(|one| reading(station.1, one, clock, sent, now)).collect();
             is_misdated |= readings.iter().any(|one| one.mark == Mark::Clock);
             // The frame's other stations are judged, whatever becomes of this one.
             match self.water.take(station, readings, false).await {

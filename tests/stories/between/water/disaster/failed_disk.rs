@@ -178,10 +178,16 @@ async fn what_a_full_disk_refuses_has_not_happened_and_the_centre_is_told() -> R
     let spoken =
         format!("order spoken R3 --from HQ --speaker {COMMANDER} --outflow 400 --read-back");
     for line in [&spoken, "duty write 县防办来电"] {
-        basin.is_refused(&R3, ("li", line), "nothing was changed").await?;
+        basin.is_refused(&R3, "li", line, "nothing was changed").await?;
     }
-    let typed = ("li", "reading add staff level 72");
-    basin.is_refused(&R3, typed, "note them on paper, and see weir status").await?;
+    basin
+        .is_refused(
+            &R3,
+            "li",
+            "reading add staff level 72",
+            "note them on paper, and see weir status",
+        )
+        .await?;
     // An input that could not end would not ring when it comes on again.
     basin.run(&R3, "li", "alarm input seepage off").await?;
     ensure!(!has_active(&basin.run(&R3, "li", "alarm list").await?, "input"), "it goes on");

@@ -21,7 +21,7 @@ async fn a_disk_that_fills_loses_nothing_and_what_it_refused_has_not_happened() 
     fill_disk(basin).await?;
     let report = format!("order report {} --outflow 260", scene.open_order);
     for line in [&report, "duty write 磁盘已满"] {
-        basin.is_refused(&R3, ("li", line), "nothing was changed").await?;
+        basin.is_refused(&R3, "li", line, "nothing was changed").await?;
     }
     basin.until(&HQ, &["alarm", "list"], |shown| has_active(shown, "disk_failed")).await?;
     let node = basin.sites.cluster.node(R3.node)?;

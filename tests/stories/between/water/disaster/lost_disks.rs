@@ -38,7 +38,7 @@ async fn confirm_all(stage: &mut Stage, open_order: &str, report: &str) -> Resul
     ensure!(ids(&again)? == ids(&before)?, "{again}");
     let confirm = format!("recovery confirm {} --last-order 0", ids(&again)?.join(" "));
     let basin = &mut stage.basin;
-    basin.is_refused(&R5, ("li", &confirm), "R5").await?;
+    basin.is_refused(&R5, "li", &confirm, "R5").await?;
     basin.run(&R5, "wu", &confirm).await?;
     basin.run(&R5, "wu", report).await?;
     basin.until_order(&HQ, open_order, "done").await?;
@@ -78,7 +78,7 @@ async fn a_cut_off_site_with_a_new_disk_has_its_night_back_and_repeats_nothing()
     ensure!(lost[0] <= at && at < lost[1], "the report at {at:?} is not within {lost:?}");
     let shown = stage.basin.run(&R5, "wu", &format!("order show {}", scene.open_order)).await?;
     ensure!(shown["is_unknown"] == true && list(&shown["steps"]).is_empty(), "{shown}");
-    stage.basin.is_refused(&R5, ("wu", &report), "may have been carried out").await?;
+    stage.basin.is_refused(&R5, "wu", &report, "may have been carried out").await?;
     ensure!(stage.basin.findings(&R5).await?.contains(&"unconfirmed".into()), "doctor is silent");
     stage.basin.until(&HQ, &["alarm", "list"], |shown| has_active(shown, "disk_replaced")).await?;
     stage

@@ -181,7 +181,7 @@ impl Stage {
     async fn record_a_call(&mut self) -> Result<Value> {
         let (people, called) = (self.call(120, &[]).await?, self.number(120));
         people.hang_up().await?;
-        found(&mut self.basin.sites, (&self.site, called), "the call is saved", is_saved(1)).await
+        found(&mut self.basin.sites, &self.site, called, "the call is saved", is_saved(1)).await
     }
 
     /// A warning and the first step of a plan are sent, after the text of the alarm's plan. The

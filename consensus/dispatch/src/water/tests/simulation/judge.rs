@@ -97,7 +97,7 @@ impl Judge<'_> {
     }
 
     /// Whether a telephone had rung by `until` for such an alarm that was not over before `from`.
-    fn was_rung(&self, (from, until): (usize, usize), fits: impl Fn(&SeenAlarm) -> bool) -> bool {
+    fn was_rung(&self, from: usize, until: usize, fits: impl Fn(&SeenAlarm) -> bool) -> bool {
         self.seen.alarms.iter().any(|one| {
             fits(one)
                 && one.cleared.is_none_or(|at| at >= from)
@@ -120,7 +120,7 @@ impl Judge<'_> {
                 }
                 let fits =
                     |one: &SeenAlarm| one.limit.is_some_and(|one| (limit..RAIN).contains(&one));
-                let was_rung = self.was_rung((report.measured, until), fits);
+                let was_rung = self.was_rung(report.measured, until, fits);
                 let is_alone =
                     !before.into_iter().chain(next).any(|one| is_over(one) && self.is_dated(one));
                 let is_overtaken =
@@ -143,7 +143,7 @@ impl Judge<'_> {
                 let until = self.after(before.arrives.max(report.arrives), 2);
                 if self.steady_limit(limit, before.measured, until).is_some() {
                     let fits = |one: &SeenAlarm| one.has_colour && one.limit == Some(limit);
-                    let holds = self.was_rung((before.measured, until), fits);
+                    let holds = self.was_rung(before.measured, until, fits);
                     self.demand("levels that agree have their colour", holds, (limit, report));
                 }
             }
@@ -174,7 +174,7 @@ impl Judge<'_> {
             };
             if self.steady_limit(RAIN, end, until).is_some() {
                 let holds =
-                    self.was_rung((end, until), |one| one.has_colour && one.limit == Some(RAIN));
+                    self.was_rung(end, until, |one| one.has_colour && one.limit == Some(RAIN));
                 self.demand("rain over a limit rings", holds, end);
             }
         }
@@ -288,7 +288,7 @@ impl Judge<'_> {
                     |one: &SeenAlarm| one.text.contains(words) || one.text.contains("sent nothing");
                 self.demand(
                     "silence rings",
-                    self.was_rung((minute, minute + STEP), fits),
+                    self.was_rung(minute, minute + STEP, fits),
                     (words, minute),
                 );
             }
@@ -308,7 +308,7 @@ impl Judge<'_> {
                 && self.is_undisturbed(last.measured, due)
             {
                 let holds =
-                    self.was_rung((last.measured, due), |one| one.text.contains("while rising"));
+                    self.was_rung(last.measured, due, |one| one.text.contains("while rising"));
                 self.demand("a gauge that dies while rising rings", holds, last);
             }
             let stays = levels
@@ -318,7 +318,7 @@ impl Judge<'_> {
                 && stays
                 && value(last) - value(next) > allowed(last, next) + 0.01
             {
-                let holds = self.was_rung((next.measured, self.after(next.arrives, 2)), |one| {
+                let holds = self.was_rung(next.measured, self.after(next.arrives, 2), |one| {
                     one.text.contains("sudden fall")
                 });
                 self.demand("a sudden fall rings", holds, next);
@@ -329,7 +329,7 @@ impl Judge<'_> {
     /// Nobody in this world types in a level, however often he is asked to.
     fn waits_for_a_reading_by_hand(&self) -> bool {
         self.was_deceived(END, |level| level > self.world.level[END] + 10.0)
-            && self.was_rung((END, END), |one| one.text.contains("type it in"))
+            && self.was_rung(END, END, |one| one.text.contains("type it in"))
     }
 
     fn ringing_and_ending(&mut self) {

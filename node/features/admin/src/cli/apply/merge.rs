@@ -14,7 +14,8 @@ use crate::cli::edit_text::edit_lines;
 /// What the directory is to become.
 pub(crate) async fn merged(
     client: &Client<'_>,
-    (now, file): (&Directory, &Directory),
+    now: &Directory,
+    file: &Directory,
     origin: &Origin,
     on_conflict: Option<OnConflictArg>,
 ) -> Result<Directory> {

@@ -201,8 +201,10 @@ impl TalkEventAnswer {
 impl TalkGroupAnswer {
     /// `who`: `None` is the administrator.
     pub(crate) fn of(
-        (view, status): (&TalkView, &TalkStatus),
-        (number, group): (&str, &ActiveGroup),
+        view: &TalkView,
+        status: &TalkStatus,
+        number: &str,
+        group: &ActiveGroup,
         who: Option<&PersonId>,
     ) -> Self {
         let directory = &view.directory;

@@ -102,7 +102,8 @@ pub(crate) fn group_number(view: &TalkView, typed: &str) -> String {
 
 /// Whoever asks, if he may page here and in each of these that is a group.
 fn commander<'a>(
-    (api, headers): (&ExchangeApi, &HeaderMap),
+    api: &ExchangeApi,
+    headers: &HeaderMap,
     named: impl IntoIterator<Item = &'a String>,
 ) -> Result<PersonId, Problem> {
     let (who, view) = (author(api, headers)?.person.ok_or_else(Problem::who)?, talk(api)?.view());
@@ -138,11 +139,11 @@ pub(crate) async fn list(
     let (view, status) = (talk.view(), talk.thread.status().borrow().clone());
     let (who, groups) = (author(&api, &headers)?.person, view.groups.groups.iter());
     let group = |(number, group): (&String, _)| {
-        TalkGroupAnswer::of((&view, &status), (number, group), who.as_ref())
+        TalkGroupAnswer::of(&view, &status, number, group, who.as_ref())
     };
     let calls = view.groups.calls.iter().rev();
     Ok(Json(TalkAnswer {
-        may_command: commander((&api, &headers), []).is_ok(),
+        may_command: commander(&api, &headers, []).is_ok(),
         groups: groups.map(group).collect(),
         radios: RadioAnswer::all(talk, &view),
         calls: calls.filter_map(|(id, call)| TalkCallAnswer::of(&view, *id, call)).collect(),
@@ -169,7 +170,7 @@ pub(crate) async fn show(
         late_packets: member.late_packets,
     });
     let status = talk.thread.status().borrow().clone();
-    let group = TalkGroupAnswer::of((&view, &status), (&number, group), who.as_ref());
+    let group = TalkGroupAnswer::of(&view, &status, &number, group, who.as_ref());
     Ok(Json(TalkGroupDetail { group, members: rows.collect() }))
 }
 
@@ -231,7 +232,7 @@ pub(crate) async fn open(
     let view = talk.view();
     let group = group_number(&view, &request.group.unwrap_or_default());
     let members: BTreeSet<String> = members(talk, kind, &request.members)?.into_iter().collect();
-    let who = commander((&api, &headers), members.iter().chain([&group]))?;
+    let who = commander(&api, &headers, members.iter().chain([&group]))?;
     let in_groups: BTreeSet<_> = view.groups.groups.values().flat_map(|one| one.sites()).collect();
     let is_reached = |site: &&_| {
         kind == TalkCallKind::AllCall && may_command(&view.directory, &who, site).is_ok()
@@ -252,7 +253,7 @@ pub(crate) async fn change(
     let order = talk.call(id).await?.order.ok_or(TalkError::NoCall)?;
     let (added, removed) =
         (members(talk, order.kind, &change.add)?, members(talk, order.kind, &change.remove)?);
-    let who = commander((&api, &headers), added.iter().chain([&order.group]))?;
+    let who = commander(&api, &headers, added.iter().chain([&order.group]))?;
     shown(talk, id, &talk.change_members(id, [added, removed], Some(who)).await?)
 }
 
@@ -263,6 +264,6 @@ pub(crate) async fn close(
 ) -> Result<Json<TalkCallAnswer>, Problem> {
     let (talk, id) = (talk(&api)?, call_id(&id)?);
     let order = talk.call(id).await?.order.ok_or(TalkError::NoCall)?;
-    let who = commander((&api, &headers), [&order.group])?;
+    let who = commander(&api, &headers, [&order.group])?;
     shown(talk, id, &talk.close_call(id, Some(who)).await?)
 }

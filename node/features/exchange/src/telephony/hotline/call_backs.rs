@@ -159,7 +159,7 @@ async fn make(hotline: &Arc<Hotline>, id: RecordId, owed: OwedCallBack) {
         if hotline.records.get::<QueueRecord>(id).await.is_ok_and(|one| !one.is_open()) {
             return;
         }
-        match offer(ticket, (id, &owed), agent).await {
+        match offer(ticket, id, &owed, agent).await {
             Ok(true) => break None,
             Err(why)
                 if first_refused.get_or_insert_with(Instant::now).elapsed() > REFUSED_TIMEOUT =>
@@ -186,7 +186,8 @@ async fn make(hotline: &Arc<Hotline>, id: RecordId, owed: OwedCallBack) {
 /// Whether the caller was dialled. The error says why he cannot be.
 async fn offer(
     ticket: &OwnTicket,
-    (id, owed): (RecordId, &OwedCallBack),
+    id: RecordId,
+    owed: &OwedCallBack,
     agent: String,
 ) -> Result<bool, String> {
     let (hotline, conversation) = (&ticket.hotline, ConversationId(id.0));

@@ -102,7 +102,9 @@ pub enum AgentError {
 impl Hotline {
     pub fn start(
         given: &TelephonyParts<'_>,
-        (exchange, dialler, settings): (&Exchange, &Dialler, &NumberSettingsTable),
+        exchange: &Exchange,
+        dialler: &Dialler,
+        settings: &NumberSettingsTable,
         calls: mpsc::Receiver<IvrCall>,
     ) -> Arc<Self> {
         let site = QueueSite::new(given.sites.own.clone(), now_ms());

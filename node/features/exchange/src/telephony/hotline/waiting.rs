@@ -119,7 +119,8 @@ impl Wait<'_> {
 
     async fn announce(
         &self,
-        (hotline, session): (&Hotline, &mut IvrSession),
+        hotline: &Hotline,
+        session: &mut IvrSession,
         advice: watch::Receiver<Option<TicketAdvice>>,
         greeting: Option<String>,
     ) -> WaitEvent {
@@ -255,7 +256,7 @@ impl HotlineCaller {
                     *music = session.wait_for(asked).await.flatten();
                 }
                 session.set_music(music.clone());
-                wait.announce((&hotline, session), advice, greeting.take()).await
+                wait.announce(&hotline, session, advice, greeting.take()).await
             };
             let event = tokio::select! {
                 biased;
@@ -323,7 +324,7 @@ impl HotlineCaller {
             .map(|owed| owed.iter().any(|(_, one)| one.number == self.from && one.queue == queue));
         let waited_ms = now_ms().saturating_sub(wait.arrived_ms);
         let change = is_repeat.map(|is_repeat| {
-            self.change((&queue, CallerFate::CallBack, Some(waited_ms)), None, is_repeat)
+            self.change(&queue, CallerFate::CallBack, Some(waited_ms), None, is_repeat)
         });
         let is_written = match change {
             Some(change) => hotline.records.write_for_site(change, &hotline.sites).await,
@@ -346,14 +347,16 @@ impl HotlineCaller {
         let (hotline, waited_ms) =
             (&self.call.hotline, at_ms.map(|at_ms| at_ms.saturating_sub(arrived_ms)));
         hotline.state().site.count_caller(&queue, fate, waited_ms);
-        let change = self.change((&queue, fate, waited_ms), agent, false);
+        let change = self.change(&queue, fate, waited_ms, agent, false);
         let records = hotline.records.clone();
         hotline.spawn(async move { _ = records.write_or_log(change).await });
     }
 
     fn change(
         &self,
-        (queue, fate, waited_ms): (&str, CallerFate, Option<u64>),
+        queue: &str,
+        fate: CallerFate,
+        waited_ms: Option<u64>,
         agent: Option<String>,
         is_repeat: bool,
     ) -> RecordChange<QueueRecord> {

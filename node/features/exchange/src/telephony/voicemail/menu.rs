@@ -240,7 +240,7 @@ impl VoicemailMenu {
             self.voicemail.drafts.remove(&id).await;
             return Ok(true);
         }
-        let saved = self.voicemail.save((&id, message), recorded).await;
+        let saved = self.voicemail.save(&id, message, recorded).await;
         let saved = saved.map_err(|error| error.to_string())?;
         self.voicemail.drafts.remove(&id).await;
         let Some(message) = saved else { return Ok(false) };
@@ -309,7 +309,7 @@ impl VoicemailMenu {
             MenuChoice::Again | MenuChoice::Next | MenuChoice::Remove => {}
         }
         for (id, message) in messages {
-            match self.hear(&mut session, (&id, &message)).await {
+            match self.hear(&mut session, &id, &message).await {
                 MenuChoice::End => return None,
                 MenuChoice::Greeting => return self.record_greeting(&mut session, &own).await,
                 MenuChoice::Remove => {
@@ -330,11 +330,7 @@ impl VoicemailMenu {
     }
 
     /// Plays one message as often as its person wants. Who left it and when comes after it.
-    async fn hear(
-        &self,
-        session: &mut IvrSession,
-        (id, message): (&str, &VoiceMessage),
-    ) -> MenuChoice {
+    async fn hear(&self, session: &mut IvrSession, id: &str, message: &VoiceMessage) -> MenuChoice {
         let VoiceMessage { from, from_name, left_ms, recording, .. } = message;
         let about = format!("{from_name} 电话 {from}。Telephone {from}.");
         let when = ago(clock_and_random::wall(), *left_ms);

@@ -306,7 +306,8 @@ impl Voicemail {
     /// Saves what was said. `None`: nobody has spoken.
     async fn save(
         &self,
-        (id, message): (&str, VoiceMessage),
+        id: &str,
+        message: VoiceMessage,
         a_law: Vec<u8>,
     ) -> Result<Option<VoiceMessage>, VoicemailError> {
         let Some(recording) = self.store(a_law).await? else { return Ok(None) };

@@ -185,7 +185,8 @@ impl<'a> FaxAsker<'a> {
     /// Those listed in these times that are `wanted`, the newest first; and where older ones begin.
     async fn listed_faxes(
         &self,
-        (from, until): (WallMs, WallMs),
+        from: WallMs,
+        until: WallMs,
         most: usize,
         wanted: impl Fn(&Fax, &SiteId) -> bool,
     ) -> Result<(Vec<(RecordId, Fax)>, Option<u64>), Problem> {
@@ -212,7 +213,7 @@ impl<'a> FaxAsker<'a> {
     ) -> Result<Vec<(RecordId, Fax)>, Problem> {
         let from = WallMs(self.now.0.saturating_sub(FAX_LIFETIME_MAX_MS + ATTENTION_DURATION_MS));
         let wanted = |fax: &Fax, site: &SiteId| is_wanted(site) && fax.needs_attention(self.now);
-        let (recent, _) = self.listed_faxes((from, WallMs(u64::MAX)), usize::MAX, wanted).await?;
+        let (recent, _) = self.listed_faxes(from, WallMs(u64::MAX), usize::MAX, wanted).await?;
         let all = recent.into_iter().chain(self.api.faxes.read_open().await?);
         let by_time = all.filter_map(|(id, fax)| {
             let at = fax.heading.as_ref().filter(|heading| is_wanted(&heading.site))?.at;
@@ -226,8 +227,14 @@ impl<'a> FaxAsker<'a> {
         if !self.fax_reader()(&self.site) {
             return Ok(Vec::new());
         }
-        let times = (shift.starts, WallMs(shift.ends.0.saturating_sub(1)));
-        let (faxes, _) = self.listed_faxes(times, usize::MAX, |_, site| *site == self.site).await?;
+        let (faxes, _) = self
+            .listed_faxes(
+                shift.starts,
+                WallMs(shift.ends.0.saturating_sub(1)),
+                usize::MAX,
+                |_, site| *site == self.site,
+            )
+            .await?;
         Ok(faxes.iter().rev().filter_map(|(id, fax)| self.fax_answer(*id, fax)).collect())
     }
 }
@@ -249,7 +256,7 @@ pub(crate) async fn list(
         let mut rest = all.filter(|fax| listed_at(fax) <= Some(until));
         (rest.by_ref().take(most).collect(), rest.next().and_then(|fax| Some(listed_at(&fax)?.0)))
     } else {
-        asked.listed_faxes((WallMs(0), until), most, |_, site| is_wanted(site)).await?
+        asked.listed_faxes(WallMs(0), until, most, |_, site| is_wanted(site)).await?
     };
     Ok(Json(FaxesAnswer {
         site: asked.site.clone(),
@@ -323,17 +330,21 @@ pub(crate) async fn again(
     };
     let no_number = text!("转发收到的传真须填写号码", "to forward a received fax, give the number");
     let texts = [to.ok_or_else(|| Problem::bad_request(no_number))?, subject];
-    let terms = (who.clone(), asked.fax_expiry(expires_ms)?);
-    api.faxes.send_again(id, (of, document), terms, texts).await?;
+    api.faxes
+        .send_again(id, of, document, who.clone(), asked.fax_expiry(expires_ms)?, texts)
+        .await?;
     let applies = |fax: &Fax| is_outgoing && id != of && fax.repeated_as.is_none();
-    api.faxes.change(of, applies, (FaxEvent::Repeated { record: id }, who), Vec::new()).await?;
+    api.faxes.change(of, applies, FaxEvent::Repeated { record: id }, who, Vec::new()).await?;
     asked.shown_fax(id).await
 }
 
 /// The same person's same step again changes nothing.
 async fn remark(
-    (api, headers, id): (&MessagesApi, &HeaderMap, &str),
-    (action, event): (FaxAction, FaxEvent),
+    api: &MessagesApi,
+    headers: &HeaderMap,
+    id: &str,
+    action: FaxAction,
+    event: FaxEvent,
     texts: Vec<String>,
 ) -> Result<Json<FaxAnswer>, Problem> {
     let asked = FaxAsker::here(api, headers)?;
@@ -344,8 +355,9 @@ async fn remark(
         FaxAction::Cancel | FaxAction::Again => fax.cancelled,
     };
     let is_done = done.is_some_and(|remark| remark.who == asked.who);
-    let step = (event, asked.who.clone());
-    match is_done || api.faxes.change(id, |fax| action.fits(fax), step, texts).await? {
+    match is_done
+        || api.faxes.change(id, |fax| action.fits(fax), event, asked.who.clone(), texts).await?
+    {
         true => asked.shown_fax(id).await,
         false => Err(unfit()),
     }
@@ -358,7 +370,7 @@ pub(crate) async fn handle(
     Json(request): Json<FaxRemarkRequest>,
 ) -> Result<Json<FaxAnswer>, Problem> {
     let texts = vec![limited("note", &request.note, 0, NOTE_CHARS_MAX)?];
-    remark((&api, &headers, &id), (FaxAction::Handle, FaxEvent::Handled), texts).await
+    remark(&api, &headers, &id, FaxAction::Handle, FaxEvent::Handled, texts).await
 }
 
 pub(crate) async fn confirm(
@@ -371,7 +383,7 @@ pub(crate) async fn confirm(
         limited("with", &with, 1, NAME_CHARS_MAX)?,
         limited("note", &note, 0, NOTE_CHARS_MAX)?,
     ];
-    remark((&api, &headers, &id), (FaxAction::Confirm, FaxEvent::Confirmed), texts).await
+    remark(&api, &headers, &id, FaxAction::Confirm, FaxEvent::Confirmed, texts).await
 }
 
 pub(crate) async fn cancel(
@@ -382,5 +394,5 @@ pub(crate) async fn cancel(
     let asked = FaxAsker::here(&api, &headers)?;
     api.faxes.cancel(asked.writable_fax(&id).await?.0, asked.asker.who).await;
     // One that has ended is given up instead.
-    remark((&api, &headers, &id), (FaxAction::Cancel, FaxEvent::Cancelled), Vec::new()).await
+    remark(&api, &headers, &id, FaxAction::Cancel, FaxEvent::Cancelled, Vec::new()).await
 }

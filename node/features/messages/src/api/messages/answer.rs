@@ -200,7 +200,7 @@ impl MessageAsker<'_> {
             .filter(|one| matches!(one.messaged(), Some(Contact::Phone(_))));
         let templates = directory.message_templates().map(|(id, one)| TemplateChoice {
             id: id.to_owned(),
-            text: wording::filled(&one, (directory, site), *now, "{text}"),
+            text: wording::filled(&one, directory, site, *now, "{text}"),
             name: one.name,
             topic: one.topic,
         });

@@ -245,7 +245,7 @@ impl<'a> MessageAsker<'a> {
             // All messages of a template begin alike.
             subject = wording::beginning(if text.is_empty() { &template.name } else { &text });
         }
-        let filled = template.map(|(_, one)| wording::filled(&one, (directory, site), *now, &text));
+        let filled = template.map(|(_, one)| wording::filled(&one, directory, site, *now, &text));
         Ok(NewMessage {
             subject,
             is_verbatim: filled.is_some(),
@@ -316,7 +316,7 @@ pub(crate) async fn cancel(
     let (id, message, composed) = asker.find(&id).await?;
     asker.may_change(&composed)?;
     if !message.is_cancelled && !message.is_settled() {
-        api.messages.mark((id, &message), MessageEvent::Cancelled, asker.duty.who.clone()).await?;
+        api.messages.mark(id, &message, MessageEvent::Cancelled, asker.duty.who.clone()).await?;
     }
     asker.shown(id).await
 }
@@ -360,7 +360,7 @@ pub(crate) async fn resend(
     };
     let shown = asker.compose(again, new).await?;
     let resent = MessageEvent::Resent { addressees: indexes, message: again };
-    api.messages.mark((id, &message), resent, asker.duty.who.clone()).await?;
+    api.messages.mark(id, &message, resent, asker.duty.who.clone()).await?;
     asker.acknowledge_if_done(id).await?;
     Ok(shown)
 }

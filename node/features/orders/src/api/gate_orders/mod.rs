@@ -176,7 +176,7 @@ impl<'a> OrderAsker<'a> {
         Ok(self
             .core
             .records
-            .change_order((id, &self.directory), self.who.clone(), event, texts)
+            .change_order(id, &self.directory, self.who.clone(), event, texts)
             .await?)
     }
 

@@ -85,7 +85,8 @@ pub(crate) struct OrderStepRequest {
 }
 
 fn figure(
-    (zh, key): (&str, &str),
+    zh: &str,
+    key: &str,
     sent: Option<&SentValue>,
     range: std::ops::RangeInclusive<f64>,
 ) -> Result<Option<Amount>, Problem> {
@@ -106,8 +107,8 @@ fn figure(
     })
 }
 
-fn count((zh, key): (&str, &str), sent: Option<&SentValue>) -> Result<Option<u16>, Problem> {
-    let Some(amount) = figure((zh, key), sent, 0.0..=COUNT_MAX)? else { return Ok(None) };
+fn count(zh: &str, key: &str, sent: Option<&SentValue>) -> Result<Option<u16>, Problem> {
+    let Some(amount) = figure(zh, key, sent, 0.0..=COUNT_MAX)? else { return Ok(None) };
     let whole = u16::try_from(amount.thousandths() / 1_000)
         .ok()
         .filter(|_| amount.thousandths() % 1_000 == 0);
@@ -119,10 +120,10 @@ fn count((zh, key): (&str, &str), sent: Option<&SentValue>) -> Result<Option<u16
 impl SentFigures {
     pub(crate) fn read(&self) -> Result<OrderFigures, Problem> {
         Ok(OrderFigures {
-            outflow: figure(("出库流量", "outflow"), self.outflow.as_ref(), 0.0..=OUTFLOW_MAX)?,
-            level: figure(("水库水位", "level"), self.level.as_ref(), -500.0..=LEVEL_MAX)?,
-            gates_open: count(("开闸孔数", "gates_open"), self.gates_open.as_ref())?,
-            turbines: count(("机组台数", "turbines"), self.turbines.as_ref())?,
+            outflow: figure("出库流量", "outflow", self.outflow.as_ref(), 0.0..=OUTFLOW_MAX)?,
+            level: figure("水库水位", "level", self.level.as_ref(), -500.0..=LEVEL_MAX)?,
+            gates_open: count("开闸孔数", "gates_open", self.gates_open.as_ref())?,
+            turbines: count("机组台数", "turbines", self.turbines.as_ref())?,
         })
     }
 }

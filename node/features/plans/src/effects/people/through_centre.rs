@@ -46,7 +46,7 @@ impl People {
                 (DeliveryState::Cancelled, _) => return ended(EffectResult::Ceased),
                 _ if cease.is_cancelled() && !message.is_cancelled => {
                     let _tried_again =
-                        messages.mark((id, &message), MessageEvent::Cancelled, None).await;
+                        messages.mark(id, &message, MessageEvent::Cancelled, None).await;
                 }
                 (DeliveryState::Waiting | DeliveryState::Sending, _) => {}
             }
