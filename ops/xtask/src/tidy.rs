@@ -11,6 +11,7 @@ mod imports;
 mod licences;
 mod modules;
 mod names;
+mod parameters;
 mod purity;
 mod self_test;
 mod sizes;
@@ -44,6 +45,7 @@ pub(crate) fn findings(root: &Path, lock: Lock) -> Result<Vec<Finding>> {
 
     let mut found = Vec::new();
     sizes::check(&tree, &mut found);
+    parameters::check(&tree, &mut found);
     names::check(&tree, &mut found);
     types::check(&tree, &mut found);
     texts::check(&tree, &mut found);

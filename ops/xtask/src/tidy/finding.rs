@@ -8,6 +8,7 @@ pub(crate) enum Rule {
     FunctionLength,
     FileLength,
     LineLength,
+    PackedParameters,
     Opening,
     ModuleName,
     TypeName,

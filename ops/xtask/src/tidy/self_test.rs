@@ -37,7 +37,7 @@ pub(crate) fn self_test() -> Result<()> {
 }
 
 /// What must be found, and where.
-const PLANTED: [(Rule, &str); 41] = [
+const PLANTED: [(Rule, &str); 43] = [
     (Rule::BannedCrate, "Cargo.lock:4"),
     (Rule::Licence, "Cargo.lock:4"),
     (Rule::Licence, "Cargo.lock:8"),
@@ -61,6 +61,8 @@ const PLANTED: [(Rule, &str); 41] = [
     (Rule::Layer, "extra/Cargo.toml:2"),
     (Rule::Layer, "node/core/Cargo.toml:8"),
     (Rule::Layer, "node/features/boats/Cargo.toml:9"),
+    (Rule::PackedParameters, "extra/src/packed.rs:2"),
+    (Rule::PackedParameters, "extra/src/packed.rs:3"),
     (Rule::TypeName, "extra/src/second.rs:2"),
     (Rule::MisleadingWord, "extra/src/third.rs:2"),
     (Rule::TimeConstant, "extra/src/third.rs:4"),
@@ -157,6 +159,7 @@ fn files() -> Vec<(String, String)> {
         ("extra/src/first.rs", "//! One.\npub(crate) struct Seen;\nenum Way {}\n".to_owned()),
         ("extra/src/second.rs", format!("//! Two.\nenum Seen {{}}\n{TESTED_WAY}")),
         ("extra/src/glued.rs", GLUED.to_owned()),
+        ("extra/src/packed.rs", PACKED.to_owned()),
         ("extra/src/third.rs", WORDS.to_owned()),
         ("ops/src/lib.rs", SLEEPER.to_owned()),
         ("ignored/utils.rs", "no opening".to_owned()),
@@ -173,6 +176,14 @@ fn files() -> Vec<(String, String)> {
     let riddles = RIDDLES.map(|(path, lines)| (place(path), lines.join("\n")));
     owned.chain(stories).chain(imports).chain(riddles).collect()
 }
+
+/// Two signatures of eight parameters, then one of seven and a function type.
+const PACKED: &str = "//! Packed.
+fn a(&self, (b, c, d): (B, C, D), (e, f, g): Three, h: H) {}
+fn b<F: Fn(A) -> B>(a: F, ((b, c), d): Nested, &(e, f, g, h): &Four) {}
+fn c((a, b): (A, B), c: Map<K, V>, d: impl Fn(A, B) -> C, e: (A, B), (f, g,): Two,) {}
+fn d(a: fn((A, B, C, D), (E, F, G, H))) {}
+";
 
 const IMPORTS: [(&str, &str); 19] = [
     // A circle through a renamed re-export and the arguments of a macro.
