@@ -4,7 +4,6 @@ mod api;
 mod cli;
 mod config_check;
 mod features;
-mod inbound;
 #[cfg(test)]
 mod reference;
 mod routes;

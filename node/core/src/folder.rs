@@ -12,6 +12,7 @@ use serde::{Deserialize, Serialize};
 use weir_model::cluster::decision::{Member, MemberRole, Profile};
 use weir_model::id::{ClusterId, NodeId, NodeName, SiteId};
 use weir_model::{Text, text};
+use weir_transport::Ca;
 
 /// Why the folder is of no use.
 #[derive(Debug, thiserror::Error)]
@@ -136,6 +137,12 @@ impl DataFolder {
 
     pub fn ca(&self) -> PathBuf {
         self.0.join("ca")
+    }
+
+    /// `None` on a node that never voted.
+    pub fn load_ca(&self) -> Result<Option<Ca>, weir_transport::FolderError> {
+        let folder = self.ca();
+        folder.join("ca.key").exists().then(|| Ca::load(&folder)).transpose()
     }
 
     pub fn store(&self) -> PathBuf {

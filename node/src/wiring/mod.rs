@@ -1,7 +1,6 @@
 //! How a node is put together: disk, link, consensus, devices, the API, and the order in which they
 //! start and stop. Stopping is starting backwards.
 
-mod cluster;
 mod services;
 
 use std::sync::Arc;
@@ -9,21 +8,21 @@ use std::time::Duration;
 
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
-use weir_admin::membership::founding;
 use weir_core::config::{Config, SpeechConfig};
 use weir_core::endpoint::Registry;
 use weir_core::host::{secret_files, service, storage};
+use weir_core::membership::founding;
 use weir_core::sites::indirect_liveness;
 use weir_core::sounds::{staging, voice};
+use weir_core::start::cluster::ClusterMember;
+use weir_core::start::inbound::Inbound;
 use weir_core::state::Core;
 use weir_core::tasks::Tasks;
 use weir_exchange::failover::{self, devices};
 use weir_http::route::on_socket;
 use weir_web::start::{self, ShownFeatures};
 
-use self::cluster::ClusterMember;
 use crate::features::Node;
-use crate::inbound::Inbound;
 use crate::{api, config_check, routes};
 
 /// How long calls and what is written down may take to end when the node stops.

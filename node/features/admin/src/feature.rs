@@ -7,6 +7,7 @@ use tokio::task::spawn_blocking;
 use weir_consensus::replace_silent_voters;
 use weir_core::clock_and_random;
 use weir_core::endpoint::Registry;
+use weir_core::membership::peers::follow_members;
 use weir_core::records::kind::RecordKind;
 use weir_core::state::Core;
 use weir_core::tasks::Tasks;
@@ -17,7 +18,6 @@ use weir_ops::doctor::Snapshot;
 
 use crate::certificate::expiry;
 use crate::membership::address_updates::announce_addresses;
-use crate::membership::peers::follow_members;
 use crate::membership::renewal::{self, Certificates};
 use crate::membership::{clocks, contact};
 use crate::state::AdminApi;

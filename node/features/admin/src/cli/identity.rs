@@ -9,15 +9,13 @@ use serde::Serialize;
 use weir_core::clock_and_random;
 use weir_core::config::{Config, address};
 use weir_core::folder::{DataFolder, SavedMembership};
+use weir_core::membership::founding;
 use weir_http::cli::output::{localized, show};
 use weir_http::cli::values::Output;
 use weir_http::tr;
 use weir_model::cluster::decision::{Candidate, MemberRole, Profile};
-use weir_model::id::{ClusterId, NodeId};
 use weir_model::{codec, text};
-use weir_transport::{
-    Ca, Identity, IdentityParts, JoinError, SecretKey, Token, TokenError, join as ask_to_join,
-};
+use weir_transport::{Identity, IdentityParts, JoinError, Token, TokenError, join as ask_to_join};
 
 use crate::membership::admission::{JoinAsk, JoinGrant};
 use crate::membership::console_certificate;
@@ -100,33 +98,8 @@ impl NotJoined {
     }
 }
 
-/// A new authority, and this node's certificate by it.
-pub fn identify(
-    config: &Config,
-    cluster: ClusterId,
-    node: NodeId,
-    key: SecretKey,
-) -> Result<(Ca, Identity)> {
-    let now = clock_and_random::wall();
-    let ca = Ca::create(cluster, now)?;
-    let spki = key.public().to_spki_der();
-    let valid = (now, config.certificate_life());
-    let certificate_der = ca.issue(node, &config.name, &config.site, &spki, valid)?;
-    let identity = Identity::new(IdentityParts {
-        node,
-        name: config.name.clone(),
-        site: config.site.clone(),
-        cluster,
-        certificate_der,
-        ca_der: ca.certificate_der().to_vec(),
-        key,
-    })?;
-    Ok((ca, identity))
-}
-
 pub async fn init(config: &Config, profile: Profile, output: Output) -> Result<()> {
-    let folder = DataFolder::new(&config.data);
-    folder.must_be_empty()?;
+    DataFolder::new(&config.data).must_be_empty()?;
     let listen = config.listen;
     if !address::is_here(listen.ip()) {
         // It may be prepared for the place where it goes.
@@ -135,20 +108,9 @@ pub async fn init(config: &Config, profile: Profile, output: Output) -> Result<(
     if !config.names_an_address() {
         eprintln!("{}", localized(address::unnamed(listen)));
     }
-    let cluster = ClusterId(clock_and_random::mint()?);
-    let node = NodeId(1);
-    let (ca, identity) = identify(config, cluster, node, Identity::create_key()?)?;
-    ca.save(&folder.ca())?;
-    identity.save(&folder.identity())?;
-    folder.save(&SavedMembership {
-        cluster: cluster.to_string(),
-        node: node.0,
-        profile,
-        founder: true,
-        members: Vec::new(),
-    })?;
+    let SavedMembership { cluster, node, .. } = founding::prepare_folder(config, profile)?;
     certify_console(config).await;
-    show(output, &NodeMembership { cluster: cluster.to_string(), node: node.0 }, |_| {
+    show(output, &NodeMembership { cluster: cluster.clone(), node }, |_| {
         tr!(
             "集群 {cluster} 已建立；请启动本节点（systemctl start weir，或 weir run）",
             "cluster {cluster} founded; now start this node (systemctl start weir, or weir run)"

@@ -1,7 +1,6 @@
 //! Tells the cluster when this node has other addresses, and reads the key that signs certificates.
 
 use std::net::SocketAddr;
-use std::sync::OnceLock;
 use std::time::Duration;
 
 use anyhow::Result;
@@ -10,10 +9,8 @@ use tokio_util::sync::CancellationToken;
 use weir_consensus::ProposalRequest;
 use weir_core::clock_and_random;
 use weir_core::consensus::Consensus;
-use weir_core::folder::DataFolder;
 use weir_model::cluster::decision::{Author, Decision};
 use weir_model::id::NodeId;
-use weir_transport::{Ca, FolderError};
 
 /// Between two looks whether others know this node's addresses.
 const ADDRESS_CHECK_INTERVAL: Duration = Duration::from_secs(5);
@@ -65,15 +62,6 @@ async fn tell(consensus: &Consensus, me: NodeId, addresses: &[SocketAddr]) -> Re
 fn differ(agreed: &[SocketAddr], now: &[SocketAddr]) -> bool {
     let place = |address: &SocketAddr| (address.ip(), address.port());
     agreed.iter().map(place).ne(now.iter().map(place))
-}
-
-/// Empty on a node that never voted.
-pub fn load_ca(folder: &DataFolder) -> Result<OnceLock<Ca>, FolderError> {
-    let folder = folder.ca();
-    match folder.join("ca.key").exists() {
-        true => Ok(OnceLock::from(Ca::load(&folder)?)),
-        false => Ok(OnceLock::new()),
-    }
 }
 
 #[cfg(test)]

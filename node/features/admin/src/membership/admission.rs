@@ -1,48 +1,22 @@
-//! Who is let in: members talk, newcomers join with a token. A removed node's
-//! certificate is worth nothing, because its id is no longer a member's.
+//! How a newcomer joins with a token.
 
-use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
-use tokio::sync::watch;
 use weir_consensus::ProposalRequest;
-use weir_consensus::store::AppliedView;
 use weir_core::clock_and_random;
 use weir_model::cluster::decision::{Author, Candidate, Decision, Member, Outcome, Profile};
 use weir_model::codec::{self, Stored};
 use weir_model::directory::Directory;
 use weir_model::id::{ClusterId, Hash, NodeId, RequestKey, SiteId};
 use weir_model::text;
-use weir_transport::{Admit, Ca, Denied, PublicKey, Token, TokenError};
+use weir_transport::{Ca, Token, TokenError};
 
 use super::renewal::Certificates;
 
 /// How long the cluster may take to admit a node.
 const JOIN_TIMEOUT: Duration = Duration::from_secs(10);
-
-/// Checks connections against the members that were agreed on.
-pub struct Admission {
-    view: Arc<OnceLock<watch::Receiver<Arc<AppliedView>>>>,
-}
-
-impl Admission {
-    pub fn new(view: Arc<OnceLock<watch::Receiver<Arc<AppliedView>>>>) -> Self {
-        Self { view }
-    }
-}
-
-impl Admit for Admission {
-    /// A member is whose key the member list has, whatever else the cluster's CA signed.
-    fn admit(&self, node: NodeId, key: PublicKey) -> Result<(), Denied> {
-        let Some(view) = self.view.get() else { return Ok(()) };
-        let view = view.borrow();
-        let member = view.state.members.get(&node);
-        let is_another = member.is_some_and(|member| member.public_key != key.to_spki_der());
-        if is_another || view.has_removed(node) { Err(Denied::Revoked) } else { Ok(()) }
-    }
-}
 
 /// What `weir join` sends.
 #[derive(Clone, Serialize, Deserialize)]

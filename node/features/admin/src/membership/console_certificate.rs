@@ -13,7 +13,7 @@ use weir_core::folder::DataFolder;
 use weir_model::text;
 use weir_transport::Identity;
 
-use super::{address_updates, renewal};
+use super::renewal;
 use crate::certificate::cluster::{ConsoleCertificate, ConsoleKey, is_due, issue};
 use crate::certificate::own;
 
@@ -25,7 +25,7 @@ pub(crate) async fn obtain(config: &Config) -> Result<PathBuf> {
     let key = own::pair(&https.join("key.pem"))?;
     let key = ConsoleKey { point: key.der_bytes().to_vec(), addresses: own::addresses(config) };
     let (saved, identity) = (folder.load()?, Identity::load(&folder.identity())?);
-    let ConsoleCertificate { leaf, authority } = match address_updates::load_ca(&folder)?.get() {
+    let ConsoleCertificate { leaf, authority } = match &folder.load_ca()? {
         Some(ca) => issue(ca, identity.name(), &key, clock_and_random::wall())?,
         None => renewal::ask_for_console(&identity, saved.members(), key)
             .await

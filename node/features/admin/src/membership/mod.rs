@@ -5,6 +5,4 @@ pub mod admission;
 pub mod clocks;
 pub mod console_certificate;
 pub mod contact;
-pub mod founding;
-pub mod peers;
 pub mod renewal;

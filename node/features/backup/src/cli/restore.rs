@@ -7,7 +7,6 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, ensure};
 use serde::Serialize;
-use weir_admin::cli::identity::identify;
 use weir_admin::membership::admission::spelt;
 use weir_consensus::disk::{Batch, Disk, RocksDisk};
 use weir_consensus::site::{self, Newest};
@@ -16,6 +15,7 @@ use weir_core::clock_and_random;
 use weir_core::config::Config;
 use weir_core::consensus::Runtime;
 use weir_core::folder::{DataFolder, SavedMembership};
+use weir_core::membership::founding::identify;
 use weir_http::cli::output::show;
 use weir_http::cli::values::Output;
 use weir_http::tr;

@@ -5,13 +5,14 @@ use std::time::Duration;
 
 use tokio_util::sync::CancellationToken;
 use weir_consensus::store::AppliedView;
-use weir_core::consensus::Consensus;
-use weir_core::folder::SavedMembership;
 use weir_model::cluster::decision::Member;
 use weir_model::cluster::hubs::stands;
 use weir_model::directory::{Directory, LinkKind};
 use weir_model::id::{NodeId, SiteId};
 use weir_transport::{Link, PeerAddress};
+
+use crate::consensus::Consensus;
+use crate::folder::SavedMembership;
 
 /// How often a node looks who leads.
 const LEADER_CHECK_INTERVAL: Duration = Duration::from_secs(5);

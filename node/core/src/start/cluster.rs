@@ -2,53 +2,57 @@
 
 use std::sync::{Arc, OnceLock};
 
+use futures_util::future::LocalBoxFuture;
 use tokio::sync::watch;
-use weir_admin::membership::address_updates;
-use weir_admin::membership::admission::Admission;
-use weir_admin::membership::peers::peers;
 use weir_consensus::Settings;
 use weir_consensus::disk::RocksDisk;
 use weir_consensus::net::QuicTransport;
 use weir_consensus::store::{self, AppliedView};
-use weir_core::clock_and_random;
-use weir_core::config::{Config, address};
-use weir_core::consensus::{Consensus, Runtime};
-use weir_core::folder::{DataFolder, SavedMembership};
-use weir_core::host::storage;
-use weir_core::tasks::Tasks;
 use weir_model::id::NodeId;
 use weir_model::text;
 use weir_transport::{BindError, Ca, Identity, Link, LinkConfig, ShaperControl};
 
-use crate::inbound::Inbound;
+use super::inbound::Inbound;
+use crate::clock_and_random;
+use crate::config::{Config, address};
+use crate::consensus::{Consensus, Runtime};
+use crate::folder::{DataFolder, SavedMembership};
+use crate::host::storage;
+use crate::membership::admission::MemberAdmission;
+use crate::membership::peers::peers;
+use crate::tasks::Tasks;
 
 type SharedView = Arc<OnceLock<watch::Receiver<Arc<AppliedView>>>>;
 
 /// A node that takes part in consensus, and serves nothing yet.
-pub(super) struct ClusterMember {
-    pub(super) config: Config,
-    pub(super) membership: SavedMembership,
-    pub(super) identity: Arc<Identity>,
-    pub(super) ca: OnceLock<Ca>,
-    pub(super) disk: RocksDisk,
-    pub(super) link: Link,
-    pub(super) shaper: Option<ShaperControl>,
-    pub(super) transport: QuicTransport,
-    pub(super) consensus: Consensus,
+pub struct ClusterMember {
+    pub config: Config,
+    pub membership: SavedMembership,
+    pub identity: Arc<Identity>,
+    pub ca: OnceLock<Ca>,
+    pub disk: RocksDisk,
+    pub link: Link,
+    pub shaper: Option<ShaperControl>,
+    pub transport: QuicTransport,
+    pub consensus: Consensus,
 }
 
 impl ClusterMember {
-    pub(super) async fn start(
+    pub fn start(
         config: Config,
         inbound: Arc<Inbound>,
         tasks: &Tasks,
-    ) -> anyhow::Result<Self> {
+    ) -> LocalBoxFuture<'_, anyhow::Result<Self>> {
+        Box::pin(Self::open(config, inbound, tasks))
+    }
+
+    async fn open(config: Config, inbound: Arc<Inbound>, tasks: &Tasks) -> anyhow::Result<Self> {
         let folder = DataFolder::new(&config.data);
         let membership = folder.load()?;
         let identity = Arc::new(Identity::load(&folder.identity())?);
         let config = config.at_site(identity.site());
         membership.must_be_of(identity.node())?;
-        let ca = address_updates::load_ca(&folder)?;
+        let ca = folder.load_ca()?.map(OnceLock::from).unwrap_or_default();
         let opened = store::open::<Runtime>(&folder.store(), membership.node()).await?;
         let disk = opened.disk.clone();
 
@@ -79,7 +83,7 @@ fn bind(
     link_config.satellite = config.satellite();
     link_config.hosts = config.advertised().iter().map(|addr| addr.ip().to_canonical()).collect();
     link_config.shaper.clone_from(&shaper);
-    let admission = Arc::new(Admission::new(view.clone()));
+    let admission = Arc::new(MemberAdmission::new(view.clone()));
     let link = Link::bind(link_config, admission, inbound).map_err(|error| match &error {
         BindError::Socket { addr, source } => {
             anyhow::anyhow!("{}", address::unable("listen", *addr, source))

@@ -6,25 +6,26 @@ use std::sync::{Arc, OnceLock};
 use bytes::Bytes;
 use tokio_util::task::TaskTracker;
 use weir_consensus::net::QuicTransport;
-use weir_core::endpoint::{DuplicateHandler, Handlers, Registry};
 use weir_model::both;
 use weir_model::id::NodeId;
 use weir_transport::{Class, FrameStream, Handler, JoinAnswer, JoinRequest};
 
+use crate::endpoint::{DuplicateHandler, Handlers, Registry};
+
 type BoxFuture<T> = std::pin::Pin<Box<dyn Future<Output = T> + Send>>;
 
 /// The link starts before the features do. Until then everything is declined, and peers ask again.
-pub(crate) struct Inbound {
+pub struct Inbound {
     handlers: OnceLock<Arc<Handlers>>,
     tasks: TaskTracker,
 }
 
 impl Inbound {
-    pub(crate) fn new(tasks: TaskTracker) -> Self {
+    pub fn new(tasks: TaskTracker) -> Self {
         Self { handlers: OnceLock::new(), tasks }
     }
 
-    pub(crate) fn serve(&self, registry: Registry) -> Result<(), DuplicateHandler> {
+    pub fn serve(&self, registry: Registry) -> Result<(), DuplicateHandler> {
         let _ = self.handlers.set(Arc::new(registry.finish()?));
         Ok(())
     }
