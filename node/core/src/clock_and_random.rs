@@ -1,9 +1,24 @@
 //! Clock and dice: the edge at which time and chance enter. Rules below take
 //! both as arguments.
 
-use weir_model::id::RequestKey;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use weir_model::id::{RequestKey, WallMs};
 use weir_model::text;
-pub use weir_transport::wall;
+
+/// It stays 0 in the program.
+static STEPPED_MS: AtomicU64 = AtomicU64::new(0);
+
+/// The time of everything that people see, order and judge.
+pub fn wall() -> WallMs {
+    weir_transport::wall().plus_ms(STEPPED_MS.load(Ordering::Relaxed))
+}
+
+/// For tests: sets [`wall`] forward for the whole process.
+#[doc(hidden)]
+pub fn step_wall(by_ms: u64) {
+    STEPPED_MS.fetch_add(by_ms, Ordering::Relaxed);
+}
 
 /// The host's random source failed.
 #[derive(Debug, thiserror::Error)]

@@ -7,3 +7,5 @@ pub mod records;
 pub mod routes;
 mod service;
 pub mod state;
+#[cfg(test)]
+mod tests;

@@ -9,3 +9,5 @@ pub mod routes;
 pub mod service;
 pub mod sms;
 pub mod state;
+#[cfg(test)]
+mod tests;

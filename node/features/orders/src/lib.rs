@@ -5,3 +5,5 @@ pub mod cli;
 pub mod feature;
 pub mod records;
 pub mod routes;
+#[cfg(test)]
+mod tests;

@@ -51,7 +51,9 @@ const LAYERS: [(&str, &[&str]); 21] = [
 
 /// The folders of the program's own crates, lowest first. Each may name those before it, and the
 /// product's crates in `LAYERS`. Only they speak HTTP.
-const PROGRAM: [&str; 5] = ["node/core", "node/http", "node/features", "node/web", "node"];
+const PROGRAM: [&str; 6] = ["node/core", "node/http", RIG, "node/features", "node/web", "node"];
+/// It may only be a dev-dependency.
+const RIG: &str = "tests/rig";
 
 /// The features that build on others. A feature that is not listed names none.
 const FEATURE_ARROWS: [(&str, &[&str]); 7] = [
@@ -170,6 +172,7 @@ fn program_layers(
         let (name, Some(folder)) = (named.name.as_str(), &named.path) else { continue };
         let folder = manifest.tree.relative(folder.as_std_path());
         let is_below = match program_layer(&folder) {
+            _ if folder == RIG && named.kind != DependencyKind::Development => false,
             Some(other) => other < layer || arrows.is_some_and(|(_, to)| to.contains(&name)),
             None => !folder.starts_with("tests"),
         };

@@ -1,0 +1,47 @@
+//! Incidents and the journal through their routes, on one node.
+
+use std::sync::Arc;
+
+use serde_json::json;
+use weir_cameras::service::NodeVideo;
+use weir_core::clock_and_random::wall;
+use weir_rig::Rig;
+
+use crate::feature::IncidentsFeature;
+use crate::records::RECORDS;
+use crate::state::IncidentsApi;
+
+fn rig() -> Rig {
+    let mut rig = Rig::start(&[RECORDS], "");
+    let core = rig.core.clone();
+    let video = NodeVideo::start(&core.config, &core.sites, &rig.tasks.tracker, &rig.tasks.stop);
+    let video = rig.block_on(video).unwrap();
+    rig.serve::<IncidentsFeature>(Arc::new(IncidentsApi { core, video }));
+    rig
+}
+
+#[test]
+fn an_incident_is_opened_noted_and_closed_unseen_by_other_sites() {
+    let rig = rig();
+    let dispatcher = rig.person("dispatcher");
+    let mut incident = json!({ "title": "管涌", "sites": ["HQ"] });
+    let opened = dispatcher.post("/api/v1/incidents", incident.clone()).unwrap();
+    let path = format!("/api/v1/incidents/{}", opened["id"].as_str().unwrap());
+    dispatcher.post(&format!("{path}/notes"), json!({ "text": "已围井" })).unwrap();
+    let timeline = || dispatcher.get(&path).unwrap()["lines"].to_string();
+    rig.until("the timeline has the note", || timeline().contains("已围井"));
+    assert_eq!(rig.person("r3.officer").get(&path).unwrap_err().status, 404);
+
+    rig.step_clock(std::time::Duration::from_hours(6));
+    incident["until_ms"] = wall().0.into();
+    assert_eq!(dispatcher.put(&path, incident.clone()).unwrap()["until_ms"], incident["until_ms"]);
+}
+
+#[test]
+fn a_journal_is_exported_only_by_those_with_a_role_at_its_site() {
+    let rig = rig();
+    rig.person("hq.officer").post("/api/v1/journal", json!({ "text": "巡堤" })).unwrap();
+    let export = |who| rig.person(who).get("/api/v1/journal/export");
+    assert!(export("hq.officer").unwrap().to_string().contains("巡堤"));
+    assert_eq!(export("r3.officer").unwrap_err().status, 403);
+}

@@ -1,0 +1,74 @@
+//! Gate orders through their routes, on one node.
+
+use std::time::Duration;
+
+use serde_json::{Value, json};
+use weir_rig::{Refused, Rig};
+
+use crate::feature::OrdersFeature;
+use crate::records::RECORDS;
+
+const ORDERS: &str = "/api/v1/gate-orders";
+
+fn rig() -> Rig {
+    let mut rig = Rig::start(&[RECORDS], "");
+    rig.serve::<OrdersFeature>(rig.core.clone());
+    rig
+}
+
+/// Returns the order's path.
+fn draft(rig: &Rig, who: &str, to: &str) -> Result<String, Refused> {
+    let order = rig.person(who).post(ORDERS, json!({ "to": to, "figures": { "outflow": 210 } }))?;
+    Ok(format!("{ORDERS}/{}", order["id"].as_str().unwrap()))
+}
+
+fn take(rig: &Rig, who: &str, order: &str, step: &str) -> Result<Value, Refused> {
+    let request = json!({ "step": step, "revision": 0, "figures": { "outflow": 210 } });
+    rig.person(who).post(&format!("{order}/steps"), request)
+}
+
+#[test]
+fn an_order_goes_from_draft_to_report_and_a_repeated_step_is_taken_once() {
+    let rig = rig();
+    let order = draft(&rig, "dispatcher", "HQ").unwrap();
+    for (who, step, state) in [
+        ("chief", "review", "reviewed"),
+        ("commander", "sign", "issued"),
+        ("hq.officer", "sign_for", "signed_for"),
+        ("hq.officer", "begin", "under_way"),
+        ("hq.officer", "report", "reported"),
+    ] {
+        let taken = take(&rig, who, &order, step).unwrap();
+        assert_eq!(taken["state"], state);
+        assert_eq!(take(&rig, who, &order, step).unwrap()["trail"], taken["trail"]);
+    }
+    let listed = rig.person("dispatcher").get(ORDERS).unwrap();
+    assert!(listed["orders"][0]["number"].as_str().unwrap().ends_with("〕1号"), "{listed}");
+}
+
+#[test]
+fn nobody_takes_a_step_that_is_not_theirs() {
+    let rig = rig();
+    assert_eq!(draft(&rig, "r3.officer", "HQ").unwrap_err().status, 403);
+    let order = draft(&rig, "dispatcher", "R3").unwrap();
+    for (who, step, status, why) in [
+        ("dispatcher", "review", 403, "their own draft"),
+        ("dispatcher", "sign", 403, "table of signers"),
+        ("commander", "sign", 409, "has not been reviewed"),
+        ("r3.officer", "review", 404, "no such order"),
+    ] {
+        let refused = take(&rig, who, &order, step).unwrap_err();
+        assert!(refused.status == status && refused.detail.contains(why), "{step}: {refused:?}");
+    }
+    assert_eq!(rig.person("chief").get(&order).unwrap()["state"], "draft");
+}
+
+#[test]
+fn an_order_without_a_time_is_due_from_its_signature() {
+    let rig = rig();
+    let order = draft(&rig, "dispatcher", "R3").unwrap();
+    let due_ms = |who, step| take(&rig, who, &order, step).unwrap()["execute_at_ms"].as_u64();
+    let drafted_ms = due_ms("chief", "review").unwrap();
+    rig.step_clock(Duration::from_hours(2));
+    assert!(due_ms("commander", "sign").unwrap() >= drafted_ms + 7_200_000);
+}

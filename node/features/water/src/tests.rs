@@ -1,0 +1,84 @@
+//! Readings and their alarms through the routes, on one node.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use serde_json::{Value, json};
+use weir_http::feature::Feature;
+use weir_rig::{Refused, Rig};
+
+use crate::feature::WaterFeature;
+use crate::records::RECORDS;
+use crate::service::Water;
+use crate::state::WaterApi;
+
+const STATION: &str = r#"
+[[station]]
+id = "dam"
+name = "坝前"
+site = "HQ"
+stale_after_s = 7200
+silent_after_s = 10800
+limit = [{ kind = "warning", value = 72.5, alarm = "blue" }]
+"#;
+
+fn rig() -> (Rig, Arc<WaterApi>) {
+    let mut rig = Rig::start(&[RECORDS], STATION);
+    let core = rig.core.clone();
+    let water = rig.block_on(Water::open(rig.disk.clone(), &core.sites, &core.records)).unwrap();
+    let api = Arc::new(WaterApi { core, water });
+    rig.serve::<WaterFeature>(api.clone());
+    (rig, api)
+}
+
+fn enter(rig: &Rig, who: &str, level: f64) -> Result<Value, Refused> {
+    let readings = json!([{ "station": "dam", "element": "level", "value": level }]);
+    rig.person(who).post("/api/v1/readings", json!({ "source": "typed", "readings": readings }))
+}
+
+fn listed(rig: &Rig) -> Value {
+    rig.person("dispatcher").get("/api/v1/stations").unwrap()["stations"][0].take()
+}
+
+#[test]
+fn a_level_over_its_limit_is_shown_and_raises_an_alarm() {
+    let (rig, _) = rig();
+    enter(&rig, "hq.officer", 72.25).unwrap();
+    rig.until("the level is listed", || listed(&rig)["latest"][0]["value"] == 72.25);
+    assert_eq!(listed(&rig)["latest"][0]["by"]["who"], "hq.officer");
+    assert!(!rig.has_alarm("reading"));
+
+    rig.step_clock(Duration::from_hours(1));
+    enter(&rig, "hq.officer", 72.75).unwrap();
+    rig.until("the station is in alarm", || listed(&rig)["alarm"] == "blue");
+    assert!(rig.has_alarm("reading"));
+}
+
+#[test]
+fn another_sites_officer_and_an_impossible_level_are_refused() {
+    let (rig, _) = rig();
+    assert_eq!(enter(&rig, "r3.officer", 72.0).unwrap_err().status, 403);
+    assert_eq!(enter(&rig, "hq.officer", 72_000.0).unwrap_err().status, 400);
+    assert_eq!(rig.person("chief").get("/api/v1/stations/dam").unwrap()["latest"], json!([]));
+}
+
+#[test]
+fn a_quiet_station_goes_stale_and_then_is_an_alarm_until_it_reports() {
+    let (rig, api) = rig();
+    let stale = || {
+        let mut reading = weir_ops::Reading::default();
+        rig.block_on(WaterFeature::metrics(&api, &mut reading));
+        reading.water.stations_stale
+    };
+    enter(&rig, "hq.officer", 70.0).unwrap();
+    rig.until("the reading is fresh", || stale() == 0);
+
+    rig.step_clock(Duration::from_mins(121));
+    assert_eq!(stale(), 1);
+    assert!(!rig.has_alarm("station_silent"));
+
+    rig.step_clock(Duration::from_hours(1));
+    rig.until("silence is an alarm", || rig.has_alarm("station_silent"));
+    enter(&rig, "hq.officer", 70.0).unwrap();
+    rig.until("the alarm clears", || stale() == 0 && !rig.has_alarm("station_silent"));
+}

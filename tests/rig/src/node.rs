@@ -1,0 +1,86 @@
+//! Starts a core by the steps that the program takes, without any feature's services between them.
+
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::{Result, anyhow};
+use axum::http::HeaderMap;
+use serde_json::json;
+use weir_consensus::disk::RocksDisk;
+use weir_consensus::site::{EffectReport, Effects, ResumedCalls};
+use weir_core::config::Config;
+use weir_core::files::site_files::SiteFiles;
+use weir_core::membership::founding;
+use weir_core::records::kind::RecordKind;
+use weir_core::start::base::Base;
+use weir_core::start::cluster::ClusterMember;
+use weir_core::start::inbound::Inbound;
+use weir_core::state::Core;
+use weir_core::tasks::Tasks;
+use weir_dispatch::plan::EffectOrder;
+use weir_http::decision::{applied_here, decide};
+use weir_model::cluster::decision::{Decision, Profile};
+use weir_model::directory::{self, ChangeSet};
+use weir_model::format::NEWEST_LEVEL;
+use weir_model::intent::Mode;
+use weir_model::journal::EffectKey;
+
+const STOP_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The rig has no devices, so the outcome of a plan's effect stays unknown.
+struct NoDevices;
+
+impl Effects for NoDevices {
+    fn begin(&self, _: EffectOrder, _: Duration, _: EffectReport) {}
+
+    fn stop(&self, _: &EffectKey, _: Mode) {}
+
+    fn ask(&self, _: EffectKey, _: Mode, _: Duration, _: EffectReport) {}
+}
+
+pub(crate) async fn start(
+    data: &Path,
+    kinds: &[&'static [RecordKind]],
+    tasks: &Tasks,
+) -> Result<(Arc<Core>, RocksDisk)> {
+    let file = data.join("weir.toml");
+    let keys = "name = 'hq1'\nsite = 'HQ'\nlisten = '127.0.0.1:0'";
+    std::fs::write(&file, format!("{keys}\ndata = {}", json!(data)))?;
+    let config = Config::load(&file)?;
+    founding::prepare_folder(&config, Profile::Lan)?;
+
+    let inbound = Arc::new(Inbound::new(tasks.tracker.clone()));
+    let member = ClusterMember::start(config, inbound, tasks).await?;
+    let base = Base::start(member, None, kinds, tasks).await?;
+    let site = base.start_site(Box::new(NoDevices), ResumedCalls::default(), tasks).await?;
+    base.records.start((&site, &base.sites), &tasks.tracker, &tasks.stop).await;
+    let (disk, files) = (base.member.disk.clone(), SiteFiles::new(data, &base.sites));
+    let core = Arc::new(base.into_core(site, files, tasks)?);
+    founding::found(&core).await?;
+    Ok((core, disk))
+}
+
+/// Unlike `weir apply` it renders no sounds, which takes the program's media worker.
+pub(crate) async fn apply(core: &Core, text: &str) -> Result<()> {
+    let wanted = directory::read(text).map_err(|mistakes| anyhow!("{mistakes:#?}"))?;
+    let known = core.directory();
+    let changes = ChangeSet { changes: known.diff(&wanted) };
+    let decision = Decision::to_edit(NEWEST_LEVEL, known.version, changes, String::new())?;
+    let decided = decide(core, &HeaderMap::new(), decision).await;
+    let (index, _) = decided.map_err(|problem| anyhow!("{problem:?}"))?;
+    applied_here(core, index).await;
+    Ok(())
+}
+
+pub(crate) async fn stop(core: &Core, tasks: &Tasks) {
+    tasks.stop.cancel();
+    tasks.tracker.close();
+    let stopped = async {
+        core.consensus.shutdown().await;
+        core.link.close().await;
+        tokio::join!(tasks.tracker.wait(), core.site.ended())
+    };
+    // What is left ends with the runtime.
+    let _late = tokio::time::timeout(STOP_TIMEOUT, stopped).await;
+}
