@@ -8,14 +8,9 @@ use std::time::Duration;
 
 use anyhow::{Context, Result};
 use bytes::Bytes;
-use http_body_util::{BodyExt, Full};
-use hyper::client::conn::http1::{SendRequest, handshake};
-use hyper::{Method, Request, StatusCode};
-use hyper_util::rt::TokioIo;
-use tokio::io::{AsyncRead, AsyncWrite};
-use tokio::net::{TcpStream, UnixStream};
-use tokio::task::JoinSet;
+use hyper::{Method, StatusCode};
 use tokio::time::timeout;
+use weir_tests::http::{self, HttpClient};
 
 /// For one request; far above any that is answered.
 pub(crate) const PATIENCE: Duration = Duration::from_secs(10);
@@ -35,38 +30,17 @@ pub(crate) struct Question {
 }
 
 /// One HTTP/1.1 connection to either store, kept alive. It never retries.
-pub(crate) struct Connection {
-    sender: SendRequest<Full<Bytes>>,
-    /// Drives the connection; ends with it.
-    _driver: JoinSet<()>,
-}
+pub(crate) struct Connection(HttpClient);
 
 impl Connection {
     pub(crate) async fn open(door: &Door) -> Result<Self> {
         let opened = async {
             match door {
-                Door::Unix(path) => Self::over(UnixStream::connect(path).await?).await,
-                Door::Tcp(address) => {
-                    let stream = TcpStream::connect(address).await?;
-                    stream.set_nodelay(true)?;
-                    Self::over(stream).await
-                }
+                Door::Unix(path) => HttpClient::unix(path).await,
+                Door::Tcp(address) => HttpClient::tcp(*address).await,
             }
         };
-        timeout(PATIENCE, opened).await.context("no connection in time")?
-    }
-
-    async fn over<S>(stream: S) -> Result<Self>
-    where
-        S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
-    {
-        let (sender, connection) = handshake(TokioIo::new(stream)).await?;
-        let mut driver = JoinSet::new();
-        driver.spawn(async move {
-            // Its error reaches whoever waits for an answer.
-            let _ = connection.await;
-        });
-        Ok(Self { sender, _driver: driver })
+        timeout(PATIENCE, opened).await.context("no connection in time")?.map(Self)
     }
 
     /// # Errors
@@ -81,18 +55,10 @@ impl Connection {
 
     /// As [`Self::post`].
     pub(crate) async fn ask(&mut self, question: &Question) -> Result<(StatusCode, Bytes)> {
-        let request = Request::builder()
-            .method(question.method.clone())
-            .uri(question.path.as_str())
-            .header("host", "bench")
-            .header("content-type", "application/json")
-            .body(Full::new(Bytes::from(question.body.clone())))?;
-        let exchange = async {
-            self.sender.ready().await?;
-            let response = self.sender.send_request(request).await?;
-            let status = response.status();
-            Ok((status, response.into_body().collect().await?.to_bytes()))
-        };
-        timeout(PATIENCE, exchange).await.context("no answer in time")?
+        let request = http::request(question.method.clone(), "bench", &question.path);
+        let request = request.body(Bytes::from(question.body.clone()))?;
+        let answer =
+            timeout(PATIENCE, self.0.send(request)).await.context("no answer in time")??;
+        Ok((answer.status(), answer.into_body()))
     }
 }

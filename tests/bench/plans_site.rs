@@ -9,16 +9,12 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context, Result, anyhow, ensure};
 use bytes::Bytes;
-use http_body_util::{BodyExt, Full};
-use hyper::Request;
-use hyper::client::conn::http1::handshake;
-use hyper_util::rt::TokioIo;
+use hyper::Method;
 use serde_json::{Value, json};
-use tokio::net::UnixStream;
-use tokio::task::JoinSet;
 use tokio::time::{Instant, MissedTickBehavior, interval, timeout, timeout_at};
 use weir_tests::api::Api;
 use weir_tests::cluster::Cluster;
+use weir_tests::http::{self, HttpClient};
 use weir_tests::node::{Node, Place};
 use weir_tests::ports::{self, Ports};
 use weir_tests::program::demo_directory;
@@ -94,25 +90,14 @@ fn wall_ms() -> Result<u64> {
 /// Asks for something in the commander's name, on a connection of its own; says
 /// when.
 async fn order(socket: &Path, path: &str, body: &Value) -> Result<(u64, Value)> {
-    let request = Request::post(path)
-        .header("host", "weir")
-        .header("weir-as", COMMANDER)
-        .header("content-type", "application/json")
-        .body(Full::new(Bytes::from(body.to_string())))?;
+    let request = http::local_request(Method::POST, path, Some(COMMANDER));
+    let request = request.body(Bytes::from(body.to_string()))?;
     let exchange = async {
-        let stream = UnixStream::connect(socket).await?;
-        let (mut sender, connection) = handshake(TokioIo::new(stream)).await?;
-        let mut driver = JoinSet::new();
-        driver.spawn(async move {
-            // Its error reaches whoever waits for an answer.
-            let _ = connection.await;
-        });
-        sender.ready().await?;
+        let mut client = HttpClient::unix(socket).await?;
+        client.ready().await?;
         let clicked_ms = wall_ms()?;
-        let response = sender.send_request(request).await?;
-        let status = response.status();
-        let bytes = response.into_body().collect().await?.to_bytes();
-        let said = String::from_utf8_lossy(&bytes);
+        let answer = client.send(request).await?;
+        let (status, said) = (answer.status(), String::from_utf8_lossy(answer.body()));
         ensure!(status.is_success(), "{path}: {status}: {said}");
         Ok((clicked_ms, serde_json::from_str(&said)?))
     };

@@ -2,20 +2,16 @@
 //! connection a question, a deadline for each; it refuses to ask twice by itself.
 
 use std::path::{Path, PathBuf};
-use std::pin::pin;
 use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
 use bytes::Bytes;
-use http_body_util::{BodyExt, Full};
-use hyper::client::conn::http1::handshake;
 use hyper::{Method, Request};
-use hyper_util::rt::TokioIo;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
-use tokio::net::UnixStream;
 use tokio::time::timeout;
+use weir_tests::http::{self, HttpClient};
 
 /// Longer than a click waits before it is told that it is on its way.
 const PATIENCE: Duration = Duration::from_secs(8);
@@ -159,7 +155,7 @@ impl Api {
     /// Has the node watch a camera for a while.
     pub(crate) async fn look_at(&self, camera: &str) -> Result<()> {
         let path = format!("/api/v1/cameras/{camera}/still");
-        let request = Request::get(path).header("host", "weir").body(Full::new(Bytes::new()))?;
+        let request = Request::get(path).header("host", "weir").body(Bytes::new())?;
         // As long as there is no still it says so; it watches all the same.
         timeout(PATIENCE, self.exchange(request)).await.context("no answer")??;
         Ok(())
@@ -218,30 +214,14 @@ impl Api {
         who: Option<&str>,
         body: Bytes,
     ) -> Result<T> {
-        let mut request = Request::builder().method(method).uri(path).header("host", "weir");
-        if let Some(who) = who {
-            request = request.header("weir-as", who);
-        }
-        let request = request.header("content-type", "application/json").body(Full::new(body))?;
+        let request = http::local_request(method, path, who).body(body)?;
         let answer = timeout(PATIENCE, self.exchange(request)).await;
         answer.with_context(|| format!("{path}: no answer within {PATIENCE:?}"))??.read(path)
     }
 
-    async fn exchange(&self, request: Request<Full<Bytes>>) -> Result<Answer> {
-        let stream = UnixStream::connect(&self.socket).await.context("nobody listens")?;
-        let (mut sender, connection) = handshake(TokioIo::new(stream)).await?;
-        let exchange = async {
-            let response = sender.send_request(request).await?;
-            let well = response.status().is_success();
-            let body = response.into_body().collect().await?.to_bytes();
-            Ok(Answer { well, body })
-        };
-        let mut exchange = pin!(exchange);
-        tokio::select! {
-            answer = &mut exchange => answer,
-            // It may have brought the answer with its end.
-            _ended = connection => exchange.await,
-        }
+    async fn exchange(&self, request: Request<Bytes>) -> Result<Answer> {
+        let answer = HttpClient::unix(&self.socket).await?.send(request).await?;
+        Ok(Answer { well: answer.status().is_success(), body: answer.into_body() })
     }
 }
 

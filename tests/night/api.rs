@@ -3,19 +3,15 @@
 //! by itself.
 
 use std::path::{Path, PathBuf};
-use std::pin::pin;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context, Result, ensure};
 use bytes::Bytes;
-use http_body_util::{BodyExt, Full};
-use hyper::client::conn::http1::handshake;
 use hyper::{Method, Request, StatusCode};
-use hyper_util::rt::TokioIo;
 use serde::Deserialize;
 use serde_json::Value;
-use tokio::net::UnixStream;
 use tokio::time::timeout;
+use weir_tests::http::{self, HttpClient};
 
 /// Much longer than a click waits before it is told that it is on its way.
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -69,45 +65,31 @@ impl Door {
         who: Option<&str>,
         body: Bytes,
     ) -> Result<(u64, Value)> {
-        let mut request = Request::builder().method(method).uri(path).header("host", "weir");
-        if let Some(who) = who {
-            request = request.header("weir-as", who);
-        }
-        let request = request.header("content-type", "application/json").body(Full::new(body))?;
+        let request = http::local_request(method, path, who).body(body)?;
         let answer = timeout(PATIENCE, self.exchange(path, request)).await;
         answer.with_context(|| format!("{path}: no answer within {PATIENCE:?}"))?
     }
 
     /// What is not JSON; None: there is none.
     pub(crate) async fn bytes(&self, path: &str) -> Result<Option<Vec<u8>>> {
-        let request = Request::get(path).header("host", "weir").body(Full::new(Bytes::new()))?;
+        let request = Request::get(path).header("host", "weir").body(Bytes::new())?;
         let answer = timeout(PATIENCE, self.raw(request)).await;
         let (_, status, bytes) =
             answer.with_context(|| format!("{path}: no answer within {PATIENCE:?}"))??;
         Ok(status.is_success().then(|| bytes.to_vec()))
     }
 
-    async fn exchange(&self, path: &str, request: Request<Full<Bytes>>) -> Result<(u64, Value)> {
+    async fn exchange(&self, path: &str, request: Request<Bytes>) -> Result<(u64, Value)> {
         let (sent_ms, status, bytes) = self.raw(request).await?;
         let said = String::from_utf8_lossy(&bytes);
         ensure!(status.is_success(), "{path}: {status}: {said}");
         Ok((sent_ms, serde_json::from_str(&said).with_context(|| format!("not JSON: {said}"))?))
     }
 
-    async fn raw(&self, request: Request<Full<Bytes>>) -> Result<(u64, StatusCode, Bytes)> {
-        let stream = UnixStream::connect(&self.0).await.context("nobody listens")?;
-        let (mut sender, connection) = handshake(TokioIo::new(stream)).await?;
-        let exchange = async {
-            let sent_ms = wall_ms()?;
-            let response = sender.send_request(request).await?;
-            let status = response.status();
-            Ok((sent_ms, status, response.into_body().collect().await?.to_bytes()))
-        };
-        let mut exchange = pin!(exchange);
-        tokio::select! {
-            answer = &mut exchange => answer,
-            // It may have brought the answer with its end.
-            _ended = connection => exchange.await,
-        }
+    async fn raw(&self, request: Request<Bytes>) -> Result<(u64, StatusCode, Bytes)> {
+        let mut client = HttpClient::unix(&self.0).await?;
+        let sent_ms = wall_ms()?;
+        let answer = client.send(request).await?;
+        Ok((sent_ms, answer.status(), answer.into_body()))
     }
 }

@@ -6,17 +6,14 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use bytes::Bytes;
-use http_body_util::{BodyExt, Full};
-use hyper::client::conn::http1::{SendRequest, handshake};
+use http_body_util::BodyExt;
 use hyper::{Method, Request, header};
-use hyper_util::rt::TokioIo;
-use rustls::pki_types::ServerName;
 use serde_json::json;
-use tokio::net::TcpStream;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout, timeout_at};
 use tokio_rustls::TlsConnector;
 use tokio_util::sync::CancellationToken;
+use weir_tests::http::{self, HttpClient};
 
 use crate::directory::{PASSWORD, PERSON};
 use crate::pass;
@@ -32,19 +29,11 @@ const SILENCE: Duration = Duration::from_secs(15);
 /// How many sit at each node.
 const SEATS: u64 = 2;
 
-type Sender = SendRequest<Full<Bytes>>;
-
 /// A way to one node's HTTPS.
 #[derive(Clone)]
 pub(crate) struct Glass {
     to: SocketAddr,
     tls: TlsConnector,
-}
-
-/// A connection, with what drives it.
-pub(crate) struct Wire {
-    sender: Sender,
-    _driver: JoinSet<()>,
 }
 
 impl Glass {
@@ -53,19 +42,8 @@ impl Glass {
         Ok(Self { to: door.https, tls })
     }
 
-    pub(crate) async fn connect(&self) -> Result<Wire> {
-        let connect = async {
-            let stream = TcpStream::connect(self.to).await?;
-            let stream = self.tls.connect(ServerName::from(self.to.ip()), stream).await?;
-            anyhow::Ok(handshake(TokioIo::new(stream)).await?)
-        };
-        let (sender, connection) = timeout(PATIENCE, connect).await.context("no connection")??;
-        let mut driver = JoinSet::new();
-        driver.spawn(async move {
-            // Its error reaches whoever waits for an answer.
-            let _ = connection.await;
-        });
-        Ok(Wire { sender, _driver: driver })
+    pub(crate) async fn connect(&self) -> Result<HttpClient> {
+        timeout(PATIENCE, HttpClient::tls(self.to, &self.tls)).await.context("no connection")?
     }
 
     fn request(
@@ -74,36 +52,30 @@ impl Glass {
         path: &str,
         cookie: &str,
         body: String,
-    ) -> Result<Request<Full<Bytes>>> {
-        let request = Request::builder().method(method).uri(path);
-        let request = request.header(header::HOST, self.to.to_string());
-        let request = request.header(header::COOKIE, cookie);
-        let request = request.header(header::CONTENT_TYPE, "application/json");
-        Ok(request.body(Full::new(Bytes::from(body)))?)
+    ) -> Result<Request<Bytes>> {
+        let request = http::request(method, &self.to.to_string(), path);
+        Ok(request.header(header::COOKIE, cookie).body(Bytes::from(body))?)
     }
 
     /// The cookie.
-    pub(crate) async fn sign_in(&self, wire: &mut Wire) -> Result<String> {
+    pub(crate) async fn sign_in(&self, wire: &mut HttpClient) -> Result<String> {
         let body = json!({ "person": PERSON, "password": PASSWORD }).to_string();
         let request = self.request(Method::POST, "/api/v1/session", "", body)?;
-        let answer = timeout(PATIENCE, wire.sender.send_request(request)).await;
+        let answer = timeout(PATIENCE, wire.send(request)).await;
         let answer = answer.context("no answer to a sign-in")??;
         ensure!(answer.status().is_success(), "sign-in: {}", answer.status());
-        let cookie = answer.headers().get(header::SET_COOKIE).context("no cookie")?;
-        let cookie = cookie.to_str()?.split(';').next().context("no cookie")?.to_owned();
-        timeout(PATIENCE, answer.into_body().collect()).await??;
-        Ok(cookie)
+        http::cookie(&answer).context("no cookie")
     }
 
     /// Reads events for so long; how many bytes came.
     pub(crate) async fn read(
         &self,
-        wire: &mut Wire,
+        wire: &mut HttpClient,
         cookie: &str,
         lasting: Duration,
     ) -> Result<u64> {
         let request = self.request(Method::GET, "/api/v1/events", cookie, String::new())?;
-        let answer = timeout(PATIENCE, wire.sender.send_request(request)).await;
+        let answer = timeout(PATIENCE, wire.stream(request)).await;
         let mut answer = answer.context("no answer to a reader")??;
         ensure!(answer.status().is_success(), "events: {}", answer.status());
         let (mut bytes, end) = (0, Instant::now() + lasting);
@@ -129,7 +101,7 @@ impl Glass {
         // A stream takes a connection of its own to its end.
         let mut wire = self.connect().await?;
         let request = self.request(Method::DELETE, "/api/v1/session", &cookie, String::new())?;
-        let answer = timeout(PATIENCE, wire.sender.send_request(request)).await;
+        let answer = timeout(PATIENCE, wire.stream(request)).await;
         let answer = answer.context("no answer to a sign-out")??;
         ensure!(answer.status().is_success(), "sign-out: {}", answer.status());
         Ok(bytes)

@@ -6,16 +6,14 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use bytes::Bytes;
-use http_body_util::{BodyExt, Full};
-use hyper::client::conn::http1::{SendRequest, handshake};
-use hyper::{Method, Request, StatusCode};
-use hyper_util::rt::TokioIo;
+use hyper::{Method, StatusCode};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use tokio::net::UnixStream;
-use tokio::task::JoinSet;
 use tokio::time::timeout;
+
+use crate::http::{self, HttpClient};
 
 /// An RFC 9457 problem.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -128,17 +126,11 @@ pub struct Posted {
     pub revision: u64,
 }
 
-struct Connection {
-    sender: SendRequest<Full<Bytes>>,
-    /// Drives the connection; ends with it.
-    _driver: JoinSet<()>,
-}
-
 /// A client of a node's Unix socket, with a deadline for every request and no retries.
 pub struct Api {
     socket: PathBuf,
     patience: Duration,
-    connection: Option<Connection>,
+    connection: Option<HttpClient>,
 }
 
 impl Api {
@@ -277,37 +269,23 @@ impl Api {
         once: Option<&str>,
         body: Bytes,
     ) -> Result<(StatusCode, Bytes), ApiError> {
-        let mut request = Request::builder().method(method).uri(path).header("host", "weir");
+        let mut request = http::local_request(method, path, None);
         if let Some(once) = once {
             request = request.header("idempotency-key", once);
         }
-        let request = request
-            .header("content-type", "application/json")
-            .body(Full::new(body))
-            .map_err(|error| ApiError::Answer(error.to_string()))?;
-        let sender = self.connected().await?;
-        sender.ready().await?;
-        let response = sender.send_request(request).await?;
-        let status = response.status();
-        Ok((status, response.into_body().collect().await?.to_bytes()))
+        let request = request.body(body).map_err(|error| ApiError::Answer(error.to_string()))?;
+        let answer = self.connected().await?.send(request).await?;
+        Ok((answer.status(), answer.into_body()))
     }
 
-    async fn connected(&mut self) -> Result<&mut SendRequest<Full<Bytes>>, ApiError> {
+    async fn connected(&mut self) -> Result<&mut HttpClient, ApiError> {
         let connection = match self.connection.take() {
-            Some(connection) if !connection.sender.is_closed() => connection,
-            _ => self.connect().await?,
+            Some(connection) if !connection.is_closed() => connection,
+            _ => {
+                let stream = UnixStream::connect(&self.socket).await.map_err(ApiError::NotSent)?;
+                HttpClient::over(stream).await?
+            }
         };
-        Ok(&mut self.connection.insert(connection).sender)
-    }
-
-    async fn connect(&self) -> Result<Connection, ApiError> {
-        let stream = UnixStream::connect(&self.socket).await.map_err(ApiError::NotSent)?;
-        let (sender, connection) = handshake(TokioIo::new(stream)).await?;
-        let mut driver = JoinSet::new();
-        driver.spawn(async move {
-            // Its error reaches whoever waits for an answer.
-            let _ = connection.await;
-        });
-        Ok(Connection { sender, _driver: driver })
+        Ok(self.connection.insert(connection))
     }
 }

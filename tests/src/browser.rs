@@ -3,16 +3,12 @@
 
 use std::net::SocketAddr;
 use std::path::Path;
-use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use bytes::Bytes;
-use http_body_util::{BodyExt, Full};
-use hyper::client::conn::http1::handshake;
 use hyper::{Method, Request, StatusCode, header};
-use hyper_util::rt::TokioIo;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::crypto::{CryptoProvider, ring, verify_tls13_signature};
 use rustls::pki_types::pem::PemObject;
@@ -23,6 +19,8 @@ use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader, Split};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
+
+use crate::http::{self, HttpClient};
 
 const PATIENCE: Duration = Duration::from_secs(30);
 
@@ -122,13 +120,11 @@ impl Browser {
     /// # Errors
     /// When no answer comes.
     pub async fn ask(&self, method: Method, path: &str, body: String) -> Result<Page> {
-        let mut request = Request::builder().method(method).uri(path);
-        request = request.header(header::HOST, self.to.to_string());
+        let mut request = http::request(method, &self.to.to_string(), path);
         if !self.cookie.is_empty() {
             request = request.header(header::COOKIE, &self.cookie);
         }
-        let request = request.header(header::CONTENT_TYPE, "application/json");
-        let request = request.body(Full::new(Bytes::from(body)))?;
+        let request = request.body(Bytes::from(body))?;
         let page = timeout(PATIENCE, self.exchange(request)).await;
         page.with_context(|| format!("{path}: no answer within {PATIENCE:?}"))?
     }
@@ -147,25 +143,13 @@ impl Browser {
         Ok(Events(BufReader::new(stream).split(b'\n')))
     }
 
-    async fn exchange(&self, request: Request<Full<Bytes>>) -> Result<Page> {
-        let stream = TcpStream::connect(self.to).await?;
-        let stream = self.tls.connect(ServerName::from(self.to.ip()), stream).await?;
-        let (mut sender, connection) = handshake(TokioIo::new(stream)).await?;
-        let exchange = async {
-            let response = sender.send_request(request).await?;
-            let status = response.status();
-            let cookie = response.headers().get(header::SET_COOKIE);
-            let cookie = cookie.and_then(|cookie| cookie.to_str().ok()?.split(';').next());
-            let cookie = cookie.map(str::to_owned);
-            let body = response.into_body().collect().await?.to_bytes();
-            Ok(Page { status, cookie, body })
-        };
-        let mut exchange = pin!(exchange);
-        tokio::select! {
-            page = &mut exchange => page,
-            // It may have brought the answer with its end.
-            _ended = connection => exchange.await,
-        }
+    async fn exchange(&self, request: Request<Bytes>) -> Result<Page> {
+        let answer = HttpClient::tls(self.to, &self.tls).await?.send(request).await?;
+        Ok(Page {
+            status: answer.status(),
+            cookie: http::cookie(&answer),
+            body: answer.into_body(),
+        })
     }
 }
 

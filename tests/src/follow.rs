@@ -6,17 +6,14 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
 use bytes::Bytes;
-use http_body_util::{BodyExt, Empty};
+use http_body_util::BodyExt;
 use hyper::body::Incoming;
-use hyper::client::conn::http1::handshake;
 use hyper::{Request, StatusCode};
-use hyper_util::rt::TokioIo;
 use serde_json::Value;
-use tokio::net::UnixStream;
-use tokio::task::JoinSet;
 use tokio::time::timeout;
 
 use crate::api::Problem;
+use crate::http::HttpClient;
 
 /// For an answer to begin.
 const ANSWER: Duration = Duration::from_secs(20);
@@ -32,7 +29,7 @@ pub struct Event {
 pub struct Follower {
     body: Incoming,
     text: String,
-    _driver: JoinSet<()>,
+    _client: HttpClient,
 }
 
 /// How a node takes a request to follow.
@@ -48,24 +45,18 @@ impl Follower {
     /// When the node does not answer.
     pub async fn open(socket: &Path, last: Option<u64>) -> Result<Taken> {
         let opening = async {
-            let stream = UnixStream::connect(socket).await?;
-            let (mut sender, connection) = handshake(TokioIo::new(stream)).await?;
-            let mut driver = JoinSet::new();
-            driver.spawn(async move {
-                // Its error reaches whoever reads.
-                let _ = connection.await;
-            });
+            let mut client = HttpClient::unix(socket).await?;
             let mut request = Request::get("/api/v1/changes").header("host", "weir");
             if let Some(last) = last {
                 request = request.header("last-event-id", last);
             }
-            let answer = sender.send_request(request.body(Empty::<Bytes>::new())?).await?;
+            let answer = client.stream(request.body(Bytes::new())?).await?;
             if answer.status() != StatusCode::OK {
                 let body = answer.into_body().collect().await?.to_bytes();
                 return Ok(Taken::Refused(serde_json::from_slice(&body)?));
             }
             let (body, text) = (answer.into_body(), String::new());
-            Ok(Taken::Follows(Self { body, text, _driver: driver }))
+            Ok(Taken::Follows(Self { body, text, _client: client }))
         };
         timeout(ANSWER, opening).await.context("no answer to a follower")?
     }

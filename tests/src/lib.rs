@@ -15,6 +15,7 @@ pub mod exported;
 pub mod flood;
 pub mod follow;
 pub mod hearing;
+pub mod http;
 pub mod load;
 pub mod netns;
 pub mod node;

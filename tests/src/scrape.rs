@@ -4,9 +4,11 @@ use std::net::SocketAddr;
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::TcpStream;
+use bytes::Bytes;
+use hyper::Request;
 use tokio::time::timeout;
+
+use crate::http::HttpClient;
 
 const PATIENCE: Duration = Duration::from_secs(30);
 
@@ -19,13 +21,11 @@ impl Metrics {
     /// When the node does not answer.
     pub async fn of(at: SocketAddr) -> Result<Self> {
         let exchange = async {
-            let mut stream = TcpStream::connect(at).await?;
-            let request =
-                format!("GET /metrics HTTP/1.1\r\nhost: {at}\r\nconnection: close\r\n\r\n");
-            stream.write_all(request.as_bytes()).await?;
-            let mut text = String::new();
-            stream.read_to_string(&mut text).await?;
-            ensure!(text.starts_with("HTTP/1.1 200"), "{text}");
+            let request = Request::get("/metrics").header("host", at.to_string());
+            let request = request.header("connection", "close").body(Bytes::new())?;
+            let answer = HttpClient::tcp(at).await?.send(request).await?;
+            let text = String::from_utf8(answer.body().to_vec())?;
+            ensure!(answer.status() == 200, "{}: {text}", answer.status());
             Ok(Self(text))
         };
         timeout(PATIENCE, exchange).await.context("no answer to a scrape")?
