@@ -3,7 +3,6 @@
 // which nobody can say whether it arrived. It never repeats a request by itself.
 
 import type { Problem } from '../contract';
-import { prefs } from './prefs.svelte';
 
 /** The node answered, and said no. */
 export class Refused extends Error {
@@ -91,9 +90,7 @@ async function reach<T>(
   try {
     const { signal } = cut;
     const plain = { signal, cache: 'no-store' as const, credentials: 'same-origin' as const };
-    const headers = new Headers(init.headers);
-    headers.set('weir-language', prefs.lang);
-    response = await fetch(path, { ...plain, ...init, headers });
+    response = await fetch(path, { ...plain, ...init });
     if (response.ok) return { response, read: await read(response) };
     refusal = await response.text();
   } catch (error) {
