@@ -18,5 +18,8 @@ pub(crate) fn of(node: &Arc<Node>) -> Vec<ServedRoute> {
     let mut routes = node.routes();
     let own = vec![socket(GET, "/api/v1/doctor", doctor::findings)];
     routes.extend(Route::serve(own, &node.core, node));
+    let web = weir_web::routes::routes();
+    let areas = routes.iter().map(|route| route.token_area);
+    node.admin.tokens.set_areas(areas.chain(web.iter().map(Route::token_area)).flatten().collect());
     routes
 }

@@ -1,6 +1,7 @@
 //! What the NOC sees and `weir doctor` finds, from plain values that the node passes
 //! in. It refuses to know where they come from: no crate of ours is named here.
 
+mod api_tokens;
 mod backup;
 mod condition;
 mod copies;
@@ -15,6 +16,7 @@ mod sample;
 mod talk;
 mod water;
 
+pub use api_tokens::ApiTokenMetrics;
 pub use backup::BackupCondition;
 pub use condition::ConditionReading;
 pub use copies::{CopyCounts, CopyMetrics};

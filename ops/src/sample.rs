@@ -1,6 +1,7 @@
 //! A reading that gives every metric a series. A scrape leaves out metrics that have none, so the
 //! manual's list of metrics and the test of the alerts are made from this one.
 
+use crate::api_tokens::ApiTokenMetrics;
 use crate::backup::BackupCondition;
 use crate::condition::ConditionReading;
 use crate::fax::FaxMetrics;
@@ -60,6 +61,7 @@ pub fn sample_reading() -> Reading {
             ..Default::default()
         },
         queues: QueuesReading { queues: vec![queue], agents: series(), agent_time: series() },
+        declared: ApiTokenMetrics { requests: series(), ..Default::default() }.declared().into(),
         ..Default::default()
     }
 }

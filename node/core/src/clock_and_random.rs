@@ -31,7 +31,11 @@ pub struct NoRandomSource;
 /// # Errors
 /// When the system has no randomness to give.
 pub fn mint() -> Result<[u8; 16], NoRandomSource> {
-    let mut bytes = [0; 16];
+    random_bytes()
+}
+
+pub fn random_bytes<const N: usize>() -> Result<[u8; N], NoRandomSource> {
+    let mut bytes = [0; N];
     getrandom::fill(&mut bytes).map_err(|_| NoRandomSource)?;
     Ok(bytes)
 }

@@ -35,6 +35,7 @@ pub struct Route<S> {
     pub https: Option<(Access<S>, MethodRouter<Arc<S>>)>,
     /// Empty for a route on the socket only.
     pub operation: Operation,
+    is_for_people: bool,
 }
 
 /// A route that has its state, and over HTTPS the check of its right.
@@ -45,6 +46,8 @@ pub struct ServedRoute {
     pub https: Option<MethodRouter>,
     /// Whether it is served over HTTPS without a session.
     pub is_public: bool,
+    /// The area that an API token needs. `None`: the route is closed to tokens.
+    pub token_area: Option<&'static str>,
 }
 
 /// The same handler on the socket and over HTTPS.
@@ -92,7 +95,14 @@ where
 
 impl<S: Send + Sync + 'static> Route<S> {
     fn new(method: Method, path: &'static str, socket: Option<MethodRouter<Arc<S>>>) -> Self {
-        Self { method, path, socket, https: None, operation: Operation::default() }
+        Self {
+            method,
+            path,
+            socket,
+            https: None,
+            operation: Operation::default(),
+            is_for_people: false,
+        }
     }
 
     fn over_https(
@@ -103,7 +113,22 @@ impl<S: Send + Sync + 'static> Route<S> {
     ) -> Self {
         self.https = Some((access, handler));
         self.operation.reads = reads;
+        self.is_for_people = reads.iter().any(|part| matches!(part, RequestPart::Session));
         self
+    }
+
+    /// Closes the route to API tokens. A route that sets or hands out credentials needs this, as
+    /// they would outlive the token. One whose handler takes a session is closed anyway.
+    pub fn people_only(self) -> Self {
+        Self { is_for_people: true, ..self }
+    }
+
+    /// The area that an API token needs. `None`: the route takes no tokens.
+    pub fn token_area(&self) -> Option<&'static str> {
+        if self.is_for_people || matches!(self.https, None | Some((Access::Public, _))) {
+            return None;
+        }
+        self.path.strip_prefix("/api/v1/")?.split('/').next()
     }
 
     /// Takes a longer body on the socket than other paths do.
@@ -117,6 +142,7 @@ impl<S: Send + Sync + 'static> Route<S> {
         let serve = |route: Self| ServedRoute {
             method: route.method,
             path: route.path,
+            token_area: route.token_area(),
             is_public: matches!(route.https, Some((Access::Public, _))),
             socket: route.socket.map(|handler| handler.with_state(state.clone())),
             https: route.https.map(|(access, handler)| {

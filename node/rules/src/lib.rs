@@ -1,6 +1,7 @@
 //! The rules of gate orders, shifts, messages and other records that people work on. They are pure:
 //! nothing here reads a clock, rolls dice or opens a socket.
 
+pub mod api_token;
 pub mod drill;
 pub mod emergency_mode;
 pub mod fax;

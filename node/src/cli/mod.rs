@@ -10,6 +10,7 @@ mod setup;
 mod tests;
 
 use clap::{CommandFactory, Parser, Subcommand};
+use weir_admin::cli::api_token::{self, ApiTokenCommand};
 use weir_admin::cli::cluster::{self, BoardCommand, LinkCommand, TokenCommand};
 use weir_admin::cli::directory_args::{ApplyArgs, DirectoryCommand, PhoneBookCommand};
 use weir_admin::cli::member::{self, MemberCommand};
@@ -132,6 +133,9 @@ commands! {
     /// Passwords of people who sign in / 人员密码
     #[command(subcommand)]
     Person(args: PersonCommand) => ask(person::run(args)),
+    /// Tokens with which programs use the API / 程序使用的 API 令牌
+    #[command(subcommand)]
+    ApiToken(args: ApiTokenCommand) => ask(api_token::run(args)),
     /// The duty board / 值班白板
     #[command(subcommand)]
     Board(args: BoardCommand) => ask(cluster::board(args)),

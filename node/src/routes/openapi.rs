@@ -34,6 +34,9 @@ impl RouteVisitor for Description {
             let is_public = matches!(access, Access::Public);
             self.paths[route.path][route.method.0] =
                 self.operation(route.path, &route.operation, is_public);
+            if !is_public && route.token_area().is_none() {
+                self.paths[route.path][route.method.0]["security"] = json!([{ "session": [] }]);
+            }
         }
     }
 }
@@ -47,7 +50,7 @@ impl Description {
         let mut parameters = Vec::new();
         for part in operation.reads {
             match *part {
-                RequestPart::Nothing => {}
+                RequestPart::Nothing | RequestPart::Session => {}
                 RequestPart::Path(make) => {
                     parameters.extend(path_parameters(path, &self.schemas.request(make)));
                 }
@@ -97,13 +100,14 @@ impl Description {
             "content": { "application/problem+json": { "schema": schema } },
         });
         let session = json!({ "type": "apiKey", "in": "cookie", "name": "weir-session" });
+        let token = json!({ "type": "http", "scheme": "bearer" });
         let mut document = json!({
             "openapi": "3.1.0",
             "info": { "title": "Weir 堰", "version": "1", "description": ABOUT },
-            "security": [{ "session": [] }],
+            "security": [{ "session": [] }, { "token": [] }],
             "paths": self.paths,
             "components": {
-                "securitySchemes": { "session": session },
+                "securitySchemes": { "session": session, "token": token },
                 "responses": { "Problem": problem },
             },
         });

@@ -1,4 +1,4 @@
-//! Programs that follow what is decided, on behalf of whoever signed them in.
+//! Programs that follow what is decided, on behalf of whoever signed them in or by a token.
 
 use std::sync::Arc;
 
@@ -14,10 +14,14 @@ use crate::state::Web;
 
 pub(crate) async fn follow(
     State(web): State<Arc<Web>>,
-    Extension(session): Extension<Session>,
+    session: Option<Extension<Session>>,
     Query(from): Query<Since>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
+    let Some(Extension(session)) = session else {
+        // The guard that took the API token ends the stream with it.
+        return changes::follow(State(web.admin.clone()), Query(from), headers).await;
+    };
     let ended = web.sessions.listen(&session).ok_or_else(Problem::not_signed_in)?;
     let admin = web.admin.clone();
     let still = move || {

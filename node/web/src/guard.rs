@@ -5,12 +5,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::Router;
 use axum::body::{Body, HttpBody};
 use axum::extract::{DefaultBodyLimit, Request, State};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, header};
 use axum::middleware::{Next, from_fn};
 use axum::response::{IntoResponse, Response};
+use axum::routing::MethodRouter;
 use futures_util::StreamExt;
 use http_body_util::{BodyExt, LengthLimitError, Limited};
 use tokio::time::timeout;
@@ -19,9 +19,9 @@ use weir_http::input::IMPORT_MAX_BYTES;
 use weir_http::problem::Problem;
 
 use crate::connection_slots::ConnectionSlot;
-use crate::problems;
 use crate::server::Source;
 use crate::state::Web;
+use crate::{bearer, problems};
 
 /// How long a body may take to arrive.
 const BODY_TIMEOUT: Duration = Duration::from_secs(20);
@@ -63,12 +63,16 @@ pub(crate) async fn same_origin(request: Request, next: Next) -> Response {
     }
 }
 
-/// Lets through who is signed in and holds a role, and writes down for whom.
+/// Lets through who is signed in and holds a role, and writes down for whom. A request with an
+/// API token is judged by the token alone, against the area of its route.
 pub(crate) async fn signed_in(
-    State(web): State<Arc<Web>>,
+    State((web, token_area)): State<(Arc<Web>, Option<&'static str>)>,
     mut request: Request,
     next: Next,
 ) -> Response {
+    if let Some(secret) = bearer::take_secret(request.headers_mut()) {
+        return bearer::serve(&web, secret, token_area, request, next).await;
+    }
     let state = web.core.consensus.view().borrow().state.clone();
     let Some(session) = web.session(request.headers()).await else {
         return Problem::not_signed_in().into_response();
@@ -94,9 +98,9 @@ pub(crate) async fn signed_in(
 }
 
 /// Lets no handler wait for a slow body, nor see one that is too long.
-pub(crate) fn whole_bodies<S: Clone + Send + Sync + 'static>(routes: Router<S>) -> Router<S> {
+pub(crate) fn whole_bodies(handler: MethodRouter) -> MethodRouter {
     // The framework has a limit of its own, which is lower.
-    routes.route_layer(from_fn(whole_body)).route_layer(DefaultBodyLimit::disable())
+    handler.route_layer(from_fn(whole_body)).route_layer(DefaultBodyLimit::disable())
 }
 
 async fn whole_body(request: Request, next: Next) -> Response {
@@ -158,8 +162,8 @@ pub(crate) async fn headers(mut response: Response) -> Response {
 
 #[cfg(test)]
 mod tests {
-    use axum::Json;
     use axum::routing::post;
+    use axum::{Json, Router};
     use hyper::service::Service;
     use hyper_util::service::TowerToHyperService;
 
@@ -188,8 +192,8 @@ mod tests {
     #[tokio::test]
     async fn an_edit_of_the_directory_may_be_as_long_as_on_the_socket_and_no_longer() {
         let edit = post(async |Json(edit): Json<String>| edit.len().to_string());
-        let routes = Router::new().route("/api/v1/directory", edit);
-        let app = TowerToHyperService::new(whole_bodies(routes));
+        let routes = Router::new().route("/api/v1/directory", whole_bodies(edit));
+        let app = TowerToHyperService::new(routes);
         let answer = async |bytes: usize| {
             let json = Json("x".repeat(bytes)).into_response();
             let (head, body) = json.into_parts();

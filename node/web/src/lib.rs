@@ -2,6 +2,7 @@
 
 mod acts;
 mod assets;
+mod bearer;
 mod camera_viewers;
 mod change_stream;
 mod connection_slots;

@@ -4,19 +4,20 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use axum::Json;
 use axum::extract::{Query, State};
-use axum::{Extension, Json};
+use axum::http::HeaderMap;
 use tokio::sync::Semaphore;
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 use weir_core::records::runs::StoredRunsQuery;
+use weir_http::decision::author;
 use weir_http::problem::Problem;
 use weir_model::id::RecordId;
 use weir_model::intent::Mode;
 use weir_model::text;
 
 use crate::mirrored::Seen;
-use crate::session::Session;
 use crate::state::Web;
 use crate::view::board::SiteBoard;
 use crate::view::calls::Calls;
@@ -76,19 +77,19 @@ pub(crate) async fn conferences(State(web): ReadState) -> Json<Vec<ConferenceLin
 
 pub(crate) async fn plans(
     State(web): ReadState,
-    Extension(session): Extension<Session>,
+    headers: HeaderMap,
 ) -> Result<Json<Vec<PlanLine>>, Problem> {
-    in_turn(move || plans::plans(&web.directory(), &session.person, &web.wired)).await
+    let person = author(&web.core, &headers)?.person.ok_or_else(Problem::not_signed_in)?;
+    in_turn(move || plans::plans(&web.directory(), &person, &web.wired)).await
 }
 
 pub(crate) async fn audio(
     State(web): ReadState,
-    Extension(session): Extension<Session>,
+    headers: HeaderMap,
 ) -> Result<Json<Vec<AudioLine>>, Problem> {
-    in_turn(move || {
-        plans::audio(&web.directory(), &session.person, &web.core.config.site, &web.wired)
-    })
-    .await
+    let person = author(&web.core, &headers)?.person.ok_or_else(Problem::not_signed_in)?;
+    in_turn(move || plans::audio(&web.directory(), &person, &web.core.config.site, &web.wired))
+        .await
 }
 
 async fn in_turn<T: Send + 'static>(

@@ -17,18 +17,15 @@ use crate::{assets, guard};
 /// The API over HTTPS, and the console.
 pub(crate) fn over_https(web: &Arc<Web>, mut all: Vec<ServedRoute>) -> Router {
     all.extend(Route::serve(routes(), &web.core, web));
-    let (mut inside, mut outside) = (Router::new(), Router::new());
+    let mut router = Router::new();
     for route in all {
         let Some(handler) = route.https else { continue };
-        match route.is_public {
-            true => outside = outside.route(route.path, handler),
-            false => inside = inside.route(route.path, handler),
-        }
+        let handler = guard::whole_bodies(handler);
+        let signed_in = from_fn_with_state((web.clone(), route.token_area), guard::signed_in);
+        let handler = if route.is_public { handler } else { handler.route_layer(signed_in) };
+        router = router.route(route.path, handler);
     }
-    let signed_in = from_fn_with_state(web.clone(), guard::signed_in);
-    guard::whole_bodies(inside)
-        .route_layer(signed_in)
-        .merge(guard::whole_bodies(outside))
+    router
         .fallback(fallback)
         .layer(from_fn(guard::same_origin))
         .layer(from_fn(everywhere))

@@ -1,6 +1,6 @@
-//! Who was refused what, and who took personal data away: person, address and route, a line of JSON
-//! each, in `access.log` of the data folder. It keeps the newest few thousand, and never lets a
-//! request wait for the disk.
+//! Who was refused what, who took personal data away, and what API tokens wrote: person, address
+//! and route, a line of JSON each, in `access.log` of the data folder. It keeps the newest few
+//! thousand, and never lets a request wait for the disk.
 
 use std::collections::HashMap;
 use std::fs::{self, OpenOptions};
@@ -17,6 +17,7 @@ use tokio::sync::mpsc;
 use tokio::task::spawn_blocking;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
+use weir_model::id::ApiTokenName;
 
 use crate::clock_and_random;
 
@@ -26,22 +27,44 @@ const FILE_BYTES: u64 = 4 << 20;
 const WAITING_MAX: usize = 256;
 /// As much of a path as says what was wanted.
 const PATH_CHARS_MAX: usize = 200;
-/// A program that reads the same again and again is worth a line this often.
+/// A program that asks the same again and again is worth a line this often.
 const REPEATED_ENTRY_INTERVAL_MS: u64 = 10 * 60_000;
 const READERS_MAX: usize = 1_024;
 
 /// What somebody did, or was kept from.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize)]
 pub struct Entry {
-    /// `refused` or `read`.
+    /// `refused`, `read` or `wrote`.
     what: &'static str,
     /// `None`: nobody was named.
     person: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    token: Option<ApiTokenName>,
     /// An address, or `weir.sock`.
     from: String,
     method: String,
     path: String,
     status: u16,
+}
+
+impl Entry {
+    /// The entry for a request, should it be refused with `status`.
+    pub fn refusal(from: String, request: &Request, status: StatusCode) -> Self {
+        let route = (request.method(), request.uri().path());
+        let token = request.extensions().get::<ApiTokenName>().cloned();
+        Self { token, ..Self::new(person(request.headers()), from, route, status) }
+    }
+
+    fn new(
+        person: Option<String>,
+        from: String,
+        (method, path): (&Method, &str),
+        status: StatusCode,
+    ) -> Self {
+        let path = path.chars().take(PATH_CHARS_MAX).collect();
+        let (method, status) = (method.to_string(), status.as_u16());
+        Self { what: "refused", person, token: None, from, method, path, status }
+    }
 }
 
 #[derive(Serialize)]
@@ -73,16 +96,19 @@ impl AccessLog {
         Self(log)
     }
 
-    /// Lets a request pass, and notes it if it was refused or took personal data.
+    /// Lets a request pass, and notes it if it was refused, took personal data or wrote by token.
     pub async fn around(&self, from: String, request: Request, next: Next) -> Response {
-        let (person, method) = (person(request.headers()), request.method().clone());
-        let path = request.uri().path().to_owned();
+        let entry = Entry::refusal(from, &request, StatusCode::FORBIDDEN);
+        let reads = takes_away(request.method(), request.uri().path());
+        let writes = entry.token.is_some() && !request.method().is_safe();
         let response = next.run(request).await;
         let status = response.status();
         if status == StatusCode::FORBIDDEN {
-            self.refused(person, from, (&method, &path), status);
-        } else if status.is_success() && takes_away(&method, &path) {
-            self.write("read", person, from, (&method, &path), status);
+            self.write(entry);
+        } else if reads && status.is_success() {
+            self.write(Entry { what: "read", status: status.as_u16(), ..entry });
+        } else if writes && !status.is_client_error() {
+            self.write(Entry { what: "wrote", status: status.as_u16(), ..entry });
         }
         response
     }
@@ -94,20 +120,10 @@ impl AccessLog {
         route: (&Method, &str),
         status: StatusCode,
     ) {
-        self.write("refused", person, from, route, status);
+        self.write(Entry::new(person, from, route, status));
     }
 
-    fn write(
-        &self,
-        what: &'static str,
-        person: Option<String>,
-        from: String,
-        (method, path): (&Method, &str),
-        status: StatusCode,
-    ) {
-        let path = path.chars().take(PATH_CHARS_MAX).collect();
-        let (method, status) = (method.to_string(), status.as_u16());
-        let entry = Entry { what, person, from, method, path, status };
+    pub fn write(&self, entry: Entry) {
         if let Err(error) = self.0.try_send(entry) {
             tracing::warn!(
                 %error,
@@ -122,7 +138,7 @@ async fn keep(path: PathBuf, mut coming: mpsc::Receiver<Entry>, stop: Cancellati
     let (mut reads, mut fails) = (HashMap::<Entry, u64>::new(), false);
     while let Some(Some(entry)) = stop.run_until_cancelled(coming.recv()).await {
         let at_ms = clock_and_random::wall().0;
-        if entry.what == "read" {
+        if entry.what == "read" || entry.token.is_some() {
             reads.retain(|_, last| at_ms.saturating_sub(*last) < REPEATED_ENTRY_INTERVAL_MS);
             if reads.contains_key(&entry) {
                 continue;

@@ -16,6 +16,7 @@ use weir_http::route::Route;
 use weir_ops::Reading;
 use weir_ops::doctor::Snapshot;
 
+use crate::api_tokens;
 use crate::certificate::expiry;
 use crate::membership::address_updates::announce_addresses;
 use crate::membership::renewal::{self, Certificates};
@@ -66,10 +67,12 @@ impl Feature for AdminFeature {
         let core = api.core.clone();
         let read = spawn_blocking(move || certificates(&core));
         reading.condition.certificates = read.await.unwrap_or_default();
+        reading.declared.extend(api_tokens::metrics(api).declared());
     }
 
     async fn findings(api: &AdminApi, seen: &mut Snapshot) {
         crate::findings::observe(api, seen);
+        seen.declared.extend(api_tokens::findings(api));
     }
 }
 

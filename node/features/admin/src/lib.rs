@@ -1,6 +1,7 @@
 //! Members of the cluster, the directory, certificates and upgrades.
 
 pub mod api;
+pub mod api_tokens;
 pub mod certificate;
 pub mod cli;
 mod endpoints;

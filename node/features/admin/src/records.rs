@@ -12,7 +12,7 @@ use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::{Hash, RecordId, SiteId, WallMs};
 use weir_model::record::{RecordEntry, RecordState};
 
-pub const RECORDS: &[RecordKind] = &[&KIT];
+pub const RECORDS: &[RecordKind] = &[&KIT, &crate::api_tokens::API_TOKEN];
 
 const KIT: Declaration<KitRecord> = Declaration {
     lists_open: false,

@@ -6,8 +6,8 @@ use weir_http::rights::{Access, administer, configure, needs};
 use weir_http::route::{DELETE, GET, POST, PUT, Route, both, socket};
 
 use crate::api::{
-    board, changes, cluster, directory, directory_history, drafts, drain, kits, members, people,
-    phone_book, rehearsal, rights, secrets, upgrade,
+    api_tokens, board, changes, cluster, directory, directory_history, drafts, drain, kits,
+    members, people, phone_book, rehearsal, rights, secrets, upgrade,
 };
 use crate::state::AdminApi;
 
@@ -17,6 +17,7 @@ pub fn routes() -> Vec<Route<AdminApi>> {
         directory_routes(),
         board_routes(),
         draft_routes(),
+        api_token_routes(),
         phone_book_and_kit_routes(),
     ];
     groups.into_iter().flatten().collect()
@@ -70,14 +71,16 @@ fn board_routes() -> Vec<Route<AdminApi>> {
         // Over HTTPS the stream ends with the session.
         socket(GET, "/api/v1/changes", changes::follow),
         both(POST, "/api/v1/secrets", needs(configure), secrets::make)
-            .summary("生成设备密码", "make passwords of devices, shown once"),
+            .summary("生成设备密码", "make passwords of devices, shown once")
+            .people_only(),
         both(
             POST,
             "/api/v1/people/{person}/password",
             needs(rights::set_passwords),
             people::set_password,
         )
-        .summary("设定密码", "set a person's password"),
+        .summary("设定密码", "set a person's password")
+        .people_only(),
     ]
 }
 
@@ -129,11 +132,29 @@ fn phone_book_and_kit_routes() -> Vec<Route<AdminApi>> {
         both(GET, "/api/v1/kits", Access::SignedIn, kits::list).summary("应急箱", "emergency kits"),
         both(POST, "/api/v1/kits/{site}/token", needs(configure), kits::issue)
             .summary("发放应急箱", "issue a kit: its token and what its instruction sheet says")
-            .idempotent(),
+            .idempotent()
+            .people_only(),
         both(DELETE, "/api/v1/kits/{site}", needs(configure), kits::revoke).summary(
             "吊销应急箱",
             "revoke a kit: its node is removed from the cluster and an unused token stops \
              working",
         ),
+    ]
+}
+
+/// A token acts for its person as a password does, so the same people may issue it.
+fn api_token_routes() -> Vec<Route<AdminApi>> {
+    vec![
+        both(GET, "/api/v1/api-tokens", needs(administer), api_tokens::list)
+            .summary("API 令牌", "API tokens, without their secrets")
+            .people_only(),
+        both(POST, "/api/v1/api-tokens", needs(rights::set_passwords), api_tokens::issue)
+            .summary("签发 API 令牌", "issue an API token; its secret is shown once")
+            .status(409, "the name is taken, or the upgrade is not finished")
+            .people_only(),
+        both(DELETE, "/api/v1/api-tokens/{name}", needs(rights::set_passwords), api_tokens::revoke)
+            .summary("吊销 API 令牌", "revoke an API token at every node")
+            .status(409, "there is no such token")
+            .people_only(),
     ]
 }

@@ -8,6 +8,7 @@ use weir_core::state::Core;
 use weir_exchange::state::ExchangeApi;
 use weir_transport::ShaperControl;
 
+use crate::api_tokens::TokenService;
 use crate::rehearsal::Rehearsals;
 
 /// Clients that may follow at a time. Each holds at most half a MiB.
@@ -22,6 +23,7 @@ pub struct AdminApi {
     pub shaper: Option<ShaperControl>,
     /// Places for clients that follow what is decided.
     pub followers: Arc<Semaphore>,
+    pub tokens: TokenService,
 }
 
 weir_core::extends!(AdminApi, core: Core);
@@ -41,6 +43,7 @@ impl AdminApi {
             rehearsals: Arc::new(rehearsals),
             shaper,
             followers: Arc::new(Semaphore::new(FOLLOWERS_MAX)),
+            tokens: TokenService::default(),
         }
     }
 }

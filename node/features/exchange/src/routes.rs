@@ -26,7 +26,8 @@ fn call_routes() -> Vec<Route<ExchangeApi>> {
         both(POST, "/api/v1/broadcasts/live", Access::SignedIn, broadcasts::prepare_live)
             .summary("选定喊话的广播区", "choose zones of any sites to speak to live"),
         both(PUT, "/api/v1/speakers/{number}/pin", needs(configure), broadcasts::set_pin)
-            .summary("扬声器 PIN", "the PIN of a dialled loudspeaker of this site"),
+            .summary("扬声器 PIN", "the PIN of a dialled loudspeaker of this site")
+            .people_only(),
         // The released forms differ; the paths below `/api/v1/node` answer alike.
         socket(GET, "/api/v1/calls", calls::list),
         both(GET, "/api/v1/node/calls", Access::SignedIn, calls::list)
@@ -69,7 +70,8 @@ fn telephone_routes() -> Vec<Route<ExchangeApi>> {
         both(GET, "/api/v1/trunks", Access::SignedIn, trunks::list)
             .summary("外线", "lines to other networks, and how those of this node stand"),
         both(PUT, "/api/v1/trunks/{number}/password", needs(configure), trunks::set_password)
-            .summary("外线账号密码", "the password of a line of this site"),
+            .summary("外线账号密码", "the password of a line of this site")
+            .people_only(),
         both(PUT, "/api/v1/trunks/{number}/back", needs(configure), trunks::set_back).summary(
             "切回旧交换机",
             "call all numbers of the exchange behind this line there again, or wherever \

@@ -17,6 +17,8 @@ pub type MakeSchema = fn(&mut SchemaGenerator) -> Schema;
 #[derive(Clone, Copy)]
 pub enum RequestPart {
     Nothing,
+    /// What the server attaches for a person who is signed in. An API token brings none.
+    Session,
     /// One value, or a tuple in the order of the path.
     Path(MakeSchema),
     Query(MakeSchema),
@@ -57,8 +59,12 @@ pub trait Argument {
 }
 
 impl<S> Argument for State<S> {}
-impl<T> Argument for Extension<T> {}
+impl<T> Argument for Option<Extension<T>> {}
 impl Argument for HeaderMap {}
+
+impl<T> Argument for Extension<T> {
+    const READS: RequestPart = RequestPart::Session;
+}
 
 impl<T: JsonSchema> Argument for Path<T> {
     const READS: RequestPart = RequestPart::Path(T::json_schema);

@@ -115,8 +115,8 @@ impl Drop for FollowPermit {
     }
 }
 
-/// On the node's own socket.
-pub(crate) async fn follow(
+/// Follows without a session: on the node's own socket, or with an API token.
+pub async fn follow(
     State(api): Shared,
     from: Query<Since>,
     headers: HeaderMap,

@@ -1,5 +1,6 @@
 //! The handlers of this feature's routes, and the shapes of their requests and answers.
 
+pub(crate) mod api_tokens;
 pub(crate) mod board;
 pub mod changes;
 pub(crate) mod cluster;

@@ -1,5 +1,6 @@
 //! This feature's commands: their arguments, and what each does.
 
+pub mod api_token;
 pub mod apply;
 pub mod cluster;
 pub mod directory;
