@@ -4,7 +4,7 @@
 SHELL := bash
 .SHELLFLAGS := -eu -o pipefail -c
 .DEFAULT_GOAL := help
-.PHONY: help setup check test demo package console fuzz simulate audit
+.PHONY: accept help setup check test demo package console fuzz simulate audit
 
 help:
 	@printf '%s\n' \
@@ -19,6 +19,7 @@ help:
 	    'make simulate    模拟              SEEDS=N (2000) of the cluster and of the sites, on every core' \
 	    'make audit       依赖审计          advisories, licences, bans; needs the network' \
 	    'make bench-NAME  性能              consensus, plans, voice, video, readings' \
+	    'make accept      全部验收          every story for its results; resumes, and prints a table' \
 	    'make accept-NAME 验收              plays a story against real processes'
 
 setup:
@@ -54,6 +55,9 @@ console:
 
 bench-%:
 	@bash ops/scripts/bench.sh '$*'
+
+accept:
+	@bash ops/scripts/accept-all.sh
 
 accept-%:
 	@bash ops/scripts/accept.sh '$*'

@@ -148,11 +148,7 @@ if [[ $1 == radio ]]; then
         -E 'package(weir-tests) and test(/^between::radio::/)'
 fi
 if [[ $1 == office ]]; then
-    # Debian starts what it installs. One that somebody else installed is left alone.
-    if [[ ${WEIR_PACKAGES:-} != there ]] && ! installed kamailio; then
-        bash ops/scripts/packages.sh office
-        [[ ! -d /run/systemd/system ]] || systemctl disable --now kamailio || true
-    fi
+    bash ops/scripts/kamailio.sh
     readarray -t names < <(grep -o '`[a-z0-9_]*::[a-z0-9_:]*`' tests/office.md | tr -d '`' | sort -u)
     filter=$(printf 'test(=%s) or ' "${names[@]}")
     run=(--workspace --locked --cargo-profile weir --ignore-default-filter -E "${filter% or }")

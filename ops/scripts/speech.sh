@@ -5,6 +5,7 @@
 # says a number that was not understood; everything else is only reported.
 #
 #   SPEECH_VOICES=natural   or standard: only this one
+#   SPEECH_SENTENCES=8      only the first so many
 #
 # The voice is installed as users install it. It and the recogniser go into a folder of the cache.
 set -euo pipefail
@@ -49,6 +50,10 @@ fi
 
 spoken=$(mktemp -d)
 trap 'rm -rf "$spoken"' EXIT
+if [[ -n ${SPEECH_SENTENCES:-} ]]; then
+    grep -m "$SPEECH_SENTENCES" '^[^#]' "$sentences" >"$spoken/sentences.txt"
+    sentences=$spoken/sentences.txt
+fi
 
 # Each time anew, so that the program that is judged is the one of this checkout.
 install_voice() {
