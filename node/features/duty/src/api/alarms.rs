@@ -26,6 +26,7 @@ use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::{Directory, Level};
 use weir_model::id::{CameraId, PlanId, RecordId, StationId};
 use weir_model::text;
+use weir_water::api::stations::AlarmColour;
 
 use crate::alarms::inputs::INPUT;
 use crate::service::lost_sites::{CUT_OFF, SITE_LOST};
@@ -55,10 +56,12 @@ pub struct AlarmAnswer {
 #[derive(Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 pub struct AlarmDetails {
+    #[schemars(with = "Option<AlarmColour>")]
     pub level: Option<Level>,
     /// A person has to find out whether it is true (待核实).
     pub(crate) unverified: bool,
     /// For an alarm without a colour, that of the limit which may have been passed.
+    #[schemars(with = "Option<AlarmColour>")]
     pub(crate) at_stake: Option<Level>,
     pub station: Option<StationId>,
     /// The gate order that it is about.

@@ -3,4 +3,4 @@
 pub mod reading_imports;
 pub(crate) mod readings;
 pub(crate) mod series;
-pub(crate) mod stations;
+pub mod stations;

@@ -24,6 +24,7 @@ use weir_model::directory::{
 use weir_model::format::THIRD_LEVEL;
 use weir_model::id::{CameraId, PersonId, PlanId, SiteId, StationId, WallMs};
 use weir_model::text;
+use weir_model::vocabulary;
 
 use crate::service::entering::JudgedUnstored;
 use crate::service::monitor::StationStatus;
@@ -60,6 +61,8 @@ pub(crate) struct StationAnswer {
     pub(crate) id: StationId,
     pub(crate) name: String,
     name_en: Option<String>,
+    // The directory refuses a station without a site.
+    #[schemars(with = "SiteId")]
     pub(crate) site: Option<SiteId>,
     kind: StationKind,
     datum: String,
@@ -67,10 +70,13 @@ pub(crate) struct StationAnswer {
     pub(crate) stale_after_s: u32,
     pub(crate) latest: Vec<ReadingAnswer>,
     pub(crate) suspect: Vec<ReadingAnswer>,
+    #[schemars(with = "Option<AlarmColour>")]
     pub(crate) alarm: Option<Level>,
     pub(crate) rise_m_per_h: Option<f64>,
     may_write: bool,
 }
+
+vocabulary!(pub AlarmColour: "blue" "yellow" "orange" "red");
 
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct StationsAnswer {
@@ -88,6 +94,7 @@ pub(crate) struct LimitAnswer {
     pub(crate) period_min: u32,
     pub(crate) value: f64,
     below: bool,
+    #[schemars(with = "Option<AlarmColour>")]
     alarm: Option<Level>,
     plan: Option<PlanId>,
     pub(crate) current: Option<f64>,
