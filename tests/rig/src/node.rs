@@ -54,7 +54,7 @@ pub(crate) async fn start(
     let member = ClusterMember::start(config, inbound, tasks).await?;
     let base = Base::start(member, None, kinds, tasks).await?;
     let site = base.start_site(Box::new(NoDevices), ResumedCalls::default(), tasks).await?;
-    base.records.start((&site, &base.sites), &tasks.tracker, &tasks.stop).await;
+    base.records.start(&site, &base.sites, &tasks.tracker, &tasks.stop).await;
     let (disk, files) = (base.member.disk.clone(), SiteFiles::new(data, &base.sites));
     let core = Arc::new(base.into_core(site, files, tasks)?);
     founding::found(&core).await?;

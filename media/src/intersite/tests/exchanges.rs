@@ -71,9 +71,8 @@ async fn house(
     range: std::ops::RangeInclusive<u16>,
     tasks: &TaskTracker,
     stop: &CancellationToken,
-    settings: HouseSettings,
+    HouseSettings { far, silence_max }: HouseSettings,
 ) -> House {
-    let HouseSettings { far, silence_max } = settings;
     let account = |number: &&str| {
         let (md5, sha256) = ha1(number, "weir", &format!("secret-{number}"));
         ((*number).to_owned(), Account { md5, sha256 })

@@ -45,7 +45,7 @@ pub fn identify(
 pub fn prepare_folder(config: &Config, profile: Profile) -> anyhow::Result<SavedMembership> {
     let folder = DataFolder::new(&config.data);
     let (cluster, node) = (ClusterId(clock_and_random::mint()?), NodeId(1));
-    let (ca, identity) = identify(config, (cluster, node), Identity::create_key()?)?;
+    let (ca, identity) = identify(config, cluster, node, Identity::create_key()?)?;
     ca.save(&folder.ca())?;
     identity.save(&folder.identity())?;
     let membership = SavedMembership {

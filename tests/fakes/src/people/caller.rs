@@ -317,8 +317,7 @@ impl Caller {
     fn request(
         &self,
         method: Method,
-        sequence: u32,
-        branch: &str,
+        (sequence, branch): (u32, &str),
         mut more: Vec<Header>,
         body: Option<Body>,
     ) -> Option<Vec<u8>> {
@@ -351,7 +350,7 @@ impl Caller {
         ];
         let proved = proof.is_some();
         more.extend(proof);
-        let Some(bytes) = self.request(Method::Invite, sequence, &branch, more, body) else {
+        let Some(bytes) = self.request(Method::Invite, (sequence, &branch), more, body) else {
             let why = "the number cannot be written";
             self.end("call-refused", json!({ "code": 0, "why": why, "words": null }));
             return;
@@ -366,9 +365,8 @@ impl Caller {
         let Some(asking) = self.asking.as_ref().filter(|asking| asking.repeat.is_none()) else {
             return;
         };
-        if let Some(bytes) =
-            self.request(Method::Cancel, asking.sequence, asking.branch.as_str(), Vec::new(), None)
-        {
+        let way = (asking.sequence, asking.branch.as_str());
+        if let Some(bytes) = self.request(Method::Cancel, way, Vec::new(), None) {
             self.send(&bytes).await;
         }
     }
@@ -376,7 +374,7 @@ impl Caller {
     async fn hang_up(&mut self, why: &str, now: Instant) {
         self.sequence += 1;
         let branch = self.dice.token();
-        if let Some(bytes) = self.request(Method::Bye, self.sequence, &branch, Vec::new(), None) {
+        if let Some(bytes) = self.request(Method::Bye, (self.sequence, &branch), Vec::new(), None) {
             self.send(&bytes).await;
             self.parting = Some((bytes, Repeat::new(now)));
         }
@@ -458,9 +456,8 @@ impl Caller {
             self.routes.reverse();
         }
         let branch = self.dice.token();
-        self.ack = self
-            .request(Method::Ack, asking.sequence, branch.as_str(), Vec::new(), None)
-            .unwrap_or_default();
+        let way = (asking.sequence, branch.as_str());
+        self.ack = self.request(Method::Ack, way, Vec::new(), None).unwrap_or_default();
         self.send(&self.ack).await;
         self.follow(&response.body);
         match asking.wish {
@@ -510,9 +507,8 @@ impl Caller {
         let to = message::values(response, "To").into_iter().next().unwrap_or_default();
         // The ACK of a refusal belongs to the INVITE's own transaction.
         let before = std::mem::replace(&mut self.to, to);
-        if let Some(bytes) =
-            self.request(Method::Ack, asking.sequence, asking.branch.as_str(), Vec::new(), None)
-        {
+        let way = (asking.sequence, asking.branch.as_str());
+        if let Some(bytes) = self.request(Method::Ack, way, Vec::new(), None) {
             self.send(&bytes).await;
         }
         self.to = before;

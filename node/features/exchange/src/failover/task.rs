@@ -111,8 +111,7 @@ impl Task {
             {
                 heard = Some(Instant::now());
             }
-            let before = pair.part();
-            let anew = before != PairRole::Leaving;
+            let (before, anew) = (pair.part(), pair.part() != PairRole::Leaving);
             for output in pair.step(now_ms(), input) {
                 let order = match output {
                     FailoverOutput::Beat(beat) => {
