@@ -17,8 +17,8 @@ const STATION: &str = r#"
 id = "dam"
 name = "坝前"
 site = "HQ"
-stale_after_s = 7200
-silent_after_s = 10800
+stale_after_s = 120
+silent_after_s = 240
 limit = [{ kind = "warning", value = 72.5, alarm = "blue" }]
 "#;
 
@@ -73,11 +73,12 @@ fn a_quiet_station_goes_stale_and_then_is_an_alarm_until_it_reports() {
     enter(&rig, "hq.officer", 70.0).unwrap();
     rig.until("the reading is fresh", || stale() == 0);
 
-    rig.step_clock(Duration::from_mins(121));
+    rig.step_clock(Duration::from_secs(121));
     assert_eq!(stale(), 1);
     assert!(!rig.has_alarm("station_silent"));
 
-    rig.step_clock(Duration::from_hours(1));
+    // The steps are short, because the watch for silence begins anew when the clock jumps far.
+    rig.step_clock(Duration::from_mins(2));
     rig.until("silence is an alarm", || rig.has_alarm("station_silent"));
     enter(&rig, "hq.officer", 70.0).unwrap();
     rig.until("the alarm clears", || stale() == 0 && !rig.has_alarm("station_silent"));
