@@ -4,7 +4,7 @@
 SHELL := bash
 .SHELLFLAGS := -eu -o pipefail -c
 .DEFAULT_GOAL := help
-.PHONY: accept help setup check test demo package console fuzz simulate audit
+.PHONY: accept api help setup check test demo package console fuzz simulate audit
 
 help:
 	@printf '%s\n' \
@@ -15,6 +15,7 @@ help:
 	    'make demo        演示              five nodes on this machine' \
 	    'make package     软件包            Debian packages, and a folder to install them from offline' \
 	    'make console     控制台            builds the console' \
+	    'make api         接口说明          generates openapi.json and the types of the console' \
 	    'make fuzz        模糊测试          every target, FUZZ_SECONDS each (30)' \
 	    'make simulate    模拟              SEEDS=N (2000) of the cluster and of the sites, on every core' \
 	    'make audit       依赖审计          advisories, licences, bans; needs the network' \
@@ -52,6 +53,9 @@ package:
 
 console:
 	@bash ops/scripts/browser.sh build
+
+api:
+	@bash ops/scripts/api.sh generate
 
 bench-%:
 	@bash ops/scripts/bench.sh '$*'

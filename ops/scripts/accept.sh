@@ -3,6 +3,7 @@
 # accept.sh short: the stories that are too long for `make test`, on the programs that it built;
 #   they judge results alone. All others judge gaps, delays and rates as well.
 # accept.sh timing: every test that measures gaps, delays or rates, one after the other.
+# accept.sh api: Schemathesis drives a node from its description; see api.sh.
 # accept.sh cluster: leaders killed 20 times under load, in both profiles.
 # accept.sh island: a satellite site cut off, acting alone, coming back.
 # accept.sh calls: telephones; 20 calls a second for a minute, 300 of them at once.
@@ -51,6 +52,7 @@ set -euo pipefail
 cd "$(dirname "$0")/../.."
 . ops/scripts/say.sh
 
+[[ ${1:-} != api ]] || exec bash ops/scripts/api.sh accept
 if [[ ${1:-} == short ]]; then
     # After `make test` both have nothing to do.
     bash ops/scripts/setup.sh test
@@ -81,8 +83,8 @@ office) filter='' kills=0 ;;
 upgrade) filter='test(/^upgrade::/)' kills=0 ;;
 pair) filter='test(=pair::wan::a_busy_site_outlives_its_node)' kills=0 ;;
 radio | hotline | faults | floods | soak | speech | main-job) filter='' kills=0 ;;
-*) not_started "没有名为 ${1:-} 的验收，可用：short、timing、cluster、island、calls、office、desk、water、radio、disaster、hotline、pair、upgrade、faults、floods、soak、speech、main-job" \
-    "there is no acceptance ${1:-}; there are: short, timing, cluster, island, calls, office, desk, water, radio, disaster, hotline, pair, upgrade, faults, floods, soak, speech, main-job" ;;
+*) not_started "没有名为 ${1:-} 的验收，可用：short、timing、api、cluster、island、calls、office、desk、water、radio、disaster、hotline、pair、upgrade、faults、floods、soak、speech、main-job" \
+    "there is no acceptance ${1:-}; there are: short, timing, api, cluster, island, calls, office, desk, water, radio, disaster, hotline, pair, upgrade, faults, floods, soak, speech, main-job" ;;
 esac
 
 bash ops/scripts/setup.sh test
