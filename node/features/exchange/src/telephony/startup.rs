@@ -48,20 +48,12 @@ pub(crate) async fn start(
         conferences(&given, &dialler, &audio_links, ports()?, rooms, refuses.clone())?;
     let (relay, relay_events) = relay(ports()?, tasks, stop)?;
     let ((records, told), refusals) = (mpsc::channel(RECORDS_MAX), Refusals::default());
-    let Groundwork { activity, talk, talk_groups, callouts, keeper, talks, .. } = groundwork;
+    let Groundwork { activity, talk, callouts, keeper, talks, ivr_calls: ivr, .. } = groundwork;
     let (saved, resumed) = resumed(groundwork.saved, &conferences, &talk);
     let router = calls::router(&given, ours.numbering()?, &conferences, &refusals, &activity);
     let announcer = Announcer { ports: ports()?, tasks: tasks.clone(), stop: stop.child_token() };
-    let (voicemail, services, notes, queued) = services::start(
-        &given,
-        &numbers,
-        &activity,
-        &router,
-        &announcer,
-        groundwork.ivr_calls,
-        &dialler,
-    )
-    .await;
+    let (voicemail, services, notes, queued) =
+        services::start(&given, &numbers, &activity, &router, &announcer, ivr, &dialler).await;
     let parts = ExchangeParts {
         dialler: dialler.clone(),
         relay: relay.clone(),
@@ -72,7 +64,7 @@ pub(crate) async fn start(
         rooms: dial_ins(&given, &conferences, let_in, refuses.clone()),
         services,
         faxes: given.faxes.connect(&dialler, ports()?),
-        talk_groups,
+        talk_groups: groundwork.talk_groups,
         names: calls::names(given.sites, ours.numbering()?),
         router: router.clone(),
         settings: groundwork.roaming.settings_for_calls(),
@@ -89,8 +81,8 @@ pub(crate) async fn start(
     let exchange = Exchange::start(parts, tasks, stop.child_token());
     let refused = (refusals.clone(), refused);
     let hotline = Hotline::start(&given, &exchange, &dialler, &numbers, queued);
-    let hotline = activity.start(&given, &exchange, &conferences, &talk, hotline);
     let telephony = Telephony {
+        hotline: activity.start(&given, &exchange, &conferences, &talk, hotline),
         sip: dialler.sip,
         pager: groundwork.pager,
         exchange,
@@ -110,7 +102,6 @@ pub(crate) async fn start(
         roaming: groundwork.roaming,
         voicemail,
         router,
-        hotline,
         talk,
     };
     Ok(Some((telephony, CallRecords { calls: told, conferences: gathered, refused, notes })))

@@ -92,7 +92,7 @@ impl Recordings {
             PartyText { number: clip_number(&party.number), name }
         };
         let parties: Vec<PartyText> = part.parties.iter().map(named).collect();
-        let texts = begun_texts((&clip_number(&part.from), &clip_number(&part.dialled)), &parties);
+        let texts = begun_texts(&clip_number(&part.from), &clip_number(&part.dialled), &parties);
         let is_whisper = part.is_whisper;
         let begun = change(
             id.record,

@@ -162,7 +162,7 @@ impl<'a> OrderAsker<'a> {
         }
         if answer.state == OrderState::Issued && !self.core.sites.reaches(&answer.to) {
             let table = self.core.records.table()?;
-            answer.is_undelivered = table.is_undelivered((GateOrder::KIND, id), &answer.to).await?;
+            answer.is_undelivered = table.is_undelivered(GateOrder::KIND, id, &answer.to).await?;
         }
         Ok(())
     }
