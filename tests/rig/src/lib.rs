@@ -78,8 +78,8 @@ impl Rig {
         Person { runtime: &self.runtime, router: &self.router, id }
     }
 
-    /// Sets the wall clock forward. Timeouts and the ticks of loops keep real time, so wait for what
-    /// a loop makes of it with [`Self::until`].
+    /// Sets the wall clock forward. Timeouts and the ticks of loops keep real time, so wait for
+    /// what a loop makes of it with [`Self::until`].
     pub fn step_clock(&self, by: Duration) {
         clock_and_random::step_wall(by.as_millis().try_into().expect("a shorter step"));
     }
@@ -88,9 +88,10 @@ impl Rig {
     #[track_caller]
     pub fn until(&self, what: &str, mut holds: impl FnMut() -> bool) {
         let began = Instant::now();
+        let mut ticks = self.block_on(async { tokio::time::interval(POLL_INTERVAL) });
         while !holds() {
             assert!(began.elapsed() < WAIT_TIMEOUT, "waited in vain until {what}");
-            self.block_on(async { tokio::time::sleep(POLL_INTERVAL).await });
+            self.block_on(ticks.tick());
         }
     }
 
