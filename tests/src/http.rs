@@ -1,5 +1,5 @@
-//! The one HTTP/1.1 client of stories, benchmarks and the demo. It never asks twice, and its callers
-//! set the deadlines. Tests of the bytes on the wire write to a socket themselves.
+//! The one HTTP/1.1 client of stories, benchmarks and the demo. It never asks twice, and its
+//! callers set the deadlines. Tests of the bytes on the wire write to a socket themselves.
 
 use std::net::SocketAddr;
 use std::path::Path;
