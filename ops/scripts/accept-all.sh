@@ -32,9 +32,10 @@ list() {
 }
 
 # Adds to each name on standard input its last verdict in the log (or "-") and its seconds.
+# With an exact time, SLOW is what nextest says of a test that took long and passed.
 verdicts() {
     local line='^ *([A-Z][A-Z0-9 +-]*) \[ *([0-9.]+)s\] .*weir-tests::[a-z]+ ([^ ]+)$'
-    awk -F '\t' 'FILENAME != "-" { last[$1] = $2 FS $3; next }
+    awk -F '\t' 'FILENAME != "-" { last[$1] = ($2 == "SLOW" ? "PASS" : $2) FS $3; next }
         NF { print $1 FS ($1 in last ? last[$1] : "-" FS 0) }' \
         <(sed -En "s/$line/\3\t\1\t\2/p" "$log") -
 }
