@@ -89,7 +89,7 @@ impl Task {
     ) {
         let began = Instant::now();
         let now_ms = || u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX);
-        let mut pair = Pair::new(0, (self.first, self.placement), life(), claim);
+        let mut pair = Pair::new(0, self.first, self.placement, life(), claim);
         let mut turns = interval(Duration::from_millis(HEARTBEAT_INTERVAL_MS));
         turns.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let (mut asked, mut heard) = (JoinSet::new(), None::<Instant>);
