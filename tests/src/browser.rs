@@ -29,6 +29,7 @@ pub struct Browser {
     to: SocketAddr,
     tls: TlsConnector,
     cookie: String,
+    token: Option<String>,
 }
 
 /// An answer, whatever it says.
@@ -58,6 +59,15 @@ pub fn trusting(certificate: &Path) -> Result<TlsConnector> {
 pub struct Events(Split<BufReader<tokio_rustls::client::TlsStream<TcpStream>>>);
 
 impl Events {
+    /// Reads on until the node closes the connection.
+    ///
+    /// # Errors
+    /// When it stays open.
+    pub async fn end(mut self) -> Result<()> {
+        let read = async { while let Ok(Some(_)) = self.0.next_segment().await {} };
+        timeout(PATIENCE, read).await.context("the stream goes on")
+    }
+
     /// Reads on to the next line with these words.
     ///
     /// # Errors
@@ -92,13 +102,19 @@ impl Browser {
     /// # Errors
     /// When the file holds no certificate.
     pub fn open(to: SocketAddr, certificate: &Path) -> Result<Self> {
-        Ok(Self { to, tls: trusting(certificate)?, cookie: String::new() })
+        Ok(Self { to, tls: trusting(certificate)?, cookie: String::new(), token: None })
     }
 
     /// # Errors
     /// When the node does not let them in; says why.
     pub async fn sign_in(&mut self, person: &str, password: &str) -> Result<()> {
         self.enter("/api/v1/session", json!({ "person": person, "password": password })).await
+    }
+
+    /// A program at the same node that has an API token and no cookie.
+    pub fn with_token(&self, secret: &str) -> Self {
+        let token = Some(format!("Bearer {secret}"));
+        Self { to: self.to, tls: self.tls.clone(), cookie: String::new(), token }
     }
 
     /// Goes on with the session that another node has given this ticket for.
@@ -121,6 +137,9 @@ impl Browser {
     /// When no answer comes.
     pub async fn ask(&self, method: Method, path: &str, body: String) -> Result<Page> {
         let mut request = http::request(method, &self.to.to_string(), path);
+        if let Some(token) = &self.token {
+            request = request.header(header::AUTHORIZATION, token);
+        }
         if !self.cookie.is_empty() {
             request = request.header(header::COOKIE, &self.cookie);
         }
@@ -134,11 +153,21 @@ impl Browser {
     /// # Errors
     /// When the node does not take the connection.
     pub async fn events(&self) -> Result<Events> {
+        self.follow("/api/v1/events").await
+    }
+
+    /// Opens any stream of events. A program's connection ends with the stream.
+    ///
+    /// # Errors
+    /// When the node does not take the connection.
+    pub async fn follow(&self, path: &str) -> Result<Events> {
         let stream = TcpStream::connect(self.to).await?;
         let mut stream = self.tls.connect(ServerName::from(self.to.ip()), stream).await?;
-        let (host, cookie) = (self.to, &self.cookie);
-        let request =
-            format!("GET /api/v1/events HTTP/1.1\r\nHost: {host}\r\nCookie: {cookie}\r\n\r\n");
+        let headers = match &self.token {
+            Some(token) => format!("Authorization: {token}\r\nConnection: close"),
+            None => format!("Cookie: {}", self.cookie),
+        };
+        let request = format!("GET {path} HTTP/1.1\r\nHost: {}\r\n{headers}\r\n\r\n", self.to);
         stream.write_all(request.as_bytes()).await?;
         Ok(Events(BufReader::new(stream).split(b'\n')))
     }

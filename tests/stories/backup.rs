@@ -5,7 +5,9 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
+use hyper::Method;
 use serde_json::Value;
+use weir_tests::browser::Browser;
 use weir_tests::cluster::Cluster;
 use weir_tests::node::{Node, Place};
 use weir_tests::program::{demo_directory, run, weir};
@@ -28,6 +30,17 @@ pub(super) async fn make_key(file: &str) -> Result<String> {
     Ok(public.context("no public key")?.to_owned())
 }
 
+async fn takes_token(node: &Node, secret: &str) -> Result<()> {
+    eventually("a request with the API token", PATIENCE, async || {
+        let browser = Browser::open(node.ports.https, &node.data().join("https/cert.pem"))?;
+        let program = browser.with_token(secret);
+        let page = program.ask(Method::GET, "/api/v1/board", String::new()).await?;
+        ensure!(page.status.is_success(), "{}", page.status);
+        Ok(())
+    })
+    .await
+}
+
 fn text(path: &Path) -> String {
     path.to_string_lossy().into_owned()
 }
@@ -38,6 +51,8 @@ async fn a_cluster_goes_on_from_its_backup_on_another_machine() -> Result<()> {
     cluster.ask("hq1", &["apply", "-f", &demo_directory()?]).await?.ended_with(0)?;
     cluster.ask("hq1", &["board", "set", "gate", "30%"]).await?.ended_with(0)?;
     cluster.ask("hq1", &["journal", "note", "开闸 30%"]).await?.ended_with(0)?;
+    let issue = ["api-token", "create", "wall", "--for", "tang.yue"];
+    let secret = cluster.ask("hq1", &issue).await?.ended_with(0)?.out;
     // More than one part of the backup holds.
     let mut api = cluster.node("hq1")?.api();
     for number in 0..300 {
@@ -70,6 +85,7 @@ async fn a_cluster_goes_on_from_its_backup_on_another_machine() -> Result<()> {
     cluster.node("hq1")?.kill()?;
     std::fs::remove_dir_all(cluster.node("hq1")?.data())?;
     let mut other = Node::new(&folder, Place { name: "hq9", site: "HQ" })?;
+    other.serves_https()?;
     let refused = other.command(&["backup", "restore", &damaged, "--key", &key]).await;
     ensure!(refused.is_err(), "a damaged backup was restored");
     other.command(&["backup", "restore", &file, "--key", &key]).await?;
@@ -90,6 +106,7 @@ async fn a_cluster_goes_on_from_its_backup_on_another_machine() -> Result<()> {
     ensure!(nodes.keys().all(|name| name == "hq9"), "a former member is listed: {nodes:?}");
     let sounds = sounds["sounds"].as_array().context("no sounds")?;
     ensure!(!sounds.is_empty() && sounds.iter().all(|one| one["here"] == true), "{sounds:?}");
+    takes_token(cluster.node("hq9")?, secret.trim()).await?;
     // The old node's journal is whole, and the new one goes on in its own.
     cluster.ask("hq9", &["journal", "verify", "--node", "1"]).await?.ended_with(0)?;
     let old = text(&folder.join("old.journal"));

@@ -129,5 +129,95 @@ async fn no_route_tells_a_stranger_or_another_site_what_headquarters_wrote() -> 
         let told = events.all_until("the-last-line").await?;
         ensure!(!told.contains(SECRET), "the event stream tells it");
     }
+    tokens_get_no_more_than_their_person(&mut basin, &stranger, &routes).await?;
+    a_token_keeps_to_its_scope_until_it_is_revoked(&mut basin, &stranger).await?;
+    a_token_expires(&mut basin, Browser::open(address, &certificate)?).await?;
     basin.sites.end()
+}
+
+async fn issue(basin: &mut Basin, words: &str) -> Result<String> {
+    text(&basin.run(&HQ, COMMANDER, &format!("api-token create {words}")).await?["secret"])
+}
+
+/// `request` is a method, a path below `/api/v1` and perhaps a body.
+async fn is_answered(program: &Browser, request: &str, status: u16) -> Result<()> {
+    let mut words = request.splitn(3, ' ');
+    let [method, path, body] = [(); 3].map(|()| words.next().unwrap_or_default());
+    let page = program.ask(method.parse()?, &format!("/api/v1{path}"), body.into()).await?;
+    ensure!(page.status == status, "{request}: {} {:?}", page.status, page.body);
+    Ok(())
+}
+
+async fn tokens_get_no_more_than_their_person(
+    basin: &mut Basin,
+    stranger: &Browser,
+    routes: &[(Method, String)],
+) -> Result<()> {
+    let officer = stranger.with_token(&issue(basin, "officer --for li --write").await?);
+    let shown = walk(&officer, routes).await?;
+    ensure!(shown.is_empty(), "a token of R3 reads headquarters' texts at {shown:?}");
+    is_answered(&officer, "GET /plans", 200).await?;
+    is_answered(&officer, "GET /directory/history", 403).await?;
+    let admin = stranger.with_token(&issue(basin, "admin --for as.admin --write").await?);
+    is_answered(&admin, "GET /directory/history", 200).await?;
+    for request in [
+        "POST /api-tokens",
+        "POST /people/li/password",
+        "POST /secrets",
+        "POST /kits/R5/token",
+        "PUT /trunks/1900/password",
+        "PUT /speakers/1411/pin",
+        "GET /session/elsewhere",
+        "GET /events",
+    ] {
+        is_answered(&admin, request, 403).await?;
+    }
+    let chief = stranger.with_token(&issue(basin, "chief --for as.commander --write").await?);
+    ensure!(!walk(&chief, routes).await?.is_empty(), "a commander's token reads nothing");
+    is_answered(&chief, "POST /phone", 403).await
+}
+
+async fn a_token_keeps_to_its_scope_until_it_is_revoked(
+    basin: &mut Basin,
+    stranger: &Browser,
+) -> Result<()> {
+    let secret = issue(basin, "gates --for li --write --area board,changes").await?;
+    let writer = stranger.with_token(&secret);
+    let reader = stranger.with_token(&issue(basin, "wall --for li").await?);
+    let post = r#"POST /board {"key": "gate", "text": "30%"}"#;
+    is_answered(&reader, post, 403).await?;
+    is_answered(&writer, post, 200).await?;
+    is_answered(&writer, "GET /overview", 403).await?;
+    let mut changes = writer.follow("/api/v1/changes").await?;
+    changes.until("bookmark").await?;
+    basin.run(&HQ, COMMANDER, "api-token revoke gates").await?;
+    changes.end().await?;
+    is_answered(&writer, "GET /board", 401).await?;
+    is_answered(&reader, "GET /board", 200).await?;
+    let node = basin.sites.cluster.node(HQ.node)?;
+    eventually("the access log", PATIENCE, async || {
+        let log = std::fs::read_to_string(node.data().join("access.log"))?;
+        ensure!(log.contains(r#""wrote","person":"li","token":"gates""#), "no line names it");
+        ensure!(!log.contains(&secret) && !node.log()?.contains(&secret), "a log has the secret");
+        Ok(())
+    })
+    .await
+}
+
+async fn a_token_expires(basin: &mut Basin, mut admin: Browser) -> Result<()> {
+    eventually("a sign-in", PATIENCE, async || admin.sign_in("as.admin", PASSWORD).await).await?;
+    let new = r#"{"name": "brief", "person": "li", "ttl_s": 5}"#;
+    let issued = admin.ask(Method::POST, "/api/v1/api-tokens", new.into()).await?;
+    let issued: Value = serde_json::from_slice(&issued.body)?;
+    let program = admin.with_token(&text(&issued["secret"])?);
+    let mut changes = program.follow("/api/v1/changes").await?;
+    changes.until("bookmark").await?;
+    changes.end().await?;
+    is_answered(&program, "GET /board", 401).await?;
+    let doctor = basin.sites.cluster.ask(HQ.node, &["doctor"]).await?.out;
+    ensure!(doctor.contains("API tokens have expired (1): brief"), "{doctor}");
+    let journal = admin.ask(Method::GET, "/api/v1/journal?limit=500", String::new()).await?;
+    let journal = String::from_utf8_lossy(&journal.body);
+    ensure!(journal.contains("issues the API token brief for li"), "{journal}");
+    Ok(())
 }
