@@ -14,7 +14,7 @@ use crate::refusal::{RefusalKind, RuleRefusal};
 
 pub const DAY_S: u64 = 24 * 3600;
 pub const LIFETIME_DAYS_MAX: u64 = 730;
-const RENEWAL_NOTICE_MS: u64 = 14 * DAY_S * 1000;
+const RENEWAL_NOTICE_MAX_MS: u64 = 14 * DAY_S * 1000;
 /// It lets scanners find a leaked secret, and tells ours from the bearer token of a proxy.
 const SECRET_PREFIX: &str = "weir_api_";
 
@@ -156,7 +156,7 @@ pub enum ApiTokenState {
 
 impl ApiTokenState {
     pub fn of(token: &ApiToken, now: WallMs) -> Self {
-        let notice_ms = RENEWAL_NOTICE_MS.min(token.grant.expires.since(token.issued) / 4);
+        let notice_ms = RENEWAL_NOTICE_MAX_MS.min(token.grant.expires.since(token.issued) / 4);
         match token.grant.expires.since(now) {
             0 => Self::Expired,
             left_ms if left_ms <= notice_ms => Self::Expiring,
