@@ -30,6 +30,16 @@ pub(super) async fn make_key(file: &str) -> Result<String> {
     Ok(public.context("no public key")?.to_owned())
 }
 
+async fn has_all_sounds(cluster: &mut Cluster) -> Result<()> {
+    let sounds = cluster.ask("hq9", &["sound", "list", "-o", "json"]).await?.ended_with(0)?;
+    let sounds: Value = serde_json::from_str(&sounds.out)?;
+    let nodes = sounds["nodes"].as_object().context("no nodes")?;
+    ensure!(nodes.keys().all(|name| name == "hq9"), "a former member is listed: {nodes:?}");
+    let sounds = sounds["sounds"].as_array().context("no sounds")?;
+    ensure!(!sounds.is_empty() && sounds.iter().all(|one| one["here"] == true), "{sounds:?}");
+    Ok(())
+}
+
 async fn takes_token(node: &Node, secret: &str) -> Result<()> {
     eventually("a request with the API token", PATIENCE, async || {
         let browser = Browser::open(node.ports.https, &node.data().join("https/cert.pem"))?;
@@ -100,12 +110,7 @@ async fn a_cluster_goes_on_from_its_backup_on_another_machine() -> Result<()> {
     ensure!(api.board().await?.iter().any(|line| line.text == "30%"), "the board is another");
     let members: Vec<_> = api.members().await?.into_iter().map(|member| member.name).collect();
     ensure!(members == ["hq9"], "old members are let in: {members:?}");
-    let sounds = cluster.ask("hq9", &["sound", "list", "-o", "json"]).await?.ended_with(0)?;
-    let sounds: Value = serde_json::from_str(&sounds.out)?;
-    let nodes = sounds["nodes"].as_object().context("no nodes")?;
-    ensure!(nodes.keys().all(|name| name == "hq9"), "a former member is listed: {nodes:?}");
-    let sounds = sounds["sounds"].as_array().context("no sounds")?;
-    ensure!(!sounds.is_empty() && sounds.iter().all(|one| one["here"] == true), "{sounds:?}");
+    has_all_sounds(&mut cluster).await?;
     takes_token(cluster.node("hq9")?, secret.trim()).await?;
     // The old node's journal is whole, and the new one goes on in its own.
     cluster.ask("hq9", &["journal", "verify", "--node", "1"]).await?.ended_with(0)?;
