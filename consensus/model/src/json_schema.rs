@@ -4,7 +4,6 @@
 use schemars::schema::{InstanceType, Schema, SchemaObject};
 
 use crate::Text;
-use crate::directory::{ChangeSet, Directory};
 use crate::id::{Hash, NAME_MAX};
 
 /// Implements `JsonSchema` by an expression. A schema that `is_named` is listed once, under the
@@ -66,6 +65,11 @@ fn matching(pattern: String) -> Schema {
     schema.into()
 }
 
+/// For a value that clients pass on without looking inside.
+pub(crate) fn any_object() -> Schema {
+    of_type(InstanceType::Object).into()
+}
+
 pub(crate) fn name() -> Schema {
     matching(format!("^[A-Za-z0-9._-]{{1,{NAME_MAX}}}$"))
 }
@@ -76,6 +80,3 @@ pub(crate) fn hexadecimal(bytes: usize) -> Schema {
 
 json_schema!(Text, is_named: false, of_type(InstanceType::String).into());
 json_schema!(Hash, is_named: false, hexadecimal(32));
-// Clients edit the directory by entries, whose schema has a route of its own, and pass these on.
-json_schema!(Directory, is_named: true, of_type(InstanceType::Object).into());
-json_schema!(ChangeSet, is_named: true, of_type(InstanceType::Object).into());

@@ -126,3 +126,6 @@ impl Directory {
         }
     }
 }
+
+// Clients edit the directory by entries, whose schema has a route of its own.
+crate::json_schema!(ChangeSet, is_named: true, crate::json_schema::any_object());

@@ -206,3 +206,6 @@ impl Directory {
         self.records().next().is_none()
     }
 }
+
+// Clients edit the directory by entries, whose schema has a route of its own.
+crate::json_schema!(Directory, is_named: true, crate::json_schema::any_object());
