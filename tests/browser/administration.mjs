@@ -79,6 +79,20 @@ async function grantsARole(page) {
   await page.getByTestId('draft-open').click();
 }
 
+async function issuesAndRevokesAToken(page) {
+  await page.getByTestId('section-tokens').click();
+  await page.getByTestId('token-issue').click();
+  await page.getByTestId('token-name').fill('gauges');
+  await page.getByTestId('token-person').selectOption({ index: 0 });
+  await isAccessible(page, DIALOG);
+  await page.getByTestId('token-go').click();
+  assert.match(await page.getByTestId('token-secret').inputValue(), /^weir_api_[0-9a-f]{64}$/);
+  await page.keyboard.press('Escape');
+  await act(page, 'gauges', 'revoke');
+  await page.locator(`${DIALOG} [type="submit"]`).click();
+  await page.getByTestId('table-empty').waitFor();
+}
+
 async function removesAndUndoes(page) {
   await page.getByTestId('section-roster').click();
   await act(page, 'R3.talk', 'remove');
@@ -122,6 +136,8 @@ try {
   }
   await security.keyboard.press('Enter');
   await security.getByTestId('password-saved').waitFor();
+  await security.keyboard.press('Escape');
+  await issuesAndRevokesAToken(security);
   const dispatcher = await signedIn(browser, url, { person: 'gao.yanfei', password });
   assert.equal(await dispatcher.getByTestId('view-admin').count(), 0);
   await dispatcher.getByTestId('view-people').click();

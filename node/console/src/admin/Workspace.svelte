@@ -8,6 +8,7 @@
   import { live } from '../state/live.svelte';
   import { link } from '../state/route.svelte';
   import { said, t } from '../words/i18n.svelte';
+  import ApiTokens from './ApiTokens.svelte';
   import { directory } from './directory.svelte';
   import Draft from './Draft.svelte';
   import History from './History.svelte';
@@ -24,6 +25,7 @@
   const schema = $derived(directory.schemas[section]);
   const places = $derived([
     ...Object.entries(directory.schemas).map(([one, of]) => [one, title(of)] as const),
+    ['tokens', w('tokens')] as const,
     ['history', w('history')] as const,
   ]);
   const failed = (error: unknown) => (failure = error);
@@ -32,6 +34,7 @@
   $effect(() => {
     const named = references(schema).flatMap((sections) => sections.split('-'));
     const needed = [...schema ? [section] : [], ...named, ...reviewing ? ['person', 'plan'] : []];
+    if (section === 'tokens') needed.push('person');
     const newest = version;
     failure = null;
     untrack(() => void directory.load([...new Set(needed)], newest).catch(failed));
@@ -59,6 +62,8 @@
     {/if}
     {#if section === 'history'}
       {#key version}<History onundo={() => (reviewing = true)} />{/key}
+    {:else if section === 'tokens'}
+      <ApiTokens />
     {:else if schema && directory.isLoaded(section)}
       {#key section}<Section {section} {schema} />{/key}
     {:else if failure === null}
