@@ -5,7 +5,8 @@
 #
 #   browser.sh node    only see whether Node.js is there
 #   browser.sh build   build the console into node/console/dist
-#   browser.sh check   build the console anew beside it and hold it against what is
+#   browser.sh types   generate the console's types from the API's description
+#   browser.sh check   check its types, then build it anew and hold that against what is
 #                      committed in node/console/dist, byte by byte
 set -euo pipefail
 cd "$(dirname "$0")/../.."
@@ -13,6 +14,7 @@ cd "$(dirname "$0")/../.."
 
 oldest=20.19
 console=node/console
+types=$console/src/api.generated.ts
 
 see_to_node() {
     local found
@@ -33,6 +35,14 @@ install_in() {
     npm ci --prefix "$folder" --no-audit --no-fund --ignore-scripts --loglevel=error || not_started \
         "有 npm 包下载不到，请检查网络或 npm 的源设置" \
         "some npm packages cannot be fetched; check the network or npm's registry settings"
+}
+
+check_types() {
+    if ! node "$console/api-types.mjs" | cmp -s - "$types"; then
+        say "$types 已过时；请运行 make api" "$types is stale; run make api"
+        exit 1
+    fi
+    npm run --silent --prefix "$console" check
 }
 
 same_as_committed() {
@@ -62,12 +72,17 @@ build)
     install_in "$console"
     npm run --silent --prefix "$console" build
     ;;
+types)
+    install_in "$console"
+    node "$console/api-types.mjs" >"$types"
+    ;;
 check)
     install_in "$console"
+    check_types
     same_as_committed
     ;;
 *)
-    echo "browser.sh: node, build, check or nothing, not '$1'" >&2
+    echo "browser.sh: node, build, types, check or nothing, not '$1'" >&2
     exit 2
     ;;
 esac
