@@ -26,7 +26,7 @@
   const not = $derived.by(() => {
     if (session.who?.person === half.who) return t('half.yours');
     if (plan === undefined || may === undefined) return t('half.unknown');
-    return may.ok ? null : said(may.why);
+    return may.ok ? null : said(may.why ?? '');
   });
   const last = $derived(clicks.latest(place.launch(half.plan, site)));
   const busy = $derived(last !== undefined && last.end === null);

@@ -26,7 +26,7 @@
   const not = $derived.by(() => {
     if (site === null) return t('plans.siteNone');
     if (!plan.sites.includes(site)) return t('plans.notHere', { site: siteName(site) });
-    return may && !may.ok ? said(may.why) : null;
+    return may && !may.ok ? said(may.why ?? '') : null;
   });
   const noAudio = $derived(
     site !== null && plan.sites.includes(site) && plan.audio_ready[site] === false,

@@ -36,7 +36,7 @@
     </button>
   {:else}
     <span>{t('alarms.offers', about)}</span>
-    {#if may}<span class="quiet">{said(may.why)}</span>{/if}
+    {#if may}<span class="quiet">{said(may.why ?? '')}</span>{/if}
   {/if}
 {/snippet}
 

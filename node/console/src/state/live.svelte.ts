@@ -2,8 +2,8 @@
 // never does. Everything here replaces; nothing is guessed or carried forward.
 
 import type {
-  Activation, Alarm, Awaiting, Calls, Camera, Conference, EmergencySite, FactLine, Overview, Person,
-  PhoneSeen, Question, SiteBoard, SitePeople, SiteSeen, Step, Zone,
+  Activation, Alarm, Awaiting, Calls, Camera, Conference, EmergencySite, Events, FactLine, Overview,
+  Person, PhoneSeen, Question, SiteBoard, SitePeople, SiteSeen, Step, Zone,
 } from '../contract';
 import type { TalkEvent } from '../talk/contract';
 import { changes } from './changes';
@@ -169,52 +169,52 @@ class Live {
     switch (heard.event) {
       case 'overview': {
         const before = this.overview;
-        this.overview = data as Overview;
+        this.overview = data as Events['overview'];
         this.overviewAt = Date.now();
         clock.heardNode(this.overview.now_ms);
         changes.overview(before, this.overview);
         break;
       }
       case 'site': {
-        const board = data as SiteBoard;
+        const board = data as Events['site'];
         changes.board(this.boards[board.site]?.board, board, this.site(board.site));
         this.boards = { ...this.boards, [board.site]: { board, at: Date.now() } };
         break;
       }
       case 'zones':
-        this.zones = data as Zone[];
+        this.zones = data as Events['zones'];
         break;
       case 'calls': {
         const before = this.calls;
-        this.calls = data as Calls;
+        this.calls = data as Events['calls'];
         changes.calls(before, this.calls);
         break;
       }
       case 'conferences':
-        this.conferences = data as Conference[];
+        this.conferences = data as Events['conferences'];
         break;
       case 'cameras':
-        this.cameras = data as Camera[];
+        this.cameras = data as Events['cameras'];
         break;
       case 'phone':
-        this.phone = data as PhoneSeen;
+        this.phone = data as Events['phone'];
         break;
       case 'talk':
-        this.talk = data as TalkEvent;
+        this.talk = data as Events['talk'];
         break;
       case 'alarms':
-        this.alarms = (data as { alarms: Alarm[] }).alarms;
+        this.alarms = (data as Events['alarms']).alarms;
         break;
       case 'emergency_mode':
-        this.emergencySites = (data as { sites: EmergencySite[] }).sites;
+        this.emergencySites = (data as Events['emergency_mode']).sites;
         break;
       case 'people': {
-        const people = data as SitePeople;
+        const people = data as Events['people'];
         this.peopleOf = { ...this.peopleOf, [people.site]: people };
         break;
       }
       case 'journal':
-        this.#lines(data as { facts: FactLine[]; more: boolean });
+        this.#lines(data as Events['journal']);
         break;
       case 'crowded':
         this.crowded = true;
@@ -228,7 +228,7 @@ class Live {
     }
   }
 
-  #lines({ facts, more }: { facts: FactLine[]; more: boolean }) {
+  #lines({ facts, more }: Events['journal']) {
     const known = new Map((this.facts ?? []).map((line) => [line.id, line]));
     const newest = this.facts?.[0]?.at_ms ?? null;
     for (const fact of facts) {
