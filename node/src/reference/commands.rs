@@ -75,7 +75,7 @@ fn meaning(argument: &Arg, edition: Edition) -> String {
         let values = values.iter().filter(|value| !value.is_hide_set());
         let values: Vec<_> = values.map(|value| format!("`{}`", value.get_name())).collect();
         parts.extend((!values.is_empty()).then(|| values.join(", ")));
-        let defaults = argument.get_default_values().iter();
+        let defaults = argument.get_default_values().iter().filter(|value| !value.is_empty());
         let word = edition.pick("default", "默认");
         parts.extend(defaults.map(|value| format!("{word} `{}`", value.display())));
     }
