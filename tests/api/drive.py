@@ -26,9 +26,11 @@ PEOPLE = ["lin.guodong", "hq.a"]
 PASSWORD = "a-long-enough-password"
 CERTIFICATE = "data/https/cert.pem"
 TIMEOUT_S = 60
+# A "setup" row may need what follows a moment after the row before it, such as an alarm.
+SETUP_DELAY_S = 2
 ROWS_SUCCEEDING_MIN = 70
 CHECKS = (
-    "no_internal_error,status_code_conformance,content_type_conformance,"
+    "no_internal_error,still_signed_in,status_code_conformance,content_type_conformance,"
     "response_headers_conformance,response_schema_conformance"
 )
 NODE = """
@@ -83,8 +85,10 @@ def play_rights(browsers, description):
         row, _, keeps = row.partition(" -> ")
         for name, value in kept.items():
             row = row.replace(f"${name}", str(value))
-        _, method, path, body = (row + " ").split(" ", 3)
+        who, method, path, body = (row + " ").split(" ", 3)
         operation = api.find_operation_by_path(method, "/api/v1" + path.partition("?")[0])
+        if who == "setup":
+            time.sleep(SETUP_DELAY_S)
         for browser in browsers:
             answer = browser.request(method, API + path, data=body.encode(), timeout=TIMEOUT_S)
             assert answer.status_code != 500, f"{row}: {answer.text}"
@@ -115,12 +119,14 @@ def check_events(browser, description, path, last):
     events = components["schemas"][reference.rpartition("/")[2]]["properties"]
     deadline, name = time.monotonic() + TIMEOUT_S, None
     with browser.get(API + path, stream=True, timeout=TIMEOUT_S) as stream:
+        stream.raise_for_status()
         for line in stream.iter_lines(chunk_size=None):
             field, _, value = line.decode().partition(": ")
             if field == "event":
                 name = value
             elif field == "data":
-                jsonschema_rs.validate(events[name] | {"components": components}, json.loads(value))
+                schema = events[name] | {"components": components}
+                jsonschema_rs.validate(schema, json.loads(value))
                 if name == last:
                     return
             if time.monotonic() > deadline:
@@ -155,7 +161,6 @@ def drive(weir, options):
     description = browsers[0].get(API + "/openapi.json", timeout=TIMEOUT_S).json()
     Path("openapi.json").write_text(json.dumps(description))
     code = run_schemathesis(browsers[0], play_rights(browsers, description), options)
-    # These also show that the session has lasted; without it every answer would be a valid 401.
     check_events(browsers[0], description, "/events", last="phone")
     check_events(browsers[0], description, "/changes?after=1", last="change")
     return code
@@ -168,7 +173,7 @@ def main(weir, *options):
     with tempfile.TemporaryDirectory() as folder, open(Path(folder, "log"), "w") as log:
         os.chdir(folder)
         Path("node.toml").write_text(NODE.format(folder=folder))
-        subprocess.run([weir, "init", "-c", "node.toml", "--profile", "lan"], check=True, stdout=log)
+        subprocess.run([weir, "init", "-c", "node.toml", "--profile", "lan"], check=True)
         with subprocess.Popen([weir, "run", "-c", "node.toml"], stdout=log, stderr=log) as node:
             try:
                 code = drive(weir, options)

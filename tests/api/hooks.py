@@ -23,7 +23,6 @@ IN_PATHS = {
     "incidents": KEPT["incident"],
     "intents": KEPT["intent"],
     "messages": KEPT["message"],
-    "people": "new",
     "plans": "P-blue",
     "responses": "HQ",
     "shifts": "now",
@@ -45,9 +44,18 @@ def no_internal_error(ctx, response, case):
     assert response.status_code != 500, "an internal error"
 
 
+@schemathesis.check
+def still_signed_in(ctx, response, case):
+    """Without the session every answer would be a valid 401, and nothing would be tested."""
+    assert response.status_code != 401 or case.path.startswith("/api/v1/session"), "signed out"
+
+
 @schemathesis.hook
 def before_call(ctx, case, kwargs):
     """Three requests in four are about something that exists, chosen alike when repeated."""
+    if "{person}" in case.path:
+        # A new password for the person who asks would end the session.
+        case.path_parameters["person"] = "new"
     if zlib.crc32(ascii((case.path_parameters, case.query, case.body)).encode()) % 4 == 0:
         return
     parts = case.path.split("/")
