@@ -144,7 +144,7 @@ impl Stored for Request {
 
 impl Stored for Response {
     const KIND: u8 = 41;
-    const VERSION: u8 = 2;
+    const VERSION: u8 = Answer::VERSION;
     const MAX_BYTES: usize = 128 << 10;
     const NAME: &'static str = "consensus response";
 
