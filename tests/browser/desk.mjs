@@ -298,6 +298,7 @@ async function aFoldedGroupIsOver(page, set) {
   must(!(await group.innerText()).includes('已恢复'), 'an alarm that lasts is called over');
   await set('clear=a2');
   await says(group, '青龙水库', '已恢复');
+  must(await group.getByTestId('flood-over').innerText() === '已恢复', "one alarm's time stands for all");
 }
 
 /** The ended alarm is the more pressing, since nobody has acknowledged it. */

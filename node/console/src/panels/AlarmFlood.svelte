@@ -8,10 +8,8 @@
     ALARM_LEVELS, alarmPath, alarmText, needsAttention, type AlarmActions, type AlarmGroup,
   } from '../state/alarms';
   import { ask, Refused } from '../state/api';
-  import { clock } from '../state/clock.svelte';
   import { Requester } from '../state/requester.svelte';
   import { t } from '../words/i18n.svelte';
-  import { moment } from '../words/time';
   import AlarmOffers from './AlarmOffers.svelte';
   import AlarmReading from './AlarmReading.svelte';
   import AlarmRow from './AlarmRow.svelte';
@@ -52,7 +50,8 @@
     {#if shownLevel}<LevelBadge level={shownLevel} />{/if}
     <b class="grow">{#if !unfolded}{alarmText(shown)} …{/if}</b>
     {#if !unfolded && shown.cleared_ms !== null}
-      <b class="num small">{t('alarms.cleared', { at: moment(shown.cleared_ms, clock.node) })}</b>
+      <!-- No time: acknowledged alarms of the group may have ended later, and left the list. -->
+      <b class="small" data-testid="flood-over">{t('alarms.over')}</b>
     {/if}
     {#if !unfolded && shown.station}
       {#key shown.station}<AlarmReading station={shown.station} />{/key}

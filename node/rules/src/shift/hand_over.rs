@@ -50,7 +50,7 @@ impl AlarmLine<'_> {
     }
 }
 
-/// A site's alarms in their order, with each station's levels folded into the gravest.
+/// A site's alarms, those that last first, with each station's levels folded into the gravest.
 pub fn alarm_lines<'a>(alarms: &'a [(RecordId, Alarm)], site: &SiteId) -> Vec<AlarmLine<'a>> {
     let own = alarms.iter().filter_map(|(id, alarm)| {
         let raised = alarm.raised.as_ref().filter(|raised| raised.site == *site)?;
@@ -74,6 +74,7 @@ pub fn alarm_lines<'a>(alarms: &'a [(RecordId, Alarm)], site: &SiteId) -> Vec<Al
             *count += usize::from(lower.alarm.acknowledged.is_none());
         }
     }
+    lines.sort_by_key(|line| line.alarm.cleared().is_some());
     lines
 }
 
@@ -132,6 +133,14 @@ mod tests {
             ["2 （未确认）（同级别另有 2 次未确认）Orange"]
         );
         assert_eq!(lines(&[ended; 3]), ["2 （已结束，未确认）（同级别另有 2 次未确认）Orange"]);
+    }
+
+    #[test]
+    fn alarms_that_last_come_before_those_that_have_ended() {
+        assert_eq!(
+            lines(&[(1, Red, &[Cleared]), (2, Blue, &[Acknowledged])]),
+            ["1 Blue", "0 （已结束，未确认）Red"]
+        );
     }
 
     #[test]
