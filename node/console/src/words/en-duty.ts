@@ -15,6 +15,7 @@ export const enDuty: Record<keyof typeof zhDuty, string> = {
   'alarms.notReached': 'Not reached',
   'alarms.doubtEnded': 'No longer in doubt since {at}',
   'alarms.cleared': 'Cleared {at}',
+  'alarms.over': 'Cleared',
   'alarms.acknowledge': 'Acknowledge',
   'alarms.acknowledgeOf': 'Acknowledge alarm: {site}, {text}',
   'alarms.acknowledged': 'Acknowledged by {who} at {at}',

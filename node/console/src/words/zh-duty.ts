@@ -12,6 +12,7 @@ export const zhDuty = {
   'alarms.notReached': '未接通',
   'alarms.doubtEnded': '{at} 不再待核实',
   'alarms.cleared': '{at} 已恢复',
+  'alarms.over': '已恢复',
   'alarms.acknowledge': '确认',
   'alarms.acknowledgeOf': '确认告警：{site}，{text}',
   'alarms.acknowledged': '{who} 已于 {at} 确认',
