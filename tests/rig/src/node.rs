@@ -58,6 +58,8 @@ pub(crate) async fn start(
     let (disk, files) = (base.member.disk.clone(), SiteFiles::new(data, &base.sites));
     let core = Arc::new(base.into_core(site, files, tasks)?);
     founding::found(&core).await?;
+    // In the program, the backup feature finds that a founder has no earlier journal to wait for.
+    core.records.set_restoring(None);
     Ok((core, disk))
 }
 

@@ -71,7 +71,8 @@ fn a_quiet_station_goes_stale_and_then_is_an_alarm_until_it_reports() {
         reading.water.stations_stale
     };
     enter(&rig, "hq.officer", 70.0).unwrap();
-    rig.until("the reading is fresh", || stale() == 0);
+    rig.until("the reading is listed", || listed(&rig)["latest"][0]["value"] == 70.0);
+    assert_eq!(stale(), 0);
 
     rig.step_clock(Duration::from_secs(121));
     assert_eq!(stale(), 1);
