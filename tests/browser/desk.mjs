@@ -315,6 +315,7 @@ async function anEndedAlarmHidesNone(page, set) {
 async function aLongHandOverBeginsAtItsTop(page, set) {
   await set('alarms=30');
   await page.evaluate(() => { location.hash = '#/duty/hand-over'; });
+  await page.getByTestId('duty-site').selectOption('R2');
   await page.getByTestId('signature-outgoing').getByRole('button').click();
   const dialog = page.locator('dialog[open]');
   const item = await dialog.getByTestId('open-item').first().boundingBox();
