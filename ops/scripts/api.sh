@@ -24,8 +24,8 @@ install_schemathesis() {
 case ${1:-} in
 generate)
     bash ops/scripts/setup.sh test
-    WEIR_WRITE_OPENAPI=$PWD/node/web/src/openapi.json cargo test --config .cargo/edit.toml \
-        --workspace --locked --profile weir --bin weir -- description_is_what_the_routes_say
+    WEIR_WRITE_OPENAPI=$PWD/node/web/src/openapi.json test_as_edited weir --workspace --bin weir \
+        description_is_what_the_routes_say
     bash ops/scripts/browser.sh types
     ;;
 accept)

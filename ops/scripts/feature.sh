@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The tests of one feature, while it is edited.
 #   feature.sh water   the tests of the crate weir-water. Only that crate is built, incrementally,
-#                      over what `make test` has built.
+#                      over what `make test` has built. A folder of node/src is tested likewise.
 #   STORIES=1, or a word that names no crate: every test with that word in its module path, stories
 #                      too. All our crates are built incrementally (.cargo/edit.toml), so tests that
 #                      judge sound or load may fail here and pass in `make test`.
@@ -16,12 +16,12 @@ feature=${1//-/_}
 bash ops/scripts/setup.sh test
 crate=weir-${feature//_/-}
 if [[ -z ${STORIES:-} ]] && grep -q "^$crate = { path" Cargo.toml; then
-    own=profile.weir.package.$crate
     # The other packages are named so that dependencies keep the features that they were built with.
-    exec cargo nextest run --locked --cargo-profile weir --no-tests fail --lib \
-        --config "$own.opt-level=0" --config "$own.incremental=true" \
-        --config "$own.codegen-units=256" -p "$crate" -p weir -p weir-tests -p xtask \
-        -E "package(=$crate)"
+    test_as_edited "$crate" --lib -p "$crate" -p weir -p weir-tests -p xtask -E "package(=$crate)"
+    exit
+elif [[ -z ${STORIES:-} && -d node/src/$feature ]]; then
+    test_as_edited weir --workspace --bin weir -E "test(/^$feature::/)"
+    exit
 fi
 edit=(--config .cargo/edit.toml --workspace --locked)
 cargo build "${edit[@]}" --profile weir --lib --bins --tests --examples

@@ -32,6 +32,14 @@ build_as_tested() {
     cargo build --workspace --locked --profile weir --examples "$@"
 }
 
+# Runs tests with the crate $1 built incrementally, over what `make test` has built.
+test_as_edited() {
+    local own=profile.weir.package.$1
+    shift
+    cargo nextest run --locked --cargo-profile weir --no-tests fail --config "$own.opt-level=0" \
+        --config "$own.incremental=true" --config "$own.codegen-units=256" "$@"
+}
+
 # Seconds as minutes with one decimal.
 minutes() {
     awk -v seconds="$1" 'BEGIN { printf "%.1f", seconds / 60 }'
