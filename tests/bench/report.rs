@@ -120,8 +120,7 @@ impl Report {
     async fn under(conditions: impl FnOnce(&Path) -> Result<String>) -> Result<Self> {
         // target/<profile>/weir → target/bench
         let program = weir_tests::program::weir_binary()?;
-        let of_profile = |folder: &&Path| folder.ends_with("release") || folder.ends_with("weir");
-        let profile = program.ancestors().find(of_profile).context("not in a folder of builds")?;
+        let profile = program.parent().context("not in a folder of builds")?;
         let folder = profile.parent().context("no folder of builds")?.join("bench");
         std::fs::create_dir_all(&folder)?;
         let (commit, conditions) = (commit().await?, conditions(profile)?);
