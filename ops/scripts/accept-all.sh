@@ -104,7 +104,7 @@ trap 'table || true; exit 130' INT TERM
 
 # The long ones come first, since nothing else has played them.
 play_stories "${ACCEPT_SLOTS:-$((2 * $(nproc)))}" "$(grep -Fxv -f <(echo "$usual") <<<"$every")"
-play_stories $((4 * $(nproc))) "$usual"
+play_stories "$test_slots" "$usual"
 play_program soak env SOAK_MINUTES=3 TMPDIR="${TMPDIR:-/var/tmp}" CARGO_MANIFEST_DIR="$PWD/tests" \
     target/weir/soak
 play_program speech env SPEECH_VOICES=natural SPEECH_SENTENCES=8 WEIR_PROGRAMS="$PWD/target/weir" \

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Whether the code may be handed in: format, house rules, lints, pure tests.
-# All four are run, so that one run names everything. It changes no file.
+# A part that fails does not stop the others, so one run names everything. It changes no file.
 #
-#   check.sh [--no-tests]
+#   check.sh [format] [tidy] [console] [clippy] [rules]   these parts; all, if none is named
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . ops/scripts/say.sh
@@ -10,33 +10,41 @@ cd "$(dirname "$0")/../.."
 # Crates that only decide; their tests take seconds.
 pure=(-p weir-model -p weir-dispatch -p weir-rules -p weir-media-rules)
 
-failed=()
-run() {
-    local name=$1 started=$SECONDS
-    shift
-    "$@" || failed+=("$name")
-    printf 'check: %s, %ss\n' "$name" $((SECONDS - started))
-}
-
 # The fuzz targets are a workspace of their own.
 format() {
     cargo fmt --all --check && cargo fmt --manifest-path tests/fuzz/Cargo.toml --check
 }
 
+# With the whole workspace named, derives have the features that later builds need.
 tidy() {
-    cargo build --quiet --locked --profile weir -p xtask &&
+    cargo build --quiet --locked --profile weir --workspace --bin xtask &&
         target/weir/xtask tidy --self-test &&
         target/weir/xtask tidy
 }
 
-run format format
-run tidy tidy
-run console bash ops/scripts/browser.sh check
+console() {
+    bash ops/scripts/browser.sh check
+}
+
 # Every program: --all-targets would read each a second time, as a benchmark.
-run clippy cargo clippy --workspace --locked --lib --bins --tests --examples --profile weir \
-    --features weir-tests/bench,weir-tests/demo,weir-tests/soak --quiet -- -D warnings
-[[ ${1:-} == --no-tests ]] ||
-    run "pure tests" cargo nextest run "${pure[@]}" --locked --cargo-profile weir --status-level fail
+clippy() {
+    cargo clippy --workspace --locked --lib --bins --tests --examples --profile weir \
+        --features weir-tests/bench,weir-tests/demo,weir-tests/soak --quiet -- -D warnings
+}
+
+rules() {
+    cargo nextest run "${pure[@]}" --locked --cargo-profile weir --status-level fail
+}
+
+parts=(format tidy console clippy rules)
+failed=()
+for part in "${@:-${parts[@]}}"; do
+    [[ " ${parts[*]} " == *" $part "* ]] ||
+        not_started "没有名为 $part 的检查，可用：${parts[*]}" "there is no check $part; there are: ${parts[*]}"
+    started=$SECONDS
+    "$part" || failed+=("$part")
+    printf 'check: %s, %ss\n' "$part" $((SECONDS - started))
+done
 
 if [[ ${#failed[@]} -gt 0 ]]; then
     say "检查未通过：${failed[*]}" "check failed: ${failed[*]}"

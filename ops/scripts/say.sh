@@ -7,6 +7,9 @@ weir_cache=${XDG_CACHE_HOME:-$HOME/.cache}/weir
 # One place for builds, for make, bare cargo and an editor: the link `target`.
 unset CARGO_TARGET_DIR
 
+# What .config/nextest.toml counts as one core is five of these.
+test_slots=$((5 * $(nproc)))
+
 # One line in Chinese, one in English.
 say() {
     printf '%s\n%s\n' "$1" "$2"

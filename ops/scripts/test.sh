@@ -22,7 +22,8 @@ esac
     "all tests need root (disk images, network namespaces); make check does not"
 
 scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
+clippy=
+trap 'rm -rf "$scratch"; [[ -z $clippy ]] || kill -- "-$clippy" 2>/dev/null' EXIT
 
 stages=()
 note() {
@@ -69,8 +70,8 @@ note "RocksDB" "$rocksdb_s"
 
 stage_started=$SECONDS
 checked=0
-bash ops/scripts/check.sh --no-tests || checked=1
-note "check (format, tidy, clippy)" $((SECONDS - stage_started))
+bash ops/scripts/check.sh format tidy console || checked=1
+note "check (format, tidy, console)" $((SECONDS - stage_started))
 [[ $checked == 0 ]] || finish 1 0 1 0
 
 stage_started=$SECONDS
@@ -98,24 +99,39 @@ taken_since() {
 }
 
 stage_started=$SECONDS
+# Given this list, nextest does not wait for clippy's lock on the builds.
+cargo nextest list --workspace --locked --cargo-profile weir --list-type binaries-only \
+    --message-format json >"$scratch/binaries"
+tests=(--binaries-metadata "$scratch/binaries" --color never)
+
+# Stories wait for much of their time. Clippy gets only what they leave of the processor.
+set -m
+chrt --idle 0 bash ops/scripts/check.sh clippy </dev/null >"$scratch/clippy" 2>&1 &
+clippy=$!
+set +m
+
 ran=0
 read -ra before < <(processor)
-# What .config/nextest.toml counts as one core is four of these.
-cargo nextest run --workspace --locked --cargo-profile weir --color never \
-    --test-threads $((4 * $(nproc))) -E "$filter" 2>&1 | tee "$scratch/tests" || ran=$?
+cargo nextest run "${tests[@]}" --test-threads "$test_slots" -E "$filter" 2>&1 |
+    tee "$scratch/tests" || ran=$?
 note "tests (the host took $(taken_since "${before[@]}") % of the processor)" $((SECONDS - stage_started))
+
+stage_started=$SECONDS
+wait "$clippy" || ran=1
+clippy=
+cat "$scratch/clippy"
+note "the rest of clippy" $((SECONDS - stage_started))
 
 read -r run passed < <(counts "$scratch/tests")
 [[ $run -gt 0 ]] || finish 1 0 1 0
 failed=$((run - passed))
 # nextest says nothing of ignored tests that a filter leaves out as well.
-all=$(cargo nextest list --workspace --locked --cargo-profile weir --run-ignored all \
-    --message-format oneline --color never 2>/dev/null | grep -c .)
+all=$(cargo nextest list "${tests[@]}" --run-ignored all --message-format oneline 2>/dev/null | grep -c .)
 skipped=$((all - run))
 if [[ -z ${WEIR_SKIP:-} && $skipped -gt 0 ]]; then
     say "有 $skipped 个测试未被请求而被跳过" "$skipped tests were skipped that nobody asked to skip"
     ran=1
 fi
-# A skip unasked or a runner that stopped is a failure, though no test failed.
+# A lint, a skip unasked or a runner that stopped is a failure, though no test failed.
 [[ $ran == 0 || $failed -gt 0 ]] || failed=1
 finish "$ran" "$passed" "$failed" "$skipped"
