@@ -7,17 +7,15 @@ mod schemas;
 #[cfg(test)]
 mod tests;
 
-use std::sync::Arc;
-
 use weir_http::route::{GET, Route, ServedRoute, socket};
 
 use crate::api::doctor;
 use crate::features::Node;
 
-pub(crate) fn of(node: &Arc<Node>) -> Vec<ServedRoute> {
+pub(crate) fn of(node: &Node) -> Vec<ServedRoute> {
     let mut routes = node.routes();
     let own = vec![socket(GET, "/api/v1/doctor", doctor::findings)];
-    routes.extend(Route::serve(own, &node.core, node));
+    routes.extend(Route::serve(own, &node.core, &node.monitoring()));
     let web = weir_web::routes::routes();
     let areas = routes.iter().map(|route| route.token_area);
     node.admin.tokens.set_areas(areas.chain(web.iter().map(Route::token_area)).flatten().collect());

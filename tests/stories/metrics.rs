@@ -6,13 +6,19 @@ use anyhow::{Context, Result, ensure};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
-use weir_ops::{FeatureMetric, Reading, render, sample_reading};
+use weir_ops::{Metrics, Scrape};
 use weir_tests::capability;
 use weir_tests::cluster::Cluster;
 use weir_tests::program::run;
 use weir_tests::wait::eventually;
 
 const PATIENCE: Duration = Duration::from_secs(30);
+
+/// The manual's list of metrics. A test of the program keeps it equal to what the features name.
+fn listed() -> Result<String> {
+    let tests = std::env::var("CARGO_MANIFEST_DIR").context("run this with make test")?;
+    Ok(std::fs::read_to_string(format!("{tests}/../docs/en/reference/metrics.md"))?)
+}
 
 /// As a scraper does: over TCP, from the metrics address.
 pub(crate) async fn scrape(at: std::net::SocketAddr, path: &str) -> Result<String> {
@@ -45,9 +51,11 @@ async fn promtool_finds_nothing_to_say_about_a_running_node() -> Result<()> {
     ] {
         ensure!(text.lines().any(|line| line == series), "no {series} in {text}");
     }
-    let sample = render(&sample_reading())?;
-    for metric in text.lines().filter(|line| line.starts_with("# TYPE ")) {
-        ensure!(sample.contains(metric), "ops/src/sample.rs, and so the manual, lacks {metric}");
+    let listed = listed()?;
+    for (name, kind) in
+        text.lines().filter_map(|line| line.strip_prefix("# TYPE ")?.split_once(' '))
+    {
+        ensure!(listed.contains(&format!("| `{name}` | {kind} |")), "the manual lacks {name}");
     }
     let file = cluster.folder().join("metrics.txt");
     std::fs::write(&file, text)?;
@@ -86,26 +94,54 @@ async fn every_alert_fires() -> Result<()> {
     for (word, name) in [("check", "alerts.yml"), ("test", "alerts.test.yml")] {
         run(&promtool, [word, "rules", &file(name)]).await?.ended_with(0)?;
     }
-    let told = render(&sample_reading())?;
+    let told = listed()?;
     for named in ["alerts.yml", "grafana/cluster.json", "grafana/media.json"] {
         let rules = std::fs::read_to_string(file(named))?;
         let words = rules.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
         for name in words.filter(|word| word.starts_with("weir_")) {
-            ensure!(told.contains(&format!("# TYPE {name} ")), "{named}: no node tells {name}");
+            ensure!(told.contains(&format!("\n| `{name}` |")), "{named}: no node tells {name}");
         }
     }
     Ok(())
 }
 
+#[derive(Default)]
+struct Sandbags(u64);
+
+impl Metrics for Sandbags {
+    fn report(&self, scrape: &mut Scrape) {
+        scrape.gauge("weir_sandbags", "In stock.", self.0);
+        scrape.counter_by("weir_sandbags_moved_total", "Moved.", "way", &[("out", 2_u64)]);
+    }
+}
+
 #[test]
 fn a_metric_that_a_feature_declares_is_scraped_unless_its_name_is_taken() -> Result<()> {
-    let scraped = |declared| render(&Reading { declared, ..Reading::default() });
-    let gauge = |name| FeatureMetric::Gauge { name, help: "In stock.", value: 7 };
-    let (name, counts) = ("weir_sandbags_moved_total", vec![("out", 2)]);
-    let counter = FeatureMetric::Counter { name, help: "Moved.", label: "way", counts };
-    let text = scraped(vec![gauge("weir_sandbags"), counter])?;
+    let mut scrape = Scrape::default();
+    Sandbags(7).report(&mut scrape);
+    let text = scrape.text()?;
     ensure!(text.contains("\nweir_sandbags 7\n"), "{text}");
     ensure!(text.contains("\nweir_sandbags_moved_total{way=\"out\"} 2\n"), "{text}");
-    ensure!(scraped(vec![gauge("weir_members")]).is_err());
+    Sandbags(7).report(&mut scrape);
+    ensure!(scrape.text().is_err());
+    Ok(())
+}
+
+#[test]
+fn what_a_node_lacks_is_named_but_not_scraped() -> Result<()> {
+    let mut scrape = Scrape::default();
+    None::<Sandbags>.report(&mut scrape);
+    scrape.gauge("weir_pumps", "Running.", None::<u64>);
+    ensure!(scrape.families().len() == 3 && scrape.text()?.is_empty(), "{scrape:?}");
+    Ok(())
+}
+
+#[test]
+fn the_failed_threads_of_two_features_are_one_metric() -> Result<()> {
+    let mut scrape = Scrape::default();
+    scrape.thread_deaths(&[("video", 1)]);
+    scrape.thread_deaths(&[("relay", 2)]);
+    let text = scrape.text()?;
+    ensure!(text.contains("{thread=\"video\"} 1\n") && text.contains("{thread=\"relay\"} 2\n"));
     Ok(())
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use weir_core::endpoint::Registry;
 use weir_core::records::kind::RecordKind;
 use weir_core::tasks::Tasks;
-use weir_ops::Reading;
+use weir_ops::Metrics;
 use weir_ops::doctor::Snapshot;
 
 use crate::route::Route;
@@ -15,6 +15,9 @@ use crate::route::Route;
 pub trait Feature {
     /// What its handlers and tasks are given: `Core`, or a struct that adds its own services.
     type State: Send + Sync + 'static;
+
+    /// What it reports at `/metrics`, or `()`.
+    type Metrics: Metrics;
 
     /// Its kinds of record. The journal needs them before any state exists.
     const RECORDS: &'static [RecordKind];
@@ -31,8 +34,8 @@ pub trait Feature {
     /// Starts the tasks that must wait until the node has its place in the cluster and in its pair.
     fn maintain(state: &Arc<Self::State>, tasks: &Tasks);
 
-    /// Adds its share to one scrape of `/metrics`.
-    fn metrics(state: &Self::State, reading: &mut Reading) -> impl Future<Output = ()> + Send;
+    /// Measures its share of one scrape of `/metrics`.
+    fn metrics(state: &Self::State) -> impl Future<Output = Self::Metrics> + Send;
 
     /// Adds its share to what `weir doctor` reports. It asks no other node and bounds its waits,
     /// so that the doctor answers whatever is broken.

@@ -13,21 +13,21 @@ use weir_core::state::Core;
 use weir_model::cluster::refusal::BilingualText;
 use weir_ops::doctor::{Disk, Finding, Snapshot, examine};
 
+use super::monitoring::Monitoring;
 use crate::config_check;
-use crate::features::Node;
 
 /// A disk that takes longer to say what is free has no say.
 const DISK_TIMEOUT: Duration = Duration::from_secs(2);
 
-pub(crate) async fn findings(State(node): State<Arc<Node>>) -> Json<Vec<Finding>> {
-    let core = &node.core;
+pub(crate) async fn findings(State(monitoring): State<Arc<Monitoring>>) -> Json<Vec<Finding>> {
+    let core = &monitoring.core;
     let mut seen = snapshot(core);
     let (disk, file_faults, secret_files, ()) = tokio::join!(
         disk(core),
         of_files(core, until_a_restart),
         // Which files others can read, and which this node cannot.
         of_files(core, config_check::secrets_while_running),
-        node.findings(&mut seen),
+        monitoring.findings(&mut seen),
     );
     Json(examine(&Snapshot { disk, file_faults, secret_files, ..seen }))
 }

@@ -4,6 +4,8 @@
 
 pub(crate) mod doctor;
 mod health;
+pub(crate) mod metrics;
+pub(crate) mod monitoring;
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -21,10 +23,10 @@ use weir_core::config::address::unable;
 use weir_core::host::local_socket::LocalSocket;
 use weir_core::state::Core;
 use weir_http::plain_listener::answer_scrapes;
-use weir_http::problem;
 use weir_http::problem_layer::everywhere;
+use weir_http::{problem, unread_body};
 
-use crate::features::Node;
+use self::monitoring::Monitoring;
 
 /// Longest request body, unless its route takes more.
 const BODY_BYTES: usize = 4 << 20;
@@ -33,13 +35,14 @@ const BODY_BYTES: usize = 4 << 20;
 const LISTEN_RETRY_DELAY: Duration = Duration::from_secs(10);
 
 /// What `routes` serve on the node's own socket, with what holds for all of them.
-pub(crate) fn local(routes: Router, node: Arc<Node>) -> Router {
+pub(crate) fn local(routes: Router, monitoring: Arc<Monitoring>) -> Router {
     routes
         .fallback(problem::not_found)
         .layer(DefaultBodyLimit::max(BODY_BYTES))
         .layer(from_fn(everywhere))
-        .layer(from_fn_with_state(node.core.clone(), noted))
-        .merge(health::routes(node))
+        .layer(from_fn_with_state(monitoring.core.clone(), noted))
+        .merge(health::routes(monitoring))
+        .layer(from_fn(unread_body::discard))
 }
 
 /// On the socket everybody is the administrator, who takes data away and names whom he likes.
@@ -47,19 +50,19 @@ async fn noted(State(core): State<Arc<Core>>, request: Request, next: Next) -> R
     core.access.around("weir.sock".into(), request, next).await
 }
 
-fn public(node: Arc<Node>) -> Router {
-    health::routes(node).fallback(problem::not_found)
+fn public(monitoring: Arc<Monitoring>) -> Router {
+    health::routes(monitoring).fallback(problem::not_found)
 }
 
 /// Starts to answer, with `local` on the node's own socket; returns once that listens. The address
 /// for metrics may come later.
 pub(crate) async fn serve(
-    node: Arc<Node>,
+    monitoring: Arc<Monitoring>,
     local: Router,
     tasks: &TaskTracker,
     stop: &CancellationToken,
 ) -> anyhow::Result<()> {
-    match LocalSocket::listen(&node.core.config.socket()) {
+    match LocalSocket::listen(&monitoring.core.config.socket()) {
         Ok(listener) => {
             let stopped = stop.clone();
             tasks.spawn(async move {
@@ -75,19 +78,19 @@ pub(crate) async fn serve(
             });
         }
         // Sirens and browsers do without.
-        Err(error) if node.core.consensus.status().stopped.is_some() => tracing::error!(
+        Err(error) if monitoring.core.consensus.status().stopped.is_some() => tracing::error!(
             "{error:#}；weir 命令暂不可用，控制台照常 / the commands of weir do not work, the console does"
         ),
         Err(error) => return Err(error),
     }
-    if let Some(address) = node.core.config.metrics {
+    if let Some(address) = monitoring.core.config.metrics {
         let bound = TcpListener::bind(address).await;
-        let (app, tasks, stop) = (public(node.clone()), tasks.clone(), stop.clone());
+        let (app, tasks, stop) = (public(monitoring.clone()), tasks.clone(), stop.clone());
         tasks.clone().spawn(async move {
             let why = bound.as_ref().err().map(|error| unable("metrics", address, error));
-            node.core.closed.note("metrics", why);
+            monitoring.core.closed.note("metrics", why);
             if let Some(listener) = listening(address, bound, &stop).await {
-                node.core.closed.note("metrics", None);
+                monitoring.core.closed.note("metrics", None);
                 answer_scrapes(listener, app, tasks, stop).await;
             }
         });

@@ -37,6 +37,7 @@ use weir_web::feature::WebFeature;
 
 #[cfg(test)]
 pub(crate) use self::node::RouteVisitor;
+use crate::api::monitoring::Monitoring;
 
 // Each entry is `name: feature = its state`. A state may use those above it, and features start
 // in this order.
@@ -54,6 +55,7 @@ node::of_features! {
     duty: DutyFeature = DutyApi {
         core: core.clone(),
         roll_calls: services.roll_calls,
+        deadlines: Default::default(),
         video: cameras.video.clone(),
         water: water.water.clone(),
         messages: messages.clone(),

@@ -41,12 +41,15 @@ macro_rules! of_features {
                 $(<$feature>::maintain(&self.$name, tasks);)*
             }
 
-            pub(crate) async fn metrics(&self, reading: &mut weir_ops::Reading) {
-                $(<$feature>::metrics(&self.$name, reading).await;)*
+            pub(crate) fn monitoring(&self) -> Arc<Monitoring> {
+                let monitoring = Monitoring::new(self.core.clone());
+                Arc::new(monitoring$(.with::<$feature>(self.$name.clone()))*)
             }
 
-            pub(crate) async fn findings(&self, seen: &mut weir_ops::doctor::Snapshot) {
-                $(<$feature>::findings(&self.$name, seen).await;)*
+            /// Names each feature's metrics, without a running node.
+            #[cfg(test)]
+            pub(crate) fn name_metrics(scrape: &mut weir_ops::Scrape) {
+                $(weir_ops::Metrics::report(&None::<<$feature as Feature>::Metrics>, scrape);)*
             }
         }
     };

@@ -49,6 +49,7 @@ fn the_manual_lists_every_key_of_the_node_file() -> Result<()> {
 
 #[test]
 fn the_manual_lists_every_metric() -> Result<()> {
-    let scrape = weir_ops::render(&weir_ops::sample_reading())?;
+    let scrape = metrics::all();
+    scrape.text().context("the name of a metric is invalid or taken twice")?;
     check("metrics", |edition| vec![metrics::table(&scrape, edition)])
 }

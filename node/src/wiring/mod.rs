@@ -129,7 +129,9 @@ fn maintain(core: &Core, tasks: &Tasks) {
 async fn serve(node: &Arc<Node>, tasks: &Tasks) -> anyhow::Result<()> {
     let Tasks { tracker, stop } = tasks;
     let routes = routes::of(node);
-    api::serve(node.clone(), api::local(on_socket(&routes), node.clone()), tracker, stop).await?;
+    let monitoring = node.monitoring();
+    let local = api::local(on_socket(&routes), monitoring.clone());
+    api::serve(monitoring, local, tracker, stop).await?;
     let shown = ShownFeatures {
         exchange: node.exchange.clone(),
         video: node.cameras.clone(),

@@ -10,13 +10,13 @@ use weir_core::tasks::Tasks;
 use weir_http::feature::Feature;
 use weir_http::route::Route;
 use weir_model::directory::{Directory, ExtensionKind};
-use weir_ops::Reading;
 use weir_ops::doctor::Snapshot;
 
 pub struct WebFeature;
 
 impl Feature for WebFeature {
     type State = Core;
+    type Metrics = ();
 
     const RECORDS: &'static [RecordKind] = crate::records::RECORDS;
 
@@ -33,7 +33,7 @@ impl Feature for WebFeature {
 
     fn maintain(_: &Arc<Core>, _: &Tasks) {}
 
-    async fn metrics(_: &Core, _: &mut Reading) {}
+    async fn metrics(_: &Core) {}
 
     async fn findings(core: &Core, seen: &mut Snapshot) {
         let console = core.config.https.filter(|_| core.config.webrtc.is_none());

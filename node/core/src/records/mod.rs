@@ -30,7 +30,6 @@ use weir_model::directory::Directory;
 use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
 use weir_model::journal::{About, RecordEvent};
 use weir_model::record::{RecordHeader, RecordState};
-use weir_ops::OrderAndResponseMetrics;
 use weir_rules::emergency_mode::{EmergencyMode, EmergencyModeEvent};
 use weir_rules::shift::Shift;
 
@@ -91,15 +90,13 @@ pub struct Records {
     /// The site's current shift and the next, by their starts: calls cannot wait for the disk.
     shifts: Arc<watch::Sender<BTreeMap<WallMs, Shift>>>,
     recovery: Arc<watch::Sender<recovery::RecoveryStatus>>,
-    /// As the deadlines were last looked at.
-    pub command: Arc<watch::Sender<OrderAndResponseMetrics>>,
 }
 
 impl Records {
     /// Takes the `RECORDS` of each feature. No other kind can be written.
     pub fn new(own: SiteId, features: &[&[RecordKind]]) -> Result<Self, DeclarationError> {
         let catalogue = Catalogue::new(&[own_kinds::RECORDS, &features.concat()].concat())?;
-        let (table, alarms, showing, modes, shifts, recovery, command) = Default::default();
+        let (table, alarms, showing, modes, shifts, recovery) = Default::default();
         let (unrecorded, closed_shelved) = Default::default();
         Ok(Self {
             own,
@@ -112,7 +109,6 @@ impl Records {
             modes,
             shifts,
             recovery,
-            command,
         })
     }
 
@@ -156,7 +152,7 @@ impl Records {
             changes.mark_changed();
             wakeup::changes(changes)
         };
-        let shown = sites.wakeup(interval).on(self.alarm_changes()).on(self.recovery.subscribe());
+        let shown = sites.wakeup(interval).on(self.alarm_changes()).on(self.recovery_changes());
         shown.on_each(written.flatten_stream().boxed())
     }
 
@@ -253,6 +249,10 @@ impl Records {
 
     pub fn alarm_changes(&self) -> watch::Receiver<OpenAlarms> {
         self.alarms.subscribe()
+    }
+
+    pub fn recovery_changes(&self) -> watch::Receiver<recovery::RecoveryStatus> {
+        self.recovery.subscribe()
     }
 
     pub fn emergency_modes(&self) -> watch::Receiver<EmergencyModes> {

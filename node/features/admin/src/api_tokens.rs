@@ -12,7 +12,7 @@ use weir_core::records::searched::{FactKind, Searched};
 use weir_model::bilingual::BilingualText;
 use weir_model::id::{ApiTokenName, PersonId};
 use weir_model::record::{RecordEntry, RecordState};
-use weir_ops::ApiTokenMetrics;
+use weir_ops::Counted;
 use weir_ops::doctor::{Code, Finding, warning};
 use weir_rules::api_token::ApiTokenState;
 
@@ -59,6 +59,13 @@ fn names_in(api: &AdminApi, state: ApiTokenState) -> Vec<String> {
     let now = clock_and_random::wall();
     let found = tokens.iter().filter(|(_, token)| ApiTokenState::of(token, now) == state);
     found.map(|(name, _)| name.to_string()).collect()
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct ApiTokenMetrics {
+    pub(crate) valid: u64,
+    pub(crate) expiring: u64,
+    pub(crate) requests: Vec<Counted>,
 }
 
 pub(crate) fn metrics(api: &AdminApi) -> ApiTokenMetrics {

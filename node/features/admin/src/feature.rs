@@ -3,9 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::task::spawn_blocking;
 use weir_consensus::replace_silent_voters;
-use weir_core::clock_and_random;
 use weir_core::endpoint::Registry;
 use weir_core::membership::peers::follow_members;
 use weir_core::records::kind::RecordKind;
@@ -13,20 +11,20 @@ use weir_core::state::Core;
 use weir_core::tasks::Tasks;
 use weir_http::feature::Feature;
 use weir_http::route::Route;
-use weir_ops::Reading;
 use weir_ops::doctor::Snapshot;
 
 use crate::api_tokens;
-use crate::certificate::expiry;
 use crate::membership::address_updates::announce_addresses;
 use crate::membership::renewal::{self, Certificates};
 use crate::membership::{clocks, contact};
+use crate::metrics::{self, AdminMetrics};
 use crate::state::AdminApi;
 
 pub struct AdminFeature;
 
 impl Feature for AdminFeature {
     type State = AdminApi;
+    type Metrics = AdminMetrics;
 
     const RECORDS: &'static [RecordKind] = crate::records::RECORDS;
 
@@ -63,24 +61,12 @@ impl Feature for AdminFeature {
         tasks.spawn(|stop| replace_silent_voters(consensus.clone(), silence, stop));
     }
 
-    async fn metrics(api: &AdminApi, reading: &mut Reading) {
-        let core = api.core.clone();
-        let read = spawn_blocking(move || certificates(&core));
-        reading.condition.certificates = read.await.unwrap_or_default();
-        reading.declared.extend(api_tokens::metrics(api).declared());
+    async fn metrics(api: &AdminApi) -> AdminMetrics {
+        metrics::measure(api).await
     }
 
     async fn findings(api: &AdminApi, seen: &mut Snapshot) {
         crate::findings::observe(api, seen);
         seen.declared.extend(api_tokens::findings(api));
     }
-}
-
-/// When the certificates end that other nodes and browsers see. It reads files.
-fn certificates(core: &Core) -> Vec<(&'static str, u64)> {
-    let now = clock_and_random::wall();
-    let cluster = expiry::last_good(now, |at| core.identity.is_valid_at(at));
-    let https = core.config.https.and_then(|_| expiry::https(&core.config, now));
-    let https = https.map(|ends| ("https", ends));
-    [("cluster", cluster)].into_iter().chain(https).collect()
 }

@@ -8,6 +8,7 @@ mod endpoints;
 pub mod feature;
 mod findings;
 pub mod membership;
+mod metrics;
 mod problems;
 pub mod records;
 pub mod rehearsal;

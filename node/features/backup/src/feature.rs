@@ -10,9 +10,9 @@ use weir_core::tasks::Tasks;
 use weir_http::feature::Feature;
 use weir_http::route::Route;
 use weir_model::cluster::State as Agreed;
-use weir_ops::Reading;
 use weir_ops::doctor::{RecoverySnapshot, Snapshot};
 
+use crate::metrics::{self, BackupMetrics};
 use crate::recovery::RecoveryTask;
 use crate::recovery::faults::{JournalWatch, identity_shared};
 use crate::service::daily::BackupSource;
@@ -22,6 +22,7 @@ pub struct BackupFeature;
 
 impl Feature for BackupFeature {
     type State = BackupApi;
+    type Metrics = BackupMetrics;
 
     const RECORDS: &'static [RecordKind] = &[];
 
@@ -62,11 +63,8 @@ impl Feature for BackupFeature {
         tasks.spawn(|stop| api.backup.clone().run(source, stop));
     }
 
-    async fn metrics(api: &BackupApi, reading: &mut Reading) {
-        let backup = api.backup.status();
-        reading.condition.backup = backup.condition(clock_and_random::wall());
-        reading.copies = api.copies.metrics(&backup);
-        reading.records.is_restoring = api.records.is_restoring();
+    async fn metrics(api: &BackupApi) -> BackupMetrics {
+        metrics::measure(api)
     }
 
     async fn findings(api: &BackupApi, seen: &mut Snapshot) {

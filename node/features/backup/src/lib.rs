@@ -5,6 +5,7 @@ pub mod cli;
 pub mod copies;
 mod endpoints;
 pub mod feature;
+mod metrics;
 pub mod recovery;
 pub mod routes;
 #[cfg(test)]

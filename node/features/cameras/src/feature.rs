@@ -8,14 +8,15 @@ use weir_core::tasks::Tasks;
 use weir_http::feature::Feature;
 use weir_http::route::Route;
 use weir_ops::doctor::Snapshot;
-use weir_ops::{Reading, VideoReading};
 
+use crate::metrics::{self, VideoMetrics};
 use crate::state::VideoApi;
 
 pub struct CamerasFeature;
 
 impl Feature for CamerasFeature {
     type State = VideoApi;
+    type Metrics = VideoMetrics;
 
     const RECORDS: &'static [RecordKind] = &[];
 
@@ -31,27 +32,8 @@ impl Feature for CamerasFeature {
 
     fn maintain(_: &Arc<VideoApi>, _: &Tasks) {}
 
-    async fn metrics(api: &VideoApi, reading: &mut Reading) {
-        let (videos, viewers) = api.video.stats();
-        reading.deaths.extend([("video", videos.deaths), ("viewers", viewers.deaths)]);
-        reading.video = VideoReading {
-            feeds: videos.feeds,
-            cameras: videos.cameras,
-            streams_in: videos.streams_in,
-            streams_out: videos.streams_out,
-            viewers: viewers.viewers,
-            datagrams: vec![
-                ("sent", videos.datagrams_out),
-                ("unsent", videos.datagrams_unsent),
-                ("received", videos.datagrams_in),
-                ("lost", videos.datagrams_lost),
-                ("strange", videos.datagrams_strange),
-            ],
-            bytes: vec![("sent", videos.bytes_out), ("received", videos.bytes_in)],
-            blocks: vec![("repaired", videos.blocks_repaired), ("lost", videos.blocks_lost)],
-            rung_changes: videos.rung_changes,
-            keys_asked: videos.keys_asked,
-        };
+    async fn metrics(api: &VideoApi) -> VideoMetrics {
+        metrics::measure(api)
     }
 
     async fn findings(_: &VideoApi, _: &mut Snapshot) {}

@@ -4,6 +4,7 @@ pub mod api;
 pub mod cli;
 mod endpoints;
 pub mod feature;
+mod metrics;
 pub mod passwords;
 mod problems;
 pub mod pulls;

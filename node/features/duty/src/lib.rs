@@ -4,6 +4,7 @@ pub mod alarms;
 pub mod api;
 pub mod cli;
 pub mod feature;
+mod metrics;
 pub mod records;
 pub mod routes;
 pub mod service;

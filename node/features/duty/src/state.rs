@@ -3,12 +3,14 @@
 use std::sync::Arc;
 
 use axum::extract::State;
+use tokio::sync::watch;
 use weir_cameras::service::NodeVideo;
 use weir_core::state::Core;
 use weir_exchange::state::ExchangeApi;
 use weir_messages::state::MessagesApi;
 use weir_water::service::Water;
 
+use crate::alarms::metrics::OrderAndResponseMetrics;
 use crate::service::RollCallCounters;
 
 pub(crate) type Shared = State<Arc<DutyApi>>;
@@ -16,6 +18,7 @@ pub(crate) type Shared = State<Arc<DutyApi>>;
 pub struct DutyApi {
     pub core: Arc<Core>,
     pub roll_calls: Arc<RollCallCounters>,
+    pub deadlines: watch::Sender<OrderAndResponseMetrics>,
     pub video: NodeVideo,
     pub water: Arc<Water>,
     pub messages: Arc<MessagesApi>,

@@ -7,16 +7,17 @@ use weir_core::records::kind::RecordKind;
 use weir_core::tasks::Tasks;
 use weir_http::feature::Feature;
 use weir_http::route::Route;
-use weir_ops::Reading;
 use weir_ops::doctor::Snapshot;
 
 use crate::broadcast::OrderSender;
+use crate::metrics::{self, ExchangeMetrics};
 use crate::state::ExchangeApi;
 
 pub struct ExchangeFeature;
 
 impl Feature for ExchangeFeature {
     type State = ExchangeApi;
+    type Metrics = ExchangeMetrics;
 
     const RECORDS: &'static [RecordKind] = crate::records::RECORDS;
 
@@ -34,8 +35,8 @@ impl Feature for ExchangeFeature {
 
     fn maintain(_: &Arc<ExchangeApi>, _: &Tasks) {}
 
-    async fn metrics(api: &ExchangeApi, reading: &mut Reading) {
-        crate::metrics::measure(api, reading);
+    async fn metrics(api: &ExchangeApi) -> ExchangeMetrics {
+        metrics::measure(api)
     }
 
     async fn findings(api: &ExchangeApi, seen: &mut Snapshot) {

@@ -1,21 +1,52 @@
 //! The metrics of telephones, loudspeakers, lines and the threads that carry voice.
 
+mod media;
+
 use weir_media::paging::PagerCounters;
 use weir_media::softphone::PhoneStats;
-use weir_ops::{CarrierReading, ConsolesReading, Counted, IntersiteReading, MediaReading, Reading};
+use weir_ops::{Counted, Metrics, Scrape};
 use weir_sip::{CarrierStatus, LineState, SipCounters};
 
+use self::media::{CarrierReading, ConsolesReading, IntersiteReading, MediaReading};
 use crate::findings;
 use crate::state::ExchangeApi;
+use crate::talk::metrics::TalkMetrics;
 use crate::telephony::Telephony;
+use crate::telephony::hotline::metrics::QueuesReading;
 
-pub(crate) fn measure(api: &ExchangeApi, reading: &mut Reading) {
-    reading.deaths.extend(deaths(api));
-    let Some(telephony) = &api.telephony else { return };
-    reading.media = Some(media(telephony));
-    reading.talk = telephony.talk.metrics();
-    reading.queues = telephony.hotline.reading();
-    reading.condition.unregistered = unregistered(api);
+#[derive(Debug, Default)]
+pub struct ExchangeMetrics {
+    deaths: Vec<Counted>,
+    /// `None` if this node has no telephony.
+    media: Option<MediaReading>,
+    talk: TalkMetrics,
+    queues: QueuesReading,
+    unregistered: Vec<Counted>,
+}
+
+impl Metrics for ExchangeMetrics {
+    fn report(&self, scrape: &mut Scrape) {
+        scrape.thread_deaths(&self.deaths);
+        self.media.report(scrape);
+        self.talk.report(scrape);
+        self.queues.report(scrape);
+        let help = "Devices of the site that have a password and are not registered.";
+        scrape.gauge_by("weir_devices_unregistered", help, "kind", &self.unregistered);
+    }
+}
+
+pub(crate) fn measure(api: &ExchangeApi) -> ExchangeMetrics {
+    let deaths = deaths(api);
+    let Some(telephony) = &api.telephony else {
+        return ExchangeMetrics { deaths, ..ExchangeMetrics::default() };
+    };
+    ExchangeMetrics {
+        deaths,
+        media: Some(media(telephony)),
+        talk: telephony.talk.metrics(),
+        queues: telephony.hotline.reading(),
+        unregistered: unregistered(api),
+    }
 }
 
 /// Counts the devices that are away, unless another node serves them.

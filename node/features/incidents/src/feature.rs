@@ -7,7 +7,6 @@ use weir_core::records::kind::RecordKind;
 use weir_core::tasks::Tasks;
 use weir_http::feature::Feature;
 use weir_http::route::Route;
-use weir_ops::Reading;
 use weir_ops::doctor::Snapshot;
 
 use crate::state::IncidentsApi;
@@ -16,6 +15,7 @@ pub struct IncidentsFeature;
 
 impl Feature for IncidentsFeature {
     type State = IncidentsApi;
+    type Metrics = ();
 
     const RECORDS: &'static [RecordKind] = crate::records::RECORDS;
 
@@ -29,7 +29,7 @@ impl Feature for IncidentsFeature {
 
     fn maintain(_: &Arc<IncidentsApi>, _: &Tasks) {}
 
-    async fn metrics(_: &IncidentsApi, _: &mut Reading) {}
+    async fn metrics(_: &IncidentsApi) {}
 
     async fn findings(_: &IncidentsApi, _: &mut Snapshot) {}
 }

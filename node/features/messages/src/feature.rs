@@ -7,12 +7,11 @@ use weir_core::records::kind::RecordKind;
 use weir_core::tasks::Tasks;
 use weir_http::feature::Feature;
 use weir_http::route::Route;
-use weir_model::directory::{Directory, Keyword, MessageChannel, StepKind};
+use weir_model::directory::{Directory, StepKind};
 use weir_model::id::SiteId;
-use weir_ops::Reading;
 use weir_ops::doctor::Snapshot;
-use weir_rules::message::DeliveryState;
 
+use crate::metrics::{self, MessageMetrics};
 use crate::service::announcer::MessageAnnouncer;
 use crate::service::courier::MessageCourier;
 use crate::service::outlets::Outlets;
@@ -24,6 +23,7 @@ pub struct MessagesFeature;
 
 impl Feature for MessagesFeature {
     type State = MessagesApi;
+    type Metrics = MessageMetrics;
 
     const RECORDS: &'static [RecordKind] = crate::records::RECORDS;
 
@@ -51,25 +51,8 @@ impl Feature for MessagesFeature {
 
     fn maintain(_: &Arc<MessagesApi>, _: &Tasks) {}
 
-    async fn metrics(api: &MessagesApi, reading: &mut Reading) {
-        reading.fax = api.faxes.metrics();
-        let messages = api.messages.counters.borrow();
-        let ends = DeliveryState::ALL.into_iter().filter(|state| state.is_final());
-        let ended = |state| {
-            (
-                crate::records::messages::state(state).1,
-                messages.entered.get(&state).copied().unwrap_or_default(),
-            )
-        };
-        let failed = |channel: &MessageChannel| {
-            (channel.word(), messages.failures.get(channel).copied().unwrap_or_default())
-        };
-        let records = &mut reading.records;
-        records.messages_waiting = messages.waiting;
-        records.messages_oldest_waiting_s = messages.oldest_waiting_ms / 1_000;
-        records.message_outlets_blocked = messages.blocked_outlets;
-        records.messages_failed = MessageChannel::ALL.iter().map(failed).collect();
-        records.messages = ends.map(ended).collect();
+    async fn metrics(api: &MessagesApi) -> MessageMetrics {
+        metrics::measure(api)
     }
 
     async fn findings(api: &MessagesApi, seen: &mut Snapshot) {

@@ -8,13 +8,13 @@ use weir_core::state::Core;
 use weir_core::tasks::Tasks;
 use weir_http::feature::Feature;
 use weir_http::route::Route;
-use weir_ops::Reading;
 use weir_ops::doctor::Snapshot;
 
 pub struct OrdersFeature;
 
 impl Feature for OrdersFeature {
     type State = Core;
+    type Metrics = ();
 
     const RECORDS: &'static [RecordKind] = crate::records::RECORDS;
 
@@ -28,7 +28,7 @@ impl Feature for OrdersFeature {
 
     fn maintain(_: &Arc<Core>, _: &Tasks) {}
 
-    async fn metrics(_: &Core, _: &mut Reading) {}
+    async fn metrics(_: &Core) {}
 
     async fn findings(_: &Core, _: &mut Snapshot) {}
 }

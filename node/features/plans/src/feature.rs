@@ -10,14 +10,15 @@ use weir_http::feature::Feature;
 use weir_http::route::Route;
 use weir_model::cluster::RENDERINGS;
 use weir_ops::doctor::Snapshot;
-use weir_ops::{Reading, SoundsReading};
 
 use crate::api::sounds::{self, SoundAnswer};
+use crate::metrics::{self, PlanMetrics};
 
 pub struct PlansFeature;
 
 impl Feature for PlansFeature {
     type State = Core;
+    type Metrics = PlanMetrics;
 
     const RECORDS: &'static [RecordKind] = crate::records::RECORDS;
 
@@ -31,13 +32,8 @@ impl Feature for PlansFeature {
 
     fn maintain(_: &Arc<Core>, _: &Tasks) {}
 
-    async fn metrics(core: &Core, reading: &mut Reading) {
-        let site = core.site.view().borrow().clone();
-        let running = site.picture.activations.iter().filter(|run| run.ended.is_none());
-        reading.activations_running = running.count() as u64;
-        if let Some(staged) = weir_http::sounds::staged(core).get(&core.membership.node()) {
-            reading.sounds = SoundsReading { have: staged.have.into(), of: staged.of.into() };
-        }
+    async fn metrics(core: &Core) -> PlanMetrics {
+        metrics::measure(core)
     }
 
     async fn findings(core: &Core, seen: &mut Snapshot) {

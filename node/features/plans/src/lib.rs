@@ -4,6 +4,7 @@ pub mod api;
 pub mod cli;
 pub mod effects;
 pub mod feature;
+mod metrics;
 mod problems;
 pub mod records;
 pub mod routes;

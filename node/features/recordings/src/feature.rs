@@ -1,22 +1,22 @@
 //! What this crate gives the program: records, routes, endpoints, tasks, metrics and findings.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
 
 use weir_core::endpoint::Registry;
 use weir_core::records::kind::RecordKind;
 use weir_core::tasks::Tasks;
 use weir_http::feature::Feature;
 use weir_http::route::Route;
-use weir_ops::Reading;
 use weir_ops::doctor::Snapshot;
 
+use crate::metrics::{self, RecordingMetrics};
 use crate::state::RecordingsApi;
 
 pub struct RecordingsFeature;
 
 impl Feature for RecordingsFeature {
     type State = RecordingsApi;
+    type Metrics = RecordingMetrics;
 
     const RECORDS: &'static [RecordKind] = crate::records::RECORDS;
 
@@ -30,17 +30,8 @@ impl Feature for RecordingsFeature {
 
     fn maintain(_: &Arc<RecordingsApi>, _: &Tasks) {}
 
-    async fn metrics(api: &RecordingsApi, reading: &mut Reading) {
-        let counters = &api.recordings.counters;
-        let load = |counter: &AtomicU64| counter.load(Ordering::Relaxed);
-        reading.records.recording = load(&counters.active);
-        reading.records.recording_bytes = load(&counters.bytes);
-        reading.records.parts = vec![
-            ("saved", load(&counters.saved)),
-            ("incomplete", load(&counters.incomplete)),
-            ("copied", load(&counters.copied)),
-            ("removed", load(&counters.removed)),
-        ];
+    async fn metrics(api: &RecordingsApi) -> RecordingMetrics {
+        metrics::measure(api)
     }
 
     async fn findings(_: &RecordingsApi, _: &mut Snapshot) {}

@@ -3,6 +3,7 @@
 pub mod api;
 pub mod cli;
 pub mod feature;
+mod metrics;
 pub mod records;
 pub mod routes;
 pub mod service;

@@ -4,6 +4,7 @@ pub mod api;
 pub mod cli;
 mod endpoints;
 pub mod feature;
+mod metrics;
 pub mod records;
 pub mod routes;
 pub mod service;

@@ -65,11 +65,7 @@ fn another_sites_officer_and_an_impossible_level_are_refused() {
 #[test]
 fn a_quiet_station_goes_stale_and_then_is_an_alarm_until_it_reports() {
     let (rig, api) = rig();
-    let stale = || {
-        let mut reading = weir_ops::Reading::default();
-        rig.block_on(WaterFeature::metrics(&api, &mut reading));
-        reading.water.stations_stale
-    };
+    let stale = || rig.block_on(WaterFeature::metrics(&api)).stations_stale;
     enter(&rig, "hq.officer", 70.0).unwrap();
     rig.until("the reading is listed", || listed(&rig)["latest"][0]["value"] == 70.0);
     assert_eq!(stale(), 0);

@@ -8,8 +8,8 @@ use weir_core::files::places::CopyPlaces;
 use weir_core::files::site_files::{FileKind, lock};
 use weir_core::sites::budget::DAY_MS;
 use weir_model::cluster::keepers::CopyAllowance;
+use weir_ops::CopyCounts;
 use weir_ops::doctor::{CopiesSnapshot, CopyObstacle};
-use weir_ops::{CopyCounts, CopyMetrics};
 
 use super::Copies;
 use super::inventory::DatedFile;
@@ -20,6 +20,12 @@ const COPY_DELAY: Duration = Duration::from_secs(30);
 /// What is lost for good stays in the list, and is no longer warned of at this age.
 const WARNED_AGE_MS: u64 = 184 * DAY_MS;
 const LISTED_FILES_MAX: usize = 10_000;
+
+#[derive(Debug, Default)]
+pub(crate) struct CopyMetrics {
+    pub(crate) single: CopyCounts,
+    pub(crate) missing: CopyCounts,
+}
 
 /// One file, as `weir copy list` prints it.
 #[derive(Debug, Serialize, Deserialize)]
@@ -113,7 +119,7 @@ impl Copies {
     }
 
     /// Without what is likely to be on its way, and what is left to the backup.
-    pub fn metrics(&self, backup: &BackupStatus) -> CopyMetrics {
+    pub(crate) fn metrics(&self, backup: &BackupStatus) -> CopyMetrics {
         let all = self.counts();
         match self.relies_on(backup) {
             true => CopyMetrics { single: CopyCounts::default(), ..all },

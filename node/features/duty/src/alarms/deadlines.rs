@@ -4,6 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use tokio::sync::watch;
 use weir_consensus::site::RecordError;
 use weir_core::clock_and_random;
 use weir_core::fact_text::{gate_orders, responses};
@@ -15,12 +16,13 @@ use weir_messages::service::courier::NOT_SENT;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::Directory;
 use weir_model::id::{Hash, RecordId, SiteId, WallMs};
-use weir_ops::OrderAndResponseMetrics;
 use weir_rules::gate_order::{
     GateOrder, GateOrderEvent, OrderComparison, OrderConcern, OrderState, OrderWording,
 };
 use weir_rules::response::EmergencyResponse;
 use weir_water::service::Water;
+
+use super::metrics::OrderAndResponseMetrics;
 
 const LOOK_INTERVAL: Duration = Duration::from_millis(500);
 /// It is news, and over once somebody has seen it.
@@ -32,6 +34,7 @@ pub struct DeadlineWatch {
     pub records: Records,
     pub sites: Sites,
     pub water: Arc<Water>,
+    pub(crate) metrics: watch::Sender<OrderAndResponseMetrics>,
 }
 
 /// An alarm, and the time from which it is due.
@@ -136,7 +139,7 @@ impl DeadlineWatch {
         let levels = responses.iter().filter_map(|(_, one)| Some(one.in_force()?.1));
         let response_grade = levels.max().map_or(0, |level| level as u64 + 1);
         let counted = order_metrics(&orders, &self.sites.own, &directory, now);
-        self.records.command.send_replace(OrderAndResponseMetrics { response_grade, ..counted });
+        self.metrics.send_replace(OrderAndResponseMetrics { response_grade, ..counted });
         let mut due = Vec::new();
         for id in std::mem::replace(in_force, responses.iter().map(|(id, _)| *id).collect()) {
             if !in_force.contains(&id) {

@@ -4,4 +4,5 @@
 pub mod deadlines;
 pub mod equipment;
 pub mod inputs;
+pub(crate) mod metrics;
 pub mod responder;

@@ -10,9 +10,9 @@ use weir_core::sites::SITE_CALL_OPTIONS;
 use weir_media::talk::{BurstEnd, TalkStatus, TerminalId};
 use weir_model::directory::{Directory, Keyword, RadioKind};
 use weir_model::id::SiteId;
-use weir_ops::{RadioMetrics, TalkMetrics};
 
 use super::Talk;
+use super::metrics::{RadioMetrics, TalkMetrics};
 use super::ringing::is_permanent;
 use super::roster::{ConnectedMember, MemberOrigin, TalkRoster};
 use super::view::TalkView;
@@ -205,7 +205,7 @@ impl Talk {
         }
     }
 
-    pub fn metrics(&self) -> TalkMetrics {
+    pub(crate) fn metrics(&self) -> TalkMetrics {
         let (roster, view) = (self.roster(), self.view());
         let bearers = RadioKind::ALL.iter().map(|kind| kind.word());
         let mut members: BTreeMap<&str, u64> =

@@ -6,6 +6,7 @@ pub mod arrivals;
 pub mod calls;
 pub(crate) mod journal;
 pub mod members;
+pub(crate) mod metrics;
 mod ringing;
 mod roll_call;
 pub mod roster;

@@ -9,11 +9,11 @@ use weir_media::rtp::mixer::PortCounters;
 use weir_media::talk::{BurstEnd, MemberEnd, Membership, TalkMember, TerminalId, TerminalKind};
 use weir_model::directory::{RadioKind, TalkBy};
 use weir_model::id::{Extension, RecordId, SiteId};
-use weir_ops::RadioMetrics;
 use weir_rules::talk::RingCause;
 
 use super::Talk;
 use super::members::MemberState;
+use super::metrics::RadioMetrics;
 use super::roll_call::LocalRollCall;
 use super::view::TalkView;
 

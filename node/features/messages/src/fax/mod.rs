@@ -3,6 +3,7 @@
 
 pub(crate) mod documents;
 pub mod error;
+pub(crate) mod metrics;
 pub(crate) mod receiving;
 pub(crate) mod route;
 pub(crate) mod sending;
@@ -30,10 +31,10 @@ use weir_media::rtp::Ports;
 use weir_model::directory::{Directory, FaxNumber, Numbering};
 use weir_model::id::{Hash, PersonId, RecordId, WallMs};
 use weir_model::record::RecordState;
-use weir_ops::FaxMetrics;
 use weir_rules::fax::{FAX_LIFETIME_MAX_MS, Fax, FaxDocument, FaxEvent, FaxState};
 
 use self::error::FaxError;
+use self::metrics::FaxMetrics;
 
 /// Most faxes that may wait at one site.
 const WAITING_MAX: usize = 1_000;
@@ -339,7 +340,7 @@ impl Faxes {
         self.open.borrow().iter().filter(|(_, fax)| has_state(fax)).count()
     }
 
-    pub fn metrics(&self) -> FaxMetrics {
+    pub(crate) fn metrics(&self) -> FaxMetrics {
         let load = |counter: &AtomicU64| counter.load(std::sync::atomic::Ordering::Relaxed);
         let FaxCounters { sent, unsent, received, incomplete } = &self.counters;
         FaxMetrics {

@@ -1,8 +1,10 @@
-//! What `/metrics` says of this node's callers and agents.
+//! What `/metrics` says of this node's callers and agents. Each node reports only its own, so sums
+//! over the nodes count nobody twice.
 
 use weir_media::queue::{AgentStatus, QueueFigures, TicketReport};
 use weir_model::directory::PauseReason;
-use weir_ops::{QueueReading, QueuesReading};
+use weir_ops::MetricKind::{Counter, Gauge};
+use weir_ops::{Counted, Metrics, Scrape};
 
 use super::{Hotline, now_ms};
 
@@ -16,6 +18,72 @@ const STATUSES: [AgentStatus; 8] = [
     AgentStatus::Busy,
     AgentStatus::Unavailable,
 ];
+
+#[derive(Debug, Default)]
+struct QueueReading {
+    number: String,
+    waiting: u64,
+    longest_wait_ms: u64,
+    call_backs_owed: u64,
+    /// By their fate.
+    callers: Vec<Counted>,
+    answered_in_time: u64,
+    abandoned_short: u64,
+    waited_ms: u64,
+    /// By how the agent left them.
+    handled: Vec<Counted>,
+    handle_ms: u64,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct QueuesReading {
+    queues: Vec<QueueReading>,
+    /// By status.
+    agents: Vec<Counted>,
+    /// Milliseconds, by what they were spent on.
+    agent_time: Vec<Counted>,
+}
+
+impl Metrics for QueuesReading {
+    fn report(&self, scrape: &mut Scrape) {
+        let mut each = |kind, name, help, value: fn(&QueueReading) -> f64| {
+            let series = self.queues.iter().map(|one| ([one.number.as_str()], value(one)));
+            scrape.family(kind, name, help, ["queue"], series);
+        };
+        let help = "Callers on the line at this node.";
+        each(Gauge, "weir_queue_waiting", help, |one| one.waiting as f64);
+        let help = "Callers who wait to be called.";
+        each(Gauge, "weir_queue_call_backs_owed", help, |one| one.call_backs_owed as f64);
+        let help = "Answered within the target.";
+        each(Counter, "weir_queue_answered_in_time_total", help, |one| one.answered_in_time as f64);
+        let help = "Hung up within five seconds.";
+        each(Counter, "weir_queue_abandoned_short_total", help, |one| one.abandoned_short as f64);
+        let help = "Of callers whose wait is over.";
+        each(Counter, "weir_queue_wait_seconds_total", help, |one| seconds(one.waited_ms));
+        let help = "Talk, hold and wrap-up.";
+        each(Counter, "weir_queue_handle_seconds_total", help, |one| seconds(one.handle_ms));
+        let help = "Of callers on the line.";
+        each(Gauge, "weir_queue_longest_wait_seconds", help, |one| seconds(one.longest_wait_ms));
+        let mut split = |name, help, label, counts: fn(&QueueReading) -> &[Counted]| {
+            let series = self.queues.iter().flat_map(|one| {
+                counts(one).iter().map(|&(word, count)| ([one.number.as_str(), word], count))
+            });
+            scrape.family(Counter, name, help, ["queue", label], series);
+        };
+        let help = "Callers, by how their wait ended.";
+        split("weir_queue_callers_total", help, "fate", |one| &one.callers);
+        let help = "Calls, by how their agent left them.";
+        split("weir_queue_handled_total", help, "ending", |one| &one.handled);
+        scrape.gauge_by("weir_agents", "Agents of this site.", "status", &self.agents);
+        let time = self.agent_time.iter().map(|&(state, ms)| ([state], seconds(ms)));
+        let help = "Time of this site's agents.";
+        scrape.family(Counter, "weir_agent_seconds_total", help, ["state"], time);
+    }
+}
+
+fn seconds(ms: u64) -> f64 {
+    ms as f64 / 1_000.0
+}
 
 fn queue(number: &str, tickets: &[TicketReport], sums: &QueueFigures) -> QueueReading {
     let on_the_line = || tickets.iter().filter(|ticket| !ticket.is_call_back);
@@ -45,7 +113,7 @@ fn queue(number: &str, tickets: &[TicketReport], sums: &QueueFigures) -> QueueRe
 }
 
 impl Hotline {
-    pub fn reading(&self) -> QueuesReading {
+    pub(crate) fn reading(&self) -> QueuesReading {
         let (homes, now_ms) = (self.homes(), now_ms());
         if homes.is_empty() {
             return QueuesReading::default();
