@@ -4,10 +4,8 @@
 pub(crate) mod calls;
 pub mod context;
 pub(crate) mod conversation;
-pub mod gate_orders;
 pub mod plans;
 pub mod records;
-pub mod responses;
 #[cfg(test)]
 mod tests;
 

@@ -4,11 +4,9 @@
 pub mod alarms;
 pub mod catalogue;
 pub mod delivery;
-pub mod gate_orders;
 pub mod kind;
 mod own_kinds;
 pub mod recovery;
-pub(crate) mod responses;
 pub mod runs;
 pub mod searched;
 pub mod shifts;

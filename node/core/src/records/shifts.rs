@@ -1,17 +1,15 @@
-//! Shifts as the schedule plans them and as their records have changed them.
+//! Shifts as the schedule plans them and as their records have changed them. Calls, plans and
+//! responses all ask who is on duty, so shifts are read here and written by the feature `duty`.
 
 use std::collections::BTreeMap;
 
 use weir_consensus::site::RecordError;
 use weir_model::directory::{Directory, DutyTeam, PlannedShift};
-use weir_model::id::{PersonId, SiteId, WallMs};
-use weir_rules::shift::{Shift, ShiftChange, ShiftEvent, SiteShift};
+use weir_model::id::{SiteId, WallMs};
+use weir_rules::shift::{Shift, SiteShift};
 
-use super::{RecordChange, Records};
+use super::Records;
 use crate::clock_and_random;
-
-/// How many shifts of all sites are read when past shifts are looked for.
-const LISTED_MAX: usize = 50_000;
 
 /// A stand-in who has left the directory gives the seat back.
 fn without_strangers(mut record: Shift, directory: &Directory) -> Shift {
@@ -69,38 +67,5 @@ impl Records {
             record = without_strangers(record, directory);
         }
         Ok(SiteShift { site: site.clone(), planned, record })
-    }
-
-    /// The starts of the site's shifts about which something was written, up to `until`.
-    pub async fn written_shifts(
-        &self,
-        site: &SiteId,
-        until: WallMs,
-    ) -> Result<Vec<WallMs>, RecordError> {
-        let listed = self.table()?.listed::<Shift>(until, LISTED_MAX).await?.into_iter();
-        Ok(listed.filter(|(starts, id)| *id == Shift::id(site, *starts)).map(|one| one.0).collect())
-    }
-
-    /// The shift's site is told, and so are the sites that call its roll.
-    pub async fn change_shift(
-        &self,
-        (directory, shift): (&Directory, &SiteShift),
-        who: Option<&PersonId>,
-        change: ShiftChange,
-        texts: Vec<String>,
-    ) -> Result<(), RecordError> {
-        let (site, starts) = (shift.site.clone(), shift.planned.starts);
-        let is_replacement = matches!(change, ShiftChange::Replaced { .. });
-        let event = ShiftEvent { site: site.clone(), starts, change };
-        let mut change = RecordChange::<Shift>::new(Shift::id(&site, starts), event)
-            .by(who.cloned())
-            .to(directory.duty_supervisors(&site))
-            .to([site]);
-        (change.header.listed, change.texts) = (Some(starts), texts);
-        self.write(change).await?;
-        if is_replacement {
-            self.load_shifts(directory).await;
-        }
-        Ok(())
     }
 }

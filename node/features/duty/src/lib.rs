@@ -9,3 +9,4 @@ pub mod records;
 pub mod routes;
 pub mod service;
 pub mod state;
+mod store;

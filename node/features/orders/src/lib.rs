@@ -5,5 +5,7 @@ pub mod cli;
 pub mod feature;
 pub mod records;
 pub mod routes;
+pub mod store;
 #[cfg(test)]
 mod tests;
+pub mod wording;

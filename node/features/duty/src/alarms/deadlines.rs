@@ -7,7 +7,6 @@ use std::time::Duration;
 use tokio::sync::watch;
 use weir_consensus::site::RecordError;
 use weir_core::clock_and_random;
-use weir_core::fact_text::{gate_orders, responses};
 use weir_core::records::Records;
 use weir_core::records::alarms::NewAlarm;
 use weir_core::sites::Sites;
@@ -16,6 +15,9 @@ use weir_messages::service::courier::NOT_SENT;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::Directory;
 use weir_model::id::{Hash, RecordId, SiteId, WallMs};
+use weir_orders::store::gate_orders::{change_order, open_orders};
+use weir_orders::store::responses::{open_responses, response_staff};
+use weir_orders::wording::{gate_orders, responses};
 use weir_rules::gate_order::{
     GateOrder, GateOrderEvent, OrderComparison, OrderConcern, OrderState, OrderWording,
 };
@@ -134,7 +136,7 @@ impl DeadlineWatch {
         let (directory, now) =
             (self.sites.agreed.borrow().state.directory.clone(), clock_and_random::wall());
         let (orders, responses) =
-            (self.records.open_orders().await?, self.records.responses().await?);
+            (open_orders(&self.records).await?, open_responses(&self.records).await?);
         let is_any_open = !orders.is_empty() || !responses.is_empty();
         let levels = responses.iter().filter_map(|(_, one)| Some(one.in_force()?.1));
         let response_grade = levels.max().map_or(0, |level| level as u64 + 1);
@@ -199,7 +201,7 @@ impl DeadlineWatch {
         };
         let event = GateOrderEvent::Compared { readings, deviates };
         if let Err(error) =
-            self.records.change_order(id, directory, None, event, vec![texts.number]).await
+            change_order(&self.records, id, directory, None, event, vec![texts.number]).await
         {
             tracing::warn!(%error, "调度令的对照结果未能记录 / an order's comparison was not recorded");
         }
@@ -284,7 +286,7 @@ impl DeadlineWatch {
         }
         let strength = measures.strength as usize;
         if terms.site == *own
-            && self.records.response_staff(response, directory, own, now).await?.len() < strength
+            && response_staff(&self.records, response, directory, own, now).await?.len() < strength
         {
             let zh = format!("{zh}须有 {strength} 人在岗，人数不足；请通知到岗并登记");
             let en =

@@ -20,6 +20,7 @@ use weir_model::intent::{
     Mode, Priority, Window,
 };
 use weir_model::journal::EffectResult;
+use weir_orders::store::responses::open_responses;
 
 use super::inputs::INPUT;
 
@@ -131,7 +132,7 @@ impl AlarmResponder {
 
     /// The rosters of the response levels that this site has declared.
     async fn called_up(&self, directory: &Directory) -> Vec<RosterName> {
-        let responses = self.records.responses().await.unwrap_or_default();
+        let responses = open_responses(&self.records).await.unwrap_or_default();
         let own = responses
             .iter()
             .filter_map(|(_, one)| one.in_force())

@@ -6,7 +6,6 @@ use axum::extract::{Path, State};
 use axum::http::HeaderMap;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use weir_core::fact_text::{gate_orders, responses};
 use weir_core::local_time::site_time;
 use weir_core::numbers::name_of;
 use weir_exchange::api::trunks;
@@ -20,6 +19,9 @@ use weir_model::directory::Element;
 use weir_model::id::{RecordId, StationId};
 use weir_model::record::RecordState;
 use weir_model::text;
+use weir_orders::store::gate_orders::open_orders;
+use weir_orders::store::responses::open_responses;
+use weir_orders::wording::{gate_orders, responses};
 use weir_rules::gate_order::{GateOrder, OrderState, OrderWording};
 use weir_rules::response::ResponseDeclaration;
 use weir_rules::shift::{
@@ -136,7 +138,7 @@ impl DutyRequest<'_> {
     /// Those that the site has drafted or issued, and those issued to it.
     async fn open_orders(&self) -> Result<Vec<OpenItem>, Problem> {
         let (table, mut items) = (self.api.records.table()?, Vec::new());
-        for (id, order) in self.api.records.open_orders().await? {
+        for (id, order) in open_orders(&self.api.records).await? {
             let Some(OrderWording { terms, texts, .. }) = order.wording() else { continue };
             if terms.from != self.site && (terms.to != self.site || order.issued().is_none()) {
                 continue;
@@ -161,19 +163,22 @@ impl DutyRequest<'_> {
     }
 
     async fn open_responses(&self) -> Result<Vec<OpenItem>, Problem> {
-        let items = self.api.records.responses().await?.into_iter().filter_map(|(id, response)| {
-            let (ResponseDeclaration { terms, .. }, level) = response.in_force()?;
-            let BilingualText { mut zh, mut en } = responses::title(terms, &self.directory);
-            if let Some(due) =
-                response.report_due(&self.site, &self.directory.level_measures(&terms.site, level))
-            {
-                let due = site_time(&self.directory, &self.site, due, "%m-%d %H:%M");
-                (zh, en) =
-                    (format!("{zh}，{due} 前须报告"), format!("{en}; a report is due by {due}"));
-            }
-            (terms.site == self.site || terms.sites.contains(&self.site))
-                .then(|| item(OpenItemKind::Response, id, &zh, &en))
-        });
+        let items =
+            open_responses(&self.api.records).await?.into_iter().filter_map(|(id, response)| {
+                let (ResponseDeclaration { terms, .. }, level) = response.in_force()?;
+                let BilingualText { mut zh, mut en } = responses::title(terms, &self.directory);
+                if let Some(due) = response
+                    .report_due(&self.site, &self.directory.level_measures(&terms.site, level))
+                {
+                    let due = site_time(&self.directory, &self.site, due, "%m-%d %H:%M");
+                    (zh, en) = (
+                        format!("{zh}，{due} 前须报告"),
+                        format!("{en}; a report is due by {due}"),
+                    );
+                }
+                (terms.site == self.site || terms.sites.contains(&self.site))
+                    .then(|| item(OpenItemKind::Response, id, &zh, &en))
+            });
         Ok(items.collect())
     }
 

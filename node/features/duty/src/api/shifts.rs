@@ -16,6 +16,7 @@ use weir_rules::shift::{ShiftChange, SiteShift};
 
 use super::duty_log::ShiftDetail;
 use crate::state::{DutyApi, Shared};
+use crate::store::{change_shift, written_shifts};
 
 const DAY_MS: u64 = 86_400_000;
 const DAYS_MAX: u64 = 62;
@@ -131,8 +132,8 @@ impl<'a> DutyRequest<'a> {
         change: ShiftChange,
         texts: Vec<String>,
     ) -> Result<(), Problem> {
-        let (shift, who) = ((&*self.directory, shift), Some(self.writer()?));
-        Ok(self.api.records.change_shift(shift, who, change, texts).await?)
+        let who = Some(self.writer()?);
+        Ok(change_shift(&self.api.records, &self.directory, shift, who, change, texts).await?)
     }
 
     pub(crate) fn line(&self, shift: &SiteShift) -> ShiftAnswer {
@@ -183,7 +184,7 @@ pub(crate) async fn list(
     let planned = std::iter::successors(Some(from), |starts| Some(schedule.shift_at(*starts).ends));
     let mut starts: BTreeSet<WallMs> = planned.take_while(|starts| *starts < until).collect();
     // Those of earlier schedules keep their logs.
-    let written = api.records.written_shifts(&asked.site, until.min(asked.now)).await?;
+    let written = written_shifts(&api.records, &asked.site, until.min(asked.now)).await?;
     starts.extend(written.into_iter().filter(|starts| (from..until).contains(starts)));
     let mut shifts = Vec::new();
     for starts in starts {

@@ -24,6 +24,8 @@ use weir_model::record::RecordState;
 use weir_plans::effects::people::People;
 use weir_rules::shift::{Shift, ShiftChange};
 
+use crate::store::change_shift;
+
 const LOOK_INTERVAL: Duration = Duration::from_millis(500);
 /// How long each telephone rings.
 const RING_TIMEOUT: Duration = Duration::from_secs(30);
@@ -120,6 +122,6 @@ impl Duty {
             return Ok(());
         }
         let staffed = ShiftChange::Staffed { ends, team };
-        self.records.change_shift((directory, &shift), None, staffed, Vec::new()).await
+        change_shift(&self.records, directory, &shift, None, staffed, Vec::new()).await
     }
 }

@@ -13,6 +13,7 @@ use weir_dispatch::water::FALL;
 use weir_model::directory::{Directory, Keyword, Level, MessageTopic, Recipient, ResponseHazard};
 use weir_model::id::{RecordId, SiteId, WallMs};
 use weir_model::record::RecordState;
+use weir_orders::store::gate_orders::open_orders;
 use weir_rules::gate_order::{GateOrder, OrderState};
 use weir_rules::message::{ADDRESSEES_MAX, AddressBook, Addressee, MessageCause, OutgoingMessage};
 use weir_rules::public_warning::{PublicWarning, WarningTerms};
@@ -367,7 +368,7 @@ impl MessageAnnouncer {
     async fn orders(&self, directory: &Directory) -> Result<Vec<Announcement>, RecordError> {
         let table = self.messages.records.table()?;
         let mut orders: BTreeMap<_, _> =
-            self.messages.records.open_orders().await?.into_iter().collect();
+            open_orders(&self.messages.records).await?.into_iter().collect();
         for (_, id) in table.listed::<GateOrder>(WallMs(u64::MAX), NEWEST_MAX).await? {
             orders.insert(id, table.get(id).await?);
         }

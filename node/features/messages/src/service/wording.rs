@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 
 use chrono::{DateTime, SecondsFormat};
 use serde_json::json;
-use weir_core::fact_text::{gate_orders, responses};
 use weir_core::local_time::site_time;
 use weir_dispatch::alarm::RaisedAlarm;
 use weir_http::documents;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::{Directory, Keyword, MessageTemplate};
 use weir_model::id::{SiteId, WallMs};
+use weir_orders::wording::{gate_orders, responses};
 use weir_report::Report;
 use weir_rules::gate_order::{GateOrder, GateOrderEvent, OrderWording};
 use weir_rules::message::ComposedMessage;

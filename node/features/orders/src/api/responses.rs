@@ -24,6 +24,8 @@ use weir_rules::response::{
     proposed_level,
 };
 
+use crate::store::responses::{open_responses, response_staff};
+
 /// Their ids, and those of the sites that are told, fit into one fact.
 pub(crate) const CONCERNED_SITES_MAX: usize = 64;
 /// Most entries shown in a response's history, and in its reports.
@@ -203,7 +205,7 @@ impl<'a> ResponseAsker<'a> {
             may_report: may(site),
         });
         let staff =
-            self.core.records.response_staff(response, directory, &terms.site, self.now).await?;
+            response_staff(&self.core.records, response, directory, &terms.site, self.now).await?;
         let staff = staff.into_iter().map(|person| ResponseStaffAnswer {
             name: self.name(&person),
             is_of_shift: response.present().all(|one| *one != person),
@@ -272,7 +274,8 @@ pub(crate) async fn list(
     headers: HeaderMap,
 ) -> Result<Json<ResponsesAnswer>, Problem> {
     let asked = ResponseAsker::new(&core, core.config.site.as_str(), &headers)?;
-    let mut all: Vec<_> = core.records.responses().await?.into_iter().map(|(_, one)| one).collect();
+    let mut all: Vec<_> =
+        open_responses(&core.records).await?.into_iter().map(|(_, one)| one).collect();
     for hazard in ResponseHazard::ALL {
         all.extend(Some(asked.response(*hazard).await?).filter(|one| one.in_force().is_none()));
     }

@@ -4,13 +4,12 @@ use std::path::Path;
 
 use anyhow::{Result, bail};
 use serde_json::{Value, json};
-use weir_core::fact_text::gate_orders::state;
 use weir_core::local_time;
 use weir_http::cli::client::{Client, escaped};
-use weir_http::cli::output::show;
+use weir_http::cli::output::{paired, show, stacked};
 use weir_http::cli::target::Target;
 use weir_http::input::SentValue;
-use weir_http::tr;
+use weir_http::{label, tr};
 use weir_model::text;
 
 use super::gate_order_args::{
@@ -19,6 +18,7 @@ use super::gate_order_args::{
 use crate::api::gate_orders::GateOrdersAnswer;
 use crate::api::gate_orders::answer::GateOrderAnswer;
 use crate::api::gate_orders::request::{GateOrderRequest, SentFigures, SpokenRequest};
+use crate::wording::gate_orders::state;
 
 const ORDERS: &str = "/api/v1/gate-orders";
 
@@ -154,20 +154,21 @@ fn line(order: &GateOrderAnswer) -> String {
         }
         _ => state(order.state),
     };
-    format!("{id}  {number}  {from} → {to}  {zh} {en}\n  {summary_zh}\n  {summary_en}\n")
+    let summary = stacked(format!("  {summary_zh}\n"), format!("  {summary_en}\n"));
+    format!("{id}  {number}  {from} → {to}  {}\n{summary}", paired(zh, en))
 }
 
 fn details(order: &GateOrderAnswer) -> String {
     let fields = [
         (
-            "版次 revision",
+            label!("版次", "revision"),
             if order.signed.is_none() { order.revision.to_string() } else { String::new() },
         ),
-        ("依据 basis", order.basis.clone()),
-        ("批准文号 approval", order.approval.clone()),
-        ("抄送 copies", order.copies.clone()),
-        ("可签发 may sign", order.signers.join(", ")),
-        ("! 同时有效 also in force", order.also_in_force.join(", ")),
+        (label!("依据", "basis"), order.basis.clone()),
+        (label!("批准文号", "approval"), order.approval.clone()),
+        (label!("抄送", "copies"), order.copies.clone()),
+        (label!("可签发", "may sign"), order.signers.join(", ")),
+        (label!("! ", ("同时有效", "also in force")), order.also_in_force.join(", ")),
     ];
     let fields = fields
         .iter()

@@ -1,7 +1,6 @@
 //! Gate orders in the journal.
 
 use weir_core::fact_text::context::{Context, EventNames, message};
-use weir_core::fact_text::gate_orders::{figures, joined, summary, title};
 use weir_core::records::kind::{AfterLostDisk, Declaration};
 use weir_core::records::searched::{EventRole, FactKind, Searched};
 use weir_model::cluster::refusal::BilingualText;
@@ -10,6 +9,8 @@ use weir_model::record::RecordState;
 use weir_rules::gate_order::{
     GateOrder, GateOrderEvent, GateReading, OrderChannel, OrderEntry, OrderTexts,
 };
+
+use crate::wording::gate_orders::{figures, joined, summary, title};
 
 pub(super) const GATE_ORDER: Declaration<GateOrder> = Declaration {
     lists_open: true,

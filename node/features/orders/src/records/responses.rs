@@ -1,7 +1,6 @@
 //! Emergency responses and public warnings in the journal.
 
 use weir_core::fact_text::context::{Context, EventNames, message};
-use weir_core::fact_text::responses::title;
 use weir_core::records::kind::{AfterLostDisk, Declaration};
 use weir_core::records::searched::{EventRole, FactKind, Searched};
 use weir_model::cluster::refusal::BilingualText;
@@ -9,6 +8,8 @@ use weir_model::directory::Keyword;
 use weir_model::record::{RecordEntry, RecordState};
 use weir_rules::public_warning::{PublicWarning, WarningEvent};
 use weir_rules::response::{EmergencyResponse, ResponseEvent};
+
+use crate::wording::responses::title;
 
 pub(super) const RESPONSE: Declaration<EmergencyResponse> = Declaration {
     lists_open: true,

@@ -2,7 +2,6 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use weir_core::fact_text::gate_orders::summary;
 use weir_http::signed_by::SignedBy;
 use weir_model::both;
 use weir_model::directory::{Amount, Directory, Element, GateOrderKind};
@@ -12,6 +11,7 @@ use weir_rules::gate_order::{
 };
 
 use crate::records::gate_orders::entry_line;
+use crate::wording::gate_orders::summary;
 
 const UNNUMBERED: &str = both!("电话调度令", "by telephone");
 

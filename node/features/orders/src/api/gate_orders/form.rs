@@ -5,7 +5,6 @@ use axum::http::{HeaderMap, header};
 use axum::response::{IntoResponse, Response};
 use schemars::JsonSchema;
 use serde::Deserialize;
-use weir_core::fact_text::gate_orders::{figures, state};
 use weir_core::local_time::site_time;
 use weir_http::decision::Shared;
 use weir_http::documents::{DOCX_TYPE, pdf, report_turn};
@@ -18,6 +17,7 @@ use weir_rules::gate_order::{GateOrder, GateOrderEvent};
 
 use super::answer::{GateOrderAnswer, OrderTrailLine, OrderViewer};
 use super::{OrderAsker, unknown};
+use crate::wording::gate_orders::{figures, state};
 
 const TIME_FORMAT: &str = "%Y年%-m月%-d日 %H:%M";
 

@@ -14,7 +14,6 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tokio::sync::{Mutex, MutexGuard};
 use weir_core::clock_and_random;
-use weir_core::records::gate_orders::ORDERS_OPEN_MAX;
 use weir_core::state::Core;
 use weir_dispatch::recovery::SiteRecovery;
 use weir_http::decision::{Shared, author, key};
@@ -33,6 +32,7 @@ use weir_rules::gate_order::{
 
 use self::answer::{GateOrderAnswer, OrderViewer};
 use self::request::{GateOrderRequest, SpokenRequest};
+use crate::store::gate_orders::{ORDERS_OPEN_MAX, change_order, open_orders};
 
 const LISTED_MAX: usize = 100;
 /// How many of the newest orders are searched for a number.
@@ -134,7 +134,7 @@ impl<'a> OrderAsker<'a> {
 
     async fn answer(&self, id: RecordId) -> Result<Json<GateOrderAnswer>, Problem> {
         let (order, open) =
-            (self.core.records.get(id).await?, self.core.records.open_orders().await?);
+            (self.core.records.get(id).await?, open_orders(&self.core.records).await?);
         let mut answer = self.viewer(&open).answer(id, &order).ok_or_else(unknown)?;
         self.add_local_state(id, &mut answer).await?;
         Ok(Json(answer))
@@ -173,10 +173,7 @@ impl<'a> OrderAsker<'a> {
         event: GateOrderEvent,
         texts: Vec<String>,
     ) -> Result<(), Problem> {
-        Ok(self
-            .core
-            .records
-            .change_order(id, &self.directory, self.who.clone(), event, texts)
+        Ok(change_order(&self.core.records, id, &self.directory, self.who.clone(), event, texts)
             .await?)
     }
 
@@ -271,7 +268,7 @@ pub(crate) async fn list(
     let (asker, table) = (OrderAsker::new(&core, &headers)?, core.records.table()?);
     let listed =
         table.listed::<GateOrder>(WallMs(until_ms.unwrap_or(u64::MAX)), LISTED_MAX).await?;
-    let open = core.records.open_orders().await?;
+    let open = open_orders(&core.records).await?;
     let mut all = if until_ms.is_none() { open.clone() } else { Vec::new() };
     for (_, id) in &listed {
         if all.iter().chain(&open).all(|(known, _)| known != id) {
@@ -319,7 +316,7 @@ pub(crate) async fn draft(
     match &request.spoken {
         _ if known.wording().is_some() => _ = asker.find(&id.to_string()).await?,
         Some(spoken) => asker.write_down(id, &request, spoken).await?,
-        None if core.records.open_orders().await?.len() >= ORDERS_OPEN_MAX / 2 => {
+        None if open_orders(&core.records).await?.len() >= ORDERS_OPEN_MAX / 2 => {
             return Err(conflict(text!(
                 "未办结的调度令过多，请先办结或作废一些",
                 "too many orders are open; finish or withdraw some first"

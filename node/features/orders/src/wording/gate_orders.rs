@@ -1,11 +1,10 @@
 //! The words for a gate order that forms, messages, alarms and hand-overs share.
 
+use weir_core::fact_text::context::message;
+use weir_core::local_time::site_time;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::Directory;
 use weir_rules::gate_order::{OrderFigures, OrderState, OrderTerms, OrderTexts};
-
-use super::context::message;
-use crate::local_time::site_time;
 
 /// In Chinese and English.
 pub fn state(state: OrderState) -> (&'static str, &'static str) {

@@ -1,10 +1,9 @@
 //! The title of an emergency response, which messages, alarms and hand-overs share.
 
+use weir_core::fact_text::context::message;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::{Directory, Keyword};
 use weir_rules::response::ResponseTerms;
-
-use super::context::message;
 
 /// Such as 总部防洪Ⅲ级应急响应.
 pub fn title(terms: &ResponseTerms, directory: &Directory) -> BilingualText {
