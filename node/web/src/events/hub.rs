@@ -78,6 +78,12 @@ impl EventHub {
         let _ = self.tell.send(event);
     }
 
+    /// Publishes an event that replaces nothing, and that no new stream begins with.
+    pub(crate) fn announce(&self, name: &'static str, data: String) {
+        let mut kept = self.kept.lock().unwrap_or_else(PoisonError::into_inner);
+        let _ = self.tell.send(kept.push(name, data));
+    }
+
     /// A topic that is there no more; who shows it learns so from `event`.
     pub(crate) fn forget(&self, rank: u8, topic: &str, name: &'static str, data: String) {
         let mut kept = self.kept.lock().unwrap_or_else(PoisonError::into_inner);

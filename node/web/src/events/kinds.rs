@@ -8,6 +8,7 @@ use weir_exchange::api::talk::answer::TalkEventAnswer;
 use weir_exchange::telephony::softphone::PhoneLine;
 use weir_incidents::api::journal::FactAnswer;
 
+use super::changed::ChangedTopics;
 use crate::view::board::SiteBoard;
 use crate::view::calls::Calls;
 use crate::view::conferences::ConferenceLine;
@@ -52,6 +53,8 @@ events! {
     emergency_mode: EmergencyModeAnswer,
     talk: TalkEventAnswer,
     journal: JournalLines,
+    /// What to read again. A stream that begins anew tells of no earlier changes.
+    changed: ChangedTopics,
     /// The person's own line, whole each time and without an id.
     phone: PhoneLine<'static>,
 }

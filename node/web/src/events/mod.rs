@@ -1,6 +1,7 @@
 //! Events to browsers: one task compares and publishes, every stream only
 //! listens.
 
+mod changed;
 pub mod heartbeat;
 pub(crate) mod hub;
 pub(crate) mod kinds;

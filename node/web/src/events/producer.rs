@@ -15,6 +15,7 @@ use weir_exchange::api::talk::answer::TalkEventAnswer;
 use weir_incidents::api::journal;
 use weir_model::journal::FactId;
 
+use super::changed::{ChangeDetector, ChangedTopics, TopicVersions};
 use super::hub::FIRST_JOURNAL_LINES_MAX;
 use super::kinds::EventData;
 use crate::mirrored::Seen;
@@ -60,6 +61,7 @@ struct Producer {
     people: BTreeSet<String>,
     people_at: Option<Instant>,
     unplaced: Option<UnplacedSources>,
+    changes: ChangeDetector,
 }
 
 /// A board as it was last published.
@@ -88,7 +90,18 @@ impl Published {
 impl Producer {
     fn new(web: Arc<Web>) -> Self {
         let (known, boards, people) = (BTreeSet::new(), BTreeMap::new(), BTreeSet::new());
-        Self { web, known, overview: None, boards, people, people_at: None, unplaced: None }
+        let records = &web.core.records;
+        let changes = ChangeDetector::new(records.alarm_changes(), records.recovery_changes());
+        Self {
+            web,
+            known,
+            overview: None,
+            boards,
+            people,
+            people_at: None,
+            unplaced: None,
+            changes,
+        }
     }
 }
 
@@ -164,6 +177,10 @@ impl Producer {
             self.people(&seen);
         }
         self.journal();
+        let changed = self.changes.look(TopicVersions::of(&self.web.core));
+        if let Some(data) = changed.as_ref().and_then(json) {
+            self.web.events.announce(ChangedTopics::EVENT, data);
+        }
     }
 
     fn replace<T: EventData + Serialize>(&self, rank: u8, value: &T) {
