@@ -69,6 +69,7 @@ impl HttpsListener {
 pub(crate) async fn renew(config: &Config, tls: &watch::Sender<TlsAcceptor>) {
     let mut said = String::new();
     loop {
+        // Nothing announces that the files were replaced.
         sleep(CERTIFICATE_CHECK_INTERVAL).await;
         look(config, tls, &mut said).await;
     }

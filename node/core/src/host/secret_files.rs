@@ -130,6 +130,7 @@ pub fn guard(config: &Config, known: &[BilingualText]) -> Vec<BilingualText> {
 
 /// Goes on with that until the node stops. `known`: as it returned last.
 pub async fn keep_guard(config: Config, mut known: Vec<BilingualText>, stop: CancellationToken) {
+    // Nothing announces that a file's permissions have changed.
     while stop.run_until_cancelled(sleep(CHECK_INTERVAL)).await.is_some() {
         let config = config.clone();
         // A disk that hangs keeps nobody from stopping.

@@ -88,6 +88,7 @@ impl Budget {
             }
             tokio::select! {
                 () = stop.cancelled() => {}
+                // The link's byte counters can only be sampled.
                 () = sleep(BUDGET_CHECK_INTERVAL) => {}
             }
         }

@@ -21,6 +21,7 @@ use super::renderings::{self, staged_codecs};
 use super::{Sounds, making};
 use crate::clock_and_random;
 use crate::consensus::Consensus;
+use crate::wakeup::Wakeup;
 
 /// Between two looks whether anything is to be spoken again.
 const VOICE_CHECK_INTERVAL: Duration = Duration::from_secs(5);
@@ -46,16 +47,18 @@ pub async fn follow(
     }
     let natural = natural.as_ref();
     let (mut left, mut idle) = (usize::MAX, Duration::ZERO);
-    let mut next = VOICE_CHECK_INTERVAL;
+    let mut wakeup = Wakeup::new(VOICE_CHECK_INTERVAL).on(consensus.view());
+    let mut pause = None;
     // A text that the voice cannot speak must not hold up the others.
     let mut failed: BTreeMap<Hash, Instant> = BTreeMap::new();
-    while stop.run_until_cancelled(sleep(next)).await.is_some() {
-        next = VOICE_CHECK_INTERVAL;
+    while let Some(waited) = stop.run_until_cancelled(wait(&mut wakeup, pause.take())).await {
         let agreed = consensus.view().borrow().state.clone();
         let Some(turn) = turn(&agreed, sounds.me, natural.is_some()) else { continue };
         let wanted = wanted(&agreed, natural);
-        idle = if wanted.len() < left { Duration::ZERO } else { idle + VOICE_CHECK_INTERVAL };
+        idle = if wanted.len() < left { Duration::ZERO } else { idle + waited };
         left = wanted.len();
+        // This node's turn, or a retry, comes with time.
+        pause = (left > 0).then_some(VOICE_CHECK_INTERVAL);
         failed.retain(|of, at| wanted.contains_key(of) && at.elapsed() < VOICE_RETRY_DELAY);
         let first = wanted.into_iter().find(|(of, _)| !failed.contains_key(of));
         let Some((of, (source, voice))) = first.filter(|_| idle >= turn) else { continue };
@@ -79,16 +82,26 @@ pub async fn follow(
         };
         match staged {
             // At once: it is this node's turn until somebody else is seen to work.
-            Ok(()) => (left, idle, next) = (left - 1, turn, Duration::ZERO),
+            Ok(()) => (left, idle, pause) = (left - 1, turn, Some(Duration::ZERO)),
             Err(error) => {
                 tracing::warn!(
                     error = format!("{error:#}"),
                     "一段文字尚未重新合成，稍后重试 / a text is not spoken again yet; trying later"
                 );
-                next = VOICE_RETRY_DELAY;
+                pause = Some(VOICE_RETRY_DELAY);
             }
         }
     }
+}
+
+/// Waits out `pause`, or for a change if there is none. Returns how long that took.
+async fn wait(wakeup: &mut Wakeup, pause: Option<Duration>) -> Duration {
+    let began = Instant::now();
+    match pause {
+        Some(pause) => sleep(pause).await,
+        None => wakeup.wait().await,
+    }
+    began.elapsed()
 }
 
 /// How long this node lets others go first; `None`: it leaves it to them. Voters reach the others

@@ -169,6 +169,7 @@ impl NodeVideo {
 
     /// Closes what nobody looks at any more.
     async fn tidy(self) {
+        // The number of viewers can only be sampled.
         while self.stop.run_until_cancelled(next_tick(CLEANUP_INTERVAL)).await.is_some() {
             let now = Instant::now();
             self.open().retain(|_, open| {
@@ -190,6 +191,7 @@ impl NodeVideo {
             if let Ok(true) = spawn_blocking(move || passwords.reload(&cameras)).await {
                 self.videos.passwords_saved();
             }
+            // Nothing announces that the saved passwords were edited.
             self.stop.run_until_cancelled(next_tick(PASSWORD_CHECK_INTERVAL)).await;
         }
     }

@@ -295,6 +295,7 @@ impl NodeConferences {
             }
         }
         let (by, wanted) = (Instant::now() + asked.wait, asked.min_join);
+        // Conferences announce no change of their members.
         let mut turns = interval(OPEN_ROOM_POLL_INTERVAL);
         loop {
             tokio::select! {

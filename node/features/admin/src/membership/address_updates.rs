@@ -9,10 +9,11 @@ use tokio_util::sync::CancellationToken;
 use weir_consensus::ProposalRequest;
 use weir_core::clock_and_random;
 use weir_core::consensus::Consensus;
+use weir_core::wakeup::Wakeup;
 use weir_model::cluster::decision::{Author, Decision};
 use weir_model::id::NodeId;
 
-/// Between two looks whether others know this node's addresses.
+/// How soon the addresses are compared after a start or a change of the members.
 const ADDRESS_CHECK_INTERVAL: Duration = Duration::from_secs(5);
 /// After they were told, or could not be: what was agreed on may be slow to arrive here.
 const ADDRESS_RETRY_DELAY: Duration = Duration::from_secs(60);
@@ -27,12 +28,11 @@ pub async fn announce_addresses(
     now: Vec<SocketAddr>,
     stop: CancellationToken,
 ) {
-    let mut next = ADDRESS_CHECK_INTERVAL;
-    while stop.run_until_cancelled(sleep(next)).await.is_some() {
+    let mut wakeup = Wakeup::new(ADDRESS_CHECK_INTERVAL).on(consensus.view());
+    while stop.run_until_cancelled(wakeup.wait()).await.is_some() {
         let agreed = consensus.view().borrow().state.members.clone();
         // Who was removed has nothing to tell.
         let has_moved = agreed.get(&me).is_some_and(|member| differ(&member.addresses, &now));
-        next = if has_moved { ADDRESS_RETRY_DELAY } else { ADDRESS_CHECK_INTERVAL };
         if !has_moved {
             continue;
         }
@@ -45,6 +45,8 @@ pub async fn announce_addresses(
             ),
             None => return,
         }
+        stop.run_until_cancelled(sleep(ADDRESS_RETRY_DELAY)).await;
+        wakeup.again();
     }
 }
 

@@ -29,6 +29,7 @@ type Due = BTreeMap<NodeId, (Option<u64>, Instant)>;
 pub async fn send_times(consensus: Consensus, sites: Sites, stop: CancellationToken) {
     let (mut due, mut said) = (Due::new(), Vec::new());
     let mut before = (clock_and_random::wall(), Instant::now());
+    // A step of the wall clock shows only between two samples.
     while stop.run_until_cancelled(sleep(CHECK_INTERVAL)).await.is_some() {
         let now = (clock_and_random::wall(), Instant::now());
         let passed = u64::try_from((now.1 - before.1).as_millis()).unwrap_or(u64::MAX);

@@ -51,6 +51,7 @@ pub async fn renew(config: &Config) {
                 "HTTPS 证书未能更新 / the console's certificate was not renewed: {error:#}"
             );
         }
+        // The file may be replaced and the clock may be set, so no deadline would hold.
         sleep(RENEWAL_CHECK_INTERVAL).await;
     }
 }

@@ -18,6 +18,7 @@ const SATELLITE_RETRY_INTERVAL: Duration = Duration::from_secs(15);
 pub async fn seek(sites: Sites, is_satellite: bool, stop: CancellationToken) {
     let apart = if is_satellite { SATELLITE_RETRY_INTERVAL } else { RETRY_INTERVAL };
     let mut turn = 0_usize;
+    // The silence of peers can only be sampled.
     while stop.run_until_cancelled(sleep(apart)).await.is_some() {
         let known: Vec<NodeId> = sites.link.peers().iter().map(|peer| peer.node).collect();
         if known.iter().any(|peer| sites.hears(*peer)) {

@@ -200,6 +200,7 @@ impl Copies {
                     taken.err().iter().for_each(|error| not_kept(&part.site, error));
                 }
             }
+            // Each turn reads the next page of open recordings, and tries failed copies again.
             sleep(OPEN_RECORDINGS_INTERVAL).await;
         }
     }

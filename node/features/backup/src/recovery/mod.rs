@@ -108,6 +108,7 @@ impl RecoveryTask {
                 return true;
             }
             self.end_restoring().await;
+            // Whether a partner is heard can only be sampled.
             sleep(LOOK_INTERVAL).await;
         }
     }
@@ -166,6 +167,7 @@ impl RecoveryTask {
             if is_settled && waiting.is_empty() && loss.is_none_or(|one| one.node != search.node) {
                 return;
             }
+            // Nothing announces that a keeper has come within reach.
             sleep(pause).await;
         }
     }

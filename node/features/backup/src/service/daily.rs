@@ -104,6 +104,7 @@ impl DailyBackup {
                 biased;
                 () = stop.cancelled() => return,
                 is_asked = asked => is_asked,
+                // A backup is due by the wall clock, which may be set at any time.
                 () = sleep(LOOK_INTERVAL) => false,
             };
             let is_member = source.consensus.view().borrow().state.cluster.is_some();

@@ -189,6 +189,7 @@ pub(crate) async fn send_to_sites(
             biased;
             () = stop.cancelled() => return,
             _ = shown.changed() => {}
+            // A peer's restart shows only in a sample of the link.
             () = sleep(RESTART_CHECK_INTERVAL) => {}
         }
     }

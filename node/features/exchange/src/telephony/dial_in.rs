@@ -144,6 +144,7 @@ fn order(directory: &Directory, room: u64, call: &RoomCall) -> ConferenceOrder {
 }
 
 pub(crate) async fn end_when_left(conferences: Conferences, room: u64, stop: CancellationToken) {
+    // Conferences announce no change of their members.
     let (mut every, mut left) = (interval(EMPTY_ROOM_CHECK_INTERVAL), None);
     loop {
         tokio::select! {

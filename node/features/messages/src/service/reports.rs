@@ -240,6 +240,7 @@ impl ReportCollector {
         self.messages.caught_up().await;
         let mut has_read = false;
         loop {
+            // The interval paces the questions to the provider, and gathers posted reports.
             sleep(LOOK_INTERVAL).await;
             has_read = self.messages.sites.has_devices()
                 && (has_read || self.messages.await_reports_on_record().await.is_ok());

@@ -49,6 +49,7 @@ pub(crate) async fn run(water: Arc<Water>, address: SocketAddr, config: GaugesCo
     receiver.water.state().listens = Some(address);
     let files = async {
         loop {
+            // Nothing announces that the file of passwords was edited.
             sleep(FILES_INTERVAL).await;
             read_passwords(&receiver, config.passwords.as_deref(), &mut problem).await;
             let unsaved = receiver.water.state().remarks.unsaved();

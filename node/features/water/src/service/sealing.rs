@@ -20,6 +20,7 @@ const SEAL_DELAY_MS: u64 = 3_600_000;
 
 pub(crate) async fn run(water: Arc<Water>) {
     loop {
+        // Days end by the wall clock, and the interval spreads out the seals of an import.
         sleep(SEAL_INTERVAL).await;
         // A disk that fails says so elsewhere, and the days stay unsealed.
         let _failed = seal_some(&water).await;

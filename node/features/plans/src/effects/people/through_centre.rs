@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use weir_dispatch::plan::EffectOrder;
 use weir_model::journal::{EffectResult, Proof};
@@ -33,8 +33,17 @@ impl People {
         messages.compose(id, new).await.ok()?;
         let (began, unknown) =
             (Instant::now(), || EffectResult::Unknown { why: "centre_silent".into() });
+        let mut wakeup = messages.records.wakeup(&messages.sites, LOOK_INTERVAL);
         while began.elapsed() < OUTCOME_TIMEOUT && !messages.sites.stop.is_cancelled() {
-            sleep(LOOK_INTERVAL).await;
+            // A cancellation that could not be written is tried again at each tick.
+            let has_ceased = cease.is_cancelled();
+            wakeup.again_if(has_ceased);
+            wakeup.at(began + OUTCOME_TIMEOUT);
+            tokio::select! {
+                () = wakeup.wait() => {}
+                () = cease.cancelled(), if !has_ceased => {}
+                () = messages.sites.stop.cancelled() => {}
+            }
             let Ok(message) = messages.get(id).await else { break };
             let Some((_, _, progress)) = message.deliveries().next() else { break };
             match (progress.status.state, progress.reason) {
