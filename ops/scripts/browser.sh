@@ -6,7 +6,7 @@
 #   browser.sh node    only see whether Node.js is there
 #   browser.sh build   build the console into node/console/dist
 #   browser.sh types   generate the console's types from the API's description
-#   browser.sh check   check its types, then build it anew and hold that against what is
+#   browser.sh check   check its types, test it, then build it anew and hold that against what is
 #                      committed in node/console/dist, byte by byte
 set -euo pipefail
 cd "$(dirname "$0")/../.."
@@ -79,6 +79,7 @@ types)
 check)
     install_in "$console"
     check_types
+    npm run --silent --prefix "$console" test
     same_as_committed
     ;;
 *)

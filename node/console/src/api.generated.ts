@@ -525,6 +525,8 @@ export interface components {
             alarms: components["schemas"]["AlarmsAnswer"];
             calls: components["schemas"]["Calls"];
             cameras: components["schemas"]["Camera"][];
+            /** @description What to read again. A stream that begins anew tells of no earlier changes. */
+            changed: { topics: ("alarm" | "directory" | "fax" | "gate_order" | "incident" | "message" | "reachability" | "recovery" | "response" | "roll_call" | "shift" | "talk_call" | "warning")[] };
             conferences: components["schemas"]["Conference"][];
             /** @description Another window of the session has taken this one's place. */
             crowded: components["schemas"]["NoData"];

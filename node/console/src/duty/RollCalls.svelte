@@ -9,6 +9,7 @@
   import Icon from '../parts/Icon.svelte';
   import { siteName } from '../state/acts';
   import { Polled } from '../state/polled.svelte';
+  import { FALLBACK_MS } from '../state/refresh';
   import { session } from '../state/session.svelte';
   import type { RollCallList } from './contract';
   import RollCallTable from './RollCallTable.svelte';
@@ -23,11 +24,15 @@
   const polled = $derived(
     new Polled<RollCallList>(`${API}?site=${encodeURIComponent(site)}&limit=${SHOWN_MAX}`),
   );
+  const isRunning = $derived(polled.value?.roll_calls.some((one) => !one.is_over));
   const isOwn = $derived(site === session.who?.site);
 
   $effect(() => {
     const current = polled;
-    return untrack(() => current.poll(() => POLL_INTERVAL_MS));
+    // A roll call runs out without an event, and who can be called depends on other sites.
+    return untrack(() => current.follow(
+      ['roll_call', 'reachability'], POLL_INTERVAL_MS, () => (isRunning ? 0 : FALLBACK_MS),
+    ));
   });
 
   async function call() {

@@ -35,6 +35,7 @@
 
   $effect(() => {
     const current = polled;
+    // The log also depends on the clock and on the search index, which announce no change.
     return untrack(() => current.poll(() => POLL_INTERVAL_MS));
   });
 

@@ -32,6 +32,7 @@
   )));
   const reload = () => void polled.read();
 
+  // Which shift is on depends on the node's clock.
   $effect(() => untrack(() => polled.poll(() => POLL_INTERVAL_MS)));
 
   // Early in a shift the hand-over that people mean is that of the shift before. It is chosen when

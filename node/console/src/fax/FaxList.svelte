@@ -33,6 +33,7 @@
     document.querySelector<HTMLElement>(`[data-row][href="${link.fax(id)}"]`)?.focus();
   }
 
+  // A fax that is still being received has no record, so no event announces it.
   onMount(() => open.poll(() => POLL_INTERVAL_MS));
   onMount(() => page.poll(() => POLL_INTERVAL_MS));
 </script>

@@ -6,6 +6,7 @@
   import { POLL_INTERVAL_MS } from '../messages/contract';
   import { minute } from '../search/times';
   import { Polled } from '../state/polled.svelte';
+  import { FALLBACK_MS } from '../state/refresh';
   import { link } from '../state/route.svelte';
   import { said } from '../words/i18n.svelte';
   import { dateAndTime } from '../words/time';
@@ -18,7 +19,8 @@
   let task = $state.raw<FaxTask | null>(null);
   const polled = new Polled<Fax>(() => faxPath(id));
 
-  onMount(() => polled.poll(() => POLL_INTERVAL_MS));
+  // A fax ceases to need attention with time, and the node may become able to send.
+  onMount(() => polled.follow(['fax'], POLL_INTERVAL_MS, () => FALLBACK_MS));
 </script>
 
 <p><a href={link.faxes}>{w('back')}</a></p>

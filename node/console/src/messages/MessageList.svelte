@@ -6,6 +6,7 @@
   import ReadState from '../forms/ReadState.svelte';
   import Icon from '../parts/Icon.svelte';
   import { Polled } from '../state/polled.svelte';
+  import { FALLBACK_MS } from '../state/refresh';
   import { link } from '../state/route.svelte';
   import ComposeDialog from './ComposeDialog.svelte';
   import { MESSAGES_PATH, POLL_INTERVAL_MS, type Messages } from './contract';
@@ -20,7 +21,8 @@
     () => MESSAGES_PATH + (starts.length > 0 ? `?until_ms=${starts.at(-1)}` : ''),
   );
 
-  onMount(() => list.poll(() => POLL_INTERVAL_MS));
+  // A delivery at a silent site becomes unknown with time.
+  onMount(() => list.follow(['message', 'reachability'], POLL_INTERVAL_MS, () => FALLBACK_MS));
 </script>
 
 <ReadState polled={list} />

@@ -10,6 +10,7 @@
   import { siteName } from '../state/acts';
   import { announcer } from '../state/announce.svelte';
   import { Polled } from '../state/polled.svelte';
+  import { FALLBACK_MS } from '../state/refresh';
   import { link } from '../state/route.svelte';
   import {
     DELIVERY_STATES, messagePath, POLL_INTERVAL_MS, type Delivery, type Message,
@@ -28,7 +29,8 @@
   let resending = $state.raw<Delivery[] | null>(null);
   const resender = new Writer();
 
-  onMount(() => polled.poll(() => POLL_INTERVAL_MS));
+  // A delivery at a silent site becomes unknown with time.
+  onMount(() => polled.follow(['message', 'reachability'], POLL_INTERVAL_MS, () => FALLBACK_MS));
 
   async function cancel() {
     const saved = await cancelling?.write<Message>(`${messagePath(id)}/cancel`, {});

@@ -7,6 +7,7 @@
   import { minute } from '../search/times';
   import { siteName } from '../state/acts';
   import { Polled } from '../state/polled.svelte';
+  import { FALLBACK_MS } from '../state/refresh';
   import { Requester } from '../state/requester.svelte';
   import { link } from '../state/route.svelte';
   import { ORDERS_PATH, POLL_INTERVAL_MS, type GateOrder, type GateOrders } from './contract';
@@ -27,7 +28,8 @@
   });
   const finished = $derived(orders.filter((one) => !one.is_open));
 
-  onMount(() => list.poll(() => POLL_INTERVAL_MS));
+  // No event says that another site has taken delivery of an order.
+  onMount(() => list.follow(['gate_order', 'reachability'], POLL_INTERVAL_MS, () => FALLBACK_MS));
 
   async function readOlder() {
     const page = await request.send<GateOrders>(`${ORDERS_PATH}?until_ms=${olderMs}`);

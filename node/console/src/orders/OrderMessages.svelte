@@ -9,6 +9,7 @@
   import { w } from '../messages/words';
   import Icon from '../parts/Icon.svelte';
   import { Polled } from '../state/polled.svelte';
+  import { FALLBACK_MS } from '../state/refresh';
   import type { GateOrder } from './contract';
   import { isVoid, numberOf, summary } from './steps';
 
@@ -20,7 +21,8 @@
   const messages = $derived(list.value?.messages ?? []);
   let isSending = $state(false);
 
-  onMount(() => list.poll(() => SEARCH_INTERVAL_MS));
+  // A delivery at a silent site becomes unknown with time.
+  onMount(() => list.follow(['message', 'reachability'], SEARCH_INTERVAL_MS, () => FALLBACK_MS));
 
   function sent(message: Message) {
     const others = messages.filter(({ id }) => id !== message.id);

@@ -7,6 +7,7 @@
   import LineRecording from '../search/LineRecording.svelte';
   import { siteName } from '../state/acts';
   import { Polled } from '../state/polled.svelte';
+  import { FALLBACK_MS } from '../state/refresh';
   import { dateAndTime } from '../words/time';
   import { orderPath, POLL_INTERVAL_MS, type GateOrder } from './contract';
   import ConfirmOrder from './ConfirmOrder.svelte';
@@ -24,7 +25,8 @@
   const order = $derived(polled.value);
   let playing = $state<number | null>(null);
 
-  onMount(() => polled.poll(() => POLL_INTERVAL_MS));
+  // No event says that another site has taken delivery of an order.
+  onMount(() => polled.follow(['gate_order', 'reachability'], POLL_INTERVAL_MS, () => FALLBACK_MS));
 </script>
 
 <ReadState {polled} />

@@ -21,6 +21,7 @@
     .sort((a, b) => b.value - a.value)[0]);
   const signed = (value: number) => (value > 0 ? '+' : '') + value.toFixed(2);
 
+  // Readings are not records, and no event announces them.
   onMount(() => polled.poll(() => POLL_INTERVAL_MS));
 </script>
 

@@ -12,6 +12,7 @@
   const polled = new Polled<Recovery>(RECOVERY_PATH);
   const now = $derived(polled.value?.safety);
 
+  // No event announces a backup or the progress of copies.
   onMount(() => polled.poll(() => POLL_INTERVAL_MS));
 </script>
 

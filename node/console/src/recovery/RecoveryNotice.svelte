@@ -22,6 +22,7 @@
     now !== undefined && (now.is_restoring || now.unknown.length > 0 || now.number_suffix !== null),
   );
 
+  // No event announces how far the fetching has come.
   onMount(() => polled.poll(() => (isShown ? BUSY_INTERVAL_MS : QUIET_INTERVAL_MS)));
 
   async function confirm(event: Event, body: { records: string[] } | { last_order: number | null }) {

@@ -22,7 +22,7 @@
   });
 
   onMount(() => {
-    const stop = responses.poll(() => POLL_INTERVAL_MS);
+    const stop = responses.follow(['response', 'alarm'], POLL_INTERVAL_MS);
     return () => {
       stop();
       // The next person to sign in may have other rights.

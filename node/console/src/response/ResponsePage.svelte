@@ -5,6 +5,7 @@
   import ReadState from '../forms/ReadState.svelte';
   import '../forms/workspace.css';
   import Icon from '../parts/Icon.svelte';
+  import { FALLBACK_MS } from '../state/refresh';
   import { HAZARDS, type DeclarationTask, type ResponseLevel } from './contract';
   import DeclarationDialog from './DeclarationDialog.svelte';
   import './response.css';
@@ -20,7 +21,10 @@
   const own = $derived(inForce.filter(({ site }) => site === answer?.site));
   const undeclared = $derived(HAZARDS.find((one) => own.every(({ hazard }) => hazard !== one)));
 
-  onMount(() => responses.poll(() => POLL_INTERVAL_MS));
+  // The staff changes when the next shift begins.
+  onMount(() => responses.follow(
+    ['response', 'alarm', 'shift'], POLL_INTERVAL_MS, () => FALLBACK_MS,
+  ));
 
   /** Water alarms raise a flood or typhoon response that is in force, or else declare one. */
   function follow(site: string, level: ResponseLevel) {

@@ -23,7 +23,10 @@
   const past = $derived(all.filter((one) => !one.is_in_force));
   const signed = (by: SignedBy) => ({ at: minute(by.at_ms), name: actorName(by) });
 
-  onMount(() => list.poll(() => POLL_INTERVAL_MS));
+  // A warning that is in force runs out without an event.
+  onMount(() => list.follow(
+    ['warning'], POLL_INTERVAL_MS, () => (all.length > past.length ? 0 : null),
+  ));
 
   function saved(warning: PublicWarning) {
     list.set({ warnings: [warning, ...all.filter(({ id }) => id !== warning.id)] });

@@ -24,7 +24,7 @@
     `${INCIDENTS_PATH}?${toQuery({ until_ms: lastDay ? endOf(`${lastDay}T23:59`) : undefined })}`
   ));
 
-  onMount(() => list.poll(() => POLL_INTERVAL_MS));
+  onMount(() => list.follow(['incident'], POLL_INTERVAL_MS));
 
   function listUntil(day: string) {
     lastDay = day;

@@ -37,6 +37,7 @@
 
   function poll() {
     stopPolling();
+    // The timeline comes from the search index, which announces no change.
     stopPolling = timeline.poll(() => (
       timeline.value?.until_ms ? CLOSED_POLL_INTERVAL_MS : POLL_INTERVAL_MS
     ));

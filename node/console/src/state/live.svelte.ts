@@ -8,6 +8,7 @@ import type {
 import type { TalkEvent } from '../talk/contract';
 import { changes } from './changes';
 import { clock } from './clock.svelte';
+import { changed } from './refresh';
 import type { Heard } from './sse';
 
 /** Journal lines kept on the page; older ones are on the node. */
@@ -215,6 +216,9 @@ class Live {
       }
       case 'journal':
         this.#lines(data as Events['journal']);
+        break;
+      case 'changed':
+        changed((data as Events['changed']).topics);
         break;
       case 'crowded':
         this.crowded = true;

@@ -1,7 +1,9 @@
 // A resource that the event stream does not carry: its last answer, and how old that is.
 
+import type { Events } from '../contract';
 import { ask, Refused } from './api';
 import { clock } from './clock.svelte';
+import { changed, refresh } from './refresh';
 import { session } from './session.svelte';
 
 export class Polled<T> {
@@ -27,6 +29,12 @@ export class Polled<T> {
   }
 
   set(value: T | undefined) {
+    this.#keep(value);
+    // The answer to a write may be older than a change that has already been announced.
+    changed([this]);
+  }
+
+  #keep(value: T | undefined) {
     this.#generation += 1;
     this.value = value;
     this.error = null;
@@ -38,37 +46,30 @@ export class Polled<T> {
     const generation = ++this.#generation;
     try {
       const value = await ask<T>(typeof this.path === 'string' ? this.path : this.path());
-      if (generation === this.#generation) this.set(value);
+      if (generation === this.#generation) this.#keep(value);
     } catch (error) {
       if (generation !== this.#generation) return;
       if (error instanceof Refused && error.status === 401) session.lost();
       this.error = error;
       this.#failedAt ??= Date.now();
+      changed([this]);
     }
   }
 
-  /** Reads now, and again `intervalMs()` after each answer, so that requests never pile up on
-   * a slow link. `null` ends it. Nothing is read while the tab is hidden. */
+  /** Reads now, and again after a failure or a change of `topics`, but rests `restMs` after each
+   * answer. Any answer may depend on the directory and on a recovery, so these always count. */
+  follow(
+    topics: Events['changed']['topics'], restMs: number,
+    fallbackMs: () => number | null = () => null,
+  ): () => void {
+    return refresh(() => this.read(), {
+      topics: [...topics, 'directory', 'recovery', this], restMs: () => restMs, fallbackMs,
+    });
+  }
+
+  /** For what no event announces. Reads now, and again `intervalMs()` after each answer, until
+   * that is `null`. */
   poll(intervalMs: () => number | null): () => void {
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    let [reading, stopped] = [false, false];
-    const next = async () => {
-      clearTimeout(timer);
-      if (reading || stopped || document.hidden) return;
-      reading = true;
-      await this.read();
-      reading = false;
-      const ms = stopped ? null : intervalMs();
-      if (ms === null) stop();
-      else timer = setTimeout(next, ms);
-    };
-    const stop = () => {
-      stopped = true;
-      clearTimeout(timer);
-      document.removeEventListener('visibilitychange', next);
-    };
-    document.addEventListener('visibilitychange', next);
-    void next();
-    return stop;
+    return refresh(() => this.read(), { topics: [], restMs: intervalMs, fallbackMs: () => 0 });
   }
 }

@@ -4,6 +4,7 @@
 
 import { live } from './live.svelte';
 import { phone } from './phone.svelte';
+import { setConnected } from './refresh';
 import { session } from './session.svelte';
 import { SseParser } from './sse';
 
@@ -44,6 +45,7 @@ export async function follow(stop: AbortSignal): Promise<void> {
   try {
     while (!stop.aborted) {
       const lived = await once(stop);
+      setConnected(false);
       if (stop.aborted) return;
       live.tries = lived ? 1 : live.tries + 1;
       live.link = 'lost';
@@ -124,6 +126,7 @@ async function reason(response: Response): Promise<string> {
 function heard(parser: SseParser, text: string) {
   live.heardAt = Date.now();
   live.link = 'live';
+  setConnected(true);
   live.refused = null;
   for (const event of parser.feed(text)) {
     live.hear(event);

@@ -5,6 +5,7 @@
   import ReadState from '../forms/ReadState.svelte';
   import Empty from '../parts/Empty.svelte';
   import { Polled } from '../state/polled.svelte';
+  import { FALLBACK_MS } from '../state/refresh';
   import { link } from '../state/route.svelte';
   import CallFacts from './CallFacts.svelte';
   import { CALLS_PATH, type TalkCall } from './contract';
@@ -13,8 +14,12 @@
 
   const POLL_INTERVAL_MS = 3_000;
   const list = new Polled<{ calls: TalkCall[] }>(`${CALLS_PATH}?limit=50`);
+  const isAnyOpen = $derived(list.value?.calls.some((call) => call.is_open));
 
-  $effect(() => untrack(() => list.poll(() => POLL_INTERVAL_MS)));
+  // An open call runs out without an event, and names follow the directory with a delay.
+  $effect(() => untrack(() => list.follow(
+    ['talk_call'], POLL_INTERVAL_MS, () => (isAnyOpen ? 0 : FALLBACK_MS),
+  )));
 </script>
 
 <ReadState polled={list} />

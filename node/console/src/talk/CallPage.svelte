@@ -8,6 +8,7 @@
   import { siteName } from '../state/acts';
   import { live } from '../state/live.svelte';
   import { Polled } from '../state/polled.svelte';
+  import { FALLBACK_MS } from '../state/refresh';
   import { link } from '../state/route.svelte';
   import { hms } from '../words/time';
   import CallFacts from './CallFacts.svelte';
@@ -16,9 +17,7 @@
   import StateTag from './StateTag.svelte';
   import { callName, w } from './words';
 
-  const OPEN_POLL_INTERVAL_MS = 1_500;
-  /** Answers from a site that was cut off come after the end. */
-  const CLOSED_POLL_INTERVAL_MS = 10_000;
+  const POLL_INTERVAL_MS = 1_500;
 
   let { id }: { id: string } = $props();
   const polled = new Polled<TalkCall>(() => callPath(id));
@@ -28,9 +27,10 @@
     call?.is_open || call?.report?.some(({ attendance }) => attendance === 'waiting'),
   );
 
-  $effect(() => untrack(() => polled.poll(() => (
-    isFilling ? OPEN_POLL_INTERVAL_MS : CLOSED_POLL_INTERVAL_MS
-  ))));
+  // An open call runs out without an event, and names follow the directory with a delay.
+  $effect(() => untrack(() => polled.follow(
+    ['talk_call'], POLL_INTERVAL_MS, () => (isFilling ? 0 : FALLBACK_MS),
+  )));
 </script>
 
 <ReadState {polled} />

@@ -22,6 +22,7 @@
   let revoking = $state.raw<Kit | null>(null);
   let printKey = $state<HTMLElement>();
 
+  // No event says that a kit's token has been used or has expired.
   $effect(() => untrack(() => list.poll(() => POLL_INTERVAL_MS)));
   $effect(() => printKey?.focus());
 

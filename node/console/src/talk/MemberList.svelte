@@ -27,6 +27,7 @@
     groups.mayCommand ? groups.calls.find(({ id }) => id === group.call) : undefined,
   );
 
+  // The node asks the members' sites for each answer.
   $effect(() => untrack(() => detail.poll(() => POLL_INTERVAL_MS)));
 
   /** Who talks is known sooner from the event stream than from the list. */

@@ -49,6 +49,7 @@
 
   $effect(() => {
     void saves;
+    // Readings are not records, and no event announces them.
     return untrack(() => polled.poll(() => SERIES_POLL_INTERVAL_MS));
   });
 

@@ -13,6 +13,7 @@
   const request = new Requester();
   let chosen = $state.raw<PastImport | null>(null);
 
+  // No event announces an import.
   onMount(() => list.poll(() => POLL_INTERVAL_MS));
 
   async function withdraw() {

@@ -21,6 +21,7 @@
     [`${one.at_ms}/${one.from}/${one.text_en}/${one.raw}`, one]
   )))]);
 
+  // No event announces what the gauges have sent.
   onMount(() => intake.poll(() => POLL_INTERVAL_MS));
 </script>
 

@@ -58,6 +58,7 @@
     stale: found.filter((one) => one.latest.some((r) => isShown(r) && isStale(one, r))).length,
   });
 
+  // Readings are not records, and no event announces them.
   onMount(() => list.poll(() => POLL_INTERVAL_MS));
 
   function imported(text: string) {

@@ -37,6 +37,7 @@
   let outcome = $state<string | null>(null);
   let saves = $state(0);
 
+  // Readings are not records, and no event announces them.
   onMount(() => detail.poll(() => POLL_INTERVAL_MS));
 
   function onsaved(text: string) {
