@@ -18,3 +18,4 @@ pub mod signed_by;
 pub mod site_asker;
 pub mod sounds;
 pub mod status;
+pub mod unread_body;

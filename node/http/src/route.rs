@@ -27,6 +27,9 @@ pub const POST: Method = ("post", MethodFilter::POST);
 pub const PUT: Method = ("put", MethodFilter::PUT);
 pub const DELETE: Method = ("delete", MethodFilter::DELETE);
 
+/// Longest request body over HTTPS, unless its route takes more.
+const HTTPS_BODY_MAX_BYTES: usize = 64 << 10;
+
 /// One path with one method. `S` is the state of its feature; `None` is a side that lacks it.
 pub struct Route<S> {
     pub method: Method,
@@ -36,6 +39,7 @@ pub struct Route<S> {
     /// Empty for a route on the socket only.
     pub operation: Operation,
     is_for_people: bool,
+    https_body_max_bytes: usize,
 }
 
 /// A route that has its state, and over HTTPS the check of its right.
@@ -48,6 +52,7 @@ pub struct ServedRoute {
     pub is_public: bool,
     /// The area that an API token needs. `None`: the route is closed to tokens.
     pub token_area: Option<&'static str>,
+    pub https_body_max_bytes: usize,
 }
 
 /// The same handler on the socket and over HTTPS.
@@ -102,6 +107,7 @@ impl<S: Send + Sync + 'static> Route<S> {
             https: None,
             operation: Operation::default(),
             is_for_people: false,
+            https_body_max_bytes: HTTPS_BODY_MAX_BYTES,
         }
     }
 
@@ -131,10 +137,15 @@ impl<S: Send + Sync + 'static> Route<S> {
         self.path.strip_prefix("/api/v1/")?.split('/').next()
     }
 
-    /// Takes a longer body on the socket than other paths do.
+    /// Sets the longest request body, on the socket and over HTTPS.
     pub fn up_to(self, bytes: usize) -> Self {
         let longer = |handler: MethodRouter<_>| handler.layer(DefaultBodyLimit::max(bytes));
-        Self { socket: self.socket.map(longer), ..self }
+        Self { socket: self.socket.map(longer), ..self }.over_https_up_to(bytes)
+    }
+
+    /// Sets the longest request body over HTTPS alone. It goes after [`Self::up_to`].
+    pub fn over_https_up_to(self, bytes: usize) -> Self {
+        Self { https_body_max_bytes: bytes, ..self }
     }
 
     /// Gives the routes of a feature its state.
@@ -143,6 +154,7 @@ impl<S: Send + Sync + 'static> Route<S> {
             method: route.method,
             path: route.path,
             token_area: route.token_area(),
+            https_body_max_bytes: route.https_body_max_bytes,
             is_public: matches!(route.https, Some((Access::Public, _))),
             socket: route.socket.map(|handler| handler.with_state(state.clone())),
             https: route.https.map(|(access, handler)| {

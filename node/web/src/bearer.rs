@@ -94,6 +94,19 @@ fn refusal(
     Some((challenge, Problem::against_rule(outside)).into_response())
 }
 
+/// The answer to a request with neither a session nor a token (RFC 6750 §3). If it has some other
+/// `Authorization`, its sender has probably miswritten the header.
+pub(crate) fn challenge(has_authorization: bool) -> Response {
+    let mut problem = Problem::not_signed_in();
+    if has_authorization {
+        problem.detail = text!(
+            "请登录，或按此格式发送 API 令牌：Authorization: Bearer weir_api_…",
+            "sign in, or send an API token as Authorization: Bearer weir_api_…"
+        );
+    }
+    ([(header::WWW_AUTHENTICATE, "Bearer")], problem).into_response()
+}
+
 fn invalid() -> Response {
     let title = text!("API 令牌无效", "invalid API token");
     let detail = text!(
@@ -114,6 +127,22 @@ async fn ended(core: Arc<Core>, secret: Hash) {
     while holds(&view.borrow_and_update().state) {
         if let Ok(Err(_)) = timeout(EXPIRY_CHECK_INTERVAL, view.changed()).await {
             return;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn a_program_with_a_miswritten_header_is_told_the_form() {
+        for has_authorization in [false, true] {
+            let answer = challenge(has_authorization);
+            assert_eq!(answer.headers()[header::WWW_AUTHENTICATE], "Bearer");
+            let body = axum::body::to_bytes(answer.into_body(), usize::MAX).await.unwrap();
+            let body = String::from_utf8_lossy(&body);
+            assert_eq!(body.contains("Bearer weir_api_"), has_authorization);
         }
     }
 }

@@ -8,14 +8,11 @@ use std::time::Duration;
 use axum::body::{Body, HttpBody};
 use axum::extract::{DefaultBodyLimit, Request, State};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, header};
-use axum::middleware::{Next, from_fn};
+use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use axum::routing::MethodRouter;
-use futures_util::StreamExt;
 use http_body_util::{BodyExt, LengthLimitError, Limited};
 use tokio::time::timeout;
-use weir_http::directory_edit::EDIT_MAX_BYTES;
-use weir_http::input::IMPORT_MAX_BYTES;
 use weir_http::problem::Problem;
 
 use crate::connection_slots::ConnectionSlot;
@@ -25,12 +22,6 @@ use crate::{bearer, problems};
 
 /// How long a body may take to arrive.
 const BODY_TIMEOUT: Duration = Duration::from_secs(20);
-/// How long the rest of a body that is too long is passed over.
-const REST_TIMEOUT: Duration = Duration::from_secs(3);
-const BODY_BYTES: usize = 64 << 10;
-const READINGS_BYTES: usize = 1 << 20;
-/// Three minutes as a compact disc has them.
-const RECORDING_BYTES: usize = 32 << 20;
 
 const CSP: &str = "default-src 'none'; script-src 'self'; style-src 'self'; \
                    img-src 'self' data: blob:; connect-src 'self'; font-src 'self'; \
@@ -70,12 +61,13 @@ pub(crate) async fn signed_in(
     mut request: Request,
     next: Next,
 ) -> Response {
+    let has_authorization = request.headers().contains_key(header::AUTHORIZATION);
     if let Some(secret) = bearer::take_secret(request.headers_mut()) {
         return bearer::serve(&web, secret, token_area, request, next).await;
     }
     let state = web.core.consensus.view().borrow().state.clone();
     let Some(session) = web.session(request.headers()).await else {
-        return Problem::not_signed_in().into_response();
+        return bearer::challenge(has_authorization);
     };
     let from = request.extensions().get::<Source>().map(|source| source.0.to_string());
     let from = from.unwrap_or_default();
@@ -98,23 +90,17 @@ pub(crate) async fn signed_in(
 }
 
 /// Lets no handler wait for a slow body, nor see one that is too long.
-pub(crate) fn whole_bodies(handler: MethodRouter) -> MethodRouter {
+pub(crate) fn whole_bodies(handler: MethodRouter, max_bytes: usize) -> MethodRouter {
     // The framework has a limit of its own, which is lower.
-    handler.route_layer(from_fn(whole_body)).route_layer(DefaultBodyLimit::disable())
+    handler
+        .route_layer(from_fn_with_state(max_bytes, whole_body))
+        .route_layer(DefaultBodyLimit::disable())
 }
 
-async fn whole_body(request: Request, next: Next) -> Response {
-    let (parts, mut body) = request.into_parts();
-    let most = match parts.uri.path() {
-        "/api/v1/directory" | "/api/v1/directory/draft" => EDIT_MAX_BYTES,
-        "/api/v1/phone-book/import" | "/api/v1/readings/import" => IMPORT_MAX_BYTES,
-        "/api/v1/readings" => READINGS_BYTES,
-        "/api/v1/faxes" => weir_media::fax::FAX_DOCUMENT_MAX_BYTES,
-        path if path.starts_with("/api/v1/recordings/") => RECORDING_BYTES,
-        _ => BODY_BYTES,
-    };
+async fn whole_body(State(most): State<usize>, request: Request, next: Next) -> Response {
+    let (parts, body) = request.into_parts();
     if usize::try_from(body.size_hint().lower()).is_ok_and(|declared| declared <= most) {
-        match timeout(BODY_TIMEOUT, Limited::new(&mut body, most).collect()).await {
+        match timeout(BODY_TIMEOUT, Limited::new(body, most).collect()).await {
             Ok(Ok(whole)) => {
                 let body = Body::from(whole.to_bytes());
                 return next.run(Request::from_parts(parts, body)).await;
@@ -124,16 +110,10 @@ async fn whole_body(request: Request, next: Next) -> Response {
             Err(_) => return closing(Problem::body_slow()),
         }
     }
-    // A browser whose upload breaks off shows no answer. Who asks before sending need not send.
-    if !parts.headers.contains_key(header::EXPECT) {
-        let mut rest = body.into_data_stream();
-        let pass_over = async { while let Some(Ok(_)) = rest.next().await {} };
-        let _still_sending = timeout(REST_TIMEOUT, pass_over).await;
-    }
     closing(Problem::too_large(most))
 }
 
-/// What is left of the body will not be read.
+/// Ends the connection with this answer.
 fn closing(problem: Problem) -> Response {
     ([(header::CONNECTION, "close")], problem).into_response()
 }
@@ -166,6 +146,7 @@ mod tests {
     use axum::{Json, Router};
     use hyper::service::Service;
     use hyper_util::service::TowerToHyperService;
+    use weir_http::directory_edit::EDIT_MAX_BYTES;
 
     use super::*;
 
@@ -192,7 +173,7 @@ mod tests {
     #[tokio::test]
     async fn an_edit_of_the_directory_may_be_as_long_as_on_the_socket_and_no_longer() {
         let edit = post(async |Json(edit): Json<String>| edit.len().to_string());
-        let routes = Router::new().route("/api/v1/directory", whole_bodies(edit));
+        let routes = Router::new().route("/api/v1/directory", whole_bodies(edit, EDIT_MAX_BYTES));
         let app = TowerToHyperService::new(routes);
         let answer = async |bytes: usize| {
             let json = Json("x".repeat(bytes)).into_response();

@@ -9,6 +9,7 @@ use axum::response::{IntoResponse, Response};
 use weir_http::problem::Problem;
 use weir_http::problem_layer::everywhere;
 use weir_http::route::{Route, ServedRoute};
+use weir_http::unread_body;
 
 use crate::routes::routes;
 use crate::state::Web;
@@ -20,15 +21,17 @@ pub(crate) fn over_https(web: &Arc<Web>, mut all: Vec<ServedRoute>) -> Router {
     let mut router = Router::new();
     for route in all {
         let Some(handler) = route.https else { continue };
-        let handler = guard::whole_bodies(handler);
+        let handler = guard::whole_bodies(handler, route.https_body_max_bytes);
         let signed_in = from_fn_with_state((web.clone(), route.token_area), guard::signed_in);
-        let handler = if route.is_public { handler } else { handler.route_layer(signed_in) };
+        // Unlike `route_layer`, `layer` also guards the answer to a method that the path lacks.
+        let handler = if route.is_public { handler } else { handler.layer(signed_in) };
         router = router.route(route.path, handler);
     }
     router
         .fallback(fallback)
         .layer(from_fn(guard::same_origin))
         .layer(from_fn(everywhere))
+        .layer(from_fn(unread_body::discard))
         .layer(map_response(guard::headers))
 }
 

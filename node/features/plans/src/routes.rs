@@ -7,6 +7,9 @@ use weir_http::route::{GET, POST, PUT, Route, both, socket};
 
 use crate::api::{orders, plans, rights, sounds};
 
+/// It holds three minutes in the quality of a compact disc.
+const RECORDING_MAX_BYTES: usize = 32 << 20;
+
 pub fn routes() -> Vec<Route<Core>> {
     let groups = [run_routes(), intent_and_sound_routes()];
     groups.into_iter().flatten().collect()
@@ -89,6 +92,7 @@ fn intent_and_sound_routes() -> Vec<Route<Core>> {
         socket(GET, "/api/v1/sounds", sounds::list),
         both(PUT, "/api/v1/recordings/{sha256}", needs(configure), sounds::upload)
             .summary("上传录音", "upload a recording, up to 32 MiB")
-            .up_to(HASHED_MAX_BYTES),
+            .up_to(HASHED_MAX_BYTES)
+            .over_https_up_to(RECORDING_MAX_BYTES),
     ]
 }

@@ -7,6 +7,8 @@ use weir_http::route::{GET, POST, Route, both};
 use crate::api::{reading_imports, readings, series, stations};
 use crate::state::WaterApi;
 
+const READINGS_MAX_BYTES: usize = 1 << 20;
+
 pub fn routes() -> Vec<Route<WaterApi>> {
     vec![
         // The handlers judge who may write, by the sites of the station or the alarm.
@@ -26,11 +28,13 @@ pub fn routes() -> Vec<Route<WaterApi>> {
             .summary("逐日数据", "[start, least, most] of each day; of rain both are its sum"),
         both(GET, "/api/v1/readings/intake", Access::SignedIn, readings::intake)
             .summary("接收状况", "how readings come in, and frames that were not taken"),
-        both(POST, "/api/v1/readings", Access::SignedIn, readings::add).summary(
-            "录入数据",
-            "add up to 5,000 readings; an implausible typed one is refused until it is \
-             confirmed",
-        ),
+        both(POST, "/api/v1/readings", Access::SignedIn, readings::add)
+            .summary(
+                "录入数据",
+                "add up to 5,000 readings; an implausible typed one is refused until it is \
+                 confirmed",
+            )
+            .over_https_up_to(READINGS_MAX_BYTES),
         both(POST, "/api/v1/readings/import", Access::SignedIn, reading_imports::import)
             .summary("导入数据", "import CSV or a workbook, in Base64")
             .up_to(IMPORT_MAX_BYTES),

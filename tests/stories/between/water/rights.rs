@@ -157,6 +157,9 @@ async fn tokens_get_no_more_than_their_person(
     let shown = walk(&officer, routes).await?;
     ensure!(shown.is_empty(), "a token of R3 reads headquarters' texts at {shown:?}");
     is_answered(&officer, "GET /plans", 200).await?;
+    let long = "x".repeat(65 << 10);
+    is_answered(&officer, &format!("POST /board {long}"), 413).await?;
+    is_answered(&officer, &format!("POST /readings {long}"), 400).await?;
     is_answered(&officer, "GET /directory/history", 403).await?;
     let admin = stranger.with_token(&issue(basin, "admin --for as.admin --write").await?);
     is_answered(&admin, "GET /directory/history", 200).await?;
@@ -188,6 +191,8 @@ async fn a_token_keeps_to_its_scope_until_it_is_revoked(
     is_answered(&reader, post, 403).await?;
     is_answered(&writer, post, 200).await?;
     is_answered(&writer, "GET /overview", 403).await?;
+    is_answered(&writer, "PATCH /board", 405).await?;
+    is_answered(stranger, "PATCH /board", 401).await?;
     let mut changes = writer.follow("/api/v1/changes").await?;
     changes.until("bookmark").await?;
     basin.run(&HQ, COMMANDER, "api-token revoke gates").await?;
