@@ -98,7 +98,9 @@ async fn a_cluster_goes_on_from_its_backup_on_another_machine() -> Result<()> {
     other.serves_https()?;
     let refused = other.command(&["backup", "restore", &damaged, "--key", &key]).await;
     ensure!(refused.is_err(), "a damaged backup was restored");
-    other.command(&["backup", "restore", &file, "--key", &key]).await?;
+    let config = text(other.config());
+    let restored = weir(["backup", "restore", &file, "--key", &key, "-c", &config]).await?;
+    restored.ended_with(0)?.said(&["even if they were revoked", "wall (tang.yue)"])?;
     other.start().await?;
     cluster.adopt(other);
     cluster.leader(&["hq1"]).await?;

@@ -11,14 +11,15 @@ use weir_admin::membership::admission::spelt;
 use weir_consensus::disk::{Batch, Disk, RocksDisk};
 use weir_consensus::site::{self, Newest};
 use weir_consensus::store::PackedState;
-use weir_core::clock_and_random;
 use weir_core::config::Config;
 use weir_core::consensus::Runtime;
 use weir_core::folder::{DataFolder, SavedMembership};
 use weir_core::membership::founding::identify;
+use weir_core::{clock_and_random, local_time};
 use weir_http::cli::output::show;
 use weir_http::cli::values::Output;
 use weir_http::tr;
+use weir_model::cluster::State;
 use weir_model::cluster::decision::{Candidate, MemberRole};
 use weir_model::id::Hash;
 use weir_model::text;
@@ -168,6 +169,29 @@ async fn newest_state(backup: &CheckedBackup<'_>, with: &[PathBuf]) -> Result<Op
     Ok(newest)
 }
 
+/// A backup cannot know what was revoked after it, so the operator is told what opens the cluster.
+fn access_warning(state: &State) -> String {
+    let mut lines = vec![tr!(
+        "注意：人员、角色和密码已回到备份时的状态；此后删除的人员、收回的角色和更换的密码，请重新办理",
+        "warning: people, roles and passwords are as in the backup; repeat every removal and \
+         change of password that came after it"
+    )];
+    if !state.api_tokens.is_empty() {
+        lines.push(tr!(
+            "注意：下列 API 令牌已恢复，即使在备份后已被吊销；启动后请立即用 weir api-token revoke \
+             再次吊销。备份后签发的令牌须重新签发；各程序须换用新的 authority.pem",
+            "warning: the API tokens below are back, even if they were revoked after the backup; \
+             revoke those again with weir api-token revoke as soon as the node runs. Issue later \
+             tokens again, and give every program the new authority.pem"
+        ));
+    }
+    for (name, token) in state.api_tokens.iter() {
+        let (person, end) = (&token.grant.person, local_time::shown(token.grant.expires.0));
+        lines.push(tr!(["  {name} ({person}) ", ("有效至", "valid until"), " {end}"]));
+    }
+    lines.join("\n")
+}
+
 /// Begins a cluster whose only member is this node.
 pub(crate) async fn cluster(
     config: &Config,
@@ -189,6 +213,7 @@ pub(crate) async fn cluster(
         newest = newest.and(lay_parts(file, &named.key, &config.data, &disk).await?);
     }
     let packed = newer.unwrap_or(backup.packed);
+    let warning = access_warning(&packed.state);
     let site = spelt(&packed.state.directory, config.site.clone());
     let config = &Config { site, ..config.clone() };
     let (hash, key) = (packed.state.hash()?, Identity::create_key()?);
@@ -211,6 +236,7 @@ pub(crate) async fn cluster(
         founder: false,
         members: Vec::new(),
     })?;
+    eprintln!("{warning}");
     show(output, &Restored { node: node.0, state: hash.to_string() }, |_| {
         tr!([
             (
