@@ -94,6 +94,11 @@ impl Node {
         &self.config
     }
 
+    /// The certificate that a program trusts for HTTPS.
+    pub(crate) fn authority(&self) -> PathBuf {
+        self.data.join("https/authority.pem")
+    }
+
     /// A person makes this file to have the node's disk replaced.
     pub(crate) fn disk_switch(&self) -> PathBuf {
         self.data.with_extension("new-disk")

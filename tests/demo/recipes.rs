@@ -1,5 +1,5 @@
-//! The second half of the things to try: SMS, the outside line, gauges, backups, a lost disk and
-//! the natural voice.
+//! The second half of the things to try: SMS, the outside line, gauges, backups, a lost disk,
+//! the natural voice and API tokens.
 
 use std::path::Path;
 
@@ -8,7 +8,7 @@ use anyhow::Result;
 use crate::crew::PYTHON;
 use crate::outside::script;
 use crate::place::{
-    COMMANDER, DAM_STATION, HQ1, LIAISON, LINE, LINE_PLAN, PLACES, R3, RC1, SMS_TEXT,
+    COMMANDER, DAM_STATION, HQ1, HTTPS, LIAISON, LINE, LINE_PLAN, PLACES, R3, RC1, SMS_TEXT,
 };
 use crate::process::program;
 use crate::stage::Stage;
@@ -28,6 +28,7 @@ pub(crate) fn recipes(stage: &Stage) -> Result<String> {
     let (phone, _) = &stage.phone;
     let gauge = format!("{PYTHON} {} {r3}", script("gauge.py")?.display());
     let (database, voice) = (database(stage)?, voice(stage, &weir));
+    let token = api_token(stage, &weir);
     let switch = stage.nodes[R3].disk_switch().display().to_string();
     Ok(format!(
         "5  总部经模拟的阿里云按模板发短信，几秒后显示“已送达” / an SMS from {hq_site} by template through a \
@@ -54,8 +55,26 @@ pub(crate) fn recipes(stage: &Stage) -> Result<String> {
          \x20  touch {switch}; sleep 10\n\
          \x20  {weir} recovery show -s {r3}\n\
          \x20  {weir} reading list {DAM_STATION} -s {r3}\n\
-         10 {voice}"
+         10 {voice}\n\
+         11 {token}"
     ))
+}
+
+fn api_token(stage: &Stage, weir: &str) -> String {
+    let rc1 = &stage.nodes[RC1];
+    let socket = rc1.api().socket().display().to_string();
+    let (authority, address) = (rc1.authority().display().to_string(), rc1.place.at(HTTPS));
+    format!(
+        "程序凭 API 令牌读取测站；超出范围得到 403，吊销后得到 401 / a program reads the stations with an \
+         API token; it gets 403 outside its scope, and 401 once it is revoked:\n\
+         \x20  TOKEN=$({weir} api-token create wall --for {COMMANDER} \
+         --area stations -s {socket})\n\
+         \x20  ask() {{ curl --noproxy '*' --cacert {authority} \
+         -H \"Authorization: Bearer $TOKEN\" https://{address}/api/v1/$1; echo; }}\n\
+         \x20  ask stations; ask alarms\n\
+         \x20  {weir} api-token list -s {socket}\n\
+         \x20  {weir} api-token revoke wall -s {socket}; ask stations"
+    )
 }
 
 fn database(stage: &Stage) -> Result<String> {
