@@ -12,6 +12,9 @@ use weir_model::text;
 
 use crate::refusal::{RefusalKind, RuleRefusal};
 
+const PICTURES_MAX: usize = 200;
+const NOTES_MAX: usize = 5_000;
+
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct IncidentExtent {
     pub sites: Vec<SiteId>,
@@ -91,6 +94,16 @@ pub enum IncidentRefusal {
         "somebody has just changed this incident; look at it and save again"
     ))]
     ChangedMeanwhile,
+    #[error("{}", text!(
+        "该事件已有 {NOTES_MAX} 条备注，请另建事件",
+        "this incident has {NOTES_MAX} notes; open another"
+    ))]
+    NotesFull,
+    #[error("{}", text!(
+        "该事件已有 {PICTURES_MAX} 张图片，请另建事件",
+        "this incident has {PICTURES_MAX} pictures; open another"
+    ))]
+    PicturesFull,
     #[error("{}", text!("{zh}", "{error}", zh = .0.zh(), error = .0))]
     Denied(Denied),
 }
@@ -99,7 +112,7 @@ impl RuleRefusal for IncidentRefusal {
     fn kind(&self) -> RefusalKind {
         match self {
             Self::EndsBeforeStart => RefusalKind::Invalid,
-            Self::ChangedMeanwhile => RefusalKind::Conflict,
+            Self::ChangedMeanwhile | Self::NotesFull | Self::PicturesFull => RefusalKind::Conflict,
             Self::Denied(_) => RefusalKind::Denied,
         }
     }
@@ -144,6 +157,21 @@ impl IncidentDefinition {
         }
         let (revision, was_closed) = (self.revision.saturating_add(1), self.extent.until.is_some());
         Ok(Some(IncidentEvent::Defined { extent, revision, was_closed }))
+    }
+}
+
+impl Incident {
+    /// The event for a note. `None` if the request with this key was taken already.
+    pub fn note(&self, key: String) -> Result<Option<IncidentEvent>, IncidentRefusal> {
+        match self.notes.contains(&key) {
+            true => Ok(None),
+            false if self.notes.len() >= NOTES_MAX => Err(IncidentRefusal::NotesFull),
+            false => Ok(Some(IncidentEvent::Noted { key })),
+        }
+    }
+
+    pub fn check_picture_room(&self) -> Result<(), IncidentRefusal> {
+        if self.pictures.len() < PICTURES_MAX { Ok(()) } else { Err(IncidentRefusal::PicturesFull) }
     }
 }
 
@@ -212,5 +240,18 @@ mod tests {
         let next =
             IncidentEvent::Defined { extent: extent("R3", 9), revision: 3, was_closed: true };
         assert_eq!(revise("storm", 2), Ok(Some(next)));
+    }
+
+    #[test]
+    fn a_full_incident_takes_nothing_new_but_a_request_may_be_repeated() {
+        let mut incident = Incident::default();
+        assert!(incident.note("new".into()).unwrap().is_some());
+        assert_eq!(incident.check_picture_room(), Ok(()));
+        let picture = |nth: usize| (Hash::of(&[&nth.to_be_bytes()]), (1, "HQ".parse().unwrap()));
+        incident.pictures.extend((0..PICTURES_MAX).map(picture));
+        incident.notes.extend((0..NOTES_MAX).map(|nth| nth.to_string()));
+        assert_eq!(incident.check_picture_room(), Err(IncidentRefusal::PicturesFull));
+        assert_eq!(incident.note("new".into()), Err(IncidentRefusal::NotesFull));
+        assert_eq!(incident.note("0".into()), Ok(None));
     }
 }

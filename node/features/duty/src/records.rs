@@ -8,9 +8,7 @@ use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::PersonId;
 use weir_model::record::RecordEntry;
 use weir_rules::roll_call::{Attendance, RollCall, RollCallEvent};
-use weir_rules::shift::{
-    AdditionKind, LogChannel, ReportTopic, Shift, ShiftChange, ShiftEvent, SignerRole,
-};
+use weir_rules::shift::{AdditionKind, LogChannel, ReportTopic, Shift, ShiftChange, ShiftEvent};
 
 pub const RECORDS: &[RecordKind] = &[&SHIFT, &ROLL_CALL];
 
@@ -67,14 +65,6 @@ pub fn report_topic(topic: ReportTopic) -> Label {
         ReportTopic::Works => ("工情", "works"),
         ReportTopic::Dangers => ("险情", "dangers"),
         ReportTopic::Damage => ("灾情", "damage"),
-    }
-}
-
-pub fn signer_role(role: SignerRole) -> Label {
-    match role {
-        SignerRole::Outgoing => ("交班人", "outgoing officer"),
-        SignerRole::Incoming => ("接班人", "incoming officer"),
-        SignerRole::Leader => ("带班领导", "leader"),
     }
 }
 
@@ -137,7 +127,7 @@ fn shift(
             (format!("移交事项：{zh}"), format!("handed over: {en}"))
         }
         ShiftChange::Signed { role, .. } => {
-            let role = signer_role(*role);
+            let role = role.label();
             (format!("{}{zh}签字 {text}", role.0), format!("{en} signs as {} {text}", role.1))
         }
     };

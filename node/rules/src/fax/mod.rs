@@ -1,6 +1,7 @@
 //! A fax as a record. One that goes out is tried until it expires, but never again once a page may
 //! have been printed; one that came in waits until somebody handles it.
 
+mod action;
 mod ending;
 #[cfg(test)]
 mod tests;
@@ -13,6 +14,7 @@ use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::{Hash, NodeId, PersonId, RecordId, SiteId, WallMs};
 use weir_model::record::{RecordEntry, RecordState};
 
+pub use action::FaxAction;
 pub use ending::FaxEnding;
 
 /// The longest that a fax is tried.

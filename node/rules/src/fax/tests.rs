@@ -102,3 +102,18 @@ fn a_received_fax_waits_for_its_handler_and_says_when_it_broke_off() {
     assert_eq!((missed.state(), missed.is_open()), (Some(FaxState::Failed), false));
     assert_eq!(Fax::default().state(), None);
 }
+
+#[test]
+fn what_can_be_done_with_a_fax_follows_its_state() {
+    use FaxAction::{Again, Cancel, Confirm, Handle};
+    let actions = |events: &[(u64, FaxEvent)]| -> Vec<_> {
+        [Handle, Confirm, Cancel, Again].into_iter().filter(|one| one.fits(&fax(events))).collect()
+    };
+    assert_eq!(actions(&tried(&[])), [Cancel]);
+    assert_eq!(actions(&tried(&[FaxEnding::Complete])), [Confirm, Again]);
+    assert_eq!(actions(&tried(&[FaxEnding::Unconfirmed])), [Confirm, Cancel, Again]);
+    let (began, outcome) = (WallMs(1), outcome(FaxEnding::Complete, 3));
+    let received = (9, FaxEvent::Received { began, document: DOCUMENT, outcome });
+    assert_eq!(actions(std::slice::from_ref(&received)), [Handle, Again]);
+    assert_eq!(actions(&[received, (20, FaxEvent::Handled)]), [Again]);
+}

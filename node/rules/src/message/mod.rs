@@ -4,6 +4,7 @@
 
 mod addressing;
 mod courier;
+mod resending;
 #[cfg(test)]
 mod tests;
 

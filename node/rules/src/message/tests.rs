@@ -195,3 +195,30 @@ fn people_are_named_as_they_are_known_and_each_address_gets_one() {
     assert_eq!(resolve("robot:any"), Err(AddressError::Unknown("robot:any".into())));
     assert_eq!(resolve(" "), Err(AddressError::Nobody));
 }
+
+#[test]
+fn only_a_sure_failure_is_sent_again_unnamed_and_only_once() {
+    use DeliveryState::{Failed, Sending, Unknown};
+    let (mut message, again) = (sum(facts()), RecordId([1; 16]));
+    let counts = |message: &OutgoingMessage, again| {
+        [&[][..], &[0]].map(|named| message.resendable(named, again, |one| one.status.state).len())
+    };
+    for (state, unnamed_and_named) in [(Sending, [0, 0]), (Unknown, [0, 1]), (Failed, [1, 1])] {
+        message = sum(facts());
+        let status = message.deliveries().next().unwrap().2.status.next_revision(state);
+        message.fold(entry(1, MessageEvent::Progressed { addressees: vec![0], status }, &[""]));
+        assert_eq!(counts(&message, again), unnamed_and_named);
+    }
+    message.fold(entry(2, MessageEvent::Resent { addressees: vec![0], message: again }, &[]));
+    assert_eq!(counts(&message, again), [1, 1], "the same request again");
+    assert_eq!(counts(&message, RecordId([2; 16])), [0, 0]);
+}
+
+#[test]
+fn a_holder_that_stays_cut_off_past_the_expiry_leaves_the_outcome_unknown() {
+    let status = sum(facts()).deliveries().next().unwrap().2.status;
+    let state = |now, is_up| status.known_state(WallMs(EXPIRES), WallMs(now), |_| is_up);
+    assert_eq!(state(EXPIRES, false), DeliveryState::Waiting);
+    assert_eq!(state(10 * EXPIRES, true), DeliveryState::Waiting);
+    assert_eq!(state(10 * EXPIRES, false), DeliveryState::Unknown);
+}

@@ -4,6 +4,7 @@
 mod duty_log;
 mod hand_over;
 mod refusal;
+mod signing;
 mod stand_in;
 
 use std::collections::BTreeMap;
@@ -17,6 +18,7 @@ use weir_model::record::{RecordEntry, RecordState};
 
 pub use hand_over::{AlarmLine, alarm_lines};
 pub use refusal::ShiftRefusal;
+pub use signing::Signature;
 pub use stand_in::SiteShift;
 
 /// The head of a duty log: 天气, 雨情, 水情, 工情, 险情, 灾情.

@@ -3,6 +3,7 @@
 use weir_model::id::PersonId;
 use weir_model::text;
 
+use super::SignerRole;
 use crate::refusal::{RefusalKind, RuleRefusal};
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -44,6 +45,24 @@ pub enum ShiftRefusal {
         "that shift has no such entry; check the shift"
     ))]
     UnknownEntry,
+    #[error("{}", text!(
+        "该班次尚未开始，请写入当前班次",
+        "that shift has not begun; use the current one"
+    ))]
+    NotBegun,
+    #[error("{}", text!(
+        "您现在不能作为{zh}签字：须是该班次的本人且尚未签过，领导最后签；替班请先登记",
+        "you cannot sign as {en} now: you must hold that role in the shift and not have \
+         signed yet, and the leader cannot sign first; if you stand in, enter that first",
+        zh = .0.label().0,
+        en = .0.label().1
+    ))]
+    NotSigner(SignerRole),
+    #[error("{}", text!(
+        "有新的未结事项：{zh}。请阅读后重新签字",
+        "something more is open: {en}. Read it and sign again"
+    ))]
+    Unseen { zh: String, en: String },
 }
 
 impl RuleRefusal for ShiftRefusal {
@@ -56,6 +75,9 @@ impl RuleRefusal for ShiftRefusal {
             | Self::NoRole { .. }
             | Self::NotInOtherShift(_)
             | Self::LogFull(_)
+            | Self::NotBegun
+            | Self::NotSigner(_)
+            | Self::Unseen { .. }
             | Self::UnknownEntry => RefusalKind::Conflict,
         }
     }

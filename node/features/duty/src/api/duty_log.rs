@@ -10,12 +10,11 @@ use serde::{Deserialize, Serialize};
 use weir_core::numbers::name_of;
 use weir_http::decision::key;
 use weir_http::input::{TEXT_CHARS_MAX, TextRequest, limited};
-use weir_http::problem::{Problem, conflict};
+use weir_http::problem::Problem;
 use weir_http::rights::readable_sites;
 use weir_http::signed_by::SignedBy;
 use weir_model::id::WallMs;
 use weir_model::journal::{FactBody, FactId};
-use weir_model::text;
 use weir_rules::shift::{
     AdditionKind, AuthoredText, LogChannel, LogEntry, ReportTopic, ShiftChange, SiteShift,
 };
@@ -122,13 +121,8 @@ impl DutyRequest<'_> {
     pub(crate) async fn begun_shift(&self, named: &str) -> Result<SiteShift, Problem> {
         self.writer()?;
         let shift = self.shift(named).await?;
-        match shift.planned.starts <= self.now {
-            true => Ok(shift),
-            false => Err(conflict(text!(
-                "该班次尚未开始，请写入当前班次",
-                "that shift has not begun; use the current one"
-            ))),
-        }
+        shift.check_begun(self.now).map_err(Problem::against_rule)?;
+        Ok(shift)
     }
 
     fn entries(&self, shift: &SiteShift) -> Vec<LogEntryAnswer> {

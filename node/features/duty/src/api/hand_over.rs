@@ -1,5 +1,4 @@
-//! The hand-over of a shift (交接班): everything that is open, and the signatures under it. Nobody
-//! signs for an item that he was not shown.
+//! The hand-over of a shift (交接班): everything that is open, and the signatures under it.
 
 use axum::Json;
 use axum::extract::{Path, State};
@@ -11,26 +10,24 @@ use weir_core::numbers::name_of;
 use weir_exchange::api::trunks;
 use weir_http::decision::key;
 use weir_http::input::{TEXT_CHARS_MAX, limited};
-use weir_http::problem::{Problem, conflict};
+use weir_http::problem::Problem;
 use weir_http::signed_by::SignedBy;
 use weir_messages::records::faxes;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::Element;
 use weir_model::id::{RecordId, StationId};
 use weir_model::record::RecordState;
-use weir_model::text;
 use weir_orders::store::gate_orders::open_orders;
 use weir_orders::store::responses::open_responses;
 use weir_orders::wording::{gate_orders, responses};
 use weir_rules::gate_order::{GateOrder, OrderState, OrderWording};
 use weir_rules::response::ResponseDeclaration;
 use weir_rules::shift::{
-    HandedItem, OpenItemKind, Shift, ShiftChange, SignerRole, SiteShift, alarm_lines,
+    HandedItem, OpenItemKind, Shift, Signature, SignerRole, SiteShift, alarm_lines,
 };
 
 use super::duty_log::ShiftDetail;
 use super::shifts::DutyRequest;
-use crate::records::signer_role;
 use crate::state::Shared;
 
 /// Shifts of all sites that have an open matter.
@@ -163,22 +160,20 @@ impl DutyRequest<'_> {
     }
 
     async fn open_responses(&self) -> Result<Vec<OpenItem>, Problem> {
-        let items =
-            open_responses(&self.api.records).await?.into_iter().filter_map(|(id, response)| {
-                let (ResponseDeclaration { terms, .. }, level) = response.in_force()?;
-                let BilingualText { mut zh, mut en } = responses::title(terms, &self.directory);
-                if let Some(due) = response
-                    .report_due(&self.site, &self.directory.level_measures(&terms.site, level))
-                {
-                    let due = site_time(&self.directory, &self.site, due, "%m-%d %H:%M");
-                    (zh, en) = (
-                        format!("{zh}，{due} 前须报告"),
-                        format!("{en}; a report is due by {due}"),
-                    );
-                }
-                (terms.site == self.site || terms.sites.contains(&self.site))
-                    .then(|| item(OpenItemKind::Response, id, &zh, &en))
-            });
+        let open = open_responses(&self.api.records).await?;
+        let items = open.into_iter().filter_map(|(id, response)| {
+            let (ResponseDeclaration { terms, .. }, level) = response.in_force()?;
+            let BilingualText { mut zh, mut en } = responses::title(terms, &self.directory);
+            if let Some(due) =
+                response.report_due(&self.site, &self.directory.level_measures(&terms.site, level))
+            {
+                let due = site_time(&self.directory, &self.site, due, "%m-%d %H:%M");
+                (zh, en) =
+                    (format!("{zh}，{due} 前须报告"), format!("{en}; a report is due by {due}"));
+            }
+            (terms.site == self.site || terms.sites.contains(&self.site))
+                .then(|| item(OpenItemKind::Response, id, &zh, &en))
+        });
         Ok(items.collect())
     }
 
@@ -284,27 +279,12 @@ impl DutyRequest<'_> {
             note: text.text.clone(),
             written: self.written(text).written,
         });
-        let signer = self.writer().ok().filter(|_| shift.planned.starts <= self.now);
-        let may_sign = signer.map(|who| shift.record.may_sign(who, &shift.team(), &next.team()));
+        let may_sign = self.writer().map(|who| shift.signer_roles(who, next, self.now));
         HandOverAnswer {
             items: shift.record.handed_items().map(|items| items.into_iter().map(handed).collect()),
             signatures: signatures.collect(),
             may_sign: may_sign.unwrap_or_default(),
         }
-    }
-
-    /// What is open, if the signer has seen all of it.
-    async fn seen_items(&self, seen: &[String]) -> Result<Vec<OpenItem>, Problem> {
-        let open = self.open_items().await?;
-        if let Some(OpenItem { text_zh, text_en, .. }) =
-            open.iter().find(|one| !seen.contains(&one.key))
-        {
-            return Err(conflict(text!(
-                "有新的未结事项：{text_zh}。请阅读后重新签字",
-                "something more is open: {text_en}. Read it and sign again"
-            )));
-        }
-        Ok(open)
     }
 }
 
@@ -312,39 +292,24 @@ pub(crate) async fn sign(
     State(api): Shared,
     Path((site, shift)): Path<(String, String)>,
     headers: HeaderMap,
-    Json(SignatureRequest { role, note, open }): Json<SignatureRequest>,
+    Json(SignatureRequest { role, note, open: seen }): Json<SignatureRequest>,
 ) -> Result<Json<ShiftDetail>, Problem> {
     let asked = DutyRequest::new(&api, &site, &headers)?;
     let (shift, note) =
         (asked.begun_shift(&shift).await?, limited("note", &note, 0, TEXT_CHARS_MAX)?);
-    let signatures = &shift.record.signatures;
-    if signatures.get(&role).is_some_and(|(text, _)| text.who == asked.who) {
+    let who = asked.writer()?;
+    if shift.record.is_signed_by(who, role) {
         return asked.detail(&shift).await;
     }
-    if !asked.hand_over(&shift, &asked.shift_at(shift.planned.ends).await?).may_sign.contains(&role)
-    {
-        let (zh, en) = signer_role(role);
-        return Err(conflict(text!(
-            "您现在不能作为{zh}签字：须是该班次的本人且尚未签过，领导最后签；替班请先登记",
-            "you cannot sign as {en} now: you must hold that role in the shift and not have \
-             signed yet, and the leader cannot sign first; if you stand in, enter that first"
-        )));
+    let roles = shift.signer_roles(who, &asked.shift_at(shift.planned.ends).await?, asked.now);
+    let handed =
+        |OpenItem { kind, key, text_zh: zh, text_en: en, .. }| HandedItem { kind, key, zh, en };
+    let open = asked.open_items().await?.into_iter().map(handed).collect();
+    // The list is not named by the request's key, because a second try may find other items open.
+    let list = key(&HeaderMap::new())?.to_string();
+    let changes = shift.record.sign(Signature { role, note, seen }, &roles, open, &list);
+    for (change, texts) in changes.map_err(Problem::against_rule)? {
+        asked.write(&shift, change, texts).await?;
     }
-    let open = asked.seen_items(&open).await?;
-    let list = match signatures.values().min() {
-        Some((_, list)) => list.clone(),
-        None => {
-            // Not the request's key: a second try may find other items open.
-            let list = key(&HeaderMap::new())?.to_string();
-            for (position, OpenItem { kind, key, text_zh, text_en, .. }) in
-                open.into_iter().enumerate()
-            {
-                let listed = ShiftChange::Listed { list: list.clone(), position, kind, key };
-                asked.write(&shift, listed, vec![text_zh, text_en]).await?;
-            }
-            list
-        }
-    };
-    asked.write(&shift, ShiftChange::Signed { role, list }, vec![note]).await?;
     asked.detail(&shift).await
 }

@@ -4,17 +4,17 @@ use anyhow::Result;
 use serde::Serialize;
 use weir_core::local_time;
 use weir_http::cli::client::{Client, escaped};
-use weir_http::cli::output::show;
+use weir_http::cli::output::{paired, show};
 use weir_http::input::TextRequest;
 use weir_http::status::StatusAnswer;
-use weir_http::tr;
+use weir_http::{label, tr};
 
 use super::duty_args::{DutyCommand, OneShift};
 use crate::api::duty_log::{AdditionRequest, LogEntryAnswer, LogEntryRequest, ShiftDetail};
 use crate::api::hand_over::SignatureRequest;
 use crate::api::roll_calls::{RollCallAnswer, RollCallRequest, RollCallsAnswer};
 use crate::api::shifts::{ReplacementRequest, ShiftAnswer, ShiftMemberAnswer, ShiftsAnswer};
-use crate::records::{attendance, log_channel, report_topic, signer_role};
+use crate::records::{attendance, log_channel, report_topic};
 
 impl OneShift {
     fn client(&self) -> Client<'_> {
@@ -109,7 +109,7 @@ pub async fn run(command: DutyCommand) -> Result<()> {
 fn seats<'a>(label: &str, seats: impl IntoIterator<Item = &'a ShiftMemberAnswer>) -> String {
     let name = |seat: &ShiftMemberAnswer| match seat.person == seat.planned {
         true => seat.name.clone(),
-        false => format!("{} (替 for {})", seat.name, seat.planned_name),
+        false => format!("{} ({} {})", seat.name, label!("替", "for"), seat.planned_name),
     };
     let names: Vec<String> = seats.into_iter().map(name).collect();
     if names.is_empty() { String::new() } else { format!("  {label}: {}", names.join(", ")) }
@@ -120,9 +120,9 @@ fn line(shift: &ShiftAnswer) -> String {
         "{} – {}{}{}{}\n",
         local_time::shown(shift.starts_ms),
         local_time::shown(shift.ends_ms),
-        seats("值班 officers", &shift.officers),
-        seats("带班 leader", &shift.leader),
-        seats("备班 substitutes", &shift.substitutes),
+        seats(label!("值班", "officers"), &shift.officers),
+        seats(label!("带班", "leader"), &shift.leader),
+        seats(label!("备班", "substitutes"), &shift.substitutes),
     )
 }
 
@@ -130,8 +130,10 @@ fn entry(entry: &LogEntryAnswer) -> String {
     let LogEntryAnswer { id, party, content, proposal, handler, .. } = entry;
     let (at, (zh, en), by) =
         (local_time::shown(entry.at_ms), log_channel(entry.how), entry.written.by());
-    let mut text = format!("{at}  {zh} {en}  {party}  ({by}, {id})\n  {content}\n");
-    for (label, said) in [("拟办 proposal", proposal), ("承办 handler", handler)] {
+    let mut text = format!("{at}  {}  {party}  ({by}, {id})\n  {content}\n", paired(zh, en));
+    for (label, said) in
+        [(label!("拟办", "proposal"), proposal), (label!("承办", "handler"), handler)]
+    {
         text.extend((!said.is_empty()).then(|| format!("  {label}: {said}\n")));
     }
     for addition in &entry.additions {
@@ -148,26 +150,30 @@ fn detail(shift: &ShiftDetail) -> String {
     }
     for (topic, report) in &shift.reports {
         let (zh, en) = report_topic(*topic);
-        text += &format!("{zh} {en}: {}\n", report.text);
+        text += &format!("{}: {}\n", paired(zh, en), report.text);
     }
     text.extend(shift.entries.iter().map(entry));
     text.extend(shift.faxes.iter().map(weir_messages::cli::fax::lines));
-    let handed = shift.hand_over.items.iter().flatten().map(|item| ("已移交 handed over", item));
-    for (label, item) in shift.open.iter().map(|item| ("未结 open", item)).chain(handed) {
-        let other =
-            item.entry.as_ref().map_or(format!("/ {}", item.text_en), |id| format!("({id})"));
-        text += &format!("{label}: {} {other}\n", item.text_zh);
+    let handed =
+        shift.hand_over.items.iter().flatten().map(|item| (label!("已移交", "handed over"), item));
+    for (label, item) in shift.open.iter().map(|item| (label!("未结", "open"), item)).chain(handed)
+    {
+        let (zh, en) = (&item.text_zh, &item.text_en);
+        text += &match &item.entry {
+            Some(id) => format!("{label}: {zh} ({id})\n"),
+            None => tr!(["{label}: ", ("{zh}", "{en}"), "\n"]),
+        };
     }
     for signature in &shift.hand_over.signatures {
-        let ((zh, en), at) =
-            (signer_role(signature.role), local_time::shown(signature.written.at_ms));
-        text += &format!("{zh} {en}: {}  {at}  {}\n", signature.written.by(), signature.note);
+        let ((zh, en), at) = (signature.role.label(), local_time::shown(signature.written.at_ms));
+        text +=
+            &format!("{}: {}  {at}  {}\n", paired(zh, en), signature.written.by(), signature.note);
     }
     text
 }
 
 fn table(roll_call: &RollCallAnswer) -> String {
-    let by = roll_call.called.name.as_deref().unwrap_or("定时 scheduled");
+    let by = roll_call.called.name.as_deref().unwrap_or(label!("定时", "scheduled"));
     let mut text =
         format!("{}  {}  {by}\n", local_time::shown(roll_call.called.at_ms), roll_call.site);
     for row in &roll_call.rows {

@@ -36,8 +36,6 @@ use crate::state::{IncidentsApi, Shared};
 const SITES_MAX: usize = 32;
 const TITLE_CHARS_MAX: usize = 100;
 const LISTED_MAX: usize = 200;
-const PICTURES_MAX: usize = 200;
-const NOTES_MAX: usize = 5_000;
 const TIMELINE_LINES_MAX: usize = 5_000;
 const TIMELINE_DURATION: Duration = Duration::from_secs(5);
 /// For a camera that nobody looks at to give its first picture.
@@ -321,13 +319,6 @@ pub(crate) async fn show(
     AskedIncident::of(&api, &id, &headers).await?.timeline().await.map(Json)
 }
 
-fn full(most: usize, zh: &str, en: &str) -> Problem {
-    conflict(text!(
-        "该事件已有 {most} {zh}，请另建事件",
-        "this incident has {most} {en}; open another"
-    ))
-}
-
 pub(crate) async fn note(
     State(api): Shared,
     Path(id): Path<String>,
@@ -337,11 +328,8 @@ pub(crate) async fn note(
     let (asked, key) = (AskedIncident::of(&api, &id, &headers).await?, key(&headers)?.to_string());
     asked.check_writer()?;
     let text = limited("text", &text, 1, TEXT_CHARS_MAX)?;
-    if asked.record.notes.len() >= NOTES_MAX {
-        return Err(full(NOTES_MAX, "条备注", "notes"));
-    }
-    if !asked.record.notes.contains(&key) {
-        asked.write(IncidentEvent::Noted { key }, vec![text]).await?;
+    if let Some(noted) = asked.record.note(key).map_err(Problem::against_rule)? {
+        asked.write(noted, vec![text]).await?;
     }
     Ok(Json(asked.answer()))
 }
@@ -354,9 +342,7 @@ pub(crate) async fn add_picture(
 ) -> Result<Json<IncidentAnswer>, Problem> {
     let (asked, camera) = (AskedIncident::of(&api, &id, &headers).await?, cameras::named(&named)?);
     asked.check_writer()?;
-    if asked.record.pictures.len() >= PICTURES_MAX {
-        return Err(full(PICTURES_MAX, "张图片", "pictures"));
-    }
+    asked.record.check_picture_room().map_err(Problem::against_rule)?;
     let taken = api.video.snapshot(&camera, SNAPSHOT_TIMEOUT).await;
     let (jpeg, age_ms) = taken.map_err(|why| cameras::unseen(&named, why))?.ok_or_else(|| {
         let shown = api.video.shown().into_iter().find(|one| one.camera.id == camera);

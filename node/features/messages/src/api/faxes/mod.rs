@@ -22,10 +22,10 @@ use weir_model::directory::PlannedShift;
 use weir_model::id::{RecordId, SiteId, WallMs};
 use weir_model::text;
 use weir_rules::fax::{
-    ATTENTION_DURATION_MS, FAX_LIFETIME_MAX_MS, Fax, FaxDirection, FaxEvent, FaxHeading,
+    ATTENTION_DURATION_MS, FAX_LIFETIME_MAX_MS, Fax, FaxAction, FaxDirection, FaxEvent, FaxHeading,
 };
 
-use self::answer::{FaxAction, FaxAnswer};
+use self::answer::FaxAnswer;
 use crate::fax::error::FaxError;
 use crate::fax::{OutgoingFax, SUBJECT_CHARS_MAX};
 use crate::state::{MessagesApi, Shared};

@@ -15,9 +15,6 @@ use weir_rules::message::{
 use super::MessageAsker;
 use crate::service::wording;
 
-/// After its expiry, for another site's last word to arrive.
-const REPORT_TIMEOUT_MS: u64 = 10_000;
-
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "MessageDelivery")]
 pub(crate) struct DeliveryAnswer {
@@ -113,13 +110,9 @@ impl MessageAsker<'_> {
         composed: &ComposedMessage,
         progress: &DeliveryProgress,
     ) -> DeliveryState {
-        let api = self.api;
-        let (status, SiteAsker { site, now, .. }) = (&progress.status, &self.duty);
-        let is_unheard = !status.state.is_final()
-            && status.holder != *site
-            && now.since(composed.terms.expires) > REPORT_TIMEOUT_MS
-            && !api.sites.reaches(&status.holder);
-        if is_unheard { DeliveryState::Unknown } else { status.state }
+        let SiteAsker { site, now, .. } = &self.duty;
+        let is_reachable = |holder: &_| holder == site || self.api.sites.reaches(holder);
+        progress.status.known_state(composed.terms.expires, *now, is_reachable)
     }
 
     pub(crate) fn answer(

@@ -321,25 +321,20 @@ pub(crate) async fn cancel(
     asker.shown(id).await
 }
 
-/// As a new message. Whoever may have it already gets it only when named.
+/// Sends it again as a new message.
 pub(crate) async fn resend(
     State(api): Shared,
     Path(id): Path<String>,
     headers: HeaderMap,
     Json(ResendRequest { addressees: named }): Json<ResendRequest>,
 ) -> Result<Json<MessageAnswer>, Problem> {
-    use weir_rules::message::DeliveryState::{Expired, Failed};
     let asker = MessageAsker::new(&api, &headers)?;
     let ((id, message, composed), again) = (asker.find(&id).await?, RecordId(key(&headers)?.0));
     asker.may_change(&composed)?;
-    let chosen = message.deliveries().filter(|(nth, _, progress)| match named.is_empty() {
-        _ if message.resent_as.get(nth).is_some_and(|earlier| *earlier != again) => false,
-        true => matches!(progress.status.state, Failed | Expired),
-        false => named.contains(nth) && asker.state(&composed, progress).is_final(),
-    });
+    let chosen = message.resendable(&named, again, |progress| asker.state(&composed, progress));
     let book = AddressBook { directory: &asker.duty.directory, site: &asker.duty.site };
     let (indexes, addressees): (Vec<_>, Vec<_>) =
-        chosen.map(|(nth, addressee, _)| (nth, book.corrected(addressee))).unzip();
+        chosen.into_iter().map(|(nth, addressee)| (nth, book.corrected(addressee))).unzip();
     if addressees.is_empty() {
         return Err(conflict(text!(
             "没有需要重发的收件人：已重发过的不再重发，结果不明的须逐个指定",
