@@ -3,6 +3,7 @@
 pub(crate) mod check;
 pub(crate) mod doctor;
 pub(crate) mod language;
+mod log_filter;
 mod manual;
 pub(crate) mod run;
 mod setup;
@@ -109,6 +110,7 @@ commands! {
     /// What is wrong with this node and its site, and what to do / 体检
     ///
     /// Exit code 1: something does not work. Warnings alone leave it at 0.
+    /// / 有故障时退出码为 1，只有警告时为 0。
     Doctor(args: Target) => ask(doctor::run(&args)),
     /// One-time tokens for nodes that join / 加入令牌
     #[command(subcommand)]

@@ -5,7 +5,6 @@ use std::path::Path;
 use std::pin::Pin;
 
 use anyhow::Context;
-use tracing_subscriber::EnvFilter;
 use weir_admin::cli::{apply, identity, node};
 use weir_backup::cli::rejoin;
 use weir_core::config::Config;
@@ -139,7 +138,6 @@ pub(super) fn media_worker() -> anyhow::Result<()> {
 }
 
 fn start_logging() {
-    let filter = EnvFilter::try_from_env("WEIR_LOG")
-        .unwrap_or_else(|_| EnvFilter::new("info,openraft=error,quinn=warn"));
+    let filter = super::log_filter::parse(std::env::var("WEIR_LOG").ok().as_deref());
     tracing_subscriber::fmt().with_env_filter(filter).with_writer(LogOutput::detect()).init();
 }
