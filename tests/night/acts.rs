@@ -18,6 +18,7 @@ pub(crate) struct Run {
     /// Wall clock, just before the request was sent.
     pub(crate) clicked_ms: u64,
     pub(crate) id: String,
+    pub(crate) mode: &'static str,
 }
 
 /// A click: which plan, who, in which mode, for how long it is meant.
@@ -72,7 +73,7 @@ impl Night {
         let how = self.judged(at, sent, PATIENCE).await?;
         ensure!(how["status"] == "started", "the click started nothing: {how}");
         let text = |name: &str| how[name].as_str().unwrap_or_default().to_owned();
-        Ok(Run { site: *site, clicked_ms, id: text("activation") })
+        Ok(Run { site: *site, clicked_ms, id: text("activation"), mode: click.mode })
     }
 
     /// A run as its own site shows it.
@@ -103,6 +104,15 @@ impl Night {
         let step = self.step(run, id, &over).await?;
         ensure!(step["state"] == "done", "{id} is {step}");
         Ok(step)
+    }
+
+    /// Waits until a step asks its question, and answers yes at the run's own site.
+    pub(crate) async fn confirm(&self, run: &Run, id: &str, who: &str) -> Result<()> {
+        self.step(run, id, &["waiting", "running"]).await?;
+        let yes = json!({ "site": run.site.id, "mode": run.mode, "step": id, "yes": true });
+        let path = format!("/api/v1/activations/{}/confirm", run.id);
+        let (_, sent) = self.door(&run.site)?.post(&path, who, &yes).await?;
+        self.done(run, id).await.map(drop).with_context(|| format!("after {sent}"))
     }
 
     /// Stops a run and waits until it has ended, and every call of loudspeakers.

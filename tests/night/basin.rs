@@ -55,6 +55,7 @@ pub(crate) const VOTERS: [Site; 3] = [HQ, RC, R3];
 pub(crate) const COMMANDER: &str = "lin.guodong";
 /// The next coordinator, at the region.
 pub(crate) const CHIEF: &str = "sun.jianping";
+pub(crate) const DUTY_R3: &str = "li.qingsong";
 pub(crate) const DUTY_R5: &str = "yang.yunfeng";
 
 /// Rows of loudspeakers: the first number and how many.
@@ -126,7 +127,8 @@ const ORANGE_CALL: &str = "洪水橙色预警，请立即到岗。收到请按1�
                            duty. Press 1 to acknowledge.";
 const SHORT_CALL: &str = "收到请按1。";
 
-/// Steps one after the other, with time between them for a leader to fall in.
+/// Steps one after the other, with time between them for a leader to fall in. Each effect after the
+/// first waits for a confirmation, so that the plan never runs ahead of its story.
 const STEPS: &str = r#"
 [[plan]]
 id = "P-night-steps"
@@ -142,13 +144,22 @@ zones = ["$SITE*"]
 audio = "aud-orange"
 repeat = 1
 island_ok = true
-evidence = { grade = "receiving", within_s = 10 }
+evidence = { grade = "receiving", within_s = 60 }
 
 [[plan.step]]
 id = "s2"
 kind = "delay"
 s = 5
 island_ok = true
+
+[[plan.step]]
+id = "before-s3"
+kind = "confirm"
+question_zh = "继续?"
+question_en = "Go on?"
+by = "site_duty"
+timeout_s = 600
+on_timeout = "abort"
 
 [[plan.step]]
 id = "s3"
@@ -163,6 +174,15 @@ id = "s4"
 kind = "delay"
 s = 5
 island_ok = true
+
+[[plan.step]]
+id = "before-s5"
+kind = "confirm"
+question_zh = "继续?"
+question_en = "Go on?"
+by = "site_duty"
+timeout_s = 600
+on_timeout = "abort"
 
 [[plan.step]]
 id = "s5"
@@ -183,13 +203,22 @@ s = 5
 island_ok = true
 
 [[plan.step]]
+id = "before-s7"
+kind = "confirm"
+question_zh = "继续?"
+question_en = "Go on?"
+by = "site_duty"
+timeout_s = 600
+on_timeout = "abort"
+
+[[plan.step]]
 id = "s7"
 kind = "pa.play"
 zones = ["$SITE403"]
 audio = "aud-orange"
 repeat = 1
 island_ok = true
-evidence = { grade = "receiving", within_s = 10 }
+evidence = { grade = "receiving", within_s = 60 }
 "#;
 
 impl Site {

@@ -56,8 +56,7 @@ pub fn sound() -> Result<(u16, u16)> {
     let start = u16::try_from(std::process::id() % u32::from(runs)).unwrap_or(0);
     for step in 0..runs {
         let base = SOUND_FIRST + ((start + step) % runs) * SOUND;
-        if let Ok(claim) = TcpListener::bind((Ipv4Addr::LOCALHOST, base)) {
-            CLAIMS.lock().unwrap_or_else(PoisonError::into_inner).push(claim);
+        if claim(base) {
             return Ok((base + 2, base + SOUND - 1));
         }
     }
@@ -73,9 +72,7 @@ pub fn free() -> Result<Ports> {
     for _ in 0..runs {
         let step = NEXT.fetch_add(1, Ordering::Relaxed);
         let base = FIRST + ((start + step) % runs) * RUN;
-        let Ok(claim) = TcpListener::bind((Ipv4Addr::LOCALHOST, base + CLAIM)) else { continue };
-        if is_free(base) {
-            CLAIMS.lock().unwrap_or_else(PoisonError::into_inner).push(claim);
+        if claim(base + CLAIM) && is_free(base) {
             let at = |port| SocketAddr::from((Ipv4Addr::LOCALHOST, port));
             return Ok(Ports {
                 listen: at(base),
@@ -87,6 +84,14 @@ pub fn free() -> Result<Ports> {
         }
     }
     None.context("no free ports between 15000 and 24000; what else runs on this machine?")
+}
+
+/// Holds a TCP port until the process ends, as the sign that its run is taken. Returns false if
+/// it is held already.
+pub(crate) fn claim(port: u16) -> bool {
+    let Ok(claim) = TcpListener::bind((Ipv4Addr::LOCALHOST, port)) else { return false };
+    CLAIMS.lock().unwrap_or_else(PoisonError::into_inner).push(claim);
+    true
 }
 
 fn is_free(base: u16) -> bool {

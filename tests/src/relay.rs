@@ -1,11 +1,12 @@
 //! The fake relay box as a process of its own, and what its ledger says.
 
-use std::net::{Ipv4Addr, SocketAddr, UdpSocket};
+use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
 use anyhow::{Context, Result, ensure};
 
+use crate::ports;
 use crate::program::weir_binary;
 
 /// A fake relay box's process and its ledger. It ends with its story.
@@ -32,8 +33,7 @@ impl Relay {
             program.is_file(),
             "没有 fake-relay 程序，请执行 make test / no fake-relay binary; run make test"
         );
-        // Bound here first, so that the port is known to be free.
-        let address = UdpSocket::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?;
+        let address = ports::free()?.sip;
         let ledger = folder.join("relay.ledger");
         let mut command = Command::new(program);
         command.args(["--listen", &address.to_string(), "--ledger"]).arg(&ledger);

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 use std::fs::File;
-use std::net::{Ipv4Addr, SocketAddr, TcpListener};
+use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Stdio};
 use std::time::Duration;
@@ -12,6 +12,7 @@ use anyhow::{Context, Result, bail, ensure};
 use serde::{Deserialize, Serialize};
 use tokio::net::TcpSocket;
 
+use crate::ports;
 use crate::program::{fake, weir_binary};
 use crate::wait::eventually;
 
@@ -144,8 +145,7 @@ impl Sms {
     /// When the binary was not built or there is no free port.
     pub async fn start(folder: &Path, gateway: &Gateway) -> Result<Self> {
         std::fs::create_dir_all(folder)?;
-        // Bound here first, so that the port is known to be free.
-        let address = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?;
+        let address = ports::free()?.sip;
         let config = folder.join("sms.json");
         std::fs::write(&config, serde_json::to_vec(&Config { listen: address, gateway })?)?;
         let (ledger, log) = (folder.join("sms.ledger"), folder.join("sms.log"));

@@ -43,12 +43,15 @@ struct Shared {
     text_bytes: usize,
     /// From one write to the next.
     pause: Duration,
+    /// The last revision that each writer may write for now.
+    limit: watch::Receiver<u64>,
 }
 
 /// Clients that each write to one line of the duty board and track what was acknowledged.
 pub struct Writers {
     doors: watch::Sender<Vec<PathBuf>>,
     stop: CancellationToken,
+    limit: watch::Sender<u64>,
     acknowledged: Vec<Arc<AtomicU64>>,
     tasks: JoinSet<Result<Written>>,
 }
@@ -61,17 +64,45 @@ impl Writers {
 
     /// The same, each writing once in `pause`: a node behind a narrow link can then follow.
     pub fn paced(count: usize, doors: Vec<PathBuf>, text_bytes: usize, pause: Duration) -> Self {
+        Self::spawn(count, doors, text_bytes, pause, u64::MAX)
+    }
+
+    /// As [`Self::start`], but they write only what [`Self::allow`] and [`Self::progress`] ask
+    /// for, however fast the machine is.
+    pub fn limited(count: usize, doors: Vec<PathBuf>, text_bytes: usize) -> Self {
+        Self::spawn(count, doors, text_bytes, Duration::ZERO, 0)
+    }
+
+    fn spawn(
+        count: usize,
+        doors: Vec<PathBuf>,
+        text_bytes: usize,
+        pause: Duration,
+        limit: u64,
+    ) -> Self {
         let (doors, seen) = watch::channel(doors);
+        let limit = watch::Sender::new(limit);
         let stop = CancellationToken::new();
         let mut tasks = JoinSet::new();
         let mut acknowledged = Vec::new();
         for number in 0..count {
             let mine = Arc::new(AtomicU64::new(0));
             acknowledged.push(mine.clone());
-            let shared = Shared { doors: seen.clone(), stop: stop.clone(), text_bytes, pause };
+            let shared = Shared {
+                doors: seen.clone(),
+                stop: stop.clone(),
+                text_bytes,
+                pause,
+                limit: limit.subscribe(),
+            };
             tasks.spawn(write(number, shared, mine));
         }
-        Self { doors, stop, acknowledged, tasks }
+        Self { doors, stop, limit, acknowledged, tasks }
+    }
+
+    /// Lets every writer go on at least until its line has this revision.
+    pub fn allow(&self, revision: u64) {
+        self.limit.send_modify(|limit| *limit = revision.max(*limit));
     }
 
     /// Nodes moved: their sockets are elsewhere now.
@@ -93,6 +124,7 @@ impl Writers {
             counts.iter().map(|count| count.load(Ordering::SeqCst)).collect()
         };
         let before = read(&self.acknowledged);
+        self.allow(before.iter().max().copied().unwrap_or_default() + more);
         let went = eventually("every client goes on writing", patience, async || {
             if let Some(ended) = self.tasks.try_join_next() {
                 return Ok(Err(ended));
@@ -126,15 +158,21 @@ impl Writers {
     }
 }
 
-async fn write(number: usize, shared: Shared, count: Arc<AtomicU64>) -> Result<Written> {
+async fn write(number: usize, mut shared: Shared, count: Arc<AtomicU64>) -> Result<Written> {
     let key = format!("client-{number}");
     let mut written =
         Written { key, revision: 0, chain: Hash::default().to_string(), unanswered: 0 };
     let mut chain = Hash::default();
     let mut client = Client { doors: shared.doors, turn: number, api: None };
     let mut pace = (!shared.pause.is_zero()).then(|| interval(shared.pause));
-    while !shared.stop.is_cancelled() {
+    loop {
         let next = written.revision + 1;
+        let allowed = async { shared.limit.wait_for(|limit| next <= *limit).await.map(drop) };
+        tokio::select! {
+            biased;
+            () = shared.stop.cancelled() => break,
+            allowed = allowed => allowed?,
+        }
         let text = format!("{next:>width$}", width = shared.text_bytes);
         let once = format!("{}-{next}", written.key);
         if next.is_multiple_of(TURN) {

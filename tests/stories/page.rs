@@ -244,13 +244,22 @@ pub(crate) fn heard_red_again(speakers: &Speakers, red: &[i16], numbers: &[Strin
     Ok(())
 }
 
+/// The leader, once R3 has handed over if it happened to win an election.
+async fn leader_outside_r3(cluster: &mut Cluster) -> Result<String> {
+    cluster.has_voters(3);
+    cluster.settled().await?;
+    cluster.ask("r3", &["node", "drain"]).await?.ended_with(0)?;
+    let leader = cluster.leader(&["r3"]).await?.leader.context("no leader")?;
+    cluster.ask("r3", &["node", "drain", "--undo"]).await?.ended_with(0)?;
+    Ok(leader)
+}
+
 /// The red page at R3 while its cluster loses its leader: seventeen loudspeakers
 /// hear the right words twice, without a gap, and R5's hear nothing.
 #[tokio::test(flavor = "multi_thread")]
 async fn the_right_words_at_the_right_speakers_though_the_leader_dies() -> Result<()> {
     let mut night = night(&[]).await?;
-    let leader = night.cluster.leader(&[]).await?.leader.context("no leader")?;
-    ensure!(leader != "r3", "the story wants its leader elsewhere");
+    let leader = leader_outside_r3(&mut night.cluster).await?;
     let activation = launch(&mut night.cluster, "rc1", "real").await?;
     let numbers = r3_numbers();
     for number in &numbers {

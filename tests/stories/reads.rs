@@ -19,6 +19,9 @@ const REFUSED: Duration = Duration::from_secs(7);
 const ANSWER: Duration = Duration::from_secs(40);
 /// Events that a node keeps.
 const KEPT: u64 = 4_096;
+/// What each client writes while one node is followed. The follower reads less and falls behind,
+/// but all turns together are fewer events than [`KEPT`].
+const WRITES_PER_TURN: u64 = 30;
 const FOLLOWERS: usize = 64;
 
 /// Writes at one node and reads at another, again and again.
@@ -54,9 +57,11 @@ async fn a_read_is_as_new_as_it_was_asked_to_be_or_refused() -> Result<()> {
     read_after_write(&mut cluster, &left, 60, 30).await?;
 
     // One voter and a learner: nobody can vouch for anything.
-    cluster.node(&second)?.kill()?;
     let last = left.iter().copied().find(|name| *name != second).context("nobody is left")?;
     let mut api = Api::new(cluster.node(last)?.socket(), ANSWER);
+    // A follower learns that a write is committed a moment after its client does.
+    api.board_as("linearizable").await?;
+    cluster.node(&second)?.kill()?;
     let asked = Instant::now();
     let refused = api.board_as("linearizable").await;
     let refused = refused.err().context("a minority vouches for its state")?;
@@ -127,19 +132,18 @@ async fn who_follows_misses_nothing_and_hears_nothing_twice() -> Result<()> {
     let mut cluster = Cluster::three_voters_and_a_learner("lan").await?;
     let names: Vec<String> = cluster.nodes().iter().map(|node| node.name.clone()).collect();
     let mut seen = Seen::default();
-    let mut writers = None;
-    for (turn, name) in names.iter().chain(&names).enumerate() {
+    let mut writers = Writers::limited(16, cluster.doors(), 20);
+    for (turn, name) in (0_u64..).zip(names.iter().chain(&names)) {
         let last = (turn > 0).then_some(seen.last);
         let mut follower = follow(cluster.node(name)?, last).await?;
         // Where it begins, before anybody writes.
         seen.read(&mut follower, 1).await?;
-        let running = writers.get_or_insert_with(|| Writers::start(16, cluster.doors(), 20));
+        writers.allow((turn + 1) * WRITES_PER_TURN);
         seen.read(&mut follower, 300).await?;
         cluster.node(name)?.kill()?;
         cluster.node(name)?.start().await?;
-        running.progress(1, PATIENCE).await?;
+        writers.progress(1, PATIENCE).await?;
     }
-    let mut writers = writers.context("nobody wrote")?;
     let more = (KEPT + 500).saturating_sub(writers.acknowledged()) / 16 + 1;
     writers.progress(more, PATIENCE).await?;
     let written = writers.finish(PATIENCE).await?;

@@ -20,7 +20,8 @@ async fn write_without_quorum(
     once: Option<&str>,
     allowed: &[&str],
 ) -> Result<()> {
-    let mut cluster = Cluster::three_voters_and_a_learner("lan").await?;
+    // The leader must still lead when the write arrives, and this profile has the longer lease.
+    let mut cluster = Cluster::three_voters_and_a_learner("wan").await?;
     let leader = cluster.leader(&[]).await?.leader.context("no leader")?;
     let followers: Vec<&str> =
         ["hq1", "rc1", "r3"].into_iter().filter(|name| *name != leader).collect();

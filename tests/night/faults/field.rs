@@ -15,6 +15,8 @@ use crate::wan::Wan;
 pub(super) const PATIENCE: Duration = Duration::from_secs(60);
 /// For one look at a node: far below what is measured.
 const LOOK: Duration = Duration::from_millis(100);
+/// For one write where its time is not judged.
+const PATIENT_LOOK: Duration = Duration::from_secs(1);
 const AGAIN: Duration = Duration::from_millis(20);
 
 /// The cluster on which faults are tried while clients write to it.
@@ -99,9 +101,10 @@ impl Field {
     pub(super) async fn serves(&mut self, doors: &[Site], since: Instant) -> Result<Duration> {
         self.probes += 1;
         let once = format!("probe-{}", self.probes);
+        let look = if timing::is_judged() { LOOK } else { PATIENT_LOOK };
         let mut apis = Vec::new();
         for site in doors {
-            apis.push(Api::new(self.cluster.node(site.node)?.socket(), LOOK));
+            apis.push(Api::new(self.cluster.node(site.node)?.socket(), look));
         }
         let mut ticks = interval(AGAIN);
         while since.elapsed() < PATIENCE {

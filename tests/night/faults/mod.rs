@@ -223,14 +223,13 @@ async fn crashes(field: &mut Field, quick: bool, report: &Report) -> Result<()> 
         report.line(true, &format!("crash at {place}"), &figure);
     }
     let (leader, followers) = field.leader().await?;
-    for site in &followers {
+    // Only a leader gets there, and without the third voter one of these two has to lead.
+    for site in &VOTERS {
         field.cluster.node(site.node)?.kill()?;
-        field.spawn_to_die(site, &format!("entry-decided:{after}"))?;
-        field.cluster.node(site.node)?.answers().await?;
-        field.cluster.settled().await?;
     }
-    // One of them has to lead then, and only a leader gets there.
-    field.cluster.node(leader.node)?.kill()?;
+    for site in &followers {
+        field.spawn_to_die(site, &format!("entry-decided:{after}"))?;
+    }
     let fallen = eventually_every(LOOK, "the next leader dies", PATIENCE, async || {
         for site in &followers {
             if let Ok(ended) = field.cluster.node(site.node)?.ended(LOOK).await {

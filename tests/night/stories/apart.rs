@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::time::Instant;
 
 use anyhow::{Context, Result, ensure};
-use serde_json::{Value, json};
+use serde_json::Value;
 use weir_tests::wait::eventually_every;
 
 use super::Told;
@@ -271,11 +271,8 @@ async fn fails_towards_warning(
     let mut s2 = Value::Null;
     if status == "started" {
         let id = how["activation"].as_str().context("no activation")?.to_owned();
-        let run = Run { site: R5, clicked_ms: wall_ms()?, id };
-        night.step(&run, "s1", &["waiting", "running"]).await?;
-        let yes = json!({ "site": "R5", "mode": "real", "step": "s1", "yes": true });
-        let path = format!("/api/v1/activations/{}/confirm", run.id);
-        night.door(&R5)?.post(&path, DUTY_R5, &yes).await?;
+        let run = Run { site: R5, clicked_ms: wall_ms()?, id, mode: "real" };
+        night.confirm(&run, "s1", DUTY_R5).await?;
         let over = ["superseded", "done", "failed", "skipped", "expired", "unreachable"];
         s2 = night.step(&run, "s2", &over).await?["state"].clone();
     }

@@ -8,7 +8,7 @@ use super::Told;
 use super::orange::delivered;
 use crate::acts::Click;
 use crate::api::wall_ms;
-use crate::basin::{COMMANDER, R3, Site};
+use crate::basin::{COMMANDER, DUTY_R3, R3, Site};
 use crate::cast::Cast;
 use crate::stage::{LOOK, Night, PATIENCE};
 
@@ -31,9 +31,12 @@ pub(super) async fn tell(night: &Night, cast: &Cast, told: &Told<'_>, at: &Site)
         let whole = night.launch(at, Click { mode, ..Click::real("P-37-core") }, &R3).await?;
         night.step(&whole, "s4", &["running", "done"]).await?;
     }
-    // This one takes long enough to be there when the alarm comes.
+    // Its last question stays open, so this one still runs when the alarm comes.
     let drill = night.launch(at, Click { mode, ..Click::real("P-night-steps") }, &R3).await?;
-    night.step(&drill, "s5", &["waiting", "running"]).await?;
+    for question in ["before-s3", "before-s5"] {
+        night.confirm(&drill, question, DUTY_R3).await?;
+    }
+    night.step(&drill, "s5", &["waiting", "running", "done"]).await?;
     let calls = night.calls_since(&R3, since_ms)?.len();
     let rings = rings(cast, since_ms)?;
     let messages = delivered(night, before)?.len();
@@ -49,6 +52,8 @@ pub(super) async fn tell(night: &Night, cast: &Cast, told: &Told<'_>, at: &Site)
         figure,
     );
     let log = std::fs::read_to_string(night.data(&R3)?.join("drill.log"))?;
+    // The drill goes on, and its last line may be half written.
+    let log = log.rsplit_once('\n').map_or("", |(whole, _)| whole);
     let marked = log.lines().filter(|line| line.contains("演练")).count();
     let all = log.lines().count();
     let figure = format!("{marked} of {all} lines marked 演练");

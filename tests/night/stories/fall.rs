@@ -1,16 +1,16 @@
 //! Leaders and headquarters fall in the middle of plans: what was begun is finished,
-//! every effect takes place once or says that it may have been twice, and calls
-//! elsewhere go on.
+//! every effect takes place once, and calls elsewhere go on.
 
 use std::time::Instant;
 
 use anyhow::{Context, Result};
+use serde_json::json;
 
 use super::Told;
 use super::orange::{delivered, hang_up, let_go, members, one_each, whole};
 use crate::acts::{Click, Run};
 use crate::api::wall_ms;
-use crate::basin::{CHIEF, COMMANDER, DUTY, DUTY_R5, HQ, R1, R3, R5, RC, Site, VOTERS};
+use crate::basin::{CHIEF, COMMANDER, DUTY, DUTY_R3, DUTY_R5, HQ, R1, R3, R5, RC, Site, VOTERS};
 use crate::cast::{Cast, Pair, call_elsewhere, call_on_the_ground};
 use crate::handsets::Handsets;
 use crate::heard::{all_hear, each_other, went_on};
@@ -25,8 +25,13 @@ struct Fall {
     next_ms: u64,
 }
 
-/// Kills whoever leads, waits for the next, starts the dead one again.
-async fn kill_the_leader(night: &Night, at: &'static str) -> Result<Fall> {
+/// Kills whoever leads, waits for the next, starts the dead one again. `meanwhile` begins as soon
+/// as the leader is dead.
+async fn kill_the_leader(
+    night: &Night,
+    at: &'static str,
+    meanwhile: impl Future<Output = Result<()>>,
+) -> Result<Fall> {
     let (leader, term) = night.leader(0).await?;
     let fell = Instant::now();
     night.kill(&leader).await?;
@@ -35,33 +40,37 @@ async fn kill_the_leader(night: &Night, at: &'static str) -> Result<Fall> {
             night.wan.cut(site.node, true, true)?;
         }
     }
-    night.leader(term).await?;
-    let next_ms = u64::try_from(fell.elapsed().as_millis())?;
-    night.start(&leader).await?;
-    Ok(Fall { at, leader, next_ms })
+    let replaced = async {
+        night.leader(term).await?;
+        let next_ms = u64::try_from(fell.elapsed().as_millis())?;
+        night.start(&leader).await?;
+        anyhow::Ok(Fall { at, leader, next_ms })
+    };
+    Ok(tokio::try_join!(replaced, meanwhile)?.0)
 }
 
-/// Every loudspeaker was started as often as attempts at its zone are recorded, and an
-/// attempt after the first says why.
-async fn once_or_marked(night: &Night, run: &Run) -> Result<(bool, String)> {
-    let shown = night.shown(run).await?;
-    let steps = shown["steps"].as_array().context("no steps")?;
-    let targets = steps.iter().flat_map(|step| step["targets"].as_array().into_iter().flatten());
-    let (mut recorded, mut marked, mut unknown, mut unmarked) = (0, 0, 0, 0);
-    for target in targets {
-        let horns = match target["target"]["Zone"].as_str() {
-            Some("5401" | "5402") => 4,
-            Some("5403") => 9,
-            _ => 0,
-        };
-        let attempts = target["attempts"].as_array().map(Vec::as_slice).unwrap_or_default();
-        for (at, attempt) in attempts.iter().enumerate() {
-            recorded += horns;
-            let repeat = attempt["why"] == "AfterUnknown";
-            marked += usize::from(repeat);
-            unmarked += usize::from(at > 0 && horns > 0 && !repeat);
-            unknown += usize::from(attempt["result"].get("Unknown").is_some());
-        }
+/// A leader falls between every two effects. The next effect does not wait for the dead node,
+/// unless that is R3, which runs the plan.
+async fn fall_between_effects(night: &Night, run: &Run) -> Result<Vec<Fall>> {
+    let mut falls = Vec::new();
+    for (delay, question) in [("s2", "before-s3"), ("s4", "before-s5"), ("s6", "before-s7")] {
+        night.step(run, delay, &["running", "waiting", "done"]).await?;
+        // Once a note is acknowledged, the outcomes before it are on R3's disk too.
+        night.door(&R3)?.post("/api/v1/journal", COMMANDER, &json!({ "text": question })).await?;
+        falls.push(kill_the_leader(night, question, night.confirm(run, question, DUTY_R3)).await?);
+    }
+    Ok(falls)
+}
+
+/// Every page started each of its loudspeakers once, and is recorded so. The first page may be
+/// unknown if R3 itself fell during it; only a red plan would repeat it.
+async fn every_page_once(night: &Night, run: &Run, fell_mid_page: Site) -> Result<(bool, String)> {
+    let first: &[&str] = if fell_mid_page == R3 { &["done", "unknown"] } else { &["done"] };
+    let pages = [night.step(run, "s1", first).await?, night.done(run, "s7").await?];
+    let mut recorded = 0;
+    for target in pages.iter().flat_map(|step| step["targets"].as_array().into_iter().flatten()) {
+        let horns = if target["target"]["Zone"] == "5403" { 9 } else { 4 };
+        recorded += horns * target["attempts"].as_array().map_or(0, Vec::len);
     }
     let calls = night.calls_since(&R3, run.clicked_ms)?;
     let mut started = calls.iter().filter(|call| call.answered_ms.is_some()).count();
@@ -71,12 +80,8 @@ async fn once_or_marked(night: &Night, run: &Run) -> Result<(bool, String)> {
     }
     // All of R3's, then the villages' once more.
     let wanted = R3.horns().len() + 9;
-    let figure = format!(
-        "{started} loudspeaker starts (asked {wanted}), {recorded} recorded; {marked} repeats \
-         marked, \
-         {unknown} outcomes said to be unknown"
-    );
-    Ok((started == recorded && started >= wanted && unmarked == 0, figure))
+    let figure = format!("{started} loudspeaker starts, {recorded} recorded (asked {wanted})");
+    Ok((started == wanted && recorded == wanted, figure))
 }
 
 pub(super) async fn leader_dies(night: &Night, cast: &Cast, told: &Told<'_>) -> Result<()> {
@@ -84,35 +89,29 @@ pub(super) async fn leader_dies(night: &Night, cast: &Cast, told: &Told<'_>) -> 
     let elsewhere = call_elsewhere(night, "elsewhere").await?;
     let run = night.launch(&HQ, Click::real("P-night-steps"), &R3).await?;
     night.all_sound(&run, PATIENCE).await?;
-    let first =
-        told.seen(kill_the_leader(night, "mid-page").await, "the first one falls", |fall| {
-            format!("{}, and after {} ms another one leads", fall.leader.node, fall.next_ms)
-        });
+    let first = kill_the_leader(night, "mid-page", async { Ok(()) }).await;
+    let first = told.seen(first, "the first one falls", |fall| {
+        format!("{}, and after {} ms another one leads", fall.leader.node, fall.next_ms)
+    });
     let mut falls = vec![first.context("nobody leads")?];
-    for (at, step) in [("before s3", "s2"), ("before s5", "s4"), ("before s7", "s6")] {
-        // Done already: the dead one took longer to come back than the step lasts.
-        night.step(&run, step, &["running", "waiting", "done"]).await?;
-        falls.push(kill_the_leader(night, at).await?);
-    }
+    falls.extend(fall_between_effects(night, &run).await?);
     for step in ["s3", "s5", "s7"] {
         night.done(&run, step).await?;
     }
     night.quiet(&run).await?;
-    let home_fell = falls.iter().any(|fall| fall.leader == R3);
     let slowest = falls.iter().map(|fall| fall.next_ms).max().unwrap_or_default();
     let one = |fall: &Fall| format!("{} {} {} ms", fall.at, fall.leader.node, fall.next_ms);
     let all: Vec<String> = falls.iter().map(one).collect();
     let figure = format!("slowest {slowest} ms (asked {LEADS_MS}): {}", all.join(", "));
     told.timing(slowest <= LEADS_MS, "another one leads", figure);
-    let (well, figure) = once_or_marked(night, &run).await?;
-    told.judge(well, "every page once or marked", figure);
+    let (well, figure) = every_page_once(night, &run, falls[0].leader).await?;
+    told.judge(well, "every page once", figure);
     let (well, figure) = one_each(&delivered(night, before)?);
     told.judge(well, "every message once", figure);
     let (_, number, _) = DUTY[0];
     let calls = cast.r3.calls_to(number)?.into_iter();
     let calls = calls.filter(|call| call.invited_ms >= run.clicked_ms).count();
-    let well = if home_fell { calls >= 1 } else { calls == 1 };
-    told.judge(well, "the person rung once", format!("{number} rung {calls} times"));
+    told.judge(calls == 1, "the person rung once", format!("{number} rung {calls} times"));
     let (talk, between) =
         ((&*elsewhere.people(), &elsewhere.speakers[..]), (run.clicked_ms, wall_ms()?));
     went_on(told, "a call within R1 meanwhile", talk, between).await
@@ -209,7 +208,7 @@ pub(super) async fn two_voters_lost(night: &Night, told: &Told<'_>) -> Result<()
     for site in [HQ, RC] {
         lose(night, &site).await?;
     }
-    for (at, site, who) in [(R3, R3, "li.qingsong"), (R3, R1, CHIEF), (R5, R5, DUTY_R5)] {
+    for (at, site, who) in [(R3, R3, DUTY_R3), (R3, R1, CHIEF), (R5, R5, DUTY_R5)] {
         let name = format!("a click at {} for {} sounds", at.id, site.id);
         let heard = sounds(night, &at, &site, who).await;
         told.seen(heard, &name, |last| format!("every loudspeaker within {last} ms"));

@@ -21,6 +21,7 @@ pub use pjsua::{Asked, Conduct, Pjsua, Way};
 pub use sipp::{Callers, SipMetrics, Sipp, User};
 pub use sound::{Wave, sine};
 
+use crate::ports;
 use crate::wait::eventually;
 
 /// Below the ports of nodes (`crate::ports`), whose SIP may be anywhere there.
@@ -45,7 +46,8 @@ impl Account {
     }
 }
 
-/// The first of [`RUN`] free ports for sound.
+/// The first of [`RUN`] free ports for sound. They are claimed, since a telephone binds them
+/// only when it has a call.
 ///
 /// # Errors
 /// When there are none.
@@ -56,7 +58,7 @@ fn sound_ports() -> Result<u16> {
         let step = NEXT.fetch_add(1, Ordering::Relaxed);
         let base = FIRST + ((start + step) % runs) * RUN;
         let is_free = |port| UdpSocket::bind((Ipv4Addr::LOCALHOST, port)).is_ok();
-        if (base..base + RUN).all(is_free) {
+        if ports::claim(base) && (base..base + RUN).all(is_free) {
             return Ok(base);
         }
     }

@@ -70,8 +70,12 @@ async fn a_dish_keeps_few_connections_and_its_site_is_known_and_reached() -> Res
     for (node, other) in [("r2", "r5"), ("r5", "r7"), ("r7", "r2")] {
         knows(&mut cluster, node, other, true).await?;
     }
-    let hub = peer(&mut cluster, "r5", "rc1").await?;
-    ensure!(hub.connected, "its hub is not connected: {hub:?}");
+    eventually("r5 is connected to its second hub", PATIENCE, async || {
+        let hub = peer(&mut cluster, "r5", "rc1").await?;
+        ensure!(hub.connected, "{hub:?}");
+        Ok(())
+    })
+    .await?;
 
     // A click at r2 goes through a hub: no connection is dialled for it.
     let words = ["plan", "start", "P-38-page", "--site", "R5", "--as", "lin.guodong"];

@@ -248,6 +248,11 @@ async fn each_of_500_gets_one_message_though_the_sender_is_killed() -> Result<()
     let mut basin = Basin::open(&[HQ], "", |_| table.clone()).await?;
     let id = basin.send(&HQ, &format!("send 转移 --to {}", numbers.join(" --to "))).await?;
     sms.delivered(&numbers[200], 1, PATIENCE).await?;
+    eventually("the next message hangs too", PATIENCE, async || {
+        ensure!(sms.posts()?.iter().any(|post| post.to.as_ref() == Some(&numbers[201])));
+        Ok(())
+    })
+    .await?;
     let node = basin.sites.cluster.node(HQ.node)?;
     node.kill()?;
     node.start().await?;

@@ -12,8 +12,9 @@ use weir_tests::people::{Does, People, Way};
 use weir_tests::receivers::Receivers;
 use weir_tests::sms::{Gateway, Sms};
 use weir_tests::station::{Channel, Report, beijing, now_s};
+use weir_tests::wait::eventually_every;
 
-use super::super::sites::{COMMANDER, HQ, PATIENCE, R3, R5, RC, Site};
+use super::super::sites::{COMMANDER, HQ, LOOK, PATIENCE, R3, R5, RC, Site};
 use super::messages::{COUNTY, gateway, is_one_chain, outlet};
 use super::{Basin, list, text};
 
@@ -305,12 +306,7 @@ async fn warn(
 }
 
 async fn every_message_left_once(basin: &mut Basin, sms: &Sms, outside: &Receivers) -> Result<()> {
-    let is_over = |shown: &Value| {
-        list(&shown["messages"]).iter().all(|one| {
-            ["waiting", "sending"].iter().all(|state| one["counts"].get(state).is_none())
-        })
-    };
-    let all = basin.until(&HQ, &["message", "list"], is_over).await?;
+    let all = basin.sites.json(HQ.node, &["message", "list"]).await?;
     let unsent: Vec<_> = list(&all["messages"])
         .iter()
         .filter(|one| one["counts"].as_object().is_none_or(|counts| counts.keys().ne(["sent"])))
@@ -406,7 +402,11 @@ async fn every_alarm_of_a_flood_night_is_raised_once_and_cleared_once() -> Resul
     for number in ["5111", "1111", "5101", "1101"] {
         people.pressed(number, 1, PATIENCE).await?;
     }
-    every_message_left_once(&mut basin, &sms, &outside).await?;
+    // An empty queue is not the end: alarms are gathered for a while before they are announced.
+    eventually_every(LOOK, "every message has left once", PATIENCE * 3, async || {
+        every_message_left_once(&mut basin, &sms, &outside).await
+    })
+    .await?;
     let conference = basin.sites.json(R3.node, &["conference", "list", "--as", COMMANDER]).await?;
     ensure!(
         text(&conference[0]["number"])? == "5500" && list(&conference).len() == 1,
