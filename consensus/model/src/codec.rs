@@ -8,7 +8,7 @@ use serde::de::DeserializeOwned;
 
 /// A record that is kept or sent.
 pub trait Stored: Serialize + DeserializeOwned {
-    /// Tells kinds apart; see the table in docs/en/architecture.md.
+    /// Tells kinds apart; see the table in docs/en/reference/formats.md.
     const KIND: u8;
     /// The newest that this program reads. Raised with every change of shape, a new variant
     /// of an enum included.

@@ -1,7 +1,9 @@
 //! What each reader sees of a text, and what is stored of it.
 
+use proptest::prelude::*;
+
 use super::Language::{Chinese, English};
-use super::{BilingualText, Language, Text, render};
+use super::{BilingualText, Language, Text, halves, render};
 use crate::{const_text, text};
 
 const FULL: Text = const_text!("磁盘已满", "the disk is full");
@@ -72,4 +74,46 @@ fn a_stored_string_is_cut_only_between_two_languages() {
 fn a_tag_names_a_language_whatever_its_region() {
     let named = ["zh-CN", "EN", "*", "", "english"].map(Language::from_tag);
     assert_eq!(named, [Some(Chinese), Some(English), None, None, None]);
+}
+
+#[test]
+fn a_chain_of_causes_is_not_cut_in_its_middle() {
+    let chain = "未能保存 / not saved: 写入 / writing: 满 / full";
+    assert_eq!(forms(&Text::read(chain)), [chain; 3]);
+}
+
+proptest! {
+    #[test]
+    fn a_stored_text_keeps_the_names_that_it_quotes_whole(
+        one in "[甲乙ab1]{1,3}( / [甲乙ab1]{1,3}){0,3}",
+        other in "[甲乙ab1]{1,3}( / [甲乙ab1]{1,3}){0,3}",
+    ) {
+        let written = text!("{one}没有{other}", "no {other} at {one}");
+        let (read, [both, zh, en]) = (Text::read(written.both()), forms(&written));
+        prop_assert_eq!(forms(&read), [both, zh, en]);
+        prop_assert_eq!(halves(both), (zh, en));
+    }
+
+    #[test]
+    fn any_string_is_left_whole_or_loses_only_one_separator(
+        string in "( / |[ /甲a(（)）\n]|.){0,12}",
+    ) {
+        let text = Text::read(&string);
+        let [both, zh, en] = forms(&text);
+        prop_assert_eq!(both, string.as_str());
+        for (zh, en) in [(zh, en), halves(both)] {
+            let joined = [[zh, en].join(" / "), [en, zh].join(" / ")];
+            prop_assert!([zh, en] == [both; 2] || joined.contains(&string));
+        }
+    }
+
+    #[test]
+    fn only_the_first_part_of_a_tag_names_the_language(
+        first in "zh|ZH|en|En|[^-]{0,3}",
+        rest in "(-.{0,8})?",
+    ) {
+        let named = Language::from_tag(&[first.as_str(), rest.as_str()].concat());
+        let expected = ["zh", "en"].into_iter().find(|tag| tag.eq_ignore_ascii_case(&first));
+        prop_assert_eq!(named.map(Language::tag), expected);
+    }
 }

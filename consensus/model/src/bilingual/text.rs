@@ -114,8 +114,14 @@ impl Text {
     }
 
     fn formatted(value: &dyn Display) -> Self {
+        Self::by_language(|_| value.to_string())
+    }
+
+    /// For a text whose form in both languages is not "中文 / English". Texts that `format`
+    /// displays come out in the language that it is given.
+    pub fn by_language(format: impl Fn(Option<Language>) -> String) -> Self {
         let languages = [None, Some(Language::Chinese), Some(Language::English)];
-        let forms = languages.map(|language| render(language, || value.to_string()));
+        let forms = languages.map(|language| render(language, || format(language)));
         Self(Forms::Formatted(Box::new(forms)))
     }
 }
