@@ -4,17 +4,19 @@ use std::collections::BTreeMap;
 
 use proptest::prelude::*;
 use weir_gauges::{civil_time, table};
+use weir_model::Text;
+use weir_model::bilingual::Language;
 use weir_model::directory::Station;
 
 /// 2026-07-19 20:00 in Beijing.
 const EIGHT_MS: u64 = 1_784_462_400_000;
 
-fn read(text: &str) -> Result<Vec<String>, String> {
+fn read(text: &str) -> Result<Vec<String>, Text> {
     let station = Station { name: "青峰水库".into(), ..Station::default() };
     let stations = BTreeMap::from([("0062310103".parse().unwrap(), station)]);
-    let sheets = weir_phonebook::read_text(text).map_err(|error| error.to_string())?;
+    let sheets = weir_phonebook::read_text(text).map_err(Text::of)?;
     let table = table::read(&sheets, &stations, table::TableChoices::default());
-    let table = table.map_err(|error| error.to_string())?;
+    let table = table.map_err(Text::of)?;
     let all = table.values.iter().map(|one| &one.reading);
     Ok(all
         .map(|one| {
@@ -57,6 +59,19 @@ fn what_would_have_to_be_guessed_is_refused_with_its_row() {
         let said = read(text).unwrap_err();
         assert!(said.contains(cause), "{text}: {said}");
     }
+}
+
+#[test]
+fn every_wrong_row_is_told_in_the_language_of_the_reader() {
+    let rows = "station,time,level\nA / B,2026-07-19 20:00,1\n62310103,2026-07-19 20:00,1.2.3";
+    let said = read(rows).unwrap_err();
+    assert_eq!(
+        said.in_language(Some(Language::English)),
+        "row 2: there is no station A / B, or several; use its id\n\
+         row 3: “1.2.3” it is no number; write it like 73.41"
+    );
+    let zh = said.in_language(Some(Language::Chinese));
+    assert!(zh.starts_with("第 2 行：测站 A / B ") && zh.ends_with("73.41 的形式"), "{zh}");
 }
 
 proptest! {

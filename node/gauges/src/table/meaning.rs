@@ -3,7 +3,7 @@
 
 use weir_model::directory::{Element, Keyword, Station, same_datum};
 use weir_model::id::StationId;
-use weir_model::text;
+use weir_model::{Text, text};
 
 use super::datum;
 use super::heading::{KeyColumn, Quantity};
@@ -136,7 +136,7 @@ impl<'r, 'a> SheetReader<'r, 'a> {
         &mut self,
         cell: ValueCell<'_, 'a>,
         station: &StationId,
-    ) -> Result<(), String> {
+    ) -> Result<(), Text> {
         let in_column = self.keys(cell, &[KeyColumn::Datum]);
         let mut named: Vec<String> = in_column.into_iter().map(str::to_owned).collect();
         named.extend(self.asides(cell).into_iter().flat_map(|text| datum::within(text, false).0));
@@ -161,8 +161,7 @@ impl<'r, 'a> SheetReader<'r, 'a> {
                     "水位的基面是 {all}，测站 {station} 的基面是 {own}；请换算后再导入",
                     "the level is measured from {all}, and those of station {station} from {own}; \
                      convert it first"
-                )
-                .to_string());
+                ));
             }
             same if same < named.len() => {
                 let zh = format!("表中提到几个基面（{all}），按测站的 {own} 读取");
@@ -180,7 +179,7 @@ impl<'r, 'a> SheetReader<'r, 'a> {
         cell: ValueCell<'_, 'a>,
         station: &StationId,
         element: Element,
-    ) -> Result<(), String> {
+    ) -> Result<(), Text> {
         let text = self.grid.text(cell.at);
         if !text.starts_with(['.', '．']) {
             return Ok(());
@@ -194,7 +193,6 @@ impl<'r, 'a> SheetReader<'r, 'a> {
         Err(text!(
             "“{text}”省略了整米数，请写出完整的水位",
             "“{text}” lacks its whole metres; write the level in full"
-        )
-        .to_string())
+        ))
     }
 }

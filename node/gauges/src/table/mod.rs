@@ -29,7 +29,7 @@ use rain_span::OpenSpans;
 pub use remark::TableRemark;
 use section::SheetReader;
 use stations::StationNames;
-use weir_model::text;
+use weir_model::{Text, text};
 
 const MISTAKES_MAX: usize = 5;
 
@@ -90,8 +90,12 @@ pub enum TableError {
          --rain-day starts or --rain-day ends"
     ))]
     RainDay,
-    #[error("{}", .0.join("\n"))]
-    Rows(Vec<String>),
+    #[error("{}", lines(.0))]
+    Rows(Vec<Text>),
+}
+
+fn lines(mistakes: &[Text]) -> String {
+    mistakes.iter().map(Text::to_string).collect::<Vec<_>>().join("\n")
 }
 
 fn not_understood(headings: &BTreeSet<String>) -> String {
@@ -120,7 +124,7 @@ struct FileReader<'a> {
     alias: Option<String>,
     has_headings: bool,
     asks_rain_day: bool,
-    mistakes: Vec<String>,
+    mistakes: Vec<Text>,
 }
 
 /// # Errors

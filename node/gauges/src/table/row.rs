@@ -6,7 +6,7 @@ use weir_dispatch::water::{Reading, ReadingSource};
 use weir_model::directory::{Amount, AmountError, Element};
 use weir_model::id::{StationId, WallMs};
 use weir_model::sheet::{CellAt, place};
-use weir_model::text;
+use weir_model::{Text, text};
 
 use super::TableValue;
 use super::heading::{KeyColumn, Quantity, ValueHeading};
@@ -29,18 +29,17 @@ pub(super) struct ValueCell<'v, 'a> {
     pub(super) heading: &'v ValueHeading<'a>,
 }
 
-fn no_station(name: &str) -> String {
+fn no_station(name: &str) -> Text {
     let name = shown(name);
     text!(
         "测站 {name} 不存在或重名，请用测站编号",
         "there is no station {name}, or several; use its id"
     )
-    .to_string()
 }
 
 impl<'r, 'a> SheetReader<'r, 'a> {
     /// An error is in Chinese and English.
-    pub(super) fn data_row(&mut self, row: usize, layout: &Layout<'a>) -> Result<(), String> {
+    pub(super) fn data_row(&mut self, row: usize, layout: &Layout<'a>) -> Result<(), Text> {
         self.used.clear();
         self.check_width(row, layout)?;
         let mut read = Ok(());
@@ -75,7 +74,7 @@ impl<'r, 'a> SheetReader<'r, 'a> {
     }
 
     /// In CSV, `1,250` without quotation marks is two cells, and moves all behind it.
-    fn check_width(&self, row: usize, layout: &Layout<'a>) -> Result<(), String> {
+    fn check_width(&self, row: usize, layout: &Layout<'a>) -> Result<(), Text> {
         let cells = self.grid.sheet.rows.get(row).map_or(&[][..], Vec::as_slice);
         let is_digits =
             |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
@@ -90,8 +89,7 @@ impl<'r, 'a> SheetReader<'r, 'a> {
             true => Err(text!(
                 "此行的格数多于表头，数值中可能有逗号；请去掉它",
                 "the row has more cells than headings; if a number has a comma, remove it"
-            )
-            .to_string()),
+            )),
             false => Ok(()),
         }
     }
@@ -134,7 +132,7 @@ impl<'r, 'a> SheetReader<'r, 'a> {
         }
     }
 
-    fn station(&mut self, cell: ValueCell<'_, 'a>) -> Result<&'a StationId, String> {
+    fn station(&mut self, cell: ValueCell<'_, 'a>) -> Result<&'a StationId, Text> {
         let named = self.keys(cell, &[KeyColumn::StationId, KeyColumn::StationName]);
         let first =
             named.first().map(|name| self.file.names.get(name).ok_or_else(|| no_station(name)));
@@ -145,8 +143,7 @@ impl<'r, 'a> SheetReader<'r, 'a> {
                 Some(other) => Err(text!(
                     "此行同时指向测站 {station} 和 {other}，请改正",
                     "the row names both station {station} and {other}; correct it"
-                )
-                .to_string()),
+                )),
                 None => Ok(station),
             };
         }
@@ -175,8 +172,7 @@ impl<'r, 'a> SheetReader<'r, 'a> {
             (None, None) => Err(text!(
                 "缺少测站，请指明是哪个测站",
                 "the station is missing; say which station it is of"
-            )
-            .to_string()),
+            )),
         }
     }
 
@@ -184,7 +180,7 @@ impl<'r, 'a> SheetReader<'r, 'a> {
     fn quantity(
         &mut self,
         cell: ValueCell<'_, 'a>,
-    ) -> Result<Option<(Quantity, Option<&'static str>)>, String> {
+    ) -> Result<Option<(Quantity, Option<&'static str>)>, Text> {
         let named = match cell.heading.quantity {
             Some(_) => None,
             None => self.keys(cell, &[KeyColumn::Element]).first().copied(),
@@ -223,7 +219,7 @@ impl<'r, 'a> SheetReader<'r, 'a> {
         cell: ValueCell<'_, 'a>,
         element: Element,
         named: Option<&'static str>,
-    ) -> Result<Amount, String> {
+    ) -> Result<Amount, Text> {
         let is_rain = |column: &Column<'_>| match &column.role {
             ColumnRole::Values(one) => one.quantity.is_some_and(|one| one.element.is_rain()),
             _ => false,
@@ -238,7 +234,7 @@ impl<'r, 'a> SheetReader<'r, 'a> {
         let read = self
             .style
             .read(text, is_often_large)
-            .map_err(|why| format!("“{}” {why}", shown(text)))?;
+            .map_err(|why| text!(["“{cell}” {why}"], cell = shown(text)))?;
         let unit = read.unit.or(of_table);
         let factor = factor_of(unit).ok_or_else(|| {
             let heading = cell.layout.columns.get(cell.at.column).map_or("", |one| &one.heading);
@@ -263,9 +259,9 @@ impl<'r, 'a> SheetReader<'r, 'a> {
             self.remarks.assumed(cell.at, zh, en);
         }
         let value = Some(read.number * factor).filter(|value| value.abs() < VALUE_MAX);
-        value
-            .map(Amount::from_f64)
-            .ok_or_else(|| format!("“{}” {}", shown(text), AmountError::TooLarge))
+        value.map(Amount::from_f64).ok_or_else(|| {
+            text!(["“{cell}” {why}"], cell = shown(text), why = AmountError::TooLarge)
+        })
     }
 
     /// The time of a cell without rain still shows how long the spans are, and where the day turns.
@@ -307,7 +303,7 @@ impl<'r, 'a> SheetReader<'r, 'a> {
         }
     }
 
-    fn value(&mut self, cell: ValueCell<'_, 'a>) -> Result<(), String> {
+    fn value(&mut self, cell: ValueCell<'_, 'a>) -> Result<(), Text> {
         let (at, text) = (cell.at, self.grid.text(cell.at));
         if is_no_value(text) {
             self.note_dry_time(cell);
@@ -362,8 +358,7 @@ impl<'r, 'a> SheetReader<'r, 'a> {
                      请改正或删去一个",
                     "{value} in {here} and {first} in {there} are of the same station, element \
                      and time; correct or remove one"
-                )
-                .to_string());
+                ));
             }
         }
         let reading =

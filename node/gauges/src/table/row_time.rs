@@ -3,7 +3,7 @@
 use weir_model::directory::{Element, Station};
 use weir_model::id::{StationId, WallMs};
 use weir_model::sheet::CellAt;
-use weir_model::text;
+use weir_model::{Text, text};
 
 use super::RainDay;
 use super::heading::{KeyColumn, Quantity};
@@ -42,13 +42,12 @@ pub(super) struct PreviousTime {
     has_advanced: bool,
 }
 
-fn no_time(text: &str) -> String {
+fn no_time(text: &str) -> Text {
     let text = shown(text.trim());
     text!(
         "“{text}”不是时间，请先写年份，用 24 小时制",
         "“{text}” is no time; write it like 2026-07-19 20:00, the year first"
     )
-    .to_string()
 }
 
 fn is_of_hours((_, key): &(usize, KeyColumn)) -> bool {
@@ -56,14 +55,13 @@ fn is_of_hours((_, key): &(usize, KeyColumn)) -> bool {
 }
 
 impl RowTime {
-    fn add(&mut self, more: Period) -> Result<(), String> {
+    fn add(&mut self, more: Period) -> Result<(), Text> {
         if !self.period.end.agrees(more.end) && more.start.is_none() {
             let text = shown(self.text.trim());
             return Err(text!(
                 "“{text}”是两个不同的时间，请只保留一个",
                 "“{text}” are two different times; keep one"
-            )
-            .to_string());
+            ));
         }
         let Period { start, end } = self.period;
         self.period = match more.start {
@@ -79,7 +77,7 @@ impl RowTime {
 }
 
 impl<'a> SheetReader<'_, 'a> {
-    fn row_time(&mut self, cell: ValueCell<'_, 'a>) -> Result<RowTime, String> {
+    fn row_time(&mut self, cell: ValueCell<'_, 'a>) -> Result<RowTime, Text> {
         let (mut time, row, mut is_begun, mut start) =
             (RowTime::default(), cell.at.row, false, None::<Stamp>);
         for &(column, key) in &cell.block.keys {
@@ -180,7 +178,7 @@ impl<'a> SheetReader<'_, 'a> {
         quantity: Quantity,
         time: &RowTime,
         at: WallMs,
-    ) -> Result<(), String> {
+    ) -> Result<(), Text> {
         let own = time.period.end.or(time.period.start.unwrap_or_default());
         let (key, date, day_cell) =
             ((station, quantity.element, quantity.span_min), own.date(), time.day_cell);
@@ -199,8 +197,7 @@ impl<'a> SheetReader<'_, 'a> {
                 "时间比前一个早，可能已是次日、次月或次年；请写出完整日期",
                 "the time is earlier than the one before, and may be of the next day, month or \
                  year; write its whole date"
-            )
-            .to_string());
+            ));
         }
         if before.is_some_and(|before| before.has_advanced && before.date == date && at < before.at)
         {
@@ -266,7 +263,7 @@ impl<'a> SheetReader<'_, 'a> {
         cell: ValueCell<'_, 'a>,
         station: &'a StationId,
         quantity: Quantity,
-    ) -> Result<Option<(Quantity, WallMs)>, String> {
+    ) -> Result<Option<(Quantity, WallMs)>, Text> {
         let local = self.file.names.station(station).filter(|_| !self.titles.is_utc);
         let offset_s = local.map_or(0, Station::utc_offset_seconds);
         let (time, title) = (self.row_time(cell)?, self.titles.time);
@@ -291,8 +288,7 @@ impl<'a> SheetReader<'_, 'a> {
                 "时间“{text}”不完整，请在此行或标题中写出年、月、日和时刻",
                 "the time “{text}” is not complete; write its year, month, day and hour in the \
                  row or in the title"
-            )
-            .to_string());
+            ));
         }
         let read = match start {
             Some(start) => stamp::span(start, end, offset_s),

@@ -2,10 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use weir_model::bilingual::Language;
 use weir_model::directory::Element;
 use weir_model::id::StationId;
 use weir_model::sheet::{CellAt, Grid};
-use weir_model::text;
+use weir_model::{Text, text};
 
 use super::heading::KeyColumn;
 use super::layout::{ColumnRole, HeadingFinder, Layout};
@@ -134,8 +135,7 @@ impl<'r, 'a> SheetReader<'r, 'a> {
                 None => self.row(row, &mut layout),
             };
             if let Err(why) = done {
-                let text = format!("{} 第 {1} 行 (row {1})：{why}", sheet.name, row + 1);
-                self.file.mistakes.push(text.trim_start().to_owned());
+                self.file.mistakes.push(mistake(&sheet.name, row + 1, &why));
             }
             row = next;
         }
@@ -152,7 +152,7 @@ impl<'r, 'a> SheetReader<'r, 'a> {
         mut layout: Layout<'a>,
         top: usize,
         end: usize,
-    ) -> Result<Option<Layout<'a>>, String> {
+    ) -> Result<Option<Layout<'a>>, Text> {
         let keys = || layout.blocks.iter().flat_map(|block| &block.keys);
         let names_element = keys().any(|(_, key)| *key == KeyColumn::Element);
         let has_hour = |row: usize| {
@@ -236,7 +236,7 @@ impl<'r, 'a> SheetReader<'r, 'a> {
         }
     }
 
-    fn lone_key_row(&mut self, row: usize, layout: &Layout<'a>) -> Result<(), String> {
+    fn lone_key_row(&mut self, row: usize, layout: &Layout<'a>) -> Result<(), Text> {
         self.is_below_values = true;
         self.data_row(row, layout)?;
         // A date in it holds for the hours below.
@@ -247,7 +247,7 @@ impl<'r, 'a> SheetReader<'r, 'a> {
         Ok(())
     }
 
-    fn row(&mut self, row: usize, current: &mut Option<Layout<'a>>) -> Result<(), String> {
+    fn row(&mut self, row: usize, current: &mut Option<Layout<'a>>) -> Result<(), Text> {
         let cells: Vec<(CellAt, &str)> = self.grid.filled(row).collect();
         if cells.iter().any(|(_, cell)| {
             cell.lines().skip(1).any(|line| line.matches([',', ';', '\t']).count() >= 2)
@@ -256,8 +256,7 @@ impl<'r, 'a> SheetReader<'r, 'a> {
             return Err(text!(
                 "有一个引号没有闭合，后面的行成了一格；请删去它",
                 "a quotation mark is not closed, so the rows behind it became one cell; remove it"
-            )
-            .to_string());
+            ));
         }
         let has_numbers =
             cells.iter().any(|(_, cell)| is_number(cell) && self.file.names.get(cell).is_none());
@@ -319,7 +318,18 @@ impl<'r, 'a> SheetReader<'r, 'a> {
     }
 }
 
-fn check_columns(layout: &Layout<'_>) -> Result<(), String> {
+fn mistake(sheet: &str, row: usize, why: &Text) -> Text {
+    Text::by_language(|language| {
+        let line = match language {
+            Some(Language::Chinese) => format!("{sheet} 第 {row} 行：{why}"),
+            Some(Language::English) => format!("{sheet} row {row}: {why}"),
+            None => format!("{sheet} 第 {row} 行 (row {row})：{why}"),
+        };
+        line.trim_start().to_owned()
+    })
+}
+
+fn check_columns(layout: &Layout<'_>) -> Result<(), Text> {
     for block in &layout.blocks {
         let mut seen = Vec::new();
         for column in block.values.iter().filter_map(|at| layout.columns.get(*at)) {
@@ -335,8 +345,7 @@ fn check_columns(layout: &Layout<'_>) -> Result<(), String> {
                 return Err(text!(
                     "“{text}”与另一列是同一要素，请只保留一列",
                     "“{text}” and another column are the same element; keep one"
-                )
-                .to_string());
+                ));
             }
             seen.push((one.quantity, one.station, one.time));
         }
@@ -344,10 +353,9 @@ fn check_columns(layout: &Layout<'_>) -> Result<(), String> {
     Ok(())
 }
 
-pub(super) fn unknown_unit(text: &str) -> String {
+pub(super) fn unknown_unit(text: &str) -> Text {
     text!(
         "不认识“{text}”的单位，请换算后改正表头",
         "the unit of “{text}” is not known; convert it and correct the heading"
     )
-    .to_string()
 }

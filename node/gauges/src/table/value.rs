@@ -1,7 +1,7 @@
 //! The number in a cell, without what offices write around it.
 
 use weir_model::directory::{Amount, AmountError, narrow};
-use weir_model::text;
+use weir_model::{Text, text};
 
 use super::unit::{plain, unit};
 
@@ -71,15 +71,14 @@ impl NumberStyle {
 
     /// `is_often_large`: thousands are usual for the element in this unit, and three decimals are
     /// not. An error is in Chinese and English.
-    pub(super) fn read(self, cell: &str, is_often_large: bool) -> Result<CellNumber, String> {
+    pub(super) fn read(self, cell: &str, is_often_large: bool) -> Result<CellNumber, Text> {
         let (digits, unit) = split(cell);
         if self.has_decimal_commas && !digits.contains(',') && decimals(&digits, '.') == Some(3) {
             return Err(text!(
                 "表中另有以逗号作小数点的数，无法确定这个点的含义，请统一写法",
                 "other numbers have a decimal comma, so this point may mark thousands; write all \
                  alike"
-            )
-            .to_string());
+            ));
         }
         let takes_thousands =
             !self.has_decimal_commas && (self.has_decimal_points || is_often_large);
@@ -97,7 +96,7 @@ impl NumberStyle {
         };
         let number = number.filter(|number| number.abs() < NUMBER_MAX);
         let number =
-            number.ok_or_else(|| amount.err().unwrap_or(AmountError::NoNumber).to_string())?;
+            number.ok_or_else(|| Text::of(amount.err().unwrap_or(AmountError::NoNumber)))?;
         Ok(CellNumber { number, unit, has_thousands })
     }
 }
