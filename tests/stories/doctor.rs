@@ -398,6 +398,7 @@ async fn a_zone_with_only_one_node_behind_it_is_named_before_the_water_rises() -
     // A person who names a language reads answers and the node's refusals in that one alone.
     let shown = cluster.ask("r3", &["doctor", "--lang", "en"]).await?.ended_with(1)?;
     ensure!(shown.out.contains("[sip]") && !shown.out.contains(lines[0]), "{}", shown.out);
+    ensure!(shown.out.contains(" errors, ") && !shown.out.contains("故障 "), "{}", shown.out);
     ensure!(shown.err.trim() == "weir: mend the errors first", "{}", shown.err);
     let refused = cluster
         .ask("r3", &["board", "set", "a", "b", "--as", "nobody", "--lang", "zh"])

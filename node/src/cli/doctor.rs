@@ -4,7 +4,7 @@ use anyhow::{Result, ensure};
 use weir_http::cli::client::Client;
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
-use weir_http::tr;
+use weir_http::{label, tr};
 use weir_model::text;
 use weir_ops::doctor::{Finding, Severity};
 
@@ -16,7 +16,11 @@ pub(crate) async fn run(target: &Target) -> Result<()> {
     let warnings = found.len() - errors;
     show(target.asking.output, &found, |found| {
         let lines: String = found.iter().map(line).collect();
-        format!("{lines}{errors} 故障 errors, {warnings} 警告 warnings")
+        format!(
+            "{lines}{errors} {}, {warnings} {}",
+            label!("故障", "errors"),
+            label!("警告", "warnings")
+        )
     })?;
     ensure!(errors == 0, text!("请先排除故障", "mend the errors first"));
     Ok(())
@@ -24,8 +28,8 @@ pub(crate) async fn run(target: &Target) -> Result<()> {
 
 fn line(finding: &Finding) -> String {
     let severity = match finding.severity {
-        Severity::Error => "故障 ERROR  ",
-        Severity::Warning => "警告 warning",
+        Severity::Error => label!("故障", "ERROR  "),
+        Severity::Warning => label!("警告", "warning"),
     };
     tr!(["{severity}  ", ("{zh}", "{en}"), "\n"], zh = finding.zh, en = finding.en)
 }

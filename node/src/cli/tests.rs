@@ -80,6 +80,16 @@ fn help_is_in_the_language_that_is_named() {
 }
 
 #[test]
+fn every_paragraph_about_a_command_can_be_read_in_chinese_alone() {
+    for (typed, command) in all(&translated(Args::command(), Language::Chinese), "") {
+        let about = command.get_long_about().or(command.get_about()).unwrap().to_string();
+        for line in about.lines().filter(|line| !line.is_empty()) {
+            assert!(!line.is_ascii() && !line.contains(" / "), "weir {typed}: {line}");
+        }
+    }
+}
+
+#[test]
 fn the_language_is_named_anywhere_among_the_options() {
     let of = |typed: &str| named(typed.split(' ').map(str::to_owned));
     assert_eq!(of("weir --lang zh status").as_deref(), Some("zh"));

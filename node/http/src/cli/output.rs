@@ -35,6 +35,50 @@ macro_rules! tr {
     };
 }
 
+/// A short label in a table, in the language of the person at the command line. Where both are
+/// shown, a space parts them. What stands around a pair in brackets is shown in either language.
+#[macro_export]
+macro_rules! label {
+    (@forms $before:literal, $both:expr, $zh:literal, $en:literal $(, $after:literal)?) => {
+        $crate::cli::output::chosen(
+            concat!($before, $both $(, $after)?),
+            concat!($before, $zh $(, $after)?),
+            concat!($before, $en $(, $after)?),
+        )
+    };
+    (en = $en:literal, zh = $zh:literal) => {
+        $crate::label!("", (en = $en, zh = $zh))
+    };
+    ($before:literal, (en = $en:literal, zh = $zh:literal)) => {
+        $crate::label!(@forms $before, concat!($en, " ", $zh), $zh, $en)
+    };
+    ($before:literal, ($zh:literal, $en:literal) $(, $after:literal)?) => {
+        $crate::label!(@forms $before, concat!($zh, " ", $en), $zh, $en $(, $after)?)
+    };
+    ($zh:literal, $en:literal) => {
+        $crate::label!("", ($zh, $en))
+    };
+}
+
+/// Like [`label!`](crate::label), for words that are not literals.
+pub fn paired(zh: impl Display, en: impl Display) -> String {
+    chosen(format!("{zh} {en}"), zh.to_string(), en.to_string())
+}
+
+/// Whole lines, of which the Chinese come first where both languages are shown.
+pub fn stacked(zh: impl Display, en: impl Display) -> String {
+    chosen(format!("{zh}{en}"), zh.to_string(), en.to_string())
+}
+
+#[doc(hidden)]
+pub fn chosen<T>(both: T, zh: T, en: T) -> T {
+    match language() {
+        None => both,
+        Some(Language::Chinese) => zh,
+        Some(Language::English) => en,
+    }
+}
+
 /// Prints JSON, or what `text` makes of the answer.
 pub fn show<T: Serialize>(
     output: Output,

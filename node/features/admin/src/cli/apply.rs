@@ -16,11 +16,12 @@ use serde::Serialize;
 use weir_core::sounds::renderings::staged_codecs;
 use weir_core::{clock_and_random, text_file};
 use weir_http::cli::client::{Client, ClientError};
-use weir_http::cli::output::{localized, show};
+use weir_http::cli::output::{language, localized, show};
 use weir_http::directory_edit::{Edit, Edited};
 use weir_http::problem::Problem;
 use weir_http::tr;
 use weir_messages::service::outlet_check;
+use weir_model::bilingual::Language;
 use weir_model::cluster::decision::Decision;
 use weir_model::directory::{Change, ChangeSet, Directory, Origin, Record, read_export};
 use weir_model::format::NEWEST_LEVEL;
@@ -258,7 +259,13 @@ fn parse(file: &Path) -> Result<(Directory, Option<Origin>)> {
     let source = text_file::read(file)?;
     let (wanted, origin) = read_export(&source).map_err(|mistakes| {
         for mistake in &mistakes {
-            eprintln!("{}: {}", file.display(), localized(mistake));
+            let told = match language() {
+                Some(Language::Chinese) => {
+                    format!("第 {} 行：{}", mistake.line, localized(&mistake.fault))
+                }
+                _ => localized(mistake),
+            };
+            eprintln!("{}: {told}", file.display());
         }
         Mistaken::Mistakes(mistakes.len())
     })?;

@@ -4,11 +4,11 @@ use anyhow::Result;
 use clap::Subcommand;
 use serde::de::DeserializeOwned;
 use weir_http::cli::client::Client;
-use weir_http::cli::output::show;
+use weir_http::cli::output::{show, stacked};
 use weir_http::cli::target::Target;
 use weir_http::cli::values::{ConsistencyArg, RoleArg};
 use weir_http::status::{PeerAnswer, StatusAnswer};
-use weir_http::tr;
+use weir_http::{label, tr};
 use weir_model::cluster::decision::MemberRole;
 
 use crate::api::board::{BoardEntry, BoardPost, Posted};
@@ -23,8 +23,12 @@ pub async fn status(target: &Target) -> Result<()> {
     show(target.asking.output, &status, |status| {
         let cut_off = status.majority_in_reach == Some(false) && status.stopped.is_none();
         let leader = match cut_off {
-            true => "no majority in reach 与多数节点失联".to_owned(),
-            false => format!("leader 领导 {}", status.leader.as_deref().unwrap_or("none 无")),
+            true => label!(en = "no majority in reach", zh = "与多数节点失联").to_owned(),
+            false => format!(
+                "{} {}",
+                label!(en = "leader", zh = "领导"),
+                status.leader.as_deref().unwrap_or(label!(en = "none", zh = "无"))
+            ),
         };
         let mut text = format!(
             "{} ({}) {}  {leader}  term {}  applied {}  directory v{}\n",
@@ -36,27 +40,43 @@ pub async fn status(target: &Target) -> Result<()> {
             status.directory_version,
         );
         if cut_off {
-            text += "本站的呼叫、广播和预案照常；目录、密码、成员和值班白板暂时不能修改，见 weir doctor\n\
-                     calls, pages and plans of this site go on; the directory, passwords, \
-                     members and the duty board cannot change: see weir doctor\n";
+            text += &stacked(
+                "本站的呼叫、广播和预案照常；目录、密码、成员和值班白板暂时不能修改，见 weir doctor\n",
+                "calls, pages and plans of this site go on; the directory, passwords, \
+                 members and the duty board cannot change: see weir doctor\n",
+            );
         }
         text += &match status.age_ms {
-            Some(age) => format!("up to date 数据时效: {}.{} s ago\n", age / 1000, age / 100 % 10),
-            None => "up to date 数据时效: unknown 未知\n".to_owned(),
+            Some(age) => format!(
+                "{}: {}.{} s ago\n",
+                label!(en = "up to date", zh = "数据时效"),
+                age / 1000,
+                age / 100 % 10
+            ),
+            None => format!(
+                "{}: {}\n",
+                label!(en = "up to date", zh = "数据时效"),
+                label!(en = "unknown", zh = "未知")
+            ),
         };
         if let Some(why) = &status.stopped {
-            text += &format!("CONSENSUS STOPPED 共识停止: {why}\n");
+            text += &format!("{}: {why}\n", label!(en = "CONSENSUS STOPPED", zh = "共识停止"));
         }
         if let Some(pair) = &status.pair {
-            let partner = pair.partner.as_deref().unwrap_or("none 无");
-            text +=
-                &format!("pair 双机 {}  epoch {}  partner 对方 {partner}\n", pair.part, pair.epoch);
+            let partner = pair.partner.as_deref().unwrap_or(label!(en = "none", zh = "无"));
+            text += &format!(
+                "{} {}  epoch {}  {} {partner}\n",
+                label!(en = "pair", zh = "双机"),
+                pair.part,
+                pair.epoch,
+                label!(en = "partner", zh = "对方")
+            );
         }
         for peer in &status.peers {
             let link = match (peer.connected, peer.on_demand) {
-                (true, _) => "up 通",
-                (false, true) => "on demand 按需",
-                (false, false) => "down 断",
+                (true, _) => label!(en = "up", zh = "通"),
+                (false, true) => label!(en = "on demand", zh = "按需"),
+                (false, false) => label!(en = "down", zh = "断"),
             };
             let rtt = peer.rtt_ms.map_or("-".into(), |rtt| format!("{rtt} ms"));
             let heard =
@@ -73,16 +93,21 @@ pub async fn status(target: &Target) -> Result<()> {
 fn worth(peer: &PeerAnswer) -> String {
     let mut text = String::new();
     if let Some(ppm) = peer.path.loss_ppm {
-        text += &format!("  loss 丢包 {}.{:02} %", ppm / 10_000, ppm / 100 % 100);
+        text += &format!(
+            "  {} {}.{:02} %",
+            label!(en = "loss", zh = "丢包"),
+            ppm / 10_000,
+            ppm / 100 % 100
+        );
     }
     if let Some(bps) = peer.path.rate_bps {
-        text += &format!("  rate 速率 {} kbit/s", bps / 1000);
+        text += &format!("  {} {} kbit/s", label!(en = "rate", zh = "速率"), bps / 1000);
     }
     for way in &peer.ways {
         let state = match (way.used, way.rtt_ms) {
-            (true, _) => "in use 使用中",
-            (false, Some(_)) => "stands by 备用",
-            (false, None) => "down 断",
+            (true, _) => label!(en = "in use", zh = "使用中"),
+            (false, Some(_)) => label!(en = "stands by", zh = "备用"),
+            (false, None) => label!(en = "down", zh = "断"),
         };
         text += &format!("  {} {state}", way.host);
     }

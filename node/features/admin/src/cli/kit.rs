@@ -13,7 +13,7 @@ use weir_core::host::ownership::Ownership;
 use weir_http::cli::client::{Client, escaped};
 use weir_http::cli::output::show;
 use weir_http::cli::target::{ConfigArg, Printing, Target};
-use weir_http::tr;
+use weir_http::{label, tr};
 use weir_model::cluster::decision::MemberRole;
 use weir_model::directory::narrow;
 use weir_model::id::{NodeName, SiteId};
@@ -56,10 +56,10 @@ pub async fn run(command: KitCommand) -> Result<()> {
 fn lines(all: &KitsAnswer) -> String {
     let line = |kit: &crate::api::kits::KitAnswer| {
         let state = match kit.state {
-            KitState::Packed => "在库 packed",
-            KitState::Issued => "已发放 issued",
-            KitState::Online => "在线 online",
-            KitState::Offline => "离线 offline",
+            KitState::Packed => label!("在库", "packed"),
+            KitState::Issued => label!("已发放", "issued"),
+            KitState::Online => label!("在线", "online"),
+            KitState::Offline => label!("离线", "offline"),
         };
         format!("{}  {state}  {}\n", kit.site, kit.name)
     };
@@ -74,9 +74,10 @@ fn page(page: &KitSheet) -> String {
     let hours =
         page.expires_ms.saturating_sub(clock_and_random::wall().0).saturating_add(1_800_000)
             / 3_600_000;
-    let registrar = page.address.as_deref().unwrap_or("节点地址 the node's address");
+    let registrar = page.address.as_deref().unwrap_or(label!("节点地址", "the node's address"));
     let accounts = page.accounts.iter().map(|account| {
-        let password = account.password.as_deref().unwrap_or("（不变 unchanged）");
+        let password =
+            account.password.as_deref().unwrap_or(label!("（", ("不变", "unchanged"), "）"));
         format!("     {}  {password}\n", account.number)
     });
     let accounts: String = accounts.collect();
@@ -84,7 +85,7 @@ fn page(page: &KitSheet) -> String {
         page.groups.iter().map(|one| format!("{} {}", one.number, one.name)).collect();
     let groups = groups.join(", ");
     [
-        format!("应急箱 emergency kit  {site}  {name}\n"),
+        format!("{}  {site}  {name}\n", label!("应急箱", "emergency kit")),
         tr!([
             "1. ",
             (

@@ -31,6 +31,7 @@ pub enum NodeCommand {
     /// Make a node ready to be stopped, and say when it is / 停机前准备
     ///
     /// It hands leadership over and begins no new calls; emergency calls still go through.
+    /// / 交出领导权，不再开始新的通话；紧急呼叫照常接通。
     Drain {
         #[command(flatten)]
         target: Target,
@@ -45,6 +46,7 @@ pub enum NodeCommand {
     ///
     /// Ask a voter. The old key is worthless at once; the token that is printed lets a node of
     /// the same name join.
+    /// / 请在投票节点上执行。旧密钥立即失效；同名节点可凭输出的令牌加入。
     Replace {
         #[command(flatten)]
         target: Target,
@@ -54,6 +56,7 @@ pub enum NodeCommand {
     /// Give the console a new certificate from the cluster's authority / 为控制台换发集群证书
     ///
     /// A running node uses it within a minute. One CA certificate covers every node's console.
+    /// / 运行中的节点一分钟内启用。一份 CA 证书适用于所有节点的控制台。
     Certificate {
         #[command(flatten)]
         config: ConfigArg,
@@ -64,6 +67,7 @@ pub enum NodeCommand {
     ///
     /// Run it on the voter that is left, while it is stopped.
     /// See docs/en/administer/recovery.md.
+    /// / 请先停止仅存的投票节点，再在其上执行。见 docs/zh/administer/recovery.md。
     Recover {
         #[command(flatten)]
         config: ConfigArg,

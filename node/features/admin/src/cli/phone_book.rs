@@ -97,7 +97,10 @@ fn text(Imported { import, result }: &Imported) -> String {
             sheet = one.sheet
         ));
     }
-    lines.extend(import.remarks.iter().map(|one| format!("{}: {}", one.place, one.text)));
+    lines.extend(import.remarks.iter().map(|one| match one.place.is_empty() {
+        true => one.text.to_string(),
+        false => format!("{}: {}", one.place, one.text),
+    }));
     for one in import.questions.iter().filter(|one| one.answer.is_none()) {
         let choices =
             one.choices.iter().map(|choice| choice.value.as_str()).collect::<Vec<_>>().join("|");

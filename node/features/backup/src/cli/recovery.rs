@@ -4,7 +4,7 @@ use anyhow::Result;
 use weir_core::local_time;
 use weir_http::cli::client::Client;
 use weir_http::cli::output::show;
-use weir_http::tr;
+use weir_http::{label, tr};
 
 use super::recovery_args::RecoveryCommand;
 use crate::api::recovery::{RecoveryAnswer, RecoveryConfirmation};
@@ -33,7 +33,12 @@ fn text(now: &RecoveryAnswer) -> String {
     }
     lines.extend(now.lost.iter().map(|lost| {
         let [from, until] = [lost.from_ms, lost.until_ms].map(local_time::shown);
-        format!("记录缺失 no record  {from} – {until}  ({} 之后 and later)", lost.after)
+        format!(
+            "{}  {from} – {until}  ({} {})",
+            label!("记录缺失", "no record"),
+            lost.after,
+            label!("之后", "and later")
+        )
     }));
     lines.extend(now.unknown.iter().map(|one| {
         let at = local_time::shown(one.at_ms);

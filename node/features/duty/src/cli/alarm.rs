@@ -4,10 +4,10 @@ use anyhow::Result;
 use clap::{Args, Subcommand};
 use weir_core::local_time;
 use weir_http::cli::client::{Client, escaped};
-use weir_http::cli::output::show;
+use weir_http::cli::output::{paired, show};
 use weir_http::cli::target::Target;
 use weir_http::input::SwitchChange;
-use weir_http::tr;
+use weir_http::{label, tr};
 use weir_model::directory::Keyword;
 
 use crate::api::alarms::{AlarmAnswer, AlarmsAnswer, InputState, ShelveRequest};
@@ -56,25 +56,27 @@ fn line(alarm: &AlarmAnswer) -> String {
     let AlarmAnswer { id, site, text_zh, text_en, .. } = alarm;
     let state = match alarm.cleared_ms {
         // It counts as cleared only so that acknowledging it is enough.
-        _ if alarm.kind == "call_back_failed" => "未接通 not reached",
-        Some(_) => "已恢复 cleared",
-        None => "未恢复 active",
+        _ if alarm.kind == "call_back_failed" => label!("未接通", "not reached"),
+        Some(_) => label!("已恢复", "cleared"),
+        None => label!("未恢复", "active"),
     };
     let seen = match &alarm.acknowledged {
-        Some(seen) => format!("已确认 acknowledged: {}", seen.by()),
-        None => "未确认 not acknowledged".into(),
+        Some(seen) => format!("{}: {}", label!("已确认", "acknowledged"), seen.by()),
+        None => label!("未确认", "not acknowledged").into(),
     };
     let at = local_time::shown(alarm.raised_ms);
     let (more, mut text) = (&alarm.more, format!("{id}  {at}  {site}  {state}  {seen}"));
-    text.extend(more.level.map(|level| format!("  {} {level}", level.zh())));
-    text.extend(more.unverified.then_some("  待核实 to be verified"));
-    let plan = if more.started_plan { "已启动 started" } else { "建议预案 offers" };
+    text.extend(more.level.map(|level| format!("  {}", paired(level.zh(), level))));
+    text.extend(more.unverified.then_some(label!("  ", ("待核实", "to be verified"))));
+    let plan = if more.started_plan {
+        label!("已启动", "started")
+    } else {
+        label!("建议预案", "offers")
+    };
     text.extend(more.plan.as_ref().map(|id| format!("  {plan} {id}")));
-    text.extend(
-        more.shelved
-            .as_ref()
-            .map(|one| format!("  搁置至 shelved until {}", local_time::shown(one.until_ms))),
-    );
+    text.extend(more.shelved.as_ref().map(|one| {
+        format!("  {} {}", label!("搁置至", "shelved until"), local_time::shown(one.until_ms))
+    }));
     tr!(["{text}\n  ", ("{text_zh}", "{text_en}"), "\n"])
 }
 
@@ -95,7 +97,7 @@ pub async fn emergency(command: EmergencyCommand) -> Result<()> {
     let line = |one: &EmergencySite| {
         let (since, by) =
             (local_time::shown(one.since_ms), one.name.as_deref().unwrap_or_default());
-        format!("{}  战时模式 emergency mode  {since}  {by}\n", one.site)
+        format!("{}  {}  {since}  {by}\n", one.site, label!("战时模式", "emergency mode"))
     };
     show(target.asking.output, &now, |now| match now.sites.is_empty() {
         true => tr!("没有站点处于战时模式", "no site is in emergency mode"),

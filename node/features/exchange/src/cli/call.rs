@@ -5,7 +5,7 @@ use clap::Subcommand;
 use weir_http::cli::client::Client;
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
-use weir_http::tr;
+use weir_http::{label, tr};
 use weir_model::directory::claimed;
 
 use crate::api::calls::{CallAnswer, CallOver};
@@ -32,9 +32,10 @@ pub async fn run(command: CallCommand) -> Result<()> {
 
 fn line(call: &CallAnswer) -> String {
     let at = call.at.as_ref().map(|site| format!(" @{site}")).unwrap_or_default();
-    let urgent = if call.emergency { " 紧急 EMERGENCY" } else { "" };
-    let recorded = if call.recorded { " 录音中 recorded" } else { "" };
-    let doubt = if claimed(&call.from).is_some() { " 未验证 unverified" } else { "" };
+    let urgent = if call.emergency { label!(" ", ("紧急", "EMERGENCY")) } else { "" };
+    let recorded = if call.recorded { label!(" ", ("录音中", "recorded")) } else { "" };
+    let doubt =
+        if claimed(&call.from).is_some() { label!(" ", ("未验证", "unverified")) } else { "" };
     format!(
         "{}  {:<8} → {:<8} {:<16} {}{at}{urgent}{doubt}{recorded}\n",
         call.id,

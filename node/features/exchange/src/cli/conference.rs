@@ -4,7 +4,7 @@ use anyhow::Result;
 use weir_http::cli::client::Client;
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
-use weir_http::tr;
+use weir_http::{label, tr};
 
 use super::conference_args::{ConferenceCommand, OnOff};
 use crate::api::conference_opening::{OpenAsked, Opened};
@@ -67,20 +67,24 @@ async fn order(
 }
 
 fn head(one: &ConferenceAnswer) -> String {
-    let locked = if one.locked { " 锁定 locked" } else { "" };
-    let lecture = if one.lecture { " 仅主持人发言 lecture" } else { "" };
+    let locked = if one.locked { label!(" ", ("锁定", "locked")) } else { "" };
+    let lecture = if one.lecture { label!(" ", ("仅主持人发言", "lecture")) } else { "" };
     let missing = match one.missing.is_empty() {
         true => String::new(),
-        false => format!("  未连通 missing: {}", one.missing.join(",")),
+        false => format!("  {}: {}", label!("未连通", "missing"), one.missing.join(",")),
     };
     format!(
-        "{}  {}  {}  {} 人在会 joined{locked}{lecture}{missing}\n",
-        one.id, one.number, one.title, one.joined
+        "{}  {}  {}  {} {}{locked}{lecture}{missing}\n",
+        one.id,
+        one.number,
+        one.title,
+        one.joined,
+        label!("人在会", "joined")
     )
 }
 
 fn line(one: &ConferenceMember) -> String {
-    let mute = if one.muted { " 静音 mute" } else { "" };
-    let speaks = if one.speaks { " 发言 speaks" } else { "" };
+    let mute = if one.muted { label!(" ", ("静音", "mute")) } else { "" };
+    let speaks = if one.speaks { label!(" ", ("发言", "speaks")) } else { "" };
     format!("  {:<20} {:<8} {}{mute}{speaks}\n", one.who, one.site, one.state)
 }

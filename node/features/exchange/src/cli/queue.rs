@@ -2,8 +2,8 @@
 
 use anyhow::Result;
 use weir_http::cli::client::{Client, escaped};
-use weir_http::cli::output::show;
-use weir_http::tr;
+use weir_http::cli::output::{paired, show};
+use weir_http::{label, tr};
 use weir_model::directory::{Keyword, PauseReason, plain_number};
 
 use super::queue_args::{OneAgent, PauseArg, QueueCommand};
@@ -50,8 +50,8 @@ fn status(agent: &AgentState) -> String {
         "unavailable" => "无法接听",
         _ => "未知",
     };
-    let reason = agent.reason.map(|reason| format!(": {} {}", reason.zh(), reason.word()));
-    format!("{zh} {}{}", agent.status, reason.unwrap_or_default()).replace('_', " ")
+    let reason = agent.reason.map(|reason| format!(": {}", paired(reason.zh(), reason.word())));
+    format!("{}{}", paired(zh, &agent.status), reason.unwrap_or_default()).replace('_', " ")
 }
 
 fn percent(share: Option<f64>) -> String {
@@ -69,22 +69,30 @@ fn lines(queue: &QueueAnswer) -> String {
         ]);
     }
     text += &format!(
-        "  排队 waiting {}  最久 longest {} s\n  今日 today: 接听 answered {}  {target_s} 秒内 in time {}  \
-         放弃 abandoned {}  平均等待 average wait {}  工时利用率 occupancy {}\n",
+        "  {} {}  {} {} s\n  {}: {} {}  {} {}  {} {}  {} {}  {} {}\n",
+        label!("排队", "waiting"),
         figures.waiting,
+        label!("最久", "longest"),
         figures.longest_wait_ms / 1_000,
+        label!("今日", "today"),
+        label!("接听", "answered"),
         figures.answered,
+        paired(format!("{target_s} 秒内"), "in time"),
         percent(figures.service_level),
+        label!("放弃", "abandoned"),
         figures.abandoned,
+        label!("平均等待", "average wait"),
         figures.average_wait_ms.map_or("–".into(), |ms| format!("{} s", ms / 1_000)),
-        percent(figures.occupancy),
+        label!("工时利用率", "occupancy"),
+        percent(figures.occupancy)
     );
     for AgentAnswer { state, name, site, calls, .. } in &queue.agents {
         let (name, seconds) = (name.as_deref().unwrap_or_default(), state.for_ms / 1_000);
         text += &format!(
-            "  {}  {site}  {}  {seconds} s  {calls} 通 calls  {name}\n",
+            "  {}  {site}  {}  {seconds} s  {calls} {}  {name}\n",
             state.number,
-            status(state)
+            status(state),
+            label!("通", "calls")
         );
     }
     text

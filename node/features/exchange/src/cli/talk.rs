@@ -2,9 +2,9 @@
 
 use anyhow::Result;
 use weir_http::cli::client::{Client, escaped};
-use weir_http::cli::output::show;
+use weir_http::cli::output::{paired, show};
 use weir_http::cli::target::Target;
-use weir_http::tr;
+use weir_http::{label, tr};
 use weir_model::directory::Keyword;
 use weir_rules::talk::TalkCallKind;
 
@@ -92,17 +92,17 @@ async fn change(call: &OneTalkCall, change: MembersChange) -> Result<()> {
 
 fn state(state: MemberState) -> &'static str {
     match state {
-        MemberState::Idle => "未接入 not connected",
-        MemberState::Ringing => "振铃 ringing",
-        MemberState::Listening => "收听 listening",
-        MemberState::Speaking => "讲话 speaking",
-        MemberState::Transmitting => "发射 transmitting",
-        MemberState::NotRegistered => "不在线 offline",
-        MemberState::NoAnswer => "未接听 no answer",
-        MemberState::Busy => "占线 busy",
-        MemberState::Refused => "拒接 refused",
-        MemberState::Left => "已挂机 left",
-        MemberState::Unreachable => "无法联系 unreachable",
+        MemberState::Idle => label!("未接入", "not connected"),
+        MemberState::Ringing => label!("振铃", "ringing"),
+        MemberState::Listening => label!("收听", "listening"),
+        MemberState::Speaking => label!("讲话", "speaking"),
+        MemberState::Transmitting => label!("发射", "transmitting"),
+        MemberState::NotRegistered => label!("不在线", "offline"),
+        MemberState::NoAnswer => label!("未接听", "no answer"),
+        MemberState::Busy => label!("占线", "busy"),
+        MemberState::Refused => label!("拒接", "refused"),
+        MemberState::Left => label!("已挂机", "left"),
+        MemberState::Unreachable => label!("无法联系", "unreachable"),
     }
 }
 
@@ -111,9 +111,15 @@ fn cost(fen: Option<u64>) -> String {
 }
 
 fn group_heading(group: &TalkGroupAnswer) -> String {
-    let mut text = format!("{}  {}  成员 members {}", group.number, group.name, group.member_count);
+    let mut text = format!(
+        "{}  {}  {} {}",
+        group.number,
+        group.name,
+        label!("成员", "members"),
+        group.member_count
+    );
     if let Some(bridge) = &group.bridged_to {
-        text += &format!("  已桥接 bridged to {bridge}");
+        text += &format!("  {} {bridge}", label!("已桥接", "bridged to"));
     }
     if let Some(floor) = group.floor.as_ref().filter(|floor| floor.is_cut) {
         text += &tr!(
@@ -125,9 +131,14 @@ fn group_heading(group: &TalkGroupAnswer) -> String {
         );
     }
     if let Some(speaker) = group.floor.as_ref().and_then(|floor| floor.speaker.as_ref()) {
-        let mark = if speaker.is_emergency { "紧急 EMERGENCY " } else { "" };
-        text +=
-            &format!("  {mark}讲话 speaking: {} {} {}", speaker.name, speaker.number, speaker.site);
+        let mark = if speaker.is_emergency { label!("", ("紧急", "EMERGENCY"), " ") } else { "" };
+        text += &format!(
+            "  {mark}{}: {} {} {}",
+            label!("讲话", "speaking"),
+            speaker.name,
+            speaker.number,
+            speaker.site
+        );
     }
     text + "\n"
 }
@@ -153,7 +164,7 @@ fn overview(all: &TalkAnswer) -> String {
     }
     let radios = all.radios.iter().map(|radio| {
         let (state, cost) = (radio.state.map_or("–", state), cost(radio.cost_fen));
-        let kind = format!("{} {}", radio.kind.zh(), radio.kind);
+        let kind = paired(radio.kind.zh(), radio.kind);
         format!("{}  {}  {kind}  {}  {state}{cost}\n", radio.number, radio.name, radio.site)
     });
     all.groups
@@ -165,18 +176,25 @@ fn overview(all: &TalkAnswer) -> String {
 }
 
 fn call_heading(call: &TalkCallAnswer) -> String {
-    let ((zh, en), by) = (call_kind(call.kind), call.opened.name.as_deref().unwrap_or("预案 plan"));
-    let state = if call.is_open { "进行中 open" } else { "已结束 ended" };
-    format!("{}  {zh} {en}  {} {}  {by}  {state}\n", call.id, call.group, call.name)
+    let ((zh, en), by) =
+        (call_kind(call.kind), call.opened.name.as_deref().unwrap_or(label!("预案", "plan")));
+    let state =
+        if call.is_open { label!("进行中", "open") } else { label!("已结束", "ended") };
+    format!("{}  {}  {} {}  {by}  {state}\n", call.id, paired(zh, en), call.group, call.name)
 }
 
 fn call_lines(call: &TalkCallAnswer) -> String {
     let Some(report) = &call.report else {
-        return format!("{}  成员 members: {}", call_heading(call), call.members.join(" "));
+        return format!(
+            "{}  {}: {}",
+            call_heading(call),
+            label!("成员", "members"),
+            call.members.join(" ")
+        );
     };
     let rows = report.iter().map(|row| {
         let (zh, en) = attendance(row.attendance);
-        format!("  {}  {}  {zh} {en}  {}\n", row.number, row.site, row.name)
+        format!("  {}  {}  {}  {}\n", row.number, row.site, paired(zh, en), row.name)
     });
     [call_heading(call)].into_iter().chain(rows).collect()
 }

@@ -2,9 +2,9 @@
 
 use anyhow::{Context, Result};
 use weir_http::cli::client::Client;
-use weir_http::cli::output::show;
+use weir_http::cli::output::{paired, show};
 use weir_http::cli::target::Target;
-use weir_http::tr;
+use weir_http::{label, tr};
 use weir_model::text;
 
 use super::conference_args::OnOff;
@@ -71,16 +71,22 @@ fn line(one: &TelephoneAnswer) -> String {
     };
     let TelephoneSettings { always, busy, no_answer, no_answer_s, .. } = &one.settings;
     let mut rest = Vec::new();
-    rest.extend(always.as_ref().map(|to| format!("全部转移 always → {to}")));
-    rest.extend(busy.as_ref().map(|to| format!("遇忙 busy → {to}")));
+    rest.extend(always.as_ref().map(|to| format!("{} → {to}", label!("全部转移", "always"))));
+    rest.extend(busy.as_ref().map(|to| format!("{} → {to}", label!("遇忙", "busy"))));
     let no_answer = no_answer.as_ref();
-    rest.extend(no_answer.map(|to| format!("{no_answer_s} 秒无应答 after {no_answer_s} s → {to}")));
-    rest.extend(one.settings.do_not_disturb.then(|| "免打扰 do not disturb".to_owned()));
-    rest.extend((!one.settings.mobile_rings).then(|| "手机不同振 mobile does not ring".to_owned()));
+    let after = paired(format!("{no_answer_s} 秒无应答"), format!("after {no_answer_s} s"));
+    rest.extend(no_answer.map(|to| format!("{after} → {to}")));
+    rest.extend(one.settings.do_not_disturb.then(|| label!("免打扰", "do not disturb").to_owned()));
+    rest.extend(
+        (!one.settings.mobile_rings)
+            .then(|| label!("手机不同振", "mobile does not ring").to_owned()),
+    );
     rest.extend(match one.settings.voicemail {
         VoicemailMode::Off => None,
-        VoicemailMode::On => Some("语音信箱 voicemail".to_owned()),
-        VoicemailMode::Sms => Some("语音信箱，短信通知 voicemail with SMS notices".to_owned()),
+        VoicemailMode::On => Some(label!("语音信箱", "voicemail").to_owned()),
+        VoicemailMode::Sms => {
+            Some(label!("语音信箱，短信通知", "voicemail with SMS notices").to_owned())
+        }
     });
     let (number, name) = (&one.number, one.name.as_deref().unwrap_or("–"));
     format!("{number:<8} {state:<8} {name}  {}\n", rest.join("；"))

@@ -9,10 +9,10 @@ use anyhow::{Context, Result, bail};
 use serde::Serialize;
 use weir_core::local_time;
 use weir_http::cli::client::{Client, escaped};
-use weir_http::cli::output::show;
+use weir_http::cli::output::{paired, show};
 use weir_http::cli::target::Target;
 use weir_http::input::TextRequest;
-use weir_http::tr;
+use weir_http::{label, tr};
 use weir_model::directory::Keyword;
 use weir_model::text;
 
@@ -153,9 +153,11 @@ pub async fn run(command: IncidentCommand) -> Result<()> {
 fn line(incident: &IncidentAnswer) -> String {
     let sites: Vec<&str> = incident.sites.iter().map(|site| site.as_str()).collect();
     let plans: String = incident.plans.iter().map(|plan| format!(" {plan}")).collect();
-    let kind =
-        incident.kind.map(|kind| format!("  ({} {kind}){plans}", kind.zh())).unwrap_or_default();
-    let until = incident.until_ms.map_or("进行中 open".into(), local_time::shown);
+    let kind = incident
+        .kind
+        .map(|kind| format!("  ({}){plans}", paired(kind.zh(), kind)))
+        .unwrap_or_default();
+    let until = incident.until_ms.map_or(label!("进行中", "open").into(), local_time::shown);
     format!(
         "{}  {} – {until}  {}  {}{kind}\n",
         incident.id,

@@ -12,7 +12,7 @@ use weir_http::cli::client::Client;
 use weir_http::cli::output::show;
 use weir_http::cli::target::{OptionalTarget, Target};
 use weir_http::status::StatusAnswer;
-use weir_http::tr;
+use weir_http::{label, tr};
 use weir_model::journal::{Fact, FactId};
 use weir_model::{codec, text};
 
@@ -95,10 +95,10 @@ async fn kept(target: &Target) -> Result<()> {
         };
         let mut text = format!("{} {}  {copies}", kept.head, kept.kept);
         if kept.unrecorded {
-            text += "  UNRECORDED 未记录";
+            text += label!("  ", (en = "UNRECORDED", zh = "未记录"));
         }
         for fork in &kept.forks {
-            text += &format!("\nFORK 分叉 {fork}");
+            text += &format!("\n{} {fork}", label!(en = "FORK", zh = "分叉"));
         }
         text
     })
@@ -109,7 +109,7 @@ async fn note(target: &Target, text: String) -> Result<()> {
     let noted: Noted = client.post("/api/v1/journal", &Note { text }).await?;
     show(target.asking.output, &noted, |noted| match &noted.id {
         Some(id) => tr!(["{id} ", (en = "kept here", zh = "已记录")]),
-        None => "UNRECORDED 未记录".into(),
+        None => label!(en = "UNRECORDED", zh = "未记录").into(),
     })?;
     noted.id.map(drop).ok_or_else(|| NotNoted.into())
 }
@@ -129,7 +129,7 @@ async fn erase(target: &Target, facts: Vec<String>) -> Result<()> {
 fn told(target: &OptionalTarget, verified: &Verified) -> Result<()> {
     show(target.asking.output, verified, |verified| match &verified.head {
         Some(head) => format!("n{} ok: {} records to {head}", verified.node, verified.records),
-        None => format!("n{} BROKEN 损坏", verified.node),
+        None => format!("n{} {}", verified.node, label!(en = "BROKEN", zh = "损坏")),
     })?;
     match &verified.broken {
         Some(why) => Err(DoesNotVerify(why.clone()).into()),

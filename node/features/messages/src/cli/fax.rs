@@ -8,10 +8,10 @@ use anyhow::{Context, Result};
 use serde::Serialize;
 use weir_core::local_time;
 use weir_http::cli::client::{Client, ClientError, escaped};
-use weir_http::cli::output::{localized, show, show_saved};
+use weir_http::cli::output::{localized, paired, show, show_saved};
 use weir_http::cli::target::Target;
 use weir_http::problem::Problem;
-use weir_http::tr;
+use weir_http::{label, tr};
 use weir_media::fax::FAX_DOCUMENT_MAX_BYTES;
 use weir_model::text;
 
@@ -112,16 +112,28 @@ fn list(all: &FaxesAnswer) -> String {
 pub fn lines(fax: &FaxAnswer) -> String {
     let FaxAnswer { id, site, number, name, pages, subject, .. } = fax;
     let (at, (zh, en)) = (local_time::shown(fax.at_ms), state(fax.state));
-    let way = if fax.queued.is_some() { "传真发往 fax to" } else { "传真来自 fax from" };
+    let way = if fax.queued.is_some() {
+        label!("传真发往", "fax to")
+    } else {
+        label!("传真来自", "fax from")
+    };
     let far = format!("{number} {name}");
-    let head =
-        format!("{id}  {at}  {site}  {way} {}  {pages} 页 p.  {zh} {en}  {subject}", far.trim());
+    let head = format!(
+        "{id}  {at}  {site}  {way} {}  {pages} {}  {}  {subject}",
+        far.trim(),
+        label!("页", "p."),
+        paired(zh, en)
+    );
     let mut text = format!("{}\n", head.trim_end());
     text.extend(fax.reason.iter().map(localized).map(|why| format!("  {why}\n")));
     let next = fax.next_attempt_ms.filter(|_| !fax.attempts.is_empty());
-    text.extend(next.map(|at| format!("  下次拨号 next attempt: {}\n", local_time::shown(at))));
-    for (label, remark) in [("承办 handler", &fax.handled), ("电话确认 confirmed", &fax.confirmed)]
-    {
+    text.extend(next.map(|at| {
+        format!("  {}: {}\n", label!("下次拨号", "next attempt"), local_time::shown(at))
+    }));
+    for (label, remark) in [
+        (label!("承办", "handler"), &fax.handled),
+        (label!("电话确认", "confirmed"), &fax.confirmed),
+    ] {
         text.extend(remark.iter().map(|one| {
             let (by, at) = (one.written.by(), local_time::shown(one.written.at_ms));
             format!("{}\n", format!("  {label}: {by}  {at}  {} {}", one.with, one.note).trim_end())
@@ -133,10 +145,10 @@ pub fn lines(fax: &FaxAnswer) -> String {
 fn detail(fax: &FaxAnswer) -> String {
     let mut text = lines(fax);
     let facts = [
-        ("对方标识 station id", Some(&fax.station_id).filter(|id| !id.is_empty())),
+        (label!("对方标识", "station id"), Some(&fax.station_id).filter(|id| !id.is_empty())),
         ("SHA-256", fax.sha256.as_ref()),
-        ("重发自 repeats", fax.repeats.as_ref()),
-        ("已重发为 sent again as", fax.repeated_as.as_ref()),
+        (label!("重发自", "repeats"), fax.repeats.as_ref()),
+        (label!("已重发为", "sent again as"), fax.repeated_as.as_ref()),
     ];
     text.extend(
         facts.into_iter().filter_map(|(label, value)| Some(format!("  {label}: {}\n", value?))),

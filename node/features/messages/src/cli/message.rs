@@ -4,9 +4,9 @@ use anyhow::Result;
 use serde::Serialize;
 use weir_core::local_time;
 use weir_http::cli::client::{Client, escaped};
-use weir_http::cli::output::show;
+use weir_http::cli::output::{paired, show};
 use weir_http::cli::target::Target;
-use weir_http::tr;
+use weir_http::{label, tr};
 use weir_model::directory::Keyword;
 use weir_rules::message::DeliveryState;
 
@@ -70,9 +70,13 @@ fn line(message: &MessageAnswer) -> String {
         let (zh, en) = state(*one);
         match (one, message.delivered) {
             (DeliveryState::Sent, delivered @ 1..) => {
-                format!("{zh} {en} {count} (已送达 delivered {delivered})")
+                format!(
+                    "{} {count} ({} {delivered})",
+                    paired(zh, en),
+                    label!("已送达", "delivered")
+                )
             }
-            _ => format!("{zh} {en} {count}"),
+            _ => format!("{} {count}", paired(zh, en)),
         }
     });
     let (time, counts) = (local_time::shown(message.written.at_ms), counts.collect::<Vec<_>>());
@@ -83,10 +87,11 @@ fn details(message: &MessageAnswer) -> String {
     let each = message.addressees.iter().map(|one| {
         let DeliveryAnswer { index, channel, name, address, site, reason, .. } = one;
         let (zh, en) = one.report.map_or(state(one.state), report);
-        let late = if one.is_late { " 延迟 late" } else { "" };
+        let late = if one.is_late { label!(" ", ("延迟", "late")) } else { "" };
         let row = format!(
-            "{index:>4}  {} {channel}  {name} {address}  {zh} {en}{late}  {site}  {reason}",
-            channel.zh()
+            "{index:>4}  {}  {name} {address}  {}{late}  {site}  {reason}",
+            paired(channel.zh(), channel),
+            paired(zh, en)
         );
         format!("{}\n", row.trim_end())
     });

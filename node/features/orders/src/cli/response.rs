@@ -4,9 +4,9 @@ use anyhow::Result;
 use serde::Serialize;
 use weir_core::local_time;
 use weir_http::cli::client::{Client, escaped};
-use weir_http::cli::output::show;
+use weir_http::cli::output::{paired, show};
 use weir_http::cli::target::Target;
-use weir_http::tr;
+use weir_http::{label, tr};
 use weir_model::directory::{Keyword, ResponseLevel};
 
 use super::response_args::{ApprovalOptions, OneResponse, ResponseCommand, WarningCommand};
@@ -84,8 +84,10 @@ pub async fn response(command: ResponseCommand) -> Result<()> {
 }
 
 fn lines(response: &ResponseAnswer) -> String {
-    let head = format!("{}  {} {}", response.site, response.hazard.zh(), response.hazard);
-    let Some(measures) = &response.measures else { return format!("{head}  已终止 ended\n") };
+    let head = format!("{}  {}", response.site, paired(response.hazard.zh(), response.hazard));
+    let Some(measures) = &response.measures else {
+        return format!("{head}  {}\n", label!("已终止", "ended"));
+    };
     let last = response
         .history
         .first()
@@ -93,15 +95,17 @@ fn lines(response: &ResponseAnswer) -> String {
     let (since, present) = (local_time::shown(response.since_ms), response.staff.len());
     let due = response.sites.iter().filter_map(|one| {
         Some(format!(
-            "  {} 下次报告 next report: {}\n",
+            "  {} {}: {}\n",
             one.site,
+            label!("下次报告", "next report"),
             local_time::shown(one.report_due_ms?)
         ))
     });
     format!(
-        "{head}  {}  {since}  {}\n  在岗 on duty: {present}/{}\n{}",
+        "{head}  {}  {since}  {}\n  {}: {present}/{}\n{}",
         measures.level.zh(),
         last.unwrap_or_default(),
+        label!("在岗", "on duty"),
         measures.strength,
         due.collect::<String>()
     )
@@ -160,10 +164,13 @@ pub async fn warning(command: WarningCommand) -> Result<()> {
 fn warning_line(warning: &WarningAnswer) -> String {
     let WarningAnswer { id, kind, level, area, text, .. } = warning;
     let state = match (&warning.lifted, warning.is_in_force) {
-        (Some(_), _) if warning.replaced_by.is_some() => "已变更 replaced".to_owned(),
-        (Some(_), _) => "已解除 lifted".to_owned(),
-        (None, false) => "已过期 expired".to_owned(),
-        (None, true) => format!("至 until {}", local_time::shown(warning.until_ms)),
+        (Some(_), _) if warning.replaced_by.is_some() => label!("已变更", "replaced").to_owned(),
+        (Some(_), _) => label!("已解除", "lifted").to_owned(),
+        (None, false) => label!("已过期", "expired").to_owned(),
+        (None, true) => {
+            format!("{} {}", label!("至", "until"), local_time::shown(warning.until_ms))
+        }
     };
-    format!("{id}  {}{} {level} {kind}  {state}  {area}: {text}\n", kind.zh(), level.zh())
+    let what = paired(format!("{}{}", kind.zh(), level.zh()), format!("{level} {kind}"));
+    format!("{id}  {what}  {state}  {area}: {text}\n")
 }

@@ -8,10 +8,10 @@ use weir_core::{clock_and_random, local_time};
 use weir_dispatch::plan::{ActivationStatus, Unreached};
 use weir_exchange::api::broadcasts::BroadcastOrder;
 use weir_http::cli::client::{Client, escaped};
-use weir_http::cli::output::{localized, show};
+use weir_http::cli::output::{localized, paired, show};
 use weir_http::cli::target::Target;
 use weir_http::intents::{IntentProgress, SentIntent};
-use weir_http::tr;
+use weir_http::{label, tr};
 use weir_messages::records::messages;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::narrow;
@@ -125,7 +125,7 @@ async fn act(target: &Target, activation: &str, verb: &str, about: RunDetails) -
 pub(crate) async fn send(target: &Target, path: &str, body: &impl serde::Serialize) -> Result<()> {
     let sent: SentIntent = Client::new(&target.socket, &target.asking).post(path, body).await?;
     show(target.asking.output, &sent, |sent| {
-        format!("{}\nintent 请求号 {}", describe(&sent.how), sent.intent)
+        format!("{}\n{} {}", describe(&sent.how), label!(en = "intent", zh = "请求号"), sent.intent)
     })?;
     Ok(judged(sent)?)
 }
@@ -181,7 +181,8 @@ async fn list(target: &Target) -> Result<()> {
     show(target.asking.output, &plans, |plans| {
         let line = |p: &PlanAnswer| {
             let (id, level) = (&p.id, &p.level);
-            format!("{id:<14} {level:<8} v{:<4} {} / {}\n", p.version, p.name_zh, p.name_en)
+            let name = tr!("{zh}", "{en}", zh = p.name_zh, en = p.name_en);
+            format!("{id:<14} {level:<8} v{:<4} {name}\n", p.version)
         };
         plans.iter().map(line).collect()
     })
@@ -250,7 +251,13 @@ fn sms_reports(all: &serde_json::Value) -> String {
     let all: Vec<StepReport> = serde_json::from_value(all.clone()).unwrap_or_default();
     let line = |one: &StepReport| {
         let (zh, en) = messages::report(one.report);
-        format!("  短信回执 SMS report: {} {} {zh} {en}\n", one.step, one.person)
+        format!(
+            "  {}: {} {} {}\n",
+            label!("短信回执", "SMS report"),
+            one.step,
+            one.person,
+            paired(zh, en)
+        )
     };
     all.iter().map(line).collect()
 }
@@ -272,9 +279,9 @@ fn would_fail(found: &serde_json::Value) -> String {
 
 fn activation(run: &ActivationStatus, words: Option<&RunWords>) -> String {
     let mode = match run.mode {
-        Mode::Real => "实战 real",
-        Mode::Drill => "演练 drill",
-        Mode::Test => "测试 test",
+        Mode::Real => label!("实战", "real"),
+        Mode::Drill => label!("演练", "drill"),
+        Mode::Test => label!("测试", "test"),
     };
     let mut text = format!("{} {} {mode}  {}\n", run.id, run.plan, how(run));
     if run.mode != Mode::Real {
@@ -301,10 +308,10 @@ fn activation(run: &ActivationStatus, words: Option<&RunWords>) -> String {
         let said = words.and_then(|words| words.steps.get(step.id.as_str()));
         let said = said.map(|said| format!(" “{said}”")).unwrap_or_default();
         let BilingualText { zh, en } = state(step.state);
-        text += &format!("  {:<6} {zh} {en}{said}\n", step.id);
+        text += &format!("  {:<6} {}{said}\n", step.id, paired(zh, en));
         for target in &step.targets {
             let (at, BilingualText { zh, en }) = (&target.target, state(target.state));
-            text += &format!("    {at:<8} {zh} {en} ({})", target.attempts.len());
+            text += &format!("    {at:<8} {} ({})", paired(zh, en), target.attempts.len());
             let last = target.attempts.last().and_then(|one| one.result.as_ref());
             if let Some(why) = last.and_then(|result| why(at, result)) {
                 text += &format!("  {why}");

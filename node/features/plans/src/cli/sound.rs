@@ -5,7 +5,7 @@ use clap::Subcommand;
 use weir_http::cli::client::Client;
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
-use weir_http::tr;
+use weir_http::{label, tr};
 
 use crate::api::sounds::{SoundAnswer, SoundsAnswer};
 
@@ -19,7 +19,8 @@ pub async fn run(command: SoundCommand) -> Result<()> {
 fn text(answer: &SoundsAnswer) -> String {
     let mut text: String = answer.sounds.iter().map(line).collect();
     for (node, said) in &answer.nodes {
-        let mark = if said.have == said.of { "齐 all" } else { "缺 some missing" };
+        let mark =
+            if said.have == said.of { label!("齐", "all") } else { label!("缺", "some missing") };
         text += &format!(
             "{node:<8} {}/{} {mark} (directory v{})\n",
             said.have, said.of, said.directory
@@ -43,13 +44,13 @@ fn text(answer: &SoundsAnswer) -> String {
 fn line(sound: &SoundAnswer) -> String {
     let (name, text) = (&sound.name, &sound.text);
     let place = match (&sound.file, sound.here) {
-        (None, _) => "未生成 not rendered".to_owned(),
-        (Some(_), false) => "未到本节点 not here yet".to_owned(),
+        (None, _) => label!("未生成", "not rendered").to_owned(),
+        (Some(_), false) => label!("未到本节点", "not here yet").to_owned(),
         (Some(file), true) => file.chars().take(12).collect(),
     };
     let heard = match sound.voice.as_deref() {
-        Some("natural") => "（自然语音 natural）",
-        Some("former") => "（旧版语音，稍后重做 former, soon anew）",
+        Some("natural") => label!("（", ("自然语音", "natural"), "）"),
+        Some("former") => label!("（", ("旧版语音，稍后重做", "former, soon anew"), "）"),
         _ => "",
     };
     let seconds = f64::from(sound.ms.unwrap_or(0)) / 1000.0;

@@ -13,7 +13,7 @@ use weir_http::cli::output::{show, show_saved};
 use weir_http::cli::target::Target;
 use weir_http::cli::values::Output;
 use weir_http::input::SwitchChange;
-use weir_http::tr;
+use weir_http::{label, tr};
 use weir_media::recording::GapCause;
 use weir_model::id::NodeId;
 use weir_model::text;
@@ -144,13 +144,15 @@ fn clock(ms: u64) -> String {
 fn line(one: &RecordingAnswer) -> String {
     let RecordingAnswer { id, from, dialled, .. } = one;
     let state = match one.state {
-        RecordingState::Recording => " 录音中 recording",
+        RecordingState::Recording => label!(" ", ("录音中", "recording")),
         RecordingState::Saved => "",
-        RecordingState::Removed => " 已删除 removed",
+        RecordingState::Removed => label!(" ", ("已删除", "removed")),
     };
     let names: Vec<&str> = one.parties.iter().filter_map(|party| party.name.as_deref()).collect();
-    let (at, lock) =
-        (local_time::shown(one.began_ms), if one.locked { " 已锁定 locked" } else { "" });
+    let (at, lock) = (
+        local_time::shown(one.began_ms),
+        if one.locked { label!(" ", ("已锁定", "locked")) } else { "" },
+    );
     format!(
         "{id}  {at}  {:>8}  {from} → {dialled}  {}{state}{lock}\n",
         clock(one.ms),
@@ -170,7 +172,7 @@ fn details(one: &RecordingAnswer) -> String {
                 GapCause::NotRecorded => tr!("未能录下", "not recorded"),
             };
             let (from, length) = (clock(gap.from_ms.into()), clock(gap.ms.into()));
-            let _ = writeln!(text, "         缺口 gap {from} + {length}  {why}");
+            let _ = writeln!(text, "         {} {from} + {length}  {why}", label!("缺口", "gap"));
         }
     }
     for part in &one.parts {
@@ -181,10 +183,20 @@ fn details(one: &RecordingAnswer) -> String {
     }
     for note in &one.notes {
         let at = local_time::shown(note.by.at_ms);
-        let _ = writeln!(text, "  {at}  {} 备注 notes: {}", note.by.by(), note.text.escape_debug());
+        let _ = writeln!(
+            text,
+            "  {at}  {} {}: {}",
+            note.by.by(),
+            label!("备注", "notes"),
+            note.text.escape_debug()
+        );
     }
     for listener in &one.listened {
-        let what = if listener.exported { "导出 exported" } else { "收听 listened" };
+        let what = if listener.exported {
+            label!("导出", "exported")
+        } else {
+            label!("收听", "listened")
+        };
         let _ = writeln!(
             text,
             "  {}  {} {what}",

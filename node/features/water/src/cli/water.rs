@@ -10,10 +10,10 @@ use base64::engine::general_purpose::STANDARD;
 use weir_core::local_time;
 use weir_dispatch::water::Mark;
 use weir_http::cli::client::{Client, escaped};
-use weir_http::cli::output::show;
+use weir_http::cli::output::{localized, paired, show};
 use weir_http::cli::target::Target;
 use weir_http::input::SentValue;
-use weir_http::tr;
+use weir_http::{label, tr};
 use weir_model::directory::{Keyword, Measure};
 use weir_model::id::SiteId;
 use weir_model::text;
@@ -32,7 +32,9 @@ use crate::service::ReadingCounts;
 
 /// A file may bring years.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(120);
-const ESTIMATE: &str = "估算 estimate";
+fn estimate_label() -> &'static str {
+    label!("估算", "estimate")
+}
 
 fn client(target: &Target) -> Client<'_> {
     Client::patient(&target.socket, &target.asking, ANSWER_TIMEOUT)
@@ -60,19 +62,26 @@ impl TimeRange {
 fn reading_line(reading: &ReadingAnswer) -> String {
     let (ReadingAnswer { element, value, .. }, (zh, en)) = (reading, reading.source.label());
     let at = local_time::shown(reading.at_ms);
-    let mut line =
-        format!("  {at}  {} {}  {value} {}  {zh} {en}", element.zh(), element.en(), element.unit());
+    let mut line = format!(
+        "  {at}  {}  {value} {}  {}",
+        paired(element.zh(), element.en()),
+        element.unit(),
+        paired(zh, en)
+    );
     line.extend((reading.span_min > 0).then(|| format!("  {} min", reading.span_min)));
     line.extend(reading.by.as_ref().map(|by| format!("  {}", by.by())));
     let (zh, en) = reading.mark.label();
-    line.extend((reading.mark != Mark::Good).then(|| format!("  [{zh} {en}]")));
-    line + if reading.is_replaced { "  [已更正 replaced]" } else { "" }
+    line.extend((reading.mark != Mark::Good).then(|| format!("  [{}]", paired(zh, en))));
+    line + if reading.is_replaced { label!("  [", ("已更正", "replaced"), "]") } else { "" }
 }
 
 fn station_lines(station: &StationAnswer, now_ms: u64) -> String {
     let site = station.site.as_ref().map_or("", SiteId::as_str);
     let mut text = format!("{}  {}  {site}", station.id, station.name);
-    text.extend(station.alarm.map(|level| format!("  {}告警 {level} alarm", level.zh())));
+    if let Some(level) = station.alarm {
+        let alarm = paired(format!("{}告警", level.zh()), format!("{level} alarm"));
+        text += &format!("  {alarm}");
+    }
     text += &match (station.is_held, station.latest.is_empty()) {
         (false, _) => tr!([
             "  ",
@@ -84,20 +93,30 @@ fn station_lines(station: &StationAnswer, now_ms: u64) -> String {
     };
     for reading in station.latest.iter().chain(&station.suspect) {
         let age_s = now_ms.saturating_sub(reading.at_ms) / 1_000;
-        let stale =
-            if age_s > u64::from(station.stale_after_s) { "  [已过时 stale]" } else { "" };
-        text += &format!("{}  {} 分钟前 min ago{stale}\n", reading_line(reading), age_s / 60);
+        let stale = if age_s > u64::from(station.stale_after_s) {
+            label!("  [", ("已过时", "stale"), "]")
+        } else {
+            ""
+        };
+        text += &format!(
+            "{}  {} {}{stale}\n",
+            reading_line(reading),
+            age_s / 60,
+            label!("分钟前", "min ago")
+        );
     }
     text
 }
 
 fn limit_line(limit: &LimitAnswer) -> String {
     let LimitAnswer { name_zh, name_en, value, element, .. } = limit;
-    let mut line = format!("  {name_zh} {name_en}  {element} {value} {}", element.unit());
+    let mut line = format!("  {}  {element} {value} {}", paired(name_zh, name_en), element.unit());
     line.extend((limit.measure != Measure::Value).then(|| format!(" / {} min", limit.period_min)));
-    line.extend(limit.current.map(|now| format!("  当前 now {now}")));
-    line.extend(limit.is_exceeded.then_some("  [已超 exceeded]"));
-    line.extend(limit.reached_ms.map(|at| format!("  {ESTIMATE}: {}", local_time::shown(at))));
+    line.extend(limit.current.map(|now| format!("  {} {now}", label!("当前", "now"))));
+    line.extend(limit.is_exceeded.then_some(label!("  [", ("已超", "exceeded"), "]")));
+    line.extend(
+        limit.reached_ms.map(|at| format!("  {}: {}", estimate_label(), local_time::shown(at))),
+    );
     line + "\n"
 }
 
@@ -106,16 +125,16 @@ fn detail(detail: &StationDetail) -> String {
     text.extend(detail.limits.iter().map(limit_line));
     text.extend(detail.rain.iter().filter_map(|one| {
         let rate = format!("{} mm / {} min", one.mm?, one.period_min);
-        Some(format!("  雨量 rain  {rate}\n"))
+        Some(format!("  {}  {rate}\n", label!("雨量", "rain")))
     }));
     let estimates = [
-        ("涨率 rise", detail.station.rise_m_per_h, "m/h"),
-        ("距坝顶 freeboard", detail.estimates.freeboard_m, "m"),
-        ("蓄水量 storage", detail.estimates.storage, "10⁶ m³"),
-        ("入库流量 inflow", detail.estimates.inflow, "m³/s"),
+        (label!("涨率", "rise"), detail.station.rise_m_per_h, "m/h"),
+        (label!("距坝顶", "freeboard"), detail.estimates.freeboard_m, "m"),
+        (label!("蓄水量", "storage"), detail.estimates.storage, "10⁶ m³"),
+        (label!("入库流量", "inflow"), detail.estimates.inflow, "m³/s"),
     ];
     text.extend(estimates.iter().filter_map(|(name, value, unit)| {
-        Some(format!("  {ESTIMATE}: {name} {} {unit}\n", (*value)?))
+        Some(format!("  {}: {name} {} {unit}\n", estimate_label(), (*value)?))
     }));
     text.extend(detail.forecasts.iter().map(|one| reading_line(one) + "\n"));
     text
@@ -123,19 +142,24 @@ fn detail(detail: &StationDetail) -> String {
 
 fn outlook(outlook: &OutlookAnswer) -> String {
     let mut text = format!(
-        "{ESTIMATE}: 水位 level {} m, 入库 inflow {} m³/s\n",
-        outlook.level, outlook.inflow
+        "{}: {} {} m, {} {} m³/s\n",
+        estimate_label(),
+        label!("水位", "level"),
+        outlook.level,
+        label!("入库", "inflow"),
+        outlook.inflow
     );
     for option in &outlook.options {
-        text += &format!("  泄量 release {} m³/s:", option.release);
+        text += &format!("  {} {} m³/s:", label!("泄量", "release"), option.release);
         for ahead in &option.levels {
-            let level = ahead
-                .level
-                .map_or("超出曲线 off the curve".into(), |level| format!("{level:.2} m"));
+            let level =
+                ahead.level.map_or(label!("超出曲线", "off the curve").into(), |level| {
+                    format!("{level:.2} m")
+                });
             text += &format!("  +{} h {level}", ahead.after_h);
         }
         text += if option.is_over_safe_release {
-            "  [超安全泄量 above the safe release]\n"
+            label!("  [", ("超安全泄量", "above the safe release"), "]\n")
         } else {
             "\n"
         };
@@ -145,8 +169,9 @@ fn outlook(outlook: &OutlookAnswer) -> String {
 
 fn seals(seals: &SealsAnswer) -> String {
     let of = |state| seals.days.iter().filter(move |day| day.state == state);
-    let differing = of("differs")
-        .map(|day| format!("{}  与封存不符 differs\n", local_time::shown(day.from_ms)));
+    let differing = of("differs").map(|day| {
+        format!("{}  {}\n", local_time::shown(day.from_ms), label!("与封存不符", "differs"))
+    });
     let [intact, unsealed] = ["intact", "unsealed"].map(|state| of(state).count());
     differing.collect::<String>()
         + &tr!(
@@ -206,10 +231,10 @@ fn preview(preview: &ImportPreview, found: usize) -> String {
     let mut text = String::new();
     for one in &preview.values {
         text += &format!("{}{}", one.station, reading_line(&one.reading));
-        text.extend((!one.is_new).then_some("  [已有 known]"));
+        text.extend((!one.is_new).then_some(label!("  [", ("已有", "known"), "]")));
         text.extend(one.replaces.as_ref().map(|before| {
             let (zh, en) = before.source.label();
-            format!("  取代 replaces {} ({zh} {en})", before.value)
+            format!("  {} {} ({})", label!("取代", "replaces"), before.value, paired(zh, en))
         }));
         text.push('\n');
     }
@@ -225,9 +250,14 @@ fn preview(preview: &ImportPreview, found: usize) -> String {
     }
     for one in &preview.alarms {
         let (zh, en) = one.level.map_or(("", ""), |level| (level.zh(), level.word()));
-        let plan = one.plan.as_ref().map(|plan| format!("  预案 plan {plan}")).unwrap_or_default();
+        let plan = one
+            .plan
+            .as_ref()
+            .map(|plan| format!("  {} {plan}", label!("预案", "plan")))
+            .unwrap_or_default();
+        let raises = paired(format!("引发{zh}告警"), format!("raises an alarm {en}"));
         text += &tr!(
-            ["引发{zh}告警 raises an alarm {en}: ", ("{text_zh}", "{text_en}"), "{plan}\n"],
+            ["{raises}: ", ("{text_zh}", "{text_en}"), "{plan}\n"],
             text_zh = one.text_zh,
             text_en = one.text_en
         );
@@ -238,13 +268,14 @@ fn preview(preview: &ImportPreview, found: usize) -> String {
 fn import_line(one: &ImportAnswer) -> String {
     let ImportAnswer { id, name, imported, added, .. } = one;
     let (at, stations) = (local_time::shown(imported.at_ms), one.stations.len());
-    let withdrawn = one
-        .withdrawn
-        .as_ref()
-        .map(|by| format!("  [已撤回 withdrawn {} {}]", local_time::shown(by.at_ms), by.by()));
+    let withdrawn = one.withdrawn.as_ref().map(|by| {
+        format!("  [{} {} {}]", label!("已撤回", "withdrawn"), local_time::shown(by.at_ms), by.by())
+    });
     format!(
-        "{id}  {at}  {}  {name}  {stations} 个测站 stations, {added} 个数值 values{}\n",
+        "{id}  {at}  {}  {name}  {stations} {}, {added} {}{}\n",
         imported.by(),
+        label!("个测站", "stations"),
+        label!("个数值", "values"),
         withdrawn.unwrap_or_default()
     )
 }
@@ -293,11 +324,16 @@ fn read_file(path: &Path) -> Result<String> {
 }
 
 fn intake(intake: &IntakeAnswer) -> String {
-    let listen = intake.listen.map_or("未监听 not listening".into(), |at| at.to_string());
+    let listen =
+        intake.listen.map_or(label!("未监听", "not listening").into(), |at| at.to_string());
     let mut text = format!("SL 651  {listen}\n");
     if let Some(database) = &intake.database {
-        let read = database.read_ms.map_or("尚未读取 not read yet".into(), local_time::shown);
-        text += &format!("SL 323  {read}  {}\n", database.problem.as_deref().unwrap_or_default());
+        let read =
+            database.read_ms.map_or(label!("尚未读取", "not read yet").into(), local_time::shown);
+        text += &format!(
+            "SL 323  {read}  {}\n",
+            localized(database.problem.as_deref().unwrap_or_default())
+        );
     }
     text.extend(intake.remarks.iter().map(|one| {
         let (at, station) = (local_time::shown(one.at_ms), one.station.as_deref().unwrap_or("-"));
