@@ -14,7 +14,7 @@ bash ops/scripts/setup.sh run
 # What nextest calls the modules that hold proptests.
 proptests() {
     local file name module
-    grep -rl 'proptest!' --include='*.rs' consensus media | while IFS= read -r file; do
+    grep -rl 'proptest!' --include='*.rs' consensus media node/rules | while IFS= read -r file; do
         name=$(sed -n 's/^name = "\(.*\)"$/\1/p' "${file%%/src/*}/Cargo.toml" | head -n 1)
         module=${file#*/src/}
         module=${module%.rs}

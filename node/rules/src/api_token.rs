@@ -167,17 +167,21 @@ impl ApiTokenState {
 
 #[cfg(test)]
 mod tests {
+    use std::sync::LazyLock;
+
+    use proptest::prelude::*;
     use weir_model::directory::read;
 
     use super::*;
 
     const DEMO: &str = include_str!("../../../ops/deploy/demo/directory.toml");
+    static DIRECTORY: LazyLock<Directory> = LazyLock::new(|| read(DEMO).unwrap());
 
     fn grant(person: &str, areas: &[&str], ttl_s: u64) -> Result<ApiGrant, GrantRefusal> {
         let (name, person) = ("gauges".parse().unwrap(), person.parse().unwrap());
         let areas = areas.iter().map(|area| area.parse().unwrap()).collect();
         let new = NewApiToken { name, person, may_write: false, areas, ttl_s };
-        new.grant(&ApiSecret::new([1; 32]), &read(DEMO).unwrap(), &["board"].into(), WallMs(0))
+        new.grant(&ApiSecret::new([1; 32]), &DIRECTORY, &["board"].into(), WallMs(0))
     }
 
     #[test]
@@ -220,5 +224,28 @@ mod tests {
             assert_eq!(hash(foreign), None);
         }
         assert!(!format!("{secret:?}").contains("abab"));
+    }
+
+    proptest! {
+        #[test]
+        fn only_the_exact_secret_under_the_bearer_scheme_is_recognised(
+            random in any::<[u8; 32]>(),
+            scheme in "[bB]earer|BEARER|Basic|[^ ]{0,7}",
+            tail in " {0,2}|.{1,4}",
+        ) {
+            let secret = ApiSecret::new(random);
+            let header = format!("{scheme} {}{tail}", secret.reveal());
+            let hash = ApiSecret::from_authorization(&header).map(|one| one.hash());
+            let is_exact = scheme.eq_ignore_ascii_case("bearer") && tail.trim().is_empty();
+            prop_assert_eq!(hash == Some(secret.hash()), is_exact);
+        }
+
+        #[test]
+        fn any_lifetime_is_granted_exactly_or_refused(bits in any::<u64>(), shift in 0..64_u32) {
+            let ttl_s = bits >> shift;
+            let expires = grant("tang.yue", &[], ttl_s).ok().map(|grant| grant.expires);
+            let is_allowed = (1..=730 * DAY_S).contains(&ttl_s);
+            prop_assert_eq!(expires, is_allowed.then(|| WallMs(ttl_s * 1000)));
+        }
     }
 }

@@ -3,7 +3,7 @@
 
 use libfuzzer_sys::fuzz_target;
 
-// The node is a program, not a library.
+// One file is taken by its path, so that the fuzzer need not build all of `weir-core`.
 #[path = "../../../node/core/src/local_time.rs"]
 mod local_time;
 
