@@ -4,6 +4,7 @@
 </script>
 
 <script lang="ts">
+  import type { Schemas } from '../contract';
   import Dialog from '../parts/Dialog.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import { Requester } from '../state/requester.svelte';
@@ -26,7 +27,7 @@
     if (secret !== null || !nameInput?.form?.reportValidity()) return;
     const body = { ...token, ttl_s: days * DAY_S };
     const options = { method: 'POST', body, timeoutMs: LONG_TIMEOUT_MS } as const;
-    const issued = await request.send<{ secret: string }>(TOKENS_API, options);
+    const issued = await request.send<Schemas['IssuedApiToken']>(TOKENS_API, options);
     if (issued) secret = issued.secret;
   }
 

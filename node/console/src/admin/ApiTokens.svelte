@@ -2,6 +2,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
 
+  import type { Schemas } from '../contract';
   import Dialog from '../parts/Dialog.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import { Requester } from '../state/requester.svelte';
@@ -11,18 +12,7 @@
   import Table from './Table.svelte';
   import { w } from './words';
 
-  interface TokenList {
-    areas: string[];
-    tokens: {
-      name: string;
-      person: string;
-      may_write: boolean;
-      areas: string[];
-      expires_ms: number;
-      state: 'valid' | 'expiring' | 'expired';
-      issued: { who: string | null; name: string | null };
-    }[];
-  }
+  type TokenList = Schemas['ApiTokenList'];
 
   const HEADINGS = [
     'key', 'tokenPerson', 'tokenAccess', 'tokenAreas', 'tokenIssuer', 'tokenEnd',

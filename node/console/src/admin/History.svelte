@@ -2,30 +2,19 @@
 <script lang="ts">
   import { untrack } from 'svelte';
 
+  import type { Schemas } from '../contract';
   import Empty from '../parts/Empty.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import { Requester } from '../state/requester.svelte';
   import { dateAndTime } from '../words/time';
   import { directory, LONG_TIMEOUT_MS, may } from './directory.svelte';
   import EditSummary from './EditSummary.svelte';
-  import type { Edit } from './schema';
+  import type { WithFields } from './schema';
   import { w } from './words';
 
-  interface Revision {
-    version: number;
-    at_ms: number;
-    by: string | null;
-    name: string | null;
-    node: string;
-    note: string;
-    count: number;
-    edits: Edit[];
-  }
+  type Revision = WithFields<Schemas['Revision']>;
 
-  interface Page {
-    revisions: Revision[];
-    more_until: number | null;
-  }
+  type Page = WithFields<Schemas['HistoryAnswer']>;
 
   const API = '/api/v1/directory/history';
   const PATIENT = { timeoutMs: LONG_TIMEOUT_MS };

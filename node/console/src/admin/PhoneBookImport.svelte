@@ -1,34 +1,22 @@
 <!-- A telephone book: everybody in it, what was repaired, and what the node cannot know. Each
      answer has the file read again. What it brings goes into the draft. -->
 <script lang="ts">
+  import type { Schemas } from '../contract';
   import { base64Of } from '../forms/files';
   import Dialog from '../parts/Dialog.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import { prefs } from '../state/prefs.svelte';
   import { Requester } from '../state/requester.svelte';
-  import { t, type Both } from '../words/i18n.svelte';
+  import { t } from '../words/i18n.svelte';
   import { directory, LONG_TIMEOUT_MS } from './directory.svelte';
   import EditBadge from './EditBadge.svelte';
-  import { at, title, type Edit, type Schema } from './schema';
+  import { at, title, type Schema, type WithFields } from './schema';
   import Table from './Table.svelte';
   import { w } from './words';
 
-  interface Question {
-    key: string;
-    text: Both;
-    choices: { value: string; text: Both }[];
-    suggestion: string | null;
-    answer: string | null;
-  }
+  type Question = Schemas['Question'];
 
-  interface Import {
-    people: (Record<'place' | 'id' | 'name' | 'unit', string>
-      & Record<'duties' | 'mobiles' | 'offices', string[]>)[];
-    questions: Question[];
-    remarks: { place: string; text: Both }[];
-    skipped: { sheet: string; rows: number[] }[];
-    edits: Edit[];
-  }
+  type Import = WithFields<Schemas['Import']>;
 
   const MOST_MIB = 8;
   const COLUMNS = ['name', 'unit', 'duties', 'contacts.mobile', 'contacts.offices'];

@@ -3,10 +3,13 @@
 
 import { SvelteMap } from 'svelte/reactivity';
 
+import type { Schemas } from '../contract';
 import { ask } from '../state/api';
 import type { Requester } from '../state/requester.svelte';
 import { session } from '../state/session.svelte';
-import { nameOf, type Edit, type EntryProblem, type Fields, type Schema } from './schema';
+import {
+  nameOf, type Edit, type EntryProblem, type Fields, type Schema, type WithFields,
+} from './schema';
 import { w } from './words';
 
 const API = '/api/v1/directory';
@@ -15,23 +18,12 @@ export const LONG_TIMEOUT_MS = 60_000;
 /** Texts are spoken before the directory names them. */
 const APPLY_TIMEOUT_MS = 300_000;
 
-export interface Review {
-  based_on: number;
+export type Review = WithFields<Omit<Schemas['DraftAnswer'], 'changes'>> & {
+  /** The API's description leaves a change set open. */
   changes: { changes: unknown[] };
-  edits: Edit[];
-  problems: EntryProblem[];
-  refusal: string | null;
-  doubts: string[];
-  /** What it does that may not be meant. */
-  warnings: string[];
-  people: string[];
-  plans: string[];
-}
+};
 
-interface Listed {
-  version: number;
-  entries: { id: string; fields: Fields }[];
-}
+type Listed = WithFields<Schemas['SectionEntries']>;
 
 const keyOf = (edit: { section: string; id: string }) => `${edit.section}/${edit.id}`;
 export const isSame = (one: Edit | EntryProblem, two: Edit) => keyOf(one) === keyOf(two);
@@ -140,7 +132,7 @@ class Directory {
     const options = { method: 'POST' as const, body, key, timeoutMs: APPLY_TIMEOUT_MS };
     const done = changes.changes.length === 0
       ? { version: based_on }
-      : await by.send<{ version: number }>(API, options);
+      : await by.send<Schemas['Edited']>(API, options);
     if (done === null) return false;
     this.keep([]);
     this.made = done.version;

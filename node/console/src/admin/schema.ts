@@ -1,10 +1,16 @@
 // Entries of the directory, and the node's schemas of them, for lists, forms and drafts.
 
+import type { Schemas } from '../contract';
 import { prefs } from '../state/prefs.svelte';
 import { w } from './words';
 
 export type Value = string | number | boolean | Value[] | Fields | undefined;
 export interface Fields { [key: string]: Value }
+
+/** An answer whose open objects are entries. The API's description leaves their values unknown. */
+export type WithFields<T> = T extends object
+  ? string extends keyof T ? Fields : { [K in keyof T]: WithFields<T[K]> }
+  : T;
 
 export interface Schema {
   type: 'object' | 'array' | 'string' | 'integer' | 'boolean';
@@ -35,21 +41,9 @@ export interface Schema {
   'x-columns'?: string[];
 }
 
-export interface Edit {
-  section: string;
-  id: string;
-  before: Fields | null;
-  after: Fields | null;
-}
+export type Edit = WithFields<Schemas['EntryEdit']>;
 
-export interface EntryProblem {
-  section: string;
-  id: string;
-  path: string;
-  code: string;
-  zh: string;
-  en: string;
-}
+export type EntryProblem = Schemas['DraftProblem'];
 
 /** A name for an id of one of these sections, if one is known. */
 export type Namer = (sections: string[], id: string) => string | undefined;
