@@ -198,6 +198,14 @@ async function takesTheReports(page) {
   await page.route('**/report?*', (route) => route.fulfill(refusal), { times: 1 });
   await page.getByTestId('report-pdf').click();
   await page.getByTestId('trouble').getByText('try again').waitFor();
+  // A refusal that comes in the reader's language is shown whole, with the name that it quotes.
+  await page.route('**/report?*', (route) => {
+    const lang = route.request().headers()['weir-language'];
+    const json = { type: 'about:blank', detail: `${lang}: no 上游 / gate A` };
+    return route.fulfill({ status: 503, headers: { 'content-language': 'en' }, json });
+  }, { times: 1 });
+  await page.getByTestId('report-pdf').click();
+  await page.getByTestId('trouble').getByText(/en: no 上游\s\/ gate A/).waitFor();
   const asked = page.waitForRequest((one) => one.url().endsWith('format=pdf&lang=en'));
   assert.ok((await downloads(page, 'pdf', '.pdf')).startsWith('%PDF'));
   await asked;

@@ -2,9 +2,9 @@
 <script lang="ts" module>
   import type { Camera } from '../contract';
   import { siteName } from '../state/acts';
-  import { said, t } from '../words/i18n.svelte';
+  import { t } from '../words/i18n.svelte';
 
-  export const called = (one: Camera) => `${said(one.name)} · ${siteName(one.site)}`;
+  export const called = (one: Camera) => `${one.name} · ${siteName(one.site)}`;
 </script>
 
 <script lang="ts">

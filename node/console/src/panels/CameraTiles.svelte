@@ -5,7 +5,7 @@
   import type { Camera } from '../contract';
   import { arrows } from '../parts/arrows';
   import { siteName } from '../state/acts';
-  import { said, t } from '../words/i18n.svelte';
+  import { t } from '../words/i18n.svelte';
   import CameraDialog, { called } from './CameraDialog.svelte';
   import CameraPicture from './CameraPicture.svelte';
 
@@ -38,7 +38,7 @@
         ></button>
       </div>
       <p>
-        <b>{said(camera.name)}</b>
+        <b>{camera.name}</b>
         <span class="quiet">{siteName(camera.site)} <span class="mono">{camera.site}</span></span>
       </p>
     </li>

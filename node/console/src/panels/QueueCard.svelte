@@ -4,7 +4,7 @@
   import Icon from '../parts/Icon.svelte';
   import { siteName } from '../state/acts';
   import { duration } from '../words/figures';
-  import { said, t } from '../words/i18n.svelte';
+  import { t } from '../words/i18n.svelte';
   import QueueAgentRow from './QueueAgentRow.svelte';
   import QueueWallboard from './QueueWallboard.svelte';
 
@@ -25,7 +25,7 @@
 
 <article aria-labelledby="{id}-title" data-testid={id} data-whole={queue.is_whole}>
   <h3 id="{id}-title">
-    {said(queue.name)} <span class="num">{queue.number}</span>
+    {queue.name} <span class="num">{queue.number}</span>
     <span class="quiet small">{siteName(queue.site)}</span>
   </h3>
   {#if !queue.is_whole}

@@ -33,7 +33,10 @@
     if (asks) return asks;
     if (!shown?.text_zh_en) return null;
     const spoken = SPOKEN.has(step.kind ?? '');
-    return spoken ? `“${shown.text_zh_en}”` : said(shown.text_zh_en).replace('{site}', siteName(site));
+    if (spoken) return `“${shown.text_zh_en}”`;
+    // A message is sent as its author wrote it, so all of it is shown.
+    const text = step.kind === 'message' ? shown.text_zh_en : said(shown.text_zh_en);
+    return text.replace('{site}', siteName(site));
   });
   /** Shown from the step's beginning until the run is over. */
   const cameras = $derived(

@@ -44,7 +44,8 @@
           {#if step.text_zh_en}<q>{step.text_zh_en}</q>{/if}
           {#if step.text_zh_en && step.repeat}<b class="num nowrap">× {step.repeat}</b>{/if}
         {:else}
-          {word('kind', step.kind)}{#if step.text_zh_en}: {said(step.text_zh_en)}{/if}
+          {@const text = step.kind === 'message' ? step.text_zh_en : said(step.text_zh_en ?? '')}
+          {word('kind', step.kind)}{#if text}: {text}{/if}
           {#if step.cameras}
             <p class="quiet mono">{step.cameras.join(', ')}</p>
           {/if}

@@ -7,6 +7,12 @@
 
 {#if text !== null}
   <p class="note tone-warn" role="alert" data-testid="trouble">
-    <Icon name="alert" size={14} />{text}
+    <Icon name="alert" size={14} /><span>{text}</span>
   </p>
 {/if}
+
+<style>
+  span {
+    white-space: pre-line;
+  }
+</style>

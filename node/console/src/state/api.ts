@@ -3,6 +3,8 @@
 // which nobody can say whether it arrived. It never repeats a request by itself.
 
 import type { Problem } from '../contract';
+import { whole } from '../words/said';
+import { prefs } from './prefs.svelte';
 
 /** The node answered, and said no. */
 export class Refused extends Error {
@@ -90,7 +92,9 @@ async function reach<T>(
   try {
     const { signal } = cut;
     const plain = { signal, cache: 'no-store' as const, credentials: 'same-origin' as const };
-    response = await fetch(path, { ...plain, ...init });
+    const headers = new Headers(init.headers);
+    headers.set('weir-language', prefs.lang);
+    response = await fetch(path, { ...plain, ...init, headers });
     if (response.ok) return { response, read: await read(response) };
     refusal = await response.text();
   } catch (error) {
@@ -138,7 +142,8 @@ export async function stillOf(camera: string): Promise<Still> {
 function problem(response: Response, text: string): Problem {
   const plain = { type: 'about:blank', status: response.status, title: '', detail: '' };
   try {
-    const said = JSON.parse(text) as Partial<Problem> | null;
+    const isInOneLanguage = response.headers.has('content-language');
+    const said = JSON.parse(isInOneLanguage ? whole(text) : text) as Partial<Problem> | null;
     if (said && typeof said === 'object') return { ...plain, ...said, status: response.status };
   } catch {
     // A proxy's page, or nothing at all: the status alone must do.

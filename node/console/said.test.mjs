@@ -1,0 +1,25 @@
+// Where a text in two languages is cut, and where it must stay whole.
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+
+import { transformWithOxc } from 'vite';
+
+const source = readFileSync(new URL('src/words/said.ts', import.meta.url), 'utf8');
+const { code } = await transformWithOxc(source, 'said.ts');
+const { halves, whole } = await import(`data:text/javascript,${encodeURIComponent(code)}`);
+
+test('a name that both halves quote stays whole', () => {
+  for (const name of ['R3', '上游 / gate A', 'A / 乙 / C']) {
+    const [zh, en] = [`没有 ${name}`, `${name} is missing`];
+    assert.deepEqual(halves(`${zh} / ${en}`), { zh, en });
+  }
+});
+
+test('nothing is cut where more than a translation might be hidden', () => {
+  const rows = ['甲 / a\n乙 / b', '甲 / a\n乙 / b\n丙 / c'];
+  for (const text of ['', '闸门', '3 mm / 5 min', '满（1 / 2 MB）', ...rows, whole('上游 / A')]) {
+    assert.equal(halves(text), null, text);
+  }
+});
