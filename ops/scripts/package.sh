@@ -70,7 +70,7 @@ lay_out() {
     # Messages of the program name these pages, and the pages name these files.
     mkdir "$stage/pages"
     git ls-files docs ops/deploy/{alerts.yml,grafana,demo} ops/speech/kokoro.py \
-        CONTRIBUTING.md SECURITY.md | grep -v /adr/ | xargs cp --parents -t "$stage/pages"
+        CONTRIBUTING.md SECURITY.md | xargs cp --parents -t "$stage/pages"
     "$stage/weir" manual "$stage/manual"
     licences >"$stage/third-party-licences"
     { depends run; depends demo; } >"$stage/substvars"
