@@ -4,14 +4,37 @@ import { createRequire } from 'node:module';
 
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
+/** The console takes a second act on a call that comes sooner for a finger that shakes. */
+export const SHAKE_DELAY_MS = 600;
+
+const DISABLED_FEATURES = [
+  // Even without a screen, each window would load the pages of its address bar's menus.
+  'WebUIOmniboxPopup', 'WebUIOmniboxAimPopup', 'WebUIOmniboxFullPopup',
+  // Chromium reads only the last such list, so Playwright's own is repeated.
+  'AimEnabled', 'AvoidCorsURLLoaderRestartOnRedirect', 'AvoidUnnecessaryBeforeUnloadCheckSync',
+  'DestroyProfileOnBrowserClose', 'HttpsFirstBalancedModeAutoEnable', 'HttpsUpgrades',
+  'LensOverlay', 'MediaRouter', 'NetworkTimeServiceQuerying', 'OptimizationHints', 'PaintHolding',
+  'PreconnectToSearch', 'ThirdPartyStoragePartitioning',
+];
+
 export const ARGS = [
   '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run',
   '--disable-background-networking', '--disable-component-update', '--disable-sync',
+  `--disable-features=${DISABLED_FEATURES}`,
 ];
 
+/** Null while there is no such element. It takes one exchange with the browser, and never waits. */
+export const attributeOf = (page, testid, attribute) => page.evaluate(([id, name]) => {
+  const [one, another] = document.querySelectorAll(`[data-testid="${id}"]`);
+  if (another) throw new Error(`${id} is there twice`);
+  return one?.getAttribute(name) ?? null;
+}, [testid, attribute]);
+
 export async function isAccessible(page, part) {
-  await page.evaluate(AXE);
-  const { violations } = await page.evaluate((within) => window.axe.run(within), part);
+  if (!await page.evaluate(() => 'axe' in window)) await page.evaluate(`${AXE};0`);
+  const violations = await page.evaluate(async (within) => (
+    (await window.axe.run(within, { resultTypes: ['violations'] })).violations
+  ), part);
   const serious = violations.filter(({ impact }) => ['serious', 'critical'].includes(impact));
   if (serious.length > 0) throw new Error(JSON.stringify(serious.map(({ nodes }) => nodes[0])));
 }

@@ -8,6 +8,8 @@ import { fileURLToPath } from 'node:url';
 
 import { chromium } from 'playwright-core';
 
+import { ARGS } from './common.mjs';
+
 const PATIENCE_MS = 30_000;
 const LOOK_MS = 50;
 /** Less, and a finger that means the one button hits the other. */
@@ -15,8 +17,7 @@ const APART_PX = 20;
 const VIEW = { width: 1366, height: 900 };
 const TELEPHONE = { width: 390, height: 844 };
 const FLAGS = [
-  '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run',
-  '--disable-background-networking', '--disable-component-update', '--disable-sync',
+  ...ARGS,
   '--use-fake-device-for-media-stream', '--use-fake-ui-for-media-stream',
   '--allow-loopback-in-peer-connection',
 ];

@@ -14,6 +14,8 @@ import { createInterface } from 'node:readline';
 import axe from 'axe-core';
 import { chromium } from 'playwright-core';
 
+import { ARGS, attributeOf } from './common.mjs';
+
 const env = (name) => {
   const value = process.env[name];
   if (!value) throw new Error(`${name} is not set; this is run by the story face`);
@@ -38,18 +40,13 @@ const DUTY = 'P-40-duty';
 /** R3's people on duty. */
 const ON_DUTY = ['li.qingsong', 'gao.yanfei'];
 const ALL_MS = 280_000;
-const LOOK_MS = 50;
+const LOOK_MS = 150;
 /** More than there are places for the focus on the desk. */
 const TABS_MAX = 200;
 const VIEW = { width: 1366, height: 768 };
 const LANGS = { zh: 'zh-CN', en: 'en' };
 const CHINESE = /[\u4e00-\u9fff]/;
 const WRONG = { zh: '人员编号或密码不对', en: 'do not go together' };
-
-const FLAGS = [
-  '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run',
-  '--disable-background-networking', '--disable-component-update', '--disable-sync',
-];
 
 /** What the pages did that nobody may see: errors, and requests to elsewhere. */
 const faults = [];
@@ -101,6 +98,11 @@ async function open(browser, url) {
   });
   await page.goto(url);
   return page;
+}
+
+/** Takes a picture for the manual, if WEIR_SCREENSHOTS asks for them. */
+async function illustrate(page, name) {
+  if (process.env.WEIR_SCREENSHOTS) await page.screenshot({ path: join(OUT, name) });
 }
 
 /** What `axe` holds against the page as it is. A megabyte of script: once a document. */
@@ -180,8 +182,7 @@ const health = (page, site) => page.getByTestId(`site-${site}`).getAttribute('da
 
 async function becomes(page, testid, attribute, allowed) {
   return until(`${testid} is ${allowed.join(' or ')}`, async () => {
-    const one = page.getByTestId(testid);
-    const saw = await one.count() === 0 ? null : await one.getAttribute(attribute);
+    const saw = await attributeOf(page, testid, attribute);
     return { ok: allowed.includes(saw), saw };
   });
 }
@@ -313,7 +314,7 @@ async function question(page, run) {
   await inBoth(page, async (lang) => {
     await byDayAndNight(page, async (when) => {
       const name = when === 'light' ? `desk-${lang}.png` : `desk-${lang}-dark.png`;
-      await page.screenshot({ path: join(OUT, name) });
+      await illustrate(page, name);
       await examine(page, 'desk with a question', lang, when);
     });
   });
@@ -431,7 +432,7 @@ async function missedStays(page) {
       must(said.includes(CALLER) && said.includes('112'), `in ${lang} it says “${said}”`);
       const box = await missed.boundingBox();
       must(box && box.y >= 0 && box.y + box.height <= VIEW.height, 'the missed call is out of sight');
-      await page.screenshot({ path: join(OUT, `${view}-${lang}.png`) });
+      await illustrate(page, `${view}-${lang}.png`);
       await examine(page, view, lang);
     });
   }
@@ -505,7 +506,7 @@ async function peopleAcknowledge(page, run) {
         return { ok: word.test(saw), saw };
       });
     }
-    await page.screenshot({ path: join(OUT, `roster-${lang}.png`) });
+    await illustrate(page, `roster-${lang}.png`);
     await examine(page, 'a roster', lang);
   });
   await page.getByTestId(`repeat-${run}-s1-${who}`).click();
@@ -592,7 +593,7 @@ async function night(browser) {
   await step('no error, no request to elsewhere', nothingElse);
 }
 
-const browser = await chromium.launch({ executablePath: env('FACE_CHROMIUM'), args: FLAGS });
+const browser = await chromium.launch({ executablePath: env('FACE_CHROMIUM'), args: ARGS });
 const late = setTimeout(() => {
   process.stderr.write(`the browser was not through within ${ALL_MS} ms\n`);
   void browser.close().finally(() => process.exit(1));

@@ -1,5 +1,6 @@
 // The steps of `phone.mjs` with more than two people: conferences, merging, parking and transfers;
 // and those of somebody who signs in at another site than his own.
+import { SHAKE_DELAY_MS } from './common.mjs';
 
 /** As the story's directory has them. */
 const FIRST = { person: 'he.ming', number: '1105', hz: 1300 };
@@ -10,8 +11,6 @@ const ANYBODY = '';
 const PLAN_ROOM = '1500';
 /** The first free room. */
 const ROOM = '1599';
-/** The console takes a second act on a call that comes sooner for a finger that shakes. */
-const SHAKE_DELAY_MS = 600;
 
 /** What both lists do with the keyboard. */
 function hands(page, { callIs }) {

@@ -1,12 +1,11 @@
 // The steps of `phone.mjs` beyond plain calls: recording, emergency mode, supervision, an alarm, and
 // a queue from both of its ends.
+import { SHAKE_DELAY_MS } from './common.mjs';
 
 /** As the story's directory has them. */
 const FIRST = { number: '1105', hz: 1300 };
 const SECOND = { number: '1106', hz: 1100 };
 const MENU = '1801';
-/** The console takes a second act on a call that comes sooner for a finger that shakes. */
-const SHAKE_DELAY_MS = 600;
 /** An empty list is not visible. */
 const ATTACHED = { state: 'attached' };
 
@@ -110,6 +109,7 @@ export function dutySteps(page, tools) {
       const call = await callIs(page, '防汛热线', 'ringing');
       await click(`refuse-${call}`);
       await page.getByTestId(`refuse-${call}`).waitFor({ state: 'detached' });
+      await page.waitForTimeout(SHAKE_DELAY_MS);
     }
     await page.getByTestId('agent-missed').waitFor();
     await click('view-queues');

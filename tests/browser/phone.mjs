@@ -12,6 +12,7 @@ import { createInterface } from 'node:readline';
 
 import { chromium } from 'playwright-core';
 
+import { ARGS, SHAKE_DELAY_MS, attributeOf } from './common.mjs';
 import { conferenceSteps, visitorSteps } from './phone-conferences.mjs';
 import { dutySteps } from './phone-duty.mjs';
 
@@ -24,7 +25,7 @@ const env = (name) => {
 const NODE = env('PHONE_NODE');
 const PATIENCE_MS = 30_000;
 const ALL_MS = 240_000;
-const LOOK_MS = 25;
+const LOOK_MS = 100;
 /** As the story's directory has them: number and tone. */
 const COLLEAGUE = { person: 'shen.lu', number: '1102', hz: 900 };
 const DESK = { number: '1103', hz: 440 };
@@ -35,8 +36,7 @@ const NEAR_HZ = 8;
 const STEPS = { duty: dutySteps, conferences: conferenceSteps, visitor: visitorSteps };
 
 const FLAGS = [
-  '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run',
-  '--disable-background-networking', '--disable-component-update', '--disable-sync',
+  ...ARGS,
   // The node is on this machine.
   '--allow-loopback-in-peer-connection',
   '--use-fake-device-for-media-stream', '--use-fake-ui-for-media-stream',
@@ -189,8 +189,7 @@ async function open(browser) {
 
 async function becomes(page, testid, attribute, wanted) {
   return until(`${testid} is ${wanted}`, async () => {
-    const one = page.getByTestId(testid);
-    const saw = await one.count() === 0 ? null : await one.getAttribute(attribute);
+    const saw = await attributeOf(page, testid, attribute);
     return { ok: saw === wanted, saw };
   });
 }
@@ -206,7 +205,7 @@ const calls = (page) => page.locator('[data-testid^="phone-call-"]').evaluateAll
 async function callIs(page, number, state) {
   return until(`the call with ${number} is ${state}`, async () => {
     const saw = await calls(page);
-    const trouble = await page.getByTestId('phone').getAttribute('data-trouble');
+    const trouble = await attributeOf(page, 'phone', 'data-trouble');
     const found = saw.filter((one) => one.words.includes(number) && one.state === state);
     return { ok: found.length === 1, saw: found.length === 1 ? found[0].call : [trouble, saw] };
   });
@@ -274,6 +273,7 @@ async function holdsThem(page, call) {
   await page.keyboard.press('Enter');
   await callIs(page, COLLEAGUE.number, 'held');
   await outside('the colleague hears the microphone no more');
+  await page.waitForTimeout(SHAKE_DELAY_MS);
   await page.getByTestId(`hold-${call}`).focus();
   await page.keyboard.press('Enter');
   await callIs(page, COLLEAGUE.number, 'talking');
@@ -299,7 +299,7 @@ async function hangsUp(page) {
   await outside('the colleague’s call is over');
 }
 
-async function dials(page, number) {
+async function keysIn(page, number) {
   const pad = page.getByTestId('phone-pad');
   if (await pad.isVisible()) {
     await page.getByTestId('phone-pad-open').focus();
@@ -312,7 +312,29 @@ async function dials(page, number) {
   await page.keyboard.type(number);
   await page.getByTestId('phone-pad').getByRole('button', { name: '呼叫' }).focus();
   await page.keyboard.press('Enter');
+}
+
+async function dials(page, number) {
+  await keysIn(page, number);
   await callIs(page, number, 'talking');
+}
+
+/** The call may be over between two looks, so the page itself notes the states that it shows. */
+async function dialsACode(page, code) {
+  const shown = await page.evaluateHandle((number) => {
+    const states = new Set();
+    new MutationObserver(() => {
+      for (const call of document.querySelectorAll('[data-testid^="phone-call-"]')) {
+        if (call.textContent.includes(number)) states.add(call.dataset.state);
+      }
+    }).observe(document.body, { subtree: true, childList: true, attributeFilter: ['data-state'] });
+    return states;
+  }, code);
+  await keysIn(page, code);
+  await until(`${code} is answered and ends`, async () => {
+    const saw = await shown.evaluate((states) => [...states]);
+    return { ok: saw.includes('talking') && saw.includes('ended'), saw };
+  });
 }
 
 async function dialsAndPresses(page) {
@@ -350,8 +372,7 @@ async function forwards(page) {
   await page.keyboard.press('Enter');
   await page.getByTestId('forwarding').waitFor({ state: 'detached' });
   await outside('calls go to the desk telephone');
-  await dials(page, '*57');
-  await callIs(page, '*57', 'ended');
+  await dialsACode(page, '*57');
   await outside('calls come here again');
 }
 

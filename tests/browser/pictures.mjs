@@ -12,6 +12,8 @@ import { createInterface } from 'node:readline';
 
 import { chromium } from 'playwright-core';
 
+import { ARGS } from './common.mjs';
+
 const env = (name) => {
   const value = process.env[name];
   if (!value) throw new Error(`${name} is not set; this is run by the stories pictures`);
@@ -21,8 +23,7 @@ const env = (name) => {
 const PATIENCE_MS = 60_000;
 const VIEW = { width: 640, height: 400 };
 const FLAGS = [
-  '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run',
-  '--disable-background-networking', '--disable-component-update', '--disable-sync',
+  ...ARGS,
   '--autoplay-policy=no-user-gesture-required',
   // The nodes are on this machine.
   '--allow-loopback-in-peer-connection',

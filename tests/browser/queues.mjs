@@ -10,13 +10,11 @@ import { fileURLToPath } from 'node:url';
 import axe from 'axe-core';
 import { chromium } from 'playwright-core';
 
+import { ARGS } from './common.mjs';
+
 const STEP_TIMEOUT = 30_000;
 const DESKTOP = { width: 1366, height: 900 };
 const TELEPHONE = { width: 390, height: 844 };
-const FLAGS = [
-  '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run',
-  '--disable-background-networking', '--disable-component-update', '--disable-sync',
-];
 
 async function freePort() {
   const server = createServer().listen(0, '127.0.0.1');
@@ -206,7 +204,7 @@ const dist = process.env.QUEUES_DIST
   ?? fileURLToPath(new URL('../../node/console/dist/', import.meta.url));
 process.argv.splice(2, 2, String(port), dist);
 await import('../../node/console/mock/server.mjs');
-const browser = await chromium.launch({ executablePath: process.env.QUEUES_CHROMIUM, args: FLAGS });
+const browser = await chromium.launch({ executablePath: process.env.QUEUES_CHROMIUM, args: ARGS });
 try {
   const context = await browser.newContext({ viewport: DESKTOP, locale: 'zh-CN', reducedMotion: 'reduce' });
   context.setDefaultTimeout(STEP_TIMEOUT);
