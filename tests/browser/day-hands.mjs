@@ -20,8 +20,8 @@ export class Hands {
   /** What axe holds against the states that were passed. */
   violations = [];
 
-  constructor(page, byKeyboard) {
-    Object.assign(this, { page, byKeyboard });
+  constructor(page, { byKeyboard, withAxe }) {
+    Object.assign(this, { page, byKeyboard, withAxe });
   }
 
   /** `target` is a test id or a locator. */
@@ -48,6 +48,7 @@ export class Hands {
   }
 
   async examine() {
+    if (!this.withAxe) return;
     const { page } = this;
     if (!await page.evaluate(() => 'axe' in window)) await page.evaluate(`${axe.source};0`);
     const { violations } = await page.evaluate(() => (

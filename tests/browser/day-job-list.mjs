@@ -2,6 +2,7 @@
 // does from the overview and is counted, `check` looks for the effect.
 import assert from 'node:assert/strict';
 
+import { SHAKE_DELAY_MS } from './common.mjs';
 import { COMMANDER, WARNING, eventually, stage, weir } from './stage.mjs';
 
 export const FIRST = { person: 'shen.lu', name: '沈露', number: '1102', hz: 900 };
@@ -13,8 +14,8 @@ export const CALLER = { number: '1106', hz: 470 };
 export const [CREST, VILLAGE] = [{ id: '1401', speaker: '1411' }, { id: '1402', speaker: '1421' }];
 export const CAMERA = 'HQ-gate';
 const ROOM = '1500';
-/** The console takes a second act on a call that comes sooner for a finger that shakes. */
-export const SHAKE_DELAY_MS = 600;
+/** Searching a recording for words takes much processor time. */
+const WORDS_INTERVAL_MS = 1_000;
 
 const shows = (page, testid, attribute = '') => (
   page.locator(`[data-testid="${testid}"]${attribute}`).waitFor()
@@ -30,7 +31,7 @@ const plays = ({ since }, zone, fits, words) => eventually(async () => {
   const calls = await stage('played', { since_ms: since, words });
   const call = calls.findLast((one) => one.number === zone.speaker);
   assert.ok(call && fits(call), `${zone.speaker} played ${JSON.stringify(call)}`);
-});
+}, words && WORDS_INTERVAL_MS);
 const saysTheWarning = (job, zone) => plays(job, zone, (call) => call.times > 0, WARNING);
 
 /** Each of these people hears the tones of the others, and those of `also`. */
@@ -47,6 +48,7 @@ const hearsNoDesk = ({ microphone }, { number }) => eventually(async () => {
 });
 
 async function talksTo({ page, microphone }, one) {
+  await shows(page, 'phone', '[data-standing="on"]');
   await page.getByTestId('phone-number').fill(one.number);
   await page.keyboard.press('Enter');
   await callWith(page, one.number, 'talking').waitFor();

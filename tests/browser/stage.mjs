@@ -8,7 +8,7 @@ import { chromium } from 'playwright-core';
 
 import { ARGS } from './common.mjs';
 
-export const WAIT_TIMEOUT_MS = 30_000;
+export const WAIT_TIMEOUT_MS = 60_000;
 const SCRIPT_TIMEOUT_MS = 480_000;
 const POLL_INTERVAL_MS = 150;
 export const WARNING = '洪水红色预警，请立即转移。';
@@ -35,7 +35,7 @@ export async function timing(what, ms, limitMs) {
 }
 
 /** Repeats `check` until it does not throw. */
-export async function eventually(check) {
+export async function eventually(check, intervalMs = POLL_INTERVAL_MS) {
   const deadline = Date.now() + WAIT_TIMEOUT_MS;
   for (;;) {
     try {
@@ -43,7 +43,7 @@ export async function eventually(check) {
     } catch (error) {
       if (Date.now() > deadline) throw error;
     }
-    await pause(POLL_INTERVAL_MS);
+    await pause(intervalMs);
   }
 }
 

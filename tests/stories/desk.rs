@@ -9,7 +9,14 @@ use tokio::process::Command;
 use tokio::time::timeout;
 use weir_tests::capability;
 
+use crate::desk_day::stage;
+
 const PATIENCE: Duration = Duration::from_secs(200);
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_main_jobs_are_done_on_running_nodes() -> Result<()> {
+    stage::play("day-main-jobs.mjs").await
+}
 
 #[tokio::test]
 async fn nothing_at_the_desk_misleads_whoever_is_in_a_hurry() -> Result<()> {

@@ -2,7 +2,7 @@
 //! scripts `tests/browser/day-*.mjs` act and compare; `stage` gives them nodes and fake devices.
 
 mod search;
-mod stage;
+pub(crate) mod stage;
 
 use anyhow::Result;
 

@@ -225,9 +225,9 @@ impl Stage {
 }
 
 /// Runs a script of `tests/browser`, which prints its figures and complaints itself.
-pub(super) async fn play(script: &str) -> Result<()> {
+pub(crate) async fn play(script: &str) -> Result<()> {
     let here = std::env::var("CARGO_MANIFEST_DIR")
-        .context("请用 make accept-desk 运行 / run this with make accept-desk")?;
+        .context("请用 make test 运行 / run this with make test")?;
     let mut command = Command::new("node");
     command.arg(format!("{here}/browser/{script}")).kill_on_drop(true);
     let mut process = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?;

@@ -1,0 +1,19 @@
+// Plays the main jobs once, between signing in and signing out, for the story `desk`.
+import assert from 'node:assert/strict';
+
+import { JOBS } from './day-job-list.mjs';
+import { playRounds } from './day-play.mjs';
+
+const NAMES = [
+  'red plan, real',
+  'orange plan, real',
+  'who acknowledged; take the rest',
+  'make a conference',
+  'answer 112',
+  'look at a camera',
+  'what was done at a given time',
+  'a node dies',
+];
+
+const jobs = NAMES.map((name) => JOBS.find((job) => job.name === name) ?? assert.fail(name));
+await playRounds([{ jobs, locale: 'zh-CN', means: 'mouse', withAxe: false }]);
