@@ -218,7 +218,7 @@ fn only_a_sure_failure_is_sent_again_unnamed_and_only_once() {
 fn a_holder_that_stays_cut_off_past_the_expiry_leaves_the_outcome_unknown() {
     let status = sum(facts()).deliveries().next().unwrap().2.status;
     let state = |now, is_up| status.known_state(WallMs(EXPIRES), WallMs(now), |_| is_up);
-    assert_eq!(state(EXPIRES, false), DeliveryState::Waiting);
-    assert_eq!(state(10 * EXPIRES, true), DeliveryState::Waiting);
+    assert_eq!(state(EXPIRES, false), Waiting);
+    assert_eq!(state(10 * EXPIRES, true), Waiting);
     assert_eq!(state(10 * EXPIRES, false), DeliveryState::Unknown);
 }
