@@ -1,14 +1,17 @@
 //! One real node inside the process of a feature's test: consensus, journal and records in a
-//! temporary folder, a wall clock that the test steps, and the feature's routes without a socket.
+//! temporary folder, a time that the test advances, and the feature's routes without a socket.
 //!
-//! The rig owns its runtime, so tests are plain functions and compile none of the node's futures.
-//! The clock belongs to the process, which is why each test needs its own, as under nextest.
+//! The core has a runtime in real time, because a jump would fail its disk and its leader's lease.
+//! Features have one whose clock can jump. It runs only while the test is inside a call of the rig.
+//! Tests are plain functions and compile none of the futures that start the node. The wall clock
+//! belongs to the process, which is why each test needs its own, as under nextest.
 
 #![expect(clippy::expect_used, reason = "a rig that does not work fails its test")]
 
 mod node;
 mod person;
 
+use std::pin::Pin;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -35,8 +38,9 @@ pub struct Rig {
     pub disk: RocksDisk,
     pub tasks: Tasks,
     router: Router,
-    // Fields are dropped in order, and these two must outlive the others.
-    runtime: Runtime,
+    // Fields are dropped in order, and these three must outlive the others.
+    feature_runtime: Runtime,
+    core_runtime: Runtime,
     _folder: TempDir,
 }
 
@@ -45,20 +49,24 @@ impl Rig {
     /// the directory in `basin.toml`.
     pub fn start(kinds: &[&'static [RecordKind]], entries: &str) -> Self {
         let folder = tempfile::tempdir().expect("a temporary folder");
-        let runtime = Builder::new_multi_thread().worker_threads(2).enable_all().build();
-        let (runtime, tasks) = (runtime.expect("a runtime"), Tasks::default());
-        let started = runtime.block_on(Box::pin(node::start(folder.path(), kinds, &tasks)));
+        let core_runtime = Builder::new_multi_thread().worker_threads(2).enable_all().build();
+        let (core_runtime, tasks) = (core_runtime.expect("a runtime"), Tasks::default());
+        let feature_runtime = Builder::new_current_thread().enable_all().build();
+        let (feature_runtime, router) = (feature_runtime.expect("a runtime"), Router::new());
+        let started = core_runtime.block_on(Box::pin(node::start(folder.path(), kinds, &tasks)));
         let (core, disk) = started.expect("the node starts");
-        let rig = Self { core, disk, tasks, router: Router::new(), runtime, _folder: folder };
+        let rig =
+            Self { core, disk, tasks, router, feature_runtime, core_runtime, _folder: folder };
         let directory = format!("{}\n{entries}", include_str!("basin.toml"));
-        rig.block_on(node::apply(&rig.core, &directory)).expect("the directory is accepted");
+        let applied = rig.core_runtime.block_on(node::apply(&rig.core, &directory));
+        applied.expect("the directory is accepted");
         rig
     }
 
     /// Starts a feature's tasks and serves its routes.
     pub fn serve<F: Feature>(&mut self, state: Arc<F::State>) {
         self.add_routes(Route::serve(F::routes(), &self.core, &state));
-        let _inside = self.runtime.enter();
+        let _inside = self.feature_runtime.enter();
         F::start(&state, &self.tasks);
         F::maintain(&state, &self.tasks);
     }
@@ -75,24 +83,46 @@ impl Rig {
         let has_role =
             self.core.directory().people.get(id).is_some_and(|one| !one.roles.is_empty());
         assert!(has_role, "{id} holds no role, and would reach no route over HTTPS");
-        Person { runtime: &self.runtime, router: &self.router, id }
+        Person { runtime: &self.feature_runtime, router: &self.router, id }
     }
 
-    /// Sets the wall clock forward. Timeouts and the ticks of loops keep real time, so wait for
-    /// what a loop makes of it with [`Self::until`].
-    pub fn step_clock(&self, by: Duration) {
+    /// Lets time pass in one jump, on the wall clock and for the features' Tokio timers. Loops that
+    /// fall due wake once; wait for what they do with [`Self::until`]. The core's timers, such as
+    /// those of a plan's steps, and `std::time::Instant` keep real time.
+    pub fn advance(&self, by: Duration) {
+        // Tasks that were just spawned set their first timers.
+        self.block_on(tokio::task::yield_now());
+        // The features stand still from here on, so the jump times out none of their disk work.
+        self.core_runtime.block_on(node::drain(&self.disk)).expect("a working disk");
         clock_and_random::step_wall(by.as_millis().try_into().expect("a shorter step"));
+        self.block_on(async {
+            tokio::time::pause();
+            tokio::time::advance(by).await;
+            // A clock that stayed paused would jump again whenever a task waits for the core.
+            tokio::time::resume();
+        });
     }
 
     /// Waits for what a background task brings about.
     #[track_caller]
     pub fn until(&self, what: &str, mut holds: impl FnMut() -> bool) {
+        assert!(self.comes_true(&mut holds), "waited in vain until {what}");
+    }
+
+    /// It is not generic, so that it is not compiled again for each condition.
+    fn comes_true(&self, holds: &mut dyn FnMut() -> bool) -> bool {
         let began = Instant::now();
-        let mut ticks = self.block_on(async { tokio::time::interval(POLL_INTERVAL) });
         while !holds() {
-            assert!(began.elapsed() < WAIT_TIMEOUT, "waited in vain until {what}");
-            self.block_on(ticks.tick());
+            if began.elapsed() >= WAIT_TIMEOUT {
+                return false;
+            }
+            // A tick that is already due would give the features no turn.
+            self.block_on(async {
+                let next = tokio::time::Instant::now() + POLL_INTERVAL;
+                tokio::time::interval_at(next, POLL_INTERVAL).tick().await;
+            });
         }
+        true
     }
 
     /// Whether an alarm of this kind is active.
@@ -101,9 +131,17 @@ impl Rig {
         open.iter().filter_map(|(_, alarm)| alarm.active()).any(|one| one.kind == kind)
     }
 
-    /// Runs a future on the node's runtime, such as the start of a feature's service.
+    /// Runs a future on the features' runtime, such as the start of a feature's service.
     pub fn block_on<T>(&self, future: impl Future<Output = T>) -> T {
-        self.runtime.block_on(future)
+        let mut output = None;
+        self.run(Box::pin(async { output = Some(future.await) }));
+        output.expect("the future has ended")
+    }
+
+    /// The one copy of the runtime's loop that all tests share.
+    #[inline(never)]
+    fn run(&self, future: Pin<Box<dyn Future<Output = ()> + '_>>) {
+        self.feature_runtime.block_on(future);
     }
 }
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 use anyhow::{Result, anyhow};
 use axum::http::HeaderMap;
 use serde_json::json;
-use weir_consensus::disk::RocksDisk;
+use weir_consensus::disk::{Batch, Disk, Family, RocksDisk};
 use weir_consensus::site::{EffectReport, Effects, ResumedCalls};
 use weir_core::config::Config;
 use weir_core::files::site_files::SiteFiles;
@@ -72,6 +72,14 @@ pub(crate) async fn apply(core: &Core, text: &str) -> Result<()> {
     let decided = decide(core, &HeaderMap::new(), decision).await;
     let (index, _) = decided.map_err(|problem| anyhow!("{problem:?}"))?;
     applied_here(core, index).await;
+    Ok(())
+}
+
+/// Returns when the disk has answered all earlier requests: each of its queues keeps their order.
+pub(crate) async fn drain(disk: &RocksDisk) -> Result<()> {
+    disk.write_synced(Batch::default()).await?;
+    disk.get(Family::Journal, b"absent".to_vec()).await?;
+    disk.get_file("absent".to_owned()).await?;
     Ok(())
 }
 

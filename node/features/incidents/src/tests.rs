@@ -32,7 +32,7 @@ fn an_incident_is_opened_noted_and_closed_unseen_by_other_sites() {
     rig.until("the timeline has the note", || timeline().contains("已围井"));
     assert_eq!(rig.person("r3.officer").get(&path).unwrap_err().status, 404);
 
-    rig.step_clock(std::time::Duration::from_hours(6));
+    rig.advance(std::time::Duration::from_hours(6));
     incident["until_ms"] = wall().0.into();
     assert_eq!(dispatcher.put(&path, incident.clone()).unwrap()["until_ms"], incident["until_ms"]);
 }

@@ -30,6 +30,6 @@ fn a_message_that_cannot_leave_is_shown_as_missed() {
     let path = format!("{MESSAGES}/{}", sent["id"].as_str().unwrap());
     assert_eq!(rig.person("r3.officer").get(&path).unwrap_err().status, 404);
 
-    rig.step_clock(std::time::Duration::from_mins(11));
+    rig.advance(std::time::Duration::from_mins(11));
     rig.until("it is missed", || dispatcher.get(&path).unwrap()["missed"] == 1);
 }

@@ -69,6 +69,6 @@ fn an_order_without_a_time_is_due_from_its_signature() {
     let order = draft(&rig, "dispatcher", "R3").unwrap();
     let due_ms = |who, step| take(&rig, who, &order, step).unwrap()["execute_at_ms"].as_u64();
     let drafted_ms = due_ms("chief", "review").unwrap();
-    rig.step_clock(Duration::from_hours(2));
+    rig.advance(Duration::from_hours(2));
     assert!(due_ms("commander", "sign").unwrap() >= drafted_ms + 7_200_000);
 }

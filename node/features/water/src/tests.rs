@@ -48,7 +48,7 @@ fn a_level_over_its_limit_is_shown_and_raises_an_alarm() {
     assert_eq!(listed(&rig)["latest"][0]["by"]["who"], "hq.officer");
     assert!(!rig.has_alarm("reading"));
 
-    rig.step_clock(Duration::from_hours(1));
+    rig.advance(Duration::from_hours(1));
     enter(&rig, "hq.officer", 72.75).unwrap();
     rig.until("the station is in alarm", || listed(&rig)["alarm"] == "blue");
     assert!(rig.has_alarm("reading"));
@@ -70,12 +70,12 @@ fn a_quiet_station_goes_stale_and_then_is_an_alarm_until_it_reports() {
     rig.until("the reading is listed", || listed(&rig)["latest"][0]["value"] == 70.0);
     assert_eq!(stale(), 0);
 
-    rig.step_clock(Duration::from_secs(121));
+    rig.advance(Duration::from_secs(121));
     assert_eq!(stale(), 1);
     assert!(!rig.has_alarm("station_silent"));
 
     // The steps are short, because the watch for silence begins anew when the clock jumps far.
-    rig.step_clock(Duration::from_mins(2));
+    rig.advance(Duration::from_mins(2));
     rig.until("silence is an alarm", || rig.has_alarm("station_silent"));
     enter(&rig, "hq.officer", 70.0).unwrap();
     rig.until("the alarm clears", || stale() == 0 && !rig.has_alarm("station_silent"));
