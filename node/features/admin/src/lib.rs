@@ -16,3 +16,5 @@ pub mod routes;
 #[cfg(test)]
 mod samples;
 pub mod state;
+#[cfg(test)]
+mod tests;

@@ -13,3 +13,5 @@ mod samples;
 mod secret_files;
 pub mod service;
 pub mod state;
+#[cfg(test)]
+mod tests;

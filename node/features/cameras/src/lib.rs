@@ -11,3 +11,5 @@ pub mod pulls;
 pub mod routes;
 pub mod service;
 pub mod state;
+#[cfg(test)]
+mod tests;

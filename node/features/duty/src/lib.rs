@@ -10,3 +10,5 @@ pub mod routes;
 pub mod service;
 pub mod state;
 mod store;
+#[cfg(test)]
+mod tests;

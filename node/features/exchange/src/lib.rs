@@ -18,3 +18,5 @@ pub mod setup;
 pub mod state;
 pub mod talk;
 pub mod telephony;
+#[cfg(test)]
+mod tests;

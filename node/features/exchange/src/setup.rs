@@ -3,10 +3,12 @@
 
 use std::sync::Arc;
 
+use tokio_util::task::TaskTracker;
 use weir_consensus::disk::RocksDisk;
 use weir_consensus::live::LiveValues;
 use weir_consensus::site::Site;
 use weir_core::sites::Sites;
+use weir_core::sounds::Sounds;
 use weir_core::state::Core;
 use weir_core::tasks::Tasks;
 
@@ -28,18 +30,25 @@ pub struct ExchangeServices {
     backlog: Option<CallRecords>,
 }
 
+fn no_rooms(sites: &Sites, sounds: &Arc<Sounds>, tasks: &TaskTracker) -> NodeConferences {
+    NodeConferences {
+        site: sites.own.clone(),
+        conferences: None,
+        sounds: sounds.clone(),
+        agreed: sites.agreed.clone(),
+        tasks: tasks.clone(),
+        live: Arc::default(),
+        opened: Arc::default(),
+    }
+}
+
 impl ExchangeServices {
     pub async fn start(parts: TelephonyParts<'_>) -> anyhow::Result<Self> {
         let TelephonyParts { sites, sounds, broadcasts, tasks, .. } = parts;
         let (telephony, backlog) = startup::start(parts).await?.unzip();
         let rooms = NodeConferences {
-            site: sites.own.clone(),
             conferences: telephony.as_ref().map(|one| one.conferences.clone()),
-            sounds: sounds.clone(),
-            agreed: sites.agreed.clone(),
-            tasks: tasks.clone(),
-            live: Arc::default(),
-            opened: Arc::default(),
+            ..no_rooms(sites, sounds, tasks)
         };
         Ok(Self {
             telephony: telephony.map(Arc::new),
@@ -79,6 +88,14 @@ impl ExchangeApi {
     pub fn new(core: &Arc<Core>, services: ExchangeServices) -> Self {
         let ExchangeServices { telephony, rooms, broadcasts, .. } = services;
         Self { core: core.clone(), telephony, rooms, broadcasts, pair: Arc::default() }
+    }
+
+    /// For tests: the exchange of a node whose file has no `[sip]`.
+    pub fn without_telephones(core: &Arc<Core>) -> Arc<Self> {
+        let rooms = no_rooms(&core.sites, &core.sounds, &core.sites.tasks);
+        let broadcasts = Broadcasts::default();
+        let services = ExchangeServices { telephony: None, rooms, broadcasts, backlog: None };
+        Arc::new(Self::new(core, services))
     }
 
     /// Takes this node's place in its pair.

@@ -8,3 +8,5 @@ mod metrics;
 mod problems;
 pub mod records;
 pub mod routes;
+#[cfg(test)]
+mod tests;

@@ -8,3 +8,5 @@ pub mod records;
 pub mod routes;
 pub mod service;
 pub mod state;
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,80 @@
+//! Stored recordings through their routes, on one node.
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use serde_json::json;
+use weir_consensus::blob::BlobId;
+use weir_core::clock_and_random::wall;
+use weir_media::recording::{RecordingEvent, SavedPart, begun_texts};
+use weir_model::id::RecordId;
+use weir_rig::Rig;
+
+use crate::feature::RecordingsFeature;
+use crate::records::RECORDS;
+use crate::service::{Recordings, change};
+use crate::state::RecordingsApi;
+
+const RECORDINGS: &str = "/api/v1/call-recordings";
+
+/// Stores what a finished call leaves behind, and returns its path.
+async fn store(recordings: &Recordings, record: RecordId) -> String {
+    let (began, parts) = (wall(), &recordings.files.parts);
+    let id = BlobId { began, record, number: 1 };
+    let mut blob = parts.create(id).unwrap();
+    blob.append(0, b"never played").unwrap();
+    let (sha256, bytes) = blob.close().unwrap();
+    parts.shelve(id).unwrap();
+
+    let mut begun = change(record, RecordingEvent::Begun { part: 1, began, is_whisper: false });
+    (begun.texts, begun.header.listed) = (begun_texts("1001", "1002", &[]), Some(began));
+    let saved = SavedPart { sha256, bytes, ms: 20, is_wide: false, gaps: vec![], copy_to: None };
+    for event in [begun, change(record, RecordingEvent::Saved { part: 1, began, saved })] {
+        recordings.records.write(event).await.unwrap();
+    }
+    format!("{RECORDINGS}/{record}")
+}
+
+/// A node that starts with two recordings.
+fn rig() -> (Rig, Arc<Recordings>, [String; 2]) {
+    let mut rig = Rig::start(&[RECORDS], "");
+    let core = rig.core.clone();
+    let (recordings, begun) =
+        Recordings::new(core.config.data.clone(), core.records.clone(), core.sites.clone());
+    let paths = [1, 2].map(|nth| rig.block_on(store(&recordings, RecordId([nth; 16]))));
+    rig.block_on(async { recordings.start(begun, &rig.tasks.tracker, &rig.tasks.stop) });
+    let api = RecordingsApi { core, recordings: recordings.clone() };
+    rig.serve::<RecordingsFeature>(Arc::new(api));
+    (rig, recordings, paths)
+}
+
+#[test]
+fn a_dispatcher_finds_and_notes_a_recording_of_which_an_officer_learns_nothing() {
+    let (rig, _, [path, _]) = rig();
+    let (dispatcher, officer) = (rig.person("dispatcher"), rig.person("hq.officer"));
+    let found = || dispatcher.get(RECORDINGS).unwrap()["recordings"].as_array().unwrap().len();
+    rig.until("both are found", || found() == 2);
+    let noted = dispatcher.post(&format!("{path}/notes"), json!({ "text": "开闸" })).unwrap();
+    assert_eq!(noted["notes"][0]["text"], "开闸");
+
+    assert_eq!(officer.get(RECORDINGS).unwrap()["recordings"], json!([]));
+    assert_eq!(officer.get(&path).unwrap_err().status, 404);
+}
+
+#[test]
+fn an_old_recording_is_removed_unless_it_is_locked() {
+    let (rig, recordings, [locked, other]) = rig();
+    let dispatcher = rig.person("dispatcher");
+    let is_here = |path: &str| dispatcher.get(path).unwrap()["parts"][0]["here"] == true;
+    // Counting is a sweep's last act before it waits for the next.
+    let bytes = || recordings.counters.bytes.load(Ordering::Relaxed);
+    dispatcher.put(&format!("{locked}/lock"), json!({ "locked": true })).unwrap();
+    rig.until("the first sweep is over", || bytes() > 0);
+    assert!(is_here(&locked) && is_here(&other));
+
+    let before = bytes();
+    rig.advance(Duration::from_hours(185 * 24));
+    rig.until("a sweep has made room", || bytes() < before);
+    assert!(is_here(&locked) && !is_here(&other));
+}
