@@ -103,7 +103,8 @@ mod tests {
             .layer(from_fn(discard));
         let (mut client, server) = duplex(4096);
         let app = TowerToHyperService::new(app);
-        tokio::spawn(http1::Builder::new().serve_connection(TokioIo::new(server), app));
+        let mut tasks = tokio::task::JoinSet::new();
+        tasks.spawn(http1::Builder::new().serve_connection(TokioIo::new(server), app));
         client.write_all(requests.as_bytes()).await.unwrap();
         let mut answers = String::new();
         client.read_to_string(&mut answers).await.unwrap();
