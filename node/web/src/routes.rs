@@ -86,6 +86,7 @@ fn screen_routes() -> Vec<Route<Web>> {
                 "已知悉未接紧急来电",
                 "a missed emergency call was seen; for everybody, by an intent to its own site",
             )
+            .idempotent()
             .parameter("call", "32 hex digits"),
         https(GET, "/api/v1/conferences", Access::SignedIn, reading::conferences)
             .summary("会商", "conferences, those of this node and those that facts tell of"),

@@ -80,6 +80,7 @@ fn board_routes() -> Vec<Route<AdminApi>> {
             people::set_password,
         )
         .summary("设定密码", "set a person's password")
+        .idempotent()
         .people_only(),
     ]
 }
@@ -132,7 +133,7 @@ fn phone_book_and_kit_routes() -> Vec<Route<AdminApi>> {
         both(GET, "/api/v1/kits", Access::SignedIn, kits::list).summary("应急箱", "emergency kits"),
         both(POST, "/api/v1/kits/{site}/token", needs(configure), kits::issue)
             .summary("发放应急箱", "issue a kit: its token and what its instruction sheet says")
-            .idempotent()
+            .ignores_idempotency_key()
             .people_only(),
         both(DELETE, "/api/v1/kits/{site}", needs(configure), kits::revoke).summary(
             "吊销应急箱",

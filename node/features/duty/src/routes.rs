@@ -64,14 +64,16 @@ fn shift_routes() -> Vec<Route<DutyApi>> {
             Access::SignedIn,
             duty_log::write,
         )
-        .summary("写值班记录", "write an entry into the duty log"),
+        .summary("写值班记录", "write an entry into the duty log")
+        .idempotent(),
         both(
             POST,
             "/api/v1/sites/{site}/shifts/{shift}/entries/{entry}/additions",
             Access::SignedIn,
             duty_log::add,
         )
-        .summary("补充值班记录", "append to an entry; a result closes it"),
+        .summary("补充值班记录", "append to an entry; a result closes it")
+        .idempotent(),
         both(
             PUT,
             "/api/v1/sites/{site}/shifts/{shift}/reports/{topic}",
@@ -100,7 +102,8 @@ fn roll_call_and_input_routes() -> Vec<Route<DutyApi>> {
         both(GET, "/api/v1/roll-calls", Access::SignedIn, roll_calls::list)
             .summary("查岗记录", "roll calls, newest first"),
         both(POST, "/api/v1/roll-calls", Access::SignedIn, roll_calls::call)
-            .summary("发起查岗", "ring duty rooms now"),
+            .summary("发起查岗", "ring duty rooms now")
+            .idempotent(),
         // The handlers judge who may write, by the sites of the station or the alarm.
         both(POST, "/api/v1/alarms/{id}/shelve", Access::SignedIn, alarms::shelve)
             .summary("搁置告警", "shelve an alarm for up to 1,440 minutes; 0 brings it back"),

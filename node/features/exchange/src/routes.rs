@@ -72,11 +72,13 @@ fn telephone_routes() -> Vec<Route<ExchangeApi>> {
         both(PUT, "/api/v1/trunks/{number}/password", needs(configure), trunks::set_password)
             .summary("外线账号密码", "the password of a line of this site")
             .people_only(),
-        both(PUT, "/api/v1/trunks/{number}/back", needs(configure), trunks::set_back).summary(
-            "切回旧交换机",
-            "call all numbers of the exchange behind this line there again, or wherever \
+        both(PUT, "/api/v1/trunks/{number}/back", needs(configure), trunks::set_back)
+            .summary(
+                "切回旧交换机",
+                "call all numbers of the exchange behind this line there again, or wherever \
              their telephone registered",
-        ),
+            )
+            .idempotent(),
     ]
 }
 
@@ -148,6 +150,6 @@ fn talk_routes() -> Vec<Route<ExchangeApi>> {
                 "增减成员",
                 "add or remove members; a member that is added again is rung again",
             )
-            .idempotent(),
+            .ignores_idempotency_key(),
     ]
 }

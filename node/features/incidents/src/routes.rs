@@ -61,13 +61,15 @@ fn incident_routes() -> Vec<Route<IncidentsApi>> {
         both(GET, "/api/v1/incidents", Access::SignedIn, incidents::list)
             .summary("事件列表", "open incidents, then the newest"),
         both(POST, "/api/v1/incidents", Access::SignedIn, incidents::open)
-            .summary("建立事件", "open an incident"),
+            .summary("建立事件", "open an incident")
+            .idempotent(),
         both(GET, "/api/v1/incidents/{id}", Access::SignedIn, incidents::show)
             .summary("事件及时间线", "an incident's timeline, oldest first"),
         both(PUT, "/api/v1/incidents/{id}", Access::SignedIn, incidents::change)
             .summary("修改事件", "change, close or reopen it"),
         both(POST, "/api/v1/incidents/{id}/notes", Access::SignedIn, incidents::note)
-            .summary("添加备注", "add a note"),
+            .summary("添加备注", "add a note")
+            .idempotent(),
         both(POST, "/api/v1/incidents/{id}/pictures", Access::SignedIn, incidents::add_picture)
             .summary("添加图片", "add what a camera shows now"),
         both(GET, "/api/v1/incidents/{id}/pictures/{sha256}", Access::SignedIn, incidents::picture)

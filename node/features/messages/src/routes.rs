@@ -22,6 +22,7 @@ fn fax_routes() -> Vec<Route<MessagesApi>> {
                 "send a PDF, TIFF, PNG or JPEG of up to 16 MiB and 50 pages from this node's \
                  site",
             )
+            .idempotent()
             .up_to(weir_media::fax::FAX_DOCUMENT_MAX_BYTES),
         both(GET, "/api/v1/faxes/{id}", Access::SignedIn, faxes::show)
             .summary("一份传真", "one fax"),
@@ -35,7 +36,8 @@ fn fax_routes() -> Vec<Route<MessagesApi>> {
         both(POST, "/api/v1/faxes/{id}/cancel", Access::SignedIn, faxes::cancel)
             .summary("取消传真", "stop sending it, or give it up"),
         both(POST, "/api/v1/faxes/{id}/again", Access::SignedIn, faxes::again)
-            .summary("重发传真", "send its pages again; the answer is the new fax"),
+            .summary("重发传真", "send its pages again; the answer is the new fax")
+            .idempotent(),
     ]
 }
 

@@ -19,7 +19,8 @@ fn gate_order_routes() -> Vec<Route<Core>> {
         both(GET, "/api/v1/gate-orders", Access::SignedIn, gate_orders::list)
             .summary("调度令列表", "open gate orders, then the newest"),
         both(POST, "/api/v1/gate-orders", Access::SignedIn, gate_orders::draft)
-            .summary("起草调度令", "draft an order, or write down one given by telephone"),
+            .summary("起草调度令", "draft an order, or write down one given by telephone")
+            .idempotent(),
         both(GET, "/api/v1/gate-orders/{id}", Access::SignedIn, gate_orders::show)
             .summary("一份调度令", "an order, by its id or its number"),
         both(PUT, "/api/v1/gate-orders/{id}", Access::SignedIn, gate_orders::change)
@@ -46,13 +47,15 @@ fn response_routes() -> Vec<Route<Core>> {
             Access::SignedIn,
             responses::report,
         )
-        .summary("上报情况", "report how a site stands"),
+        .summary("上报情况", "report how a site stands")
+        .idempotent(),
         both(POST, "/api/v1/responses/{site}/{hazard}/staff", Access::SignedIn, responses::attend)
             .summary("登记到岗或离岗", "note that somebody has come on duty, or has left"),
         both(GET, "/api/v1/warnings", Access::SignedIn, public_warnings::list)
             .summary("预警列表", "public warnings, those in force first"),
         both(POST, "/api/v1/warnings", Access::SignedIn, public_warnings::issue)
-            .summary("发布预警", "issue a public warning"),
+            .summary("发布预警", "issue a public warning")
+            .idempotent(),
         both(POST, "/api/v1/warnings/{id}/lift", Access::SignedIn, public_warnings::lift)
             .summary("解除预警", "lift a public warning"),
     ]

@@ -108,4 +108,10 @@ impl<S> Route<S> {
     pub fn idempotent(self) -> Self {
         self.request_header(IDEMPOTENCY_KEY)
     }
+
+    /// Keeps the header for clients that were generated from a released description.
+    pub fn ignores_idempotency_key(self) -> Self {
+        let meaning = "It is ignored here: a repeated request is carried out again";
+        self.request_header(Header { meaning, ..IDEMPOTENCY_KEY })
+    }
 }
