@@ -19,6 +19,7 @@ const BEGUN: &str = "OK; the event phone tells what becomes of it";
 
 pub fn routes() -> Vec<Route<Web>> {
     let groups = [
+        change_routes(),
         screen_routes(),
         session_routes(),
         view_routes(),
@@ -29,7 +30,7 @@ pub fn routes() -> Vec<Route<Web>> {
     groups.into_iter().flatten().collect()
 }
 
-fn screen_routes() -> Vec<Route<Web>> {
+fn change_routes() -> Vec<Route<Web>> {
     vec![
         https(GET, "/api/v1/changes", Access::SignedIn, change_stream::follow)
             .streams::<ChangeEvents>()
@@ -45,6 +46,11 @@ fn screen_routes() -> Vec<Route<Web>> {
                 "not kept that far back: read everything anew and follow from its Weir-Revision",
             )
             .status(503, "64 follow already"),
+    ]
+}
+
+fn screen_routes() -> Vec<Route<Web>> {
+    vec![
         https(GET, "/api/v1/plans", Access::SignedIn, reading::plans)
             .summary("预案", "plans, and where the signed-in person may launch them")
             .status(503, "too many read the plans; try again shortly"),
