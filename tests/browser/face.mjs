@@ -31,6 +31,7 @@ const CALLER = env('FACE_CALLER');
 const OUT = env('FACE_OUT');
 
 const PLAN = 'P-38-page';
+const RED_CARD = `article[data-plan="${PLAN}"][data-mode="real"]`;
 const ORANGE = 'P-37-page';
 const PLAN_NAME = '红色预警(仅广播)';
 /** Zones of R3 and how many loudspeakers each has: 17. */
@@ -229,9 +230,25 @@ async function launch(page) {
   await page.getByTestId('launch-typed').press('Enter');
   await becomes(page, 'launch-typed', 'aria-invalid', ['true']);
   await page.getByTestId('launch-typed').fill('R3');
+  await askToStopOnceItRuns(page);
   await page.getByTestId('launch-go').click();
   await dialog.waitFor({ state: 'detached' });
 }
+
+/**
+ * The announcement may be over before a slow driver has clicked. So the page itself clicks, as
+ * soon as it shows the first step running. The dialog stays when the announcement ends.
+ */
+const askToStopOnceItRuns = (page) => page.evaluate((card) => {
+  new MutationObserver((_, observer) => {
+    const step = document.querySelector(`${card} [data-testid^="step-"][data-testid$="-s1"]`);
+    const stop = document.querySelector('[data-testid="stop-5401"]:enabled');
+    if (step?.dataset.state !== 'running' || !stop?.checkVisibility()) return;
+    if (document.querySelector('dialog[open]')) return;
+    observer.disconnect();
+    stop.click();
+  }).observe(document.body, { subtree: true, childList: true, attributes: true });
+}, RED_CARD);
 
 /** The language cannot be changed behind a dialog: it is opened once for each. */
 async function inDialog(page, dialog, opener, what) {
@@ -264,10 +281,9 @@ async function orangeAsks(page) {
 }
 
 async function running(page) {
-  const card = page.locator(`article[data-plan="${PLAN}"][data-mode="real"]`);
+  const card = page.locator(RED_CARD);
   await card.waitFor();
   const run = (await card.getAttribute('data-testid')).replace(/^run-/, '');
-  await becomes(page, `step-${run}-s1`, 'data-state', ['running']);
   await stopSaysWhatItStops(page);
   await inBoth(page, async (lang) => {
     const said = await page.getByTestId('clicks').locator('.what').first().innerText();
@@ -278,7 +294,6 @@ async function running(page) {
 
 /** Beside one zone of a plan, it offers that zone and the whole plan. */
 async function stopSaysWhatItStops(page) {
-  await page.getByTestId('stop-5401').click();
   const dialog = page.getByTestId('stop-dialog');
   const said = await dialog.innerText();
   must(said.includes('只停此区') && said.includes('全部中止'), `before it stops a plan it says “${said}”`);

@@ -65,7 +65,6 @@ async fn a_telephone_without_a_good_password_rings_the_duty_and_is_marked() -> R
     caller.hang_up()?;
     desk.over(PATIENCE).await?;
     site.is_quiet().await?;
-    let journal = site.json(&["journal", "tail", "--limit", "50"]).await?.to_string();
-    ensure!(journal.contains("?5103@127.0.0.1"), "the journal shows {journal}");
+    site.journal_says(&["?5103@127.0.0.1"]).await?;
     site.cluster.end()
 }

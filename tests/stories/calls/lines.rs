@@ -126,8 +126,7 @@ then = "{MOBILE}"
     forwarded_to_a_mobile(&mut site, &mut desk, &mut carrier).await?;
 
     site.is_quiet().await?;
-    let journal = site.json(&["journal", "tail", "--limit", "100"]).await?.to_string();
-    ensure!(journal.contains(MOBILE), "the journal lacks {MOBILE}: {journal}");
+    site.journal_says(&[MOBILE]).await?;
     drop(carrier);
     desk.dial(MOBILE)?;
     desk.over(PATIENCE).await?;

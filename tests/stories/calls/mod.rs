@@ -252,6 +252,18 @@ impl Site {
         Ok(kinds.filter(|kind| kind.starts_with("Call")).map(str::to_owned).collect())
     }
 
+    /// Waits until the journal has all these words: a call does not wait for its facts.
+    async fn journal_says(&mut self, words: &[&str]) -> Result<()> {
+        eventually_every(LOOK, "it is written down", PATIENCE, async || {
+            let journal = self.json(&["journal", "tail", "--limit", "100"]).await?.to_string();
+            for said in words {
+                ensure!(journal.contains(*said), "{said} is not in {journal}");
+            }
+            Ok(())
+        })
+        .await
+    }
+
     /// Waits until so many ended calls are written down.
     async fn ended_facts(&mut self, calls: usize) -> Result<Vec<String>> {
         eventually_every(LOOK, "the end of every call is written down", PATIENCE, async || {

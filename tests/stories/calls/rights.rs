@@ -44,16 +44,14 @@ async fn a_loudspeakers_password_reaches_help_and_no_number_outside() -> Result<
     person.talks(PATIENCE).await?;
     person.hang_up()?;
 
-    let journal = site.json(&["journal", "tail", "--limit", "100"]).await?.to_string();
-    for said in [
+    site.journal_says(&[
         "5411 → 13900000000",
         "5102 → 00442079460958",
         "不能拨打外线",
         "calls no numbers outside",
         "密码",
-    ] {
-        ensure!(journal.contains(said), "{said} is not in {journal}");
-    }
+    ])
+    .await?;
     let found = site.cluster.ask("r3", &["doctor", "-o", "json"]).await?.out;
     ensure!(found.contains("calls-refused") && found.contains("5411"), "the doctor says {found}");
     site.is_quiet().await?;

@@ -48,6 +48,7 @@ async fn a_desk_sends_its_caller_on_to_a_number_or_to_whom_it_asked_first() -> R
     third.called(PATIENCE).await?;
     third.answer()?;
     third.talks(PATIENCE).await?;
+    desk.talks(PATIENCE).await?;
     desk.connect()?;
     desk.over(PATIENCE).await?;
     hear_each_other(&caller, &third).await?;

@@ -1,7 +1,7 @@
 //! A site with a fax number, and the fax machines around it.
 
 use std::fs::File;
-use std::net::{Ipv4Addr, SocketAddr, UdpSocket};
+use std::net::{Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
 use std::process::{Child, Command};
 use std::time::Duration;
@@ -10,6 +10,7 @@ use anyhow::{Context, Result, ensure};
 use serde_json::Value;
 use weir_tests::cluster::Cluster;
 use weir_tests::node::{Node, Place};
+use weir_tests::ports;
 use weir_tests::program::{Finished, weir_binary};
 use weir_tests::wait::eventually_every;
 
@@ -87,7 +88,7 @@ impl Office {
         cluster.node("r3")?.start().await?;
         cluster.leader(&[]).await?;
         // Another address than the extensions', which the node would take for the line's.
-        let carrier = UdpSocket::bind((Ipv4Addr::new(127, 0, 0, 2), 0))?.local_addr()?;
+        let carrier = SocketAddr::from((Ipv4Addr::new(127, 0, 0, 2), ports::free()?.sip.port()));
         let sections = format!(
             "\n[[trunk]]\nnumber = \"5290\"\nsite = \"R3\"\nservers = [\"{carrier}\"]\ncalls_max \
              = 1\n\

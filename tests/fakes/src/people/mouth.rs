@@ -12,7 +12,7 @@ use weir_fakes::sip::sdp::Offer;
 use crate::voice::{FRAME, Larynx, Voice, event};
 
 const EVERY: Duration = Duration::from_millis(20);
-/// Later than this, frames are left out instead of sent in a burst.
+/// Later than this, frames are left out instead of sent in a burst. A key never is.
 const BEHIND: Duration = Duration::from_millis(200);
 /// How long a key is held, and what is kept free after it, in frames.
 const HELD: u32 = 8;
@@ -84,8 +84,13 @@ impl Mouth {
         let mut packets = Vec::new();
         while self.next <= now {
             let late = now - self.next > BEHIND;
+            if !late && self.keying.is_none() {
+                let began = self.timestamp;
+                self.keying = self.waiting.pop_front().map(|key| Keying { began, ..key });
+            }
+            let is_sent = !late || self.keying.is_some();
             let frame = self.frame(offer);
-            if !late && offer.receives {
+            if is_sent && offer.receives {
                 packets.extend(frame);
             }
             self.next += EVERY;
@@ -94,11 +99,6 @@ impl Mouth {
     }
 
     fn frame(&mut self, offer: &Offer) -> Vec<Vec<u8>> {
-        if self.keying.is_none()
-            && let Some(key) = self.waiting.pop_front()
-        {
-            self.keying = Some(Keying { began: self.timestamp, ..key });
-        }
         let mut packets = Vec::new();
         let mut voice = Some(self.voice);
         if let Some(mut keying) = self.keying.take() {
