@@ -12,7 +12,9 @@ pub mod public_warning;
 pub mod refusal;
 pub mod response;
 pub mod roll_call;
+pub mod shelving;
 pub mod shift;
 pub mod talk;
 #[cfg(test)]
 mod testing;
+pub mod water;

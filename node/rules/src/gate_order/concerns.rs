@@ -44,6 +44,13 @@ fn seconds_after(at: WallMs, seconds: u32) -> WallMs {
 }
 
 impl GateOrder {
+    /// A site hands over the orders that it has drafted or issued, and those issued to it.
+    pub fn is_handed_over_at(&self, site: &SiteId) -> bool {
+        self.wording().is_some_and(|one| {
+            one.terms.from == *site || (one.terms.to == *site && self.issued().is_some())
+        })
+    }
+
     /// What a site raises alarms for now, each with the time from which it is due.
     pub fn concerns(
         &self,

@@ -5,6 +5,7 @@
 mod concerns;
 mod drafting;
 mod execution;
+mod lost_disk;
 mod numbering;
 mod refusal;
 mod replacement;

@@ -1,5 +1,6 @@
 //! Why a gate order is not written, or a step of it is not taken.
 
+use weir_model::id::RecordId;
 use weir_model::text;
 
 use crate::refusal::{RefusalKind, RuleRefusal};
@@ -131,6 +132,13 @@ pub enum OrderRefusal {
         "it was done before it was signed; check the time"
     ))]
     DoneBeforeSigned,
+    #[error("{}", text!(
+        "本站更换过磁盘，这份调度令可能已经执行；请先核实闸门和纸面记录，再确认（weir recovery \
+         confirm {id}）",
+        "the site's disk was replaced, and this order may have been carried out; check the gate \
+         and the paper log, then confirm it (weir recovery confirm {id})"
+    ))]
+    InDoubt { id: RecordId },
 }
 
 impl RuleRefusal for OrderRefusal {
@@ -159,6 +167,7 @@ impl RuleRefusal for OrderRefusal {
             | Self::WithdrawnMeanwhile
             | Self::NotWithdrawn
             | Self::NotWarned
+            | Self::InDoubt { .. }
             | Self::TooEarly => RefusalKind::Conflict,
         }
     }

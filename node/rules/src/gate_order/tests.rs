@@ -169,3 +169,10 @@ fn a_report_is_compared_with_the_first_reading_after_it() {
     assert_eq!(compare(210, &[(900, 75), (1_200, 188)], 1_200), Some((1, true)));
     assert_eq!(compare(120, &[(900, 75)], 1_200), Some((0, true)));
 }
+
+#[test]
+fn the_receiving_site_hands_an_order_over_only_once_it_is_issued() {
+    let sites = |order: GateOrder| ["HQ", "R3", "R4"].map(|at| order.is_handed_over_at(&id(at)));
+    assert_eq!(sites(drafted("1")), [true, false, false]);
+    assert_eq!(sites(signed("1")), [true, true, false]);
+}

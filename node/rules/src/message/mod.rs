@@ -4,6 +4,7 @@
 
 mod addressing;
 mod courier;
+mod queue;
 mod resending;
 #[cfg(test)]
 mod tests;
@@ -19,6 +20,7 @@ use weir_model::record::{RecordEntry, RecordState};
 
 pub use addressing::{ADDRESSEES_MAX, AddressBook, AddressError, Addressee};
 pub use courier::{Courier, CourierMove, NO_OUTLET, OutletCondition, retry_delay_ms};
+pub use queue::{MESSAGES_OPEN_MAX, MessageQueueFull, check_queue_room};
 
 /// What leaves later than this after it was written is marked late.
 const LATE_DELAY_MS: u64 = 300_000;

@@ -75,6 +75,12 @@ impl EmergencyResponse {
         self.declarations.last().and_then(|last| Some((last, last.terms.level?)))
     }
 
+    /// A response in force is handed over at the site that declared it and at those concerned.
+    pub fn is_handed_over_at(&self, site: &SiteId) -> bool {
+        self.in_force()
+            .is_some_and(|(last, _)| last.terms.site == *site || last.terms.sites.contains(site))
+    }
+
     /// Who has come on duty for it, beyond the shift.
     pub fn present(&self) -> impl Iterator<Item = &PersonId> {
         let since = self.in_force().map(|(last, _)| last.terms.since);
@@ -155,6 +161,14 @@ mod tests {
         ResponseEvent::Declared {
             terms: ResponseTerms { revision, level, site, hazard, sites, approved_by, since },
         }
+    }
+
+    #[test]
+    fn a_response_is_handed_over_where_it_was_declared_and_where_it_applies() {
+        let mut response = EmergencyResponse::default();
+        write(&mut response, 1, declared(1, Some(ResponseLevel::Two), 0));
+        let sites = ["HQ", "R3", "R4"].map(|at| response.is_handed_over_at(&at.parse().unwrap()));
+        assert_eq!(sites, [true, true, false]);
     }
 
     #[test]

@@ -26,13 +26,13 @@ use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::{Directory, Level};
 use weir_model::id::{CameraId, PlanId, RecordId, StationId};
 use weir_model::text;
+use weir_rules::shelving::shelved_until;
 use weir_water::api::stations::AlarmColour;
 
 use crate::alarms::inputs::INPUT;
 use crate::service::lost_sites::{CUT_OFF, SITE_LOST};
 use crate::state::Shared;
 
-const SHELVED_MINUTES_MAX: u32 = 24 * 60;
 const REASON_CHARS_MAX: usize = 200;
 
 /// A contact that bounces raises one alarm.
@@ -219,14 +219,8 @@ pub(crate) async fn shelve(
     let (directory, known) = (api.directory(), api.records.alarm(id).await?);
     let raised = known.raised.ok_or_else(unknown)?;
     may_command(&directory, &who, raised.cause.home.as_ref().unwrap_or(&raised.site))?;
-    if minutes > SHELVED_MINUTES_MAX {
-        return Err(Problem::bad_request(text!(
-            "最多搁置 {SHELVED_MINUTES_MAX} 分钟，请缩短",
-            "an alarm is shelved for {SHELVED_MINUTES_MAX} minutes at most; choose less"
-        )));
-    }
+    let until = shelved_until(minutes, clock_and_random::wall()).map_err(Problem::against_rule)?;
     let reason = limited("reason", &reason, (minutes > 0).into(), REASON_CHARS_MAX)?;
-    let until = clock_and_random::wall().plus_ms(u64::from(minutes) * 60_000);
     let alarm = api.records.shelve(id, who, until, reason).await?;
     alarm.and_then(|alarm| answer(&directory, id, &alarm)).map(Json).ok_or_else(unknown)
 }

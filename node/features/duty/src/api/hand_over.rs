@@ -132,12 +132,11 @@ impl DutyRequest<'_> {
         Ok(items)
     }
 
-    /// Those that the site has drafted or issued, and those issued to it.
     async fn open_orders(&self) -> Result<Vec<OpenItem>, Problem> {
         let (table, mut items) = (self.api.records.table()?, Vec::new());
         for (id, order) in open_orders(&self.api.records).await? {
             let Some(OrderWording { terms, texts, .. }) = order.wording() else { continue };
-            if terms.from != self.site && (terms.to != self.site || order.issued().is_none()) {
+            if !order.is_handed_over_at(&self.site) {
                 continue;
             }
             let state = if order.state() == OrderState::Issued
@@ -171,7 +170,8 @@ impl DutyRequest<'_> {
                 (zh, en) =
                     (format!("{zh}，{due} 前须报告"), format!("{en}; a report is due by {due}"));
             }
-            (terms.site == self.site || terms.sites.contains(&self.site))
+            response
+                .is_handed_over_at(&self.site)
                 .then(|| item(OpenItemKind::Response, id, &zh, &en))
         });
         Ok(items.collect())

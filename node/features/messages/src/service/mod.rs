@@ -27,11 +27,10 @@ use weir_core::sites::Sites;
 use weir_model::directory::{Directory, MessageChannel};
 use weir_model::id::{Hash, PersonId, RecordId, WallMs};
 use weir_rules::message::{
-    Addressee, DeliveryState, DeliveryStatus, MessageCause, MessageEvent, MessageTerms,
-    OutgoingMessage,
+    Addressee, DeliveryState, DeliveryStatus, MESSAGES_OPEN_MAX, MessageCause, MessageEvent,
+    MessageTerms, OutgoingMessage,
 };
 
-pub(crate) const MESSAGES_OPEN_MAX: usize = 2_000;
 const EXPIRY_DELAY_S: u32 = 1_800;
 /// Their names and addresses fit the texts of one fact.
 const ADDRESSEES_PER_FACT_MAX: usize = 20;

@@ -19,15 +19,14 @@ use weir_http::problem::{Problem, conflict};
 use weir_model::directory::{Action, Amount, Element, Keyword};
 use weir_model::id::{PersonId, StationId, WallMs};
 use weir_model::{Text, const_text, text};
+use weir_rules::water::{datum_mark, has_plausible_time};
 
 use super::stations::{amount, known, may_write, unreadable};
+use crate::service::ReadingCounts;
 use crate::service::database::DatabaseStatus;
-use crate::service::{AHEAD_MAX_MS, FORECAST_DAYS_MAX, ReadingCounts};
 use crate::state::{Shared, WaterApi};
 
 const READINGS_MAX: usize = 5_000;
-/// 1975: an earlier time was given in seconds.
-const TIME_MIN_MS: u64 = 157_766_400_000;
 /// No span is guessed: a sender may leave dry hours out, and a span too long would hide a storm.
 const NO_SPAN: Text = const_text!(
     "雨量未写时段，已全部计入每个雨量指标，可能误报；请用 --minutes 或 span_min 写明",
@@ -126,10 +125,7 @@ pub(crate) fn check(
                     "{element} is kept only once the upgrade is finished; run weir upgrade finish"
                 )));
             }
-            let forecast_ms = u64::from(FORECAST_DAYS_MAX) * 86_400_000;
-            let ahead_max_ms =
-                if reading.element.is_forecast() { forecast_ms } else { AHEAD_MAX_MS };
-            if reading.at.0 < TIME_MIN_MS || reading.at.since(now) > ahead_max_ms {
+            if !has_plausible_time(reading, now) {
                 let at = CivilTime::of(reading.at, station.utc_offset_seconds());
                 return Err(Problem::bad_request(text!(
                     "{id} 的时间 {at} 在将来或过早，请核对",
@@ -208,7 +204,8 @@ pub(crate) async fn add(
         let reading = Reading::new(element, WallMs(at_ms.unwrap_or(minute)), value, source);
         let span_min = if element == Element::Rain { span_min } else { 0 };
         let (id, station) = known(&api, &station)?;
-        let mark = crate::api::stations::datum_mark(&api, &station, &reading, datum.as_deref())?;
+        let mark = datum_mark(&station, &reading, datum.as_deref(), api.water.format_level())
+            .map_err(Problem::against_rule)?;
         all.entry(id).or_default().push(Reading { span_min, mark, ..reading });
     }
     check(&api, who.as_ref(), &mut all)?;

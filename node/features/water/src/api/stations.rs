@@ -19,12 +19,11 @@ use weir_http::rights::may_command;
 use weir_http::signed_by::SignedBy;
 use weir_model::directory::{
     Amount, Directory, Element, Keyword, Level, Measure, Station, StationKind, Threshold,
-    ThresholdKind, same_datum,
 };
-use weir_model::format::THIRD_LEVEL;
 use weir_model::id::{CameraId, PersonId, PlanId, SiteId, StationId, WallMs};
 use weir_model::text;
 use weir_model::vocabulary;
+use weir_rules::water::{is_over_safe_release, outlook_inflow, outlook_level};
 
 use crate::service::entering::JudgedUnstored;
 use crate::service::monitor::StationStatus;
@@ -229,28 +228,6 @@ pub(crate) fn may_write(
         .unwrap_or(Ok(()))
 }
 
-/// A person can convert a level of another datum. A program cannot, so its level is marked.
-pub(crate) fn datum_mark(
-    api: &WaterApi,
-    station: &Station,
-    reading: &Reading,
-    named: Option<&str>,
-) -> Result<Mark, Problem> {
-    let named = named.map(str::trim).filter(|one| !one.is_empty() && reading.element.is_level());
-    let Some((named, own)) = named.zip(station.datum()).filter(|(one, own)| !same_datum(one, own))
-    else {
-        return Ok(Mark::Good);
-    };
-    if reading.source != ReadingSource::Typed && api.water.format_level() >= THIRD_LEVEL {
-        return Ok(Mark::Datum);
-    }
-    let named: String = named.chars().take(24).collect();
-    Err(conflict(text!(
-        "该水位的基面是 {named}，测站的基面是 {own}；请换算后再录入",
-        "the level is measured from {named}, and the station's from {own}; convert it first"
-    )))
-}
-
 struct StationViewer<'a> {
     api: &'a WaterApi,
     directory: Arc<Directory>,
@@ -405,28 +382,10 @@ pub(crate) async fn outlook(
 ) -> Result<Json<OutlookAnswer>, Problem> {
     let ((id, station), now) = (known(&api, &id)?, clock_and_random::wall());
     let series = api.water.recent(&id, now).await.map_err(unreadable)?;
-    let level = series
-        .latest(Element::Level)
-        .filter(|level| estimate::storage(&station, level.value).is_some());
-    let level = level.ok_or_else(|| {
-        conflict(text!(
-            "须有水位，且库容曲线覆盖该水位；请在测站中填写库容曲线",
-            "it takes a level, and a storage curve that covers it; give the station one"
-        ))
-    })?;
-    // An inflow from long before the level would not belong to it.
-    let reported = series.latest(Element::Inflow);
-    let reported =
-        reported.filter(|one| level.at.since(one.at) <= u64::from(station.stale_after_s) * 1_000);
-    let inflow = query.inflow.as_deref().map(amount).transpose()?.or(reported.map(|one| one.value));
-    let inflow = inflow.map(Amount::to_f64).or_else(|| estimate::inflow(&station, &series));
-    let inflow = inflow
-        .ok_or_else(|| conflict(text!("没有入库流量，请填写", "no inflow is known; give one")))?;
-    let safe = station
-        .thresholds_at(now)
-        .filter(|one| one.kind == ThresholdKind::SafeRelease)
-        .map(|one| one.value)
-        .max();
+    let level = outlook_level(&station, &series).map_err(Problem::against_rule)?;
+    let given = query.inflow.as_deref().map(amount).transpose()?;
+    let inflow =
+        outlook_inflow(&station, &series, level.at, given).map_err(Problem::against_rule)?;
     let option = |text: &str| {
         let release = amount(text)?;
         let level = |after_h| LevelAhead {
@@ -434,10 +393,9 @@ pub(crate) async fn outlook(
             level: estimate::level_after(&station, level.value, inflow, release.to_f64(), after_h)
                 .map(rounded),
         };
-        let is_over_safe_release = safe.is_some_and(|safe| release > safe);
         Ok(ReleaseOption {
             release: release.to_f64(),
-            is_over_safe_release,
+            is_over_safe_release: is_over_safe_release(&station, release, now),
             levels: OUTLOOK_HOURS.map(level).into(),
         })
     };

@@ -35,11 +35,10 @@ use weir_dispatch::water::{Day, Mark, Reading, Series};
 use weir_model::directory::{Directory, Element, Station};
 use weir_model::format::THIRD_LEVEL;
 use weir_model::id::{StationId, WallMs};
+use weir_rules::water::FORECAST_DAYS_MAX;
 
 use self::database::DatabaseStatus;
 use self::monitor::StationStatus;
-
-pub(crate) const FORECAST_DAYS_MAX: u16 = 10;
 
 pub type StationBook = BTreeMap<StationId, Station>;
 

@@ -21,13 +21,14 @@ use weir_orders::api::gate_orders;
 use weir_rules::gate_order::GateOrder;
 use weir_rules::message::{
     AddressBook, Addressee, ComposedMessage, MessageCause, MessageEvent, OutgoingMessage,
+    check_queue_room,
 };
 use weir_rules::public_warning::PublicWarning;
 
 use self::answer::{MessageAnswer, MessageChoices, MessagesAnswer};
 use crate::service::cap::CAP_TYPE;
 use crate::service::wording::{self, SUBJECT_CHARS_MAX, TEXT_CHARS_MAX};
-use crate::service::{MESSAGES_OPEN_MAX, NewMessage, courier};
+use crate::service::{NewMessage, courier};
 use crate::state::{MessagesApi, Shared};
 
 const LISTED_MAX: usize = 100;
@@ -144,13 +145,8 @@ impl<'a> MessageAsker<'a> {
 
     async fn compose(&self, id: RecordId, new: NewMessage) -> Result<Json<MessageAnswer>, Problem> {
         let messages = &self.api.messages;
-        if messages.get(id).await?.composed().is_none()
-            && messages.open().await?.len() >= MESSAGES_OPEN_MAX / 2
-        {
-            return Err(conflict(text!(
-                "等待发送的消息过多，请先取消一些",
-                "too many messages are waiting; cancel some first"
-            )));
+        if messages.get(id).await?.composed().is_none() {
+            check_queue_room(messages.open().await?.len()).map_err(Problem::against_rule)?;
         }
         messages.compose(id, new).await?;
         self.shown(id).await

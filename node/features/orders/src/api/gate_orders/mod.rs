@@ -141,8 +141,7 @@ impl<'a> OrderAsker<'a> {
     }
 
     async fn is_unknown(&self, id: RecordId, order: &GateOrder) -> Result<bool, Problem> {
-        let is_in_doubt = order.is_open() && order.issued().is_some();
-        Ok(is_in_doubt && self.core.records.is_unknown::<GateOrder>(id).await?)
+        Ok(order.can_be_in_doubt() && self.core.records.is_unknown::<GateOrder>(id).await?)
     }
 
     async fn add_local_state(
@@ -152,7 +151,7 @@ impl<'a> OrderAsker<'a> {
     ) -> Result<(), Problem> {
         if answer.is_open && self.is_unknown(id, &self.core.records.get(id).await?).await? {
             answer.is_unknown = true;
-            answer.steps.retain(|step| *step == OrderStep::Withdraw);
+            answer.steps.retain(|step| step.is_allowed_in_doubt());
         }
         if answer.is_open && answer.to != self.core.config.site {
             let there: SiteRecovery = self.core.records.get(SiteRecovery::id(&answer.to)).await?;

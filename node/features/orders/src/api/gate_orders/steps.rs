@@ -6,9 +6,8 @@ use axum::http::HeaderMap;
 use weir_core::local_time::site_time;
 use weir_http::decision::Shared;
 use weir_http::input::limited;
-use weir_http::problem::{Problem, conflict};
+use weir_http::problem::Problem;
 use weir_model::id::{RecordId, SiteId, WallMs};
-use weir_model::text;
 use weir_rules::gate_order::{
     GateOrder, GateOrderEvent, NumberSeries, OrderRefusal, OrderStep, OrderWording,
 };
@@ -129,14 +128,8 @@ pub(crate) async fn take(
             if request.step != OrderStep::Report || is_same_report(&order, &request) => {}
         checked => {
             checked.map_err(Problem::against_rule)?;
-            if request.step != OrderStep::Withdraw && asker.is_unknown(id, &order).await? {
-                return Err(conflict(text!(
-                    "本站更换过磁盘，这份调度令可能已经执行；请先核实闸门和纸面记录，再确认（weir \
-                     recovery confirm {id}）",
-                    "the site's disk was replaced, and this order may have been carried out; \
-                     check the gate and the paper log, then confirm it (weir recovery confirm \
-                     {id})"
-                )));
+            if !request.step.is_allowed_in_doubt() && asker.is_unknown(id, &order).await? {
+                return Err(Problem::against_rule(OrderRefusal::InDoubt { id }));
             }
             asker.take(id, &order, &request).await?;
             asker.acknowledge(id).await?;
