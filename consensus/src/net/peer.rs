@@ -35,6 +35,8 @@ const SATELLITE_PATIENCE: AnswerTimeout =
     AnswerTimeout { silent: Duration::from_secs(10), bytes_per_s: THIN_BYTES_PER_S };
 /// Shortest time a vote gets to cross the network and the voter's disk.
 const VOTE_TIMEOUT_MIN_MS: u64 = 250;
+/// The pause after a replication pipe could not be opened.
+const REOPEN_DELAY: Duration = Duration::from_millis(100);
 
 type Outcome<R> = Result<StreamAppendResult<Types<R>>, RPCError<Types<R>>>;
 type Streaming<'s, R> = BoxFuture<'s, Result<BoxStream<'s, Outcome<R>>, RPCError<Types<R>>>>;
@@ -196,6 +198,10 @@ impl<R: Runtime, T: Transport> RaftNetworkV2<Types<R>> for Peer<R, T> {
             let silent = patience.silent;
             let opened =
                 self.transport.open(self.target, MessageClass::Control, first, silent).await;
+            if opened.is_err() {
+                // openraft backs off only while `input` is polled, so it would ask again at once.
+                R::sleep(REOPEN_DELAY).await;
+            }
             let pipe =
                 opened.map_err(|error| self.failed(error, silent, RPCTypes::AppendEntries))?;
             Ok(pipeline::<R, S>(pipe, input, patience))
@@ -254,5 +260,58 @@ impl<R: Runtime, T: Transport> RaftNetworkV2<Types<R>> for Peer<R, T> {
     fn backoff(&self) -> Option<Backoff> {
         let step = if self.satellite { 1000 } else { 100 };
         Some(Backoff::new(std::iter::repeat(Duration::from_millis(step))))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use futures_util::stream;
+    use openraft_rt_tokio::TokioRuntime;
+    use tokio::time::Instant;
+
+    use super::*;
+    use crate::net::transport::Pipe;
+
+    /// Refuses at once, as the real transport does towards a node that it knows to be gone.
+    #[derive(Clone)]
+    struct Dead;
+
+    impl Transport for Dead {
+        async fn call(
+            &self,
+            _: NodeId,
+            _: MessageClass,
+            _: Bytes,
+            _: Duration,
+        ) -> Result<Bytes, SendError> {
+            Err(SendError::NotSent { reason: "gone".into() })
+        }
+
+        async fn open(
+            &self,
+            _: NodeId,
+            _: MessageClass,
+            _: Bytes,
+            _: Duration,
+        ) -> Result<Pipe, SendError> {
+            Err(SendError::NotSent { reason: "gone".into() })
+        }
+
+        fn is_satellite(&self, _: NodeId) -> bool {
+            false
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_leader_tries_a_dead_node_at_most_ten_times_a_second() {
+        let peers = Peers::<TokioRuntime, _>::new(NodeId(1), Dead);
+        let mut peer = peers.peer(NodeId(2), Purpose::Replication);
+        let began = Instant::now();
+        for _ in 0..10 {
+            let option = RPCOption::new(Duration::from_millis(50));
+            let opened = peer.stream_append(stream::pending(), option).await;
+            assert!(matches!(opened, Err(RPCError::Unreachable(_))));
+        }
+        assert!(began.elapsed() >= Duration::from_secs(1), "{:?}", began.elapsed());
     }
 }
