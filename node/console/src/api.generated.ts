@@ -424,6 +424,14 @@ export interface components {
             change: components["schemas"]["ChangeEvent"];
         };
         ChangeSet: Record<string, never>;
+        /**
+         * @description A kind of record, or something else that answers depend on. `reachability` is which sites this node reaches.
+         * @enum {string}
+         */
+        ChangeTopic: "alarm" | "directory" | "fax" | "gate_order" | "incident" | "message" | "reachability" | "recovery" | "response" | "roll_call" | "shift" | "talk_call" | "warning";
+        ChangedTopics: {
+            topics: components["schemas"]["ChangeTopic"][];
+        };
         Choice: {
             text: components["schemas"]["BilingualText"];
             value: string;
@@ -526,7 +534,7 @@ export interface components {
             calls: components["schemas"]["Calls"];
             cameras: components["schemas"]["Camera"][];
             /** @description What to read again. A stream that begins anew tells of no earlier changes. */
-            changed: { topics: ("alarm" | "directory" | "fax" | "gate_order" | "incident" | "message" | "reachability" | "recovery" | "response" | "roll_call" | "shift" | "talk_call" | "warning")[] };
+            changed: components["schemas"]["ChangedTopics"];
             conferences: components["schemas"]["Conference"][];
             /** @description Another window of the session has taken this one's place. */
             crowded: components["schemas"]["NoData"];
