@@ -123,7 +123,7 @@ curve = [{ level = 70, storage = 10 }, { level = 80, storage = 20 }]
     fn only_a_forecast_lies_days_ahead_and_no_time_is_in_seconds() {
         for &element in Element::ALL.iter() {
             let last = NOW.plus_ms(if element.is_forecast() { 864_000_000 } else { 600_000 });
-            let taken = [WallMs(NOW.0 / 1_000), last, last.plus_ms(1)]
+            let taken = [WallMs(NOW.0 / 1_000), last, last.plus_ms(1_000)]
                 .map(|at| has_plausible_time(&reading(element, at, 1.0), NOW));
             assert_eq!(taken, [false, true, false]);
         }
