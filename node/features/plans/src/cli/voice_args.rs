@@ -10,6 +10,7 @@ pub enum VoiceCommand {
     /// Install the natural voice, Kokoro v1.0, for this node / 为本节点安装自然语音
     ///
     /// Downloads honour HF_ENDPOINT, PIP_INDEX_URL, npm's registry, https_proxy and SSL_CERT_FILE.
+    /// / 下载时遵循 HF_ENDPOINT、PIP_INDEX_URL、npm 的源设置、https_proxy 和 SSL_CERT_FILE。
     Install {
         #[command(flatten)]
         config: ConfigArg,
