@@ -10,6 +10,7 @@ mod findings;
 pub mod membership;
 mod metrics;
 mod problems;
+mod quorum;
 pub mod records;
 pub mod rehearsal;
 pub mod routes;

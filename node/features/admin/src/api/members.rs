@@ -23,6 +23,7 @@ use weir_transport::{Class, Urgency};
 
 use super::cluster::{MintToken, mint_for};
 use crate::problems;
+use crate::quorum::{is_majority, remaining_voters};
 use crate::state::Shared;
 
 /// How long a node may take to say that it is there, on the ground and behind a dish.
@@ -72,13 +73,10 @@ pub(crate) fn named(core: &Core, name: &str) -> Result<Member, Problem> {
 
 /// Refuses to take a node's vote away when those that are left could decide nothing.
 pub(crate) async fn spare(core: &Core, id: NodeId) -> Result<(), Problem> {
-    let mut left = core.consensus.view().borrow().voters.clone();
-    if !left.remove(&id) || left.is_empty() {
-        // The last voter's place is the decision's to defend.
-        return Ok(());
-    }
+    let voters = core.consensus.view().borrow().voters.clone();
+    let Some(left) = remaining_voters(voters, id) else { return Ok(()) };
     let well = taking_part(core, left.iter().copied()).await.len();
-    if well * 2 > left.len() {
+    if is_majority(well, left.len()) {
         return Ok(());
     }
     let all = left.len();
