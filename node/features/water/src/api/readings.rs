@@ -11,7 +11,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_consensus::series::whole::Receipt;
 use weir_core::clock_and_random;
-use weir_dispatch::water::{Mark, Reading, ReadingSource};
+use weir_dispatch::water::{Reading, ReadingSource};
 use weir_gauges::civil_time::CivilTime;
 use weir_http::decision::author;
 use weir_http::input::SentValue;
@@ -22,6 +22,7 @@ use weir_model::{Text, const_text, text};
 use weir_rules::water::{datum_mark, has_plausible_time};
 
 use super::stations::{amount, known, may_write, unreadable};
+use crate::rules::{TypedRefusal, typed_refusal};
 use crate::service::ReadingCounts;
 use crate::service::database::DatabaseStatus;
 use crate::state::{Shared, WaterApi};
@@ -156,12 +157,13 @@ async fn check_typed(
 ) -> Result<(), Problem> {
     let ((_, station), Reading { element, value, .. }) = (known(api, id.as_str())?, reading);
     let (zh, en, unit) = (element.zh(), element.en(), element.unit());
-    match api.water.mark_of((id, &station), reading).await.map_err(unreadable)? {
-        Mark::Range => Err(Problem::bad_request(text!(
+    let mark = api.water.mark_of((id, &station), reading).await.map_err(unreadable)?;
+    match typed_refusal(mark, is_confirmed) {
+        Some(TypedRefusal::Impossible) => Err(Problem::bad_request(text!(
             "{zh}不可能是 {value} {unit}，请核对",
             "no {en} can be {value} {unit}; check it"
         ))),
-        Mark::Jump if !is_confirmed => {
+        Some(TypedRefusal::Unconfirmed) => {
             let detail = text!(
                 "{zh} {value} {unit} 与该站的其他数据相差很大；请核对，属实则确认后再提交",
                 "{en} {value} {unit} is far from the station's other readings; check it, and \
@@ -174,7 +176,7 @@ async fn check_typed(
                 detail,
             ))
         }
-        _ => Ok(()),
+        None => Ok(()),
     }
 }
 

@@ -25,6 +25,7 @@ use weir_model::text;
 use weir_model::vocabulary;
 use weir_rules::water::{is_over_safe_release, outlook_inflow, outlook_level};
 
+use crate::rules::expected_crossing;
 use crate::service::entering::JudgedUnstored;
 use crate::service::monitor::StationStatus;
 use crate::state::{Shared, WaterApi};
@@ -296,12 +297,6 @@ pub(crate) async fn list(
 
 fn limit(station: &Station, threshold: &Threshold, series: &Series, now: WallMs) -> LimitAnswer {
     let standing = ThresholdStanding::new(station, threshold, series, now);
-    let is_ahead = threshold.element() == Element::Level
-        && threshold.measure() == Measure::Value
-        && !standing.is_exceeded;
-    let is_fresh = standing
-        .current
-        .is_some_and(|(at, _)| now.since(at) <= u64::from(station.stale_after_s) * 1_000);
     LimitAnswer {
         name_zh: threshold.kind.zh().into(),
         name_en: threshold.kind.en().into(),
@@ -314,9 +309,7 @@ fn limit(station: &Station, threshold: &Threshold, series: &Series, now: WallMs)
         plan: threshold.plan.clone(),
         current: standing.current.map(|(_, value)| value.to_f64()),
         is_exceeded: standing.is_exceeded,
-        reached_ms: estimate::reached(series, threshold.value)
-            .filter(|_| is_ahead && is_fresh)
-            .map(|at| at.0),
+        reached_ms: expected_crossing(station, threshold, &standing, series, now).map(|at| at.0),
     }
 }
 
