@@ -7,6 +7,7 @@ pub mod feature;
 mod metrics;
 pub mod records;
 pub mod routes;
+mod rules;
 pub mod service;
 pub mod state;
 mod store;

@@ -19,8 +19,9 @@ use weir_rules::shift::{
     AdditionKind, AuthoredText, LogChannel, LogEntry, ReportTopic, ShiftChange, SiteShift,
 };
 
-use super::hand_over::{HandOverAnswer, OpenItem};
+use super::hand_over::HandOverAnswer;
 use super::shifts::{DutyRequest, DutySiteAnswer, ShiftAnswer};
+use crate::rules::open_items::OpenItem;
 use crate::state::Shared;
 
 const NAME_CHARS_MAX: usize = 100;

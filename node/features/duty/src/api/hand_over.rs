@@ -28,24 +28,11 @@ use weir_rules::shift::{
 
 use super::duty_log::ShiftDetail;
 use super::shifts::DutyRequest;
+use crate::rules::open_items::{OpenItem, arranged, fax_rank, item, matters};
 use crate::state::Shared;
 
 /// Shifts of all sites that have an open matter.
 const OPEN_SHIFTS_MAX: usize = 4_096;
-/// Items of one kind that are named; the rest is counted.
-const ITEMS_PER_KIND_MAX: usize = 50;
-const ITEM_CHARS_MAX: usize = 300;
-
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
-pub(crate) struct OpenItem {
-    pub(crate) key: String,
-    pub(crate) kind: OpenItemKind,
-    pub(crate) text_zh: String,
-    pub(crate) text_en: String,
-    /// For an open matter, the start of the shift in which it was logged.
-    pub(crate) shift_ms: Option<u64>,
-    pub(crate) entry: Option<String>,
-}
 
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct SignatureAnswer {
@@ -71,23 +58,6 @@ pub(crate) struct SignatureRequest {
     /// The keys of the items that the signer has seen.
     #[serde(default)]
     pub(crate) open: Vec<String>,
-}
-
-fn item(kind: OpenItemKind, id: impl std::fmt::Display, zh: &str, en: &str) -> OpenItem {
-    let [text_zh, text_en] = [zh, en].map(|text| match text.char_indices().nth(ITEM_CHARS_MAX) {
-        Some((end, _)) => format!("{}…", &text[..end]),
-        None => text.to_owned(),
-    });
-    let key = format!("{kind:?}/{id}").to_lowercase();
-    OpenItem { key, kind, text_zh, text_en, shift_ms: None, entry: None }
-}
-
-fn capped(mut items: Vec<OpenItem>) -> Vec<OpenItem> {
-    if let Some(kind) = items.get(ITEMS_PER_KIND_MAX).map(|one| one.kind) {
-        let more = items.split_off(ITEMS_PER_KIND_MAX).len();
-        items.push(item(kind, "more", &format!("另有 {more} 项"), &format!("and {more} more")));
-    }
-    items
 }
 
 impl DutyRequest<'_> {
@@ -177,35 +147,18 @@ impl DutyRequest<'_> {
         Ok(items.collect())
     }
 
-    /// Those that came in first, since a mailing may fill the list.
     async fn open_faxes(&self) -> Result<Vec<OpenItem>, Problem> {
         let mut open = self.faxes().faxes_to_attend(|site| *site == self.site).await?;
-        open.sort_by_key(|(_, fax)| fax.state() != Some(weir_rules::fax::FaxState::Received));
+        open.sort_by_key(|(_, fax)| fax_rank(fax.state()));
         let items = open.iter().filter_map(|(id, fax)| {
             faxes::open_item(fax).map(|text| item(OpenItemKind::Fax, id, &text.zh, &text.en))
         });
         Ok(items.collect())
     }
 
-    /// Open matters of this shift and all before it, the oldest first.
     async fn open_matters(&self) -> Result<Vec<OpenItem>, Problem> {
         let shifts = self.api.records.table()?.open::<Shift>(None, OPEN_SHIFTS_MAX).await?;
-        let mut items = Vec::new();
-        for (_, shift) in &shifts {
-            let Some((_, starts)) = shift.of.as_ref().filter(|(site, _)| *site == self.site) else {
-                continue;
-            };
-            for (id, entry) in shift.open_matters() {
-                let matter =
-                    item(OpenItemKind::Matter, id, &entry.content.text, &entry.content.text);
-                items.push((
-                    entry.at,
-                    OpenItem { shift_ms: Some(starts.0), entry: Some(id.clone()), ..matter },
-                ));
-            }
-        }
-        items.sort_by_key(|(at, _)| *at);
-        Ok(items.into_iter().map(|(_, item)| item).collect())
+        Ok(matters(&shifts, &self.site))
     }
 
     /// Lines, other sites and missed calls for help: only the site's own node knows of them.
@@ -266,7 +219,7 @@ impl DutyRequest<'_> {
             self.open_matters().await?,
             self.open_faxes().await?,
         ];
-        Ok(kinds.into_iter().chain(self.open_here()).flat_map(capped).collect())
+        Ok(arranged(kinds.into_iter().chain(self.open_here()).flatten()))
     }
 
     pub(crate) fn hand_over(&self, shift: &SiteShift, next: &SiteShift) -> HandOverAnswer {

@@ -17,6 +17,7 @@ use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
 use weir_model::text;
 use weir_rules::roll_call::{Attendance, RollCall};
 
+use crate::rules::roll_call;
 use crate::service::roll_calls;
 use crate::state::Shared;
 
@@ -101,13 +102,10 @@ fn answer(core: &Core, id: RecordId, roll_call: &RollCall) -> Option<RollCallAns
 
 fn usual_sites(core: &Core, directory: &Directory, who: &PersonId) -> Vec<SiteId> {
     let own = &core.config.site;
-    let named = directory.duty_schedule(own).unwrap_or_default().roll_call_sites;
-    if !named.is_empty() && may_command(directory, who, own).is_ok() {
-        return named;
-    }
-    let others =
-        directory.sites.keys().filter(|site| *site != own && core.sites.peer_of(site).is_some());
-    others.filter(|site| may_command(directory, who, site).is_ok()).cloned().collect()
+    let scheduled = directory.duty_schedule(own).unwrap_or_default().roll_call_sites;
+    let with_node = directory.sites.keys().filter(|site| core.sites.peer_of(site).is_some());
+    let commands = |site: &SiteId| may_command(directory, who, site).is_ok();
+    roll_call::usual_sites(own, scheduled, with_node, commands)
 }
 
 pub(crate) async fn list(
