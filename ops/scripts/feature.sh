@@ -15,7 +15,7 @@ feature=${1//-/_}
 
 bash ops/scripts/setup.sh test
 crate=weir-${feature//_/-}
-if [[ -z ${STORIES:-} ]] && grep -q "^$crate = { path" Cargo.toml; then
+if [[ -z ${STORIES:-} ]] && grep -q "^$crate = { path" Cargo.toml node/Cargo.toml; then
     # The other packages are named so that dependencies keep the features that they were built with.
     test_as_edited "$crate" --lib -p "$crate" -p weir -p weir-tests -p xtask -E "package(=$crate)"
     exit
