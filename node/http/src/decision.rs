@@ -43,7 +43,8 @@ pub fn author(core: &Core, headers: &HeaderMap) -> Result<Author, Problem> {
 /// The `Idempotency-Key` of the request, or a fresh one. One of our own, as an
 /// unknown outcome names it, stands for itself: asked again, it is the same.
 pub fn key(headers: &HeaderMap) -> Result<RequestKey, Problem> {
-    let Some(text) = headers.get("idempotency-key") else {
+    // A script whose variable is unset sends an empty key with each of its requests.
+    let Some(text) = headers.get("idempotency-key").filter(|text| !text.is_empty()) else {
         return clock_and_random::request_key().map_err(|_| Problem::no_randomness());
     };
     if let Some(ours) = text.to_str().ok().and_then(|text| text.parse().ok()) {
@@ -108,4 +109,20 @@ pub async fn aside<T: Send + 'static>(
     let turn = turn.ok().and_then(Result::ok).ok_or_else(busy)?;
     let done = tokio::task::spawn_blocking(move || (work(), turn).0).await;
     done.map_err(Problem::internal)
+}
+
+#[cfg(test)]
+mod tests {
+    use axum::http::HeaderValue;
+
+    use super::*;
+
+    #[test]
+    fn an_empty_key_does_not_make_two_requests_one() {
+        for (text, is_one) in [("notice-7", true), ("", false)] {
+            let mut headers = HeaderMap::new();
+            headers.insert("idempotency-key", HeaderValue::from_static(text));
+            assert_eq!(key(&headers).unwrap().0 == key(&headers).unwrap().0, is_one);
+        }
+    }
 }
