@@ -14,6 +14,10 @@ const LOOK: Duration = Duration::from_millis(5);
 /// A look that takes long, such as one that starts a program, is followed by a pause so many
 /// times as long: whoever waits must not keep busy what he waits for.
 const PAUSE_PER_LOOK: u32 = 3;
+/// A test that judges no timing looks less often the longer it has waited, which leaves the
+/// processor to the tests beside it. It pauses for this fraction of the wait so far.
+const WAIT_PER_PAUSE: u32 = 20;
+const LONG_WAIT_PAUSE_MAX: Duration = Duration::from_millis(200);
 
 /// Looks until `condition` gives a value; its error says what is missing.
 ///
@@ -42,6 +46,7 @@ pub async fn eventually_every<T>(
     let deadline = began + patience;
     let mut ticks = interval(look);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let may_slow_down = std::env::var_os("NEXTEST").is_some() && !timing::is_judged();
     let mut missing = anyhow!("not looked at even once");
     loop {
         ticks.tick().await;
@@ -59,7 +64,10 @@ pub async fn eventually_every<T>(
         if Instant::now() >= deadline {
             return Err(missing.context(format!("not within {patience:?}: {what}")));
         }
-        let pause = (looked.elapsed() * PAUSE_PER_LOOK).max(look);
+        let mut pause = (looked.elapsed() * PAUSE_PER_LOOK).max(look);
+        if may_slow_down {
+            pause = pause.max((began.elapsed() / WAIT_PER_PAUSE).min(LONG_WAIT_PAUSE_MAX));
+        }
         ticks.reset_after(pause.min(deadline.saturating_duration_since(Instant::now())));
     }
 }
