@@ -245,7 +245,11 @@ impl<D: Disk> SeriesStore<D> {
         if let Some(before) = self.get(summary.clone()).await? {
             batch.delete(Family::Journal, keys::change(decoded::<DaySummary>(&before)?.change));
         }
-        state.position.change += 1;
+        // The next start gives out again a number that the disk does not keep. A reader who had
+        // been told it would pass over that change.
+        if self.disk.takes_writes() {
+            state.position.change += 1;
+        }
         let (change, place) = (state.position.change, keys::place(station, day));
         let block = encoded(&ReadingBlock::new(of_day()))?;
         batch.put(Family::Journal, keys::of_day(keys::BLOCKS, station, day), block);

@@ -179,6 +179,29 @@ async fn what_a_full_disk_does_not_take_is_judged_and_stored_by_the_next_start()
 }
 
 #[tokio::test]
+async fn a_centre_that_asked_while_the_disk_was_full_gets_what_was_held() {
+    let folder = tempfile::tempdir().unwrap();
+    let centre = Store::open(RocksDisk::in_memory().unwrap(), 9).await.unwrap();
+    let mut request = SeriesRequest::default();
+    let site = Store::open(RocksDisk::open(folder.path()).unwrap(), 1).await.unwrap();
+    site.put(&station(), levels(0..1), &LOCAL, Series::add).await.unwrap();
+    site.sync().await.unwrap();
+    drop(site);
+
+    let full = RocksDisk::open_unwritable(folder.path(), NotWritable::Full).unwrap();
+    let site = Store::open(full, 2).await.unwrap();
+    site.put_or_hold(&station(), levels(1..2), &LOCAL, Series::add).await.unwrap_err();
+    site.store_held(|_| true).await.unwrap();
+    fetch(&site, &centre, &mut request).await;
+    drop(site);
+
+    let site = Store::open(RocksDisk::open(folder.path()).unwrap(), 3).await.unwrap();
+    site.store_held(|_| true).await.unwrap();
+    fetch(&site, &centre, &mut request).await;
+    assert_eq!(all(&centre).await.all(), levels(0..2));
+}
+
+#[tokio::test]
 async fn a_day_that_changes_while_it_is_sealed_stays_unsealed() {
     let store = Store::open(RocksDisk::in_memory().unwrap(), 1).await.unwrap();
     store.put(&station(), levels(0..2), &LOCAL, Series::add).await.unwrap();
