@@ -27,13 +27,17 @@ fn holders(folder: &Path) -> Result<Vec<String>> {
         if path.is_dir() {
             found.extend(holders(&path)?);
         // RocksDB may have removed it meanwhile.
-        } else if std::fs::read(&path)
-            .is_ok_and(|bytes| bytes.windows(NUMBER.len()).any(|part| part == NUMBER.as_bytes()))
-        {
+        } else if std::fs::read(&path).is_ok_and(|bytes| has_number(&bytes)) {
             found.push(path.display().to_string());
         }
     }
     Ok(found)
+}
+
+/// The first check passes quickly over the many megabytes of zeros that a node reserves.
+fn has_number(bytes: &[u8]) -> bool {
+    let number = NUMBER.as_bytes();
+    bytes.contains(&number[0]) && bytes.windows(number.len()).any(|part| part == number)
 }
 
 #[tokio::test]
