@@ -22,8 +22,8 @@ esac
     "all tests need root (disk images, network namespaces); make check does not"
 
 scratch=$(mktemp -d)
-clippy=
-trap 'rm -rf "$scratch"; [[ -z $clippy ]] || kill -- "-$clippy" 2>/dev/null' EXIT
+checks=
+trap 'rm -rf "$scratch"; [[ -z $checks ]] || kill -- "-$checks" 2>/dev/null' EXIT
 
 stages=()
 note() {
@@ -70,8 +70,8 @@ note "RocksDB" "$rocksdb_s"
 
 stage_started=$SECONDS
 checked=0
-bash ops/scripts/check.sh format tidy console || checked=1
-note "check (format, tidy, console)" $((SECONDS - stage_started))
+bash ops/scripts/check.sh format tidy || checked=1
+note "check (format, tidy)" $((SECONDS - stage_started))
 [[ $checked == 0 ]] || finish 1 0 1 0
 
 stage_started=$SECONDS
@@ -104,10 +104,10 @@ cargo nextest list --workspace --locked --cargo-profile weir --list-type binarie
     --message-format json >"$scratch/binaries"
 tests=(--binaries-metadata "$scratch/binaries" --color never)
 
-# Stories wait for much of their time. Clippy gets only what they leave of the processor.
+# Stories wait for much of their time. The slow checks get only what they leave of the processor.
 set -m
-chrt --idle 0 bash ops/scripts/check.sh clippy </dev/null >"$scratch/clippy" 2>&1 &
-clippy=$!
+chrt --idle 0 bash ops/scripts/check.sh console clippy </dev/null >"$scratch/checks" 2>&1 &
+checks=$!
 set +m
 
 ran=0
@@ -117,10 +117,10 @@ cargo nextest run "${tests[@]}" --test-threads "$test_slots" -E "$filter" 2>&1 |
 note "tests (the host took $(taken_since "${before[@]}") % of the processor)" $((SECONDS - stage_started))
 
 stage_started=$SECONDS
-wait "$clippy" || ran=1
-clippy=
-cat "$scratch/clippy"
-note "the rest of clippy" $((SECONDS - stage_started))
+wait "$checks" || ran=1
+checks=
+cat "$scratch/checks"
+note "the rest of the check (console, clippy)" $((SECONDS - stage_started))
 
 read -r run passed < <(counts "$scratch/tests")
 [[ $run -gt 0 ]] || finish 1 0 1 0
