@@ -12,6 +12,9 @@ cd "$(dirname "$0")/../.."
 . ops/scripts/say.sh
 
 units=8
+# Parts that Weir's reads and writes do not go through. They fill the last units, unoptimised.
+unused='^(utilities|tools|test_util|table/(plain|cuckoo|adaptive|sst_file_)|db/(experimental|repair|external_sst|import_column|db_impl/db_impl_(secondary|follower))|env/(mock_env|env_encryption|env_chroot|fs_remap|fs_on_demand))'
+unused_units=2
 memory_kib_per_job=1800000 # the largest unit peaks at 1.7 GB
 
 host=$(rustc -vV | sed -n 's/^host: //p')
@@ -32,7 +35,8 @@ flags=(
     -DROCKSDB_FALLOCATE_PRESENT -DROCKSDB_RANGESYNC_PRESENT
 )
 
-compiler=${CXX:-c++}
+# It needs a quarter less time for this than GCC.
+compiler=${CXX:-clang++}
 
 # Prints the folder of crate $1 as Cargo.lock resolves it.
 crate_folder() {
@@ -51,35 +55,37 @@ jobs_that_fit() {
     echo $((jobs > 1 ? jobs : 1))
 }
 
-# Writes unit files of about 43 sources each, in the list's own order: another
-# order brings names of one source into the scope of the next.
+# Spreads the sources on standard input over $2 files, named $1 and a number. They keep the list's
+# own order: another order brings names of one source into the scope of the next.
 write_units() {
-    local scratch=$1 total per_unit
-    grep -v '^util/build_version\.cc$' "$crate/rocksdb_lib_sources.txt" >"$scratch/sources"
-    total=$(wc -l <"$scratch/sources")
-    per_unit=$(((total + units - 1) / units))
-    awk -v per="$per_unit" -v folder="$scratch" '
-        { printf "#include \"rocksdb/%s\"\n", $1 > (folder "/unit" int((NR - 1) / per) ".cc") }
-    ' "$scratch/sources"
+    awk -v name="$1" -v units="$2" '
+        { sources[NR - 1] = $1 }
+        END { for (i = 0; i < NR; i++)
+            printf "#include \"rocksdb/%s\"\n", sources[i] > (name int(i * units / NR) ".cc") }'
 }
 
 build_unity() {
     local scratch=$1 jobs
     jobs=$(jobs_that_fit)
-    write_units "$scratch"
+    grep -Ev "$unused|^util/build_version\.cc$" "$crate/rocksdb_lib_sources.txt" |
+        write_units "$scratch/unit" $((units - unused_units))
+    grep -E "$unused" "$crate/rocksdb_lib_sources.txt" | write_units "$scratch/unused" "$unused_units"
     (
         cd "$crate"
         {
-            printf '%s\n' "$scratch"/unit*.cc
+            printf '%s\n' "$scratch"/{unit,unused}*.cc
             echo build_version.cc
-        } | xargs -P "$jobs" -I '{}' bash -c '
+        } | GLIBC_TUNABLES=glibc.malloc.hugetlb=1 xargs -P "$jobs" -I '{}' bash -c '
             source=$1 scratch=$2 compiler=$3
             shift 3
+            [[ ${source##*/} != unused* ]] || set -- "$@" -O0
             "$compiler" "$@" -c "$source" -o "$scratch/$(basename "$source" .cc).o" &&
                 echo "  RocksDB: $(basename "$source" .cc)"
         ' unity '{}' "$scratch" "$compiler" "${flags[@]}" -I "$lz4/liblz4/lib"
     ) || return 1
-    ar crs "$scratch/librocksdb.a" "$scratch"/*.o
+    # Where several units hold one inline function, the first copy is kept: an optimised one.
+    ld --relocatable "$scratch"/{unit*,build_version,unused*}.o -o "$scratch/rocksdb.o" &&
+        ar crs "$scratch/librocksdb.a" "$scratch/rocksdb.o"
 }
 
 build_plain() {
@@ -137,7 +143,7 @@ lz4=$(crate_folder lz4-sys)
 version=${crate##*/librocksdb-sys-}
 fingerprint=$(
     {
-        echo "$units ${flags[*]} ${WEIR_ROCKSDB_PLAIN:-0}"
+        echo "$units $unused ${flags[*]} ${WEIR_ROCKSDB_PLAIN:-0}"
         "$compiler" --version | head -n 1
         cat "$crate/rocksdb_lib_sources.txt" "$crate/build_version.cc"
     } | sha256sum | cut -c 1-12
