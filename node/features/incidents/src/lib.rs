@@ -4,6 +4,7 @@ pub mod api;
 pub mod cli;
 pub mod feature;
 pub mod records;
+mod review;
 pub mod routes;
 mod service;
 pub mod state;
