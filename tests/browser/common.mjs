@@ -31,11 +31,12 @@ export const attributeOf = (page, testid, attribute) => page.evaluate(([id, name
   return one?.getAttribute(name) ?? null;
 }, [testid, attribute]);
 
-export async function isAccessible(page, part) {
+/** By all of axe's rules, unless `rules` names some. */
+export async function isAccessible(page, part, rules) {
   if (!await page.evaluate(() => 'axe' in window)) await page.evaluate(`${AXE};0`);
-  const violations = await page.evaluate(async (within) => (
-    (await window.axe.run(within, { resultTypes: ['violations'] })).violations
-  ), part);
+  const violations = await page.evaluate(async ([within, options]) => (
+    (await window.axe.run(within, options)).violations
+  ), [part, { resultTypes: ['violations'], ...rules && { runOnly: rules } }]);
   const serious = violations.filter(({ impact }) => ['serious', 'critical'].includes(impact));
   if (serious.length > 0) throw new Error(JSON.stringify(serious.map(({ nodes }) => nodes[0])));
 }
@@ -61,7 +62,7 @@ export async function signedIn(browser, url, { person, password, locale = 'zh-CN
 /** The pages of each group of the rail, which opens the first. */
 const RAIL = {
   situation: ['board'], water: ['water'], video: ['pictures'],
-  command: ['runs', 'orders', 'response'],
+  command: ['runs', 'orders', 'response', 'plan'],
   contacts: ['people', 'calls', 'conferences', 'talk', 'messages'],
   hotline: ['queues'], duty: ['duty'], records: ['search', 'recordings', 'journal'],
   settings: ['admin'],

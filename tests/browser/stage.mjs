@@ -35,8 +35,8 @@ export async function timing(what, ms, limitMs) {
 }
 
 /** Repeats `check` until it does not throw. */
-export async function eventually(check, intervalMs = POLL_INTERVAL_MS) {
-  const deadline = Date.now() + WAIT_TIMEOUT_MS;
+export async function eventually(check, intervalMs = POLL_INTERVAL_MS, timeoutMs = WAIT_TIMEOUT_MS) {
+  const deadline = Date.now() + timeoutMs;
   for (;;) {
     try {
       return await check();

@@ -9,6 +9,7 @@ import { spawn } from 'node:child_process';
 import { createHash, randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync, readdirSync } from 'node:fs';
+import { setTimeout as pause } from 'node:timers/promises';
 
 import { chromium } from 'playwright-core';
 
@@ -26,13 +27,20 @@ const SCREENS = [[1366, 768], [1920, 1080], [390, 844]]
 const WORK_AREA = { x: 72, y: 92, width: 1294, height: 624 };
 const [DAM, RED_PLAN, ZONE] = ['0062310101', 'P-38-page', '3401'];
 /** A page is complete when it has asked the node for nothing new for this long. */
-const SETTLE_DELAY_MS = 500;
+const SETTLE_DELAY_MS = 250;
+const PAGE_TIMEOUT_MS = 20_000;
+/** Longer than the demo allows itself for setting up. */
+const STAGE_TIMEOUT_MS = 240_000;
+/** A theme changes only colours, so axe's other rules are applied in one theme. */
+const COLOUR_RULES = ['color-contrast', 'link-in-text-block'];
+/** It has neither map nor video, which are slow without a graphics card. */
+const PLAIN_PAGE = '#/runs';
 /** The pages to which neither the rail nor a tab leads. */
 const DETAILS = [
   'map', 'map/inundation', 'map/positions', 'map/area', 'wall', 'site/R3', 'site/R5', 'zone/5401',
   `water/${DAM}`, 'water-intake', 'talk/calls', 'talk/kits', 'faxes', 'duty/log', 'duty/hand-over',
   'duty/roll-calls', 'incidents', 'admin/station', 'admin/plan', 'admin/layer', 'admin/history',
-  'admin/start',
+  'admin/start', 'replay',
 ];
 
 const typed = ['ops/deploy/demo', 'tests/demo', 'tests/receivers'].flatMap((path) => (
@@ -41,11 +49,33 @@ const typed = ['ops/deploy/demo', 'tests/demo', 'tests/receivers'].flatMap((path
 )).join();
 const ids = typed.match(/(?<=\[\[(person|audio|roster|camera)\]\]\nid = ")\w+[.-][^"]+/g);
 
+const failures = [];
+
+const soon = (check) => eventually(check, undefined, PAGE_TIMEOUT_MS);
 const lot = (name) => createHash('sha256').update(`${SEED} ${name}`).digest().readUInt32BE();
 const api = (page, path) => page.evaluate(async (to) => (await fetch(`/api/v1/${to}`)).json(), path);
 const go = (page, address) => page.evaluate((to) => { location.hash = to; }, address);
 
-/** The demo's first page. The demo ends by itself if setting up takes too long. */
+/** Playwright sets no limit to `evaluate`, to closing, or to the wait for a response. */
+const within = (ms, work) => Promise.race([
+  work, pause(ms).then(() => { throw new Error(`not done after ${ms / 1000} s`); }),
+]);
+
+function report(name, faults = []) {
+  const heading = `${faults.length > 0 ? 'FAIL' : 'ok  '} ${Math.round(process.uptime())} s ${name}`;
+  print([heading, ...new Set(faults)].join('\n     '));
+  if (faults.length > 0) failures.push(name);
+}
+
+/** Prints how `work` ended. Returns its result, or nothing if it failed. */
+async function step(name, work, timeoutMs = STAGE_TIMEOUT_MS) {
+  const faults = [];
+  const result = await within(timeoutMs, work).catch((error) => void faults.push(error.stack));
+  report(name, faults);
+  return result;
+}
+
+/** The demo's first page, which ends with the key `q`. */
 const welcomeOf = (demo) => new Promise((resolve, reject) => {
   let said = '';
   demo.stdout.setEncoding('utf8').on('data', (more) => /  q  /.test(said += more) && resolve(said));
@@ -59,7 +89,7 @@ async function signIn(browser, welcome, person) {
   return page;
 }
 
-async function makeItWorse(page, demo) {
+async function raiseAlarms(page, demo) {
   demo.stdin.write('wwws');
   await eventually(async () => {
     const { alarms } = await api(page, 'alarms');
@@ -68,16 +98,19 @@ async function makeItWorse(page, demo) {
     assert.ok(levels.size >= 4, `alarms stand at ${[...levels]}`);
   });
   await page.locator('[data-testid="alarm-line"][data-level="red"]').waitFor();
+  await page.getByTestId('faults').getByText('短信').first().waitFor();
+}
+
+async function cutALink(page, demo) {
   demo.stdin.write('c');
   await page.locator('[data-testid="site-R5"]:not([data-health="ok"])').waitFor();
-  await page.getByTestId('faults').getByText('短信').first().waitFor();
 }
 
 /** The visit lasts longer than a run. */
 async function keepAPlanRunning(page) {
   const isRunning = () => document.title.includes('●');
   if (await page.evaluate(isRunning)) return;
-  await go(page, '#/runs');
+  await go(page, PLAIN_PAGE);
   await page.getByTestId('runs').waitFor();
   await openDrawer(page, 'plans');
   await page.getByTestId('launch-site').selectOption('R3');
@@ -88,47 +121,64 @@ async function keepAPlanRunning(page) {
   await page.waitForFunction(isRunning);
 }
 
-async function addresses(page) {
+async function findAddresses(page, found) {
   const links = (selector) => page.locator(selector)
     .evaluateAll((all) => all.map((one) => one.getAttribute('href')));
-  const found = DETAILS.map((one) => `#/${one}`);
-  for (const [list, detail] of [['', 'run'], ['orders', 'orders'], ['incidents', 'incidents']]) {
-    await go(page, `#/${list}`);
-    found.push(await page.locator(`#page a[href^="#/${detail}/"]`).first().getAttribute('href'));
-  }
   for (const group of await links('a[data-testid^="rail-"]')) {
     await go(page, group);
     await page.locator(`[data-testid^="rail-"][href="${group}"][aria-current]`).waitFor();
-    found.push(group, ...await links('a[data-testid^="view-"]'));
+    for (const one of [group, ...await links('a[data-testid^="view-"]')]) found.add(one);
   }
-  return [...new Set(found)];
+  for (const [list, detail] of [['', 'run'], ['orders', 'orders'], ['incidents', 'incidents']]) {
+    await go(page, `#/${list}`);
+    found.add(await page.locator(`#page a[href^="#/${detail}/"]`).first().getAttribute('href'));
+  }
 }
 
+/** Waits for the first answer from each path; a page that polls never stops asking. */
 async function open(page, address) {
-  const answers = new Map();
-  const note = (request) => {
-    const { pathname } = new URL(request.url());
-    if (!answers.has(pathname)) answers.set(pathname, request.response());
-  };
-  page.on('request', note);
-  await go(page, address);
-  for (let known = -1; known < answers.size;) {
-    known = answers.size;
-    await Promise.allSettled(answers.values());
-    await page.waitForTimeout(SETTLE_DELAY_MS);
+  const [asked, unanswered] = [new Set(), new Set()];
+  let changedMs = Date.now();
+  const pathOf = (request) => new URL(request.url()).pathname;
+  const listeners = Object.entries({
+    request(request) {
+      const path = pathOf(request);
+      // The end of a worker's request is not always reported.
+      if (!path.startsWith('/api/') || asked.has(path)) return;
+      asked.add(path);
+      unanswered.add(path);
+    },
+    response: (response) => unanswered.delete(pathOf(response)) && (changedMs = Date.now()),
+    requestfailed: (request) => unanswered.delete(pathOf(request)),
+  });
+  for (const one of listeners) page.on(...one);
+  try {
+    await go(page, address);
+    await soon(async () => {
+      await page.evaluate(() => new Promise(requestAnimationFrame));
+      if (await page.getByTestId(/-loading$/).count() > 0) changedMs = Date.now();
+      assert.equal(unanswered.size, 0, `no answer from ${[...unanswered]}`);
+      assert.ok(Date.now() - changedMs > SETTLE_DELAY_MS, 'the page is still loading');
+    });
+  } finally {
+    for (const one of listeners) page.off(...one);
   }
-  page.off('request', note);
-  if (address === '#/') {
-    await page.locator('[data-testid="alarm-picture"]:not(:has([data-showing="live"]))').first()
-      .waitFor({ state: 'detached' });
-  }
-  if (/^#\/($|map|wall)/.test(address)) {
-    await page.locator('[data-testid="base-map"][data-state="drawn"]').waitFor();
+}
+
+async function paint(page, address, colorScheme) {
+  await page.emulateMedia({ colorScheme });
+  await page.locator(`html[data-theme="${colorScheme}"]`).waitFor();
+  if (/^#\/($|map|wall)/.test(address)) await page.getByTestId('base-map').waitFor();
+  await page.locator('[data-testid="base-map"]:not([data-state="drawn"])')
+    .waitFor({ state: 'detached' });
+  const camera = page.getByTestId('alarm-picture').first();
+  if (address === '#/' && await camera.isVisible()) {
+    await camera.locator('[data-showing="live"]').waitFor();
   }
 }
 
 async function theFrameHolds(page, screen) {
-  await eventually(async () => {
+  await soon(async () => {
     const { latest } = (await api(page, 'stations')).stations.find(({ id }) => id === DAM);
     const { value } = latest.find(({ element }) => element === 'level');
     const shown = page.getByTestId('water-value').first();
@@ -144,35 +194,48 @@ async function theFrameHolds(page, screen) {
   assert.deepEqual(await page.getByTestId('work-area').boundingBox(), WORK_AREA);
 }
 
-async function round(page, all, { screen, lang, colorScheme }) {
-  const nameOf = (address) => [screen.width, lang, colorScheme, address.slice(2) || 'board']
-    .join('-').replace(/[^/]*[\da-f]{10}.*/, 'one').replaceAll('/', '-');
-  const chosen = all.filter((one) => ONLY.test(nameOf(one)));
-  if (chosen.length === 0) return;
-  await go(page, '#/');
-  await resize(page, screen);
-  await page.emulateMedia({ colorScheme });
-  const inLanguage = page.locator(`html[lang^="${lang}"]`);
-  if (await inLanguage.count() === 0) await switchLanguage(page);
-  await inLanguage.waitFor();
-  await page.keyboard.press('Escape');
-  for (const address of chosen.sort((a, b) => lot(nameOf(a)) - lot(nameOf(b)))) {
-    await keepAPlanRunning(page);
-    await open(page, address);
-    const faults = new Set();
-    const failed = (error) => faults.add(error.message);
-    await theFrameHolds(page, screen).catch(failed);
-    await page.screenshot({ path: `${folder}/${nameOf(address)}.png` });
-    for (const one of await blemishes(page, { lang, typed, ids })) faults.add(one);
-    await isAccessible(page, 'body').catch(failed);
-    print([`${faults.size > 0 ? 'FAIL' : 'ok  '} ${nameOf(address)}`, ...faults].join('\n     '));
-    if (faults.size > 0) process.exitCode = 1;
+/** Opens the page once for its pictures in both themes. A check that fails does not stop the next. */
+async function examine(page, { address, pictures }, { screen, lang }) {
+  const faults = [];
+  const check = (work) => within(WAIT_TIMEOUT_MS, work).catch((error) => faults.push(error.message));
+  await check(keepAPlanRunning(page));
+  await check(open(page, address));
+  for (const [at, { name, theme }] of pictures.entries()) {
+    await check(paint(page, address, theme));
+    await check(theFrameHolds(page, screen));
+    await check(page.screenshot({ path: `${folder}/${name}.png`, caret: 'initial' }));
+    await check(blemishes(page, { lang, typed, ids }).then((found) => faults.push(...found)));
+    await check(isAccessible(page, 'body', at > 0 ? COLOUR_RULES : undefined));
+    report(name, faults.splice(0));
   }
 }
 
+async function changeTo(page, { screen, lang }) {
+  await go(page, PLAIN_PAGE);
+  await resize(page, screen);
+  const inLanguage = page.locator(`html[lang^="${lang}"]`);
+  if (await inLanguage.count() === 0) await switchLanguage(page);
+  await inLanguage.waitFor();
+  await page.mouse.move(0, 0);
+}
+
+async function round(page, all, { screen, lang }) {
+  const nameOf = (address, theme) => [screen.width, lang, theme, address.slice(2) || 'board']
+    .join('-').replace(/[^/]*[\da-f]{10}.*/, 'one').replaceAll('/', '-');
+  const chosen = all.toSorted((a, b) => lot(nameOf(a)) - lot(nameOf(b))).map((address, at) => {
+    // A page begins in the theme in which the one before it ended.
+    const themes = at % 2 === 0 ? ['light', 'dark'] : ['dark', 'light'];
+    const pictures = themes.map((theme) => ({ theme, name: nameOf(address, theme) }));
+    return { address, pictures: pictures.filter(({ name }) => ONLY.test(name)) };
+  }).filter(({ pictures }) => pictures.length > 0);
+  if (chosen.length === 0) return;
+  await step(`the screen is ${screen.width} px wide, in ${lang}`, changeTo(page, { screen, lang }));
+  for (const one of chosen) await examine(page, one, { screen, lang });
+}
+
 async function aZoneIsPaged(page) {
-  await go(page, '#/');
-  await resize(page, SCREENS[0]);
+  await changeTo(page, { screen: SCREENS[0], lang: 'zh' });
+  await open(page, '#/');
   await openDrawer(page, 'zones');
   await page.locator(`[data-tick="${ZONE}"]`).check();
   await page.getByTestId('broadcast-play').click();
@@ -181,7 +244,6 @@ async function aZoneIsPaged(page) {
   await page.getByTestId(`stop-${ZONE}`).waitFor();
   await theFrameHolds(page, SCREENS[0]);
   await page.screenshot({ path: `${folder}/paging.png` });
-  print('ok   a zone is ticked and paged');
 }
 
 async function aViewerSeesWhoIsAffected(page) {
@@ -190,7 +252,25 @@ async function aViewerSeesWhoIsAffected(page) {
   await page.getByTestId('open-inundation').click();
   await page.getByTestId('warn-affected').waitFor({ state: 'attached' });
   assert.ok(await page.getByTestId('warn-affected').isHidden(), 'a viewer is offered to warn');
-  print('ok   a viewer sees who is affected');
+}
+
+async function visit(browser, demo) {
+  const welcome = await step('the demo is up', welcomeOf(demo));
+  const page = welcome && await step('the commander signs in', signIn(browser, welcome, COMMANDER));
+  if (!page) return;
+  await step('four alarms stand and the gateways fail', raiseAlarms(page, demo));
+  await step('a link is cut', cutALink(page, demo));
+  await step('a plan runs', keepAPlanRunning(page));
+  page.setDefaultTimeout(PAGE_TIMEOUT_MS);
+  const all = new Set(DETAILS.map((one) => `#/${one}`));
+  await step('the rail and the lists lead to their pages', findAddresses(page, all));
+  for (const screen of SCREENS) {
+    for (const lang of ['zh', 'en']) await round(page, [...all], { screen, lang });
+  }
+  await step('a zone is ticked and paged', aZoneIsPaged(page));
+  await step('the commander leaves', page.close(), WAIT_TIMEOUT_MS);
+  const viewer = signIn(browser, welcome, 'wall');
+  await step('a viewer sees who is affected', viewer.then(aViewerSeesWhoIsAffected));
 }
 
 print(`DESK_SEED=${SEED}; the pictures go to ${folder}`);
@@ -203,22 +283,10 @@ const browser = await chromium.launch({ executablePath, args });
 // The demo stays up and takes keys only on a terminal.
 const demo = spawn('script', ['--quiet', '--flush', '--command', program, '/dev/null']);
 const ended = once(demo, 'close');
-try {
-  const welcome = await welcomeOf(demo);
-  const page = await signIn(browser, welcome, COMMANDER);
-  await makeItWorse(page, demo);
-  await keepAPlanRunning(page);
-  const all = await addresses(page);
-  for (const screen of SCREENS) {
-    for (const colorScheme of ['light', 'dark']) {
-      for (const lang of ['zh', 'en']) await round(page, all, { screen, lang, colorScheme });
-    }
-  }
-  await aZoneIsPaged(page);
-  await aViewerSeesWhoIsAffected(await signIn(browser, welcome, 'wall'));
-} finally {
-  await browser.close();
-  if (demo.exitCode === null) demo.stdin.write('q');
-  await ended;
-}
-process.exit();
+await visit(browser, demo);
+await step('the browser ends', browser.close(), WAIT_TIMEOUT_MS);
+if (demo.exitCode === null) demo.stdin.write('q');
+await step('the demo ends', ended, WAIT_TIMEOUT_MS);
+demo.kill();
+report('the worst night', [...failures, ...process.exitCode ? ['an error on a page'] : []]);
+process.exit(failures.length > 0 ? 1 : 0);
