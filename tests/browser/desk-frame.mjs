@@ -13,7 +13,7 @@ const ADDRESSES = {
   recordings: 'recordings', 'talk/groups': 'talk', water: 'water', messages: 'messages',
   'search?words=R3': 'search', 'water-intake': 'water', faxes: 'messages', incidents: 'search',
   orders: 'orders', response: 'response', 'duty/log': 'duty', 'admin/person': 'admin',
-  'no/such/page': 'board',
+  plan: 'plan', 'no/such/page': 'board',
 };
 
 /** Runs in the page: the box of the work area, and the size of all that there is. */

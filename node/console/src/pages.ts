@@ -22,6 +22,7 @@ export type Route =
   /** An order is named by its id or its number. */
   | { at: 'orders'; order: string | null }
   | { at: 'response' }
+  | { at: 'plan' }
   | { at: 'area'; warning: string | null }
   | { at: 'people'; site: string }
   | { at: 'calls' }
@@ -95,6 +96,10 @@ function livePage<A extends At, P extends Props>(
   return { ...one, props: props ?? (() => ({})) } as unknown as Page;
 }
 
+const readsSettings = () => (
+  session.holdsEverywhere('commander', 'admin', 'system_admin', 'security_admin', 'auditor')
+);
+
 const SITUATION = livePage({
   rail: 'situation', at: ['board'], href: '#/', title: ['态势', 'Situation'],
   route: (at) => ({ at }),
@@ -164,6 +169,13 @@ export const PAGES: Page[] = [
     route: (at, warning) => ({ at, warning }),
     load: () => import('./area/AreaPanel.svelte'),
   }, ({ warning }) => ({ warning })),
+  page({
+    rail: 'command', at: ['plan'], href: '#/plan', title: ['预案', 'Plans'],
+    route: (at) => ({ at }),
+    load: () => import('./admin/Workspace.svelte'),
+    isOffered: readsSettings,
+    isForStaff: true,
+  }),
   livePage({
     rail: 'contacts', at: ['people'], href: '#/people', title: ['通讯录', 'Contacts'],
     route: (at, site) => ({ at, site: site ?? '' }),
@@ -231,9 +243,7 @@ export const PAGES: Page[] = [
     rail: 'settings', at: ['admin'], href: '#/admin/person', title: ['设置', 'Settings'],
     route: (at, section, site) => ({ at, section: section ?? 'person', site }),
     load: () => import('./admin/Workspace.svelte'),
-    isOffered: () => (
-      session.holdsEverywhere('commander', 'admin', 'system_admin', 'security_admin', 'auditor')
-    ),
+    isOffered: readsSettings,
     isForStaff: true,
   }),
 ];

@@ -1,4 +1,5 @@
-<!-- The settings: five groups of pages, the checklist, and the draft below them. -->
+<!-- The settings: five groups of pages, the checklist, and the draft below them. Under Dispatch,
+     the plans alone. -->
 <script lang="ts">
   import { untrack } from 'svelte';
 
@@ -8,7 +9,7 @@
   import Checklist from '../setup/Checklist.svelte';
   import { SECTIONS } from '../setup/items';
   import { Refused } from '../state/api';
-  import { link } from '../state/route.svelte';
+  import { link, type Route } from '../state/route.svelte';
   import { said, t } from '../words/i18n.svelte';
   import { directory } from './directory.svelte';
   import Draft from './Draft.svelte';
@@ -17,8 +18,8 @@
   import Section from './Section.svelte';
   import { w } from './words';
 
-  let { route }: { route: { section: string; site: string | null } } = $props();
-  const section = $derived(route.section);
+  let { route }: { route: Extract<Route, { at: 'admin' | 'plan' }> } = $props();
+  const { section, site } = $derived(route.at === 'admin' ? route : { section: 'plan', site: null });
   let openFailure = $state.raw<unknown>(null);
   let loadFailure = $state.raw<unknown>(null);
   let reviewing = $state(false);
@@ -44,16 +45,18 @@
 </script>
 
 <div class="bar" data-beside-heading>
-  <div class="groups"><Segmented label={w('groups')} options={groups} value={group} /></div>
-  <a
-    href={link.admin('start')} aria-current={group === null ? 'page' : undefined}
-    data-testid="section-start"
-  >
-    {t('setup.checklist')}
-  </a>
+  {#if route.at === 'admin'}
+    <div class="groups"><Segmented label={w('groups')} options={groups} value={group} /></div>
+    <a
+      href={link.admin('start')} aria-current={group === null ? 'page' : undefined}
+      data-testid="section-start"
+    >
+      {t('setup.checklist')}
+    </a>
+  {/if}
 </div>
 <div class="administration">
-  {#if group !== null}
+  {#if group !== null && route.at === 'admin'}
     <nav aria-label={w(`group.${group}`)}>
       {#each pagesOf(group) as one (one)}
         <a
@@ -78,7 +81,7 @@
     {#if !isReady}
       {#if failure === null}<Empty title={t('app.loading')} testid="admin-loading" />{/if}
     {:else if section === 'start'}
-      <Checklist siteId={route.site} />
+      <Checklist siteId={site} />
     {:else if section === 'history'}
       {#key directory.version}<History onundo={() => (reviewing = true)} />{/key}
     {:else if OwnPage}
