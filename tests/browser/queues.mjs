@@ -152,7 +152,9 @@ async function examine(page, name) {
     const { violations } = await window.axe.run('[data-testid="queues"], [data-testid="dock"]');
     const wide = [...document.querySelectorAll('html, [data-testid^="queue-"], [data-testid="dock"]')]
       .filter((one) => one.scrollWidth > one.clientWidth + 1);
+    const log = document.getElementById('note-text').offsetWidth;
     return [
+      ...log < 150 ? [`the duty log's field has ${log} px`] : [],
       ...violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`),
       ...wide.map((one) => `too wide: ${one.dataset.testid ?? 'the page'}`),
     ];

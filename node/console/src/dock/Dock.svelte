@@ -127,6 +127,14 @@
       background: linear-gradient(var(--line) 0 0) left / 1px 1.4rem no-repeat;
     }
 
+    .controls:not(.calling) {
+      --log-min: 11rem;
+    }
+
+    .agent .side {
+      flex-basis: calc(var(--side) + 14rem);
+    }
+
     .calling .side {
       flex: none;
       margin-left: 0;
@@ -139,13 +147,21 @@
   }
 
   @media (1240px <= width < 1600px) {
-    .calling :global(.wordy), .agent .talk :global(.wordy) {
+    .calling :global(.wordy), .agent :global(.wordy:is(.talk *, .phone *):not(.stack *)),
+    .agent:not(.calling) > button kbd {
+      display: none;
+    }
+  }
+
+  @media (1240px <= width < 1360px) {
+    .agent > button .wordy {
       display: none;
     }
   }
 
   @media (width < 1240px) {
     .controls {
+      --log-min: 11rem;
       gap: 0.3rem;
       padding-inline: 0.4rem;
     }

@@ -79,7 +79,7 @@
   div {
     position: relative;
     flex: 1;
-    min-width: 4.4rem;
+    min-width: var(--log-min, 4.4rem);
     height: var(--key);
   }
 
