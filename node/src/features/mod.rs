@@ -61,7 +61,11 @@ node::of_features! {
     messages: MessagesFeature = MessagesApi::new(core, services.messages),
     plans: PlansFeature = core.clone(),
     tracks: TracksFeature = Tracks::new(core),
-    incidents: IncidentsFeature = IncidentsApi { core: core.clone(), video: cameras.video.clone() },
+    incidents: IncidentsFeature = IncidentsApi {
+        core: core.clone(),
+        video: cameras.video.clone(),
+        water: water.water.clone(),
+    },
     duty: DutyFeature = DutyApi {
         core: core.clone(),
         roll_calls: services.roll_calls,

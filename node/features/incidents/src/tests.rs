@@ -6,6 +6,7 @@ use serde_json::json;
 use weir_cameras::service::NodeVideo;
 use weir_core::clock_and_random::wall;
 use weir_rig::Rig;
+use weir_water::service::Water;
 
 use crate::feature::IncidentsFeature;
 use crate::records::RECORDS;
@@ -16,7 +17,8 @@ fn rig() -> Rig {
     let core = rig.core.clone();
     let video = NodeVideo::start(&core.config, &core.sites, &rig.tasks.tracker, &rig.tasks.stop);
     let video = rig.block_on(video).unwrap();
-    rig.serve::<IncidentsFeature>(Arc::new(IncidentsApi { core, video }));
+    let water = rig.block_on(Water::open(rig.disk.clone(), &core.sites, &core.records)).unwrap();
+    rig.serve::<IncidentsFeature>(Arc::new(IncidentsApi { core, video, water }));
     rig
 }
 

@@ -32,7 +32,7 @@ const LAYERS: [(&str, &[&str]); 21] = [
     ("weir-ops", &["weir-model"]),
     ("weir-phonebook", &["weir-gauges", "weir-model"]),
     ("weir-gauges", &["weir-dispatch", "weir-model"]),
-    ("weir-report", &[]),
+    ("weir-report", &["weir-model"]),
     ("weir-outlets", &[]),
     ("weir-media-rules", &["weir-model"]),
     ("weir-confine", &[]),
@@ -60,7 +60,7 @@ const FEATURE_ARROWS: [(&str, &[&str]); 8] = [
     ("weir-exchange", &["weir-recordings"]),
     ("weir-messages", &["weir-orders"]),
     ("weir-map", &["weir-water"]),
-    ("weir-incidents", &["weir-cameras"]),
+    ("weir-incidents", &["weir-cameras", "weir-map", "weir-orders", "weir-water"]),
     ("weir-plans", &["weir-cameras", "weir-exchange", "weir-messages"]),
     (
         "weir-duty",
