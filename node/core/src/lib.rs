@@ -15,6 +15,7 @@ pub mod live;
 pub mod local_time;
 pub mod login_throttle;
 pub mod membership;
+pub mod names;
 pub mod numbers;
 pub mod password;
 pub mod ports;

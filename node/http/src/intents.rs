@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use weir_consensus::site::{Aborts, Delivery, Order};
 use weir_core::clock_and_random;
 use weir_core::consensus::Runtime;
+use weir_core::names::with_names;
 use weir_core::state::Core;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::{ActivationId, Hash, IntentId, NodeId, PersonId, SiteId, WallMs};
@@ -52,6 +53,10 @@ pub struct IntentProgress {
     pub status: Option<String>,
     pub activation: Option<String>,
     pub said: String,
+    /// `said` with names in the place of its ids, if it has any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "String")]
+    pub said_by_name: Option<String>,
     /// What arrives later is not carried out; the site goes by its own clock.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(with = "u64")]
@@ -69,6 +74,16 @@ vocabulary!(IntentDelivery: "trying" "judged" "not-delivered" "unknown");
 
 vocabulary!(IntentWithdrawal: "asked" "taken-back" "stopped" "stands" "unknown");
 
+impl IntentProgress {
+    /// Adds the wording for a console.
+    #[must_use]
+    pub fn named(self, core: &Core) -> Self {
+        let said = BilingualText::read(&self.said);
+        let named = with_names(&core.directory(), &said);
+        Self { said_by_name: (named != said).then(|| named.to_string()), ..self }
+    }
+}
+
 impl From<Delivery> for IntentProgress {
     fn from(delivery: Delivery) -> Self {
         let plain = |word: &str, said: String| Self {
@@ -76,6 +91,7 @@ impl From<Delivery> for IntentProgress {
             status: None,
             activation: None,
             said,
+            said_by_name: None,
             valid_until_ms: None,
             perhaps_arrived: false,
             withdrawal: None,
@@ -225,7 +241,7 @@ pub async fn send(
     let sent = core.outbox.send::<Runtime>(intent, signed, INTENT_ANSWER_TIMEOUT).await;
     let delivery = sent.map_err(Problem::busy)?;
     let order = core.outbox.order(&sent_as);
-    let how = order.map_or_else(|| delivery.into(), IntentProgress::from);
+    let how = order.map_or_else(|| delivery.into(), IntentProgress::from).named(core);
     Ok(Json(SentIntent { intent: id, how }))
 }
 

@@ -13,7 +13,9 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::MethodRouter;
 use http_body_util::{BodyExt, LengthLimitError, Limited};
 use tokio::time::timeout;
+use weir_core::names::with_names;
 use weir_http::problem::Problem;
+use weir_model::Text;
 
 use crate::connection_slots::ConnectionSlot;
 use crate::server::Source;
@@ -86,7 +88,12 @@ pub(crate) async fn signed_in(
     // Replaces whatever the browser sent: nobody speaks for another.
     request.headers_mut().insert("weir-as", person);
     request.extensions_mut().insert(session);
-    web.core.access.around(from, request, next).await
+    let mut response = web.core.access.around(from, request, next).await;
+    // This copy is sent only to a client that names its language, as the console does.
+    if let Some(problem) = response.extensions_mut().get_mut::<Problem>() {
+        problem.detail = Text::of(with_names(&state.directory, &problem.detail.clone().into()));
+    }
+    response
 }
 
 /// Lets no handler wait for a slow body, nor see one that is too long.

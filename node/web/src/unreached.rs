@@ -133,7 +133,7 @@ impl TriedAgain {
                 self.asked += 1;
                 self.on_its_way += 1;
             }
-            _ => self.refuses(how.said),
+            _ => self.refuses(how.said_by_name.unwrap_or(how.said)),
         }
     }
 

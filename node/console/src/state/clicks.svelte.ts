@@ -285,7 +285,7 @@ class Clicks {
     const delivery = how.delivery ?? 'judged';
     const judged = delivery === 'judged' ? (how.status ?? 'judged') : delivery;
     const end = WITHDRAWN[how.withdrawal ?? ''] ?? judged;
-    click.finish(end, how.said);
+    click.finish(end, how.said_by_name ?? how.said);
     this.#store();
   }
 

@@ -108,9 +108,7 @@ impl<'a> Context<'a> {
     }
 
     pub fn site(&self, id: &SiteId) -> BilingualText {
-        let known = self.directory.sites.get(id);
-        let zh = known.map_or(id.as_str(), |site| &site.name_zh);
-        message(zh, known.and_then(|site| site.name_en.as_deref()).unwrap_or(id.as_str()))
+        self.directory.site_label(id)
     }
 
     pub fn person(&self, id: &PersonId) -> String {
@@ -151,11 +149,11 @@ impl<'a> Context<'a> {
         })
     }
 
-    /// By its plan; by its id where nothing more is known.
+    /// Names a run by its plan, if that is still known.
     pub fn run(&self, id: &ActivationId) -> BilingualText {
         match self.launched(id) {
             Some((plan, version, _)) => self.plan(plan, version),
-            None => message(format!("执行 {id}"), format!("run {id}")),
+            None => message("此前的一次执行", "an earlier run"),
         }
     }
 
@@ -250,7 +248,7 @@ impl<'a> Context<'a> {
             _ if step.as_str() == AREA_CALL_STEP => ("电话叫应", "calls to people"),
             _ if step.as_str() == AREA_MESSAGE_STEP => ("短信", "messages"),
             _ if step.as_str() == "page" => ("广播", "page"),
-            _ => return message(format!("步骤 {step}"), format!("step {step}")),
+            _ => ("步骤", "step"),
         };
         message(zh, en)
     }

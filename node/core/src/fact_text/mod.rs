@@ -4,6 +4,7 @@
 pub(crate) mod calls;
 pub mod context;
 pub(crate) mod conversation;
+pub mod notes;
 pub mod plans;
 pub mod records;
 #[cfg(test)]
@@ -15,7 +16,7 @@ use weir_model::intent::{IntentBody, IntentStatus, SignedIntent};
 use weir_model::journal::{ErasedTexts, Fact, FactBody, Target};
 
 use self::context::{Context, fallback, message, mode};
-use crate::run_owner::RunOwner;
+use crate::names::with_names;
 
 /// The run of a fact that does not say itself in which mode it is.
 fn run_of(fact: &FactBody) -> Option<ActivationId> {
@@ -48,10 +49,7 @@ pub fn line(fact: &Fact, about: &Context<'_>) -> BilingualText {
 fn sentence(fact: &Fact, about: &Context<'_>) -> BilingualText {
     match &fact.body {
         FactBody::Began { after: None } => message("开始记录日志", "the journal begins"),
-        FactBody::Began { after: Some(head) } => message(
-            format!("日志重新开始，此前到 {}", head.id),
-            format!("the journal begins anew after {}", head.id),
-        ),
+        FactBody::Began { after: Some(_) } => message("日志重新开始", "the journal begins anew"),
         FactBody::IntentReceived { signed } => received(signed, about),
         FactBody::IntentJudged { status, .. } => judged(status, about),
         FactBody::ActivationStarted { .. }
@@ -71,7 +69,7 @@ fn sentence(fact: &Fact, about: &Context<'_>) -> BilingualText {
             format!("语音已就绪 {have}/{of}"),
             format!("{have} of {of} recordings are ready"),
         ),
-        FactBody::DutyNote { who, text } => noted(who.as_ref(), text, about),
+        FactBody::DutyNote { who, text } => notes::noted(who.as_ref(), text, about),
         FactBody::PersonCalled { key, callee } => {
             let (who, nth) = (about.person(callee), key.attempt);
             let member = about.target(&key.target);
@@ -103,8 +101,11 @@ fn sentence(fact: &Fact, about: &Context<'_>) -> BilingualText {
         FactBody::Record(_) | FactBody::Unread { .. } => records::record(fact, about),
         FactBody::Inherited { .. } => match fact.body.inherited() {
             Some(theirs) => {
-                let (BilingualText { zh, en }, from) = (line(&theirs, about), theirs.id.node);
-                message(format!("接替 {from}：{zh}"), format!("taken over from {from}: {en}"))
+                let BilingualText { zh, en } = line(&theirs, about);
+                message(
+                    format!("接替另一节点：{zh}"),
+                    format!("taken over from the other node: {en}"),
+                )
             }
             None => fallback(&fact.body),
         },
@@ -115,24 +116,12 @@ fn erased(who: Option<&PersonId>, facts: &[ErasedTexts], about: &Context<'_>) ->
     let who = who.map(|who| about.person(who));
     let (zh, en) =
         who.map_or(("管理员".into(), "an administrator".into()), |who| (who.clone(), who));
-    let ids: Vec<String> = facts.iter().map(|one| one.fact.to_string()).collect();
+    let count = facts.len();
+    let entries = if count == 1 { "entry" } else { "entries" };
     message(
-        format!("{zh}删除了 {} 中的文字和号码", ids.join("、")),
-        format!("{en} erased the texts and numbers of {}", ids.join(", ")),
+        format!("{zh}删除了 {count} 条日志中的文字和号码"),
+        format!("{en} erased the texts and numbers of {count} journal {entries}"),
     )
-}
-
-fn noted(who: Option<&PersonId>, text: &str, about: &Context<'_>) -> BilingualText {
-    let Some(who) = who.map(|who| about.person(who)) else {
-        return message(format!("记录：{text}"), format!("noted: {text}"));
-    };
-    match RunOwner::read(text) {
-        Some(RunOwner { what, .. }) => message(
-            format!("{who} 接手处理：{}", what.zh),
-            format!("{who} takes charge: {}", what.en),
-        ),
-        None => message(format!("{who} 记录：{text}"), format!("{who} notes: {text}")),
-    }
 }
 
 fn received(signed: &SignedIntent, about: &Context<'_>) -> BilingualText {
@@ -216,8 +205,16 @@ fn judged(status: &IntentStatus, about: &Context<'_>) -> BilingualText {
                 format!("{} is tried once more as asked (attempt {nth})", at.en),
             )
         }
+        IntentStatus::Confirmed { activation, step, yes } => {
+            let (zh, en) = if *yes { ("是", "yes") } else { ("否", "no") };
+            let asked = about.step(activation, step);
+            message(
+                format!("{}已答复：{zh}", asked.zh),
+                format!("the {} was answered: {en}", asked.en),
+            )
+        }
         IntentStatus::Refused(_) | IntentStatus::Expired { .. } => {
-            let BilingualText { zh, en } = status.message();
+            let BilingualText { zh, en } = with_names(about.directory, &status.message());
             message(format!("请求未执行：{zh}"), format!("the request was not carried out: {en}"))
         }
         _ => status.message(),

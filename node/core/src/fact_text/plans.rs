@@ -204,7 +204,8 @@ pub(crate) fn outcome(
     about: &Context<'_>,
 ) -> BilingualText {
     let (at, nth) = (about.target(&key.target), key.attempt);
-    let (seen, how) = (seen(&key.target, proof, about), how(&key.target, result));
+    let seen = seen(&key.target, proof, about);
+    let how = crate::names::with_names(about.directory, &how(&key.target, result));
     let is_simulated = about.launched(&key.activation).is_some_and(|(.., of)| of != Mode::Real);
     let told = match (result, seen) {
         (EffectResult::Done, _) if is_simulated => {

@@ -3,19 +3,22 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use weir_dispatch::recovery::RecoveryEvent;
 use weir_model::directory::{
     AudioFile, CallMode, CallRoster, Contacts, Directory, Grade, Lang, Level, Need, Numbering,
     Person, Plan, RosterName, Sound, Step, StepKind, Zone,
 };
-use weir_model::id::{CallId, Hash, Incarnation, IntentId, NodeId, StepId, WallMs};
+use weir_model::id::{CallId, Hash, Incarnation, IntentId, NodeId, RecordId, StepId, WallMs};
 use weir_model::intent::{Intent, IntentRefusal, Mode, Priority};
 use weir_model::journal::{
     ActivationEnd, AttemptReason, CallEnd, Chain, EffectKey, EffectResult, Proof, StepState,
 };
+use weir_model::record::RecordEntry;
 
 use super::context::{EventNames, RecordSentences};
 use super::conversation::conversation_line;
 use super::*;
+use crate::records::own_kinds::recovery;
 use crate::sounds::versions::Versions;
 
 const NOW: WallMs = WallMs(1_784_000_000_000);
@@ -378,4 +381,31 @@ fn a_call_with_two_transfers_is_told_whole_with_all_who_answered() {
         "call 13900000001 to 林国栋 goes on; answered by 林国栋 (0 min 07 s), 吴敏"
     );
     assert_eq!(conversation(&directory(), &calls[..1]), None);
+}
+
+#[test]
+fn the_nodes_remark_is_read_in_one_language_and_a_typed_note_whole() {
+    let directory = directory();
+    let versions = Versions::open(Path::new("/nonexistent"), Arc::default());
+    let about = Context::new(&directory, &versions, Numbering::default(), &NoRecords);
+    let noted = |text: &str| notes::noted(Some(&"wu".parse().unwrap()), text, &about);
+    assert_eq!(
+        noted("2001：坐席已就绪。 / The agent is ready."),
+        message("吴敏 记录：2001：坐席已就绪。", "吴敏 notes: 2001: The agent is ready.")
+    );
+    assert_eq!(noted("lin 已到 / gate two").en, "吴敏 notes: lin 已到 / gate two");
+}
+
+#[test]
+fn an_erasure_and_a_lost_disk_are_told_without_ids() {
+    let directory = directory();
+    let versions = Versions::open(Path::new("/nonexistent"), Arc::default());
+    let about = Context::new(&directory, &versions, Numbering::default(), &NoRecords);
+    assert_eq!(erased(None, &[], &about).zh, "管理员删除了 0 条日志中的文字和号码");
+
+    let (node, site, record) = (NodeId(3), "R3".parse().unwrap(), RecordId([7; 16]));
+    let event = RecoveryEvent::Doubted { node, kind: "gate_order".into(), record };
+    let entry = RecordEntry { node, site, at: NOW, who: None, event, texts: Vec::new() };
+    let names = EventNames { who: message("", ""), record: String::new() };
+    assert_eq!(recovery(&entry, &about, &names).zh, "一份调度令在更换磁盘时未办结，情况不明");
 }

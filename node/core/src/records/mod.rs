@@ -5,7 +5,7 @@ pub mod alarms;
 pub mod catalogue;
 pub mod delivery;
 pub mod kind;
-mod own_kinds;
+pub(crate) mod own_kinds;
 pub mod recovery;
 pub mod runs;
 pub mod searched;

@@ -10,6 +10,7 @@ use super::kind::{AfterLostDisk, Declaration, RecordKind};
 use super::searched::{EventRole, FactKind, Searched};
 use crate::fact_text::context::{Context, EventNames, message};
 use crate::fact_text::records::texts;
+use crate::local_time::site_time;
 
 pub(super) const RECORDS: &[RecordKind] = &[&ALARM, &EMERGENCY_MODE, &RECOVERY];
 
@@ -113,28 +114,46 @@ fn mode(
     )
 }
 
-fn recovery(
+pub(crate) fn recovery(
     entry: &RecordEntry<RecoveryEvent>,
-    _: &Context<'_>,
+    about: &Context<'_>,
     EventNames { who, .. }: &EventNames,
 ) -> BilingualText {
     let BilingualText { zh, en } = who;
     match &entry.event {
-        RecoveryEvent::Fetched { loss } => message(
-            format!("更换磁盘后取回本站日志，至 {}", loss.end.id),
-            format!("after a lost disk, the site's journal is back up to {}", loss.end.id),
-        ),
-        RecoveryEvent::Doubted { record, .. } => message(
-            format!("事项 {record} 在更换磁盘时未办结，情况不明"),
-            format!("{record} was open when the disk was lost; how it stands is unknown"),
-        ),
-        RecoveryEvent::Confirmed { record, .. } => message(
-            format!("{zh}已核实事项 {record}"),
-            format!("{en} confirms how {record} stands"),
+        RecoveryEvent::Fetched { loss } => {
+            let end = site_time(about.directory, &entry.site, loss.end.at, "%Y-%m-%d %H:%M:%S");
+            message(
+                format!("更换磁盘后取回本站日志，至 {end}"),
+                format!("after a lost disk, the site's journal is back up to {end}"),
+            )
+        }
+        RecoveryEvent::Doubted { kind, .. } => {
+            let (zh, en) = doubted(kind);
+            message(
+                format!("{zh}在更换磁盘时未办结，情况不明"),
+                format!("{en} was open when the disk was lost; how it stands is unknown"),
+            )
+        }
+        RecoveryEvent::Confirmed { .. } => message(
+            format!("{zh}已核实一项更换磁盘时未办结的事项"),
+            format!("{en} confirms how a matter stands that was open when the disk was lost"),
         ),
         RecoveryEvent::Numbered { year, serial, .. } => message(
             format!("{zh}确认 {year} 年调度令已编至 {serial} 号"),
             format!("{en} confirms that the last gate order of {year} was number {serial}"),
         ),
+    }
+}
+
+fn doubted(kind: &str) -> (&'static str, &'static str) {
+    match kind {
+        "emergency_mode" => ("战时模式", "emergency mode"),
+        "gate_order" => ("一份调度令", "a gate order"),
+        "incident" => ("一起事件", "an incident"),
+        "response" => ("一次应急响应", "a response"),
+        "talk_call" => ("一次组呼", "a group call"),
+        "warning" => ("一条预警", "a warning"),
+        _ => ("一个事项", "a matter"),
     }
 }

@@ -446,7 +446,7 @@ fn of_target(
 fn attempt(directory: &Directory, target: &Target, one: &AttemptStatus) -> Attempt {
     let (result, reason) = one.result.as_ref().map_or((None, None), |result| {
         let (word, why) = outcome(result);
-        (Some(word), why.map(|why| reason(target, result, why)))
+        (Some(word), why.map(|why| reason(directory, target, result, why)))
     });
     Attempt {
         attempt: one.attempt,
@@ -471,10 +471,12 @@ fn attempt(directory: &Directory, target: &Target, one: &AttemptStatus) -> Attem
 
 /// For a single word, such as `no_answer`, the page has a sentence of its own; a sentence in
 /// one language gets its other half.
-fn reason(target: &Target, result: &EffectResult, why: &str) -> String {
+fn reason(directory: &Directory, target: &Target, result: &EffectResult, why: &str) -> String {
     let both = weir_core::fact_text::plans::why(target, result).filter(|said| said.zh != said.en);
     match both {
-        Some(said) if why.contains(' ') => said.to_string(),
+        Some(said) if why.contains(' ') => {
+            weir_core::names::with_names(directory, &said).to_string()
+        }
         _ => why.to_owned(),
     }
 }

@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 
 use serde_json::Value;
+use weir_core::names::pieces;
 use weir_model::bilingual::BilingualText;
 use weir_model::directory::{
     Caution, Directory, EntryEdit, EntryFields, EntryKey, EntryProblem, Fault, FaultCode, Keyword,
@@ -105,26 +106,6 @@ fn word_label(field: &Value, word: &str) -> Option<Pair> {
     pair(&field["x-enum-zh"][nth], &field["x-enum-en"][nth])
 }
 
-/// Cuts a sentence into words of Latin letters, quoted stretches and single other characters.
-fn pieces(mut rest: &str) -> impl Iterator<Item = &str> {
-    let is_in_term = |c: char| c.is_ascii_alphanumeric() || "_-./$*`[]".contains(c);
-    std::iter::from_fn(move || {
-        let first = rest.chars().next()?;
-        let after = rest.get(first.len_utf8()..)?;
-        let closed_by = |mark: char| after.find(mark).map_or(0, |at| at + mark.len_utf8());
-        let more = match first {
-            '"' => closed_by('"'),
-            '“' => closed_by('”'),
-            '{' => closed_by('}'),
-            _ if is_in_term(first) => after.find(|c| !is_in_term(c)).unwrap_or(after.len()),
-            _ => 0,
-        };
-        let (piece, next) = rest.split_at_checked(first.len_utf8() + more)?;
-        rest = next;
-        Some(piece)
-    })
-}
-
 impl<'a> Wording<'a> {
     pub(crate) fn new(directory: &'a Directory, edits: &'a [EntryEdit]) -> Self {
         Self { directory, edits: edits.iter().map(|edit| (&edit.key, edit)).collect() }
@@ -140,7 +121,13 @@ impl<'a> Wording<'a> {
         let section = if FORMS[section]["x-id"] == "site" { "site" } else { section };
         let fields = self.fields(&EntryKey::new(section, id))?;
         let text = |key: &str| fields.get(key)?.as_str().filter(|text| !text.is_empty());
-        let zh = text("name").or(text("name_zh")).or(text("text"))?;
+        let unnamed = match section {
+            "roster" => id.parse().ok().map(|id| self.directory.roster_name(&id)),
+            "calendar" => self.directory.calendar(id).map(|one| one.hours.join("、")),
+            _ => None,
+        };
+        let unnamed = unnamed.as_deref().filter(|name| !name.is_empty());
+        let zh = text("name").or(text("name_zh")).or(text("text")).or(unnamed)?;
         Some([zh, text("name_en").unwrap_or(zh)].map(|name| format!("{name:.NAME_CHARS_MAX$}")))
     }
 

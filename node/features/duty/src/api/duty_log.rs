@@ -7,6 +7,7 @@ use axum::extract::{Path, State};
 use axum::http::HeaderMap;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use weir_core::fact_text::notes::is_typed;
 use weir_core::numbers::name_of;
 use weir_http::decision::key;
 use weir_http::input::{TEXT_CHARS_MAX, TextRequest, limited};
@@ -21,7 +22,6 @@ use weir_rules::shift::{
 
 use super::hand_over::HandOverAnswer;
 use super::shifts::{DutyRequest, DutySiteAnswer, ShiftAnswer};
-use crate::rules::notes::{NOTE_PREFIX, is_typed};
 use crate::rules::open_items::OpenItem;
 use crate::state::Shared;
 
@@ -29,6 +29,8 @@ const NAME_CHARS_MAX: usize = 100;
 const PROPOSAL_CHARS_MAX: usize = 300;
 const PROPOSED_MAX: usize = 100;
 const NOTES_MAX: usize = 2_000;
+/// How the id of an entry begins that is a note of the journal.
+pub(crate) const NOTE_PREFIX: &str = "note-";
 
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct WrittenText {

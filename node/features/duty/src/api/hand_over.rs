@@ -185,7 +185,7 @@ impl DutyRequest<'_> {
         let sites =
             self.directory.sites.values().filter(|one| one.id != self.site && is_lost(&one.id));
         let sites = sites.map(|site| {
-            let (zh, en) = (&site.name_zh, site.name_en.as_deref().unwrap_or(site.id.as_str()));
+            let (zh, en) = (&site.name_zh, self.directory.site_label(&site.id).en);
             item(
                 OpenItemKind::Site,
                 &site.id,

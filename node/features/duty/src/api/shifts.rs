@@ -15,7 +15,7 @@ use weir_model::text;
 use weir_rules::shift::{ShiftChange, SiteShift};
 
 use super::duty_log::ShiftDetail;
-use crate::rules::notes::NOTE_PREFIX;
+use crate::api::duty_log::NOTE_PREFIX;
 use crate::state::{DutyApi, Shared};
 use crate::store::{change_shift, written_shifts};
 

@@ -34,9 +34,7 @@ fn alarm_text(directory: &Directory, own: &SiteId, lost: &SiteId) -> (&'static s
         let en = "This site is cut off; check its uplink, and report by other means".into();
         return (CUT_OFF, BilingualText { zh, en });
     }
-    let known = directory.sites.get(lost);
-    let zh = known.map_or(lost.as_str(), |site| &site.name_zh);
-    let en = known.and_then(|site| site.name_en.as_deref()).unwrap_or(lost.as_str());
+    let BilingualText { zh, en } = directory.site_label(lost);
     let zh = format!("与{zh}失联；请用手机或卫星电话联系其值班室，并检查链路");
     let en = format!(
         "{en} is unreachable; call its duty room by mobile or satellite, and check the link"

@@ -7,9 +7,7 @@ use weir_rules::response::ResponseTerms;
 
 /// Such as 总部防洪Ⅲ级应急响应.
 pub fn title(terms: &ResponseTerms, directory: &Directory) -> BilingualText {
-    let site = directory.sites.get(&terms.site);
-    let zh = site.map_or(terms.site.as_str(), |site| &site.name_zh);
-    let en = site.and_then(|site| site.name_en.as_deref()).unwrap_or(terms.site.as_str());
+    let BilingualText { zh, en } = directory.site_label(&terms.site);
     let level =
         terms.level.map(|level| (level.zh(), format!("level {level} "))).unwrap_or_default();
     message(

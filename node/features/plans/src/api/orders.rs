@@ -20,7 +20,7 @@ pub(crate) async fn delivery(
 ) -> Result<Json<IntentProgress>, Problem> {
     let id: IntentId = parse("intent", &intent)?;
     let order = core.outbox.order(&id).ok_or_else(problems::intent_unknown)?;
-    Ok(Json(order.into()))
+    Ok(Json(IntentProgress::from(order).named(&core)))
 }
 
 pub(crate) async fn withdraw(
@@ -37,5 +37,5 @@ pub(crate) async fn withdraw(
     let withdrawal = core.outbox.withdraw::<Runtime>(&id, aborts, INTENT_ANSWER_TIMEOUT).await;
     withdrawal.ok_or_else(problems::intent_unknown)?;
     let order = core.outbox.order(&id).ok_or_else(problems::intent_unknown)?;
-    Ok(Json(order.into()))
+    Ok(Json(IntentProgress::from(order).named(&core)))
 }
