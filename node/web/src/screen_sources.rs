@@ -15,7 +15,7 @@ use weir_http::sounds;
 use weir_media::softphone::Softphones;
 use weir_model::cluster::decision::Member;
 use weir_model::directory::{Sound, Zone};
-use weir_model::id::{AudioId, Extension, SiteId};
+use weir_model::id::{Extension, SiteId};
 use weir_model::journal::{EffectKey, Proof};
 
 /// One loudspeaker.
@@ -40,7 +40,7 @@ type SpeakersOf = dyn Fn(&Zone) -> Vec<SpeakerView> + Send + Sync;
 pub(crate) struct ScreenSources {
     /// In the order of the zone; empty: not known here.
     pub(crate) speakers: Box<SpeakersOf>,
-    pub(crate) sound: Lookup<SiteId, AudioId, SoundView>,
+    pub(crate) sound: Lookup<SiteId, Sound, SoundView>,
     /// Whether espeak-ng speaks Chinese in it.
     pub(crate) has_standard_voice: Box<dyn Fn(&Sound) -> bool + Send + Sync>,
     /// Whether a telephone is registered; `None`: not known here.
@@ -55,7 +55,7 @@ impl ScreenSources {
         let (pages, voices) = (api.clone(), api.clone());
         Self {
             speakers: Box::new(move |zone| speakers(&ours, zone)),
-            sound: Box::new(move |site, audio| sound(&staging, site, audio)),
+            sound: Box::new(move |site, played| sound(&staging, site, played)),
             has_standard_voice: Box::new(move |sound| has_standard_voice(&voices, sound)),
             phone: Box::new(move |site, number| phone(&phones, site, number)),
             sounding: Box::new(move || sounding(&pages)),
@@ -116,7 +116,7 @@ fn has_standard_voice(core: &Core, sound: &Sound) -> bool {
 
 /// Ready where every node of the site says that it holds every sound of the
 /// directory as it is now.
-fn sound(core: &Core, site: &SiteId, audio: &AudioId) -> SoundView {
+fn sound(core: &Core, site: &SiteId, played: &Sound) -> SoundView {
     let state = core.consensus.view().borrow().state.clone();
     let said = sounds::staged(core);
     let mut nodes = state.members.values().filter(|member| member.site == *site).peekable();
@@ -125,7 +125,7 @@ fn sound(core: &Core, site: &SiteId, audio: &AudioId) -> SoundView {
         let said = said.get(&member.id);
         said.is_some_and(|said| said.directory >= state.directory.version && said.have == said.of)
     };
-    let source = state.directory.source(&Sound::Audio(audio.clone()));
+    let source = state.directory.source(played);
     let rendering = source.and_then(|source| renderings::best(&state, &source).cloned());
     let ready = rendering.is_some() && there && nodes.all(holds);
     SoundView { ready, ms: rendering.map(|rendering| u64::from(rendering.ms)) }

@@ -7,6 +7,7 @@ pub mod calls;
 pub mod conferences;
 pub(crate) mod overview;
 pub mod people;
+mod plan_sites;
 pub(crate) mod plans;
 pub(crate) mod roster;
 pub(crate) mod zones;
