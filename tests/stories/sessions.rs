@@ -13,6 +13,7 @@ use weir_tests::browser::Browser;
 use weir_tests::cluster::Cluster;
 use weir_tests::node::{Node, Place};
 use weir_tests::program::weir;
+use weir_tests::scrape::Metrics;
 use weir_tests::wait::{eventually, eventually_every};
 
 use crate::access::{DIRECTORY, PASSWORD, passwd};
@@ -59,6 +60,28 @@ async fn gets(browser: &Browser, path: &str, status: StatusCode) -> Result<Value
     .await
 }
 
+/// The node looks for changes only while a console follows it.
+async fn sleeps_without_streams(browser: &Browser, node: &Node) -> Result<()> {
+    let at = node.metrics();
+    let looks = async || anyhow::Ok(Metrics::of(at).await?.sum("weir_console_looks_total", ""));
+    ensure!(looks().await? == 0, "it looked before any stream was open");
+    let events = browser.events().await?;
+    eventually("a stream wakes it", PATIENCE, async || {
+        ensure!(looks().await? > 0, "it has not looked");
+        Ok(())
+    })
+    .await?;
+    drop(events);
+    // A node that is awake looks twice a second.
+    let mut last = 0;
+    eventually_every(2 * LOOK, "it sleeps again", PATIENCE, async || {
+        let now = looks().await?;
+        ensure!(std::mem::replace(&mut last, now) == now, "it has looked {now} times");
+        Ok(())
+    })
+    .await
+}
+
 /// Whether a browser that trusts the authority of headquarters accepts R3's certificate.
 fn is_trusted_from_headquarters(cluster: &mut Cluster) -> Result<bool> {
     let mut pem = |node, file: &str| {
@@ -89,6 +112,7 @@ async fn a_session_outlives_its_node_and_a_sign_out_holds_everywhere() -> Result
         Ok(())
     })
     .await?;
+    sleeps_without_streams(&first, cluster.node("hq1")?).await?;
     cluster.node("hq1")?.kill()?;
     cluster.node("hq1")?.start().await?;
     gets(&first, "/api/v1/overview", StatusCode::OK).await?;

@@ -7,8 +7,8 @@ use std::time::Duration;
 use serde_json::json;
 use weir_consensus::blob::BlobId;
 use weir_core::clock_and_random::wall;
-use weir_media::recording::{RecordingEvent, SavedPart, begun_texts};
-use weir_model::id::RecordId;
+use weir_media::recording::{NewPart, RecordingEvent, SavedPart, begun_texts};
+use weir_model::id::{ConversationId, RecordId};
 use weir_rig::Rig;
 
 use crate::feature::RecordingsFeature;
@@ -107,4 +107,24 @@ fn recordings_are_named_and_found_by_their_rooms_zones_and_villages() {
         let [one] = <[_; 1]>::try_from(found(words)).unwrap();
         assert_eq!(one["names"][one["dialled"].as_str().unwrap()]["zh"], name);
     }
+}
+
+#[test]
+fn a_live_page_from_a_console_is_recorded_under_its_zones() {
+    let (rig, recordings, _) = rig();
+    recordings.paged_zones.note("key-1", &["5401".parse().unwrap()]);
+    recordings.paged_zones.note("key-2", &["5402".parse().unwrap()]);
+    let record = RecordId([3; 16]);
+    let part = NewPart {
+        conversation: ConversationId(record.0),
+        from: "1001".into(),
+        dialled: "key-1".into(),
+        parties: Vec::new(),
+        sites: Vec::new(),
+        is_of_conference: false,
+        is_whisper: false,
+    };
+    rig.block_on(recordings.note_begun(BlobId { began: wall(), record, number: 1 }, part));
+    let shown = rig.person("dispatcher").get(&format!("{RECORDINGS}/{record}")).unwrap();
+    assert_eq!(shown["names"][shown["dialled"].as_str().unwrap()]["en"], "Downstream");
 }

@@ -84,7 +84,7 @@ impl Recordings {
         }
     }
 
-    async fn note_begun(&self, id: BlobId, part: NewPart) {
+    pub(crate) async fn note_begun(&self, id: BlobId, part: NewPart) {
         let directory = self.directory();
         let named = |party: &PartyText| {
             let known = directory.person_at(&party.number).map(|person| &person.name);
