@@ -1,6 +1,8 @@
 //! Writes the report as a Word file (ECMA-376). Word breaks lines and pages itself, and asks to
 //! repair a file whose elements are not in the order of the schema.
 
+mod brief;
+
 use std::io::{Cursor, Write};
 
 use zip::write::SimpleFileOptions;
@@ -59,6 +61,11 @@ fn twips(points: f32) -> i32 {
     (points * 20.0).round() as i32
 }
 
+/// English Metric Units, in which Word measures drawings.
+fn emu(points: f32) -> u32 {
+    (points * 12_700.0) as u32
+}
+
 fn escape(line: &str) -> String {
     line.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }
@@ -100,7 +107,10 @@ fn table(widths: &[f32], ruled: bool, rows: &str) -> String {
 
 fn document<'a>(report: &'a Report, pictures: &mut Vec<&'a [u8]>) -> Result<String, ReportError> {
     let widths = style::column_widths(report)?;
-    let mut body = paragraph("Title", &run(&report.title));
+    let mut body = match &report.brief {
+        Some(brief) => brief::paragraphs(report, brief),
+        None => paragraph("Title", &run(&report.title)),
+    };
     if !report.head.is_empty() {
         let value_width = BODY_WIDTH - LABEL_WIDTH;
         let row = |(label, value): &(String, String)| {
@@ -154,9 +164,8 @@ fn rows<'a>(report: &'a Report, widths: &[f32], pictures: &mut Vec<&'a [u8]>) ->
 }
 
 fn drawing(picture: &Jpeg<'_>, number: usize, column_width: f32) -> String {
-    const EMU_PER_POINT: f32 = 12_700.0;
     let (width, height) = style::picture_size(picture, column_width);
-    let [width, height] = [width, height].map(|points| (points * EMU_PER_POINT) as u32);
+    let [width, height] = [width, height].map(emu);
     let size = format!(r#"cx="{width}" cy="{height}""#);
     let name = format!(r#"id="{number}" name="image{number}""#);
     format!(

@@ -2,15 +2,16 @@
 
 use std::collections::VecDeque;
 
+use crate::brief::{BULLET_WIDTH, Part, Role};
+use crate::chart::{CHART_HEIGHT, Chart, Drawing, LABEL_HEIGHT, LABEL_SIZE, Stroke};
 use crate::font::Font;
 use crate::jpeg::Jpeg;
 use crate::style::{
-    self, BODY_SIZE, BODY_WIDTH, CELL_PADDING, FOOTER_MARGIN, FOOTER_SIZE, LABEL_WIDTH,
-    PAGE_HEIGHT, SIDE_MARGIN, TABLE_SIZE, TITLE_SIZE, TOP_MARGIN,
+    self, BODY_SIZE, BODY_WIDTH, CELL_PADDING, FOOTER_MARGIN, FOOTER_SIZE, Ink, LABEL_WIDTH,
+    LINE_SPACING, PAGE_HEIGHT, SIDE_MARGIN, TABLE_SIZE, TITLE_SIZE, TOP_MARGIN,
 };
 use crate::{Report, ReportError, text};
 
-const LINE_SPACING: f32 = 1.45;
 const PARAGRAPH_GAP: f32 = 6.0;
 const PAGE_NUMBER_WIDTH: f32 = 110.0;
 /// Limits the footer and the table's head, so that any line or picture fits between them.
@@ -18,20 +19,13 @@ const REPEATED_HEIGHT_MAX: f32 = 200.0;
 /// A taller row is split rather than moved to the next page, which would leave a large gap.
 const UNSPLIT_HEIGHT_MAX: f32 = 280.0;
 
-#[derive(Clone, Copy, PartialEq)]
-pub(crate) enum Ink {
-    Plain,
-    Bold,
-    /// Bold and red.
-    Title,
-}
-
 #[derive(Clone)]
 pub(crate) enum Shape<'a> {
     Line { text: String, size: f32, ink: Ink },
     Picture(Jpeg<'a>),
     Cell { shaded: bool },
     RedRule,
+    Stroke(Stroke),
 }
 
 #[derive(Clone)]
@@ -106,12 +100,54 @@ impl<'a> Layout<'a> {
         self.top = TOP_MARGIN;
     }
 
-    /// The title, the head and the remarks.
+    fn chart(&mut self, chart: &Chart) {
+        let (Drawing { strokes, labels, .. }, top) = (Drawing::of(chart), self.top);
+        let block = |shape| Block { shape, left: SIDE_MARGIN, top, width: 0.0, height: 0.0 };
+        self.page.extend(strokes.into_iter().map(Shape::Stroke).map(block));
+        for label in labels {
+            let (left, top) = (SIDE_MARGIN + label.left, top + label.top);
+            let room = BODY_WIDTH - label.left + SIDE_MARGIN / 2.0;
+            let line = self.lines(&label.text, room, LABEL_SIZE, Ink::Plain).pop_front();
+            self.page.extend(line.map(|line| Block { left, top, height: LABEL_HEIGHT, ..line }));
+        }
+        self.top += CHART_HEIGHT;
+    }
+
+    fn part(&mut self, part: &Part<'_>) {
+        let (role, text) = match part {
+            Part::Chart(chart) => return self.chart(chart),
+            Part::Paragraph(role, text) => (*role, text),
+        };
+        if role == Role::Subtitle {
+            let (shape, top, height) = (Shape::RedRule, self.top, role.gap_above());
+            self.page.push(Block { shape, left: SIDE_MARGIN, top, width: BODY_WIDTH, height });
+        }
+        self.top += role.gap_above();
+        // A heading is not the last line of its page.
+        if role == Role::Heading && self.top + 2.0 * role.size() * LINE_SPACING > self.bottom {
+            self.turn_page();
+        }
+        let bullet =
+            role.bullet().map(|(mark, ink)| self.lines(mark, BULLET_WIDTH, role.size(), ink));
+        let lines = self.lines(text, BODY_WIDTH - role.indent(), role.size(), role.ink());
+        self.flow(&mut [(0.0, bullet.unwrap_or_default()), (role.indent(), lines)]);
+    }
+
+    /// The brief or else the title, then the head and the remarks.
     fn opening(&mut self, report: &Report) {
-        let mut title = self.lines(&report.title, BODY_WIDTH, TITLE_SIZE, Ink::Title);
-        let shape = Shape::RedRule;
-        title.push_back(Block { shape, left: 0.0, top: 0.0, width: BODY_WIDTH, height: 20.0 });
-        self.flow(&mut [(0.0, title)]);
+        if let Some(brief) = &report.brief {
+            let font = self.font;
+            let [first, rest] =
+                brief.parts(report, &|one| font.glyph(one).map(|_| font.width(one)));
+            first.iter().for_each(|part| self.part(part));
+            self.turn_page();
+            rest.iter().for_each(|part| self.part(part));
+        } else {
+            let mut title = self.lines(&report.title, BODY_WIDTH, TITLE_SIZE, Ink::Title);
+            let shape = Shape::RedRule;
+            title.push_back(Block { shape, left: 0.0, top: 0.0, width: BODY_WIDTH, height: 20.0 });
+            self.flow(&mut [(0.0, title)]);
+        }
         for (label, value) in &report.head {
             let label = self.lines(label, LABEL_WIDTH - PARAGRAPH_GAP, BODY_SIZE, Ink::Bold);
             let value = self.lines(value, BODY_WIDTH - LABEL_WIDTH, BODY_SIZE, Ink::Plain);

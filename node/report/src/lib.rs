@@ -1,6 +1,8 @@
 //! An incident's report, set on A4 as PDF and as Word. The crate reads no file and no clock: the
 //! same report always gives the same bytes.
 
+mod brief;
+mod chart;
 mod docx;
 mod font;
 mod jpeg;
@@ -11,6 +13,8 @@ mod style;
 mod tests;
 mod text;
 
+pub use brief::{Brief, Item, Section};
+pub use chart::{Chart, Colour};
 pub use docx::docx;
 pub use pdf::{missing_letters, pdf};
 
@@ -23,11 +27,12 @@ pub const WIDER_FONT_PATH: &str = "/usr/share/fonts/truetype/wqy/wqy-zenhei.ttc"
 const COLUMNS_MAX: usize = 16;
 
 /// Every string is plain text: a line break breaks the line, and nothing is markup.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Report {
     pub title: String,
     /// "zh-CN" or "en".
     pub lang: &'static str,
+    pub brief: Option<Brief>,
     /// Labels and their values, under the title.
     pub head: Vec<(String, String)>,
     /// Paragraphs under the head.
@@ -55,25 +60,27 @@ pub struct Row {
 
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ReportError {
-    #[error(
-        "字体无法使用，请重新安装 fonts-wqy-microhei，或改为导出 Word / \
-         the font cannot be used; reinstall fonts-wqy-microhei, or export as Word"
-    )]
+    #[error("{}", weir_model::text!(
+        "字体无法使用，请重新安装 fonts-wqy-microhei，或改为导出 Word",
+        "the font cannot be used; reinstall fonts-wqy-microhei, or export as Word"
+    ))]
     Font,
-    #[error(
-        "表格有 {0} 列，请使用 1 至 {COLUMNS_MAX} 列 / \
-         the table has {0} columns; use 1 to {COLUMNS_MAX}"
-    )]
+    #[error("{}", weir_model::text!(
+        "表格有 {count} 列，请使用 1 至 {COLUMNS_MAX} 列",
+        "the table has {count} columns; use 1 to {COLUMNS_MAX}",
+        count = .0
+    ))]
     Columns(usize),
-    #[error(
-        "页脚或列标题过长，页面容不下正文，请缩短 / \
-         the footer or a column's title leaves no room on the page; shorten it"
-    )]
+    #[error("{}", weir_model::text!(
+        "页脚或列标题过长，页面容不下正文，请缩短",
+        "the footer or a column's title leaves no room on the page; shorten it"
+    ))]
     NoRoom,
-    #[error(
-        "无法生成文件，请减少记录或图片后重试 / \
-         the file cannot be packed; try again with fewer rows or pictures ({0})"
-    )]
+    #[error("{}", weir_model::text!(
+        "无法生成文件（{error}），请减少记录或图片后重试",
+        "the file cannot be packed ({error}); try again with fewer rows or pictures",
+        error = .0
+    ))]
     Packing(String),
 }
 

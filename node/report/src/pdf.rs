@@ -5,14 +5,17 @@ use std::io::Write;
 
 use flate2::Compression;
 use flate2::write::ZlibEncoder;
-use pdf_writer::types::{CidFontType, FontFlags, SystemInfo, TextRenderingMode, UnicodeCmap};
+use pdf_writer::types::{
+    CidFontType, FontFlags, LineJoinStyle, SystemInfo, TextRenderingMode, UnicodeCmap,
+};
 use pdf_writer::{Content, Filter, Finish, Name, Pdf, Rect, Ref, Str, TextStr};
 use subsetter::GlyphRemapper;
 
+use crate::chart::{Pen, Stroke};
 use crate::font::Font;
 use crate::jpeg::Jpeg;
-use crate::layout::{self, Block, Ink, Shape};
-use crate::style::{self, PAGE_HEIGHT, PAGE_WIDTH};
+use crate::layout::{self, Block, Shape};
+use crate::style::{self, Ink, PAGE_HEIGHT, PAGE_WIDTH};
 use crate::{Report, ReportError, text};
 
 const FONT_RESOURCE: Name<'_> = Name(b"F");
@@ -97,6 +100,7 @@ impl Writer {
                     content.set_line_width(0.5).set_fill_gray(if *shaded { 0.92 } else { 1.0 });
                     content.rect(left, bottom, width, height).fill_nonzero_and_stroke();
                 }
+                Shape::Stroke(stroke) => draw(&mut content, stroke, left, bottom),
                 Shape::RedRule => {
                     content.set_fill_color_space(Name(b"DeviceRGB")).set_fill_color(RED);
                     content.rect(left, bottom + height * 0.6, width, 1.5).fill_nonzero();
@@ -177,6 +181,25 @@ impl Writer {
         descriptor.font_file2(subset_id);
         Ok(())
     }
+}
+
+fn draw(content: &mut Content, stroke: &Stroke, left: f32, top: f32) {
+    let [red, green, blue] = stroke.colour.map(|part| f32::from(part) / 255.0);
+    content.set_fill_rgb(red, green, blue).set_stroke_rgb(red, green, blue);
+    content.set_line_width(stroke.pen.width()).set_line_join(LineJoinStyle::RoundJoin);
+    if stroke.pen == Pen::Dashed {
+        content.set_dash_pattern([3.0, 2.0], 0.0);
+    }
+    for (nth, (x, y)) in stroke.points.iter().enumerate() {
+        match nth {
+            0 => content.move_to(left + x, top - y),
+            _ => content.line_to(left + x, top - y),
+        };
+    }
+    match stroke.pen {
+        Pen::Fill => content.fill_nonzero(),
+        Pen::Solid(_) | Pen::Dashed => content.stroke(),
+    };
 }
 
 /// `runs`: codes of letters, and whether they are raised.

@@ -17,9 +17,29 @@ pub(crate) const TITLE_SIZE: f32 = 20.0;
 pub(crate) const BODY_SIZE: f32 = 10.5;
 pub(crate) const TABLE_SIZE: f32 = 9.0;
 pub(crate) const FOOTER_SIZE: f32 = 8.0;
+pub(crate) const LINE_SPACING: f32 = 1.45;
 
 const COLUMN_WIDTH_MIN: f32 = 22.0;
 const PICTURE_HEIGHT_MAX: f32 = 200.0;
+
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum Ink {
+    Plain,
+    Bold,
+    /// Bold and red.
+    Title,
+}
+
+/// A letter's width in ems where the font is not known: no less than in Times New Roman or SimSun.
+pub(crate) fn estimated_width(letter: char) -> f32 {
+    match letter {
+        ' ' | '.' | ',' | ':' | ';' | '-' | '(' | ')' | 'f' | 'i' | 'j' | 'l' | 't' => 0.34,
+        'M' | 'W' | 'm' | 'w' => 1.0,
+        'a'..='z' | '0'..='9' => 0.56,
+        'A'..='Z' => 0.78,
+        _ => 1.0,
+    }
+}
 
 pub(crate) fn is_chinese(report: &Report) -> bool {
     report.lang.starts_with("zh")

@@ -5,11 +5,15 @@ use std::sync::LazyLock;
 
 use proptest::collection::vec;
 use proptest::prelude::*;
+use weir_model::bilingual::BilingualText;
 
 use crate::font::Font;
 use crate::jpeg::Jpeg;
 use crate::layout::{self, Shape};
-use crate::{Column, FONT_PATH, Report, ReportError, Row, docx, pdf, style, text};
+use crate::{
+    Brief, Chart, Column, FONT_PATH, Item, Report, ReportError, Row, Section, docx, pdf, style,
+    text,
+};
 
 static FONT: LazyLock<Vec<u8>> =
     LazyLock::new(|| std::fs::read(FONT_PATH).expect("install fonts-wqy-microhei"));
@@ -22,6 +26,7 @@ fn report(cell: &str, picture: Option<&[u8]>) -> Report {
     Report {
         title: "报告".into(),
         lang: "zh-CN",
+        brief: None,
         head: Vec::new(),
         remarks: Vec::new(),
         columns: vec![Column { title: "经过".into(), share: 1 }],
@@ -108,6 +113,41 @@ fn what_cannot_be_set_is_refused() {
     let long_footer = Report { footer: "\n".repeat(99), ..report.clone() };
     assert_eq!(pdf(&long_footer, &FONT), Err(ReportError::NoRoom));
     assert_eq!(docx(&Report { columns: Vec::new(), ..report }), Err(ReportError::Columns(0)));
+}
+
+#[test]
+fn a_refusal_is_read_in_one_language() {
+    let BilingualText { zh, en } = weir_model::Text::of(ReportError::Packing("full".into())).into();
+    assert!(zh.contains("full") && !zh.contains("packed") && en.is_ascii(), "{zh}, {en}");
+}
+
+/// Five sections, in which every text is `words`.
+fn briefed(words: &str, items: usize) -> Report {
+    let item = |nth| Item { text: format!("{nth}号{words}"), is_marked: nth == 0 };
+    let (lead, items) = (Some(words.to_owned()), (0..items).map(item).collect());
+    let mut sections = vec![Section { title: "水情".into(), lead, chart: None, items }; 5];
+    let (runs, peak) = (vec![vec![(0, 72.5)]], Some((0, 72.5, "<峰>".into())));
+    sections[0].chart = Some(Chart { runs, peak, rain: vec![(0, 0, 0.0)], ..Chart::default() });
+    let chapters = vec![Section { title: "经验".into(), ..Section::default() }];
+    let brief =
+        Brief { subtitle: words.into(), sections, chapters, appendix_title: "附录".into() };
+    Report { title: words.into(), brief: Some(brief), ..report("", None) }
+}
+
+#[test]
+fn a_brief_of_any_length_takes_one_page_and_what_it_leaves_out_follows() {
+    for (words, items) in [("水".into(), 1), ("水".into(), 200), ("水\n🌊 W".repeat(40), 4)] {
+        let report = briefed(&words, items);
+        let pages = printed(&report);
+        assert_eq!(pages[1][0], "经验");
+        let count = |lines: &[String], part: &str| lines.concat().matches(part).count();
+        assert_eq!(count(&pages[0], "另有"), if items == 1 { 0 } else { 5 });
+        assert_eq!(count(&pages.concat(), &format!("{}号", items - 1)), 5);
+        assert!(pages[0].contains(&"<峰>".into()) && pdf(&report, &FONT).is_ok());
+        let xml = document_xml(&report);
+        let (first, rest) = xml.split_once("<w:pageBreakBefore/>").unwrap();
+        assert!(first.contains("&lt;峰&gt;") && rest.contains("经验"));
+    }
 }
 
 proptest! {

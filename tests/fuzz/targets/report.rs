@@ -13,6 +13,7 @@ fuzz_target!(|bytes: &[u8]| {
     let report = Report {
         title: String::new(),
         lang: "zh-CN",
+        brief: None,
         head: Vec::new(),
         remarks: Vec::new(),
         columns: vec![Column { title: String::new(), share: 1 }],

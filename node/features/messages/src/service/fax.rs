@@ -25,6 +25,7 @@ impl Messages {
         Report {
             title: wording::headline(composed),
             lang: "zh-CN",
+            brief: None,
             head: Vec::new(),
             remarks: Vec::new(),
             columns: vec![Column { title: "内容".into(), share: 1 }],

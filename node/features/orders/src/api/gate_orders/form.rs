@@ -112,6 +112,7 @@ impl OrderForm<'_> {
         Some(Report {
             title: format!("{}调度令{mark}", shown.authority),
             lang: "zh-CN",
+            brief: None,
             head: self.head(order, shown)?,
             remarks: Vec::new(),
             columns: [("时间", 22), ("办理经过", 78)]
