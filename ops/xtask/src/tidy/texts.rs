@@ -6,7 +6,7 @@ use super::finding::{Finding, Rule};
 use super::tree::{File, Tree};
 
 /// Folders that are not the product's, or whose crates do not depend on `weir-model`.
-const EXEMPT: [&str; 4] = ["tests/", "ops/xtask/", "node/outlets/", "node/report/"];
+const EXEMPT: [&str; 3] = ["tests/", "ops/xtask/", "node/outlets/"];
 /// Macros that log, and macros in whose halves a stroke is only a stroke.
 const ALLOWED: [&str; 7] = ["error!", "warn!", "info!", "debug!", "text!", "tr!", "both!"];
 
