@@ -19,6 +19,7 @@ const { planRun, waterRows } = await import(
   await compiled('src/alarms/ranking.ts', (code) => code.replace('../state/station-status', rules))
 );
 const { contactRows, lineState } = await import(await compiled('src/contacts/rows.ts'));
+const { proposedSite } = await import(await compiled('src/drawers/launch-site.ts'));
 const { firstNew, insists } = await import(await compiled('src/tasks/sounding.ts'));
 
 const alarm = (id, station, level, more) => ({
@@ -154,4 +155,16 @@ test('a report goes on sounding only while its alarm is unacknowledged', () => {
   assert.ok(insists({ kind: 'question', alarms: [] }));
   assert.ok(insists({ kind: 'order_report', alarms: ['a'] }));
   assert.ok(!insists({ kind: 'order_report', alarms: [] }));
+});
+
+test('plans open at the site of the page, of the worst alarm, or at their only one', () => {
+  const may = { HQ: { ok: true }, R1: { ok: false }, R3: { ok: true }, R5: { ok: true } };
+  const site = (meant_for, leads) => proposedSite(
+    [{ sites: Object.keys(may), may, meant_for }], { alarms: [], here: 'HQ', ...leads },
+  );
+  assert.equal(site(undefined, { page: 'R5', alarms: ['R3'] }), 'R5');
+  assert.equal(site(undefined, { alarms: ['R1', 'R3', 'R5'], remembered: 'R5' }), 'R3');
+  assert.equal(site(['R3'], { remembered: 'HQ' }), 'R3');
+  assert.equal(site(['R3', 'R5']), null);
+  assert.equal(site(undefined), 'HQ');
 });

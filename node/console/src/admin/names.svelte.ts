@@ -8,7 +8,7 @@ import { w } from './fields/words';
 import { at, fieldsOf, itemsOf, nameOf, SPEAKERS, told } from './schema';
 import type { Edit, Fields, Namer, Schema } from './schema';
 
-/** A sound without a name goes by so many characters of its text. */
+/** An entry without a name goes by so many characters of its content. */
 const EXCERPT_MAX = 24;
 const DETAILS = ['unit', 'duties', 'contacts.mobile', 'site', 'kind', 'class', 'level'];
 const NUMBERS = ['contacts.extension', 'number'];
@@ -64,11 +64,21 @@ function described(entries: Edit[]): Choice[] {
   });
 }
 
+function contentOf(section: string, fields: Fields): string {
+  if (section === 'calendar') {
+    const hours = directory.schemas[section]?.properties?.['hours'];
+    return told(hours, fields['hours'], named);
+  }
+  if (section !== 'roster') return String(fields['text'] ?? '');
+  const people = itemsOf(fields['members']).map((one) => String(fieldsOf(one)['person']));
+  return people.flatMap((id) => named(['person'], id) ?? []).join(w('comma'));
+}
+
 function ownName(section: string, id: string, fields: Fields): string {
   const name = nameOf(fields);
   if (name) return name;
   if (fields['owner']) return `${id} ${named(['person'], String(fields['owner'])) ?? ''}`;
-  const text = [...String(fields['text'] ?? '')];
+  const text = [...contentOf(section, fields)];
   if (text.length > EXCERPT_MAX) text.splice(EXCERPT_MAX, Infinity, '…');
   const schema = directory.schemas[section];
   return text.join('') || told(schema?.properties?.[schema['x-id'] ?? 'id'], id, named);

@@ -10,17 +10,26 @@
   import { live } from '../state/live.svelte';
   import { link } from '../state/route.svelte';
   import { named, said, t } from '../words/i18n.svelte';
+  import { meantFor } from './launch-site';
+  import { w } from './words';
 
   interface Props {
     plan: Plan;
     site: string | null;
     /** Asks before it starts: for real always, a red plan in every mode. */
     onconfirm: (plan: Plan, mode: Mode) => void;
+    onpick: (site: string) => void;
   }
-  let { plan, site, onconfirm }: Props = $props();
+  let { plan, site, onconfirm, onpick }: Props = $props();
 
   const id = $props.id();
   let open = $state(false);
+  /** A centre may have to call the people of a site that is cut off. */
+  let insistedAt = $state<string | null>(null);
+
+  const meant = $derived(meantFor(plan));
+  const isOffered = $derived(site === null || site === insistedAt || meant.includes(site));
+  const only = $derived(meant.length === 1 ? meant[0] : undefined);
 
   const may = $derived(site === null ? undefined : plan.may[site]);
   const not = $derived.by(() => {
@@ -67,29 +76,43 @@
   {#if words && !open}<p class="words" title={words}>“{words}”</p>{/if}
 
   <div class="acts">
-    <button
-      type="button"
-      class:urgent={plan.level === 'red'}
-      aria-disabled={off}
-      aria-describedby={not === null ? undefined : `${id}-not`}
-      aria-label={t('plans.startAt', { plan: named(plan), site: siteName(site ?? '') })}
-      onclick={() => go('real')}
-      data-start
-      data-testid="start-{plan.id}"
-    >
-      <Icon name="flag" size={15} />{t('plans.start')}
-    </button>
-    <button
-      type="button"
-      class="drill"
-      aria-disabled={off}
-      aria-describedby={not === null ? undefined : `${id}-not`}
-      aria-label={t('plans.drillAt', { plan: named(plan), site: siteName(site ?? '') })}
-      onclick={() => go('drill')}
-      data-testid="drill-{plan.id}"
-    >
-      {t('plans.drill')}
-    </button>
+    {#if only && only !== site}
+      <button type="button" onclick={() => onpick(only)} data-testid="plan-{plan.id}-site">
+        {w('switchTo', { site: siteName(only) })}
+      </button>
+    {/if}
+    {#if isOffered}
+      <button
+        type="button"
+        class:urgent={plan.level === 'red'}
+        aria-disabled={off}
+        aria-describedby={not === null ? undefined : `${id}-not`}
+        aria-label={t('plans.startAt', { plan: named(plan), site: siteName(site ?? '') })}
+        onclick={() => go('real')}
+        data-start
+        data-testid="start-{plan.id}"
+      >
+        <Icon name="flag" size={15} />{t('plans.start')}
+      </button>
+      <button
+        type="button"
+        class="drill"
+        aria-disabled={off}
+        aria-describedby={not === null ? undefined : `${id}-not`}
+        aria-label={t('plans.drillAt', { plan: named(plan), site: siteName(site ?? '') })}
+        onclick={() => go('drill')}
+        data-testid="drill-{plan.id}"
+      >
+        {t('plans.drill')}
+      </button>
+    {:else if not === null}
+      <button
+        type="button" class="link" onclick={() => (insistedAt = site)}
+        data-testid="plan-{plan.id}-anyway"
+      >
+        {w('anyway', { site: siteName(site ?? '') })}
+      </button>
+    {/if}
     {#if running}
       <a href={link.run(running.site, running.run.id)}
         title={t('plans.runningWhat')} data-testid="plan-{plan.id}-running">

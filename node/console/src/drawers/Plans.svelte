@@ -1,5 +1,8 @@
 <!-- The plans, the most serious first, and the site where the next one starts. -->
 <script lang="ts">
+  import { untrack } from 'svelte';
+
+  import { waterRows } from '../alarms/ranking';
   import type { Level, Mode, Plan } from '../contract';
   import Empty from '../parts/Empty.svelte';
   import Filter from '../parts/Filter.svelte';
@@ -7,13 +10,17 @@
   import { arrows } from '../parts/arrows';
   import { adding } from '../parts/remedy';
   import { catalogue } from '../state/catalogue.svelte';
+  import { drawer } from '../state/drawer.svelte';
   import { live } from '../state/live.svelte';
   import { matcher } from '../state/matching';
   import { prefs } from '../state/prefs.svelte';
+  import { where } from '../state/route.svelte';
+  import { stations } from '../state/stations.svelte';
   import { named, t, word } from '../words/i18n.svelte';
   import ConfirmLaunch from '../panels/ConfirmLaunch.svelte';
   import Drawer from './Drawer.svelte';
   import PlanRow from './PlanRow.svelte';
+  import { meantFor, proposedSite } from './launch-site';
   import { w } from './words';
 
   const LEVELS: Level[] = ['red', 'orange', 'yellow', 'blue', 'clear'];
@@ -29,25 +36,51 @@
 
   const pages = $derived(new Set((catalogue.plans ?? []).flatMap((plan) => plan.sites)));
   const choices = $derived(live.sites.filter((site) => pages.has(site.id)));
-  // The remembered site, if there is one; the only choice; our own; none.
+  const page = $derived.by(() => {
+    const { route } = where;
+    if (route.at === 'zone') return live.zones?.find(({ id }) => id === route.zone)?.site;
+    if (route.at !== 'water') return ('site' in route && route.site) || undefined;
+    return stations.rows.find(({ station }) => station.id === route.station)?.station.site;
+  });
+  // A new alarm must not change the site under a finger that is about to start a plan.
+  const hasAlarmList = $derived(live.alarms !== null);
+  const alarms = $derived(
+    hasAlarmList ? untrack(() => waterRows(live.alarms ?? []).map(([, [one]]) => one.site)) : [],
+  );
   const site = $derived(
-    choices.find((one) => one.id === prefs.site)?.id
-      ?? (choices.length === 1 ? choices[0]?.id : choices.find((one) => one.here)?.id)
-      ?? null,
+    choices.find((one) => one.id === drawer.site)?.id ?? proposedSite(catalogue.plans ?? [], {
+      page, alarms, remembered: prefs.site, here: choices.find((one) => one.here)?.id,
+    }),
   );
   const chosen = $derived(site === null ? undefined : live.site(site));
   const found = $derived.by(() => {
     const matches = matcher(text);
     return (catalogue.plans ?? []).filter((plan) => matches(plan.name_zh, plan.name_en, plan.id));
   });
+  const isForeign = (plan: Plan) => site !== null && !meantFor(plan).includes(site);
+  const sorted = $derived(LEVELS.flatMap((level) => found.filter((plan) => plan.level === level)));
   const shown = $derived(
-    LEVELS.flatMap((level) => found.filter((plan) => plan.level === level)).slice(0, rowsMax),
+    [...sorted.filter((plan) => !isForeign(plan)), ...sorted.filter(isForeign)].slice(0, rowsMax),
   );
   const groups = $derived(
-    LEVELS
-      .map((level) => ({ level, plans: shown.filter((plan) => plan.level === level) }))
+    [...LEVELS, null]
+      .map((level) => ({
+        level, plans: shown.filter((plan) => (isForeign(plan) ? null : plan.level) === level),
+      }))
       .filter((group) => group.plans.length > 0),
   );
+
+  function pick(id: string) {
+    drawer.site = id;
+    prefs.setSite(id);
+  }
+
+  // Opening another site's page overrides an earlier pick.
+  let lastPage = untrack(() => page);
+  $effect(() => {
+    if (page && page !== lastPage) drawer.site = null;
+    lastPage = page;
+  });
 
   function confirm(plan: Plan, mode: Mode) {
     if (site !== null) asking = { plan, mode, site };
@@ -64,7 +97,7 @@
       <span class="quiet nowrap">{t('plans.site')}</span>
       <select
         class="grow" class:doubtful={chosen && chosen.health !== 'ok'} value={site ?? ''}
-        onchange={(event) => prefs.setSite(event.currentTarget.value)} data-testid="launch-site"
+        onchange={(event) => pick(event.currentTarget.value)} data-testid="launch-site"
       >
         {#if site === null}<option value="" disabled>{t('plans.siteNone')}</option>{/if}
         {#each choices as one (one.id)}
@@ -81,10 +114,11 @@
 <Drawer name="plans" summary={w('planCount', { n: catalogue.plans?.length ?? '–' })} {controls}>
   <div class="panel-body" use:arrows>
     {#each groups as { level, plans } (level)}
-      <h3 class="sr">{word('level', level)}</h3>
+      {#if level}<h3 class="sr">{word('level', level)}</h3>
+      {:else}<h3 class="foreign quiet">{w('foreignPlans')}</h3>{/if}
       <ul>
         {#each plans as plan (plan.id)}
-          <PlanRow {plan} {site} onconfirm={confirm} />
+          <PlanRow {plan} {site} onconfirm={confirm} onpick={pick} />
         {/each}
       </ul>
     {/each}
@@ -120,6 +154,13 @@
 
   select {
     font-weight: 650;
+  }
+
+  .foreign {
+    padding: 0.4rem var(--pad);
+    border-bottom: 1px solid var(--line);
+    background: var(--panel);
+    font-size: inherit;
   }
 
   .doubtful {

@@ -5,6 +5,9 @@ import { translator } from '../words/i18n.svelte';
 export const w = translator({
   plans: ['启动预案', 'Start a plan'],
   planCount: ['{n} 个', '{n}'],
+  foreignPlans: ['其他站点的预案', 'Plans of other sites'],
+  switchTo: ['改选{site}', 'Switch to {site}'],
+  anyway: ['仍在{site}使用', 'Use at {site} anyway'],
   zones: ['喊话', 'Page'],
   zoneCount: ['{n} 个广播区', 'Zones: {n}'],
   playing: ['{n} 个在播', '{n} playing'],

@@ -1,6 +1,7 @@
 <!-- The plans that go with a response or an incident. None starts without the usual question. -->
 <script lang="ts">
   import type { Plan } from '../contract';
+  import { meantFor } from '../drawers/launch-site';
   import ConfirmLaunch from '../panels/ConfirmLaunch.svelte';
   import Icon from '../parts/Icon.svelte';
   import LevelBadge from '../parts/LevelBadge.svelte';
@@ -45,6 +46,7 @@
     {#each offered as plan (plan.id)}
       {@const possible = [...new Set(sites)].filter((one) => plan.sites.includes(one))}
       {@const site = possible.find((one) => one === chosen[plan.id])
+        ?? possible.find((one) => plan.may[one]?.ok && meantFor(plan).includes(one))
         ?? possible.find((one) => plan.may[one]?.ok) ?? possible[0]}
       <li class="row" data-testid="offer-{plan.id}">
         <LevelBadge level={plan.level} />

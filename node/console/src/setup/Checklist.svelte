@@ -11,7 +11,6 @@
   import { drawer } from '../state/drawer.svelte';
   import { live } from '../state/live.svelte';
   import { Polled } from '../state/polled.svelte';
-  import { prefs } from '../state/prefs.svelte';
   import { link } from '../state/route.svelte';
   import { named, t } from '../words/i18n.svelte';
   import { furtherOf, stepsOf, type Action, type Item } from './items';
@@ -56,8 +55,7 @@
   function act(action: Action) {
     opened = action;
     if (action.opens === 'plans' && site) {
-      prefs.setSite(site.id);
-      drawer.show('plans');
+      drawer.show('plans', site.id);
     } else if (action.opens === 'form' && action.entry.section === 'site') {
       sitesBefore = new Set(live.sites.map(({ id }) => id));
     }

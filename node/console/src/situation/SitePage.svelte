@@ -10,7 +10,6 @@
   import { catalogue } from '../state/catalogue.svelte';
   import { drawer } from '../state/drawer.svelte';
   import { live } from '../state/live.svelte';
-  import { prefs } from '../state/prefs.svelte';
   import { link } from '../state/route.svelte';
   import { session } from '../state/session.svelte';
   import { stations } from '../state/stations.svelte';
@@ -38,8 +37,7 @@
   const hasPlans = $derived(catalogue.plans?.some((plan) => plan.sites.includes(id)));
 
   function toPlans() {
-    prefs.setSite(id);
-    drawer.show('plans');
+    drawer.show('plans', id);
   }
 </script>
 

@@ -9,9 +9,12 @@ class Drawer {
   open = $state<DrawerName | null>(null);
   /** Whether the tasks were opened beside a page that has no column for them. */
   tasks = $state(false);
+  /** The site that was picked for a launch since the drawer opened. */
+  site = $state<string | null>(null);
   #opener: Element | null = null;
 
-  show(name: DrawerName) {
+  show(name: DrawerName, site: string | null = null) {
+    if (site || this.open !== name) this.site = site;
     if (!document.activeElement?.closest('#drawer')) this.#opener = document.activeElement;
     this.open = name;
     // On a touch screen a focused field would bring up a keyboard over the list.

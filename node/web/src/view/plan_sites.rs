@@ -1,8 +1,6 @@
 //! Where a plan can be launched, and which of those sites it is meant for.
 
-use weir_model::directory::{
-    CallRoster, Directory, Message, PaPlay, Plan, RosterName, SiteClass, StepKind,
-};
+use weir_model::directory::{CallRoster, Directory, Message, PaPlay, Plan, RosterName, StepKind};
 use weir_model::id::SiteId;
 
 /// Whether a launch at `site` does anything: pages a zone of that site, reaches people, or has
@@ -30,14 +28,12 @@ pub(super) fn meant_for<'a>(
     let called: Vec<&RosterName> = plan.steps.iter().flat_map(|step| rosters(&step.kind)).collect();
     let is_local = !paged.is_empty() || called.contains(&&RosterName::SiteDuty);
     let owners = called.iter().filter_map(|roster| match roster {
-        RosterName::Fixed(id) => directory.sites.get(directory.rosters.get(id)?.site.as_ref()?),
+        RosterName::Fixed(id) => directory.rosters.get(id)?.site.as_ref(),
         RosterName::SiteDuty => None,
     });
     // Any site's plan may also tell the people at a centre.
-    let owners = owners.filter(|site| {
-        !is_local || !matches!(site.class, SiteClass::Headquarters | SiteClass::Regional)
-    });
-    let owners: Vec<&SiteId> = owners.map(|site| &site.id).collect();
+    let owners: Vec<&SiteId> =
+        owners.filter(|site| !is_local || !directory.is_centre(site)).collect();
     let sites = narrowed(sites, |site| paged.iter().any(|page| pages(directory, page, site)));
     narrowed(&sites, |site| owners.contains(&site))
 }
