@@ -29,6 +29,9 @@ const SEEN_MAX: usize = 4_096;
 /// The carriers' reports on the SMS of plans, by the message that stands for each.
 pub type PlanReports = BTreeMap<RecordId, (DeliveryReport, WallMs)>;
 
+/// Who took charge and when, by the run and the [`RunOwner::misses`] that were taken.
+pub type TakenRuns = BTreeMap<(ActivationId, usize), (PersonId, WallMs)>;
+
 /// An attempt at a target.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct AttemptPeriod {
@@ -50,7 +53,7 @@ pub struct AttemptTimes {
     pub acknowledged: BTreeMap<PersonId, Acknowledged>,
     pub seen: BTreeMap<CallId, (PersonId, WallMs)>,
     /// Who took charge of a run that reached too few.
-    pub taken: BTreeMap<ActivationId, (PersonId, WallMs)>,
+    pub taken: TakenRuns,
     /// Whom an attempt calls, until it has ended.
     pub drills: BTreeMap<ActivationId, DrillFindings>,
     pub reports: PlanReports,
@@ -93,7 +96,7 @@ impl AttemptTimes {
             FactBody::CallSeen { call, who } => first(&mut self.seen, *call, (who.clone(), at)),
             FactBody::DutyNote { who: Some(who), text } => {
                 if let Some(taken) = RunOwner::read(text) {
-                    first(&mut self.taken, taken.run, (who.clone(), at));
+                    first(&mut self.taken, (taken.run, taken.misses), (who.clone(), at));
                 }
             }
             _ => {}

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use weir_core::attempt_times::{Acknowledged, AttemptPeriod, AttemptTimes};
+use weir_core::attempt_times::{Acknowledged, AttemptPeriod, AttemptTimes, TakenRuns};
 use weir_dispatch::plan::{
     ActivationStatus, CallsStatus, ConferencesStatus, PendingLaunch, SiteStatus,
 };
@@ -32,7 +32,7 @@ pub struct MirroredSite {
     /// Missed emergencies, of whatever site, that somebody here has seen.
     pub seen: BTreeMap<CallId, (PersonId, WallMs)>,
     /// Runs, of whatever site, that somebody here took charge of.
-    pub taken: BTreeMap<ActivationId, (PersonId, WallMs)>,
+    pub taken: TakenRuns,
     pub drills: BTreeMap<ActivationId, DrillFindings>,
     /// On the SMS that this site has sent for the plans of whatever site.
     pub reports: weir_core::attempt_times::PlanReports,

@@ -25,7 +25,7 @@ use weir_model::text;
 
 use crate::problems;
 use crate::state::Web;
-use crate::view::board;
+use crate::view::{annotations, board};
 
 #[derive(Debug, Serialize, JsonSchema)]
 pub(crate) struct OwnerLine {
@@ -42,7 +42,7 @@ pub(crate) async fn take(
     let (site, run) = web.run(&run).ok_or_else(|| Problem::run_unknown(&run))?;
     let who = author(&web.core, &headers)?.person.ok_or_else(Problem::not_signed_in)?;
     let activation = run.id.to_string();
-    if let Some((first, _)) = web.taken().get(&run.id) {
+    if let Some((first, _)) = annotations::owner(&web.taken(), run.id, run.misses()) {
         return Ok(Json(OwnerLine { activation, who: first.to_string() }));
     }
     let text = note(&web.directory(), &site, &run);
@@ -69,7 +69,8 @@ fn note(directory: &Directory, site: &SiteId, run: &ActivationStatus) -> String 
         zh: format!("{place}“{}”，{zh}", plan.zh),
         en: format!("{} at {site}, {en}", plan.en),
     };
-    let taken = |what| RunOwner { run: run.id, what }.note();
+    let misses = if run.ended.is_some() { RunOwner::ALL } else { run.misses() };
+    let taken = |what| RunOwner { run: run.id, misses, what }.note();
     let short = BilingualText { zh: site.to_string(), en: site.to_string() };
     taken(long).or_else(|| taken(short)).unwrap_or_default()
 }

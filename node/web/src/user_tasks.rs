@@ -6,8 +6,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::time::Instant;
+use weir_core::attempt_times::TakenRuns;
 use weir_core::fact_text::context::message;
 use weir_core::numbers::name_of;
+use weir_core::run_owner::RunOwner;
 use weir_core::state::Core;
 use weir_dispatch::plan::{ActivationStatus, EndedCall, PendingLaunch, StepStatus, Unreached};
 use weir_http::user_task::{
@@ -17,7 +19,7 @@ use weir_http::user_task::{
 use weir_model::directory::{Action, Keyword, RoleKind};
 use weir_model::id::{SiteId, WallMs};
 use weir_model::intent::{AlarmResponse, Mode, Window};
-use weir_model::journal::StepState;
+use weir_model::journal::{EffectKey, StepState};
 
 use crate::mirrored::{MirroredSite, Seen};
 use crate::mirrors::SiteMirrors;
@@ -83,7 +85,7 @@ fn tasks(core: &Core, query: &TaskQuery, all: &Seen) -> FoundTasks {
         for run in &seen.runs {
             tasks.extend(run.steps.iter().filter_map(|step| at.question(run, step)));
             if run.mode == Mode::Real {
-                tasks.extend(at.unreached(run).filter(|_| !taken.contains_key(&run.id)));
+                tasks.extend(at.unreached(run, &taken));
                 let (site, plan) = (site.clone(), run.plan.clone());
                 let ended = run.ended.as_ref().map(|(_, at)| *at);
                 runs.push(RealRun { id: run.id, site, plan, started: run.started, ended });
@@ -190,17 +192,33 @@ impl SiteTasks<'_> {
         Some(task)
     }
 
-    fn unreached(&self, run: &ActivationStatus) -> Option<UserTask> {
+    fn last_missed(&self, run: &ActivationStatus) -> WallMs {
+        let ends = run.tries_again().into_iter().filter_map(|next| {
+            let last = EffectKey { attempt: next.attempt.saturating_sub(1), ..next };
+            self.seen.attempts.get(&last)?.ended
+        });
+        ends.max().unwrap_or(run.started)
+    }
+
+    fn unreached(&self, run: &ActivationStatus, taken: &TakenRuns) -> Option<UserTask> {
+        if annotations::owner(taken, run.id, run.misses()).is_some() {
+            return None;
+        }
         let unreached = run.unreached();
         let parts = unreached.iter().map(Unreached::message);
         let title = parts.reduce(|all, one| {
             message(format!("{}，{}", all.zh, one.zh), format!("{}, {}", all.en, one.en))
         })?;
+        // Those who are missed after somebody took charge are a new task, with its own reminder.
+        let key = match taken.range((run.id, 0)..(run.id, RunOwner::ALL)).next_back() {
+            Some(((_, misses), _)) => format!("{}/{misses}", run.id),
+            None => run.id.to_string(),
+        };
         let new = NewTask {
             kind: UNREACHED,
-            key: run.id.to_string(),
+            key,
             site: self.site,
-            since: run.ended.as_ref()?.1,
+            since: run.ended.as_ref().map_or_else(|| self.last_missed(run), |(_, at)| *at),
             title,
             detail: board::named(&self.query.directory, &run.plan),
             path: format!("/api/v1/activations/{}/take", run.id),

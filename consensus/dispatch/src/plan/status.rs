@@ -14,6 +14,7 @@ use super::calls::CallsStatus;
 use super::conferences::ConferencesStatus;
 use super::engine::PlanEngine;
 use super::step::{StepRun, TargetRun};
+use super::unreached::Shortfall;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SiteStatus {
@@ -74,6 +75,8 @@ pub struct StepStatus {
     /// Who answered, if the step is a question.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub answered_by: Option<PersonId>,
+    #[serde(skip)]
+    pub(super) shortfall: Shortfall,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -179,6 +182,7 @@ fn step(step: &StepRun) -> StepStatus {
         targets: step.in_order().map(|(at, one)| target(at, one, step.evidence())).collect(),
         elsewhere: step.elsewhere.clone(),
         answered_by: step.answered_by.clone(),
+        shortfall: step.shortfall(),
     }
 }
 

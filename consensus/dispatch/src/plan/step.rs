@@ -159,6 +159,7 @@ impl StepRun {
     /// A person wants one more attempt at one target.
     pub(super) fn reopened(&mut self, target: &Target, why: AttemptReason, until: Mono) {
         if let Some(run) = self.targets.get_mut(target) {
+            run.was_missed |= run.is_missed();
             run.phase = TargetPhase::Due { why, until };
             self.phase = StepPhase::Open;
         }
@@ -266,6 +267,8 @@ pub(super) struct TargetRun {
     pub(super) attempts: u16,
     /// Whether the one repeat after *unknown* has been made.
     pub(super) repeated: bool,
+    /// It stood as not reached before a person had it tried again, or before late evidence came.
+    pub(super) was_missed: bool,
     pub(super) log: Vec<Attempt>,
     /// Whom the next attempt calls, by its number.
     pub(super) called: Option<(u16, PersonId)>,
@@ -293,6 +296,7 @@ impl TargetRun {
         Self {
             attempts: 0,
             repeated: false,
+            was_missed: false,
             log: Vec::new(),
             called: None,
             stands_in: None,
@@ -340,6 +344,7 @@ impl TargetRun {
     }
 
     pub(super) fn ended(&mut self, ended: &Ended<'_>) {
+        self.was_missed |= self.is_missed();
         if let Some(one) = self.log.iter_mut().find(|one| one.attempt == ended.attempt) {
             one.result = Some(ended.result.clone());
             one.proof = ended.proof;

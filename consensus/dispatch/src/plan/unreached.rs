@@ -7,9 +7,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_model::cluster::refusal::BilingualText;
+use weir_model::directory::{CallRoster, Need, StepKind};
+use weir_model::intent::LIVE_PLAN;
 use weir_model::journal::{ActivationEnd, EffectKey, StepState, Target};
 
 use super::status::{ActivationStatus, StepStatus, TargetStatus};
+use super::step::{StepRun, TargetRun};
 
 /// By what a step reaches people.
 #[derive(
@@ -63,9 +66,47 @@ impl Unreached {
     }
 }
 
+/// The targets that a step has given up and cannot do without. It is known before the step is over.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(super) struct Shortfall {
+    missed: BTreeSet<Target>,
+    /// It includes those that were tried again or reached since, so it never falls.
+    misses: usize,
+}
+
+impl TargetRun {
+    pub(super) fn is_missed(&self) -> bool {
+        self.over().is_some_and(is_missed)
+    }
+}
+
+impl StepRun {
+    pub(super) fn shortfall(&self) -> Shortfall {
+        let spare = match &self.kind {
+            Some(StepKind::CallRoster(CallRoster { need: Need::Count(need), .. })) => {
+                self.targets.len().saturating_sub(*need as usize)
+            }
+            _ => 0,
+        };
+        let missed = self.targets.iter().filter(|(_, one)| one.is_missed());
+        let missed: BTreeSet<_> = missed.map(|(target, _)| target.clone()).collect();
+        let misses = self.targets.values().filter(|one| one.was_missed || one.is_missed()).count();
+        Shortfall {
+            missed: if missed.len() > spare { missed } else { BTreeSet::new() },
+            misses: misses.saturating_sub(spare),
+        }
+    }
+}
+
 impl ActivationStatus {
-    /// By which means too few were reached. Nothing while it runs; nor after somebody stopped
-    /// it, or a real alarm did: nobody expects then that it reached all.
+    /// A count that grows with each further target that the run fails to reach.
+    pub fn misses(&self) -> usize {
+        let steps = self.steps.iter().filter(|step| step.means().is_some());
+        steps.map(|step| step.shortfall.misses.max(step.falls_short().is_some().into())).sum()
+    }
+
+    /// By which means too few were reached so far. A target counts as soon as its attempts are
+    /// over. Nothing counts after a person or a real alarm has stopped the run.
     pub fn unreached(&self) -> Vec<Unreached> {
         let mut by_means: BTreeMap<ContactMethod, [BTreeSet<&Target>; 2]> = BTreeMap::new();
         for (means, step) in self.short_steps() {
@@ -97,7 +138,9 @@ impl ActivationStatus {
     }
 
     fn short_steps(&self) -> impl Iterator<Item = (ContactMethod, &StepStatus)> {
-        let judged = self.ended.as_ref().is_some_and(|(how, _)| match how {
+        // The tone of a new task must not get into the microphone of a live page.
+        let is_live = self.plan.as_str() == LIVE_PLAN;
+        let judged = self.ended.as_ref().map_or(!is_live, |(how, _)| match how {
             ActivationEnd::Completed
             | ActivationEnd::Declined
             | ActivationEnd::Unanswered
@@ -105,7 +148,8 @@ impl ActivationStatus {
             ActivationEnd::Aborted { .. } | ActivationEnd::Superseded { .. } => false,
         });
         let steps = self.steps.iter().filter(move |_| judged);
-        steps.filter_map(|step| Some((step.falls_short()?, step)))
+        steps
+            .filter_map(|step| Some((step.falls_short().or_else(|| step.will_fall_short())?, step)))
     }
 }
 
@@ -124,8 +168,15 @@ impl StepStatus {
         Some(Unreached { means, missed: self.missed().count(), of: self.targets.len() })
     }
 
+    fn will_fall_short(&self) -> Option<ContactMethod> {
+        self.means().filter(|_| self.state == StepState::Running && self.missed().next().is_some())
+    }
+
     fn missed(&self) -> impl Iterator<Item = &TargetStatus> {
-        self.targets.iter().filter(|one| is_missed(one.state))
+        self.targets.iter().filter(|one| match self.state {
+            StepState::Running => self.shortfall.missed.contains(&one.target),
+            _ => is_missed(one.state),
+        })
     }
 
     fn means(&self) -> Option<ContactMethod> {

@@ -36,6 +36,14 @@
   }
 </script>
 
+{#snippet owner()}
+  {#if run.taken}
+    <span class="taken" data-testid="taken-{run.id}">
+      {t('short.taken', { who: run.taken.name, at: hms(run.taken.at_ms) })}
+    </span>
+  {/if}
+{/snippet}
+
 <article
   class="run {run.mode}"
   class:over={run.ended !== null}
@@ -77,15 +85,16 @@
     {:else}
       <p class="ended" data-testid="ended-{run.id}" data-how={run.ended.how}>
         <b class:short>{howEnded(run)}</b> <When ms={run.ended.at_ms} />
-        {#if run.taken}
-          <span class="taken" data-testid="taken-{run.id}">
-            {t('short.taken', { who: run.taken.name, at: hms(run.taken.at_ms) })}
-          </span>
-        {/if}
+        {@render owner()}
       </p>
     {/if}
   </header>
-  {#if short && live.runIds.has(run.id)}<div class="again"><ShortActs {site} {run} /></div>{/if}
+  {#if short && live.runIds.has(run.id)}
+    <div class="again">
+      {#if run.ended === null}<p class="grow"><b>{unreached(run)}</b>{@render owner()}</p>{/if}
+      <ShortActs {site} {run} />
+    </div>
+  {/if}
   {#if age !== null && run.ended === null}
     <p class="note tone-fault stale" data-testid="stale-{run.id}">
       <Icon name="clock" size={14} />{t('runs.asOf', { age: span(age) })}
@@ -207,6 +216,10 @@
   }
 
   .again {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: 0.5rem;
     padding: 0.5rem 0.8rem;
     border-bottom: 1px solid var(--line);
     background: var(--fault-soft);

@@ -17,6 +17,7 @@
   /** Zones whose page failed. Nothing else is known beforehand about another site's zone. */
   const failed = $derived(new Set(
     live.short.flatMap(({ run }) => run.steps).flatMap(({ targets }) => targets)
+      .filter(({ state }) => state !== 'running')
       .filter(({ attempts }) => attempts.length > 0 && attempts.every((one) => one.reached === 0))
       .map(({ zone }) => zone),
   ));

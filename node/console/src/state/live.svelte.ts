@@ -101,9 +101,9 @@ class Live {
       .sort((a, b) => (b.run.ended?.at_ms ?? 0) - (a.run.ended?.at_ms ?? 0)),
   );
 
-  /** What reached too few, for real, and nobody has taken charge of; newest first. */
+  /** What reached too few, for real, and nobody has taken charge of. */
   short: Run[] = $derived(
-    this.ended.filter(({ run }) => (
+    this.runs.filter(({ run }) => (
       run.mode === 'real' && (run.unreached?.length ?? 0) > 0 && !run.taken
     )),
   );

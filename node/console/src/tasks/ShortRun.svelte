@@ -1,4 +1,4 @@
-<!-- A run that ended and did not reach all whom it should have: who was not, everybody again
+<!-- A run that has not reached all whom it should have: who was not, everybody again
      with one click, and the button that says at every console who sees to it. -->
 <script lang="ts">
   import { minute } from '../alarms/words';

@@ -25,5 +25,6 @@ export function ended(run: Activation): string {
   const failing = run.would_fail?.length ?? 0;
   if (failing > 0 && run.ended?.how === 'completed') return t('runs.endedFailing', { n: failing });
   const what = unreached(run);
+  if (what !== null && run.ended === null) return what;
   return what === null ? word('end', run.ended?.how ?? null) : t('end.short', { what });
 }

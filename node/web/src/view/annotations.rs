@@ -4,6 +4,8 @@
 use std::collections::BTreeMap;
 
 use weir_core::attempt_times::PlanReports;
+pub(crate) use weir_core::attempt_times::TakenRuns;
+use weir_core::run_owner::RunOwner;
 use weir_dispatch::plan::AttemptStatus;
 use weir_model::directory::Directory;
 use weir_model::id::{ActivationId, PersonId, WallMs};
@@ -12,9 +14,6 @@ use weir_plans::api::plan_reports::message_of;
 use weir_rules::message::DeliveryReport;
 
 use crate::mirrored::Seen;
-
-/// Who took charge of which run, and when.
-pub(crate) type TakenRuns = BTreeMap<ActivationId, (PersonId, WallMs)>;
 
 #[derive(Debug, Default)]
 pub(crate) struct RunAnnotations {
@@ -33,6 +32,15 @@ pub(crate) fn taken(seen: &Seen) -> TakenRuns {
         }
     }
     taken
+}
+
+/// The first who took charge of a run when it had at least so many misses.
+pub(crate) fn owner(
+    taken: &TakenRuns,
+    run: ActivationId,
+    misses: usize,
+) -> Option<&(PersonId, WallMs)> {
+    taken.range((run, misses)..=(run, RunOwner::ALL)).map(|(_, by)| by).min_by_key(|by| by.1)
 }
 
 impl RunAnnotations {
@@ -120,15 +128,16 @@ mod tests {
     }
 
     #[test]
-    fn whoever_took_charge_first_has_it_at_whichever_console() {
+    fn whoever_took_charge_first_has_it_at_whichever_console_until_more_are_missed() {
         let run = ActivationId([7; 16]);
         let noted = |who: &str, at| {
             let mut one = crate::mirrored::MirroredSite::default();
-            one.taken.insert(run, (who.parse().unwrap(), WallMs(at)));
+            one.taken.insert((run, 2), (who.parse().unwrap(), WallMs(at)));
             one
         };
         let at = |site: &str, one| (site.parse().unwrap(), one);
         let seen = Seen::from([at("HQ", noted("lin", 9)), at("RC", noted("zhao", 5))]);
-        assert_eq!(taken(&seen)[&run], ("zhao".parse().unwrap(), WallMs(5)));
+        assert_eq!(owner(&taken(&seen), run, 2), Some(&("zhao".parse().unwrap(), WallMs(5))));
+        assert_eq!(owner(&taken(&seen), run, 3), None);
     }
 }

@@ -19,7 +19,7 @@ use weir_model::journal::{
 use weir_model::vocabulary;
 use weir_rules::drill::{DrillFinding, DrillFindings};
 
-use super::annotations::RunAnnotations;
+use super::annotations::{RunAnnotations, owner};
 use super::plans::{self, Preview, preview};
 use super::roster::{self, RosterProgress};
 use crate::mirrored::MirroredSite;
@@ -63,7 +63,7 @@ pub(crate) struct Activation {
     launches: Vec<LaunchLine>,
     started_ms: u64,
     ended: Option<EndedLine>,
-    /// By which means it reached too few; empty while it runs.
+    /// By which means it has reached too few so far.
     unreached: Vec<Unreached>,
     /// Who sees to those.
     taken: Option<TakenBy>,
@@ -299,7 +299,7 @@ fn activation(
         started_ms: run.started.0,
         ended: run.ended.as_ref().map(|(how, at)| EndedLine { how: ending(how), at_ms: at.0 }),
         unreached: run.unreached(),
-        taken: known.1.taken.get(&run.id).map(|(who, at)| TakenBy {
+        taken: owner(&known.1.taken, run.id, run.misses()).map(|(who, at)| TakenBy {
             who: who.to_string(),
             name: person(directory, who),
             at_ms: at.0,

@@ -115,3 +115,28 @@ fn who_is_called_again_may_wait_for_a_line_as_long_as_the_first_time() {
     site.report(&person_key(2, AREA_CALL_STEP, "hu", 1), EffectResult::Done, Some(Grade::Heard));
     assert_eq!(site.zones(), ["jiang", "hu", "jiang"]);
 }
+
+#[test]
+fn a_head_is_missed_as_soon_as_his_calls_are_over_while_messages_and_other_calls_go_on() {
+    let mut site = Bench::new();
+    order(&mut site, 1, "li", AreaPart { texts: true, lines: 2, ..calls(&["jiang", "hu"]) });
+    let down = EffectResult::Unreachable { why: "no gateway".into() };
+    site.report(&person_key(1, AREA_MESSAGE_STEP, "jiang", 1), down, None);
+    let never_answers = |site: &mut Bench, who| {
+        for attempt in [1, 2] {
+            site.wait_ms(REDIAL_DELAY_MS);
+            assert_eq!(site.run(1).unreached(), []);
+            site.report(&person_key(1, AREA_CALL_STEP, who, attempt), failed(), None);
+        }
+        assert_eq!(site.run(1).tries_again(), [person_key(1, AREA_CALL_STEP, who, 3)]);
+        (site.ended(1), site.run(1).unreached()[0].missed, site.run(1).misses())
+    };
+    assert_eq!(never_answers(&mut site, "jiang"), (None, 1, 1));
+
+    let key = person_key(1, AREA_CALL_STEP, "jiang", 3);
+    let EffectKey { activation, step, target, attempt } = key.clone();
+    let again = site.intent(2, "li", IntentBody::Repeat { activation, step, target });
+    assert_eq!(site.send(&Intent { attempt, ..again }).code(), "repeats");
+    site.report(&key, EffectResult::Done, Some(Grade::Heard));
+    assert_eq!(never_answers(&mut site, "hu"), (None, 1, 2));
+}

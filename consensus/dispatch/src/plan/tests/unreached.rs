@@ -38,7 +38,7 @@ fn all_again(site: &mut Bench, run: u8, first_intent: u8) -> Vec<String> {
 fn an_evacuation_that_reached_no_village_head_says_so() {
     let mut site = Bench::new();
     site.launch(1, "li", "P-call");
-    assert_eq!(site.run(1).unreached(), [], "while it runs nobody can say");
+    assert_eq!(site.run(1).unreached(), short(ContactMethod::Call, 1, 3), "one has no telephone");
     nobody_answers(&mut site, 1);
     assert_eq!(site.ended(1), Some(ActivationEnd::Completed), "it has been through its steps");
     let unreached = site.run(1).unreached();
@@ -123,4 +123,16 @@ fn after_the_all_clear_nobody_is_called_to_leave_again() {
     site.wait_ms(1_000);
     assert_eq!(site.launch(2, "li", "P-39").code(), "started");
     assert_eq!(all_again(&mut site, 1, 3), ["activation-over"; 3]);
+}
+
+#[test]
+fn nobody_is_missed_while_enough_others_may_still_acknowledge() {
+    for (plan, expected) in [("P-one", Vec::new()), ("P-both", short(ContactMethod::Call, 1, 2))] {
+        let mut site = Bench::new();
+        site.launch(1, "li", plan);
+        for attempt in [1, 2] {
+            site.report(&person_key(1, "s1", "jiang", attempt), failed(), None);
+        }
+        assert_eq!((site.ended(1), site.run(1).unreached()), (None, expected));
+    }
 }
