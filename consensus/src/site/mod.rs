@@ -41,7 +41,7 @@ pub use gate::IntentGate;
 pub use heads::announce;
 pub use inbox::InboxFull;
 pub use journal::{Journal, JournalError, Reader, Writer};
-pub use outbox::{Delivery, Order, Outbox};
+pub use outbox::{Delivery, Order, Outbox, SendOptions};
 pub use record_error::RecordError;
 pub use records::{
     EarlierError, EarlierReply, EarlierRequest, Keeper, OpenTest, RecordTable, UndeliveredFact,

@@ -62,6 +62,10 @@ pub enum Delivery {
 }
 
 impl Delivery {
+    fn lapsed(perhaps: bool, why: String) -> Self {
+        if perhaps { Self::Unknown } else { Self::NotDelivered { why } }
+    }
+
     pub fn is_over(&self) -> bool {
         !matches!(self, Self::Trying { .. })
     }
@@ -98,6 +102,16 @@ pub struct Order {
     pub judged_here: Option<WallMs>,
 }
 
+#[derive(Debug, Clone, Copy, Default)]
+pub struct SendOptions {
+    /// The intent may have been sent before, by another node or before a restart.
+    pub is_resumed: bool,
+    /// It is not sent, but only remembered, so that it can be taken back.
+    pub is_halted: bool,
+    /// It is held back for as long as this outbox tries to deliver that intent.
+    pub after: Option<IntentId>,
+}
+
 /// Sends intents to other sites, and retries until they are judged or their window has passed.
 pub struct Outbox<D, T> {
     gate: IntentGate<D, T>,
@@ -132,40 +146,28 @@ impl<D: Disk, T: Transport> Outbox<D, T> {
         signed: SignedIntent,
         wait: Duration,
     ) -> Result<Delivery, InboxFull> {
-        let mut delivery = self.start::<R>(intent, signed, false, CancellationToken::new())?;
+        let mut delivery = self.start::<R>(intent, signed, SendOptions::default())?;
         // Whoever clicked waits a moment; the page follows the rest.
         let _ = timeout(wait, delivery.wait_for(Delivery::is_over)).await;
         let now = delivery.borrow().clone();
         Ok(now)
     }
 
-    /// Goes on with an intent that may have been sent before, by another node or before a restart.
-    /// One that `is_halted` is not sent, but only remembered, so that it can be taken back.
+    /// Sends an intent without waiting. One that is remembered already is left as it is.
     ///
     /// # Errors
     /// When too many intents are under way already.
-    pub fn resume<R: Runtime>(
+    pub fn start<R: Runtime>(
         self: &Arc<Self>,
         intent: Intent,
         signed: SignedIntent,
-        is_halted: bool,
-    ) -> Result<(), InboxFull> {
+        options: SendOptions,
+    ) -> Result<watch::Receiver<Delivery>, InboxFull> {
         let halt = CancellationToken::new();
-        if is_halted {
+        if options.is_halted {
             halt.cancel();
         }
-        self.start::<R>(intent, signed, true, halt).map(drop)
-    }
-
-    /// An intent that is remembered already is left as it is.
-    fn start<R: Runtime>(
-        self: &Arc<Self>,
-        intent: Intent,
-        signed: SignedIntent,
-        perhaps: bool,
-        halt: CancellationToken,
-    ) -> Result<watch::Receiver<Delivery>, InboxFull> {
-        let trying = Delivery::Trying { why: None, perhaps };
+        let trying = Delivery::Trying { why: None, perhaps: options.is_resumed };
         let (tell, delivery) = watch::channel(trying);
         let mut sent = self.sent.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(known) = sent.get(&intent.id) {
@@ -175,6 +177,7 @@ impl<D: Disk, T: Transport> Outbox<D, T> {
             let over = sent.iter().find(|(_, one)| one.is_over()).map(|(id, _)| *id);
             sent.remove(&over.ok_or(InboxFull)?);
         }
+        let earlier = options.after.and_then(|id| sent.get(&id)).map(|one| one.delivery.clone());
         let intent = Arc::new(intent);
         let entry = OutboxEntry {
             intent: intent.clone(),
@@ -193,7 +196,7 @@ impl<D: Disk, T: Transport> Outbox<D, T> {
             tokio::select! {
                 biased;
                 () = outbox.stop.cancelled() => {}
-                () = outbox.deliver(&intent, signed, &tell, &halt, &judged_here) => {}
+                () = outbox.deliver(&intent, signed, earlier, &tell, &halt, &judged_here) => {}
             }
         }));
         Ok(delivery)
@@ -203,11 +206,23 @@ impl<D: Disk, T: Transport> Outbox<D, T> {
         &self,
         intent: &Intent,
         signed: SignedIntent,
+        earlier: Option<watch::Receiver<Delivery>>,
         tell: &watch::Sender<Delivery>,
         halt: &CancellationToken,
         judged_here: &OnceLock<WallMs>,
     ) {
         let mut perhaps = matches!(*tell.borrow(), Delivery::Trying { perhaps: true, .. });
+        if let Some(mut earlier) = earlier {
+            halt.run_until_cancelled(async { earlier.wait_for(Delivery::is_over).await.is_ok() })
+                .await;
+            if (self.wall)() > intent.not_after {
+                tell.send_replace(Delivery::lapsed(
+                    perhaps,
+                    "it waited for an earlier order".into(),
+                ));
+                return;
+            }
+        }
         while !halt.is_cancelled() {
             let handed = self.hand_over(&intent.home, &signed).await;
             let why = match handed {
@@ -227,10 +242,7 @@ impl<D: Disk, T: Transport> Outbox<D, T> {
             let _halted = timeout(DELIVERY_RETRY_DELAY, halt.cancelled()).await;
             // Not one more try after its window: the site's clock may be slow.
             if (self.wall)() > intent.not_after {
-                tell.send_replace(match perhaps {
-                    true => Delivery::Unknown,
-                    false => Delivery::NotDelivered { why },
-                });
+                tell.send_replace(Delivery::lapsed(perhaps, why));
                 return;
             }
         }

@@ -103,7 +103,7 @@ pub(super) async fn send(
             let text = matches!(event, AreaEvent::Ordered { .. }).then(|| order.text.clone());
             warning.write(event, Some(&who), Vec::from_iter(text)).await;
         }
-        warning.send().await?;
+        warning.send()?;
         areas.ordered.fetch_add(1, Ordering::Relaxed);
     }
     drop(alone);

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::time::{Instant, sleep, timeout};
-use weir_consensus::site::{Delivery, Order};
+use weir_consensus::site::{Delivery, Order, SendOptions};
 use weir_core::clock_and_random::wall;
 use weir_core::consensus::Runtime;
 use weir_core::records::RecordChange;
@@ -96,11 +96,18 @@ impl<'a> Warning<'a> {
         intents.collect()
     }
 
-    /// For a new warning. A part for which the outbox has no room is left to [`Self::resume`].
-    pub(super) async fn send(&self) -> Result<(), Problem> {
-        for (_, intent) in self.intents() {
+    fn in_turn(&self, index: u16) -> SendOptions {
+        let after = self.record.part_before(index).map(|before| part_id(self.id, before));
+        SendOptions { after, ..SendOptions::default() }
+    }
+
+    /// For a new warning. Parts for which the outbox has no room are left to [`Self::resume`].
+    pub(super) fn send(&self) -> Result<(), Problem> {
+        for (index, intent) in self.intents() {
             let signed = sign(self.core, &intent)?;
-            let _is_full = self.core.outbox.send::<Runtime>(intent, signed, Duration::ZERO).await;
+            if self.core.outbox.start::<Runtime>(intent, signed, self.in_turn(index)).is_err() {
+                break;
+            }
         }
         Ok(())
     }
@@ -113,7 +120,8 @@ impl<'a> Warning<'a> {
             let is_due = self.record.state(index, now) == AreaPartState::Sending;
             if is_due && has_text && now <= intent.not_after && outbox.order(&intent.id).is_none() {
                 let signed = sign(self.core, &intent)?;
-                outbox.resume::<Runtime>(intent, signed, false).map_err(Problem::busy)?;
+                let options = SendOptions { is_resumed: true, ..self.in_turn(index) };
+                outbox.start::<Runtime>(intent, signed, options).map_err(Problem::busy)?;
             }
         }
         Ok(())
@@ -124,13 +132,15 @@ impl<'a> Warning<'a> {
         let (Some((_, who)), outbox) = (&self.record.stopped, &self.core.outbox) else {
             return Ok(());
         };
-        for (index, intent) in self.intents() {
+        // The last goes first, because a part that is halted releases those that wait for it.
+        for (index, intent) in self.intents().into_iter().rev() {
             let (id, state) = (intent.id, self.record.state(index, wall()));
             let is_asked = outbox.order(&id).is_some_and(|order| order.withdrawal.is_some());
             let is_due = if again { state.may_run() } else { state.is_pending() && !is_asked };
             if is_due {
                 let signed = sign(self.core, &intent)?;
-                outbox.resume::<Runtime>(intent, signed, true).map_err(Problem::busy)?;
+                let options = SendOptions { is_resumed: true, is_halted: true, after: None };
+                outbox.start::<Runtime>(intent, signed, options).map_err(Problem::busy)?;
                 let Some(order) = outbox.order(&id) else { continue };
                 outbox
                     .withdraw::<Runtime>(&id, aborts(self.core, &order, who)?, Duration::ZERO)

@@ -138,6 +138,20 @@ pub(super) fn part_id(warning: RecordId, index: u16) -> IntentId {
 }
 
 impl AreaRecord {
+    /// The part that must reach its site before this one, which would otherwise take the lines
+    /// from the heads. Parts go one by one until the lines are full, and the rest go together.
+    pub(super) fn part_before(&self, index: u16) -> Option<u16> {
+        let own = self.parts.get(&index).filter(|part| !part.targets.people.is_empty())?;
+        let (mut before, mut people) = (None, 0);
+        for (&earlier, PlannedPart { targets, .. }) in self.parts.range(..index) {
+            let competes = targets.site == own.targets.site && !targets.people.is_empty();
+            if competes && people < usize::from(own.lines) {
+                (before, people) = (Some(earlier), people + targets.people.len());
+            }
+        }
+        before
+    }
+
     /// What was last reported of a part, whether or not somebody has stopped the warning since.
     pub(super) fn answered(&self, index: u16) -> AreaPartState {
         self.answers.get(&index).map_or(AreaPartState::Sending, |(state, _)| *state)

@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use serde_json::{Value, json};
+use weir_consensus::site::Delivery;
 use weir_http::feature::Feature;
 use weir_model::codec::encode;
 use weir_model::directory::{Directory, Level};
@@ -193,4 +194,29 @@ fn a_long_list_is_split_into_intents_that_fit_or_is_refused_whole() {
         assert_eq!(joined, whole);
     }
     assert!(plan_parts(&[list(4_097, 4)], &Directory::default(), 200).is_err());
+}
+
+#[test]
+fn a_later_part_is_held_back_until_its_site_has_the_part_with_the_heads() {
+    let rig = rig();
+    let people = Vec::from_iter((0..260).map(|nth| format!("p{nth}")));
+    let entries = people.iter().map(|id| format!("[[person]]\nid = '{id}'\nname = '{id}'\n"));
+    rig.apply(&(include_str!("tests.toml").to_owned() + &Vec::from_iter(entries).concat()));
+    let sites = [("R3", &people[..130]), ("HQ", &people[130..])]
+        .map(|(site, people)| json!({ "site": site, "zones": [], "people": people }));
+    let (chief, selection) =
+        (rig.person("chief"), json!({ "outline": [], "units": [], "sites": sites }));
+    let sent = chief.post(PATH, order(&selection)).unwrap();
+    let path = format!("{PATH}/{}", sent["id"].as_str().unwrap());
+    let is_at = |r3: &str| {
+        each(&chief.get(&path).unwrap()["parts"], "state") == json!([r3, r3, "started", "started"])
+    };
+    rig.until("headquarters has both parts", || is_at("sending"));
+    let was_tried = |index: usize| {
+        let id: IntentId = sent["parts"][index]["run"].as_str().unwrap().parse().unwrap();
+        !matches!(rig.core.outbox.order(&id).unwrap().delivery, Delivery::Trying { why: None, .. })
+    };
+    assert_eq!([0, 1].map(was_tried), [true, false]);
+    rig.advance(Duration::from_secs(121));
+    rig.until("both parts of R3 are void", || is_at("not_delivered"));
 }
