@@ -25,6 +25,8 @@ pub(super) const TILE_SETS: [(&str, u8); 6] =
 const TILE_TIMEOUT: Duration = Duration::from_secs(5);
 /// While the service fails, one tile is tried this often and the others are refused at once.
 const RETRY_INTERVAL: Duration = Duration::from_secs(15);
+/// The service counts as failing after so many failures in a row.
+const FAILURES_MAX: u32 = 4;
 const REQUESTS_MAX: usize = 16;
 const TILE_MAX_BYTES: usize = 1 << 20;
 /// The service's code for a key that was issued for browsers.
@@ -48,6 +50,8 @@ pub(super) struct TilePicture {
 struct ServiceHealth {
     /// Why the last request failed, and when the next may be tried.
     failure: Option<(Text, Instant)>,
+    failures_in_a_row: u32,
+    last_answer: Option<Instant>,
     answered: u64,
     failed: u64,
 }
@@ -78,15 +82,17 @@ impl Tianditu {
 
     /// Returns `None` where the service has no such tile.
     pub(super) async fn tile(&self, set: &str, tile: Tile) -> Result<Option<TilePicture>, Text> {
-        self.admit(Instant::now())?;
+        let began = Instant::now();
+        self.admit(began)?;
         let fetched = timeout(TILE_TIMEOUT, self.fetch(set, tile)).await;
         let fetched = fetched.unwrap_or_else(|_| Err(out_of_reach()));
-        self.note(fetched.as_ref().err(), Instant::now());
+        self.note(fetched.as_ref().err(), began, Instant::now());
         fetched
     }
 
     fn admit(&self, now: Instant) -> Result<(), Text> {
-        match &mut lock(&self.health).failure {
+        let health = &mut *lock(&self.health);
+        match health.failure.as_mut().filter(|_| health.failures_in_a_row >= FAILURES_MAX) {
             Some((why, next)) if now < *next => return Err(why.clone()),
             Some((_, next)) => *next = now + RETRY_INTERVAL,
             None => {}
@@ -94,10 +100,19 @@ impl Tianditu {
         Ok(())
     }
 
-    fn note(&self, failure: Option<&Text>, now: Instant) {
+    fn note(&self, failure: Option<&Text>, began: Instant, now: Instant) {
         let health = &mut *lock(&self.health);
-        health.failure = failure.map(|why| (why.clone(), now + RETRY_INTERVAL));
-        *(if failure.is_some() { &mut health.failed } else { &mut health.answered }) += 1;
+        let Some(why) = failure else {
+            health.answered += 1;
+            (health.failure, health.failures_in_a_row, health.last_answer) = (None, 0, Some(now));
+            return;
+        };
+        health.failed += 1;
+        // If other tiles have come meanwhile, the service works.
+        if health.last_answer.is_none_or(|at| at <= began) {
+            health.failure = Some((why.clone(), now + RETRY_INTERVAL));
+            health.failures_in_a_row = health.failures_in_a_row.saturating_add(1);
+        }
     }
 
     /// It is read for each tile, so a new key needs no restart.
@@ -203,9 +218,16 @@ mod tests {
         }
 
         let (now, later) = (Instant::now(), Instant::now() + RETRY_INTERVAL);
-        service.note(Some(&out_of_reach()), now);
+        for _ in 0..FAILURES_MAX {
+            assert!(service.admit(now).is_ok(), "a few slow tiles pause nothing");
+            service.note(Some(&out_of_reach()), now, now);
+        }
         assert_eq!([now, later, later].map(|at| service.admit(at).is_ok()), [false, true, false]);
-        service.note(None, later);
+        service.note(None, later, later);
+        // Nor do many that another tile has overtaken.
+        for _ in 0..REQUESTS_MAX {
+            service.note(Some(&out_of_reach()), now, later);
+        }
         assert!(service.admit(later).is_ok() && service.status().failure.is_none());
     }
 }
