@@ -26,6 +26,10 @@
   const preview = $derived(job?.busy ? null : progress?.preview);
   const percent = $derived(Math.floor(100 * (progress?.received ?? 0) / (job?.file.size || 1)));
   const replace = $derived(list.layers.some((one) => one.name === details.name.trim()));
+  /** A warning and its confirmation hold for one file and one layer. */
+  const subject = $derived(`${preview?.sha256} ${details.name}`);
+  let sent = $state({ subject: '', isConfirmed: false });
+  const isInUse = $derived(saving.code === 'layer-in-use');
   /** Tiles are not drawn below their lowest zoom level, and the picture is about one tile large. */
   const lacksOverview = $derived.by(() => {
     const [west = 0, south = 0, east = 0, north = 0] = preview?.bounds ?? [];
@@ -49,8 +53,9 @@
   }
 
   async function save() {
-    if (!job || !preview) return;
-    const body = { details, replace };
+    if (!job || !preview || saving.busy) return;
+    if (sent.subject !== subject) sent = { subject, isConfirmed: false };
+    const body = { details, replace, confirmed: sent.isConfirmed };
     const request = { method: 'POST', body, timeoutMs: WRITE_TIMEOUT_MS } as const;
     const saved = await saving.send<Receipt>(`${job.path}/save`, request);
     if (saved) onclose(saved);
@@ -119,7 +124,15 @@
           onchange={() => void convert()}
         />
         <DetailFields bind:details bytes={preview?.bytes ?? job.file.size} />
-        <Trouble text={saving.trouble} />
+        {#if sent.subject === subject}
+          <Trouble text={saving.trouble} />
+          {#if isInUse}
+            <label>
+              <input type="checkbox" bind:checked={sent.isConfirmed} data-testid="layer-confirm" />
+              <b>{w('replaceAnyway')}</b>
+            </label>
+          {/if}
+        {/if}
       </div>
     </div>
   {/if}

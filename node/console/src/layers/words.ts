@@ -26,6 +26,7 @@ export const w = translator({
   ],
   save: ['保存', 'Save'],
   replace: ['替换同名图层', 'Replace the layer of this name'],
+  replaceAnyway: ['仍要替换', 'Replace it all the same'],
   known: [
     '此文件即图层“{name}”，现已在本站；来源和审图号未改动。',
     'This file is the layer “{name}”. It is here now, with its source and approval unchanged.',
@@ -41,8 +42,9 @@ export const w = translator({
     'GeoJSON, KML, KMZ, Shapefile (zipped), GeoTIFF, MBTiles, PMTiles',
   ],
   noGdal: [
-    '本节点未安装 GDAL，不能导入 Shapefile、GeoTIFF 和 MBTiles。',
-    'This node has no GDAL, which Shapefile, GeoTIFF and MBTiles need.',
+    '本节点未安装 GDAL，不能导入 Shapefile、GeoTIFF 和 MBTiles。请在本节点执行 apt-get install gdal-bin，无需重启。',
+    'This node has no GDAL, which Shapefile, GeoTIFF and MBTiles need. '
+      + 'Run apt-get install gdal-bin there; it takes no restart.',
   ],
   uploading: ['正在上传 {n}%', 'Uploading {n}%'],
   converting: ['正在转换，大幅影像需要较长时间', 'Converting; large imagery takes a long time'],

@@ -4,5 +4,6 @@ pub mod area;
 pub mod cli;
 pub mod inundation;
 pub mod layers;
+mod outlines;
 pub mod places;
 pub mod tracks;

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, anyhow, ensure};
 use clap::{Args, Subcommand};
-use weir_http::cli::client::{Client, escaped};
+use weir_http::cli::client::{Client, ClientError, escaped};
 use weir_http::cli::output::{localized, paired, show, show_saved};
 use weir_http::cli::target::Target;
 use weir_http::cli::values::Output;
@@ -21,6 +21,7 @@ use super::api::{
 use super::convert::{LayerPreview, MapImportOptions};
 use super::import_api::{IMPORTS_PATH, NewLayer, NewMapImport, UPLOAD_MAX_BYTES};
 use super::imports::MapImport;
+use super::replacement::IN_USE;
 
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(90);
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
@@ -82,6 +83,9 @@ pub struct MapImportArgs {
     /// Replace the layer of that name / 替换同名图层
     #[arg(long)]
     replace: bool,
+    /// Replace it even if outlines come from it / 即使有轮廓取自该图层，也予以替换
+    #[arg(long, requires = "replace")]
+    confirmed: bool,
     /// Only show the preview / 只预览，不保存
     #[arg(long)]
     dry_run: bool,
@@ -242,8 +246,19 @@ async fn preview_and_save(client: &Client<'_>, path: &str, args: &MapImportArgs)
         approval: args.approval.clone(),
         copy_to: Vec::new(),
     };
-    let new = NewLayer { details, replace: args.replace };
-    let receipt: LayerReceipt = client.post(&format!("{path}/save"), &new).await?;
+    let new = NewLayer { details, replace: args.replace, confirmed: args.confirmed };
+    let path = format!("{path}/save");
+    let receipt: LayerReceipt = match client.post(&path, &new).await {
+        Err(ClientError::Problem(problem)) if problem.kind.ends_with(IN_USE) => {
+            eprintln!("{}", localized(problem.detail));
+            ensure!(
+                !args.yes && is_confirmed()?,
+                text!("未保存；确需替换，请加 --confirmed", "not saved; --confirmed replaces it")
+            );
+            client.post(&path, &NewLayer { confirmed: true, ..new }).await?
+        }
+        answer => answer?,
+    };
     show(output, &receipt, |LayerReceipt { name, is_changed, .. }| match is_changed {
         true => tr!([("已保存", "saved"), " {name}"]),
         false => tr!(

@@ -7,7 +7,7 @@ use std::time::Duration;
 use axum::Json;
 use axum::body::Bytes;
 use axum::extract::{Path, Query, State};
-use axum::http::HeaderMap;
+use axum::http::{HeaderMap, StatusCode};
 use axum::response::{NoContent, Response};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -26,6 +26,7 @@ use super::formats::ImportError;
 use super::formats::pmtiles::too_large;
 use super::imports::{MapImport, OpenImport};
 use super::records::{LayerEvent, LayerRecord};
+use super::replacement;
 use super::serving::{not_found, send};
 use super::state::Layers;
 
@@ -57,6 +58,10 @@ pub(super) struct NewLayer {
     /// Whether it may take the place of a layer with the same name.
     #[serde(default)]
     pub(super) replace: bool,
+    /// Whether it may do so although outlines come from that layer. Without it, the problem
+    /// `layer-in-use` says which of them would be lost.
+    #[serde(default)]
+    pub(super) confirmed: bool,
 }
 
 fn disk_failed(error: std::io::Error) -> Problem {
@@ -221,7 +226,15 @@ pub(super) async fn save(
     let known = directory.layers().find(|(_, one)| one.sha256 == preview.sha256);
     let is_changed = known.is_none();
     let (id, layer) = known.map_or_else(|| entry(&layers, &directory, preview, &new), Ok)?;
-    layers.adopt(import.folder.join(LAYER_FILE), layer.sha256).await.map_err(disk_failed)?;
+    let file = import.folder.join(LAYER_FILE);
+    if is_changed && !new.confirmed {
+        let warning = replacement::warning(&layers, &layer.name, file.clone()).await;
+        if let Some(warning) = warning.map_err(disk_failed)? {
+            let title = text!("图层正在使用，未替换", "the layer is in use, and was not replaced");
+            return Err(Problem::new(StatusCode::CONFLICT, replacement::IN_USE, title, warning));
+        }
+    }
+    layers.adopt(file, layer.sha256).await.map_err(disk_failed)?;
     let event = LayerEvent::Imported { sha256: layer.sha256 };
     let mut line = RecordChange::<LayerRecord>::new(fresh_id()?, event);
     if is_changed {

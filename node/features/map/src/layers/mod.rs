@@ -8,6 +8,7 @@ pub mod formats;
 mod import_api;
 mod imports;
 mod records;
+mod replacement;
 mod routes;
 mod serving;
 mod spreading;

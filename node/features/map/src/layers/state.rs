@@ -1,6 +1,6 @@
 //! The files of the layers at this node.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -18,6 +18,7 @@ use super::formats::features::{FeatureCollection, StoredGeometry, TEXT_MAX_BYTES
 use super::formats::pmtiles::gunzip;
 use super::imports::Imports;
 use super::tianditu::Tianditu;
+use crate::outlines::OutlineLayers;
 
 pub(super) const FOLDER: &str = "map/layers";
 const DISK_TIMEOUT: Duration = Duration::from_secs(30);
@@ -75,6 +76,15 @@ impl Layers {
         self.on_disk(adopt).await
     }
 
+    /// Those of the named layers that this node has.
+    pub(crate) async fn outline_layers(&self, named: &BTreeSet<String>) -> OutlineLayers {
+        let mut layers = OutlineLayers::new();
+        for name in named {
+            layers.extend(self.polygons(name).await.map(|all| (name.clone(), all)));
+        }
+        layers
+    }
+
     /// The polygons of the layer with this id or name, each with the name of its feature. Returns
     /// `None` unless it is a layer of features whose file is at this node.
     pub async fn polygons(&self, layer: &str) -> Option<NamedShapes> {
@@ -100,7 +110,11 @@ fn read_shapes(store: &HashedBlobs, hash: Hash) -> io::Result<NamedShapes> {
         set_aside(store, hash)?;
         return Err(io::ErrorKind::InvalidData.into());
     }
-    let all: FeatureCollection = serde_json::from_slice(&gunzip(&packed, TEXT_MAX_BYTES)?)?;
+    shapes_of(&packed)
+}
+
+pub(super) fn shapes_of(packed: &[u8]) -> io::Result<NamedShapes> {
+    let all: FeatureCollection = serde_json::from_slice(&gunzip(packed, TEXT_MAX_BYTES)?)?;
     let shapes = all.features.into_iter().filter_map(|one| match one.geometry {
         StoredGeometry::Polygons(polygons) => {
             Some((one.properties.name, Shape::new(polygons).ok()?))

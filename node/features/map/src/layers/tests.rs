@@ -11,7 +11,7 @@ use weir_model::geo::Point;
 use weir_rig::Rig;
 
 use super::api::LAYERS_PATH;
-use super::convert::{SOURCE_FILE, convert};
+use super::convert::{SOURCE_FILE, convert, gdal};
 use super::feature::LayersFeature;
 use super::import_api::IMPORTS_PATH;
 use super::imports::far_from;
@@ -20,7 +20,7 @@ use super::state::Layers;
 use super::upkeep::{DELETE_DELAY, Upkeep};
 
 /// Uploads and converts as the administrator, and returns the import's path.
-fn previewed(rig: &Rig, geojson: Value, options: Value) -> String {
+pub(crate) fn previewed(rig: &Rig, geojson: Value, options: Value) -> String {
     let admin = rig.person("admin");
     let new = json!({ "bytes": geojson.to_string().len(), "unclassified": true });
     let begun = admin.post(IMPORTS_PATH, new).unwrap();
@@ -31,7 +31,7 @@ fn previewed(rig: &Rig, geojson: Value, options: Value) -> String {
     path
 }
 
-fn named(name: &str, replace: bool) -> Value {
+pub(crate) fn named(name: &str, replace: bool) -> Value {
     json!({ "details": { "name": name, "source": "县水利局" }, "replace": replace })
 }
 
@@ -135,5 +135,18 @@ async fn tiles_are_sent_in_the_ranges_that_are_asked_for() {
         let answer = send(file.path(), LayerKind::Raster, &headers).await.unwrap();
         assert_eq!(answer.status(), status);
         assert_eq!(axum::body::to_bytes(answer.into_body(), 99).await.unwrap(), body);
+    }
+}
+
+#[tokio::test]
+async fn a_format_that_needs_gdal_names_the_package_that_weir_depends_on() {
+    let control = include_str!("../../../../../ops/deploy/debian/control");
+    assert!(control.lines().any(|line| line.starts_with("Depends:") && line.contains("gdal-bin")));
+    for head in ["II*\0", "SQLite format 3\0"].into_iter().filter(|_| !gdal::is_installed()) {
+        let folder = tempfile::tempdir().unwrap();
+        std::fs::write(folder.path().join(SOURCE_FILE), head).unwrap();
+        let options = serde_json::from_value(json!({})).unwrap();
+        let why = convert(folder.path(), options, &mut Vec::new()).await.unwrap_err().0;
+        assert!(why.contains("apt-get install gdal-bin"), "{why}");
     }
 }

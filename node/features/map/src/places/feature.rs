@@ -76,11 +76,12 @@ impl Feature for PlacesFeature {
         seen.declared.push(warning(
             Code::Declared("outline-missing".into()),
             format!(
-                "本节点缺少 {count} 个轮廓：{names}；请核对图层是否已传到本节点，以及其中的名称"
+                "本节点缺少 {count} 个轮廓：{names}；请核对图层是否已传到本节点，\
+                 以及其中的名称；同名的村请各填位置"
             ),
             format!(
                 "outlines are missing at this node ({count}): {names}; check that their layer has \
-                 arrived, and the names in it"
+                 arrived, and the names in it; give villages of one name a position each"
             ),
         ));
     }

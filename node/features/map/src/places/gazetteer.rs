@@ -3,12 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock};
 
-use weir_model::directory::{Directory, Extent, Inundation, Keyword, Unit, UnitKind, narrow};
-use weir_model::geo::{Point, Position, Shape};
+use weir_model::directory::{Directory, Extent, Inundation, Keyword, Unit, UnitKind};
+use weir_model::geo::{Position, Shape};
 use weir_model::id::{CameraId, InundationId, SiteId, SpeakerId, StationId, UnitId, ZoneId};
 
-/// The named polygons of each layer, under the name by which the directory refers to the layer.
-pub(super) type OutlineLayers = BTreeMap<String, Arc<Vec<(String, Shape)>>>;
+use crate::outlines::{FoundOutline, OutlineFinder, OutlineLayers};
 
 #[derive(Default)]
 pub struct Gazetteer {
@@ -36,7 +35,7 @@ pub struct PlacedUnit {
     /// Its own site, or else that of the nearest unit above it.
     pub site: Option<SiteId>,
     pub outline: Option<Arc<Shape>>,
-    /// It names a layer that is not at this node, or that has no polygon of its name.
+    /// It names a layer that is not at this node, or that has no polygon that is surely its own.
     pub lacks_outline: bool,
     pub is_approximate: bool,
 }
@@ -51,6 +50,17 @@ pub struct PlacedInundation {
 }
 
 impl PlacedUnit {
+    fn new(unit: Unit, found: FoundOutline, approximate: &BTreeSet<&String>) -> Self {
+        Self {
+            site: unit.site.clone(),
+            outline: found.shape,
+            lacks_outline: found.is_lacking,
+            is_approximate: is_approximate(&unit.extent, approximate)
+                || unit.position.is_some_and(Position::is_approximate),
+            unit,
+        }
+    }
+
     pub fn is_placed(&self) -> bool {
         self.outline.is_some() || self.unit.position.is_some()
     }
@@ -64,87 +74,21 @@ impl PlacedUnit {
     }
 }
 
-/// Finds the outlines that extents name.
-#[derive(Default)]
-struct OutlineFinder<'a> {
-    polygons: BTreeMap<&'a str, BTreeMap<String, Vec<&'a Shape>>>,
-    approximate: BTreeSet<&'a str>,
-    /// Where the units of each name stand. A county often has several villages of one name.
-    namesakes: BTreeMap<String, Vec<Point>>,
-}
-
-/// Names in survey files are padded, and typed on any keyboard.
-fn plain_name(name: &str) -> String {
-    narrow(name).to_lowercase().split_whitespace().collect()
-}
-
-impl<'a> OutlineFinder<'a> {
-    fn new(directory: &Directory, layers: &'a OutlineLayers, units: &[(UnitId, Unit)]) -> Self {
-        let mut finder = Self::default();
-        for (_, unit) in units {
-            let alike = finder.namesakes.entry(plain_name(&unit.name)).or_default();
-            alike.extend(unit.position.map(Position::point));
-        }
-        for (layer, all) in layers {
-            let by_name = finder.polygons.entry(layer).or_default();
-            for (name, shape) in all.iter() {
-                by_name.entry(plain_name(name)).or_default().push(shape);
-            }
-            if directory.layer(layer).is_some_and(|(_, layer)| layer.approximate) {
-                finder.approximate.insert(layer);
-            }
-        }
-        finder
-    }
-
-    /// Whether another unit of the same name stands in the polygon, while this one is elsewhere.
-    fn is_of_namesake(&self, unit: &Unit, part: &Shape) -> bool {
-        let mut alike = self.namesakes.get(&plain_name(&unit.name)).into_iter().flatten();
-        unit.position.is_some_and(|own| !part.contains(own.point()))
-            && alike.any(|other| part.contains(*other))
-    }
-
-    /// Without a feature and a unit, the whole layer is taken.
-    fn outline(&self, extent: &Extent, unit: Option<&Unit>) -> Option<Arc<Shape>> {
-        let Some(layer) = &extent.layer else { return extent.typed_shape().map(Arc::new) };
-        let by_name = self.polygons.get(layer.as_str())?;
-        let mut parts = match extent.feature.as_ref().or(unit.map(|one| &one.name)) {
-            Some(name) => by_name.get(&plain_name(name))?.clone(),
-            None => by_name.values().flatten().copied().collect(),
-        };
-        parts.retain(|part| !unit.is_some_and(|unit| self.is_of_namesake(unit, part)));
-        Shape::new(parts.into_iter().flat_map(Shape::polygons).cloned().collect())
-            .ok()
-            .map(Arc::new)
-    }
-
-    fn is_approximate(&self, extent: &Extent) -> bool {
-        extent.outline.as_ref().is_some_and(|line| line.is_approximate())
-            || extent.layer.as_deref().is_some_and(|layer| self.approximate.contains(layer))
-    }
-
-    fn unit(&self, unit: Unit) -> PlacedUnit {
-        let outline = self.outline(&unit.extent, Some(&unit));
-        PlacedUnit {
-            site: unit.site.clone(),
-            lacks_outline: outline.is_none() && unit.extent.layer.is_some(),
-            is_approximate: self.is_approximate(&unit.extent)
-                || unit.position.is_some_and(Position::is_approximate),
-            outline,
-            unit,
-        }
-    }
-
-    fn inundation(&self, zone: Inundation) -> PlacedInundation {
-        let outline = self.outline(&zone.extent, None);
-        PlacedInundation {
-            lacks_outline: outline.is_none() && zone.extent.layer.is_some(),
-            is_approximate: self.is_approximate(&zone.extent),
+impl PlacedInundation {
+    fn new(zone: Inundation, found: FoundOutline, approximate: &BTreeSet<&String>) -> Self {
+        Self {
+            outline: found.shape,
+            lacks_outline: found.is_lacking,
+            is_approximate: is_approximate(&zone.extent, approximate),
             flooded: OnceLock::new(),
-            outline,
             zone,
         }
     }
+}
+
+fn is_approximate(extent: &Extent, approximate_layers: &BTreeSet<&String>) -> bool {
+    extent.outline.as_ref().is_some_and(|line| line.is_approximate())
+        || extent.layer.as_ref().is_some_and(|layer| approximate_layers.contains(&layer))
 }
 
 fn speakers(directory: &Directory) -> Vec<PlacedSpeaker> {
@@ -168,13 +112,21 @@ impl Gazetteer {
     }
 
     pub(super) fn with_layers(directory: Arc<Directory>, layers: &OutlineLayers) -> Self {
-        let units: Vec<_> = directory.units().collect();
-        let finder = OutlineFinder::new(&directory, layers, &units);
+        let finder = OutlineFinder::new(&directory, layers);
+        let mut approximate: BTreeSet<_> = layers.keys().collect();
+        approximate.retain(|name| directory.layer(name).is_some_and(|(_, one)| one.approximate));
+        let inundations = directory.inundations().map(|(id, zone)| {
+            let found = finder.of_zone(&zone.extent);
+            (id, PlacedInundation::new(zone, found, &approximate))
+        });
+        let inundations = inundations.collect();
+        let units = finder.of_units().into_iter().zip(finder.units);
         let site = |id: &SiteId| Some((id.clone(), directory.site_settings(id).position?));
         let camera =
             |id: &CameraId| Some((id.clone(), directory.camera_settings(id.as_str()).position?));
-        let units: BTreeMap<_, _> =
-            units.into_iter().map(|(id, one)| (id, finder.unit(one))).collect();
+        let units: BTreeMap<_, _> = units
+            .map(|(found, (id, one))| (id, PlacedUnit::new(one, found, &approximate)))
+            .collect();
         let mut all = Self {
             sites: directory.sites.keys().filter_map(site).collect(),
             stations: directory
@@ -185,10 +137,7 @@ impl Gazetteer {
             speakers: speakers(&directory),
             parents: units.values().filter_map(|one| one.unit.parent.clone()).collect(),
             units,
-            inundations: directory
-                .inundations()
-                .map(|(id, one)| (id, finder.inundation(one)))
-                .collect(),
+            inundations,
             directory: directory.clone(),
         };
         let inherited = |id| all.ancestors(id).find_map(|(_, above)| above.site.clone());

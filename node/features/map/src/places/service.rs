@@ -6,8 +6,9 @@ use std::sync::Arc;
 use tokio::sync::Mutex;
 use weir_core::state::Core;
 
-use super::gazetteer::{Gazetteer, OutlineLayers};
+use super::gazetteer::Gazetteer;
 use crate::layers::Layers;
+use crate::outlines::OutlineLayers;
 
 pub struct Places {
     pub core: Arc<Core>,
@@ -36,10 +37,7 @@ impl Places {
         let directory = self.core.directory();
         let is_current = cached.gazetteer.directory.version == directory.version;
         let named = if is_current { cached.named.clone() } else { directory.layers_in_use() };
-        let mut layers = OutlineLayers::new();
-        for name in &named {
-            layers.extend(self.layers.polygons(name).await.map(|all| (name.clone(), all)));
-        }
+        let layers = self.layers.outline_layers(&named).await;
         if is_current
             && layers.values().map(Arc::as_ptr).eq(cached.layers.values().map(Arc::as_ptr))
         {

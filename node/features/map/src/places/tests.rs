@@ -10,7 +10,7 @@ use weir_water::feature::WaterFeature;
 
 use super::api::{PATH, drawn};
 use super::{Gazetteer, Places, PlacesFeature};
-use crate::layers::tests::import;
+use crate::layers::tests::{import, named, previewed};
 use crate::layers::{Layers, LayersFeature};
 
 const UNITS: &str = r#"
@@ -72,20 +72,57 @@ fn units_come_as_a_tree_and_get_their_outline_once_its_layer_is_imported() {
 
 #[test]
 fn villages_of_one_name_do_not_get_each_others_outline() {
-    let unit = |lon| {
-        format!("[[unit]]\nid = 'v{lon}'\nname = '新村'\nlayer = '村界'\nposition = '{lon}, 30'\n")
-    };
-    let site = "[[site]]\nid = 'HQ'\nname_zh = '站'\nprefix = '1'\nclass = 'headquarters'\n\
-                nodes = ['hq1']\n";
-    let directory = weir_model::directory::read(&(unit(110) + &unit(112) + site)).unwrap();
+    let rest = "[[site]]\nid = 'HQ'\nname_zh = '站'\nprefix = '1'\nclass = 'headquarters'\n\
+                nodes = ['hq1']\n\
+                [[unit]]\nid = 'west'\nname = '西乡'\nkind = 'township'\n\
+                outline = '110 30; 111 30; 110 31'\n\
+                [[unit]]\nid = 'east'\nname = '东乡'\nkind = 'township'\n\
+                outline = '112 30; 113 30; 112 31'\n";
     let parts = [110, 112, 114].map(|lon| {
         let polygons = json!([[[[lon, 30], [lon + 1, 30], [lon, 31]]]]);
         ("新村".to_owned(), serde_json::from_value::<Shape>(polygons).unwrap())
     });
-    let layers = [("村界".to_owned(), Arc::new(parts.to_vec()))].into();
-    let all = Gazetteer::with_layers(Arc::new(directory), &layers);
-    // The third may be an exclave of either.
-    assert_eq!(parts.map(|(_, part)| all.units["v110"].touches(&part)), [true, false, true]);
+    let unit = |id: &str, key: &str| {
+        format!("[[unit]]\nid = '{id}'\nname = '新村'\nlayer = '村界'\n{key}\n")
+    };
+    let (first, second) = ("position = '110, 30'", "position = '112, 30'");
+    for ([a, b], count, owned, lacking) in [
+        // The third may be an exclave of either.
+        ([first, second], 3, json!([[0, 2], [1, 2]]), 0),
+        ([first, ""], 2, json!([[0], [1]]), 0),
+        ([first, ""], 3, json!([[0], [1, 2]]), 1),
+        ([first, ""], 1, json!([[0], []]), 1),
+        (["parent = 'west'", "parent = 'east'"], 3, json!([[0], [1]]), 0),
+        (["", ""], 2, json!([[], []]), 2),
+    ] {
+        let directory =
+            weir_model::directory::read(&(unit("a", a) + &unit("b", b) + rest)).unwrap();
+        let layers = [("村界".to_owned(), Arc::new(parts[..count].to_vec()))].into();
+        let all = Gazetteer::with_layers(Arc::new(directory), &layers);
+        let own = |id: &str| {
+            Vec::from_iter((0..count).filter(|nth| all.units[id].touches(&parts[*nth].1)))
+        };
+        assert_eq!((json!([own("a"), own("b")]), all.lacking_outlines().len()), (owned, lacking));
+    }
+}
+
+#[test]
+fn a_layer_in_use_is_replaced_only_after_a_warning_that_names_who_loses_an_outline() {
+    let (rig, places) = rig("");
+    import(&rig, "村界", triangle("下湾村"));
+    let lacking = || rig.block_on(places.gazetteer()).lacking_outlines().len();
+    for (name, is_lost) in [("下湾 村", false), ("别村", true)] {
+        let save = previewed(&rig, triangle(name), json!({})) + "/save";
+        let mut new = named("村界", true);
+        let warning = rig.person("admin").post(&save, new.clone()).unwrap_err();
+        assert_eq!(
+            (warning.status, warning.detail.contains("下湾村"), lacking()),
+            (409, is_lost, 0)
+        );
+        new["confirmed"] = json!(true);
+        rig.person("admin").post(&save, new).unwrap();
+        assert_eq!(lacking(), usize::from(is_lost));
+    }
 }
 
 #[test]
