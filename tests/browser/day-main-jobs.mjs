@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 
 import { JOBS } from './day-job-list.mjs';
 import { playRounds } from './day-play.mjs';
+import { LOOK_AT_THE_MAP } from './map-steps.mjs';
 
 const NAMES = [
   'red plan, real',
@@ -16,4 +17,5 @@ const NAMES = [
 ];
 
 const jobs = NAMES.map((name) => JOBS.find((job) => job.name === name) ?? assert.fail(name));
+jobs.unshift(LOOK_AT_THE_MAP);
 await playRounds([{ jobs, locale: 'zh-CN', means: 'mouse', withAxe: false }]);

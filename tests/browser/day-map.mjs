@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { isAccessible, resize, signedIn } from './common.mjs';
+import { fromMiddle, shade } from './map-steps.mjs';
 import {
   COMMANDER, DESK, SITES, WAIT_TIMEOUT_MS, eventually, range, stage, toml, weir, withBrowser, zone,
 } from './stage.mjs';
@@ -62,22 +63,6 @@ function removeWebGl() {
 const hasRenderer = (page) => page.evaluate(() => (
   performance.getEntriesByType('resource').some(({ name }) => name.includes('base-renderer'))
 ));
-
-async function fromMiddle(page, right, down) {
-  const { x, y, width, height } = await page.getByTestId('map-surface').boundingBox();
-  return [x + width / 2 + right, y + height / 2 + down];
-}
-
-/** The red part of the colour that the screen shows there. */
-async function shade(page, right, down) {
-  const [x, y] = await fromMiddle(page, right, down);
-  const png = await page.screenshot({ clip: { x, y, width: 2, height: 2 } });
-  return page.evaluate(async (bytes) => {
-    const pen = new OffscreenCanvas(1, 1).getContext('2d');
-    pen.drawImage(await createImageBitmap(new Blob([new Uint8Array(bytes)])), 0, 0);
-    return pen.getImageData(0, 0, 1, 1).data[0];
-  }, [...png]);
-}
 
 /** Three layers meet at the lower village: a black picture in the north-west, a lake of vector
  * tiles in the north-east, and one of GeoJSON in the south-west. */

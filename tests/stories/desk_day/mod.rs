@@ -56,3 +56,13 @@ async fn the_map_shows_things_in_place_and_an_area_is_drawn_on_it() -> Result<()
 async fn an_empty_cluster_gets_a_reservoir_and_a_drilled_plan_with_no_id_typed() -> Result<()> {
     stage::play("day-first-drill.mjs").await
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_layer_in_use_is_replaced_after_a_warning() -> Result<()> {
+    stage::play("day-layer-in-use.mjs").await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn missed_heads_are_a_task_while_the_plan_runs() -> Result<()> {
+    stage::play("day-unreached.mjs").await
+}
