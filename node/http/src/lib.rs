@@ -2,6 +2,7 @@
 
 pub mod cli;
 pub mod committed;
+pub mod coverage;
 pub mod decision;
 pub mod directory_edit;
 pub mod documents;

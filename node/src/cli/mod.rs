@@ -25,7 +25,7 @@ use weir_backup::cli::backup_args::BackupCommand;
 use weir_backup::cli::{backup, copy, copy_args, recovery, recovery_args};
 use weir_cameras::cli::camera::{self, CameraCommand};
 use weir_duty::cli::alarm::{self, AlarmCommand, EmergencyCommand};
-use weir_duty::cli::{duty, duty_args, task};
+use weir_duty::cli::{duty, duty_args, replay, task};
 use weir_exchange::cli::call::{self, CallCommand};
 use weir_exchange::cli::conference_args::ConferenceCommand;
 use weir_exchange::cli::telephone_args::TelephoneCommand;
@@ -221,6 +221,8 @@ commands! {
     /// Incidents, their timelines and reports / 事件、时间线与报告
     #[command(subcommand)]
     Incident(args: incident_args::IncidentCommand) => ask(incident::run(args)),
+    /// How things stood at a past moment / 历史回放：过去某一时刻的态势
+    Replay(args: replay::ReplayArgs) => ask(replay::run(args)),
     /// Map data, places and inundation zones / 地图数据、位置与淹没范围
     #[command(subcommand)]
     Map(args: weir_map::cli::MapCommand) => ask(weir_map::cli::run(args)),

@@ -45,7 +45,7 @@ impl Asset {
 }
 
 /// Browsers name it without a weight. Any other client gets the plain file.
-fn accepts_gzip(headers: &HeaderMap) -> bool {
+pub(crate) fn accepts_gzip(headers: &HeaderMap) -> bool {
     let accepted = headers.get(header::ACCEPT_ENCODING).and_then(|value| value.to_str().ok());
     accepted.is_some_and(|all| all.split(',').any(|one| one.trim() == "gzip"))
 }

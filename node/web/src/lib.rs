@@ -5,6 +5,7 @@ mod assets;
 mod bearer;
 mod camera_viewers;
 mod change_stream;
+mod compression;
 mod connection_slots;
 mod endpoints;
 pub mod events;

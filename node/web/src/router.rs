@@ -13,7 +13,7 @@ use weir_http::unread_body;
 
 use crate::routes::routes;
 use crate::state::Web;
-use crate::{assets, guard};
+use crate::{assets, compression, guard};
 
 /// The API over HTTPS, and the console.
 pub(crate) fn over_https(web: &Arc<Web>, mut all: Vec<ServedRoute>) -> Router {
@@ -29,6 +29,7 @@ pub(crate) fn over_https(web: &Arc<Web>, mut all: Vec<ServedRoute>) -> Router {
     }
     router
         .fallback(fallback)
+        .layer(from_fn(compression::gzip))
         .layer(from_fn(guard::same_origin))
         .layer(from_fn(everywhere))
         .layer(from_fn(unread_body::discard))

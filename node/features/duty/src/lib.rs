@@ -6,6 +6,7 @@ pub mod cli;
 pub mod feature;
 mod metrics;
 pub mod records;
+pub mod replay;
 pub mod routes;
 mod rules;
 pub mod service;

@@ -5,7 +5,7 @@ use weir_http::route::{GET, POST, PUT, Route, both, https};
 
 use crate::api::{alarms, duty_log, emergency_mode, hand_over, rights, roll_calls, shifts};
 use crate::state::DutyApi;
-use crate::user_tasks;
+use crate::{replay, user_tasks};
 
 pub fn routes() -> Vec<Route<DutyApi>> {
     let groups = [alarm_routes(), shift_routes(), roll_call_and_input_routes()];
@@ -16,6 +16,9 @@ fn alarm_routes() -> Vec<Route<DutyApi>> {
     vec![
         both(GET, user_tasks::PATH, Access::SignedIn, user_tasks::list)
             .summary("待我处理", "what waits for the person; read it again on the topic task"),
+        both(GET, replay::PATH, Access::SignedIn, replay::show)
+            .summary("历史回放", "water, alarms, orders, runs and the duty log through a past span")
+            .status(503, "others are being made; try again shortly"),
         both(GET, "/api/v1/alarms", Access::SignedIn, alarms::list).summary(
             "告警",
             "alarms that are not both acknowledged and cleared; also the event alarms",

@@ -3,4 +3,5 @@
 pub mod alarm;
 pub mod duty;
 pub mod duty_args;
+pub mod replay;
 pub mod task;

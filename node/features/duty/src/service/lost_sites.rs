@@ -23,7 +23,7 @@ const ALARMS_MAX: usize = 50;
 
 /// The end of an alarm's id says whom it is about, so that the next start finds it. An alarm about
 /// the own site is that it is cut off.
-fn mark(site: &SiteId) -> [u8; 8] {
+pub(crate) fn mark(site: &SiteId) -> [u8; 8] {
     Hash::of(&[site.as_str().as_bytes()]).0.first_chunk().copied().unwrap_or_default()
 }
 

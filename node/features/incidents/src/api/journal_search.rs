@@ -12,16 +12,16 @@ use tokio::time::timeout;
 use weir_consensus::site::FactPlace;
 use weir_core::records::searched::FactKind;
 use weir_core::search::lines::FactFilter;
-use weir_core::state::Core;
+pub(crate) use weir_http::coverage::coverage;
 use weir_http::decision::author;
 use weir_http::input::{known_site, limited};
 use weir_http::problem::Problem;
 use weir_http::rights::readable_sites;
-use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
+use weir_model::id::{PersonId, RecordId, WallMs};
 use weir_model::journal::FactId;
 use weir_model::text;
 
-use crate::service::timeline::{FactLine, LineAnswer, MissingJournal, SearchCoverage};
+use crate::service::timeline::{FactLine, LineAnswer, SearchCoverage};
 use crate::state::Shared;
 
 const WORDS_CHARS_MAX: usize = 200;
@@ -73,36 +73,6 @@ pub(crate) async fn search_turn() -> Result<SemaphorePermit<'static>, Problem> {
     turn.ok_or_else(|| {
         Problem::busy(text!("检索繁忙，请稍后再试", "too many searches; try again in a moment"))
     })
-}
-
-/// How completely this node holds the journals of `sites` (empty: all), up to `until`.
-pub(crate) async fn coverage(
-    core: &Core,
-    sites: &[SiteId],
-    restricted_to: Vec<SiteId>,
-    until: WallMs,
-) -> Result<SearchCoverage, Problem> {
-    let (heads, unindexed) = core.search.index.coverage().await?;
-    let (state, mut missing) = (core.consensus.view().borrow().state.clone(), Vec::new());
-    let others = state.members.values().filter(|member| member.id != core.membership.node());
-    for member in others.filter(|member| sites.is_empty() || sites.contains(&member.site)) {
-        let (last, mut until_ms) = (heads.iter().filter(|id| id.node == member.id).max(), None);
-        if let Some(last) = last {
-            let is_behind = state.heads.get(&member.id).is_some_and(|agreed| agreed.id > *last);
-            if !is_behind && core.sites.is_reachable(member.id) {
-                continue;
-            }
-            until_ms = core.search.index.fact(*last).await?.map(|fact| fact.at.0);
-        }
-        if until_ms.is_none_or(|last| last < until.0) {
-            missing.push(MissingJournal {
-                node: member.name.to_string(),
-                site: member.site.clone(),
-                until_ms,
-            });
-        }
-    }
-    Ok(SearchCoverage { missing, unindexed, restricted_to })
 }
 
 fn place(text: &str) -> Result<FactPlace, Problem> {

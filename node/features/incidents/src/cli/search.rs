@@ -63,32 +63,5 @@ pub(crate) fn text(lines: &[LineAnswer], coverage: &SearchCoverage) -> String {
     if lines.is_empty() {
         text += &tr!([("没有找到", "nothing found"), "\n"]);
     }
-    for journal in &coverage.missing {
-        let (site, node) = (&journal.site, &journal.node);
-        text += &match journal.until_ms.map(local_time::shown) {
-            Some(until) => {
-                tr!([
-                    "! {site} {node}: ",
-                    ("日志只到", "its journal is here only up to"),
-                    " {until}\n"
-                ])
-            }
-            None => tr!([
-                "! {site} {node}: ",
-                ("本节点没有其日志", "its journal is not kept here"),
-                "\n"
-            ]),
-        };
-    }
-    if let count @ 1.. = coverage.unindexed {
-        text += &tr!(["! {count} ", ("条尚未编入索引", "facts are not indexed yet"), "\n"]);
-    }
-    if !coverage.restricted_to.is_empty() {
-        let sites: Vec<&str> = coverage.restricted_to.iter().map(|site| site.as_str()).collect();
-        text += &tr!(
-            ["! ", ("按权限只含", "your rights cover only"), ": {sites}\n"],
-            sites = sites.join(", ")
-        );
-    }
-    text
+    text + &coverage.remarks()
 }

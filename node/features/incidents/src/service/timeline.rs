@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use weir_core::records::searched::FactKind;
 use weir_core::search::description::DescribedFact;
 use weir_core::search::lines::JournalLine;
+pub(crate) use weir_http::coverage::SearchCoverage;
 use weir_http::signed_by::SignedBy;
 use weir_model::directory::IncidentKind;
 use weir_model::id::{PlanId, SiteId};
@@ -37,24 +38,6 @@ pub(crate) struct LineAnswer {
     pub(crate) recording: Option<String>,
     /// Where its JPEG is.
     pub(crate) picture: Option<String>,
-}
-
-/// A member's journal that is not here, or may go on beyond what is.
-#[derive(Debug, Serialize, Deserialize, JsonSchema)]
-pub(crate) struct MissingJournal {
-    pub(crate) node: String,
-    pub(crate) site: SiteId,
-    /// The time of its last fact here. `None`: nothing of it is kept here.
-    pub(crate) until_ms: Option<u64>,
-}
-
-#[derive(Debug, Serialize, Deserialize, JsonSchema)]
-pub(crate) struct SearchCoverage {
-    pub(crate) missing: Vec<MissingJournal>,
-    /// Facts on this disk that are not in the index yet.
-    pub(crate) unindexed: u64,
-    /// The only sites that the person may search; empty: all.
-    pub(crate) restricted_to: Vec<SiteId>,
 }
 
 impl From<&DescribedFact> for FactLine {

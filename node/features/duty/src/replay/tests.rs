@@ -1,0 +1,162 @@
+//! Replays through their route, on one node.
+
+use std::time::Duration;
+
+use serde_json::{Value, json};
+use weir_core::clock_and_random::wall;
+use weir_core::fact_text::context::message;
+use weir_core::records::Records;
+use weir_dispatch::water::{Reading, ReadingSource, Series};
+use weir_model::directory::{Amount, Element, Station};
+use weir_model::id::WallMs;
+use weir_plans::feature::PlansFeature;
+use weir_rig::Rig;
+
+use super::PATH;
+use super::answer::Replay;
+use super::scope::ReplayScope;
+use super::water::PastStation;
+use crate::cli::replay::last_moment;
+use crate::service::lost_sites::{SITE_LOST, mark};
+use crate::tests::rig_with;
+
+const PLAN: &str = r#"
+[[plan]]
+id = "check"
+name_zh = "复核"
+name_en = "Check"
+level = "blue"
+authority = ["commander", "site_duty:own"]
+
+[[plan.step]]
+id = "ask"
+kind = "confirm"
+question_zh = "险情已解除?"
+question_en = "Is the danger over?"
+by = "site_duty"
+timeout_s = 600
+on_timeout = "abort"
+"#;
+
+fn station(limit: f64) -> String {
+    let limit = format!("limit = [{{ kind = 'warning', value = {limit}, alarm = 'blue' }}]");
+    format!("[[station]]\nid = 'dam'\nname = '坝前'\nsite = 'HQ'\n{limit}")
+}
+
+/// Returns a time that lies after all that has happened, and before all that follows.
+fn moment(rig: &Rig) -> u64 {
+    rig.advance(Duration::from_secs(2));
+    wall().0 - 1_000
+}
+
+fn replay(rig: &Rig, who: &str, from: u64, until: u64) -> Replay {
+    let answer = rig.person(who).get(&format!("{PATH}?from_ms={from}&until_ms={until}"));
+    serde_json::from_value(answer.unwrap()).unwrap()
+}
+
+#[test]
+fn a_station_has_the_limits_of_then_and_none_where_the_history_ends() {
+    let (rig, _) = rig_with(&station(72.5));
+    let from = moment(&rig);
+    rig.apply(&station(73.5));
+    let until = moment(&rig);
+    rig.apply("");
+    let limits = |from, until| {
+        let settings = replay(&rig, "chief", from, until).stations.remove(0).settings;
+        settings.iter().map(|one| one.limits.first().map(|one| one.value)).collect::<Vec<_>>()
+    };
+    assert_eq!(limits(from, until), [Some(72.5), Some(73.5)]);
+    assert_eq!(limits(from - 3_600_000, from), [None, Some(72.5)]);
+    assert!(replay(&rig, "r3.officer", from, until).stations.is_empty());
+
+    for (query, status) in [
+        ("from_ms=0".to_owned(), 400),
+        (format!("from_ms={}", u64::MAX), 400),
+        (format!("from_ms={from}&sites=,"), 400),
+        (format!("from_ms={from}&sites=HQ"), 403),
+    ] {
+        let refused = rig.person("r3.officer").get(&format!("{PATH}?{query}")).unwrap_err();
+        assert_eq!(refused.status, status, "{query}");
+    }
+}
+
+#[test]
+fn what_stood_before_the_span_is_in_it_and_what_came_later_is_not() {
+    let (rig, _) = rig_with("");
+    let (records, mut lost) = (&rig.core.records, Records::new_alarm_id());
+    let declare = |level: Value| {
+        let terms = json!({ "level": level, "approved_by": "commander", "document": "1号" });
+        rig.person("commander").put("/api/v1/responses/HQ/flood", terms).unwrap();
+    };
+    let alarm = Records::new_alarm_id();
+    rig.block_on(records.raise(alarm, "test", message("管涌", "piping")));
+    declare(json!("III"));
+    let draft = json!({ "to": "R3", "figures": { "outflow": 210 } });
+    let order = rig.person("dispatcher").post("/api/v1/gate-orders", draft).unwrap();
+
+    let from = moment(&rig);
+    lost.0[8..].copy_from_slice(&mark(&"R3".parse().unwrap()));
+    rig.block_on(records.raise(lost, SITE_LOST, message("失联", "unreachable")));
+    let entry = json!({ "how": "telephone", "content": "巡堤" });
+    rig.person("hq.officer").post("/api/v1/sites/HQ/shifts/now/entries", entry).unwrap();
+    let until = moment(&rig);
+
+    rig.block_on(records.acknowledge(alarm, "chief".parse().unwrap())).unwrap();
+    rig.block_on(records.clear(alarm));
+    declare(Value::Null);
+    let steps = format!("/api/v1/gate-orders/{}/steps", order["id"].as_str().unwrap());
+    for (who, step) in [("chief", "review"), ("commander", "sign")] {
+        rig.person(who).post(&steps, json!({ "step": step, "revision": 0 })).unwrap();
+    }
+    let told = |who, until| last_moment(&replay(&rig, who, from, until));
+    rig.until("the log is indexed", || told("chief", until).contains("巡堤"));
+    let has =
+        |text: String| ["管涌", "Ⅲ级", "草稿", "待签收", "巡堤"].map(|one| text.contains(one));
+    assert_eq!(has(told("chief", until)), [true, true, true, false, true]);
+    assert_eq!(has(told("r3.officer", until)), [false, true, false, false, false]);
+    assert_eq!(has(told("chief", moment(&rig))), [false, false, false, true, true]);
+    assert!(replay(&rig, "chief", from, until).alarms.iter().all(|one| one.acknowledged.is_none()));
+    assert_eq!(replay(&rig, "r3.officer", from, until).alarms[0].lost_site, "R3".parse().ok());
+}
+
+#[test]
+fn a_run_that_has_ended_since_still_runs() {
+    let (mut rig, _) = rig_with(PLAN);
+    rig.serve::<PlansFeature>(rig.core.clone());
+    let officer = rig.person("hq.officer");
+    officer.post("/api/v1/plans/check/launch", json!({ "site": "HQ", "mode": "real" })).unwrap();
+    let run = || officer.get("/api/v1/activations").unwrap()["activations"][0].clone();
+    rig.until("the question is asked", || run()["steps"][0]["state"] == "waiting");
+    let (from, until) = (moment(&rig), moment(&rig));
+    let confirm = format!("/api/v1/activations/{}/confirm", run()["id"].as_str().unwrap());
+    officer
+        .post(&confirm, json!({ "site": "HQ", "mode": "real", "step": "ask", "yes": true }))
+        .unwrap();
+    let has_ended =
+        |who, until| Some(replay(&rig, who, from, until).runs.first()?.endings.last()?.1.is_some());
+    rig.until("its end is on record", || has_ended("chief", wall().0) == Some(true));
+    assert_eq!((has_ended("chief", until), has_ended("r3.officer", until)), (Some(false), None));
+}
+
+#[test]
+fn thinning_keeps_the_peak_and_the_reading_behind_an_alarm_and_nothing_after_the_span() {
+    let minute = |nth: u32| WallMs(1_800_000_000_000 + u64::from(nth) * 60_000);
+    let stored = Series::from_iter((0..2_000_u32).map(|nth| {
+        let level = Amount::from_f64(75.0 - f64::from(nth.abs_diff(1_333)) / 1_000.0);
+        Reading::new(Element::Level, minute(nth), level, ReadingSource::Http)
+    }));
+    let station = PastStation {
+        id: "dam".parse().unwrap(),
+        newest: Station::default(),
+        versions: Vec::new(),
+        is_held: true,
+        alarm_times: vec![minute(1_217).plus_ms(900)],
+        scope: ReplayScope { from: minute(1_000), until: minute(1_600), sites: Vec::new() },
+        steps: 10,
+    };
+    let shown = station.replay(&stored);
+    let times: Vec<_> = shown.series[0].good.iter().map(|point| WallMs(point.0)).collect();
+    assert!([1_000, 1_217, 1_333].iter().all(|nth| times.contains(&minute(*nth))));
+    assert!(times.len() < 60 && times.last() == Some(&minute(1_600)));
+    assert_eq!((shown.step_ms, shown.rises[0]), (3_600_000, (minute(1_000).0, Some(0.06))));
+}
