@@ -9,7 +9,9 @@ const calls = (who) => ({
   kind: 'call.roster', roster: `HQ.${who}`, text: WARNING, ack: 1, mode: 'blast', timeout_s: 20,
   retry: 0,
 });
-const question = { kind: 'confirm', question_zh: '继续？', by: 'commander', timeout_s: 600 };
+const question = {
+  kind: 'confirm', question_zh: '继续？', by: 'commander', timeout_s: 600, on_timeout: 'proceed',
+};
 const step = [calls('jiang'), question, calls('hu'), { kind: 'delay', s: 600 }]
   .map((one, at) => ({ id: `s${at + 1}`, island_ok: true, ...one }));
 const directory = toml({
