@@ -155,6 +155,9 @@ fn a_mistake_names_its_cell_and_its_cause() {
         ("2027年7月|日期,值班员|7月1日,陆平|7月2日,陆平|7月1日,苏禾", "A5", "other people at A3"),
         ("日期,带班,值班员|2027-07-01,何长江、苏禾,陆平", "A2", "one leader"),
         ("2027年7月|日期,值班员|1,|2,〃", "B4", "above is empty"),
+        ("2027年7月|一,二,三,四,五|1,2,3,4,5|陆平", "A3", "is a Thursday"),
+        ("2027年7月|一,二,三,四,五|,,,1,2|陆平", "A4", "which day"),
+        ("2027年7月|姓名,1,2,3,4|陆平,√,?", "C3", "this mark"),
         ("日期,带班|2027-07-01,陆平", "", "no shifts were found"),
         ("姓名,手机|陆平,19900000201", "", "no shifts were found"),
     ] {
@@ -178,19 +181,56 @@ fn ended_shifts_and_other_days_stay_as_they_were() {
 }
 
 #[test]
-fn a_full_schedule_gives_up_only_shifts_that_have_ended() {
-    let half = |year: u32| {
-        let rows = (7..=12).map(|month| format!("|{year}年{month}月1日至30日,陆平"));
-        csv(&format!("日期,值班员{}", rows.collect::<String>()))
+fn a_site_holds_a_year_and_a_full_schedule_gives_up_only_shifts_that_have_ended() {
+    let year = |year: u32| {
+        let team = "何长江,陆平、苏禾、李青松,欧阳晓雨";
+        let rows = (1..=12).map(|month| format!("|{year}年{month}月1日至28日,{team}"));
+        csv(&format!("日期,带班,值班员,备班{}", rows.collect::<String>()))
     };
     let mut office = Office::new(TWO_SHIFTS);
-    office.import(&half(2027), &[]);
-    assert!(office.import(&half(2028), &[]).mistakes[0].text.en.contains("too many shifts"));
-    office.now = WallMs(FIRST_MS + 300 * DAY_MS);
-    office.import(&half(2028), &[]);
+    office.import(&year(2028), &[]);
+    assert!(office.import(&year(2029), &[]).mistakes[0].text.en.contains("too many shifts"));
+    office.now = WallMs(FIRST_MS + 500 * DAY_MS);
+    office.import(&year(2029), &[]);
     let shifts = office.schedule().shifts;
-    assert_eq!(shifts.iter().filter(|one| one.day.starts_with("2028")).count(), 360);
-    assert!(shifts.iter().any(|one| one.day == "2027-12-30"));
+    assert_eq!(shifts.iter().filter(|one| one.day.starts_with("2029")).count(), 672);
+    assert!(shifts.iter().any(|one| one.day == "2028-06-01"));
+}
+
+#[test]
+fn calendars_give_the_same_schedule_as_lists() {
+    for table in [
+        "日期,1,2,备注|星期,四,五|带班领导,何长江,何长江|白班,陆平,苏禾|电话,5550100|夜班,苏禾,陆平",
+        ",一,二,三,四,五,六,日|日期,28,29,30,1,2,3,4|带班,,,,何长江,何长江|白班,,,苏禾,陆平,苏禾|\
+         夜班,,,,苏禾,陆平|日期,5,6|制表人：,何长江",
+        "周日,周一,周二,周三,周四,周五,周六|,,,,\"1 廿七\n带班：何长江\n白班：陆 平\n夜班：苏禾\",\
+         2日 白:苏禾；夜:陆平；带班:何长江,3|注：有事请找 苏禾",
+        "序号,姓名,1,2,3,4,合计|1,何长江,带,带,,,2|2,陆平,白,夜,休,,2|3,苏禾,夜,白,,,2|,合计,3,3",
+        "日期,,7月1日,7月2日|白班,带班,何长江,何长江|,值班员,陆平,苏禾|夜班,带班,何长江,何长江|,值班员,苏禾,陆平",
+    ] {
+        let mut office = Office::new(TWO_SHIFTS);
+        let import = office.import(&csv(&format!("2027年7月防汛值班表|{table}")), &[]);
+        assert_eq!(office.on_duty(5), "he:lu he:su he:su he:lu :", "{table} {import:?}");
+    }
+}
+
+#[test]
+fn a_calendars_last_week_runs_into_the_month_after_the_one_that_is_asked_for() {
+    let table =
+        csv("一,二,三,四,五,六,日|21,22,23,24,25,26,27|陆平|28,29,30,1,2|,,,陆平,苏禾|,,,何长江");
+    let mut office = Office::new("");
+    assert!(office.import(&table, &[]).edits.is_empty());
+    let import = office.import(&table, &[("A2", "2027-06")]);
+    assert_eq!(office.on_duty(3), ":lu+he :su :", "{import:?}");
+}
+
+#[test]
+fn a_table_fills_some_of_the_seats_of_a_person_who_has_left() {
+    let shifts = [1, 2].map(|day| format!("{{ day = '2027-07-0{day}', officers = ['gone'] }}"));
+    let mut office = Office::new(&format!("shifts = [{}]", shifts.join(",")));
+    let import = office.import(&csv("日期,值班员|2027-07-02,陆平"), &[]);
+    assert!(import.shifts[0].before.officers.is_empty());
+    assert_eq!(office.on_duty(2), ": :lu");
 }
 
 proptest! {
@@ -229,6 +269,9 @@ proptest! {
     fn whatever_is_proposed_the_directory_accepts(
         table in "((日期|夜班|陆平|张伟|同上|[0-9]{1,2}|[0-9:年月日至、()-]{0,8}|\\PC{0,3})[,|]){0,20}",
     ) {
-        Office::new(TWO_SHIFTS).import(&csv(&format!("2027年7月|日期,值班员,带班|{table}")), &[]);
+        let mut office = Office::new(TWO_SHIFTS);
+        for headings in ["日期,值班员,带班", "日期,1,2,3"] {
+            office.import(&csv(&format!("2027年7月|{headings}|{table}")), &[]);
+        }
     }
 }

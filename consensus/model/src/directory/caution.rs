@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use super::change::Change;
+use super::dated_shift::DatedShift;
 use super::duty::{DutySchedule, DutyTeam};
 use super::fault::{Fault, Problem, fault};
 use super::fax_number::FaxNumber;
@@ -15,7 +16,7 @@ use super::reference::RecordRef;
 use super::resource_body::ResourceBody;
 use super::trunk::Trunk;
 use super::zone::ZoneName;
-use crate::id::{Extension, SiteId, WallMs};
+use crate::id::{Extension, PersonId, SiteId, WallMs};
 use crate::text;
 
 /// A month of two shifts a day.
@@ -62,13 +63,16 @@ impl Directory {
             }
         }
         let mut cautions = self.twins(&next, changes);
+        cautions.extend(now.into_iter().flat_map(|now| self.vacant_seats(&next, now)));
         for change in changes {
             match (change, now) {
                 (Change::Put(Record::Plan(plan)), _) => cautions.extend(next.far_zones(plan)),
                 (Change::Put(Record::Resource(one)), Some(now))
                     if one.name.kind() == DutySchedule::KIND =>
                 {
-                    let schedules = self.resource(one.name.id()).zip(next.resource(one.name.id()));
+                    let site = SiteId::new(one.name.id()).ok();
+                    let schedules = site
+                        .and_then(|site| self.duty_schedule(&site).zip(next.duty_schedule(&site)));
                     let fault =
                         schedules.and_then(|(before, after)| moved_shifts(&before, &after, now));
                     cautions.extend(
@@ -86,6 +90,26 @@ impl Directory {
                 }
                 _ => {}
             }
+        }
+        cautions
+    }
+
+    /// Seats in dated shifts whose person is removed, or is newly named and unknown.
+    fn vacant_seats(&self, next: &Self, now: WallMs) -> Vec<Caution> {
+        let loses_people = self.people.keys().any(|one| !next.people.contains_key(one));
+        let mut cautions = Vec::new();
+        let all = next.resources_of_kind(DutySchedule::KIND);
+        for entry in all.filter(|one| loses_people || self.resources.get(&one.name) != Some(*one)) {
+            let [before, after] = [self, next]
+                .map(|of| of.resource::<DutySchedule>(entry.name.id()).unwrap_or_default());
+            let named: BTreeSet<_> = before.shifts.iter().flat_map(DatedShift::people).collect();
+            let is_gone = |one: &PersonId| {
+                !next.people.contains_key(one)
+                    && (self.people.contains_key(one) || !named.contains(one))
+            };
+            let caution =
+                |fault| Caution::new(RecordRef::Resource(entry.name.clone()), "shifts", fault);
+            cautions.extend(after.vacancies(is_gone, now).into_iter().map(caution));
         }
         cautions
     }

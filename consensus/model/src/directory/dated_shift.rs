@@ -1,22 +1,20 @@
 //! Shifts whose people are named for one date, as a 值班表 names them. They take precedence over
-//! the teams that take turns, and do not repeat.
+//! the teams that take turns, and do not repeat. One may name a person who has left the
+//! directory: that seat is vacant.
 
-use std::collections::BTreeSet;
-
-use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::duty::{DutySchedule, DutyTeam, day_number};
-use super::fault::{Findings, fault};
+use super::fault::{Fault, Findings, fault};
 use super::limits::RECORD_MAX_BYTES;
-use super::record::Directory;
 use crate::id::{PersonId, WallMs};
 
 /// Leaves room for the record's name and framing.
 const BODY_MAX_BYTES: usize = RECORD_MAX_BYTES - 256;
+/// Most days that a warning about vacant seats lists.
+const DAYS_NAMED_MAX: usize = 8;
 
-/// It is stored without its keys, so that a flood season fits into one record.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(from = "StoredShift", into = "StoredShift")]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DatedShift {
     pub day: String,
     /// Which of the shifts that begin on that day, counted from 1.
@@ -26,24 +24,26 @@ pub struct DatedShift {
     pub substitutes: Vec<PersonId>,
 }
 
-type StoredShift = (String, u8, Option<PersonId>, Vec<PersonId>, Vec<PersonId>);
-
-impl From<StoredShift> for DatedShift {
-    fn from((day, shift, leader, officers, substitutes): StoredShift) -> Self {
-        Self { day, shift, leader, officers, substitutes }
-    }
-}
-
-impl From<DatedShift> for StoredShift {
-    fn from(one: DatedShift) -> Self {
-        (one.day, one.shift, one.leader, one.officers, one.substitutes)
-    }
-}
-
 impl DatedShift {
     pub fn team(&self) -> DutyTeam {
         let Self { leader, officers, substitutes, .. } = self.clone();
         DutyTeam { leader, officers, substitutes }
+    }
+
+    pub(super) fn people(&self) -> impl Iterator<Item = &PersonId> {
+        self.leader.iter().chain(&self.officers).chain(&self.substitutes)
+    }
+
+    pub(super) fn keep_people(&mut self, is_kept: impl Fn(&PersonId) -> bool) {
+        self.leader = self.leader.take().filter(&is_kept);
+        self.officers.retain(&is_kept);
+        self.substitutes.retain(&is_kept);
+    }
+
+    /// Rules out most days without parsing them. `day` is written like `2027-07-01`.
+    pub(super) fn may_be_on(&self, day: &str) -> bool {
+        let shape = |byte: u8| if byte.is_ascii_digit() { b'0' } else { byte };
+        self.day == day || self.day.bytes().map(shape).ne(day.bytes().map(shape))
     }
 
     /// Its number among all shifts since 1970. `None`: there is no such shift.
@@ -66,7 +66,34 @@ impl DutySchedule {
         serde_json::to_vec(self).is_ok_and(|body| body.len() <= BODY_MAX_BYTES)
     }
 
-    pub(super) fn check_dated(&self, known: &Directory, found: &mut Findings<'_>) {
+    /// A warning for each person who is gone and has shifts that have not ended.
+    pub(super) fn vacancies(&self, is_gone: impl Fn(&PersonId) -> bool, now: WallMs) -> Vec<Fault> {
+        let mut vacant = BTreeMap::<&PersonId, Vec<&str>>::new();
+        for dated in &self.shifts {
+            let is_coming = || self.hours_of(dated).is_some_and(|hours| hours.end > now);
+            for person in dated.people().filter(|one| is_gone(one) && is_coming()) {
+                vacant.entry(person).or_default().push(&dated.day);
+            }
+        }
+        let faults = vacant.into_iter().map(|(person, mut days)| {
+            let count = days.len();
+            days.dedup();
+            let more = if days.len() > DAYS_NAMED_MAX { " …" } else { "" };
+            days.truncate(DAYS_NAMED_MAX);
+            let days = days.join(", ") + more;
+            fault!(
+                UnknownReference,
+                "通讯录中将没有 {person}，其 {count} 个未结束的班次出现空缺（{days}）",
+                "without {person} in the phone book, a seat is vacant in {count} of the coming \
+                 shifts ({days})",
+                "请另排他人，并重新导入值班表",
+                "name somebody else, and import the duty table again",
+            )
+        });
+        faults.collect()
+    }
+
+    pub(super) fn check_dated(&self, found: &mut Findings<'_>) {
         if !self.shifts.is_empty() && !self.fits() {
             let fault = fault!(
                 BadValue,
@@ -95,7 +122,7 @@ impl DutySchedule {
                     found.add(format!("shifts.{at}.day"), fault);
                 }
             }
-            dated.team().check(&format!("shifts.{at}"), known, found);
+            dated.team().check(&format!("shifts.{at}"), |_| true, found);
         }
     }
 }

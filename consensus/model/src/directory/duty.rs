@@ -63,7 +63,7 @@ pub struct DutySchedule {
     pub starts: Vec<String>,
     pub utc_offset: String,
     pub teams: Vec<DutyTeam>,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(skip_serializing_if = "Vec::is_empty", with = "super::packed_shifts")]
     pub shifts: Vec<DatedShift>,
     /// An alarm that nobody has acknowledged for so long rings the shift.
     pub alarm_after_s: u32,
@@ -102,6 +102,12 @@ fn minute_of_day(text: &str) -> Option<i64> {
 pub(super) fn day_number(text: &str) -> Option<i64> {
     let days = days(text).filter(|days| days.start() == days.end())?;
     Some(i64::from(days.start().to_julian_day()) - UNIX_EPOCH_JULIAN_DAY)
+}
+
+/// Writes days since 1970 like `2027-07-01`.
+fn day_text(number: i64) -> Option<String> {
+    let julian = i32::try_from(number + UNIX_EPOCH_JULIAN_DAY).ok()?;
+    Some(time::Date::from_julian_day(julian).ok()?.to_string())
 }
 
 impl DailyTimes {
@@ -160,7 +166,9 @@ impl DutySchedule {
     pub fn shift_at(&self, at: WallMs) -> PlannedShift {
         let starts = self.hand_overs();
         let number = starts.last(at);
-        let dated = self.shifts.iter().find(|one| one.number(starts.per_day()) == Some(number));
+        let day = day_text(number.div_euclid(starts.per_day())).unwrap_or_default();
+        let mut of_day = self.shifts.iter().filter(|one| one.may_be_on(&day));
+        let dated = of_day.find(|one| one.number(starts.per_day()) == Some(number));
         let team = dated.map(DatedShift::team).or_else(|| {
             let first_day = day_number(&self.first_day)?;
             let turn = usize::try_from(number - first_day * starts.per_day()).ok()?;
@@ -196,7 +204,12 @@ fn check_times(key: &str, texts: &[String], found: &mut Findings<'_>) {
 }
 
 impl DutyTeam {
-    pub(super) fn check(&self, path: &str, known: &Directory, found: &mut Findings<'_>) {
+    pub(super) fn check(
+        &self,
+        path: &str,
+        may_serve: impl Fn(&PersonId) -> bool,
+        found: &mut Findings<'_>,
+    ) {
         found.some(format!("{path}.officers"), self.officers.len());
         let mut seats = Vec::from_iter(self.leader.iter().map(|one| ("leader".to_owned(), one)));
         for (key, people) in [("officers", &self.officers), ("substitutes", &self.substitutes)] {
@@ -205,7 +218,7 @@ impl DutyTeam {
             seats.extend(people.map(|(at, person)| (format!("{key}.{at}"), person)));
         }
         for (at, (key, person)) in seats.iter().enumerate() {
-            if !known.people.contains_key(*person) {
+            if !may_serve(person) {
                 found.unknown(format!("{path}.{key}"), RecordRef::Person((*person).clone()));
             } else if seats.iter().take(at).any(|(_, before)| before == person) {
                 found.twice(format!("{path}.{key}"), person);
@@ -237,9 +250,9 @@ impl ResourceBody for DutySchedule {
         check_times("starts", &self.starts, found);
         found.at_most("teams", self.teams.len(), TEAMS_MAX);
         for (at, team) in self.teams.iter().enumerate().take(TEAMS_MAX) {
-            team.check(&format!("teams.{at}"), known, found);
+            team.check(&format!("teams.{at}"), |one| known.people.contains_key(one), found);
         }
-        self.check_dated(known, found);
+        self.check_dated(found);
         found.range("alarm_after_s", self.alarm_after_s, 0, 1_800);
         check_times("roll_calls", &self.roll_calls, found);
         let sites = &self.roll_call_sites;
@@ -258,7 +271,17 @@ impl ResourceBody for DutySchedule {
 }
 
 impl Directory {
+    /// The schedule in force, without the people who have left the directory.
     pub fn duty_schedule(&self, site: &SiteId) -> Option<DutySchedule> {
+        let mut schedule = self.written_duty_schedule(site)?;
+        for dated in &mut schedule.shifts {
+            dated.keep_people(|one| self.people.contains_key(one));
+        }
+        Some(schedule)
+    }
+
+    /// The schedule as its entry has it, for an edit.
+    pub fn written_duty_schedule(&self, site: &SiteId) -> Option<DutySchedule> {
         self.resource(site.as_str())
     }
 

@@ -43,6 +43,7 @@ mod names;
 mod number;
 mod numbering;
 mod order_policy;
+mod packed_shifts;
 mod people;
 mod person;
 mod person_details;

@@ -32,18 +32,23 @@ impl std::fmt::Display for Day {
     }
 }
 
+/// The day of the week with which a cell ends, as its Chinese numeral.
+pub(super) fn weekday(cell: &str) -> Option<&'static str> {
+    let cell = cell.to_lowercase().replace('天', "日");
+    let word = cell.rsplit(['期', '周', '拜']).next().unwrap_or_default();
+    let word = word.trim_matches(|letter: char| !letter.is_alphanumeric());
+    let written = WEEKDAYS
+        .iter()
+        .find(|(zh, en)| word == *zh || (word.len() >= 3 && en.to_lowercase().starts_with(word)));
+    written.map(|(zh, _)| *zh)
+}
+
 impl Day {
     /// Refuses a cell that names another day of the week.
     pub(super) fn check_weekday(self, cell: &str) -> Result<(), Text> {
-        let cell = cell.to_lowercase().replace('天', "日");
-        let word = cell.rsplit(['期', '周', '拜']).next().unwrap_or_default();
-        let word = word.trim_matches(|letter: char| !letter.is_alphanumeric());
-        let written = WEEKDAYS.iter().find(|(zh, en)| {
-            word == *zh || (word.len() >= 3 && en.to_lowercase().starts_with(word))
-        });
         let (zh, en) = WEEKDAYS[usize::try_from(self.0.rem_euclid(7)).unwrap_or(0)];
-        match written {
-            Some((other, _)) if *other != zh => Err(text!(
+        match weekday(cell) {
+            Some(other) if other != zh => Err(text!(
                 "{day} 是星期{zh}，与表中的星期不符；请核对年份、月份和日期",
                 "{day} is a {en}, but the table says otherwise; check year, month and day",
                 day = self
@@ -62,6 +67,17 @@ pub(super) struct DateCell {
 }
 
 impl DateCell {
+    pub(super) fn first(&self) -> Stamp {
+        self.ranges.first().map(|(first, _)| *first).unwrap_or_default()
+    }
+
+    /// Whether it is nothing but the number that this day has in its month.
+    pub(super) fn is_number_of(&self, day: Day) -> bool {
+        let first = self.first();
+        (self.ranges == [(first, first)] && first.month.is_none())
+            && first.day.is_some_and(|own| day.to_string().ends_with(&format!("-{own:02}")))
+    }
+
     pub(super) fn read(cell: &str, is_of_1904: bool) -> Option<Self> {
         let cell = narrow(&in_digits(cell));
         let read = |text: &str| stamp::read(text, TimePart::Date, is_of_1904);
@@ -133,18 +149,19 @@ pub(super) fn of_title(text: &str) -> Stamp {
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct DateColumn {
     pub(super) title: Stamp,
+    /// Year or month were asked for.
+    pub(super) is_asked: bool,
     previous: Stamp,
 }
 
 impl DateColumn {
     pub(super) fn under(title: Stamp) -> Self {
-        Self { title, previous: Stamp::default() }
+        Self { title, ..Self::default() }
     }
 
     /// As much of the cell's first day as is known. `row`: what other cells of its row say.
     pub(super) fn known(&self, cell: &DateCell, row: Stamp) -> Stamp {
-        let first = cell.ranges.first().map(|(first, _)| *first).unwrap_or_default();
-        first.or(row).or(self.previous).or(self.title)
+        cell.first().or(row).or(self.previous).or(self.title)
     }
 
     pub(super) fn days(&mut self, cell: &DateCell, row: Stamp) -> Result<Vec<Day>, Text> {

@@ -55,7 +55,7 @@ pub(super) struct DutyColumn {
     pub(super) hours: Option<Hours>,
 }
 
-fn meaning(text: &str) -> (Holds, Option<Hours>) {
+pub(super) fn meaning(text: &str) -> (Holds, Option<Hours>) {
     let (hours, rest) = Hours::within(text);
     // A heading may be numbered, or count its people.
     let counted = rest.strip_suffix('人').filter(|rest| rest.ends_with(char::is_numeric));

@@ -1,6 +1,8 @@
 //! A duty table (值班表) becomes the dated shifts of a site. It changes only the shifts that it
 //! names and that have not ended, and proposes nothing while a question or a mistake is open.
 
+mod calendar;
+mod calendar_cells;
 mod days;
 mod hours;
 mod layout;
@@ -23,6 +25,9 @@ use self::layout::Post;
 use self::people::People;
 use self::rows::{DutyReader, Found, Slot, Staffing};
 use crate::report::{Answers, Question, Remark, Report, Skipped};
+
+/// Shifts that leave a full schedule before it is measured again.
+const DROPPED_AT_ONCE_MAX: usize = 30;
 
 /// What a duty table would bring.
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
@@ -61,7 +66,7 @@ pub fn import_duty(
     site: &SiteId,
     now: WallMs,
 ) -> DutyImport {
-    let before = directory.duty_schedule(site).unwrap_or_default();
+    let before = directory.written_duty_schedule(site).unwrap_or_default();
     let (day, nth) = before.day_and_shift(now);
     let mut reader = DutyReader {
         people: People::new(directory, site),
@@ -71,11 +76,14 @@ pub fn import_duty(
         found: Found::default(),
     };
     for sheet in sheets {
+        let grid = Grid::new(sheet);
         if sheet.is_hidden {
             let note = text!("隐藏的工作表未导入", "a hidden sheet is left out");
             reader.report.remark(&sheet.name, note.into());
+        } else if calendar_cells::is_calendar(&grid) {
+            reader.read_calendar(&grid);
         } else {
-            reader.read(&Grid::new(sheet));
+            reader.read(&grid);
         }
     }
     reader.note_gaps();
@@ -93,8 +101,8 @@ pub fn import_duty(
 
 fn too_many() -> Text {
     text!(
-        "班次太多，一个站点约可存 200 个；请先导入最近几个月，其余的以后再导入",
-        "too many shifts: a site holds about 200; import the next months now and the rest later"
+        "班次太多，一个站点约可存 1000 个；请先导入最近几个月，其余的以后再导入",
+        "too many shifts: a site holds about 1,000; import the next months now, the rest later"
     )
 }
 
@@ -154,9 +162,10 @@ impl DutyReader<'_> {
         }
         if listed.is_empty() && self.found.ended.is_empty() && self.is_settled() {
             let why = text!(
-                "没有找到班次：表头须有“日期”和“值班人员”（或“白班”“夜班”），其下每行写日期和姓名",
+                "没有找到班次：表头须有“日期”和“值班人员”（或“白班”“夜班”），其下每行写日期和姓名；\
+                 也可一行写日期，其下写姓名",
                 "no shifts were found: the headings Date and Officers are needed, with a date and \
-                 names in each row below"
+                 names in each row below, or a row of dates with names below them"
             );
             self.refuse("", why);
         }
@@ -166,9 +175,9 @@ impl DutyReader<'_> {
     fn labels(&self, team: &DutyTeam) -> TeamNames {
         let label = |id: &PersonId| self.people.label(id);
         TeamNames {
-            leader: team.leader.as_ref().map(label),
-            officers: team.officers.iter().map(label).collect(),
-            substitutes: team.substitutes.iter().map(label).collect(),
+            leader: team.leader.as_ref().and_then(label),
+            officers: team.officers.iter().filter_map(label).collect(),
+            substitutes: team.substitutes.iter().filter_map(label).collect(),
         }
     }
 
@@ -207,11 +216,14 @@ impl DutyReader<'_> {
     fn make_room(&mut self, schedule: &mut DutySchedule, now: WallMs) {
         let mut last = None;
         while !schedule.fits() {
-            let oldest = schedule.shifts.first().and_then(|one| schedule.hours_of(one));
-            if oldest.is_none_or(|hours| hours.end > now) {
+            let has_ended =
+                |one: &&DatedShift| schedule.hours_of(one).is_some_and(|hours| hours.end <= now);
+            let ended =
+                schedule.shifts.iter().take(DROPPED_AT_ONCE_MAX).take_while(has_ended).count();
+            let Some(newest) = schedule.shifts.drain(..ended).next_back() else {
                 return self.refuse("", too_many());
-            }
-            last = Some(schedule.shifts.remove(0).day);
+            };
+            last = Some(newest.day);
         }
         if let Some(last) = last {
             let note = text!(

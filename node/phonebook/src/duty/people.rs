@@ -225,9 +225,9 @@ impl<'a> People<'a> {
     }
 
     /// The name, and what tells it from a namesake's.
-    pub(super) fn label(&self, id: &PersonId) -> String {
-        let Some(person) = self.directory.people.get(id) else { return id.to_string() };
+    pub(super) fn label(&self, id: &PersonId) -> Option<String> {
+        let person = self.directory.people.get(id)?;
         let is_shared = self.by_name.get(&key(&person.name)).is_some_and(|all| all.len() > 1);
-        if is_shared { self.described(person) } else { person.name.clone() }
+        Some(if is_shared { self.described(person) } else { person.name.clone() })
     }
 }

@@ -46,33 +46,32 @@ pub(super) struct Found {
     pub(super) shifts: BTreeMap<Slot, Staffing>,
     pub(super) ended: BTreeSet<Slot>,
     pub(super) mistakes: Vec<Remark>,
-    steps: usize,
+    pub(super) steps: usize,
 }
 
 /// One of the tables that stand side by side.
 struct DutyTable {
     columns: Vec<DutyColumn>,
     dates: DateColumn,
-    is_asked: bool,
     above: Option<RowTime>,
 }
 
 #[derive(Clone)]
-struct RowTime {
-    at: CellAt,
-    days: Vec<Day>,
-    hours: Option<Hours>,
+pub(super) struct RowTime {
+    pub(super) at: CellAt,
+    pub(super) days: Vec<Day>,
+    pub(super) hours: Option<Hours>,
     /// The same for adjacent rows with the same days.
-    run: usize,
+    pub(super) run: usize,
 }
 
-type Mistake = (CellAt, Text);
+pub(super) type Mistake = (CellAt, Text);
 
-fn named(grid: &Grid<'_>, at: CellAt) -> String {
+pub(super) fn named(grid: &Grid<'_>, at: CellAt) -> String {
     place(&grid.sheet.name, at.column, Some(at.row))
 }
 
-fn is_note(text: &str) -> bool {
+pub(super) fn is_note(text: &str) -> bool {
     text.ends_with([':', '：']) || NOTE_WORDS.iter().any(|word| text.starts_with(word))
 }
 
@@ -94,7 +93,6 @@ impl DutyTable {
         let last = self.people().map(|(one, _)| one.heading.column).max().unwrap_or(0);
         let own = titles.iter().filter(|(column, _)| *column <= last);
         self.dates = DateColumn::under(own.fold(Stamp::default(), |all, (_, one)| one.or(all)));
-        self.is_asked = false;
     }
 }
 
@@ -108,7 +106,24 @@ impl DutyReader<'_> {
         }
     }
 
-    fn spend(&mut self, steps: usize) -> bool {
+    pub(super) fn refuse_cell(&mut self, grid: &Grid<'_>, (at, why): Mistake) {
+        let cell: String = grid.text(at).chars().take(24).collect();
+        self.refuse(&format!("{} “{cell}”", named(grid, grid.origin(at))), why);
+    }
+
+    /// The shifts of these days and hours that have not ended. The others are counted.
+    pub(super) fn coming_slots(&mut self, days: &[Day], hours: Hours) -> Result<Vec<Slot>, Text> {
+        let shifts = hours.shifts(&self.starts)?;
+        if !self.spend(days.len() * shifts.len()) {
+            return Ok(Vec::new());
+        }
+        let slots = days.iter().flat_map(|day| shifts.clone().map(move |nth| (*day, nth)));
+        let (ended, slots): (Vec<Slot>, Vec<Slot>) = slots.partition(|one| *one < self.running);
+        self.found.ended.extend(ended);
+        Ok(slots)
+    }
+
+    pub(super) fn spend(&mut self, steps: usize) -> bool {
         self.found.steps += steps;
         let said = 20 * self.report.questions.len() + self.report.remarks.len();
         let is_within = self.found.steps + said <= STEPS_MAX;
@@ -131,9 +146,8 @@ impl DutyReader<'_> {
             }
             let mut is_used = false;
             for table in &mut tables {
-                is_used |= self.row(grid, table, row).unwrap_or_else(|(at, why)| {
-                    let cell: String = grid.text(at).chars().take(24).collect();
-                    self.refuse(&format!("{} “{cell}”", named(grid, grid.origin(at))), why);
+                is_used |= self.row(grid, table, row).unwrap_or_else(|mistake| {
+                    self.refuse_cell(grid, mistake);
                     true
                 });
             }
@@ -165,8 +179,7 @@ impl DutyReader<'_> {
         for column in columns.iter_mut().filter(|one| one.holds == Holds::Unknown) {
             column.holds = self.unknown_column(grid, column.heading, top);
         }
-        let table =
-            DutyTable { columns, dates: DateColumn::default(), is_asked: false, above: None };
+        let table = DutyTable { columns, dates: DateColumn::default(), above: None };
         let has_people = table.people().next().is_some();
         has_people.then_some(table)
     }
@@ -182,13 +195,17 @@ impl DutyReader<'_> {
             }
             return Holds::Nothing;
         }
+        let text = text!("“{word}”一列是什么人？", "who are the people in the column “{word}”?");
+        self.ask_post(place, text)
+    }
+
+    pub(super) fn ask_post(&mut self, place: String, text: Text) -> Holds {
         let offers = [
             ("leader", "带班领导", "Leaders"),
             ("officer", "值班员", "Officers"),
             ("substitute", "备班", "Substitutes"),
             LEAVE_OUT,
         ];
-        let text = text!("“{word}”一列是什么人？", "who are the people in the column “{word}”?");
         match self.report.choose(place, text.into(), &offers, None) {
             Some("leader") => Holds::People(Post::Leader),
             Some("officer") => Holds::People(Post::Officer),
@@ -221,13 +238,7 @@ impl DutyReader<'_> {
                 Some(hours) => (column.heading, hours),
                 None => (hours_at, time.hours.unwrap_or(Hours::Whole)),
             };
-            let shifts = hours.shifts(&self.starts).map_err(|why| (at, why))?;
-            if !self.spend(time.days.len() * shifts.len()) {
-                break;
-            }
-            let slots = time.days.iter().flat_map(|day| shifts.clone().map(move |nth| (*day, nth)));
-            let (ended, slots): (Vec<Slot>, Vec<Slot>) = slots.partition(|one| *one < self.running);
-            self.found.ended.extend(ended);
+            let slots = self.coming_slots(&time.days, hours).map_err(|why| (at, why))?;
             if !slots.is_empty() {
                 let mut at = CellAt { row, ..column.heading };
                 // In a text file, a leader who was merged like the date stands in its row only.
@@ -260,7 +271,7 @@ impl DutyReader<'_> {
             .map_err(|why| (at, why))
     }
 
-    fn assign(
+    pub(super) fn assign(
         &mut self,
         grid: &Grid<'_>,
         time: &RowTime,
@@ -328,7 +339,7 @@ impl DutyReader<'_> {
         };
         let month = month.map(read).transpose()?.unwrap_or_default().end;
         let known = table.dates.known(&cell, month);
-        let is_complete = self.complete(table, &named(grid, at), known);
+        let is_complete = self.complete(&mut table.dates, &named(grid, at), known);
         let days = match is_complete.then(|| table.dates.days(&cell, month)) {
             Some(Ok(days)) => days,
             // A printed form has a row for the 31st in every month, and a date at its foot.
@@ -340,9 +351,9 @@ impl DutyReader<'_> {
     }
 
     /// Whether year and month are known. If not, it asks once for the table.
-    fn complete(&mut self, table: &mut DutyTable, place: &str, known: Stamp) -> bool {
+    pub(super) fn complete(&mut self, dates: &mut DateColumn, place: &str, known: Stamp) -> bool {
         let is_whole = |at: Stamp| at.year.is_some() && at.month.is_some();
-        if is_whole(known) || std::mem::replace(&mut table.is_asked, true) {
+        if is_whole(known) || std::mem::replace(&mut dates.is_asked, true) {
             return is_whole(known);
         }
         let text = match known.month {
@@ -356,7 +367,7 @@ impl DutyReader<'_> {
         let answer =
             self.report.ask(place.to_owned(), text.into(), None, |one| read(one).is_some());
         let Some(answer) = answer.and_then(read) else { return false };
-        table.dates.title = answer.or(table.dates.title);
+        dates.title = answer.or(dates.title);
         true
     }
 }

@@ -1,7 +1,7 @@
 //! Who is on duty when, and who is called first.
 
 use super::{DEMO, id, shown};
-use crate::directory::{Directory, RosterName, read};
+use crate::directory::{Directory, DutySchedule, EntryEdit, EntryKey, RosterName, read};
 use crate::id::{PersonId, WallMs};
 
 /// 2026-05-01 08:00 in China.
@@ -80,4 +80,45 @@ fn a_schedule_with_mistakes_names_them() {
         let mistakes = read(&format!("{DEMO}{}", SCHEDULE.replace(right, wrong))).unwrap_err();
         assert!(shown(&mistakes).contains(said), "{}", shown(&mistakes));
     }
+}
+
+const DATED: &str = r#"shifts = [
+    { day = "2026年4月30日", officers = ["d"] },
+    { day = "2026-05-01", leader = "c", officers = ["d", "a"] },
+    { day = "2026-05-01", shift = 2, officers = ["a"], substitutes = ["b"] },
+    { day = "2026/5/3", officers = ["d"] },
+]
+[[person]]
+id = "d"
+name = "丁"
+"#;
+
+#[test]
+fn dated_shifts_read_as_they_were_stored() {
+    let stored = serde_json::json!({ "shifts": {
+        "people": ["a", "b", "c", "d"],
+        "runs": [["2026年4月30日", "1::3:;1:2:3 0:,2::0:1"], ["2026/5/3", "1::3:"]],
+    } });
+    let directory = read(&format!("{DEMO}{SCHEDULE}{DATED}")).unwrap();
+    let schedule = directory.duty_schedule(&id("R3")).unwrap();
+    assert_eq!(serde_json::json!(schedule)["shifts"], stored["shifts"]);
+    assert_eq!(ids(&schedule.shift_at(WallMs(FIRST_MS + 48 * HOUR_MS)).team.officers), "d");
+    for wrong in ["1::4:", "1::3", "", "256::3:"] {
+        let damaged = stored.to_string().replace("1::3:", wrong);
+        assert!(serde_json::from_str::<DutySchedule>(&damaged).is_err(), "{wrong}");
+    }
+}
+
+#[test]
+fn a_person_with_dated_shifts_is_removed_and_the_coming_ones_are_named() {
+    let before = read(&format!("{DEMO}{SCHEDULE}{DATED}")).unwrap();
+    let key = EntryKey::new("person", "d");
+    let draft = before.draft(&[EntryEdit { before: before.entry(&key), key, after: None }]);
+    assert_eq!(draft.problems, []);
+    let cautions = |ms| before.cautions(&draft.changes, Some(WallMs(ms)));
+    let said = cautions(FIRST_MS)[0].to_string();
+    assert!(said.contains("vacant in 2 of the coming shifts (2026-05-01, 2026/5/3)"), "{said}");
+    assert_eq!(cautions(FIRST_MS + 60 * HOUR_MS), []);
+    let after = before.apply(&draft.changes).unwrap().duty_schedule(&id("R3")).unwrap();
+    assert_eq!(ids(after.shift_at(WallMs(FIRST_MS)).team.everybody()), "a c");
 }
