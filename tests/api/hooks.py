@@ -25,6 +25,7 @@ IN_PATHS = {
     "messages": KEPT["message"],
     "plans": "P-blue",
     "responses": "HQ",
+    "review": KEPT.get("lesson"),
     "shifts": "now",
     "sites": "HQ",
     "stations": "weir",

@@ -10,13 +10,14 @@ use weir_http::route::Route;
 use weir_http::user_task::TaskSource;
 use weir_ops::doctor::Snapshot;
 
+use crate::review::metrics::ReviewMetrics;
 use crate::state::IncidentsApi;
 
 pub struct IncidentsFeature;
 
 impl Feature for IncidentsFeature {
     type State = IncidentsApi;
-    type Metrics = ();
+    type Metrics = ReviewMetrics;
 
     const RECORDS: &'static [RecordKind] = crate::records::RECORDS;
 
@@ -25,7 +26,7 @@ impl Feature for IncidentsFeature {
     }
 
     fn user_tasks() -> Vec<TaskSource<IncidentsApi>> {
-        Vec::new()
+        crate::review::user_tasks::sources()
     }
 
     fn endpoints(_: &Arc<IncidentsApi>, _: &mut Registry) {}
@@ -34,7 +35,9 @@ impl Feature for IncidentsFeature {
 
     fn maintain(_: &Arc<IncidentsApi>, _: &Tasks) {}
 
-    async fn metrics(_: &IncidentsApi) {}
+    async fn metrics(api: &IncidentsApi) -> ReviewMetrics {
+        ReviewMetrics::read(&api.records).await
+    }
 
     async fn findings(_: &IncidentsApi, _: &mut Snapshot) {}
 }

@@ -8,7 +8,7 @@ use weir_model::journal::Target;
 use weir_model::record::{RecordEntry, RecordState};
 use weir_rules::incident::{Incident, IncidentEvent, ReportFormat};
 
-pub const RECORDS: &[RecordKind] = &[&INCIDENT];
+pub const RECORDS: &[RecordKind] = &[&INCIDENT, &crate::review::journal::REVIEW];
 
 const INCIDENT: Declaration<Incident> = Declaration {
     lists_open: true,

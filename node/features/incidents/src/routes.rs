@@ -8,7 +8,7 @@ use crate::api::{incident_reports, incidents, journal, journal_search, rights};
 use crate::state::IncidentsApi;
 
 pub fn routes() -> Vec<Route<IncidentsApi>> {
-    let groups = [journal_routes(), incident_routes()];
+    let groups = [journal_routes(), incident_routes(), crate::review::api::routes()];
     groups.into_iter().flatten().collect()
 }
 

@@ -13,13 +13,18 @@ use crate::records::RECORDS;
 use crate::state::IncidentsApi;
 
 fn rig() -> Rig {
+    rig_with_state().0
+}
+
+pub(crate) fn rig_with_state() -> (Rig, Arc<IncidentsApi>) {
     let mut rig = Rig::start(&[RECORDS], "");
     let core = rig.core.clone();
     let video = NodeVideo::start(&core.config, &core.sites, &rig.tasks.tracker, &rig.tasks.stop);
     let video = rig.block_on(video).unwrap();
     let water = rig.block_on(Water::open(rig.disk.clone(), &core.sites, &core.records)).unwrap();
-    rig.serve::<IncidentsFeature>(Arc::new(IncidentsApi { core, video, water }));
-    rig
+    let api = Arc::new(IncidentsApi { core, video, water });
+    rig.serve::<IncidentsFeature>(api.clone());
+    (rig, api)
 }
 
 #[test]

@@ -58,6 +58,7 @@ const ANNOUNCED_KINDS: &[(&str, ChangeTopic)] = &[
     (Fax::KIND, ChangeTopic::Fax),
     (GateOrder::KIND, ChangeTopic::GateOrder),
     (Incident::KIND, ChangeTopic::Incident),
+    ("incident_review", ChangeTopic::Incident),
     (OutgoingMessage::KIND, ChangeTopic::Message),
     (SiteRecovery::KIND, ChangeTopic::Recovery),
     (EmergencyResponse::KIND, ChangeTopic::Response),

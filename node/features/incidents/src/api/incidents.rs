@@ -28,6 +28,7 @@ use weir_rules::incident::{Incident, IncidentDefinition, IncidentEvent, Incident
 use weir_video::WatchState;
 
 use super::journal_search::{coverage, search_turn};
+use crate::review::record::IncidentReview;
 use crate::service::pictures;
 use crate::service::timeline::{IncidentAnswer, LineAnswer, TimelineAnswer};
 use crate::state::{IncidentsApi, Shared};
@@ -204,6 +205,7 @@ impl<'a> AskedIncident<'a> {
         let (added, more) = search.lines(&added, None, limits).await?;
         lines.extend(added);
         lines.extend(search.lines_of::<Incident>(RecordId(self.id.0)).await?);
+        lines.extend(search.lines_of::<IncidentReview>(RecordId(self.id.0)).await?);
         lines.sort_by_key(|line| (line.heading.fact.at, line.heading.fact.id));
         lines.dedup_by_key(|line| line.heading.fact.id);
         let is_whole = self.sites.len() == self.defined.extent.sites.len();

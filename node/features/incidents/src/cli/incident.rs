@@ -124,6 +124,7 @@ pub async fn run(command: IncidentCommand) -> Result<()> {
             incident.post("/pictures", &PictureRequest { camera }).await
         }
         IncidentCommand::Close { incident, until } => incident.close(until).await,
+        IncidentCommand::Review(command) => crate::review::cli::run(command).await,
         IncidentCommand::Export { incident, file, english } => {
             incident.export(&file, english).await
         }

@@ -9,6 +9,8 @@ use weir_http::cli::values::keyword;
 use weir_model::directory::IncidentKind;
 use weir_model::id::Hash;
 
+use crate::review::cli::ReviewCommand;
+
 #[derive(Debug, Args)]
 pub struct OneIncident {
     #[command(flatten)]
@@ -64,6 +66,8 @@ pub enum IncidentCommand {
         #[arg(long, value_parser = local_time::until_ms)]
         until: Option<u64>,
     },
+    #[command(flatten)]
+    Review(ReviewCommand),
     /// Write its report, or a bundle that verifies offline / 导出报告或可脱机校验的证据包
     Export {
         #[command(flatten)]

@@ -132,7 +132,8 @@ impl<'a> ReviewItem<'a> {
 
 impl IncidentReview {
     pub(crate) fn item(&self, id: RequestKey) -> Option<ReviewItem<'_>> {
-        let (wordings, mark) = (self.wordings.get(&id)?, self.marks.get(&id).and_then(BTreeSet::last));
+        let (wordings, mark) =
+            (self.wordings.get(&id)?, self.marks.get(&id).and_then(BTreeSet::last));
         Some(ReviewItem { id, first: wordings.first()?, wording: wordings.last()?, mark })
     }
 
