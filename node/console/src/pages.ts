@@ -35,6 +35,7 @@ export type Route =
   /** Without a query, the last search of this tab. */
   | { at: 'search'; query: string | null }
   | { at: 'incidents'; incident: string | null }
+  | { at: 'actions'; action: string | null }
   | { at: 'recordings' }
   | { at: 'journal' }
   | { at: 'admin'; section: string; site: string | null };
@@ -222,9 +223,13 @@ export const PAGES: Page[] = [
     load: () => import('./duty/Workspace.svelte'),
   }),
   page({
-    rail: 'records', at: ['search', 'incidents'], href: '#/search', title: ['查询', 'Search'],
+    rail: 'records', at: ['search', 'incidents', 'actions'], href: '#/search',
+    title: ['查询', 'Search'],
     // A search has a query in place of a path, so `parse` reads it.
-    route: (at, incident) => (at === 'incidents' ? { at, incident } : null),
+    route: (at, id) => {
+      if (at === 'search') return null;
+      return at === 'incidents' ? { at, incident: id } : { at, action: id };
+    },
     load: () => import('./search/Workspace.svelte'),
     filter: 'search-words',
   }),

@@ -16,7 +16,7 @@
   import { endOf } from './times';
   import { w } from './words';
 
-  const POLL_INTERVAL_MS = 30_000;
+  const READ_INTERVAL_MIN_MS = 1_000;
 
   let lastDay = $state('');
   let proposed = $state.raw<Extent | null>(null);
@@ -24,7 +24,7 @@
     `${INCIDENTS_PATH}?${toQuery({ until_ms: lastDay ? endOf(`${lastDay}T23:59`) : undefined })}`
   ));
 
-  onMount(() => list.follow(['incident'], POLL_INTERVAL_MS));
+  onMount(() => list.follow(['incident'], READ_INTERVAL_MIN_MS));
 
   function listUntil(day: string) {
     lastDay = day;

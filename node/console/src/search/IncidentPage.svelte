@@ -9,7 +9,9 @@
   import type { Classification } from '../response/contract';
   import { kindWords } from '../response/kinds';
   import PlanOffers from '../response/PlanOffers.svelte';
+  import IncidentReview from '../review/IncidentReview.svelte';
   import { Polled } from '../state/polled.svelte';
+  import { listen } from '../state/refresh';
   import { incidentPath, type Incident, type Timeline } from './contract';
   import IncidentDialog from './IncidentDialog.svelte';
   import IncidentFacts from './IncidentFacts.svelte';
@@ -20,7 +22,7 @@
   import { w } from './words';
 
   const POLL_INTERVAL_MS = 10_000;
-  /** Others may still add to a closed incident, or reopen it. */
+  /** The journal of a site that was cut off may still arrive. */
   const CLOSED_POLL_INTERVAL_MS = 60_000;
   /** A new fact is in the timeline once it is indexed. */
   const INDEXING_DELAY_MS = 1_500;
@@ -44,8 +46,8 @@
   }
 
   onMount(() => {
-    poll();
-    timer = setTimeout(poll, INDEXING_DELAY_MS);
+    written();
+    return listen(['incident'], () => written());
   });
 
   onDestroy(() => {
@@ -96,6 +98,7 @@
   {#if incident.until_ms === null}
     <PlanOffers label={kindWords('plans')} plans={incident.plans ?? []} sites={incident.sites} />
   {/if}
+  <IncidentReview {id} mayWrite={incident.may_write} />
   {#if incident.may_write}
     <IncidentNote {id} onadded={() => written()}>
       <button type="button" onclick={() => (dialog = 'picture')} data-testid="incident-picture">

@@ -11,6 +11,7 @@ export const w = translator({
   parts: ['查询的各部分', 'Parts of the search view'],
   'part.search': ['日志查询', 'Journal search'],
   'part.incidents': ['事件', 'Incidents'],
+  'part.actions': ['整改事项', 'Actions'],
 
   words: ['关键词', 'Words'],
   wordsHint: ['内容、地名或号码', 'Text, place or number'],

@@ -1,0 +1,38 @@
+// The words of lessons and follow-up actions.
+
+import { translator } from '../words/i18n.svelte';
+
+export const w = translator({
+  lesson: ['经验教训', 'Lessons'],
+  action: ['整改事项', 'Follow-up actions'],
+  'add.lesson': ['添加经验教训', 'Add a lesson'],
+  'add.action': ['添加整改事项', 'Add an action'],
+  change: ['修改', 'Correct'],
+  handOn: ['转交', 'Hand on'],
+  save: ['保存', 'Save'],
+  saved: ['已保存', 'Saved'],
+  text: ['内容', 'Text'],
+  person: ['责任人', 'Responsible'],
+  due: ['完成期限', 'Due date'],
+  dueBy: ['期限 {due}', 'due {due}'],
+  noText: ['请填写内容', 'Write the text'],
+  noPerson: ['请从列表中选择责任人', 'Choose the responsible person from the list'],
+  noDue: ['请选择完成期限', 'Choose the due date'],
+  hasLeft: ['已不在通讯录，请转交', 'Has left; hand it on'],
+  overdue: ['已逾期', 'Overdue'],
+  'is.open': ['待整改', 'To do'],
+  'is.done': ['已办结', 'Done'],
+  'is.withdrawn': ['已撤销', 'Withdrawn'],
+  'mark.open': ['重新打开', 'Reopen'],
+  'mark.done': ['办结', 'Finish'],
+  'mark.withdrawn': ['撤销', 'Withdraw'],
+  added: ['{name} {at} 添加', 'Added by {name}, {at}'],
+  'marked.open': ['{name} {at} 重新打开', 'Reopened by {name}, {at}'],
+  'marked.done': ['{name} {at} 办结', 'Finished by {name}, {at}'],
+  'marked.withdrawn': ['{name} {at} 撤销', 'Withdrawn by {name}, {at}'],
+  former: ['原工作人员', 'a former colleague'],
+  outcome: ['整改情况', 'What was done'],
+  reason: ['原因（可不填）', 'Reason (optional)'],
+  none: ['没有未办结的整改事项', 'No follow-up action is open'],
+  noneHint: ['整改事项在事件页添加。', 'Actions are added on the page of an incident.'],
+});
