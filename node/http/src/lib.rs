@@ -17,6 +17,7 @@ pub mod rights;
 pub mod route;
 pub mod signed_by;
 pub mod site_asker;
+pub mod site_job;
 pub mod sounds;
 pub mod status;
 pub mod unread_body;

@@ -13,6 +13,7 @@ use hyper::http::request::Builder;
 use hyper::{HeaderMap, Request, StatusCode, Uri, header};
 use hyper_util::rt::TokioIo;
 use tokio::time::timeout;
+use weir_model::text;
 
 use crate::connection::{Host, Stream};
 use crate::{OutletError, SendOutcome};
@@ -50,10 +51,10 @@ pub struct HttpAnswer {
 impl HttpFailure {
     pub(crate) fn reason(&self) -> String {
         let (Self::NotConnected(said) | Self::Unanswered(said)) = self;
-        let why = said.as_deref().unwrap_or("timed out");
+        let [zh, en] = said.as_deref().map_or(["超时", "timed out"], |why| [why; 2]);
         match self {
-            Self::NotConnected(_) => format!("连不上对方（{why}） / cannot connect: {why}"),
-            Self::Unanswered(_) => format!("对方没有答复（{why}） / no answer came: {why}"),
+            Self::NotConnected(_) => text!("连不上对方（{zh}）", "cannot connect: {en}").into(),
+            Self::Unanswered(_) => text!("对方没有答复（{zh}）", "no answer came: {en}").into(),
         }
     }
 

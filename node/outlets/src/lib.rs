@@ -10,6 +10,8 @@ mod robot;
 mod sms;
 mod webhook;
 
+use weir_model::text;
+
 pub use cap::{CapAlert, CapReference, CapType};
 pub use http::{HttpAnswer, HttpEndpoint, HttpFailure};
 pub use mail::{Mail, MailSecurity, MailServer, MailSettings, reply_line};
@@ -39,21 +41,25 @@ pub enum SendOutcome {
 /// Why an outlet cannot be used as it is set up.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum OutletError {
-    #[error(
-        "网址有误，应以 https:// 或 http:// 开头 / the URL is wrong; it begins with https:// or http://"
-    )]
+    #[error("{}", text!(
+        "网址有误，应以 https:// 或 http:// 开头",
+        "the URL is wrong; it begins with https:// or http://"
+    ))]
     Url,
-    #[error(
-        "没有可信的根证书，请安装 ca-certificates，或用 ca 指明 PEM 文件 / no certificate is trusted; \
-         install ca-certificates, or name a PEM file as ca"
-    )]
+    #[error("{}", text!(
+        "没有可信的根证书，请安装 ca-certificates，或用 ca 指明 PEM 文件",
+        "no certificate is trusted; install ca-certificates, or name a PEM file as ca"
+    ))]
     NoAuthority,
-    #[error("from 不是邮箱，应如 duty@example.org / from is no address such as duty@example.org")]
+    #[error("{}", text!(
+        "from 不是邮箱，应如 duty@example.org",
+        "from is no address such as duty@example.org"
+    ))]
     Sender,
-    #[error(
-        "密钥须为 Base64，可用 openssl rand -base64 32 生成 / the secret must be Base64; openssl rand \
-         -base64 32 makes one"
-    )]
+    #[error("{}", text!(
+        "密钥须为 Base64，可用 openssl rand -base64 32 生成",
+        "the secret must be Base64; openssl rand -base64 32 makes one"
+    ))]
     Secret,
 }
 
@@ -61,6 +67,8 @@ pub enum OutletError {
 fn quoted(said: &str, secrets: &[String]) -> String {
     let secrets = secrets.iter().filter(|secret| !secret.is_empty());
     let hidden = secrets.fold(said.to_owned(), |said, secret| said.replace(secret, "…"));
+    // A stroke between blanks separates the languages of a stored reason.
+    let hidden = hidden.replace(" / ", "/");
     hidden.trim().chars().filter(|c| !c.is_control()).take(QUOTED_CHARS_MAX).collect()
 }
 

@@ -14,6 +14,7 @@ use lettre::{Address, Message};
 use serde::Deserialize;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::time::timeout;
+use weir_model::{both, text};
 
 use crate::connection::{Host, Stream};
 use crate::{OutletError, OutletHealth, Pace, SendOutcome, SendVerdict, quoted};
@@ -223,9 +224,11 @@ impl MailServer {
         let (stage, code, said) = match failure {
             SmtpFailure::Reply(stage, code, said) => (stage, code, said),
             SmtpFailure::Broken(why) => {
-                return broken(format!(
-                    "与邮件服务器的连接失败（{why}） / the connection to the mail server failed: {why}"
-                ));
+                let said = text!(
+                    "与邮件服务器的连接失败（{why}）",
+                    "the connection to the mail server failed: {why}"
+                );
+                return broken(said.into());
             }
         };
         let secrets = self.login.iter().flat_map(|(user, password)| {
@@ -237,14 +240,14 @@ impl MailServer {
         });
         let verdict = refusal::verdict(stage, code, &said);
         let said = quoted(&said, &secrets.collect::<Vec<_>>());
-        let said = format!("邮件服务器答复 {code} {said} / the mail server answers {code} {said}");
-        self.pace.settle(verdict, said, None)
+        let said = text!("邮件服务器答复 {code} {said}", "the mail server answers {code} {said}");
+        self.pace.settle(verdict, said.into(), None)
     }
 
     pub async fn send(&self, mail: &Mail<'_>) -> SendOutcome {
         let Some(formatted) = self.formatted(mail) else {
             return SendOutcome::Refused(
-                "邮箱有误，请核对 / the address is wrong; check it".into(),
+                both!("邮箱有误，请核对", "the address is wrong; check it").into(),
             );
         };
         if let Err(why) = self.pace.slot().await {

@@ -5,6 +5,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use tokio::time::{Instant, sleep};
+use weir_model::both;
 
 use crate::SendOutcome;
 
@@ -107,7 +108,8 @@ impl Pace {
             state.next = Some(now + state.interval.max(self.least_interval));
         } else if pause > AWAITED_PAUSE_MAX || now + wait > deadline {
             let why = state.paused.as_ref().filter(|_| !pause.is_zero()).map(|(_, why)| why);
-            return Err(why.map_or("排队等待发送 / it waits for its turn", String::as_str).into());
+            let waits = both!("排队等待发送", "it waits for its turn");
+            return Err(why.map_or(waits, String::as_str).into());
         }
         Ok(wait)
     }

@@ -7,6 +7,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use tokio::sync::Mutex;
 use tokio::time::{Instant, sleep_until};
+use weir_model::{both, text};
 
 use crate::{HttpEndpoint, SendOutcome, quoted, signature};
 
@@ -78,7 +79,8 @@ impl RobotKind {
             .find_map(|key| json[key].as_i64().or_else(|| json[key].as_str()?.parse().ok()));
         let words = ["errmsg", "msg"].iter().find_map(|key| json[key].as_str()).unwrap_or_default();
         let said = format!("{} {}", code.unwrap_or(status.into()), quoted(words, secrets));
-        let said = format!("机器人答复 {0} / the robot answers {0}", said.trim_end());
+        let said = said.trim_end();
+        let said = String::from(text!("机器人答复 {said}", "the robot answers {said}"));
         let too_fast: &[i64] = match self {
             Self::DingTalk => &[-1, 90_030, 130_101, 410_100, 660_026],
             Self::WeCom => &[-1, 45_009, 45_033],
@@ -174,7 +176,7 @@ impl Robot {
                 }
             }
         }
-        let empty = || SendOutcome::Refused("内容为空 / the text is empty".into());
+        let empty = || SendOutcome::Refused(both!("内容为空", "the text is empty").into());
         outcomes.into_iter().map(|outcome| outcome.unwrap_or_else(empty)).collect()
     }
 }

@@ -3,6 +3,7 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD_NO_PAD as BASE64;
+use weir_model::text;
 
 use crate::{HttpEndpoint, HttpFailure, OutletError, SendOutcome, quoted, signature};
 
@@ -57,7 +58,8 @@ impl Webhook {
         // An HTML page is not worth quoting; its status is enough.
         let answer = if answer.starts_with('<') { "" } else { &answer };
         let said = format!("{status} {answer}");
-        let said = format!("对方答复 {0} / it answers {0}", said.trim_end());
+        let said =
+            String::from(text!("对方答复 {said}", "it answers {said}", said = said.trim_end()));
         match status.as_u16() {
             200..=299 => SendOutcome::Accepted,
             408 | 425 | 429 | 500..=599 => SendOutcome::NotTaken(said),

@@ -9,6 +9,7 @@ use weir_consensus::net::Pipe;
 use weir_core::endpoint::Registry;
 use weir_core::served;
 use weir_core::sounds::staging::{self, SoundEndpoint};
+use weir_http::site_job;
 use weir_media::conference;
 use weir_media::failover::HandoverMessage;
 use weir_media::intersite::{IntersiteMessage, IntersiteStream};
@@ -17,6 +18,7 @@ use weir_model::codec::{self, Stored};
 use weir_model::id::{NodeId, SiteId};
 use weir_transport::Class;
 
+use crate::api::trunk_jobs::TrunkJob;
 use crate::failover::Pairing;
 use crate::state::ExchangeApi;
 use crate::talk::Talk;
@@ -31,6 +33,7 @@ pub(crate) fn endpoints(api: &Arc<ExchangeApi>, registry: &mut Registry) {
     calls(api, registry);
     talk_groups(api, registry);
     site_data(api, registry);
+    site_job::serve::<TrunkJob>(api, registry);
     registry.stream(HandoverMessage::KIND, api, follow_partner);
 }
 

@@ -7,7 +7,7 @@ use weir_http::route::{DELETE, GET, POST, PUT, Route, both, https, socket};
 
 use crate::api::{
     broadcasts, calls, conference_opening, conferences, queues, rights, talk, telephones,
-    trunk_test, trunks, voicemail,
+    trunk_jobs, trunks, voicemail,
 };
 use crate::state::ExchangeApi;
 use crate::telephony::number_settings;
@@ -69,15 +69,13 @@ fn telephone_routes() -> Vec<Route<ExchangeApi>> {
             .summary("标记是否已听", "say whether a message was heard"),
         both(DELETE, "/api/v1/voicemail/{id}", Access::SignedIn, voicemail::remove)
             .summary("删除留言", "remove a message"),
-        both(GET, "/api/v1/trunks", Access::SignedIn, trunks::list)
-            .summary("外线", "lines to other networks, and how those of this node stand"),
-        both(PUT, "/api/v1/trunks/{number}/password", needs(configure), trunks::set_password)
-            .summary("外线账号密码", "the password of a line of this site")
+        both(GET, "/api/v1/trunks", Access::SignedIn, trunk_jobs::list)
+            .summary("外线", "lines to other networks, and how those of this node or a site stand"),
+        both(PUT, "/api/v1/trunks/{number}/password", needs(configure), trunk_jobs::set_password)
+            .summary("外线账号密码", "the password of a line, which its site keeps")
             .people_only(),
-        both(POST, "/api/v1/trunks/{number}/test", needs(configure), trunk_test::test).summary(
-            "测试外线",
-            "ask the far side of a line of this node now, and say what failed",
-        ),
+        both(POST, "/api/v1/trunks/{number}/test", needs(configure), trunk_jobs::test)
+            .summary("测试外线", "ask the far side of a line now, and say what failed"),
         both(PUT, "/api/v1/trunks/{number}/back", needs(configure), trunks::set_back)
             .summary(
                 "切回旧交换机",

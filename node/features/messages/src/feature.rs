@@ -8,11 +8,13 @@ use weir_core::served;
 use weir_core::tasks::Tasks;
 use weir_http::feature::Feature;
 use weir_http::route::Route;
+use weir_http::site_job;
 use weir_http::user_task::TaskSource;
 use weir_model::directory::{Directory, StepKind};
 use weir_model::id::SiteId;
 use weir_ops::doctor::Snapshot;
 
+use crate::api::outlet_jobs::OutletJob;
 use crate::metrics::{self, MessageMetrics};
 use crate::outlets::stored::StoredOutlet;
 use crate::service::announcer::MessageAnnouncer;
@@ -38,6 +40,7 @@ impl Feature for MessagesFeature {
     }
 
     fn endpoints(api: &Arc<MessagesApi>, registry: &mut Registry) {
+        site_job::serve::<OutletJob>(api, registry);
         registry.request(served!(StoredOutlet), api, |api, from, entries| async move {
             api.outlets.table.answer(&api.sites, from, entries).await
         });

@@ -3,7 +3,7 @@
 use weir_http::rights::{Access, configure, needs};
 use weir_http::route::{DELETE, GET, POST, PUT, Route, both};
 
-use crate::api::{faxes, messages, outlets};
+use crate::api::{faxes, messages, outlet_jobs};
 use crate::state::MessagesApi;
 
 pub fn routes() -> Vec<Route<MessagesApi>> {
@@ -66,15 +66,15 @@ fn message_routes() -> Vec<Route<MessagesApi>> {
 
 fn outlet_routes() -> Vec<Route<MessagesApi>> {
     vec![
-        both(GET, "/api/v1/outlets", needs(configure), outlets::list)
-            .summary("本站的发送通道", "this site's outlets for messages, and how they stand"),
-        both(PUT, "/api/v1/outlets/{id}", needs(configure), outlets::set)
+        both(GET, "/api/v1/outlets", needs(configure), outlet_jobs::list)
+            .summary("站点的发送通道", "a site's outlets for messages, and how they stand"),
+        both(PUT, "/api/v1/outlets/{id}", needs(configure), outlet_jobs::set)
             .summary("设置发送通道", "set up sms, mail, robot:NAME, webhook:NAME or cap:NAME")
             .people_only(),
-        both(DELETE, "/api/v1/outlets/{id}", needs(configure), outlets::remove)
+        both(DELETE, "/api/v1/outlets/{id}", needs(configure), outlet_jobs::remove)
             .summary("删除发送通道", "remove an outlet with its secret")
             .people_only(),
-        both(POST, "/api/v1/outlets/{id}/test", needs(configure), outlets::test)
+        both(POST, "/api/v1/outlets/{id}/test", needs(configure), outlet_jobs::test)
             .summary("测试发送通道", "send a test message; the answer says how it ended"),
     ]
 }

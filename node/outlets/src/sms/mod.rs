@@ -16,6 +16,7 @@ use std::time::Duration;
 
 use serde::Deserialize;
 use serde_json::Value;
+use weir_model::{both, text};
 
 pub use parts::SmsParts;
 pub use signing::percent_encoded;
@@ -26,7 +27,8 @@ use crate::{HttpEndpoint, HttpFailure, SendVerdict, quoted};
 use signing::SignedRequest;
 use template::FilledTemplate;
 
-pub const SHORTENED: &str = "正文超出模板变量的长度，已截短 / the text was cut to fit the template";
+pub const SHORTENED: &str =
+    both!("正文超出模板变量的长度，已截短", "the text was cut to fit the template");
 /// Longest id of a message that is kept.
 const ID_BYTES_MAX: usize = 128;
 
@@ -197,11 +199,11 @@ impl SmsProviderKind {
             _ => verdict,
         };
         let said = if code.is_empty() { format!("HTTP {status}") } else { code + " " + &words };
-        let said = quoted(&said, secrets).replace(" / ", "/");
+        let said = quoted(&said, secrets);
         let id = Some(id).filter(|id| id.len() <= ID_BYTES_MAX).unwrap_or_default();
         ProviderAnswer {
             verdict,
-            why: format!("短信平台答复 {said} / the SMS provider answers {said}"),
+            why: text!("短信平台答复 {said}", "the SMS provider answers {said}").into(),
             retry_after: None,
             receipt: SmsReceipt { id, remark: "" },
         }

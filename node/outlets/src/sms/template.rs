@@ -4,6 +4,7 @@
 use std::num::NonZeroU16;
 
 use serde::Deserialize;
+use weir_model::text;
 
 const TEXT: &str = "{text}";
 /// Providers refuse an empty variable.
@@ -191,7 +192,7 @@ impl SmsTemplate {
             ),
             None => return None,
         };
-        Some(format!("模板 {0}：{zh} / template {0}: {en}", self.id))
+        Some(text!("模板 {id}：{zh}", "template {id}: {en}", id = self.id).into())
     }
 
     /// The text runs on from one `{text}` to the next.
@@ -242,10 +243,10 @@ pub(super) fn choose<'a>(
 /// Why a text is not sent.
 pub(super) fn lacking(sms: &SmsText<'_>) -> String {
     let (topic, count) = (sms.topic.word(), plain(sms, "").chars().count());
-    format!(
-        "没有能容纳这 {count} 个字的 {topic} 短信模板；请缩短正文，或添加模板 / no SMS template \
-         for {topic} carries these {count} characters; write less, or add a template"
-    )
+    text!(
+        "没有能容纳这 {count} 个字的 {topic} 短信模板；请缩短正文，或添加模板",
+        "no SMS template for {topic} carries these {count} characters; write less, or add a template"
+    ).into()
 }
 
 #[cfg(test)]

@@ -33,7 +33,7 @@ const LAYERS: [(&str, &[&str]); 21] = [
     ("weir-phonebook", &["weir-gauges", "weir-model"]),
     ("weir-gauges", &["weir-dispatch", "weir-model"]),
     ("weir-report", &["weir-model"]),
-    ("weir-outlets", &[]),
+    ("weir-outlets", &["weir-model"]),
     ("weir-media-rules", &["weir-model"]),
     ("weir-confine", &[]),
     ("weir-fax", &["weir-confine", "weir-media-rules"]),

@@ -8,6 +8,7 @@ pub(crate) mod queues;
 pub(crate) mod rights;
 pub mod talk;
 pub(crate) mod telephones;
+pub(crate) mod trunk_jobs;
 pub(crate) mod trunk_test;
 pub mod trunks;
 pub(crate) mod voicemail;

@@ -2,8 +2,6 @@
 
 use std::time::Duration;
 
-use axum::Json;
-use axum::extract::{Path, State};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tokio::time::{sleep, timeout};
@@ -13,7 +11,7 @@ use weir_model::{both, text};
 use weir_sip::{CarrierStatus, LineFault, Sip};
 
 use super::trunks::named;
-use crate::state::Shared;
+use crate::state::ExchangeApi;
 
 /// A password or a line that was just saved is in use after this time.
 const SETTLE_DELAY: Duration = Duration::from_secs(1);
@@ -61,12 +59,9 @@ async fn gateway_fault(sip: &Sip, number: &str, began_ms: u64) -> Option<&'stati
     timeout(GATEWAY_TIMEOUT, answers).await.is_err().then_some(GATEWAY_SILENT)
 }
 
-pub(crate) async fn test(
-    State(api): Shared,
-    Path(number): Path<String>,
-) -> Result<Json<TrunkTested>, Problem> {
+pub(super) async fn test(api: &ExchangeApi, number: &str) -> Result<TrunkTested, Problem> {
     let directory = api.directory();
-    let (number, trunk) = named(&directory, &number)?;
+    let (number, trunk) = named(&directory, number)?;
     let is_here = directory.extensions.get(&number).is_some_and(|one| one.site == api.config.site);
     let Some(telephony) = api.telephony.as_ref().filter(|_| is_here && api.sites.has_devices())
     else {
@@ -83,5 +78,5 @@ pub(crate) async fn test(
         true => gateway_fault(sip, number, began_ms).await.map(str::to_owned),
         false => servers_fault(sip, number, began_ms).await.map(|fault| fault.to_string()),
     };
-    Ok(Json(TrunkTested { fault: fault.as_deref().map(BilingualText::read) }))
+    Ok(TrunkTested { fault: fault.as_deref().map(BilingualText::read) })
 }

@@ -137,10 +137,6 @@ pub fn shown(api: &ExchangeApi) -> Vec<TrunkAnswer> {
     lines.collect()
 }
 
-pub(crate) async fn list(State(api): Shared) -> Json<TrunksAnswer> {
-    Json(TrunksAnswer { trunks: shown(&api) })
-}
-
 pub(super) fn named(directory: &Directory, number: &str) -> Result<(Extension, Trunk), Problem> {
     let unknown = || problems::trunk_unknown(number);
     let number: Extension = number.parse().map_err(|_| unknown())?;
@@ -150,19 +146,19 @@ pub(super) fn named(directory: &Directory, number: &str) -> Result<(Extension, T
     found.map(|(_, trunk)| (number, trunk)).ok_or_else(unknown)
 }
 
-pub(crate) async fn set_password(
-    State(api): Shared,
-    Path(number): Path<String>,
-    Json(request): Json<TrunkPasswordRequest>,
-) -> Result<Json<TrunkPasswordSaved>, Problem> {
+pub(super) async fn set_password(
+    api: &ExchangeApi,
+    number: &str,
+    password: String,
+) -> Result<TrunkPasswordSaved, Problem> {
     let directory = api.consensus.view().borrow().state.directory.clone();
-    let (number, trunk) = named(&directory, &number)?;
+    let (number, trunk) = named(&directory, number)?;
     let site = directory.extensions.get(&number).map(|line| line.site.clone());
     let telephony = api.telephony.as_ref().filter(|_| site.as_ref() == Some(&api.config.site));
     let Some(telephony) = telephony else {
         return Err(Problem::bad_request(text!(
-            "线路 {number} 属于其他站点，请在该站点的节点上执行",
-            "{number} is a line of another site; run this at one of that site's nodes"
+            "线路 {number} 不在该节点上，请在其站点接有话机的节点上执行",
+            "the node does not have line {number}; run this at one that has its site's telephones"
         )));
     };
     if trunk.account.is_none() {
@@ -172,9 +168,9 @@ pub(crate) async fn set_password(
              one from weir secret make"
         )));
     }
-    let saved = telephony.trunk_passwords.set(&api.sites, number, request.password).await;
+    let saved = telephony.trunk_passwords.set(&api.sites, number, password).await;
     let silent = saved.map_err(Problem::bad_request)?;
-    Ok(Json(TrunkPasswordSaved { silent }))
+    Ok(TrunkPasswordSaved { silent })
 }
 
 /// All numbers of another exchange are called there again, or wherever their telephone is.

@@ -1,7 +1,5 @@
 //! `weir trunk`: lines to other networks, their passwords, and the way back to the old exchange.
 
-use std::time::Duration;
-
 use anyhow::Result;
 use clap::Subcommand;
 use weir_http::cli::client::{Client, escaped};
@@ -9,6 +7,7 @@ use weir_http::cli::output::show;
 use weir_http::cli::secret_input;
 use weir_http::cli::target::Target;
 use weir_http::directory_edit::Edited;
+use weir_http::site_job::{COMMAND_TIMEOUT, site_query};
 use weir_http::tr;
 use weir_model::text;
 
@@ -17,12 +16,9 @@ use crate::api::trunks::{
     BackRequest, TrunkAnswer, TrunkPasswordRequest, TrunkPasswordSaved, TrunksAnswer,
 };
 
-/// Longer than the node waits for the end of a test.
-const TEST_TIMEOUT: Duration = Duration::from_secs(60);
-
 pub async fn run(command: TrunkCommand) -> Result<()> {
     match command {
-        TrunkCommand::List { target } => list(&target).await,
+        TrunkCommand::List { target, site } => list(&target, site.as_deref()).await,
         TrunkCommand::Password { target, number, remove } => {
             password(&target, &number, remove).await
         }
@@ -32,9 +28,9 @@ pub async fn run(command: TrunkCommand) -> Result<()> {
     }
 }
 
-async fn list(target: &Target) -> Result<()> {
+async fn list(target: &Target, site: Option<&str>) -> Result<()> {
     let client = Client::new(&target.socket, &target.asking);
-    let all: TrunksAnswer = client.get("/api/v1/trunks").await?;
+    let all: TrunksAnswer = client.get(&format!("/api/v1/trunks{}", site_query(site))).await?;
     show(target.asking.output, &all, |all| match all.trunks.is_empty() {
         true => tr!("目录中没有外线", "the directory has no lines outside"),
         false => all.trunks.iter().map(line).collect(),
@@ -66,7 +62,7 @@ async fn password(target: &Target, number: &str, remove: bool) -> Result<()> {
         remove || !password.is_empty(),
         text!("密码为空，未作更改", "no password was given, nothing changed")
     );
-    let client = Client::new(&target.socket, &target.asking);
+    let client = Client::patient(&target.socket, &target.asking, COMMAND_TIMEOUT);
     let request = TrunkPasswordRequest { password };
     let saved: TrunkPasswordSaved =
         client.put_json(&format!("/api/v1/trunks/{number}/password"), &request).await?;
@@ -84,7 +80,7 @@ pub fn saved(saved: &TrunkPasswordSaved) -> String {
 }
 
 async fn test(target: &Target, number: &str) -> Result<()> {
-    let client = Client::patient(&target.socket, &target.asking, TEST_TIMEOUT);
+    let client = Client::patient(&target.socket, &target.asking, COMMAND_TIMEOUT);
     let path = format!("/api/v1/trunks/{}/test", escaped(number));
     let tested: TrunkTested = client.post(&path, &()).await?;
     if let Some(fault) = tested.fault {
@@ -116,6 +112,9 @@ pub enum TrunkCommand {
     List {
         #[command(flatten)]
         target: Target,
+        /// The lines of this site, with their state / 该站点的外线及其状态
+        #[arg(long)]
+        site: Option<String>,
     },
     /// The password of its account with the carrier, from the keyboard or standard input / 账号密码
     Password {

@@ -2,4 +2,5 @@
 
 pub mod faxes;
 pub(crate) mod messages;
+pub(crate) mod outlet_jobs;
 pub(crate) mod outlets;

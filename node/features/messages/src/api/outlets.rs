@@ -1,20 +1,17 @@
 //! The outlets of this node's site: how they stand, setting them up, and testing them. No answer
 //! holds a secret.
 
-use axum::Json;
-use axum::extract::{Path, State};
-use axum::http::{HeaderMap, StatusCode};
+use axum::http::StatusCode;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use weir_core::clock_and_random;
 use weir_core::records::RecordChange;
-use weir_http::decision::author;
 use weir_http::problem::{Problem, conflict};
 use weir_model::bilingual::BilingualText;
 use weir_model::directory::MessageChannel;
 use weir_model::format::THIRD_LEVEL;
-use weir_model::id::{RecordId, SiteId};
+use weir_model::id::{PersonId, RecordId, SiteId};
 use weir_model::text;
 use weir_outlets::OutletHealth;
 
@@ -25,7 +22,7 @@ use crate::outlets::stored::OutletSetup;
 use crate::outlets::trial::TestMessage;
 use crate::records::outlets::{OutletEvent, OutletRecord};
 use crate::sms::template;
-use crate::state::{MessagesApi, Shared};
+use crate::state::MessagesApi;
 
 /// How the last message or test since the node's start ended. `unusable`: the settings are wrong.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -94,8 +91,8 @@ pub(crate) struct OutletTestRequest {
 fn answer(known: KnownOutlet, last: Option<SendAttempt>) -> OutletAnswer {
     let KnownOutlet { name, setup, opened } = known;
     let (state, said) = match (&opened, last.as_ref().map(|last| &last.failure)) {
-        (Err(why), _) => (OutletState::Unusable, Some(why)),
-        (Ok(_), Some(Some(why))) => (OutletState::Fails, Some(why)),
+        (Err(why), _) => (OutletState::Unusable, Some(why.clone().into())),
+        (Ok(_), Some(Some(why))) => (OutletState::Fails, Some(BilingualText::read(why))),
         (Ok(_), Some(None)) => (OutletState::Works, None),
         (Ok(_), None) => (OutletState::Untried, None),
     };
@@ -111,7 +108,7 @@ fn answer(known: KnownOutlet, last: Option<SendAttempt>) -> OutletAnswer {
         host: outlet.map_or("", Outlet::host).to_owned(),
         state,
         tried_ms: last.as_ref().map(|last| last.at.0),
-        said: said.map(|why| BilingualText::read(why)),
+        said,
         settings: setup.as_ref().map(OutletSetup::shown),
         has_secret: setup.as_ref().is_some_and(|one| one.secret.is_some()),
         certificate: setup.and_then(|one| one.certificate),
@@ -127,8 +124,8 @@ pub(crate) fn shown(api: &MessagesApi) -> Vec<OutletAnswer> {
     api.outlets.known().into_iter().map(with_last).collect()
 }
 
-pub(crate) async fn list(State(api): Shared) -> Json<OutletsAnswer> {
-    Json(OutletsAnswer { site: api.config.site.clone(), outlets: shown(&api) })
+pub(super) fn list(api: &MessagesApi) -> OutletsAnswer {
+    OutletsAnswer { site: api.config.site.clone(), outlets: shown(api) }
 }
 
 fn named(id: &str) -> Result<OutletName, Problem> {
@@ -155,13 +152,12 @@ fn is_upgraded(api: &MessagesApi) -> bool {
 }
 
 fn journal_line(
-    api: &MessagesApi,
-    headers: &HeaderMap,
+    who: Option<PersonId>,
     event: OutletEvent,
     texts: [&str; 2],
 ) -> Result<RecordChange<OutletRecord>, Problem> {
     let id = RecordId(clock_and_random::mint().map_err(|_| Problem::no_randomness())?);
-    let line = RecordChange::new(id, event).by(author(api, headers)?.person);
+    let line = RecordChange::new(id, event).by(who);
     Ok(RecordChange { texts: texts.map(str::to_owned).into(), ..line })
 }
 
@@ -170,7 +166,7 @@ async fn store(
     name: &OutletName,
     setup: Option<OutletSetup>,
     line: RecordChange<OutletRecord>,
-) -> Result<Json<OutletSaved>, Problem> {
+) -> Result<OutletSaved, Problem> {
     api.outlets.store(name, setup).await.map_err(|error| {
         Problem::internal(text!([
             ("未能保存，请检查磁盘", "not saved; see to the disk"),
@@ -178,23 +174,23 @@ async fn store(
         ]))
     })?;
     api.records.write_or_log(line).await;
-    Ok(Json(OutletSaved { silent: api.outlets.table.compare(&api.sites).await }))
+    Ok(OutletSaved { silent: api.outlets.table.compare(&api.sites).await })
 }
 
-pub(crate) async fn set(
-    State(api): Shared,
-    Path(id): Path<String>,
-    headers: HeaderMap,
-    Json(OutletRequest { settings, secret, certificate }): Json<OutletRequest>,
-) -> Result<Json<OutletSaved>, Problem> {
-    let name = named(&id)?;
-    if !is_upgraded(&api) {
+pub(super) async fn set(
+    api: &MessagesApi,
+    id: &str,
+    who: Option<PersonId>,
+    OutletRequest { settings, secret, certificate }: OutletRequest,
+) -> Result<OutletSaved, Problem> {
+    let name = named(id)?;
+    if !is_upgraded(api) {
         return Err(Problem::not_upgraded(text!(
             "升级完成后才能在此设置发送通道",
             "outlets can be set up here once the upgrade is finished"
         )));
     }
-    if find(&api, &name).is_ok_and(|one| one.setup.is_none()) {
+    if find(api, &name).is_ok_and(|one| one.setup.is_none()) {
         return Err(conflict(BilingualText::read(IN_FILE)));
     }
     let refused = |error: anyhow::Error| Problem::bad_request(setup_fault(&error));
@@ -203,24 +199,22 @@ pub(crate) async fn set(
     let setup =
         OutletSetup { settings, secret, certificate }.completed(&before).map_err(refused)?;
     let host = setup.open(&name).map_err(refused)?.host().to_owned();
-    let line =
-        journal_line(&api, &headers, OutletEvent::Set { channel: name.0 }, [&name.1, &host])?;
-    store(&api, &name, Some(setup), line).await
+    let line = journal_line(who, OutletEvent::Set { channel: name.0 }, [&name.1, &host])?;
+    store(api, &name, Some(setup), line).await
 }
 
-pub(crate) async fn remove(
-    State(api): Shared,
-    Path(id): Path<String>,
-    headers: HeaderMap,
-) -> Result<Json<OutletSaved>, Problem> {
-    let name = named(&id)?;
-    let is_in_file = find(&api, &name)?.setup.is_none();
+pub(super) async fn remove(
+    api: &MessagesApi,
+    id: &str,
+    who: Option<PersonId>,
+) -> Result<OutletSaved, Problem> {
+    let name = named(id)?;
+    let is_in_file = find(api, &name)?.setup.is_none();
     if api.outlets.setup(&name).is_none() {
         return Err(conflict(BilingualText::read(IN_FILE)));
     }
     let event = OutletEvent::Removed { channel: name.0 };
-    let saved =
-        store(&api, &name, None, journal_line(&api, &headers, event, [&name.1, ""])?).await?;
+    let saved = store(api, &name, None, journal_line(who, event, [&name.1, ""])?).await?;
     if !is_in_file {
         // No message could end the alarm about its account any more.
         let health = OutletHealth { has_accepted: true, ..OutletHealth::default() };
@@ -229,14 +223,14 @@ pub(crate) async fn remove(
     Ok(saved)
 }
 
-pub(crate) async fn test(
-    State(api): Shared,
-    Path(id): Path<String>,
-    headers: HeaderMap,
-    Json(request): Json<OutletTestRequest>,
-) -> Result<Json<OutletAnswer>, Problem> {
-    let known = find(&api, &named(&id)?)?;
-    let Ok(outlet) = known.opened.clone() else { return Ok(Json(answer(known, None))) };
+pub(super) async fn test(
+    api: &MessagesApi,
+    id: &str,
+    who: Option<PersonId>,
+    request: OutletTestRequest,
+) -> Result<OutletAnswer, Problem> {
+    let known = find(api, &named(id)?)?;
+    let Ok(outlet) = known.opened.clone() else { return Ok(answer(known, None)) };
     let channel = known.name.0;
     let to = match channel.has_named_outlets() {
         true => String::new(),
@@ -253,12 +247,12 @@ pub(crate) async fn test(
             "another test is under way; wait a moment"
         ))
     })?;
-    let line = journal_line(&api, &headers, OutletEvent::Tested { channel }, [&known.name.1, &to])?;
+    let line = journal_line(who, OutletEvent::Tested { channel }, [&known.name.1, &to])?;
     let (key, directory) = (format!("test-{}", line.record), api.directory());
-    if is_upgraded(&api) {
+    if is_upgraded(api) {
         api.records.write_or_log(line).await;
     }
     let (site, time) = template::origin(&directory, &api.config.site, clock_and_random::wall());
     let attempt = outlet.test(TestMessage { key: &key, to: &to, site, time: &time }).await;
-    Ok(Json(answer(known, Some(attempt))))
+    Ok(answer(known, Some(attempt)))
 }

@@ -1,7 +1,6 @@
-//! `weir outlet`: the site's SMS gateway, mail server, robots and webhooks.
+//! `weir outlet`: a site's SMS gateway, mail server, robots and webhooks.
 
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 
 use anyhow::{Result, anyhow, ensure};
 use clap::{Args, Subcommand};
@@ -10,6 +9,7 @@ use weir_http::cli::client::{Client, escaped};
 use weir_http::cli::output::show;
 use weir_http::cli::secret_input;
 use weir_http::cli::target::Target;
+use weir_http::site_job::{COMMAND_TIMEOUT, site_query};
 use weir_http::{label, tr};
 use weir_model::text;
 
@@ -18,8 +18,6 @@ use crate::api::outlets::{
 };
 
 const OUTLETS: &str = "/api/v1/outlets";
-/// Longer than the node waits for the end of a test.
-const ANSWER_TIMEOUT: Duration = Duration::from_secs(40);
 
 #[derive(Debug, Args)]
 pub struct OneOutlet {
@@ -27,14 +25,20 @@ pub struct OneOutlet {
     target: Target,
     /// sms, mail, robot:NAME, webhook:NAME or cap:NAME / 发送通道，如 sms、mail、robot:名称
     outlet: String,
+    /// Ask the node of this site / 改由该站点的节点执行
+    #[arg(long)]
+    site: Option<String>,
 }
 
 #[derive(Debug, Subcommand)]
 pub enum OutletCommand {
-    /// This site's outlets, and how their last message ended / 本站的发送通道及最近一次发送的结果
+    /// A site's outlets, and how their last message ended / 站点的发送通道及最近一次发送的结果
     List {
         #[command(flatten)]
         target: Target,
+        /// Ask the node of this site / 改由该站点的节点执行
+        #[arg(long)]
+        site: Option<String>,
     },
     /// Set one up or change it, without a restart / 设置或修改，无须重启
     Set {
@@ -63,21 +67,21 @@ pub enum OutletCommand {
 
 impl OneOutlet {
     fn path(&self, rest: &str) -> String {
-        format!("{OUTLETS}/{}{rest}", escaped(&self.outlet))
+        format!("{OUTLETS}/{}{rest}{}", escaped(&self.outlet), site_query(self.site.as_deref()))
     }
 
     fn client(&self) -> Client<'_> {
-        Client::patient(&self.target.socket, &self.target.asking, ANSWER_TIMEOUT)
+        Client::patient(&self.target.socket, &self.target.asking, COMMAND_TIMEOUT)
     }
 }
 
 pub async fn run(command: OutletCommand) -> Result<()> {
     match command {
-        OutletCommand::List { target } => {
-            let all: OutletsAnswer =
-                Client::new(&target.socket, &target.asking).get(OUTLETS).await?;
+        OutletCommand::List { target, site } => {
+            let path = format!("{OUTLETS}{}", site_query(site.as_deref()));
+            let all: OutletsAnswer = Client::new(&target.socket, &target.asking).get(&path).await?;
             show(target.asking.output, &all, |all| match all.outlets.is_empty() {
-                true => tr!("本站没有发送通道", "this site has no outlets"),
+                true => tr!("该站点没有发送通道", "this site has no outlets"),
                 false => all.outlets.iter().map(line).collect(),
             })
         }

@@ -11,7 +11,7 @@ use weir_core::site_table::{SiteEntries, SiteTable};
 use weir_core::sites::Sites;
 use weir_model::directory::MessageChannel;
 use weir_model::id::WallMs;
-use weir_model::{both, text};
+use weir_model::{Text, both, text};
 
 use super::open::{
     FileOutlet, OpenOutlet, Outlet, OutletName, Outlets, file_outlets, outlet_id, read_outlet_id,
@@ -35,8 +35,8 @@ pub(crate) struct KnownOutlet {
     pub(crate) name: OutletName,
     /// `None`: it stands in the node's file.
     pub(crate) setup: Option<OutletSetup>,
-    /// Or why it cannot be used, in Chinese and English.
-    pub(crate) opened: Result<Arc<OpenOutlet>, String>,
+    /// Or why it cannot be used.
+    pub(crate) opened: Result<Arc<OpenOutlet>, Text>,
 }
 
 #[derive(Default)]
@@ -55,8 +55,9 @@ pub struct SiteOutlets {
 }
 
 /// Why a set-up cannot be used. It does not stand in the node's file, so no table is named.
-pub(crate) fn setup_fault(error: &anyhow::Error) -> String {
-    format!("{error:#}").replace("[sms]", "SMS")
+pub(crate) fn setup_fault(error: &anyhow::Error) -> Text {
+    let fault = Text::of(format_args!("{error:#}"));
+    Text::by_language(|language| fault.in_language(language).replace("[sms]", "SMS"))
 }
 
 impl OutletCache {
@@ -66,7 +67,7 @@ impl OutletCache {
             let (Some(name), Some(setup)) = (read_outlet_id(id), &entry.setup) else { continue };
             let opened = match before.iter().find(|one| one.name == name) {
                 Some(same) if same.setup == entry.setup => same.opened.clone(),
-                _ if self.known.iter().any(|one| one.name == name) => Err(IN_FILE.into()),
+                _ if self.known.iter().any(|one| one.name == name) => Err(Text::read(IN_FILE)),
                 _ => setup.open(&name).map(OpenOutlet::new).map_err(|error| setup_fault(&error)),
             };
             self.known.push(KnownOutlet { name, setup: entry.setup.clone(), opened });
@@ -79,11 +80,11 @@ impl OutletCache {
 
 /// A mistake does not keep the node from starting: telephones and sirens work without messages.
 fn from_file(FileOutlet { name, table, opened }: FileOutlet) -> KnownOutlet {
-    let opened = opened.map(OpenOutlet::new).map_err(|error| format!("{error:#}"));
+    let opened = opened.map(OpenOutlet::new).map_err(|error| Text::of(format_args!("{error:#}")));
     if let Err(why) = &opened {
         tracing::error!(
             table,
-            why,
+            why = why.both(),
             "此发送方式不可用，请改正后重启 / no message leaves this way; correct it, then restart the node"
         );
     }

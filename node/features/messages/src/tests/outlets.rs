@@ -7,13 +7,20 @@ use axum::Router;
 use axum::http::{HeaderMap, StatusCode};
 use serde_json::{Value, json};
 use tokio::net::TcpListener;
+use weir_core::endpoint::Registry;
+use weir_http::feature::Feature;
 use weir_http::plain_listener::answer_scrapes;
+use weir_model::bilingual::BilingualText;
 use weir_model::codec::{decode, encode};
+use weir_model::id::NodeId;
+use weir_outlets::OutletError;
 use weir_rig::Rig;
 
 use super::{MESSAGES, rig};
+use crate::feature::MessagesFeature;
+use crate::outlets::site::setup_fault;
 use crate::outlets::stored::{OutletsMessage, StoredOutlet};
-use crate::state::MessageServices;
+use crate::state::{MessageServices, MessagesApi};
 
 const OUTLETS: &str = "/api/v1/outlets";
 const SMS: &str = "/api/v1/outlets/sms";
@@ -109,4 +116,43 @@ fn outlets_read_as_they_were_written() {
             written
         );
     }
+}
+
+#[test]
+fn a_site_without_a_node_is_named_and_its_outlet_is_not_saved_here() {
+    let rig = rig();
+    let (admin, setup) = (rig.person("admin"), json!({ "settings": { "url": gateway(&rig).0 } }));
+    let refused = admin.put(&format!("{SMS}?site=R3"), setup.clone()).unwrap_err();
+    assert!(refused.status == 503 && refused.detail.contains("no node"), "{}", refused.detail);
+    assert_eq!(admin.put(&format!("{SMS}?site=nowhere"), setup).unwrap_err().status, 400);
+    assert_eq!(admin.get(&format!("{OUTLETS}?site=HQ")).unwrap()["outlets"], json!([]));
+}
+
+#[test]
+fn a_site_takes_jobs_only_from_a_node_that_it_trusts_and_judges_the_person_again() {
+    let (rig, mut registry) = (rig(), Registry::default());
+    let core = &rig.core;
+    let services =
+        rig.block_on(async { MessageServices::start(&core.config, &core.records, &core.files) });
+    MessagesFeature::endpoints(&Arc::new(MessagesApi::new(core, services)), &mut registry);
+    let handlers = registry.finish().unwrap();
+    for (from, who, problem) in [
+        (core.sites.me, "admin", "outlet-unknown"),
+        (core.sites.me, "hq.officer", "denied"),
+        (NodeId(999), "admin", "does not vote"),
+    ] {
+        let job = json!([who, { "remove": { "id": "sms" } }]).to_string().into_bytes();
+        let body = [vec![146, 1, u8::try_from(job.len()).unwrap()], job].concat();
+        let reply = rig.block_on(handlers.request(from, body.into()).unwrap());
+        assert!(String::from_utf8_lossy(&reply).contains(problem), "{reply:?}");
+    }
+}
+
+#[test]
+fn a_fault_with_its_cause_is_shown_in_one_language() {
+    let error = anyhow::Error::new(OutletError::Url).context(weir_model::text!("有误", "wrong"));
+    let BilingualText { zh, en } = setup_fault(&error).into();
+    assert!(
+        en.starts_with("wrong: the URL") && zh.starts_with("有误: 网址") && !zh.contains(" / ")
+    );
 }
