@@ -57,6 +57,8 @@ fn setup_routes() -> Vec<Route<AdminApi>> {
             .summary("首次设置", "make the first site and administrator of a new cluster")
             .status(403, "the code is wrong")
             .status(409, "the cluster is set up already"),
+        both(GET, "/api/v1/directory/accounts", needs(administer), people::accounts)
+            .summary("已设密码的人员", "who has a password"),
         both(GET, "/api/v1/sites/{site}/loudspeakers", Access::SignedIn, loudspeakers::show)
             .summary("在线喇叭数", "how many loudspeakers of a site are online; it asks the site"),
         both(POST, "/api/v1/sites/{site}/join-command", needs(configure), join_command::issue)

@@ -86,3 +86,13 @@ fn a_duty_table_becomes_a_draft_and_a_curve_waits_for_its_unit() {
     assert_eq!(curve["points"][1], json!({ "level": "60", "storage": "31" }));
     assert_eq!(post("curve-table", json!({ "file": "" })).unwrap_err().status, 422);
 }
+
+#[test]
+fn an_administrator_sees_who_has_a_password() {
+    let (rig, path) = (rig(), "/api/v1/directory/accounts");
+    let admin = rig.person("admin");
+    assert_eq!(rig.person("r3.officer").get(path).unwrap_err().status, 403);
+    assert_eq!(admin.get(path).unwrap()["with_password"], json!([]));
+    admin.post("/api/v1/people/r3.officer/password", json!({ "password": "long-enough" })).unwrap();
+    assert_eq!(admin.get(path).unwrap()["with_password"], json!(["r3.officer"]));
+}

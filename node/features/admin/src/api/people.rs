@@ -25,6 +25,17 @@ pub(crate) struct PasswordSet {
     pub(crate) index: u64,
 }
 
+#[derive(Debug, Serialize, JsonSchema)]
+pub(crate) struct Accounts {
+    /// The people who have a password.
+    with_password: Vec<PersonId>,
+}
+
+pub(crate) async fn accounts(State(api): Shared) -> Json<Accounts> {
+    let with_password = api.consensus.view().borrow().state.passwords.keys().cloned().collect();
+    Json(Accounts { with_password })
+}
+
 pub(crate) async fn set_password(
     State(api): Shared,
     Path(person): Path<String>,
