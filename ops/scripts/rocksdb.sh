@@ -108,8 +108,8 @@ build_into() {
     scratch=$(mktemp -d "$weir_cache/rocksdb/building.XXXXXX")
     trap 'rm -rf "$scratch"' EXIT
     if [[ ${WEIR_ROCKSDB_PLAIN:-0} != 1 ]]; then
-        say "正在编译 RocksDB（只做一次，双核约 10 分钟）" \
-            "Compiling RocksDB (once; about 10 minutes on two cores)"
+        say "正在编译 RocksDB（只做一次，双核约 3 分钟）" \
+            "Compiling RocksDB (once; about 3 minutes on two cores)"
         build_unity "$scratch" && holds_rocksdb "$scratch/librocksdb.a" || rm -f "$scratch/librocksdb.a"
     fi
     if [[ ! -f $scratch/librocksdb.a ]]; then
