@@ -15,6 +15,7 @@ const [executablePath, url, password, person] = process.argv.slice(2);
 const VIEW = '[data-testid="search"]';
 const DIALOG = 'dialog[open]';
 const INDEXING_TIMEOUT_MS = 30_000;
+const AT_ONCE_TIMEOUT_MS = 10_000;
 /** Tells this run's facts from those of an earlier one. */
 const MARK = `m${randomBytes(4).toString('hex')}`;
 /** More than one answer holds. */
@@ -22,6 +23,7 @@ const READINGS = 55;
 const SEEPAGE = `<b>坝脚渗水</b> ${MARK}`;
 const TITLE = `<i>坝脚渗水处置</i> ${MARK}`;
 const SANDBAGS = `已调运沙袋 500 条 ${MARK}`;
+const DRAIN = `开挖导渗沟 ${MARK}`;
 const field = (within, name) => within.locator(`[data-field="${name}"]`);
 const lines = (page, text = '') => page.getByTestId('search-line').filter({ hasText: text });
 const drillLine = (page, run) => page.locator(`[data-testid="search-line"][data-group="${run}"]`);
@@ -243,6 +245,48 @@ async function changesAndCloses(page) {
   }
 }
 
+/** A closed incident is reviewed at the desk, and its action is finished on the telephone. */
+async function reviews(desk, telephone) {
+  const item = (page, text) => page.getByTestId('review-item').filter({ hasText: text });
+  await desk.getByTestId('review-add-lesson').click();
+  await field(desk, 'text').fill(SEEPAGE);
+  await losesTheNextAnswer(desk, '/review');
+  await desk.getByTestId('form-save').click();
+  await desk.locator(DIALOG).getByTestId('trouble').waitFor();
+  await desk.getByTestId('form-save').click();
+  await desk.getByTestId('review-add-action').click();
+  await field(desk, 'text').fill(DRAIN);
+  await field(desk, 'person').fill(person);
+  await desk.keyboard.press('Enter');
+  await field(desk, 'due').fill('2999-01-05');
+  await isAccessible(desk, DIALOG);
+  await desk.getByTestId('form-save').click();
+  await item(telephone, DRAIN).waitFor();
+  assert.equal(await item(telephone, SEEPAGE).count(), 1);
+  await fitsTheScreen(telephone);
+  await desk.evaluate(() => (location.hash = '#/'));
+  const task = desk.getByTestId('task-incident_action').filter({ hasText: DRAIN });
+  await task.getByRole('link').click();
+  await item(desk, DRAIN).waitFor();
+  await isAccessible(desk, VIEW);
+  await item(telephone, DRAIN).getByTestId('review-done').click();
+  await field(telephone, 'remark').fill('已开挖');
+  await telephone.getByTestId('form-save').click();
+  await item(desk, DRAIN).waitFor({ state: 'detached' });
+}
+
+/** A list that has only just been read, and the page of a closed incident, follow at once. */
+async function followsAtOnce(desk, telephone) {
+  const shows = (page, within, isOpen) => page.locator(within).filter({ hasText: MARK })
+    .locator(`[data-open="${isOpen}"]`).waitFor({ timeout: AT_ONCE_TIMEOUT_MS });
+  await desk.getByTestId('search-part-incidents').click();
+  for (const isOpen of [false, true, false]) {
+    await shows(desk, '[data-testid="incident-row"]', isOpen);
+    await shows(telephone, VIEW, isOpen);
+    await telephone.getByTestId('incident-close').click();
+  }
+}
+
 const browser = await chromium.launch({ executablePath, args: ARGS });
 try {
   const desk = await signedIn(browser, url, { person, password });
@@ -259,6 +303,8 @@ try {
   await takesTheReports(telephone);
   await changesAndCloses(desk);
   assert.equal(await lines(desk, SANDBAGS).count(), 1);
+  await reviews(desk, telephone);
+  await followsAtOnce(desk, telephone);
 } finally {
   await browser.close();
 }

@@ -39,7 +39,8 @@ const PLAIN_PAGE = '#/runs';
 const DETAILS = [
   'map', 'map/inundation', 'map/positions', 'map/area', 'wall', 'site/R3', 'site/R5', 'zone/5401',
   `water/${DAM}`, 'water-intake', 'talk/calls', 'talk/kits', 'faxes', 'duty/log', 'duty/hand-over',
-  'duty/roll-calls', 'incidents', 'admin/station', 'admin/plan', 'admin/layer', 'admin/history',
+  'duty/roll-calls', 'incidents', 'actions',
+  'admin/station', 'admin/plan', 'admin/layer', 'admin/history',
   'admin/start', 'replay',
 ];
 

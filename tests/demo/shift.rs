@@ -47,7 +47,20 @@ async fn declare(hq1: &Api) -> Result<()> {
         "title": "青峰、云岭暴雨洪水", "kind": "flood", "sites": ["HQ", "R3", "R5"],
         "from_ms": wall_ms() - 360 * MINUTE_MS,
     });
-    hq1.post::<Value>("/api/v1/incidents", Some(OFFICER), &incident).await.map(drop)
+    let opened: Value = hq1.post("/api/v1/incidents", Some(OFFICER), &incident).await?;
+    review(hq1, opened["id"].as_str().context("the incident has no id")?).await
+}
+
+async fn review(hq1: &Api, incident: &str) -> Result<()> {
+    let due = (chrono::Local::now() + chrono::Days::new(7)).format("%F").to_string();
+    let path = format!("/api/v1/incidents/{incident}/review");
+    for item in [
+        json!({ "text": "雨声大时下湾村沿河听不清广播，夜间转移须同时上门叫应。" }),
+        json!({ "text": "在下湾村沿河增设两只喇叭，并试播。", "person": "沈璐", "due": due }),
+    ] {
+        hq1.post::<Value>(&path, Some(SHIFT_LEADER), &item).await?;
+    }
+    Ok(())
 }
 
 async fn keep_log(hq1: &Api) -> Result<()> {

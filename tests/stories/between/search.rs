@@ -101,6 +101,32 @@ async fn tampered(sites: &Sites, bundle: &str) -> Result<String> {
     Ok(folder + ".tar")
 }
 
+/// R3 has no part in the incident, and finishes its action while headquarters is down.
+async fn an_action_is_done_at_a_cut_off_site(sites: &mut Sites) -> Result<()> {
+    let opened = sites
+        .json(HQ.node, &["incident", "open", "停电", "--site", "HQ", "--as", COMMANDER])
+        .await?;
+    let id = opened["id"].as_str().context("no id")?;
+    let assign = format!("incident assign {id} 送回发电机 --to li --due 2999/1/5 --as {COMMANDER}");
+    let assign: Vec<_> = assign.split(' ').chain(["--idempotency-key", "once"]).collect();
+    let added = sites.json(HQ.node, &assign).await?;
+    ensure!(sites.json(HQ.node, &assign).await? == added && added["action"]["due"] == "2999-01-05");
+    eventually_every(LOOK, "it waits for its person at R3", PATIENCE, async || {
+        let tasks = sites.json(R3.node, &["task", "list", "--as", "li"]).await?.to_string();
+        ensure!(tasks.contains("送回发电机"), "{tasks}");
+        Ok(())
+    })
+    .await?;
+    sites.cluster.node(HQ.node)?.kill()?;
+    let item = added["id"].as_str().context("no id")?;
+    sites.json(R3.node, &["incident", "done", id, item, "已送回", "--as", "li"]).await?;
+    sites.cluster.node(HQ.node)?.start().await?;
+    finds(sites, &HQ, &["送回发电机"], 2).await?;
+    let review = sites.json(HQ.node, &["incident", "review", id]).await?;
+    ensure!(review["items"][0]["note"] == "已送回", "{review}");
+    Ok(())
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn an_incident_has_one_timeline_and_a_bundle_that_names_a_changed_byte() -> Result<()> {
     let mut sites = Sites::open(&[HQ, R3], &(people()? + MORE)).await?;
@@ -142,5 +168,6 @@ async fn an_incident_has_one_timeline_and_a_bundle_that_names_a_changed_byte() -
     run(&weir, ["incident", "verify", &bundle, "--key", key]).await?.ended_with(0)?;
     let refused = run(&weir, ["incident", "verify", &changed]).await?.ended_with(1)?;
     ensure!(refused.err.contains("journals/n2.1.facts was changed"), "{}", refused.err);
+    an_action_is_done_at_a_cut_off_site(&mut sites).await?;
     sites.end()
 }

@@ -63,6 +63,7 @@ async fn use_it(site: &mut Site, camera: &Camera) -> Result<String> {
     let opened =
         site.json(&["incident", "open", "溢洪道", "--site", "R3", "--as", OFFICER]).await?;
     let id = opened["id"].as_str().context("no id")?;
+    site.json(&["incident", "lesson", id, "开闸太晚", "--as", OFFICER]).await?;
     eventually_every(LOOK, "a picture is taken", PATIENCE * 2, async || {
         site.json(&["incident", "picture", id, "R3-gates", "--as", OFFICER]).await
     })
@@ -94,6 +95,8 @@ async fn is_back(site: &mut Site, incident: &str) -> Result<()> {
     eventually_every(LOOK, "the reading and the picture are back", PATIENCE, async || {
         let shown = site.json(&["reading", "list", STATION]).await?;
         ensure!(shown["readings"][0]["value"] == 71.25, "{shown}");
+        let review = site.json(&["incident", "review", incident]).await?;
+        ensure!(review["items"][0]["text"] == "开闸太晚", "{review}");
         site.cluster.ask("r3", &["incident", "export", incident, &report]).await?.ended_with(0)
     })
     .await?;

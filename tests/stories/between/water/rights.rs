@@ -118,6 +118,8 @@ async fn write_at_headquarters(basin: &mut Basin) -> Result<Vec<String>> {
     ] {
         ids.push(text(&basin.run(&HQ, COMMANDER, &line).await?["id"])?);
     }
+    let assign = format!("incident assign {} {SECRET} --to drafter --due 2999-01-01", ids[1]);
+    basin.run(&HQ, COMMANDER, &assign).await?;
     Ok(ids)
 }
 

@@ -23,11 +23,12 @@ const JUDGING_TIMEOUT: Duration = Duration::from_secs(150);
 const LAST_LOOK_TIMEOUT: Duration = Duration::from_secs(10);
 /// Commands, each with a list in its answer and the fields of a row. A row that differs only in
 /// the first field is the same thing a second time.
-const LISTS: [(&str, &str, &[&str]); 17] = [
+const LISTS: [(&str, &str, &[&str]); 18] = [
     ("order list", "orders", &["id", "number", "state"]),
     ("duty show", "entries", &["id", "content"]),
     ("duty show", "officers", &["planned", "person"]),
     ("incident list", "incidents", &["id", "title"]),
+    ("incident actions", "items", &["id", "text", "action"]),
     ("warning list", "warnings", &["id", "is_in_force"]),
     ("response list", "responses", &["since_ms", "revision"]),
     ("emergency list", "sites", &["since_ms", "site"]),

@@ -104,6 +104,8 @@ impl Stage {
         self.run("duty write 县防办来电询问泄洪时间").await?;
         let open = format!("incident open 上湾村山洪 --site {}", self.site.id);
         let incident = text(&self.run(&open).await?["id"])?;
+        self.run(&format!("incident assign {incident} 补足沙袋 --to drafter --due 2999-01-01"))
+            .await?;
         eventually_every(LOOK, "a picture is taken", PATIENCE * 4, async || {
             self.run(&format!("incident picture {incident} gates")).await
         })
