@@ -15,6 +15,7 @@ use crate::wait::until;
 
 const ALARM_TIMEOUT: Duration = Duration::from_secs(40);
 const MINUTE_MS: u64 = 60_000;
+const YEAR_MS: u64 = 31_556_952_000;
 /// Minutes ago, with whom, what was said, and whether it is to be followed up.
 const LOG: [(u64, &str, &str, bool); 4] = [
     (170, "市气象台", "青峰、云岭一带强降雨持续，未来三小时还有 30 至 50 毫米。", false),
@@ -52,7 +53,8 @@ async fn declare(hq1: &Api) -> Result<()> {
 }
 
 async fn review(hq1: &Api, incident: &str) -> Result<()> {
-    let due = (chrono::Local::now() + chrono::Days::new(7)).format("%F").to_string();
+    // It is due before next year's flood season.
+    let due = format!("{}-04-30", 1971 + wall_ms() / YEAR_MS);
     let path = format!("/api/v1/incidents/{incident}/review");
     for item in [
         json!({ "text": "雨声大时下湾村沿河听不清广播，夜间转移须同时上门叫应。" }),
