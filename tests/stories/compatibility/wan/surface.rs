@@ -153,6 +153,12 @@ async fn whatever_was_asked_of_a_released_node_is_answered() -> Result<()> {
 async fn whatever_was_asked_of_a_node_of_level_2_is_answered() -> Result<()> {
     let mut stored = Opened::unpack_of(LEVEL_2, "clean", &[]).await?;
     nothing_lost("what a node answers", &ask_all(&mut stored, LEVEL_2, LEVEL_2_PORTS).await?)?;
+    let listed = stored.answer("r3", &["incident", "list"]).await?;
+    let id = listed["incidents"][0]["id"].as_str().context("no incident")?;
+    stored.answer("r3", &["incident", "review", id]).await?;
+    let lesson = ["incident", "lesson", id, "太晚", "--as", "lin.guodong", "-s", "r3/weir.sock"];
+    let early = stored.weir(&lesson).await?;
+    ensure!(early.err.contains("weir upgrade finish"), "a lesson needs level 3: {early:?}");
     stored.end().await
 }
 
