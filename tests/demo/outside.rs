@@ -6,9 +6,10 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context, Result};
-use serde_json::Value;
+use serde_json::{Value, json};
 use weir_tests::program::run;
 
+use crate::api::Api;
 use crate::crew::PYTHON;
 use crate::process::{Order, Process};
 use crate::wait::until;
@@ -20,6 +21,9 @@ pub(crate) const DATA_SOURCES: &str = "odbc.ini";
 /// No telephone has this address: a node knows a carrier's calls by it.
 const CARRIER: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 20);
 const ODBC_DRIVERS: &str = "/etc/odbcinst.ini";
+const ADMINISTRATOR: &str = "shen.lu";
+/// The robot 值班群.
+const ROBOT_PATH: &str = "/api/v1/outlets/robot:%E5%80%BC%E7%8F%AD%E7%BE%A4";
 const START_TIMEOUT: Duration = Duration::from_secs(15);
 
 pub(crate) struct Outside {
@@ -28,6 +32,7 @@ pub(crate) struct Outside {
     pub(crate) database: Option<PathBuf>,
     /// For the file of headquarters' node.
     pub(crate) tables: String,
+    robot_url: String,
     ledger: PathBuf,
     /// The provider refuses messages while this file exists.
     no_balance: PathBuf,
@@ -83,10 +88,25 @@ impl Outside {
             carrier,
             database,
             tables,
+            robot_url: format!("http://127.0.0.1:{}/send?key={SECRET}", ports["robot"]),
             ledger,
             no_balance: folder.join("no-balance"),
             _process: process,
         })
+    }
+
+    /// The administrator sets up and tests a group robot for two sites, both from headquarters.
+    pub(crate) async fn set_up_robots(&self, hq1: &Api) -> Result<()> {
+        let setup = json!({ "settings": { "kind": "wecom", "url": self.robot_url } });
+        for site in ["HQ", "R3"] {
+            let [set, test] = ["", "/test"].map(|end| format!("{ROBOT_PATH}{end}?site={site}"));
+            until("a robot is set up", START_TIMEOUT, async || {
+                hq1.put(&set, ADMINISTRATOR, &setup).await?;
+                hq1.post::<Value>(&test, Some(ADMINISTRATOR), &json!({})).await
+            })
+            .await?;
+        }
+        Ok(())
     }
 
     pub(crate) fn refuse_sms(&self, refuses: bool) -> std::io::Result<()> {

@@ -112,6 +112,7 @@ impl Stage {
         let crew = Crew::start(&evidence, message, logins).await?;
         tokio::try_join!(registered(&mut fakes), staged(&nodes))?;
         settled(&nodes).await?;
+        outside.set_up_robots(&nodes[HQ1].api()).await?;
         progress(6, "应急响应、值班日志和调度令 / a response, the duty log and an order");
         let patrol = crate::patrol::set_out(&nodes).await?;
         shift::work(&nodes).await?;

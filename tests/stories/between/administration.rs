@@ -155,6 +155,8 @@ async fn a_book_of_8000_people_crosses_a_satellite_once_and_is_undone_from_there
     })
     .await?;
     sites.json(R5.node, &["directory", "undo", "2"]).await?;
+    let said = sites.cluster.ask(R5.node, &["outlet", "list", "--site", HQ.id]).await?.err;
+    ensure!(said.contains("does not vote"), "{said}");
     let (text, _) = exported(&mut sites, "after.toml").await?;
     ensure!(text.contains(COMMANDER) && !text.contains("网格员"), "the book is still there");
     let after = sites.json(HQ.node, &["status"]).await?;

@@ -131,6 +131,8 @@ async fn replace_the_disk(sites: &mut Sites) -> Result<()> {
     let node = sites.cluster.node(R3.node)?;
     node.kill()?;
     std::fs::remove_dir_all(node.data())?;
+    let said = sites.cluster.ask(HQ.node, &["outlet", "list", "--site", R3.id]).await?.err;
+    ensure!(said.contains("cannot be reached now"), "{said}");
     let token = eventually_every(LOOK, "r3 is replaced", PATIENCE, async || {
         Ok(sites.cluster.ask(HQ.node, &["node", "replace", R3.node]).await?.ended_with(0)?.out)
     })
@@ -140,14 +142,19 @@ async fn replace_the_disk(sites: &mut Sites) -> Result<()> {
     node.start().await.map(drop)
 }
 
-/// Returns the list of outlets. No recipient names the robot, so nothing is sent to it.
+/// Headquarters sets it up for R3. Returns R3's outlets. No recipient names it, so nothing is sent.
 async fn set_up_a_robot(sites: &mut Sites) -> Result<Value> {
     let file = sites.cluster.folder().join("robot.toml");
     std::fs::write(&file, "kind = 'dingtalk'\nurl = 'http://robot.invalid/?key=yun-ling-78'")?;
-    let words = ["outlet", "set", "robot:值班群", &file.to_string_lossy(), "--secret"];
-    type_secret(sites, &R3, "yun-ling-79", &words).await?;
+    let words =
+        ["outlet", "set", "robot:值班群", &file.to_string_lossy(), "--secret", "--site", R3.id];
+    type_secret(sites, &HQ, "yun-ling-79", &words).await?;
     let all = sites.json(R3.node, &["outlet", "list"]).await?;
     ensure!(all["outlets"][0]["has_secret"] == true && !all.to_string().contains("yun-ling"));
+    ensure!(sites.json(HQ.node, &["outlet", "list", "--site", R3.id]).await? == all);
+    ensure!(sites.json(HQ.node, &["outlet", "list"]).await?["outlets"][0].is_null());
+    let journal = sites.json(R3.node, &["journal", "tail", "--limit", "500"]).await?.to_string();
+    ensure!(journal.contains("值班群") && !journal.contains("yun-ling"), "{journal}");
     Ok(all)
 }
 
@@ -167,7 +174,9 @@ async fn forwarding_passwords_voicemail_and_a_recording_come_back_to_a_new_disk(
     let mut sites =
         Sites::open_in(cluster, &[HQ, RC, R3], &(basin()? + CONSOLE + &line), more).await?;
     sites.json(R3.node, &["telephone", "set", "5101", "--busy", "5103"]).await?;
-    type_secret(&mut sites, &R3, LINE_PASSWORD, &["trunk", "password", "5290"]).await?;
+    type_secret(&mut sites, &HQ, LINE_PASSWORD, &["trunk", "password", "5290"]).await?;
+    let lines = sites.json(HQ.node, &["trunk", "list", "--site", R3.id]).await?;
+    ensure!(lines["trunks"][0]["number"] == "5290", "{lines}");
     let outlets = set_up_a_robot(&mut sites).await?;
     record_a_call(&mut sites).await?;
     let left = leave_a_message(&mut sites).await?;

@@ -143,7 +143,7 @@ impl SmsConfig {
         );
         let provider = SmsProvider { kind, endpoint, account, templates };
         if let Some(fault) = provider.template_fault() {
-            bail!(fault);
+            bail!(weir_model::Text::read(&fault));
         }
         Ok(Some(provider))
     }

@@ -5,8 +5,8 @@ use super::code;
 use super::finding::{Finding, Rule};
 use super::tree::{File, Tree};
 
-/// Folders that are not the product's, or whose crates do not depend on `weir-model`.
-const EXEMPT: [&str; 3] = ["tests/", "ops/xtask/", "node/outlets/"];
+/// Folders that are not the product's.
+const EXEMPT: [&str; 2] = ["tests/", "ops/xtask/"];
 /// Macros that log, and macros in whose halves a stroke is only a stroke.
 const ALLOWED: [&str; 7] = ["error!", "warn!", "info!", "debug!", "text!", "tr!", "both!"];
 
