@@ -71,7 +71,6 @@ async function connects(page) {
 
 /** Returns the officer's account. */
 async function setsAPassword(page) {
-  await press(page, 'officer', '李青松的密码');
   const account = await page.getByTestId('account').innerText();
   for (const one of ['first', 'second']) await page.getByTestId(`password-${one}`).fill(password);
   await page.getByTestId('password-go').click();
@@ -107,8 +106,10 @@ async function appliesTheDraft(page, id, name) {
 async function follows(page) {
   await completes(page, 'site', () => adds(page, { name_zh: '青山水库' }));
   const node = await completes(page, 'node', () => connects(page));
-  await completes(page, 'officer', () => adds(page, { name: '李青松' }));
-  const officer = await setsAPassword(page);
+  await press(page, 'officer', '添加值班员');
+  await adds(page, { name: '李青松' });
+  await item(page, 'officer', false).getByText('不能登录：李青松').waitFor();
+  const officer = await completes(page, 'officer', () => setsAPassword(page));
   await completes(page, 'zone', async () => {
     await reveal(page, 'speakers.1.extension');
     await adds(page, { name_zh: '上湾村' });

@@ -18,7 +18,7 @@
 
   function names(seat: Value): string {
     const ids = (Array.isArray(seat) ? seat : [seat]).filter(Boolean).map(String);
-    return listed(ids.map((id) => named(['person'], id) ?? id));
+    return listed(ids.map((id) => named(['person'], id) ?? w('vacant')));
   }
 </script>
 

@@ -5,6 +5,7 @@
   import { listed } from '../forms/words';
   import { directory } from './directory.svelte';
   import EditBadge from './EditBadge.svelte';
+  import { w } from './fields/words';
   import { entryName, named } from './names.svelte';
   import { fieldsOf, title, told, type Edit, type Fields, type Namer, type Schema } from './schema';
 
@@ -12,6 +13,11 @@
 
   let { edit, namer = named, children }: Props = $props();
   const schema = $derived(directory.schemas[edit.section]);
+
+  /** A dated shift goes on naming a person who has been removed. */
+  const nameOrGone: Namer = (sections, id) => (
+    namer(sections, id) ?? (sections.join() === 'person' ? w('removedPerson') : undefined)
+  );
 
   interface Line { name: string; before: string; after: string; isRows: boolean }
 
@@ -24,7 +30,7 @@
       const isTable = inner?.properties && !inner['x-upload'];
       if (isTable) return lines(inner, fieldsOf(was), fieldsOf(is));
       const words = (value: typeof was) => (Array.isArray(value)
-        ? value.map((one) => told(inner?.items, one, namer))
+        ? value.map((one) => told(inner?.items, one, nameOrGone))
         : [told(inner, value, namer)].filter(Boolean));
       // For a list, show only what is removed and added, unless just its order changes.
       const [old, now] = [words(was), words(is)];

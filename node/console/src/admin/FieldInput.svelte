@@ -8,8 +8,10 @@
   import { getForm, noteId, offered, placeOf, problemsIn, toldIn } from './fields/form';
   import type { FieldProps } from './fields/form';
   import HoursInput from './fields/HoursInput.svelte';
+  import TemplateInput from './fields/TemplateInput.svelte';
   import { readDates, readHours, readMonthDay, readTime } from './fields/times';
   import { w } from './fields/words';
+  import OutletChoice from './outlets/OutletChoice.svelte';
   import Picker from './Picker.svelte';
   import { at, fieldsOf, sectionsOf, wordOf } from './schema';
 
@@ -29,6 +31,9 @@
   const words = $derived(placeOf(form, path) === 'menu.step.skill'
     ? directory.entries('queue').flatMap(({ after }) => Object.keys(fieldsOf(after?.['skills'])))
     : schema.enum);
+  const channel = $derived(String(form.fields['channel']));
+  const namesOutlet = $derived(placeOf(form, path) === 'recipient.address' && !form.disabled
+    && ['robot', 'webhook', 'cap'].includes(channel));
   /** A date or a time that no picker can show stays a text. */
   const format = untrack(() => {
     const read = READERS[schema['x-format'] ?? ''];
@@ -69,6 +74,9 @@
     choices={() => offered(form, schema)} name={toldIn(form, schema, text)}
     takesNumbers={schema['x-open']}
   />
+{:else if namesOutlet}<OutletChoice {common} {text} {onchange} {channel} />
+{:else if schema['x-format'] === 'template'}
+  <TemplateInput {common} {text} {onchange} example={placeholder ?? ''} />
 {:else if words}
   <select
     {...common} value={text || usual}

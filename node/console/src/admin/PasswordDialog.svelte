@@ -20,7 +20,7 @@
   import { entryName } from './names.svelte';
   import { w } from './words';
 
-  const TIMEOUT_MS = 25_000;
+  const TIMEOUT_MS = 60_000;
   let { entry, onclose }: { entry: Edit; onclose: () => void } = $props();
   let first = $state('');
   let second = $state('');

@@ -15,6 +15,7 @@
   import Draft from './Draft.svelte';
   import { firstPage, groupOf, GROUPS, OWN_PAGES, pagesOf, pageTitle } from './groups';
   import History from './History.svelte';
+  import OutletsPage from './outlets/OutletsPage.svelte';
   import Section from './Section.svelte';
   import { w } from './words';
 
@@ -82,6 +83,8 @@
       {#if failure === null}<Empty title={t('app.loading')} testid="admin-loading" />{/if}
     {:else if section === 'start'}
       <Checklist siteId={site} />
+    {:else if section === 'outlets'}
+      <OutletsPage siteId={site} />
     {:else if section === 'history'}
       {#key directory.version}<History onundo={() => (reviewing = true)} />{/key}
     {:else if OwnPage}

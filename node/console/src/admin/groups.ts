@@ -6,7 +6,6 @@ import ApiTokens from './ApiTokens.svelte';
 import { directory, may } from './directory.svelte';
 import MapLayers from './MapLayers.svelte';
 import Lines from './outlets/Lines.svelte';
-import Outlets from './outlets/Outlets.svelte';
 import { title } from './schema';
 import { w } from './words';
 
@@ -30,7 +29,6 @@ const PAGES: Record<Group, [string, ...string[]]> = {
 /** Pages that are more than the list of a section. */
 export const OWN_PAGES: Record<string, Component<Record<string, never>>> = {
   layer: MapLayers,
-  outlets: Outlets,
   tokens: ApiTokens,
   trunk: Lines,
 };

@@ -2,6 +2,7 @@
 
 import type { Schemas } from '../contract';
 import { prefs } from '../state/prefs.svelte';
+import { withWords } from './fields/placeholders';
 import { timeInWords } from './fields/times';
 import { w } from './fields/words';
 
@@ -47,7 +48,7 @@ export interface Schema {
   'x-number'?: boolean;
   'x-rare'?: boolean;
   'x-table'?: boolean;
-  'x-format'?: 'date' | 'dates' | 'month-day' | 'time' | 'hours' | 'position';
+  'x-format'?: 'date' | 'dates' | 'month-day' | 'time' | 'hours' | 'position' | 'template';
   /** The word `all` may stand for the list. */
   'x-all'?: boolean;
   'x-long'?: boolean;
@@ -154,6 +155,7 @@ function tableInWords(schema: Schema | undefined, fields: Fields, named: Namer):
 
 function textInWords(schema: Schema, text: string, named: Namer): string {
   if (schema['x-all'] && text === 'all') return w('all');
+  if (schema['x-format'] === 'template') return withWords(text);
   const sections = sectionsOf(schema);
   if (!sections) return timeInWords(schema['x-format'], text) ?? wordOf(schema, text);
   const digits = /^\$SITE(\d+)$/.exec(text)?.[1];

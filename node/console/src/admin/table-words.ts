@@ -6,14 +6,15 @@ const WORDS = {
   importDuty: ['导入值班表', 'Import a duty table'],
   site: ['站点', 'Site'],
   dutyHint: [
-    '表头须有“日期”和“值班人员”（或“白班”“夜班”），人员按姓名查找。已结束的班次和表中没有的日期保持原样。',
-    'It needs the headings Date and Officers; people are found by name. Shifts that have ended, '
+    '可按日期逐行排、横排，或排成月历；人员按姓名查找。已结束的班次和表中没有的日期保持原样。',
+    'Dates run down, across, or as a calendar; people are found by name. Shifts that have ended, '
       + 'and days that it does not name, stay as they were.',
   ],
   starts: ['接班时间', 'Begins'],
   leader: ['带班领导', 'Leader'],
   officers: ['值班员', 'Officers'],
   substitutes: ['备班', 'Substitutes'],
+  vacant: ['（空缺）', '(vacant)'],
   before: ['原排班', 'Until now'],
   takeShifts: ['把 {n} 个班次加入草稿', 'Add {n} shifts to the draft'],
   answerFirst: ['还有 {n} 个问题待回答', 'Questions still open: {n}'],

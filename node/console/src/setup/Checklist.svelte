@@ -4,6 +4,8 @@
 
   import { directory, may } from '../admin/directory.svelte';
   import EntryDialog from '../admin/EntryDialog.svelte';
+  import { OUTLETS_PATH } from '../admin/outlets/outlet';
+  import { SiteAnswers } from '../admin/outlets/site-answers.svelte';
   import PasswordDialog from '../admin/PasswordDialog.svelte';
   import { itemsOf } from '../admin/schema';
   import type { Schemas, SiteBoard } from '../contract';
@@ -33,9 +35,11 @@
     const newest = new Map(all.map((run) => [run.id, run]));
     return [...newest.values()].sort((a, b) => b.started_ms - a.started_ms);
   });
-  const outlets = new Polled<Schemas['OutletsAnswer']>('/api/v1/outlets');
-  const smsWorks = $derived(
-    outlets.value?.outlets.some(({ channel, state }) => channel === 'sms' && state === 'works'),
+  const accounts = new Polled<Schemas['Accounts']>('/api/v1/directory/accounts');
+  const answers = new SiteAnswers<Schemas['OutletsAnswer']>(OUTLETS_PATH);
+  const senders = $derived([site, live.here].flatMap((one) => (one?.health === 'ok' ? one.id : [])));
+  const outlets = $derived(
+    senders.map((id) => answers.bySite.get(id)).filter((one) => typeof one === 'object'),
   );
   const onlineSite = $derived(site?.health === 'ok' ? encodeURIComponent(site.id) : null);
   const speakerTotal = $derived(directory.entries('zone').flatMap(({ before }) => (
@@ -47,10 +51,16 @@
     if (onlineSite === null) return undefined;
     return new Polled<Schemas['LoudspeakerCount']>(`/api/v1/sites/${onlineSite}/loudspeakers`);
   });
-  const steps = $derived(stepsOf(site, runs, speakers?.error ? undefined : speakers?.value));
+  const steps = $derived(stepsOf(
+    site, runs, speakers?.error ? undefined : speakers?.value, accounts.value?.with_password,
+  ));
   const next = $derived(steps.find(({ isDone, actions }) => !isDone && actions.length > 0));
   const choose = (id: string) => location.replace(link.admin(`start/${encodeURIComponent(id)}`));
-  const onclose = () => (opened = null);
+
+  function onclose() {
+    opened = null;
+    void accounts.read();
+  }
 
   function act(action: Action) {
     opened = action;
@@ -63,7 +73,11 @@
 
   $effect(() => stored && untrack(() => stored.follow([], READ_INTERVAL_MIN_MS)));
   $effect(() => speakers && untrack(() => speakers.poll(() => READ_INTERVAL_MIN_MS)));
-  $effect(() => untrack(() => void (may.configure() && outlets.read())));
+  $effect(() => untrack(() => accounts.follow([], READ_INTERVAL_MIN_MS)));
+  $effect(() => {
+    void onlineSite;
+    return untrack(() => (may.configure() ? answers.poll(() => senders) : undefined));
+  });
   $effect(() => {
     const added = sitesBefore && live.sites.find(({ id }) => !sitesBefore?.has(id));
     if (!added) return;
@@ -114,7 +128,7 @@
   <ol>{#each steps as item, at (item.id)}{@render row(item, String(at + 1))}{/each}</ol>
   {#if site}
     <h4 class="group-head">{w('further')}</h4>
-    <ul>{#each furtherOf(site.id, smsWorks) as item (item.id)}{@render row(item, '')}{/each}</ul>
+    <ul>{#each furtherOf(site.id, outlets) as item (item.id)}{@render row(item, '')}{/each}</ul>
   {/if}
 </div>
 {#if opened?.opens === 'form'}

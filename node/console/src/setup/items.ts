@@ -6,7 +6,7 @@ import { entryName } from '../admin/names.svelte';
 import { fieldsOf, itemsOf, type Edit, type Fields } from '../admin/schema';
 import type { Activation, Schemas, SiteSeen } from '../contract';
 import { inLanguage, listed } from '../forms/words';
-import { live } from '../state/live.svelte';
+import { siteName } from '../state/acts';
 import { link } from '../state/route.svelte';
 import { named, word } from '../words/i18n.svelte';
 import { dateAndTime } from '../words/time';
@@ -69,15 +69,21 @@ function node({ health }: SiteSeen): Item {
   };
 }
 
-function officer(site: string): Item {
+/** `withPassword` is undefined while it is not known. */
+function officer(site: string, withPassword: string[] | undefined): Item {
   const officers = judge('person', ({ roles }) => [roles].flat().map(fieldsOf).some(
     ({ role, sites }) => role === 'site_duty' && (sites === 'all' || [sites].flat().includes(site)),
   ));
-  const passwords = officers.inForce.slice(0, may.setPasswords() ? 2 : 0).map((entry): Action => (
+  const lacking = officers.inForce.filter(({ id }) => withPassword?.includes(id) === false);
+  const passwords = lacking.slice(0, may.setPasswords() ? 2 : 0).map((entry): Action => (
     { label: w('setPassword', { name: entryName(entry) }), opens: 'password', entry }
   ));
   const add = adding('person', w('addOfficer'), { roles: [{ role: 'site_duty', sites: [site] }] });
-  return { id: 'officer', ...officers, actions: [...passwords, ...add] };
+  return {
+    id: 'officer', found: officers.found, actions: [...add, ...passwords],
+    isDone: officers.inForce.some(({ id }) => withPassword?.includes(id)),
+    faults: when(lacking.length, w('noPassword', { names: some(lacking.map(entryName)) })),
+  };
 }
 
 type SpeakerCount = Schemas['LoudspeakerCount'] | undefined;
@@ -130,7 +136,7 @@ function drill(site: SiteSeen, runs: Activation[]): Item {
 }
 
 export function stepsOf(
-  chosen: SiteSeen | undefined, runs: Activation[], count: SpeakerCount,
+  chosen: SiteSeen | undefined, runs: Activation[], count: SpeakerCount, withPassword?: string[],
 ): Item[] {
   if (chosen === undefined) {
     const later = STEPS.slice(1).map((id) => ({ id, isDone: false, actions: [] }));
@@ -143,7 +149,7 @@ export function stepsOf(
   return [
     { id: 'site', isDone: true, found: named(chosen), actions: addingSite() },
     node(chosen),
-    officer(site),
+    officer(site, withPassword),
     { id: 'zone', ...atSite('zone', site), actions: addZone },
     speakers(site, count),
     { id: 'roster', ...atSite('roster', site), actions: [...addPerson, ...addRoster] },
@@ -152,17 +158,20 @@ export function stepsOf(
   ];
 }
 
-/** What a drill does without. `smsWorks` is about this console's site, and undefined if unknown. */
-export function furtherOf(site: string, smsWorks: boolean | undefined): Item[] {
+/** What a drill does without. `outlets`: what this site and the console's own have answered. */
+export function furtherOf(site: string, outlets: Schemas['OutletsAnswer'][]): Item[] {
   const page = (name: string) => (
     when<Action>(may.configure(), { label: w('open'), opens: 'page', href: link.admin(name) })
   );
-  const sms = smsWorks === undefined || !live.here
-    ? w('unknown') : w(smsWorks ? 'smsWorks' : 'smsWhy', { site: named(live.here) });
+  const sender = outlets.find((one) => one.outlets.some(({ channel }) => channel === 'sms'));
+  const isDone = sender?.outlets.find(({ channel }) => channel === 'sms')?.state === 'works';
+  const at = sender?.site ?? site;
+  const found = outlets.length === 0
+    ? w('unknown') : w(isDone ? 'smsWorks' : 'smsWhy', { site: siteName(at) });
   const addStation = adding('station', w('addStation'), { site });
   return [
     { id: 'station', ...atSite('station', site), actions: addStation },
     { id: 'trunk', ...atSite('trunk', site), actions: page('trunk') },
-    { id: 'sms', isDone: smsWorks === true, found: sms, actions: page('outlets') },
+    { id: 'sms', isDone, found, actions: page(`outlets/${encodeURIComponent(at)}`) },
   ];
 }

@@ -39,6 +39,7 @@ export const w = translator({
   officerTitle: ['值班员', 'Duty officer'],
   officerWhy: ['本站独立运行时，由值班员启动预案', 'Starts plans when the site runs alone'],
   addOfficer: ['添加值班员', 'Add an officer'],
+  noPassword: ['还没有密码，不能登录：{names}', 'Cannot sign in without a password: {names}'],
   setPassword: ['设定{name}的密码', 'Set {name}’s password'],
   zoneTitle: ['广播区', 'Zones'],
   zoneWhy: ['一起播放的喇叭，如一个村或坝顶', 'Loudspeakers that sound together, such as a village’s'],

@@ -86,7 +86,8 @@ impl Key {
         self.schema.set("x-rare", true.into());
     }
 
-    /// Chooses the editor of a text: `date`, `dates`, `month-day`, `time`, `hours` or `position`.
+    /// Chooses the editor of a text: `date`, `dates`, `month-day`, `time`, `hours`, `position` or
+    /// `template`.
     pub(crate) fn format(&mut self, name: &str) {
         self.schema.set_on_values("x-format", name.into());
     }

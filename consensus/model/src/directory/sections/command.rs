@@ -94,8 +94,7 @@ section! {
     id: RosterId { Id(Name) => "编号", "Id", example("release"), made("template") }
     MessageTemplate: Default {
         name: Required(TEXT) => "名称", "Name", example("泄洪通知");
-        text: Required(TEXT)
-            => "正文，可用 {site}、{time}、{text}", "Text, with {site}, {time} and {text}",
+        text: Required(TEXT) => "正文", "Text", format("template"),
             example("【青川水利】{site}{time}通知：{text}");
         topic: Optional(StandIn(TOPICS, MessageTopic::Alarm))
             => "用于自动通知", "Words everything sent about";

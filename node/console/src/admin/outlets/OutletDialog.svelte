@@ -5,6 +5,7 @@
   import type { Schemas } from '../../contract';
   import FormDialog from '../../forms/FormDialog.svelte';
   import { inLanguage } from '../../forms/words';
+  import { siteName } from '../../state/acts';
   import { Requester } from '../../state/requester.svelte';
   import { LONG_TIMEOUT_MS } from '../directory.svelte';
   import { w as common } from '../words';
@@ -15,6 +16,7 @@
   import { w } from './words';
 
   interface Props {
+    site: string;
     channel: Outlet['channel'];
     outlet: Outlet | null;
     /** The ids of the site's outlets. */
@@ -23,7 +25,7 @@
     onclose: () => void;
   }
 
-  let { channel, outlet, taken, onsaved, onclose }: Props = $props();
+  let { site, channel, outlet, taken, onsaved, onclose }: Props = $props();
   const before: Settings = untrack(() => outlet?.settings ?? {});
   let texts: Texts = $state(untrack(() => (
     outlet
@@ -73,7 +75,7 @@
     const secret = texts['secret'] || (isKept('secret') && !dropsSecret ? null : '');
     const body = { settings, secret, certificate: texts['certificate'] || null };
     const options = { method: 'PUT', body, timeoutMs: LONG_TIMEOUT_MS } as const;
-    const answer = await request.send<Schemas['OutletSaved']>(pathOf(id), options);
+    const answer = await request.send<Schemas['OutletSaved']>(pathOf(site, id), options);
     if (answer) onsaved(id, answer);
   }
 </script>
@@ -107,8 +109,8 @@
 {/snippet}
 
 <FormDialog
-  title={outlet ? titleOf(outlet) : w(channel)} action={common('save')} {request} {problem}
-  onsubmit={save} {onclose}
+  title="{siteName(site)} · {outlet ? titleOf(outlet) : w(channel)}" action={common('save')}
+  {request} {problem} onsubmit={save} {onclose}
 >
   <div class="pairs" bind:this={grid}>
     {#each fields.filter((one) => !one.isRare) as field (field.key)}{@render control(field)}{/each}

@@ -1,4 +1,4 @@
-<!-- This site's ways out for messages. Like passwords, they are in no draft and count at once. -->
+<!-- One site's ways out for messages. Like passwords, they are in no draft and count at once. -->
 <script lang="ts">
   import { onMount } from 'svelte';
 
@@ -7,6 +7,7 @@
   import ReadState from '../../forms/ReadState.svelte';
   import Trouble from '../../parts/Trouble.svelte';
   import { siteName } from '../../state/acts';
+  import { live } from '../../state/live.svelte';
   import { Polled } from '../../state/polled.svelte';
   import { Requester } from '../../state/requester.svelte';
   import { directory, LONG_TIMEOUT_MS } from '../directory.svelte';
@@ -14,14 +15,15 @@
   import type { Edit } from '../schema';
   import { w as common } from '../words';
   import MeasuredState from './MeasuredState.svelte';
-  import { failureOf, OUTLETS_PATH, pathOf, READ_INTERVAL_MS, titleOf } from './outlet';
-  import type { Outlet } from './outlet';
+  import { atSite, failureOf, OUTLETS_PATH, pathOf, titleOf, type Outlet } from './outlet';
+  import { FAR_READ_INTERVAL_MS, READ_INTERVAL_MS } from './outlet';
   import OutletDialog from './OutletDialog.svelte';
   import TestDialog from './TestDialog.svelte';
   import { TOPICS, w } from './words';
 
   const CHANNELS = ['sms', 'mail', 'robot', 'webhook', 'cap'] as const;
-  const list = new Polled<Schemas['OutletsAnswer']>(OUTLETS_PATH);
+  let { site }: { site: string } = $props();
+  const list = new Polled<Schemas['OutletsAnswer']>(() => atSite(OUTLETS_PATH, site));
   const outlets = $derived(list.value?.outlets ?? []);
   const recipientSchema = $derived(directory.schemas['recipient']);
   let edited = $state.raw<{ channel: Outlet['channel']; outlet: Outlet | null } | null>(null);
@@ -56,10 +58,10 @@
 
   async function remove() {
     const options = { method: 'DELETE', timeoutMs: LONG_TIMEOUT_MS } as const;
-    if (await removed?.request.send(pathOf(removed.outlet.id), options)) await close();
+    if (await removed?.request.send(pathOf(site, removed.outlet.id), options)) await close();
   }
 
-  onMount(() => list.poll(() => READ_INTERVAL_MS));
+  onMount(() => list.poll(() => (site === live.here?.id ? READ_INTERVAL_MS : FAR_READ_INTERVAL_MS)));
   // Without the recipients, only the offer to add one is missing.
   $effect(() => void directory.follow(['recipient']).catch(() => {}));
 </script>
@@ -102,7 +104,6 @@
 <ReadState polled={list} />
 {#if list.value}
   <div class="panel-body" data-testid="outlets">
-    <p class="quiet scope">{w('scope', { site: siteName(list.value.site) })}</p>
     <Trouble text={silent.length > 0 ? w('silent', { nodes: silent.join(', ') }) : null} />
     {#each CHANNELS as channel (channel)}
       {@const some = outlets.filter((one) => one.channel === channel)}
@@ -127,18 +128,21 @@
   </div>
 {/if}
 {#if edited}
-  <OutletDialog {...edited} taken={outlets.map((one) => one.id)} onsaved={saved} onclose={close} />
+  <OutletDialog
+    {site} {...edited} taken={outlets.map((one) => one.id)} onsaved={saved} onclose={close}
+  />
 {:else if tested}
   {@const { channel, id } = tested}
   <TestDialog
-    name={titleOf(tested)} path={pathOf(id)} does={channel === 'cap' ? 'connects' : 'sends'}
+    name="{siteName(site)} · {titleOf(tested)}" path={pathOf(site, id, '/test')}
+    does={channel === 'cap' ? 'connects' : 'sends'}
     toLabel={channel === 'sms' || channel === 'mail' ? w(`to.${channel}`) : undefined}
     failure={failureOf} onclose={close}
   />
 {:else if removed}
   <FormDialog
-    title="{common('remove')} · {titleOf(removed.outlet)}" action={common('remove')}
-    request={removed.request} onsubmit={remove} onclose={close}
+    title="{common('remove')} · {siteName(site)} · {titleOf(removed.outlet)}"
+    action={common('remove')} request={removed.request} onsubmit={remove} onclose={close}
   >
     <p>{w('removal')}</p>
   </FormDialog>
@@ -147,7 +151,7 @@
 {/if}
 
 <style>
-  .scope, section {
+  section {
     padding: 0.7rem var(--pad);
     border-bottom: 1px solid var(--line);
   }

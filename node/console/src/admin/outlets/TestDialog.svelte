@@ -29,7 +29,7 @@
     if (request.busy) return;
     answer = null;
     const options = { method: 'POST', body: { to }, timeoutMs: LONG_TIMEOUT_MS } as const;
-    answer = await request.send<Answer>(`${path}/test`, options);
+    answer = await request.send<Answer>(path, options);
   }
 
   onMount(() => {

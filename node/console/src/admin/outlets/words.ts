@@ -13,9 +13,15 @@ export const w = translator({
   robot: ['群机器人', 'Group robots'],
   webhook: ['Webhook', 'Webhooks'],
   cap: ['预警平台（CAP）', 'Warning platforms (CAP)'],
+  site: ['站点', 'Site'],
+  cutOff: ['联系不上站点', 'Its site cannot be reached'],
+  notListed: [
+    '列表中没有的，请到“线路 → 短信、邮件、机器人”中添加',
+    'Add one that is not listed under Lines → SMS, mail, robots',
+  ],
   scope: [
-    '{site}的发送通道，保存后立即生效。没有通道的站点由上级中心代发。',
-    'Outlets of {site}; changes count at once. A site without one sends through its centre.',
+    '保存后立即生效。没有通道的站点由上级中心代发。',
+    'Changes count at once. A site without one sends through its centre.',
   ],
   silent: ['{nodes} 未应答，联通后自动获取', '{nodes} did not answer, and will get it later'],
   none: ['未设置', 'Not set up'],
@@ -40,8 +46,8 @@ export const w = translator({
   taken: ['对方已接收，请确认是否收到。', 'It was accepted. See whether it has arrived.'],
   answered: ['对方已应答。', 'The far side answers.'],
   removal: [
-    '其密码或密钥一并删除，本站不再经它发送消息。',
-    'Its secret is deleted too, and this site sends nothing through it any more.',
+    '其密码或密钥一并删除，该站点不再经它发送消息。',
+    'Its secret is deleted too, and the site sends nothing through it any more.',
   ],
   addRecipient: ['设为收件方', 'Make it a recipient'],
   noTemplate: ['缺少模板，这些短信发不出去：{topics}', 'No template, so no SMS for: {topics}'],
