@@ -11,6 +11,7 @@ import { session } from './state/session.svelte';
 export type Route =
   | { at: 'board' }
   | { at: 'wall' }
+  | { at: 'replay'; span: string | null; sites: string | null }
   | { at: 'map'; part: string | null; id: string | null }
   | { at: 'site'; site: string }
   | { at: 'zone'; zone: string }
@@ -117,6 +118,11 @@ export const PAGES: Page[] = [
     route: (at, part, id) => ({ at, part, id }),
     load: () => import('./map/MapPage.svelte'),
     filter: 'map-filter',
+  }),
+  page({
+    rail: 'situation', at: ['replay'], title: ['历史回放', 'Replay'],
+    route: (at, span, sites) => ({ at, span, sites }),
+    load: () => import('./replay/ReplayPage.svelte'),
   }),
   livePage({
     rail: 'situation', at: ['wall'], title: ['大屏', 'Wall view'],

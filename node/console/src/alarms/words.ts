@@ -47,8 +47,8 @@ export function period(minutes: number): string {
 }
 
 /** In whole minutes, so that the line does not flicker. */
-export function age(atMs: number): string {
-  const minutes = Math.floor((clock.node - atMs) / 60_000);
+export function age(atMs: number, nowMs = clock.node): string {
+  const minutes = Math.floor((nowMs - atMs) / 60_000);
   if (minutes < 1) return t('age.now');
   const hours = Math.floor(minutes / 60);
   const words = hours >= 48 ? w('days', { n: Math.floor(hours / 24) })
@@ -57,7 +57,9 @@ export function age(atMs: number): string {
 }
 
 /** `03:06`, with the date unless it is today's. */
-export const minute = (ms: number) => moment(ms, clock.node).replace(/^\d{4}-|:\d\d$/g, '');
+export const minute = (ms: number, nowMs = clock.node) => (
+  moment(ms, nowMs).replace(/^\d{4}-|:\d\d$/g, '')
+);
 
 /** Dispatchers say 超校核 for 超校核洪水位. */
 export function relation({ limit }: Margin, isPassed: boolean): string {

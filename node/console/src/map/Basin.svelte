@@ -4,11 +4,10 @@
 
   import { lookAt, restText, type Layer } from '../situation/places';
   import { w } from '../situation/words';
-  import { newest } from '../state/station-status';
   import { positions } from '../tracks/positions.svelte';
   import { Floods } from './floods.svelte';
   import MapView from './MapView.svelte';
-  import { hrefOf, type Mark } from './marks';
+  import { belongsTo, hrefOf, type Mark } from './marks';
   import { scene } from './scene.svelte';
   import { Viewport } from './viewport.svelte';
 
@@ -18,16 +17,8 @@
   const floods = new Floods();
   let labelled = $state.raw<Mark[]>([]);
 
-  function belongs({ place, level, rows = [] }: Mark): boolean {
-    if (place || level) return true;
-    return rows.some(({ station }) => (
-      layer === 'rain' ? newest(station, 'rain_today', 'rain')
-        : layer === 'water' && station.kind !== 'rain'
-    ));
-  }
-
   const marks = $derived([
-    ...scene.water.filter(belongs), ...scene.units, ...floods.marks,
+    ...scene.water.filter((mark) => belongsTo(layer, mark)), ...scene.units, ...floods.marks,
     ...isWall ? [...scene.moving, ...scene.rivers] : [],
   ]);
   const shown = $derived(new Set(labelled.map(({ place }) => place?.id)));

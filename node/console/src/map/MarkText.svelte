@@ -6,6 +6,7 @@
   import SiteLink from '../situation/SiteLink.svelte';
   import { w } from '../situation/words';
   import { live } from '../state/live.svelte';
+  import { getPast } from '../state/past';
   import { newest } from '../state/station-status';
   import { named, t, word } from '../words/i18n.svelte';
   import type { Mark } from './marks';
@@ -16,6 +17,8 @@
 
   let { mark, layer = 'water' }: { mark: Mark; layer?: Layer } = $props();
 
+  const past = getPast();
+  const isLost = $derived(live.link === 'lost' && !past);
   const { kind, place, level, rows = [] } = $derived(mark);
   const main = $derived(layer === 'water' ? mainStation(rows) : undefined);
   const oldReading = $derived(main?.doubt ? main.status?.reading : undefined);
@@ -43,7 +46,7 @@
     <span class="num">
       {#if rain.element === 'rain_today'}{w('sinceEight')}
       {:else if rain.span_min > 0}{period(rain.span_min)}{/if}
-      {amount(rain.value, 'mm')} <span class="quiet">{age(rain.at_ms)}</span>
+      {amount(rain.value, 'mm')} <span class="quiet">{age(rain.at_ms, past?.atMs)}</span>
     </span>
   {:else if kind === 'person' || kind === 'vehicle'}
     <span class="num age {mark.isDoubted ? 'fault' : 'quiet'}">{scene.ages.get(mark.id)}</span>
@@ -51,8 +54,8 @@
 </span>
 {#if oldReading}
   <span class="line fault num">
-    {#if place && isUnheard(place) && live.link !== 'lost'}{word('health', place.health)} ·{/if}
-    {age(oldReading.at_ms)}
+    {#if place && isUnheard(place) && !isLost}{word('health', place.health)} ·{/if}
+    {age(oldReading.at_ms, past?.atMs)}
   </span>
 {/if}
 {#if place?.uncertain}
@@ -60,7 +63,7 @@
     {t(place.uncertain.at_stake ? 'sites.unverified' : 'sites.stationFault')}
   </span>
 {/if}
-{#if place && (layer === 'links' || live.link === 'lost' || (isUnheard(place) && !oldReading))}
+{#if place && (layer === 'links' || isLost || (isUnheard(place) && !oldReading))}
   <span class="line"><SiteLink site={place} isBrief={layer !== 'links'} /></span>
 {/if}
 

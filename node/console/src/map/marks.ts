@@ -2,9 +2,9 @@
 
 import type { AlarmLevel } from '../contract';
 import type { IconName } from '../parts/Icon.svelte';
-import type { Place } from '../situation/places';
+import type { Layer, Place } from '../situation/places';
 import { link } from '../state/route.svelte';
-import { gravity, type StationRow } from '../state/station-status';
+import { gravity, newest, type StationRow } from '../state/station-status';
 import { toWorld, type Xy } from './view';
 
 /** The earlier gets room first. */
@@ -47,6 +47,14 @@ export const keyOf = ({ kind, id }: Pick<Mark, 'kind' | 'id'>) => `${kind}-${id}
 
 /** The marks of rivers and inundation zones only name their shapes. */
 export const isCaption = ({ kind }: Mark) => kind === 'river' || kind === 'flood';
+
+export function belongsTo(layer: Layer, { place, level, rows = [] }: Mark): boolean {
+  if (place || level) return true;
+  return rows.some(({ station }) => (
+    layer === 'rain' ? newest(station, 'rain_today', 'rain')
+      : layer === 'water' && station.kind !== 'rain'
+  ));
+}
 
 export function rank({ kind, level, isDoubted, isChosen }: Mark): number {
   const isWatched = kind === 'site' || kind === 'station';

@@ -1,7 +1,7 @@
 // Joins the directory's positions with what is live. Each part is read only while a map uses it.
 
 import type { Schemas } from '../contract';
-import { isUnheard, placesOf } from '../situation/places';
+import { isUnheard, placesOf, type Place } from '../situation/places';
 import { live } from '../state/live.svelte';
 import { stations } from '../state/stations.svelte';
 import { positions } from '../tracks/positions.svelte';
@@ -58,10 +58,12 @@ class Scene {
 
   readonly places = $derived(placesOf(live.overview?.sites ?? [], stations.rows, live.alarms ?? []));
 
+  readonly water: Mark[] = $derived(this.waterAt(this.places, live.link === 'lost'));
+
   /** Sites and stations. A station without a position of its own counts as at its site. */
-  readonly water: Mark[] = $derived.by(() => {
+  waterAt(places: Place[], isLost = false): Mark[] {
     const [sites, gauges] = [byId(this.sites), byId(this.#stations)];
-    return this.places.flatMap((place) => {
+    return places.flatMap((place) => {
       const site = sites.get(place.id);
       const marks: Mark[] = [];
       const rows = [];
@@ -71,10 +73,10 @@ class Scene {
         if (!gauge || (site && distance(site.at, gauge.at) < AT_SITE_MAX)) rows.push(row);
         else marks.push({ ...gauge, rows: [row], level: row.level, isDoubted });
       }
-      const isDoubted = live.link === 'lost' || isUnheard(place) || place.uncertain !== undefined;
+      const isDoubted = isLost || isUnheard(place) || place.uncertain !== undefined;
       return site ? [{ ...site, place, rows, level: place.level, isDoubted }, ...marks] : marks;
     });
-  });
+  }
 
   /** Ages change every second, so labels read them for themselves. */
   readonly moving: Mark[] = $derived.by(steady(() => positions.markers.map((one) => {

@@ -39,6 +39,12 @@
     padding-right: 0;
   }
 
+  /* The view shows its own title. The heading stays for the focus and screen readers. */
+  section:has(:global([data-own-heading])) > .panel-head {
+    position: absolute;
+    clip-path: inset(50%);
+  }
+
   /* The links to the parts need the whole width, and the rail names the page. */
   @container page (width < 36rem) {
     section:has(:global([data-beside-heading] > *)) .panel-head {

@@ -2,6 +2,7 @@
 // Home and End to its ends. Rows are what carries `data-row`. It leaves keys alone
 // that a text field, a select, a radio group or a slider needs.
 
+const SLIDERS = '[role="slider"], [type="range"]';
 const STEPS: Record<string, number> = {
   ArrowDown: 1, ArrowRight: 1, ArrowUp: -1, ArrowLeft: -1,
 };
@@ -9,7 +10,7 @@ const STEPS: Record<string, number> = {
 export function arrows(list: HTMLElement, along: 'up-down' | 'left-right' = 'up-down') {
   function move(event: KeyboardEvent) {
     if (event.altKey || event.ctrlKey || event.metaKey || typing(event.target)) return;
-    if (event.target instanceof Element && event.target.matches('[role="slider"]')) return;
+    if (event.target instanceof Element && event.target.matches(SLIDERS)) return;
     const across = event.key === 'ArrowLeft' || event.key === 'ArrowRight';
     const step = STEPS[event.key];
     const edge = event.key === 'Home' || event.key === 'End';
@@ -29,7 +30,7 @@ export function arrows(list: HTMLElement, along: 'up-down' | 'left-right' = 'up-
 }
 
 export function typing(target: EventTarget | null): boolean {
-  return target instanceof HTMLInputElement && target.type !== 'checkbox'
+  return target instanceof HTMLInputElement && !['checkbox', 'range'].includes(target.type)
     || target instanceof HTMLSelectElement
     || target instanceof HTMLTextAreaElement;
 }

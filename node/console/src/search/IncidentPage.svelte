@@ -6,6 +6,7 @@
   import { Writer } from '../forms/writer.svelte';
   import Icon from '../parts/Icon.svelte';
   import Trouble from '../parts/Trouble.svelte';
+  import { replayLink } from '../replay/span';
   import type { Classification } from '../response/contract';
   import { kindWords } from '../response/kinds';
   import PlanOffers from '../response/PlanOffers.svelte';
@@ -92,6 +93,12 @@
         {w(incident.until_ms === null ? 'close' : 'reopen')}
       </button>
     {/if}
+    <a
+      class="button" href={replayLink(incident.from_ms, incident.until_ms, incident.sites)}
+      data-testid="incident-replay"
+    >
+      <Icon name="play" size={14} />{w('replay')}
+    </a>
     <ReportKeys {id} onexported={() => written()} />
   </div>
   <Trouble text={request.trouble} />

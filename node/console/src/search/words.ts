@@ -107,6 +107,7 @@ export const w = translator({
   openedBy: ['{name} 建立', 'opened by {name}'],
   change: ['修改', 'Change'],
   close: ['结束事件', 'Close incident'],
+  replay: ['回放', 'Replay'],
   reopen: ['重新开启', 'Reopen'],
   timeline: ['时间线', 'Timeline'],
   oldestFirst: ['从早到晚', 'Oldest first'],

@@ -5,6 +5,7 @@
   import LevelBadge from '../parts/LevelBadge.svelte';
   import { alarmText } from '../state/alarms';
   import { live } from '../state/live.svelte';
+  import { getPast } from '../state/past';
   import { link } from '../state/route.svelte';
   import { newest } from '../state/station-status';
   import { named, t } from '../words/i18n.svelte';
@@ -14,17 +15,20 @@
 
   let { place, layer }: { place: Place; layer: Layer } = $props();
 
+  const past = getPast();
   const { id, level, uncertain } = $derived(place);
   const main = $derived(mainStation(place.stations));
   const [rain] = $derived(place.stations
     .flatMap(({ station }) => newest(station, 'rain_today', 'rain') ?? [])
     .sort((a, b) => b.value - a.value));
-  const isLost = $derived(live.link === 'lost');
-  const isRunning = $derived(live.running.some((one) => one.site === id && one.run.mode === 'real'));
+  const isLost = $derived(live.link === 'lost' && !past);
+  const isRunning = $derived(past?.isRunning(id)
+    ?? live.running.some((one) => one.site === id && one.run.mode === 'real'));
 </script>
 
 <a
-  href={link.site(id)} onclick={() => lookAt(id)} class="level-{level}" class:alarm={level}
+  href={past ? undefined : link.site(id)} onclick={() => past || lookAt(id)}
+  class="level-{level}" class:alarm={level}
   class:unheard={isLost || isUnheard(place)} title={named(place)}
   data-row data-testid="site-{id}" data-health={place.health}
 >
@@ -42,14 +46,15 @@
       {#if status}
         {#if status.reading.element === 'rain_today' && !status.periodMin}{w('sinceEight')}{/if}
         <span>{valueText(status)}</span>
-        {#if doubt}<span class="fault">{age(status.reading.at_ms)}</span>{:else}{trend(status)}{/if}
+        {#if doubt}<span class="fault">{age(status.reading.at_ms, past?.atMs)}</span>
+        {:else}{trend(status)}{/if}
       {:else}<span class="fault">{w('noReading')}</span>{/if}
     </p>
   {:else if layer === 'rain' && rain}
     <p class="num">
       {#if rain.element === 'rain_today'}{w('sinceEight')}
       {:else if rain.span_min > 0}{period(rain.span_min)}{/if}
-      {amount(rain.value, 'mm')} <span class="quiet">{age(rain.at_ms)}</span>
+      {amount(rain.value, 'mm')} <span class="quiet">{age(rain.at_ms, past?.atMs)}</span>
     </p>
   {/if}
   {#if uncertain}
@@ -74,7 +79,7 @@
     text-decoration: none;
   }
 
-  a:hover, .unheard {
+  a:where([href]):hover, .unheard {
     border-color: var(--line-2);
     background: var(--panel);
   }

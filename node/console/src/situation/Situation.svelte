@@ -70,7 +70,7 @@
         {/if}
       </Guard>
     </section>
-    <Guard><WorstStations rowsMax={STATIONS_MAX[screen]} /></Guard>
+    <Guard><WorstStations rowsMax={STATIONS_MAX[screen]} {isWall} /></Guard>
   </div>
   <Guard><RunLines {isWall} /></Guard>
 </div>

@@ -8,7 +8,7 @@
   import StationTable from '../water/StationTable.svelte';
   import { w } from './words';
 
-  let { rowsMax }: { rowsMax: number } = $props();
+  let { rowsMax, isWall }: { rowsMax: number; isWall: boolean } = $props();
   const alarmed = $derived(stations.rows.filter(({ level }) => level).length);
 </script>
 
@@ -16,6 +16,9 @@
   <div class="panel-head">
     <h2 id="stations-title">{w('stations')}</h2>
     <span class="quiet grow ellipsis">{w('worstFirst')}</span>
+    {#if !isWall}
+      <a class="button link" href={link.replay} data-testid="open-replay">{w('replay')}</a>
+    {/if}
     {#if stations.rows.length > 0}
       <a class="button link" href={link.water}>
         {w('allStations', { n: stations.rows.length })}

@@ -1,11 +1,11 @@
 // The sites with their stations and standing alarms, as a sketch or a map shows them.
 
 import { grouped } from '../alarms/ranking';
-import type { Alarm, AlarmLevel, SiteSeen } from '../contract';
+import type { AlarmLevel, SiteSeen } from '../contract';
 import { worstAt } from '../state/alarms';
 import { catalogue } from '../state/catalogue.svelte';
 import { prefs } from '../state/prefs.svelte';
-import { gravity, type StationRow } from '../state/station-status';
+import { gravity, type AlarmFacts, type StationRow } from '../state/station-status';
 import { w } from './words';
 
 export const LAYERS = ['water', 'rain', 'links'] as const;
@@ -16,10 +16,10 @@ export interface Place extends SiteSeen {
   stations: StationRow[];
   level: AlarmLevel | null;
   /** An alarm about water that is doubted or cannot be seen. */
-  uncertain: Alarm | undefined;
+  uncertain: AlarmFacts | undefined;
 }
 
-export function placesOf(sites: SiteSeen[], rows: StationRow[], alarms: Alarm[]): Place[] {
+export function placesOf(sites: SiteSeen[], rows: StationRow[], alarms: AlarmFacts[]): Place[] {
   const alarmsAt = new Map(grouped(alarms, ({ site }) => site));
   const stationsAt = new Map(sites.map(({ id }) => [id, [] as StationRow[]]));
   for (const row of rows) stationsAt.get(row.station.site)?.push(row);

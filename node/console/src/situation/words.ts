@@ -12,6 +12,8 @@ export const w = translator({
   links: ['链路', 'Links'],
   find: ['查找站点', 'Find a site'],
   map: ['地图', 'Map'],
+  replay: ['回放', 'Replay'],
+  noLoss: ['无失联记录', 'No loss on record'],
   allSites: ['全部站点', 'All sites'],
   byPosition: ['按位置显示', 'Show by position'],
   moreSites: ['另有 {n} 站', '{n} more'],

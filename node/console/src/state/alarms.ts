@@ -5,13 +5,13 @@ import { named, t } from '../words/i18n.svelte';
 import { moment } from '../words/time';
 import { ask, Refused } from './api';
 import { clock } from './clock.svelte';
-import { gravity } from './station-status';
+import { gravity, type AlarmFacts } from './station-status';
 
 export const alarmPath = ({ id }: Pick<Alarm, 'id'>, action: 'acknowledge' | 'shelve') => (
   `/api/v1/alarms/${encodeURIComponent(id)}/${action}`
 );
 
-export const alarmText = (alarm: Alarm) => named({ name_zh: alarm.text_zh, name_en: alarm.text_en });
+export const alarmText = (one: AlarmFacts) => named({ name_zh: one.text_zh, name_en: one.text_en });
 
 export const needsAttention = (alarm: Alarm) => alarm.acknowledged === null && !alarm.shelved;
 
@@ -19,9 +19,9 @@ export const needsAttention = (alarm: Alarm) => alarm.acknowledged === null && !
 export const groupKey = ({ id, flood }: Alarm) => (flood ? `flood/${flood}` : `alarm/${id}`);
 
 /** A fault has no level. It ranks as yellow, so that blue alarms do not hide it. */
-const rank = ({ level, at_stake }: Alarm) => gravity(level ?? at_stake ?? 'yellow');
+const rank = ({ level, at_stake }: AlarmFacts) => gravity(level ?? at_stake ?? 'yellow');
 
-const hasGravity = ({ level, at_stake }: Alarm) => Boolean(level ?? at_stake);
+const hasGravity = ({ level, at_stake }: AlarmFacts) => Boolean(level ?? at_stake);
 
 /** As the node's table of rights has it: any role at the site but an auditor's or a viewer's. */
 export const mayAcknowledge = (who: Session | null, { site }: { site: string }) => (who?.roles ?? []).some(
@@ -31,7 +31,7 @@ export const mayAcknowledge = (who: Session | null, { site }: { site: string }) 
 
 /** What lasts at a site: its gravest alarm with a colour, and the gravest about water that is
  * doubted or cannot be seen. */
-export function worstAt(alarms: Alarm[] | null, site: string) {
+export function worstAt<A extends AlarmFacts>(alarms: A[] | null, site: string) {
   const all = (alarms ?? [])
     .filter((one) => one.site === site && one.cleared_ms === null)
     .sort((a, b) => Number(hasGravity(b)) - Number(hasGravity(a)) || rank(b) - rank(a));

@@ -23,6 +23,7 @@ export const link = {
   board: '#/',
   wall: '#/wall',
   map: '#/map',
+  replay: '#/replay',
   runs: '#/runs',
   journal: '#/journal',
   calls: '#/calls',

@@ -12,6 +12,12 @@ export const RAIN_ELEMENTS = ['rain', 'rain_today', 'rain_total'];
 const USUAL_ELEMENTS = ['level', 'flow', 'inflow', 'rain_today', 'rain'];
 const BY_NUMBER = new Intl.Collator('en', { numeric: true });
 
+/** What places and stations need of an alarm, live or replayed. */
+export type AlarmFacts = Pick<
+  Alarm, 'site' | 'station' | 'level' | 'at_stake' | 'cleared_ms' | 'text_zh' | 'text_en'
+>;
+type Unit = Pick<Element, 'element' | 'unit'>;
+
 export interface Margin {
   limit: Limit;
   /** The distance in the value's unit. It is never negative. */
@@ -74,7 +80,7 @@ function fullestSum(station: Station, limits: Limit[]): Limit | undefined {
 
 /** It follows what the gravest passed limit measures. Without a reading there is no status. */
 export function statusOf(
-  station: Station, limits: Limit[], elements: Element[],
+  station: Station, limits: Limit[], elements: Unit[],
 ): StationStatus | undefined {
   const passed = margins(limits, true).map(({ limit }) => limit);
   const [gravest = fullestSum(station, limits)] = passed.sort((a, b) => (
@@ -140,9 +146,10 @@ function metresLeft({ status }: StationRow): number {
 
 /** By alarm, then doubt, then the height left to the next limit; then the own site's first. */
 export function worstFirst(
-  { stations, elements }: Stations, alarms: Alarm[], nowMs: number, ownSite?: string,
+  { stations, elements }: { stations: Station[]; elements: Unit[] },
+  alarms: AlarmFacts[], nowMs: number, ownSite?: string,
 ): StationRow[] {
-  const standing = new Map<string | null, Alarm[]>();
+  const standing = new Map<string | null, AlarmFacts[]>();
   for (const one of alarms.filter(({ station, cleared_ms }) => station && cleared_ms === null)) {
     standing.set(one.station, [...standing.get(one.station) ?? [], one]);
   }

@@ -3,6 +3,7 @@
 <script lang="ts">
   import { amount } from '../alarms/words';
   import { clock } from '../state/clock.svelte';
+  import { getPast } from '../state/past';
   import { RAIN_ELEMENTS, type StationRow } from '../state/station-status';
   import { w } from './table-words';
 
@@ -15,7 +16,8 @@
   const { station, status } = $derived(row);
   const unit = $derived(status?.unit ?? '');
   const isRain = $derived(RAIN_ELEMENTS.includes(status?.reading.element ?? ''));
-  const nowMs = $derived(clock.node - (clock.node % 60_000));
+  const past = getPast();
+  const nowMs = $derived(past?.atMs ?? clock.node - (clock.node % 60_000));
   const line = $derived(station.sparklines.find(({ element }) => (
     element === (isRain ? 'rain' : status?.reading.element)
   )));

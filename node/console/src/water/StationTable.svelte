@@ -5,6 +5,7 @@
   import { age, amount, marginText, minute, period, trend } from '../alarms/words';
   import { arrows } from '../parts/arrows';
   import LevelBadge from '../parts/LevelBadge.svelte';
+  import { getPast } from '../state/past';
   import { link } from '../state/route.svelte';
   import type { StationRow } from '../state/station-status';
   import { named } from '../words/i18n.svelte';
@@ -18,6 +19,7 @@
     more?: { title: string; cell: Snippet<[StationRow]> };
   }
   let { rows, testid = 'stations', more }: Props = $props();
+  const past = getPast();
 
   /** A figure and its unit stay on one line. */
   const margin: typeof marginText = (...all) => marginText(...all).replace(/(\d) /, '$1\u00a0');
@@ -28,7 +30,7 @@
     <thead>
       <tr>
         <th scope="col">{w('name')}</th>
-        <th scope="col" class="value">{w('value')}</th>
+        <th scope="col" class="value">{w(past ? 'then' : 'value')}</th>
         <th scope="col">{w('margin')}</th>
         <th scope="col" class="course">{w('course')}</th>
         <th scope="col" class="age">{w('updated')}</th>
@@ -43,7 +45,7 @@
           data-alarm={level} data-doubt={doubt}
         >
           <th scope="row">
-            <a href={link.station(station.id)} data-row>
+            <a href={past ? undefined : link.station(station.id)} data-row>
               {named({ name_zh: station.name, name_en: station.name_en })}
             </a>
             {#if level}<LevelBadge {level} />
@@ -63,13 +65,13 @@
               <p class="passed">{margin(status.passed, status.unit, true)}</p>
             {/if}
             {#if status?.next}<p>{margin(status.next, status.unit, false)}</p>{/if}
-            {#if status && station.limits.length === 0}{w('noLimit')}{/if}
+            {#if status && station.limits.length === 0}{w(past ? 'noLimitThen' : 'noLimit')}{/if}
           </td>
           <td class="course"><Sparkline {row} /></td>
           <td class="age" class:fault={doubt && doubt !== 'not-held'}>
             {#if doubt}<p>{w(`doubt.${doubt}`)}</p>{/if}
             {#if status}
-              <p title={minute(status.reading.at_ms)}>{age(status.reading.at_ms)}</p>
+              <p title={minute(status.reading.at_ms)}>{age(status.reading.at_ms, past?.atMs)}</p>
             {/if}
           </td>
           {#if more}<td class="more">{@render more.cell(row)}</td>{/if}
@@ -131,7 +133,7 @@
     overflow-wrap: anywhere;
   }
 
-  a:hover {
+  a[href]:hover {
     text-decoration: underline;
   }
 

@@ -5,6 +5,7 @@ import { translator } from '../words/i18n.svelte';
 export const w = translator({
   name: ['名称', 'Name'],
   value: ['当前', 'Now'],
+  then: ['当时', 'Then'],
   margin: ['距限值', 'Margin'],
   course: ['近 12 小时', 'Last 12 h'],
   updated: ['更新', 'Updated'],
@@ -12,6 +13,7 @@ export const w = translator({
   passed: ['超限', 'Past a limit'],
   unknown: ['不明', 'Unknown'],
   noLimit: ['未设限值', 'No limits set'],
+  noLimitThen: ['无限值记录', 'No limits on record'],
   range: ['近 12 小时：{least} 至 {most}', 'Last 12 hours: {least} to {most}'],
   hourly: ['近 12 小时：每小时最多 {most}', 'Last 12 hours: up to {most} an hour'],
   'doubt.not-held': ['本站无数据', 'Not kept here'],

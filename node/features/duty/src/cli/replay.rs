@@ -108,7 +108,7 @@ pub(crate) fn last_moment(replay: &Replay) -> String {
         section(label!("告警", "alarms"), alarms),
         section(label!("响应与调度", "response and orders"), matters),
         section(label!("预案", "runs"), replay.runs.iter().map(run_text)),
-        section(label!("值班记录", "log"), log),
+        section(label!("值班日志", "log"), log),
         replay.coverage.remarks(),
     ];
     if replay.limits_from_ms > replay.until_ms {
