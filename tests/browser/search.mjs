@@ -10,6 +10,7 @@ import { readFileSync } from 'node:fs';
 import { chromium } from 'playwright-core';
 
 import { ARGS, isAccessible, signedIn } from './common.mjs';
+import { replaysTheIncident } from './replay.mjs';
 
 const [executablePath, url, password, person] = process.argv.slice(2);
 const VIEW = '[data-testid="search"]';
@@ -303,6 +304,7 @@ try {
   await takesTheReports(telephone);
   await changesAndCloses(desk);
   assert.equal(await lines(desk, SANDBAGS).count(), 1);
+  await replaysTheIncident(desk, SANDBAGS);
   await reviews(desk, telephone);
   await followsAtOnce(desk, telephone);
 } finally {

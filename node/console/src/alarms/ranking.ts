@@ -7,8 +7,8 @@ import { gravity } from '../state/station-status';
 export type AlarmGroup = [Alarm, ...Alarm[]];
 
 /** Each group stands where its first alarm stood. */
-export function grouped(alarms: Alarm[], keyOf: (alarm: Alarm) => string): [string, AlarmGroup][] {
-  const groups = new Map<string, AlarmGroup>();
+export function grouped<A>(alarms: A[], keyOf: (alarm: A) => string): [string, [A, ...A[]]][] {
+  const groups = new Map<string, [A, ...A[]]>();
   for (const alarm of alarms) {
     const group = groups.get(keyOf(alarm));
     if (group) group.push(alarm);
