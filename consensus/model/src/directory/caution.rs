@@ -16,7 +16,7 @@ use super::reference::RecordRef;
 use super::resource_body::ResourceBody;
 use super::trunk::Trunk;
 use super::zone::ZoneName;
-use crate::id::{Extension, PersonId, SiteId, WallMs};
+use crate::id::{Extension, SiteId, WallMs};
 use crate::text;
 
 /// A month of two shifts a day.
@@ -63,7 +63,7 @@ impl Directory {
             }
         }
         let mut cautions = self.twins(&next, changes);
-        cautions.extend(now.into_iter().flat_map(|now| self.vacant_seats(&next, now)));
+        cautions.extend(now.into_iter().flat_map(|now| self.changed_seats(&next, now)));
         for change in changes {
             match (change, now) {
                 (Change::Put(Record::Plan(plan)), _) => cautions.extend(next.far_zones(plan)),
@@ -94,22 +94,43 @@ impl Directory {
         cautions
     }
 
-    /// Seats in dated shifts whose person is removed, or is newly named and unknown.
-    fn vacant_seats(&self, next: &Self, now: WallMs) -> Vec<Caution> {
-        let loses_people = self.people.keys().any(|one| !next.people.contains_key(one));
+    /// Dated shifts that lose their person, or gain one who has the id of a removed person.
+    fn changed_seats(&self, next: &Self, now: WallMs) -> Vec<Caution> {
+        let has_other_people = self.people.keys().ne(next.people.keys());
         let mut cautions = Vec::new();
-        let all = next.resources_of_kind(DutySchedule::KIND);
-        for entry in all.filter(|one| loses_people || self.resources.get(&one.name) != Some(*one)) {
-            let [before, after] = [self, next]
-                .map(|of| of.resource::<DutySchedule>(entry.name.id()).unwrap_or_default());
+        for entry in next.resources_of_kind(DutySchedule::KIND) {
+            if !has_other_people && self.resources.get(&entry.name) == Some(entry) {
+                continue;
+            }
+            let schedule =
+                |of: &Self| of.resource::<DutySchedule>(entry.name.id()).unwrap_or_default();
+            let (before, after) = (schedule(self), schedule(next));
             let named: BTreeSet<_> = before.shifts.iter().flat_map(DatedShift::people).collect();
-            let is_gone = |one: &PersonId| {
-                !next.people.contains_key(one)
-                    && (self.people.contains_key(one) || !named.contains(one))
-            };
-            let caution =
-                |fault| Caution::new(RecordRef::Resource(entry.name.clone()), "shifts", fault);
-            cautions.extend(after.vacancies(is_gone, now).into_iter().map(caution));
+            for (person, days) in after.coming_days(now) {
+                let was_vacant = named.contains(person) && !self.people.contains_key(person);
+                let fault = match (was_vacant, !next.people.contains_key(person)) {
+                    (false, true) => fault!(
+                        UnknownReference,
+                        "通讯录中将没有 {person}，这些天的班次出现空缺：{days}",
+                        "without {person} in the phone book, a seat is vacant on {days}",
+                        "请另排他人，并重新导入值班表",
+                        "name somebody else, and import the duty table again",
+                    ),
+                    (true, false) => fault!(
+                        Conflict,
+                        "{person} 与一位已删除人员的账号相同，将接替其班次：{days}",
+                        "{person} has the account of a removed person, and their shifts on {days}",
+                        "若不是同一人，请重新导入值班表",
+                        "if this is somebody else, import the duty table again",
+                    ),
+                    _ => continue,
+                };
+                cautions.push(Caution::new(
+                    RecordRef::Resource(entry.name.clone()),
+                    "shifts",
+                    fault,
+                ));
+            }
         }
         cautions
     }

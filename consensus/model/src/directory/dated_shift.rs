@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::duty::{DutySchedule, DutyTeam, day_number};
-use super::fault::{Fault, Findings, fault};
+use super::fault::{Findings, fault};
 use super::limits::RECORD_MAX_BYTES;
 use crate::id::{PersonId, WallMs};
 
@@ -66,31 +66,21 @@ impl DutySchedule {
         serde_json::to_vec(self).is_ok_and(|body| body.len() <= BODY_MAX_BYTES)
     }
 
-    /// A warning for each person who is gone and has shifts that have not ended.
-    pub(super) fn vacancies(&self, is_gone: impl Fn(&PersonId) -> bool, now: WallMs) -> Vec<Fault> {
-        let mut vacant = BTreeMap::<&PersonId, Vec<&str>>::new();
-        for dated in &self.shifts {
-            let is_coming = || self.hours_of(dated).is_some_and(|hours| hours.end > now);
-            for person in dated.people().filter(|one| is_gone(one) && is_coming()) {
-                vacant.entry(person).or_default().push(&dated.day);
-            }
+    /// The days of each person's dated shifts that have not ended, as a warning lists them.
+    pub(super) fn coming_days(&self, now: WallMs) -> Vec<(&PersonId, String)> {
+        let mut all = BTreeMap::<&PersonId, Vec<&str>>::new();
+        let is_coming = |one: &&DatedShift| self.hours_of(one).is_some_and(|hours| hours.end > now);
+        for dated in self.shifts.iter().filter(is_coming) {
+            dated.people().for_each(|person| all.entry(person).or_default().push(&dated.day));
         }
-        let faults = vacant.into_iter().map(|(person, mut days)| {
-            let count = days.len();
+        let listed = all.into_iter().map(|(person, mut days)| {
             days.dedup();
-            let more = if days.len() > DAYS_NAMED_MAX { " …" } else { "" };
-            days.truncate(DAYS_NAMED_MAX);
-            let days = days.join(", ") + more;
-            fault!(
-                UnknownReference,
-                "通讯录中将没有 {person}，其 {count} 个未结束的班次出现空缺（{days}）",
-                "without {person} in the phone book, a seat is vacant in {count} of the coming \
-                 shifts ({days})",
-                "请另排他人，并重新导入值班表",
-                "name somebody else, and import the duty table again",
-            )
+            if days.len() > DAYS_NAMED_MAX {
+                days.splice(DAYS_NAMED_MAX - 1..days.len() - 1, ["…"]);
+            }
+            (person, days.join(", "))
         });
-        faults.collect()
+        listed.collect()
     }
 
     pub(super) fn check_dated(&self, found: &mut Findings<'_>) {

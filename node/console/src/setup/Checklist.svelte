@@ -37,7 +37,9 @@
   });
   const accounts = new Polled<Schemas['Accounts']>('/api/v1/directory/accounts');
   const answers = new SiteAnswers<Schemas['OutletsAnswer']>(OUTLETS_PATH);
-  const senders = $derived([site, live.here].flatMap((one) => (one?.health === 'ok' ? one.id : [])));
+  const senders = $derived(
+    [site?.health === 'ok' ? site : null, live.here].flatMap((one) => one?.id ?? []),
+  );
   const outlets = $derived(
     senders.map((id) => answers.bySite.get(id)).filter((one) => typeof one === 'object'),
   );

@@ -245,8 +245,10 @@ pub(super) fn lacking(sms: &SmsText<'_>) -> String {
     let (topic, count) = (sms.topic.word(), plain(sms, "").chars().count());
     text!(
         "没有能容纳这 {count} 个字的 {topic} 短信模板；请缩短正文，或添加模板",
-        "no SMS template for {topic} carries these {count} characters; write less, or add a template"
-    ).into()
+        "no SMS template for {topic} carries these {count} characters; write less, or add a \
+         template"
+    )
+    .into()
 }
 
 #[cfg(test)]

@@ -45,7 +45,7 @@ impl Seat {
         seat.map(Some).ok_or_else(|| {
             text!(
                 "无法确定这个记号的含义；请写 √、白、夜、带、备或休",
-                "it is not clear what this mark means; write √, day, night, leader, substitute or off"
+                "this mark is not clear; write √, day, night, leader, substitute or off"
             )
         })
     }

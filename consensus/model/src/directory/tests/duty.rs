@@ -117,8 +117,11 @@ fn a_person_with_dated_shifts_is_removed_and_the_coming_ones_are_named() {
     assert_eq!(draft.problems, []);
     let cautions = |ms| before.cautions(&draft.changes, Some(WallMs(ms)));
     let said = cautions(FIRST_MS)[0].to_string();
-    assert!(said.contains("vacant in 2 of the coming shifts (2026-05-01, 2026/5/3)"), "{said}");
+    assert!(said.contains("vacant on 2026-05-01, 2026/5/3;"), "{said}");
     assert_eq!(cautions(FIRST_MS + 60 * HOUR_MS), []);
-    let after = before.apply(&draft.changes).unwrap().duty_schedule(&id("R3")).unwrap();
-    assert_eq!(ids(after.shift_at(WallMs(FIRST_MS)).team.everybody()), "a c");
+    let after = before.apply(&draft.changes).unwrap();
+    let back = after.cautions(&after.diff(&before), Some(WallMs(FIRST_MS)));
+    assert!(back[0].to_string().contains("account of a removed person"));
+    let schedule = after.duty_schedule(&id("R3")).unwrap();
+    assert_eq!(ids(schedule.shift_at(WallMs(FIRST_MS)).team.everybody()), "a c");
 }

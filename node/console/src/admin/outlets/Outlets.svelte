@@ -61,7 +61,9 @@
     if (await removed?.request.send(pathOf(site, removed.outlet.id), options)) await close();
   }
 
-  onMount(() => list.poll(() => (site === live.here?.id ? READ_INTERVAL_MS : FAR_READ_INTERVAL_MS)));
+  onMount(() => list.poll(() => (
+    site === live.here?.id ? READ_INTERVAL_MS : FAR_READ_INTERVAL_MS
+  )));
   // Without the recipients, only the offer to add one is missing.
   $effect(() => void directory.follow(['recipient']).catch(() => {}));
 </script>
