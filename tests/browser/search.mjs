@@ -198,6 +198,7 @@ async function downloads(page, format, extension) {
 }
 
 async function takesTheReports(page) {
+  await page.getByTestId('summary-warnings').getByText(/real plan/i).waitFor();
   const refusal = { status: 503, json: { type: 'about:blank', detail: '请稍后重试 / try again' } };
   await page.route('**/report?*', (route) => route.fulfill(refusal), { times: 1 });
   await page.getByTestId('report-pdf').click();

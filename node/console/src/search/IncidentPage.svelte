@@ -17,6 +17,7 @@
   import IncidentDialog from './IncidentDialog.svelte';
   import IncidentFacts from './IncidentFacts.svelte';
   import IncidentNote from './IncidentNote.svelte';
+  import IncidentSummary from './IncidentSummary.svelte';
   import IncidentTimeline from './IncidentTimeline.svelte';
   import PictureDialog from './PictureDialog.svelte';
   import ReportKeys from './ReportKeys.svelte';
@@ -105,6 +106,7 @@
   {#if incident.until_ms === null}
     <PlanOffers label={kindWords('plans')} plans={incident.plans ?? []} sites={incident.sites} />
   {/if}
+  <IncidentSummary {id} revision={incident.revision} />
   <IncidentReview {id} mayWrite={incident.may_write} />
   {#if incident.may_write}
     <IncidentNote {id} onadded={() => written()}>

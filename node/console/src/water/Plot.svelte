@@ -3,7 +3,7 @@
   import { draw, type Drawing } from './plot';
   import { w } from './words';
 
-  let { label, ...drawing }: Drawing & { label: string } = $props();
+  let { label, hasLegend = true, ...drawing }: Drawing & { label: string; hasLegend?: boolean } = $props();
 
   let target: HTMLElement;
   let width = $state(0);
@@ -34,16 +34,18 @@
   bind:this={target} bind:clientWidth={width} bind:clientHeight={height} role="img"
   aria-label={label} data-testid="plot"
 ></div>
-<ul class="row quiet" data-testid="plot-legend">
-  {@render key('good', curve.kind === 'line' ? 'M0 6h24' : 'M7 12V5M12 12V1M17 12V7', w(`legend.${curve.kind}`))}
-  {#if curve.typed.length > 0}{@render key('typed', 'M12 1l5 5-5 5-5-5z', w('legend.typed'))}{/if}
-  {#if curve.marked.length > 0}{@render key('marked', 'M7 1l10 10M17 1L7 11', w('legend.marked'))}{/if}
-  {#if curve.forecast.length > 0}{@render key('forecast', 'M0 6h7m3 0h5m3 0h6', w('forecasts'))}{/if}
-</ul>
+{#if hasLegend}
+  <ul class="row quiet" data-testid="plot-legend">
+    {@render key('good', curve.kind === 'line' ? 'M0 6h24' : 'M7 12V5M12 12V1M17 12V7', w(`legend.${curve.kind}`))}
+    {#if curve.typed.length > 0}{@render key('typed', 'M12 1l5 5-5 5-5-5z', w('legend.typed'))}{/if}
+    {#if curve.marked.length > 0}{@render key('marked', 'M7 1l10 10M17 1L7 11', w('legend.marked'))}{/if}
+    {#if curve.forecast.length > 0}{@render key('forecast', 'M0 6h7m3 0h5m3 0h6', w('forecasts'))}{/if}
+  </ul>
+{/if}
 
 <style>
   div {
-    height: clamp(16rem, 32dvh, 30rem);
+    height: var(--plot-height, clamp(16rem, 32dvh, 30rem));
     overflow: hidden;
   }
 

@@ -16,6 +16,7 @@ export interface Curve {
   typed: Point[];
   marked: Point[];
   forecast: Point[];
+  peak?: Point;
 }
 
 /** The year is read as days, the others reading by reading. */

@@ -57,6 +57,7 @@ class Canvas {
 
 const DOT = [[-2, -2], [2, -2], [2, 2], [-2, 2]];
 const DIAMOND = [[0, -6], [6, 0], [0, 6], [-6, 0]];
+const POINTER = [[0, -2], [6, -12], [-6, -12]];
 const CROSS = [[-5, -5], [5, 5], [0, 0], [-5, 5], [5, -5]];
 
 /** A bar of no height is still drawn, so that "no rain" differs from "no readings". */
@@ -72,7 +73,7 @@ function drawBars(canvas: Canvas, { bars }: Curve) {
   }
 }
 
-function drawPoints(canvas: Canvas, { runs, forecast, typed, marked }: Curve) {
+function drawPoints(canvas: Canvas, { runs, forecast, typed, marked, peak }: Curve) {
   const fill = (colour: string, points: Point[], corners: number[][]) => {
     canvas.use(colour);
     for (const one of points) {
@@ -82,6 +83,7 @@ function drawPoints(canvas: Canvas, { runs, forecast, typed, marked }: Curve) {
   };
   fill('--ink', runs.filter((run) => run.length === 1).flat(), DOT);
   fill('--ink-2', forecast, DOT);
+  fill('--ink', peak ? [peak] : [], POINTER);
   // The rim keeps a typed reading visible on a bar.
   fill('--panel', typed, DIAMOND.map((corner) => corner.map((length) => length * 1.3)));
   fill('--ink', typed, DIAMOND);

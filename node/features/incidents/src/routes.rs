@@ -4,7 +4,7 @@ use weir_http::documents::DOCX_TYPE;
 use weir_http::rights::{Access, needs};
 use weir_http::route::{GET, POST, PUT, Route, both, https};
 
-use crate::api::{incident_reports, incidents, journal, journal_search, rights};
+use crate::api::{incident_reports, incident_summary, incidents, journal, journal_search, rights};
 use crate::state::IncidentsApi;
 
 pub fn routes() -> Vec<Route<IncidentsApi>> {
@@ -66,6 +66,8 @@ fn incident_routes() -> Vec<Route<IncidentsApi>> {
             .idempotent(),
         both(GET, "/api/v1/incidents/{id}", Access::SignedIn, incidents::show)
             .summary("事件及时间线", "an incident's timeline, oldest first"),
+        both(GET, "/api/v1/incidents/{id}/summary", Access::SignedIn, incident_summary::show)
+            .summary("事件概要", "its water, response, gate orders and warnings in brief"),
         both(PUT, "/api/v1/incidents/{id}", Access::SignedIn, incidents::change)
             .summary("修改事件", "change, close or reopen it"),
         both(POST, "/api/v1/incidents/{id}/notes", Access::SignedIn, incidents::note)

@@ -1,5 +1,7 @@
 //! Incidents and the journal through their routes, on one node.
 
+mod summary;
+
 use std::sync::Arc;
 
 use serde_json::json;

@@ -17,7 +17,6 @@ use weir_consensus::site::RecordError;
 use weir_core::{clock_and_random, journal_file};
 use weir_http::documents::{DOCX_TYPE, internal, pdf, report_turn};
 use weir_http::problem::Problem;
-use weir_http::signed_by::SignedBy;
 use weir_model::id::{Hash, RecordId};
 use weir_model::journal::FactId;
 use weir_model::record::RecordState;
@@ -34,6 +33,7 @@ use crate::state::Shared;
 /// For all pictures that lie at other nodes. The report names those that have not come.
 const PICTURES_TIMEOUT: Duration = Duration::from_secs(20);
 const PICTURE_READ_TIMEOUT: Duration = Duration::from_millis(100);
+const SUMMARY_TIMEOUT: Duration = Duration::from_secs(30);
 const PAGE_FACTS: usize = 1_024;
 /// A lower bound on the size of a fact.
 const FACT_MIN_BYTES: usize = 64;
@@ -139,21 +139,19 @@ pub(crate) async fn export(
     let asked = AskedIncident::of(&api, &id, &headers).await?;
     let turn = report_turn()?;
     let (timeline, pictures) = (asked.timeline().await?, asked.pictures().await);
+    let summary = asked.summary(SUMMARY_TIMEOUT).await?;
+    let review = api.records.get(RecordId(asked.id.0)).await?;
     let (directory, now, name) =
         (api.directory(), clock_and_random::wall(), api.config.name.to_string());
     let context = ReportContext {
-        directory: &directory,
+        scope: asked.scope(&directory),
         is_english: lang.starts_with("en"),
-        utc_offset_minutes: directory
-            .duty_schedule(&api.config.site)
-            .unwrap_or_default()
-            .utc_offset_minutes(),
         now,
-        author: SignedBy::new(&directory, now, asked.who.as_ref()).by().to_owned(),
+        author: asked.who.as_ref(),
         node: name.clone(),
         pictures: &pictures,
     };
-    let report = context.report(&timeline);
+    let report = context.report(&timeline, context.brief(&timeline.incident, &summary, &review));
     let mut files = match format {
         ReportFormat::Bundle => asked.evidence(&timeline, pictures).await?,
         ReportFormat::Pdf | ReportFormat::Docx => BundleFiles::new(),
@@ -166,6 +164,10 @@ pub(crate) async fn export(
             ReportFormat::Docx => weir_report::docx(&report).map_err(internal)?,
             ReportFormat::Bundle => {
                 files.insert("report.pdf".into(), pdf(&report)?);
+                files.insert(
+                    "summary.json".into(),
+                    serde_json::to_vec_pretty(&summary).map_err(internal)?,
+                );
                 let key = Hash(identity.public_key().0);
                 let manifest =
                     BundleManifest { incident, node: name, key, made: now, files: BTreeMap::new() };

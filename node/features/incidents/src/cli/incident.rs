@@ -17,7 +17,7 @@ use weir_model::directory::Keyword;
 use weir_model::text;
 
 use super::incident_args::{IncidentCommand, OneIncident};
-use super::search;
+use super::{search, summary};
 use crate::api::incidents::{IncidentRequest, IncidentsAnswer, PictureRequest};
 use crate::service::bundle;
 use crate::service::timeline::{IncidentAnswer, TimelineAnswer};
@@ -41,6 +41,11 @@ impl OneIncident {
             &client(&self.target).post(&self.path(rest), body).await?,
             line,
         )
+    }
+
+    async fn summary(&self) -> Result<()> {
+        let answer = client(&self.target).get(&self.path("/summary")).await?;
+        show(self.target.asking.output, &answer, summary::written)
     }
 
     async fn close(&self, until: Option<u64>) -> Result<()> {
@@ -117,6 +122,7 @@ pub async fn run(command: IncidentCommand) -> Result<()> {
                 line(&shown.incident) + &cut + &search::text(&shown.lines, &shown.coverage)
             })
         }
+        IncidentCommand::Summary(incident) => incident.summary().await,
         IncidentCommand::Note { incident, text } => {
             incident.post("/notes", &TextRequest { text }).await
         }

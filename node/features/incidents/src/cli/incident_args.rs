@@ -44,6 +44,8 @@ pub enum IncidentCommand {
     },
     /// Show an incident's timeline / 时间线
     Show(OneIncident),
+    /// Show its water, response, gate orders and warnings in brief / 事件概要：水情、响应、调度、预警
+    Summary(OneIncident),
     /// Add a note / 添加记录
     Note {
         #[command(flatten)]

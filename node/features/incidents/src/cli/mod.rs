@@ -5,3 +5,4 @@ pub mod incident_args;
 pub mod journal;
 pub mod journal_args;
 pub(crate) mod search;
+mod summary;

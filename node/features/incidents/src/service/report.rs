@@ -1,51 +1,43 @@
-//! An incident's timeline as a document: what it says, in one language. It states what is missing.
+//! An incident's report in one language, with the timeline as its appendix. It states what is missing.
 
 use std::collections::BTreeMap;
+use std::fmt::Display;
 
 use bytes::Bytes;
-use chrono::{DateTime, FixedOffset};
-use weir_model::directory::{Directory, Keyword};
-use weir_model::id::{SiteId, WallMs};
-use weir_report::{Column, Report, Row};
+use weir_model::bilingual::{Language, render};
+use weir_model::id::{PersonId, SiteId, WallMs};
+use weir_report::{Brief, Column, Report, Row};
 
+use super::summary::scope::SummaryScope;
 use super::timeline::{FactLine, LineAnswer, TimelineAnswer};
 
 /// Who makes a report, where and when.
 pub(crate) struct ReportContext<'a> {
-    pub(crate) directory: &'a Directory,
+    pub(crate) scope: SummaryScope<'a>,
     pub(crate) is_english: bool,
-    pub(crate) utc_offset_minutes: i16,
     pub(crate) now: WallMs,
-    pub(crate) author: String,
+    pub(crate) author: Option<&'a PersonId>,
     pub(crate) node: String,
     /// By their SHA-256.
     pub(crate) pictures: &'a BTreeMap<String, Bytes>,
 }
 
 impl ReportContext<'_> {
-    fn pick(&self, zh: impl Into<String>, en: impl Into<String>) -> String {
+    pub(super) fn pick(&self, zh: impl Into<String>, en: impl Into<String>) -> String {
         if self.is_english { en.into() } else { zh.into() }
     }
 
-    fn time(&self, unix_ms: u64, format: &str) -> String {
-        let at = i64::try_from(unix_ms).ok().and_then(DateTime::from_timestamp_millis);
-        let offset = FixedOffset::east_opt(i32::from(self.utc_offset_minutes) * 60);
-        let shown =
-            at.zip(offset).map(|(at, offset)| at.with_timezone(&offset).format(format).to_string());
-        shown.unwrap_or_default()
+    pub(super) fn shown(&self, text: impl Display) -> String {
+        let language = if self.is_english { Language::English } else { Language::Chinese };
+        render(Some(language), || text.to_string())
     }
 
     fn moment(&self, unix_ms: u64) -> String {
-        self.time(unix_ms, "%Y-%m-%d %H:%M:%S")
+        self.scope.time(unix_ms, "%Y-%m-%d %H:%M:%S")
     }
 
     fn site(&self, id: &SiteId) -> String {
-        let Some(site) = self.directory.sites.get(id) else { return id.to_string() };
-        self.pick(&site.name_zh, site.name_en.as_ref().unwrap_or(&site.name_zh))
-    }
-
-    fn sites(&self, ids: &[SiteId]) -> String {
-        ids.iter().map(|id| self.site(id)).collect::<Vec<_>>().join(&self.pick("、", ", "))
+        self.shown(self.scope.directory.site_label(id))
     }
 
     fn sentence(&self, fact: &FactLine) -> String {
@@ -55,14 +47,10 @@ impl ReportContext<'_> {
     fn row(&self, line: &LineAnswer) -> Row {
         let (heading, mut texts) = (&line.heading, vec![self.sentence(&line.heading)]);
         let outcome = |fact: &FactLine| {
-            format!("{} {}", self.time(fact.at_ms, "%H:%M:%S"), self.sentence(fact))
+            format!("{} {}", self.scope.time(fact.at_ms, "%H:%M:%S"), self.sentence(fact))
         };
         texts.extend(line.outcomes.iter().map(outcome));
-        texts.extend(
-            line.recording
-                .iter()
-                .map(|id| self.pick(format!("录音 {id}"), format!("recording {id}"))),
-        );
+        texts.extend(line.recording.iter().map(|_| self.pick("（有录音）", "(recorded)")));
         let picture =
             line.picture.as_ref().and_then(|path| self.pictures.get(path.rsplit('/').next()?));
         if line.picture.is_some() && picture.is_none() {
@@ -71,7 +59,7 @@ impl ReportContext<'_> {
         let (zh, en) = heading.kind.label();
         let cells = vec![
             // A word processor would break the line in the middle of the hour.
-            self.time(heading.at_ms, "%Y-%m-%d\n%H:%M:%S"),
+            self.scope.time(heading.at_ms, "%Y-%m-%d\n%H:%M:%S"),
             self.site(&heading.site),
             self.pick(zh, en),
             texts.join("\n"),
@@ -94,13 +82,6 @@ impl ReportContext<'_> {
                 ),
             });
         }
-        if !coverage.restricted_to.is_empty() {
-            let sites = self.sites(&coverage.restricted_to);
-            remarks.push(self.pick(
-                format!("按制表人的权限，只含{sites}。"),
-                format!("The author's rights limit this report to {sites}."),
-            ));
-        }
         if timeline.is_cut {
             remarks.push(self.pick(
                 "记录过多，较早的未列出；请缩短起止时间。",
@@ -116,21 +97,12 @@ impl ReportContext<'_> {
         remarks
     }
 
-    pub(crate) fn report(&self, timeline: &TimelineAnswer) -> Report {
+    pub(crate) fn report(&self, timeline: &TimelineAnswer, brief: Brief) -> Report {
         let incident = &timeline.incident;
-        let until = incident
-            .until_ms
-            .map_or(self.pick("尚未结束", "not ended"), |until| self.moment(until));
         let head = [
-            (
-                ("类型", "Kind"),
-                incident.kind.map_or("–".into(), |kind| self.pick(kind.zh(), kind.en())),
-            ),
-            (("站点", "Sites"), self.sites(&incident.sites)),
-            (("开始", "From"), self.moment(incident.from_ms)),
-            (("结束", "Until"), until),
-            (("制表人", "Made by"), self.author.clone()),
-            (("制表时间", "Made at"), self.time(self.now.0, "%Y-%m-%d %H:%M:%S (UTC%:z)")),
+            (("制表人", "Made by"), self.shown(self.scope.person(self.author))),
+            (("制表节点", "Made on node"), self.node.clone()),
+            (("制表时间", "Made at"), self.scope.time(self.now.0, "%Y-%m-%d %H:%M:%S (UTC%:z)")),
         ];
         let columns = [
             ("时间", "Time", 14),
@@ -144,13 +116,18 @@ impl ReportContext<'_> {
                 format!("Incident report: {}", incident.title),
             ),
             lang: if self.is_english { "en" } else { "zh-CN" },
+            brief: Some(brief),
             head: head.map(|((zh, en), value)| (self.pick(zh, en), value)).into(),
             remarks: self.remarks(timeline),
             columns: columns
                 .map(|(zh, en, share)| Column { title: self.pick(zh, en), share })
                 .into(),
             rows: timeline.lines.iter().map(|line| self.row(line)).collect(),
-            footer: format!("Weir · {} · {}", self.node, incident.id),
+            footer: format!(
+                "Weir · {} · {}",
+                self.shown(self.scope.person(self.author)),
+                self.moment(self.now.0)
+            ),
         }
     }
 }

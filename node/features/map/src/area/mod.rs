@@ -6,6 +6,7 @@ mod api;
 pub mod cli;
 mod delivery;
 mod feature;
+mod history;
 mod order;
 mod preview;
 mod record;
@@ -17,4 +18,5 @@ mod tests;
 mod user_tasks;
 
 pub use self::feature::{AreaFeature, AreaMetrics};
+pub use self::history::{GivenPart, GivenWarning, given_warnings};
 pub use self::state::Areas;

@@ -1,0 +1,160 @@
+//! A night through the routes of water, orders and area warnings, as a leader then reads it.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use serde_json::{Value, json};
+use weir_cameras::service::NodeVideo;
+use weir_core::clock_and_random::wall;
+use weir_http::feature::Feature;
+use weir_map::area::{AreaFeature, Areas};
+use weir_map::layers::Layers;
+use weir_map::places::Places;
+use weir_map::tracks::Tracks;
+use weir_orders::feature::OrdersFeature;
+use weir_rig::Rig;
+use weir_water::feature::WaterFeature;
+use weir_water::service::Water;
+use weir_water::state::WaterApi;
+
+use crate::feature::IncidentsFeature;
+use crate::state::IncidentsApi;
+
+const BASIN: &str = r#"
+[[station]]
+id = "dam"
+name = "坝前"
+site = "HQ"
+limit = [{ kind = "warning", value = 72.5, alarm = "blue" }]
+
+[[station]]
+id = "bridge"
+name = "桥头"
+site = "HQ"
+
+[[zone]]
+id = "5401"
+site = "R3"
+name_zh = "远村"
+speakers = { count = 1, first = "5411" }
+"#;
+
+fn rig() -> Rig {
+    let kinds = [
+        IncidentsFeature::RECORDS,
+        WaterFeature::RECORDS,
+        OrdersFeature::RECORDS,
+        AreaFeature::RECORDS,
+    ];
+    let mut rig = Rig::start(&kinds, BASIN);
+    let core = rig.core.clone();
+    let video = NodeVideo::start(&core.config, &core.sites, &rig.tasks.tracker, &rig.tasks.stop);
+    let video = rig.block_on(video).unwrap();
+    let water = rig.block_on(Water::open(rig.disk.clone(), &core.sites, &core.records)).unwrap();
+    let places = Places::new(core.clone(), Layers::new(core.clone()));
+    rig.serve::<AreaFeature>(Arc::new(Areas::new(&core, &places, &Tracks::new(&core))));
+    rig.serve::<OrdersFeature>(core.clone());
+    rig.serve::<WaterFeature>(Arc::new(WaterApi { core: core.clone(), water: water.clone() }));
+    rig.serve::<IncidentsFeature>(Arc::new(IncidentsApi { core, video, water }));
+    rig
+}
+
+/// Returns the path of its summary.
+fn open(rig: &Rig, from_ms: u64) -> String {
+    let incident = json!({ "title": "洪水", "sites": ["HQ", "R3"], "from_ms": from_ms });
+    let opened = rig.person("chief").post("/api/v1/incidents", incident).unwrap();
+    format!("/api/v1/incidents/{}/summary", opened["id"].as_str().unwrap())
+}
+
+#[track_caller]
+fn says(part: &Value, phrases: &[&str]) {
+    for phrase in phrases {
+        assert!(part.to_string().contains(phrase), "no {phrase} in {part}");
+    }
+}
+
+#[test]
+fn the_water_has_its_peak_limit_gap_and_rain_and_says_what_is_missing() {
+    let rig = rig();
+    let now = wall().0 / 60_000 * 60_000;
+    let ago = |hours: u64| now - hours * 3_600_000;
+    let levels = [(10, 74.0), (8, 72.0), (7, 73.1), (2, 72.9), (1, 72.4)].map(|(hours, value)| {
+        json!({ "station": "dam", "element": "level", "value": value, "at_ms": ago(hours) })
+    });
+    let rain = [(8, 30), (7, 12)].map(|(hours, value)| {
+        json!({
+            "station": "dam", "element": "rain", "value": value, "at_ms": ago(hours),
+            "span_min": 60,
+        })
+    });
+    let readings = Vec::from_iter(levels.into_iter().chain(rain));
+    rig.person("hq.officer").post("/api/v1/readings", json!({ "readings": readings })).unwrap();
+    let path = open(&rig, ago(9));
+
+    let summary = rig.person("commander").get(&path).unwrap();
+    let (items, hydrograph) = (&summary["water"]["items"], &summary["hydrograph"]);
+    says(&items[0], &["最高水位 73.10 m", "超警戒水位 0.60 m", "缺测", "累计雨量 42 mm"]);
+    says(&items[1], &["未收到", "桥头"]);
+    assert_eq!(hydrograph["curve"]["peak"], json!([ago(7), 73.1]));
+    assert_eq!(hydrograph["curve"]["gaps"], json!([[ago(7), ago(2)]]));
+    assert_eq!(hydrograph["rain"]["bars"][0], json!([ago(9), ago(8), 30.0]));
+    says(&summary["caveats"], &["三号库没有在用的节点"]);
+
+    let limited = rig.person("r3.officer").get(&path).unwrap();
+    says(&limited["caveats"], &["只含三号库"]);
+    assert!(!limited.to_string().contains("坝前"));
+}
+
+#[test]
+fn a_response_that_already_stood_and_an_order_nobody_signed_for_are_told_by_name() {
+    let rig = rig();
+    let chief = rig.person("chief");
+    for level in ["II", "IV"] {
+        let declared = json!({ "level": level, "approved_by": "commander", "document": "汛 1 号" });
+        chief.put("/api/v1/responses/HQ/flood", declared).unwrap();
+    }
+    rig.advance(Duration::from_mins(10));
+    let (path, figures) = (open(&rig, wall().0), json!({ "outflow": 210 }));
+    let steps = ["review", "sign", "sign_for", "begin", "report"];
+    for (to, taken) in [("HQ", 5), ("R3", 2)] {
+        let draft = json!({ "to": to, "figures": figures });
+        let order = rig.person("dispatcher").post("/api/v1/gate-orders", draft).unwrap();
+        let path = format!("/api/v1/gate-orders/{}/steps", order["id"].as_str().unwrap());
+        let people = ["chief", "commander"].into_iter().chain(["hq.officer"; 3]);
+        for (who, step) in people.zip(steps).take(taken) {
+            let step = json!({ "step": step, "revision": 0, "figures": figures });
+            rig.person(who).post(&path, step).unwrap();
+        }
+    }
+    let summary = chief.get(&path).unwrap();
+    says(&summary["response"], &["最高Ⅳ级", "林国栋批准，赵文慧发布"]);
+    says(&summary["orders"]["lead"], &["2 份，已执行 1 份，尚未反馈 1 份"]);
+    says(&summary["orders"]["items"][0], &["三号库", "待签收", "林国栋签发"]);
+    says(&summary["orders"]["items"][1], &["梁坤签收", "执行完毕"]);
+    for id in ["HQ", "R3", "commander", "hq.officer", " / "] {
+        assert!(!summary.to_string().contains(id), "{id} in {summary}");
+    }
+}
+
+#[test]
+fn a_warning_that_never_reached_its_site_is_missed_and_a_drill_reaches_nobody() {
+    let rig = rig();
+    let (chief, path) = (rig.person("chief"), open(&rig, wall().0));
+    for (mode, site) in [
+        ("drill", json!({ "site": "HQ", "zones": [], "people": ["hq.officer"] })),
+        ("real", json!({ "site": "R3", "zones": ["5401"], "people": ["r3.officer"] })),
+    ] {
+        let terms = json!({
+            "mode": mode, "level": "red", "pages": true, "calls": true, "texts": true, "repeat": 1,
+        });
+        let selection = json!({ "outline": [], "units": [], "sites": [site] });
+        let warning = json!({ "selection": selection, "text": "请立即转移", "terms": terms });
+        chief.post("/api/v1/area-warnings", warning).unwrap();
+    }
+    rig.advance(Duration::from_secs(121));
+    rig.until("the zone is missed", || chief.get(&path).unwrap()["zones"]["missed"] == 1);
+    let warnings = chief.get(&path).unwrap()["warnings"].take();
+    says(&warnings["lead"], &["共 1 次", "通知 1 人，未叫应 1 人", "演练和测试 1 次"]);
+    says(&warnings["items"][0], &["李青松"]);
+    assert!(!warnings.to_string().contains("梁坤"));
+}
