@@ -112,19 +112,13 @@ pub async fn at_site<J: SiteJob, T: DeserializeOwned>(
     serde_json::from_value(answer).map(Json).map_err(Problem::internal)
 }
 
-fn site_name(core: &Core, site: &SiteId) -> [String; 2] {
-    let directory = core.directory();
-    let Some(site) = directory.sites.get(site) else { return Default::default() };
-    [site.name_zh.clone(), site.name_en.as_ref().unwrap_or(&site.name_zh).clone()]
-}
-
 fn not_reached(detail: Text) -> Problem {
     let title = text!("联系不上站点", "the site cannot be reached");
     Problem::new(StatusCode::SERVICE_UNAVAILABLE, "site-unreachable", title, detail)
 }
 
 async fn send<J: SiteJob>(core: &Core, site: &SiteId, who: Option<PersonId>, job: J) -> JobResult {
-    let ([zh, en], sites) = (site_name(core, site), &core.sites);
+    let (BilingualText { zh, en }, sites) = (core.directory().site_label(site), &core.sites);
     if sites.agreed.borrow().state.level() < THIRD_LEVEL {
         return Err(Problem::not_upgraded(text!(
             "升级完成前，请在{zh}接有话机的节点上操作",
