@@ -192,7 +192,7 @@ impl<'a> Drawing<'a> {
 /// Up to six multiples of 1, 2 or 5 times a power of ten, each as it is written.
 fn round_values(low: f64, span: f64) -> impl Iterator<Item = (f64, String)> {
     let power = 10_f64.powf((span / 6.0).log10().floor());
-    let mut steps = [1.0, 2.0, 5.0].into_iter().map(|factor| factor * power);
+    let mut steps = [1.0_f64, 2.0, 5.0].into_iter().map(|factor| factor * power);
     let step = steps.find(|step| span / step < 6.0).unwrap_or(10.0 * power);
     let decimals = (-step.log10() - 1e-6).ceil().max(0.0) as usize;
     let values = (0..6).map(move |nth| ((low / step).ceil() + f64::from(nth)) * step);

@@ -1,4 +1,4 @@
-//! An incident's report in one language, with the timeline as its appendix. It states what is missing.
+//! An incident's report in one language, with the timeline as its appendix.
 
 use std::collections::BTreeMap;
 use std::fmt::Display;

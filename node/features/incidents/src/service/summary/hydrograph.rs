@@ -166,7 +166,7 @@ impl<'a> Course<'a> {
             }
             kept.sort();
             kept.dedup();
-            kept.into_iter().map(|(at, value)| (at.0, value.to_f64())).collect()
+            kept.into_iter().map(|(at, value)| (at.0, value.to_f64())).collect::<Vec<_>>()
         };
         let runs = self.points.chunk_by(|one, next| next.0.since(one.0) <= gap_ms);
         let gaps = gaps(scope, self.points.iter().map(|point| point.0), gap_ms);

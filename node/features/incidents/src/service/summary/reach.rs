@@ -1,6 +1,7 @@
 //! Whom warnings reached. Evidence is never rounded up: a message that a gateway took is only
 //! sent, and a mild warning or an all-clear does not make up for a missed evacuation.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use schemars::JsonSchema;
@@ -11,7 +12,7 @@ use weir_dispatch::plan::{ActivationStatus, TargetStatus};
 use weir_model::bilingual::BilingualText;
 use weir_model::directory::{Grade, Level};
 use weir_model::id::{PersonId, WallMs};
-use weir_model::journal::{StepState, Target};
+use weir_model::journal::{Proof, StepState, Target};
 
 /// The worst first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -58,7 +59,10 @@ impl Contact {
     }
 
     /// `None`: enough others had answered, so the plan had no need of this one.
-    fn of(one: &TargetStatus, is_message: bool) -> Option<Self> {
+    fn of(one: &TargetStatus, kind: Option<&str>) -> Option<Self> {
+        // Where the plan is gone, only the evidence tells a message from a call.
+        let is_sent = one.attempts.iter().any(|attempt| attempt.proof == Proof::accepted());
+        let is_message = kind.map_or(is_sent, |kind| kind == "message");
         let mut results = one.attempts.iter().rev().filter_map(|attempt| attempt.result.as_ref());
         let failure = results.find_map(|result| plans::why(&one.target, result));
         if one.state == StepState::Skipped && failure.is_none() {
@@ -96,20 +100,21 @@ impl Contact {
     }
 }
 
-/// The best that any step of the run achieved for each person and zone.
+/// A person is reached if any step of the run did so; a zone has to play all of its pages.
 pub(super) fn of_run(run: &ActivationStatus) -> Contacts {
-    let mut all = Vec::new();
+    let mut all: Vec<(Target, Contact)> = Vec::new();
     for step in &run.steps {
-        let is_message = step.kind.as_deref() == Some("message");
+        let kind = step.kind.as_deref();
         let warned = step
             .targets
             .iter()
             .filter(|one| matches!(one.target, Target::Person(_) | Target::Zone(_)));
-        all.extend(
-            warned.filter_map(|one| Some((one.target.clone(), Contact::of(one, is_message)?))),
-        );
+        all.extend(warned.filter_map(|one| Some((one.target.clone(), Contact::of(one, kind)?))));
     }
-    all.sort_by_key(|(_, one)| (one.is_spoken, one.reach));
+    all.sort_by_key(|(target, one)| match target {
+        Target::Zone(_) => (None, Reverse(one.reach)),
+        _ => (Some((one.is_spoken, one.reach)), Reverse(one.reach)),
+    });
     last_of_each(all)
 }
 
@@ -186,6 +191,9 @@ mod tests {
         assert_eq!(reach(&run(&[&text])), Some(Reach::Sent));
         let no_key = step("call.roster", "failed", Some("answered"), 1);
         assert_eq!(reach(&run(&[&no_key, &text])), Some(Reach::Missed));
+        let (alert, evacuation) =
+            (step("pa.play", "done", Some("receiving"), 1), step("pa.play", "failed", None, 1));
+        assert_eq!(reach(&run(&[&alert, &evacuation])), Some(Reach::Missed));
         for (step, expected) in [
             (step("call.roster", "skipped", None, 1), None),
             (step("pa.play", "done", Some("sent"), 1), Some(Reach::Sent)),
