@@ -96,7 +96,7 @@ impl<D: Disk> SeriesStore<D> {
         request: SeriesRequest,
         reader: &SeriesReader<'_>,
     ) -> io::Result<SeriesReply> {
-        let state = self.state.lock().await;
+        let state = self.settled().await?;
         let (head, SeriesRequest { after, newest }) = (state.position, request);
         let is_known = after.store == head.store && after.change <= head.change;
         let (after, newest) =

@@ -83,7 +83,7 @@ impl<D: Disk> SeriesStore<D> {
         node: NodeId,
         seals: bool,
     ) -> io::Result<bool> {
-        let (mut state, mut batch) = (self.state.lock().await, Batch::default());
+        let (mut state, mut batch) = (self.settled().await?, Batch::default());
         let mut series = self.stored_series(station, day.plus(-1)..=day.plus(1)).await?;
         let sent = block.readings().filter(|one| Day::of(one.at) == day);
         if sent.filter_map(|one| series.merge(one)).count() == 0 {

@@ -15,7 +15,7 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::sync::{Mutex, watch};
+use tokio::sync::{Mutex, MutexGuard, watch};
 use tokio::time::timeout;
 use weir_dispatch::water::{Day, DaySummary, Reading, ReadingBlock, Series};
 use weir_model::codec::{self, Stored};
@@ -45,6 +45,8 @@ struct StoreState {
     /// Who is sent whole blocks, and up to which change. A block is listed only under its last
     /// change, so single changes would leave out its earlier readings.
     behind: BTreeMap<NodeId, u64>,
+    /// The change whose write was given up. It may still be in the disk's queue.
+    unsettled: Option<u64>,
 }
 
 /// The readings on this node's disk, by station and day. Clones share the store.
@@ -113,11 +115,26 @@ impl<D: Disk> SeriesStore<D> {
                 position.store = fresh_id;
             }
         }
-        let (recent, behind) = Default::default();
-        let state = StoreState { position, recent, recent_after: position.change, behind };
+        let (recent, behind, unsettled) = Default::default();
+        let state =
+            StoreState { position, recent, recent_after: position.change, behind, unsettled };
         let changed = Arc::new(watch::Sender::new(position.change));
         let unstored = Arc::new(UnstoredReadings::of_file(&disk).await.into());
         Ok(Self { disk, state: Arc::new(Mutex::new(state)), changed, unstored })
+    }
+
+    /// Locks the state once every write has landed. Sooner, a reader would pass over a queued change,
+    /// and a writer would replace its block with an older one.
+    async fn settled(&self) -> io::Result<MutexGuard<'_, StoreState>> {
+        let mut state = self.state.lock().await;
+        while let Some(change) = state.unsettled.filter(|_| self.disk.takes_writes()) {
+            drop(state);
+            in_time(self.disk.write(Batch::default())).await?;
+            state = self.state.lock().await;
+            state.unsettled.take_if(|unsettled| *unsettled == change);
+            self.changed.send_replace(state.position.change);
+        }
+        Ok(state)
     }
 
     async fn get(&self, key: Vec<u8>) -> io::Result<Option<Vec<u8>>> {
@@ -215,7 +232,7 @@ impl<D: Disk> SeriesStore<D> {
     ) -> io::Result<Vec<Reading>> {
         let mut added = Vec::new();
         for (day, readings) in by_day(readings) {
-            let mut state = self.state.lock().await;
+            let mut state = self.settled().await?;
             let mut series = self.stored_series(station, day.plus(-1)..=day).await?;
             let room = readings.into_iter().take(DAY_READINGS_MAX + 1);
             let new: Vec<Reading> = room.filter_map(|one| take(&mut series, one)).collect();
@@ -295,7 +312,7 @@ impl<D: Disk> SeriesStore<D> {
     /// # Errors
     /// When the disk fails.
     pub async fn sealed(&self, station: &StationId, day: Day, hash: Hash) -> io::Result<()> {
-        let (_alone, mut batch) = (self.state.lock().await, Batch::default());
+        let (_alone, mut batch) = (self.settled().await?, Batch::default());
         if self.hash(station, day).await? == hash {
             batch.delete(Family::Journal, keys::unsealed(&keys::place(station, day)));
         }

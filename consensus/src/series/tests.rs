@@ -271,3 +271,29 @@ async fn no_reading_is_passed_over_after_a_start_whose_write_hung_and_was_lost()
     }
     assert_eq!(all(&centre).await.all(), levels(0..3));
 }
+
+#[tokio::test]
+async fn a_write_that_lands_after_it_was_given_up_is_kept_and_reaches_the_centre() {
+    let give_up = Duration::from_millis(300);
+    let [disk, other] = [(); 2].map(|()| RocksDisk::in_memory().unwrap());
+    let site = Store::open(disk.clone(), 1).await.unwrap();
+    let (centre, mut request) = (Store::open(other, 2).await.unwrap(), SeriesRequest::default());
+    let put = async |steps| site.put(&station(), levels(steps), &LOCAL, Series::add).await;
+    // Syncs pile up behind one that hangs, until writes wait too.
+    let (release, held) = std::sync::mpsc::channel::<()>();
+    let hang = move |_: io::Result<()>| held.recv().unwrap_or_default();
+    disk.write_then(Batch::default(), Box::new(hang)).await.unwrap();
+    while timeout(give_up, disk.write(Batch::default())).await.is_ok() {
+        disk.write_then(Batch::default(), Box::new(drop)).await.unwrap();
+    }
+    for steps in [0..1, 1..2] {
+        let _given_up = timeout(give_up, put(steps)).await;
+    }
+    let _given_up = timeout(give_up, fetch(&site, &centre, &mut request)).await;
+    drop(release);
+    site.sync().await.unwrap();
+    // The station sends again what was not acknowledged.
+    put(0..2).await.unwrap();
+    fetch(&site, &centre, &mut request).await;
+    assert_eq!(all(&centre).await.all(), levels(0..2));
+}

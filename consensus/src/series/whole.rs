@@ -101,7 +101,7 @@ impl<D: Disk> SeriesStore<D> {
         receipt: Receipt,
     ) -> io::Result<WholeWrite> {
         let (mut state, mut batch, mut changes) =
-            (self.state.lock().await, Batch::default(), Vec::new());
+            (self.settled().await?, Batch::default(), Vec::new());
         for StationReadings { station, seals, readings } in all {
             let (arrival, mut series) = (Arrival { from: None, seals: *seals }, Series::default());
             for (day, readings) in by_day(readings.clone()) {
@@ -182,8 +182,9 @@ impl<D: Disk> SeriesStore<D> {
         batch.put(Family::Journal, keys::POSITION, encoded(&state.position)?);
         // Should the caller give up meanwhile, others find these changes by their blocks.
         let recent_after = std::mem::replace(&mut state.recent_after, state.position.change);
+        state.unsettled = Some(state.position.change);
         in_time(self.disk.write(batch)).await?;
-        state.recent_after = recent_after;
+        (state.recent_after, state.unsettled) = (recent_after, None);
         Ok(())
     }
 }
