@@ -35,6 +35,8 @@ const SATELLITE_PATIENCE: AnswerTimeout =
     AnswerTimeout { silent: Duration::from_secs(10), bytes_per_s: THIN_BYTES_PER_S };
 /// Shortest time a vote gets to cross the network and the voter's disk.
 const VOTE_TIMEOUT_MIN_MS: u64 = 250;
+/// The pause after a snapshot was not taken. Each offer reads and hashes all of it.
+const SNAPSHOT_RETRY_DELAY: Duration = Duration::from_secs(3);
 
 type Outcome<R> = Result<StreamAppendResult<Types<R>>, RPCError<Types<R>>>;
 type Streaming<'s, R> = BoxFuture<'s, Result<BoxStream<'s, Outcome<R>>, RPCError<Types<R>>>>;
@@ -228,7 +230,14 @@ impl<R: Runtime, T: Transport> RaftNetworkV2<Types<R>> for Peer<R, T> {
         cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
         _option: RPCOption,
     ) -> Result<SnapshotResponse<Types<R>>, StreamingError<Types<R>>> {
-        let sending = snapshot::send(&self.transport, self.target, &vote, snapshot);
+        let (transport, target) = (&self.transport, self.target);
+        let sending = async {
+            let sent = snapshot::send(transport, target, &vote, snapshot).await;
+            if sent.is_err() {
+                R::sleep(SNAPSHOT_RETRY_DELAY).await;
+            }
+            sent
+        };
         tokio::select! {
             biased;
             closed = cancel => Err(StreamingError::Closed(closed)),
@@ -310,5 +319,17 @@ mod tests {
             assert!(matches!(opened, Err(RPCError::Unreachable(_))));
         }
         assert!(began.elapsed() >= Duration::from_secs(1), "{:?}", began.elapsed());
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn seconds_pass_between_the_offers_of_a_snapshot_to_a_dead_node() {
+        let peers = Peers::<TokioRuntime, _>::new(NodeId(1), Dead);
+        let mut peer = peers.peer(NodeId(2), Purpose::Replication);
+        let snapshot = Snapshot { meta: Default::default(), snapshot: Bytes::new() };
+        let (began, option) = (Instant::now(), RPCOption::new(Duration::from_millis(50)));
+        let vote = Vote::new_committed(1, NodeId(1));
+        let sent = peer.full_snapshot(vote, snapshot, std::future::pending(), option).await;
+        assert!(matches!(sent, Err(StreamingError::Unreachable(_))));
+        assert!(began.elapsed() >= Duration::from_secs(2), "{:?}", began.elapsed());
     }
 }
