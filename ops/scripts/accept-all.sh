@@ -90,7 +90,6 @@ table() {
 }
 
 bash ops/scripts/setup.sh test
-bash ops/scripts/databases.sh
 bash ops/scripts/kamailio.sh
 bash ops/scripts/packages.sh disaster maps
 build_as_tested --lib --bins --tests

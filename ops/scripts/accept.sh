@@ -165,7 +165,6 @@ if [[ $1 == office ]]; then
     exec cargo nextest run "${run[@]}"
 fi
 if [[ $1 == water ]]; then
-    bash ops/scripts/databases.sh
     # Faxes take their time on the line and print nothing, so they go side by side.
     cargo nextest run --workspace --locked --cargo-profile weir --ignore-default-filter \
         -E 'package(weir-tests) and test(/^fax::/)'

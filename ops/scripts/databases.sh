@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs the database servers of `make accept-water` and `make bench-readings`, which start their
+# Installs the database servers of the water stories and `make bench-readings`, which start their
 # own. Debian starts what it installs; a server that somebody else installed is left alone.
 set -euo pipefail
 cd "$(dirname "$0")/../.."

@@ -52,7 +52,7 @@ office=(kamailio)
 disaster=(libfaketime)
 # What converts map data and judges areas, for `make accept-desk`.
 maps=(gdal-bin)
-# A bureau's hydrological databases, for `make accept-water`.
+# A bureau's hydrological databases, for the water stories.
 databases=(mariadb-client-core mariadb-server-core odbc-mariadb odbc-postgresql postgresql)
 # The peers that benchmarks are held against: a store; a registrar with its relay; SRT
 # (bad), with what makes the picture.

@@ -33,6 +33,7 @@ started=$SECONDS
 bash ops/scripts/toolchain.sh build
 [[ $purpose == run ]] || bash ops/scripts/browser.sh node
 bash ops/scripts/packages.sh "${groups[@]}"
+[[ $purpose == run ]] || bash ops/scripts/databases.sh
 [[ $purpose == run ]] || bash ops/scripts/toolchain.sh test
 link_target
 CARGO_NET_RETRY=5 cargo fetch --locked --quiet || not_started \
