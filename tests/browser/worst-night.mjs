@@ -25,6 +25,7 @@ const ONLY = new RegExp(process.env.DESK_ONLY ?? '');
 const SCREENS = [[1366, 768], [1920, 1080], [390, 844]]
   .map(([width, height]) => ({ width, height }));
 const WORK_AREA = { x: 72, y: 92, width: 1294, height: 624 };
+const LOG_WIDTH_MIN_PX = 150;
 const [DAM, RED_PLAN, ZONE] = ['0062310101', 'P-38-page', '3401'];
 /** A page is complete when it has asked the node for nothing new for this long. */
 const SETTLE_DELAY_MS = 250;
@@ -247,6 +248,18 @@ async function aZoneIsPaged(page) {
   await page.screenshot({ path: `${folder}/paging.png` });
 }
 
+/** The officer also answers the hotline, which makes the fullest dock. */
+async function anAgentHasRoomForTheLog(page) {
+  await changeTo(page, { screen: SCREENS[0], lang: 'en' });
+  await page.getByTestId('agent-bar').waitFor();
+  await page.getByTestId('talk-menu').click();
+  await page.getByTestId(/^talk-choose-/).first().click();
+  await page.screenshot({ path: `${folder}/agent.png` });
+  const { width } = await page.getByTestId('note-text').boundingBox();
+  assert.ok(width >= LOG_WIDTH_MIN_PX, `the duty log's field has ${width} px`);
+  assert.deepEqual(await blemishes(page, { lang: 'en', typed, ids }), []);
+}
+
 async function aViewerSeesWhoIsAffected(page) {
   await go(page, '#/map');
   await page.getByTestId(/^mark-flood-/).getByText('可能部分淹没').waitFor({ state: 'attached' });
@@ -270,6 +283,8 @@ async function visit(browser, demo) {
   }
   await step('a zone is ticked and paged', aZoneIsPaged(page));
   await step('the commander leaves', page.close(), WAIT_TIMEOUT_MS);
+  const agent = signIn(browser, welcome, 'ma.xiaolan');
+  await step('an agent has room for the duty log', agent.then(anAgentHasRoomForTheLog));
   const viewer = signIn(browser, welcome, 'wall');
   await step('a viewer sees who is affected', viewer.then(aViewerSeesWhoIsAffected));
 }
