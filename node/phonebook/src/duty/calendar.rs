@@ -7,7 +7,7 @@ use weir_gauges::table::stamp::Stamp;
 use weir_model::sheet::{CellAt, Grid};
 use weir_model::text;
 
-use super::calendar_cells::{DayCell, Seat, day_cells, weekday_columns};
+use super::calendar_cells::{DayCell, Posting, day_cells, weekday_columns};
 use super::days::{self, DateColumn, Day};
 use super::hours::Hours;
 use super::layout::{Holds, meaning};
@@ -68,7 +68,7 @@ impl DutyReader<'_> {
 
 impl CalendarReader<'_, '_> {
     fn names_somebody(&self, at: CellAt) -> bool {
-        let parts = Seat::OFFICER.split(self.grid.text(at));
+        let parts = Posting::OFFICER.split(self.grid.text(at));
         parts.iter().any(|(_, names)| self.reader.people.names_somebody(names))
     }
 
@@ -91,7 +91,7 @@ impl CalendarReader<'_, '_> {
         let first = grid.filled(row).next().map_or("", |(_, text)| text);
         let label = first.split([':', '：', ' ', '\n']).next().unwrap_or(first);
         let is_prose = is_note(first) || (!has_names && first.chars().count() > NAME_CHARS_MAX);
-        let is_label = [first, label].iter().any(|one| Seat::OFFICER.labelled(one).is_some());
+        let is_label = [first, label].iter().any(|one| Posting::OFFICER.labelled(one).is_some());
         if self.times.is_empty() || (is_prose && !is_label) {
             return Ok(false);
         }
@@ -146,7 +146,7 @@ impl CalendarReader<'_, '_> {
         if let Some((at, _)) = dateless {
             return Err((at, days::unclear()));
         }
-        dates.iter().try_for_each(|cell| self.seat_all(cell.at, Seat::OFFICER, cell.rest))
+        dates.iter().try_for_each(|cell| self.assign_all(cell.at, Posting::OFFICER, cell.rest))
     }
 
     fn lacks_date(&self, at: CellAt) -> bool {
@@ -197,11 +197,11 @@ impl CalendarReader<'_, '_> {
 
     fn take_people(&mut self, row: usize) -> Result<bool, Mistake> {
         self.take_labels(row);
-        let (grid, mut seat, mut unknown) = (self.grid, Seat::OFFICER, Vec::new());
+        let (grid, mut posting, mut unknown) = (self.grid, Posting::OFFICER, Vec::new());
         for &at in &self.labels {
             let text = grid.text(at);
-            match (seat.labelled(text), meaning(text).0) {
-                (Some(labelled), _) => seat = labelled,
+            match (posting.labelled(text), meaning(text).0) {
+                (Some(labelled), _) => posting = labelled,
                 (None, Holds::Telephone | Holds::Nothing) => return Ok(false),
                 (None, Holds::Unknown) if !is_counter(text) => unknown.push(at),
                 _ => {}
@@ -209,19 +209,19 @@ impl CalendarReader<'_, '_> {
         }
         let cells = self.times.keys().map(|&column| CellAt { row, column });
         let cells: Vec<_> = cells.filter(|at| !grid.text(*at).is_empty()).collect();
-        let is_mark = |at: &CellAt| matches!(seat.marked(grid.text(*at)), Ok(Some(_)));
+        let is_mark = |at: &CellAt| matches!(posting.marked(grid.text(*at)), Ok(Some(_)));
         let known = unknown.iter().find(|at| self.names_somebody(**at));
         if let Some(&person) = known.or(unknown.last().filter(|_| cells.iter().any(is_mark))) {
             for at in cells {
-                if let Some(seat) = seat.marked(grid.text(at)).map_err(|why| (at, why))? {
-                    self.seat(at, seat, person, grid.text(person))?;
+                if let Some(posting) = posting.marked(grid.text(at)).map_err(|why| (at, why))? {
+                    self.assign(at, posting, person, grid.text(person))?;
                 }
             }
             return Ok(true);
         }
         if let Some(&label) = unknown.last() {
             let Holds::People(post) = self.unknown_label(label, &cells) else { return Ok(false) };
-            seat.post = post;
+            posting.post = post;
         }
         if let Some((at, _)) = grid.filled(row).find(|(at, _)| self.lacks_date(*at)) {
             return Err((at, days::unclear()));
@@ -231,7 +231,7 @@ impl CalendarReader<'_, '_> {
             match (meaning(grid.text(at)), self.times.get_mut(&at.column)) {
                 ((Holds::Name, Some(hours)), Some(Ok(time))) => time.hours = Some(hours),
                 _ if grid.origin(at).row == self.date_row => {}
-                _ => self.seat_all(at, seat, grid.text(at))?,
+                _ => self.assign_all(at, posting, grid.text(at))?,
             }
         }
         Ok(true)
@@ -246,15 +246,24 @@ impl CalendarReader<'_, '_> {
         *self.answered.entry(word).or_insert_with(|| self.reader.ask_post(place, text))
     }
 
-    fn seat_all(&mut self, at: CellAt, seat: Seat, text: &str) -> Result<(), Mistake> {
-        seat.split(text).iter().try_for_each(|(seat, names)| self.seat(at, *seat, at, names.trim()))
+    fn assign_all(&mut self, at: CellAt, posting: Posting, text: &str) -> Result<(), Mistake> {
+        posting
+            .split(text)
+            .iter()
+            .try_for_each(|(posting, names)| self.assign(at, *posting, at, names.trim()))
     }
 
     /// `at` gives the day, and `source` is where the names stand.
-    fn seat(&mut self, at: CellAt, seat: Seat, source: CellAt, names: &str) -> Result<(), Mistake> {
+    fn assign(
+        &mut self,
+        at: CellAt,
+        posting: Posting,
+        source: CellAt,
+        names: &str,
+    ) -> Result<(), Mistake> {
         let Some(time) = self.times.get(&at.column).cloned().transpose()? else { return Ok(()) };
         let (grid, reader) = (self.grid, &mut *self.reader);
-        let hours = seat.hours.or(time.hours).unwrap_or(Hours::Whole);
+        let hours = posting.hours.or(time.hours).unwrap_or(Hours::Whole);
         let slots = reader.coming_slots(&time.days, hours).map_err(|why| (at, why))?;
         if slots.is_empty() {
             return Ok(());
@@ -262,7 +271,9 @@ impl CalendarReader<'_, '_> {
         let place = named(grid, grid.origin(source));
         let people = reader.people.find(names, "", &place, &mut reader.report);
         let people = people.map_err(|why| (source, why))?;
-        slots.into_iter().try_for_each(|slot| reader.assign(grid, &time, slot, seat.post, &people))
+        slots
+            .into_iter()
+            .try_for_each(|slot| reader.assign(grid, &time, slot, posting.post, &people))
     }
 }
 

@@ -15,15 +15,15 @@ const DAYS_OFF: [&str; 9] = ["休", "休息", "假", "休假", "调休", "off", 
 
 /// What people are named for. `hours`: `None` where nothing has said them.
 #[derive(Clone, Copy)]
-pub(super) struct Seat {
+pub(super) struct Posting {
     pub(super) post: Post,
     pub(super) hours: Option<Hours>,
 }
 
-impl Seat {
+impl Posting {
     pub(super) const OFFICER: Self = Self { post: Post::Officer, hours: None };
 
-    /// This seat as a label changes it. `None`: the text is no such label.
+    /// This posting as a label changes it. `None`: the text is no such label.
     pub(super) fn labelled(self, label: &str) -> Option<Self> {
         let (holds, hours) = meaning(label);
         let post = match (label.trim_end_matches([':', '：']), holds) {
@@ -41,8 +41,8 @@ impl Seat {
         if DAYS_OFF.contains(&mark) {
             return Ok(None);
         }
-        let seat = TICKS.contains(&mark).then_some(self).or_else(|| self.labelled(mark));
-        seat.map(Some).ok_or_else(|| {
+        let posting = TICKS.contains(&mark).then_some(self).or_else(|| self.labelled(mark));
+        posting.map(Some).ok_or_else(|| {
             text!(
                 "无法确定这个记号的含义；请写 √、白、夜、带、备或休",
                 "this mark is not clear; write √, day, night, leader, substitute or off"
@@ -50,11 +50,11 @@ impl Seat {
         })
     }
 
-    /// The names of a cell, by the seats that its labels give them.
+    /// The names of a cell, by the postings that its labels give them.
     pub(super) fn split(mut self, cell: &str) -> Vec<(Self, String)> {
         let spaced = cell.replace(['：', ':'], ": ").replace(['，', '；', ',', ';'], " 、 ");
         let spaced = spaced.replace(": 00", ":00").replace(": 30", ":30");
-        let (mut parts, mut seat, mut names) = (Vec::new(), self, String::new());
+        let (mut parts, mut posting, mut names) = (Vec::new(), self, String::new());
         for word in spaced.split_whitespace().filter(|word| !is_about_the_day(word)) {
             // One character without a colon is part of a name, as in 白 雪.
             if word.chars().count() == 1 || self.labelled(word).is_none() {
@@ -62,13 +62,13 @@ impl Seat {
                 continue;
             }
             // Hours without names of their own are a heading for the posts that follow.
-            if names.is_empty() && seat.post == self.post {
-                self.hours = seat.hours;
+            if names.is_empty() && posting.post == self.post {
+                self.hours = posting.hours;
             }
-            parts.push((seat, std::mem::take(&mut names)));
-            seat = self.labelled(word).unwrap_or(seat);
+            parts.push((posting, std::mem::take(&mut names)));
+            posting = self.labelled(word).unwrap_or(posting);
         }
-        parts.push((seat, names));
+        parts.push((posting, names));
         parts.retain(|(_, names)| names.contains(char::is_alphabetic));
         parts
     }
