@@ -74,12 +74,12 @@ impl Contact {
             .filter(|proof| proof.grade > Some(Grade::Sent))
             .max_by_key(|proof| proof.reached);
         contact.reason = failure.unwrap_or(contact.reason);
+        let is_done = one.state == StepState::Done;
+        let is_stopped = matches!(one.state, StepState::Vetoed | StepState::Superseded);
         match (&one.target, proof) {
-            (Target::Person(who), _) if one.state == StepState::Done && !is_message => {
-                if proof.is_some() || one.by.is_some() {
-                    contact.reach = Reach::Reached;
-                    contact.stand_in = one.by.clone().filter(|by| by != who);
-                }
+            (Target::Person(who), _) if is_done && !is_message => {
+                contact.reach = Reach::Reached;
+                contact.stand_in = one.by.clone().filter(|by| by != who);
             }
             (Target::Zone(_), Some(proof)) if proof.reached < proof.of && one.state.is_over() => {
                 let share = format!("{}/{}", proof.reached, proof.of);
@@ -88,12 +88,7 @@ impl Contact {
                     message(format!("仅 {share} 只喇叭播出"), format!("only {share} played"));
             }
             // A page that was stopped while it played has been heard.
-            (Target::Zone(_), Some(_)) => {
-                if matches!(one.state, StepState::Done | StepState::Vetoed | StepState::Superseded)
-                {
-                    contact.reach = Reach::Reached;
-                }
-            }
+            (Target::Zone(_), Some(_)) if is_done || is_stopped => contact.reach = Reach::Reached,
             _ => {}
         }
         Some(contact)
