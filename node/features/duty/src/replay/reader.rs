@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::task::spawn_blocking;
+use weir_core::fact_text::notes::is_typed;
 use weir_core::records::searched::FactKind;
 use weir_core::search::lines::FactFilter;
 use weir_dispatch::alarm::Alarm;
@@ -24,7 +25,6 @@ use super::directory::PastDirectory;
 use super::scope::{HOUR_DURATION_MS, ReplayScope};
 use super::water::PastStation;
 use super::{matters, runs};
-use crate::rules::notes::is_typed;
 use crate::state::DutyApi;
 
 /// How many records of a kind are looked through, from the end of the span backwards.
