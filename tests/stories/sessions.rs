@@ -61,7 +61,7 @@ async fn gets(browser: &Browser, path: &str, status: StatusCode) -> Result<Value
 }
 
 /// The node looks for changes only while a console follows it.
-async fn sleeps_without_streams(browser: &Browser, node: &Node) -> Result<()> {
+async fn rests_without_streams(browser: &Browser, node: &Node) -> Result<()> {
     let at = node.metrics();
     let looks = async || anyhow::Ok(Metrics::of(at).await?.sum("weir_console_looks_total", ""));
     ensure!(looks().await? == 0, "it looked before any stream was open");
@@ -112,7 +112,7 @@ async fn a_session_outlives_its_node_and_a_sign_out_holds_everywhere() -> Result
         Ok(())
     })
     .await?;
-    sleeps_without_streams(&first, cluster.node("hq1")?).await?;
+    rests_without_streams(&first, cluster.node("hq1")?).await?;
     cluster.node("hq1")?.kill()?;
     cluster.node("hq1")?.start().await?;
     gets(&first, "/api/v1/overview", StatusCode::OK).await?;
