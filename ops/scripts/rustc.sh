@@ -9,6 +9,6 @@ export MALLOC_CONF=${MALLOC_CONF:-thp:always,metadata_thp:always}
 [[ " $* " == *' --test '* ]] || exec "$@"
 case ${CARGO_CRATE_NAME:-} in
 # These compute sound, pictures or whole networks.
-weir_media | weir_media_rules | weir_transport | weir_video) exec "$@" -C opt-level=s ;;
+weir_dispatch | weir_media | weir_media_rules | weir_transport | weir_video) exec "$@" -C opt-level=s ;;
 *) exec "$@" -C opt-level=0 ;;
 esac

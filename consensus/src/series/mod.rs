@@ -123,8 +123,8 @@ impl<D: Disk> SeriesStore<D> {
         Ok(Self { disk, state: Arc::new(Mutex::new(state)), changed, unstored })
     }
 
-    /// Locks the state once every write has landed. Sooner, a reader would pass over a queued change,
-    /// and a writer would replace its block with an older one.
+    /// Locks the state once every write has landed. Sooner, a reader would pass over a queued
+    /// change, and a writer would replace its block with an older one.
     async fn settled(&self) -> io::Result<MutexGuard<'_, StoreState>> {
         let mut state = self.state.lock().await;
         while let Some(change) = state.unsettled.filter(|_| self.disk.takes_writes()) {
