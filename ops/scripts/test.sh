@@ -105,10 +105,10 @@ cargo nextest list --workspace --locked --cargo-profile weir --list-type binarie
 tests=(--binaries-metadata "$scratch/binaries" --color never)
 
 # Stories wait for much of their time. The slow checks get only what they leave of the processor.
-set -m
-chrt --idle 0 bash ops/scripts/check.sh console clippy </dev/null >"$scratch/checks" 2>&1 &
+# The kernel shares it out among process sessions first, and each browser has its own (sched(7)).
+setsid bash -c '{ echo 19 >/proc/self/autogroup; } 2>/dev/null
+    exec chrt --idle 0 bash ops/scripts/check.sh console clippy' </dev/null >"$scratch/checks" 2>&1 &
 checks=$!
-set +m
 
 ran=0
 read -ra before < <(processor)
