@@ -126,6 +126,7 @@ async fn a_start_on_a_disk_that_can_only_be_read_answers_commands_and_pages() ->
     .await?;
     let shown = cluster.ask("r5", &["status"]).await?.ended_with(0)?.out;
     ensure!(shown.contains("磁盘为只读") && shown.contains("the disk is read-only"), "{shown}");
+    ensure!(shown.contains("请执行 weir doctor"), "{shown}");
     is_paged_from_the_console(&mut cluster, &relay).await?;
     let log = cluster.node("r5")?.log()?;
     ensure!(log.contains("磁盘为只读") && log.contains("the disk is read-only"), "{log}");

@@ -2,6 +2,7 @@
 //! start and stop. Stopping is starting backwards.
 
 mod services;
+mod slow_start;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -37,7 +38,7 @@ pub(crate) async fn run(config: Config) -> anyhow::Result<()> {
     }
     let asked = stop_on_signal()?;
     let tasks = Tasks::default();
-    let node = start(config, &tasks).await?;
+    let node = slow_start::reminding(Box::pin(start(config, &tasks)), slow_start::warn).await?;
     let core = &node.core;
     node.maintain(&tasks);
     maintain(core, &tasks);
