@@ -6,6 +6,7 @@ import type {
   Person, PhoneSeen, Question, SiteBoard, SitePeople, SiteSeen, Step, Zone,
 } from '../contract';
 import type { TalkEvent } from '../talk/contract';
+import { afterGap, correctsClock } from './catch-up';
 import { changes } from './changes';
 import { clock } from './clock.svelte';
 import { withChange } from './overview';
@@ -176,11 +177,11 @@ class Live {
     Object.assign(this, copies);
   }
 
-  #show(overview: Overview) {
+  #show(overview: Overview, isFirst = false) {
     const before = this.overview;
     this.overview = overview;
     this.overviewAt = Date.now();
-    clock.heardNode(overview.now_ms);
+    if (!isFirst || correctsClock(overview.now_ms, clock.node)) clock.heardNode(overview.now_ms);
     changes.overview(before, overview);
   }
 
@@ -188,7 +189,7 @@ class Live {
     const data: unknown = JSON.parse(heard.data);
     switch (heard.event) {
       case 'overview':
-        this.#show(data as Events['overview']);
+        this.#show(data as Events['overview'], true);
         break;
       case 'overview_change':
         if (this.overview) this.#show(withChange(this.overview, data as Events['overview_change']));
@@ -252,7 +253,8 @@ class Live {
   }
 
   #lines({ facts, more }: Events['journal']) {
-    const known = new Map((this.facts ?? []).map((line) => [line.id, line]));
+    const shown = this.facts ?? [];
+    const known = new Map((more ? afterGap(shown, facts) : shown).map((line) => [line.id, line]));
     const newest = this.facts?.[0]?.at_ms ?? null;
     for (const fact of facts) {
       if (known.has(fact.id)) continue;

@@ -69,6 +69,7 @@ struct TopicHistory {
     /// By topic, in the order in which a stream begins.
     newest: BTreeMap<(u8, String), Arc<Event>>,
     lines: VecDeque<String>,
+    has_older_lines: bool,
 }
 
 #[derive(Debug)]
@@ -136,6 +137,7 @@ impl EventHub {
         kept.lines.extend(lines);
         let surplus = kept.lines.len().saturating_sub(FIRST_JOURNAL_LINES_MAX);
         kept.lines.drain(..surplus);
+        kept.has_older_lines |= more || surplus > 0;
         let _ = self.tell.send(event);
     }
 
@@ -154,7 +156,7 @@ impl EventHub {
             return Opening { reset: false, events, resumed: true, number, coming };
         }
         let mut events: Vec<Arc<Event>> = kept.newest.values().cloned().collect();
-        let data = journal(kept.lines.iter(), false);
+        let data = journal(kept.lines.iter(), kept.has_older_lines);
         events.push(Event::new(number, "journal", data));
         Opening { reset: last.is_some(), events, resumed: false, number, coming }
     }
@@ -203,5 +205,15 @@ mod tests {
         let missed = hub.open(Some(&last), OverviewForm::Whole).events;
         let missed: Vec<&str> = missed.iter().map(|event| &*event.data).collect();
         assert_eq!(missed, ["newest", "gone", "back"]);
+    }
+
+    #[test]
+    fn a_new_stream_says_whether_the_journal_has_older_lines() {
+        let hub = EventHub::new("boot".into());
+        let has_more = || hub.open(None, OverviewForm::Whole).events[0].data.ends_with("true}");
+        hub.journal(vec!["{}".into(); FIRST_JOURNAL_LINES_MAX], false);
+        assert!(!has_more());
+        hub.journal(vec!["{}".into()], false);
+        assert!(has_more());
     }
 }
