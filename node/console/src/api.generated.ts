@@ -4,6 +4,10 @@ export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
 export interface components {
     schemas: {
+        Accounts: {
+            /** @description The people who have a password. */
+            with_password: string[];
+        };
         AckLine: {
             activation: string;
             at_ms: number;
@@ -25,7 +29,7 @@ export interface components {
             steps: components["schemas"]["Step"][];
             /** @description Who sees to those. */
             taken: components["schemas"]["TakenBy"] | null;
-            /** @description By which means it reached too few; empty while it runs. */
+            /** @description By which means it has reached too few so far. */
             unreached: components["schemas"]["Unreached"][];
             /** @description Its plan or recording has changed since, and what it said is not kept here. */
             words_gone: boolean;
@@ -526,6 +530,8 @@ export interface components {
             /** @description While it is on its way: it may be there, and may be heard. */
             perhaps_arrived: boolean;
             said: string;
+            /** @description `said` with names in the place of its ids, if it has any. */
+            said_by_name?: string;
             /** @description What the home site made of it: `started`, `joined`, `expired`, … */
             status: string | null;
             /** @description What arrives later is not carried out; the site goes by its own clock. */
@@ -1368,12 +1374,54 @@ export interface components {
             /** @description While it is on its way: it may be there, and may be heard. */
             perhaps_arrived: boolean;
             said: string;
+            /** @description `said` with names in the place of its ids, if it has any. */
+            said_by_name?: string;
             /** @description What the home site made of it: `started`, `joined`, `expired`, … */
             status: string | null;
             /** @description What arrives later is not carried out; the site goes by its own clock. */
             valid_until_ms?: number;
             /** @description Once somebody takes it back: `asked`, `taken-back`, `stopped`, `stands` or `unknown`. */
             withdrawal?: components["schemas"]["IntentWithdrawal"];
+        };
+        /** @description The worst station's curve, and the rain of the wettest. */
+        Hydrograph: {
+            curve: components["schemas"]["HydrographCurve"] | null;
+            from_ms: number;
+            rain: components["schemas"]["HydrographRain"] | null;
+            until_ms: number;
+        };
+        HydrographCurve: {
+            caption: components["schemas"]["BilingualText"];
+            gaps: [
+                number,
+                number
+            ][];
+            limits: components["schemas"]["HydrographLimit"][];
+            peak: [
+                number,
+                number
+            ];
+            peak_label: components["schemas"]["BilingualText"];
+            /** @description Times and values, thinned without losing a peak. A gap lies between two runs. */
+            runs: [
+                number,
+                number
+            ][][];
+        };
+        HydrographLimit: {
+            alarm: components["schemas"]["Level"] | null;
+            label: components["schemas"]["BilingualText"];
+            /** Format: double */
+            value: number;
+        };
+        HydrographRain: {
+            /** @description Start, end and millimetres. */
+            bars: [
+                number,
+                number,
+                number
+            ][];
+            caption: components["schemas"]["BilingualText"];
         };
         /** @description What a file would bring. */
         Import: {
@@ -1501,6 +1549,23 @@ export interface components {
             title: string;
             /** @description `null`: it goes on. */
             until_ms?: number | null;
+        };
+        IncidentSummary: {
+            /** @description What is missing from the record at this node, and so from the summary. */
+            caveats: components["schemas"]["BilingualText"][];
+            hydrograph: components["schemas"]["Hydrograph"] | null;
+            orders: components["schemas"]["SummarySection"];
+            /** @description Each counts once, by the gravest real warning that was meant for them. */
+            people: components["schemas"]["ReachCounts"];
+            response: components["schemas"]["SummarySection"];
+            /**
+             * Format: int16
+             * @description How far the times in its sentences are ahead of UTC.
+             */
+            utc_offset_minutes: number;
+            warnings: components["schemas"]["SummarySection"];
+            water: components["schemas"]["SummarySection"];
+            zones: components["schemas"]["ReachCounts"];
         };
         IncidentsAnswer: {
             incidents: components["schemas"]["Incident"][];
@@ -2144,6 +2209,11 @@ export interface components {
             ttl_s: number;
         };
         NewLayer: {
+            /**
+             * @description Whether it may do so although outlines come from that layer. Without it, the problem `layer-in-use` says which of them would be lost.
+             * @default false
+             */
+            confirmed?: boolean;
             details: components["schemas"]["LayerDetails"];
             /**
              * @description Whether it may take the place of a layer with the same name.
@@ -2162,6 +2232,14 @@ export interface components {
         };
         NewPassword: {
             password: components["schemas"]["Password"];
+        };
+        /** @description With `person` and `due` it is a follow-up action, and without both a lesson. */
+        NewReviewItem: {
+            /** @description The last day, such as `2026-08-15`. */
+            due?: string | null;
+            /** @description The responsible person's id, or a name that only one person has. */
+            person?: string | null;
+            text: string;
         };
         /** @description What a device is set up with. Shown once. */
         NewSecret: {
@@ -2632,6 +2710,8 @@ export interface components {
             may: {
                 [key: string]: components["schemas"]["PlanRights"];
             };
+            /** @description Those of `sites` whose zones it pages and whose rosters it calls; absent if that is all. */
+            meant_for?: string[];
             name_en: string;
             name_zh: string;
             /** @description How many people a launch calls, writes to or invites there. */
@@ -2639,7 +2719,7 @@ export interface components {
                 [key: string]: number;
             };
             preview: components["schemas"]["Preview"][];
-            /** @description Where a launch would page something. */
+            /** @description Where a launch would do something. */
             sites: string[];
             /** @description Some of its Chinese is spoken by espeak-ng, and easily misheard. */
             standard_voice: boolean;
@@ -2772,6 +2852,15 @@ export interface components {
         };
         /** @enum {string} */
         RainDayChoice: "starts" | "ends";
+        ReachCounts: {
+            missed: number;
+            pending: number;
+            /** @description The person or a stand-in acknowledged, or the loudspeakers answered. */
+            reached: number;
+            /** @description A message or a page went out, and nothing says that it arrived. */
+            sent: number;
+            unknown: number;
+        };
         Reading: {
             at_ms: number;
             by: components["schemas"]["WrittenBy"] | null;
@@ -2869,6 +2958,165 @@ export interface components {
             /** @description A shift in which the two change places the other way round. */
             swap_with_ms?: number | null;
         };
+        Replay: {
+            alarms: components["schemas"]["ReplayAlarm"][];
+            from_ms: number;
+            /** @description The lists that reached their limit. Ask for fewer sites or a shorter span. */
+            incomplete: components["schemas"]["ReplayPart"][];
+            /** @description Before this time the history of the directory does not say which limits held. */
+            limits_from_ms: number;
+            lines: components["schemas"]["ReplayLine"][];
+            matters: components["schemas"]["ReplayMatter"][];
+            missing: components["schemas"]["MissingJournal"][];
+            /** @description The only sites that the person may search; empty: all. */
+            restricted_to: string[];
+            runs: components["schemas"]["ReplayRun"][];
+            sites: components["schemas"]["ReplaySite"][];
+            stations: components["schemas"]["ReplayStation"][];
+            /** @description Facts on this disk that are not in the index yet. */
+            unindexed: number;
+            until_ms: number;
+        };
+        ReplayAlarm: {
+            acknowledged: components["schemas"]["WrittenBy"] | null;
+            at_stake: components["schemas"]["AlarmColour"] | null;
+            cleared_ms: number | null;
+            level: components["schemas"]["AlarmColour"] | null;
+            /** @description The site that it says is out of reach. Nothing else is recorded of links. */
+            lost_site: string | null;
+            raised_ms: number;
+            site: string;
+            station: string | null;
+            text_en: string;
+            text_zh: string;
+        };
+        ReplayLimit: {
+            alarm: components["schemas"]["AlarmColour"] | null;
+            below: boolean;
+            element: components["schemas"]["Element"];
+            measure: components["schemas"]["Measure"];
+            name_en: string;
+            name_zh: string;
+            period_min: number;
+            /** Format: double */
+            value: number;
+        };
+        /** @description A line of the duty log, or of the journal about an order, a response or an incident. */
+        ReplayLine: {
+            at_ms: number;
+            text: components["schemas"]["BilingualText"];
+        };
+        /** @description A response, a public warning or a gate order, for as long as it stayed the same. */
+        ReplayMatter: {
+            detail: components["schemas"]["BilingualText"];
+            from_ms: number;
+            kind: components["schemas"]["ReplayMatterKind"];
+            title: components["schemas"]["BilingualText"];
+            until_ms: number | null;
+        };
+        /** @enum {string} */
+        ReplayMatterKind: "response" | "warning" | "order";
+        /**
+         * @description - `unknown`: The plan is no longer held in the version that ran.
+         * @enum {string}
+         */
+        ReplayMeans: "page" | "call" | "message" | "unknown";
+        /** @description The sums or rises that limits of this measure and period are compared with. */
+        ReplayMeasure: {
+            element: components["schemas"]["Element"];
+            measure: components["schemas"]["Measure"];
+            period_min: number;
+            values: [
+                number,
+                number
+            ][];
+        };
+        /** @enum {string} */
+        ReplayPart: "stations" | "alarms" | "matters" | "runs" | "lines";
+        ReplayReach: {
+            /** @description The name of who acknowledged in the person's place. */
+            by: string | null;
+            of: number;
+            /** @description How many of a zone's loudspeakers the last attempt reached. */
+            reached: number;
+            state: components["schemas"]["StepState"];
+        };
+        ReplayRun: {
+            /** @description When it ended and how, or with `null` when it began or went on again. */
+            endings: [
+                number,
+                components["schemas"]["BilingualText"] | null
+            ][];
+            level: components["schemas"]["Level"];
+            mode: components["schemas"]["Mode"];
+            name: components["schemas"]["BilingualText"];
+            site: string;
+            started_ms: number;
+            targets: components["schemas"]["ReplayTarget"][];
+        };
+        /** @description The readings of one element. They begin twelve hours before the span. */
+        ReplaySeries: {
+            element: components["schemas"]["Element"];
+            /** @description Time, value and, for rain, the minutes in which it fell. */
+            good: [
+                number,
+                number,
+                number
+            ][];
+            suspect: [
+                number,
+                number,
+                number
+            ][];
+            unit: string;
+        };
+        /** @description What a station was judged by from a time on. */
+        ReplaySettings: {
+            from_ms: number;
+            limits: components["schemas"]["ReplayLimit"][];
+            stale_after_s: number;
+        };
+        ReplaySite: {
+            class: components["schemas"]["SiteClass"];
+            id: string;
+            name_en: string | null;
+            name_zh: string;
+            reports_to: string | null;
+        };
+        ReplayStation: {
+            id: string;
+            /** @description Whether this node keeps its readings. */
+            is_held: boolean;
+            kind: components["schemas"]["StationKind"];
+            measures: components["schemas"]["ReplayMeasure"][];
+            name: string;
+            name_en: string | null;
+            /** @description The end of each hour and its millimetres of rain. */
+            rain_hours: [
+                number,
+                number
+            ][];
+            /** @description The time of a level, and its rise in metres an hour. */
+            rises: [
+                number,
+                number | null
+            ][];
+            series: components["schemas"]["ReplaySeries"][];
+            settings: components["schemas"]["ReplaySettings"][];
+            site: string;
+            /** @description Unless 0, only the highest, the lowest and the last reading of each such step are given. */
+            step_ms: number;
+        };
+        /** @description A zone or a person in one step of a run. */
+        ReplayTarget: {
+            changes: [
+                number,
+                components["schemas"]["ReplayReach"]
+            ][];
+            id: string;
+            means: components["schemas"]["ReplayMeans"];
+            name: components["schemas"]["BilingualText"];
+        };
         /**
          * @description Why a device's last report gave no position.
          *     - `wrong_time`: Its time is unreadable, lies in the future, or lies before the duty began.
@@ -2924,6 +3172,61 @@ export interface components {
         /** @description No `Debug`: a ticket must not reach a log. */
         Resume: {
             ticket: string;
+        };
+        ReviewAction: {
+            /** @description The last day, such as `2026-08-15`. */
+            due: string;
+            /** @description The person is no longer in the directory. */
+            has_left: boolean;
+            is_overdue: boolean;
+            name: string;
+            /** @description The responsible person. */
+            person: string;
+        };
+        /** @description A lesson, or a follow-up action. */
+        ReviewItem: {
+            /** @description A lesson has none. */
+            action: components["schemas"]["ReviewAction"] | null;
+            added: components["schemas"]["WrittenBy"];
+            /** @description Whether the asker can read the incident itself at this node. */
+            has_timeline: boolean;
+            id: string;
+            incident: string;
+            incident_title: string;
+            /** @description Who last finished, withdrew or reopened it. */
+            marked: components["schemas"]["WrittenBy"] | null;
+            /** @description Whether the asker may finish it or hand it on. */
+            may_finish: boolean;
+            /** @description Whether the asker may correct, withdraw and reopen it. */
+            may_write: boolean;
+            /** @description What was said when it was last finished, withdrawn or reopened. */
+            note: string;
+            revision: number;
+            state: components["schemas"]["ReviewItemState"];
+            text: string;
+        };
+        /** @description What is left out stays as it is. */
+        ReviewItemChange: {
+            due?: string | null;
+            person?: string | null;
+            /** @description The revision that was read. If the item has another by now, nothing is changed. */
+            revision?: number | null;
+            text?: string | null;
+        };
+        ReviewItemMark: {
+            /** @description Required for `done`. */
+            note?: string | null;
+            /** @description The revision that was read. If the item has another by now, nothing is changed. */
+            revision?: number | null;
+            state: components["schemas"]["ReviewItemState"];
+        };
+        /**
+         * @description A lesson is `open` until it is withdrawn.
+         * @enum {string}
+         */
+        ReviewItemState: "open" | "withdrawn" | "done";
+        ReviewItems: {
+            items: components["schemas"]["ReviewItem"][];
         };
         Revision: {
             at_ms: number;
@@ -3104,6 +3407,8 @@ export interface components {
             /** @description While it is on its way: it may be there, and may be heard. */
             perhaps_arrived: boolean;
             said: string;
+            /** @description `said` with names in the place of its ids, if it has any. */
+            said_by_name?: string;
             /** @description What the home site made of it: `started`, `joined`, `expired`, … */
             status: string | null;
             /** @description What arrives later is not carried out; the site goes by its own clock. */
@@ -3297,6 +3602,8 @@ export interface components {
             awaiting: components["schemas"]["Awaiting"][];
             site: string;
         };
+        /** @enum {string} */
+        SiteClass: "headquarters" | "regional" | "reservoir";
         /** @description Everybody at one site; `site` is empty for those whom no site's telephones reach. */
         SitePeople: {
             people: components["schemas"]["PersonLine"][];
@@ -3485,6 +3792,18 @@ export interface components {
         StereoSide: "left" | "right";
         StopZone: {
             mode: components["schemas"]["Mode"];
+        };
+        SummaryItem: {
+            /** @description A limit was reached, an order is not carried out as given, or somebody was not reached. */
+            needs_attention: boolean;
+            text: components["schemas"]["BilingualText"];
+        };
+        SummarySection: {
+            /** @description The worst first. */
+            items: components["schemas"]["SummaryItem"][];
+            /** @description The whole section in a sentence or two. */
+            lead: components["schemas"]["BilingualText"];
+            title: components["schemas"]["BilingualText"];
         };
         SupervisionAnswer: {
             verbs: components["schemas"]["SupervisionVerb"][];
