@@ -7,8 +7,6 @@ use crate::{Report, text};
 
 /// The rest is left to a word processor, whose measures differ a little.
 const FILLED_HEIGHT_MAX: f32 = PAGE_HEIGHT - 2.0 * TOP_MARGIN - 10.0;
-/// On the first page, a longer paragraph ends in an ellipsis.
-const PARAGRAPH_LINES_MAX: usize = 3;
 pub(crate) const BULLET_WIDTH: f32 = 12.0;
 
 /// What stands before a report's head and table, which then become its appendix.
@@ -62,6 +60,11 @@ impl Role {
             Self::Lead => 10.0,
             Self::Subtitle | Self::Item | Self::MarkedItem | Self::Remainder => 9.0,
         }
+    }
+
+    /// On the first page, a longer paragraph ends in an ellipsis.
+    fn lines_max(self) -> usize {
+        if matches!(self, Self::Title | Self::Subtitle) { 2 } else { 3 }
     }
 
     /// A subtitle has the red rule in this gap.
@@ -135,8 +138,8 @@ impl<'a> Fitted<'a> {
             let wrap = |line: &str| text::wrap(line, room, |one| widths(one).unwrap_or(1.0) * size);
             *words = text::printable_lines(words, |one| widths(one).is_some()).join(" ");
             let lines = wrap(words);
-            if lines.len() > PARAGRAPH_LINES_MAX {
-                let fitting = lines[..PARAGRAPH_LINES_MAX].concat().chars().count();
+            if lines.len() > role.lines_max() {
+                let fitting = lines[..role.lines_max()].concat().chars().count();
                 *words = words.chars().take(fitting.saturating_sub(4)).chain(['…']).collect();
                 fitted.is_clipped = true;
             }

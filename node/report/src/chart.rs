@@ -183,8 +183,12 @@ impl<'a> Drawing<'a> {
         }
         if let Some((at, value, name)) = &chart.peak {
             let (x, width) = (self.x(*at), label_width(name));
+            let (left, middle) =
+                ((x - width / 2.0).min(self.right - width).max(LEFT), y(*value) - 8.5);
+            // A limit's line would strike the label through.
+            self.fill([left, middle - 4.5, left + width, middle + 4.5], [0xFF; 3]);
             self.dot((x, y(*value)), 3.0);
-            self.label(name, (x - width / 2.0).min(self.right - width).max(LEFT), y(*value) - 8.5);
+            self.label(name, left, middle);
         }
     }
 }

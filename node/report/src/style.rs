@@ -30,12 +30,12 @@ pub(crate) enum Ink {
     Title,
 }
 
-/// A letter's width in ems where the font is not known: no less than in Times New Roman or SimSun.
+/// A letter's width in ems where the font is not known, with room for a wide substitute.
 pub(crate) fn estimated_width(letter: char) -> f32 {
     match letter {
-        ' ' | '.' | ',' | ':' | ';' | '-' | '(' | ')' | 'f' | 'i' | 'j' | 'l' | 't' => 0.34,
+        ' ' | '.' | ',' | ':' | ';' | '-' | '(' | ')' | 'f' | 'i' | 'j' | 'l' | 't' => 0.38,
         'M' | 'W' | 'm' | 'w' => 1.0,
-        'a'..='z' | '0'..='9' => 0.56,
+        'a'..='z' | '0'..='9' => 0.64,
         'A'..='Z' => 0.78,
         _ => 1.0,
     }

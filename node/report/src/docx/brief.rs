@@ -1,4 +1,4 @@
-//! The brief in Word. Its lines have exact heights, so the first page holds them in any font, and
+//! The brief in Word. Its lines have exact heights, so the first page holds what was measured, and
 //! its chart is a group of shapes.
 
 use super::{emu, run, twips};

@@ -148,7 +148,7 @@ pub(crate) async fn export(
         is_english: lang.starts_with("en"),
         now,
         author: asked.who.as_ref(),
-        node: name.clone(),
+        made_at: &api.config.site,
         pictures: &pictures,
     };
     let report = context.report(&timeline, context.brief(&timeline.incident, &summary, &review));

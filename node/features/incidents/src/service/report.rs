@@ -17,7 +17,7 @@ pub(crate) struct ReportContext<'a> {
     pub(crate) is_english: bool,
     pub(crate) now: WallMs,
     pub(crate) author: Option<&'a PersonId>,
-    pub(crate) node: String,
+    pub(crate) made_at: &'a SiteId,
     /// By their SHA-256.
     pub(crate) pictures: &'a BTreeMap<String, Bytes>,
 }
@@ -69,19 +69,6 @@ impl ReportContext<'_> {
 
     fn remarks(&self, timeline: &TimelineAnswer) -> Vec<String> {
         let (coverage, mut remarks) = (&timeline.coverage, Vec::new());
-        for journal in &coverage.missing {
-            let (site, node) = (self.site(&journal.site), &journal.node);
-            remarks.push(match journal.until_ms.map(|until| self.moment(until)) {
-                Some(until) => self.pick(
-                    format!("{site}（节点 {node}）的日志只收到 {until} 为止。"),
-                    format!("The journal of {site} (node {node}) is here only up to {until}."),
-                ),
-                None => self.pick(
-                    format!("本节点没有{site}（节点 {node}）的日志。"),
-                    format!("This node does not keep the journal of {site} (node {node})."),
-                ),
-            });
-        }
         if timeline.is_cut {
             remarks.push(self.pick(
                 "记录过多，较早的未列出；请缩短起止时间。",
@@ -100,8 +87,10 @@ impl ReportContext<'_> {
     pub(crate) fn report(&self, timeline: &TimelineAnswer, brief: Brief) -> Report {
         let incident = &timeline.incident;
         let head = [
+            (("事件", "Incident"), incident.title.clone()),
+            (("站点", "Sites"), self.shown(self.scope.site_names(&incident.sites))),
             (("制表人", "Made by"), self.shown(self.scope.person(self.author))),
-            (("制表节点", "Made on node"), self.node.clone()),
+            (("制表站点", "Made at site"), self.site(self.made_at)),
             (("制表时间", "Made at"), self.scope.time(self.now.0, "%Y-%m-%d %H:%M:%S (UTC%:z)")),
         ];
         let columns = [

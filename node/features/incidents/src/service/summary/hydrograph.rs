@@ -145,7 +145,7 @@ impl<'a> Course<'a> {
         let distance = |value: Amount| (value - self.peak.1).thousandths().abs();
         let values =
             self.points.iter().map(|point| point.1).chain(self.limit().map(|one| one.value));
-        let range = values.map(distance).max().unwrap_or(0);
+        let range = values.map(distance).max().unwrap_or(0) * 3 / 2;
         let near = self.limits.iter().filter(|one| distance(one.value) <= range).take(LIMITS_MAX);
         near.map(|one| HydrographLimit {
             label: limit_name(one).into(),
