@@ -6,7 +6,7 @@
   import ReadState from '../../forms/ReadState.svelte';
   import { Polled } from '../../state/polled.svelte';
   import { prefs } from '../../state/prefs.svelte';
-  import { may } from '../directory.svelte';
+  import { directory, may } from '../directory.svelte';
   import Section from '../Section.svelte';
   import MeasuredState from './MeasuredState.svelte';
   import { READ_INTERVAL_MS } from './outlet';
@@ -17,7 +17,10 @@
   const PATH = '/api/v1/trunks';
   const list = new Polled<Schemas['TrunksAnswer']>(PATH);
   const far = new SiteAnswers<Schemas['TrunksAnswer']>(PATH);
-  const farLines = $derived(list.value?.trunks.filter(({ state }) => state === 'elsewhere') ?? []);
+  const listed = $derived(new Set(directory.entries('trunk').map(({ id }) => id)));
+  const farLines = $derived(
+    list.value?.trunks.filter((one) => one.state === 'elsewhere' && listed.has(one.number)) ?? [],
+  );
   const farCount = $derived(farLines.length);
   let tested = $state.raw<Schemas['Trunk'] | null>(null);
 
