@@ -6,14 +6,17 @@ import { test } from 'node:test';
 
 import { transformWithOxc } from 'vite';
 
-async function load(name) {
+async function compiled(name, edit = (code) => code) {
   const source = readFileSync(new URL(`src/${name}`, import.meta.url), 'utf8');
   const { code } = await transformWithOxc(source, name);
-  return import(`data:text/javascript;base64,${Buffer.from(code).toString('base64')}`);
+  return `data:text/javascript;base64,${Buffer.from(edit(code)).toString('base64')}`;
 }
-const { momentOf } = await load('replay/moment.ts');
-const { spanOf } = await load('replay/span.ts');
-const { worstFirst } = await load('state/station-status.ts');
+const rules = await compiled('state/station-status.ts');
+const { momentOf } = await import(
+  await compiled('replay/moment.ts', (code) => code.replace('../state/station-status', rules))
+);
+const { spanOf } = await import(await compiled('replay/span.ts'));
+const { worstFirst } = await import(rules);
 
 const at = (minute) => 1_800_000_000_000 + minute * 60_000;
 const settings = (minute, value) => ({
@@ -54,6 +57,12 @@ test('water is judged by the limits, alarms and clock of its moment', () => {
     [0, 1, 5, 10, 21].map(row), [',,,no-readings', '71,,,', '71,,,suspect', '73,1,red,', '73,,,stale'],
   );
   assert.deepEqual(then(9).stations[0].sparklines[1].values.filter(Boolean), [71]);
+});
+
+test('a flood that is older than the record has its colour without an alarm', () => {
+  const imported = { ...NIGHT, alarms: [], limits_from_ms: at(15) };
+  const colour = (minute) => momentOf(imported, at(minute)).stations[0].alarm;
+  assert.deepEqual([9, 10, 15].map(colour), [null, 'red', null]);
 });
 
 test('nothing shows before it has happened', () => {

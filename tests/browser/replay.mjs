@@ -12,6 +12,7 @@ export async function replaysTheIncident(page, note) {
   await part('band').getByText('非实时').waitFor();
   await part('slider').press('End');
   await part('log').getByText(note).waitFor();
+  assert.doesNotMatch(await part('log').innerText(), /SHA-256/);
   await part('run').first().locator('summary').click();
   assert.equal(await part('overview').locator('a[href^="#"]:not([inert])').count(), 0);
   assert.ok(await page.getByTestId('alarm-line').isVisible());

@@ -2,6 +2,7 @@
 
 import type { Schemas, SiteSeen } from '../contract';
 import type { Tally } from '../situation/progress';
+import { gravity } from '../state/station-status';
 import type { Reading, Station } from '../water/contract';
 
 export type Replay = Schemas['Replay'];
@@ -77,6 +78,12 @@ function stationAt(station: Recorded, atMs: number): Station {
   };
 }
 
+/** Readings that are older than the record raised no alarm, so their limits give the colour. */
+function colouredByLimits(station: Station): Station {
+  const passed = station.limits.filter((one) => one.is_exceeded).map((one) => one.alarm);
+  return { ...station, alarm: passed.sort((a, b) => gravity(b) - gravity(a))[0] ?? null };
+}
+
 function runAt(run: Schemas['ReplayRun'], atMs: number) {
   const targets = run.targets.flatMap(({ changes, ...target }) => {
     const change = lastAt(changes, atMs);
@@ -102,6 +109,7 @@ export function momentOf(replay: Replay, atMs: number) {
     const isSeen = one.acknowledged && one.acknowledged.at_ms <= atMs;
     return { ...one, cleared_ms: null, acknowledged: isSeen ? one.acknowledged : null };
   });
+  const stations = replay.stations.map((one) => stationAt(one, atMs));
   const lost = new Set(alarms.map((one) => one.lost_site));
   return {
     alarms,
@@ -109,7 +117,7 @@ export function momentOf(replay: Replay, atMs: number) {
     sites: replay.sites.map((site) => (
       { ...site, health: lost.has(site.id) ? 'cut' : 'ok', here: false } as SiteSeen
     )),
-    stations: replay.stations.map((one) => stationAt(one, atMs)),
+    stations: atMs < replay.limits_from_ms ? stations.map(colouredByLimits) : stations,
     elements: replay.stations.flatMap((one) => one.series),
     matters: replay.matters.filter((one) => lasts(one.from_ms, one.until_ms)),
     runs: replay.runs.filter((one) => one.started_ms <= atMs).map((one) => runAt(one, atMs))

@@ -68,6 +68,9 @@ pub fn report_topic(topic: ReportTopic) -> Label {
     }
 }
 
+/// An entry that is written more than this after its event names the time of the event.
+const LATE_ENTRY_DELAY_MS: u64 = 5 * 60_000;
+
 fn shift(
     entry: &RecordEntry<ShiftEvent>,
     about: &Context<'_>,
@@ -106,6 +109,14 @@ fn shift(
         ShiftChange::Reported { topic, .. } => {
             let topic = report_topic(*topic);
             (format!("{zh}记录{}：{text}", topic.0), format!("{en} reports on {}: {text}", topic.1))
+        }
+        ShiftChange::Logged { how, at, .. } if entry.at.since(*at) > LATE_ENTRY_DELAY_MS => {
+            let how = log_channel(*how);
+            let at = site_time(about.directory, &entry.event.site, *at, "%m-%d %H:%M");
+            (
+                format!("{zh}补记 {at} 的值班日志（{}）：{text}", how.0),
+                format!("{en} logs for {at} ({}): {text}", how.1),
+            )
         }
         ShiftChange::Logged { how, .. } => {
             let how = log_channel(*how);

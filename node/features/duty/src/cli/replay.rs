@@ -114,7 +114,10 @@ pub(crate) fn last_moment(replay: &Replay) -> String {
     if replay.limits_from_ms > replay.until_ms {
         parts.push(tr!([
             "! ",
-            ("没有当时限值的记录", "the limits of then are not on record"),
+            (
+                "当时的限值没有记录，按此后最早的限值显示",
+                "the limits of then are not on record; the oldest known are used"
+            ),
             "\n"
         ]));
     }

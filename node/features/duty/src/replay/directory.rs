@@ -9,7 +9,7 @@ use weir_model::id::{StationId, WallMs};
 use super::answer::ReplaySite;
 use super::scope::ReplayScope;
 
-/// Each costs a copy of the directory. Limits before the oldest of them count as unknown.
+/// Each costs a copy of the directory. Limits before the oldest of them are assumed.
 const VERSIONS_MAX: usize = 32;
 
 /// A station from each time on, the oldest first. `None`: the directory did not have it.
@@ -39,8 +39,9 @@ impl PastDirectory {
             }
         }
         let oldest = oldest.unwrap_or((WallMs(0), state.directory.version));
-        versions.push(oldest);
-        versions.dedup();
+        // Without limits a flood would look calm, so the oldest also stand for the time before.
+        versions.retain(|one| *one != oldest);
+        versions.push((WallMs(0), oldest.1));
         let mut stations = BTreeMap::<StationId, StationVersions>::new();
         for (at, version) in versions.into_iter().rev() {
             let then = state.directory_at(version).unwrap_or_default();

@@ -14,11 +14,13 @@ use weir_dispatch::water::Day;
 use weir_http::problem::Problem;
 use weir_model::directory::{Keyword, ResponseHazard};
 use weir_model::id::{RecordId, WallMs};
-use weir_model::journal::FactBody;
-use weir_model::record::RecordState;
+use weir_model::journal::{Fact, FactBody};
+use weir_model::record::{RecordEntry, RecordState};
 use weir_rules::gate_order::GateOrder;
+use weir_rules::incident::{Incident, IncidentEvent};
 use weir_rules::public_warning::PublicWarning;
 use weir_rules::response::EmergencyResponse;
+use weir_rules::shift::{Shift, ShiftChange};
 
 use super::answer::{ReplayAlarm, ReplayLine, ReplayMatter, ReplayPart, ReplayRun, ReplayStation};
 use super::directory::PastDirectory;
@@ -33,6 +35,8 @@ const SCANNED_MAX: usize = 4_000;
 const STANDING_HOURS: u64 = 31 * 24;
 /// A run that was last written so long before the span ends the search for runs.
 const RUN_HOURS: u64 = 48;
+/// A night's log is often completed in the morning.
+const LATE_ENTRY_HOURS: u64 = 12;
 const ITEMS_MAX: usize = 1_000;
 const RUNS_MAX: usize = 200;
 const TARGETS_MAX: usize = 5_000;
@@ -186,21 +190,36 @@ impl ReplayReader<'_> {
 
     pub(super) async fn lines(&mut self) -> Result<Vec<ReplayLine>, Problem> {
         use FactKind::{Duty, Incident, Note, Order, Response};
-        let filter = FactFilter {
-            sites: self.scope.sites.clone(),
-            kinds: vec![Note, Duty, Incident, Order, Response],
-            ..FactFilter::between(self.scope.from..=self.scope.until)
-        };
-        let (lines, more) =
-            self.api.search.lines(&filter, None, (ITEMS_MAX, SEARCH_DURATION)).await?;
-        self.incomplete.extend(more.map(|_| ReplayPart::Lines));
-        let found = lines.into_iter().map(|line| line.found).filter(|one| match &one.fact.body {
-            FactBody::DutyNote { who, text } => is_typed(text, who.is_some()),
-            _ => true,
-        });
-        let mut all: Vec<_> =
-            found.map(|one| ReplayLine { at_ms: one.fact.at.0, text: one.line }).collect();
+        let (from, until, mut all) = (self.scope.from, self.scope.until, Vec::new());
+        for (written, kinds) in [
+            (from..=until, vec![Note, Duty, Incident, Order, Response]),
+            (until.plus_ms(1)..=until.plus_ms(LATE_ENTRY_HOURS * HOUR_DURATION_MS), vec![Duty]),
+        ] {
+            let sites = self.scope.sites.clone();
+            let filter = FactFilter { sites, kinds, ..FactFilter::between(written) };
+            let (lines, more) =
+                self.api.search.lines(&filter, None, (ITEMS_MAX, SEARCH_DURATION)).await?;
+            self.incomplete.extend(more.map(|_| ReplayPart::Lines));
+            all.extend(lines.into_iter().filter_map(|line| {
+                let at = time_in_log(&line.found.fact).filter(|at| *at <= until)?;
+                Some(ReplayLine { at_ms: at.0, text: line.found.line })
+            }));
+        }
+        let mut all = self.bounded(all, ITEMS_MAX, ReplayPart::Lines);
         all.sort_by_key(|line| line.at_ms);
         Ok(all)
+    }
+}
+
+/// An entry stands at the time that it states. The node's own notes and exports are left out.
+fn time_in_log(fact: &Fact) -> Option<WallMs> {
+    if let FactBody::DutyNote { who, text } = &fact.body {
+        return is_typed(text, who.is_some()).then_some(fact.at);
+    }
+    let shift = RecordEntry::read::<Shift>(fact).map(|one| one.event.change);
+    match (shift, RecordEntry::read::<Incident>(fact).map(|one| one.event)) {
+        (Some(ShiftChange::Logged { at, .. }), _) => Some(at),
+        (_, Some(IncidentEvent::Exported { .. })) => None,
+        _ => Some(fact.at),
     }
 }

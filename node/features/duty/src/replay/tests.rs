@@ -55,7 +55,7 @@ fn replay(rig: &Rig, who: &str, from: u64, until: u64) -> Replay {
 }
 
 #[test]
-fn a_station_has_the_limits_of_then_and_none_where_the_history_ends() {
+fn a_station_has_the_limits_of_then_and_the_oldest_where_the_history_ends() {
     let (rig, _) = rig_with(&station(72.5));
     let from = moment(&rig);
     rig.apply(&station(73.5));
@@ -66,7 +66,7 @@ fn a_station_has_the_limits_of_then_and_none_where_the_history_ends() {
         settings.iter().map(|one| one.limits.first().map(|one| one.value)).collect::<Vec<_>>()
     };
     assert_eq!(limits(from, until), [Some(72.5), Some(73.5)]);
-    assert_eq!(limits(from - 3_600_000, from), [None, Some(72.5)]);
+    assert_eq!(limits(from - 3_600_000, from), [Some(72.5)]);
     assert!(replay(&rig, "r3.officer", from, until).stations.is_empty());
 
     for (query, status) in [
@@ -117,6 +117,23 @@ fn what_stood_before_the_span_is_in_it_and_what_came_later_is_not() {
     assert_eq!(has(told("chief", moment(&rig))), [false, false, false, true, true]);
     assert!(replay(&rig, "chief", from, until).alarms.iter().all(|one| one.acknowledged.is_none()));
     assert_eq!(replay(&rig, "r3.officer", from, until).alarms[0].lost_site, "R3".parse().ok());
+}
+
+#[test]
+fn an_entry_that_was_written_afterwards_stands_at_its_own_time() {
+    let (rig, _) = rig_with("");
+    let (from, at, until) = (moment(&rig), moment(&rig), moment(&rig));
+    rig.advance(Duration::from_mins(30));
+    for (content, at_ms) in [("雨停", wall().0), ("渗水", at)] {
+        let entry = json!({ "how": "telephone", "content": content, "at_ms": at_ms });
+        rig.person("hq.officer").post("/api/v1/sites/HQ/shifts/now/entries", entry).unwrap();
+    }
+    let times = |until, words: &str| {
+        let lines = replay(&rig, "chief", from, until).lines.into_iter();
+        lines.filter(|one| one.text.zh.contains(words)).map(|one| one.at_ms).collect::<Vec<_>>()
+    };
+    rig.until("the log is indexed", || times(until, "渗水") == [at]);
+    assert_eq!((times(until, "雨停"), times(moment(&rig), "补记")), (vec![], vec![at]));
 }
 
 #[test]
