@@ -14,7 +14,7 @@ async function compiled(path, edit = (code) => code) {
 }
 
 const rules = await compiled('src/state/station-status.ts');
-const { statusOf, withChanges, worstFirst } = await import(rules);
+const { silenceOf, statusOf, withChanges, worstFirst } = await import(rules);
 const { planRun, waterRows } = await import(
   await compiled('src/alarms/ranking.ts', (code) => code.replace('../state/station-status', rules))
 );
@@ -49,6 +49,11 @@ test('the worst water leads though it is acknowledged, and a station has one row
     alarm('yellow', 'river', 'yellow', { raised_ms: 200 }),
     alarm('blue', 'dam', 'blue'), alarm('orange', 'dam', 'orange', { acknowledged: {} }),
   ), ['orange,blue', 'yellow', 'doubt', 'switch', 'shelved']);
+});
+
+test('the value beside an alarm says that its site is cut off, however fresh it is', () => {
+  const silence = (is_cut_off, nowMs) => silenceOf({ is_cut_off, stale_after_s: 60 }, status(78, []), nowMs);
+  assert.deepEqual([silence(false, 2), silence(true, 2), silence(false, 61_000)], [null, 'cutOff', 'stale']);
 });
 
 test('the margins are to the last limit passed and to the next one', () => {

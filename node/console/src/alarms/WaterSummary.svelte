@@ -6,6 +6,7 @@
   import { alarmText } from '../state/alarms';
   import { clock } from '../state/clock.svelte';
   import { link } from '../state/route.svelte';
+  import { silenceOf } from '../state/station-status';
   import { stations } from '../state/stations.svelte';
   import { named, word } from '../words/i18n.svelte';
   import type { AlarmGroup } from './ranking';
@@ -41,15 +42,15 @@
   <p class="figures num">
     {#if station && status}
       {@const { passed, next, unit, reading } = status}
-      {@const isStale = clock.node - reading.at_ms > station.stale_after_s * 1_000}
+      {@const silence = silenceOf(station, status, clock.node)}
       {#if status.isDoubted}<span class="fault">{w('believed')}</span>
-      {:else if !isStale && trend(status)}<b>{trend(status)}</b>{/if}
+      {:else if !silence && trend(status)}<b>{trend(status)}</b>{/if}
       <span class="margins">
         {#if passed}<b class="passed ellipsis">{marginText(passed, unit, true)}</b>{/if}
         {#if next}<b class="ellipsis" class:spare={passed}>{marginText(next, unit, false)}</b>{/if}
       </span>
-      <span class={isStale ? 'fault' : 'age'} title={minute(reading.at_ms)}>
-        {#if isStale}{w('stale')}{/if}
+      <span class={silence ? 'fault' : 'age'} title={minute(reading.at_ms)}>
+        {#if silence}{w(silence)}{/if}
         {age(reading.at_ms)}
       </span>
     {:else}<span class="age">{minute(alarm.raised_ms)}</span>{/if}

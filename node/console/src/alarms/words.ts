@@ -30,6 +30,7 @@ export const w = translator({
   margin: ['{where} {by}', '{by} {where}'],
   steady: ['持平', 'steady'],
   believed: ['此前可信', 'last believed'],
+  cutOff: ['失联', 'no contact'],
   stale: ['已过时', 'stale'],
   days: ['{n} 天', '{n} d'],
   all: ['全部告警和故障', 'All alarms and faults'],

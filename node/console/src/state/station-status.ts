@@ -135,6 +135,12 @@ function doubtOf(station: Station, status: StationStatus | undefined, nowMs: num
   return [status.reading, ...judged].some(isStale) ? 'stale' : null;
 }
 
+/** Why the value beside an alarm may have been overtaken. */
+export function silenceOf(station: Station, { reading }: StationStatus, nowMs: number) {
+  if (station.is_cut_off) return 'cutOff';
+  return nowMs - reading.at_ms > station.stale_after_s * 1_000 ? 'stale' : null;
+}
+
 /** Among equal alarms, what is unknown comes before what is known to be calm. */
 function concern({ doubt, status }: StationRow): number {
   return doubt === 'not-held' ? -1 : 2 * Number(Boolean(status?.passed)) + Number(doubt !== null);

@@ -5,14 +5,16 @@
   import AlarmPicture from '../alarms/AlarmPicture.svelte';
   import AlarmRow from '../alarms/AlarmRow.svelte';
   import PlanOffer from '../alarms/PlanOffer.svelte';
-  import { age, minute, relation, trend, valueText } from '../alarms/words';
+  import { age, minute, relation, trend, valueText, w as alarmWords } from '../alarms/words';
   import type { Task } from '../contract';
   import Trouble from '../parts/Trouble.svelte';
   import { siteName } from '../state/acts';
   import { acknowledge, alarmState, alarmText } from '../state/alarms';
+  import { clock } from '../state/clock.svelte';
   import { live } from '../state/live.svelte';
   import { prefs } from '../state/prefs.svelte';
   import { Requester } from '../state/requester.svelte';
+  import { silenceOf } from '../state/station-status';
   import { stations } from '../state/stations.svelte';
   import { named, t } from '../words/i18n.svelte';
   import TaskRow from './TaskRow.svelte';
@@ -39,6 +41,9 @@
     station: named({ name_zh: watched.station.name, name_en: watched.station.name_en }),
     where: relation(status.passed, true),
   }) : task.title[prefs.lang]);
+  const silence = $derived(
+    status && watched.station && silenceOf(watched.station, status, clock.node),
+  );
   const facts = $derived(status
     ? [`${valueText(status)} ${trend(status).replace(/ .*/, '')}`, age(status.reading.at_ms)]
     : [
@@ -57,7 +62,10 @@
   {title} icon={task.is_fault ? 'broken' : 'bell'} level={task.level} bind:unfolded
   data-testid="task-alarm-{task.alarms[0]}" data-cause={task.cause}
 >
-  {#snippet detail()}{facts.join(' · ')}{/snippet}
+  {#snippet detail()}
+    {facts.join(' · ')}
+    {#if silence}<span class="fault">{alarmWords(silence)}</span>{/if}
+  {/snippet}
   {#snippet action()}
     <!-- The second half of a double click would land on the row that has moved up. -->
     <button
