@@ -193,7 +193,7 @@ async function downloads(page, format, extension) {
   const begun = page.waitForEvent('download');
   await page.getByTestId(`report-${format}`).click();
   const file = await begun;
-  assert.ok(file.suggestedFilename().endsWith(extension), file.suggestedFilename());
+  assert.ok(file.suggestedFilename().endsWith(MARK + extension), file.suggestedFilename());
   return readFileSync(await file.path(), 'latin1');
 }
 

@@ -42,7 +42,7 @@
 {/snippet}
 
 {#if offered.length > 0}
-  <ul class="stack" aria-label={label} data-testid="plan-offers">
+  <ul class="stack" aria-label={label} data-testid="plan-offers" data-staff>
     {#each offered as plan (plan.id)}
       {@const possible = [...new Set(sites)].filter((one) => plan.sites.includes(one))}
       {@const site = possible.find((one) => one === chosen[plan.id])

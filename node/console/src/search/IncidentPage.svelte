@@ -100,7 +100,7 @@
     >
       <Icon name="play" size={14} />{w('replay')}
     </a>
-    <ReportKeys {id} onexported={() => written()} />
+    <ReportKeys {id} title={incident.title} onexported={() => written()} />
   </div>
   <Trouble text={request.trouble} />
   {#if incident.until_ms === null}

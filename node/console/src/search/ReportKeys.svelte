@@ -13,8 +13,10 @@
   const DOWNLOAD_TIMEOUT_MS = 600_000;
   /** The browser does not say when it has saved the file. */
   const RELEASE_DELAY_MS = 60_000;
+  /** A file's name holds 255 bytes. */
+  const NAME_CHARS_MAX = 60;
 
-  let { id, onexported }: { id: string; onexported: () => void } = $props();
+  let { id, title, onexported }: { id: string; title: string; onexported: () => void } = $props();
   const request = new Requester();
 
   async function save(format: string) {
@@ -22,7 +24,8 @@
     const file = await request.run(() => download(path, DOWNLOAD_TIMEOUT_MS));
     if (file === null) return;
     const href = URL.createObjectURL(file);
-    Object.assign(document.createElement('a'), { href, download: file.name }).click();
+    const name = [...title].slice(0, NAME_CHARS_MAX).join('') + file.name.slice(file.name.lastIndexOf('.'));
+    Object.assign(document.createElement('a'), { href, download: name }).click();
     setTimeout(() => URL.revokeObjectURL(href), RELEASE_DELAY_MS);
     onexported();
   }
@@ -32,6 +35,7 @@
   <button
     type="button" aria-disabled={request.busy} onclick={() => void save(format)}
     title={format === 'bundle' ? w('bundleHint') : undefined} data-testid="report-{format}"
+    data-staff={format === 'bundle' ? '' : undefined}
   >
     <Icon name="down" size={14} />{w(`report.${format}`)}
   </button>

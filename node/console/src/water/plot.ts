@@ -63,7 +63,7 @@ const CROSS = [[-5, -5], [5, 5], [0, 0], [-5, 5], [5, -5]];
 /** A bar of no height is still drawn, so that "no rain" differs from "no readings". */
 function drawBars(canvas: Canvas, { bars }: Curve) {
   const { ctx, px, plot: { bbox } } = canvas;
-  canvas.use('--ink');
+  canvas.use('--ink-2');
   for (const [from, until, least, most] of bars) {
     const left = Math.max(canvas.x(from), bbox.left);
     const width = Math.min(canvas.x(until), bbox.left + bbox.width) - left;

@@ -54,3 +54,17 @@ fn a_journal_is_exported_only_by_those_with_a_role_at_its_site() {
     assert!(export("hq.officer").unwrap().to_string().contains("巡堤"));
     assert_eq!(export("r3.officer").unwrap_err().status, 403);
 }
+
+#[test]
+fn a_viewer_gets_no_journal_through_a_bundle() {
+    let rig = rig();
+    rig.apply(
+        "[[person]]\nid = 'hall'\nname = '大屏'\nroles = [{ role = 'viewer', sites = 'all' }]",
+    );
+    let incident = json!({ "title": "管涌", "sites": ["HQ"] });
+    let opened = rig.person("dispatcher").post("/api/v1/incidents", incident).unwrap();
+    let path = format!("/api/v1/incidents/{}", opened["id"].as_str().unwrap());
+    let viewer = rig.person("hall");
+    viewer.get(&path).unwrap();
+    assert_eq!(viewer.get(&format!("{path}/report?format=bundle")).unwrap_err().status, 403);
+}

@@ -137,6 +137,13 @@ pub(crate) async fn export(
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let asked = AskedIncident::of(&api, &id, &headers).await?;
+    let is_viewer = asked.who.as_ref().is_some_and(|who| api.directory().is_viewer(who));
+    if is_viewer && matches!(format, ReportFormat::Bundle) {
+        return Err(Problem::denied(text!(
+            "证据包含有日志，只读用户不能导出；请改用 PDF 或 Word 报告",
+            "a bundle holds journals, which a viewer may not export; take the PDF or Word report"
+        )));
+    }
     let turn = report_turn()?;
     let (timeline, pictures) = (asked.timeline().await?, asked.pictures().await);
     let summary = asked.summary(SUMMARY_TIMEOUT).await?;

@@ -83,10 +83,10 @@ impl ReportContext<'_> {
         let state = match item.mark.filter(|mark| mark.state == ItemState::Done) {
             Some(mark) => {
                 let (day, note) = (self.scope.time(mark.at.0, "%F"), &mark.note);
-                text!("{day} 已完成。{note}", "done on {day}. {note}")
+                text!("{day} 已办结。{note}", "done on {day}. {note}")
             }
             None if is_marked => text!("已逾期。", "overdue."),
-            None => text!("未完成。", "open."),
+            None => text!("待整改。", "open."),
         };
         let (who, due) = (item.person_name(self.scope.directory), &assignment.due);
         let told = text!(

@@ -25,7 +25,7 @@ const BASIN: &str = r#"
 id = "dam"
 name = "坝前"
 site = "HQ"
-limit = [{ kind = "warning", value = 72.5, alarm = "blue" }]
+limit = [{ kind = "warning", value = 72.5, alarm = "blue" }, { kind = "guarantee", value = 74.3, alarm = "red" }]
 
 [[station]]
 id = "bridge"
@@ -98,6 +98,7 @@ fn the_water_has_its_peak_limit_gap_and_rain_and_says_what_is_missing() {
     assert_eq!(hydrograph["curve"]["peak"], json!([ago(7), 73.1]));
     assert_eq!(hydrograph["curve"]["gaps"], json!([[ago(7), ago(2)]]));
     assert_eq!(hydrograph["rain"]["bars"][0], json!([ago(9), ago(8), 30.0]));
+    says(&hydrograph["curve"]["limits"], &["72.50", "74.30"]);
     says(&summary["caveats"], &["三号库没有在用的节点"]);
 
     let limited = rig.person("r3.officer").get(&path).unwrap();

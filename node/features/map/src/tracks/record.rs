@@ -189,9 +189,10 @@ fn sentence(
     let name = of.person.as_ref().map_or_else(|| label.to_owned(), |one| about.person(one));
     let by = |zh: &str, en: &str| match entry.who.is_some() && entry.who == of.person {
         true => message(format!("{name}：{zh}（本人）"), format!("{name}: {en} (in person)")),
-        false => {
-            message(format!("{name}：{zh}（{}）", who.zh), format!("{name}: {en} ({})", who.en))
-        }
+        false => message(
+            format!("{name}：{zh}（{}）", who.zh.trim_end()),
+            format!("{name}: {en} ({})", who.en),
+        ),
     };
     let plain = |zh: &str, en: &str| message(format!("{name}：{zh}"), format!("{name}: {en}"));
     match &entry.event.change {

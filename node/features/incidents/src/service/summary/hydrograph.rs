@@ -146,6 +146,8 @@ impl<'a> Course<'a> {
         let values =
             self.points.iter().map(|point| point.1).chain(self.limit().map(|one| one.value));
         let range = values.map(distance).max().unwrap_or(0) * 3 / 2;
+        // An incident often begins just after the first limit was passed.
+        let range = range.saturating_add(range / 4);
         let near = self.limits.iter().filter(|one| distance(one.value) <= range).take(LIMITS_MAX);
         near.map(|one| HydrographLimit {
             label: limit_name(one).into(),
