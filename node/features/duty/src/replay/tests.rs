@@ -45,8 +45,9 @@ fn station(limit: f64) -> String {
 
 /// Returns a time that lies after all that has happened, and before all that follows.
 fn moment(rig: &Rig) -> u64 {
-    rig.advance(Duration::from_secs(2));
-    wall().0 - 1_000
+    // The stamps of the directory's history follow a jump of the clock by a second at most.
+    rig.advance(Duration::from_millis(200));
+    wall().0 - 100
 }
 
 fn replay(rig: &Rig, who: &str, from: u64, until: u64) -> Replay {
