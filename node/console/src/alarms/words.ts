@@ -47,9 +47,11 @@ export function period(minutes: number): string {
     ? t('alarms.hours', { n: minutes / 60 }) : t('alarms.minutes', { n: minutes });
 }
 
-/** In whole minutes, so that the line does not flicker. */
-export function age(atMs: number, nowMs = clock.node): string {
-  const minutes = Math.floor((nowMs - atMs) / 60_000);
+/** In whole minutes, so that the line does not flicker. In a replay at `pastMs` it is the time
+ * itself, because "just now" would pass for the present. */
+export function age(atMs: number, pastMs?: number): string {
+  if (pastMs !== undefined) return minute(atMs, pastMs);
+  const minutes = Math.floor((clock.node - atMs) / 60_000);
   if (minutes < 1) return t('age.now');
   const hours = Math.floor(minutes / 60);
   const words = hours >= 48 ? w('days', { n: Math.floor(hours / 24) })

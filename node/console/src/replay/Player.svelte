@@ -75,7 +75,7 @@
 <div class="player">
   <div class="keys">
     <button type="button" title={w('earlier')} aria-label={w('earlier')} onclick={earlier}>
-      <Icon name="back" size={14} />
+      <Icon name="chevron" size={14} />
     </button>
     <button type="button" class="primary" onclick={toggle} data-testid="replay-play">
       <Icon name={isPlaying ? 'pause' : 'play'} size={14} />
@@ -137,6 +137,10 @@
     padding-inline: 0.5rem;
   }
 
+  button:first-child {
+    scale: -1 1;
+  }
+
   .track {
     flex: 1;
     min-width: 0;
@@ -171,6 +175,7 @@
     width: 100%;
     height: calc(var(--control) - 12px);
     margin: 0;
+    outline-offset: -2px;
     accent-color: var(--accent);
   }
 

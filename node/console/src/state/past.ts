@@ -1,4 +1,4 @@
-// Tells the parts of the overview that they stand inside a replay. There they count ages from its
+// Tells the parts of the overview that they stand inside a replay. There they show its
 // moment, read nothing live, and lead nowhere.
 
 import { getContext, setContext } from 'svelte';
