@@ -51,7 +51,7 @@ pub(crate) fn language_tag(report: &Report) -> &'static str {
 
 /// The words before, between and after a page's number and the number of pages.
 pub(crate) fn page_words(report: &Report) -> [&'static str; 3] {
-    if is_chinese(report) { ["第 ", " 页 / 共 ", " 页"] } else { ["Page ", " / ", ""] }
+    if is_chinese(report) { ["第 ", " 页，共 ", " 页"] } else { ["Page ", " of ", ""] }
 }
 
 /// Empty if the report has no table.

@@ -68,7 +68,7 @@ fn a_long_row_goes_on_under_a_repeated_head() {
     assert_eq!(pages.concat().iter().filter(|line| *line == "水").count(), 120);
     for (index, page) in pages.iter().enumerate() {
         assert!(page.contains(&"经过".into()));
-        assert!(page.contains(&format!("第 {} 页 / 共 3 页", index + 1)));
+        assert!(page.contains(&format!("第 {} 页，共 3 页", index + 1)));
     }
 }
 

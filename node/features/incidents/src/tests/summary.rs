@@ -25,7 +25,10 @@ const BASIN: &str = r#"
 id = "dam"
 name = "坝前"
 site = "HQ"
-limit = [{ kind = "warning", value = 72.5, alarm = "blue" }, { kind = "guarantee", value = 74.3, alarm = "red" }]
+limit = [
+  { kind = "warning", value = 72.5, alarm = "blue" },
+  { kind = "guarantee", value = 74.3, alarm = "red" },
+]
 
 [[station]]
 id = "bridge"
