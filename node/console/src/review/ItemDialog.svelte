@@ -87,13 +87,12 @@
           onchange={(person) => (fields.person = person)}
         />
       </div>
-      <label class="field">
-        {w('due')}
-        <input
-          type="date" max="9999-12-31" data-field="due" bind:value={fields.due}
-          disabled={item?.may_write === false}
-        />
-      </label>
+      {#if !item || item.may_write}
+        <label class="field">
+          {w('due')}
+          <input type="date" max="9999-12-31" data-field="due" bind:value={fields.due} />
+        </label>
+      {/if}
     </div>
   {/if}
 </FormDialog>
