@@ -19,6 +19,15 @@ async fn get<T: DeserializeOwned>(target: &Target, path: &str) -> Result<T> {
     Ok(Client::new(&target.socket, &target.asking).get(path).await?)
 }
 
+fn stopped(why: &str) -> String {
+    let advice = stacked(
+        "本节点不再参与决策；请执行 weir doctor，排除故障（如数据盘已满）后重启 weir\n",
+        "this node decides nothing now; run weir doctor, mend the fault (such as a full data \
+         disk), then restart weir\n",
+    );
+    format!("{}: {why}\n{advice}", label!(en = "CONSENSUS STOPPED", zh = "共识停止"))
+}
+
 pub async fn status(target: &Target) -> Result<()> {
     let status: StatusAnswer = get(target, "/api/v1/status").await?;
     show(target.asking.output, &status, |status| {
@@ -61,12 +70,7 @@ pub async fn status(target: &Target) -> Result<()> {
             ),
         };
         if let Some(why) = &status.stopped {
-            text += &format!("{}: {why}\n", label!(en = "CONSENSUS STOPPED", zh = "共识停止"));
-            text += &stacked(
-                "本节点不再参与决策；请执行 weir doctor，排除故障（如数据盘已满）后重启 weir\n",
-                "this node decides nothing now; run weir doctor, mend the fault (such as a full \
-                 data disk), then restart weir\n",
-            );
+            text += &stopped(why);
         }
         if let Some(pair) = &status.pair {
             let partner = pair.partner.as_deref().unwrap_or(label!(en = "none", zh = "无"));
