@@ -200,6 +200,7 @@ fn a_site_holds_a_year_and_a_full_schedule_gives_up_only_shifts_that_have_ended(
 #[test]
 fn calendars_give_the_same_schedule_as_lists() {
     for table in [
+        "日期,1,2,备注|星期,四,五|带班领导,何长江,何长江|白班,陆平,苏禾|电话,5550100|夜班,苏禾,陆平",
         "日期,1,2,3,备注|星期,四,五,六|带班,何长江,何长江|白班,陆平,苏禾|电话,5550100|夜班,苏禾,陆平",
         ",一,二,三,四,五,六,日|日期,28,29,30,1,2,3,4|带班,,,,何长江,何长江|白班,,,苏禾,陆平,苏禾|\
          夜班,,,,苏禾,陆平|日期,5,6|制表人：,何长江",

@@ -115,7 +115,7 @@ pub(super) fn is_calendar(grid: &Grid<'_>) -> bool {
         let runs = days.chunk_by(|day, next| *next == day + 1 || (*day >= 28 && *next == 1));
         let longest = runs.map(<[_]>::len).max().unwrap_or(0);
         let is_headed = || grid.filled(row).take(1).any(|(_, text)| meaning(text).0 == Holds::Date);
-        let is_mostly_days = 2 * days.len() > grid.filled(row).count();
+        let is_mostly_days = 2 * days.len() >= grid.filled(row).count();
         (is_mostly_days && (longest >= ADJACENT_DAYS_MIN || (longest > 1 && is_headed())))
             || weekday_columns(grid, row).len() >= WEEKDAYS_MIN
     })
