@@ -24,7 +24,7 @@ export function placesOf(sites: SiteSeen[], rows: StationRow[], alarms: AlarmFac
   const stationsAt = new Map(sites.map(({ id }) => [id, [] as StationRow[]]));
   for (const row of rows) stationsAt.get(row.station.site)?.push(row);
   return sites.map((site) => {
-    const { coloured, uncertain } = worstAt(alarmsAt.get(site.id) ?? [], site.id);
+    const { coloured, uncertain } = worstAt<AlarmFacts>(alarmsAt.get(site.id) ?? [], site.id);
     const stations = stationsAt.get(site.id) ?? [];
     const [level = null] = [coloured?.level ?? null, ...stations.map((row) => row.level)]
       .sort((a, b) => gravity(b) - gravity(a));

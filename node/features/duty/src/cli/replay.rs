@@ -1,5 +1,7 @@
 //! `weir replay`.
 
+use std::time::Duration;
+
 use anyhow::Result;
 use clap::Args;
 use weir_core::fact_text::{context, plans};
@@ -13,6 +15,8 @@ use weir_model::directory::Keyword;
 use crate::replay::PATH;
 use crate::replay::answer::{Replay, ReplayMeans, ReplayRun, ReplayStation};
 
+/// A replay may first wait for its turn.
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(90);
 const USUAL_DURATION_MS: u64 = 3_600_000;
 
 #[derive(Debug, Args)]
@@ -34,7 +38,8 @@ pub async fn run(ReplayArgs { target, at, from, sites }: ReplayArgs) -> Result<(
     let from = from.unwrap_or(at.saturating_sub(USUAL_DURATION_MS));
     let sites = sites.map(|sites| format!("&sites={}", escaped(&sites))).unwrap_or_default();
     let path = format!("{PATH}?from_ms={from}&until_ms={at}{sites}");
-    let replay: Replay = Client::new(&target.socket, &target.asking).get(&path).await?;
+    let replay: Replay =
+        Client::patient(&target.socket, &target.asking, ANSWER_TIMEOUT).get(&path).await?;
     show(target.asking.output, &replay, last_moment)
 }
 
