@@ -5,7 +5,6 @@ use weir_core::local_time::site_time;
 use weir_core::records::kind::{AfterLostDisk, Declaration, RecordKind};
 use weir_core::records::searched::{EventRole, FactKind, Searched};
 use weir_model::cluster::refusal::BilingualText;
-use weir_model::id::PersonId;
 use weir_model::record::RecordEntry;
 use weir_rules::roll_call::{Attendance, RollCall, RollCallEvent};
 use weir_rules::shift::{AdditionKind, LogChannel, ReportTopic, Shift, ShiftChange, ShiftEvent};
@@ -68,6 +67,14 @@ pub fn report_topic(topic: ReportTopic) -> Label {
     }
 }
 
+fn addition(kind: AdditionKind) -> Label {
+    match kind {
+        AdditionKind::Correction => ("更正", "corrects"),
+        AdditionKind::Instruction => ("批示", "instructs"),
+        AdditionKind::Result => ("填写办理结果", "notes the result"),
+    }
+}
+
 /// An entry that is written more than this after its event names the time of the event.
 const LATE_ENTRY_DELAY_MS: u64 = 5 * 60_000;
 
@@ -84,8 +91,7 @@ fn shift(
         || site_time(about.directory, &entry.event.site, entry.event.starts, "%m-%d %H:%M");
     let (zh, en) = match &entry.event.change {
         ShiftChange::Staffed { team, .. } => {
-            let names: Vec<String> =
-                team.on_duty().map(|one: &PersonId| about.person(one)).collect();
+            let names: Vec<String> = team.on_duty().map(|one| about.person(one)).collect();
             (
                 format!("按值班表当班：{}", names.join("、")),
                 format!("scheduled: {}", names.join(", ")),
@@ -99,8 +105,7 @@ fn shift(
             )
         }
         ShiftChange::Replaced { planned, by, .. } => {
-            let (planned, by) = (about.person(planned), about.person(by));
-            let shift = starts();
+            let (planned, by, shift) = (about.person(planned), about.person(by), starts());
             (
                 format!("{zh}安排 {by} 替 {planned} 值 {shift} 起的班"),
                 format!("{en} has {by} stand in for {planned} in the shift of {shift}"),
@@ -126,11 +131,7 @@ fn shift(
             )
         }
         ShiftChange::Added { kind, .. } => {
-            let did = match kind {
-                AdditionKind::Correction => ("更正", "corrects"),
-                AdditionKind::Instruction => ("批示", "instructs"),
-                AdditionKind::Result => ("填写办理结果", "notes the result"),
-            };
+            let did = addition(*kind);
             (format!("{zh}{}：{text}", did.0), format!("{en} {}: {text}", did.1))
         }
         ShiftChange::Listed { .. } => {
