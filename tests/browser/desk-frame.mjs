@@ -62,7 +62,17 @@ async function visit(addresses) {
   return opened;
 }
 
+/** Runs in the page: the address changes again while the search page is being loaded. */
+function leaveSearchAtOnce() {
+  history.replaceState(null, '', '#/search');
+  dispatchEvent(new Event('hashchange'));
+  history.replaceState(null, '', '#/calls');
+}
+
 export async function addressesLeadToTheirPages(page) {
+  await page.evaluate(leaveSearchAtOnce);
+  await page.locator('#search-words').waitFor();
+  assert.equal(await page.evaluate(() => location.hash), '#/calls');
   assert.deepEqual(await page.evaluate(visit, Object.keys(ADDRESSES)), ADDRESSES);
   await page.getByTestId('situation').waitFor();
   assert.deepEqual(await page.evaluate(measure), [WORK_AREA, LAPTOP]);

@@ -145,7 +145,6 @@ async function open(page, address) {
   const listeners = Object.entries({
     request(request) {
       const path = pathOf(request);
-      // The end of a worker's request is not always reported.
       if (!path.startsWith('/api/') || asked.has(path)) return;
       asked.add(path);
       unanswered.add(path);
@@ -159,7 +158,7 @@ async function open(page, address) {
     await soon(async () => {
       await page.evaluate(() => new Promise(requestAnimationFrame));
       if (await page.getByTestId(/-loading$/).count() > 0) changedMs = Date.now();
-      assert.equal(unanswered.size, 0, `no answer from ${[...unanswered]}`);
+      assert.ok(unanswered.size === 0, `no answer from ${[...unanswered]}`);
       assert.ok(Date.now() - changedMs > SETTLE_DELAY_MS, 'the page is still loading');
     });
   } finally {

@@ -5,7 +5,7 @@
   import Icon from '../parts/Icon.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import { clock } from '../state/clock.svelte';
-  import { link } from '../state/route.svelte';
+  import { link, parse } from '../state/route.svelte';
   import type { Extent } from './contract';
   import CoverageNotes from './CoverageNotes.svelte';
   import IncidentDialog from './IncidentDialog.svelte';
@@ -24,6 +24,8 @@
 
   // Setting `location.hash` would move the focus out of the form.
   function find(filter: Filter) {
+    // The page's code may arrive between a click on another page and its `hashchange`.
+    if (parse(location.hash).at !== 'search') return;
     const address = link.searchFor(toQuery(filter));
     if (search === null) history.replaceState(null, '', address);
     else if (address !== location.hash) history.pushState(null, '', address);
