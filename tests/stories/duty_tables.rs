@@ -267,6 +267,19 @@ proptest! {
     }
 
     #[test]
+    fn stored_shifts_are_refused_or_read_as_they_are_written_again(
+        day in "2027-0[27]-[023][0189]|9999-12-31|\\PC{0,3}",
+        run in "([12]:[01]?:[01]( [012])?:[01]?[,;]){0,4}(1:0:1:|[0-9:;, ]{0,8})",
+    ) {
+        let stored = serde_json::json!({"shifts": {"people": ["he", "lu"], "runs": [[day, run]]}});
+        if let Ok(schedule) = serde_json::from_value::<DutySchedule>(stored) {
+            prop_assert_eq!(schedule.shifts.len(), run.split([',', ';']).count());
+            let again: DutySchedule = serde_json::from_value(serde_json::json!(schedule)).unwrap();
+            prop_assert_eq!(again, schedule);
+        }
+    }
+
+    #[test]
     fn whatever_is_proposed_the_directory_accepts(
         table in "((日期|夜班|陆平|张伟|同上|[0-9]{1,2}|[0-9:年月日至、()-]{0,8}|\\PC{0,3})[,|]){0,20}",
     ) {

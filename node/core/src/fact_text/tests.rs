@@ -409,3 +409,10 @@ fn an_erasure_and_a_lost_disk_are_told_without_ids() {
     let names = EventNames { who: message("", ""), record: String::new() };
     assert_eq!(recovery(&entry, &about, &names).zh, "一份调度令在更换磁盘时未办结，情况不明");
 }
+
+proptest::proptest! {
+    #[test]
+    fn a_sentence_loses_nothing_when_it_is_searched_for_ids(text in "([“”\"{}. a1]|\\PC){0,30}") {
+        proptest::prop_assert_eq!(&crate::names::pieces(&text).collect::<String>(), &text);
+    }
+}
