@@ -48,6 +48,8 @@ const LEAKS = [
   /\b[a-z]+_[a-z_]+\b/, /\b[a-z]+\.[a-z]+[A-Z]/, /\p{Script=Han}.? \/ [a-z]+ [a-z]+/iu,
 ];
 const FOREIGN = { zh: /[a-z]+( [a-z]+){3,}/gi, en: /\p{Script=Han}{5,}/gu };
+/** The list of messages quotes a reminder in the words in which it was sent. */
+const REMINDER = /^待您处理：/;
 
 /** `typed` is all that users have written, which may be in any language. `ids` must not show. */
 export async function blemishes(page, { lang, typed, ids }) {
@@ -56,11 +58,12 @@ export async function blemishes(page, { lang, typed, ids }) {
     const covered = pieces.slice(0, at).find((other) => other.floats === floats
       && other.lines.some((one) => lines.some((line) => overlap(line, one))));
     const hasId = text.split(/[^\w.-]+/).some((word) => ids.includes(word));
+    const foreign = REMINDER.test(text) ? null : text.match(FOREIGN[lang]);
     return [
       lines.some(({ isCut }) => isCut) && 'cut off',
       covered && `lies on "${covered.text}"`,
       (hasId || LEAKS.some((leak) => leak.test(text))) && 'internal',
-      text.match(FOREIGN[lang])?.some((words) => !typed.includes(words)) && 'untranslated',
+      foreign?.some((words) => !typed.includes(words)) && 'untranslated',
     ].filter(Boolean).map((fault) => `${fault}: "${text}"`);
   });
 }
