@@ -289,6 +289,8 @@ async function followsAtOnce(desk, telephone) {
   }
 }
 
+// Chromium needs a UTF-8 locale to save a file under a Chinese name.
+process.env.LC_ALL = 'C.UTF-8';
 const browser = await chromium.launch({ executablePath, args: ARGS });
 try {
   const desk = await signedIn(browser, url, { person, password });
