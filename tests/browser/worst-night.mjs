@@ -191,6 +191,10 @@ async function theFrameHolds(page, screen) {
     { width: all.scrollWidth, height: all.scrollHeight }
   )), screen);
   assert.equal(await page.getByTestId(/^panel-failed$|not-loaded$/).count(), 0, 'a panel failed');
+  for (const tab of await page.locator('[data-testid="views"] [aria-current]').all()) {
+    const { x, width } = await tab.boundingBox();
+    assert.ok(x >= 0 && x + width <= screen.width, 'the current tab is out of sight');
+  }
   if (screen !== SCREENS[0] || page.url().endsWith('#/wall')) return;
   assert.deepEqual(await page.getByTestId('work-area').boundingBox(), WORK_AREA);
 }

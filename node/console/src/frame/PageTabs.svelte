@@ -7,10 +7,17 @@
 
   const tabs = $derived(tabsOf(where.page.rail));
   const current = $derived(where.page.href ? where.page : tabs[0]);
+  let row = $state<HTMLElement>();
+
+  // A telephone has no room for all tabs.
+  $effect(() => {
+    const tab = current && row?.querySelector<HTMLElement>('[aria-current]');
+    if (row && tab) row.scrollLeft = tab.offsetLeft - (row.clientWidth - tab.offsetWidth) / 2;
+  });
 </script>
 
 {#if tabs.length > 1}
-  <nav aria-label={w('tabs')} data-testid="views">
+  <nav bind:this={row} aria-label={w('tabs')} data-testid="views">
     {#each tabs as tab (tab)}
       {@const count = tab.count?.()}
       <a
@@ -26,6 +33,7 @@
 
 <style>
   nav {
+    position: relative;
     display: flex;
     flex: none;
     gap: 1.7rem;
