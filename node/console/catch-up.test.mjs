@@ -8,17 +8,22 @@ import { transformWithOxc } from 'vite';
 
 const source = readFileSync(new URL('src/state/catch-up.ts', import.meta.url), 'utf8');
 const { code } = await transformWithOxc(source, 'catch-up.ts');
-const { afterGap, correctsClock } = await import(`data:text/javascript,${encodeURIComponent(code)}`);
+const { correctsClock, leavesGap } = await import(`data:text/javascript,${encodeURIComponent(code)}`);
 
-const lines = (...times) => times.map((at_ms) => ({ at_ms }));
-
-test('an overview of some seconds ago does not set a good clock back', () => {
-  assert.equal(correctsClock(95_500, 100_000), false);
-  assert.equal(correctsClock(40_000, 100_000), true);
-  assert.equal(correctsClock(101_000, 100_000), true);
+test('a first overview corrects a wrong clock, and does not set a good one back', () => {
+  assert.equal(correctsClock(4_500, true, 0), false);
+  assert.equal(correctsClock(60_000, true, 0), true);
+  assert.equal(correctsClock(-1_000, true, 0), true);
 });
 
-test('lines before a gap go, but late lines of a cut-off site displace no newer ones', () => {
-  assert.deepEqual(afterGap(lines(2, 1), lines(8, 9)), []);
-  assert.deepEqual(afterGap(lines(9, 8, 1), lines(4, 5)), lines(9, 8));
+test('missed changes set no clock back, but later ones do', () => {
+  assert.equal(correctsClock(3_600, false, 50), false);
+  assert.equal(correctsClock(60_000, false, 50), false);
+  assert.equal(correctsClock(3_600, false, 5_000), true);
+});
+
+test('lines that were left out are a gap only after others were shown', () => {
+  assert.equal(leavesGap([{}], { more: true }), true);
+  assert.equal(leavesGap([{}], { more: false }), false);
+  assert.equal(leavesGap(null, { more: true }), false);
 });

@@ -93,6 +93,7 @@
       role="group"
       aria-labelledby="detail-title"
     >
+      {#if live.hasFactGap}<p class="quiet rest" data-testid="journal-gap">{t('log.gap')}</p>{/if}
       <ul data-testid="journal-lines">
         {#each lines.slice(0, most) as line (line.id)}
           <JournalLine {line} open={open.has(line.id)} ontoggle={() => toggle(line.id)} />

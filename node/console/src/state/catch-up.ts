@@ -2,16 +2,16 @@
 
 /** The node renews its overview every five seconds, and a stream begins with the last one. */
 const FIRST_OVERVIEW_AGE_MAX_MS = 6_000;
+/** What a stream says this soon after it began may be what the page had missed. */
+const CATCH_UP_DURATION_MS = 2_000;
 
-/** Whether a stream's first overview proves the page's idea of the node's clock wrong. */
-export function correctsClock(sentMs: number, believedMs: number): boolean {
-  return sentMs > believedMs || believedMs - sentMs > FIRST_OVERVIEW_AGE_MAX_MS;
+/** Whether an overview, `behindMs` behind the page's idea of the node's clock, corrects it. */
+export function correctsClock(behindMs: number, isFirst: boolean, streamAgeMs: number): boolean {
+  if (behindMs < 0) return true;
+  return isFirst ? behindMs > FIRST_OVERVIEW_AGE_MAX_MS : streamAgeMs > CATCH_UP_DURATION_MS;
 }
 
-/** The shown lines that may stay when the node left out some before `heard`: no gap is hidden. */
-export function afterGap<Line extends { at_ms: number }>(
-  shown: Line[], heard: { at_ms: number }[],
-): Line[] {
-  const oldestMs = Math.min(...heard.map((line) => line.at_ms));
-  return shown.filter((line) => line.at_ms >= oldestMs);
+/** Whether lines are missing between those shown and those heard, and not only before them all. */
+export function leavesGap(shown: unknown[] | null, heard: { more: boolean }): boolean {
+  return heard.more && (shown?.length ?? 0) > 0;
 }

@@ -6,7 +6,7 @@ import type {
   Person, PhoneSeen, Question, SiteBoard, SitePeople, SiteSeen, Step, Zone,
 } from '../contract';
 import type { TalkEvent } from '../talk/contract';
-import { afterGap, correctsClock } from './catch-up';
+import { correctsClock, leavesGap } from './catch-up';
 import { changes } from './changes';
 import { clock } from './clock.svelte';
 import { withChange } from './overview';
@@ -68,6 +68,7 @@ class Live {
 
   overview = $state.raw<Overview | null>(null);
   overviewAt = $state(0);
+  streamBeganAt = 0;
   boards = $state.raw<Record<string, BoardAt>>({});
   zones = $state.raw<Zone[] | null>(null);
   calls = $state.raw<Calls | null>(null);
@@ -81,6 +82,7 @@ class Live {
   /** Newest first. */
   facts = $state.raw<Line[] | null>(null);
   moreFacts = $state(false);
+  hasFactGap = $state(false);
 
   /** The own site first, then as the directory has them. */
   sites: SiteSeen[] = $derived(
@@ -181,7 +183,10 @@ class Live {
     const before = this.overview;
     this.overview = overview;
     this.overviewAt = Date.now();
-    if (!isFirst || correctsClock(overview.now_ms, clock.node)) clock.heardNode(overview.now_ms);
+    const behindMs = this.overviewAt + clock.offset - overview.now_ms;
+    if (correctsClock(behindMs, isFirst, this.overviewAt - this.streamBeganAt)) {
+      clock.heardNode(overview.now_ms);
+    }
     changes.overview(before, overview);
   }
 
@@ -253,8 +258,8 @@ class Live {
   }
 
   #lines({ facts, more }: Events['journal']) {
-    const shown = this.facts ?? [];
-    const known = new Map((more ? afterGap(shown, facts) : shown).map((line) => [line.id, line]));
+    this.hasFactGap ||= leavesGap(this.facts, { more });
+    const known = new Map((this.facts ?? []).map((line) => [line.id, line]));
     const newest = this.facts?.[0]?.at_ms ?? null;
     for (const fact of facts) {
       if (known.has(fact.id)) continue;
@@ -280,6 +285,7 @@ class Live {
     this.emergencySites = null;
     this.facts = null;
     this.moreFacts = false;
+    this.hasFactGap = false;
   }
 }
 

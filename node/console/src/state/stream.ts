@@ -85,6 +85,7 @@ async function once(stop: AbortSignal): Promise<boolean> {
     if (lastId !== null) headers['last-event-id'] = lastId;
     const init = { headers, signal: cut.signal, cache: 'no-store' as const };
     const response = await fetch('/api/v1/events?changes=true', init);
+    live.streamBeganAt = Date.now();
     if (response.status === 401) {
       session.lost();
       return false;

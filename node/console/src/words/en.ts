@@ -202,6 +202,7 @@ export const en: Record<Key, string> = {
   'log.raw': 'As recorded',
   'log.late': 'late',
   'log.lateWhat': 'It happened earlier and reached this node only now',
+  'log.gap': 'Some lines are missing from this list. Search has them all.',
   'log.more': 'Older lines are found under Search.',
   'log.search': 'Search the journal',
   'log.note': 'Write in the duty log',

@@ -201,6 +201,7 @@ export const zh = {
   'log.raw': '原始记录',
   'log.late': '后到',
   'log.lateWhat': '发生在更早，刚刚才送到本节点',
+  'log.gap': '此列表缺少部分记录，完整记录请到“查询”中查找。',
   'log.more': '更早的记录请到“查询”中查找。',
   'log.search': '查询日志',
   'log.note': '写值班日志',
