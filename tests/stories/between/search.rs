@@ -168,6 +168,11 @@ async fn an_incident_has_one_timeline_and_a_bundle_that_names_a_changed_byte() -
     run(&weir, ["incident", "verify", &bundle, "--key", key]).await?.ended_with(0)?;
     let refused = run(&weir, ["incident", "verify", &changed]).await?.ended_with(1)?;
     ensure!(refused.err.contains("journals/n2.1.facts was changed"), "{}", refused.err);
+    sites.json(HQ.node, &["incident", "lesson", &id, "too quiet", "--as", COMMANDER]).await?;
+    let later = sites.folder("later.tar").to_string_lossy().into_owned();
+    sites.json(HQ.node, &["incident", "export", &id, &later]).await?;
+    let has_lesson = "tar -xOf \"$0\" incident.facts | grep -aq 'too quiet'";
+    run("sh", ["-c", has_lesson, &later]).await?.ended_with(0)?;
     an_action_is_done_at_a_cut_off_site(&mut sites).await?;
     sites.end()
 }

@@ -24,6 +24,7 @@ use weir_model::text;
 use weir_rules::incident::{Incident, IncidentEvent, ReportFormat};
 
 use super::incidents::AskedIncident;
+use crate::review::record::IncidentReview;
 use crate::service::bundle::{self, BUNDLE_MAX_BYTES, BundleFiles, BundleManifest, JOURNALS};
 use crate::service::pictures;
 use crate::service::report::ReportContext;
@@ -115,9 +116,12 @@ impl AskedIncident<'_> {
         pictures: BTreeMap<String, Bytes>,
     ) -> Result<BundleFiles, Problem> {
         let mut files = self.journals().await?;
-        let own = self.api.records.table()?.fact_bytes(Incident::KIND, RecordId(self.id.0)).await;
-        files
-            .insert("incident.facts".into(), journal_file::write(&own.map_err(RecordError::from)?));
+        let mut own = Vec::new();
+        for kind in [Incident::KIND, IncidentReview::KIND] {
+            let facts = self.api.records.table()?.fact_bytes(kind, RecordId(self.id.0)).await;
+            own.extend(facts.map_err(RecordError::from)?);
+        }
+        files.insert("incident.facts".into(), journal_file::write(&own));
         files
             .insert("timeline.json".into(), serde_json::to_vec_pretty(timeline).map_err(internal)?);
         files.extend(
