@@ -360,7 +360,7 @@ async function pageByHand(page) {
   await inDialog(page, dialog, 'page-5401', 'page dialog');
   await page.getByTestId('audio-aud-clear').check();
   must(await page.getByTestId('page-go-real').isDisabled(), 'an all-clear is offered');
-  await page.getByTestId('page-refused').getByText('P-39-clear').waitFor();
+  await page.getByTestId('page-refused').getByText('险情解除').waitFor();
   await page.getByTestId('audio-aud-red').check();
   await dialog.locator('input[name="times"][value="5"]').check();
   await page.getByTestId('page-go-real').click();

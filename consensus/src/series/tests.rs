@@ -275,7 +275,8 @@ async fn no_reading_is_passed_over_after_a_start_whose_write_hung_and_was_lost()
 #[tokio::test]
 async fn a_write_that_lands_after_it_was_given_up_is_kept_and_reaches_the_centre() {
     let give_up = Duration::from_millis(300);
-    let [disk, other] = [(); 2].map(|()| RocksDisk::in_memory().unwrap());
+    let folders = [(); 2].map(|()| tempfile::tempdir().unwrap());
+    let [disk, other] = folders.each_ref().map(|one| RocksDisk::open(one.path()).unwrap());
     let site = Store::open(disk.clone(), 1).await.unwrap();
     let (centre, mut request) = (Store::open(other, 2).await.unwrap(), SeriesRequest::default());
     let put = async |steps| site.put(&station(), levels(steps), &LOCAL, Series::add).await;
