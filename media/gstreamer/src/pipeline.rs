@@ -30,11 +30,14 @@ const FEED_SAMPLES: usize = 1_600;
 
 /// Every sample of the first sound in the file: mono, [`WIDEBAND_HZ`].
 pub(crate) fn decode(path: &Path) -> Result<Vec<f32>, RenderFailure> {
-    let samples = decode_by(path, Reading::Pulled)?;
-    // In pull mode, wavparse 1.22 decodes nothing from a WAV with an odd number of bytes; in push
-    // mode it reads them all. Other files need pull mode, such as those with their index at the
-    // end.
-    if samples.is_empty() { decode_by(path, Reading::Pushed) } else { Ok(samples) }
+    // In pull mode, wavparse 1.22 decodes nothing from a WAV with an odd number of bytes, and such
+    // a file has also stalled; in push mode it reads them all. Other files need pull mode, such as
+    // those with their index at the end.
+    match decode_by(path, Reading::Pulled) {
+        Ok(samples) if !samples.is_empty() => Ok(samples),
+        Ok(_) | Err(RenderFailure::Stalled(_)) => decode_by(path, Reading::Pushed),
+        Err(failure) => Err(failure),
+    }
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
