@@ -321,3 +321,14 @@ proptest! {
         prop_assert_eq!(bad, None);
     }
 }
+
+#[test]
+fn a_newcomer_does_not_get_the_id_of_a_removed_person_whose_name_sounds_alike() {
+    let before = read("[[person]]\nid = 'wang.li'\nname = '王丽'").unwrap();
+    let mut directory = Directory::default();
+    directory.set_former(&Vec::from_iter(before.records()));
+    for (name, id) in [("王立", "wang.li2"), ("王丽", "wang.li")] {
+        let sheets = read_text(&format!("姓名,手机\n{name},19900000115")).unwrap();
+        assert_eq!(import(&sheets, &Answers::new(), &directory).people[0].id, id);
+    }
+}

@@ -17,7 +17,8 @@ pub struct SignedBy {
 
 impl SignedBy {
     pub fn new(directory: &Directory, at: WallMs, who: Option<&PersonId>) -> Self {
-        let name = who.and_then(|who| directory.people.get(who)).map(|one| one.name.clone());
+        let person = who.and_then(|who| directory.last_known(|all| all.people.get(who)));
+        let name = person.map(|one| one.name.clone());
         Self { at_ms: at.0, who: who.map(ToString::to_string), name }
     }
 

@@ -35,6 +35,6 @@ impl SiteAsker {
     }
 
     pub fn name(&self, person: &PersonId) -> String {
-        self.directory.people.get(person).map_or_else(|| person.to_string(), |one| one.name.clone())
+        self.directory.name_of(person)
     }
 }

@@ -39,7 +39,7 @@ pub fn import(sheets: &[Sheet], answers: &Answers, directory: &Directory) -> Imp
     check_ids(&mut people, &known, &mut report);
     identify(&mut people, &known, &mut report);
     people.retain_mut(|one| settle_room(one, known.get(&one.id), &mut report));
-    give_ids(&mut people, &known);
+    give_ids(&mut people, &known, directory);
     settle_shared_mobiles(&mut people, &known, &mut report);
     let edits = people.iter().filter_map(|one| edit(one, known.get(&one.id), directory)).collect();
     let Report { questions, remarks, skipped, .. } = report;
@@ -250,7 +250,7 @@ fn settle_room(one: &mut Listing, known: Option<&Listing>, report: &mut Report<'
     answer != Some(SKIP.0)
 }
 
-fn give_ids(people: &mut [Listing], known: &BTreeMap<String, Listing>) {
+fn give_ids(people: &mut [Listing], known: &BTreeMap<String, Listing>, directory: &Directory) {
     let mut taken: BTreeSet<_> =
         known.keys().chain(people.iter().map(|one| &one.id)).cloned().collect();
     let mut counts: BTreeMap<String, usize> = BTreeMap::new();
@@ -258,7 +258,7 @@ fn give_ids(people: &mut [Listing], known: &BTreeMap<String, Listing>) {
         let stem = name::id_of(&one.name, one.room);
         let count = counts.entry(stem.clone()).or_insert(1);
         one.id.clone_from(&stem);
-        while !taken.insert(one.id.clone()) {
+        while directory.was_id_of_another(&one.id, &one.name) || !taken.insert(one.id.clone()) {
             *count += 1;
             one.id = format!("{stem}{count}");
         }

@@ -106,6 +106,13 @@ impl State {
             history.replaced.remove(&oldest);
             bytes -= revision.bytes;
         }
+        self.note_former_entries();
+    }
+
+    /// Gives the directory the removed entries that the history still has.
+    pub(super) fn note_former_entries(&mut self) {
+        let earlier = self.history.replaced.values().flat_map(|all| all.values().flatten());
+        Arc::make_mut(&mut self.directory).set_former(earlier);
     }
 
     /// The directory as it was; `None`: the history does not reach back so far.

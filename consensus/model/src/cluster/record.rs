@@ -193,6 +193,7 @@ impl State {
                 Err(error) => return Err(error.into()),
             }
         }
+        state.note_former_entries();
         Ok((state, answers, newer))
     }
 

@@ -449,6 +449,10 @@ fn the_history_gives_older_directories_back_after_a_restart_and_forgets_the_olde
     assert_eq!(log.state.passwords.len(), 1, "a password goes with its person");
     let (state, _) = State::decode_all(log.state.encode_all(&log.answers).unwrap()).unwrap();
     assert_eq!(state, log.state);
+    for directory in [&state.directory, &log.state.directory] {
+        let names = ["p1", "p2"].map(|id| directory.name_of(&id.parse().unwrap()));
+        assert_eq!(names, ["p1", "甲"], "a removed person has a name while the history lasts");
+    }
     let oldest = state.directory_at(2).unwrap();
     assert_eq!(oldest.people.keys().map(|id| id.as_str()).collect::<Vec<_>>(), ["p2"]);
     assert_eq!(oldest.details(&"p2".parse().unwrap()).unit, "2");

@@ -156,7 +156,7 @@ impl Directory {
 
     /// What people read for whoever gave an order.
     pub fn name_of(&self, who: &PersonId) -> String {
-        let known = self.people.get(who).map(|person| person.name.clone());
+        let known = self.last_known(|all| all.people.get(who)).map(|person| person.name.clone());
         known.unwrap_or_else(|| {
             if who.as_str() == ALARM_ACTOR { "Weir".into() } else { who.to_string() }
         })

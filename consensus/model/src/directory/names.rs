@@ -49,7 +49,7 @@ impl ResourceBody for AudioSettings {
 impl Directory {
     /// A site without an English name has its Chinese one in both languages.
     pub fn site_label(&self, id: &SiteId) -> BilingualText {
-        let known = self.sites.get(id);
+        let known = self.last_known(|all| all.sites.get(id));
         let zh = known.map_or(id.as_str(), |site| site.name_zh.as_str());
         let en = known.and_then(|site| site.name_en.as_deref()).unwrap_or(zh);
         BilingualText { zh: zh.to_owned(), en: en.to_owned() }

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::audio::AudioFile;
 use super::camera::Camera;
 use super::extension::ExtensionRecord;
+use super::former::FormerEntries;
 use super::limits;
 use super::person::{Person, RoleKind};
 use super::plan::{Plan, StepKind};
@@ -121,6 +122,8 @@ pub struct Directory {
     pub plans: BTreeMap<PlanId, Plan>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub resources: BTreeMap<ResourceName, Resource>,
+    #[serde(skip)]
+    pub former: FormerEntries,
 }
 
 impl Directory {

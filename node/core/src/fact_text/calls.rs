@@ -154,7 +154,7 @@ pub(crate) fn cut_off(why: &CallEnd) -> BilingualText {
 pub(crate) fn conference(fact: &FactBody, about: &Context<'_>) -> BilingualText {
     // Where it is a person of the directory, by name.
     let name = |who: &str| {
-        let known = about.directory.people.get(who);
+        let known = about.directory.last_known(|all| all.people.get(who));
         known.map_or_else(|| about.caller(who), |one| one.name.clone())
     };
     match fact {

@@ -119,7 +119,7 @@ impl<'a> Context<'a> {
     pub fn plan(&self, id: &PlanId, version: Hash) -> BilingualText {
         let then = self.versions.plan(id, version);
         let then = then.as_deref().unwrap_or(self.directory);
-        if let Some(plan) = then.plans.get(id) {
+        if let Some(plan) = then.last_known(|all| all.plans.get(id)) {
             return message(format!("“{}”", plan.name_zh), format!("“{}”", plan.name_en));
         }
         if let Some(name) = broadcast_name(id) {
@@ -177,7 +177,7 @@ impl<'a> Context<'a> {
     }
 
     pub fn zone(&self, id: &str) -> BilingualText {
-        match self.directory.zones.get(id) {
+        match self.directory.last_known(|all| all.zones.get(id)) {
             Some(zone) => message(zone.name_zh.clone(), zone.name_en.clone()),
             None => message(id, id),
         }
@@ -199,8 +199,8 @@ impl<'a> Context<'a> {
                 message(format!("会商 {number}"), format!("conference {number}"))
             }
             Target::Camera(camera) => {
-                let known = self.directory.cameras.get(camera).map(|known| known.name.as_str());
-                let name = known.unwrap_or(camera.as_str());
+                let known = self.directory.last_known(|all| all.cameras.get(camera));
+                let name = known.map_or(camera.as_str(), |known| known.name.as_str());
                 message(format!("摄像机“{name}”"), format!("camera {name}"))
             }
         }

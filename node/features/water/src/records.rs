@@ -19,7 +19,7 @@ const DAY_SEAL: Declaration<DaySeal> = Declaration {
 
 fn seal(entry: &RecordEntry<DaySealEvent>, about: &Context<'_>, _: &EventNames) -> BilingualText {
     let DaySealEvent::Sealed { station, day, sha256 } = &entry.event;
-    let known = about.directory.station(station.as_str());
+    let known = about.directory.last_known(|all| all.station(station.as_str()));
     // People know a telemetry address, unlike an id that was made.
     let is_address = station.as_str().bytes().all(|byte| byte.is_ascii_digit());
     let station = match known {

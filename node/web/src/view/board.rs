@@ -235,7 +235,7 @@ pub(crate) fn board(
 
 /// What a run is called: its plan, or the zone that is paged outside any plan.
 pub(crate) fn named(directory: &Directory, id: &PlanId) -> BilingualText {
-    if let Some(plan) = directory.plans.get(id) {
+    if let Some(plan) = directory.last_known(|all| all.plans.get(id)) {
         return BilingualText { zh: plan.name_zh.clone(), en: plan.name_en.clone() };
     }
     if let Some(name) = context::broadcast_name(id) {
@@ -245,7 +245,7 @@ pub(crate) fn named(directory: &Directory, id: &PlanId) -> BilingualText {
     let Some(zone) = id.as_str().strip_prefix(PAGE_PREFIX) else {
         return BilingualText { zh: id.to_string(), en: id.to_string() };
     };
-    let known = directory.zones.get(zone);
+    let known = directory.last_known(|all| all.zones.get(zone));
     let zh = known.map_or(zone, |known| known.name_zh.as_str());
     let en = known.map_or(zone, |known| known.name_en.as_str());
     BilingualText { zh: format!("单独广播：{zh}"), en: format!("Page to {en}") }
@@ -398,13 +398,13 @@ fn of_target(
     let id = target.target.to_string();
     let names = match &target.target {
         Target::Zone(zone) => {
-            directory.zones.get(zone).map(|zone| (zone.name_zh.clone(), zone.name_en.clone()))
+            let known = directory.last_known(|all| all.zones.get(zone));
+            known.map(|zone| (zone.name_zh.clone(), zone.name_en.clone()))
         }
-        Target::Person(person) => {
-            directory.people.get(person).map(|one| (one.name.clone(), one.name.clone()))
-        }
+        Target::Person(person) => Some((directory.name_of(person), directory.name_of(person))),
         Target::Camera(camera) => {
-            directory.cameras.get(camera).map(|one| (one.name.clone(), one.name.clone()))
+            let known = directory.last_known(|all| all.cameras.get(camera));
+            known.map(|one| (one.name.clone(), one.name.clone()))
         }
         Target::Conference(number) => Some(match directory.talk_group(number.as_str()) {
             Some(group) => (

@@ -59,7 +59,7 @@ fn answer(
 ) -> RevisionAnswer {
     let count = edits.len();
     edits.truncate(most);
-    let by = revision.by.as_ref().and_then(|by| state.directory.people.get(by));
+    let by = state.directory.last_known(|all| all.people.get(revision.by.as_ref()?));
     let node = state.members.get(&revision.node).map(|member| member.name.to_string());
     RevisionAnswer {
         version: revision.version,

@@ -125,7 +125,8 @@ impl<'a> Completion<'a> {
 
     fn entry_id(&mut self, section: &str, stem: &str, fields: &EntryFields) -> Option<String> {
         let name = ["name", "name_zh", "text"].into_iter().find_map(|key| text(fields, key));
-        let name = format!("{:.SPELLED_CHARS_MAX$}", name.unwrap_or_default());
+        let (directory, whole_name) = (self.directory, name.unwrap_or_default());
+        let name = format!("{whole_name:.SPELLED_CHARS_MAX$}");
         let spelled = format!("{:.SPELLED_CHARS_MAX$}", weir_phonebook::spelled(&name));
         let is_a_room = fields.get("room") == Some(&Value::Bool(true));
         let first = match (section, spelled.split_at_checked(1)) {
@@ -136,7 +137,8 @@ impl<'a> Completion<'a> {
             _ => format!("{stem}-{spelled}"),
         };
         let others = (2..u32::MAX).map(|nth| format!("{first}{nth}"));
-        self.claim([first.clone()].into_iter().chain(others)).next()
+        let all = [first.clone()].into_iter().chain(others);
+        self.claim(all.filter(|id| !directory.was_id_of_another(id, whole_name))).next()
     }
 
     /// No prefix may begin another, so short ones are used sparingly. A 9 leads outside, so it

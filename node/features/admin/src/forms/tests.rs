@@ -119,3 +119,13 @@ fn removing_a_person_names_him_and_the_roster_that_needs_him() {
     );
     assert!(wording.problem(problem).zh.starts_with("人员“李青松”"));
 }
+
+#[test]
+fn the_id_of_a_removed_person_goes_to_nobody_of_another_name() {
+    let (before, mut after) =
+        (Vec::from_iter(read(BASIN).unwrap().records()), Directory::default());
+    after.set_former(&before);
+    for (name, id) in [("李庆松", "li.qingsong2"), ("李青松", "li.qingsong")] {
+        assert_eq!(add(&after, &mut Vec::new(), "person", &json!({ "name": name }))["id"], id);
+    }
+}

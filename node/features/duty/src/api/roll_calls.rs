@@ -81,10 +81,7 @@ fn answer(core: &Core, id: RecordId, roll_call: &RollCall) -> Option<RollCallAns
         RollCallRow {
             site: site.clone(),
             state: roll_call.attendance(site, now),
-            name: person
-                .as_ref()
-                .and_then(|id| directory.people.get(id))
-                .map(|one| one.name.clone()),
+            name: person.as_ref().map(|id| directory.name_of(id)),
             person,
             number: result.and_then(|result| result.number.clone()),
             at_ms: result.map(|result| result.at.0),

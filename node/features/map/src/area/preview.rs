@@ -95,7 +95,7 @@ impl AreaEntry {
     }
 
     pub(super) fn known_unit(directory: &Directory, id: &UnitId) -> Self {
-        Self::unit(id, directory.unit(id.as_str()).as_ref())
+        Self::unit(id, directory.last_known(|all| all.unit(id.as_str())).as_ref())
     }
 
     fn unit(id: &UnitId, unit: Option<&Unit>) -> Self {
@@ -104,7 +104,8 @@ impl AreaEntry {
     }
 
     pub(super) fn zone(directory: &Directory, id: &ZoneId) -> Self {
-        let known = directory.zones.get(id).map(|one| (one.name_zh.as_str(), one.name_en.as_str()));
+        let known = directory.last_known(|all| all.zones.get(id));
+        let known = known.map(|one| (one.name_zh.as_str(), one.name_en.as_str()));
         let (zh, en) = known.unwrap_or((id.as_str(), ""));
         Self::new(AreaEntryKind::Zone, id.as_str(), zh, en)
     }
