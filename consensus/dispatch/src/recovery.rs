@@ -44,6 +44,8 @@ pub enum RecoveryEvent {
 pub struct SiteRecovery {
     /// The latest one.
     pub loss: Option<DiskLoss>,
+    /// Every one, by its replacement.
+    losses: BTreeMap<NodeId, DiskLoss>,
     /// Each with its kind and the last replacement that found it open.
     doubted: BTreeMap<RecordId, (NodeId, String)>,
     confirmed: BTreeSet<(RecordId, NodeId)>,
@@ -55,6 +57,11 @@ impl SiteRecovery {
     pub fn id(site: &SiteId) -> RecordId {
         let hash = Hash::of(&[Self::KIND.as_bytes(), site.as_str().as_bytes()]);
         RecordId(hash.0.first_chunk().copied().unwrap_or_default())
+    }
+
+    /// Every disk that the site has lost, the first one first.
+    pub fn losses(&self) -> impl Iterator<Item = &DiskLoss> {
+        self.losses.values()
     }
 
     /// The replacement that doubted a record last.
@@ -90,7 +97,11 @@ impl RecordState for SiteRecovery {
 
     fn fold(&mut self, entry: RecordEntry<RecoveryEvent>) {
         match entry.event {
-            RecoveryEvent::Fetched { loss } => self.loss = self.loss.max(Some(loss)),
+            RecoveryEvent::Fetched { loss } => {
+                self.loss = self.loss.max(Some(loss));
+                let known = self.losses.entry(loss.node).or_insert(loss);
+                *known = loss.max(*known);
+            }
             RecoveryEvent::Doubted { node, kind, record } => {
                 if self.doubted_by(record) < Some(node) {
                     self.doubted.insert(record, (node, kind));
@@ -168,6 +179,7 @@ mod tests {
     fn a_second_lost_disk_asks_again() {
         let again = sum(&[replaced_by(4), confirmed_at(4, 12), replaced_by(5)]);
         assert_eq!((again.is_unknown(ORDER), again.number_suffix()), (true, Some(NodeId(5))));
+        assert_eq!(again.losses().count(), 2);
     }
 
     #[test]

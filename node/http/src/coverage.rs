@@ -1,5 +1,8 @@
 //! Which journals an answer about the past could not take in.
 
+use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
+
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::local_time;
@@ -18,21 +21,49 @@ pub struct MissingJournal {
     pub until_ms: Option<u64>,
 }
 
+/// What a site did in this time was lost with its disk, and is in no journal.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+pub struct JournalGap {
+    pub site: SiteId,
+    pub from_ms: u64,
+    pub until_ms: u64,
+}
+
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub struct SearchCoverage {
     pub missing: Vec<MissingJournal>,
+    #[serde(default)]
+    pub lost: Vec<JournalGap>,
     /// Facts on this disk that are not in the index yet.
     pub unindexed: u64,
     /// The only sites that the person may search; empty: all.
     pub restricted_to: Vec<SiteId>,
 }
 
-/// How completely this node holds the journals of `sites` (empty: all), up to `until`.
+async fn gaps(
+    core: &Core,
+    sites: BTreeSet<&SiteId>,
+    times: &RangeInclusive<WallMs>,
+) -> Result<Vec<JournalGap>, Problem> {
+    let mut gaps = Vec::new();
+    for site in sites {
+        for loss in core.records.disk_losses(site).await? {
+            // The clock of a new machine may be behind.
+            let (from, until) = (loss.end.at, loss.began.max(loss.end.at));
+            if from < *times.end() && *times.start() <= until {
+                gaps.push(JournalGap { site: site.clone(), from_ms: from.0, until_ms: until.0 });
+            }
+        }
+    }
+    Ok(gaps)
+}
+
+/// How completely this node holds the journals of `sites` (empty: all) within `times`.
 pub async fn coverage(
     core: &Core,
     sites: &[SiteId],
     restricted_to: Vec<SiteId>,
-    until: WallMs,
+    times: RangeInclusive<WallMs>,
 ) -> Result<SearchCoverage, Problem> {
     let (heads, unindexed) = core.search.index.coverage().await?;
     let (state, mut missing) = (core.consensus.view().borrow().state.clone(), Vec::new());
@@ -46,7 +77,7 @@ pub async fn coverage(
             }
             until_ms = core.search.index.fact(*last).await?.map(|fact| fact.at.0);
         }
-        if until_ms.is_none_or(|last| last < until.0) {
+        if until_ms.is_none_or(|last| last < times.end().0) {
             missing.push(MissingJournal {
                 node: member.name.to_string(),
                 site: member.site.clone(),
@@ -54,7 +85,10 @@ pub async fn coverage(
             });
         }
     }
-    Ok(SearchCoverage { missing, unindexed, restricted_to })
+    let served = state.members.values().map(|member| &member.site);
+    let asked = served.filter(|site| sites.is_empty() || sites.contains(site)).collect();
+    let lost = gaps(core, asked, &times).await?;
+    Ok(SearchCoverage { missing, lost, unindexed, restricted_to })
 }
 
 impl SearchCoverage {
@@ -77,6 +111,14 @@ impl SearchCoverage {
                     "\n"
                 ]),
             };
+        }
+        for JournalGap { site, from_ms, until_ms } in &self.lost {
+            let (from, until) = (local_time::shown(*from_ms), local_time::shown(*until_ms));
+            text += &tr!([
+                "! {site}: ",
+                ("这段时间的记录随磁盘丢失", "this time was lost with its disk"),
+                ": {from} - {until}\n"
+            ]);
         }
         if let count @ 1.. = self.unindexed {
             text += &tr!(["! {count} ", ("条尚未编入索引", "facts are not indexed yet"), "\n"]);

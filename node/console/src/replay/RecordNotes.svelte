@@ -11,9 +11,10 @@
 
   let { replay, atMs }: { replay: Replay; atMs: number } = $props();
 
-  const { incomplete, missing, limits_from_ms } = $derived(replay);
+  const { incomplete, missing, lost = [], limits_from_ms } = $derived(replay);
   const hasGaps = $derived(incomplete.length > 0 || atMs < limits_from_ms
-    || missing.some(({ until_ms }) => (until_ms ?? 0) < atMs));
+    || missing.some(({ until_ms }) => (until_ms ?? 0) < atMs)
+    || lost.some(({ from_ms }) => from_ms < atMs));
   const stepMs = $derived(Math.max(0, ...replay.stations.map((one) => one.step_ms)));
 </script>
 

@@ -26,6 +26,10 @@
 
 {#if absent.length > 0}{@render note('absent', w('absent', { names: listed(absent) }))}{/if}
 {#if partial.length > 0}{@render note('partial', w('partial', { names: listed(partial) }))}{/if}
+{#each coverage.lost ?? [] as { site, from_ms, until_ms }, nth (nth)}
+  {@const times = { from: dateAndTime(from_ms), until: dateAndTime(until_ms) }}
+  {@render note('lost', w('lost', { site: siteName(site), ...times }))}
+{/each}
 {#if coverage.restricted_to.length > 0}
   {@const sites = listed(coverage.restricted_to.map(siteName))}
   {@render note('restricted', w('restricted', { sites }))}

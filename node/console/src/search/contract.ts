@@ -16,7 +16,7 @@ export const incidentPath = (id: string) => `${INCIDENTS_PATH}/${encodeURICompon
 export type Fact = Schemas['SearchFact'];
 /** One order, call or alarm, however many facts it has left. */
 export type Line = Schemas['SearchLine'];
-export type Coverage = Pick<SearchPage, 'missing' | 'unindexed' | 'restricted_to'>;
+export type Coverage = Pick<SearchPage, 'missing' | 'lost' | 'unindexed' | 'restricted_to'>;
 export type SearchPage = Schemas['SearchAnswer'];
 export type Details = Schemas['DetailsAnswer'];
 export type Extent = Pick<Incident, 'sites' | 'from_ms' | 'until_ms'>;

@@ -55,6 +55,10 @@ export const w = translator({
     '以下日志只同步了一部分，此后的记录可能缺失：{names}',
     'These journals are here only in part, and later entries may be missing: {names}',
   ],
+  lost: [
+    '{site}更换过磁盘，{from} 至 {until} 的记录缺失',
+    '{site} lost its disk; its record from {from} to {until} is missing',
+  ],
   restricted: ['按您的权限，只显示以下站点的记录：{sites}', 'Your rights cover these sites only: {sites}'],
   unindexed: [
     '还有 {n} 条记录正在建立索引，暂时查不到，请稍后再查',

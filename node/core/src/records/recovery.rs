@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use weir_consensus::site::RecordError;
 use weir_dispatch::alarm::{Alarm, RaisedAlarm};
-use weir_dispatch::recovery::{RecoveryEvent, SiteRecovery};
+use weir_dispatch::recovery::{DiskLoss, RecoveryEvent, SiteRecovery};
 use weir_model::directory::Directory;
 use weir_model::id::{NodeId, PersonId, RecordId, SiteId, WallMs};
 use weir_model::record::RecordState;
@@ -115,6 +115,12 @@ impl Records {
         self.recovery.borrow().restoring.is_some()
     }
 
+    /// The disks that a site has lost, as far as this node was told.
+    pub async fn disk_losses(&self, site: &SiteId) -> Result<Vec<DiskLoss>, RecordError> {
+        let record: SiteRecovery = self.get(SiteRecovery::id(site)).await?;
+        Ok(record.losses().copied().collect())
+    }
+
     /// Returns whether that is a change.
     pub fn set_restoring(&self, began: Option<WallMs>) -> bool {
         self.recovery.send_if_modified(|all| std::mem::replace(&mut all.restoring, began) != began)
@@ -216,7 +222,7 @@ impl Records {
 #[cfg(test)]
 mod tests {
     use weir_dispatch::alarm::AlarmCause;
-    use weir_dispatch::recovery::{DiskLoss, JournalEnd};
+    use weir_dispatch::recovery::JournalEnd;
     use weir_model::cluster::refusal::BilingualText;
     use weir_model::id::Incarnation;
     use weir_model::journal::FactId;

@@ -111,7 +111,7 @@ pub(crate) async fn show(
         until_ms: scope.until.0,
         limits_from_ms,
         sites,
-        coverage: coverage(&api, &scope.sites, readable, scope.until).await?,
+        coverage: coverage(&api, &scope.sites, readable, scope.from..=scope.until).await?,
         stations: reader.stations(&alarms).await?,
         matters: reader.matters().await?,
         runs: reader.runs().await?,

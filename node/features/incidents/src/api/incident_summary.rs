@@ -233,7 +233,7 @@ impl AskedIncident<'_> {
         let scope = self.scope(&directory);
         let is_whole = self.sites.len() == self.defined.extent.sites.len();
         let restricted_to = if is_whole { Vec::new() } else { self.sites.clone() };
-        let coverage = coverage(api, &self.sites, restricted_to, scope.until).await?;
+        let coverage = coverage(api, &self.sites, restricted_to, scope.from..=scope.until).await?;
         let state = api.consensus.view().borrow().state.clone();
         let served: Vec<_> = state.members.values().map(|member| member.site.clone()).collect();
         let (caveats, readable) =

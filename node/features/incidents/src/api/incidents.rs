@@ -215,7 +215,7 @@ impl<'a> AskedIncident<'a> {
             incident: self.answer(),
             lines: lines.iter().map(|line| LineAnswer::new(line, false, &readable)).collect(),
             is_cut: next.or(more).is_some(),
-            coverage: coverage(self.api, &self.sites, restricted_to, *filter.times.end()).await?,
+            coverage: coverage(self.api, &self.sites, restricted_to, filter.times.clone()).await?,
         })
     }
 }

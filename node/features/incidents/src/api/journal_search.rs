@@ -121,10 +121,13 @@ pub(crate) async fn search(
     let (count, _turn) = (request.limit.unwrap_or(50).clamp(1, LINES_MAX), search_turn().await?);
     let (lines, next) = api.search.lines(&filter, before, (count, SEARCH_DURATION)).await?;
     let shows_found = !filter.words.is_empty() || filter.person.is_some();
+    let mut coverage = coverage(&api, &filter.sites, readable.clone(), from..=until).await?;
+    // A search through all time would warn of every lost disk for ever.
+    coverage.lost.retain(|_| request.from_ms.is_some());
     Ok(Json(SearchAnswer {
         lines: lines.iter().map(|line| LineAnswer::new(line, shows_found, &readable)).collect(),
         next: next.map(|(at, id)| format!("{}-{id}", at.0)),
-        coverage: coverage(&api, &filter.sites, readable, until).await?,
+        coverage,
     }))
 }
 

@@ -6,11 +6,14 @@ use std::time::Duration;
 use serde_json::{Value, json};
 use weir_cameras::service::NodeVideo;
 use weir_core::clock_and_random::wall;
+use weir_dispatch::recovery::{DiskLoss, JournalEnd, RecoveryEvent};
 use weir_http::feature::Feature;
 use weir_map::area::{AreaFeature, Areas};
 use weir_map::layers::Layers;
 use weir_map::places::Places;
 use weir_map::tracks::Tracks;
+use weir_model::id::{Incarnation, NodeId, WallMs};
+use weir_model::journal::FactId;
 use weir_orders::feature::OrdersFeature;
 use weir_rig::Rig;
 use weir_water::feature::WaterFeature;
@@ -161,4 +164,45 @@ fn a_warning_that_never_reached_its_site_is_missed_and_a_drill_reaches_nobody() 
     says(&warnings["lead"], &["共 1 次", "通知 1 人，未叫应 1 人", "演练和测试 1 次"]);
     says(&warnings["items"][0], &["李青松"]);
     assert!(!warnings.to_string().contains("梁坤"));
+}
+
+#[test]
+fn removed_people_and_zones_keep_their_names() {
+    let rig = rig();
+    let head = "[[person]]\nid = 'head'\nname = '江大山'\n";
+    let leaver = "[[person]]\nid = 'leaver'\nname = '吴敏'\n\
+                  roles = [{ role = 'commander', sites = 'all' }]\n";
+    rig.apply(&[BASIN, head, leaver].concat());
+    let path = open(&rig, wall().0 - 3_600_000);
+    let terms = json!({
+        "mode": "real", "level": "red", "pages": true, "calls": true, "texts": true, "repeat": 1,
+    });
+    let site = json!({ "site": "R3", "zones": ["5401"], "people": ["head"] });
+    let selection = json!({ "outline": [], "units": [], "sites": [site] });
+    let warning = json!({ "selection": selection, "text": "请立即转移", "terms": terms });
+    let sent = rig.person("leaver").post("/api/v1/area-warnings", warning).unwrap();
+
+    rig.apply("");
+    let chief = rig.person("chief");
+    says(&chief.get(&path).unwrap()["warnings"], &["吴敏", "江大山", "远村"]);
+    let shown = chief.get(&format!("/api/v1/area-warnings/{}", sent["id"].as_str().unwrap()));
+    says(&shown.unwrap(), &["吴敏", "江大山", "远村"]);
+}
+
+#[test]
+fn a_time_that_was_lost_with_a_disk_is_not_told_as_a_quiet_one() {
+    let rig = rig();
+    let (now, core) = (wall().0, &rig.core);
+    let ago = |hours: u64| now - hours * 3_600_000;
+    let id = FactId { node: NodeId(0), incarnation: Incarnation(1), seq: 9 };
+    let end = JournalEnd { at: WallMs(ago(5)), id };
+    let loss = DiskLoss { node: core.sites.me, began: WallMs(ago(3)), end };
+    let (event, directory) = (RecoveryEvent::Fetched { loss }, core.directory());
+    rig.block_on(core.records.change_recovery(event, None, &directory)).unwrap();
+
+    let (chief, during, after) = (rig.person("chief"), open(&rig, ago(4)), open(&rig, ago(2)));
+    says(&chief.get(&during).unwrap()["caveats"], &["总部更换过磁盘"]);
+    assert!(!chief.get(&after).unwrap()["caveats"].to_string().contains("磁盘"));
+    let timeline = chief.get(during.trim_end_matches("/summary")).unwrap();
+    assert_eq!(timeline["lost"], json!([{ "site": "HQ", "from_ms": ago(5), "until_ms": ago(3) }]));
 }

@@ -2,11 +2,21 @@
 
 use std::collections::BTreeMap;
 
+use weir_http::coverage::JournalGap;
 use weir_model::id::{SiteId, WallMs};
 use weir_model::{Text, text};
 
 use super::scope::SummaryScope;
 use crate::service::timeline::SearchCoverage;
+
+fn lost(scope: &SummaryScope<'_>, gap: &JournalGap) -> Text {
+    let (site, began) = (scope.directory.site_label(&gap.site), WallMs(gap.from_ms));
+    let (from, until) = (scope.minute(began), scope.minute_after(began, WallMs(gap.until_ms)));
+    text!(
+        "{site}更换过磁盘，{from} 至 {until} 的记录缺失，其间的预警和执行情况可能未计入。",
+        "{site} lost its disk; what was done there from {from} to {until} may not be counted."
+    )
+}
 
 /// `served`: the site of each member of the cluster.
 pub(crate) fn of(
@@ -43,6 +53,7 @@ pub(crate) fn of(
             ),
         });
     }
+    caveats.extend(coverage.lost.iter().map(|gap| lost(scope, gap)));
     if !coverage.restricted_to.is_empty() {
         let sites = scope.site_names(&coverage.restricted_to);
         caveats
