@@ -35,3 +35,10 @@ test('a sentence loses the id of its recording, and nothing that was typed', () 
   assert.equal(withoutChecksum('recording 3fa2b1c0 begins: 5001'), 'recording begins: 5001');
   assert.equal(withoutChecksum('李青松 记录：录音 20270501'), '李青松 记录：录音 20270501');
 });
+
+test('a sentence loses the ids that are there for programs, and none that was typed', () => {
+  assert.equal(withoutChecksum('管理员删除了 2 条日志 [n4.1.17, n4.1.18]'), '管理员删除了 2 条日志');
+  assert.equal(withoutChecksum('接替另一节点 [n3]：开始'), '接替另一节点：开始');
+  assert.equal(withoutChecksum(`a matter [${'a7'.repeat(16)}] stands`), 'a matter stands');
+  assert.equal(withoutChecksum('李青松 记录：见 [n4.1.17]'), '李青松 记录：见 [n4.1.17]');
+});

@@ -30,9 +30,10 @@ export function whole(text: string): string {
   return text.replaceAll(SEPARATOR, '\u00a0/ ');
 }
 
-/** A sentence of the journal without its checksum or recording id, which the raw record keeps. */
+/** A sentence of the journal without its checksum and ids, which the raw record keeps. */
 export function withoutChecksum(sentence: string): string {
   return sentence.replace(/[，,;] ?SHA-256 [\da-f]{64}$/, '')
     // What somebody typed stands behind a colon, a quotation mark or a bracket.
-    .replace(/^([^：:“（(]*(?:录音|recording)) [\da-f]{8}\b(?: (?![a-z]))?/, '$1');
+    .replace(/^([^：:“（(]*(?:录音|recording)) [\da-f]{8}\b(?: (?![a-z]))?/, '$1')
+    .replace(/^([^：:“]*?) \[(?:[\da-f]{32}|n\d[\d.]*(?:, n[\d.]+)*)\]/, '$1');
 }

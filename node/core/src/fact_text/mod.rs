@@ -1,5 +1,8 @@
 //! Facts as sentences that a person reads, in Chinese and English: who did what where, by name.
 //! It says what the fact says and no more: a page that was sent is not a page that was heard.
+//!
+//! The id of a thing that has no name stands in square brackets, before any colon. Programs and
+//! the search find it there, and the console leaves it out.
 
 pub(crate) mod calls;
 pub mod context;
@@ -49,7 +52,10 @@ pub fn line(fact: &Fact, about: &Context<'_>) -> BilingualText {
 fn sentence(fact: &Fact, about: &Context<'_>) -> BilingualText {
     match &fact.body {
         FactBody::Began { after: None } => message("开始记录日志", "the journal begins"),
-        FactBody::Began { after: Some(_) } => message("日志重新开始", "the journal begins anew"),
+        FactBody::Began { after: Some(head) } => message(
+            format!("日志重新开始 [{}]", head.id),
+            format!("the journal begins anew [{}]", head.id),
+        ),
         FactBody::IntentReceived { signed } => received(signed, about),
         FactBody::IntentJudged { status, .. } => judged(status, about),
         FactBody::ActivationStarted { .. }
@@ -101,10 +107,10 @@ fn sentence(fact: &Fact, about: &Context<'_>) -> BilingualText {
         FactBody::Record(_) | FactBody::Unread { .. } => records::record(fact, about),
         FactBody::Inherited { .. } => match fact.body.inherited() {
             Some(theirs) => {
-                let BilingualText { zh, en } = line(&theirs, about);
+                let (BilingualText { zh, en }, from) = (line(&theirs, about), theirs.id.node);
                 message(
-                    format!("接替另一节点：{zh}"),
-                    format!("taken over from the other node: {en}"),
+                    format!("接替另一节点 [{from}]：{zh}"),
+                    format!("taken over from the other node [{from}]: {en}"),
                 )
             }
             None => fallback(&fact.body),
@@ -116,11 +122,12 @@ fn erased(who: Option<&PersonId>, facts: &[ErasedTexts], about: &Context<'_>) ->
     let who = who.map(|who| about.person(who));
     let (zh, en) =
         who.map_or(("管理员".into(), "an administrator".into()), |who| (who.clone(), who));
-    let count = facts.len();
+    let ids: Vec<String> = facts.iter().map(|one| one.fact.to_string()).collect();
+    let (count, ids) = (ids.len(), ids.join(", "));
     let entries = if count == 1 { "entry" } else { "entries" };
     message(
-        format!("{zh}删除了 {count} 条日志中的文字和号码"),
-        format!("{en} erased the texts and numbers of {count} journal {entries}"),
+        format!("{zh}删除了 {count} 条日志中的文字和号码 [{ids}]"),
+        format!("{en} erased the texts and numbers of {count} journal {entries} [{ids}]"),
     )
 }
 

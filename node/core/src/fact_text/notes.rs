@@ -1,5 +1,5 @@
 //! Notes of the journal. The node stores remarks of its own as the same kind of fact, so only
-//! their form tells them from what a person typed.
+//! their form tells them from what a person typed. A typed note of that form is stored with a mark.
 
 use weir_model::Text;
 use weir_model::bilingual::BilingualText;
@@ -11,20 +11,45 @@ use crate::run_owner::RunOwner;
 
 /// How the node's remarks in a person's name begin, after the number of a telephone if any.
 const SIGNED_OPENINGS: [&str; 5] = ["：", "发起会商 ", "演练：", "演练结束：", "接手处理："];
+/// How its other remarks begin, unless with a telephone's number.
+const UNSIGNED_OPENINGS: [&str; 4] = ["本节点的日志曾损坏", "演练：", "演练结束：", "已删除 / "];
+/// Ends a typed note that has the form of a remark. It is invisible, also to older programs.
+const TYPED_MARK: char = '\u{2060}';
 
 /// The node writes its remarks as "中文 / English".
-pub fn is_typed(text: &str, has_author: bool) -> bool {
+fn has_form_of_remark(text: &str, has_author: bool) -> bool {
     let has_word = |half: &str| half.split(|c: char| !c.is_ascii_alphabetic()).any(|w| w.len() > 2);
     let is_bilingual =
         text.split_once(" / ").is_some_and(|(zh, en)| !zh.is_ascii() && has_word(en));
-    let words = text.trim_start_matches(|c: char| c.is_ascii_digit());
-    !is_bilingual || (has_author && !SIGNED_OPENINGS.iter().any(|one| words.starts_with(one)))
+    let opens_as_one = if has_author {
+        let words = text.trim_start_matches(|c: char| c.is_ascii_digit());
+        SIGNED_OPENINGS.iter().any(|one| words.starts_with(one))
+    } else {
+        text.starts_with(|c: char| c.is_ascii())
+            || UNSIGNED_OPENINGS.iter().any(|one| text.starts_with(one))
+    };
+    is_bilingual && opens_as_one
+}
+
+/// What to store for a note from a person or a program, so that [`typed`] gives it back whole.
+pub fn stored(mut text: String, has_author: bool) -> String {
+    let takes_charge = has_author && RunOwner::read(&text).is_some();
+    if !takes_charge && typed(&text, has_author) != Some(text.as_str()) {
+        text.push(TYPED_MARK);
+    }
+    text
+}
+
+/// The words of a stored note as they were typed. `None`: it is a remark of the node.
+pub fn typed(text: &str, has_author: bool) -> Option<&str> {
+    let unmarked = || (!has_form_of_remark(text, has_author)).then_some(text);
+    text.strip_suffix(TYPED_MARK).or_else(unmarked)
 }
 
 pub(super) fn noted(who: Option<&PersonId>, text: &str, about: &Context<'_>) -> BilingualText {
-    let BilingualText { zh, en } = match is_typed(text, who.is_some()) {
-        true => message(text, text),
-        false => remark(text, about),
+    let BilingualText { zh, en } = match typed(text, who.is_some()) {
+        Some(words) => message(words, words),
+        None => remark(text, about),
     };
     let Some(who) = who.map(|who| about.person(who)) else {
         return message(format!("记录：{zh}"), format!("noted: {en}"));
@@ -54,11 +79,29 @@ mod tests {
 
     #[test]
     fn the_nodes_own_remarks_stay_out_of_the_log() {
-        assert!(!is_typed("1011：坐席已就绪。 / The agent is ready.", true));
-        assert!(!is_typed("发起会商 1800 / opened conference 1800", true));
-        assert!(!is_typed("本节点的日志曾损坏 / this node's journal was damaged", false));
-        assert!(is_typed("坝脚渗水 / seepage at the toe", true));
-        assert!(is_typed("上游 72.5 m / 下游 60.1 m", false));
-        assert!(is_typed("演练：全员到岗", true));
+        for (text, has_author) in [
+            ("1011：坐席已就绪。 / The agent is ready.", true),
+            ("发起会商 1800 / opened conference 1800", true),
+            ("本节点的日志曾损坏 / this node's journal was damaged", false),
+            ("5101 给 5102 留言 3 秒 / 5101 left a message of 3 s for 5102", false),
+        ] {
+            assert_eq!(typed(text, has_author), None, "{text}");
+        }
+        for text in ["坝脚渗水 / seepage at the toe", "上游 72.5 m / 下游 60.1 m", "演练：全员到岗"]
+        {
+            assert_eq!([typed(text, true), typed(text, false)], [Some(text); 2]);
+            assert_eq!(stored(text.into(), true), text);
+        }
+    }
+
+    proptest::proptest! {
+        #[test]
+        fn a_typed_note_is_read_whole_whatever_its_form(
+            text in "(1200：|演练：|3号)?\\PC{0,4}( / gate open)?\u{2060}?",
+            has_author in proptest::bool::ANY,
+        ) {
+            let kept = stored(text.clone(), has_author);
+            proptest::prop_assert_eq!(typed(&kept, has_author), Some(text.as_str()));
+        }
     }
 }

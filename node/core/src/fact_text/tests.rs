@@ -397,17 +397,19 @@ fn the_nodes_remark_is_read_in_one_language_and_a_typed_note_whole() {
 }
 
 #[test]
-fn an_erasure_and_a_lost_disk_are_told_without_ids() {
+fn an_erasure_and_a_lost_disk_are_told_in_words_and_keep_their_ids() {
     let directory = directory();
     let versions = Versions::open(Path::new("/nonexistent"), Arc::default());
     let about = Context::new(&directory, &versions, Numbering::default(), &NoRecords);
-    assert_eq!(erased(None, &[], &about).zh, "管理员删除了 0 条日志中的文字和号码");
+    let facts = [ErasedTexts { fact: "n4.1.17".parse().unwrap(), call: None }];
+    assert_eq!(erased(None, &facts, &about).zh, "管理员删除了 1 条日志中的文字和号码 [n4.1.17]");
 
     let (node, site, record) = (NodeId(3), "R3".parse().unwrap(), RecordId([7; 16]));
     let event = RecoveryEvent::Doubted { node, kind: "gate_order".into(), record };
     let entry = RecordEntry { node, site, at: NOW, who: None, event, texts: Vec::new() };
     let names = EventNames { who: message("", ""), record: String::new() };
-    assert_eq!(recovery(&entry, &about, &names).zh, "一份调度令在更换磁盘时未办结，情况不明");
+    let told = format!("一份调度令在更换磁盘时未办结，情况不明 [{record}]");
+    assert_eq!(recovery(&entry, &about, &names).zh, told);
 }
 
 proptest::proptest! {

@@ -123,21 +123,24 @@ pub(crate) fn recovery(
     match &entry.event {
         RecoveryEvent::Fetched { loss } => {
             let end = site_time(about.directory, &entry.site, loss.end.at, "%Y-%m-%d %H:%M:%S");
+            let last = loss.end.id;
             message(
-                format!("更换磁盘后取回本站日志，至 {end}"),
-                format!("after a lost disk, the site's journal is back up to {end}"),
+                format!("更换磁盘后取回本站日志 [{last}]，至 {end}"),
+                format!("after a lost disk, the site's journal [{last}] is back up to {end}"),
             )
         }
-        RecoveryEvent::Doubted { kind, .. } => {
+        RecoveryEvent::Doubted { kind, record, .. } => {
             let (zh, en) = doubted(kind);
             message(
-                format!("{zh}在更换磁盘时未办结，情况不明"),
-                format!("{en} was open when the disk was lost; how it stands is unknown"),
+                format!("{zh}在更换磁盘时未办结，情况不明 [{record}]"),
+                format!(
+                    "{en} was open when the disk was lost; how it stands is unknown [{record}]"
+                ),
             )
         }
-        RecoveryEvent::Confirmed { .. } => message(
-            format!("{zh}已核实一项更换磁盘时未办结的事项"),
-            format!("{en} confirms how a matter stands that was open when the disk was lost"),
+        RecoveryEvent::Confirmed { record, .. } => message(
+            format!("{zh}已核实一项更换磁盘时未办结的事项 [{record}]"),
+            format!("{en} confirms how a matter [{record}] stands that was open on the lost disk"),
         ),
         RecoveryEvent::Numbered { year, serial, .. } => message(
             format!("{zh}确认 {year} 年调度令已编至 {serial} 号"),

@@ -1,4 +1,8 @@
-//! What a shift's duty log still takes.
+//! What a shift's duty log still takes, and at which time its entries stand.
+
+use weir_model::id::WallMs;
+use weir_model::journal::Fact;
+use weir_model::record::RecordEntry;
 
 use super::{AdditionKind, Shift, ShiftChange, ShiftRefusal};
 
@@ -6,6 +10,18 @@ use super::{AdditionKind, Shift, ShiftChange, ShiftRefusal};
 const LINES_MAX: usize = 2_000;
 
 impl Shift {
+    /// How long after a span its entries are looked for. A night's log is often completed in the
+    /// morning.
+    pub const LATE_ENTRY_WINDOW_MS: u64 = 12 * 3_600_000;
+
+    /// The time that an entry of the log states. `None`: the fact is no such entry.
+    pub fn stated_time(fact: &Fact) -> Option<WallMs> {
+        match RecordEntry::read::<Self>(fact)?.event.change {
+            ShiftChange::Logged { at, .. } => Some(at),
+            _ => None,
+        }
+    }
+
     /// Checks that one more entry or addition fits.
     pub fn check_room(&self) -> Result<(), ShiftRefusal> {
         let has_room = self.entries.len() + self.additions.len() < LINES_MAX;

@@ -7,7 +7,7 @@ use axum::extract::{Path, State};
 use axum::http::HeaderMap;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use weir_core::fact_text::notes::is_typed;
+use weir_core::fact_text::notes::typed;
 use weir_core::numbers::name_of;
 use weir_http::decision::key;
 use weir_http::input::{TEXT_CHARS_MAX, TextRequest, limited};
@@ -139,11 +139,9 @@ impl DutyRequest<'_> {
         let newest = self.api.site.view().borrow().facts.clone();
         for fact in newest.iter().map(|fact| &**fact).chain(&indexed) {
             let FactBody::DutyNote { who, text } = &fact.body else { continue };
-            if fact.site != self.site || !times.contains(&fact.at) || !is_typed(text, who.is_some())
-            {
-                continue;
-            }
-            let (at, text) = (fact.at, text.clone());
+            let is_of_shift = fact.site == self.site && times.contains(&fact.at);
+            let Some(text) = typed(text, who.is_some()).filter(|_| is_of_shift) else { continue };
+            let (at, text) = (fact.at, text.to_owned());
             let entry = LogEntry {
                 content: AuthoredText { at, who: who.clone(), text },
                 at,

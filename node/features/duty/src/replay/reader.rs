@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::task::spawn_blocking;
-use weir_core::fact_text::notes::is_typed;
+use weir_core::fact_text::notes::typed;
 use weir_core::records::searched::FactKind;
 use weir_core::search::lines::FactFilter;
 use weir_dispatch::alarm::Alarm;
@@ -20,7 +20,7 @@ use weir_rules::gate_order::GateOrder;
 use weir_rules::incident::{Incident, IncidentEvent};
 use weir_rules::public_warning::PublicWarning;
 use weir_rules::response::EmergencyResponse;
-use weir_rules::shift::{Shift, ShiftChange};
+use weir_rules::shift::Shift;
 
 use super::answer::{ReplayAlarm, ReplayLine, ReplayMatter, ReplayPart, ReplayRun, ReplayStation};
 use super::directory::PastDirectory;
@@ -35,8 +35,6 @@ const SCANNED_MAX: usize = 4_000;
 const STANDING_HOURS: u64 = 31 * 24;
 /// A run that was last written so long before the span ends the search for runs.
 const RUN_HOURS: u64 = 48;
-/// A night's log is often completed in the morning.
-const LATE_ENTRY_HOURS: u64 = 12;
 const ITEMS_MAX: usize = 1_000;
 const RUNS_MAX: usize = 200;
 const TARGETS_MAX: usize = 5_000;
@@ -193,7 +191,7 @@ impl ReplayReader<'_> {
         let (from, until, mut all) = (self.scope.from, self.scope.until, Vec::new());
         for (written, kinds) in [
             (from..=until, vec![Note, Duty, Incident, Order, Response]),
-            (until.plus_ms(1)..=until.plus_ms(LATE_ENTRY_HOURS * HOUR_DURATION_MS), vec![Duty]),
+            (until.plus_ms(1)..=until.plus_ms(Shift::LATE_ENTRY_WINDOW_MS), vec![Duty]),
         ] {
             let sites = self.scope.sites.clone();
             let filter = FactFilter { sites, kinds, ..FactFilter::between(written) };
@@ -214,12 +212,10 @@ impl ReplayReader<'_> {
 /// An entry stands at the time that it states. The node's own notes and exports are left out.
 fn time_in_log(fact: &Fact) -> Option<WallMs> {
     if let FactBody::DutyNote { who, text } = &fact.body {
-        return is_typed(text, who.is_some()).then_some(fact.at);
+        return typed(text, who.is_some()).map(|_| fact.at);
     }
-    let shift = RecordEntry::read::<Shift>(fact).map(|one| one.event.change);
-    match (shift, RecordEntry::read::<Incident>(fact).map(|one| one.event)) {
-        (Some(ShiftChange::Logged { at, .. }), _) => Some(at),
-        (_, Some(IncidentEvent::Exported { .. })) => None,
-        _ => Some(fact.at),
+    match RecordEntry::read::<Incident>(fact).map(|one| one.event) {
+        Some(IncidentEvent::Exported { .. }) => None,
+        _ => Some(Shift::stated_time(fact).unwrap_or(fact.at)),
     }
 }

@@ -17,7 +17,7 @@ use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::task::spawn_blocking;
 use weir_consensus::disk::Limit;
 use weir_consensus::site::EraseError;
-use weir_core::fact_text::{self, context};
+use weir_core::fact_text::{self, context, notes};
 use weir_core::journal_file::{self, Verified};
 use weir_core::state::Core;
 use weir_http::decision::author;
@@ -25,7 +25,7 @@ use weir_http::problem::Problem;
 use weir_http::rights::readable_sites;
 use weir_model::format::SEALED_LEVEL;
 use weir_model::id::NodeId;
-use weir_model::journal::{Fact, FactId, LONG_NOTE_MAX_BYTES, NOTE_MAX_BYTES};
+use weir_model::journal::{Fact, FactBody, FactId, LONG_NOTE_MAX_BYTES, NOTE_MAX_BYTES};
 use weir_model::{codec, text};
 
 use crate::state::Shared;
@@ -58,7 +58,14 @@ pub struct FactAnswer {
 }
 
 pub fn answer(fact: &Fact, about: &context::Context<'_>) -> FactAnswer {
-    let body = serde_json::to_value(&fact.body).unwrap_or_default();
+    let body = match &fact.body {
+        FactBody::DutyNote { who, text } => {
+            let text = notes::typed(text, who.is_some()).unwrap_or(text).to_owned();
+            serde_json::to_value(FactBody::DutyNote { who: who.clone(), text })
+        }
+        other => serde_json::to_value(other),
+    };
+    let body = body.unwrap_or_default();
     let kind = match &body {
         serde_json::Value::Object(map) => map.keys().next().cloned().unwrap_or_default(),
         other => other.as_str().unwrap_or_default().to_owned(),
@@ -230,7 +237,8 @@ pub async fn write_note(
         return Err(Problem::bad_request(detail));
     }
     let who = author(core, headers)?.person;
-    let noted = core.site.note(who, note.text).await;
+    let text = notes::stored(note.text, who.is_some());
+    let noted = core.site.note(who, text).await;
     let head = noted.map_err(Problem::busy)?;
     Ok(Json(Noted { id: head.map(|head| head.id.to_string()) }))
 }

@@ -4,10 +4,14 @@
 //! An id is a Latin word that stands alone in the Chinese half. That tells it from the words of a
 //! command, from quoted input, and from an English word that is spelt like it.
 
+mod pieces;
+
 use weir_model::bilingual::BilingualText;
 use weir_model::directory::Directory;
 use weir_model::id::RecordId;
 
+use self::pieces::is_in_word;
+pub use self::pieces::pieces;
 use crate::fact_text::context::message;
 
 /// A sound without a name goes by so many of its first characters.
@@ -39,31 +43,6 @@ pub fn with_names(directory: &Directory, text: &BilingualText) -> BilingualText 
         en = en.replace("no run", "no such run").replace("no call", "no such call");
     }
     message(zh, en)
-}
-
-/// Cuts a sentence into Latin words, quoted stretches and single other characters.
-pub fn pieces(mut rest: &str) -> impl Iterator<Item = &str> {
-    std::iter::from_fn(move || {
-        let first = rest.chars().next()?;
-        let after = rest.get(first.len_utf8()..)?;
-        let closed_by = |mark: char| after.find(mark).map_or(0, |at| at + mark.len_utf8());
-        let more = match first {
-            '"' => closed_by('"'),
-            '“' => closed_by('”'),
-            '{' => closed_by('}'),
-            _ if is_in_word(first) => {
-                after.split(|c| !is_in_word(c)).next()?.trim_end_matches('.').len()
-            }
-            _ => 0,
-        };
-        let (piece, next) = rest.split_at_checked(first.len_utf8() + more)?;
-        rest = next;
-        Some(piece)
-    })
-}
-
-fn is_in_word(c: char) -> bool {
-    c.is_ascii_alphanumeric() || "_-./$*`[]".contains(c)
 }
 
 /// Digits alone are amounts, or numbers that people know.
