@@ -257,7 +257,8 @@ impl<'a> Context<'a> {
     pub fn audio(&self, id: &AudioId, at: WallMs) -> String {
         let then = self.versions.recording(id, at);
         let then = then.as_deref().unwrap_or(self.directory);
-        let text = then.audio.get(id).map_or(id.as_str(), |audio| audio.text.as_str());
+        let known = then.last_known(|all| all.audio.get(id));
+        let text = known.map_or(id.as_str(), |audio| audio.text.as_str());
         let end = |mark: char| "，。；！？,;!?".contains(mark);
         let first = text.split(end).next().unwrap_or(text);
         let mut short: String = first.chars().take(TEXT_MAX).collect();

@@ -418,3 +418,15 @@ proptest::proptest! {
         proptest::prop_assert_eq!(&crate::names::pieces(&text).collect::<String>(), &text);
     }
 }
+
+#[test]
+fn a_removed_recording_goes_by_its_last_words() {
+    let (was, mut today) = (directory(), Directory::default());
+    today.set_former(&was.records().collect::<Vec<_>>());
+    let versions = Versions::open(Path::new("/nonexistent"), Arc::default());
+    let [then, now] = [&was, &today].map(|directory| {
+        let about = Context::new(directory, &versions, Numbering::default(), &NoRecords);
+        about.audio(&"aud-clear".parse().unwrap(), NOW)
+    });
+    assert!(now == then && now != "aud-clear", "{now}");
+}
