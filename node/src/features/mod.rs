@@ -71,6 +71,7 @@ node::of_features! {
         roll_calls: services.roll_calls,
         deadlines: Default::default(),
         user_tasks: Arc::default(),
+        replays: Default::default(),
         video: cameras.video.clone(),
         water: water.water.clone(),
         messages: messages.clone(),

@@ -7,6 +7,7 @@ use weir_dispatch::alarm::Alarm;
 use weir_ops::{Counted, Metrics, Scrape};
 
 use crate::alarms::metrics::OrderAndResponseMetrics;
+use crate::replay::metrics::ReplayMetrics;
 use crate::state::DutyApi;
 use crate::user_task_state::TaskMetrics;
 
@@ -24,6 +25,7 @@ pub struct DutyMetrics {
     roll_calls: Vec<Counted>,
     deadlines: OrderAndResponseMetrics,
     tasks: TaskMetrics,
+    replays: ReplayMetrics,
 }
 
 impl Metrics for DutyMetrics {
@@ -48,6 +50,7 @@ impl Metrics for DutyMetrics {
         scrape.gauge("weir_emergency_mode", help, self.emergency_mode);
         self.deadlines.report(scrape);
         self.tasks.report(scrape);
+        self.replays.report(scrape);
     }
 }
 
@@ -72,6 +75,7 @@ pub(crate) fn measure(api: &DutyApi) -> DutyMetrics {
         ],
         deadlines: *api.deadlines.borrow(),
         tasks: api.user_tasks.metrics.borrow().clone(),
+        replays: api.replays.measure(),
     }
 }
 

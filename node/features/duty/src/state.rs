@@ -11,6 +11,7 @@ use weir_messages::state::MessagesApi;
 use weir_water::service::Water;
 
 use crate::alarms::metrics::OrderAndResponseMetrics;
+use crate::replay::metrics::ReplayCounters;
 use crate::service::RollCallCounters;
 use crate::user_task_state::UserTasks;
 
@@ -21,6 +22,7 @@ pub struct DutyApi {
     pub roll_calls: Arc<RollCallCounters>,
     pub deadlines: watch::Sender<OrderAndResponseMetrics>,
     pub user_tasks: Arc<UserTasks>,
+    pub replays: ReplayCounters,
     pub video: NodeVideo,
     pub water: Arc<Water>,
     pub messages: Arc<MessagesApi>,

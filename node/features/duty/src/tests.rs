@@ -50,6 +50,7 @@ pub(crate) fn unserved(entries: &str, sms: Option<SmsConfig>) -> (Rig, Arc<DutyA
             roll_calls: Arc::default(),
             deadlines: Default::default(),
             user_tasks: Arc::default(),
+            replays: Default::default(),
             video: video.await.unwrap(),
             water: Water::open(rig.disk.clone(), &core.sites, &core.records).await.unwrap(),
             messages: Arc::new(MessagesApi::new(core, messages)),

@@ -44,7 +44,7 @@ pub async fn run(ReplayArgs { target, at, from, sites }: ReplayArgs) -> Result<(
 }
 
 fn station_text(station: &ReplayStation) -> String {
-    let mut text = station.name.clone();
+    let mut text = station.heading.name.clone();
     if station.series.is_empty() {
         text += label!("  ", ("本节点没有其数据", "no readings at this node"));
     }

@@ -8,10 +8,11 @@ use serde::{Deserialize, Serialize};
 use weir_http::coverage::SearchCoverage;
 use weir_http::signed_by::SignedBy;
 use weir_model::bilingual::BilingualText;
-use weir_model::directory::{Element, Level, Measure, SiteClass, StationKind};
+use weir_model::directory::{Element, Level, Measure, SiteClass};
 use weir_model::id::{SiteId, StationId};
 use weir_model::intent::Mode;
 use weir_model::journal::StepState;
+use weir_water::api::station_terms::{LimitTerms, StationHeading};
 use weir_water::api::stations::AlarmColour;
 
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
@@ -55,14 +56,8 @@ pub(crate) struct ReplaySite {
 
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct ReplayStation {
-    pub(crate) id: StationId,
-    pub(crate) name: String,
-    pub(crate) name_en: Option<String>,
-    #[schemars(with = "SiteId")]
-    pub(crate) site: Option<SiteId>,
-    pub(crate) kind: StationKind,
-    /// Whether this node keeps its readings.
-    pub(crate) is_held: bool,
+    #[serde(flatten)]
+    pub(crate) heading: StationHeading,
     /// Unless 0, only the highest, the lowest and the last reading of each such step are given.
     pub(crate) step_ms: u64,
     pub(crate) settings: Vec<ReplaySettings>,
@@ -79,20 +74,7 @@ pub(crate) struct ReplayStation {
 pub(crate) struct ReplaySettings {
     pub(crate) from_ms: u64,
     pub(crate) stale_after_s: u32,
-    pub(crate) limits: Vec<ReplayLimit>,
-}
-
-#[derive(Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
-pub(crate) struct ReplayLimit {
-    pub(crate) name_zh: String,
-    pub(crate) name_en: String,
-    pub(crate) measure: Measure,
-    pub(crate) element: Element,
-    pub(crate) period_min: u32,
-    pub(crate) value: f64,
-    pub(crate) below: bool,
-    #[schemars(with = "Option<AlarmColour>")]
-    pub(crate) alarm: Option<Level>,
+    pub(crate) limits: Vec<LimitTerms>,
 }
 
 /// The readings of one element. They begin twelve hours before the span.

@@ -3,6 +3,7 @@
 pub(crate) mod answer;
 mod directory;
 mod matters;
+pub(crate) mod metrics;
 mod reader;
 mod runs;
 mod scope;
@@ -12,7 +13,7 @@ mod water;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use axum::Json;
 use axum::extract::{Query, State};
@@ -32,9 +33,10 @@ use weir_model::text;
 
 use self::answer::Replay;
 use self::directory::PastDirectory;
+use self::metrics::ReplayResult;
 use self::reader::ReplayReader;
 use self::scope::{HOUR_DURATION_MS, ReplayScope};
-use crate::state::Shared;
+use crate::state::{DutyApi, Shared};
 
 pub const PATH: &str = "/api/v1/replay";
 const SPAN_HOURS_MAX: u64 = 72;
@@ -90,33 +92,51 @@ pub(crate) async fn show(
     let readable = readable_sites(&api, author(&api, &headers)?.person.as_ref())?;
     let scope = query.scope(&readable, wall())?;
     let Ok(Ok(_turn)) = timeout(TURN_TIMEOUT, REPLAYS.acquire()).await else {
+        api.replays.count(ReplayResult::Busy, Duration::ZERO);
         let detail = text!("回放繁忙，请稍后再试", "too many replays; try again in a moment");
         return Err(Problem::busy(detail));
     };
+    let began = Instant::now();
     let state = api.consensus.view().borrow().state.clone();
     let span = scope.clone();
     let past = spawn_blocking(move || Arc::new(PastDirectory::new(&state, &span)));
     let past = past.await.map_err(Problem::internal)?;
-    let (sites, limits_from_ms) = (past.sites(&scope), past.known_from.0);
-    if sites.is_empty() && query.sites.is_some() {
+    if past.sites(&scope).is_empty() && query.sites.is_some() {
         return Err(Problem::bad_request(text!(
             "当时的目录中没有这些站点，请核对",
             "the directory had none of these sites then; check them"
         )));
     }
-    let mut reader = ReplayReader { api: &api, scope: &scope, past, incomplete: BTreeSet::new() };
+    let replay = read(&api, &scope, past, readable).await;
+    let result = match &replay {
+        Ok(replay) if replay.incomplete.is_empty() => ReplayResult::Whole,
+        Ok(_) => ReplayResult::Incomplete,
+        Err(_) => ReplayResult::Failed,
+    };
+    api.replays.count(result, began.elapsed());
+    replay.map(Json)
+}
+
+async fn read(
+    api: &DutyApi,
+    scope: &ReplayScope,
+    past: Arc<PastDirectory>,
+    readable: Vec<SiteId>,
+) -> Result<Replay, Problem> {
+    let (sites, limits_from_ms) = (past.sites(scope), past.known_from.0);
+    let mut reader = ReplayReader { api, scope, past, incomplete: BTreeSet::new() };
     let alarms = reader.alarms().await?;
-    Ok(Json(Replay {
+    Ok(Replay {
         from_ms: scope.from.0,
         until_ms: scope.until.0,
         limits_from_ms,
         sites,
-        coverage: coverage(&api, &scope.sites, readable, scope.from..=scope.until).await?,
+        coverage: coverage(api, &scope.sites, readable, scope.from..=scope.until).await?,
         stations: reader.stations(&alarms).await?,
         matters: reader.matters().await?,
         runs: reader.runs().await?,
         lines: reader.lines().await?,
         alarms,
         incomplete: reader.incomplete,
-    }))
+    })
 }

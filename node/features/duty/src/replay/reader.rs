@@ -147,19 +147,17 @@ impl ReplayReader<'_> {
     /// Where there are too many, those with the gravest alarms are kept.
     fn chosen_stations(&mut self, alarms: &[ReplayAlarm]) -> Vec<PastStation> {
         let count = self.past.stations.len().clamp(1, STATIONS_MAX) as u64;
-        let all = self.past.stations.iter().filter_map(|(id, versions)| {
-            let newest = versions.iter().rev().find_map(|(_, one)| one.clone())?;
+        let all = self.past.stations.iter().map(|(id, history)| {
             let own = alarms.iter().filter(|one| one.station.as_ref() == Some(id));
             let times = own.flat_map(|one| one.cleared_ms.into_iter().chain([one.raised_ms]));
-            Some(PastStation {
+            PastStation {
                 id: id.clone(),
-                is_held: self.api.water.holds(&newest),
-                newest,
-                versions: versions.clone(),
+                is_held: self.api.water.holds(&history.newest),
+                history: history.clone(),
                 alarm_times: times.map(WallMs).collect(),
                 scope: self.scope.clone(),
                 steps: STATION_STEPS_MAX.min(STEPS_MAX / count),
-            })
+            }
         });
         let mut all: Vec<_> = all.collect();
         all.sort_by_cached_key(|one| {

@@ -9,8 +9,10 @@ use weir_core::records::Records;
 use weir_dispatch::water::{Reading, ReadingSource, Series};
 use weir_model::directory::{Amount, Element, Station};
 use weir_model::id::WallMs;
+use weir_ops::{Metrics, Scrape};
 use weir_plans::feature::PlansFeature;
 use weir_rig::Rig;
+use weir_water::service::past_stations::StationHistory;
 
 use super::PATH;
 use super::answer::Replay;
@@ -165,8 +167,7 @@ fn thinning_keeps_the_peak_and_the_reading_behind_an_alarm_and_nothing_after_the
     }));
     let station = PastStation {
         id: "dam".parse().unwrap(),
-        newest: Station::default(),
-        versions: Vec::new(),
+        history: StationHistory::new(WallMs(0), Station::default()),
         is_held: true,
         alarm_times: vec![minute(1_217).plus_ms(900)],
         scope: ReplayScope { from: minute(1_000), until: minute(1_600), sites: Vec::new() },
@@ -177,4 +178,20 @@ fn thinning_keeps_the_peak_and_the_reading_behind_an_alarm_and_nothing_after_the
     assert!([1_000, 1_217, 1_333].iter().all(|nth| times.contains(&minute(*nth))));
     assert!(times.len() < 60 && times.last() == Some(&minute(1_600)));
     assert_eq!((shown.step_ms, shown.rises[0]), (3_600_000, (minute(1_000).0, Some(0.06))));
+}
+
+#[test]
+fn replays_are_counted_by_their_result_and_a_wrong_span_is_not() {
+    let (rig, api) = rig_with("");
+    let (from, until) = (moment(&rig), moment(&rig));
+    replay(&rig, "chief", from, until);
+    rig.person("chief").get(&format!("{PATH}?from_ms=0")).unwrap_err();
+    let mut scrape = Scrape::default();
+    crate::metrics::measure(&api).report(&mut scrape);
+    let text = scrape.text().unwrap();
+    for (result, count) in [("whole", 1), ("incomplete", 0), ("busy", 0), ("failed", 0)] {
+        let line = format!("weir_replays_total{{result=\"{result}\"}} {count}\n");
+        assert!(text.contains(&line), "{text}");
+    }
+    assert!(text.contains("\nweir_replay_seconds_total 0."), "{text}");
 }

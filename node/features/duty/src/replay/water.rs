@@ -3,11 +3,12 @@
 use std::collections::BTreeSet;
 
 use weir_dispatch::water::{Rainfall, Reading, Series, ThresholdStanding, estimate};
-use weir_model::directory::{Amount, Element, Keyword, Measure, Station, Threshold};
+use weir_model::directory::{Amount, Element, Measure};
 use weir_model::id::{StationId, WallMs};
+use weir_water::api::station_terms::{LimitTerms, StationHeading};
+use weir_water::service::past_stations::StationHistory;
 
-use super::answer::{ReplayLimit, ReplayMeasure, ReplaySeries, ReplaySettings, ReplayStation};
-use super::directory::StationVersions;
+use super::answer::{ReplayMeasure, ReplaySeries, ReplaySettings, ReplayStation};
 use super::scope::{HOUR_DURATION_MS, ReplayScope};
 
 /// A sparkline at the start of the span reaches back so far, in such steps.
@@ -20,27 +21,13 @@ const RISE_MINUTES: u32 = 180;
 
 pub(super) struct PastStation {
     pub(super) id: StationId,
-    pub(super) newest: Station,
-    pub(super) versions: StationVersions,
+    pub(super) history: StationHistory,
     pub(super) is_held: bool,
     /// When its alarms began and ended. The readings behind these are never thinned away.
     pub(super) alarm_times: Vec<WallMs>,
     pub(super) scope: ReplayScope,
     /// How many readings of an element are given before they are thinned.
     pub(super) steps: u64,
-}
-
-fn limit(threshold: &Threshold) -> ReplayLimit {
-    ReplayLimit {
-        name_zh: threshold.kind.zh().into(),
-        name_en: threshold.kind.en().into(),
-        measure: threshold.measure(),
-        element: threshold.element(),
-        period_min: threshold.period_minutes(),
-        value: threshold.value.to_f64(),
-        below: threshold.below,
-        alarm: threshold.alarm.level(),
-    }
 }
 
 /// The readings of so many minutes up to `at`, and the one before them.
@@ -52,7 +39,7 @@ fn window(all: &[&Reading], at: WallMs, minutes: u32) -> Series {
 
 impl PastStation {
     pub(super) fn replay(&self, stored: &Series) -> ReplayStation {
-        let (station, scope) = (&self.newest, &self.scope);
+        let (station, scope) = (&self.history.newest, &self.scope);
         let past = stored.all().iter().filter(|one| one.at <= scope.until);
         let series = past.cloned().collect::<Series>().believed(station);
         let elements = self.elements(&series);
@@ -82,12 +69,7 @@ impl PastStation {
             Some((end, rain.within(60, WallMs(end))?.to_f64()))
         });
         ReplayStation {
-            id: self.id.clone(),
-            name: station.name.clone(),
-            name_en: station.name_en.clone(),
-            site: station.site.clone(),
-            kind: station.kind,
-            is_held: self.is_held,
+            heading: StationHeading::new(&self.id, station, self.is_held),
             step_ms,
             settings: self.settings(),
             measures: self.measures(&series, &rain, &shown),
@@ -95,10 +77,6 @@ impl PastStation {
             rain_hours: rain_hours.collect(),
             series: shown,
         }
-    }
-
-    fn thresholds(&self) -> impl Iterator<Item = &Threshold> {
-        self.versions.iter().filter_map(|(_, one)| one.as_ref()).flat_map(|one| &one.thresholds)
     }
 
     /// The elements that the overview shows. The store does not say when a forecast was made.
@@ -109,7 +87,9 @@ impl PastStation {
         let usual = [Element::Level, Element::Flow, Element::Inflow];
         let main = usual.iter().find(|one| measured.contains(one)).or(measured.first()).copied();
         measured.retain(|one| {
-            Some(*one) == main || one.is_rain() || self.thresholds().any(|of| of.element() == *one)
+            Some(*one) == main
+                || one.is_rain()
+                || self.history.thresholds().any(|of| of.element() == *one)
         });
         measured
     }
@@ -155,7 +135,7 @@ impl PastStation {
         shown: &[ReplaySeries],
     ) -> Vec<ReplayMeasure> {
         let mut measures: Vec<ReplayMeasure> = Vec::new();
-        for threshold in self.thresholds().filter(|one| one.measure() != Measure::Value) {
+        for threshold in self.history.thresholds().filter(|one| one.measure() != Measure::Value) {
             let key = (threshold.measure(), threshold.element(), threshold.period_minutes());
             if measures.iter().any(|one| (one.measure, one.element, one.period_min) == key) {
                 continue;
@@ -167,7 +147,7 @@ impl PastStation {
                     rain.lower_bound_within(period_min, at)?
                 } else {
                     let near = window(&all, at, period_min);
-                    ThresholdStanding::new(&self.newest, threshold, &near, at).current?.1
+                    ThresholdStanding::new(&self.history.newest, threshold, &near, at).current?.1
                 };
                 Some((at.0, value.to_f64()))
             });
@@ -179,16 +159,18 @@ impl PastStation {
     fn settings(&self) -> Vec<ReplaySettings> {
         let (from, until) = (self.scope.from.0, self.scope.until.0);
         let quarters = (from / SEASON_STEP_MS..=until / SEASON_STEP_MS).map(|n| n * SEASON_STEP_MS);
-        let times = quarters.chain(self.versions.iter().map(|(at, _)| at.0));
+        let times = quarters.chain(self.history.versions.iter().map(|(at, _)| at.0));
         let times: BTreeSet<u64> = times.map(|at| at.clamp(from, until)).collect();
         let all = times.into_iter().map(|from_ms| {
-            let then = self.versions.iter().rfind(|(at, _)| at.0 <= from_ms);
-            let then = then.and_then(|(_, station)| station.as_ref());
+            let then = self.history.at(WallMs(from_ms));
             let held = then.into_iter().flat_map(|one| one.thresholds_at(WallMs(from_ms)));
             ReplaySettings {
                 from_ms,
-                stale_after_s: then.unwrap_or(&self.newest).stale_after_s,
-                limits: held.filter(|one| !one.element().is_forecast()).map(limit).collect(),
+                stale_after_s: then.unwrap_or(&self.history.newest).stale_after_s,
+                limits: held
+                    .filter(|one| !one.element().is_forecast())
+                    .map(LimitTerms::from)
+                    .collect(),
             }
         });
         let mut all: Vec<_> = all.collect();

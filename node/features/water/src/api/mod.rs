@@ -4,4 +4,5 @@ pub mod outlook;
 pub mod reading_imports;
 pub(crate) mod readings;
 pub(crate) mod series;
+pub mod station_terms;
 pub mod stations;

@@ -16,12 +16,13 @@ use weir_http::problem::{Problem, conflict};
 use weir_http::rights::may_command;
 use weir_http::signed_by::SignedBy;
 use weir_model::directory::{
-    Amount, Directory, Element, Keyword, Level, Measure, Station, StationKind, Threshold,
+    Amount, Directory, Element, Keyword, Level, Measure, Station, Threshold,
 };
-use weir_model::id::{CameraId, PersonId, PlanId, SiteId, StationId, WallMs};
+use weir_model::id::{CameraId, PersonId, PlanId, StationId, WallMs};
 use weir_model::text;
 use weir_model::vocabulary;
 
+use super::station_terms::{LimitTerms, StationHeading};
 use crate::service::entering::JudgedUnstored;
 use crate::service::listing::StationRow;
 use crate::service::status::{LimitStatus, Sparkline, StationStatus};
@@ -53,15 +54,9 @@ pub(crate) struct ReadingAnswer {
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "Station")]
 pub(crate) struct StationAnswer {
-    pub(crate) id: StationId,
-    pub(crate) name: String,
-    name_en: Option<String>,
-    // The directory refuses a station without a site.
-    #[schemars(with = "SiteId")]
-    pub(crate) site: Option<SiteId>,
-    kind: StationKind,
+    #[serde(flatten)]
+    pub(crate) heading: StationHeading,
     datum: String,
-    pub(crate) is_held: bool,
     pub(crate) stale_after_s: u32,
     pub(crate) latest: Vec<ReadingAnswer>,
     pub(crate) suspect: Vec<ReadingAnswer>,
@@ -100,15 +95,8 @@ pub(crate) struct StationsQuery {
 
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct LimitAnswer {
-    pub(crate) name_zh: String,
-    pub(crate) name_en: String,
-    pub(crate) measure: Measure,
-    pub(crate) element: Element,
-    pub(crate) period_min: u32,
-    pub(crate) value: f64,
-    below: bool,
-    #[schemars(with = "Option<AlarmColour>")]
-    alarm: Option<Level>,
+    #[serde(flatten)]
+    pub(crate) terms: LimitTerms,
     plan: Option<PlanId>,
     pub(crate) current: Option<f64>,
     /// How far `current` is short of the limit. It is negative beyond it.
@@ -261,13 +249,8 @@ impl<'a> StationViewer<'a> {
         };
         let is_held = self.api.water.holds(station);
         StationAnswer {
-            id: id.clone(),
-            name: station.name.clone(),
-            name_en: station.name_en.clone(),
-            site: station.site.clone(),
-            kind: station.kind,
+            heading: StationHeading::new(id, station, is_held),
             datum: station.datum().unwrap_or_default().to_owned(),
-            is_held,
             stale_after_s: station.stale_after_s,
             latest: answers(&status.latest),
             suspect: answers(&status.suspect),
@@ -320,14 +303,7 @@ fn limit(threshold: &Threshold, standing: &LimitStatus) -> LimitAnswer {
         false => threshold.value - value,
     };
     LimitAnswer {
-        name_zh: threshold.kind.zh().into(),
-        name_en: threshold.kind.en().into(),
-        measure: threshold.measure(),
-        element: threshold.element(),
-        period_min: threshold.period_minutes(),
-        value: threshold.value.to_f64(),
-        below: threshold.below,
-        alarm: threshold.alarm.level(),
+        terms: threshold.into(),
         plan: threshold.plan.clone(),
         current: standing.current.map(|(_, value)| value.to_f64()),
         margin: standing.current.map(|(_, value)| margin(value).to_f64()),

@@ -26,6 +26,7 @@ use crate::api::reading_imports::{
 };
 use crate::api::readings::{AddedReadings, IntakeAnswer, ReadingsRequest, SentBy, SentReading};
 use crate::api::series::{SealsAnswer, SeriesAnswer};
+use crate::api::station_terms::{LimitTerms, StationHeading};
 use crate::api::stations::{
     LimitAnswer, ReadingAnswer, StationAnswer, StationDetail, StationsAnswer,
 };
@@ -77,14 +78,14 @@ fn reading_line(reading: &ReadingAnswer) -> String {
 }
 
 fn station_lines(station: &StationAnswer, now_ms: u64) -> String {
-    let site = station.site.as_ref().map_or("", SiteId::as_str);
-    let mut text = format!("{}  {}  {site}", station.id, station.name);
+    let StationHeading { id, name, site, is_held, .. } = &station.heading;
+    let mut text = format!("{id}  {name}  {}", site.as_ref().map_or("", SiteId::as_str));
     if let Some(level) = station.alarm {
         let alarm = paired(format!("{}告警", level.zh()), format!("{level} alarm"));
         text += &format!("  {alarm}");
     }
     text.extend(station.is_cut_off.then_some(label!("  [", ("失联", "out of contact"), "]")));
-    text += &match (station.is_held, station.latest.is_empty()) {
+    text += &match (*is_held, station.latest.is_empty()) {
         (false, _) => tr!([
             "  ",
             ("数据在其站点和中心", "its readings are at its site and the centres"),
@@ -117,9 +118,9 @@ fn station_lines(station: &StationAnswer, now_ms: u64) -> String {
 }
 
 fn limit_line(limit: &LimitAnswer) -> String {
-    let LimitAnswer { name_zh, name_en, value, element, .. } = limit;
+    let LimitTerms { name_zh, name_en, value, element, measure, period_min, .. } = &limit.terms;
     let mut line = format!("  {}  {element} {value} {}", paired(name_zh, name_en), element.unit());
-    line.extend((limit.measure != Measure::Value).then(|| format!(" / {} min", limit.period_min)));
+    line.extend((*measure != Measure::Value).then(|| format!(" / {period_min} min")));
     line.extend(limit.current.map(|now| format!("  {} {now}", label!("当前", "now"))));
     line.extend(limit.is_exceeded.then_some(label!("  [", ("已超", "exceeded"), "]")));
     line.extend(

@@ -10,6 +10,7 @@ mod listener;
 pub(crate) mod listing;
 pub mod monitor;
 pub mod passwords;
+pub mod past_stations;
 pub mod remarks;
 mod reports;
 mod sealing;
