@@ -3,7 +3,7 @@
   import { tick } from 'svelte';
 
   import { t } from '../words/i18n.svelte';
-  import { KINDS, type Timeline } from './contract';
+  import { KINDS, ownTime, type Timeline } from './contract';
   import CoverageNotes from './CoverageNotes.svelte';
   import Lines from './Lines.svelte';
   import { distinct } from './search.svelte';
@@ -16,7 +16,7 @@
   let isOldestFirst = $state(false);
   let most = $state(STEP_LINES);
   let list = $state<Lines>();
-  const all = $derived(distinct(timeline.lines));
+  const all = $derived(distinct(timeline.lines).sort((a, b) => ownTime(a) - ownTime(b)));
   const ofKind = (wanted: string) => all.filter((line) => (
     wanted === '' || line.kind === wanted || (wanted === 'recording' && line.recording !== null)
     || (wanted === 'picture' && line.picture !== null)

@@ -4,7 +4,7 @@
   import { siteName } from '../state/acts';
   import { link } from '../state/route.svelte';
   import { dateAndTime, moment } from '../words/time';
-  import type { Fact, Line } from './contract';
+  import { ownTime, type Fact, type Line } from './contract';
   import LineDetails from './LineDetails.svelte';
   import LineRecording from './LineRecording.svelte';
   import { toQuery } from './search.svelte';
@@ -28,15 +28,18 @@
 
 <li class="line" data-testid="search-line" data-kind={line.kind} data-group={line.group}>
   <a
-    class="num nowrap" href={link.searchFor(toQuery(around(line.at_ms)))}
+    class="num nowrap" href={link.searchFor(toQuery(around(ownTime(line))))}
     title={w('aroundThis', { n: AROUND_MINUTES })} data-row data-testid="line-around"
   >
-    {dateAndTime(line.at_ms)}
+    {dateAndTime(ownTime(line))}
   </a>
   <b class="site">{siteName(line.site)}</b>
   <span class="kind"><span class="tag">{w(`kind.${line.kind}`)}</span></span>
   <div class="grow stack">
     <p class="text" {id}>{sentence(line)}</p>
+    {#if line.stated_ms}
+      <p class="quiet">{w('writtenAt', { at: moment(line.at_ms, line.stated_ms) })}</p>
+    {/if}
     {#if line.found}{@render part(line.found, 'found')}{/if}
     {#each line.outcomes as outcome (outcome.id)}{@render part(outcome, 'outcome')}{/each}
     {#if line.picture !== null && isPictureMissing}

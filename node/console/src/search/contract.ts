@@ -16,6 +16,8 @@ export const incidentPath = (id: string) => `${INCIDENTS_PATH}/${encodeURICompon
 export type Fact = Schemas['SearchFact'];
 /** One order, call or alarm, however many facts it has left. */
 export type Line = Schemas['SearchLine'];
+/** An entry of the duty log stands at the time that it states. */
+export const ownTime = (line: Line) => line.stated_ms ?? line.at_ms;
 export type Coverage = Pick<SearchPage, 'missing' | 'lost' | 'unindexed' | 'restricted_to'>;
 export type SearchPage = Schemas['SearchAnswer'];
 export type Details = Schemas['DetailsAnswer'];

@@ -8,6 +8,7 @@ import type { Fact } from './contract';
 export const sentence = (fact: Fact) => withoutChecksum(inLanguage(fact.line_zh, fact.line_en));
 
 export const w = translator({
+  writtenAt: ['记于 {at}', 'Written {at}'],
   parts: ['查询的各部分', 'Parts of the search view'],
   'part.search': ['日志查询', 'Journal search'],
   'part.incidents': ['事件', 'Incidents'],

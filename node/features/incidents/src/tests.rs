@@ -1,12 +1,14 @@
 //! Incidents and the journal through their routes, on one node.
 
 mod summary;
+mod timeline;
 
 use std::sync::Arc;
 
 use serde_json::json;
 use weir_cameras::service::NodeVideo;
 use weir_core::clock_and_random::wall;
+use weir_core::records::kind::RecordKind;
 use weir_rig::Rig;
 use weir_water::service::Water;
 
@@ -19,7 +21,11 @@ fn rig() -> Rig {
 }
 
 pub(crate) fn rig_with_state() -> (Rig, Arc<IncidentsApi>) {
-    let mut rig = Rig::start(&[RECORDS], "");
+    rig_with_kinds(&[])
+}
+
+fn rig_with_kinds(others: &'static [RecordKind]) -> (Rig, Arc<IncidentsApi>) {
+    let mut rig = Rig::start(&[RECORDS, others], "");
     let core = rig.core.clone();
     let video = NodeVideo::start(&core.config, &core.sites, &rig.tasks.tracker, &rig.tasks.stop);
     let video = rig.block_on(video).unwrap();

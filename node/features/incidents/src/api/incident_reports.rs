@@ -14,10 +14,11 @@ use tokio::task::spawn_blocking;
 use tokio::time::{Instant, timeout_at};
 use weir_consensus::disk::Limit;
 use weir_consensus::site::RecordError;
+use weir_core::records::searched::FactKind;
 use weir_core::{clock_and_random, journal_file};
 use weir_http::documents::{DOCX_TYPE, internal, pdf, report_turn};
 use weir_http::problem::Problem;
-use weir_model::id::{Hash, RecordId};
+use weir_model::id::{Hash, Incarnation, NodeId, RecordId};
 use weir_model::journal::FactId;
 use weir_model::record::RecordState;
 use weir_model::text;
@@ -38,6 +39,9 @@ const SUMMARY_TIMEOUT: Duration = Duration::from_secs(30);
 const PAGE_FACTS: usize = 1_024;
 /// A lower bound on the size of a fact.
 const FACT_MIN_BYTES: usize = 64;
+
+/// The numbers of the first and the last fact that are taken from each journal.
+type JournalStretches = BTreeMap<(NodeId, Incarnation), (u64, u64)>;
 
 #[derive(Debug, Deserialize, JsonSchema)]
 pub(crate) struct ReportRequest {
@@ -69,19 +73,32 @@ impl AskedIncident<'_> {
         pictures
     }
 
-    /// Each journal's facts from its first to its last within the incident's time.
-    async fn journals(&self) -> Result<BundleFiles, Problem> {
+    /// The first and the last fact of each journal within the incident's time, or else the last
+    /// entry of the duty log that was written afterwards about that time.
+    async fn stretches(&self, timeline: &TimelineAnswer) -> Result<JournalStretches, Problem> {
         let mut matches = self.api.search.index.matches(&self.filter().query()).await?;
-        let (mut stretches, mut count) = (BTreeMap::new(), 0);
-        while let Some((_, FactId { node, incarnation, seq })) = matches.next().await? {
+        let (mut stretches, mut count) = (JournalStretches::new(), 0);
+        let mut include = |FactId { node, incarnation, seq }| {
             let (first, last) = stretches.entry((node, incarnation)).or_insert((seq, seq));
-            (*first, *last, count) = (seq.min(*first), seq.max(*last), count + 1);
+            (*first, *last) = (seq.min(*first), seq.max(*last));
+        };
+        while let Some((_, id)) = matches.next().await? {
+            include(id);
+            count += 1;
             if count > BUNDLE_MAX_BYTES / FACT_MIN_BYTES {
                 return Err(too_large());
             }
         }
+        let headings = timeline.lines.iter().map(|line| &line.heading);
+        let until_ms = timeline.incident.until_ms.unwrap_or(u64::MAX);
+        let late = headings.filter(|one| one.kind == FactKind::Duty && one.at_ms > until_ms);
+        late.filter_map(|one| one.id.parse().ok()).for_each(include);
+        Ok(stretches)
+    }
+
+    async fn journals(&self, timeline: &TimelineAnswer) -> Result<BundleFiles, Problem> {
         let (mut files, mut bytes) = (BundleFiles::new(), 0);
-        for ((node, incarnation), (first, last)) in stretches {
+        for ((node, incarnation), (first, last)) in self.stretches(timeline).await? {
             let (mut records, mut seq) = (Vec::new(), first.saturating_sub(1));
             while seq < last {
                 let count = usize::try_from(last - seq).unwrap_or(PAGE_FACTS).min(PAGE_FACTS);
@@ -115,7 +132,7 @@ impl AskedIncident<'_> {
         timeline: &TimelineAnswer,
         pictures: BTreeMap<String, Bytes>,
     ) -> Result<BundleFiles, Problem> {
-        let mut files = self.journals().await?;
+        let mut files = self.journals(timeline).await?;
         let mut own = Vec::new();
         for kind in [Incident::KIND, IncidentReview::KIND] {
             let facts = self.api.records.table()?.fact_bytes(kind, RecordId(self.id.0)).await;
@@ -160,6 +177,7 @@ pub(crate) async fn export(
         now,
         author: asked.who.as_ref(),
         made_at: &api.config.site,
+        node: &name,
         pictures: &pictures,
     };
     let report = context.report(&timeline, context.brief(&timeline.incident, &summary, &review));

@@ -1,28 +1,34 @@
 //! Reads what an incident's summary is made of, within bounds that the summary states.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
 use tokio::task::spawn_blocking;
+use weir_consensus::site::RecordError;
 use weir_core::clock_and_random::wall;
 use weir_core::records::runs::StoredRunsQuery;
+use weir_core::records::searched::FactKind;
+use weir_core::search::lines::FactFilter;
 use weir_dispatch::water::Day;
 use weir_http::coverage::coverage;
 use weir_http::documents::internal;
 use weir_http::problem::Problem;
 use weir_http::rights::readable_sites;
 use weir_map::area::given_warnings;
-use weir_model::directory::{Directory, Keyword, ResponseHazard};
-use weir_model::id::{SiteId, WallMs};
+use weir_model::directory::{Directory, Keyword, ResponseHazard, Station};
+use weir_model::id::{SiteId, StationId, WallMs};
 use weir_model::record::RecordState;
 use weir_model::{Text, text};
 use weir_rules::response::EmergencyResponse;
+use weir_water::service::past_stations::{PastStations, StationHistory};
 
 use super::incidents::AskedIncident;
 use super::journal_search::search_turn;
+use crate::service::summary::hand_calls::HandCall;
+use crate::service::summary::limits::JudgedStation;
 use crate::service::summary::scope::SummaryScope;
 use crate::service::summary::warnings::{self, WarningRecords};
 use crate::service::summary::water::{self, StationSummary};
@@ -45,7 +51,7 @@ struct SummaryReader<'a> {
     /// Empty: all sites.
     readable: Vec<SiteId>,
     caveats: Vec<Text>,
-    /// For the runs, and again for the stations.
+    /// For the runs with the calls, and again for the stations.
     timeout: Duration,
     is_cut: bool,
 }
@@ -126,30 +132,64 @@ impl SummaryReader<'_> {
             records.runs.extend(runs.into_iter().map(|one| (one.1.id, one)));
         }
         self.is_cut |= !queries.is_empty();
+        records.calls = self.hand_calls(began).await?;
         Ok(records)
     }
 
-    async fn stations(&mut self, from: WallMs) -> Result<Vec<StationSummary>, Problem> {
-        let (book, began, mut all) = (self.api.water.book(), Instant::now(), Vec::new());
-        let SummaryScope { until, utc_offset_minutes, .. } = self.scope;
-        for (id, station) in book.iter() {
-            if !self.scope.concerns(station.sites()) {
-                continue;
+    /// Of all readable sites, because a centre often calls those whom a site has missed.
+    async fn hand_calls(&mut self, began: Instant) -> Result<Vec<HandCall>, RecordError> {
+        let (search, scope, mut calls) = (&self.api.search, self.scope, Vec::new());
+        let (sites, kinds) = (self.readable.clone(), vec![FactKind::Call]);
+        let filter = FactFilter { sites, kinds, ..FactFilter::between(scope.from..=scope.until) };
+        let mut matches = search.index.matches(&filter.query()).await?;
+        let names = search.names(scope.directory);
+        while let Some((_, id)) = matches.next().await? {
+            if began.elapsed() > self.timeout {
+                self.is_cut = true;
+                break;
             }
+            let fact = search.index.fact(id).await?;
+            calls.extend(fact.and_then(|fact| HandCall::of(&fact, scope.directory, &names)));
+        }
+        Ok(calls)
+    }
+
+    /// The stations of that time, and those that were entered since and may have readings of it.
+    async fn judged(&self, from: WallMs) -> Result<BTreeMap<StationId, JudgedStation>, Problem> {
+        let state = self.api.consensus.view().borrow().state.clone();
+        let (sites, until) = (self.scope.sites.to_vec(), self.scope.until);
+        let past = spawn_blocking(move || {
+            let is_wanted = |one: &Station| one.sites().any(|site| sites.contains(site));
+            PastStations::new(&state, from..=until, is_wanted)
+        });
+        let PastStations { mut stations, known_from, .. } = past.await.map_err(internal)?;
+        let book = self.api.water.book();
+        for (id, station) in book.iter().filter(|(_, one)| self.scope.concerns(one.sites())) {
+            let since_then = || StationHistory::new(until.plus_ms(1), station.clone());
+            stations.entry(id.clone()).or_insert_with(since_then);
+        }
+        let judged = |(id, history)| (id, JudgedStation { history, known_from });
+        Ok(stations.into_iter().map(judged).collect())
+    }
+
+    async fn stations(&mut self, from: WallMs) -> Result<Vec<StationSummary>, Problem> {
+        let (began, mut all) = (Instant::now(), Vec::new());
+        let SummaryScope { until, utc_offset_minutes, .. } = self.scope;
+        for (id, station) in self.judged(from).await? {
             if began.elapsed() > self.timeout {
                 self.is_cut = true;
                 break;
             }
             let days = Day::of(from).plus(-1)..=Day::of(until);
-            let Ok(series) = self.api.water.store.series(id, days).await else {
-                let (zh, en) = (&station.name, station.name_en());
+            let Ok(series) = self.api.water.store.series(&id, days).await else {
+                let (zh, en) = (&station.newest().name, station.newest().name_en());
                 self.caveats.push(text!(
                     "{zh}的读数无法从磁盘读出。",
                     "The readings of {en} cannot be read from the disk."
                 ));
                 continue;
             };
-            let (directory, station) = (self.api.directory(), station.clone());
+            let directory = self.api.directory();
             let summing = spawn_blocking(move || {
                 let scope = SummaryScope {
                     directory: &directory,

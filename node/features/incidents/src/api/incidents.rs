@@ -6,14 +6,11 @@ use axum::Json;
 use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use clap::ValueEnum;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_cameras::api::cameras;
 use weir_core::clock_and_random;
 use weir_core::records::RecordChange;
-use weir_core::records::searched::FactKind;
-use weir_core::search::lines::FactFilter;
 use weir_core::state::Core;
 use weir_http::decision::{author, key};
 use weir_http::input::{TEXT_CHARS_MAX, TextRequest, known_site, limited};
@@ -27,18 +24,14 @@ use weir_model::text;
 use weir_rules::incident::{Incident, IncidentDefinition, IncidentEvent, IncidentExtent};
 use weir_video::WatchState;
 
-use super::journal_search::{coverage, search_turn};
-use crate::review::record::IncidentReview;
 use crate::service::pictures;
-use crate::service::timeline::{IncidentAnswer, LineAnswer, TimelineAnswer};
+use crate::service::timeline::{IncidentAnswer, TimelineAnswer};
 use crate::state::{IncidentsApi, Shared};
 
 /// Their ids fit into one fact.
 const SITES_MAX: usize = 32;
 const TITLE_CHARS_MAX: usize = 100;
 const LISTED_MAX: usize = 200;
-const TIMELINE_LINES_MAX: usize = 5_000;
-const TIMELINE_DURATION: Duration = Duration::from_secs(5);
 /// For a camera that nobody looks at to give its first picture.
 const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(8);
 
@@ -157,7 +150,7 @@ impl<'a> AskedIncident<'a> {
         write(self.api, self.id, self.who.clone(), event, texts, self.told()).await
     }
 
-    fn answer(&self) -> IncidentAnswer {
+    pub(super) fn answer(&self) -> IncidentAnswer {
         let (IncidentDefinition { title, extent, .. }, directory) =
             (&self.defined, self.api.directory());
         IncidentAnswer {
@@ -181,42 +174,6 @@ impl<'a> AskedIncident<'a> {
                 .map(|(at, _, who)| SignedBy::new(&directory, *at, who.as_ref())),
             may_write: self.check_writer().is_ok(),
         }
-    }
-
-    /// All that its sites wrote in its time.
-    pub(crate) fn filter(&self) -> FactFilter {
-        let IncidentExtent { from, until, .. } = self.defined.extent;
-        let times = from..=until.unwrap_or(WallMs(u64::MAX));
-        FactFilter { sites: self.sites.clone(), ..FactFilter::between(times) }
-    }
-
-    pub(crate) async fn timeline(&self) -> Result<TimelineAnswer, Problem> {
-        let (search, limits, _turn) =
-            (&self.api.search, (TIMELINE_LINES_MAX, TIMELINE_DURATION), search_turn().await?);
-        let kinds =
-            FactKind::value_variants().iter().copied().filter(|kind| *kind != FactKind::System);
-        let filter = FactFilter { kinds: kinds.collect(), ..self.filter() };
-        let (mut lines, next) = search.lines(&filter, None, limits).await?;
-        // What was added to it may have been written elsewhere, or after its end.
-        let added = FactFilter {
-            incident: Some(self.id),
-            ..FactFilter::between(WallMs(0)..=WallMs(u64::MAX))
-        };
-        let (added, more) = search.lines(&added, None, limits).await?;
-        lines.extend(added);
-        lines.extend(search.lines_of::<Incident>(RecordId(self.id.0)).await?);
-        lines.extend(search.lines_of::<IncidentReview>(RecordId(self.id.0)).await?);
-        lines.sort_by_key(|line| (line.heading.fact.at, line.heading.fact.id));
-        lines.dedup_by_key(|line| line.heading.fact.id);
-        let is_whole = self.sites.len() == self.defined.extent.sites.len();
-        let restricted_to = if is_whole { Vec::new() } else { self.sites.clone() };
-        let readable = readable_sites(self.api, self.who.as_ref())?;
-        Ok(TimelineAnswer {
-            incident: self.answer(),
-            lines: lines.iter().map(|line| LineAnswer::new(line, false, &readable)).collect(),
-            is_cut: next.or(more).is_some(),
-            coverage: coverage(self.api, &self.sites, restricted_to, filter.times.clone()).await?,
-        })
     }
 }
 

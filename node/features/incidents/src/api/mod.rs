@@ -2,6 +2,7 @@
 
 pub(crate) mod incident_reports;
 pub(crate) mod incident_summary;
+mod incident_timeline;
 pub(crate) mod incidents;
 pub mod journal;
 pub(crate) mod journal_search;

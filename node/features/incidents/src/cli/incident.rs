@@ -119,7 +119,8 @@ pub async fn run(command: IncidentCommand) -> Result<()> {
                 } else {
                     String::new()
                 };
-                line(&shown.incident) + &cut + &search::text(&shown.lines, &shown.coverage)
+                let lines = search::text(shown.lines_as_they_happened(), &shown.coverage);
+                line(&shown.incident) + &cut + &lines
             })
         }
         IncidentCommand::Summary(incident) => incident.summary().await,

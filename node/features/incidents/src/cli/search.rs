@@ -40,7 +40,7 @@ pub(crate) async fn run(args: SearchArgs) -> Result<()> {
 }
 
 fn line(line: &LineAnswer) -> String {
-    let (fact, at) = (&line.heading, local_time::shown(line.heading.at_ms));
+    let (fact, at) = (&line.heading, local_time::shown(line.own_ms()));
     let detail = |fact: &FactLine| {
         format!(
             "    {}  {}\n",
@@ -49,8 +49,10 @@ fn line(line: &LineAnswer) -> String {
         )
     };
     let details: String = line.found.iter().chain(&line.outcomes).map(detail).collect();
+    let written = line.stated_ms.map(|_| local_time::shown(fact.at_ms));
+    let written = written.map(|at| tr!(["  ", ("记于", "written"), " {at}"])).unwrap_or_default();
     format!(
-        "{at}  {:<6} {}  ({})\n{details}",
+        "{at}  {:<6} {}{written}  ({})\n{details}",
         fact.site,
         in_both(&fact.line_zh, &fact.line_en),
         fact.id
@@ -58,9 +60,12 @@ fn line(line: &LineAnswer) -> String {
 }
 
 /// The lines, and what they cannot include.
-pub(crate) fn text(lines: &[LineAnswer], coverage: &SearchCoverage) -> String {
-    let mut text: String = lines.iter().map(line).collect();
-    if lines.is_empty() {
+pub(crate) fn text<'a>(
+    lines: impl IntoIterator<Item = &'a LineAnswer>,
+    coverage: &SearchCoverage,
+) -> String {
+    let mut text: String = lines.into_iter().map(line).collect();
+    if text.is_empty() {
         text += &tr!([("没有找到", "nothing found"), "\n"]);
     }
     text + &coverage.remarks()

@@ -1,4 +1,5 @@
-//! An incident's report in one language, with the timeline as its appendix.
+//! An incident's report in one language, with the timeline as its appendix. Only the appendix has
+//! ids: those that an auditor needs to find the incident, its recordings and journals.
 
 use std::collections::BTreeMap;
 use std::fmt::Display;
@@ -18,6 +19,7 @@ pub(crate) struct ReportContext<'a> {
     pub(crate) now: WallMs,
     pub(crate) author: Option<&'a PersonId>,
     pub(crate) made_at: &'a SiteId,
+    pub(crate) node: &'a str,
     /// By their SHA-256.
     pub(crate) pictures: &'a BTreeMap<String, Bytes>,
 }
@@ -50,7 +52,10 @@ impl ReportContext<'_> {
             format!("{} {}", self.scope.time(fact.at_ms, "%H:%M:%S"), self.sentence(fact))
         };
         texts.extend(line.outcomes.iter().map(outcome));
-        texts.extend(line.recording.iter().map(|_| self.pick("（有录音）", "(recorded)")));
+        let recording = |id| self.pick(format!("录音 {id}"), format!("recording {id}"));
+        texts.extend(line.recording.iter().map(recording));
+        let written = line.stated_ms.map(|_| self.moment(heading.at_ms));
+        texts.extend(written.map(|at| self.pick(format!("记于 {at}"), format!("written {at}"))));
         let picture =
             line.picture.as_ref().and_then(|path| self.pictures.get(path.rsplit('/').next()?));
         if line.picture.is_some() && picture.is_none() {
@@ -59,7 +64,7 @@ impl ReportContext<'_> {
         let (zh, en) = heading.kind.label();
         let cells = vec![
             // A word processor would break the line in the middle of the hour.
-            self.scope.time(heading.at_ms, "%Y-%m-%d\n%H:%M:%S"),
+            self.scope.time(line.own_ms(), "%Y-%m-%d\n%H:%M:%S"),
             self.site(&heading.site),
             self.pick(zh, en),
             texts.join("\n"),
@@ -69,6 +74,19 @@ impl ReportContext<'_> {
 
     fn remarks(&self, timeline: &TimelineAnswer) -> Vec<String> {
         let (coverage, mut remarks) = (&timeline.coverage, Vec::new());
+        for journal in &coverage.missing {
+            let (site, node) = (self.site(&journal.site), &journal.node);
+            remarks.push(match journal.until_ms.map(|until| self.moment(until)) {
+                Some(until) => self.pick(
+                    format!("{site}（节点 {node}）的日志只收到 {until} 为止。"),
+                    format!("The journal of {site} (node {node}) is here only up to {until}."),
+                ),
+                None => self.pick(
+                    format!("本节点没有{site}（节点 {node}）的日志。"),
+                    format!("This node does not keep the journal of {site} (node {node})."),
+                ),
+            });
+        }
         if timeline.is_cut {
             remarks.push(self.pick(
                 "记录过多，较早的未列出；请缩短起止时间。",
@@ -88,9 +106,11 @@ impl ReportContext<'_> {
         let incident = &timeline.incident;
         let head = [
             (("事件", "Incident"), incident.title.clone()),
+            (("事件编号", "Incident id"), incident.id.clone()),
             (("站点", "Sites"), self.shown(self.scope.site_names(&incident.sites))),
             (("制表人", "Made by"), self.shown(self.scope.person(self.author))),
             (("制表站点", "Made at site"), self.site(self.made_at)),
+            (("制表节点", "Made on node"), self.node.to_owned()),
             (("制表时间", "Made at"), self.scope.time(self.now.0, "%Y-%m-%d %H:%M:%S (UTC%:z)")),
         ];
         let columns = [
@@ -111,7 +131,11 @@ impl ReportContext<'_> {
             columns: columns
                 .map(|(zh, en, share)| Column { title: self.pick(zh, en), share })
                 .into(),
-            rows: timeline.lines.iter().map(|line| self.row(line)).collect(),
+            rows: timeline
+                .lines_as_they_happened()
+                .into_iter()
+                .map(|line| self.row(line))
+                .collect(),
             footer: format!(
                 "Weir · {} · {}",
                 self.shown(self.scope.person(self.author)),

@@ -13,6 +13,10 @@ use weir_model::directory::IncidentKind;
 use weir_model::id::{PlanId, SiteId};
 use weir_model::record::RecordEntry;
 use weir_rules::incident::{Incident, IncidentEvent};
+use weir_rules::shift::Shift;
+
+/// People state a time to the minute.
+const BACKDATED_MIN_MS: u64 = 60_000;
 
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "SearchFact")]
@@ -30,6 +34,11 @@ pub(crate) struct FactLine {
 pub(crate) struct LineAnswer {
     #[serde(flatten)]
     pub(crate) heading: FactLine,
+    /// In an incident's timeline, the earlier time that an entry of the duty log states. People
+    /// read it there; `at_ms` is when it was written.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "u64")]
+    pub(crate) stated_ms: Option<u64>,
     /// Set for an order, a call or an alarm; it leads to the details.
     pub(crate) group: Option<String>,
     pub(crate) outcomes: Vec<FactLine>,
@@ -73,12 +82,24 @@ impl LineAnswer {
         let group = heading.group.map(|group| group.to_string());
         Self {
             heading: heading.into(),
+            stated_ms: None,
             outcomes: outcomes.into_iter().map(FactLine::from).collect(),
             found: (shows_found && !is_shown).then(|| (&line.found).into()),
             recording: group.clone().filter(|_| line.is_recorded),
             group,
             picture,
         }
+    }
+
+    pub(crate) fn of_timeline(line: &JournalLine, readable: &[SiteId]) -> Self {
+        let fact = &line.heading.fact;
+        let stated = Shift::stated_time(fact).filter(|at| fact.at.since(*at) >= BACKDATED_MIN_MS);
+        Self { stated_ms: stated.map(|at| at.0), ..Self::new(line, false, readable) }
+    }
+
+    /// When it happened, as far as is known.
+    pub(crate) fn own_ms(&self) -> u64 {
+        self.stated_ms.unwrap_or(self.heading.at_ms)
     }
 }
 
@@ -102,10 +123,19 @@ pub(crate) struct IncidentAnswer {
 pub(crate) struct TimelineAnswer {
     #[serde(flatten)]
     pub(crate) incident: IncidentAnswer,
-    /// The oldest first.
+    /// By `at_ms`, the oldest first.
     pub(crate) lines: Vec<LineAnswer>,
     /// Older lines are left out.
     pub(crate) is_cut: bool,
     #[serde(flatten)]
     pub(crate) coverage: SearchCoverage,
+}
+
+impl TimelineAnswer {
+    /// Its lines as people read them: each at its own time.
+    pub(crate) fn lines_as_they_happened(&self) -> Vec<&LineAnswer> {
+        let mut lines = Vec::from_iter(&self.lines);
+        lines.sort_by_key(|line| line.own_ms());
+        lines
+    }
 }

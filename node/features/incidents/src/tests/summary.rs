@@ -12,8 +12,9 @@ use weir_map::area::{AreaFeature, Areas};
 use weir_map::layers::Layers;
 use weir_map::places::Places;
 use weir_map::tracks::Tracks;
-use weir_model::id::{Incarnation, NodeId, WallMs};
-use weir_model::journal::FactId;
+use weir_model::directory::StarCode;
+use weir_model::id::{CallId, Incarnation, NodeId, WallMs};
+use weir_model::journal::{FactBody, FactId};
 use weir_orders::feature::OrdersFeature;
 use weir_rig::Rig;
 use weir_water::feature::WaterFeature;
@@ -100,6 +101,7 @@ fn the_water_has_its_peak_limit_gap_and_rain_and_says_what_is_missing() {
     let summary = rig.person("commander").get(&path).unwrap();
     let (items, hydrograph) = (&summary["water"]["items"], &summary["hydrograph"]);
     says(&items[0], &["最高水位 73.10 m", "超警戒水位 0.60 m", "缺测", "累计雨量 42 mm"]);
+    says(&items[0], &["当时的限值没有记录"]);
     says(&items[1], &["未收到", "桥头"]);
     assert_eq!(hydrograph["curve"]["peak"], json!([ago(7), 73.1]));
     assert_eq!(hydrograph["curve"]["gaps"], json!([[ago(7), ago(2)]]));
@@ -205,4 +207,102 @@ fn a_time_that_was_lost_with_a_disk_is_not_told_as_a_quiet_one() {
     assert!(!chief.get(&after).unwrap()["caveats"].to_string().contains("磁盘"));
     let timeline = chief.get(during.trim_end_matches("/summary")).unwrap();
     assert_eq!(timeline["lost"], json!([{ "site": "HQ", "from_ms": ago(5), "until_ms": ago(3) }]));
+}
+
+#[test]
+fn a_flood_is_judged_by_the_limits_of_its_time_also_at_a_station_that_is_gone() {
+    let rig = rig();
+    let rain = r#"{ kind = "prepare", value = 30, period_min = 60, alarm = "yellow" },"#;
+    let then = BASIN.replace("limit = [", &format!("limit = [{rain}"));
+    rig.apply(&then);
+    // Readings have whole seconds, and the stamps of the directory follow no jump of the clock.
+    let (chief, now) = (rig.person("chief"), (wall().0 + 100).next_multiple_of(1_000));
+    rig.until("that second has begun", || wall().0 > now + 100);
+    let readings = json!({ "readings": [
+        { "station": "dam", "element": "level", "value": 73.1, "at_ms": now },
+        { "station": "dam", "element": "rain", "value": 42, "at_ms": now, "span_min": 60 },
+    ] });
+    rig.person("hq.officer").post("/api/v1/readings", readings).unwrap();
+    let closed = json!({
+        "title": "洪水", "sites": ["HQ"], "from_ms": now - 3_600_000, "until_ms": now,
+    });
+    let opened = chief.post("/api/v1/incidents", closed).unwrap();
+    let path = format!("/api/v1/incidents/{}/summary", opened["id"].as_str().unwrap());
+    for today in [then.replace("72.5", "73.5").replace("value = 30", "value = 50"), String::new()] {
+        rig.apply(&today);
+        let summary = chief.get(&path).unwrap();
+        says(&summary["water"]["items"][0], &["超警戒水位 0.60 m", "60 分钟雨量 42 mm"]);
+        says(&summary["hydrograph"]["curve"]["limits"], &["72.50"]);
+        assert!(!summary.to_string().contains("限值没有记录"));
+    }
+}
+
+const TELEPHONES: &str = r#"
+[[person]]
+id = "head"
+name = "江大山"
+contacts = { mobile = "+8619900000101" }
+
+[[person]]
+id = "deputy"
+name = "吴敏"
+contacts = { extension = "5101" }
+
+[[extension]]
+number = "1010"
+site = "HQ"
+kind = "console"
+owner = "chief"
+
+[[extension]]
+number = "1101"
+site = "HQ"
+kind = "desk_phone"
+owner = "commander"
+
+[[extension]]
+number = "1290"
+site = "HQ"
+kind = "trunk"
+
+[[extension]]
+number = "5101"
+site = "R3"
+kind = "desk_phone"
+owner = "deputy"
+"#;
+
+#[test]
+fn a_call_by_hand_makes_up_for_a_missed_warning_if_it_is_later_and_the_person_answers() {
+    let rig = rig();
+    rig.apply(&[BASIN, TELEPHONES].concat());
+    let (chief, path) = (rig.person("chief"), open(&rig, wall().0));
+    let answered = |nth: u8, dialled: &str, by: &str| {
+        let (call, from) = (CallId([nth; 16]), "1010".to_owned());
+        let (dialled, by) = (dialled.to_owned(), by.to_owned());
+        let fact = FactBody::CallAnswered { call, from, dialled, by, emergency: false };
+        rig.core.site.record_call(fact, None).unwrap();
+    };
+    let warnings = || chief.get(&path).unwrap()["warnings"].take();
+    answered(1, "5101", "5101");
+    rig.until("the early call is told", || warnings().to_string().contains("人工电话：吴敏"));
+    rig.advance(Duration::from_secs(1));
+    let terms = json!({
+        "mode": "real", "level": "red", "pages": false, "calls": true, "texts": false, "repeat": 1,
+    });
+    let site = json!({ "site": "R3", "zones": [], "people": ["head", "deputy"] });
+    let selection = json!({ "outline": [], "units": [], "sites": [site] });
+    let warning = json!({ "selection": selection, "text": "请立即转移", "terms": terms });
+    chief.post("/api/v1/area-warnings", warning).unwrap();
+    rig.advance(Duration::from_secs(121));
+    rig.until("both are missed", || chief.get(&path).unwrap()["people"]["missed"] == 2);
+
+    answered(2, "5101", &StarCode::mailbox_of("5101"));
+    answered(3, "5101", "1290");
+    answered(4, "919900000101", "1290");
+    answered(5, "1101", "1101");
+    rig.until("the calls are told", || warnings().to_string().contains("人工电话：林国栋"));
+    says(&warnings()["lead"], &["通知 2 人，已叫应 1 人，未叫应 1 人"]);
+    says(&warnings()["items"][0], &["未叫应 1 人：吴敏"]);
+    says(&warnings()["items"], &["已叫应 1 人：江大山（", "赵文慧人工拨通"]);
 }

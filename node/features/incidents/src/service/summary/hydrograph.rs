@@ -10,6 +10,7 @@ use weir_model::directory::{
 use weir_model::id::WallMs;
 use weir_model::{Text, text};
 
+use super::limits::JudgedStation;
 use super::scope::{SummaryScope, clause, counted, pair, plain};
 
 const HOUR_DURATION_MS: u64 = 3_600_000;
@@ -62,7 +63,7 @@ pub(super) struct Course<'a> {
     pub(super) is_low: bool,
     pub(super) points: Vec<(WallMs, Amount)>,
     pub(super) peak: (WallMs, Amount),
-    /// Those in season at the peak, the nearest first.
+    /// Those that held at the peak, the nearest first.
     limits: Vec<&'a Threshold>,
 }
 
@@ -100,18 +101,19 @@ impl<'a> Course<'a> {
     /// An incident that has no reading yet takes the last one before it, unless that was stale.
     pub(super) fn of(
         scope: &SummaryScope<'_>,
-        station: &'a Station,
+        station: &'a JudgedStation,
         series: &Series,
         (element, is_low): (Element, bool),
     ) -> Option<Self> {
         let all = series.counted(element).map(|one| (one.at, one.value));
-        let is_near = |at: WallMs| at.plus_ms(stale_ms(station)) >= scope.from && at <= scope.until;
+        let fresh_ms = stale_ms(station.newest());
+        let is_near = |at: WallMs| at.plus_ms(fresh_ms) >= scope.from && at <= scope.until;
         let mut points: Vec<_> = all.filter(|point| is_near(point.0)).collect();
         let earlier = points.partition_point(|point| point.0 < scope.from);
         points.drain(..earlier.min(points.len().saturating_sub(1)));
         let sign = if is_low { 1 } else { -1 };
         let peak = *points.iter().min_by_key(|point| sign * point.1.thousandths())?;
-        let mut limits: Vec<_> = station.thresholds_at(peak.0).collect();
+        let mut limits: Vec<_> = station.limits_at(peak.0).collect();
         limits.retain(|one| {
             (one.element(), one.below, one.measure()) == (element, is_low, Measure::Value)
         });

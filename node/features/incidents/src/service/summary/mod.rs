@@ -3,7 +3,9 @@
 
 pub(crate) mod caveats;
 pub(crate) mod command;
+pub(crate) mod hand_calls;
 pub(crate) mod hydrograph;
+pub(crate) mod limits;
 pub(crate) mod reach;
 pub(crate) mod scope;
 pub(crate) mod warnings;

@@ -14,6 +14,8 @@ use weir_model::directory::{Grade, Level};
 use weir_model::id::{PersonId, WallMs};
 use weir_model::journal::{Proof, StepState, Target};
 
+use super::hand_calls::HandCall;
+
 /// The worst first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Reach {
@@ -26,7 +28,8 @@ pub(super) enum Reach {
 
 #[derive(Debug, Default, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct ReachCounts {
-    /// The person or a stand-in acknowledged, or the loudspeakers answered.
+    /// The person or a stand-in acknowledged, the person then answered a call made by hand, or
+    /// the loudspeakers answered.
     pub(crate) reached: usize,
     /// A message or a page went out, and nothing says that it arrived.
     pub(crate) sent: usize,
@@ -41,6 +44,8 @@ pub(super) struct Contact {
     pub(super) reach: Reach,
     pub(super) reason: BilingualText,
     pub(super) stand_in: Option<PersonId>,
+    /// Who called by hand when the warning had not reached the person, and when.
+    pub(super) called_by: Option<(String, WallMs)>,
     /// A call or a page says more than a message does.
     is_spoken: bool,
 }
@@ -55,7 +60,13 @@ impl Contact {
             _ if state.is_over() => Reach::Missed,
             _ => Reach::Pending,
         };
-        Self { reach, reason: plans::state(state), stand_in: None, is_spoken: false }
+        let reason = plans::state(state);
+        Self { reach, reason, stand_in: None, called_by: None, is_spoken: false }
+    }
+
+    fn after(self, call: Option<&HandCall>) -> Self {
+        let Some(call) = call.filter(|_| self.reach != Reach::Reached) else { return self };
+        Self { reach: Reach::Reached, called_by: Some((call.caller.clone(), call.at)), ..self }
     }
 
     /// `None`: enough others had answered, so the plan had no need of this one.
@@ -113,16 +124,25 @@ pub(super) fn of_run(run: &ActivationStatus) -> Contacts {
     last_of_each(all)
 }
 
-/// Each person and zone by the gravest warning, and among equally grave ones by the last.
+/// Each person and zone by the gravest warning, and among equally grave ones by the last. A
+/// person whom it did not reach is reached by the first call that was made by hand after it.
 pub(super) fn overall<'a>(
     warnings: impl Iterator<Item = (Level, WallMs, &'a Contacts)>,
+    calls: &[HandCall],
 ) -> Contacts {
     let mut all = Vec::new();
     for (level, at, contacts) in warnings.filter(|(level, ..)| *level != Level::Clear) {
         all.extend(contacts.iter().map(|one| ((level, one.1.reach != Reach::Sent, at), one)));
     }
     all.sort_by_key(|one| one.0);
-    last_of_each(all.into_iter().map(|(_, (target, contact))| (target.clone(), contact.clone())))
+    let mut by_callee: BTreeMap<Target, Vec<&HandCall>> = BTreeMap::new();
+    for call in calls {
+        by_callee.entry(Target::Person(call.callee.clone())).or_default().push(call);
+    }
+    last_of_each(all.into_iter().map(|((.., at), (target, contact))| {
+        let later = by_callee.get(target).into_iter().flatten().filter(|call| call.at >= at);
+        (target.clone(), contact.clone().after(later.min_by_key(|call| call.at).copied()))
+    }))
 }
 
 fn last_of_each(all: impl IntoIterator<Item = (Target, Contact)>) -> Contacts {
@@ -207,7 +227,7 @@ mod tests {
         for level in [Level::Clear, Level::Yellow, Level::Red] {
             let night = [(Level::Red, WallMs(1), &missed), (level, WallMs(2), &heard)];
             assert_eq!(
-                reach(&overall(night.into_iter())) == Some(Reach::Reached),
+                reach(&overall(night.into_iter(), &[])) == Some(Reach::Reached),
                 level == Level::Red
             );
         }

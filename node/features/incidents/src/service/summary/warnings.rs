@@ -2,7 +2,7 @@
 //! only counted, and an alarm's calls to the staff are no warning.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use weir_core::fact_text::context::Context;
 use weir_core::fact_text::plans;
@@ -15,6 +15,7 @@ use weir_model::journal::{ActivationEnd, Target};
 use weir_model::{Text, text};
 use weir_rules::public_warning::PublicWarning;
 
+use super::hand_calls::HandCall;
 use super::reach::{self, Contact, Contacts, Reach, ReachCounts};
 use super::scope::{SummaryScope, clause, counted, excerpt, list, pair, plain, sentence};
 use super::{SummaryItem, SummarySection};
@@ -27,6 +28,7 @@ pub(crate) struct WarningRecords {
     pub(crate) runs: BTreeMap<ActivationId, (SiteId, ActivationStatus)>,
     pub(crate) areas: Vec<GivenWarning>,
     pub(crate) public: Vec<PublicWarning>,
+    pub(crate) calls: Vec<HandCall>,
 }
 
 /// A run, or an area warning with all its runs.
@@ -146,9 +148,18 @@ fn figures([people, zones]: &[ReachCounts; 2]) -> [Text; 2] {
 }
 
 /// The names of all with this outcome: an item for people, and one for zones.
-fn roll(names: &Context<'_>, contacts: &Contacts, reach: Reach) -> Vec<SummaryItem> {
+fn roll(
+    scope: &SummaryScope<'_>,
+    names: &Context<'_>,
+    contacts: &Contacts,
+    reach: Reach,
+) -> Vec<SummaryItem> {
     let name = |(target, contact): (&Target, &Contact)| {
         let (name, reason) = (names.target(target), &contact.reason);
+        if let Some((caller, at)) = &contact.called_by {
+            let at = scope.minute(*at);
+            return text!("{name}（{at} {caller}人工拨通）", "{name} (called by {caller}, {at})");
+        }
         // The advice that follows a reason is for the duty officer.
         let zh = reason.zh.split(['，', '；']).next().unwrap_or_default();
         let en = reason.en.split(';').next().unwrap_or_default();
@@ -169,6 +180,21 @@ fn roll(names: &Context<'_>, contacts: &Contacts, reach: Reach) -> Vec<SummaryIt
         (n > 0).then(|| SummaryItem::new(told, reach <= Reach::Unknown))
     };
     reach_words(reach).into_iter().zip([false, true]).filter_map(item).collect()
+}
+
+/// Those whom no warning was meant for. Nothing says what they were told, so they are not counted.
+fn others_called(
+    scope: &SummaryScope<'_>,
+    names: &Context<'_>,
+    contacts: &Contacts,
+    calls: &[HandCall],
+) -> Option<SummaryItem> {
+    let own = calls.iter().filter(|call| scope.concerns([&call.site]));
+    let mut called: BTreeSet<_> = own.map(|call| Target::Person(call.callee.clone())).collect();
+    called.retain(|one| !contacts.contains_key(one));
+    let (n, all) = (called.len(), list(called.iter().map(|one| names.target(one))));
+    let told = text!("另有 {n} 人接听了人工电话：{all}。", "Also called by hand, {n}: {all}.");
+    (n > 0).then(|| SummaryItem::new(told, false))
 }
 
 fn public(
@@ -207,7 +233,8 @@ pub(crate) fn section(
     sent.extend(runs.map(|(site, run)| SentWarning::of_run(scope, names, site, run)));
     let drills = sent.extract_if(.., |one| one.mode != Mode::Real).count();
     let clears = sent.iter().filter(|one| one.level == Level::Clear).count();
-    let contacts = reach::overall(sent.iter().map(|one| (one.level, one.at, &one.contacts)));
+    let warnings = sent.iter().map(|one| (one.level, one.at, &one.contacts));
+    let contacts = reach::overall(warnings, &records.calls);
     let counts = ReachCounts::of(&contacts);
 
     let mut told: Vec<_> = records.public.iter().filter_map(|one| public(scope, one)).collect();
@@ -232,11 +259,12 @@ pub(crate) fn section(
     told.extend(sent.iter().map(|one| (one.level, one.at, one.item(scope, names))));
     told.sort_by_key(|(level, at, item)| (Reverse(*level), !item.needs_attention, *at));
 
-    let roll = |reach| roll(names, &contacts, reach);
+    let roll = |reach| roll(scope, names, &contacts, reach);
     let mut items: Vec<_> =
         [Reach::Missed, Reach::Unknown, Reach::Pending].into_iter().flat_map(roll).collect();
     items.extend(told.into_iter().map(|one| one.2));
     items.extend([Reach::Reached, Reach::Sent].into_iter().flat_map(roll));
+    items.extend(others_called(scope, names, &contacts, &records.calls));
     (
         SummarySection::new(
             text!("预警", "Warnings"),

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use weir_dispatch::water::{Mark, Rainfall, Series};
-use weir_model::directory::{AlarmLevel, Amount, Element, Keyword, Measure, Station};
+use weir_model::directory::{AlarmLevel, Amount, Element, Keyword, Measure};
 use weir_model::id::WallMs;
 use weir_model::{Text, text};
 
@@ -12,6 +12,7 @@ use super::hydrograph::{
     Course, Gravity, Hydrograph, HydrographCurve, HydrographRain, gaps, limit_name, quantity,
     stale_ms,
 };
+use super::limits::JudgedStation;
 use super::scope::{SummaryScope, clause, counted, list, pair, sentence};
 use super::{SummaryItem, SummarySection};
 
@@ -28,6 +29,8 @@ pub(crate) struct StationSummary {
     alarm: Option<AlarmLevel>,
     has_gaps: bool,
     is_in_doubt: bool,
+    /// A limit is named that is not known to have held then.
+    assumes_limits: bool,
     curve: Option<(Gravity, HydrographCurve)>,
     rain: Option<(Amount, Option<HydrographRain>)>,
 }
@@ -58,22 +61,23 @@ fn peak(scope: &SummaryScope<'_>, course: &Course<'_>) -> Text {
 }
 
 impl StationSummary {
-    pub(crate) fn of(scope: &SummaryScope<'_>, station: &Station, series: &Series) -> Self {
-        let limited = station.thresholds.iter().map(|one| (one.element(), one.below));
+    pub(crate) fn of(scope: &SummaryScope<'_>, judged: &JudgedStation, series: &Series) -> Self {
+        let station = judged.newest();
+        let limited = judged.history.thresholds().map(|one| (one.element(), one.below));
         let mut watched: BTreeSet<_> =
             limited.chain(MAIN_ELEMENTS.map(|one| (one, false))).collect();
         watched.retain(|(one, _)| {
             !one.is_forecast() && !matches!(one, Element::Rain | Element::Voltage | Element::Status)
         });
         let mut courses: Vec<_> =
-            watched.into_iter().filter_map(|one| Course::of(scope, station, series, one)).collect();
+            watched.into_iter().filter_map(|one| Course::of(scope, judged, series, one)).collect();
         courses.sort_by_key(|course| Reverse(course.gravity()));
 
         let mut summary = Self { name: pair(&station.name, station.name_en()), ..Self::default() };
         let rain = Rainfall::new(series);
         let mut times = rain.times();
         if let Some((worst, others)) = courses.split_first() {
-            summary.add_course(scope, station, worst);
+            summary.add_course(scope, judged, worst);
             let is_told = |one: &&Course<'_>| {
                 one.reached().is_some() || (MAIN_ELEMENTS.contains(&one.element) && !one.is_low)
             };
@@ -81,7 +85,7 @@ impl StationSummary {
             times = worst.points.iter().map(|point| point.0).collect();
         }
         summary.add_doubt(scope, series);
-        summary.add_rain(scope, station, &rain);
+        summary.add_rain(scope, judged, &rain);
         if summary.clauses.is_empty() {
             let is_within = |at: &WallMs| (scope.from..=scope.until).contains(at);
             let measured = series.all().iter().filter(|one| !one.element.is_forecast());
@@ -94,10 +98,21 @@ impl StationSummary {
         } else {
             summary.add_gaps(scope, &gaps(scope, times, stale_ms(station)));
         }
+        summary.clauses.extend(summary.assumes_limits.then(|| {
+            text!(
+                "当时的限值没有记录，按后来的限值计",
+                "the limits of then are not on record, so later ones are used"
+            )
+        }));
         summary
     }
 
-    fn add_course(&mut self, scope: &SummaryScope<'_>, station: &Station, course: &Course<'_>) {
+    fn add_course(
+        &mut self,
+        scope: &SummaryScope<'_>,
+        judged: &JudgedStation,
+        course: &Course<'_>,
+    ) {
         let end = match course.points[..] {
             [_, .., last] if last == course.peak && !course.is_low => {
                 text!("末次读数仍在上涨", "still rising at the last reading")
@@ -109,7 +124,9 @@ impl StationSummary {
         };
         self.clauses.push(clause([peak(scope, course), end]));
         self.alarm = course.gravity().0;
-        self.curve = Some((course.gravity(), course.curve(scope, station)));
+        self.curve = Some((course.gravity(), course.curve(scope, judged.newest())));
+        self.assumes_limits |=
+            course.limit().is_some() && !judged.are_limits_known_at(course.peak.0);
     }
 
     /// A flash flood looks like a faulty gauge, so a marked level above the peak is named.
@@ -133,7 +150,7 @@ impl StationSummary {
         }
     }
 
-    fn add_rain(&mut self, scope: &SummaryScope<'_>, station: &Station, rain: &Rainfall) {
+    fn add_rain(&mut self, scope: &SummaryScope<'_>, judged: &JudgedStation, rain: &Rainfall) {
         let mut ends = rain.times();
         ends.retain(|at| *at > scope.from && *at <= scope.until);
         let most =
@@ -145,12 +162,15 @@ impl StationSummary {
             parts.extend(
                 hour.map(|(sum, _)| text!("1 小时最大 {sum} mm", "up to {sum} mm in an hour")),
             );
-            self.rain = Some((total, HydrographRain::of(scope, station, rain, total)));
+            self.rain = Some((total, HydrographRain::of(scope, judged.newest(), rain, total)));
         }
-        let limits = station.thresholds_at(scope.until).filter(|one| one.measure() == Measure::Sum);
-        let sums = limits.filter_map(|limit| Some((limit, most(limit.period_minutes())?)));
-        let reached = sums.filter(|(limit, (sum, _))| !limit.below && *sum >= limit.value);
-        if let Some((limit, (sum, at))) = reached.max_by_key(|(limit, _)| limit.alarm) {
+        let limits = ends.iter().flat_map(|&at| judged.limits_at(at).map(move |one| (one, at)));
+        let sums = limits
+            .filter(|(limit, _)| limit.measure() == Measure::Sum && !limit.below)
+            .filter_map(|(limit, at)| Some((limit, rain.within(limit.period_minutes(), at)?, at)));
+        let reached = sums.filter(|(limit, sum, _)| *sum >= limit.value);
+        if let Some((limit, sum, at)) = reached.max_by_key(|(limit, sum, _)| (limit.alarm, *sum)) {
+            self.assumes_limits |= !judged.are_limits_known_at(at);
             let (minutes, name, at) = (limit.period_minutes(), limit_name(limit), scope.minute(at));
             self.alarm = self.alarm.max(Some(limit.alarm));
             parts.push(text!(
