@@ -1,13 +1,13 @@
 <!-- A task in the node's words, such as an order to sign. Its button opens the page on which the
      work is read and done. -->
 <script lang="ts">
-  import { minute } from '../alarms/words';
   import type { Task } from '../contract';
   import Trouble from '../parts/Trouble.svelte';
   import { acknowledge } from '../state/alarms';
   import { clock } from '../state/clock.svelte';
   import { prefs } from '../state/prefs.svelte';
   import { Requester } from '../state/requester.svelte';
+  import { dateAndTime, toTheMinute } from '../words/time';
   import TaskRow from './TaskRow.svelte';
   import { w } from './words';
 
@@ -26,9 +26,15 @@
     {task.detail[prefs.lang] || task.site_name[prefs.lang]}
     {#if task.due_ms !== null}
       {@const n = Math.ceil((task.due_ms - clock.node) / 60_000)}
+      {@const at = toTheMinute(task.due_ms, clock.node)}
       <br />
-      {#if n > 0}{w(n > 90 ? 'due' : 'left', { n, at: minute(task.due_ms) })}
-      {:else}<b>{w('overdue', { at: minute(task.due_ms) })}</b>{/if}
+      <span class="no-print">
+        {#if n > 0}{w(n > 90 ? 'due' : 'left', { n, at })}
+        {:else}<b>{w('overdue', { at })}</b>{/if}
+      </span>
+      <span class="only-print">
+        {w(n > 0 ? 'due' : 'overdue', { at: dateAndTime(task.due_ms).slice(0, -3) })}
+      </span>
     {/if}
   {/snippet}
   {#snippet action()}

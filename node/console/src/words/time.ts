@@ -21,6 +21,13 @@ export function moment(ms: number, nowMs: number): string {
   return today ? hms(ms) : dateAndTime(ms);
 }
 
+/** `03:06`; with its date unless that is today's, and with its year unless that is this one. */
+export function toTheMinute(ms: number, nowMs: number): string {
+  const year = `${new Date(nowMs).getFullYear()}-`;
+  const text = moment(ms, nowMs).slice(0, -3);
+  return text.startsWith(year) ? text.slice(year.length) : text;
+}
+
 /** A position in a recording: "1:05", "1:02:05". */
 export function position(ms: number): string {
   const s = Math.max(0, Math.floor(ms / 1000));

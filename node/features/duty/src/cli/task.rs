@@ -44,6 +44,9 @@ fn line(task: &TaskRow) -> String {
             format!("  {} {}", label!("预案已执行", "its plan ran"), local_time::shown(at))
         }),
     );
+    text.extend(
+        task.due_ms.map(|at| format!("  {} {}", label!("期限", "due"), local_time::shown(at))),
+    );
     for words in [&task.title, &task.detail].into_iter().filter(|one| !one.zh.is_empty()) {
         text.extend(["\n  ", &localized(words)]);
     }
