@@ -65,6 +65,7 @@ pub(super) struct Remembered {
     /// Each with the command that saves it.
     files: Vec<(String, Vec<u8>)>,
     picture: Vec<u8>,
+    review: Vec<Row>,
 }
 
 async fn rows(stage: &mut Stage, (line, key, fields): (&str, &str, &[&str])) -> Result<Vec<Row>> {
@@ -73,6 +74,12 @@ async fn rows(stage: &mut Stage, (line, key, fields): (&str, &str, &[&str])) -> 
         |row: &&Value| key != "alarms" || LASTING_ALARMS.iter().any(|kind| row["kind"] == *kind);
     let row = |row: &Value| fields.iter().map(|field| row[field].clone()).collect();
     Ok(list(&shown[key]).iter().filter(counts).map(row).collect())
+}
+
+/// An incident's lessons and follow-up actions, also those that are done.
+async fn review(stage: &mut Stage, incident: &str) -> Result<Vec<Row>> {
+    let line = format!("incident review {incident}");
+    rows(stage, (&line, "items", &["id", "text", "action", "state", "note"])).await
 }
 
 /// The beginning of the JPEG in an incident's report.
@@ -97,7 +104,9 @@ impl Remembered {
                 files.push((line.clone(), stage.saved(&line, "saved").await?));
             }
         }
-        Ok(Self { lists, files, picture: picture(stage, incident).await? })
+        let review = review(stage, incident).await?;
+        ensure!(review.len() == 3, "a lesson and two actions are not {}", json!(review));
+        Ok(Self { lists, files, picture: picture(stage, incident).await?, review })
     }
 }
 
@@ -178,6 +187,12 @@ impl Judge<'_> {
             })
             .await;
         }
+        self.holds("the incident has its lesson, and its actions as they stood", async |stage| {
+            let now = review(stage, &scene.incident).await?;
+            ensure!(now == scene.remembered.review, "{}", json!(now));
+            Ok(())
+        })
+        .await;
     }
 
     async fn secrets_work(&mut self) {

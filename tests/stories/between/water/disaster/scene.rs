@@ -104,6 +104,10 @@ impl Stage {
         self.run("duty write 县防办来电询问泄洪时间").await?;
         let open = format!("incident open 上湾村山洪 --site {}", self.site.id);
         let incident = text(&self.run(&open).await?["id"])?;
+        self.run(&format!("incident lesson {incident} 沙袋备得太少")).await?;
+        let assign = format!("incident assign {incident} 清点沙袋 --to drafter --due 2999-01-01");
+        let action = text(&self.run(&assign).await?["id"])?;
+        self.run(&format!("incident done {incident} {action} 已清点")).await?;
         self.run(&format!("incident assign {incident} 补足沙袋 --to drafter --due 2999-01-01"))
             .await?;
         eventually_every(LOOK, "a picture is taken", PATIENCE * 4, async || {
