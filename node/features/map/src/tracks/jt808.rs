@@ -1,7 +1,7 @@
 //! JT/T 808 of 2013 and 2019: the frames of a vehicle's terminal, and the platform's answers.
 //! Sections and tables are those of 2013. Pure: it takes bytes and returns bytes.
 
-use chrono::NaiveDateTime;
+use chrono::{DateTime, Datelike, NaiveDateTime, Timelike};
 use weir_model::geo::from_gcj02;
 use weir_model::id::WallMs;
 
@@ -44,6 +44,8 @@ pub enum TerminalMessage {
     Authenticate(Vec<u8>),
     /// 0x0200, or the newest of 0x0704 with the newest fix before it.
     Positions(Vec<PositionReport>),
+    /// 0x0004 of 2019, by which a terminal sets its clock.
+    TimeQuery,
     /// A heartbeat, a deregistration or a part of a long message, which are only acknowledged.
     Notice,
     /// 0x0001, which is not answered.
@@ -70,6 +72,8 @@ pub enum PlatformAnswer {
     },
     VehicleTaken,
     TerminalUnknown,
+    /// 0x8004 of 2019.
+    Time(WallMs),
 }
 
 impl TerminalHeader {
@@ -81,18 +85,22 @@ impl TerminalHeader {
     /// The whole frame, in the terminal's own edition.
     pub fn answer(&self, serial: u16, answer: &PlatformAnswer) -> Vec<u8> {
         let [high, low] = self.message.to_be_bytes();
-        let (message, result): (u16, _) = match answer {
-            PlatformAnswer::General(result) => (0x8001, vec![high, low, *result as u8]),
-            PlatformAnswer::Registered { code } => (0x8100, [&[0], code.as_bytes()].concat()),
-            PlatformAnswer::VehicleTaken => (0x8100, vec![1]),
-            PlatformAnswer::TerminalUnknown => (0x8100, vec![4]),
+        let reply = |result: &[u8]| [&self.serial.to_be_bytes()[..], result].concat();
+        let (message, body): (u16, _) = match answer {
+            PlatformAnswer::General(result) => (0x8001, reply(&[high, low, *result as u8])),
+            PlatformAnswer::Registered { code } => {
+                (0x8100, [reply(&[0]), code.clone().into()].concat())
+            }
+            PlatformAnswer::VehicleTaken => (0x8100, reply(&[1])),
+            PlatformAnswer::TerminalUnknown => (0x8100, reply(&[4])),
+            PlatformAnswer::Time(now) => (0x8004, utc_digits(*now).to_vec()),
         };
-        let properties = (2 + result.len() as u16) | self.version.map_or(0, |_| VERSIONED_BIT);
+        let properties = body.len() as u16 | self.version.map_or(0, |_| VERSIONED_BIT);
         let mut plain = [message, properties].map(u16::to_be_bytes).concat();
         plain.extend(self.version);
         plain.extend(&self.number);
-        plain.extend([serial, self.serial].map(u16::to_be_bytes).concat());
-        plain.extend(result);
+        plain.extend(serial.to_be_bytes());
+        plain.extend(body);
         plain.push(checksum(&plain));
         let escaped = plain.into_iter().flat_map(|byte| match byte {
             ESCAPE => vec![ESCAPE, 1],
@@ -173,6 +181,7 @@ fn read_body(header: &TerminalHeader, mut body: &[u8]) -> Option<TerminalMessage
     Some(match header.message {
         0x0001 => TerminalMessage::Acknowledgement,
         0x0002 | 0x0003 => TerminalMessage::Notice,
+        0x0004 => TerminalMessage::TimeQuery,
         0x0100 => {
             // Many terminals still register as in 2011, with a model of 8 bytes.
             let length = match header.version {
@@ -238,6 +247,13 @@ fn word(bytes: &mut &[u8]) -> Option<u16> {
 
 fn digits(bcd: &[u8]) -> String {
     bcd.iter().map(|byte| format!("{byte:02x}")).collect()
+}
+
+/// The platform tells the time in UTC, although positions bear Beijing time.
+fn utc_digits(at: WallMs) -> [u8; 6] {
+    let at = i64::try_from(at.0).ok().and_then(DateTime::from_timestamp_millis).unwrap_or_default();
+    [at.year().unsigned_abs() % 100, at.month(), at.day(), at.hour(), at.minute(), at.second()]
+        .map(|number| (number / 10 * 16 + number % 10) as u8)
 }
 
 fn checksum(bytes: &[u8]) -> u8 {

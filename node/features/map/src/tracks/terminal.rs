@@ -1,6 +1,7 @@
 //! One connection of a JT/T 808 terminal: it registers once, authenticates, and reports.
 
 use weir_consensus::site::RecordError;
+use weir_core::clock_and_random::wall;
 use weir_model::id::Hash;
 
 use super::jt808::{GeneralResult, PlatformAnswer, TerminalDecoder, TerminalMessage};
@@ -32,7 +33,7 @@ impl TerminalSession {
             let answer = match message {
                 TerminalMessage::Acknowledgement => continue,
                 TerminalMessage::Register(device) => register(tracks, &number, &device).await?,
-                other => PlatformAnswer::General(self.handle(tracks, &number, other).await?),
+                other => self.handle(tracks, &number, other).await?,
             };
             frames.extend(header.answer(self.serial, &answer));
             self.serial = self.serial.wrapping_add(1);
@@ -46,7 +47,7 @@ impl TerminalSession {
         tracks: &Tracks,
         number: &str,
         message: TerminalMessage,
-    ) -> Result<GeneralResult, RecordError> {
+    ) -> Result<PlatformAnswer, RecordError> {
         if let TerminalMessage::Authenticate(code) = &message {
             self.key = Some(key_hash(code));
         }
@@ -55,10 +56,11 @@ impl TerminalSession {
             |_, one: &Tracker| has_number(one, number) && key.is_some() && one.key.value == key;
         let Some((id, tracker)) = tracks.find(fits).await? else {
             tracks.count(ReportOutcome::Refused);
-            return Ok(GeneralResult::Failure);
+            return Ok(PlatformAnswer::General(GeneralResult::Failure));
         };
         self.key = key;
-        Ok(match message {
+        Ok(PlatformAnswer::General(match message {
+            TerminalMessage::TimeQuery => return Ok(PlatformAnswer::Time(wall())),
             TerminalMessage::Positions(reports) => {
                 for report in reports {
                     tracks.take(id, &tracker, report).await;
@@ -72,7 +74,7 @@ impl TerminalSession {
             }
             TerminalMessage::Unsupported => GeneralResult::Unsupported,
             _ => GeneralResult::Success,
-        })
+        }))
     }
 }
 

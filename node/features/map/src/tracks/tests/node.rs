@@ -123,6 +123,7 @@ fn a_vehicle_keeps_to_its_first_terminal_and_its_removal_ends_an_open_connection
     assert_eq!(ask(0x0102, &registered[1..]), [1, 2, 0]);
     assert_eq!(ask(0x0002, &[]), [0, 2, 0]);
     assert_eq!([ask(0x0200, &[]), ask(0x0900, &[])], [[2, 0, 2], [9, 0, 3]]);
+    assert_eq!(ask(0x0004, &[]).len(), 4, "it is not told the day and the time");
 
     officer.delete(&path).unwrap();
     assert_eq!(ask(0x0002, &[]), [0, 2, 1]);

@@ -1,5 +1,5 @@
 //! Frames and requests that others have published, and arbitrary bytes. The samples are from the
-//! tests of Traccar, of yezhihao's jt808-server and of SmallChi's JT808.
+//! tests of Traccar, of yezhihao's jt808-server, of SmallChi's JT808 and of hylexus's xtream-codec.
 
 use proptest::collection::vec;
 use proptest::prelude::*;
@@ -82,6 +82,14 @@ fn answers_equal_those_of_other_platforms() {
         6368774430534531666368774430534531666368774430534531664d7e";
     assert_eq!(new.answer(0xffff, &registered(&"chwD0SE1f".repeat(3))), bytes(hex));
     assert_eq!(old.answer(0x7e7d, &PlatformAnswer::VehicleTaken)[11..15], bytes("7d027d01"));
+}
+
+#[test]
+fn a_terminal_that_asks_for_the_time_is_told_it_in_utc() {
+    let (header, asked) = read(&bytes("7e0004400001000000000139123443290000317e"));
+    assert_eq!(asked, TerminalMessage::TimeQuery);
+    let told = header.answer(0, &PlatformAnswer::Time(WallMs(1_727_970_666_000)));
+    assert_eq!(told, bytes("7e8004400601000000000139123443290000241003155106c27e"));
 }
 
 #[test]
