@@ -182,13 +182,22 @@ export function settingsOf(fields: OutletField[], texts: Texts): Settings {
   return success['is'] ? { ...settings, success } : settings;
 }
 
+/** The first that fits counts. DingTalk answers in either language. */
 const CAUSES = [
   ['name', /lookup address/i], ['port', /connection refused/i],
   ['network', /timed out|unreachable|no route|within 25|does not answer|deadline/i],
-  ['certificate', /certificate/i], ['encryption', /no SMTP|corrupt message|STARTTLS/i],
+  ['secretOrClock', /sign match fail/i],
+  ['clock', /invalid ?timestamp|SignatureExpire|签名过期|certificate not valid yet/i],
+  ['certificate', /certificate/i],
+  ['encryption', /no SMTP|corrupt message|STARTTLS|mail server answers 502/i],
+  ['keyword', /keywords not in|Key Words Not Found|关键词不匹配/i],
+  ['address', /not in whitelist|Ip Not Allowed|DENY_IP_RANGE/i],
+  ['robot', /token is not exist|invalid webhook url|webhook access token invalid/i],
+  ['permission', /RAM_PERMISSION_DENY|UnauthorizedOperation/i],
   ['template', /template/i], ['balance', /(says|answers) 402|AMOUNT_NOT|OUT_OF_SERVICE|balance/i],
   ['secret', /(says|answers) (401|403|535)|sign(ature)? ?(does)? ?not ?match|AccessKey|AuthFail/i],
+  ['secret', /签名不匹配|Authentication failure/i],
 ] as const;
 
-/** What the English words of a system or a provider most likely mean. */
+/** What the words of a system or a provider most likely mean. */
 export const causeOf = (said: string) => CAUSES.find(([, words]) => words.test(said))?.[0];

@@ -92,6 +92,26 @@ export const w = translator({
     'Its certificate is not trusted. Enter a self-signed one under More settings.',
   ],
   'cause.encryption': ['加密方式与端口不符。', 'The encryption does not go with the port.'],
+  'cause.secretOrClock': [
+    '加签密钥不对，或节点时钟不准，请核对。', 'Check the signing secret, and the node’s clock.',
+  ],
+  'cause.clock': ['节点时钟不准，请校时。', 'The node’s clock is wrong. Have it set.'],
+  'cause.keyword': [
+    '机器人要求关键词，请把群里设置的关键词填入“关键词”。',
+    'The robot requires a keyword. Enter the one from its settings under Keyword.',
+  ],
+  'cause.address': [
+    '对方不接受本节点的 IP 地址，请把出口地址加入其白名单。',
+    'It does not admit this node. Add the node’s public IP address to its allow list.',
+  ],
+  'cause.robot': [
+    '机器人已删除或地址不完整，请从群里重新复制 Webhook 地址。',
+    'The robot is gone, or its URL is incomplete. Copy the URL from the group again.',
+  ],
+  'cause.permission': [
+    '该账号无权发送短信，请在短信平台授权。',
+    'The account may not send SMS. Grant that in the provider’s console.',
+  ],
   'cause.template': ['短信模板不符，请核对编号和变量。', 'Check the template’s code and variables.'],
   'cause.balance': ['账户余额不足，请充值。', 'The account has no balance. Top it up.'],
   'cause.secret': ['账号、密码或密钥被拒，请核对。', 'The account or its secret is refused.'],
