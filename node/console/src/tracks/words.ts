@@ -77,6 +77,16 @@ export const w = translator({
   server: ['Traccar Client：服务器地址', 'Traccar Client: server URL'],
   identifier: ['Traccar Client：设备标识', 'Traccar Client: device identifier'],
   osmand: ['OsmAnd：在线跟踪网址', 'OsmAnd: web address for online tracking'],
+  traccarHint: [
+    '再把“定位精度”设为最高、“间隔”设为 60 秒，并在高级设置中关闭“停止检测”，否则原地不动时不上报。',
+    'Also set Location accuracy to Highest and Interval to 60, and turn Stop detection off '
+      + 'under Advanced settings. Otherwise it sends nothing while you stay in one place.',
+  ],
+  osmandHint: ['OsmAnd 只在记录行程时上报。', 'OsmAnd reports only while it records a trip.'],
+  noSos: [
+    '应用中的“发送求救信号”不会通知任何人，求救请打电话。',
+    'The app’s SOS alerts nobody. To get help, telephone.',
+  ],
   withdraw: ['撤回同意', 'Withdraw consent'],
   remove: ['移除', 'Remove'],
   removeWhat: [
