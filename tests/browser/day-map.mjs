@@ -153,6 +153,21 @@ async function pickPosition(page, at) {
   assert.match(await page.locator('[data-field="position"]').inputValue(), /^114\.30000, 30\.5000/);
 }
 
+async function wallMendsItsBaseMap(page) {
+  const FILES = '**/api/v1/map/files/*';
+  const base = (state) => page.getByTestId('wall')
+    .locator(`[data-testid="base-map"][data-state="${state}"]`);
+  await page.route(FILES, (route) => route.fulfill({ status: 503 }));
+  await page.evaluate(() => {
+    const every = window.setInterval;
+    window.setInterval = (act, ms) => every(act, Math.min(ms, 2_000));
+    location.hash = '#/wall';
+  });
+  await base('failed').waitFor();
+  await page.unroute(FILES);
+  await base('drawn').waitFor();
+}
+
 async function telephone(page) {
   await resize(page, { width: 390, height: 844 });
   await page.evaluate(() => (location.hash = '#/map'));
@@ -187,6 +202,7 @@ await withBrowser(cluster, async (browser) => {
   await drawAroundTheMiddle(page, (pixel) => page.mouse.click(...pixel));
   await baseMap(page, at);
   await pickPosition(page, at);
+  await wallMendsItsBaseMap(page);
   await page.close();
   await telephone(await open(removeWebGl, true));
   assert.deepEqual(complaints, []);

@@ -36,7 +36,7 @@
 <div data-testid="basin">
   <MapView
     {viewport} {marks} shapes={[...floods.shapes, ...scene.shapes]} {layer} isInset onpick={open}
-    onlabel={(all) => (labelled = all)}
+    isUnattended={isWall} onlabel={(all) => (labelled = all)}
   >
     {#snippet footer()}
       <!-- Its size must not depend on the count, which depends on the room left for the map. -->

@@ -22,6 +22,7 @@
 
   /** These are pixels at the usual size of text. */
   const [SYMBOL_GAP, LABEL_GAP, REACH, SCALE_WIDTH] = [13, 10, 20, 112];
+  const RETRY_INTERVAL_MS = 60_000;
 
   interface Props {
     viewport: Viewport;
@@ -33,14 +34,16 @@
     tool?: Tool | undefined;
     /** It has no keys for zooming, and a finger scrolls the page. */
     isInset?: boolean;
+    /** Nobody is there to press *Try again*. */
+    isUnattended?: boolean;
     onpick?: (mark: Mark) => void;
     /** Says which marks have found room for a label. */
     onlabel?: (marks: Mark[]) => void;
     footer?: Snippet;
   }
   let {
-    viewport, marks, shapes, layer = 'water', preview, tool, isInset = false, onpick, onlabel,
-    footer,
+    viewport, marks, shapes, layer = 'water', preview, tool, isInset = false, isUnattended = false,
+    onpick, onlabel, footer,
   }: Props = $props();
 
   let surface: HTMLElement;
@@ -101,6 +104,12 @@
   const isLive = $derived(live.link === 'live');
   $effect(() => {
     if (isLive) untrack(() => status === 'failed' && (attempt += 1));
+  });
+  // Tianditu also fails and comes back while the node stays.
+  $effect(() => {
+    if (!isUnattended || !isLive || status !== 'failed') return;
+    const timer = setInterval(() => (attempt += 1), RETRY_INTERVAL_MS);
+    return () => clearInterval(timer);
   });
 </script>
 
