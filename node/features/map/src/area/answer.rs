@@ -141,6 +141,11 @@ impl Warning<'_> {
         for part in &warning.parts {
             let query = StoredRunsQuery { run: Some(part.run), ..StoredRunsQuery::default() };
             let run = query.read(self.core).await?.pop().map(|(_, run)| run);
+            // A site whose disk has failed has its runs only in memory.
+            let run = run.or_else(|| {
+                let view = self.core.site.view().borrow().clone();
+                view.picture.activations.iter().find(|one| one.id == part.run).cloned()
+            });
             results.extend(part.results(warning.summary.terms, run.as_ref()));
         }
         Ok(AreaEvidence { warning, results })

@@ -1,5 +1,6 @@
 //! Previewing, giving, reading and stopping area warnings, and who may do so.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -94,7 +95,7 @@ pub(super) async fn send(
 
     let alone = areas.ordering.lock().await;
     // If the disk cannot say whether it was sent before, the sites can.
-    let mut warning = Warning::new(core, id, core.records.get(id).await.unwrap_or_default());
+    let mut warning = Warning::new(&areas, id, core.records.get(id).await.unwrap_or_default());
     if warning.record.ordered.is_some() {
         warning.resume()?;
     } else {
@@ -107,7 +108,7 @@ pub(super) async fn send(
         areas.ordered.fetch_add(1, Ordering::Relaxed);
     }
     drop(alone);
-    warning.await_answers(&areas).await;
+    warning.await_answers().await;
     warning.shown().map(Json)
 }
 
@@ -135,11 +136,15 @@ fn may_read(core: &Core, record: &AreaRecord, who: Option<&PersonId>) -> bool {
     who.is_none_or(|who| sites.any(|site| may_read_site(core, &directory, who, site)))
 }
 
-async fn found<'a>(core: &'a Core, id: &str, headers: &HeaderMap) -> Result<Warning<'a>, Problem> {
+async fn found<'a>(
+    areas: &'a Areas,
+    id: &str,
+    headers: &HeaderMap,
+) -> Result<Warning<'a>, Problem> {
     let id = parse("warning", id)?;
-    let record = core.records.get(id).await?;
-    match may_read(core, &record, author(core, headers)?.person.as_ref()) {
-        true => Ok(Warning::new(core, id, record)),
+    let (core, warning) = (&*areas.core, Warning::read(areas, id).await?);
+    match may_read(core, &warning.record, author(core, headers)?.person.as_ref()) {
+        true => Ok(warning),
         false => Err(unknown()),
     }
 }
@@ -150,12 +155,17 @@ pub(super) async fn list(
 ) -> Result<Json<AreaWarnings>, Problem> {
     let (core, who) = (&*areas.core, author(&areas.core, &headers)?.person);
     let (mut warnings, mut seen) = (Vec::new(), BTreeSet::new());
-    for (_, id) in core.records.table()?.listed::<AreaRecord>(WallMs(u64::MAX), LISTED_MAX).await? {
-        let record = core.records.get(id).await?;
-        if seen.insert(id) && may_read(core, &record, who.as_ref()) {
-            warnings.push(Warning::new(core, id, record).summary()?);
+    let listed = core.records.table()?.listed::<AreaRecord>(WallMs(u64::MAX), LISTED_MAX).await?;
+    let mut ids = areas.unrecorded.ids();
+    ids.extend(listed.into_iter().map(|(_, id)| id));
+    for id in ids {
+        let warning = Warning::read(&areas, id).await?;
+        if seen.insert(id) && may_read(core, &warning.record, who.as_ref()) {
+            warnings.push(warning.summary()?);
         }
     }
+    warnings.sort_by_key(|one| Reverse(one.ordered.at_ms));
+    warnings.truncate(LISTED_MAX);
     Ok(Json(AreaWarnings { warnings }))
 }
 
@@ -164,7 +174,7 @@ pub(super) async fn show(
     Path(id): Path<String>,
     headers: HeaderMap,
 ) -> Result<Json<AreaWarning>, Problem> {
-    found(&areas.core, &id, &headers).await?.shown().map(Json)
+    found(&areas, &id, &headers).await?.shown().map(Json)
 }
 
 pub(super) async fn evidence(
@@ -172,7 +182,7 @@ pub(super) async fn evidence(
     Path(id): Path<String>,
     headers: HeaderMap,
 ) -> Result<Json<AreaEvidence>, Problem> {
-    found(&areas.core, &id, &headers).await?.evidence().await.map(Json)
+    found(&areas, &id, &headers).await?.evidence().await.map(Json)
 }
 
 /// It takes what an abort of each part takes. A site's officer can still abort that site's runs.
@@ -182,7 +192,7 @@ pub(super) async fn stop(
     headers: HeaderMap,
 ) -> Result<Json<AreaWarning>, Problem> {
     let (who, directory) = (person(&areas.core, &headers)?, areas.core.directory());
-    let mut warning = found(&areas.core, &id, &headers).await?;
+    let mut warning = found(&areas, &id, &headers).await?;
     for (_, intent) in warning.intents() {
         may_take_back(&directory, &who, &intent).map_err(|no| Problem::denied(no.message()))?;
     }
@@ -190,7 +200,7 @@ pub(super) async fn stop(
         warning.write(AreaEvent::Stopped, Some(&who), Vec::new()).await;
     }
     warning.withdraw(true).await?;
-    warning.await_answers(&areas).await;
+    warning.await_answers().await;
     warning.shown().map(Json)
 }
 
@@ -210,7 +220,7 @@ pub(super) async fn take(
     headers: HeaderMap,
 ) -> Result<Json<AreaWarning>, Problem> {
     let who = person(&areas.core, &headers)?;
-    let mut warning = found(&areas.core, &id, &headers).await?;
+    let mut warning = found(&areas, &id, &headers).await?;
     let ordered = warning.record.ordered.as_ref().ok_or_else(unknown)?;
     may_take(&areas.core.directory(), &who, &ordered.who, &ordered.site)?;
     let parts = Vec::from_iter(warning.record.missed(wall()).map(|(index, _)| *index));

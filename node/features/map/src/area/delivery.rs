@@ -30,6 +30,7 @@ pub(super) const OPEN_MAX: usize = 256;
 
 /// A warning's record while a request or the background task works on it.
 pub(super) struct Warning<'a> {
+    areas: &'a Areas,
     pub(super) core: &'a Core,
     pub(super) id: RecordId,
     pub(super) record: AreaRecord,
@@ -39,8 +40,32 @@ pub(super) struct Warning<'a> {
 }
 
 impl<'a> Warning<'a> {
-    pub(super) fn new(core: &'a Core, id: RecordId, record: AreaRecord) -> Self {
-        Self { core, id, record, is_recorded: true, is_disk_hanging: false }
+    /// `record` is what the disk has.
+    pub(super) fn new(areas: &'a Areas, id: RecordId, mut record: AreaRecord) -> Self {
+        let is_recorded = !areas.unrecorded.add_to(id, &mut record);
+        Self { areas, core: &areas.core, id, record, is_recorded, is_disk_hanging: false }
+    }
+
+    pub(super) async fn read(areas: &'a Areas, id: RecordId) -> Result<Self, Problem> {
+        let record = match areas.core.records.get(id).await {
+            Err(_) if areas.unrecorded.ids().contains(&id) => AreaRecord::default(),
+            stored => stored?,
+        };
+        Ok(Self::new(areas, id, record))
+    }
+
+    /// Those that are being sent or stopped, or wait for a person.
+    pub(super) async fn open(areas: &'a Areas) -> Result<Vec<Self>, Problem> {
+        let stored = areas.core.records.table()?.open::<AreaRecord>(None, OPEN_MAX).await?;
+        let mut all: Vec<_> =
+            stored.into_iter().map(|(id, record)| Self::new(areas, id, record)).collect();
+        for id in areas.unrecorded.ids() {
+            if all.iter().all(|one| one.id != id) {
+                all.push(Self::read(areas, id).await?);
+            }
+        }
+        all.retain(|one| one.record.is_open());
+        Ok(all)
     }
 
     /// The fact goes to the site that gave the warning and to the centres above it.
@@ -58,21 +83,16 @@ impl<'a> Warning<'a> {
             RecordChange::<AreaRecord>::new(self.id, event.clone()).by(who.clone()).to(told);
         change.header.listed = matches!(event, AreaEvent::Ordered { .. }).then_some(at);
         change.texts.clone_from(&texts);
-        // A journal that has failed keeps facts for the next start. Answers would pile up there,
-        // because they are tried again.
-        let is_answer = matches!(event, AreaEvent::Answered { .. });
-        let writing = async {
-            match is_answer {
-                true => core.records.write(change).await.is_ok(),
-                false => core.records.write_or_log(change).await,
-            }
-        };
-        self.record.fold(RecordEntry { node, site, at, who, event, texts });
+        let entry = RecordEntry { node, site, at, who, event, texts };
+        self.record.fold(entry.clone());
         // Without any patience the fact is still queued for the journal.
         let patience = if self.is_disk_hanging { Duration::ZERO } else { WRITE_TIMEOUT };
-        let written = timeout(patience, writing).await;
+        let written = timeout(patience, core.records.write_or_log(change)).await;
         self.is_disk_hanging |= written.is_err();
-        self.is_recorded &= written.unwrap_or(false);
+        if !written.unwrap_or(false) {
+            self.is_recorded = false;
+            self.areas.unrecorded.keep(self.id, entry);
+        }
     }
 
     /// Every node makes the same intents of a record but for its own name, so each is taken once.
@@ -180,24 +200,26 @@ impl<'a> Warning<'a> {
     }
 
     /// Waits a moment for the sites, and records their answers.
-    pub(super) async fn await_answers(&mut self, areas: &Areas) {
+    pub(super) async fn await_answers(&mut self) {
         let began = Instant::now();
         while self.is_under_way() && began.elapsed() < ANSWER_TIMEOUT {
             sleep(ANSWER_POLL_INTERVAL).await;
         }
-        self.record_news(areas).await;
+        self.record_news().await;
     }
 
-    async fn record_news(&mut self, areas: &Areas) {
+    async fn record_news(&mut self) {
         if self.news().is_empty() {
             return;
         }
+        let areas = self.areas;
         let _alone = areas.answering.lock().await;
         if self.is_recorded
             && let Ok(newer) = self.core.records.get(self.id).await
         {
             self.record = newer;
         }
+        self.is_recorded &= !areas.unrecorded.add_to(self.id, &mut self.record);
         for (event, texts) in self.news() {
             self.write(event, None, texts).await;
         }
@@ -245,9 +267,8 @@ pub(super) async fn follow(areas: Arc<Areas>) {
 /// Returns whether the outbox is still at work.
 async fn look(areas: &Areas) -> Result<bool, Problem> {
     let (core, mut is_busy) = (&*areas.core, false);
-    for (id, record) in core.records.table()?.open::<AreaRecord>(None, OPEN_MAX).await? {
-        let Some(ordered) = record.ordered.clone() else { continue };
-        let mut warning = Warning::new(core, id, record);
+    for mut warning in Warning::open(areas).await? {
+        let Some(ordered) = warning.record.ordered.clone() else { continue };
         if ordered.node == core.membership.node() {
             let _alone = areas.ordering.lock().await;
             is_busy |= warning.resume().is_err();
@@ -255,9 +276,8 @@ async fn look(areas: &Areas) -> Result<bool, Problem> {
         if ordered.site == core.config.site || warning.is_under_way() {
             is_busy |= warning.withdraw(false).await.is_err();
         }
-        let is_under_way = warning.is_under_way();
-        warning.record_news(areas).await;
-        is_busy |= is_under_way && warning.is_recorded;
+        is_busy |= warning.is_under_way();
+        warning.record_news().await;
     }
     Ok(is_busy)
 }

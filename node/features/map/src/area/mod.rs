@@ -15,6 +15,7 @@ mod sentences;
 mod state;
 #[cfg(test)]
 mod tests;
+mod unrecorded;
 mod user_tasks;
 
 pub use self::feature::{AreaFeature, AreaMetrics};

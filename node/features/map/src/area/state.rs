@@ -6,6 +6,7 @@ use std::sync::atomic::AtomicU64;
 use tokio::sync::{Mutex, Semaphore};
 use weir_core::state::Core;
 
+use super::unrecorded::UnrecordedWarnings;
 use crate::places::Places;
 use crate::tracks::Tracks;
 
@@ -21,6 +22,7 @@ pub struct Areas {
     pub(super) ordering: Mutex<()>,
     /// Held while the answers of sites are recorded, so that each is written once.
     pub(super) answering: Mutex<()>,
+    pub(super) unrecorded: UnrecordedWarnings,
     pub(super) previews: Arc<Semaphore>,
     pub(super) ordered: AtomicU64,
 }
@@ -33,6 +35,7 @@ impl Areas {
             tracks: tracks.clone(),
             ordering: Mutex::default(),
             answering: Mutex::default(),
+            unrecorded: UnrecordedWarnings::default(),
             previews: Arc::new(Semaphore::new(PREVIEWS_AT_ONCE_MAX)),
             ordered: AtomicU64::default(),
         }

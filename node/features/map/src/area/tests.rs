@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 use weir_consensus::site::Delivery;
+use weir_core::records::kind::RecordKind;
 use weir_http::feature::Feature;
 use weir_model::codec::encode;
 use weir_model::directory::{Directory, Level};
@@ -24,8 +25,11 @@ use crate::tracks::{Tracks, TracksFeature};
 const PREVIEW: &str = "/api/v1/area-warnings/preview";
 
 fn rig() -> Rig {
-    let kinds = [AreaFeature::RECORDS, TracksFeature::RECORDS];
-    let mut rig = Rig::start(&kinds, include_str!("tests.toml"));
+    rig_that_writes(&[AreaFeature::RECORDS, TracksFeature::RECORDS])
+}
+
+fn rig_that_writes(kinds: &[&'static [RecordKind]]) -> Rig {
+    let mut rig = Rig::start(kinds, include_str!("tests.toml"));
     let (core, tracks) = (rig.core.clone(), Tracks::new(&rig.core));
     let places = Places::new(core.clone(), Layers::new(core.clone()));
     rig.serve::<AreaFeature>(Arc::new(Areas::new(&core, &places, &tracks)));
@@ -124,7 +128,16 @@ fn nothing_is_sent_without_the_right_at_every_site_or_with_a_faulty_request() {
 
 #[test]
 fn a_part_that_never_arrives_waits_for_a_person_and_the_other_can_be_stopped() {
-    let rig = rig();
+    is_followed_and_stopped(&rig(), true);
+}
+
+#[test]
+fn a_warning_that_the_disk_does_not_take_is_still_followed_and_stopped() {
+    // A kind of record that the node lacks is refused, as a full disk refuses all.
+    is_followed_and_stopped(&rig_that_writes(&[TracksFeature::RECORDS]), false);
+}
+
+fn is_followed_and_stopped(rig: &Rig, is_recorded: bool) {
     let chief = rig.person("chief");
     let selection = chief.post(PREVIEW, drawn()).unwrap()["selection"].take();
     let sent = chief.post(PATH, order(&selection)).unwrap();
@@ -133,6 +146,8 @@ fn a_part_that_never_arrives_waits_for_a_person_and_the_other_can_be_stopped() {
     let states = || each(&shown()["parts"], "state");
     rig.until("headquarters has begun", || states() == json!(["started", "sending"]));
     assert_eq!(shown()["outline"], drawn()["outline"]);
+    assert_eq!(shown()["is_recorded"], is_recorded);
+    assert_eq!(each(&chief.get(PATH).unwrap()["warnings"], "id"), json!([sent["id"]]));
     rig.advance(Duration::from_secs(121));
     rig.until("R3's part is void", || states() == json!(["started", "not_delivered"]));
     assert_eq!(shown()["needs_attention"], true);

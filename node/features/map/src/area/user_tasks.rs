@@ -6,7 +6,7 @@ use weir_http::user_task::{NewTask, TaskKind, TaskQuery, TaskResult, TaskSource,
 use weir_model::id::RecordId;
 
 use super::api::may_take;
-use super::delivery::OPEN_MAX;
+use super::delivery::Warning;
 use super::record::AreaRecord;
 use super::state::{Areas, PATH};
 
@@ -22,8 +22,8 @@ pub(super) fn sources() -> Vec<TaskSource<Areas>> {
 }
 
 async fn read(areas: &Areas, query: &TaskQuery) -> TaskResult {
-    let open = areas.core.records.table()?.open::<AreaRecord>(None, OPEN_MAX).await?;
-    Ok(open.iter().filter_map(|(id, record)| task(*id, record, query)).collect())
+    let open = Warning::open(areas).await?;
+    Ok(open.iter().filter_map(|one| task(one.id, &one.record, query)).collect())
 }
 
 fn task(id: RecordId, record: &AreaRecord, query: &TaskQuery) -> Option<UserTask> {
