@@ -42,3 +42,4 @@ mod timeout_stream;
 mod unreached;
 mod user_tasks;
 pub mod view;
+mod waiting_messages;

@@ -4,12 +4,13 @@
 use std::sync::Arc;
 
 use axum::Json;
-use axum::extract::{Path, State};
+use axum::extract::{Path, Query, State};
 use axum::http::HeaderMap;
 use axum::http::header::COOKIE;
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use tokio::task::JoinSet;
+use weir_core::clock_and_random;
 use weir_core::run_owner::RunOwner;
 use weir_dispatch::plan::{ActivationStatus, Unreached};
 use weir_http::decision::author;
@@ -26,6 +27,7 @@ use weir_model::text;
 use crate::problems;
 use crate::state::Web;
 use crate::view::{annotations, board};
+use crate::waiting_messages::WaitingMessages;
 
 #[derive(Debug, Serialize, JsonSchema)]
 pub(crate) struct OwnerLine {
@@ -33,19 +35,30 @@ pub(crate) struct OwnerLine {
     who: String,
 }
 
+#[derive(Debug, Deserialize, JsonSchema)]
+pub(crate) struct TakeQuery {
+    /// Takes charge of those whose messages of this step are still tried, and of nobody else.
+    step: Option<String>,
+}
+
 /// Says for everybody that this person sees to those who were not reached.
 pub(crate) async fn take(
     State(web): State<Arc<Web>>,
     Path(run): Path<String>,
+    Query(TakeQuery { step }): Query<TakeQuery>,
     headers: HeaderMap,
 ) -> Result<Json<OwnerLine>, Problem> {
     let (site, run) = web.run(&run).ok_or_else(|| Problem::run_unknown(&run))?;
     let who = author(&web.core, &headers)?.person.ok_or_else(Problem::not_signed_in)?;
     let activation = run.id.to_string();
-    if let Some((first, _)) = annotations::owner(&web.taken(), run.id, run.misses()) {
+    let charge = match step {
+        Some(step) => of_waiting(&web, &site, &run, &step)?,
+        None => of_missed(&run),
+    };
+    if let Some((first, _)) = annotations::owner(&web.taken(), charge.run, charge.misses) {
         return Ok(Json(OwnerLine { activation, who: first.to_string() }));
     }
-    let text = note(&web.directory(), &site, &run);
+    let text = note(&web.directory(), &site, &run, &charge);
     let Json(noted) = journal::write_note(&web.core, &headers, Note { text }).await?;
     noted.id.map(|_| Json(OwnerLine { activation, who: who.to_string() })).ok_or_else(|| {
         Problem::busy(text!(
@@ -56,21 +69,43 @@ pub(crate) async fn take(
     })
 }
 
-/// In words, as far as they fit into a note.
-fn note(directory: &Directory, site: &SiteId, run: &ActivationStatus) -> String {
+fn of_missed(run: &ActivationStatus) -> RunOwner {
     let unreached = run.unreached().iter().map(Unreached::message).collect::<Vec<_>>();
     let join = |word: fn(&BilingualText) -> &str, mark: &str| {
         unreached.iter().map(word).collect::<Vec<_>>().join(mark)
     };
-    let (zh, en) = (join(|one| &one.zh, "，"), join(|one| &one.en, ", "));
-    let plan = board::named(directory, &run.plan);
-    let place = directory.sites.get(site).map_or(site.as_str(), |known| known.name_zh.as_str());
+    let what = BilingualText { zh: join(|one| &one.zh, "，"), en: join(|one| &one.en, ", ") };
+    RunOwner { run: run.id, misses: run.misses(), what }
+}
+
+fn of_waiting(
+    web: &Web,
+    site: &SiteId,
+    run: &ActivationStatus,
+    step: &str,
+) -> Result<RunOwner, Problem> {
+    let (seen, step) = (web.seen_now(), run.steps.iter().find(|one| one.id.as_str() == step));
+    let waiting = step.zip(seen.get(site)).and_then(|(step, seen)| {
+        WaitingMessages::of(run, step, &seen.attempts, clock_and_random::wall())
+    });
+    let waiting = waiting.ok_or_else(|| {
+        Problem::bad_request(text!(
+            "这一步已没有迟迟未发出的短信，请看执行面板",
+            "no message of this step is overdue; see the board"
+        ))
+    })?;
+    Ok(RunOwner { run: waiting.subject, misses: RunOwner::ALL, what: waiting.title() })
+}
+
+/// In words, as far as they fit into a note.
+fn note(directory: &Directory, site: &SiteId, run: &ActivationStatus, charge: &RunOwner) -> String {
+    let (plan, place) = (board::named(directory, &run.plan), directory.site_label(site));
     let long = BilingualText {
-        zh: format!("{place}“{}”，{zh}", plan.zh),
-        en: format!("{} at {site}, {en}", plan.en),
+        zh: format!("{}“{}”，{}", place.zh, plan.zh, charge.what.zh),
+        en: format!("{} at {}, {}", plan.en, place.en, charge.what.en),
     };
-    let misses = if run.ended.is_some() { RunOwner::ALL } else { run.misses() };
-    let taken = |what| RunOwner { run: run.id, misses, what }.note();
+    let misses = if run.ended.is_some() { RunOwner::ALL } else { charge.misses };
+    let taken = |what| RunOwner { run: charge.run, misses, what }.note();
     let short = BilingualText { zh: site.to_string(), en: site.to_string() };
     taken(long).or_else(|| taken(short)).unwrap_or_default()
 }

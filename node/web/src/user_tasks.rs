@@ -1,5 +1,5 @@
 //! The tasks that follow from the runs and calls of all sites: questions, second launches, people
-//! who were not reached, and missed emergency calls.
+//! who are not reached, and missed emergency calls.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -25,6 +25,7 @@ use crate::mirrored::{MirroredSite, Seen};
 use crate::mirrors::SiteMirrors;
 use crate::state::Web;
 use crate::view::{annotations, board, calls};
+use crate::waiting_messages::WaitingMessages;
 
 const MISSED_CALL: TaskKind =
     TaskKind { name: "missed_call", rank: 10, verb: ("已知悉", "Seen") };
@@ -33,6 +34,7 @@ const SECOND: TaskKind =
     TaskKind { name: "second_launch", rank: 12, verb: ("确认启动", "Launch") };
 const UNREACHED: TaskKind =
     TaskKind { name: "unreached", rank: 40, verb: ("接手", "Take charge") };
+const MESSAGES_WAITING: TaskKind = TaskKind { name: "messages_waiting", ..UNREACHED };
 
 const LOOK_INTERVAL: Duration = Duration::from_millis(250);
 /// Deadlines and silent links announce no change.
@@ -41,7 +43,7 @@ const SAMPLE_INTERVAL: Duration = Duration::from_secs(2);
 pub(crate) fn sources() -> Vec<TaskSource<SiteMirrors>> {
     vec![TaskSource {
         name: ("预案执行和来电", "Runs and calls"),
-        kinds: &[MISSED_CALL, QUESTION, SECOND, UNREACHED],
+        kinds: &[MISSED_CALL, QUESTION, SECOND, UNREACHED, MESSAGES_WAITING],
         read: |mirrors, query| Box::pin(read(mirrors, query)),
     }]
 }
@@ -86,6 +88,7 @@ fn tasks(core: &Core, query: &TaskQuery, all: &Seen) -> FoundTasks {
             tasks.extend(run.steps.iter().filter_map(|step| at.question(run, step)));
             if run.mode == Mode::Real {
                 tasks.extend(at.unreached(run, &taken));
+                tasks.extend(run.steps.iter().filter_map(|step| at.waiting(run, step, &taken)));
                 let (site, plan) = (site.clone(), run.plan.clone());
                 let ended = run.ended.as_ref().map(|(_, at)| *at);
                 runs.push(RealRun { id: run.id, site, plan, started: run.started, ended });
@@ -189,6 +192,30 @@ impl SiteTasks<'_> {
         let mut task = self.of_run(new, Action::Confirm(RoleKind::from_word(asked.by)?), run);
         (task.row.due_ms, task.remind) = (due_ms, Remind::Everybody);
         task.row.about.step = Some(step.id.to_string());
+        Some(task)
+    }
+
+    /// Nobody is reminded: that would be one more SMS.
+    fn waiting(
+        &self,
+        run: &ActivationStatus,
+        step: &StepStatus,
+        taken: &TakenRuns,
+    ) -> Option<UserTask> {
+        let waiting = WaitingMessages::of(run, step, &self.seen.attempts, self.query.now)
+            .filter(|waiting| waiting.owner(taken).is_none())?;
+        let new = NewTask {
+            kind: MESSAGES_WAITING,
+            key: format!("{}/{}", run.id, waiting.step),
+            site: self.site,
+            since: waiting.since,
+            title: waiting.title(),
+            detail: waiting.advice(&self.query.directory),
+            path: format!("/api/v1/activations/{}/take?step={}", run.id, waiting.step),
+            page: format!("#/run/{}/{}", self.site, run.id),
+        };
+        let mut task = self.of_run(new, Action::Acknowledge, run);
+        task.row.about.step = Some(waiting.step.to_string());
         Some(task)
     }
 

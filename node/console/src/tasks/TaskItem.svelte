@@ -9,6 +9,7 @@
   import LinkedTask from './LinkedTask.svelte';
   import MissedCall from './MissedCall.svelte';
   import ShortRun from './ShortRun.svelte';
+  import WaitingMessages from './WaitingMessages.svelte';
 
   let { task, ...shows }: { task: Task; isLive: boolean; hasPicture: boolean } = $props();
 
@@ -29,4 +30,5 @@
 {:else if asked}<Asking {...asked} />
 {:else if half}<HalfLaunch {...half} />
 {:else if short}<ShortRun {...short} />
+{:else if kind === 'messages_waiting'}<WaitingMessages {task} />
 {:else}<LinkedTask {task} />{/if}

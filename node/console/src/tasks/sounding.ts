@@ -2,7 +2,9 @@
 
 import type { Task } from '../contract';
 
-const INSISTENT_KINDS = ['missed_call', 'question', 'second_launch', 'unreached'];
+const INSISTENT_KINDS = [
+  'missed_call', 'question', 'second_launch', 'unreached', 'messages_waiting',
+];
 
 /** The first task that is new, or that has a new alarm. */
 export function firstNew(before: Task[], now: Task[]): Task | undefined {

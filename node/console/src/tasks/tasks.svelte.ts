@@ -17,7 +17,7 @@ const TITLES: [mark: string, words: Key, kinds: string[]][] = [
   ['?', 'app.titleAsks', ['question']],
   ['!', 'app.titleMissed', ['missed_call']],
   ['!', 'app.titleAlarms', ['alarm', 'fault']],
-  ['!', 'app.titleShort', ['unreached']],
+  ['!', 'app.titleShort', ['unreached', 'messages_waiting']],
 ];
 
 class Tasks {

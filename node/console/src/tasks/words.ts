@@ -14,6 +14,7 @@ export const w = translator({
   due: ['{at} 到期', 'Due at {at}'],
   overdue: ['已于 {at} 到期', 'Overdue since {at}'],
   silence: ['确认告警', 'Acknowledge its alarm'],
+  telephone: ['打电话', 'Telephone them'],
   comma: ['、', ', '],
   faults: ['设备故障 {n}', 'Faults {n}'],
   alarms: ['共 {n} 条', '{n} alarms'],

@@ -1,0 +1,177 @@
+//! A run's messages that do not get out. They are tried for up to half an hour, and only then count
+//! as not delivered; somebody has to telephone long before.
+
+use std::collections::BTreeMap;
+
+use weir_core::attempt_times::{AttemptPeriod, TakenRuns};
+use weir_core::fact_text::context::message;
+use weir_core::run_owner::RunOwner;
+use weir_dispatch::plan::{ActivationStatus, StepStatus, TargetStatus};
+use weir_model::bilingual::BilingualText;
+use weir_model::directory::Directory;
+use weir_model::id::{ActivationId, Hash, PersonId, StepId, WallMs};
+use weir_model::journal::{AttemptReason, EffectKey, StepState, Target};
+
+use crate::view::annotations::owner;
+
+/// A gateway that stumbles has had five tries by then.
+const OVERDUE_DELAY_MS: u64 = 45_000;
+const NAMED_MAX: usize = 8;
+
+/// The people of one step whose messages have not got out, once one of them is overdue.
+pub(crate) struct WaitingMessages<'a> {
+    pub(crate) step: &'a StepId,
+    /// Stands for the run in the note that takes charge of them. So the note covers neither those
+    /// whom the run has given up nor these people once their retries have ended.
+    pub(crate) subject: ActivationId,
+    pub(crate) since: WallMs,
+    people: Vec<&'a PersonId>,
+}
+
+impl<'a> WaitingMessages<'a> {
+    pub(crate) fn of(
+        run: &ActivationStatus,
+        step: &'a StepStatus,
+        attempts: &BTreeMap<EffectKey, AttemptPeriod>,
+        now: WallMs,
+    ) -> Option<Self> {
+        let is_sending =
+            step.kind.as_deref() == Some("message") && step.state == StepState::Running;
+        if !is_sending || run.ended.is_some() {
+            return None;
+        }
+        let began = |one: &TargetStatus| {
+            let asked =
+                one.attempts.iter().rfind(|one| matches!(one.why, AttemptReason::Person(_)));
+            let attempt = asked.or(one.attempts.first())?.attempt;
+            let (step, target) = (step.id.clone(), one.target.clone());
+            Some(attempts.get(&EffectKey { activation: run.id, step, target, attempt })?.began)
+        };
+        let open = || step.targets.iter().filter(|one| !one.state.is_over());
+        let since = open().filter_map(began).min()?;
+        if now.since(since) < OVERDUE_DELAY_MS {
+            return None;
+        }
+        let people = open().filter_map(|one| match &one.target {
+            Target::Person(person) => Some(person),
+            Target::Zone(_) | Target::Conference(_) | Target::Camera(_) => None,
+        });
+        let hash = Hash::of(&[b"waiting messages", &run.id.0, step.id.as_str().as_bytes()]);
+        let subject = ActivationId(*hash.0.first_chunk()?);
+        Some(Self { step: &step.id, subject, since, people: people.collect() })
+    }
+
+    pub(crate) fn owner<'t>(&self, taken: &'t TakenRuns) -> Option<&'t PersonId> {
+        owner(taken, self.subject, RunOwner::ALL).map(|(who, _)| who)
+    }
+
+    /// It claims no more than is known, also of a site that is cut off.
+    pub(crate) fn title(&self) -> BilingualText {
+        let n = self.people.len();
+        let messages = if n == 1 { "message" } else { "messages" };
+        message(format!("{n} 条短信迟迟未证实发出"), format!("{n} {messages} still not confirmed"))
+    }
+
+    pub(crate) fn advice(&self, directory: &Directory) -> BilingualText {
+        let names = self.people.iter().take(NAMED_MAX).map(|one| directory.name_of(one));
+        let names: Vec<String> = names.collect();
+        let more = if self.people.len() > NAMED_MAX { "…" } else { "" };
+        message(
+            format!("仍在重试，请先电话通知：{}{more}", names.join("、")),
+            format!("Retries go on; telephone meanwhile: {}{more}", names.join(", ")),
+        )
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+    use weir_core::attempt_times::AttemptTimes;
+    use weir_dispatch::plan::AttemptStatus;
+    use weir_model::directory::{Level, read};
+    use weir_model::id::{Incarnation, NodeId};
+    use weir_model::intent::Mode;
+    use weir_model::journal::{Chain, EffectResult, FactBody, Proof};
+
+    use super::*;
+
+    const PEOPLE: &str = r#"person = [{ id = "wu", name = "吴敏" }, { id = "hu", name = "胡军" }]"#;
+    const BEGAN: WallMs = WallMs(1_000_000);
+
+    fn target(who: &str, state: StepState) -> TargetStatus {
+        let refused = EffectResult::Unreachable { why: "connection refused".into() };
+        let first = AttemptStatus {
+            attempt: 1,
+            why: AttemptReason::Plan,
+            epoch: 1,
+            callee: None,
+            result: (state == StepState::Waiting).then_some(refused),
+            proof: Proof::default(),
+            shown: None,
+        };
+        let attempts = Vec::from_iter((state != StepState::Pending).then_some(first));
+        TargetStatus { target: Target::Person(who.parse().unwrap()), state, by: None, attempts }
+    }
+
+    /// What an officer is told of a step with two people, so long after it began.
+    fn told(
+        kind: &str,
+        states: [StepState; 2],
+        after_ms: u64,
+        taken: &TakenRuns,
+    ) -> Option<String> {
+        let targets = [target("wu", states[0]), target("hu", states[1])];
+        let step = json!({
+            "id": "s1", "kind": kind, "state": StepState::Running, "targets": targets,
+            "elsewhere": [],
+        });
+        let run = ActivationStatus {
+            id: ActivationId::default(),
+            plan: "P-38".parse().unwrap(),
+            version: Hash::default(),
+            level: Level::Red,
+            mode: Mode::Real,
+            launches: Vec::new(),
+            started: BEGAN,
+            steps: vec![serde_json::from_value(step).unwrap()],
+            ended: None,
+            typed: None,
+        };
+        let (site, step, mut times) =
+            ("R3".parse().unwrap(), &run.steps[0], AttemptTimes::default());
+        let (mut chain, _) = Chain::begin(site, NodeId(3), Incarnation(1), None, BEGAN, 0).unwrap();
+        for TargetStatus { target, .. } in targets {
+            let key = EffectKey { activation: run.id, step: step.id.clone(), target, attempt: 1 };
+            let (why, mode) = (AttemptReason::Plan, Mode::Real);
+            let begun = FactBody::EffectBegun { key, epoch: 1, why, mode, until: BEGAN };
+            times.fold(&chain.next(begun, BEGAN, 0, &[]).unwrap().fact);
+        }
+        let waiting = WaitingMessages::of(&run, step, &times.attempts, WallMs(BEGAN.0 + after_ms))?;
+        let text = format!("{} {}", waiting.title().zh, waiting.advice(&read(PEOPLE).unwrap()).zh);
+        let own =
+            TakenRuns::from([((waiting.subject, RunOwner::ALL), ("wu".parse().unwrap(), BEGAN))]);
+        assert!(waiting.owner(&own).is_some() && owner(&own, run.id, 1).is_none());
+        waiting.owner(taken).is_none().then_some(text)
+    }
+
+    #[test]
+    fn messages_that_do_not_get_out_are_told_within_a_minute_and_until_they_do() {
+        use StepState::{Done, Failed, Pending, Running, Waiting};
+        let (nobody, late) = (TakenRuns::new(), 50_000);
+        let both = "2 条短信迟迟未证实发出 仍在重试，请先电话通知：吴敏、胡军";
+        // The gateway refuses; it hangs, or the centre that sends for the site does.
+        for states in [[Waiting, Waiting], [Running, Pending]] {
+            assert_eq!(told("message", states, 10_000, &nobody), None);
+            assert_eq!(told("message", states, late, &nobody).unwrap(), both);
+        }
+        assert!(told("message", [Done, Waiting], late, &nobody).unwrap().ends_with("：胡军"));
+        for states in [[Done, Done], [Done, Failed], [Done, Pending]] {
+            assert_eq!(told("message", states, late, &nobody), None, "{states:?}");
+        }
+        assert_eq!(told("call.roster", [Waiting, Waiting], late, &nobody), None);
+
+        let of_run = (ActivationId::default(), RunOwner::ALL);
+        let taken = TakenRuns::from([(of_run, ("wu".parse().unwrap(), BEGAN))]);
+        assert!(told("message", [Waiting, Waiting], late, &taken).is_some(), "another matter");
+    }
+}
