@@ -18,6 +18,8 @@ use weir_model::{Text, text};
 use weir_plans::cli::plan;
 use weir_transport::{CaError, FolderError, IdentityError, KeyError};
 
+use crate::wiring::stop_signal::StopSignal;
+
 /// 1: failed. 3: refused. 4: outcome unknown. 5: no node or no leader in reach.
 /// (2 is a wrong command line.)
 pub(crate) fn exit_code(error: &anyhow::Error) -> u8 {
@@ -129,7 +131,8 @@ pub(super) fn node(file: &Path) -> anyhow::Result<()> {
         .build()
         .context(text!("无法启动异步运行时", "cannot start the async runtime"))?;
     let _given_back = Ownership::of(&config.data);
-    runtime.block_on(crate::wiring::run(config))
+    let stop = StopSignal::listen()?;
+    runtime.block_on(crate::wiring::run(config, stop))
 }
 
 pub(super) fn media_worker() -> anyhow::Result<()> {

@@ -3,12 +3,12 @@
 
 mod services;
 mod slow_start;
+pub(crate) mod stop_signal;
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use tokio_util::sync::CancellationToken;
-use tokio_util::task::TaskTracker;
 use weir_core::config::{Config, SpeechConfig};
 use weir_core::endpoint::Registry;
 use weir_core::host::{secret_files, service, storage};
@@ -23,6 +23,7 @@ use weir_exchange::failover::{self, devices};
 use weir_http::route::on_socket;
 use weir_web::start::{self, ShownFeatures};
 
+use self::stop_signal::StopSignal;
 use crate::features::Node;
 use crate::{api, config_check, routes};
 
@@ -30,13 +31,13 @@ use crate::{api, config_check, routes};
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Runs until told to stop.
-pub(crate) async fn run(config: Config) -> anyhow::Result<()> {
+pub(crate) async fn run(config: Config, stop: StopSignal) -> anyhow::Result<()> {
+    let StopSignal { asked, ready } = stop;
     storage::raise_open_files();
     let exposed = secret_files::guard(&config, &[]);
     if let Some(said) = config_check::copied(&config) {
         tracing::error!("{said}");
     }
-    let asked = stop_on_signal()?;
     let tasks = Tasks::default();
     let node = slow_start::reminding(Box::pin(start(config, &tasks)), slow_start::warn).await?;
     let core = &node.core;
@@ -46,6 +47,7 @@ pub(crate) async fn run(config: Config) -> anyhow::Result<()> {
     let served = serve(&node, &tasks).await;
     let mut given_back = false;
     if served.is_ok() {
+        ready.cancel();
         tracing::info!(node = %core.config.name, "ready / 就绪");
         service::notify_ready();
         given_back = gives_back(&node, &asked).await;
@@ -159,20 +161,4 @@ async fn gives_back(node: &Node, asked: &CancellationToken) -> bool {
         () = asked.cancelled() => false,
         () = given_back => true,
     }
-}
-
-fn stop_on_signal() -> anyhow::Result<CancellationToken> {
-    use tokio::signal::unix::{SignalKind, signal};
-    let stop = CancellationToken::new();
-    let (mut term, mut int) = (signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?);
-    let token = stop.clone();
-    // Owned by the process: it ends with the first signal, or with it.
-    TaskTracker::new().spawn(async move {
-        tokio::select! {
-            _ = term.recv() => {}
-            _ = int.recv() => {}
-        }
-        token.cancel();
-    });
-    Ok(stop)
 }

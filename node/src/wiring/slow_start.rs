@@ -1,5 +1,5 @@
-//! A start that takes long says so. It is not given up: a disk that hangs may come back, and a long
-//! journal takes its time.
+//! A start that takes long says so. It is not given up unasked: a disk that hangs may come back,
+//! and a long journal takes its time.
 
 use std::pin::pin;
 use std::time::Duration;
