@@ -30,6 +30,11 @@ id = "village"
 name = "Longtan"
 kind = "village"
 zones = ["5401"]
+
+[[talk_group]]
+number = "1700"
+name = "巡堤组"
+sites = ["HQ", "R3"]
 "#;
 
 /// Stores what a finished call leaves behind, and returns its path.
@@ -127,4 +132,42 @@ fn a_live_page_from_a_console_is_recorded_under_its_zones() {
     rig.block_on(recordings.note_begun(BlobId { began: wall(), record, number: 1 }, part));
     let shown = rig.person("dispatcher").get(&format!("{RECORDINGS}/{record}")).unwrap();
     assert_eq!(shown["names"][shown["dialled"].as_str().unwrap()]["en"], "Downstream");
+}
+
+/// A room that calls its members, and an announcement in a talk group, are both ends.
+#[test]
+fn what_calls_itself_is_named_and_found_in_chinese() {
+    let (rig, recordings, _) = rig();
+    for (nth, number, name, typed) in
+        [(3, "1700", "巡堤组", "巡堤"), (4, "1599", "总部会商", "总部")]
+    {
+        let record = RecordId([nth; 16]);
+        let part = NewPart {
+            conversation: ConversationId(record.0),
+            from: number.into(),
+            dialled: number.into(),
+            parties: Vec::new(),
+            sites: Vec::new(),
+            is_of_conference: true,
+            is_whisper: false,
+        };
+        rig.block_on(recordings.note_begun(BlobId { began: wall(), record, number: 1 }, part));
+        let words = typed.bytes().map(|byte| format!("%{byte:02X}")).collect::<Vec<_>>().concat();
+        let path = format!("{RECORDINGS}?words={words}");
+        let found = || rig.person("dispatcher").get(&path).unwrap()["recordings"].take();
+        rig.until(typed, || found() != json!([]));
+        let [one] = <[_; 1]>::try_from(found().as_array().unwrap().clone()).unwrap();
+        assert_eq!(one["id"], record.to_string());
+        assert_eq!(one["names"][number]["zh"], name);
+    }
+}
+
+#[test]
+fn a_recording_keeps_the_name_of_a_zone_that_was_removed() {
+    let (rig, ..) = rig();
+    rig.apply("");
+    let path = format!("{RECORDINGS}?words=downstream");
+    let found = || rig.person("dispatcher").get(&path).unwrap()["recordings"].take();
+    rig.until("it is found", || found() != json!([]));
+    assert_eq!(found()[0]["names"]["*49*5401"]["zh"], "下游");
 }

@@ -112,6 +112,14 @@ pub(super) fn numbers(recording: &Recording) -> BTreeSet<&String> {
     ends.chain(recording.parts().flat_map(|part| &part.parties).map(|one| &one.number)).collect()
 }
 
+/// What a number is called, or was when it was removed, unless a telephone has it since.
+pub(super) fn number_name(directory: &Directory, number: &str) -> Option<BilingualText> {
+    match directory.extensions.contains_key(number) {
+        true => dialled_name(directory, number),
+        false => directory.last_known(|all| dialled_name(all, number)),
+    }
+}
+
 /// `here`: the numbers of the parts that can be heard.
 pub(crate) fn describe(
     id: RecordId,
@@ -138,7 +146,7 @@ pub(crate) fn describe(
         by: SignedBy::new(directory, one.at, one.who.as_ref()),
         exported: one.exported,
     });
-    let named = |number: &String| Some((number.clone(), dialled_name(directory, number)?));
+    let named = |number: &String| Some((number.clone(), number_name(directory, number)?));
     let first = recording.parts().next();
     RecordingAnswer {
         id: id.to_string(),

@@ -5,12 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use schemars::JsonSchema;
 use serde::Deserialize;
-use weir_core::numbers::{dialled_name, dialled_numbers};
+use weir_core::numbers::dialled_numbers;
 use weir_media::recording::{PartyText, Recording};
 use weir_model::directory::{Directory, Numbering, narrow, plain_number};
 use weir_model::id::{PersonId, RecordId, WallMs};
 
-use super::description::numbers;
+use super::description::{number_name, numbers};
 use super::{RecordingError, Recordings};
 
 const FOUND_MAX: usize = 50;
@@ -93,7 +93,7 @@ struct NumberNames(BTreeMap<String, String>);
 impl NumberNames {
     fn of(&mut self, directory: &Directory, recording: &Recording) -> String {
         let look_up = |number: &String| {
-            let name = dialled_name(directory, number).unwrap_or_default();
+            let name = number_name(directory, number).unwrap_or_default();
             narrow(&format!("{} {} ", name.zh, name.en)).to_lowercase()
         };
         let name =
