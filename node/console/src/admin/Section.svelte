@@ -15,8 +15,15 @@
   import Table from './Table.svelte';
   import { w } from './words';
 
-  /** `beside` begins the last cell of each row. */
-  let { section, beside }: { section: string; beside?: Snippet<[Edit]> } = $props();
+  interface Props {
+    section: string;
+    /** Entries of other sections that belong in this list. Each is edited in its own form. */
+    others?: Edit[];
+    /** It begins the last cell of each row. */
+    beside?: Snippet<[Edit]>;
+  }
+
+  let { section, others = [], beside }: Props = $props();
   const schema: Schema = $derived(directory.schemas[section] ?? { type: 'object' });
   let opened = $state.raw<Edit | null>(null);
   /** The field whose cell was clicked. */
@@ -24,7 +31,7 @@
   let secretOf = $state.raw<Edit | null>(null);
   let importing = $state(false);
   const paths = $derived(columnsOf(schema));
-  const rows = $derived(directory.entries(section).map((entry) => {
+  const rows = $derived([...directory.entries(section), ...others].map((entry) => {
     const cell = (path: string) => cellOf(schema, entry, path);
     return { key: entry.id, cells: paths.map(cell), entry };
   }));
@@ -91,7 +98,8 @@
 </Table>
 {#if opened !== null}
   <EntryDialog
-    {schema} entry={opened} {focus} onclose={() => ([opened, focus] = [null, undefined])}
+    schema={directory.schemas[opened.section] ?? schema} entry={opened} {focus}
+    onclose={() => ([opened, focus] = [null, undefined])}
   />
 {/if}
 {#if secretOf !== null}<PasswordDialog entry={secretOf} onclose={() => (secretOf = null)} />{/if}

@@ -20,6 +20,11 @@
   import { w } from './words';
 
   let { route }: { route: Extract<Route, { at: 'admin' | 'plan' }> } = $props();
+  /** The pages that list other sections than their own. */
+  const NEEDED = new Map<string, string[]>([
+    ['start', SECTIONS], ['tokens', ['person']], ['trunk', ['trunk', 'extension']],
+  ]);
+
   const { section, site } = $derived(route.at === 'admin' ? route : { section: 'plan', site: null });
   let openFailure = $state.raw<unknown>(null);
   let loadFailure = $state.raw<unknown>(null);
@@ -31,9 +36,7 @@
     { id, title: w(`group.${id}`), href: link.admin(firstPage(id)), testid: `group-${id}` }
   )));
   const OwnPage = $derived(Object.hasOwn(OWN_PAGES, section) ? OWN_PAGES[section] : undefined);
-  const needed = $derived(
-    section === 'start' ? SECTIONS : section === 'tokens' ? ['person'] : schema ? [section] : [],
-  );
+  const needed = $derived(NEEDED.get(section) ?? (schema ? [section] : []));
   const isReady = $derived(
     'site' in directory.schemas && needed.every((one) => directory.isLoaded(one)),
   );

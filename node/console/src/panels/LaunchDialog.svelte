@@ -1,8 +1,9 @@
-<!-- A red plan's last question: what will sound, where, in which mode, and the site's id
+<!-- A red plan's last question: what will sound, where, in which mode, and the site's name
      typed by hand, so that no stray click evacuates a town. -->
 <script lang="ts">
   import type { Mode, Plan } from '../contract';
   import Preview from '../parts/Preview.svelte';
+  import { siteName } from '../state/acts';
   import { live } from '../state/live.svelte';
   import { t, type Key } from '../words/i18n.svelte';
   import LaunchFrame from './LaunchFrame.svelte';
@@ -21,6 +22,7 @@
 
   const people = $derived(plan.people?.[site]);
   const callsGroup = $derived(plan.preview.some((step) => step.kind === 'group.call'));
+  const about = $derived({ site: siteName(site) });
   let typed = $state('');
   let wrong = $state(false);
 
@@ -52,13 +54,13 @@
   {/snippet}
   {#snippet asks()}
     <label class="type">
-      <span>{t('launch.type', { site })}</span>
+      <span>{t('launch.type', about)}</span>
       <input
         type="text"
         bind:value={typed}
         oninput={() => (wrong = false)}
         autocomplete="off"
-        autocapitalize="characters"
+        autocapitalize="off"
         spellcheck="false"
         aria-invalid={wrong}
         aria-describedby="launch-hint"
@@ -66,7 +68,7 @@
         data-testid="launch-typed"
       />
       <span id="launch-hint" class="small" class:wrong role={wrong ? 'alert' : undefined}>
-        {wrong ? t('launch.wrong', { site }) : t('launch.typeHint', { site })}
+        {wrong ? t('launch.wrong', about) : t('launch.typeHint')}
       </span>
     </label>
   {/snippet}

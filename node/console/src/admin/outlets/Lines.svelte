@@ -17,7 +17,12 @@
   const PATH = '/api/v1/trunks';
   const list = new Polled<Schemas['TrunksAnswer']>(PATH);
   const far = new SiteAnswers<Schemas['TrunksAnswer']>(PATH);
-  const listed = $derived(new Set(directory.entries('trunk').map(({ id }) => id)));
+  const own = $derived(new Set(directory.entries('trunk').map(({ id }) => id)));
+  /** A gateway that only registers may be entered as an extension of this kind. */
+  const gateways = $derived(directory.entries('extension').filter(({ id, before, after }) => (
+    (after ?? before)?.['kind'] === 'trunk' && !own.has(id)
+  )));
+  const listed = $derived(new Set([...own, ...gateways.map(({ id }) => id)]));
   const farLines = $derived(
     list.value?.trunks.filter((one) => one.state === 'elsewhere' && listed.has(one.number)) ?? [],
   );
@@ -48,7 +53,7 @@
 {/snippet}
 
 {#if list.error !== null}<ReadState polled={list} />{/if}
-<Section section="trunk">
+<Section section="trunk" others={gateways}>
   {#snippet beside(entry)}
     {@const line = list.value?.trunks.find((one) => one.number === entry.id)}
     {#if line}

@@ -1,0 +1,92 @@
+// What components say, rendered without a browser: tasks, the red launch, lines and recordings.
+
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+
+import { createServer } from 'vite';
+
+const vite = await createServer({
+  root: fileURLToPath(new URL('.', import.meta.url)), appType: 'custom', logLevel: 'error',
+  server: { middlewareMode: true, ws: false, watch: null }, optimizeDeps: { noDiscovery: true },
+});
+after(() => vite.close());
+for (const [name, value] of Object.entries({
+  location: { hash: '' }, navigator: { languages: ['zh-CN'] },
+})) Object.defineProperty(globalThis, name, { value, configurable: true });
+
+const load = (path) => vite.ssrLoadModule(`/src/${path}`);
+const { render } = await vite.ssrLoadModule('svelte/server');
+await (await load('words/i18n.svelte.ts')).loadWords('zh');
+const html = async (path, props) => render((await load(`${path}.svelte`)).default, { props }).body;
+const text = (markup) => markup.replace(/<[^>]*>/g, '');
+
+const plan = {
+  id: 'P-38', name_zh: '转移', name_en: 'Evacuate', level: 'red', preview: [], audio_ready: {},
+  may: { R3: { ok: true }, R5: { ok: true } },
+};
+(await load('state/live.svelte.ts')).live.overview = {
+  sites: [
+    { id: 'R3', name_zh: '青峰水库', name_en: null, health: 'cut', nodes: [] },
+    { id: 'R5', name_zh: '白石水库', name_en: null, health: 'ok', nodes: [] },
+  ],
+};
+(await load('state/catalogue.svelte.ts')).catalogue.plans = [plan];
+
+test('the red launch asks for the site by its name, and shows no id', async () => {
+  const said = text(await html('panels/LaunchDialog', { plan, site: 'R3', mode: 'real' }));
+  assert.match(said, /请输入“青峰水库”/);
+  assert.doesNotMatch(said, /R3|P-38/);
+});
+
+test('the alarm of a site that is cut off offers its officer, and says why', async () => {
+  const offer = (site, isBrief) => html('alarms/PlanOffer', {
+    alarm: { site, plan: plan.id, started_plan: null, raised_ms: 1 }, isBrief,
+  });
+  for (const isBrief of [false, true]) {
+    const cut = await offer('R3', isBrief);
+    assert.match(cut, /href="#\/site\/R3"/);
+    assert.match(text(cut), /失联/);
+    assert.doesNotMatch(text(cut), /启动预案/);
+    assert.match(text(await offer('R5', isBrief)), /启动预案/);
+  }
+});
+
+test('messages that wait name their people, with both actions on the row', async () => {
+  const row = await html('tasks/TaskItem', {
+    task: {
+      kind: 'messages_waiting', since_ms: 1, due_ms: null, alarms: [], title: { zh: '2 条短信' },
+      detail: { zh: '吴敏、胡军' }, site_name: { zh: '青峰水库' },
+      action: { page: '#/run/R3/a7', label: { zh: '接手' } },
+    },
+  });
+  assert.match(text(row), /吴敏、胡军.*电话通知.*我来处理/s);
+  assert.match(row, /href="#\/run\/R3\/a7"/);
+});
+
+test('a gateway that is entered as an extension is among the outside lines', async () => {
+  const { directory } = await load('admin/directory.svelte.ts');
+  const entry = (section, id, fields) => ({ section, id, before: null, after: fields });
+  directory.edits = [
+    entry('trunk', '1291', {}),
+    entry('extension', '5290', { kind: 'trunk' }),
+    entry('extension', '5001', { kind: 'desk_phone' }),
+  ];
+  const rows = (await html('admin/outlets/Lines', {})).match(/(?<=data-testid="row-)\d+/g);
+  assert.deepEqual(rows, ['1291', '5290']);
+});
+
+test('a recording goes by its room, talk group or zones', async () => {
+  for (const [from, dialled, name, shown] of [
+    ['5599', '5599', '三号库会商', /^三号库会商 5599$/],
+    ['5200', '1700', '巡堤组', /^5200 → 巡堤组 1700$/],
+    ['1001', '*49*5401', '下游', /^1001 → \D*下游\D*$/],
+  ]) {
+    const recording = {
+      from, dialled, names: { [dialled]: { zh: name, en: name } }, began_ms: 1, ms: 1_000,
+      state: 'saved', parties: [], parts: [], notes: [],
+    };
+    const row = await html('panels/RecordingRow', { recording, open: false });
+    assert.match(text(/<b[ >].*?<\/b>/s.exec(row)[0]), shown);
+  }
+});
