@@ -9,8 +9,8 @@ fuzz_target!(|bytes: &[u8]| {
     let _ = pmtiles::read_header(bytes, bytes.len() as u64);
     let text = String::from_utf8_lossy(bytes);
     let (grid, text) = text.split_once('\n').unwrap_or(("", &text));
-    let read = [geojson::read(text).map(|one| one.features), kml::read(text)];
+    let read = [geojson::read(text), kml::read(text)];
     for source in read.into_iter().flatten() {
-        let _ = features::collect(&source, grid.parse().unwrap_or(Grid::Gcj02), None);
+        let _ = features::collect(&source.features, grid.parse().unwrap_or(Grid::Gcj02), None);
     }
 });

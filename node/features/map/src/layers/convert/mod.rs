@@ -196,15 +196,15 @@ impl Job {
         }
         let unreadable = || text!("请把文件另存为 UTF-8", "save the file as UTF-8");
         let text = text_file::text(bytes).ok_or_else(unreadable)?;
-        let (format, features, crs) = match is_kml {
-            true => ("KML", kml::read(&text)?, None),
-            false => geojson::read(&text).map(|read| ("GeoJSON", read.features, read.crs))?,
+        let (format, read) = match is_kml {
+            true => ("KML", kml::read(&text)?),
+            false => ("GeoJSON", geojson::read(&text)?),
         };
-        let grid = match (self.grid, crs) {
+        let grid = match (self.grid, read.crs) {
             (None, Some(named)) => named.parse()?,
             (chosen, _) => chosen.unwrap_or(Grid::Degrees),
         };
-        self.store_features(format, &features, grid)
+        self.store_features(format, &read.features, grid)
     }
 
     fn store_features(

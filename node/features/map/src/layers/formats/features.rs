@@ -16,11 +16,20 @@ pub(super) const FEATURES_MAX: usize = 100_000;
 const POINTS_MAX: usize = 1_000_000;
 const FIELDS_SHOWN_MAX: usize = 255;
 const NAMES_SHOWN_MAX: usize = 8;
-/// The attributes in which land and water surveys keep a name, the likeliest first.
-const NAME_FIELDS: [&str; 9] =
-    ["name", "名称", "mc", "xzqmc", "zldwmc", "adnm", "rvnm", "村名", "河名"];
+/// The attributes that hold a feature's own name, the likeliest first.
+const NAME_FIELDS: [&str; 3] = ["name", "名称", "mc"];
+/// How land and water surveys end the attributes with the names of units and rivers, as in XZQMC.
+const NAME_ENDINGS: [&str; 6] = ["名称", "mc", "adnm", "rvnm", "村名", "河名"];
 
 pub(super) type SourceLine = Vec<[f64; 2]>;
+
+/// What a text file holds.
+#[derive(Debug, Default)]
+pub struct SourceFile {
+    pub features: Vec<SourceFeature>,
+    /// The name of the grid, if the file has one.
+    pub crs: Option<String>,
+}
 
 /// A feature in the grid of its file.
 #[derive(Debug, Default)]
@@ -133,8 +142,11 @@ fn choose_name_field(
                 names.filter(|name| !name.is_empty()).collect::<BTreeSet<_>>().len()
             };
             let usual = NAME_FIELDS.into_iter().filter_map(find).find(|one| variety(one) > 0);
+            let holds_names = |field: &&String| {
+                NAME_ENDINGS.iter().any(|ending| field.to_lowercase().ends_with(ending))
+            };
             // A table of villages also names their township and county, which vary less.
-            usual.or_else(|| fields.iter().filter(|one| one.ends_with("名称")).max_by_key(variety))
+            usual.or_else(|| fields.iter().filter(holds_names).max_by_key(variety))
         }
     };
     let name_field = name_field.cloned();

@@ -9,15 +9,8 @@ use serde::de::{Deserializer, Error, IgnoredAny, SeqAccess, Visitor};
 use serde_json::Value;
 use weir_model::text;
 
-use super::features::{FEATURES_MAX, SourceFeature, SourceLine, too_much};
+use super::features::{FEATURES_MAX, SourceFeature, SourceFile, SourceLine, too_much};
 use super::{ImportResult, excerpt};
-
-#[derive(Debug, Default)]
-pub struct GeoJson {
-    pub features: Vec<SourceFeature>,
-    /// The name of the grid, if the file has one.
-    pub crs: Option<String>,
-}
 
 /// A collection, a feature or a geometry.
 #[derive(Deserialize)]
@@ -39,8 +32,8 @@ enum Coordinates {
     List(Vec<Coordinates>),
 }
 
-pub fn read(text: &str) -> ImportResult<GeoJson> {
-    let mut all = GeoJson::default();
+pub fn read(text: &str) -> ImportResult<SourceFile> {
+    let mut all = SourceFile::default();
     for object in serde_json::Deserializer::from_str(text).into_iter::<Object>() {
         let mut object = object.map_err(|error| {
             let (line, column) = (error.line(), error.column());
@@ -75,7 +68,8 @@ pub fn read(text: &str) -> ImportResult<GeoJson> {
 fn scalar(value: &Value) -> Option<String> {
     match value {
         Value::String(text) => Some(excerpt(text)),
-        Value::Number(number) => Some(number.to_string()),
+        // Tables keep codes and releases as real numbers, which GDAL writes like 600.0.
+        Value::Number(number) => Some(number.to_string().trim_end_matches(".0").to_owned()),
         _ => None,
     }
 }

@@ -1,11 +1,13 @@
 //! Reads the placemarks of KML (OGC 07-147r2), in all its folders. No link is followed.
 
+use std::collections::BTreeSet;
+
 use quick_xml::Reader;
 use quick_xml::escape::unescape;
 use quick_xml::events::{BytesStart, Event};
 use weir_model::text;
 
-use super::features::{FEATURES_MAX, SourceFeature, SourceLine, too_much};
+use super::features::{FEATURES_MAX, SourceFeature, SourceFile, SourceLine, too_much};
 use super::{ImportResult, excerpt};
 
 const DEPTH_MAX: usize = 64;
@@ -19,15 +21,17 @@ struct Placemarks {
     /// The name of the attribute whose value comes next.
     field: String,
     text: String,
+    /// The grids that placemarks name. Ovital (奥维) writes one into each, mostly GCJ-02.
+    grids: BTreeSet<String>,
 }
 
-pub fn read(text: &str) -> ImportResult<Vec<SourceFeature>> {
+pub fn read(text: &str) -> ImportResult<SourceFile> {
     let (mut reader, mut all) = (Reader::from_str(text), Placemarks::default());
     // Several programs write a bare `&` in names and descriptions.
     reader.config_mut().allow_dangling_amp = true;
     while all.done.len() <= FEATURES_MAX {
         let taken = match reader.read_event() {
-            Ok(Event::Eof) if all.open.is_empty() => return Ok(all.done),
+            Ok(Event::Eof) if all.open.is_empty() => return all.finish(),
             event => event.ok().and_then(|event| all.take(&event)),
         };
         taken.ok_or_else(|| {
@@ -43,6 +47,18 @@ pub fn read(text: &str) -> ImportResult<Vec<SourceFeature>> {
 }
 
 impl Placemarks {
+    fn finish(mut self) -> ImportResult<SourceFile> {
+        if self.grids.len() > 1 {
+            let all = excerpt(&Vec::from_iter(self.grids).join(", "));
+            return Err(text!(
+                "文件混用了几种坐标系（{all}）；请按同一种重新导出",
+                "the file mixes grids ({all}); export it again in one of them"
+            )
+            .into());
+        }
+        Ok(SourceFile { features: self.done, crs: self.grids.pop_first() })
+    }
+
     fn take(&mut self, event: &Event<'_>) -> Option<()> {
         match event {
             Event::Start(element) => self.begin(element)?,
@@ -87,6 +103,9 @@ impl Placemarks {
             ("name", "Placemark", _) => _ = feature.attributes.insert(name, excerpt(&text)),
             ("value", "Data", _) | ("SimpleData", ..) => {
                 feature.attributes.insert(self.field.clone(), excerpt(&text));
+            }
+            ("OvCoordType", ..) if !text.trim().is_empty() => {
+                self.grids.insert(excerpt(&text).replace("WGS84", "CGCS2000"));
             }
             ("coordinates", "Point", _) => feature.points.extend(positions(&text)?),
             ("coordinates", _, "outerBoundaryIs") => {

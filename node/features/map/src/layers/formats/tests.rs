@@ -68,7 +68,8 @@ fn numbers_of_another_grid_are_refused_with_a_remedy() {
 
 #[test]
 fn geojson_and_kml_keep_only_names_and_the_result_reads_as_itself() {
-    let (source, placemarks) = (geojson::read(GEOJSON).unwrap().features, kml::read(KML).unwrap());
+    let [source, placemarks] =
+        [geojson::read(GEOJSON), kml::read(KML)].map(|one| one.unwrap().features);
     let layer = stored(&source);
     assert_eq!(layer["bbox"], json!([114.0, 30.0, 115.0, 31.0]));
     assert_eq!(layer["features"][1]["properties"], json!({ "name": "上湾 & 下湾" }));
@@ -83,12 +84,38 @@ fn geojson_and_kml_keep_only_names_and_the_result_reads_as_itself() {
 
 #[test]
 fn villages_are_not_named_after_their_township_or_an_empty_field() {
-    let source = ["上湾村", "下湾村"].map(|name| {
-        let row = [("Name", ""), ("乡名称", "青峰"), ("村名称", name), ("省名称", "云")];
-        let attributes = row.map(|(key, value)| (key.to_owned(), value.to_owned())).into();
-        SourceFeature { attributes, points: vec![[114.3, 30.5]], ..Default::default() }
-    });
-    assert_eq!(collect(&source, Grid::Degrees, None).unwrap().1.names, ["上湾村", "下湾村"]);
+    for [township, village] in [["乡名称", "村名称"], ["XZQMC", "ZLDWMC"], ["XZQMC", "CJQYMC"]]
+    {
+        let source = ["上湾村", "下湾村"].map(|name| {
+            let row = [("Name", ""), (township, "青峰"), (village, name), ("省名称", "云")];
+            let attributes = row.map(|(key, value)| (key.to_owned(), value.to_owned())).into();
+            SourceFeature { attributes, points: vec![[114.3, 30.5]], ..Default::default() }
+        });
+        assert_eq!(collect(&source, Grid::Degrees, None).unwrap().1.names, ["上湾村", "下湾村"]);
+    }
+}
+
+#[test]
+fn a_code_in_a_field_of_real_numbers_is_a_name_without_decimals() {
+    for (written, name) in [("420116001002.0", "420116001002"), ("600", "600"), ("72.05", "72.05")]
+    {
+        let source = geojson::read(&GEOJSON.replace("139", written)).unwrap().features;
+        assert_eq!(collect(&source, Grid::Degrees, Some("电话")).unwrap().1.names, [name]);
+    }
+}
+
+#[test]
+fn placemarks_from_ovital_give_their_file_its_grid() {
+    let read = |grids: [&str; 2]| {
+        let marks =
+            grids.map(|one| format!("<Placemark><OvCoordType>{one}</OvCoordType></Placemark>"));
+        let file = kml::read(&format!("<kml>{}</kml>", marks.concat())).map_err(|why| why.0)?;
+        file.crs.unwrap().parse::<Grid>()
+    };
+    assert_eq!(read(["GCJ02", "GCJ02"]), Ok(Grid::Gcj02));
+    assert_eq!(read(["WGS84", "CGCS2000"]), Ok(Grid::Degrees));
+    assert!(read(["BD09", "BD09"]).unwrap_err().contains("BD09 is not supported"));
+    assert!(read(["GCJ02", "CGCS2000"]).unwrap_err().contains("mixes grids"));
 }
 
 #[test]
@@ -126,9 +153,9 @@ proptest! {
             bytes.copy_within(from..from + length, at);
             String::from_utf8_lossy(&bytes).into_owned()
         });
-        let read = [geojson::read(&json).map(|one| one.features), kml::read(&xml)];
-        for features in read.into_iter().flatten() {
-            let _ = collect(&features, Grid::Gcj02, None);
+        let read = [geojson::read(&json), kml::read(&xml)];
+        for file in read.into_iter().flatten() {
+            let _ = collect(&file.features, Grid::Gcj02, None);
         }
         for grid in ["gcj02", "3857", "zone38", "cm75"] {
             grid.parse::<Grid>().unwrap().point(any);
