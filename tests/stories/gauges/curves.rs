@@ -24,6 +24,7 @@ fn layouts_and_units_give_the_same_curve() {
         "水位,面积,库容|(m),(km²),(10⁴m³)|60,3,3100|55.5,2,1350|50,1,80",
         "水位Z(m),库容V,水位Z(m),库容V|50,80,60,3100|55.5,1350|注：库容单位为万立方米",
         "水位（米）,50,55.5,60|库容（万方）,80,1350,3100",
+        "1985国家高程(m),水库库容(万m³)|50,80|55.5,1350|60,3100",
         "Storage (hm3);Level (m)|0,8;50|13,5;55,5|31;60",
         "50m,80万m³|55.5m,1350万m³|60m,0.31亿m³",
     ] {
@@ -42,6 +43,8 @@ fn what_would_be_a_guess_is_refused_with_its_cell() {
         ("水位,库容(万m³)|50,80|55,13500|60,3100", "B3 (55 m) contradicts B4 (60 m)"),
         ("水位(吴淞),库容(万m³)|50,80|60,3100", "convert the levels"),
         ("水位,库容(万m³),总库容(万m³)|50,80,90|60,3100,3200", "in pairs"),
+        ("水位,库容(万m³),|,设计,复核|50,80,70|60,3100,2900", "several columns below"),
+        ("吴淞高程(m),库容(万m³)|50,80|60,3100", "convert the levels"),
         ("1,50,80|2,60,3100", "no curve was found"),
     ] {
         assert!(says(table, None).contains(said), "{table}: {}", says(table, None));

@@ -14,11 +14,11 @@ use crate::table::value::{NumberStyle, is_no_value, is_number};
 const HEADINGS: [(Element, &str); 2] = [
     (
         Element::Level,
-        "水位高程 水位 库水位 水库水位 坝前水位 高程 waterlevel level elevation stage",
+        "水位高程 水位 库水位 水库水位 坝前水位 坝上水位 高程 waterlevel level elevation stage",
     ),
     (
         Element::Storage,
-        "库容量 库容 总库容 相应库容 对应库容 累计库容 蓄水量 容积 storage capacity volume",
+        "库容量 库容 总库容 水库库容 相应库容 对应库容 累计库容 蓄水量 容积 storage capacity volume",
     ),
 ];
 /// Units and datums are looked for in no more text than this.
@@ -47,7 +47,12 @@ pub(super) struct CurveSheet<'a> {
 }
 
 fn heading(text: &str) -> Option<(Element, String)> {
+    let is_height = text.contains("高程");
     let text = plain(&datum::within(text, false).1).replace([',', ';'], "");
+    // Of 黄海高程(m), only the unit is left.
+    if is_height && factor(Element::Level, &text).is_some() {
+        return Some((Element::Level, text));
+    }
     HEADINGS.iter().find_map(|(element, words)| {
         let rest = words.split(' ').find_map(|word| text.strip_prefix(word))?;
         // A symbol may stand before the unit, as in 库容V(万m³).
@@ -160,7 +165,25 @@ impl<'a> CurveSheet<'a> {
             );
             return self.refuse(self.at(line, odd.position), why);
         }
+        let is_divided = |one: &&CurveColumn| self.has_subheadings(line, one, &levels);
+        if let Some(divided) = levels.iter().chain(&storages).find(is_divided) {
+            let why = text!(
+                "这个表头下有好几列；请只保留要用的一列",
+                "there are several columns below this heading; keep only the one to use"
+            );
+            return self.refuse(self.at(line, divided.position), why);
+        }
         Ok(Some(levels.into_iter().zip(storages).map(ColumnPair::from).collect()))
+    }
+
+    /// Whether the heading is merged over several columns, as 库容 is over 设计 and 复核.
+    fn has_subheadings(&self, line: usize, column: &CurveColumn, levels: &[CurveColumn]) -> bool {
+        let cell = |below, position| self.grid.written(self.at(line + below, position));
+        let next = column.position + 1;
+        cell(0, next).is_empty()
+            && !cell(1, column.position).is_empty()
+            && !cell(1, next).is_empty()
+            && !levels.iter().any(|one| is_number(cell(1, one.position)))
     }
 
     /// Two columns of numbers and nothing else, as they are copied without their headings.
