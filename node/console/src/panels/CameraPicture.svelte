@@ -32,6 +32,7 @@
   import { viewers, type Watch } from '../state/viewers.svelte';
   import { pause } from '../state/wire';
   import { named, said, span, t, word } from '../words/i18n.svelte';
+  import { showingOf, type Drawn } from './picture-state';
 
   interface Props {
     camera: Camera;
@@ -40,21 +41,17 @@
   }
   let { camera, big = false }: Props = $props();
 
-  /** A moving picture without a new frame for so long stands still. */
-  const OLD_MS = 3_000;
   const STILL_MS = 5_000;
-  /** One frame may be an old one that the node had kept for newcomers. */
-  const FRAMES_LIVE = 2;
 
   let frame = $state<HTMLElement>();
   let video = $state<HTMLVideoElement>();
   let canvas: HTMLCanvasElement;
   let visible = $state(false);
   let watch = $state.raw<Watch | null>(null);
-  let drawn = $state<'none' | 'video' | 'still'>('none');
+  let drawn = $state<Drawn>('none');
   /** When what is shown was fresh; neither clock stands still or jumps in both. */
   let fresh: Fresh = { steady: 0, wall: 0 };
-  let frames = 0;
+  let frames = $state(0);
   /** Whether the video shows a frame of the session that is watched now. */
   let running = $state(false);
   /** The browser shows nothing before it is touched. */
@@ -63,17 +60,13 @@
   const id = $derived(camera.id);
   const stilling = $derived(camera.state === 'still');
   const every = $derived(camera.every_ms ?? STILL_MS);
-  const age = $derived.by(() => {
+  const ageMs = $derived.by(() => {
     void clock.now;
-    if (drawn === 'none') return null;
+    if (drawn === 'none') return 0;
     return Math.max(0, performance.now() - fresh.steady, Date.now() - fresh.wall);
   });
-  const showing = $derived.by(() => {
-    if (age === null) return 'none';
-    if (drawn === 'still') return 'still';
-    const moves = camera.state === null || camera.state === 'moving';
-    return moves && !waits && age <= OLD_MS && frames >= FRAMES_LIVE ? 'live' : 'old';
-  });
+  const isMoving = $derived(!waits && (camera.state === null || camera.state === 'moving'));
+  const showing = $derived(showingOf({ drawn, ageMs, frames, isMoving }));
   const polls = $derived(visible && (stilling || (camera.still && showing !== 'live')));
 
   const states = $derived.by(() => {
@@ -94,8 +87,8 @@
     return word('camera', camera.state);
   });
   const band = $derived.by(() => {
-    if (age === null || showing === 'live' || showing === 'none') return null;
-    return t(showing === 'still' ? 'pictures.still' : 'pictures.old', { age: span(age) });
+    if (showing !== 'old' && showing !== 'still') return null;
+    return t(`pictures.${showing}`, { age: span(ageMs) });
   });
 
   $effect(() => {
@@ -222,10 +215,10 @@
     while (!stop.aborted) {
       const asked = { steady: performance.now(), wall: Date.now() };
       try {
-        const { picture, ageMs } = await stillOf(of);
+        const { picture, ageMs: oldMs } = await stillOf(of);
         const bitmap = await createImageBitmap(picture);
         if (stop.aborted) return bitmap.close();
-        draw(bitmap, { steady: asked.steady - ageMs, wall: asked.wall - ageMs });
+        draw(bitmap, { steady: asked.steady - oldMs, wall: asked.wall - oldMs });
       } catch {
         // None yet, or the node is away: the band goes on counting.
       }
@@ -277,7 +270,7 @@
       <b data-testid="picture-{id}-band">{band}</b> <span class="small">{states}</span>
     </p>
   {:else}
-    <p class="strip"></p>
+    <p class="strip">{showing === 'opening' ? states : ''}</p>
   {/if}
 </div>
 
@@ -313,7 +306,7 @@
     border-style: dashed;
   }
 
-  .old video, .old canvas {
+  :is(.old, .opening) :is(video, canvas) {
     filter: grayscale(1) brightness(0.65);
   }
 
