@@ -14,12 +14,13 @@ async function compiled(path, edit = (code) => code) {
 }
 
 const rules = await compiled('src/state/station-status.ts');
-const { silenceOf, statusOf, withChanges, worstFirst } = await import(rules);
+const { mostRain, silenceOf, statusOf, withChanges, worstFirst } = await import(rules);
 const { planRun, waterRows } = await import(
   await compiled('src/alarms/ranking.ts', (code) => code.replace('../state/station-status', rules))
 );
 const { contactRows, lineState } = await import(await compiled('src/contacts/rows.ts'));
 const { proposedSite } = await import(await compiled('src/drawers/launch-site.ts'));
+const { showingOf } = await import(await compiled('src/panels/picture-state.ts'));
 const { firstNew, insists } = await import(await compiled('src/tasks/sounding.ts'));
 
 const alarm = (id, station, level, more) => ({
@@ -71,7 +72,7 @@ test('a graver alarm of rain shows the rain with its own age', () => {
   const rain = { element: 'rain', measure: 'sum', period_min: 180, alarm: 'red' };
   const one = status(73, [limit(72, 73, { alarm: 'blue' }), limit(80, 92, rain)]);
   assert.deepEqual(
-    [one.value, one.unit, one.periodMin, one.passed.by, one.riseMPerH, one.reading.at_ms],
+    [one.value, one.unit, one.period, one.passed.by, one.riseMPerH, one.reading.at_ms],
     [92, 'mm', 180, 12, null, 2],
   );
 });
@@ -110,6 +111,33 @@ test('a rain gauge has a margin, and neither past rain nor a forecast hides a le
   assert.equal(shown([reading('rain')], limit(30, 15, sum), longer).next.by, 20);
   assert.equal(shown([reading('level'), reading('rain', 0)], limit(30, 40, sum)).value, 70);
   assert.equal(shown([reading('level')], limit(72, 73, { element: 'forecast_level' })).value, 70);
+});
+
+test('rain without limits says in what time it fell, and a level says no time', () => {
+  const period = (one) => listed([station('a', { latest: [one], limits: [] })])[0].status.period;
+  const hourly = { ...reading('rain'), span_min: 60 };
+  assert.deepEqual(
+    [reading('rain_today'), reading('rain_total'), hourly, reading('level')].map(period),
+    ['today', 'counter', 60, null],
+  );
+});
+
+test('a gauge with only a counter is on the rain layer, and never outweighs fallen rain', () => {
+  const gauge = (element, value) => (
+    { station: station(element, { latest: [{ ...reading(element), value }] }) }
+  );
+  assert.equal(mostRain([gauge('rain_total', 900)]).value, 900);
+  assert.equal(mostRain([gauge('rain_total', 900), gauge('rain_today', 12)]).value, 12);
+  assert.equal(mostRain([gauge('level', 70)]), undefined);
+});
+
+test('a picture that has just come is opening: neither live nor said to stand still', () => {
+  const picture = { drawn: 'video', ageMs: 100, frames: 1, isMoving: true };
+  assert.deepEqual(
+    [{}, { isMoving: false, frames: 9 }, { frames: 2 }, { ageMs: 3_001 }, { drawn: 'still' }]
+      .map((more) => showingOf({ ...picture, ...more })),
+    ['opening', 'opening', 'live', 'old', 'still'],
+  );
 });
 
 test('a partial answer replaces its stations, and a whole one the list', () => {

@@ -33,7 +33,7 @@
         ? named({ name_zh: station.name, name_en: station.name_en }) : alarmText(alarm)}
     </a>
     {#if status}
-      {#if status.periodMin > 0}<span>{period(status.periodMin)}</span>{/if}
+      {#if status.period}<span>{period(status.period)}</span>{/if}
       <b class="value num" class:quiet={status.isDoubted} data-testid="water-value">
         {amount(status.value, status.unit)}
       </b>

@@ -1,7 +1,10 @@
 // The words of the alarm line, and a station's status as people read it.
 
 import { clock } from '../state/clock.svelte';
-import type { Margin, StationStatus } from '../state/station-status';
+import {
+  periodOf, type Margin, type RainPeriod, type StationStatus,
+} from '../state/station-status';
+import type { Reading } from '../water/contract';
 import { named, t, translator } from '../words/i18n.svelte';
 import { moment } from '../words/time';
 
@@ -32,6 +35,8 @@ export const w = translator({
   believed: ['此前可信', 'last believed'],
   cutOff: ['失联', 'no contact'],
   stale: ['已过时', 'stale'],
+  today: ['8 时起', 'since 08:00'],
+  counter: ['累计', 'counter'],
   days: ['{n} 天', '{n} d'],
   all: ['全部告警和故障', 'All alarms and faults'],
 });
@@ -42,9 +47,9 @@ export function amount(value: number, unit: string): string {
   return `${unit in DECIMALS ? value.toFixed(DECIMALS[unit]) : Number(value.toFixed(2))} ${unit}`;
 }
 
-export function period(minutes: number): string {
-  return minutes % 60 === 0
-    ? t('alarms.hours', { n: minutes / 60 }) : t('alarms.minutes', { n: minutes });
+export function period(span: RainPeriod): string {
+  if (typeof span !== 'number') return w(span);
+  return span % 60 === 0 ? t('alarms.hours', { n: span / 60 }) : t('alarms.minutes', { n: span });
 }
 
 /** In whole minutes, so that the line does not flicker. In a replay at `pastMs` it is the time
@@ -82,7 +87,14 @@ export function trend({ riseMPerH }: StationStatus): string {
 }
 
 /** The value with what qualifies it, such as `3 小时 92.0 mm`. */
-export function valueText({ value, unit, periodMin, isDoubted }: StationStatus): string {
-  return [isDoubted && w('believed'), periodMin > 0 && period(periodMin), amount(value, unit)]
+export function valueText(
+  { value, unit, period: span, isDoubted }:
+    Pick<StationStatus, 'value' | 'unit' | 'period' | 'isDoubted'>,
+): string {
+  return [isDoubted && w('believed'), span && period(span), amount(value, unit)]
     .filter(Boolean).join(' ');
 }
+
+export const rainText = (rain: Reading) => (
+  valueText({ value: rain.value, unit: 'mm', period: periodOf(rain), isDoubted: false })
+);

@@ -1,13 +1,13 @@
 <!-- What a mark says on the map and in its list: level, name, value, and what is old about it. -->
 <script lang="ts">
-  import { age, amount, period, valueText } from '../alarms/words';
+  import { age, rainText, valueText } from '../alarms/words';
   import LevelBadge from '../parts/LevelBadge.svelte';
   import { isUnheard, mainStation, type Layer } from '../situation/places';
   import SiteLink from '../situation/SiteLink.svelte';
   import { w } from '../situation/words';
   import { live } from '../state/live.svelte';
   import { getPast } from '../state/past';
-  import { newest } from '../state/station-status';
+  import { mostRain } from '../state/station-status';
   import { named, t, word } from '../words/i18n.svelte';
   import type { Mark } from './marks';
   import { scene } from './scene.svelte';
@@ -22,9 +22,7 @@
   const { kind, place, level, rows = [] } = $derived(mark);
   const main = $derived(layer === 'water' ? mainStation(rows) : undefined);
   const oldReading = $derived(main?.doubt ? main.status?.reading : undefined);
-  const [rain] = $derived((layer === 'rain' ? rows : [])
-    .flatMap(({ station }) => newest(station, 'rain_today', 'rain') ?? [])
-    .sort((a, b) => b.value - a.value));
+  const rain = $derived(layer === 'rain' ? mostRain(rows) : undefined);
 </script>
 
 <span class="line" class:stacked={mark.name.length > BESIDE_NAME_MAX}>
@@ -38,15 +36,12 @@
       {#if place && station.kind !== 'reservoir'}
         {named({ name_zh: station.name, name_en: station.name_en })}
       {/if}
-      {#if status.reading.element === 'rain_today' && !status.periodMin}{w('sinceEight')}{/if}
       {valueText(status)}
     </span>
   {:else if main && main.doubt !== 'not-held'}<span class="fault">{w('noReading')}</span>
   {:else if rain}
     <span class="num">
-      {#if rain.element === 'rain_today'}{w('sinceEight')}
-      {:else if rain.span_min > 0}{period(rain.span_min)}{/if}
-      {amount(rain.value, 'mm')} <span class="quiet">{age(rain.at_ms, past?.atMs)}</span>
+      {rainText(rain)} <span class="quiet">{age(rain.at_ms, past?.atMs)}</span>
     </span>
   {:else if kind === 'person' || kind === 'vehicle'}
     <span class="num age {mark.isDoubted ? 'fault' : 'quiet'}">{scene.ages.get(mark.id)}</span>

@@ -4,7 +4,7 @@ import type { AlarmLevel } from '../contract';
 import type { IconName } from '../parts/Icon.svelte';
 import type { Layer, Place } from '../situation/places';
 import { link } from '../state/route.svelte';
-import { gravity, newest, type StationRow } from '../state/station-status';
+import { gravity, mostRain, type StationRow } from '../state/station-status';
 import { toWorld, type Xy } from './view';
 
 /** The earlier gets room first. */
@@ -50,10 +50,8 @@ export const isCaption = ({ kind }: Mark) => kind === 'river' || kind === 'flood
 
 export function belongsTo(layer: Layer, { place, level, rows = [] }: Mark): boolean {
   if (place || level) return true;
-  return rows.some(({ station }) => (
-    layer === 'rain' ? newest(station, 'rain_today', 'rain')
-      : layer === 'water' && station.kind !== 'rain'
-  ));
+  if (layer === 'rain') return mostRain(rows) !== undefined;
+  return layer === 'water' && rows.some(({ station }) => station.kind !== 'rain');
 }
 
 export function rank({ kind, level, isDoubted, isChosen }: Mark): number {

@@ -1,13 +1,13 @@
 <!-- One site in the sketch. It wears its worst standing alarm whichever layer is chosen. -->
 <script lang="ts">
-  import { age, amount, period, trend, valueText } from '../alarms/words';
+  import { age, rainText, trend, valueText } from '../alarms/words';
   import Icon from '../parts/Icon.svelte';
   import LevelBadge from '../parts/LevelBadge.svelte';
   import { alarmText } from '../state/alarms';
   import { live } from '../state/live.svelte';
   import { getPast } from '../state/past';
   import { link } from '../state/route.svelte';
-  import { newest } from '../state/station-status';
+  import { mostRain } from '../state/station-status';
   import { named, t } from '../words/i18n.svelte';
   import { isUnheard, lookAt, mainStation, type Layer, type Place } from './places';
   import SiteLink from './SiteLink.svelte';
@@ -18,9 +18,7 @@
   const past = getPast();
   const { id, level, uncertain } = $derived(place);
   const main = $derived(mainStation(place.stations));
-  const [rain] = $derived(place.stations
-    .flatMap(({ station }) => newest(station, 'rain_today', 'rain') ?? [])
-    .sort((a, b) => b.value - a.value));
+  const rain = $derived(mostRain(place.stations));
   const isLost = $derived(live.link === 'lost' && !past);
   const isRunning = $derived(past?.isRunning(id)
     ?? live.running.some((one) => one.site === id && one.run.mode === 'real'));
@@ -44,7 +42,6 @@
         <span>{named({ name_zh: station.name, name_en: station.name_en })}</span>
       {/if}
       {#if status}
-        {#if status.reading.element === 'rain_today' && !status.periodMin}{w('sinceEight')}{/if}
         <span>{valueText(status)}</span>
         {#if doubt}<span class="fault">{age(status.reading.at_ms, past?.atMs)}</span>
         {:else}{trend(status)}{/if}
@@ -52,9 +49,7 @@
     </p>
   {:else if layer === 'rain' && rain}
     <p class="num">
-      {#if rain.element === 'rain_today'}{w('sinceEight')}
-      {:else if rain.span_min > 0}{period(rain.span_min)}{/if}
-      {amount(rain.value, 'mm')} <span class="quiet">{age(rain.at_ms, past?.atMs)}</span>
+      {rainText(rain)} <span class="quiet">{age(rain.at_ms, past?.atMs)}</span>
     </p>
   {/if}
   {#if uncertain}

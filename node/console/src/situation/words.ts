@@ -24,7 +24,6 @@ export const w = translator({
   overLimits: ['超限测站', 'Stations over a limit'],
   noStations: ['还没有测站', 'No stations yet'],
   noReading: ['没有数据', 'No readings'],
-  sinceEight: ['8 时起', 'since 08:00'],
   step: ['第 {n}/{of} 步', 'Step {n}/{of}'],
   speakers: ['广播', 'Speakers'],
   people: ['叫应', 'People'],

@@ -24,11 +24,14 @@ export interface Margin {
   by: number;
 }
 
+/** The time in which rain fell: minutes, since 08:00, or since its counter was last reset. */
+export type RainPeriod = number | 'today' | 'counter';
+
 export interface StationStatus {
   value: number;
   unit: string;
-  /** The time in which rain fell, or 0 for any other value. */
-  periodMin: number;
+  /** Only rain has one. */
+  period: RainPeriod | null;
   /** The newest good reading behind the value, which gives its age and source. */
   reading: Reading;
   /** A newer reading is doubted, so the value must not pass for the present one. */
@@ -59,6 +62,19 @@ export function newest(station: Station, ...elements: string[]): Reading | undef
   return elements
     .flatMap((element) => station.latest.filter((one) => one.element === element))
     .sort((a, b) => b.at_ms - a.at_ms)[0];
+}
+
+export function periodOf({ element, span_min }: Reading): RainPeriod | null {
+  if (element === 'rain_today') return 'today';
+  return element === 'rain_total' ? 'counter' : span_min || null;
+}
+
+/** The most rain at these stations. A counter stands in only where nothing else is measured. */
+export function mostRain(rows: { station: Station }[]): Reading | undefined {
+  const most = (...elements: string[]) => rows
+    .flatMap(({ station }) => newest(station, ...elements) ?? [])
+    .sort((a, b) => b.value - a.value)[0];
+  return most('rain_today', 'rain') ?? most('rain_total');
 }
 
 /** The limits that are passed, or else those that are not, the nearest first. */
@@ -100,7 +116,7 @@ export function statusOf(
   return {
     value: sum?.current ?? reading.value,
     unit: elements.find((one) => one.element === element)?.unit ?? '',
-    periodMin: sum?.period_min ?? reading.span_min,
+    period: sum?.period_min ?? periodOf(reading),
     reading,
     isDoubted,
     riseMPerH: element === 'level' && !isDoubted ? station.rise_m_per_h : null,

@@ -56,7 +56,7 @@
           <td class="value num">
             {#if status}
               <p class="figure" class:believed={!doubt}>{amount(status.value, status.unit)}</p>
-              {#if status.periodMin > 0}{period(status.periodMin)}
+              {#if status.period}{period(status.period)}
               {:else if doubt !== 'stale'}{trend(status)}{/if}
             {:else}–{/if}
           </td>
