@@ -60,7 +60,7 @@ test('messages that wait name their people, with both actions on the row', async
       action: { page: '#/run/R3/a7', label: { zh: '接手' } },
     },
   });
-  assert.match(text(row), /吴敏、胡军.*电话通知.*我来处理/s);
+  assert.match(text(row), /吴敏、胡军.*打电话.*我来处理/s);
   assert.match(row, /href="#\/run\/R3\/a7"/);
 });
 
