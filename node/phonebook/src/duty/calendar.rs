@@ -12,6 +12,7 @@ use super::days::{self, DateColumn, Day};
 use super::hours::Hours;
 use super::layout::{Holds, meaning};
 use super::rows::{DutyReader, Mistake, RowTime, is_note, named};
+use super::title::Title;
 use crate::report::Skipped;
 
 const WEEK_DAYS: usize = 7;
@@ -41,7 +42,7 @@ impl DutyReader<'_> {
         let mut calendar = CalendarReader {
             reader: self,
             grid,
-            dates: DateColumn::under(days::of_title(&grid.sheet.name)),
+            dates: DateColumn::under(Title::read(&grid.sheet.name)),
             previous: None,
             weekday_row: None,
             date_row: 0,
@@ -82,15 +83,20 @@ impl CalendarReader<'_, '_> {
             return self.take_dates(row, &dates).map(|()| true);
         }
         let has_names = grid.filled(row).any(|(at, _)| self.names_somebody(at));
-        let titles = grid.filled(row).map(|(_, text)| days::of_title(text));
-        let title = titles.fold(Stamp::default(), Stamp::or);
-        if title != Stamp::default() && (!has_names || self.times.is_empty()) {
+        let titles = grid.filled(row).map(|(_, text)| Title::read(text));
+        let title = titles.fold(Title::default(), Title::or);
+        if !title.is_empty() && (!has_names || self.times.is_empty()) {
             (self.dates, self.previous) = (DateColumn::under(title.or(self.dates.title)), None);
             self.times.clear();
         }
         let first = grid.filled(row).next().map_or("", |(_, text)| text);
         let label = first.split([':', '：', ' ', '\n']).next().unwrap_or(first);
-        let is_prose = is_note(first) || (!has_names && first.chars().count() > NAME_CHARS_MAX);
+        // 值班科长 heads a row of names, and 值班要求 a note.
+        let is_post = first.starts_with("值班")
+            && !first.ends_with([':', '：'])
+            && grid.filled(row).skip(1).any(|(at, _)| self.names_somebody(at));
+        let is_long = !has_names && first.chars().count() > NAME_CHARS_MAX;
+        let is_prose = (is_note(first) && !is_post) || is_long;
         let is_label = [first, label].iter().any(|one| Posting::OFFICER.labelled(one).is_some());
         if self.times.is_empty() || (is_prose && !is_label) {
             return Ok(false);
@@ -198,10 +204,13 @@ impl CalendarReader<'_, '_> {
     fn take_people(&mut self, row: usize) -> Result<bool, Mistake> {
         self.take_labels(row);
         let (grid, mut posting, mut unknown) = (self.grid, Posting::OFFICER, Vec::new());
+        let has_names =
+            self.times.keys().any(|&column| self.names_somebody(CellAt { row, column }));
         for &at in &self.labels {
             let text = grid.text(at);
             match (posting.labelled(text), meaning(text).0) {
                 (Some(labelled), _) => posting = labelled,
+                (None, Holds::Telephone) if has_names => unknown.push(at),
                 (None, Holds::Telephone | Holds::Nothing) => return Ok(false),
                 (None, Holds::Unknown) if !is_counter(text) => unknown.push(at),
                 _ => {}

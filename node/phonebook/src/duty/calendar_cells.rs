@@ -3,7 +3,7 @@
 use weir_model::sheet::{CellAt, Grid};
 use weir_model::{Text, text};
 
-use super::days::{DateCell, weekday};
+use super::days::{DateCell, is_about_the_day, weekday};
 use super::hours::Hours;
 use super::layout::{Holds, Post, meaning};
 
@@ -72,12 +72,6 @@ impl Posting {
         parts.retain(|(_, names)| names.contains(char::is_alphabetic));
         parts
     }
-}
-
-/// A weekday, or a day of the lunar month.
-fn is_about_the_day(word: &str) -> bool {
-    let is_lunar = word.chars().all(|letter| "初廿正冬腊闰月一二三四五六七八九十".contains(letter));
-    word.chars().count() > 1 && !word.is_ascii() && (is_lunar || weekday(word).is_some())
 }
 
 /// A cell that begins with a date.

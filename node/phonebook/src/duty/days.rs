@@ -7,10 +7,15 @@ use weir_model::directory::narrow;
 use weir_model::{Text, text};
 
 use super::hours::Hours;
+use super::spelling::in_digits;
+use super::title::Title;
 
 const DAY_S: i64 = 86_400;
 /// Most days from the first to the last of a range.
 const RANGE_DAYS_MAX: i64 = 31;
+/// A longer cell is no date with words behind it.
+const ANNOTATED_BYTES_MAX: usize = 96;
+const HOLIDAYS: [&str; 9] = ["元旦", "除夕", "春", "元宵", "清明", "劳动", "端午", "中秋", "国庆"];
 const WEEKDAYS: [(&str, &str); 7] = [
     ("四", "Thursday"),
     ("五", "Friday"),
@@ -41,6 +46,29 @@ pub(super) fn weekday(cell: &str) -> Option<&'static str> {
         .iter()
         .find(|(zh, en)| word == *zh || (word.len() >= 3 && en.to_lowercase().starts_with(word)));
     written.map(|(zh, _)| *zh)
+}
+
+/// A weekday, or a day of the lunar month.
+pub(super) fn is_about_the_day(word: &str) -> bool {
+    let is_lunar = word.chars().all(|letter| "初廿正冬腊闰月一二三四五六七八九十".contains(letter));
+    word.chars().count() > 1 && !word.is_ascii() && (is_lunar || weekday(word).is_some())
+}
+
+/// The shift that the words behind a date name. `None`: they say something else than a shift, a
+/// weekday, a lunar day or a holiday.
+fn hours_behind_date(words: &str) -> Option<Option<Hours>> {
+    let is_holiday = |word: &str| HOLIDAYS.contains(&word.trim_end_matches('节'));
+    let words = words.replace("农历", "");
+    let others = words.split(|letter: char| !letter.is_alphanumeric());
+    let others = others.filter(|word| !is_holiday(word) && !is_about_the_day(word));
+    let (hours, rest) = Hours::within(&others.collect::<String>());
+    (rest.is_empty() && !words.contains(char::is_numeric)).then_some(hours)
+}
+
+/// Whether it is written like `1-7日`, which is seven days and not the 7th of January.
+fn is_range_of_days(text: &str) -> bool {
+    let sides = text.trim().strip_suffix(['日', '号']).and_then(|days| days.split_once('-'));
+    sides.is_some_and(|(from, until)| [from, until].iter().all(|one| one.parse::<u8>().is_ok()))
 }
 
 impl Day {
@@ -79,13 +107,37 @@ impl DateCell {
     }
 
     pub(super) fn read(cell: &str, is_of_1904: bool) -> Option<Self> {
+        // Only as a number does 7.10 lose its zero.
+        let is_text = narrow(cell).trim().parse::<f64>().is_err();
+        let read = |days| Self::read_days(days, is_text, is_of_1904);
+        let short = Some(cell).filter(|cell| cell.len() <= ANNOTATED_BYTES_MAX).unwrap_or("");
+        let marks = short.match_indices(['日', '号', ' ', '\u{3000}', '\n', '(', '（']);
+        let mut ways = marks.map(|(at, mark)| {
+            short.split_at(if "日号".contains(mark) { at + mark.len() } else { at })
+        });
+        read(cell).or_else(|| {
+            ways.find_map(|(days, words)| {
+                let (days, hours) = (read(days)?, hours_behind_date(words)?);
+                Some(Self { hours: days.hours.or(hours), ..days })
+            })
+        })
+    }
+
+    fn read_days(cell: &str, is_text: bool, is_of_1904: bool) -> Option<Self> {
         let cell = narrow(&in_digits(cell));
-        let read = |text: &str| stamp::read(text, TimePart::Date, is_of_1904);
-        let is_terse = !cell.contains('月');
+        let read = |text: &str| {
+            let as_date = |text: &str| stamp::read(text, TimePart::Date, is_of_1904);
+            let dotted = || as_date(&text.replacen('.', "月", 1)).filter(|_| is_text);
+            as_date(text).or_else(dotted).filter(|_| !is_range_of_days(text))
+        };
+        let is_terse = !cell.contains(['月', '.']);
         if let Some(period) = read(&cell) {
             let first = period.start.unwrap_or(period.end);
             let day = first.day?;
-            let is_short = period.end.day.is_none_or(|last| [day, day + 1, 1].contains(&last));
+            let is_short = period
+                .end
+                .day
+                .is_none_or(|last| [day, day + 1].contains(&last) || (day >= 28 && last == 1));
             let hours =
                 Hours::of(&[period]).filter(|_| !period.is_midnight_of_date(TimePart::Date));
             return is_short.then(|| Self { ranges: vec![(first, first)], hours, is_terse });
@@ -106,68 +158,29 @@ impl DateCell {
     }
 }
 
-/// Writes 二〇二七年十二月 as 2027年12月. Numerals that are no part of a date stay.
-pub(super) fn in_digits(text: &str) -> String {
-    let digit = |letter: char| {
-        let mut pairs = "〇○零元一二三四五六七八九".chars().zip("0001123456789".chars());
-        pairs.find(|(numeral, _)| *numeral == letter).map(|(_, digit)| digit)
-    };
-    let (mut written, mut numerals) = (String::new(), String::new());
-    for letter in text.chars() {
-        if letter == '十' || digit(letter).is_some() {
-            numerals.push(letter);
-            continue;
-        }
-        if "年月日号".contains(letter) {
-            written.extend(numerals.starts_with('十').then_some('1'));
-            written.extend(numerals.chars().filter_map(digit));
-            written.extend(numerals.ends_with('十').then_some('0'));
-        } else {
-            written.push_str(&numerals);
-        }
-        numerals.clear();
-        written.push(letter);
-    }
-    written + &numerals
-}
-
-/// The year and month that a title gives to the dates below it.
-pub(super) fn of_title(text: &str) -> Stamp {
-    let is_aside =
-        ["制表", "填表", "印发", "打印", "注", "说明"].iter().any(|word| text.contains(word));
-    let periods = if is_aside { Vec::new() } else { stamp::within(&in_digits(text)).0 };
-    let stamps: Vec<Stamp> = periods.iter().map(|one| one.start.unwrap_or(one.end)).collect();
-    let month = stamps.iter().find_map(|one| one.month);
-    let is_one_month = stamps.iter().all(|one| one.month.is_none() || one.month == month);
-    // A single date in a title is when the table was issued, or when something else begins.
-    let is_one_day = stamps.iter().filter(|one| one.day.is_some()).count() == 1;
-    let year = stamps.iter().find_map(|one| one.year).filter(|_| !is_one_day);
-    Stamp { year, month: month.filter(|_| is_one_month && !is_one_day), ..Stamp::default() }
-}
-
 /// Completes the dates of one column, from the top down.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct DateColumn {
-    pub(super) title: Stamp,
+    pub(super) title: Title,
     /// Year or month were asked for.
     pub(super) is_asked: bool,
     previous: Stamp,
 }
 
 impl DateColumn {
-    pub(super) fn under(title: Stamp) -> Self {
+    pub(super) fn under(title: Title) -> Self {
         Self { title, ..Self::default() }
     }
 
     /// As much of the cell's first day as is known. `row`: what other cells of its row say.
     pub(super) fn known(&self, cell: &DateCell, row: Stamp) -> Stamp {
-        cell.first().or(row).or(self.previous).or(self.title)
+        cell.first().or(row).or(self.previous).or(self.title.at)
     }
 
     pub(super) fn days(&mut self, cell: &DateCell, row: Stamp) -> Result<Vec<Day>, Text> {
         let (mut days, mut after_first) = (Vec::new(), None);
         for (first, last) in &cell.ranges {
-            if cell.is_terse && first.year.is_none() && !first.agrees(self.title) {
+            if cell.is_terse && first.year.is_none() && !first.agrees(row.or(self.title.at)) {
                 return Err(unclear());
             }
             let from = self.day(first.or(row))?;
@@ -184,18 +197,27 @@ impl DateColumn {
     }
 
     fn day(&mut self, written: Stamp) -> Result<Day, Text> {
-        let mut at = Stamp { zone: None, ..written.date() }.or(self.previous).or(self.title);
+        let mut at = Stamp { zone: None, ..written.date() }.or(self.previous).or(self.title.at);
         if written.month.is_none() && written.day < self.previous.day {
             return Err(text!(
                 "这一天早于前一个日期，无法确定是哪个月；请写上月份",
                 "this day is earlier than the one before, so its month is unclear; write the month"
             ));
         }
-        if written.year.is_none() && (self.previous.month, at.month) == (Some(12), Some(1)) {
-            at.year = at.year.map(|year| year + 1);
-        }
+        let turns = (self.previous.month, at.month) == (Some(12), Some(1));
+        let carried = self.previous.year.map(|year| year + i64::from(turns));
+        at.year = written.year.or(carried).or(self.title.year_of(at.month));
         // A spreadsheet gives the current year to a date that was typed without one.
-        if let (Some(year), Some(titled)) = (written.year, self.title.year)
+        let is_soon_after = turns && self.previous.day > Some(21) && at.day < Some(11);
+        if let Some(year) = at.year.filter(|_| is_soon_after && at.year == self.previous.year) {
+            return Err(text!(
+                "12 月之后的这个 1 月，单元格中的年份仍是 {year}；请连同年份一起输入",
+                "this January follows December, but its cell still holds the year {year}; type the \
+                 date with its year"
+            ));
+        }
+        if let (Some(year), Some(titled)) = (written.year, self.title.at.year)
+            && written.year != self.title.year_of(at.month)
             && !matches!((year - titled, at.month), (0, _) | (1, Some(1..=4)) | (-1, Some(12)))
         {
             return Err(text!(

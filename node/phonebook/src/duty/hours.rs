@@ -8,8 +8,8 @@ use weir_model::{Text, text};
 const DAY_MINUTES: i64 = 24 * 60;
 const WORDS: [(Hours, &[&str]); 4] = [
     (Hours::Whole, &["全天", "全日", "昼夜", "24小时", "allday"]),
-    (Hours::Day, &["白班", "白天", "日班", "早班", "dayshift"]),
-    (Hours::Afternoon, &["中班"]),
+    (Hours::Day, &["白班", "白天", "日班", "早班", "上午", "dayshift"]),
+    (Hours::Afternoon, &["中班", "下午"]),
     (Hours::Night, &["夜班", "晚班", "夜间", "晚上", "nightshift", "night"]),
 ];
 

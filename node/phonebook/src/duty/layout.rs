@@ -5,11 +5,14 @@ use std::ops::Range;
 use weir_model::sheet::{CellAt, Grid};
 
 use super::hours::Hours;
+use super::people::People;
 
+/// How far below a heading its cells are looked at to learn what they hold.
+pub(super) const SAMPLE_ROWS: usize = 32;
 const HEADING_ROWS_MAX: usize = 3;
 const WORDS: [(Holds, &str); 10] = [
-    (Holds::Date, "日期 值班日期 日 date"),
-    (Holds::Time, "时间 值班时间 time"),
+    (Holds::Date, "日期 值班日期 起止日期 日 date"),
+    (Holds::Time, "时间 值班时间 起止时间 time"),
     (Holds::Month, "月 月份 month"),
     (Holds::Weekday, "星期 周 周几 星期几 weekday"),
     (Holds::Hours, "班次 班别 时段 值班时段 shift hours"),
@@ -103,11 +106,41 @@ pub(super) fn heading_rows(grid: &Grid<'_>, row: usize) -> Option<Range<usize>> 
     (own.len() > 1).then_some(top..row + 1 + below)
 }
 
-fn column(grid: &Grid<'_>, cells: &[Option<CellAt>], heading: CellAt) -> DutyColumn {
+/// What a heading means above this cell, the first of its column.
+fn meaning_above(text: &str, first: &str, people: &People<'_>) -> (Holds, Option<Hours>) {
+    let (holds, hours) = meaning(text);
+    let is_shift = || {
+        let (hours, rest) = Hours::within(first);
+        rest.is_empty() && hours.is_some_and(|hours| !matches!(hours, Hours::Clock(_, None)))
+    };
+    let holds = match holds {
+        // 带班领导（电话） may stand above names, or above numbers only.
+        Holds::Telephone if people.names_somebody(first) => {
+            let text = text.to_lowercase();
+            let cut = TELEPHONE_WORDS.iter().chain(&["联系"]).filter_map(|word| text.find(word));
+            let post = text[..cut.min().unwrap_or(0)].replace(['及', '和', '与'], "");
+            let is_post = |own: &Holds| matches!(own, Holds::People(_) | Holds::Name);
+            Some(meaning(&post).0).filter(is_post).unwrap_or(holds)
+        }
+        Holds::Unknown if text.contains(['时', '班']) && is_shift() => Holds::Hours,
+        other => other,
+    };
+    (holds, hours)
+}
+
+fn column(
+    grid: &Grid<'_>,
+    cells: &[Option<CellAt>],
+    heading: CellAt,
+    people: &People<'_>,
+) -> DutyColumn {
+    let below = (heading.row + cells.len()..).take(SAMPLE_ROWS);
+    let mut below = below.map(|row| grid.written(CellAt { row, ..heading }));
+    let first = below.find(|cell| !cell.is_empty()).unwrap_or("");
     let mut column = DutyColumn { heading, holds: Holds::Unknown, hours: None };
     let mut holds = None;
     for at in cells.iter().flatten() {
-        let (own, hours) = meaning(grid.text(*at));
+        let (own, hours) = meaning_above(grid.text(*at), first, people);
         column.hours = hours.or(column.hours);
         holds = if own == Holds::Name { holds.or(Some(own)) } else { Some(own) };
         if at.column == heading.column {
@@ -122,7 +155,11 @@ fn column(grid: &Grid<'_>, cells: &[Option<CellAt>], heading: CellAt) -> DutyCol
 }
 
 /// The columns below these headings, for each of the tables that stand side by side.
-pub(super) fn tables(grid: &Grid<'_>, rows: Range<usize>) -> Vec<Vec<DutyColumn>> {
+pub(super) fn tables(
+    grid: &Grid<'_>,
+    rows: Range<usize>,
+    people: &People<'_>,
+) -> Vec<Vec<DutyColumn>> {
     let width = grid.sheet.rows.iter().map(Vec::len).max().unwrap_or(0);
     let (mut columns, mut left) = (Vec::<DutyColumn>::new(), Vec::new());
     for index in 0..width {
@@ -136,7 +173,7 @@ pub(super) fn tables(grid: &Grid<'_>, rows: Range<usize>) -> Vec<Vec<DutyColumn>
         let shared = cells.iter().position(Option::is_some).unwrap_or(without_own);
         let shared = if grid.sheet.merged.is_empty() { shared } else { 0 };
         cells.iter_mut().zip(&left).take(shared).for_each(|(cell, left)| *cell = *left);
-        columns.push(column(grid, &cells, CellAt { row: rows.start, column: index }));
+        columns.push(column(grid, &cells, CellAt { row: rows.start, column: index }, people));
         left = cells;
     }
     let has_dates = columns.iter().any(|one| one.holds == Holds::Date);

@@ -8,6 +8,8 @@ mod hours;
 mod layout;
 mod people;
 mod rows;
+mod spelling;
+mod title;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -76,7 +78,8 @@ pub fn import_duty(
         found: Found::default(),
     };
     for sheet in sheets {
-        let grid = Grid::new(sheet);
+        let sheet = spelling::with_dotted_days_settled(sheet);
+        let grid = Grid::new(&sheet);
         if sheet.is_hidden {
             let note = text!("隐藏的工作表未导入", "a hidden sheet is left out");
             reader.report.remark(&sheet.name, note.into());

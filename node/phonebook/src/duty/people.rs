@@ -109,7 +109,7 @@ impl<'a> People<'a> {
             return Err(text!("一格中的姓名太多", "there are too many names in one cell"));
         }
         for word in &bracketed {
-            let seats = ["白", "夜", "晚", "上午", "下午", "备", "备班", "带班"];
+            let seats = ["白", "夜", "晚", "备", "备班", "带班"];
             if seats.contains(&word.as_str()) || Hours::within(word).0.is_some() {
                 return Err(text!(
                     "请把“{word}”的人员单独列为一列",

@@ -9,15 +9,15 @@ use weir_model::{Text, text};
 
 use super::days::{self, DateCell, DateColumn, Day};
 use super::hours::Hours;
-use super::layout::{self, DutyColumn, Holds, Post};
+use super::layout::{self, DutyColumn, Holds, Post, SAMPLE_ROWS};
 use super::people::{LEAVE_OUT, People};
+use super::spelling::in_digits;
+use super::title::Title;
 use crate::report::{Remark, Report, Skipped};
 
 const MISTAKES_MAX: usize = 10;
 /// Most posts, questions, remarks and columns that a file may make work for.
 const STEPS_MAX: usize = 20_000;
-/// How far below an unknown heading names are looked for.
-const SAMPLE_ROWS: usize = 32;
 const NOTE_WORDS: [&str; 8] = ["注", "备注", "说明", "制表", "填表", "审核", "审批", "值班"];
 
 /// A day, and the position of a shift within it.
@@ -89,10 +89,10 @@ impl DutyTable {
     }
 
     /// Takes year and month from the last of the titles that begin above or left of the table.
-    fn entitle(&mut self, titles: &[(usize, Stamp)]) {
+    fn entitle(&mut self, titles: &[(usize, Title)]) {
         let last = self.people().map(|(one, _)| one.heading.column).max().unwrap_or(0);
         let own = titles.iter().filter(|(column, _)| *column <= last);
-        self.dates = DateColumn::under(own.fold(Stamp::default(), |all, (_, one)| one.or(all)));
+        self.dates = DateColumn::under(own.fold(Title::default(), |all, (_, one)| one.or(all)));
     }
 }
 
@@ -134,12 +134,12 @@ impl DutyReader<'_> {
     }
 
     pub(super) fn read(&mut self, grid: &Grid<'_>) {
-        let mut titles = vec![(0, days::of_title(&grid.sheet.name))];
+        let mut titles = vec![(0, Title::read(&grid.sheet.name))];
         let (mut tables, mut skipped, mut row) = (Vec::<DutyTable>::new(), Vec::new(), 0);
         while row < grid.sheet.rows.len() && self.spend(0) {
             if let Some(rows) = layout::heading_rows(grid, row) {
                 row = rows.end;
-                let all = layout::tables(grid, rows).into_iter();
+                let all = layout::tables(grid, rows, &self.people).into_iter();
                 tables = all.filter_map(|columns| self.table(grid, columns, row)).collect();
                 tables.iter_mut().for_each(|table| table.entitle(&titles));
                 continue;
@@ -153,8 +153,8 @@ impl DutyReader<'_> {
             }
             if !is_used && grid.filled(row).next().is_some() {
                 skipped.push(row + 1);
-                let cells = grid.filled(row).map(|(at, text)| (at.column, days::of_title(text)));
-                let mut own: Vec<_> = cells.filter(|(_, one)| *one != Stamp::default()).collect();
+                let cells = grid.filled(row).map(|(at, text)| (at.column, Title::read(text)));
+                let mut own: Vec<_> = cells.filter(|(_, one)| !one.is_empty()).collect();
                 if let Some((column, _)) = own.first_mut() {
                     *column = 0;
                     self.spend(20 * own.len());
@@ -316,7 +316,7 @@ impl DutyReader<'_> {
         let cells: Vec<&str> =
             cells.map(|one| grid.text(one)).filter(|one| !one.is_empty()).collect();
         let Some(cell) = DateCell::read(text, grid.sheet.is_of_1904) else {
-            let is_titled = |cell: &&str| days::of_title(cell) != Stamp::default();
+            let is_titled = |cell: &&str| !Title::read(cell).is_empty();
             let first = cells.first().filter(|one| !self.people.names_somebody(one));
             let is_label = is_note(text) || first.is_some_and(|one| is_note(one));
             if is_label || cells.iter().all(is_titled) {
@@ -334,7 +334,7 @@ impl DutyReader<'_> {
         };
         let month = table.cell(Holds::Month, row).filter(|at| !grid.text(*at).is_empty());
         let read = |at| {
-            stamp::read(&days::in_digits(grid.text(at)), TimePart::Month, false)
+            stamp::read(&in_digits(grid.text(at)), TimePart::Month, false)
                 .ok_or((at, days::unclear()))
         };
         let month = month.map(read).transpose()?.unwrap_or_default().end;
@@ -367,7 +367,7 @@ impl DutyReader<'_> {
         let answer =
             self.report.ask(place.to_owned(), text.into(), None, |one| read(one).is_some());
         let Some(answer) = answer.and_then(read) else { return false };
-        dates.title = answer.or(dates.title);
+        dates.title.at = answer.or(dates.title.at);
         true
     }
 }
