@@ -1680,6 +1680,12 @@ export interface components {
             kept_at_two: number;
             unrecorded: boolean;
         };
+        /** @description What a site did in this time was lost with its disk, and is in no journal. */
+        JournalGap: {
+            from_ms: number;
+            site: string;
+            until_ms: number;
+        };
         JournalLines: {
             facts: components["schemas"]["FactLine"][];
             /** @description There were more new lines than these. */
@@ -1841,6 +1847,17 @@ export interface components {
             period_min: number;
             plan: string | null;
             reached_ms: number | null;
+            /** Format: double */
+            value: number;
+        };
+        LimitTerms: {
+            alarm: components["schemas"]["AlarmColour"] | null;
+            below: boolean;
+            element: components["schemas"]["Element"];
+            measure: components["schemas"]["Measure"];
+            name_en: string;
+            name_zh: string;
+            period_min: number;
             /** Format: double */
             value: number;
         };
@@ -2855,7 +2872,7 @@ export interface components {
         ReachCounts: {
             missed: number;
             pending: number;
-            /** @description The person or a stand-in acknowledged, or the loudspeakers answered. */
+            /** @description The person or a stand-in acknowledged, the person then answered a call made by hand, or the loudspeakers answered. */
             reached: number;
             /** @description A message or a page went out, and nothing says that it arrived. */
             sent: number;
@@ -2966,6 +2983,7 @@ export interface components {
             /** @description Before this time the history of the directory does not say which limits held. */
             limits_from_ms: number;
             lines: components["schemas"]["ReplayLine"][];
+            lost: components["schemas"]["JournalGap"][];
             matters: components["schemas"]["ReplayMatter"][];
             missing: components["schemas"]["MissingJournal"][];
             /** @description The only sites that the person may search; empty: all. */
@@ -2989,17 +3007,6 @@ export interface components {
             station: string | null;
             text_en: string;
             text_zh: string;
-        };
-        ReplayLimit: {
-            alarm: components["schemas"]["AlarmColour"] | null;
-            below: boolean;
-            element: components["schemas"]["Element"];
-            measure: components["schemas"]["Measure"];
-            name_en: string;
-            name_zh: string;
-            period_min: number;
-            /** Format: double */
-            value: number;
         };
         /** @description A line of the duty log, or of the journal about an order, a response or an incident. */
         ReplayLine: {
@@ -3073,7 +3080,7 @@ export interface components {
         /** @description What a station was judged by from a time on. */
         ReplaySettings: {
             from_ms: number;
-            limits: components["schemas"]["ReplayLimit"][];
+            limits: components["schemas"]["LimitTerms"][];
             stale_after_s: number;
         };
         ReplaySite: {
@@ -3328,6 +3335,7 @@ export interface components {
         };
         SearchAnswer: {
             lines: components["schemas"]["SearchLine"][];
+            lost: components["schemas"]["JournalGap"][];
             missing: components["schemas"]["MissingJournal"][];
             next: string | null;
             /** @description The only sites that the person may search; empty: all. */
@@ -3358,6 +3366,8 @@ export interface components {
             picture: string | null;
             recording: string | null;
             site: string;
+            /** @description In an incident's timeline, the earlier time that an entry of the duty log states. People read it there; `at_ms` is when it was written. */
+            stated_ms?: number;
         };
         /** @description Which numbers get a new password. */
         SecretsRequest: {
@@ -3672,6 +3682,7 @@ export interface components {
             id: string;
             /** @description No site that receives its readings is in reach, so they may be newer there. */
             is_cut_off: boolean;
+            /** @description Whether this node keeps its readings. */
             is_held: boolean;
             kind: components["schemas"]["StationKind"];
             latest: components["schemas"]["Reading"][];
@@ -3707,6 +3718,7 @@ export interface components {
             id: string;
             /** @description No site that receives its readings is in reach, so they may be newer there. */
             is_cut_off: boolean;
+            /** @description Whether this node keeps its readings. */
             is_held: boolean;
             kind: components["schemas"]["StationKind"];
             latest: components["schemas"]["Reading"][];
@@ -4102,8 +4114,9 @@ export interface components {
             /** @description Older lines are left out. */
             is_cut: boolean;
             kind: components["schemas"]["IncidentKind"] | null;
-            /** @description The oldest first. */
+            /** @description By `at_ms`, the oldest first. */
             lines: components["schemas"]["SearchLine"][];
+            lost: components["schemas"]["JournalGap"][];
             may_write: boolean;
             missing: components["schemas"]["MissingJournal"][];
             opened: components["schemas"]["WrittenBy"] | null;
