@@ -6,7 +6,7 @@ import {
 } from '../state/station-status';
 import type { Reading } from '../water/contract';
 import { named, t, translator } from '../words/i18n.svelte';
-import { moment } from '../words/time';
+import { toTheMinute } from '../words/time';
 
 export const w = translator({
   line: ['水情告警', 'Water alarms'],
@@ -64,10 +64,7 @@ export function age(atMs: number, pastMs?: number): string {
   return t('age.ago', { age: words });
 }
 
-/** `03:06`, with the date unless it is today's. */
-export const minute = (ms: number, nowMs = clock.node) => (
-  moment(ms, nowMs).replace(/^\d{4}-|:\d\d$/g, '')
-);
+export const minute = (ms: number, nowMs = clock.node) => toTheMinute(ms, nowMs);
 
 /** Dispatchers say 超校核 for 超校核洪水位. */
 export function relation({ limit }: Margin, isPassed: boolean): string {

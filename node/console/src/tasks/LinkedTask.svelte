@@ -1,13 +1,14 @@
 <!-- A task in the node's words, such as an order to sign. Its button opens the page on which the
      work is read and done. -->
 <script lang="ts">
+  import { minute } from '../alarms/words';
   import type { Task } from '../contract';
   import Trouble from '../parts/Trouble.svelte';
   import { acknowledge } from '../state/alarms';
   import { clock } from '../state/clock.svelte';
   import { prefs } from '../state/prefs.svelte';
   import { Requester } from '../state/requester.svelte';
-  import { dateAndTime, toTheMinute } from '../words/time';
+  import { dateAndTime } from '../words/time';
   import TaskRow from './TaskRow.svelte';
   import { w } from './words';
 
@@ -26,7 +27,7 @@
     {task.detail[prefs.lang] || task.site_name[prefs.lang]}
     {#if task.due_ms !== null}
       {@const n = Math.ceil((task.due_ms - clock.node) / 60_000)}
-      {@const at = toTheMinute(task.due_ms, clock.node)}
+      {@const at = minute(task.due_ms)}
       <br />
       <span class="no-print">
         {#if n > 0}{w(n > 90 ? 'due' : 'left', { n, at })}
