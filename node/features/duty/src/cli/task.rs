@@ -58,3 +58,22 @@ fn line(task: &TaskRow) -> String {
     text.extend(ids.into_iter().flat_map(|id| ["\n  ", id.as_str()]));
     text
 }
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::tests::rig_with;
+
+    #[test]
+    fn a_task_is_listed_with_its_whole_due_date() {
+        let (rig, _) = rig_with("");
+        let draft = json!({ "to": "R3", "figures": { "outflow": 210 } });
+        rig.person("dispatcher").post("/api/v1/gate-orders", draft).unwrap();
+        let list = rig.person("chief").get(PATH).unwrap();
+        let mut task = serde_json::from_value::<TaskList>(list).unwrap().tasks.remove(0);
+        task.due_ms = local_time::until_ms("2999-01-05").ok();
+        assert!(line(&task).contains("2999-01-05 23:59"), "{}", line(&task));
+    }
+}
