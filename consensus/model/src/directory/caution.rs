@@ -6,7 +6,7 @@ use std::fmt;
 
 use super::change::Change;
 use super::dated_shift::DatedShift;
-use super::duty::{DutySchedule, DutyTeam};
+use super::duty::DutySchedule;
 use super::fault::{Fault, Problem, fault};
 use super::fax_number::FaxNumber;
 use super::messaging::{MessageChannel, Recipient};
@@ -14,15 +14,11 @@ use super::plan::Plan;
 use super::record::{Directory, Record};
 use super::reference::RecordRef;
 use super::resource_body::ResourceBody;
+use super::shift_cautions::{emptied_shifts, moved_shifts};
 use super::trunk::Trunk;
 use super::zone::ZoneName;
 use crate::id::{Extension, SiteId, WallMs};
 use crate::text;
-
-/// A month of two shifts a day.
-const SHIFTS_AHEAD: usize = 62;
-/// A schedule may begin only with the next flood season.
-const SHIFTS_SEARCHED_MAX: usize = 1_200;
 
 /// Something that somebody should know before an edit is made.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -47,11 +43,6 @@ impl fmt::Display for Caution {
     }
 }
 
-fn on_duty(team: &DutyTeam) -> String {
-    let names: Vec<&str> = team.on_duty().map(|one| one.as_str()).collect();
-    if names.is_empty() { "-".into() } else { names.join(", ") }
-}
-
 impl Directory {
     /// `now`: without it, shifts are not compared.
     pub fn cautions(&self, changes: &[Change], now: Option<WallMs>) -> Vec<Caution> {
@@ -73,8 +64,10 @@ impl Directory {
                     let site = SiteId::new(one.name.id()).ok();
                     let schedules = site
                         .and_then(|site| self.duty_schedule(&site).zip(next.duty_schedule(&site)));
-                    let fault =
-                        schedules.and_then(|(before, after)| moved_shifts(&before, &after, now));
+                    let fault = schedules.and_then(|(before, after)| {
+                        emptied_shifts(&before, &after, now)
+                            .or_else(|| moved_shifts(&before, &after, now))
+                    });
                     cautions.extend(
                         fault.map(|fault| Caution::new(change.reference(), "teams", fault)),
                     );
@@ -222,36 +215,4 @@ impl Directory {
         });
         cautions.collect()
     }
-}
-
-/// A stand-in takes the seat of a person, so it lapses when the shift goes to other people.
-fn moved_shifts(before: &DutySchedule, after: &DutySchedule, now: WallMs) -> Option<Fault> {
-    let times = std::iter::successors(Some(now), |at| Some(before.shift_at(*at).ends));
-    let pairs = times.take(SHIFTS_SEARCHED_MAX).map(|at| (before.shift_at(at), after.shift_at(at)));
-    let pairs = pairs.skip_while(|(old, _)| old.team.on_duty().next().is_none()).take(SHIFTS_AHEAD);
-    let mut moved = pairs.filter(|(old, new)| {
-        let has_left = |one| !new.team.on_duty().any(|other| other == one);
-        old.team.on_duty().any(|one| old.starts != new.starts || has_left(one))
-    });
-    let (old, new) = moved.next()?;
-    let (count, from, to) = (1 + moved.count(), on_duty(&old.team), on_duty(&new.team));
-    let hours = old.starts.since(now).div_ceil(3_600_000);
-    let (zh, en) = match old.starts <= now {
-        true => ("当前班次".to_owned(), "the running shift".to_owned()),
-        false => (format!("{hours} 小时后的班次"), format!("the shift in {hours} h")),
-    };
-    let mut fault = fault!(
-        Conflict,
-        "{zh}由 {from} 改为 {to} 值班，今后 {SHIFTS_AHEAD} 个班次中有 {count} 个变动，为它们约定的替班随之失效",
-        "in {en} {to} will be on duty in place of {from}; {count} of the next {SHIFTS_AHEAD} \
-         shifts change, and a stand-in agreed for one of them no longer holds",
-        "把 first_day 改为第一个班组最近一次上班的日期可保留本轮；其余替班请重新登记",
-        "to keep this round, set first_day to the day of the first team's latest shift; enter \
-         other stand-ins again",
-    );
-    if before.shifts != after.shifts {
-        fault.remedy_zh = "如已约定替班，请重新登记".into();
-        fault.remedy_en = "enter such stand-ins again".into();
-    }
-    Some(fault)
 }

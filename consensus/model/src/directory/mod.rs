@@ -66,6 +66,7 @@ mod ring_group;
 mod roster;
 mod sections;
 mod shared_number;
+mod shift_cautions;
 mod site;
 mod sound;
 mod source;

@@ -91,6 +91,20 @@ fn a_new_team_that_moves_shifts_is_named_first() {
 }
 
 #[test]
+fn a_second_shift_a_day_that_the_table_leaves_empty_is_named() {
+    let schedule = |starts: &str| {
+        let shifts =
+            [20, 21, 22].map(|day| format!("{{ day = '2026-07-{day}', officers = ['an'] }}"));
+        format!("[[duty]]\nsite = 'A'\nstarts = [{starts}]\nshifts = [{}]\n", shifts.join(", "))
+    };
+    let (said, _) = edit(&schedule("'08:00'"), &schedule("'08:00', '20:00'"));
+    assert!(said.contains("3 shifts have nobody on duty; import the duty table again"), "{said}");
+    let (said, _) = edit(&schedule("'08:00'"), &schedule("'07:30'"));
+    assert!(said.contains("the hours of the shift in 12 h change"), "{said}");
+    assert!(!said.contains("first_day"), "{said}");
+}
+
+#[test]
 fn a_line_without_a_server_is_named_once() {
     let bare = "[[trunk]]\nnumber = '5290'\nsite = 'A'\n";
     let served = format!("{bare}servers = ['ims.example.cn']");
