@@ -19,7 +19,7 @@ use crate::metrics::{self, MessageMetrics};
 use crate::outlets::stored::StoredOutlet;
 use crate::service::announcer::MessageAnnouncer;
 use crate::service::courier::MessageCourier;
-use crate::service::{outlet_check, reports};
+use crate::service::{gateway_watch, outlet_check, reports};
 use crate::sms::Gateway;
 use crate::state::MessagesApi;
 
@@ -53,6 +53,7 @@ impl Feature for MessagesFeature {
         tasks.spawn_until_stopped(outlet_check::follow(api.core.clone(), outlets.clone()));
         tasks.spawn_until_stopped(outlets.clone().share(api.sites.clone()));
         tasks.spawn_until_stopped(MessageCourier::new(messages.clone(), outlets.clone()).run());
+        tasks.spawn_until_stopped(gateway_watch::run(messages.clone(), outlets.clone()));
         reports::start(&api.core, messages.clone(), outlets.clone(), &tasks.tracker, &tasks.stop);
         tasks.spawn_until_stopped(MessageAnnouncer::new(messages.clone(), outlets.clone()).run());
     }

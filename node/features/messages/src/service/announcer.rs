@@ -20,7 +20,7 @@ use weir_rules::public_warning::{PublicWarning, WarningTerms};
 use weir_rules::response::EmergencyResponse;
 
 use super::wording::{self, MessageWords, SUBJECT_CHARS_MAX, WHOLE_CHARS_MAX, shortened};
-use super::{MESSAGES_OPEN_MAX, Messages, NewMessage, courier, derived_id};
+use super::{MESSAGES_OPEN_MAX, Messages, NewMessage, courier, derived_id, gateway_watch};
 use crate::outlets::site::SiteOutlets;
 use crate::sms::{Gateway, template};
 
@@ -79,7 +79,7 @@ fn source(alarm: &RaisedAlarm) -> String {
 fn is_announced(alarm: &RaisedAlarm) -> bool {
     alarm.cause.order.is_none()
         && !alarm.kind.starts_with("response_")
-        && alarm.kind != courier::NOT_SENT
+        && ![courier::NOT_SENT, gateway_watch::KIND].contains(&alarm.kind.as_str())
 }
 
 impl MessageAnnouncer {

@@ -6,6 +6,7 @@ use weir_dispatch::alarm::AlarmCause;
 use weir_model::bilingual::halves;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::{Keyword, MessageChannel};
+use weir_model::id::RecordId;
 use weir_outlets::OutletHealth;
 
 use super::Messages;
@@ -13,14 +14,20 @@ use super::Messages;
 const KIND: &str = "message_outlet_blocked";
 
 impl Messages {
-    /// Raises it, or clears it once the outlet has taken a message. A restart alone proves nothing.
-    pub(crate) async fn show_health(&self, channel: MessageChannel, health: OutletHealth) {
-        let (key, open) = (format!("{KIND}/{channel}"), self.records.alarms());
-        let lasting = open.iter().find(|(_, alarm)| {
+    /// This site's alarm with this key, unless it is cleared.
+    pub(super) fn standing_alarm(&self, key: &str) -> Option<RecordId> {
+        let open = self.records.alarms();
+        let standing = open.iter().find(|(_, alarm)| {
             let raised = alarm.raised.as_ref().filter(|one| one.site == self.sites.own);
             alarm.cleared().is_none() && raised.is_some_and(|one| one.cause.key == key)
         });
-        match (health.blocked, lasting) {
+        standing.map(|(id, _)| *id)
+    }
+
+    /// Raises it, or clears it once the outlet has taken a message. A restart alone proves nothing.
+    pub(crate) async fn show_health(&self, channel: MessageChannel, health: OutletHealth) {
+        let key = format!("{KIND}/{channel}");
+        match (health.blocked, self.standing_alarm(&key)) {
             (Some(why), None) => {
                 let (zh, en) = halves(&why);
                 let text = BilingualText {
@@ -37,7 +44,7 @@ impl Messages {
                 let new = NewAlarm { kind: KIND, text, cause };
                 self.records.raise_with(Records::new_alarm_id(), new, &self.directory()).await;
             }
-            (None, Some((id, _))) if health.has_accepted => self.records.clear(*id).await,
+            (None, Some(id)) if health.has_accepted => self.records.clear(id).await,
             _ => {}
         }
     }

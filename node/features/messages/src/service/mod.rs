@@ -6,6 +6,7 @@ pub(crate) mod blocked;
 pub(crate) mod cap;
 pub mod courier;
 pub(crate) mod fax;
+pub(crate) mod gateway_watch;
 pub mod outlet_check;
 mod reminder;
 mod report_listener;

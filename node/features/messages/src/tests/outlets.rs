@@ -75,6 +75,27 @@ fn a_gateway_is_set_up_tested_corrected_and_used_without_a_restart() {
 }
 
 #[test]
+fn a_gateway_that_takes_no_connection_is_a_fault_until_it_does() {
+    let rig = rig();
+    let is_raised = || {
+        rig.advance(std::time::Duration::from_secs(10));
+        rig.has_alarm("sms_gateway_unreachable")
+    };
+    // It keeps its port, and refuses connections until it listens.
+    let socket = tokio::net::TcpSocket::new_v4().unwrap();
+    socket.bind(([127, 0, 0, 1], 0).into()).unwrap();
+    let url = format!("http://{}/send", socket.local_addr().unwrap());
+    rig.person("admin").put(SMS, json!({ "settings": { "url": url }, "secret": TOKEN })).unwrap();
+    assert!(!(0..6).any(|_| is_raised()), "an idle gateway is not probed");
+
+    let message = json!({ "to": ["13900000001"], "text": "水位上涨" });
+    rig.person("dispatcher").post(MESSAGES, message).unwrap();
+    rig.until("it is a fault", is_raised);
+    let _listener = rig.block_on(async { socket.listen(8).unwrap() });
+    rig.until("the fault is over", || !rig.has_alarm("sms_gateway_unreachable"));
+}
+
+#[test]
 fn no_setting_names_a_file_and_no_secret_follows_to_another_host() {
     let rig = rig();
     let (admin, url) = (rig.person("admin"), "http://first.invalid/");
