@@ -187,6 +187,9 @@ async function theFrameHolds(page, screen) {
     const { x, y, width, height } = await shown.boundingBox();
     assert.ok(x >= 0 && y >= 0 && x + width <= screen.width && y + height <= screen.height);
   });
+  const isAbridged = (one) => one.scrollWidth > one.clientWidth;
+  const margin = page.getByTestId('water-margin').first();
+  assert.ok(!await margin.evaluate(isAbridged), 'the margin on the alarm line is cut');
   assert.deepEqual(await page.locator('html').evaluate((all) => (
     { width: all.scrollWidth, height: all.scrollHeight }
   )), screen);

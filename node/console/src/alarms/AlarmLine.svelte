@@ -102,7 +102,13 @@
 
   @media (width < 640px) {
     section {
+      position: relative;
       height: 4.8rem;
+    }
+
+    /* The station's figures have the whole second row, also below the buttons. */
+    section:has(.plan) {
+      padding-bottom: 1.6rem;
     }
 
     .plan {

@@ -46,7 +46,9 @@
       {#if status.isDoubted}<span class="fault">{w('believed')}</span>
       {:else if !silence && trend(status)}<b>{trend(status)}</b>{/if}
       <span class="margins">
-        {#if passed}<b class="passed ellipsis">{marginText(passed, unit, true)}</b>{/if}
+        {#if passed}
+          <b class="passed ellipsis" data-testid="water-margin">{marginText(passed, unit, true)}</b>
+        {/if}
         {#if next}<b class="ellipsis" class:spare={passed}>{marginText(next, unit, false)}</b>{/if}
       </span>
       <span class={silence ? 'fault' : 'age'} title={minute(reading.at_ms)}>
@@ -135,6 +137,11 @@
 
     .value, .figures > :last-child {
       margin-left: auto;
+    }
+
+    .lead .figures {
+      position: absolute;
+      inset: auto var(--pad) 0.25rem;
     }
   }
 </style>

@@ -150,5 +150,9 @@
       flex: auto;
       min-width: 0;
     }
+
+    .count {
+      right: max(0px, 50% - 2.05rem);
+    }
   }
 </style>
