@@ -22,6 +22,26 @@ const ADDRESS_TIMEOUT: Duration = Duration::from_secs(2);
 /// Where Debian keeps the authorities that the machine trusts.
 const SYSTEM_AUTHORITIES: &str = "/etc/ssl/certs/ca-certificates.crt";
 
+/// What the system and the libraries say when a connection fails, and the same in Chinese.
+const FAILURES: [(&str, &str); 10] = [
+    ("connection refused", "连接被拒绝"),
+    ("connection reset", "连接被对方重置"),
+    ("connection closed", "连接被对方关闭"),
+    ("broken pipe", "连接被对方关闭"),
+    ("unexpected end of file", "连接被对方关闭"),
+    ("lookup address", "域名无法解析"),
+    ("unreachable", "网络不通"),
+    ("no route to host", "网络不通"),
+    ("timed out", "超时"),
+    ("invalid peer certificate", "对方的证书无效或不受信任"),
+];
+
+/// A failure that is not a usual one keeps its own words.
+pub(crate) fn failure_in_chinese(said: &str) -> &str {
+    let lower = said.to_lowercase();
+    FAILURES.iter().find(|(words, _)| lower.contains(words)).map_or(said, |(_, zh)| zh)
+}
+
 pub(crate) trait Stream: AsyncRead + AsyncWrite + Unpin + Send {}
 impl<T: AsyncRead + AsyncWrite + Unpin + Send> Stream for T {}
 

@@ -15,7 +15,7 @@ use hyper_util::rt::TokioIo;
 use tokio::time::timeout;
 use weir_model::text;
 
-use crate::connection::{Host, Stream};
+use crate::connection::{Host, Stream, failure_in_chinese};
 use crate::{OutletError, SendOutcome};
 
 /// Name, TCP and TLS over a satellite.
@@ -51,7 +51,8 @@ pub struct HttpAnswer {
 impl HttpFailure {
     pub(crate) fn reason(&self) -> String {
         let (Self::NotConnected(said) | Self::Unanswered(said)) = self;
-        let [zh, en] = said.as_deref().map_or(["超时", "timed out"], |why| [why; 2]);
+        let en = said.as_deref().unwrap_or("timed out");
+        let zh = failure_in_chinese(en);
         match self {
             Self::NotConnected(_) => text!("连不上对方（{zh}）", "cannot connect: {en}").into(),
             Self::Unanswered(_) => text!("对方没有答复（{zh}）", "no answer came: {en}").into(),
@@ -214,6 +215,16 @@ impl HttpEndpoint {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_failed_connection_is_told_in_each_language() {
+        let reason = |said: &str| HttpFailure::NotConnected(Some(said.into())).reason();
+        assert_eq!(
+            reason("Connection refused (os error 111)"),
+            "连不上对方（连接被拒绝） / cannot connect: Connection refused (os error 111)"
+        );
+        assert!(reason("error 7").starts_with("连不上对方（error 7）"));
+    }
 
     #[test]
     fn retry_after_is_read_as_seconds_or_as_a_time() {

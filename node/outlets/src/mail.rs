@@ -16,7 +16,7 @@ use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::time::timeout;
 use weir_model::{both, text};
 
-use crate::connection::{Host, Stream};
+use crate::connection::{Host, Stream, failure_in_chinese};
 use crate::{OutletError, OutletHealth, Pace, SendOutcome, SendVerdict, quoted};
 use refusal::SmtpStage;
 
@@ -224,8 +224,10 @@ impl MailServer {
         let (stage, code, said) = match failure {
             SmtpFailure::Reply(stage, code, said) => (stage, code, said),
             SmtpFailure::Broken(why) => {
+                let why = why.to_string();
+                let zh = failure_in_chinese(&why);
                 let said = text!(
-                    "与邮件服务器的连接失败（{why}）",
+                    "与邮件服务器的连接失败（{zh}）",
                     "the connection to the mail server failed: {why}"
                 );
                 return broken(said.into());
