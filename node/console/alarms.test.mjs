@@ -19,7 +19,7 @@ const { planRun, waterRows } = await import(
   await compiled('src/alarms/ranking.ts', (code) => code.replace('../state/station-status', rules))
 );
 const { contactRows, lineState } = await import(await compiled('src/contacts/rows.ts'));
-const { proposedSite } = await import(await compiled('src/drawers/launch-site.ts'));
+const { offeredSite, proposedSite } = await import(await compiled('src/drawers/launch-site.ts'));
 const { showingOf } = await import(await compiled('src/panels/picture-state.ts'));
 const { firstNew, insists } = await import(await compiled('src/tasks/sounding.ts'));
 
@@ -188,6 +188,12 @@ test('a report goes on sounding only while its alarm is unacknowledged', () => {
   assert.ok(insists({ kind: 'question', alarms: [] }));
   assert.ok(insists({ kind: 'order_report', alarms: ['a'] }));
   assert.ok(!insists({ kind: 'order_report', alarms: [] }));
+});
+
+test('a response offers its plan where the water is worst, among its own sites', () => {
+  const plan = { sites: ['R1', 'R3', 'R5'], may: { R1: { ok: true }, R3: { ok: true } } };
+  assert.equal(offeredSite(plan, plan.sites, ['R9', 'R5', 'R3', 'R1']), 'R3');
+  assert.equal(offeredSite(plan, plan.sites, []), 'R1');
 });
 
 test('plans open at the site of the page, of the worst alarm, or at their only one', () => {

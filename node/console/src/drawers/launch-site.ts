@@ -13,6 +13,13 @@ export interface Leads {
   here: string | undefined;
 }
 
+/** Of the sites of a response or an incident: the one with the worst water that the plan suits. */
+export function offeredSite(plan: Plan, possible: string[], alarms: string[]): string | undefined {
+  const allowed = [...alarms, ...possible]
+    .filter((one) => possible.includes(one) && plan.may[one]?.ok);
+  return allowed.find((one) => meantFor(plan).includes(one)) ?? allowed[0] ?? possible[0];
+}
+
 export function proposedSite(plans: Plan[], { page, alarms, remembered, here }: Leads) {
   const sites = new Set(plans.flatMap(meantFor));
   const mayStart = (site: string) => plans.some((plan) => plan.may[site]?.ok);

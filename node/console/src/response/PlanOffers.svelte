@@ -1,7 +1,9 @@
 <!-- The plans that go with a response or an incident. None starts without the usual question. -->
 <script lang="ts">
+  import { untrack } from 'svelte';
+  import { waterRows } from '../alarms/ranking';
   import type { Plan } from '../contract';
-  import { meantFor } from '../drawers/launch-site';
+  import { offeredSite } from '../drawers/launch-site';
   import ConfirmLaunch from '../panels/ConfirmLaunch.svelte';
   import Icon from '../parts/Icon.svelte';
   import LevelBadge from '../parts/LevelBadge.svelte';
@@ -17,6 +19,11 @@
   let chosen = $state<Record<string, string>>({});
   let asking = $state.raw<{ plan: Plan; site: string } | null>(null);
   const offered = $derived([...new Set(plans)].flatMap((id) => catalogue.plan(id) ?? []));
+  const hasAlarmList = $derived(Boolean(live.alarms));
+  /** A new alarm does not change the site under the pointer. */
+  const alarms = $derived(
+    hasAlarmList ? untrack(() => waterRows(live.alarms ?? []).map(([, [one]]) => one.site)) : [],
+  );
 </script>
 
 {#snippet start(plan: Plan, site: string)}
@@ -46,8 +53,7 @@
     {#each offered as plan (plan.id)}
       {@const possible = [...new Set(sites)].filter((one) => plan.sites.includes(one))}
       {@const site = possible.find((one) => one === chosen[plan.id])
-        ?? possible.find((one) => plan.may[one]?.ok && meantFor(plan).includes(one))
-        ?? possible.find((one) => plan.may[one]?.ok) ?? possible[0]}
+        ?? offeredSite(plan, possible, alarms)}
       <li class="row" data-testid="offer-{plan.id}">
         <LevelBadge level={plan.level} />
         {#if site === undefined}

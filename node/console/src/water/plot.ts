@@ -108,8 +108,9 @@ function drawLimits(canvas: Canvas, limits: LimitLine[]) {
   let baseline = top - 4 * px;
   for (const { y, label } of lines) {
     baseline = Math.max(y - 2 * px, baseline + 17 * px);
-    canvas.use('--panel', 3);
-    ctx.strokeText(label, left + 6 * px, baseline);
+    // The line of another limit must not strike the name.
+    canvas.use('--panel');
+    ctx.fillRect(left + 3 * px, baseline - 15 * px, ctx.measureText(label).width + 6 * px, 15 * px);
     canvas.use('--ink');
     ctx.fillText(label, left + 6 * px, baseline);
   }
