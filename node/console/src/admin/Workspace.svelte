@@ -50,7 +50,7 @@
 
 <div class="bar" data-beside-heading>
   {#if route.at === 'admin'}
-    <div class="groups"><Segmented label={w('groups')} options={groups} value={group} /></div>
+    <Segmented label={w('groups')} options={groups} value={group} />
     <a
       href={link.admin('start')} aria-current={group === null ? 'page' : undefined}
       data-testid="section-start"
@@ -120,16 +120,12 @@
 <style>
   .bar {
     display: flex;
-    gap: 0.5rem;
-    overflow-x: auto;
+    flex-wrap: wrap;
+    gap: 0 0.5rem;
     align-items: center;
     justify-content: space-between;
     padding: 0.3rem var(--pad);
     border-bottom: 1px solid var(--line);
-  }
-
-  .groups {
-    flex: none;
   }
 
   .bar > a {

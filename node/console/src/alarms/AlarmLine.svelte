@@ -111,6 +111,11 @@
       padding-bottom: 1.6rem;
     }
 
+    section :global(.lead .figures) {
+      position: absolute;
+      inset: auto var(--pad) 0.25rem;
+    }
+
     .plan {
       display: none;
     }

@@ -138,10 +138,5 @@
     .value, .figures > :last-child {
       margin-left: auto;
     }
-
-    .lead .figures {
-      position: absolute;
-      inset: auto var(--pad) 0.25rem;
-    }
   }
 </style>

@@ -127,8 +127,9 @@
 
   .head {
     display: flex;
+    flex-wrap: wrap;
     align-items: center;
-    gap: 0.45rem;
+    gap: 0.2rem 0.45rem;
     min-width: 0;
   }
 

@@ -124,6 +124,20 @@
   }
 
   @media (width < 600px) {
+    header {
+      flex-wrap: wrap;
+      row-gap: 0;
+    }
+
+    h1 {
+      flex: 1;
+    }
+
+    .notices {
+      flex-basis: 100%;
+      order: 1;
+    }
+
     time {
       display: none;
     }

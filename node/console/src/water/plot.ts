@@ -98,22 +98,28 @@ function drawLimits(canvas: Canvas, limits: LimitLine[]) {
   const { ctx, px, style, plot: { bbox: { left, top, width, height } } } = canvas;
   const lines = limits.map((one) => ({ ...one, y: canvas.y(one.value) }))
     .filter(({ y }) => y >= top && y <= top + height).sort((a, b) => a.y - b.y);
+  Object.assign(ctx, { font: `${14 * px}px ${style.fontFamily}`, textAlign: 'left', textBaseline: 'bottom' });
+  // The names of limits that lie close together stand one below the other, and no line strikes one.
+  const besideNames = new Path2D();
+  besideNames.rect(0, 0, ctx.canvas.width, ctx.canvas.height);
+  let baseline = top - 4 * px;
+  for (const { y, label } of lines) {
+    baseline = Math.max(y - 2 * px, baseline + 17 * px);
+    const nameWidth = ctx.measureText(label).width;
+    besideNames.rect(left + 3 * px, baseline - 15 * px, nameWidth + 6 * px, 15 * px);
+    canvas.use('--panel', 3);
+    ctx.strokeText(label, left + 6 * px, baseline);
+    canvas.use('--ink');
+    ctx.fillText(label, left + 6 * px, baseline);
+  }
+  ctx.save();
+  ctx.clip(besideNames, 'evenodd');
   for (const { y, alarm } of lines) {
     canvas.use(alarm === null ? '--line-2' : `--level-${alarm}`, 1.5);
     canvas.path([[left, y], [left + width, y]]);
     ctx.stroke();
   }
-  Object.assign(ctx, { font: `${14 * px}px ${style.fontFamily}`, textAlign: 'left', textBaseline: 'bottom' });
-  // The names of limits that lie close together stand one below the other.
-  let baseline = top - 4 * px;
-  for (const { y, label } of lines) {
-    baseline = Math.max(y - 2 * px, baseline + 17 * px);
-    // The line of another limit must not strike the name.
-    canvas.use('--panel');
-    ctx.fillRect(left + 3 * px, baseline - 15 * px, ctx.measureText(label).width + 6 * px, 15 * px);
-    canvas.use('--ink');
-    ctx.fillText(label, left + 6 * px, baseline);
-  }
+  ctx.restore();
 }
 
 function tick(ms: number, stepMs: number): string {
