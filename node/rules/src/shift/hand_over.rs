@@ -1,10 +1,14 @@
 //! The alarms in a hand-over (交接班): one line for a station, however many levels it has crossed.
 
+use std::cmp::Reverse;
+
 use weir_dispatch::alarm::{Alarm, RaisedAlarm};
 use weir_model::cluster::refusal::BilingualText;
-use weir_model::id::{RecordId, SiteId, WallMs};
+use weir_model::directory::Level;
+use weir_model::id::{RecordId, SiteId, StationId, WallMs};
 
 /// An alarm, and the lower levels and ended crossings of its station that it stands for.
+#[derive(Clone, Copy)]
 pub struct AlarmLine<'a> {
     alarm: &'a Alarm,
     pub raised: &'a RaisedAlarm,
@@ -14,7 +18,13 @@ pub struct AlarmLine<'a> {
     repeats_unacknowledged: usize,
 }
 
-impl AlarmLine<'_> {
+impl<'a> AlarmLine<'a> {
+    /// The station and the level of an alarm that lasts.
+    fn high_water(&self) -> Option<(&'a StationId, Level)> {
+        let cause = &self.raised.cause;
+        cause.station.as_ref().zip(cause.level).filter(|_| self.alarm.cleared().is_none())
+    }
+
     /// An alarm that has ended never stands for one that lasts.
     fn covers(&self, other: &Self) -> bool {
         let (own, lower) = (&self.raised.cause, &other.raised.cause);
@@ -50,10 +60,15 @@ impl AlarmLine<'_> {
     }
 }
 
-/// A site's alarms, those that last first, with each station's levels folded into the gravest.
-pub fn alarm_lines<'a>(alarms: &'a [(RecordId, Alarm)], site: &SiteId) -> Vec<AlarmLine<'a>> {
-    let own = alarms.iter().filter_map(|(id, alarm)| {
-        let raised = alarm.raised.as_ref().filter(|raised| raised.site == *site)?;
+/// A site's alarms and the high water that lasts at the sites below it, with each station's levels
+/// folded into the gravest. Those that last come first, and among them the gravest.
+pub fn alarm_lines<'a>(
+    alarms: &'a [(RecordId, Alarm)],
+    site: &SiteId,
+    is_below: impl Fn(&SiteId) -> bool,
+) -> Vec<AlarmLine<'a>> {
+    let all = alarms.iter().filter_map(|(id, alarm)| {
+        let raised = alarm.raised.as_ref()?;
         Some(AlarmLine {
             alarm,
             raised,
@@ -62,8 +77,18 @@ pub fn alarm_lines<'a>(alarms: &'a [(RecordId, Alarm)], site: &SiteId) -> Vec<Al
             repeats_unacknowledged: 0,
         })
     });
+    let (mut listed, others): (Vec<_>, Vec<_>) = all.partition(|one| one.raised.site == *site);
+    for other in others.into_iter().filter(|one| is_below(&one.raised.site)) {
+        // A station that reports to two sites has the same alarm at both.
+        if other
+            .high_water()
+            .is_some_and(|it| listed.iter().all(|one| one.high_water() != Some(it)))
+        {
+            listed.push(other);
+        }
+    }
     let (covered, mut lines): (Vec<_>, Vec<_>) =
-        own.clone().partition(|one| own.clone().any(|other| other.covers(one)));
+        listed.iter().copied().partition(|one| listed.iter().any(|other| other.covers(one)));
     for lower in covered {
         if let Some(line) = lines.iter_mut().find(|line| line.covers(&lower)) {
             line.newest = line.newest.max(lower.newest);
@@ -74,7 +99,7 @@ pub fn alarm_lines<'a>(alarms: &'a [(RecordId, Alarm)], site: &SiteId) -> Vec<Al
             *count += usize::from(lower.alarm.acknowledged.is_none());
         }
     }
-    lines.sort_by_key(|line| line.alarm.cleared().is_some());
+    lines.sort_by_key(|line| (line.alarm.cleared().is_some(), Reverse(line.raised.cause.level)));
     lines
 }
 
@@ -82,7 +107,7 @@ pub fn alarm_lines<'a>(alarms: &'a [(RecordId, Alarm)], site: &SiteId) -> Vec<Al
 mod tests {
     use weir_dispatch::alarm::AlarmCause;
     use weir_dispatch::alarm::AlarmEvent::{self, Acknowledged, Cleared, Raised};
-    use weir_model::directory::Level::{self, Blue, Orange, Red, Yellow};
+    use weir_model::directory::Level::{Blue, Orange, Red, Yellow};
     use weir_model::id::NodeId;
     use weir_model::record::{RecordEntry, RecordState};
 
@@ -90,6 +115,11 @@ mod tests {
 
     /// The key and the text of each line, for alarms that were raised in this order.
     fn lines(alarms: &[(u8, Level, &[AlarmEvent])]) -> Vec<String> {
+        lines_at("R3", alarms)
+    }
+
+    /// The alarms are those of R3, which reports to HQ.
+    fn lines_at(reader: &str, alarms: &[(u8, Level, &[AlarmEvent])]) -> Vec<String> {
         let site: SiteId = "R3".parse().unwrap();
         let alarms = alarms.iter().zip(0u8..).map(|(&(station, level, later), nth)| {
             let station = Some(format!("006231010{station}").parse().unwrap());
@@ -103,7 +133,7 @@ mod tests {
             (RecordId([nth; 16]), alarm)
         });
         let alarms: Vec<_> = alarms.collect();
-        let lines = alarm_lines(&alarms, &site);
+        let lines = alarm_lines(&alarms, &reader.parse().unwrap(), |_| reader == "HQ");
         lines.iter().map(|line| format!("{} {}", line.newest.1.0[0], line.text().zh)).collect()
     }
 
@@ -115,6 +145,20 @@ mod tests {
             lines(&[(1, Blue, &[]), (1, Yellow, &[]), (1, Red, seen), (2, Blue, &[])]),
             ["2 （另有 2 条较低级别告警未确认）Red", "3 （未确认）Blue"]
         );
+    }
+
+    #[test]
+    fn a_centre_hands_over_the_high_water_of_its_sites_with_the_gravest_first() {
+        let seen = &[Acknowledged][..];
+        let night = [
+            (1, Blue, seen),
+            (2, Orange, seen),
+            (2, Red, seen),
+            (2, Red, seen),
+            (3, Red, &[Cleared]),
+        ];
+        assert_eq!(lines_at("HQ", &night), ["2 Red", "0 Blue"]);
+        assert_eq!(lines_at("R4", &night), [""; 0]);
     }
 
     #[test]

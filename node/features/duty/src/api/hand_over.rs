@@ -1,5 +1,7 @@
 //! The hand-over of a shift (交接班): everything that is open, and the signatures under it.
 
+use std::iter::successors;
+
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
@@ -15,7 +17,7 @@ use weir_http::signed_by::SignedBy;
 use weir_messages::records::faxes;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::Element;
-use weir_model::id::{RecordId, StationId};
+use weir_model::id::{RecordId, SiteId, StationId};
 use weir_model::record::RecordState;
 use weir_orders::store::gate_orders::open_orders;
 use weir_orders::store::responses::open_responses;
@@ -33,6 +35,8 @@ use crate::state::Shared;
 
 /// Shifts of all sites that have an open matter.
 const OPEN_SHIFTS_MAX: usize = 4_096;
+/// Centres above one site that are looked at, since two may report to each other.
+const CENTRES_MAX: usize = 8;
 
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct SignatureAnswer {
@@ -76,7 +80,11 @@ impl DutyRequest<'_> {
 
     fn open_alarms(&self) -> Vec<OpenItem> {
         let alarms = self.api.records.alarms();
-        let items = alarm_lines(&alarms, &self.site).into_iter().map(|line| {
+        let is_below = |site: &SiteId| {
+            let centre = |site: &SiteId| self.directory.reports_to(site);
+            successors(centre(site), centre).take(CENTRES_MAX).any(|one| one == self.site)
+        };
+        let items = alarm_lines(&alarms, &self.site, is_below).into_iter().map(|line| {
             let BilingualText { mut zh, mut en } = line.text();
             let station = line.raised.cause.station.as_ref();
             if let Some(level) = station.and_then(|id| self.newest_level(id)) {
