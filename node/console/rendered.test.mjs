@@ -90,3 +90,39 @@ test('a recording goes by its room, talk group or zones', async () => {
     assert.match(text(/<b[ >].*?<\/b>/s.exec(row)[0]), shown);
   }
 });
+
+test('a launch no longer waits for a second person once its run has started', async () => {
+  const { Click, clicks } = await load('state/clicks.svelte.ts');
+  const { live } = await load('state/live.svelte.ts');
+  const click = new Click('first', '', { key: 'click.title', params: {} }, '', { site: 'R5' }, 1);
+  [click.end, click.overAt, clicks.all] = ['awaits-second', Date.now(), [click]];
+  assert.match(text(await html('frame/ClickTray', {})), /等待第二人/);
+  const run = { id: 'a7', started_ms: Date.now(), launches: [{ intent: 'first' }] };
+  Object.defineProperty(live, 'runs', { value: [{ site: 'R5', run }], configurable: true });
+  const tray = await html('frame/ClickTray', {});
+  assert.match(tray, /已启动.*href="#\/run\/R5\/a7"/s);
+  assert.doesNotMatch(tray, /等待第二人/);
+  run.started_ms -= 60_000;
+  assert.equal(text(await html('frame/ClickTray', {})).trim(), '');
+  delete live.runs;
+});
+
+test('the camera of a site that is cut off says so, and its black last frame is none', async () => {
+  const camera = { id: 'dam', site: 'R3', state: 'idle', said: null };
+  assert.match(text(await html('panels/CameraPicture', { camera })), /该站失联/);
+  const { isFromCamera } = await load('panels/picture-state.ts');
+  const streams = [{ active: true }, { active: false }, null];
+  assert.deepEqual(streams.map((srcObject) => isFromCamera({ srcObject })), [true, false, false]);
+});
+
+test('an order that its site has not signed for offers that site’s telephones', async () => {
+  const { needsCall } = await load('orders/steps.ts');
+  const calls = (...steps) => needsCall({ to: 'R5', steps });
+  assert.deepEqual([calls('sign_for', 'withdraw'), calls('report')], [true, false]);
+});
+
+test('a gateway that is down is said to be so in Chinese', async () => {
+  const { attempted } = await load('words/reached.ts');
+  const attempt = { result: 'unreachable', reason: 'Connection refused (os error 111)' };
+  assert.equal(attempted('message', attempt), '联系不上: 对方拒绝连接');
+});

@@ -57,6 +57,8 @@ test('a run counts each loudspeaker once, and only with evidence', () => {
   ];
   assert.deepEqual(count(...steps), { reached: 3, of: 13, missed: 10 });
   assert.equal(currentStep({ steps }), 1);
+  const interrupted = page('failed', zone('a', 'failed', 4), zone('b', 'failed', 3));
+  assert.deepEqual(count(interrupted), { reached: 3, of: 8, missed: 5 });
 });
 
 test('an accepted message does not count as a person who answered', () => {

@@ -22,11 +22,11 @@
   let hovered = $state(false);
 
   const stays = (click: Click) => (click.way.order ? GOOD_MS : GOOD_HERE_MS);
+  const overForMs = ({ seconded, overAt }: Click) => (
+    seconded ? clock.node - seconded.started_ms : clock.now - (overAt ?? clock.now)
+  );
   const shown = $derived(
-    clicks.all.filter((click) => (
-      click.tone !== 'ok' || click.overAt === null || clock.now - click.overAt < stays(click)
-        || hovered
-    )),
+    clicks.all.filter((click) => click.tone !== 'ok' || overForMs(click) < stays(click) || hovered),
   );
 
   /** How far it got: 0 nobody has it for certain, 1 this node does, 3 its site has judged
@@ -38,7 +38,7 @@
   }
 
   function run(click: Click): string | null {
-    const id = click.how?.activation;
+    const id = click.seconded?.id ?? click.how?.activation;
     const site = click.body['site'];
     return id && typeof site === 'string' ? link.run(site, id) : null;
   }

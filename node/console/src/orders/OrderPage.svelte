@@ -6,6 +6,7 @@
   import { inLanguage } from '../forms/words';
   import Affected from '../map/Affected.svelte';
   import LineRecording from '../search/LineRecording.svelte';
+  import SiteShift from '../situation/SiteShift.svelte';
   import { siteName } from '../state/acts';
   import { Polled } from '../state/polled.svelte';
   import { FALLBACK_MS } from '../state/refresh';
@@ -18,7 +19,7 @@
   import OrderMessages from './OrderMessages.svelte';
   import OrderWarnings from './OrderWarnings.svelte';
   import PrintKeys from './PrintKeys.svelte';
-  import { numberOf, summary, tone } from './steps';
+  import { needsCall, numberOf, summary, tone } from './steps';
   import { w } from './words';
 
   let { id }: { id: string } = $props();
@@ -51,6 +52,7 @@
       <OrderFields {order} withStamps />
     </section>
     <section class="stack">
+      {#if needsCall(order)}{#key order.to}<SiteShift site={order.to} />{/key}{/if}
       <FigureTable {order} />
       {#if order.figures.outflow !== null && order.state !== 'withdrawn' && order.state !== 'replaced'}
         <Affected

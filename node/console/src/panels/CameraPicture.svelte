@@ -31,8 +31,8 @@
   import { live } from '../state/live.svelte';
   import { viewers, type Watch } from '../state/viewers.svelte';
   import { pause } from '../state/wire';
-  import { named, said, span, t, word } from '../words/i18n.svelte';
-  import { showingOf, type Drawn } from './picture-state';
+  import { named, said, span, t, translator, word } from '../words/i18n.svelte';
+  import { isFromCamera, showingOf, type Drawn } from './picture-state';
 
   interface Props {
     camera: Camera;
@@ -42,6 +42,7 @@
   let { camera, big = false }: Props = $props();
 
   const STILL_MS = 5_000;
+  const w = translator({ siteCut: ['该站失联，暂无画面', 'Its site is cut off'] });
 
   let frame = $state<HTMLElement>();
   let video = $state<HTMLVideoElement>();
@@ -76,6 +77,7 @@
       return isOffline ? word('camera', 'camera') : t('pictures.queued');
     }
     if (live.link === 'lost') return t('pictures.nodeLost');
+    if (camera.said === null && live.site(camera.site)?.health === 'cut') return w('siteCut');
     if (watch?.link === 'waiting') return t('pictures.again');
     // What the node thinks well of is not shown as well without a picture.
     if (camera.state === null || camera.state === 'moving' || camera.state === 'idle') {
@@ -191,6 +193,7 @@
   }
 
   function shown() {
+    if (video === undefined || !isFromCamera(video)) return;
     frames += 1;
     if (!running) running = true;
     fresh = { steady: performance.now(), wall: Date.now() };
@@ -199,7 +202,7 @@
 
   /** The last frame stays on the canvas while a new session has none yet. */
   function keep() {
-    if (drawn !== 'video' || video === undefined || video.videoWidth === 0) return;
+    if (drawn !== 'video' || !running || video === undefined || video.videoWidth === 0) return;
     [canvas.width, canvas.height] = [video.videoWidth, video.videoHeight];
     canvas.getContext('2d')?.drawImage(video, 0, 0);
   }

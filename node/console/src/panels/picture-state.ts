@@ -22,3 +22,8 @@ export function showingOf({ drawn, ageMs, frames, isMoving }: PictureFacts) {
   if (ageMs > OLD_MS) return 'old';
   return isMoving && frames >= FRAMES_LIVE ? 'live' : 'opening';
 }
+
+/** Chromium shows a black frame of its own when a session ends. That says nothing of the river. */
+export function isFromCamera({ srcObject }: Pick<HTMLVideoElement, 'srcObject'>): boolean {
+  return (srcObject as MediaStream | null)?.active ?? false;
+}

@@ -38,7 +38,9 @@ function tried({ steps }: Activation, ...kinds: Step['kind'][]): Target[] {
 export function speakersOf(run: Activation, speakersIn: (zone: string) => number): Tally {
   const zones = tried(run, 'pa.play', 'pa.live').map(({ zone, state, attempts }) => {
     const last = attempts.at(-1);
-    const [reached, of] = [last?.reached ?? 0, last?.of || speakersIn(zone)];
+    const [answered, of] = [last?.reached ?? 0, last?.of || speakersIn(zone)];
+    // A page that fails though all loudspeakers have answered was cut short for all of them.
+    const reached = FAILED.includes(state) && answered >= of ? 0 : answered;
     const isOver = state === 'done' || FAILED.includes(state);
     return { reached, of, missed: isOver ? of - reached : 0, isKnown: isOver || reached > 0 };
   });

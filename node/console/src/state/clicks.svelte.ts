@@ -3,11 +3,12 @@
 // nobody knows, and the page says so. What this node does by itself, such as ending
 // a call, has no id that counts once: it is sent once. It never changes the board.
 
-import type { How, Sent } from '../contract';
+import type { Activation, How, Sent } from '../contract';
 import { said, t, type Key, type Params } from '../words/i18n.svelte';
 import { announcer } from './announce.svelte';
 import { ask, mintKey, Refused } from './api';
 import { clock } from './clock.svelte';
+import { live } from './live.svelte';
 import { session } from './session.svelte';
 
 export type Phase = 'sending' | 'repeating' | 'trying' | 'asking' | 'withdrawing' | 'over';
@@ -62,8 +63,15 @@ export class Click {
     readonly way: Way = ORDER,
   ) {}
 
+  /** The run that a second person's launch has made of this first half. */
+  get seconded(): Activation | undefined {
+    if (this.end !== 'awaits-second') return undefined;
+    return live.runs.find(({ run }) => run.launches.some(({ intent }) => intent === this.id))?.run;
+  }
+
   get tone(): Tone {
     if (this.end === null) return 'busy';
+    if (this.seconded) return 'ok';
     if (this.end === 'unknown') return 'unknown';
     if (GOOD.has(this.end)) return 'ok';
     return WARNS.has(this.end) ? 'warn' : 'bad';
@@ -71,6 +79,7 @@ export class Click {
 
   get words(): string {
     if (this.end === null) return t(`click.${this.phase}` as Key);
+    if (this.seconded) return t('click.started');
     const lapsed = clock.now - (this.overAt ?? clock.now) > HALF_MS;
     if (this.end === 'awaits-second' && lapsed) return t('click.lapsed');
     const known = KNOWN.has(this.end) ? this.end : 'refused';

@@ -2,7 +2,7 @@
 // know is shown as it came, never hidden.
 
 import { prefs, type Lang } from '../state/prefs.svelte';
-import { halves } from './said';
+import { halves, withChineseErrors } from './said';
 import { span as spanIn } from './time';
 import type { Key } from './zh';
 
@@ -81,8 +81,8 @@ export function namedInBoth(thing: { name_zh: string; name_en: string | null }):
 
 /** One half of "中文 / English". */
 export function said(text: string): string {
-  const both = halves(text);
-  return both === null ? text : both[prefs.lang];
+  const half = halves(text)?.[prefs.lang] ?? text;
+  return prefs.lang === 'zh' ? withChineseErrors(half) : half;
 }
 
 export function span(ms: number): string {
