@@ -1,1 +1,0 @@
-var e=e=>e.meant_for??e.sites;function t(t,{page:n,alarms:r,remembered:i,here:a}){let o=new Set(t.flatMap(e)),s=e=>t.some(t=>t.may[e]?.ok),c=o.size===1?o:[];return[n,...r.filter(s),i,...c,a].find(e=>e&&o.has(e))??null}export{t as n,e as t};

@@ -1,0 +1,1 @@
+var e=e=>e.meant_for??e.sites;function t(t,n,r){let i=[...r,...n].filter(e=>n.includes(e)&&t.may[e]?.ok);return i.find(n=>e(t).includes(n))??i[0]??n[0]}function n(t,{page:n,alarms:r,remembered:i,here:a}){let o=new Set(t.flatMap(e)),s=e=>t.some(t=>t.may[e]?.ok),c=o.size===1?o:[];return[n,...r.filter(s),i,...c,a].find(e=>e&&o.has(e))??null}export{t as n,n as r,e as t};
