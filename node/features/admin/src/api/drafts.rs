@@ -23,6 +23,7 @@ use weir_model::id::{PersonId, PlanId};
 use weir_model::text;
 
 use crate::forms::completion::Completion;
+use crate::forms::oversights::oversights;
 use crate::forms::wording::Wording;
 use crate::state::Shared;
 
@@ -196,6 +197,7 @@ fn reviewed(state: &Agreed, who: &Author, edits: &[EntryEdit]) -> DraftAnswer {
     let name = |one: &Doubt| wording.name(&EntryKey::new("person", one.person.as_str()));
     let notices = (doubts.iter().map(|one| doubt_text(&name(one), one)))
         .chain(cautions.iter().map(|one| wording.caution(one)))
+        .chain(oversights(directory, &changes.changes, &edits))
         .chain(needs_voter.as_deref().map(BilingualText::read));
     DraftAnswer {
         notices: notices.collect(),

@@ -1,0 +1,138 @@
+//! What a form accepts but that would fail in a flood: limits in an impossible order, and a roster
+//! with somebody who has no number. It refuses nothing, because either may be meant.
+
+use weir_model::bilingual::BilingualText;
+use weir_model::directory::ThresholdKind::{
+    self, Check, Crest, Design, Evacuate, FloodControl, FloodLimit, Guarantee, Normal, Prepare,
+    Warning,
+};
+use weir_model::directory::{Change, Directory, EntryEdit, Keyword, Roster, Station, Threshold};
+use weir_model::id::PersonId;
+
+/// Each lists kinds of limits from the lowest to the highest.
+const ORDERS: [&[ThresholdKind]; 4] = [
+    &[FloodLimit, FloodControl, Design, Check, Crest],
+    &[FloodLimit, Normal, Crest],
+    &[Warning, Guarantee],
+    &[Prepare, Evacuate],
+];
+const NAMES_MAX: usize = 10;
+
+pub(crate) fn oversights(
+    before: &Directory,
+    changes: &[Change],
+    edits: &[EntryEdit],
+) -> Vec<BilingualText> {
+    let mut after = before.clone();
+    for change in changes {
+        match change {
+            Change::Put(record) => after.put_record(record.clone()),
+            Change::Remove(at) => _ = after.remove_record(at),
+        }
+    }
+    let stations = edits.iter().filter(|edit| edit.key.section == "station");
+    let limits = stations.filter_map(|edit| misordered(&after.station(&edit.key.id)?));
+    let rosters = after.rosters.values().filter_map(|one| without_numbers(before, &after, one));
+    limits.chain(rosters).collect()
+}
+
+fn belongs_below(low: &Threshold, high: &Threshold) -> bool {
+    let measured = |one: &Threshold| (one.element(), one.period_minutes(), one.below);
+    let follows = |order: &&[ThresholdKind]| {
+        order.iter().skip_while(|kind| **kind != low.kind).skip(1).any(|kind| *kind == high.kind)
+    };
+    let shares_season = low.from == high.from || low.from.is_none() || high.from.is_none();
+    !low.below && shares_season && measured(low) == measured(high) && ORDERS.iter().any(follows)
+}
+
+/// A misplaced decimal point makes an alarm that never comes, or one that never ends.
+fn misordered(station: &Station) -> Option<BilingualText> {
+    let all = &station.thresholds;
+    let mut pairs = all.iter().flat_map(|low| all.iter().map(move |high| (low, high)));
+    let (low, high) =
+        pairs.find(|(low, high)| low.value > high.value && belongs_below(low, high))?;
+    let (zh, en) = (&station.name, station.name_en.as_ref().unwrap_or(&station.name));
+    let (above, under) = (low.value, high.value);
+    Some(BilingualText {
+        zh: format!("{zh}：{} {above} 高于{} {under}；请核对数值", low.kind.zh(), high.kind.zh()),
+        en: format!(
+            "{en}: the {} {above} is above the {} {under}; check both values",
+            low.kind.en(),
+            high.kind.en()
+        ),
+    })
+}
+
+/// Members who join without a number, or lose their last one.
+fn without_numbers(
+    before: &Directory,
+    after: &Directory,
+    roster: &Roster,
+) -> Option<BilingualText> {
+    let lacks = |of: &Directory, who: &PersonId| {
+        of.people.get(who).is_some_and(|person| person.messaged().is_none())
+    };
+    let was_member = |who: &PersonId| {
+        let earlier = before.rosters.get(&roster.id);
+        earlier.is_some_and(|one| one.members.iter().any(|member| member.person == *who))
+    };
+    let members = roster.members.iter().map(|member| &member.person);
+    let new = members.filter(|who| lacks(after, who) && !(lacks(before, who) && was_member(who)));
+    let names: Vec<_> = new.take(NAMES_MAX).map(|who| after.name_of(who)).collect();
+    let (name, zh, en) = (after.roster_name(&roster.id), names.join("、"), names.join(", "));
+    (!names.is_empty()).then(|| BilingualText {
+        zh: format!("{name}：{zh}没有号码，电话和短信都通知不到；请在“人员”中填写手机"),
+        en: format!("{name}: no call or SMS can reach {en}; enter a mobile under People"),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+    use weir_model::directory::{EntryKey, read};
+
+    use super::*;
+
+    const BASIN: &str = r#"
+site = [{ id = "R3", name_zh = "三号库", prefix = "1", class = "reservoir", nodes = [] }]
+person = [
+  { id = "li", name = "李青松", contacts = { mobile = "19900000115" } },
+  { id = "liu", name = "刘春" },
+]
+roster = [{ id = "heads", name = "村干部", members = [{ person = "li" }, { person = "liu" }] }]
+"#;
+
+    fn said(section: &str, fields: &Value) -> Vec<String> {
+        let (basin, after) = (read(BASIN).unwrap(), fields.as_object().cloned());
+        let key = EntryKey::new(section, fields["id"].as_str().unwrap());
+        let draft = basin.draft(&[EntryEdit { before: basin.entry(&key), key, after }]);
+        assert_eq!(draft.problems, []);
+        oversights(&basin, &draft.changes, &draft.edits).into_iter().map(|one| one.zh).collect()
+    }
+
+    #[test]
+    fn limits_in_an_impossible_order_are_pointed_out() {
+        let station = |limit: Value| {
+            said("station", &json!({ "id": "dam", "name": "坝前", "site": "R3", "limit": limit }))
+        };
+        let level = |kind, value| json!({ "kind": kind, "value": value, "alarm": "none" });
+        let dam = |design| station(json!([level("crest", "79"), level("design", design)]));
+        assert_eq!(dam("760"), ["坝前：设计洪水位 760 高于坝顶高程 79；请核对数值"]);
+        assert_eq!(dam("79"), [""; 0]);
+        let rain = |kind, value, minutes| json!({ "kind": kind, "value": value, "alarm": "none", "period_min": minutes });
+        let prepare = rain("prepare", "80", 180);
+        assert_eq!(station(json!([prepare, rain("evacuate", "50", 60)])), [""; 0]);
+        assert_eq!(station(json!([prepare, rain("evacuate", "50", 180)])).len(), 1);
+    }
+
+    #[test]
+    fn a_member_without_a_number_is_pointed_out_once() {
+        let members = json!([{ "person": "li" }, { "person": "liu" }]);
+        let roster =
+            |id| said("roster", &json!({ "id": id, "name": "抢险队", "members": members }));
+        assert!(roster("crew")[0].starts_with("抢险队：刘春没有号码"));
+        assert_eq!(roster("heads"), [""; 0]);
+        let lost = said("person", &json!({ "id": "li", "name": "李青松" }));
+        assert!(lost[0].starts_with("村干部：李青松没有号码"));
+    }
+}
