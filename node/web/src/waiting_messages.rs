@@ -10,7 +10,7 @@ use weir_dispatch::plan::{ActivationStatus, StepStatus, TargetStatus};
 use weir_model::bilingual::BilingualText;
 use weir_model::directory::Directory;
 use weir_model::id::{ActivationId, Hash, PersonId, StepId, WallMs};
-use weir_model::journal::{AttemptReason, EffectKey, StepState, Target};
+use weir_model::journal::{AttemptReason, EffectKey, Proof, StepState, Target};
 
 use crate::view::annotations::owner;
 
@@ -18,7 +18,17 @@ use crate::view::annotations::owner;
 const OVERDUE_DELAY_MS: u64 = 45_000;
 const NAMED_MAX: usize = 8;
 
-/// The people of one step whose messages have not got out, once one of them is overdue.
+/// Whether this person has acknowledged one of the run's calls, and so needs no other.
+fn has_acknowledged(run: &ActivationStatus, who: &PersonId) -> bool {
+    let mut targets = run.steps.iter().flat_map(|step| &step.targets);
+    targets.any(|one| {
+        matches!(&one.target, Target::Person(person) if person == who)
+            && one.by.as_ref().is_none_or(|by| by == who)
+            && one.attempts.iter().any(|attempt| attempt.proof == Proof::acknowledged())
+    })
+}
+
+/// The people of one step whom nothing has reached, once one of their messages is overdue.
 pub(crate) struct WaitingMessages<'a> {
     pub(crate) step: &'a StepId,
     /// Stands for the run in the note that takes charge of them. So the note covers neither those
@@ -56,9 +66,10 @@ impl<'a> WaitingMessages<'a> {
             Target::Person(person) => Some(person),
             Target::Zone(_) | Target::Conference(_) | Target::Camera(_) => None,
         });
+        let people: Vec<_> = people.filter(|who| !has_acknowledged(run, who)).collect();
         let hash = Hash::of(&[b"waiting messages", &run.id.0, step.id.as_str().as_bytes()]);
         let subject = ActivationId(*hash.0.first_chunk()?);
-        Some(Self { step: &step.id, subject, since, people: people.collect() })
+        (!people.is_empty()).then_some(Self { step: &step.id, subject, since, people })
     }
 
     pub(crate) fn owner<'t>(&self, taken: &'t TakenRuns) -> Option<&'t PersonId> {
@@ -91,7 +102,7 @@ mod tests {
     use weir_model::directory::{Level, read};
     use weir_model::id::{Incarnation, NodeId};
     use weir_model::intent::Mode;
-    use weir_model::journal::{Chain, EffectResult, FactBody, Proof};
+    use weir_model::journal::{Chain, EffectResult, FactBody};
 
     use super::*;
 
@@ -120,6 +131,25 @@ mod tests {
         after_ms: u64,
         taken: &TakenRuns,
     ) -> Option<String> {
+        told_after_calls(&[], kind, states, after_ms, taken)
+    }
+
+    /// `called` have acknowledged the calls of another step.
+    fn told_after_calls(
+        called: &[&str],
+        kind: &str,
+        states: [StepState; 2],
+        after_ms: u64,
+        taken: &TakenRuns,
+    ) -> Option<String> {
+        let mut called: Vec<_> = called.iter().map(|who| target(who, StepState::Done)).collect();
+        for one in &mut called {
+            one.attempts[0].proof = Proof::acknowledged();
+        }
+        let calls = json!({
+            "id": "s2", "kind": "call.roster", "state": StepState::Done, "targets": called,
+            "elsewhere": [],
+        });
         let targets = [target("wu", states[0]), target("hu", states[1])];
         let step = json!({
             "id": "s1", "kind": kind, "state": StepState::Running, "targets": targets,
@@ -133,7 +163,7 @@ mod tests {
             mode: Mode::Real,
             launches: Vec::new(),
             started: BEGAN,
-            steps: vec![serde_json::from_value(step).unwrap()],
+            steps: serde_json::from_value(json!([step, calls])).unwrap(),
             ended: None,
             typed: None,
         };
@@ -152,6 +182,15 @@ mod tests {
             TakenRuns::from([((waiting.subject, RunOwner::ALL), ("wu".parse().unwrap(), BEGAN))]);
         assert!(waiting.owner(&own).is_some() && owner(&own, run.id, 1).is_none());
         waiting.owner(taken).is_none().then_some(text)
+    }
+
+    #[test]
+    fn nobody_is_to_be_telephoned_who_has_acknowledged_a_call() {
+        let told = |called| {
+            told_after_calls(called, "message", [StepState::Waiting; 2], 50_000, &TakenRuns::new())
+        };
+        assert!(told(&["wu"][..]).unwrap().ends_with("：胡军"));
+        assert_eq!(told(&["wu", "hu"][..]), None);
     }
 
     #[test]
