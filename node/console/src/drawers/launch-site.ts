@@ -13,7 +13,7 @@ export interface Leads {
   here: string | undefined;
 }
 
-/** Of the sites of a response or an incident: the one with the worst water that the plan suits. */
+/** The possible site with the worst water, among those that the plan suits. */
 export function offeredSite(plan: Plan, possible: string[], alarms: string[]): string | undefined {
   const allowed = [...alarms, ...possible]
     .filter((one) => possible.includes(one) && plan.may[one]?.ok);

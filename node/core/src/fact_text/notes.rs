@@ -4,6 +4,7 @@
 use weir_model::Text;
 use weir_model::bilingual::BilingualText;
 use weir_model::id::PersonId;
+use weir_model::journal::ERASED;
 
 use super::context::{Context, message};
 use crate::names::with_names;
@@ -12,7 +13,7 @@ use crate::run_owner::RunOwner;
 /// How the node's remarks in a person's name begin, after the number of a telephone if any.
 const SIGNED_OPENINGS: [&str; 5] = ["：", "发起会商 ", "演练：", "演练结束：", "接手处理："];
 /// How its other remarks begin, unless with a telephone's number.
-const UNSIGNED_OPENINGS: [&str; 4] = ["本节点的日志曾损坏", "演练：", "演练结束：", "已删除 / "];
+const UNSIGNED_OPENINGS: [&str; 4] = ["本节点的日志曾损坏", "演练：", "演练结束：", ERASED];
 /// Ends a typed note that has the form of a remark. It is invisible, also to older programs.
 const TYPED_MARK: char = '\u{2060}';
 

@@ -12,7 +12,6 @@ use weir_model::id::RecordId;
 
 use self::pieces::is_in_word;
 pub use self::pieces::pieces;
-use crate::fact_text::context::message;
 
 /// A sound without a name goes by so many of its first characters.
 const EXCERPT_CHARS_MAX: usize = 24;
@@ -42,7 +41,7 @@ pub fn with_names(directory: &Directory, text: &BilingualText) -> BilingualText 
         en = en.replace(&format!(" {id}"), "");
         en = en.replace("no run", "no such run").replace("no call", "no such call");
     }
-    message(zh, en)
+    BilingualText { zh, en }
 }
 
 /// Digits alone are amounts, or numbers that people know.
@@ -56,7 +55,8 @@ fn stands_alone(words: &[&str], at: usize) -> bool {
 
 /// `None` also where several entries share the id, because a wrong name is worse than an id.
 fn name(directory: &Directory, id: &str) -> Option<BilingualText> {
-    let quoted = |zh: &str, en: &str| message(format!("“{zh}”"), format!("“{en}”"));
+    let quoted =
+        |zh: &str, en: &str| BilingualText { zh: format!("“{zh}”"), en: format!("“{en}”") };
     let same = |name: &str| quoted(name, name);
     let sound = directory.audio.get(id).map(|one| {
         let excerpt = || one.text.chars().take(EXCERPT_CHARS_MAX).collect::<String>();
@@ -64,7 +64,10 @@ fn name(directory: &Directory, id: &str) -> Option<BilingualText> {
     });
     let names = [
         directory.sites.get(id).map(|one| directory.site_label(&one.id)),
-        directory.people.get(id).map(|one| message(&one.name, &one.name)),
+        directory
+            .people
+            .get(id)
+            .map(|one| BilingualText { zh: one.name.clone(), en: one.name.clone() }),
         directory.plans.get(id).map(|one| quoted(&one.name_zh, &one.name_en)),
         directory.rosters.get(id).map(|one| same(&directory.roster_name(&one.id))),
         directory.cameras.get(id).map(|one| same(&one.name)),

@@ -119,7 +119,11 @@ roster = [{ id = "heads", name = "村干部", members = [{ person = "li" }, { pe
         let dam = |design| station(json!([level("crest", "79"), level("design", design)]));
         assert_eq!(dam("760"), ["坝前：设计洪水位 760 高于坝顶高程 79；请核对数值"]);
         assert_eq!(dam("79"), [""; 0]);
-        let rain = |kind, value, minutes| json!({ "kind": kind, "value": value, "alarm": "none", "period_min": minutes });
+        let rain = |kind, value, minutes: u32| {
+            let mut limit = level(kind, value);
+            limit["period_min"] = minutes.into();
+            limit
+        };
         let prepare = rain("prepare", "80", 180);
         assert_eq!(station(json!([prepare, rain("evacuate", "50", 60)])), [""; 0]);
         assert_eq!(station(json!([prepare, rain("evacuate", "50", 180)])).len(), 1);

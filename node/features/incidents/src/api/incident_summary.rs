@@ -136,7 +136,7 @@ impl SummaryReader<'_> {
         Ok(records)
     }
 
-    /// Of all readable sites, because a centre often calls those whom a site has missed.
+    /// Searches all readable sites, because a centre often calls those whom a site has missed.
     async fn hand_calls(&mut self, began: Instant) -> Result<Vec<HandCall>, RecordError> {
         let (search, scope, mut calls) = (&self.api.search, self.scope, Vec::new());
         let (sites, kinds) = (self.readable.clone(), vec![FactKind::Call]);

@@ -49,7 +49,7 @@ pub(super) struct CurveSheet<'a> {
 fn heading(text: &str) -> Option<(Element, String)> {
     let is_height = text.contains("高程");
     let text = plain(&datum::within(text, false).1).replace([',', ';'], "");
-    // Of 黄海高程(m), only the unit is left.
+    // Without its datum, 黄海高程(m) is only a unit.
     if is_height && factor(Element::Level, &text).is_some() {
         return Some((Element::Level, text));
     }
