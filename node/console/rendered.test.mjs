@@ -115,6 +115,46 @@ test('the camera of a site that is cut off says so, and its black last frame is 
   assert.deepEqual(streams.map((srcObject) => isFromCamera({ srcObject })), [true, false, false]);
 });
 
+test('a tile without a picture names the step that failed', async () => {
+  const said = { zh: '摄像机拒绝了用户名或密码', en: 'refused' };
+  const camera = { id: 'dam', site: 'R1', state: 'camera', failed_step: 'sign_in', said };
+  assert.match(text(await html('panels/CameraPicture', { camera })), /未通过：验证身份.*拒绝了用户名/);
+});
+
+test('each browser gets the best way that it can play', async () => {
+  const { wayOf } = await load('state/picture-way.ts');
+  const can = (h264, h265) => ({ h264, h265 });
+  const ways = (webrtc, mp4) => [[false, false], [true, false], [false, true]]
+    .map(([isH265, isBlocked]) => wayOf({ webrtc, mp4 }, isH265, isBlocked)).join(' ');
+  assert.equal(ways(can(true, true), can(true, true)), 'webrtc webrtc mp4');
+  assert.equal(ways(can(true, false), can(true, true)), 'webrtc mp4 mp4');
+  assert.equal(ways(can(false, false), can(true, false)), 'mp4 mp4 mp4');
+  assert.equal(ways(can(true, false), can(false, false)), 'webrtc webrtc stills');
+});
+
+test('the pieces of several cameras come apart, however the network cuts them', async () => {
+  const { Pieces } = await load('state/mp4-pieces.ts');
+  const box = (body) => [Buffer.from([0, 0, 0, 8 + body.length]), Buffer.from(`free${body}`)];
+  const piece = (camera, type, body) => (
+    [...box(JSON.stringify({ camera, type, bytes: body.length })), Buffer.from(body)]
+  );
+  const all = Buffer.concat([...piece('a', 'video/mp4', 'one'), ...box(''), ...piece('b', null, '2')]);
+  for (const step of [1, 7, all.length]) {
+    const [pieces, got] = [new Pieces(), []];
+    for (let at = 0; at < all.length; at += step) got.push(...pieces.take(all.subarray(at, at + step)));
+    const told = got.map(({ camera, type, bytes }) => `${camera} ${type} ${Buffer.from(bytes)}`);
+    assert.deepEqual(told, ['a video/mp4 one', 'b null 2']);
+  }
+});
+
+test('a wall shows all where they fit, and keeps a camera where it was put', async () => {
+  const { arranged, sizeOf, swapped } = await load('panels/wall.ts');
+  assert.deepEqual([sizeOf(null, 1), sizeOf(null, 5), sizeOf(null, 40), sizeOf('4', 9)], [1, 9, 16, 4]);
+  const placed = swapped(['a', 'b', 'c', 'd'], [], 'a', 'c');
+  const cameras = ['d', 'b', 'a', 'c'].map((id) => ({ id }));
+  assert.deepEqual(arranged(cameras, placed).map(({ id }) => id), ['c', 'b', 'a', 'd']);
+});
+
 test('an order that its site has not signed for offers that site’s telephones', async () => {
   const { needsCall } = await load('orders/steps.ts');
   const calls = (...steps) => needsCall({ to: 'R5', steps });

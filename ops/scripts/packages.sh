@@ -29,9 +29,10 @@ run+=(fonts-wqy-zenhei)
 run+=(python3-venv)
 # The modem of faxes, and what renders a PDF for them, with the maps of Chinese fonts.
 run+=(libspandsp2 poppler-data poppler-utils)
-# The demo's cameras (gst-rtsp-server from Python).
+# The demo's cameras (gst-rtsp-server from Python), with H.265 and a drone's RTMP (bad).
 demo=(
-    gir1.2-gst-plugins-base-1.0 gir1.2-gst-rtsp-server-1.0 gstreamer1.0-plugins-ugly python3-gi
+    gir1.2-gst-plugins-base-1.0 gir1.2-gst-rtsp-server-1.0 gstreamer1.0-plugins-bad
+    gstreamer1.0-plugins-ugly python3-gi
 )
 # A browser; the power-cut test's disk image; address and
 # link tools for the stories; recordings in many formats (gst-launch), and `kill`;
@@ -52,6 +53,8 @@ office=(kamailio)
 disaster=(libfaketime)
 # What converts map data and judges areas, for `make accept-desk`.
 maps=(gdal-bin)
+# The second browser of `make accept-video`.
+video=(firefox-esr)
 # A bureau's hydrological databases, for the water stories.
 databases=(mariadb-client-core mariadb-server-core odbc-mariadb odbc-postgresql postgresql)
 # The peers that benchmarks are held against: a store; a registrar with its relay; SRT
@@ -81,6 +84,7 @@ for group in "$@"; do
     package) wanted+=("${package[@]}") ;;
     office) wanted+=("${office[@]}") ;;
     disaster) wanted+=("${disaster[@]}") ;;
+    video) wanted+=("${video[@]}") ;;
     maps) wanted+=("${maps[@]}") ;;
     databases) wanted+=("${databases[@]}") ;;
     bench) wanted+=("${bench[@]}") ;;

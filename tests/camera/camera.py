@@ -1,5 +1,5 @@
-"""One site camera: an RTSP server of its own process, H.264, baseline unless it is
-told to send B-frames, behind a name and a password, with a frame counter drawn into the
+"""One site camera: an RTSP server of its own process, H.264 or H.265, without B-frames or
+sound unless it is told to, behind a name and a password, with a frame counter drawn into the
 picture. It knows nothing of Weir and refuses nothing but wrong credentials and
 paths that are not its own.
 
@@ -121,6 +121,24 @@ class Source:
             self.appsrc = None
 
 
+def h265(key_every, kbit_s):
+    return (
+        f"x265enc name=encoder tune=zerolatency speed-preset=ultrafast key-int-max={key_every} "
+        f"bitrate={kbit_s} option-string=pools=none:open-gop=0:info=0 log-level=none "
+        "! h265parse ! rtph265pay"
+    )
+
+
+def microphone(codec, wave="sine"):
+    """The second track of an RTSP pipeline."""
+    coded = {"aac": "avenc_aac ! aacparse ! rtpmp4gpay pt=97", "alaw": "alawenc ! rtppcmapay"}
+    rate = 16000 if codec == "aac" else 8000
+    return (
+        f"audiotestsrc is-live=true wave={wave} volume=0.2 samplesperbuffer=320 "
+        f"! audio/x-raw,rate={rate},channels=1 ! audioconvert ! {coded[codec]} name=pay1"
+    )
+
+
 class Factory(GstRtspServer.RTSPMediaFactory):
     def __init__(self, source, settings):
         super().__init__()
@@ -132,14 +150,19 @@ class Factory(GstRtspServer.RTSPMediaFactory):
         if not settings.b_frames:
             tune = "tune=zerolatency bframes=0"
         profile = "main" if settings.b_frames else "constrained-baseline"
+        encoder = (
+            f"x264enc name=encoder {tune} speed-preset=superfast threads=1 "
+            "option-string=scenecut=0 "
+            f"key-int-max={settings.key_every} bitrate={settings.kbit_s} vbv-buf-capacity=500 "
+            f"! video/x-h264,profile={profile},stream-format={form} ! rtph264pay"
+        )
+        if settings.codec == "h265":
+            encoder = h265(settings.key_every, settings.kbit_s)
         self.set_launch(
             "( appsrc name=frames is-live=true do-timestamp=true format=time block=false "
             f"caps=video/x-raw,format=I420,width={width},height={height},framerate={fps}/1 "
-            f"! x264enc name=encoder {tune} speed-preset=superfast threads=1 "
-            "option-string=scenecut=0 "
-            f"key-int-max={settings.key_every} bitrate={settings.kbit_s} vbv-buf-capacity=500 "
-            f"! video/x-h264,profile={profile},stream-format={form} "
-            "! rtph264pay name=pay0 pt=96 mtu=1200 config-interval=0 )"
+            f"! {encoder} name=pay0 pt=96 mtu=1200 config-interval=0 "
+            f"{microphone(settings.sound) if settings.sound else ''} )"
         )
         self.set_shared(True)
         self.set_suspend_mode(GstRtspServer.RTSPSuspendMode.NONE)
@@ -207,6 +230,8 @@ def read():
     parser.add_argument("--fps", type=int, default=15)
     parser.add_argument("--kbit-s", type=int, default=2000)
     parser.add_argument("--key-every", type=int, default=50, help="frames")
+    parser.add_argument("--codec", choices=["h264", "h265"], default="h264")
+    parser.add_argument("--sound", choices=["aac", "alaw"])
     parser.add_argument("--b-frames", type=int, default=0, help="between two others")
     parser.add_argument("--session-s", type=int, default=0, help="a silent session's time-out")
     parser.add_argument("--grain", type=int, default=12, help="how rough the water is, 0 to 60")

@@ -1,4 +1,4 @@
-//! The directory's cameras: one process that shows a river and a clock for each.
+//! The directory's cameras and a drone: one process that shows a river and a clock for each.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -7,7 +7,7 @@ use anyhow::{Context, Result, ensure};
 use serde_json::Value;
 
 use crate::crew::PYTHON;
-use crate::place::{PLACES, R1, R2, R3, R4, R5, R6};
+use crate::place::{PLACES, R1, R2, R3, R4, R5, R6, RTMP};
 use crate::process::{Order, Process};
 use crate::wait::until;
 
@@ -15,6 +15,11 @@ const SCRIPT: &str = "tests/camera/river.py";
 const START_TIMEOUT: Duration = Duration::from_secs(60);
 pub(crate) const CAMERA_USER: &str = "viewer";
 pub(crate) const CAMERA_WORD: &str = "qingfeng";
+/// This camera sends H.265 and sound.
+const H265: &str = "R2-gates";
+/// It pushes to the node of its site by RTMP.
+pub(crate) const DRONE: &str = "R3-drone";
+pub(crate) const DRONE_KEY: &str = "qingfeng-demo-drone";
 
 /// Each camera's node and id. A site's two are in the order of their addresses in the directory.
 pub(crate) const CAMERAS: [(usize, [&str; 2]); 6] = [
@@ -34,6 +39,7 @@ pub(crate) struct Cameras {
 
 impl Cameras {
     pub(crate) async fn start(folder: &Path) -> Result<Self> {
+        let drone = format!("rtmp://{}:{RTMP}/{DRONE}/{DRONE_KEY}", PLACES[R3].ip());
         let words = [
             "-B",
             SCRIPT,
@@ -43,6 +49,10 @@ impl Cameras {
             CAMERA_USER,
             "--password",
             CAMERA_WORD,
+            "--h265",
+            H265,
+            "--drone",
+            &drone,
             "--keep",
         ];
         let streams = CAMERAS.iter().flat_map(|(_, ids)| ids).map(Into::into);
@@ -69,7 +79,8 @@ impl Cameras {
             }
         }
         ensure!(!directory.contains("rtsp://camera"), "the demo lacks a camera of its directory");
-        Ok(directory)
+        let drone = format!("id = {DRONE:?}\nsite = \"R3\"\nname = \"青峰无人机\"\nurl = \"push\"");
+        Ok(format!("{directory}\n[[camera]]\n{drone}\n"))
     }
 
     /// Whether somebody takes the camera's picture, by its own word.

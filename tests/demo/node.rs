@@ -12,7 +12,7 @@ use tokio::time::timeout;
 
 use crate::api::{Api, Status};
 use crate::browser::Browser;
-use crate::cameras::{CAMERA_USER, CAMERA_WORD, CAMERAS};
+use crate::cameras::{CAMERA_USER, CAMERA_WORD, CAMERAS, DRONE, DRONE_KEY};
 use crate::outside::DATA_SOURCES;
 use crate::place::{
     Dish, GAUGES, HQ1, HTTPS, JT808, LINK, METRICS, OSMAND, PLACES, Place, R3, SIP, WEBRTC,
@@ -262,13 +262,17 @@ fn secrets(place: &Place, folder: &Path) -> Result<String> {
     let tables = own
         .flat_map(|(_, ids)| ids)
         .map(|id| format!("[{id:?}]\nuser = {CAMERA_USER:?}\npassword = {CAMERA_WORD:?}\n"));
-    let tables: String = tables.collect();
+    let (mut tables, mut rtmp) = (tables.collect::<String>(), String::new());
+    if DRONE.starts_with(place.site) {
+        tables += &format!("[{DRONE:?}]\nkey = {DRONE_KEY:?}\n");
+        rtmp = format!("rtmp = \"{}:{}\"\n", place.ip(), crate::place::RTMP);
+    }
     if tables.is_empty() {
         return Ok(tables);
     }
     let path = folder.join(format!("{}.cameras.toml", place.name));
     std::fs::write(&path, tables)?;
-    Ok(format!("[cameras]\nsecrets = {path:?}\n"))
+    Ok(format!("[cameras]\nsecrets = {path:?}\n{rtmp}"))
 }
 
 fn file(place: &Place, data: &Path, open_to: Option<IpAddr>) -> String {

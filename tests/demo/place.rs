@@ -10,6 +10,7 @@ pub(crate) const SIP: u16 = 5060;
 pub(crate) const GAUGES: u16 = 5651;
 pub(crate) const OSMAND: u16 = 5055;
 pub(crate) const JT808: u16 = 6808;
+pub(crate) const RTMP: u16 = 1935;
 pub(crate) const HTTPS: u16 = 8443;
 pub(crate) const METRICS: u16 = 9400;
 /// Pictures, and telephones of consoles on the next.

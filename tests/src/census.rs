@@ -89,7 +89,9 @@ pub fn workers(node: u32) -> Result<Vec<u32>> {
         // State and parent follow the name, which is in parentheses.
         let mut words = stat.rsplit(')').next().unwrap_or_default().split_whitespace();
         let (state, parent) = (words.next(), words.next());
-        let works = line.split(|byte| *byte == 0).any(|word| word == b"media-worker");
+        let works = line
+            .split(|byte| *byte == 0)
+            .any(|word| matches!(word, b"media-worker" | b"unpack-worker"));
         if parent == Some(node.to_string().as_str()) && works && state != Some("Z") {
             found.push(pid);
         }

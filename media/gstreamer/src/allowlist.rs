@@ -1,6 +1,6 @@
 //! What GStreamer may do here. For sounds: open one file, take formats apart,
-//! decode audio, encode for loudspeakers. For cameras: unpack, decode and encode
-//! H.264, write JPEGs. Everything else is taken out of its registry before
+//! decode audio, encode for loudspeakers. For cameras: decode, and write H.264,
+//! JPEG and Opus. Everything else is taken out of its registry before
 //! the first pipeline, so that no playlist, manifest or crafted file can make one
 //! reach for a device, another file or the network: there is no element left that
 //! could. Refuses to work when something it needs is not
@@ -28,19 +28,26 @@ const NEEDED: [&str; 15] = [
     "avenc_g722",
 ];
 
-/// By name, all that a camera's packets take.
-const CAMERAS: [&str; 11] = [
+/// By name, all that a camera's units take.
+const CAMERAS: [&str; 18] = [
     "bin",
     "pipeline",
     "appsrc",
     "appsink",
     "capsfilter",
-    "rtph264depay",
     "avdec_h264",
+    "avdec_h265",
     "videoconvert",
     "videoscale",
     "x264enc",
     "jpegenc",
+    "aacparse",
+    "avdec_aac",
+    "alawdec",
+    "mulawdec",
+    "audioconvert",
+    "audioresample",
+    "opusenc",
 ];
 
 #[derive(Debug, thiserror::Error)]

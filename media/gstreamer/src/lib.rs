@@ -1,5 +1,5 @@
 //! The process that GStreamer runs in. Its first line of input says what it is
-//! for. A camera's worker is given one camera's packets and hands on its picture (see
+//! for. A converter is given one camera's units and hands on what it makes of them (see
 //! `camera`). Any other reads one request a line, brings the named sound to one
 //! loudness and to the wanted codecs, and answers with one line. A pipeline that
 //! aborts takes this process down and nothing else; whoever started it starts
@@ -22,7 +22,7 @@ mod wire;
 use std::io::{self, BufRead, Write};
 use std::process::ExitCode;
 
-use camera::Opening;
+use weir_media_rules::camera::pipe::CONVERT_OPENING;
 use wire::{Answer, Line, Request};
 
 /// What the kernel lacks to keep such processes from the node's files and network.
@@ -50,23 +50,14 @@ fn read_first() -> io::Result<Line> {
 }
 
 fn work(first: Line) -> io::Result<()> {
-    if let Line::Whole(line) = &first
-        && let Ok(opening) = serde_json::from_slice::<Opening>(line)
-    {
-        return film(&opening);
-    }
-    if matches!(&first, Line::Whole(line) if line == camera::snapshot::OPENING) {
-        allowlist::close(allowlist::ProcessPurpose::Cameras);
-        weir_confine::confine(&[], &[]);
-        return camera::snapshot::run();
-    }
-    serve(first, &mut io::stdin().lock(), &mut io::stdout().lock())
-}
-
-fn film(opening: &Opening) -> io::Result<()> {
+    let run: fn() -> io::Result<()> = match &first {
+        Line::Whole(line) if line == CONVERT_OPENING => camera::run,
+        Line::Whole(line) if line == camera::snapshot::OPENING => camera::snapshot::run,
+        _ => return serve(first, &mut io::stdin().lock(), &mut io::stdout().lock()),
+    };
     allowlist::close(allowlist::ProcessPurpose::Cameras);
     weir_confine::confine(&[], &[]);
-    camera::run(&opening.camera).map_err(|wrong| io::Error::other(wrong.message().en))
+    run()
 }
 
 fn serve(first: Line, input: &mut impl BufRead, output: &mut impl Write) -> io::Result<()> {

@@ -7,6 +7,7 @@ pub mod busy_tone;
 pub mod call;
 pub mod call_back;
 pub mod callout;
+pub mod camera;
 pub mod conference;
 pub mod dtmf;
 pub mod failover;
@@ -17,6 +18,7 @@ pub mod normalize;
 pub mod paging;
 pub mod queue;
 pub mod recording;
+pub mod rtmp;
 pub mod rtsp;
 #[cfg(test)]
 mod samples;

@@ -1,5 +1,5 @@
-//! One view of a camera of this site: the real one is a worker process of its
-//! own. What it makes goes into a bounded box; where that is full, pictures are
+//! One view of a camera of this site: as the director sees it.
+//! What it makes goes into a bounded box; where that is full, pictures are
 //! lost up to the next key frame.
 
 use std::sync::Arc;
@@ -9,15 +9,12 @@ use std::time::Duration;
 
 use tokio::time::{MissedTickBehavior, interval};
 use tokio_util::sync::{CancellationToken, DropGuard};
-use tokio_util::task::TaskTracker;
 use weir_media_rules::video::{Rung, UnitKind, VideoUnit};
 use weir_model::cluster::refusal::BilingualText;
 
 use super::message::{CameraFault, CameraFaultKind};
 use super::outputs::{CameraReport, CameraSource};
-use crate::camera::{
-    self, Camera, CameraConfig, CameraState, CameraSubscriber, LoginAttempts, Status, WorkerProgram,
-};
+use crate::camera::{self, Camera, CameraConfig, CameraState, CameraSubscriber, Sources, Status};
 
 /// A camera that sent nothing for so long is lost.
 const CAMERA_TIMEOUT: Duration = Duration::from_secs(5);
@@ -64,8 +61,10 @@ impl ViewSink {
         if unit.kind == UnitKind::Delta && !self.follows {
             return false;
         }
-        self.follows = self.into.try_send((self.view, CameraViewEvent::Unit(unit))).is_ok();
-        self.lost.fetch_add(u64::from(!self.follows), Ordering::Relaxed);
+        let is_sound = unit.kind == UnitKind::Sound;
+        let is_sent = self.into.try_send((self.view, CameraViewEvent::Unit(unit))).is_ok();
+        self.lost.fetch_add(u64::from(!is_sent), Ordering::Relaxed);
+        self.follows = if is_sound { self.follows } else { is_sent };
         self.follows
     }
 
@@ -149,53 +148,33 @@ fn report(status: &Status) -> CameraReport {
             let source_bps = (status.source_bps > 0).then_some(status.source_bps);
             return CameraReport { trouble: None, remark: status.remark(), source_bps };
         }
-        CameraState::Lost => CameraFaultKind::Lost,
-        CameraState::Unreachable => CameraFaultKind::Unreachable,
+        CameraState::Lost | CameraState::NoPackets => CameraFaultKind::Lost,
+        CameraState::Unreachable | CameraState::NotPushed => CameraFaultKind::Unreachable,
         CameraState::Unauthorized
         | CameraState::Locked
         | CameraState::NoLogin
         | CameraState::OtherHost
         | CameraState::UnknownProof
+        | CameraState::WrongKey
         | CameraState::Forbidden => CameraFaultKind::Unauthorized,
-        CameraState::NoStream | CameraState::Busy | CameraState::Refused => {
+        CameraState::NoStream | CameraState::Busy | CameraState::Refused | CameraState::NoTcp => {
             CameraFaultKind::NoStream
         }
-        CameraState::Unsupported | CameraState::NoTcp => CameraFaultKind::Unsupported,
-        CameraState::Broken => CameraFaultKind::Broken,
+        CameraState::Unsupported
+        | CameraState::NoKeyFrame
+        | CameraState::Damaged
+        | CameraState::TooLong => CameraFaultKind::Unsupported,
+        CameraState::Broken | CameraState::Restarting => CameraFaultKind::Broken,
     };
     trouble(kind, &status.message())
 }
 
-fn unit(unit: &camera::Unit) -> VideoUnit {
-    let kind = match unit.kind {
-        camera::UnitKind::Key => UnitKind::Key,
-        camera::UnitKind::Delta => UnitKind::Delta,
-        camera::UnitKind::Still => UnitKind::Still,
-    };
-    #[expect(clippy::cast_possible_truncation, reason = "it counts round")]
-    let at_ms = (unit.taken_ns / 1_000_000) as u32;
-    VideoUnit { kind, at_ms, bytes: unit.bytes.to_vec() }
-}
-
 /// Real cameras. To be called within a runtime.
-pub(super) fn real(
-    worker: WorkerProgram,
-    login_attempts: LoginAttempts,
-    tasks: TaskTracker,
-    stop: CancellationToken,
-) -> OpenCameraView {
+pub(super) fn real(sources: Arc<Sources>) -> OpenCameraView {
     Arc::new(move |source, rung, sink| {
-        let config = CameraConfig {
-            url: source.url,
-            user: source.user,
-            password: source.password,
-            other_host: source.other_host,
-            login_attempts: login_attempts.clone(),
-            rung: turned(rung),
-            silent: CAMERA_TIMEOUT,
-            worker: worker.clone(),
-        };
-        let camera = match Camera::start(config, &tasks, &stop) {
+        let config =
+            CameraConfig { address: source.address, rung: turned(rung), silent: CAMERA_TIMEOUT };
+        let camera = match Camera::start(&config, &sources) {
             Ok(camera) => camera,
             Err(error) => {
                 let said = BilingualText::read(&error.to_string());
@@ -204,13 +183,13 @@ pub(super) fn real(
             }
         };
         let requested_rung = Arc::new(WantedRung::new(rung));
-        let stop = stop.child_token();
+        let stop = sources.stop.child_token();
         let pump = ViewPump {
             sink,
             requested_rung: requested_rung.clone(),
             status: camera.watch_status(),
         };
-        tasks.spawn(pump.run(camera.subscribe(), stop.clone()));
+        sources.tasks.spawn(pump.run(camera.subscribe(), stop.clone()));
         Box::new(WorkerView { camera, requested_rung, _end: stop.drop_guard() })
     })
 }
@@ -230,7 +209,7 @@ impl ViewPump {
                 next = viewer.next() => {
                     let Some(next) = next else { break };
                     if self.requested_rung.has(next.order) {
-                        self.sink.unit(unit(&next));
+                        self.sink.unit(next.to_video_unit());
                     }
                 }
                 changed = self.status.changed() => {

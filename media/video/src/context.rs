@@ -5,11 +5,12 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
-use weir_model::id::{CameraId, NodeId, SiteId};
+use weir_model::id::{NodeId, SiteId};
 
 use super::outputs::CameraSource;
+use super::stage::FeedId;
 
-pub type CameraOf = Arc<dyn Fn(&CameraId) -> Option<CameraSource> + Send + Sync>;
+pub type CameraOf = Arc<dyn Fn(&FeedId) -> Option<CameraSource> + Send + Sync>;
 pub type VideoPeerOf = Arc<dyn Fn(&SiteId) -> Option<NodeId> + Send + Sync>;
 
 #[derive(Clone)]
@@ -21,6 +22,7 @@ pub(super) struct DirectorContext {
     pub(super) budget: Arc<dyn Fn(NodeId) -> u64 + Send + Sync>,
     pub(super) dish: Arc<dyn Fn(NodeId) -> Option<SiteId> + Send + Sync>,
     pub(super) spent: Arc<dyn Fn() -> bool + Send + Sync>,
+    pub(super) is_upgraded: Arc<dyn Fn() -> bool + Send + Sync>,
 }
 
 /// How a datagram gets to a peer. It never waits; `false`: it is lost.

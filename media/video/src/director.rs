@@ -16,7 +16,7 @@ use super::feed::{CameraFeed, FeedSource};
 use super::message::{VideoAnswer, VideoRequest, refused};
 use super::outputs::{CameraReport, DirectorOutput, DirectorOutputs};
 use super::peer_feed::{Asker, PeerFeed};
-use super::stage::FeedStage;
+use super::stage::{FeedId, FeedStage};
 use super::state::SourceState;
 use super::stats::VideoStats;
 
@@ -36,9 +36,9 @@ pub(super) struct WatchRegistry(Mutex<Stages>);
 
 #[derive(Default)]
 struct Stages {
-    shown: BTreeMap<CameraId, Arc<FeedStage>>,
+    shown: BTreeMap<FeedId, Arc<FeedStage>>,
     /// As long as somebody asks for them, and until there is room.
-    waiting: BTreeMap<CameraId, Weak<FeedStage>>,
+    waiting: BTreeMap<FeedId, Weak<FeedStage>>,
 }
 
 impl Stages {
@@ -47,7 +47,7 @@ impl Stages {
     }
 
     /// Puts on a camera; whoever waited for it sees it, too.
-    fn show(&mut self, camera: &CameraId) -> Arc<FeedStage> {
+    fn show(&mut self, camera: &FeedId) -> Arc<FeedStage> {
         let waited = self.waiting.remove(camera).and_then(|stage| stage.upgrade());
         let stage = waited.unwrap_or_else(|| Arc::new(FeedStage::new(SourceState::Asking)));
         stage.set(SourceState::Asking);
@@ -62,8 +62,8 @@ impl WatchRegistry {
     }
 
     /// `None`: there are too many.
-    pub(super) fn stage(&self, camera: &CameraId) -> Option<Arc<FeedStage>> {
-        let mut stages = self.stages();
+    pub(super) fn stage(&self, camera: impl Into<FeedId>) -> Option<Arc<FeedStage>> {
+        let (camera, mut stages) = (&camera.into(), self.stages());
         match stages.shown.get(camera) {
             Some(stage) => Some(stage.clone()),
             None if stages.is_full() => None,
@@ -72,8 +72,9 @@ impl WatchRegistry {
     }
 
     /// For people: where there are too many, it says so and waits until there is room.
-    pub(super) fn watch(&self, camera: &CameraId) -> Arc<FeedStage> {
-        if let Some(stage) = self.stage(camera) {
+    pub(super) fn watch(&self, camera: impl Into<FeedId>) -> Arc<FeedStage> {
+        let camera = &camera.into();
+        if let Some(stage) = self.stage(camera.clone()) {
             return stage;
         }
         let mut stages = self.stages();
@@ -110,7 +111,7 @@ impl WatchRegistry {
     }
 
     /// `false`: somebody has come to watch meanwhile.
-    fn forget(&self, camera: &CameraId) -> bool {
+    fn forget(&self, camera: &FeedId) -> bool {
         let mut stages = self.stages();
         if stages.shown.get(camera).is_some_and(Self::is_watched) {
             return false;
@@ -131,7 +132,7 @@ fn too_many() -> BilingualText {
 pub(super) struct Director {
     context: DirectorContext,
     roster: Arc<WatchRegistry>,
-    feeds: BTreeMap<CameraId, CameraFeed>,
+    feeds: BTreeMap<FeedId, CameraFeed>,
     out: DirectorOutputs,
     survey_ms: u64,
     review_ms: u64,
@@ -169,7 +170,7 @@ impl Director {
 
     fn survey(&mut self, now_ms: u64) {
         self.roster.admit();
-        let wanted: Vec<CameraId> = self.roster.stages().shown.keys().cloned().collect();
+        let wanted: Vec<FeedId> = self.roster.stages().shown.keys().cloned().collect();
         for camera in wanted {
             self.feed(now_ms, &camera);
         }
@@ -189,9 +190,9 @@ impl Director {
     }
 
     /// The feed of that camera, a new one if need be. `None`: there are too many.
-    fn feed(&mut self, now_ms: u64, camera: &CameraId) -> Option<&mut CameraFeed> {
+    fn feed(&mut self, now_ms: u64, camera: &FeedId) -> Option<&mut CameraFeed> {
         if !self.feeds.contains_key(camera) {
-            let stage = self.roster.stage(camera)?;
+            let stage = self.roster.stage(camera.clone())?;
             let mut feed = CameraFeed::new(now_ms, camera.clone(), stage);
             feed.align(now_ms, &self.context, &mut self.out);
             self.feeds.insert(camera.clone(), feed);
@@ -228,14 +229,29 @@ impl Director {
         request: VideoRequest,
     ) -> VideoAnswer {
         self.out.stats.asked += 1;
+        let dish = (self.context.dish)(from);
+        let asker = |stream, behind_satellite, takes_all| Asker {
+            peer: from,
+            stream,
+            dish,
+            behind_satellite,
+            takes_all,
+        };
         let answer = match request {
             VideoRequest::Watch { camera, stream, behind_satellite } => {
-                let dish = (self.context.dish)(from);
-                self.open(now_ms, &camera, Asker { peer: from, stream, dish, behind_satellite })
+                self.open(now_ms, &FeedId::from(&camera), asker(stream, behind_satellite, false))
             }
-            VideoRequest::Renew { camera, stream } => self.renew(now_ms, from, &camera, stream),
+            VideoRequest::WatchAll { camera, stream, behind_satellite, is_second } => {
+                let feed = FeedId { camera, is_second };
+                self.open(now_ms, &feed, asker(stream, behind_satellite, true))
+            }
+            VideoRequest::Renew { camera, stream } => {
+                let feed = self.sent_under(from, camera, stream);
+                self.renew(now_ms, from, &feed, stream)
+            }
             VideoRequest::Leave { camera, stream } => {
-                if let Some(feed) = self.feeds.get_mut(&camera) {
+                let feed = self.sent_under(from, camera, stream);
+                if let Some(feed) = self.feeds.get_mut(&feed) {
                     feed.outlets.retain(|o| (o.asker.peer, o.asker.stream) != (from, stream));
                 }
                 VideoAnswer::Left
@@ -249,7 +265,15 @@ impl Director {
         answer
     }
 
-    fn renew(&mut self, now_ms: u64, from: NodeId, camera: &CameraId, stream: u16) -> VideoAnswer {
+    /// Which of a camera's streams goes to that node under that number; else the main one.
+    fn sent_under(&self, peer: NodeId, camera: CameraId, stream: u16) -> FeedId {
+        let second = FeedId { camera, is_second: true };
+        let mut outlets = self.feeds.get(&second).into_iter().flat_map(|feed| &feed.outlets);
+        let is_second = outlets.any(|o| (o.asker.peer, o.asker.stream) == (peer, stream));
+        FeedId { is_second, ..second }
+    }
+
+    fn renew(&mut self, now_ms: u64, from: NodeId, camera: &FeedId, stream: u16) -> VideoAnswer {
         let Some(feed) = self.feeds.get_mut(camera) else { return VideoAnswer::Gone };
         let is = |o: &&mut PeerFeed| (o.asker.peer, o.asker.stream) == (from, stream);
         if let Some(outlet) = feed.outlets.iter_mut().find(is) {
@@ -265,7 +289,7 @@ impl Director {
         relay.map_or(VideoAnswer::Gone, |relay| VideoAnswer::Follow { node: relay.asker.peer })
     }
 
-    fn open(&mut self, now_ms: u64, camera: &CameraId, asker: Asker) -> VideoAnswer {
+    fn open(&mut self, now_ms: u64, camera: &FeedId, asker: Asker) -> VideoAnswer {
         if (self.context.cameras)(camera).is_none() {
             return refused(
                 "该节点的目录中没有这个摄像机；请核对编号",
@@ -298,7 +322,7 @@ impl Director {
     }
 
     /// Sends to whoever asked, or says why not.
-    fn begin(&mut self, now_ms: u64, camera: &CameraId, asker: Asker) -> Option<VideoAnswer> {
+    fn begin(&mut self, now_ms: u64, camera: &FeedId, asker: Asker) -> Option<VideoAnswer> {
         let feed = self.feeds.get_mut(camera)?;
         // It began anew, and knows nothing of the stream before.
         feed.outlets.retain(|outlet| outlet.asker.peer != asker.peer);

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use weir_media_rules::video::VideoUnit;
-use weir_model::id::{CameraId, NodeId};
+use weir_model::id::NodeId;
 
 use super::context::DirectorContext;
 use super::local_camera::{CAMERA_IDLE_TIMEOUT_MS, LocalCamera, View, view};
@@ -13,7 +13,7 @@ use super::message::{SendMode, SendStatus};
 use super::outputs::{CameraSource, DirectorOutputs};
 use super::peer_feed::PeerFeed;
 use super::remote_feed::{RemoteFeed, RemotePath};
-use super::stage::FeedStage;
+use super::stage::{FeedId, FeedStage};
 use super::state::SourceState;
 
 /// From another node it costs the link, and is given up sooner than a camera.
@@ -35,7 +35,7 @@ enum CameraPlace {
     Away(NodeId),
 }
 
-fn camera_place(context: &DirectorContext, camera: &CameraId) -> CameraPlace {
+fn camera_place(context: &DirectorContext, camera: &FeedId) -> CameraPlace {
     match (context.cameras)(camera) {
         None => CameraPlace::NoCamera,
         Some(source) if source.site == context.site => CameraPlace::Local(source),
@@ -46,7 +46,7 @@ fn camera_place(context: &DirectorContext, camera: &CameraId) -> CameraPlace {
 }
 
 pub(super) struct CameraFeed {
-    pub(super) camera: CameraId,
+    pub(super) camera: FeedId,
     pub(super) frames: Arc<FeedStage>,
     pub(super) source: FeedSource,
     pub(super) outlets: Vec<PeerFeed>,
@@ -54,7 +54,7 @@ pub(super) struct CameraFeed {
 }
 
 impl CameraFeed {
-    pub(super) fn new(now_ms: u64, camera: CameraId, frames: Arc<FeedStage>) -> Self {
+    pub(super) fn new(now_ms: u64, camera: FeedId, frames: Arc<FeedStage>) -> Self {
         let (source, outlets) = (FeedSource::NoCamera, Vec::new());
         Self { camera, frames, source, outlets, last_watched_ms: now_ms }
     }
@@ -135,7 +135,8 @@ impl CameraFeed {
             FeedSource::Away(intake) => {
                 let way = |node: NodeId| {
                     let behind_satellite = (context.dish)(node).as_ref() == Some(&context.site);
-                    RemotePath { behind_satellite, spent: behind_satellite && (context.spent)() }
+                    let spent = behind_satellite && (context.spent)();
+                    RemotePath { behind_satellite, spent, is_upgraded: (context.is_upgraded)() }
                 };
                 intake.survey(now_ms, way, out);
             }

@@ -14,12 +14,14 @@ mod message;
 mod outputs;
 mod peer_feed;
 mod remote_feed;
+mod rendition;
 mod snapshot;
 mod stage;
 mod state;
 mod stats;
 #[cfg(test)]
 mod tests;
+mod transcode;
 pub mod webrtc;
 mod worker;
 
@@ -31,7 +33,7 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use tokio::runtime::Handle;
-use tokio::sync::oneshot;
+use tokio::sync::{Semaphore, oneshot};
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
@@ -46,22 +48,26 @@ pub use message::{
     VideoAnswer, VideoRequest,
 };
 pub use outputs::CameraSource;
-pub use snapshot::snapshot;
-pub use stage::{PictureUnits, Watch};
-pub use state::WatchState;
+pub use rendition::{Rendition, RenditionWay, SoundAbility, ViewerAbilities};
+pub use stage::{FeedId, PictureUnits, Watch};
+pub use state::{FailedStep, WatchState};
 pub use stats::VideoStats;
 
-use crate::camera::{LoginAttempts, WorkerProgram};
+use crate::camera::{CameraWorkers, PushKeyOf, Sources};
 use camera_view::OpenCameraView;
 use context::DirectorContext;
 use director::{Director, WatchRegistry};
 use message::refused;
+use transcode::Transcodes;
 use worker::{DirectorMessage, DirectorQueue, DirectorWorker};
 
 /// Datagrams and questions that wait to be read: more are lost.
 const MESSAGES_MAX: usize = 4_096;
 /// The same of cameras' pictures.
-const VIEW_OUTPUTS_MAX: usize = 128;
+const VIEW_OUTPUTS_MAX: usize = 1_024;
+/// Processes that convert sound, and that decode a snapshot, at once.
+const SOUND_CONVERTERS_MAX: usize = 16;
+const SNAPSHOTS_MAX: usize = 2;
 /// How long the answer to another node may take.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
 
@@ -87,7 +93,12 @@ pub struct VideoParts {
     pub dish: Arc<dyn Fn(NodeId) -> Option<SiteId> + Send + Sync>,
     /// Whether our own dish has carried today what it may: no picture is taken over it.
     pub spent: Arc<dyn Fn() -> bool + Send + Sync>,
-    pub worker: WorkerProgram,
+    /// Whether the cluster has format level 3, so that other nodes send more than silent H.264.
+    pub is_upgraded: Arc<dyn Fn() -> bool + Send + Sync>,
+    pub push_key: PushKeyOf,
+    pub workers: CameraWorkers,
+    /// How many streams of H.265 may be converted for viewers at once.
+    pub transcodes_max: usize,
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -110,7 +121,10 @@ pub enum VideoError {
 pub struct Videos {
     roster: Arc<WatchRegistry>,
     queue: Arc<DirectorQueue>,
-    login_attempts: LoginAttempts,
+    pub sources: Arc<Sources>,
+    transcodes: Arc<Transcodes>,
+    sound_places: Arc<Semaphore>,
+    snapshot_places: Arc<Semaphore>,
 }
 
 fn random_u16() -> std::io::Result<u16> {
@@ -130,25 +144,20 @@ impl Videos {
         tasks: &TaskTracker,
         stop: CancellationToken,
     ) -> Result<Self, VideoError> {
-        let login_attempts = LoginAttempts::default();
-        let open = camera_view::real(
-            parts.worker.clone(),
-            login_attempts.clone(),
-            tasks.clone(),
-            stop.clone(),
-        );
-        Ok(Self { login_attempts, ..Self::start_with(parts, open, tasks, stop)? })
+        Self::start_with(parts, camera_view::real, tasks, stop)
     }
 
     fn start_with(
         parts: VideoParts,
-        open: OpenCameraView,
+        open: impl FnOnce(Arc<Sources>) -> OpenCameraView,
         tasks: &TaskTracker,
         stop: CancellationToken,
     ) -> Result<Self, VideoError> {
-        let VideoParts { site, cameras, send, ask, peer_of, budget, dish, spent, worker: _ } =
-            parts;
-        let context = DirectorContext { site, cameras, peer_of, budget, dish, spent };
+        let VideoParts {
+            site, cameras, send, ask, peer_of, budget, dish, spent, is_upgraded, ..
+        } = parts;
+        let sources = Sources::new(parts.workers, parts.push_key, tasks, &stop);
+        let context = DirectorContext { site, cameras, peer_of, budget, dish, spent, is_upgraded };
         let (into, messages) = sync_channel(MESSAGES_MAX);
         let queue = Arc::new(DirectorQueue::new(Instant::now(), into));
         let roster = Arc::new(WatchRegistry::default());
@@ -160,7 +169,7 @@ impl Videos {
             views: sync_channel(VIEW_OUTPUTS_MAX),
             send,
             ask,
-            open,
+            open: open(sources.clone()),
             lenses: BTreeMap::new(),
             tasks: tasks.clone(),
             runtime: runtime.clone(),
@@ -180,21 +189,33 @@ impl Videos {
                 tracing::error!("the thread for pictures has failed / 画面线程异常退出");
             }
         });
-        Ok(Self { roster, queue, login_attempts: LoginAttempts::default() })
+        Ok(Self {
+            roster,
+            queue,
+            sources,
+            transcodes: Arc::new(Transcodes::new(parts.transcodes_max)),
+            sound_places: Arc::new(Semaphore::new(SOUND_CONVERTERS_MAX)),
+            snapshot_places: Arc::new(Semaphore::new(SNAPSHOTS_MAX)),
+        })
     }
 
     /// A person has looked at the passwords of cameras: refused ones are shown again.
     pub fn passwords_saved(&self) {
-        self.login_attempts.forget();
+        self.sources.login_attempts.forget();
     }
 
     /// Watches a camera, wherever it is, until the watch is dropped. It always
     /// begins; how it stands with it is told by [`Watch::state`].
     pub fn watch(&self, camera: &CameraId) -> Watch {
-        let frames = self.roster.watch(camera);
+        self.watch_feed(camera.into())
+    }
+
+    /// The same for either stream of a camera.
+    pub fn watch_feed(&self, feed: FeedId) -> Watch {
+        let frames = self.roster.watch(feed.clone());
         // If the box is full, it is seen with the next tick.
         self.queue.drop_in(DirectorMessage::Look);
-        Watch { camera: camera.clone(), frames, began: self.queue.began }
+        Watch { feed, frames, began: self.queue.began }
     }
 
     /// A datagram of KIND 81. Never waits.
@@ -232,7 +253,7 @@ impl Videos {
     }
 
     pub fn stats(&self) -> VideoStats {
-        self.queue.shown().0
+        VideoStats { transcodes: self.transcodes.count() as u64, ..self.queue.shown().0 }
     }
 
     /// The nodes to which pictures are sent now; for whoever shares an uplink

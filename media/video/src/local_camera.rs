@@ -225,17 +225,17 @@ mod tests {
     #[test]
     fn of_each_view_is_said_what_is_true_of_it() {
         let site = SiteId::new("dam").unwrap();
-        let url = "rtsp://camera/live".into();
-        let mut home = LocalCamera::new(CameraSource {
-            site,
-            url,
-            user: None,
-            password: None,
-            other_host: None,
-        });
+        let address = crate::camera::CameraAddress::Push("drone".parse().unwrap());
+        let mut home = LocalCamera::new(CameraSource { site, address });
         let still = Rung::Still { every_ms: 8_000, bytes: 20_000 };
         let outlets = [Rung::Medium { bps: 400_000 }, still].map(|rung| {
-            let asker = Asker { peer: NodeId(2), stream: 1, dish: None, behind_satellite: false };
+            let asker = Asker {
+                peer: NodeId(2),
+                stream: 1,
+                dish: None,
+                behind_satellite: false,
+                takes_all: true,
+            };
             let mut outlet = PeerFeed::new(0, asker, 400_000);
             outlet.rung = rung;
             outlet

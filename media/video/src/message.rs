@@ -29,6 +29,15 @@ pub enum VideoRequest {
         camera: CameraId,
         stream: u16,
     },
+    /// In place of `Watch` from format level 3 on: the asking node also takes H.265, sound and
+    /// units in pieces.
+    WatchAll {
+        camera: CameraId,
+        stream: u16,
+        behind_satellite: bool,
+        /// The camera's second stream.
+        is_second: bool,
+    },
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -95,6 +104,7 @@ impl VideoRequest {
     pub fn camera(&self) -> &CameraId {
         match self {
             Self::Watch { camera, .. }
+            | Self::WatchAll { camera, .. }
             | Self::Renew { camera, .. }
             | Self::Leave { camera, .. } => camera,
         }

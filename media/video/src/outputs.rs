@@ -1,30 +1,18 @@
 //! What the director wants done, in order, and the numbers it gives out.
 
-use std::fmt;
-
 use weir_media_rules::video::Rung;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::{NodeId, SiteId};
 
 use super::message::{CameraFault, VideoRequest};
 use super::stats::VideoStats;
+use crate::camera::CameraAddress;
 
 /// Where a camera of the directory is, and how it lets us in.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CameraSource {
     pub site: SiteId,
-    /// `rtsp://host[:port]/path`, without a name and a password.
-    pub url: String,
-    pub user: Option<String>,
-    pub password: Option<String>,
-    /// The host that it has now, where name and password were saved for another.
-    pub other_host: Option<String>,
-}
-
-impl fmt::Debug for CameraSource {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "CameraSource({} {})", self.site, self.url)
-    }
+    pub address: CameraAddress,
 }
 
 /// What a camera says of itself.

@@ -32,6 +32,8 @@ pub(super) struct Asker {
     pub(super) dish: Option<SiteId>,
     /// Its own way out is that dish.
     pub(super) behind_satellite: bool,
+    /// It takes H.265, sound and units in pieces; older nodes do not.
+    pub(super) takes_all: bool,
 }
 
 #[derive(Debug)]
@@ -45,6 +47,8 @@ pub(super) struct PeerFeed {
     stills: bool,
     /// The longest key frame that the camera itself made.
     key_bytes: usize,
+    /// The camera makes pictures that the asking node cannot read.
+    is_unreadable: bool,
 }
 
 /// Not worth turning the encoder for.
@@ -76,6 +80,7 @@ impl PeerFeed {
             ladder: Ladder::default(),
             stills: false,
             key_bytes: 0,
+            is_unreadable: false,
         }
     }
 
@@ -109,7 +114,8 @@ impl PeerFeed {
     pub(super) fn choose(&mut self, now_ms: u64, camera_bps: Option<u64>) -> bool {
         // Where there is room, nothing is made smaller on suspicion.
         let camera_bps = camera_bps.or(self.asker.dish.is_none().then_some(0));
-        let camera_bps = if self.is_vast() { Some(u64::MAX) } else { camera_bps };
+        let camera_bps =
+            if self.is_vast() || self.is_unreadable { Some(u64::MAX) } else { camera_bps };
         let rung = self.ladder.choose(now_ms, self.sender.carries_bps(), camera_bps);
         if is_close(self.rung, rung) {
             return false;
@@ -130,8 +136,15 @@ impl PeerFeed {
         if unit.kind == UnitKind::Key && self.rung == Rung::Passthrough {
             self.key_bytes = self.key_bytes.max(unit.bytes.len());
         }
+        if !self.asker.takes_all && !unit.is_for_every_node() {
+            if unit.kind != UnitKind::Sound {
+                self.is_unreadable = true;
+                self.change(now_ms);
+            }
+            return;
+        }
         let still = unit.kind == UnitKind::Still;
-        if still != self.stills && unit.kind != UnitKind::Delta {
+        if still != self.stills && matches!(unit.kind, UnitKind::Key | UnitKind::Still) {
             self.stills = still;
             self.change(now_ms);
         }
@@ -188,24 +201,61 @@ mod tests {
 
     #[test]
     fn a_camera_whose_key_frames_no_block_holds_is_made_smaller() {
-        let asker = Asker { peer: NodeId(2), stream: 1, dish: None, behind_satellite: false };
+        let asker = Asker {
+            peer: NodeId(2),
+            stream: 1,
+            dish: None,
+            behind_satellite: false,
+            takes_all: true,
+        };
         let mut outlet = PeerFeed::new(0, asker, 10_000_000);
         assert!(outlet.choose(0, Some(0)));
         assert_eq!(outlet.rung, Rung::Passthrough);
-        let vast = VideoUnit { kind: UnitKind::Key, at_ms: 40, bytes: vec![1; UNIT_MAX + 1] };
+        let vast = VideoUnit::picture(UnitKind::Key, 40, vec![1; UNIT_MAX + 1]);
         outlet.unit(40, &vast);
         assert!(outlet.choose(1_000, Some(0)));
         assert!(matches!(outlet.rung, Rung::Medium { .. }), "{:?}", outlet.rung);
+    }
+
+    #[test]
+    fn an_older_node_gets_h264_and_no_sound() {
+        use weir_media_rules::video::UnitCodec::{Alaw, H264, H265};
+        let unit =
+            |kind, codec, length| VideoUnit { kind, codec, at_ms: 0, bytes: vec![1; length] };
+        for (codec, length, takes_all) in
+            [(H265, 900, false), (H264, 400_001, false), (H265, 400_001, true)]
+        {
+            let asker = Asker {
+                peer: NodeId(2),
+                stream: 1,
+                dish: None,
+                behind_satellite: false,
+                takes_all,
+            };
+            let mut outlet = PeerFeed::new(0, asker, 40_000_000);
+            outlet.choose(0, Some(0));
+            outlet.unit(0, &unit(UnitKind::Key, codec, length));
+            outlet.unit(0, &unit(UnitKind::Sound, Alaw, 160));
+            assert_eq!(outlet.sender.counters().units, if takes_all { 2 } else { 0 });
+            outlet.choose(1_000, Some(0));
+            assert_eq!(outlet.rung == Rung::Passthrough, takes_all, "{:?}", outlet.rung);
+        }
     }
 
     /// It would be given up on the other side before all of it is there, and so would each
     /// that follows.
     #[test]
     fn a_camera_whose_key_frames_take_too_long_is_made_smaller() {
-        let asker = Asker { peer: NodeId(2), stream: 1, dish: None, behind_satellite: false };
+        let asker = Asker {
+            peer: NodeId(2),
+            stream: 1,
+            dish: None,
+            behind_satellite: false,
+            takes_all: true,
+        };
         let mut outlet = PeerFeed::new(0, asker, 40_000_000);
         assert!(outlet.choose(0, Some(0)));
-        let key = VideoUnit { kind: UnitKind::Key, at_ms: 40, bytes: vec![1; 300_000] };
+        let key = VideoUnit::picture(UnitKind::Key, 40, vec![1; 300_000]);
         outlet.unit(40, &key);
         assert!(!outlet.choose(1_000, Some(0)), "alone it has all of the way");
         // Nine more of the site's cameras are watched.

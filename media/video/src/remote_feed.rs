@@ -4,10 +4,11 @@
 
 use weir_media_rules::video::{Receiver, ReceiverConfig, VideoUnit};
 use weir_model::cluster::refusal::BilingualText;
-use weir_model::id::{CameraId, NodeId};
+use weir_model::id::NodeId;
 
 use super::message::{RENEW_INTERVAL_MS, SendMode, SendStatus, VideoAnswer, VideoRequest};
 use super::outputs::DirectorOutputs;
+use super::stage::FeedId;
 use super::state::SourceState;
 
 /// An answer that has not come by then never will.
@@ -46,11 +47,13 @@ struct FeedRequest {
 pub(super) struct RemotePath {
     pub(super) behind_satellite: bool,
     pub(super) spent: bool,
+    /// The cluster has format level 3.
+    pub(super) is_upgraded: bool,
 }
 
 #[derive(Debug)]
 pub(super) struct RemoteFeed {
-    camera: CameraId,
+    feed: FeedId,
     pub(super) node: NodeId,
     intake: Option<IntakeStream>,
     asking: Option<FeedRequest>,
@@ -77,9 +80,9 @@ fn spent() -> BilingualText {
 }
 
 impl RemoteFeed {
-    pub(super) fn new(now_ms: u64, camera: CameraId, node: NodeId) -> Self {
+    pub(super) fn new(now_ms: u64, feed: FeedId, node: NodeId) -> Self {
         Self {
-            camera,
+            feed,
             node,
             intake: None,
             asking: None,
@@ -159,7 +162,7 @@ impl RemoteFeed {
         way: impl Fn(NodeId) -> RemotePath,
         out: &mut DirectorOutputs,
     ) {
-        let camera = self.camera.clone();
+        let FeedId { camera, is_second } = self.feed.clone();
         let (to, request) = match &self.intake {
             Some(held) if held.granted => {
                 (held.node, VideoRequest::Renew { camera, stream: held.stream })
@@ -167,13 +170,17 @@ impl RemoteFeed {
             _ => {
                 let (node, stream) = (self.follow.unwrap_or(self.node), out.stream());
                 self.drop_held(out);
-                let behind_satellite = way(node).behind_satellite;
+                let RemotePath { behind_satellite, is_upgraded, .. } = way(node);
                 let receiver = Receiver::new(stream, ReceiverConfig::default());
                 // What is sent may be here before the answer is.
                 let held =
                     IntakeStream { node, stream, receiver, granted: false, last_packet_ms: now_ms };
                 self.intake = Some(held);
-                (node, VideoRequest::Watch { camera, stream, behind_satellite })
+                let request = match is_upgraded {
+                    true => VideoRequest::WatchAll { camera, stream, behind_satellite, is_second },
+                    false => VideoRequest::Watch { camera, stream, behind_satellite },
+                };
+                (node, request)
             }
         };
         let id = out.request(to, request);
@@ -246,7 +253,7 @@ impl RemoteFeed {
 
     fn leave(&self, out: &mut DirectorOutputs) {
         if let Some(held) = &self.intake {
-            let (camera, stream) = (self.camera.clone(), held.stream);
+            let (camera, stream) = (self.feed.camera.clone(), held.stream);
             // Nobody waits for the answer; without it the lease ends by itself.
             out.request(held.node, VideoRequest::Leave { camera, stream });
         }

@@ -9,17 +9,32 @@ use std::time::Instant;
 
 use tokio::sync::broadcast;
 use tokio::sync::broadcast::error::RecvError;
-use weir_media_rules::video::{UnitKind, VideoUnit};
+use weir_media_rules::video::{UnitCodec, UnitKind, VideoUnit};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::CameraId;
 
 use super::state::{SourceState, WatchState};
 
-/// Pictures that may wait for a slow reader.
-const UNITS_WAITING_MAX: usize = 128;
+/// Units that may wait for a slow reader.
+const UNITS_WAITING_MAX: usize = 512;
 /// Kept since the last key frame.
-const PAST_BYTES: usize = 3 << 20;
+const PAST_BYTES: usize = 8 << 20;
 const PAST_UNITS_MAX: usize = 300;
+/// A stream without sound for so long has none.
+const SOUND_TIMEOUT_MS: u64 = 2_000;
+
+/// One stream of a camera.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct FeedId {
+    pub camera: CameraId,
+    pub is_second: bool,
+}
+
+impl From<&CameraId> for FeedId {
+    fn from(camera: &CameraId) -> Self {
+        Self { camera: camera.clone(), is_second: false }
+    }
+}
 
 pub(super) struct FeedStage {
     live: Mutex<FeedBuffer>,
@@ -32,6 +47,9 @@ struct FeedBuffer {
     past_bytes: usize,
     still: Option<(Arc<[u8]>, u64)>,
     last_ms: Option<u64>,
+    codec: Option<UnitCodec>,
+    /// The codec of the last sound, and when that came.
+    sound: Option<(UnitCodec, u64)>,
     state: SourceState,
     remark: Option<BilingualText>,
 }
@@ -44,6 +62,8 @@ impl FeedStage {
             past_bytes: 0,
             still: None,
             last_ms: None,
+            codec: None,
+            sound: None,
             state,
             remark: None,
         };
@@ -58,7 +78,11 @@ impl FeedStage {
     /// `taken_ms`: by our own clock; a still may have been on its way for long.
     pub(super) fn publish(&self, taken_ms: u64, unit: Arc<VideoUnit>) {
         let mut live = self.live();
-        live.last_ms = live.last_ms.max(Some(taken_ms));
+        if unit.kind == UnitKind::Sound {
+            live.sound = Some((unit.codec, taken_ms));
+        } else {
+            (live.last_ms, live.codec) = (live.last_ms.max(Some(taken_ms)), Some(unit.codec));
+        }
         if unit.kind == UnitKind::Still {
             live.still = Some((unit.bytes.as_slice().into(), taken_ms));
         }
@@ -75,6 +99,11 @@ impl FeedStage {
     /// The last key frame and what followed.
     pub(super) fn past(&self) -> Vec<Arc<VideoUnit>> {
         self.live().past.clone()
+    }
+
+    pub(super) fn sound(&self, now_ms: u64) -> Option<UnitCodec> {
+        let sound = self.live().sound;
+        sound.filter(|(_, at_ms)| now_ms < at_ms + SOUND_TIMEOUT_MS).map(|(codec, _)| codec)
     }
 
     pub(super) fn set(&self, standing: SourceState) {
@@ -113,6 +142,7 @@ impl FeedBuffer {
                 return;
             }
             UnitKind::Delta => {}
+            UnitKind::Sound => return,
         }
         self.past_bytes += unit.bytes.len();
         self.past.push(unit.clone());
@@ -132,23 +162,37 @@ impl FeedBuffer {
 /// sources: they die and come back, and it goes on.
 #[derive(Clone)]
 pub struct Watch {
-    pub(super) camera: CameraId,
+    pub(super) feed: FeedId,
     pub(super) frames: Arc<FeedStage>,
     pub(super) began: Instant,
 }
 
 impl fmt::Debug for Watch {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "Watch({} {:?})", self.camera, self.state())
+        write!(f, "Watch({} {:?})", self.camera(), self.state())
     }
 }
 
 impl Watch {
     pub fn camera(&self) -> &CameraId {
-        &self.camera
+        &self.feed.camera
     }
 
-    fn now_ms(&self) -> u64 {
+    pub fn is_second(&self) -> bool {
+        self.feed.is_second
+    }
+
+    /// The codec of the last picture.
+    pub fn codec(&self) -> Option<UnitCodec> {
+        self.frames.live().codec
+    }
+
+    /// The codec of the sound that comes now.
+    pub fn sound(&self) -> Option<UnitCodec> {
+        self.frames.sound(self.now_ms())
+    }
+
+    pub(super) fn now_ms(&self) -> u64 {
         u64::try_from(self.began.elapsed().as_millis()).unwrap_or(u64::MAX)
     }
 
@@ -198,6 +242,16 @@ pub struct PictureUnits {
 }
 
 impl PictureUnits {
+    /// Whether it begins with what came before.
+    pub fn has_past(&self) -> bool {
+        !self.past.is_empty()
+    }
+
+    /// How many past pictures come first, and the time of the newest.
+    pub(super) fn backlog(&self) -> (usize, Option<u32>) {
+        (self.past.len(), self.past.first().map(|unit| unit.at_ms))
+    }
+
     /// The next picture that can be understood; `None` when nobody watches any
     /// more, or the node stops.
     pub async fn next(&mut self) -> Option<Arc<VideoUnit>> {
@@ -221,7 +275,7 @@ impl PictureUnits {
                     self.lost += 1;
                     continue;
                 }
-                UnitKind::Delta => {}
+                UnitKind::Delta | UnitKind::Sound => {}
             }
             return Some(unit);
         }

@@ -83,7 +83,42 @@ impl SourceState {
     }
 }
 
+/// The step on a picture's way that has failed, in the order of the way.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum FailedStep {
+    Directory,
+    /// Between the camera's site and this node.
+    Link,
+    Connect,
+    SignIn,
+    Request,
+    Receive,
+    Unpack,
+    Process,
+}
+
 impl WatchState {
+    /// `is_own`: the camera is of this site, so that no link is to blame.
+    pub fn failed_step(&self, is_own: bool) -> Option<FailedStep> {
+        Some(match self {
+            Self::Connecting | Self::Moving | Self::Still { .. } => return None,
+            Self::NoSuchCamera => FailedStep::Directory,
+            Self::Lost { .. } if is_own => FailedStep::Receive,
+            Self::Refused { .. } if is_own => FailedStep::Process,
+            Self::NoRoom | Self::Lost { .. } | Self::NoRoute | Self::Refused { .. } => {
+                FailedStep::Link
+            }
+            Self::Camera { kind, .. } => match kind {
+                CameraFaultKind::Unreachable => FailedStep::Connect,
+                CameraFaultKind::Unauthorized => FailedStep::SignIn,
+                CameraFaultKind::NoStream => FailedStep::Request,
+                CameraFaultKind::Lost => FailedStep::Receive,
+                CameraFaultKind::Unsupported => FailedStep::Unpack,
+                CameraFaultKind::Broken => FailedStep::Process,
+            },
+        })
+    }
+
     pub fn message(&self) -> BilingualText {
         let (zh, en) = match self {
             Self::Connecting => ("正在连接".into(), "connecting".into()),

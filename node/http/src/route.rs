@@ -27,6 +27,8 @@ pub const GET: Method = ("get", MethodFilter::GET);
 pub const POST: Method = ("post", MethodFilter::POST);
 pub const PUT: Method = ("put", MethodFilter::PUT);
 pub const DELETE: Method = ("delete", MethodFilter::DELETE);
+pub const PATCH: Method = ("patch", MethodFilter::PATCH);
+pub const OPTIONS: Method = ("options", MethodFilter::OPTIONS);
 
 /// Longest request body over HTTPS, unless its route takes more.
 const HTTPS_BODY_MAX_BYTES: usize = 64 << 10;

@@ -93,6 +93,9 @@ commands! {
     /// Decodes audio for this node, in a process of its own / 音视频进程
     #[command(hide = true)]
     MediaWorker => run::media_worker(),
+    /// Unpacks the streams of cameras for this node, in a process of its own / 视频解包进程
+    #[command(hide = true)]
+    UnpackWorker => run::unpack_worker(),
     /// Opens a workbook for this node, in a process of its own / 工作簿进程
     #[command(hide = true)]
     SheetWorker => weir_core::sheet_worker::run(),
@@ -265,6 +268,7 @@ impl Command {
             self,
             Self::Run(_)
                 | Self::MediaWorker
+                | Self::UnpackWorker
                 | Self::SheetWorker
                 | Self::FaxWorker
                 | Self::OdbcWorker

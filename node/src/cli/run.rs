@@ -140,6 +140,10 @@ pub(super) fn media_worker() -> anyhow::Result<()> {
     Ok(())
 }
 
+pub(super) fn unpack_worker() -> anyhow::Result<()> {
+    Ok(weir_cameras::service::serve_unpacking()?)
+}
+
 fn start_logging() {
     let filter = super::log_filter::parse(std::env::var("WEIR_LOG").ok().as_deref());
     tracing_subscriber::fmt().with_env_filter(filter).with_writer(LogOutput::detect()).init();

@@ -10,8 +10,16 @@ use super::language::{named, translated};
 use super::{Args, Command as Typed};
 
 /// What neither asks nor answers.
-const SILENT: [&str; 7] =
-    ["run", "media-worker", "sheet-worker", "fax-worker", "odbc-worker", "map-worker", "manual"];
+const SILENT: [&str; 8] = [
+    "run",
+    "media-worker",
+    "unpack-worker",
+    "sheet-worker",
+    "fax-worker",
+    "odbc-worker",
+    "map-worker",
+    "manual",
+];
 
 /// Every command without commands of its own, as it is typed.
 fn all(of: &Command, typed: &str) -> Vec<(String, Command)> {

@@ -74,6 +74,7 @@ fn taken(config: &Config) -> Vec<TakenPorts> {
         sip.and_then(|at| one("[sip] listen", "UDP", at, 1)),
         sip.and_then(|at| one("[sip] listen", "TCP", at, 1)),
         webrtc.and_then(|at| one("[webrtc] listen", "UDP", at, 2)),
+        config.cameras.as_ref().and_then(|cameras| one("[cameras] rtmp", "TCP", cameras.rtmp?, 1)),
     ];
     all.into_iter().flatten().collect()
 }
@@ -105,6 +106,7 @@ fn addresses(config: &Config) -> Vec<BilingualText> {
         ("[tracking] jt808", config.tracking.jt808),
         ("[sip] listen", config.sip.as_ref().map(|sip| sip.listen)),
         ("[webrtc] listen", config.webrtc.as_ref().map(|webrtc| webrtc.listen)),
+        ("[cameras] rtmp", config.cameras.as_ref().and_then(|cameras| cameras.rtmp)),
     ];
     let named = named.into_iter().filter_map(|(key, at)| Some((key, at?)));
     let lacking = named.filter(|(_, at)| Some(at.ip()) != shared && !address::is_here(at.ip()));

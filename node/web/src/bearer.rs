@@ -31,6 +31,10 @@ use crate::state::Web;
 /// How often a stream looks at the wall clock, which may be set.
 const EXPIRY_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
+/// The hash of the token that a request came with, for what outlives the request.
+#[derive(Clone, Copy)]
+pub(crate) struct ShownToken(pub(crate) Hash);
+
 /// Takes the secret out of a request, so that no handler sees it, and returns its hash.
 pub(crate) fn take_secret(headers: &mut HeaderMap) -> Option<Hash> {
     let value = headers.remove(header::AUTHORIZATION)?;
@@ -56,6 +60,7 @@ pub(crate) async fn serve(
     let Ok(person) = HeaderValue::from_str(token.grant.person.as_str()) else { return invalid() };
     request.headers_mut().insert("weir-as", person);
     request.extensions_mut().insert(name.clone());
+    request.extensions_mut().insert(ShownToken(secret));
     let response = if let Some(refusal) = refusal(&state, &token.grant, area, &request) {
         web.core.access.write(Entry::refusal(from, &request, refusal.status()));
         refusal
@@ -118,7 +123,7 @@ fn invalid() -> Response {
 }
 
 /// Returns when the token is revoked or expires, or its person has no role left.
-async fn ended(core: Arc<Core>, secret: Hash) {
+pub(crate) async fn ended(core: Arc<Core>, secret: Hash) {
     let mut view = core.consensus.view();
     let holds = |state: &State| {
         let grant = state.api_token(&secret).map(|(_, token)| &token.grant);

@@ -27,7 +27,7 @@ const BODY_TIMEOUT: Duration = Duration::from_secs(20);
 
 const CSP: &str = "default-src 'none'; script-src 'self'; style-src 'self'; \
                    img-src 'self' data: blob:; connect-src 'self'; font-src 'self'; \
-                   media-src 'self'; \
+                   media-src 'self' blob:; \
                    base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
 /// Another site's page must not act in the name of who is signed in here. The

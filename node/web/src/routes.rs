@@ -98,13 +98,19 @@ fn screen_routes() -> Vec<Route<Web>> {
             .summary("会商", "conferences, those of this node and those that facts tell of"),
         https(POST, "/api/v1/cameras/{camera}/whep", Access::SignedIn, camera_viewers::open)
             .answers(201, &["application/sdp"])
-            .summary("观看", "watch a camera (draft-ietf-wish-whep): H.264, without trickle")
+            .summary(
+                "观看",
+                "watch a camera (draft-ietf-wish-whep): H.264, and H.265 and sound where offered",
+            )
             .accepts("application/sdp", "an offer")
             .answer_header(Header::text(
                 "Location",
                 "the viewer's session, to be deleted when it leaves",
             ))
             .open_to_viewers(),
+        https(GET, "/api/v1/cameras/live.mp4", Access::SignedIn, camera_viewers::live)
+            .answers(200, &["video/mp4"])
+            .summary("以 MP4 观看", "watch cameras as one endless stream of fragmented MP4"),
     ]
 }
 

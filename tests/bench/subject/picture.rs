@@ -35,7 +35,7 @@ fn units() -> mpsc::Receiver<VideoUnit> {
             let kind = if key == 1 { UnitKind::Key } else { UnitKind::Delta };
             let at_ms = u32::from_be_bytes([t0, t1, t2, t3]);
             if from.read_exact(&mut bytes).is_err()
-                || tell.send(VideoUnit { kind, at_ms, bytes }).is_err()
+                || tell.send(VideoUnit::picture(kind, at_ms, bytes)).is_err()
             {
                 break;
             }

@@ -25,7 +25,7 @@ fuzz_target!(|bytes: &[u8]| {
         if let Ok(VideoDatagram::Report(report)) = read(datagram) {
             sender.handle_report(&report);
         }
-        let unit = VideoUnit { kind: UnitKind::Key, at_ms: 0, bytes: datagram.to_vec() };
+        let unit = VideoUnit::picture(UnitKind::Key, 0, datagram.to_vec());
         sender.unit(now_ms, &unit);
         let _ = sender.poll(now_ms);
         let _ = receiver.poll(now_ms);

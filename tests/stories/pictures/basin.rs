@@ -238,7 +238,7 @@ impl Basin {
         sum.with_context(|| format!("{node} has no {name} of {words:?}"))
     }
 
-    /// Processes of a node that pull cameras.
+    /// Processes of a node that unpack its cameras' streams.
     pub(super) fn workers(&self, node: &str) -> Result<Vec<u32>> {
         let parent = self.pid(node)?.to_string();
         let mut found = Vec::new();
@@ -252,7 +252,7 @@ impl Basin {
             // State and parent follow the name, which is in parentheses.
             let mut words = stat.rsplit(')').next().unwrap_or_default().split_whitespace();
             let (state, its) = (words.next(), words.next());
-            let works = line.split(|byte| *byte == 0).any(|word| word == b"media-worker");
+            let works = line.split(|byte| *byte == 0).any(|word| word == b"unpack-worker");
             if its == Some(parent.as_str()) && works && state != Some("Z") {
                 found.push(pid);
             }

@@ -9,6 +9,9 @@ use serde::{Deserialize, Serialize};
 
 use super::fault::{Findings, fault};
 use super::limits::{ADDRESS_MAX_BYTES, CAMERAS_PER_STEP_MAX};
+use super::record::Directory;
+use super::resource_body::ResourceBody;
+use crate::geo::Position;
 use crate::id::{CameraId, NameError, SiteId};
 
 /// How long the first picture may take, unless the plan says otherwise.
@@ -17,81 +20,117 @@ pub const FIRST_PICTURE_TIMEOUT_S: u32 = 30;
 pub const PULL_DURATION_S: u32 = 600;
 /// `$SITE*`: every camera of the launch site.
 const EVERY_OF_SITE: &str = "$SITE*";
+/// The address of a camera that sends its stream to the node, such as a drone.
+const PUSH: &str = "push";
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Camera {
     pub id: CameraId,
     pub site: SiteId,
     pub name: String,
-    /// `rtsp:` or `rtsps:` (RFC 7826), without credentials.
+    /// `rtsp:` or `rtsps:` (RFC 7826), without credentials; or `push`.
     pub url: String,
 }
 
-impl Camera {
-    pub(super) fn check(&self, found: &mut Findings<'_>) {
-        found.label("name", &self.name);
-        // The address itself stays out of every message: it may hold a password.
-        let rest = self.url.strip_prefix("rtsp://").or(self.url.strip_prefix("rtsps://"));
-        let Some(rest) = rest.filter(|_| is_address(&self.url)) else {
-            let fault = fault!(
-                BadValue,
-                "摄像机地址不是 rtsp 地址",
-                "the camera's address is not an rtsp address",
-                "写 rtsp://主机/路径，不超过 {ADDRESS_MAX_BYTES} 字节，不含空格",
-                "write rtsp://host/path in at most {ADDRESS_MAX_BYTES} bytes, without spaces",
-            );
-            return found.add("url", fault);
-        };
-        let authority = rest.split(['/', '?', '#']).next().unwrap_or_default();
-        if authority.contains('@') {
-            let fault = fault!(
-                BadValue,
-                "摄像机地址含有用户名或密码",
-                "the camera's address holds a user name or a password",
-                "删去 @ 及其前面的部分；凭据写在节点上",
-                "remove everything up to the @; credentials are kept on the node",
-            );
-            found.add("url", fault);
-        } else if authority.split(':').next().unwrap_or_default().is_empty() {
-            let fault = fault!(
-                BadValue,
-                "摄像机地址没有主机",
-                "the camera's address names no host",
-                "写 rtsp://主机/路径",
-                "write rtsp://host/path",
-            );
-            found.add("url", fault);
+/// Kind `camera`, under the camera's id.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct CameraSettings {
+    pub position: Option<Position>,
+    /// The camera's smaller stream (子码流).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub second_url: Option<String>,
+}
+
+impl ResourceBody for CameraSettings {
+    const KIND: &'static str = "camera";
+
+    fn check(&self, _id: &str, _known: &Directory, found: &mut Findings<'_>) {
+        if let Some(url) = &self.second_url
+            && check_address("second_url", url, found)
+        {
+            check_reachable("second_url", url, found);
         }
     }
 }
 
 impl Camera {
+    /// The device calls the node, by RTMP or WHIP.
+    pub fn pushes(&self) -> bool {
+        self.url == PUSH
+    }
+
+    pub(super) fn check(&self, found: &mut Findings<'_>) {
+        found.label("name", &self.name);
+        if !self.pushes() {
+            check_address("url", &self.url, found);
+        }
+    }
+
     /// Addresses that were taken once, and that no node can call.
     pub(super) fn check_reachable(&self, found: &mut Findings<'_>) {
-        let Some(rest) = self.url.strip_prefix("rtsp://") else {
-            let fault = fault!(
-                BadValue,
-                "不支持加密的 rtsps 地址",
-                "encrypted cameras (rtsps) are not supported",
-                "写 rtsp://主机/路径，在摄像机上启用 rtsp，并让它与节点同在站内网络",
-                "write rtsp://host/path, enable rtsp at the camera, on the site's own network",
-            );
-            return found.add("url", fault);
-        };
-        let authority = rest.split(['/', '?', '#']).next().unwrap_or_default();
-        // The colons of an IPv6 address stand in brackets.
-        let after = authority.rsplit(']').next().unwrap_or_default();
-        let port = after.split_once(':').map_or("", |(_, port)| port);
-        if !port.is_empty() && !port.parse::<u16>().is_ok_and(|port| port > 0) {
-            let fault = fault!(
-                BadValue,
-                "摄像机地址的端口不是 1 至 65535",
-                "the port in the camera's address is not 1 to 65535",
-                "写 rtsp://主机:端口/路径；端口为 554 时可省略",
-                "write rtsp://host:port/path; port 554 may be left out",
-            );
-            found.add("url", fault);
+        if !self.pushes() {
+            check_reachable("url", &self.url, found);
         }
+    }
+}
+
+/// Whether it passed. The address itself stays out of every message: it may hold a password.
+fn check_address(key: &str, url: &str, found: &mut Findings<'_>) -> bool {
+    let rest = url.strip_prefix("rtsp://").or(url.strip_prefix("rtsps://"));
+    let authority = rest.filter(|_| is_address(url)).and_then(|r| r.split(['/', '?', '#']).next());
+    let fault = match authority {
+        None => fault!(
+            BadValue,
+            "摄像机地址不是 rtsp 地址",
+            "the camera's address is not an rtsp address",
+            "写 rtsp://主机/路径，不超过 {ADDRESS_MAX_BYTES} 字节，不含空格",
+            "write rtsp://host/path in at most {ADDRESS_MAX_BYTES} bytes, without spaces",
+        ),
+        Some(authority) if authority.contains('@') => fault!(
+            BadValue,
+            "摄像机地址含有用户名或密码",
+            "the camera's address holds a user name or a password",
+            "删去 @ 及其前面的部分；凭据写在节点上",
+            "remove everything up to the @; credentials are kept on the node",
+        ),
+        Some(authority) if authority.split(':').next().unwrap_or_default().is_empty() => fault!(
+            BadValue,
+            "摄像机地址没有主机",
+            "the camera's address names no host",
+            "写 rtsp://主机/路径",
+            "write rtsp://host/path",
+        ),
+        Some(_) => return true,
+    };
+    found.add(key, fault);
+    false
+}
+
+fn check_reachable(key: &str, url: &str, found: &mut Findings<'_>) {
+    let Some(rest) = url.strip_prefix("rtsp://") else {
+        let fault = fault!(
+            BadValue,
+            "不支持加密的 rtsps 地址",
+            "encrypted cameras (rtsps) are not supported",
+            "写 rtsp://主机/路径，在摄像机上启用 rtsp，并让它与节点同在站内网络",
+            "write rtsp://host/path, enable rtsp at the camera, on the site's own network",
+        );
+        return found.add(key, fault);
+    };
+    let authority = rest.split(['/', '?', '#']).next().unwrap_or_default();
+    // The colons of an IPv6 address stand in brackets.
+    let after = authority.rsplit(']').next().unwrap_or_default();
+    let port = after.split_once(':').map_or("", |(_, port)| port);
+    if !port.is_empty() && !port.parse::<u16>().is_ok_and(|port| port > 0) {
+        let fault = fault!(
+            BadValue,
+            "摄像机地址的端口不是 1 至 65535",
+            "the port in the camera's address is not 1 to 65535",
+            "写 rtsp://主机:端口/路径；端口为 554 时可省略",
+            "write rtsp://host:port/path; port 554 may be left out",
+        );
+        found.add(key, fault);
     }
 }
 

@@ -88,7 +88,9 @@ pub use action::Action;
 pub use amount::{Amount, AmountError};
 pub use audio::{AudioFile, Lang, Recording};
 pub use calendar::{Calendar, Season};
-pub use camera::{Camera, CameraName, FIRST_PICTURE_TIMEOUT_S, PULL_DURATION_S, VideoPull};
+pub use camera::{
+    Camera, CameraName, CameraSettings, FIRST_PICTURE_TIMEOUT_S, PULL_DURATION_S, VideoPull,
+};
 pub use caution::Caution;
 pub use change::{Change, ChangeSet};
 pub use conference::{
@@ -132,7 +134,7 @@ pub use people::{
 };
 pub use person::{Contacts, LOWEST_RANK, Person, Role, RoleKind, Scope};
 pub use person_details::PersonDetails;
-pub use place::{CameraSettings, Extent, River, ZoneSettings};
+pub use place::{Extent, River, ZoneSettings};
 pub use plan::{
     Authority, Confirm, Evidence, Grade, OnTimeout, PAGE_PREFIX, PROVABLE_GRADE, PaPlay, Plan,
     Step, StepKind, TARGETS_MAX,

@@ -4,18 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
+use super::camera::CameraSettings;
 use super::fault::{Findings, fault};
 use super::record::Directory;
 use super::resource_body::ResourceBody;
 use super::zone::Speaker;
 use crate::geo::{Polyline, Position, Shape};
-
-/// Kind `camera`, under the camera's id.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct CameraSettings {
-    pub position: Option<Position>,
-}
 
 /// Kind `zone`, under the zone's id.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -44,12 +38,6 @@ pub struct River {
     pub name: String,
     pub name_en: Option<String>,
     pub course: Option<Polyline>,
-}
-
-impl ResourceBody for CameraSettings {
-    const KIND: &'static str = "camera";
-
-    fn check(&self, _id: &str, _known: &Directory, _found: &mut Findings<'_>) {}
 }
 
 impl ZoneSettings {

@@ -16,7 +16,7 @@ use super::threshold::Threshold;
 const NEW_KEYS: &[(&str, &[&str])] = &[
     ("audio", &["name"]),
     ("calendar", &["name"]),
-    ("camera", &["position"]),
+    ("camera", &["position", "second_url"]),
     ("duty", &["shifts"]),
     ("layer", &["sha256"]),
     ("recording", &["dispatch"]),
@@ -38,6 +38,7 @@ impl ChangeSet {
                 let kind = NEW_KINDS.iter().copied().find(|kind| *kind == resource.name.kind());
                 kind.or_else(|| new_key(resource)).or_else(|| new_element(resource))
             }
+            Change::Put(Record::Camera(camera)) => camera.pushes().then_some("url = push"),
             _ => None,
         })
     }

@@ -3,19 +3,16 @@
 //! It refuses to enlarge, and to queue up what a slow processor cannot follow.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering};
-use std::sync::mpsc::SyncSender;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use gstreamer as gst;
 use gstreamer::prelude::*;
-use gstreamer_app::{AppSink, AppSinkCallbacks, AppSrc};
+use gstreamer_app::{AppSink, AppSrc};
+use weir_media_rules::camera::pipe::ConversionTarget;
+use weir_media_rules::video::{UnitCodec, UnitKind};
 
-use super::event::Event;
-use super::order::Rung;
-use super::outlet::FrameKind;
-use super::source::{key_unit, running_ns};
+use super::outlet;
 use super::still::Jpeg;
-use super::units::Unit;
 use crate::failure::RenderFailure;
 use crate::pipeline::{Running, linked, made};
 
@@ -30,14 +27,21 @@ const BUFFER_MS: u32 = 500;
 /// Cameras are not punctual.
 const EARLY_FRAME_MAX_NS: u64 = 40_000_000;
 
+#[derive(Clone, Copy)]
+pub(super) struct DownscalerStart {
+    pub(super) target: ConversionTarget,
+    /// What is made carries this number.
+    pub(super) id: u32,
+    /// Earlier pictures are only decoded.
+    pub(super) from_ns: u64,
+    /// So many units come at once.
+    pub(super) backlog: u32,
+}
+
 pub(super) struct Downscaler {
-    pipeline: Running,
+    pub(super) pipeline: Running,
     source: AppSrc,
     encoder: Option<gst::Element>,
-    rung: Rung,
-    /// What is made carries this number, and this one at first.
-    order: Arc<AtomicU32>,
-    first: u32,
     gate: Arc<FrameRateGate>,
     most: u64,
     /// Units were left out: what follows cannot be decoded.
@@ -66,30 +70,30 @@ impl FrameRateGate {
 }
 
 impl Downscaler {
-    /// Begins with the pictures since the last key frame, and shows the newest.
-    pub(super) fn start(
-        rung: Rung,
-        order: u32,
-        group: &[Unit],
-        events: SyncSender<Event>,
-    ) -> Result<Self, RenderFailure> {
-        let (height, step_ns) = match rung {
-            Rung::Original {} => return Err(RenderFailure::Request("nothing to make".into())),
-            Rung::Video { height, fps, .. } => (height, 1_000_000_000 / u64::from(fps.max(1))),
-            Rung::Still { height, every_ms, .. } => (height, u64::from(every_ms) * 1_000_000),
+    pub(super) fn start(codec: UnitCodec, start: DownscalerStart) -> Result<Self, RenderFailure> {
+        let DownscalerStart { target, id, from_ns, backlog } = start;
+        let (height, step_ns) = match target {
+            ConversionTarget::Opus => return Err(RenderFailure::Request("no picture".into())),
+            ConversionTarget::Video { height, fps, .. } => {
+                (height, 1_000_000_000 / u64::from(fps.max(1)))
+            }
+            ConversionTarget::Still { height, every_ms, .. } => {
+                (height, u64::from(every_ms) * 1_000_000)
+            }
         };
-        let next_ns = AtomicU64::new(group.last().map_or(0, |unit| unit.at_ns));
+        let next_ns = AtomicU64::new(from_ns);
         let gate = Arc::new(FrameRateGate { step_ns, next_ns, now: AtomicBool::new(false) });
-        let (first, order) = (order, Arc::new(AtomicU32::new(order)));
+        let (mut caps, decoder) = decoder(codec)?;
+        if let ConversionTarget::Video { fps, .. } = target {
+            // The decoder passes this rate on for the encoder to count with, and the gate holds it.
+            caps.make_mut().set("framerate", gst::Fraction::new(i32::from(fps), 1));
+        }
         let pipeline = Running::new();
-        let source = AppSrc::builder().caps(&camera_caps(rung)).format(gst::Format::Time).build();
+        let source = AppSrc::builder().caps(&caps).format(gst::Format::Time).build();
         source.set_max_bytes(0);
-        let decoder = made("avdec_h264")?;
-        // One a core would hold back as many pictures.
-        decoder.set_property("max-threads", 1_i32);
         let (convert, scale) = (made("videoconvert")?, made("videoscale")?);
-        let (tail, encoder) = tail(rung)?;
-        let sink = AppSink::builder().caps(&picture_caps(rung, height)).sync(false).build();
+        let (tail, encoder) = tail(target)?;
+        let sink = AppSink::builder().caps(&picture_caps(target, height)).sync(false).build();
         sink.set_max_buffers(8);
         let mut all = vec![source.upcast_ref(), &decoder, &convert, &scale];
         all.extend(&tail);
@@ -97,87 +101,48 @@ impl Downscaler {
         pipeline.add(all.iter().copied())?;
         linked(gst::Element::link_many(all))?;
         thin_out(&decoder, gate.clone())?;
-        hand_over(&sink, rung, order.clone(), events)?;
+        hand_over(&sink, target, id)?;
         pipeline.play()?;
-        let most = UNITS_WAITING_MAX + group.len() as u64;
-        let behind = true;
-        let mut this = Self { pipeline, source, encoder, rung, order, first, gate, most, behind };
-        for unit in group {
-            this.feed(unit)?;
-        }
-        Ok(this)
+        let most = UNITS_WAITING_MAX + u64::from(backlog);
+        Ok(Self { pipeline, source, encoder, gate, most, behind: true })
     }
 
-    pub(super) fn feed(&mut self, unit: &Unit) -> Result<(), RenderFailure> {
+    pub(super) fn feed(&mut self, buffer: gst::Buffer) -> Result<(), gst::FlowError> {
         let waits = self.source.current_level_buffers() >= self.most;
-        self.behind = waits || (self.behind && !unit.key);
-        if self.behind {
-            return Ok(());
-        }
-        let mut buffer = gst::Buffer::from_slice(unit.bytes.clone());
-        if let Some(buffer) = buffer.get_mut() {
-            buffer.set_pts(gst::ClockTime::from_nseconds(unit.at_ns));
-            if !unit.key {
-                buffer.set_flags(gst::BufferFlags::DELTA_UNIT);
-            }
-        }
-        let pushed = self.source.push_buffer(buffer);
-        pushed.map(|_| ()).map_err(|error| RenderFailure::Pipeline(error.to_string()))
+        self.behind = waits || (self.behind && is_delta(&buffer));
+        if self.behind { Ok(()) } else { self.source.push_buffer(buffer).map(drop) }
     }
 
-    /// Another bit rate, and nothing else, needs no new pipeline.
-    pub(super) fn becomes(&mut self, rung: Rung, order: u32) -> bool {
-        match (self.rung, rung, &self.encoder) {
-            (
-                Rung::Video { height, fps, .. },
-                Rung::Video { height: same_height, fps: same_fps, kbit_s },
-                Some(encoder),
-            ) if (height, fps) == (same_height, same_fps) => {
-                encoder.set_property("bitrate", kbit_s);
-                self.order.store(order, Ordering::Relaxed);
-                self.rung = rung;
-                true
-            }
-            _ => false,
-        }
-    }
-
-    pub(super) fn order(&self) -> u32 {
-        self.order.load(Ordering::Relaxed)
-    }
-
-    pub(super) fn has_made(&self, order: u32) -> bool {
-        (self.first..=self.order()).contains(&order)
+    pub(super) fn set_bit_rate(&self, kbit_s: u32) {
+        self.encoder.iter().for_each(|encoder| encoder.set_property("bitrate", kbit_s));
     }
 
     pub(super) fn ask_key(&self) {
         match self.encoder.as_ref().and_then(|encoder| encoder.static_pad("src")) {
             Some(pad) => {
-                pad.send_event(key_unit());
+                let asks = gst::Structure::builder("GstForceKeyUnit").field("all-headers", true);
+                pad.send_event(gst::event::CustomUpstream::new(asks.build()));
             }
             None => self.gate.now.store(true, Ordering::Relaxed),
         }
     }
-
-    pub(super) fn trouble(&self) -> Option<String> {
-        let message = self.pipeline.0.bus()?.pop_filtered(&[gst::MessageType::Error])?;
-        let gst::MessageView::Error(error) = message.view() else { return None };
-        Some(error.error().message().to_owned())
-    }
 }
 
-/// The rate of pictures is what the encoder may count with: the decoder passes on
-/// what stands here, and the gate holds it.
-fn camera_caps(rung: Rung) -> gst::Caps {
-    let caps = gst::Caps::builder("video/x-h264")
-        .field("stream-format", "byte-stream")
-        .field("alignment", "au");
-    match rung {
-        Rung::Video { fps, .. } => {
-            caps.field("framerate", gst::Fraction::new(i32::from(fps), 1)).build()
-        }
-        _ => caps.build(),
-    }
+fn is_delta(buffer: &gst::BufferRef) -> bool {
+    buffer.flags().contains(gst::BufferFlags::DELTA_UNIT)
+}
+
+/// A decoder, and the caps of what it takes.
+pub(super) fn decoder(codec: UnitCodec) -> Result<(gst::Caps, gst::Element), RenderFailure> {
+    let (caps, name) = match codec {
+        UnitCodec::H265 => ("video/x-h265", "avdec_h265"),
+        _ => ("video/x-h264", "avdec_h264"),
+    };
+    let caps = gst::Caps::builder(caps).field("stream-format", "byte-stream");
+    let decoder = made(name)?;
+    // One thread a core would hold back as many pictures.
+    decoder.set_property("max-threads", 1_i32);
+    Ok((caps.field("alignment", "au").build(), decoder))
 }
 
 /// No larger than that, even numbers, square pixels.
@@ -191,9 +156,9 @@ fn raw_caps(height: u16) -> gst::Caps {
         .build()
 }
 
-fn picture_caps(rung: Rung, height: u16) -> gst::Caps {
-    match rung {
-        Rung::Video { .. } => gst::Caps::builder("video/x-h264")
+fn picture_caps(target: ConversionTarget, height: u16) -> gst::Caps {
+    match target {
+        ConversionTarget::Video { .. } => gst::Caps::builder("video/x-h264")
             .field("stream-format", "byte-stream")
             .field("alignment", "au")
             .field("profile", "constrained-baseline")
@@ -202,8 +167,12 @@ fn picture_caps(rung: Rung, height: u16) -> gst::Caps {
     }
 }
 
-fn tail(rung: Rung) -> Result<(Vec<gst::Element>, Option<gst::Element>), RenderFailure> {
-    let Rung::Video { height, kbit_s, fps } = rung else { return Ok((Vec::new(), None)) };
+fn tail(
+    target: ConversionTarget,
+) -> Result<(Vec<gst::Element>, Option<gst::Element>), RenderFailure> {
+    let ConversionTarget::Video { height, kbit_s, fps } = target else {
+        return Ok((Vec::new(), None));
+    };
     let filter = made("capsfilter")?;
     filter.set_property("caps", raw_caps(height));
     let encoder = made("x264enc")?;
@@ -232,37 +201,16 @@ fn thin_out(decoder: &gst::Element, gate: Arc<FrameRateGate>) -> Result<(), Rend
     Ok(())
 }
 
-fn hand_over(
-    sink: &AppSink,
-    rung: Rung,
-    order: Arc<AtomicU32>,
-    events: SyncSender<Event>,
-) -> Result<(), RenderFailure> {
-    let mut jpeg = match rung {
-        Rung::Still { most_bytes, .. } => Some(Jpeg::start(most_bytes as usize)?),
-        _ => None,
-    };
-    let mut after_loss = false;
-    let callbacks = AppSinkCallbacks::builder().new_sample(move |sink| {
-        let sample = sink.pull_sample().map_err(|_| gst::FlowError::Eos)?;
-        let (Some(at_ns), Some(buffer)) = (running_ns(&sample), sample.buffer()) else {
-            return Ok(gst::FlowSuccess::Ok);
-        };
-        let made = match &mut jpeg {
-            Some(jpeg) => jpeg.of(&sample).map(|bytes| (FrameKind::Still, bytes)),
-            None => {
-                let delta = buffer.flags().contains(gst::BufferFlags::DELTA_UNIT);
-                let kind = if delta { FrameKind::Delta } else { FrameKind::Key };
-                buffer.map_readable().ok().map(|bytes| (kind, bytes.to_vec()))
-            }
-        };
-        if let Some((kind, bytes)) = made {
-            let order = order.load(Ordering::Relaxed);
-            let event = Event::Made { kind, order, at_ns, bytes, after_loss };
-            after_loss = events.try_send(event).is_err();
-        }
-        Ok(gst::FlowSuccess::Ok)
-    });
-    sink.set_callbacks(callbacks.build());
+fn hand_over(sink: &AppSink, target: ConversionTarget, id: u32) -> Result<(), RenderFailure> {
+    if let ConversionTarget::Still { most_bytes, .. } = target {
+        let mut jpeg = Jpeg::start(most_bytes as usize)?;
+        let still = move |sample: &gst::Sample| Some((UnitKind::Still, jpeg.of(sample)?));
+        outlet::hand_over(sink, id, UnitCodec::Jpeg, still);
+    } else {
+        outlet::hand_over(sink, id, UnitCodec::H264, |sample| {
+            let kind = if is_delta(sample.buffer()?) { UnitKind::Delta } else { UnitKind::Key };
+            Some((kind, outlet::bytes_of(sample)?))
+        });
+    }
     Ok(())
 }

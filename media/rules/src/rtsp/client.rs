@@ -6,8 +6,9 @@ use std::collections::VecDeque;
 use super::failure::RtspFailure;
 use super::message::{Answer, RtspItem, Splitter};
 use super::report::{self, Arrivals};
-use super::track::{self, Stream, Track};
+use super::track::{self, Track};
 use super::uri::{self, appended, without_login};
+use crate::camera::RtpTrack;
 use crate::sip::digest::{Algorithm, AuthScheme, Login, LoginChallenge};
 
 /// The session timeout if the camera names none (RFC 2326 §12.37).
@@ -22,9 +23,10 @@ const REPEATS_MAX: u8 = 2;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum RtspOutput {
     Send(Vec<u8>),
-    /// Packets of this follow.
-    Begin(Stream),
-    Packet(Vec<u8>),
+    /// Packets of these tracks follow. The first is the picture.
+    Begin(Vec<RtpTrack>),
+    /// With the index of its track.
+    Packet(u8, Vec<u8>),
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -32,6 +34,7 @@ enum Step {
     Options,
     Describe,
     Setup,
+    SetupSound,
     Play,
     Playing,
 }
@@ -67,6 +70,9 @@ pub struct RtspClient {
     /// What it said before it was asked for its picture.
     warned: Option<RtspFailure>,
     track: Option<Track>,
+    wants_sound: bool,
+    sound: Option<Track>,
+    sound_channel: Option<u8>,
     base: String,
     /// Other ways to name the picture, for cameras that do not know the first.
     controls: Vec<String>,
@@ -104,6 +110,9 @@ impl RtspClient {
             is_authenticated: false,
             warned: None,
             track: None,
+            wants_sound: true,
+            sound: None,
+            sound_channel: None,
             base: url.to_owned(),
             controls: Vec::new(),
             session: None,
@@ -116,6 +125,16 @@ impl RtspClient {
         };
         client.send_request("OPTIONS", url.to_owned(), String::new());
         client
+    }
+
+    /// Asks for the picture alone.
+    pub fn without_sound(self) -> Self {
+        Self { wants_sound: false, ..self }
+    }
+
+    /// Whether the camera was asked for its sound too.
+    pub fn has_asked_for_sound(&self) -> bool {
+        self.sound.is_some() && !matches!(self.step, Step::Setup)
     }
 
     pub fn poll(&mut self) -> Option<RtspOutput> {
@@ -145,7 +164,12 @@ impl RtspClient {
                     if channel == self.channels.0 && !report::is_report(&packet) =>
                 {
                     self.arrivals.see(&packet);
-                    self.outputs.push_back(RtspOutput::Packet(packet));
+                    self.outputs.push_back(RtspOutput::Packet(0, packet));
+                }
+                RtspItem::Packet(channel, packet)
+                    if Some(channel) == self.sound_channel && !report::is_report(&packet) =>
+                {
+                    self.outputs.push_back(RtspOutput::Packet(1, packet));
                 }
                 RtspItem::Packet(..) => {}
                 RtspItem::Request { method, number } => self.reply(&method, &number),
@@ -281,6 +305,12 @@ impl RtspClient {
                 self.controls.remove(0);
                 self.choose();
             }
+            // A camera that keeps its sound to itself still shows its picture.
+            Step::SetupSound => {
+                let channel = channels(answer).ok().map(|named| named.map_or(2, |both| both.0));
+                self.sound_channel = channel.filter(|channel| good && *channel != self.channels.0);
+                self.begin();
+            }
             Step::Play if good => {
                 self.step = Step::Playing;
                 self.ping_ms = now_ms + self.alive_ms / 2;
@@ -334,7 +364,8 @@ impl RtspClient {
         if let Some(base) = base.filter(|base| base.starts_with("rtsp://")) {
             uri::once(base).clone_into(&mut self.base);
         }
-        let track = track::find(&answer.body).map_err(RtspFailure::NoH264)?;
+        let (track, sound) = track::find(&answer.body).map_err(RtspFailure::Unsupported)?;
+        self.sound = sound.filter(|_| self.wants_sound);
         self.controls = uri::controls(&self.base, &track);
         self.track = Some(track);
         self.step = Step::Setup;
@@ -349,17 +380,7 @@ impl RtspClient {
     }
 
     fn set_up(&mut self, answer: &Answer) -> Result<(), RtspFailure> {
-        let way = answer.header("Transport").unwrap_or_default();
-        let mut settings = way.split(';').map(str::trim);
-        let channels = settings.find_map(|one| one.strip_prefix("interleaved="));
-        if channels.is_none() && !way.is_empty() && !way.to_uppercase().contains("TCP") {
-            return Err(RtspFailure::NoTcp);
-        }
-        if let Some(channels) = channels {
-            let (first, second) = channels.split_once('-').unwrap_or((channels, ""));
-            let first = first.trim().parse().map_err(|_| RtspFailure::Garbled)?;
-            self.channels = (first, second.trim().parse().unwrap_or(first.wrapping_add(1)));
-        }
+        self.channels = channels(answer)?.unwrap_or(self.channels);
         let mut session = answer.header("Session").unwrap_or_default().split(';').map(str::trim);
         self.session = session.next().filter(|id| !id.is_empty()).map(str::to_owned);
         let alive_s = session.find_map(|one| {
@@ -368,12 +389,31 @@ impl RtspClient {
         });
         let alive_s = alive_s.filter(|seconds: &u32| *seconds > 0);
         self.alive_ms = alive_s.map_or(SESSION_TIMEOUT_MS, |seconds| u64::from(seconds) * 1_000);
+        match self.sound_control() {
+            Some(control) => {
+                self.step = Step::SetupSound;
+                let way = "Transport: RTP/AVP/TCP;unicast;interleaved=2-3\r\n";
+                self.send_request("SETUP", control, way.into());
+            }
+            None => self.begin(),
+        }
+        Ok(())
+    }
+
+    /// The sound is named in the way that worked for the picture.
+    fn sound_control(&self) -> Option<String> {
+        let tried = uri::controls(&self.base, self.track.as_ref()?).len() - self.controls.len();
+        let controls = uri::controls(&self.base, self.sound.as_ref()?);
+        controls.get(tried).or(controls.last()).cloned()
+    }
+
+    fn begin(&mut self) {
         self.step = Step::Play;
         // Its first packets may come before its answer.
-        let stream = self.track.as_ref().map(|track| track.stream.clone());
-        self.outputs.extend(stream.map(RtspOutput::Begin));
+        let sound = self.sound.iter().filter(|_| self.sound_channel.is_some());
+        let tracks = self.track.iter().chain(sound).map(|track| track.stream.clone());
+        self.outputs.push_back(RtspOutput::Begin(tracks.collect()));
         self.play();
-        Ok(())
     }
 
     fn play(&mut self) {
@@ -384,6 +424,19 @@ impl RtspClient {
     fn plays_whole(&self) -> bool {
         self.controls.first().is_some_and(|control| *control != self.pending.uri)
     }
+}
+
+/// The channels of RTP and RTCP, where the answer to SETUP names them.
+fn channels(answer: &Answer) -> Result<Option<(u8, u8)>, RtspFailure> {
+    let way = answer.header("Transport").unwrap_or_default();
+    let mut settings = way.split(';').map(str::trim);
+    let Some(channels) = settings.find_map(|one| one.strip_prefix("interleaved=")) else {
+        let is_tcp = way.is_empty() || way.to_uppercase().contains("TCP");
+        return if is_tcp { Ok(None) } else { Err(RtspFailure::NoTcp) };
+    };
+    let (first, second) = channels.split_once('-').unwrap_or((channels, ""));
+    let first: u8 = first.trim().parse().map_err(|_| RtspFailure::Garbled)?;
+    Ok(Some((first, second.trim().parse().unwrap_or(first.wrapping_add(1)))))
 }
 
 fn failure(answer: &Answer) -> RtspFailure {

@@ -17,8 +17,8 @@ pub enum RtspFailure {
     Busy(String),
     /// It sends by UDP only.
     NoTcp,
-    /// It has these pictures, and no H.264.
-    NoH264(String),
+    /// It has these pictures, and neither H.264 nor H.265.
+    Unsupported(String),
     /// Another no.
     Answer(String),
     /// The session is over.

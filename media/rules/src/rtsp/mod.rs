@@ -1,7 +1,7 @@
-//! The client's side of RTSP 1.0 (RFC 2326) for the picture of one camera, over one TCP
+//! The client's side of RTSP 1.0 (RFC 2326) for picture and sound of one camera, over one TCP
 //! connection that carries its packets too. It says why a camera gives no picture in the
 //! camera's own words, shows a password once a connection, and keeps the session alive. It
-//! refuses UDP, sound, and everything but H.264.
+//! refuses UDP.
 
 mod client;
 mod failure;
@@ -15,7 +15,6 @@ mod uri;
 pub use crate::sip::digest::Login;
 pub use client::{RtspClient, RtspOutput};
 pub use failure::RtspFailure;
-pub use track::Stream;
 
 /// Host and port of `rtsp://host[:port]/path`; `None`: it is no such address, or holds a
 /// name or a password.

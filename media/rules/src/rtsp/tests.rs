@@ -3,8 +3,9 @@
 use proptest::prelude::*;
 
 use super::*;
+use crate::camera::{RtpCodec, RtpTrack};
 
-const SDP: &str = "v=0\r\na=control:*\r\nm=audio 0 RTP/AVP 0\r\na=control:sound\r\n\
+const SDP: &str = "v=0\r\na=control:*\r\nm=audio 0 RTP/AVP 2\r\na=control:sound\r\n\
     m=video 0 RTP/AVP 96\r\na=rtpmap:96 H264/90000\r\na=control:trackID=1\r\n\
     a=fmtp:96 packetization-mode=1;sprop-parameter-sets=Z00AKQ==,aO48gA==\r\n";
 
@@ -18,7 +19,7 @@ struct Talk {
     now_ms: u64,
     /// What the client asked last.
     asked: String,
-    begun: Vec<Stream>,
+    begun: Vec<Vec<RtpTrack>>,
 }
 
 impl Talk {
@@ -38,7 +39,7 @@ impl Talk {
                     (self.asked, heard) = (String::from_utf8(bytes).unwrap(), heard + 1);
                 }
                 RtspOutput::Begin(stream) => self.begun.push(stream),
-                RtspOutput::Send(_) | RtspOutput::Packet(_) => {}
+                RtspOutput::Send(_) | RtspOutput::Packet(..) => {}
             }
         }
         heard
@@ -71,7 +72,7 @@ impl Talk {
         assert_eq!(self.header("Session"), session.split(';').next());
         self.says("200 OK", "", "").unwrap();
         assert!(self.client.plays());
-        assert_eq!(self.begun.last().unwrap().sets.as_deref(), Some("Z00AKQ==,aO48gA=="));
+        assert_eq!(self.begun.last().unwrap()[0].config.as_deref(), Some("Z00AKQ==,aO48gA=="));
     }
 
     /// When the next signs of life come while pictures flow, and what they are.
@@ -161,8 +162,8 @@ fn what_a_camera_says_against_it_is_told_in_its_own_words() {
     assert_eq!(describes("404 Not Found", "", ""), RtspFailure::NoStream { moved: None });
     let moved = describes("302 Moved", "Location: rtsp://u:p@d/new\r\n", "");
     assert_eq!(moved, RtspFailure::NoStream { moved: Some("rtsp://d/new".into()) });
-    let hevc = SDP.replace("H264", "H265");
-    assert_eq!(describes("200 OK", "", &hevc), RtspFailure::NoH264("H265".into()));
+    let other = SDP.replace("H264", "MP4V-ES");
+    assert_eq!(describes("200 OK", "", &other), RtspFailure::Unsupported("MP4V-ES".into()));
     // It sends by UDP only, and says so or does not.
     for (status, way) in [("461 Unsupported Transport", ""), ("200 OK", "Transport: RTP/AVP\r\n")] {
         let mut talk = Talk::new(None);
@@ -215,6 +216,33 @@ fn a_camera_with_habits_of_its_own_gives_its_picture() {
 }
 
 #[test]
+fn sound_is_set_up_beside_the_picture_and_may_be_refused() {
+    let sdp = "v=0\r\nm=video 0 RTP/AVP 98\r\na=rtpmap:98 H265/90000\r\na=control:v\r\n\
+        a=fmtp:98 sprop-sps=QgE=; sprop-pps=RAE=; sprop-vps=QAE=\r\n\
+        m=audio 0 RTP/AVP 0\r\na=control:loudspeaker\r\na=sendonly\r\n\
+        m=audio 0 RTP/AVP 8\r\na=control:microphone\r\n";
+    for (status, codecs) in [
+        ("200 OK", &[RtpCodec::H265, RtpCodec::Alaw][..]),
+        ("415 Unsupported Media Type", &[RtpCodec::H265]),
+    ] {
+        let mut talk = Talk::new(None);
+        talk.says("200 OK", "", "").unwrap();
+        talk.says("200 OK", "", sdp).unwrap();
+        talk.says("200 OK", "Session: 5\r\n", "").unwrap();
+        assert!(talk.asked.starts_with("SETUP rtsp://c/live/microphone "), "{}", talk.asked);
+        assert_eq!(talk.header("Session"), Some("5"));
+        talk.says(status, "Transport: RTP/AVP/TCP;interleaved=6-7\r\n", "").unwrap();
+        assert!(talk.asked.starts_with("PLAY "), "{}", talk.asked);
+        let tracks = talk.begun.last().unwrap();
+        assert_eq!(tracks.iter().map(|track| track.codec).collect::<Vec<_>>(), codecs);
+        assert_eq!(tracks[0].config.as_deref(), Some("QAE=,QgE=,RAE="));
+        talk.client.take(0, &[b'$', 6, 0, 2, 0x80, 8]).unwrap();
+        let heard = (codecs.len() == 2).then(|| RtspOutput::Packet(1, vec![0x80, 8]));
+        assert_eq!(talk.client.poll(), heard);
+    }
+}
+
+#[test]
 fn rubbish_between_packets_does_not_end_the_picture() {
     let mut talk = Talk::new(None);
     talk.plays("GET_PARAMETER", "17;timeout=60");
@@ -228,7 +256,7 @@ fn rubbish_between_packets_does_not_end_the_picture() {
         talk.client.take(0, &[byte]).unwrap();
         while let Some(output) = talk.client.poll() {
             match output {
-                RtspOutput::Packet(packet) => packets.push(packet[3]),
+                RtspOutput::Packet(_, packet) => packets.push(packet[3]),
                 RtspOutput::Send(bytes) => said.extend(bytes),
                 RtspOutput::Begin(_) => unreachable!(),
             }

@@ -1,22 +1,14 @@
-//! Which of the streams that a camera describes (RFC 4566, RFC 6184 §8.1) is its picture. It
-//! refuses what is not H.264, and says what there is instead.
+//! Which of the streams that a camera describes (RFC 4566) are its picture and its sound. Without
+//! a picture that can be unpacked it says what there is instead.
 
-use serde::Serialize;
+use crate::camera::{RtpCodec, RtpTrack};
 
-/// How the packets of a picture are to be read.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub struct Stream {
-    /// RTP payload type.
-    pub payload: u8,
-    /// Ticks of its clock in a second.
-    pub clock: u32,
-    /// Parameter sets that may stand nowhere else.
-    pub sets: Option<String>,
-}
+/// Parameters that hold parameter sets (RFC 6184 §8.1, RFC 7798 §7.1).
+const SETS: [&str; 4] = ["sprop-parameter-sets", "sprop-vps", "sprop-sps", "sprop-pps"];
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Track {
-    pub(super) stream: Stream,
+    pub(super) stream: RtpTrack,
     /// Where it is set up; where all of it is played.
     pub(super) control: Option<String>,
     pub(super) aggregate: Option<String>,
@@ -24,9 +16,11 @@ pub(super) struct Track {
     pub(super) makes_keys: bool,
 }
 
-/// The lines of one medium, without `a=`.
+#[derive(Default)]
 struct Medium<'a> {
     kind: &'a str,
+    payloads: Vec<&'a str>,
+    /// Without `a=`.
     lines: Vec<&'a str>,
 }
 
@@ -35,24 +29,72 @@ impl<'a> Medium<'a> {
         self.lines.iter().filter_map(move |line| line.strip_prefix(name)?.strip_prefix(':'))
     }
 
-    /// Payload type, name and clock of each format.
-    fn formats(&self) -> impl Iterator<Item = (u8, &'a str, u32)> {
-        self.values("rtpmap").filter_map(|value| {
+    /// The values that are about one payload type, without its number.
+    fn about(&self, name: &'a str, payload: &'a str) -> impl Iterator<Item = &'a str> {
+        let split = self.values(name).filter_map(|value| value.trim().split_once(' '));
+        split.filter(move |(named, _)| [payload, "*"].contains(named)).map(|(_, rest)| rest.trim())
+    }
+
+    /// Payload type, name and clock of each format. G.711 needs no `rtpmap` (RFC 3551 §6).
+    fn formats(&self) -> impl Iterator<Item = (&'a str, &'a str, u32)> {
+        let mapped = self.values("rtpmap").filter_map(|value| {
             let (payload, format) = value.trim().split_once(' ')?;
             let mut parts = format.trim().split('/');
-            let (name, clock) = (parts.next()?, parts.next()?);
-            Some((payload.parse().ok()?, name, clock.trim().parse().ok()?))
+            Some((payload, parts.next()?, parts.next()?.trim().parse().ok()?))
+        });
+        let fixed = [("0", "PCMU", 8_000), ("8", "PCMA", 8_000), ("26", "JPEG", 90_000)];
+        mapped.chain(fixed.into_iter().filter(|(payload, ..)| {
+            self.payloads.contains(payload) && self.about("rtpmap", payload).next().is_none()
+        }))
+    }
+
+    fn parameter(&self, payload: &'a str, wanted: &str) -> Option<&'a str> {
+        let all = self.about("fmtp", payload).flat_map(|settings| settings.split(';'));
+        let mut all = all.filter_map(|one| one.trim().split_once('='));
+        all.find(|(name, _)| name.eq_ignore_ascii_case(wanted)).map(|(_, value)| value)
+    }
+
+    fn control(&self) -> Option<String> {
+        let named = self.values("control").next().map(str::trim);
+        named.filter(|control| !control.is_empty() && *control != "*").map(str::to_owned)
+    }
+
+    fn track(&self, session: &Self) -> Option<Track> {
+        self.formats().find_map(|(payload, name, clock)| {
+            let has_short_headers = self.parameter(payload, "sizelength") == Some("13");
+            let codec = match (self.kind, name.to_ascii_uppercase().as_str(), clock) {
+                ("video", "H264", _) => RtpCodec::H264,
+                ("video", "H265" | "HEVC", _) => RtpCodec::H265,
+                ("video", "MP2P" | "PS", _) => RtpCodec::Ps,
+                ("audio", "OPUS", _) => RtpCodec::Opus,
+                ("audio", "PCMA", 8_000) => RtpCodec::Alaw,
+                ("audio", "PCMU", 8_000) => RtpCodec::Mulaw,
+                ("audio", "MPEG4-GENERIC", _) if has_short_headers => RtpCodec::Aac,
+                _ => return None,
+            };
+            let names: &[&str] = if codec == RtpCodec::Aac { &["config"] } else { &SETS };
+            let found: Vec<&str> =
+                names.iter().filter_map(|name| self.parameter(payload, name)).collect();
+            let config = (!found.is_empty()).then(|| found.join(","));
+            Some(Track {
+                stream: RtpTrack { codec, clock, config },
+                control: self.control(),
+                aggregate: session.control(),
+                makes_keys: self.about("rtcp-fb", payload).any(|value| value == "nack pli"),
+            })
         })
     }
 }
 
 fn media(description: &str) -> (Medium<'_>, Vec<Medium<'_>>) {
-    let mut session = Medium { kind: "", lines: Vec::new() };
-    let mut media: Vec<Medium<'_>> = Vec::new();
+    let (mut session, mut media) = (Medium::default(), Vec::new());
     for line in description.lines().map(str::trim) {
         if let Some(medium) = line.strip_prefix("m=") {
-            let kind = medium.split(' ').next().unwrap_or_default();
-            media.push(Medium { kind, lines: Vec::new() });
+            let mut words = medium.split(' ');
+            let named = words.next().unwrap_or_default();
+            let kind = ["video", "audio"].into_iter().find(|one| one.eq_ignore_ascii_case(named));
+            let (kind, payloads) = (kind.unwrap_or_default(), words.skip(2).collect());
+            media.push(Medium { kind, payloads, lines: Vec::new() });
         } else if let Some(attribute) = line.strip_prefix("a=") {
             media.last_mut().unwrap_or(&mut session).lines.push(attribute);
         }
@@ -60,38 +102,18 @@ fn media(description: &str) -> (Medium<'_>, Vec<Medium<'_>>) {
     (session, media)
 }
 
-/// The first H.264. The error: the pictures that there are.
-pub(super) fn find(description: &str) -> Result<Track, String> {
+/// The first picture and the first sound that can be unpacked. The error: the pictures that there
+/// are.
+pub(super) fn find(description: &str) -> Result<(Track, Option<Track>), String> {
     let (session, media) = media(description);
-    let mut others = Vec::new();
-    for medium in media.iter().filter(|medium| medium.kind.eq_ignore_ascii_case("video")) {
-        let mut formats = medium.formats();
-        let found = formats.find(|(_, name, _)| name.eq_ignore_ascii_case("H264"));
-        let Some((payload, _, clock)) = found else {
-            others.extend(medium.formats().map(|(_, name, _)| name));
-            continue;
-        };
-        let of_payload = |value: &&str| {
-            let named = value.split(' ').next().unwrap_or_default();
-            named == "*" || named.parse() == Ok(payload)
-        };
-        let sets = medium.values("fmtp").filter(of_payload).find_map(|value| {
-            let (_, settings) = value.split_once(' ')?;
-            let setting =
-                |one: &str| one.trim().strip_prefix("sprop-parameter-sets=").map(str::to_owned);
-            settings.split(';').find_map(setting)
-        });
-        let mut feedback = medium.values("rtcp-fb").filter(of_payload);
-        let control = |medium: &Medium<'_>| {
-            let named = medium.values("control").next().map(str::trim);
-            named.filter(|control| !control.is_empty() && *control != "*").map(str::to_owned)
-        };
-        return Ok(Track {
-            stream: Stream { payload, clock, sets },
-            control: control(medium),
-            aggregate: control(&session),
-            makes_keys: feedback.any(|value| value.trim().ends_with("nack pli")),
-        });
-    }
-    Err(others.join(", "))
+    let of_kind = |kind: &'static str| media.iter().filter(move |medium| medium.kind == kind);
+    let Some(picture) = of_kind("video").find_map(|medium| medium.track(&session)) else {
+        let others = of_kind("video").flat_map(Medium::formats).map(|(_, name, _)| name);
+        return Err(others.collect::<Vec<_>>().join(", "));
+    };
+    // ONVIF marks the way to the camera's loudspeaker as `sendonly`.
+    let microphones = of_kind("audio").filter(|medium| !medium.lines.contains(&"sendonly"));
+    let mut sounds = microphones.filter_map(|medium| medium.track(&session));
+    let sound = sounds.find(|sound| sound.control.is_some() && sound.control != picture.control);
+    Ok((picture, sound))
 }

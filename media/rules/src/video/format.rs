@@ -9,6 +9,10 @@
 //!
 //! `symbols` is how many make up the block, 0 as long as that is not known. Only
 //! a block's last own symbol may be short; the rest of it is zeros.
+//!
+//! A block holds units, each as `code u8 · time u32 · length u32 · bytes`. From format level 3 on
+//! a long unit is cut into pieces: its first piece has the code 16, those between 17, and the last
+//! the unit's own code with the highest bit set.
 
 use weir_model::text;
 
@@ -19,6 +23,9 @@ pub const VERSION: u8 = 1;
 pub const DATAGRAM_MAX: usize = 1_100;
 pub const HEAD_BYTES: usize = 16;
 pub const SYMBOL_BYTES_MAX: usize = 1_080;
+pub(super) const FIRST_PIECE: u8 = 16;
+pub(super) const NEXT_PIECE: u8 = 17;
+pub(super) const LAST_PIECE_BIT: u8 = 0x80;
 const REPORT_BYTES: usize = 19;
 /// Symbols of a block's own; more would make decoding slow.
 pub(super) const SYMBOLS_MAX: u16 = 512;

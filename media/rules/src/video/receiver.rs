@@ -6,9 +6,10 @@ use std::collections::BTreeMap;
 
 use raptorq::{EncodingPacket, PayloadId, SourceBlockDecoder};
 
+use super::format::{FIRST_PIECE, LAST_PIECE_BIT, NEXT_PIECE};
 use super::format::{Symbol, VideoDatagram, VideoDatagramError, VideoReport, read};
 use super::sender::{UNIT_HEADER_BYTES, shape};
-use super::unit::{UNIT_MAX, UnitKind, VideoUnit};
+use super::unit::{UNIT_MAX, UnitKind, VideoUnit, WHOLE_UNIT_MAX, unit_of_code};
 
 /// Blocks held at once, beyond the one that is passed on.
 const BLOCKS_MAX: u32 = 16;
@@ -68,6 +69,14 @@ struct Block {
     tried: usize,
 }
 
+/// A unit or a piece of one, as a block holds it.
+#[derive(Debug)]
+struct BlockEntry {
+    code: u8,
+    at_ms: u32,
+    bytes: Vec<u8>,
+}
+
 /// Reassembles video units from datagrams, and gives up blocks that come too late.
 #[derive(Debug)]
 pub struct Receiver {
@@ -81,6 +90,8 @@ pub struct Receiver {
     seen: u64,
     needs_key: bool,
     needs_key_of_others: bool,
+    /// The pieces so far of a long unit.
+    pieces: Option<Vec<u8>>,
     /// What was passed on last was a still.
     stills: bool,
     /// How far the camera's clock was behind ours, at the least, and when that was.
@@ -106,6 +117,7 @@ impl Receiver {
             seen: 0,
             needs_key: true,
             needs_key_of_others: false,
+            pieces: None,
             stills: false,
             behind: None,
             report_due_ms: 0,
@@ -186,7 +198,7 @@ impl Receiver {
             self.counters.blocks_lost += 1;
             self.blocks.clear();
             self.now = Some(symbol.block);
-            self.needs_key = true;
+            (self.needs_key, self.pieces) = (true, None);
         }
         let held: usize = self.blocks.values().map(|block| block.received.len()).sum();
         if held >= SYMBOLS_MAX {
@@ -222,7 +234,8 @@ impl Receiver {
             self.counters.blocks_repaired += u64::from(repaired);
             let over = block.is_over();
             let mut left_ms = if read.is_empty() { None } else { block.begins.take() };
-            for unit in read {
+            for entry in read {
+                let Some(unit) = self.whole(entry) else { continue };
                 // A block leaves when its first unit is taken, however long it takes.
                 self.compare_clocks(left_ms.take().unwrap_or(now_ms), &unit);
                 self.pass(unit, &mut units);
@@ -238,6 +251,25 @@ impl Receiver {
             }
         }
         units
+    }
+
+    /// The unit that an entry is or completes.
+    fn whole(&mut self, entry: BlockEntry) -> Option<VideoUnit> {
+        let BlockEntry { code, at_ms, mut bytes } = entry;
+        let before = self.pieces.take();
+        if code == NEXT_PIECE || code & LAST_PIECE_BIT != 0 {
+            let Some(mut all) = before.filter(|all| all.len() + bytes.len() <= UNIT_MAX) else {
+                self.needs_key = true;
+                return None;
+            };
+            all.append(&mut bytes);
+            bytes = all;
+        }
+        let Some((kind, codec)) = unit_of_code(code & !LAST_PIECE_BIT) else {
+            self.pieces = Some(bytes);
+            return None;
+        };
+        Some(VideoUnit { kind, codec, at_ms, bytes })
     }
 
     fn compare_clocks(&mut self, now_ms: u64, unit: &VideoUnit) {
@@ -271,7 +303,7 @@ impl Receiver {
                 self.counters.units_dropped += 1;
                 return;
             }
-            UnitKind::Delta => {}
+            UnitKind::Delta | UnitKind::Sound => {}
         }
         self.stills = unit.kind == UnitKind::Still;
         self.counters.units += 1;
@@ -300,7 +332,7 @@ impl Receiver {
         self.blocks.remove(&block);
         self.now = Some(block.wrapping_add(1));
         self.counters.blocks_lost += 1;
-        self.needs_key = true;
+        (self.needs_key, self.pieces) = (true, None);
     }
 
     /// What the sending side is to know, when it is time to tell it.
@@ -383,25 +415,25 @@ impl Block {
     }
 
     /// Units that are whole, and whether what was read makes sense.
-    fn units(&mut self) -> (Vec<VideoUnit>, bool) {
+    fn units(&mut self) -> (Vec<BlockEntry>, bool) {
         let mut units = Vec::new();
         while let Some(head) = self.contiguous.get(self.read..self.read + UNIT_HEADER_BYTES) {
-            let kind = match head[0] {
+            let code = match head[0] {
                 0 => break,
-                1 => UnitKind::Key,
-                2 => UnitKind::Delta,
-                3 => UnitKind::Still,
+                code @ (FIRST_PIECE | NEXT_PIECE) => code,
+                code if unit_of_code(code & !LAST_PIECE_BIT).is_some() => code,
                 _ => return (units, false),
             };
             let at_ms = u32::from_be_bytes([head[1], head[2], head[3], head[4]]);
             let length = u32::from_be_bytes([head[5], head[6], head[7], head[8]]);
-            let Some(length) = usize::try_from(length).ok().filter(|length| *length <= UNIT_MAX)
+            let Some(length) =
+                usize::try_from(length).ok().filter(|length| *length <= WHOLE_UNIT_MAX)
             else {
                 return (units, false);
             };
             let from = self.read + UNIT_HEADER_BYTES;
             let Some(bytes) = self.contiguous.get(from..from + length) else { break };
-            units.push(VideoUnit { kind, at_ms, bytes: bytes.to_vec() });
+            units.push(BlockEntry { code, at_ms, bytes: bytes.to_vec() });
             self.read = from + length;
         }
         (units, true)

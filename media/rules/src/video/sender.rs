@@ -6,9 +6,10 @@ use std::collections::VecDeque;
 
 use raptorq::{ObjectTransmissionInformation, SourceBlockEncoder};
 
+use super::format::{FIRST_PIECE, LAST_PIECE_BIT, NEXT_PIECE};
 use super::format::{HEAD_BYTES, SYMBOL_BYTES_MAX, SYMBOLS_MAX, Symbol, VideoReport};
 use super::ladder::SMALL_MIN_BPS;
-use super::unit::{UNIT_MAX, UnitKind, VideoUnit};
+use super::unit::{UNIT_MAX, UnitKind, VideoUnit, WHOLE_UNIT_MAX, unit_code};
 
 /// Headers of QUIC, UDP and IP around each datagram.
 const AROUND_BYTES: usize = 70;
@@ -227,43 +228,47 @@ impl Sender {
 
     /// Takes a unit in; what waits for a key frame is dropped.
     pub fn unit(&mut self, now_ms: u64, unit: &VideoUnit) {
-        if unit.kind == UnitKind::Delta && self.needs_key || unit.bytes.len() > UNIT_MAX {
+        let begins = matches!(unit.kind, UnitKind::Key | UnitKind::Still);
+        if (!begins && self.needs_key) || unit.bytes.len() > UNIT_MAX {
             self.counters.units_dropped += 1;
             return;
         }
         let own_max = usize::from(SYMBOLS_MAX) * self.config.symbol_bytes;
-        let full = self.bytes.len() + UNIT_HEADER_BYTES + unit.bytes.len() > own_max;
-        if !self.bytes.is_empty() && (full || now_ms >= self.began_ms + self.config.block_ms) {
-            self.close(now_ms);
+        let piece_max = own_max.saturating_sub(UNIT_HEADER_BYTES).clamp(1, WHOLE_UNIT_MAX);
+        let (code, mut rest) = (unit_code(unit.kind, unit.codec), unit.bytes.as_slice());
+        let mut piece_code = FIRST_PIECE;
+        while let Some((piece, after @ [_, ..])) = rest.split_at_checked(piece_max) {
+            self.append(now_ms, piece_code, unit.at_ms, piece);
+            (piece_code, rest) = (NEXT_PIECE, after);
         }
-        if UNIT_HEADER_BYTES + unit.bytes.len() > own_max {
-            self.counters.units_dropped += 1;
-            self.needs_key = true;
-            return;
-        }
-        if self.bytes.is_empty() {
-            self.began_ms = now_ms;
-        }
-        let kind = match unit.kind {
-            UnitKind::Key => 1,
-            UnitKind::Delta => 2,
-            UnitKind::Still => 3,
-        };
-        self.bytes.push(kind);
-        self.bytes.extend(unit.at_ms.to_be_bytes());
-        let length = u32::try_from(unit.bytes.len()).unwrap_or(0);
-        self.bytes.extend(length.to_be_bytes());
-        self.bytes.extend(&unit.bytes);
+        let code = if piece_code == FIRST_PIECE { code } else { code | LAST_PIECE_BIT };
+        self.append(now_ms, code, unit.at_ms, rest);
         self.counters.units += 1;
-        if unit.kind != UnitKind::Delta {
+        if begins {
             (self.needs_key, self.is_key_frame_requested) = (false, false);
             self.key = Some((self.block, None));
         }
-        self.hand_out(now_ms);
         // Nothing follows a still for seconds.
         if unit.kind == UnitKind::Still {
             self.close(now_ms);
         }
+    }
+
+    /// Adds a unit or a piece of one to the block, or begins the next block with it.
+    fn append(&mut self, now_ms: u64, code: u8, at_ms: u32, bytes: &[u8]) {
+        let own_max = usize::from(SYMBOLS_MAX) * self.config.symbol_bytes;
+        let full = self.bytes.len() + UNIT_HEADER_BYTES + bytes.len() > own_max;
+        if !self.bytes.is_empty() && (full || now_ms >= self.began_ms + self.config.block_ms) {
+            self.close(now_ms);
+        }
+        if self.bytes.is_empty() {
+            self.began_ms = now_ms;
+        }
+        self.bytes.push(code);
+        self.bytes.extend(at_ms.to_be_bytes());
+        self.bytes.extend(u32::try_from(bytes.len()).unwrap_or(0).to_be_bytes());
+        self.bytes.extend(bytes);
+        self.hand_out(now_ms);
     }
 
     /// Own symbols that are full.

@@ -3,20 +3,22 @@
 //! camera only.
 
 use std::io;
-use std::sync::atomic::{AtomicU32, Ordering};
+use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
-use tokio::sync::{Notify, watch};
 use tokio::time::{Instant, sleep, sleep_until, timeout, timeout_at};
 use tokio_util::sync::CancellationToken;
+use weir_media_rules::camera::SourceFormat;
 use weir_media_rules::rtsp::{self, Login, RtspClient, RtspFailure, RtspOutput};
 
-use super::config::CameraConfig;
+use super::config::RtspAddress;
 use super::login_attempts::{LoginAttempt, LoginBlocked};
-use super::process::{CameraWorkerError, WorkerInput, WorkerOrder};
-use super::state::{CameraState, Status};
+use super::source::Source;
+use super::sources::Sources;
+use super::state::CameraState;
+use super::unpack::{SourceFault, UnpackSession};
 
 /// A camera that does not answer a connection or a request.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
@@ -33,22 +35,18 @@ const BUFFER_BYTES: usize = 64 << 10;
 /// How a connection ended.
 enum ConnectionEnd {
     Stopped,
-    /// The worker takes nothing any more.
-    WorkerGone(io::Error),
     Failed(CameraState, String),
 }
 
 type StepResult<T> = Result<T, ConnectionEnd>;
 
-pub(super) struct CameraClient<'a> {
-    pub(super) config: &'a CameraConfig,
-    pub(super) worker: &'a WorkerInput,
-    pub(super) shown: &'a watch::Sender<Status>,
-    /// Somebody needs a key frame.
-    pub(super) key: &'a Notify,
-    /// Whose pictures count; 0: nobody's.
-    pub(super) session: &'a AtomicU32,
-    pub(super) stop: &'a CancellationToken,
+pub(super) struct CameraClient {
+    pub(super) sources: Arc<Sources>,
+    pub(super) source: Arc<Source>,
+    pub(super) address: RtspAddress,
+    /// A camera that sent nothing for so long is lost.
+    pub(super) silent: Duration,
+    pub(super) stop: CancellationToken,
 }
 
 /// Before the camera is asked again, after so many failures.
@@ -59,64 +57,48 @@ fn pause(state: CameraState, failures: u32) -> Duration {
     match state {
         CameraState::Unauthorized => REFUSED_DELAY,
         CameraState::Locked | CameraState::Connecting => RETRY_DELAY,
-        CameraState::Lost | CameraState::Unreachable => doubled(250, 2_000),
+        CameraState::Lost | CameraState::Unreachable | CameraState::Restarting => {
+            doubled(250, 2_000)
+        }
         _ => doubled(2_000, 15_000),
     }
 }
 
-impl CameraClient<'_> {
-    /// Until the end is wanted, or the worker takes nothing any more.
-    pub(super) async fn run(&self) -> Result<(), CameraWorkerError> {
-        let (mut failures, mut sessions) = (0, 0_u32);
+impl CameraClient {
+    /// Until the end is wanted.
+    pub(super) async fn run(self) {
+        let (mut failures, mut wants_sound) = (0, true);
         loop {
-            sessions = sessions.wrapping_add(1).max(1);
-            let (state, why) = match self.call(sessions).await {
-                ConnectionEnd::Stopped => return Ok(()),
-                ConnectionEnd::WorkerGone(error) => return Err(CameraWorkerError::Deaf(error)),
-                ConnectionEnd::Failed(state, why) => (state, why),
+            let ended = match self.begin(wants_sound).await {
+                Ok(mut connection) => {
+                    let ended = connection.run(&self).await;
+                    // Some cameras hang up when they are asked for sound.
+                    wants_sound = connection.flows || !connection.client.has_asked_for_sound();
+                    ended
+                }
+                Err(ended) => ended,
             };
-            if self.session.swap(0, Ordering::Relaxed) > 0 {
-                self.worker.tell(&WorkerOrder::Lost {}).await.map_err(CameraWorkerError::Deaf)?;
-            }
-            let was_there = self.shown.borrow().state == CameraState::Playing;
+            let ConnectionEnd::Failed(state, why) = ended else { return };
+            let was_there = self.source.state() == CameraState::Playing;
             failures = if was_there { 0 } else { failures + 1 };
-            let state = if was_there && state == CameraState::Unreachable {
-                CameraState::Lost
-            } else {
-                state
-            };
-            self.show(state, why);
-            tokio::select! {
-                () = sleep(pause(state, failures)) => {}
-                () = self.stop.cancelled() => return Ok(()),
+            let is_lost = was_there && state == CameraState::Unreachable;
+            let state = if is_lost { CameraState::Lost } else { state };
+            self.source.show(state, why);
+            if self.stop.run_until_cancelled(sleep(pause(state, failures))).await.is_none() {
+                return;
             }
         }
-    }
-
-    fn show(&self, state: CameraState, why: String) {
-        self.shown.send_if_modified(|status| {
-            let report = status.state != state || status.why != why;
-            (status.state, status.why) = (state, why);
-            report
-        });
     }
 
     fn login(&self) -> Option<Login> {
-        let user = self.config.user.clone()?;
-        Some(Login { user, password: self.config.password.clone().unwrap_or_default() })
+        let user = self.address.user.clone()?;
+        Some(Login { user, password: self.address.password.clone().unwrap_or_default() })
     }
 
-    async fn call(&self, session: u32) -> ConnectionEnd {
-        match self.begin(session).await {
-            Ok(connection) => connection.run(self).await,
-            Err(ended) => ended,
-        }
-    }
-
-    async fn begin(&self, session: u32) -> StepResult<Connection> {
+    async fn begin(&self, wants_sound: bool) -> StepResult<Connection> {
         let login = self.login();
         let attempt = match &login {
-            Some(login) => match self.config.login_attempts.begin(&self.config.url, login) {
+            Some(login) => match self.sources.login_attempts.begin(&self.address.url, login) {
                 Ok(attempt) => Some(attempt),
                 Err(LoginBlocked::Refused) => return Err(locked()),
                 Err(LoginBlocked::Waits) => {
@@ -126,13 +108,14 @@ impl CameraClient<'_> {
             None => None,
         };
         let stream = tokio::select! {
-            connected = connect(&self.config.url) => connected?,
+            connected = connect(&self.address.url) => connected?,
             () = self.stop.cancelled() => return Err(ConnectionEnd::Stopped),
         };
         let mut random = [0; 8];
         // A host without dice has no other secrets either.
         let _ = getrandom::fill(&mut random);
-        let client = RtspClient::new(&self.config.url, login, u64::from_ne_bytes(random));
+        let client = RtspClient::new(&self.address.url, login, u64::from_ne_bytes(random));
+        let client = if wants_sound { client } else { client.without_sound() };
         let now = Instant::now();
         Ok(Connection {
             stream,
@@ -140,7 +123,7 @@ impl CameraClient<'_> {
             began: now,
             last_received: now,
             flows: false,
-            session,
+            session: None,
             attempt,
         })
     }
@@ -150,7 +133,7 @@ impl CameraClient<'_> {
             RtspFailure::Refused { way } => {
                 (CameraState::Unauthorized, way.unwrap_or_default().into())
             }
-            RtspFailure::NoLogin => match &self.config.other_host {
+            RtspFailure::NoLogin => match &self.address.other_host {
                 Some(host) => (CameraState::OtherHost, host.clone()),
                 None => (CameraState::NoLogin, String::new()),
             },
@@ -159,7 +142,7 @@ impl CameraClient<'_> {
             RtspFailure::NoStream { moved } => (CameraState::NoStream, moved.unwrap_or_default()),
             RtspFailure::Busy(said) => (CameraState::Busy, said),
             RtspFailure::NoTcp => (CameraState::NoTcp, String::new()),
-            RtspFailure::NoH264(others) => (CameraState::Unsupported, others),
+            RtspFailure::Unsupported(others) => (CameraState::Unsupported, others),
             RtspFailure::Answer(said) => (CameraState::Refused, said),
             RtspFailure::Ended => (CameraState::Unreachable, "the camera ended the stream".into()),
             RtspFailure::Garbled => {
@@ -190,6 +173,7 @@ enum NextEvent {
     Silent,
     Due,
     Key,
+    Unpacked(SourceFault),
     Stop,
 }
 
@@ -202,12 +186,12 @@ struct Connection {
     last_received: Instant,
     /// Packets come.
     flows: bool,
-    session: u32,
+    session: Option<UnpackSession>,
     attempt: Option<LoginAttempt>,
 }
 
 impl Connection {
-    async fn run(mut self, camera: &CameraClient<'_>) -> ConnectionEnd {
+    async fn run(&mut self, camera: &CameraClient) -> ConnectionEnd {
         let mut buffer = vec![0; BUFFER_BYTES];
         loop {
             if let Err(ended) = self.carry_out(camera).await {
@@ -222,6 +206,10 @@ impl Connection {
                     self.client.take(self.now_ms(), buffer.get(..length).unwrap_or_default())
                 }
                 NextEvent::Read(Err(error)) => return unreachable(&error),
+                NextEvent::Unpacked((state, why)) => return ConnectionEnd::Failed(state, why),
+                NextEvent::Silent if self.client.plays() && !self.flows => {
+                    return ConnectionEnd::Failed(CameraState::NoPackets, String::new());
+                }
                 NextEvent::Silent => return unreachable(&"nothing came"),
                 NextEvent::Due => {
                     self.client.tick(self.now_ms());
@@ -254,10 +242,10 @@ impl Connection {
         u64::try_from(self.began.elapsed().as_millis()).unwrap_or(u64::MAX)
     }
 
-    async fn next(&mut self, buffer: &mut [u8], camera: &CameraClient<'_>) -> NextEvent {
+    async fn next(&mut self, buffer: &mut [u8], camera: &CameraClient) -> NextEvent {
         let limit = match self.flows {
             _ if !self.client.plays() => ANSWER_TIMEOUT,
-            true => camera.config.silent,
+            true => camera.silent,
             false => FIRST_PACKET_TIMEOUT,
         };
         let due = self.client.due_ms().map(|ms| self.began + Duration::from_millis(ms));
@@ -266,13 +254,13 @@ impl Connection {
                 read.map_or(NextEvent::Silent, NextEvent::Read)
             }
             () = sleep_until(due.unwrap_or(self.began)), if due.is_some() => NextEvent::Due,
-            () = camera.key.notified() => NextEvent::Key,
+            fault = UnpackSession::ended(self.session.as_ref()) => NextEvent::Unpacked(fault),
+            () = camera.source.key.notified() => NextEvent::Key,
             () = camera.stop.cancelled() => NextEvent::Stop,
         }
     }
 
-    async fn carry_out(&mut self, camera: &CameraClient<'_>) -> StepResult<()> {
-        let mut packets = Vec::new();
+    async fn carry_out(&mut self, camera: &CameraClient) -> StepResult<()> {
         while let Some(output) = self.client.poll() {
             match output {
                 RtspOutput::Send(bytes) => {
@@ -282,28 +270,24 @@ impl Connection {
                         Err(_) => return Err(unreachable(&"it takes nothing")),
                     }
                 }
-                RtspOutput::Begin(stream) => {
-                    let order = WorkerOrder::Begin { session: self.session, stream };
-                    camera.worker.tell(&order).await.map_err(ConnectionEnd::WorkerGone)?;
-                    camera.session.store(self.session, Ordering::Relaxed);
+                RtspOutput::Begin(tracks) => {
+                    let format = SourceFormat::Rtp { tracks, is_ordered: true };
+                    let session = camera.sources.unpack(format, &camera.source);
+                    let failed = |(state, why)| ConnectionEnd::Failed(state, why);
+                    self.session = Some(session.map_err(failed)?);
                 }
-                RtspOutput::Packet(packet) => {
-                    self.last_received = Instant::now();
-                    // As RTSP carries them (RFC 2326 §10.12).
-                    let length = u16::try_from(packet.len()).unwrap_or(0);
-                    packets.extend([b'$', 0]);
-                    packets.extend(length.to_be_bytes());
-                    packets.extend(packet);
+                RtspOutput::Packet(track, packet) => {
+                    // Sound alone does not keep a camera from being lost.
+                    if track == 0 {
+                        (self.last_received, self.flows) = (Instant::now(), true);
+                    }
+                    // The camera has accepted the login.
+                    if let Some(attempt) = self.attempt.take() {
+                        attempt.ends(false);
+                    }
+                    self.session.iter().for_each(|session| session.packet(track, &packet));
                 }
             }
-        }
-        if !packets.is_empty() {
-            self.flows = true;
-            // The camera has accepted the login.
-            if let Some(attempt) = self.attempt.take() {
-                attempt.ends(false);
-            }
-            camera.worker.pass(&packets).await.map_err(ConnectionEnd::WorkerGone)?;
         }
         Ok(())
     }

@@ -3,13 +3,13 @@
 use std::fmt;
 use std::time::Duration;
 
-use super::login_attempts::LoginAttempts;
-use super::process::WorkerProgram;
+use weir_model::id::CameraId;
+
 use super::rung::CameraRung;
 
-/// Which camera, and how to reach it.
-#[derive(Clone)]
-pub struct CameraConfig {
+/// A camera that the node calls by RTSP.
+#[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub struct RtspAddress {
     /// `rtsp://host[:port]/path`, without a name and a password.
     pub url: String,
     pub user: Option<String>,
@@ -17,18 +17,27 @@ pub struct CameraConfig {
     /// The address has changed to this host since a name and a password were saved for it, so
     /// they are not shown there.
     pub other_host: Option<String>,
-    /// Logins that it has refused so far.
-    pub login_attempts: LoginAttempts,
+}
+
+impl fmt::Debug for RtspAddress {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.url)
+    }
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub enum CameraAddress {
+    Rtsp(RtspAddress),
+    /// It calls the node, by RTMP or WHIP.
+    Push(CameraId),
+}
+
+/// One view of a camera.
+#[derive(Debug, Clone)]
+pub struct CameraConfig {
+    pub address: CameraAddress,
     /// Where it begins.
     pub rung: CameraRung,
     /// A camera that sent nothing for so long is lost: 0.5 to 60 s.
     pub silent: Duration,
-    pub worker: WorkerProgram,
-}
-
-impl fmt::Debug for CameraConfig {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { url, rung, silent, .. } = self;
-        write!(f, "CameraConfig({url} {rung:?} {silent:?})")
-    }
 }

@@ -23,7 +23,7 @@ struct LoginCount {
 
 /// Clones share it.
 #[derive(Clone, Default)]
-pub struct LoginAttempts(Arc<Mutex<BTreeMap<LoginKey, LoginCount>>>);
+pub(crate) struct LoginAttempts(Arc<Mutex<BTreeMap<LoginKey, LoginCount>>>);
 
 impl fmt::Debug for LoginAttempts {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -46,7 +46,7 @@ impl LoginAttempts {
     }
 
     /// A person has looked at the passwords: each may be tried again.
-    pub fn forget(&self) {
+    pub(crate) fn forget(&self) {
         self.counts().values_mut().for_each(|count| count.refused = 0);
     }
 

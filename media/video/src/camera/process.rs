@@ -1,42 +1,47 @@
-//! The worker process of one camera, seen from the node: started, told what is
-//! wanted, read from, ended. It refuses to wait for one that says nothing, and
-//! believes nothing but frames.
+//! A worker process, seen from the node: started, written to, read from, ended. Nobody waits for
+//! it. One that stops answering, falls far behind or sends anything but frames is killed.
 
 use std::ffi::OsString;
 use std::io;
 use std::path::PathBuf;
 use std::process::Stdio;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use serde::Serialize;
-use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
-use tokio::process::{Child, ChildStderr, ChildStdin, ChildStdout, Command};
-use tokio::sync::Mutex;
-use tokio::time::timeout;
-use tokio_util::sync::CancellationToken;
+use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader, BufWriter};
+use tokio::process::{ChildStderr, ChildStdin, ChildStdout, Command};
+use tokio::sync::{Notify, mpsc};
+use tokio::time::{MissedTickBehavior, interval, timeout};
+use tokio_util::sync::{CancellationToken, DropGuard};
 use tokio_util::task::TaskTracker;
 use weir_media_host::worker_env;
-use weir_media_rules::rtsp::Stream;
+use weir_media_rules::camera::pipe::{PIPE_HEAD_BYTES, PipeHead, PipeKind};
 
-use super::frame::FrameError;
-use super::rung::CameraRung;
-
-/// How long it may take to go by itself.
+/// For the kernel to collect a killed process.
 const EXIT_TIMEOUT: Duration = Duration::from_secs(1);
 /// It writes no files but the list of plug-ins.
 const FILE_MAX: u64 = 64 << 20;
 /// Lines of complaints that are logged, each so long at most; the rest are counted.
 const LOGGED_MAX: u64 = 100;
 const LINE_MAX: u64 = 4 * 1024;
-/// A worker reports every second; one that says nothing for so long hangs.
-pub(super) const WORKER_REPORT_TIMEOUT: Duration = Duration::from_secs(5);
+const PING_INTERVAL: Duration = Duration::from_secs(1);
+/// A worker that sends nothing for so long hangs.
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
+/// Bytes that may wait for a worker: twice the longest backlog of a conversion.
+const WAITING_BYTES_MAX: usize = 64 << 20;
+const FRAMES_WAITING_MAX: usize = 16;
+const PIPE_BUFFER_BYTES: usize = 64 << 10;
+/// The most that is kept of a worker's own words.
+const WORDS_MAX: usize = 200;
 
 /// How to start a worker.
 #[derive(Debug, Clone)]
 pub struct WorkerProgram {
     pub program: PathBuf,
     pub args: Vec<OsString>,
-    /// A folder that is there, its working one; all cameras may share it.
+    /// A folder that is there, its working one; all workers may share it.
     pub folder: PathBuf,
     /// Address space, in MiB, set through `prlimit` of util-linux; `None`: no limit
     /// of ours. 640×360 takes some 410.
@@ -46,125 +51,173 @@ pub struct WorkerProgram {
     pub starts_within: Duration,
 }
 
-/// The first line. What the camera is called, and how it lets us in, is not the worker's.
-#[derive(Serialize)]
-pub(super) struct WorkerOpening {
-    pub(super) camera: CameraJob,
-}
-
-#[derive(Serialize)]
-pub(super) struct CameraJob {
-    pub(super) order: u32,
-    pub(super) rung: CameraRung,
-}
-
-#[derive(Serialize)]
-#[serde(tag = "do", rename_all = "lowercase")]
-pub(super) enum WorkerOrder {
-    Rung {
-        order: u32,
-        rung: CameraRung,
-    },
-    Key {},
-    /// Packets follow, until it is lost.
-    Begin {
-        session: u32,
-        #[serde(flatten)]
-        stream: Stream,
-    },
-    Lost {},
-}
-
-/// What the worker is told: orders, a line each, and packets between them.
-pub(super) struct WorkerInput(Mutex<ChildStdin>);
-
-impl WorkerInput {
-    pub(super) async fn tell(&self, what: &impl Serialize) -> io::Result<()> {
-        let mut line = serde_json::to_vec(what)?;
-        line.push(b'\n');
-        self.pass(&line).await
-    }
-
-    /// A busy machine's worker is late to read. Whoever replaces it sooner than one that says
-    /// nothing makes the machine busier, and the next one later.
-    pub(super) async fn pass(&self, bytes: &[u8]) -> io::Result<()> {
-        let mut input = self.0.lock().await;
-        let written = timeout(WORKER_REPORT_TIMEOUT, input.write_all(bytes)).await;
-        written.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()))
-    }
-}
-
-pub(super) struct CameraProcess {
-    child: Child,
-}
-
-impl CameraProcess {
-    pub(super) fn start(
-        recipe: &WorkerProgram,
-        tasks: &TaskTracker,
-        stop: &CancellationToken,
-    ) -> io::Result<(Self, WorkerInput, BufReader<ChildStdout>)> {
-        let mut command = recipe.command();
-        worker_env::prepare(&mut command, &recipe.folder);
-        let mut child = command
-            .stdin(Stdio::piped())
-            .stdout(Stdio::piped())
-            .stderr(Stdio::piped())
-            .kill_on_drop(true)
-            .spawn()?;
-        let pipes = (child.stdin.take(), child.stdout.take(), child.stderr.take());
-        let (Some(input), Some(output), Some(complaints)) = pipes else {
-            return Err(io::Error::other("no pipes"));
-        };
-        tasks.spawn(log(complaints, stop.clone()));
-        let output = BufReader::with_capacity(64 << 10, output);
-        Ok((Self { child }, WorkerInput(Mutex::new(input)), output))
-    }
-
-    pub(super) fn pid(&self) -> Option<u32> {
-        self.child.id()
-    }
-
-    /// Lets it go by itself, then makes it; says how it went.
-    pub(super) async fn stop(self, input: WorkerInput) -> Option<String> {
-        let Self { mut child } = self;
-        drop(input);
-        let ended = timeout(EXIT_TIMEOUT, child.wait()).await;
-        if ended.is_err() {
-            kill(&mut child).await;
-        }
-        ended.ok()?.ok().filter(|status| !status.success()).map(|status| status.to_string())
-    }
-
-    /// It cannot be reasoned with.
-    pub(super) async fn kill(mut self) {
-        kill(&mut self.child).await;
-    }
-}
-
-async fn kill(child: &mut Child) {
-    // SIGKILL leaves no choice but the kernel's; the wait only collects it.
-    if timeout(EXIT_TIMEOUT, child.kill()).await.is_err() {
-        tracing::warn!("a camera's worker cannot be killed yet / 摄像机进程暂时无法终止");
-    }
-}
-
 impl WorkerProgram {
     pub(crate) fn command(&self) -> Command {
-        let Some(memory_mib) = self.memory_mib else {
-            let mut command = Command::new(&self.program);
-            command.args(&self.args);
-            return command;
+        let mut command = match self.memory_mib {
+            None => Command::new(&self.program),
+            Some(memory_mib) => {
+                // It sets the limits and becomes the program: the same process.
+                let mut command = Command::new("prlimit");
+                command
+                    .arg(format!("--as={}", u64::from(memory_mib) << 20))
+                    .arg(format!("--fsize={FILE_MAX}"))
+                    .args(["--core=0", "--nofile=256", "--"])
+                    .arg(&self.program);
+                command
+            }
         };
-        // It sets the limits and becomes the program: the same process.
-        let mut command = Command::new("prlimit");
+        command.args(&self.args).stdin(Stdio::piped()).stdout(Stdio::piped()).kill_on_drop(true);
+        worker_env::prepare(&mut command, &self.folder);
         command
-            .arg(format!("--as={}", u64::from(memory_mib) << 20))
-            .arg(format!("--fsize={FILE_MAX}"))
-            .args(["--core=0", "--nofile=256", "--"])
-            .arg(&self.program)
-            .args(&self.args);
-        command
+    }
+}
+
+/// Why a worker was given up.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum WorkerError {
+    #[error("the worker says nothing")]
+    Silent,
+    #[error("the worker does not keep up")]
+    Behind,
+    #[error("the worker has ended: {0}")]
+    Pipe(#[from] io::Error),
+    #[error("the node is stopping")]
+    Stopped,
+}
+
+pub(super) type WorkerFrame = (PipeHead, Vec<u8>);
+
+#[derive(Debug, Default)]
+struct WorkerBacklog {
+    bytes: AtomicUsize,
+    overflowed: Notify,
+}
+
+/// The way to a worker. It is bounded by [`WAITING_BYTES_MAX`], and never waits.
+#[derive(Debug, Clone)]
+pub(super) struct WorkerInput {
+    frames: mpsc::UnboundedSender<Vec<u8>>,
+    backlog: Arc<WorkerBacklog>,
+}
+
+impl WorkerInput {
+    pub(super) fn send(&self, head: PipeHead, body: &[u8]) {
+        self.write(head.with(body));
+    }
+
+    pub(super) fn tell(&self, id: u32, at_ns: u64, message: &impl Serialize) {
+        if let Ok(body) = serde_json::to_vec(message) {
+            self.send(PipeHead { kind: PipeKind::Message, id, at_ns }, &body);
+        }
+    }
+
+    pub(super) fn write(&self, bytes: Vec<u8>) {
+        if self.backlog.bytes.fetch_add(bytes.len(), Ordering::Relaxed) > WAITING_BYTES_MAX {
+            return self.backlog.overflowed.notify_one();
+        }
+        // That it has ended is learnt from its output.
+        let _ = self.frames.send(bytes);
+    }
+}
+
+/// The process ends when this is dropped.
+pub(super) struct Worker {
+    pub(super) pid: Option<u32>,
+    pub(super) input: WorkerInput,
+    frames: mpsc::Receiver<Result<WorkerFrame, WorkerError>>,
+    _end: DropGuard,
+}
+
+impl Worker {
+    /// `opening` is written before any frame.
+    pub(super) fn start(
+        program: &WorkerProgram,
+        opening: &[u8],
+        tasks: &TaskTracker,
+        stop: &CancellationToken,
+    ) -> io::Result<Self> {
+        let mut child = program.command().stderr(Stdio::piped()).spawn()?;
+        let pipes = (child.stdin.take(), child.stdout.take(), child.stderr.take());
+        let (Some(stdin), Some(stdout), Some(stderr)) = pipes else {
+            return Err(io::Error::other("no pipes"));
+        };
+        let (into, queue) = mpsc::unbounded_channel();
+        let input = WorkerInput { frames: into, backlog: Arc::default() };
+        input.write(opening.to_vec());
+        let (out, frames) = mpsc::channel(FRAMES_WAITING_MAX);
+        let (pid, stop, backlog) = (child.id(), stop.child_token(), input.backlog.clone());
+        let (stopped, starts_within) = (stop.clone(), program.starts_within);
+        tasks.spawn(log(stderr, stop.clone()));
+        tasks.spawn(async move {
+            let error = tokio::select! {
+                Err(error) = write(stdin, queue, &backlog) => error.into(),
+                Err(error) = read(stdout, &out, starts_within) => error,
+                () = backlog.overflowed.notified() => WorkerError::Behind,
+                () = stopped.cancelled() => WorkerError::Stopped,
+            };
+            if timeout(EXIT_TIMEOUT, child.kill()).await.is_err() {
+                tracing::warn!("a camera's worker cannot be killed yet / 摄像机进程暂时无法终止");
+            }
+            stopped.run_until_cancelled(out.send(Err(error))).await;
+        });
+        Ok(Self { pid, input, frames, _end: stop.drop_guard() })
+    }
+
+    /// The next unit or message. It may be cancelled and called again.
+    pub(super) async fn next(&mut self) -> Result<WorkerFrame, WorkerError> {
+        self.frames.recv().await.unwrap_or(Err(WorkerError::Stopped))
+    }
+}
+
+/// A worker's words, fit for a log and a screen.
+pub(super) fn printable(words: &str) -> String {
+    words.chars().filter(|c| !c.is_control()).take(WORDS_MAX).collect()
+}
+
+/// It needs no time-out of its own: a worker that does not read answers no ping.
+async fn write(
+    stdin: ChildStdin,
+    mut queue: mpsc::UnboundedReceiver<Vec<u8>>,
+    backlog: &WorkerBacklog,
+) -> io::Result<()> {
+    let mut stdin = BufWriter::with_capacity(PIPE_BUFFER_BYTES, stdin);
+    let mut pings = interval(PING_INTERVAL);
+    pings.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    while let Some(bytes) = tokio::select! {
+        biased;
+        bytes = queue.recv() => bytes.inspect(|bytes| {
+            backlog.bytes.fetch_sub(bytes.len(), Ordering::Relaxed);
+        }),
+        _ = pings.tick() => Some(PipeHead::PING.with(&[])),
+    } {
+        stdin.write_all(&bytes).await?;
+        if queue.is_empty() {
+            stdin.flush().await?;
+        }
+    }
+    Ok(())
+}
+
+async fn read(
+    stdout: ChildStdout,
+    out: &mpsc::Sender<Result<WorkerFrame, WorkerError>>,
+    starts_within: Duration,
+) -> Result<(), WorkerError> {
+    let mut stdout = BufReader::with_capacity(PIPE_BUFFER_BYTES, stdout);
+    let mut patience = starts_within;
+    loop {
+        let frame = async {
+            let mut head = [0; PIPE_HEAD_BYTES];
+            stdout.read_exact(&mut head).await?;
+            let (head, length) = PipeHead::parse(&head)?;
+            let mut body = vec![0; length];
+            stdout.read_exact(&mut body).await.map(|_| (head, body))
+        };
+        let frame = timeout(patience, frame).await.map_err(|_| WorkerError::Silent)??;
+        patience = ANSWER_TIMEOUT;
+        if frame.0.kind != PipeKind::Ping && out.send(Ok(frame)).await.is_err() {
+            return Ok(());
+        }
     }
 }
 
@@ -191,39 +244,5 @@ async fn log(complaints: ChildStderr, stop: CancellationToken) {
     }
     if lines > LOGGED_MAX {
         tracing::warn!(target: "weir::media::camera", lines, "and more that is not shown");
-    }
-}
-
-/// Why a worker was given up.
-#[derive(Debug, thiserror::Error)]
-pub(super) enum CameraWorkerError {
-    #[error("it does not start: {0}")]
-    Start(io::Error),
-    #[error("it takes no orders: {0}")]
-    Deaf(io::Error),
-    #[error("it says nothing")]
-    Silent,
-    #[error(transparent)]
-    Frame(#[from] FrameError),
-}
-
-#[cfg(test)]
-mod tests {
-    use tokio::time::Instant;
-
-    use super::*;
-
-    /// In virtual time: nothing is read, so that only the time-out ends it.
-    #[tokio::test(start_paused = true)]
-    async fn a_worker_that_is_late_to_read_is_kept_as_long_as_one_that_says_nothing() {
-        let mut reads_nothing = Command::new("sleep");
-        reads_nothing.arg("60").stdin(Stdio::piped()).kill_on_drop(true);
-        let mut reads_nothing = reads_nothing.spawn().unwrap();
-        let input = WorkerInput(Mutex::new(reads_nothing.stdin.take().unwrap()));
-        let began = Instant::now();
-        // More than a pipe holds.
-        let refused = input.pass(&vec![0; 4 << 20]).await.unwrap_err();
-        assert_eq!(refused.kind(), io::ErrorKind::TimedOut);
-        assert!(began.elapsed() >= WORKER_REPORT_TIMEOUT, "{:?}", began.elapsed());
     }
 }

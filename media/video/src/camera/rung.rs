@@ -2,11 +2,10 @@
 //! camera sends down to a JPEG now and then. It refuses nothing; values out of
 //! bounds become the nearest that are in.
 
-use serde::Serialize;
+use weir_media_rules::camera::pipe::ConversionTarget;
 
 /// The quality wanted from a camera, from its own stream down to occasional stills.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
-#[serde(tag = "kind", rename_all = "lowercase")]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CameraRung {
     /// As the camera sends it: no processor, all its bits.
     Original {},
@@ -38,6 +37,29 @@ impl CameraRung {
     pub fn still_within(every_ms: u32, most_bytes: u32) -> Self {
         let height = if most_bytes < 10_000 { 180 } else { 360 };
         Self::Still { height, every_ms, most_bytes }
+    }
+
+    /// What a converter is to make; `None`: nothing.
+    pub(super) fn target(self) -> Option<ConversionTarget> {
+        match self {
+            Self::Original {} => None,
+            Self::Video { height, kbit_s, fps } => {
+                Some(ConversionTarget::Video { height, kbit_s, fps })
+            }
+            Self::Still { height, every_ms, most_bytes } => {
+                Some(ConversionTarget::Still { height, every_ms, most_bytes })
+            }
+        }
+    }
+
+    /// The new bit rate, if nothing else differs: that needs no new pipeline.
+    pub(super) fn bit_rate_after(self, before: Self) -> Option<u32> {
+        let (Self::Video { height, fps, kbit_s }, Self::Video { height: had, fps: had_fps, .. }) =
+            (self, before)
+        else {
+            return None;
+        };
+        ((height, fps) == (had, had_fps)).then_some(kbit_s)
     }
 
     /// Within what a worker accepts.

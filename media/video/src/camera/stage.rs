@@ -9,40 +9,73 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use tokio::sync::broadcast;
 use tokio::sync::broadcast::error::RecvError;
+use weir_media_rules::video::{UnitCodec, UnitKind, VideoUnit};
 
 use super::rung::CameraRung;
 
-/// Pictures that may wait for a viewer: four seconds at 15 a second.
-const UNITS_WAITING_MAX: usize = 64;
-/// Since the last key frame: ten seconds at 6 Mbit/s.
-const GROUP_BYTES: usize = 8 << 20;
-const GROUP_UNITS_MAX: usize = 1_000;
+/// Units that may wait for a viewer: seven seconds of picture and sound.
+const UNITS_WAITING_MAX: usize = 512;
+/// Since the last key frame: half a minute at 6 Mbit/s. Some cameras make one every 20 s, and a
+/// converter that begins late needs all that followed it.
+const GROUP_BYTES: usize = 24 << 20;
+const GROUP_UNITS_MAX: usize = 1_500;
 
-/// What a picture is.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum UnitKind {
-    /// H.264 access unit (Annex B) that needs no other; parameter sets first.
-    Key,
-    /// H.264 access unit that follows the one before.
-    Delta,
-    /// JPEG.
-    Still,
-}
-
-/// One picture.
+/// One picture, or one packet of sound.
 #[derive(Debug, Clone)]
 pub struct Unit {
     pub kind: UnitKind,
+    pub codec: UnitCodec,
     /// What it was made for.
     pub rung: CameraRung,
     /// Counts the wishes for a rung: another number, another stream.
     pub order: u32,
-    /// When it was taken: the machine's monotonic clock, in nanoseconds. It goes
-    /// on through reconnections and new workers.
+    /// When it was taken, by a monotonic clock of this process. It goes on through reconnections
+    /// and new workers.
     pub taken_ns: u64,
-    /// The same on this node's wall clock.
-    pub taken_ms: u64,
+    /// It is shown before a frame that came earlier: a B-frame.
+    pub is_reordered: bool,
     pub bytes: Bytes,
+}
+
+impl Unit {
+    pub(super) fn original(kind: UnitKind, codec: UnitCodec, taken_ns: u64, bytes: Bytes) -> Self {
+        let rung = CameraRung::ORIGINAL;
+        Self { kind, codec, rung, order: 0, taken_ns, is_reordered: false, bytes }
+    }
+
+    pub(crate) fn to_video_unit(&self) -> VideoUnit {
+        #[expect(clippy::cast_possible_truncation, reason = "it counts round")]
+        let at_ms = (self.taken_ns / 1_000_000) as u32;
+        VideoUnit { kind: self.kind, codec: self.codec, at_ms, bytes: self.bytes.to_vec() }
+    }
+}
+
+/// The last key frame and what followed, or the last still: whoever begins late begins here.
+#[derive(Debug, Default)]
+pub(super) struct PictureGroup {
+    units: Vec<Arc<Unit>>,
+    bytes: usize,
+}
+
+impl PictureGroup {
+    pub(super) fn units(&self) -> &[Arc<Unit>] {
+        &self.units
+    }
+
+    pub(super) fn push(&mut self, unit: &Arc<Unit>) {
+        let follows = self.units.first().is_some_and(|first| first.kind == UnitKind::Key);
+        match unit.kind {
+            UnitKind::Key | UnitKind::Still => *self = Self::default(),
+            UnitKind::Delta if follows => {}
+            UnitKind::Delta | UnitKind::Sound => return,
+        }
+        self.bytes += unit.bytes.len();
+        self.units.push(unit.clone());
+        if self.bytes > GROUP_BYTES || self.units.len() > GROUP_UNITS_MAX {
+            // Too long to catch up with: who comes now waits for the next one.
+            *self = Self::default();
+        }
+    }
 }
 
 #[derive(Debug)]
@@ -54,15 +87,16 @@ pub(super) struct CameraStage {
 struct CameraBuffer {
     /// None when it is over.
     viewers: Option<broadcast::Sender<Arc<Unit>>>,
-    group: Vec<Arc<Unit>>,
-    bytes: usize,
+    group: PictureGroup,
     last: Option<Instant>,
 }
 
 impl CameraStage {
     pub(super) fn new() -> Self {
         let viewers = Some(broadcast::Sender::new(UNITS_WAITING_MAX));
-        Self { live: Mutex::new(CameraBuffer { viewers, group: Vec::new(), bytes: 0, last: None }) }
+        Self {
+            live: Mutex::new(CameraBuffer { viewers, group: PictureGroup::default(), last: None }),
+        }
     }
 
     fn live(&self) -> MutexGuard<'_, CameraBuffer> {
@@ -72,58 +106,34 @@ impl CameraStage {
     pub(super) fn publish(&self, unit: Unit) {
         let unit = Arc::new(unit);
         let mut live = self.live();
-        live.last = Some(Instant::now());
-        live.keep(&unit);
+        if unit.kind != UnitKind::Sound {
+            live.last = Some(Instant::now());
+        }
+        live.group.push(&unit);
         // Fails when nobody watches.
         live.viewers.as_ref().map(|viewers| viewers.send(unit));
     }
 
     /// What comes next does not follow what was.
     pub(super) fn cut(&self) {
-        self.live().forget();
+        self.live().group = PictureGroup::default();
     }
 
     pub(super) fn end(&self) {
         let mut live = self.live();
-        live.viewers = None;
-        live.forget();
+        (live.viewers, live.group) = Default::default();
     }
 
     pub(super) fn subscribe(&self) -> CameraSubscriber {
         let live = self.live();
         let units = live.viewers.as_ref().map(broadcast::Sender::subscribe);
-        let mut past = live.group.clone();
+        let mut past = live.group.units.clone();
         past.reverse();
         CameraSubscriber { past, units, follows: false, lost: 0 }
     }
 
     pub(super) fn age(&self) -> Option<Duration> {
         self.live().last.map(|last| last.elapsed())
-    }
-}
-
-impl CameraBuffer {
-    fn keep(&mut self, unit: &Arc<Unit>) {
-        match unit.kind {
-            UnitKind::Key | UnitKind::Still => self.forget(),
-            UnitKind::Delta => {
-                let last = self.group.last();
-                if !last.is_some_and(|last| last.kind != UnitKind::Still) {
-                    return;
-                }
-            }
-        }
-        self.bytes += unit.bytes.len();
-        self.group.push(unit.clone());
-        if self.bytes > GROUP_BYTES || self.group.len() > GROUP_UNITS_MAX {
-            // Too long to catch up with: who comes now waits for the next one.
-            self.forget();
-        }
-    }
-
-    fn forget(&mut self) {
-        self.group = Vec::new();
-        self.bytes = 0;
     }
 }
 
@@ -139,6 +149,12 @@ pub struct CameraSubscriber {
 }
 
 impl CameraSubscriber {
+    /// What came before it did, the oldest first. [`Self::next`] goes on after it.
+    pub(super) fn take_past(&mut self) -> Vec<Arc<Unit>> {
+        self.follows = !self.past.is_empty();
+        self.past.drain(..).rev().collect()
+    }
+
     /// The next picture that can be understood; `None` when there will be none.
     pub async fn next(&mut self) -> Option<Arc<Unit>> {
         loop {
@@ -161,7 +177,7 @@ impl CameraSubscriber {
                     self.lost += 1;
                     continue;
                 }
-                UnitKind::Delta => {}
+                UnitKind::Delta | UnitKind::Sound => {}
             }
             return Some(unit);
         }

@@ -32,10 +32,24 @@ pub enum CameraState {
     Busy,
     /// It sends by UDP only.
     NoTcp,
-    /// It has no H.264 to offer.
+    /// It offers neither H.264 nor H.265.
     Unsupported,
     /// It says no, and why.
     Refused,
+    /// It has agreed to play, and no packet comes.
+    NoPackets,
+    /// Frames come, but none that a decoder can begin with.
+    NoKeyFrame,
+    /// Its packets hold no frames.
+    Damaged,
+    /// A frame is longer than any that is passed on.
+    TooLong,
+    /// It is to call the node, and has not.
+    NotPushed,
+    /// It called with another key than its own.
+    WrongKey,
+    /// The worker that unpacks is being replaced.
+    Restarting,
     /// This machine cannot make what is wanted of the picture, or no worker starts.
     Broken,
 }
@@ -50,11 +64,7 @@ pub struct Status {
     pub is_reordered: bool,
     /// Bits a second that the camera sends, whatever is made of them.
     pub source_bps: u64,
-    /// Pictures that the worker lost because nobody took them in time.
-    pub lost: u64,
-    /// How often a worker had to be started again.
-    pub restarts: u64,
-    /// The running worker.
+    /// The worker that unpacked it last.
     pub pid: Option<u32>,
 }
 
@@ -77,6 +87,20 @@ impl Status {
                 "本机无法处理画面；请运行 make setup，仍不行则报告",
                 "this machine cannot process the picture; run make setup, then report it",
             ),
+            CameraState::Restarting => (
+                "视频进程正在重启，画面随后自动恢复",
+                "the video worker is being restarted; the picture comes back by itself",
+            ),
+            CameraState::NotPushed => (
+                "设备未在推流；请在设备上开始直播，并核对推流地址、密钥和节点的端口",
+                "the device is not pushing; start its live stream, and check address, key and the \
+                 node's port",
+            ),
+            CameraState::WrongKey => (
+                "设备的推流密钥不对，已拒绝；请与站点节点凭据文件（[cameras] secrets）中的 key 核对",
+                "a device pushed with a wrong key and was refused; compare it with the key in the \
+                 file that [cameras] secrets names at the site's node",
+            ),
             CameraState::Unauthorized
             | CameraState::Locked
             | CameraState::NoLogin
@@ -90,7 +114,7 @@ impl Status {
         }
         let zh = match self.state {
             // What the system says of a connection is in English.
-            CameraState::Lost | CameraState::Unreachable => zh.into(),
+            CameraState::Lost | CameraState::Unreachable | CameraState::Restarting => zh.into(),
             _ => format!("{zh}（{why}）"),
         };
         BilingualText { zh, en: format!("{en} ({why})") }
@@ -191,8 +215,26 @@ fn setting(state: CameraState) -> (&'static str, &'static str) {
             "the camera does not send its picture over TCP; enable RTP over RTSP (TCP) there",
         ),
         CameraState::Unsupported => (
-            "摄像机不提供 H.264；请在摄像机上把编码改为 H.264",
-            "the camera offers no H.264; set its codec to H.264",
+            "摄像机的视频编码不受支持；请在摄像机上改为 H.264 或 H.265",
+            "the camera's codec is not supported; set it to H.264 or H.265",
+        ),
+        CameraState::NoPackets => (
+            "摄像机同意播放，却没有发来数据；请检查其码流是否启用，或重启摄像机",
+            "the camera agreed to play and sends nothing; enable that stream there, or restart it",
+        ),
+        CameraState::NoKeyFrame => (
+            "正在等待关键帧；请在摄像机上关闭 H.265+ 等智能编码，并把 I 帧间隔设为 2 秒",
+            "waiting for a key frame; switch off smart coding such as H.265+ at the camera, and \
+             set a key frame every 2 s",
+        ),
+        CameraState::Damaged => (
+            "收到的码流无法解析；请在设备上关闭码流加密，并核对编码设置",
+            "the stream cannot be unpacked; switch off stream encryption at the device, and check \
+             its codec",
+        ),
+        CameraState::TooLong => (
+            "单帧超过 2 MiB；请在设备上降低码率或分辨率",
+            "a frame is larger than 2 MiB; lower the bit rate or the resolution at the device",
         ),
         _ => (
             "摄像机拒绝提供画面；请按它给出的原因检查其设置",

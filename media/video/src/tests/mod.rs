@@ -5,6 +5,7 @@
 mod dishes;
 mod hostile;
 mod links;
+mod renditions;
 mod running;
 mod samples;
 mod watching;

@@ -13,10 +13,10 @@ use weir_media_rules::video::{Rung, UnitKind, VideoUnit};
 use super::super::camera_view::{CameraView, OpenCameraView, ViewSink};
 use super::super::{CameraSource, VideoParts, Videos, WatchState};
 use super::*;
-use crate::camera::WorkerProgram;
-use crate::camera::tests::{FakeCamera, worker};
+use crate::camera::tests::{FakeCamera, address, workers};
+use crate::camera::{CameraAddress, CameraWorkers};
 
-type Nodes = Arc<OnceLock<BTreeMap<NodeId, Videos>>>;
+pub(super) type Nodes = Arc<OnceLock<BTreeMap<NodeId, Videos>>>;
 
 /// A camera that makes a frame every 40 ms.
 struct Fake {
@@ -43,25 +43,22 @@ fn fakes(tasks: TaskTracker, opened: Arc<Mutex<u32>>) -> OpenCameraView {
                 }
                 let kind = if nth.is_multiple_of(10) { UnitKind::Key } else { UnitKind::Delta };
                 let bytes = vec![u8::try_from(nth % 251).unwrap(); 900];
-                sink.unit(VideoUnit { kind, at_ms: nth * 40, bytes });
+                sink.unit(VideoUnit::picture(kind, nth * 40, bytes));
             }
         });
         Box::new(Fake { _end: stop.drop_guard() })
     })
 }
 
-fn parts(node: NodeId, nodes: &Nodes, worker: WorkerProgram, url: &str) -> VideoParts {
-    let (sent, asked) = (nodes.clone(), nodes.clone());
-    let source = CameraSource {
-        site: site("dam"),
-        url: url.into(),
-        user: Some("site".into()),
-        password: Some("water-4711".into()),
-        other_host: None,
-    };
+pub(super) fn rtsp(port: u64) -> CameraSource {
+    CameraSource { site: site("dam"), address: CameraAddress::Rtsp(address(port, "water-4711")) }
+}
+
+pub(super) fn parts(node: NodeId, nodes: &Nodes, workers: CameraWorkers, port: u64) -> VideoParts {
+    let (sent, asked, source) = (nodes.clone(), nodes.clone(), rtsp(port));
     VideoParts {
         site: world::site_of(node),
-        cameras: Arc::new(move |id| (*id == gates()).then(|| source.clone())),
+        cameras: Arc::new(move |id| (id.camera == gates()).then(|| source.clone())),
         send: Arc::new(move |to, datagram| {
             let Some(there) = sent.get().and_then(|nodes| nodes.get(&to)) else { return false };
             there.received(node, datagram);
@@ -78,22 +75,14 @@ fn parts(node: NodeId, nodes: &Nodes, worker: WorkerProgram, url: &str) -> Video
         budget: Arc::new(|_| 900_000),
         dish: Arc::new(move |to| [node, to].contains(&DAM).then(|| site("dam"))),
         spent: Arc::new(|| false),
-        worker,
+        is_upgraded: Arc::new(|| true),
+        push_key: Arc::new(|_| None),
+        workers,
+        transcodes_max: 1,
     }
 }
 
-fn nobody() -> WorkerProgram {
-    let (program, folder) = ("/nonexistent".into(), "/".into());
-    WorkerProgram {
-        program,
-        args: Vec::new(),
-        folder,
-        memory_mib: None,
-        starts_within: Duration::ZERO,
-    }
-}
-
-async fn within<T>(future: impl Future<Output = T>) -> T {
+pub(super) async fn within<T>(future: impl Future<Output = T>) -> T {
     timeout(Duration::from_secs(60), future).await.expect("it never came")
 }
 
@@ -102,9 +91,9 @@ async fn frames_arrive_in_order_and_everything_ends_when_it_is_told_to() {
     let (tasks, stop) = (TaskTracker::new(), CancellationToken::new());
     let (nodes, opened) = (Nodes::default(), Arc::new(Mutex::new(0)));
     let start = |node: NodeId| {
-        let parts = parts(node, &nodes, nobody(), "rtsp://camera/live");
+        let parts = parts(node, &nodes, workers("/".as_ref()), 0);
         let open = fakes(tasks.clone(), opened.clone());
-        (node, Videos::start_with(parts, open, &tasks, stop.clone()).unwrap())
+        (node, Videos::start_with(parts, |_| open, &tasks, stop.clone()).unwrap())
     };
     let all: BTreeMap<NodeId, Videos> = [DAM, CENTRE, OFFICE].map(start).into();
     assert!(nodes.set(all.clone()).is_ok());
@@ -138,18 +127,10 @@ async fn frames_arrive_in_order_and_everything_ends_when_it_is_told_to() {
 async fn a_real_camera_is_seen_at_another_node() {
     let camera = FakeCamera::start(0, &["--user", "site", "--password", "water-4711"]);
     let folder = tempfile::TempDir::new().unwrap();
-    let worker = WorkerProgram {
-        program: worker(),
-        args: Vec::new(),
-        folder: folder.path().to_owned(),
-        memory_mib: Some(1_024),
-        starts_within: Duration::from_secs(60),
-    };
     let (tasks, stop) = (TaskTracker::new(), CancellationToken::new());
     let nodes = Nodes::default();
     let start = |node: NodeId| {
-        let url = format!("rtsp://127.0.0.1:{}/live", camera.port);
-        let parts = parts(node, &nodes, worker.clone(), &url);
+        let parts = parts(node, &nodes, workers(folder.path()), camera.port);
         (node, Videos::start(parts, &tasks, stop.clone()).unwrap())
     };
     let all: BTreeMap<NodeId, Videos> = [DAM, CENTRE].map(start).into();

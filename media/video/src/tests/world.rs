@@ -137,9 +137,7 @@ impl World {
     }
 
     pub(super) fn add_camera(&mut self) {
-        let url = "rtsp://camera/live".into();
-        let source =
-            CameraSource { site: site("dam"), url, user: None, password: None, other_host: None };
+        let source = running::rtsp(554);
         self.facts.lock().unwrap().cameras.insert(gates(), source);
     }
 
@@ -152,13 +150,15 @@ impl World {
         let [cameras, budgets, spent] = [&self.facts; 3].map(Arc::clone);
         let context = DirectorContext {
             site: site_of(node),
-            cameras: Arc::new(move |id| cameras.lock().unwrap().cameras.get(id).cloned()),
+            cameras: Arc::new(move |id| cameras.lock().unwrap().cameras.get(&id.camera).cloned()),
             peer_of: Arc::new(|of| (1..=4).map(NodeId).find(|node| site_of(*node) == *of)),
             budget: Arc::new(move |to| {
                 budgets.lock().unwrap().budgets.get(&(node, to)).copied().unwrap_or(800_000)
             }),
             dish: Arc::new(move |to| dish(node, to)),
             spent: Arc::new(move || spent.lock().unwrap().spent.contains(&node)),
+            // One node still asks in the older way.
+            is_upgraded: Arc::new(move || node != OFFICE),
         };
         let roster = Arc::new(WatchRegistry::default());
         self.restarts += 1;
@@ -347,7 +347,7 @@ impl FakeLens {
                 self.next_ms = now_ms + every_ms;
                 let at_ms = u32::try_from(now_ms).unwrap();
                 let bytes = vec![9; usize::try_from(bytes).unwrap() * 3 / 4];
-                return VideoUnit { kind: UnitKind::Still, at_ms, bytes };
+                return VideoUnit::picture(UnitKind::Still, at_ms, bytes);
             }
             Rung::Nothing => panic!("a view of nothing"),
         };
@@ -363,6 +363,6 @@ impl FakeLens {
         let plain = usize::try_from(bps / 8 / fps).unwrap();
         let bytes = vec![0x65; if key { plain * 5 } else { plain * 9 / 10 }];
         let kind = if key { UnitKind::Key } else { UnitKind::Delta };
-        VideoUnit { kind, at_ms: u32::try_from(now_ms).unwrap(), bytes }
+        VideoUnit::picture(kind, u32::try_from(now_ms).unwrap(), bytes)
     }
 }

@@ -21,11 +21,12 @@ use super::offer::OfferError;
 use super::offer::Opened;
 use super::pack::PackedFrame;
 use super::picture::PictureShared;
+use super::publisher::Publisher;
 use super::stats::{ViewerCounters, add};
 
 /// Frames of all pictures that wait, and their bytes.
-const FRAMES_MAX: usize = 1_024;
-const FRAME_BYTES_MAX: usize = 16_000_000;
+const FRAMES_MAX: usize = 4_096;
+const FRAME_BYTES_MAX: usize = 32_000_000;
 
 /// A frame on its way.
 pub(crate) struct QueuedFrame {
@@ -54,6 +55,7 @@ pub(crate) struct NewViewer {
 pub(crate) struct ViewerQueue {
     pub(crate) parcels: VecDeque<QueuedFrame>,
     pub(crate) newcomers: Vec<NewViewer>,
+    pub(crate) publishers: Vec<(ViewerId, Publisher)>,
     pub(crate) ended: Vec<ViewerId>,
 }
 
@@ -63,6 +65,8 @@ struct ViewerCommands {
     bytes: usize,
     /// Whoever is here or on the way.
     present: BTreeSet<ViewerId>,
+    /// The same of those who push.
+    publishing: BTreeSet<ViewerId>,
     stopped: bool,
 }
 
@@ -137,6 +141,29 @@ impl ViewerCommandQueue {
         drop(pending);
         self.ring();
         Ok(())
+    }
+
+    /// Each camera has one at most, so they need no bound of their own.
+    pub(crate) fn publish(&self, id: ViewerId, publisher: Publisher) -> Result<(), OfferError> {
+        let mut pending = self.pending();
+        if pending.stopped {
+            return Err(OfferError::Stopped);
+        }
+        pending.publishing.insert(id);
+        pending.commands.publishers.push((id, publisher));
+        drop(pending);
+        self.ring();
+        Ok(())
+    }
+
+    /// Whether there was such a publisher.
+    pub(crate) fn end_publisher(&self, id: ViewerId) -> bool {
+        let mut pending = self.pending();
+        let was_there = pending.publishing.remove(&id);
+        pending.commands.ended.extend(was_there.then_some(id));
+        drop(pending);
+        self.ring();
+        was_there
     }
 
     /// Whether there was such a viewer.
@@ -246,7 +273,8 @@ impl Default for ViewerLimits {
 /// More than this no node serves.
 pub(super) const VIEWERS_MAX: usize = 512;
 
-pub(super) const PICTURES_MAX: usize = 64;
+/// A camera may be shown in several renditions.
+pub(super) const PICTURES_MAX: usize = 128;
 
 /// Not what an id looks like.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]

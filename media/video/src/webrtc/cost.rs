@@ -101,7 +101,7 @@ fn unit(at_ms: u32) -> VideoUnit {
     let sets: &[u8] = if key { &[0, 0, 1, 0x67, 66, 1, 0, 0, 1, 0x68, 1] } else { &[] };
     let mut bytes = [sets, &[0, 0, 1, if key { 0x65 } else { 0x41 }]].concat();
     bytes.resize(UNIT_BYTES, 0x55);
-    VideoUnit { kind: if key { UnitKind::Key } else { UnitKind::Delta }, at_ms, bytes }
+    VideoUnit::picture(if key { UnitKind::Key } else { UnitKind::Delta }, at_ms, bytes)
 }
 
 async fn watch(picture: &LivePicture, browsers: &mut [Browser]) -> Result<Duration> {

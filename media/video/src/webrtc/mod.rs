@@ -1,14 +1,15 @@
 //! Viewers in browsers: WHEP (draft-ietf-wish-whep) over WebRTC. One thread owns
 //! every viewer's session and the one UDP port that all of them use; an access unit
 //! is packetized once, however many watch. Sources come and go without a viewer
-//! noticing more than a still picture. It decodes nothing, transcodes nothing and
-//! takes nothing from browsers; the HTTP routes are not here, nor who may watch.
+//! noticing more than a still picture. It decodes nothing, and hands on unread what
+//! publishers push by WHIP. The HTTP routes are not here, nor who may watch.
 
 mod commands;
 pub mod demultiplexer;
 pub mod offer;
 mod pack;
 mod picture;
+mod publisher;
 pub mod session;
 mod stage;
 pub mod stats;
@@ -21,11 +22,11 @@ use std::collections::BTreeMap;
 
 use std::net::{IpAddr, SocketAddr};
 
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::{Duration, Instant};
 
-use tokio::sync::Semaphore;
+use tokio::sync::{Semaphore, mpsc};
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
@@ -36,8 +37,9 @@ pub use picture::LivePicture;
 pub use stats::ViewerStats;
 
 use commands::{NewViewer, ViewerCommandQueue};
-use offer::{AnswerTerms, OfferedMedia};
+use offer::{AnswerTerms, OfferedMedia, Opened};
 use picture::PictureShared;
+use publisher::Publisher;
 use session::WebrtcSocket;
 use stats::add;
 use worker::ViewerWorker;
@@ -48,10 +50,14 @@ pub use commands::{ViewerId, ViewerLimits};
 pub use offer::OfferError;
 use weir_model::text;
 
+use crate::camera::Pusher;
+
 const NAME_MAX: usize = 128;
 /// Offers that are answered at once, and how long one waits for its turn.
 const OFFERS_MAX: usize = 4;
 const OFFER_TIMEOUT: Duration = Duration::from_secs(5);
+/// A publisher's packets that wait: the longest frame.
+const PUSHED_PACKETS_MAX: usize = 2_048;
 /// Assured forwarding 41 (RFC 4594 §4.3), as bits of the TOS byte.
 const ASSURED_FORWARDING_TOS: u32 = 0x88;
 /// Key frames leave in bursts; the host may grant less.
@@ -113,6 +119,7 @@ struct ViewersShared {
     next_picture: AtomicU64,
     permits: Semaphore,
     limits: ViewerLimits,
+    tasks: TaskTracker,
 }
 
 /// Clones share it.
@@ -176,6 +183,7 @@ impl Viewers {
             next_picture: AtomicU64::new(0),
             permits: Semaphore::new(OFFERS_MAX),
             limits,
+            tasks: tasks.clone(),
         };
         Ok(Self { shared: Arc::new(shared), local })
     }
@@ -213,36 +221,82 @@ impl Viewers {
         Ok(LivePicture { shared })
     }
 
+    /// A picture that nobody else will ask for by name.
+    ///
+    /// # Errors
+    /// When there are too many.
+    pub fn new_picture(&self) -> Result<LivePicture, PictureError> {
+        self.picture(&format!("{:016x}", random_u64()))
+    }
+
     /// Answers a browser that wants to watch `picture`.
     ///
     /// # Errors
     /// What is wrong with the offer, or why nobody else can watch now.
     pub async fn offer(&self, picture: &str, sdp: String) -> Result<ViewerAnswer, OfferError> {
-        let answer = self.answer(picture, sdp).await;
-        let counters = &self.shared.queue.counters;
-        add(if answer.is_ok() { &counters.answered } else { &counters.refused }, 1);
-        answer
+        let shared = self.feeds().get(picture).and_then(Weak::upgrade);
+        let missing = || self.refused(OfferError::NoPicture(picture.to_owned()));
+        let picture = LivePicture { shared: shared.ok_or_else(missing)? };
+        self.admit(&picture, self.negotiate(sdp).await?)
     }
 
-    async fn answer(&self, name: &str, sdp: String) -> Result<ViewerAnswer, OfferError> {
-        let shared = &self.shared;
-        if sdp.len() > offer::OFFER_MAX {
-            return Err(OfferError::TooLong);
-        }
-        let picture = self.feeds().get(name).and_then(Weak::upgrade);
-        let picture = picture.ok_or_else(|| OfferError::NoPicture(name.to_owned()))?;
-        shared.queue.has_room()?;
-        let turn = timeout(OFFER_TIMEOUT, shared.permits.acquire()).await;
-        let Ok(Ok(_turn)) = turn else { return Err(OfferError::Busy) };
-        let terms = shared.terms.clone();
-        // A stranger's text is read where it holds nobody up and breaks nothing.
-        let reading = tokio::task::spawn_blocking(move || {
-            offer::answer(&terms, OfferedMedia::Pictures, &sdp, Instant::now())
-        });
-        let opened = reading.await.map_err(|error| OfferError::Broken(error.to_string()))??;
+    /// The first half of [`Self::offer`], for a caller who chooses the picture by what the browser
+    /// can play.
+    ///
+    /// # Errors
+    /// What is wrong with the offer, or why nobody else can watch now.
+    pub async fn negotiate(&self, sdp: String) -> Result<Opened, OfferError> {
+        self.shared.queue.has_room().map_err(|error| self.refused(error))?;
+        self.answer(OfferedMedia::Pictures, sdp).await.map_err(|error| self.refused(error))
+    }
+
+    /// The second half.
+    ///
+    /// # Errors
+    /// When others have taken the last place meanwhile.
+    pub fn admit(&self, picture: &LivePicture, opened: Opened) -> Result<ViewerAnswer, OfferError> {
         let (id, sdp) = (ViewerId(random_u64()), opened.answer.clone());
-        shared.queue.admit(NewViewer { id, picture, opened: Box::new(opened) })?;
+        let newcomer = NewViewer { id, picture: picture.shared.clone(), opened: Box::new(opened) };
+        self.shared.queue.admit(newcomer).map_err(|error| self.refused(error))?;
+        add(&self.shared.queue.counters.answered, 1);
         Ok(ViewerAnswer { id, sdp })
+    }
+
+    fn refused(&self, error: OfferError) -> OfferError {
+        add(&self.shared.queue.counters.refused, 1);
+        error
+    }
+
+    async fn answer(&self, what: OfferedMedia, sdp: String) -> Result<Opened, OfferError> {
+        let turn = timeout(OFFER_TIMEOUT, self.shared.permits.acquire()).await;
+        let Ok(Ok(_turn)) = turn else { return Err(OfferError::Busy) };
+        let terms = self.shared.terms.clone();
+        // A stranger's text is read where it holds nobody up and breaks nothing.
+        let reading =
+            tokio::task::spawn_blocking(move || offer::answer(&terms, what, &sdp, Instant::now()));
+        reading.await.map_err(|error| OfferError::Broken(error.to_string()))?
+    }
+
+    /// Answers a device that pushes by WHIP.
+    ///
+    /// # Errors
+    /// What is wrong with the offer.
+    pub async fn publish(&self, pusher: Pusher, sdp: String) -> Result<ViewerAnswer, OfferError> {
+        let opened = self.answer(OfferedMedia::Push, sdp).await?;
+        let (id, sdp) = (ViewerId(random_u64()), opened.answer.clone());
+        let (into, packets) = mpsc::channel(PUSHED_PACKETS_MAX);
+        let (queue, wants_key) = (self.shared.queue.clone(), Arc::<AtomicBool>::default());
+        queue.publish(id, Publisher::new(opened, into, wants_key.clone()))?;
+        self.shared.tasks.spawn(async move {
+            pusher.run(publisher::source_format(), packets, &wants_key).await;
+            queue.end_publisher(id);
+        });
+        Ok(ViewerAnswer { id, sdp })
+    }
+
+    /// `false`: there is no such publisher, or not any more.
+    pub fn end_publisher(&self, id: ViewerId) -> bool {
+        self.shared.queue.end_publisher(id)
     }
 
     /// Whether it is here, or on the way.

@@ -1,10 +1,11 @@
-//! A browser's offer and our answer (WHEP, draft-ietf-wish-whep §4): one line,
-//! either video from us to it, H.264 of constrained baseline in packetization mode
-//! 1, or sound both ways, Opus.
+//! A browser's offer and our answer. A viewer (WHEP, draft-ietf-wish-whep §4) gets one line of video,
+//! which must have H.264 and may have H.265, and one of sound if it offers Opus. A publisher (WHIP,
+//! RFC 9725) sends the same. A telephone has one line of Opus both ways.
 //! Everything else in an offer is turned down in the answer; an offer without that
 //! one line is refused in words. Candidates in offers are not looked at: we only
 //! answer who proves by STUN that it is there, so that nobody else is ever sent to.
 
+use std::collections::BTreeSet;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -15,7 +16,10 @@ use str0m::format::{Codec, CodecConfig, CodecSpec, FormatParams, PayloadParams};
 use str0m::media::{Direction, Frequency, MediaKind, Mid, Pt};
 use str0m::rtp::Extension;
 use str0m::{Candidate, Rtc};
+use weir_media_rules::video::UnitCodec;
 use weir_model::text;
+
+use crate::rendition::{SoundAbility, ViewerAbilities};
 
 /// Longest offer; a browser's with every codec there is has some 10 kB.
 pub const OFFER_MAX: usize = 64 << 10;
@@ -27,6 +31,8 @@ const PROFILE_LEVEL: u32 = 0x0042_e01f;
 /// Payload types that we would choose; the offer's are taken.
 const PT_H264: u8 = 102;
 const PT_RTX: u8 = 103;
+const PT_H265: u8 = 104;
+const PT_H265_RTX: u8 = 105;
 const PT_OPUS: u8 = 111;
 /// For the header extension by which streams are told apart (RFC 8843 §15); the
 /// offer's number is taken.
@@ -44,6 +50,8 @@ pub enum OfferedMedia {
     Pictures,
     /// It listens and speaks.
     Voice,
+    /// It sends pictures.
+    Push,
 }
 
 /// What every answer says of us.
@@ -55,49 +63,83 @@ pub struct AnswerTerms {
     pub candidates: Vec<SocketAddr>,
 }
 
+/// A codec that both sides have, and what it is called on which line.
+#[derive(Debug, Clone, Copy)]
+pub struct AgreedFormat {
+    pub codec: UnitCodec,
+    pub mid: Mid,
+    pub pt: Pt,
+}
+
 /// An offer that was answered.
 pub struct Opened {
     pub rtc: Rtc,
+    /// The line that is required, and its first codec.
     pub mid: Mid,
     pub pt: Pt,
+    pub formats: Vec<AgreedFormat>,
     /// Ours: by it the viewer's first datagrams are known.
     pub ufrag: String,
     pub answer: String,
+}
+
+impl Opened {
+    pub fn abilities(&self) -> ViewerAbilities {
+        let has = |codec| self.formats.iter().any(|format| format.codec == codec);
+        let sound = match (has(UnitCodec::Opus), has(UnitCodec::Alaw) && has(UnitCodec::Mulaw)) {
+            (false, _) => SoundAbility::Muted,
+            (true, false) => SoundAbility::Opus,
+            (true, true) => SoundAbility::OpusAndG711,
+        };
+        ViewerAbilities { is_small: false, plays_h265: has(UnitCodec::H265), sound }
+    }
 }
 
 impl OfferedMedia {
     /// How often it is told how the way is: of a call somebody wants to know.
     fn measures(self) -> Option<Duration> {
         match self {
-            Self::Pictures => None,
+            Self::Pictures | Self::Push => None,
             Self::Voice => Some(STATS_INTERVAL),
         }
     }
 
     fn kind(self) -> MediaKind {
         match self {
-            Self::Pictures => MediaKind::Video,
+            Self::Pictures | Self::Push => MediaKind::Video,
             Self::Voice => MediaKind::Audio,
         }
     }
 
-    fn codec(self) -> Codec {
-        match self {
-            Self::Pictures => Codec::H264,
-            Self::Voice => Codec::Opus,
-        }
+    /// Whether a line with this codec is of use.
+    fn is_enough(self, codec: UnitCodec) -> bool {
+        self == Self::Push || matches!(codec, UnitCodec::H264 | UnitCodec::Opus)
     }
 
     fn codecs(self) -> CodecConfig {
-        match self {
-            Self::Pictures => h264(),
-            Self::Voice => opus(),
-        }
+        let mut codecs = match self {
+            Self::Voice => return CodecConfig::new_from_payload_params(vec![opus()]),
+            Self::Pictures => {
+                CodecConfig::new_from_payload_params([&pictures()[..], &[opus()]].concat())
+            }
+            // With estimates of bandwidth, by which a browser sets its encoder.
+            Self::Push => {
+                let mut codecs = CodecConfig::empty();
+                codecs.enable_h264(true);
+                codecs.enable_h265(true);
+                codecs.enable_opus(true, false);
+                codecs
+            }
+        };
+        codecs.enable_pcma(true, false);
+        codecs.enable_pcmu(true, false);
+        codecs
     }
 
     fn fits(self, direction: Direction) -> bool {
         match self {
             Self::Pictures => direction.is_sending(),
+            Self::Push => direction.is_receiving(),
             Self::Voice => direction == Direction::SendRecv,
         }
     }
@@ -107,13 +149,14 @@ impl OfferedMedia {
         match (self, requested) {
             (Self::Pictures, true) => OfferError::NoH264,
             (Self::Pictures, false) => OfferError::NoVideo,
+            (Self::Push, _) => OfferError::NothingPushed,
             (Self::Voice, true) => OfferError::NoOpus,
             (Self::Voice, false) => OfferError::NoAudio,
         }
     }
 }
 
-fn opus() -> CodecConfig {
+fn opus() -> PayloadParams {
     let format = FormatParams {
         min_p_time: Some(10),
         use_inband_fec: Some(true),
@@ -123,10 +166,10 @@ fn opus() -> CodecConfig {
     let spec = CodecSpec { codec, clock_rate, channels: Some(2), format };
     let mut params = PayloadParams::new(Pt::new_with_value(PT_OPUS), None, spec);
     params.set_fb_transport_cc(false);
-    CodecConfig::new_from_payload_params(vec![params])
+    params
 }
 
-fn h264() -> CodecConfig {
+fn pictures() -> Vec<PayloadParams> {
     let format = FormatParams {
         level_asymmetry_allowed: Some(true),
         packetization_mode: Some(1),
@@ -136,14 +179,20 @@ fn h264() -> CodecConfig {
     let (codec, clock_rate) = (Codec::H264, Frequency::NINETY_KHZ);
     let spec = CodecSpec { codec, clock_rate, channels: None, format };
     let (pt, rtx) = (Pt::new_with_value(PT_H264), Pt::new_with_value(PT_RTX));
-    let mut params = PayloadParams::new(pt, Some(rtx), spec);
-    params.set_fb_nack(true);
-    params.set_fb_pli(true);
-    params.set_fb_fir(true);
-    // Nobody here would read estimates of bandwidth.
-    params.set_fb_transport_cc(false);
-    params.set_fb_remb(false);
-    CodecConfig::new_from_payload_params(vec![params])
+    let mut codecs =
+        CodecConfig::new_from_payload_params(vec![PayloadParams::new(pt, Some(rtx), spec)]);
+    // Main profile and tier, level 6.
+    codecs.add_h265(Pt::new_with_value(PT_H265), Some(Pt::new_with_value(PT_H265_RTX)), 1, 0, 180);
+    let mut all = codecs.params().to_vec();
+    for params in &mut all {
+        params.set_fb_nack(true);
+        params.set_fb_pli(true);
+        params.set_fb_fir(true);
+        // Nobody here would read estimates of bandwidth.
+        params.set_fb_transport_cc(false);
+        params.set_fb_remb(false);
+    }
+    all
 }
 
 /// The offer without what is not looked at; of who looks, nothing is taken.
@@ -154,6 +203,7 @@ fn tidied(offer: &str, what: OfferedMedia) -> String {
             // No such line has a form that matters here.
             line if line.starts_with("a=candidate:") => continue,
             "a=sendrecv" if what == OfferedMedia::Pictures => "a=recvonly",
+            "a=sendrecv" if what == OfferedMedia::Push => "a=sendonly",
             line => line,
         };
         tidy.push_str(line);
@@ -162,8 +212,8 @@ fn tidied(offer: &str, what: OfferedMedia) -> String {
     tidy
 }
 
-/// Turns down every line but that of `mid`, which alone gets the candidates.
-fn only(answer: &str, mid: &str) -> Option<String> {
+/// Turns down every line but those of `mids`, which alone get the candidates.
+fn only(answer: &str, mids: &[&str]) -> Option<String> {
     let mut sections = vec![Vec::new()];
     for line in answer.lines() {
         if line.starts_with("m=") {
@@ -171,17 +221,21 @@ fn only(answer: &str, mid: &str) -> Option<String> {
         }
         sections.last_mut()?.push(line);
     }
-    let candidates: Vec<&str> =
+    let candidates: BTreeSet<&str> =
         answer.lines().filter(|line| line.starts_with("a=candidate:")).collect();
     let (session, media) = sections.split_first()?;
     let mut lines: Vec<String> = Vec::new();
     for line in session {
         let bundled = line.starts_with("a=group:BUNDLE");
-        lines.push(if bundled { format!("a=group:BUNDLE {mid}") } else { (*line).into() });
+        lines.push(if bundled {
+            format!("a=group:BUNDLE {}", mids.join(" "))
+        } else {
+            (*line).into()
+        });
     }
     for section in media {
         let of = section.iter().find_map(|line| line.strip_prefix("a=mid:"))?;
-        if of == mid {
+        if mids.contains(&of) {
             let plain = section.iter().filter(|line| !line.starts_with("a=candidate:"));
             lines.extend(plain.map(|line| (*line).to_owned()));
             lines.extend(candidates.iter().map(|line| (*line).to_owned()));
@@ -202,25 +256,47 @@ fn only(answer: &str, mid: &str) -> Option<String> {
     Some(lines.join("\r\n"))
 }
 
-/// The line that fits, and what its codec is called there.
-fn chosen(rtc: &mut Rtc, answer: &str, what: OfferedMedia) -> Result<(Mid, Pt), OfferError> {
+fn mids(answer: &str) -> impl Iterator<Item = &str> {
+    answer.lines().filter_map(|line| line.strip_prefix("a=mid:"))
+}
+
+fn unit_codec(codec: Codec) -> Option<UnitCodec> {
+    match codec {
+        Codec::H264 => Some(UnitCodec::H264),
+        Codec::H265 => Some(UnitCodec::H265),
+        Codec::Opus => Some(UnitCodec::Opus),
+        Codec::PCMA => Some(UnitCodec::Alaw),
+        Codec::PCMU => Some(UnitCodec::Mulaw),
+        _ => None,
+    }
+}
+
+/// The codecs of the first line of that kind that fits.
+fn chosen(
+    rtc: &mut Rtc,
+    answer: &str,
+    what: OfferedMedia,
+    kind: MediaKind,
+) -> Result<Vec<AgreedFormat>, OfferError> {
     let mut requested = false;
-    for mid in answer.lines().filter_map(|line| line.strip_prefix("a=mid:")) {
-        let mid = Mid::from(mid);
+    for mid in mids(answer).map(Mid::from) {
         let Some(media) = rtc.media(mid) else { continue };
-        if media.kind() != what.kind() || !what.fits(media.direction()) {
+        if media.kind() != kind || !what.fits(media.direction()) {
             continue;
         }
         requested = true;
         let offered = media.remote_pts().to_vec();
-        let ours = |params: &&PayloadParams| {
-            params.spec().codec == what.codec() && offered.contains(&params.pt())
+        let agreed = |params: &PayloadParams| {
+            let (codec, pt) = (params.spec().codec, params.pt());
+            let fits = offered.contains(&pt) && codec.is_audio() == (kind == MediaKind::Audio);
+            Some(AgreedFormat { codec: unit_codec(codec).filter(|_| fits)?, mid, pt })
         };
-        let pt = rtc.codec_config().params().iter().find(ours).map(PayloadParams::pt);
+        let formats: Vec<_> = rtc.codec_config().params().iter().filter_map(agreed).collect();
         // A line that wants several layers has no plain stream.
-        let plain = rtc.direct_api().stream_tx_by_mid(mid, None).is_some();
-        if let (Some(pt), true) = (pt, plain) {
-            return Ok((mid, pt));
+        let plain =
+            what == OfferedMedia::Push || rtc.direct_api().stream_tx_by_mid(mid, None).is_some();
+        if plain && formats.iter().any(|format| what.is_enough(format.codec)) {
+            return Ok(formats);
         }
     }
     Err(what.missing(requested))
@@ -246,9 +322,11 @@ pub fn answer(
         .set_rtp_mode(true)
         .set_dtls_cert(terms.certificate.clone())
         .set_fingerprint_verification(true)
-        .clear_extension_map()
         .set_send_buffer_video(RESEND_PACKETS_MAX)
         .set_stats_interval(what.measures());
+    if what != OfferedMedia::Push {
+        config = config.clear_extension_map();
+    }
     if what == OfferedMedia::Voice {
         config = config.set_extension(MID_EXTENSION, Extension::RtpMid);
     }
@@ -260,11 +338,16 @@ pub fn answer(
     }
     let answer = rtc.sdp_api().accept_offer(offer).map_err(|error| broken(&error))?;
     let answer = answer.to_sdp_string();
-    let (mid, pt) = chosen(&mut rtc, &answer, what)?;
-    let answer = only(&answer, &mid.to_string());
+    let mut formats = chosen(&mut rtc, &answer, what, what.kind())?;
+    let AgreedFormat { mid, pt, .. } = *formats.first().ok_or_else(|| what.missing(true))?;
+    if what != OfferedMedia::Voice {
+        formats.extend(chosen(&mut rtc, &answer, what, MediaKind::Audio).unwrap_or_default());
+    }
+    let is_taken = |mid: &&str| formats.iter().any(|format| format.mid == Mid::from(*mid));
+    let answer = only(&answer, &mids(&answer).filter(is_taken).collect::<Vec<_>>());
     let answer = answer.ok_or_else(|| broken(&"lines without a=mid"))?;
     let ufrag = rtc.direct_api().local_ice_credentials().ufrag;
-    Ok(Opened { rtc, mid, pt, ufrag, answer })
+    Ok(Opened { rtc, mid, pt, formats, ufrag, answer })
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -297,11 +380,16 @@ pub enum OfferError {
     ))]
     NoVideo,
     #[error("{}", text!(
-        "此浏览器没有 H.264，无法显示画面；Firefox 须先从互联网下载它，内网请用 Chrome 或 Edge",
-        "this browser has no H.264 (42e01f, packetization-mode=1) to show pictures; Firefox must \
-         first download it from the internet: without that use Chrome, Edge or Safari"
+        "此客户端的 WebRTC 没有 H.264；请用 /api/v1/cameras/live.mp4 观看",
+        "this client's WebRTC has no H.264 (42e01f, packetization-mode=1); watch by \
+         /api/v1/cameras/live.mp4 instead"
     ))]
     NoH264,
+    #[error("{}", text!(
+        "推流的会话描述中没有 H.264 或 H.265 视频；请在设备上改用其中一种编码",
+        "the offer sends no video in H.264 or H.265; set the device to one of them"
+    ))]
+    NothingPushed,
     #[error("{}", text!(
         "会话描述不含双向语音，请允许使用麦克风后刷新页面",
         "the offer has no sound both ways (a=sendrecv); allow the microphone, then load the page \

@@ -13,8 +13,8 @@ use super::commands::{QueuedFrame, ViewerCommandQueue};
 use super::pack::{Packer, UnshowableUnit};
 use super::stats::add;
 
-/// Frames of one picture that wait to be sent: more are lost.
-const WAITING_MAX: u32 = 64;
+/// Frames of one picture that wait to be sent: all since a key frame may come at once.
+const WAITING_MAX: u32 = 384;
 
 /// What all clones share, and the thread that serves viewers.
 pub(crate) struct PictureShared {
@@ -76,8 +76,8 @@ pub struct LivePicture {
 }
 
 impl LivePicture {
-    /// The next access unit: H.264 of constrained baseline, Annex B. Stills are
-    /// passed over. `false`: it is not shown; where that leaves a gap, viewers
+    /// The next access unit or packet of sound. Stills are passed
+    /// over. `false`: it is not shown; where that leaves a gap, viewers
     /// wait for the next key frame and one is asked for.
     pub fn push(&self, unit: &VideoUnit) -> bool {
         let shared = &self.shared;

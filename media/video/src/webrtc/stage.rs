@@ -6,6 +6,9 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use weir_media_rules::camera::{SoundClock, sound_samples};
+use weir_media_rules::video::UnitCodec;
+
 use super::pack::PackedFrame;
 
 /// Ticks of video's RTP clock in a millisecond (RFC 6184 §8.1: 90 kHz).
@@ -17,7 +20,7 @@ const AHEAD_MAX_MS: u64 = 500;
 /// Frames that were held up for longer than this do not get their time back.
 const LAG_MAX_MS: u64 = 5_000;
 /// What is kept for late viewers.
-const KEPT_BYTES: usize = 3_000_000;
+const KEPT_BYTES: usize = 8_000_000;
 const FRAMES_MAX: usize = 300;
 /// Key frames are asked for no more often.
 const KEY_FRAME_REQUEST_INTERVAL: Duration = Duration::from_secs(1);
@@ -89,6 +92,9 @@ pub(crate) enum NextPacket<'a> {
 #[derive(Debug)]
 pub(crate) struct PictureBuffer {
     clock: ForwardClock,
+    sound: SoundClock,
+    /// The source's time of the last sound, and how long there has been sound.
+    sound_ms: Option<(u32, u64)>,
     /// Begins with a key frame, or is empty.
     frames: Vec<Arc<PackedFrame>>,
     frame_bytes: usize,
@@ -103,6 +109,8 @@ impl PictureBuffer {
     pub(crate) fn new(first_ticks: u32) -> Self {
         Self {
             clock: ForwardClock { ticks: first_ticks, last: None, lag_ms: 0 },
+            sound: SoundClock::default(),
+            sound_ms: None,
             frames: Vec::new(),
             frame_bytes: 0,
             keys: 0,
@@ -130,6 +138,23 @@ impl PictureBuffer {
             self.frames.push(frame.clone());
         }
         self.newest_ticks
+    }
+
+    /// The RTP time of a packet of sound; `None`: it is left out.
+    pub(crate) fn hear(&mut self, frame: &PackedFrame) -> Option<u32> {
+        let samples = sound_samples(frame.codec, frame.payloads.first()?)?;
+        let (last_ms, total_ms) = self.sound_ms.unwrap_or((frame.at_ms, 0));
+        let step_ms = u64::from(frame.at_ms.wrapping_sub(last_ms));
+        let total_ms = total_ms + if step_ms <= STEP_MAX_MS { step_ms } else { 0 };
+        self.sound_ms = Some((frame.at_ms, total_ms));
+        let start = self.sound.place(total_ms, samples)?.end - u64::from(samples);
+        // G.711 counts at 8 kHz.
+        Some((if frame.codec == UnitCodec::Opus { start } else { start / 6 }) as u32)
+    }
+
+    /// The codec of what is kept.
+    pub(crate) fn codec(&self) -> Option<UnitCodec> {
+        self.frames.first().map(|frame| frame.codec)
     }
 
     /// Something is missing: nothing that comes before the next key frame is good.

@@ -5,12 +5,13 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use str0m::media::{Mid, Pt};
 use str0m::rtp::{RtpWrite, SeqNo};
 use str0m::{Input, Rtc, RtcError};
+use weir_media_rules::video::UnitCodec;
 
 use super::commands::NewViewer;
 use super::commands::ViewerId;
+use super::offer::AgreedFormat;
 use super::pack::PackedFrame;
 use super::picture::PictureShared;
 use super::session::{SessionEvents, WebrtcSession, WebrtcSocket};
@@ -36,9 +37,9 @@ pub(crate) struct BrowserViewer {
     pub(crate) id: ViewerId,
     pub(crate) picture: Arc<PictureShared>,
     pub(crate) session: WebrtcSession,
-    mid: Mid,
-    pt: Pt,
-    seq: u64,
+    formats: Vec<AgreedFormat>,
+    /// The next numbers of picture and of sound.
+    seq: [u64; 2],
     progress: ViewerProgress,
 }
 
@@ -46,15 +47,14 @@ impl BrowserViewer {
     /// `first_seq`: random (RFC 3550 §5.1).
     pub(crate) fn new(newcomer: NewViewer, first_seq: u16, now: Instant) -> Self {
         let NewViewer { id, picture, opened } = newcomer;
-        let (rtc, mid, pt, ufrag) = (opened.rtc, opened.mid, opened.pt, opened.ufrag);
+        let (rtc, formats, ufrag) = (opened.rtc, opened.formats, opened.ufrag);
         Self {
             id,
             picture,
             session: WebrtcSession::new(rtc, ufrag, now),
-            mid,
-            pt,
+            formats,
             // Small enough that its first wrap is one that a receiver sees.
-            seq: u64::from(first_seq >> 1),
+            seq: [u64::from(first_seq >> 1); 2],
             progress: ViewerProgress::Waiting,
         }
     }
@@ -122,6 +122,7 @@ impl BrowserViewer {
         ticks: u32,
     ) -> SessionEvents {
         let sees = match self.progress {
+            _ if frame.is_sound() => true,
             ViewerProgress::Live => true,
             ViewerProgress::Waiting => frame.key,
             // It comes to this frame by itself.
@@ -130,11 +131,13 @@ impl BrowserViewer {
         if !self.session.connected() || !sees {
             return SessionEvents::default();
         }
-        self.progress = ViewerProgress::Live;
+        if !frame.is_sound() {
+            self.progress = ViewerProgress::Live;
+        }
         let last = frame.payloads.len().saturating_sub(1);
         let payloads = frame.payloads.iter().enumerate();
         let packets = payloads.map(|(number, payload)| (payload.clone(), ticks, number == last));
-        self.send(now, wire, packets)
+        self.send(now, wire, Some(frame.codec), packets)
     }
 
     /// The next packets of a late viewer.
@@ -161,7 +164,7 @@ impl BrowserViewer {
         if self.progress == ViewerProgress::Waiting {
             stage.want_key();
         }
-        self.send(now, wire, packets.into_iter())
+        self.send(now, wire, stage.codec(), packets.into_iter())
     }
 
     pub(crate) fn is_catching_up(&self) -> bool {
@@ -172,22 +175,26 @@ impl BrowserViewer {
         &mut self,
         now: Instant,
         wire: &WebrtcSocket,
+        codec: Option<UnitCodec>,
         packets: impl Iterator<Item = (Arc<[u8]>, u32, bool)>,
     ) -> SessionEvents {
-        let (mid, pt, mut seq) = (self.mid, self.pt, self.seq);
+        let format = self.formats.iter().find(|format| Some(format.codec) == codec).copied();
+        let Some(AgreedFormat { mid, pt, codec }) = format else { return self.tick(now, wire) };
+        let is_picture = matches!(codec, UnitCodec::H264 | UnitCodec::H265);
+        let mut seq = self.seq[usize::from(!is_picture)];
         let next = &mut seq;
         let events = self.run(now, wire, |rtc| {
             if let Some(stream) = rtc.direct_api().stream_tx_by_mid(mid, None) {
                 for (payload, ticks, marker) in packets {
                     let number = SeqNo::from(*next);
                     let packet = RtpWrite::new(pt, number, ticks, now, payload);
-                    stream.write_rtp(packet.marker(marker).nackable(true));
+                    stream.write_rtp(packet.marker(marker && is_picture).nackable(is_picture));
                     *next += 1;
                 }
             }
             rtc.handle_input(Input::Timeout(now))
         });
-        self.seq = seq;
+        self.seq[usize::from(!is_picture)] = seq;
         events
     }
 }

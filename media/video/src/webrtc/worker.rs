@@ -16,6 +16,7 @@ use super::commands::{ViewerId, ViewerLimits};
 use super::demultiplexer;
 use super::demultiplexer::{Demultiplexer, NextDatagram};
 use super::picture::PictureShared;
+use super::publisher::Publisher;
 use super::session::{SessionEvents, WebrtcSocket};
 use super::stage::PictureBuffer;
 use super::stats::add;
@@ -37,6 +38,7 @@ pub(crate) struct ViewerWorker {
     wire: WebrtcSocket,
     limits: ViewerLimits,
     viewers: HashMap<ViewerId, BrowserViewer>,
+    publishers: HashMap<ViewerId, Publisher>,
     demultiplexer: Demultiplexer<ViewerId>,
     feeds: HashMap<u64, ShownPicture>,
     looked: Instant,
@@ -74,6 +76,7 @@ impl ViewerWorker {
             wire,
             limits,
             viewers: HashMap::new(),
+            publishers: HashMap::new(),
             demultiplexer: Demultiplexer::default(),
             feeds: HashMap::new(),
             looked: now,
@@ -82,6 +85,7 @@ impl ViewerWorker {
 
     fn wait(&self) {
         let due = self.viewers.values().map(|viewer| viewer.session.due);
+        let due = due.chain(self.publishers.values().map(|publisher| publisher.session.due));
         let asks = self.feeds.values().filter_map(|shown| shown.buffer.asks_at());
         let next = due.chain(asks).chain([self.looked + SILENCE_CHECK_INTERVAL]).min();
         let timeout =
@@ -102,7 +106,12 @@ impl ViewerWorker {
         for newcomer in commands.newcomers {
             self.welcome(now, newcomer);
         }
+        for (id, publisher) in commands.publishers {
+            self.demultiplexer.enter(&publisher.session, id);
+            self.publishers.insert(id, publisher);
+        }
         for id in commands.ended {
+            self.end_publisher(now, id);
             if let Some(viewer) = self.viewers.get_mut(&id) {
                 viewer.session.close(now, &self.wire);
                 self.remove(id, ViewerEnd::Left);
@@ -110,6 +119,13 @@ impl ViewerWorker {
         }
         for parcel in commands.parcels {
             self.parcel(now, parcel);
+        }
+    }
+
+    fn end_publisher(&mut self, now: Instant, id: ViewerId) {
+        if let Some(mut publisher) = self.publishers.remove(&id) {
+            publisher.session.close(now, &self.wire);
+            self.demultiplexer.leave(&publisher.session, id);
         }
     }
 
@@ -131,7 +147,10 @@ impl ViewerWorker {
                 }
             }
         }
-        let frame = parcel.frame.take().map(|frame| (shown.buffer.show(now, &frame), frame));
+        let frame = parcel.frame.take().and_then(|frame| match frame.is_sound() {
+            true => Some((shown.buffer.hear(&frame)?, frame)),
+            false => Some((shown.buffer.show(now, &frame), frame)),
+        });
         let mut events = Vec::new();
         for id in &shown.watchers {
             let Some(viewer) = self.viewers.get_mut(id) else { continue };
@@ -155,8 +174,16 @@ impl ViewerWorker {
                 NextDatagram::Nobody => continue,
                 NextDatagram::Of(call, length) => (call, length),
             };
-            let Some(viewer) = self.viewers.get_mut(&call.id) else { continue };
             let datagram = buffer.get(..length).unwrap_or_default();
+            if let Some(publisher) = self.publishers.get_mut(&call.id) {
+                let session = &mut publisher.session;
+                let (accepted, events) = session.receive(now, &self.wire, call.from, datagram);
+                self.demultiplexer.answered(&self.wire, &call, session, accepted);
+                if !publisher.heed(now, &self.wire, &events) {
+                    self.end_publisher(now, call.id);
+                }
+            }
+            let Some(viewer) = self.viewers.get_mut(&call.id) else { continue };
             let (accepted, events) = viewer.receive(now, &self.wire, call.from, datagram);
             self.demultiplexer.answered(&self.wire, &call, &mut viewer.session, accepted);
             self.heed(now, call.id, &events);
@@ -164,6 +191,12 @@ impl ViewerWorker {
     }
 
     fn due(&mut self, now: Instant) {
+        let mut over = Vec::new();
+        for (id, publisher) in self.publishers.iter_mut().filter(|one| one.1.session.due <= now) {
+            let events = publisher.session.tick(now, &self.wire);
+            over.extend((!publisher.heed(now, &self.wire, &events)).then_some(*id));
+        }
+        over.into_iter().for_each(|id| self.end_publisher(now, id));
         let due = self.viewers.values().filter(|viewer| viewer.session.due <= now);
         let due: Vec<ViewerId> = due.map(|viewer| viewer.id).collect();
         for id in due {
@@ -276,6 +309,7 @@ impl SupervisedThread for ViewerWorker {
             shown.picture.upgrade().inspect(|picture| picture.set_viewers(0));
         }
         self.viewers.clear();
+        self.publishers.clear();
         self.feeds.clear();
         self.demultiplexer = Demultiplexer::default();
         let gone = self.queue.give_up();

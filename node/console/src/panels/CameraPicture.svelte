@@ -24,6 +24,7 @@
 </script>
 
 <script lang="ts">
+  import type { Snippet } from 'svelte';
   import type { Camera } from '../contract';
   import Icon from '../parts/Icon.svelte';
   import { stillOf } from '../state/api';
@@ -31,18 +32,22 @@
   import { live } from '../state/live.svelte';
   import { viewers, type Watch } from '../state/viewers.svelte';
   import { pause } from '../state/wire';
-  import { named, said, span, t, translator, word } from '../words/i18n.svelte';
+  import { named, said, span, t, word } from '../words/i18n.svelte';
   import { isFromCamera, showingOf, type Drawn } from './picture-state';
+  import { w } from './picture-words';
 
   interface Props {
     camera: Camera;
     /** Somebody looks at just this one. */
     big?: boolean;
+    /** In a wall: it fills its cell, and this names it within its strip. */
+    caption?: Snippet | undefined;
   }
-  let { camera, big = false }: Props = $props();
+  let { camera, big = false, caption }: Props = $props();
 
   const STILL_MS = 5_000;
-  const w = translator({ siteCut: ['该站失联，暂无画面', 'Its site is cut off'] });
+  /** The node has a picture, and for so long this browser has shown none. */
+  const UNPLAYED_MS = 12_000;
 
   let frame = $state<HTMLElement>();
   let video = $state<HTMLVideoElement>();
@@ -68,7 +73,29 @@
   });
   const isMoving = $derived(!waits && (camera.state === null || camera.state === 'moving'));
   const showing = $derived(showingOf({ drawn, ageMs, frames, isMoving }));
-  const polls = $derived(visible && (stilling || (camera.still && showing !== 'live')));
+  /** The node has a moving picture that cannot be played here. */
+  const snaps = $derived(
+    camera.state === 'moving'
+      && (watch?.way === 'stills' || (camera.way === 'stills' && showing !== 'live')),
+  );
+  const polls = $derived(visible && (stilling || snaps || (camera.still && showing !== 'live')));
+  const isDue = $derived(isMoving && watch?.link === 'connected' && showing === 'none');
+  const dueSince = $derived(isDue ? performance.now() : Infinity);
+  const isUnplayed = $derived.by(() => (void clock.now, performance.now() - dueSince > UNPLAYED_MS));
+
+  const step = $derived.by(() => {
+    if (showing === 'live' || watch?.link === 'queued') return null;
+    if (live.link === 'lost') return 'browser';
+    if (camera.failed_step) return camera.failed_step;
+    if (watch?.link === 'waiting') return 'browser';
+    return isUnplayed ? 'play' : null;
+  });
+  const failed = $derived(step === null ? '' : w('failed', { step: w(step) }));
+  const about = $derived([
+    camera.codec?.toUpperCase().replace('H', 'H.'),
+    (camera.way === 'transcoded' || camera.way === 'other_stream') && w(camera.way),
+    watch?.way === 'mp4' && 'MP4',
+  ].filter(Boolean).join(' · '));
 
   const states = $derived.by(() => {
     if (showing === 'live') return t('camera.moving');
@@ -79,6 +106,8 @@
     if (live.link === 'lost') return t('pictures.nodeLost');
     if (camera.said === null && live.site(camera.site)?.health === 'cut') return w('siteCut');
     if (watch?.link === 'waiting') return t('pictures.again');
+    if (snaps) return w(watch?.way === 'stills' ? 'noPlayer' : 'noBudget');
+    if (isUnplayed) return w('unplayed');
     // What the node thinks well of is not shown as well without a picture.
     if (camera.state === null || camera.state === 'moving' || camera.state === 'idle') {
       return t(showing === 'old' ? 'pictures.stalled' : 'camera.connecting');
@@ -130,10 +159,10 @@
 
   $effect(() => {
     if (!visible) return;
-    const mine = viewers.take(id, big);
+    const [mine, isLarge] = [viewers.take(id, big), big];
     watch = mine;
     return () => {
-      viewers.release(mine);
+      viewers.release(mine, isLarge);
       watch = null;
     };
   });
@@ -141,12 +170,27 @@
   $effect(() => {
     const stream = watch?.stream ?? null;
     if (video === undefined || stream === null || video.srcObject === stream) return;
+    begin(video, stream);
+  });
+
+  $effect(() => {
+    if (watch?.way !== 'mp4' || video === undefined) return;
+    const [of, one] = [id, video];
+    const detached = import('../state/mp4').then(({ attach }) => (
+      attach(of, one, (url) => begin(one, url))
+    ));
+    return () => void detached.then((detach) => detach());
+  });
+
+  function begin(one: HTMLVideoElement, source: MediaStream | string) {
     keep();
     frames = 0;
     running = false;
-    video.srcObject = stream;
+    one.srcObject = typeof source === 'string' ? null : source;
+    if (typeof source === 'string') one.src = source;
+    else one.removeAttribute('src');
     start();
-  });
+  }
 
   $effect(() => () => untouched.delete(start));
 
@@ -210,15 +254,15 @@
   $effect(() => {
     if (!polls) return;
     const stop = new AbortController();
-    void follow(id, every, stop.signal);
+    void follow(id, snaps ? `snapshot?small=${!big}` : 'still', every, stop.signal);
     return () => stop.abort();
   });
 
-  async function follow(of: string, everyMs: number, stop: AbortSignal) {
+  async function follow(of: string, which: string, everyMs: number, stop: AbortSignal) {
     while (!stop.aborted) {
       const asked = { steady: performance.now(), wall: Date.now() };
       try {
-        const { picture, ageMs: oldMs } = await stillOf(of);
+        const { picture, ageMs: oldMs } = await stillOf(of, which);
         const bitmap = await createImageBitmap(picture);
         if (stop.aborted) return bitmap.close();
         draw(bitmap, { steady: asked.steady - oldMs, wall: asked.wall - oldMs });
@@ -243,15 +287,19 @@
 <div
   class="picture {showing}"
   class:big
+  class:fills={caption}
   bind:this={frame}
   data-testid="picture-{id}"
   data-showing={showing}
   data-link={watch?.link ?? 'none'}
+  data-way={watch?.way}
+  data-step={step}
 >
   <div class="view">
     <canvas bind:this={canvas} class:away={drawn === 'none'} aria-hidden="true"></canvas>
     <video
-      bind:this={video} muted autoplay playsinline disablepictureinpicture aria-hidden="true"
+      bind:this={video} muted={!(big && watch?.hasSound)} autoplay playsinline
+      disablepictureinpicture aria-hidden="true"
       class:away={drawn !== 'video' || !running} tabindex="-1"
     ></video>
     {#if waits}
@@ -260,21 +308,32 @@
       </button>
     {:else if showing === 'none'}
       <p class="nothing">
-        <Icon name="camera" size={big ? 28 : 20} />
+        {#if failed}<b>{failed}</b>{:else}<Icon name="camera" size={big ? 28 : 20} />{/if}
         <span>{states}</span>
         {#if watch?.why}<span class="small">{said(watch.why)}</span>{/if}
       </p>
     {/if}
   </div>
-  {#if showing === 'live'}
-    <p class="strip"><i aria-hidden="true"></i>{t('pictures.live')}</p>
-  {:else if band !== null}
-    <p class="strip late num">
-      <b data-testid="picture-{id}-band">{band}</b> <span class="small">{states}</span>
-    </p>
-  {:else}
-    <p class="strip">{showing === 'opening' ? states : ''}</p>
-  {/if}
+  <div class="strip" class:late={band !== null}>
+    {@render caption?.()}
+    {#if showing === 'live'}
+      <i aria-hidden="true"></i>{t('pictures.live')}
+      {#if big}<span class="small about">{about}</span>{/if}
+    {:else if band !== null}
+      <b class="num" data-testid="picture-{id}-band">{band}</b>
+      <span class="small">{failed} {states}</span>
+    {:else if showing === 'opening'}
+      <span>{states}</span>
+    {/if}
+    {#if big && (camera.sound || watch?.hasSound) && watch?.way !== 'stills'}
+      <button
+        type="button" class="sound" onclick={() => watch?.listen(!watch.hasSound)}
+        data-testid="picture-{id}-sound"
+      >
+        {w(watch?.hasSound ? 'mute' : 'listen')}
+      </button>
+    {/if}
+  </div>
 </div>
 
 <style>
@@ -366,6 +425,46 @@
     height: 0.6rem;
     border-radius: 50%;
     background: currentcolor;
+  }
+
+  .sound {
+    position: relative;
+    z-index: 1;
+    margin-inline-start: auto;
+    font-size: 1rem;
+  }
+
+  .about {
+    font-weight: 400;
+  }
+
+  @container page (width >= 46rem) {
+    .fills {
+      display: flex;
+      flex-direction: column;
+      height: 100%;
+    }
+
+    .fills .view {
+      flex: 1;
+      aspect-ratio: auto;
+    }
+
+    .fills .nothing {
+      justify-content: safe center;
+      gap: 0;
+      padding: 0.2rem 0.5rem;
+      overflow: hidden;
+    }
+
+    /* The cell has no room for the reason; the enlarged picture gives it. */
+    .fills:not(.big) .late .small {
+      display: none;
+    }
+
+    .fills:not(.big) .late b {
+      font-size: inherit;
+    }
   }
 
   .big .strip, .big .late b {

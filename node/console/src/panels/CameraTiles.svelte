@@ -8,8 +8,19 @@
   import { t } from '../words/i18n.svelte';
   import CameraDialog, { called } from './CameraDialog.svelte';
   import CameraPicture from './CameraPicture.svelte';
+  import { w } from './picture-words';
 
-  let { cameras, small = false }: { cameras: Camera[]; small?: boolean } = $props();
+  interface Props {
+    cameras: Camera[];
+    small?: boolean;
+    /** So many of them fill the page, from that index on. */
+    wall?: { size: number; from: number; swap: (one: string, other: string) => void };
+  }
+  let { cameras, small = false, wall }: Props = $props();
+
+  const shown = $derived(wall ? cameras.slice(wall.from, wall.from + wall.size) : cameras);
+  /** The tile whose list of cameras is filled: sixteen long lists would slow the page down. */
+  let choosing = $state<string | null>(null);
 
   let large = $state<string | null>(null);
   let list = $state<HTMLUListElement>();
@@ -23,11 +34,25 @@
   }
 </script>
 
-<ul class:small bind:this={list} use:arrows={'left-right'} data-testid="tiles">
-  {#each cameras as camera (camera.id)}
+<ul
+  class:small class:wall style:--columns={wall && Math.sqrt(wall.size)}
+  bind:this={list} use:arrows={'left-right'} data-testid="tiles"
+>
+  {#each shown as camera (camera.id)}
+    {#snippet choice()}
+      <select
+        aria-label={w('place')} data-testid="wall-place-{camera.id}"
+        onfocus={() => (choosing = camera.id)} onpointerdown={() => (choosing = camera.id)}
+        bind:value={() => camera.id, (other) => wall?.swap(camera.id, other)}
+      >
+        {#each choosing === camera.id ? cameras : [camera] as one (one.id)}
+          <option value={one.id}>{called(one)}</option>
+        {/each}
+      </select>
+    {/snippet}
     <li>
       <div>
-        <CameraPicture {camera} />
+        <CameraPicture {camera} big={wall?.size === 1} caption={wall && choice} />
         <button
           type="button"
           data-row
@@ -37,10 +62,12 @@
           data-testid="tile-{camera.id}"
         ></button>
       </div>
-      <p>
-        <b>{camera.name}</b>
-        <span class="quiet">{siteName(camera.site)}</span>
-      </p>
+      {#if !wall}
+        <p>
+          <b>{camera.name}</b>
+          <span class="quiet">{siteName(camera.site)}</span>
+        </p>
+      {/if}
     </li>
   {/each}
 </ul>
@@ -62,6 +89,46 @@
 
   div {
     position: relative;
+  }
+
+  /* Above the button that enlarges the picture. */
+  select {
+    position: relative;
+    z-index: 1;
+    flex: 1 1 5rem;
+    width: 0;
+    max-width: 24rem;
+    margin-inline-end: auto;
+    padding-block: 0;
+    padding-inline-start: 0;
+    border-color: transparent;
+    background-color: transparent;
+    color: inherit;
+    text-overflow: ellipsis;
+  }
+
+  option {
+    background: var(--picture);
+    color: var(--picture-ink);
+  }
+
+  @container page (width >= 46rem) {
+    .wall {
+      position: absolute;
+      inset: 0;
+      grid-template: repeat(var(--columns), minmax(0, 1fr)) / repeat(var(--columns), minmax(0, 1fr));
+      gap: 0.3rem;
+      padding: 0.3rem;
+    }
+
+    .wall div {
+      height: 100%;
+    }
+
+    select {
+      height: 1.6rem;
+      min-height: 0;
+    }
   }
 
   /* Over the whole picture, so that the words in it stay readable by themselves. */

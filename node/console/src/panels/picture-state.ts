@@ -24,6 +24,6 @@ export function showingOf({ drawn, ageMs, frames, isMoving }: PictureFacts) {
 }
 
 /** Chromium shows a black frame of its own when a session ends. That says nothing of the river. */
-export function isFromCamera({ srcObject }: Pick<HTMLVideoElement, 'srcObject'>): boolean {
-  return (srcObject as MediaStream | null)?.active ?? false;
+export function isFromCamera(video: Pick<HTMLVideoElement, 'srcObject' | 'src'>): boolean {
+  return (video.srcObject as MediaStream | null)?.active ?? Boolean(video.src);
 }

@@ -129,8 +129,16 @@ export function farewell(session: string) {
   void fetch(session, init).catch(() => {});
 }
 
-export async function stillOf(camera: string): Promise<Still> {
-  const path = `/api/v1/cameras/${encodeURIComponent(camera)}/still`;
+/** An answer without an end. */
+export async function stream(path: string, signal: AbortSignal) {
+  const response = await fetch(path, { signal, headers: { 'weir-language': prefs.lang } });
+  if (response.ok && response.body !== null) return response.body.getReader();
+  throw new Refused(problem(response, await response.text()), retryAfter(response));
+}
+
+/** `which`: the last still of a thin link, or a snapshot of a moving picture with its query. */
+export async function stillOf(camera: string, which: string): Promise<Still> {
+  const path = `/api/v1/cameras/${encodeURIComponent(camera)}/${which}`;
   const headers = { accept: 'image/jpeg, application/problem+json' };
   const { response, read } = await reach(path, { headers }, TIMEOUT_MS, (one) => one.blob());
   const ageMs = Number(response.headers.get('x-weir-age-ms') ?? Number.NaN);

@@ -30,9 +30,11 @@ export function prefer(transceiver: RTCRtpTransceiver, kind: 'audio' | 'video', 
 }
 
 /** Waits until it is over: failed, silent for too long, or told to stop. */
-export function over(pc: RTCPeerConnection, stop: AbortSignal, up: () => void): Promise<void> {
+export function over(
+  pc: RTCPeerConnection, stop: AbortSignal, up: () => void, connectMs = CONNECT_MS,
+): Promise<void> {
   return new Promise((resolve) => {
-    let timer = setTimeout(end, CONNECT_MS);
+    let timer = setTimeout(end, connectMs);
     function end() {
       clearTimeout(timer);
       pc.removeEventListener('connectionstatechange', look);

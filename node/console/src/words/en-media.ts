@@ -9,7 +9,7 @@ export const enMedia: Record<keyof typeof zhMedia, string> = {
   'pictures.start': 'Touch to start',
   'pictures.old': 'picture {age} old',
   'pictures.still': 'still, {age} old',
-  'pictures.queued': 'Nine are watched already; click to see this one instead',
+  'pictures.queued': 'Sixteen are watched already; click to see this one instead',
   'pictures.again': 'Picture lost, connecting again',
   'pictures.stalled': 'no new picture arrives',
   'pictures.nodeLost': 'The connection to this node is lost, trying again',

@@ -7,7 +7,7 @@ export const zhMedia = {
   'pictures.start': '点一下播放',
   'pictures.old': '画面停于 {age}前',
   'pictures.still': '静态图片，{age}前',
-  'pictures.queued': '已达 9 路上限，点此替换',
+  'pictures.queued': '已达 16 路上限，点此替换',
   'pictures.again': '画面中断，正在重连',
   'pictures.stalled': '没有新画面到达',
   'pictures.nodeLost': '与本节点的连接已断开，正在重连',

@@ -183,8 +183,12 @@ impl WebrtcConfig {
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct CamerasConfig {
-    /// A TOML file with a table a camera: `["R5-gates"]`, `user`, `password`.
+    /// A TOML file with a table a camera: `["R5-gates"]`, `user` and `password`, or `key`.
     pub secrets: Option<PathBuf>,
+    /// TCP: where drones and encoders push by RTMP. Closed if absent.
+    pub rtmp: Option<SocketAddr>,
+    /// H.265 streams that are converted to H.264 at once; half of the cores if absent.
+    pub transcodes: Option<u8>,
 }
 
 /// A speech program of the operator's: text on its input, WAV (mono, 16 bits) from its output.

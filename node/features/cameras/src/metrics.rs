@@ -1,6 +1,7 @@
 //! The metrics of cameras and video.
 
 use weir_ops::{Counted, Metrics, Scrape};
+use weir_video::camera::SourceStats;
 
 use crate::state::VideoApi;
 
@@ -14,6 +15,10 @@ pub struct VideoMetrics {
     streams_out: u64,
     /// In browsers.
     viewers: u64,
+    /// Pictures that are sent as MP4.
+    players: u64,
+    transcodes: u64,
+    sources: SourceStats,
     /// Between nodes, by direction and fate.
     datagrams: Vec<Counted>,
     bytes: Vec<Counted>,
@@ -34,6 +39,15 @@ impl Metrics for VideoMetrics {
         let help = "Pictures that go to other nodes.";
         scrape.gauge("weir_picture_streams_out", help, self.streams_out);
         scrape.gauge("weir_picture_viewers", "Browsers that watch.", self.viewers);
+        let help = "Pictures sent to browsers as MP4.";
+        scrape.gauge("weir_picture_mp4_viewers", help, self.players);
+        let help = "Streams of H.265 converted for viewers.";
+        scrape.gauge("weir_picture_transcodes", help, self.transcodes);
+        scrape.gauge("weir_camera_pushes", "Devices that push a picture.", self.sources.pushing);
+        let help = "Pushes refused for a wrong camera or key.";
+        scrape.counter("weir_camera_pushes_refused_total", help, self.sources.pushes_refused);
+        let help = "Deaths of the worker that unpacks cameras' streams.";
+        scrape.counter("weir_camera_worker_deaths_total", help, self.sources.worker_deaths);
         let help = "Datagrams of pictures between nodes.";
         scrape.counter_by("weir_picture_datagrams_total", help, "fate", &self.datagrams);
         let help = "Pictures between nodes, in bytes.";
@@ -49,7 +63,7 @@ impl Metrics for VideoMetrics {
 }
 
 pub(crate) fn measure(api: &VideoApi) -> VideoMetrics {
-    let (videos, viewers) = api.video.stats();
+    let (videos, viewers) = (api.video.videos.stats(), api.video.viewer_stats());
     VideoMetrics {
         deaths: vec![("video", videos.deaths), ("viewers", viewers.deaths)],
         feeds: videos.feeds,
@@ -57,6 +71,9 @@ pub(crate) fn measure(api: &VideoApi) -> VideoMetrics {
         streams_in: videos.streams_in,
         streams_out: videos.streams_out,
         viewers: viewers.viewers,
+        players: api.video.players() as u64,
+        transcodes: videos.transcodes,
+        sources: api.video.videos.sources.stats(),
         datagrams: vec![
             ("sent", videos.datagrams_out),
             ("unsent", videos.datagrams_unsent),

@@ -34,8 +34,37 @@ pub(crate) fn no_still(camera: &str) -> Problem {
 
 pub(crate) fn no_pictures() -> Problem {
     let detail = text!(
-        "本节点不向浏览器提供画面；请在配置中加 [webrtc]",
-        "this node shows no pictures; give it [webrtc]"
+        "本节点不提供 WebRTC 画面；请在配置中加 [webrtc]",
+        "this node has no WebRTC for pictures; give it [webrtc]"
     );
     Problem::new(StatusCode::CONFLICT, "no-pictures", text!("不提供画面", "no pictures"), detail)
+}
+
+pub(crate) fn no_snapshot(camera: &str) -> Problem {
+    let detail = text!(
+        "摄像机 {camera} 暂无画面；原因见 weir camera list",
+        "camera {camera} gives no picture now; weir camera list says why"
+    );
+    Problem::new(StatusCode::NOT_FOUND, "no-still", text!("暂无静止画面", "no still"), detail)
+}
+
+pub(crate) fn push_refused() -> Problem {
+    let detail = text!(
+        "摄像机编号或推流密钥不对；请推到其所在站点的节点，并以密钥作为 Bearer 令牌",
+        "the camera's id or key is wrong; push to the node of its site, with the key as the bearer \
+         token"
+    );
+    Problem::new(
+        StatusCode::UNAUTHORIZED,
+        "push-refused",
+        text!("推流被拒", "push refused"),
+        detail,
+    )
+}
+
+pub(crate) fn no_ice_restart() -> Problem {
+    let detail =
+        text!("不支持 ICE 重启；请重新建立会话", "ICE cannot be restarted; open a new session");
+    let title = text!("不支持 ICE 重启", "no ICE restart");
+    Problem::new(StatusCode::UNPROCESSABLE_ENTITY, "no-ice-restart", title, detail)
 }

@@ -67,6 +67,8 @@ impl Field<Option<Position>> for Located {
 
 table! {
     CameraSettings: Default {
+        second_url: Optional(TEXT) => "子码流地址", "Second stream", example("rtsp://10.3.0.21/sub"),
+            help("用于多画面；建议设为 H.264", "For walls of pictures; best set to H.264");
         position: Located => "位置", "Position";
     }
 }

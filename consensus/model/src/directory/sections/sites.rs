@@ -85,7 +85,10 @@ table! {
         site: Required(Name) => "站点", "Site", refers(&["site"]), shown_after("name");
         name: Required(TEXT) => "名称", "Name";
         url: Required(TEXT) => "地址", "Address", example("rtsp://10.3.0.21/main"),
-            help("不含用户名和密码", "Without user and password");
+            help(
+                "不含用户名和密码；无人机等推流设备写 push",
+                "Without user and password; write push for a drone or another device that sends"
+            );
     }
 }
 

@@ -282,6 +282,17 @@ fn a_camera_that_no_node_can_call_is_refused_when_it_is_proposed() {
 }
 
 #[test]
+fn a_camera_that_pushes_needs_the_third_level() {
+    let mut directory = applied();
+    directory.cameras.values_mut().next().unwrap().url = "push".into();
+    let changes = applied().diff(&directory);
+    assert_eq!(applied().objections(&changes), []);
+    assert!(applied().apply(&changes).is_ok());
+    let changes = crate::directory::ChangeSet { changes };
+    assert_eq!(changes.third_level_key(), Some("url = push"));
+}
+
+#[test]
 fn what_a_new_directory_no_longer_says_is_found_with_its_words() {
     let (before, mut after) = (demo(), demo());
     let red = after.audio.get_mut("aud-red").unwrap();

@@ -73,7 +73,7 @@ fn a_report_is_read_again() {
 fn a_unit_that_no_block_holds_is_dropped_and_counted() {
     let mut sender = Sender::new(1, SenderConfig::at(100_000), 0);
     let bytes = vec![0; 390_000];
-    sender.unit(0, &VideoUnit { kind: UnitKind::Key, at_ms: 0, bytes });
+    sender.unit(0, &VideoUnit::picture(UnitKind::Key, 0, bytes));
     assert_eq!(sender.counters().units_dropped, 1);
     assert!(sender.needs_key());
 }

@@ -74,7 +74,7 @@ fn frame(nth: u64, now_ms: u64, scene: &Scene) -> VideoUnit {
     let plain = usize::try_from(scene.picture_bps / 8 / scene.fps).unwrap();
     let bytes = vec![0x65; if key { plain * 6 } else { plain * 9 / 10 }];
     let kind = if key { UnitKind::Key } else { UnitKind::Delta };
-    VideoUnit { kind, at_ms: u32::try_from(now_ms).unwrap(), bytes }
+    VideoUnit::picture(kind, u32::try_from(now_ms).unwrap(), bytes)
 }
 
 fn play(seed: u64, scene: &Scene, mut each_ms: impl FnMut(u64, &mut Road)) -> Seen {
@@ -206,7 +206,7 @@ fn a_still_arrives_whole_though_a_fifth_is_lost() {
             if now_ms % 8_000 == 0 {
                 let at_ms = u32::try_from(now_ms).unwrap();
                 let bytes = vec![9; 15_000];
-                sender.unit(now_ms, &VideoUnit { kind: UnitKind::Still, at_ms, bytes });
+                sender.unit(now_ms, &VideoUnit::picture(UnitKind::Still, at_ms, bytes));
                 all += 1;
             }
             sender.poll(now_ms).into_iter().for_each(|datagram| road.send(now_ms, datagram));
@@ -237,7 +237,7 @@ fn a_still_that_takes_ten_seconds_on_a_thin_link_is_waited_for() {
             if now_ms % 14_000 == 0 && now_ms < 56_000 {
                 let at_ms = u32::try_from(now_ms).unwrap();
                 let bytes = vec![9; 15_000];
-                sender.unit(now_ms, &VideoUnit { kind: UnitKind::Still, at_ms, bytes });
+                sender.unit(now_ms, &VideoUnit::picture(UnitKind::Still, at_ms, bytes));
                 all += 1;
             }
             sender.poll(now_ms).into_iter().for_each(|datagram| road.send(now_ms, datagram));

@@ -3,7 +3,7 @@ use super::super::{Sender, SenderConfig, VideoReport};
 use crate::video::unit::{UnitKind, VideoUnit};
 
 fn unit(kind: UnitKind, at_ms: u32, bytes: usize) -> VideoUnit {
-    VideoUnit { kind, at_ms, bytes: vec![1; bytes] }
+    VideoUnit::picture(kind, at_ms, vec![1; bytes])
 }
 
 fn wants_key(newest: u16) -> VideoReport {
@@ -79,4 +79,28 @@ fn a_receiver_that_began_anew_is_heard_again() {
     let lossy = VideoReport { newest: 1_100, received: 100, lost: 20, ..anew };
     sender.handle_report(&lossy);
     assert!(sender.loss_ppm() > 50_000, "{}", sender.loss_ppm());
+}
+
+/// Every 50th datagram is lost.
+#[test]
+fn a_4k_key_frame_of_h265_and_its_sound_cross_a_link_whole() {
+    use crate::video::{Receiver, ReceiverConfig, UnitCodec};
+    let bytes = (0..1_300_000_u32).map(|at| (at % 251) as u8).collect();
+    let key = VideoUnit { kind: UnitKind::Key, codec: UnitCodec::H265, at_ms: 3, bytes };
+    let sound = VideoUnit { codec: UnitCodec::Alaw, ..unit(UnitKind::Sound, 5, 160) };
+    let mut sender = Sender::new(7, SenderConfig::near(40_000_000), 0);
+    let mut receiver = Receiver::new(7, ReceiverConfig::default());
+    sender.unit(0, &key);
+    sender.unit(0, &sound);
+    let (mut got, mut sent) = (Vec::new(), 0);
+    for now_ms in (0..800).step_by(10) {
+        for datagram in sender.poll(now_ms) {
+            sent += 1;
+            if sent % 50 != 0 {
+                receiver.take(now_ms, &datagram).unwrap();
+            }
+        }
+        got.extend(receiver.poll(now_ms));
+    }
+    assert!(got == [key, sound], "{:?}", receiver.counters());
 }

@@ -12,7 +12,7 @@ async fn the_worker_dies_and_who_watches_sees_the_picture_go_on() {
     let pid = camera.status().pid.unwrap();
     let killed = Instant::now();
     kill(pid, "-KILL");
-    status(&camera, |status| status.restarts == 1).await;
+    until(|| node.sources.stats().worker_deaths == 1).await;
     // What the dead one had sent may come first.
     let mut after = units_that_follow(&mut viewer, 1).await;
     while after[0].kind != UnitKind::Key {
@@ -22,7 +22,7 @@ async fn the_worker_dies_and_who_watches_sees_the_picture_go_on() {
     after.extend(units_that_follow(&mut viewer, 10).await);
     let counters: Vec<u64> = [seen(&before).counters(), seen(&after).counters()].concat();
     assert!(rises(&counters), "{counters:?}");
-    assert_ne!(status(&camera, |status| status.pid.is_some()).await.pid, Some(pid));
+    assert_ne!(status(&camera, |status| status.pid != Some(pid)).await.pid, None);
     node.close().await;
 }
 
@@ -54,7 +54,7 @@ async fn a_camera_without_power_is_lost_and_comes_back_by_itself() {
     }
     timing::at_most("a picture after the camera", returned.elapsed(), Duration::from_secs(15));
     assert!(unit.taken_ns > before[4].taken_ns);
-    assert_eq!(camera.status().restarts, 0);
+    assert_eq!(node.sources.stats().worker_deaths, 0);
     drop(fake);
     node.close().await;
 }
@@ -66,7 +66,7 @@ async fn a_camera_that_hangs_is_lost_within_its_patience() {
     let node = Node::new();
     let mut config = node.config(fake.port);
     (config.rung, config.silent) = (CameraRung::p180(60), Duration::from_secs(1));
-    let camera = node.start(config);
+    let camera = node.start(&config);
     let mut viewer = camera.subscribe();
     units(&mut viewer, 1, 3).await;
     fake.signal("-STOP");
@@ -91,27 +91,29 @@ async fn who_stops_leaves_no_process_and_bids_the_camera_farewell() {
     let began = Instant::now();
     drop(camera);
     while within(viewer.next()).await.is_some() {}
+    until(|| !Path::new(&format!("/proc/{pid}")).exists()).await;
     timing::at_most("until it has stopped", began.elapsed(), Duration::from_secs(2));
-    assert!(!std::path::Path::new(&format!("/proc/{pid}")).exists());
     until(|| !fake.said("gone").is_empty()).await;
     node.close().await;
 }
 
 /// What is not a worker of ours is ended, not believed and not waited for.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_worker_that_talks_nonsense_or_nothing_is_replaced() {
+async fn a_worker_that_talks_nonsense_or_nothing_is_ended() {
     let node = Node::new();
-    let with = |program: &str, args: &[&str]| {
-        let mut config = node.config(9);
-        config.worker.program = program.into();
-        config.worker.args = args.iter().map(std::ffi::OsString::from).collect();
-        config.worker.starts_within = Duration::from_secs(2);
-        node.start(config)
-    };
-    let (babbles, hangs, lacks) = (with("yes", &[]), with("sleep", &["60"]), with("/none", &[]));
-    status(&babbles, |status| status.restarts >= 2 && status.why.contains("no frame")).await;
-    status(&lacks, |status| status.restarts >= 1).await;
-    let hung = status(&hangs, |status| status.restarts >= 1).await;
-    assert!(hung.why.contains("says nothing"), "{hung:?}");
+    for (program, args, why) in
+        [("yes", &[][..], "no frame"), ("sleep", &["60"], "says nothing"), ("/none", &[], "ended")]
+    {
+        let program = WorkerProgram {
+            program: program.into(),
+            args: args.iter().map(Into::into).collect(),
+            starts_within: Duration::from_secs(2),
+            ..workers(node.folder.path()).unpacker
+        };
+        let mut worker = process::Worker::start(&program, &[], &node.tasks, &node.stop).unwrap();
+        let error = within(worker.next()).await.unwrap_err().to_string();
+        assert!(error.contains(why), "{error}");
+        assert!(!Path::new(&format!("/proc/{}", worker.pid.unwrap())).exists());
+    }
     node.close().await;
 }

@@ -3,20 +3,23 @@
 //! frame counter read from the picture.
 
 mod away;
-mod frames;
 mod picture;
 mod rungs;
+mod sources;
 mod watching;
 
 use std::io::{BufRead as _, BufReader};
-use std::path::PathBuf;
+use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::sync::{Arc, Mutex};
 use std::thread;
 
 use serde_json::Value;
 use tempfile::TempDir;
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+use weir_media_rules::video::{UnitCodec, UnitKind};
 
 use super::*;
 
@@ -25,16 +28,22 @@ const PICTURE: Duration = Duration::from_secs(2);
 /// Only ends a hang.
 const PATIENCE: Duration = Duration::from_secs(60);
 
-/// The worker alone, built beside this test.
-pub(crate) fn worker() -> PathBuf {
+/// The workers alone, built beside this test.
+pub(crate) fn workers(folder: &Path) -> CameraWorkers {
     let here = std::env::current_exe().unwrap();
-    let worker = here.parent().unwrap().parent().unwrap().join("examples/media-worker");
-    assert!(
-        worker.exists(),
-        "{} is missing; build it: cargo build --profile weir -p weir-gstreamer --examples",
-        worker.display(),
-    );
-    worker
+    let [unpacker, converter] = ["unpack-worker", "media-worker"].map(|name| {
+        let program = here.parent().unwrap().parent().unwrap().join("examples").join(name);
+        let shown = program.display();
+        assert!(program.exists(), "{shown} is missing: cargo build --profile weir --examples");
+        let (args, folder) = (Vec::new(), folder.to_owned());
+        WorkerProgram { program, args, folder, memory_mib: Some(1_024), starts_within: PATIENCE }
+    });
+    CameraWorkers { unpacker, converter }
+}
+
+pub(crate) fn address(port: u64, password: &str) -> RtspAddress {
+    let (user, password) = (Some("site".into()), Some(password.into()));
+    RtspAddress { url: format!("rtsp://127.0.0.1:{port}/live"), user, password, other_host: None }
 }
 
 /// The camera program: `tests/camera/camera.py`.
@@ -72,7 +81,7 @@ impl FakeCamera {
         Self { process, port, ledger }
     }
 
-    fn said(&self, event: &str) -> Vec<Value> {
+    pub(crate) fn said(&self, event: &str) -> Vec<Value> {
         let ledger = self.ledger.lock().unwrap();
         ledger.iter().filter(|line| line["event"] == event).cloned().collect()
     }
@@ -111,39 +120,31 @@ struct Node {
     folder: TempDir,
     tasks: TaskTracker,
     stop: CancellationToken,
+    sources: Arc<Sources>,
+    /// The key of every camera that pushes.
+    key: Arc<Mutex<Option<String>>>,
 }
 
 impl Node {
     fn new() -> Self {
-        let folder = TempDir::new().unwrap();
-        Self { folder, tasks: TaskTracker::new(), stop: CancellationToken::new() }
+        let (folder, key) = (TempDir::new().unwrap(), Arc::<Mutex<Option<String>>>::default());
+        let (tasks, stop, known) = (TaskTracker::new(), CancellationToken::new(), key.clone());
+        let push_key: PushKeyOf = Arc::new(move |_| known.lock().unwrap().clone());
+        let sources = Sources::new(workers(folder.path()), push_key, &tasks, &stop);
+        Self { folder, tasks, stop, sources, key }
     }
 
     fn config(&self, port: u64) -> CameraConfig {
-        CameraConfig {
-            url: format!("rtsp://127.0.0.1:{port}/live"),
-            user: Some("site".into()),
-            password: Some("water-4711".into()),
-            other_host: None,
-            login_attempts: LoginAttempts::default(),
-            rung: CameraRung::ORIGINAL,
-            silent: PATIENCE,
-            worker: WorkerProgram {
-                program: worker(),
-                args: Vec::new(),
-                folder: self.folder.path().to_owned(),
-                memory_mib: Some(1_024),
-                starts_within: Duration::from_secs(20),
-            },
-        }
+        let address = CameraAddress::Rtsp(address(port, "water-4711"));
+        CameraConfig { address, rung: CameraRung::ORIGINAL, silent: PATIENCE }
     }
 
     fn camera(&self, port: u64) -> Camera {
-        self.start(self.config(port))
+        self.start(&self.config(port))
     }
 
-    fn start(&self, config: CameraConfig) -> Camera {
-        Camera::start(config, &self.tasks, &self.stop).unwrap()
+    fn start(&self, config: &CameraConfig) -> Camera {
+        Camera::start(config, &self.sources).unwrap()
     }
 
     async fn close(self) {
@@ -183,7 +184,7 @@ async fn units(viewer: &mut CameraSubscriber, order: u32, count: usize) -> Vec<A
     let mut units = Vec::new();
     while units.len() < count {
         let unit = within(viewer.next()).await.expect("the camera ended");
-        if unit.order == order {
+        if unit.order == order && unit.kind != UnitKind::Sound {
             units.push(unit);
         }
     }
@@ -202,8 +203,9 @@ fn seen(units: &[Arc<Unit>]) -> Seen {
     for (at, unit) in units.iter().enumerate() {
         std::fs::write(folder.path().join(format!("unit-{at:05}")), &unit.bytes).unwrap();
     }
-    let (caps, decoder) = match units[0].kind {
-        UnitKind::Still => ("image/jpeg", "jpegdec"),
+    let (caps, decoder) = match units[0].codec {
+        UnitCodec::Jpeg => ("image/jpeg", "jpegdec"),
+        UnitCodec::H265 => ("video/x-h265,stream-format=byte-stream,alignment=au", "avdec_h265"),
         _ => ("video/x-h264,stream-format=byte-stream,alignment=au", "avdec_h264 max-threads=1"),
     };
     let grey = folder.path().join("grey");

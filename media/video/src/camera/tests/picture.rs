@@ -32,7 +32,10 @@ async fn the_camera_s_picture_arrives_whole_and_in_time() {
     let counters = seen.counters();
     let drawn = fake.drew(&counters).await;
     assert_eq!(counters, drawn.iter().map(|(number, _)| *number).collect::<Vec<_>>());
-    let late = drawn.iter().zip(&units).map(|((_, at_ms), unit)| unit.taken_ms as i64 - at_ms);
+    let wall_ms = std::time::UNIX_EPOCH.elapsed().unwrap().as_millis() as i64;
+    let wall_ms = wall_ms - (source::now_ns() / 1_000_000) as i64;
+    let taken_ms = units.iter().map(|unit| wall_ms + (unit.taken_ns / 1_000_000) as i64);
+    let late = drawn.iter().zip(taken_ms).map(|((_, at_ms), taken_ms)| taken_ms - at_ms);
     timing::at_most("ms between a frame and its time", late.clone().max().unwrap(), 250);
     timing::at_most("ms between a time and its frame", -late.min().unwrap(), 20);
     let age = camera.age_of_last_frame().unwrap();
@@ -165,6 +168,13 @@ async fn the_worker_may_call_nobody_and_gain_no_rights() {
     let pid = camera.status().pid.unwrap();
     let about = std::fs::read_to_string(format!("/proc/{pid}/status")).unwrap();
     assert!(about.contains("NoNewPrivs:\t1") && about.contains("Seccomp:\t2"), "{about}");
+    // Where the process list would show the password, it is not. Nor has GStreamer been started.
+    for (place, word) in
+        [("cmdline", "water-4711"), ("environ", "water-4711"), ("maps", "gstapp.so")]
+    {
+        let shown = std::fs::read(format!("/proc/{pid}/{place}")).unwrap();
+        assert!(!String::from_utf8_lossy(&shown).contains(word), "{place}");
+    }
     node.close().await;
 }
 
@@ -172,19 +182,11 @@ async fn the_worker_may_call_nobody_and_gain_no_rights() {
 async fn a_wrong_password_is_named_and_not_tried_over_and_over() {
     let fake = FakeCamera::start(0, &["--user", "site", "--password", "another"]);
     let node = Node::new();
-    let attempts_of_node = LoginAttempts::default();
-    let mut config = node.config(fake.port);
-    config.login_attempts = attempts_of_node.clone();
-    let camera = node.start(config);
+    let camera = node.camera(fake.port);
     let shown = status(&camera, |status| status.state == CameraState::Unauthorized).await;
     assert!(shown.message().en.contains("name or password"), "{shown:?}");
     assert_eq!(camera.age_of_last_frame(), None);
-    // Where the process list and the log would show it, it is not.
-    let pid = shown.pid.unwrap();
-    for place in ["cmdline", "environ"] {
-        let shown = std::fs::read(format!("/proc/{pid}/{place}")).unwrap();
-        assert!(!String::from_utf8_lossy(&shown).contains("water-4711"));
-    }
+    // Where the log would show it, it is not.
     assert!(!format!("{:?} {shown:?}", node.config(1)).contains("water-4711"));
     // A camera locks the account after a handful: whoever else comes to watch tries no more.
     let locked = status(&camera, |status| status.state == CameraState::Locked).await;
@@ -196,16 +198,17 @@ async fn a_wrong_password_is_named_and_not_tried_over_and_over() {
     // Each is asked without a password first.
     until(|| tries() >= 6).await;
     assert_eq!(tries(), 6);
-    let mut config = node.config(fake.port);
-    config.login_attempts = attempts_of_node.clone();
-    let another = node.start(config.clone());
+    let mut gone = camera.subscribe();
+    drop(camera);
+    within(gone.next()).await;
+    let another = node.camera(fake.port);
     status(&another, |status| status.state == CameraState::Locked).await;
     assert_eq!(tries(), 6);
     // A person has looked, or another password was saved.
-    attempts_of_node.forget();
+    node.sources.login_attempts.forget();
     status(&another, |status| status.state == CameraState::Unauthorized).await;
-    config.password = Some("another".into());
-    playing(&node.start(config)).await;
+    let address = CameraAddress::Rtsp(address(fake.port, "another"));
+    playing(&node.start(&CameraConfig { address, ..node.config(0) })).await;
     node.close().await;
 }
 
@@ -218,8 +221,9 @@ async fn a_wrong_path_and_an_empty_address_are_told_apart() {
     assert!(found.message().zh.contains("路径"));
     let gone = status(&nobody, |status| status.state == CameraState::Unreachable).await;
     assert_eq!(gone.message().zh, "摄像机离线；请检查其电源、地址和网络");
-    let mut config = node.config(fake.port);
-    config.url = "rtsp://site:water@10.0.0.9/live".into();
-    assert!(matches!(Camera::start(config, &node.tasks, &node.stop), Err(CameraError::Url)));
+    let url = "rtsp://site:water@127.0.0.1/live".into();
+    let address = CameraAddress::Rtsp(RtspAddress { url, ..RtspAddress::default() });
+    let started = Camera::start(&CameraConfig { address, ..node.config(0) }, &node.sources);
+    assert!(matches!(started, Err(CameraError::Url)));
     node.close().await;
 }

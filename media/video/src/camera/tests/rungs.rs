@@ -110,7 +110,7 @@ async fn a_key_frame_comes_when_it_is_asked_for() {
     let node = Node::new();
     let mut config = node.config(fake.port);
     config.rung = CameraRung::p360(300);
-    let camera = node.start(config);
+    let camera = node.start(&config);
     let mut viewer = camera.subscribe();
     units(&mut viewer, 1, 5).await;
     camera.key();

@@ -3,8 +3,7 @@
 use super::*;
 
 fn unit(kind: UnitKind, at: u64, len: usize) -> Unit {
-    let bytes = vec![0; len].into();
-    Unit { kind, rung: CameraRung::ORIGINAL, order: 1, taken_ns: at, taken_ms: at, bytes }
+    Unit::original(kind, UnitCodec::H264, at, vec![0; len].into())
 }
 
 async fn taken(viewer: &mut CameraSubscriber, count: usize) -> Vec<u64> {
@@ -39,11 +38,11 @@ async fn who_is_slow_loses_pictures_and_goes_on_at_a_key_frame() {
     let stage = CameraStage::new();
     let mut viewer = stage.subscribe();
     stage.publish(unit(UnitKind::Key, 1, 9));
-    (2..150).for_each(|at| stage.publish(unit(UnitKind::Delta, at, 9)));
-    stage.publish(unit(UnitKind::Key, 150, 9));
-    stage.publish(unit(UnitKind::Delta, 151, 9));
-    assert_eq!(taken(&mut viewer, 2).await, [150, 151]);
-    assert_eq!(viewer.lost(), 149);
+    (2..650).for_each(|at| stage.publish(unit(UnitKind::Delta, at, 9)));
+    stage.publish(unit(UnitKind::Key, 650, 9));
+    stage.publish(unit(UnitKind::Delta, 651, 9));
+    assert_eq!(taken(&mut viewer, 2).await, [650, 651]);
+    assert_eq!(viewer.lost(), 649);
 }
 
 #[tokio::test]
@@ -51,10 +50,10 @@ async fn the_past_is_bounded() {
     let stage = CameraStage::new();
     stage.publish(unit(UnitKind::Key, 1, 2 << 20));
     let mut present = stage.subscribe();
-    (2..9).for_each(|at| stage.publish(unit(UnitKind::Delta, at, 2 << 20)));
+    (2..14).for_each(|at| stage.publish(unit(UnitKind::Delta, at, 2 << 20)));
     let mut late = stage.subscribe();
-    assert_eq!(taken(&mut present, 8).await.len(), 8);
-    stage.publish(unit(UnitKind::Delta, 9, 9));
-    stage.publish(unit(UnitKind::Key, 10, 9));
-    assert_eq!(taken(&mut late, 1).await, [10]);
+    assert_eq!(taken(&mut present, 13).await.len(), 13);
+    stage.publish(unit(UnitKind::Delta, 14, 9));
+    stage.publish(unit(UnitKind::Key, 15, 9));
+    assert_eq!(taken(&mut late, 1).await, [15]);
 }

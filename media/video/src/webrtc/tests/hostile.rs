@@ -30,13 +30,13 @@ fn sections(sdp: &str) -> Vec<Vec<&str>> {
 }
 
 #[test]
-fn of_all_that_a_browser_offers_only_h264_is_taken() {
+fn of_all_that_a_browser_offers_only_h264_and_sound_are_taken() {
     let opened = answer(&terms(), OfferedMedia::Pictures, CHROMIUM, Instant::now()).unwrap();
     let answer = sections(&opened.answer);
     assert_eq!(answer.len(), 4, "{}", opened.answer);
-    assert!(answer[0].contains(&"a=group:BUNDLE 1"));
+    assert!(answer[0].contains(&"a=group:BUNDLE 0 1"));
     assert!(answer[0].contains(&"a=ice-lite"));
-    assert_eq!(answer[1][0], "m=audio 0 UDP/TLS/RTP/SAVPF 0");
+    assert!(answer[1][0].starts_with("m=audio 9 UDP/TLS/RTP/SAVPF 111"), "{}", answer[1][0]);
     assert_eq!(answer[2][0], "m=video 9 UDP/TLS/RTP/SAVPF 108 109");
     assert!(answer[2].contains(&"a=sendonly"));
     assert!(answer[2].contains(&"a=setup:passive"));
@@ -55,7 +55,7 @@ fn who_cannot_show_it_is_told_so_in_words() {
     };
     let other = refused(&CHROMIUM.replace("H264", "VP8"));
     assert!(matches!(other, OfferError::NoH264), "{other}");
-    assert!(other.to_string().contains("H.264") && other.to_string().contains("请用"));
+    assert!(other.to_string().contains("H.264") && other.to_string().contains("live.mp4"));
     let high = refused(&CHROMIUM.replace("42e01f", "64001f"));
     assert!(matches!(high, OfferError::NoH264), "{high}");
     let sends = refused(&CHROMIUM.replace("a=recvonly", "a=sendonly"));

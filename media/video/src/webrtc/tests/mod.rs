@@ -90,7 +90,7 @@ pub(super) fn pps(seed: u8) -> Vec<u8> {
 
 pub(super) fn unit(kind: UnitKind, at_ms: u32, nals: &[Vec<u8>]) -> VideoUnit {
     let bytes = nals.iter().flat_map(|nal| [&[0, 0, 0, 1], nal.as_slice()].concat()).collect();
-    VideoUnit { kind, at_ms, bytes }
+    VideoUnit::picture(kind, at_ms, bytes)
 }
 
 /// A key frame with its parameter sets.
@@ -104,5 +104,5 @@ pub(super) fn delta(at_ms: u32, length: usize, seed: u8) -> VideoUnit {
 
 /// What a browser would hand its decoder for `unit`.
 pub(super) fn seen(unit: &VideoUnit) -> Vec<Vec<u8>> {
-    pack::nals(&unit.bytes).into_iter().map(<[u8]>::to_vec).collect()
+    weir_media_rules::camera::nal::nals(&unit.bytes).into_iter().map(<[u8]>::to_vec).collect()
 }

@@ -45,7 +45,7 @@ fn what_no_browser_can_show_is_refused() {
     let mut packer = Packer::default();
     let bare = unit(UnitKind::Key, 0, &[nal(0x65, 200, 1)]);
     assert_eq!(packer.pack(&bare), Err(UnshowableUnit::NoParameters));
-    let still = VideoUnit { kind: UnitKind::Still, at_ms: 0, bytes: vec![0xff, 0xd8] };
+    let still = VideoUnit::picture(UnitKind::Still, 0, vec![0xff, 0xd8]);
     assert_eq!(packer.pack(&still), Err(UnshowableUnit::Still));
     assert_eq!(packer.pack(&unit(UnitKind::Delta, 0, &[])), Err(UnshowableUnit::Empty));
     let only = unit(UnitKind::Key, 0, &[sps(1), pps(1)]);
@@ -55,6 +55,18 @@ fn what_no_browser_can_show_is_refused() {
     assert_eq!(packer.pack(&delta(0, 2_200_000, 1)), Err(UnshowableUnit::TooLong));
     // As a camera of eight megapixels sends them.
     assert!(packer.pack(&key(0, 1_000_000, 1)).is_ok());
+}
+
+/// RFC 7798 §4.4.3.
+#[test]
+fn h265_is_cut_behind_its_header_of_two_bytes() {
+    let nals = [vec![0x40, 1, 9], vec![0x42, 1, 9], vec![0x44, 1, 9], nal(0x26, 2_002, 0)];
+    let codec = weir_media_rules::video::UnitCodec::H265;
+    let frame = Packer::default().pack(&VideoUnit { codec, ..unit(UnitKind::Key, 0, &nals) });
+    let payloads: Vec<Vec<u8>> = frame.unwrap().payloads.iter().map(|one| one.to_vec()).collect();
+    assert_eq!(payloads[..3], nals[..3]);
+    let piece = |flags: u8, from: usize| [&[0x62, 1, flags], &nals[3][from..from + 1_000]].concat();
+    assert_eq!(payloads[3..], [piece(0x93, 2), piece(0x53, 1_002)]);
 }
 
 #[test]
@@ -87,7 +99,7 @@ proptest! {
         key in any::<bool>(),
     ) {
         let kind = if key { UnitKind::Key } else { UnitKind::Delta };
-        if let Ok(frame) = Packer::default().pack(&VideoUnit { kind, at_ms: 0, bytes }) {
+        if let Ok(frame) = Packer::default().pack(&VideoUnit::picture(kind, 0, bytes)) {
             let fits = |one: &Arc<[u8]>| !one.is_empty() && one.len() <= PAYLOAD_MAX;
             prop_assert!(frame.payloads.iter().all(fits));
         }

@@ -1,26 +1,20 @@
-//! Cameras: how it stands with each, and watching one by WHEP
-//! (draft-ietf-wish-whep) or as a still. It refuses to show a still without its age.
+//! Cameras, and how it stands with each.
 
 use axum::Json;
-use axum::extract::{Path, State};
-use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
-use axum::response::{IntoResponse, Response};
+use axum::extract::State;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_http::problem::Problem;
+use weir_media_rules::video::UnitCodec;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::CameraId;
-use weir_model::text;
 use weir_model::vocabulary;
-use weir_video::WatchState;
-use weir_video::webrtc::{OfferError, ViewerAnswer};
+use weir_video::webrtc::OfferError;
+use weir_video::{FailedStep, RenditionWay, WatchState};
 
 use crate::problems;
-use crate::service::{CameraStatus, CameraUnavailable, Still};
+use crate::service::{CameraStatus, CameraUnavailable};
 use crate::state::{Shared, VideoApi};
-
-const SDP: &str = "application/sdp";
-const AGE: HeaderName = HeaderName::from_static("x-weir-age-ms");
 
 /// One camera, as `weir camera list` prints it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -44,11 +38,39 @@ pub struct CameraAnswer {
     pub still: bool,
     /// In browsers, of this node.
     pub viewers: u32,
+    /// Where on its way the picture is held up.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(default, with = "CameraStepWord")]
+    pub failed_step: Option<String>,
+    /// The codec in which the picture reaches this node.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(default, with = "CameraCodecWord")]
+    pub codec: Option<String>,
+    /// The codec of its sound, while there is any.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(default, with = "CameraCodecWord")]
+    pub sound: Option<String>,
+    /// How the viewers of this node get it that are worst off.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(default, with = "CameraWayWord")]
+    pub way: Option<String>,
 }
 
 vocabulary! {
     CameraStateWord: "idle" "connecting" "moving" "still" "no_room" "lost" "camera" "refused"
     "no_way" "no_such_camera"
+}
+
+vocabulary! {
+    CameraStepWord: "directory" "link" "connect" "sign_in" "request" "receive" "unpack" "process"
+}
+
+vocabulary! {
+    CameraCodecWord: "h264" "h265" "jpeg" "opus" "g711" "aac"
+}
+
+vocabulary! {
+    CameraWayWord: "direct" "other_stream" "transcoded" "stills"
 }
 
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
@@ -70,6 +92,39 @@ fn word(state: &WatchState) -> &'static str {
     }
 }
 
+fn step_word(step: FailedStep) -> &'static str {
+    match step {
+        FailedStep::Directory => "directory",
+        FailedStep::Link => "link",
+        FailedStep::Connect => "connect",
+        FailedStep::SignIn => "sign_in",
+        FailedStep::Request => "request",
+        FailedStep::Receive => "receive",
+        FailedStep::Unpack => "unpack",
+        FailedStep::Process => "process",
+    }
+}
+
+fn codec_word(codec: UnitCodec) -> &'static str {
+    match codec {
+        UnitCodec::H264 => "h264",
+        UnitCodec::H265 => "h265",
+        UnitCodec::Jpeg => "jpeg",
+        UnitCodec::Opus => "opus",
+        UnitCodec::Alaw | UnitCodec::Mulaw => "g711",
+        UnitCodec::Aac => "aac",
+    }
+}
+
+fn way_word(way: RenditionWay) -> &'static str {
+    match way {
+        RenditionWay::Direct => "direct",
+        RenditionWay::OtherStream => "other_stream",
+        RenditionWay::Transcoded => "transcoded",
+        RenditionWay::Stills => "stills",
+    }
+}
+
 fn answer(shown: CameraStatus) -> CameraAnswer {
     let every_ms = match &shown.state {
         Some(WatchState::Still { every_ms }) => Some(*every_ms),
@@ -86,6 +141,10 @@ fn answer(shown: CameraStatus) -> CameraAnswer {
         age_ms: shown.age_ms,
         still: shown.still,
         viewers: shown.viewers,
+        failed_step: shown.failed_step.map(|step| step_word(step).into()),
+        codec: shown.codec.map(|codec| codec_word(codec).into()),
+        sound: shown.sound.map(|codec| codec_word(codec).into()),
+        way: shown.way.map(|way| way_word(way).into()),
     }
 }
 
@@ -120,6 +179,7 @@ pub fn unseen(camera: &str, why: CameraUnavailable) -> Problem {
             | OfferError::NoVideo
             | OfferError::NoAudio
             | OfferError::NoOpus
+            | OfferError::NothingPushed
             | OfferError::NoH264 => Problem::bad_request(error),
         },
     }
@@ -131,60 +191,4 @@ pub fn named(camera: &str) -> Result<CameraId, Problem> {
 
 pub(crate) async fn list(State(api): Shared) -> Json<CamerasAnswer> {
     Json(CamerasAnswer { cameras: shown(&api) })
-}
-
-/// A viewer comes: an offer in, an answer out.
-pub async fn answered(
-    api: &VideoApi,
-    camera: &str,
-    headers: &HeaderMap,
-    offer: String,
-) -> Result<ViewerAnswer, Problem> {
-    let kind = headers.get(header::CONTENT_TYPE).and_then(|kind| kind.to_str().ok());
-    if kind.is_none_or(|kind| !kind.starts_with(SDP)) {
-        return Err(Problem::bad_request(text!(
-            "请求体应为 application/sdp",
-            "the body must be application/sdp"
-        )));
-    }
-    let id = named(camera)?;
-    api.video.offer(&id, offer).await.map_err(|why| unseen(camera, why))
-}
-
-/// The same for whoever has the node's own socket.
-pub(crate) async fn whep(
-    State(api): Shared,
-    Path(camera): Path<String>,
-    headers: HeaderMap,
-    offer: String,
-) -> Result<Response, Problem> {
-    answered(&api, &camera, &headers, offer).await.map(created)
-}
-
-pub fn created(answer: ViewerAnswer) -> Response {
-    let location = format!("/api/v1/viewers/{}", answer.id);
-    let headers = [(header::CONTENT_TYPE, SDP.to_owned()), (header::LOCATION, location)];
-    (StatusCode::CREATED, headers, answer.sdp).into_response()
-}
-
-/// A viewer goes.
-pub(crate) async fn leave(State(api): Shared, Path(viewer): Path<String>) -> Result<(), Problem> {
-    let ended = viewer.parse().is_ok_and(|viewer| api.video.end(viewer));
-    if ended { Ok(()) } else { Err(problems::viewer_unknown(&viewer)) }
-}
-
-/// The last still, and how old it is.
-pub(crate) async fn still(
-    State(api): Shared,
-    Path(camera): Path<String>,
-) -> Result<Response, Problem> {
-    let id = named(&camera)?;
-    let still = api.video.still(&id).map_err(|why| unseen(&camera, why))?;
-    let Still { jpeg, age_ms } = still.ok_or_else(|| problems::no_still(&camera))?;
-    let headers = [
-        (header::CONTENT_TYPE, HeaderValue::from_static("image/jpeg")),
-        (header::CACHE_CONTROL, HeaderValue::from_static("no-store")),
-        (AGE, HeaderValue::from(age_ms)),
-    ];
-    Ok((headers, jpeg.to_vec()).into_response())
 }

@@ -1,17 +1,49 @@
 //! `weir camera`: which cameras there are, and how it stands with those that
-//! somebody watches at this node.
+//! somebody watches at this node; keys for devices that push.
 
 use anyhow::Result;
 use clap::Subcommand;
+use serde::Serialize;
 use weir_http::cli::client::Client;
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
 use weir_http::tr;
+use weir_model::id::CameraId;
 
 use crate::api::cameras::{CameraAnswer, CamerasAnswer};
 
+/// Keys are typed into a drone's remote control: no capitals, and nothing that looks like another.
+const KEY_SIGNS: &[u8; 32] = b"abcdefghijkmnpqrstuvwxyz23456789";
+/// 100 bits.
+const KEY_LENGTH: usize = 20;
+
+#[derive(Serialize)]
+struct NewKey {
+    camera: CameraId,
+    key: String,
+}
+
 pub async fn run(command: CameraCommand) -> Result<()> {
-    let CameraCommand::List { target } = command;
+    match command {
+        CameraCommand::List { target } => list(target).await,
+        CameraCommand::Key { camera, target } => key(camera, &target),
+    }
+}
+
+fn key(camera: CameraId, target: &Target) -> Result<()> {
+    let mut random = [0_u8; KEY_LENGTH];
+    getrandom::fill(&mut random).map_err(|error| anyhow::anyhow!("{error}"))?;
+    let key = random.iter().map(|byte| char::from(KEY_SIGNS[usize::from(byte % 32)])).collect();
+    show(target.asking.output, &NewKey { camera, key }, |NewKey { camera, key }| {
+        let hint = tr!(
+            "# 加到站点节点的凭据文件（[cameras] secrets）；设备推到 rtmp://节点/{camera}/{key}",
+            "# Add this to [cameras] secrets at the site; push to rtmp://NODE/{camera}/{key}"
+        );
+        format!("{}\n[\"{camera}\"]\nkey = \"{key}\"\n", hint.trim_end())
+    })
+}
+
+async fn list(target: Target) -> Result<()> {
     let client = Client::new(&target.socket, &target.asking);
     let all: CamerasAnswer = client.get("/api/v1/cameras").await?;
     show(target.asking.output, &all, |all| match all.cameras.is_empty() {
@@ -23,8 +55,10 @@ pub async fn run(command: CameraCommand) -> Result<()> {
 fn line(camera: &CameraAnswer) -> String {
     let age = camera.age_ms.map(|ms| format!(" {}.{} s", ms / 1_000, ms % 1_000 / 100));
     let said = camera.said.as_ref().map(|said| format!("  {said}"));
+    let about = [&camera.codec, &camera.sound, &camera.way, &camera.failed_step];
+    let about: String = about.into_iter().flatten().map(|word| format!(" [{word}]")).collect();
     format!(
-        "{:<20} {:<6} {:<12} {:>3} {}{}{}\n",
+        "{:<20} {:<6} {:<12} {:>3} {}{}{about}{}\n",
         camera.id,
         camera.site,
         camera.state,
@@ -39,6 +73,13 @@ fn line(camera: &CameraAnswer) -> String {
 pub enum CameraCommand {
     /// Those of the directory; state is of this node's viewers / 目录中的摄像机
     List {
+        #[command(flatten)]
+        target: Target,
+    },
+    /// Makes a key for a device that pushes / 为推流设备生成密钥
+    Key {
+        /// The camera's id / 摄像机编号
+        camera: CameraId,
         #[command(flatten)]
         target: Target,
     },

@@ -60,9 +60,9 @@ impl EquipmentWatch {
         loop {
             let (directory, policy) = self.policy();
             let is_watched = policy.watch.contains(&Watched::Cameras) && self.sites.has_devices();
-            for camera in
-                directory.cameras.values().filter(|one| is_watched && one.site == self.sites.own)
-            {
+            // A drone that does not fly has no fault.
+            let fixed = directory.cameras.values().filter(|one| is_watched && !one.pushes());
+            for camera in fixed.filter(|one| one.site == self.sites.own) {
                 let picture = self.video.snapshot(&camera.id, SNAPSHOT_TIMEOUT).await;
                 let is_blind =
                     !matches!(picture, Ok(Some((_, age_ms))) if age_ms < PICTURE_AGE_MAX_MS);

@@ -1,4 +1,4 @@
-//! User names and passwords of the site's cameras, from a file that is read again whenever it is
+//! Logins and push keys of the site's cameras, from a file that is read again whenever it is
 //! saved. The directory holds a camera's address, and whoever may edit it could have the password
 //! sent anywhere; so each password is sent only to the host that it was saved for. Where the file
 //! names no host, that is the one in the directory at that time.
@@ -20,9 +20,9 @@ use weir_video::camera::host_of;
 const FILE_BYTES: u64 = 1 << 20;
 /// As `host`: whatever host the directory names.
 const ANY_HOST: &str = "*";
+const KEY_LENGTH_MIN: usize = 16;
 
-#[derive(Clone, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[derive(Clone)]
 struct Credentials {
     user: String,
     password: String,
@@ -30,7 +30,57 @@ struct Credentials {
     host: Option<String>,
 }
 
-type Entries = BTreeMap<CameraId, Credentials>;
+/// One table of the file.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct SecretTable {
+    user: Option<String>,
+    password: Option<String>,
+    host: Option<String>,
+    key: Option<String>,
+}
+
+#[derive(Clone, Deserialize)]
+#[serde(try_from = "SecretTable")]
+enum CameraSecret {
+    Login(Credentials),
+    /// What a device that pushes must show.
+    Key(String),
+}
+
+impl TryFrom<SecretTable> for CameraSecret {
+    type Error = &'static str;
+
+    fn try_from(table: SecretTable) -> Result<Self, Self::Error> {
+        // A key stands in an address, and a short one could be guessed.
+        let is_fit = |key: &str| {
+            key.len() >= KEY_LENGTH_MIN
+                && key.bytes().all(|c| c.is_ascii_alphanumeric() || c == b'-')
+        };
+        match table {
+            SecretTable { user: Some(user), password: Some(password), host, key: None } => {
+                Ok(Self::Login(Credentials { user, password, host }))
+            }
+            SecretTable { user: None, password: None, host: None, key: Some(key) }
+                if is_fit(&key) =>
+            {
+                Ok(Self::Key(key))
+            }
+            _ => Err("neither a login nor a key"),
+        }
+    }
+}
+
+impl CameraSecret {
+    fn login(&self) -> Option<&Credentials> {
+        match self {
+            Self::Login(login) => Some(login),
+            Self::Key(_) => None,
+        }
+    }
+}
+
+type Entries = BTreeMap<CameraId, CameraSecret>;
 
 /// The host of a camera when its password was saved.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -102,7 +152,8 @@ impl CameraPasswords {
     pub(crate) fn of(&self, camera: &CameraId, url: &str) -> CameraLogin {
         let mut known = self.known();
         known.save_host(camera, url);
-        let (Some(entry), Some(host)) = (known.entries.get(camera), host_of(url)) else {
+        let entry = known.entries.get(camera).and_then(CameraSecret::login);
+        let (Some(entry), Some(host)) = (entry, host_of(url)) else {
             return CameraLogin::default();
         };
         let kept = known.hosts.cameras.get(camera).map(|saved| &saved.host);
@@ -112,6 +163,13 @@ impl CameraPasswords {
             return CameraLogin { login, other_host: None };
         }
         CameraLogin { login: None, other_host: Some(host) }
+    }
+
+    pub(crate) fn push_key(&self, camera: &CameraId) -> Option<String> {
+        match self.known().entries.get(camera)? {
+            CameraSecret::Key(key) => Some(key.clone()),
+            CameraSecret::Login(_) => None,
+        }
     }
 
     /// Reads the file again if it was saved, and writes down the hosts of new passwords. `cameras`:
@@ -188,7 +246,8 @@ impl PasswordFileState {
         if self.was_never_read {
             return;
         }
-        let Some(entry) = self.entries.get(camera).filter(|entry| entry.host.is_none()) else {
+        let entry = self.entries.get(camera).and_then(CameraSecret::login);
+        let Some(entry) = entry.filter(|entry| entry.host.is_none()) else {
             self.is_new |= self.hosts.cameras.remove(camera).is_some();
             return;
         };
@@ -259,8 +318,9 @@ fn read(path: &Path) -> anyhow::Result<Entries> {
                 "put a password with \\ or \" into single quotes",
             ),
             false => (
-                "每个摄像机写一节 [编号]，含 user 和 password，可加 host",
-                "write a table [ID] a camera with user and password, and host where you like",
+                "每个摄像机写一节 [编号]，含 user 和 password，可加 host；推流设备只写 key，用 weir camera key 生成",
+                "write a table [ID] a camera with user and password, and host where you like; a \
+                 device that pushes has only a key, which weir camera key makes",
             ),
         };
         anyhow::anyhow!(text!(
@@ -271,138 +331,4 @@ fn read(path: &Path) -> anyhow::Result<Entries> {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    const OLD: &str = "rtsp://10.0.0.9/live";
-    const NEW: &str = "rtsp://10.0.0.66:8554/live";
-
-    struct Site {
-        folder: PathBuf,
-        gates: CameraId,
-        saves: usize,
-    }
-
-    impl Site {
-        fn new(name: &str) -> Self {
-            let folder = std::env::temp_dir().join(format!("weir-{name}-{}", std::process::id()));
-            std::fs::create_dir_all(&folder).unwrap();
-            Self { folder, gates: CameraId::new("R5-gates").unwrap(), saves: 0 }
-        }
-
-        fn save(&mut self, entry: &str) {
-            self.saves += 1;
-            let text = format!("# {}\n[R5-gates]\n{entry}", "x".repeat(self.saves));
-            std::fs::write(self.folder.join("cameras.toml"), text).unwrap();
-        }
-
-        fn open(&self) -> CameraPasswords {
-            let (data, file) = (&self.folder, self.folder.join("cameras.toml"));
-            let text = format!(
-                "name = 'r5'\nsite = 'R5'\ndata = {data:?}\nlisten = '10.3.0.2:7400'\n\
-                 [cameras]\nsecrets = {file:?}"
-            );
-            CameraPasswords::open(&toml::from_str(&text).unwrap())
-        }
-
-        /// The password that the camera at this address gets.
-        fn shown(&self, passwords: &CameraPasswords, url: &str) -> Result<String, Option<String>> {
-            passwords.reload(&[(self.gates.clone(), url.into())]);
-            let CameraLogin { login, other_host } = passwords.of(&self.gates, url);
-            login.map(|(_, password)| password).ok_or(other_host)
-        }
-    }
-
-    #[test]
-    fn a_password_goes_to_the_host_that_it_was_saved_for_and_to_no_other() {
-        let mut site = Site::new("camera-hosts");
-        site.save("user = 'a'\npassword = '1'");
-        let passwords = site.open();
-        assert_eq!(site.shown(&passwords, OLD), Ok("1".into()));
-        let elsewhere = Err(Some("10.0.0.66".into()));
-        assert_eq!(site.shown(&passwords, NEW), elsewhere);
-        // Nor after a restart, while the old address goes on.
-        let passwords = site.open();
-        assert_eq!(site.shown(&passwords, NEW), elsewhere);
-        assert_eq!(site.shown(&passwords, OLD), Ok("1".into()));
-        // A person who has looked says where; a new password is for where the camera is now.
-        for (entry, new) in [
-            ("user = 'a'\npassword = '1'\nhost = '10.0.0.66'", Ok("1".into())),
-            ("user = 'a'\npassword = '1'\nhost = '10.0.0.9'", elsewhere),
-            ("user = 'a'\npassword = '1'\nhost = '*'", Ok("1".into())),
-            ("user = 'a'\npassword = '2'", Ok("2".into())),
-        ] {
-            site.save(entry);
-            assert_eq!(site.shown(&passwords, NEW), new, "{entry}");
-        }
-        let kept = std::fs::read_to_string(site.folder.join("camera-hosts.json")).unwrap();
-        assert!(kept.contains("10.0.0.66") && !kept.contains("'2'"));
-        std::fs::remove_dir_all(&site.folder).unwrap();
-    }
-
-    #[test]
-    fn a_corrected_password_is_taken_up_and_a_broken_file_is_not() {
-        let mut site = Site::new("camera-passwords");
-        site.save("user = 'a'\npassword = 'wrong'");
-        let passwords = site.open();
-        let look = |passwords: &CameraPasswords| passwords.reload(&[]);
-        assert!(!look(&passwords));
-        site.save("user = 'a'\npassword = 'right'");
-        assert!(look(&passwords));
-        assert_eq!(site.shown(&passwords, OLD), Ok("right".into()));
-        site.save("user = 'a'\npassword = ");
-        assert!(look(&passwords));
-        assert_eq!(site.shown(&passwords, OLD), Ok("right".into()));
-        std::fs::remove_dir_all(&site.folder).unwrap();
-    }
-
-    /// A camera takes passwords that TOML reads otherwise in double quotes.
-    #[test]
-    fn whoever_writes_a_backslash_is_told_of_single_quotes_and_not_shown_the_password() {
-        let file = std::env::temp_dir().join(format!("weir-quotes-{}.toml", std::process::id()));
-        for password in [r#""Qing\Feng7""#, r#""Qing"Feng7""#] {
-            std::fs::write(&file, format!("[R5-gates]\nuser = 'a'\npassword = {password}"))
-                .unwrap();
-            let said = check(&file).unwrap_err().to_string();
-            assert!(said.contains("第 3 行") && said.contains("单引号"), "{said}");
-            assert!(said.contains("single quotes") && !said.contains("Feng"), "{said}");
-        }
-        std::fs::remove_file(&file).unwrap();
-    }
-
-    #[test]
-    fn a_mistake_is_named_by_its_line_and_without_the_password() {
-        let site = Site::new("camera-line");
-        let file = site.folder.join("cameras.toml");
-        std::fs::write(&file, "[R5-gates]\nuser = 'a'\npasword = 'secret'\n").unwrap();
-        let said = check(&file).unwrap_err().to_string();
-        assert!(said.contains("第 3 行有误") && said.contains("at line 3"), "{said}");
-        assert!(!said.contains("secret"), "{said}");
-        std::fs::remove_dir_all(&site.folder).unwrap();
-    }
-
-    #[test]
-    fn a_node_starts_without_its_passwords_and_later_sends_them_nowhere_else() {
-        let mut site = Site::new("camera-unread");
-        site.save("user = 'a'\npassword = '1'");
-        assert_eq!(site.shown(&site.open(), OLD), Ok("1".into()));
-        let file = site.folder.join("cameras.toml");
-        let text = std::fs::read_to_string(&file).unwrap();
-        std::fs::write(&file, text.replace("'1'", "!1!")).unwrap();
-        let saved = std::fs::metadata(&file).unwrap().modified().unwrap();
-        let passwords = site.open();
-        assert_eq!(site.shown(&passwords, NEW), Err(None));
-        // As when it may be read again, and nobody has saved it.
-        std::fs::write(&file, text).unwrap();
-        let file = std::fs::File::options().write(true).open(&file).unwrap();
-        file.set_modified(saved).unwrap();
-        assert_eq!(site.shown(&passwords, NEW), Err(Some("10.0.0.66".into())));
-        assert_eq!(site.shown(&passwords, OLD), Ok("1".into()));
-        std::fs::remove_dir_all(&site.folder).unwrap();
-    }
-
-    #[test]
-    fn the_file_reads_as_it_was_written() {
-        record_samples::read_json::<SavedHosts>("camera-hosts");
-    }
-}
+mod tests;

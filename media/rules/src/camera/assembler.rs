@@ -1,0 +1,236 @@
+//! Puts NAL units and sound into one form, whatever container they came in: parameter sets before
+//! every key frame, no delimiters, the node's time. After a loss nothing is passed on before the
+//! next key frame.
+
+use serde::{Deserialize, Serialize};
+
+use super::clock::{ArrivalClock, SourceTime};
+use super::nal::{NalRole, glued_nals, header_bytes};
+use crate::video::{UNIT_MAX, UnitCodec, UnitKind};
+
+/// Parameter sets of one kind; a stream has one, seldom three.
+const SETS_MAX: usize = 8;
+const SET_BYTES_MAX: usize = 1_000;
+/// A packet of sound must fit one datagram to a browser; AAC is converted first.
+const SOUND_BYTES_MAX: usize = 1_100;
+/// G.711 is cut into packets of 60 ms at most.
+const G711_PACKET_BYTES: usize = 480;
+/// Packets that give no picture for so long are reported.
+const PICTURE_TIMEOUT_NS: u64 = 5_000_000_000;
+const KEY_REQUEST_INTERVAL_NS: u64 = 1_000_000_000;
+/// A step back in time up to this is a B-frame; a longer one is a clock that was set.
+const REORDER_MAX_NS: i64 = 1_000_000_000;
+
+/// One access unit or packet of sound, as the source coded it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct SourceUnit {
+    pub kind: UnitKind,
+    pub codec: UnitCodec,
+    /// When it was taken, by the clock that packets arrive by.
+    pub at_ns: u64,
+    /// It is shown before a frame that came earlier: a B-frame.
+    pub is_reordered: bool,
+    pub bytes: Vec<u8>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum UnpackReport {
+    /// Something was lost, and only a key frame helps.
+    NeedsKey,
+    /// Frames have come for a while, but none that a decoder can begin with.
+    NoKeyFrame,
+    /// Packets have come for a while, and held no frame.
+    Damaged,
+    /// A frame is longer than [`UNIT_MAX`].
+    TooLong,
+    /// The picture has this codec.
+    Unsupported(String),
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Unpacked {
+    Unit(SourceUnit),
+    Report(UnpackReport),
+}
+
+/// The access unit that is being collected.
+#[derive(Debug, Default)]
+struct OpenPicture {
+    bytes: Vec<u8>,
+    has_first_slice: bool,
+    has_slice: bool,
+    has_new_sps: bool,
+    is_key: bool,
+    is_b_frame: bool,
+    is_too_long: bool,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Assembler {
+    pub(super) out: Vec<Unpacked>,
+    now_ns: u64,
+    codec: Option<UnitCodec>,
+    vps: Vec<Vec<u8>>,
+    sps: Vec<Vec<u8>>,
+    pps: Vec<Vec<u8>>,
+    open: OpenPicture,
+    /// Whether a delta frame can be decoded.
+    follows: bool,
+    last_ticks: Option<u32>,
+    picture_clock: ArrivalClock,
+    sound_clock: ArrivalClock,
+    /// Since when packets have given no unit, and whether they held any slice.
+    barren: Option<(u64, bool)>,
+    key_requested_ns: Option<u64>,
+}
+
+impl Assembler {
+    /// A packet has arrived. `has_pictures`: on a track of video.
+    pub(super) fn arrive(&mut self, now_ns: u64, has_pictures: bool) {
+        self.now_ns = now_ns;
+        if !has_pictures {
+            return;
+        }
+        let (since_ns, had_slices) = *self.barren.get_or_insert((now_ns, false));
+        if now_ns.saturating_sub(since_ns) >= PICTURE_TIMEOUT_NS {
+            self.barren = None;
+            self.report(if had_slices { UnpackReport::NoKeyFrame } else { UnpackReport::Damaged });
+        }
+    }
+
+    pub(super) fn report(&mut self, report: UnpackReport) {
+        self.out.push(Unpacked::Report(report));
+    }
+
+    /// A part of the stream is missing.
+    pub(super) fn lose(&mut self) {
+        (self.open, self.follows) = (OpenPicture::default(), false);
+    }
+
+    pub(super) fn nal(&mut self, codec: UnitCodec, nal: &[u8]) {
+        if self.codec.replace(codec).is_some_and(|before| before != codec) {
+            (self.vps, self.sps, self.pps) = Default::default();
+            self.lose();
+        }
+        if NalRole::of(codec, nal).is_slice() {
+            return self.single(codec, nal);
+        }
+        // Some encoders send parameter sets and the key frame as one unit, with start codes in it.
+        glued_nals(nal).into_iter().for_each(|nal| self.single(codec, nal));
+    }
+
+    fn single(&mut self, codec: UnitCodec, nal: &[u8]) {
+        let role = NalRole::of(codec, nal);
+        if role.is_parameter_set() {
+            self.remember(role, nal);
+        }
+        // A new PPS may also come between key frames.
+        let stays = role == NalRole::Pps && !self.open.has_new_sps;
+        if role == NalRole::Unwanted || (role.is_parameter_set() && !stays) {
+            return;
+        }
+        let open = &mut self.open;
+        if role.is_slice() {
+            let first = nal.get(header_bytes(codec)).copied().unwrap_or(0);
+            open.has_slice = true;
+            open.has_first_slice |= first & 0x80 != 0;
+            open.is_key |= role == NalRole::KeySlice;
+            // Macroblock 0 is the bit 1, and a B slice is 010 or 00111 (H.264 §7.3.3, table 7-6).
+            open.is_b_frame |=
+                codec == UnitCodec::H264 && (first >> 4 == 0b1010 || first >> 2 == 0b10_0111);
+        }
+        open.is_too_long |= open.bytes.len() + nal.len() > UNIT_MAX;
+        if !open.is_too_long {
+            append(&mut open.bytes, nal);
+        }
+    }
+
+    fn remember(&mut self, role: NalRole, nal: &[u8]) {
+        if nal.len() > SET_BYTES_MAX {
+            return;
+        }
+        let is_first_sps = role == NalRole::Sps && !self.open.has_new_sps;
+        self.open.has_new_sps |= role == NalRole::Sps;
+        if is_first_sps && !self.sps.iter().any(|set| set == nal) {
+            self.sps.clear();
+            self.pps.clear();
+        }
+        let sets = match role {
+            NalRole::Vps => &mut self.vps,
+            NalRole::Sps => &mut self.sps,
+            _ => &mut self.pps,
+        };
+        sets.retain(|set| set != nal && role != NalRole::Vps);
+        if sets.len() >= SETS_MAX {
+            sets.remove(0);
+        }
+        sets.push(nal.to_vec());
+    }
+
+    /// The access unit is complete. Without a slice it stays open: some cameras end one after each
+    /// parameter set.
+    pub(super) fn end_picture(&mut self, time: SourceTime) {
+        let is_due = self.open.has_slice || self.open.is_too_long;
+        let Some(codec) = self.codec.filter(|_| is_due) else { return };
+        let open = std::mem::take(&mut self.open);
+        let has_sets = !self.sps.is_empty()
+            && !self.pps.is_empty()
+            && (codec == UnitCodec::H264 || !self.vps.is_empty());
+        let mut bytes = Vec::new();
+        if open.is_key {
+            let sets = self.vps.iter().chain(&self.sps).chain(&self.pps);
+            sets.for_each(|set| append(&mut bytes, set));
+            self.follows = has_sets && open.has_first_slice;
+        }
+        if open.is_too_long || bytes.len() + open.bytes.len() > UNIT_MAX {
+            self.follows = false;
+            return self.report(UnpackReport::TooLong);
+        }
+        if !self.follows {
+            return self.wait_for_key();
+        }
+        let step_ns = self.last_ticks.replace(time.ticks).map_or(0, |last| time.ns_since(last));
+        let steps_back = codec == UnitCodec::H265 && (-REORDER_MAX_NS..0).contains(&step_ns);
+        self.barren = None;
+        self.out.push(Unpacked::Unit(SourceUnit {
+            kind: if open.is_key { UnitKind::Key } else { UnitKind::Delta },
+            codec,
+            at_ns: self.picture_clock.taken_ns(time, self.now_ns),
+            is_reordered: !open.is_key && (open.is_b_frame || steps_back),
+            bytes: if open.is_key { [bytes, open.bytes].concat() } else { open.bytes },
+        }));
+    }
+
+    fn wait_for_key(&mut self) {
+        let now_ns = self.now_ns;
+        self.barren = Some((self.barren.map_or(now_ns, |(since_ns, _)| since_ns), true));
+        let is_old = |asked_ns| now_ns.saturating_sub(asked_ns) >= KEY_REQUEST_INTERVAL_NS;
+        if self.key_requested_ns.is_none_or(is_old) {
+            self.key_requested_ns = Some(now_ns);
+            self.report(UnpackReport::NeedsKey);
+        }
+    }
+
+    pub(super) fn sound(&mut self, codec: UnitCodec, time: SourceTime, packet: &[u8]) {
+        let size = match codec {
+            UnitCodec::Alaw | UnitCodec::Mulaw => G711_PACKET_BYTES,
+            UnitCodec::Opus if packet.len() > SOUND_BYTES_MAX => return,
+            _ => packet.len().max(1),
+        };
+        for (nth, bytes) in packet.chunks(size).enumerate() {
+            self.out.push(Unpacked::Unit(SourceUnit {
+                kind: UnitKind::Sound,
+                codec,
+                at_ns: self.sound_clock.taken_ns(time.after(nth * size, 8_000), self.now_ns),
+                is_reordered: false,
+                bytes: bytes.to_vec(),
+            }));
+        }
+    }
+}
+
+fn append(bytes: &mut Vec<u8>, nal: &[u8]) {
+    bytes.extend_from_slice(&[0, 0, 0, 1]);
+    bytes.extend_from_slice(nal);
+}

@@ -1,0 +1,25 @@
+//! What cameras send and what browsers play. RTP, program streams and FLV tags become units in one
+//! form, whatever the source; units become fragmented MP4. Nothing here decodes a picture, and
+//! every buffer has a bound.
+
+mod assembler;
+mod clock;
+mod flv;
+mod format;
+mod mp4;
+pub mod nal;
+pub mod pipe;
+mod ps;
+mod rtp;
+mod sound;
+mod sps;
+#[cfg(test)]
+mod tests;
+mod unpacker;
+
+pub use assembler::{SourceUnit, UnpackReport, Unpacked};
+pub use flv::{FLV_SOUND, FLV_VIDEO, flv_packet, is_flv_config};
+pub use format::{RtpCodec, RtpTrack, SourceFormat};
+pub use mp4::{Mp4Muxer, Mp4Piece};
+pub use sound::{SoundClock, sound_samples};
+pub use unpacker::Unpacker;

@@ -1,0 +1,126 @@
+//! An MPEG program stream (ISO/IEC 13818-1 §2.5), as recorders and GB/T 28181 devices put it into
+//! RTP. The stream map names the codecs. Private packets, such as Hikvision's 0xBD, are skipped.
+
+use super::assembler::{Assembler, UnpackReport};
+use super::clock::SourceTime;
+use super::nal::{nals, take_prefixed};
+use super::sound::{AAC_FRAME_SAMPLES, take_adts};
+use crate::video::{UNIT_MAX, UnitCodec};
+
+const PACK: u8 = 0xba;
+const STREAM_MAP: u8 = 0xbc;
+const CLOCK_RATE: u32 = 90_000;
+
+#[derive(Debug, Default)]
+pub(super) struct ProgramStream {
+    /// Less than one packet, whose length has 16 bits.
+    unread: Vec<u8>,
+    video: Option<UnitCodec>,
+    sound: Option<UnitCodec>,
+    /// The frame that is being collected, and its time.
+    frame: Vec<u8>,
+    ticks: Option<u32>,
+}
+
+/// The length of the packet that begins here. `None`: more must come first.
+fn packet_length(bytes: &[u8]) -> Option<usize> {
+    match *bytes {
+        [0, 0, 1, PACK, ..] => Some(14 + usize::from(bytes.get(13)? & 7)),
+        [0, 0, 1, 0xbb.., ref rest @ ..] => {
+            Some(6 + usize::from(u16::from_be_bytes(*rest.first_chunk()?)))
+        }
+        // After a loss the next packet is searched for.
+        [_, _, _, _, ..] => Some(1),
+        _ => None,
+    }
+}
+
+/// The time and the payload of a PES packet, from the bytes behind its length.
+fn timed_payload(body: &[u8]) -> Option<(Option<u32>, &[u8])> {
+    let (&[_, flags], mut rest) = body.split_first_chunk()?;
+    let header = take_prefixed(&mut rest, 1)?;
+    let ticks = header.first_chunk::<5>().filter(|_| flags & 0x80 != 0).map(|time| {
+        let [a, b, c, d, e] = time.map(u32::from);
+        ((a >> 1) << 30) | (b << 22) | ((c >> 1) << 15) | (d << 7) | (e >> 1)
+    });
+    Some((ticks, rest))
+}
+
+impl ProgramStream {
+    pub(super) fn lose(&mut self) {
+        (self.unread, self.frame, self.ticks) = (Vec::new(), Vec::new(), None);
+    }
+
+    pub(super) fn take(&mut self, bytes: &[u8], into: &mut Assembler) {
+        let mut unread = std::mem::take(&mut self.unread);
+        unread.extend_from_slice(bytes);
+        let mut rest = unread.as_slice();
+        while let Some(packet) = packet_length(rest).and_then(|length| rest.split_off(..length)) {
+            // A malformed packet is skipped.
+            let _ = match packet {
+                [0, 0, 1, STREAM_MAP, _, _, body @ ..] => self.map(body, into),
+                [0, 0, 1, 0xe0..=0xef, _, _, body @ ..] => self.picture(body, into),
+                [0, 0, 1, 0xc0..=0xdf, _, _, body @ ..] => self.sound(body, into),
+                _ => None,
+            };
+        }
+        let read = unread.len() - rest.len();
+        unread.drain(..read);
+        self.unread = unread;
+    }
+
+    fn map(&mut self, body: &[u8], into: &mut Assembler) -> Option<()> {
+        let mut rest = body.get(2..)?;
+        take_prefixed(&mut rest, 2)?;
+        let mut streams = take_prefixed(&mut rest, 2)?;
+        while let Some(&[kind, id]) = streams.split_off(..2) {
+            match (kind, id) {
+                (0x1b, _) => self.video = Some(UnitCodec::H264),
+                (0x24, _) => self.video = Some(UnitCodec::H265),
+                (0x0f, _) => self.sound = Some(UnitCodec::Aac),
+                (0x90, _) => self.sound = Some(UnitCodec::Alaw),
+                (0x91, _) => self.sound = Some(UnitCodec::Mulaw),
+                (_, 0xe0..=0xef) => {
+                    into.report(UnpackReport::Unsupported(format!("PS {kind:#04x}")));
+                }
+                _ => {}
+            }
+            take_prefixed(&mut streams, 2)?;
+        }
+        Some(())
+    }
+
+    /// A frame ends where one with another time begins.
+    fn picture(&mut self, body: &[u8], into: &mut Assembler) -> Option<()> {
+        let (codec, (ticks, payload)) = (self.video?, timed_payload(body)?);
+        if ticks.is_some() && ticks != self.ticks {
+            let frame = std::mem::take(&mut self.frame);
+            if let Some(ticks) = std::mem::replace(&mut self.ticks, ticks) {
+                nals(&frame).into_iter().for_each(|nal| into.nal(codec, nal));
+                into.end_picture(SourceTime { ticks, rate: CLOCK_RATE });
+            }
+        }
+        if self.frame.len() + payload.len() > UNIT_MAX {
+            self.lose();
+            into.lose();
+            into.report(UnpackReport::TooLong);
+        } else if self.ticks.is_some() {
+            self.frame.extend_from_slice(payload);
+        }
+        Some(())
+    }
+
+    fn sound(&self, body: &[u8], into: &mut Assembler) -> Option<()> {
+        let (codec, (ticks, mut payload)) = (self.sound?, timed_payload(body)?);
+        let mut time = SourceTime { ticks: ticks?, rate: CLOCK_RATE };
+        if codec != UnitCodec::Aac {
+            into.sound(codec, time, payload);
+            return Some(());
+        }
+        while let Some((frame, rate)) = take_adts(&mut payload) {
+            into.sound(codec, time, frame);
+            time = time.after(AAC_FRAME_SAMPLES, rate);
+        }
+        Some(())
+    }
+}

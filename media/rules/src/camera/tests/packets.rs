@@ -1,0 +1,95 @@
+//! RTP.
+
+use proptest::prelude::*;
+
+use super::*;
+use UnitKind::{Delta, Key};
+
+/// A key frame of H.264: an aggregate, then fragments of so many bytes.
+fn key_packets(first: u16, ticks: u32, key: &[u8], size: usize) -> Vec<Vec<u8>> {
+    let sized = |set: Vec<u8>| [vec![0, set.len() as u8], set].concat();
+    let mut payloads = vec![[vec![24], sized(hex(SPS)), sized(hex(PPS))].concat()];
+    payloads.extend(key[1..].chunks(size).map(|piece| [&[0x7c, 5], piece].concat()));
+    payloads[1][1] |= 0x80;
+    payloads.last_mut().unwrap()[1] |= 0x40;
+    let packet = |(nth, payload): (usize, &Vec<u8>)| {
+        rtp(first.wrapping_add(nth as u16), ticks, nth + 1 == payloads.len(), payload)
+    };
+    payloads.iter().enumerate().map(packet).collect()
+}
+
+#[test]
+fn h265_gets_the_parameter_sets_of_its_description_before_each_key_frame() {
+    let mut bench = Bench::rtp(RtpCodec::H265, Some("QAEM,QgEB,RAHB"), true);
+    // Fragments of an IDR picture (type 19), then a trailing picture without a marker.
+    bench.take(0, &rtp(1, 0, false, &[0x62, 1, 0x93, 0xaf, 7]));
+    bench.take(0, &rtp(2, 0, true, &[0x62, 1, 0x53, 8, 9]));
+    bench.take(0, &rtp(3, 3_600, false, &[2, 1, 0xd0, 5]));
+    bench.take(0, &rtp(4, 1_800, true, &[0, 1, 0xe0, 6]));
+    let key =
+        annex_b(&[&[0x40, 1, 12], &[0x42, 1, 1], &[0x44, 1, 0xc1], &[0x26, 1, 0xaf, 7, 8, 9]]);
+    assert_eq!((bench.units[0].codec, &bench.units[0].bytes), (UnitCodec::H265, &key));
+    assert_eq!(bench.kinds(), [Key, Delta, Delta]);
+    let reordered: Vec<bool> = bench.units.iter().map(|unit| unit.is_reordered).collect();
+    assert_eq!(reordered, [false, false, true]);
+}
+
+#[test]
+fn after_a_loss_nothing_is_shown_before_the_next_key_frame() {
+    let (mut bench, key) = (Bench::rtp(RtpCodec::H264, None, true), slice(&[0x65], 25));
+    key_packets(1, 0, &key, 10).iter().for_each(|packet| bench.take(0, packet));
+    bench.take(0, &rtp(5, 3_600, true, &slice(&[0x41], 9)));
+    bench.take(0, &rtp(7, 10_800, true, &slice(&[0x41], 9)));
+    assert_eq!((bench.kinds(), &bench.reports), (vec![Key, Delta], &vec![UnpackReport::NeedsKey]));
+    key_packets(9, 14_400, &key, 10).iter().for_each(|packet| bench.take(0, packet));
+    assert_eq!(bench.kinds(), [Key, Delta, Key]);
+}
+
+#[test]
+fn a_stream_that_gives_no_picture_says_why() {
+    for (payload, report) in [
+        (slice(&[0x41], 9), UnpackReport::NoKeyFrame),
+        (vec![0x1e, 0x55, 0x55], UnpackReport::Damaged),
+    ] {
+        let mut bench = Bench::rtp(RtpCodec::H264, None, true);
+        for nth in 0..60_u16 {
+            bench.now_ms += 100;
+            bench.take(0, &rtp(nth, u32::from(nth) * 9_000, true, &payload));
+        }
+        bench.reports.retain(|one| *one != UnpackReport::NeedsKey);
+        assert_eq!((bench.units.len(), bench.reports), (0, vec![report]));
+    }
+    for (length, reports) in [(1_500_000, vec![]), (3 << 20, vec![UnpackReport::TooLong])] {
+        let mut bench = Bench::rtp(RtpCodec::H264, None, true);
+        let packets = key_packets(0, 0, &slice(&[0x65], length), 1_400);
+        packets.iter().for_each(|packet| bench.take(0, packet));
+        assert_eq!((bench.units.len(), &bench.reports), (1 - reports.len(), &reports));
+    }
+}
+
+#[test]
+fn aac_becomes_frames_that_say_their_own_format() {
+    // LC, 16 kHz, one channel; two frames, of 2 and 3 bytes.
+    let mut bench = Bench::rtp(RtpCodec::Aac, Some("1408"), true);
+    bench.take(0, &rtp(1, 0, true, &[0, 32, 0, 16, 0, 24, 1, 2, 3, 4, 5]));
+    let frames: Vec<_> = bench.units.iter().map(|unit| unit.bytes.clone()).collect();
+    assert_eq!(frames, [hex("fff16040013ffc0102"), hex("fff16040015ffc030405")]);
+}
+
+proptest! {
+    /// The first packet stays first, since numbers are learnt from it.
+    #[test]
+    fn packets_in_any_order_and_twice_make_the_same_frame(
+        first: u16,
+        length in 20_usize..3_000,
+        order in prop::collection::vec(any::<prop::sample::Index>(), 0..60),
+    ) {
+        let key = slice(&[0x65], length);
+        let packets = key_packets(first, 7, &key, 100);
+        let mut bench = Bench::rtp(RtpCodec::H264, None, false);
+        let early = order.iter().map(|index| index.get(&packets));
+        packets[..1].iter().chain(early).chain(&packets).for_each(|packet| bench.take(0, packet));
+        prop_assert_eq!(bench.units.len(), 1);
+        prop_assert_eq!(&bench.units[0].bytes, &annex_b(&[&hex(SPS), &hex(PPS), &key]));
+    }
+}

@@ -1,0 +1,57 @@
+//! MP4, and the time of sound.
+
+use super::*;
+use crate::video::VideoUnit;
+
+fn unit(kind: UnitKind, codec: UnitCodec, at_ms: u32, nals: &[Vec<u8>]) -> VideoUnit {
+    let bytes = annex_b(&nals.iter().map(Vec::as_slice).collect::<Vec<_>>());
+    VideoUnit { kind, codec, at_ms, bytes }
+}
+
+/// So many bytes, from so far behind the name of a box.
+fn field<'a>(bytes: &'a [u8], name: &[u8; 4], offset: usize, length: usize) -> &'a [u8] {
+    let at = bytes.windows(4).position(|four| four == name).unwrap();
+    &bytes[at + 4 + offset..][..length]
+}
+
+#[test]
+fn a_stream_begins_with_its_codec_and_size_and_anew_when_they_change() {
+    let h264 = unit(UnitKind::Key, UnitCodec::H264, 0, &[hex(SPS), hex(PPS), slice(&[0x65], 9)]);
+    let sets = [hex(VPS_265), hex(SPS_265), hex(PPS_265), slice(&[0x26, 1], 9)];
+    let h265 = unit(UnitKind::Key, UnitCodec::H265, 0, &sets);
+    let mut muxer = Mp4Muxer::default();
+    let first = muxer.unit(&h264, false).unwrap();
+    assert_eq!(first.media_type.unwrap(), "video/mp4; codecs=\"avc1.640028\"");
+    assert_eq!(field(&first.bytes, b"avc1", 24, 4), hex("07800438"), "1920×1080");
+    assert_eq!(muxer.unit(&h264, false).unwrap().media_type, None);
+    let second = muxer.unit(&h265, true).unwrap();
+    assert_eq!(second.media_type.unwrap(), "video/mp4; codecs=\"hvc1.1.6.L150.90,opus\"");
+    assert_eq!(field(&second.bytes, b"hvc1", 24, 4), hex("0f000870"), "3840×2160");
+}
+
+#[test]
+fn the_timeline_has_no_hole_where_the_source_pauses() {
+    let mut muxer = Mp4Muxer::default();
+    let delta = |at_ms| unit(UnitKind::Delta, UnitCodec::H264, at_ms, &[slice(&[0x41], 9)]);
+    assert_eq!(muxer.unit(&delta(0), false), None, "nothing comes before a key frame");
+    let key = unit(UnitKind::Key, UnitCodec::H264, u32::MAX, &[hex(SPS), hex(PPS)]);
+    let mut end = 0;
+    for unit in [key, delta(66), delta(90_000), delta(500)] {
+        let bytes = muxer.unit(&unit, false).unwrap().bytes;
+        assert_eq!(field(&bytes, b"tfdt", 4, 8), u64::to_be_bytes(end));
+        end += u64::from(u32::from_be_bytes(field(&bytes, b"trun", 12, 4).try_into().unwrap()));
+    }
+    assert_eq!(end, 40 + 67 + 1_000 + 40);
+}
+
+#[test]
+fn sound_lies_end_to_end_through_jitter_and_catches_up_after_a_pause() {
+    assert_eq!(sound_samples(UnitCodec::Opus, &[0xfc]), Some(960));
+    assert_eq!(sound_samples(UnitCodec::Alaw, &[0; 160]), Some(960));
+    let mut clock = SoundClock::default();
+    let placed = [0, 27, 33, 1_000, 500].map(|at_ms| clock.place(at_ms, 960));
+    assert_eq!(
+        placed,
+        [Some(0..960), Some(960..1_920), Some(1_920..2_880), Some(2_880..48_960), None]
+    );
+}

@@ -1,0 +1,11 @@
+//! The server's side of RTMP for one device that publishes, such as a drone. It hands on FLV tags
+//! unread. Before the publisher is accepted only short messages are taken; playing is refused.
+
+mod amf;
+mod chunks;
+mod server;
+#[cfg(test)]
+mod tests;
+
+pub use chunks::RtmpFailure;
+pub use server::{RtmpOutput, RtmpServer};

@@ -1,0 +1,130 @@
+//! The open sources of a node, and what they share. A source is open while a view or a pushing
+//! device holds it.
+
+use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::time::Duration;
+
+use tokio_util::sync::{CancellationToken, DropGuard};
+use tokio_util::task::TaskTracker;
+use weir_media_rules::camera::SourceFormat;
+use weir_model::id::CameraId;
+
+use super::client::CameraClient;
+use super::config::CameraAddress;
+use super::login_attempts::LoginAttempts;
+use super::process::WorkerProgram;
+use super::source::Source;
+use super::state::CameraState;
+use super::unpack::{SourceFault, UnpackSession, Unpacking};
+
+/// The key of a camera of this site that pushes; `None` for any other.
+pub type PushKeyOf = Arc<dyn Fn(&CameraId) -> Option<String> + Send + Sync>;
+
+#[derive(Debug, Clone)]
+pub struct CameraWorkers {
+    /// One for all cameras.
+    pub unpacker: WorkerProgram,
+    /// One for each thing that is decoded.
+    pub converter: WorkerProgram,
+}
+
+/// The connection is closed when this is dropped.
+#[derive(Debug)]
+pub(super) struct OpenSource {
+    pub(super) source: Arc<Source>,
+    _end: DropGuard,
+}
+
+pub struct Sources {
+    pub(crate) converter: WorkerProgram,
+    pub(crate) login_attempts: LoginAttempts,
+    pub(crate) tasks: TaskTracker,
+    pub(crate) stop: CancellationToken,
+    pub(super) push_key: PushKeyOf,
+    pub(super) pushes_refused: AtomicU64,
+    unpacking: Unpacking,
+    open: Mutex<BTreeMap<CameraAddress, Weak<OpenSource>>>,
+}
+
+impl Sources {
+    pub fn new(
+        workers: CameraWorkers,
+        push_key: PushKeyOf,
+        tasks: &TaskTracker,
+        stop: &CancellationToken,
+    ) -> Arc<Self> {
+        Arc::new(Self {
+            converter: workers.converter,
+            login_attempts: LoginAttempts::default(),
+            tasks: tasks.clone(),
+            stop: stop.clone(),
+            push_key,
+            pushes_refused: AtomicU64::new(0),
+            unpacking: Unpacking::new(workers.unpacker),
+            open: Mutex::default(),
+        })
+    }
+
+    fn all(&self) -> MutexGuard<'_, BTreeMap<CameraAddress, Weak<OpenSource>>> {
+        self.open.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(super) fn open(
+        self: &Arc<Self>,
+        address: &CameraAddress,
+        silent: Duration,
+    ) -> Arc<OpenSource> {
+        let mut all = self.all();
+        if let Some(open) = all.get(address).and_then(Weak::upgrade) {
+            return open;
+        }
+        let stop = self.stop.child_token();
+        let source = match address {
+            CameraAddress::Push(_) => Arc::new(Source::new(CameraState::NotPushed)),
+            CameraAddress::Rtsp(address) => {
+                let source = Arc::new(Source::new(CameraState::Connecting));
+                let (sources, address, stop) = (self.clone(), address.clone(), stop.clone());
+                let client =
+                    CameraClient { sources, source: source.clone(), address, silent, stop };
+                self.tasks.spawn(client.run());
+                source
+            }
+        };
+        let open = Arc::new(OpenSource { source, _end: stop.drop_guard() });
+        all.retain(|_, open| open.strong_count() > 0);
+        all.insert(address.clone(), Arc::downgrade(&open));
+        open
+    }
+
+    pub(super) fn unpack(
+        &self,
+        format: SourceFormat,
+        source: &Arc<Source>,
+    ) -> Result<UnpackSession, SourceFault> {
+        self.unpacking.open(format, source, &self.tasks, &self.stop)
+    }
+
+    pub fn stats(&self) -> SourceStats {
+        let all = self.all();
+        let pushed = all.iter().filter(|(address, _)| matches!(address, CameraAddress::Push(_)));
+        let pushed = pushed.filter_map(|(_, open)| open.upgrade());
+        SourceStats {
+            pushing: pushed.filter(|open| open.source.state() == CameraState::Playing).count()
+                as u64,
+            pushes_refused: self.pushes_refused.load(Ordering::Relaxed),
+            worker_deaths: self.unpacking.deaths.load(Ordering::Relaxed),
+        }
+    }
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct SourceStats {
+    /// Devices whose picture comes in now.
+    pub pushing: u64,
+    /// For a wrong name or key, since the start.
+    pub pushes_refused: u64,
+    /// How often the worker that unpacks had to be replaced.
+    pub worker_deaths: u64,
+}

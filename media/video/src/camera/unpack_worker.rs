@@ -1,0 +1,60 @@
+//! The process that unpacks the packets of all of a node's cameras. It is confined before their
+//! first byte, knows no address and no password, and does not start GStreamer.
+
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::io::{self, BufReader, BufWriter, Write};
+use std::os::fd::AsFd;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use weir_media_rules::camera::pipe::{PipeHead, PipeKind, UnpackOrder};
+use weir_media_rules::camera::{SourceUnit, UnpackReport, Unpacked, Unpacker};
+
+const BUFFER_BYTES: usize = 256 << 10;
+
+/// Serves until the node closes the pipe.
+///
+/// # Errors
+/// When a pipe breaks, or the node sends what cannot be read.
+pub fn serve_unpacking() -> io::Result<()> {
+    // The standard output would write at every byte that looks like the end of a line.
+    let output = File::from(io::stdout().as_fd().try_clone_to_owned()?);
+    let mut output = BufWriter::with_capacity(BUFFER_BYTES, output);
+    let mut input = BufReader::with_capacity(BUFFER_BYTES, io::stdin().lock());
+    weir_confine::confine(&[], &[]);
+    let mut sources: BTreeMap<u32, Unpacker> = BTreeMap::new();
+    while let Some((head, body)) = PipeHead::read(&mut input)? {
+        match head.kind {
+            PipeKind::Ping => output.write_all(&head.with(&[]))?,
+            PipeKind::Message => match serde_json::from_slice(&body)? {
+                UnpackOrder::Open(format) => drop(sources.insert(head.id, Unpacker::new(&format))),
+                UnpackOrder::Close => drop(sources.remove(&head.id)),
+            },
+            PipeKind::Packet { track } => {
+                let Some(source) = sources.get_mut(&head.id) else { continue };
+                // A fault of ours that one stream brings out must not end the others.
+                let taken =
+                    catch_unwind(AssertUnwindSafe(|| source.take(head.at_ns, track, &body)));
+                for one in taken.unwrap_or_else(|_| vec![Unpacked::Report(UnpackReport::Damaged)]) {
+                    output.write_all(&frame(head.id, one)?)?;
+                }
+            }
+            PipeKind::Unit { .. } => {}
+        }
+        if input.buffer().is_empty() {
+            output.flush()?;
+        }
+    }
+    Ok(())
+}
+
+fn frame(id: u32, unpacked: Unpacked) -> io::Result<Vec<u8>> {
+    Ok(match unpacked {
+        Unpacked::Unit(SourceUnit { kind, codec, at_ns, is_reordered, bytes }) => {
+            PipeHead { kind: PipeKind::Unit { kind, codec, is_reordered }, id, at_ns }.with(&bytes)
+        }
+        Unpacked::Report(report) => {
+            PipeHead { kind: PipeKind::Message, id, at_ns: 0 }.with(&serde_json::to_vec(&report)?)
+        }
+    })
+}

@@ -1,0 +1,76 @@
+//! What viewers of different abilities get of one real camera.
+
+use std::time::Duration;
+
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+use weir_media_rules::video::{UnitCodec, UnitKind};
+
+use super::running::{Nodes, parts, rtsp, within};
+use super::*;
+use crate::camera::tests::{FakeCamera, workers};
+use crate::{Rendition, RenditionWay, SoundAbility, VideoParts, Videos, ViewerAbilities};
+
+async fn gets(rendition: &Rendition, kind: UnitKind) -> (UnitCodec, RenditionWay) {
+    let mut units = rendition.units();
+    loop {
+        let unit = within(units.next()).await.unwrap();
+        if unit.kind == kind {
+            return (unit.codec, rendition.chosen().1);
+        }
+    }
+}
+
+async fn becomes(rendition: &Rendition, way: RenditionWay) {
+    let mut ticks = tokio::time::interval(Duration::from_millis(20));
+    while rendition.chosen().1 != way {
+        ticks.tick().await;
+    }
+}
+
+/// The cameras stand at another site, on the ground.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn h265_is_passed_on_replaced_by_the_second_stream_converted_once_or_left_to_stills() {
+    let main = FakeCamera::start(0, &["--codec", "h265", "--sound", "aac", "--kbit-s", "300"]);
+    let second = FakeCamera::start(0, &["--width", "320", "--height", "180", "--kbit-s", "100"]);
+    let folder = tempfile::TempDir::new().unwrap();
+    let (tasks, stop, nodes) = (TaskTracker::new(), CancellationToken::new(), Nodes::default());
+    let ports = [main.port, second.port];
+    let start = |node: NodeId| {
+        let parts = VideoParts {
+            cameras: std::sync::Arc::new(move |feed| {
+                Some(rtsp(ports[usize::from(feed.is_second)]))
+            }),
+            dish: std::sync::Arc::new(|_| None),
+            budget: std::sync::Arc::new(|_| 40_000_000),
+            ..parts(node, &nodes, workers(folder.path()), 0)
+        };
+        (node, Videos::start(parts, &tasks, stop.clone()).unwrap())
+    };
+    let all = nodes.get_or_init(|| [DAM, CENTRE].map(start).into());
+    let (centre, plain) = (&all[&CENTRE], ViewerAbilities::default());
+
+    let able = centre.render(&gates(), ViewerAbilities { plays_h265: true, ..plain }, true);
+    assert_eq!(gets(&able, UnitKind::Key).await, (UnitCodec::H265, RenditionWay::Direct));
+    let other = centre.render(&gates(), plain, true);
+    assert_eq!(gets(&other, UnitKind::Key).await, (UnitCodec::H264, RenditionWay::OtherStream));
+
+    let listens = ViewerAbilities { sound: SoundAbility::OpusAndG711, ..plain };
+    let converted = [plain, listens].map(|abilities| centre.render(&gates(), abilities, false));
+    for one in &converted {
+        assert_eq!(gets(one, UnitKind::Key).await, (UnitCodec::H264, RenditionWay::Transcoded));
+    }
+    assert_eq!(gets(&converted[1], UnitKind::Sound).await.0, UnitCodec::Opus);
+    assert_eq!(centre.stats().transcodes, 1);
+
+    // The budget is one.
+    let late = centre.render(&CameraId::new("crest").unwrap(), plain, false);
+    within(becomes(&late, RenditionWay::Stills)).await;
+    let (jpeg, _) = within(centre.snapshot(&late.chosen().0)).await.unwrap();
+    assert_eq!(jpeg[..2], [0xff, 0xd8]);
+    drop(converted);
+    within(becomes(&late, RenditionWay::Transcoded)).await;
+    stop.cancel();
+    tasks.close();
+    within(tasks.wait()).await;
+}

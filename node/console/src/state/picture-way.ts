@@ -1,0 +1,27 @@
+// The best way in which this browser can get a camera's picture.
+
+export type Way = 'webrtc' | 'mp4' | 'stills';
+
+export interface Abilities {
+  webrtc: { h264: boolean; h265: boolean };
+  mp4: { h264: boolean; h265: boolean };
+}
+
+export function abilities(): Abilities {
+  const codecs = globalThis.RTCRtpReceiver?.getCapabilities?.('video')?.codecs ?? [];
+  const has = (name: string) => codecs.some((one) => one.mimeType.toLowerCase() === name);
+  const plays = (codec: string) => (
+    globalThis.MediaSource?.isTypeSupported(`video/mp4; codecs="${codec}"`) ?? false
+  );
+  return {
+    webrtc: { h264: has('video/h264'), h265: has('video/h265') },
+    mp4: { h264: plays('avc1.42e01f'), h265: plays('hvc1.1.6.L120.90') },
+  };
+}
+
+/** `isBlocked`: WebRTC has just failed. What a way cannot carry, the node replaces by H.264. */
+export function wayOf({ webrtc, mp4 }: Abilities, isH265: boolean, isBlocked: boolean): Way {
+  const isMp4Better = isH265 && mp4.h265 && !webrtc.h265;
+  if (webrtc.h264 && !isBlocked && !isMp4Better) return 'webrtc';
+  return mp4.h264 ? 'mp4' : 'stills';
+}

@@ -1,0 +1,52 @@
+//! Devices that push by WHIP (RFC 9725). A camera's own key is their bearer token, and opens nothing
+//! else. An unknown camera and a wrong key get the same answer.
+
+use axum::extract::{Path, State};
+use axum::http::{HeaderMap, header};
+use axum::response::{NoContent, Response};
+use weir_http::problem::Problem;
+use weir_video::camera::Pusher;
+
+use super::cameras::unseen;
+use super::watching::{check_no_restart, check_sdp, created_under};
+use crate::problems;
+use crate::state::{Shared, VideoApi};
+
+fn admit(api: &VideoApi, camera: &str, headers: &HeaderMap) -> Result<Pusher, Problem> {
+    let shown = headers.get(header::AUTHORIZATION).and_then(|value| value.to_str().ok());
+    let key = shown.and_then(|shown| shown.split_once(' '));
+    let key = key.filter(|(scheme, _)| scheme.eq_ignore_ascii_case("bearer"));
+    let pusher = api.video.videos.sources.admit(camera, key.map_or("", |(_, key)| key.trim()));
+    pusher.ok_or_else(problems::push_refused)
+}
+
+pub(crate) async fn whip(
+    State(api): Shared,
+    Path(camera): Path<String>,
+    headers: HeaderMap,
+    offer: String,
+) -> Result<Response, Problem> {
+    let pusher = admit(&api, &camera, &headers)?;
+    check_sdp(&headers)?;
+    let answer = api.video.publish(pusher, offer).await.map_err(|why| unseen(&camera, why))?;
+    Ok(created_under(&format!("/api/v1/cameras/{camera}/whip"), answer))
+}
+
+pub(crate) async fn trickle(
+    State(api): Shared,
+    Path((camera, _)): Path<(String, String)>,
+    headers: HeaderMap,
+) -> Result<NoContent, Problem> {
+    admit(&api, &camera, &headers)?;
+    check_no_restart(&headers)
+}
+
+pub(crate) async fn leave(
+    State(api): Shared,
+    Path((camera, publisher)): Path<(String, String)>,
+    headers: HeaderMap,
+) -> Result<(), Problem> {
+    admit(&api, &camera, &headers)?;
+    let ended = publisher.parse().is_ok_and(|publisher| api.video.end_publisher(publisher));
+    if ended { Ok(()) } else { Err(problems::viewer_unknown(&publisher)) }
+}

@@ -1,0 +1,164 @@
+//! Puts a node's video together from its file, the directory and the cameras' secrets.
+
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+
+use anyhow::Context;
+use tokio::net::TcpListener;
+use tokio::task::spawn_blocking;
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+use weir_core::config::Config;
+use weir_core::sites::Sites;
+use weir_core::wakeup::next_tick;
+use weir_model::format::THIRD_LEVEL;
+use weir_model::text;
+use weir_video::camera::{CameraAddress, CameraWorkers, PushKeyOf, RtspAddress, WorkerProgram};
+use weir_video::webrtc::{ViewerLimits, Viewers};
+use weir_video::{CameraOf, CameraSource, VideoParts, Videos};
+
+use super::{NodeVideo, links};
+use crate::passwords::{CameraLogin, CameraPasswords};
+
+/// The address space of a worker.
+const WORKER_MIB: u32 = 1_024;
+const WORKER_START_TIMEOUT: Duration = Duration::from_secs(30);
+/// How often the passwords are looked at.
+const PASSWORD_CHECK_INTERVAL: Duration = Duration::from_secs(1);
+
+impl NodeVideo {
+    /// # Errors
+    /// When the node's file names a port that cannot be used.
+    pub async fn start(
+        config: &Config,
+        sites: &Sites,
+        tasks: &TaskTracker,
+        stop: &CancellationToken,
+    ) -> anyhow::Result<Self> {
+        let named = config.clone();
+        let passwords = spawn_blocking(move || CameraPasswords::open(&named)).await?;
+        let started: Arc<OnceLock<Videos>> = Arc::default();
+        let agreed = sites.agreed.clone();
+        let parts = VideoParts {
+            site: sites.own.clone(),
+            cameras: sources(sites, passwords.clone()),
+            send: links::sender(sites),
+            ask: links::asker(sites),
+            peer_of: sites.peers(),
+            budget: links::budget(sites, started.clone()),
+            dish: links::dishes(sites),
+            spent: Arc::new(weir_core::sites::budget::is_spent),
+            is_upgraded: Arc::new(move || agreed.borrow().state.level() >= THIRD_LEVEL),
+            push_key: push_keys(sites, passwords.clone()),
+            workers: workers(config).await?,
+            transcodes_max: transcodes_max(config),
+        };
+        let videos = Videos::start(parts, tasks, stop.clone())?;
+        let _ = started.set(videos.clone());
+        if let Some(address) = config.cameras.as_ref().and_then(|cameras| cameras.rtmp) {
+            videos.sources.serve_rtmp(TcpListener::bind(address).await.with_context(|| {
+                text!(
+                    "无法使用推流端口 {address}（[cameras] rtmp），请检查是否被占用",
+                    "the port for RTMP, {address} ([cameras] rtmp), cannot be used; see whether \
+                     another program has it"
+                )
+            })?);
+        }
+        let viewers = config.webrtc.as_ref().map(|webrtc| {
+            let (listen, advertise) = (webrtc.listen, &webrtc.advertise);
+            Viewers::start(listen, advertise, ViewerLimits::default(), tasks, stop.clone())
+        });
+        let video = Self {
+            videos,
+            viewers: viewers.transpose()?,
+            open: Arc::default(),
+            sites: sites.clone(),
+            tasks: tasks.clone(),
+            stop: stop.clone(),
+        };
+        tasks.spawn(video.clone().tidy());
+        tasks.spawn(video.clone().follow(passwords));
+        Ok(video)
+    }
+
+    /// Takes up passwords of the site's cameras when somebody saves them.
+    async fn follow(self, passwords: CameraPasswords) {
+        while !self.stop.is_cancelled() {
+            let view = self.sites.agreed.borrow().clone();
+            let cameras = view.state.directory.cameras.values();
+            let cameras = cameras.filter(|camera| camera.site == self.sites.own);
+            let cameras: Vec<_> =
+                cameras.map(|camera| (camera.id.clone(), camera.url.clone())).collect();
+            let passwords = passwords.clone();
+            if let Ok(true) = spawn_blocking(move || passwords.reload(&cameras)).await {
+                self.videos.passwords_saved();
+            }
+            // Nothing announces that the saved passwords were edited.
+            self.stop.run_until_cancelled(next_tick(PASSWORD_CHECK_INTERVAL)).await;
+        }
+    }
+}
+
+fn transcodes_max(config: &Config) -> usize {
+    let half = || std::thread::available_parallelism().map_or(1, |cores| cores.get().div_ceil(2));
+    config.cameras.as_ref().and_then(|cameras| cameras.transcodes).map_or_else(half, usize::from)
+}
+
+async fn workers(config: &Config) -> anyhow::Result<CameraWorkers> {
+    let folder = config.data.join("cameras");
+    if let Err(error) = tokio::fs::create_dir_all(&folder).await {
+        // Telephones and sirens do without.
+        tracing::error!(%error, "no folder for cameras, no pictures / 暂无摄像机画面");
+    }
+    let lacks = weir_gstreamer::unconfined().join(" ");
+    if !lacks.is_empty() {
+        tracing::warn!(
+            "内核缺少 {lacks}，媒体进程未受隔离 / the kernel lacks {lacks}: media workers are not \
+             confined"
+        );
+    }
+    let program = std::env::current_exe()
+        .context(text!("找不到 weir 程序本身", "cannot find the weir program itself"))?;
+    let [unpacker, converter] = ["unpack-worker", "media-worker"].map(|command| WorkerProgram {
+        program: program.clone(),
+        args: vec![command.into()],
+        folder: folder.clone(),
+        memory_mib: Some(WORKER_MIB),
+        starts_within: WORKER_START_TIMEOUT,
+    });
+    Ok(CameraWorkers { unpacker, converter })
+}
+
+/// What the directory and the node's own file say of a camera's stream.
+fn sources(sites: &Sites, passwords: CameraPasswords) -> CameraOf {
+    let (agreed, own) = (sites.agreed.clone(), sites.own.clone());
+    Arc::new(move |feed| {
+        let (camera, view) = (&feed.camera, agreed.borrow().clone());
+        let known = view.state.directory.cameras.get(camera)?;
+        let site = known.site.clone();
+        if known.pushes() {
+            let address = CameraAddress::Push(camera.clone());
+            return (!feed.is_second).then_some(CameraSource { site, address });
+        }
+        let login =
+            |url| if site == own { passwords.of(camera, url) } else { CameraLogin::default() };
+        // A password belongs to the host of the main stream, so that is asked for first.
+        let (mut url, mut allowed) = (known.url.clone(), login(&known.url));
+        if feed.is_second {
+            url = view.state.directory.camera_settings(camera.as_str()).second_url?;
+            allowed = if site == own { passwords.of(camera, &url) } else { allowed };
+        }
+        let ((user, password), other_host) = (allowed.login.unzip(), allowed.other_host);
+        let address = CameraAddress::Rtsp(RtspAddress { url, user, password, other_host });
+        Some(CameraSource { site, address })
+    })
+}
+
+fn push_keys(sites: &Sites, passwords: CameraPasswords) -> PushKeyOf {
+    let (agreed, own) = (sites.agreed.clone(), sites.own.clone());
+    Arc::new(move |camera| {
+        let view = agreed.borrow().clone();
+        let known = view.state.directory.cameras.get(camera)?;
+        passwords.push_key(camera).filter(|_| known.site == own && known.pushes())
+    })
+}
