@@ -22,6 +22,9 @@
 #   and during a cut; all voters are lost and restored; a disk fills; a clock steps; entries are
 #   edited and a node is killed. A line for each promise.
 #   DEMO_BREAK=NAME     early-cut or send-again; must end in a failure
+# accept.sh video: RTSP, RTMP and WHIP sources of FFmpeg and mediamtx in Chromium and Firefox, also
+#   without UDP and without video; foreign viewers; broken streams; a killed worker. Needs micromamba.
+#   VIDEO_ONLY=PATTERN  chromium, firefox, udp-blocked, no-video, strangers
 # accept.sh hotline: a hundred callers and eight agents at three sites, for ten minutes.
 # accept.sh pair: a site with two nodes, 200 calls, a page and conferences with another site;
 #   the node that serves is frozen, then killed.
@@ -84,9 +87,9 @@ disaster) filter='test(/disaster|backup|^(survivor|full)::/)' kills=0 ;;
 office) filter='' kills=0 ;;
 upgrade) filter='test(/^upgrade::/)' kills=0 ;;
 pair) filter='test(=pair::wan::a_busy_site_outlives_its_node)' kills=0 ;;
-radio | hotline | faults | floods | soak | speech | main-job) filter='' kills=0 ;;
-*) not_started "没有名为 ${1:-} 的验收，可用：short、timing、api、cluster、island、calls、office、desk、water、radio、disaster、hotline、pair、upgrade、faults、floods、soak、speech、main-job" \
-    "there is no acceptance ${1:-}; there are: short, timing, api, cluster, island, calls, office, desk, water, radio, disaster, hotline, pair, upgrade, faults, floods, soak, speech, main-job" ;;
+radio | video | hotline | faults | floods | soak | speech | main-job) filter='' kills=0 ;;
+*) not_started "没有名为 ${1:-} 的验收，可用：short、timing、api、cluster、island、calls、office、desk、water、radio、video、disaster、hotline、pair、upgrade、faults、floods、soak、speech、main-job" \
+    "there is no acceptance ${1:-}; there are: short, timing, api, cluster, island, calls, office, desk, water, radio, video, disaster, hotline, pair, upgrade, faults, floods, soak, speech, main-job" ;;
 esac
 
 bash ops/scripts/setup.sh test
@@ -122,6 +125,18 @@ if [[ $1 == main-job ]]; then
         "These figures include the emulator's lateness on this machine, as its self-test measured it:"
     sed -n 's/^SEEN \(.*\) \[.*\]$/  \1/p' "$log"
     exit "$code"
+fi
+if [[ $1 == video ]]; then
+    bash ops/scripts/packages.sh video
+    # Debian has no mediamtx, and its FFmpeg knows neither WHIP nor H.265 in RTMP.
+    peers=$weir_cache/video-peers
+    [[ -x $peers/bin/mediamtx ]] ||
+        micromamba create --yes --quiet --prefix "$peers" -c conda-forge mediamtx 'ffmpeg>=8' ||
+        not_started "无法安装 mediamtx 和 FFmpeg；请先安装 micromamba" \
+            "mediamtx and FFmpeg cannot be installed; install micromamba first"
+    cargo nextest run --workspace --locked --cargo-profile weir -E 'test(/^calls::cameras::/)'
+    exec node --experimental-websocket tests/browser/video.mjs "$WEIR_PROGRAMS/weir" "$peers/bin" \
+        "$PWD/target/video"
 fi
 if [[ $1 == speech ]]; then
     build_as_tested --features weir-tests/speech --bin speech

@@ -136,11 +136,11 @@ fn no_webrtc(console: std::net::IpAddr) -> Finding {
     warning(
         Code::NoWebrtc,
         format!(
-            "配置文件没有 [webrtc]，本节点的控制台看不到摄像机，也不能通话；请添加 [webrtc]，写入 {listen}\
+            "配置文件没有 [webrtc]，本节点的控制台不能通话，摄像机画面也较迟；请添加 [webrtc]，写入 {listen}\
              {more_zh}，然后重启节点"
         ),
         format!(
-            "the node's file has no [webrtc], so its console shows no cameras and has no \
+            "the node's file has no [webrtc], so its console shows cameras late and has no \
              telephone; add [webrtc] with {listen}{more}, then restart the node"
         ),
     )

@@ -39,7 +39,7 @@ pub(crate) struct Cameras {
 
 impl Cameras {
     pub(crate) async fn start(folder: &Path) -> Result<Self> {
-        let drone = format!("rtmp://{}:{RTMP}/{DRONE}/{DRONE_KEY}", PLACES[R3].ip());
+        let drone = format!("rtmp://{}/{DRONE}/{DRONE_KEY}", PLACES[R3].at(RTMP));
         let words = [
             "-B",
             SCRIPT,

@@ -15,7 +15,7 @@ use crate::browser::Browser;
 use crate::cameras::{CAMERA_USER, CAMERA_WORD, CAMERAS, DRONE, DRONE_KEY};
 use crate::outside::DATA_SOURCES;
 use crate::place::{
-    Dish, GAUGES, HQ1, HTTPS, JT808, LINK, METRICS, OSMAND, PLACES, Place, R3, SIP, WEBRTC,
+    Dish, GAUGES, HQ1, HTTPS, JT808, LINK, METRICS, OSMAND, PLACES, Place, R3, RTMP, SIP, WEBRTC,
 };
 use crate::process::{Order, Process, program};
 use crate::wait::until;
@@ -265,7 +265,7 @@ fn secrets(place: &Place, folder: &Path) -> Result<String> {
     let (mut tables, mut rtmp) = (tables.collect::<String>(), String::new());
     if DRONE.starts_with(place.site) {
         tables += &format!("[{DRONE:?}]\nkey = {DRONE_KEY:?}\n");
-        rtmp = format!("rtmp = \"{}:{}\"\n", place.ip(), crate::place::RTMP);
+        rtmp = format!("rtmp = \"{}\"\n", place.at(RTMP));
     }
     if tables.is_empty() {
         return Ok(tables);

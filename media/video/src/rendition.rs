@@ -148,7 +148,7 @@ impl RenditionTask {
         loop {
             tokio::select! {
                 Some(unit) = self.units.next() => self.take(unit),
-                made = Converter::next(self.sound.as_mut().map(|sound| &mut sound.0)) => match made {
+                made = Converter::next(self.sound.as_mut().map(|one| &mut one.0)) => match made {
                     Ok(unit) => self.publish(Arc::new(unit.to_video_unit())),
                     Err(why) => self.lose_sound(&why),
                 },

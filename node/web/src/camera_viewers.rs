@@ -64,9 +64,9 @@ pub(crate) async fn open(
 pub(crate) async fn live(
     State(web): State<Arc<Web>>,
     permit: ViewerPermit,
-    query: Query<LiveQuery>,
+    Query(query): Query<LiveQuery>,
 ) -> Result<Response, Problem> {
-    let response = watching::live(State(web.video.clone()), query).await?;
+    let response = watching::live(&web.video, &query)?;
     let ended = ended(web, permit);
     Ok(response.map(|body| Body::from_stream(body.into_data_stream().take_until(ended))))
 }

@@ -3,7 +3,9 @@
 
 use libfuzzer_sys::fuzz_target;
 use weir_media_rules::camera::pipe::PipeHead;
-use weir_media_rules::camera::{Mp4Muxer, RtpCodec, RtpTrack, SourceFormat, Unpacked, Unpacker};
+use weir_media_rules::camera::{
+    Mp4Muxer, RtpCodec, RtpTrack, SourceFormat, SourceUnpacker, Unpacked,
+};
 use weir_media_rules::video::VideoUnit;
 
 // The format, then packets, each after its track and its length and 20 ms later.
@@ -14,7 +16,7 @@ fuzz_target!(|bytes: &[u8]| {
     let track = |codec| RtpTrack { codec, clock: 90_000, config: Some("1408".into()) };
     let tracks = [H264, H265, Ps, Aac, Opus, Alaw].map(track).into();
     let rtp = SourceFormat::Rtp { tracks, is_ordered: choice & 2 == 0 };
-    let mut unpacker = Unpacker::new(if choice & 1 == 0 { &rtp } else { &SourceFormat::Flv });
+    let mut unpacker = SourceUnpacker::new(if choice & 1 == 0 { &rtp } else { &SourceFormat::Flv });
     let (mut muxer, mut now_ms) = (Mp4Muxer::default(), 0);
     while let Some((&[track, length], after)) = rest.split_first_chunk() {
         let packet;

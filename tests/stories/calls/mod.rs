@@ -2,6 +2,7 @@
 //! which knows Weir. What they say and what they heard is the judge.
 
 mod backup;
+mod cameras;
 mod changeover;
 mod defaults;
 mod emergency;

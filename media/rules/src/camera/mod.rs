@@ -22,4 +22,4 @@ pub use flv::{FLV_SOUND, FLV_VIDEO, flv_packet, is_flv_config};
 pub use format::{RtpCodec, RtpTrack, SourceFormat};
 pub use mp4::{Mp4Muxer, Mp4Piece};
 pub use sound::{SoundClock, sound_samples};
-pub use unpacker::Unpacker;
+pub use unpacker::SourceUnpacker;

@@ -12,12 +12,12 @@ enum ContainerReader {
 }
 
 #[derive(Debug)]
-pub struct Unpacker {
+pub struct SourceUnpacker {
     reader: ContainerReader,
     assembler: Assembler,
 }
 
-impl Unpacker {
+impl SourceUnpacker {
     pub fn new(format: &SourceFormat) -> Self {
         let mut assembler = Assembler::default();
         let reader = match format {

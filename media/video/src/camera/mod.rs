@@ -1,7 +1,7 @@
-//! The cameras of this site. A *source* is one stream of a device: pulled by RTSP, or pushed by RTMP
-//! or WHIP. One confined worker unpacks all sources. A *view* hands a source on as it is, or through
-//! a converter of its own. Nothing here decodes a picture or waits for a viewer, and a password is
-//! sent to its camera only.
+//! The cameras of this site. A *source* is one stream of a device: pulled by RTSP, or pushed by
+//! RTMP or WHIP. One confined worker unpacks all sources. A *view* hands a source on as it is, or
+//! through a converter of its own. Nothing here decodes a picture or waits for a viewer, and a
+//! password is sent to its camera only.
 
 mod client;
 mod config;

@@ -60,7 +60,7 @@ impl Sources {
 }
 
 impl Pusher {
-    /// Until the device leaves or is to be sent away. `wants_key` is set when a key frame is needed.
+    /// Until the device leaves or is to be sent away. It sets `wants_key` for a key frame.
     pub(crate) async fn run(
         self,
         format: SourceFormat,

@@ -8,7 +8,7 @@ use std::os::fd::AsFd;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use weir_media_rules::camera::pipe::{PipeHead, PipeKind, UnpackOrder};
-use weir_media_rules::camera::{SourceUnit, UnpackReport, Unpacked, Unpacker};
+use weir_media_rules::camera::{SourceUnit, SourceUnpacker, UnpackReport, Unpacked};
 
 const BUFFER_BYTES: usize = 256 << 10;
 
@@ -22,12 +22,14 @@ pub fn serve_unpacking() -> io::Result<()> {
     let mut output = BufWriter::with_capacity(BUFFER_BYTES, output);
     let mut input = BufReader::with_capacity(BUFFER_BYTES, io::stdin().lock());
     weir_confine::confine(&[], &[]);
-    let mut sources: BTreeMap<u32, Unpacker> = BTreeMap::new();
+    let mut sources: BTreeMap<u32, SourceUnpacker> = BTreeMap::new();
     while let Some((head, body)) = PipeHead::read(&mut input)? {
         match head.kind {
             PipeKind::Ping => output.write_all(&head.with(&[]))?,
             PipeKind::Message => match serde_json::from_slice(&body)? {
-                UnpackOrder::Open(format) => drop(sources.insert(head.id, Unpacker::new(&format))),
+                UnpackOrder::Open(format) => {
+                    drop(sources.insert(head.id, SourceUnpacker::new(&format)))
+                }
                 UnpackOrder::Close => drop(sources.remove(&head.id)),
             },
             PipeKind::Packet { track } => {

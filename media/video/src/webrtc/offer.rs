@@ -1,6 +1,6 @@
-//! A browser's offer and our answer. A viewer (WHEP, draft-ietf-wish-whep §4) gets one line of video,
-//! which must have H.264 and may have H.265, and one of sound if it offers Opus. A publisher (WHIP,
-//! RFC 9725) sends the same. A telephone has one line of Opus both ways.
+//! A browser's offer and our answer. A viewer (WHEP, draft-ietf-wish-whep §4) gets one line of
+//! video, which must have H.264 and may have H.265, and one of sound if it offers Opus. A publisher
+//! (WHIP, RFC 9725) sends the same. A telephone has one line of Opus both ways.
 //! Everything else in an offer is turned down in the answer; an offer without that
 //! one line is refused in words. Candidates in offers are not looked at: we only
 //! answer who proves by STUN that it is there, so that nobody else is ever sent to.

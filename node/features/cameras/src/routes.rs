@@ -36,9 +36,8 @@ fn watching_routes() -> Vec<Route<VideoApi>> {
                  camera watched for 20 s",
             )
             .answer_header(Header::integer("X-Weir-Age-Ms", AGE)),
-        // Over HTTPS these two end with the session.
+        // Over HTTPS the picture ends with the session.
         socket(POST, "/api/v1/cameras/{camera}/whep", watching::whep),
-        socket(GET, "/api/v1/cameras/live.mp4", watching::live),
         both(OPTIONS, "/api/v1/cameras/{camera}/whep", Access::SignedIn, watching::options)
             .summary("WHEP 选项", "what WHEP clients ask first; there are no ICE servers")
             .open_to_viewers(),
@@ -55,7 +54,7 @@ fn watching_routes() -> Vec<Route<VideoApi>> {
 fn pushing_routes() -> Vec<Route<VideoApi>> {
     let session = "/api/v1/cameras/{camera}/whip/{publisher}";
     vec![
-        both(OPTIONS, "/api/v1/cameras/{camera}/whip", Access::Public, watching::options)
+        both(OPTIONS, "/api/v1/cameras/{camera}/whip", Access::Public, pushing::options)
             .summary("WHIP 选项", "what WHIP clients ask first; there are no ICE servers"),
         both(POST, "/api/v1/cameras/{camera}/whip", Access::Public, pushing::whip)
             .answers(201, &["application/sdp"])

@@ -45,7 +45,7 @@ fn allowed(who: &str) -> Result<Vec<&'static str>> {
         "grants" => "commander admin security_admin",
         "erases" => "commander admin",
         "sets-passwords" => "admin security_admin",
-        "owner" => return Ok(Vec::new()),
+        "owner" | "device" => return Ok(Vec::new()),
         _ => bail!("nobody is called {who}"),
     };
     Ok(roles.split(' ').collect())
@@ -165,6 +165,7 @@ impl Walk {
             let is_hidden = row.is_hidden && status == StatusCode::NOT_FOUND;
             let is_right = match may.contains(role) {
                 true => ![401, 403, 500].contains(&status.as_u16()),
+                false if row.who == "device" => status == StatusCode::UNAUTHORIZED,
                 false => status == StatusCode::FORBIDDEN || is_hidden,
             };
             if !is_right {

@@ -40,7 +40,7 @@ fn rtp(number: u16, ticks: u32, marker: bool, payload: &[u8]) -> Vec<u8> {
 
 /// An unpacker, and all that it has made.
 struct Bench {
-    unpacker: Unpacker,
+    unpacker: SourceUnpacker,
     now_ms: u64,
     units: Vec<SourceUnit>,
     reports: Vec<UnpackReport>,
@@ -48,7 +48,12 @@ struct Bench {
 
 impl Bench {
     fn new(format: &SourceFormat) -> Self {
-        Self { unpacker: Unpacker::new(format), now_ms: 60_000, units: vec![], reports: vec![] }
+        Self {
+            unpacker: SourceUnpacker::new(format),
+            now_ms: 60_000,
+            units: vec![],
+            reports: vec![],
+        }
     }
 
     fn rtp(codec: RtpCodec, config: Option<&str>, is_ordered: bool) -> Self {

@@ -1,5 +1,5 @@
-//! Devices that push by WHIP (RFC 9725). A camera's own key is their bearer token, and opens nothing
-//! else. An unknown camera and a wrong key get the same answer.
+//! Devices that push by WHIP (RFC 9725). A camera's own key is their bearer token, and opens
+//! nothing else. An unknown camera and a wrong key get the same answer.
 
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, header};
@@ -8,7 +8,7 @@ use weir_http::problem::Problem;
 use weir_video::camera::Pusher;
 
 use super::cameras::unseen;
-use super::watching::{check_no_restart, check_sdp, created_under};
+use super::watching::{ACCEPTED, Accepted, check_no_restart, check_sdp, created_under};
 use crate::problems;
 use crate::state::{Shared, VideoApi};
 
@@ -18,6 +18,14 @@ fn admit(api: &VideoApi, camera: &str, headers: &HeaderMap) -> Result<Pusher, Pr
     let key = key.filter(|(scheme, _)| scheme.eq_ignore_ascii_case("bearer"));
     let pusher = api.video.videos.sources.admit(camera, key.map_or("", |(_, key)| key.trim()));
     pusher.ok_or_else(problems::push_refused)
+}
+
+pub(crate) async fn options(
+    State(api): Shared,
+    Path(camera): Path<String>,
+    headers: HeaderMap,
+) -> Result<Accepted, Problem> {
+    admit(&api, &camera, &headers).map(|_| ACCEPTED)
 }
 
 pub(crate) async fn whip(

@@ -97,11 +97,12 @@ pub(super) fn created_under(path: &str, ViewerAnswer { id, sdp }: ViewerAnswer) 
     (StatusCode::CREATED, headers, sdp).into_response()
 }
 
-/// Clients ask for ICE servers in this way. There are none.
-pub(crate) async fn options(
-    Path(_): Path<String>,
-) -> ([(&'static str, &'static str); 1], NoContent) {
-    ([("accept-post", SDP)], NoContent)
+pub(super) type Accepted = ([(&'static str, &'static str); 1], NoContent);
+/// The answer to OPTIONS, by which clients ask for ICE servers. There are none.
+pub(super) const ACCEPTED: Accepted = ([("accept-post", SDP)], NoContent);
+
+pub(crate) async fn options(Path(_): Path<String>) -> Accepted {
+    ACCEPTED
 }
 
 /// A client's further candidates are not needed: the node learns its address from its first packet.
@@ -131,10 +132,7 @@ pub(crate) async fn leave(State(api): Shared, Path(viewer): Path<String>) -> Res
 }
 
 /// Cameras as one stream of fragmented MP4.
-pub async fn live(
-    State(api): State<std::sync::Arc<VideoApi>>,
-    Query(query): Query<LiveQuery>,
-) -> Result<Response, Problem> {
+pub fn live(api: &VideoApi, query: &LiveQuery) -> Result<Response, Problem> {
     let ids: Vec<&str> = query.cameras.split(',').collect();
     if ids.len() > CAMERAS_PER_STREAM_MAX {
         return Err(Problem::bad_request(text!(

@@ -73,7 +73,7 @@ impl Mp4Player {
 }
 
 impl NodeVideo {
-    /// It ends when it is dropped, or the node stops. A slow reader loses pictures up to a key frame.
+    /// It ends when it is dropped or the node stops. A slow reader skips to a key frame.
     pub(crate) fn play(
         &self,
         wanted: Vec<(CameraId, ViewerAbilities)>,

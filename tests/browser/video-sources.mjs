@@ -1,0 +1,150 @@
+// The stage of `make accept-video`: one node, mediamtx as its cameras, and FFmpeg as drones and
+// encoders. Each source has a colour of its own, a square that blinks, and a tone of its own.
+import { execFileSync, spawn } from 'node:child_process';
+import { openSync, writeFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+export const ORIGIN = 'https://127.0.0.1:18443';
+export const PERSON = { person: 'lin.guodong', password: 'a-long-enough-password' };
+export const RTSP = 'rtsp://127.0.0.1:18554';
+export const KEY = 'k7pm2xq9w4td8hzc';
+const RTMP = 'rtmp://127.0.0.1:11935';
+
+const H264 = '-c:v libx264 -preset ultrafast -tune zerolatency -profile:v baseline';
+const H265 = '-c:v libx265 -preset ultrafast -tune zerolatency -x265-params log-level=none:open-gop=0';
+const [AAC, ALAW, OPUS] = ['aac -ar 44100', 'pcm_alaw -ar 8000', 'libopus -ar 48000 -ac 2'];
+
+/** `shown`: the colour that a browser without H.265 must get, where it is another stream's. */
+export const SOURCES = [
+  { id: 'rtsp-h264', by: 'rtsp', video: H264, sound: ALAW, colour: [200, 40, 40], hz: 500 },
+  { id: 'rtsp-h265', by: 'rtsp', video: H265, sound: AAC, colour: [40, 200, 40], hz: 700 },
+  { id: 'rtsp-two', by: 'rtsp', video: H265, colour: [0, 0, 0], second: 'sub', shown: [40, 40, 200] },
+  { id: 'sub', by: 'rtsp', video: H264, colour: [40, 40, 200], isHidden: true },
+  { id: 'rtsp-4k', by: 'rtsp', video: `${H264} -qp 33`, colour: [200, 200, 40], is4k: true },
+  { id: 'rtmp-h264', by: 'rtmp', video: H264, sound: AAC, colour: [200, 40, 200], hz: 900 },
+  { id: 'rtmp-h265', by: 'rtmp', video: H265, sound: AAC, colour: [40, 200, 200], hz: 1_100 },
+  { id: 'whip-h264', by: 'whip', video: H264, sound: OPUS, colour: [220, 130, 40], hz: 1_300 },
+  { id: 'x-sorenson', by: 'rtmp', video: '-c:v flv', colour: [0, 0, 0], step: 'unpack' },
+  { id: 'x-absent', by: 'none', step: 'connect' },
+  { id: 'x-path', by: 'nowhere', step: 'request' },
+];
+
+export async function until(what, seconds, look) {
+  const deadline = Date.now() + seconds * 1_000;
+  for (let last; ; await sleep(250)) {
+    const found = await Promise.resolve().then(look).catch((error) => void (last = error));
+    if (found) return found;
+    if (Date.now() > deadline) throw new Error(`${what}: not within ${seconds} s; ${last ?? ''}`);
+  }
+}
+
+export class Stage {
+  children = [];
+
+  /** `peers`: the folder that holds ffmpeg and mediamtx. */
+  constructor(weir, peers, folder) {
+    Object.assign(this, { weir, peers, folder });
+  }
+
+  start(name, program, args) {
+    const log = openSync(`${this.folder}/${name}.log`, 'a');
+    const child = spawn(program, args, { cwd: this.folder, stdio: ['ignore', log, log] });
+    this.children.push(child);
+    return child;
+  }
+
+  end() {
+    for (const child of this.children) child.kill('SIGKILL');
+  }
+
+  ask(words, input) {
+    const line = [...words, '-s', 'data/weir.sock'];
+    return execFileSync(this.weir, line, { cwd: this.folder, input, stdio: 'pipe' }).toString();
+  }
+
+  ffmpeg(line, input = []) {
+    const args = ['-v', 'error', '-y', ...input, ...line.split(' ').filter(Boolean)];
+    return execFileSync(`${this.peers}/ffmpeg`, args, { cwd: this.folder, timeout: 60_000, stdio: 'pipe' });
+  }
+
+  mediamtx(name, port, paths) {
+    const off = ['rtmp', 'hls', 'webrtc', 'srt'].map((protocol) => `${protocol}: false\n`).join('');
+    const rtsp = `rtspAddress: 127.0.0.1:${port}\nrtspTransports: [tcp]\nwriteQueueSize: 4096\n`;
+    writeFileSync(`${this.folder}/${name}.yml`, `${off}${rtsp}paths:\n${paths}`);
+    this.start(name, `${this.peers}/mediamtx`, [`${name}.yml`]);
+  }
+
+  async open() {
+    this.mediamtx('cameras', 18_554, '  all_others:\n');
+    const listed = SOURCES.filter((one) => !one.isHidden);
+    const isPushed = ({ by }) => ['rtmp', 'whip', 'none'].includes(by);
+    const camera = (one) => (
+      `[[camera]]\nid = "${one.id}"\nsite = "HQ"\nname = "${one.id}"\n`
+      + `url = "${isPushed(one) ? 'push' : `${RTSP}/${one.id}`}"\n`
+      + (one.second ? `second_url = "${RTSP}/${one.second}"\n` : '')
+    );
+    const keys = listed.filter(isPushed).map(({ id }) => `["${id}"]\nkey = "${KEY}"\n`);
+    writeFileSync(`${this.folder}/keys.toml`, keys.join(''), { mode: 0o600 });
+    writeFileSync(`${this.folder}/directory.toml`, DIRECTORY + listed.map(camera).join(''));
+    writeFileSync(`${this.folder}/node.toml`, NODE.replaceAll('$FOLDER', this.folder));
+    const init = ['init', '-c', 'node.toml', '--profile', 'lan'];
+    execFileSync(this.weir, init, { cwd: this.folder, stdio: 'pipe' });
+    this.node = this.start('node', this.weir, ['run', '-c', 'node.toml']);
+    const made = SOURCES.filter((one) => one.video);
+    for (const source of made) this.#film(source);
+    await until('the directory is applied', 60, () => this.ask(['apply', '-f', 'directory.toml']));
+    this.ask(['person', 'passwd', PERSON.person], `${PERSON.password}\n`);
+    for (const source of made) this.#send(source);
+  }
+
+  /** The lower half of the 4K picture is noise, so that its key frames are long. */
+  #film({ id, video, sound, colour, hz, is4k }) {
+    const [size, rate] = is4k ? ['3840x2160', 2] : ['640x360', 10];
+    const hex = colour.map((part) => part.toString(16).padStart(2, '0')).join('');
+    const blink = "drawbox=w=iw/4:h=ih/4:c=white:t=fill:enable='lt(mod(t,1),0.5)'";
+    const noise = is4k ? ',split[a][b];[b]crop=iw:ih/3,noise=alls=70[n];[a][n]overlay=y=H*2/3' : '';
+    const tone = sound ? `-f lavfi -i sine=${hz} -c:a ${sound}` : '';
+    const picture = `-f lavfi -i color=0x${hex}:s=${size}:r=${rate},${blink}${noise}`;
+    this.ffmpeg(`${picture} ${tone} ${video} -pix_fmt yuv420p -g ${rate * 2} -t 4 ${id}.mkv`);
+  }
+
+  /** A device that is sent away comes again. */
+  #send({ id, by, video }) {
+    const to = {
+      rtsp: `-f rtsp -rtsp_transport tcp ${RTSP}/${id}`,
+      rtmp: `-f flv ${RTMP}/${id}/${KEY}`,
+      whip: `-f whip -tls_verify 0 -authorization ${KEY} ${ORIGIN}/api/v1/cameras/${id}/whip`,
+    }[by];
+    const copy = video.includes('flv') ? video : '-c copy';
+    const line = `-v warning -re -stream_loop -1 -i ${id}.mkv ${copy} ${to}`;
+    const send = () => this.start(id, `${this.peers}/ffmpeg`, line.split(' '))
+      .once('exit', (_, signal) => signal ?? setTimeout(send, 2_000));
+    send();
+  }
+}
+
+const NODE = `name = "hq1"
+site = "HQ"
+data = "$FOLDER/data"
+listen = "127.0.0.1:17400"
+https = "127.0.0.1:18443"
+[webrtc]
+listen = "127.0.0.1:17500"
+[cameras]
+secrets = "$FOLDER/keys.toml"
+rtmp = "127.0.0.1:11935"
+transcodes = 2
+`;
+
+const DIRECTORY = `[[person]]
+id = "${PERSON.person}"
+name = "林国栋"
+roles = [{ role = "commander", sites = "all" }, { role = "admin", sites = "all" }]
+[[site]]
+id = "HQ"
+name_zh = "流域防汛指挥中心"
+name_en = "Basin flood command"
+prefix = "1"
+class = "headquarters"
+nodes = ["hq1"]
+`;
