@@ -38,15 +38,15 @@ fn video_tag(body: &[u8]) -> Result<Option<FlvTag<'_>>, String> {
     let (codec, packet_type, has_offset, rest) = match body {
         // A command, in either form.
         [first, ..] if (first >> 4) & 7 == 5 => return Ok(None),
-        [first @ 0x80.., a, b, c, d, rest @ ..] if matches!(first & 15, 0 | 1 | 3) => {
+        [first @ 0x80..=0xff, a, b, c, d, rest @ ..] if matches!(first & 15, 0 | 1 | 3) => {
             let codec = match &[*a, *b, *c, *d] {
                 b"avc1" => UnitCodec::H264,
                 b"hvc1" => UnitCodec::H265,
                 other => return Err(other.escape_ascii().to_string()),
             };
-            (codec, (first & 15).min(1), first & 15 == 1, rest)
+            (codec, u8::from(first & 15 != 0), first & 15 == 1, rest)
         }
-        [first @ ..0x80, packet_type, rest @ ..] => match first & 15 {
+        [first @ 0..=0x7f, packet_type, rest @ ..] => match first & 15 {
             7 => (UnitCodec::H264, *packet_type, true, rest),
             12 => (UnitCodec::H265, *packet_type, true, rest),
             other => return Err(format!("FLV {other}")),

@@ -26,7 +26,7 @@ pub(super) struct ProgramStream {
 fn packet_length(bytes: &[u8]) -> Option<usize> {
     match *bytes {
         [0, 0, 1, PACK, ..] => Some(14 + usize::from(bytes.get(13)? & 7)),
-        [0, 0, 1, 0xbb.., ref rest @ ..] => {
+        [0, 0, 1, 0xbb..=0xff, ref rest @ ..] => {
             Some(6 + usize::from(u16::from_be_bytes(*rest.first_chunk()?)))
         }
         // After a loss the next packet is searched for.

@@ -104,7 +104,7 @@ impl AacConfig {
 
 /// Takes one ADTS frame off the front, and tells its sample rate.
 pub(super) fn take_adts<'a>(rest: &mut &'a [u8]) -> Option<(&'a [u8], u32)> {
-    let [0xff, 0xf0.., third, high, middle, low, ..] = **rest else { return None };
+    let [0xff, 0xf0..=0xff, third, high, middle, low, ..] = **rest else { return None };
     let length = (usize::from(high & 3) << 11) | (usize::from(middle) << 3) | usize::from(low >> 5);
     let rate = *AAC_RATES.get(usize::from((third >> 2) & 15))?;
     let (frame, after) = rest.split_at_checked(length).filter(|_| length > ADTS_HEADER_BYTES)?;

@@ -54,7 +54,7 @@ impl BitReader {
         while !self.flag()? {
             zeros = Some(zeros + 1).filter(|zeros| *zeros < 32)?;
         }
-        Some((1 << zeros) - 1 + u64::from(self.bits(zeros)?))
+        Some((1_u64 << zeros) - 1 + u64::from(self.bits(zeros)?))
     }
 
     fn skip_numbers(&mut self, count: u64) -> Option<()> {

@@ -111,8 +111,10 @@ pub(super) fn find(description: &str) -> Result<(Track, Option<Track>), String> 
         let others = of_kind("video").flat_map(Medium::formats).map(|(_, name, _)| name);
         return Err(others.collect::<Vec<_>>().join(", "));
     };
-    // ONVIF marks the way to the camera's loudspeaker as `sendonly`.
-    let microphones = of_kind("audio").filter(|medium| !medium.lines.contains(&"sendonly"));
+    // ONVIF marks the way to the camera's loudspeaker as `sendonly`; some cameras mark all so.
+    let is_marked = |medium: &Medium<'_>| medium.lines.contains(&"sendonly");
+    let marks_all = of_kind("video").any(is_marked);
+    let microphones = of_kind("audio").filter(|medium| marks_all || !is_marked(medium));
     let mut sounds = microphones.filter_map(|medium| medium.track(&session));
     let sound = sounds.find(|sound| sound.control.is_some() && sound.control != picture.control);
     Ok((picture, sound))

@@ -40,7 +40,7 @@ impl Sources {
                 }
             }
         };
-        self.tasks.spawn(self.stop.clone().run_until_cancelled_owned::<_>(accept));
+        self.tasks.spawn(self.stop.clone().run_until_cancelled_owned(accept));
     }
 }
 

@@ -144,7 +144,8 @@ impl ViewTask {
             None if is_long || self.key_frames.is_reordered() => self.convert(STAND_IN),
             None => {
                 (self.converter, self.failure) = (None, None);
-                self.group.units().to_vec().iter().for_each(|unit| self.hand_on(unit));
+                let past = self.group.units().to_vec();
+                past.iter().for_each(|unit| self.hand_on(unit));
             }
         }
     }
@@ -178,7 +179,10 @@ impl ViewTask {
     fn take(&mut self, unit: &Arc<Unit>) {
         if unit.kind == UnitKind::Sound {
             // A thin link carries the picture alone.
-            return self.is_original().then(|| self.hand_on(unit)).unwrap_or(());
+            if self.is_original() {
+                self.hand_on(unit);
+            }
+            return;
         }
         self.group.push(unit);
         self.key_frames.see(unit);

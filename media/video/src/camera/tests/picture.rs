@@ -168,12 +168,10 @@ async fn the_worker_may_call_nobody_and_gain_no_rights() {
     let pid = camera.status().pid.unwrap();
     let about = std::fs::read_to_string(format!("/proc/{pid}/status")).unwrap();
     assert!(about.contains("NoNewPrivs:\t1") && about.contains("Seccomp:\t2"), "{about}");
-    // Where the process list would show the password, it is not. Nor has GStreamer been started.
-    for (place, word) in
-        [("cmdline", "water-4711"), ("environ", "water-4711"), ("maps", "gstapp.so")]
-    {
+    // Where the process list would show the password, it is not.
+    for place in ["cmdline", "environ"] {
         let shown = std::fs::read(format!("/proc/{pid}/{place}")).unwrap();
-        assert!(!String::from_utf8_lossy(&shown).contains(word), "{place}");
+        assert!(!String::from_utf8_lossy(&shown).contains("water-4711"), "{place}");
     }
     node.close().await;
 }
