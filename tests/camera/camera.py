@@ -134,9 +134,20 @@ def microphone(codec, wave="sine"):
     coded = {"aac": "avenc_aac ! aacparse ! rtpmp4gpay pt=97", "alaw": "alawenc ! rtppcmapay"}
     rate = 16000 if codec == "aac" else 8000
     return (
-        f"audiotestsrc is-live=true wave={wave} volume=0.2 samplesperbuffer=320 "
+        f"audiotestsrc name=microphone is-live=true wave={wave} volume=0.2 samplesperbuffer=320 "
         f"! audio/x-raw,rate={rate},channels=1 ! audioconvert ! {coded[codec]} name=pay1"
     )
+
+
+def forbid_seeking(_factory, media):
+    """A test tone says that it can seek, upon which the server tries that with the picture."""
+
+    def asked(_pad, info):
+        is_seeking = info.get_query().type == Gst.QueryType.SEEKING
+        return Gst.PadProbeReturn.DROP if is_seeking else Gst.PadProbeReturn.OK
+
+    if tone := media.get_element().get_by_name("microphone"):
+        tone.get_static_pad("src").add_probe(Gst.PadProbeType.QUERY_UPSTREAM, asked)
 
 
 class Factory(GstRtspServer.RTSPMediaFactory):
@@ -160,6 +171,7 @@ class Factory(GstRtspServer.RTSPMediaFactory):
             encoder = h265(settings.key_every, settings.kbit_s)
         self.set_launch(
             "( appsrc name=frames is-live=true do-timestamp=true format=time block=false "
+            f"{'min-latency=0' if settings.sound else ''} "
             f"caps=video/x-raw,format=I420,width={width},height={height},framerate={fps}/1 "
             f"! {encoder} name=pay0 pt=96 mtu=1200 config-interval=0 "
             f"{microphone(settings.sound) if settings.sound else ''} )"
@@ -167,6 +179,7 @@ class Factory(GstRtspServer.RTSPMediaFactory):
         self.set_shared(True)
         self.set_suspend_mode(GstRtspServer.RTSPSuspendMode.NONE)
         self.connect("media-configure", self.configured)
+        self.connect("media-configure", forbid_seeking)
 
     def configured(self, _factory, media):
         self.media = media

@@ -20,12 +20,13 @@ from functools import cached_property
 # Importing the neighbours must leave no files in the folder of a package.
 sys.dont_write_bytecode = True
 
-from camera import Gst, GstApp, GstRtspServer, guarded, h265, microphone, say, serve  # noqa: E402
+from camera import Gst, GstApp, GstRtspServer, guarded, say, serve  # noqa: E402
+from camera import forbid_seeking, h265, microphone  # noqa: E402
 from scenery import HEIGHT, WIDTH, Scene  # noqa: E402
 
 FPS = 5
 FRAMES = (
-    "appsrc name=frames is-live=true do-timestamp=true format=time "
+    "appsrc name=frames is-live=true do-timestamp=true format=time min-latency=0 "
     f"caps=video/x-raw,format=RGB,width={WIDTH},height={HEIGHT},framerate={FPS}/1 "
     "! videoconvert ! video/x-raw,format=I420"
 )
@@ -48,6 +49,7 @@ class RiverCamera:
         self.factory.set_launch(f"( {FRAMES} ! {coded} name=pay0 pt=96 mtu=1200 {sound} )")
         self.factory.set_shared(True)
         self.factory.connect("media-configure", self.configured)
+        self.factory.connect("media-configure", forbid_seeking)
 
     @cached_property
     def scene(self) -> Scene:

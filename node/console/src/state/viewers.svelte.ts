@@ -1,7 +1,6 @@
 // The pictures that are being watched: one session a camera, however many tiles show it,
 // and never more than sixteen. Each takes the best way that works, and reconnects by itself. It
-// does not judge whether a picture
-// moves: only the frames that a tile was shown can tell.
+// does not judge whether a picture moves: only the frames that a tile was shown can tell.
 
 import { untrack } from 'svelte';
 import type { Camera } from '../contract';
