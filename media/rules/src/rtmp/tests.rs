@@ -13,7 +13,7 @@ fn message(kind: u8, at_ms: u32, body: &[u8], repeats_time: bool) -> Vec<u8> {
     let extended = if at_ms >= 0xff_ffff { at_ms.to_be_bytes().to_vec() } else { Vec::new() };
     let (time, length) = (at_ms.min(0xff_ffff).to_be_bytes(), (body.len() as u32).to_be_bytes());
     let head = [&[4], &time[1..], &length[1..], &[kind, 1, 0, 0, 0], &extended].concat();
-    let between = [&[0xc4], if repeats_time { &extended[..] } else { &[] }].concat();
+    let between = [&[0xc4][..], if repeats_time { &extended[..] } else { &[] }].concat();
     [head, body.chunks(128).collect::<Vec<_>>().join(&between[..])].concat()
 }
 
