@@ -39,6 +39,37 @@ test('the red launch asks for the site by its name, and shows no id', async () =
   assert.doesNotMatch(said, /R3|P-38/);
 });
 
+test('the second person is told that the plan starts with this click', async () => {
+  const { live } = await load('state/live.svelte.ts');
+  const { session } = await load('state/session.svelte.ts');
+  const half = { plan: plan.id, mode: 'real', who: 'ma', name: '马晓岚' };
+  Object.defineProperty(live, 'halves', { value: [{ site: 'R5', half }], configurable: true });
+  const asked = async (person, site, mode) => {
+    session.who = { person };
+    const props = { plan: { ...plan, two_person: true }, site, mode };
+    return text(await html('panels/LaunchDialog', props)).match(/马晓岚.*立即执行|另一人须/g).join();
+  };
+  assert.match(await asked('lin', 'R5', 'real'), /^马晓岚.*立即执行$/);
+  for (const other of [['ma', 'R5', 'real'], ['lin', 'R3', 'real'], ['lin', 'R5', 'drill']]) {
+    assert.equal(await asked(...other), '另一人须');
+  }
+  session.who = null;
+  delete live.halves;
+});
+
+test('only a plan that pages says that loudspeakers will sound', async () => {
+  const asked = async (zones) => text(await html('panels/StartDialog', {
+    plan: { ...plan, preview: [{ zones }] }, site: 'R5', mode: 'real',
+  }));
+  assert.match(await asked(['7403']), /喇叭会响/);
+  assert.doesNotMatch(await asked([]), /喇叭/);
+});
+
+test('the button that overrides a doubt fits limits as well as numbers', async () => {
+  const { w } = await load('admin/words.ts');
+  assert.doesNotMatch(w('applyAnyway'), /号码/);
+});
+
 test('the alarm of a site that is cut off offers its officer, and says why', async () => {
   const offer = (site, isBrief) => html('alarms/PlanOffer', {
     alarm: { site, plan: plan.id, started_plan: null, raised_ms: 1 }, isBrief,
@@ -108,11 +139,22 @@ test('a launch no longer waits for a second person once its run has started', as
 });
 
 test('the camera of a site that is cut off says so, and its black last frame is none', async () => {
-  const camera = { id: 'dam', site: 'R3', state: 'idle', said: null };
-  assert.match(text(await html('panels/CameraPicture', { camera })), /该站失联/);
+  for (const [state, said] of [['idle', null], ['connecting', { zh: '正在连接', en: '' }]]) {
+    const camera = { id: 'dam', site: 'R3', state, said };
+    assert.match(text(await html('panels/CameraPicture', { camera })), /该站失联/);
+  }
   const { isFromCamera } = await load('panels/picture-state.ts');
   const streams = [{ active: true }, { active: false }, null];
   assert.deepEqual(streams.map((srcObject) => isFromCamera({ srcObject })), [true, false, false]);
+});
+
+test('the camera of a site that is cut off leaves its place to others', async () => {
+  const { viewers } = await load('state/viewers.svelte.ts');
+  const isOffline = (site) => {
+    viewers.heard([{ id: 'dam', site, state: 'connecting' }]);
+    return viewers.isOffline('dam');
+  };
+  assert.deepEqual([isOffline('R3'), isOffline('R5')], [true, false]);
 });
 
 test('an order that its site has not signed for offers that site’s telephones', async () => {

@@ -74,7 +74,7 @@ const WORDS = {
   plans: ['涉及预案', 'Plans concerned'],
   andMore: ['另有 {n} 项', 'and {n} more'],
   applyDespite: ['已知悉，仍然提交', 'Apply all the same'],
-  applyAnyway: ['号码无误，仍然提交', 'Apply anyway'],
+  applyAnyway: ['已核对，仍然提交', 'Apply anyway'],
   smsFollows: ['短信号码原与手机相同，已一并修改', 'The SMS number was the same as the mobile and has changed with it'],
   stillUsed: [
     '不能删除{removed}：{entry} 的“{field}”仍在使用。请先修改该处，或撤下这项删除',

@@ -72,12 +72,13 @@
 
   const states = $derived.by(() => {
     if (showing === 'live') return t('camera.moving');
-    if (watch?.link === 'queued') {
+    const isCut = live.site(camera.site)?.health === 'cut';
+    if (watch?.link === 'queued' && !isCut) {
       const isOffline = viewers.isOffline(camera.id);
       return isOffline ? word('camera', 'camera') : t('pictures.queued');
     }
     if (live.link === 'lost') return t('pictures.nodeLost');
-    if (camera.said === null && live.site(camera.site)?.health === 'cut') return w('siteCut');
+    if (isCut) return w('siteCut');
     if (watch?.link === 'waiting') return t('pictures.again');
     // What the node thinks well of is not shown as well without a picture.
     if (camera.state === null || camera.state === 'moving' || camera.state === 'idle') {

@@ -9,7 +9,7 @@
   import ModeBadge from '../parts/ModeBadge.svelte';
   import { launch, siteName } from '../state/acts';
   import { live } from '../state/live.svelte';
-  import { named, t, word, type Key } from '../words/i18n.svelte';
+  import { named, t, translator, word, type Key } from '../words/i18n.svelte';
   import LaunchNotes from './LaunchNotes.svelte';
 
   interface Props {
@@ -31,7 +31,12 @@
     plan, site, mode, onclose, title, name, check, ready = true, what, asks,
   }: Props = $props();
 
+  const w = translator({
+    realWithoutPage: ['实战：各步骤都会真实执行', 'For real: every step is carried out'],
+  });
+
   const seen = $derived(live.site(site));
+  const pages = $derived(plan.preview.some((step) => step.zones.length > 0));
 
   function go() {
     if (check?.() === false) return;
@@ -56,9 +61,9 @@
       {#if seen}<HealthMark health={seen.health} />{/if}<b>{siteName(site)}</b>
     </span>
   </p>
-  <p>{word('mode', `${mode}What`)}</p>
+  <p>{mode === 'real' && !pages ? w('realWithoutPage') : word('mode', `${mode}What`)}</p>
   <div class="what">{@render what()}</div>
-  <LaunchNotes {plan} {site} />
+  <LaunchNotes {plan} {site} {mode} />
   {@render asks()}
 
   {#snippet actions()}

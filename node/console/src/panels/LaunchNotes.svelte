@@ -1,16 +1,27 @@
 <!-- What may keep a launch from doing what its plan says. -->
 <script lang="ts">
-  import type { Plan } from '../contract';
+  import type { Mode, Plan } from '../contract';
   import Icon from '../parts/Icon.svelte';
   import { siteName } from '../state/acts';
   import { alarmText, worstAt } from '../state/alarms';
   import { live } from '../state/live.svelte';
-  import { t, word } from '../words/i18n.svelte';
+  import { session } from '../state/session.svelte';
+  import { t, translator, word } from '../words/i18n.svelte';
 
-  let { plan, site }: { plan: Plan; site: string } = $props();
+  let { plan, site, mode }: { plan: Plan; site: string; mode: Mode } = $props();
+
+  const w = translator({
+    second: [
+      '{who} 已启动；您是第二人，确认后立即执行。',
+      '{who} has launched it. You are the second person: it starts when you confirm.',
+    ],
+  });
 
   const seen = $derived(live.site(site));
   const standing = $derived(plan.level === 'clear' ? Object.values(worstAt(live.alarms, site)) : []);
+  const first = $derived(live.halves.find(({ site: at, half }) => (
+    at === site && half.plan === plan.id && half.mode === mode && half.who !== session.who?.person
+  )));
 </script>
 
 {#each standing.filter((one) => one !== undefined) as alarm (alarm.id)}
@@ -27,7 +38,11 @@
 {#if live.link !== 'live'}
   <p class="note tone-fault"><Icon name="alert" size={14} />{t('launch.offline')}</p>
 {/if}
-{#if plan.two_person}
+{#if first}
+  <p class="note tone-strong">
+    <Icon name="people" size={14} />{w('second', { who: first.half.name })}
+  </p>
+{:else if plan.two_person}
   <p class="note tone-plain"><Icon name="people" size={14} />{t('plans.twoWhat')}</p>
 {/if}
 {#if plan.audio_ready[site] === false}

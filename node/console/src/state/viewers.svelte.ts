@@ -5,6 +5,7 @@
 import { untrack } from 'svelte';
 import type { Camera } from '../contract';
 import { farewell, Refused } from './api';
+import { live } from './live.svelte';
 import { session } from './session.svelte';
 import { connect, over, pause, prefer } from './wire';
 
@@ -122,11 +123,13 @@ class Viewers {
   #asleep = false;
   /** Cameras that gave no picture when they were last tried; an idle one tells nothing. */
   #offline = new Set<string>();
+  /** Those of sites that are cut off, which the node goes on calling. */
+  #cutOff = new Set<string>();
   /** The one that was enlarged last; it has a place even if it is off line. */
   #enlarged: Watch | null = null;
 
   isOffline(camera: string): boolean {
-    return this.#offline.has(camera);
+    return this.#offline.has(camera) || this.#cutOff.has(camera);
   }
 
   /** Cameras that are off line leave their places to others. */
@@ -135,6 +138,8 @@ class Viewers {
       if (state === 'moving' || state === 'still') this.#offline.delete(id);
       else if (OFFLINE_STATES.includes(state ?? '')) this.#offline.add(id);
     }
+    const cutOff = cameras.filter(({ site }) => live.site(site)?.health === 'cut');
+    this.#cutOff = new Set(cutOff.map(({ id }) => id));
     untrack(() => this.#arrange());
   }
 
