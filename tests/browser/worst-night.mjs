@@ -34,6 +34,9 @@ const PAGE_TIMEOUT_MS = 20_000;
 const STAGE_TIMEOUT_MS = 240_000;
 /** A theme changes only colours, so axe's other rules are applied in one theme. */
 const COLOUR_RULES = ['color-contrast', 'link-in-text-block'];
+/** The current tab, the counts on the rail, and the groups of settings with their checklist. */
+const ALWAYS_IN_SIGHT = '[data-testid="views"] [aria-current], [data-testid^="rail-"] .count, '
+  + '[data-testid^="group-"], [data-testid="section-start"]';
 /** It has neither map nor video, which are slow without a graphics card. */
 const PLAIN_PAGE = '#/runs';
 /** The pages to which neither the rail nor a tab leads. */
@@ -194,10 +197,11 @@ async function theFrameHolds(page, screen) {
     { width: all.scrollWidth, height: all.scrollHeight }
   )), screen);
   assert.equal(await page.getByTestId(/^panel-failed$|not-loaded$/).count(), 0, 'a panel failed');
-  for (const tab of await page.locator('[data-testid="views"] [aria-current]').all()) {
-    const { x, width } = await tab.boundingBox();
-    assert.ok(x >= 0 && x + width <= screen.width, 'the current tab is out of sight');
-  }
+  const outOfSight = await page.locator(ALWAYS_IN_SIGHT).evaluateAll((all) => all.filter((one) => {
+    const { left, right } = one.getBoundingClientRect();
+    return left < 0 || Math.floor(right) > innerWidth;
+  }).map((one) => one.textContent));
+  assert.deepEqual(outOfSight, []);
   if (screen !== SCREENS[0] || page.url().endsWith('#/wall')) return;
   assert.deepEqual(await page.getByTestId('work-area').boundingBox(), WORK_AREA);
 }
