@@ -67,8 +67,8 @@ async fn an_address_of_another_machine_is_refused_before_anything_is_spent() -> 
     let refused = weir(join).await?.ended_with(3)?;
     refused.said(&["0.0.0.0", "listen = \"127.0.0.1:7100\"", "advertise", "未加入"])?;
 
-    std::fs::write(node.config(), right)?;
-    weir(join).await?.ended_with(0)?;
+    std::fs::write(node.config(), format!("{right}\n[sip]\nlisten = '127.0.0.1:5062'\n"))?;
+    weir(join).await?.ended_with(0)?.said(&["SIP", "127.0.0.1:5062"])?;
     cluster.end()
 }
 

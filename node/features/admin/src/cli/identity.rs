@@ -117,6 +117,7 @@ pub async fn init(config: &Config, profile: Profile, output: Output) -> Result<(
             "cluster {cluster} founded; now start this node (systemctl start weir, or weir run)"
         )
     })?;
+    name_sip_server(config);
     let identity = Identity::load(&DataFolder::new(&config.data).identity())?;
     if let Some(SetupCode { link, .. }) = SetupCode::of(config, &identity) {
         eprintln!("{}\n{link}", tr!("然后用浏览器打开：", "then open this in a browser:"));
@@ -193,7 +194,19 @@ pub async fn settle(
             "joined as {node}; now start this node (systemctl start weir, or weir run)",
             node = saved.node()
         )
-    })
+    })?;
+    name_sip_server(config);
+    Ok(())
+}
+
+/// The address may have been chosen for the installer, who has to type it into every device.
+fn name_sip_server(config: &Config) {
+    let Some(server) = config.sip.as_ref().map(|sip| sip.listen) else { return };
+    let line = tr!(
+        "本站话机和广播终端的 SIP 服务器：{server}",
+        "SIP server for this site's telephones and loudspeakers: {server}"
+    );
+    eprintln!("{line}");
 }
 
 /// Without it the node makes a certificate of its own, so this stops nothing.
