@@ -341,7 +341,7 @@ async function act(request, response, parts, person) {
   if (about === 'activations' && deed === 'again') {
     const asked = reachAgain(world, at);
     return asked.asked > 0 ? json(response, 200, asked)
-      : problem(response, 409, 'not-again', '已无未接通的人 / nobody is left who was not reached');
+      : problem(response, 409, 'not-again', '已无未叫应的人 / nobody is left who was not reached');
   }
   if (about === 'activations' && deed === 'take') {
     return take(world, at, [person, PEOPLE[person][0]]) ? json(response, 200, { activation: at, who: person })

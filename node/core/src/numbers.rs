@@ -4,11 +4,15 @@ use weir_model::bilingual::BilingualText;
 use weir_model::directory::{Directory, ExtensionKind, ExtensionRecord};
 use weir_model::id::{Extension, SiteId};
 
-/// The name of a radio, a talk group or a telephone's owner; empty if there is none.
+/// The name of a radio, a talk group or a telephone's owner, also of a removed one; empty if there
+/// is none.
 pub fn talk_name(directory: &Directory, number: &str) -> String {
-    let name = directory.radio(number).map(|radio| radio.name);
-    let name = name.or_else(|| directory.talk_group(number).map(|group| group.name));
-    name.or_else(|| Some(directory.person_at(number)?.name.clone())).unwrap_or_default()
+    let name = directory.last_known(|all| {
+        (all.radio(number).map(|radio| radio.name))
+            .or_else(|| Some(all.talk_group(number)?.name))
+            .or_else(|| Some(all.person_at(number)?.name.clone()))
+    });
+    name.unwrap_or_default()
 }
 
 /// Name and number.
@@ -73,4 +77,26 @@ pub fn devices(directory: &Directory, site: &SiteId) -> Vec<Extension> {
     let speakers = directory.zones_of(site).flat_map(|zone| &zone.speakers);
     let speakers = speakers.filter(|speaker| directory.dial_up(&speaker.extension).is_none());
     phones.chain(speakers.map(|speaker| speaker.extension.clone())).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use weir_model::directory::{Change, read};
+
+    use super::*;
+
+    #[test]
+    fn a_removed_talk_group_keeps_its_name() {
+        let site = r#"site = [
+            { id = "HQ", name_zh = "总部", prefix = "1", class = "headquarters", nodes = [] },
+        ]"#;
+        let group = r#"talk_group = [{ number = "1700", name = "巡堤组", sites = ["HQ"] }]"#;
+        let mut now = read(site).unwrap();
+        let added = now.diff(&read(&[site, group].join("\n")).unwrap());
+        now.set_former(added.iter().filter_map(|change| match change {
+            Change::Put(record) => Some(record),
+            Change::Remove(_) => None,
+        }));
+        assert_eq!(talk_label(&now, "1700"), "巡堤组 1700");
+    }
 }

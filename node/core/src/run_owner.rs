@@ -53,7 +53,7 @@ mod tests {
     #[test]
     fn a_note_that_takes_charge_names_its_run_and_no_other_note_does() {
         let said = |zh: &str, en: &str| BilingualText { zh: zh.into(), en: en.into() };
-        let what = said("R3 / 红色预警 #2，8 人未接通", "R3 / Red #2, 8 not reached");
+        let what = said("R3 / 红色预警 #2，8 人未叫应", "R3 / Red #2, 8 not reached");
         for misses in [8, RunOwner::ALL] {
             let taken = RunOwner { run: ActivationId([0xa7; 16]), misses, what: what.clone() };
             assert_eq!(RunOwner::read(&taken.note().unwrap()), Some(taken));

@@ -49,7 +49,7 @@ pub struct HttpAnswer {
 }
 
 impl HttpFailure {
-    pub(crate) fn reason(&self) -> String {
+    pub fn reason(&self) -> String {
         let (Self::NotConnected(said) | Self::Unanswered(said)) = self;
         let en = said.as_deref().unwrap_or("timed out");
         let zh = failure_in_chinese(en);

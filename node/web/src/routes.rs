@@ -61,7 +61,7 @@ fn screen_routes() -> Vec<Route<Web>> {
             unreached::again,
         )
         .summary(
-            "未接通者全部再联系一次",
+            "未叫应者全部再联系一次",
             "one more attempt at everybody whom a run that has ended did not reach",
         )
         .parameter("activation", "32 hex digits")
@@ -74,7 +74,7 @@ fn screen_routes() -> Vec<Route<Web>> {
             unreached::take,
         )
         .summary(
-            "接手处理未接通者",
+            "接手处理未叫应者",
             "the signed-in person sees to those whom a run did not reach; a note in the \
              journal, so that every console shows it",
         )

@@ -16,7 +16,9 @@ static DIRECTORY: LazyLock<Directory> = LazyLock::new(|| {
 });
 
 fuzz_target!(|text: &str| {
-    for headings in ["", "2027年7月\n日期,值班员,带班,班次\n", "水位,库容\n"] {
+    let matrices = ["水位,0,1,2,3,4,5,6,7,8,9\n", "水位,.00,.02,.04,.06,.08\n"];
+    let others = ["", "2027年7月\n日期,值班员,带班,班次\n", "水位,库容\n"];
+    for headings in others.into_iter().chain(matrices) {
         let Ok(sheets) = read_text(&[headings, text].concat()) else { continue };
         let site = "HQ".parse().unwrap();
         let import = import_duty(&sheets, &Answers::new(), &DIRECTORY, &site, WallMs(0));

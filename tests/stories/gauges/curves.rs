@@ -52,6 +52,30 @@ fn what_would_be_a_guess_is_refused_with_its_cell() {
 }
 
 #[test]
+fn a_lookup_table_is_read_with_its_gaps_and_pages_and_never_guessed() {
+    let meant = "50.6=0.8 50.8=0.9 51=1 51.2=1.1 ";
+    for table in [
+        "库容查算表（万m³）|水位(m),0.0,0.2,0.4,0.6,0.8|50,,,—,80,90|51,100,110",
+        "库容(万m³),0,2,4,6,8|50,,,,80,90|库容(万m³),0,2,4,6,8|51,100,110|注：2020年复核",
+        "水位,库容(万m³)|,0,20,40,60,80|51,100,110|50,,,,80,90",
+    ] {
+        assert_eq!(says(table, None), meant, "{table}");
+    }
+    for (table, said) in [
+        ("水位,0,1,2,3,4|库容(hm3),1,2,3,4,5", "0=1 1=2 2=3 3=4 4=5 "),
+        ("0,.2,.4,.6,.8|5,10m3,1hm3,2hm3,3hm3,4hm3", "5.2=1 5.4=2 5.6=3 5.8=4 "),
+        ("水位,.0,.2,.4,.6,.8|50,1,2,3,4,5", "--unit"),
+        ("万m³,0,2,4,6,8|50,1,2,3,4,5", "in metres"),
+        ("万m³,0,2,4,6,8|50,1,2,3,4,5|55,6", "in metres"),
+        ("万m³,.0,.2,.4,.6,.8|50,1,2,3,4,5|5I,6", "A3 “5I”"),
+        ("万m³,.0,.2,.4,.6,.8|50,1,2,30,4,5", "D2 (50.4 m) contradicts E2 (50.6 m)"),
+        ("水位(吴淞) 万m³,.0,.2,.4,.6,.8|50,1,2,3,4,5", "convert the levels"),
+    ] {
+        assert!(says(table, None).contains(said), "{table}: {}", says(table, None));
+    }
+}
+
+#[test]
 fn a_long_curve_keeps_its_ends_and_its_bend() {
     let rows = (0..=400).map(|step: i32| format!("|{step},{}", step + 9 * (step - 123).max(0)));
     let said = says(&format!("level,storage (hm3){}", rows.collect::<String>()), None);
@@ -63,6 +87,34 @@ proptest! {
     #![proptest_config(ProptestConfig {
         rng_seed: RngSeed::Fixed(2027), cases: 64, ..Default::default()
     })]
+
+    #[test]
+    fn a_lookup_table_gives_the_curve_of_its_two_columns(
+        steps in proptest::collection::vec(1..9_000_u32, 11..150),
+        (per_metre, stem) in proptest::sample::select(
+            vec![(10.0, "0."), (10.0, ""), (100.0, ".0"), (100.0, "0.0"), (100.0_f64, "")]
+        ),
+        first_row in 0..3_000_u32,
+        blanks in 0..10_u32,
+    ) {
+        let headings: String = (0..10).map(|nth| format!(",{stem}{nth}")).collect();
+        let (mut columns, mut matrix) = ("水位,库容".to_owned(), format!("水位{headings}"));
+        let (first, mut stored) = (first_row * 10, 0);
+        let steps = std::iter::repeat_n(None, blanks as usize).chain(steps.into_iter().map(Some));
+        for (nth, step) in (first..).zip(steps) {
+            let level = f64::from(nth) / per_metre;
+            if nth.is_multiple_of(10) {
+                matrix += &format!("|{level}");
+            }
+            matrix.push(',');
+            if let Some(step) = step {
+                stored += step;
+                matrix += &stored.to_string();
+                columns += &format!("|{level},{stored}");
+            }
+        }
+        prop_assert_eq!(says(&matrix, Some("万m³")), says(&columns, Some("万m³")));
+    }
 
     #[test]
     fn a_curve_is_the_same_in_any_unit_and_any_number_of_columns(

@@ -117,7 +117,7 @@ export const zhPlans = {
   'unreached.conference': '会商到会人数不足',
   'short.again': '全部再联系一次',
   'short.ask': '全部再联系一次？',
-  'short.askWhat': '将再次真实播放、呼叫或发短信，只对这些未接通的对象。',
+  'short.askWhat': '将再次真实播放、呼叫或发短信，只对这些未通知到的对象。',
   'short.enter': '按回车确认，按 Esc 取消',
   'short.againOf': '全部再联系一次：{plan}（{site}）',
   'short.take': '我来处理',

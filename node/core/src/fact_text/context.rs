@@ -184,7 +184,7 @@ impl<'a> Context<'a> {
     }
 
     pub(crate) fn is_talk_group(&self, number: &str) -> bool {
-        self.directory.talk_group(number).is_some()
+        self.directory.last_known(|all| all.talk_group(number)).is_some()
     }
 
     pub fn target(&self, target: &Target) -> BilingualText {

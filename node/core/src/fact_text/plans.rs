@@ -30,9 +30,15 @@ pub fn state(state: StepState) -> BilingualText {
     message(zh, en)
 }
 
+/// A person who has not confirmed is 未叫应, even if the call was answered. 未接通 is said of a call.
+pub fn unreached_text(unreached: &Unreached) -> BilingualText {
+    let BilingualText { zh, en } = unreached.message();
+    message(zh.replace("未接通", "未叫应"), en)
+}
+
 /// Who was not reached, by whichever means.
 fn short(unreached: &[Unreached]) -> Option<BilingualText> {
-    let all: Vec<BilingualText> = unreached.iter().map(Unreached::message).collect();
+    let all: Vec<BilingualText> = unreached.iter().map(unreached_text).collect();
     let join = |word: fn(&BilingualText) -> &str, mark: &str| {
         all.iter().map(word).collect::<Vec<_>>().join(mark)
     };
@@ -126,7 +132,7 @@ pub(crate) fn of_step(fact: &Fact, about: &Context<'_>) -> BilingualText {
             let what = about.step(activation, step);
             let run = about.run_by(fact, activation);
             let known = run.and_then(|run| run.steps.into_iter().find(|one| one.id == *step));
-            let short = known.and_then(|step| Some(step.unreached()?.message()));
+            let short = known.and_then(|step| Some(unreached_text(&step.unreached()?)));
             let now = short.unwrap_or_else(|| state(*now));
             message(format!("{}：{}", what.zh, now.zh), format!("{}: {}", what.en, now.en))
         }
@@ -334,8 +340,8 @@ fn reason(why: &str, target: &Target) -> BilingualText {
             "handed to a centre, which has not reported; see Messages",
         ),
         "no_gateway" => message(
-            "没有可用的短信网关，请检查节点文件中的 [sms]",
-            "no SMS gateway that works; see to [sms] in the node's file",
+            "没有可用的短信网关，请检查“设置 → 线路”或节点文件中的 [sms]",
+            "no SMS gateway that works; see to Settings → Lines, or [sms] in the node's file",
         ),
         other => match other.strip_prefix("the gateway says ") {
             Some(words) => message(format!("短信网关答复 {words}"), other),

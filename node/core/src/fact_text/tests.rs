@@ -190,8 +190,8 @@ fn a_step_that_reached_nobody_says_so_by_what_it_did() {
     });
     let lines = read(&directory, bodies);
     assert_eq!(lines[0], "林国栋 启动“红色预警”（实战）");
-    assert_eq!(lines[lines.len() - 2], "电话叫应：2 人均未接通");
-    assert_eq!(lines[lines.len() - 1], "“红色预警”已结束：2 人均未接通");
+    assert_eq!(lines[lines.len() - 2], "电话叫应：2 人均未叫应");
+    assert_eq!(lines[lines.len() - 1], "“红色预警”已结束：2 人均未叫应");
 }
 
 #[test]

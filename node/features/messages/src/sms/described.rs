@@ -166,13 +166,8 @@ impl DescribedGateway {
             request = request.header(header::CONTENT_TYPE, message.content_type);
         }
         self.endpoint.answer(request, message.body).await.map_err(|failure| match failure {
-            HttpFailure::NotConnected(why) => {
-                (SendVerdict::Later, why.unwrap_or_else(|| "the gateway does not answer".into()))
-            }
-            HttpFailure::Unanswered(why) => (
-                SendVerdict::Unknown,
-                why.unwrap_or_else(|| "the gateway took it and said nothing".into()),
-            ),
+            HttpFailure::NotConnected(_) => (SendVerdict::Later, failure.reason()),
+            HttpFailure::Unanswered(_) => (SendVerdict::Unknown, failure.reason()),
         })
     }
 }

@@ -1,4 +1,4 @@
-//! Finds the levels and storages in one sheet: in pairs of columns, or in pairs of rows.
+//! Finds the levels and storages in one sheet: in pairs of columns or rows, or in a matrix.
 
 use weir_model::directory::{Element, same_datum};
 use weir_model::sheet::{CellAt, Grid, place};
@@ -35,7 +35,7 @@ struct CurveColumn {
 type ColumnPair = [CurveColumn; 2];
 
 pub(super) struct CurveSheet<'a> {
-    grid: &'a Grid<'a>,
+    pub(super) grid: &'a Grid<'a>,
     choices: CurveChoices<'a>,
     /// Its points run from left to right, so that a line is a column and not a row.
     is_across: bool,
@@ -61,6 +61,10 @@ fn heading(text: &str) -> Option<(Element, String)> {
         let is_title = ["库容", "曲线", "关系", "表"].iter().any(|word| rest.contains(word));
         (!is_title).then(|| (*element, rest.to_owned()))
     })
+}
+
+pub(super) fn too_many_points() -> Text {
+    text!("点太多；请加大水位间隔", "too many points; use larger steps")
 }
 
 /// The units of storage in a text, without those of amounts such as 总库容1.2亿m³.
@@ -107,7 +111,7 @@ impl<'a> CurveSheet<'a> {
         cells.filter(|(_, text)| !text.is_empty())
     }
 
-    fn place(&self, at: CellAt) -> String {
+    pub(super) fn place(&self, at: CellAt) -> String {
         place(&self.grid.sheet.name, at.column, Some(at.row))
     }
 
@@ -116,7 +120,7 @@ impl<'a> CurveSheet<'a> {
         text!(["{place} “{cell}”: {what}"])
     }
 
-    fn refuse<T>(&self, at: CellAt, why: Text) -> Result<T, CurveError> {
+    pub(super) fn refuse<T>(&self, at: CellAt, why: Text) -> Result<T, CurveError> {
         Err(CurveError::Mistake(self.about(at, &why)))
     }
 
@@ -200,6 +204,9 @@ impl<'a> CurveSheet<'a> {
     pub(super) fn points(&mut self) -> Result<Vec<WrittenPoint>, CurveError> {
         let (mut pairs, mut points) = (Vec::from_iter(self.bare_pair()), Vec::new());
         let notes = self.read_notes();
+        if let Some(points) = self.matrix()? {
+            return notes.map(|()| points);
+        }
         if !pairs.is_empty() {
             self.remarks.push(text!(
                 "没有表头：左列按水位（m）计，右列按库容计",
@@ -215,8 +222,7 @@ impl<'a> CurveSheet<'a> {
                 points.extend(self.point(line, pair)?);
             }
             if points.len() + self.remarks.len() > super::WRITTEN_POINTS_MAX {
-                let why = text!("点太多；请加大水位间隔", "too many points; use larger steps");
-                return self.refuse(self.at(line, 0), why);
+                return self.refuse(self.at(line, 0), too_many_points());
             }
         }
         if points.is_empty() { Ok(points) } else { notes.map(|()| points) }
@@ -249,6 +255,15 @@ impl<'a> CurveSheet<'a> {
         let (level, _) = self.amount(cells[0], &pair[0])?;
         let (storage, unit) = self.amount(cells[1], &pair[1])?;
         Ok(Some(WrittenPoint { level, storage, unit, place: self.place(cells[1]) }))
+    }
+
+    /// Like [`Self::amount`], for a cell that has no heading.
+    pub(super) fn bare_amount(
+        &self,
+        at: CellAt,
+        element: Element,
+    ) -> Result<(f64, &'static str), CurveError> {
+        self.amount(at, &CurveColumn { element, position: at.column, unit: None })
     }
 
     /// The number in the element's own unit, and the unit that it was written in.

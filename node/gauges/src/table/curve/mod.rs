@@ -2,6 +2,7 @@
 //! with more points than a station holds is thinned out, with a remark on what that costs.
 
 mod cells;
+mod matrix;
 
 use std::collections::BTreeSet;
 
