@@ -20,6 +20,7 @@
   const past = getPast();
   const isLost = $derived(live.link === 'lost' && !past);
   const { kind, place, level, rows = [] } = $derived(mark);
+  const isTracked = $derived(kind === 'person' || kind === 'vehicle');
   const main = $derived(layer === 'water' ? mainStation(rows) : undefined);
   const oldReading = $derived(main?.doubt ? main.status?.reading : undefined);
   const rain = $derived(layer === 'rain' ? mostRain(rows) : undefined);
@@ -27,7 +28,8 @@
 
 <span class="line" class:stacked={mark.name.length > BESIDE_NAME_MAX}>
   <span class="line name">
-    {#if level}<LevelBadge {level} bare />{/if}
+    {#if level && isTracked}<LevelBadge {level} words="SOS" />
+    {:else if level}<LevelBadge {level} bare />{/if}
     <span class="ellipsis">{mark.name}</span>
   </span>
   {#if main?.status}
@@ -43,7 +45,7 @@
     <span class="num">
       {rainText(rain)} <span class="quiet">{age(rain.at_ms, past?.atMs)}</span>
     </span>
-  {:else if kind === 'person' || kind === 'vehicle'}
+  {:else if isTracked}
     <span class="num age {mark.isDoubted ? 'fault' : 'quiet'}">{scene.ages.get(mark.id)}</span>
   {/if}
 </span>

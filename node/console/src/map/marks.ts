@@ -56,7 +56,8 @@ export function belongsTo(layer: Layer, { place, level, rows = [] }: Mark): bool
 
 export function rank({ kind, level, isDoubted, isChosen }: Mark): number {
   const isWatched = kind === 'site' || kind === 'station';
-  const trouble = isWatched ? 4 * gravity(level ?? null) + (isDoubted ? 2 : 0) : 0;
+  const gravest = kind === 'flood' ? 0 : gravity(level ?? null);
+  const trouble = 4 * gravest + (isWatched && isDoubted ? 2 : 0);
   return (trouble + (isChosen ? 1 : 0)) * KINDS.length - KINDS.indexOf(kind);
 }
 

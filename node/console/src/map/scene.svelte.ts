@@ -81,7 +81,8 @@ class Scene {
   /** Ages change every second, so labels read them for themselves. */
   readonly moving: Mark[] = $derived.by(steady(() => positions.markers.map((one) => {
     const { kind, id, name, person } = one;
-    return { kind, id, name, person, at: toWorld(one.at), isDoubted: one.isOld };
+    const level = one.isSos ? 'red' as const : null;
+    return { kind, id, name, person, level, at: toWorld(one.at), isDoubted: one.isOld };
   })));
   readonly ages = $derived(new Map(positions.markers.map(({ id, age }) => [id, age])));
 }

@@ -82,7 +82,8 @@
   {#if unfolded}
     <ul>{#each alarms as one (one.id)}<AlarmRow alarm={one} />{/each}</ul>
   {:else if planned}<p class="quiet"><PlanOffer alarm={planned} /></p>
-  {:else if task.order}<a href={task.action.page}>{t('alarms.order')}</a>{/if}
+  {:else if task.order}<a href={task.action.page}>{t('alarms.order')}</a>
+  {:else if task.cause === 'tracker_sos'}<a href={task.action.page}>{alarmWords('view')}</a>{/if}
 </TaskRow>
 
 <style>

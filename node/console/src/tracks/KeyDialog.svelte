@@ -46,7 +46,7 @@
     <p class="note" role="status">{w('once')}</p>
     {@render setting('server', server)}
     {@render setting('identifier', issued.key)}
-    <p class="quiet">{w('traccarHint')} <b>{w('noSos')}</b></p>
+    <p class="quiet">{w('traccarHint')}</p>
     {@render setting('osmand', `${server}/?id=${issued.key}&${OSMAND_FIELDS}`)}
     <p class="quiet">{w('osmandHint')}</p>
   {:else}<p>{w(port === null ? 'appClosed' : 'appWhat')}</p>{/if}

@@ -5,6 +5,7 @@
   import ReadState from '../forms/ReadState.svelte';
   import CallButton from '../parts/CallButton.svelte';
   import Empty from '../parts/Empty.svelte';
+  import LevelBadge from '../parts/LevelBadge.svelte';
   import { siteName } from '../state/acts';
   import { live } from '../state/live.svelte';
   import { where } from '../state/route.svelte';
@@ -37,6 +38,7 @@
               {one.name}
             </button>
           {:else}<b>{one.name}</b>{/if}
+          {#if one.is_sos}<LevelBadge level="red" words="SOS" />{/if}
           <span class="quiet grow">{siteName(one.site)}</span>
           <span class="num nowrap">{marker?.age ?? w('noPosition')}</span>
         </p>

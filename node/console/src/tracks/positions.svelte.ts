@@ -16,6 +16,7 @@ export interface Marker {
   ageMs: number;
   age: string;
   isOld: boolean;
+  isSos: boolean;
   accuracyM: number | null;
 }
 
@@ -28,13 +29,13 @@ class Positions {
     (this.polled.value?.positions ?? []).flatMap((one) => this.marker(one) ?? []),
   );
 
-  marker({ id, name, person, position }: Schemas['TrackedPosition']): Marker | null {
+  marker({ id, name, person, position, is_sos }: Schemas['TrackedPosition']): Marker | null {
     if (!position) return null;
     const ageMs = position.age_ms + this.polled.ageMs;
     return {
       id, name, kind: person ? 'person' : 'vehicle', person: person ?? null,
       at: position.at as Marker['at'], accuracyM: position.accuracy_m ?? null,
-      ageMs, age: ago(ageMs), isOld: ageMs > FRESH_AGE_MAX_MS,
+      ageMs, age: ago(ageMs), isOld: ageMs > FRESH_AGE_MAX_MS, isSos: is_sos ?? false,
     };
   }
 

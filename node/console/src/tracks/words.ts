@@ -31,9 +31,9 @@ export const w = translator({
     'Commanders, dispatchers, duty officers and viewers at all sites see it.',
   ],
   termsKept: [
-    '只保留最新位置，不保存轨迹。日志记录你的同意、出勤时间，以及你是否在某次预警的区域内。',
+    '只保留最新位置，不保存轨迹。日志记录你的同意、出勤时间，你是否在某次预警的区域内，以及你求救时的位置。',
     'Only the last position is held, and no trail. The journal records your consent, your '
-      + 'duties, and whether you were in a warned area.',
+      + 'duties, whether you were in a warned area, and where you sent an SOS.',
   ],
   termsEnd: ['你可以随时结束出勤或撤回同意。', 'You can end a duty or withdraw at any time.'],
   agree: ['同意', 'Consent'],
@@ -83,10 +83,6 @@ export const w = translator({
       + 'under Advanced settings. Otherwise it sends nothing while you stay in one place.',
   ],
   osmandHint: ['OsmAnd 只在记录行程时上报。', 'OsmAnd reports only while it records a trip.'],
-  noSos: [
-    '应用中的“发送求救信号”不会通知任何人，求救请打电话。',
-    'The app’s SOS alerts nobody. To get help, telephone.',
-  ],
   withdraw: ['撤回同意', 'Withdraw consent'],
   remove: ['移除', 'Remove'],
   removeWhat: [

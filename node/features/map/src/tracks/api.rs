@@ -277,7 +277,7 @@ pub(super) async fn report(
 ) -> Receipt {
     let named = NamedTracker::find(&tracks, &headers, &id, |one, _, who| one.is_of(who)).await?;
     let fix = own.at.and_then(|at| Fix::new(at.lon(), at.lat(), own.accuracy_m));
-    let report = PositionReport { fix, time: FixTime::Ago(own.age_ms) };
+    let report = PositionReport { fix, time: FixTime::Ago(own.age_ms), is_sos: false };
     match tracks.take(named.id, &named.tracker, report).await {
         ReportOutcome::OffDuty => Err(conflict(text!(
             "不在出勤期间，位置未被接收",

@@ -165,6 +165,7 @@ fn tracker_line(one: &TrackerLine) -> String {
 
 fn position_line(one: &TrackedPosition) -> String {
     let mut words = vec![one.site.to_string(), one.name.clone()];
+    words.extend(one.is_sos.then(|| tr!("求救", "SOS")));
     if let Some(position) = one.position {
         let age_s = position.age_ms.div_ceil(1_000);
         words.extend([position.at.to_string(), tr!("{age_s} 秒前", "{age_s} s ago")]);

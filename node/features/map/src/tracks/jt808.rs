@@ -19,6 +19,9 @@ const ENCRYPTION_BITS: u16 = 0x1c00;
 const PARTED_BIT: u16 = 0x2000;
 const VERSIONED_BIT: u16 = 0x4000;
 
+/// Of the alarm flags (table 24). A terminal keeps it set until the platform has confirmed it.
+const EMERGENCY_BIT: u32 = 1;
+
 // The status of a position (table 25).
 const FIXED_BIT: u32 = 1 << 1;
 const SOUTH_BIT: u32 = 1 << 2;
@@ -42,7 +45,7 @@ pub enum TerminalMessage {
     Register(Vec<u8>),
     /// 0x0102, with the code.
     Authenticate(Vec<u8>),
-    /// 0x0200, or the newest of 0x0704 with the newest fix before it.
+    /// 0x0200, or the newest of 0x0704 with the newest emergency and the newest fix before it.
     Positions(Vec<PositionReport>),
     /// 0x0004 of 2019, by which a terminal sets its clock.
     TimeQuery,
@@ -61,6 +64,7 @@ pub enum GeneralResult {
     Failure = 1,
     Malformed = 2,
     Unsupported = 3,
+    AlarmConfirmed = 4,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -74,6 +78,8 @@ pub enum PlatformAnswer {
     TerminalUnknown,
     /// 0x8004 of 2019.
     Time(WallMs),
+    /// 0x8203, for all of a terminal's emergency alarms.
+    EmergencyConfirmed,
 }
 
 impl TerminalHeader {
@@ -94,6 +100,9 @@ impl TerminalHeader {
             PlatformAnswer::VehicleTaken => (0x8100, reply(&[1])),
             PlatformAnswer::TerminalUnknown => (0x8100, reply(&[4])),
             PlatformAnswer::Time(now) => (0x8004, utc_digits(*now).to_vec()),
+            PlatformAnswer::EmergencyConfirmed => {
+                (0x8203, [&[0, 0][..], &EMERGENCY_BIT.to_be_bytes()].concat())
+            }
         };
         let properties = body.len() as u16 | self.version.map_or(0, |_| VERSIONED_BIT);
         let mut plain = [message, properties].map(u16::to_be_bytes).concat();
@@ -198,11 +207,7 @@ fn read_body(header: &TerminalHeader, mut body: &[u8]) -> Option<TerminalMessage
             }
             TerminalMessage::Authenticate(body.split(|byte| *byte == 0).next()?.to_vec())
         }
-        0x0200 => {
-            let (at, fix) = read_position(body)?;
-            let time = at.map_or(FixTime::Unreadable, FixTime::At);
-            TerminalMessage::Positions(vec![PositionReport { fix, time }])
-        }
+        0x0200 => TerminalMessage::Positions(vec![read_position(body)?.report(false)]),
         0x0704 => TerminalMessage::Positions(read_batch(body)?),
         _ => TerminalMessage::Unsupported,
     })
@@ -216,18 +221,29 @@ fn read_batch(mut body: &[u8]) -> Option<Vec<PositionReport>> {
         let length = usize::from(word(&mut body)?);
         all.push(read_position(body.split_off(..length)?)?);
     }
-    all.sort_by_key(|(at, _)| *at);
-    let report = |(at, fix): (Option<WallMs>, _), is_saved| {
-        let time = if is_saved { at.map(FixTime::Saved) } else { at.map(FixTime::At) };
-        PositionReport { fix, time: time.unwrap_or(FixTime::Unreadable) }
-    };
-    let newest = report(all.pop()?, is_saved);
-    let earlier = all.into_iter().rfind(|(_, fix)| fix.is_some() && newest.fix.is_none());
-    Some(earlier.map(|one| report(one, true)).into_iter().chain([newest]).collect())
+    all.sort_by_key(|one| one.at);
+    let newest = all.pop()?.report(is_saved);
+    let sos = all.iter().rfind(|one| one.is_sos && !newest.is_sos);
+    let fixed = all.iter().rfind(|one| one.fix.is_some() && newest.fix.is_none());
+    Some(sos.into_iter().chain(fixed).map(|one| one.report(true)).chain([newest]).collect())
 }
 
-/// Table 23. Alarms, height, speed, direction and additional items are not read.
-fn read_position(body: &[u8]) -> Option<(Option<WallMs>, Option<Fix>)> {
+struct TerminalPosition {
+    at: Option<WallMs>,
+    fix: Option<Fix>,
+    is_sos: bool,
+}
+
+impl TerminalPosition {
+    fn report(&self, is_saved: bool) -> PositionReport {
+        let time = if is_saved { self.at.map(FixTime::Saved) } else { self.at.map(FixTime::At) };
+        let time = time.unwrap_or(FixTime::Unreadable);
+        PositionReport { fix: self.fix, time, is_sos: self.is_sos }
+    }
+}
+
+/// Table 23. Other alarms, height, speed, direction and additional items are not read.
+fn read_position(body: &[u8]) -> Option<TerminalPosition> {
     let dword = |at: usize| Some(u32::from_be_bytes(*body.get(at..)?.first_chunk()?));
     let (status, lat, lon) = (dword(4)?, dword(8)?, dword(12)?);
     let has = |bit: u32| status & bit != 0;
@@ -238,7 +254,8 @@ fn read_position(body: &[u8]) -> Option<(Option<WallMs>, Option<Fix>)> {
         false => fix,
     });
     let time = NaiveDateTime::parse_from_str(&digits(body.get(22..28)?), "%y%m%d%H%M%S");
-    Some((time.ok().and_then(from_beijing), fix))
+    let is_sos = dword(0)? & EMERGENCY_BIT != 0;
+    Some(TerminalPosition { at: time.ok().and_then(from_beijing), fix, is_sos })
 }
 
 fn word(bytes: &mut &[u8]) -> Option<u16> {

@@ -41,7 +41,7 @@ pub(super) async fn serve_apps(tracks: Arc<Tracks>, address: SocketAddr, tasks: 
 }
 
 /// Apps send a report again until it is answered with success, and hold later ones back. So a
-/// report with a valid key succeeds even if it is dropped.
+/// report with a valid key succeeds even if it is dropped, unless its SOS was not recorded.
 pub(super) async fn take_from_app(
     State(tracks): State<Arc<Tracks>>,
     uri: Uri,
@@ -55,7 +55,10 @@ pub(super) async fn take_from_app(
     match tracks.find(|_, one| one.key.value == key && one.terminal.is_empty()).await {
         Ok(Some((id, tracker))) => {
             tracks.take(id, &tracker, report).await;
-            StatusCode::OK
+            match report.is_sos && tracks.raise_sos(id, &tracker, report).await.is_err() {
+                true => StatusCode::SERVICE_UNAVAILABLE,
+                false => StatusCode::OK,
+            }
         }
         Ok(None) => {
             tracks.count(ReportOutcome::Refused);

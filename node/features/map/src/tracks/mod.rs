@@ -1,5 +1,5 @@
 //! People and vehicles that report their positions. Consent, duty and keys are records, so they
-//! work at a cut-off site. Positions are live values, and never reach a disk.
+//! work at a cut-off site. Positions are live values; only that of an SOS reaches a disk.
 
 mod api;
 pub mod cli;
@@ -13,6 +13,7 @@ mod routes;
 mod service;
 mod sharing;
 mod sighting;
+mod sos;
 mod terminal;
 #[cfg(test)]
 mod tests;

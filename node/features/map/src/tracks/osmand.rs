@@ -23,7 +23,9 @@ fn read_json(root: &Value) -> Option<(String, PositionReport)> {
     let place = number("longitude").zip(number("latitude"));
     let fix = place.and_then(|(lon, lat)| Fix::new(lon, lat, number("accuracy")));
     let time = root["location"]["timestamp"].as_str().map_or(FixTime::Unreadable, read_time);
-    Some((root["device_id"].as_str()?.to_owned(), PositionReport { fix, time }))
+    let alarms = [&root["location"]["alarm"], &root["location"]["extras"]["alarm"]];
+    let is_sos = alarms.into_iter().filter_map(Value::as_str).any(names_sos);
+    Some((root["device_id"].as_str()?.to_owned(), PositionReport { fix, time, is_sos }))
 }
 
 fn read_form(query: &str, body: &[u8]) -> Option<(String, PositionReport)> {
@@ -37,7 +39,12 @@ fn read_form(query: &str, body: &[u8]) -> Option<(String, PositionReport)> {
         Fix::new(number(lon)?, number(lat)?, field("accuracy").and_then(number))
     });
     let time = field("timestamp").map_or(FixTime::Ago(0), read_time);
-    Some((field("id").or(field("deviceid"))?.to_owned(), PositionReport { fix, time }))
+    let is_sos = field("alarm").is_some_and(names_sos);
+    Some((field("id").or(field("deviceid"))?.to_owned(), PositionReport { fix, time, is_sos }))
+}
+
+fn names_sos(alarms: &str) -> bool {
+    alarms.split(',').any(|one| one.trim().eq_ignore_ascii_case("sos"))
 }
 
 fn read_time(text: &str) -> FixTime {

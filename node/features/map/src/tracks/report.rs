@@ -48,6 +48,8 @@ pub struct PositionReport {
     /// `None`: the device does not know where it is.
     pub fix: Option<Fix>,
     pub time: FixTime,
+    /// Its emergency button was pressed.
+    pub is_sos: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -63,6 +63,10 @@ pub(super) struct TrackState {
     pub(super) asked: Option<Instant>,
     /// Sites whose positions the satellite has no room for.
     pub(super) unwatched: BTreeSet<SiteId>,
+    /// For each tracker, the report of the last SOS that this node has raised an alarm for.
+    pub(super) last_sos: BTreeMap<RecordId, PositionReport>,
+    /// When each tracker's alarm for an SOS was last seen to stand.
+    pub(super) sos_seen: BTreeMap<RecordId, Instant>,
 }
 
 pub struct Tracks {

@@ -135,6 +135,7 @@ pub(super) async fn run(tracks: Arc<Tracks>) {
         }
         // Each duty has a track, and that of an ended duty may need one more look.
         wakeup.again_if(!tracks.state().tracks.is_empty());
+        wakeup.again_if(tracks.follow_sos(&all).await);
         let is_wanted = tracks.is_wanted();
         tracks.choose_watches(&on_duty, is_wanted, &mut watches);
         let is_current = tracks.read_watches(&on_duty, &watches);

@@ -2,10 +2,11 @@
 
 use weir_consensus::site::RecordError;
 use weir_core::clock_and_random::wall;
-use weir_model::id::Hash;
+use weir_model::id::{Hash, RecordId};
 
 use super::jt808::{GeneralResult, PlatformAnswer, TerminalDecoder, TerminalMessage};
 use super::record::{Tracker, TrackerChange, key_hash, spell_key};
+use super::report::PositionReport;
 use super::service::{ReportOutcome, Tracks};
 
 #[derive(Debug, Default)]
@@ -14,6 +15,8 @@ pub(super) struct TerminalSession {
     serial: u16,
     /// The hash of the code with which it has authenticated.
     key: Option<Hash>,
+    /// Its last report had the emergency flag. Some terminals leave that set for a long time.
+    is_in_sos: bool,
 }
 
 impl TerminalSession {
@@ -35,8 +38,13 @@ impl TerminalSession {
                 TerminalMessage::Register(device) => register(tracks, &number, &device).await?,
                 other => self.handle(tracks, &number, other).await?,
             };
-            frames.extend(header.answer(self.serial, &answer));
-            self.serial = self.serial.wrapping_add(1);
+            // Some terminals take the result as the confirmation, and others wait for 0x8203.
+            let confirms = answer == PlatformAnswer::General(GeneralResult::AlarmConfirmed);
+            let confirmation = confirms.then_some(PlatformAnswer::EmergencyConfirmed);
+            for answer in [answer].into_iter().chain(confirmation) {
+                frames.extend(header.answer(self.serial, &answer));
+                self.serial = self.serial.wrapping_add(1);
+            }
         }
         Ok(frames)
     }
@@ -61,13 +69,7 @@ impl TerminalSession {
         self.key = key;
         Ok(PlatformAnswer::General(match message {
             TerminalMessage::TimeQuery => return Ok(PlatformAnswer::Time(wall())),
-            TerminalMessage::Positions(reports) => {
-                for report in reports {
-                    tracks.take(id, &tracker, report).await;
-                }
-                // A terminal would keep what is refused, and send it again.
-                GeneralResult::Success
-            }
+            TerminalMessage::Positions(reports) => self.take(tracks, id, &tracker, reports).await?,
             TerminalMessage::Malformed => {
                 tracks.count(ReportOutcome::Malformed);
                 GeneralResult::Malformed
@@ -75,6 +77,28 @@ impl TerminalSession {
             TerminalMessage::Unsupported => GeneralResult::Unsupported,
             _ => GeneralResult::Success,
         }))
+    }
+
+    /// A terminal would keep what is refused and send it again, so a dropped report succeeds too.
+    async fn take(
+        &mut self,
+        tracks: &Tracks,
+        id: RecordId,
+        tracker: &Tracker,
+        reports: Vec<PositionReport>,
+    ) -> Result<GeneralResult, RecordError> {
+        let mut result = GeneralResult::Success;
+        for report in reports {
+            tracks.take(id, tracker, report).await;
+            if report.is_sos {
+                result = GeneralResult::AlarmConfirmed;
+                if !self.is_in_sos {
+                    tracks.raise_sos(id, tracker, report).await?;
+                }
+            }
+            self.is_in_sos = report.is_sos;
+        }
+        Ok(result)
     }
 }
 

@@ -31,6 +31,9 @@ pub(super) struct TrackedPosition {
     pub(super) fault: Option<ReportFault>,
     /// A site to which it reports is cut off, or a satellite has no room for its positions.
     pub(super) is_out_of_reach: bool,
+    /// It has sent an SOS that is not acknowledged, or was so within the last half hour.
+    #[serde(default)]
+    pub(super) is_sos: bool,
 }
 
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
@@ -93,7 +96,7 @@ impl Tracker {
         self.is_of(who) || who.is_none_or(|who| directory.people.get(who).is_some_and(watches))
     }
 
-    fn name(&self, directory: &Directory) -> String {
+    pub(super) fn name(&self, directory: &Directory) -> String {
         self.of.person.as_ref().map_or_else(|| self.label.clone(), |one| directory.name_of(one))
     }
 }
@@ -118,7 +121,9 @@ impl Tracks {
     pub(super) fn position(&self, id: RecordId, tracker: &Tracker) -> Option<TrackedPosition> {
         let sighting = self.sighting(&duty_key(id, self.duty(tracker)?));
         let is_lost = |site| !self.sites.reaches(site) || self.state().unwatched.contains(site);
+        let is_sos = self.shows_sos(id);
         Some(TrackedPosition {
+            is_sos,
             id: id.to_string(),
             name: tracker.name(&self.directory()),
             person: tracker.of.person.clone(),

@@ -9,7 +9,7 @@ use weir_core::clock_and_random::wall;
 use weir_http::feature::Feature;
 use weir_rig::Rig;
 
-use super::frame;
+use super::{frame, position};
 use crate::tracks::listeners::take_from_app;
 use crate::tracks::routes::{POSITIONS, TRACKERS};
 use crate::tracks::terminal::TerminalSession;
@@ -129,4 +129,69 @@ fn a_vehicle_keeps_to_its_first_terminal_and_its_removal_ends_an_open_connection
     assert_eq!(ask(0x0002, &[]), [0, 2, 1]);
     officer.post(TRACKERS, truck("抢险车")).unwrap();
     assert_eq!(ask(0x0102, &registered[1..]), [1, 2, 1]);
+}
+
+/// Acknowledges the alarms that stand, and returns their texts.
+fn acknowledge_all(rig: &Rig) -> Vec<String> {
+    let (open, mut texts) = (rig.core.records.alarms(), Vec::new());
+    for (id, raised) in open.iter().filter_map(|(id, one)| Some((*id, one.active()?))) {
+        assert_eq!(raised.cause.level, Some(weir_model::directory::Level::Red));
+        rig.block_on(rig.core.records.acknowledge(id, "chief".parse().unwrap())).unwrap();
+        texts.push(raised.text.zh.clone());
+    }
+    rig.until("they are over", || !rig.has_alarm("tracker_sos"));
+    texts
+}
+
+#[test]
+fn an_apps_sos_is_one_alarm_with_name_and_place_on_duty_or_not() {
+    let (rig, tracks) = start();
+    let officer = rig.person("hq.officer");
+    let signed = json!({ "kind": "person", "person": "patrol", "document": "2026-7" });
+    let path = path_of(officer.post(TRACKERS, signed).unwrap());
+    let key = officer.post(&format!("{path}/key"), json!({})).unwrap()["key"].take();
+    let send = |fields: &str| {
+        let uri = format!("/?id={}&{fields}", key.as_str().unwrap()).parse().unwrap();
+        let status = rig.block_on(take_from_app(State(tracks.clone()), uri, Default::default()));
+        assert_eq!(status, 200);
+    };
+    let pressed = format!("lat=30.5&lon=114.3&timestamp={}&alarm=sos", wall().0);
+    send(&pressed);
+    send("alarm=sos");
+    assert_eq!(
+        acknowledge_all(&rig),
+        ["王守堤 发出求救（SOS），请立即联系；位置 114.30000, 30.50000"]
+    );
+
+    officer.put(&format!("{path}/duty"), json!({ "hours": 4 })).unwrap();
+    send(&pressed);
+    assert!(acknowledge_all(&rig).is_empty(), "a report that is sent again is no new SOS");
+    assert_eq!(shown(&rig)["is_sos"], true);
+    send("lat=31&lon=115");
+    rig.advance(31 * MINUTE);
+    assert_eq!(shown(&rig)["is_sos"], false);
+    send("alarm=sos");
+    assert!(acknowledge_all(&rig)[0].ends_with("31 分钟前的位置 115.00000, 31.00000"));
+}
+
+#[test]
+fn a_terminals_emergency_flag_is_confirmed_and_is_one_alarm_while_it_stays_set() {
+    let (rig, tracks) = start();
+    let truck = json!({ "kind": "vehicle", "name": "抢险车", "terminal": "013800000001" });
+    rig.person("hq.officer").post(TRACKERS, truck).unwrap();
+    let mut session = TerminalSession::default();
+    let mut ask = |message, body: &[u8]| {
+        rig.block_on(session.feed(&tracks, &frame(message, None, body))).unwrap()
+    };
+    let registered = ask(0x0100, &[1; 40]);
+    ask(0x0102, &registered[16..13 + usize::from(registered[4])]);
+    for (second, (flag, count)) in (10..).zip([(1, 1), (1, 0), (0, 0), (1, 1)]) {
+        let mut body = position(2, [114_300_000, 30_500_000], &format!("2607192130{second}"));
+        body[3] = flag;
+        let answers = ask(0x0200, &body);
+        assert_eq!(answers[17], 4 * flag);
+        assert_eq!(answers.windows(5).any(|one| one == [0x7e, 0x82, 3, 0, 6]), flag == 1);
+        let texts = acknowledge_all(&rig);
+        assert!(texts.len() == count && texts.iter().all(|one| one.starts_with("抢险车")));
+    }
 }

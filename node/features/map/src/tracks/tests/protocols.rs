@@ -99,7 +99,10 @@ fn positions_are_read_in_every_hemisphere_and_in_beijing_time() {
         (BATCH_2019, 153.037383, -27.263378, FixTime::At(WallMs(1_778_316_147_000))),
         (SAVED_BATCH, -7.536283, 33.57662, FixTime::Saved(WallMs(1_599_031_393_000))),
     ] {
-        assert_eq!(reports(&bytes(hex)), [PositionReport { fix: Fix::new(lon, lat, None), time }]);
+        assert_eq!(
+            reports(&bytes(hex)),
+            [PositionReport { fix: Fix::new(lon, lat, None), time, is_sos: false }]
+        );
     }
 }
 
@@ -139,7 +142,11 @@ fn apps_are_read_from_a_query_a_form_and_json() {
         "id=7&lat=60&lon=30&timestamp=2013-08-22+21%3A14%3A27",
     ] {
         for read in [osmand::read(form, b""), osmand::read("", form.as_bytes())] {
-            assert_eq!(read, Some(("7".into(), PositionReport { fix, time })), "{form}");
+            assert_eq!(
+                read,
+                Some(("7".into(), PositionReport { fix, time, is_sos: false })),
+                "{form}"
+            );
         }
     }
     for rest in ["cell=257,02,16,2224", "lat=0&lon=0", "lat=NaN&lon=3", "lat=6&lon=3&valid=false"] {
@@ -150,8 +157,28 @@ fn apps_are_read_from_a_query_a_form_and_json() {
         "latitude":37.4219983,"longitude":-122.084,"accuracy":5,"speed":0,"heading":-1,
         "altitude":5},"is_moving":false,"extras":{}},"device_id":"48241179"}"#;
     let fix = Fix::new(-122.084, 37.421_998_3, Some(5.0));
-    let report = PositionReport { fix, time: FixTime::At(WallMs(1_749_995_112_862)) };
+    let report =
+        PositionReport { fix, time: FixTime::At(WallMs(1_749_995_112_862)), is_sos: false };
     assert_eq!(osmand::read("", json), Some(("48241179".into(), report)));
+}
+
+#[test]
+fn an_sos_is_read_in_every_form_and_from_the_middle_of_a_batch() {
+    let is_sos = |query, body: &str| osmand::read(query, body.as_bytes()).unwrap().1.is_sos;
+    assert!(is_sos("id=7&alarm=sos", "") && is_sos("", "id=7&lat=6&lon=3&alarm=SOS"));
+    assert!(!is_sos("id=7&alarm=lowBattery", ""));
+    for location in [r#"{"extras":{"alarm":"sos"}}"#, r#"{"alarm":"sos"}"#] {
+        assert!(is_sos("", &format!(r#"{{"device_id":"7","location":{location}}}"#)));
+    }
+    let mut body = bytes("000301");
+    for (flags, minute) in [(0, 10), (1, 20), (2, 30)] {
+        let mut one = position(2, [minute * 1_000_000; 2], &format!("26071921{minute}00"));
+        one[3] = flags;
+        body.extend([0, 28].into_iter().chain(one));
+    }
+    let all = reports(&frame(0x0704, None, &body));
+    assert_eq!(Vec::from_iter(all.iter().map(|one| one.is_sos)), [true, false]);
+    assert_eq!(all[0].fix, Fix::new(20.0, 20.0, None));
 }
 
 proptest! {
