@@ -104,6 +104,19 @@ test('a station that is not heard or believed is in doubt, and stands above the 
   ]);
 });
 
+test('an alarm that came without its reading gives the value, its age and the margin', () => {
+  const told = (value, more) => limit(value, 73.5, { from_alarm_ms: NOW_MS - 5, ...more });
+  const shown = (latest, ...limits) => {
+    const [{ status: one }] = listed([station('a', { latest, limits, rise_m_per_h: 0.1 })]);
+    return [one.value, one.reading.at_ms, one.passed.by, one.next?.by, one.riseMPerH];
+  };
+  const meant = [73.5, NOW_MS - 5, 1.5, 1.5, null];
+  assert.deepEqual(shown([reading('level', 1)], told(72), told(75)), meant);
+  assert.deepEqual(shown([], told(72), told(75)), meant);
+  const sum = { element: 'rain', measure: 'sum', period_min: 60 };
+  assert.deepEqual(shown([reading('rain', 1)], told(72, sum), told(75, sum)), meant);
+});
+
 test('a rain gauge has a margin, and neither past rain nor a forecast hides a level', () => {
   const sum = { element: 'rain', measure: 'sum', period_min: 60 };
   const shown = (latest, ...limits) => listed([station('a', { latest, limits })])[0].status;

@@ -7,7 +7,7 @@
   import ReadState from '../forms/ReadState.svelte';
   import { clock } from '../state/clock.svelte';
   import { Polled } from '../state/polled.svelte';
-  import { RAIN_ELEMENTS, type StationRow } from '../state/station-status';
+  import { RAIN_ELEMENTS, withAlarmValues, type StationRow } from '../state/station-status';
   import { followReadings } from '../state/stations.svelte';
   import { stationPath, type StationDetail } from '../water/contract';
   import Measured from '../water/Measured.svelte';
@@ -38,7 +38,7 @@
 {#if station}
   <div class="values">
     {#each new Set([measured, ...SHOWN]) as name (name)}
-      {@const reading = newest(station, name)}
+      {@const reading = newest(withAlarmValues(station), name)}
       {#if reading}<Measured {reading} {station} {elements} />
       {:else if name === 'inflow' && station.estimates.inflow !== null}
         <Value

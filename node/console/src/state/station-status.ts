@@ -2,7 +2,7 @@
 // are rules without state, words or clock.
 
 import type { Alarm, AlarmLevel } from '../contract';
-import type { Element, Limit, Reading, Station, Stations } from '../water/contract';
+import type { Element, Limit, Reading, Source, Station, Stations } from '../water/contract';
 
 /** The lowest first. */
 export const ALARM_LEVELS: AlarmLevel[] = ['blue', 'yellow', 'orange', 'red'];
@@ -62,6 +62,20 @@ export function newest(station: Station, ...elements: string[]): Reading | undef
   return elements
     .flatMap((element) => station.latest.filter((one) => one.element === element))
     .sort((a, b) => b.at_ms - a.at_ms)[0];
+}
+
+/** An alarm may have come without its reading. Its value is then the newest, and has no trend. */
+export function withAlarmValues<S extends Station>(station: S): S {
+  return station.limits.reduce((known, { from_alarm_ms: at_ms, ...limit }) => {
+    const { element, measure, current: value } = limit;
+    if (!at_ms || value === null || measure === 'rise') return known;
+    const told: Reading = {
+      element, value, at_ms, span_min: measure === 'sum' ? limit.period_min : 0,
+      source: 'alarm' as string as Source, mark: 'good', by: null, is_replaced: false,
+    };
+    const latest = [told, ...known.latest.filter((one) => one.element !== element)];
+    return { ...known, latest, rise_m_per_h: null };
+  }, station);
 }
 
 export function periodOf({ element, span_min }: Reading): RainPeriod | null {
@@ -175,7 +189,7 @@ export function worstFirst(
   for (const one of alarms.filter(({ station, cleared_ms }) => station && cleared_ms === null)) {
     standing.set(one.station, [...standing.get(one.station) ?? [], one]);
   }
-  const rows = stations.map((station): StationRow => {
+  const rows = stations.map(withAlarmValues).map((station): StationRow => {
     const own = standing.get(station.id) ?? [];
     const measured = Math.max(gravity(station.alarm), ...own.map((one) => gravity(one.level)));
     const severity = Math.max(measured, ...own.map((one) => gravity(one.level ?? one.at_stake)));

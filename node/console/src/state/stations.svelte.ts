@@ -8,7 +8,9 @@ import { live } from './live.svelte';
 import { Polled } from './polled.svelte';
 import { changed, FALLBACK_MS } from './refresh';
 import { session } from './session.svelte';
-import { statusOf, withChanges, worstFirst, type StationRow } from './station-status';
+import {
+  statusOf, withAlarmValues, withChanges, worstFirst, type StationRow,
+} from './station-status';
 
 const REST_MS = 2_000;
 const BURST_MS = 100;
@@ -99,7 +101,8 @@ class StationStore {
     const feed = id === null ? undefined : this.#watcher(id);
     return {
       get station() {
-        return feed?.()?.byId.get(id ?? '');
+        const held = feed?.()?.byId.get(id ?? '');
+        return held && withAlarmValues(held);
       },
       get status() {
         const { station } = this;

@@ -10,6 +10,7 @@
   import { camerasAt } from '../state/cameras';
   import { Polled } from '../state/polled.svelte';
   import { link } from '../state/route.svelte';
+  import { withAlarmValues } from '../state/station-status';
   import { followReadings } from '../state/stations.svelte';
   import AlarmTag from './AlarmTag.svelte';
   import Chart from './Chart.svelte';
@@ -71,19 +72,20 @@
 {#if outcome}<p class="note tone-plain" data-testid="readings-saved">{outcome}</p>{/if}
 <ReadState polled={detail} />
 {#if station}
+  {@const known = withAlarmValues(station)}
   {@const rain = newest(station, ...RAIN_ELEMENTS)}
   <section class="section" aria-label={w('newest')} data-testid="station-latest">
     <div class="values">
-      {#each station.latest.filter(isShown) as reading (reading.element)}
+      {#each known.latest.filter(isShown) as reading (reading.element)}
         <Measured {reading} {station} {elements} />
-        {#if reading.element === 'level'}<Rise {station} />{/if}
+        {#if reading.element === 'level'}<Rise station={known} />{/if}
       {/each}
     </div>
     <StationNotes {station} {elements} />
   </section>
   <div class="sections">
     {#if station.is_held}<Chart {station} {elements} {saves} />{/if}
-    {#if station.limits.length > 0}<Limits {station} {elements} />{/if}
+    {#if station.limits.length > 0}<Limits station={known} {elements} />{/if}
     {#if rain && station.rain.length > 0}
       <section class="section" data-testid="station-rain">
         <h4>{w('rain')}</h4>

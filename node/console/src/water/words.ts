@@ -12,6 +12,7 @@ export const w = translator({
   'kind.rain': ['雨量站', 'Rain gauge'],
   'kind.gate': ['闸坝站', 'Gate'],
   'kind.quality': ['水质站', 'Water quality'],
+  'source.alarm': ['据告警', 'from the alarm'],
   'source.station': ['遥测', 'telemetry'],
   'source.database': ['水情库', 'database'],
   'source.http': ['接口报送', 'API'],

@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use serde_json::{Value, json};
+use weir_core::records::alarms::NewAlarm;
 use weir_http::feature::Feature;
 use weir_rig::{Refused, Rig};
 
@@ -52,6 +53,26 @@ fn a_level_over_its_limit_is_shown_and_raises_an_alarm() {
     enter(&rig, "hq.officer", 72.75).unwrap();
     rig.until("the station is in alarm", || listed(&rig)["alarm"] == "blue");
     assert!(rig.has_alarm("reading"));
+}
+
+#[test]
+fn an_alarm_that_comes_without_its_reading_gives_the_value_and_the_margin() {
+    let (id, raised, read_ms) = {
+        let (site, _) = rig();
+        site.advance(Duration::from_mins(1));
+        enter(&site, "hq.officer", 72.75).unwrap();
+        site.until("it is raised", || site.has_alarm("reading"));
+        assert!(listed(&site)["limits"][0].get("from_alarm_ms").is_none());
+        let (id, alarm) = site.core.records.alarms()[0].clone();
+        (id, alarm.raised.unwrap(), listed(&site)["latest"][0]["at_ms"].take())
+    };
+    let (centre, _) = rig();
+    let alarm = NewAlarm { kind: "reading", text: raised.text, cause: raised.cause };
+    assert!(centre.block_on(centre.core.records.raise_with(id, alarm, &centre.core.directory())));
+    centre.until("its value is listed", || listed(&centre)["limits"][0]["current"] == 72.75);
+    let limit = listed(&centre)["limits"][0].take();
+    assert!(limit["margin"] == -0.25 && limit["is_exceeded"] == true, "{limit}");
+    assert_eq!(limit["from_alarm_ms"], read_ms);
 }
 
 #[test]

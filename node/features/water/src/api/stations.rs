@@ -23,6 +23,7 @@ use weir_model::text;
 use weir_model::vocabulary;
 
 use super::station_terms::{LimitTerms, StationHeading};
+use crate::service::alarm_values::AlarmValue;
 use crate::service::entering::JudgedUnstored;
 use crate::service::listing::StationRow;
 use crate::service::status::{LimitStatus, Sparkline, StationStatus};
@@ -99,6 +100,10 @@ pub(crate) struct LimitAnswer {
     pub(crate) terms: LimitTerms,
     plan: Option<PlanId>,
     pub(crate) current: Option<f64>,
+    /// Set if `current` is known only from an alarm whose reading has not come: when that was read.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "u64")]
+    from_alarm_ms: Option<u64>,
     /// How far `current` is short of the limit. It is negative beyond it.
     pub(crate) margin: Option<f64>,
     pub(crate) is_exceeded: bool,
@@ -209,22 +214,24 @@ struct StationViewer<'a> {
     directory: Arc<Directory>,
     who: Option<PersonId>,
     levels: BTreeMap<StationId, Level>,
+    alarm_values: BTreeMap<StationId, Vec<AlarmValue>>,
 }
 
 impl<'a> StationViewer<'a> {
     fn new(api: &'a WaterApi, headers: &HeaderMap) -> Result<Self, Problem> {
-        let mut levels = BTreeMap::new();
-        for cause in
-            api.records.alarms().iter().filter_map(|(_, alarm)| Some(&alarm.active()?.cause))
-        {
-            if let Some((station, level)) = cause.station.clone().zip(cause.level) {
+        let (mut levels, mut alarm_values) = (BTreeMap::new(), BTreeMap::<_, Vec<_>>::new());
+        let open = api.records.alarms();
+        for (id, raised) in open.iter().filter_map(|(id, alarm)| Some((*id, alarm.active()?))) {
+            if let Some((station, level)) = raised.cause.station.clone().zip(raised.cause.level) {
+                alarm_values.entry(station.clone()).or_default().extend(AlarmValue::of(id, raised));
                 levels
                     .entry(station)
                     .and_modify(|known| *known = level.max(*known))
                     .or_insert(level);
             }
         }
-        Ok(Self { api, directory: api.directory(), who: author(api, headers)?.person, levels })
+        let (directory, who) = (api.directory(), author(api, headers)?.person);
+        Ok(Self { api, directory, who, levels, alarm_values })
     }
 
     fn row(
@@ -234,8 +241,10 @@ impl<'a> StationViewer<'a> {
         status: Arc<StationStatus>,
         now: WallMs,
     ) -> StationRow {
+        let mut limits = status.limits_at(station, now);
+        self.alarm_values.get(id).into_iter().flatten().for_each(|one| one.apply(&mut limits));
         StationRow {
-            limits: status.limits_at(station, now),
+            limits,
             status,
             alarm: self.levels.get(id).copied(),
             is_cut_off: self.api.water.is_cut_off(station),
@@ -306,6 +315,7 @@ fn limit(threshold: &Threshold, standing: &LimitStatus) -> LimitAnswer {
         terms: threshold.into(),
         plan: threshold.plan.clone(),
         current: standing.current.map(|(_, value)| value.to_f64()),
+        from_alarm_ms: standing.current.filter(|_| standing.is_from_alarm).map(|(at, _)| at.0),
         margin: standing.current.map(|(_, value)| margin(value).to_f64()),
         is_exceeded: standing.is_exceeded,
         reached_ms: standing.reached.map(|at| at.0),

@@ -1,6 +1,7 @@
 //! Readings at this node: they come from stations, the bureau's database, people and other nodes,
 //! are stored, and are judged against the stations' limits.
 
+pub(crate) mod alarm_values;
 pub mod database;
 pub mod entering;
 pub mod fetching;

@@ -28,6 +28,8 @@ pub(crate) struct LimitStatus {
     pub(crate) current: Option<(WallMs, Amount)>,
     pub(crate) is_exceeded: bool,
     pub(crate) reached: Option<WallMs>,
+    /// `current` is known from an alarm, whose reading has not come.
+    pub(crate) is_from_alarm: bool,
 }
 
 #[derive(Debug, Default, PartialEq)]
@@ -78,7 +80,8 @@ impl LimitStatus {
     fn new(station: &Station, threshold: &Threshold, series: &Series, now: WallMs) -> Self {
         let standing = ThresholdStanding::new(station, threshold, series, now);
         let reached = expected_crossing(station, threshold, &standing, series, now);
-        Self { current: standing.current, is_exceeded: standing.is_exceeded, reached }
+        let (current, is_exceeded) = (standing.current, standing.is_exceeded);
+        Self { current, is_exceeded, reached, is_from_alarm: false }
     }
 }
 
