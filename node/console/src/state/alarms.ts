@@ -23,10 +23,13 @@ const rank = ({ level, at_stake }: AlarmFacts) => gravity(level ?? at_stake ?? '
 
 const hasGravity = ({ level, at_stake }: AlarmFacts) => Boolean(level ?? at_stake);
 
-/** As the node's table of rights has it: any role at the site but an auditor's or a viewer's. */
-export const mayAcknowledge = (who: Session | null, { site }: { site: string }) => (who?.roles ?? []).some(
-  ({ role, sites }) => role !== 'auditor' && role !== 'viewer'
-    && (sites === 'all' || sites.includes(site)),
+/** As the node's table of rights has it: any role at the site but an auditor's or a viewer's.
+ * It is not offered for a step that another site has to take, whose calls it would stop. */
+export const mayAcknowledge = (who: Session | null, { site, kind }: Alarm) => (
+  (site === who?.site || !/^(order|response)_/.test(kind)) && (who?.roles ?? []).some(
+    ({ role, sites }) => role !== 'auditor' && role !== 'viewer'
+      && (sites === 'all' || sites.includes(site)),
+  )
 );
 
 /** What lasts at a site: its gravest alarm with a colour, and the gravest about water that is

@@ -23,6 +23,8 @@ pub(super) const ALARM: TaskKind =
 pub(super) const FAULT: TaskKind = TaskKind { name: "fault", rank: u8::MAX, ..ALARM };
 /// Kinds that begin so are about people's work, not about equipment.
 const WORK_PREFIXES: [&str; 4] = ["order_", "response_", "call_back_", INPUT];
+/// Kinds that begin so ask for a step that only the alarm's own site can take.
+const SITE_WORK_PREFIXES: [&str; 2] = ["order_", "response_"];
 
 struct WaitingAlarm<'a> {
     id: RecordId,
@@ -44,6 +46,14 @@ impl WaitingAlarm<'_> {
         cause.gravity().is_none()
             && !UNVERIFIED_KINDS.contains(&kind.as_str())
             && !WORK_PREFIXES.iter().any(|prefix| kind.starts_with(prefix))
+    }
+
+    /// Acknowledging it here would stop the calls to the site that has to act. It becomes this
+    /// site's task only when this site is rung for it in turn.
+    fn is_work_of_another(&self, own: &SiteId) -> bool {
+        self.home() != own
+            && SITE_WORK_PREFIXES.iter().any(|prefix| self.raised.kind.starts_with(prefix))
+            && self.alarm.escalations.iter().all(|one| one.site != *own)
     }
 
     /// The order, report or call whose task it rings for.
@@ -69,6 +79,7 @@ impl WaitingAlarm<'_> {
             (Some(station), _) => format!("#/water/{station}"),
             (_, Some(order)) => format!("#/orders/{order}"),
             _ if kind == NOT_SENT => "#/messages".into(),
+            _ if kind == "tracker_sos" => "#/map/positions".into(),
             _ if kind.starts_with("response_") => "#/response".into(),
             _ => format!("#/site/{}", self.home()),
         }
@@ -85,7 +96,7 @@ pub(super) fn tasks(core: &Core, query: &TaskQuery) -> FoundTasks {
         // Each site tells of its own links.
         let is_foreign_link =
             raised.site != core.config.site && [SITE_LOST, CUT_OFF].contains(&&*raised.kind);
-        if !(is_seen || is_done || is_foreign_link) {
+        if !(is_seen || is_done || is_foreign_link || one.is_work_of_another(&core.config.site)) {
             rows.entry(one.row_key()).or_default().push(one);
         }
     }

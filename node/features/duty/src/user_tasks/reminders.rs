@@ -44,6 +44,10 @@ impl Reminders {
                 remind(api, &all.directory, task).await?;
             }
         }
+        if all.failed.is_empty() && api.sites.has_devices() {
+            let waiting: Vec<_> = all.tasks.iter().map(|task| task.row.id.as_str()).collect();
+            api.messages.cancel_reminders_except(&waiting).await?;
+        }
         Ok(())
     }
 }

@@ -7,7 +7,7 @@ use weir_core::clock_and_random::wall;
 use weir_core::fact_text::context::message;
 use weir_core::records::Records;
 use weir_core::records::alarms::NewAlarm;
-use weir_dispatch::alarm::AlarmCause;
+use weir_dispatch::alarm::{Alarm, AlarmCause, AlarmEvent, AlarmStage};
 use weir_http::problem::Problem;
 use weir_http::user_task::{FoundTasks, RealRun, TaskScope, TaskSource};
 use weir_model::codec::{decode, encode};
@@ -95,6 +95,28 @@ fn an_order_is_the_task_of_those_who_may_take_its_next_step() {
         act(&rig, "chief", &task(), json!({ "step": step, "revision": 0 }));
     }
     assert_eq!(tasks(&rig, "hq.officer", "order")[0]["kind"], "order_report");
+}
+
+#[test]
+fn what_another_site_has_to_do_is_no_task_here_until_this_site_is_rung_for_it() {
+    let (mut rig, api) = unserved("", None);
+    let listed = |rig: &Rig| {
+        let all = rig.block_on(api.user_tasks.sources.gather(&api, TaskScope::AllSites));
+        Vec::from_iter(all.tasks.into_iter().filter_map(|task| task.row.about.cause))
+    };
+    for kind in ["order_arrived", "order_withdrawn", "response_report_due", "input"] {
+        raise(&rig, kind, AlarmCause { home: "R3".parse().ok(), ..AlarmCause::default() });
+    }
+    assert_eq!(listed(&rig), ["input"]);
+
+    let open = rig.core.records.alarms();
+    let is_it = |alarm: &Alarm| alarm.active().is_some_and(|one| one.kind == "order_arrived");
+    let (id, _) = open.iter().find(|(_, alarm)| is_it(alarm)).unwrap();
+    let rung = |_: &Alarm| Some(AlarmEvent::Escalated { stage: AlarmStage::Call(0), run: None });
+    rig.block_on(rig.core.records.change_alarm(*id, Default::default(), rung)).unwrap();
+    assert!(listed(&rig).contains(&"order_arrived".to_owned()));
+    rig.serve::<crate::feature::DutyFeature>(api.clone());
+    rig.person("chief").post(&format!("/api/v1/alarms/{id}/acknowledge"), json!({})).unwrap();
 }
 
 #[test]
@@ -195,6 +217,16 @@ fn a_person_who_is_away_is_reminded_once_and_never_of_a_drill() {
     }
     drop(console);
     assert_eq!(reminded(&rig, &api, Mode::Real).len(), 2);
+
+    let cancelled = || {
+        let open = rig.block_on(api.messages.messages.open()).unwrap();
+        open.iter().filter(|(_, one)| one.is_cancelled).count()
+    };
+    assert_eq!(cancelled(), 0);
+    let mut all = rig.block_on(api.user_tasks.sources.gather(&api, TaskScope::OwnSite));
+    (all.tasks, all.failed) = Default::default();
+    rig.block_on(Reminders::default().look(&api, &all)).unwrap();
+    assert_eq!(cancelled(), 2, "a reminder waits although its task is done");
 }
 
 #[test]

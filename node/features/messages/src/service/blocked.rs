@@ -24,6 +24,16 @@ impl Messages {
         standing.map(|(id, _)| *id)
     }
 
+    /// No message will ever be taken by an outlet that is gone. `kept`: the channels that have one.
+    pub(super) async fn clear_removed_accounts(&self, kept: &[MessageChannel]) {
+        let removed = [MessageChannel::Sms, MessageChannel::Mail];
+        for channel in removed.into_iter().filter(|one| !kept.contains(one)) {
+            if let Some(id) = self.standing_alarm(&format!("{KIND}/{channel}")) {
+                self.records.clear(id).await;
+            }
+        }
+    }
+
     /// Raises it, or clears it once the outlet has taken a message. A restart alone proves nothing.
     pub(crate) async fn show_health(&self, channel: MessageChannel, health: OutletHealth) {
         let key = format!("{KIND}/{channel}");
@@ -32,12 +42,12 @@ impl Messages {
                 let (zh, en) = halves(&why);
                 let text = BilingualText {
                     zh: format!(
-                        "{}账号被拒，消息在等待（{zh}）；请检查密码、余额和签名，再发一条测试消息",
+                        "{}账号被拒，消息发不出去（{zh}）；请检查密码、余额和签名，再发一条测试消息",
                         channel.zh()
                     ),
                     en: format!(
-                        "the {channel} account is refused and messages wait ({en}); see to its \
-                         password, balance and signature, then send a test message"
+                        "the {channel} account is refused and takes no message ({en}); see to \
+                         its password, balance and signature, then send a test message"
                     ),
                 };
                 let cause = AlarmCause { key, ..AlarmCause::default() };

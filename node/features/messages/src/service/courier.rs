@@ -20,6 +20,7 @@ use weir_rules::message::{
     retry_delay_ms,
 };
 
+use super::reminder::is_reminder;
 use super::sending::{BatchEnd, Parcel};
 use super::{MESSAGES_OPEN_MAX, Messages, wording};
 use crate::outlets::open::{OutletName, Outlets, outlet_name};
@@ -195,6 +196,8 @@ impl MessageCourier {
                 self.messages.show_health(name.0, health).await;
             }
         }
+        let channels: Vec<_> = self.outlets.names().map(|name| name.0).collect();
+        self.messages.clear_removed_accounts(&channels).await;
         self.messages.counters.send_modify(|counters| counters.blocked_outlets = blocked);
     }
 
@@ -274,7 +277,8 @@ impl MessageCourier {
         message: &OutgoingMessage,
         now: WallMs,
     ) -> Result<(), RecordError> {
-        let Some(composed) = message.composed().filter(|one| !one.terms.is_of_plan) else {
+        let composed = message.composed().filter(|one| !one.terms.is_of_plan && !is_reminder(id));
+        let Some(composed) = composed else {
             return Ok(());
         };
         // Whoever writes down a carrier's report raises the alarm for that.

@@ -5,7 +5,7 @@ use weir_core::clock_and_random;
 use weir_model::directory::Person;
 use weir_model::id::RecordId;
 use weir_outlets::SmsTopic;
-use weir_rules::message::{Addressee, MESSAGES_OPEN_MAX};
+use weir_rules::message::{Addressee, MESSAGES_OPEN_MAX, MessageEvent};
 
 use super::wording::shortened;
 use super::{NewMessage, derived_id, outlet_check};
@@ -13,6 +13,8 @@ use crate::state::MessagesApi;
 
 /// With a sender's signature, it fits one SMS.
 const TEXT_CHARS_MAX: usize = 60;
+/// A reminder's id ends in four bytes that follow from its key, and these.
+const ID_END: &[u8; 6] = b"remind";
 
 impl MessagesApi {
     /// Whether this site, or a centre above it that answers, is set up to send such an SMS.
@@ -50,8 +52,34 @@ impl MessagesApi {
         };
         self.messages.compose(reminder_id(key, person), new).await
     }
+
+    /// Cancels this site's reminders that have not left, and whose key is none of these.
+    pub async fn cancel_reminders_except(&self, keys: &[&str]) -> Result<(), RecordError> {
+        for (id, message) in self.messages.open().await? {
+            if is_reminder(id)
+                && message.composed().is_some_and(|one| one.site == self.config.site)
+                && !message.is_cancelled
+                && message.deliveries().any(|(.., one)| !one.status.state.is_final())
+                && keys.iter().all(|key| with_key(id, key) != id)
+            {
+                self.messages.mark(id, &message, MessageEvent::Cancelled, None).await?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// One that is not sent raises no alarm: its task is still listed, and may wait until morning.
+pub(super) fn is_reminder(id: RecordId) -> bool {
+    id.0.ends_with(ID_END)
+}
+
+fn with_key(mut id: RecordId, key: &str) -> RecordId {
+    id.0[6..10].copy_from_slice(&derived_id(&[key.as_bytes()]).0[..4]);
+    id.0[10..].copy_from_slice(ID_END);
+    id
 }
 
 fn reminder_id(key: &str, person: &Person) -> RecordId {
-    derived_id(&[b"reminder", key.as_bytes(), person.id.as_str().as_bytes()])
+    with_key(derived_id(&[b"reminder", key.as_bytes(), person.id.as_str().as_bytes()]), key)
 }

@@ -26,6 +26,7 @@ use weir_rules::message::{
 };
 
 use super::courier::{NOT_SENT, not_sent_key};
+use super::reminder::is_reminder;
 use super::report_listener::ReportListener;
 use super::{MESSAGES_OPEN_MAX, Messages, NAMED_MAX, NewMessage, wording};
 use crate::outlets::site::SiteOutlets;
@@ -209,6 +210,7 @@ impl Messages {
         // Before the report: after a crash between the two, a report is asked for again.
         if let Some(text) = wording::not_sent(composed, &names)
             && report == DeliveryReport::Undelivered
+            && !is_reminder(id)
         {
             let (key, told) = (not_sent_key(id), composed.terms.route.clone());
             let cause = AlarmCause { key, told, ..Default::default() };

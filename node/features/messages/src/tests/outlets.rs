@@ -75,6 +75,33 @@ fn a_gateway_is_set_up_tested_corrected_and_used_without_a_restart() {
 }
 
 #[test]
+fn the_fault_of_a_failed_test_claims_no_waiting_message_and_ends_with_its_outlet() {
+    let rig = rig();
+    let (admin, (url, _)) = (rig.person("admin"), gateway(&rig));
+    admin.put(SMS, json!({ "settings": { "url": url }, "secret": "wrong" })).unwrap();
+    admin.post(&format!("{SMS}/test"), json!({ "to": "13900000001" })).unwrap();
+    rig.until("it is a fault", || rig.has_alarm("message_outlet_blocked"));
+    let open = rig.core.records.alarms();
+    assert!(
+        open.iter().filter_map(|(_, one)| one.active()).all(|one| !one.text.zh.contains("等待"))
+    );
+    admin.delete(SMS).unwrap();
+    rig.until("the fault is over", || !rig.has_alarm("message_outlet_blocked"));
+}
+
+#[test]
+fn a_reminder_that_cannot_be_sent_raises_no_alarm() {
+    let rig = rig();
+    let core = &rig.core;
+    let services =
+        rig.block_on(async { MessageServices::start(&core.config, &core.records, &core.files) });
+    let (api, directory) = (MessagesApi::new(core, services), core.directory());
+    rig.block_on(api.remind("order_sign/1", &directory.people["chief"], "待您处理")).unwrap();
+    rig.until("it has failed", || rig.block_on(api.messages.open()).unwrap().is_empty());
+    assert!(!rig.has_alarm("message_not_sent"));
+}
+
+#[test]
 fn a_gateway_that_takes_no_connection_is_a_fault_until_it_does() {
     let rig = rig();
     let is_raised = || {
@@ -91,6 +118,8 @@ fn a_gateway_that_takes_no_connection_is_a_fault_until_it_does() {
     let message = json!({ "to": ["13900000001"], "text": "水位上涨" });
     rig.person("dispatcher").post(MESSAGES, message).unwrap();
     rig.until("it is a fault", is_raised);
+    let said = &rig.person("admin").get(OUTLETS).unwrap()["outlets"][0]["said"];
+    assert_eq!(said["zh"], "连不上对方（连接被拒绝）");
     let _listener = rig.block_on(async { socket.listen(8).unwrap() });
     rig.until("the fault is over", || !rig.has_alarm("sms_gateway_unreachable"));
 }
