@@ -197,7 +197,7 @@ fn reviewed(state: &Agreed, who: &Author, edits: &[EntryEdit]) -> DraftAnswer {
     let name = |one: &Doubt| wording.name(&EntryKey::new("person", one.person.as_str()));
     let notices = (doubts.iter().map(|one| doubt_text(&name(one), one)))
         .chain(cautions.iter().map(|one| wording.caution(one)))
-        .chain(oversights(directory, &changes.changes, &edits))
+        .chain(oversights(directory, &changes.changes))
         .chain(needs_voter.as_deref().map(BilingualText::read));
     DraftAnswer {
         notices: notices.collect(),

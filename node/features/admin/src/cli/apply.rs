@@ -32,6 +32,7 @@ use weir_plans::api::sounds::SoundsAnswer;
 use self::removals::Removals;
 use super::directory_args::ApplyArgs;
 use crate::api::drafts::Warnings;
+use crate::forms::oversights::oversights;
 
 /// An edit may have many texts spoken first.
 pub(crate) const RENDER_TIMEOUT: Duration = Duration::from_secs(300);
@@ -120,6 +121,7 @@ pub async fn apply(args: ApplyArgs) -> Result<()> {
     let (compared_with, version) = (now.version, now.version);
     let warnings = warnings(&Client::new(target.socket(), &target.asking), &now, &changes).await;
     warnings.iter().for_each(warn);
+    oversights(&now, &changes).iter().for_each(warn);
     let mut shown =
         ApplySummary { compared_with, dry_run, version, changes: lines, doubts, warnings };
     let removals = Removals::of(&now, &changes);

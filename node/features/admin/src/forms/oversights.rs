@@ -6,23 +6,19 @@ use weir_model::directory::ThresholdKind::{
     self, Check, Crest, Design, Evacuate, FloodControl, FloodLimit, Guarantee, Normal, Prepare,
     Warning,
 };
-use weir_model::directory::{Change, Directory, EntryEdit, Keyword, Roster, Station, Threshold};
+use weir_model::directory::{Change, Directory, Keyword, Roster, Station, Threshold};
 use weir_model::id::PersonId;
 
 /// Each lists kinds of limits from the lowest to the highest.
 const ORDERS: [&[ThresholdKind]; 4] = [
     &[FloodLimit, FloodControl, Design, Check, Crest],
-    &[FloodLimit, Normal, Crest],
-    &[Warning, Guarantee],
+    &[FloodLimit, Normal, Design, Check, Crest],
+    &[Warning, Guarantee, Crest],
     &[Prepare, Evacuate],
 ];
 const NAMES_MAX: usize = 10;
 
-pub(crate) fn oversights(
-    before: &Directory,
-    changes: &[Change],
-    edits: &[EntryEdit],
-) -> Vec<BilingualText> {
+pub(crate) fn oversights(before: &Directory, changes: &[Change]) -> Vec<BilingualText> {
     let mut after = before.clone();
     for change in changes {
         match change {
@@ -30,8 +26,9 @@ pub(crate) fn oversights(
             Change::Remove(at) => _ = after.remove_record(at),
         }
     }
-    let stations = edits.iter().filter(|edit| edit.key.section == "station");
-    let limits = stations.filter_map(|edit| misordered(&after.station(&edit.key.id)?));
+    let limits = after.stations().filter_map(|(id, station)| {
+        misordered(&station).filter(|_| before.station(id.as_str()).as_ref() != Some(&station))
+    });
     let rosters = after.rosters.values().filter_map(|one| without_numbers(before, &after, one));
     limits.chain(rosters).collect()
 }
@@ -89,7 +86,7 @@ fn without_numbers(
 #[cfg(test)]
 mod tests {
     use serde_json::{Value, json};
-    use weir_model::directory::{EntryKey, read};
+    use weir_model::directory::{EntryEdit, EntryKey, read};
 
     use super::*;
 
@@ -107,7 +104,7 @@ roster = [{ id = "heads", name = "村干部", members = [{ person = "li" }, { pe
         let key = EntryKey::new(section, fields["id"].as_str().unwrap());
         let draft = basin.draft(&[EntryEdit { before: basin.entry(&key), key, after }]);
         assert_eq!(draft.problems, []);
-        oversights(&basin, &draft.changes, &draft.edits).into_iter().map(|one| one.zh).collect()
+        oversights(&basin, &draft.changes).into_iter().map(|one| one.zh).collect()
     }
 
     #[test]
@@ -119,6 +116,9 @@ roster = [{ id = "heads", name = "村干部", members = [{ person = "li" }, { pe
         let dam = |design| station(json!([level("crest", "79"), level("design", design)]));
         assert_eq!(dam("760"), ["坝前：设计洪水位 760 高于坝顶高程 79；请核对数值"]);
         assert_eq!(dam("79"), [""; 0]);
+        for (low, high) in [("warning", "crest"), ("guarantee", "crest"), ("normal", "design")] {
+            assert_eq!(station(json!([level(low, "725"), level(high, "79")])).len(), 1, "{low}");
+        }
         let rain = |kind, value, minutes: u32| {
             let mut limit = level(kind, value);
             limit["period_min"] = minutes.into();
@@ -127,6 +127,17 @@ roster = [{ id = "heads", name = "村干部", members = [{ person = "li" }, { pe
         let prepare = rain("prepare", "80", 180);
         assert_eq!(station(json!([prepare, rain("evacuate", "50", 60)])), [""; 0]);
         assert_eq!(station(json!([prepare, rain("evacuate", "50", 180)])).len(), 1);
+    }
+
+    #[test]
+    fn a_file_is_told_of_the_limits_that_it_changes() {
+        let limits = r#"station = [{ id = "dam", name = "坝前", site = "R3", limit = [
+            { kind = "crest", value = 79, alarm = "none" },
+            { kind = "design", value = 760, alarm = "none" },
+        ] }]"#;
+        let (now, wanted) = (read(BASIN).unwrap(), read(&[BASIN, limits].concat()).unwrap());
+        assert_eq!(oversights(&now, &now.diff(&wanted)).len(), 1);
+        assert!(oversights(&wanted, &[]).is_empty());
     }
 
     #[test]
