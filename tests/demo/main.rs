@@ -69,7 +69,12 @@ enum Ending {
 /// One thread: a child's parent, for the kernel, is the thread that started it.
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> ExitCode {
-    match run().await {
+    // Ports tell of another demo only once that has started its nodes.
+    let (ending, _lock) = match folder::lock(FOLDER) {
+        Ok(lock) => (run().await, Some(lock)),
+        Err(error) => (Ending::NotStarted(error), None),
+    };
+    match ending {
         Ending::Played(played) => finish(&played),
         Ending::Broken(error) => {
             say(&format!("FAIL scene: {}", line(&error)));
