@@ -140,7 +140,7 @@
       {#if words !== null}<Card fault closable><p data-testid="phone-words">{words}</p></Card>{/if}
     {/key}
   {:else}
-    {#if !phone.on && !phone.numberless}
+    {#if !phone.on && !phone.numberless && mayCall}
       <button
         type="button" id="phone-on" class="primary" onclick={() => void phone.turnOn()}
         data-testid="phone-on"

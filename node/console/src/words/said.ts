@@ -38,13 +38,14 @@ export function withoutChecksum(sentence: string): string {
     .replace(/^([^：:“]*?) \[(?:[\da-f]{32}|n\d[\d.]*(?:, n[\d.]+)*)\]/, '$1');
 }
 
-/** What an operating system or an HTTP client says of a gateway, a server or a camera. */
+/** What an operating system says of a database or a map server, and what older nodes have recorded
+ * of a gateway. */
 const NETWORK_ERRORS: [RegExp, string][] = [
   [/Connection refused \(os error \d+\)/g, '对方拒绝连接'],
-  [/(Connection reset by peer|Broken pipe) \(os error \d+\)/g, '连接被对方中断'],
+  [/(Connection reset by peer|Broken pipe) \(os error \d+\)/g, '连接被对方重置'],
   [/Connection timed out \(os error \d+\)/g, '连接超时'],
   [/(Network is unreachable|No route to host) \(os error \d+\)/g, '网络不通'],
-  [/failed to lookup address information: [A-Z][a-z ]+[a-z]/g, '找不到服务器地址'],
+  [/failed to lookup address information: [A-Z][a-z ]+[a-z]/g, '域名无法解析'],
 ];
 
 export function withChineseErrors(sentence: string): string {

@@ -12,6 +12,8 @@ export interface Slot {
 
 /** Limits of these kinds are sums or rises over a period. */
 const KINDS_WITH_PERIOD: Value[] = ['prepare', 'evacuate', 'rise'];
+/** Kinds of step that need a key which is optional in others. The schema describes a key once. */
+const REQUIRED_IN_KIND = ['confirm timeout_s'];
 
 /** The fields of an inner table stand among those of the outer one, unless it is folded whole. */
 export const isSpread = (of: Schema) => Boolean(of.properties && !of['x-rare'] && !of['x-upload']);
@@ -23,7 +25,9 @@ export function slotsOf(schema: Schema, fields: Fields): Slot[] {
       return inner.map((one) => ({ ...one, key: `${key}.${one.key}` }));
     }
     const isAutomatic = of['x-made'] ?? of['x-number'];
-    return [{ key, of, isRequired: !isAutomatic && (schema.required?.includes(key) ?? false) }];
+    const isNeeded = schema.required?.includes(key)
+      || REQUIRED_IN_KIND.includes(`${String(fields['kind'])} ${key}`);
+    return [{ key, of, isRequired: !isAutomatic && isNeeded }];
   });
   // A number is proposed once the site is known, so it follows the site.
   const site = slots.findIndex(({ key }) => key === 'site' || key === 'sites');
