@@ -5,7 +5,7 @@
 // Arguments: Chromium, the demo's program, and a folder for the pictures. DESK_SEED repeats an
 // order. DESK_ONLY, a regular expression, chooses among pictures such as "1366-zh-light-board".
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { createHash, randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync, readdirSync } from 'node:fs';
@@ -26,6 +26,7 @@ const SCREENS = [[1366, 768], [1920, 1080], [390, 844]]
   .map(([width, height]) => ({ width, height }));
 const WORK_AREA = { x: 72, y: 92, width: 1294, height: 624 };
 const LOG_WIDTH_MIN_PX = 150;
+const NAME_LETTERS_MIN = 6;
 const [DAM, RED_PLAN, ZONE] = ['0062310101', 'P-38-page', '3401'];
 /** A page is complete when it has asked the node for nothing new for this long. */
 const SETTLE_DELAY_MS = 250;
@@ -270,6 +271,27 @@ async function anAgentHasRoomForTheLog(page) {
   assert.deepEqual(await blemishes(page, { lang: 'en', typed, ids }), []);
 }
 
+/** The button is put in by hand, as the line renders it: no night has one at a set time. */
+async function anUrgentButtonLeavesTheName(page) {
+  await changeTo(page, { screen: SCREENS[2], lang: 'zh' });
+  const letters = await page.getByTestId('alarm-line').evaluate((line) => {
+    const button = line.querySelector('.beside') ? null : document.createElement('button');
+    if (button) line.append(Object.assign(button, { className: 'urgent beside' }));
+    button?.style.setProperty('flex', '0 0 44px');
+    const name = line.querySelector('.lead a');
+    const isWhole = name.scrollWidth <= name.clientWidth;
+    const room = name.clientWidth / parseFloat(getComputedStyle(name).fontSize);
+    button?.remove();
+    return isWhole ? Infinity : room;
+  });
+  assert.ok(letters >= NAME_LETTERS_MIN, `the station's name has room for ${letters} letters`);
+}
+
+async function aSecondDemoIsRefused() {
+  const { status, stdout } = spawnSync(program, { encoding: 'utf8', timeout: PAGE_TIMEOUT_MS });
+  assert.match(`${status} ${stdout}`, /^3 NOT STARTED.*another demo is using/);
+}
+
 async function aViewerSeesWhoIsAffected(page) {
   await go(page, '#/map');
   await page.getByTestId(/^mark-flood-/).getByText('可能部分淹没').waitFor({ state: 'attached' });
@@ -282,6 +304,7 @@ async function visit(browser, demo) {
   const welcome = await step('the demo is up', welcomeOf(demo));
   const page = welcome && await step('the commander signs in', signIn(browser, welcome, COMMANDER));
   if (!page) return;
+  await step('a second demo is refused', aSecondDemoIsRefused());
   await step('four alarms stand and the gateways fail', raiseAlarms(page, demo));
   await step('a link is cut', cutALink(page, demo));
   await step('a plan runs', keepAPlanRunning(page));
@@ -291,6 +314,7 @@ async function visit(browser, demo) {
   for (const screen of SCREENS) {
     for (const lang of ['zh', 'en']) await round(page, [...all], { screen, lang });
   }
+  await step('an urgent button leaves the name', anUrgentButtonLeavesTheName(page));
   await step('a zone is ticked and paged', aZoneIsPaged(page));
   await step('the commander leaves', page.close(), WAIT_TIMEOUT_MS);
   const agent = signIn(browser, welcome, 'ma.xiaolan');
