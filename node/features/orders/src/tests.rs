@@ -3,8 +3,11 @@
 use std::time::Duration;
 
 use serde_json::{Value, json};
+use weir_model::id::RecordId;
 use weir_rig::{Refused, Rig};
+use weir_rules::gate_order::GateOrder;
 
+use crate::api::gate_orders::form;
 use crate::feature::OrdersFeature;
 use crate::records::RECORDS;
 
@@ -71,4 +74,19 @@ fn an_order_without_a_time_is_due_from_its_signature() {
     let drafted_ms = due_ms("chief", "review").unwrap();
     rig.advance(Duration::from_hours(2));
     assert!(due_ms("commander", "sign").unwrap() >= drafted_ms + 7_200_000);
+}
+
+#[test]
+fn the_form_says_whether_people_downstream_must_be_warned_first() {
+    let rig = rig();
+    for (needs_warning, printed) in [(true, "执行前须向下游预警"), (false, "")] {
+        let terms =
+            json!({ "to": "R3", "figures": { "outflow": 210 }, "needs_warning": needs_warning });
+        let drafted = rig.person("dispatcher").post(ORDERS, terms).unwrap();
+        let id: RecordId = drafted["id"].as_str().unwrap().parse().unwrap();
+        let order: GateOrder = rig.block_on(rig.core.records.get(id)).unwrap();
+        let form = form::report((id, &order), &rig.core.directory(), &rig.core.config.site);
+        let head = form.unwrap().head;
+        assert!(head.contains(&("下游预警".to_owned(), printed.to_owned())), "{head:?}");
+    }
 }

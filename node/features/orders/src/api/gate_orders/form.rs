@@ -63,6 +63,10 @@ impl OrderForm<'_> {
             _ => Default::default(),
         };
         let period = [order.begun().map(|one| time(one.at.0)).unwrap_or_default(), done];
+        let warning = match &shown.warned {
+            None if shown.needs_warning => "执行前须向下游预警".to_owned(),
+            warned => by(warned.as_ref()),
+        };
         let head = [
             ("文号", shown.number.clone()),
             ("调度管理单位", shown.authority.clone()),
@@ -80,7 +84,7 @@ impl OrderForm<'_> {
             ("签发", by(shown.signed.as_ref())),
             ("抄送", shown.copies.clone()),
             ("接令人", receiver.unwrap_or_else(|| by(shown.signed_for.as_ref()))),
-            ("下游预警", by(shown.warned.as_ref())),
+            ("下游预警", warning),
             (
                 "执行起止",
                 if period.concat().is_empty() { String::new() } else { period.join(" 至 ") },
