@@ -1835,6 +1835,8 @@ export interface components {
             /** Format: double */
             current: number | null;
             element: components["schemas"]["Element"];
+            /** @description Set if `current` is known only from an alarm whose reading has not come: when that was read. */
+            from_alarm_ms?: number;
             is_exceeded: boolean;
             /**
              * Format: double
@@ -4141,6 +4143,8 @@ export interface components {
             id: string;
             /** @description A site to which it reports is cut off, or a satellite has no room for its positions. */
             is_out_of_reach: boolean;
+            /** @description It has sent an SOS that is not acknowledged, or was so within the last half hour. */
+            is_sos: boolean;
             name: string;
             /** @description A vehicle has none. */
             person: string | null;
