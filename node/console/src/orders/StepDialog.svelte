@@ -85,7 +85,7 @@
     <p>{numberOf(order)} · {siteName(order.to)}</p>
     <b class="text" data-testid="step-summary">{summary(order)}</b>
     {#if isSignature}<OrderFields {order} />
-    {:else}<p>{w('executeAt')} <span class="num">{minute(order.execute_at_ms)}</span></p>{/if}
+    {:else if !order.is_immediate}<p>{w('executeAt')} <span class="num">{minute(order.execute_at_ms)}</span></p>{/if}
   </div>
   {#if isSignature && props.isChanged}<p class="note tone-strong" role="alert">{w('changed')}</p>{/if}
   {#if (isSignature || step === 'begin') && order.also_in_force.length > 0}

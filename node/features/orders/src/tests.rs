@@ -83,10 +83,27 @@ fn the_form_says_whether_people_downstream_must_be_warned_first() {
         let terms =
             json!({ "to": "R3", "figures": { "outflow": 210 }, "needs_warning": needs_warning });
         let drafted = rig.person("dispatcher").post(ORDERS, terms).unwrap();
-        let id: RecordId = drafted["id"].as_str().unwrap().parse().unwrap();
-        let order: GateOrder = rig.block_on(rig.core.records.get(id)).unwrap();
-        let form = form::report((id, &order), &rig.core.directory(), &rig.core.config.site);
-        let head = form.unwrap().head;
-        assert!(head.contains(&("下游预警".to_owned(), printed.to_owned())), "{head:?}");
+        assert_eq!(printed_row(&rig, &drafted, "下游预警"), printed);
     }
+}
+
+#[test]
+fn an_order_names_no_time_that_it_does_not_have() {
+    let rig = rig();
+    let order = draft(&rig, "dispatcher", "HQ").unwrap();
+    let reviewed = take(&rig, "chief", &order, "review").unwrap();
+    assert!(reviewed["summary_zh"].as_str().unwrap().contains("签发后立即，"), "{reviewed}");
+    assert_eq!(printed_row(&rig, &reviewed, "执行时间"), "签发后立即");
+    let signed = take(&rig, "commander", &order, "sign").unwrap();
+    assert!(signed["summary_zh"].as_str().unwrap().contains(" 起，"), "{signed}");
+    take(&rig, "hq.officer", &order, "sign_for").unwrap();
+    let reported = take(&rig, "hq.officer", &order, "report").unwrap();
+    assert!(printed_row(&rig, &reported, "执行起止").ends_with(" 完成"));
+}
+
+fn printed_row(rig: &Rig, shown: &Value, label: &str) -> String {
+    let id: RecordId = shown["id"].as_str().unwrap().parse().unwrap();
+    let order: GateOrder = rig.block_on(rig.core.records.get(id)).unwrap();
+    let form = form::report((id, &order), &rig.core.directory(), &rig.core.config.site);
+    form.unwrap().head.into_iter().find(|(one, _)| one == label).unwrap().1
 }

@@ -47,14 +47,14 @@ pub fn figures(
 pub fn summary(terms: &OrderTerms, texts: &OrderTexts, directory: &Directory) -> BilingualText {
     let time = |format| site_time(directory, &terms.to, terms.execute_at, format);
     let (object, earlier) = (&texts.object, &texts.replaced_number);
-    let parts = [
-        message(
+    let start = match terms.is_immediate {
+        true => message(format!("{object} 签发后立即"), format!("{object} once signed")),
+        false => message(
             format!("{object} {} 起", time("%-m月%-d日 %H:%M")),
             format!("{object} from {}", time("%m-%d %H:%M %:z")),
         ),
-        figures(terms.figures),
-        message(&texts.instruction, &texts.instruction),
-    ];
+    };
+    let parts = [start, figures(terms.figures), message(&texts.instruction, &texts.instruction)];
     let replaces =
         terms.replaces.map(|_| message(format!("替代{earlier}"), format!("in place of {earlier}")));
     joined(parts.into_iter().chain(replaces))

@@ -62,7 +62,15 @@ impl OrderForm<'_> {
             }
             _ => Default::default(),
         };
-        let period = [order.begun().map(|one| time(one.at.0)).unwrap_or_default(), done];
+        let period = match order.begun().map(|one| time(one.at.0)) {
+            Some(begun) => format!("{begun} 至 {done}"),
+            None if done.is_empty() => done,
+            None => format!("{done} 完成"),
+        };
+        let start = match shown.is_immediate {
+            true => "签发后立即".to_owned(),
+            false => time(shown.execute_at_ms),
+        };
         let warning = match &shown.warned {
             None if shown.needs_warning => "执行前须向下游预警".to_owned(),
             warned => by(warned.as_ref()),
@@ -75,7 +83,7 @@ impl OrderForm<'_> {
             ("类别", shown.kind.zh().to_owned()),
             ("依据", shown.basis.clone()),
             ("批准文号", shown.approval.clone()),
-            ("执行时间", time(shown.execute_at_ms)),
+            ("执行时间", start),
             ("调度指标", figures(order.wording()?.terms.figures).zh),
             ("调度要求", shown.instruction.clone()),
             ("替代", shown.replaced_number.clone()),
@@ -85,10 +93,7 @@ impl OrderForm<'_> {
             ("抄送", shown.copies.clone()),
             ("接令人", receiver.unwrap_or_else(|| by(shown.signed_for.as_ref()))),
             ("下游预警", warning),
-            (
-                "执行起止",
-                if period.concat().is_empty() { String::new() } else { period.join(" 至 ") },
-            ),
+            ("执行起止", period),
             ("执行后", after),
         ];
         let is_shown = |(label, value): &(&str, String)| {
