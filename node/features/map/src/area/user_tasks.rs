@@ -38,10 +38,14 @@ fn task(id: RecordId, record: &AreaRecord, query: &TaskQuery) -> Option<UserTask
         site: &ordered.site,
         since: ordered.at,
         title: message("区域预警未全部送达", "Area warning not fully delivered"),
-        detail: message(
-            format!("涉及 {zones} 个广播区、{people} 人"),
-            format!("Zones: {zones}, people: {people}"),
-        ),
+        detail: match (zones, people) {
+            (_, 0) => message(format!("涉及 {zones} 个广播区"), format!("Zones: {zones}")),
+            (0, _) => message(format!("涉及 {people} 人"), format!("People: {people}")),
+            _ => message(
+                format!("涉及 {zones} 个广播区、{people} 人"),
+                format!("Zones: {zones}, people: {people}"),
+            ),
+        },
         path: format!("{PATH}/{id}/take"),
         page: format!("#/area/{id}"),
     };
