@@ -116,6 +116,16 @@
       inset: auto var(--pad) 0.25rem;
     }
 
+    /* Beside a button, the level keeps its bars and gives the room of its words to the name. */
+    section:has(:global(.beside)) :global(.lead .level > span) {
+      position: absolute;
+      clip-path: inset(50%);
+    }
+
+    section:has(:global(.beside)) :global(.summary.lead :is(a, .value)) {
+      font-size: inherit;
+    }
+
     .plan {
       display: none;
     }

@@ -138,15 +138,5 @@
     .value, .figures > :last-child {
       margin-left: auto;
     }
-
-    /* Beside a button, the level keeps its bars and gives the room of its words to the name. */
-    :global(section:has(.beside)) .lead :global(.level > span) {
-      position: absolute;
-      clip-path: inset(50%);
-    }
-
-    :global(section:has(.beside)) .lead :is(a, .value) {
-      font-size: inherit;
-    }
   }
 </style>

@@ -19,7 +19,7 @@ const ENCRYPTION_BITS: u16 = 0x1c00;
 const PARTED_BIT: u16 = 0x2000;
 const VERSIONED_BIT: u16 = 0x4000;
 
-/// Of the alarm flags (table 24). A terminal keeps it set until the platform has confirmed it.
+/// An alarm flag (table 24) that a terminal keeps set until the platform has confirmed it.
 const EMERGENCY_BIT: u32 = 1;
 
 // The status of a position (table 25).

@@ -20,9 +20,8 @@ use weir_rules::message::{
     retry_delay_ms,
 };
 
-use super::reminder::is_reminder;
 use super::sending::{BatchEnd, Parcel};
-use super::{MESSAGES_OPEN_MAX, Messages, wording};
+use super::{MESSAGES_OPEN_MAX, Messages, is_reminder, wording};
 use crate::outlets::open::{OutletName, Outlets, outlet_name};
 use crate::outlets::site::SiteOutlets;
 

@@ -79,6 +79,14 @@ pub fn derived_id(parts: &[&[u8]]) -> RecordId {
     )
 }
 
+/// A reminder's id ends in four bytes that follow from its key, and these.
+const REMINDER_ID_END: &[u8; 6] = b"remind";
+
+/// A reminder that is not sent raises no alarm: its task is still listed, and may wait.
+fn is_reminder(id: RecordId) -> bool {
+    id.0.ends_with(REMINDER_ID_END)
+}
+
 impl Messages {
     pub fn new(config: &Config, records: &Records, sites: &Sites) -> Self {
         let expiry_s = config.messages.expiry_s.map_or(EXPIRY_DELAY_S, Into::into);

@@ -8,13 +8,11 @@ use weir_outlets::SmsTopic;
 use weir_rules::message::{Addressee, MESSAGES_OPEN_MAX, MessageEvent};
 
 use super::wording::shortened;
-use super::{NewMessage, derived_id, outlet_check};
+use super::{NewMessage, REMINDER_ID_END, derived_id, is_reminder, outlet_check};
 use crate::state::MessagesApi;
 
 /// With a sender's signature, it fits one SMS.
 const TEXT_CHARS_MAX: usize = 60;
-/// A reminder's id ends in four bytes that follow from its key, and these.
-const ID_END: &[u8; 6] = b"remind";
 
 impl MessagesApi {
     /// Whether this site, or a centre above it that answers, is set up to send such an SMS.
@@ -69,14 +67,9 @@ impl MessagesApi {
     }
 }
 
-/// One that is not sent raises no alarm: its task is still listed, and may wait until morning.
-pub(super) fn is_reminder(id: RecordId) -> bool {
-    id.0.ends_with(ID_END)
-}
-
 fn with_key(mut id: RecordId, key: &str) -> RecordId {
     id.0[6..10].copy_from_slice(&derived_id(&[key.as_bytes()]).0[..4]);
-    id.0[10..].copy_from_slice(ID_END);
+    id.0[10..].copy_from_slice(REMINDER_ID_END);
     id
 }
 

@@ -26,9 +26,8 @@ use weir_rules::message::{
 };
 
 use super::courier::{NOT_SENT, not_sent_key};
-use super::reminder::is_reminder;
 use super::report_listener::ReportListener;
-use super::{MESSAGES_OPEN_MAX, Messages, NAMED_MAX, NewMessage, wording};
+use super::{MESSAGES_OPEN_MAX, Messages, NAMED_MAX, NewMessage, is_reminder, wording};
 use crate::outlets::site::SiteOutlets;
 use crate::sms::{Gateway, ID_SEPARATOR, request_stamp};
 
