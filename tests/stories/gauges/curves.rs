@@ -69,7 +69,8 @@ fn a_lookup_table_is_read_with_its_gaps_and_pages_and_never_guessed() {
         ("万m³,0,2,4,6,8|50,1,2,3,4,5|55,6", "in metres"),
         ("万m³,.0,.2,.4,.6,.8|50,1,2,3,4,5|5I,6", "A3 “5I”"),
         ("万m³,.0,.2,.4,.6,.8|50,1,2,30,4,5", "D2 (50.4 m) contradicts E2 (50.6 m)"),
-        ("查算表（万m³）|水位(吴淞),.0,.2,.4,.6,.8|50,1,2,3,4,5", "convert the levels"),
+        ("曲线（吴淞，万m³）|水位,库容|50,1|51,2", "convert the levels"),
+        ("水位(吴淞) 万m³,.0,.2,.4,.6,.8|50,1,2,3,4,5", "convert the levels"),
     ] {
         assert!(says(table, None).contains(said), "{table}: {}", says(table, None));
     }

@@ -125,7 +125,7 @@ impl<'a> CurveSheet<'a> {
     }
 
     fn read_notes(&mut self) -> Result<(), CurveError> {
-        let (grid, mut units, mut bytes) = (self.grid, Vec::new(), 0);
+        let (grid, mut units, mut bytes, mut verdict) = (self.grid, Vec::new(), 0, Ok(()));
         let cells = (0..grid.sheet.rows.len()).flat_map(|row| grid.filled(row));
         for (at, cell) in cells.filter(|(_, cell)| !is_number(cell)) {
             bytes += cell.len();
@@ -141,12 +141,13 @@ impl<'a> CurveSheet<'a> {
                     "表中的基面是{other}，测站的是{own}；请先换算水位",
                     "the table's datum is {other}, the station's is {own}; convert the levels first"
                 );
-                return self.refuse(at, why);
+                // The unit is still needed, or its absence would be reported instead.
+                verdict = verdict.and_then(|()| self.refuse(at, why));
             }
         }
         units.dedup_by_key(|word| factor(Element::Storage, word));
         self.titled_unit = units.pop().filter(|_| units.is_empty());
-        Ok(())
+        verdict
     }
 
     /// The pairs of columns that a line heads, if it is a line of headings.
