@@ -6,11 +6,14 @@ use std::time::Duration;
 use serde_json::{Value, json};
 use weir_core::records::alarms::NewAlarm;
 use weir_http::feature::Feature;
+use weir_model::id::WallMs;
 use weir_rig::{Refused, Rig};
 
 use crate::feature::WaterFeature;
 use crate::records::RECORDS;
 use crate::service::Water;
+use crate::service::alarm_values::AlarmValue;
+use crate::service::status::LimitStatus;
 use crate::state::WaterApi;
 
 const STATION: &str = r#"
@@ -73,6 +76,25 @@ fn an_alarm_that_comes_without_its_reading_gives_the_value_and_the_margin() {
     let limit = listed(&centre)["limits"][0].take();
     assert!(limit["margin"] == -0.25 && limit["is_exceeded"] == true, "{limit}");
     assert_eq!(limit["from_alarm_ms"], read_ms);
+}
+
+#[test]
+fn behind_a_cut_link_an_alarm_outweighs_a_lower_reading_of_its_minute() {
+    let (rig, _) = rig();
+    rig.advance(Duration::from_mins(1));
+    enter(&rig, "hq.officer", 72.75).unwrap();
+    rig.until("it is raised", || rig.has_alarm("reading"));
+    let (id, alarm) = rig.core.records.alarms()[0].clone();
+    let told = AlarmValue::of(id, alarm.active().unwrap()).unwrap();
+    let at = WallMs(listed(&rig)["latest"][0]["at_ms"].as_u64().unwrap());
+    let station = rig.core.directory().station("dam").unwrap();
+    let current = "72.25".parse().ok().map(|value| (at, value));
+    let held = LimitStatus { current, is_exceeded: false, reached: None, is_from_alarm: false };
+    for (is_cut_off, shown) in [(false, 72.25), (true, 72.75)] {
+        let mut limits = [(station.thresholds[0].clone(), held)];
+        told.apply(&mut limits, is_cut_off);
+        assert_eq!(limits[0].1.current.map(|(_, value)| value.to_f64()), Some(shown));
+    }
 }
 
 #[test]

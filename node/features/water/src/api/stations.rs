@@ -242,13 +242,11 @@ impl<'a> StationViewer<'a> {
         now: WallMs,
     ) -> StationRow {
         let mut limits = status.limits_at(station, now);
-        self.alarm_values.get(id).into_iter().flatten().for_each(|one| one.apply(&mut limits));
-        StationRow {
-            limits,
-            status,
-            alarm: self.levels.get(id).copied(),
-            is_cut_off: self.api.water.is_cut_off(station),
+        let is_cut_off = self.api.water.is_cut_off(station);
+        for one in self.alarm_values.get(id).into_iter().flatten() {
+            one.apply(&mut limits, is_cut_off);
         }
+        StationRow { limits, status, alarm: self.levels.get(id).copied(), is_cut_off }
     }
 
     fn station(&self, id: &StationId, station: &Station, row: &StationRow) -> StationAnswer {

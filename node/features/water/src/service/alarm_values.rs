@@ -25,13 +25,17 @@ impl AlarmValue {
         Some(Self { key: raised.cause.key.clone(), at: WallMs(at - at % 1_000), value })
     }
 
-    /// Compares it with each limit of the same quantity for which no reading is as new.
-    pub(crate) fn apply(&self, limits: &mut [(Threshold, LimitStatus)]) {
+    /// Compares it with each limit of the same quantity for which no reading is as new. Readings
+    /// share their minute: behind a cut link, one of the alarm's time that does not pass its limit
+    /// is taken for the earlier. Otherwise it is a correction.
+    pub(crate) fn apply(&self, limits: &mut [(Threshold, LimitStatus)], is_cut_off: bool) {
         let quantity = |one: &Threshold| (one.element(), one.measure(), one.period_minutes());
         let mut measured = limits.iter().filter(|(one, _)| !one.element().is_forecast());
-        let own = measured.find(|(one, _)| one.key() == self.key).map(|(one, _)| quantity(one));
+        let own = measured.find(|(one, _)| one.key() == self.key);
+        let wins_tie = is_cut_off && own.is_some_and(|(_, status)| !status.is_exceeded);
+        let own = own.map(|(one, _)| quantity(one));
         for (limit, status) in limits.iter_mut().filter(|(one, _)| Some(quantity(one)) == own) {
-            if status.current.is_none_or(|(at, _)| at < self.at) {
+            if status.current.is_none_or(|(at, _)| at < self.at || (wins_tie && at == self.at)) {
                 let Self { at, value, .. } = *self;
                 let is_exceeded =
                     if limit.below { value <= limit.value } else { value >= limit.value };
