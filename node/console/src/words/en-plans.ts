@@ -22,7 +22,7 @@ export const enPlans: Record<keyof typeof zhPlans, string> = {
   'plans.twoWhat': 'A second person must launch it too, in time, before anything happens.',
   'plans.running': 'running',
   'plans.runningWhat': 'Launching again in the same mode joins this run; nothing is played twice.',
-  'plans.notHere': 'This plan pages nothing at {site}',
+  'plans.notHere': 'This plan reaches no zone and nobody at {site}',
   'plans.noAudio': 'Not every sound is staged at {site}; the built-in siren plays instead',
   'plans.standardVoice':
     'Spoken by espeak-ng, which is easily misheard. Ask the administrator for the natural ' +

@@ -21,7 +21,7 @@ export const zhPlans = {
   'plans.twoWhat': '另一人须在时限内再启动一次，才会执行。',
   'plans.running': '正在执行',
   'plans.runningWhat': '以同一模式再次启动会并入这一次，不会重复广播。',
-  'plans.notHere': '此预案在{site}没有广播区',
+  'plans.notHere': '此预案在{site}没有可广播或可通知的对象',
   'plans.noAudio': '{site}尚未备好全部语音；缺少的将改播内置警笛',
   'plans.standardVoice':
     '由 espeak-ng 朗读，很容易听错；请管理员安装自然语音（weir voice install）或上传真人语音',
