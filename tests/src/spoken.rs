@@ -15,7 +15,8 @@ const REACH: f64 = 24.0;
 
 /// What the stories announce, and how it is read: each syllable in its own tone, because the voice
 /// knows nothing of tones that change beside others (不要 as "bu4 yao4").
-const READ: [(&str, &str); 3] = [
+const READ: [(&str, &str); 4] = [
+    ("请立即转移", "qing3 li4 ji2 zhuan3 yi2"),
     ("洪水红色预警，请立即转移。", "hong2 shui3 hong2 se4 yu4 jing3, qing3 li4 ji2 zhuan3 yi2."),
     (
         "洪水红色预警，请立即向安置点转移，不要返回。",
