@@ -68,7 +68,7 @@ pub(crate) struct SiteLine {
     prefix: String,
     /// The centre that the site names. Without one it reports to headquarters.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schemars(default)]
+    #[schemars(default, with = "String")]
     reports_to: Option<String>,
     here: bool,
     /// `suspect` without `age_ms` means that the site was never heard directly.
