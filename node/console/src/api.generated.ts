@@ -3604,7 +3604,7 @@ export interface components {
             nodes: components["schemas"]["NodeLine"][];
             prefix: string;
             /** @description The centre that the site names. Without one it reports to headquarters. */
-            reports_to: string | null;
+            reports_to?: string;
         };
         SiteBoard: {
             activations: components["schemas"]["Activation"][];
