@@ -1,25 +1,9 @@
 // What is offered to whom, and what is marked: acknowledging, the telephone, fields and an SOS.
 
 import assert from 'node:assert/strict';
-import { after, test } from 'node:test';
-import { fileURLToPath } from 'node:url';
+import { test } from 'node:test';
 
-import { createServer } from 'vite';
-
-const vite = await createServer({
-  root: fileURLToPath(new URL('.', import.meta.url)), appType: 'custom', logLevel: 'error',
-  server: { middlewareMode: true, ws: false, watch: null }, optimizeDeps: { noDiscovery: true },
-});
-after(() => vite.close());
-for (const [name, value] of Object.entries({
-  location: { hash: '' }, navigator: { languages: ['zh-CN'] },
-})) Object.defineProperty(globalThis, name, { value, configurable: true });
-
-const load = (path) => vite.ssrLoadModule(`/src/${path}`);
-const { render } = await vite.ssrLoadModule('svelte/server');
-await (await load('words/i18n.svelte.ts')).loadWords('zh');
-const html = async (path, props) => render((await load(`${path}.svelte`)).default, { props }).body;
-const text = (markup) => markup.replace(/<[^>]*>/g, '');
+import { html, load, text } from './renderer.mjs';
 
 test('no other site is offered to silence a site that has a step to take', async () => {
   const { mayAcknowledge } = await load('state/alarms.ts');
@@ -53,4 +37,11 @@ test('the mark of somebody who has sent an SOS says so, and gets room before a c
   assert.match(text(await html('map/MarkText', { mark })), /SOS.*王守堤/s);
   const { rank } = await load('map/marks.ts');
   assert.ok(rank(mark) > rank({ kind: 'site' }));
+});
+
+test('a plan that cannot start at a site does not blame its zones alone', async () => {
+  const plan = {
+    id: 'P', name_zh: '提问', level: 'blue', preview: [], sites: [], may: {}, audio_ready: {},
+  };
+  assert.match(text(await html('drawers/PlanRow', { plan, site: 'R3' })), /没有可广播或可通知的对象/);
 });

@@ -1,25 +1,9 @@
 // What components say, rendered without a browser: tasks, the red launch, lines and recordings.
 
 import assert from 'node:assert/strict';
-import { after, test } from 'node:test';
-import { fileURLToPath } from 'node:url';
+import { test } from 'node:test';
 
-import { createServer } from 'vite';
-
-const vite = await createServer({
-  root: fileURLToPath(new URL('.', import.meta.url)), appType: 'custom', logLevel: 'error',
-  server: { middlewareMode: true, ws: false, watch: null }, optimizeDeps: { noDiscovery: true },
-});
-after(() => vite.close());
-for (const [name, value] of Object.entries({
-  location: { hash: '' }, navigator: { languages: ['zh-CN'] },
-})) Object.defineProperty(globalThis, name, { value, configurable: true });
-
-const load = (path) => vite.ssrLoadModule(`/src/${path}`);
-const { render } = await vite.ssrLoadModule('svelte/server');
-await (await load('words/i18n.svelte.ts')).loadWords('zh');
-const html = async (path, props) => render((await load(`${path}.svelte`)).default, { props }).body;
-const text = (markup) => markup.replace(/<[^>]*>/g, '');
+import { html, load, text } from './renderer.mjs';
 
 const plan = {
   id: 'P-38', name_zh: '转移', name_en: 'Evacuate', level: 'red', preview: [], audio_ready: {},

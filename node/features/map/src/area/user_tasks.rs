@@ -3,6 +3,7 @@
 
 use weir_core::fact_text::context::message;
 use weir_http::user_task::{NewTask, TaskKind, TaskQuery, TaskResult, TaskSource, UserTask};
+use weir_model::bilingual::BilingualText;
 use weir_model::id::RecordId;
 
 use super::api::may_take;
@@ -38,14 +39,7 @@ fn task(id: RecordId, record: &AreaRecord, query: &TaskQuery) -> Option<UserTask
         site: &ordered.site,
         since: ordered.at,
         title: message("区域预警未全部送达", "Area warning not fully delivered"),
-        detail: match (zones, people) {
-            (_, 0) => message(format!("涉及 {zones} 个广播区"), format!("Zones: {zones}")),
-            (0, _) => message(format!("涉及 {people} 人"), format!("People: {people}")),
-            _ => message(
-                format!("涉及 {zones} 个广播区、{people} 人"),
-                format!("Zones: {zones}, people: {people}"),
-            ),
-        },
+        detail: missed_text(zones, people),
         path: format!("{PATH}/{id}/take"),
         page: format!("#/area/{id}"),
     };
@@ -54,4 +48,26 @@ fn task(id: RecordId, record: &AreaRecord, query: &TaskQuery) -> Option<UserTask
         query.task(new, move |_, directory, who| may_take(directory, who, &sender, &site).is_ok());
     (task.row.level, task.is_listed_above) = (Some(ordered.terms.level), true);
     Some(task)
+}
+
+fn missed_text(zones: usize, people: usize) -> BilingualText {
+    match (zones, people) {
+        (_, 0) => message(format!("涉及 {zones} 个广播区"), format!("Zones: {zones}")),
+        (0, _) => message(format!("涉及 {people} 人"), format!("People: {people}")),
+        _ => message(
+            format!("涉及 {zones} 个广播区、{people} 人"),
+            format!("Zones: {zones}, people: {people}"),
+        ),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::missed_text;
+
+    #[test]
+    fn an_undelivered_warning_counts_only_what_it_has() {
+        let said = [(1, 0), (0, 3), (1, 3)].map(|(zones, people)| missed_text(zones, people).zh);
+        assert_eq!(said, ["涉及 1 个广播区", "涉及 3 人", "涉及 1 个广播区、3 人"]);
+    }
 }
