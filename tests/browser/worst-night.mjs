@@ -5,7 +5,7 @@
 // Arguments: Chromium, the demo's program, and a folder for the pictures. DESK_SEED repeats an
 // order. DESK_ONLY, a regular expression, chooses among pictures such as "1366-zh-light-board".
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { createHash, randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync, readdirSync } from 'node:fs';
@@ -26,6 +26,7 @@ const SCREENS = [[1366, 768], [1920, 1080], [390, 844]]
   .map(([width, height]) => ({ width, height }));
 const WORK_AREA = { x: 72, y: 92, width: 1294, height: 624 };
 const LOG_WIDTH_MIN_PX = 150;
+const NAME_LETTERS_MIN = 6;
 const [DAM, RED_PLAN, ZONE] = ['0062310101', 'P-38-page', '3401'];
 /** A page is complete when it has asked the node for nothing new for this long. */
 const SETTLE_DELAY_MS = 250;
@@ -34,6 +35,9 @@ const PAGE_TIMEOUT_MS = 20_000;
 const STAGE_TIMEOUT_MS = 240_000;
 /** A theme changes only colours, so axe's other rules are applied in one theme. */
 const COLOUR_RULES = ['color-contrast', 'link-in-text-block'];
+/** The current tab, the counts on the rail, and the groups of settings with their checklist. */
+const ALWAYS_IN_SIGHT = '[data-testid="views"] [aria-current], [data-testid^="rail-"] .count, '
+  + '[data-testid^="group-"], [data-testid="section-start"]';
 /** It has neither map nor video, which are slow without a graphics card. */
 const PLAIN_PAGE = '#/runs';
 /** The pages to which neither the rail nor a tab leads. */
@@ -194,10 +198,11 @@ async function theFrameHolds(page, screen) {
     { width: all.scrollWidth, height: all.scrollHeight }
   )), screen);
   assert.equal(await page.getByTestId(/^panel-failed$|not-loaded$/).count(), 0, 'a panel failed');
-  for (const tab of await page.locator('[data-testid="views"] [aria-current]').all()) {
-    const { x, width } = await tab.boundingBox();
-    assert.ok(x >= 0 && x + width <= screen.width, 'the current tab is out of sight');
-  }
+  const outOfSight = await page.locator(ALWAYS_IN_SIGHT).evaluateAll((all) => all.filter((one) => {
+    const { left, right } = one.getBoundingClientRect();
+    return left < 0 || Math.floor(right) > innerWidth;
+  }).map((one) => one.textContent));
+  assert.deepEqual(outOfSight, []);
   if (screen !== SCREENS[0] || page.url().endsWith('#/wall')) return;
   assert.deepEqual(await page.getByTestId('work-area').boundingBox(), WORK_AREA);
 }
@@ -266,6 +271,27 @@ async function anAgentHasRoomForTheLog(page) {
   assert.deepEqual(await blemishes(page, { lang: 'en', typed, ids }), []);
 }
 
+/** The button is put in by hand, as the line renders it: no night has one at a set time. */
+async function anUrgentButtonLeavesTheName(page) {
+  await changeTo(page, { screen: SCREENS[2], lang: 'zh' });
+  const letters = await page.getByTestId('alarm-line').evaluate((line) => {
+    const button = line.querySelector('.beside') ? null : document.createElement('button');
+    if (button) line.append(Object.assign(button, { className: 'urgent beside' }));
+    button?.style.setProperty('flex', '0 0 44px');
+    const name = line.querySelector('.lead a');
+    const isWhole = name.scrollWidth <= name.clientWidth;
+    const room = name.clientWidth / parseFloat(getComputedStyle(name).fontSize);
+    button?.remove();
+    return isWhole ? Infinity : room;
+  });
+  assert.ok(letters >= NAME_LETTERS_MIN, `the station's name has room for ${letters} letters`);
+}
+
+async function aSecondDemoIsRefused() {
+  const { status, stdout } = spawnSync(program, { encoding: 'utf8', timeout: PAGE_TIMEOUT_MS });
+  assert.match(`${status} ${stdout}`, /^3 NOT STARTED.*another demo is using/);
+}
+
 async function aViewerSeesWhoIsAffected(page) {
   await go(page, '#/map');
   await page.getByTestId(/^mark-flood-/).getByText('可能部分淹没').waitFor({ state: 'attached' });
@@ -278,6 +304,7 @@ async function visit(browser, demo) {
   const welcome = await step('the demo is up', welcomeOf(demo));
   const page = welcome && await step('the commander signs in', signIn(browser, welcome, COMMANDER));
   if (!page) return;
+  await step('a second demo is refused', aSecondDemoIsRefused());
   await step('four alarms stand and the gateways fail', raiseAlarms(page, demo));
   await step('a link is cut', cutALink(page, demo));
   await step('a plan runs', keepAPlanRunning(page));
@@ -287,6 +314,7 @@ async function visit(browser, demo) {
   for (const screen of SCREENS) {
     for (const lang of ['zh', 'en']) await round(page, [...all], { screen, lang });
   }
+  await step('an urgent button leaves the name', anUrgentButtonLeavesTheName(page));
   await step('a zone is ticked and paged', aZoneIsPaged(page));
   await step('the commander leaves', page.close(), WAIT_TIMEOUT_MS);
   const agent = signIn(browser, welcome, 'ma.xiaolan');

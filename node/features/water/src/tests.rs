@@ -4,12 +4,16 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use serde_json::{Value, json};
+use weir_core::records::alarms::NewAlarm;
 use weir_http::feature::Feature;
+use weir_model::id::WallMs;
 use weir_rig::{Refused, Rig};
 
 use crate::feature::WaterFeature;
 use crate::records::RECORDS;
 use crate::service::Water;
+use crate::service::alarm_values::AlarmValue;
+use crate::service::status::LimitStatus;
 use crate::state::WaterApi;
 
 const STATION: &str = r#"
@@ -52,6 +56,45 @@ fn a_level_over_its_limit_is_shown_and_raises_an_alarm() {
     enter(&rig, "hq.officer", 72.75).unwrap();
     rig.until("the station is in alarm", || listed(&rig)["alarm"] == "blue");
     assert!(rig.has_alarm("reading"));
+}
+
+#[test]
+fn an_alarm_that_comes_without_its_reading_gives_the_value_and_the_margin() {
+    let (id, raised, read_ms) = {
+        let (site, _) = rig();
+        site.advance(Duration::from_mins(1));
+        enter(&site, "hq.officer", 72.75).unwrap();
+        site.until("it is raised", || site.has_alarm("reading"));
+        assert!(listed(&site)["limits"][0].get("from_alarm_ms").is_none());
+        let (id, alarm) = site.core.records.alarms()[0].clone();
+        (id, alarm.raised.unwrap(), listed(&site)["latest"][0]["at_ms"].take())
+    };
+    let (centre, _) = rig();
+    let alarm = NewAlarm { kind: "reading", text: raised.text, cause: raised.cause };
+    assert!(centre.block_on(centre.core.records.raise_with(id, alarm, &centre.core.directory())));
+    centre.until("its value is listed", || listed(&centre)["limits"][0]["current"] == 72.75);
+    let limit = listed(&centre)["limits"][0].take();
+    assert!(limit["margin"] == -0.25 && limit["is_exceeded"] == true, "{limit}");
+    assert_eq!(limit["from_alarm_ms"], read_ms);
+}
+
+#[test]
+fn behind_a_cut_link_an_alarm_outweighs_a_lower_reading_of_its_minute() {
+    let (rig, _) = rig();
+    rig.advance(Duration::from_mins(1));
+    enter(&rig, "hq.officer", 72.75).unwrap();
+    rig.until("it is raised", || rig.has_alarm("reading"));
+    let (id, alarm) = rig.core.records.alarms()[0].clone();
+    let told = AlarmValue::of(id, alarm.active().unwrap()).unwrap();
+    let at = WallMs(listed(&rig)["latest"][0]["at_ms"].as_u64().unwrap());
+    let station = rig.core.directory().station("dam").unwrap();
+    let current = "72.25".parse().ok().map(|value| (at, value));
+    let held = LimitStatus { current, is_exceeded: false, reached: None, is_from_alarm: false };
+    for (is_cut_off, shown) in [(false, 72.25), (true, 72.75)] {
+        let mut limits = [(station.thresholds[0].clone(), held)];
+        told.apply(&mut limits, is_cut_off);
+        assert_eq!(limits[0].1.current.map(|(_, value)| value.to_f64()), Some(shown));
+    }
 }
 
 #[test]
