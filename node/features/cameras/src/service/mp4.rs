@@ -64,7 +64,13 @@ impl Mp4Player {
             let unit = self.units.as_mut()?.next().await?;
             let piece = self.muxer.unit(&unit, self.wants_sound && self.rendition.has_sound());
             let Some(Mp4Piece { media_type, bytes }) = piece else { continue };
-            let about = json!({ "camera": self.camera, "bytes": bytes.len(), "type": media_type });
+            // The MP4's own timeline hides skipped frames, so only `at_ms` shows a delay.
+            let about = json!({
+                "camera": self.camera,
+                "bytes": bytes.len(),
+                "type": media_type,
+                "at_ms": unit.at_ms,
+            });
             let about = about.to_string();
             let length = u32::try_from(EMPTY_BOX.len() + about.len()).ok()?.to_be_bytes();
             return Some(([&length[..], b"free", about.as_bytes(), &bytes].concat().into(), self));
