@@ -37,8 +37,8 @@ const PT_OPUS: u8 = 111;
 /// For the header extension by which streams are told apart (RFC 8843 §15); the
 /// offer's number is taken.
 const MID_EXTENSION: u8 = 4;
-/// Sent packets that are kept for being asked for again.
-const RESEND_PACKETS_MAX: usize = 512;
+/// Sent packets that are kept for being asked for again: all of the longest key frame.
+const RESEND_PACKETS_MAX: usize = 2_048;
 
 /// Between two looks at how the way is.
 const STATS_INTERVAL: Duration = Duration::from_secs(2);

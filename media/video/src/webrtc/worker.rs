@@ -22,6 +22,8 @@ use super::stage::PictureBuffer;
 use super::stats::add;
 use super::viewer::BrowserViewer;
 
+/// A longer key frame would overflow a browser's socket, so it is paced as for a late viewer.
+const BURST_PACKETS_MAX: usize = 256;
 /// How often the silent are looked for.
 const SILENCE_CHECK_INTERVAL: Duration = Duration::from_millis(500);
 
@@ -155,7 +157,12 @@ impl ViewerWorker {
         for id in &shown.watchers {
             let Some(viewer) = self.viewers.get_mut(id) else { continue };
             if let Some((ticks, frame)) = &frame {
-                events.push((*id, viewer.show(now, &self.wire, frame, *ticks)));
+                let is_long = frame.key && frame.payloads.len() > BURST_PACKETS_MAX;
+                if is_long && viewer.session.connected() {
+                    viewer.begin(now, &mut shown.buffer);
+                } else {
+                    events.push((*id, viewer.show(now, &self.wire, frame, *ticks)));
+                }
             }
             if viewer.waits() {
                 shown.buffer.want_key();
