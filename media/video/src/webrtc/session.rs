@@ -21,6 +21,8 @@ pub(crate) const POLL_INTERVAL_MIN: Duration = Duration::from_millis(1);
 /// Addresses of one browser that are remembered; they try several, and a NAT may
 /// give it a new one now and then.
 pub(crate) const ADDRESSES_MAX: usize = 8;
+/// Between two copies of an unanswered flight of the DTLS handshake.
+const FLIGHT_RESEND_INTERVAL: Duration = Duration::from_millis(500);
 
 /// The socket, and what is counted of it.
 pub struct WebrtcSocket {
@@ -65,6 +67,8 @@ pub struct SessionEvents {
     pub measured: PathQuality,
     /// Where more than STUN was sent.
     towards: Option<SocketAddr>,
+    /// The datagrams of DTLS that were sent.
+    flight: Vec<Vec<u8>>,
 }
 
 /// Round-trip time, loss and jitter towards a browser, as far as RTCP has reported them.
@@ -122,6 +126,8 @@ pub struct WebrtcSession {
     connected: bool,
     joined: Instant,
     last_received: Instant,
+    /// Our last flight of the handshake, and when it is sent again.
+    flight: Option<(Vec<Vec<u8>>, Instant)>,
 }
 
 /// By its first byte (RFC 7983 §7).
@@ -142,6 +148,9 @@ fn settle(
             Output::Transmit(datagram) => {
                 if !is_stun(&datagram.contents) {
                     events.towards = Some(datagram.destination);
+                }
+                if matches!(datagram.contents.first(), Some(20..=63)) {
+                    events.flight.push(datagram.contents.to_vec());
                 }
                 wire.send(&datagram.contents, datagram.destination);
             }
@@ -173,6 +182,7 @@ impl WebrtcSession {
             connected: false,
             joined: now,
             last_received: now,
+            flight: None,
         }
     }
 
@@ -214,7 +224,24 @@ impl WebrtcSession {
         events.left |= !self.rtc.is_alive();
         self.connected |= events.connected;
         self.towards = events.towards.or(self.towards);
+        self.resend_flight(now, wire, std::mem::take(&mut events.flight));
         events
+    }
+
+    /// The library's OpenSSL backend has no timer for this (RFC 6347 §4.2.4), and FFmpeg always
+    /// drops the first ClientHello. `sent` takes the place of the flight before.
+    fn resend_flight(&mut self, now: Instant, wire: &WebrtcSocket, sent: Vec<Vec<u8>>) {
+        if self.connected {
+            self.flight = None;
+        } else if !sent.is_empty() {
+            self.flight = Some((sent, now + FLIGHT_RESEND_INTERVAL));
+        }
+        let (Some((flight, due)), Some(to)) = (&mut self.flight, self.towards) else { return };
+        if *due <= now {
+            flight.iter().for_each(|datagram| wire.send(datagram, to));
+            *due = now + FLIGHT_RESEND_INTERVAL;
+        }
+        self.due = self.due.min(*due);
     }
 
     pub fn tick(&mut self, now: Instant, wire: &WebrtcSocket) -> SessionEvents {
