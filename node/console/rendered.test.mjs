@@ -142,11 +142,14 @@ test('each browser gets the best way that it can play', async () => {
   const { wayOf } = await load('state/picture-way.ts');
   const can = (h264, h265) => ({ h264, h265 });
   const ways = (webrtc, mp4) => [[false, false], [true, false], [false, true]]
-    .map(([isH265, isBlocked]) => wayOf({ webrtc, mp4 }, isH265, isBlocked)).join(' ');
+    .map(([isH265, isBlocked]) => wayOf({ webrtc, mp4 }, { isH265 }, isBlocked)).join(' ');
   assert.equal(ways(can(true, true), can(true, true)), 'webrtc webrtc mp4');
   assert.equal(ways(can(true, false), can(true, true)), 'webrtc mp4 mp4');
   assert.equal(ways(can(false, false), can(true, false)), 'mp4 mp4 mp4');
   assert.equal(ways(can(true, false), can(false, false)), 'webrtc webrtc stills');
+  const plain = { webrtc: can(true, false), mp4: can(true, false) };
+  const reordered = (isH265) => wayOf(plain, { isH265, hasBFrames: true }, false);
+  assert.deepEqual([reordered(false), reordered(true)], ['mp4', 'webrtc']);
 });
 
 test('the pieces of several cameras come apart, however the network cuts them', async () => {
@@ -162,6 +165,16 @@ test('the pieces of several cameras come apart, however the network cuts them', 
     const told = got.map(({ camera, type, bytes }) => `${camera} ${type} ${Buffer.from(bytes)}`);
     assert.deepEqual(told, ['a video/mp4 one', 'b null 2']);
   }
+});
+
+test('a picture that queues on the network is known to be behind, and a drifting clock is not', async () => {
+  const { Delay } = await load('state/mp4-delay.ts');
+  const after = (seconds, pace) => {
+    const delay = new Delay();
+    for (let ms = 0; ms <= seconds * 1_000; ms += 100) delay.arrived(7_000_000 + ms * pace, 500 + ms);
+    return Math.round(delay.ms / 1_000);
+  };
+  assert.deepEqual([after(10, 1), after(10, 0.5), after(36_000, 0.9998)], [0, 5, 0]);
 });
 
 test('a wall shows all where they fit, and keeps a camera where it was put', async () => {

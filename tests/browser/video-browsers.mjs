@@ -8,6 +8,8 @@ import { ARGS } from './common.mjs';
 import { until } from './video-sources.mjs';
 
 const VIEW = { width: 1366, height: 768 };
+/** The node is on this machine. */
+export const LOOPBACK = ['--allow-loopback-in-peer-connection'];
 
 /** `prepare` runs before each page's own scripts. */
 export async function openChromium(flags, prepare = () => {}) {
@@ -31,6 +33,7 @@ export async function openFirefox(stage) {
   const settings = {
     'media.autoplay.default': 0, 'media.gmp-manager.updateEnabled': false,
     'media.gmp-gmpopenh264.enabled': false, 'media.cubeb.force_mock_context': true,
+    'intl.accept_languages': '"zh-CN"',
   };
   const lines = Object.entries(settings).map(([name, value]) => `user_pref("${name}", ${value});\n`);
   writeFileSync(`${profile}/user.js`, lines.join(''));

@@ -14,17 +14,20 @@ const H264 = '-c:v libx264 -preset ultrafast -tune zerolatency -profile:v baseli
 const H265 = '-c:v libx265 -preset ultrafast -tune zerolatency -x265-params log-level=none:open-gop=0';
 const [AAC, ALAW, OPUS] = ['aac -ar 44100', 'pcm_alaw -ar 8000', 'libopus -ar 48000 -ac 2'];
 
-/** `shown`: the colour that a browser without H.265 must get, where it is another stream's. */
+/** `shown`: the colour that a wall must show, where it is the second stream's. `step`: where it fails. */
 export const SOURCES = [
   { id: 'rtsp-h264', by: 'rtsp', video: H264, sound: ALAW, colour: [200, 40, 40], hz: 500 },
   { id: 'rtsp-h265', by: 'rtsp', video: H265, sound: AAC, colour: [40, 200, 40], hz: 700 },
   { id: 'rtsp-two', by: 'rtsp', video: H265, colour: [0, 0, 0], second: 'sub', shown: [40, 40, 200] },
+  { id: 'rtsp-both', by: 'rtsp', video: H264, colour: [130, 130, 130], second: 'sub', shown: [40, 40, 200] },
   { id: 'sub', by: 'rtsp', video: H264, colour: [40, 40, 200], isHidden: true },
   { id: 'rtsp-4k', by: 'rtsp', video: `${H264} -qp 33`, colour: [200, 200, 40], is4k: true },
+  { id: 'rtmp-b-frames', by: 'rtmp', video: '-c:v libx264 -preset veryfast -bf 2', colour: [40, 130, 130], hasBFrames: true },
   { id: 'rtmp-h264', by: 'rtmp', video: H264, sound: AAC, colour: [200, 40, 200], hz: 900 },
   { id: 'rtmp-h265', by: 'rtmp', video: H265, sound: AAC, colour: [40, 200, 200], hz: 1_100 },
   { id: 'whip-h264', by: 'whip', video: H264, sound: OPUS, colour: [220, 130, 40], hz: 1_300 },
   { id: 'x-sorenson', by: 'rtmp', video: '-c:v flv', colour: [0, 0, 0], step: 'unpack' },
+  { id: 'x-keyless', by: 'rtmp', video: H264, damage: '-bsf:v noise=drop=key', colour: [0, 0, 0], step: 'unpack' },
   { id: 'x-absent', by: 'none', step: 'connect' },
   { id: 'x-path', by: 'nowhere', step: 'request' },
 ];
@@ -40,6 +43,8 @@ export async function until(what, seconds, look) {
 
 export class Stage {
   children = [];
+  /** The process that sends each source now. */
+  senders = new Map();
 
   /** `peers`: the folder that holds ffmpeg and mediamtx. */
   constructor(weir, peers, folder) {
@@ -48,7 +53,9 @@ export class Stage {
 
   start(name, program, args) {
     const log = openSync(`${this.folder}/${name}.log`, 'a');
-    const child = spawn(program, args, { cwd: this.folder, stdio: ['ignore', log, log] });
+    // FFmpeg's WHIP has no option by which to trust the node.
+    const env = { ...process.env, SSL_CERT_FILE: `${this.folder}/data/https/authority.pem` };
+    const child = spawn(program, args, { cwd: this.folder, env, stdio: ['ignore', log, log] });
     this.children.push(child);
     return child;
   }
@@ -94,12 +101,12 @@ export class Stage {
     for (const source of made) this.#film(source);
     await until('the directory is applied', 60, () => this.ask(['apply', '-f', 'directory.toml']));
     this.ask(['person', 'passwd', PERSON.person], `${PERSON.password}\n`);
-    for (const source of made) this.#send(source);
+    for (const source of made) this.send(source);
   }
 
   /** The lower half of the 4K picture is noise, so that its key frames are long. */
   #film({ id, video, sound, colour, hz, is4k }) {
-    const [size, rate] = is4k ? ['3840x2160', 2] : ['640x360', 10];
+    const [size, rate] = is4k ? ['3840x2160', 2] : ['320x180', 10];
     const hex = colour.map((part) => part.toString(16).padStart(2, '0')).join('');
     const blink = "drawbox=w=iw/4:h=ih/4:c=white:t=fill:enable='lt(mod(t,1),0.5)'";
     const noise = is4k ? ',split[a][b];[b]crop=iw:ih/3,noise=alls=70[n];[a][n]overlay=y=H*2/3' : '';
@@ -109,17 +116,18 @@ export class Stage {
   }
 
   /** A device that is sent away comes again. */
-  #send({ id, by, video }) {
+  send(source) {
+    const { id, by, video, damage } = source;
     const to = {
       rtsp: `-f rtsp -rtsp_transport tcp ${RTSP}/${id}`,
       rtmp: `-f flv ${RTMP}/${id}/${KEY}`,
-      whip: `-f whip -tls_verify 0 -authorization ${KEY} ${ORIGIN}/api/v1/cameras/${id}/whip`,
+      whip: `-f whip -authorization ${KEY} ${ORIGIN}/api/v1/cameras/${id}/whip`,
     }[by];
-    const copy = video.includes('flv') ? video : '-c copy';
+    const copy = video.includes('flv') ? video : ['-c copy', damage].filter(Boolean).join(' ');
     const line = `-v warning -re -stream_loop -1 -i ${id}.mkv ${copy} ${to}`;
-    const send = () => this.start(id, `${this.peers}/ffmpeg`, line.split(' '))
-      .once('exit', (_, signal) => signal ?? setTimeout(send, 2_000));
-    send();
+    const sender = this.start(id, `${this.peers}/ffmpeg`, line.split(' '));
+    sender.once('exit', (_, signal) => signal ?? setTimeout(() => this.send(source), 2_000));
+    this.senders.set(id, sender);
   }
 }
 

@@ -3,38 +3,24 @@
      frame; a still says that it is one. It never looks live when it is not. Nothing is
      written over the picture: cameras write their own clock there. -->
 <script lang="ts" module>
-  type Fresh = { steady: number; wall: number };
-
-  /** A picture that some tile shows, so that another of the same camera begins with it. */
-  interface Shown {
-    source: HTMLVideoElement | HTMLCanvasElement;
-    fresh: Fresh;
-    still: boolean;
-  }
-
-  const tiles = new Map<string, Set<() => Shown | null>>();
-
-  /** Starts pictures that a browser starts only when it is touched, as an iPhone that saves
-   *  power does. One touch is for all. */
-  const untouched = new Set<() => void>();
-
-  function touched() {
-    for (const start of untouched) start();
-  }
+  /** The one tile whose sound is played. */
+  let listener = $state.raw<Tile | null>(null);
 </script>
 
 <script lang="ts">
-  import type { Snippet } from 'svelte';
+  import { untrack, type Snippet } from 'svelte';
   import type { Camera } from '../contract';
   import Icon from '../parts/Icon.svelte';
-  import { stillOf } from '../state/api';
   import { clock } from '../state/clock.svelte';
   import { live } from '../state/live.svelte';
-  import { viewers, type Watch } from '../state/viewers.svelte';
-  import { pause } from '../state/wire';
+  import { viewers } from '../state/viewers.svelte';
+  import { Watch } from '../state/watch.svelte';
   import { named, said, span, t, word } from '../words/i18n.svelte';
-  import { isFromCamera, showingOf, type Drawn } from './picture-state';
+  import { isFromCamera, OLD_MS, showingOf, type Drawn } from './picture-state';
+  import { freshBefore, join, share, touched, untouched } from './picture-tiles';
+  import type { Fresh, Shown, Tile } from './picture-tiles';
   import { w } from './picture-words';
+  import { followStills } from './stills';
 
   interface Props {
     camera: Camera;
@@ -55,14 +41,18 @@
   let visible = $state(false);
   let watch = $state.raw<Watch | null>(null);
   let drawn = $state<Drawn>('none');
-  /** When what is shown was fresh; neither clock stands still or jumps in both. */
   let fresh: Fresh = { steady: 0, wall: 0 };
+  /** How old the frame is that is shown now, and how old the last one was when it was shown. */
+  let lagOf = () => 0;
+  let lagMs = 0;
   let frames = $state(0);
   /** Whether the video shows a frame of the session that is watched now. */
   let running = $state(false);
   /** The browser shows nothing before it is touched. */
   let waits = $state(false);
 
+  const tile: Tile = { shows, offer };
+  const isHeard = $derived(big && listener === tile);
   const id = $derived(camera.id);
   const stilling = $derived(camera.state === 'still');
   const every = $derived(camera.every_ms ?? STILL_MS);
@@ -73,19 +63,28 @@
   });
   const isMoving = $derived(!waits && (camera.state === null || camera.state === 'moving'));
   const showing = $derived(showingOf({ drawn, ageMs, frames, isMoving }));
+  const isLate = $derived(showing === 'old' && ageMs - lagMs < OLD_MS / 2);
+  const isCut = $derived(live.site(camera.site)?.health === 'cut');
+  const isMp4 = $derived(watch?.way === 'mp4');
+  const hasNoPlayer = $derived(watch?.way === 'stills');
   /** The node has a moving picture that cannot be played here. */
   const snaps = $derived(
-    camera.state === 'moving'
-      && (watch?.way === 'stills' || (camera.way === 'stills' && showing !== 'live')),
+    camera.state === 'moving' && (hasNoPlayer || (camera.way === 'stills' && showing !== 'live')),
   );
-  const polls = $derived(visible && (stilling || snaps || (camera.still && showing !== 'live')));
-  const isDue = $derived(isMoving && watch?.link === 'connected' && showing === 'none');
+  /** Without a player, it is the asking for stills that opens the camera. */
+  const polls = $derived(
+    visible && (stilling || snaps || hasNoPlayer || (camera.still && showing !== 'live')),
+  );
+  const isDue = $derived(
+    camera.state === 'moving' && !waits && !snaps && watch?.link === 'connected' && showing === 'none',
+  );
   const dueSince = $derived(isDue ? performance.now() : Infinity);
   const isUnplayed = $derived.by(() => (void clock.now, performance.now() - dueSince > UNPLAYED_MS));
 
   const step = $derived.by(() => {
     if (showing === 'live' || watch?.link === 'queued') return null;
     if (live.link === 'lost') return 'browser';
+    if (isCut) return 'link';
     if (camera.failed_step) return camera.failed_step;
     if (watch?.link === 'waiting') return 'browser';
     return isUnplayed ? 'play' : null;
@@ -94,12 +93,11 @@
   const about = $derived([
     camera.codec?.toUpperCase().replace('H', 'H.'),
     (camera.way === 'transcoded' || camera.way === 'other_stream') && w(camera.way),
-    watch?.way === 'mp4' && 'MP4',
+    isMp4 && 'MP4',
   ].filter(Boolean).join(' · '));
 
   const states = $derived.by(() => {
     if (showing === 'live') return t('camera.moving');
-    const isCut = live.site(camera.site)?.health === 'cut';
     if (watch?.link === 'queued' && !isCut) {
       const isOffline = viewers.isOffline(camera.id);
       return isOffline ? word('camera', 'camera') : t('pictures.queued');
@@ -107,7 +105,8 @@
     if (live.link === 'lost') return t('pictures.nodeLost');
     if (isCut) return w('siteCut');
     if (watch?.link === 'waiting') return t('pictures.again');
-    if (snaps) return w(watch?.way === 'stills' ? 'noPlayer' : 'noBudget');
+    if (snaps) return w(hasNoPlayer ? 'noPlayer' : 'noBudget');
+    if (isLate) return w('slow');
     if (isUnplayed) return w('unplayed');
     // What the node thinks well of is not shown as well without a picture.
     if (camera.state === null || camera.state === 'moving' || camera.state === 'idle') {
@@ -120,7 +119,8 @@
   });
   const band = $derived.by(() => {
     if (showing !== 'old' && showing !== 'still') return null;
-    return t(`pictures.${showing}`, { age: span(ageMs) });
+    const age = span(ageMs);
+    return isLate ? w('late', { age }) : t(`pictures.${showing}`, { age });
   });
 
   $effect(() => {
@@ -131,36 +131,34 @@
   });
 
   $effect(() => {
-    const all = tiles.get(id) ?? new Set();
-    const [other] = [...all].map((one) => one()).filter((one) => one !== null);
-    if (other !== undefined) adopt(other);
-    tiles.set(id, all.add(mine));
-    return () => {
-      all.delete(mine);
-      if (all.size === 0) tiles.delete(id);
-    };
+    const of = id;
+    return untrack(() => join(of, tile));
   });
 
-  function mine(): Shown | null {
+  function shows(): Shown | null {
     if (drawn === 'none' || video === undefined) return null;
     const source = drawn === 'video' && running ? video : canvas;
-    return { source, fresh, still: drawn === 'still' };
+    return { source, fresh, frames, still: drawn === 'still' };
   }
 
-  function adopt({ source, fresh: at, still }: Shown) {
-    const seen = source instanceof HTMLVideoElement;
-    const [width, height] = seen
+  function offer(shown: Shown) {
+    if (running || !paint(shown.source)) return;
+    [fresh, frames, drawn] = [shown.fresh, shown.frames, shown.still ? 'still' : 'video'];
+  }
+
+  /** Whether there was anything to paint. */
+  function paint(source: Shown['source'] | ImageBitmap): boolean {
+    const [width, height] = source instanceof HTMLVideoElement
       ? [source.videoWidth, source.videoHeight] : [source.width, source.height];
-    if (width === 0) return;
+    if (width === 0 || (source instanceof HTMLVideoElement && source.seeking)) return false;
     [canvas.width, canvas.height] = [width, height];
     canvas.getContext('2d')?.drawImage(source, 0, 0);
-    fresh = at;
-    drawn = still ? 'still' : 'video';
+    return true;
   }
 
   $effect(() => {
     if (!visible) return;
-    const [mine, isLarge] = [viewers.take(id, big), big];
+    const [mine, isLarge] = [viewers.take(new Watch(id), big), big];
     watch = mine;
     return () => {
       viewers.release(mine, isLarge);
@@ -169,23 +167,35 @@
   });
 
   $effect(() => {
-    const stream = watch?.stream ?? null;
-    if (video === undefined || stream === null || video.srcObject === stream) return;
-    begin(video, stream);
+    if (isHeard && watch !== null) return viewers.listen(watch);
   });
 
   $effect(() => {
-    if (watch?.way !== 'mp4' || video === undefined) return;
-    const [of, one] = [id, video];
-    const detached = import('../state/mp4').then(({ attach }) => (
-      attach(of, one, (url) => begin(one, url))
-    ));
-    return () => void detached.then((detach) => detach());
+    const stream = watch?.stream ?? null;
+    if (video === undefined || stream === null || video.srcObject === stream) return;
+    const one = video;
+    untrack(() => begin(one, stream));
   });
 
+  $effect(() => {
+    if (!isMp4 || video === undefined) return;
+    const [of, one] = [id, video];
+    const attached = import('../state/mp4').then(({ attach }) => {
+      const seat = attach(of, one, (url) => begin(one, url));
+      lagOf = seat.lagMs;
+      return seat;
+    });
+    return () => void attached.then(({ detach }) => {
+      detach();
+      lagOf = () => 0;
+    });
+  });
+
+  /** The last frame stays on the canvas while a new session has none yet. */
   function begin(one: HTMLVideoElement, source: MediaStream | string) {
-    keep();
-    frames = 0;
+    const isKept = drawn !== 'video' || !running || paint(one);
+    if (!isKept) drawn = 'none';
+    if (showing !== 'live') frames = 0;
     running = false;
     one.srcObject = typeof source === 'string' ? null : source;
     if (typeof source === 'string') one.src = source;
@@ -193,7 +203,10 @@
     start();
   }
 
-  $effect(() => () => untouched.delete(start));
+  $effect(() => () => {
+    untouched.delete(start);
+    if (listener === tile) listener = null;
+  });
 
   function start() {
     video?.play().then(
@@ -241,47 +254,24 @@
     if (video === undefined || !isFromCamera(video)) return;
     frames += 1;
     if (!running) running = true;
-    fresh = { steady: performance.now(), wall: Date.now() };
+    lagMs = lagOf();
+    fresh = freshBefore(lagMs);
     if (drawn !== 'video') drawn = 'video';
-  }
-
-  /** The last frame stays on the canvas while a new session has none yet. */
-  function keep() {
-    if (drawn !== 'video' || !running || video === undefined || video.videoWidth === 0) return;
-    [canvas.width, canvas.height] = [video.videoWidth, video.videoHeight];
-    canvas.getContext('2d')?.drawImage(video, 0, 0);
+    share(id, tile);
   }
 
   $effect(() => {
     if (!polls) return;
     const stop = new AbortController();
-    void follow(id, snaps ? `snapshot?small=${!big}` : 'still', every, stop.signal);
+    const which = snaps ? `snapshot?small=${!big}` : 'still';
+    const stills = { camera: id, which, everyMs: every, draw };
+    untrack(() => void followStills(stills, stop.signal));
     return () => stop.abort();
   });
 
-  async function follow(of: string, which: string, everyMs: number, stop: AbortSignal) {
-    while (!stop.aborted) {
-      const asked = { steady: performance.now(), wall: Date.now() };
-      try {
-        const { picture, ageMs: oldMs } = await stillOf(of, which);
-        const bitmap = await createImageBitmap(picture);
-        if (stop.aborted) return bitmap.close();
-        draw(bitmap, { steady: asked.steady - oldMs, wall: asked.wall - oldMs });
-      } catch {
-        // None yet, or the node is away: the band goes on counting.
-      }
-      await pause(everyMs, stop);
-    }
-  }
-
   function draw(bitmap: ImageBitmap, at: Fresh) {
-    if (drawn === 'none' || at.steady > fresh.steady) {
-      [canvas.width, canvas.height] = [bitmap.width, bitmap.height];
-      canvas.getContext('2d')?.drawImage(bitmap, 0, 0);
-      fresh = at;
-      drawn = 'still';
-    }
-    bitmap.close();
+    if (drawn !== 'none' && at.steady <= fresh.steady) return;
+    if (paint(bitmap)) [fresh, drawn] = [at, 'still'];
   }
 </script>
 
@@ -299,7 +289,7 @@
   <div class="view">
     <canvas bind:this={canvas} class:away={drawn === 'none'} aria-hidden="true"></canvas>
     <video
-      bind:this={video} muted={!(big && watch?.hasSound)} autoplay playsinline
+      bind:this={video} muted={!isHeard} autoplay playsinline
       disablepictureinpicture aria-hidden="true"
       class:away={drawn !== 'video' || !running} tabindex="-1"
     ></video>
@@ -326,12 +316,12 @@
     {:else if showing === 'opening'}
       <span>{states}</span>
     {/if}
-    {#if big && (camera.sound || watch?.hasSound) && watch?.way !== 'stills'}
+    {#if big && (camera.sound || isHeard) && !hasNoPlayer}
       <button
-        type="button" class="sound" onclick={() => watch?.listen(!watch.hasSound)}
+        type="button" class="sound" onclick={() => (listener = isHeard ? null : tile)}
         data-testid="picture-{id}-sound"
       >
-        {w(watch?.hasSound ? 'mute' : 'listen')}
+        {w(isHeard ? 'mute' : 'listen')}
       </button>
     {/if}
   </div>

@@ -1,7 +1,7 @@
 // What a camera's tile may claim about its picture. Only frames that were just shown make it live.
 
 /** A moving picture without a new frame for so long stands still. */
-const OLD_MS = 3_000;
+export const OLD_MS = 3_000;
 /** One frame may be an old one that the node had kept for newcomers. */
 const FRAMES_LIVE = 2;
 

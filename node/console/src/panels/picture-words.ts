@@ -19,6 +19,8 @@ export const w = translator({
     '节点已收到画面，此浏览器却未显示；请刷新页面，或换用 Chrome、Edge',
     'The node has the picture and this browser does not show it; reload, or use Chrome or Edge',
   ],
+  late: ['画面延迟 {age}', 'picture {age} behind'],
+  slow: ['网络或本机较慢，正在追赶', 'the network or this computer is slow; catching up'],
   noPlayer: ['此浏览器无法播放视频，只显示静态图片', 'This browser cannot play video: stills only'],
   noBudget: [
     '此浏览器不支持 H.265，节点转码已满；可把摄像机的子码流设为 H.264',

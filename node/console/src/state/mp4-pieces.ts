@@ -1,5 +1,5 @@
 // Cuts the node's stream of MP4 into its cameras' pieces. Each follows a `free` box that holds, as
-// JSON, its camera, its length, and the media type where a new stream begins.
+// JSON, its camera, its length, its time, and the media type where a new stream begins.
 
 const BOX_HEAD_BYTES = 8;
 
@@ -8,6 +8,8 @@ type Bytes = Uint8Array<ArrayBuffer>;
 export interface Piece {
   camera: string;
   type: string | null;
+  /** When it was taken, by the clock of the camera's site. */
+  at_ms: number;
   bytes: Bytes;
 }
 

@@ -1,20 +1,20 @@
 // Pictures as fragmented MP4 over HTTPS, for a browser that WebRTC does not reach. All cameras share
 // one answer, since a browser opens only six connections to the node. It is asked for anew whenever
-// a picture comes or goes.
+// a picture comes or goes; each player stays with the answer before until the new one reaches it.
 
 import { stream } from './api';
-import { Pieces } from './mp4-pieces';
+import { Pieces, type Piece } from './mp4-pieces';
+import { Player } from './mp4-player';
 
 /** Changes that come together cause one request. */
 const GATHER_MS = 120;
 /** The node sends something every 3 s. */
 const SILENCE_MS = 9_000;
-/** A player that is further behind jumps to just before the newest frame. */
-const BEHIND_MAX_S = 1.2;
-const BEHIND_S = 0.4;
-const KEPT_S = 30;
-/** More than waits for any browser that is still playing. */
-const WAITING_MAX = 2_000;
+const HANDOVER_MS = 6_000;
+/** What waits on the network for longer is given up for what the cameras show now. */
+const DELAY_MAX_MS = 6_000;
+/** Before a player that has failed gets a new beginning. */
+const RETRY_MS = 5_000;
 
 export interface Wanted {
   camera: string;
@@ -24,89 +24,53 @@ export interface Wanted {
   up: () => void;
 }
 
-/** Plays one camera's pieces in one element. */
-class Player {
-  #buffer: SourceBuffer | null = null;
-  #waiting: Uint8Array<ArrayBuffer>[] = [];
-  #url = '';
-
-  constructor(readonly camera: string, readonly video: HTMLVideoElement, readonly begins: Begins) {}
-
-  take(type: string | null, bytes: Uint8Array<ArrayBuffer>) {
-    if (type !== null) this.#begin(type);
-    if (this.#url === '') return;
-    if (this.#waiting.push(bytes) > WAITING_MAX) this.#fail();
-    this.#feed();
-  }
-
-  end() {
-    URL.revokeObjectURL(this.#url);
-    [this.#url, this.#buffer, this.#waiting] = ['', null, []];
-  }
-
-  #begin(type: string) {
-    this.end();
-    const source = new MediaSource();
-    const url = URL.createObjectURL(source);
-    this.#url = url;
-    source.addEventListener('sourceopen', () => {
-      if (this.#url !== url || !MediaSource.isTypeSupported(type)) return;
-      this.#buffer = source.addSourceBuffer(type);
-      this.#buffer.addEventListener('updateend', () => this.#feed());
-      this.#feed();
-    }, { once: true });
-    this.begins(url);
-  }
-
-  #feed() {
-    const { video } = this;
-    const buffer = this.#buffer;
-    if (buffer === null || buffer.updating) return;
-    try {
-      const { buffered } = buffer;
-      const end = buffered.length > 0 ? buffered.end(buffered.length - 1) : 0;
-      if (end - video.currentTime > BEHIND_MAX_S && !video.seeking) {
-        video.currentTime = end - BEHIND_S;
-      }
-      if (end > 0 && end - buffered.start(0) > 2 * KEPT_S) buffer.remove(0, end - KEPT_S);
-      else if (this.#waiting.length > 0) buffer.appendBuffer(Pieces.joined(this.#waiting.splice(0)));
-    } catch {
-      this.#fail();
-    }
-  }
-
-  /** The browser has refused something: it gets a new beginning, though not at once. */
-  #fail() {
-    this.end();
-    setTimeout(() => players.has(this) && this.#url === '' && changed(), SILENCE_MS);
-  }
+interface Seat {
+  camera: string;
+  player: Player;
+  /** The answer whose pieces it plays. */
+  answer: AbortController | null;
 }
 
-type Begins = (url: string) => void;
-
 const wanted = new Map<Wanted, (error?: unknown) => void>();
-const players = new Set<Player>();
-let running: AbortController | null = null;
+const seats = new Set<Seat>();
+let newest: AbortController | null = null;
+let older: AbortController | null = null;
+/** The query of the newest answer; empty when even the same must be asked for again. */
+let asked = '';
 let gathering: ReturnType<typeof setTimeout> | undefined;
 
 function changed() {
-  clearTimeout(gathering);
-  gathering = setTimeout(() => {
-    running?.abort();
-    running = new AbortController();
-    if (wanted.size > 0) void follow(running);
+  gathering ??= setTimeout(() => {
+    gathering = undefined;
+    const query = queryOf([...wanted.keys()]);
+    if (query === asked) return;
+    older?.abort();
+    const last = newest;
+    [older, newest, asked] = [last, wanted.size > 0 ? new AbortController() : null, query];
+    setTimeout(() => last?.abort(), newest === null ? 0 : HANDOVER_MS);
+    if (newest !== null) void follow(newest, query);
   }, GATHER_MS);
 }
 
-async function follow(mine: AbortController) {
-  const all = [...wanted.keys()];
-  const ids = (is: (one: Wanted) => boolean) => all.filter(is).map((one) => one.camera).join();
-  const query = new URLSearchParams({
+function askAgain() {
+  asked = '';
+  changed();
+}
+
+/** For each camera its latest wish counts. */
+function queryOf(wishes: Wanted[]): string {
+  const all = [...new Map(wishes.map((one) => [one.camera, one])).values()];
+  const ids = (is: (one: Wanted) => boolean) => all.filter(is).map((one) => one.camera).sort().join();
+  return String(new URLSearchParams({
     cameras: ids(() => true),
     small: ids((one) => one.isSmall),
     sound: ids((one) => one.hasSound),
     h265: String(all.every((one) => one.playsH265)),
-  });
+  }));
+}
+
+async function follow(mine: AbortController, query: string) {
+  const all = [...wanted.keys()];
   let silence = setTimeout(() => mine.abort(), SILENCE_MS);
   let failure: unknown;
   try {
@@ -116,15 +80,30 @@ async function follow(mine: AbortController) {
     for (let read = await reader.read(); !read.done; read = await reader.read()) {
       clearTimeout(silence);
       silence = setTimeout(() => mine.abort(), SILENCE_MS);
-      for (const { camera, type, bytes } of pieces.take(read.value)) {
-        for (const player of players) if (player.camera === camera) player.take(type, bytes);
-      }
+      for (const piece of pieces.take(read.value)) deliver(mine, piece);
     }
   } catch (error) {
     failure = error;
   }
   clearTimeout(silence);
-  if (running === mine) for (const one of all) wanted.get(one)?.(failure);
+  mine.abort();
+  if (newest === mine) for (const one of all) wanted.get(one)?.(failure);
+}
+
+function deliver(answer: AbortController, piece: Piece) {
+  const begins = piece.type !== null && answer === newest;
+  for (const seat of seats) {
+    if (seat.camera !== piece.camera) continue;
+    if (begins) seat.answer = answer;
+    if (seat.answer !== answer) continue;
+    seat.player.take(piece);
+    if (seat.player.delay.ms <= DELAY_MAX_MS) continue;
+    // On a network that is too slow for one answer, there is no room for two.
+    if (answer === newest) [newest, asked] = [null, ''];
+    answer.abort();
+    changed();
+  }
+  if (begins && [...seats].every((seat) => seat.answer !== older)) older?.abort();
 }
 
 /** Keeps a camera in the answer until it is stopped, or the answer ends. */
@@ -135,20 +114,26 @@ export function watch(one: Wanted, stop: AbortSignal): Promise<void> {
       if (error === undefined) resolve();
       else reject(error);
     };
+    if (stop.aborted) return resolve();
     wanted.set(one, end);
     stop.addEventListener('abort', () => end(), { once: true });
-    if (stop.aborted) end();
-    else changed();
+    askAgain();
   });
 }
 
-/** Shows a watched camera in an element, until what it returns is called. */
-export function attach(camera: string, video: HTMLVideoElement, begins: Begins): () => void {
-  const player = new Player(camera, video, begins);
-  players.add(player);
-  changed();
-  return () => {
-    players.delete(player);
-    player.end();
+/** Shows a watched camera in an element, until it is detached. */
+export function attach(camera: string, video: HTMLVideoElement, begins: (url: string) => void) {
+  let retry: ReturnType<typeof setTimeout> | undefined;
+  const fails = () => (retry = setTimeout(askAgain, RETRY_MS));
+  const seat: Seat = { camera, player: new Player(video, { begins, fails }), answer: null };
+  seats.add(seat);
+  askAgain();
+  return {
+    lagMs: () => seat.player.lagMs,
+    detach() {
+      clearTimeout(retry);
+      seats.delete(seat);
+      seat.player.end();
+    },
   };
 }

@@ -19,9 +19,15 @@ export function abilities(): Abilities {
   };
 }
 
+export interface Coding {
+  isH265: boolean;
+  hasBFrames: boolean;
+}
+
 /** `isBlocked`: WebRTC has just failed. What a way cannot carry, the node replaces by H.264. */
-export function wayOf({ webrtc, mp4 }: Abilities, isH265: boolean, isBlocked: boolean): Way {
-  const isMp4Better = isH265 && mp4.h265 && !webrtc.h265;
+export function wayOf({ webrtc, mp4 }: Abilities, coding: Coding, isBlocked: boolean): Way {
+  const codec = coding.isH265 ? 'h265' : 'h264';
+  const isMp4Better = mp4[codec] && (coding.hasBFrames || !webrtc[codec]);
   if (webrtc.h264 && !isBlocked && !isMp4Better) return 'webrtc';
   return mp4.h264 ? 'mp4' : 'stills';
 }
