@@ -48,7 +48,7 @@ pub use message::{
     VideoAnswer, VideoRequest,
 };
 pub use outputs::CameraSource;
-pub use rendition::{Rendition, RenditionWay, SoundAbility, ViewerAbilities};
+pub use rendition::{Rendition, RenditionWay, SoundAbility, ViewerAbilities, ViewerCarrier};
 pub use stage::{FeedId, PictureUnits, Watch};
 pub use state::{FailedStep, WatchState};
 pub use stats::VideoStats;
@@ -97,7 +97,8 @@ pub struct VideoParts {
     pub is_upgraded: Arc<dyn Fn() -> bool + Send + Sync>,
     pub push_key: PushKeyOf,
     pub workers: CameraWorkers,
-    /// How many streams of H.265 may be converted for viewers at once.
+    /// How many pictures may be encoded again for viewers at once. What a thin link needs is
+    /// not counted.
     pub transcodes_max: usize,
 }
 
@@ -156,7 +157,8 @@ impl Videos {
         let VideoParts {
             site, cameras, send, ask, peer_of, budget, dish, spent, is_upgraded, ..
         } = parts;
-        let sources = Sources::new(parts.workers, parts.push_key, tasks, &stop);
+        let sources =
+            Sources::new(parts.workers, parts.transcodes_max, parts.push_key, tasks, &stop);
         let context = DirectorContext { site, cameras, peer_of, budget, dish, spent, is_upgraded };
         let (into, messages) = sync_channel(MESSAGES_MAX);
         let queue = Arc::new(DirectorQueue::new(Instant::now(), into));
@@ -193,7 +195,7 @@ impl Videos {
             roster,
             queue,
             sources,
-            transcodes: Arc::new(Transcodes::new(parts.transcodes_max)),
+            transcodes: Arc::default(),
             sound_places: Arc::new(Semaphore::new(SOUND_CONVERTERS_MAX)),
             snapshot_places: Arc::new(Semaphore::new(SNAPSHOTS_MAX)),
         })
@@ -253,7 +255,7 @@ impl Videos {
     }
 
     pub fn stats(&self) -> VideoStats {
-        VideoStats { transcodes: self.transcodes.count() as u64, ..self.queue.shown().0 }
+        VideoStats { transcodes: self.sources.transcodes() as u64, ..self.queue.shown().0 }
     }
 
     /// The nodes to which pictures are sent now; for whoever shares an uplink

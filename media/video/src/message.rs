@@ -29,8 +29,8 @@ pub enum VideoRequest {
         camera: CameraId,
         stream: u16,
     },
-    /// In place of `Watch` from format level 3 on: the asking node also takes H.265, sound and
-    /// units in pieces.
+    /// In place of `Watch` from format level 3 on: the asking node also takes H.265, B-frames,
+    /// sound and units in pieces.
     WatchAll {
         camera: CameraId,
         stream: u16,

@@ -32,7 +32,7 @@ pub(super) struct Asker {
     pub(super) dish: Option<SiteId>,
     /// Its own way out is that dish.
     pub(super) behind_satellite: bool,
-    /// It takes H.265, sound and units in pieces; older nodes do not.
+    /// It takes H.265, B-frames, sound and units in pieces; older nodes do not.
     pub(super) takes_all: bool,
 }
 
@@ -136,7 +136,8 @@ impl PeerFeed {
         if unit.kind == UnitKind::Key && self.rung == Rung::Passthrough {
             self.key_bytes = self.key_bytes.max(unit.bytes.len());
         }
-        if !self.asker.takes_all && !unit.is_for_every_node() {
+        let is_plain = unit.is_for_every_node() && unit.bytes.len() <= self.sender.piece_max();
+        if !self.asker.takes_all && !is_plain {
             if unit.kind != UnitKind::Sound {
                 self.is_unreadable = true;
                 self.change(now_ms);
@@ -220,11 +221,17 @@ mod tests {
     #[test]
     fn an_older_node_gets_h264_and_no_sound() {
         use weir_media_rules::video::UnitCodec::{Alaw, H264, H265};
-        let unit =
-            |kind, codec, length| VideoUnit { kind, codec, at_ms: 0, bytes: vec![1; length] };
-        for (codec, length, takes_all) in
-            [(H265, 900, false), (H264, 400_001, false), (H265, 400_001, true)]
-        {
+        let unit = |kind, codec, length| VideoUnit {
+            codec,
+            ..VideoUnit::picture(kind, 0, vec![1; length])
+        };
+        let key = |codec, length| unit(UnitKind::Key, codec, length);
+        for (key, takes_all) in [
+            (key(H265, 900), false),
+            (key(H264, 400_001), false),
+            (VideoUnit { is_reordered: true, ..key(H264, 900) }, false),
+            (key(H265, 400_001), true),
+        ] {
             let asker = Asker {
                 peer: NodeId(2),
                 stream: 1,
@@ -234,7 +241,7 @@ mod tests {
             };
             let mut outlet = PeerFeed::new(0, asker, 40_000_000);
             outlet.choose(0, Some(0));
-            outlet.unit(0, &unit(UnitKind::Key, codec, length));
+            outlet.unit(0, &key);
             outlet.unit(0, &unit(UnitKind::Sound, Alaw, 160));
             assert_eq!(outlet.sender.counters().units, if takes_all { 2 } else { 0 });
             outlet.choose(1_000, Some(0));

@@ -1,4 +1,4 @@
-//! A camera as viewers of certain abilities can play it, whatever carries it to them. It takes the
+//! A camera as viewers of certain abilities can play it, by what carries it to them. It takes the
 //! first of these that works: the stream as it is, the camera's other stream, a shared conversion
 //! to H.264. Failing all, it says that only stills are left. It chooses again when codecs change.
 
@@ -37,6 +37,14 @@ pub struct ViewerAbilities {
     pub is_small: bool,
     pub plays_h265: bool,
     pub sound: SoundAbility,
+}
+
+/// What brings a rendition to its viewers.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum ViewerCarrier {
+    /// It shows frames in the order in which they come, so it cannot carry B-frames.
+    Webrtc,
+    Mp4,
 }
 
 /// From the best to the worst.
@@ -90,6 +98,7 @@ impl Videos {
         &self,
         camera: &CameraId,
         abilities: ViewerAbilities,
+        carrier: ViewerCarrier,
         has_second: bool,
     ) -> Rendition {
         let feed = |is_second| FeedId { camera: camera.clone(), is_second };
@@ -103,6 +112,7 @@ impl Videos {
             videos: self.clone(),
             shared: shared.clone(),
             abilities,
+            carrier,
             units: first.units(),
             first,
             other_feed: has_second.then(|| feed(!abilities.is_small)),
@@ -122,6 +132,7 @@ struct RenditionTask {
     videos: Videos,
     shared: Arc<RenditionShared>,
     abilities: ViewerAbilities,
+    carrier: ViewerCarrier,
     units: PictureUnits,
     first: Watch,
     /// The camera's other stream, until it is known to be of no use.
@@ -161,8 +172,13 @@ impl RenditionTask {
         }
     }
 
-    fn can_play(&self, codec: Option<UnitCodec>) -> bool {
-        self.abilities.plays_h265 || codec != Some(UnitCodec::H265)
+    fn plays(&self, codec: Option<UnitCodec>, is_reordered: bool) -> bool {
+        (self.abilities.plays_h265 || codec != Some(UnitCodec::H265))
+            && (self.carrier == ViewerCarrier::Mp4 || !is_reordered)
+    }
+
+    fn can_play(&self, stream: &Watch) -> bool {
+        self.plays(stream.codec(), stream.is_reordered())
     }
 
     fn publish(&self, unit: Arc<VideoUnit>) {
@@ -176,7 +192,7 @@ impl RenditionTask {
             | (UnitKind::Sound, UnitCodec::Alaw | UnitCodec::Mulaw, SoundAbility::Opus) => {
                 self.convert_sound(&unit);
             }
-            (_, codec, _) if self.can_play(Some(codec)) => self.publish(unit),
+            (_, codec, _) if self.plays(Some(codec), unit.is_reordered) => self.publish(unit),
             (UnitKind::Key, ..) => self.review(),
             _ => {}
         }
@@ -209,14 +225,14 @@ impl RenditionTask {
         let is_down = has_failed(&self.first);
         let is_needed = match is_down {
             true => self.first.feed.is_second,
-            false => !self.can_play(self.first.codec()),
+            false => !self.can_play(&self.first),
         };
         let Some(feed) = self.other_feed.clone().filter(|_| is_needed) else {
             self.other = None;
             return self.first.clone();
         };
         let other = self.other.get_or_insert_with(|| self.videos.watch_feed(feed)).clone();
-        if !is_down && !self.can_play(other.codec()) {
+        if !is_down && !self.can_play(&other) {
             (self.other_feed, self.other) = (None, None);
         }
         let is_better = is_down || (self.other.is_some() && !has_failed(&other));
@@ -225,7 +241,7 @@ impl RenditionTask {
 
     fn review(&mut self) {
         let stream = self.stream();
-        let is_playable = self.can_play(stream.codec());
+        let is_playable = self.can_play(&stream);
         let Videos { transcodes, sources, .. } = &self.videos;
         let transcode = if is_playable { None } else { transcodes.of(&stream, sources) };
         let way = match &transcode {

@@ -48,6 +48,7 @@ struct FeedBuffer {
     still: Option<(Arc<[u8]>, u64)>,
     last_ms: Option<u64>,
     codec: Option<UnitCodec>,
+    is_reordered: bool,
     /// The codec of the last sound, and when that came.
     sound: Option<(UnitCodec, u64)>,
     state: SourceState,
@@ -63,6 +64,7 @@ impl FeedStage {
             still: None,
             last_ms: None,
             codec: None,
+            is_reordered: false,
             sound: None,
             state,
             remark: None,
@@ -82,6 +84,7 @@ impl FeedStage {
             live.sound = Some((unit.codec, taken_ms));
         } else {
             (live.last_ms, live.codec) = (live.last_ms.max(Some(taken_ms)), Some(unit.codec));
+            live.is_reordered = unit.is_reordered;
         }
         if unit.kind == UnitKind::Still {
             live.still = Some((unit.bytes.as_slice().into(), taken_ms));
@@ -185,6 +188,11 @@ impl Watch {
     /// The codec of the last picture.
     pub fn codec(&self) -> Option<UnitCodec> {
         self.frames.live().codec
+    }
+
+    /// Whether the picture has B-frames.
+    pub fn is_reordered(&self) -> bool {
+        self.frames.live().is_reordered
     }
 
     /// The codec of the sound that comes now.

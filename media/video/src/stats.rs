@@ -11,7 +11,7 @@ pub struct VideoStats {
     pub cameras: u64,
     pub streams_in: u64,
     pub streams_out: u64,
-    /// Streams of H.265 that are converted for viewers, now.
+    /// Pictures that are encoded again for viewers, now.
     pub transcodes: u64,
     /// Since the start, from here on.
     pub units: u64,

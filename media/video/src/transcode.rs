@@ -1,11 +1,11 @@
-//! H.265 as H.264 for browsers that cannot play it: one converter for a stream, however many watch,
-//! and no more converters than the node's budget allows.
+//! Plain H.264 for viewers who cannot play H.265 or B-frames: one converter for a stream, however
+//! many watch, and no more converters than the node's budget allows.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::time::Duration;
 
-use tokio::sync::Notify;
+use tokio::sync::{Notify, OwnedSemaphorePermit};
 use tokio::time::sleep;
 use tokio_util::sync::DropGuard;
 use weir_media_rules::camera::pipe::{ConversionTarget, ConvertOrder};
@@ -35,6 +35,7 @@ impl UnwrappedTime {
 pub(super) struct Transcode {
     stage: Arc<FeedStage>,
     key: Arc<Notify>,
+    _place: OwnedSemaphorePermit,
     _end: DropGuard,
 }
 
@@ -48,39 +49,24 @@ impl Transcode {
     }
 }
 
-pub(super) struct Transcodes {
-    budget: usize,
-    running: Mutex<BTreeMap<FeedId, Weak<Transcode>>>,
-}
+#[derive(Default)]
+pub(super) struct Transcodes(Mutex<BTreeMap<FeedId, Weak<Transcode>>>);
 
 impl Transcodes {
-    pub(super) fn new(budget: usize) -> Self {
-        Self { budget, running: Mutex::default() }
-    }
-
-    fn running(&self) -> MutexGuard<'_, BTreeMap<FeedId, Weak<Transcode>>> {
-        let mut running = self.running.lock().unwrap_or_else(PoisonError::into_inner);
-        running.retain(|_, transcode| transcode.strong_count() > 0);
-        running
-    }
-
-    pub(super) fn count(&self) -> usize {
-        self.running().len()
-    }
-
     /// `None`: the budget is spent.
     pub(super) fn of(&self, watch: &Watch, sources: &Arc<Sources>) -> Option<Arc<Transcode>> {
-        let mut running = self.running();
-        let shared = running.get(&watch.feed).and_then(Weak::upgrade);
-        if shared.is_some() || running.len() >= self.budget {
-            return shared;
+        let mut running = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        running.retain(|_, transcode| transcode.strong_count() > 0);
+        if let Some(shared) = running.get(&watch.feed).and_then(Weak::upgrade) {
+            return Some(shared);
         }
+        let place = sources.transcode_place()?;
         let (stage, key) =
             (Arc::new(FeedStage::new(SourceState::Asking)), Arc::<Notify>::default());
         let stop = sources.stop.child_token();
         let task = run(sources.clone(), watch.clone(), stage.clone(), key.clone());
         sources.tasks.spawn(stop.clone().run_until_cancelled_owned(task));
-        let transcode = Arc::new(Transcode { stage, key, _end: stop.drop_guard() });
+        let transcode = Arc::new(Transcode { stage, key, _place: place, _end: stop.drop_guard() });
         running.insert(watch.feed.clone(), Arc::downgrade(&transcode));
         Some(transcode)
     }
@@ -116,7 +102,7 @@ async fn convert(
         tokio::select! {
             unit = units.next() => {
                 let Some(unit) = unit else { return Ok(()) };
-                let VideoUnit { kind, codec, at_ms, bytes } = &*unit;
+                let VideoUnit { kind, codec, at_ms, bytes, .. } = &*unit;
                 match kind {
                     UnitKind::Key | UnitKind::Delta => {
                         converter.feed(*kind, *codec, time.ns(*at_ms), bytes);

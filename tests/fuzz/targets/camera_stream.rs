@@ -25,7 +25,8 @@ fuzz_target!(|bytes: &[u8]| {
         for unpacked in unpacker.take(now_ms * 1_000_000, track % 10, packet) {
             let Unpacked::Unit(unit) = unpacked else { continue };
             let (kind, codec, at_ms) = (unit.kind, unit.codec, (unit.at_ns / 1_000_000) as u32);
-            muxer.unit(&VideoUnit { kind, codec, at_ms, bytes: unit.bytes }, true);
+            let (is_reordered, bytes) = (unit.is_reordered, unit.bytes);
+            muxer.unit(&VideoUnit { kind, codec, at_ms, is_reordered, bytes }, true);
         }
     }
 });

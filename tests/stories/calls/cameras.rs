@@ -35,8 +35,9 @@ async fn a_call_goes_on_whole_while_the_cameras_worker_is_killed_and_replaced() 
     let camera = Camera::start(CameraOptions { kbit_s: 300, ..CameraOptions::default() }).await?;
     let CameraOptions { user, password, .. } = camera.options();
     let mut site = Site::open_with(|node| {
-        node.speaks_sip()?;
-        node.knows_cameras(&[Secret { camera: CAMERA, user, password }])
+        node.knows_cameras(&[Secret { camera: CAMERA, user, password }])?;
+        // Its table comes last, because the site adds a key to it.
+        node.speaks_sip()
     })
     .await?;
     let entry =

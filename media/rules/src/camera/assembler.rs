@@ -4,7 +4,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::clock::{ArrivalClock, SourceTime};
+use super::clock::{ArrivalClock, REORDER_MAX_NS, SourceTime};
 use super::nal::{NalRole, glued_nals, header_bytes};
 use crate::video::{UNIT_MAX, UnitCodec, UnitKind};
 
@@ -17,18 +17,20 @@ const SOUND_BYTES_MAX: usize = 1_100;
 const G711_PACKET_BYTES: usize = 480;
 /// Packets that give no picture for so long are reported.
 const PICTURE_TIMEOUT_NS: u64 = 5_000_000_000;
+/// Only so much of a pause between two packets counts towards that time.
+const PAUSE_COUNTED_MAX_NS: u64 = 1_000_000_000;
 const KEY_REQUEST_INTERVAL_NS: u64 = 1_000_000_000;
-/// A step back in time up to this is a B-frame; a longer one is a clock that was set.
-const REORDER_MAX_NS: i64 = 1_000_000_000;
+/// A source that has sent no B-frame for so long has none.
+const B_FRAME_MEMORY_DURATION_NS: u64 = 60_000_000_000;
 
-/// One access unit or packet of sound, as the source coded it.
+/// One access unit or packet of sound, as the source coded it. Frames come in decoding order.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SourceUnit {
     pub kind: UnitKind,
     pub codec: UnitCodec,
-    /// When it was taken, by the clock that packets arrive by.
+    /// Its presentation time, by the clock that packets arrive by.
     pub at_ns: u64,
-    /// It is shown before a frame that came earlier: a B-frame.
+    /// Its stream has B-frames. That is known from the first of them on.
     pub is_reordered: bool,
     pub bytes: Vec<u8>,
 }
@@ -78,10 +80,15 @@ pub(super) struct Assembler {
     /// Whether a delta frame can be decoded.
     follows: bool,
     last_ticks: Option<u32>,
+    /// When a B-frame came last.
+    reordered_ns: Option<u64>,
+    /// The source has ended a picture that then went on.
+    pub(super) ends_early: bool,
     picture_clock: ArrivalClock,
     sound_clock: ArrivalClock,
     /// Since when packets have given no unit, and whether they held any slice.
     barren: Option<(u64, bool)>,
+    picture_packet_ns: u64,
     key_requested_ns: Option<u64>,
 }
 
@@ -91,6 +98,12 @@ impl Assembler {
         self.now_ns = now_ns;
         if !has_pictures {
             return;
+        }
+        // A mobile network may stall in the middle of a frame.
+        let pause_ns =
+            now_ns.saturating_sub(std::mem::replace(&mut self.picture_packet_ns, now_ns));
+        if let Some((since_ns, _)) = &mut self.barren {
+            *since_ns += pause_ns.saturating_sub(PAUSE_COUNTED_MAX_NS);
         }
         let (since_ns, had_slices) = *self.barren.get_or_insert((now_ns, false));
         if now_ns.saturating_sub(since_ns) >= PICTURE_TIMEOUT_NS {
@@ -174,6 +187,9 @@ impl Assembler {
         let is_due = self.open.has_slice || self.open.is_too_long;
         let Some(codec) = self.codec.filter(|_| is_due) else { return };
         let open = std::mem::take(&mut self.open);
+        if open.has_slice && !open.has_first_slice && self.last_ticks == Some(time.ticks) {
+            (self.ends_early, self.follows) = (true, false);
+        }
         let has_sets = !self.sps.is_empty()
             && !self.pps.is_empty()
             && (codec == UnitCodec::H264 || !self.vps.is_empty());
@@ -190,16 +206,28 @@ impl Assembler {
         if !self.follows {
             return self.wait_for_key();
         }
-        let step_ns = self.last_ticks.replace(time.ticks).map_or(0, |last| time.ns_since(last));
-        let steps_back = codec == UnitCodec::H265 && (-REORDER_MAX_NS..0).contains(&step_ns);
+        let is_reordered = self.note_order(codec, &open, time);
         self.barren = None;
         self.out.push(Unpacked::Unit(SourceUnit {
             kind: if open.is_key { UnitKind::Key } else { UnitKind::Delta },
             codec,
             at_ns: self.picture_clock.taken_ns(time, self.now_ns),
-            is_reordered: !open.is_key && (open.is_b_frame || steps_back),
+            is_reordered,
             bytes: if open.is_key { [bytes, open.bytes].concat() } else { open.bytes },
         }));
+    }
+
+    /// Whether the stream has B-frames. It ceases to only at a key frame.
+    fn note_order(&mut self, codec: UnitCodec, open: &OpenPicture, time: SourceTime) -> bool {
+        let step_ns = self.last_ticks.replace(time.ticks).map_or(0, |last| time.ns_since(last));
+        let steps_back = codec == UnitCodec::H265 && (-REORDER_MAX_NS..0).contains(&step_ns);
+        let now_ns = self.now_ns;
+        if open.is_key {
+            self.reordered_ns.take_if(|last| now_ns > *last + B_FRAME_MEMORY_DURATION_NS);
+        } else if open.is_b_frame || steps_back {
+            self.reordered_ns = Some(now_ns);
+        }
+        self.reordered_ns.is_some()
     }
 
     fn wait_for_key(&mut self) {

@@ -1,5 +1,6 @@
 //! Tells by the node's clock when a frame was taken. Packets come late, never early, so the
-//! quickest one knows best. Frames that come out of their order keep their own time.
+//! quickest one knows best. The order in which frames are shown is kept, also for B-frames and for
+//! a backlog that comes at once.
 
 const SECOND_NS: i64 = 1_000_000_000;
 /// A camera's clock that is so far off was set anew.
@@ -8,6 +9,11 @@ const CLOCK_JUMP_MIN_NS: u64 = 5_000_000_000;
 const CLOCK_REBASE_INTERVAL_NS: i64 = 60 * SECOND_NS;
 /// A packet's lateness, divided by this, is attributed to a slow camera clock.
 const SLOW_PART: u64 = 1_024;
+/// Early frames keep this part of their distance, so they may lie ahead of now, up to a limit.
+const EARLY_PART: i64 = 10;
+pub(super) const LEAD_MAX_NS: u64 = 500_000_000;
+/// A step back in time up to this is a B-frame; a longer one is a clock that was set.
+pub(super) const REORDER_MAX_NS: i64 = SECOND_NS;
 
 /// A time by the clock of a source.
 #[derive(Debug, Clone, Copy)]
@@ -30,22 +36,35 @@ impl SourceTime {
     }
 }
 
+/// A time of the source, and ours for it.
+type TimePair = (u32, u64);
+
 #[derive(Debug, Default)]
 pub(super) struct ArrivalClock {
-    /// A time of the source, and ours for it.
-    base: Option<(u32, u64)>,
+    base: Option<TimePair>,
+    /// The last two frames that went forward. B-frames lie between them.
+    before: Option<TimePair>,
+    newest: Option<TimePair>,
 }
 
 impl ArrivalClock {
     pub(super) fn taken_ns(&mut self, time: SourceTime, now_ns: u64) -> u64 {
+        if let Some(at_ns) = self.between(time) {
+            return at_ns;
+        }
         let (first, first_ns) = self.base.unwrap_or((time.ticks, now_ns));
         let passed_ns = time.ns_since(first);
         let at_ns = first_ns.saturating_add_signed(passed_ns);
         if at_ns.abs_diff(now_ns) > CLOCK_JUMP_MIN_NS {
-            self.base = Some((time.ticks, now_ns));
+            let pair = Some((time.ticks, now_ns));
+            *self = Self { base: pair, before: None, newest: pair };
             return now_ns;
         }
-        let early_ns = at_ns.saturating_sub(now_ns);
+        let apart_ns = self.newest.map_or(0, |(ticks, newest_ns)| {
+            newest_ns.saturating_add_signed(time.ns_since(ticks) / EARLY_PART)
+        });
+        let latest_ns = apart_ns.clamp(now_ns, now_ns.saturating_add(LEAD_MAX_NS));
+        let early_ns = at_ns.saturating_sub(latest_ns);
         let slow_ns = now_ns.saturating_sub(at_ns) / SLOW_PART;
         let at_ns = at_ns - early_ns;
         self.base = Some(if passed_ns > CLOCK_REBASE_INTERVAL_NS {
@@ -53,6 +72,17 @@ impl ArrivalClock {
         } else {
             (first, first_ns.saturating_sub(early_ns).saturating_add(slow_ns))
         });
+        self.before = self.newest.replace((time.ticks, at_ns));
         at_ns
+    }
+
+    fn between(&self, time: SourceTime) -> Option<u64> {
+        let ((from, from_ns), (to, to_ns)) = self.before.zip(self.newest)?;
+        let (part, whole) = (time.ticks.wrapping_sub(from), to.wrapping_sub(from));
+        if part >= whole.min(1 << 31) || !(-REORDER_MAX_NS..0).contains(&time.ns_since(to)) {
+            return None;
+        }
+        let span_ns = u128::from(to_ns.checked_sub(from_ns)?);
+        Some(from_ns + u64::try_from(span_ns * u128::from(part) / u128::from(whole)).ok()?)
     }
 }

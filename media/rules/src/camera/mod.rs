@@ -15,6 +15,7 @@ mod sound;
 mod sps;
 #[cfg(test)]
 mod tests;
+mod timeline;
 mod unpacker;
 
 pub use assembler::{SourceUnit, UnpackReport, Unpacked};

@@ -1,17 +1,16 @@
 //! Units as fragmented MP4 (ISO/IEC 14496-12 and -15), one fragment each, for Media Source
 //! Extensions and players. The timeline has no holes, since a browser would stop at one. Sound is
 //! Opus only: browsers refuse G.711 in MP4.
+//! Not `mp4-atom`: filling in its structs takes as many lines as writing these boxes.
 
 use super::nal::{NalRole, nals};
 use super::sound::{SOUND_RATE, SoundClock, sound_samples};
 use super::sps::SequenceFormat;
+use super::timeline::{PictureTimeline, SampleTime};
 use crate::video::{UnitCodec, UnitKind, VideoUnit};
 
 const PICTURE_TRACK: u32 = 1;
 const SOUND_TRACK: u32 = 2;
-const FIRST_FRAME_DURATION_MS: u32 = 40;
-/// A longer pause of the source is shortened to this.
-const FRAME_DURATION_MAX_MS: u32 = 1_000;
 /// Sample flags (§8.8.3.1).
 const INDEPENDENT: u32 = 0x0200_0000;
 const DEPENDENT: u32 = 0x0101_0000;
@@ -30,19 +29,18 @@ pub struct Mp4Muxer {
     sets: Vec<Vec<u8>>,
     has_sound: bool,
     fragments: u32,
-    /// Where the last frame ends in the stream, and when it was taken.
-    end_ms: u64,
-    last_ms: Option<u32>,
+    timeline: PictureTimeline,
     sound: SoundClock,
 }
 
 impl Mp4Muxer {
-    /// A new stream begins at a key frame whose parameter sets or `has_sound` differ.
+    /// A new stream begins at a key frame whose parameter sets or `has_sound` differ, and where
+    /// B-frames cease.
     pub fn unit(&mut self, unit: &VideoUnit, has_sound: bool) -> Option<Mp4Piece> {
         let plain = |bytes| Mp4Piece { media_type: None, bytes };
         match unit.kind {
             UnitKind::Key => self.key(unit, has_sound),
-            UnitKind::Delta if !self.sets.is_empty() => Some(plain(self.picture(unit))),
+            UnitKind::Delta if !self.sets.is_empty() => self.picture(unit).map(plain),
             UnitKind::Sound if self.has_sound => self.sound(unit).map(plain),
             UnitKind::Delta | UnitKind::Sound | UnitKind::Still => None,
         }
@@ -51,8 +49,9 @@ impl Mp4Muxer {
     fn key(&mut self, unit: &VideoUnit, has_sound: bool) -> Option<Mp4Piece> {
         let mut sets = nals(&unit.bytes);
         sets.retain(|nal| NalRole::of(unit.codec, nal).is_parameter_set());
-        if !sets.is_empty() && sets == self.sets && has_sound == self.has_sound {
-            return Some(Mp4Piece { media_type: None, bytes: self.picture(unit) });
+        let is_same = !sets.is_empty() && sets == self.sets && has_sound == self.has_sound;
+        if is_same && (unit.is_reordered || !self.timeline.is_reordered()) {
+            return Some(Mp4Piece { media_type: None, bytes: self.picture(unit)? });
         }
         *self = Self::default();
         let sps = sets.iter().find(|nal| NalRole::of(unit.codec, nal) == NalRole::Sps)?;
@@ -62,15 +61,12 @@ impl Mp4Muxer {
         let sound = if has_sound { ",opus" } else { "" };
         Some(Mp4Piece {
             media_type: Some(format!("video/mp4; codecs=\"{codecs}{sound}\"")),
-            bytes: [header(&format, &entry, has_sound), self.picture(unit)].concat(),
+            bytes: [header(&format, &entry, has_sound), self.picture(unit)?].concat(),
         })
     }
 
-    /// A frame lasts as long as the one before it did, so that none waits for the next.
-    fn picture(&mut self, unit: &VideoUnit) -> Vec<u8> {
-        let step_ms = self.last_ms.replace(unit.at_ms).map(|last| unit.at_ms.wrapping_sub(last));
-        let duration = step_ms.filter(|step_ms| step_ms.cast_signed() >= 0);
-        let duration = duration.unwrap_or(FIRST_FRAME_DURATION_MS).clamp(1, FRAME_DURATION_MAX_MS);
+    fn picture(&mut self, unit: &VideoUnit) -> Option<Vec<u8>> {
+        let time = self.timeline.frame(unit.at_ms, unit.is_reordered)?;
         let is_key = unit.kind == UnitKind::Key;
         let mut sample = Vec::with_capacity(unit.bytes.len());
         for nal in nals(&unit.bytes) {
@@ -79,37 +75,28 @@ impl Mp4Muxer {
                 sample.extend_from_slice(nal);
             }
         }
-        let start = self.end_ms;
-        self.end_ms += u64::from(duration);
         let flags = if is_key { INDEPENDENT } else { DEPENDENT };
-        self.fragment(PICTURE_TRACK, start..self.end_ms, flags, &sample)
+        Some(self.fragment(PICTURE_TRACK, time, flags, &sample))
     }
 
     fn sound(&mut self, unit: &VideoUnit) -> Option<Vec<u8>> {
         let samples = sound_samples(unit.codec, &unit.bytes);
         let samples = samples.filter(|_| unit.codec == UnitCodec::Opus)?;
-        let ahead_ms = unit.at_ms.wrapping_sub(self.last_ms?).cast_signed();
-        if ahead_ms.unsigned_abs() > FRAME_DURATION_MAX_MS {
-            return None;
-        }
-        let place = self.sound.place(self.end_ms.checked_add_signed(ahead_ms.into())?, samples)?;
-        Some(self.fragment(SOUND_TRACK, place, INDEPENDENT, &unit.bytes))
+        let decoded = self.sound.place(self.timeline.place_of(unit.at_ms)?, samples)?;
+        let time = SampleTime { decoded, offset: 0 };
+        Some(self.fragment(SOUND_TRACK, time, INDEPENDENT, &unit.bytes))
     }
 
-    fn fragment(
-        &mut self,
-        track: u32,
-        time: core::ops::Range<u64>,
-        flags: u32,
-        sample: &[u8],
-    ) -> Vec<u8> {
+    fn fragment(&mut self, track: u32, time: SampleTime, flags: u32, sample: &[u8]) -> Vec<u8> {
         self.fragments = self.fragments.wrapping_add(1);
+        let (later, time) = (time.offset.cast_unsigned(), time.decoded);
         let (duration, size) = ((time.end - time.start) as u32, sample.len() as u32);
         let moof = |offset: u32| {
-            // Offsets count from the moof; the run has an offset, a duration, a size and flags.
+            // Offsets count from the moof; version 1 of a run has a signed time of composition.
             let tfhd = boxed(b"tfhd", &[&words(&[0x02_0000, track])]);
             let tfdt = boxed(b"tfdt", &[&words(&[1 << 24]), &time.start.to_be_bytes()]);
-            let trun = boxed(b"trun", &[&words(&[0x701, 1, offset, duration, size, flags])]);
+            let run = words(&[0x0100_0f01, 1, offset, duration, size, flags, later]);
+            let trun = boxed(b"trun", &[&run]);
             let mfhd = boxed(b"mfhd", &[&words(&[0, self.fragments])]);
             boxed(b"moof", &[&mfhd, &boxed(b"traf", &[&tfhd, &tfdt, &trun])])
         };

@@ -52,6 +52,8 @@ pub struct PipeHead {
 #[serde(rename_all = "snake_case")]
 pub enum UnpackOrder {
     Open(SourceFormat),
+    /// Packets were left out before the next one.
+    Gap,
     Close,
 }
 

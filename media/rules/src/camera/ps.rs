@@ -72,7 +72,8 @@ impl ProgramStream {
     fn map(&mut self, body: &[u8], into: &mut Assembler) -> Option<()> {
         let mut rest = body.get(2..)?;
         take_prefixed(&mut rest, 2)?;
-        let mut streams = take_prefixed(&mut rest, 2)?;
+        // Recorders misstate the length of this list, so it is read up to the checksum.
+        let mut streams = rest.get(2..rest.len().checked_sub(4)?)?;
         while let Some(&[kind, id]) = streams.split_off(..2) {
             match (kind, id) {
                 (0x1b, _) => self.video = Some(UnitCodec::H264),

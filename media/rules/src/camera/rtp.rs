@@ -130,7 +130,8 @@ impl RtpReader {
             self.joined.clear();
             into.lose();
         }
-        if packet.marker && self.joined.is_empty() {
+        // Others set it after each slice.
+        if packet.marker && self.joined.is_empty() && !into.ends_early {
             into.end_picture(SourceTime { ticks: packet.ticks, rate: self.rate });
         }
     }

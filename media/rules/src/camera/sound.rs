@@ -88,6 +88,10 @@ impl AacConfig {
     }
 
     pub(super) fn adts(self, raw: &[u8]) -> Option<Vec<u8>> {
+        // Some cameras leave the header on.
+        if take_adts(&mut { raw }).is_some_and(|(frame, _)| frame.len() == raw.len()) {
+            return Some(raw.to_vec());
+        }
         let length = u16::try_from(raw.len() + ADTS_HEADER_BYTES).ok().filter(|n| *n < 1 << 13)?;
         let header = [
             0xff,

@@ -1,4 +1,5 @@
 //! What an MP4 file must say of a sequence parameter set (H.264 §7.3.2.1, H.265 §7.3.2.2).
+//! Not `mp4-atom`: it reads no parameter sets.
 
 use super::nal::header_bytes;
 use crate::video::UnitCodec;

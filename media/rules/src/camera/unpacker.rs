@@ -30,6 +30,11 @@ impl SourceUnpacker {
         Self { reader, assembler }
     }
 
+    /// Packets were left out. FLV has no numbers that would show it.
+    pub fn lose(&mut self) {
+        self.assembler.lose();
+    }
+
     /// What a packet completes. A malformed one is skipped; if no others come, that is reported.
     pub fn take(&mut self, now_ns: u64, track: u8, packet: &[u8]) -> Vec<Unpacked> {
         let into = &mut self.assembler;

@@ -12,7 +12,7 @@
 //!
 //! A block holds units, each as `code u8 · time u32 · length u32 · bytes`. From format level 3 on
 //! a long unit is cut into pieces: its first piece has the code 16, those between 17, and the last
-//! the unit's own code with the highest bit set.
+//! the unit's own code with the highest bit set. The next bit marks a stream with B-frames.
 
 use weir_model::text;
 
@@ -26,6 +26,7 @@ pub const SYMBOL_BYTES_MAX: usize = 1_080;
 pub(super) const FIRST_PIECE: u8 = 16;
 pub(super) const NEXT_PIECE: u8 = 17;
 pub(super) const LAST_PIECE_BIT: u8 = 0x80;
+pub(super) const REORDERED_BIT: u8 = 0x40;
 const REPORT_BYTES: usize = 19;
 /// Symbols of a block's own; more would make decoding slow.
 pub(super) const SYMBOLS_MAX: u16 = 512;

@@ -19,5 +19,5 @@ pub use format::{
 pub use ladder::{Ladder, Rung};
 pub use receiver::{Receiver, ReceiverConfig, ReceiverCounters};
 pub use sender::{Sender, SenderConfig, SenderCounters};
-pub use unit::{UNIT_MAX, UnitCodec, UnitKind, VideoUnit, WHOLE_UNIT_MAX};
+pub use unit::{UNIT_MAX, UnitCodec, UnitKind, VideoUnit};
 pub(crate) use unit::{unit_code, unit_of_code};

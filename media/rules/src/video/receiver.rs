@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use raptorq::{EncodingPacket, PayloadId, SourceBlockDecoder};
 
-use super::format::{FIRST_PIECE, LAST_PIECE_BIT, NEXT_PIECE};
+use super::format::{FIRST_PIECE, LAST_PIECE_BIT, NEXT_PIECE, REORDERED_BIT};
 use super::format::{Symbol, VideoDatagram, VideoDatagramError, VideoReport, read};
 use super::sender::{UNIT_HEADER_BYTES, shape};
 use super::unit::{UNIT_MAX, UnitKind, VideoUnit, WHOLE_UNIT_MAX, unit_of_code};
@@ -25,6 +25,8 @@ const AGE_MAX_MS: u32 = 300_000;
 const CLOCK_DRIFT_PART: u64 = 10_000;
 /// How the bytes of a still's block begin.
 const STILL: u8 = 3;
+/// The bits of an entry's first byte that tell kind and codec.
+const CODE_BITS: u8 = !(LAST_PIECE_BIT | REORDERED_BIT);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ReceiverConfig {
@@ -265,11 +267,11 @@ impl Receiver {
             all.append(&mut bytes);
             bytes = all;
         }
-        let Some((kind, codec)) = unit_of_code(code & !LAST_PIECE_BIT) else {
+        let Some((kind, codec)) = unit_of_code(code & CODE_BITS) else {
             self.pieces = Some(bytes);
             return None;
         };
-        Some(VideoUnit { kind, codec, at_ms, bytes })
+        Some(VideoUnit { kind, codec, at_ms, is_reordered: code & REORDERED_BIT != 0, bytes })
     }
 
     fn compare_clocks(&mut self, now_ms: u64, unit: &VideoUnit) {
@@ -421,7 +423,7 @@ impl Block {
             let code = match head[0] {
                 0 => break,
                 code @ (FIRST_PIECE | NEXT_PIECE) => code,
-                code if unit_of_code(code & !LAST_PIECE_BIT).is_some() => code,
+                code if unit_of_code(code & CODE_BITS).is_some() => code,
                 _ => return (units, false),
             };
             let at_ms = u32::from_be_bytes([head[1], head[2], head[3], head[4]]);

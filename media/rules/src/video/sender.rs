@@ -6,7 +6,7 @@ use std::collections::VecDeque;
 
 use raptorq::{ObjectTransmissionInformation, SourceBlockEncoder};
 
-use super::format::{FIRST_PIECE, LAST_PIECE_BIT, NEXT_PIECE};
+use super::format::{FIRST_PIECE, LAST_PIECE_BIT, NEXT_PIECE, REORDERED_BIT};
 use super::format::{HEAD_BYTES, SYMBOL_BYTES_MAX, SYMBOLS_MAX, Symbol, VideoReport};
 use super::ladder::SMALL_MIN_BPS;
 use super::unit::{UNIT_MAX, UnitKind, VideoUnit, WHOLE_UNIT_MAX, unit_code};
@@ -226,16 +226,24 @@ impl Sender {
         self.block != block && self.waiting.iter().all(|one| one.symbol.block != block)
     }
 
+    /// A longer unit is cut into pieces.
+    pub fn piece_max(&self) -> usize {
+        let own_max = usize::from(SYMBOLS_MAX) * self.config.symbol_bytes;
+        own_max.saturating_sub(UNIT_HEADER_BYTES).clamp(1, WHOLE_UNIT_MAX)
+    }
+
     /// Takes a unit in; what waits for a key frame is dropped.
     pub fn unit(&mut self, now_ms: u64, unit: &VideoUnit) {
         let begins = matches!(unit.kind, UnitKind::Key | UnitKind::Still);
         if (!begins && self.needs_key) || unit.bytes.len() > UNIT_MAX {
             self.counters.units_dropped += 1;
+            // What follows would build on it.
+            self.needs_key |= unit.kind != UnitKind::Sound;
             return;
         }
-        let own_max = usize::from(SYMBOLS_MAX) * self.config.symbol_bytes;
-        let piece_max = own_max.saturating_sub(UNIT_HEADER_BYTES).clamp(1, WHOLE_UNIT_MAX);
-        let (code, mut rest) = (unit_code(unit.kind, unit.codec), unit.bytes.as_slice());
+        let (piece_max, mut rest) = (self.piece_max(), unit.bytes.as_slice());
+        let order = if unit.is_reordered { REORDERED_BIT } else { 0 };
+        let code = unit_code(unit.kind, unit.codec) | order;
         let mut piece_code = FIRST_PIECE;
         while let Some((piece, after @ [_, ..])) = rest.split_at_checked(piece_max) {
             self.append(now_ms, piece_code, unit.at_ms, piece);

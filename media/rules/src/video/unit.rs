@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 /// Longest unit: twice the key frame of a 4K camera at a high bit rate.
 pub const UNIT_MAX: usize = 2 << 20;
 /// Longest unit that crosses a link in one block. Nodes before format level 3 take no longer one.
-pub const WHOLE_UNIT_MAX: usize = 400_000;
+pub(super) const WHOLE_UNIT_MAX: usize = 400_000;
 
 /// What one piece of a stream is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -66,6 +66,8 @@ pub struct VideoUnit {
     pub codec: UnitCodec,
     /// When it was taken, in milliseconds of the camera site's own clock; wraps.
     pub at_ms: u32,
+    /// Its stream has B-frames: units come in decoding order, and their times go back and forth.
+    pub is_reordered: bool,
     pub bytes: Vec<u8>,
 }
 
@@ -73,12 +75,11 @@ impl VideoUnit {
     /// H.264, or JPEG for a still.
     pub fn picture(kind: UnitKind, at_ms: u32, bytes: Vec<u8>) -> Self {
         let codec = if kind == UnitKind::Still { UnitCodec::Jpeg } else { UnitCodec::H264 };
-        Self { kind, codec, at_ms, bytes }
+        Self { kind, codec, at_ms, is_reordered: false, bytes }
     }
 
-    /// Whether nodes before format level 3 can read it.
+    /// Whether nodes before format level 3 can show it, if it is not cut into pieces.
     pub fn is_for_every_node(&self) -> bool {
-        matches!(self.codec, UnitCodec::H264 | UnitCodec::Jpeg)
-            && self.bytes.len() <= WHOLE_UNIT_MAX
+        matches!(self.codec, UnitCodec::H264 | UnitCodec::Jpeg) && !self.is_reordered
     }
 }

@@ -1,6 +1,5 @@
-//! When a camera's own picture must be encoded again for browsers. Some cameras send a key frame
-//! only every 20 s: a new viewer gets an encoded copy until the next one. Others send B-frames,
-//! which WebRTC does not support. A camera with suitable settings costs nothing.
+//! When a camera's own key frame is too far away. Some cameras send one only every 20 s: a new
+//! viewer gets an encoded copy until the next. A camera with suitable settings costs nothing.
 
 use weir_media_rules::video::UnitKind;
 
@@ -10,13 +9,9 @@ use super::stage::Unit;
 const KEY_FRAME_WAIT_MAX_NS: u64 = 600_000_000;
 /// A camera that makes key frames so often is always waited for.
 const FREQUENT_KEY_FRAME_INTERVAL_NS: u64 = 2_100_000_000;
-/// A camera that sent no B-frame for so long was set right.
-const B_FRAME_MEMORY_DURATION_NS: u64 = 60_000_000_000;
 
 #[derive(Debug, Default)]
 pub(super) struct KeyFrameWatch {
-    /// When a B-frame came last.
-    reordered_ns: Option<u64>,
     /// The camera's last key frame, and the time between the last two.
     key_ns: Option<u64>,
     apart_ns: Option<u64>,
@@ -25,19 +20,11 @@ pub(super) struct KeyFrameWatch {
 }
 
 impl KeyFrameWatch {
-    pub(super) fn is_reordered(&self) -> bool {
-        self.reordered_ns.is_some()
-    }
-
     pub(super) fn see(&mut self, unit: &Unit) {
         let at_ns = unit.taken_ns;
-        if unit.is_reordered {
-            self.reordered_ns = Some(at_ns);
-        }
         if unit.kind == UnitKind::Key {
             self.apart_ns = self.key_ns.replace(at_ns).map(|last| at_ns.saturating_sub(last));
             self.needed_ns = None;
-            self.reordered_ns.take_if(|last| at_ns > *last + B_FRAME_MEMORY_DURATION_NS);
         }
     }
 

@@ -12,6 +12,7 @@ mod process;
 mod push;
 mod rtmp;
 mod rung;
+mod sound_share;
 mod source;
 mod sources;
 mod stage;

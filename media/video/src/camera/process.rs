@@ -1,5 +1,6 @@
 //! A worker process, seen from the node: started, written to, read from, ended. Nobody waits for
-//! it. One that stops answering, falls far behind or sends anything but frames is killed.
+//! it. One that stops answering or sends anything but frames is killed. A slow one is not: those
+//! who feed it look at what waits for it, and hold back.
 
 use std::ffi::OsString;
 use std::io;
@@ -27,10 +28,8 @@ const FILE_MAX: u64 = 64 << 20;
 const LOGGED_MAX: u64 = 100;
 const LINE_MAX: u64 = 4 * 1024;
 const PING_INTERVAL: Duration = Duration::from_secs(1);
-/// A worker that sends nothing for so long hangs.
-const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
 /// Bytes that may wait for a worker: twice the longest backlog of a conversion.
-const WAITING_BYTES_MAX: usize = 64 << 20;
+pub(super) const WAITING_BYTES_MAX: usize = 64 << 20;
 const FRAMES_WAITING_MAX: usize = 16;
 const PIPE_BUFFER_BYTES: usize = 64 << 10;
 /// The most that is kept of a worker's own words.
@@ -46,9 +45,9 @@ pub struct WorkerProgram {
     /// Address space, in MiB, set through `prlimit` of util-linux; `None`: no limit
     /// of ours. 640×360 takes some 410.
     pub memory_mib: Option<u32>,
-    /// Before its first word it may have to look at every plug-in of GStreamer: a second of
-    /// work, and from a slow disk many.
-    pub starts_within: Duration,
+    /// One that sends nothing for so long hangs. A busy host may keep it waiting for seconds, and
+    /// before its first word it may have to look at every plug-in of GStreamer.
+    pub answers_within: Duration,
 }
 
 impl WorkerProgram {
@@ -111,7 +110,11 @@ impl WorkerInput {
         }
     }
 
-    pub(super) fn write(&self, bytes: Vec<u8>) {
+    pub(super) fn waiting_bytes(&self) -> usize {
+        self.backlog.bytes.load(Ordering::Relaxed)
+    }
+
+    fn write(&self, bytes: Vec<u8>) {
         if self.backlog.bytes.fetch_add(bytes.len(), Ordering::Relaxed) > WAITING_BYTES_MAX {
             return self.backlog.overflowed.notify_one();
         }
@@ -132,7 +135,7 @@ impl Worker {
     /// `opening` is written before any frame.
     pub(super) fn start(
         program: &WorkerProgram,
-        opening: &[u8],
+        opening: &'static [u8],
         tasks: &TaskTracker,
         stop: &CancellationToken,
     ) -> io::Result<Self> {
@@ -143,15 +146,14 @@ impl Worker {
         };
         let (into, queue) = mpsc::unbounded_channel();
         let input = WorkerInput { frames: into, backlog: Arc::default() };
-        input.write(opening.to_vec());
         let (out, frames) = mpsc::channel(FRAMES_WAITING_MAX);
         let (pid, stop, backlog) = (child.id(), stop.child_token(), input.backlog.clone());
-        let (stopped, starts_within) = (stop.clone(), program.starts_within);
+        let (stopped, answers_within) = (stop.clone(), program.answers_within);
         tasks.spawn(log(stderr, stop.clone()));
         tasks.spawn(async move {
             let error = tokio::select! {
-                Err(error) = write(stdin, queue, &backlog) => error.into(),
-                Err(error) = read(stdout, &out, starts_within) => error,
+                Err(error) = write(stdin, opening, queue, &backlog) => error.into(),
+                Err(error) = read(stdout, &out, answers_within) => error,
                 () = backlog.overflowed.notified() => WorkerError::Behind,
                 () = stopped.cancelled() => WorkerError::Stopped,
             };
@@ -177,18 +179,20 @@ pub(super) fn printable(words: &str) -> String {
 /// It needs no time-out of its own: a worker that does not read answers no ping.
 async fn write(
     stdin: ChildStdin,
+    opening: &[u8],
     mut queue: mpsc::UnboundedReceiver<Vec<u8>>,
     backlog: &WorkerBacklog,
 ) -> io::Result<()> {
     let mut stdin = BufWriter::with_capacity(PIPE_BUFFER_BYTES, stdin);
+    stdin.write_all(opening).await?;
     let mut pings = interval(PING_INTERVAL);
     pings.set_missed_tick_behavior(MissedTickBehavior::Delay);
     while let Some(bytes) = tokio::select! {
         biased;
+        _ = pings.tick() => Some(PipeHead::PING.with(&[])),
         bytes = queue.recv() => bytes.inspect(|bytes| {
             backlog.bytes.fetch_sub(bytes.len(), Ordering::Relaxed);
         }),
-        _ = pings.tick() => Some(PipeHead::PING.with(&[])),
     } {
         stdin.write_all(&bytes).await?;
         if queue.is_empty() {
@@ -201,10 +205,9 @@ async fn write(
 async fn read(
     stdout: ChildStdout,
     out: &mpsc::Sender<Result<WorkerFrame, WorkerError>>,
-    starts_within: Duration,
+    answers_within: Duration,
 ) -> Result<(), WorkerError> {
     let mut stdout = BufReader::with_capacity(PIPE_BUFFER_BYTES, stdout);
-    let mut patience = starts_within;
     loop {
         let frame = async {
             let mut head = [0; PIPE_HEAD_BYTES];
@@ -213,8 +216,7 @@ async fn read(
             let mut body = vec![0; length];
             stdout.read_exact(&mut body).await.map(|_| (head, body))
         };
-        let frame = timeout(patience, frame).await.map_err(|_| WorkerError::Silent)??;
-        patience = ANSWER_TIMEOUT;
+        let frame = timeout(answers_within, frame).await.map_err(|_| WorkerError::Silent)??;
         if frame.0.kind != PipeKind::Ping && out.send(Ok(frame)).await.is_err() {
             return Ok(());
         }

@@ -101,13 +101,15 @@ impl Pusher {
                             Ok(new) => session.insert(new),
                             Err(fault) => return fault,
                         };
-                        configs.iter().for_each(|(track, config)| new.packet(*track, config));
+                        configs.iter().for_each(|(track, tag)| new.essential_packet(*track, tag));
                     }
-                    session.iter().for_each(|session| session.packet(track, &packet));
                     // RTMP sends these once, and a new worker needs them.
                     let tag = packet.get(size_of::<u32>()..).unwrap_or_default();
                     if format == SourceFormat::Flv && is_flv_config(track, tag) {
+                        session.iter().for_each(|one| one.essential_packet(track, &packet));
                         configs.insert(track, packet);
+                    } else {
+                        session.iter().for_each(|one| one.packet(track, &packet));
                     }
                 }
                 (state, why) = UnpackSession::ended(session.as_ref()) => {

@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::Duration;
 
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio_util::sync::{CancellationToken, DropGuard};
 use tokio_util::task::TaskTracker;
 use weir_media_rules::camera::SourceFormat;
@@ -45,12 +46,15 @@ pub struct Sources {
     pub(super) push_key: PushKeyOf,
     pub(super) pushes_refused: AtomicU64,
     unpacking: Unpacking,
+    transcodes_max: usize,
+    transcode_places: Arc<Semaphore>,
     open: Mutex<BTreeMap<CameraAddress, Weak<OpenSource>>>,
 }
 
 impl Sources {
     pub fn new(
         workers: CameraWorkers,
+        transcodes_max: usize,
         push_key: PushKeyOf,
         tasks: &TaskTracker,
         stop: &CancellationToken,
@@ -63,8 +67,19 @@ impl Sources {
             push_key,
             pushes_refused: AtomicU64::new(0),
             unpacking: Unpacking::new(workers.unpacker),
+            transcodes_max,
+            transcode_places: Arc::new(Semaphore::new(transcodes_max)),
             open: Mutex::default(),
         })
+    }
+
+    /// Permits one more picture to be encoded again for viewers. `None`: the budget is spent.
+    pub(crate) fn transcode_place(&self) -> Option<OwnedSemaphorePermit> {
+        self.transcode_places.clone().try_acquire_owned().ok()
+    }
+
+    pub(crate) fn transcodes(&self) -> usize {
+        self.transcodes_max - self.transcode_places.available_permits()
     }
 
     fn all(&self) -> MutexGuard<'_, BTreeMap<CameraAddress, Weak<OpenSource>>> {

@@ -20,7 +20,7 @@ const UNITS_WAITING_MAX: usize = 512;
 const GROUP_BYTES: usize = 24 << 20;
 const GROUP_UNITS_MAX: usize = 1_500;
 
-/// One picture, or one packet of sound.
+/// One picture, or one packet of sound. Pictures come in decoding order.
 #[derive(Debug, Clone)]
 pub struct Unit {
     pub kind: UnitKind,
@@ -29,10 +29,10 @@ pub struct Unit {
     pub rung: CameraRung,
     /// Counts the wishes for a rung: another number, another stream.
     pub order: u32,
-    /// When it was taken, by a monotonic clock of this process. It goes on through reconnections
-    /// and new workers.
+    /// Its presentation time, by a monotonic clock of this process. It goes on through
+    /// reconnections and new workers.
     pub taken_ns: u64,
-    /// It is shown before a frame that came earlier: a B-frame.
+    /// Its stream has B-frames, so times go back and forth.
     pub is_reordered: bool,
     pub bytes: Bytes,
 }
@@ -46,7 +46,8 @@ impl Unit {
     pub(crate) fn to_video_unit(&self) -> VideoUnit {
         #[expect(clippy::cast_possible_truncation, reason = "it counts round")]
         let at_ms = (self.taken_ns / 1_000_000) as u32;
-        VideoUnit { kind: self.kind, codec: self.codec, at_ms, bytes: self.bytes.to_vec() }
+        let Self { kind, codec, is_reordered, .. } = *self;
+        VideoUnit { kind, codec, at_ms, is_reordered, bytes: self.bytes.to_vec() }
     }
 }
 

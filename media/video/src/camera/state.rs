@@ -60,7 +60,7 @@ pub struct Status {
     pub state: CameraState,
     /// The camera's, GStreamer's or the system's own words, where there are any.
     pub why: String,
-    /// Its picture is made anew here, because browsers cannot show it as it is.
+    /// It sends B-frames, which viewers by WebRTC get only converted.
     pub is_reordered: bool,
     /// Bits a second that the camera sends, whatever is made of them.
     pub source_bps: u64,
@@ -123,13 +123,13 @@ impl Status {
     /// What could be better about a picture that comes in.
     pub fn remark(&self) -> Option<BilingualText> {
         self.is_reordered.then(|| BilingualText {
-            zh: "画面正常，但摄像机使用了 B 帧，浏览器无法直接播放，本机正在转码；请在摄像机上关闭 B 帧，\
-                 或把编码级别（profile）设为 Baseline，画面会更清晰、更省资源"
+            zh: "画面正常，但摄像机使用了 B 帧，经 WebRTC 观看需要转码；请在摄像机上关闭 B 帧，\
+                 或把编码级别（profile）设为 Baseline，延迟更低、更省资源"
                 .into(),
-            en: "moving picture, made anew at its site: the camera sends B-frames, which browsers \
-                 cannot show; switch them off at the camera, or set its H.264 profile to Baseline, \
-                 for a better picture at less cost"
-                .into(),
+            en:
+                "moving picture with B-frames, which must be converted for WebRTC; switch them off \
+                 at the camera, or set its H.264 profile to Baseline, for less delay and cost"
+                    .into(),
         })
     }
 }

@@ -1,9 +1,10 @@
 //! The one worker that unpacks for all sources of a node, seen from the node. It runs while any
 //! source has a session. When it dies every session ends, and each source opens another.
+//! When it is only slow, sources are left out one by one until it has caught up.
 
 use std::collections::BTreeMap;
 use std::io;
-use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, Weak};
 
 use tokio_util::sync::{CancellationToken, DropGuard};
@@ -11,10 +12,16 @@ use tokio_util::task::TaskTracker;
 use weir_media_rules::camera::pipe::{PipeHead, PipeKind, UnpackOrder};
 use weir_media_rules::camera::{SourceFormat, UnpackReport};
 
-use super::process::{Worker, WorkerError, WorkerFrame, WorkerInput, WorkerProgram, printable};
+use super::process::{
+    WAITING_BYTES_MAX, Worker, WorkerError, WorkerFrame, WorkerInput, WorkerProgram, printable,
+};
 use super::source::{Source, now_ns};
 use super::stage::Unit;
 use super::state::CameraState;
+
+/// A source whose packet finds so much waiting is left out, until no more than the second waits.
+const PAUSE_BYTES: usize = WAITING_BYTES_MAX / 2;
+const RESUME_BYTES: usize = WAITING_BYTES_MAX / 8;
 
 /// A state, and the words of whoever caused it.
 pub(super) type SourceFault = (CameraState, String);
@@ -79,7 +86,7 @@ impl Unpacking {
         run.slots.lock().insert(id, slot.clone());
         run.input.tell(id, 0, &UnpackOrder::Open(format));
         source.status.send_modify(|status| status.pid = run.pid);
-        Ok(UnpackSession { id, run, slot })
+        Ok(UnpackSession { id, run, slot, is_paused: AtomicBool::new(false) })
     }
 
     fn run(&self, tasks: &TaskTracker, stop: &CancellationToken) -> io::Result<Arc<UnpackRun>> {
@@ -144,10 +151,26 @@ pub(super) struct UnpackSession {
     id: u32,
     run: Arc<UnpackRun>,
     slot: Arc<SessionSlot>,
+    is_paused: AtomicBool,
 }
 
 impl UnpackSession {
     pub(super) fn packet(&self, track: u8, packet: &[u8]) {
+        let was_paused = self.is_paused.load(Ordering::Relaxed);
+        let most = if was_paused { RESUME_BYTES } else { PAUSE_BYTES };
+        let is_paused = self.run.input.waiting_bytes() > most;
+        self.is_paused.store(is_paused, Ordering::Relaxed);
+        if is_paused {
+            return;
+        }
+        if was_paused {
+            self.run.input.tell(self.id, 0, &UnpackOrder::Gap);
+        }
+        self.essential_packet(track, packet);
+    }
+
+    /// One that is never left out, because the source does not repeat it.
+    pub(super) fn essential_packet(&self, track: u8, packet: &[u8]) {
         let head = PipeHead { kind: PipeKind::Packet { track }, id: self.id, at_ns: now_ns() };
         self.run.input.send(head, packet);
     }

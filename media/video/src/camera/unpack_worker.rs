@@ -30,6 +30,9 @@ pub fn serve_unpacking() -> io::Result<()> {
                 UnpackOrder::Open(format) => {
                     drop(sources.insert(head.id, SourceUnpacker::new(&format)))
                 }
+                UnpackOrder::Gap => {
+                    sources.get_mut(&head.id).into_iter().for_each(SourceUnpacker::lose)
+                }
                 UnpackOrder::Close => drop(sources.remove(&head.id)),
             },
             PipeKind::Packet { track } => {
@@ -43,7 +46,7 @@ pub fn serve_unpacking() -> io::Result<()> {
             }
             PipeKind::Unit { .. } => {}
         }
-        if input.buffer().is_empty() {
+        if input.buffer().is_empty() || head.kind == PipeKind::Ping {
             output.flush()?;
         }
     }

@@ -1,10 +1,10 @@
 //! The task of one view: hands a source's units on as they are, or through a converter where a
-//! smaller picture is wanted or browsers could not show the original.
+//! smaller picture is wanted or a newcomer would wait long for a key frame.
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::sync::{Notify, watch};
+use tokio::sync::{Notify, OwnedSemaphorePermit, watch};
 use tokio::time::{Instant, MissedTickBehavior, interval};
 use tokio_util::sync::CancellationToken;
 use weir_media_rules::camera::pipe::{ConversionTarget, ConvertOrder};
@@ -13,6 +13,7 @@ use weir_media_rules::video::{UnitCodec, UnitKind};
 use super::converter::Converter;
 use super::key_frames::KeyFrameWatch;
 use super::rung::CameraRung;
+use super::sound_share::SoundShare;
 use super::source::now_ns;
 use super::sources::{OpenSource, Sources};
 use super::stage::{CameraStage, PictureGroup, Unit};
@@ -56,10 +57,15 @@ pub(super) struct ViewTask {
     open: Arc<OpenSource>,
     shared: Arc<ViewShared>,
     request: RungRequest,
+    sound: SoundShare,
+    /// What the sound leaves of the rung that is wanted.
+    picture_rung: CameraRung,
     group: PictureGroup,
     key_frames: KeyFrameWatch,
     converter: Option<Converter>,
     stand_in: StandIn,
+    /// A stand-in counts against the node's budget for transcodes.
+    place: Option<OwnedSemaphorePermit>,
     /// Why the converter has failed, and when another may be started.
     failure: Option<(String, Instant)>,
     /// When the picture was taken that was handed on last.
@@ -80,10 +86,13 @@ impl ViewTask {
             open,
             shared,
             request,
+            sound: SoundShare::default(),
+            picture_rung: request.rung,
             group,
             key_frames,
             converter,
             stand_in,
+            place: None,
             failure,
             sent_ns,
         }
@@ -99,6 +108,7 @@ impl ViewTask {
             self.key_frames.see(&unit);
             self.group.push(&unit);
         }
+        self.share_rate();
         self.begin();
         let mut reviews = interval(REVIEW_INTERVAL);
         reviews.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -123,31 +133,55 @@ impl ViewTask {
         self.request.rung == CameraRung::ORIGINAL
     }
 
-    /// Only H.264 gets a stand-in for a late key frame, so that a viewer's codec stays the same.
-    fn is_h264(&self) -> bool {
-        self.group.units().first().is_some_and(|unit| unit.codec == UnitCodec::H264)
+    fn turn(&mut self, request: RungRequest) {
+        self.request = request;
+        if !self.share_rate() {
+            self.begin();
+        }
     }
 
-    fn turn(&mut self, request: RungRequest) {
-        let before = std::mem::replace(&mut self.request, request).rung;
-        match (&self.converter, request.rung.bit_rate_after(before)) {
-            (Some(converter), Some(kbit_s)) => converter.order(ConvertOrder::BitRate { kbit_s }),
-            _ => self.begin(),
+    /// Divides the rung between sound and picture. Returns whether a converter goes on with that.
+    fn share_rate(&mut self) -> bool {
+        let left = self.sound.divide(self.request.rung, now_ns());
+        let before = std::mem::replace(&mut self.picture_rung, left);
+        let (Some(converter), Some(kbit_s)) = (&self.converter, left.bit_rate_after(before)) else {
+            return false;
+        };
+        if left != before {
+            converter.order(ConvertOrder::BitRate { kbit_s });
         }
+        true
     }
 
     /// Begins the rung that is wanted now, from the last key frame.
     fn begin(&mut self) {
-        let is_long = self.group.units().len() > BURST_UNITS_MAX && self.is_h264();
-        match self.request.rung.target() {
-            Some(target) => self.convert(target),
-            None if is_long || self.key_frames.is_reordered() => self.convert(STAND_IN),
-            None => {
-                (self.converter, self.failure) = (None, None);
-                let past = self.group.units().to_vec();
-                past.iter().for_each(|unit| self.hand_on(unit));
-            }
+        if let Some(target) = self.picture_rung.target() {
+            self.place = None;
+            return self.convert(target);
         }
+        self.pass_original();
+        if self.group.units().len() <= BURST_UNITS_MAX || !self.begin_stand_in() {
+            let past = self.group.units().to_vec();
+            past.iter().for_each(|unit| self.hand_on(unit));
+        }
+    }
+
+    fn pass_original(&mut self) {
+        (self.converter, self.place, self.failure) = (None, None, None);
+        self.stand_in = StandIn::Starting;
+    }
+
+    /// Returns whether one has begun. Only H.264 without B-frames gets one, so that no viewer's way
+    /// of watching changes.
+    fn begin_stand_in(&mut self) -> bool {
+        let last = self.group.units().last();
+        if last.is_some_and(|unit| unit.codec == UnitCodec::H264 && !unit.is_reordered)
+            && let Some(place) = self.sources.transcode_place()
+        {
+            self.convert(STAND_IN);
+            self.place = self.converter.is_some().then_some(place);
+        }
+        self.converter.is_some()
     }
 
     fn convert(&mut self, target: ConversionTarget) {
@@ -172,24 +206,22 @@ impl ViewTask {
         if self.failure.is_none() {
             tracing::warn!(why, "a camera's converter has failed / 摄像机转码进程出错");
         }
-        (self.converter, self.failure) =
-            (None, Some((why, Instant::now() + CONVERTER_RETRY_DELAY)));
+        (self.converter, self.place) = (None, None);
+        self.failure = Some((why, Instant::now() + CONVERTER_RETRY_DELAY));
     }
 
     fn take(&mut self, unit: &Arc<Unit>) {
         if unit.kind == UnitKind::Sound {
-            // A thin link carries the picture alone.
-            if self.is_original() {
+            if self.sound.see(unit.taken_ns, unit.bytes.len()) || self.is_original() {
                 self.hand_on(unit);
             }
             return;
         }
         self.group.push(unit);
         self.key_frames.see(unit);
-        let is_reordered = self.key_frames.is_reordered();
-        let may_pass = self.is_original() && !is_reordered;
+        let may_pass = self.is_original();
         if may_pass && unit.kind == UnitKind::Key {
-            (self.converter, self.stand_in, self.failure) = (None, StandIn::Starting, None);
+            self.pass_original();
         }
         match &self.converter {
             Some(converter) => feed(converter, unit),
@@ -235,9 +267,10 @@ impl ViewTask {
 
     fn review(&mut self) {
         let is_overdue = self.key_frames.is_overdue(now_ns());
-        if is_overdue && self.is_original() && self.converter.is_none() && self.is_h264() {
-            self.convert(STAND_IN);
+        if is_overdue && self.is_original() && self.converter.is_none() {
+            self.begin_stand_in();
         }
+        self.share_rate();
         self.report();
     }
 
@@ -247,10 +280,13 @@ impl ViewTask {
             // What comes next does not follow what was.
             (self.group, self.key_frames) = Default::default();
             self.shared.stage.cut();
+            if self.is_original() {
+                self.pass_original();
+            }
         }
-        let is_reordered = self.key_frames.is_reordered();
+        let is_reordered = self.group.units().last().is_some_and(|unit| unit.is_reordered);
         status.is_reordered = is_reordered && self.is_original();
-        let failure = self.failure.as_ref().filter(|_| is_reordered || !self.is_original());
+        let failure = self.failure.as_ref().filter(|_| !self.is_original());
         if let (CameraState::Playing, Some((why, _))) = (status.state, failure) {
             (status.state, status.why) = (CameraState::Broken, why.clone());
         }

@@ -8,6 +8,7 @@ use weir_media_rules::video::{UnitCodec, UnitKind};
 
 use super::running::{Nodes, parts, rtsp, within};
 use super::*;
+use crate::ViewerCarrier::{Mp4, Webrtc};
 use crate::camera::tests::{FakeCamera, workers};
 use crate::{Rendition, RenditionWay, SoundAbility, VideoParts, Videos, ViewerAbilities};
 
@@ -50,13 +51,14 @@ async fn h265_is_passed_on_replaced_by_the_second_stream_converted_once_or_left_
     let all = nodes.get_or_init(|| [DAM, CENTRE].map(start).into());
     let (centre, plain) = (&all[&CENTRE], ViewerAbilities::default());
 
-    let able = centre.render(&gates(), ViewerAbilities { plays_h265: true, ..plain }, true);
+    let able = centre.render(&gates(), ViewerAbilities { plays_h265: true, ..plain }, Webrtc, true);
     assert_eq!(gets(&able, UnitKind::Key).await, (UnitCodec::H265, RenditionWay::Direct));
-    let other = centre.render(&gates(), plain, true);
+    let other = centre.render(&gates(), plain, Webrtc, true);
     assert_eq!(gets(&other, UnitKind::Key).await, (UnitCodec::H264, RenditionWay::OtherStream));
 
     let listens = ViewerAbilities { sound: SoundAbility::OpusAndG711, ..plain };
-    let converted = [plain, listens].map(|abilities| centre.render(&gates(), abilities, false));
+    let converted =
+        [plain, listens].map(|abilities| centre.render(&gates(), abilities, Webrtc, false));
     for one in &converted {
         assert_eq!(gets(one, UnitKind::Key).await, (UnitCodec::H264, RenditionWay::Transcoded));
     }
@@ -64,12 +66,50 @@ async fn h265_is_passed_on_replaced_by_the_second_stream_converted_once_or_left_
     assert_eq!(centre.stats().transcodes, 1);
 
     // The budget is one.
-    let late = centre.render(&CameraId::new("crest").unwrap(), plain, false);
+    let late = centre.render(&CameraId::new("crest").unwrap(), plain, Webrtc, false);
     within(becomes(&late, RenditionWay::Stills)).await;
     let (jpeg, _) = within(centre.snapshot(&late.chosen().0)).await.unwrap();
     assert_eq!(jpeg[..2], [0xff, 0xd8]);
     drop(converted);
     within(becomes(&late, RenditionWay::Transcoded)).await;
+    stop.cancel();
+    tasks.close();
+    within(tasks.wait()).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn b_frames_cross_a_link_unchanged_and_are_put_in_order_within_the_budget() {
+    let camera = FakeCamera::start(0, &["--b-frames", "2", "--kbit-s", "300"]);
+    let folder = tempfile::TempDir::new().unwrap();
+    let (tasks, stop, nodes) = (TaskTracker::new(), CancellationToken::new(), Nodes::default());
+    let start = |node: NodeId| {
+        let parts = VideoParts {
+            dish: std::sync::Arc::new(|_| None),
+            budget: std::sync::Arc::new(|_| 40_000_000),
+            ..parts(node, &nodes, workers(folder.path()), camera.port)
+        };
+        (node, Videos::start(parts, &tasks, stop.clone()).unwrap())
+    };
+    let all = nodes.get_or_init(|| [DAM, CENTRE].map(start).into());
+    let (centre, plain) = (&all[&CENTRE], ViewerAbilities::default());
+    let times = async |rendition: &Rendition| {
+        let (mut units, mut times) = (rendition.units(), Vec::new());
+        while times.len() < 12 {
+            times.push(within(units.next()).await.unwrap().at_ms);
+        }
+        times
+    };
+
+    let able = centre.render(&gates(), plain, Mp4, false);
+    assert!(!times(&able).await.is_sorted());
+    assert_eq!((able.chosen().1, centre.stats().transcodes), (RenditionWay::Direct, 0));
+    let place = centre.sources.transcode_place();
+    let other = centre.render(&gates(), plain, Webrtc, false);
+    within(becomes(&other, RenditionWay::Stills)).await;
+    drop(place);
+    within(becomes(&other, RenditionWay::Transcoded)).await;
+    assert!(times(&other).await.is_sorted());
+    assert_eq!([DAM, CENTRE].map(|node| all[&node].stats().transcodes), [0, 1]);
     stop.cancel();
     tasks.close();
     within(tasks.wait()).await;

@@ -187,7 +187,7 @@ pub struct CamerasConfig {
     pub secrets: Option<PathBuf>,
     /// TCP: where drones and encoders push by RTMP. Closed if absent.
     pub rtmp: Option<SocketAddr>,
-    /// H.265 streams that are converted to H.264 at once; half of the cores if absent.
+    /// Pictures that are encoded again for viewers at once; half of the cores if absent.
     pub transcodes: Option<u8>,
 }
 

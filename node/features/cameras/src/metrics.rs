@@ -41,7 +41,7 @@ impl Metrics for VideoMetrics {
         scrape.gauge("weir_picture_viewers", "Browsers that watch.", self.viewers);
         let help = "Pictures sent to browsers as MP4.";
         scrape.gauge("weir_picture_mp4_viewers", help, self.players);
-        let help = "Streams of H.265 converted for viewers.";
+        let help = "Pictures encoded again for viewers.";
         scrape.gauge("weir_picture_transcodes", help, self.transcodes);
         scrape.gauge("weir_camera_pushes", "Devices that push a picture.", self.sources.pushing);
         let help = "Pushes refused for a wrong camera or key.";

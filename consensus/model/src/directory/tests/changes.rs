@@ -288,7 +288,7 @@ fn a_camera_that_pushes_needs_the_third_level() {
     let changes = applied().diff(&directory);
     assert_eq!(applied().objections(&changes), []);
     assert!(applied().apply(&changes).is_ok());
-    let changes = crate::directory::ChangeSet { changes };
+    let changes = ChangeSet { changes };
     assert_eq!(changes.third_level_key(), Some("url = push"));
 }
 

@@ -64,7 +64,8 @@ fn pes(id: u8, ticks: Option<u8>, payload: &[u8]) -> Vec<u8> {
 /// A key frame in two packets, a private packet, sound, and two more frames.
 pub(super) fn program(key: &[u8]) -> Vec<u8> {
     let pack = hex("000001ba440004000401000003faffff");
-    let map = hex("000001bc0012e0ff000000081be0000090c0000000000000");
+    // The length of its list of streams wrongly counts the checksum.
+    let map = hex("000001bc0012e0ff0000000c1be0000090c0000000000000");
     let (front, back) = key.split_at(key.len() / 2);
     let delta = annex_b(&[&slice(&[0x41], 9)]);
     let first = [pes(0xe0, Some(1), front), pes(0xe0, None, back), pes(0xbd, Some(1), &delta)];

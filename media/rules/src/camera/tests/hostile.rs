@@ -3,6 +3,7 @@
 use proptest::prelude::*;
 use proptest::sample::Index;
 
+use super::clock::LEAD_MAX_NS;
 use super::pipe::{PACKET_MAX, PIPE_HEAD_BYTES, PipeHead, PipeKind};
 use super::*;
 use crate::video::{UNIT_MAX, VideoUnit};
@@ -47,9 +48,10 @@ proptest! {
                 }
             }
             let mut muxer = Mp4Muxer::default();
-            for SourceUnit { kind, codec, at_ns, bytes, .. } in bench.units {
-                prop_assert!(bytes.len() <= UNIT_MAX && at_ns <= bench.now_ms * MS);
-                muxer.unit(&VideoUnit { kind, codec, at_ms: (at_ns / MS) as u32, bytes }, true);
+            for SourceUnit { kind, codec, at_ns, is_reordered, bytes } in bench.units {
+                prop_assert!(bytes.len() <= UNIT_MAX && at_ns <= bench.now_ms * MS + LEAD_MAX_NS);
+                let at_ms = (at_ns / MS) as u32;
+muxer.unit(&VideoUnit { kind, codec, at_ms, is_reordered, bytes }, true);
             }
         }
     }

@@ -68,12 +68,55 @@ fn a_stream_that_gives_no_picture_says_why() {
 }
 
 #[test]
+fn a_backlog_with_b_frames_keeps_its_order_of_showing_and_live_frames_their_distance() {
+    let mut bench = Bench::rtp(RtpCodec::H264, None, true);
+    key_packets(0, 0, &slice(&[0x65], 9), 100).iter().for_each(|packet| bench.take(0, packet));
+    let frames: Vec<u32> = (0..30).flat_map(|nth| [3, 1, 2].map(|at| nth * 3 + at)).collect();
+    for (number, frame) in (2..).zip(&frames) {
+        // The first second comes at once.
+        bench.now_ms += if number < 26 { 0 } else { 40 };
+        let first = if frame % 3 == 0 { 0x88 } else { 0xa8 };
+        bench.take(0, &rtp(number, frame * 3_600, true, &[0x41, first, 1]));
+    }
+    let times = bench.units.iter().map(|unit| unit.at_ns / MS);
+    let mut shown: Vec<_> = [0].into_iter().chain(frames).zip(times).collect();
+    shown.sort_unstable();
+    assert_eq!(shown.len(), 91);
+    assert!(shown.windows(2).all(|two| two[0].1 < two[1].1), "{shown:?}");
+    assert!(shown[45..].windows(2).all(|two| two[1].1 - two[0].1 == 40), "{shown:?}");
+    assert!(bench.units[2..].iter().all(|unit| unit.is_reordered));
+}
+
+#[test]
+fn a_camera_that_marks_each_slice_gives_whole_pictures_from_its_second_key_frame() {
+    let mut bench = Bench::rtp(RtpCodec::H264, Some("ZwE,aAE"), true);
+    let slices = [[0x65, 0x88], [0x65, 0x08], [0x65, 0x88], [0x65, 0x08], [0x41, 0x88]];
+    for (nth, slice) in (0..).zip(&slices) {
+        bench.take(0, &rtp(nth, u32::from(nth / 2) * 3_600, true, slice));
+    }
+    let whole = annex_b(&[&[0x67, 1], &[0x68, 1], &slices[2], &slices[3]]);
+    assert_eq!(bench.units.last().unwrap().bytes, whole);
+}
+
+#[test]
+fn a_network_that_stalls_within_a_frame_is_no_damage() {
+    let mut bench = Bench::rtp(RtpCodec::H264, None, true);
+    for (nth, packet) in key_packets(0, 0, &slice(&[0x65], 25), 10).iter().enumerate() {
+        bench.now_ms += if nth == 2 { 9_000 } else { 0 };
+        bench.take(0, packet);
+    }
+    assert_eq!((bench.kinds(), bench.reports), (vec![Key], vec![]));
+}
+
+#[test]
 fn aac_becomes_frames_that_say_their_own_format() {
     // LC, 16 kHz, one channel; two frames, of 2 and 3 bytes.
     let mut bench = Bench::rtp(RtpCodec::Aac, Some("1408"), true);
     bench.take(0, &rtp(1, 0, true, &[0, 32, 0, 16, 0, 24, 1, 2, 3, 4, 5]));
     let frames: Vec<_> = bench.units.iter().map(|unit| unit.bytes.clone()).collect();
     assert_eq!(frames, [hex("fff16040013ffc0102"), hex("fff16040015ffc030405")]);
+    bench.take(0, &rtp(2, 2_048, true, &[&[0, 16, 0, 72], &frames[0][..]].concat()));
+    assert_eq!(bench.units[2].bytes, frames[0], "it has its header already");
 }
 
 proptest! {

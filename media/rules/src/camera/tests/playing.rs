@@ -5,7 +5,7 @@ use crate::video::VideoUnit;
 
 fn unit(kind: UnitKind, codec: UnitCodec, at_ms: u32, nals: &[Vec<u8>]) -> VideoUnit {
     let bytes = annex_b(&nals.iter().map(Vec::as_slice).collect::<Vec<_>>());
-    VideoUnit { kind, codec, at_ms, bytes }
+    VideoUnit { kind, codec, at_ms, is_reordered: false, bytes }
 }
 
 /// So many bytes, from so far behind the name of a box.
@@ -42,6 +42,27 @@ fn the_timeline_has_no_hole_where_the_source_pauses() {
         end += u64::from(u32::from_be_bytes(field(&bytes, b"trun", 12, 4).try_into().unwrap()));
     }
     assert_eq!(end, 40 + 67 + 1_000 + 40);
+}
+
+#[test]
+fn b_frames_are_decoded_as_they_come_and_shown_at_their_own_times() {
+    let frame = |kind, at_ms| VideoUnit {
+        is_reordered: true,
+        ..unit(kind, UnitCodec::H264, at_ms, &[hex(SPS), hex(PPS), slice(&[0x41], 9)])
+    };
+    let (mut muxer, mut end) = (Mp4Muxer::default(), 0_i32);
+    let pyramids = (0..50).flat_map(|nth| [400, 200, 100, 300].map(|at_ms| nth * 400 + at_ms));
+    for at_ms in [0_u32].into_iter().chain(pyramids) {
+        let kind = if at_ms % 2_000 == 0 { UnitKind::Key } else { UnitKind::Delta };
+        let bytes = muxer.unit(&frame(kind, 7_000 + at_ms), false).unwrap().bytes;
+        let word = |at| i32::from_be_bytes(field(&bytes, b"trun", at, 4).try_into().unwrap());
+        assert_eq!(field(&bytes, b"tfdt", 4, 8), i64::from(end).to_be_bytes());
+        assert_eq!(end + word(24), at_ms.cast_signed());
+        assert!(word(24).abs() <= 500, "decoding drifts from showing: {}", word(24));
+        end += word(12);
+        let leads = at_ms == 0 && muxer.unit(&frame(UnitKind::Delta, 6_900), false).is_some();
+        assert!(!leads, "a frame that builds on the group before the first was kept");
+    }
 }
 
 #[test]

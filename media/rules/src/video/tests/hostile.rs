@@ -5,7 +5,7 @@ use super::super::{
     Receiver, ReceiverConfig, SYMBOL_BYTES_MAX, Sender, SenderConfig, Symbol, VideoDatagram,
     VideoReport, read,
 };
-use crate::video::unit::{UnitKind, VideoUnit};
+use crate::video::unit::{UNIT_MAX, UnitKind, VideoUnit};
 
 fn symbol() -> impl Strategy<Value = Symbol> {
     (any::<u16>(), any::<u16>(), 0_u32..40, 0_u16..2_048, 0_u16..513, 1_usize..136).prop_map(
@@ -70,10 +70,11 @@ fn a_report_is_read_again() {
 }
 
 #[test]
-fn a_unit_that_no_block_holds_is_dropped_and_counted() {
+fn a_unit_that_is_too_long_is_dropped_and_counted_with_what_builds_on_it() {
     let mut sender = Sender::new(1, SenderConfig::at(100_000), 0);
-    let bytes = vec![0; 390_000];
-    sender.unit(0, &VideoUnit::picture(UnitKind::Key, 0, bytes));
-    assert_eq!(sender.counters().units_dropped, 1);
+    sender.unit(0, &VideoUnit::picture(UnitKind::Key, 0, vec![0; 900]));
+    sender.unit(40, &VideoUnit::picture(UnitKind::Delta, 40, vec![0; UNIT_MAX + 1]));
+    sender.unit(80, &VideoUnit::picture(UnitKind::Delta, 80, vec![0; 900]));
+    assert_eq!((sender.counters().units, sender.counters().units_dropped), (1, 2));
     assert!(sender.needs_key());
 }

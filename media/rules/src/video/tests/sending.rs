@@ -86,7 +86,13 @@ fn a_receiver_that_began_anew_is_heard_again() {
 fn a_4k_key_frame_of_h265_and_its_sound_cross_a_link_whole() {
     use crate::video::{Receiver, ReceiverConfig, UnitCodec};
     let bytes = (0..1_300_000_u32).map(|at| (at % 251) as u8).collect();
-    let key = VideoUnit { kind: UnitKind::Key, codec: UnitCodec::H265, at_ms: 3, bytes };
+    let key = VideoUnit {
+        kind: UnitKind::Key,
+        codec: UnitCodec::H265,
+        at_ms: 3,
+        is_reordered: true,
+        bytes,
+    };
     let sound = VideoUnit { codec: UnitCodec::Alaw, ..unit(UnitKind::Sound, 5, 160) };
     let mut sender = Sender::new(7, SenderConfig::near(40_000_000), 0);
     let mut receiver = Receiver::new(7, ReceiverConfig::default());

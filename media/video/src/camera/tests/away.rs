@@ -1,5 +1,7 @@
 //! Things that go away: the worker, the camera, the node's wish for it.
 
+use weir_media_rules::camera::{FLV_VIDEO, SourceFormat, flv_packet};
+
 use super::*;
 
 #[tokio::test(flavor = "multi_thread")]
@@ -23,6 +25,45 @@ async fn the_worker_dies_and_who_watches_sees_the_picture_go_on() {
     let counters: Vec<u64> = [seen(&before).counters(), seen(&after).counters()].concat();
     assert!(rises(&counters), "{counters:?}");
     assert_ne!(status(&camera, |status| status.pid != Some(pid)).await.pid, None);
+    node.close().await;
+}
+
+/// More comes meanwhile than may wait for it.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_worker_that_is_held_up_is_kept_and_its_sources_go_on_at_a_key_frame() {
+    let (node, source) = (Node::new(), Arc::new(source::Source::new(CameraState::Connecting)));
+    let mut viewer = source.stage.subscribe();
+    let session = node.sources.unpack(SourceFormat::Flv, &source).unwrap();
+    let send = |tag: &[u8]| session.packet(FLV_VIDEO, &flv_packet(0, tag));
+    let frame = |header: u8, length: u32| {
+        let slice = vec![0x88; length as usize - 1];
+        send(&[&[0x27, 1, 0, 0, 0][..], &length.to_be_bytes(), &[header], &slice].concat());
+    };
+    send(&[0x17, 0, 0, 0, 0, 1, 66, 0, 30, 0xff, 0xe1, 0, 2, 0x67, 1, 1, 0, 2, 0x68, 1]);
+    frame(0x65, 9);
+    within(viewer.next()).await.unwrap();
+    let pid = source.status.borrow().pid.unwrap();
+    kill(pid, "-STOP");
+    (0..80).for_each(|_| frame(0x41, 1 << 20));
+    kill(pid, "-CONT");
+    let goes_on = until(|| {
+        frame(0x41, 9);
+        frame(0x65, 9);
+        false
+    });
+    let first_small = async {
+        loop {
+            let unit = viewer.next().await.unwrap();
+            if unit.bytes.len() < 100 {
+                return unit.kind;
+            }
+        }
+    };
+    tokio::select! {
+        kind = first_small => assert_eq!(kind, UnitKind::Key),
+        () = goes_on => unreachable!(),
+    }
+    assert_eq!(node.sources.stats().worker_deaths, 0);
     node.close().await;
 }
 
@@ -107,7 +148,7 @@ async fn a_worker_that_talks_nonsense_or_nothing_is_ended() {
         let program = WorkerProgram {
             program: program.into(),
             args: args.iter().map(Into::into).collect(),
-            starts_within: Duration::from_secs(2),
+            answers_within: Duration::from_secs(2),
             ..workers(node.folder.path()).unpacker
         };
         let mut worker = process::Worker::start(&program, &[], &node.tasks, &node.stop).unwrap();

@@ -36,7 +36,7 @@ pub(crate) fn workers(folder: &Path) -> CameraWorkers {
         let shown = program.display();
         assert!(program.exists(), "{shown} is missing: cargo build --profile weir --examples");
         let (args, folder) = (Vec::new(), folder.to_owned());
-        WorkerProgram { program, args, folder, memory_mib: Some(1_024), starts_within: PATIENCE }
+        WorkerProgram { program, args, folder, memory_mib: Some(1_024), answers_within: PATIENCE }
     });
     CameraWorkers { unpacker, converter }
 }
@@ -130,7 +130,7 @@ impl Node {
         let (folder, key) = (TempDir::new().unwrap(), Arc::<Mutex<Option<String>>>::default());
         let (tasks, stop, known) = (TaskTracker::new(), CancellationToken::new(), key.clone());
         let push_key: PushKeyOf = Arc::new(move |_| known.lock().unwrap().clone());
-        let sources = Sources::new(workers(folder.path()), push_key, &tasks, &stop);
+        let sources = Sources::new(workers(folder.path()), 1, push_key, &tasks, &stop);
         Self { folder, tasks, stop, sources, key }
     }
 

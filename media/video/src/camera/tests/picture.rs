@@ -1,6 +1,7 @@
 //! Getting at a picture, or being told why not.
 
 use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _};
+use weir_media_rules::camera::Mp4Muxer;
 
 use super::*;
 
@@ -49,33 +50,50 @@ async fn the_camera_s_picture_arrives_whole_and_in_time() {
     node.close().await;
 }
 
-/// Browsers show pictures in the order in which they come.
+/// The presentation times of an MP4's samples, as GStreamer reads them.
+fn shown_at(mp4: &[u8]) -> Vec<String> {
+    let folder = TempDir::new().unwrap();
+    std::fs::write(folder.path().join("live.mp4"), mp4).unwrap();
+    let line = "-v filesrc location=live.mp4 ! qtdemux ! fakesink silent=false";
+    let mut command = Command::new("gst-launch-1.0");
+    let out = command.args(line.split(' ')).current_dir(folder.path()).output().unwrap();
+    let said = String::from_utf8_lossy(&out.stdout);
+    let times = said.lines().filter_map(|line| line.split_once(" pts: ")?.1.split(',').next());
+    times.map(str::to_owned).collect()
+}
+
+/// Which comes first, which second, and so on.
+fn ranks<T: Ord>(times: &[T]) -> Vec<usize> {
+    times.iter().map(|time| times.iter().filter(|other| *other < time).count()).collect()
+}
+
 #[tokio::test(flavor = "multi_thread")]
-async fn a_camera_with_b_frames_is_put_in_order_and_named() {
-    let fake = FakeCamera::start(0, &["--b-frames", "2"]);
+async fn b_frames_pass_unchanged_with_their_times_also_into_mp4_and_are_named() {
+    let fake = FakeCamera::start(0, &["--b-frames", "2", "--key-every", "15", "--kbit-s", "300"]);
     let node = Node::new();
     let camera = node.camera(fake.port);
     let mut viewer = camera.subscribe();
     let remark = status(&camera, |status| status.is_reordered).await.remark().unwrap();
     assert!(remark.zh.contains("B 帧") && remark.en.contains("Baseline"), "{remark:?}");
-    units_of(&mut viewer, 15).await;
-    camera.key();
-    let mut units = vec![within(viewer.next()).await.unwrap()];
-    while units[0].kind != UnitKind::Key {
+    let mut units = units_of(&mut viewer, 1).await;
+    while units[0].kind != UnitKind::Key || !units[0].is_reordered {
         units = units_of(&mut viewer, 1).await;
     }
-    units.extend(units_of(&mut viewer, 30).await);
-    assert!(units.windows(2).all(|two| two[0].taken_ns < two[1].taken_ns), "not in order");
-    let counters = seen(&units).counters();
-    assert!(rises(&counters), "{counters:?}");
-    let left_out = fake.drew(&counters).await.len() - counters.len();
-    timing::at_most("frames that were not encoded again", left_out, 0);
+    units.extend(units_of(&mut viewer, 20).await);
+    let times: Vec<u64> = units.iter().map(|unit| unit.taken_ns).collect();
+    assert!(!times.is_sorted(), "not in decoding order");
+    assert!(rises(&seen(&units).counters()));
+    assert_eq!(node.sources.transcodes(), 0);
+    let mut muxer = Mp4Muxer::default();
+    let pieces = units.iter().map(|unit| muxer.unit(&unit.to_video_unit(), false).unwrap());
+    let mp4: Vec<u8> = pieces.flat_map(|piece| piece.bytes).collect();
+    assert_eq!(ranks(&shown_at(&mp4)), ranks(&times));
     node.close().await;
 }
 
 /// Its key frames are 20 s apart, and somebody comes in between.
 #[tokio::test(flavor = "multi_thread")]
-async fn who_needs_a_key_frame_gets_one_whatever_the_camera_does() {
+async fn who_needs_a_key_frame_gets_one_whatever_the_camera_does_if_the_budget_allows() {
     let fake = FakeCamera::start(0, &["--key-every", "300"]);
     let node = Node::new();
     let camera = node.camera(fake.port);
@@ -83,6 +101,10 @@ async fn who_needs_a_key_frame_gets_one_whatever_the_camera_does() {
     let before = units(&mut viewer, 1, 30).await;
     // It begins with two, and makes none for a long time.
     assert!(before.iter().filter(|unit| unit.kind == UnitKind::Key).count() <= 2);
+    let place = node.sources.transcode_place();
+    camera.key();
+    assert!(units_of(&mut viewer, 25).await.iter().all(|unit| unit.kind == UnitKind::Delta));
+    drop(place);
     let asked = Instant::now();
     camera.key();
     let mut shown_ns = before[29].taken_ns;
@@ -93,6 +115,7 @@ async fn who_needs_a_key_frame_gets_one_whatever_the_camera_does() {
     }
     assert!(first.taken_ns > shown_ns, "an older picture came after a newer one");
     timing::at_most("a key frame that was asked for", asked.elapsed(), PICTURE);
+    assert_eq!(node.sources.transcodes(), 1);
     let mut units = vec![first];
     units.extend(units_of(&mut viewer, 20).await);
     assert!(units.iter().skip(1).all(|unit| unit.kind == UnitKind::Delta));

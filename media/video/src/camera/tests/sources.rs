@@ -39,6 +39,8 @@ async fn h265_and_its_sound_pass_unchanged_and_a_thin_link_gets_h264_of_the_same
     let thin = node.start(&CameraConfig { rung: CameraRung::p180(60), ..node.config(fake.port) });
     let smaller = units(&mut thin.subscribe(), 1, 3).await;
     assert_eq!((smaller[0].codec, seen(&smaller).width), (UnitCodec::H264, 320));
+    thin.rung(CameraRung::p180(800));
+    assert_eq!(next_of(&mut thin.subscribe(), UnitKind::Sound).await.codec, UnitCodec::Aac);
     assert_eq!(fake.said("playing").len(), 1);
     node.close().await;
 }

@@ -123,11 +123,13 @@ fn more_than_is_good_is_not_kept() {
     assert!(stage.begin().is_none(), "300 frames");
     assert!(matches!(stage.next(place), NextPacket::Gone));
     stage.show(now, &frame(&key(301, 390_000, 1)));
-    for number in 302..309 {
+    for number in 302..321 {
         stage.show(now, &frame(&delta(number, 390_000, 1)));
     }
-    assert!(stage.begin().is_none(), "3 MB");
-    stage.show(now, &frame(&key(310, 10, 1)));
+    assert!(stage.begin().is_some(), "two seconds of 4K at 30 Mbit/s");
+    stage.show(now, &frame(&delta(321, 390_000, 1)));
+    assert!(stage.begin().is_none(), "8 MB");
+    stage.show(now, &frame(&key(322, 10, 1)));
     assert!(stage.begin().is_some());
 }
 

@@ -46,6 +46,10 @@ pub struct CameraAnswer {
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(default, with = "CameraCodecWord")]
     pub codec: Option<String>,
+    /// Present where the picture has B-frames: MP4 carries it unchanged, WebRTC only converted.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(default, with = "bool")]
+    pub b_frames: Option<bool>,
     /// The codec of its sound, while there is any.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(default, with = "CameraCodecWord")]
@@ -143,6 +147,7 @@ fn answer(shown: CameraStatus) -> CameraAnswer {
         viewers: shown.viewers,
         failed_step: shown.failed_step.map(|step| step_word(step).into()),
         codec: shown.codec.map(|codec| codec_word(codec).into()),
+        b_frames: shown.has_b_frames.then_some(true),
         sound: shown.sound.map(|codec| codec_word(codec).into()),
         way: shown.way.map(|way| way_word(way).into()),
     }

@@ -25,7 +25,8 @@ use weir_video::webrtc::{
     LivePicture, OfferError, PictureError, ViewerAnswer, ViewerId, ViewerStats, Viewers,
 };
 use weir_video::{
-    FailedStep, FeedId, Rendition, RenditionWay, Videos, ViewerAbilities, Watch, WatchState,
+    FailedStep, FeedId, Rendition, RenditionWay, Videos, ViewerAbilities, ViewerCarrier, Watch,
+    WatchState,
 };
 
 /// Whoever asked for a still, or has made an offer, looks at the camera so long.
@@ -54,7 +55,7 @@ impl OpenRendition {
 struct OpenCamera {
     /// For plans and stills, each until its time.
     looks: BTreeMap<FeedId, (Watch, Instant)>,
-    renditions: BTreeMap<ViewerAbilities, OpenRendition>,
+    renditions: BTreeMap<(ViewerAbilities, ViewerCarrier), OpenRendition>,
 }
 
 impl OpenCamera {
@@ -80,6 +81,7 @@ pub struct CameraStatus {
     pub viewers: u32,
     pub(crate) failed_step: Option<FailedStep>,
     pub(crate) codec: Option<UnitCodec>,
+    pub(crate) has_b_frames: bool,
     pub(crate) sound: Option<UnitCodec>,
     /// The worst way in which a viewer gets it.
     pub(crate) way: Option<RenditionWay>,
@@ -166,15 +168,17 @@ impl NodeVideo {
     fn with_rendition<T>(
         &self,
         camera: &CameraId,
-        (abilities, lasts): (ViewerAbilities, Duration),
+        abilities: ViewerAbilities,
+        carrier: ViewerCarrier,
+        lasts: Duration,
         act: impl FnOnce(&mut OpenRendition) -> T,
     ) -> Result<T, CameraUnavailable> {
         let has_second = self.has_second(camera)?;
         let abilities = ViewerAbilities { is_small: abilities.is_small && has_second, ..abilities };
         let (mut all, until) = (self.open(), Instant::now() + lasts);
         let renditions = &mut all.entry(camera.clone()).or_default().renditions;
-        let open = renditions.entry(abilities).or_insert_with(|| OpenRendition {
-            rendition: self.videos.render(camera, abilities, has_second),
+        let open = renditions.entry((abilities, carrier)).or_insert_with(|| OpenRendition {
+            rendition: self.videos.render(camera, abilities, carrier, has_second),
             picture: None,
             players: Arc::default(),
             until,
@@ -219,7 +223,8 @@ impl NodeVideo {
         self.has_second(camera)?;
         let opened = viewers.negotiate(sdp).await.map_err(CameraUnavailable::Offer)?;
         let abilities = ViewerAbilities { is_small, ..opened.abilities() };
-        let picture = self.with_rendition(camera, (abilities, VIEWER_TIMEOUT), |open| {
+        let carrier = ViewerCarrier::Webrtc;
+        let picture = self.with_rendition(camera, abilities, carrier, VIEWER_TIMEOUT, |open| {
             if let Some((picture, _)) = &open.picture {
                 if open.rendition.chosen().0.state() != WatchState::Moving {
                     // What is kept for newcomers is not what is there now.
@@ -302,6 +307,7 @@ impl NodeVideo {
                 still: watch.is_some_and(|watch| watch.still().is_some()),
                 viewers: renditions().map(OpenRendition::viewers).sum(),
                 codec: watch.and_then(Watch::codec),
+                has_b_frames: watch.is_some_and(Watch::is_reordered),
                 sound: watch.and_then(Watch::sound),
                 way: renditions().map(|open| open.rendition.chosen().1).max(),
             }

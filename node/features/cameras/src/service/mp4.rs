@@ -11,7 +11,7 @@ use serde_json::json;
 use tokio::time::{Instant, sleep};
 use weir_media_rules::camera::{Mp4Muxer, Mp4Piece};
 use weir_model::id::CameraId;
-use weir_video::{PictureUnits, Rendition, SoundAbility, ViewerAbilities};
+use weir_video::{PictureUnits, Rendition, SoundAbility, ViewerAbilities, ViewerCarrier};
 
 use super::{CameraUnavailable, NodeVideo};
 
@@ -99,15 +99,20 @@ impl NodeVideo {
             if is_wall && self.has_second(&camera).is_err() {
                 continue;
             }
-            let player =
-                self.with_rendition(&camera, (abilities, LINGER_DURATION), |open| Mp4Player {
+            let player = self.with_rendition(
+                &camera,
+                abilities,
+                ViewerCarrier::Mp4,
+                LINGER_DURATION,
+                |open| Mp4Player {
                     camera: camera.clone(),
                     rendition: open.rendition.clone(),
                     wants_sound: abilities.sound != SoundAbility::Muted,
                     units: None,
                     muxer: Mp4Muxer::default(),
                     _counted: open.players.clone(),
-                })?;
+                },
+            )?;
             streams.push(stream::unfold(player, Mp4Player::next).boxed());
         }
         Ok(stream::select_all(streams).take_until(self.stop.clone().cancelled_owned()))

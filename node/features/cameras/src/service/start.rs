@@ -22,7 +22,7 @@ use crate::passwords::{CameraLogin, CameraPasswords};
 
 /// The address space of a worker.
 const WORKER_MIB: u32 = 1_024;
-const WORKER_START_TIMEOUT: Duration = Duration::from_secs(30);
+const WORKER_ANSWER_TIMEOUT: Duration = Duration::from_secs(30);
 /// How often the passwords are looked at.
 const PASSWORD_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
@@ -124,7 +124,7 @@ async fn workers(config: &Config) -> anyhow::Result<CameraWorkers> {
         args: vec![command.into()],
         folder: folder.clone(),
         memory_mib: Some(WORKER_MIB),
-        starts_within: WORKER_START_TIMEOUT,
+        answers_within: WORKER_ANSWER_TIMEOUT,
     });
     Ok(CameraWorkers { unpacker, converter })
 }
