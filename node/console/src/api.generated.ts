@@ -589,21 +589,37 @@ export interface components {
         Camera: {
             /** @description Age of the last picture that arrived. */
             age_ms?: number;
+            /** @description Present where the picture has B-frames: MP4 carries it unchanged, WebRTC only converted. */
+            b_frames?: boolean;
+            /** @description The codec in which the picture reaches this node. */
+            codec?: components["schemas"]["CameraCodecWord"];
             /** @description Between two stills. */
             every_ms: number | null;
+            /** @description Where on its way the picture is held up. */
+            failed_step?: components["schemas"]["CameraStepWord"];
             id: string;
             name: string;
             said: components["schemas"]["BilingualText"] | null;
             site: string;
+            /** @description The codec of its sound, while there is any. */
+            sound?: components["schemas"]["CameraCodecWord"];
             /** @description `idle` (nobody watches it at this node), `connecting`, `moving`, `still`, `no_room`, `lost`, `camera`, `refused`, `no_way` or `no_such_camera`. */
             state: components["schemas"]["CameraStateWord"];
             /** @description Whether there is one. */
             still: boolean;
             /** @description In browsers, of this node. */
             viewers: number;
+            /** @description How the viewers of this node get it that are worst off. */
+            way?: components["schemas"]["CameraWayWord"];
         };
         /** @enum {string} */
+        CameraCodecWord: "h264" | "h265" | "jpeg" | "opus" | "g711" | "aac";
+        /** @enum {string} */
         CameraStateWord: "idle" | "connecting" | "moving" | "still" | "no_room" | "lost" | "camera" | "refused" | "no_way" | "no_such_camera";
+        /** @enum {string} */
+        CameraStepWord: "directory" | "link" | "connect" | "sign_in" | "request" | "receive" | "unpack" | "process";
+        /** @enum {string} */
+        CameraWayWord: "direct" | "other_stream" | "transcoded" | "stills";
         CamerasAnswer: {
             cameras: components["schemas"]["Camera"][];
         };
