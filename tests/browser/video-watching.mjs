@@ -180,7 +180,7 @@ const chromium = (prepare) => () => openChromium(LOOPBACK, prepare);
 export const PARTS = {
   chromium: part('webrtc', chromium(), seesAll, staysLive, enlarges, hearsAll, namesSteps, losesADrone, survives),
   firefox: part('mp4', openFirefox, seesAll, staysLive, enlarges, hearsAll, namesSteps),
-  'udp-blocked': part('mp4', chromium(blockUdp), seesAll, staysLive, enlarges, hearsAll, fallsBehind, namesSteps, survives),
+  'udp-blocked': part('mp4', chromium(blockUdp), seesAll, staysLive, fallsBehind, enlarges, hearsAll, namesSteps, survives),
   'no-address': part('mp4', chromium(findNoAddress), waitsForNothing),
   'no-video': part('stills', chromium(takeVideoAway), seesAll, namesSteps),
 };
