@@ -56,3 +56,11 @@
     {/snippet}
   </Dialog>
 {/if}
+
+<style>
+  @media (width < 30rem) {
+    kbd {
+      display: none;
+    }
+  }
+</style>

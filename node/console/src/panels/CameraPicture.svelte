@@ -32,6 +32,8 @@
   let { camera, big = false, caption }: Props = $props();
 
   const STILL_MS = 5_000;
+  /** A frame is copied so often, since the last one is black when a session has ended. */
+  const KEEP_MS = 1_000;
   /** The node has a picture, and for so long this browser has shown none. */
   const UNPLAYED_MS = 12_000;
 
@@ -45,6 +47,7 @@
   /** How old the frame is that is shown now, and how old the last one was when it was shown. */
   let lagOf = () => 0;
   let lagMs = 0;
+  let keptMs = -Infinity;
   let frames = $state(0);
   /** Whether the video shows a frame of the session that is watched now. */
   let running = $state(false);
@@ -193,8 +196,7 @@
 
   /** The last frame stays on the canvas while a new session has none yet. */
   function begin(one: HTMLVideoElement, source: MediaStream | string) {
-    const isKept = drawn !== 'video' || !running || paint(one);
-    if (!isKept) drawn = 'none';
+    if (drawn === 'video' && running && isFromCamera(one)) paint(one);
     if (showing !== 'live') frames = 0;
     running = false;
     one.srcObject = typeof source === 'string' ? null : source;
@@ -251,7 +253,9 @@
   }
 
   function shown() {
-    if (video === undefined || !isFromCamera(video)) return;
+    if (video === undefined) return;
+    if (!isFromCamera(video)) return void (running = false);
+    if (performance.now() - keptMs > KEEP_MS && paint(video)) keptMs = performance.now();
     frames += 1;
     if (!running) running = true;
     lagMs = lagOf();
