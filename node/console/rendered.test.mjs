@@ -194,6 +194,16 @@ test('the camera of a site that is cut off leaves its place to others', async ()
   assert.deepEqual([isOffline('R3'), isOffline('R5')], [true, false]);
 });
 
+test('a camera that is being opened, or waits for a key frame, is not called off line', async () => {
+  const { viewers } = await load('state/viewers.svelte.ts');
+  const states = [['camera', 'connect'], ['idle'], ['connecting'], ['camera', 'unpack'], ['idle']];
+  const said = states.map(([state, failed_step]) => {
+    viewers.heard([{ id: 'gate', site: 'R5', state, failed_step }]);
+    return viewers.unreached.has('gate');
+  });
+  assert.deepEqual(said, [true, true, false, false, false]);
+});
+
 test('an order that its site has not signed for offers that site’s telephones', async () => {
   const { needsCall } = await load('orders/steps.ts');
   const calls = (...steps) => needsCall({ to: 'R5', steps });

@@ -153,7 +153,7 @@ def forbid_seeking(_factory, media):
 class Factory(GstRtspServer.RTSPMediaFactory):
     def __init__(self, source, settings):
         super().__init__()
-        self.source = source
+        self.source, self.no_idr = source, settings.no_idr
         fps, width, height = settings.fps, settings.width, settings.height
         form = "avc" if settings.sets_once else "byte-stream"
         # Without `zerolatency`, which forbids them.
@@ -163,7 +163,7 @@ class Factory(GstRtspServer.RTSPMediaFactory):
         profile = "main" if settings.b_frames else "constrained-baseline"
         encoder = (
             f"x264enc name=encoder {tune} speed-preset=superfast threads=1 "
-            "option-string=scenecut=0 "
+            f"option-string=scenecut=0 intra-refresh={str(settings.no_idr).lower()} "
             f"key-int-max={settings.key_every} bitrate={settings.kbit_s} vbv-buf-capacity=500 "
             f"! video/x-h264,profile={profile},stream-format={form} ! rtph264pay"
         )
@@ -184,6 +184,11 @@ class Factory(GstRtspServer.RTSPMediaFactory):
     def configured(self, _factory, media):
         self.media = media
         self.source.appsrc = media.get_element().get_by_name("frames")
+        if self.no_idr:
+            # With intra refresh only the first frame is an IDR picture.
+            fates = iter([Gst.PadProbeReturn.DROP])
+            pad = media.get_element().get_by_name("encoder").get_static_pad("src")
+            pad.add_probe(Gst.PadProbeType.BUFFER, lambda *_: next(fates, Gst.PadProbeReturn.OK))
 
     def key(self):
         """A camera begins with a key frame for who has just come."""
@@ -246,6 +251,7 @@ def read():
     parser.add_argument("--codec", choices=["h264", "h265"], default="h264")
     parser.add_argument("--sound", choices=["aac", "alaw"])
     parser.add_argument("--b-frames", type=int, default=0, help="between two others")
+    parser.add_argument("--no-idr", action="store_true", help="recovery points, as some drones")
     parser.add_argument("--session-s", type=int, default=0, help="a silent session's time-out")
     parser.add_argument("--grain", type=int, default=12, help="how rough the water is, 0 to 60")
     parser.add_argument(

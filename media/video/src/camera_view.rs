@@ -157,9 +157,11 @@ fn report(status: &Status) -> CameraReport {
         | CameraState::UnknownProof
         | CameraState::WrongKey
         | CameraState::Forbidden => CameraFaultKind::Unauthorized,
-        CameraState::NoStream | CameraState::Busy | CameraState::Refused | CameraState::NoTcp => {
-            CameraFaultKind::NoStream
-        }
+        CameraState::NoAnswer
+        | CameraState::NoStream
+        | CameraState::Busy
+        | CameraState::Refused
+        | CameraState::NoTcp => CameraFaultKind::NoStream,
         CameraState::Unsupported
         | CameraState::NoKeyFrame
         | CameraState::Damaged

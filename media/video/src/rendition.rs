@@ -13,7 +13,7 @@ use weir_media_rules::video::{UnitCodec, UnitKind, VideoUnit};
 use weir_model::id::CameraId;
 
 use super::Videos;
-use super::stage::{FeedId, FeedStage, PictureUnits, Watch};
+use super::stage::{FeedId, FeedStage, PictureUnits, Watch, lacks_idr};
 use super::state::{SourceState, WatchState};
 use super::transcode::{Transcode, UnwrappedTime};
 use crate::camera::Converter;
@@ -114,6 +114,7 @@ impl Videos {
             abilities,
             carrier,
             units: first.units(),
+            lacks_idr: false,
             first,
             other_feed: has_second.then(|| feed(!abilities.is_small)),
             other: None,
@@ -134,6 +135,8 @@ struct RenditionTask {
     abilities: ViewerAbilities,
     carrier: ViewerCarrier,
     units: PictureUnits,
+    /// The last key frame among them was only a recovery point.
+    lacks_idr: bool,
     first: Watch,
     /// The camera's other stream, until it is known to be of no use.
     other_feed: Option<FeedId>,
@@ -178,7 +181,7 @@ impl RenditionTask {
     }
 
     fn can_play(&self, stream: &Watch) -> bool {
-        self.plays(stream.codec(), stream.is_reordered())
+        self.plays(stream.codec(), stream.is_reordered()) && !stream.lacks_idr()
     }
 
     fn publish(&self, unit: Arc<VideoUnit>) {
@@ -186,13 +189,15 @@ impl RenditionTask {
     }
 
     fn take(&mut self, unit: Arc<VideoUnit>) {
+        self.lacks_idr = lacks_idr(&unit).unwrap_or(self.lacks_idr);
+        let plays = self.plays(Some(unit.codec), unit.is_reordered) && !self.lacks_idr;
         match (unit.kind, unit.codec, self.abilities.sound) {
             (UnitKind::Sound, _, SoundAbility::Muted) => {}
             (UnitKind::Sound, UnitCodec::Aac, _)
             | (UnitKind::Sound, UnitCodec::Alaw | UnitCodec::Mulaw, SoundAbility::Opus) => {
                 self.convert_sound(&unit);
             }
-            (_, codec, _) if self.plays(Some(codec), unit.is_reordered) => self.publish(unit),
+            (kind, ..) if plays || kind == UnitKind::Sound => self.publish(unit),
             (UnitKind::Key, ..) => self.review(),
             _ => {}
         }
@@ -243,10 +248,12 @@ impl RenditionTask {
         let stream = self.stream();
         let is_playable = self.can_play(&stream);
         let Videos { transcodes, sources, .. } = &self.videos;
-        let transcode = if is_playable { None } else { transcodes.of(&stream, sources) };
+        // A camera that is down leaves its place in the budget to others.
+        let is_needless = is_playable || has_failed(&stream);
+        let transcode = if is_needless { None } else { transcodes.of(&stream, sources) };
         let way = match &transcode {
             Some(_) => RenditionWay::Transcoded,
-            None if !is_playable => RenditionWay::Stills,
+            None if !is_needless => RenditionWay::Stills,
             None if stream.feed == self.first.feed => RenditionWay::Direct,
             None => RenditionWay::OtherStream,
         };

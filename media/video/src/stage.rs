@@ -9,6 +9,7 @@ use std::time::Instant;
 
 use tokio::sync::broadcast;
 use tokio::sync::broadcast::error::RecvError;
+use weir_media_rules::camera::nal::KeyStart;
 use weir_media_rules::video::{UnitCodec, UnitKind, VideoUnit};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::CameraId;
@@ -49,6 +50,7 @@ struct FeedBuffer {
     last_ms: Option<u64>,
     codec: Option<UnitCodec>,
     is_reordered: bool,
+    lacks_idr: bool,
     /// The codec of the last sound, and when that came.
     sound: Option<(UnitCodec, u64)>,
     state: SourceState,
@@ -65,6 +67,7 @@ impl FeedStage {
             last_ms: None,
             codec: None,
             is_reordered: false,
+            lacks_idr: false,
             sound: None,
             state,
             remark: None,
@@ -79,7 +82,9 @@ impl FeedStage {
 
     /// `taken_ms`: by our own clock; a still may have been on its way for long.
     pub(super) fn publish(&self, taken_ms: u64, unit: Arc<VideoUnit>) {
+        let lacks_idr = lacks_idr(&unit);
         let mut live = self.live();
+        live.lacks_idr = lacks_idr.unwrap_or(live.lacks_idr);
         if unit.kind == UnitKind::Sound {
             live.sound = Some((unit.codec, taken_ms));
         } else {
@@ -135,6 +140,13 @@ impl FeedStage {
         past.reverse();
         PictureUnits { past, units: live.units.subscribe(), follows: false, lost: 0 }
     }
+}
+
+/// Whether a picture that begins anew is one that browsers cannot begin with. `None`: no picture
+/// begins anew with this unit.
+pub(super) fn lacks_idr(unit: &VideoUnit) -> Option<bool> {
+    let begins = matches!(unit.kind, UnitKind::Key | UnitKind::Still);
+    begins.then(|| KeyStart::of(unit.codec, &unit.bytes) != KeyStart::Clean)
 }
 
 impl FeedBuffer {
@@ -193,6 +205,11 @@ impl Watch {
     /// Whether the picture has B-frames.
     pub fn is_reordered(&self) -> bool {
         self.frames.live().is_reordered
+    }
+
+    /// Whether the last key frame was only a recovery point.
+    pub(super) fn lacks_idr(&self) -> bool {
+        self.frames.live().lacks_idr
     }
 
     /// The codec of the sound that comes now.

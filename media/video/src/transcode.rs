@@ -1,5 +1,5 @@
-//! Plain H.264 for viewers who cannot play H.265 or B-frames: one converter for a stream, however
-//! many watch, and no more converters than the node's budget allows.
+//! Plain H.264 for viewers who cannot play H.265, B-frames or a stream without IDR pictures: one
+//! converter for a stream, however many watch, and no more than the node's budget allows.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError, Weak};

@@ -2,13 +2,14 @@
 //! H.264 or JPEG again, in a pipeline of its own that lives as long as the rung.
 //! It refuses to enlarge, and to queue up what a slow processor cannot follow.
 
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, PoisonError};
 
 use gstreamer as gst;
 use gstreamer::prelude::*;
 use gstreamer_app::{AppSink, AppSrc};
 use weir_media_rules::camera::pipe::ConversionTarget;
+use weir_media_rules::camera::{ConversionBacklog, FrameFate};
 use weir_media_rules::video::{UnitCodec, UnitKind};
 
 use super::outlet;
@@ -16,8 +17,6 @@ use super::still::Jpeg;
 use crate::failure::RenderFailure;
 use crate::pipeline::{Running, linked, made};
 
-/// Units that may wait for the decoder, beyond those that it begins with.
-const UNITS_WAITING_MAX: u64 = 45;
 /// Between key frames that nobody asked for.
 const KEY_FRAME_INTERVAL_S: u32 = 5;
 /// How unevenly bits may be spent, in milliseconds of the bit rate: a key frame
@@ -43,9 +42,7 @@ pub(super) struct Downscaler {
     source: AppSrc,
     encoder: Option<gst::Element>,
     gate: Arc<FrameRateGate>,
-    most: u64,
-    /// Units were left out: what follows cannot be decoded.
-    behind: bool,
+    waiting: Arc<Mutex<ConversionBacklog>>,
 }
 
 /// Which decoded pictures go on, by time.
@@ -54,10 +51,15 @@ struct FrameRateGate {
     next_ns: AtomicU64,
     /// The next one goes on whatever its time.
     now: AtomicBool,
+    /// The decoder works on frames that are too late to be shown.
+    is_late: AtomicBool,
 }
 
 impl FrameRateGate {
     fn opens(&self, at_ns: u64) -> bool {
+        if self.is_late.load(Ordering::Relaxed) {
+            return false;
+        }
         let next_ns = self.next_ns.load(Ordering::Relaxed);
         let now = self.now.swap(false, Ordering::Relaxed);
         if !now && at_ns + (self.step_ns / 2).min(EARLY_FRAME_MAX_NS) < next_ns {
@@ -82,7 +84,9 @@ impl Downscaler {
             }
         };
         let next_ns = AtomicU64::new(from_ns);
-        let gate = Arc::new(FrameRateGate { step_ns, next_ns, now: AtomicBool::new(false) });
+        let (now, is_late) = Default::default();
+        let gate = Arc::new(FrameRateGate { step_ns, next_ns, now, is_late });
+        let waiting = Arc::new(Mutex::new(ConversionBacklog::new(backlog)));
         let (mut caps, decoder) = decoder(codec)?;
         if let ConversionTarget::Video { fps, .. } = target {
             // The decoder passes this rate on for the encoder to count with, and the gate holds it.
@@ -100,17 +104,18 @@ impl Downscaler {
         all.push(sink.upcast_ref());
         pipeline.add(all.iter().copied())?;
         linked(gst::Element::link_many(all))?;
+        keep_up(&decoder, waiting.clone(), gate.clone())?;
         thin_out(&decoder, gate.clone())?;
         hand_over(&sink, target, id)?;
         pipeline.play()?;
-        let most = UNITS_WAITING_MAX + u64::from(backlog);
-        Ok(Self { pipeline, source, encoder, gate, most, behind: true })
+        Ok(Self { pipeline, source, encoder, gate, waiting })
     }
 
-    pub(super) fn feed(&mut self, buffer: gst::Buffer) -> Result<(), gst::FlowError> {
-        let waits = self.source.current_level_buffers() >= self.most;
-        self.behind = waits || (self.behind && is_delta(&buffer));
-        if self.behind { Ok(()) } else { self.source.push_buffer(buffer).map(drop) }
+    pub(super) fn feed(&self, buffer: gst::Buffer) -> Result<(), gst::FlowError> {
+        let mut waiting = self.waiting.lock().unwrap_or_else(PoisonError::into_inner);
+        let is_admitted = waiting.admit(!is_delta(&buffer), time_ns(&buffer));
+        drop(waiting);
+        if is_admitted { self.source.push_buffer(buffer).map(drop) } else { Ok(()) }
     }
 
     pub(super) fn set_bit_rate(&self, kbit_s: u32) {
@@ -130,6 +135,10 @@ impl Downscaler {
 
 fn is_delta(buffer: &gst::BufferRef) -> bool {
     buffer.flags().contains(gst::BufferFlags::DELTA_UNIT)
+}
+
+fn time_ns(buffer: &gst::BufferRef) -> u64 {
+    buffer.pts().map_or(0, gst::ClockTime::nseconds)
 }
 
 /// A decoder, and the caps of what it takes.
@@ -187,6 +196,26 @@ fn tail(
     // Key frames come by the clock and when asked for, not with every lightning.
     encoder.set_property("option-string", "scenecut=0");
     Ok((vec![filter, encoder.clone()], Some(encoder)))
+}
+
+/// Lateness is judged before the decoder, which may itself hold back seconds of a slow camera.
+fn keep_up(
+    decoder: &gst::Element,
+    waiting: Arc<Mutex<ConversionBacklog>>,
+    gate: Arc<FrameRateGate>,
+) -> Result<(), RenderFailure> {
+    let pad = decoder.static_pad("sink").ok_or(RenderFailure::Missing("avdec_h264"))?;
+    pad.add_probe(gst::PadProbeType::BUFFER, move |_, info| {
+        let Some(buffer) = info.buffer() else { return gst::PadProbeReturn::Ok };
+        let mut waiting = waiting.lock().unwrap_or_else(PoisonError::into_inner);
+        let fate = waiting.take(!is_delta(buffer), time_ns(buffer));
+        gate.is_late.store(fate != FrameFate::Shown, Ordering::Relaxed);
+        match fate {
+            FrameFate::Shown | FrameFate::OnlyDecoded => gst::PadProbeReturn::Ok,
+            FrameFate::Skipped => gst::PadProbeReturn::Drop,
+        }
+    });
+    Ok(())
 }
 
 fn thin_out(decoder: &gst::Element, gate: Arc<FrameRateGate>) -> Result<(), RenderFailure> {

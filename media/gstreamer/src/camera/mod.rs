@@ -108,7 +108,7 @@ impl Conversion {
                 buffer.set_flags(gst::BufferFlags::DELTA_UNIT);
             }
         }
-        let pushed = match &mut self.running {
+        let pushed = match &self.running {
             Some((_, ConversionPipeline::Picture(picture))) => picture.feed(buffer),
             Some((_, ConversionPipeline::Sound(sound))) => sound.feed(buffer),
             None => Ok(()),

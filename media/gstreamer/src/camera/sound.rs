@@ -3,6 +3,7 @@
 use gstreamer as gst;
 use gstreamer::prelude::*;
 use gstreamer_app::{AppSink, AppSrc};
+use weir_media_rules::camera::CONVERSION_DELAY_MAX_NS;
 use weir_media_rules::video::{UnitCodec, UnitKind};
 
 use super::outlet;
@@ -53,7 +54,9 @@ impl SoundConverter {
     }
 
     pub(super) fn feed(&self, buffer: gst::Buffer) -> Result<(), gst::FlowError> {
-        if self.source.current_level_buffers() >= PACKETS_WAITING_MAX {
+        let waiting = self.source.current_level_buffers();
+        let span_ns = self.source.property::<u64>("current-level-time");
+        if waiting >= PACKETS_WAITING_MAX || (waiting > 0 && span_ns > CONVERSION_DELAY_MAX_NS) {
             return Ok(());
         }
         self.source.push_buffer(buffer).map(drop)

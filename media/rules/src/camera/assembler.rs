@@ -5,7 +5,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::clock::{ArrivalClock, REORDER_MAX_NS, SourceTime};
-use super::nal::{NalRole, glued_nals, header_bytes};
+use super::nal::{NalRole, begins_intra_picture, glued_nals, has_recovery_point, header_bytes};
 use crate::video::{UNIT_MAX, UnitCodec, UnitKind};
 
 /// Parameter sets of one kind; a stream has one, seldom three.
@@ -22,6 +22,8 @@ const PAUSE_COUNTED_MAX_NS: u64 = 1_000_000_000;
 const KEY_REQUEST_INTERVAL_NS: u64 = 1_000_000_000;
 /// A source that has sent no B-frame for so long has none.
 const B_FRAME_MEMORY_DURATION_NS: u64 = 60_000_000_000;
+/// A source that has sent no IDR picture for so long has none.
+const IDR_MEMORY_DURATION_NS: u64 = 30_000_000_000;
 
 /// One access unit or packet of sound, as the source coded it. Frames come in decoding order.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -64,6 +66,8 @@ struct OpenPicture {
     has_slice: bool,
     has_new_sps: bool,
     is_key: bool,
+    /// A decoder can begin here, though it is no IDR picture.
+    is_recovery_point: bool,
     is_b_frame: bool,
     is_too_long: bool,
 }
@@ -82,6 +86,8 @@ pub(super) struct Assembler {
     last_ticks: Option<u32>,
     /// When a B-frame came last.
     reordered_ns: Option<u64>,
+    /// When an IDR picture came last.
+    idr_ns: Option<u64>,
     /// The source has ended a picture that then went on.
     pub(super) ends_early: bool,
     picture_clock: ArrivalClock,
@@ -153,6 +159,11 @@ impl Assembler {
             open.is_b_frame |=
                 codec == UnitCodec::H264 && (first >> 4 == 0b1010 || first >> 2 == 0b10_0111);
         }
+        if codec == UnitCodec::H264 {
+            // Some encoders announce one only by parameter sets before an I slice.
+            let is_announced = role.is_slice() && open.has_new_sps && begins_intra_picture(nal);
+            open.is_recovery_point |= is_announced || has_recovery_point(nal);
+        }
         open.is_too_long |= open.bytes.len() + nal.len() > UNIT_MAX;
         if !open.is_too_long {
             append(&mut open.bytes, nal);
@@ -186,7 +197,8 @@ impl Assembler {
     pub(super) fn end_picture(&mut self, time: SourceTime) {
         let is_due = self.open.has_slice || self.open.is_too_long;
         let Some(codec) = self.codec.filter(|_| is_due) else { return };
-        let open = std::mem::take(&mut self.open);
+        let mut open = std::mem::take(&mut self.open);
+        open.is_key = self.note_key(&open);
         if open.has_slice && !open.has_first_slice && self.last_ticks == Some(time.ticks) {
             (self.ends_early, self.follows) = (true, false);
         }
@@ -215,6 +227,17 @@ impl Assembler {
             is_reordered,
             bytes: if open.is_key { [bytes, open.bytes].concat() } else { open.bytes },
         }));
+    }
+
+    /// Whether it is a key frame. Browsers need a conversion to begin at a recovery point, so one
+    /// counts only where no IDR picture serves.
+    fn note_key(&mut self, open: &OpenPicture) -> bool {
+        let now_ns = self.now_ns;
+        if open.is_key {
+            self.idr_ns = Some(now_ns);
+        }
+        self.idr_ns.take_if(|last| now_ns > *last + IDR_MEMORY_DURATION_NS);
+        open.is_key || (open.is_recovery_point && (self.idr_ns.is_none() || !self.follows))
     }
 
     /// Whether the stream has B-frames. It ceases to only at a key frame.

@@ -3,6 +3,7 @@
 //! every buffer has a bound.
 
 mod assembler;
+mod backlog;
 mod clock;
 mod flv;
 mod format;
@@ -19,6 +20,7 @@ mod timeline;
 mod unpacker;
 
 pub use assembler::{SourceUnit, UnpackReport, Unpacked};
+pub use backlog::{CONVERSION_DELAY_MAX_NS, ConversionBacklog, FrameFate};
 pub use flv::{FLV_SOUND, FLV_VIDEO, flv_packet, is_flv_config};
 pub use format::{RtpCodec, RtpTrack, SourceFormat};
 pub use mp4::{Mp4Muxer, Mp4Piece};

@@ -2,6 +2,10 @@
 
 use crate::video::UnitCodec;
 
+/// H.264's NAL unit of supplemental information, and one kind of message in it.
+const SEI: u8 = 6;
+const RECOVERY_POINT: usize = 6;
+
 /// By ITU-T H.264 table 7-1 and H.265 table 7-1.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum NalRole {
@@ -47,6 +51,72 @@ impl NalRole {
     pub fn is_slice(self) -> bool {
         matches!(self, Self::KeySlice | Self::Slice)
     }
+}
+
+/// How a decoder can begin with a key frame.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum KeyStart {
+    /// An IDR picture, or any key frame of H.265. Chromium begins with nothing else.
+    Clean,
+    /// A whole picture that is no IDR picture.
+    Intra,
+    /// The frames that follow make the picture whole, strip by strip.
+    Gradual,
+}
+
+impl KeyStart {
+    pub fn of(codec: UnitCodec, key_frame: &[u8]) -> Self {
+        if codec != UnitCodec::H264 {
+            return Self::Clean;
+        }
+        match nals(key_frame).into_iter().find(|nal| NalRole::of(codec, nal).is_slice()) {
+            Some(slice) if NalRole::of(codec, slice) == NalRole::KeySlice => Self::Clean,
+            Some(slice) if begins_intra_picture(slice) => Self::Intra,
+            Some(_) => Self::Gradual,
+            None => Self::Clean,
+        }
+    }
+}
+
+/// Macroblock 0 is the bit 1, and an I slice is 011 or 0001000 (H.264 §7.3.3, table 7-6).
+pub(super) fn begins_intra_picture(slice: &[u8]) -> bool {
+    matches!(slice.get(1), Some(0xb0..=0xbf | 0x88))
+}
+
+/// Whether a NAL unit of H.264 holds a recovery point (§D.1.8). DJI puts other messages before it.
+pub(super) fn has_recovery_point(nal: &[u8]) -> bool {
+    let Some((_, body)) = nal.split_first().filter(|(head, _)| *head & 0x1f == SEI) else {
+        return false;
+    };
+    let body = unescaped(body);
+    let mut rest = body.as_slice();
+    while let Some((kind, length)) = take_sei_number(&mut rest).zip(take_sei_number(&mut rest)) {
+        if rest.split_off(..length).is_none() {
+            break;
+        }
+        if kind == RECOVERY_POINT {
+            return true;
+        }
+    }
+    false
+}
+
+/// It is the sum of its bytes, of which all but the last are 255 (§7.3.2.3.1).
+fn take_sei_number(rest: &mut &[u8]) -> Option<usize> {
+    let last = rest.iter().position(|byte| *byte != 0xff)?;
+    Some(rest.split_off(..=last)?.iter().copied().map(usize::from).sum())
+}
+
+/// Without the bytes that prevent start codes.
+pub(super) fn unescaped(escaped: &[u8]) -> Vec<u8> {
+    let (mut bytes, mut zeros) = (Vec::new(), 0);
+    for &byte in escaped {
+        if zeros < 2 || byte != 3 {
+            bytes.push(byte);
+        }
+        zeros = if byte == 0 { zeros + 1 } else { 0 };
+    }
+    bytes
 }
 
 /// The length of a NAL unit's header.

@@ -1,7 +1,7 @@
 //! What an MP4 file must say of a sequence parameter set (H.264 §7.3.2.1, H.265 §7.3.2.2).
 //! Not `mp4-atom`: it reads no parameter sets.
 
-use super::nal::header_bytes;
+use super::nal::{header_bytes, unescaped};
 use crate::video::UnitCodec;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -21,16 +21,8 @@ struct BitReader {
 }
 
 impl BitReader {
-    /// Leaves out the bytes that prevent start codes.
     fn new(escaped: &[u8]) -> Self {
-        let (mut bytes, mut zeros) = (Vec::new(), 0);
-        for &byte in escaped {
-            if zeros < 2 || byte != 3 {
-                bytes.push(byte);
-            }
-            zeros = if byte == 0 { zeros + 1 } else { 0 };
-        }
-        Self { bytes, at: 0 }
+        Self { bytes: unescaped(escaped), at: 0 }
     }
 
     fn bits(&mut self, count: u32) -> Option<u32> {

@@ -20,8 +20,10 @@ use super::sources::Sources;
 use super::state::CameraState;
 use super::unpack::{SourceFault, UnpackSession};
 
-/// A camera that does not answer a connection or a request.
-const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
+/// For a camera to accept a connection, or the bytes of a request.
+const ACCEPT_TIMEOUT: Duration = Duration::from_secs(5);
+/// For each answer while a stream is opened. A busy camera may have to start an encoder first.
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(15);
 /// How long its first packet may take after that.
 const FIRST_PACKET_TIMEOUT: Duration = Duration::from_secs(10);
 /// For sending TEARDOWN.
@@ -56,7 +58,7 @@ fn pause(state: CameraState, failures: u32) -> Duration {
     };
     match state {
         CameraState::Unauthorized => REFUSED_DELAY,
-        CameraState::Locked | CameraState::Connecting => RETRY_DELAY,
+        CameraState::Locked | CameraState::Connecting | CameraState::NoAnswer => RETRY_DELAY,
         CameraState::Lost | CameraState::Unreachable | CameraState::Restarting => {
             doubled(250, 2_000)
         }
@@ -87,6 +89,13 @@ impl CameraClient {
             if self.stop.run_until_cancelled(sleep(pause(state, failures))).await.is_none() {
                 return;
             }
+        }
+    }
+
+    /// A camera that sends is not off line, however far away its first key frame is.
+    fn note_reached(&self) {
+        if matches!(self.source.state(), CameraState::Unreachable | CameraState::NoAnswer) {
+            self.source.show(CameraState::Connecting, String::new());
         }
     }
 
@@ -160,7 +169,7 @@ fn locked() -> ConnectionEnd {
 async fn connect(url: &str) -> StepResult<TcpStream> {
     let failed = |why: String| ConnectionEnd::Failed(CameraState::Unreachable, why);
     let place = rtsp::host_and_port(url).ok_or_else(|| failed("no rtsp address".into()))?;
-    match timeout(ANSWER_TIMEOUT, TcpStream::connect(place)).await {
+    match timeout(ACCEPT_TIMEOUT, TcpStream::connect(place)).await {
         Ok(Ok(stream)) => Ok(stream),
         Ok(Err(error)) => Err(failed(error.to_string())),
         Err(_) => Err(failed("no answer".into())),
@@ -207,7 +216,10 @@ impl Connection {
                 }
                 NextEvent::Read(Err(error)) => return unreachable(&error),
                 NextEvent::Unpacked((state, why)) => return ConnectionEnd::Failed(state, why),
-                NextEvent::Silent if self.client.plays() && !self.flows => {
+                NextEvent::Silent if !self.client.plays() => {
+                    return ConnectionEnd::Failed(CameraState::NoAnswer, String::new());
+                }
+                NextEvent::Silent if !self.flows => {
                     return ConnectionEnd::Failed(CameraState::NoPackets, String::new());
                 }
                 NextEvent::Silent => return unreachable(&"nothing came"),
@@ -264,7 +276,7 @@ impl Connection {
         while let Some(output) = self.client.poll() {
             match output {
                 RtspOutput::Send(bytes) => {
-                    match timeout(ANSWER_TIMEOUT, self.stream.write_all(&bytes)).await {
+                    match timeout(ACCEPT_TIMEOUT, self.stream.write_all(&bytes)).await {
                         Ok(Ok(())) => {}
                         Ok(Err(error)) => return Err(unreachable(&error)),
                         Err(_) => return Err(unreachable(&"it takes nothing")),
@@ -279,6 +291,9 @@ impl Connection {
                 RtspOutput::Packet(track, packet) => {
                     // Sound alone does not keep a camera from being lost.
                     if track == 0 {
+                        if !self.flows {
+                            camera.note_reached();
+                        }
                         (self.last_received, self.flows) = (Instant::now(), true);
                     }
                     // The camera has accepted the login.

@@ -14,6 +14,8 @@ pub enum CameraState {
     Lost,
     /// Nobody answers at its address.
     Unreachable,
+    /// It accepts the connection, and leaves a request unanswered.
+    NoAnswer,
     /// It refuses the name or the password.
     Unauthorized,
     /// It did so too often, and is not asked any more.
@@ -201,6 +203,11 @@ fn login(state: CameraState, why: &str) -> BilingualText {
 /// What to set at the camera.
 fn setting(state: CameraState) -> (&'static str, &'static str) {
     match state {
+        CameraState::NoAnswer => (
+            "摄像机已连上，但迟迟不应答，正在重试；如持续请减少其观看者，或重启摄像机",
+            "the camera accepts the connection and does not answer, so it is asked again; if that \
+             lasts, close other viewers or restart it",
+        ),
         CameraState::NoStream => (
             "摄像机上没有这个路径；请核对 RTSP 地址",
             "the camera knows no such path; check the RTSP address",

@@ -7,6 +7,7 @@ use std::time::Duration;
 use tokio::sync::{Notify, OwnedSemaphorePermit, watch};
 use tokio::time::{Instant, MissedTickBehavior, interval};
 use tokio_util::sync::CancellationToken;
+use weir_media_rules::camera::nal::KeyStart;
 use weir_media_rules::camera::pipe::{ConversionTarget, ConvertOrder};
 use weir_media_rules::video::{UnitCodec, UnitKind};
 
@@ -171,11 +172,12 @@ impl ViewTask {
         self.stand_in = StandIn::Starting;
     }
 
-    /// Returns whether one has begun. Only H.264 without B-frames gets one, so that no viewer's way
-    /// of watching changes.
+    /// Returns whether one has begun. Only H.264 with IDR pictures and without B-frames gets one,
+    /// so that no viewer's way of watching changes.
     fn begin_stand_in(&mut self) -> bool {
-        let last = self.group.units().last();
+        let (first, last) = (self.group.units().first(), self.group.units().last());
         if last.is_some_and(|unit| unit.codec == UnitCodec::H264 && !unit.is_reordered)
+            && first.is_some_and(|key| KeyStart::of(key.codec, &key.bytes) == KeyStart::Clean)
             && let Some(place) = self.sources.transcode_place()
         {
             self.convert(STAND_IN);

@@ -114,3 +114,21 @@ async fn b_frames_cross_a_link_unchanged_and_are_put_in_order_within_the_budget(
     tasks.close();
     within(tasks.wait()).await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn h264_without_idr_pictures_is_converted_for_browsers_and_gives_a_snapshot() {
+    let camera = FakeCamera::start(0, &["--no-idr", "--key-every", "15", "--kbit-s", "300"]);
+    let folder = tempfile::TempDir::new().unwrap();
+    let (tasks, stop, nodes) = (TaskTracker::new(), CancellationToken::new(), Nodes::default());
+    let parts = parts(DAM, &nodes, workers(folder.path()), camera.port);
+    let dam = Videos::start(parts, &tasks, stop.clone()).unwrap();
+    let rendition = dam.render(&gates(), ViewerAbilities::default(), Mp4, false);
+    let first = within(rendition.units().next()).await.unwrap();
+    assert!(first.bytes.windows(4).any(|four| four == [0, 0, 1, 0x65]), "no IDR picture");
+    assert_eq!(rendition.chosen().1, RenditionWay::Transcoded);
+    let (jpeg, _) = within(dam.snapshot(&rendition.chosen().0)).await.unwrap();
+    assert_eq!(jpeg[..2], [0xff, 0xd8]);
+    stop.cancel();
+    tasks.close();
+    within(tasks.wait()).await;
+}

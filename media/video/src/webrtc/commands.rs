@@ -264,8 +264,10 @@ impl Default for ViewerLimits {
         Self {
             viewers: VIEWERS_MAX,
             feeds: PICTURES_MAX,
-            connect: Duration::from_secs(15),
-            silence: Duration::from_secs(20),
+            connect: Duration::from_secs(10),
+            // A viewer may hold a conversion that another camera waits for. Its consent checks are
+            // at most 6 s apart (RFC 7675 §5.1), and its reports come in between.
+            silence: Duration::from_secs(8),
         }
     }
 }

@@ -39,6 +39,7 @@ const PT_OPUS: u8 = 111;
 const MID_EXTENSION: u8 = 4;
 /// Sent packets that are kept for being asked for again: all of the longest key frame.
 const RESEND_PACKETS_MAX: usize = 2_048;
+const _: () = assert!(RESEND_PACKETS_MAX >= super::pack::PACKETS_MAX);
 
 /// Between two looks at how the way is.
 const STATS_INTERVAL: Duration = Duration::from_secs(2);

@@ -11,7 +11,7 @@ use weir_media_rules::video::{UnitCodec, UnitKind, VideoUnit};
 pub(crate) const PAYLOAD_MAX: usize = 1_100;
 /// The longest unit that a camera's worker hands on (2 MiB, several times the key frame of
 /// a 4K camera) has so many; one of so many little pieces is no picture.
-const PACKETS_MAX: usize = 1_950;
+pub(super) const PACKETS_MAX: usize = 1_950;
 /// Parameter sets of either kind that are remembered, and their longest.
 const SETS_MAX: usize = 8;
 const SET_BYTES_MAX: usize = 1_000;

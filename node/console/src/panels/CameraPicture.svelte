@@ -102,7 +102,8 @@
   const states = $derived.by(() => {
     if (showing === 'live') return t('camera.moving');
     if (watch?.link === 'queued' && !isCut) {
-      const isOffline = viewers.isOffline(camera.id);
+      const isOffline = camera.failed_step === 'connect'
+        || (camera.state === 'idle' && viewers.unreached.has(camera.id));
       return isOffline ? word('camera', 'camera') : t('pictures.queued');
     }
     if (live.link === 'lost') return t('pictures.nodeLost');

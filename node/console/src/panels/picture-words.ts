@@ -23,8 +23,8 @@ export const w = translator({
   slow: ['网络或本机较慢，正在追赶', 'the network or this computer is slow; catching up'],
   noPlayer: ['此浏览器无法播放视频，只显示静态图片', 'This browser cannot play video: stills only'],
   noBudget: [
-    '此浏览器不支持 H.265，节点转码已满；可把摄像机的子码流设为 H.264',
-    'This browser lacks H.265 and the node converts no more; give the camera an H.264 second stream',
+    '此浏览器不支持 H.265 等编码方式，节点转码已满；可把摄像机的子码流设为普通 H.264',
+    'This coding needs converting and the node converts no more; add a plain H.264 second stream',
   ],
   other_stream: ['改用另一路码流', 'its other stream'],
   transcoded: ['已转码', 'converted'],

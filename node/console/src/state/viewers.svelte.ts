@@ -21,6 +21,8 @@ class Viewers {
   #asleep = false;
   /** Cameras that gave no picture when they were last tried; an idle one tells nothing. */
   #offline = new Set<string>();
+  /** Those among them that nothing answered for, and that are not being opened again. */
+  unreached = new Set<string>();
   /** Those of sites that are cut off, which the node goes on calling. */
   #cutOff = new Set<string>();
   /** The one that was enlarged last; it has a place even if it is off line. */
@@ -32,7 +34,9 @@ class Viewers {
 
   /** Cameras that are off line leave their places to others. */
   heard(cameras: Camera[]) {
-    for (const { id, state } of cameras) {
+    for (const { id, state, failed_step } of cameras) {
+      if (failed_step === 'connect') this.unreached.add(id);
+      else if (state !== 'idle') this.unreached.delete(id);
       if (state === 'moving' || state === 'still') this.#offline.delete(id);
       else if (OFFLINE_STATES.includes(state ?? '')) this.#offline.add(id);
     }

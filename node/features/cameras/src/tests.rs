@@ -3,7 +3,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use weir_core::config::WebrtcConfig;
 use weir_rig::Rig;
+use weir_video::ViewerAbilities;
 
 use crate::feature::CamerasFeature;
 use crate::service::NodeVideo;
@@ -38,4 +40,41 @@ fn a_camera_out_of_reach_has_no_still_and_is_closed_when_nobody_looks_any_more()
     assert!(!is_idle());
     rig.advance(lasts);
     rig.until("the camera is closed", is_idle);
+}
+
+/// Only an open rendition can hold a place in the budget for conversions.
+#[test]
+fn a_viewer_that_has_left_or_reads_nothing_more_keeps_no_rendition_open() {
+    let rig = Rig::start(&[], CAMERA);
+    let mut config = weir_core::config::Config::clone(&rig.core.config);
+    config.webrtc = Some(WebrtcConfig { listen: ([127, 0, 0, 1], 0).into(), advertise: vec![] });
+    let video = NodeVideo::start(&config, &rig.core.sites, &rig.tasks.tracker, &rig.tasks.stop);
+    let (video, gates) = (rig.block_on(video).unwrap(), "gates".parse().unwrap());
+    let is_open = || video.shown()[0].way.is_some();
+    let pass = |seconds| {
+        for _ in 0..seconds {
+            rig.advance(Duration::from_secs(1));
+            rig.until("the tasks have had a turn", {
+                let mut turns = 0..1;
+                move || turns.next().is_none()
+            });
+        }
+    };
+
+    let offer = include_str!("../../../../media/video/src/webrtc/tests/chromium.sdp");
+    let offer = offer.lines().filter(|line| !line.starts_with("a=candidate"));
+    let offer = offer.map(|line| format!("{line}\r\n")).collect();
+    let viewer = rig.block_on(video.offer(&gates, false, offer)).ok().unwrap().id;
+    pass(2);
+    assert!(is_open(), "it is still connecting");
+    assert!(video.end(viewer));
+    pass(2);
+    assert!(!is_open());
+
+    let wanted = vec![(gates, ViewerAbilities::default())];
+    let _unread = rig.block_on(async { video.play(wanted).ok().unwrap() });
+    pass(8);
+    assert!(is_open());
+    pass(14);
+    assert!(!is_open());
 }

@@ -18,6 +18,7 @@ fn damaged() -> impl Strategy<Value = Vec<u8>> {
         [&[0x17, 1, 0, 0, 0], &key[..]].concat(),
         h265[4..].to_vec(),
         key[4..].to_vec(),
+        hex("06010400000300010601c4800000000121b803"),
         vec![0, 32, 0, 16, 0, 24, 1, 2, 3, 4, 5],
     ];
     let changes = prop::collection::vec((any::<Index>(), any::<u8>()), 0..5);

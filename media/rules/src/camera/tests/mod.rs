@@ -2,6 +2,7 @@
 //! decoders judge the same code in `weir-video` and in `make accept-video`.
 
 mod containers;
+mod converting;
 mod hostile;
 mod packets;
 mod playing;

@@ -99,6 +99,44 @@ fn a_camera_that_marks_each_slice_gives_whole_pictures_from_its_second_key_frame
 }
 
 #[test]
+fn h264_without_idr_pictures_begins_at_its_recovery_points() {
+    // A message with an escaped byte and one of 256 bytes come before the recovery point.
+    let recovery = [hex("06010400000300010aff01"), vec![6; 256], hex("0601c480")].concat();
+    let (other, intra, predicted) = (hex("060502060180"), hex("21b803"), hex("419a03"));
+    let cases = [
+        (&recovery, &intra, Some(nal::KeyStart::Intra)),
+        (&recovery, &predicted, Some(nal::KeyStart::Gradual)),
+        (&annex_b(&[&hex(SPS), &hex(PPS)])[4..].to_vec(), &intra, Some(nal::KeyStart::Intra)),
+        (&other, &intra, None),
+    ];
+    for (before, slice, start) in cases {
+        let mut bench = Bench::rtp(RtpCodec::H264, Some("ZwE,aAE"), true);
+        bench.take(0, &rtp(0, 0, true, &predicted));
+        bench.take(0, &rtp(1, 3_600, false, before));
+        bench.take(0, &rtp(2, 3_600, true, slice));
+        bench.take(0, &rtp(3, 7_200, true, &predicted));
+        assert_eq!(bench.kinds(), start.map_or(vec![], |_| vec![Key, Delta]));
+        let first = bench.units.first();
+        assert_eq!(first.map(|key| nal::KeyStart::of(key.codec, &key.bytes)), start);
+        assert!(first.is_none_or(|key| key.bytes.starts_with(&[0, 0, 0, 1, 0x67])));
+    }
+}
+
+#[test]
+fn recovery_points_are_no_key_frames_while_idr_pictures_come() {
+    let mut bench = Bench::rtp(RtpCodec::H264, Some("ZwE,aAE"), true);
+    bench.take(0, &rtp(0, 0, true, &slice(&[0x65], 9)));
+    for nth in 1..=2_u16 {
+        bench.now_ms += 20_000;
+        let ticks = u32::from(nth) * 1_800_000;
+        bench.take(0, &rtp(nth * 2 - 1, ticks, false, &hex("060601c480")));
+        bench.take(0, &rtp(nth * 2, ticks, true, &hex("21b803")));
+    }
+    assert_eq!(bench.kinds(), [Key, Delta, Key]);
+    assert_eq!(nal::KeyStart::of(UnitCodec::H264, &bench.units[0].bytes), nal::KeyStart::Clean);
+}
+
+#[test]
 fn a_network_that_stalls_within_a_frame_is_no_damage() {
     let mut bench = Bench::rtp(RtpCodec::H264, None, true);
     for (nth, packet) in key_packets(0, 0, &slice(&[0x65], 25), 10).iter().enumerate() {

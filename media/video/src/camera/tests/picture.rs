@@ -248,3 +248,18 @@ async fn a_wrong_path_and_an_empty_address_are_told_apart() {
     assert!(matches!(started, Err(CameraError::Url)));
     node.close().await;
 }
+
+#[tokio::test]
+async fn a_camera_that_is_slow_to_answer_is_not_off_line() {
+    let (node, listener) =
+        (Node::new(), tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap());
+    let camera = node.camera(listener.local_addr().unwrap().port().into());
+    let (asked, _) = within(listener.accept()).await.unwrap();
+    within(asked.readable()).await.unwrap();
+    tokio::time::pause();
+    let began = Instant::now();
+    let told = status(&camera, |status| status.state != CameraState::Connecting).await;
+    assert!(began.elapsed() > Duration::from_secs(12), "{:?}", began.elapsed());
+    assert!(told.state == CameraState::NoAnswer && !told.message().zh.contains("离线"), "{told:?}");
+    node.close().await;
+}

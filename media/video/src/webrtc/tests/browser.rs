@@ -25,6 +25,8 @@ pub(crate) struct Browser {
     pub(crate) connected: bool,
     pub(crate) closed: bool,
     pub(crate) got: Vec<Got>,
+    /// So many datagrams of the DTLS handshake are lost on their way to it.
+    pub(crate) handshake_losses: usize,
     mid: Option<Mid>,
     pending: Option<SdpPendingOffer>,
     due: Instant,
@@ -44,6 +46,7 @@ impl Browser {
             connected: false,
             closed: false,
             got: Vec::new(),
+            handshake_losses: 0,
             mid: None,
             pending: None,
             due: Instant::now(),
@@ -88,6 +91,11 @@ impl Browser {
     pub(crate) fn step(&mut self) {
         let mut datagram = [0; 2_000];
         if let Ok((length, source)) = self.socket.recv_from(&mut datagram) {
+            // 22 is the content type of a handshake record.
+            if datagram[0] == 22 && self.handshake_losses > 0 {
+                self.handshake_losses -= 1;
+                return;
+            }
             let destination = self.socket.local_addr().unwrap();
             let contents = datagram[..length].try_into().unwrap();
             let receive = Receive { proto: Protocol::Udp, source, destination, contents };

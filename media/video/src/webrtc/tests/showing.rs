@@ -169,3 +169,37 @@ fn there_are_no_more_viewers_and_pictures_than_there_may_be() {
     assert!(matches!(nowhere, Err(OfferError::NoPicture(_))));
     assert_eq!(bench.viewers.stats().refused, 2);
 }
+
+#[test]
+fn a_handshake_whose_first_flight_is_lost_still_connects() {
+    let bench = Bench::new();
+    let picture = bench.viewers.picture("dam").unwrap();
+    picture.push(&key(0, 1_000, 1));
+    let mut browser = Browser::new();
+    browser.handshake_losses = 1;
+    let answer = bench.offer("dam", &browser.offer()).unwrap();
+    browser.accept(&answer);
+    browser.until("it sees the picture", |browser| browser.whole() == 1);
+    assert_eq!(browser.handshake_losses, 0);
+}
+
+/// Frames that come while a key frame is paced wait behind it, and are then shown 1 ms apart.
+#[test]
+fn a_long_key_frame_is_paced_and_arrives_whole_before_what_follows() {
+    let bench = Bench::new();
+    let picture = bench.viewers.picture("dam").unwrap();
+    let mut browser = bench.browser("dam");
+    until("it is counted", || picture.viewers() == 1);
+    // This thread may be held up for as long as the pacing lasts.
+    let was_paced = (0..3).any(|round| {
+        let at_ms = round * 120;
+        let units = [key(at_ms, 400_000, 1), delta(at_ms + 40, 500, 1), delta(at_ms + 80, 500, 2)];
+        let before = browser.whole();
+        units.iter().for_each(|unit| assert!(picture.push(unit)));
+        browser.until("all came", |browser| browser.whole() == before + 3);
+        assert!(browser.pictures()[before..] == units.each_ref().map(seen));
+        let shown = browser.units();
+        shown[before + 2].0.wrapping_sub(shown[before + 1].0) == 90
+    });
+    assert!(was_paced);
+}

@@ -29,8 +29,8 @@ use weir_video::{
     WatchState,
 };
 
-/// Whoever asked for a still, or has made an offer, looks at the camera so long.
-const VIEWER_TIMEOUT: Duration = Duration::from_secs(20);
+/// Whoever asked for a still looks at the camera so long.
+const STILL_LOOK_DURATION: Duration = Duration::from_secs(20);
 const CLEANUP_INTERVAL: Duration = Duration::from_secs(1);
 
 /// A camera as viewers of the same abilities get it.
@@ -38,6 +38,8 @@ struct OpenRendition {
     rendition: Rendition,
     /// With the task that feeds it, once somebody has come by WebRTC.
     picture: Option<(LivePicture, DropGuard)>,
+    /// Its viewers by WebRTC, also those that are still connecting.
+    sessions: Vec<ViewerId>,
     /// Each viewer by MP4 holds a clone.
     players: Arc<()>,
     until: Instant,
@@ -136,7 +138,10 @@ impl NodeVideo {
             let now = Instant::now();
             self.open().retain(|_, camera| {
                 camera.looks.retain(|_, (_, until)| now < *until);
-                camera.renditions.retain(|_, open| now < open.until || open.viewers() > 0);
+                camera.renditions.retain(|_, open| {
+                    open.sessions.retain(|viewer| self.watches(*viewer));
+                    now < open.until || !open.sessions.is_empty() || open.viewers() > 0
+                });
                 !camera.looks.is_empty() || !camera.renditions.is_empty()
             });
         }
@@ -180,6 +185,7 @@ impl NodeVideo {
         let open = renditions.entry((abilities, carrier)).or_insert_with(|| OpenRendition {
             rendition: self.videos.render(camera, abilities, carrier, has_second),
             picture: None,
+            sessions: Vec::new(),
             players: Arc::default(),
             until,
         });
@@ -224,22 +230,30 @@ impl NodeVideo {
         let opened = viewers.negotiate(sdp).await.map_err(CameraUnavailable::Offer)?;
         let abilities = ViewerAbilities { is_small, ..opened.abilities() };
         let carrier = ViewerCarrier::Webrtc;
-        let picture = self.with_rendition(camera, abilities, carrier, VIEWER_TIMEOUT, |open| {
-            if let Some((picture, _)) = &open.picture {
-                if open.rendition.chosen().0.state() != WatchState::Moving {
-                    // What is kept for newcomers is not what is there now.
-                    picture.lost();
-                }
-                return Ok(picture.clone());
+        // It may hold a conversion that another camera waits for, so it ends with its last session.
+        self.with_rendition(camera, abilities, carrier, Duration::ZERO, |open| {
+            let picture = self.picture_of(open, viewers).map_err(CameraUnavailable::Picture)?;
+            let answer = viewers.admit(&picture, opened).map_err(CameraUnavailable::Offer)?;
+            open.sessions.push(answer.id);
+            Ok(answer)
+        })?
+    }
+
+    fn picture_of(
+        &self,
+        open: &mut OpenRendition,
+        viewers: &Viewers,
+    ) -> Result<LivePicture, PictureError> {
+        if let Some((picture, _)) = &open.picture {
+            if open.rendition.chosen().0.state() != WatchState::Moving {
+                // What is kept for newcomers is not what is there now.
+                picture.lost();
             }
-            let picture = viewers.new_picture()?;
-            open.picture =
-                Some((picture.clone(), self.pump(open.rendition.clone(), picture.clone())));
-            Ok(picture)
-        })?;
-        viewers
-            .admit(&picture.map_err(CameraUnavailable::Picture)?, opened)
-            .map_err(CameraUnavailable::Offer)
+            return Ok(picture.clone());
+        }
+        let picture = viewers.new_picture()?;
+        open.picture = Some((picture.clone(), self.pump(open.rendition.clone(), picture.clone())));
+        Ok(picture)
     }
 
     /// A device's wish to push by WHIP.
@@ -278,13 +292,13 @@ impl NodeVideo {
         is_small: bool,
         within: Duration,
     ) -> Result<Option<(Vec<u8>, u64)>, CameraUnavailable> {
-        let watch = self.look_at(camera, is_small, VIEWER_TIMEOUT)?;
+        let watch = self.look_at(camera, is_small, STILL_LOOK_DURATION)?;
         Ok(timeout(within, self.videos.snapshot(&watch)).await.ok().flatten())
     }
 
     /// The last still and its age.
     pub fn still(&self, camera: &CameraId) -> Result<Option<Still>, CameraUnavailable> {
-        let still = self.look(camera, VIEWER_TIMEOUT)?.still();
+        let still = self.look(camera, STILL_LOOK_DURATION)?.still();
         Ok(still.map(|(jpeg, age_ms)| Still { jpeg, age_ms }))
     }
 
