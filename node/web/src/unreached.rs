@@ -11,9 +11,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tokio::task::JoinSet;
 use weir_core::clock_and_random;
-use weir_core::fact_text::plans::unreached_text;
 use weir_core::run_owner::RunOwner;
-use weir_dispatch::plan::ActivationStatus;
+use weir_dispatch::plan::{ActivationStatus, Unreached};
 use weir_http::decision::author;
 use weir_http::intents::{self, IntentProgress, SentIntent};
 use weir_http::problem::Problem;
@@ -71,7 +70,7 @@ pub(crate) async fn take(
 }
 
 fn of_missed(run: &ActivationStatus) -> RunOwner {
-    let unreached = run.unreached().iter().map(unreached_text).collect::<Vec<_>>();
+    let unreached = run.unreached().iter().map(Unreached::message).collect::<Vec<_>>();
     let join = |word: fn(&BilingualText) -> &str, mark: &str| {
         unreached.iter().map(word).collect::<Vec<_>>().join(mark)
     };

@@ -8,11 +8,10 @@ use std::time::Duration;
 use tokio::time::Instant;
 use weir_core::attempt_times::TakenRuns;
 use weir_core::fact_text::context::message;
-use weir_core::fact_text::plans::unreached_text;
 use weir_core::numbers::name_of;
 use weir_core::run_owner::RunOwner;
 use weir_core::state::Core;
-use weir_dispatch::plan::{ActivationStatus, EndedCall, PendingLaunch, StepStatus};
+use weir_dispatch::plan::{ActivationStatus, EndedCall, PendingLaunch, StepStatus, Unreached};
 use weir_http::user_task::{
     FoundTasks, NewTask, RealRun, Remind, TaskKind, TaskQuery, TaskResult, TaskScope, TaskSource,
     UserTask,
@@ -233,7 +232,7 @@ impl SiteTasks<'_> {
             return None;
         }
         let unreached = run.unreached();
-        let parts = unreached.iter().map(unreached_text);
+        let parts = unreached.iter().map(Unreached::message);
         let title = parts.reduce(|all, one| {
             message(format!("{}，{}", all.zh, one.zh), format!("{}, {}", all.en, one.en))
         })?;

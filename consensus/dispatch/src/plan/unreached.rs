@@ -42,7 +42,8 @@ impl Unreached {
         let all = if n == self.of && n > 1 { "均" } else { "" };
         let (zh, en) = match self.means {
             ContactMethod::Call if n == 0 => ("确认人数不足".into(), "too few acknowledged".into()),
-            ContactMethod::Call => (format!("{n} 人{all}未接通"), format!("{n} not reached")),
+            // A person who has not confirmed is 未叫应, even if the call was answered.
+            ContactMethod::Call => (format!("{n} 人{all}未叫应"), format!("{n} not reached")),
             ContactMethod::Message if n == 0 => {
                 ("无人可发短信".into(), "nobody to write to".into())
             }

@@ -30,15 +30,9 @@ pub fn state(state: StepState) -> BilingualText {
     message(zh, en)
 }
 
-/// A person who has not confirmed is 未叫应, even if the call was answered. 未接通 is said of a call.
-pub fn unreached_text(unreached: &Unreached) -> BilingualText {
-    let BilingualText { zh, en } = unreached.message();
-    message(zh.replace("未接通", "未叫应"), en)
-}
-
 /// Who was not reached, by whichever means.
 fn short(unreached: &[Unreached]) -> Option<BilingualText> {
-    let all: Vec<BilingualText> = unreached.iter().map(unreached_text).collect();
+    let all: Vec<BilingualText> = unreached.iter().map(Unreached::message).collect();
     let join = |word: fn(&BilingualText) -> &str, mark: &str| {
         all.iter().map(word).collect::<Vec<_>>().join(mark)
     };
@@ -132,7 +126,7 @@ pub(crate) fn of_step(fact: &Fact, about: &Context<'_>) -> BilingualText {
             let what = about.step(activation, step);
             let run = about.run_by(fact, activation);
             let known = run.and_then(|run| run.steps.into_iter().find(|one| one.id == *step));
-            let short = known.and_then(|step| Some(unreached_text(&step.unreached()?)));
+            let short = known.and_then(|step| Some(step.unreached()?.message()));
             let now = short.unwrap_or_else(|| state(*now));
             message(format!("{}：{}", what.zh, now.zh), format!("{}: {}", what.en, now.en))
         }

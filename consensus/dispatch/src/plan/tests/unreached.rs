@@ -43,7 +43,7 @@ fn an_evacuation_that_reached_no_village_head_says_so() {
     assert_eq!(site.ended(1), Some(ActivationEnd::Completed), "it has been through its steps");
     let unreached = site.run(1).unreached();
     assert_eq!(unreached, short(ContactMethod::Call, 3, 3));
-    assert_eq!(unreached[0].message().to_string(), "3 人均未接通 / 3 not reached");
+    assert_eq!(unreached[0].message().to_string(), "3 人均未叫应 / 3 not reached");
 }
 
 #[test]

@@ -3,10 +3,9 @@
 use anyhow::Result;
 use chrono::{DateTime, Local};
 use serde_json::json;
-use weir_core::fact_text::plans::unreached_text;
 use weir_core::fact_text::plans::{ending, state, why};
 use weir_core::{clock_and_random, local_time};
-use weir_dispatch::plan::ActivationStatus;
+use weir_dispatch::plan::{ActivationStatus, Unreached};
 use weir_exchange::api::broadcasts::BroadcastOrder;
 use weir_http::cli::client::{Client, escaped};
 use weir_http::cli::output::{localized, paired, show};
@@ -334,7 +333,7 @@ fn how(run: &ActivationStatus) -> String {
             tr!("执行中", "running")
         };
     };
-    let unreached: Vec<BilingualText> = run.unreached().iter().map(unreached_text).collect();
+    let unreached: Vec<BilingualText> = run.unreached().iter().map(Unreached::message).collect();
     let join = |word: fn(&BilingualText) -> &str| {
         unreached.iter().map(word).collect::<Vec<_>>().join(" · ")
     };
