@@ -23,8 +23,9 @@
 #   edited and a node is killed. A line for each promise.
 #   DEMO_BREAK=NAME     early-cut or send-again; must end in a failure
 # accept.sh video: RTSP, RTMP and WHIP sources of FFmpeg and mediamtx in Chromium and Firefox, also
-#   without UDP and without video; foreign viewers; broken streams; a killed worker. Needs micromamba.
-#   VIDEO_ONLY=PATTERN  chromium, firefox, udp-blocked, no-address, no-video, strangers
+#   without UDP and without video; foreign viewers; broken streams; a killed worker; footage,
+#   exported and played. Needs micromamba.
+#   VIDEO_ONLY=PATTERN  chromium, firefox, udp-blocked, no-address, no-video, strangers, footage
 # accept.sh hotline: a hundred callers and eight agents at three sites, for ten minutes.
 # accept.sh pair: a site with two nodes, 200 calls, a page and conferences with another site;
 #   the node that serves is frozen, then killed.
@@ -83,7 +84,7 @@ island) filter='test(/^island::/)' kills=5 ;;
 calls) filter='test(/^calls::/) and not test(/^calls::changeover::/)' kills=5 long_calls=1 ;;
 desk) filter='test(/^(desk_day|between::area|map_data|phone_book)::/)' kills=0 ;;
 water) filter='test(/^(between::water|gauges)::/)' kills=0 ;;
-disaster) filter='test(/disaster|backup|^(survivor|full)::/)' kills=0 ;;
+disaster) filter='test(/disaster|backup|^(calls::footage|survivor|full)::/)' kills=0 ;;
 office) filter='' kills=0 ;;
 upgrade) filter='test(/^upgrade::/)' kills=0 ;;
 pair) filter='test(=pair::wan::a_busy_site_outlives_its_node)' kills=0 ;;
@@ -128,15 +129,10 @@ if [[ $1 == main-job ]]; then
 fi
 if [[ $1 == video ]]; then
     bash ops/scripts/packages.sh video
-    # Debian has no mediamtx, and its FFmpeg knows neither WHIP nor H.265 in RTMP.
-    peers=$weir_cache/video-peers
-    [[ -x $peers/bin/mediamtx ]] ||
-        micromamba create --yes --quiet --prefix "$peers" -c conda-forge mediamtx 'ffmpeg>=8' ||
-        not_started "无法安装 mediamtx 和 FFmpeg；请先安装 micromamba" \
-            "mediamtx and FFmpeg cannot be installed; install micromamba first"
+    install_video_peers
     cargo nextest run --workspace --locked --cargo-profile weir -E 'test(/^calls::cameras::/)'
-    exec node --experimental-websocket tests/browser/video.mjs "$WEIR_PROGRAMS/weir" "$peers/bin" \
-        "$PWD/target/video"
+    exec node --experimental-websocket tests/browser/video.mjs "$WEIR_PROGRAMS/weir" \
+        "$video_peers/bin" "$PWD/target/video"
 fi
 if [[ $1 == speech ]]; then
     build_as_tested --features weir-tests/speech --bin speech

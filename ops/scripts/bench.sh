@@ -7,6 +7,8 @@
 # BENCH_LEARNERS_SECONDS, BENCH_CLICKS make a shorter run; of voice and video
 # BENCH_VOICE_CALLS, BENCH_VOICE_SECONDS, BENCH_VOICE_SEATS, BENCH_TALK_PRESSES,
 # BENCH_TALK_LISTENERS and BENCH_VIDEO_SECONDS. BENCH_VOICE_ONLY=talk measures talk groups alone.
+# Beside mediamtx: BENCH_VIDEO_CAMERAS, BENCH_VIDEO_VIEWERS, BENCH_SECONDS and BENCH_ROUNDS;
+# BENCH_VIDEO_ONLY=cameras or viewers measures that alone.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . ops/scripts/say.sh
@@ -51,7 +53,7 @@ fi
     else
         cargo build -p weir-tests --features bench --bin bench --bin subject --locked --release
     fi
-    [[ $1 != video ]] || cargo build -p weir-video --example viewer_cost --locked --release
+    [[ $1 != video ]] || install_video_peers
     "${alone[@]}" ip link set lo up || not_started \
         "本机不允许新建网络命名空间，请以 root 运行" \
         "this machine gives out no network namespace; run this as root"
@@ -70,23 +72,25 @@ export TMPDIR=${TMPDIR:-/var/tmp}
 
 # Alone there, so that whatever its loopback device carries is Weir's.
 by_itself() {
-    "${alone[@]}" bash -c 'ip link set lo up && exec "$0" "$@"' "$bench" "$@"
+    "${alone[@]}" bash -c 'ip link set lo up && exec "$0" "$@"' "$@"
 }
 
 case $1 in
 consensus)
     for part in ${PARTS:-write read failover satellite catchup start learners}; do
         case $part in
-        satellite | catchup) by_itself "$part" ;;
+        satellite | catchup) by_itself "$bench" "$part" ;;
         *) "$bench" "$part" ;;
         esac
     done
     ;;
 # The harness finds the flood-night directory from there, as under cargo.
-plans) CARGO_MANIFEST_DIR=$PWD/tests by_itself plans ;;
+plans) CARGO_MANIFEST_DIR=$PWD/tests by_itself "$bench" plans ;;
 voice | video)
     # Two sockets a telephone.
     ulimit -n 16384 2>/dev/null || ulimit -n "$(ulimit -H -n)"
-    by_itself "$1"
+    [[ $1 == video && -n ${BENCH_VIDEO_ONLY:-} ]] || by_itself "$bench" "$1"
+    [[ $1 != video ]] || by_itself node tests/browser/video-cost.mjs "$PWD/target/release/weir" \
+        "$video_peers/bin" target/bench
     ;;
 esac

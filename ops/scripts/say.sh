@@ -64,3 +64,12 @@ counts() {
         } }
         END { print run + 0, passed + 0 }'
 }
+
+# Debian has no mediamtx, and its FFmpeg knows neither WHIP nor H.265 in RTMP.
+video_peers=$weir_cache/video-peers
+install_video_peers() {
+    [[ -x $video_peers/bin/mediamtx ]] ||
+        micromamba create --yes --quiet --prefix "$video_peers" -c conda-forge mediamtx 'ffmpeg>=8' ||
+        not_started "无法安装 mediamtx 和 FFmpeg；请先安装 micromamba" \
+            "mediamtx and FFmpeg cannot be installed; install micromamba first"
+}

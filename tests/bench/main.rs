@@ -22,7 +22,6 @@ mod store;
 mod video;
 mod video_link;
 mod video_picture;
-mod video_viewers;
 mod voice;
 mod voice_dish;
 mod voice_extras;

@@ -1,7 +1,8 @@
 // The stage of `make accept-video`: one node, mediamtx as its cameras, and FFmpeg as drones and
 // encoders. Each source has a colour of its own, a square that blinks, and a tone of its own.
 import { execFileSync, spawn } from 'node:child_process';
-import { openSync, writeFileSync } from 'node:fs';
+import { X509Certificate } from 'node:crypto';
+import { existsSync, openSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 export const ORIGIN = 'https://127.0.0.1:18443';
@@ -10,9 +11,9 @@ export const RTSP = 'rtsp://127.0.0.1:18554';
 export const KEY = 'k7pm2xq9w4td8hzc';
 const RTMP = 'rtmp://127.0.0.1:11935';
 
-const H264 = '-c:v libx264 -preset ultrafast -tune zerolatency -profile:v baseline';
-const H265 = '-c:v libx265 -preset ultrafast -tune zerolatency -x265-params log-level=none:open-gop=0';
-const [AAC, ALAW, OPUS] = ['aac -ar 44100', 'pcm_alaw -ar 8000', 'libopus -ar 48000 -ac 2'];
+export const H264 = '-c:v libx264 -preset ultrafast -tune zerolatency -profile:v baseline';
+export const H265 = '-c:v libx265 -preset ultrafast -tune zerolatency -x265-params log-level=none:open-gop=0';
+export const [AAC, ALAW, OPUS] = ['aac -ar 44100', 'pcm_alaw -ar 8000', 'libopus -ar 48000 -ac 2'];
 
 /** `shown`: the colour that a wall must show, where it is the second stream's. `step`: where it fails. */
 export const SOURCES = [
@@ -31,6 +32,17 @@ export const SOURCES = [
   { id: 'x-absent', by: 'none', step: 'connect' },
   { id: 'x-path', by: 'nowhere', step: 'request' },
 ];
+
+export const cameraEntry = (id, url, site = 'HQ') => (
+  `[[camera]]\nid = "${id}"\nsite = "${site}"\nname = "${id}"\nurl = "${url}"\n`
+);
+
+/** A process and all that descend from it. */
+export const family = (pid) => [pid, ...readdirSync(`/proc/${pid}/task`).flatMap((task) => {
+  const children = `/proc/${pid}/task/${task}/children`;
+  // A thread may have ended meanwhile.
+  return existsSync(children) ? readFileSync(children, 'utf8').split(' ').filter(Boolean) : [];
+}).flatMap(family)];
 
 export async function until(what, seconds, look) {
   const deadline = Date.now() + seconds * 1_000;
@@ -71,14 +83,47 @@ export class Stage {
 
   ffmpeg(line, input = []) {
     const args = ['-v', 'error', '-y', ...input, ...line.split(' ').filter(Boolean)];
-    return execFileSync(`${this.peers}/ffmpeg`, args, { cwd: this.folder, timeout: 60_000, stdio: 'pipe' });
+    const options = { cwd: this.folder, timeout: 60_000, stdio: 'pipe', maxBuffer: 1 << 26 };
+    return execFileSync(`${this.peers}/ffmpeg`, args, options);
   }
 
-  mediamtx(name, port, paths) {
-    const off = ['rtmp', 'hls', 'webrtc', 'srt'].map((protocol) => `${protocol}: false\n`).join('');
+  mediamtx(name, port, paths, settings = 'webrtc: false\n') {
+    const off = ['rtmp', 'hls', 'srt'].map((protocol) => `${protocol}: false\n`).join('');
     const rtsp = `rtspAddress: 127.0.0.1:${port}\nrtspTransports: [tcp]\nwriteQueueSize: 4096\n`;
-    writeFileSync(`${this.folder}/${name}.yml`, `${off}${rtsp}paths:\n${paths}`);
-    this.start(name, `${this.peers}/mediamtx`, [`${name}.yml`]);
+    writeFileSync(`${this.folder}/${name}.yml`, `${off}${rtsp}${settings}paths:\n${paths}`);
+    return this.start(name, `${this.peers}/mediamtx`, [`${name}.yml`]);
+  }
+
+  /** Starts a new node, with these cameras in its directory and these keys of theirs. */
+  async found(cameras, keys = '') {
+    writeFileSync(`${this.folder}/keys.toml`, keys, { mode: 0o600 });
+    writeFileSync(`${this.folder}/node.toml`, NODE.replaceAll('$FOLDER', this.folder));
+    const init = ['init', '-c', 'node.toml', '--profile', 'lan'];
+    execFileSync(this.weir, init, { cwd: this.folder, stdio: 'pipe' });
+    this.node = this.start('node', this.weir, ['run', '-c', 'node.toml']);
+    this.directory = DIRECTORY;
+    await this.enter(cameras);
+    this.ask(['person', 'passwd', PERSON.person], `${PERSON.password}\n`);
+  }
+
+  /** Adds to the directory. */
+  async enter(entries) {
+    this.directory += entries;
+    writeFileSync(`${this.folder}/directory.toml`, this.directory);
+    await until('the directory is applied', 60, () => this.ask(['apply', '-f', 'directory.toml']));
+  }
+
+  token() {
+    const issued = this.ask(['api-token', 'create', `peer-${Date.now()}`, '--for', PERSON.person, '--write']);
+    return /weir_api_\S+/.exec(issued)[0];
+  }
+
+  /** The settings of a path by which mediamtx watches one of the node's cameras. */
+  whepSource(id) {
+    const { fingerprint256 } = new X509Certificate(readFileSync(`${this.folder}/data/https/cert.pem`));
+    const source = `${ORIGIN.replace('https', 'wheps')}/api/v1/cameras/${id}/whep`;
+    return `    source: ${source}\n    whepBearerToken: ${this.token()}\n`
+      + `    sourceFingerprint: ${fingerprint256.replaceAll(':', '')}\n`;
   }
 
   async open() {
@@ -86,21 +131,13 @@ export class Stage {
     const listed = SOURCES.filter((one) => !one.isHidden);
     const isPushed = ({ by }) => ['rtmp', 'whip', 'none'].includes(by);
     const camera = (one) => (
-      `[[camera]]\nid = "${one.id}"\nsite = "HQ"\nname = "${one.id}"\n`
-      + `url = "${isPushed(one) ? 'push' : `${RTSP}/${one.id}`}"\n`
+      cameraEntry(one.id, isPushed(one) ? 'push' : `${RTSP}/${one.id}`)
       + (one.second ? `second_url = "${RTSP}/${one.second}"\n` : '')
     );
     const keys = listed.filter(isPushed).map(({ id }) => `["${id}"]\nkey = "${KEY}"\n`);
-    writeFileSync(`${this.folder}/keys.toml`, keys.join(''), { mode: 0o600 });
-    writeFileSync(`${this.folder}/directory.toml`, DIRECTORY + listed.map(camera).join(''));
-    writeFileSync(`${this.folder}/node.toml`, NODE.replaceAll('$FOLDER', this.folder));
-    const init = ['init', '-c', 'node.toml', '--profile', 'lan'];
-    execFileSync(this.weir, init, { cwd: this.folder, stdio: 'pipe' });
-    this.node = this.start('node', this.weir, ['run', '-c', 'node.toml']);
     const made = SOURCES.filter((one) => one.video);
     for (const source of made) this.#film(source);
-    await until('the directory is applied', 60, () => this.ask(['apply', '-f', 'directory.toml']));
-    this.ask(['person', 'passwd', PERSON.person], `${PERSON.password}\n`);
+    await this.found(listed.map(camera).join(''), keys.join(''));
     for (const source of made) this.send(source);
   }
 
@@ -123,7 +160,7 @@ export class Stage {
       rtmp: `-f flv ${RTMP}/${id}/${KEY}`,
       whip: `-f whip -authorization ${KEY} ${ORIGIN}/api/v1/cameras/${id}/whip`,
     }[by];
-    const copy = video.includes('flv') ? video : ['-c copy', damage].filter(Boolean).join(' ');
+    const copy = video?.includes('flv') ? video : ['-c copy', damage].filter(Boolean).join(' ');
     const line = `-v warning -re -stream_loop -1 -i ${id}.mkv ${copy} ${to}`;
     const sender = this.start(id, `${this.peers}/ffmpeg`, line.split(' '));
     sender.once('exit', (_, signal) => signal ?? setTimeout(() => this.send(source), 2_000));

@@ -1,9 +1,6 @@
 // The part of `make accept-video` in which other programs watch.
-import { X509Certificate } from 'node:crypto';
-import { readFileSync } from 'node:fs';
-
 import { isColour, judge, PATIENCE_S } from './video-judge.mjs';
-import { ORIGIN, PERSON, SOURCES, until } from './video-sources.mjs';
+import { ORIGIN, SOURCES, until } from './video-sources.mjs';
 
 /** The colour at the same point as in a browser, as FFmpeg decodes it. */
 function decodes(stage, input, { colour }) {
@@ -13,14 +10,10 @@ function decodes(stage, input, { colour }) {
 }
 
 async function strangers(stage) {
-  const issued = stage.ask(['api-token', 'create', 'peer', '--for', PERSON.person, '--write']);
-  const [token] = /weir_api_\S+/.exec(issued);
+  const token = stage.token();
   const [h264, h265] = SOURCES;
   await judge('mediamtx watches by WHEP', async () => {
-    const { fingerprint256 } = new X509Certificate(readFileSync(`${stage.folder}/data/https/cert.pem`));
-    const source = `${ORIGIN.replace('https', 'wheps')}/api/v1/cameras/${h264.id}/whep`;
-    const path = `  seen:\n    source: ${source}\n    whepBearerToken: ${token}\n`;
-    stage.mediamtx('viewer', 18_555, `${path}    sourceFingerprint: ${fingerprint256.replaceAll(':', '')}\n`);
+    stage.mediamtx('viewer', 18_555, `  seen:\n${stage.whepSource(h264.id)}`);
     const input = ['-rtsp_transport', 'tcp', '-i', 'rtsp://127.0.0.1:18555/seen'];
     await until('its picture', PATIENCE_S, () => decodes(stage, input, h264));
   });

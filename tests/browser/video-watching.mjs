@@ -1,11 +1,11 @@
 // The parts of `make accept-video` in which a browser watches the wall: one for each way in which
 // pictures come.
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { LOOPBACK, openChromium, openFirefox } from './video-browsers.mjs';
 import { hears, judge, lookAt, openWall, PATIENCE_S, press, sees } from './video-judge.mjs';
-import { SOURCES, until } from './video-sources.mjs';
+import { family, SOURCES, until } from './video-sources.mjs';
 
 const SHOWN = SOURCES.filter((one) => !one.isHidden && !one.step);
 const [PLAIN] = SHOWN;
@@ -84,10 +84,7 @@ const enlarges = ({ name, browser, way }) => judge(`${name}: enlarging blanks no
 });
 
 const survives = ({ name, browser, way, stage }) => judge(`${name}: all come back after the worker is killed`, async () => {
-  const { pid } = stage.node;
-  const all = readdirSync(`/proc/${pid}/task`).flatMap((task) => (
-    readFileSync(`/proc/${pid}/task/${task}/children`, 'utf8').split(' ').filter(Boolean)
-  ));
+  const all = family(stage.node.pid);
   const workers = all.filter((one) => readFileSync(`/proc/${one}/cmdline`, 'utf8').includes('unpack'));
   if (workers.length !== 1) throw new Error(`${workers.length} workers unpack`);
   const resident = /^Pss_Anon:\s+(\d+)/m.exec(readFileSync(`/proc/${workers[0]}/smaps_rollup`, 'utf8'));
