@@ -4,6 +4,7 @@
 
 use std::fs::File;
 use std::io;
+use std::ops::Range;
 use std::os::unix::fs::FileExt;
 
 use sha2::{Digest, Sha256};
@@ -24,8 +25,15 @@ pub(super) struct BlockChain {
 impl BlockChain {
     /// The next block as it stands in the file.
     pub(super) fn seal(&mut self, at_ms: u32, payload: &[u8]) -> Vec<u8> {
-        let len = u32::try_from(payload.len()).unwrap_or(u32::MAX);
-        let mut block = [&len.to_be_bytes(), &at_ms.to_be_bytes(), payload].concat();
+        self.seal_pieces(at_ms, &[payload])
+    }
+
+    pub(super) fn seal_pieces(&mut self, at_ms: u32, pieces: &[&[u8]]) -> Vec<u8> {
+        let len: usize = pieces.iter().map(|piece| piece.len()).sum();
+        let mut block = Vec::with_capacity(HEAD_BYTES + len + SEAL_BYTES);
+        block.extend(u32::try_from(len).unwrap_or(u32::MAX).to_be_bytes());
+        block.extend(at_ms.to_be_bytes());
+        pieces.iter().for_each(|piece| block.extend_from_slice(piece));
         self.hasher.update(&block);
         let seal = &self.hash().0[..SEAL_BYTES];
         self.hasher.update(seal);
@@ -87,7 +95,9 @@ impl BlobReader {
         Ok(Self { file, start, bytes, blocks })
     }
 
-    pub(super) fn whole(file: File) -> io::Result<Self> {
+    /// # Errors
+    /// When the disk fails.
+    pub fn whole(file: File) -> io::Result<Self> {
         let bytes = file.metadata()?.len();
         Self::new(file, 0, bytes)
     }
@@ -111,6 +121,33 @@ impl BlobReader {
         let mut block = vec![0; HEAD_BYTES + place.payload_bytes + SEAL_BYTES];
         self.file.read_exact_at(&mut block, self.start + place.offset)?;
         Ok(block)
+    }
+
+    /// The time of each block, and where it lies in the blob.
+    pub fn blocks(&self) -> impl Iterator<Item = (u32, Range<u64>)> {
+        let length = |place: &BlockPlace| (HEAD_BYTES + place.payload_bytes + SEAL_BYTES) as u64;
+        self.blocks.iter().map(move |one| (one.at_ms, one.offset..one.offset + length(one)))
+    }
+
+    /// # Errors
+    /// When there is no such block, or the disk fails.
+    pub fn payload(&self, nth: usize) -> io::Result<Vec<u8>> {
+        let place = self.blocks.get(nth).ok_or(io::ErrorKind::UnexpectedEof)?;
+        let mut payload = vec![0; place.payload_bytes];
+        self.file.read_exact_at(&mut payload, self.start + place.offset + HEAD_BYTES as u64)?;
+        Ok(payload)
+    }
+
+    /// The SHA-256 of some whole blocks, as if they were a file of their own.
+    ///
+    /// # Errors
+    /// When the disk fails.
+    pub fn hash_of(&self, blocks: Range<usize>) -> io::Result<Hash> {
+        let mut hasher = Sha256::new();
+        for place in self.blocks.get(blocks).unwrap_or_default() {
+            hasher.update(self.block(*place)?);
+        }
+        Ok(Hash(hasher.finalize().into()))
     }
 
     /// The payloads of all that was written between two times: a block's time is its end.

@@ -64,11 +64,20 @@ impl BlobWriter {
     /// # Errors
     /// When the disk takes no more; the blob is then as before, and may be written on.
     pub fn append(&mut self, at_ms: u32, payload: &[u8]) -> io::Result<()> {
-        if !(1..=BLOCK_MAX_BYTES).contains(&payload.len()) {
+        self.append_pieces(at_ms, &[payload])
+    }
+
+    /// Appends one block whose payload is these pieces.
+    ///
+    /// # Errors
+    /// Those of [`Self::append`].
+    pub fn append_pieces(&mut self, at_ms: u32, pieces: &[&[u8]]) -> io::Result<()> {
+        let bytes: usize = pieces.iter().map(|piece| piece.len()).sum();
+        if !(1..=BLOCK_MAX_BYTES).contains(&bytes) {
             return Err(ErrorKind::InvalidInput.into());
         }
         let mut next = self.chain.clone();
-        self.file.write_all_at(&next.seal(at_ms, payload), self.chain.bytes)?;
+        self.file.write_all_at(&next.seal_pieces(at_ms, pieces), self.chain.bytes)?;
         self.chain = next;
         Ok(())
     }
@@ -137,16 +146,41 @@ impl BlobStore<BlobId> {
         BlobReader::whole(File::open(self.path(id))?)
     }
 
+    /// Opens one to be read, finished or not.
+    ///
+    /// # Errors
+    /// When it is not here, or the disk fails.
+    pub fn open_growing(&self, id: BlobId) -> io::Result<File> {
+        File::open(self.in_folder(OPEN_FOLDER, id)).or_else(|_| File::open(self.path(id)))
+    }
+
+    /// The days on which finished ones began, counted from 1970, the oldest first.
+    ///
+    /// # Errors
+    /// When the disk fails.
+    pub fn days(&self) -> io::Result<Vec<u64>> {
+        let names = entries(&self.folder)?.into_iter().map(|entry| entry.file_name());
+        let mut days: Vec<u64> = names.filter_map(|name| name.to_str()?.parse().ok()).collect();
+        days.sort_unstable();
+        Ok(days)
+    }
+
+    /// The finished ones of one day, with their lengths, the oldest first.
+    ///
+    /// # Errors
+    /// When the disk fails.
+    pub fn list_day(&self, day: u64) -> io::Result<Vec<(BlobId, u64)>> {
+        blobs_in(&self.folder.join(day.to_string()))
+    }
+
     /// All that are finished, with their lengths, the oldest first.
     ///
     /// # Errors
     /// When the disk fails.
     pub fn list(&self) -> io::Result<Vec<(BlobId, u64)>> {
         let mut all = Vec::new();
-        for entry in entries(&self.folder)? {
-            if entry.file_name().to_str().is_some_and(|day| day.parse::<u64>().is_ok()) {
-                all.extend(blobs_in(&entry.path())?);
-            }
+        for day in self.days()? {
+            all.extend(self.list_day(day)?);
         }
         all.sort_unstable();
         Ok(all)

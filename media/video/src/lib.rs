@@ -4,6 +4,7 @@
 //! adapted to what the link has left, down to a still now and then. It decodes
 //! nothing, opens no link, and knows neither browsers nor who may watch.
 
+mod batch;
 pub mod camera;
 mod camera_view;
 mod context;
@@ -42,6 +43,7 @@ use weir_media_rules::video::DATAGRAM_MAX;
 use weir_model::id::{CameraId, NodeId, SiteId};
 use weir_model::{codec, text};
 
+pub use batch::BatchError;
 pub use context::{AskNode, CameraOf, SendVideoDatagram, VideoPeerOf};
 pub use message::{
     CameraFault, CameraFaultKind, LEASE_DURATION_MS, RENEW_INTERVAL_MS, SendMode, SendStatus,
@@ -123,6 +125,7 @@ pub struct Videos {
     roster: Arc<WatchRegistry>,
     queue: Arc<DirectorQueue>,
     pub sources: Arc<Sources>,
+    cameras: CameraOf,
     transcodes: Arc<Transcodes>,
     sound_places: Arc<Semaphore>,
     snapshot_places: Arc<Semaphore>,
@@ -159,6 +162,7 @@ impl Videos {
         } = parts;
         let sources =
             Sources::new(parts.workers, parts.transcodes_max, parts.push_key, tasks, &stop);
+        let known = cameras.clone();
         let context = DirectorContext { site, cameras, peer_of, budget, dish, spent, is_upgraded };
         let (into, messages) = sync_channel(MESSAGES_MAX);
         let queue = Arc::new(DirectorQueue::new(Instant::now(), into));
@@ -195,10 +199,16 @@ impl Videos {
             roster,
             queue,
             sources,
+            cameras: known,
             transcodes: Arc::default(),
             sound_places: Arc::new(Semaphore::new(SOUND_CONVERTERS_MAX)),
             snapshot_places: Arc::new(Semaphore::new(SNAPSHOTS_MAX)),
         })
+    }
+
+    /// Where the main stream of a camera is now, and how it lets this node in.
+    pub fn source_of(&self, camera: &CameraId) -> Option<CameraSource> {
+        (self.cameras)(&camera.into())
     }
 
     /// A person has looked at the passwords of cameras: refused ones are shown again.

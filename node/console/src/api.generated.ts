@@ -1063,7 +1063,7 @@ export interface components {
          * @description What people search by. The index holds their English labels.
          * @enum {string}
          */
-        FactKind: "call" | "conference" | "page" | "plan" | "message" | "fax" | "picture" | "recording" | "alarm" | "note" | "duty" | "incident" | "order" | "response" | "system";
+        FactKind: "call" | "conference" | "page" | "plan" | "message" | "fax" | "picture" | "recording" | "footage" | "alarm" | "note" | "duty" | "incident" | "order" | "response" | "system";
         FactLine: {
             at_ms: number;
             body: unknown;
@@ -1218,6 +1218,84 @@ export interface components {
          * @enum {string}
          */
         FloodState: "below" | "reached" | "passing" | "partly" | "expected" | "other_datum" | "unknown";
+        FootageByHand: {
+            /** @description `null`: nobody has it recorded now. */
+            until_ms: number | null;
+            when: components["schemas"]["FootageWhen"];
+        };
+        FootageCamera: {
+            /** @description How long its footage is kept, unless an incident pins it. */
+            days: number;
+            id: string;
+            /** @description `null` unless this node serves its site. */
+            is_recording: boolean | null;
+            name: string;
+            site: string;
+            when: components["schemas"]["FootageWhen"];
+        };
+        FootageClip: {
+            /** @description About so long is its file. */
+            bytes: number;
+            /** @description Why it stopped coming. Asked for again, it goes on where it stopped. */
+            failure: components["schemas"]["BilingualText"] | null;
+            is_fetching: boolean;
+            /** @description What has yet to cross a satellite. At 0 it can be played and exported. */
+            missing_bytes: number;
+            /** @description About so long that takes while the link carries little else. */
+            seconds: number;
+        };
+        /**
+         * @description Why a time has no footage.
+         * @enum {string}
+         */
+        FootageGap: "no_picture" | "not_sending" | "no_event" | "off" | "node_down" | "no_room" | "too_slow" | "clock_set" | "expired" | "over_quota" | "missing" | "damaged" | "pending" | "unknown";
+        FootageOverview: {
+            cameras: components["schemas"]["FootageCamera"][];
+            quota_bytes: number;
+            /** @description At this node. */
+            used_bytes: number;
+        };
+        FootageRequestChange: {
+            /** @description From now on, at most 720. With 0 it stops, unless an event goes on. */
+            minutes: number;
+        };
+        FootageStretch: {
+            from_ms: number;
+            /** @description `null`: there is footage. */
+            gap: components["schemas"]["FootageGap"] | null;
+            has_sound: boolean;
+            is_h265: boolean;
+            /** @description It was delivered after its time. */
+            is_late: boolean;
+            /** @description An incident keeps it from being removed. */
+            is_pinned: boolean;
+            /** @description It is behind a satellite, and only its stills can be seen until it is fetched. */
+            needs_clip: boolean;
+            until_ms: number;
+        };
+        FootageTimes: {
+            camera: string;
+            /** @description Some time has footage twice: the clock was set back, or more was delivered later. */
+            has_other: boolean;
+            /** @description `false`: the site's node is out of reach, and this is what its journal last said. */
+            is_current: boolean;
+            /** @description At the node of its site, over all cameras; `null` while that is out of reach. */
+            oldest_ms: number | null;
+            quota_bytes: number | null;
+            site: string;
+            /** @description The earliest first. After the 2,000th, ask again from its end. */
+            stretches: components["schemas"]["FootageStretch"][];
+            used_bytes: number | null;
+            when: components["schemas"]["FootageWhen"];
+        };
+        FootageVerdict: {
+            parts: components["schemas"]["VerifiedPart"][];
+        };
+        /**
+         * @description When a camera is recorded.
+         * @enum {string}
+         */
+        FootageWhen: "continuous" | "events" | "sending" | "never";
         /** @enum {string} */
         FormFormat: "pdf" | "docx";
         /** @enum {string} */
@@ -4282,6 +4360,19 @@ export interface components {
             head: string | null;
             node: number;
             records: number;
+        };
+        VerifiedPart: {
+            bytes: number;
+            /** @description The first block that is not as it was written. */
+            damaged_from_byte: number | null;
+            /** @description `null`: it is intact. */
+            fault: components["schemas"]["BilingualText"] | null;
+            /** @description Below `footage/parts` in its node's data folder. */
+            file: string;
+            from_ms: number;
+            /** @description As the journal has it. */
+            sha256: string;
+            until_ms: number;
         };
         VersionAnswer: {
             cluster: string | null;

@@ -164,6 +164,9 @@ commands! {
     /// Cameras and their state / 摄像机
     #[command(subcommand)]
     Camera(args: CameraCommand) => ask(camera::run(args)),
+    /// What cameras have recorded / 录像
+    #[command(subcommand)]
+    Footage(args: weir_footage::cli::FootageCommand) => ask(weir_footage::cli::run(args)),
     /// Telephones of this site, and where their calls go / 话机与呼叫转移
     #[command(subcommand)]
     Telephone(args: TelephoneCommand) => ask(telephone::run(args)),

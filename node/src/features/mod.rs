@@ -19,6 +19,8 @@ use weir_duty::state::DutyApi;
 use weir_exchange::feature::ExchangeFeature;
 use weir_exchange::setup::ExchangeServices;
 use weir_exchange::state::ExchangeApi;
+use weir_footage::feature::FootageFeature;
+use weir_footage::service::Footage;
 use weir_http::feature::Feature;
 use weir_incidents::feature::IncidentsFeature;
 use weir_incidents::state::IncidentsApi;
@@ -51,6 +53,7 @@ node::of_features! {
     recordings: RecordingsFeature =
         RecordingsApi { core: core.clone(), recordings: services.recordings },
     cameras: CamerasFeature = VideoApi { core: core.clone(), video: services.video },
+    footage: FootageFeature = Footage::new(core, cameras.video.clone()),
     exchange: ExchangeFeature = ExchangeApi::new(core, services.exchange),
     water: WaterFeature = WaterApi { core: core.clone(), water: services.water },
     layers: LayersFeature = Layers::new(core.clone()),

@@ -8,6 +8,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use super::fault::{Findings, fault};
+use super::keyword::words;
 use super::limits::{ADDRESS_MAX_BYTES, CAMERAS_PER_STEP_MAX};
 use super::record::Directory;
 use super::resource_body::ResourceBody;
@@ -32,6 +33,14 @@ pub struct Camera {
     pub url: String,
 }
 
+words! {
+    /// When a camera is recorded. One that pushes is recorded whenever it sends.
+    FootageMode {
+        Continuous = "continuous", "连续录像";
+        Events = "events", "事件录像";
+    }
+}
+
 /// Kind `camera`, under the camera's id.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
@@ -40,6 +49,11 @@ pub struct CameraSettings {
     /// The camera's smaller stream (子码流).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub second_url: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub footage: Option<FootageMode>,
+    /// How long footage is kept that no incident pins.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub footage_days: Option<u32>,
 }
 
 impl ResourceBody for CameraSettings {
@@ -50,6 +64,9 @@ impl ResourceBody for CameraSettings {
             && check_address("second_url", url, found)
         {
             check_reachable("second_url", url, found);
+        }
+        if let Some(days) = self.footage_days {
+            found.range("footage_days", days, 1, 3_650);
         }
     }
 }

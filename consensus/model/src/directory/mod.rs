@@ -89,7 +89,8 @@ pub use amount::{Amount, AmountError};
 pub use audio::{AudioFile, Lang, Recording};
 pub use calendar::{Calendar, Season};
 pub use camera::{
-    Camera, CameraName, CameraSettings, FIRST_PICTURE_TIMEOUT_S, PULL_DURATION_S, VideoPull,
+    Camera, CameraName, CameraSettings, FIRST_PICTURE_TIMEOUT_S, FootageMode, PULL_DURATION_S,
+    VideoPull,
 };
 pub use caution::Caution;
 pub use change::{Change, ChangeSet};

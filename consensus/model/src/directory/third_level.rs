@@ -16,7 +16,7 @@ use super::threshold::Threshold;
 const NEW_KEYS: &[(&str, &[&str])] = &[
     ("audio", &["name"]),
     ("calendar", &["name"]),
-    ("camera", &["position", "second_url"]),
+    ("camera", &["position", "second_url", "footage", "footage_days"]),
     ("duty", &["shifts"]),
     ("layer", &["sha256"]),
     ("recording", &["dispatch"]),

@@ -39,7 +39,7 @@ pub(super) struct DownscalerStart {
 
 pub(super) struct Downscaler {
     pub(super) pipeline: Running,
-    source: AppSrc,
+    pub(super) source: AppSrc,
     encoder: Option<gst::Element>,
     gate: Arc<FrameRateGate>,
     waiting: Arc<Mutex<ConversionBacklog>>,

@@ -19,6 +19,9 @@ use crate::failure::RenderFailure;
 use downscaler::{Downscaler, DownscalerStart};
 use sound::SoundConverter;
 
+/// For the last of the units that were fed at once to come out.
+const END_TIMEOUT: gst::ClockTime = gst::ClockTime::from_seconds(120);
+
 enum ConversionPipeline {
     Picture(Downscaler),
     Sound(SoundConverter),
@@ -46,8 +49,10 @@ pub(crate) fn run() -> io::Result<()> {
                 conversion.as_ref().map_or(Ok(()), Conversion::check)
             }
             (PipeKind::Message, conversion) => {
-                obey(conversion, head, serde_json::from_slice(&body)?);
-                Ok(())
+                let order = serde_json::from_slice(&body)?;
+                obey(conversion, head, order);
+                let ending = conversion.as_ref().filter(|_| order == ConvertOrder::End);
+                ending.map_or(Ok(()), Conversion::end)
             }
             (PipeKind::Unit { kind, codec, .. }, Some(conversion)) => {
                 conversion.feed((kind, codec), head.at_ns, body)
@@ -94,9 +99,11 @@ impl Conversion {
         if is_other && kind != UnitKind::Delta {
             self.running = None;
             let pipeline = match self.start.target {
-                ConversionTarget::Opus => {
-                    ConversionPipeline::Sound(SoundConverter::start(codec, self.start.id)?)
-                }
+                ConversionTarget::Opus => ConversionPipeline::Sound(SoundConverter::start(
+                    codec,
+                    self.start.id,
+                    self.start.backlog,
+                )?),
                 _ => ConversionPipeline::Picture(Downscaler::start(codec, self.start)?),
             };
             self.running = Some((codec, pipeline));
@@ -114,6 +121,27 @@ impl Conversion {
             None => Ok(()),
         };
         pushed.map_err(|error| RenderFailure::Pipeline(error.to_string()))
+    }
+
+    /// Waits until all that was fed is made, and says so.
+    fn end(&self) -> Result<(), RenderFailure> {
+        let failed = |why: &dyn ToString| RenderFailure::Pipeline(why.to_string());
+        if let Some((_, running)) = &self.running {
+            let (pipeline, source) = match running {
+                ConversionPipeline::Picture(picture) => (&picture.pipeline, &picture.source),
+                ConversionPipeline::Sound(sound) => (&sound.pipeline, &sound.source),
+            };
+            source.end_of_stream().map_err(|error| failed(&error))?;
+            let ends = [gst::MessageType::Eos, gst::MessageType::Error];
+            let end = pipeline.0.bus().and_then(|bus| bus.timed_pop_filtered(END_TIMEOUT, &ends));
+            match end.as_ref().map(|message| message.view()) {
+                Some(gst::MessageView::Error(error)) => return Err(failed(&error.error())),
+                Some(_) => {}
+                None => return Err(failed(&"the conversion does not end")),
+            }
+        }
+        let head = PipeHead { kind: PipeKind::Message, id: self.start.id, at_ns: 0 };
+        outlet::send(head, b"\"\"").map_err(|error| failed(&error))
     }
 
     /// The first error of its pipeline.

@@ -10,17 +10,18 @@ use super::outlet;
 use crate::failure::RenderFailure;
 use crate::pipeline::{Running, linked, made};
 
-/// Packets that may wait for the decoder.
+/// Packets that may wait for the decoder, beyond those that it begins with.
 const PACKETS_WAITING_MAX: u64 = 100;
 const OPUS_BPS: i32 = 32_000;
 
 pub(super) struct SoundConverter {
     pub(super) pipeline: Running,
-    source: AppSrc,
+    pub(super) source: AppSrc,
+    most: u64,
 }
 
 impl SoundConverter {
-    pub(super) fn start(codec: UnitCodec, id: u32) -> Result<Self, RenderFailure> {
+    pub(super) fn start(codec: UnitCodec, id: u32, backlog: u32) -> Result<Self, RenderFailure> {
         let mono = |name: &str, rate: i32| {
             gst::Caps::builder(name).field("rate", rate).field("channels", 1_i32).build()
         };
@@ -50,13 +51,13 @@ impl SoundConverter {
             Some((UnitKind::Sound, outlet::bytes_of(sample).filter(|_| !is_header)?))
         });
         pipeline.play()?;
-        Ok(Self { pipeline, source })
+        Ok(Self { pipeline, source, most: PACKETS_WAITING_MAX + u64::from(backlog) })
     }
 
     pub(super) fn feed(&self, buffer: gst::Buffer) -> Result<(), gst::FlowError> {
         let waiting = self.source.current_level_buffers();
         let span_ns = self.source.property::<u64>("current-level-time");
-        if waiting >= PACKETS_WAITING_MAX || (waiting > 0 && span_ns > CONVERSION_DELAY_MAX_NS) {
+        if waiting >= self.most || (waiting > 0 && span_ns > CONVERSION_DELAY_MAX_NS) {
             return Ok(());
         }
         self.source.push_buffer(buffer).map(drop)

@@ -9,8 +9,8 @@ use super::sps::SequenceFormat;
 use super::timeline::{PictureTimeline, SampleTime};
 use crate::video::{UnitCodec, UnitKind, VideoUnit};
 
-const PICTURE_TRACK: u32 = 1;
-const SOUND_TRACK: u32 = 2;
+pub(super) const PICTURE_TRACK: u32 = 1;
+pub(super) const SOUND_TRACK: u32 = 2;
 /// Sample flags (§8.8.3.1).
 const INDEPENDENT: u32 = 0x0200_0000;
 const DEPENDENT: u32 = 0x0101_0000;
@@ -68,15 +68,8 @@ impl Mp4Muxer {
     fn picture(&mut self, unit: &VideoUnit) -> Option<Vec<u8>> {
         let time = self.timeline.frame(unit.at_ms, unit.is_reordered)?;
         let is_key = unit.kind == UnitKind::Key;
-        let mut sample = Vec::with_capacity(unit.bytes.len());
-        for nal in nals(&unit.bytes) {
-            if !(is_key && NalRole::of(unit.codec, nal).is_parameter_set()) {
-                sample.extend((nal.len() as u32).to_be_bytes());
-                sample.extend_from_slice(nal);
-            }
-        }
         let flags = if is_key { INDEPENDENT } else { DEPENDENT };
-        Some(self.fragment(PICTURE_TRACK, time, flags, &sample))
+        Some(self.fragment(PICTURE_TRACK, time, flags, &picture_sample(unit)))
     }
 
     fn sound(&mut self, unit: &VideoUnit) -> Option<Vec<u8>> {
@@ -104,7 +97,19 @@ impl Mp4Muxer {
     }
 }
 
-fn boxed(name: &[u8; 4], parts: &[&[u8]]) -> Vec<u8> {
+/// A frame's NAL units behind their lengths. A key frame's parameter sets are in its sample entry.
+pub(super) fn picture_sample(unit: &VideoUnit) -> Vec<u8> {
+    let mut sample = Vec::with_capacity(unit.bytes.len());
+    for nal in nals(&unit.bytes) {
+        if !(unit.kind == UnitKind::Key && NalRole::of(unit.codec, nal).is_parameter_set()) {
+            sample.extend((nal.len() as u32).to_be_bytes());
+            sample.extend_from_slice(nal);
+        }
+    }
+    sample
+}
+
+pub(super) fn boxed(name: &[u8; 4], parts: &[&[u8]]) -> Vec<u8> {
     let length = 8 + parts.iter().map(|part| part.len()).sum::<usize>();
     let mut bytes = Vec::with_capacity(length);
     bytes.extend((length as u32).to_be_bytes());
@@ -113,54 +118,71 @@ fn boxed(name: &[u8; 4], parts: &[&[u8]]) -> Vec<u8> {
     bytes
 }
 
-fn words(words: &[u32]) -> Vec<u8> {
+pub(super) fn words(words: &[u32]) -> Vec<u8> {
     words.iter().flat_map(|word| word.to_be_bytes()).collect()
 }
 
 /// The initialisation segment.
 fn header(format: &SequenceFormat, entry: &[u8], has_sound: bool) -> Vec<u8> {
-    let times = words(&[0, 0, 0, 1_000, 0, 0x1_0000, 0x0100_0000, 0, 0]);
-    let mvhd = boxed(b"mvhd", &[&times, &words(&IDENTITY), &[0; 24], &words(&[SOUND_TRACK + 1])]);
+    let empty_track = |id, size, entry: &[u8]| {
+        let tables = [
+            boxed(b"stsd", &[&words(&[0, 1]), entry]),
+            boxed(b"stts", &[&[0; 8]]),
+            boxed(b"stsc", &[&[0; 8]]),
+            boxed(b"stsz", &[&[0; 12]]),
+            boxed(b"stco", &[&[0; 8]]),
+        ];
+        track(id, size, 0, &[], &tables.concat())
+    };
     let trex = |track| boxed(b"trex", &[&words(&[0, track, 1, 0, 0, 0])]);
-    let mut tracks = track(PICTURE_TRACK, (format.width, format.height), entry);
+    let mut tracks = empty_track(PICTURE_TRACK, (format.width, format.height), entry);
     let mut defaults = trex(PICTURE_TRACK);
     if has_sound {
-        // A decoder for two channels also plays packets of one.
-        let config = boxed(b"dOps", &[&[0, 2, 0, 0], &words(&[SOUND_RATE]), &[0; 3]]);
-        let fields = words(&[0, 1, 0, 0, 0x0002_0010, 0, SOUND_RATE << 16]);
-        tracks.extend(track(SOUND_TRACK, (0, 0), &boxed(b"Opus", &[&fields, &config])));
+        tracks.extend(empty_track(SOUND_TRACK, (0, 0), &opus_entry()));
         defaults.extend(trex(SOUND_TRACK));
     }
-    let moov = boxed(b"moov", &[&mvhd, &tracks, &boxed(b"mvex", &[&defaults])]);
-    [boxed(b"ftyp", &[b"iso5\0\0\0\0iso5iso6mp41"]), moov].concat()
+    tracks.extend(boxed(b"mvex", &[&defaults]));
+    [boxed(b"ftyp", &[b"iso5\0\0\0\0iso5iso6mp41"]), movie(0, &tracks)].concat()
 }
 
-fn track(id: u32, (width, height): (u16, u16), entry: &[u8]) -> Vec<u8> {
+pub(super) fn movie(duration_ms: u32, boxes: &[u8]) -> Vec<u8> {
+    let times = words(&[0, 0, 0, 1_000, duration_ms, 0x1_0000, 0x0100_0000, 0, 0]);
+    let mvhd = boxed(b"mvhd", &[&times, &words(&IDENTITY), &[0; 24], &words(&[SOUND_TRACK + 1])]);
+    boxed(b"moov", &[&mvhd, boxes])
+}
+
+/// A decoder for two channels also plays packets of one.
+pub(super) fn opus_entry() -> Vec<u8> {
+    let config = boxed(b"dOps", &[&[0, 2, 0, 0], &words(&[SOUND_RATE]), &[0; 3]]);
+    boxed(b"Opus", &[&words(&[0, 1, 0, 0, 0x0002_0010, 0, SOUND_RATE << 16]), &config])
+}
+
+pub(super) fn track(
+    id: u32,
+    (width, height): (u16, u16),
+    duration_ms: u32,
+    edits: &[u8],
+    tables: &[u8],
+) -> Vec<u8> {
     let (handler, rate, volume, media_header) = match id {
         PICTURE_TRACK => (b"vide", 1_000, 0, boxed(b"vmhd", &[&words(&[1, 0, 0])])),
         _ => (b"soun", SOUND_RATE, 0x0100_0000, boxed(b"smhd", &[&[0; 8]])),
     };
     let size = words(&[u32::from(width) << 16, u32::from(height) << 16]);
-    let fields = words(&[3, 0, 0, id, 0, 0, 0, 0, 0, volume]);
+    let fields = words(&[3, 0, 0, id, 0, duration_ms, 0, 0, 0, volume]);
     let tkhd = boxed(b"tkhd", &[&fields, &words(&IDENTITY), &size]);
+    let ticks = duration_ms.saturating_mul(rate / 1_000);
     // The language is "und".
-    let mdhd = boxed(b"mdhd", &[&words(&[0, 0, 0, rate, 0, 0x55c4_0000])]);
+    let mdhd = boxed(b"mdhd", &[&words(&[0, 0, 0, rate, ticks, 0x55c4_0000])]);
     let hdlr = boxed(b"hdlr", &[&[0; 8], handler, &[0; 13]]);
     let dref = boxed(b"dref", &[&words(&[0, 1]), &boxed(b"url ", &[&words(&[1])])]);
-    let tables = [
-        boxed(b"stsd", &[&words(&[0, 1]), entry]),
-        boxed(b"stts", &[&[0; 8]]),
-        boxed(b"stsc", &[&[0; 8]]),
-        boxed(b"stsz", &[&[0; 12]]),
-        boxed(b"stco", &[&[0; 8]]),
-    ];
-    let stbl = boxed(b"stbl", &[&tables.concat()]);
+    let stbl = boxed(b"stbl", &[tables]);
     let minf = boxed(b"minf", &[&media_header, &boxed(b"dinf", &[&dref]), &stbl]);
-    boxed(b"trak", &[&tkhd, &boxed(b"mdia", &[&mdhd, &hdlr, &minf])])
+    boxed(b"trak", &[&tkhd, edits, &boxed(b"mdia", &[&mdhd, &hdlr, &minf])])
 }
 
 /// The sample entry, and the codec's name for a media type.
-fn picture_entry(
+pub(super) fn picture_entry(
     codec: UnitCodec,
     format: &SequenceFormat,
     sets: &[&[u8]],

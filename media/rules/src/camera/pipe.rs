@@ -76,7 +76,7 @@ pub enum ConversionTarget {
     Opus,
 }
 
-/// A message to a converter. It answers only to say, as a string, why it cannot go on.
+/// A message to a converter. It answers with a string when it ends or cannot go on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ConvertOrder {
@@ -91,6 +91,8 @@ pub enum ConvertOrder {
     },
     /// A key frame or a still as soon as can be.
     Key,
+    /// No more units come. What is left is made, and the answer is an empty string.
+    End,
 }
 
 /// The first line to a media worker that is to convert.

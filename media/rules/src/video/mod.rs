@@ -19,5 +19,4 @@ pub use format::{
 pub use ladder::{Ladder, Rung};
 pub use receiver::{Receiver, ReceiverConfig, ReceiverCounters};
 pub use sender::{Sender, SenderConfig, SenderCounters};
-pub use unit::{UNIT_MAX, UnitCodec, UnitKind, VideoUnit};
-pub(crate) use unit::{unit_code, unit_of_code};
+pub use unit::{UNIT_MAX, UnitCodec, UnitKind, VideoUnit, unit_code, unit_of_code};

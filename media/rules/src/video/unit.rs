@@ -50,12 +50,12 @@ const CODES: [(UnitKind, UnitCodec); 9] = [
     (UnitKind::Sound, UnitCodec::Aac),
 ];
 
-/// The byte that stands for both on links and in pipes; 0 for a pair that cannot be.
-pub(crate) fn unit_code(kind: UnitKind, codec: UnitCodec) -> u8 {
+/// The byte that stands for both on links, in pipes and in footage; 0 for a pair that cannot be.
+pub fn unit_code(kind: UnitKind, codec: UnitCodec) -> u8 {
     (1..).zip(CODES).find(|(_, pair)| *pair == (kind, codec)).map_or(0, |(code, _)| code)
 }
 
-pub(crate) fn unit_of_code(code: u8) -> Option<(UnitKind, UnitCodec)> {
+pub fn unit_of_code(code: u8) -> Option<(UnitKind, UnitCodec)> {
     CODES.get(usize::from(code).checked_sub(1)?).copied()
 }
 

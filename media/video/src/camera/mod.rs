@@ -17,6 +17,7 @@ mod source;
 mod sources;
 mod stage;
 mod state;
+mod tap;
 #[cfg(test)]
 pub(crate) mod tests;
 mod unpack;
@@ -37,10 +38,12 @@ pub use process::WorkerProgram;
 pub(crate) use push::PushedPacket;
 pub use push::Pusher;
 pub use rung::CameraRung;
+pub use source::now_ns;
 pub use sources::{CameraWorkers, PushKeyOf, SourceStats, Sources};
 use stage::CameraStage;
 pub use stage::{CameraSubscriber, Unit};
 pub use state::{CameraState, Status};
+pub use tap::SourceTap;
 pub use unpack_worker::serve_unpacking;
 use view::{RungRequest, ViewShared, ViewTask};
 

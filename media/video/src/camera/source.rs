@@ -16,7 +16,7 @@ const RATE_WINDOW_NS: u64 = 1_000_000_000;
 const CLOCK_ORIGIN: u64 = 60_000_000_000;
 
 /// The clock that units are timed by. It goes on through reconnections and new workers.
-pub(crate) fn now_ns() -> u64 {
+pub fn now_ns() -> u64 {
     static BEGAN: LazyLock<Instant> = LazyLock::new(Instant::now);
     CLOCK_ORIGIN + u64::try_from(BEGAN.elapsed().as_nanos()).unwrap_or(0)
 }

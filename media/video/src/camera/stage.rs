@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use tokio::sync::broadcast;
-use tokio::sync::broadcast::error::RecvError;
+use tokio::sync::broadcast::error::{RecvError, TryRecvError};
 use weir_media_rules::video::{UnitCodec, UnitKind, VideoUnit};
 
 use super::rung::CameraRung;
@@ -171,17 +171,44 @@ impl CameraSubscriber {
                     Err(RecvError::Closed) => return None,
                 },
             };
-            match unit.kind {
-                UnitKind::Key => self.follows = true,
-                UnitKind::Still => self.follows = false,
-                UnitKind::Delta if !self.follows => {
-                    self.lost += 1;
-                    continue;
-                }
-                UnitKind::Delta | UnitKind::Sound => {}
+            if self.understands(&unit) {
+                return Some(unit);
             }
-            return Some(unit);
         }
+    }
+
+    /// The same without waiting; `None` when there is none now.
+    pub(super) fn try_next(&mut self) -> Option<Arc<Unit>> {
+        loop {
+            let unit = match self.past.pop() {
+                Some(unit) => unit,
+                None => match self.units.as_mut()?.try_recv() {
+                    Ok(unit) => unit,
+                    Err(TryRecvError::Lagged(missed)) => {
+                        self.lost += missed;
+                        self.follows = false;
+                        continue;
+                    }
+                    Err(TryRecvError::Empty | TryRecvError::Closed) => return None,
+                },
+            };
+            if self.understands(&unit) {
+                return Some(unit);
+            }
+        }
+    }
+
+    fn understands(&mut self, unit: &Unit) -> bool {
+        match unit.kind {
+            UnitKind::Key => self.follows = true,
+            UnitKind::Still => self.follows = false,
+            UnitKind::Delta if !self.follows => {
+                self.lost += 1;
+                return false;
+            }
+            UnitKind::Delta | UnitKind::Sound => {}
+        }
+        true
     }
 
     /// Pictures that it did not get, because it was slow or they led to nothing.

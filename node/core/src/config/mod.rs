@@ -189,6 +189,8 @@ pub struct CamerasConfig {
     pub rtmp: Option<SocketAddr>,
     /// Pictures that are encoded again for viewers at once; half of the cores if absent.
     pub transcodes: Option<u8>,
+    /// What footage may take of its disk, in GB; three tenths of the disk if absent.
+    pub footage_gb: Option<u32>,
 }
 
 /// A speech program of the operator's: text on its input, WAV (mono, 16 bits) from its output.

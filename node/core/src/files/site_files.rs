@@ -13,6 +13,7 @@ use weir_consensus::blob::{BlobError, BlobId, BlobName, BlobStore, FetchClaim, H
 use weir_model::id::{Hash, NodeId, SiteId};
 
 use super::allowance::AllowanceMeter;
+use super::footage::FootageFiles;
 use super::message::{CopyRequest, PieceEndpoint};
 use super::older::{
     BlobEndpoint, BlobPiece, BlobRequest, FaxPdfEndpoint, FaxPdfRequest, PIECE_OPTIONS,
@@ -45,6 +46,8 @@ pub enum FileKind {
     Voicemail,
     Fax,
     Picture,
+    /// One part of a camera's footage.
+    Footage(BlobId),
 }
 
 impl FileKind {
@@ -55,6 +58,7 @@ impl FileKind {
             Self::Voicemail => "voicemail",
             Self::Fax => "fax",
             Self::Picture => "picture",
+            Self::Footage(_) => "footage",
         }
     }
 }
@@ -83,12 +87,13 @@ pub struct FileFetch<'a> {
     pub reason: FetchReason,
 }
 
-/// The stores of all four kinds. Parts of recordings lie together whichever site made them; the
+/// The stores of all kinds. Parts of recordings lie together whichever site made them; the
 /// other kinds that are kept for another site lie in a folder of that site.
 pub struct SiteFiles {
     data: PathBuf,
     pub sites: Sites,
     pub parts: BlobStore,
+    pub footage: FootageFiles,
     /// Opened at their first use: a failed disk must not keep the node from starting.
     stores: tokio::sync::Mutex<BTreeMap<PathBuf, HashedBlobs>>,
     places: Mutex<Arc<CopyPlaces>>,
@@ -114,6 +119,7 @@ impl SiteFiles {
             data: data.to_owned(),
             sites: sites.clone(),
             parts: BlobStore::new(data.join("recordings")),
+            footage: FootageFiles::new(data),
             stores: tokio::sync::Mutex::default(),
             places: Mutex::default(),
             meter: AllowanceMeter::new(data.join("copy-allowance.json")),
@@ -138,7 +144,9 @@ impl SiteFiles {
             _ if *owner != self.sites.own => self.folder_of(owner).join(kind.word()),
             FileKind::Fax => self.data.join("faxes/pdf"),
             FileKind::Picture => self.data.join("pictures"),
-            FileKind::Voicemail | FileKind::Recording(_) => self.data.join(kind.word()),
+            FileKind::Voicemail | FileKind::Recording(_) | FileKind::Footage(_) => {
+                self.data.join(kind.word())
+            }
         }
     }
 
@@ -165,10 +173,22 @@ impl SiteFiles {
         tokio::fs::remove_dir_all(folder).await
     }
 
+    /// The store and the name of a file that was written block by block.
+    fn grown(&self, owner: &SiteId, kind: FileKind) -> Option<(&BlobStore, BlobId)> {
+        match kind {
+            FileKind::Recording(blob) => Some((&self.parts, blob)),
+            FileKind::Footage(blob) if *owner == self.sites.own => {
+                Some((&self.footage.parts, blob))
+            }
+            FileKind::Footage(blob) => Some((&self.footage.copies, blob)),
+            FileKind::Voicemail | FileKind::Fax | FileKind::Picture => None,
+        }
+    }
+
     fn path(&self, owner: &SiteId, file: SiteFile) -> PathBuf {
-        match file.kind {
-            FileKind::Recording(blob) => self.parts.path(blob),
-            kind => self.folder(owner, kind).join(file.sha256.path()),
+        match self.grown(owner, file.kind) {
+            Some((store, blob)) => store.path(blob),
+            None => self.folder(owner, file.kind).join(file.sha256.path()),
         }
     }
 
@@ -243,8 +263,8 @@ impl SiteFiles {
             return Ok(false);
         }
         let fetch = FileFetch { file, owner, reason: FetchReason::Copy };
-        if let FileKind::Recording(blob) = file.kind {
-            let Some(claim) = self.parts.claim(blob) else { return Ok(false) };
+        if let Some((store, blob)) = self.grown(owner, file.kind) {
+            let Some(claim) = store.claim(blob) else { return Ok(false) };
             return self.fetch_claimed(&claim, fetch, nodes).await;
         }
         let store = self.store_of(owner, file.kind).await?;
@@ -333,7 +353,7 @@ impl SiteFiles {
                 call_with::<StillEndpoint>(link, node, &StillRequest { sha256, offset }, options)
                     .await
             }
-            FileKind::Voicemail => return None,
+            FileKind::Voicemail | FileKind::Footage(_) => return None,
         };
         Some(piece.ok()?.reply.bytes)
     }
@@ -348,12 +368,12 @@ impl SiteFiles {
             return None;
         }
         self.has_one(owner, file).await.then_some(())?;
-        let piece = match file.kind {
-            FileKind::Recording(blob) => {
-                self.parts.on_disk(move |store| store.piece(blob, offset, most)).await
+        let piece = match self.grown(owner, file.kind) {
+            Some((store, blob)) => {
+                store.on_disk(move |store| store.piece(blob, offset, most)).await
             }
-            kind => {
-                let store = self.store_of(owner, kind).await.ok()?;
+            None => {
+                let store = self.store_of(owner, file.kind).await.ok()?;
                 // A damaged one is set aside here, and is then fetched again like a missing one.
                 if offset == 0 {
                     store.get(file.sha256).await.ok()?;

@@ -2,7 +2,9 @@
 //! not when its database was damaged, or takes no write. Then it telephones and pages with what
 //! can be read of what was agreed, and says what to do.
 
+use std::fs::File;
 use std::path::Path;
+use std::sync::Arc;
 
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
@@ -108,6 +110,21 @@ pub fn raise_open_files() {
             "打开文件数上限过低，通话容量受限；请调高 LimitNOFILE / few open files are allowed, which \
              limits calls; raise LimitNOFILE"
         );
+    }
+}
+
+/// More files than that are synced with their whole file system.
+const SINGLE_SYNCS_MAX: usize = 8;
+
+/// Syncs files of one file system. Each sync makes that write its own journal and flush the disk,
+/// so many files are synced in one go.
+pub fn sync_files(files: &[Arc<File>]) -> std::io::Result<()> {
+    match files.get(SINGLE_SYNCS_MAX) {
+        Some(file) => Ok(rustix::fs::syncfs(file)?),
+        None => {
+            let each: Vec<_> = files.iter().map(|file| file.sync_data()).collect();
+            each.into_iter().collect()
+        }
     }
 }
 

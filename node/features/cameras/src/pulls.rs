@@ -50,6 +50,7 @@ impl CameraPulls {
         };
         let (camera, key) = (camera.clone(), order.key.clone());
         let [wait, hold] = [*wait_s, *hold_s].map(|s| Duration::from_secs(u64::from(s)));
+        let _nobody_records = self.video.pulled.send((camera.clone(), wait + hold));
         let cease = CancellationToken::new();
         self.live().insert(key.clone(), cease.clone());
         let pulls = self.clone();

@@ -56,7 +56,8 @@ const PROGRAM: [&str; 6] = ["node/core", "node/http", RIG, "node/features", "nod
 const RIG: &str = "tests/rig";
 
 /// The features that build on others. A feature that is not listed names none.
-const FEATURE_ARROWS: [(&str, &[&str]); 8] = [
+const FEATURE_ARROWS: [(&str, &[&str]); 9] = [
+    ("weir-footage", &["weir-cameras"]),
     ("weir-exchange", &["weir-recordings"]),
     ("weir-messages", &["weir-orders"]),
     ("weir-map", &["weir-water"]),

@@ -4,7 +4,7 @@
 use crate::directory::fields::{Choice, Words, choices};
 use crate::directory::{
     AgentOrder, AlarmLevel, AutoAnswer, CallMode, Codec, DispatchRecording, Element, ExtensionKind,
-    GateOrderKind, Grade, IncidentKind, Keying, Lang, Level, LinkKind, MessageChannel,
+    FootageMode, GateOrderKind, Grade, IncidentKind, Keying, Lang, Level, LinkKind, MessageChannel,
     MessageTopic, OnTimeout, RadioKind, Reception, RecordingNotice, ResponseLevel, RingOrder,
     RoleKind, SelcallTones, SiteClass, StationKind, SupervisionTarget, SupervisionVerb, TalkBy,
     ThresholdKind, TrunkFormat, TrunkIdentity, TrunkTransport, UnitKind, Watched,
@@ -40,6 +40,7 @@ choices! {
     };
     CALL_MODES: CallMode { Sequential "One after the other", Parallel "All at once" };
     CODECS: Codec { Pcma "G.711 A-law", Pcmu "G.711 μ-law", G722 "G.722", Opus "Opus" };
+    FOOTAGE_MODES: FootageMode { Continuous "Continuously", Events "On events" };
     ON_OR_OFF: DispatchRecording { On "On", Off "Off" };
     ELEMENTS: Element {
         Level "Level", Tailwater "Tailwater level", Flow "Flow", Inflow "Inflow", Outflow "Outflow",

@@ -122,6 +122,7 @@ impl Copies {
         }
         let taken = match file.kind {
             FileKind::Recording(blob) => self.take_part(site, &[from], blob.record, file).await,
+            FileKind::Footage(_) => self.take_footage(site, from, file).await,
             FileKind::Voicemail => self.take_voice(site, from, file).await,
             FileKind::Fax | FileKind::Picture => self.take_document(site, from, file).await,
         };
@@ -141,6 +142,23 @@ impl Copies {
         // It may have been removed meanwhile.
         let _alone = self.keeping.lock().await;
         self.drop_voices(site, self.sealed(site).await?.voices()).await.map(|()| true)
+    }
+
+    /// Only within what this node's own quota for footage leaves to copies.
+    async fn take_footage(
+        &self,
+        site: &SiteId,
+        from: NodeId,
+        file: SiteFile,
+    ) -> Result<bool, BlobError> {
+        let room = &self.files.footage.copy_room;
+        if room.load(Ordering::Relaxed) < file.bytes {
+            return Ok(false);
+        }
+        let is_here = self.files.copy(file, site, &[from]).await?;
+        let taken = if is_here { file.bytes } else { 0 };
+        room.store(room.load(Ordering::Relaxed).saturating_sub(taken), Ordering::Relaxed);
+        Ok(is_here)
     }
 
     async fn take_document(

@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use tokio::time::sleep;
 use weir_consensus::site::RecordError;
 use weir_core::clock_and_random;
+use weir_core::files::footage::PinnedPart;
 use weir_core::files::site_files::{FAXES_MAX_BYTES, FileKind, SiteFile, lock};
 use weir_core::sites::budget::DAY_MS;
 use weir_core::wakeup::Wakeup;
@@ -78,7 +79,9 @@ impl Copies {
             .map(|source| SourceCursor { source, newest_read: None, all_read: None, pauses_until });
         let mut voicemail = self.tables.as_ref().map(|tables| (tables, tables.changes()));
         let mut voicemail_due = Instant::now();
-        let mut wakeup = Wakeup::new(LOOK_INTERVAL).on(changes.clone());
+        let mut pinned = self.files.footage.pinned.subscribe();
+        pinned.mark_changed();
+        let mut wakeup = Wakeup::new(LOOK_INTERVAL).on(changes.clone()).on(pinned.clone());
         if let Some((_, changes)) = &voicemail {
             wakeup = changes.add_to(wakeup);
         }
@@ -89,6 +92,13 @@ impl Copies {
             {
                 voicemail_due = began + WHOLE_LOOK_INTERVAL;
                 self.note_files(tables.voicemail_files(), Some(FileKind::Voicemail.word())).await;
+            }
+            if pinned.has_changed().unwrap_or_default() {
+                let parts = pinned.borrow_and_update().clone();
+                let file = |&(blob, sha256, bytes): &PinnedPart| {
+                    (blob.began, SiteFile { kind: FileKind::Footage(blob), sha256, bytes })
+                };
+                self.note_files(parts.iter().map(file).collect(), Some("footage")).await;
             }
             for cursor in &mut cursors {
                 let count = changes.borrow().get(cursor.source.kinds().0).copied().unwrap_or(0);

@@ -30,7 +30,7 @@ pub(crate) struct CopyMetrics {
 /// One file, as `weir copy list` prints it.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct FileAnswer {
-    /// `recording`, `voicemail`, `fax` or `picture`.
+    /// `recording`, `voicemail`, `fax`, `picture` or `footage`.
     pub(crate) kind: String,
     /// A recording's id; else the file's SHA-256.
     pub(crate) id: String,
@@ -76,7 +76,7 @@ fn count(files: impl IntoIterator<Item = DatedFile>, settings: u64) -> CopyCount
             FileKind::Recording(_) => &mut counts.recordings,
             FileKind::Voicemail => &mut counts.voicemail,
             FileKind::Fax => &mut counts.faxes,
-            FileKind::Picture => &mut counts.pictures,
+            FileKind::Picture | FileKind::Footage(_) => &mut counts.pictures,
         } += 1;
     }
     counts

@@ -11,7 +11,7 @@ use std::path::{Component, Path};
 pub(crate) const STATUS_FILE: &str = "backup.json";
 /// Folders of keys, at any depth. Whoever finds a backup must not become a member by it.
 const KEYS: [&str; 3] = ["identity", "ca", "https"];
-const LEFT_OUT: [&str; 12] = [
+const LEFT_OUT: [&str; 13] = [
     // The database is read row by row instead.
     "store",
     // A restored node is a new member.
@@ -27,6 +27,8 @@ const LEFT_OUT: [&str; 12] = [
     "sounds/scratch",
     "faxes/work",
     "map/work",
+    // One camera would add 20 GB a day. What incidents pin is copied to the keeper instead.
+    weir_core::files::footage::FOOTAGE_FOLDER,
     // The data folder may be a disk of its own.
     "lost+found",
 ];
@@ -118,7 +120,16 @@ mod tests {
             assert!(is_held(held), "{held}");
         }
         let keys = ["identity/node.key", "earlier-1/ca/ca.key", "https/key.pem"];
-        let others = ["store/db/LOG", "calls/1", "cluster.json", "", "../a", "a/../../b", "/a"];
+        let others = [
+            "store/db/LOG",
+            "calls/1",
+            "footage/parts/1/a",
+            "cluster.json",
+            "",
+            "../a",
+            "a/../../b",
+            "/a",
+        ];
         for left_out in keys.into_iter().chain(others) {
             assert!(!is_held(left_out), "{left_out}");
         }

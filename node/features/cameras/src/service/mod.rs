@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use tokio::sync::broadcast;
 use tokio::time::{Instant, timeout};
 use tokio_util::sync::{CancellationToken, DropGuard};
 use tokio_util::task::TaskTracker;
@@ -106,6 +107,8 @@ pub enum CameraUnavailable {
 #[derive(Clone)]
 pub struct NodeVideo {
     pub videos: Videos,
+    /// Each camera that a plan's step pulls, and for how long.
+    pub pulled: broadcast::Sender<(CameraId, Duration)>,
     /// Absent where the node's file has no `[webrtc]`.
     viewers: Option<Viewers>,
     open: Arc<Mutex<BTreeMap<CameraId, OpenCamera>>>,

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use anyhow::Context;
 use tokio::net::TcpListener;
+use tokio::sync::broadcast;
 use tokio::task::spawn_blocking;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
@@ -25,6 +26,9 @@ const WORKER_MIB: u32 = 1_024;
 const WORKER_ANSWER_TIMEOUT: Duration = Duration::from_secs(30);
 /// How often the passwords are looked at.
 const PASSWORD_CHECK_INTERVAL: Duration = Duration::from_secs(1);
+
+/// Pulls that the recorder has yet to hear of.
+const PULLS_WAITING_MAX: usize = 1_024;
 
 impl NodeVideo {
     /// # Errors
@@ -70,6 +74,7 @@ impl NodeVideo {
         });
         let video = Self {
             videos,
+            pulled: broadcast::Sender::new(PULLS_WAITING_MAX),
             viewers: viewers.transpose()?,
             open: Arc::default(),
             sites: sites.clone(),

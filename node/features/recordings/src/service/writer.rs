@@ -13,7 +13,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_consensus::blob::{BlobId, BlobStore, BlobWriter};
 use weir_core::clock_and_random;
-use weir_core::host::storage::disk_room;
+use weir_core::host::storage::{disk_room, sync_files};
 use weir_core::records::Records;
 use weir_media::recording::{NewPart, PartBuffer, PartSurvey};
 use weir_model::cluster::refusal::BilingualText;
@@ -24,8 +24,6 @@ use super::{NewParts, Recordings};
 
 const WRITE_INTERVAL: Duration = Duration::from_millis(500);
 const WRITES_PER_SYNC: u64 = 2;
-/// More files than that are synced with their whole file system.
-const SINGLE_SYNCS_MAX: usize = 8;
 /// Left to the journal: a twentieth of the disk, up to so much.
 const RESERVE_MAX_BYTES: u64 = 2 << 30;
 /// More at once have one cause.
@@ -94,15 +92,6 @@ impl OpenPart {
         }
         let Self { id, blob, survey, sites, has_lost, .. } = self;
         SavingJob::Save(Box::new(WrittenPart { id, blob, survey, sites, has_lost }))
-    }
-}
-
-/// Each sync makes the file system write its own journal and flush the disk, so many files are
-/// synced in one go. A disk that fails shows when a part is closed.
-fn sync(files: &[Arc<File>]) {
-    match files.get(SINGLE_SYNCS_MAX) {
-        Some(file) => _ = rustix::fs::syncfs(file),
-        None => files.iter().for_each(|file| _ = file.sync_data()),
     }
 }
 
@@ -207,7 +196,8 @@ impl PartWriter {
         if self.writes.is_multiple_of(WRITES_PER_SYNC) && is_free {
             let blobs = self.parts.iter().filter_map(|part| part.blob.as_ref());
             let files: Vec<Arc<File>> = blobs.map(BlobWriter::file).collect();
-            self.syncing = Some(spawn_blocking(move || sync(&files)));
+            // A disk that fails shows when a part is closed.
+            self.syncing = Some(spawn_blocking(move || drop(sync_files(&files))));
         }
     }
 

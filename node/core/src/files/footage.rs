@@ -1,0 +1,37 @@
+//! Where footage lies, and what its feature tells the copies: only pinned parts are copied, and a
+//! keeper takes them within its own quota.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
+
+use tokio::sync::watch;
+use weir_consensus::blob::{BlobId, BlobStore};
+use weir_model::id::Hash;
+
+/// In the data folder. It may be a link to another disk, and no backup holds it.
+pub const FOOTAGE_FOLDER: &str = "footage";
+
+/// A part with its hash and its length.
+pub type PinnedPart = (BlobId, Hash, u64);
+
+pub struct FootageFiles {
+    pub folder: PathBuf,
+    /// The parts of this site.
+    pub parts: BlobStore,
+    /// The parts that are kept for other sites.
+    pub copies: BlobStore,
+    /// The parts of this site that are to have a second copy.
+    pub pinned: watch::Sender<Arc<Vec<PinnedPart>>>,
+    /// How many more bytes may be kept for other sites.
+    pub copy_room: AtomicU64,
+}
+
+impl FootageFiles {
+    pub(super) fn new(data: &Path) -> Self {
+        let folder = data.join(FOOTAGE_FOLDER);
+        let [parts, copies] = ["parts", "copies"].map(|name| BlobStore::new(folder.join(name)));
+        let (pinned, copy_room) = Default::default();
+        Self { folder, parts, copies, pinned, copy_room }
+    }
+}

@@ -1,0 +1,159 @@
+//! Footage in the journal, as people read it.
+
+use weir_core::fact_text::context::{Context, EventNames, message};
+use weir_core::local_time::site_time;
+use weir_core::records::kind::{AfterLostDisk, Declaration, RecordKind};
+use weir_core::records::searched::{EventRole, FactKind, Searched};
+use weir_model::bilingual::BilingualText;
+use weir_model::id::{CameraId, WallMs};
+use weir_model::journal::Target;
+use weir_model::record::RecordEntry;
+
+use crate::rules::part::FootageGap;
+use crate::rules::record::{FootageEvent, FootageLog, FootageUse, FootageUseEvent};
+
+pub(crate) const RECORDS: &[RecordKind] = &[&FOOTAGE, &FOOTAGE_USE];
+
+const FOOTAGE: Declaration<FootageLog> = Declaration {
+    lists_open: false,
+    sentence: footage,
+    searched: Searched {
+        category: FactKind::System,
+        is_one_line: true,
+        events: &[("checked", &[EventRole::Category(FactKind::Footage)])],
+    },
+    after_lost_disk: AfterLostDisk::Stands,
+};
+
+const FOOTAGE_USE: Declaration<FootageUse> = Declaration {
+    lists_open: false,
+    sentence: footage_use,
+    searched: Searched::under(FactKind::Footage),
+    after_lost_disk: AfterLostDisk::Stands,
+};
+
+const TIME_FORMAT: &str = "%Y-%m-%d %H:%M:%S";
+
+fn camera(about: &Context<'_>, camera: &CameraId) -> BilingualText {
+    about.target(&Target::Camera(camera.clone()))
+}
+
+fn cause(cause: FootageGap) -> BilingualText {
+    BilingualText::read(&cause.text().to_string())
+}
+
+fn footage(
+    entry: &RecordEntry<FootageEvent>,
+    about: &Context<'_>,
+    _: &EventNames,
+) -> BilingualText {
+    let time = |at: WallMs| site_time(about.directory, &entry.site, at, TIME_FORMAT);
+    let (zh, en) = match &entry.event {
+        FootageEvent::Saved { parts } => {
+            let count = parts.len();
+            (
+                format!("已保存 {count} 段录像及其哈希"),
+                format!("parts of footage are saved with their hashes: {count}"),
+            )
+        }
+        FootageEvent::Paused { marks } => match marks.as_slice() {
+            [mark] => {
+                let (of, why, at) = (camera(about, &mark.source), cause(mark.cause), time(mark.at));
+                (
+                    format!("{}自 {at} 起没有录像：{}", of.zh, why.zh),
+                    format!("{} has no footage from {at} on: {}", of.en, why.en),
+                )
+            }
+            all => (
+                format!("记下 {} 处录像缺口", all.len()),
+                format!("{} gaps in footage are noted", all.len()),
+            ),
+        },
+        FootageEvent::Removed { cause: why, parts } => {
+            let (count, BilingualText { zh, en }) = (parts.len(), cause(*why));
+            (format!("{count} 段录像{zh}"), format!("footage is {en}, parts: {count}"))
+        }
+        FootageEvent::Checked { source, part: (began, _), damage } => {
+            let BilingualText { zh, en } = camera(about, source);
+            let at = time(began.plus_ms(damage.map_or(0, |damage| damage.after_ms.into())));
+            match damage {
+                Some(_) => (
+                    format!("{zh}的录像在 {at} 之后被改动或损坏"),
+                    format!("footage of {en} is changed or damaged after {at}"),
+                ),
+                None => (
+                    format!("{zh}自 {at} 起的录像已恢复完好"),
+                    format!("footage of {en} from {at} is intact again"),
+                ),
+            }
+        }
+        FootageEvent::ClockSet { by_ms } => {
+            let seconds = by_ms / 1_000;
+            (
+                format!("录像期间时钟被调整 {seconds:+} 秒"),
+                format!("the clock is set by {seconds:+} s during footage"),
+            )
+        }
+    };
+    message(zh, en)
+}
+
+fn footage_use(
+    entry: &RecordEntry<FootageUseEvent>,
+    about: &Context<'_>,
+    EventNames { who, .. }: &EventNames,
+) -> BilingualText {
+    use FootageUseEvent::{Asked, Delivered, Exported, Fetched, Pulled};
+    let time = |at: &WallMs| site_time(about.directory, &entry.site, *at, TIME_FORMAT);
+    let (Asked { camera: id, .. }
+    | Pulled { camera: id, .. }
+    | Fetched { camera: id, .. }
+    | Exported { camera: id, .. }
+    | Delivered { camera: id, .. }) = &entry.event;
+    let (BilingualText { zh, en }, BilingualText { zh: who_zh, en: who_en }) =
+        (camera(about, id), who);
+    let (zh, en) = match &entry.event {
+        Asked { until, .. } if *until <= entry.at => (
+            format!("{who_zh}停止{zh}的手动录像"),
+            format!("{who_en} stops recording {en} by hand"),
+        ),
+        Asked { until, .. } => {
+            let until = time(until);
+            (
+                format!("{who_zh}开始给{zh}录像，至 {until}"),
+                format!("{who_en} has {en} recorded until {until}"),
+            )
+        }
+        Pulled { until, .. } => {
+            let until = time(until);
+            (
+                format!("预案触发{zh}录像，至 {until}"),
+                format!("a plan has {en} recorded until {until}"),
+            )
+        }
+        Fetched { from, until, bytes, .. } => {
+            let (from, until, megabytes) = (time(from), time(until), bytes.div_ceil(1_000_000));
+            (
+                format!("{who_zh}经卫星调取{zh} {from} 至 {until} 的录像，约 {megabytes} MB"),
+                format!(
+                    "{who_en} fetches footage of {en} from {from} to {until} by satellite, about \
+                     {megabytes} MB"
+                ),
+            )
+        }
+        Exported { from, until, .. } => {
+            let (from, until) = (time(from), time(until));
+            (
+                format!("{who_zh}导出{zh} {from} 至 {until} 的录像"),
+                format!("{who_en} exports footage of {en} from {from} to {until}"),
+            )
+        }
+        Delivered { bytes, sha256, .. } => (
+            format!("{who_zh}导出的{zh}录像共 {bytes} 字节，SHA-256 {sha256}"),
+            format!(
+                "the footage of {en} that {who_en} exported has {bytes} bytes, SHA-256 {sha256}"
+            ),
+        ),
+    };
+    message(zh, en)
+}

@@ -1,0 +1,236 @@
+//! Footage through its routes, on one node.
+
+use std::os::unix::fs::FileExt;
+use std::sync::{Arc, mpsc};
+use std::time::Duration;
+
+use record_samples::check;
+use serde_json::{Value, json};
+use weir_cameras::service::NodeVideo;
+use weir_core::clock_and_random::wall;
+use weir_core::records::RecordChange;
+use weir_core::records::kind::{AfterLostDisk, Declaration};
+use weir_core::records::searched::{FactKind, Searched};
+use weir_model::codec::{decode, encode};
+use weir_model::id::{RecordId, WallMs};
+use weir_model::record::RecordState;
+use weir_rig::Rig;
+use weir_rules::incident::{Incident, IncidentEvent, IncidentExtent};
+
+use crate::feature::FootageFeature;
+use crate::records::RECORDS;
+use crate::rules::format::{Frame, PartHeading};
+use crate::rules::record::{DAY_MS, FootageLog, FootageUse, HOUR_MS};
+use crate::rules::tests::film;
+use crate::service::message::{FootageBytesRequest, FootageReply, FootageRequest};
+use crate::service::{Footage, FootageInput, now_ms};
+
+/// Their site has no node, so nothing ever opens their addresses.
+const CAMERAS: &str = r#"
+[[camera]]
+id = "gates"
+site = "R3"
+name = "闸下"
+url = "rtsp://127.0.0.1/gates"
+footage = "events"
+
+[[camera]]
+id = "crest"
+site = "R3"
+name = "坝顶"
+url = "rtsp://127.0.0.1/crest"
+"#;
+
+const INCIDENT: Declaration<Incident> = Declaration {
+    lists_open: true,
+    sentence: |_, _, names| names.who.clone(),
+    searched: Searched::under(FactKind::Incident),
+    after_lost_disk: AfterLostDisk::Stands,
+};
+
+/// A source that is no camera of the directory.
+const PHONE: &str = "/api/v1/footage/phone";
+
+impl FootageInput for mpsc::Receiver<Vec<Frame>> {
+    fn frames(&mut self) -> Option<Vec<Frame>> {
+        match self.try_recv() {
+            Ok(frames) => Some(frames),
+            Err(why) => (why == mpsc::TryRecvError::Empty).then(Vec::new),
+        }
+    }
+}
+
+fn start() -> (Rig, Arc<Footage>) {
+    let mut rig = Rig::start(&[RECORDS, &[&INCIDENT]], CAMERAS);
+    let core = rig.core.clone();
+    let video = NodeVideo::start(&core.config, &core.sites, &rig.tasks.tracker, &rig.tasks.stop);
+    let footage = Arc::new(Footage::new(&core, rig.block_on(video).unwrap()));
+    rig.serve::<FootageFeature>(footage.clone());
+    (rig, footage)
+}
+
+/// Delivers ten seconds from so long ago, and returns their start.
+fn deliver(rig: &Rig, footage: &Arc<Footage>, ago_ms: u64) -> u64 {
+    let from_ms = (wall().0 - ago_ms) / 60_000 * 60_000;
+    let frames = film(from_ms as i64..from_ms as i64 + 10_000);
+    rig.block_on(footage.deliver("phone".parse().unwrap(), frames)).unwrap();
+    from_ms
+}
+
+fn path(rest: &str, from_ms: u64) -> String {
+    format!("{PHONE}{rest}?site=HQ&from_ms={from_ms}&until_ms={}", from_ms + 10_000)
+}
+
+fn stretches(rig: &Rig, from_ms: u64) -> Vec<Value> {
+    rig.person("r3.officer").get(&path("", from_ms)).unwrap()["stretches"]
+        .as_array()
+        .unwrap()
+        .clone()
+}
+
+fn verified(rig: &Rig, from_ms: u64) -> Value {
+    rig.person("hq.officer").get(&path("/verify", from_ms)).unwrap()["parts"][0].clone()
+}
+
+fn wait_until_saved(rig: &Rig, footage: &Footage, parts: usize) {
+    rig.until("parts are saved", || footage.files.footage.parts.list().unwrap().len() == parts);
+}
+
+fn facts(rig: &Rig, kind: &str, id: RecordId) -> String {
+    let facts = rig.block_on(rig.core.records.table().unwrap().fact_bytes(kind, id)).unwrap();
+    String::from_utf8_lossy(&facts.concat()).into()
+}
+
+/// The times that the frames of an MP4 say, counted from `origin_ms`.
+fn times_in(file: &Value, origin_ms: u64) -> Vec<u64> {
+    let stamps = file
+        .as_str()
+        .unwrap()
+        .split('<')
+        .filter_map(|rest| rest.split_once('>')?.0.parse::<u64>().ok());
+    stamps.filter_map(|at_ms| at_ms.checked_sub(origin_ms)).collect()
+}
+
+#[test]
+fn what_was_delivered_is_played_and_exported_on_the_record_and_a_changed_byte_is_named() {
+    let (rig, footage) = start();
+    let (from_ms, officer) = (deliver(&rig, &footage, HOUR_MS), rig.person("r3.officer"));
+    assert_eq!(stretches(&rig, from_ms)[0]["is_late"], true);
+    let piece = || officer.get(&format!("{PHONE}/piece?site=HQ&at_ms={}", from_ms + 2_500));
+    assert!(times_in(&piece().unwrap(), from_ms).into_iter().eq((2_000..10_000).step_by(100)));
+    let file = officer.get(&path("/export", from_ms)).unwrap();
+    assert!(times_in(&file, from_ms).into_iter().eq((0..10_000).step_by(100)));
+    let uses = facts(&rig, FootageUse::KIND, FootageUse::id(&rig.core.sites.own, wall()));
+    assert!(["r3.officer", "exported", "sha256"].iter().all(|word| uses.contains(word)), "{uses}");
+
+    wait_until_saved(&rig, &footage, 1);
+    let part = verified(&rig, from_ms);
+    let file = footage.files.footage.folder.join("parts").join(part["file"].as_str().unwrap());
+    let bytes = std::fs::read(&file).unwrap();
+    assert_eq!(part["sha256"], weir_model::id::Hash::of_file(&bytes).to_string());
+    assert!(part["fault"].is_null());
+    let stamp = format!("<{}>", from_ms + 6_500);
+    let at = bytes.windows(stamp.len()).position(|one| one == stamp.as_bytes()).unwrap() as u64;
+    let file = std::fs::File::options().write(true).open(file).unwrap();
+    file.write_all_at(b"[", at).unwrap();
+    let refused = officer.get(&path("/export", from_ms)).unwrap_err();
+    assert!(refused.detail.contains(part["file"].as_str().unwrap()), "{refused:?}");
+    let named = verified(&rig, from_ms)["damaged_from_byte"].as_u64().unwrap();
+    assert!((at - 300..at).contains(&named), "{named} for {at}");
+    let gap = &stretches(&rig, from_ms)[1];
+    assert!(gap["gap"] == "damaged" && gap["from_ms"] == from_ms + 6_000, "{gap}");
+    assert_eq!(times_in(&piece().unwrap(), from_ms).last(), Some(&5_900));
+
+    file.write_all_at(b"<", at).unwrap();
+    assert!(verified(&rig, from_ms)["fault"].is_null());
+    assert_eq!(stretches(&rig, from_ms).len(), 1);
+}
+
+#[test]
+fn old_footage_goes_unless_an_incident_pins_it_and_a_lost_file_is_stated() {
+    let (rig, footage) = start();
+    let [pinned, old, lost] = [40, 35, 1].map(|days| deliver(&rig, &footage, days * DAY_MS));
+    let (sites, until) = (vec![rig.core.sites.own.clone()], Some(WallMs(pinned + HOUR_MS)));
+    let extent = IncidentExtent { sites, from: WallMs(pinned + 5_000), until, kind: None };
+    let defined = IncidentEvent::Defined { extent, revision: 0, was_closed: false };
+    let mut change = RecordChange::<Incident>::new(RecordId([1; 16]), defined);
+    change.header.listed = Some(wall());
+    rig.block_on(rig.core.records.write(change)).unwrap();
+    wait_until_saved(&rig, &footage, 3);
+    let parts = &footage.files.footage.parts;
+    parts.remove(parts.list().unwrap()[2].0).unwrap();
+    rig.advance(Duration::from_secs(3_601));
+    rig.until("it has expired", || stretches(&rig, old)[0]["gap"] == "expired");
+    assert_eq!(stretches(&rig, pinned)[0]["is_pinned"], true);
+    assert_eq!(stretches(&rig, lost)[0]["gap"], "missing");
+    assert_eq!(rig.person("hq.officer").get(&path("", lost)).unwrap()["oldest_ms"], pinned);
+    assert!(verified(&rig, lost)["fault"]["en"].as_str().unwrap().contains("missing"));
+}
+
+#[test]
+fn a_broken_disk_stops_footage_and_says_so_until_it_works_again() {
+    let (rig, footage) = start();
+    let folder = &footage.files.footage.folder;
+    std::fs::write(folder, "no folder").unwrap();
+    let (camera, frames) = mpsc::channel();
+    footage.attach("phone".parse().unwrap(), Box::new(frames));
+    let began_ms = wall().0 - 2_000;
+    let send = || {
+        let mut frames = film(0..500);
+        frames.iter_mut().for_each(|frame| frame.at_ms += now_ms() - 500);
+        camera.send(frames).unwrap();
+    };
+    send();
+    rig.until("the alarm is raised", || rig.has_alarm("footage_no_room"));
+    std::fs::remove_file(folder).unwrap();
+    let causes = || {
+        let index = rig.person("hq.officer").get(&format!("{PHONE}?site=HQ&from_ms={began_ms}"));
+        index.unwrap()["stretches"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .map(|one| one["gap"].clone())
+            .collect::<Vec<_>>()
+    };
+    rig.until("the gap is stated", || causes().contains(&json!("no_room")));
+    rig.advance(Duration::from_secs(20));
+    rig.until("the alarm is cleared", || !rig.has_alarm("footage_no_room"));
+    send();
+    rig.until("it is recorded again", || causes().contains(&Value::Null));
+    let hours = began_ms / HOUR_MS..=wall().0 / HOUR_MS;
+    let said = |hour| facts(&rig, FootageLog::KIND, FootageLog::id(&rig.core.sites.own, hour));
+    rig.until("the clock's step is a fact", || {
+        hours.clone().any(|hour| said(hour).contains("clock_set"))
+    });
+}
+
+#[test]
+fn whoever_commands_at_its_site_has_an_event_camera_recorded_and_so_does_a_plan() {
+    let (rig, footage) = start();
+    let ask = |who, camera: &str, minutes: u32| {
+        let path = format!("/api/v1/footage/{camera}/request");
+        rig.person(who).put(&path, json!({ "minutes": minutes })).map_err(|refused| refused.status)
+    };
+    assert_eq!(ask("hq.officer", "gates", 5), Err(403));
+    assert_eq!(
+        [ask("r3.officer", "crest", 5), ask("r3.officer", "gates", 721)],
+        [Err(409), Err(400)]
+    );
+    let (site, gates) = ("R3".parse().unwrap(), "gates".parse().unwrap());
+    let is_wanted = || rig.block_on(footage.uses(&site)).unwrap().wants(&gates, wall());
+    assert!(ask("r3.officer", "gates", 5).is_ok() && is_wanted());
+    rig.advance(Duration::from_secs(1));
+    assert!(ask("r3.officer", "gates", 0).is_ok() && !is_wanted());
+    footage.video.pulled.send((gates.clone(), Duration::from_secs(60))).unwrap();
+    rig.until("the plan's step is written down", is_wanted);
+    rig.advance(Duration::from_secs(61));
+    assert!(!is_wanted());
+}
+
+#[test]
+fn headings_and_messages_read_as_they_were_written() {
+    check("footage-heading", encode::<PartHeading>, decode);
+    check("footage-request", encode::<FootageRequest>, decode);
+    check("footage-reply", encode::<FootageReply>, decode);
+    check("footage-bytes-request", encode::<FootageBytesRequest>, decode);
+}
