@@ -18,6 +18,7 @@ export type Route =
   | { at: 'water'; station: string | null }
   | { at: 'water-intake' }
   | { at: 'pictures'; site: string }
+  | { at: 'footage'; camera: string | null; atMs: number | null }
   | { at: 'runs' }
   | { at: 'run'; site: string; run: string }
   /** An order is named by its id or its number. */
@@ -150,6 +151,11 @@ export const PAGES: Page[] = [
     route: (at, site) => ({ at, site: site ?? '' }),
     load: () => import('./panels/Pictures.svelte'),
   }, ({ site }) => ({ site })),
+  page({
+    rail: 'video', at: ['footage'], href: '#/footage', title: ['录像', 'Footage'],
+    route: (at, camera, ms) => ({ at, camera, atMs: Number(ms) || null }),
+    load: () => import('./footage/FootagePage.svelte'),
+  }),
   livePage({
     rail: 'command', at: ['runs'], href: '#/runs', title: ['正在执行', 'Running'],
     route: (at) => ({ at }),

@@ -1,5 +1,6 @@
 <!-- Downloads an order's form. It is fetched first, so that a refusal is not saved as a file. -->
 <script lang="ts">
+  import { saveFile } from '../forms/saving';
   import Icon from '../parts/Icon.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import { download } from '../state/api';
@@ -9,8 +10,6 @@
 
   const FORMATS = ['pdf', 'docx'] as const;
   const DOWNLOAD_TIMEOUT_MS = 60_000;
-  /** The browser does not say when it has saved the file. */
-  const RELEASE_DELAY_MS = 60_000;
 
   let { id }: { id: string } = $props();
   const request = new Requester();
@@ -18,10 +17,7 @@
   async function save(format: string) {
     const path = `${orderPath(id)}/form?format=${format}`;
     const file = await request.run(() => download(path, DOWNLOAD_TIMEOUT_MS));
-    if (file === null) return;
-    const href = URL.createObjectURL(file);
-    Object.assign(document.createElement('a'), { href, download: file.name }).click();
-    setTimeout(() => URL.revokeObjectURL(href), RELEASE_DELAY_MS);
+    if (file !== null) saveFile(file);
   }
 </script>
 

@@ -8,9 +8,11 @@
 </script>
 
 <script lang="ts">
+  import { footageLink } from '../footage/contract';
   import Dialog from '../parts/Dialog.svelte';
   import Icon from '../parts/Icon.svelte';
   import CameraPicture from './CameraPicture.svelte';
+  import { w } from './picture-words';
 
   interface Props {
     cameras: Camera[];
@@ -42,6 +44,14 @@
     {#key chosen.id}<CameraPicture camera={chosen} big />{/key}
     {#snippet actions()}
       <span class="grow quiet num">{at + 1}/{cameras.length}</span>
+      {#await import('../footage/RecordKey.svelte') then { default: RecordKey }}
+        {#key chosen.id}<RecordKey camera={chosen.id} />{/key}
+      {:catch}
+        <!-- The picture matters more than this key. -->
+      {/await}
+      <a class="button" href={footageLink(chosen.id)} onclick={onclose} data-testid="picture-footage">
+        <Icon name="play" size={14} />{w('footage')}
+      </a>
       {#if cameras.length > 1}
         <button type="button" onclick={() => go(-1)} data-testid="picture-previous">
           <Icon name="back" size={14} />{t('pictures.previous')} <kbd>←</kbd>

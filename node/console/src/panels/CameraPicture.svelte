@@ -28,8 +28,9 @@
     big?: boolean;
     /** In a wall: it fills its cell, and this names it within its strip. */
     caption?: Snippet | undefined;
+    isRecorded?: boolean;
   }
-  let { camera, big = false, caption }: Props = $props();
+  let { camera, big = false, caption, isRecorded = false }: Props = $props();
 
   const STILL_MS = 5_000;
   /** A frame is copied so often, since the last one is black when a session has ended. */
@@ -313,6 +314,9 @@
   <div class="strip" class:late={band !== null}>
     {@render caption?.()}
     {#if showing === 'live'}
+      {#if isRecorded}
+        <span class="about" data-testid="picture-{id}-recorded">{w('recorded')}</span>
+      {/if}
       <i aria-hidden="true"></i>{t('pictures.live')}
       {#if big}<span class="small about">{about}</span>{/if}
     {:else if band !== null}

@@ -1,10 +1,12 @@
 <!-- Cameras side by side. Only those in sight are watched; Enter makes one large, the
      arrows go from one to the next. -->
 <script lang="ts">
-  import { tick } from 'svelte';
+  import { onMount, tick } from 'svelte';
   import type { Camera } from '../contract';
+  import { OVERVIEW_PATH, type Overview } from '../footage/contract';
   import { arrows } from '../parts/arrows';
   import { siteName } from '../state/acts';
+  import { Polled } from '../state/polled.svelte';
   import { t } from '../words/i18n.svelte';
   import CameraDialog, { called } from './CameraDialog.svelte';
   import CameraPicture from './CameraPicture.svelte';
@@ -21,6 +23,13 @@
   const shown = $derived(wall ? cameras.slice(wall.from, wall.from + wall.size) : cameras);
   /** The tile whose list of cameras is filled: sixteen long lists would slow the page down. */
   let choosing = $state<string | null>(null);
+
+  const FOOTAGE_INTERVAL_MS = 10_000;
+  const footage = new Polled<Overview>(OVERVIEW_PATH);
+  const isRecorded = ({ id }: Camera) => (
+    footage.error === null && !!footage.value?.cameras.some((one) => one.id === id && one.is_recording)
+  );
+  onMount(() => wall && footage.poll(() => FOOTAGE_INTERVAL_MS));
 
   let large = $state<string | null>(null);
   let list = $state<HTMLUListElement>();
@@ -52,7 +61,9 @@
     {/snippet}
     <li>
       <div>
-        <CameraPicture {camera} big={wall?.size === 1} caption={wall && choice} />
+        <CameraPicture
+          {camera} big={wall?.size === 1} caption={wall && choice} isRecorded={isRecorded(camera)}
+        />
         <button
           type="button"
           data-row

@@ -30,5 +30,7 @@ export const w = translator({
   transcoded: ['已转码', 'converted'],
   listen: ['听声音', 'Listen'],
   mute: ['静音', 'Mute'],
+  recorded: ['录像中', 'Recording'],
+  footage: ['看录像', 'Footage'],
   place: ['此格的摄像机', 'Camera in this place'],
 });

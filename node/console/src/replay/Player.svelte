@@ -16,13 +16,17 @@
   /** The first speed is the slowest that plays the whole span within this time. */
   const PLAYING_MAX_MS = 5 * MINUTE_MS;
 
-  let { replay, atMs = $bindable() }: { replay: Replay; atMs: number } = $props();
+  interface Props {
+    replay: Replay;
+    atMs: number;
+    isPlaying: boolean;
+  }
+  let { replay, atMs = $bindable(), isPlaying = $bindable() }: Props = $props();
 
   const { from_ms, until_ms } = $derived(replay);
   const events = $derived(eventsOf(replay));
   const latest = $derived(events.filter((one) => one.atMs <= atMs).at(-1));
   let speed = $derived(SPEEDS.find((one) => until_ms - from_ms <= one * PLAYING_MAX_MS) ?? 600);
-  let isPlaying = $state(false);
   let slider: HTMLElement;
 
   function seek(ms: number) {
@@ -55,6 +59,7 @@
     const isOurs = target === document.body || (target instanceof Element && target.closest('#page'));
     const isModified = event.ctrlKey || event.metaKey || event.altKey;
     if (!isOurs || isModified || event.defaultPrevented || typing(target)) return;
+    if (document.querySelector('dialog[open]')) return;
     if (prefs.keys === 'off' && target !== slider) return;
     const stepMs = (event.shiftKey ? 10 : 1) * MINUTE_MS;
     const [back, forward] = [() => seek(atMs - stepMs), () => seek(atMs + stepMs)];

@@ -2,6 +2,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
 
+  import FootageOffer from '../footage/FootageOffer.svelte';
   import ReadState from '../forms/ReadState.svelte';
   import type { Route } from '../pages';
   import Icon from '../parts/Icon.svelte';
@@ -26,17 +27,24 @@
   let replay = $state.raw<Replay>();
   let error = $state.raw<unknown>(null);
   let atMs = $state(0);
+  let isPlaying = $state(false);
+  let footage = $state<FootageOffer>();
   let requests = 0;
 
   async function read(path: string) {
     const request = ++requests;
-    [replay, error] = [undefined, null];
+    [replay, error, isPlaying] = [undefined, null, false];
     try {
       const answer = await ask<Replay>(path, { timeoutMs: ANSWER_TIMEOUT_MS });
       if (request === requests) [replay, atMs] = [answer, answer.from_ms];
     } catch (cause) {
       if (request === requests) error = cause;
     }
+  }
+
+  function showFootage() {
+    isPlaying = false;
+    footage?.open(span.sites, atMs);
   }
 
   $effect(() => {
@@ -51,13 +59,18 @@
     <time data-testid="replay-moment">{replay ? dateAndTime(atMs) : ''}</time>
     <div>
       {#if replay}<RecordNotes {replay} {atMs} />{/if}
+      {#if replay && footage?.hasCameras(span.sites)}
+        <button type="button" onclick={showFootage} data-testid="replay-footage">
+          <Icon name="camera" size={14} />{w('footage')}
+        </button>
+      {/if}
       {#key span}<SpanChoice {span} />{/key}
       {#if span.next}<a class="button" href={span.next}>{w('nextPart')}</a>{/if}
       <a class="button" href={link.board} data-testid="replay-now">{w('toNow')}<kbd>Esc</kbd></a>
     </div>
   </header>
   {#if replay}
-    <Player {replay} bind:atMs />
+    <Player {replay} bind:atMs bind:isPlaying />
     <PastOverview {replay} {atMs} />
   {:else}
     <div class="waiting">
@@ -66,6 +79,7 @@
     </div>
   {/if}
 </div>
+<FootageOffer bind:this={footage} />
 
 <style>
   .replay {

@@ -7,6 +7,7 @@ export const inWords = ({ zh, en }: Both) => inLanguage(zh, en);
 
 export const w = translator({
   past: ['历史回放 · 非实时', 'REPLAY · NOT LIVE'],
+  footage: ['此刻录像', 'Footage'],
   toNow: ['回到现在', 'Back to now'],
   again: ['重试', 'Try again'],
   span: ['时段', 'Span'],

@@ -44,7 +44,7 @@
 </div>
 <CoverageNotes coverage={timeline} />
 {#if timeline.is_cut}<p class="note tone-strong">{w('timelineCut')}</p>{/if}
-<Lines bind:this={list} lines={lines.slice(0, most)} />
+<Lines bind:this={list} lines={lines.slice(0, most)} sites={timeline.sites} />
 {#if lines.length > most}
   <button type="button" onclick={more}>{w('showMore', { n: lines.length - most })}</button>
 {/if}

@@ -11,7 +11,7 @@
   import { around, AROUND_MINUTES } from './times';
   import { sentence, w } from './words';
 
-  let { line }: { line: Line } = $props();
+  let { line, onfootage }: { line: Line; onfootage: (() => void) | null } = $props();
   const id = $props.id();
   let isUnfolded = $state(false);
   let isListening = $state(false);
@@ -62,6 +62,11 @@
       onclick={() => (isListening = !isListening)} data-testid="line-recording" data-staff
     >
       <Icon name="play" size={14} />{w('kind.recording')}
+    </button>
+  {/if}
+  {#if onfootage}
+    <button type="button" class="bare" aria-describedby={id} onclick={onfootage} data-testid="line-footage">
+      <Icon name="camera" size={14} />{w('kind.footage')}
     </button>
   {/if}
   {#if line.group !== null}

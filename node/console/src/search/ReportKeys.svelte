@@ -1,5 +1,6 @@
 <!-- Downloads a report. It is fetched first, so that a refusal is not saved as a file. -->
 <script lang="ts">
+  import { saveFile } from '../forms/saving';
   import Icon from '../parts/Icon.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import { download } from '../state/api';
@@ -11,8 +12,6 @@
   const FORMATS = ['pdf', 'docx', 'bundle'] as const;
   /** A bundle may have 256 MiB. */
   const DOWNLOAD_TIMEOUT_MS = 600_000;
-  /** The browser does not say when it has saved the file. */
-  const RELEASE_DELAY_MS = 60_000;
   /** A file's name holds 255 bytes. */
   const NAME_CHARS_MAX = 60;
 
@@ -23,10 +22,8 @@
     const path = `${incidentPath(id)}/report?format=${format}&lang=${prefs.lang}`;
     const file = await request.run(() => download(path, DOWNLOAD_TIMEOUT_MS));
     if (file === null) return;
-    const href = URL.createObjectURL(file);
     const name = [...title].slice(0, NAME_CHARS_MAX).join('') + file.name.slice(file.name.lastIndexOf('.'));
-    Object.assign(document.createElement('a'), { href, download: name }).click();
-    setTimeout(() => URL.revokeObjectURL(href), RELEASE_DELAY_MS);
+    saveFile(file, name);
     onexported();
   }
 </script>

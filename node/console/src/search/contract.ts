@@ -3,8 +3,8 @@
 import type { Schemas } from '../contract';
 
 export const KINDS = [
-  'call', 'conference', 'page', 'plan', 'message', 'fax', 'picture', 'recording', 'alarm', 'note',
-  'duty', 'incident', 'order', 'response', 'system',
+  'call', 'conference', 'page', 'plan', 'message', 'fax', 'picture', 'recording', 'footage',
+  'alarm', 'note', 'duty', 'incident', 'order', 'response', 'system',
 ] as const;
 export type Kind = Schemas['FactKind'];
 

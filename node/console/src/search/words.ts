@@ -74,6 +74,7 @@ export const w = translator({
   'kind.fax': ['传真', 'Fax'],
   'kind.picture': ['图片', 'Picture'],
   'kind.recording': ['录音', 'Recording'],
+  'kind.footage': ['录像', 'Footage'],
   'kind.alarm': ['告警', 'Alarm'],
   'kind.note': ['记录', 'Note'],
   'kind.duty': ['值班', 'Duty'],

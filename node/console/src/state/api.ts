@@ -78,7 +78,7 @@ export async function download(path: string, timeoutMs: number): Promise<File> {
 }
 
 /** One request; what `read` makes of the answer, if it is no refusal. */
-async function reach<T>(
+export async function reach<T>(
   path: string, init: RequestInit, timeoutMs: number, read: (response: Response) => Promise<T>,
 ): Promise<{ response: Response; read: T }> {
   let refusal: string;

@@ -1,0 +1,37 @@
+// What the node answers about footage, and where it is asked.
+
+import type { Schemas } from '../contract';
+
+export type Overview = Schemas['FootageOverview'];
+export type Recorded = Schemas['FootageCamera'];
+export type Times = Schemas['FootageTimes'];
+export type Part = Schemas['FootageStretch'];
+export type Clip = Schemas['FootageClip'];
+export type ByHand = Schemas['FootageByHand'];
+
+export const OVERVIEW_PATH = '/api/v1/footage';
+export const CLIP_MAX_MS = 3_600_000;
+
+/** `other`: where a time has footage twice, the second. */
+export interface Source {
+  camera: string;
+  other?: boolean;
+}
+
+export function pathOf({ camera, other }: Source, rest: string, query: object = {}): string {
+  const all = Object.entries({ ...query, ...other && { other } }).map(([key, value]) => (
+    `${key}=${typeof value === 'number' ? Math.floor(value) : value}`
+  ));
+  return `${OVERVIEW_PATH}/${encodeURIComponent(camera)}${rest}?${all.join('&')}`;
+}
+
+export function footageLink(camera: string, atMs?: number): string {
+  return `#/footage/${encodeURIComponent(camera)}${atMs ? `/${Math.floor(atMs)}` : ''}`;
+}
+
+/** The cameras that are recorded at these sites, in the order of the sites. */
+export function recordedAt(overview: Overview | undefined, sites: string[]): Recorded[] {
+  return [...new Set(sites)].flatMap((site) => (
+    overview?.cameras.filter((one) => one.site === site && one.when !== 'never') ?? []
+  ));
+}
