@@ -84,7 +84,7 @@ island) filter='test(/^island::/)' kills=5 ;;
 calls) filter='test(/^calls::/) and not test(/^calls::changeover::/)' kills=5 long_calls=1 ;;
 desk) filter='test(/^(desk_day|between::area|map_data|phone_book)::/)' kills=0 ;;
 water) filter='test(/^(between::water|gauges)::/)' kills=0 ;;
-disaster) filter='test(/disaster|backup|^(calls::footage|survivor|full)::/)' kills=0 ;;
+disaster) filter='test(/disaster|backup|^(between::footage|survivor|full)::/)' kills=0 ;;
 office) filter='' kills=0 ;;
 upgrade) filter='test(/^upgrade::/)' kills=0 ;;
 pair) filter='test(=pair::wan::a_busy_site_outlives_its_node)' kills=0 ;;

@@ -77,11 +77,14 @@ export async function hears(browser, source, way) {
   }
 }
 
-/** Signs in and opens the wall. */
-export async function openWall(browser) {
+export async function signIn(browser) {
   await browser.go(ORIGIN);
   await browser.run((who) => fetch('/api/v1/session', {
     method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(who),
   }).then(({ status }) => status), PERSON);
+}
+
+export async function openWall(browser) {
+  await signIn(browser);
   await browser.go(`${ORIGIN}/?#/pictures`);
 }

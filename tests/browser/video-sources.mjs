@@ -106,6 +106,15 @@ export class Stage {
     this.ask(['person', 'passwd', PERSON.person], `${PERSON.password}\n`);
   }
 
+  /** Starts the node of a further site. */
+  join(name, site) {
+    const file = `name = "${name}"\nsite = "${site}"\ndata = "${this.folder}/${name}"\nlisten = "127.0.0.1:17410"\n`;
+    writeFileSync(`${this.folder}/${name}.toml`, file);
+    const token = this.ask(['token', 'create', '--role', 'learner']).trim();
+    execFileSync(this.weir, ['join', '-c', `${name}.toml`, '--token', token], { cwd: this.folder, stdio: 'pipe' });
+    this.start(name, this.weir, ['run', '-c', `${name}.toml`]);
+  }
+
   /** Adds to the directory. */
   async enter(entries) {
     this.directory += entries;
@@ -136,20 +145,20 @@ export class Stage {
     );
     const keys = listed.filter(isPushed).map(({ id }) => `["${id}"]\nkey = "${KEY}"\n`);
     const made = SOURCES.filter((one) => one.video);
-    for (const source of made) this.#film(source);
+    for (const source of made) this.film(source);
     await this.found(listed.map(camera).join(''), keys.join(''));
     for (const source of made) this.send(source);
   }
 
-  /** The lower half of the 4K picture is noise, so that its key frames are long. */
-  #film({ id, video, sound, colour, hz, is4k }) {
+  /** The lower half of the 4K picture is noise, so that its key frames are long. `more`: filters. */
+  film({ id, video, sound, colour, hz, is4k, more = '', seconds = 4 }) {
     const [size, rate] = is4k ? ['3840x2160', 2] : ['320x180', 10];
     const hex = colour.map((part) => part.toString(16).padStart(2, '0')).join('');
     const blink = "drawbox=w=iw/4:h=ih/4:c=white:t=fill:enable='lt(mod(t,1),0.5)'";
     const noise = is4k ? ',split[a][b];[b]crop=iw:ih/3,noise=alls=70[n];[a][n]overlay=y=H*2/3' : '';
     const tone = sound ? `-f lavfi -i sine=${hz} -c:a ${sound}` : '';
-    const picture = `-f lavfi -i color=0x${hex}:s=${size}:r=${rate},${blink}${noise}`;
-    this.ffmpeg(`${picture} ${tone} ${video} -pix_fmt yuv420p -g ${rate * 2} -t 4 ${id}.mkv`);
+    const picture = `-f lavfi -i color=0x${hex}:s=${size}:r=${rate},${blink}${noise}${more}`;
+    this.ffmpeg(`${picture} ${tone} ${video} -pix_fmt yuv420p -g ${rate * 2} -t ${seconds} ${id}.mkv`);
   }
 
   /** A device that is sent away comes again. */

@@ -20,6 +20,13 @@ const H265: &str = "R2-gates";
 /// It pushes to the node of its site by RTMP.
 pub(crate) const DRONE: &str = "R3-drone";
 pub(crate) const DRONE_KEY: &str = "qingfeng-demo-drone";
+/// Few are recorded, since each of these is drawn and encoded all the time.
+const RECORDED: [(&str, &str); 4] = [
+    ("R1-gauge", "continuous"),
+    ("R5-gauge", "continuous"),
+    ("R2-gauge", "events"),
+    ("R3-gauge", "events"),
+];
 
 /// Each camera's node and id. A site's two are in the order of their addresses in the directory.
 pub(crate) const CAMERAS: [(usize, [&str; 2]); 6] = [
@@ -73,8 +80,11 @@ impl Cameras {
     pub(crate) fn enter_into(&self, mut directory: String) -> Result<String> {
         for (node, ids) in CAMERAS {
             for (nth, id) in (1..).zip(ids) {
-                let listed = format!("camera-{nth}.{}.example/stream1", PLACES[node].name);
-                let here = format!("127.0.0.1:{}/{id}", self.port);
+                let listed = format!("camera-{nth}.{}.example/stream1\"", PLACES[node].name);
+                let mode = RECORDED.iter().find(|(recorded, _)| *recorded == id);
+                let footage = mode.map(|(_, mode)| format!("\nfootage = {mode:?}"));
+                let footage = footage.unwrap_or_default();
+                let here = format!("127.0.0.1:{}/{id}\"{footage}", self.port);
                 directory = directory.replace(&listed, &here);
             }
         }

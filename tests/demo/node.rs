@@ -272,7 +272,7 @@ fn secrets(place: &Place, folder: &Path) -> Result<String> {
     }
     let path = folder.join(format!("{}.cameras.toml", place.name));
     std::fs::write(&path, tables)?;
-    Ok(format!("[cameras]\nsecrets = {path:?}\n{rtmp}"))
+    Ok(format!("[cameras]\nsecrets = {path:?}\nfootage_gb = 1\n{rtmp}"))
 }
 
 fn file(place: &Place, data: &Path, open_to: Option<IpAddr>) -> String {

@@ -9,6 +9,7 @@ mod conference;
 mod copies;
 mod cut;
 mod duty;
+mod footage;
 mod hotline;
 mod lamps;
 mod orange;

@@ -127,7 +127,7 @@ pub(super) async fn line_registers(carrier: &UdpSocket) -> Result<()> {
     }
 }
 
-async fn replace_the_disk(sites: &mut Sites) -> Result<()> {
+pub(super) async fn replace_the_disk(sites: &mut Sites) -> Result<()> {
     let node = sites.cluster.node(R3.node)?;
     node.kill()?;
     std::fs::remove_dir_all(node.data())?;

@@ -94,10 +94,11 @@ async fn only_watches(viewer: &Browser, routes: &[(Method, String)]) -> Result<(
         "message-choices",
         "journal/export",
     ];
+    let takes_away = |path: &str| path.ends_with("/export") || path.ends_with("/verify");
     for (method, path) in routes.iter().filter(|(_, path)| !path.ends_with("directory/schema")) {
         let is_in = |area: &&str| path.starts_with(&format!("/api/v1/{area}"));
         let is_closed = match *method == Method::GET {
-            true => WITHHELD.iter().any(is_in),
+            true => WITHHELD.iter().any(is_in) || (is_in(&"footage") && takes_away(path)),
             false => !WATCHING.iter().any(is_in),
         };
         let status = viewer.ask(method.clone(), path, String::new()).await?.status;

@@ -34,7 +34,7 @@ async fn the_camera_s_picture_arrives_whole_and_in_time() {
     let drawn = fake.drew(&counters).await;
     assert_eq!(counters, drawn.iter().map(|(number, _)| *number).collect::<Vec<_>>());
     let wall_ms = std::time::UNIX_EPOCH.elapsed().unwrap().as_millis() as i64;
-    let wall_ms = wall_ms - (source::now_ns() / 1_000_000) as i64;
+    let wall_ms = wall_ms - (now_ns() / 1_000_000) as i64;
     let taken_ms = units.iter().map(|unit| wall_ms + (unit.taken_ns / 1_000_000) as i64);
     let late = drawn.iter().zip(taken_ms).map(|((_, at_ms), taken_ms)| taken_ms - at_ms);
     timing::at_most("ms between a frame and its time", late.clone().max().unwrap(), 250);
