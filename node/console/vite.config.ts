@@ -1,12 +1,46 @@
 // The build: same sources, same bytes. No source maps, no time stamps, names by content.
 import { svelte } from '@sveltejs/vite-plugin-svelte';
-import { defineConfig } from 'vite';
+import { build, defineConfig, type Plugin } from 'vite';
 
 /** Where the mock (or a node) answers while developing. */
 const NODE = 'http://127.0.0.1:7480';
 
+/** `guest/NAME.html` is served as `/g/{site}/NAME`. */
+const GUEST_PAGES = ['check'];
+
+/** The guests' pages are public, so they are a build of their own that may import nothing of the
+ * console. It is written into the folder `guest` of the console's. */
+function guestPages(): Plugin {
+  let root = '';
+  const apart: Plugin = {
+    name: 'guest-imports',
+    moduleParsed({ id }) {
+      if (id.startsWith(`${root}/src/`)) this.error(`a guests' page imports the console's ${id}`);
+    },
+  };
+  return {
+    name: 'guest-pages',
+    apply: 'build',
+    configResolved: (config) => void (root = config.root),
+    async writeBundle({ dir }) {
+      const input = GUEST_PAGES.map((page) => `${root}/guest/${page}.html`);
+      await build({
+        configFile: false, root: `${root}/guest`, base: './', logLevel: 'warn', plugins: [apart],
+        build: {
+          // The oldest WebViews that load modules.
+          target: ['chrome61', 'safari11'],
+          outDir: `${dir}/guest`,
+          emptyOutDir: true,
+          modulePreload: false,
+          rolldownOptions: { input, output: { hashCharacters: 'base36' } },
+        },
+      });
+    },
+  };
+}
+
 export default defineConfig({
-  plugins: [svelte()],
+  plugins: [svelte(), guestPages()],
   build: {
     target: 'es2022',
     outDir: 'dist',
