@@ -79,6 +79,7 @@ lay_out() {
     # workers are started from, too.
     sed 's|^ExecStart=/usr/local/bin/weir |ExecStartPre=-+/bin/ln -f /usr/bin/weir /usr/lib/weir/weir\nExecStart=/usr/lib/weir/weir |' \
         ops/deploy/weir.service >"$stage/debian/weir.service"
+    sed 's|/usr/local/bin/|/usr/bin/|' ops/deploy/weir-edge.service >"$stage/debian/weir.weir-edge.service"
 }
 
 # The builder's own, made at first use and kept outside of every checkout.

@@ -34,6 +34,8 @@ demo=(
     gir1.2-gst-plugins-base-1.0 gir1.2-gst-rtsp-server-1.0 gstreamer1.0-plugins-bad
     gstreamer1.0-plugins-ugly python3-gi
 )
+# The certificate of the demo's edge.
+demo+=(openssl)
 # A browser; the power-cut test's disk image; address and
 # link tools for the stories; recordings in many formats (gst-launch), and `kill`;
 # telephones (baresip, sipp, and what PJSIP's Python side is installed with); the data that
