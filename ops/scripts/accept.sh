@@ -24,8 +24,8 @@
 #   DEMO_BREAK=NAME     early-cut or send-again; must end in a failure
 # accept.sh video: RTSP, RTMP and WHIP sources of FFmpeg and mediamtx in Chromium and Firefox, also
 #   without UDP and without video; foreign viewers; broken streams; a killed worker; footage,
-#   exported and played. Needs micromamba.
-#   VIDEO_ONLY=PATTERN  chromium, firefox, udp-blocked, no-address, no-video, strangers, footage
+#   exported and played; guests through an edge. Needs micromamba.
+#   VIDEO_ONLY=PATTERN  chromium, firefox, udp-blocked, no-address, no-video, strangers, footage, edge
 # accept.sh hotline: a hundred callers and eight agents at three sites, for ten minutes.
 # accept.sh pair: a site with two nodes, 200 calls, a page and conferences with another site;
 #   the node that serves is frozen, then killed.

@@ -63,10 +63,10 @@ export class Stage {
     Object.assign(this, { weir, peers, folder });
   }
 
-  start(name, program, args) {
+  start(name, program, args, authority = 'data/https/authority.pem') {
     const log = openSync(`${this.folder}/${name}.log`, 'a');
     // FFmpeg's WHIP has no option by which to trust the node.
-    const env = { ...process.env, SSL_CERT_FILE: `${this.folder}/data/https/authority.pem` };
+    const env = { ...process.env, SSL_CERT_FILE: `${this.folder}/${authority}` };
     const child = spawn(program, args, { cwd: this.folder, env, stdio: ['ignore', log, log] });
     this.children.push(child);
     return child;
@@ -164,14 +164,14 @@ export class Stage {
   /** A device that is sent away comes again. */
   send(source) {
     const { id, by, video, damage } = source;
-    const to = {
+    const to = source.to ?? {
       rtsp: `-f rtsp -rtsp_transport tcp ${RTSP}/${id}`,
       rtmp: `-f flv ${RTMP}/${id}/${KEY}`,
       whip: `-f whip -authorization ${KEY} ${ORIGIN}/api/v1/cameras/${id}/whip`,
     }[by];
     const copy = video?.includes('flv') ? video : ['-c copy', damage].filter(Boolean).join(' ');
     const line = `-v warning -re -stream_loop -1 -i ${id}.mkv ${copy} ${to}`;
-    const sender = this.start(id, `${this.peers}/ffmpeg`, line.split(' '));
+    const sender = this.start(id, `${this.peers}/ffmpeg`, line.split(' '), source.authority);
     sender.once('exit', (_, signal) => signal ?? setTimeout(() => this.send(source), 2_000));
     this.senders.set(id, sender);
   }

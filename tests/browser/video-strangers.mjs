@@ -3,7 +3,7 @@ import { isColour, judge, PATIENCE_S } from './video-judge.mjs';
 import { ORIGIN, SOURCES, until } from './video-sources.mjs';
 
 /** The colour at the same point as in a browser, as FFmpeg decodes it. */
-function decodes(stage, input, { colour }) {
+export function decodes(stage, input, { colour }) {
   const seen = [...stage.ffmpeg('-frames 1 -vf scale=16:16 -pix_fmt rgb24 -f rawvideo -', input)];
   const point = seen.slice((6 * 16 + 12) * 3).slice(0, 3);
   return isColour(point, colour);

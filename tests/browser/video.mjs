@@ -4,13 +4,14 @@
 //   video.mjs WEIR PEERS FOLDER      VIDEO_ONLY=PATTERN plays only the parts that match
 import { mkdirSync, rmSync } from 'node:fs';
 
+import { PARTS as EDGE } from './video-edge.mjs';
 import { PARTS as FOOTAGE } from './video-footage.mjs';
 import { failures, judge } from './video-judge.mjs';
 import { Stage } from './video-sources.mjs';
 import { PARTS as STRANGERS } from './video-strangers.mjs';
 import { PARTS as WATCHING } from './video-watching.mjs';
 
-const PARTS = { ...WATCHING, ...STRANGERS, ...FOOTAGE };
+const PARTS = { ...WATCHING, ...STRANGERS, ...FOOTAGE, ...EDGE };
 
 const [weir, peers, folder] = process.argv.slice(2);
 const only = new RegExp(process.env.VIDEO_ONLY ?? '');
