@@ -56,6 +56,14 @@ test('a clip may cross midnight, and a half-typed time is none', () => {
   assert.equal(bar.nearestTime(at('07-31T23:50'), ''), null);
 });
 
+test('a time may be typed with digits alone, or with the colon of a Chinese keyboard', () => {
+  const read = (text) => bar.atTime(at('07-31T12:00'), text);
+  for (const text of ['2:50:30', '025030', '25030', '02：50：30 ']) {
+    assert.equal(read(text), at('07-31T02:50:30'), text);
+  }
+  assert.deepEqual(['24:00', '2:60', '18', '6:50 PM'].map(read), [null, null, null, null]);
+});
+
 test('sizes have at most three digits', () => {
   const sizes = [0, 48_200, 999_600, 15_400_000, 2_160_000_000, 4e12].map(bar.size);
   assert.deepEqual(sizes, ['0 kB', '48 kB', '1.0 MB', '15 MB', '2.2 GB', '4.0 TB']);

@@ -12,6 +12,7 @@
   import { span } from '../words/i18n.svelte';
   import { hms } from '../words/time';
   import { nearestTime, size, type Stretch } from './bar';
+  import ClockField from './ClockField.svelte';
   import { CLIP_MAX_MS, pathOf, type Clip, type Source } from './contract';
   import { exported } from './fetching';
   import { w } from './words';
@@ -83,9 +84,9 @@
     <div class="row">
       <label class="check grow">
         <span class="nowrap">{w(name)}</span>
-        <input
-          type="time" step="1" class="grow" value={hms(picked[end])} data-testid="footage-{name}"
-          onchange={(event) => set(end, nearestTime(picked[end], event.currentTarget.value))}
+        <ClockField
+          label={w(name)} value={hms(picked[end])} testid="footage-{name}"
+          onchange={(text) => set(end, nearestTime(picked[end], text))}
         />
       </label>
       <button type="button" onclick={() => set(end, atMs)} data-testid="footage-{name}-here">

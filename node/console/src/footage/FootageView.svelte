@@ -14,6 +14,7 @@
   import { atOrAfter, atTime, bandKind, dayOf, holds, joined, size, windowOf } from './bar';
   import type { Stretch, Zoom } from './bar';
   import ClipPanel from './ClipPanel.svelte';
+  import ClockField from './ClockField.svelte';
   import { pathOf, type Part, type Times } from './contract';
   import FootagePlayer from './FootagePlayer.svelte';
   import { Playback } from './playback.svelte';
@@ -137,9 +138,8 @@
           aria-label={w('day')} data-testid="footage-day"
           onchange={(event) => seek(new Date(`${event.currentTarget.value}T${hms(atMs)}`).getTime())}
         />
-        <input
-          type="time" step="1" aria-label={w('time')} title={w('time')} data-testid="footage-time"
-          onchange={(event) => seek(atTime(atMs, event.currentTarget.value))}
+        <ClockField
+          label={w('time')} testid="footage-time" onchange={(text) => seek(atTime(atMs, text))}
         />
         <span class="grow"></span>
         <button type="button" onclick={() => turn(-1)} data-testid="footage-earlier">{w('earlier')}</button>

@@ -67,9 +67,10 @@ export function atOrAfter<T extends Stretch>(all: T[], ms: number): T | undefine
   return all.find((one) => ms < one.until_ms);
 }
 
-/** The moment that a time field names on the day of `ms`. */
+/** The moment that `2:50`, `02:50:30` or `025030` names on the day of `ms`. */
 export function atTime(ms: number, field: string): number | null {
-  const [, hours, minutes, seconds = '0'] = /^(\d\d):(\d\d)(?::(\d\d))?$/.exec(field) ?? [];
+  const time = /^([01]?\d|2[0-3]):?([0-5]\d)(?::?([0-5]\d))?$/;
+  const [, hours, minutes, seconds = '0'] = time.exec(field.normalize('NFKC').trim()) ?? [];
   return hours ? new Date(ms).setHours(Number(hours), Number(minutes), Number(seconds), 0) : null;
 }
 

@@ -2,6 +2,7 @@
 
 import { reach, Unheard } from '../state/api';
 import { abilities } from '../state/picture-way';
+import { dateAndTime } from '../words/time';
 import type { Stretch } from './bar';
 import { pathOf, type Source } from './contract';
 
@@ -55,7 +56,8 @@ export async function exported(source: Source, times: Stretch, goesOn: (bytes: n
     return new Blob(chunks);
   }
   const path = pathOf(source, '/export', times);
-  const { response, read } = await reach(path, {}, EXPORT_TIMEOUT_MS, whole);
-  const name = /filename="(.+?)"/.exec(response.headers.get('content-disposition') ?? '')?.[1];
-  return read && new File([read], name ?? `${source.camera}.mp4`, { type: 'video/mp4' });
+  const { read } = await reach(path, {}, EXPORT_TIMEOUT_MS, whole);
+  // The node would name it by its site's time zone, and the page shows this browser's.
+  const began = dateAndTime(times.from_ms).replace(/[-:]/g, '').replace(' ', '-');
+  return read && new File([read], `${source.camera}-${began}.mp4`, { type: 'video/mp4' });
 }

@@ -172,14 +172,16 @@ export class Playback {
         await sleep(LOOK_INTERVAL_MS);
         continue;
       }
-      const isYoung = clock.node - take.untilMs < WRITING_MS;
-      if (isYoung) await sleep(WRITING_INTERVAL_MS);
+      const ageMs = clock.node - take.untilMs;
+      if (ageMs < WRITING_INTERVAL_MS) await sleep(WRITING_INTERVAL_MS);
+      if (!isWanted()) break;
       const piece = await pieceAt(this.source(), take.untilMs)
         .catch((error: unknown) => (codeOf(error) === 'no-footage' ? null : undefined));
       if (!isWanted() || piece === undefined) return undefined;
       if (piece === null || piece.until_ms <= take.untilMs) {
-        if (isYoung) continue;
-        return null;
+        if (ageMs >= WRITING_MS) return null;
+        await sleep(WRITING_INTERVAL_MS);
+        continue;
       }
       const isApart = piece.from_ms - take.untilMs >= GAP_MIN_MS || piece.from_ms < take.originMs;
       if (isApart || piece.type !== take.first.type) return piece;

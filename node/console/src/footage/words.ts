@@ -24,7 +24,8 @@ export const w = translator({
   stopRecording: ['停止手动录像', 'Stop recording by hand'],
 
   day: ['日期', 'Day'],
-  time: ['跳到时刻', 'Go to a time'],
+  time: ['跳到时刻', 'Go to time'],
+  noTime: ['请按 18:50:30 或 185030 填写', 'Write it as 18:50:30 or 185030'],
   earlier: ['前一段', 'Earlier'],
   later: ['后一段', 'Later'],
   zoom: ['时间轴范围', 'Length of the time bar'],
