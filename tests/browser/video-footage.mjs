@@ -1,6 +1,6 @@
 // The part of `make accept-video` in which cameras are recorded. FFmpeg holds what is exported against
 // the films that were sent, and a patch that grows lighter tells what moment a browser shows.
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 
@@ -136,6 +136,10 @@ async function footage(stage, name) {
   } finally {
     await browser.close();
   }
+  await judge(`${name}: GStreamer has no complaint`, async () => {
+    const complaint = /.*GStreamer-CRITICAL.*/.exec(readFileSync(`${stage.folder}/node.log`, 'utf8'));
+    must(!complaint, complaint);
+  });
 }
 
 export const PARTS = { footage };

@@ -43,7 +43,7 @@ impl Videos {
         let _place = place.ok_or(BatchError::NoPlace)?;
         let mut converter = Converter::start(&self.sources).map_err(BatchError::Failed)?;
         let ns = |unit: &VideoUnit| u64::from(unit.at_ms) * 1_000_000;
-        converter.begin(target, units.len(), units.first().map_or(0, ns));
+        converter.begin_as(target, units.len(), units.first().map_or(0, ns), true);
         units.iter().for_each(|unit| converter.feed(unit.kind, unit.codec, ns(unit), &unit.bytes));
         converter.order(ConvertOrder::End);
         let all = async {

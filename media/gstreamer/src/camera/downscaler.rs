@@ -26,6 +26,9 @@ const BUFFER_MS: u32 = 500;
 /// Cameras are not punctual.
 const EARLY_FRAME_MAX_NS: u64 = 40_000_000;
 
+/// With `Drop`, GStreamer 1.22 complains of each buffer, which the bindings have freed already.
+const LEFT_OUT: gst::PadProbeReturn = gst::PadProbeReturn::Handled;
+
 #[derive(Clone, Copy)]
 pub(super) struct DownscalerStart {
     pub(super) target: ConversionTarget,
@@ -35,6 +38,8 @@ pub(super) struct DownscalerStart {
     pub(super) from_ns: u64,
     /// So many units come at once.
     pub(super) backlog: u32,
+    /// None of them is too late.
+    pub(super) is_batch: bool,
 }
 
 pub(super) struct Downscaler {
@@ -73,7 +78,7 @@ impl FrameRateGate {
 
 impl Downscaler {
     pub(super) fn start(codec: UnitCodec, start: DownscalerStart) -> Result<Self, RenderFailure> {
-        let DownscalerStart { target, id, from_ns, backlog } = start;
+        let DownscalerStart { target, id, from_ns, backlog, is_batch } = start;
         let (height, step_ns) = match target {
             ConversionTarget::Opus => return Err(RenderFailure::Request("no picture".into())),
             ConversionTarget::Video { height, fps, .. } => {
@@ -104,7 +109,9 @@ impl Downscaler {
         all.push(sink.upcast_ref());
         pipeline.add(all.iter().copied())?;
         linked(gst::Element::link_many(all))?;
-        keep_up(&decoder, waiting.clone(), gate.clone())?;
+        if !is_batch {
+            keep_up(&decoder, waiting.clone(), gate.clone())?;
+        }
         thin_out(&decoder, gate.clone())?;
         hand_over(&sink, target, id)?;
         pipeline.play()?;
@@ -212,7 +219,7 @@ fn keep_up(
         gate.is_late.store(fate != FrameFate::Shown, Ordering::Relaxed);
         match fate {
             FrameFate::Shown | FrameFate::OnlyDecoded => gst::PadProbeReturn::Ok,
-            FrameFate::Skipped => gst::PadProbeReturn::Drop,
+            FrameFate::Skipped => LEFT_OUT,
         }
     });
     Ok(())
@@ -224,7 +231,7 @@ fn thin_out(decoder: &gst::Element, gate: Arc<FrameRateGate>) -> Result<(), Rend
         let at = info.buffer().and_then(|buffer| buffer.pts());
         match at.is_some_and(|at| gate.opens(at.nseconds())) {
             true => gst::PadProbeReturn::Ok,
-            false => gst::PadProbeReturn::Drop,
+            false => LEFT_OUT,
         }
     });
     Ok(())

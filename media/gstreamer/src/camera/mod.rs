@@ -68,8 +68,8 @@ pub(crate) fn run() -> io::Result<()> {
 }
 
 fn obey(conversion: &mut Option<Conversion>, head: PipeHead, order: ConvertOrder) {
-    if let ConvertOrder::Begin { target, backlog } = order {
-        let start = DownscalerStart { target, id: head.id, from_ns: head.at_ns, backlog };
+    if let ConvertOrder::Begin { target, backlog, is_batch } = order {
+        let start = DownscalerStart { target, id: head.id, from_ns: head.at_ns, backlog, is_batch };
         *conversion = Some(Conversion { start, running: None });
         return;
     }
@@ -99,11 +99,9 @@ impl Conversion {
         if is_other && kind != UnitKind::Delta {
             self.running = None;
             let pipeline = match self.start.target {
-                ConversionTarget::Opus => ConversionPipeline::Sound(SoundConverter::start(
-                    codec,
-                    self.start.id,
-                    self.start.backlog,
-                )?),
+                ConversionTarget::Opus => {
+                    ConversionPipeline::Sound(SoundConverter::start(codec, self.start)?)
+                }
                 _ => ConversionPipeline::Picture(Downscaler::start(codec, self.start)?),
             };
             self.running = Some((codec, pipeline));

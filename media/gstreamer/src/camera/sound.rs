@@ -6,22 +6,24 @@ use gstreamer_app::{AppSink, AppSrc};
 use weir_media_rules::camera::CONVERSION_DELAY_MAX_NS;
 use weir_media_rules::video::{UnitCodec, UnitKind};
 
+use super::downscaler::DownscalerStart;
 use super::outlet;
 use crate::failure::RenderFailure;
 use crate::pipeline::{Running, linked, made};
 
-/// Packets that may wait for the decoder, beyond those that it begins with.
+/// Packets that may wait for the decoder.
 const PACKETS_WAITING_MAX: u64 = 100;
 const OPUS_BPS: i32 = 32_000;
 
 pub(super) struct SoundConverter {
     pub(super) pipeline: Running,
     pub(super) source: AppSrc,
-    most: u64,
+    is_batch: bool,
 }
 
 impl SoundConverter {
-    pub(super) fn start(codec: UnitCodec, id: u32, backlog: u32) -> Result<Self, RenderFailure> {
+    pub(super) fn start(codec: UnitCodec, start: DownscalerStart) -> Result<Self, RenderFailure> {
+        let DownscalerStart { id, is_batch, .. } = start;
         let mono = |name: &str, rate: i32| {
             gst::Caps::builder(name).field("rate", rate).field("channels", 1_i32).build()
         };
@@ -51,13 +53,14 @@ impl SoundConverter {
             Some((UnitKind::Sound, outlet::bytes_of(sample).filter(|_| !is_header)?))
         });
         pipeline.play()?;
-        Ok(Self { pipeline, source, most: PACKETS_WAITING_MAX + u64::from(backlog) })
+        Ok(Self { pipeline, source, is_batch })
     }
 
     pub(super) fn feed(&self, buffer: gst::Buffer) -> Result<(), gst::FlowError> {
         let waiting = self.source.current_level_buffers();
         let span_ns = self.source.property::<u64>("current-level-time");
-        if waiting >= self.most || (waiting > 0 && span_ns > CONVERSION_DELAY_MAX_NS) {
+        let is_late = waiting > 0 && span_ns > CONVERSION_DELAY_MAX_NS;
+        if !self.is_batch && (waiting >= PACKETS_WAITING_MAX || is_late) {
             return Ok(());
         }
         self.source.push_buffer(buffer).map(drop)

@@ -85,6 +85,8 @@ pub enum ConvertOrder {
     Begin {
         target: ConversionTarget,
         backlog: u32,
+        /// They are all that comes, and none of them is too late.
+        is_batch: bool,
     },
     BitRate {
         kbit_s: u32,

@@ -25,9 +25,24 @@ impl Converter {
 
     /// `backlog` units are fed next, of which only those from `from_ns` on are shown.
     pub(crate) fn begin(&mut self, target: ConversionTarget, backlog: usize, from_ns: u64) {
+        self.begin_as(target, backlog, from_ns, false);
+    }
+
+    /// As [`Self::begin`]. Nothing follows a batch, and none of its units is too late.
+    pub(crate) fn begin_as(
+        &mut self,
+        target: ConversionTarget,
+        backlog: usize,
+        from_ns: u64,
+        is_batch: bool,
+    ) {
         self.id = self.id.wrapping_add(1);
         let backlog = u32::try_from(backlog).unwrap_or(u32::MAX);
-        self.worker.input.tell(self.id, from_ns, &ConvertOrder::Begin { target, backlog });
+        self.worker.input.tell(
+            self.id,
+            from_ns,
+            &ConvertOrder::Begin { target, backlog, is_batch },
+        );
     }
 
     pub(crate) fn order(&self, order: ConvertOrder) {

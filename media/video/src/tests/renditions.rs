@@ -4,7 +4,8 @@ use std::time::Duration;
 
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
-use weir_media_rules::video::{UnitCodec, UnitKind};
+use weir_media_rules::camera::pipe::ConversionTarget;
+use weir_media_rules::video::{UnitCodec, UnitKind, VideoUnit};
 
 use super::running::{Nodes, parts, rtsp, within};
 use super::*;
@@ -128,6 +129,39 @@ async fn h264_without_idr_pictures_is_converted_for_browsers_and_gives_a_snapsho
     assert_eq!(rendition.chosen().1, RenditionWay::Transcoded);
     let (jpeg, _) = within(dam.snapshot(&rendition.chosen().0)).await.unwrap();
     assert_eq!(jpeg[..2], [0xff, 0xd8]);
+    stop.cancel();
+    tasks.close();
+    within(tasks.wait()).await;
+}
+
+/// A live conversion leaves out what lies seconds behind the newest unit.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_batch_is_converted_whole_however_long_it_lasts() {
+    let camera = FakeCamera::start(0, &["--codec", "h265", "--kbit-s", "300"]);
+    let folder = tempfile::TempDir::new().unwrap();
+    let (tasks, stop, nodes) = (TaskTracker::new(), CancellationToken::new(), Nodes::default());
+    let parts = parts(DAM, &nodes, workers(folder.path()), camera.port);
+    let dam = Videos::start(parts, &tasks, stop.clone()).unwrap();
+    let able = ViewerAbilities { plays_h265: true, ..ViewerAbilities::default() };
+    let rendition = dam.render(&gates(), able, Mp4, false);
+    let (mut units, mut pictures) = (rendition.units(), Vec::new());
+    let times: Vec<u32> = (1..=15).map(|second| second * 1_000).collect();
+    for &at_ms in &times {
+        let unit = within(units.next()).await.unwrap();
+        let picture = VideoUnit::picture(unit.kind, at_ms, unit.bytes.clone());
+        pictures.push(VideoUnit { codec: UnitCodec::H265, ..picture });
+    }
+    let target = ConversionTarget::Video { height: 180, kbit_s: 200, fps: 15 };
+    let made = within(dam.convert(target, &pictures)).await.unwrap();
+    assert_eq!(made.iter().map(|unit| unit.at_ms).collect::<Vec<_>>(), times);
+
+    let packet = |nth: u32| VideoUnit {
+        codec: UnitCodec::Alaw,
+        ..VideoUnit::picture(UnitKind::Sound, nth * 20, vec![0xd5; 160])
+    };
+    let sound: Vec<_> = (0..500).map(packet).collect();
+    let made = within(dam.convert(ConversionTarget::Opus, &sound)).await.unwrap();
+    assert!((500..=502).contains(&made.len()), "{} packets of 20 ms", made.len());
     stop.cancel();
     tasks.close();
     within(tasks.wait()).await;
