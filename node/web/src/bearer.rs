@@ -16,13 +16,13 @@ use weir_core::clock_and_random::wall;
 use weir_core::host::access_log::Entry;
 use weir_core::state::Core;
 use weir_http::problem::Problem;
+use weir_listener::ConnectionSlot;
 use weir_model::cluster::State;
 use weir_model::cluster::api_tokens::ApiGrant;
 use weir_model::id::Hash;
 use weir_model::text;
 use weir_rules::api_token::{ApiSecret, check_scope};
 
-use crate::connection_slots::ConnectionSlot;
 use crate::problems;
 use crate::server::Source;
 use crate::session::has_a_role;
@@ -66,7 +66,7 @@ pub(crate) async fn serve(
         refusal
     } else {
         if let Some(slot) = request.extensions().get::<Arc<ConnectionSlot>>() {
-            slot.sign_in();
+            slot.keep();
         }
         web.core.access.around(from, request, next).await
     };

@@ -15,9 +15,9 @@ use http_body_util::{BodyExt, LengthLimitError, Limited};
 use tokio::time::timeout;
 use weir_core::names::with_names;
 use weir_http::problem::Problem;
+use weir_listener::ConnectionSlot;
 use weir_model::Text;
 
-use crate::connection_slots::ConnectionSlot;
 use crate::server::Source;
 use crate::state::Web;
 use crate::{bearer, problems};
@@ -83,7 +83,7 @@ pub(crate) async fn signed_in(
         return Problem::not_signed_in().into_response();
     };
     if let Some(slot) = request.extensions().get::<Arc<ConnectionSlot>>() {
-        slot.sign_in();
+        slot.keep();
     }
     // Replaces whatever the browser sent: nobody speaks for another.
     request.headers_mut().insert("weir-as", person);

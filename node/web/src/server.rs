@@ -4,15 +4,14 @@
 //! with a request ends that connection only.
 
 use std::convert::Infallible;
-use std::net::{IpAddr, Ipv6Addr, SocketAddr};
+use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use axum::Router;
 use axum::http::HeaderMap;
-use hyper::server::conn::http1;
 use hyper::service::{Service, service_fn};
-use hyper_util::rt::{TokioIo, TokioTimer};
+use hyper_util::rt::TokioIo;
 use hyper_util::service::TowerToHyperService;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
@@ -20,35 +19,31 @@ use tokio::time::timeout;
 use tokio_rustls::TlsAcceptor;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
+use weir_listener::{ConnectionSlot, ConnectionSlots, TimeoutStream};
 
-use crate::connection_slots::{ConnectionSlot, ConnectionSlots};
 use crate::https_redirect;
-use crate::timeout_stream::TimeoutStream;
 
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
-/// For a request's head, and so also for a connection without a request.
-const HEAD_TIMEOUT: Duration = Duration::from_secs(10);
 /// A write that makes no progress for so long has nobody at the other end.
 const WRITE_TIMEOUT: Duration = Duration::from_secs(15);
-const HEADERS_MAX: usize = 64;
-const HEAD_BYTES: usize = 32 << 10;
 /// How long a connection may take to end when the node stops.
 const CONNECTION_DRAIN_TIMEOUT: Duration = Duration::from_secs(2);
-/// After an `accept` that failed, for instance for want of file descriptors.
-const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(200);
+/// Connections on which nobody with a session has asked for anything.
+const ANONYMOUS_MAX: usize = 128;
+/// Connections of people with a session; further ones count as anonymous.
+const SIGNED_IN_MAX: usize = 192;
+
+pub(crate) fn slots() -> Arc<ConnectionSlots> {
+    ConnectionSlots::new(ANONYMOUS_MAX, SIGNED_IN_MAX)
+}
 
 /// Where a request comes from.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Source(pub(crate) IpAddr);
 
 impl Source {
-    /// What is counted as one: an IPv4 address, an IPv6 /64, whose host may take
-    /// any address in it.
     pub(crate) fn network(self) -> IpAddr {
-        match self.0 {
-            IpAddr::V4(_) => self.0,
-            IpAddr::V6(v6) => Ipv6Addr::from_bits(v6.to_bits() & !u128::from(u64::MAX)).into(),
-        }
+        weir_listener::network(self.0)
     }
 }
 
@@ -85,18 +80,10 @@ fn address(said: &str) -> Option<IpAddr> {
 impl Server {
     pub(crate) async fn run(self, listener: TcpListener) {
         loop {
-            let accepted = tokio::select! {
+            let (stream, from) = tokio::select! {
                 biased;
                 () = self.stop.cancelled() => return,
-                accepted = listener.accept() => accepted,
-            };
-            let (stream, from) = match accepted {
-                Ok(accepted) => accepted,
-                Err(error) => {
-                    tracing::debug!(%error, "a connection was not accepted");
-                    tokio::time::sleep(ACCEPT_RETRY_DELAY).await;
-                    continue;
-                }
+                accepted = weir_listener::accept(&listener) => accepted,
             };
             let source = Source(from.ip().to_canonical());
             let slot = Arc::new(self.slots.enter(source.network(), Instant::now()));
@@ -111,8 +98,6 @@ impl Server {
     }
 
     async fn connection(self, stream: TcpStream, source: Source, slot: Arc<ConnectionSlot>) {
-        // Only speed is lost if the system refuses.
-        let _ = stream.set_nodelay(true);
         let tls = self.tls.borrow().clone();
         let opened = async {
             if https_redirect::is_spoken(&stream).await {
@@ -141,14 +126,7 @@ impl Server {
                 }
             }
         });
-        let mut builder = http1::Builder::new();
-        builder
-            .timer(TokioTimer::new())
-            .header_read_timeout(HEAD_TIMEOUT)
-            .max_headers(HEADERS_MAX)
-            .max_header_size(HEAD_BYTES)
-            .max_buf_size(2 * HEAD_BYTES);
-        let connection = builder.serve_connection(TokioIo::new(stream), service);
+        let connection = weir_listener::http1().serve_connection(TokioIo::new(stream), service);
         tokio::pin!(connection);
         tokio::select! {
             ended = connection.as_mut() => {
@@ -211,7 +189,7 @@ mod tests {
             watch::channel(weir_admin::certificate::server(&config).unwrap().into());
         let app = Router::new().route("/", get(|| async { "the page" }));
         let (tasks, stop) = (TaskTracker::new(), CancellationToken::new());
-        let (slots, proxies) = (Arc::default(), Arc::default());
+        let (slots, proxies) = (slots(), Arc::default());
         let server = Server { tls, app, tasks: tasks.clone(), stop: stop.clone(), slots, proxies };
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();

@@ -92,7 +92,7 @@ pub async fn serve(
         tracing::info!(%address, "HTTPS");
         let (renewed, tls) = watch::channel(tls);
         let proxies = api.config.proxies.as_slice().into();
-        let slots = Arc::default();
+        let slots = server::slots();
         let server = server::Server { tls, app, tasks, stop, slots, proxies };
         tokio::select! {
                     () = server.run(listener) => {}

@@ -15,7 +15,7 @@ const DOORS: [(&str, &[&str]); 8] = [
     ("openraft*", &["weir-consensus", "weir-simulation"]),
     ("rocksdb", &["weir-consensus"]),
     ("librocksdb-sys", &["weir-consensus"]),
-    ("quinn*", &["weir-transport"]),
+    ("quinn*", &["weir-transport", "weir-edge"]),
     ("gstreamer*", &["weir-gstreamer"]),
     ("opus", &["weir-media"]),
     ("str0m*", &["weir-media", "weir-video"]),
@@ -24,12 +24,15 @@ const DOORS: [(&str, &[&str]); 8] = [
 
 /// Each crate of ours and those of ours it may name; `*` is all of them. As
 /// drawn in docs/en/architecture.md.
-const LAYERS: [(&str, &[&str]); 21] = [
+const LAYERS: [(&str, &[&str]); 23] = [
     ("weir-model", &[]),
     ("weir-dispatch", &["weir-model"]),
     ("weir-transport", &["weir-model"]),
     ("weir-consensus", &["weir-dispatch", "weir-transport", "weir-model"]),
     ("weir-ops", &["weir-model"]),
+    ("weir-listener", &[]),
+    // It runs in the DMZ, and so knows nothing of the cluster.
+    ("weir-edge", &["weir-listener", "weir-model", "weir-ops"]),
     ("weir-phonebook", &["weir-gauges", "weir-model"]),
     ("weir-gauges", &["weir-dispatch", "weir-model"]),
     ("weir-report", &["weir-model"]),

@@ -1,4 +1,4 @@
-//! Limits of the connections that browsers may have. Those with a session are kept. All others
+//! Limits of the connections at one port. Those that have proved a right are kept. All others
 //! share a number of slots; when these are full, the network with the most connections loses the
 //! one that was idle for longest. So a flood of connections keeps nobody out, and a control room
 //! behind one router or proxy is served.
@@ -11,19 +11,18 @@ use std::time::Instant;
 
 use tokio_util::sync::CancellationToken;
 
-/// Connections on which nobody with a session has asked for anything.
-const ANONYMOUS_MAX: usize = 128;
-/// Connections of people with a session; further ones count as anonymous.
-const SIGNED_IN_MAX: usize = 192;
-
-#[derive(Debug, Default)]
-pub(crate) struct ConnectionSlots(Mutex<Slots>);
+#[derive(Debug)]
+pub struct ConnectionSlots {
+    anonymous_max: usize,
+    kept_max: usize,
+    held: Mutex<Slots>,
+}
 
 #[derive(Debug, Default)]
 struct Slots {
     last: u64,
     anonymous: BTreeMap<u64, Anonymous>,
-    signed_in: usize,
+    kept: usize,
 }
 
 #[derive(Debug)]
@@ -35,27 +34,37 @@ struct Anonymous {
 
 /// The slot of one connection, until it is dropped.
 #[derive(Debug)]
-pub(crate) struct ConnectionSlot {
+pub struct ConnectionSlot {
     slots: Arc<ConnectionSlots>,
     number: u64,
     /// Cancelled when the connection must end for another one.
-    pub(crate) displaced: CancellationToken,
+    pub displaced: CancellationToken,
 }
 
 impl ConnectionSlots {
-    fn inner(&self) -> MutexGuard<'_, Slots> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    /// Beyond `kept_max`, connections that have proved a right count as anonymous.
+    pub fn new(anonymous_max: usize, kept_max: usize) -> Arc<Self> {
+        Arc::new(Self { anonymous_max, kept_max, held: Mutex::default() })
     }
 
-    /// `network` is as [`super::server::Source::network`] has it.
-    pub(crate) fn enter(self: &Arc<Self>, network: IpAddr, now: Instant) -> ConnectionSlot {
+    pub fn count(&self) -> usize {
+        let inner = self.inner();
+        inner.anonymous.len() + inner.kept
+    }
+
+    fn inner(&self) -> MutexGuard<'_, Slots> {
+        self.held.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// `network` is as [`crate::network`] has it.
+    pub fn enter(self: &Arc<Self>, network: IpAddr, now: Instant) -> ConnectionSlot {
         let mut inner = self.inner();
         let displaced = CancellationToken::new();
         inner.last += 1;
         let number = inner.last;
         let connection = Anonymous { network, active: now, displaced: displaced.clone() };
         inner.anonymous.insert(number, connection);
-        if inner.anonymous.len() > ANONYMOUS_MAX
+        if inner.anonymous.len() > self.anonymous_max
             && let Some(gone) = inner.most_expendable().and_then(|one| inner.anonymous.remove(&one))
         {
             gone.displaced.cancel();
@@ -77,17 +86,22 @@ impl Slots {
 }
 
 impl ConnectionSlot {
-    pub(crate) fn request_came(&self, now: Instant) {
+    pub fn request_came(&self, now: Instant) {
         if let Some(one) = self.slots.inner().anonymous.get_mut(&self.number) {
             one.active = now;
         }
     }
 
-    /// The request has a session.
-    pub(crate) fn sign_in(&self) {
+    /// `None` if the connection had to end for another one.
+    pub async fn until_displaced<T>(&self, work: impl Future<Output = T>) -> Option<T> {
+        self.displaced.run_until_cancelled(work).await
+    }
+
+    /// The connection has proved a right, such as a session, and is displaced no more.
+    pub fn keep(&self) {
         let mut inner = self.slots.inner();
-        if inner.signed_in < SIGNED_IN_MAX && inner.anonymous.remove(&self.number).is_some() {
-            inner.signed_in += 1;
+        if inner.kept < self.slots.kept_max && inner.anonymous.remove(&self.number).is_some() {
+            inner.kept += 1;
         }
     }
 }
@@ -95,9 +109,9 @@ impl ConnectionSlot {
 impl Drop for ConnectionSlot {
     fn drop(&mut self) {
         let mut inner = self.slots.inner();
-        // Neither anonymous nor displaced: one with a session.
+        // Neither anonymous nor displaced: one that is kept.
         if inner.anonymous.remove(&self.number).is_none() && !self.displaced.is_cancelled() {
-            inner.signed_in -= 1;
+            inner.kept -= 1;
         }
     }
 }
@@ -108,15 +122,17 @@ mod tests {
 
     use super::*;
 
+    const ANONYMOUS_MAX: usize = 128;
+
     fn address(last: u8) -> IpAddr {
         [10, 3, 0, last].into()
     }
 
     #[test]
     fn two_addresses_that_take_every_connection_keep_nobody_out() {
-        let (slots, now) = (Arc::new(ConnectionSlots::default()), Instant::now());
+        let (slots, now) = (ConnectionSlots::new(ANONYMOUS_MAX, 192), Instant::now());
         let on_duty = slots.enter(address(7), now);
-        on_duty.sign_in();
+        on_duty.keep();
         let take = || -> Vec<ConnectionSlot> {
             let two = [1, 2].into_iter().cycle().take(1_000);
             two.map(|last| slots.enter(address(last), now)).collect()
@@ -129,13 +145,13 @@ mod tests {
         assert_eq!(standing.count(), ANONYMOUS_MAX - 1);
         drop((on_duty, comes, taken, more));
         let left = slots.inner();
-        assert!(left.anonymous.is_empty() && left.signed_in == 0, "{left:?}");
+        assert!(left.anonymous.is_empty() && left.kept == 0, "{left:?}");
     }
 
     /// All of them come from one address. Each window has six connections when it opens.
     #[test]
     fn a_control_room_behind_one_proxy_is_served() {
-        let (slots, now) = (Arc::new(ConnectionSlots::default()), Instant::now());
+        let (slots, now) = (ConnectionSlots::new(ANONYMOUS_MAX, 192), Instant::now());
         let second = |nth| now + Duration::from_secs(nth);
         let idle: Vec<ConnectionSlot> = (0..100).map(|_| slots.enter(address(1), now)).collect();
         let mut desks = Vec::new();
@@ -143,7 +159,7 @@ mod tests {
             let window: Vec<ConnectionSlot> =
                 (0..6).map(|_| slots.enter(address(1), second(nth))).collect();
             assert!(window.iter().all(|one| !one.displaced.is_cancelled()), "desk {nth}");
-            window.iter().for_each(ConnectionSlot::sign_in);
+            window.iter().for_each(ConnectionSlot::keep);
             desks.extend(window);
         }
         assert!(desks.iter().all(|one| !one.displaced.is_cancelled()));
