@@ -16,7 +16,7 @@ use crate::config_check::{self, reader};
 /// The file has faults; they have been printed.
 #[derive(Debug, thiserror::Error)]
 #[error("{}", text!("{number} 处需要改正", "{number} to correct", number = .0))]
-struct Faulty(usize);
+pub(super) struct Faulty(pub(super) usize);
 
 pub(super) fn run(command: ConfigCommand) -> Result<()> {
     let ConfigCommand::Check { config, printing } = command;

@@ -126,13 +126,15 @@ pub(super) fn node(file: &Path) -> anyhow::Result<()> {
         let ahead_ms = trial.clock_ahead_s.saturating_mul(1000);
         weir_transport::live_off(ahead_ms, trial.clock_fast_permille);
     }
-    let runtime = tokio::runtime::Builder::new_multi_thread()
-        .enable_all()
-        .build()
-        .context(text!("无法启动异步运行时", "cannot start the async runtime"))?;
+    let runtime = service_runtime()?;
     let _given_back = Ownership::of(&config.data);
     let stop = StopSignal::listen()?;
     runtime.block_on(crate::wiring::run(config, stop))
+}
+
+pub(super) fn service_runtime() -> anyhow::Result<tokio::runtime::Runtime> {
+    let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
+    runtime.context(text!("无法启动异步运行时", "cannot start the async runtime"))
 }
 
 pub(super) fn media_worker() -> anyhow::Result<()> {
@@ -144,7 +146,7 @@ pub(super) fn unpack_worker() -> anyhow::Result<()> {
     Ok(weir_cameras::service::serve_unpacking()?)
 }
 
-fn start_logging() {
+pub(super) fn start_logging() {
     let filter = super::log_filter::parse(std::env::var("WEIR_LOG").ok().as_deref());
     tracing_subscriber::fmt().with_env_filter(filter).with_writer(LogOutput::detect()).init();
 }

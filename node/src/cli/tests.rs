@@ -10,8 +10,9 @@ use super::language::{named, translated};
 use super::{Args, Command as Typed};
 
 /// What neither asks nor answers.
-const SILENT: [&str; 8] = [
+const SILENT: [&str; 9] = [
     "run",
+    "edge run",
     "media-worker",
     "unpack-worker",
     "sheet-worker",
