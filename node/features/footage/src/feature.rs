@@ -117,7 +117,8 @@ impl Feature for FootageFeature {
                 "事件锁定的录像已占配额的 {percent}%；请调大 footage_gb，或结束事件、缩短其时段"
             ),
             format!(
-                "incidents pin {percent}% of the quota for footage; raise footage_gb, or shorten them"
+                "incidents pin {percent}% of the quota for footage; raise footage_gb, or \
+                 shorten them"
             ),
         );
         let (count, names) =

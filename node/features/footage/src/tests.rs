@@ -20,7 +20,7 @@ use weir_rules::incident::{Incident, IncidentEvent, IncidentExtent};
 use crate::feature::FootageFeature;
 use crate::records::RECORDS;
 use crate::rules::format::{Frame, PartHeading};
-use crate::rules::record::{DAY_MS, FootageLog, FootageUse, HOUR_MS};
+use crate::rules::record::{DAY_MS, FootageLog, FootageUse, HOUR_DURATION_MS};
 use crate::rules::tests::film;
 use crate::service::message::{FootageBytesRequest, FootageReply, FootageRequest};
 use crate::service::{Footage, FootageInput, now_ms};
@@ -114,7 +114,7 @@ fn times_in(file: &Value, origin_ms: u64) -> Vec<u64> {
 #[test]
 fn what_was_delivered_is_played_and_exported_on_the_record_and_a_changed_byte_is_named() {
     let (rig, footage) = start();
-    let (from_ms, officer) = (deliver(&rig, &footage, HOUR_MS), rig.person("r3.officer"));
+    let (from_ms, officer) = (deliver(&rig, &footage, HOUR_DURATION_MS), rig.person("r3.officer"));
     assert_eq!(stretches(&rig, from_ms)[0]["is_late"], true);
     let piece = || officer.get(&format!("{PHONE}/piece?site=HQ&at_ms={}", from_ms + 2_500));
     assert!(times_in(&piece().unwrap(), from_ms).into_iter().eq((2_000..10_000).step_by(100)));
@@ -150,7 +150,8 @@ fn what_was_delivered_is_played_and_exported_on_the_record_and_a_changed_byte_is
 fn old_footage_goes_unless_an_incident_pins_it_and_a_lost_file_is_stated() {
     let (rig, footage) = start();
     let [pinned, old, lost] = [40, 35, 1].map(|days| deliver(&rig, &footage, days * DAY_MS));
-    let (sites, until) = (vec![rig.core.sites.own.clone()], Some(WallMs(pinned + HOUR_MS)));
+    let (sites, until) =
+        (vec![rig.core.sites.own.clone()], Some(WallMs(pinned + HOUR_DURATION_MS)));
     let extent = IncidentExtent { sites, from: WallMs(pinned + 5_000), until, kind: None };
     let defined = IncidentEvent::Defined { extent, revision: 0, was_closed: false };
     let mut change = RecordChange::<Incident>::new(RecordId([1; 16]), defined);
@@ -197,7 +198,7 @@ fn a_broken_disk_stops_footage_and_says_so_until_it_works_again() {
     rig.until("the alarm is cleared", || !rig.has_alarm("footage_no_room"));
     send();
     rig.until("it is recorded again", || causes().contains(&Value::Null));
-    let hours = began_ms / HOUR_MS..=wall().0 / HOUR_MS;
+    let hours = began_ms / HOUR_DURATION_MS..=wall().0 / HOUR_DURATION_MS;
     let said = |hour| facts(&rig, FootageLog::KIND, FootageLog::id(&rig.core.sites.own, hour));
     rig.until("the clock's step is a fact", || {
         hours.clone().any(|hour| said(hour).contains("clock_set"))

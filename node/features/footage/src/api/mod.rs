@@ -19,7 +19,7 @@ use weir_model::directory::{Directory, FootageMode};
 use weir_model::id::{CameraId, SiteId};
 use weir_model::text;
 
-use crate::rules::record::{DAY_MS, HOUR_MS};
+use crate::rules::record::{DAY_MS, HOUR_DURATION_MS};
 use crate::service::Footage;
 use crate::service::error::FootageError;
 use crate::service::lookup::FootageWindow;
@@ -74,7 +74,7 @@ impl WindowQuery {
         let until_ms = self.until_ms.unwrap_or_else(|| clock_and_random::wall().0);
         let from_ms = self.from_ms.unwrap_or(until_ms.saturating_sub(most_ms.min(DAY_MS)));
         if from_ms >= until_ms || until_ms - from_ms > most_ms || until_ms > TIME_MAX_MS {
-            let hours = most_ms / HOUR_MS;
+            let hours = most_ms / HOUR_DURATION_MS;
             return Err(Problem::bad_request(text!(
                 "结束时间须晚于开始时间，且相隔不超过 {hours} 小时；请改正",
                 "it must end after it begins, and within {hours} h; correct the times"

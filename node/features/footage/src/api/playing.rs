@@ -12,7 +12,7 @@ use weir_http::problem::Problem;
 use weir_model::id::WallMs;
 
 use super::{Shared, WindowQuery};
-use crate::rules::record::HOUR_MS;
+use crate::rules::record::HOUR_DURATION_MS;
 use crate::service::Footage;
 use crate::service::export::EXPORT_DURATION_MAX_MS;
 use crate::service::lookup::FootageWindow;
@@ -40,7 +40,7 @@ impl MomentQuery {
         let (from_ms, until_ms) =
             (Some(self.at_ms), Some(self.at_ms.saturating_add(SEARCH_WINDOW_MS)));
         let query = WindowQuery { from_ms, until_ms, other: self.other, site: self.site.clone() };
-        query.window(footage, camera, HOUR_MS)
+        query.window(footage, camera, HOUR_DURATION_MS)
     }
 }
 

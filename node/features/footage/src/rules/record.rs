@@ -10,8 +10,8 @@ use weir_model::record::{RecordEntry, RecordState};
 
 use super::part::{FootageGap, FootagePart, GapMark, PartKey, hashed_id};
 
-pub(crate) const HOUR_MS: u64 = 3_600_000;
-pub(crate) const DAY_MS: u64 = 24 * HOUR_MS;
+pub(crate) const HOUR_DURATION_MS: u64 = 3_600_000;
+pub(crate) const DAY_MS: u64 = 24 * HOUR_DURATION_MS;
 /// What a list may take of one fact.
 const LIST_MAX_BYTES: usize = 10_000;
 
@@ -117,7 +117,7 @@ pub(crate) fn batches<T: Serialize>(
     items.sort_by_key(&time);
     let (mut batches, mut bytes): (Vec<(u64, Vec<T>)>, _) = (Vec::new(), 0);
     for item in items {
-        let hour = time(&item).0 / HOUR_MS;
+        let hour = time(&item).0 / HOUR_DURATION_MS;
         let length = serde_json::to_vec(&item).map_or(0, |json| json.len() + 1);
         bytes += length;
         match batches.last_mut() {

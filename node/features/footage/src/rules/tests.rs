@@ -16,7 +16,7 @@ use super::index::{HeldPart, IndexInput, IndexPart, PartTraits};
 use super::part::FootageGap::{self, *};
 use super::part::{FootagePart, PART_DURATION_MAX_MS, PartSummary};
 use super::piece::without_holes;
-use super::record::{DAY_MS, HOUR_MS, batches};
+use super::record::{DAY_MS, HOUR_DURATION_MS, batches};
 use super::recorder::{Demand, Recorder, RecorderClock, RecorderStep};
 use super::retention::{PinnedTimes, Sweep};
 use super::seek::select;
@@ -161,7 +161,7 @@ fn a_cause_is_said_again_each_hour_and_runs_out_when_it_is_not() {
     studio.run(7_300, Demand::Record, false);
     assert_eq!(studio.marks.len(), 3);
     assert_eq!(studio.stretches()[1..], [(7_300, Some(NoPicture))]);
-    studio.clock.now_ms += 5 * HOUR_MS as i64;
+    studio.clock.now_ms += 5 * HOUR_DURATION_MS as i64;
     let causes: Vec<_> = studio.stretches().into_iter().filter_map(|(_, gap)| gap).collect();
     assert_eq!(causes[1..], [NoPicture, Unknown, Pending]);
 }

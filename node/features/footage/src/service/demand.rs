@@ -142,8 +142,8 @@ impl Footage {
                 let text = match is_full {
                     true => message(
                         "录像已停止：配额已被事件锁定的录像占满。请调大 footage_gb，或结束事件、缩短其时段",
-                        "footage has stopped: what incidents pin fills its quota. Raise footage_gb, \
-                         or close or shorten incidents",
+                        "footage has stopped: what incidents pin fills its quota. Raise \
+                         footage_gb, or close or shorten incidents",
                     ),
                     false => message(
                         "录像已停止：磁盘已满或故障。请腾出空间或更换磁盘，之后自动恢复",

@@ -19,9 +19,9 @@ use super::lookup::FootageWindow;
 use super::message::FootageRequest;
 use super::playing::{origin_before, units};
 use crate::rules::piece::interleaved;
-use crate::rules::record::{FootageUseEvent, HOUR_MS};
+use crate::rules::record::{FootageUseEvent, HOUR_DURATION_MS};
 
-pub(crate) const EXPORT_DURATION_MAX_MS: u64 = HOUR_MS;
+pub(crate) const EXPORT_DURATION_MAX_MS: u64 = HOUR_DURATION_MS;
 /// So much is read at a time.
 const READ_DURATION_MS: u64 = 60_000;
 

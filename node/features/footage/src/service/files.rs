@@ -15,7 +15,7 @@ use super::Footage;
 use super::error::FootageError;
 use crate::rules::format::{Frame, FrameReader, key_time};
 use crate::rules::index::HeldPart;
-use crate::rules::record::{FootageEvent, FootageLog, HOUR_MS, PartDamage};
+use crate::rules::record::{FootageEvent, FootageLog, HOUR_DURATION_MS, PartDamage};
 use crate::rules::seek::{BlockSelection, select};
 
 /// So many verdicts are remembered, so that a part is not read whole for each of its pieces.
@@ -155,7 +155,8 @@ impl Footage {
 
     /// The journal is told when one of the site's own parts is not as it last said.
     async fn note_check(&self, blob: BlobId, checked: PartCheck) {
-        let (part, hour, damage) = ((blob.began, blob.number), blob.began.0 / HOUR_MS, checked.1);
+        let (part, hour, damage) =
+            ((blob.began, blob.number), blob.began.0 / HOUR_DURATION_MS, checked.1);
         {
             let (mut checks, mut damaged) = (lock(&self.checks), lock(&self.status.damaged));
             if checks.len() >= CHECKS_MAX {

@@ -18,11 +18,11 @@ use crate::rules::index::{
     FootageIndex, HeldPart, IndexInput, IndexPart, MARK_DURATION_MAX_MS, PartTraits,
 };
 use crate::rules::part::{FootageGap, FootagePart, PartKey};
-use crate::rules::record::{FootageLog, HOUR_MS};
+use crate::rules::record::{FootageLog, HOUR_DURATION_MS};
 use crate::rules::retention::PinnedTimes;
 
 /// Two days, of which one may have 25 hours.
-pub(crate) const WINDOW_DURATION_MAX_MS: u64 = 49 * HOUR_MS;
+pub(crate) const WINDOW_DURATION_MAX_MS: u64 = 49 * HOUR_DURATION_MS;
 
 /// A time of one source.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -72,7 +72,9 @@ impl Footage {
                 None => (Vec::new(), Vec::new()),
             };
         let mut log = FootageLog::default();
-        for hour in from_ms.saturating_sub(MARK_DURATION_MAX_MS) / HOUR_MS..=until_ms / HOUR_MS {
+        for hour in from_ms.saturating_sub(MARK_DURATION_MAX_MS) / HOUR_DURATION_MS
+            ..=until_ms / HOUR_DURATION_MS
+        {
             log.add(self.records.get(FootageLog::id(site, hour)).await?, source);
         }
         for part in growing {

@@ -110,7 +110,7 @@ impl Footage {
         Ok(FootagePiece { times, is_converted, mp4 })
     }
 
-    /// A JPEG of the key frame that begins the window, and its time. It is made where the part lies.
+    /// A JPEG of the key frame that begins the window, and its time. The part's holder makes it.
     pub(crate) async fn still(
         self: &Arc<Self>,
         window: &FootageWindow,

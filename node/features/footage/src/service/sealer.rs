@@ -16,7 +16,7 @@ use weir_model::id::WallMs;
 use super::Footage;
 use crate::rules::format::{FrameReader, PartHeading};
 use crate::rules::part::{FootageGap, FootagePart, GapMark, PartKey, PartSurvey};
-use crate::rules::record::{FootageEvent, FootageLog, HOUR_MS, batches};
+use crate::rules::record::{FootageEvent, FootageLog, HOUR_DURATION_MS, batches};
 
 /// What comes within this time goes into one fact.
 const GATHER_DELAY: Duration = Duration::from_secs(3);
@@ -88,7 +88,7 @@ impl Footage {
     /// `left`: unfinished by the life before.
     pub(super) async fn recover(&self, left: Vec<BlobId>) {
         for id in left {
-            let hour = FootageLog::id(&self.sites.own, id.began.0 / HOUR_MS);
+            let hour = FootageLog::id(&self.sites.own, id.began.0 / HOUR_DURATION_MS);
             let known: FootageLog = self.records.get(hour).await.unwrap_or_default();
             self.note_oldest(id.began);
             let is_saved = known.parts.contains_key(&(id.began, id.number));
@@ -143,7 +143,7 @@ impl Footage {
             }
         }
         for step @ (to, by_ms) in clock_steps {
-            self.note(to.0 / HOUR_MS, FootageEvent::ClockSet { by_ms }).await?;
+            self.note(to.0 / HOUR_DURATION_MS, FootageEvent::ClockSet { by_ms }).await?;
             lock(&self.unsealed).clock_steps.retain(|other| *other != step);
         }
         Ok(())

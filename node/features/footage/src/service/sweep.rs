@@ -18,7 +18,7 @@ use weir_rules::incident::Incident;
 
 use super::{CLIPS_FOLDER, Footage, TRANSIT_FOLDER};
 use crate::rules::part::{FootageGap, source_id};
-use crate::rules::record::{DAY_MS, FootageEvent, FootageLog, HOUR_MS, batches};
+use crate::rules::record::{DAY_MS, FootageEvent, FootageLog, HOUR_DURATION_MS, batches};
 use crate::rules::retention::{PinnedTimes, Sweep, USUAL_DAYS, quota_bytes};
 
 /// All files are counted and their ages judged so often.
@@ -201,8 +201,10 @@ impl Footage {
     async fn list_pinned(&self) -> Result<(), RecordError> {
         let (own, now) = (&self.sites.own, clock_and_random::wall());
         let pins = PinnedTimes::of(&self.incidents().await?, Some(own));
-        let hours =
-            pins.0.iter().map(|times| times.start / HOUR_MS..=times.end.min(now.0) / HOUR_MS);
+        let hours = pins
+            .0
+            .iter()
+            .map(|times| times.start / HOUR_DURATION_MS..=times.end.min(now.0) / HOUR_DURATION_MS);
         let hours: BTreeSet<u64> = hours.flat_map(|one| one.rev().take(PINNED_HOURS_MAX)).collect();
         let mut pinned = Vec::new();
         for hour in hours.into_iter().rev().take(PINNED_HOURS_MAX) {
