@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::clock::{ArrivalClock, REORDER_MAX_NS, SourceTime};
 use super::nal::{NalRole, begins_intra_picture, glued_nals, has_recovery_point, header_bytes};
+use super::sps::pps_id;
 use crate::video::{UNIT_MAX, UnitCodec, UnitKind};
 
 /// Parameter sets of one kind; a stream has one, seldom three.
@@ -80,10 +81,13 @@ pub(super) struct Assembler {
     vps: Vec<Vec<u8>>,
     sps: Vec<Vec<u8>>,
     pps: Vec<Vec<u8>>,
+    /// They came before the present SPS, and serve only until another PPS comes.
+    has_old_pps: bool,
     open: OpenPicture,
     /// Whether a delta frame can be decoded.
     follows: bool,
     last_ticks: Option<u32>,
+    ticks_before_last: Option<u32>,
     /// When a B-frame came last.
     reordered_ns: Option<u64>,
     /// When an IDR picture came last.
@@ -142,7 +146,7 @@ impl Assembler {
     fn single(&mut self, codec: UnitCodec, nal: &[u8]) {
         let role = NalRole::of(codec, nal);
         if role.is_parameter_set() {
-            self.remember(role, nal);
+            self.remember(codec, role, nal);
         }
         // A new PPS may also come between key frames.
         let stays = role == NalRole::Pps && !self.open.has_new_sps;
@@ -170,7 +174,7 @@ impl Assembler {
         }
     }
 
-    fn remember(&mut self, role: NalRole, nal: &[u8]) {
+    fn remember(&mut self, codec: UnitCodec, role: NalRole, nal: &[u8]) {
         if nal.len() > SET_BYTES_MAX {
             return;
         }
@@ -178,7 +182,11 @@ impl Assembler {
         self.open.has_new_sps |= role == NalRole::Sps;
         if is_first_sps && !self.sps.iter().any(|set| set == nal) {
             self.sps.clear();
-            self.pps.clear();
+            self.has_old_pps = true;
+        }
+        if role == NalRole::Pps {
+            let (are_old, id) = (std::mem::take(&mut self.has_old_pps), pps_id(codec, nal));
+            self.pps.retain(|set| !are_old && pps_id(codec, set) != id);
         }
         let sets = match role {
             NalRole::Vps => &mut self.vps,
@@ -242,8 +250,13 @@ impl Assembler {
 
     /// Whether the stream has B-frames. It ceases to only at a key frame.
     fn note_order(&mut self, codec: UnitCodec, open: &OpenPicture, time: SourceTime) -> bool {
-        let step_ns = self.last_ticks.replace(time.ticks).map_or(0, |last| time.ns_since(last));
-        let steps_back = codec == UnitCodec::H265 && (-REORDER_MAX_NS..0).contains(&step_ns);
+        let last = self.last_ticks.replace(time.ticks);
+        let before = std::mem::replace(&mut self.ticks_before_last, last);
+        // The first of some B-frames lies between the two frames before it. Anything earlier is a
+        // clock that was set.
+        let steps_back = codec == UnitCodec::H265
+            && last.is_some_and(|last| (-REORDER_MAX_NS..0).contains(&time.ns_since(last)))
+            && before.is_none_or(|before| time.ns_since(before) > 0);
         let now_ns = self.now_ns;
         if open.is_key {
             self.reordered_ns.take_if(|last| now_ns > *last + B_FRAME_MEMORY_DURATION_NS);

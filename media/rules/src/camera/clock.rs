@@ -52,6 +52,12 @@ impl ArrivalClock {
         if let Some(at_ns) = self.between(time) {
             return at_ns;
         }
+        // The source's clock stands still, so only the arrival tells.
+        if let Some((_, newest_ns)) = self.newest.filter(|(ticks, _)| *ticks == time.ticks) {
+            let pair = (time.ticks, now_ns.max(newest_ns));
+            (self.base, self.newest) = (Some(pair), Some(pair));
+            return pair.1;
+        }
         let (first, first_ns) = self.base.unwrap_or((time.ticks, now_ns));
         let passed_ns = time.ns_since(first);
         let at_ns = first_ns.saturating_add_signed(passed_ns);

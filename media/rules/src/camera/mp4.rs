@@ -3,7 +3,7 @@
 //! Opus only: browsers refuse G.711 in MP4.
 //! Not `mp4-atom`: filling in its structs takes as many lines as writing these boxes.
 
-use super::nal::{NalRole, nals};
+use super::nal::{NalRole, is_supplemental, nals};
 use super::sound::{SOUND_RATE, SoundClock, sound_samples};
 use super::sps::SequenceFormat;
 use super::timeline::{PictureTimeline, SampleTime};
@@ -35,12 +35,13 @@ pub struct Mp4Muxer {
 
 impl Mp4Muxer {
     /// A new stream begins at a key frame whose parameter sets or `has_sound` differ, and where
-    /// B-frames cease.
+    /// B-frames cease. Players like FFmpeg read only the first header: for them the timeline goes
+    /// on, and that key frame keeps its parameter sets.
     pub fn unit(&mut self, unit: &VideoUnit, has_sound: bool) -> Option<Mp4Piece> {
         let plain = |bytes| Mp4Piece { media_type: None, bytes };
         match unit.kind {
             UnitKind::Key => self.key(unit, has_sound),
-            UnitKind::Delta if !self.sets.is_empty() => self.picture(unit).map(plain),
+            UnitKind::Delta if !self.sets.is_empty() => self.picture(unit, false).map(plain),
             UnitKind::Sound if self.has_sound => self.sound(unit).map(plain),
             UnitKind::Delta | UnitKind::Sound | UnitKind::Still => None,
         }
@@ -51,9 +52,10 @@ impl Mp4Muxer {
         sets.retain(|nal| NalRole::of(unit.codec, nal).is_parameter_set());
         let is_same = !sets.is_empty() && sets == self.sets && has_sound == self.has_sound;
         if is_same && (unit.is_reordered || !self.timeline.is_reordered()) {
-            return Some(Mp4Piece { media_type: None, bytes: self.picture(unit)? });
+            return Some(Mp4Piece { media_type: None, bytes: self.picture(unit, false)? });
         }
-        *self = Self::default();
+        let (fragments, timeline) = (self.fragments, self.timeline.following());
+        *self = Self { fragments, timeline, ..Self::default() };
         let sps = sets.iter().find(|nal| NalRole::of(unit.codec, nal) == NalRole::Sps)?;
         let format = SequenceFormat::read(unit.codec, sps)?;
         let (entry, codecs) = picture_entry(unit.codec, &format, &sets)?;
@@ -61,15 +63,19 @@ impl Mp4Muxer {
         let sound = if has_sound { ",opus" } else { "" };
         Some(Mp4Piece {
             media_type: Some(format!("video/mp4; codecs=\"{codecs}{sound}\"")),
-            bytes: [header(&format, &entry, has_sound), self.picture(unit)?].concat(),
+            bytes: [header(&format, &entry, has_sound), self.picture(unit, fragments > 0)?]
+                .concat(),
         })
     }
 
-    fn picture(&mut self, unit: &VideoUnit) -> Option<Vec<u8>> {
+    fn picture(&mut self, unit: &VideoUnit, keeps_sets: bool) -> Option<Vec<u8>> {
         let time = self.timeline.frame(unit.at_ms, unit.is_reordered)?;
         let is_key = unit.kind == UnitKind::Key;
         let flags = if is_key { INDEPENDENT } else { DEPENDENT };
-        Some(self.fragment(PICTURE_TRACK, time, flags, &picture_sample(unit)))
+        let sample = sample_of(unit, |nal| {
+            !is_supplemental(unit.codec, nal) && (keeps_sets || !is_in_entry(unit, nal))
+        });
+        Some(self.fragment(PICTURE_TRACK, time, flags, &sample))
     }
 
     fn sound(&mut self, unit: &VideoUnit) -> Option<Vec<u8>> {
@@ -97,11 +103,21 @@ impl Mp4Muxer {
     }
 }
 
-/// A frame's NAL units behind their lengths. A key frame's parameter sets are in its sample entry.
+/// A frame as a file keeps it.
 pub(super) fn picture_sample(unit: &VideoUnit) -> Vec<u8> {
+    sample_of(unit, |nal| !is_in_entry(unit, nal))
+}
+
+/// A key frame's parameter sets are in its sample entry.
+fn is_in_entry(unit: &VideoUnit, nal: &[u8]) -> bool {
+    unit.kind == UnitKind::Key && NalRole::of(unit.codec, nal).is_parameter_set()
+}
+
+/// A frame's NAL units behind their lengths.
+fn sample_of(unit: &VideoUnit, is_wanted: impl Fn(&[u8]) -> bool) -> Vec<u8> {
     let mut sample = Vec::with_capacity(unit.bytes.len());
     for nal in nals(&unit.bytes) {
-        if !(unit.kind == UnitKind::Key && NalRole::of(unit.codec, nal).is_parameter_set()) {
+        if is_wanted(nal) {
             sample.extend((nal.len() as u32).to_be_bytes());
             sample.extend_from_slice(nal);
         }

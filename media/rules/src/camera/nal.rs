@@ -53,6 +53,16 @@ impl NalRole {
     }
 }
 
+/// Whether it is supplemental information, which no picture needs. Browsers get none, because
+/// Chromium and Firefox freeze at that of DJI's drones.
+pub fn is_supplemental(codec: UnitCodec, nal: &[u8]) -> bool {
+    match (codec, nal) {
+        (UnitCodec::H264, [head, ..]) => head & 0x1f == SEI,
+        (UnitCodec::H265, [head, ..]) => matches!((head >> 1) & 0x3f, 39 | 40),
+        _ => false,
+    }
+}
+
 /// How a decoder can begin with a key frame.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum KeyStart {

@@ -20,8 +20,13 @@ const REORDER_TIMEOUT_NS: u64 = 400_000_000;
 const WAITING_MAX: usize = 1_024;
 /// A packet further behind than this begins a new numbering.
 const LATE_PACKETS_MAX: i16 = 3_000;
+/// After so many packets of another payload type in a row, that type is the track's own.
+const FOREIGN_PACKETS_MAX: u64 = 32;
+/// Pictures have payload types from here on (RFC 3551 §6).
+const DYNAMIC_TYPE_MIN: u8 = 96;
 
 struct RtpPayload<'a> {
+    payload_type: u8,
     number: u16,
     ticks: u32,
     marker: bool,
@@ -39,7 +44,13 @@ fn payload(packet: &[u8]) -> Option<RtpPayload<'_>> {
         bytes = bytes.get(..bytes.len().checked_sub(usize::from(*bytes.last()?))?)?;
     }
     let (number, ticks) = (u16::from_be_bytes([high, low]), u32::from_be_bytes([a, b, c, d]));
-    Some(RtpPayload { number, ticks, marker: second & 0x80 != 0, bytes })
+    Some(RtpPayload {
+        payload_type: second & 0x7f,
+        number,
+        ticks,
+        marker: second & 0x80 != 0,
+        bytes,
+    })
 }
 
 #[derive(Debug)]
@@ -47,6 +58,10 @@ pub(super) struct RtpReader {
     pub(super) codec: RtpCodec,
     rate: u32,
     is_ordered: bool,
+    /// Learnt from the packets, since descriptions misstate it.
+    payload_type: Option<u8>,
+    /// Packets of other types since the last of ours. They may or may not have taken numbers.
+    foreign: u64,
     /// The number of the next packet, counted on where RTP's wraps.
     next: Option<u64>,
     /// Packets behind a gap, each with the time of its arrival.
@@ -72,6 +87,8 @@ impl RtpReader {
             codec: track.codec,
             rate: track.clock,
             is_ordered,
+            payload_type: None,
+            foreign: 0,
             next: None,
             waiting: BTreeMap::new(),
             ticks: None,
@@ -83,6 +100,12 @@ impl RtpReader {
 
     pub(super) fn take(&mut self, now_ns: u64, packet: &[u8], into: &mut Assembler) {
         let Some(read) = payload(packet) else { return };
+        if self.is_ordered {
+            if !self.admit(read.payload_type) {
+                return;
+            }
+            self.codec = true_codec(self.codec, read.bytes);
+        }
         let next = *self.next.get_or_insert(u64::from(read.number));
         let ahead = read.number.wrapping_sub(next as u16);
         if ahead == 0 || self.is_ordered || ahead.cast_signed() < -LATE_PACKETS_MAX {
@@ -102,8 +125,25 @@ impl RtpReader {
         }
     }
 
+    /// Whether a packet is the track's own. Uniview sends private ones on the picture's channel.
+    fn admit(&mut self, payload_type: u8) -> bool {
+        let own = *self.payload_type.get_or_insert(payload_type);
+        if payload_type == own {
+            return true;
+        }
+        let is_likelier =
+            self.codec.has_pictures() && own < DYNAMIC_TYPE_MIN && payload_type >= DYNAMIC_TYPE_MIN;
+        if is_likelier || self.foreign >= FOREIGN_PACKETS_MAX {
+            (self.payload_type, self.foreign) = (Some(payload_type), 0);
+            return true;
+        }
+        self.foreign += 1;
+        false
+    }
+
     fn deliver(&mut self, number: u64, packet: &RtpPayload<'_>, into: &mut Assembler) {
-        if self.next.replace(number + 1) != Some(number) && self.codec.has_pictures() {
+        let missing = number.wrapping_sub(self.next.replace(number + 1).unwrap_or(number));
+        if missing > std::mem::take(&mut self.foreign) && self.codec.has_pictures() {
             self.joined.clear();
             self.program.lose();
             into.lose();
@@ -182,6 +222,24 @@ impl RtpReader {
             into.sound(UnitCodec::Aac, time, &config.adts(raw)?);
         }
         Some(())
+    }
+}
+
+/// Some cameras (Ezviz) describe one codec and send the other. The first parameter set tells:
+/// alone, in an aggregate or in fragments, it is nothing that a camera sends in the other codec.
+fn true_codec(described: RtpCodec, payload: &[u8]) -> RtpCodec {
+    let is_sps = |head: u8, profile| head & 0x1f == 7 && matches!(profile, 66 | 77 | 100);
+    let is_h264 = match *payload {
+        [first, _, _, head, profile, ..] if first & 0x1f == 24 => is_sps(head, profile),
+        [first, head @ 0x87, profile, ..] if first & 0x1f == 28 => is_sps(head, profile),
+        [head, profile, ..] => is_sps(head, profile),
+        _ => false,
+    };
+    let is_h265 = matches!(payload, [0x40, 1, ..] | [0x60, 1, _, _, 0x40, 1, ..]);
+    match described {
+        RtpCodec::H265 if is_h264 => RtpCodec::H264,
+        RtpCodec::H264 if is_h265 => RtpCodec::H265,
+        other => other,
     }
 }
 

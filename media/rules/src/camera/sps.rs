@@ -86,6 +86,11 @@ impl BitReader {
     }
 }
 
+/// A picture parameter set begins with its id, in both codecs.
+pub(super) fn pps_id(codec: UnitCodec, pps: &[u8]) -> Option<u64> {
+    BitReader::new(pps.get(header_bytes(codec)..)?).number()
+}
+
 impl SequenceFormat {
     pub(super) fn read(codec: UnitCodec, sps: &[u8]) -> Option<Self> {
         let bits = &mut BitReader::new(sps.get(header_bytes(codec)..)?);

@@ -21,6 +21,8 @@ pub(super) struct SampleTime {
 
 #[derive(Debug, Default)]
 pub(super) struct PictureTimeline {
+    /// Where the stream begins.
+    start_ms: u64,
     /// The next decoding time.
     end_ms: u64,
     /// When the newest frame was taken, and where that lies in the stream.
@@ -30,6 +32,14 @@ pub(super) struct PictureTimeline {
 }
 
 impl PictureTimeline {
+    /// For a stream that begins where this one ends.
+    pub(super) fn following(&self) -> Self {
+        let shown_ms =
+            self.shown.last().map_or(0, |last| last + u64::from(FIRST_FRAME_DURATION_MS));
+        let end_ms = self.end_ms.max(shown_ms);
+        Self { start_ms: end_ms, end_ms, ..Self::default() }
+    }
+
     pub(super) fn is_reordered(&self) -> bool {
         !self.shown.is_empty()
     }
@@ -39,7 +49,7 @@ impl PictureTimeline {
         let (newest_ms, place) = self.newest?;
         let ahead_ms = at_ms.wrapping_sub(newest_ms).cast_signed();
         let is_near = ahead_ms.unsigned_abs() <= FRAME_DURATION_MAX_MS;
-        place.checked_add_signed(ahead_ms.into()).filter(|_| is_near)
+        place.checked_add_signed(ahead_ms.into()).filter(|place| is_near && *place >= self.start_ms)
     }
 
     /// `None`: it would be shown before the stream begins, and builds on what is not in it.
@@ -54,7 +64,7 @@ impl PictureTimeline {
             self.newest = Some((at_ms, self.end_ms));
             return Some(SampleTime { decoded: start..self.end_ms, offset: 0 });
         }
-        let shown = self.show(at_ms, step_ms)?;
+        let shown = self.show(at_ms, step_ms).filter(|shown| *shown >= self.start_ms)?;
         let offset = i32::try_from(shown.wrapping_sub(start).cast_signed()).ok()?;
         self.end_ms += self.duration(shown);
         Some(SampleTime { decoded: start..self.end_ms, offset })

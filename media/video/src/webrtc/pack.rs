@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use weir_media_rules::camera::nal::{NalRole, nals};
+use weir_media_rules::camera::nal::{NalRole, is_supplemental, nals};
 use weir_media_rules::video::{UnitCodec, UnitKind, VideoUnit};
 
 /// Longest payload: SRTP, RTX, UDP and a tunnel or two still fit beside it.
@@ -120,7 +120,7 @@ impl Packer {
     fn picture(&mut self, unit: &VideoUnit) -> Result<Vec<Arc<[u8]>>, UnshowableUnit> {
         let (codec, mut found) = (unit.codec, nals(&unit.bytes));
         let role = |nal: &[u8]| NalRole::of(codec, nal);
-        found.retain(|nal| role(nal) != NalRole::Unwanted);
+        found.retain(|nal| role(nal) != NalRole::Unwanted && !is_supplemental(codec, nal));
         remember(&mut self.vps, &found, codec, NalRole::Vps);
         remember(&mut self.sps, &found, codec, NalRole::Sps);
         remember(&mut self.pps, &found, codec, NalRole::Pps);

@@ -32,8 +32,10 @@ export class Player {
   /** How old the frame is that the element shows. */
   get lagMs(): number {
     const { buffered, currentTime } = this.video;
-    const end = buffered.length > 0 ? buffered.end(buffered.length - 1) : 0;
-    return this.delay.ms + Math.max(0, end - currentTime) * 1_000;
+    if (buffered.length === 0) return this.delay.ms;
+    // A stream that begins anew goes on where the last one ended, and the element starts at 0.
+    const shown = Math.max(currentTime, buffered.start(0));
+    return this.delay.ms + Math.max(0, buffered.end(buffered.length - 1) - shown) * 1_000;
   }
 
   take({ type, bytes, at_ms }: Piece) {

@@ -13,7 +13,7 @@ use weir_consensus::site::EffectReport;
 use weir_dispatch::plan::{EffectAction, EffectOrder};
 use weir_model::id::CameraId;
 use weir_model::journal::{EffectKey, EffectResult, Proof};
-use weir_video::{CameraFaultKind, Watch, WatchState};
+use weir_video::{Watch, WatchState};
 
 use crate::service::{CameraUnavailable, NodeVideo};
 
@@ -98,7 +98,7 @@ impl CameraPulls {
                 WatchState::Moving => Proof::moving(),
                 // What moved before the link became thin is no still of now.
                 WatchState::Still { every_ms } if is_there(&watch, every_ms) => Proof::still(),
-                state if Instant::now() >= until => return none(why(&state)),
+                state if Instant::now() >= until => return none(&why(&state)),
                 _ => continue,
             };
             // It was found a moment ago.
@@ -114,22 +114,46 @@ fn is_there(watch: &Watch, every_ms: u64) -> bool {
     watch.still().is_some_and(|(_, age_ms)| age_ms <= late_ms)
 }
 
-/// No picture came in time: what was known of it last, in the journal's words.
-fn why(state: &WatchState) -> &'static str {
+/// No picture came in time: what was known of it last, as a word that the journal knows or as a
+/// sentence in both languages.
+fn why(state: &WatchState) -> String {
     match state {
-        WatchState::NoRoom => "no_room",
-        WatchState::NoSuchCamera => "no_such_camera",
-        WatchState::Camera { kind: CameraFaultKind::Unauthorized, .. } => "refused",
-        WatchState::Camera { .. } => "camera",
-        WatchState::Lost { .. } => "lost",
-        WatchState::Connecting
-        | WatchState::NoRoute
-        | WatchState::Refused { .. }
-        | WatchState::Moving
-        | WatchState::Still { .. } => "no_way",
+        WatchState::NoRoom => "no_room".into(),
+        WatchState::NoSuchCamera => "no_such_camera".into(),
+        WatchState::NoRoute => "no_way".into(),
+        WatchState::Lost { .. } => "lost".into(),
+        WatchState::Camera { said, .. } | WatchState::Refused { why: said } => {
+            format!("{} / {}", said.zh, said.en)
+        }
+        WatchState::Connecting | WatchState::Moving | WatchState::Still { .. } => {
+            "画面未及时到达；请检查摄像机和到其站点的链路 / no picture came in time; check the camera \
+             and the link to its site"
+                .into()
+        }
     }
 }
 
 fn none(why: &str) -> (EffectResult, Proof) {
     (EffectResult::Unreachable { why: why.to_owned() }, Proof::default())
+}
+
+#[cfg(test)]
+mod tests {
+    use weir_model::cluster::refusal::BilingualText;
+    use weir_video::CameraFaultKind::{Broken, NoStream, Unauthorized, Unreachable, Unsupported};
+
+    use super::*;
+
+    #[test]
+    fn the_journal_gets_the_cause_that_the_cameras_site_gave() {
+        let said = BilingualText { zh: "没有这个路径".into(), en: "no such path".into() };
+        let faults = [Broken, NoStream, Unauthorized, Unreachable, Unsupported]
+            .map(|kind| WatchState::Camera { kind, said: said.clone() });
+        for state in faults.into_iter().chain([WatchState::Refused { why: said.clone() }]) {
+            assert_eq!(BilingualText::read(&why(&state)), said);
+        }
+        let slow = BilingualText::read(&why(&WatchState::Connecting));
+        assert!(slow.zh.contains("未及时") && slow.en.starts_with("no picture came in time"));
+        assert_eq!(why(&WatchState::NoRoute), "no_way");
+    }
 }

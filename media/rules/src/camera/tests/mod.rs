@@ -3,6 +3,7 @@
 
 mod containers;
 mod converting;
+mod habits;
 mod hostile;
 mod packets;
 mod playing;

@@ -76,3 +76,39 @@ fn sound_lies_end_to_end_through_jitter_and_catches_up_after_a_pause() {
         [Some(0..960), Some(960..1_920), Some(1_920..2_880), Some(2_880..48_960), None]
     );
 }
+
+#[test]
+fn a_player_that_reads_only_the_first_header_follows_a_change_of_parameter_sets() {
+    let key = |at_ms, pps: &str| {
+        unit(UnitKind::Key, UnitCodec::H264, at_ms, &[hex(SPS), hex(pps), slice(&[0x65], 9)])
+    };
+    let mut muxer = Mp4Muxer::default();
+    let keys = [key(0, PPS), key(900, PPS), key(1_800, "68ce3c80"), key(2_700, "68ce3c80")];
+    let told = keys.map(|key| {
+        let Mp4Piece { media_type, bytes } = muxer.unit(&key, false).unwrap();
+        let decoded = u64::from_be_bytes(field(&bytes, b"tfdt", 4, 8).try_into().unwrap());
+        (media_type.is_some(), decoded, field(&bytes, b"mdat", 4, 1)[0])
+    });
+    assert_eq!(told, [(true, 0, 0x65), (false, 40, 0x65), (true, 940, 0x67), (false, 980, 0x65)]);
+}
+
+#[test]
+fn supplemental_information_is_kept_from_browsers_and_stays_in_files() {
+    let cases = [
+        (UnitCodec::H264, vec![hex(SPS), hex(PPS)], "0605", slice(&[0x65], 9)),
+        (
+            UnitCodec::H265,
+            vec![hex(VPS_265), hex(SPS_265), hex(PPS_265)],
+            "4e0105",
+            slice(&[0x26, 1], 9),
+        ),
+    ];
+    for (codec, sets, head, picture) in cases {
+        let message = [&hex(head), &b"\x10a maker's secret\x80"[..]].concat();
+        let key = unit(UnitKind::Key, codec, 0, &[sets, vec![message, picture.clone()]].concat());
+        let has_message = |bytes: &[u8]| bytes.windows(5).any(|five| five == b"maker");
+        let live = Mp4Muxer::default().unit(&key, false).unwrap().bytes;
+        assert!(!has_message(&live) && live.ends_with(&picture));
+        assert!(has_message(&mp4::picture_sample(&key)));
+    }
+}

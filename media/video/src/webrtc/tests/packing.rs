@@ -70,10 +70,10 @@ fn h265_is_cut_behind_its_header_of_two_bytes() {
 }
 
 #[test]
-fn delimiters_and_filler_are_left_out() {
+fn delimiters_filler_and_supplemental_information_are_left_out() {
     let nals = [vec![0x09, 0xf0], nal(0x06, 30, 1), nal(0x41, 300, 1), nal(0x0c, 50, 0xff)];
     let frame = Packer::default().pack(&unit(UnitKind::Delta, 0, &nals)).unwrap();
-    assert_eq!(unpacked(&frame), nals[1..3]);
+    assert_eq!(unpacked(&frame), nals[2..3]);
 }
 
 proptest! {
