@@ -13,7 +13,7 @@ use weir_consensus::site::EffectReport;
 use weir_dispatch::plan::{EffectAction, EffectOrder};
 use weir_model::id::CameraId;
 use weir_model::journal::{EffectKey, EffectResult, Proof};
-use weir_video::{Watch, WatchState};
+use weir_video::{CameraFaultKind, Watch, WatchState};
 
 use crate::service::{CameraUnavailable, NodeVideo};
 
@@ -122,6 +122,8 @@ fn why(state: &WatchState) -> String {
         WatchState::NoSuchCamera => "no_such_camera".into(),
         WatchState::NoRoute => "no_way".into(),
         WatchState::Lost { .. } => "lost".into(),
+        WatchState::Camera { kind: CameraFaultKind::Unauthorized, .. } => "refused".into(),
+        WatchState::Camera { kind: CameraFaultKind::Unreachable, .. } => "camera".into(),
         WatchState::Camera { said, .. } | WatchState::Refused { why: said } => {
             format!("{} / {}", said.zh, said.en)
         }
@@ -147,8 +149,13 @@ mod tests {
     #[test]
     fn the_journal_gets_the_cause_that_the_cameras_site_gave() {
         let said = BilingualText { zh: "没有这个路径".into(), en: "no such path".into() };
-        let faults = [Broken, NoStream, Unauthorized, Unreachable, Unsupported]
-            .map(|kind| WatchState::Camera { kind, said: said.clone() });
+        let fault = |kind| WatchState::Camera { kind, said: said.clone() };
+        // Programs read these two words.
+        assert_eq!(
+            [Unauthorized, Unreachable].map(|kind| why(&fault(kind))),
+            ["refused", "camera"]
+        );
+        let faults = [Broken, NoStream, Unsupported].map(fault);
         for state in faults.into_iter().chain([WatchState::Refused { why: said.clone() }]) {
             assert_eq!(BilingualText::read(&why(&state)), said);
         }
