@@ -1,6 +1,8 @@
 //! The routes of all features, each with its own state.
 
 #[cfg(test)]
+mod guests;
+#[cfg(test)]
 mod openapi;
 #[cfg(test)]
 mod schemas;

@@ -7,6 +7,7 @@ pub mod decision;
 pub mod directory_edit;
 pub mod documents;
 pub mod feature;
+pub mod guest;
 pub mod input;
 pub mod intents;
 pub mod plain_listener;

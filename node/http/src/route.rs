@@ -1,6 +1,6 @@
 //! A path of the API: how it is served on the node's own socket, where everybody is the
 //! administrator, and to whom it is open over HTTPS. Both routers are made from the same routes,
-//! and so is the API's description.
+//! and so is the API's description. A guests' route has neither side, and is no part of the API.
 
 pub mod operation;
 pub mod signature;
@@ -14,10 +14,12 @@ use axum::handler::Handler;
 use axum::middleware::{Next, from_fn};
 use axum::response::IntoResponse;
 use axum::routing::{MethodFilter, MethodRouter, on};
+use weir_core::config::edge::GuestService;
 use weir_core::state::Core;
 
 use self::operation::{Operation, Undescribed};
 use self::signature::{RequestPart, Signature};
+use crate::guest::GuestRoute;
 use crate::rights::{Access, refuse_viewer};
 
 /// A method as OpenAPI names it, and as the router does.
@@ -39,6 +41,9 @@ pub struct Route<S> {
     pub path: &'static str,
     pub socket: Option<MethodRouter<Arc<S>>>,
     pub https: Option<(Access<S>, MethodRouter<Arc<S>>)>,
+    pub guest: Option<MethodRouter<Arc<S>>>,
+    /// What the node's file must allow, or guests do not find the route.
+    guest_service: Option<GuestService>,
     /// Empty for a route on the socket only.
     pub operation: Operation,
     is_for_people: bool,
@@ -52,6 +57,7 @@ pub struct ServedRoute {
     pub path: &'static str,
     socket: Option<MethodRouter>,
     pub https: Option<MethodRouter>,
+    pub guest: Option<GuestRoute>,
     /// Whether it is served over HTTPS without a session.
     pub is_public: bool,
     /// The area that an API token needs. `None`: the route is closed to tokens.
@@ -102,6 +108,18 @@ where
     Undescribed(route.over_https(access, on(method.1, handler), H::READS), PhantomData)
 }
 
+/// A route for people and devices without a session, which the public internet reaches through an
+/// edge. Its path begins with `/g/{site}/`. The handler checks a key or link itself, and may take
+/// a [`Guest`](crate::guest::Guest). Its body streams, up to [`Route::over_https_up_to`].
+pub fn guest<S, H, T>(method: Method, path: &'static str, handler: H) -> Route<S>
+where
+    S: Send + Sync + 'static,
+    H: Handler<T, Arc<S>>,
+    T: 'static,
+{
+    Route { guest: Some(on(method.1, handler)), ..Route::new(method, path, None) }
+}
+
 impl<S: Send + Sync + 'static> Route<S> {
     fn new(method: Method, path: &'static str, socket: Option<MethodRouter<Arc<S>>>) -> Self {
         Self {
@@ -109,6 +127,8 @@ impl<S: Send + Sync + 'static> Route<S> {
             path,
             socket,
             https: None,
+            guest: None,
+            guest_service: None,
             operation: Operation::default(),
             is_for_people: false,
             is_for_viewers: method.0 == GET.0,
@@ -144,6 +164,11 @@ impl<S: Send + Sync + 'static> Route<S> {
         Self { is_for_viewers: false, ..self }
     }
 
+    /// Serves a guests' route only where `[edge] allow` names `service`.
+    pub fn only_with(self, service: GuestService) -> Self {
+        Self { guest_service: Some(service), ..self }
+    }
+
     /// The area that an API token needs. `None`: the route takes no tokens.
     pub fn token_area(&self) -> Option<&'static str> {
         if self.is_for_people || matches!(self.https, None | Some((Access::Public, _))) {
@@ -165,6 +190,7 @@ impl<S: Send + Sync + 'static> Route<S> {
 
     /// Gives the routes of a feature its state.
     pub fn serve(routes: Vec<Self>, core: &Arc<Core>, state: &Arc<S>) -> Vec<ServedRoute> {
+        let is_allowed = |service| core.config.edge.allow.contains(&service);
         let serve = |route: Self| ServedRoute {
             method: route.method,
             path: route.path,
@@ -172,6 +198,15 @@ impl<S: Send + Sync + 'static> Route<S> {
             https_body_max_bytes: route.https_body_max_bytes,
             is_public: matches!(route.https, Some((Access::Public, _))),
             socket: route.socket.map(|handler| handler.with_state(state.clone())),
+            guest: route.guest.filter(|_| route.guest_service.is_none_or(is_allowed)).map(
+                |handler| {
+                    GuestRoute::new(
+                        route.path,
+                        handler.with_state(state.clone()),
+                        route.https_body_max_bytes,
+                    )
+                },
+            ),
             https: route.https.map(|(access, handler)| {
                 let is_open = route.is_for_viewers || matches!(access, Access::Public);
                 let handler = handler.with_state(state.clone());

@@ -2,6 +2,7 @@
 
 pub(crate) mod check;
 pub(crate) mod doctor;
+mod edge;
 pub(crate) mod language;
 mod log_filter;
 mod manual;
@@ -45,6 +46,7 @@ use weir_recordings::cli::recording_args::RecordingCommand;
 use weir_water::cli::{water, water_args};
 
 use self::check::ConfigCommand;
+use self::edge::EdgeCommand;
 use self::run::ask;
 
 /// Weir 堰: dispatch for flood command / 防汛指挥调度集群
@@ -90,6 +92,9 @@ commands! {
     Config(args: ConfigCommand) => ask(async { check::run(args) }),
     /// Run this node / 运行本节点
     Run(args: ConfigArg) => run::node(&args.config),
+    /// The process in the DMZ that mobiles on the internet reach / DMZ 中的边缘网关
+    #[command(subcommand)]
+    Edge(args: EdgeCommand) => edge::run(args),
     /// Decodes audio for this node, in a process of its own / 音视频进程
     #[command(hide = true)]
     MediaWorker => run::media_worker(),
@@ -167,6 +172,9 @@ commands! {
     /// What cameras have recorded / 录像
     #[command(subcommand)]
     Footage(args: weir_footage::cli::FootageCommand) => ask(weir_footage::cli::run(args)),
+    /// How mobiles on the public internet reach this node / 公网手机的接入状态
+    #[command(subcommand)]
+    Guests(args: weir_guests::cli::GuestsCommand) => ask(weir_guests::cli::run(args)),
     /// Telephones of this site, and where their calls go / 话机与呼叫转移
     #[command(subcommand)]
     Telephone(args: TelephoneCommand) => ask(telephone::run(args)),
@@ -270,6 +278,7 @@ impl Command {
         matches!(
             self,
             Self::Run(_)
+                | Self::Edge(EdgeCommand::Run(_))
                 | Self::MediaWorker
                 | Self::UnpackWorker
                 | Self::SheetWorker

@@ -184,7 +184,8 @@ pub(crate) fn while_running(config: &Config) -> Vec<BilingualText> {
         .chain(sms)
         .chain(outlets)
         .chain(copied(config))
-        .chain(gauges(config));
+        .chain(gauges(config))
+        .chain(weir_guests::config::faults(config));
     let named = site.into_iter().chain(ports(config)).chain(addresses(config));
     named.chain(rest).collect()
 }

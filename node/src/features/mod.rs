@@ -83,6 +83,7 @@ node::of_features! {
     admin: AdminFeature = AdminApi::new(core, &exchange, services.shaper),
     backup: BackupFeature = BackupApi::new(core, &recordings.recordings, &exchange, &messages),
     areas: weir_map::area::AreaFeature = weir_map::area::Areas::new(core, &places, &tracks),
+    guests: weir_guests::feature::GuestsFeature = weir_guests::Guests::new(core),
     web: WebFeature = SiteMirrors::new(core),
 }
 

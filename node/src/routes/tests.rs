@@ -18,7 +18,8 @@ struct Selection {
 impl RouteVisitor for Selection {
     fn visit<S: Send + Sync + 'static>(&mut self, routes: Vec<Route<S>>) {
         let is_it = self.is_it;
-        let chosen = routes.iter().filter(|one| is_it(one.socket.is_some(), one.https.is_some()));
+        let inner = routes.iter().filter(|one| one.guest.is_none());
+        let chosen = inner.filter(|one| is_it(one.socket.is_some(), one.https.is_some()));
         self.served.extend(chosen.map(|route| (route.path.to_owned(), route.method.0.to_owned())));
     }
 }

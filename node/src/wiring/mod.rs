@@ -136,6 +136,7 @@ async fn serve(node: &Arc<Node>, tasks: &Tasks) -> anyhow::Result<()> {
     let monitoring = node.monitoring();
     let local = api::local(on_socket(&routes), monitoring.clone());
     api::serve(monitoring, local, tracker, stop).await?;
+    node.guests.dial(routes.iter().filter_map(|route| route.guest.clone()), tasks);
     let shown = ShownFeatures {
         exchange: node.exchange.clone(),
         video: node.cameras.clone(),

@@ -14,9 +14,9 @@ const START_TIMEOUT: Duration = Duration::from_secs(10);
 
 #[derive(Clone, Default)]
 pub(crate) struct StopSignal {
-    pub(super) asked: CancellationToken,
+    pub(crate) asked: CancellationToken,
     /// Cancelled once the node serves, and can be drained.
-    pub(super) ready: CancellationToken,
+    pub(crate) ready: CancellationToken,
 }
 
 impl StopSignal {

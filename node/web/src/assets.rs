@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::io::Read;
 use std::sync::{Arc, LazyLock};
 
-use axum::extract::Request;
+use axum::extract::{Path, Request};
 use axum::http::{HeaderMap, Method, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use flate2::Compression;
@@ -19,6 +19,8 @@ use weir_model::id::Hash;
 static FILES: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/assets.rs"));
 const PLACEHOLDER: &[u8] = include_bytes!("placeholder.html");
 const INDEX: &str = "index.html";
+/// Guests get no file outside this folder.
+const GUESTS: &str = "guest/";
 /// Smaller files are sent as they are.
 const GZIP_MIN_BYTES: usize = 8192;
 
@@ -79,6 +81,7 @@ fn kind(name: &str) -> &'static str {
 
 /// As bundlers name files whose content never changes: `assets/main-3fA9x0Qz.js`.
 fn is_hashed(name: &str) -> bool {
+    let name = name.strip_prefix(GUESTS).unwrap_or(name);
     let Some(file) = name.strip_prefix("assets/") else { return false };
     let Some((stem, _)) = file.rsplit_once('.') else { return false };
     let hash = stem.rsplit_once(['-', '.']).map_or("", |(_, hash)| hash);
@@ -88,7 +91,26 @@ fn is_hashed(name: &str) -> bool {
 /// A file of the console; anything unknown is a problem, never the front page.
 pub(crate) async fn serve(request: Request) -> Response {
     let path = request.uri().path().trim_start_matches('/');
-    let name = if path.is_empty() { INDEX } else { path };
+    let name = if path.is_empty() { INDEX } else { path }.to_owned();
+    serve_file(&name, request).await
+}
+
+pub(crate) async fn guest_page(
+    Path((_, page)): Path<(String, String)>,
+    request: Request,
+) -> Response {
+    serve_file(&format!("{GUESTS}{page}.html"), request).await
+}
+
+pub(crate) async fn guest_asset(
+    Path((_, file)): Path<(String, String)>,
+    request: Request,
+) -> Response {
+    serve_file(&format!("{GUESTS}assets/{file}"), request).await
+}
+
+/// The name is a key of the table, so `..` in it leads nowhere.
+async fn serve_file(name: &str, request: Request) -> Response {
     let Some(asset) = ASSETS.get(name) else {
         return Problem::nothing_here().into_response();
     };
@@ -122,6 +144,22 @@ mod tests {
     use flate2::read::GzDecoder;
 
     use super::*;
+
+    #[tokio::test]
+    async fn a_guest_gets_no_file_of_the_console() {
+        let named = |name: String| Path(("HQ".to_owned(), name));
+        for name in ASSETS.keys().filter(|name| !name.starts_with(GUESTS)) {
+            let bare = name.trim_start_matches("assets/").trim_end_matches(".html");
+            for way in [bare.to_owned(), format!("../{bare}"), format!("../../{name}")] {
+                let page = guest_page(named(way.clone()), Request::default()).await;
+                assert_eq!(page.status(), StatusCode::NOT_FOUND, "{way}");
+                if !ASSETS.contains_key(format!("guest/assets/{way}").as_str()) {
+                    let asset = guest_asset(named(way.clone()), Request::default()).await;
+                    assert_eq!(asset.status(), StatusCode::NOT_FOUND, "{way}");
+                }
+            }
+        }
+    }
 
     #[tokio::test]
     async fn a_large_file_is_compressed_only_for_clients_that_accept_it() {

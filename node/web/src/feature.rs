@@ -7,11 +7,12 @@ use weir_core::endpoint::Registry;
 use weir_core::records::kind::RecordKind;
 use weir_core::tasks::Tasks;
 use weir_http::feature::Feature;
-use weir_http::route::Route;
+use weir_http::route::{GET, Route, guest};
 use weir_http::user_task::TaskSource;
 use weir_model::directory::{Directory, ExtensionKind};
 use weir_ops::doctor::Snapshot;
 
+use crate::assets;
 use crate::events::metrics::StreamMetrics;
 use crate::mirrors::SiteMirrors;
 
@@ -24,8 +25,11 @@ impl Feature for WebFeature {
     const RECORDS: &'static [RecordKind] = crate::records::RECORDS;
 
     fn routes() -> Vec<Route<SiteMirrors>> {
-        // Its own routes need the sessions, so the HTTPS router adds them when it starts.
-        Vec::new()
+        // Its other routes need the sessions, so the HTTPS router adds them when it starts.
+        vec![
+            guest(GET, "/g/{site}/{page}", assets::guest_page),
+            guest(GET, "/g/{site}/assets/{file}", assets::guest_asset),
+        ]
     }
 
     fn user_tasks() -> Vec<TaskSource<SiteMirrors>> {

@@ -4,20 +4,24 @@ use std::sync::Arc;
 
 use axum::Router;
 use axum::extract::Request;
-use axum::middleware::{from_fn, from_fn_with_state, map_response};
+use axum::middleware::{from_fn, from_fn_with_state, map_request, map_response};
 use axum::response::{IntoResponse, Response};
+use weir_http::guest::{self, Guest};
 use weir_http::problem::Problem;
 use weir_http::problem_layer::everywhere;
 use weir_http::route::{Route, ServedRoute};
 use weir_http::unread_body;
 
 use crate::routes::routes;
+use crate::server::Source;
 use crate::state::Web;
 use crate::{assets, compression, guard};
 
-/// The API over HTTPS, and the console.
+/// The API over HTTPS, the console, and the guests' routes, which have guards of their own.
 pub(crate) fn over_https(web: &Arc<Web>, mut all: Vec<ServedRoute>) -> Router {
     all.extend(Route::serve(routes(), &web.core, web));
+    let guests = all.iter().filter_map(|route| route.guest.clone());
+    let guests = guest::router(guests, &web.core.sites.own).reset_fallback();
     let mut router = Router::new();
     for route in all {
         let Some(handler) = route.https else { continue };
@@ -34,6 +38,14 @@ pub(crate) fn over_https(web: &Arc<Web>, mut all: Vec<ServedRoute>) -> Router {
         .layer(from_fn(everywhere))
         .layer(from_fn(unread_body::discard))
         .layer(map_response(guard::headers))
+        .merge(guests.route_layer(map_request(as_guest)))
+}
+
+async fn as_guest(mut request: Request) -> Request {
+    if let Some(Source(address)) = request.extensions().get().copied() {
+        request.extensions_mut().insert(Guest { address, edge: None });
+    }
+    request
 }
 
 async fn fallback(request: Request) -> Response {

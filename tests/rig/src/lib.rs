@@ -24,6 +24,7 @@ use weir_core::records::kind::RecordKind;
 use weir_core::state::Core;
 use weir_core::tasks::Tasks;
 use weir_http::feature::Feature;
+use weir_http::guest::{self, GuestRoute};
 use weir_http::route::{Route, ServedRoute};
 
 pub use self::person::{Person, Refused};
@@ -37,6 +38,8 @@ pub struct Rig {
     pub core: Arc<Core>,
     pub disk: RocksDisk,
     pub tasks: Tasks,
+    /// The guests' routes of the features that are served.
+    pub guest_routes: Vec<GuestRoute>,
     router: Router,
     // Fields are dropped in order, and these three must outlive the others.
     feature_runtime: Runtime,
@@ -48,15 +51,29 @@ impl Rig {
     /// `kinds` has the `RECORDS` of each feature to be served. `entries` is TOML that is added to
     /// the directory in `basin.toml`.
     pub fn start(kinds: &[&'static [RecordKind]], entries: &str) -> Self {
+        Self::start_with("", kinds, entries)
+    }
+
+    /// `tables` is TOML that is added to the node's file.
+    pub fn start_with(tables: &str, kinds: &[&'static [RecordKind]], entries: &str) -> Self {
         let folder = tempfile::tempdir().expect("a temporary folder");
         let core_runtime = Builder::new_multi_thread().worker_threads(2).enable_all().build();
         let (core_runtime, tasks) = (core_runtime.expect("a runtime"), Tasks::default());
         let feature_runtime = Builder::new_current_thread().enable_all().build();
         let (feature_runtime, router) = (feature_runtime.expect("a runtime"), Router::new());
-        let started = core_runtime.block_on(Box::pin(node::start(folder.path(), kinds, &tasks)));
+        let started =
+            core_runtime.block_on(Box::pin(node::start(folder.path(), tables, kinds, &tasks)));
         let (core, disk) = started.expect("the node starts");
-        let rig =
-            Self { core, disk, tasks, router, feature_runtime, core_runtime, _folder: folder };
+        let rig = Self {
+            core,
+            disk,
+            tasks,
+            guest_routes: Vec::new(),
+            router,
+            feature_runtime,
+            core_runtime,
+            _folder: folder,
+        };
         rig.apply(entries);
         rig
     }
@@ -76,7 +93,8 @@ impl Rig {
         F::maintain(&state, &self.tasks);
     }
 
-    fn add_routes(&mut self, routes: Vec<ServedRoute>) {
+    pub fn add_routes(&mut self, routes: Vec<ServedRoute>) {
+        self.guest_routes.extend(routes.iter().filter_map(|one| one.guest.clone()));
         for (path, handler) in routes.into_iter().filter_map(|one| Some((one.path, one.https?))) {
             self.router = std::mem::take(&mut self.router).route(path, handler);
         }
@@ -88,7 +106,13 @@ impl Rig {
         let has_role =
             self.core.directory().people.get(id).is_some_and(|one| !one.roles.is_empty());
         assert!(has_role, "{id} holds no role, and would reach no route over HTTPS");
-        Person { runtime: &self.feature_runtime, router: &self.router, id }
+        Person { runtime: &self.feature_runtime, router: self.router.clone(), id }
+    }
+
+    /// Somebody at the guests' router, who claims in vain to be the commander.
+    pub fn guest(&self) -> Person<'_> {
+        let router = guest::router(self.guest_routes.clone(), &self.core.sites.own);
+        Person { runtime: &self.feature_runtime, router, id: "commander" }
     }
 
     /// Lets time pass in one jump, on the wall clock and for the features' Tokio timers. Loops that

@@ -41,12 +41,13 @@ impl Effects for NoDevices {
 
 pub(crate) async fn start(
     data: &Path,
+    tables: &str,
     kinds: &[&'static [RecordKind]],
     tasks: &Tasks,
 ) -> Result<(Arc<Core>, RocksDisk)> {
     let file = data.join("weir.toml");
     let keys = "name = 'hq1'\nsite = 'HQ'\nlisten = '127.0.0.1:0'";
-    std::fs::write(&file, format!("{keys}\ndata = {}", json!(data)))?;
+    std::fs::write(&file, format!("{keys}\ndata = {}\n{tables}", json!(data)))?;
     let config = Config::load(&file)?;
     founding::prepare_folder(&config, Profile::Lan)?;
 

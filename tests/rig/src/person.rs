@@ -16,7 +16,7 @@ use crate::WAIT_TIMEOUT;
 /// Somebody who is signed in. An answer that is not JSON is returned as a string.
 pub struct Person<'a> {
     pub(crate) runtime: &'a Runtime,
-    pub(crate) router: &'a Router,
+    pub(crate) router: Router,
     pub(crate) id: &'a str,
 }
 
@@ -45,7 +45,7 @@ impl Person<'_> {
         self.ask(Method::DELETE, path, Body::empty())
     }
 
-    fn ask(&self, method: Method, path: &str, body: Body) -> Result<Value, Refused> {
+    pub fn ask(&self, method: Method, path: &str, body: Body) -> Result<Value, Refused> {
         let request = Request::builder()
             .method(method)
             .uri(path)

@@ -143,7 +143,7 @@ impl ViewerCommandQueue {
         Ok(())
     }
 
-    /// Each camera has one at most, so they need no bound of their own.
+    /// Each camera has one at most and probes are counted, so this needs no bound of its own.
     pub(crate) fn publish(&self, id: ViewerId, publisher: Publisher) -> Result<(), OfferError> {
         let mut pending = self.pending();
         if pending.stopped {

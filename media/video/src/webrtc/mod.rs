@@ -58,6 +58,9 @@ const OFFERS_MAX: usize = 4;
 const OFFER_TIMEOUT: Duration = Duration::from_secs(5);
 /// A publisher's packets that wait: the longest frame.
 const PUSHED_PACKETS_MAX: usize = 2_048;
+/// Anybody may begin a self-test, so only so many begin within the lifetime of one.
+const PROBES_MAX: usize = 64;
+const PROBE_LIFETIME: Duration = Duration::from_secs(20);
 /// Assured forwarding 41 (RFC 4594 §4.3), as bits of the TOS byte.
 const ASSURED_FORWARDING_TOS: u32 = 0x88;
 /// Key frames leave in bursts; the host may grant less.
@@ -118,6 +121,8 @@ struct ViewersShared {
     feeds: Mutex<BTreeMap<String, Weak<PictureShared>>>,
     next_picture: AtomicU64,
     permits: Semaphore,
+    /// When the last probes began.
+    probes: Mutex<Vec<Instant>>,
     limits: ViewerLimits,
     tasks: TaskTracker,
 }
@@ -182,6 +187,7 @@ impl Viewers {
             feeds: Mutex::default(),
             next_picture: AtomicU64::new(0),
             permits: Semaphore::new(OFFERS_MAX),
+            probes: Mutex::default(),
             limits,
             tasks: tasks.clone(),
         };
@@ -292,6 +298,35 @@ impl Viewers {
             queue.end_publisher(id);
         });
         Ok(ViewerAnswer { id, sdp })
+    }
+
+    /// Answers a browser that only wants to learn whether it can connect. It offers sound both
+    /// ways, is sent none, and takes no viewer's place.
+    ///
+    /// # Errors
+    /// What is wrong with the offer, or that too many are trying.
+    pub async fn probe(&self, sdp: String) -> Result<ViewerAnswer, OfferError> {
+        self.count_probe()?;
+        let opened = self.answer(OfferedMedia::Voice, sdp).await?;
+        let (id, sdp) = (ViewerId(random_u64()), opened.answer.clone());
+        let ((into, mut packets), queue) = (mpsc::channel(1), self.shared.queue.clone());
+        queue.publish(id, Publisher::new(opened, into, Arc::default()))?;
+        self.shared.tasks.spawn(async move {
+            let until_it_leaves = async { while packets.recv().await.is_some() {} };
+            let _stayed = timeout(PROBE_LIFETIME, until_it_leaves).await;
+            queue.end_publisher(id);
+        });
+        Ok(ViewerAnswer { id, sdp })
+    }
+
+    fn count_probe(&self) -> Result<(), OfferError> {
+        let mut began = self.shared.probes.lock().unwrap_or_else(PoisonError::into_inner);
+        began.retain(|at| at.elapsed() < PROBE_LIFETIME);
+        if began.len() >= PROBES_MAX {
+            return Err(OfferError::Busy);
+        }
+        began.push(Instant::now());
+        Ok(())
     }
 
     /// `false`: there is no such publisher, or not any more.

@@ -7,6 +7,7 @@ pub mod address;
 pub mod backup;
 pub mod calls;
 pub mod console_url;
+pub mod edge;
 #[cfg(test)]
 mod example;
 pub mod gauges;
@@ -124,6 +125,9 @@ pub struct Config {
     pub gauges: gauges::GaugesConfig,
     #[serde(default)]
     pub tracking: tracking::TrackingConfig,
+    /// How mobiles on the public internet reach the site; by default they do not.
+    #[serde(default)]
+    pub edge: edge::EdgeConfig,
     /// Messages leave through this gateway; absent: only to telephones.
     pub sms: Option<SmsConfig>,
     #[serde(default)]

@@ -4,6 +4,8 @@ pub mod api;
 pub mod cli;
 mod endpoints;
 pub mod feature;
+#[cfg(test)]
+mod guest_tests;
 mod metrics;
 pub mod passwords;
 mod problems;

@@ -1,8 +1,9 @@
 //! The paths of this feature in the API, and to whom each is open.
 
+use weir_core::config::edge::GuestService;
 use weir_http::rights::Access;
 use weir_http::route::signature::Header;
-use weir_http::route::{DELETE, GET, OPTIONS, PATCH, POST, Route, both, socket};
+use weir_http::route::{DELETE, GET, OPTIONS, PATCH, POST, Route, both, guest, socket};
 
 use crate::api::{cameras, pushing, watching};
 use crate::state::VideoApi;
@@ -15,7 +16,24 @@ pub fn routes() -> Vec<Route<VideoApi>> {
         "摄像机",
         "cameras of the directory, and how it stands with those that are watched at this node",
     );
-    [list].into_iter().chain(watching_routes()).chain(pushing_routes()).collect()
+    [list]
+        .into_iter()
+        .chain(watching_routes())
+        .chain(pushing_routes())
+        .chain(guest_routes())
+        .collect()
+}
+
+fn guest_routes() -> Vec<Route<VideoApi>> {
+    let (camera, session) = ("/g/{site}/whip/{camera}", "/g/{site}/whip/{camera}/{publisher}");
+    let whip = [
+        guest(OPTIONS, camera, pushing::guest_options),
+        guest(POST, camera, pushing::guest_whip),
+        guest(PATCH, session, pushing::guest_trickle),
+        guest(DELETE, session, pushing::guest_leave),
+    ];
+    let probe = guest(POST, "/g/{site}/check/webrtc", pushing::probe);
+    whip.into_iter().map(|route| route.only_with(GuestService::Whip)).chain([probe]).collect()
 }
 
 fn watching_routes() -> Vec<Route<VideoApi>> {

@@ -21,7 +21,7 @@ use crate::problems;
 use crate::service::Still;
 use crate::state::{Shared, VideoApi};
 
-const SDP: &str = "application/sdp";
+pub(super) const SDP: &str = "application/sdp";
 const AGE: HeaderName = HeaderName::from_static("x-weir-age-ms");
 /// For a camera that nobody looks at to give its first picture.
 const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(8);

@@ -268,6 +268,11 @@ impl NodeVideo {
         self.webrtc()?.publish(pusher, sdp).await.map_err(CameraUnavailable::Offer)
     }
 
+    /// A browser's test of whether WebRTC passes.
+    pub(crate) async fn probe(&self, sdp: String) -> Result<ViewerAnswer, CameraUnavailable> {
+        self.webrtc()?.probe(sdp).await.map_err(CameraUnavailable::Offer)
+    }
+
     pub(crate) fn end_publisher(&self, publisher: ViewerId) -> bool {
         self.viewers.as_ref().is_some_and(|viewers| viewers.end_publisher(publisher))
     }

@@ -22,7 +22,7 @@ use super::record::key_hash;
 use super::service::{ReportOutcome, TRACKERS_MAX, Tracks};
 use super::terminal::TerminalSession;
 
-const BODY_BYTES_MAX: usize = 16 << 10;
+pub(super) const BODY_BYTES_MAX: usize = 16 << 10;
 /// A terminal's old connection may still be open when it makes the next.
 const CONNECTIONS_MAX: usize = 2 * TRACKERS_MAX;
 const READ_BYTES: usize = 2_048;

@@ -1,9 +1,11 @@
 //! The paths of trackers in the API. Rights that depend on the tracker are judged by its handlers.
 
 use axum::http::HeaderMap;
+use weir_core::config::edge::GuestService;
 use weir_http::rights::{self, Access, needs};
-use weir_http::route::{DELETE, GET, POST, PUT, Route, both, https};
+use weir_http::route::{DELETE, GET, POST, PUT, Route, both, guest, https};
 
+use super::listeners::{BODY_BYTES_MAX, take_from_app};
 use super::service::Tracks;
 use super::{api, view};
 
@@ -13,7 +15,13 @@ const DUTY: &str = "/api/v1/trackers/{id}/duty";
 const KEY: &str = "/api/v1/trackers/{id}/key";
 
 pub(super) fn routes() -> Vec<Route<Tracks>> {
+    let from_app = |method| {
+        let route = guest(method, "/g/{site}/position", take_from_app);
+        route.over_https_up_to(BODY_BYTES_MAX).only_with(GuestService::Position)
+    };
     vec![
+        from_app(GET),
+        from_app(POST),
         both(GET, POSITIONS, Access::SignedIn, view::positions)
             .summary("出勤人员和车辆的位置", "the last positions of people and vehicles on duty"),
         both(GET, TRACKERS, Access::SignedIn, view::trackers)

@@ -195,3 +195,22 @@ fn a_terminals_emergency_flag_is_confirmed_and_is_one_alarm_while_it_stays_set()
         assert!(texts.len() == count && texts.iter().all(|one| one.starts_with("抢险车")));
     }
 }
+
+#[test]
+fn an_app_reports_as_a_guest_only_with_its_key_and_where_the_nodes_file_allows_it() {
+    for (tables, is_open) in [("", false), ("[edge]\nallow = ['position']", true)] {
+        let mut rig = Rig::start_with(tables, &[TracksFeature::RECORDS], "");
+        rig.serve::<TracksFeature>(Tracks::new(&rig.core));
+        let own = rig.person("hq.officer");
+        let path = path_of(own.post(&format!("{TRACKERS}/consent"), json!({})).unwrap());
+        own.put(&format!("{path}/duty"), json!({ "hours": 1 })).unwrap();
+        let issued = own.post(&format!("{path}/key"), json!({})).unwrap();
+        let report = |key: &str| {
+            let answer = rig.guest().get(&format!("/g/HQ/position?id={key}&lat=30.5&lon=114.3"));
+            answer.map_or_else(|refused| refused.status, |_| 200)
+        };
+        let statuses = [report("guessed"), report(issued["key"].as_str().unwrap())];
+        assert_eq!(statuses, if is_open { [403, 200] } else { [404, 404] });
+        assert_eq!(shown(&rig)["position"]["at"] == json!([114.3, 30.5]), is_open);
+    }
+}
