@@ -14,7 +14,7 @@ bash ops/scripts/setup.sh run
 # What nextest calls the modules that hold proptests.
 proptests() {
     local file name module
-    grep -rl 'proptest!' --include='*.rs' consensus media node/rules node/features/{map,footage} |
+    grep -rl 'proptest!' --include='*.rs' consensus media node/{edge,rules} node/features/{map,footage} |
         while IFS= read -r file; do
             name=$(sed -n 's/^name = "\(.*\)"$/\1/p' "${file%%/src/*}/Cargo.toml" | head -n 1)
             module=${file#*/src/}
@@ -27,7 +27,8 @@ proptests() {
 throw_dice() {
     local first round again
     local crates=(-p weir-model -p weir-dispatch -p weir-media-rules -p weir-transport -p weir-consensus
-        -p weir-media -p weir-sip -p weir-video -p weir-rules -p weir-map -p weir-footage)
+        -p weir-media -p weir-sip -p weir-video -p weir-rules -p weir-map -p weir-footage
+        -p weir-edge)
     local run=(cargo nextest run --locked --cargo-profile weir)
     first=${PROPTEST_RNG_SEED:-$(od -An -N4 -tu4 /dev/urandom | tr -d ' ')}
     bash ops/scripts/toolchain.sh test

@@ -76,7 +76,7 @@ impl<T: Unpin, B: Body<Data = Bytes> + Unpin> Body for BoundedBody<T, B> {
 
 #[cfg(test)]
 mod tests {
-    use futures_util::{StreamExt, stream};
+    use futures_util::{FutureExt, stream};
     use http_body_util::{BodyExt, StreamBody};
 
     use super::*;
@@ -84,14 +84,19 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_body_that_stalls_trickles_or_is_too_large_is_cut() {
         let read = async |pieces: usize, pause_s: u64| {
-            let pieces = stream::repeat(()).take(pieces).then(|()| async move {
-                tokio::time::sleep(Duration::from_secs(pause_s)).await;
-                Ok::<_, ()>(Frame::data(Bytes::from_static(b"x")))
-            });
+            let (sender, mut arriving) = tokio::sync::mpsc::channel(1);
+            let body = StreamBody::new(stream::poll_fn(move |context| arriving.poll_recv(context)));
             let deadline = Some(Instant::now() + Duration::from_secs(60));
             let limits = BodyLimits { bytes: 20, pause: Duration::from_secs(10), deadline };
-            let body = BoundedBody::new(StreamBody::new(Box::pin(pieces)), limits, ());
-            body.collect().await.map(|all| all.to_bytes().len())
+            let mut body = BoundedBody::new(body, limits, ());
+            for _ in 0..pieces {
+                assert!(body.frame().now_or_never().is_none());
+                tokio::time::advance(Duration::from_secs(pause_s)).await;
+                body.frame().now_or_never().flatten().transpose()?;
+                sender.send(Ok::<_, ()>(Frame::data(Bytes::from_static(b"x")))).await.unwrap();
+                body.frame().await.unwrap()?;
+            }
+            Ok(pieces)
         };
         assert_eq!(read(20, 2).await, Ok(20));
         assert_eq!(read(21, 2).await, Err(BodyError::TooLarge));

@@ -15,8 +15,8 @@ use super::state::{EdgeState, NodeStream};
 
 /// Devices speak first. Port scanners that do not are kept from the node.
 const FIRST_BYTES_TIMEOUT: Duration = Duration::from_secs(10);
-/// Longer than the pause between a parked vehicle's heartbeats.
-const SILENCE_TIMEOUT: Duration = Duration::from_secs(600);
+/// Longer than the node waits for a parked vehicle's heartbeat.
+const SILENCE_TIMEOUT: Duration = Duration::from_secs(16 * 60);
 const WRITE_TIMEOUT: Duration = Duration::from_secs(30);
 /// For the node's last answer after the device has finished sending.
 const LINGER_TIMEOUT: Duration = Duration::from_secs(10);

@@ -23,6 +23,8 @@ use tokio_util::sync::CancellationToken;
 
 use crate::*;
 
+/// Between two looks at a condition that nothing announces.
+const POLL_INTERVAL: Duration = Duration::from_millis(10);
 const CARRIERS: [Carrier; 2] = [Carrier::Quic, Carrier::Tcp];
 
 /// Writes `cert.pem` and `key.pem` for edge.test, valid until that year begins.
@@ -89,13 +91,14 @@ impl TestEdge {
         }
         let config = EdgeConfig::parse(&file, folder).unwrap();
         // The UDP port may be in use, by another test or by the edge that has just stopped.
+        let mut tries = tokio::time::interval(POLL_INTERVAL);
         soon(async {
             loop {
                 match Edge::bind(config.clone()).await {
                     Ok(edge) => return edge,
                     Err(error) => assert!(error.0.contains("cannot listen"), "{error}"),
                 }
-                tokio::time::sleep(Duration::from_millis(10)).await;
+                tries.tick().await;
             }
         })
         .await
@@ -136,7 +139,7 @@ impl TestEdge {
 
     /// Waits until `/metrics` has this line.
     async fn shows(&self, line: &str) {
-        let mut text = String::new();
+        let (mut text, mut looks) = (String::new(), tokio::time::interval(POLL_INTERVAL));
         for _ in 0..1_000 {
             let mut stream = TcpStream::connect(self.at.monitor.unwrap()).await.unwrap();
             stream.write_all(b"GET /metrics HTTP/1.1\r\n\r\n").await.unwrap();
@@ -145,7 +148,7 @@ impl TestEdge {
             if text.lines().any(|one| one == line) {
                 return;
             }
-            tokio::time::sleep(Duration::from_millis(10)).await;
+            looks.tick().await;
         }
         panic!("no {line} in {text}");
     }

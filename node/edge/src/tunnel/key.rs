@@ -175,7 +175,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn a_fingerprint_reads_back_and_a_part_of_one_does_not(bytes: [u8; 32], cut in 0..71_usize) {
+        fn only_a_whole_fingerprint_reads_back(bytes: [u8; 32], cut in 0..71_usize) {
             let text = Fingerprint(bytes).to_string();
             prop_assert_eq!(Fingerprint::parse(&text), Some(Fingerprint(bytes)));
             prop_assert_eq!(Fingerprint::parse(&text[..cut]), None);
