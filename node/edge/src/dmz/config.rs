@@ -101,7 +101,7 @@ impl EdgeConfig {
         let text = std::fs::read_to_string(path).map_err(|e| EdgeError::unreadable(path, e))?;
         Self::parse(&text, path.parent().unwrap_or(Path::new(""))).map_err(|error| {
             let path = path.display();
-            EdgeError(text!("请改正 {path}：{error}", "correct {path}: {error}"))
+            EdgeError(text!([("请改正", "correct"), " {path}: {error}"]))
         })
     }
 
