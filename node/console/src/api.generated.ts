@@ -946,6 +946,43 @@ export interface components {
             file: string;
             site: string;
         };
+        EdgeConnection: {
+            /** @description As the node's file has it. */
+            address: string;
+            /** @description `quic` or `tcp`. */
+            carrier: string | null;
+            /** @description When the edge's public certificate ends. */
+            certificate_expires_ms: number | null;
+            /** @description Why it is not connected, and what to do. */
+            fault: string | null;
+            /** @description Guests' ways for WebRTC that are open. */
+            flows: number;
+            /** @description How long it has been in this state. */
+            for_ms: number;
+            state: components["schemas"]["EdgeState"];
+            /** @description Guests' requests and connections to plain ports that are open. */
+            streams: number;
+            /** @description The edge's public origin, such as `https://flood.example`. */
+            url: string | null;
+        };
+        EdgeEntrance: {
+            /** @description The site whose node will serve the guest. */
+            site: string;
+            /** @description Where its guests' paths begin, such as `https://flood.example/g/HQ/`. */
+            url: string;
+        };
+        /** @enum {string} */
+        EdgeState: "connected" | "connecting" | "standby";
+        EdgeStatus: {
+            /** @description `[edge] allow` of the node's file. */
+            allowed: string[];
+            edges: components["schemas"]["EdgeConnection"][];
+            /** @description This node's, for the edge's file. There is none until an edge is set up. */
+            fingerprint: string | null;
+            /** @description A pair's other node dials no edge. */
+            is_serving: boolean;
+            site: string;
+        };
         Edit: {
             based_on: number;
             changes: components["schemas"]["ChangeSet"];

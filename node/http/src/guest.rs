@@ -209,7 +209,7 @@ mod tests {
     async fn a_slow_mobile_may_upload_but_no_body_trickles_or_outgrows_its_route() {
         let each_second = |bytes: usize, seconds: usize| {
             Body::from_stream(stream::iter(0..seconds).then(move |_| async move {
-                tokio::time::sleep(Duration::from_secs(1)).await;
+                tokio::time::advance(Duration::from_secs(1)).await;
                 Ok::<_, io::Error>(vec![0; bytes])
             }))
         };

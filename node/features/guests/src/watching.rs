@@ -1,4 +1,4 @@
-//! Follows the tunnels: publishes the site's entrance, and raises an alarm for an edge that is lost.
+//! Follows the tunnels: publishes the site's entrance, and raises an alarm for a lost edge.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

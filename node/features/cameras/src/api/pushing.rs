@@ -1,6 +1,6 @@
 //! Devices that push by WHIP (RFC 9725). A camera's own key is their bearer token, and opens
-//! nothing else. An unknown camera and a wrong key get the same answer. The handlers serve the API's
-//! paths and the guests', which also name the site.
+//! nothing else. An unknown camera and a wrong key get the same answer. The handlers serve the
+//! API's paths and the guests', which also name the site.
 
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, StatusCode, header};

@@ -7,7 +7,7 @@ const CANDIDATE: &str = "a=candidate:";
 /// Type preferences (RFC 8445 §5.1.2.2). TCP is the last resort.
 const UDP_PREFERENCE: u32 = 126;
 const TCP_PREFERENCE: u32 = 90;
-/// Of each protocol. The edge names them, and a browser would try them all.
+/// Most candidates for each protocol. The edge names them, and a browser would try them all.
 const CANDIDATES_MAX: usize = 8;
 
 #[derive(Debug, PartialEq, Eq)]

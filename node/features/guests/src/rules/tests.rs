@@ -108,7 +108,7 @@ fn a_small_allowance_fills_again_however_often_it_is_asked() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(44), ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(44), ..Default::default() })]
 
     #[test]
     fn no_order_of_an_answers_lines_lets_an_inner_address_out(
