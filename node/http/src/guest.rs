@@ -106,6 +106,7 @@ pub fn router(routes: impl IntoIterator<Item = GuestRoute>, site: &SiteId) -> Ro
     let all = routes.into_iter().fold(Router::new(), add);
     all.fallback(async || Problem::nothing_here())
         .layer(from_fn_with_state(Arc::<str>::from(base_path(site)), admit))
+        .layer(map_response(for_strangers))
         .layer(from_fn(problem_layer::everywhere))
         .layer(from_fn(unread_body::discard))
         .layer(map_response(mark_answer))
@@ -156,6 +157,18 @@ fn timely(body: Body) -> Body {
     }))
 }
 
+/// The usual answer to an unknown path points to the API, which guests cannot reach.
+async fn for_strangers(response: Response) -> Response {
+    if response.extensions().get().is_none_or(|said: &Problem| *said != Problem::nothing_here()) {
+        return response;
+    }
+    let detail = text!(
+        "没有这个地址，或尚未开放；请向发给你地址的人核对",
+        "there is no such address, or it is not open; ask whoever gave it to you"
+    );
+    Problem { detail, ..Problem::nothing_here() }.into_response()
+}
+
 async fn mark_answer(mut response: Response) -> Response {
     let headers = response.headers_mut();
     for (name, value) in ANSWER_HEADERS {
@@ -198,7 +211,8 @@ mod tests {
         assert_eq!((status, said.as_str()), (200, "authorization 0"));
         assert!(!headers.contains_key("set-cookie") && headers["cache-control"] == "no-store");
         assert!(headers["permissions-policy"].to_str().unwrap().contains("camera=(self)"));
-        assert_eq!(ask("/g/R3/echo", &[], Body::empty()).await.0, 404);
+        let (status, _, said) = ask("/g/R3/echo", &[], Body::empty()).await;
+        assert!(status == 404 && !said.contains("/api/"), "{status} {said}");
         for (from, status) in [("same-origin", 200), ("same-site", 403), ("cross-site", 403)] {
             let answer = ask("/g/HQ/echo", &[("sec-fetch-site", from)], Body::empty()).await;
             assert_eq!(answer.0, status, "{from}");
@@ -207,9 +221,11 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_slow_mobile_may_upload_but_no_body_trickles_or_outgrows_its_route() {
-        let each_second = |bytes: usize, seconds: usize| {
-            Body::from_stream(stream::iter(0..seconds).then(move |_| async move {
-                tokio::time::advance(Duration::from_secs(1)).await;
+        let each_second = |bytes: usize, seconds: u64| {
+            let began = Instant::now();
+            Body::from_stream(stream::iter(0..seconds).then(move |nth| async move {
+                let due = began + Duration::from_secs(nth);
+                tokio::time::interval_at(due, Duration::from_secs(1)).tick().await;
                 Ok::<_, io::Error>(vec![0; bytes])
             }))
         };
