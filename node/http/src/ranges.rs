@@ -1,4 +1,4 @@
-//! Serves a WAV file in the byte ranges that a player asks for (RFC 9110 §14).
+//! Serves a file in the byte ranges that a player asks for (RFC 9110 §14).
 
 use std::ops::Range;
 
@@ -22,16 +22,21 @@ pub fn byte_range(asked: &str, bytes: u64) -> Option<Range<u64>> {
 
 /// A WAV file that is whole in memory, or the range of it that is asked for.
 pub fn wave_in_ranges(headers: &HeaderMap, wave: Bytes) -> Response {
-    let bytes = wave.len();
-    let about = [(header::CONTENT_TYPE, "audio/wav"), (header::ACCEPT_RANGES, "bytes")];
+    in_ranges(headers, "audio/wav", wave)
+}
+
+/// A file that is whole in memory, or the range of it that is asked for.
+pub fn in_ranges(headers: &HeaderMap, media_type: &'static str, file: Bytes) -> Response {
+    let bytes = file.len();
+    let about = [(header::CONTENT_TYPE, media_type), (header::ACCEPT_RANGES, "bytes")];
     let range =
         headers.get(header::RANGE).and_then(|range| byte_range(range.to_str().ok()?, bytes as u64));
-    let Some(range) = range else { return (about, wave).into_response() };
+    let Some(range) = range else { return (about, file).into_response() };
     let [start, end] = [range.start, range.end].map(|at| usize::try_from(at).unwrap_or(bytes));
     if start >= end {
         let whole = [(header::CONTENT_RANGE, format!("bytes */{bytes}"))];
         return (StatusCode::RANGE_NOT_SATISFIABLE, whole).into_response();
     }
     let part = [(header::CONTENT_RANGE, format!("bytes {start}-{}/{bytes}", end - 1))];
-    (StatusCode::PARTIAL_CONTENT, part, about, wave.slice(start..end)).into_response()
+    (StatusCode::PARTIAL_CONTENT, part, about, file.slice(start..end)).into_response()
 }
