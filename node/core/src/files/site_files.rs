@@ -32,6 +32,7 @@ pub const PIECE_BYTES: usize = 96 << 10;
 /// While a person waits for a page or a picture.
 const WAITED_PIECE_TIMEOUT: Duration = Duration::from_secs(20);
 pub const FAXES_MAX_BYTES: u64 = 4 << 30;
+pub const ATTACHMENTS_MAX_BYTES: u64 = 4 << 30;
 const FOLDER_MAX_BYTES: u64 = 2 << 30;
 /// Removed at once from a full folder.
 const REMOVED_COUNT: usize = 100;
@@ -48,6 +49,8 @@ pub enum FileKind {
     Picture,
     /// One part of a camera's footage.
     Footage(BlobId),
+    /// A photograph or a voice note of a patrol report.
+    Attachment,
 }
 
 impl FileKind {
@@ -59,6 +62,7 @@ impl FileKind {
             Self::Fax => "fax",
             Self::Picture => "picture",
             Self::Footage(_) => "footage",
+            Self::Attachment => "attachment",
         }
     }
 }
@@ -144,6 +148,7 @@ impl SiteFiles {
             _ if *owner != self.sites.own => self.folder_of(owner).join(kind.word()),
             FileKind::Fax => self.data.join("faxes/pdf"),
             FileKind::Picture => self.data.join("pictures"),
+            FileKind::Attachment => self.data.join("attachments"),
             FileKind::Voicemail | FileKind::Recording(_) | FileKind::Footage(_) => {
                 self.data.join(kind.word())
             }
@@ -160,7 +165,11 @@ impl SiteFiles {
         if let Some(store) = stores.get(&folder) {
             return Ok(store.clone());
         }
-        let most = if kind == FileKind::Fax { FAXES_MAX_BYTES } else { FOLDER_MAX_BYTES };
+        let most = match kind {
+            FileKind::Fax => FAXES_MAX_BYTES,
+            FileKind::Attachment => ATTACHMENTS_MAX_BYTES,
+            _ => FOLDER_MAX_BYTES,
+        };
         let store = HashedBlobs::open(folder.clone(), most).await?;
         stores.insert(folder, store.clone());
         Ok(store)
@@ -181,7 +190,7 @@ impl SiteFiles {
                 Some((&self.footage.parts, blob))
             }
             FileKind::Footage(blob) => Some((&self.footage.copies, blob)),
-            FileKind::Voicemail | FileKind::Fax | FileKind::Picture => None,
+            FileKind::Voicemail | FileKind::Fax | FileKind::Picture | FileKind::Attachment => None,
         }
     }
 
@@ -353,7 +362,7 @@ impl SiteFiles {
                 call_with::<StillEndpoint>(link, node, &StillRequest { sha256, offset }, options)
                     .await
             }
-            FileKind::Voicemail | FileKind::Footage(_) => return None,
+            FileKind::Voicemail | FileKind::Footage(_) | FileKind::Attachment => return None,
         };
         Some(piece.ok()?.reply.bytes)
     }

@@ -124,7 +124,9 @@ impl Copies {
             FileKind::Recording(blob) => self.take_part(site, &[from], blob.record, file).await,
             FileKind::Footage(_) => self.take_footage(site, from, file).await,
             FileKind::Voicemail => self.take_voice(site, from, file).await,
-            FileKind::Fax | FileKind::Picture => self.take_document(site, from, file).await,
+            FileKind::Fax | FileKind::Picture | FileKind::Attachment => {
+                self.take_document(site, from, file).await
+            }
         };
         taken.inspect_err(|error| not_kept(site, error)).unwrap_or_default()
     }

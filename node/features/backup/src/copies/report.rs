@@ -76,7 +76,7 @@ fn count(files: impl IntoIterator<Item = DatedFile>, settings: u64) -> CopyCount
             FileKind::Recording(_) => &mut counts.recordings,
             FileKind::Voicemail => &mut counts.voicemail,
             FileKind::Fax => &mut counts.faxes,
-            FileKind::Picture | FileKind::Footage(_) => &mut counts.pictures,
+            FileKind::Picture | FileKind::Footage(_) | FileKind::Attachment => &mut counts.pictures,
         } += 1;
     }
     counts
