@@ -37,6 +37,7 @@ enum ChangeTopic {
     AreaWarning,
     Directory,
     Fax,
+    FieldLink,
     GateOrder,
     Incident,
     Message,
@@ -56,6 +57,7 @@ enum ChangeTopic {
 const ANNOUNCED_KINDS: &[(&str, ChangeTopic)] = &[
     ("area_warning", ChangeTopic::AreaWarning),
     (Fax::KIND, ChangeTopic::Fax),
+    ("field_link", ChangeTopic::FieldLink),
     (GateOrder::KIND, ChangeTopic::GateOrder),
     (Incident::KIND, ChangeTopic::Incident),
     ("incident_review", ChangeTopic::Incident),

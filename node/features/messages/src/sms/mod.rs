@@ -167,7 +167,8 @@ impl Gateway {
         self.shortfall(SmsTopic::Plan, directory, site, text)
     }
 
-    pub(crate) fn shortfall(
+    /// Why not all of this text would leave, in Chinese and English.
+    pub fn shortfall(
         &self,
         topic: SmsTopic,
         directory: &Directory,
