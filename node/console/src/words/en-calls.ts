@@ -37,6 +37,7 @@ export const enCalls: Record<keyof typeof zhCalls, string> = {
   'calls.rings': 'rings {who}',
   'calls.talked': 'talked {age}',
   'calls.missedOne': 'missed',
+  'calls.fieldUnit': 'Field unit',
   'calls.unproven': 'unverified telephone {number} ({address})',
   'calls.seenBy': 'seen by {who} at {at}',
   'calls.elsewhere': 'can be ended at its own node only',

@@ -1,0 +1,91 @@
+<!-- Calls a field unit. The node names a number that holds for one call. The console's telephone
+     dials it; without that, the number is shown for a desk telephone. -->
+<script lang="ts">
+  import Icon from '../parts/Icon.svelte';
+  import { ask, Refused } from '../state/api';
+  import { phone } from '../state/phone.svelte';
+  import { said, translator } from '../words/i18n.svelte';
+
+  /** The node waits for the unit, perhaps at another site. */
+  const ANSWER_TIMEOUT_MS = 20_000;
+  const TROUBLE_DURATION_MS = 20_000;
+
+  const w = translator({
+    talk: ['对讲', 'Talk'],
+    asking: ['正在接通…', 'Connecting…'],
+    end: ['结束对讲', 'Hang up'],
+    byDesk: [
+      '控制台电话未开启；也可在一分钟内用任一话机拨 {dial}',
+      'The console’s telephone is off. Any desk telephone can dial {dial} within a minute.',
+    ],
+    onlyByDesk: [
+      '您在此没有控制台电话；请在一分钟内用任一话机拨 {dial}',
+      'You have no console telephone here. Dial {dial} at any desk telephone within a minute.',
+    ],
+    unheard: ['本节点没有应答，请再试一次', 'This node did not answer. Try again.'],
+  });
+
+  let { link, name }: { link: string; name: string } = $props();
+
+  let isAsking = $state(false);
+  let asked = $state.raw<{ link: string; dial: string } | null>(null);
+  let remark = $state.raw<{ text: string; durationMs: number } | null>(null);
+
+  const call = $derived(phone.calls.find((one) => (
+    asked?.link === link && one.with === asked.dial && one.state !== 'ended'
+  )));
+  const words = $derived(w(call !== undefined ? 'end' : isAsking ? 'asking' : 'talk'));
+
+  $effect(() => {
+    if (call !== undefined) remark = null;
+    if (remark === null) return;
+    const timer = setTimeout(() => (remark = null), remark.durationMs);
+    return () => clearTimeout(timer);
+  });
+
+  async function talk() {
+    const unit = { link, name };
+    [isAsking, remark] = [true, null];
+    try {
+      const { dial, valid_ms: durationMs } = await ask<{ dial: string; valid_ms: number }>(
+        `/api/v1/field-links/${encodeURIComponent(unit.link)}/talk`,
+        { method: 'POST', timeoutMs: ANSWER_TIMEOUT_MS },
+      );
+      asked = { link: unit.link, dial };
+      if (phone.standing !== 'on') {
+        remark = { text: w(phone.numberless ? 'onlyByDesk' : 'byDesk', { dial }), durationMs };
+      }
+      if (!phone.numberless) phone.call(dial, unit.name);
+    } catch (error) {
+      const text = error instanceof Refused ? said(error.problem.detail) : w('unheard');
+      remark = { text, durationMs: TROUBLE_DURATION_MS };
+    } finally {
+      isAsking = false;
+    }
+  }
+
+  function press(event: MouseEvent) {
+    // The button may stand on a tile that opens when it is clicked.
+    event.stopPropagation();
+    if (event.detail > 1 || isAsking) return;
+    if (call === undefined) void talk();
+    else phone.hangUp(call);
+  }
+</script>
+
+<button
+  type="button" class:on={call !== undefined} aria-label="{words} {name}" aria-disabled={isAsking}
+  onclick={press} data-testid="field-talk-{link}" data-state={call?.state ?? 'idle'}
+>
+  <Icon name={call === undefined ? 'phone' : 'hangup'} />{words}
+</button>
+<span role="status" class:sr={remark === null} data-testid="field-talk-remark-{link}">
+  {remark?.text ?? ''}
+</span>
+
+<style>
+  span:not(.sr) {
+    flex-basis: 100%;
+    white-space: normal;
+  }
+</style>
