@@ -58,6 +58,12 @@ port = [{ kind = "rtmp", listen = "127.0.0.1:${RTMP}", site = "HQ" }]
   return edge;
 }
 
+/** Starts an edge, unless an earlier part has left one. */
+export async function openEdge(stage) {
+  if (stage.edge === undefined) await setUp(stage);
+  stage.edge ??= await startEdge(stage, '127.0.0.1');
+}
+
 const agent = new Agent({ keepAlive: true, rejectUnauthorized: false });
 
 /** The status of the answer. The path is sent as it is written. */
@@ -118,8 +124,7 @@ function withoutWebRtc() {
 }
 
 async function edge(stage) {
-  await setUp(stage);
-  const first = await startEdge(stage, '127.0.0.1');
+  await openEdge(stage);
   for (const source of PUSHED) {
     await judge(`edge: ${source.id} is decoded inside`, async () => {
       stage.film(source);
@@ -138,8 +143,8 @@ async function edge(stage) {
     name: 'self-test-webview', permissions: [], prepare: withoutWebRtc,
     wanted: 'failed passed failed failed failed failed failed',
   }));
-  await stop(first);
-  await startEdge(stage, '127.0.0.2');
+  await stop(stage.edge);
+  stage.edge = await startEdge(stage, '127.0.0.2');
   await judge('edge: without UDP a phone passes by ICE-TCP', () => selfTest(stage, {
     name: 'self-test-tcp', locale: 'en-GB', permissions: ALLOWED,
     wanted: 'passed passed passed passed passed spared passed',

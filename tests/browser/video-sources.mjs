@@ -106,9 +106,9 @@ export class Stage {
     this.ask(['person', 'passwd', PERSON.person], `${PERSON.password}\n`);
   }
 
-  /** Starts the node of a further site. */
-  join(name, site) {
-    const file = `name = "${name}"\nsite = "${site}"\ndata = "${this.folder}/${name}"\nlisten = "127.0.0.1:17410"\n`;
+  /** Starts the node of a further site. `rest` ends its file. */
+  join(name, site, rest = 'listen = "127.0.0.1:17410"\n') {
+    const file = `name = "${name}"\nsite = "${site}"\ndata = "${this.folder}/${name}"\n${rest}`;
     writeFileSync(`${this.folder}/${name}.toml`, file);
     const token = this.ask(['token', 'create', '--role', 'learner']).trim();
     execFileSync(this.weir, ['join', '-c', `${name}.toml`, '--token', token], { cwd: this.folder, stdio: 'pipe' });
@@ -184,6 +184,9 @@ listen = "127.0.0.1:17400"
 https = "127.0.0.1:18443"
 [webrtc]
 listen = "127.0.0.1:17500"
+[sip]
+listen = "127.0.0.1:15060"
+rtp = [30000, 30999]
 [cameras]
 secrets = "$FOLDER/keys.toml"
 rtmp = "127.0.0.1:11935"

@@ -1,0 +1,162 @@
+// The part of `make accept-video` in which a dispatcher talks to field units. Each microphone says a
+// tone of its own, and the judge is the tone that the other side plays.
+import { chromium } from 'playwright-core';
+
+import { ARGS } from './common.mjs';
+import { LOOPBACK } from './video-browsers.mjs';
+import { openEdge } from './video-edge.mjs';
+import { judge, PATIENCE_S, signIn } from './video-judge.mjs';
+import { ORIGIN, PERSON, until } from './video-sources.mjs';
+
+const [DISPATCHER_HZ, UNIT_HZ, NEAR_HZ] = [440, 1_000, 30];
+const DYKE_ORIGIN = 'https://127.0.0.1:18453';
+const DYKE_NODE = `https = "127.0.0.1:18453"
+[webrtc]
+listen = "127.0.0.1:17520"
+[sip]
+listen = "127.0.0.1:15070"
+rtp = [31000, 31999]
+`;
+const ENTRIES = `[[site]]
+id = "R7"
+name_zh = "七号堤段"
+prefix = "7"
+class = "reservoir"
+nodes = ["r7"]
+[[extension]]
+number = "1101"
+site = "HQ"
+kind = "console"
+owner = "${PERSON.person}"
+`;
+
+/** Runs before a page: its microphone says a tone, and `heard` tells what its audio elements play. */
+function furnish(hz) {
+  const { mediaDevices } = navigator;
+  const [open, speakers] = [mediaDevices.getUserMedia.bind(mediaDevices), new Set()];
+  mediaDevices.getUserMedia = async ({ video }) => {
+    const context = new AudioContext();
+    const [tone, microphone] = [new OscillatorNode(context, { frequency: hz }), context.createMediaStreamDestination()];
+    tone.connect(new GainNode(context, { gain: 0.3 })).connect(microphone);
+    tone.start();
+    const camera = video ? (await open({ video: { width: 320, height: 180, frameRate: 10 } })).getTracks() : [];
+    return new MediaStream([...camera, ...microphone.stream.getTracks()]);
+  };
+  const { play } = HTMLMediaElement.prototype;
+  HTMLAudioElement.prototype.play = function noted() {
+    speakers.add(this);
+    return play.call(this);
+  };
+  window.heard = async () => {
+    const context = new AudioContext();
+    const analyser = new AnalyserNode(context, { fftSize: 4_096 });
+    for (const { srcObject, paused, muted } of speakers) {
+      if (srcObject?.active && !paused && !muted) context.createMediaStreamSource(srcObject).connect(analyser);
+    }
+    await new Promise((resolve) => setTimeout(resolve, 700));
+    const levels = new Float32Array(analyser.frequencyBinCount);
+    analyser.getFloatFrequencyData(levels);
+    const loudest = Math.max(...levels);
+    void context.close();
+    return loudest > -60 ? levels.indexOf(loudest) * context.sampleRate / analyser.fftSize : 0;
+  };
+}
+
+async function open(browser, hz, options) {
+  const permissions = ['camera', 'microphone'];
+  const page = await browser.newPage({ ignoreHTTPSErrors: true, locale: 'zh-CN', permissions, ...options });
+  page.setDefaultTimeout(PATIENCE_S * 1_000);
+  await page.addInitScript(furnish, hz);
+  return page;
+}
+
+/** 0 Hz is silence. */
+const hears = (page, hz, seconds = 20) => until(`${hz} Hz are heard`, seconds, async () => {
+  const heard = await page.evaluate(() => window.heard());
+  if (Math.abs(heard - hz) > NEAR_HZ) throw new Error(`${heard} Hz`);
+  return true;
+});
+
+const ask = (desk, method, path, body) => desk.evaluate(async (asked) => {
+  const headers = { 'content-type': 'application/json' };
+  const answer = await fetch(`/api/v1/field-links${asked.path}`, { ...asked, headers });
+  if (!answer.ok) throw new Error(await answer.text());
+  return answer.json();
+}, { method, path, body: JSON.stringify(body) });
+
+/** Issues a link, and opens its page without sending yet. */
+async function openUnit(browser, desk, terms) {
+  const { id, url } = await until('a link', PATIENCE_S, () => ask(desk, 'POST', '', terms));
+  await until('the link arrives', PATIENCE_S, async () => !(await ask(desk, 'GET', `/${id}`)).is_undelivered);
+  const page = await open(browser, UNIT_HZ, { viewport: { width: 390, height: 780 }, isMobile: true });
+  await page.goto(url);
+  const [button, remark] = ['', 'remark-'].map((part) => desk.getByTestId(`field-talk-${part}${id}`).first());
+  return { id, page, button, remark };
+}
+
+async function hearEachOther(desk, { id, page, button }) {
+  await until('the unit sends', PATIENCE_S, async () => (await ask(desk, 'GET', `/${id}`)).live?.is_sending);
+  await Promise.all([hears(desk, 0), hears(page, 0)]);
+  const pressed = Date.now();
+  await button.click();
+  await Promise.all([hears(desk, UNIT_HZ), hears(page, DISPATCHER_HZ)]);
+  return `(heard ${Date.now() - pressed} ms after the press)`;
+}
+
+const hasEnded = (stage, desk, { page }) => Promise.all([
+  hears(desk, 0, 8), hears(page, 0, 8),
+  until('the call is over', 8, () => !stage.ask(['call', 'list', '-o', 'json']).includes('*42')),
+]);
+
+async function throughTheEdge(stage, browser, desk) {
+  const unit = await openUnit(browser, desk, { site: 'HQ', name: '对讲一组', way: 'edge' });
+  await judge('talk: a unit that does not send is said to be out of reach', async () => {
+    await unit.button.click();
+    await unit.remark.filter({ hasText: '没有信号' }).waitFor();
+  });
+  await unit.page.getByTestId('field-send').click();
+  await judge('talk: both hear each other through the edge', () => hearEachOther(desk, unit));
+  await desk.screenshot({ path: `${stage.folder}/talk-console.png` });
+  await unit.page.screenshot({ path: `${stage.folder}/talk-unit.png` });
+  await judge('talk: the dispatcher hangs up, and calls again', async () => {
+    await unit.button.click();
+    await hasEnded(stage, desk, unit);
+    return hearEachOther(desk, unit);
+  });
+  await judge('talk: the call ends with the link', async () => {
+    await ask(desk, 'DELETE', `/${unit.id}`);
+    await hasEnded(stage, desk, unit);
+  });
+  await unit.page.close();
+}
+
+async function atAnotherSite(stage, browser, desk) {
+  const unit = await openUnit(browser, desk, { site: 'R7', name: '对讲二组', way: 'wifi', origin: DYKE_ORIGIN });
+  await unit.page.getByTestId('field-send').click();
+  await judge('talk: both hear each other across sites', () => hearEachOther(desk, unit));
+  await judge('talk: the call ends when the mobile is gone', async () => {
+    await unit.page.close();
+    await unit.button.and(desk.locator('[data-state="idle"]')).waitFor();
+  });
+  await ask(desk, 'DELETE', `/${unit.id}`);
+}
+
+async function talk(stage) {
+  await openEdge(stage);
+  await stage.enter(ENTRIES);
+  stage.join('r7', 'R7', `listen = "127.0.0.1:17420"\n${DYKE_NODE}`);
+  const args = [...ARGS, ...LOOPBACK, '--use-fake-device-for-media-stream', '--autoplay-policy=no-user-gesture-required'];
+  const browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args });
+  try {
+    const desk = await open(browser, DISPATCHER_HZ, { viewport: { width: 1366, height: 768 } });
+    await signIn({ go: (url) => desk.goto(url), run: (script, argument) => desk.evaluate(script, argument) });
+    await desk.goto(`${ORIGIN}/?#/field`);
+    await desk.locator('[data-testid="phone"][data-standing="on"]').waitFor();
+    await throughTheEdge(stage, browser, desk);
+    await atAnotherSite(stage, browser, desk);
+  } finally {
+    await browser.close();
+  }
+}
+
+export const PARTS = { talk };
