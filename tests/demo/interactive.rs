@@ -75,6 +75,7 @@ async fn replace_disk(stage: &mut Stage) {
 fn welcome(stage: &Stage) -> String {
     let open_to = stage.terms.open_to;
     let [console, exchange] = [HTTPS, SIP].map(|port| PLACES[HQ1].seen(port, open_to));
+    let edge = crate::edge::ports(open_to).https;
     let (phone, secret) = &stage.phone;
     let accounts = ACCOUNTS
         .map(|(person, role)| format!("  {person:<12} {}  {role}", stage.passwords[person]))
@@ -104,6 +105,7 @@ fn welcome(stage: &Stage) -> String {
          （自签证书，请在浏览器中选择继续 / self-signed: tell the browser to go on）\n\
          {accounts}\n\n\
          其他站点 Other sites\n{also}\n\
+         手机自检 Self-test for phones  https://{edge}/g/HQ/check\n\
          话机 SIP account  {phone}@{exchange}  UDP/TCP  {secret}\n\
          {open}\n\n{KEYS}"
     )

@@ -12,6 +12,7 @@ mod browser;
 mod cameras;
 mod checks;
 mod crew;
+mod edge;
 mod fakes;
 mod folder;
 mod gauges;

@@ -38,7 +38,7 @@ pub(crate) struct Terms {
     pub(crate) plant: Option<String>,
     /// The configuration table of the SMS gateway, for nodes that send messages.
     pub(crate) gateway: String,
-    /// Headquarters' tables for its SMS provider and the bureau's database.
+    /// Headquarters' tables for its SMS provider, the bureau's database and its edge.
     pub(crate) outside: String,
 }
 

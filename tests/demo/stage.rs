@@ -12,13 +12,13 @@ use std::time::Duration;
 use anyhow::{Context, Result, bail, ensure};
 use serde::Deserialize;
 use tempfile::TempDir;
+use weir_tests::edge::{Edge, EdgePorts};
 use weir_tests::speakers::Speaker;
 use weir_tests::station::{beijing, now_s};
 
 use crate::cameras::Cameras;
 use crate::crew::{Crew, Logins, Message, PHONE};
 use crate::fakes::Fakes;
-use crate::folder;
 use crate::gauges::{DAY_S, Gauges};
 use crate::node::{Node, Terms};
 use crate::outside::{Outside, SECRET};
@@ -31,6 +31,7 @@ use crate::say::say;
 use crate::shift;
 use crate::survey::wait_for_night;
 use crate::wait::until;
+use crate::{edge, folder};
 
 const DIRECTORY: &str = "ops/deploy/demo/directory.toml";
 /// Tests read `DIRECTORY` too, so what only the demo needs is in files of its own.
@@ -63,6 +64,7 @@ pub(crate) struct Stage {
     /// An account for a telephone at headquarters: number and password.
     pub(crate) phone: (String, String),
     pub(crate) terms: Terms,
+    _edge: Edge,
     _patrol: tokio::task::JoinSet<()>,
     _folder: TempDir,
 }
@@ -92,16 +94,18 @@ impl Stage {
         let cameras = Cameras::start(&evidence).await?;
         let message = Message::start(&evidence).await?;
         let outside = Outside::start(&evidence, folder.path()).await?;
+        let (mut edge, dial) = edge::init(folder.path(), open_to).await?;
         let terms = Terms {
             folder: folder.path().to_owned(),
             logs,
             open_to,
             plant,
             gateway: message.table(),
-            outside: outside.tables.clone(),
+            outside: outside.tables.clone() + &dial,
         };
         let directory = directory(outside.carrier, &cameras)?;
         let (mut nodes, logins) = cluster(&terms, &directory, is_scene).await?;
+        edge::start(&mut edge, &nodes[HQ1], &terms).await?;
 
         progress(5, "测站、喇叭、话机和电台 / gauges, loudspeakers, telephones and radios");
         let gauges = Gauges::start();
@@ -116,6 +120,7 @@ impl Stage {
         progress(6, "应急响应、值班日志和调度令 / a response, the duty log and an order");
         let patrol = crate::patrol::set_out(&nodes).await?;
         shift::work(&nodes).await?;
+        edge::connected(&nodes[HQ1]).await?;
         if is_scene {
             hq1_leads(&mut nodes).await?;
         }
@@ -130,6 +135,7 @@ impl Stage {
             passwords,
             phone,
             terms,
+            _edge: edge,
             _patrol: patrol,
             _folder: folder,
         };
@@ -183,24 +189,22 @@ impl Stage {
 
 /// Fixed ports are what a person can be told; a second demo would not fit.
 pub(crate) fn ports_are_free(open_to: Option<IpAddr>) -> Result<()> {
+    let EdgePorts { tunnel, https, webrtc } = edge::ports(open_to);
+    let (mut udp, mut tcp) = (vec![tunnel, webrtc], vec![tunnel, https]);
     for place in &PLACES {
         let seen = |port| place.seen(port, open_to);
-        let udp = [place.at(LINK), place.at(LINK + 1), seen(SIP), seen(WEBRTC)];
-        let tcp = [
-            place.at(METRICS),
-            place.at(GAUGES),
-            place.at(OSMAND),
-            place.at(JT808),
-            seen(HTTPS),
-            seen(SIP),
-        ];
-        let udp = udp.into_iter().map(|at| (at, UdpSocket::bind(at).map(drop)));
-        let tcp = tcp.into_iter().map(|at| (at, TcpListener::bind(at).map(drop)));
-        for (at, bound) in udp.chain(tcp) {
-            bound.with_context(|| {
-                format!("{at} 不可用，是否已有一个演示在运行？ / cannot be used; is another demo running?")
-            })?;
-        }
+        udp.extend([place.at(LINK), place.at(LINK + 1), seen(SIP), seen(WEBRTC)]);
+        tcp.extend([METRICS, GAUGES, OSMAND, JT808].map(|port| place.at(port)));
+        tcp.extend([HTTPS, SIP].map(seen));
+    }
+    let udp = udp.into_iter().map(|at| (at, UdpSocket::bind(at).map(drop)));
+    let tcp = tcp.into_iter().map(|at| (at, TcpListener::bind(at).map(drop)));
+    for (at, bound) in udp.chain(tcp) {
+        bound.with_context(|| {
+            format!(
+                "{at} 不可用，是否已有一个演示在运行？ / cannot be used; is another demo running?"
+            )
+        })?;
     }
     Ok(())
 }

@@ -11,6 +11,7 @@ pub mod census;
 pub mod cluster;
 pub mod database;
 pub mod disk;
+pub mod edge;
 pub mod exported;
 pub mod flood;
 pub mod follow;

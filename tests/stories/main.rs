@@ -15,6 +15,7 @@ mod doctor;
 #[cfg(test)]
 mod duty_tables;
 mod ear;
+mod edge;
 mod edited;
 mod erased;
 mod face;

@@ -9,7 +9,9 @@
   import { clock } from '../state/clock.svelte';
   import { live } from '../state/live.svelte';
   import { Polled } from '../state/polled.svelte';
+  import { session } from '../state/session.svelte';
   import { ago, named, t, word } from '../words/i18n.svelte';
+  import SiteEdges from './SiteEdges.svelte';
 
   const POLL_INTERVAL_MS = 10_000;
 
@@ -119,6 +121,10 @@
       </li>
     {/each}
   </ul>
+{/if}
+
+{#if site.here && session.holdsEverywhere('commander', 'admin', 'system_admin', 'security_admin')}
+  <SiteEdges />
 {/if}
 
 <style>
