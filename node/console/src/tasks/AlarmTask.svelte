@@ -28,6 +28,7 @@
   }
   let { task, isLive, hasPicture }: Props = $props();
 
+  const CAUSES_WITH_PAGE = ['tracker_sos', 'dyke_danger', 'patrol_missed'];
   const requester = new Requester();
   let unfolded = $state(false);
   const alarms = $derived(
@@ -83,7 +84,9 @@
     <ul>{#each alarms as one (one.id)}<AlarmRow alarm={one} />{/each}</ul>
   {:else if planned}<p class="quiet"><PlanOffer alarm={planned} /></p>
   {:else if task.order}<a href={task.action.page}>{t('alarms.order')}</a>
-  {:else if task.cause === 'tracker_sos'}<a href={task.action.page}>{alarmWords('view')}</a>{/if}
+  {:else if CAUSES_WITH_PAGE.includes(task.cause ?? '')}
+    <a href={task.action.page}>{alarmWords('view')}</a>
+  {/if}
 </TaskRow>
 
 <style>
