@@ -6,7 +6,19 @@ import { build, defineConfig, type Plugin } from 'vite';
 const NODE = 'http://127.0.0.1:7480';
 
 /** `guest/NAME.html` is served as `/g/{site}/NAME`. */
-const GUEST_PAGES = ['check'];
+const GUEST_PAGES = ['check', 'field'];
+
+/** Writes the field page's service worker, beginning with the files that it keeps. */
+const fieldWorker = (root: string): Plugin => ({
+  name: 'field-worker',
+  enforce: 'post',
+  async generateBundle(_, bundle) {
+    const files = Object.keys(bundle).filter((name) => name.startsWith('assets/')).sort();
+    const code = await this.fs.readFile(`${root}/guest/field/worker.js`, { encoding: 'utf8' });
+    const source = `const FILES = ${JSON.stringify(files)};\n${code}`;
+    this.emitFile({ type: 'asset', fileName: 'field-worker.js', source });
+  },
+});
 
 /** The guests' pages are public, so they are a build of their own that may import nothing of the
  * console. It is written into the folder `guest` of the console's. */
@@ -25,7 +37,8 @@ function guestPages(): Plugin {
     async writeBundle({ dir }) {
       const input = GUEST_PAGES.map((page) => `${root}/guest/${page}.html`);
       await build({
-        configFile: false, root: `${root}/guest`, base: './', logLevel: 'warn', plugins: [apart],
+        configFile: false, root: `${root}/guest`, base: './', logLevel: 'warn',
+        plugins: [apart, fieldWorker(root)],
         build: {
           // The oldest WebViews that load modules.
           target: ['chrome61', 'safari11'],

@@ -95,11 +95,13 @@ pub(crate) async fn serve(request: Request) -> Response {
     serve_file(&name, request).await
 }
 
+/// A service worker lies beside its page, because it may serve nothing above its own folder.
 pub(crate) async fn guest_page(
     Path((_, page)): Path<(String, String)>,
     request: Request,
 ) -> Response {
-    serve_file(&format!("{GUESTS}{page}.html"), request).await
+    let ending = if page.ends_with("-worker.js") { "" } else { ".html" };
+    serve_file(&format!("{GUESTS}{page}{ending}"), request).await
 }
 
 pub(crate) async fn guest_asset(

@@ -28,13 +28,16 @@ function onlyBy(transport: Transport, sdp: string): string {
   return kept.join('\n');
 }
 
+/** Older browsers tell only the state of ICE, without that of DTLS. */
+const stateOf = (peer: RTCPeerConnection): string => peer.connectionState ?? peer.iceConnectionState;
+
+export const isConnected = (peer: RTCPeerConnection) => ['connected', 'completed'].includes(stateOf(peer));
+
 function connected(peer: RTCPeerConnection): Promise<void> {
   return within(CONNECT_TIMEOUT_MS, 'blocked', new Promise((resolve, reject) => {
     const look = () => {
-      // Older browsers tell only the state of ICE, without that of DTLS.
-      const state: string = peer.connectionState ?? peer.iceConnectionState;
-      if (state === 'connected' || state === 'completed') resolve();
-      if (state === 'failed') reject(new Obstacle('blocked'));
+      if (isConnected(peer)) resolve();
+      if (stateOf(peer) === 'failed') reject(new Obstacle('blocked'));
     };
     peer.addEventListener('connectionstatechange', look);
     peer.addEventListener('iceconnectionstatechange', look);
