@@ -582,6 +582,7 @@ async function answerTo(request, response) {
       return json(response, 200, world.facts.slice(-200));
     case 'warnings': return json(response, 200, { warnings: [] });
     case 'trackers': return json(response, 200, { trackers: [], may_add: false, shift_ends_ms: 0 });
+    case 'field-links': return json(response, 200, { now_ms: Date.now(), links: [] });
     case 'positions': return json(response, 200, { positions: [] });
     case 'responses': return json(response, 200, {
       site: 'HQ', levels: [], may_write: false, proposed: null,

@@ -19,6 +19,7 @@ export type Route =
   | { at: 'water-intake' }
   | { at: 'pictures'; site: string }
   | { at: 'footage'; camera: string | null; atMs: number | null }
+  | { at: 'field'; link: string | null }
   | { at: 'runs' }
   | { at: 'run'; site: string; run: string }
   /** An order is named by its id or its number. */
@@ -155,6 +156,11 @@ export const PAGES: Page[] = [
     rail: 'video', at: ['footage'], href: '#/footage', title: ['录像', 'Footage'],
     route: (at, camera, ms) => ({ at, camera, atMs: Number(ms) || null }),
     load: () => import('./footage/FootagePage.svelte'),
+  }),
+  page({
+    rail: 'video', at: ['field'], href: '#/field', title: ['单兵', 'Field units'],
+    route: (at, link) => ({ at, link }),
+    load: () => import('./field/Workspace.svelte'),
   }),
   livePage({
     rail: 'command', at: ['runs'], href: '#/runs', title: ['正在执行', 'Running'],

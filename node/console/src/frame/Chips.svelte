@@ -6,11 +6,14 @@
   import LevelBadge from '../parts/LevelBadge.svelte';
   import Popover from '../parts/Popover.svelte';
   import { clock } from '../state/clock.svelte';
+  import { live } from '../state/live.svelte';
   import NoticeText from './NoticeText.svelte';
   import { followNotices, notices, type Notice } from './notices';
   import { w } from './words';
 
-  const all = $derived(notices());
+  const hasUnits = $derived(live.cameras?.some((one) => one.is_field_unit));
+  let field = $state.raw<typeof import('../field/notice')>();
+  const all = $derived([...notices(), ...field?.notices() ?? []]);
   const widths = $state<Record<string, number>>({});
   let room = $state(0);
   let foldWidth = $state(0);
@@ -35,6 +38,13 @@
     if (!isThere) opened = null;
   });
   onMount(followNotices);
+  $effect(() => {
+    // A load that failed is tried again when the node is back.
+    if (!hasUnits || field || live.link !== 'live') return;
+    import('../field/notice').then((loaded) => (field = loaded), () => {});
+  });
+  $effect(() => (hasUnits ? field?.follow() : undefined));
+  $effect(() => field?.announce());
 
   function setOpen(id: string, isOpen: boolean) {
     if (isOpen || opened === id) opened = isOpen ? id : null;

@@ -4,6 +4,7 @@
 
   import { lookAt, restText, type Layer } from '../situation/places';
   import { w } from '../situation/words';
+  import { fieldUnits } from '../field/units.svelte';
   import { positions } from '../tracks/positions.svelte';
   import { Floods } from './floods.svelte';
   import MapView from './MapView.svelte';
@@ -26,6 +27,7 @@
 
   // Positions are read every few seconds, which an idle desk on a slow link cannot afford.
   onMount(() => (isWall ? positions.follow() : undefined));
+  $effect(() => (isWall && fieldUnits.exist ? fieldUnits.follow('closely') : undefined));
 
   function open(mark: Mark) {
     if (mark.place) lookAt(mark.id);

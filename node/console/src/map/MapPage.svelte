@@ -5,6 +5,7 @@
 
   import AreaPanel from '../area/AreaPanel.svelte';
   import type { Highlight } from '../area/contract';
+  import { fieldUnits } from '../field/units.svelte';
   import Guard from '../parts/Guard.svelte';
   import Layout from '../parts/Layout.svelte';
   import Segmented from '../parts/Segmented.svelte';
@@ -87,6 +88,7 @@
   });
 
   onMount(() => positions.follow());
+  $effect(() => (fieldUnits.exist ? fieldUnits.follow('closely') : undefined));
   $effect(() => {
     if (part === 'area') hasArea = true;
     else drawing = undefined;

@@ -1,5 +1,6 @@
 <!-- The mark that was picked, with what can be done about it, and the marks that it covers. -->
 <script lang="ts">
+  import { fieldUnits } from '../field/units.svelte';
   import CameraTiles from '../panels/CameraTiles.svelte';
   import CallButton from '../parts/CallButton.svelte';
   import { lookAt } from '../situation/places';
@@ -10,7 +11,7 @@
   import { t } from '../words/i18n.svelte';
   import { geography } from './geography';
   import MarkList from './MarkList.svelte';
-  import type { Mark } from './marks';
+  import { moves, type Mark } from './marks';
   import { scene } from './scene.svelte';
   import { degrees, w } from './words';
 
@@ -27,7 +28,10 @@
   const { kind, id, place, zone } = $derived(mark);
   const rows = $derived((place?.stations ?? mark.rows ?? []).slice(0, STATIONS_MAX));
   const unit = $derived(kind === 'unit' && geography().value?.units.find((one) => one.id === id));
-  const camera = $derived(kind === 'camera' && live.cameras?.find((one) => one.id === id));
+  const source = $derived(
+    kind === 'field' ? fieldUnits.open.find((one) => one.id === id)?.source : kind === 'camera' && id,
+  );
+  const camera = $derived(live.cameras?.find((one) => one.id === source));
 </script>
 
 {#snippet person(role: string, one: { id: string; name: string })}
@@ -50,7 +54,7 @@
     <p class="quiet num">
       {w(kind)} · {degrees(mark.at)}
       {#if mark.isApproximate}<span class="tag">{w('approximate')}</span>{/if}
-      {#if kind === 'person' || kind === 'vehicle'}
+      {#if moves(kind)}
         <span class:fault={mark.isDoubted}>{scene.ages.get(id)}</span>
       {/if}
     </p>

@@ -9,7 +9,7 @@
   import { getPast } from '../state/past';
   import { mostRain } from '../state/station-status';
   import { named, t, word } from '../words/i18n.svelte';
-  import type { Mark } from './marks';
+  import { moves, type Mark } from './marks';
   import { scene } from './scene.svelte';
 
   /** A longer name has its value below it. */
@@ -20,7 +20,7 @@
   const past = getPast();
   const isLost = $derived(live.link === 'lost' && !past);
   const { kind, place, level, rows = [] } = $derived(mark);
-  const isTracked = $derived(kind === 'person' || kind === 'vehicle');
+  const isTracked = $derived(moves(kind));
   const main = $derived(layer === 'water' ? mainStation(rows) : undefined);
   const oldReading = $derived(main?.doubt ? main.status?.reading : undefined);
   const rain = $derived(layer === 'rain' ? mostRain(rows) : undefined);

@@ -9,12 +9,12 @@ import { toWorld, type Xy } from './view';
 
 /** The earlier gets room first. */
 const KINDS = [
-  'site', 'person', 'vehicle', 'unit', 'flood', 'station', 'river', 'camera', 'speaker',
+  'site', 'field', 'person', 'vehicle', 'unit', 'flood', 'station', 'river', 'camera', 'speaker',
 ] as const;
 export type Kind = (typeof KINDS)[number];
 
 export const ICONS: Partial<Record<Kind, IconName>> = {
-  person: 'person', vehicle: 'truck', camera: 'camera', speaker: 'wave',
+  field: 'camera', person: 'person', vehicle: 'truck', camera: 'camera', speaker: 'wave',
 };
 
 export interface Mark {
@@ -44,6 +44,8 @@ export interface Shape {
 }
 
 export const keyOf = ({ kind, id }: Pick<Mark, 'kind' | 'id'>) => `${kind}-${id}`;
+
+export const moves = (kind: Kind) => kind === 'field' || kind === 'person' || kind === 'vehicle';
 
 /** The marks of rivers and inundation zones only name their shapes. */
 export const isCaption = ({ kind }: Mark) => kind === 'river' || kind === 'flood';

@@ -2,7 +2,7 @@
 
 import { PATHS } from '../parts/Icon.svelte';
 import type { Spot } from './crowding';
-import { ICONS, type Mark, type Shape } from './marks';
+import { ICONS, moves, type Mark, type Shape } from './marks';
 import type { Palette } from './palette';
 import { projector, type View, type Xy } from './view';
 
@@ -69,7 +69,7 @@ export class Painter {
     const { pen, unit, colours } = this;
     const colour = colours[level ?? (isChosen ? 'accent' : isDoubted ? 'fault' : 'ink')];
     const [[x, y], icon] = [pixel, ICONS[kind]];
-    const isMoving = kind === 'person' || kind === 'vehicle';
+    const isMoving = moves(kind);
     if (level) this.#disc(pixel, 7, colour, colours.panel);
     else if (kind === 'unit' || (isCrowded && !isMoving && kind !== 'site')) {
       const half = (kind === 'unit' ? 3 : 1.5) * unit;

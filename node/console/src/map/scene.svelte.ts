@@ -1,6 +1,7 @@
 // Joins the directory's positions with what is live. Each part is read only while a map uses it.
 
 import type { Schemas } from '../contract';
+import { fieldUnits } from '../field/units.svelte';
 import { isUnheard, placesOf, type Place } from '../situation/places';
 import { live } from '../state/live.svelte';
 import { stations } from '../state/stations.svelte';
@@ -78,13 +79,18 @@ class Scene {
     });
   }
 
+  readonly #markers = $derived([
+    ...positions.markers,
+    ...fieldUnits.markers.map((one) => ({ ...one, kind: 'field' as const, isSos: false })),
+  ]);
+
   /** Ages change every second, so labels read them for themselves. */
-  readonly moving: Mark[] = $derived.by(steady(() => positions.markers.map((one) => {
+  readonly moving: Mark[] = $derived.by(steady(() => this.#markers.map((one) => {
     const { kind, id, name, person } = one;
     const level = one.isSos ? 'red' as const : null;
     return { kind, id, name, person, level, at: toWorld(one.at), isDoubted: one.isOld };
   })));
-  readonly ages = $derived(new Map(positions.markers.map(({ id, age }) => [id, age])));
+  readonly ages = $derived(new Map(this.#markers.map(({ id, age }) => [id, age])));
 }
 
 export const scene = new Scene();

@@ -16,6 +16,7 @@ export const w = translator({
   unit: ['村镇', 'Village or town'],
   person: ['人员', 'Person'],
   vehicle: ['车辆', 'Vehicle'],
+  field: ['单兵', 'Field unit'],
   river: ['河流', 'River'],
   flood: ['淹没范围', 'Inundation zone'],
   panel: ['侧栏内容', 'Beside the map'],

@@ -22,6 +22,7 @@
   }
   let { cameras, large = $bindable(), onclose }: Props = $props();
 
+  let isTalking = $state(false);
   const at = $derived(cameras.findIndex((one) => one.id === large));
   const chosen = $derived(cameras[at]);
 
@@ -41,9 +42,16 @@
 
 {#if chosen}
   <Dialog title={called(chosen)} testid="picture-dialog" wide="whole" {onclose}>
-    {#key chosen.id}<CameraPicture camera={chosen} big />{/key}
+    {#key chosen.id}<CameraPicture camera={chosen} big isMuted={isTalking} />{/key}
     {#snippet actions()}
       <span class="grow quiet num">{at + 1}/{cameras.length}</span>
+      {#if chosen.is_field_unit}
+        {#await import('../field/UnitKeys.svelte') then { default: UnitKeys }}
+          <UnitKeys source={chosen.id} ontalk={(is) => (isTalking = is)} />
+        {:catch}
+          <!-- The picture matters more than these keys. -->
+        {/await}
+      {/if}
       {#await import('../footage/RecordKey.svelte') then { default: RecordKey }}
         {#key chosen.id}<RecordKey camera={chosen.id} />{/key}
       {:catch}

@@ -29,8 +29,10 @@
     /** In a wall: it fills its cell, and this names it within its strip. */
     caption?: Snippet | undefined;
     isRecorded?: boolean;
+    /** Its sound already comes by a call. */
+    isMuted?: boolean;
   }
-  let { camera, big = false, caption, isRecorded = false }: Props = $props();
+  let { camera, big = false, caption, isRecorded = false, isMuted = false }: Props = $props();
 
   const STILL_MS = 5_000;
   /** A frame is copied so often, since the last one is black when a session has ended. */
@@ -295,7 +297,7 @@
   <div class="view">
     <canvas bind:this={canvas} class:away={drawn === 'none'} aria-hidden="true"></canvas>
     <video
-      bind:this={video} muted={!isHeard} autoplay playsinline
+      bind:this={video} muted={!isHeard || isMuted} autoplay playsinline
       disablepictureinpicture aria-hidden="true"
       class:away={drawn !== 'video' || !running} tabindex="-1"
     ></video>
