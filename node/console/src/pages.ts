@@ -20,6 +20,7 @@ export type Route =
   | { at: 'pictures'; site: string }
   | { at: 'footage'; camera: string | null; atMs: number | null }
   | { at: 'field'; link: string | null }
+  | { at: 'patrols'; part: string | null; id: string | null }
   | { at: 'runs' }
   | { at: 'run'; site: string; run: string }
   /** An order is named by its id or its number. */
@@ -161,6 +162,11 @@ export const PAGES: Page[] = [
     rail: 'video', at: ['field'], href: '#/field', title: ['单兵', 'Field units'],
     route: (at, link) => ({ at, link }),
     load: () => import('./field/Workspace.svelte'),
+  }),
+  page({
+    rail: 'video', at: ['patrols'], href: '#/patrols', title: ['巡堤查险', 'Patrols'],
+    route: (at, part, id) => ({ at, part, id }),
+    load: () => import('./patrols/Workspace.svelte'),
   }),
   livePage({
     rail: 'command', at: ['runs'], href: '#/runs', title: ['正在执行', 'Running'],
