@@ -5,6 +5,7 @@
 import { mkdirSync, rmSync } from 'node:fs';
 
 import { PARTS as EDGE } from './video-edge.mjs';
+import { PARTS as FIELD } from './video-field.mjs';
 import { PARTS as FIELD_TALK } from './video-field-talk.mjs';
 import { PARTS as FOOTAGE } from './video-footage.mjs';
 import { failures, judge } from './video-judge.mjs';
@@ -12,7 +13,7 @@ import { Stage } from './video-sources.mjs';
 import { PARTS as STRANGERS } from './video-strangers.mjs';
 import { PARTS as WATCHING } from './video-watching.mjs';
 
-const PARTS = { ...WATCHING, ...STRANGERS, ...FOOTAGE, ...EDGE, ...FIELD_TALK };
+const PARTS = { ...WATCHING, ...STRANGERS, ...FOOTAGE, ...FIELD, ...EDGE, ...FIELD_TALK };
 
 const [weir, peers, folder] = process.argv.slice(2);
 const only = new RegExp(process.env.VIDEO_ONLY ?? '');

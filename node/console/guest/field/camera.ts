@@ -20,7 +20,10 @@ export class Camera {
   private isOpening = false;
   private facing: 'environment' | 'user' = 'environment';
 
-  constructor(private readonly video: HTMLVideoElement, private readonly events: CameraEvents) {}
+  constructor(
+    private readonly video: HTMLVideoElement,
+    private readonly events: CameraEvents,
+  ) {}
 
   get state() {
     if (!this.isWanted) return 'off';
@@ -51,7 +54,7 @@ export class Camera {
     void this.open();
   }
 
-  /** A locked screen, a call or another app takes the devices away, and not every phone returns them. */
+  /** A locked screen or a call takes the devices away, and not every phone returns them. */
   revive() {
     if (!this.isWanted || document.hidden) return;
     const isGone = this.state === 'stalled' || this.microphone?.readyState === 'ended';

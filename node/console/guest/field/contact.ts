@@ -31,13 +31,20 @@ export class Contact {
   offsetMs: number | null = null;
   readonly wake: () => void;
 
-  constructor(private readonly access: Access, isBusy: () => boolean, onAnswer: (before: Reach) => void) {
-    this.wake = repeat(() => (isBusy() ? BUSY_INTERVAL_MS : IDLE_INTERVAL_MS), async () => {
-      const before = this.reach;
-      if (before === 'expired') return;
-      this.reach = await this.ask();
-      onAnswer(before);
-    });
+  constructor(
+    private readonly access: Access,
+    isBusy: () => boolean,
+    onAnswer: (before: Reach) => void,
+  ) {
+    this.wake = repeat(
+      () => (isBusy() ? BUSY_INTERVAL_MS : IDLE_INTERVAL_MS),
+      async () => {
+        const before = this.reach;
+        if (before === 'expired') return;
+        this.reach = await this.ask();
+        onAnswer(before);
+      },
+    );
   }
 
   get isRefused() {

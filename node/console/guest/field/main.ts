@@ -23,7 +23,9 @@ let confirming: number | null = null;
 
 function setConfirming(isConfirming: boolean) {
   if (confirming !== null) clearTimeout(confirming);
-  confirming = isConfirming ? window.setTimeout(() => setConfirming(false), CONFIRM_TIMEOUT_MS) : null;
+  confirming = isConfirming
+    ? window.setTimeout(() => setConfirming(false), CONFIRM_TIMEOUT_MS)
+    : null;
   show();
 }
 
@@ -35,7 +37,12 @@ function press() {
 
 const who = element('p', { class: 'who', 'data-testid': 'field-who' });
 const [headline, advice] = [element('strong'), element('span')];
-const status = element('p', { class: 'status', role: 'status', 'data-testid': 'field-status' }, headline, advice);
+const status = element(
+  'p',
+  { class: 'status', role: 'status', 'data-testid': 'field-status' },
+  headline,
+  advice,
+);
 const talk = button('talk', '', () => unit.talk.unlock(), 'talk');
 const send = button('send', '', press, 'send');
 const turn = button('turn', say(WORDS.turn), () => unit.camera.turn());
@@ -78,6 +85,6 @@ show();
 
 // A second link differs only in its fragment, for which a browser loads nothing.
 window.addEventListener('hashchange', () => location.reload());
-window.addEventListener('beforeunload', (event) => unit.isBusy && event.preventDefault());
+window.onbeforeunload = () => unit.isBusy || null;
 // Without a worker, as in WeChat on an iPhone, the page needs coverage to open.
 navigator.serviceWorker?.register('field-worker.js', { scope: 'field' }).catch(() => {});

@@ -7,7 +7,11 @@ import type { Unit } from './unit';
 import { duration, WORDS } from './words';
 
 export function positionNote({ place, obstacle }: Position): string {
-  if (place) return say([`已定位，误差约 ${place.accuracy_m} 米`, `Position known to about ${place.accuracy_m} m`]);
+  if (place)
+    return say([
+      `已定位，误差约 ${place.accuracy_m} 米`,
+      `Position known to about ${place.accuracy_m} m`,
+    ]);
   return obstacle ? say(WORDS.noPosition) + say(adviceFor(obstacle)) : say(WORDS.locating);
 }
 
@@ -19,10 +23,14 @@ export function warningsOf({ camera, backlogState }: Unit): string[] {
     camera.obstacle && say(['摄像头：', 'Camera: ']) + say(adviceFor(camera.obstacle)),
     camera.state === 'on' && !camera.microphone && say(WORDS.noSound),
     fault && say(WORDS[fault]),
-    waitingMs > 0 && say(isUploading
-      ? [`正在补传录像，还剩 ${waiting}`, `Delivering the recording: ${waiting} left`]
-      : [`手机里有 ${waiting}录像待补传`, `${waiting} of recording wait on this phone`]),
-    lostMs > 0 && say([`有 ${lost}录像损坏，未能补传`, `${lost} of recording were damaged, and are lost`]),
+    waitingMs > 0 &&
+      say(
+        isUploading
+          ? [`正在补传录像，还剩 ${waiting}`, `Delivering the recording: ${waiting} left`]
+          : [`手机里有 ${waiting}录像待补传`, `${waiting} of recording wait on this phone`],
+      ),
+    lostMs > 0 &&
+      say([`有 ${lost}录像损坏，未能补传`, `${lost} of recording were damaged, and are lost`]),
   ].filter((line): line is string => Boolean(line));
 }
 

@@ -1,7 +1,11 @@
 import { element } from '../kit/page';
 
 export function button(name: string, label: string, onPress: () => void, kind = 'quiet') {
-  const made = element('button', { type: 'button', class: kind, 'data-testid': `field-${name}` }, label);
+  const made = element(
+    'button',
+    { type: 'button', class: kind, 'data-testid': `field-${name}` },
+    label,
+  );
   made.addEventListener('click', onPress);
   return made;
 }

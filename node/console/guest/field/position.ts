@@ -24,7 +24,10 @@ export class Position {
   private sentMs = -Infinity;
   private watch: { id: number; heardMs: number } | null = null;
 
-  constructor(private readonly access: Access, private readonly onChange: () => void) {}
+  constructor(
+    private readonly access: Access,
+    private readonly onChange: () => void,
+  ) {}
 
   get place(): Place | null {
     return this.fix && Date.now() - this.fix.atMs < FIX_AGE_MAX_MS ? this.fix.place : null;
@@ -40,10 +43,14 @@ export class Position {
       this.watch = null;
     }
     if (!isWanted || this.watch) return;
-    const id = geolocation.watchPosition(({ coords }) => this.take(coords), (error) => {
-      this.obstacle = error.code === error.PERMISSION_DENIED ? 'denied' : 'noFix';
-      this.onChange();
-    }, { enableHighAccuracy: true, maximumAge: SEND_INTERVAL_MS });
+    const id = geolocation.watchPosition(
+      ({ coords }) => this.take(coords),
+      (error) => {
+        this.obstacle = error.code === error.PERMISSION_DENIED ? 'denied' : 'noFix';
+        this.onChange();
+      },
+      { enableHighAccuracy: true, maximumAge: SEND_INTERVAL_MS },
+    );
     this.watch = { id, heardMs: performance.now() };
   }
 

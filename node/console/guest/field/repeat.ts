@@ -1,4 +1,4 @@
-/** Runs `work` again and again, never twice at once. The function that it returns cuts a rest short. */
+/** Runs `work` again and again, never twice at once. Returns what cuts a rest short. */
 export function repeat(restMs: () => number, work: () => Promise<void>): () => void {
   let [isWanted, endRest] = [false, () => {}];
   void Promise.resolve().then(async () => {

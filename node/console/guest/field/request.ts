@@ -23,7 +23,10 @@ export interface Answer {
 
 export type Refusal = 'expired' | 'invalid';
 
-export const asJson = (value: unknown) => ({ type: 'application/json', body: JSON.stringify(value) });
+export const asJson = (value: unknown) => ({
+  type: 'application/json',
+  body: JSON.stringify(value),
+});
 
 /** Never throws. */
 export async function request(access: Access, path: string, asked: Asked): Promise<Answer> {
@@ -34,7 +37,12 @@ export async function request(access: Access, path: string, asked: Asked): Promi
     const { method, body } = asked;
     // The sign-in page of a Wi-Fi must not pass for the site's answer.
     const response = await fetch(access.base + path, {
-      method, body, headers, cache: 'no-store', redirect: 'error', signal: control?.signal,
+      method,
+      body,
+      headers,
+      cache: 'no-store',
+      redirect: 'error',
+      signal: control?.signal,
     });
     return { status: response.status, text: await response.text() };
   };
@@ -46,7 +54,7 @@ export async function request(access: Access, path: string, asked: Asked): Promi
 
 export function parsed<T>({ status, text }: Answer): T | null {
   try {
-    return status === 200 ? JSON.parse(text) as T : null;
+    return status === 200 ? (JSON.parse(text) as T) : null;
   } catch {
     return null;
   }

@@ -1,4 +1,4 @@
-// Keeps the screen on, where the browser can. A page behind a dark screen films and delivers nothing.
+// Keeps the screen on, where the browser can. Behind a dark screen a page films nothing.
 
 export class ScreenLock {
   private lock: WakeLockSentinel | null = null;
@@ -15,9 +15,12 @@ export class ScreenLock {
       this.lock = null;
     } else if (navigator.wakeLock && !this.isHeld && !this.isAsking && !document.hidden) {
       this.isAsking = true;
-      void navigator.wakeLock.request('screen').catch(() => null).then((lock) => {
-        [this.lock, this.isAsking] = [lock, false];
-      });
+      void navigator.wakeLock
+        .request('screen')
+        .catch(() => null)
+        .then((lock) => {
+          [this.lock, this.isAsking] = [lock, false];
+        });
     }
   }
 }

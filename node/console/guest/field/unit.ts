@@ -26,16 +26,25 @@ export class Unit {
   private readonly uplink: Uplink;
   private readonly backlog: Backlog;
 
-  constructor(readonly access: Access, video: HTMLVideoElement, private readonly onChange: () => void) {
+  constructor(
+    readonly access: Access,
+    video: HTMLVideoElement,
+    private readonly onChange: () => void,
+  ) {
     const { token } = access;
     const clockOffsetMs = () => this.contact.offsetMs;
-    this.contact = new Contact(access, () => this.camera.isWanted, (before) => this.follow(before));
+    this.contact = new Contact(
+      access,
+      () => this.camera.isWanted,
+      (before) => this.follow(before),
+    );
     this.uplink = new Uplink(access, onChange);
     this.position = new Position(access, onChange);
     this.outbox = new Outbox(access, clockOffsetMs, onChange);
     this.talk = new TalkBack({ token, onChange: (talkState) => this.change({ talkState }) });
     this.backlog = new Backlog({
-      token, clockOffsetMs,
+      token,
+      clockOffsetMs,
       isLive: () => this.uplink.isConnected,
       onChange: (backlogState) => this.change({ backlogState }),
     });

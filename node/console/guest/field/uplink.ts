@@ -21,7 +21,10 @@ export class Uplink {
   private hasCarried = false;
   private hangingUp: Promise<unknown> = Promise.resolve();
 
-  constructor(private readonly access: Access, private readonly onChange: () => void) {}
+  constructor(
+    private readonly access: Access,
+    private readonly onChange: () => void,
+  ) {}
 
   get isSupported() {
     return Boolean(window.RTCPeerConnection?.prototype.addTransceiver);
@@ -42,7 +45,10 @@ export class Uplink {
 
   stop() {
     if (this.peer) {
-      this.hangingUp = request(this.access, 'whip', { method: 'DELETE', timeoutMs: STALL_TIMEOUT_MS });
+      this.hangingUp = request(this.access, 'whip', {
+        method: 'DELETE',
+        timeoutMs: STALL_TIMEOUT_MS,
+      });
     }
     [this.stream, this.failures] = [null, 0];
     this.close();
@@ -86,7 +92,10 @@ export class Uplink {
       await this.hangingUp;
       if (this.peer !== peer) return;
       const { status, text } = await request(this.access, 'whip', {
-        method: 'POST', type: 'application/sdp', body: offer.sdp, timeoutMs: OFFER_TIMEOUT_MS,
+        method: 'POST',
+        type: 'application/sdp',
+        body: offer.sdp,
+        timeoutMs: OFFER_TIMEOUT_MS,
       });
       if (status !== 201) throw new Error(`the offer was answered with ${status}`);
       await peer.setRemoteDescription({ type: 'answer', sdp: text });
@@ -106,8 +115,9 @@ export class Uplink {
     const wanted = encodingFor(kbitS, Math.min(width, height));
     const parameters = sender.getParameters();
     const now = parameters.encodings?.[0];
-    const isSet = now?.maxBitrate === wanted.maxBitrate
-      && now.scaleResolutionDownBy === wanted.scaleResolutionDownBy;
+    const isSet =
+      now?.maxBitrate === wanted.maxBitrate &&
+      now.scaleResolutionDownBy === wanted.scaleResolutionDownBy;
     if (isSet) return;
     parameters.encodings = [{ ...now, ...wanted }];
     await sender.setParameters(parameters);

@@ -13,19 +13,22 @@ self.addEventListener('install', (event) => {
 });
 
 async function dropOlder() {
-  const older = (await caches.keys()).filter((name) => name.startsWith(`${PAGE} `) && name !== CACHE);
+  const older = (await caches.keys()).filter(
+    (name) => name.startsWith(`${PAGE} `) && name !== CACHE,
+  );
   await Promise.all(older.map((name) => caches.delete(name)));
 }
 
 self.addEventListener('activate', (event) => event.waitUntil(dropOlder()));
 
-const kept = (address) => caches.open(CACHE).then((cache) => cache.match(address, { ignoreVary: true }));
+const kept = (address) =>
+  caches.open(CACHE).then((cache) => cache.match(address, { ignoreVary: true }));
 
 async function page(request) {
   const fresh = fetch(request);
   const late = new Promise((resolve) => setTimeout(resolve, PAGE_TIMEOUT_MS));
   const answer = await Promise.race([fresh.catch(() => null), late]);
-  return answer && answer.ok ? answer : await kept(PAGE) || fresh;
+  return answer && answer.ok ? answer : (await kept(PAGE)) || fresh;
 }
 
 self.addEventListener('fetch', (event) => {
@@ -34,5 +37,6 @@ self.addEventListener('fetch', (event) => {
   const address = request.url.split(/[?#]/)[0];
   if (request.method !== 'GET') return;
   if (address === PAGE) event.respondWith(page(request));
-  if (KEPT.includes(address)) event.respondWith(kept(address).then((file) => file || fetch(request)));
+  if (KEPT.includes(address))
+    event.respondWith(kept(address).then((file) => file || fetch(request)));
 });

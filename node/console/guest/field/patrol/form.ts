@@ -15,9 +15,14 @@ const NAME_LENGTH_MAX = '40';
 const REMARK_LENGTH_MAX = '500';
 
 const labelled = (words: Words, input: HTMLElement) => element('label', {}, say(words), input);
-const line = (name: string, more: Record<string, string>) => element('input', {
-  type: 'text', maxlength: NAME_LENGTH_MAX, autocomplete: 'off', 'data-testid': `field-${name}`, ...more,
-});
+const line = (name: string, more: Record<string, string>) =>
+  element('input', {
+    type: 'text',
+    maxlength: NAME_LENGTH_MAX,
+    autocomplete: 'off',
+    'data-testid': `field-${name}`,
+    ...more,
+  });
 
 async function attachment(blob: Blob): Promise<Attachment> {
   return { type: blob.type, bytes: await new Response(blob).arrayBuffer() };
@@ -26,20 +31,34 @@ async function attachment(blob: Blob): Promise<Attachment> {
 export class ReportForm {
   readonly root = element('section', { class: 'form' });
   private danger: Danger | null = null;
-  private readonly choices = (Object.keys(DANGERS) as Danger[]).map((danger) => (
-    { danger, choice: button(`danger-${danger}`, say(DANGERS[danger]), () => this.choose(danger)) }
-  ));
+  private readonly choices = (Object.keys(DANGERS) as Danger[]).map((danger) => ({
+    danger,
+    choice: button(`danger-${danger}`, say(DANGERS[danger]), () => this.choose(danger)),
+  }));
   private readonly chainage = line('chainage', { placeholder: 'K12+300' });
   private readonly section = line('section', { list: 'sections' });
   private readonly sections = element('datalist', { id: 'sections' });
-  private readonly remark = element('textarea', { rows: '2', maxlength: REMARK_LENGTH_MAX, 'data-testid': 'field-remark' });
+  private readonly remark = element('textarea', {
+    rows: '2',
+    maxlength: REMARK_LENGTH_MAX,
+    'data-testid': 'field-remark',
+  });
   private readonly place = element('p', { class: 'notes' });
   private readonly complaint = element('div', { class: 'warnings', role: 'alert', hidden: '' });
-  private readonly submit = button('submit', say(['上报', 'Send the report']), () => void this.send(), 'send');
+  private readonly submit = button(
+    'submit',
+    say(['上报', 'Send the report']),
+    () => void this.send(),
+    'send',
+  );
   private readonly photos: Photos;
   private readonly voice: VoiceNote;
 
-  constructor(private readonly unit: Unit, private readonly rounds: Rounds, video: HTMLVideoElement) {
+  constructor(
+    private readonly unit: Unit,
+    private readonly rounds: Rounds,
+    video: HTMLVideoElement,
+  ) {
     const complain = (text: string) => writeLines(this.complaint, [text]);
     this.photos = new Photos(video, complain);
     this.voice = new VoiceNote(() => unit.camera.microphone, complain);
@@ -47,10 +66,20 @@ export class ReportForm {
       element('h2', {}, say(['发现了什么？', 'What have you found?'])),
       element('div', { class: 'choices' }, ...this.choices.map(({ choice }) => choice)),
       element('div', { class: 'pair' }, this.photos.button, this.voice.button),
-      this.photos.input, this.photos.list, this.voice.row,
-      element('div', { class: 'pair' }, labelled(['桩号', 'Chainage'], this.chainage), labelled(['堤段', 'Section'], this.section)),
-      this.sections, labelled(['说明（可不填）', 'Remark (optional)'], this.remark),
-      this.place, this.complaint, this.submit,
+      this.photos.input,
+      this.photos.list,
+      this.voice.row,
+      element(
+        'div',
+        { class: 'pair' },
+        labelled(['桩号', 'Chainage'], this.chainage),
+        labelled(['堤段', 'Section'], this.section),
+      ),
+      this.sections,
+      labelled(['说明（可不填）', 'Remark (optional)'], this.remark),
+      this.place,
+      this.complaint,
+      this.submit,
       button('back', say(['返回', 'Back']), () => this.close()),
     );
     this.choose(null);
@@ -78,13 +107,16 @@ export class ReportForm {
 
   private choose(chosen: Danger | null) {
     this.danger = chosen;
-    for (const { danger, choice } of this.choices) choice.setAttribute('aria-pressed', String(danger === chosen));
+    for (const { danger, choice } of this.choices)
+      choice.setAttribute('aria-pressed', String(danger === chosen));
     writeLines(this.complaint, []);
   }
 
   private async send() {
     if (!this.danger) {
-      return writeLines(this.complaint, [say(['请先在上面选择险情，或选“无险情”。', 'First choose a danger above, or “No danger”.'])]);
+      return writeLines(this.complaint, [
+        say(['请先在上面选择险情，或选“无险情”。', 'First choose a danger above, or “No danger”.']),
+      ]);
     }
     this.submit.disabled = true;
     try {
@@ -95,7 +127,9 @@ export class ReportForm {
       this.choose(null);
       this.close();
     } catch {
-      writeLines(this.complaint, [say(['附件读不出，请删除后再上报。', 'A file cannot be read. Remove it, and send again.'])]);
+      writeLines(this.complaint, [
+        say(['附件读不出，请删除后再上报。', 'A file cannot be read. Remove it, and send again.']),
+      ]);
     }
     this.submit.disabled = false;
   }
@@ -103,11 +137,20 @@ export class ReportForm {
   private async queue(danger: Danger) {
     const [voice, photos] = await Promise.all([this.voice.finish(), this.photos.all()]);
     const files = new Map<string, Attachment>();
-    for (const [nth, photo] of photos.entries()) files.set(`photos/${nth}`, await attachment(photo));
+    for (const [nth, photo] of photos.entries())
+      files.set(`photos/${nth}`, await attachment(photo));
     if (voice) files.set('voice', await attachment(voice));
-    await this.unit.outbox.add({
-      danger, section: this.section.value.trim(), chainage: this.chainage.value.trim(), remark: this.remark.value.trim(),
-      position: this.unit.position.place, photos: photos.length, has_voice: voice !== null,
-    }, files);
+    await this.unit.outbox.add(
+      {
+        danger,
+        section: this.section.value.trim(),
+        chainage: this.chainage.value.trim(),
+        remark: this.remark.value.trim(),
+        position: this.unit.position.place,
+        photos: photos.length,
+        has_voice: voice !== null,
+      },
+      files,
+    );
   }
 }

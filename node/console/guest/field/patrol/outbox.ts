@@ -22,8 +22,14 @@ export class Outbox {
   /** The files of reports that the browser would not store. They last as long as the page. */
   private readonly unstored = new Map<string, Map<string, Attachment>>();
   private isLoaded = false;
-  private readonly wakeFiles = repeat(() => RETRY_INTERVAL_MS, () => this.sendFiles());
-  readonly wake = repeat(() => RETRY_INTERVAL_MS, () => this.sendWords());
+  private readonly wakeFiles = repeat(
+    () => RETRY_INTERVAL_MS,
+    () => this.sendFiles(),
+  );
+  readonly wake = repeat(
+    () => RETRY_INTERVAL_MS,
+    () => this.sendWords(),
+  );
 
   constructor(
     private readonly access: Access,
@@ -46,8 +52,14 @@ export class Outbox {
 
   async add(finding: Finding, files: Map<string, Attachment>) {
     const report: Report = {
-      id: newId(), access: this.access, madeMs: Date.now(), offsetMs: this.clockOffsetMs(),
-      finding, words: 'waiting', files: [...files.keys()], filesRefused: 0,
+      id: newId(),
+      access: this.access,
+      madeMs: Date.now(),
+      offsetMs: this.clockOffsetMs(),
+      finding,
+      words: 'waiting',
+      files: [...files.keys()],
+      filesRefused: 0,
     };
     await keepReport(report, files).catch(() => this.unstored.set(report.id, files));
     this.reports.set(report.id, report);
@@ -72,9 +84,12 @@ export class Outbox {
     this.reports.set(id, report);
     this.onChange();
     // If this is not stored, the next page sends it again, which changes nothing at the site.
-    if (this.isStored(report)) await keepReport(report).then(async () => {
-      if (file !== null && !report.files.includes(file)) await dropFile(id, file);
-    }).catch(() => {});
+    if (this.isStored(report))
+      await keepReport(report)
+        .then(async () => {
+          if (file !== null && !report.files.includes(file)) await dropFile(id, file);
+        })
+        .catch(() => {});
     return report.words === 'delivered';
   }
 
@@ -92,14 +107,15 @@ export class Outbox {
   private async sendFiles() {
     for (const { id, access, files, words } of this.all) {
       for (const path of words === 'delivered' ? files : []) {
-        if (this.all.some((one) => one.words === 'waiting' && one.access.base === access.base)) break;
-        if (!await this.note(id, path, await this.sendFile(access, id, path))) break;
+        if (this.all.some((one) => one.words === 'waiting' && one.access.base === access.base))
+          break;
+        if (!(await this.note(id, path, await this.sendFile(access, id, path)))) break;
       }
     }
   }
 
   private async sendFile(access: Access, id: string, path: string) {
-    const file = this.unstored.get(id)?.get(path) ?? await readFile(id, path);
+    const file = this.unstored.get(id)?.get(path) ?? (await readFile(id, path));
     // Another page of this browser has sent it.
     if (!file) return 204;
     const timeoutMs = WORDS_TIMEOUT_MS + file.bytes.byteLength * BYTE_TIMEOUT_MS;

@@ -16,14 +16,20 @@ function scaled(source: CanvasImageSource, width: number, height: number): Promi
   [canvas.width, canvas.height] = [Math.round(width * scale), Math.round(height * scale)];
   canvas.getContext('2d')?.drawImage(source, 0, 0, canvas.width, canvas.height);
   return new Promise((resolve, reject) => {
-    canvas.toBlob((jpeg) => (jpeg ? resolve(jpeg) : reject(new Error('no picture'))), 'image/jpeg', QUALITY);
+    canvas.toBlob(
+      (jpeg) => (jpeg ? resolve(jpeg) : reject(new Error('no picture'))),
+      'image/jpeg',
+      QUALITY,
+    );
   });
 }
 
 async function fromFile(file: File): Promise<Blob> {
   const image = element('img', { src: URL.createObjectURL(file) });
   try {
-    await new Promise((resolve, reject) => Object.assign(image, { onload: resolve, onerror: reject }));
+    await new Promise((resolve, reject) =>
+      Object.assign(image, { onload: resolve, onerror: reject }),
+    );
     return await scaled(image, image.naturalWidth, image.naturalHeight);
   } finally {
     URL.revokeObjectURL(image.src);
@@ -33,11 +39,20 @@ async function fromFile(file: File): Promise<Blob> {
 export class Photos {
   readonly list = element('div', { class: 'photos' });
   readonly button = button('photo', say(['拍照', 'Photograph']), () => this.take());
-  readonly input = element('input', { type: 'file', accept: 'image/*', hidden: '', 'data-testid': 'field-photo-file' });
+  readonly input = element('input', {
+    type: 'file',
+    accept: 'image/*',
+    capture: 'environment',
+    hidden: '',
+    'data-testid': 'field-photo-file',
+  });
   private readonly taken = new Map<HTMLElement, Blob>();
   private adding = Promise.resolve();
 
-  constructor(private readonly video: HTMLVideoElement, private readonly complain: (text: string) => void) {
+  constructor(
+    private readonly video: HTMLVideoElement,
+    private readonly complain: (text: string) => void,
+  ) {
     this.input.addEventListener('change', () => {
       const file = this.input.files?.[0];
       if (file) this.add(fromFile(file));
@@ -58,21 +73,35 @@ export class Photos {
   /** The phone's camera app would interrupt the live picture, so a frame of that is taken. */
   private take() {
     const { video } = this;
-    if (video.srcObject && video.videoWidth > 0) this.add(scaled(video, video.videoWidth, video.videoHeight));
+    if (video.srcObject && video.videoWidth > 0)
+      this.add(scaled(video, video.videoWidth, video.videoHeight));
     else this.input.click();
   }
 
   private add(making: Promise<Blob>) {
     const made = within(DECODE_TIMEOUT_MS, 'unsupported', making).catch(() => null);
-    this.adding = this.adding.then(() => made).then((jpeg) => {
-      if (!jpeg) return this.complain(say(['这张照片打不开，请重拍。', 'This picture cannot be read. Take it again.']));
-      if (this.taken.size >= PHOTOS_MAX) return;
-      const image = element('img', { src: URL.createObjectURL(jpeg), alt: say(['照片', 'Photograph']) });
-      const item: HTMLElement = element('div', {}, image, button('photo-remove', say(['删除', 'Remove']), () => this.remove(item)));
-      this.taken.set(item, jpeg);
-      this.list.append(item);
-      this.button.disabled = this.taken.size >= PHOTOS_MAX;
-    });
+    this.adding = this.adding
+      .then(() => made)
+      .then((jpeg) => {
+        if (!jpeg)
+          return this.complain(
+            say(['这张照片打不开，请重拍。', 'This picture cannot be read. Take it again.']),
+          );
+        if (this.taken.size >= PHOTOS_MAX) return;
+        const image = element('img', {
+          src: URL.createObjectURL(jpeg),
+          alt: say(['照片', 'Photograph']),
+        });
+        const item: HTMLElement = element(
+          'div',
+          {},
+          image,
+          button('photo-remove', say(['删除', 'Remove']), () => this.remove(item)),
+        );
+        this.taken.set(item, jpeg);
+        this.list.append(item);
+        this.button.disabled = this.taken.size >= PHOTOS_MAX;
+      });
   }
 
   private remove(item: HTMLElement) {

@@ -42,9 +42,8 @@ export interface Report {
   filesRefused: number;
 }
 
-export const isWaiting = ({ words, files }: Report) => (
-  words === 'waiting' || (words === 'delivered' && files.length > 0)
-);
+export const isWaiting = ({ words, files }: Report) =>
+  words === 'waiting' || (words === 'delivered' && files.length > 0);
 
 /** `file`: what was sent, or `null` for the words. Returns `null` if it is to be tried again. */
 export function answered(report: Report, file: string | null, status: number): Report | null {

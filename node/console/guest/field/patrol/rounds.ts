@@ -20,14 +20,33 @@ interface Schedule {
 
 function fateOf(report: Report, isStored: boolean): [state: string, words: Words] {
   const [left, lost] = [report.files.length, report.filesRefused];
-  if (report.words === 'refused') return ['refused', ['✕ 未被接收，请打电话报告', '✕ Not accepted. Report it by telephone']];
+  if (report.words === 'refused')
+    return ['refused', ['✕ 未被接收，请打电话报告', '✕ Not accepted. Report it by telephone']];
   if (report.words === 'waiting') {
-    return ['waiting', isStored
-      ? ['尚未送达，已存在手机里。紧急险情请打电话', 'Not delivered yet; kept on this phone. If it is urgent, telephone']
-      : ['尚未送达，关闭本页就会丢失。紧急险情请打电话', 'Not delivered yet, and lost if you close this page. If it is urgent, telephone']];
+    return [
+      'waiting',
+      isStored
+        ? [
+            '尚未送达，已存在手机里。紧急险情请打电话',
+            'Not delivered yet; kept on this phone. If it is urgent, telephone',
+          ]
+        : [
+            '尚未送达，关闭本页就会丢失。紧急险情请打电话',
+            'Not delivered yet, and lost if you close this page. If it is urgent, telephone',
+          ],
+    ];
   }
-  if (left > 0) return ['files', [`✓ 文字已送达，还有 ${left} 个附件`, `✓ The words have arrived; files to go: ${left}`]];
-  return ['delivered', lost > 0 ? [`✓ 已送达，${lost} 个附件未被接收`, `✓ Delivered; files not accepted: ${lost}`] : ['✓ 已送达', '✓ Delivered']];
+  if (left > 0)
+    return [
+      'files',
+      [`✓ 文字已送达，还有 ${left} 个附件`, `✓ The words have arrived; files to go: ${left}`],
+    ];
+  return [
+    'delivered',
+    lost > 0
+      ? [`✓ 已送达，${lost} 个附件未被接收`, `✓ Delivered; files not accepted: ${lost}`]
+      : ['✓ 已送达', '✓ Delivered'],
+  ];
 }
 
 export class Rounds {
@@ -37,13 +56,19 @@ export class Rounds {
   readonly root = element('div', {}, this.due, this.list);
   private readonly refresh: () => void;
 
-  constructor(private readonly unit: Unit, onChange: () => void) {
-    this.refresh = repeat(() => ASK_INTERVAL_MS, async () => {
-      if (unit.contact.isRefused) return;
-      const answer = await request(unit.access, 'patrol', { timeoutMs: ANSWER_TIMEOUT_MS });
-      this.schedule = parsed<Schedule>(answer) ?? this.schedule;
-      onChange();
-    });
+  constructor(
+    private readonly unit: Unit,
+    onChange: () => void,
+  ) {
+    this.refresh = repeat(
+      () => ASK_INTERVAL_MS,
+      async () => {
+        if (unit.contact.isRefused) return;
+        const answer = await request(unit.access, 'patrol', { timeoutMs: ANSWER_TIMEOUT_MS });
+        this.schedule = parsed<Schedule>(answer) ?? this.schedule;
+        onChange();
+      },
+    );
   }
 
   show() {
@@ -53,9 +78,13 @@ export class Rounds {
     this.due.hidden = !patrol?.due_ms;
     if (patrol?.due_ms) {
       const by = clock(patrol.due_ms);
-      write(this.due, say([`${patrol.section}：请在 ${by} 前上报`, `${patrol.section}: report by ${by}`]));
+      write(
+        this.due,
+        say([`${patrol.section}：请在 ${by} 前上报`, `${patrol.section}: report by ${by}`]),
+      );
     }
-    const rows = outbox.all.reverse()
+    const rows = outbox.all
+      .reverse()
       .filter((one, nth) => nth < DELIVERED_SHOWN_MAX || isWaiting(one) || one.words === 'refused')
       .map((one) => this.row(one));
     if (rows.map((row) => row.textContent).join('') === this.list.textContent) return;
@@ -69,6 +98,11 @@ export class Rounds {
     const { danger, chainage } = report.finding;
     const [state, words] = fateOf(report, this.unit.outbox.isStored(report));
     const title = `${clock(report.madeMs)} ${say(DANGERS[danger])} ${chainage}`;
-    return element('li', { 'data-state': state }, element('h2', {}, title), element('p', {}, say(words)));
+    return element(
+      'li',
+      { 'data-state': state },
+      element('h2', {}, title),
+      element('p', {}, say(words)),
+    );
   }
 }

@@ -10,43 +10,51 @@ export interface Attachment {
   bytes: ArrayBuffer;
 }
 
-/** A connection does not always survive a page's time in the background, so each use has its own. */
-function transact<T>(work: (reports: IDBObjectStore, files: IDBObjectStore) => IDBRequest<T>): Promise<T> {
-  return within(STORE_TIMEOUT_MS, 'unsupported', new Promise((resolve, reject) => {
-    const opening = indexedDB.open('weir-patrol', 1);
-    opening.onerror = () => reject(opening.error);
-    opening.onupgradeneeded = () => {
-      opening.result.createObjectStore('reports', { keyPath: 'id' });
-      opening.result.createObjectStore('files');
-    };
-    opening.onsuccess = () => {
-      try {
-        const all = opening.result.transaction(['reports', 'files'], 'readwrite');
-        const asked = work(all.objectStore('reports'), all.objectStore('files'));
-        all.oncomplete = () => resolve(asked.result);
-        all.onabort = () => reject(all.error);
-      } catch (error) {
-        reject(error);
-      }
-      opening.result.close();
-    };
-  }));
+/** A connection may not survive a time in the background, so each use has its own. */
+function transact<T>(
+  work: (reports: IDBObjectStore, files: IDBObjectStore) => IDBRequest<T>,
+): Promise<T> {
+  return within(
+    STORE_TIMEOUT_MS,
+    'unsupported',
+    new Promise((resolve, reject) => {
+      const opening = indexedDB.open('weir-patrol', 1);
+      opening.onerror = () => reject(opening.error);
+      opening.onupgradeneeded = () => {
+        opening.result.createObjectStore('reports', { keyPath: 'id' });
+        opening.result.createObjectStore('files');
+      };
+      opening.onsuccess = () => {
+        try {
+          const all = opening.result.transaction(['reports', 'files'], 'readwrite');
+          const asked = work(all.objectStore('reports'), all.objectStore('files'));
+          all.oncomplete = () => resolve(asked.result);
+          all.onabort = () => reject(all.error);
+        } catch (error) {
+          reject(error);
+        }
+        opening.result.close();
+      };
+    }),
+  );
 }
 
 export const listReports = () => transact<Report[]>((reports) => reports.getAll());
 
-export const readFile = (id: string, path: string) => (
-  transact<Attachment | undefined>((_, files) => files.get([id, path]))
-);
+export const readFile = (id: string, path: string) =>
+  transact<Attachment | undefined>((_, files) => files.get([id, path]));
 
-export const keepReport = (report: Report, added = new Map<string, Attachment>()) => transact((reports, files) => {
-  added.forEach((file, path) => files.put(file, [report.id, path]));
-  return reports.put(report);
-});
+export const keepReport = (report: Report, added = new Map<string, Attachment>()) =>
+  transact((reports, files) => {
+    added.forEach((file, path) => files.put(file, [report.id, path]));
+    return reports.put(report);
+  });
 
-export const dropFile = (id: string, path: string) => transact((_, files) => files.delete([id, path]));
+export const dropFile = (id: string, path: string) =>
+  transact((_, files) => files.delete([id, path]));
 
-export const dropReport = (id: string) => transact((reports, files) => {
-  files.delete(IDBKeyRange.bound([id], [id, []]));
-  return reports.delete(id);
-});
+export const dropReport = (id: string) =>
+  transact((reports, files) => {
+    files.delete(IDBKeyRange.bound([id], [id, []]));
+    return reports.delete(id);
+  });

@@ -14,7 +14,12 @@ const LABEL = ['录音', 'Voice note'] as const;
 export class VoiceNote {
   readonly button = button('voice', say(LABEL), () => this.press());
   private readonly player = element('audio', { controls: '' });
-  readonly row = element('div', { class: 'voice', hidden: '' }, this.player, button('voice-remove', say(['删除', 'Remove']), () => this.clear()));
+  readonly row = element(
+    'div',
+    { class: 'voice', hidden: '' },
+    this.player,
+    button('voice-remove', say(['删除', 'Remove']), () => this.clear()),
+  );
   private note: Blob | null = null;
   private recorder: MediaRecorder | null = null;
   private recording: Promise<void> | null = null;
@@ -45,7 +50,9 @@ export class VoiceNote {
     if (this.recording) return void this.finish();
     this.isWanted = true;
     this.recording = this.record()
-      .catch((error) => this.complain(say(['录音：', 'Voice note: ']) + say(adviceFor(reasonOf(error)))))
+      .catch((error) =>
+        this.complain(say(['录音：', 'Voice note: ']) + say(adviceFor(reasonOf(error)))),
+      )
       .then(() => {
         [this.recorder, this.recording, this.button.className] = [null, null, 'quiet'];
         write(this.button, say(LABEL));
