@@ -131,7 +131,7 @@ class Radio {
   }
 }
 
-/** Runs before the page: WebRTC goes by the radio path, and `hasH264` says what the phone encodes. */
+/** Runs before the page: WebRTC goes by the radio path, and a phone may lack H.264. */
 function furnish({ ports, hasH264 }) {
   const { setRemoteDescription, addTransceiver } = RTCPeerConnection.prototype;
   RTCPeerConnection.prototype.setRemoteDescription = function byRadio({ type, sdp }) {

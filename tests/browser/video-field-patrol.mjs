@@ -1,4 +1,4 @@
-// A patrol's report in `make accept-video`: made without coverage, on a page opened without coverage.
+// A patrol's report in `make accept-video`, on a page that is opened without coverage.
 import { writeFileSync } from 'node:fs';
 
 import { isAccessible } from './common.mjs';

@@ -22,7 +22,7 @@ import { decodes } from './video-strangers.mjs';
 
 const OUTAGE_S = Number(process.env.FIELD_OUTAGE_S ?? 300);
 const SHORT_OUTAGE_S = Math.min(OUTAGE_S, 20);
-/** The longest time without a picture in a whole recording, and the largest jump in what it shows. */
+/** In a whole recording, the longest time without a picture, and the largest jump of the film. */
 const STEP_MAX_S = 1.5;
 const RUNS = [
   { way: 'edge', codec: 'H264', outageS: OUTAGE_S },

@@ -8,7 +8,7 @@ export class ScreenLock {
     return this.lock !== null && !this.lock.released;
   }
 
-  /** The phone takes the lock away whenever the page is hidden, so this is called again and again. */
+  /** The phone takes the lock away from a hidden page, so this is called again and again. */
   follow(isWanted: boolean) {
     if (!isWanted) {
       this.lock?.release().catch(() => {});

@@ -25,7 +25,7 @@ export class VoiceNote {
   private recording: Promise<void> | null = null;
   private isWanted = false;
 
-  /** `microphone`: that of the live picture. An iPhone silences it if it is opened a second time. */
+  /** `microphone`: that of the live picture. An iPhone silences it if it is opened twice. */
   constructor(
     private readonly microphone: () => MediaStreamTrack | null,
     private readonly complain: (text: string) => void,
