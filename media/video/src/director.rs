@@ -16,7 +16,7 @@ use super::feed::{CameraFeed, FeedSource};
 use super::message::{VideoAnswer, VideoRequest, refused};
 use super::outputs::{CameraReport, DirectorOutput, DirectorOutputs};
 use super::peer_feed::{Asker, PeerFeed};
-use super::stage::{FeedId, FeedStage};
+use super::stage::{FeedDemand, FeedId, FeedStage};
 use super::state::SourceState;
 use super::stats::VideoStats;
 
@@ -91,6 +91,11 @@ impl WatchRegistry {
             }
             stage
         })
+    }
+
+    pub(super) fn demand(&self, camera: &CameraId) -> FeedDemand {
+        let stages = self.stages();
+        stages.shown.get(&FeedId::from(camera)).map(|stage| stage.demand()).unwrap_or_default()
     }
 
     /// Lets in who waits, as far as there is room.

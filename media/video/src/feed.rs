@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use weir_media_rules::video::VideoUnit;
+use weir_media_rules::video::{VideoUnit, encoder_kbit_s};
 use weir_model::id::NodeId;
 
 use super::context::DirectorContext;
@@ -13,7 +13,7 @@ use super::message::{SendMode, SendStatus};
 use super::outputs::{CameraSource, DirectorOutputs};
 use super::peer_feed::PeerFeed;
 use super::remote_feed::{RemoteFeed, RemotePath};
-use super::stage::{FeedId, FeedStage};
+use super::stage::{FeedDemand, FeedId, FeedStage};
 use super::state::SourceState;
 
 /// From another node it costs the link, and is given up sooner than a camera.
@@ -38,6 +38,7 @@ enum CameraPlace {
 fn camera_place(context: &DirectorContext, camera: &FeedId) -> CameraPlace {
     match (context.cameras)(camera) {
         None => CameraPlace::NoCamera,
+        Some(CameraSource { receiver: Some(node), .. }) => CameraPlace::Away(node),
         Some(source) if source.site == context.site => CameraPlace::Local(source),
         Some(source) => {
             (context.peer_of)(&source.site).map_or(CameraPlace::NoRoute, CameraPlace::Away)
@@ -125,9 +126,12 @@ impl CameraFeed {
         } else {
             REMOTE_IDLE_TIMEOUT_MS
         };
-        if watched || !self.outlets.is_empty() {
+        let is_watched = watched || !self.outlets.is_empty();
+        if is_watched {
             self.last_watched_ms = now_ms;
         }
+        let kbit_s = encoder_kbit_s(self.outlets.iter().map(PeerFeed::carries_bps));
+        self.frames.set_demand(FeedDemand { is_watched, kbit_s });
         match &mut self.source {
             FeedSource::Local(home) => {
                 home.arrange(now_ms, watched, &self.outlets, &self.frames, out);

@@ -51,7 +51,7 @@ pub use message::{
 };
 pub use outputs::CameraSource;
 pub use rendition::{Rendition, RenditionWay, SoundAbility, ViewerAbilities, ViewerCarrier};
-pub use stage::{FeedId, PictureUnits, Watch};
+pub use stage::{FeedDemand, FeedId, PictureUnits, Watch};
 pub use state::{FailedStep, WatchState};
 pub use stats::VideoStats;
 
@@ -209,6 +209,11 @@ impl Videos {
     /// Where the main stream of a camera is now, and how it lets this node in.
     pub fn source_of(&self, camera: &CameraId) -> Option<CameraSource> {
         (self.cameras)(&camera.into())
+    }
+
+    /// Asking does not count as watching.
+    pub fn demand(&self, camera: &CameraId) -> FeedDemand {
+        self.roster.demand(camera)
     }
 
     /// A person has looked at the passwords of cameras: refused ones are shown again.

@@ -226,7 +226,7 @@ mod tests {
     fn of_each_view_is_said_what_is_true_of_it() {
         let site = SiteId::new("dam").unwrap();
         let address = crate::camera::CameraAddress::Push("drone".parse().unwrap());
-        let mut home = LocalCamera::new(CameraSource { site, address });
+        let mut home = LocalCamera::new(CameraSource { site, receiver: None, address });
         let still = Rung::Still { every_ms: 8_000, bytes: 20_000 };
         let outlets = [Rung::Medium { bps: 400_000 }, still].map(|rung| {
             let asker = Asker {

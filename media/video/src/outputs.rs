@@ -8,10 +8,12 @@ use super::message::{CameraFault, VideoRequest};
 use super::stats::VideoStats;
 use crate::camera::CameraAddress;
 
-/// Where a camera of the directory is, and how it lets us in.
+/// Where a camera is, and how it lets us in.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CameraSource {
     pub site: SiteId,
+    /// Another node of this node's own site, if only that one receives the stream.
+    pub receiver: Option<NodeId>,
     pub address: CameraAddress,
 }
 

@@ -92,6 +92,11 @@ impl PeerFeed {
         now_ms >= self.until_ms
     }
 
+    /// What is left for the picture after headers and repair.
+    pub(super) fn carries_bps(&self) -> u64 {
+        self.sender.carries_bps()
+    }
+
     pub(super) fn set_rate(&mut self, rate_bps: u64) {
         self.rate_bps = rate_bps.min(RATE_MAX_BPS);
         self.sender.set_rate(self.rate_bps);

@@ -177,6 +177,7 @@ impl RenditionTask {
 
     fn plays(&self, codec: Option<UnitCodec>, is_reordered: bool) -> bool {
         (self.abilities.plays_h265 || codec != Some(UnitCodec::H265))
+            && codec != Some(UnitCodec::Vp8)
             && (self.carrier == ViewerCarrier::Mp4 || !is_reordered)
     }
 

@@ -10,7 +10,7 @@ use std::time::Instant;
 use tokio::sync::broadcast;
 use tokio::sync::broadcast::error::RecvError;
 use weir_media_rules::camera::nal::KeyStart;
-use weir_media_rules::video::{UnitCodec, UnitKind, VideoUnit};
+use weir_media_rules::video::{UnitCodec, UnitKind, VideoUnit, encoder_kbit_s};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::CameraId;
 
@@ -37,6 +37,20 @@ impl From<&CameraId> for FeedId {
     }
 }
 
+/// What viewers here and at other nodes want of a camera.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct FeedDemand {
+    pub is_watched: bool,
+    /// What a source whose encoder can be steered should send at most.
+    pub kbit_s: u32,
+}
+
+impl Default for FeedDemand {
+    fn default() -> Self {
+        Self { is_watched: false, kbit_s: encoder_kbit_s([]) }
+    }
+}
+
 pub(super) struct FeedStage {
     live: Mutex<FeedBuffer>,
     wants_key: AtomicBool,
@@ -55,6 +69,7 @@ struct FeedBuffer {
     sound: Option<(UnitCodec, u64)>,
     state: SourceState,
     remark: Option<BilingualText>,
+    demand: FeedDemand,
 }
 
 impl FeedStage {
@@ -71,6 +86,7 @@ impl FeedStage {
             sound: None,
             state,
             remark: None,
+            demand: FeedDemand::default(),
         };
         Self { live: Mutex::new(live), wants_key: AtomicBool::new(false) }
     }
@@ -120,6 +136,14 @@ impl FeedStage {
 
     pub(super) fn remark(&self, remark: Option<BilingualText>) {
         self.live().remark = remark;
+    }
+
+    pub(super) fn set_demand(&self, demand: FeedDemand) {
+        self.live().demand = demand;
+    }
+
+    pub(super) fn demand(&self) -> FeedDemand {
+        self.live().demand
     }
 
     pub(super) fn state(&self, now_ms: u64) -> WatchState {

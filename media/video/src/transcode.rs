@@ -1,4 +1,4 @@
-//! Plain H.264 for viewers who cannot play H.265, B-frames or a stream without IDR pictures: one
+//! Plain H.264 in place of VP8, H.265, B-frames or a stream without IDR pictures: one
 //! converter for a stream, however many watch, and no more than the node's budget allows.
 
 use std::collections::BTreeMap;

@@ -10,11 +10,11 @@ use weir_media_rules::video::VideoUnit;
 
 // The format, then packets, each after its track and its length and 20 ms later.
 fuzz_target!(|bytes: &[u8]| {
-    use RtpCodec::{Aac, Alaw, H264, H265, Opus, Ps};
+    use RtpCodec::{Aac, Alaw, H264, H265, Opus, Ps, Vp8};
     let _ = PipeHead::read(&mut { bytes });
     let Some((&choice, mut rest)) = bytes.split_first() else { return };
     let track = |codec| RtpTrack { codec, clock: 90_000, config: Some("1408".into()) };
-    let tracks = [H264, H265, Ps, Aac, Opus, Alaw].map(track).into();
+    let tracks = [H264, H265, Ps, Aac, Opus, Alaw, Vp8].map(track).into();
     let rtp = SourceFormat::Rtp { tracks, is_ordered: choice & 2 == 0 };
     let mut unpacker = SourceUnpacker::new(if choice & 1 == 0 { &rtp } else { &SourceFormat::Flv });
     let (mut muxer, mut now_ms) = (Mp4Muxer::default(), 0);

@@ -150,15 +150,19 @@ fn time_ns(buffer: &gst::BufferRef) -> u64 {
 
 /// A decoder, and the caps of what it takes.
 pub(super) fn decoder(codec: UnitCodec) -> Result<(gst::Caps, gst::Element), RenderFailure> {
-    let (caps, name) = match codec {
-        UnitCodec::H265 => ("video/x-h265", "avdec_h265"),
-        _ => ("video/x-h264", "avdec_h264"),
+    let annex_b = |name: &str| {
+        let caps = gst::Caps::builder(name).field("stream-format", "byte-stream");
+        caps.field("alignment", "au").build()
     };
-    let caps = gst::Caps::builder(caps).field("stream-format", "byte-stream");
+    let (caps, name) = match codec {
+        UnitCodec::H265 => (annex_b("video/x-h265"), "avdec_h265"),
+        UnitCodec::Vp8 => (gst::Caps::builder("video/x-vp8").build(), "avdec_vp8"),
+        _ => (annex_b("video/x-h264"), "avdec_h264"),
+    };
     let decoder = made(name)?;
     // One thread a core would hold back as many pictures.
     decoder.set_property("max-threads", 1_i32);
-    Ok((caps.field("alignment", "au").build(), decoder))
+    Ok((caps, decoder))
 }
 
 /// No larger than that, even numbers, square pixels.

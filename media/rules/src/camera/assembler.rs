@@ -131,11 +131,43 @@ impl Assembler {
         (self.open, self.follows) = (OpenPicture::default(), false);
     }
 
-    pub(super) fn nal(&mut self, codec: UnitCodec, nal: &[u8]) {
+    fn note_codec(&mut self, codec: UnitCodec) {
         if self.codec.replace(codec).is_some_and(|before| before != codec) {
             (self.vps, self.sps, self.pps) = Default::default();
             self.lose();
         }
+    }
+
+    /// A whole frame of a codec that has neither parameter sets nor B-frames.
+    pub(super) fn frame(
+        &mut self,
+        kind: UnitKind,
+        codec: UnitCodec,
+        time: SourceTime,
+        bytes: Vec<u8>,
+    ) {
+        self.note_codec(codec);
+        if bytes.len() > UNIT_MAX {
+            self.follows = false;
+            return self.report(UnpackReport::TooLong);
+        }
+        self.follows |= kind == UnitKind::Key;
+        if !self.follows {
+            return self.wait_for_key();
+        }
+        self.barren = None;
+        let at_ns = self.picture_clock.taken_ns(time, self.now_ns);
+        self.out.push(Unpacked::Unit(SourceUnit {
+            kind,
+            codec,
+            at_ns,
+            is_reordered: false,
+            bytes,
+        }));
+    }
+
+    pub(super) fn nal(&mut self, codec: UnitCodec, nal: &[u8]) {
+        self.note_codec(codec);
         if NalRole::of(codec, nal).is_slice() {
             return self.single(codec, nal);
         }

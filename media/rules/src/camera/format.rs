@@ -20,6 +20,7 @@ pub enum SourceFormat {
 pub enum RtpCodec {
     H264,
     H265,
+    Vp8,
     /// An MPEG program stream, which holds picture and sound.
     Ps,
     Opus,
@@ -30,7 +31,7 @@ pub enum RtpCodec {
 
 impl RtpCodec {
     pub fn has_pictures(self) -> bool {
-        matches!(self, Self::H264 | Self::H265 | Self::Ps)
+        matches!(self, Self::H264 | Self::H265 | Self::Vp8 | Self::Ps)
     }
 }
 

@@ -19,6 +19,7 @@ mod sps;
 mod tests;
 mod timeline;
 mod unpacker;
+mod vp8;
 
 pub use assembler::{SourceUnit, UnpackReport, Unpacked};
 pub use backlog::{CONVERSION_DELAY_MAX_NS, ConversionBacklog, FrameFate};

@@ -1,6 +1,6 @@
 //! One track of RTP (RFC 3550): its packets in order, and their payloads taken apart. H.264 is read
 //! by RFC 6184 without interleaving, H.265 by RFC 7798 without decoding order numbers, AAC by
-//! RFC 3640 in the mode AAC-hbr.
+//! RFC 3640 in the mode AAC-hbr. VP8 and program streams have readers of their own.
 
 use std::collections::BTreeMap;
 
@@ -13,6 +13,7 @@ use super::format::{RtpCodec, RtpTrack};
 use super::nal::{header_bytes, take_prefixed};
 use super::ps::ProgramStream;
 use super::sound::{AAC_FRAME_SAMPLES, AacConfig};
+use super::vp8::Vp8Reader;
 use crate::video::{UNIT_MAX, UnitCodec};
 
 /// How long a missing packet is waited for: enough to have it sent again over a mobile network.
@@ -72,6 +73,7 @@ pub(super) struct RtpReader {
     joined: Vec<u8>,
     aac: Option<AacConfig>,
     program: ProgramStream,
+    vp8: Vp8Reader,
 }
 
 impl RtpReader {
@@ -95,6 +97,7 @@ impl RtpReader {
             joined: Vec::new(),
             aac: aac.and_then(|config| AacConfig::read(&config.to_be_bytes())),
             program: ProgramStream::default(),
+            vp8: Vp8Reader::default(),
         }
     }
 
@@ -146,6 +149,7 @@ impl RtpReader {
         if missing > std::mem::take(&mut self.foreign) && self.codec.has_pictures() {
             self.joined.clear();
             self.program.lose();
+            self.vp8.lose();
             into.lose();
         }
         let time = SourceTime { ticks: packet.ticks, rate: self.rate };
@@ -153,6 +157,7 @@ impl RtpReader {
             _ if packet.bytes.is_empty() => {}
             RtpCodec::H264 => self.picture(UnitCodec::H264, packet, into),
             RtpCodec::H265 => self.picture(UnitCodec::H265, packet, into),
+            RtpCodec::Vp8 => self.vp8.take(time, packet.marker, packet.bytes, into),
             RtpCodec::Ps => self.program.take(packet.bytes, into),
             RtpCodec::Opus => into.sound(UnitCodec::Opus, time, packet.bytes),
             RtpCodec::Alaw => into.sound(UnitCodec::Alaw, time, packet.bytes),

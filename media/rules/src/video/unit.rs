@@ -35,10 +35,12 @@ pub enum UnitCodec {
     Mulaw,
     /// One ADTS frame.
     Aac,
+    /// One frame (RFC 6386). Only mobiles without H.264 send it, and viewers get it converted.
+    Vp8,
 }
 
 /// Kinds and codecs in the order of their codes, from 1. Nodes before level 3 know the first three.
-const CODES: [(UnitKind, UnitCodec); 9] = [
+const CODES: [(UnitKind, UnitCodec); 11] = [
     (UnitKind::Key, UnitCodec::H264),
     (UnitKind::Delta, UnitCodec::H264),
     (UnitKind::Still, UnitCodec::Jpeg),
@@ -48,6 +50,8 @@ const CODES: [(UnitKind, UnitCodec); 9] = [
     (UnitKind::Sound, UnitCodec::Alaw),
     (UnitKind::Sound, UnitCodec::Mulaw),
     (UnitKind::Sound, UnitCodec::Aac),
+    (UnitKind::Key, UnitCodec::Vp8),
+    (UnitKind::Delta, UnitCodec::Vp8),
 ];
 
 /// The byte that stands for both on links, in pipes and in footage; 0 for a pair that cannot be.

@@ -121,6 +121,12 @@ impl Sources {
         self.unpacking.open(format, source, &self.tasks, &self.stop)
     }
 
+    /// Whether the picture of a device that pushes comes in now.
+    pub fn is_pushing(&self, camera: &CameraId) -> bool {
+        let open = self.all().get(&CameraAddress::Push(camera.clone())).and_then(Weak::upgrade);
+        open.is_some_and(|open| open.source.state() == CameraState::Playing)
+    }
+
     pub fn stats(&self) -> SourceStats {
         let all = self.all();
         let pushed = all.iter().filter(|(address, _)| matches!(address, CameraAddress::Push(_)));

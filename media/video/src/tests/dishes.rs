@@ -125,3 +125,36 @@ fn one_node_sends_so_many_streams_and_no_more() {
     });
     assert_eq!(sent.count(), super::super::director::STREAMS_OUT_MAX);
 }
+
+#[test]
+fn a_source_is_told_what_passes_the_dish_and_is_not_starved_by_a_way_for_stills() {
+    let mut world = World::new(1);
+    let demand = |world: &World| world.machines[&DAM].roster.demand(&gates());
+    let alone = demand(&world);
+    assert!(!alone.is_watched && alone.kbit_s == 1_500, "{alone:?}");
+    world.watch(CENTRE);
+    for (budget_kbit_s, fitting) in [(800, 300..640), (400, 140..320), (40, 1_500..1_501)] {
+        world.budget(DAM, CENTRE, budget_kbit_s * 1_000);
+        world.run(10_000);
+        let told = demand(&world);
+        assert!(told.is_watched && fitting.contains(&told.kbit_s), "{budget_kbit_s}: {told:?}");
+    }
+    world.eyes.clear();
+    world.run(15_000);
+    assert_eq!(demand(&world), alone);
+}
+
+#[test]
+fn a_stream_that_another_node_of_the_site_receives_is_taken_from_there() {
+    let mut world = World::new(1);
+    let source = crate::CameraSource {
+        site: world::site_of(OFFICE),
+        receiver: Some(CENTRE),
+        ..running::rtsp(554)
+    };
+    world.facts.lock().unwrap().cameras.insert(gates(), source);
+    world.watch(OFFICE);
+    world.run(2_000);
+    assert_eq!(world.rung(OFFICE), []);
+    assert!(world.machines[&CENTRE].director.stats().asked > 0);
+}

@@ -51,7 +51,11 @@ fn fakes(tasks: TaskTracker, opened: Arc<Mutex<u32>>) -> OpenCameraView {
 }
 
 pub(super) fn rtsp(port: u64) -> CameraSource {
-    CameraSource { site: site("dam"), address: CameraAddress::Rtsp(address(port, "water-4711")) }
+    CameraSource {
+        site: site("dam"),
+        receiver: None,
+        address: CameraAddress::Rtsp(address(port, "water-4711")),
+    }
 }
 
 pub(super) fn parts(node: NodeId, nodes: &Nodes, workers: CameraWorkers, port: u64) -> VideoParts {

@@ -1,6 +1,6 @@
 //! A browser's offer and our answer. A viewer (WHEP, draft-ietf-wish-whep §4) gets one line of
 //! video, which must have H.264 and may have H.265, and one of sound if it offers Opus. A publisher
-//! (WHIP, RFC 9725) sends the same. A telephone has one line of Opus both ways.
+//! (WHIP, RFC 9725) sends the same, or else VP8. A telephone has one line of Opus both ways.
 //! Everything else in an offer is turned down in the answer; an offer without that
 //! one line is refused in words. Candidates in offers are not looked at: we only
 //! answer who proves by STUN that it is there, so that nobody else is ever sent to.
@@ -14,7 +14,7 @@ use str0m::change::SdpOffer;
 use str0m::config::{CryptoProvider, DtlsCert};
 use str0m::format::{Codec, CodecConfig, CodecSpec, FormatParams, PayloadParams};
 use str0m::media::{Direction, Frequency, MediaKind, Mid, Pt};
-use str0m::rtp::Extension;
+use str0m::rtp::{Extension, ExtensionMap};
 use str0m::{Candidate, Rtc};
 use weir_media_rules::video::UnitCodec;
 use weir_model::text;
@@ -265,6 +265,7 @@ fn unit_codec(codec: Codec) -> Option<UnitCodec> {
     match codec {
         Codec::H264 => Some(UnitCodec::H264),
         Codec::H265 => Some(UnitCodec::H265),
+        Codec::Vp8 => Some(UnitCodec::Vp8),
         Codec::Opus => Some(UnitCodec::Opus),
         Codec::PCMA => Some(UnitCodec::Alaw),
         Codec::PCMU => Some(UnitCodec::Mulaw),
@@ -303,9 +304,27 @@ fn chosen(
     Err(what.missing(requested))
 }
 
+/// A browser sends the first codec of the answer, so VP8 is named only where nothing else is left.
 pub fn answer(
     terms: &AnswerTerms,
     what: OfferedMedia,
+    offer: &str,
+    now: Instant,
+) -> Result<Opened, OfferError> {
+    match answer_with(terms, what, what.codecs(), offer, now) {
+        Err(OfferError::NothingPushed) => {
+            let mut codecs = what.codecs();
+            codecs.enable_vp8(true);
+            answer_with(terms, what, codecs, offer, now)
+        }
+        answered => answered,
+    }
+}
+
+fn answer_with(
+    terms: &AnswerTerms,
+    what: OfferedMedia,
+    codecs: CodecConfig,
     offer: &str,
     now: Instant,
 ) -> Result<Opened, OfferError> {
@@ -324,14 +343,19 @@ pub fn answer(
         .set_dtls_cert(terms.certificate.clone())
         .set_fingerprint_verification(true)
         .set_send_buffer_video(RESEND_PACKETS_MAX)
-        .set_stats_interval(what.measures());
-    if what != OfferedMedia::Push {
-        config = config.clear_extension_map();
+        .set_stats_interval(what.measures())
+        .clear_extension_map();
+    if what == OfferedMedia::Push {
+        // Without the extension for orientation, a mobile turns its picture upright by itself.
+        let usual = ExtensionMap::standard();
+        for (id, extension) in usual.iter().filter(|one| *one.1 != Extension::VideoOrientation) {
+            config = config.set_extension(id, extension.clone());
+        }
     }
     if what == OfferedMedia::Voice {
         config = config.set_extension(MID_EXTENSION, Extension::RtpMid);
     }
-    *config.codec_config() = what.codecs();
+    *config.codec_config() = codecs;
     let mut rtc = config.build(now);
     for candidate in &terms.candidates {
         let host = Candidate::host(*candidate, "udp").map_err(|error| broken(&error))?;
@@ -387,8 +411,8 @@ pub enum OfferError {
     ))]
     NoH264,
     #[error("{}", text!(
-        "推流的会话描述中没有 H.264 或 H.265 视频；请在设备上改用其中一种编码",
-        "the offer sends no video in H.264 or H.265; set the device to one of them"
+        "推流的会话描述中没有 H.264、H.265 或 VP8 视频；请在设备上改用其中一种编码",
+        "the offer sends no video in H.264, H.265 or VP8; set the device to one of them"
     ))]
     NothingPushed,
     #[error("{}", text!(

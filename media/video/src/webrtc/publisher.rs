@@ -16,12 +16,13 @@ use super::session::{SessionEvents, WebrtcSession, WebrtcSocket};
 use crate::camera::PushedPacket;
 
 /// Every codec that may be agreed on, in the order of the tracks.
-const TRACKS: [(UnitCodec, RtpCodec, u32); 5] = [
+const TRACKS: [(UnitCodec, RtpCodec, u32); 6] = [
     (UnitCodec::H264, RtpCodec::H264, 90_000),
     (UnitCodec::H265, RtpCodec::H265, 90_000),
     (UnitCodec::Opus, RtpCodec::Opus, 48_000),
     (UnitCodec::Alaw, RtpCodec::Alaw, 8_000),
     (UnitCodec::Mulaw, RtpCodec::Mulaw, 8_000),
+    (UnitCodec::Vp8, RtpCodec::Vp8, 90_000),
 ];
 
 pub(super) fn source_format() -> SourceFormat {

@@ -5,6 +5,8 @@ pub mod cli;
 mod endpoints;
 pub mod feature;
 #[cfg(test)]
+mod field_tests;
+#[cfg(test)]
 mod guest_tests;
 mod metrics;
 pub mod passwords;

@@ -68,3 +68,13 @@ pub(crate) fn no_ice_restart() -> Problem {
     let title = text!("不支持 ICE 重启", "no ICE restart");
     Problem::new(StatusCode::UNPROCESSABLE_ENTITY, "no-ice-restart", title, detail)
 }
+
+pub(crate) fn other_node() -> Problem {
+    let detail = text!(
+        "本站点的画面目前由另一节点接收；请稍后再试，或请调度员另发链接",
+        "another node of this site takes pictures now; try again later, or ask the dispatcher for \
+         a new link"
+    );
+    let title = text!("本节点不接收画面", "this node takes no pictures");
+    Problem::new(StatusCode::SERVICE_UNAVAILABLE, "other-node", title, detail)
+}

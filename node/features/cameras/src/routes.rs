@@ -14,7 +14,7 @@ const PUBLISHER: &str = "16 hex digits, as Location said";
 pub fn routes() -> Vec<Route<VideoApi>> {
     let list = both(GET, "/api/v1/cameras", Access::SignedIn, cameras::list).summary(
         "摄像机",
-        "cameras of the directory, and how it stands with those that are watched at this node",
+        "cameras and field units, and how it stands with those that are watched at this node",
     );
     [list]
         .into_iter()
@@ -78,8 +78,8 @@ fn pushing_routes() -> Vec<Route<VideoApi>> {
             .answers(201, &["application/sdp"])
             .summary(
                 "推流",
-                "push a camera's stream (RFC 9725), with its key as the bearer token: H.264 or \
-                 H.265, and Opus or G.711",
+                "push a camera's stream (RFC 9725), with its key as the bearer token: H.264, \
+                 H.265 or VP8, and Opus or G.711",
             )
             .accepts("application/sdp", "an offer")
             .answer_header(Header::text("Location", "the session, to be deleted at its end")),

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use record_samples::check;
 use serde_json::{Value, json};
-use weir_cameras::service::NodeVideo;
+use weir_cameras::service::{FieldSource, NodeVideo};
 use weir_core::clock_and_random::wall;
 use weir_core::records::RecordChange;
 use weir_core::records::kind::{AfterLostDisk, Declaration};
@@ -234,4 +234,27 @@ fn headings_and_messages_read_as_they_were_written() {
     check("footage-request", encode::<FootageRequest>, decode);
     check("footage-reply", encode::<FootageReply>, decode);
     check("footage-bytes-request", encode::<FootageBytesRequest>, decode);
+}
+
+#[test]
+fn the_footage_of_a_field_unit_is_found_by_its_name_after_its_link_has_ended() {
+    let (rig, footage) = start();
+    let from_ms = deliver(&rig, &footage, HOUR_DURATION_MS);
+    let (officer, without_site) =
+        (rig.person("hq.officer"), path("", from_ms).replace("site=HQ&", ""));
+    assert_eq!(officer.get(&without_site).unwrap_err().status, 404);
+    let (id, site) = ("phone".parse().unwrap(), "HQ".parse().unwrap());
+    footage.video.set_field_sources(vec![FieldSource {
+        id,
+        site,
+        name: "王强".into(),
+        is_open: false,
+    }]);
+    let listed = officer.get("/api/v1/footage").unwrap()["cameras"][2].clone();
+    assert_eq!(
+        json!([listed["name"], listed["is_field_unit"], listed["when"]]),
+        json!(["王强", true, "sending"])
+    );
+    let first = officer.get(&without_site).unwrap()["stretches"][0].clone();
+    assert_eq!(json!([first["from_ms"], first["gap"]]), json!([from_ms, null]));
 }

@@ -19,6 +19,7 @@ fn damaged() -> impl Strategy<Value = Vec<u8>> {
         h265[4..].to_vec(),
         key[4..].to_vec(),
         hex("06010400000300010601c4800000000121b803"),
+        hex("908092675042009d012a4001b40007"),
         vec![0, 32, 0, 16, 0, 24, 1, 2, 3, 4, 5],
     ];
     let changes = prop::collection::vec((any::<Index>(), any::<u8>()), 0..5);
@@ -36,10 +37,11 @@ proptest! {
     fn whatever_a_source_sends_is_unpacked_and_muxed_or_left_out(
         packets in prop::collection::vec((damaged(), any::<u32>(), 0_u16..3, any::<bool>()), 1..12),
     ) {
-        use RtpCodec::{Aac, H264, H265, Opus, Ps};
+        use RtpCodec::{Aac, H264, H265, Opus, Ps, Vp8};
         let by_rtp = |codec| (Bench::rtp(codec, Some("1408"), false), 0);
         let flv = [FLV_VIDEO, FLV_SOUND].map(|track| (Bench::new(&SourceFormat::Flv), track));
-        for (mut bench, track) in [H264, H265, Ps, Aac, Opus].map(by_rtp).into_iter().chain(flv) {
+        let codecs = [H264, H265, Vp8, Ps, Aac, Opus];
+        for (mut bench, track) in codecs.map(by_rtp).into_iter().chain(flv) {
             let mut number = 0;
             for (bytes, ticks, step, marker) in &packets {
                 (number, bench.now_ms) = (number + step, bench.now_ms + 300);

@@ -7,6 +7,7 @@ mod habits;
 mod hostile;
 mod packets;
 mod playing;
+mod vp8;
 
 use super::*;
 use crate::video::{UnitCodec, UnitKind};

@@ -6,6 +6,7 @@ mod away;
 mod picture;
 mod rungs;
 mod sources;
+mod vp8;
 mod watching;
 
 use std::io::{BufRead as _, BufReader};

@@ -159,3 +159,21 @@ proptest! {
         let _ = answer(&terms(), OfferedMedia::Pictures, &offer, Instant::now());
     }
 }
+
+#[test]
+fn a_publisher_gets_vp8_only_without_h264_and_always_feedback_and_turns_its_own_picture() {
+    let mobile = CHROMIUM.replace("a=recvonly", "a=sendonly");
+    let pushed = |offer: &str| answer(&terms(), OfferedMedia::Push, offer, Instant::now());
+    let without_h264 = mobile.replace("H264", "VP9");
+    for (offer, taken, left) in [(&mobile, "H264", "VP8"), (&without_h264, "VP8", "H264")] {
+        let Opened { answer, pt, .. } = pushed(offer).unwrap();
+        assert!(answer.contains(&format!("a=rtpmap:{pt} {taken}/90000")), "{answer}");
+        assert!(!answer.contains(left) && !answer.contains("video-orientation"), "{answer}");
+        for feedback in ["transport-cc", "nack", "nack pli"] {
+            assert!(answer.contains(&format!("a=rtcp-fb:{pt} {feedback}\r\n")), "{answer}");
+        }
+        assert!(sections(&answer)[2].iter().any(|line| line.contains("transport-wide-cc")));
+    }
+    let neither = pushed(&without_h264.replace("VP8", "VP9")).err().unwrap();
+    assert!(matches!(neither, OfferError::NothingPushed), "{neither}");
+}

@@ -10,7 +10,7 @@ use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::CameraId;
 use weir_model::vocabulary;
 use weir_video::webrtc::OfferError;
-use weir_video::{FailedStep, RenditionWay, WatchState};
+use weir_video::{CameraFaultKind, FailedStep, RenditionWay, WatchState};
 
 use crate::problems;
 use crate::service::{CameraStatus, CameraUnavailable};
@@ -23,6 +23,10 @@ pub struct CameraAnswer {
     pub id: String,
     pub site: String,
     pub name: String,
+    /// Present where it is a mobile that was given a link, and no camera of the directory.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(default, with = "bool")]
+    pub is_field_unit: Option<bool>,
     /// `idle` (nobody watches it at this node), `connecting`, `moving`, `still`,
     /// `no_room`, `lost`, `camera`, `refused`, `no_way` or `no_such_camera`.
     #[schemars(with = "CameraStateWord")]
@@ -70,7 +74,7 @@ vocabulary! {
 }
 
 vocabulary! {
-    CameraCodecWord: "h264" "h265" "jpeg" "opus" "g711" "aac"
+    CameraCodecWord: "h264" "h265" "jpeg" "opus" "g711" "aac" "vp8"
 }
 
 vocabulary! {
@@ -113,6 +117,7 @@ fn codec_word(codec: UnitCodec) -> &'static str {
     match codec {
         UnitCodec::H264 => "h264",
         UnitCodec::H265 => "h265",
+        UnitCodec::Vp8 => "vp8",
         UnitCodec::Jpeg => "jpeg",
         UnitCodec::Opus => "opus",
         UnitCodec::Alaw | UnitCodec::Mulaw => "g711",
@@ -129,16 +134,33 @@ fn way_word(way: RenditionWay) -> &'static str {
     }
 }
 
+/// A field unit has no address, key or port that a dispatcher could check.
+fn said_of(state: &WatchState, is_field_unit: bool) -> BilingualText {
+    match state {
+        WatchState::Camera { kind: CameraFaultKind::Unreachable, .. } if is_field_unit => {
+            BilingualText {
+                zh: "单兵未在回传；请对方打开链接并按下按钮，或等待其恢复信号".into(),
+                en: "the field unit is not sending; have them open the link and press its button, \
+                     or wait for their coverage"
+                    .into(),
+            }
+        }
+        _ => state.message(),
+    }
+}
+
 fn answer(shown: CameraStatus) -> CameraAnswer {
     let every_ms = match &shown.state {
         Some(WatchState::Still { every_ms }) => Some(*every_ms),
         _ => None,
     };
-    let said = shown.remark.or_else(|| shown.state.as_ref().map(WatchState::message));
+    let said = shown.state.as_ref().map(|state| said_of(state, shown.is_field_unit));
+    let said = shown.remark.or(said);
     CameraAnswer {
         id: shown.camera.id.to_string(),
         site: shown.camera.site.to_string(),
         name: shown.camera.name,
+        is_field_unit: shown.is_field_unit.then_some(true),
         state: shown.state.as_ref().map_or("idle", word).into(),
         said,
         every_ms,
@@ -175,6 +197,7 @@ pub fn unseen(camera: &str, why: CameraUnavailable) -> Problem {
     match why {
         CameraUnavailable::NoCamera => problems::camera_unknown(camera),
         CameraUnavailable::NoBrowsers => problems::no_pictures(),
+        CameraUnavailable::OtherNode => problems::other_node(),
         CameraUnavailable::Picture(full) => Problem::busy(full),
         CameraUnavailable::Offer(error) => match error {
             OfferError::Full(_) | OfferError::Busy | OfferError::Stopped => Problem::busy(error),

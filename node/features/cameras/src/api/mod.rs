@@ -1,5 +1,5 @@
 //! The handlers of this feature's routes, and the shapes of their requests and answers.
 
 pub mod cameras;
-pub(crate) mod pushing;
+pub mod pushing;
 pub mod watching;

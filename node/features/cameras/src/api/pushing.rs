@@ -7,12 +7,14 @@ use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, NoContent, Response};
 use weir_http::guest::{Guest, base_path};
 use weir_http::problem::Problem;
+use weir_model::id::CameraId;
 use weir_video::camera::Pusher;
 use weir_video::webrtc::ViewerAnswer;
 
 use super::cameras::unseen;
 use super::watching::{ACCEPTED, Accepted, SDP, check_no_restart, check_sdp, created_under};
 use crate::problems;
+use crate::service::NodeVideo;
 use crate::state::{Shared, VideoApi};
 
 fn admit(api: &VideoApi, camera: &str, headers: &HeaderMap) -> Result<Pusher, Problem> {
@@ -64,11 +66,11 @@ pub(crate) async fn leave(
 
 /// Ends the session if the guest cannot be led to it.
 async fn for_guest(
-    api: &VideoApi,
+    video: &NodeVideo,
     guest: &Guest,
     ViewerAnswer { id, sdp }: ViewerAnswer,
 ) -> Result<ViewerAnswer, Problem> {
-    let sdp = guest.reachable(sdp).await.inspect_err(|_| _ = api.video.end_publisher(id))?;
+    let sdp = guest.reachable(sdp).await.inspect_err(|_| _ = video.end_publisher(id))?;
     Ok(ViewerAnswer { id, sdp })
 }
 
@@ -91,7 +93,7 @@ pub(crate) async fn guest_whip(
     check_sdp(&headers)?;
     let answer = api.video.publish(pusher, offer).await.map_err(|why| unseen(&camera, why))?;
     let path = format!("{}whip/{camera}", base_path(&api.sites.own));
-    Ok(created_under(&path, for_guest(&api, &guest, answer).await?))
+    Ok(created_under(&path, for_guest(&api.video, &guest, answer).await?))
 }
 
 pub(crate) async fn guest_trickle(
@@ -110,6 +112,22 @@ pub(crate) async fn guest_leave(
     leave(api, Path((camera, publisher)), headers).await
 }
 
+/// Answers the offer of a field unit that the caller has admitted.
+pub async fn field_whip(
+    video: &NodeVideo,
+    id: &CameraId,
+    guest: &Guest,
+    headers: &HeaderMap,
+    offer: String,
+) -> Result<Response, Problem> {
+    check_sdp(headers)?;
+    let answer = video.publish_field(id, offer).await.map_err(|why| unseen(id.as_str(), why))?;
+    let sdp = for_guest(video, guest, answer).await?.sdp;
+    // Relative: the session is deleted where it was offered.
+    let headers = [(header::CONTENT_TYPE, SDP), (header::LOCATION, "whip")];
+    Ok((StatusCode::CREATED, headers, sdp).into_response())
+}
+
 /// The self-test's session. It needs no key, since it leads to no camera.
 pub(crate) async fn probe(
     State(api): Shared,
@@ -119,6 +137,6 @@ pub(crate) async fn probe(
 ) -> Result<Response, Problem> {
     check_sdp(&headers)?;
     let answer = api.video.probe(offer).await.map_err(|why| unseen("", why))?;
-    let sdp = for_guest(&api, &guest, answer).await?.sdp;
+    let sdp = for_guest(&api.video, &guest, answer).await?.sdp;
     Ok((StatusCode::CREATED, [(header::CONTENT_TYPE, SDP)], sdp).into_response())
 }

@@ -1,8 +1,10 @@
 //! Pictures at this node: which cameras somebody watches here, and their way to
 //! browsers. It refuses to keep a camera open that nobody looks at.
 
+mod field;
 mod links;
 mod mp4;
+mod pushing;
 mod start;
 
 use std::collections::BTreeMap;
@@ -20,7 +22,6 @@ use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::Camera;
 use weir_model::format::THIRD_LEVEL;
 use weir_model::id::CameraId;
-use weir_video::camera::Pusher;
 pub use weir_video::camera::serve_unpacking;
 use weir_video::webrtc::{
     LivePicture, OfferError, PictureError, ViewerAnswer, ViewerId, ViewerStats, Viewers,
@@ -29,6 +30,9 @@ use weir_video::{
     FailedStep, FeedId, Rendition, RenditionWay, Videos, ViewerAbilities, ViewerCarrier, Watch,
     WatchState,
 };
+
+use self::field::FieldSources;
+pub use self::field::{FieldDemand, FieldSource};
 
 /// Whoever asked for a still looks at the camera so long.
 const STILL_LOOK_DURATION: Duration = Duration::from_secs(20);
@@ -75,6 +79,7 @@ impl OpenCamera {
 /// How it stands with a camera.
 pub struct CameraStatus {
     pub camera: Camera,
+    pub(crate) is_field_unit: bool,
     /// `None`: nobody watches it here.
     pub state: Option<WatchState>,
     /// What could be better about a moving picture.
@@ -99,6 +104,8 @@ pub struct Still {
 pub enum CameraUnavailable {
     NoCamera,
     NoBrowsers,
+    /// Another node of this site serves its devices.
+    OtherNode,
     Picture(PictureError),
     Offer(OfferError),
 }
@@ -112,6 +119,7 @@ pub struct NodeVideo {
     /// Absent where the node's file has no `[webrtc]`.
     viewers: Option<Viewers>,
     open: Arc<Mutex<BTreeMap<CameraId, OpenCamera>>>,
+    field: Arc<FieldSources>,
     sites: Sites,
     tasks: TaskTracker,
     stop: CancellationToken,
@@ -126,7 +134,9 @@ impl NodeVideo {
     /// stream crosses that, and is made to fit.
     fn has_second(&self, camera: &CameraId) -> Result<bool, CameraUnavailable> {
         let state = self.sites.agreed.borrow().state.clone();
-        let known = state.directory.cameras.get(camera).ok_or(CameraUnavailable::NoCamera)?;
+        let Some(known) = state.directory.cameras.get(camera) else {
+            return self.field.open_at(camera).map(|_| false).ok_or(CameraUnavailable::NoCamera);
+        };
         let is_near = |node| state.level() >= THIRD_LEVEL && self.sites.dish(node).is_none();
         Ok(!known.pushes()
             && state.directory.camera_settings(camera.as_str()).second_url.is_some()
@@ -259,24 +269,6 @@ impl NodeVideo {
         Ok(picture)
     }
 
-    /// A device's wish to push by WHIP.
-    pub(crate) async fn publish(
-        &self,
-        pusher: Pusher,
-        sdp: String,
-    ) -> Result<ViewerAnswer, CameraUnavailable> {
-        self.webrtc()?.publish(pusher, sdp).await.map_err(CameraUnavailable::Offer)
-    }
-
-    /// A browser's test of whether WebRTC passes.
-    pub(crate) async fn probe(&self, sdp: String) -> Result<ViewerAnswer, CameraUnavailable> {
-        self.webrtc()?.probe(sdp).await.map_err(CameraUnavailable::Offer)
-    }
-
-    pub(crate) fn end_publisher(&self, publisher: ViewerId) -> bool {
-        self.viewers.as_ref().is_some_and(|viewers| viewers.end_publisher(publisher))
-    }
-
     pub fn watches(&self, viewer: ViewerId) -> bool {
         self.viewers.as_ref().is_some_and(|viewers| viewers.has(viewer))
     }
@@ -310,11 +302,11 @@ impl NodeVideo {
         Ok(still.map(|(jpeg, age_ms)| Still { jpeg, age_ms }))
     }
 
-    /// All cameras of the directory.
+    /// All cameras of the directory, then the field units that may send.
     pub fn shown(&self) -> Vec<CameraStatus> {
         let view = self.sites.agreed.borrow().clone();
-        let all = self.open();
-        let status = |camera: &Camera| {
+        let (field, all) = (self.field_sources(), self.open());
+        let status = |camera: &Camera, is_field_unit| {
             let open = all.get(&camera.id);
             let renditions = || open.into_iter().flat_map(|open| open.renditions.values());
             let watch = open.and_then(OpenCamera::watch);
@@ -323,6 +315,7 @@ impl NodeVideo {
             CameraStatus {
                 failed_step: watch.and_then(|watch| watch.state().failed_step(is_own)),
                 camera: camera.clone(),
+                is_field_unit,
                 state: watch.map(Watch::state),
                 remark: watch.and_then(Watch::remark),
                 age_ms: watch.and_then(Watch::age_ms),
@@ -334,7 +327,9 @@ impl NodeVideo {
                 way: renditions().map(|open| open.rendition.chosen().1).max(),
             }
         };
-        view.state.directory.cameras.values().map(status).collect()
+        let listed = view.state.directory.cameras.values().map(|camera| status(camera, false));
+        let field = field.iter().filter(|one| one.is_open).map(|one| status(&one.camera(), true));
+        listed.chain(field).collect()
     }
 
     pub(crate) fn viewer_stats(&self) -> ViewerStats {

@@ -13,12 +13,13 @@ use weir_core::config::Config;
 use weir_core::sites::Sites;
 use weir_core::wakeup::next_tick;
 use weir_model::format::THIRD_LEVEL;
+use weir_model::id::CameraId;
 use weir_model::text;
 use weir_video::camera::{CameraAddress, CameraWorkers, PushKeyOf, RtspAddress, WorkerProgram};
 use weir_video::webrtc::{ViewerLimits, Viewers};
 use weir_video::{CameraOf, CameraSource, VideoParts, Videos};
 
-use super::{NodeVideo, links};
+use super::{FieldSources, NodeVideo, links};
 use crate::passwords::{CameraLogin, CameraPasswords};
 
 /// The address space of a worker.
@@ -42,10 +43,10 @@ impl NodeVideo {
         let named = config.clone();
         let passwords = spawn_blocking(move || CameraPasswords::open(&named)).await?;
         let started: Arc<OnceLock<Videos>> = Arc::default();
-        let agreed = sites.agreed.clone();
+        let (agreed, field) = (sites.agreed.clone(), Arc::new(FieldSources::new()?));
         let parts = VideoParts {
             site: sites.own.clone(),
-            cameras: sources(sites, passwords.clone()),
+            cameras: sources(sites, passwords.clone(), field.clone()),
             send: links::sender(sites),
             ask: links::asker(sites),
             peer_of: sites.peers(),
@@ -53,7 +54,7 @@ impl NodeVideo {
             dish: links::dishes(sites),
             spent: Arc::new(weir_core::sites::budget::is_spent),
             is_upgraded: Arc::new(move || agreed.borrow().state.level() >= THIRD_LEVEL),
-            push_key: push_keys(sites, passwords.clone()),
+            push_key: push_keys(sites, passwords.clone(), field.clone()),
             workers: workers(config).await?,
             transcodes_max: transcodes_max(config),
         };
@@ -77,6 +78,7 @@ impl NodeVideo {
             pulled: broadcast::Sender::new(PULLS_WAITING_MAX),
             viewers: viewers.transpose()?,
             open: Arc::default(),
+            field,
             sites: sites.clone(),
             tasks: tasks.clone(),
             stop: stop.clone(),
@@ -134,16 +136,26 @@ async fn workers(config: &Config) -> anyhow::Result<CameraWorkers> {
     Ok(CameraWorkers { unpacker, converter })
 }
 
+/// A field unit sends to the one node of its site that serves devices.
+fn field_source(sites: &Sites, field: &FieldSources, camera: &CameraId) -> Option<CameraSource> {
+    let site = field.open_at(camera)?;
+    let is_elsewhere = site == sites.own && !sites.has_devices();
+    let receiver = sites.peers()(&site).filter(|node| is_elsewhere && *node != sites.me);
+    Some(CameraSource { site, receiver, address: CameraAddress::Push(camera.clone()) })
+}
+
 /// What the directory and the node's own file say of a camera's stream.
-fn sources(sites: &Sites, passwords: CameraPasswords) -> CameraOf {
-    let (agreed, own) = (sites.agreed.clone(), sites.own.clone());
+fn sources(sites: &Sites, passwords: CameraPasswords, field: Arc<FieldSources>) -> CameraOf {
+    let (agreed, own, sites) = (sites.agreed.clone(), sites.own.clone(), sites.clone());
     Arc::new(move |feed| {
         let (camera, view) = (&feed.camera, agreed.borrow().clone());
-        let known = view.state.directory.cameras.get(camera)?;
+        let Some(known) = view.state.directory.cameras.get(camera) else {
+            return field_source(&sites, &field, camera).filter(|_| !feed.is_second);
+        };
         let site = known.site.clone();
         if known.pushes() {
             let address = CameraAddress::Push(camera.clone());
-            return (!feed.is_second).then_some(CameraSource { site, address });
+            return (!feed.is_second).then_some(CameraSource { site, receiver: None, address });
         }
         let login =
             |url| if site == own { passwords.of(camera, url) } else { CameraLogin::default() };
@@ -155,15 +167,17 @@ fn sources(sites: &Sites, passwords: CameraPasswords) -> CameraOf {
         }
         let ((user, password), other_host) = (allowed.login.unzip(), allowed.other_host);
         let address = CameraAddress::Rtsp(RtspAddress { url, user, password, other_host });
-        Some(CameraSource { site, address })
+        Some(CameraSource { site, receiver: None, address })
     })
 }
 
-fn push_keys(sites: &Sites, passwords: CameraPasswords) -> PushKeyOf {
+fn push_keys(sites: &Sites, passwords: CameraPasswords, field: Arc<FieldSources>) -> PushKeyOf {
     let (agreed, own) = (sites.agreed.clone(), sites.own.clone());
     Arc::new(move |camera| {
         let view = agreed.borrow().clone();
-        let known = view.state.directory.cameras.get(camera)?;
+        let Some(known) = view.state.directory.cameras.get(camera) else {
+            return (field.open_at(camera)? == own).then(|| field.key.clone());
+        };
         passwords.push_key(camera).filter(|_| known.site == own && known.pushes())
     })
 }

@@ -26,6 +26,8 @@ pub(crate) struct FootageCamera {
     pub(crate) id: CameraId,
     pub(crate) site: SiteId,
     pub(crate) name: String,
+    /// A mobile that has or had a link, and no camera of the directory.
+    pub(crate) is_field_unit: bool,
     pub(crate) when: FootageWhen,
     /// How long its footage is kept, unless an incident pins it.
     pub(crate) days: u32,
@@ -97,11 +99,14 @@ pub(crate) struct FootageVerdict {
 pub(crate) async fn list(State(footage): Shared) -> Json<FootageOverview> {
     let (directory, recording) = (footage.directory(), footage.recording());
     let served = footage.sites.has_devices().then_some(&footage.sites.own);
-    let cameras = directory.cameras.values().map(|camera| FootageCamera {
+    let units = footage.video.field_sources().into_iter().map(|one| (one.camera(), true));
+    let cameras = directory.cameras.values().map(|camera| (camera.clone(), false)).chain(units);
+    let cameras = cameras.map(|(camera, is_field_unit)| FootageCamera {
         id: camera.id.clone(),
         site: camera.site.clone(),
         name: camera.name.clone(),
-        when: FootageWhen::of(&directory, &camera.id),
+        is_field_unit,
+        when: FootageWhen::of(&footage, &camera.id),
         days: directory.camera_settings(camera.id.as_str()).footage_days.unwrap_or(USUAL_DAYS),
         is_recording: (served == Some(&camera.site)).then(|| recording.contains(&camera.id)),
     });
@@ -144,8 +149,7 @@ pub(crate) async fn show(
         stretches.extend(near.iter().map(|one| described(stretch, one.start, one.end, false)));
     }
     stretches.sort_by_key(|one| one.from_ms);
-    let (when, has_other) =
-        (FootageWhen::of(&footage.directory(), &window.source), index.has_other);
+    let (when, has_other) = (FootageWhen::of(&footage, &window.source), index.has_other);
     Ok(Json(FootageTimes {
         camera: window.source,
         site: window.site,

@@ -15,7 +15,7 @@ use weir_cameras::service::CameraUnavailable;
 use weir_core::clock_and_random;
 use weir_http::input::known_site;
 use weir_http::problem::Problem;
-use weir_model::directory::{Directory, FootageMode};
+use weir_model::directory::FootageMode;
 use weir_model::id::{CameraId, SiteId};
 use weir_model::text;
 
@@ -40,8 +40,9 @@ pub(crate) enum FootageWhen {
 }
 
 impl FootageWhen {
-    fn of(directory: &Directory, camera: &CameraId) -> Self {
-        match (directory.cameras.get(camera), directory.camera_settings(camera.as_str()).footage) {
+    fn of(footage: &Footage, camera: &CameraId) -> Self {
+        let mode = footage.directory().camera_settings(camera.as_str()).footage;
+        match (footage.video.camera(camera), mode) {
             (Some(known), _) if known.pushes() => Self::Sending,
             (Some(_), Some(FootageMode::Continuous)) => Self::Continuous,
             (Some(_), Some(FootageMode::Events)) => Self::Events,
@@ -91,9 +92,10 @@ fn source(
     site: Option<&str>,
 ) -> Result<(SiteId, CameraId), Problem> {
     let (directory, id) = (footage.directory(), named(camera)?);
-    let site = match (site, directory.last_known(|all| all.cameras.get(&id))) {
+    let former = || directory.last_known(|all| all.cameras.get(&id)).cloned();
+    let site = match (site, footage.video.camera(&id).or_else(former)) {
         (Some(site), _) => known_site(&directory, site)?,
-        (None, Some(known)) => known.site.clone(),
+        (None, Some(known)) => known.site,
         (None, None) => return Err(unseen(camera, CameraUnavailable::NoCamera)),
     };
     Ok((site, id))

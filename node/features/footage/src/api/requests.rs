@@ -92,7 +92,7 @@ pub(crate) async fn show(
     let (site, camera) = source(&footage, &camera, None)?;
     let until = footage.uses(&site).await?.asked_until(&camera);
     let until_ms = (until > clock_and_random::wall()).then_some(until.0);
-    Ok(Json(FootageByHand { when: FootageWhen::of(&footage.directory(), &camera), until_ms }))
+    Ok(Json(FootageByHand { when: FootageWhen::of(&footage, &camera), until_ms }))
 }
 
 pub(crate) async fn change(
@@ -102,7 +102,7 @@ pub(crate) async fn change(
     Json(FootageRequestChange { minutes }): Json<FootageRequestChange>,
 ) -> Result<Json<FootageByHand>, Problem> {
     let (site, camera) = source(&footage, &camera, None)?;
-    let when = FootageWhen::of(&footage.directory(), &camera);
+    let when = FootageWhen::of(&footage, &camera);
     if when != FootageWhen::Events {
         return Err(conflict(text!(
             "只有设为“事件录像”的摄像机才能手动录像；请在设置中修改",

@@ -60,7 +60,8 @@ impl FootageEvents {
 
 impl Footage {
     pub(super) async fn follow_demand(self: Arc<Self>) {
-        let mut wakeup = self.records.wakeup(&self.sites, LOOK_INTERVAL);
+        let mut wakeup =
+            self.records.wakeup(&self.sites, LOOK_INTERVAL).on(self.video.field_changes());
         let (mut events, mut alarm, mut has_cameras) = (FootageEvents::default(), None, false);
         loop {
             let cameras = self.wanted(&mut events).await;
@@ -88,6 +89,9 @@ impl Footage {
                 Some((&camera.id, state.directory.camera_settings(camera.id.as_str()).footage?))
             }
         });
+        let units = self.video.field_sources();
+        let units = units.iter().filter(|one| one.is_open && one.site == self.sites.own);
+        let modes = modes.chain(units.map(|one| (&one.id, FootageMode::Continuous)));
         let (modes, now): (Vec<_>, _) = (modes.collect(), clock_and_random::wall());
         if modes.iter().any(|(_, mode)| *mode == FootageMode::Events) {
             self.read_events(events, now).await;

@@ -1,15 +1,17 @@
-//! A clip as one MP4 file. Its pictures are the camera's own; in a gap the last one stands. The
-//! journal is told who takes it before its first byte leaves, and its hash after the last.
+//! A clip as one MP4 file. Its pictures are the camera's own, except VP8, which players do not take
+//! in MP4; in a gap the last one stands. The journal is told who takes it before its first byte
+//! leaves, and its hash after the last.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use futures_util::{Stream, stream};
+use futures_util::{Stream, StreamExt, stream};
 use sha2::{Digest, Sha256};
 use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::task::spawn_blocking;
 use weir_media_rules::camera::Mp4File;
-use weir_media_rules::video::UnitKind;
+use weir_media_rules::camera::pipe::ConversionTarget;
+use weir_media_rules::video::{UnitCodec, UnitKind};
 use weir_model::id::{Hash, PersonId, WallMs};
 
 use super::Footage;
@@ -24,6 +26,9 @@ use crate::rules::record::{FootageUseEvent, HOUR_DURATION_MS};
 pub(crate) const EXPORT_DURATION_MAX_MS: u64 = HOUR_DURATION_MS;
 /// So much is read at a time.
 const READ_DURATION_MS: u64 = 60_000;
+/// Well above what a mobile sends, so that little is lost a second time.
+const CONVERTED: ConversionTarget =
+    ConversionTarget::Video { height: 1_920, kbit_s: 4_000, fps: 30 };
 
 static EXPORTS: Semaphore = Semaphore::const_new(2);
 
@@ -58,6 +63,8 @@ impl ClipExport {
             sound.retain(|one| is_new(one.at_ms));
         }
         self.newest_ms = self.newest_ms.max(pictures.iter().map(|one| one.at_ms).max());
+        let is_vp8 = |codec: UnitCodec| codec == UnitCodec::Vp8;
+        let pictures = self.footage.as_h264(pictures, CONVERTED, is_vp8).await?;
         let sound = self.footage.as_opus(sound).await?;
         let written = spawn_blocking(move || {
             let bytes = self.file.append(&interleaved(pictures, sound));
@@ -119,11 +126,14 @@ impl Footage {
         let (footage, (newest_ms, file, hasher, bytes)) = (self.clone(), Default::default());
         let export =
             ClipExport { footage, window, who, left, newest_ms, file, hasher, bytes, _turn };
-        Ok(stream::try_unfold(Some(export), |export| async move {
+        // A lack of converters shows at once, while there is still an answer to say it in.
+        let (first, export) = export.next().await?;
+        let rest = stream::try_unfold(export, |export| async move {
             match export {
                 Some(export) => export.next().await.map(Some),
                 None => Ok(None),
             }
-        }))
+        });
+        Ok(stream::iter([Ok(first)]).chain(rest))
     }
 }

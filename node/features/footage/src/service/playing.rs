@@ -83,6 +83,27 @@ impl Footage {
         Ok(self.video.videos.convert(ConversionTarget::Opus, &sound).await?)
     }
 
+    /// Converts each run of pictures whose codec `is_unwanted`, and leaves the others as they are.
+    pub(super) async fn as_h264(
+        &self,
+        pictures: Vec<VideoUnit>,
+        target: ConversionTarget,
+        is_unwanted: impl Fn(UnitCodec) -> bool + Send,
+    ) -> Result<Vec<VideoUnit>, FootageError> {
+        let (mut all, mut pictures) = (Vec::new(), pictures.into_iter().peekable());
+        while let Some(codec) = pictures.peek().map(|one| one.codec) {
+            let mut run = Vec::new();
+            while let Some(picture) = pictures.next_if(|one| one.codec == codec) {
+                run.push(picture);
+            }
+            if is_unwanted(codec) {
+                run = self.video.videos.convert(target, &run).await?;
+            }
+            all.append(&mut run);
+        }
+        Ok(all)
+    }
+
     pub(crate) async fn piece(
         self: &Arc<Self>,
         window: &FootageWindow,
@@ -93,11 +114,12 @@ impl Footage {
         let _turn = self.turn().await?;
         let FrameRun { mut times, frames } = self.read(request).await?;
         let origin_ms = origin_before(times.start);
-        let (mut pictures, sound) = units(frames, origin_ms);
-        let is_converted = !plays_h265 && pictures.iter().any(|one| one.codec == UnitCodec::H265);
-        if is_converted {
-            pictures = self.video.videos.convert(CONVERTED, &pictures).await?;
-        }
+        let (pictures, sound) = units(frames, origin_ms);
+        let is_unplayable = move |codec: UnitCodec| {
+            codec == UnitCodec::Vp8 || (codec == UnitCodec::H265 && !plays_h265)
+        };
+        let is_converted = pictures.iter().any(|one| is_unplayable(one.codec));
+        let pictures = self.as_h264(pictures, CONVERTED, is_unplayable).await?;
         let sound = match wants_sound && request.part.traits.has_sound {
             true => Some(self.as_opus(sound).await?),
             false => None,
