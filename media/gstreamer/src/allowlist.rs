@@ -1,6 +1,7 @@
 //! What GStreamer may do here. For sounds: open one file, take formats apart,
 //! decode audio, encode for loudspeakers. For cameras: decode, and write H.264,
-//! JPEG and Opus. Everything else is taken out of its registry before
+//! JPEG and Opus. For browsers' recordings: take two containers apart.
+//! Everything else is taken out of its registry before
 //! the first pipeline, so that no playlist, manifest or crafted file can make one
 //! reach for a device, another file or the network: there is no element left that
 //! could. Refuses to work when something it needs is not
@@ -29,7 +30,7 @@ const NEEDED: [&str; 15] = [
 ];
 
 /// By name, all that a camera's units take.
-const CAMERAS: [&str; 18] = [
+const CAMERAS: [&str; 19] = [
     "bin",
     "pipeline",
     "appsrc",
@@ -37,6 +38,7 @@ const CAMERAS: [&str; 18] = [
     "capsfilter",
     "avdec_h264",
     "avdec_h265",
+    "avdec_vp8",
     "videoconvert",
     "videoscale",
     "x264enc",
@@ -50,17 +52,20 @@ const CAMERAS: [&str; 18] = [
     "opusenc",
 ];
 
+const RECORDINGS: [&str; 6] = ["bin", "pipeline", "appsrc", "appsink", "matroskademux", "qtdemux"];
+
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum FenceError {
     #[error("GStreamer 无法启动（{0}）/ GStreamer does not start ({0})")]
     Start(String),
 }
 
-/// What a process is for; never both.
+/// What a process is for; never more than one.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum ProcessPurpose {
     Sounds,
     Cameras,
+    Recordings,
 }
 
 /// Done before the first line comes: it takes as long as the rest of a start.
@@ -83,6 +88,7 @@ pub(crate) fn close(purpose: ProcessPurpose) {
             factory.downcast_ref::<gst::ElementFactory>().is_some_and(|factory| match purpose {
                 ProcessPurpose::Sounds => stays(factory),
                 ProcessPurpose::Cameras => CAMERAS.contains(&factory.name().as_str()),
+                ProcessPurpose::Recordings => RECORDINGS.contains(&factory.name().as_str()),
             });
         if !stays {
             registry.remove_feature(&factory);

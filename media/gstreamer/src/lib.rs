@@ -1,6 +1,7 @@
 //! The process that GStreamer runs in. Its first line of input says what it is
 //! for. A converter is given one camera's units and hands on what it makes of them (see
-//! `camera`). Any other reads one request a line, brings the named sound to one
+//! `camera`). A demuxer takes a browser's recording apart (see `recording`).
+//! Any other reads one request a line, brings the named sound to one
 //! loudness and to the wanted codecs, and answers with one line. A pipeline that
 //! aborts takes this process down and nothing else; whoever started it starts
 //! another.
@@ -17,12 +18,14 @@ mod job;
 mod level;
 mod limits;
 mod pipeline;
+mod recording;
 mod wire;
 
 use std::io::{self, BufRead, Write};
 use std::process::ExitCode;
 
-use weir_media_rules::camera::pipe::CONVERT_OPENING;
+use allowlist::ProcessPurpose;
+use weir_media_rules::camera::pipe::{CONVERT_OPENING, DEMUX_OPENING};
 use wire::{Answer, Line, Request};
 
 /// What the kernel lacks to keep such processes from the node's files and network.
@@ -50,18 +53,21 @@ fn read_first() -> io::Result<Line> {
 }
 
 fn work(first: Line) -> io::Result<()> {
-    let run: fn() -> io::Result<()> = match &first {
-        Line::Whole(line) if line == CONVERT_OPENING => camera::run,
-        Line::Whole(line) if line == camera::snapshot::OPENING => camera::snapshot::run,
+    let (purpose, run): (_, fn() -> io::Result<()>) = match &first {
+        Line::Whole(line) if line == CONVERT_OPENING => (ProcessPurpose::Cameras, camera::run),
+        Line::Whole(line) if line == camera::snapshot::OPENING => {
+            (ProcessPurpose::Cameras, camera::snapshot::run)
+        }
+        Line::Whole(line) if line == DEMUX_OPENING => (ProcessPurpose::Recordings, recording::run),
         _ => return serve(first, &mut io::stdin().lock(), &mut io::stdout().lock()),
     };
-    allowlist::close(allowlist::ProcessPurpose::Cameras);
+    allowlist::close(purpose);
     weir_confine::confine(&[], &[]);
     run()
 }
 
 fn serve(first: Line, input: &mut impl BufRead, output: &mut impl Write) -> io::Result<()> {
-    allowlist::close(allowlist::ProcessPurpose::Sounds);
+    allowlist::close(ProcessPurpose::Sounds);
     // It works in a folder beside the recordings, and on what lies in `work`.
     let folder = std::env::current_dir()?;
     let recordings = folder.parent().unwrap_or(&folder).to_owned();

@@ -3,7 +3,7 @@
 //! pipeline needs.
 
 mod downscaler;
-mod outlet;
+pub(crate) mod outlet;
 pub(crate) mod snapshot;
 mod sound;
 mod still;

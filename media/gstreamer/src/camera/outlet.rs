@@ -7,12 +7,12 @@ use gstreamer_app::{AppSink, AppSinkCallbacks};
 use weir_media_rules::camera::pipe::{PipeHead, PipeKind};
 use weir_media_rules::video::{UNIT_MAX, UnitCodec, UnitKind};
 
-pub(super) fn send(head: PipeHead, body: &[u8]) -> io::Result<()> {
+pub(crate) fn send(head: PipeHead, body: &[u8]) -> io::Result<()> {
     let mut output = io::stdout().lock();
     output.write_all(&head.with(body)).and_then(|()| output.flush())
 }
 
-pub(super) fn bytes_of(sample: &gst::Sample) -> Option<Vec<u8>> {
+pub(crate) fn bytes_of(sample: &gst::Sample) -> Option<Vec<u8>> {
     Some(sample.buffer()?.map_readable().ok()?.to_vec())
 }
 

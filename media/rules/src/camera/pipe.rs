@@ -99,6 +99,8 @@ pub enum ConvertOrder {
 
 /// The first line to a media worker that is to convert.
 pub const CONVERT_OPENING: &[u8] = b"convert\n";
+/// The first line to a media worker that is to take a recording apart.
+pub const DEMUX_OPENING: &[u8] = b"demux\n";
 
 impl PipeHead {
     pub const PING: Self = Self { kind: PipeKind::Ping, id: 0, at_ns: 0 };

@@ -6,6 +6,7 @@
 mod client;
 mod config;
 mod converter;
+mod demuxer;
 mod key_frames;
 mod login_attempts;
 mod process;
@@ -34,6 +35,7 @@ use weir_model::text;
 
 pub use config::{CameraAddress, CameraConfig, RtspAddress};
 pub(crate) use converter::Converter;
+pub use demuxer::DemuxError;
 pub use process::WorkerProgram;
 pub(crate) use push::PushedPacket;
 pub use push::Pusher;

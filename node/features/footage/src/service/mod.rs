@@ -9,6 +9,7 @@ mod files;
 mod input;
 pub(crate) mod lookup;
 pub(crate) mod message;
+mod missing;
 pub(crate) mod playing;
 mod sealer;
 mod sweep;
