@@ -172,6 +172,9 @@ commands! {
     /// What cameras have recorded / 录像
     #[command(subcommand)]
     Footage(args: weir_footage::cli::FootageCommand) => ask(weir_footage::cli::run(args)),
+    /// Links by which mobiles send from the field / 单兵链接
+    #[command(subcommand)]
+    Field(args: weir_field::cli::FieldCommand) => ask(weir_field::cli::run(args)),
     /// How mobiles on the public internet reach this node / 公网手机的接入状态
     #[command(subcommand)]
     Guests(args: weir_guests::cli::GuestsCommand) => ask(weir_guests::cli::run(args)),

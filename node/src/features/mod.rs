@@ -84,6 +84,12 @@ node::of_features! {
     backup: BackupFeature = BackupApi::new(core, &recordings.recordings, &exchange, &messages),
     areas: weir_map::area::AreaFeature = weir_map::area::Areas::new(core, &places, &tracks),
     guests: weir_guests::feature::GuestsFeature = weir_guests::Guests::new(core),
+    field: weir_field::feature::FieldFeature = weir_field::FieldUnits::new(
+        core,
+        cameras.video.clone(),
+        guests.clone(),
+        messages.outlets.clone(),
+    ),
     web: WebFeature = SiteMirrors::new(core),
 }
 

@@ -59,10 +59,14 @@ const PROGRAM: [&str; 6] = ["node/core", "node/http", RIG, "node/features", "nod
 const RIG: &str = "tests/rig";
 
 /// The features that build on others. A feature that is not listed names none.
-const FEATURE_ARROWS: [(&str, &[&str]); 9] = [
+const FEATURE_ARROWS: [(&str, &[&str]); 10] = [
     ("weir-footage", &["weir-cameras"]),
     ("weir-exchange", &["weir-recordings"]),
     ("weir-messages", &["weir-orders"]),
+    (
+        "weir-field",
+        &["weir-cameras", "weir-exchange", "weir-footage", "weir-guests", "weir-messages"],
+    ),
     ("weir-map", &["weir-water"]),
     ("weir-incidents", &["weir-cameras", "weir-map", "weir-orders", "weir-water"]),
     ("weir-plans", &["weir-cameras", "weir-exchange", "weir-messages"]),

@@ -1,0 +1,105 @@
+//! What a unit's page asks and sends. Each handler admits the link before it reads the body.
+
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::{FromRequestParts, State};
+use axum::http::HeaderMap;
+use axum::http::request::Parts;
+use axum::response::{NoContent, Response};
+use serde::Serialize;
+use weir_cameras::api::pushing::field_whip;
+use weir_core::clock_and_random::wall;
+use weir_http::guest::Guest;
+use weir_http::problem::Problem;
+use weir_model::id::RecordId;
+use weir_model::text;
+
+use crate::link::FieldUnit;
+use crate::presence::UnitPosition;
+use crate::state::{FieldUnits, Shared};
+
+/// The unit of an open link.
+pub(crate) struct Admitted(FieldUnit);
+
+impl FromRequestParts<Arc<FieldUnits>> for Admitted {
+    type Rejection = Problem;
+
+    async fn from_request_parts(
+        parts: &mut Parts,
+        units: &Arc<FieldUnits>,
+    ) -> Result<Self, Problem> {
+        let unit = units.admit(&parts.headers).await?;
+        if !units.sites.has_devices() {
+            return Err(Problem::busy(text!(
+                "本站现由另一节点服务；请稍后再试，或向值班室要一个新的链接",
+                "the site's other node serves now; try again, or ask for a new link"
+            )));
+        }
+        units.note(unit.id, |presence| presence.see(wall()));
+        Ok(Self(unit))
+    }
+}
+
+#[derive(Debug, Serialize)]
+pub(crate) struct UnitState {
+    id: RecordId,
+    name: String,
+    site_name: String,
+    now_ms: u64,
+    expires_ms: u64,
+    /// The most that the mobile should send.
+    kbit_s: u32,
+    is_sending: bool,
+    is_watched: bool,
+    is_talking: bool,
+}
+
+pub(crate) async fn state(State(units): Shared, Admitted(unit): Admitted) -> Json<UnitState> {
+    let demand = units.video.field_demand(&unit.source);
+    Json(UnitState {
+        id: unit.id,
+        name: unit.name,
+        site_name: units.directory().site_label(&unit.site).zh,
+        now_ms: wall().0,
+        expires_ms: unit.expires.0,
+        kbit_s: demand.kbit_s,
+        is_sending: demand.is_sending,
+        is_watched: demand.is_watched,
+        is_talking: units.presences.get(unit.id).is_talking,
+    })
+}
+
+pub(crate) async fn whip(
+    State(units): Shared,
+    Admitted(unit): Admitted,
+    guest: Guest,
+    headers: HeaderMap,
+    offer: String,
+) -> Result<Response, Problem> {
+    // The cameras may not have heard of a link that is a moment old.
+    if !units.open.borrow().contains_key(&unit.id) {
+        units.look().await?;
+    }
+    field_whip(&units.video, &unit.source, &guest, &headers, offer).await
+}
+
+pub(crate) async fn leave(State(units): Shared, Admitted(unit): Admitted) -> NoContent {
+    units.video.end_field(&unit.source);
+    NoContent
+}
+
+pub(crate) async fn position(
+    State(units): Shared,
+    Admitted(unit): Admitted,
+    Json(position): Json<UnitPosition>,
+) -> Result<NoContent, Problem> {
+    if !position.is_on_earth() {
+        return Err(Problem::bad_request(text!(
+            "位置无效；请发送 WGS-84 经纬度和不小于 0 的精度",
+            "that is no position; send WGS-84 degrees and an accuracy of 0 or more"
+        )));
+    }
+    units.note(unit.id, |presence| presence.locate(position, wall()));
+    Ok(NoContent)
+}

@@ -1,0 +1,29 @@
+//! Field units (单兵): mobiles that a signed, expiring and revocable link admits.
+//!
+//! [`FieldLinks`] knows the links and admits guests. [`FieldUnits`] adds their live pictures.
+
+mod answers;
+mod api;
+pub mod cli;
+pub mod feature;
+mod guest;
+mod issuing;
+mod link;
+mod links;
+mod presence;
+mod problems;
+mod record;
+mod routes;
+mod sms;
+mod state;
+#[cfg(test)]
+mod tests;
+mod token;
+mod watching;
+
+pub use issuing::IssueRequest;
+pub use link::FieldUnit;
+pub use links::FieldLinks;
+pub use presence::UnitPosition;
+pub use record::{LinkWay, RECORDS};
+pub use state::FieldUnits;

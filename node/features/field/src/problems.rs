@@ -1,0 +1,59 @@
+//! The problems that only this crate's routes answer with.
+
+use axum::http::StatusCode;
+use weir_http::problem::Problem;
+use weir_model::id::SiteId;
+use weir_model::{Text, text};
+
+use crate::link::LinkRefusal;
+
+/// A revoked link gets the same answer as one that never was.
+pub(crate) fn refused(why: LinkRefusal) -> Problem {
+    let (name, title, detail) = match why {
+        LinkRefusal::Expired => (
+            "field-link-expired",
+            text!("链接已过期", "the link has run out"),
+            text!("此链接已过期；请向值班室要一个新的", "this link has run out; ask for a new one"),
+        ),
+        LinkRefusal::Invalid => (
+            "field-link-invalid",
+            text!("链接无效", "the link is not valid"),
+            text!(
+                "此链接无效；请打开完整的链接，或向值班室要一个新的",
+                "this link is not valid; open the whole link, or ask for a new one"
+            ),
+        ),
+    };
+    Problem::new(StatusCode::UNAUTHORIZED, name, title, detail)
+}
+
+pub(crate) fn unknown(id: &str) -> Problem {
+    let detail = text!(
+        "本节点没有单兵链接 {id}；见 weir field list",
+        "this node knows no field link {id}; see weir field list"
+    );
+    let title = text!("链接不存在", "no such link");
+    Problem::new(StatusCode::NOT_FOUND, "field-link-unknown", title, detail)
+}
+
+pub(crate) fn no_edge(site: &SiteId) -> Problem {
+    let detail = text!(
+        "{site} 及其上级中心都没有已连接的边缘网关；请改用本站 Wi-Fi 的链接",
+        "neither {site} nor a centre above it has a connected edge; issue a link for this site's \
+         Wi-Fi instead"
+    );
+    Problem::new(StatusCode::NOT_FOUND, "no-edge", text!("没有公网入口", "no edge"), detail)
+}
+
+pub(crate) fn not_now(detail: Text) -> Problem {
+    Problem::new(StatusCode::CONFLICT, "field-link", text!("现在不行", "not now"), detail)
+}
+
+pub(crate) fn not_texted(why: &str) -> Problem {
+    let why = Text::read(why);
+    let detail = text!(
+        "短信未发出：{why}；请改用二维码，或稍后再试",
+        "the SMS was not sent: {why}; use the QR code, or try again later"
+    );
+    Problem::new(StatusCode::CONFLICT, "sms-not-sent", text!("短信未发出", "not sent"), detail)
+}
