@@ -1,14 +1,15 @@
-//! The edge in front of headquarters, through which a mobile gets the self-test.
+//! The edge in front of headquarters, through which a mobile gets the self-test and sends.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::Path;
 use std::time::Duration;
 
-use anyhow::{Result, ensure};
-use serde_json::Value;
+use anyhow::{Context, Result, ensure};
+use serde_json::{Value, json};
 use weir_tests::edge::{Edge, EdgePorts, node_fingerprint};
 
 use crate::node::{Node, Terms};
+use crate::place::OFFICER;
 use crate::wait::until;
 
 const HOST: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 0, 10));
@@ -40,4 +41,13 @@ pub(crate) async fn connected(node: &Node) -> Result<()> {
         Ok(())
     })
     .await
+}
+
+/// Issues a field link that lasts as long as any may, and returns its address.
+pub(crate) async fn field_link(node: &Node) -> Result<String> {
+    let site = node.place.site;
+    let request =
+        json!({ "site": site, "name": "抢险一组", "way": "edge", "minutes": 7 * 24 * 60 });
+    let link: Value = node.api().post("/api/v1/field-links", Some(OFFICER), &request).await?;
+    Ok(link["url"].as_str().context("the field link has no address")?.to_owned())
 }

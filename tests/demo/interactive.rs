@@ -19,7 +19,8 @@ const LOOK: Duration = Duration::from_millis(500);
 /// Runs until `q` is pressed.
 pub(crate) async fn stay(stage: &mut Stage) -> Result<()> {
     let (mut keyboard, mut switches) = (Keyboard::open(), Switches::default());
-    say(&welcome(stage));
+    let field_link = crate::edge::field_link(&stage.nodes[HQ1]).await?;
+    say(&welcome(stage, &field_link));
     let mut fallen = [None::<Instant>; PLACES.len()];
     let mut ticks = interval(LOOK);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -30,7 +31,7 @@ pub(crate) async fn stay(stage: &mut Stage) -> Result<()> {
         };
         match key {
             Some('q') => return Ok(()),
-            Some('h') => say(&welcome(stage)),
+            Some('h') => say(&welcome(stage, &field_link)),
             Some(key) => match switches.press(stage, key).await {
                 Ok(said) => said.iter().for_each(|said| say(said)),
                 Err(error) => say(&format!("未完成 / not done: {error:#}")),
@@ -72,7 +73,7 @@ async fn replace_disk(stage: &mut Stage) {
     }
 }
 
-fn welcome(stage: &Stage) -> String {
+fn welcome(stage: &Stage, field_link: &str) -> String {
     let open_to = stage.terms.open_to;
     let [console, exchange] = [HTTPS, SIP].map(|port| PLACES[HQ1].seen(port, open_to));
     let edge = crate::edge::ports(open_to).https;
@@ -106,6 +107,7 @@ fn welcome(stage: &Stage) -> String {
          {accounts}\n\n\
          其他站点 Other sites\n{also}\n\
          手机自检 Self-test for phones  https://{edge}/g/HQ/check\n\
+         单兵回传 Field unit's link  {field_link}\n\
          话机 SIP account  {phone}@{exchange}  UDP/TCP  {secret}\n\
          {open}\n\n{KEYS}"
     )
