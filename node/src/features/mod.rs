@@ -90,6 +90,11 @@ node::of_features! {
         guests.clone(),
         messages.outlets.clone(),
     ),
+    late: weir_field::late::LateFeature = weir_field::late::LateRecordings::new(
+        &field.links,
+        &footage,
+        &cameras.video.videos.sources,
+    ),
     web: WebFeature = SiteMirrors::new(core),
 }
 

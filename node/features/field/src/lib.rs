@@ -8,6 +8,7 @@ pub mod cli;
 pub mod feature;
 mod guest;
 mod issuing;
+pub mod late;
 mod link;
 mod links;
 mod presence;
