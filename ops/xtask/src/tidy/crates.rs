@@ -59,7 +59,7 @@ const PROGRAM: [&str; 6] = ["node/core", "node/http", RIG, "node/features", "nod
 const RIG: &str = "tests/rig";
 
 /// The features that build on others. A feature that is not listed names none.
-const FEATURE_ARROWS: [(&str, &[&str]); 10] = [
+const FEATURE_ARROWS: [(&str, &[&str]); 11] = [
     ("weir-footage", &["weir-cameras"]),
     ("weir-exchange", &["weir-recordings"]),
     ("weir-messages", &["weir-orders"]),
@@ -82,7 +82,11 @@ const FEATURE_ARROWS: [(&str, &[&str]); 10] = [
         ],
     ),
     ("weir-admin", &["weir-exchange", "weir-messages", "weir-plans"]),
-    ("weir-backup", &["weir-admin", "weir-exchange", "weir-messages", "weir-recordings"]),
+    ("weir-patrols", &["weir-field", "weir-plans", "weir-water"]),
+    (
+        "weir-backup",
+        &["weir-admin", "weir-exchange", "weir-messages", "weir-patrols", "weir-recordings"],
+    ),
 ];
 
 /// Crates that only decide, and what they may not reach by any path.
