@@ -9,17 +9,22 @@ use super::*;
 
 /// One second of a picture of one colour, in packets of RTP.
 fn packets(pattern: &str, first_number: usize, first_ticks: u32) -> Vec<Vec<u8>> {
-    let folder = TempDir::new().unwrap();
     let line = format!(
         "videotestsrc num-buffers=10 pattern={pattern} ! \
          video/x-raw,width=320,height=180,framerate=10/1 ! vp8enc deadline=1 ! \
          rtpvp8pay mtu=60 picture-id-mode=15-bit seqnum-offset={first_number} \
-         timestamp-offset={first_ticks} ! multifilesink next-file=buffer location={}/%d",
-        folder.path().display()
+         timestamp-offset={first_ticks} ! rtpstreampay ! fdsink"
     );
-    let made = Command::new("gst-launch-1.0").arg("-q").args(line.split_whitespace()).status();
-    assert!(made.unwrap().success(), "{line}");
-    (0..).map_while(|nth: u32| std::fs::read(folder.path().join(nth.to_string())).ok()).collect()
+    let made = Command::new("gst-launch-1.0").arg("-q").args(line.split_whitespace()).output();
+    let made = made.unwrap();
+    assert!(made.status.success(), "{line}: {}", String::from_utf8_lossy(&made.stderr));
+    // Each packet follows its length (RFC 4571).
+    let mut rest = made.stdout.as_slice();
+    let next = || {
+        let length = u16::from_be_bytes(rest.split_off(..2)?.try_into().ok()?);
+        rest.split_off(..usize::from(length)).map(<[u8]>::to_vec)
+    };
+    std::iter::from_fn(next).collect()
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
