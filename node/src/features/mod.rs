@@ -95,6 +95,8 @@ node::of_features! {
         &footage,
         &cameras.video.videos.sources,
     ),
+    field_talk: weir_field::talk::TalkFeature =
+        weir_field::talk::UnitLines::new(&field.links, &exchange),
     web: WebFeature = SiteMirrors::new(core),
 }
 

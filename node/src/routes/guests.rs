@@ -49,6 +49,7 @@ fn guests_have_these_routes_and_none_of_them_has_an_inner_side() {
         "field/position post",
         "field/recordings/{began_ms} put",
         "field/state get",
+        "field/talk post",
         "field/whip delete",
         "field/whip post",
         "position get",

@@ -17,6 +17,7 @@ mod record;
 mod routes;
 mod sms;
 mod state;
+pub mod talk;
 #[cfg(test)]
 mod tests;
 mod token;

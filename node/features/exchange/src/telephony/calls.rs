@@ -4,6 +4,7 @@
 //! caller anywhere but to telephones of this one and lines that it shares.
 
 pub(crate) mod groups;
+pub mod guests;
 mod journal;
 mod shift;
 #[cfg(test)]
@@ -356,6 +357,9 @@ impl Plan<'_> {
 
     /// Where another site's caller is led: to telephones of this site.
     fn lead_in(&self, from: &str, dialled: &str) -> Result<Route, Declined> {
+        if let Some(route) = self.lead_to_guest(from, dialled)? {
+            return Ok(route);
+        }
         if let Some(StarCode::Supervise(_, number)) = StarCode::read(dialled)
             && self.is_telephone(from)
         {

@@ -126,6 +126,9 @@ impl Plan<'_> {
         from: &str,
         dialled: &str,
     ) -> Result<Option<RoutingDecision>, Declined> {
+        if let Some(route) = self.lead_to_guest(from, dialled)? {
+            return Ok(Some(self.call(from, route)));
+        }
         let zone = || match self.route(dialled) {
             Dialled::Zone(zone) if self.is_telephone(from) => {
                 Some(StarCode::PageZones(vec![zone.to_string()]))
