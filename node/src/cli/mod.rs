@@ -211,6 +211,9 @@ commands! {
     /// Shifts, the duty log, hand-overs and roll calls / 值班、值班日志、交接班与查岗点名
     #[command(subcommand)]
     Duty(args: duty_args::DutyCommand) => ask(duty::run(args)),
+    /// Patrols of dykes and their reports / 巡堤查险
+    #[command(subcommand)]
+    Patrol(args: weir_patrols::cli::PatrolCommand) => ask(weir_patrols::cli::run(args)),
     /// People and vehicles that report positions / 人员和车辆的位置
     #[command(subcommand)]
     Tracker(args: weir_map::tracks::cli::TrackerCommand) => ask(weir_map::tracks::cli::run(args)),

@@ -31,6 +31,7 @@ use weir_map::tracks::{Tracks, TracksFeature};
 use weir_messages::feature::MessagesFeature;
 use weir_messages::state::{MessageServices, MessagesApi};
 use weir_orders::feature::OrdersFeature;
+use weir_plans::effects::people::People;
 use weir_plans::feature::PlansFeature;
 use weir_recordings::feature::RecordingsFeature;
 use weir_recordings::service::Recordings;
@@ -97,6 +98,11 @@ node::of_features! {
     ),
     field_talk: weir_field::talk::TalkFeature =
         weir_field::talk::UnitLines::new(&field.links, &exchange),
+    patrols: weir_patrols::feature::PatrolsFeature = weir_patrols::state::Patrols::new(
+        field.links.clone(),
+        water.water.clone(),
+        Arc::new(services.people),
+    ),
     web: WebFeature = SiteMirrors::new(core),
 }
 
@@ -108,6 +114,7 @@ pub(crate) struct Services {
     pub(crate) exchange: ExchangeServices,
     pub(crate) water: Arc<Water>,
     pub(crate) messages: MessageServices,
+    pub(crate) people: People,
     pub(crate) roll_calls: Arc<RollCallCounters>,
     pub(crate) shaper: Option<ShaperControl>,
 }

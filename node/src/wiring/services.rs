@@ -60,9 +60,10 @@ pub(super) async fn start(
         base.ship_facts(&site, tasks);
     }
 
-    let (shaper, roll_calls) = (member.shaper.clone(), duty.counters);
+    let (shaper, people, roll_calls) = (member.shaper.clone(), duty.people, duty.counters);
     let core = Arc::new(base.into_core(site, recordings.files.clone(), tasks)?);
-    let services = Services { recordings, video, exchange, water, messages, roll_calls, shaper };
+    let services =
+        Services { recordings, video, exchange, water, messages, people, roll_calls, shaper };
     Ok(Node::new(&core, services))
 }
 

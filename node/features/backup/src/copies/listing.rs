@@ -14,6 +14,7 @@ use weir_core::wakeup::Wakeup;
 use weir_media::recording::Recording;
 use weir_model::id::{RecordId, WallMs};
 use weir_model::record::RecordState;
+use weir_patrols::attachments;
 use weir_recordings::service::transfer::part_file;
 use weir_rules::fax::Fax;
 use weir_rules::incident::Incident;
@@ -39,6 +40,7 @@ enum FileSource {
     Recordings,
     Faxes,
     Incidents,
+    PatrolReports,
 }
 
 /// When one kind of record was last read. The counts are those of the table's changes.
@@ -60,12 +62,15 @@ impl SourceCursor {
 }
 
 impl FileSource {
+    const ALL: [Self; 4] = [Self::Recordings, Self::Faxes, Self::Incidents, Self::PatrolReports];
+
     /// The kind of its records, and that of their files.
     fn kinds(self) -> (&'static str, &'static str) {
         match self {
             Self::Recordings => (Recording::KIND, "recording"),
             Self::Faxes => (Fax::KIND, FileKind::Fax.word()),
             Self::Incidents => (Incident::KIND, FileKind::Picture.word()),
+            Self::PatrolReports => (attachments::RECORD_KIND, FileKind::Attachment.word()),
         }
     }
 }
@@ -75,8 +80,12 @@ impl Copies {
     pub(crate) async fn follow_records(&self) {
         let Ok(table) = self.recordings.records.table() else { return };
         let (changes, pauses_until) = (table.changes(), Instant::now());
-        let mut cursors = [FileSource::Recordings, FileSource::Faxes, FileSource::Incidents]
-            .map(|source| SourceCursor { source, newest_read: None, all_read: None, pauses_until });
+        let mut cursors = FileSource::ALL.map(|source| SourceCursor {
+            source,
+            newest_read: None,
+            all_read: None,
+            pauses_until,
+        });
         let mut voicemail = self.tables.as_ref().map(|tables| (tables, tables.changes()));
         let mut voicemail_due = Instant::now();
         let mut pinned = self.files.footage.pinned.subscribe();
@@ -127,6 +136,9 @@ impl Copies {
             FileSource::Recordings => self.recorded_parts(most).await?,
             FileSource::Faxes => self.fax_pages(most).await?,
             FileSource::Incidents => self.pictures(most).await?,
+            FileSource::PatrolReports => {
+                attachments::kept(&self.recordings.records, &self.sites.own, most).await?
+            }
         };
         self.note_files(files, reads_all.then_some(cursor.source.kinds().1)).await;
         cursor.newest_read = Some(count);

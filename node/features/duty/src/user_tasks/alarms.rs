@@ -80,6 +80,8 @@ impl WaitingAlarm<'_> {
             (_, Some(order)) => format!("#/orders/{order}"),
             _ if kind == NOT_SENT => "#/messages".into(),
             _ if kind == "tracker_sos" => "#/map/positions".into(),
+            _ if kind == "dyke_danger" => cause.key.replacen(kind, "#/patrols/reports", 1),
+            _ if kind == "patrol_missed" => "#/patrols".into(),
             _ if kind.starts_with("response_") => "#/response".into(),
             _ => format!("#/site/{}", self.home()),
         }

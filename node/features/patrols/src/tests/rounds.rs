@@ -1,0 +1,93 @@
+//! Patrols, and what the site does about a round without a report.
+
+use serde_json::{Value, json};
+
+use super::{Bench, Mobile, minutes_ago};
+use crate::api::patrols::PATH;
+
+fn hourly(mobile: &Mobile<'_>) -> Value {
+    json!({
+        "site": "HQ", "section": "东堤", "links": [mobile.link], "interval_min": 60,
+        "leader": "leader",
+    })
+}
+
+fn of_rounds(bench: &Bench, key: &str) -> Value {
+    let rounds = bench.read(PATH)["patrols"][0]["rounds"].take();
+    rounds.as_array().unwrap().iter().map(|one| one[key].clone()).collect()
+}
+
+#[test]
+fn a_missed_round_rings_the_leader_once_and_a_late_report_says_so() {
+    let bench = Bench::start();
+    let (mobile, none) = (bench.mobile("HQ"), json!({ "danger": "none" }));
+    let patrol = bench.rig.person("hq.officer").post(PATH, hourly(&mobile)).unwrap();
+    let due = || mobile.ask("GET", "patrol", "").1["patrol"]["due_ms"].as_u64().unwrap();
+    assert_eq!(due(), patrol["from_ms"].as_u64().unwrap() + 3_600_000);
+    mobile.report(1, &none);
+    assert_eq!(due(), patrol["from_ms"].as_u64().unwrap() + 7_200_000);
+    bench.pass(70);
+    bench.mobile("HQ").report(1, &none);
+    bench.pass(53);
+
+    let called = json!([null, "confirmed", null]);
+    bench.rig.until("the leader has confirmed", || of_rounds(&bench, "call") == called);
+    assert_eq!(of_rounds(&bench, "state"), json!(["walked", "missed", "due"]));
+    assert!(bench.rig.has_alarm("patrol_missed"));
+
+    bench.pass(10);
+    mobile.report(2, &json!({ "danger": "none", "at_ms": minutes_ago(30) }));
+    bench.rig.until("the alarm is over", || !bench.rig.has_alarm("patrol_missed"));
+    assert_eq!(of_rounds(&bench, "state"), json!(["walked", "late", "due"]));
+    let calls = bench.calls.0.lock().unwrap().clone();
+    assert!(matches!(&calls[..], [one] if one.contains("13800000007") && one.contains("东堤")));
+}
+
+#[test]
+fn each_missed_round_has_its_alarm_and_that_of_the_last_waits_to_be_seen() {
+    let bench = Bench::start();
+    let mut request = hourly(&bench.mobile("HQ"));
+    request["until_ms"] = (minutes_ago(0) + 150 * 60_000).into();
+    bench.rig.person("hq.officer").post(PATH, request).unwrap();
+    let active = || -> Vec<_> {
+        bench.alarms("patrol_missed").iter().map(|(_, one)| one.active().is_some()).collect()
+    };
+    bench.pass(63);
+    bench.rig.until("the first is raised", || of_rounds(&bench, "call")[0] == "confirmed");
+    bench.pass(60);
+    bench.rig.until("the second takes its place", || active() == [true, false]);
+    bench.acknowledge(bench.alarms("patrol_missed")[0].0);
+    bench.rig.until("it is over", || active() == [false]);
+    assert_eq!(bench.calls.0.lock().unwrap().len(), 2);
+}
+
+#[test]
+fn a_patrol_that_could_not_be_kept_is_refused_and_an_ended_one_owes_nothing() {
+    let bench = Bench::start();
+    let request = hourly(&bench.mobile("HQ"));
+    let (officer, other) = (bench.rig.person("hq.officer"), bench.rig.person("r3.officer"));
+    let wrong = [
+        ("links", json!([bench.mobile("R3").link]), "does not work for HQ"),
+        ("leader", json!("chief"), "no extension or mobile"),
+        ("interval_min", json!(0), "10 to 1440"),
+        ("interval_min", json!(1_000), "not one round"),
+        ("until_ms", json!(u64::MAX), "the links run out"),
+    ];
+    for (key, value, why) in wrong {
+        let mut request = request.clone();
+        request[key] = value;
+        let refused = officer.post(PATH, request).unwrap_err();
+        assert!(refused.detail.contains(why), "{refused:?}");
+    }
+    assert_eq!(other.post(PATH, request.clone()).unwrap_err().status, 403);
+    let path = format!("{PATH}/{}", officer.post(PATH, request).unwrap()["id"].as_str().unwrap());
+    assert_eq!(other.delete(&path).unwrap_err().status, 403);
+    assert_eq!(other.get(PATH).unwrap()["patrols"], json!([]));
+
+    bench.pass(63);
+    bench.rig.until("a round is missed", || bench.rig.has_alarm("patrol_missed"));
+    assert_eq!(officer.delete(&path).unwrap()["state"], "ended");
+    bench.rig.until("the alarm is over", || !bench.rig.has_alarm("patrol_missed"));
+    bench.pass(180);
+    assert_eq!(of_rounds(&bench, "state"), json!(["missed"]));
+}
