@@ -598,6 +598,8 @@ export interface components {
             /** @description Where on its way the picture is held up. */
             failed_step?: components["schemas"]["CameraStepWord"];
             id: string;
+            /** @description Present where it is a mobile that was given a link, and no camera of the directory. */
+            is_field_unit?: boolean;
             name: string;
             said: components["schemas"]["BilingualText"] | null;
             site: string;
@@ -613,7 +615,7 @@ export interface components {
             way?: components["schemas"]["CameraWayWord"];
         };
         /** @enum {string} */
-        CameraCodecWord: "h264" | "h265" | "jpeg" | "opus" | "g711" | "aac";
+        CameraCodecWord: "h264" | "h265" | "jpeg" | "opus" | "g711" | "aac" | "vp8";
         /** @enum {string} */
         CameraStateWord: "idle" | "connecting" | "moving" | "still" | "no_room" | "lost" | "camera" | "refused" | "no_way" | "no_such_camera";
         /** @enum {string} */
@@ -666,7 +668,7 @@ export interface components {
          * @description A kind of record, or something else that answers depend on. `reachability` is which sites this node reaches, `agent` the status of this site's agents, and `sound` which sounds lie ready.
          * @enum {string}
          */
-        ChangeTopic: "agent" | "alarm" | "area_warning" | "directory" | "fax" | "gate_order" | "incident" | "message" | "reachability" | "reading" | "recovery" | "response" | "roll_call" | "shift" | "sound" | "talk_call" | "task" | "warning";
+        ChangeTopic: "agent" | "alarm" | "area_warning" | "directory" | "fax" | "field_link" | "gate_order" | "incident" | "message" | "patrol" | "patrol_report" | "reachability" | "reading" | "recovery" | "response" | "roll_call" | "shift" | "sound" | "talk_call" | "task" | "warning";
         ChangedTopics: {
             topics: components["schemas"]["ChangeTopic"][];
         };
@@ -946,6 +948,8 @@ export interface components {
             file: string;
             site: string;
         };
+        /** @enum {string} */
+        DykeDanger: "none" | "piping" | "seepage" | "leak" | "slide" | "crack" | "bank_collapse" | "overtopping" | "sinkhole" | "wave_erosion" | "structure" | "other";
         EdgeConnection: {
             /** @description As the node's file has it. */
             address: string;
@@ -1220,6 +1224,94 @@ export interface components {
             /** @description Up to 24 for a person and 720 for a vehicle. Without it, until the site's shift ends. */
             hours?: number | null;
         };
+        FieldLink: {
+            /** @description When the unit last began to send. */
+            began_ms: number | null;
+            expires_ms: number;
+            id: string;
+            /** @description The serving site is not known to have the link's issue, or its revocation. */
+            is_undelivered: boolean;
+            issued: components["schemas"]["WrittenBy"];
+            issued_at: string;
+            /** @description Absent when the link is not open, or the serving site has not answered. */
+            live: components["schemas"]["FieldUnitLive"] | null;
+            name: string;
+            person: string | null;
+            revoked: components["schemas"]["WrittenBy"] | null;
+            served_by: string;
+            /** @description For which the unit works. */
+            site: string;
+            /** @description The unit's id among the cameras. */
+            source: string;
+            state: components["schemas"]["FieldLinkState"];
+            /** @description The oldest first. */
+            texts: components["schemas"]["FieldLinkSms"][];
+            /** @description The secret address of one open link, at the node that issued it, for who may issue it. */
+            url: string | null;
+            way: components["schemas"]["FieldLinkWay"];
+        };
+        FieldLinkRequest: {
+            /** @description 720 by default, and at most 10080. */
+            minutes?: number | null;
+            /** @description What the unit is called; by default the person's name. */
+            name?: string | null;
+            /** @description For `wifi`: `https://HOST` as the mobile reaches this node; by default `console_url`. */
+            origin?: string | null;
+            /** @description Somebody of the directory. The link is void once they leave it. */
+            person?: string | null;
+            /** @description For which the unit works. */
+            site: string;
+            way: components["schemas"]["FieldLinkWay"];
+        };
+        FieldLinkSms: {
+            outcome: components["schemas"]["FieldLinkSmsOutcome"];
+            sent: components["schemas"]["WrittenBy"];
+            to: string;
+        };
+        /** @enum {string} */
+        FieldLinkSmsOutcome: "sent" | "unknown";
+        FieldLinkSmsRequest: {
+            /** @description By default the mobile of the link's person. */
+            to?: string | null;
+        };
+        /**
+         * @description A link is `void` when its person or site has left the directory, or when one of its sites has since lost a disk, which may have held its revocation.
+         * @enum {string}
+         */
+        FieldLinkState: "open" | "expired" | "revoked" | "void";
+        /**
+         * @description How the mobile reaches Weir.
+         * @enum {string}
+         */
+        FieldLinkWay: "edge" | "wifi";
+        FieldLinks: {
+            /** @description Open ones first, then those that expired within 7 days; among each the newest first. */
+            links: components["schemas"]["FieldLink"][];
+            now_ms: number;
+        };
+        FieldTalk: {
+            /** @description Any telephone of any site reaches the unit by this number, once. */
+            dial: string;
+            /** @description It must be dialled within this time. */
+            valid_ms: number;
+        };
+        FieldUnitLive: {
+            is_sending: boolean;
+            is_talking: boolean;
+            position: components["schemas"]["FieldUnitPosition"] | null;
+            /** @description Since its page was last heard, to some seconds. Absent if it has not been. */
+            seen_age_ms: number | null;
+        };
+        /** @description WGS-84. */
+        FieldUnitPosition: {
+            /** Format: double */
+            accuracy_m: number;
+            age_ms: number;
+            /** Format: double */
+            lat: number;
+            /** Format: double */
+            lon: number;
+        };
         /** @description A queue's figures. The first two are current, the others count today. */
         FiguresAnswer: {
             /** Format: double */
@@ -1244,6 +1336,8 @@ export interface components {
             turned_away: number;
             waiting: number;
         };
+        /** @enum {string} */
+        FirstReportFormat: "pdf" | "docx";
         /**
          * @description The most pressing comes first.
          *     - `reached`: The value is at or above the zone's.
@@ -1264,6 +1358,8 @@ export interface components {
             /** @description How long its footage is kept, unless an incident pins it. */
             days: number;
             id: string;
+            /** @description A mobile that has or had a link, and no camera of the directory. */
+            is_field_unit: boolean;
             /** @description `null` unless this node serves its site. */
             is_recording: boolean | null;
             name: string;
@@ -1953,6 +2049,11 @@ export interface components {
             /** @description Where this node serves the file, if it has it. */
             url: string | null;
         };
+        /**
+         * @description What came of ringing a team's leader. A later variant overrules an earlier one.
+         * @enum {string}
+         */
+        LeaderCall: "ringing" | "unknown" | "not_reached" | "confirmed";
         /** @enum {string} */
         Level: "clear" | "blue" | "yellow" | "orange" | "red";
         LevelAhead: {
@@ -2777,6 +2878,98 @@ export interface components {
             /** @description Absent: nothing stands there. */
             rtt_ms: number | null;
             used: boolean;
+        };
+        Patrol: {
+            ended: components["schemas"]["WrittenBy"] | null;
+            from_ms: number;
+            id: string;
+            interval_min: number;
+            leader: string;
+            leader_name: string;
+            links: components["schemas"]["PatrolLink"][];
+            /** @description The last 48 that have begun, the oldest first. */
+            rounds: components["schemas"]["PatrolRound"][];
+            section: string;
+            set: components["schemas"]["WrittenBy"];
+            site: string;
+            state: components["schemas"]["PatrolState"];
+            until_ms: number;
+        };
+        PatrolLink: {
+            id: string;
+            name: string;
+        };
+        /** @description In WGS-84. */
+        PatrolPosition: {
+            /** Format: double */
+            accuracy_m: number | null;
+            /** Format: double */
+            lat: number;
+            /** Format: double */
+            lon: number;
+        };
+        PatrolReport: {
+            alarm: string | null;
+            /** @description As `K12+300`, or as it was typed if `chainage_m` is null. */
+            chainage: string;
+            /** Format: double */
+            chainage_m: number | null;
+            danger: components["schemas"]["DykeDanger"];
+            id: string;
+            /** @description It came more than two minutes after it was made. */
+            is_late: boolean;
+            is_voice_awaited: boolean;
+            link: string;
+            made_ms: number;
+            /** @description The paths of the photographs that have come. */
+            photos: string[];
+            photos_awaited: number;
+            position: components["schemas"]["PatrolPosition"] | null;
+            received_ms: number;
+            remark: string;
+            reporter: string;
+            section: string;
+            site: string;
+            /** @description The name on the link. */
+            unit: string;
+            voice: string | null;
+        };
+        PatrolReports: {
+            /** @description The one that was made last comes first. */
+            reports: components["schemas"]["PatrolReport"][];
+        };
+        PatrolRequest: {
+            /** @description Now, if it is not given or has passed. */
+            from_ms?: number | null;
+            interval_min: number;
+            /** @description The person who is rung when a round is missed. */
+            leader: string;
+            /** @description The team's field links. A report through any of them counts. */
+            links: string[];
+            section: string;
+            site: string;
+            /** @description When the last of its links runs out, unless an earlier time is given. */
+            until_ms?: number | null;
+        };
+        PatrolRound: {
+            call: components["schemas"]["LeaderCall"] | null;
+            from_ms: number;
+            number: number;
+            report: string | null;
+            state: components["schemas"]["PatrolRoundState"];
+            until_ms: number;
+        };
+        /**
+         * @description - `late`: Its report was made in time, and came after the round was judged.
+         * @enum {string}
+         */
+        PatrolRoundState: "due" | "walked" | "missed" | "late";
+        /** @enum {string} */
+        PatrolState: "running" | "planned" | "over" | "ended";
+        Patrols: {
+            now_ms: number;
+            /** @description Those that run come first. */
+            patrols: components["schemas"]["Patrol"][];
         };
         /** @enum {string} */
         PauseReason: "rest" | "meal" | "training" | "paperwork" | "other" | "no_answer";
