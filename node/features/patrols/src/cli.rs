@@ -14,7 +14,7 @@ use weir_model::text;
 
 use crate::api::patrols::{self, Patrol, PatrolList, PatrolRequest, PatrolState};
 use crate::api::reports::{self, PatrolReport, PatrolReports};
-use crate::rules::rounds::{MINUTE_MS, PatrolRoundState};
+use crate::rules::rounds::{MINUTE_DURATION_MS, PatrolRoundState};
 
 #[derive(Debug, Subcommand)]
 pub enum PatrolCommand {
@@ -113,7 +113,8 @@ fn lines<T>(all: &[T], line: fn(&T) -> String) -> String {
 async fn set(new: NewPatrol) -> Result<()> {
     let NewPatrol { target, site, section, link: links, every: interval_min, leader, hours } = new;
     // The spare minute keeps the last round whole, although the node begins a moment later.
-    let until_ms = hours.map(|hours| wall().plus_ms((u64::from(hours) * 60 + 1) * MINUTE_MS).0);
+    let until_ms =
+        hours.map(|hours| wall().plus_ms((u64::from(hours) * 60 + 1) * MINUTE_DURATION_MS).0);
     let request =
         PatrolRequest { site, section, links, interval_min, leader, from_ms: None, until_ms };
     let patrol: Patrol = client(&target).post(patrols::PATH, &request).await?;

@@ -24,14 +24,14 @@ use crate::records::derived_id;
 use crate::records::report::{AttachmentSlot, Finding, ReportEvent, ReportRecord, ReportWords};
 use crate::rules::chainage::Chainage;
 use crate::rules::danger::DykeDanger;
-use crate::rules::rounds::MINUTE_MS;
+use crate::rules::rounds::MINUTE_DURATION_MS;
 use crate::state::{Patrols, Shared, of_team};
 
 pub(super) const NAME_CHARS_MAX: usize = 40;
 const REMARK_CHARS_MAX: usize = 500;
 /// A link that has got into wrong hands cannot bury the other alarms at once.
 const REPORTS_PER_SPAN_MAX: usize = 30;
-const REPORTS_SPAN_MS: u64 = 10 * MINUTE_MS;
+const SPAN_DURATION_MS: u64 = 10 * MINUTE_DURATION_MS;
 
 #[derive(Debug, Deserialize)]
 struct SentReport {
@@ -113,7 +113,7 @@ impl SentReport {
 impl Patrols {
     fn count_arrival(&self, link: RecordId, now: WallMs) -> Result<(), Problem> {
         let mut arrivals = lock(&self.arrivals);
-        arrivals.retain(|(_, at)| at.0.abs_diff(now.0) < REPORTS_SPAN_MS);
+        arrivals.retain(|(_, at)| at.0.abs_diff(now.0) < SPAN_DURATION_MS);
         if arrivals.iter().filter(|(one, _)| *one == link).count() >= REPORTS_PER_SPAN_MAX {
             return Err(Problem::busy(text!(
                 "本链接的报告过于频繁，请稍后重试；有险情请立即打电话",
@@ -244,7 +244,7 @@ pub(crate) async fn put_voice(
     patrols.attach(&chosen, AttachmentSlot::Voice, request).await
 }
 
-/// Of several patrols of one link, the page is told the one that is due first.
+/// If a link has several patrols, the page is told the one that is due first.
 pub(crate) async fn duties(
     State(patrols): Shared,
     headers: HeaderMap,

@@ -15,7 +15,7 @@ use weir_model::record::{RecordEntry, RecordState};
 
 use super::keep_first;
 use crate::rules::danger::DykeDanger;
-use crate::rules::rounds::{DELIVERY_DELAY_MS, MINUTE_MS};
+use crate::rules::rounds::{DELIVERY_DELAY_MS, MINUTE_DURATION_MS};
 
 pub(super) const REPORT: Declaration<ReportRecord> = Declaration {
     lists_open: false,
@@ -154,7 +154,7 @@ impl ReportWords {
             add(&format!("，位于 {place}"), &format!(", at {place}"));
         }
         if self.is_late() {
-            let n = self.received.since(self.finding.made) / MINUTE_MS;
+            let n = self.received.since(self.finding.made) / MINUTE_DURATION_MS;
             add(
                 &format!("（填报后 {n} 分钟才送达）"),
                 &format!(" (it came {n} min after it was made)"),

@@ -8,7 +8,7 @@ use weir_model::id::{RecordId, WallMs};
 
 /// How long a report may be on its way. A round is judged so long after its end.
 pub(crate) const DELIVERY_DELAY_MS: u64 = 120_000;
-pub(crate) const MINUTE_MS: u64 = 60_000;
+pub(crate) const MINUTE_DURATION_MS: u64 = 60_000;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Timetable {
@@ -38,7 +38,7 @@ pub(crate) enum PatrolRoundState {
 
 impl Timetable {
     fn interval_ms(self) -> u64 {
-        u64::from(self.interval_min.max(1)) * MINUTE_MS
+        u64::from(self.interval_min.max(1)) * MINUTE_DURATION_MS
     }
 
     /// The times of a round. The first has the number 1.
