@@ -6,23 +6,28 @@
   import { fieldUnits } from './units.svelte';
   import { w } from './words';
 
-  let { link }: { link: FieldLink } = $props();
+  /** `isBrief`: it shares one line with keys. */
+  let { link, isBrief = false }: { link: FieldLink; isBrief?: boolean } = $props();
   const standing = $derived(fieldUnits.standing(link));
   const marker = $derived(fieldUnits.marker(link));
   const seenMs = $derived(standing === 'sending' ? null : link.live?.seen_age_ms ?? null);
 </script>
 
 <p data-standing={standing}>
-  <span class="tag" class:tone-strong={standing === 'sending'} class:tone-fault={standing === 'unknown'}>
-    {w(standing)}
-  </span>
+  {#if !isBrief}
+    <span
+      class="tag" class:tone-strong={standing === 'sending'} class:tone-fault={standing === 'unknown'}
+    >
+      {w(standing)}
+    </span>
+  {/if}
   {#if link.live?.is_talking}<span class="tag">{w('talking')}</span>{/if}
   {#if seenMs !== null}
     <span class="num">{w('heard', { ago: ago(seenMs + fieldUnits.polled.ageMs) })}</span>
   {/if}
   {#if marker}
     <span class="num quiet">
-      {marker.at.map((degrees) => degrees.toFixed(5)).join(', ')}
+      {#if !isBrief}{marker.at.map((degrees) => degrees.toFixed(5)).join(', ')}{/if}
       {w('accuracy', { n: marker.accuracyM })}
     </span>
     <span class="num">{w('located', { ago: marker.age })}</span>

@@ -18,6 +18,6 @@
 </script>
 
 {#if link}
-  <UnitFacts {link} />
+  <UnitFacts {link} isBrief />
   {#if !session.isViewer}<TalkButton link={link.id} name={link.name} />{/if}
 {/if}

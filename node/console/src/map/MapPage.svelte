@@ -97,6 +97,11 @@
     const points = flood?.flatMap(({ rings }) => rings[0] ?? []) ?? ring;
     untrack(() => viewport.reveal(points));
   });
+  // A field unit may be outside what the map shows at first.
+  const pickedUnit = $derived(picked?.kind === 'field' ? picked.id : null);
+  $effect(() => {
+    if (pickedUnit) untrack(() => picked && viewport.reveal([picked.at]));
+  });
 
   function pick(mark: Mark | null) {
     pickedKey = mark && keyOf(mark);

@@ -51,12 +51,13 @@
         {:catch}
           <!-- The picture matters more than these keys. -->
         {/await}
+      {:else}
+        {#await import('../footage/RecordKey.svelte') then { default: RecordKey }}
+          {#key chosen.id}<RecordKey camera={chosen.id} />{/key}
+        {:catch}
+          <!-- The picture matters more than this key. -->
+        {/await}
       {/if}
-      {#await import('../footage/RecordKey.svelte') then { default: RecordKey }}
-        {#key chosen.id}<RecordKey camera={chosen.id} />{/key}
-      {:catch}
-        <!-- The picture matters more than this key. -->
-      {/await}
       <a class="button" href={footageLink(chosen.id)} onclick={onclose} data-testid="picture-footage">
         <Icon name="play" size={14} />{w('footage')}
       </a>
