@@ -23,14 +23,8 @@ impl TimedRecording {
     pub(super) fn new(began_ms: u64, units: Vec<SourceUnit>) -> Self {
         let first_ns = units.iter().map(|unit| unit.at_ns).min().unwrap_or(0);
         let has_b_frames = units.iter().any(|unit| unit.is_reordered);
-        let frames = units.into_iter().filter_map(
-            |SourceUnit {
-                 kind,
-                 codec,
-                 at_ns,
-                 bytes,
-                 ..
-             }| {
+        let frames =
+            units.into_iter().filter_map(|SourceUnit { kind, codec, at_ns, bytes, .. }| {
                 let ms = Some((at_ns - first_ns) / 1_000_000);
                 let ms = ms.filter(|ms| *ms < RECORDING_DURATION_MAX_MS)?;
                 let at_ms = i64::try_from(began_ms.checked_add(ms)?).ok()?;
@@ -43,8 +37,7 @@ impl TimedRecording {
                     follows_loss: false,
                     bytes: bytes.into(),
                 })
-            },
-        );
+            });
         let (mut sounds, pictures): (Vec<_>, _) =
             frames.partition(|frame| frame.kind == UnitKind::Sound);
         sounds.sort_by_key(|frame| frame.at_ms);
@@ -84,27 +77,17 @@ impl TimedRecording {
         let mut groups = self.groups();
         groups.retain(|(_, time)| {
             let (from, until) = (time.start.unsigned_abs(), time.end.unsigned_abs());
-            missing
-                .iter()
-                .any(|gap| gap.start < until && from < gap.end)
+            missing.iter().any(|gap| gap.start < until && from < gap.end)
         });
         let Some((first, last)) = groups.first().zip(groups.last()) else {
             return Vec::new();
         };
         let sounds = self.sounds.into_iter();
-        let mut sounds = sounds
-            .filter(|sound| (first.1.start..last.1.end).contains(&sound.at_ms))
-            .peekable();
+        let mut sounds =
+            sounds.filter(|sound| (first.1.start..last.1.end).contains(&sound.at_ms)).peekable();
         let mut frames = Vec::new();
-        for picture in self
-            .pictures
-            .into_iter()
-            .take(last.0.end + 1)
-            .skip(first.0.start)
-        {
-            frames.extend(std::iter::from_fn(|| {
-                sounds.next_if(|one| one.at_ms < picture.at_ms)
-            }));
+        for picture in self.pictures.into_iter().take(last.0.end + 1).skip(first.0.start) {
+            frames.extend(std::iter::from_fn(|| sounds.next_if(|one| one.at_ms < picture.at_ms)));
             frames.push(picture);
         }
         frames.extend(sounds);

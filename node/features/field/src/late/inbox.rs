@@ -66,12 +66,7 @@ impl Inbox {
         now: WallMs,
         piece: RecordingPiece<'_>,
     ) -> Result<usize, InboxRefusal> {
-        let RecordingPiece {
-            name,
-            issued,
-            offset,
-            bytes,
-        } = piece;
+        let RecordingPiece { name, issued, offset, bytes } = piece;
         if name.total_bytes > RECORDING_MAX_BYTES {
             return Err(InboxRefusal::TooLarge);
         }
@@ -85,11 +80,7 @@ impl Inbox {
         if !self.arriving.contains_key(&name.link) {
             self.admit(now, name, issued)?;
         }
-        let new = || ArrivingRecording {
-            name,
-            bytes: Vec::new(),
-            touched: now,
-        };
+        let new = || ArrivingRecording { name, bytes: Vec::new(), touched: now };
         let recording = self.arriving.entry(name.link).or_insert_with(new);
         if offset == recording.bytes.len() && !bytes.is_empty() {
             recording.bytes.extend_from_slice(bytes);
@@ -108,16 +99,10 @@ impl Inbox {
         if promised + name.total_bytes > ARRIVING_MAX_BYTES {
             return Err(InboxRefusal::Full);
         }
-        self.accounts
-            .retain(|_, one| now.0.saturating_sub(one.issued.0) < ACCOUNT_DURATION_MS);
-        let account = self.accounts.entry(name.link).or_insert(LinkAccount {
-            issued,
-            charged_bytes: 0,
-        });
-        let earned = now
-            .0
-            .saturating_sub(issued.0)
-            .saturating_mul(ALLOWED_BYTES_PER_MS);
+        self.accounts.retain(|_, one| now.0.saturating_sub(one.issued.0) < ACCOUNT_DURATION_MS);
+        let account =
+            self.accounts.entry(name.link).or_insert(LinkAccount { issued, charged_bytes: 0 });
+        let earned = now.0.saturating_sub(issued.0).saturating_mul(ALLOWED_BYTES_PER_MS);
         if account.charged_bytes > earned.saturating_add(RECORDING_MAX_BYTES as u64) {
             return Err(InboxRefusal::OverAllowance);
         }
@@ -133,8 +118,6 @@ impl Inbox {
         if let Some(account) = self.accounts.get_mut(&name.link) {
             account.charged_bytes += name.total_bytes.max(CHARGE_MIN_BYTES) as u64;
         }
-        self.arriving
-            .remove(&name.link)
-            .map(|recording| recording.bytes)
+        self.arriving.remove(&name.link).map(|recording| recording.bytes)
     }
 }

@@ -14,8 +14,9 @@ use std::time::Duration;
 
 use axum::Json;
 use axum::body::Bytes;
-use axum::extract::{Path, Query, State};
-use axum::http::{HeaderMap, StatusCode};
+use axum::extract::{FromRequestParts, Path, Query, State};
+use axum::http::StatusCode;
+use axum::http::request::Parts;
 use serde::{Deserialize, Serialize};
 use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::time::timeout;
@@ -40,8 +41,6 @@ use crate::{FieldLinks, FieldUnit};
 const PIECE_MAX_BYTES: usize = 256 << 10;
 const DEMUXERS_MAX: usize = 2;
 const TURN_TIMEOUT: Duration = Duration::from_secs(10);
-
-type Shared = State<Arc<LateRecordings>>;
 
 pub struct LateRecordings {
     links: Arc<FieldLinks>,
@@ -97,6 +96,20 @@ impl Feature for LateFeature {
     async fn findings(_: &LateRecordings, _: &mut Snapshot) {}
 }
 
+/// The unit of a link that may still deliver. It is judged before the body is read.
+struct AdmittedLate(FieldUnit);
+
+impl FromRequestParts<Arc<LateRecordings>> for AdmittedLate {
+    type Rejection = Problem;
+
+    async fn from_request_parts(
+        parts: &mut Parts,
+        late: &Arc<LateRecordings>,
+    ) -> Result<Self, Problem> {
+        late.links.admit_late(&parts.headers).await.map(Self)
+    }
+}
+
 #[derive(Debug, Serialize, Deserialize)]
 struct TimeSpan {
     from_ms: u64,
@@ -124,61 +137,35 @@ struct UploadProgress {
 }
 
 async fn gaps(
-    State(late): Shared,
-    headers: HeaderMap,
+    State(late): State<Arc<LateRecordings>>,
+    AdmittedLate(unit): AdmittedLate,
     Query(asked): Query<TimeSpan>,
 ) -> Result<Json<FootageGaps>, Problem> {
-    let unit = late.links.admit_late(&headers).await?;
     let missing = missing(&late, &unit, asked.from_ms..asked.until_ms).await?;
-    let gaps = missing.iter().map(|gap| TimeSpan {
-        from_ms: gap.start,
-        until_ms: gap.end,
-    });
-    Ok(Json(FootageGaps {
-        now_ms: wall().0,
-        gaps: gaps.collect(),
-    }))
+    let gaps = missing.iter().map(|gap| TimeSpan { from_ms: gap.start, until_ms: gap.end });
+    Ok(Json(FootageGaps { now_ms: wall().0, gaps: gaps.collect() }))
 }
 
 /// `began_ms` is by the node's clock, and names the recording.
 async fn upload(
-    State(late): Shared,
+    State(late): State<Arc<LateRecordings>>,
     Path((_site, began_ms)): Path<(String, u64)>,
-    Query(PiecePlace {
-        offset,
-        total_bytes,
-    }): Query<PiecePlace>,
-    headers: HeaderMap,
+    Query(PiecePlace { offset, total_bytes }): Query<PiecePlace>,
+    AdmittedLate(unit): AdmittedLate,
     bytes: Bytes,
 ) -> Result<Json<UploadProgress>, Problem> {
-    let unit = late.links.admit_late(&headers).await?;
-    let name = RecordingName {
-        link: unit.id,
-        began_ms,
-        total_bytes,
-    };
-    let piece = RecordingPiece {
-        name,
-        issued: unit.issued,
-        offset,
-        bytes: &bytes,
-    };
+    let name = RecordingName { link: unit.id, began_ms, total_bytes };
+    let piece = RecordingPiece { name, issued: unit.issued, offset, bytes: &bytes };
     let received_bytes = lock(&late.inbox).put(wall(), piece).map_err(refused)?;
     if received_bytes < total_bytes {
-        return Ok(Json(UploadProgress {
-            received_bytes,
-            is_stored: false,
-        }));
+        return Ok(Json(UploadProgress { received_bytes, is_stored: false }));
     }
     let _place = turn(&late.demuxers).await?;
     let file = lock(&late.inbox).take(name).ok_or_else(busy)?;
     let demuxed = late.sources.demux(&file).await;
     let demuxed = demuxed.map_err(|error| not_demuxed(&unit, error))?;
     store(&late, &unit, TimedRecording::new(began_ms, demuxed)).await?;
-    Ok(Json(UploadProgress {
-        received_bytes,
-        is_stored: true,
-    }))
+    Ok(Json(UploadProgress { received_bytes, is_stored: true }))
 }
 
 /// Only a time at which the link was open can be missing.
@@ -191,10 +178,7 @@ async fn missing(
     if time.is_empty() {
         return Ok(Vec::new());
     }
-    late.footage
-        .missing(&unit.source, time)
-        .await
-        .map_err(not_stored)
+    late.footage.missing(&unit.source, time).await.map_err(not_stored)
 }
 
 async fn store(
@@ -208,18 +192,11 @@ async fn store(
     if frames.is_empty() {
         return Ok(());
     }
-    late.footage
-        .deliver(unit.source.clone(), frames)
-        .await
-        .map_err(not_stored)
+    late.footage.deliver(unit.source.clone(), frames).await.map_err(not_stored)
 }
 
 async fn turn(places: &Semaphore) -> Result<SemaphorePermit<'_>, Problem> {
-    timeout(TURN_TIMEOUT, places.acquire())
-        .await
-        .ok()
-        .and_then(Result::ok)
-        .ok_or_else(busy)
+    timeout(TURN_TIMEOUT, places.acquire()).await.ok().and_then(Result::ok).ok_or_else(busy)
 }
 
 fn busy() -> Problem {
@@ -257,12 +234,7 @@ fn not_demuxed(unit: &FieldUnit, error: DemuxError) -> Problem {
         why = why
     );
     let title = text!("录像已损坏", "the recording is damaged");
-    Problem::new(
-        StatusCode::UNPROCESSABLE_ENTITY,
-        "recording-damaged",
-        title,
-        detail,
-    )
+    Problem::new(StatusCode::UNPROCESSABLE_ENTITY, "recording-damaged", title, detail)
 }
 
 /// The cause is for the node's log, and not for a guest.

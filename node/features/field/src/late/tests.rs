@@ -15,21 +15,9 @@ use crate::tests::Bench;
 const MATROSKA: &[u8] = include_bytes!("recordings/chromium-h264.mkv");
 const FILES: [(&[u8], UnitCodec, UnitCodec); 4] = [
     (MATROSKA, UnitCodec::H264, UnitCodec::Opus),
-    (
-        include_bytes!("recordings/chromium-vp8.webm"),
-        UnitCodec::Vp8,
-        UnitCodec::Opus,
-    ),
-    (
-        include_bytes!("recordings/chromium-opus.mp4"),
-        UnitCodec::H264,
-        UnitCodec::Opus,
-    ),
-    (
-        include_bytes!("recordings/ffmpeg-aac.mp4"),
-        UnitCodec::H264,
-        UnitCodec::Aac,
-    ),
+    (include_bytes!("recordings/chromium-vp8.webm"), UnitCodec::Vp8, UnitCodec::Opus),
+    (include_bytes!("recordings/chromium-opus.mp4"), UnitCodec::H264, UnitCodec::Opus),
+    (include_bytes!("recordings/ffmpeg-aac.mp4"), UnitCodec::H264, UnitCodec::Aac),
 ];
 
 /// The holder of a link that was issued half a minute ago, and lasts a minute.
@@ -45,9 +33,7 @@ impl Mobile {
     fn start() -> Self {
         let mut bench = Bench::start_with(&[FootageFeature::RECORDS]);
         let (core, tasks) = (bench.rig.core.clone(), &bench.rig.tasks);
-        let program = std::env::current_exe()
-            .unwrap()
-            .with_file_name("../examples/media-worker");
+        let program = std::env::current_exe().unwrap().with_file_name("../examples/media-worker");
         assert!(program.exists(), "cargo build --profile weir --examples");
         let converter = WorkerProgram {
             program,
@@ -56,10 +42,7 @@ impl Mobile {
             memory_mib: Some(1_024),
             answers_within: Duration::from_secs(60),
         };
-        let workers = CameraWorkers {
-            unpacker: converter.clone(),
-            converter,
-        };
+        let workers = CameraWorkers { unpacker: converter.clone(), converter };
         let sources = Sources::new(workers, 0, Arc::new(|_| None), &tasks.tracker, &tasks.stop);
         let footage = Arc::new(Footage::new(&core, bench.units.video.clone()));
         let late = Arc::new(LateRecordings::new(&bench.units.links, &footage, &sources));
@@ -67,74 +50,46 @@ impl Mobile {
         bench.rig.serve::<LateFeature>(late.clone());
         let ((id, token), issued_ms) = (bench.issue(json!({ "minutes": 1 })), wall().0);
         bench.rig.advance(Duration::from_secs(30));
-        Self {
-            late,
-            id,
-            token,
-            issued_ms,
-            bench,
-        }
+        Self { late, id, token, issued_ms, bench }
     }
 
     fn put(&self, at_ms: u64, file: &[u8], piece: Range<usize>) -> (u16, Value) {
         let (began_ms, offset, total) = (self.issued_ms + at_ms, piece.start, file.len());
         let path = format!("recordings/{began_ms}?offset={offset}&total_bytes={total}");
-        self.bench.guest(
-            "PUT",
-            &path,
-            &self.token,
-            "video/webm",
-            file[piece].to_vec(),
-        )
+        self.bench.guest("PUT", &path, &self.token, "video/webm", file[piece].to_vec())
     }
 
     fn deliver(&self, at_ms: u64, file: &[u8]) {
         let (status, answer) = self.put(at_ms, file, 0..file.len());
-        assert_eq!(
-            (status, &answer["is_stored"]),
-            (200, &json!(true)),
-            "{answer}"
-        );
+        assert_eq!((status, &answer["is_stored"]), (200, &json!(true)), "{answer}");
     }
 
     /// In whole seconds since the link was issued.
     fn gaps(&self, from_s: u64, until_s: u64) -> Vec<[u64; 2]> {
         let [from_ms, until_ms] = [from_s, until_s].map(|s| self.issued_ms + s * 1_000);
         let path = format!("gaps?from_ms={from_ms}&until_ms={until_ms}");
-        let (status, answer) = self
-            .bench
-            .guest("GET", &path, &self.token, "text/plain", "");
+        let (status, answer) = self.bench.guest("GET", &path, &self.token, "text/plain", "");
         assert_eq!(status, 200, "{answer}");
         let second = |ms: &Value| (ms.as_u64().unwrap() - self.issued_ms + 500) / 1_000;
         let gaps = answer["gaps"].as_array().unwrap().iter();
-        gaps.map(|gap| [second(&gap["from_ms"]), second(&gap["until_ms"])])
-            .collect()
+        gaps.map(|gap| [second(&gap["from_ms"]), second(&gap["until_ms"])]).collect()
     }
 
     fn used_bytes(&self) -> u64 {
         let (id, from_ms, until_ms) = (&self.id, self.issued_ms, self.issued_ms + 1);
         let path =
             format!("/api/v1/footage/field-{id}?site=HQ&from_ms={from_ms}&until_ms={until_ms}");
-        self.bench.rig.person("dispatcher").get(&path).unwrap()["used_bytes"]
-            .as_u64()
-            .unwrap()
+        self.bench.rig.person("dispatcher").get(&path).unwrap()["used_bytes"].as_u64().unwrap()
     }
 }
 
 #[test]
 fn what_browsers_record_is_taken_apart_also_when_its_end_is_cut_off() {
     let mobile = Mobile::start();
-    let demux = |file| {
-        mobile
-            .bench
-            .rig
-            .block_on(mobile.late.sources.demux(file))
-            .unwrap()
-    };
+    let demux = |file| mobile.bench.rig.block_on(mobile.late.sources.demux(file)).unwrap();
     for (file, picture, sound) in FILES {
-        let (sounds, pictures): (Vec<_>, Vec<_>) = demux(file)
-            .into_iter()
-            .partition(|unit| unit.kind == UnitKind::Sound);
+        let (sounds, pictures): (Vec<_>, Vec<_>) =
+            demux(file).into_iter().partition(|unit| unit.kind == UnitKind::Sound);
         assert_eq!((pictures.len(), pictures[0].kind), (30, UnitKind::Key));
         assert!((2_800..3_000).contains(&(pictures[29].at_ns / 1_000_000)));
         for unit in &pictures {
@@ -142,10 +97,7 @@ fn what_browsers_record_is_taken_apart_also_when_its_end_is_cut_off() {
                 UnitCodec::Vp8 => unit.bytes[3..6] == [0x9d, 0x01, 0x2a],
                 _ => unit.bytes.starts_with(&[0, 0, 0, 1, 0x67]),
             };
-            assert_eq!(
-                (unit.codec, is_self_contained),
-                (picture, unit.kind == UnitKind::Key)
-            );
+            assert_eq!((unit.codec, is_self_contained), (picture, unit.kind == UnitKind::Key));
         }
         assert!(sounds.len() >= 49 && sounds.iter().all(|unit| unit.codec == sound));
         assert!(sound != UnitCodec::Aac || sounds[0].bytes.starts_with(&[0xff, 0xf1]));
@@ -161,25 +113,13 @@ fn pieces_fill_a_gap_once_and_a_damaged_recording_ends_only_itself() {
     let received = |piece| mobile.put(5_000, MATROSKA, piece).1["received_bytes"].clone();
     assert_eq!([0..4_000, 0..4_000, 8_000..9_000].map(received), [4_000; 3]);
     assert_eq!(mobile.gaps(1, 20), [[1, 20]]);
-    assert_eq!(
-        mobile.put(5_000, MATROSKA, 4_000..MATROSKA.len()).1["is_stored"],
-        true
-    );
+    assert_eq!(mobile.put(5_000, MATROSKA, 4_000..MATROSKA.len()).1["is_stored"], true);
     assert_eq!(mobile.gaps(1, 20), [[1, 5], [8, 20]]);
 
     let noise = [&MATROSKA[..40], &[0x55; 5_000]].concat();
-    for file in [
-        &[][..],
-        b"<html>",
-        &MATROSKA[..100],
-        &noise,
-        &FILES[2].0[..600],
-    ] {
+    for file in [&[][..], b"<html>", &MATROSKA[..100], &noise, &FILES[2].0[..600]] {
         let (status, answer) = mobile.put(7_000, file, 0..file.len());
-        assert_eq!(
-            (status, &answer["type"]),
-            (422, &json!("urn:weir:problem:recording-damaged"))
-        );
+        assert_eq!((status, &answer["type"]), (422, &json!("urn:weir:problem:recording-damaged")));
     }
     mobile.deliver(7_000, FILES[1].0);
     assert_eq!(mobile.gaps(1, 20), [[1, 5], [10, 20]]);
@@ -194,20 +134,12 @@ fn a_link_that_has_run_out_delivers_only_its_own_time_and_a_revoked_one_nothing(
     let mobile = Mobile::start();
     mobile.bench.rig.advance(Duration::from_secs(90));
     mobile.deliver(70_000, MATROSKA);
-    assert_eq!(
-        (mobile.gaps(40, 100), mobile.used_bytes()),
-        (vec![[40, 60]], 0)
-    );
+    assert_eq!((mobile.gaps(40, 100), mobile.used_bytes()), (vec![[40, 60]], 0));
     mobile.deliver(50_000, MATROSKA);
     assert_eq!(mobile.gaps(40, 100), [[40, 50], [53, 60]]);
 
     let (id, token) = mobile.bench.issue(json!({}));
-    mobile
-        .bench
-        .rig
-        .person("dispatcher")
-        .delete(&format!("/api/v1/field-links/{id}"))
-        .unwrap();
+    mobile.bench.rig.person("dispatcher").delete(&format!("/api/v1/field-links/{id}")).unwrap();
     let revoked = Mobile { token, ..mobile };
     assert_eq!(revoked.put(120_000, MATROSKA, 0..100).0, 401);
 }
@@ -215,47 +147,24 @@ fn a_link_that_has_run_out_delivers_only_its_own_time_and_a_revoked_one_nothing(
 #[test]
 fn neither_one_link_nor_many_take_more_than_their_share() {
     let (mut inbox, whole) = (Inbox::default(), vec![0; RECORDING_MAX_BYTES]);
-    let name = |link, total_bytes| RecordingName {
-        link: RecordId([link; 16]),
-        began_ms: 0,
-        total_bytes,
-    };
+    let name =
+        |link, total_bytes| RecordingName { link: RecordId([link; 16]), began_ms: 0, total_bytes };
     let put = |inbox: &mut Inbox, now_ms, name, bytes| {
-        inbox.put(
-            WallMs(now_ms),
-            RecordingPiece {
-                name,
-                issued: WallMs(0),
-                offset: 0,
-                bytes,
-            },
-        )
+        inbox.put(WallMs(now_ms), RecordingPiece { name, issued: WallMs(0), offset: 0, bytes })
     };
     let largest = |link| name(link, whole.len());
-    assert_eq!(
-        put(&mut inbox, 0, name(0, whole.len() + 1), &[]),
-        Err(InboxRefusal::TooLarge)
-    );
-    assert_eq!(
-        put(&mut inbox, 0, name(0, 9), &whole[..10]),
-        Err(InboxRefusal::Misplaced)
-    );
+    assert_eq!(put(&mut inbox, 0, name(0, whole.len() + 1), &[]), Err(InboxRefusal::TooLarge));
+    assert_eq!(put(&mut inbox, 0, name(0, 9), &whole[..10]), Err(InboxRefusal::Misplaced));
     for _ in 0..2 {
         assert_eq!(put(&mut inbox, 0, largest(0), &whole), Ok(whole.len()));
         assert!(inbox.take(largest(0)).is_some());
     }
-    assert_eq!(
-        put(&mut inbox, 10_000, largest(0), &whole),
-        Err(InboxRefusal::OverAllowance)
-    );
+    assert_eq!(put(&mut inbox, 10_000, largest(0), &whole), Err(InboxRefusal::OverAllowance));
     for link in 0..16 {
         assert_eq!(put(&mut inbox, 20_000, largest(link), &whole[..1]), Ok(1));
     }
     assert_eq!(inbox.take(largest(0)), None);
-    assert_eq!(
-        put(&mut inbox, 20_000, largest(16), &whole[..1]),
-        Err(InboxRefusal::Full)
-    );
+    assert_eq!(put(&mut inbox, 20_000, largest(16), &whole[..1]), Err(InboxRefusal::Full));
     assert_eq!(put(&mut inbox, 140_000, largest(16), &whole[..1]), Ok(1));
 }
 
