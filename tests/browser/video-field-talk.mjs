@@ -1,5 +1,7 @@
 // The part of `make accept-video` in which a dispatcher talks to field units. Each microphone says a
 // tone of its own, and the judge is the tone that the other side plays.
+import { execFileSync } from 'node:child_process';
+
 import { chromium } from 'playwright-core';
 
 import { ARGS } from './common.mjs';
@@ -77,17 +79,17 @@ const hears = (page, hz, seconds = 20) => until(`${hz} Hz are heard`, seconds, a
   return true;
 });
 
-const ask = (desk, method, path, body) => desk.evaluate(async (asked) => {
-  const headers = { 'content-type': 'application/json' };
-  const answer = await fetch(`/api/v1/field-links${asked.path}`, { ...asked, headers });
+const ask = (desk, method, path) => desk.evaluate(async (asked) => {
+  const answer = await fetch(`/api/v1/field-links${asked.path}`, asked);
   if (!answer.ok) throw new Error(await answer.text());
   return answer.json();
-}, { method, path, body: JSON.stringify(body) });
+}, { method, path });
 
-/** Issues a link, and opens its page without sending yet. */
-async function openUnit(browser, desk, terms) {
-  const { id, url } = await until('a link', PATIENCE_S, () => ask(desk, 'POST', '', terms));
-  await until('the link arrives', PATIENCE_S, async () => !(await ask(desk, 'GET', `/${id}`)).is_undelivered);
+/** Issues a link at the node with this data folder, and opens its page without sending yet. */
+async function openUnit(stage, browser, desk, data, terms) {
+  const line = ['field', 'issue', ...terms, '-s', `${data}/weir.sock`, '-o', 'json'];
+  const issue = () => JSON.parse(execFileSync(stage.weir, line, { cwd: stage.folder, stdio: 'pipe' }));
+  const { id, url } = await until('a link', PATIENCE_S, issue);
   const page = await open(browser, UNIT_HZ, { viewport: { width: 390, height: 780 }, isMobile: true });
   await page.goto(url);
   const [button, remark] = ['', 'remark-'].map((part) => desk.getByTestId(`field-talk-${part}${id}`).first());
@@ -109,7 +111,7 @@ const hasEnded = (stage, desk, { page }) => Promise.all([
 ]);
 
 async function throughTheEdge(stage, browser, desk) {
-  const unit = await openUnit(browser, desk, { site: 'HQ', name: '对讲一组', way: 'edge' });
+  const unit = await openUnit(stage, browser, desk, 'data', ['HQ', '对讲一组']);
   await judge('talk: a unit that does not send is said to be out of reach', async () => {
     await unit.button.click();
     await unit.remark.filter({ hasText: '没有信号' }).waitFor();
@@ -123,6 +125,10 @@ async function throughTheEdge(stage, browser, desk) {
     await hasEnded(stage, desk, unit);
     return hearEachOther(desk, unit);
   });
+  await judge('talk: the journal says who talked to whom', async () => {
+    const facts = stage.ask(['journal', 'tail']);
+    if (!/林国栋 1101 .*对讲一组/.test(facts)) throw new Error(facts);
+  });
   await judge('talk: the call ends with the link', async () => {
     await ask(desk, 'DELETE', `/${unit.id}`);
     await hasEnded(stage, desk, unit);
@@ -131,9 +137,18 @@ async function throughTheEdge(stage, browser, desk) {
 }
 
 async function atAnotherSite(stage, browser, desk) {
-  const unit = await openUnit(browser, desk, { site: 'R7', name: '对讲二组', way: 'wifi', origin: DYKE_ORIGIN });
+  const unit = await openUnit(stage, browser, desk, 'r7', ['R7', '对讲二组', '--way', 'wifi', '--origin', DYKE_ORIGIN]);
   await unit.page.getByTestId('field-send').click();
   await judge('talk: both hear each other across sites', () => hearEachOther(desk, unit));
+  await judge('talk: with the telephone off, the number is shown and can be called', async () => {
+    await unit.button.click();
+    await hasEnded(stage, desk, unit);
+    for (const testid of ['phone-menu', 'phone-off']) await desk.getByTestId(testid).click();
+    await unit.button.click();
+    await unit.remark.filter({ hasText: /\*427\d{6}/ }).waitFor();
+    await desk.getByTestId('call-offer-go').click();
+    await Promise.all([hears(desk, UNIT_HZ), hears(unit.page, DISPATCHER_HZ)]);
+  });
   await judge('talk: the call ends when the mobile is gone', async () => {
     await unit.page.close();
     await unit.button.and(desk.locator('[data-state="idle"]')).waitFor();
