@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use axum::Json;
-use axum::extract::{Path, State};
+use axum::extract::{FromRequestParts, Path, State};
+use axum::http::request::Parts;
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use schemars::JsonSchema;
@@ -107,14 +108,27 @@ async fn prepare(units: &Arc<UnitLines>, request: &UnitTalkRequest) -> Result<St
     line::open(units, unit)?.ready().await
 }
 
+/// The unit of an open link. It is admitted before the body is read.
+struct AdmittedUnit(RecordId);
+
+impl FromRequestParts<Arc<UnitLines>> for AdmittedUnit {
+    type Rejection = Problem;
+
+    async fn from_request_parts(
+        parts: &mut Parts,
+        units: &Arc<UnitLines>,
+    ) -> Result<Self, Problem> {
+        Ok(Self(units.admit(&parts.headers).await?.id))
+    }
+}
+
 async fn connect(
     State(units): Shared,
+    AdmittedUnit(link): AdmittedUnit,
     guest: Guest,
-    headers: HeaderMap,
     offer: String,
 ) -> Result<Response, Problem> {
-    let unit = units.admit(&headers).await?;
     // A connection that the guest cannot be led to times out by itself.
-    let answer = guest.reachable(units.connect(unit.id, offer).await?).await?;
+    let answer = guest.reachable(units.connect(link, offer).await?).await?;
     Ok((StatusCode::CREATED, [(header::CONTENT_TYPE, "application/sdp")], answer).into_response())
 }
