@@ -32,7 +32,7 @@ export const w = translator({
   noPosition: ['还没有位置', 'No position yet'],
   old: ['位置已旧', 'Old position'],
   accuracy: ['±{n} 米', '±{n} m'],
-  located: ['定位于 {ago}', 'Located {ago}'],
+  located: ['{ago}定位', 'Located {ago}'],
   onMap: ['在地图上看', 'On the map'],
   footage: ['看录像', 'Footage'],
   share: ['二维码和短信', 'QR code and SMS'],
