@@ -22,6 +22,7 @@ mod face;
 mod failover;
 mod faults;
 mod fax;
+mod field;
 mod floods;
 mod full;
 #[cfg(test)]

@@ -76,6 +76,11 @@ pub(crate) async fn issue(
     Json(request): Json<IssueRequest>,
 ) -> Result<Json<FieldLink>, Problem> {
     let (who, id) = (author(&units, &headers)?.person, RecordId(key(&headers)?.0));
+    // On the socket too, or a link would be issued that its issuer is not shown.
+    if let Some(who) = &who {
+        let directory = units.directory();
+        may_command(&directory, who, &known_site(&directory, &request.site)?)?;
+    }
     units.issue(id, &request, who.clone(), Some(&units.guests)).await?;
     shown(&units, &id.to_string(), who.as_ref()).await
 }

@@ -22,11 +22,11 @@ pub enum FieldCommand {
         /// The site that the unit works for / 单兵所属站点
         site: String,
         /// What the unit is called; by default the person's name / 单兵名称，默认为人员姓名
-        #[arg(required_unless_present = "person")]
+        #[arg(required_unless_present = "holder")]
         name: Option<String>,
         /// Its holder in the directory / 目录中的持有人
-        #[arg(long)]
-        person: Option<String>,
+        #[arg(long = "person", value_name = "PERSON")]
+        holder: Option<String>,
         /// Through an edge, or on this site's Wi-Fi / 经边缘网关，或经本站 Wi-Fi
         #[arg(long, value_enum, default_value = "edge")]
         way: LinkWay,
@@ -80,8 +80,8 @@ pub async fn run(command: FieldCommand) -> Result<()> {
             let list = client(&target).get(PATH).await?;
             return show(target.asking.output, &list, lines);
         }
-        FieldCommand::Issue { site, name, person, way, minutes, origin, target } => {
-            let request = IssueRequest { site, name, person, way, minutes, origin };
+        FieldCommand::Issue { site, name, holder, way, minutes, origin, target } => {
+            let request = IssueRequest { site, name, person: holder, way, minutes, origin };
             (client(&target).post(PATH, &request).await?, target)
         }
         FieldCommand::Show { id, target } => (client(&target).get(&path(&id)).await?, target),
