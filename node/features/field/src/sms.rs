@@ -35,6 +35,10 @@ const NO_GATEWAY: &str = both!(
     "本站和能联系上的上级中心都没有短信网关",
     "neither this site nor a centre that it reaches has an SMS gateway"
 );
+const NO_TEMPLATE: &str = both!(
+    "短信服务商的模板中没有一个容得下完整的链接",
+    "none of the SMS provider's templates has room for a whole link"
+);
 
 /// The centre words the SMS from its own copy of the link, so it sends nothing else.
 #[derive(Debug, Serialize, Deserialize)]
@@ -171,8 +175,8 @@ impl FieldUnits {
         let url = address(link, sms.token);
         let text = format!("{site}请您回传现场画面，{until}前有效，请勿转发：{url}");
         // A link that a template has shortened opens nothing.
-        if let Some(why) = gateway.shortfall(topic, &directory, &link.terms.site, &text) {
-            return LinkSmsReply::NotSent(why.chars().take(REASON_CHARS_MAX).collect());
+        if gateway.shortfall(topic, &directory, &link.terms.site, &text).is_some() {
+            return LinkSmsReply::NotSent(NO_TEMPLATE.to_owned());
         }
         let (whole, key) =
             (SmsText { to: &sms.to, text: &text, topic, site, time: &time }, sms.key);
