@@ -118,9 +118,12 @@ async fn through_the_edge_an_expired_revoked_or_altered_link_opens_nothing() -> 
     for _ in 0..2 {
         ask(&mut cluster, &format!("field sms {id} --idempotency-key once")).await?;
     }
-    let sent = sms.deliveries()?;
-    ensure!(sms.posts()?.len() == 1 && sent[0].to == "13800000007", "{sent:?}");
-    ensure!(sent[0].text.ends_with(&format!("/g/HQ/field#{good}")), "{sent:?}");
+    let sent = eventually("the SMS arrives", PATIENCE, async || {
+        sms.deliveries()?.pop().context("none has")
+    })
+    .await?;
+    ensure!(sms.posts()?.len() == 1 && sent.to == "13800000007", "{sent:?}");
+    ensure!(sent.text.ends_with(&format!("/g/HQ/field#{good}")), "{sent:?}");
 
     comes_to_open(&edge, &brief).await?;
     let now_ms = comes_to_open(&edge, &revoked).await?["now_ms"].clone();
