@@ -65,7 +65,7 @@ async function isSeenInside(stage, { page, says, shoot }, link, codec) {
     '-y',
     ...input,
     '-t',
-    '6',
+    '12',
     '-c',
     'copy',
     'field-live.mkv',
@@ -73,7 +73,7 @@ async function isSeenInside(stage, { page, says, shoot }, link, codec) {
   try {
     await says('watched');
     await shoot('watched');
-    await until('six seconds are watched', PATIENCE_S, () => viewer.exitCode === 0);
+    await until('twelve seconds are watched', PATIENCE_S, () => viewer.exitCode === 0);
   } finally {
     viewer.kill();
   }

@@ -62,6 +62,16 @@ impl ClipExport {
             pictures.drain(..first.unwrap_or(pictures.len()));
             sound.retain(|one| is_new(one.at_ms));
         }
+        if let Some(seam_ms) = self.seam_after(request).await? {
+            if self.newest_ms.is_none_or(|newest_ms| seam_ms > newest_ms) {
+                let doubled = pictures.iter().position(|one| one.at_ms >= seam_ms);
+                pictures.truncate(doubled.unwrap_or(pictures.len()));
+            }
+            // The last group before a gap also holds the first sound after it, and the file takes
+            // no sound that is earlier than what it has.
+            let until_ms = pictures.last().map_or(seam_ms, |last| last.at_ms.max(seam_ms));
+            sound.retain(|one| one.at_ms < until_ms);
+        }
         self.newest_ms = self.newest_ms.max(pictures.iter().map(|one| one.at_ms).max());
         let is_vp8 = |codec: UnitCodec| codec == UnitCodec::Vp8;
         let pictures = self.footage.as_h264(pictures, CONVERTED, is_vp8).await?;
@@ -72,6 +82,19 @@ impl ClipExport {
             (bytes, Some(self))
         });
         written.await.map_err(|error| FootageError::Failed(error.to_string()))
+    }
+
+    /// The time of the key frame with which the next part takes over. What is delivered late
+    /// overlaps its neighbours, and to go on only with its next key frame would leave a hole.
+    async fn seam_after(&mut self, ended: ExcerptRequest) -> Result<Option<u32>, FootageError> {
+        let Some(&next) = self.left.front() else { return Ok(None) };
+        let is_late = ended.part.traits.is_late || next.part.traits.is_late;
+        if next.from_ms != ended.end_ms || !is_late {
+            return Ok(None);
+        }
+        let run = self.footage.read(ExcerptRequest { until_ms: next.from_ms + 1, ..next }).await?;
+        let (pictures, _) = units(run.frames, origin_before(self.window.from_ms));
+        Ok(pictures.first().map(|one| one.at_ms))
     }
 
     fn count(&mut self, bytes: &[u8]) {
