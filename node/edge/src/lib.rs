@@ -14,7 +14,9 @@ pub use self::dmz::setup::{EdgeSummary, check, init};
 pub use self::dmz::{Edge, EdgeAddresses};
 pub use self::error::EdgeError;
 pub use self::rules::flows::FLOWS_PER_SESSION_MAX;
-pub use self::rules::wire::{FlowId, SESSIONS_MAX, STREAMS_MAX, StreamKind, Welcome};
+pub use self::rules::wire::{
+    FlowId, HTTP_STREAMS_MAX, SESSIONS_MAX, STREAMS_MAX, StreamKind, Welcome,
+};
 pub use self::tunnel::dial::{DialError, Dialer, TunnelState};
 pub use self::tunnel::key::{Fingerprint, TunnelKey};
 pub use self::tunnel::node_end::{Carrier, GuestStream, Tunnel};

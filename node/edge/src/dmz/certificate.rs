@@ -84,32 +84,66 @@ fn expiry(leaf: &CertificateDer<'_>) -> Option<u64> {
 }
 
 /// Files that cannot be used, for instance because only one is replaced yet, change nothing.
-pub(super) async fn follow(files: &CertificateFiles, served: &watch::Sender<PublicCertificate>) {
-    let mut logged = String::new();
+pub(super) async fn follow(
+    files: &CertificateFiles,
+    url: &str,
+    served: &watch::Sender<PublicCertificate>,
+) {
+    let mut logged = None;
     loop {
         tokio::time::sleep(CHECK_INTERVAL).await;
         let files = files.clone();
-        match spawn_blocking(move || PublicCertificate::read(&files)).await {
-            Ok(Ok(read)) => {
-                logged.clear();
-                if read.chain != served.borrow().chain {
-                    tracing::info!("已启用新证书 / a new certificate is served");
-                    served.send_replace(read);
-                }
-            }
-            Ok(Err(error)) if error.to_string() != logged => {
-                logged = error.to_string();
-                tracing::error!(%error, "暂用原证书 / the certificate before is still served");
-            }
-            _ => {}
+        let Ok(read) = spawn_blocking(move || PublicCertificate::read(&files)).await else {
+            continue;
+        };
+        let fault = match read {
+            Ok(read) => take_up(read, url, served),
+            Err(error) => Some(error.0),
+        };
+        if let Some(fault) = &fault
+            && logged.as_ref() != Some(fault)
+        {
+            tracing::error!(%fault, "证书文件有问题 / the certificate's files need attention");
         }
+        logged = fault;
     }
+}
+
+/// One that mobiles refuse does not replace one that they accept. Returns the fault of `read`.
+fn take_up(
+    read: PublicCertificate,
+    url: &str,
+    served: &watch::Sender<PublicCertificate>,
+) -> Option<Text> {
+    let now_s = UnixTime::now().as_secs();
+    let fault = read.fault(url, now_s);
+    let is_worse = fault.is_some() && served.borrow().fault(url, now_s).is_none();
+    let is_new = read.chain != served.borrow().chain;
+    if is_new && !is_worse {
+        tracing::info!("已启用新证书 / a new certificate is served");
+        served.send_replace(read);
+    }
+    fault
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::tests::write_certificate;
+
+    #[test]
+    fn an_expired_certificate_is_reported_and_does_not_replace_a_good_one() {
+        let until = |year| {
+            let folder = tempfile::tempdir().unwrap();
+            write_certificate(folder.path(), year);
+            let (cert, key) = (folder.path().join("cert.pem"), folder.path().join("key.pem"));
+            PublicCertificate::read(&CertificateFiles { cert, key }).unwrap()
+        };
+        let (url, served) = ("https://edge.test", watch::Sender::new(until(2020)));
+        assert_eq!(take_up(until(2200), url, &served), None);
+        assert!(take_up(until(2021), url, &served).unwrap().contains("expired"));
+        assert_eq!(served.borrow().expires_s, Some(7_258_118_400));
+    }
 
     #[tokio::test(start_paused = true)]
     async fn a_renewed_certificate_is_taken_up_and_half_a_renewal_is_not() {
@@ -121,7 +155,11 @@ mod tests {
         let served = watch::Sender::new(PublicCertificate::read(&files).unwrap());
         for (renewed, expires_s) in [("cert.pem", 1_893_456_000), ("key.pem", 2_208_988_800)] {
             std::fs::copy(new.path().join(renewed), old.path().join(renewed)).unwrap();
-            let _ = tokio::time::timeout(CHECK_INTERVAL * 3 / 2, follow(&files, &served)).await;
+            let _ = tokio::time::timeout(
+                CHECK_INTERVAL * 3 / 2,
+                follow(&files, "https://edge.test", &served),
+            )
+            .await;
             assert_eq!(served.borrow().expires_s, Some(expires_s));
         }
         let served = served.borrow();

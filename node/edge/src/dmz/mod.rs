@@ -136,7 +136,7 @@ impl Edge {
         tracing::info!(url, %https, %tunnel, "边缘网关已就绪 / the edge is ready");
         tokio::select! {
             () = stop.cancelled() => {}
-            () = certificate::follow(files, &state.certificate) => {}
+            () = certificate::follow(files, url, &state.certificate) => {}
             _ = tasks.join_next() => {}
         }
         tunnel_udp.close(0_u32.into(), b"");

@@ -20,12 +20,16 @@ use super::counters::{Counters, Event};
 use crate::lock;
 use crate::rules::flows::FlowTable;
 use crate::rules::rate::RateLimiter;
-use crate::rules::wire::{self, StreamHead, StreamKind};
+use crate::rules::wire::{self, HTTP_STREAMS_MAX, STREAMS_MAX, StreamHead, StreamKind};
 use crate::tunnel::control::ControlSender;
 use crate::tunnel::key::Fingerprint;
 use crate::tunnel::node_end::Carrier;
 
 const OPEN_TIMEOUT: Duration = Duration::from_secs(5);
+/// Fewer than the node takes, since it refuses whoever comes next and cannot share them out.
+const REQUESTS_MAX: usize = HTTP_STREAMS_MAX * 3 / 4;
+/// quinn grants new streams only once an eighth of them have ended, so these are kept spare.
+const PLAIN_STREAMS_MAX: usize = STREAMS_MAX * 7 / 8 - REQUESTS_MAX;
 
 #[derive(Debug)]
 pub(super) struct EdgeState {
@@ -67,8 +71,28 @@ pub(super) struct ConnectedNode {
     /// What the node's own file allows.
     pub(super) kinds: Vec<StreamKind>,
     pub(super) sender: ControlSender,
-    /// Shares the tunnel's streams out, so that one network cannot hold them all.
-    pub(super) slots: Arc<ConnectionSlots>,
+    pub(super) slots: StreamSlots,
+}
+
+/// Shares a tunnel's streams out, so that one network cannot hold them all.
+#[derive(Debug)]
+pub(super) struct StreamSlots {
+    requests: Arc<ConnectionSlots>,
+    plain: Arc<ConnectionSlots>,
+}
+
+impl StreamSlots {
+    pub(super) fn new() -> Self {
+        Self {
+            requests: ConnectionSlots::new(REQUESTS_MAX, 0),
+            plain: ConnectionSlots::new(PLAIN_STREAMS_MAX, 0),
+        }
+    }
+
+    fn enter(&self, kind: StreamKind, guest: IpAddr, now: Instant) -> ConnectionSlot {
+        let slots = if kind == StreamKind::Http { &self.requests } else { &self.plain };
+        slots.enter(network(guest), now)
+    }
 }
 
 /// A stream to a node. It must end when its slot is displaced.
@@ -86,12 +110,30 @@ impl ConnectedNode {
         let guest = SocketAddr::new(guest.ip().to_canonical(), guest.port());
         let head = wire::encode_message(&StreamHead { kind, guest });
         let head = head.and_then(|head| wire::with_length(&head)).ok_or(io::ErrorKind::Other)?;
-        let slot = self.slots.enter(network(guest.ip()), Instant::now());
+        let slot = self.slots.enter(kind, guest.ip(), Instant::now());
         let open = async {
             let (mut writer, reader) = self.sender.connection.open_bi().await?;
             writer.write_chunk(head).await?;
             Ok(NodeStream { writer, reader, slot })
         };
         timeout(OPEN_TIMEOUT, open).await?
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn slow_requests_of_one_address_leave_the_node_room_for_others() {
+        let (slots, now) = (StreamSlots::new(), Instant::now());
+        let enter = |kind, last: u8| slots.enter(kind, IpAddr::from([192, 0, 2, last]), now);
+        let vehicle = enter(StreamKind::Jt808, 1);
+        let mobiles: Vec<_> = (0..100).map(|_| enter(StreamKind::Http, 2)).collect();
+        let slow: Vec<_> = (0..STREAMS_MAX).map(|_| enter(StreamKind::Http, 1)).collect();
+        let stands = |slot: &ConnectionSlot| !slot.displaced.is_cancelled();
+        assert!(stands(&vehicle) && mobiles.iter().all(stands));
+        let open = mobiles.iter().chain(&slow).filter(|slot| stands(slot)).count();
+        assert!(open < HTTP_STREAMS_MAX, "{open}");
     }
 }

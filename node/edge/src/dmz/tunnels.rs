@@ -15,13 +15,13 @@ use tokio_rustls::TlsAcceptor;
 use weir_listener::{ConnectionSlot, ConnectionSlots, accept, network};
 
 use super::counters::Event;
-use super::state::{ConnectedNode, EdgeState};
+use super::state::{ConnectedNode, EdgeState, StreamSlots};
 use super::webrtc;
 use crate::lock;
 use crate::rules::flows::SessionKey;
 use crate::rules::rate::RateLimiter;
 use crate::rules::routing;
-use crate::rules::wire::{EdgeMessage, Frame, NodeMessage, STREAMS_MAX, Welcome};
+use crate::rules::wire::{EdgeMessage, Frame, NodeMessage, Welcome};
 use crate::tunnel::control::ControlStream;
 use crate::tunnel::node_end::Carrier;
 use crate::tunnel::over_tcp;
@@ -32,8 +32,6 @@ const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
 const HANDSHAKES_MAX: usize = 256;
 const ADDRESS_HANDSHAKES_PER_S: NonZeroU32 = NonZeroU32::MIN.saturating_add(19);
 const HANDSHAKES_PER_S: NonZeroU32 = NonZeroU32::MIN.saturating_add(999);
-/// quinn grants new streams only once an eighth of them have ended, so some are kept spare.
-const GUEST_STREAMS_MAX: usize = STREAMS_MAX * 3 / 4;
 
 enum Caller {
     Quic(Box<Incoming>),
@@ -115,7 +113,7 @@ async fn greet(
         control.run(drop::<Frame<NodeMessage>>).await;
         return None;
     }
-    let (site, slots) = (listed.site.clone(), ConnectionSlots::new(GUEST_STREAMS_MAX, 0));
+    let (site, slots) = (listed.site.clone(), StreamSlots::new());
     Some((ConnectedNode { site, fingerprint, carrier, kinds, sender, slots }, control))
 }
 

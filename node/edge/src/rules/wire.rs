@@ -17,6 +17,8 @@ use super::routing;
 pub const CANDIDATES_MAX: usize = 4;
 /// Streams that a node takes from one edge at a time.
 pub const STREAMS_MAX: usize = 1_024;
+/// Those of them that may be requests.
+pub const HTTP_STREAMS_MAX: usize = 512;
 /// WebRTC sessions that a node may register with one edge.
 pub const SESSIONS_MAX: usize = 512;
 /// The longest WebRTC packet; senders stay below Ethernet's 1,500 bytes.

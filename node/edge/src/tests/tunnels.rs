@@ -40,16 +40,48 @@ async fn a_node_comes_back_after_the_edge_has_restarted() {
     }
 }
 
+async fn one_port() -> (TcpListener, UdpSocket) {
+    loop {
+        let tcp = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        if let Ok(udp) = UdpSocket::bind(tcp.local_addr().unwrap()).await {
+            return (tcp, udp);
+        }
+    }
+}
+
+/// The way opens between the node's attempts by QUIC and by TCP.
+#[tokio::test]
+async fn a_node_does_not_stay_on_tcp_because_the_edge_came_up_late() {
+    let (edge, (tcp, udp)) = (TestEdge::start("").await, one_port().await);
+    let address = tcp.local_addr().unwrap().to_string();
+    let mut node = TestNode::start(Dialer { address, carrier: None, ..edge.dialer(Carrier::Tcp) });
+    drop(soon(tcp.accept()).await.unwrap());
+    let (mut inner, _) = soon(tcp.accept()).await.unwrap();
+    let mut outer = TcpStream::connect(edge.at.tunnel).await.unwrap();
+    let pass_udp = async {
+        let (mut packet, mut caller) = ([0; 2_048], edge.at.tunnel);
+        while let Ok((length, from)) = udp.recv_from(&mut packet).await {
+            let to = if from == edge.at.tunnel {
+                caller
+            } else {
+                caller = from;
+                edge.at.tunnel
+            };
+            udp.send_to(&packet[..length], to).await.unwrap();
+        }
+    };
+    let pass_tcp = tokio::io::copy_bidirectional(&mut inner, &mut outer);
+    tokio::select! {
+        ended = async { tokio::join!(pass_tcp, pass_udp) } => panic!("{ended:?}"),
+        tunnel = node.tunnel() => assert_eq!(tunnel.carrier(), Carrier::Quic),
+    }
+}
+
 /// The firewall swallows UDP, and later TCP too, without a word to either end.
 #[tokio::test]
 async fn a_node_falls_back_to_tcp_and_notices_a_path_that_has_died() {
     let edge = TestEdge::start("").await;
-    let (firewall, _swallows) = loop {
-        let tcp = TcpListener::bind("127.0.0.1:0").await.unwrap();
-        if let Ok(udp) = UdpSocket::bind(tcp.local_addr().unwrap()).await {
-            break (tcp, udp);
-        }
-    };
+    let (firewall, _swallows) = one_port().await;
     let address = firewall.local_addr().unwrap().to_string();
     let mut node = TestNode::start(Dialer { address, carrier: None, ..edge.dialer(Carrier::Tcp) });
     let (mut inner, _) = soon(firewall.accept()).await.unwrap();

@@ -162,10 +162,14 @@ impl Dialer {
         mut serve: impl FnMut(Tunnel) -> F,
     ) {
         let (_reset, mut delay) = (StateReset(state), RETRY_DELAY_MIN);
+        let (mut is_first, mut last) = (true, None);
         loop {
-            let error = match self.connect().await {
+            let doubts_tcp = !is_first && self.carrier.is_none() && last != Some(Carrier::Tcp);
+            is_first = false;
+            let error = match self.connect_best(doubts_tcp).await {
                 Ok(mut dialled) => {
                     let (tunnel, since) = (dialled.driver.tunnel.clone(), Instant::now());
+                    last = Some(tunnel.carrier());
                     state.send_replace(TunnelState::Connected(tunnel.clone()));
                     let served = serve(tunnel);
                     tokio::select! {
@@ -186,6 +190,18 @@ impl Dialer {
             sleep(delay.mul_f64(0.5 + share / 2.0)).await;
             delay = RETRY_DELAY_MAX.min(delay * 2);
         }
+    }
+
+    /// An edge that came up just as QUIC gave up answers by TCP, where one lost packet holds up
+    /// all video. So QUIC gets another turn once the edge is known to run.
+    async fn connect_best(&self, doubts_tcp: bool) -> Result<Dialled, DialError> {
+        match self.connect().await? {
+            dialled if doubts_tcp && dialled.driver.tunnel.carrier() == Carrier::Tcp => {
+                drop(dialled);
+            }
+            dialled => return Ok(dialled),
+        }
+        self.connect().await
     }
 
     async fn connect(&self) -> Result<Dialled, DialError> {

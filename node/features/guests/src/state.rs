@@ -7,7 +7,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 use tokio::time::Instant;
 use weir_core::config::edge::DialledEdge;
 use weir_core::state::Core;
-use weir_edge::{Fingerprint, StreamKind, Tunnel, TunnelState};
+use weir_edge::{Fingerprint, HTTP_STREAMS_MAX, StreamKind, Tunnel, TunnelState};
 use weir_model::Text;
 use weir_model::bilingual::BilingualText;
 
@@ -16,7 +16,7 @@ use crate::rules::allowance::Allowance;
 /// Streams of each kind that one edge may have open. Together they are fewer than the tunnel's, so
 /// no kind starves another. Those of RTMP and OsmAnd leave half of their ports to the site's LAN.
 pub(crate) const STREAMS_MAX: [(StreamKind, usize); 4] = [
-    (StreamKind::Http, 512),
+    (StreamKind::Http, HTTP_STREAMS_MAX),
     (StreamKind::Rtmp, 32),
     (StreamKind::Osmand, 32),
     (StreamKind::Jt808, 440),
