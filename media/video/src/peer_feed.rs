@@ -22,6 +22,12 @@ const CATCH_UP_DURATION_MAX_MS: u64 = 500;
 /// more over a dish.
 const KEY_FRAME_DURATION_MAX_MS: u64 = 600;
 const SATELLITE_KEY_FRAME_DURATION_MAX_MS: u64 = 500;
+/// A source may have lowered its rate, but its key frames are seen only while they pass unchanged.
+/// So they are tried again, ever more rarely: a try that fails costs a moment of the picture.
+const KEY_RETRY_DELAY_MIN_MS: u64 = 30_000;
+const KEY_RETRY_DELAY_MAX_MS: u64 = 3_600_000;
+/// When they have passed for so long, earlier tries no longer count.
+const KEY_PROVEN_DURATION_MS: u64 = 300_000;
 
 /// Who asked.
 #[derive(Debug, Clone)]
@@ -45,8 +51,13 @@ pub(super) struct PeerFeed {
     sender: Sender,
     ladder: Ladder,
     stills: bool,
-    /// The longest key frame that the camera itself made.
+    /// The longest key frame that the camera itself made since the last try.
     key_bytes: usize,
+    key_retry_delay_ms: u64,
+    /// When its key frames were last not known to be too long.
+    fitted_ms: u64,
+    /// When it was last not sent unchanged.
+    converted_ms: u64,
     /// The camera makes pictures that the asking node cannot read.
     is_unreadable: bool,
 }
@@ -80,6 +91,9 @@ impl PeerFeed {
             ladder: Ladder::default(),
             stills: false,
             key_bytes: 0,
+            key_retry_delay_ms: KEY_RETRY_DELAY_MIN_MS,
+            fitted_ms: now_ms,
+            converted_ms: now_ms,
             is_unreadable: false,
         }
     }
@@ -115,8 +129,24 @@ impl PeerFeed {
         self.key_bytes > UNIT_MAX || bits > self.rate_bps * most_ms / 1_000
     }
 
+    /// Forgets key frames that were too long, when another try is due.
+    fn age_key_bytes(&mut self, now_ms: u64) {
+        if self.rung != Rung::Passthrough {
+            self.converted_ms = now_ms;
+        } else if now_ms >= self.converted_ms + KEY_PROVEN_DURATION_MS {
+            self.key_retry_delay_ms = KEY_RETRY_DELAY_MIN_MS;
+        }
+        if self.rung == Rung::Passthrough || !self.is_vast() {
+            self.fitted_ms = now_ms;
+        } else if now_ms >= self.fitted_ms + self.key_retry_delay_ms {
+            self.key_bytes = 0;
+            self.key_retry_delay_ms = (self.key_retry_delay_ms * 4).min(KEY_RETRY_DELAY_MAX_MS);
+        }
+    }
+
     /// Whether another rung was chosen. `camera_bps`: what the camera sends.
     pub(super) fn choose(&mut self, now_ms: u64, camera_bps: Option<u64>) -> bool {
+        self.age_key_bytes(now_ms);
         // Where there is room, nothing is made smaller on suspicion.
         let camera_bps = camera_bps.or(self.asker.dish.is_none().then_some(0));
         let camera_bps =
@@ -221,6 +251,32 @@ mod tests {
         outlet.unit(40, &vast);
         assert!(outlet.choose(1_000, Some(0)));
         assert!(matches!(outlet.rung, Rung::Medium { .. }), "{:?}", outlet.rung);
+    }
+
+    #[test]
+    fn key_frames_that_were_too_long_are_tried_again_ever_more_rarely() {
+        // The seconds of an hour in which it passes unchanged.
+        let unchanged = |later_key_bytes: usize| {
+            let asker = Asker {
+                peer: NodeId(2),
+                stream: 1,
+                dish: None,
+                behind_satellite: false,
+                takes_all: true,
+            };
+            let (mut outlet, mut seconds) = (PeerFeed::new(0, asker, 400_000), Vec::new());
+            for second in 0..3_600_u64 {
+                outlet.choose(second * 1_000, Some(0));
+                if outlet.rung == Rung::Passthrough {
+                    let bytes = vec![1; if second == 0 { 40_000 } else { later_key_bytes }];
+                    outlet.unit(second * 1_000, &VideoUnit::picture(UnitKind::Key, 0, bytes));
+                    seconds.push(second);
+                }
+            }
+            seconds
+        };
+        assert!(unchanged(100).into_iter().eq([0].into_iter().chain(41..3_600)));
+        assert_eq!(unchanged(40_000), [0, 41, 172, 663, 2_594]);
     }
 
     #[test]
