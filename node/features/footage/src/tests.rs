@@ -20,7 +20,8 @@ use weir_rules::incident::{Incident, IncidentEvent, IncidentExtent};
 use crate::feature::FootageFeature;
 use crate::records::RECORDS;
 use crate::rules::format::{Frame, PartHeading};
-use crate::rules::record::{DAY_MS, FootageLog, FootageUse, HOUR_DURATION_MS};
+use crate::rules::part::{FootageGap, GapMark};
+use crate::rules::record::{DAY_MS, FootageEvent, FootageLog, FootageUse, HOUR_DURATION_MS};
 use crate::rules::tests::film;
 use crate::service::message::{FootageBytesRequest, FootageReply, FootageRequest};
 use crate::service::{Footage, FootageInput, now_ms};
@@ -61,10 +62,16 @@ impl FootageInput for mpsc::Receiver<Vec<Frame>> {
 }
 
 fn start() -> (Rig, Arc<Footage>) {
+    start_after(|_| {})
+}
+
+/// `before` leaves in the footage's folder what an earlier life has left.
+fn start_after(before: impl FnOnce(&std::path::Path)) -> (Rig, Arc<Footage>) {
     let mut rig = Rig::start(&[RECORDS, &[&INCIDENT]], CAMERAS);
     let core = rig.core.clone();
     let video = NodeVideo::start(&core.config, &core.sites, &rig.tasks.tracker, &rig.tasks.stop);
     let footage = Arc::new(Footage::new(&core, rig.block_on(video).unwrap()));
+    before(&core.files.footage.folder);
     rig.serve::<FootageFeature>(footage.clone());
     (rig, footage)
 }
@@ -257,4 +264,30 @@ fn the_footage_of_a_field_unit_is_found_by_its_name_after_its_link_has_ended() {
     );
     let first = officer.get(&without_site).unwrap()["stretches"][0].clone();
     assert_eq!(json!([first["from_ms"], first["gap"]]), json!([from_ms, null]));
+}
+
+#[test]
+fn a_crash_is_stated_for_a_source_that_had_no_open_part() {
+    let at = WallMs(wall().0 - 600_000);
+    let (rig, _footage) = start_after(|folder| {
+        let left = json!([{ "source": "phone", "at": at, "cause": "node_down" }]);
+        std::fs::create_dir_all(folder).unwrap();
+        std::fs::write(folder.join("outage.json"), left.to_string()).unwrap();
+    });
+    rig.until("the outage is stated", || stretches(&rig, at.0)[0]["gap"] == "node_down");
+}
+
+#[test]
+fn a_time_that_begins_days_into_an_outage_has_its_cause() {
+    let (rig, _footage) = start();
+    let (at, from_ms) = (WallMs(wall().0 - 3 * DAY_MS), wall().0 - DAY_MS);
+    let path =
+        format!("/api/v1/footage/gates?site=R3&from_ms={from_ms}&until_ms={}", from_ms + 10_000);
+    let cause = || rig.person("r3.officer").get(&path).unwrap()["stretches"][0]["gap"].clone();
+    assert_eq!(cause(), "unknown");
+    let marks = vec![GapMark { source: "gates".parse().unwrap(), at, cause: FootageGap::NodeDown }];
+    let id = FootageLog::id(&"R3".parse().unwrap(), at.0 / HOUR_DURATION_MS);
+    let change = RecordChange::<FootageLog>::new(id, FootageEvent::Paused { marks });
+    rig.block_on(rig.core.records.write(change)).unwrap();
+    rig.until("the outage is stated", || cause() == "node_down");
 }

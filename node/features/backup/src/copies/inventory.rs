@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use weir_core::files::site_files::SiteFile;
+use weir_core::files::site_files::{FileKind, SiteFile};
 use weir_model::id::WallMs;
 
 const RETRY_DELAY_MIN: Duration = Duration::from_secs(1);
@@ -58,7 +58,12 @@ struct FileState {
 }
 
 #[derive(Debug, Default)]
-pub(crate) struct Inventory(BTreeMap<DatedFile, FileState>);
+pub(crate) struct Inventory {
+    files: BTreeMap<DatedFile, FileState>,
+    /// The way to the keeper is paid by volume: footage would use up the allowance of all other
+    /// copies, so it goes only to the partner.
+    pub(crate) is_keeper_metered: bool,
+}
 
 impl Inventory {
     /// Notes files that the site has, each with whether it lies here.
@@ -69,7 +74,8 @@ impl Inventory {
     ) {
         for (file, is_here) in files {
             let places = [PlaceState::unknown(now); 2];
-            let state = self.0.entry(file).or_insert(FileState { listed_at: now, is_here, places });
+            let state =
+                self.files.entry(file).or_insert(FileState { listed_at: now, is_here, places });
             if state.is_here != is_here {
                 (state.is_here, state.places) = (is_here, places);
             }
@@ -78,12 +84,12 @@ impl Inventory {
 
     /// Forgets the files of a kind that are not among these.
     pub(crate) fn keep_only(&mut self, kind: &str, files: &BTreeSet<DatedFile>) {
-        self.0.retain(|file, _| file.1.kind.word() != kind || files.contains(file));
+        self.files.retain(|file, _| file.1.kind.word() != kind || files.contains(file));
     }
 
     /// What was known of a place may be wrong now: it is another node, say.
     pub(crate) fn doubt(&mut self, place: CopyPlace, now: Instant) {
-        for state in self.0.values_mut() {
+        for state in self.files.values_mut() {
             state.places[place as usize] = PlaceState::unknown(now);
         }
     }
@@ -96,6 +102,8 @@ impl Inventory {
         most: usize,
         now: Instant,
     ) -> Vec<DatedFile> {
+        let is_metered = place == CopyPlace::Keeper && self.is_keeper_metered;
+        let is_barred = |file: &SiteFile| is_metered && matches!(file.kind, FileKind::Footage(_));
         let is_due = |state: &FileState| {
             let there = state.places[place as usize];
             let next = match (state.is_here, there.has) {
@@ -106,10 +114,10 @@ impl Inventory {
             };
             next == Some(step) && there.next_at <= now
         };
-        self.0
+        self.files
             .iter()
             .rev()
-            .filter(|(_, state)| is_due(state))
+            .filter(|(file, state)| is_due(state) && !is_barred(&file.1))
             .map(|(file, _)| *file)
             .take(most)
             .collect()
@@ -122,7 +130,7 @@ impl Inventory {
         (file, has): (DatedFile, bool),
         now: Instant,
     ) {
-        let Some(state) = self.0.get_mut(&file) else { return };
+        let Some(state) = self.files.get_mut(&file) else { return };
         match has || state.is_here {
             true => state.places[place as usize].has = Some(has),
             false => state.places[place as usize].postpone(now),
@@ -131,7 +139,7 @@ impl Inventory {
 
     /// A file was fetched or sent, or else is looked at again after a delay that grows.
     pub(crate) fn moved(&mut self, place: CopyPlace, file: DatedFile, is_done: bool, now: Instant) {
-        let Some(state) = self.0.get_mut(&file) else { return };
+        let Some(state) = self.files.get_mut(&file) else { return };
         if !is_done {
             return state.places[place as usize].postpone(now);
         }
@@ -146,7 +154,7 @@ impl Inventory {
         age: Duration,
         now: Instant,
     ) -> impl Iterator<Item = (&DatedFile, &FileState)> {
-        self.0.iter().rev().filter(move |(_, state)| now.duration_since(state.listed_at) >= age)
+        self.files.iter().rev().filter(move |(_, state)| now.duration_since(state.listed_at) >= age)
     }
 
     /// Files that lie here and nowhere else as far as is known, and were listed `age` ago or more.
@@ -170,8 +178,8 @@ impl Inventory {
 
 #[cfg(test)]
 mod tests {
-    use weir_core::files::site_files::FileKind;
-    use weir_model::id::Hash;
+    use weir_consensus::blob::BlobId;
+    use weir_model::id::{Hash, RecordId};
 
     use super::CopyPlace::{Keeper, Partner};
     use super::CopyStep::{Ask, Fetch, Send};
@@ -197,6 +205,18 @@ mod tests {
         assert_eq!(files.single(AT_ONCE, now), [fax(2), fax(1)]);
         files.keep_only("fax", &[fax(1)].into());
         assert_eq!(files.due(Keeper, Ask, 9, now), [fax(1)]);
+    }
+
+    #[test]
+    fn footage_goes_to_the_partner_even_if_the_way_to_the_keeper_is_paid() {
+        let blob = BlobId { began: WallMs(2), record: RecordId::default(), number: 1 };
+        let part = (blob.began, SiteFile { kind: FileKind::Footage(blob), ..fax(2).1 });
+        let (mut files, now) = (Inventory::default(), Instant::now());
+        files.list([(fax(1), true), (part, true)], now);
+        assert_eq!(files.due(Keeper, Ask, 1, now), [part]);
+        files.is_keeper_metered = true;
+        assert_eq!(files.due(Keeper, Ask, 1, now), [fax(1)]);
+        assert_eq!(files.due(Partner, Ask, 1, now), [part]);
     }
 
     #[test]

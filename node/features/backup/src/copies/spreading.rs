@@ -34,6 +34,9 @@ impl Copies {
                 CopyPlace::Partner => (places.partners.clone(), CopyAllowance::Unlimited),
                 CopyPlace::Keeper => (Vec::from_iter(places.keeper_node), places.allowance()),
             };
+            let is_free =
+                places.receiving_site().is_some_and(|one| places.free_ways.contains(&one));
+            lock(&self.inventory).is_keeper_metered = !is_free;
             let way = Some((nodes.clone(), allowance, places.is_upgraded));
             let is_old =
                 allowance == CopyAllowance::Unlimited && known_at.elapsed() >= DOUBT_INTERVAL;

@@ -100,6 +100,11 @@ impl Recorder {
         self.marked.map(|(_, cause)| cause)
     }
 
+    /// When a cause was last said that would seem to go on after a crash.
+    pub(crate) fn repeated_at(&self) -> Option<WallMs> {
+        self.marked.filter(|(_, cause)| cause.is_repeated()).map(|(at, _)| at)
+    }
+
     /// The disk took nothing more after this time.
     pub(crate) fn abandon(&mut self, end: WallMs) {
         (self.open, self.ended) = (None, Some((end, FootageGap::NoRoom)));

@@ -167,6 +167,14 @@ fn a_cause_is_said_again_each_hour_and_runs_out_when_it_is_not() {
 }
 
 #[test]
+fn only_a_cause_that_is_repeated_needs_an_end_after_a_crash() {
+    let mut studio = Studio::new();
+    assert_eq!(studio.run(4, Demand::Standby, true).recorder.repeated_at(), Some(WallMs(500)));
+    assert_eq!(studio.run(4, Demand::Record, true).recorder.repeated_at(), None);
+    assert_eq!(studio.run(4, Demand::Stop(NodeDown), true).recorder.repeated_at(), None);
+}
+
+#[test]
 fn a_clock_that_is_set_costs_no_frame() {
     let mut studio = Studio::new();
     studio.run(20, Demand::Record, true).clock.offset_ms = 100_000;

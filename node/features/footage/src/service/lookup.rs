@@ -72,9 +72,8 @@ impl Footage {
                 None => (Vec::new(), Vec::new()),
             };
         let mut log = FootageLog::default();
-        for hour in from_ms.saturating_sub(MARK_DURATION_MAX_MS) / HOUR_DURATION_MS
-            ..=until_ms / HOUR_DURATION_MS
-        {
+        let first_hour = from_ms.saturating_sub(MARK_DURATION_MAX_MS) / HOUR_DURATION_MS;
+        for hour in first_hour..=until_ms / HOUR_DURATION_MS {
             log.add(self.records.get(FootageLog::id(site, hour)).await?, source);
         }
         for part in growing {
@@ -89,6 +88,11 @@ impl Footage {
             }
             _ => FootageGap::NotSending,
         };
+        let is_start_known = marks.iter().any(|mark| mark.at.0 <= *from_ms)
+            || log.parts.values().any(|(_, part)| !part.is_late && part.key.0.0 <= *from_ms);
+        if unexplained == FootageGap::Unknown && !is_start_known {
+            marks.extend(self.mark_before(window, first_hour).await?);
+        }
         let input = IndexInput {
             window: *from_ms..until_ms,
             now_ms: clock_and_random::wall().0,

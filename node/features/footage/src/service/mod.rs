@@ -10,6 +10,7 @@ mod input;
 pub(crate) mod lookup;
 pub(crate) mod message;
 mod missing;
+mod outage;
 pub(crate) mod playing;
 mod sealer;
 mod sweep;

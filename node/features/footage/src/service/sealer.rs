@@ -141,6 +141,7 @@ impl Footage {
                 lock(&self.unsealed).parts.remove(&(blob.began, blob.number));
                 self.status.saved.fetch_add(1, Ordering::Relaxed);
             }
+            self.wakes_sweep.notify_one();
         }
         for step @ (to, by_ms) in clock_steps {
             self.note(to.0 / HOUR_DURATION_MS, FootageEvent::ClockSet { by_ms }).await?;

@@ -11,6 +11,7 @@ use tokio::time::{Instant, sleep};
 use weir_consensus::blob::{BlobId, BlobStore};
 use weir_consensus::site::RecordError;
 use weir_core::clock_and_random;
+use weir_core::files::footage::PinnedPart;
 use weir_core::files::site_files::lock;
 use weir_model::id::{RecordId, WallMs};
 use weir_model::record::RecordState;
@@ -24,6 +25,8 @@ use crate::rules::retention::{PinnedTimes, Sweep, USUAL_DAYS, quota_bytes};
 /// All files are counted and their ages judged so often.
 const WHOLE_SWEEP_INTERVAL: Duration = Duration::from_secs(3_600);
 const PIN_INTERVAL: Duration = Duration::from_secs(300);
+/// New parts are listed sooner, after a pause of so many times what the last list took.
+const PIN_PAUSE_FACTOR: u32 = 50;
 const LOOK_INTERVAL: Duration = Duration::from_secs(2);
 const CLIP_RETENTION: Duration = Duration::from_secs(30 * 24 * 3_600);
 const PINNED_HOURS_MAX: usize = 24 * 366;
@@ -58,6 +61,7 @@ impl Footage {
     pub(super) async fn sweep_for_ever(self: Arc<Self>) {
         let mut wakeup = self.records.wakeup(&self.sites, LOOK_INTERVAL);
         let (mut swept, mut pinned) = (None::<(Instant, _)>, None::<(Instant, _)>);
+        let (mut listed_parts, mut pauses_until) = (0, Instant::now());
         loop {
             // What pins parts, and for how long they are kept, may not be known yet.
             let is_known =
@@ -73,10 +77,17 @@ impl Footage {
                 swept = if is_whole { Some((Instant::now(), 0)) } else { swept };
                 done = self.sweep(is_whole).await;
             }
-            if is_known && is_due(pinned, PIN_INTERVAL, incidents) {
-                pinned = Some((Instant::now(), incidents));
+            // The other node of a pair hears of parts through the journal.
+            let parts =
+                self.changes_of(FootageLog::KIND) + self.status.saved.load(Ordering::Relaxed);
+            let has_new = parts != listed_parts && Instant::now() >= pauses_until;
+            if is_known && (has_new || is_due(pinned, PIN_INTERVAL, incidents)) {
+                let began = Instant::now();
+                (pinned, listed_parts) = (Some((began, incidents)), parts);
                 done = done.and(self.list_pinned().await);
+                pauses_until = began + (began.elapsed() * PIN_PAUSE_FACTOR).min(PIN_INTERVAL);
             }
+            wakeup.again_if(parts != listed_parts);
             if let Err(error) = &done {
                 tracing::warn!(%error, "旧录像暂未清理 / old footage was not removed");
             }
@@ -206,7 +217,7 @@ impl Footage {
             .iter()
             .map(|times| times.start / HOUR_DURATION_MS..=times.end.min(now.0) / HOUR_DURATION_MS);
         let hours: BTreeSet<u64> = hours.flat_map(|one| one.rev().take(PINNED_HOURS_MAX)).collect();
-        let mut pinned = Vec::new();
+        let mut pinned: Vec<PinnedPart> = Vec::new();
         for hour in hours.into_iter().rev().take(PINNED_HOURS_MAX) {
             let log: FootageLog = self.records.get(FootageLog::id(own, hour)).await?;
             let kept = log.parts.values().filter(|(node, part)| {
@@ -220,13 +231,13 @@ impl Footage {
         }
         let bytes = pinned.iter().map(|(.., bytes)| bytes).sum();
         self.status.pinned_bytes.store(bytes, Ordering::Relaxed);
-        // On a way that is paid by volume, footage would use up the allowance of all other copies.
         let places = self.files.places();
-        let may_copy = match places.receiving_site() {
-            Some(keeper) => places.free_ways.contains(&keeper),
-            None => !places.partners.is_empty(),
-        };
-        pinned.retain(|_| may_copy);
+        let may_copy = !places.partners.is_empty()
+            || places.receiving_site().is_some_and(|keeper| places.free_ways.contains(&keeper));
+        // A part is in the journal a moment before its file is in its place.
+        let unsealed: BTreeSet<(WallMs, u32)> =
+            lock(&self.unsealed).parts.keys().copied().collect();
+        pinned.retain(|(blob, ..)| may_copy && !unsealed.contains(&(blob.began, blob.number)));
         if **self.files.footage.pinned.borrow() != pinned {
             self.files.footage.pinned.send_replace(Arc::new(pinned));
         }

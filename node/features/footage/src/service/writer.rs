@@ -22,6 +22,7 @@ use weir_video::camera::CameraAddress;
 
 use super::Footage;
 use super::input::{FootageInput, TapInput, now_ms};
+use super::outage::OutageFile;
 use crate::rules::format::{Frame, FrameBlock, PartHeading};
 use crate::rules::part::{FootageGap, FootagePart, GapMark, PartSummary};
 use crate::rules::recorder::{Demand, Recorder, RecorderClock, RecorderStep};
@@ -170,6 +171,7 @@ struct FootageWriter {
     unsynced: UnsyncedFiles,
     offset_ms: Option<i64>,
     syncs_now: bool,
+    outage: OutageFile,
 }
 
 impl FootageWriter {
@@ -254,6 +256,9 @@ impl FootageWriter {
         if status.used_bytes.load(Ordering::Relaxed) > status.quota_bytes.load(Ordering::Relaxed) {
             self.footage.wakes_sweep.notify_one();
         }
+        let waiting = all().filter_map(|(id, one)| Some((id.clone(), one.recorder.repeated_at()?)));
+        let waiting: Vec<(CameraId, WallMs)> = waiting.collect();
+        self.outage.keep(&self.footage, waiting);
     }
 
     async fn write_aside(mut self) -> Option<Self> {
@@ -284,9 +289,10 @@ impl FootageWriter {
 pub(super) async fn run(footage: Arc<Footage>, stop: CancellationToken) {
     // Before any part of this life is begun.
     let left = footage.parts().on_disk(BlobStore::unfinished).await.unwrap_or_default();
-    let (sources, unsynced, offset_ms, syncs_now) = Default::default();
+    footage.mark_outage().await;
+    let (sources, unsynced, offset_ms, syncs_now, outage) = Default::default();
     let writer =
-        FootageWriter { footage: footage.clone(), sources, unsynced, offset_ms, syncs_now };
+        FootageWriter { footage: footage.clone(), sources, unsynced, offset_ms, syncs_now, outage };
     let sealer = async { tokio::join!(footage.recover(left), footage.seal_for_ever()) };
     tokio::join!(writer.write_until(&stop), stop.run_until_cancelled(sealer));
     // What the journal no longer takes is found by the next start.
