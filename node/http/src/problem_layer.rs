@@ -69,6 +69,7 @@ fn foreign(status: StatusCode, text: &str) -> Problem {
         }
         _ => ("bad-request", text!("请求有误", "bad request"), "请按接口说明改正后重发"),
     };
+    let text = if text.is_empty() { status.canonical_reason().unwrap_or_default() } else { text };
     Problem::new(status, name, title, text!("{zh}", "{text}"))
 }
 

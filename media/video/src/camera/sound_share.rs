@@ -9,7 +9,7 @@ const SOUND_TIMEOUT_NS: u64 = 10_000_000_000;
 /// What a link adds to each packet.
 const PACKET_OVERHEAD_BYTES: u64 = 9;
 /// Rates are rounded up to this, so that the encoder is seldom turned.
-const RATE_STEP_KBIT_S: u32 = 8;
+const RATE_STEP_KBPS: u32 = 8;
 /// Sound begins where it takes a quarter of the rung at most, and ends above a third.
 const BEGIN_PART: u32 = 4;
 const END_PART: u32 = 3;
@@ -29,7 +29,7 @@ impl SoundShare {
         let passed_ns = taken_ns.saturating_sub(*since_ns);
         if passed_ns >= RATE_WINDOW_NS {
             let kbit_s = u32::try_from(bytes.saturating_mul(8_000_000) / passed_ns).ok();
-            self.kbit_s = kbit_s.and_then(|rate| rate.checked_next_multiple_of(RATE_STEP_KBIT_S));
+            self.kbit_s = kbit_s.and_then(|rate| rate.checked_next_multiple_of(RATE_STEP_KBPS));
             (*since_ns, *bytes) = (taken_ns, 0);
         }
         *bytes += length as u64 + PACKET_OVERHEAD_BYTES;

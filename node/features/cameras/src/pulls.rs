@@ -11,6 +11,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_consensus::site::EffectReport;
 use weir_dispatch::plan::{EffectAction, EffectOrder};
+use weir_model::both;
 use weir_model::id::CameraId;
 use weir_model::journal::{EffectKey, EffectResult, Proof};
 use weir_video::{CameraFaultKind, Watch, WatchState};
@@ -127,11 +128,11 @@ fn why(state: &WatchState) -> String {
         WatchState::Camera { said, .. } | WatchState::Refused { why: said } => {
             format!("{} / {}", said.zh, said.en)
         }
-        WatchState::Connecting | WatchState::Moving | WatchState::Still { .. } => {
-            "画面未及时到达；请检查摄像机和到其站点的链路 / no picture came in time; check the camera \
-             and the link to its site"
-                .into()
-        }
+        WatchState::Connecting | WatchState::Moving | WatchState::Still { .. } => both!(
+            "画面未及时到达；请检查摄像机和到其站点的链路",
+            "no picture came in time; check the camera and the link to its site"
+        )
+        .into(),
     }
 }
 

@@ -64,7 +64,7 @@ fn a_pps_serves_until_another_takes_its_place() {
     let (sps, key) = (hex(SPS), slice(&[0x65], 9));
     // The description has the ids 0 and 1; `other` has the id 0.
     let (first, second, other) = (hex("68ce3c80"), hex("6853ac80"), hex(PPS));
-    let cases: [(Vec<Vec<u8>>, Vec<&[u8]>); 3] = [
+    let cases: [(_, Vec<&[u8]>); 3] = [
         (vec![sps.clone()], vec![&sps, &first, &second]),
         (vec![sps.clone(), other.clone()], vec![&sps, &other]),
         (vec![other.clone()], vec![&[0x67, 1], &second, &other, &other]),

@@ -373,14 +373,17 @@ impl Plan<'_> {
         }
         let is_claimed =
             |number: &str| self.activity.hotline().is_some_and(|one| one.is_claimed(number));
+        let only_telephones = || {
+            let why = both!(
+                "跨站来话只能拨本站话机",
+                "another site's caller reaches telephones of this site only"
+            );
+            declined(403, why)
+        };
         match self.route(dialled) {
-            Dialled::Local(number) if is_way_out(self.directory, number.as_str()) => Err(declined(
-                403,
-                both!(
-                    "跨站来话只能拨本站话机",
-                    "another site's caller reaches telephones of this site only"
-                ),
-            )),
+            Dialled::Local(number) if is_way_out(self.directory, number.as_str()) => {
+                Err(only_telephones())
+            }
             // A queue's caller is not forwarded with its agent's own calls.
             Dialled::Local(number) if is_claimed(number.as_str()) => Ok(Route {
                 groups: vec![plain(&[number], from, RING_TIMEOUT_MS)],
@@ -420,13 +423,7 @@ impl Plan<'_> {
             Dialled::Emergency { .. }
             | Dialled::Outside { .. }
             | Dialled::Room { .. }
-            | Dialled::Zone(_) => Err(declined(
-                403,
-                both!(
-                    "跨站来话只能拨本站话机",
-                    "another site's caller reaches telephones of this site only"
-                ),
-            )),
+            | Dialled::Zone(_) => Err(only_telephones()),
         }
     }
 

@@ -25,7 +25,7 @@ use super::refusal::TalkRefusal;
 use super::rules::DIAL_TIMEOUT_MS;
 use crate::FieldUnit;
 
-type Shared = State<Arc<UnitLines>>;
+type SharedLines = State<Arc<UnitLines>>;
 
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) struct UnitTalkRequest {
@@ -74,7 +74,7 @@ pub(super) fn endpoints(units: &Arc<UnitLines>, registry: &mut Registry) {
 }
 
 async fn talk(
-    State(units): Shared,
+    State(units): SharedLines,
     Path(id): Path<String>,
     headers: HeaderMap,
 ) -> Result<Json<FieldTalk>, Problem> {
@@ -123,7 +123,7 @@ impl FromRequestParts<Arc<UnitLines>> for AdmittedUnit {
 }
 
 async fn connect(
-    State(units): Shared,
+    State(units): SharedLines,
     AdmittedUnit(link): AdmittedUnit,
     guest: Guest,
     offer: String,
