@@ -174,12 +174,12 @@ impl FieldUnits {
         let until = site_time(&directory, &link.terms.site, link.terms.expires, "%-m月%-d日%H:%M");
         let url = address(link, sms.token);
         let text = format!("{site}请您回传现场画面，{until}前有效，请勿转发：{url}");
-        // A link that a template has shortened opens nothing.
-        if gateway.shortfall(topic, &directory, &link.terms.site, &text).is_some() {
-            return LinkSmsReply::NotSent(NO_TEMPLATE.to_owned());
-        }
         let (whole, key) =
             (SmsText { to: &sms.to, text: &text, topic, site, time: &time }, sms.key);
+        // A link that a template has shortened or split opens nothing.
+        if !gateway.keeps_whole(&whole, &url) {
+            return LinkSmsReply::NotSent(NO_TEMPLATE.to_owned());
+        }
         match timeout(GATEWAY_TIMEOUT, gateway.send(&whole, &key.to_string())).await {
             Ok((SmsOutcome::Accepted, _)) => LinkSmsReply::Sent,
             Ok((SmsOutcome::Refused(why) | SmsOutcome::NotTaken(why), _)) => {

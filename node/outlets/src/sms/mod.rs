@@ -244,6 +244,14 @@ impl SmsProvider {
         self.takes_any_text() || self.filled(sms).is_some_and(|filled| !filled.is_shortened)
     }
 
+    /// Whether this piece of the text, such as an address, would arrive unbroken.
+    pub fn keeps_whole(&self, sms: &SmsText<'_>, piece: &str) -> bool {
+        match self.filled(sms).filter(|one| !one.is_shortened) {
+            Some(filled) => filled.holds(piece),
+            None => self.takes_any_text(),
+        }
+    }
+
     /// Why not all of this text would be sent, in Chinese and English.
     pub fn shortfall(&self, sms: &SmsText<'_>) -> Option<String> {
         let why = || self.filled(sms).map_or_else(|| template::lacking(sms), |_| SHORTENED.into());

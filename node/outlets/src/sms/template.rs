@@ -84,6 +84,11 @@ impl SmsTopic {
 }
 
 impl FilledTemplate<'_> {
+    /// Whether one variable has all of `piece`. A template's own words stand between two.
+    pub(super) fn holds(&self, piece: &str) -> bool {
+        self.variables.iter().any(|(_, value)| value.contains(piece))
+    }
+
     pub(super) fn values(&self) -> Vec<&str> {
         self.variables.iter().map(|(_, value)| value.as_str()).collect()
     }
@@ -305,6 +310,15 @@ mod tests {
             let fault = with_variables("T", variables, false).fault(true, 6).unwrap();
             assert!(fault.contains(words), "{fault}");
         }
+    }
+
+    #[test]
+    fn an_address_that_is_spread_over_two_variables_is_not_held() {
+        let (all, url) = ([with_variables("T", &["{text}", "{text}"], true)], "https://a.cn/g#1");
+        let text = format!("请回传：{url}");
+        let filled = |most| choose(&all, &sms(SmsTopic::Alarm, &text), "", most).unwrap();
+        assert!(!filled(12).is_shortened);
+        assert_eq!([12, 30].map(|most| filled(most).holds(url)), [false, true]);
     }
 
     proptest! {

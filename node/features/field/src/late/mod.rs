@@ -106,7 +106,9 @@ impl FromRequestParts<Arc<LateRecordings>> for AdmittedLate {
         parts: &mut Parts,
         late: &Arc<LateRecordings>,
     ) -> Result<Self, Problem> {
-        late.links.admit_late(&parts.headers).await.map(Self)
+        let unit = late.links.admit_late(&parts.headers).await?;
+        // A pair's other node has no footage of the unit, and would take all its time for a gap.
+        if late.links.sites.has_devices() { Ok(Self(unit)) } else { Err(busy()) }
     }
 }
 

@@ -180,6 +180,11 @@ impl Gateway {
         self.provider()?.shortfall(&sms)
     }
 
+    /// Whether this piece of the text, such as an address, would arrive unbroken.
+    pub fn keeps_whole(&self, sms: &SmsText<'_>, piece: &str) -> bool {
+        self.provider().is_none_or(|provider| provider.keeps_whole(sms, piece))
+    }
+
     /// Whether anybody answers there. Nothing is sent.
     ///
     /// # Errors
