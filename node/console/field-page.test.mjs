@@ -13,7 +13,7 @@ async function load(name) {
   );
 }
 
-const { encodingFor, headlineOf } = await load('rules.ts');
+const { encodingFor, headlineOf, stepAfter } = await load('rules.ts');
 const { answered, isWaiting } = await load('patrol/report.ts');
 
 const SENDING = {
@@ -64,4 +64,15 @@ test('a report waits until the site has taken or refused each part of it', () =>
   const done = answered(answered(told, 'photos/0', 413), 'voice', 204);
   assert.deepEqual(done, { words: 'delivered', files: [], filesRefused: 1 });
   assert.ok(!isWaiting(done));
+});
+
+test('a page gives way to another mobile, and not to a change of network', () => {
+  assert.equal(stepAfter([], 0, true), 'connect');
+  assert.equal(stepAfter([10_000], 60_000, true), 'connect');
+  assert.equal(stepAfter([600_000, 10_000], 600_000, true), 'connect');
+  const twice = [40_000, 10_000];
+  assert.equal(stepAfter(twice, 55_000, true), 'wait');
+  assert.equal(stepAfter(twice, 45_000, false), 'connect');
+  assert.equal(stepAfter(twice, 65_000, true), 'yield');
+  assert.equal(headlineOf({ ...SENDING, camera: 'off', isDisplaced: true }), 'displaced');
 });

@@ -15,6 +15,7 @@ test('a unit is not said to send on an old answer, without one, or after its lin
   const live = { is_sending: true, seen_age_ms: 0 };
   assert.equal(standingOf(link(live), 30_000), 'sending');
   assert.equal(standingOf(link(live), 90_000), 'unknown');
+  assert.equal(standingOf(link(live), 2_000, true), 'unknown');
   assert.equal(standingOf(link(null), 0), 'unknown');
   assert.equal(standingOf(link(live, { state: 'revoked' }), 0), 'revoked');
 });

@@ -23,6 +23,7 @@ export class Unit {
   backlogState: BacklogState = { waitingMs: 0, isUploading: false, lostMs: 0, fault: null };
   talkState: 'idle' | 'connecting' | 'talking' | 'muted' = 'idle';
   isReporting = false;
+  private isDisplaced = false;
   private readonly uplink: Uplink;
   private readonly backlog: Backlog;
 
@@ -38,13 +39,17 @@ export class Unit {
       () => this.camera.isWanted,
       (before) => this.follow(before),
     );
-    this.uplink = new Uplink(access, onChange);
+    this.uplink = new Uplink(access, onChange, () => {
+      this.isDisplaced = true;
+      this.stop();
+    });
     this.position = new Position(access, onChange);
     this.outbox = new Outbox(access, clockOffsetMs, onChange);
     this.talk = new TalkBack({ token, onChange: (talkState) => this.change({ talkState }) });
     this.backlog = new Backlog({
       token,
       clockOffsetMs,
+      isRevoked: () => this.contact.reach === 'invalid',
       isLive: () => this.uplink.isConnected,
       onChange: (backlogState) => this.change({ backlogState }),
     });
@@ -78,6 +83,7 @@ export class Unit {
       isWatched: contact.state?.is_watched ?? false,
       canRecord: backlogState.fault === null,
       hasBacklog: backlogState.waitingMs > 0,
+      isDisplaced: this.isDisplaced,
     });
   }
 
@@ -88,6 +94,7 @@ export class Unit {
 
   /** Phones grant devices and sound only during a press. */
   start() {
+    this.isDisplaced = false;
     this.talk.unlock();
     void this.camera.start();
     this.screen.follow(true);
@@ -122,6 +129,7 @@ export class Unit {
     if (isRefused) {
       this.isReporting = false;
       this.stop();
+      if (before !== reach) this.backlog.wake();
     }
     if (reach === 'reached' && state) {
       this.uplink.follow(state);

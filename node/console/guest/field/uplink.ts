@@ -3,7 +3,7 @@
 import { isConnected } from '../kit/site';
 import type { UnitState } from './contact';
 import { type Access, request } from './request';
-import { encodingFor } from './rules';
+import { encodingFor, stepAfter } from './rules';
 
 const OFFER_TIMEOUT_MS = 15_000;
 const CONNECT_TIMEOUT_MS = 12_000;
@@ -19,11 +19,13 @@ export class Uplink {
   /** By `performance.now()`. */
   private deadlineMs = 0;
   private hasCarried = false;
+  private lossesMs: number[] = [];
   private hangingUp: Promise<unknown> = Promise.resolve();
 
   constructor(
     private readonly access: Access,
     private readonly onChange: () => void,
+    private readonly onDisplaced: () => void,
   ) {}
 
   get isSupported() {
@@ -50,7 +52,7 @@ export class Uplink {
         timeoutMs: STALL_TIMEOUT_MS,
       });
     }
-    [this.stream, this.failures] = [null, 0];
+    [this.stream, this.failures, this.lossesMs] = [null, 0, []];
     this.close();
   }
 
@@ -61,11 +63,17 @@ export class Uplink {
       [this.failures, this.hasCarried] = [0, true];
       this.deadlineMs = performance.now() + STALL_TIMEOUT_MS;
     } else if (this.peer && performance.now() > this.deadlineMs) {
-      if (!this.hasCarried) this.failures += 1;
+      if (this.hasCarried) this.lossesMs = [performance.now(), ...this.lossesMs.slice(0, 1)];
+      else this.failures += 1;
       this.close();
     }
-    if (this.peer) this.limit(state.kbit_s).catch(() => {});
-    else void this.connect(this.stream, state.kbit_s);
+    if (this.peer) return void this.limit(state.kbit_s).catch(() => {});
+    const step = stepAfter(this.lossesMs, performance.now(), state.is_sending);
+    if (step === 'yield') this.onDisplaced();
+    if (step !== 'connect') return;
+    // From now on, what the node receives may be this page's own again.
+    this.lossesMs = this.lossesMs.slice(0, 1);
+    void this.connect(this.stream, state.kbit_s);
   }
 
   private close() {

@@ -82,6 +82,14 @@ export const HEADLINES: Record<Headline, [tone: Tone, headline: Words, advice: W
     ['正在补传录像', 'Delivering what is missing'],
     ['传完之前请不要关闭本页。', 'Keep this page open until it is done.'],
   ],
+  displaced: [
+    'bad',
+    ['✕ 另一部手机在用此链接', '✕ Another phone uses this link'],
+    [
+      '本机已停止回传和录像。请向值班室另要一个链接。',
+      'This phone has stopped sending and recording. Ask the duty room for a link of your own.',
+    ],
+  ],
   expired: [
     'bad',
     ['✕ 链接已到期', '✕ The link has run out'],

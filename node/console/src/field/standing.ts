@@ -8,10 +8,13 @@ const HEARD_AGE_MAX_MS = 30_000;
 export type Standing =
   | 'sending' | 'notSending' | 'silent' | 'unopened' | 'unknown' | 'expired' | 'revoked' | 'void';
 
-/** `ageMs` is how old the node's answer is: an old one does not say that anybody sends now. */
-export function standingOf({ state, live, began_ms }: FieldLink, ageMs: number): Standing {
+/** `ageMs` is how old the node's answer is: an old one does not say that anybody sends now,
+ * nor does one after which a request has failed. */
+export function standingOf(
+  { state, live, began_ms }: FieldLink, ageMs: number, hasFailed = false,
+): Standing {
   if (state !== 'open') return state;
-  if (!live || ageMs > 2 * HEARD_AGE_MAX_MS) return 'unknown';
+  if (!live || hasFailed || ageMs > 2 * HEARD_AGE_MAX_MS) return 'unknown';
   if (live.is_sending) return 'sending';
   if (typeof live.seen_age_ms !== 'number') return began_ms ? 'silent' : 'unopened';
   return began_ms && live.seen_age_ms > HEARD_AGE_MAX_MS ? 'silent' : 'notSending';

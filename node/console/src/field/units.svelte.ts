@@ -38,7 +38,7 @@ class FieldUnits {
   readonly markers = $derived(this.open.flatMap((one) => this.marker(one) ?? []));
 
   standing(link: FieldLink) {
-    return standingOf(link, this.polled.ageMs);
+    return standingOf(link, this.polled.ageMs, this.polled.error !== null);
   }
 
   marker({ id, name, person, live: now }: FieldLink): UnitMarker | null {

@@ -29,6 +29,8 @@ export interface BacklogOptions {
   /** The node's clock minus `Date.now()`. */
   clockOffsetMs: () => number | null;
   isLive: () => boolean;
+  /** What was recorded with a revoked link waits for nothing. */
+  isRevoked: () => boolean;
   onChange: (state: BacklogState) => void;
 }
 
@@ -62,8 +64,9 @@ export class Backlog {
     this.recorder = null;
   }
 
-  /** Coverage is back. */
+  /** Coverage is back, or the link has ended. */
   wake() {
+    this.tell();
     this.endRest();
   }
 
@@ -72,6 +75,7 @@ export class Backlog {
     const all = [...this.kept.values()].sort((one, other) => one.beganMs - other.beganMs);
     let [waitingMs, countedUntilMs] = [0, 0];
     for (const one of all) {
+      if (one.token === this.options.token && this.options.isRevoked()) continue;
       if (isLive && one.id !== this.uploading && ageMs(one) < OVERDUE_DELAY_MS) continue;
       waitingMs += Math.max(one.untilMs - Math.max(one.beganMs, countedUntilMs), 1);
       countedUntilMs = Math.max(countedUntilMs, one.untilMs);

@@ -5,10 +5,11 @@ import { element } from '../../kit/page';
 import { positionNote } from '../notes';
 import { button, write, writeLines } from '../parts';
 import type { Unit } from '../unit';
+import { Draft } from './draft';
 import { Photos } from './photos';
 import { type Danger, DANGERS } from './report';
 import type { Rounds } from './rounds';
-import type { Attachment } from './store';
+import { attachment, type Attachment } from './store';
 import { VoiceNote } from './voice';
 
 const NAME_LENGTH_MAX = '40';
@@ -24,16 +25,15 @@ const line = (name: string, more: Record<string, string>) =>
     ...more,
   });
 
-async function attachment(blob: Blob): Promise<Attachment> {
-  return { type: blob.type, bytes: await new Response(blob).arrayBuffer() };
-}
-
 export class ReportForm {
   readonly root = element('section', { class: 'form' });
   private danger: Danger | null = null;
   private readonly choices = (Object.keys(DANGERS) as Danger[]).map((danger) => ({
     danger,
-    choice: button(`danger-${danger}`, say(DANGERS[danger]), () => this.choose(danger)),
+    choice: button(`danger-${danger}`, say(DANGERS[danger]), () => {
+      this.choose(danger);
+      this.keepWords();
+    }),
   }));
   private readonly chainage = line('chainage', { placeholder: 'K12+300' });
   private readonly section = line('section', { list: 'sections' });
@@ -51,6 +51,7 @@ export class ReportForm {
     () => void this.send(),
     'send',
   );
+  private readonly draft = new Draft();
   private readonly photos: Photos;
   private readonly voice: VoiceNote;
 
@@ -60,8 +61,10 @@ export class ReportForm {
     video: HTMLVideoElement,
   ) {
     const complain = (text: string) => writeLines(this.complaint, [text]);
-    this.photos = new Photos(video, complain);
-    this.voice = new VoiceNote(() => unit.camera.microphone, complain);
+    const keepFiles = () =>
+      this.draft.keepFiles({ photos: this.photos.ready, voice: this.voice.note });
+    this.photos = new Photos(video, complain, keepFiles);
+    this.voice = new VoiceNote(() => unit.camera.microphone, complain, keepFiles);
     this.root.append(
       element('h2', {}, say(['发现了什么？', 'What have you found?'])),
       element('div', { class: 'choices' }, ...this.choices.map(({ choice }) => choice)),
@@ -83,6 +86,8 @@ export class ReportForm {
       button('back', say(['返回', 'Back']), () => this.close()),
     );
     this.choose(null);
+    this.root.addEventListener('input', () => this.keepWords());
+    this.restore().catch(() => {});
   }
 
   open() {
@@ -91,6 +96,7 @@ export class ReportForm {
     this.sections.append(...names.map((value) => element('option', { value })));
     this.section.value ||= names[0] ?? this.unit.outbox.all.pop()?.finding.section ?? '';
     this.unit.setReporting(true);
+    this.keepWords();
   }
 
   show() {
@@ -102,7 +108,29 @@ export class ReportForm {
   /** What was entered stays for the next time that the form is opened. */
   private close() {
     this.unit.setReporting(false);
+    this.keepWords();
     window.scrollTo(0, 0);
+  }
+
+  private keepWords() {
+    this.draft.keepWords({
+      danger: this.danger,
+      section: this.section.value,
+      chainage: this.chainage.value,
+      remark: this.remark.value,
+      isOpen: this.unit.isReporting,
+    });
+  }
+
+  /** What was typed while the store was being read stays. */
+  private async restore() {
+    const { typed, photos, voice } = await this.draft.read();
+    for (const photo of photos) this.photos.add(Promise.resolve(photo));
+    if (voice && !this.voice.note) this.voice.set(voice);
+    if (!typed) return;
+    this.choose(this.danger ?? typed.danger);
+    for (const name of ['section', 'chainage', 'remark'] as const) this[name].value ||= typed[name];
+    if (typed.isOpen && !this.unit.contact.isRefused) this.open();
   }
 
   private choose(chosen: Danger | null) {
@@ -121,11 +149,12 @@ export class ReportForm {
     this.submit.disabled = true;
     try {
       await this.queue(this.danger);
-      this.photos.clear();
-      this.voice.clear();
       this.chainage.value = this.remark.value = '';
       this.choose(null);
       this.close();
+      this.photos.clear();
+      this.voice.clear();
+      this.draft.drop();
     } catch {
       writeLines(this.complaint, [
         say(['附件读不出，请删除后再上报。', 'A file cannot be read. Remove it, and send again.']),

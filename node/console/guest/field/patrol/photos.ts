@@ -52,6 +52,7 @@ export class Photos {
   constructor(
     private readonly video: HTMLVideoElement,
     private readonly complain: (text: string) => void,
+    private readonly onChange: () => void,
   ) {
     this.input.addEventListener('change', () => {
       const file = this.input.files?.[0];
@@ -63,6 +64,10 @@ export class Photos {
   /** Waits for a photograph that is still being scaled. */
   async all() {
     await this.adding;
+    return this.ready;
+  }
+
+  get ready() {
     return [...this.taken.values()];
   }
 
@@ -78,7 +83,7 @@ export class Photos {
     else this.input.click();
   }
 
-  private add(making: Promise<Blob>) {
+  add(making: Promise<Blob>) {
     const made = within(DECODE_TIMEOUT_MS, 'unsupported', making).catch(() => null);
     this.adding = this.adding
       .then(() => made)
@@ -101,6 +106,7 @@ export class Photos {
         this.taken.set(item, jpeg);
         this.list.append(item);
         this.button.disabled = this.taken.size >= PHOTOS_MAX;
+        this.onChange();
       });
   }
 
@@ -109,5 +115,6 @@ export class Photos {
     item.remove();
     this.taken.delete(item);
     this.button.disabled = false;
+    this.onChange();
   }
 }

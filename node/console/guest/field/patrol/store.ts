@@ -10,6 +10,10 @@ export interface Attachment {
   bytes: ArrayBuffer;
 }
 
+export async function attachment(blob: Blob): Promise<Attachment> {
+  return { type: blob.type, bytes: await new Response(blob).arrayBuffer() };
+}
+
 /** A connection may not survive a time in the background, so each use has its own. */
 function transact<T>(
   work: (reports: IDBObjectStore, files: IDBObjectStore) => IDBRequest<T>,
@@ -58,3 +62,14 @@ export const dropReport = (id: string) =>
     files.delete(IDBKeyRange.bound([id], [id, []]));
     return reports.delete(id);
   });
+
+type DraftPart = 'words' | 'files';
+
+export const readDraft = <T>(part: DraftPart) =>
+  transact<T | undefined>((_, files) => files.get(['draft', part]));
+
+/** `null` drops the part. */
+export const keepDraft = (part: DraftPart, value: object | null) =>
+  value
+    ? transact((_, files) => files.put(value, ['draft', part]))
+    : transact((_, files) => files.delete(['draft', part]));

@@ -20,7 +20,7 @@ export class VoiceNote {
     this.player,
     button('voice-remove', say(['删除', 'Remove']), () => this.clear()),
   );
-  private note: Blob | null = null;
+  note: Blob | null = null;
   private recorder: MediaRecorder | null = null;
   private recording: Promise<void> | null = null;
   private isWanted = false;
@@ -29,6 +29,7 @@ export class VoiceNote {
   constructor(
     private readonly microphone: () => MediaStreamTrack | null,
     private readonly complain: (text: string) => void,
+    private readonly onChange: () => void,
   ) {}
 
   /** Ends a note that is still being spoken. */
@@ -41,9 +42,15 @@ export class VoiceNote {
   }
 
   clear() {
+    this.set(null);
+  }
+
+  set(note: Blob | null) {
     URL.revokeObjectURL(this.player.src);
     this.player.pause();
-    [this.note, this.row.hidden] = [null, true];
+    [this.note, this.row.hidden] = [note, !note];
+    if (note) this.player.src = URL.createObjectURL(note);
+    this.onChange();
   }
 
   private press() {
@@ -67,8 +74,7 @@ export class VoiceNote {
       if (!this.isWanted) return;
       const note = await this.listen(new MediaRecorder(stream, { audioBitsPerSecond: BITS_PER_S }));
       if (note.size === 0) throw new Obstacle('occupied');
-      this.clear();
-      [this.note, this.player.src, this.row.hidden] = [note, URL.createObjectURL(note), false];
+      this.set(note);
     } finally {
       if (!shared) release(stream);
     }
