@@ -1,4 +1,4 @@
-const FILES = ["assets/check-riorvpo4.js","assets/field-np0mrjdb.css","assets/field-ueg0rcfo.js","assets/site-idd2tzs3.css","assets/site-pdsup4lf.js"];
+const FILES = ["assets/check-riorvpo4.js","assets/field-ko85x5ab.js","assets/field-np0mrjdb.css","assets/site-idd2tzs3.css","assets/site-pdsup4lf.js"];
 // The service worker by which the page opens without coverage. The build puts `FILES` before this:
 // the page's scripts and styles, whose names change with their content. No token comes by here.
 
