@@ -26,7 +26,7 @@
 #   without UDP and without video; foreign viewers; broken streams; a killed worker; footage,
 #   exported and played; guests through an edge. Needs micromamba.
 #   VIDEO_ONLY=PATTERN  chromium, firefox, udp-blocked, no-address, no-video, strangers, footage,
-#                       edge, talk
+#                       edge, field, talk
 # accept.sh hotline: a hundred callers and eight agents at three sites, for ten minutes.
 # accept.sh pair: a site with two nodes, 200 calls, a page and conferences with another site;
 #   the node that serves is frozen, then killed.
