@@ -94,11 +94,13 @@ async fn only_watches(viewer: &Browser, routes: &[(Method, String)]) -> Result<(
         "message-choices",
         "journal/export",
     ];
-    let takes_away = |path: &str| path.ends_with("/export") || path.ends_with("/verify");
+    const TAKEN_AWAY: [(&str, &str); 3] =
+        [("footage", "/export"), ("footage", "/verify"), ("patrol-reports", "/first-report")];
     for (method, path) in routes.iter().filter(|(_, path)| !path.ends_with("directory/schema")) {
         let is_in = |area: &&str| path.starts_with(&format!("/api/v1/{area}"));
+        let takes_away = TAKEN_AWAY.iter().any(|(area, end)| is_in(area) && path.ends_with(end));
         let is_closed = match *method == Method::GET {
-            true => WITHHELD.iter().any(is_in) || (is_in(&"footage") && takes_away(path)),
+            true => WITHHELD.iter().any(is_in) || takes_away,
             false => !WATCHING.iter().any(is_in),
         };
         let status = viewer.ask(method.clone(), path, String::new()).await?.status;
