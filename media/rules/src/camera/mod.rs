@@ -15,6 +15,7 @@ mod ps;
 mod rtp;
 mod sound;
 mod sps;
+pub mod steering;
 #[cfg(test)]
 mod tests;
 mod timeline;

@@ -1,0 +1,51 @@
+//! Addresses. Behind NAT a camera names its inner address, and some name `0.0.0.0`: only path
+//! and port are believed.
+
+use url::Url;
+
+const ADDRESS_BYTES_MAX: usize = 1_024;
+const DEVICE_PATH: &str = "/onvif/device_service";
+
+pub(crate) fn parse(text: &str, schemes: [&str; 2]) -> Option<Url> {
+    let url = (text.len() <= ADDRESS_BYTES_MAX).then(|| Url::parse(text).ok())??;
+    (schemes.contains(&url.scheme()) && url.host_str().is_some()).then_some(url)
+}
+
+pub(crate) fn web(text: &str) -> Option<Url> {
+    parse(text, ["http", "https"])
+}
+
+/// What a person typed: a host, a host and a port, or a whole address without a login.
+pub(crate) fn device(typed: &str) -> Option<Url> {
+    let typed = typed.trim();
+    let scheme = if typed.contains("://") { "" } else { "http://" };
+    let mut url = web(&format!("{scheme}{typed}"))?;
+    if url.path() == "/" {
+        url.set_path(DEVICE_PATH);
+    }
+    (url.username().is_empty() && url.password().is_none()).then_some(url)
+}
+
+/// Where a service is reached. `own` is how the camera names the service that we reach at
+/// `device`: a service on that same port is behind the same forwarded port.
+pub(crate) fn service(device: &Url, own: &str, named: &str) -> Option<Url> {
+    let named = web(named.split_whitespace().next()?)?;
+    let own = own.split_whitespace().next().and_then(web);
+    let port = named.port_or_known_default();
+    let is_apart = own.is_some_and(|own| own.port_or_known_default() != port);
+    let mut url = device.clone();
+    url.set_path(named.path());
+    url.set_query(named.query());
+    if is_apart && named.scheme() == device.scheme() {
+        url.set_port(port).ok()?;
+    }
+    Some(url)
+}
+
+/// The same port and path on `host`, without a login.
+pub(crate) fn on_host(mut url: Url, host: &str) -> Option<Url> {
+    url.set_host(Some(host)).ok()?;
+    url.set_password(None).ok()?;
+    url.set_username("").ok()?;
+    Some(url)
+}

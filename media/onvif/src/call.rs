@@ -1,0 +1,99 @@
+//! The bodies of requests, with their elements in the order of the WSDL.
+
+use quick_xml::escape::escape;
+use weir_media_rules::camera::steering::{Motion, RESEND_MS, SteerCommand};
+
+pub(crate) const DEVICE: &str = "http://www.onvif.org/ver10/device/wsdl";
+pub(crate) const MEDIA: &str = "http://www.onvif.org/ver10/media/wsdl";
+pub(crate) const MEDIA2: &str = "http://www.onvif.org/ver20/media/wsdl";
+pub(crate) const PTZ: &str = "http://www.onvif.org/ver20/ptz/wsdl";
+
+/// The camera stops by itself after this, should our Stop never reach it.
+const MOVE_TIMEOUT_S: u64 = 2 * RESEND_MS / 1_000;
+/// The largest step is a tenth of the camera's range.
+const STEP_DIVISOR: f32 = 1_000.0;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Call {
+    Clock,
+    Services,
+    Capabilities,
+    Information,
+    Profiles { media2: bool },
+    Stream { media2: bool, profile: String },
+    Presets { profile: String },
+    Steer { profile: String, command: SteerCommand },
+}
+
+impl Call {
+    /// Its namespace and its name.
+    pub(crate) fn operation(&self) -> (&'static str, &'static str) {
+        let media = |media2: bool| if media2 { MEDIA2 } else { MEDIA };
+        match self {
+            Self::Clock => (DEVICE, "GetSystemDateAndTime"),
+            Self::Services => (DEVICE, "GetServices"),
+            Self::Capabilities => (DEVICE, "GetCapabilities"),
+            Self::Information => (DEVICE, "GetDeviceInformation"),
+            Self::Profiles { media2 } => (media(*media2), "GetProfiles"),
+            Self::Stream { media2, .. } => (media(*media2), "GetStreamUri"),
+            Self::Presets { .. } => (PTZ, "GetPresets"),
+            Self::Steer { command: SteerCommand::Move(_), .. } => (PTZ, "ContinuousMove"),
+            Self::Steer { command: SteerCommand::Step(_), .. } => (PTZ, "RelativeMove"),
+            Self::Steer { command: SteerCommand::Preset(_), .. } => (PTZ, "GotoPreset"),
+            Self::Steer { command: SteerCommand::Stop, .. } => (PTZ, "Stop"),
+        }
+    }
+
+    pub(crate) fn body(&self) -> String {
+        let inner = match self {
+            Self::Clock | Self::Information | Self::Profiles { media2: false } => String::new(),
+            Self::Services => field("IncludeCapability", "false"),
+            Self::Capabilities => field("Category", "All"),
+            Self::Profiles { media2: true } => field("Type", "All"),
+            Self::Stream { media2: true, profile } => {
+                [field("Protocol", "RTSP"), field("ProfileToken", profile)].concat()
+            }
+            Self::Stream { media2: false, profile } => format!(
+                "<o:StreamSetup><tt:Stream>RTP-Unicast</tt:Stream><tt:Transport>\
+                 <tt:Protocol>RTSP</tt:Protocol></tt:Transport></o:StreamSetup>{}",
+                field("ProfileToken", profile)
+            ),
+            Self::Presets { profile } => field("ProfileToken", profile),
+            Self::Steer { profile, command } => {
+                [field("ProfileToken", profile), steering(command)].concat()
+            }
+        };
+        let (namespace, name) = self.operation();
+        format!(
+            "<o:{name} xmlns:o=\"{namespace}\" xmlns:tt=\"http://www.onvif.org/ver10/schema\">\
+             {inner}</o:{name}>"
+        )
+    }
+}
+
+fn field(name: &str, value: &str) -> String {
+    format!("<o:{name}>{}</o:{name}>", escape(value))
+}
+
+fn steering(command: &SteerCommand) -> String {
+    match command {
+        SteerCommand::Move(motion) => format!(
+            "<o:Velocity>{}</o:Velocity><o:Timeout>PT{MOVE_TIMEOUT_S}S</o:Timeout>",
+            vector(*motion, 100.0)
+        ),
+        SteerCommand::Step(motion) => {
+            format!("<o:Translation>{}</o:Translation>", vector(*motion, STEP_DIVISOR))
+        }
+        SteerCommand::Preset(token) => field("PresetToken", token),
+        SteerCommand::Stop => [field("PanTilt", "true"), field("Zoom", "true")].concat(),
+    }
+}
+
+/// An axis at rest is left out, for a camera may lack it.
+fn vector(motion: Motion, divisor: f32) -> String {
+    let [x, y, zoom] = motion.percents().map(|percent| f32::from(percent) / divisor);
+    let [turns, zooms] = motion.axes();
+    let turn = turns.then(|| format!("<tt:PanTilt x=\"{x}\" y=\"{y}\"/>"));
+    let zoom = zooms.then(|| format!("<tt:Zoom x=\"{zoom}\"/>"));
+    turn.into_iter().chain(zoom).collect()
+}

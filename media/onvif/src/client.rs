@@ -1,0 +1,207 @@
+//! From an address and a login to a camera's streams and presets, and then its steering. The
+//! driver sends what [`OnvifClient::request`] gives and hands back the answer, one at a time.
+
+use std::collections::{BTreeSet, VecDeque};
+
+use url::Url;
+use weir_media_rules::camera::steering::{SteerCommand, is_token};
+use weir_media_rules::sip::digest::Login;
+
+use crate::address;
+use crate::answers::{self, CameraDescription, ServiceAddresses};
+use crate::call::{Call, MEDIA, MEDIA2, PTZ};
+use crate::failure::OnvifFailure;
+use crate::session::{Session, SoapAnswer, SoapRequest};
+use crate::xml::{Element, shown};
+
+const LOGIN_BYTES_MAX: usize = 256;
+const MISSING_MAX: usize = 16;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum OnvifProgress {
+    /// There is another request to send.
+    More,
+    /// The description is whole, or the command was taken.
+    Done,
+}
+
+/// After a failure to describe, or once the camera refuses a login that it took before (its clock
+/// may have jumped), make a new one.
+#[derive(Debug)]
+pub struct OnvifClient {
+    device: Url,
+    session: Session,
+    services: ServiceAddresses,
+    calls: VecDeque<Call>,
+    /// The request that is under way.
+    sent: Option<Call>,
+    camera: CameraDescription,
+    is_described: bool,
+}
+
+impl OnvifClient {
+    pub fn new(address: &str, login: Option<Login>) -> Result<Self, OnvifFailure> {
+        let is_bad = |text: &str| text.len() > LOGIN_BYTES_MAX || text.contains(char::is_control);
+        if login.as_ref().is_some_and(|login| is_bad(&login.user) || is_bad(&login.password)) {
+            return Err(OnvifFailure::BadLogin);
+        }
+        Ok(Self {
+            device: address::device(address).ok_or(OnvifFailure::BadAddress)?,
+            session: Session::new(login),
+            services: ServiceAddresses::new(),
+            calls: VecDeque::from([Call::Clock, Call::Information, Call::Services]),
+            sent: None,
+            camera: CameraDescription::default(),
+            is_described: false,
+        })
+    }
+
+    pub fn description(&self) -> Option<&CameraDescription> {
+        self.is_described.then_some(&self.camera)
+    }
+
+    /// Takes the place of a command that has not been sent yet, so none waits to be late.
+    pub fn steer(&mut self, profile: &str, command: SteerCommand) -> Result<(), OnvifFailure> {
+        let camera = self.description().ok_or(OnvifFailure::NotReady)?;
+        let known = camera.profiles.iter().find(|one| one.token == profile);
+        if !known.ok_or(OnvifFailure::NoProfile)?.is_steerable {
+            return Err(OnvifFailure::NoSteering);
+        }
+        if matches!(&command, SteerCommand::Preset(token) if !is_token(token)) {
+            return Err(OnvifFailure::NoPreset);
+        }
+        // A Stop is never dropped for anything but another Stop.
+        let is_stop = command == SteerCommand::Stop;
+        self.calls.retain(|call| match call {
+            Call::Steer { profile: other, command: waiting } if other == profile => {
+                *waiting == SteerCommand::Stop && !is_stop
+            }
+            _ => true,
+        });
+        self.calls.push_back(Call::Steer { profile: profile.to_owned(), command });
+        Ok(())
+    }
+
+    /// None while one is under way, or if there is nothing to ask. `random` is never used twice.
+    pub fn request(&mut self, unix_s: i64, random: [u8; 16]) -> Option<SoapRequest> {
+        if self.sent.is_some() {
+            return None;
+        }
+        let call = self.calls.pop_front()?;
+        let url = self.services.get(call.operation().0).unwrap_or(&self.device);
+        let request = self.session.request(url, &call, unix_s, random);
+        self.sent = Some(call);
+        Some(request)
+    }
+
+    /// No answer came in time. A command is given up; a question is asked again by the next
+    /// request, if the driver cares to make one.
+    pub fn unanswered(&mut self) {
+        self.session.repeats = 0;
+        if let Some(call) = self.sent.take().filter(|_| !self.is_described) {
+            self.calls.push_front(call);
+        }
+    }
+
+    pub fn answer(
+        &mut self,
+        unix_s: i64,
+        answer: SoapAnswer<'_>,
+    ) -> Result<OnvifProgress, OnvifFailure> {
+        let call = self.sent.take().ok_or(OnvifFailure::NotReady)?;
+        let taken = match self.session.answer(&call, answer) {
+            Ok(Some(response)) => self.take(&call, &response, unix_s),
+            Ok(None) => {
+                self.calls.push_front(call);
+                return Ok(OnvifProgress::More);
+            }
+            Err(failure) => Err(failure),
+        };
+        let outcome = taken.or_else(|failure| self.go_without(&call, failure));
+        if outcome.is_err() && !self.is_described {
+            self.calls.clear();
+        }
+        outcome?;
+        if !self.calls.is_empty() {
+            return Ok(OnvifProgress::More);
+        }
+        self.camera.profiles.retain(|one| one.stream.is_some());
+        if self.camera.profiles.is_empty() {
+            let why = self.camera.missing.iter().find(|(name, _)| *name == "GetStreamUri");
+            return Err(why.map_or(OnvifFailure::NoStreams, |(_, why)| why.clone()));
+        }
+        self.is_described = true;
+        Ok(OnvifProgress::Done)
+    }
+
+    fn take(&mut self, call: &Call, response: &Element, unix_s: i64) -> Result<(), OnvifFailure> {
+        let camera = &mut self.camera;
+        match call {
+            Call::Clock => {
+                camera.clock_ahead_s = answers::clock(response).map(|at| at.saturating_sub(unix_s));
+                self.session.clock_ahead_s = camera.clock_ahead_s.unwrap_or(0);
+            }
+            Call::Information => {
+                [camera.maker, camera.model, camera.firmware, camera.serial] =
+                    ["Manufacturer", "Model", "FirmwareVersion", "SerialNumber"]
+                        .map(|name| shown(response.text(name)));
+            }
+            Call::Services | Call::Capabilities => {
+                self.services = answers::services(response, &self.device);
+                let media2 = self.services.contains_key(MEDIA2);
+                if !media2 && !self.services.contains_key(MEDIA) {
+                    return Err(OnvifFailure::NoStreams);
+                }
+                self.calls.push_back(Call::Profiles { media2 });
+            }
+            Call::Profiles { media2 } => return self.take_profiles(*media2, response),
+            Call::Stream { profile, .. } => {
+                let stream = answers::stream(response, &self.device);
+                let stream = stream.ok_or(OnvifFailure::NoStreams)?;
+                if let Some(one) = camera.profiles.iter_mut().find(|one| one.token == *profile) {
+                    one.stream = Some(stream);
+                }
+            }
+            Call::Presets { profile } => {
+                if let Some(one) = camera.profiles.iter().find(|one| one.token == *profile) {
+                    camera.presets.insert(one.source.clone(), answers::presets(response));
+                }
+            }
+            Call::Steer { .. } => {}
+        }
+        Ok(())
+    }
+
+    fn take_profiles(&mut self, media2: bool, response: &Element) -> Result<(), OnvifFailure> {
+        self.camera.profiles = answers::profiles(response);
+        let mut sources = BTreeSet::new();
+        for one in &mut self.camera.profiles {
+            one.is_steerable &= self.services.contains_key(PTZ);
+            self.calls.push_back(Call::Stream { media2, profile: one.token.clone() });
+            if one.is_steerable && sources.insert(one.source.clone()) {
+                self.calls.push_back(Call::Presets { profile: one.token.clone() });
+            }
+        }
+        if self.camera.profiles.is_empty() { Err(OnvifFailure::NoStreams) } else { Ok(()) }
+    }
+
+    /// Asks in the older way, or notes what is missing. A login that never worked ends it all.
+    fn go_without(&mut self, call: &Call, failure: OnvifFailure) -> Result<(), OnvifFailure> {
+        use OnvifFailure::{Clock, Forbidden, NoLogin, Refused};
+        if matches!(failure, Clock | Forbidden | NoLogin | Refused) && !self.session.is_proven {
+            return Err(failure);
+        }
+        match call {
+            Call::Services => self.calls.push_back(Call::Capabilities),
+            Call::Profiles { media2: true } if self.services.contains_key(MEDIA) => {
+                self.calls.push_back(Call::Profiles { media2: false });
+            }
+            Call::Capabilities | Call::Profiles { .. } | Call::Steer { .. } => return Err(failure),
+            Call::Clock | Call::Information | Call::Stream { .. } | Call::Presets { .. } => {
+                self.camera.missing.push((call.operation().1, failure));
+                self.camera.missing.truncate(MISSING_MAX);
+            }
+        }
+        Ok(())
+    }
+}

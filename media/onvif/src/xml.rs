@@ -1,0 +1,89 @@
+//! A bounded tree of an answer. Elements go by their local names, for cameras get namespaces
+//! wrong. A document type is refused, so no entity is ever expanded.
+
+use quick_xml::Reader;
+use quick_xml::escape::unescape;
+use quick_xml::events::{BytesStart, Event};
+
+/// A driver reads no more of an answer. A recorder's profiles take some 6 kB each.
+pub const ANSWER_BYTES_MAX: usize = 2 << 20;
+const DEPTH_MAX: usize = 32;
+const ELEMENTS_MAX: usize = 50_000;
+const SHOWN_CHARS_MAX: usize = 160;
+
+#[derive(Debug, Default)]
+pub(crate) struct Element {
+    pub(crate) name: String,
+    /// The only attribute that matters here.
+    pub(crate) token: String,
+    text: String,
+    pub(crate) children: Vec<Element>,
+}
+
+impl Element {
+    /// Bytes that are not UTF-8, such as a name in GBK, spoil only their own field.
+    pub(crate) fn parse(bytes: &[u8]) -> Option<Self> {
+        if bytes.len() > ANSWER_BYTES_MAX {
+            return None;
+        }
+        let text = String::from_utf8_lossy(bytes);
+        let mut reader = Reader::from_str(&text);
+        // Stream addresses come with a bare `&`.
+        reader.config_mut().allow_dangling_amp = true;
+        reader.config_mut().expand_empty_elements = true;
+        let (mut open, mut count) = (Vec::<Self>::new(), 0);
+        while open.len() <= DEPTH_MAX && count <= ELEMENTS_MAX {
+            match (reader.read_event().ok()?, open.last_mut()) {
+                (Event::Start(start), _) => {
+                    count += 1;
+                    open.push(Self::begin(&start));
+                }
+                (Event::End(_), _) => {
+                    let done = open.pop()?;
+                    let Some(parent) = open.last_mut() else { return Some(done) };
+                    parent.children.push(done);
+                }
+                (Event::Text(text), Some(inner)) => inner.text.push_str(&text),
+                (Event::CData(text), Some(inner)) => inner.text.push_str(&text),
+                (Event::GeneralRef(name), Some(inner)) => {
+                    inner.text.push_str(&unescaped(&format!("&{};", &*name)));
+                }
+                (Event::Eof | Event::DocType(_), _) => return None,
+                _ => {}
+            }
+        }
+        None
+    }
+
+    fn begin(start: &BytesStart<'_>) -> Self {
+        let token = start.try_get_attribute("token").ok().flatten();
+        Self {
+            name: start.local_name().into_inner().to_owned(),
+            token: token.map(|one| unescaped(&one.value)).unwrap_or_default(),
+            ..Self::default()
+        }
+    }
+
+    pub(crate) fn all(&self, name: &'static str) -> impl Iterator<Item = &Self> {
+        self.children.iter().filter(move |child| child.name == name)
+    }
+
+    /// The first element down a path such as `Code/Subcode`.
+    pub(crate) fn at(&self, path: &str) -> Option<&Self> {
+        path.split('/').try_fold(self, |at, name| at.children.iter().find(|one| one.name == name))
+    }
+
+    /// Empty where there is no such element.
+    pub(crate) fn text(&self, path: &str) -> &str {
+        self.at(path).map_or("", |one| one.text.trim())
+    }
+}
+
+fn unescaped(written: &str) -> String {
+    unescape(written).as_deref().unwrap_or(written).to_owned()
+}
+
+/// A camera's words, fit for one line of a list or a log.
+pub(crate) fn shown(text: &str) -> String {
+    text.chars().map(|c| if c.is_control() { ' ' } else { c }).take(SHOWN_CHARS_MAX).collect()
+}
