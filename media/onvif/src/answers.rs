@@ -56,7 +56,9 @@ pub struct StreamAddress {
 
 impl fmt::Debug for StreamAddress {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("StreamAddress").field("named_host", &self.named_host).finish_non_exhaustive()
+        f.debug_struct("StreamAddress")
+            .field("named_host", &self.named_host)
+            .finish_non_exhaustive()
     }
 }
 

@@ -11,7 +11,8 @@ use crate::session::envelope;
 use crate::xml::{Element, shown};
 
 /// Where the probe goes, by UDP.
-pub const DISCOVERY_GROUP: SocketAddrV4 = SocketAddrV4::new(Ipv4Addr::new(239, 255, 255, 250), 3702);
+pub const DISCOVERY_GROUP: SocketAddrV4 =
+    SocketAddrV4::new(Ipv4Addr::new(239, 255, 255, 250), 3702);
 const DISCOVERY: &str = "http://schemas.xmlsoap.org/ws/2005/04/discovery";
 const DATAGRAM_BYTES_MAX: usize = 65_535;
 const FOUND_MAX: usize = 1_024;
@@ -36,7 +37,7 @@ pub struct Discovery {
 impl Discovery {
     pub fn new(random: [u8; 16]) -> Self {
         // Version 4, variant 1.
-        let bits = (u128::from_be_bytes(random) & !(0xf000_c000 << 48)) | (0x4000_8000 << 48);
+        let bits = (u128::from_be_bytes(random) & !(0xf000_c000_u128 << 48)) | (0x4000_8000 << 48);
         let mut uuid = format!("{bits:032x}");
         for at in [20, 16, 12, 8] {
             uuid.insert(at, '-');
@@ -62,7 +63,8 @@ impl Discovery {
     /// Passes over whatever is not a camera's answer to this probe.
     pub fn receive(&mut self, from: IpAddr, datagram: &[u8]) {
         let parsed = (datagram.len() <= DATAGRAM_BYTES_MAX).then(|| Element::parse(datagram));
-        let ours = parsed.flatten().filter(|one| one.text("Header/RelatesTo").ends_with(&self.uuid));
+        let ours =
+            parsed.flatten().filter(|one| one.text("Header/RelatesTo").ends_with(&self.uuid));
         let Some(matches) = ours.as_ref().and_then(|one| one.at("Body/ProbeMatches")) else {
             return;
         };

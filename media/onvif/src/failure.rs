@@ -16,7 +16,9 @@ pub enum OnvifFailure {
     Clock,
     Forbidden,
     /// What answered with this status is no ONVIF service, or its answer is broken.
-    Garbled { status: u16 },
+    Garbled {
+        status: u16,
+    },
     NoStreams,
     NoSteering,
     NoPreset,

@@ -78,7 +78,9 @@ pub struct SteerOrder {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum SteerRefusal {
-    Held { by: String },
+    Held {
+        by: String,
+    },
     /// It expired, or a later order of its holder came first.
     Late,
     Satellite,

@@ -38,6 +38,7 @@ const LAYERS: [(&str, &[&str]); 23] = [
     ("weir-report", &["weir-model"]),
     ("weir-outlets", &["weir-model"]),
     ("weir-media-rules", &["weir-model"]),
+    ("weir-onvif", &["weir-media-rules", "weir-model"]),
     ("weir-confine", &[]),
     ("weir-fax", &["weir-confine", "weir-media-rules"]),
     ("weir-gstreamer", &["weir-confine", "weir-media-rules", "weir-model"]),
@@ -90,7 +91,8 @@ const FEATURE_ARROWS: [(&str, &[&str]); 11] = [
 ];
 
 /// Crates that only decide, and what they may not reach by any path.
-const PURE: [&str; 4] = ["weir-rules", "weir-model", "weir-dispatch", "weir-media-rules"];
+const PURE: [&str; 5] =
+    ["weir-rules", "weir-model", "weir-dispatch", "weir-media-rules", "weir-onvif"];
 const IMPURE: [&str; 9] = [
     "tokio*",
     "quinn*",

@@ -7,8 +7,13 @@ use super::finding::{Finding, Rule};
 use super::tree::{File, Tree};
 
 /// Folders of crates that only decide.
-const PURE: [&str; 4] =
-    ["node/rules/src/", "consensus/model/src/", "consensus/dispatch/src/", "media/rules/src/"];
+const PURE: [&str; 5] = [
+    "node/rules/src/",
+    "consensus/model/src/",
+    "consensus/dispatch/src/",
+    "media/rules/src/",
+    "media/onvif/src/",
+];
 
 const IMPURE: [(&str, &str); 6] = [
     ("std::time::", "take the time as an argument; core::time has Duration"),

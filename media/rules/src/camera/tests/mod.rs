@@ -4,6 +4,7 @@
 mod containers;
 mod converting;
 mod habits;
+mod holding;
 mod hostile;
 mod packets;
 mod playing;
