@@ -24,7 +24,7 @@ const DOORS: [(&str, &[&str]); 8] = [
 
 /// Each crate of ours and those of ours it may name; `*` is all of them. As
 /// drawn in docs/en/architecture.md.
-const LAYERS: [(&str, &[&str]); 23] = [
+const LAYERS: [(&str, &[&str]); 25] = [
     ("weir-model", &[]),
     ("weir-dispatch", &["weir-model"]),
     ("weir-transport", &["weir-model"]),
@@ -39,6 +39,7 @@ const LAYERS: [(&str, &[&str]); 23] = [
     ("weir-outlets", &["weir-model"]),
     ("weir-media-rules", &["weir-model"]),
     ("weir-onvif", &["weir-media-rules", "weir-model"]),
+    ("weir-gb28181", &["weir-media-rules", "weir-model"]),
     ("weir-confine", &[]),
     ("weir-fax", &["weir-confine", "weir-media-rules"]),
     ("weir-gstreamer", &["weir-confine", "weir-media-rules", "weir-model"]),
@@ -91,8 +92,8 @@ const FEATURE_ARROWS: [(&str, &[&str]); 11] = [
 ];
 
 /// Crates that only decide, and what they may not reach by any path.
-const PURE: [&str; 5] =
-    ["weir-rules", "weir-model", "weir-dispatch", "weir-media-rules", "weir-onvif"];
+const PURE: [&str; 6] =
+    ["weir-rules", "weir-model", "weir-dispatch", "weir-media-rules", "weir-onvif", "weir-gb28181"];
 const IMPURE: [&str; 9] = [
     "tokio*",
     "quinn*",

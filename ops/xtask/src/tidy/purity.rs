@@ -7,11 +7,12 @@ use super::finding::{Finding, Rule};
 use super::tree::{File, Tree};
 
 /// Folders of crates that only decide.
-const PURE: [&str; 5] = [
+const PURE: [&str; 6] = [
     "node/rules/src/",
     "consensus/model/src/",
     "consensus/dispatch/src/",
     "media/rules/src/",
+    "media/gb28181/src/",
     "media/onvif/src/",
 ];
 
