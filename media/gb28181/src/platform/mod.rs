@@ -112,7 +112,11 @@ impl Platform {
             In::Heard { session, ssrc } => self.hear(session, ssrc),
             In::Stranger(session, host) => self.note_stranger(session, host),
             In::Invite { request, from, flow, channel, offer } => {
-                self.take_invite(request, channel.unwrap_or(from), flow, offer);
+                let named = channel.and_then(|channel| self.notice_for(channel, flow));
+                match named.or_else(|| self.notice_for(from, flow)) {
+                    Some(key) => self.take_invite(request, key, flow, offer),
+                    None => self.out.push(PlatformOutput::Reply(request, 403)),
+                }
             }
             In::Acked(session) => self.take_ack(session),
             In::Ended(session) => match self.talk_in(session) {

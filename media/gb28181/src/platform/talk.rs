@@ -59,7 +59,7 @@ impl Platform {
 
     /// A device calls under its own id or its channel's. If that fits several notices, the port
     /// decides; failing that none is chosen, or the wrong loudspeaker might speak.
-    fn notice_for(&self, caller: GbId, flow: DeviceFlow) -> Option<ChannelKey> {
+    pub(super) fn notice_for(&self, caller: GbId, flow: DeviceFlow) -> Option<ChannelKey> {
         let mut keys: Vec<ChannelKey> = self
             .talks
             .iter()
@@ -79,13 +79,10 @@ impl Platform {
     pub(super) fn take_invite(
         &mut self,
         request: RequestId,
-        caller: GbId,
+        key: ChannelKey,
         toward: DeviceFlow,
         offer: GbSdp,
     ) {
-        let Some(key) = self.notice_for(caller, toward) else {
-            return self.out.push(PlatformOutput::Reply(request, 403));
-        };
         let (transport, filter) =
             (offer.transport.opposite(), self.sender_filter(key.device, toward));
         let Some(talk) = self.talks.get_mut(&key) else { return };
