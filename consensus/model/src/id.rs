@@ -117,6 +117,8 @@ names! {
     RosterId;
     /// A camera.
     CameraId;
+    /// An upper platform of GB/T 28181, such as `province`.
+    UpperId;
     /// An imported layer of the map.
     LayerId;
     /// A gauging station, by its address in SL 651 frames where it has one.

@@ -63,6 +63,15 @@ fn taken(config: &Config) -> Vec<TakenPorts> {
     let beats = config.pair.as_ref().map(|pair| {
         SocketAddr::new(pair.own.into(), config.listen.port().saturating_add(LINK_PORTS_COUNT))
     });
+    let gb = config.gb28181.as_ref();
+    let gb_media = |protocol| {
+        let ([first, last], ip) = (gb?.media_ports, gb?.listen.ip());
+        Some(TakenPorts { key: "[gb28181] media_ports", protocol, ip, first, last })
+    };
+    let voice = config.sip.as_ref().filter(|_| gb.is_some()).map(|sip| {
+        let ((first, last), ip) = (sip.rtp, sip.listen.ip());
+        TakenPorts { key: "[sip] rtp", protocol: "UDP", ip, first, last }
+    });
     let all = [
         one("listen", "UDP", config.listen, LINK_PORTS_COUNT),
         beats.and_then(|at| one("[pair]", "UDP", at, 1)),
@@ -75,6 +84,11 @@ fn taken(config: &Config) -> Vec<TakenPorts> {
         sip.and_then(|at| one("[sip] listen", "TCP", at, 1)),
         webrtc.and_then(|at| one("[webrtc] listen", "UDP", at, 2)),
         config.cameras.as_ref().and_then(|cameras| one("[cameras] rtmp", "TCP", cameras.rtmp?, 1)),
+        gb.and_then(|gb| one("[gb28181] listen", "UDP", gb.listen, 1)),
+        gb.and_then(|gb| one("[gb28181] listen", "TCP", gb.listen, 1)),
+        gb_media("UDP"),
+        gb_media("TCP"),
+        voice,
     ];
     all.into_iter().flatten().collect()
 }
@@ -107,6 +121,7 @@ fn addresses(config: &Config) -> Vec<BilingualText> {
         ("[sip] listen", config.sip.as_ref().map(|sip| sip.listen)),
         ("[webrtc] listen", config.webrtc.as_ref().map(|webrtc| webrtc.listen)),
         ("[cameras] rtmp", config.cameras.as_ref().and_then(|cameras| cameras.rtmp)),
+        ("[gb28181] listen", config.gb28181.as_ref().map(|gb| gb.listen)),
     ];
     let named = named.into_iter().filter_map(|(key, at)| Some((key, at?)));
     let lacking = named.filter(|(_, at)| Some(at.ip()) != shared && !address::is_here(at.ip()));
@@ -284,6 +299,12 @@ mod tests {
             // The link's fourth port.
             ("[webrtc]\nlisten = '127.0.0.1:7403'", "listen", "[webrtc] listen"),
             ("https = '127.0.0.1:5060'\n[sip]\nlisten = '127.0.0.1:5060'", "https", "[sip] listen"),
+            (
+                "https = '127.0.0.1:30443'\n\
+                 [gb28181]\nlisten = '127.0.0.1:5070'\nid = '34020000002000000001'",
+                "https",
+                "[gb28181] media_ports",
+            ),
         ] {
             let [said] = faults(&config(more)).try_into().unwrap();
             for text in [said.zh, said.en] {

@@ -120,7 +120,8 @@ pub enum EffectAction {
     /// that came; failed or *unreachable* when none did within `wait_s`.
     /// [`Output::Cease`] gives the waiting up, which is then *ceased*; once the
     /// picture is there, nothing ends the holding but its time.
-    Pull { camera: CameraId, wait_s: u32, hold_s: u32 },
+    /// With a `preset`, the camera is also turned to it, if it has one of that name.
+    Pull { camera: CameraId, preset: Option<String>, wait_s: u32, hold_s: u32 },
     /// Calls a talk group together and plays the announcement in it. Done, with
     /// [`weir_model::journal::Proof::joined`], when it was played to `min_join` members. The group
     /// call goes on until somebody ends it.

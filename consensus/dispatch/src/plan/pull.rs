@@ -30,7 +30,7 @@ impl PlanEngine {
         let (epoch, mode, ends) = (self.epoch, run.mode, now.wall_of(until));
         let begun = FactBody::EffectBegun { key: key.clone(), epoch, why, mode, until: ends };
         let (camera, wait_s, hold_s) = (camera.clone(), asked.wait_s, asked.hold_s);
-        let action = EffectAction::Pull { camera, wait_s, hold_s };
+        let action = EffectAction::Pull { camera, preset: asked.preset.clone(), wait_s, hold_s };
         let (priority, window_ends_mono_ms) = (Priority::of(run.level), until.ms());
         let version = run.version;
         let order =

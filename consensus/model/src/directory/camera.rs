@@ -7,7 +7,9 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+use super::camera_head::CameraPreset;
 use super::fault::{Findings, fault};
+use super::gb_code::{GB_SCHEME, GbChannel};
 use super::keyword::words;
 use super::limits::{ADDRESS_MAX_BYTES, CAMERAS_PER_STEP_MAX};
 use super::record::Directory;
@@ -23,13 +25,14 @@ pub const PULL_DURATION_S: u32 = 600;
 const EVERY_OF_SITE: &str = "$SITE*";
 /// The address of a camera that sends its stream to the node, such as a drone.
 const PUSH: &str = "push";
+const PRESET_SIGN: char = '@';
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Camera {
     pub id: CameraId,
     pub site: SiteId,
     pub name: String,
-    /// `rtsp:` or `rtsps:` (RFC 7826), without credentials; or `push`.
+    /// `rtsp:` or `rtsps:` (RFC 7826), without credentials; `gb28181://DEVICE/CHANNEL`; or `push`.
     pub url: String,
 }
 
@@ -54,12 +57,34 @@ pub struct CameraSettings {
     /// How long footage is kept that no incident pins.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub footage_days: Option<u32>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub steers: bool,
+    /// The address of its device service. Its login is that of the stream.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub onvif: Option<String>,
+    /// The token of the profile that is steered. `None`: the first that can be.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub onvif_profile: Option<String>,
+    /// Its channel of GB/T 28181 has a smaller stream.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub gb_second_stream: bool,
+    /// Its channel of GB/T 28181 has a loudspeaker.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub talks: bool,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub presets: Vec<CameraPreset>,
+}
+
+impl CameraSettings {
+    pub fn has_second_stream(&self) -> bool {
+        self.second_url.is_some() || self.gb_second_stream
+    }
 }
 
 impl ResourceBody for CameraSettings {
     const KIND: &'static str = "camera";
 
-    fn check(&self, _id: &str, _known: &Directory, found: &mut Findings<'_>) {
+    fn check(&self, id: &str, known: &Directory, found: &mut Findings<'_>) {
         if let Some(url) = &self.second_url
             && check_address("second_url", url, found)
         {
@@ -67,6 +92,10 @@ impl ResourceBody for CameraSettings {
         }
         if let Some(days) = self.footage_days {
             found.range("footage_days", days, 1, 3_650);
+        }
+        if let Some(camera) = known.cameras.get(id) {
+            self.check_source(camera, found);
+            self.check_presets(camera.gb_channel().is_some(), known, found);
         }
     }
 }
@@ -77,16 +106,32 @@ impl Camera {
         self.url == PUSH
     }
 
+    /// The channel that it is, if its device registers by GB/T 28181.
+    pub fn gb_channel(&self) -> Option<GbChannel> {
+        GbChannel::from_url(&self.url)
+    }
+
     pub(super) fn check(&self, found: &mut Findings<'_>) {
         found.label("name", &self.name);
-        if !self.pushes() {
+        if self.url.starts_with(GB_SCHEME) {
+            if self.gb_channel().is_none() {
+                let fault = fault!(
+                    BadValue,
+                    "国标地址应有两个 20 位编码",
+                    "a GB/T 28181 address has two ids of 20 digits",
+                    "写 gb28181://设备编码/通道编码",
+                    "write gb28181://DEVICE/CHANNEL",
+                );
+                found.add("url", fault);
+            }
+        } else if !self.pushes() {
             check_address("url", &self.url, found);
         }
     }
 
     /// Addresses that were taken once, and that no node can call.
     pub(super) fn check_reachable(&self, found: &mut Findings<'_>) {
-        if !self.pushes() {
+        if !self.pushes() && !self.url.starts_with(GB_SCHEME) {
             check_reachable("url", &self.url, found);
         }
     }
@@ -198,12 +243,47 @@ impl fmt::Display for CameraName {
 /// Watches cameras at the site of the launch, so that a picture is there before
 /// anybody asks for one.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(try_from = "StoredPull", into = "StoredPull")]
 pub struct VideoPull {
     pub cameras: Vec<CameraName>,
+    /// Those of the cameras that have a preset of this name turn to it. Format level 3.
+    pub preset: Option<String>,
     /// How long the first picture may take.
     pub wait_s: u32,
     /// How long the camera stays open after it.
     pub hold_s: u32,
+}
+
+/// The stored shape is sealed and has no room for a preset. It follows the cameras in their list,
+/// behind a sign that begins no camera's name.
+#[derive(Serialize, Deserialize)]
+#[serde(rename = "VideoPull")]
+struct StoredPull {
+    cameras: Vec<String>,
+    wait_s: u32,
+    hold_s: u32,
+}
+
+impl From<VideoPull> for StoredPull {
+    fn from(VideoPull { cameras, preset, wait_s, hold_s }: VideoPull) -> Self {
+        let preset = preset.map(|name| format!("{PRESET_SIGN}{name}"));
+        let cameras = cameras.into_iter().map(String::from).chain(preset).collect();
+        Self { cameras, wait_s, hold_s }
+    }
+}
+
+impl TryFrom<StoredPull> for VideoPull {
+    type Error = NameError;
+
+    fn try_from(StoredPull { mut cameras, wait_s, hold_s }: StoredPull) -> Result<Self, NameError> {
+        let preset = cameras.last().and_then(|last| last.strip_prefix(PRESET_SIGN));
+        let preset = preset.map(str::to_owned);
+        if preset.is_some() {
+            cameras.pop();
+        }
+        let cameras = cameras.into_iter().map(CameraName::try_from).collect::<Result<_, _>>()?;
+        Ok(Self { cameras, preset, wait_s, hold_s })
+    }
 }
 
 impl VideoPull {
@@ -216,6 +296,7 @@ impl VideoPull {
                 found.twice(format!("{cameras}.{at}"), camera);
             }
         }
+        self.preset.iter().for_each(|name| found.label(format!("{path}.preset"), name));
         found.range(format!("{path}.wait_s"), self.wait_s, 5, 120);
         found.range(format!("{path}.hold_s"), self.hold_s, 0, 3_600);
     }

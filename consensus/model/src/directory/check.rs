@@ -124,6 +124,7 @@ impl Directory {
             let at = RecordRef::Camera(camera.id.clone());
             self.require_site_at("site", &camera.site, &mut Findings::new(at, &mut problems));
         }
+        self.check_gb_channels(&mut problems);
         for plan in self.plans.values() {
             self.check_plan(plan, &taken, &mut problems);
         }

@@ -15,7 +15,7 @@ use super::people::{
 use super::record::Directory;
 use super::reference::RecordRef;
 use super::roster::RosterName;
-use crate::id::SiteId;
+use crate::id::{CameraId, SiteId};
 
 impl Directory {
     pub(super) fn check_conference(
@@ -156,6 +156,22 @@ impl Directory {
                 }
                 (CameraName::Fixed(_) | CameraName::EveryOfSite, _) => {}
             }
+        }
+        let Some(preset) = &pull.preset else { return };
+        let has_it = |id: &CameraId| self.camera_settings(id.as_str()).preset(preset).is_some();
+        let is_known = pull.cameras.iter().take(CAMERAS_PER_STEP_MAX).any(|name| match name {
+            CameraName::Fixed(id) => has_it(id),
+            CameraName::EveryOfSite => self.cameras.keys().any(has_it),
+        });
+        if !is_known {
+            let fault = fault!(
+                UnknownReference,
+                "这些摄像机都没有预置位“{preset}”",
+                "none of these cameras has a preset {preset:?}",
+                "改正名称，或给摄像机添加该预置位",
+                "correct the name, or give a camera that preset",
+            );
+            found.add(format!("{path}.preset"), fault);
         }
     }
 }

@@ -10,6 +10,7 @@ mod audio;
 mod calendar;
 mod calendar_text;
 mod camera;
+mod camera_head;
 mod caution;
 mod change;
 mod check;
@@ -30,6 +31,9 @@ mod fax_number;
 mod fields;
 mod file;
 mod former;
+mod gb_code;
+mod gb_device;
+mod gb_upper;
 mod inundation;
 mod keyword;
 mod kit;
@@ -92,6 +96,7 @@ pub use camera::{
     Camera, CameraName, CameraSettings, FIRST_PICTURE_TIMEOUT_S, FootageMode, PULL_DURATION_S,
     VideoPull,
 };
+pub use camera_head::CameraPreset;
 pub use caution::Caution;
 pub use change::{Change, ChangeSet};
 pub use conference::{
@@ -117,6 +122,9 @@ pub use file::export::Origin;
 pub use file::read::{Mistake, read, read_export};
 pub use file::typed::mistyped;
 pub use former::FormerEntries;
+pub use gb_code::{GbChannel, GbCode, GbCodeError, is_sip_word};
+pub use gb_device::{GbCharset, GbDevice, GbGrid, GbMedia, GbTalkStart};
+pub use gb_upper::{GbUpper, OFFERED_CAMERAS_MAX, OfferedCamera};
 pub use inundation::{Inundation, TravelTime};
 pub use keyword::Keyword;
 pub use kit::Kit;

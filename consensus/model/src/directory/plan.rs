@@ -196,6 +196,11 @@ impl Plan {
         *self == Self { version: self.version, ..other.clone() }
     }
 
+    pub(super) fn turns_cameras(&self) -> bool {
+        let mut kinds = self.steps.iter().map(|step| &step.kind);
+        kinds.any(|kind| matches!(kind, StepKind::VideoPull(pull) if pull.preset.is_some()))
+    }
+
     /// The audio files that the plan plays, each once.
     pub fn audio(&self) -> BTreeSet<&AudioId> {
         let sounds = self.steps.iter().filter_map(|step| step.kind.sound());

@@ -28,7 +28,7 @@ const NEW_KEYS: &[(&str, &[&str])] = &[
     ("zone", &["position", "speaker_positions"]),
 ];
 /// Kinds of resources that came with level 3.
-const NEW_KINDS: &[&str] = &["inundation", "river", "unit"];
+const NEW_KINDS: &[&str] = &["gb_device", "gb_upper", "inundation", "river", "unit"];
 
 impl ChangeSet {
     /// The first key in these changes that only nodes of level 3 act on.
@@ -38,7 +38,9 @@ impl ChangeSet {
                 let kind = NEW_KINDS.iter().copied().find(|kind| *kind == resource.name.kind());
                 kind.or_else(|| new_key(resource)).or_else(|| new_element(resource))
             }
-            Change::Put(Record::Camera(camera)) => camera.pushes().then_some("url = push"),
+            Change::Put(Record::Camera(camera)) if camera.pushes() => Some("url = push"),
+            Change::Put(Record::Camera(camera)) => camera.gb_channel().map(|_| "url = gb28181"),
+            Change::Put(Record::Plan(plan)) => plan.turns_cameras().then_some("preset"),
             _ => None,
         })
     }

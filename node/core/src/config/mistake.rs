@@ -111,6 +111,10 @@ fn in_chinese(message: &str) -> String {
         ("invalid value", "值不对"),
         ("unknown variant", "值不对"),
         ("did not match any variant", "应为文字或数字"),
+        ("GB/T 28181 id", "国标编码应为 20 位数字"),
+        ("a realm", "realm 只用字母、数字和 . - _"),
+        ("announce is", "announce 应为设备能访问到的本机地址"),
+        ("media_ports are", "media_ports 应为首末两个端口，不小于 1024"),
         ("a name", "名称只用字母、数字和 - _ ."),
     ];
     let found = known.into_iter().find(|(english, _)| message.contains(english));

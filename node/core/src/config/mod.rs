@@ -11,6 +11,7 @@ pub mod edge;
 #[cfg(test)]
 mod example;
 pub mod gauges;
+pub mod gb28181;
 pub mod mistake;
 pub mod outlets;
 pub mod pair;
@@ -36,6 +37,7 @@ use weir_transport::{Satellite, ShaperParams};
 
 use self::calls::CallsConfig;
 use self::console_url::ConsoleUrl;
+pub use self::gb28181::Gb28181Config;
 use self::pair::PairConfig;
 use self::sip::SipConfig;
 use self::sms::SmsConfig;
@@ -120,6 +122,8 @@ pub struct Config {
     pub webrtc: Option<WebrtcConfig>,
     /// How the site's own cameras let us in.
     pub cameras: Option<CamerasConfig>,
+    /// Devices and platforms of GB/T 28181; absent: none registers, and the site with none.
+    pub gb28181: Option<Gb28181Config>,
     /// Where readings come from, besides people and other nodes.
     #[serde(default)]
     pub gauges: gauges::GaugesConfig,

@@ -145,7 +145,7 @@ fn meeting() -> anyhow::Result<Record> {
 /// Every camera of the site, and one of another, which is watched from there too.
 fn sight() -> anyhow::Result<Record> {
     let cameras = vec![CameraName::EveryOfSite, CameraName::Fixed(camera_of(1, 1)?)];
-    let pull = VideoPull { cameras, wait_s: 10, hold_s: 30 };
+    let pull = VideoPull { cameras, preset: None, wait_s: 10, hold_s: 30 };
     let then = step("s2", StepKind::Delay { s: 30 })?;
     plan(PLANS[5], Level::Orange, vec![step("s1", StepKind::VideoPull(pull))?, then])
 }

@@ -13,7 +13,7 @@ fn camera(id: &str, at: &str) -> Record {
 
 fn watching(id: &str, cameras: &[&str]) -> Step {
     let cameras = cameras.iter().map(|name| name.parse().unwrap()).collect();
-    step(id, StepKind::VideoPull(VideoPull { cameras, wait_s: 30, hold_s: 600 }))
+    step(id, StepKind::VideoPull(VideoPull { cameras, preset: None, wait_s: 30, hold_s: 600 }))
 }
 
 pub(super) fn sights() -> Vec<Record> {

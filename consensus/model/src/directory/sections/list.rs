@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 use serde_json::json;
 
 use super::section::{CheckBody, Section};
-use super::{lines, people, plans, sites, zones};
+use super::{cameras, lines, people, plans, sites, zones};
 use crate::directory::fields::*;
 use crate::directory::names::{AudioSettings, RosterSettings};
 use crate::directory::resource_body::{BODY_VERSION, HasSection};
@@ -49,6 +49,8 @@ sections! {
     Unit,
     River,
     Inundation,
+    GbDevice,
+    GbUpper,
 }
 
 // These stand in the sections of the records that they add to.
@@ -65,7 +67,7 @@ fn of_kind(kind: RecordKind) -> Section {
         RecordKind::Extension => lines::extension(),
         RecordKind::Zone => zones::zone(),
         RecordKind::Roster => people::roster(),
-        RecordKind::Camera => sites::camera(),
+        RecordKind::Camera => cameras::camera(),
         RecordKind::Audio => zones::audio(),
         RecordKind::Plan => plans::plan(),
         RecordKind::Resource => {

@@ -1,5 +1,6 @@
 //! The sections of a directory file, each with the table of its fields.
 
+mod cameras;
 mod choices;
 mod command;
 mod exchange;

@@ -3,13 +3,13 @@
 use std::marker::PhantomData;
 use std::str::FromStr;
 
-use super::choices::{FOOTAGE_MODES, UNIT_KINDS};
+use super::choices::UNIT_KINDS;
 use super::section::{Form, Section, section};
 use crate::bilingual::BilingualText;
 use crate::directory::fault::fault;
 use crate::directory::fields::*;
 use crate::directory::number::plain;
-use crate::directory::{CameraSettings, Extent, Inundation, River, TravelTime, Unit, ZoneSettings};
+use crate::directory::{Extent, Inundation, River, TravelTime, Unit, ZoneSettings};
 use crate::geo::{Polyline, Position, PositionError};
 use crate::id::{InundationId, RiverId, UnitId};
 
@@ -62,21 +62,6 @@ impl Field<Option<Position>> for Located {
             "Longitude and latitude; add GCJ-02 if they are from Amap or Tencent",
         );
         vec![key]
-    }
-}
-
-table! {
-    CameraSettings: Default {
-        second_url: Optional(TEXT) => "子码流地址", "Second stream", example("rtsp://10.3.0.21/sub"),
-            help("用于多画面；建议设为 H.264", "For walls of pictures; best set to H.264");
-        footage: Optional(FOOTAGE_MODES) => "录像", "Footage",
-            help(
-                "不填则不录像；推流设备在推流期间总是录像",
-                "None unless one is given; a device that pushes is recorded whenever it sends"
-            );
-        footage_days: Optional(Whole) => "录像保存天数", "Days that footage is kept",
-            help("不填为 30 天", "30 unless one is given"), rare();
-        position: Located => "位置", "Position";
     }
 }
 

@@ -1,12 +1,11 @@
-//! How sites, their cameras and emergency kits are written.
+//! How sites and emergency kits are written.
 
 use super::choices::{LINK_KINDS, SITE_CLASSES};
 use super::places::Located;
 use super::section::{EntryRecords, Form, Section, section};
 use crate::directory::fields::*;
 use crate::directory::{
-    Camera, CameraSettings, Kit, LinkKind, Record, RecordKind, Site, SiteClass, SiteLink,
-    SiteSettings,
+    Kit, LinkKind, Record, RecordKind, Site, SiteClass, SiteLink, SiteSettings,
 };
 use crate::id::SiteId;
 
@@ -66,29 +65,6 @@ table! {
         down_kbps: Required(StandIn(Whole, 1)) => "下行（kbit/s）", "Down (kbit/s)";
         loss_ppm: OrEmpty(OmitZero) => "不起作用", "Ignored", deprecated();
         metered: OrEmpty(Flag) => "按流量计费", "Paid by volume";
-    }
-}
-
-pub(super) fn camera() -> Section {
-    let columns = &["name", "site", "url"];
-    let form = Form { zh: "摄像机", en: "Cameras", place: 160, columns };
-    Section::of_records(RecordKind::Camera, Some(form), Camera::keys(), |read, fields| {
-        let main = Record::Camera(Table::read(read, fields)?);
-        Some(EntryRecords::with_settings::<CameraSettings>(main, read, fields))
-    })
-    .with_checked_body::<CameraSettings>()
-}
-
-table! {
-    Camera {
-        id: Id(Name) => "编号", "Id", example("cam-r3-dam"), made("camera");
-        site: Required(Name) => "站点", "Site", refers(&["site"]), shown_after("name");
-        name: Required(TEXT) => "名称", "Name";
-        url: Required(TEXT) => "地址", "Address", example("rtsp://10.3.0.21/main"),
-            help(
-                "不含用户名和密码；无人机等推流设备写 push",
-                "Without user and password; write push for a drone or another device that sends"
-            );
     }
 }
 

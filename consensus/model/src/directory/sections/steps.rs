@@ -82,6 +82,8 @@ table! {
     VideoPull {
         cameras: Required(List(Parsed(camera_name))) => "摄像机", "Cameras", refers(&["camera"]),
             example("$SITE*"), offers("$SITE*", "本站全部摄像机", "All cameras of the site");
+        preset: Optional(TEXT) => "转到预置位", "Turn to the preset", example("溢洪道"),
+            help("有此名称预置位的摄像机转过去", "Those cameras turn that have one of this name");
         wait_s: Or(Whole, FIRST_PICTURE_TIMEOUT_S);
         hold_s: Or(Whole, PULL_DURATION_S) => "保持（秒）", "Keep open (seconds)", hide_default(),
             rare();

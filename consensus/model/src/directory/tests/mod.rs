@@ -1,6 +1,7 @@
 //! Stories about the directory: what its keeper sees when a file is read,
 //! refused, compared and applied.
 
+mod cameras;
 mod cautions;
 mod changes;
 mod dial;
