@@ -11,6 +11,7 @@ mod guest_tests;
 mod metrics;
 pub mod passwords;
 mod problems;
+pub mod planned_turn;
 pub mod pulls;
 pub mod routes;
 pub mod service;

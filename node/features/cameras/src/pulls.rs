@@ -13,10 +13,10 @@ use weir_consensus::site::EffectReport;
 use weir_dispatch::plan::{EffectAction, EffectOrder};
 use weir_model::both;
 use weir_model::id::CameraId;
-use weir_model::intent::Priority;
 use weir_model::journal::{EffectKey, EffectResult, Proof};
 use weir_video::{CameraFaultKind, Watch, WatchState};
 
+use crate::planned_turn::PlannedTurn;
 use crate::service::{CameraUnavailable, NodeVideo};
 
 /// How often it is looked whether the picture is there.
@@ -25,15 +25,6 @@ const PICTURE_POLL_INTERVAL: Duration = Duration::from_millis(200);
 const STILL_DELAY_MAX_MS: u64 = 15_000;
 /// Between the answer and what the plan does with it.
 const OUTCOME_MARGIN_DELAY: Duration = Duration::from_secs(5);
-
-/// A plan's step wants a camera turned to its preset of this name.
-#[derive(Debug, Clone)]
-pub struct PlannedTurn {
-    pub key: EffectKey,
-    pub camera: CameraId,
-    pub preset: String,
-    pub priority: Priority,
-}
 
 /// Clones share the same state.
 #[derive(Clone)]
@@ -56,12 +47,17 @@ impl CameraPulls {
         order: EffectOrder,
         report: EffectReport,
     ) -> Option<(EffectOrder, EffectReport)> {
-        let EffectAction::Pull { camera, wait_s, hold_s, .. } = &order.action else {
+        let EffectAction::Pull { camera, preset, wait_s, hold_s } = &order.action else {
             return Some((order, report));
         };
         let (camera, key) = (camera.clone(), order.key.clone());
         let [wait, hold] = [*wait_s, *hold_s].map(|s| Duration::from_secs(u64::from(s)));
         let _nobody_records = self.video.pulled.send((camera.clone(), wait + hold));
+        if let Some(preset) = preset.clone() {
+            let (key, camera, priority) = (key.clone(), camera.clone(), order.priority);
+            let _nobody_steers =
+                self.video.turned.send(PlannedTurn { key, camera, preset, priority });
+        }
         let cease = CancellationToken::new();
         self.live().insert(key.clone(), cease.clone());
         let pulls = self.clone();

@@ -76,6 +76,7 @@ impl NodeVideo {
         let video = Self {
             videos,
             pulled: broadcast::Sender::new(PULLS_WAITING_MAX),
+            turned: broadcast::Sender::new(PULLS_WAITING_MAX),
             viewers: viewers.transpose()?,
             open: Arc::default(),
             field,
