@@ -242,7 +242,7 @@ impl fmt::Display for CameraName {
 
 /// Watches cameras at the site of the launch, so that a picture is there before
 /// anybody asks for one.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "StoredPull", into = "StoredPull")]
 pub struct VideoPull {
     pub cameras: Vec<CameraName>,
@@ -252,6 +252,18 @@ pub struct VideoPull {
     pub wait_s: u32,
     /// How long the camera stays open after it.
     pub hold_s: u32,
+}
+
+/// Samples of sealed levels hold this text, so a step without a preset does not mention one.
+impl fmt::Debug for VideoPull {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut shown = f.debug_struct("VideoPull");
+        shown.field("cameras", &self.cameras);
+        if let Some(preset) = &self.preset {
+            shown.field("preset", preset);
+        }
+        shown.field("wait_s", &self.wait_s).field("hold_s", &self.hold_s).finish()
+    }
 }
 
 /// The stored shape is sealed and has no room for a preset. It follows the cameras in their list,
