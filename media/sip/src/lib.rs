@@ -12,6 +12,7 @@ mod clock;
 mod config;
 mod counters;
 mod dialog;
+pub mod endpoint;
 mod event;
 mod hub;
 mod message;
@@ -31,11 +32,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
 use std::sync::Arc;
 
-use tokio::net::{TcpListener, UdpSocket};
-use tokio::sync::{Semaphore, mpsc, oneshot, watch};
+use tokio::sync::{mpsc, oneshot, watch};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
-use weir_media_host::bind;
 
 pub use call::{IncomingCall, SipCall};
 pub use carrier::CarrierStatus;
@@ -64,20 +63,10 @@ use dialog::text_message::TextMessage;
 use hub::{Hub, HubParts};
 use registrar::request_server::RequestServer;
 use rng::SipRng;
-use transport::connect::TcpConnector;
-use transport::listen::ListenerContext;
-use transport::outbound::SipTransport;
+use transport::open::{SipPort, WireRules};
 
-/// Messages read and not yet looked at; further datagrams are dropped, further
-/// connections wait.
-const INPUTS_MAX: usize = 1_024;
-/// Most of them that came over connections, so that whoever fills those keeps no
-/// loudspeaker's datagram out.
-const TCP_INPUTS_MAX: usize = INPUTS_MAX / 2;
 /// Orders not yet taken; whoever has one more waits.
 const COMMANDS_MAX: usize = 256;
-/// How often a free port is looked for that is free over UDP and TCP.
-const PORT_TRIES_MAX: usize = 16;
 
 /// A site's SIP node; clones share it.
 #[derive(Debug, Clone)]
@@ -111,39 +100,23 @@ impl Sip {
         let server = RequestServer::new(&config)?;
         let mut seed = [0; 32];
         getrandom::fill(&mut seed).map_err(|error| SipStartError::Random(error.to_string()))?;
-        let (udp, tcp, local) = open(config.listen)?;
+        // The sockets close after the last BYE was answered.
+        let (clock, closing) = (SteadyClock::new(), CancellationToken::new());
+        let shut = closing.clone().drop_guard();
+        let (listen, advertise, limits) = (config.listen, config.advertise, config.limits.clone());
+        let port = SipPort { listen, advertise, limits, rules: WireRules::TELEPHONES };
+        let (transport, taken) = port.open(clock, tasks, closing)?;
+        let (local, metrics) = (transport.local, transport.metrics.clone());
         // From here on the hub sends without waiting, which needs to be known.
-        udp.writable().await.map_err(|source| SipStartError::Bind {
+        transport.udp.writable().await.map_err(|source| SipStartError::Bind {
             transport: "UDP",
             address: local,
             source,
         })?;
-        let (udp, metrics, clock) =
-            (Arc::new(udp), Arc::new(SipMetrics::default()), SteadyClock::new());
-        let (inputs, taken) = mpsc::channel(INPUTS_MAX);
         let (commands, ordered) = mpsc::channel(COMMANDS_MAX);
         let (publish, bindings) = watch::channel(Arc::default());
         let (carriers_in, carriers) = watch::channel(Arc::default());
         let (carrier_hosts, hosts) = watch::channel(BTreeSet::new());
-        // The sockets close after the last BYE was answered.
-        let shut = CancellationToken::new();
-        let context = ListenerContext {
-            hub: inputs,
-            permits: Arc::new(Semaphore::new(TCP_INPUTS_MAX)),
-            metrics: metrics.clone(),
-            limits: config.limits.clone(),
-            clock,
-            stop: shut.clone(),
-        };
-        let transport = SipTransport {
-            udp: udp.clone(),
-            local,
-            advertise: config.advertise,
-            flows: BTreeMap::new(),
-            connector: TcpConnector::new(context.clone(), tasks.clone()),
-            outbound_flows: BTreeMap::new(),
-            metrics: metrics.clone(),
-        };
         let parts = HubParts {
             config,
             clock,
@@ -158,13 +131,11 @@ impl Sip {
             incoming_calls,
         };
         tasks.spawn(hub::lookups::follow(hosts, commands.downgrade(), stop.clone()));
-        let (hub, shut) = (Hub::new(parts, saved), shut.drop_guard());
+        let hub = Hub::new(parts, saved);
         tasks.spawn(async move {
             hub.run(taken, ordered, stop).await;
             drop(shut);
         });
-        tasks.spawn(transport::listen::datagrams(context.clone(), udp));
-        tasks.spawn(transport::listen::connections(context, tcp, tasks.clone()));
         tracing::info!(%local, "SIP is open");
         Ok(Self { local, commands, bindings, carriers, metrics, clock })
     }
@@ -325,39 +296,5 @@ impl Sip {
 
     pub fn counters(&self) -> SipCounters {
         self.metrics.read()
-    }
-}
-
-/// One port over UDP and TCP.
-fn open(listen: SocketAddr) -> Result<(UdpSocket, TcpListener, SocketAddr), SipStartError> {
-    let refused = |transport: &'static str, address: SocketAddr| {
-        move |source| SipStartError::Bind { transport, address, source }
-    };
-    let mut tries = 0;
-    loop {
-        tries += 1;
-        let udp = bind::udp(listen).and_then(|udp| {
-            udp.set_nonblocking(true)?;
-            UdpSocket::from_std(udp)
-        });
-        let udp = udp.map_err(refused("UDP", listen))?;
-        let local = udp.local_addr().map_err(refused("UDP", listen))?;
-        let tcp = bind::tcp(local).and_then(|tcp| {
-            tcp.set_nonblocking(true)?;
-            TcpListener::from_std(tcp)
-        });
-        match tcp {
-            Ok(tcp) => {
-                // A page of many zones answers all at once.
-                let room = socket2::SockRef::from(&udp).set_recv_buffer_size(1 << 20);
-                if let Err(error) = room {
-                    tracing::debug!(%error, "the SIP socket keeps its small buffer");
-                }
-                return Ok((udp, tcp, local));
-            }
-            // The port was free over UDP only: another one, if any would do.
-            Err(_) if listen.port() == 0 && tries < PORT_TRIES_MAX => {}
-            Err(source) => return Err(refused("TCP", local)(source)),
-        }
     }
 }

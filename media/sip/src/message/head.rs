@@ -48,9 +48,11 @@ pub(crate) enum Name {
     Via,
     WwwAuthenticate,
     Other,
+    Subject,
+    UserAgent,
 }
 
-const NAMES: [(&str, &str, Name); 30] = [
+const NAMES: [(&str, &str, Name); 32] = [
     ("Authorization", "", Name::Authorization),
     ("Call-ID", "i", Name::CallId),
     ("Contact", "m", Name::Contact),
@@ -77,8 +79,10 @@ const NAMES: [(&str, &str, Name); 30] = [
     ("RSeq", "", Name::RSeq),
     ("Service-Route", "", Name::ServiceRoute),
     ("Session-Expires", "x", Name::SessionExpires),
+    ("Subject", "s", Name::Subject),
     ("Supported", "k", Name::Supported),
     ("To", "t", Name::To),
+    ("User-Agent", "", Name::UserAgent),
     ("Via", "v", Name::Via),
     ("WWW-Authenticate", "", Name::WwwAuthenticate),
 ];
@@ -120,6 +124,8 @@ fn serialize_name<S: Serializer>(name: &Name, to: S) -> Result<S::Ok, S::Error> 
         | Name::ReferTo
         | Name::RSeq
         | Name::ServiceRoute
+        | Name::Subject
+        | Name::UserAgent
         | Name::WwwAuthenticate => Name::Other.serialize(to),
         known => known.serialize(to),
     }

@@ -156,15 +156,38 @@ pub(crate) enum Message {
     Response(Box<Response>),
 }
 
+/// Where the body of a message ends.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) enum BodyRule {
+    /// Where Content-Length says.
+    #[default]
+    Declared,
+    /// With the datagram or frame: some cameras count characters instead of bytes.
+    Rest { bytes_max: usize },
+}
+
+impl BodyRule {
+    pub(crate) fn bytes_max(self) -> usize {
+        match self {
+            Self::Declared => BODY_BYTES_MAX,
+            Self::Rest { bytes_max } => bytes_max,
+        }
+    }
+}
+
 impl Message {
     /// Reads one message that fills `bytes`. `None`: nobody can be answered.
     pub(crate) fn read(bytes: &[u8]) -> Option<Self> {
+        Self::read_by(bytes, BodyRule::Declared)
+    }
+
+    pub(crate) fn read_by(bytes: &[u8], rule: BodyRule) -> Option<Self> {
         let (head, body_at) = MessageHead::read(bytes)?;
         let rest = bytes.get(body_at..).unwrap_or_default();
         if head.start.get(..4).is_some_and(|start| start.eq_ignore_ascii_case(b"SIP/")) {
-            return Response::read(head, rest).map(|r| Self::Response(Box::new(r)));
+            return Response::read(head, rest, rule).map(|r| Self::Response(Box::new(r)));
         }
-        SipRequest::read(head, rest).map(|r| Self::Request(Box::new(r)))
+        SipRequest::read(head, rest, rule).map(|r| Self::Request(Box::new(r)))
     }
 }
 
@@ -185,9 +208,10 @@ pub(crate) fn content_length(head: &MessageHead) -> Result<Option<usize>, Fault>
     Ok(length)
 }
 
-fn body(head: &MessageHead, rest: &[u8]) -> Result<Vec<u8>, Fault> {
-    let length = content_length(head)?.unwrap_or(rest.len());
-    if length > BODY_BYTES_MAX {
+fn body(head: &MessageHead, rest: &[u8], rule: BodyRule) -> Result<Vec<u8>, Fault> {
+    let declared = content_length(head)?.filter(|_| matches!(rule, BodyRule::Declared));
+    let length = declared.unwrap_or(rest.len());
+    if length > rule.bytes_max() {
         return Err(Fault { code: 413, reason: "Request Entity Too Large" });
     }
     // RFC 3261 §18.3: what follows the body is no part of it.
@@ -216,7 +240,7 @@ fn text(bytes: &[u8]) -> Cow<'_, str> {
 }
 
 impl SipRequest {
-    fn read(head: MessageHead, rest: &[u8]) -> Option<Self> {
+    fn read(head: MessageHead, rest: &[u8], rule: BodyRule) -> Option<Self> {
         let via = Via::read(head.each_element(Name::Via).next()?)?;
         let call_id = call_id(&head)?;
         let (cseq, cseq_method) = cseq(&head)?;
@@ -236,7 +260,7 @@ impl SipRequest {
         if fault.is_none() && twice.iter().any(|name| head.all(*name).count() > 1) {
             fault = Some(bad_request("A Field Is There Twice"));
         }
-        let body = match body(&head, rest) {
+        let body = match body(&head, rest, rule) {
             Ok(body) => body,
             Err(wrong) => {
                 fault = fault.or(Some(wrong));
@@ -329,7 +353,7 @@ impl StartLine {
 }
 
 impl Response {
-    fn read(head: MessageHead, rest: &[u8]) -> Option<Self> {
+    fn read(head: MessageHead, rest: &[u8], rule: BodyRule) -> Option<Self> {
         if head.flaw.is_some() {
             return None;
         }
@@ -343,7 +367,7 @@ impl Response {
         let (cseq, cseq_method) = cseq(&head)?;
         let branch = Via::read(head.each_element(Name::Via).next()?)?.branch;
         let to_tag = Address::read(head.first(Name::To)?)?.parameter("tag");
-        let (call_id, body) = (call_id(&head)?, body(&head, rest).ok()?);
+        let (call_id, body) = (call_id(&head)?, body(&head, rest, rule).ok()?);
         let known = version.eq_ignore_ascii_case("SIP/2.0");
         known.then_some(Self {
             code,

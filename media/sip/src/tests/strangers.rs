@@ -102,7 +102,8 @@ async fn connections_that_fill_the_queue_leave_room_for_datagrams() {
     let (hub, mut taken) = mpsc::channel(4);
     let (metrics, limits) = (Arc::default(), SipLimits::default());
     let (permits, stop) = (Arc::new(Semaphore::new(2)), CancellationToken::new());
-    let door = ListenerContext { hub, permits, metrics, limits, clock: SteadyClock::new(), stop };
+    let (clock, rules) = (SteadyClock::new(), crate::transport::listen::WireRules::TELEPHONES);
+    let door = ListenerContext { hub, permits, metrics, limits, rules, clock, stop };
     let closed = |flow| HubInput::Closed { flow };
     assert_eq!(door.forward(closed(1)).now_or_never(), Some(Some(())));
     assert_eq!(door.forward(closed(2)).now_or_never(), Some(Some(())));

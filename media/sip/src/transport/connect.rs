@@ -15,7 +15,7 @@ use weir_media_rules::sip::registrar::{Source, Transport};
 
 use super::hop::Flow;
 use super::input::HubInput;
-use super::listen::{ListenerContext, TcpConnection, WRITES_MAX, keep_alive};
+use super::listen::{ListenerContext, TcpConnection, keep_alive};
 use super::throttle::SharedThrottle;
 
 /// How long a telephone may take to accept a connection.
@@ -43,7 +43,7 @@ impl TcpConnector {
     pub(crate) fn connect(&mut self, from: SocketAddr, to: SocketAddr) -> (u64, Flow) {
         self.last += 1;
         let (flow, authenticated) = (self.last, Arc::new(AtomicBool::new(true)));
-        let (sender, writes) = mpsc::channel(WRITES_MAX);
+        let (sender, writes) = mpsc::channel(self.context.rules.writes_max);
         let handle = Flow { to: sender, local: from, authenticated: authenticated.clone() };
         let (context, throttle, opened) =
             (self.context.clone(), self.throttle.clone(), handle.clone());

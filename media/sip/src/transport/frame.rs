@@ -1,8 +1,8 @@
 //! A byte stream cut into messages (RFC 3261 §18.3, RFC 5626 §3.5.1). Refuses
 //! to wait for what is too large, and to go on where it lost its place.
 
-use crate::message::content_length;
-use crate::message::head::{BODY_BYTES_MAX, HEAD_BYTES_MAX, MessageHead};
+use crate::message::head::{HEAD_BYTES_MAX, MessageHead};
+use crate::message::{BodyRule, content_length};
 
 /// What the stream holds next.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -19,6 +19,7 @@ pub(crate) enum Framed {
 
 #[derive(Debug, Default)]
 pub(crate) struct Framer {
+    pub(crate) body: BodyRule,
     bytes: Vec<u8>,
     /// No head ends before here.
     searched: usize,
@@ -67,7 +68,9 @@ impl Framer {
         let length = MessageHead::read(head).map(|(head, _)| content_length(&head));
         match length {
             // Without a length there is no body: a stream has no other end to it.
-            Some(Ok(length)) if length.unwrap_or(0) <= BODY_BYTES_MAX && end <= HEAD_BYTES_MAX => {
+            Some(Ok(length))
+                if length.unwrap_or(0) <= self.body.bytes_max() && end <= HEAD_BYTES_MAX =>
+            {
                 self.body(end + length.unwrap_or(0))
             }
             _ => Framed::Broken(self.take(end)),

@@ -23,7 +23,7 @@ use super::throttle::{SharedThrottle, Throttle, ThrottleKey};
 use crate::clock::SteadyClock;
 use crate::config::SipLimits;
 use crate::counters::SipMetrics;
-use crate::message::Message;
+use crate::message::{BodyRule, Message};
 
 /// Most sources whose rate is watched one by one.
 const SOURCES_MAX: usize = 8_192;
@@ -33,8 +33,19 @@ const MESSAGE_TIMEOUT: Duration = Duration::from_secs(15);
 const WRITE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Connections that make room for others and have not left yet.
 const LEAVING_MAX: usize = 32;
-/// Messages waiting to be written to one connection.
-pub(crate) const WRITES_MAX: usize = 64;
+
+/// What differs between the kinds of device that a port serves.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct WireRules {
+    /// Over TCP it applies once a password was shown.
+    pub(crate) body: BodyRule,
+    /// Messages waiting to be written to one connection.
+    pub(crate) writes_max: usize,
+}
+
+impl WireRules {
+    pub(crate) const TELEPHONES: Self = Self { body: BodyRule::Declared, writes_max: 64 };
+}
 
 /// What every listener needs.
 #[derive(Debug, Clone)]
@@ -44,6 +55,7 @@ pub(crate) struct ListenerContext {
     pub(crate) permits: Arc<Semaphore>,
     pub(crate) metrics: Arc<SipMetrics>,
     pub(crate) limits: SipLimits,
+    pub(crate) rules: WireRules,
     pub(crate) clock: SteadyClock,
     pub(crate) stop: CancellationToken,
 }
@@ -96,7 +108,7 @@ fn datagram(context: &ListenerContext, throttle: &mut Throttle, bytes: &[u8], so
     if bytes.iter().all(|b| matches!(b, b'\r' | b'\n' | 0)) {
         return metrics.keepalives.increment();
     }
-    let Some(message) = Message::read(bytes) else {
+    let Some(message) = Message::read_by(bytes, context.rules.body) else {
         return metrics.dropped_unreadable.increment();
     };
     let source = Source { address: source, transport: Transport::Udp, flow: None };
@@ -208,7 +220,7 @@ async fn connection(
     let Some(flow) = source.flow else { return };
     let Ok(local) = stream.local_addr() else { return };
     keep_alive(&stream);
-    let (to, writes) = mpsc::channel(WRITES_MAX);
+    let (to, writes) = mpsc::channel(context.rules.writes_max);
     let handle = Flow { to, local, authenticated: authenticated.clone() };
     tokio::select! {
         sent = context.forward(HubInput::Opened { flow, handle }) => if sent.is_none() { return },
@@ -282,6 +294,8 @@ impl TcpConnection {
             // Asked anew after each write: it may be the 200 to a REGISTER.
             let by = since + self.timeout();
             let read = tokio::select! {
+                // One read may hold many requests, so their responses go first.
+                biased;
                 write = self.writes.recv() => {
                     let Some(bytes) = write else { return };
                     if self.write(&bytes).await {
@@ -296,6 +310,9 @@ impl TcpConnection {
                 Ok(Ok(length)) => length,
                 Err(_) => return self.context.metrics.tcp_broken.increment(),
             };
+            if self.authenticated.load(Ordering::Relaxed) {
+                self.framer.body = self.context.rules.body;
+            }
             let midway = self.framer.has_partial_message();
             self.framer.push(buffer.get(..length).unwrap_or_default());
             let Some(cut) = self.read_messages().await else { return self.finish().await };
@@ -338,7 +355,7 @@ impl TcpConnection {
             any = true;
             self.wait_for_throttle().await?;
             self.context.metrics.received_tcp.increment();
-            let message = Message::read(&bytes);
+            let message = Message::read_by(&bytes, self.context.rules.body);
             let last = last || message.is_none();
             if last {
                 self.context.metrics.tcp_broken.increment();

@@ -5,5 +5,6 @@ pub(crate) mod frame;
 pub(crate) mod hop;
 pub(crate) mod input;
 pub(crate) mod listen;
+pub(crate) mod open;
 pub(crate) mod outbound;
 pub(crate) mod throttle;
