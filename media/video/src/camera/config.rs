@@ -25,11 +25,21 @@ impl fmt::Debug for RtspAddress {
     }
 }
 
+/// A stream of a channel of a GB/T 28181 device.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct InvitedAddress {
+    pub device: String,
+    pub channel: String,
+    pub is_second: bool,
+}
+
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum CameraAddress {
     Rtsp(RtspAddress),
     /// It calls the node, by RTMP or WHIP.
     Push(CameraId),
+    /// Its device has registered at the node, and sends when it is invited.
+    Invited(InvitedAddress),
 }
 
 /// One view of a camera.

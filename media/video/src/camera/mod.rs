@@ -1,12 +1,13 @@
-//! The cameras of this site. A *source* is one stream of a device: pulled by RTSP, or pushed by
-//! RTMP or WHIP. One confined worker unpacks all sources. A *view* hands a source on as it is, or
-//! through a converter of its own. Nothing here decodes a picture or waits for a viewer, and a
-//! password is sent to its camera only.
+//! The cameras of this site. A *source* is one stream of a device: pulled by RTSP, pushed by RTMP
+//! or WHIP, or invited by GB/T 28181. One confined worker unpacks all sources. A *view* hands a
+//! source on as it is, or through a converter of its own. Nothing here decodes a picture or waits
+//! for a viewer, and a password is sent to its camera only.
 
 mod client;
 mod config;
 mod converter;
 mod demuxer;
+mod invited;
 mod key_frames;
 mod login_attempts;
 mod process;
@@ -33,9 +34,10 @@ use tokio_util::sync::DropGuard;
 use weir_media_rules::rtsp;
 use weir_model::text;
 
-pub use config::{CameraAddress, CameraConfig, RtspAddress};
+pub use config::{CameraAddress, CameraConfig, InvitedAddress, RtspAddress};
 pub(crate) use converter::Converter;
 pub use demuxer::DemuxError;
+pub use invited::{Invitation, InvitedEvent};
 pub use process::WorkerProgram;
 pub(crate) use push::PushedPacket;
 pub use push::Pusher;

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::Duration;
 
-use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, watch};
 use tokio_util::sync::{CancellationToken, DropGuard};
 use tokio_util::task::TaskTracker;
 use weir_media_rules::camera::SourceFormat;
@@ -14,6 +14,7 @@ use weir_model::id::CameraId;
 
 use super::client::CameraClient;
 use super::config::CameraAddress;
+use super::invited::{Invitation, InvitedSource};
 use super::login_attempts::LoginAttempts;
 use super::process::WorkerProgram;
 use super::source::Source;
@@ -45,6 +46,7 @@ pub struct Sources {
     pub(crate) stop: CancellationToken,
     pub(super) push_key: PushKeyOf,
     pub(super) pushes_refused: AtomicU64,
+    pub(super) platform: watch::Sender<Option<mpsc::Sender<Invitation>>>,
     unpacking: Unpacking,
     transcodes_max: usize,
     transcode_places: Arc<Semaphore>,
@@ -66,6 +68,7 @@ impl Sources {
             stop: stop.clone(),
             push_key,
             pushes_refused: AtomicU64::new(0),
+            platform: watch::Sender::new(None),
             unpacking: Unpacking::new(workers.unpacker),
             transcodes_max,
             transcode_places: Arc::new(Semaphore::new(transcodes_max)),
@@ -98,6 +101,13 @@ impl Sources {
         let stop = self.stop.child_token();
         let source = match address {
             CameraAddress::Push(_) => Arc::new(Source::new(CameraState::NotPushed)),
+            CameraAddress::Invited(address) => {
+                let source = Arc::new(Source::new(CameraState::Connecting));
+                let (sources, address) = (self.clone(), address.clone());
+                let invited = InvitedSource { sources, source: source.clone(), address, silent };
+                self.tasks.spawn(stop.clone().run_until_cancelled_owned(invited.run()));
+                source
+            }
             CameraAddress::Rtsp(address) => {
                 let source = Arc::new(Source::new(CameraState::Connecting));
                 let (sources, address, stop) = (self.clone(), address.clone(), stop.clone());

@@ -3,6 +3,7 @@
 //! frame counter read from the picture.
 
 mod away;
+mod invited;
 mod picture;
 mod rungs;
 mod sources;
