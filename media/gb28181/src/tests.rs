@@ -93,6 +93,25 @@ fn sound_over_tcp_is_framed_and_numbered() {
 const KEY_FRAME: &[u8] = b"\0\0\0\x01\x67\x42\xc0\x0a\xda\x7b\x01\x10\0\0\0\x01\x68\xce\x0f\xc8\
     \0\0\0\x01\x65\x88";
 
+#[test]
+fn a_stream_without_a_map_is_known_by_its_parameter_sets() {
+    let tracks = vec![RtpTrack { codec: RtpCodec::Ps, clock: 90_000, config: None }];
+    let mut reader = SourceUnpacker::new(&SourceFormat::Rtp { tracks, is_ordered: true });
+    let mut muxer = PsMuxer::new(&[UnitCodec::H264]).unwrap();
+    let mut packer = GbRtpPacker { payload_type: 96, ssrc: 1, sequence: 0, is_tcp: false };
+    let mut read = Vec::new();
+    for index in 0..3_u64 {
+        let mut pack = muxer.pack(UnitCodec::H264, true, index * 3_600, KEY_FRAME).unwrap();
+        let map = pack.windows(4).position(|code| code == [0, 0, 1, 0xbc]).unwrap();
+        pack[map + 3] = 0xbb;
+        for packet in packer.program(index * 3_600, &pack) {
+            read.extend(reader.take(index * 40_000_000, 0, &packet));
+        }
+    }
+    let is_h264 = |one| matches!(one, Unpacked::Unit(unit) if unit.codec == UnitCodec::H264);
+    assert!(read.into_iter().any(is_h264));
+}
+
 proptest! {
     #[test]
     fn steering_is_read_back(pan in -255..=255_i16, tilt in -255..=255_i16, zoom in -15..=15_i8) {

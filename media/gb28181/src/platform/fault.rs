@@ -110,6 +110,7 @@ pub enum TalkFault {
     UnusableOffer,
     NoPort,
     NoAck,
+    NoConnection,
     HungUp,
 }
 
@@ -126,6 +127,10 @@ impl TalkFault {
             Self::UnusableOffer => text!(
                 "设备要求的音频格式不受支持，请改为 G.711",
                 "the device asks for sound that is not supported; set it to G.711"
+            ),
+            Self::NoConnection => text!(
+                "未能与设备建立声音的 TCP 连接，请检查防火墙，或在设备上改用 UDP",
+                "no TCP connection was made for the sound; check the firewall, or use UDP"
             ),
             Self::NoAck => text!(
                 "设备未确认应答，请检查其网络，或改为应答后即发送声音",

@@ -39,6 +39,8 @@ pub enum TalkOrder {
 pub struct DeviceSettings {
     /// As set in the device.
     pub keepalive_s: u32,
+    /// Our side of its streams. `None`: TCP is tried first, then UDP.
+    pub transport: Option<GbTransport>,
     /// A lower platform's media server, if it sends from an address that its SDP does not name.
     pub media_host: Option<IpAddr>,
     pub position_interval_s: Option<u32>,
@@ -53,6 +55,7 @@ impl Default for DeviceSettings {
     fn default() -> Self {
         Self {
             keepalive_s: 60,
+            transport: None,
             media_host: None,
             position_interval_s: None,
             subscribes_alarms: false,

@@ -98,9 +98,11 @@ impl Platform {
         };
         let (session, filter) = (self.next_session(), self.sender_filter(device, toward));
         let prefers_udp = self.devices.get(&device).is_some_and(|device| device.prefers_udp);
+        let fixed = self.fixed_transport(key);
         let Some(stream) = self.streams.get_mut(&key) else { return };
         let is_udp = prefers_udp || stream.tcp_fault.is_some();
-        let transport = if is_udp { GbTransport::Udp } else { GbTransport::TcpPassive };
+        let transport =
+            fixed.unwrap_or(if is_udp { GbTransport::Udp } else { GbTransport::TcpPassive });
         let step = LiveStep::Opening;
         stream.attempt =
             Some(LiveAttempt { session, transport, step, offered: None, stranger: None });
@@ -113,6 +115,10 @@ impl Platform {
             filter,
         });
         self.wait(Timer::Live(key), PORT_TIMEOUT_MS);
+    }
+
+    fn fixed_transport(&self, key: LiveKey) -> Option<GbTransport> {
+        self.devices.get(&key.channel.device)?.settings.transport
     }
 
     fn attempt(&mut self, session: SessionId) -> Option<(LiveKey, &mut LiveAttempt)> {
@@ -211,14 +217,14 @@ impl Platform {
     }
 
     fn fail_stream(&mut self, key: LiveKey, failure: LiveFailure) {
-        let attempt = self.close_attempt(key);
+        let (attempt, is_fixed) = (self.close_attempt(key), self.fixed_transport(key).is_some());
         let Some(stream) = self.streams.get_mut(&key) else { return };
         let offered = attempt.as_ref().and_then(|it| Some((it.transport, it.offered?)));
         let fault = LiveFault { failure, offered };
         let falls_back = attempt.is_some_and(|it| {
             it.transport != GbTransport::Udp && blames_transport(failure, it.step)
         });
-        if falls_back {
+        if falls_back && !is_fixed {
             stream.tcp_fault = Some(fault);
             return self.begin_attempt(key);
         }

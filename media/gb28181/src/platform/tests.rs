@@ -145,6 +145,20 @@ fn only_a_whole_answer_marks_channels_absent() {
 }
 
 #[test]
+fn a_device_that_is_set_to_one_transport_is_offered_no_other() {
+    for fixed in [GbTransport::Udp, GbTransport::TcpPassive] {
+        let settings = DeviceSettings { transport: Some(fixed), ..DeviceSettings::default() };
+        let mut bench = Bench::new(1, settings);
+        bench.query();
+        let key = LiveKey { channel: channel(), stream: 0 };
+        let (session, transport) = opened(&bench.step(In::Watch(key)));
+        bench.accept(session);
+        assert!(matches!(bench.pass(8_000).last(), Some(Out::Event(Event::LiveFailed(..)))));
+        assert_eq!([transport, opened(&bench.pass(2_000)).1], [fixed; 2]);
+    }
+}
+
+#[test]
 fn a_picture_falls_back_to_udp_and_a_failure_names_both_offers() {
     let mut bench = Bench::new(1, DeviceSettings::default());
     bench.query();
