@@ -22,6 +22,7 @@ pub(crate) enum Call {
     Profiles { media2: bool },
     Stream { media2: bool, profile: String },
     Presets { profile: String },
+    SavePreset { profile: String, name: String, token: Option<String> },
     Steer { profile: String, command: SteerCommand },
 }
 
@@ -37,6 +38,7 @@ impl Call {
             Self::Profiles { media2 } => (media(*media2), "GetProfiles"),
             Self::Stream { media2, .. } => (media(*media2), "GetStreamUri"),
             Self::Presets { .. } => (PTZ, "GetPresets"),
+            Self::SavePreset { .. } => (PTZ, "SetPreset"),
             Self::Steer { command: SteerCommand::Move(_), .. } => (PTZ, "ContinuousMove"),
             Self::Steer { command: SteerCommand::Step(_), .. } => (PTZ, "RelativeMove"),
             Self::Steer { command: SteerCommand::Preset(_), .. } => (PTZ, "GotoPreset"),
@@ -59,6 +61,11 @@ impl Call {
                 field("ProfileToken", profile)
             ),
             Self::Presets { profile } => field("ProfileToken", profile),
+            Self::SavePreset { profile, name, token } => {
+                let token = token.as_deref().map(|token| field("PresetToken", token));
+                let named = [field("ProfileToken", profile), field("PresetName", name)];
+                named.into_iter().chain(token).collect()
+            }
             Self::Steer { profile, command } => {
                 [field("ProfileToken", profile), steering(command)].concat()
             }

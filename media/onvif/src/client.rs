@@ -37,6 +37,8 @@ pub struct OnvifClient {
     sent: Option<Call>,
     camera: CameraDescription,
     is_described: bool,
+    asks_for_streams: bool,
+    saved_token: Option<String>,
 }
 
 impl OnvifClient {
@@ -53,20 +55,62 @@ impl OnvifClient {
             sent: None,
             camera: CameraDescription::default(),
             is_described: false,
+            asks_for_streams: true,
+            saved_token: None,
         })
+    }
+
+    /// Its description has profiles without streams or presets, which saves a recorder hundreds
+    /// of requests before the first movement.
+    pub fn for_steering(address: &str, login: Option<Login>) -> Result<Self, OnvifFailure> {
+        Ok(Self { asks_for_streams: false, ..Self::new(address, login)? })
+    }
+
+    /// The whole address of the device service.
+    pub fn address(&self) -> &str {
+        self.device.as_str()
     }
 
     pub fn description(&self) -> Option<&CameraDescription> {
         self.is_described.then_some(&self.camera)
     }
 
-    /// Takes the place of a command that has not been sent yet, so none waits to be late.
-    pub fn steer(&mut self, profile: &str, command: SteerCommand) -> Result<(), OnvifFailure> {
+    fn check_steerable(&self, profile: &str) -> Result<(), OnvifFailure> {
         let camera = self.description().ok_or(OnvifFailure::NotReady)?;
         let known = camera.profiles.iter().find(|one| one.token == profile);
-        if !known.ok_or(OnvifFailure::NoProfile)?.is_steerable {
-            return Err(OnvifFailure::NoSteering);
-        }
+        let is_steerable = known.ok_or(OnvifFailure::NoProfile)?.is_steerable;
+        if is_steerable { Ok(()) } else { Err(OnvifFailure::NoSteering) }
+    }
+
+    /// Reads the presets of this profile's source into the description again.
+    pub fn read_presets(&mut self, profile: &str) -> Result<(), OnvifFailure> {
+        self.check_steerable(profile)?;
+        self.calls.push_back(Call::Presets { profile: profile.to_owned() });
+        Ok(())
+    }
+
+    /// Saves where the camera points: over the preset `token`, or as a new one.
+    pub fn save_preset(
+        &mut self,
+        profile: &str,
+        name: &str,
+        token: Option<&str>,
+    ) -> Result<(), OnvifFailure> {
+        self.check_steerable(profile)?;
+        self.saved_token = token.map(str::to_owned);
+        let (profile, name, token) = (profile.into(), shown(name), self.saved_token.clone());
+        self.calls.push_back(Call::SavePreset { profile, name, token });
+        Ok(())
+    }
+
+    /// The token of the preset that was saved last, if it is known.
+    pub fn saved_token(&self) -> Option<&str> {
+        self.saved_token.as_deref()
+    }
+
+    /// Takes the place of a command that has not been sent yet, so none waits to be late.
+    pub fn steer(&mut self, profile: &str, command: SteerCommand) -> Result<(), OnvifFailure> {
+        self.check_steerable(profile)?;
         if matches!(&command, SteerCommand::Preset(token) if !is_token(token)) {
             return Err(OnvifFailure::NoPreset);
         }
@@ -125,7 +169,7 @@ impl OnvifClient {
         if !self.calls.is_empty() {
             return Ok(OnvifProgress::More);
         }
-        self.camera.profiles.retain(|one| one.stream.is_some());
+        self.camera.profiles.retain(|one| one.stream.is_some() || !self.asks_for_streams);
         if self.camera.profiles.is_empty() {
             let why = self.camera.missing.iter().find(|(name, _)| *name == "GetStreamUri");
             return Err(why.map_or(OnvifFailure::NoStreams, |(_, why)| why.clone()));
@@ -167,6 +211,10 @@ impl OnvifClient {
                     camera.presets.insert(one.source.clone(), answers::presets(response));
                 }
             }
+            Call::SavePreset { .. } => {
+                let token = Some(response.text("PresetToken")).filter(|token| is_token(token));
+                self.saved_token = token.map(str::to_owned).or(self.saved_token.take());
+            }
             Call::Steer { .. } => {}
         }
         Ok(())
@@ -177,6 +225,9 @@ impl OnvifClient {
         let mut sources = BTreeSet::new();
         for one in &mut self.camera.profiles {
             one.is_steerable &= self.services.contains_key(PTZ);
+            if !self.asks_for_streams {
+                continue;
+            }
             self.calls.push_back(Call::Stream { media2, profile: one.token.clone() });
             if one.is_steerable && sources.insert(one.source.clone()) {
                 self.calls.push_back(Call::Presets { profile: one.token.clone() });
@@ -196,7 +247,11 @@ impl OnvifClient {
             Call::Profiles { media2: true } if self.services.contains_key(MEDIA) => {
                 self.calls.push_back(Call::Profiles { media2: false });
             }
-            Call::Capabilities | Call::Profiles { .. } | Call::Steer { .. } => return Err(failure),
+            Call::Presets { .. } if self.is_described => return Err(failure),
+            Call::Capabilities
+            | Call::Profiles { .. }
+            | Call::SavePreset { .. }
+            | Call::Steer { .. } => return Err(failure),
             Call::Clock | Call::Information | Call::Stream { .. } | Call::Presets { .. } => {
                 self.camera.missing.push((call.operation().1, failure));
                 self.camera.missing.truncate(MISSING_MAX);

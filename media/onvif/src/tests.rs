@@ -152,6 +152,26 @@ fn commands_are_written_and_a_waiting_one_gives_way() {
 }
 
 #[test]
+fn a_preset_is_saved_and_listed_without_asking_for_streams() {
+    let mut client = OnvifClient::for_steering("192.0.2.8", None).unwrap();
+    serve(&mut client, "GetSystemDateAndTime", CLOCK);
+    serve(&mut client, "GetDeviceInformation", "");
+    serve(&mut client, "GetServices", CAPABILITIES);
+    serve(&mut client, "GetProfiles", PROFILES);
+    client.save_preset("a&b", "<闸门>", None).unwrap();
+    let body = serve(&mut client, "SetPreset", "<PresetToken>7</PresetToken>").body;
+    assert!(body.contains("<o:PresetName>&lt;闸门&gt;</o:PresetName></o:SetPreset>"), "{body}");
+    assert_eq!(client.saved_token(), Some("7"));
+    client.read_presets("a&b").unwrap();
+    serve(&mut client, "GetPresets", PRESETS);
+    assert_eq!(client.description().unwrap().presets["lens"].len(), 2);
+    client.read_presets("a&b").unwrap();
+    client.request(NOW, [1; 16]).unwrap();
+    let refused = say(&mut client, 400, &fault("ActionNotSupported", ""));
+    assert_eq!(refused, Err(OnvifFailure::Unsupported));
+}
+
+#[test]
 fn faults_are_told_apart() {
     for (body, wanted) in [
         (fault("NoToken", ""), OnvifFailure::NoPreset),

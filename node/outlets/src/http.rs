@@ -46,6 +46,8 @@ pub struct HttpAnswer {
     /// `None` where it broke off.
     pub body: Option<Bytes>,
     pub retry_after: Option<Duration>,
+    /// The values of its `WWW-Authenticate` headers.
+    pub challenges: Vec<String>,
 }
 
 impl HttpFailure {
@@ -194,9 +196,12 @@ impl HttpEndpoint {
         let answer = async {
             let response = sender.send_request(request).await?;
             let (status, retry_after) = (response.status(), retry_after(response.headers()));
+            let challenges = response.headers().get_all(header::WWW_AUTHENTICATE).iter();
+            let challenges = challenges.map(|one| String::from_utf8_lossy(one.as_bytes()).into());
+            let challenges = challenges.collect();
             let body = Limited::new(response.into_body(), self.answer_bytes_max).collect().await;
             let body = body.ok().map(|body| body.to_bytes());
-            Ok::<_, hyper::Error>(HttpAnswer { status, body, retry_after })
+            Ok::<_, hyper::Error>(HttpAnswer { status, body, retry_after, challenges })
         };
         let both = async {
             tokio::pin!(answer);

@@ -4,6 +4,7 @@
 
 use std::fmt;
 
+use serde::{Deserialize, Serialize};
 use weir_model::intent::Priority;
 use weir_model::text;
 
@@ -28,8 +29,15 @@ pub fn is_token(text: &str) -> bool {
 }
 
 /// Percent of the greatest speed or step: to the right, upwards and closer.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "[i8; 3]")]
 pub struct Motion([i8; 3]);
+
+impl From<[i8; 3]> for Motion {
+    fn from([pan, tilt, zoom]: [i8; 3]) -> Self {
+        Self::new(pan, tilt, zoom)
+    }
+}
 
 impl Motion {
     pub fn new(pan: i8, tilt: i8, zoom: i8) -> Self {
@@ -47,7 +55,7 @@ impl Motion {
     }
 }
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum SteerCommand {
     Move(Motion),
     Step(Motion),
@@ -56,7 +64,7 @@ pub enum SteerCommand {
 }
 
 /// The lowest first.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum SteerRank {
     UpperPlatform,
     Operator,
@@ -151,6 +159,16 @@ impl Steering {
     /// For a camera that has no relative move.
     pub fn with_timed_steps() -> Self {
         Self { times_steps: true, ..Self::default() }
+    }
+
+    /// The camera has turned out to have no relative move.
+    pub fn time_steps(&mut self) {
+        self.times_steps = true;
+    }
+
+    /// The holder's rank, and how much longer it holds the camera.
+    pub fn hold(&self, now_ms: u64) -> Option<(SteerRank, u64)> {
+        self.held(now_ms).map(|hold| (hold.rank, hold.until_ms - now_ms))
     }
 
     pub fn holder(&self, now_ms: u64) -> Option<&str> {

@@ -300,7 +300,7 @@ impl SmsProvider {
                 return ProviderAnswer::unanswered(SendVerdict::Refused, template::lacking(sms));
             }
         };
-        let HttpAnswer { status, body, retry_after } = match self.exchange(request).await {
+        let HttpAnswer { status, body, retry_after, .. } = match self.exchange(request).await {
             Ok(answer) => answer,
             Err(failure) => {
                 let is_unsent = matches!(failure, HttpFailure::NotConnected(_));

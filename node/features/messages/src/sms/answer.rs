@@ -73,7 +73,7 @@ impl Success {
 
 /// What an answer says of a message that was sent.
 pub(crate) fn judged(answer: &HttpAnswer, success: Option<&Success>) -> GatewayAnswer {
-    let HttpAnswer { status, body, retry_after } = answer;
+    let HttpAnswer { status, body, retry_after, .. } = answer;
     let text = body.as_deref().and_then(text_file::text).unwrap_or_default();
     let (verdict, unknown_code) = match (status.as_u16(), success) {
         (200..=299, None) => (SendVerdict::Accepted, None),
