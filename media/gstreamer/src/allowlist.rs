@@ -30,7 +30,7 @@ const NEEDED: [&str; 15] = [
 ];
 
 /// By name, all that a camera's units take.
-const CAMERAS: [&str; 19] = [
+const CAMERAS: [&str; 20] = [
     "bin",
     "pipeline",
     "appsrc",
@@ -41,6 +41,7 @@ const CAMERAS: [&str; 19] = [
     "avdec_vp8",
     "videoconvert",
     "videoscale",
+    "videoflip",
     "x264enc",
     "jpegenc",
     "aacparse",

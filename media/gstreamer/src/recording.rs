@@ -1,6 +1,7 @@
 //! Takes apart one file that a browser has recorded, Matroska (WebM) or fragmented MP4. The file
 //! comes in packets and ends with a message. Its units go out, and then a message that says why
-//! the file has ended early, or is empty. Nothing is decoded.
+//! the file has ended early, or is empty. Nothing is decoded. A message before that, with a
+//! number, says by how many quarters the pictures are to be turned clockwise.
 
 use std::io;
 
@@ -85,9 +86,28 @@ fn drain(bin: &gst::Pipeline, pad: &gst::Pad) -> Option<()> {
         Ok(gst::FlowSuccess::Ok)
     });
     sink.set_callbacks(callbacks.build());
+    pad.add_probe(gst::PadProbeType::EVENT_DOWNSTREAM, |_, info| {
+        if let Some(quarters) = info.event().and_then(|event| quarters_to_turn(event)) {
+            let head = PipeHead { kind: PipeKind::Message, id: 0, at_ns: 0 };
+            // A closed pipe ends the file at its next unit.
+            let _ = outlet::send(head, quarters.to_string().as_bytes());
+        }
+        gst::PadProbeReturn::Ok
+    });
     bin.add(&sink).ok()?;
     sink.sync_state_with_parent().ok()?;
     pad.link(&sink.static_pad("sink")?).ok().map(drop)
+}
+
+/// Safari records as the sensor lies, and notes in the track's header how the mobile was held.
+fn quarters_to_turn(event: &gst::EventRef) -> Option<u8> {
+    let gst::EventView::Tag(tags) = event.view() else { return None };
+    match tags.tag().get::<gst::tags::ImageOrientation>()?.get() {
+        "rotate-90" => Some(1),
+        "rotate-180" => Some(2),
+        "rotate-270" => Some(3),
+        _ => None,
+    }
 }
 
 /// FLV stores H.264 and AAC as these containers do, so its unpacker brings them into our form.

@@ -4,14 +4,12 @@
 use std::time::Duration;
 
 use tokio::time::timeout;
-use weir_media_rules::camera::pipe::{ConversionTarget, ConvertOrder};
+use weir_media_rules::camera::pipe::ConversionTarget;
 use weir_media_rules::video::VideoUnit;
 
 use super::Videos;
-use crate::camera::Converter;
 
 const PLACE_TIMEOUT: Duration = Duration::from_secs(10);
-const BATCH_TIMEOUT: Duration = Duration::from_secs(90);
 
 #[derive(Debug)]
 pub enum BatchError {
@@ -32,7 +30,9 @@ impl Videos {
         units: &[VideoUnit],
     ) -> Result<Vec<VideoUnit>, BatchError> {
         let place = match target {
-            ConversionTarget::Video { .. } => self.sources.transcode_place(),
+            ConversionTarget::Video { .. } | ConversionTarget::Turned { .. } => {
+                self.sources.transcode_place()
+            }
             ConversionTarget::Still { .. } | ConversionTarget::Opus => {
                 let is_sound = target == ConversionTarget::Opus;
                 let places = if is_sound { &self.sound_places } else { &self.snapshot_places };
@@ -41,22 +41,6 @@ impl Videos {
             }
         };
         let _place = place.ok_or(BatchError::NoPlace)?;
-        let mut converter = Converter::start(&self.sources).map_err(BatchError::Failed)?;
-        let ns = |unit: &VideoUnit| u64::from(unit.at_ms) * 1_000_000;
-        converter.begin_as(target, units.len(), units.first().map_or(0, ns), true);
-        units.iter().for_each(|unit| converter.feed(unit.kind, unit.codec, ns(unit), &unit.bytes));
-        converter.order(ConvertOrder::End);
-        let all = async {
-            let mut made = Vec::new();
-            loop {
-                match Converter::next(Some(&mut converter)).await {
-                    Ok(unit) => made.push(unit.to_video_unit()),
-                    Err(why) if why.is_empty() => return Ok(made),
-                    Err(why) => return Err(why),
-                }
-            }
-        };
-        let made = timeout(BATCH_TIMEOUT, all).await.unwrap_or_else(|late| Err(late.to_string()));
-        made.map_err(BatchError::Failed)
+        self.sources.convert_all(target, units).await.map_err(BatchError::Failed)
     }
 }

@@ -146,10 +146,15 @@ fn report(status: &Status) -> CameraReport {
     let kind = match status.state {
         CameraState::Connecting | CameraState::Playing => {
             let source_bps = (status.source_bps > 0).then_some(status.source_bps);
-            return CameraReport { trouble: None, remark: status.remark(), source_bps };
+            let (remark, unknown_sound) = (status.remark(), status.unknown_sound.clone());
+            return CameraReport { trouble: None, remark, unknown_sound, source_bps };
         }
-        CameraState::Lost | CameraState::NoPackets => CameraFaultKind::Lost,
-        CameraState::Unreachable | CameraState::NotPushed => CameraFaultKind::Unreachable,
+        CameraState::Lost | CameraState::NoPackets | CameraState::DeviceSilent => {
+            CameraFaultKind::Lost
+        }
+        CameraState::Unreachable | CameraState::NotPushed | CameraState::DeviceOffline => {
+            CameraFaultKind::Unreachable
+        }
         CameraState::Unauthorized
         | CameraState::Locked
         | CameraState::NoLogin
@@ -161,6 +166,7 @@ fn report(status: &Status) -> CameraReport {
         | CameraState::NoStream
         | CameraState::Busy
         | CameraState::Refused
+        | CameraState::DeviceRefuses
         | CameraState::NoTcp => CameraFaultKind::NoStream,
         CameraState::Unsupported
         | CameraState::NoKeyFrame

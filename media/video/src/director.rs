@@ -265,7 +265,10 @@ impl Director {
         match &answer {
             VideoAnswer::Follow { .. } => self.out.stats.followed += 1,
             VideoAnswer::Refused { .. } => self.out.stats.refused += 1,
-            VideoAnswer::Sent { .. } | VideoAnswer::Gone | VideoAnswer::Left => {}
+            VideoAnswer::Sent { .. }
+            | VideoAnswer::SentWithoutSound { .. }
+            | VideoAnswer::Gone
+            | VideoAnswer::Left => {}
         }
         answer
     }
@@ -286,7 +289,7 @@ impl Director {
         }
         let sent = feed.outlets.iter().find(|o| (o.asker.peer, o.asker.stream) == (from, stream));
         if let Some(outlet) = sent {
-            return VideoAnswer::Sent { show: feed.show(outlet) };
+            return feed.answer(outlet);
         }
         let dish = (self.context.dish)(from);
         let other = |o: &&PeerFeed| dish.is_some() && o.asker.dish == dish && o.asker.peer != from;
@@ -322,8 +325,8 @@ impl Director {
             return no;
         }
         let feed = self.feeds.get(camera);
-        let show = feed.and_then(|feed| Some(feed.show(feed.outlets.iter().find(|o| same(o))?)));
-        show.map_or(VideoAnswer::Gone, |show| VideoAnswer::Sent { show })
+        let sent = feed.and_then(|feed| Some(feed.answer(feed.outlets.iter().find(|o| same(o))?)));
+        sent.unwrap_or(VideoAnswer::Gone)
     }
 
     /// Sends to whoever asked, or says why not.

@@ -9,12 +9,13 @@ use weir_model::id::NodeId;
 
 use super::context::DirectorContext;
 use super::local_camera::{CAMERA_IDLE_TIMEOUT_MS, LocalCamera, View, view};
-use super::message::{SendMode, SendStatus};
+use super::message::{SendMode, SendStatus, VideoAnswer};
 use super::outputs::{CameraSource, DirectorOutputs};
 use super::peer_feed::PeerFeed;
 use super::remote_feed::{RemoteFeed, RemotePath};
 use super::stage::{FeedDemand, FeedId, FeedStage};
 use super::state::SourceState;
+use crate::camera::Status;
 
 /// From another node it costs the link, and is given up sooner than a camera.
 const REMOTE_IDLE_TIMEOUT_MS: u64 = 2_000;
@@ -91,7 +92,23 @@ impl CameraFeed {
     }
 
     /// What is said to who gets it from here.
-    pub(super) fn show(&self, outlet: &PeerFeed) -> SendStatus {
+    pub(super) fn answer(&self, outlet: &PeerFeed) -> VideoAnswer {
+        let show = self.show(outlet);
+        match self.unknown_sound().filter(|_| outlet.asker.takes_all) {
+            Some(codec) => VideoAnswer::SentWithoutSound { show, codec },
+            None => VideoAnswer::Sent { show },
+        }
+    }
+
+    fn unknown_sound(&self) -> Option<String> {
+        match &self.source {
+            FeedSource::Local(home) => home.unknown_sound(),
+            FeedSource::Away(intake) => intake.unknown_sound.clone(),
+            FeedSource::NoCamera | FeedSource::NoRoute => None,
+        }
+    }
+
+    fn show(&self, outlet: &PeerFeed) -> SendStatus {
         match &self.source {
             FeedSource::Local(home) => home.show(view(outlet.rung), outlet.sends()),
             FeedSource::Away(intake) => intake.show(),
@@ -149,7 +166,9 @@ impl CameraFeed {
         self.frames.set(self.source_state());
         self.frames.remark(match &self.source {
             FeedSource::Local(home) => home.remark(),
-            FeedSource::Away(_) | FeedSource::NoCamera | FeedSource::NoRoute => None,
+            FeedSource::Away(_) | FeedSource::NoCamera | FeedSource::NoRoute => {
+                Status { unknown_sound: self.unknown_sound(), ..Status::default() }.remark()
+            }
         });
         now_ms < self.last_watched_ms + idle_ms
     }

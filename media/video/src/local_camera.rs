@@ -86,6 +86,10 @@ impl LocalCamera {
         self.own.as_ref()?.report.remark.clone()
     }
 
+    pub(super) fn unknown_sound(&self) -> Option<String> {
+        self.lenses().find_map(|open| open.report.unknown_sound.clone())
+    }
+
     /// What is said to who gets it through that view.
     pub(super) fn show(&self, which: Option<View>, sends: SendMode) -> SendStatus {
         let view_id = match which {

@@ -55,6 +55,11 @@ pub enum VideoAnswer {
     Refused {
         why: BilingualText,
     },
+    /// In place of `Sent`, only after `WatchAll`: the camera's sound is not understood.
+    SentWithoutSound {
+        show: SendStatus,
+        codec: String,
+    },
 }
 
 /// What is sent at the moment.

@@ -23,6 +23,7 @@ pub(super) struct CameraReport {
     pub(super) trouble: Option<CameraFault>,
     /// What could be better about a picture that comes in.
     pub(super) remark: Option<BilingualText>,
+    pub(super) unknown_sound: Option<String>,
     /// What the camera sends, where that is known.
     pub(super) source_bps: Option<u64>,
 }

@@ -61,6 +61,7 @@ pub(super) struct RemoteFeed {
     hops: u8,
     next_ms: u64,
     show: SendStatus,
+    pub(super) unknown_sound: Option<String>,
     refused: Option<BilingualText>,
     /// What comes in is paid for, too.
     spent: bool,
@@ -90,6 +91,7 @@ impl RemoteFeed {
             hops: 0,
             next_ms: now_ms,
             show: COMING,
+            unknown_sound: None,
             refused: None,
             spent: false,
             key_due_ms: 0,
@@ -200,8 +202,13 @@ impl RemoteFeed {
         out: &mut DirectorOutputs,
     ) {
         self.asking = None;
+        self.unknown_sound = match &answer {
+            Some(VideoAnswer::SentWithoutSound { codec, .. }) => Some(codec.clone()),
+            Some(_) => None,
+            None => self.unknown_sound.take(),
+        };
         match answer {
-            Some(VideoAnswer::Sent { show }) => {
+            Some(VideoAnswer::Sent { show } | VideoAnswer::SentWithoutSound { show, .. }) => {
                 (self.show, self.refused, self.hops) = (show, None, 0);
                 if let Some(held) = &mut self.intake
                     && !held.granted

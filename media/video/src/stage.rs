@@ -138,6 +138,10 @@ impl FeedStage {
         self.live().remark = remark;
     }
 
+    pub(super) fn remarked(&self) -> Option<BilingualText> {
+        self.live().remark.clone()
+    }
+
     pub(super) fn set_demand(&self, demand: FeedDemand) {
         self.live().demand = demand;
     }
@@ -272,10 +276,10 @@ impl Watch {
         self.frames.state(self.now_ms())
     }
 
-    /// What could be better about a moving picture of this site.
+    /// What could be better about a moving picture.
     pub fn remark(&self) -> Option<BilingualText> {
         let moves = self.state() == WatchState::Moving;
-        self.frames.live().remark.clone().filter(|_| moves)
+        self.frames.remarked().filter(|_| moves)
     }
 }
 

@@ -23,6 +23,9 @@ const KEY_FRAME_INTERVAL_S: u32 = 5;
 /// longer than this would wait in every queue of a thin link.
 const BUFFER_MS: u32 = 500;
 
+/// Well above what a mobile records, so that little is lost a second time.
+const TURNED: ConversionTarget = ConversionTarget::Video { height: 1_920, kbit_s: 1_500, fps: 30 };
+
 /// Cameras are not punctual.
 const EARLY_FRAME_MAX_NS: u64 = 40_000_000;
 
@@ -79,8 +82,14 @@ impl FrameRateGate {
 impl Downscaler {
     pub(super) fn start(codec: UnitCodec, start: DownscalerStart) -> Result<Self, RenderFailure> {
         let DownscalerStart { target, id, from_ns, backlog, is_batch } = start;
+        let (target, flip) = match target {
+            ConversionTarget::Turned { quarters } => (TURNED, Some(flip(quarters)?)),
+            other => (other, None),
+        };
         let (height, step_ns) = match target {
-            ConversionTarget::Opus => return Err(RenderFailure::Request("no picture".into())),
+            ConversionTarget::Opus | ConversionTarget::Turned { .. } => {
+                return Err(RenderFailure::Request("no picture".into()));
+            }
             ConversionTarget::Video { height, fps, .. } => {
                 (height, 1_000_000_000 / u64::from(fps.max(1)))
             }
@@ -104,7 +113,9 @@ impl Downscaler {
         let (tail, encoder) = tail(target)?;
         let sink = AppSink::builder().caps(&picture_caps(target, height)).sync(false).build();
         sink.set_max_buffers(8);
-        let mut all = vec![source.upcast_ref(), &decoder, &convert, &scale];
+        let mut all = vec![source.upcast_ref(), &decoder, &convert];
+        all.extend(&flip);
+        all.push(&scale);
         all.extend(&tail);
         all.push(sink.upcast_ref());
         pipeline.add(all.iter().copied())?;
@@ -138,6 +149,17 @@ impl Downscaler {
             None => self.gate.now.store(true, Ordering::Relaxed),
         }
     }
+}
+
+fn flip(quarters: u8) -> Result<gst::Element, RenderFailure> {
+    let method = match quarters {
+        1 => "clockwise",
+        2 => "rotate-180",
+        _ => "counterclockwise",
+    };
+    let flip = made("videoflip")?;
+    flip.set_property_from_str("method", method);
+    Ok(flip)
 }
 
 fn is_delta(buffer: &gst::BufferRef) -> bool {

@@ -51,6 +51,8 @@ pub enum UnpackReport {
     TooLong,
     /// The picture has this codec.
     Unsupported(String),
+    /// The sound has this codec, and the picture goes on without it.
+    UnknownSound(String),
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -96,6 +98,8 @@ pub(super) struct Assembler {
     pub(super) ends_early: bool,
     picture_clock: ArrivalClock,
     sound_clock: ArrivalClock,
+    /// It was reported, and no sound has been understood since.
+    has_unknown_sound: bool,
     /// Since when packets have given no unit, and whether they held any slice.
     barren: Option<(u64, bool)>,
     picture_packet_ns: u64,
@@ -156,7 +160,7 @@ impl Assembler {
             return self.wait_for_key();
         }
         self.barren = None;
-        let at_ns = self.picture_clock.taken_ns(time, self.now_ns);
+        let at_ns = self.picture_clock.taken_ns(time, self.now_ns, &self.sound_clock);
         self.out.push(Unpacked::Unit(SourceUnit {
             kind,
             codec,
@@ -263,7 +267,7 @@ impl Assembler {
         self.out.push(Unpacked::Unit(SourceUnit {
             kind: if open.is_key { UnitKind::Key } else { UnitKind::Delta },
             codec,
-            at_ns: self.picture_clock.taken_ns(time, self.now_ns),
+            at_ns: self.picture_clock.taken_ns(time, self.now_ns, &self.sound_clock),
             is_reordered,
             bytes: if open.is_key { [bytes, open.bytes].concat() } else { open.bytes },
         }));
@@ -308,17 +312,25 @@ impl Assembler {
         }
     }
 
+    pub(super) fn unknown_sound(&mut self, name: &str) {
+        if !std::mem::replace(&mut self.has_unknown_sound, true) {
+            self.report(UnpackReport::UnknownSound(name.to_owned()));
+        }
+    }
+
     pub(super) fn sound(&mut self, codec: UnitCodec, time: SourceTime, packet: &[u8]) {
+        self.has_unknown_sound = false;
         let size = match codec {
             UnitCodec::Alaw | UnitCodec::Mulaw => G711_PACKET_BYTES,
             UnitCodec::Opus if packet.len() > SOUND_BYTES_MAX => return,
             _ => packet.len().max(1),
         };
         for (nth, bytes) in packet.chunks(size).enumerate() {
+            let time = time.after(nth * size, 8_000);
             self.out.push(Unpacked::Unit(SourceUnit {
                 kind: UnitKind::Sound,
                 codec,
-                at_ns: self.sound_clock.taken_ns(time.after(nth * size, 8_000), self.now_ns),
+                at_ns: self.sound_clock.taken_ns(time, self.now_ns, &self.picture_clock),
                 is_reordered: false,
                 bytes: bytes.to_vec(),
             }));

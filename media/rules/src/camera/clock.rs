@@ -9,6 +9,12 @@ const CLOCK_JUMP_MIN_NS: u64 = 5_000_000_000;
 const CLOCK_REBASE_INTERVAL_NS: i64 = 60 * SECOND_NS;
 /// A packet's lateness, divided by this, is attributed to a slow camera clock.
 const SLOW_PART: u64 = 1_024;
+/// A track may come so much later than the other before its clock is taken to be slow.
+const LAG_APART_MAX_NS: u64 = 250_000_000;
+/// Packets that are closer together came at once, and the last of them is the most punctual.
+const BURST_STEP_MAX_NS: u64 = 2_000_000;
+/// What is beyond that lag is made up within about this time.
+const CATCH_UP_DURATION_NS: u64 = 1_000_000_000;
 /// Early frames keep this part of their distance, so they may lie ahead of now, up to a limit.
 const EARLY_PART: i64 = 10;
 pub(super) const LEAD_MAX_NS: u64 = 500_000_000;
@@ -45,13 +51,40 @@ pub(super) struct ArrivalClock {
     /// The last two frames that went forward. B-frames lie between them.
     before: Option<TimePair>,
     newest: Option<TimePair>,
+    /// When the newest one arrived.
+    arrived_ns: u64,
 }
 
 impl ArrivalClock {
-    pub(super) fn taken_ns(&mut self, time: SourceTime, now_ns: u64) -> u64 {
+    /// `other` is the clock of the source's other track.
+    pub(super) fn taken_ns(&mut self, time: SourceTime, now_ns: u64, other: &Self) -> u64 {
         if let Some(at_ns) = self.between(time) {
             return at_ns;
         }
+        self.keep_up_with(other, now_ns);
+        self.arrived_ns = now_ns;
+        self.forward(time, now_ns)
+    }
+
+    fn lag_ns(&self) -> Option<u64> {
+        Some(self.arrived_ns.saturating_sub(self.newest?.1))
+    }
+
+    /// A slow network delays picture and sound alike, so a track that lags alone has a slow clock.
+    /// Players drop sound that is a second away from its picture.
+    fn keep_up_with(&mut self, other: &Self, now_ns: u64) {
+        let [step_ns, silent_ns] = [&*self, other].map(|one| now_ns.saturating_sub(one.arrived_ns));
+        let is_steady = (BURST_STEP_MAX_NS..CATCH_UP_DURATION_NS).contains(&step_ns)
+            && silent_ns < CATCH_UP_DURATION_NS;
+        let lags = self.lag_ns().zip(other.lag_ns()).filter(|_| is_steady);
+        if let (Some((own_ns, other_ns)), Some((_, base_ns))) = (lags, &mut self.base) {
+            let behind_ns = own_ns.saturating_sub(other_ns.saturating_add(LAG_APART_MAX_NS));
+            let made_up_ns = behind_ns.saturating_mul(step_ns) / CATCH_UP_DURATION_NS;
+            *base_ns = base_ns.saturating_add(made_up_ns);
+        }
+    }
+
+    fn forward(&mut self, time: SourceTime, now_ns: u64) -> u64 {
         // The source's clock stands still, so only the arrival tells.
         if let Some((_, newest_ns)) = self.newest.filter(|(ticks, _)| *ticks == time.ticks) {
             let pair = (time.ticks, now_ns.max(newest_ns));
@@ -63,7 +96,7 @@ impl ArrivalClock {
         let at_ns = first_ns.saturating_add_signed(passed_ns);
         if at_ns.abs_diff(now_ns) > CLOCK_JUMP_MIN_NS {
             let pair = Some((time.ticks, now_ns));
-            *self = Self { base: pair, before: None, newest: pair };
+            *self = Self { base: pair, before: None, newest: pair, arrived_ns: now_ns };
             return now_ns;
         }
         let apart_ns = self.newest.map_or(0, |(ticks, newest_ns)| {

@@ -5,7 +5,7 @@
 use super::assembler::{Assembler, UnpackReport};
 use super::clock::SourceTime;
 use super::nal::{nals, take_prefixed};
-use super::sound::AacConfig;
+use super::sound::{AacConfig, OTHER_AAC};
 use crate::video::UnitCodec;
 
 pub const FLV_SOUND: u8 = 8;
@@ -81,6 +81,21 @@ fn sound_tag(body: &[u8]) -> Option<FlvTag<'_>> {
     Some(FlvTag { codec, is_config, offset_ms: 0, bytes })
 }
 
+/// The codec of a tag that [`sound_tag`] does not read, unless the tag holds no sound.
+fn other_sound(body: &[u8]) -> Option<String> {
+    let name = match *body {
+        [0x00..=0x0f | 0x30..=0x3f, _, ..] => "PCM",
+        [0x10..=0x1f, _, ..] => "ADPCM",
+        [0x20..=0x2f | 0xe0..=0xef, _, ..] | [0x91, b'.', b'm', b'p', b'3', ..] => "MP3",
+        [0x40..=0x6f, _, ..] => "Nellymoser",
+        [0xb0..=0xbf, _, ..] => "Speex",
+        [0x91, a, b, c, d, ..] => return Some([a, b, c, d].escape_ascii().to_string()),
+        [first @ (0xc0..=0xdf | 0xf0..=0xff), _, ..] => return Some(format!("FLV {}", first >> 4)),
+        _ => return None,
+    };
+    Some(name.to_owned())
+}
+
 /// The time of one track, going forward only.
 #[derive(Debug, Default)]
 struct SteadyTime {
@@ -114,7 +129,10 @@ impl FlvReader {
         let Some((at_ms, body)) = packet.split_first_chunk() else { return };
         let at_ms = u32::from_be_bytes(*at_ms);
         if track != FLV_VIDEO {
-            return sound_tag(body).into_iter().for_each(|tag| self.sound(at_ms, &tag, into));
+            return match sound_tag(body) {
+                Some(tag) => self.sound(at_ms, &tag, into),
+                None => other_sound(body).iter().for_each(|name| into.unknown_sound(name)),
+            };
         }
         match video_tag(body) {
             Ok(Some(tag)) if tag.is_config => drop(self.configure(&tag, into)),
@@ -170,6 +188,8 @@ impl FlvReader {
             into.sound(tag.codec, time, tag.bytes);
         } else if let Some(frame) = self.aac.and_then(|config| config.adts(tag.bytes)) {
             into.sound(tag.codec, time, &frame);
+        } else if self.aac.is_none() {
+            into.unknown_sound(OTHER_AAC);
         }
     }
 }

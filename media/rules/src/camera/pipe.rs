@@ -74,6 +74,10 @@ pub enum ConversionTarget {
         most_bytes: u32,
     },
     Opus,
+    /// H.264 of the same size, turned clockwise by one to three quarters.
+    Turned {
+        quarters: u8,
+    },
 }
 
 /// A message to a converter. It answers with a string when it ends or cannot go on.

@@ -16,7 +16,8 @@ pub(super) struct ProgramStream {
     /// Less than one packet, whose length has 16 bits.
     unread: Vec<u8>,
     video: Option<UnitCodec>,
-    sound: Option<UnitCodec>,
+    /// The error is a stream type that is not understood.
+    sound: Option<Result<UnitCodec, u8>>,
     /// The frame that is being collected, and its time.
     frame: Vec<u8>,
     ticks: Option<u32>,
@@ -44,6 +45,30 @@ fn timed_payload(body: &[u8]) -> Option<(Option<u32>, &[u8])> {
         ((a >> 1) << 30) | (b << 22) | ((c >> 1) << 15) | (d << 7) | (e >> 1)
     });
     Some((ticks, rest))
+}
+
+/// By ISO/IEC 13818-1 table 2-34 and GB/T 28181 annex C.
+fn sound_name(stream_type: u8) -> String {
+    let name = match stream_type {
+        0x03 | 0x04 => "MP2/MP3",
+        0x11 => "AAC LATM",
+        0x92 => "G.722.1",
+        0x93 => "G.723.1",
+        0x96 => "G.726",
+        0x99 => "G.729",
+        0x9b => "SVAC",
+        other => return format!("PS {other:#04x}"),
+    };
+    name.to_owned()
+}
+
+/// Some devices send no stream map, or send it under a wrong code.
+fn codec_of_parameter_set(payload: &[u8]) -> Option<UnitCodec> {
+    payload.windows(5).find_map(|bytes| match *bytes {
+        [0, 0, 1, 0x40, 0x01] => Some(UnitCodec::H265),
+        [0, 0, 1, 0x27 | 0x67, 66 | 77 | 100] => Some(UnitCodec::H264),
+        _ => None,
+    })
 }
 
 impl ProgramStream {
@@ -78,9 +103,10 @@ impl ProgramStream {
             match (kind, id) {
                 (0x1b, _) => self.video = Some(UnitCodec::H264),
                 (0x24, _) => self.video = Some(UnitCodec::H265),
-                (0x0f, _) => self.sound = Some(UnitCodec::Aac),
-                (0x90, _) => self.sound = Some(UnitCodec::Alaw),
-                (0x91, _) => self.sound = Some(UnitCodec::Mulaw),
+                (0x0f, _) => self.sound = Some(Ok(UnitCodec::Aac)),
+                (0x90, _) => self.sound = Some(Ok(UnitCodec::Alaw)),
+                (0x91, _) => self.sound = Some(Ok(UnitCodec::Mulaw)),
+                (_, 0xc0..=0xdf) => self.sound = Some(Err(kind)),
                 (_, 0xe0..=0xef) => {
                     into.report(UnpackReport::Unsupported(format!("PS {kind:#04x}")));
                 }
@@ -93,7 +119,9 @@ impl ProgramStream {
 
     /// A frame ends where one with another time begins.
     fn picture(&mut self, body: &[u8], into: &mut Assembler) -> Option<()> {
-        let (codec, (ticks, payload)) = (self.video?, timed_payload(body)?);
+        let (ticks, payload) = timed_payload(body)?;
+        self.video = self.video.or_else(|| codec_of_parameter_set(payload));
+        let codec = self.video?;
         if ticks.is_some() && ticks != self.ticks {
             let frame = std::mem::take(&mut self.frame);
             if let Some(ticks) = std::mem::replace(&mut self.ticks, ticks) {
@@ -113,6 +141,7 @@ impl ProgramStream {
 
     fn sound(&self, body: &[u8], into: &mut Assembler) -> Option<()> {
         let (codec, (ticks, mut payload)) = (self.sound?, timed_payload(body)?);
+        let codec = codec.map_err(|kind| into.unknown_sound(&sound_name(kind))).ok()?;
         let mut time = SourceTime { ticks: ticks?, rate: CLOCK_RATE };
         if codec != UnitCodec::Aac {
             into.sound(codec, time, payload);

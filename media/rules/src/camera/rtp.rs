@@ -12,7 +12,7 @@ use super::clock::SourceTime;
 use super::format::{RtpCodec, RtpTrack};
 use super::nal::{header_bytes, take_prefixed};
 use super::ps::ProgramStream;
-use super::sound::{AAC_FRAME_SAMPLES, AacConfig};
+use super::sound::{AAC_FRAME_SAMPLES, AacConfig, OTHER_AAC};
 use super::vp8::Vp8Reader;
 use crate::video::{UNIT_MAX, UnitCodec};
 
@@ -162,6 +162,7 @@ impl RtpReader {
             RtpCodec::Opus => into.sound(UnitCodec::Opus, time, packet.bytes),
             RtpCodec::Alaw => into.sound(UnitCodec::Alaw, time, packet.bytes),
             RtpCodec::Mulaw => into.sound(UnitCodec::Mulaw, time, packet.bytes),
+            RtpCodec::Aac if self.aac.is_none() => into.unknown_sound(OTHER_AAC),
             RtpCodec::Aac => drop(self.aac(time, packet.bytes, into)),
         }
     }

@@ -10,6 +10,8 @@ const SAMPLES_PER_MS: u64 = 48;
 /// Sound that is further from its time than this is moved or left out.
 const DRIFT_MAX_MS: u64 = 200;
 pub(super) const AAC_FRAME_SAMPLES: usize = 1_024;
+/// The name of AAC with a profile that ADTS lacks, or without a configuration.
+pub(super) const OTHER_AAC: &str = "non-LC AAC";
 const ADTS_HEADER_BYTES: usize = 7;
 /// By their index (ISO/IEC 14496-3 table 1.18).
 const AAC_RATES: [u32; 13] = [

@@ -73,6 +73,7 @@ pub struct RtspClient {
     wants_sound: bool,
     sound: Option<Track>,
     sound_channel: Option<u8>,
+    unknown_sound: Option<String>,
     base: String,
     /// Other ways to name the picture, for cameras that do not know the first.
     controls: Vec<String>,
@@ -113,6 +114,7 @@ impl RtspClient {
             wants_sound: true,
             sound: None,
             sound_channel: None,
+            unknown_sound: None,
             base: url.to_owned(),
             controls: Vec::new(),
             session: None,
@@ -135,6 +137,11 @@ impl RtspClient {
     /// Whether the camera was asked for its sound too.
     pub fn has_asked_for_sound(&self) -> bool {
         self.sound.is_some() && !matches!(self.step, Step::Setup)
+    }
+
+    /// The codec of a sound that the camera has described, and that cannot be unpacked.
+    pub fn unknown_sound(&self) -> Option<&str> {
+        self.unknown_sound.as_deref()
     }
 
     pub fn poll(&mut self) -> Option<RtspOutput> {
@@ -365,6 +372,7 @@ impl RtspClient {
             uri::once(base).clone_into(&mut self.base);
         }
         let (track, sound) = track::find(&answer.body).map_err(RtspFailure::Unsupported)?;
+        self.unknown_sound = track::unknown_sound(&answer.body);
         self.sound = sound.filter(|_| self.wants_sound);
         self.controls = uri::controls(&self.base, &track);
         self.track = Some(track);

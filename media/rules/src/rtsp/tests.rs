@@ -313,3 +313,20 @@ proptest! {
         client.farewell();
     }
 }
+
+#[test]
+fn sound_that_cannot_be_unpacked_is_named_unless_there_is_other_sound() {
+    let mut talk = Talk::new(None);
+    talk.plays("DESCRIBE", "s1");
+    assert_eq!(talk.client.unknown_sound(), Some("G.726-32"));
+    for (offer, name) in [
+        ("14", Some("MP2/MP3")),
+        ("97\r\na=rtpmap:97 MP4A-LATM/16000/1", Some("AAC LATM")),
+        ("97\r\na=rtpmap:97 PCMA/16000", Some("G.711 16 kHz")),
+        ("2 8", None),
+        ("2\r\na=sendonly", None),
+    ] {
+        let described = SDP.replace("AVP 2", &format!("AVP {offer}"));
+        assert_eq!(super::track::unknown_sound(&described).as_deref(), name, "{offer}");
+    }
+}

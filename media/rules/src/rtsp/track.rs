@@ -5,6 +5,19 @@ use crate::camera::{RtpCodec, RtpTrack};
 
 /// Parameters that hold parameter sets (RFC 6184 §8.1, RFC 7798 §7.1).
 const SETS: [&str; 4] = ["sprop-parameter-sets", "sprop-vps", "sprop-sps", "sprop-pps"];
+/// Payload types that need no `rtpmap` (RFC 3551 §6). Cameras still use 2, as RFC 1890 had it.
+const FIXED_FORMATS: [(&str, &str, u32); 10] = [
+    ("0", "PCMU", 8_000),
+    ("2", "G726-32", 8_000),
+    ("4", "G723", 8_000),
+    ("8", "PCMA", 8_000),
+    ("9", "G722", 8_000),
+    ("10", "L16", 44_100),
+    ("11", "L16", 44_100),
+    ("14", "MPA", 90_000),
+    ("18", "G729", 8_000),
+    ("26", "JPEG", 90_000),
+];
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Track {
@@ -35,15 +48,14 @@ impl<'a> Medium<'a> {
         split.filter(move |(named, _)| [payload, "*"].contains(named)).map(|(_, rest)| rest.trim())
     }
 
-    /// Payload type, name and clock of each format. G.711 needs no `rtpmap` (RFC 3551 §6).
+    /// Payload type, name and clock of each format.
     fn formats(&self) -> impl Iterator<Item = (&'a str, &'a str, u32)> {
         let mapped = self.values("rtpmap").filter_map(|value| {
             let (payload, format) = value.trim().split_once(' ')?;
             let mut parts = format.trim().split('/');
             Some((payload, parts.next()?, parts.next()?.trim().parse().ok()?))
         });
-        let fixed = [("0", "PCMU", 8_000), ("8", "PCMA", 8_000), ("26", "JPEG", 90_000)];
-        mapped.chain(fixed.into_iter().filter(|(payload, ..)| {
+        mapped.chain(FIXED_FORMATS.into_iter().filter(|(payload, ..)| {
             self.payloads.contains(payload) && self.about("rtpmap", payload).next().is_none()
         }))
     }
@@ -111,11 +123,30 @@ pub(super) fn find(description: &str) -> Result<(Track, Option<Track>), String> 
         let others = of_kind("video").flat_map(Medium::formats).map(|(_, name, _)| name);
         return Err(others.collect::<Vec<_>>().join(", "));
     };
-    // ONVIF marks the way to the camera's loudspeaker as `sendonly`; some cameras mark all so.
-    let is_marked = |medium: &Medium<'_>| medium.lines.contains(&"sendonly");
-    let marks_all = of_kind("video").any(is_marked);
-    let microphones = of_kind("audio").filter(|medium| marks_all || !is_marked(medium));
-    let mut sounds = microphones.filter_map(|medium| medium.track(&session));
+    let mut sounds = microphones(&media).into_iter().filter_map(|medium| medium.track(&session));
     let sound = sounds.find(|sound| sound.control.is_some() && sound.control != picture.control);
     Ok((picture, sound))
+}
+
+fn microphones<'a, 'b>(media: &'b [Medium<'a>]) -> Vec<&'b Medium<'a>> {
+    // ONVIF marks the way to the camera's loudspeaker as `sendonly`; some cameras mark all so.
+    let is_marked = |medium: &Medium<'_>| medium.lines.contains(&"sendonly");
+    let marks_all = media.iter().any(|medium| medium.kind == "video" && is_marked(medium));
+    media.iter().filter(|one| one.kind == "audio" && (marks_all || !is_marked(one))).collect()
+}
+
+/// The name of a camera's sound, if none that it offers can be unpacked.
+pub(super) fn unknown_sound(description: &str) -> Option<String> {
+    let (session, media) = media(description);
+    let microphones = microphones(&media);
+    if microphones.iter().any(|medium| medium.track(&session).is_some()) {
+        return None;
+    }
+    let (_, name, clock) = microphones.into_iter().flat_map(Medium::formats).next()?;
+    Some(match name.to_ascii_uppercase().as_str() {
+        "PCMA" | "PCMU" => format!("G.711 {} kHz", clock / 1_000),
+        "MPA" | "MPA-ROBUST" => "MP2/MP3".to_owned(),
+        "MP4A-LATM" => "AAC LATM".to_owned(),
+        other => other.replacen("G7", "G.7", 1),
+    })
 }

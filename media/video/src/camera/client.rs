@@ -287,6 +287,7 @@ impl Connection {
                     let session = camera.sources.unpack(format, &camera.source);
                     let failed = |(state, why)| ConnectionEnd::Failed(state, why);
                     self.session = Some(session.map_err(failed)?);
+                    camera.source.show_unknown_sound(self.client.unknown_sound());
                 }
                 RtspOutput::Packet(track, packet) => {
                     // Sound alone does not keep a camera from being lost.

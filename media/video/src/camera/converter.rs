@@ -1,14 +1,19 @@
 //! A GStreamer process that decodes for the node: a smaller picture, stills, H.264 from H.265, or
 //! Opus. It ends when this is dropped.
 
+use std::time::Duration;
+
+use tokio::time::timeout;
 use weir_media_rules::camera::pipe::{
     CONVERT_OPENING, ConversionTarget, ConvertOrder, PipeHead, PipeKind,
 };
-use weir_media_rules::video::{UnitCodec, UnitKind};
+use weir_media_rules::video::{UnitCodec, UnitKind, VideoUnit};
 
 use super::process::{Worker, printable};
 use super::sources::Sources;
 use super::stage::Unit;
+
+const BATCH_TIMEOUT: Duration = Duration::from_secs(90);
 
 pub(crate) struct Converter {
     worker: Worker,
@@ -72,5 +77,31 @@ impl Converter {
                 }
             }
         }
+    }
+}
+
+impl Sources {
+    /// Converts units that are all there already. The caller bounds how many do so at once.
+    pub(crate) async fn convert_all(
+        &self,
+        target: ConversionTarget,
+        units: &[VideoUnit],
+    ) -> Result<Vec<VideoUnit>, String> {
+        let mut converter = Converter::start(self)?;
+        let ns = |unit: &VideoUnit| u64::from(unit.at_ms) * 1_000_000;
+        converter.begin_as(target, units.len(), units.first().map_or(0, ns), true);
+        units.iter().for_each(|unit| converter.feed(unit.kind, unit.codec, ns(unit), &unit.bytes));
+        converter.order(ConvertOrder::End);
+        let all = async {
+            let mut made = Vec::new();
+            loop {
+                match Converter::next(Some(&mut converter)).await {
+                    Ok(unit) => made.push(unit.to_video_unit()),
+                    Err(why) if why.is_empty() => return Ok(made),
+                    Err(why) => return Err(why),
+                }
+            }
+        };
+        timeout(BATCH_TIMEOUT, all).await.unwrap_or_else(|late| Err(late.to_string()))
     }
 }

@@ -4,8 +4,10 @@ use std::time::Duration;
 
 use tokio::time::timeout;
 use weir_media_rules::camera::SourceUnit;
-use weir_media_rules::camera::pipe::{ConvertOrder, DEMUX_OPENING, PACKET_MAX, PipeHead, PipeKind};
-use weir_media_rules::video::UnitKind;
+use weir_media_rules::camera::pipe::{
+    ConversionTarget, ConvertOrder, DEMUX_OPENING, PACKET_MAX, PipeHead, PipeKind,
+};
+use weir_media_rules::video::{UnitKind, VideoUnit};
 
 use super::process::{Worker, printable};
 use super::sources::Sources;
@@ -26,6 +28,7 @@ pub enum DemuxError {
 
 impl Sources {
     /// The units of a WebM or fragmented MP4 file, up to any damage, with its own times.
+    /// Pictures that the file says to turn come upright.
     /// Each call starts a process, so the caller bounds how many run at once.
     ///
     /// # Errors
@@ -38,18 +41,58 @@ impl Sources {
         file.chunks(PACKET_MAX).for_each(|packet| worker.input.send(head, packet));
         worker.input.tell(0, 0, &ConvertOrder::End);
         let collected = timeout(DEMUX_TIMEOUT, collect(&mut worker, file.len() * GROWTH_MAX));
-        collected.await.map_err(|late| failed(&late))?
+        let (units, quarters) = collected.await.map_err(|late| failed(&late))??;
+        drop(worker);
+        Ok(if quarters == 0 { units } else { self.turned(units, quarters).await })
+    }
+
+    /// Footage keeps no orientation, so the pictures themselves are turned. On their side they are
+    /// still better than none.
+    async fn turned(&self, mut units: Vec<SourceUnit>, quarters: u8) -> Vec<SourceUnit> {
+        let pictures = units.iter().filter(|unit| unit.kind != UnitKind::Sound).cloned();
+        let pictures =
+            pictures.filter_map(|SourceUnit { kind, codec, at_ns, is_reordered, bytes }| {
+                let at_ms = u32::try_from(at_ns / 1_000_000).ok()?;
+                Some(VideoUnit { kind, codec, at_ms, is_reordered, bytes })
+            });
+        let pictures: Vec<VideoUnit> = pictures.collect();
+        match self.convert_all(ConversionTarget::Turned { quarters }, &pictures).await {
+            Ok(upright) if !upright.is_empty() => {
+                units.retain(|unit| unit.kind == UnitKind::Sound);
+                units.extend(upright.into_iter().map(|unit| {
+                    let VideoUnit { kind, codec, at_ms, is_reordered, bytes } = unit;
+                    let at_ns = u64::from(at_ms) * 1_000_000;
+                    SourceUnit { kind, codec, at_ns, is_reordered, bytes }
+                }));
+            }
+            failed => {
+                let why = failed.err().unwrap_or_default();
+                tracing::warn!(
+                    why,
+                    "补传的录像未能转正 / a delivered recording was not turned upright"
+                );
+            }
+        }
+        units
     }
 }
 
-async fn collect(worker: &mut Worker, most_bytes: usize) -> Result<Vec<SourceUnit>, DemuxError> {
-    let (mut units, mut total_bytes) = (Vec::<SourceUnit>::new(), 0);
+/// With the quarters by which the pictures are to be turned clockwise.
+async fn collect(
+    worker: &mut Worker,
+    most_bytes: usize,
+) -> Result<(Vec<SourceUnit>, u8), DemuxError> {
+    let (mut units, mut total_bytes, mut quarters) = (Vec::<SourceUnit>::new(), 0, 0);
     loop {
         let (head, bytes) =
             worker.next().await.map_err(|error| DemuxError::Failed(error.to_string()))?;
         let PipeKind::Unit { kind, codec, is_reordered } = head.kind else {
+            if let Ok(turn) = serde_json::from_slice::<u8>(&bytes) {
+                quarters = turn % 4;
+                continue;
+            }
             if units.iter().any(|unit| unit.kind == UnitKind::Key) {
-                return Ok(units);
+                return Ok((units, quarters));
             }
             let why = serde_json::from_slice::<String>(&bytes).ok().filter(|why| !why.is_empty());
             let why = why.as_deref().unwrap_or("no key frame of H.264 or VP8");

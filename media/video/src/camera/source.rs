@@ -8,9 +8,11 @@ use tokio::sync::{Notify, watch};
 use tokio_util::sync::CancellationToken;
 use weir_media_rules::video::UnitKind;
 
+use super::process::printable;
 use super::stage::{CameraStage, Unit};
 use super::state::{CameraState, Status};
 
+const SOUND_NAME_CHARS_MAX: usize = 24;
 const RATE_WINDOW_NS: u64 = 1_000_000_000;
 /// Where the clock of units begins: far enough from zero for a frame to lie before the first.
 const CLOCK_ORIGIN: u64 = 60_000_000_000;
@@ -56,8 +58,18 @@ impl Source {
         });
     }
 
+    /// `None`: its sound is understood, or it has none.
+    pub(super) fn show_unknown_sound(&self, codec: Option<&str>) {
+        let codec = codec.map(|name| printable(name).chars().take(SOUND_NAME_CHARS_MAX).collect());
+        self.status.send_if_modified(|status| {
+            std::mem::replace(&mut status.unknown_sound, codec) != status.unknown_sound
+        });
+    }
+
     pub(super) fn publish(&self, unit: Unit) {
-        if unit.kind != UnitKind::Sound {
+        if unit.kind == UnitKind::Sound {
+            self.show_unknown_sound(None);
+        } else {
             self.show(CameraState::Playing, String::new());
         }
         self.count(unit.bytes.len() as u64);

@@ -50,6 +50,12 @@ pub enum CameraState {
     NotPushed,
     /// It called with another key than its own.
     WrongKey,
+    /// Its GB/T 28181 device is not registered.
+    DeviceOffline,
+    /// Its device was invited and did not agree to send.
+    DeviceRefuses,
+    /// Its device agreed, and its stream does not arrive.
+    DeviceSilent,
     /// The worker that unpacks is being replaced.
     Restarting,
     /// This machine cannot make what is wanted of the picture, or no worker starts.
@@ -64,6 +70,8 @@ pub struct Status {
     pub why: String,
     /// It sends B-frames, which viewers by WebRTC get only converted.
     pub is_reordered: bool,
+    /// The codec of its sound, if that is not understood.
+    pub unknown_sound: Option<String>,
     /// Bits a second that the camera sends, whatever is made of them.
     pub source_bps: u64,
     /// The worker that unpacked it last.
@@ -109,6 +117,9 @@ impl Status {
             | CameraState::OtherHost
             | CameraState::UnknownProof
             | CameraState::Forbidden => return login(self.state, why),
+            CameraState::DeviceOffline | CameraState::DeviceRefuses | CameraState::DeviceSilent => {
+                return BilingualText::read(why);
+            }
             _ => setting(self.state),
         };
         if why.is_empty() {
@@ -124,7 +135,8 @@ impl Status {
 
     /// What could be better about a picture that comes in.
     pub fn remark(&self) -> Option<BilingualText> {
-        self.is_reordered.then(|| BilingualText {
+        let sound = self.unknown_sound.as_deref().map(sound_remark);
+        let order = self.is_reordered.then(|| BilingualText {
             zh: "画面正常，但摄像机使用了 B 帧，经 WebRTC 观看需要转码；请在摄像机上关闭 B 帧，\
                  或把编码级别（profile）设为 Baseline，延迟更低、更省资源"
                 .into(),
@@ -132,7 +144,23 @@ impl Status {
                 "moving picture with B-frames, which must be converted for WebRTC; switch them off \
                  at the camera, or set its H.264 profile to Baseline, for less delay and cost"
                     .into(),
+        });
+        sound.into_iter().chain(order).reduce(|one, other| BilingualText {
+            zh: format!("{}。{}", one.zh, other.zh),
+            en: format!("{}. Also: {}", one.en, other.en),
         })
+    }
+}
+
+fn sound_remark(codec: &str) -> BilingualText {
+    BilingualText {
+        zh: format!(
+            "没有声音：不支持摄像机的音频编码 {codec}；请在摄像机上改为 G.711（8 kHz）或 AAC-LC（非 LATM）"
+        ),
+        en: format!(
+            "no sound: the camera's {codec} is not understood; set its audio to G.711 at 8 kHz, or \
+             to AAC-LC without LATM"
+        ),
     }
 }
 

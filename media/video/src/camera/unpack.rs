@@ -85,7 +85,7 @@ impl Unpacking {
         let slot = Arc::new(SessionSlot { source: source.clone(), fault, ended });
         run.slots.lock().insert(id, slot.clone());
         run.input.tell(id, 0, &UnpackOrder::Open(format));
-        source.status.send_modify(|status| status.pid = run.pid);
+        source.status.send_modify(|status| (status.pid, status.unknown_sound) = (run.pid, None));
         Ok(UnpackSession { id, run, slot, is_paused: AtomicBool::new(false) })
     }
 
@@ -140,6 +140,7 @@ fn take(slot: &SessionSlot, (head, body): WorkerFrame) {
     match serde_json::from_slice(&body).unwrap_or(UnpackReport::Damaged) {
         UnpackReport::NeedsKey => slot.source.key.notify_one(),
         UnpackReport::NoKeyFrame => slot.source.show(CameraState::NoKeyFrame, String::new()),
+        UnpackReport::UnknownSound(codec) => slot.source.show_unknown_sound(Some(&codec)),
         UnpackReport::Damaged => slot.end(CameraState::Damaged, String::new()),
         UnpackReport::TooLong => slot.end(CameraState::TooLong, String::new()),
         UnpackReport::Unsupported(codec) => slot.end(CameraState::Unsupported, printable(&codec)),

@@ -158,3 +158,17 @@ fn a_camera_that_found_no_room_opens_by_itself_once_there_is() {
     world.run(30_000);
     assert_eq!(world.machines[&CENTRE].director.stats().feeds, 63);
 }
+
+#[test]
+fn a_viewer_at_another_site_is_told_which_sound_is_not_understood() {
+    let mut world = World::new(2);
+    world.unknown_sound = Some("G.726-32".into());
+    let eyes = world.watch(CENTRE);
+    world.run(10_000);
+    assert_eq!(world.state(eyes), WatchState::Moving);
+    let remark = world.eyes[eyes].stage.remarked().unwrap();
+    assert!(remark.zh.contains("G.726-32") && remark.en.contains("G.711"), "{remark:?}");
+    world.unknown_sound = None;
+    world.run(10_000);
+    assert_eq!(world.eyes[eyes].stage.remarked(), None);
+}

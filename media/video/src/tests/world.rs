@@ -107,6 +107,7 @@ pub(super) struct World {
     pub(super) eyes: Vec<Eyes>,
     /// What is wrong with the camera.
     pub(super) trouble: Option<CameraFaultKind>,
+    pub(super) unknown_sound: Option<String>,
     /// Frames that the camera's views made.
     pub(super) made: u64,
     pub(super) keys: u64,
@@ -127,6 +128,7 @@ impl World {
             carried: BTreeMap::new(),
             eyes: Vec::new(),
             trouble: None,
+            unknown_sound: None,
             made: 0,
             keys: 0,
             restarts: 0,
@@ -324,7 +326,8 @@ impl World {
             if now_ms < view_id.opened_ms + 200 || now_ms < view_id.next_ms {
                 continue;
             }
-            let news = CameraReport { source_bps: Some(CAMERA_BPS), ..CameraReport::default() };
+            let (source_bps, unknown_sound) = (Some(CAMERA_BPS), self.unknown_sound.clone());
+            let news = CameraReport { source_bps, unknown_sound, ..CameraReport::default() };
             machine.director.camera(*id, news);
             let unit = view_id.unit(now_ms);
             self.made += 1;

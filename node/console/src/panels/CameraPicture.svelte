@@ -321,6 +321,11 @@
       {/if}
       <i aria-hidden="true"></i>{t('pictures.live')}
       {#if big}<span class="small about">{about}</span>{/if}
+      {#if big && camera.remark}
+        <span class="small about" data-testid="picture-{id}-remark">
+          {named({ name_zh: camera.remark.zh, name_en: camera.remark.en })}
+        </span>
+      {/if}
     {:else if band !== null}
       <b class="num" data-testid="picture-{id}-band">{band}</b>
       <span class="small">{failed} {states}</span>

@@ -8,6 +8,7 @@ mod holding;
 mod hostile;
 mod packets;
 mod playing;
+mod sound;
 mod vp8;
 
 use super::*;

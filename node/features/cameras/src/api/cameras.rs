@@ -32,6 +32,10 @@ pub struct CameraAnswer {
     #[schemars(with = "CameraStateWord")]
     pub state: String,
     pub said: Option<BilingualText>,
+    /// What to set at a camera whose picture comes in, such as a sound that is understood.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(default, with = "BilingualText")]
+    pub remark: Option<BilingualText>,
     /// Between two stills.
     pub(crate) every_ms: Option<u64>,
     /// Age of the last picture that arrived.
@@ -155,7 +159,7 @@ fn answer(shown: CameraStatus) -> CameraAnswer {
         _ => None,
     };
     let said = shown.state.as_ref().map(|state| said_of(state, shown.is_field_unit));
-    let said = shown.remark.or(said);
+    let said = shown.remark.clone().or(said);
     CameraAnswer {
         id: shown.camera.id.to_string(),
         site: shown.camera.site.to_string(),
@@ -163,6 +167,7 @@ fn answer(shown: CameraStatus) -> CameraAnswer {
         is_field_unit: shown.is_field_unit.then_some(true),
         state: shown.state.as_ref().map_or("idle", word).into(),
         said,
+        remark: shown.remark,
         every_ms,
         age_ms: shown.age_ms,
         still: shown.still,
